@@ -3,10 +3,8 @@ package allocation
 import (
 	"context"
 
-	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/jobs/execution"
 )
 
 // Reasons of the events a run leaves on its CostJob.
@@ -21,29 +19,10 @@ const (
 	ReasonHourGivenUp = "HourGivenUp"
 )
 
-// warn leaves a warning on the CostJob. It is written at once, because a run
-// ends before a recorder would get to it, and it is never the only signal, so a
-// run does not fail for it.
+// warn emits a warning event for the CostJob.
 func (j *Job) warn(ctx context.Context, costJob *v1alpha1.CostJob, reason, message string) {
-	ctx, cancel := context.WithTimeout(ctx, j.Settings.Timeouts.Kubernetes)
-	defer cancel()
-
-	at := metav1.NewTime(j.Clock.Now())
-	err := j.Kube.Create(ctx, &corev1.Event{
-		ObjectMeta: metav1.ObjectMeta{Namespace: costJob.Namespace, GenerateName: costJob.Name + "."},
-		InvolvedObject: corev1.ObjectReference{
-			APIVersion: v1alpha1.GroupVersion.String(), Kind: "CostJob",
-			Namespace: costJob.Namespace, Name: costJob.Name, UID: costJob.UID,
-		},
-		Type:           corev1.EventTypeWarning,
-		Reason:         reason,
-		Message:        message,
-		Source:         corev1.EventSource{Component: "finops-allocation-collector"},
-		FirstTimestamp: at,
-		LastTimestamp:  at,
-		Count:          1,
-	})
-	if err != nil {
-		j.Log.Error(err, "Cannot leave an event on the CostJob", "reason", reason)
+	events := execution.EventWriter{
+		Client: j.Kube, Clock: j.Clock, Log: j.Log, Component: "finops-allocation-collector", Timeout: j.Settings.Timeouts.Kubernetes,
 	}
+	events.Emit(ctx, execution.CostJobReference(costJob), execution.Warning(reason, message))
 }

@@ -1,4 +1,5 @@
-// Package execution writes down on a CostJob how a run of its collector went.
+// Package execution reports on a collector run: it writes the execution record
+// of the CostJob, and events.
 package execution
 
 import (
