@@ -17,7 +17,7 @@ const crossplaneVersion = "-s -w -X github.com/crossplane/crossplane-runtime/v2/
 
 var crossplaneCore = set{
 	name:     "crossplane",
-	module:   "cluster/crossplane/core",
+	module:   "cluster/tools/crossplane",
 	contents: "Crossplane; this happens once and takes some 4 minutes on 2 cores",
 	programs: []string{"github.com/crossplane/crossplane/v2/cmd/crossplane"},
 	flags:    buildFlags(crossplaneVersion + "v2.3.4"),
@@ -27,7 +27,7 @@ var crossplaneCore = set{
 
 var crossplaneCLI = set{
 	name:     "crossplane-cli",
-	module:   "cluster/crossplane/cli",
+	module:   "cluster/tools/crossplane-cli",
 	contents: "Crossplane's command line; this happens once and takes some 3 minutes on 2 cores",
 	programs: []string{"github.com/crossplane/cli/v2/cmd/crossplane"},
 	flags:    buildFlags(crossplaneVersion + "v2.5.0"),

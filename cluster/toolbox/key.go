@@ -34,11 +34,17 @@ func cacheKey(module, version string, flags []string) (string, error) {
 	return hex.EncodeToString(sum.Sum(nil))[:16], nil
 }
 
+// moduleFiles lists the inputs of a build. Tests and nested modules are not inputs.
 func moduleFiles(module string) ([]string, error) {
 	files := []string{"go.mod", "go.sum"}
 	err := filepath.WalkDir(module, func(path string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() || filepath.Ext(path) != ".go" {
+		switch {
+		case err != nil:
 			return err
+		case entry.IsDir() && path != module && exists(filepath.Join(path, "go.mod")):
+			return fs.SkipDir
+		case entry.IsDir() || filepath.Ext(path) != ".go" || strings.HasSuffix(path, "_test.go"):
+			return nil
 		}
 		name, err := filepath.Rel(module, path)
 		files = append(files, name)

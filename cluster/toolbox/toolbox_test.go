@@ -30,6 +30,7 @@ func newModule(t *testing.T) string {
 	write(t, filepath.Join(dir, "go.mod"), "module m", 0o644)
 	write(t, filepath.Join(dir, "go.sum"), "sums", 0o644)
 	write(t, filepath.Join(dir, "cmd/kubebox/main.go"), "package main", 0o644)
+	write(t, filepath.Join(dir, "lint/go.mod"), "module m/lint", 0o644)
 	return dir
 }
 
@@ -50,6 +51,8 @@ func TestCacheKey(t *testing.T) {
 	}{
 		"Nothing":    {reason: "Another copy of the module is the same module.", same: true},
 		"OtherFile":  {reason: "What is not compiled does not matter.", same: true, change: edit("README.md")},
+		"Test":       {reason: "Tests are not part of the binary.", same: true, change: edit("cmd/kubebox/main_test.go")},
+		"Nested":     {reason: "A nested module is built separately.", same: true, change: edit("lint/lint.go")},
 		"Versions":   {reason: "Other versions are another build.", change: edit("go.mod")},
 		"Sums":       {reason: "So are other sums.", change: edit("go.sum")},
 		"Program":    {reason: "So is another program.", change: edit("cmd/kubebox/main.go")},

@@ -1,4 +1,4 @@
-module github.com/provider-finops/provider-finops/cluster/lint
+module github.com/provider-finops/provider-finops/cluster/tools/lint
 
 go 1.26.0
 
