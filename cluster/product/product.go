@@ -80,9 +80,9 @@ func New(logs string) *Product {
 func Build(ctx context.Context, root, dir string, progress io.Writer) (string, error) {
 	began := time.Now()
 	shared := filepath.Join(root, "_output", "test", "provider-finops")
-	cmd := process.Command(ctx, "go", "build", "-buildvcs=false", "-o", shared, "./cmd/provider")
+	cmd := process.Command(ctx, "go", "build", "-trimpath", "-buildvcs=false", "-o", shared, "./cmd/provider")
 	cmd.Dir = root
-	cmd.Env = append(os.Environ(), "GOWORK=off", "PWD="+root)
+	cmd.Env = append(os.Environ(), "GOWORK=off", "PWD="+root, "CGO_ENABLED=0")
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("cannot build provider-finops: %w\n%s", err, out)
 	}

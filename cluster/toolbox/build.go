@@ -36,25 +36,10 @@ type set struct {
 	files   map[string]string
 }
 
-// kubernetes is one program by many names, and what tests a cluster. Without a
-// version stamped in, the server reports one that clients cannot parse.
-var kubernetes = set{
-	name:     "tools",
-	module:   modulePath,
-	contents: "etcd, Kubernetes, kwok and kuttl; this happens once and takes some 5 minutes on 2 cores",
-	programs: []string{"./cmd/kubebox", "sigs.k8s.io/kwok/cmd/kwok", "github.com/kudobuilder/kuttl/cmd/kubectl-kuttl"},
-	links:    []string{etcd, apiServer, controllerManager, "kube-scheduler", kubectl, "kubelet"},
-	flags: buildFlags("-s -w" +
-		" -X k8s.io/component-base/version.gitVersion=v1.36.3" +
-		" -X k8s.io/component-base/version.gitMajor=1" +
-		" -X k8s.io/component-base/version.gitMinor=36" +
-		" -X k8s.io/component-base/version.gitTreeState=clean"),
-}
-
-// buildFlags must stay the same everywhere, but for the linker's: other ones
-// mean another full set of entries in the compile cache.
+// buildFlags returns the product's compiler flags with the given linker flags.
+// Any other compiler flag would compile the shared dependencies again.
 func buildFlags(linker string) []string {
-	return []string{"-trimpath", "-buildvcs=false", "-gcflags=all=-dwarf=false", "-ldflags=" + linker}
+	return []string{"-trimpath", "-buildvcs=false", "-ldflags=" + linker}
 }
 
 // reportInterval is how often a running build says that it runs.
@@ -72,71 +57,27 @@ func (s set) cached(ctx context.Context, root string, progress io.Writer) (Toolb
 	if err != nil {
 		return Toolbox{}, err
 	}
-	cache, err := cacheDir()
-	if err != nil {
-		return Toolbox{}, err
-	}
-	box := Toolbox{Dir: filepath.Join(cache, s.name+"-"+key)}
-	if exists(box.Dir) {
-		return box, nil
-	}
-	unlock, err := lock(ctx, box.Dir+".lock", progress)
-	if err != nil {
-		return Toolbox{}, err
-	}
-	defer unlock()
-	if exists(box.Dir) {
-		return box, nil // Somebody else has built it meanwhile.
-	}
-	return box, s.build(ctx, module, box.Dir, progress)
+	return cacheEntry(ctx, s.name+"-"+key, progress, func(dir string) error { return s.build(ctx, module, dir, progress) })
 }
 
-func cacheDir() (string, error) {
-	base := os.Getenv("XDG_CACHE_HOME")
-	if base == "" {
-		home, err := os.UserHomeDir()
-		if err != nil {
-			return "", fmt.Errorf("cannot find a cache folder, set XDG_CACHE_HOME: %w", err)
-		}
-		base = filepath.Join(home, ".cache")
-	}
-	dir := filepath.Join(base, "provider-finops")
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return "", fmt.Errorf("cannot make the cache folder: %w", err)
-	}
-	return dir, nil
-}
-
-// build makes the folder under another name and renames it once it is whole.
+// build compiles the set into dir.
 func (s set) build(ctx context.Context, module, dir string, progress io.Writer) error {
 	_, _ = fmt.Fprintln(progress, "building "+s.contents)
 	began := time.Now()
-	tmp, err := os.MkdirTemp(filepath.Dir(dir), ".building-")
-	if err != nil {
-		return fmt.Errorf("cannot make a folder to build in: %w", err)
-	}
-	defer func() { _ = os.RemoveAll(tmp) }() // Nothing is there any more once it is renamed.
-
-	args := append([]string{"build", "-v", "-o", tmp + "/"}, s.flags...)
+	args := append([]string{"build", "-v", "-o", dir + "/"}, s.flags...)
 	cmd := goCommand(ctx, module, append(args, s.programs...)...)
 	if err := runReporting(cmd, began, progress); err != nil {
 		return err
 	}
 	for _, link := range s.links {
-		if err := os.Symlink(path.Base(s.programs[0]), filepath.Join(tmp, link)); err != nil {
+		if err := os.Symlink(path.Base(s.programs[0]), filepath.Join(dir, link)); err != nil {
 			return fmt.Errorf("cannot link %q: %w", link, err)
 		}
 	}
-	if err := s.copyFiles(ctx, module, tmp); err != nil {
+	if err := s.copyFiles(ctx, module, dir); err != nil {
 		return err
 	}
-	if err := os.Chmod(tmp, 0o755); err != nil {
-		return fmt.Errorf("cannot open the built folder to others: %w", err)
-	}
-	if err := os.Rename(tmp, dir); err != nil {
-		return fmt.Errorf("cannot move what was built into place: %w", err)
-	}
-	_, _ = fmt.Fprintf(progress, "built after %s: %s\n", time.Since(began).Round(time.Second), dir)
+	_, _ = fmt.Fprintf(progress, "built %s in %s\n", s.name, time.Since(began).Round(time.Second))
 	return nil
 }
 

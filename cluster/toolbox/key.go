@@ -12,26 +12,30 @@ import (
 )
 
 // cacheKey tells two builds apart: by the module's files, the flags and the
-// compiler. Each part is written with its length, so no two lists of parts are
-// the same text.
+// compiler.
 func cacheKey(module, version string, flags []string) (string, error) {
 	files, err := moduleFiles(module)
 	if err != nil {
 		return "", err
 	}
-	sum := sha256.New()
-	part := func(s string) { _, _ = fmt.Fprintf(sum, "%d:%s\n", len(s), s) }
-	part(version)
-	part(strings.Join(flags, "\n"))
+	parts := []string{version, strings.Join(flags, "\n")}
 	for _, file := range files {
 		text, err := os.ReadFile(filepath.Join(module, file))
 		if err != nil {
 			return "", fmt.Errorf("cannot read the tool module: %w", err)
 		}
-		part(file)
-		part(string(text))
+		parts = append(parts, file, string(text))
 	}
-	return hex.EncodeToString(sum.Sum(nil))[:16], nil
+	return digest(parts), nil
+}
+
+// digest hashes each part with its length, so that boundaries count.
+func digest(parts []string) string {
+	sum := sha256.New()
+	for _, part := range parts {
+		_, _ = fmt.Fprintf(sum, "%d:%s\n", len(part), part)
+	}
+	return hex.EncodeToString(sum.Sum(nil))[:16]
 }
 
 // moduleFiles lists the inputs of a build. Tests and nested modules are not inputs.

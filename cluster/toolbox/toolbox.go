@@ -1,7 +1,6 @@
-// Package toolbox finds the programs of the test cluster: etcd, Kubernetes,
-// kubectl, kwok and kuttl; Crossplane and its command line. It builds them from
-// the tool modules beside it, once for each set of versions and flags, into the
-// user's cache.
+// Package toolbox provides the programs of the test cluster: etcd, Kubernetes,
+// kuttl, Crossplane and its CLI. Each is installed from conda-forge or built
+// from a module under cluster/tools on first use, and kept in the user's cache.
 package toolbox
 
 import (
@@ -11,6 +10,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
@@ -23,14 +23,19 @@ const (
 	apiServer         = "kube-apiserver"
 	controllerManager = "kube-controller-manager"
 	kubectl           = "kubectl"
+	scheduler         = "kube-scheduler"
+	kubelet           = "kubelet"
+	kuttl             = "kubectl-kuttl"
+	kwok              = "kwok"
 )
 
 // The sets of programs people ask for.
 var (
 	Envtest      = []string{etcd, apiServer, kubectl}
 	ControlPlane = []string{etcd, apiServer, controllerManager, kubectl}
-	Kuttl        = []string{"kubectl-kuttl", kubectl}
-	Node         = []string{"kube-scheduler", "kubelet"}
+	Kuttl        = []string{kuttl, kubectl}
+	Node         = []string{scheduler, kubelet}
+	Kwok         = []string{kwok}
 )
 
 // A Toolbox is a folder with programs.
@@ -39,26 +44,28 @@ type Toolbox struct{ Dir string }
 // Path is the full name of one program.
 func (t Toolbox) Path(program string) string { return filepath.Join(t.Dir, program) }
 
-// Open returns the folder that KUBEBUILDER_ASSETS names, or the cached one,
-// built if it is missing. Progress is told what takes long. An error names the
-// programs that are needed and not there.
+// Open returns a directory with the needed programs. etcd and Kubernetes come
+// from KUBEBUILDER_ASSETS if it is set, and otherwise from the cache (see
+// KubernetesVariable). kuttl and kwok are built if they are needed and absent.
+// Slow steps are reported to progress. An error names the missing programs.
 func Open(ctx context.Context, root string, progress io.Writer, needed ...string) (Toolbox, error) {
-	if dir := os.Getenv(AssetsVariable); dir != "" {
-		box := Toolbox{Dir: dir}
-		if missing := box.missing(needed); len(missing) > 0 {
-			return Toolbox{}, fmt.Errorf("cannot use %s=%q: it lacks %s; unset the variable and the harness builds everything",
-				AssetsVariable, dir, strings.Join(missing, ", "))
+	box := Toolbox{Dir: os.Getenv(AssetsVariable)}
+	remedy := "add them, or unset " + AssetsVariable + " to let the harness provide them"
+	if box.Dir == "" {
+		var err error
+		if box, err = openKubernetes(ctx, root, progress); err != nil {
+			return Toolbox{}, err
 		}
+		remedy = "remove the folder and try again"
+	}
+	missing := box.missing(needed)
+	if len(missing) == 0 {
 		return box, nil
 	}
-	box, err := kubernetes.cached(ctx, root, progress)
-	if err != nil {
-		return Toolbox{}, err
+	if required := slices.DeleteFunc(slices.Clone(missing), isAddon); len(required) > 0 {
+		return Toolbox{}, fmt.Errorf("cannot use %q: it lacks %s; %s", box.Dir, strings.Join(required, ", "), remedy)
 	}
-	if missing := box.missing(needed); len(missing) > 0 {
-		return Toolbox{}, fmt.Errorf("cannot use %q: it lacks %s; remove the folder and try again", box.Dir, strings.Join(missing, ", "))
-	}
-	return box, nil
+	return box.withAddons(ctx, root, progress, missing)
 }
 
 func (t Toolbox) missing(needed []string) []string {

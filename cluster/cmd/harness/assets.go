@@ -5,6 +5,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"slices"
 
 	"github.com/provider-finops/provider-finops/cluster/process"
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
@@ -13,14 +14,25 @@ import (
 var assetsCommand = command{
 	name:    "assets",
 	summary: "Print the folder with etcd, kube-apiserver, kubectl and the rest, building what is missing.",
-	details: `The folder is what envtest wants in KUBEBUILDER_ASSETS. It is built once, from
-the module in cluster/tools, into ${XDG_CACHE_HOME:-~/.cache}/provider-finops.
+	details: `The folder is what envtest wants in KUBEBUILDER_ASSETS. It is kept in
+${XDG_CACHE_HOME:-~/.cache}/provider-finops. etcd and Kubernetes are installed
+from conda-forge if micromamba, mamba or conda is on PATH, and compiled from
+cluster/tools otherwise. FINOPS_TEST_KUBERNETES=conda or =source forces either.
 If KUBEBUILDER_ASSETS is set, its folder is checked and printed instead.`,
-	define: func(*flag.FlagSet) func(context.Context, []string) error {
+	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
+		kuttl := flags.Bool("kuttl", os.Getenv(toolbox.AssetsVariable) == "", "include kubectl-kuttl")
+		kwok := flags.Bool("kwok", false, "include kwok")
 		return func(ctx context.Context, _ []string) error {
 			ctx, cancel := process.Lifetime(ctx, nil)
 			defer cancel()
-			box, err := openToolbox(ctx, toolbox.Envtest...)
+			needed := toolbox.Envtest
+			if *kuttl {
+				needed = slices.Concat(needed, toolbox.Kuttl)
+			}
+			if *kwok {
+				needed = slices.Concat(needed, toolbox.Kwok)
+			}
+			box, err := openToolbox(ctx, needed...)
 			if err != nil {
 				return err
 			}

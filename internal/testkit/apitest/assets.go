@@ -23,7 +23,7 @@ var assets = sync.OnceValues(func() (string, error) {
 		return "", err
 	}
 
-	cmd := exec.Command("go", "run", "-C", filepath.Join(root, "cluster"), "./cmd/harness", "assets")
+	cmd := exec.Command("go", "run", "-C", filepath.Join(root, "cluster"), "./cmd/harness", "assets", "--kuttl=false")
 	cmd.Stderr = os.Stderr // It says what it builds: that can take minutes.
 	out, err := cmd.Output()
 	if err != nil {
