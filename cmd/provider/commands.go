@@ -12,11 +12,12 @@ import (
 	"github.com/provider-finops/provider-finops/internal/jobs/audit"
 )
 
-// commands are for people, beside the modes. They change nothing.
+// commands are the subcommands, which run instead of a mode.
 var commands = map[string]func(ctx context.Context, args []string, getenv func(string) string, stdout, stderr io.Writer) int{
 	"verify":      verify,
 	"explain":     explain,
 	"certificate": makeCertificate,
+	"migrate":     migrateSchema,
 }
 
 const verifyUsage = `provider-finops verify [--from HOUR] [--to HOUR] [--subscription UID]

@@ -224,6 +224,7 @@ It also answers questions about what was charged, from the database alone:
 
 And it helps to install it:
   certificate    makes a certificate for the webhooks
+  migrate        upgrades the database schema and exits
 
 What a mode needs from its environment is listed in docs/reference/configuration.md.
 

@@ -38,7 +38,18 @@ func Kubectl(t testing.TB) func(stdin string, args ...string) (string, error) {
 // administrator of that name.
 func Kubeconfig(t testing.TB, name string) string {
 	t.Helper()
-	user, err := start(t).AddUser(envtest.User{Name: name, Groups: []string{"system:masters"}}, nil)
+	return writeKubeconfig(t, start(t), name)
+}
+
+// Kubeconfig is like the function [Kubeconfig], for this server.
+func (s *Server) Kubeconfig(t testing.TB, name string) string {
+	t.Helper()
+	return writeKubeconfig(t, s.env, name)
+}
+
+func writeKubeconfig(t testing.TB, env *envtest.Environment, name string) string {
+	t.Helper()
+	user, err := env.AddUser(envtest.User{Name: name, Groups: []string{"system:masters"}}, nil)
 	if err != nil {
 		t.Fatalf("cannot add user %s: %v", name, err)
 	}
