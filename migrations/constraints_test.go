@@ -201,6 +201,8 @@ var refusals = map[string][]refusal{
 	"counts_not_negative":           {{"", "allocation_hours", record{"state": "open", "row_count": -1}}, {"", "allocation_hours", record{"attempts": -1}}},
 	"empty_has_no_rows":             {{"", "allocation_hours", record{"row_count": 1}}},
 	"late_changes_not_negative":     {{"", "allocation_hours", record{"late_changes": -1}}},
+	"cpu_average_is_known":          {{"", "allocation_hours", record{"cpu_average": "peak"}}},
+	"name_matching_is_known":        {{"", "allocation_hours", record{"name_matching": 2}}},
 	"day_has_rows":                  {{"", "allocation_days", record{"row_count": 0}}},
 	"spec_is_object":                {{"", "offerings", record{"spec": "text"}}, {"", "subscriptions", record{"spec": []int{}}}},
 	"parent_is_named_in_full":       {{"", "subscriptions", record{"parent_name": "web"}}},

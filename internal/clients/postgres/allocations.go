@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/finops/collection"
 )
 
 var (
@@ -49,6 +51,7 @@ type Batch struct {
 	Finalized   bool          // The hour is not fetched again.
 	Book        *PriceBookRow // What the rows are priced with; nil if nobody knows yet.
 	CollectedAt time.Time
+	Rules       collection.Rules
 }
 
 // Stored tells what became of a Batch.

@@ -99,6 +99,9 @@ type HourRecord struct {
 	State collection.State
 	Late  int64 // How many rows of the answer came too late; see collection.Late.
 	Err   error // Why the fetch failed, if it did.
+
+	// Rules apply to the rows just stored. Nil keeps the recorded rules.
+	Rules *collection.Rules
 }
 
 // RecordHour writes what became of an hour into the ledger, unless the ledger
@@ -111,9 +114,18 @@ func RecordHour(ctx context.Context, db DB, s Scope, r HourRecord, at time.Time)
 		failures, lastError = 1, &text
 	}
 
+	var average, matching any
+	if r.Rules != nil {
+		average, matching = "lifetime", int16(r.Rules.Matching)
+		if r.Rules.CPUOverWindow {
+			average = "window"
+		}
+	}
+
 	_, err := db.Exec(ctx, recordHourSQL, pgx.StrictNamedArgs{
 		"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "hour": r.Hour, "state": string(r.State),
 		"failures": failures, "last_error": lastError, "late_changes": r.Late, "updated_at": at,
+		"cpu_average": average, "name_matching": matching,
 	})
 	if err != nil {
 		return fmt.Errorf("cannot record hour %q as %s: %w", r.Hour.UTC().Format(time.RFC3339), r.State, err)

@@ -105,6 +105,7 @@ func (r *run) fetchHour(ctx context.Context, h time.Time) *fetched {
 		Finalized:   r.Settings.Limits.Finalizes(h, r.pinned, r.now),
 		Book:        r.book,
 		CollectedAt: r.now,
+		Rules:       collection.RulesFor(r.Settings.DataSource, r.scope.Aggregation),
 	}}
 
 	ctx, cancel := context.WithTimeout(ctx, r.Settings.Timeouts.OpenCostFetch)

@@ -162,6 +162,10 @@ func (r *run) keepHour(ctx context.Context, tx pgx.Tx, f *fetched, done *tally) 
 	answer := collection.Answer{Failed: err != nil, Items: stored.Rows, Began: r.now}
 	late := collection.Late(before, answer, stored.Late)
 	record := postgres.HourRecord{Hour: h, State: limits.Conclude(before, answer, r.pinned, r.now), Late: late, Err: err}
+	// Final rows keep the rules they may have been billed by.
+	if err == nil && stored.Rows > 0 && !before.HasFinal {
+		record.Rules = &f.batch.Rules
+	}
 	if err := postgres.RecordHour(ctx, tx, r.scope, record, r.now); err != nil {
 		return err
 	}

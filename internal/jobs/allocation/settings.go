@@ -41,6 +41,7 @@ type Settings struct {
 	ClusterID       string
 	ClusterIdentity string // What tells it from every other cluster, if it is known.
 	Aggregation     string
+	DataSource      collection.DataSource
 	Resolution      string
 	Limits          collection.Limits
 	Hint            hour.Hint
@@ -67,6 +68,7 @@ func FromEnvironment(getenv func(string) string) (Settings, error) {
 		ClusterID:       owner.ClusterID,
 		ClusterIdentity: owner.Identity,
 		Aggregation:     v.Aggregation(),
+		DataSource:      collection.DataSource(v.Choice("OPENCOST_DATA_SOURCE", string(collection.SourcePrometheus), string(collection.SourceCollector))),
 		ActiveBookFirst: v.Choice("PRICEBOOK_RESOLUTION", "namespace", "active") == "active",
 		Limits:          v.Limits(),
 		Hint:            v.Hint(job),

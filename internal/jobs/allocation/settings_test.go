@@ -24,7 +24,7 @@ func TestFromEnvironment(t *testing.T) {
 		CostJob:     types.NamespacedName{Namespace: "finops", Name: "hourly"},
 		PostgresDSN: "postgres://me:hunter2@db/finops",
 		OpenCostURL: "http://me:hunter2@opencost:9003",
-		ClusterID:   "default", Aggregation: "namespace,pod,container", Resolution: "1m",
+		ClusterID:   "default", Aggregation: "namespace,pod,container", Resolution: "1m", DataSource: "prometheus",
 		Limits: collection.Limits{LookbackHours: 2, BackfillHours: 72, ConfirmAfter: 3 * time.Hour},
 		Hint:   hour.Hint{CronJob: "hourly-cronjob"},
 		Timeouts: Timeouts{

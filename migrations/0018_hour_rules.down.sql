@@ -1,0 +1,1 @@
+ALTER TABLE allocation_hours DROP COLUMN name_matching, DROP COLUMN cpu_average;
