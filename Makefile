@@ -4,7 +4,11 @@ SHELL       := bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 
-export GOFLAGS     ?= -buildvcs=false
+# The harness, the benchmarks and the image build with the same settings, so
+# each dependency is compiled once.
+GOFLAGS            ?= -buildvcs=false
+export GOFLAGS     := -trimpath $(filter-out -trimpath,$(GOFLAGS))
+export CGO_ENABLED ?= $(if $(filter -race,$(GOFLAGS)),1,0)
 export GOTOOLCHAIN ?= local
 export GOWORK      := off
 
@@ -13,12 +17,25 @@ HARNESS := $(OUTPUT)/harness
 LINTER  := $(OUTPUT)/golangci-lint
 
 # The modules with code of our own. Others only pin tools.
-MODULES := . cluster cluster/function cluster/argocd
+MODULES := . cluster cluster/function cluster/argocd cluster/crossplane/pkgtool
 
-# What pkgtool is made of takes minutes to compile, and more to lint. With these
-# flags its tests take what the harness has compiled already.
-PKGTOOL    := cluster/crossplane/pkgtool
-IN_PKGTOOL := cd $(PKGTOOL) && CGO_ENABLED=0 GOFLAGS='-trimpath -buildvcs=false -gcflags=all=-dwarf=false'
+# `make test` skips these and `make conformance` runs them. Only Crossplane cases
+# belong in SLOW_CASES: the check for unused RBAC rules needs all the others.
+SLOW_TESTS      := Test(Conformance[A-Za-z0-9_]*|ServerCrashes|StoppedAtAnyTime|Scarce|Memory|MemoryOfSources|RebuildOnChange|NodeKilled)
+SLOW_PACKAGE    := cluster/tenant
+SLOW_CASES      := package/leave,package/safe-start,package/uninstall,tenant/any-order,tenant/deletions,tenant/disturbances,tenant/life
+SLOW_NODE_CASES := anywhere,tenant/deletions
+
+NODE_CASES := node,package/as-a-pod
+
+# `make lint` runs vet.
+TEST_FLAGS := -vet=off -timeout=30m
+
+# $(call slow_packages,DIRS) prints the packages under DIRS that have SLOW_TESTS.
+slow_packages = grep -rlE --include='*_test.go' '^func $(SLOW_TESTS)\b' $(1) | xargs dirname | sort -u
+
+# $(call on_node,CASES) runs kuttl test cases on a real node, which needs root.
+on_node = if [ "$$(id -u)" = 0 ]; then $(HARNESS) e2e --on=node --suite=$(1); else echo "not root: skipping the node tests; run 'sudo make e2e-node'"; fi
 
 # The linter's cache remembers findings by a file's content with the path it had
 # then: shared between two clones it reports the other clone's files and cannot
@@ -68,20 +85,32 @@ generate: ## Regenerate what is generated: deepcopy and CRDs.
 .PHONY: verify
 verify: generate ## Regenerate and fail if anything differs from what is committed; check module files.
 	@test -z "$$(git status --porcelain -- apis package/crds)" || { git --no-pager diff -- apis package/crds; git status --porcelain -- apis package/crds; echo "generated files are out of date: run 'make generate' and commit"; exit 1; }
-	@for m in $(MODULES) $(PKGTOOL); do (cd $$m && go mod tidy -diff && go mod verify >/dev/null); done
+	@for m in $(MODULES); do (cd $$m && go mod tidy -diff && go mod verify >/dev/null); done
 
 .PHONY: lint
 lint: ## Lint all code, with the import rules of the design.
-	@go build -C cluster/tools/lint -trimpath -gcflags=all=-dwarf=false -ldflags="-s -w" -o $(CURDIR)/$(LINTER) github.com/golangci/golangci-lint/v2/cmd/golangci-lint
+	@go build -C cluster/tools/lint -ldflags="-s -w" -o $(CURDIR)/$(LINTER) github.com/golangci/golangci-lint/v2/cmd/golangci-lint
 	@for m in $(MODULES); do (cd $$m && $(CURDIR)/$(LINTER) run --allow-parallel-runners --config $(CURDIR)/.golangci.yml ./...); done
+	@$(LINTER) fmt --diff cluster/tools/cmd # Type-checking kubebox would compile Kubernetes.
 
 .PHONY: test
-test: harness ## Run every test: unit, API server, PostgreSQL, and the kuttl stories; as root also those of the node.
-	@$(HARNESS) with --assets --postgres -- go test ./...
-	@for m in $(filter-out .,$(MODULES)); do go test -C $$m -count=1 -timeout=30m ./...; done # Old results do not count: they read examples and stories, which Go does not see from there.
-	@$(IN_PKGTOOL) go test ./...
-	@$(HARNESS) e2e --on=controlplane
-	@if [ "$$(id -u)" = 0 ]; then $(MAKE) --no-print-directory e2e-node; else echo "not root: the stories of the node are left out, run 'sudo make e2e-node'"; fi
+test: harness ## Run the unit, API server, PostgreSQL and kuttl tests; as root also on a real node.
+	@$(HARNESS) with --assets --postgres -- go test $(TEST_FLAGS) -skip='^$(SLOW_TESTS)$$' ./...
+	@# -count=1: these tests read files outside their module, which the test cache does not track.
+	@for m in $(filter-out .,$(MODULES)); do packages=$$(go list -C $$m ./... | grep -v '/$(SLOW_PACKAGE)$$'); \
+		go test -C $$m $(TEST_FLAGS) -count=1 -skip='^$(SLOW_TESTS)$$' $$packages; done
+	@$(HARNESS) e2e --on=controlplane --skip=$(SLOW_CASES)
+	@$(call on_node,$(NODE_CASES))
+
+.PHONY: conformance
+conformance: harness ## Run the slow tests that make test skips (CORPUS=dir of third-party files; no test reads it yet).
+	@test -z "$${CORPUS:-}" || test -d "$$CORPUS" || { echo "CORPUS=$$CORPUS is not a directory" >&2; exit 1; }
+	@CORPUS=$${CORPUS:+$$(realpath -- "$$CORPUS")} $(HARNESS) with --assets --postgres -- \
+		go test $(TEST_FLAGS) -count=1 -run='^$(SLOW_TESTS)$$' $$($(call slow_packages,--exclude-dir=cluster --exclude-dir=$(OUTPUT) --exclude-dir='.?*' .))
+	@$(call slow_packages,cluster) | while read -r p; do go test -C $$p $(TEST_FLAGS) -count=1 -run='^$(SLOW_TESTS)$$' .; done
+	@go test -C $(SLOW_PACKAGE) $(TEST_FLAGS) -count=1 .
+	@$(HARNESS) e2e --on=controlplane --suite=$(SLOW_CASES)
+	@$(call on_node,$(SLOW_NODE_CASES))
 
 .PHONY: test-fast
 test-fast: ## Run the tests that need no server, for the inner loop.
@@ -92,7 +121,7 @@ e2e: harness ## Run the kuttl stories (SUITE=name, ON=controlplane|node|named, S
 	@$(HARNESS) e2e $(if $(ON),--on=$(ON)) $(if $(STORIES),--stories=$(STORIES)) $(if $(SUITE),--suite=$(SUITE))
 
 .PHONY: e2e-node
-e2e-node: SUITE ?= node,anywhere,package/as-a-pod,tenant/deletions
+e2e-node: SUITE ?= $(NODE_CASES),$(SLOW_NODE_CASES)
 e2e-node: harness ## Run the stories of pods on a real node, and some of the others there (as root; SUITE=name).
 	@$(HARNESS) e2e --on=node --suite=$(SUITE)
 

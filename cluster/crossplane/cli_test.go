@@ -120,9 +120,9 @@ func composed(t *testing.T, root, name string) string {
 	return subscriptions
 }
 
-// TestCommandLine pushes the package by Crossplane's command line, and has it
+// TestConformanceCLI pushes the package by Crossplane's command line, and has it
 // validate every example against what it has pushed, and what a Tenant becomes.
-func TestCommandLine(t *testing.T) {
+func TestConformanceCLI(t *testing.T) {
 	root, err := toolbox.ProjectRoot(".")
 	if err != nil {
 		t.Fatal(err)

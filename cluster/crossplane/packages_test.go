@@ -39,8 +39,7 @@ func providerImage(t *testing.T, root string) string {
 	return file
 }
 
-// TestPackage builds the package twice by our own tool and once by Crossplane's
-// command line: all three are one, and what is in it is what the project has.
+// TestPackage checks that the package is reproducible and has the right contents.
 func TestPackage(t *testing.T) {
 	root, err := toolbox.ProjectRoot(".")
 	if err != nil {
@@ -60,20 +59,7 @@ func TestPackage(t *testing.T) {
 		t.Errorf("the same package twice has digests %q", digests)
 	}
 
-	cli, err := toolbox.CrossplaneCLI(t.Context(), root, t.Output())
-	if err != nil {
-		t.Fatal(err)
-	}
-	official := filepath.Join(dir, "official.xpkg")
-	if _, err := output(process.Command(t.Context(), cli.Path("crossplane"), "xpkg", "build", "--package-root="+filepath.Join(root, "package"),
-		"--ignore="+notInPackage, "--examples-root="+filepath.Join(dir, "none"), "--embed-runtime-image-tarball="+runs, "--package-file="+official)); err != nil {
-		t.Fatalf("Crossplane's command line does not take the package: %v", err)
-	}
-	ours, theirs := load(t, first), load(t, official)
-	if diff := cmp.Diff(digest(t, theirs), digest(t, ours)); diff != "" {
-		t.Errorf("digest: -Crossplane's command line, +ours:\n%s", diff)
-	}
-
+	ours := load(t, first)
 	config, err := ours.ConfigFile()
 	if err != nil {
 		t.Fatal(err)
@@ -86,6 +72,32 @@ func TestPackage(t *testing.T) {
 		t.Fatal(err)
 	}
 	checkContents(t, root, readPackage(t, layers[len(layers)-1]))
+}
+
+// TestConformancePackage checks that pkgtool and the Crossplane CLI build the same package.
+func TestConformancePackage(t *testing.T) {
+	root, err := toolbox.ProjectRoot(".")
+	if err != nil {
+		t.Fatal(err)
+	}
+	runs, dir := providerImage(t, root), t.TempDir()
+	built := filepath.Join(dir, "pkgtool.xpkg")
+	if _, err := BuildProvider(t.Context(), root, runs, built, t.Output()); err != nil {
+		t.Fatal(err)
+	}
+	cli, err := toolbox.CrossplaneCLI(t.Context(), root, t.Output())
+	if err != nil {
+		t.Fatal(err)
+	}
+	official := filepath.Join(dir, "official.xpkg")
+	if _, err := output(process.Command(t.Context(), cli.Path("crossplane"), "xpkg", "build", "--package-root="+filepath.Join(root, "package"),
+		"--ignore="+notInPackage, "--examples-root="+filepath.Join(dir, "none"), "--embed-runtime-image-tarball="+runs, "--package-file="+official)); err != nil {
+		t.Fatalf("Crossplane's command line does not take the package: %v", err)
+	}
+	ours, theirs := load(t, built), load(t, official)
+	if diff := cmp.Diff(digest(t, theirs), digest(t, ours)); diff != "" {
+		t.Errorf("digest: -Crossplane's command line, +ours:\n%s", diff)
+	}
 }
 
 // checkContents looks for every definition and for what the package says of

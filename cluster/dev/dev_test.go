@@ -18,7 +18,7 @@ import (
 
 // Somebody works on a copy of the project: what he saves runs, what he breaks
 // does not replace what runs, and when he leaves everything is gone.
-func TestRun(t *testing.T) {
+func TestRebuildOnChange(t *testing.T) {
 	root := projectCopy(t)
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()

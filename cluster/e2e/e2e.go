@@ -41,6 +41,7 @@ type Options struct {
 	On       string // One of Places.
 	Stories  string // Folder of suites; empty: the project's own.
 	Selected string // A suite or a story; empty: all that suit the place.
+	Skipped  string // Comma-separated suites or test cases to leave out.
 	Parallel int    // How many stories at once; each has a cluster of its own.
 	Image    Image  // Of the product, where pods run.
 	Out      io.Writer
@@ -67,6 +68,10 @@ type run struct {
 	dir, harness, binary string
 
 	asked asked
+
+	// partialAudit is set if a skipped test case would have added to asked, so
+	// that an unused RBAC rule proves nothing.
+	partialAudit bool
 }
 
 // Run runs the stories and fails if one of them does. What a failed one has
@@ -77,11 +82,14 @@ func Run(ctx context.Context, o Options) error {
 	if err != nil {
 		return err
 	}
+	if stories, err = r.skip(stories); err != nil {
+		return err
+	}
 	if err := r.prepare(ctx); err != nil {
 		return err
 	}
 	failed := r.all(ctx, stories)
-	if failed == nil && r.complete() {
+	if failed == nil && r.complete() && !r.partialAudit {
 		failed = r.asked.unused()
 	}
 	switch {
@@ -113,6 +121,10 @@ func (r *run) prepare(ctx context.Context) (err error) {
 	}
 	if r.harness, err = os.Executable(); err != nil {
 		return fmt.Errorf("cannot find the harness's own program: %w", err)
+	}
+	// Test cases in their own network namespace cannot download anything.
+	if _, err := toolbox.Open(ctx, r.Root, r.Out, toolbox.Kuttl...); err != nil {
+		return err
 	}
 	r.binary, err = product.Build(ctx, r.Root, r.dir, r.Out)
 	return err

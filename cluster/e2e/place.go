@@ -101,6 +101,34 @@ func (r *run) choose() ([]story, error) {
 	return chosen, nil
 }
 
+// skip removes the test cases that Skipped names. An unknown name is an error.
+func (r *run) skip(chosen []story) ([]story, error) {
+	if r.Skipped == "" {
+		return chosen, nil
+	}
+	skipped, err := findIn(r.folder(), r.Skipped)
+	if err != nil {
+		return nil, fmt.Errorf("invalid --skip: %w", err)
+	}
+	var kept []story
+	for _, s := range chosen {
+		if !slices.Contains(skipped, s) {
+			kept = append(kept, s)
+			continue
+		}
+		w, err := worldOf(r.Root, s)
+		if err != nil {
+			return nil, err
+		}
+		// Crossplane cases run in another process and do not add to r.asked.
+		r.partialAudit = r.partialAudit || !w.Crossplane
+	}
+	if len(kept) == 0 {
+		return nil, fmt.Errorf("--skip=%s leaves no test case to run", r.Skipped)
+	}
+	return kept, nil
+}
+
 // longestFirst puts those that wait for minutes to pass before those that do not.
 func longestFirst(stories []story) {
 	rank := func(s story) int {

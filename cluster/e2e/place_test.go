@@ -94,6 +94,41 @@ func TestChoose(t *testing.T) {
 	}
 }
 
+func TestSkip(t *testing.T) {
+	root, err := toolbox.ProjectRoot(".")
+	if err != nil {
+		t.Fatal(err)
+	}
+	bill, life := story{suite: "finops", name: "first-bill"}, story{suite: "tenant", name: "life"}
+	cases := map[string]struct {
+		skipped      string
+		want         []story
+		partialAudit bool
+		err          string
+	}{
+		"Nothing":        {want: []story{bill, life}},
+		"CrossplaneCase": {skipped: "tenant/life", want: []story{bill}},
+		"PlainSuite":     {skipped: "finops", want: []story{life}, partialAudit: true},
+		"Everything":     {skipped: "finops,tenant", partialAudit: true, err: "leaves no test case"},
+		"UnknownName":    {skipped: "tenant/life,typo", err: `"typo"`},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			r := run{Options: Options{Root: root, Skipped: tc.skipped}}
+			got, err := r.skip([]story{bill, life})
+			if (err == nil) != (tc.err == "") || err != nil && !strings.Contains(err.Error(), tc.err) {
+				t.Fatalf("got error %v, want %q", err, tc.err)
+			}
+			if diff := cmp.Diff(list(tc.want), list(got)); diff != "" {
+				t.Errorf("-want, +got:\n%s", diff)
+			}
+			if r.partialAudit != tc.partialAudit {
+				t.Errorf("partialAudit is %t, want %t", r.partialAudit, tc.partialAudit)
+			}
+		})
+	}
+}
+
 // TestGuide holds what the guide says of a user's cluster against the stories.
 func TestGuide(t *testing.T) {
 	root, err := toolbox.ProjectRoot(".")

@@ -37,6 +37,9 @@ type world struct {
 	// Crossplane's command line, as CROSSPLANE.
 	Functions bool `json:"functions"`
 
+	// WithoutCLI leaves CROSSPLANE unset, which saves building the CLI.
+	WithoutCLI bool `json:"withoutCLI"`
+
 	// Pods says that the story can be told on a node too, where Crossplane makes a
 	// Deployment of the package, or there only; see alsoAsPods.
 	Pods string `json:"pods"`
@@ -125,7 +128,7 @@ func (w world) startCrossplane(ctx context.Context, root, dir string, into *inst
 
 // variables are what the steps of a story of this world have beside the others.
 func (w world) variables(ctx context.Context, root string, out io.Writer) ([]string, error) {
-	if !w.Functions {
+	if !w.Functions || w.WithoutCLI {
 		return nil, nil
 	}
 	cli, err := toolbox.CrossplaneCLI(ctx, root, out)
@@ -137,7 +140,7 @@ func (w world) build(ctx context.Context, root string, out io.Writer) error {
 	if _, err := crossplane.FindTools(ctx, root, out); err != nil || !w.Functions {
 		return err
 	}
-	if _, err := toolbox.Function(ctx, root, out); err != nil {
+	if _, err := toolbox.Function(ctx, root, out); err != nil || w.WithoutCLI {
 		return err
 	}
 	_, err := toolbox.CrossplaneCLI(ctx, root, out)

@@ -27,6 +27,7 @@ are kept, and its folder is named.`,
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
 		on := flags.String("on", "", "`place` to tell them in: controlplane, node or named (default named, if a cluster is, else controlplane)")
 		selected := flags.String("suite", "", "run these `suites or stories` only, such as finops, first-bill or finops/first-bill, parted by commas")
+		skipped := flags.String("skip", "", "leave out these comma-separated `suites or test cases`")
 		stories := flags.String("stories", "", "tell the stories of this `folder` of suites instead of those of the project")
 		parallel := flags.Int("parallel", 0, "run so many `stories` at once (default one for each CPU, at most 4; on the node 3; in a cluster of yours 1)")
 		return func(ctx context.Context, _ []string) error {
@@ -36,7 +37,7 @@ are kept, and its folder is named.`,
 			if err != nil {
 				return err
 			}
-			o := e2e.Options{Root: root, On: *on, Stories: *stories, Selected: *selected, Parallel: *parallel, Out: os.Stdout}
+			o := e2e.Options{Root: root, On: *on, Stories: *stories, Selected: *selected, Skipped: *skipped, Parallel: *parallel, Out: os.Stdout}
 			if o.On == "" {
 				o.On = e2e.OnControlPlane
 				if os.Getenv(testbed.KubeconfigVariable) != "" {

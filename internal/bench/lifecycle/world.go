@@ -64,7 +64,9 @@ func newWorld(ctx context.Context, env *bench.Env) (w *world, err error) {
 		return w, fmt.Errorf("cannot make a folder: %w", err)
 	}
 	w.binary = filepath.Join(w.dir, "provider-finops")
-	if out, err := exec.CommandContext(ctx, "go", "build", "-o", w.binary, "./cmd/provider").CombinedOutput(); err != nil { //nolint:gosec // A path of our own.
+	build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags=-s -w", "-o", w.binary, "./cmd/provider") //nolint:gosec // A path of our own.
+	build.Env = append(os.Environ(), "CGO_ENABLED=0")
+	if out, err := build.CombinedOutput(); err != nil {
 		return w, fmt.Errorf("cannot build the product: %w: %s", err, out)
 	}
 	if err := w.startServer(); err != nil {
