@@ -25,6 +25,9 @@ type schemaState struct {
 	HasVersions bool   // Our version table is there.
 	Taken       string // The first table of ours that is there.
 
+	// Elsewhere lists the other schemas with a version table, if no schema is configured.
+	Elsewhere []string
+
 	Version uint `db:"-"`
 	Dirty   bool `db:"-"`
 }
@@ -61,6 +64,10 @@ func readState(ctx context.Context, db DB, schema string) (schemaState, error) {
 // settled says that there is nothing to do, or why nothing may be done.
 func (s schemaState) settled(latest uint, newer bool) (bool, error) {
 	switch {
+	case !s.HasVersions && len(s.Elsewhere) > 0:
+		return false, fmt.Errorf("cannot create the tables in schema %q, the first in the search path: they already exist in %q, "+
+			"and a second copy would charge every hour again; set FINOPS_DB_SCHEMA to the existing schema, or to %q for a separate installation",
+			s.Home, s.Elsewhere, s.Home)
 	case s.HasSchema && !s.HasVersions && s.Taken != "":
 		return false, fmt.Errorf("cannot use schema %q: it holds a table %q that another installation made; "+
 			"set FINOPS_DB_SCHEMA to keep our tables in a schema of their own", s.Home, s.Taken)

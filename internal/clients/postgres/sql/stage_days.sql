@@ -1,2 +1,16 @@
 -- What the hours of a transaction add to their days and take from them. It is gone with the transaction.
-CREATE TEMPORARY TABLE IF NOT EXISTS moved_days (LIKE allocation_days) ON COMMIT DROP;
+-- The columns are listed because an administrator may have added others to allocation_days.
+CREATE TEMPORARY TABLE IF NOT EXISTS moved_days (
+    day               DATE NOT NULL,
+    row_count         BIGINT NOT NULL,
+    cluster_id        TEXT COLLATE "C" NOT NULL,
+    aggregation       TEXT COLLATE "C" NOT NULL,
+    namespace         TEXT COLLATE "C" NOT NULL,
+    controller_kind   TEXT COLLATE "C" NOT NULL,
+    controller        TEXT COLLATE "C" NOT NULL,
+    cpu_core_seconds  NUMERIC NOT NULL,
+    gpu_seconds       NUMERIC NOT NULL,
+    ram_byte_seconds  NUMERIC NOT NULL,
+    pv_byte_hours     NUMERIC NOT NULL,
+    network_bytes     NUMERIC NOT NULL
+) ON COMMIT DROP;
