@@ -43,6 +43,9 @@ var good = map[string]record{
 		"cpu_core_usage_avg": 0.5, "ram_bytes_usage_avg": 1, "gpu_count": 0, "gpu_usage_avg": 0, "pv_byte_hours": 0,
 		"network_transfer_bytes": 0, "network_receive_bytes": 0,
 	},
+	"subscription_restores": {
+		"cluster_id": "default", "uid": "00000000-0000-4000-8000-0000000000ff", "original_uid": uid, "restored_at": "2026-11-10T10:00:00Z",
+	},
 	"cluster_ids":        {"cluster_id": "elsewhere", "identity": uid},
 	"current_pricebooks": {"pricebook_id": 1, "since": "2026-11-10T10:00:00Z", "uid": uid, "cluster_id": "default"},
 	"allocation_hours": {
@@ -133,6 +136,7 @@ var refusals = map[string][]refusal{
 		{"", "offerings", record{"id": 0}},
 		{"", "subscriptions", record{"id": -1}},
 	},
+	"restored_uid_is_new": {{"A record cannot continue itself.", "subscription_restores", record{"uid": uid}}},
 	"cluster_is_named": {
 		{"Rows of no cluster are nobody's.", "pricebooks", record{"cluster_id": ""}},
 		{"", "provider_allocations", record{"cluster_id": "", "pricebook_id": nil, "currency": nil}},
@@ -144,6 +148,7 @@ var refusals = map[string][]refusal{
 		{"", "subscription_charges", record{"cluster_id": ""}},
 		{"", "subscription_watermarks", record{"cluster_id": ""}},
 		{"", "cluster_ids", record{"cluster_id": ""}},
+		{"", "subscription_restores", record{"cluster_id": ""}},
 	},
 	"cluster_is_known": {{"Nobody is no owner.", "cluster_ids", record{"identity": ""}}},
 	"aggregation_is_named": {

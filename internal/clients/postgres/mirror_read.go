@@ -52,6 +52,8 @@ type LatestSubscription struct {
 	Namespace         string
 	Name              string
 	ContentHash       string
+	OfferingNamespace string
+	OfferingName      string
 	OfferingUID       string
 	ParentNamespace   string
 	ParentName        string
@@ -64,6 +66,13 @@ type LatestSubscription struct {
 	// descends from it, and its own reference completes the chain (OPEN-SUB-5,
 	// BETTER-SUB-4).
 	DeletedAt *time.Time
+
+	// RestoredUID is the uid of the object that continues this record, and
+	// RestoredAt when the two were linked. RestoreCompleted says that every gate
+	// has passed since.
+	RestoredUID      string
+	RestoredAt       *time.Time
+	RestoreCompleted bool
 }
 
 // LatestSubscriptions returns the newest row of every living Subscription of a

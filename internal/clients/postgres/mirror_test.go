@@ -307,7 +307,7 @@ func TestSubscriptionsMirror(t *testing.T) {
 	row := func(id int64, uid, name, parentUID, parent string) postgres.LatestSubscription {
 		l := postgres.LatestSubscription{
 			ID: id, UID: uid, Namespace: "team-a", Name: name, ContentHash: stored[id-1].ContentHash, OfferingUID: uidD,
-			CompatibilityRoot: uidA, ActivatedAt: &activated,
+			OfferingNamespace: "catalog", OfferingName: "base", CompatibilityRoot: uidA, ActivatedAt: &activated,
 		}
 		if parent != "" {
 			l.ParentUID, l.ParentNamespace, l.ParentName = parentUID, "team-a", parent

@@ -2,10 +2,15 @@
 -- gone to another, and who takes that one for the parent invents a family.
 WITH RECURSIVE newest AS MATERIALIZED (
     SELECT DISTINCT ON (uid) id, uid, namespace, name, content_hash, offering_uid, parent_namespace, parent_name,
-           parent_uid, compatibility_root, activated_at, deactivated_at, deleted_at
+           parent_uid, compatibility_root, activated_at, deactivated_at, deleted_at, offering_namespace, offering_name
       FROM subscriptions
      WHERE cluster_id = @cluster_id
      ORDER BY uid, id DESC
+), restored AS (
+    SELECT DISTINCT ON (original_uid) original_uid, uid, restored_at, completed_at
+      FROM subscription_restores
+     WHERE cluster_id = @cluster_id
+     ORDER BY original_uid, id DESC
 ), needed AS (
     SELECT id, parent_uid, parent_namespace, parent_name
       FROM newest
@@ -22,6 +27,8 @@ SELECT newest.id,
        newest.namespace,
        newest.name,
        newest.content_hash,
+       newest.offering_namespace,
+       newest.offering_name,
        coalesce(newest.offering_uid::text, '') AS offering_uid,
        coalesce(newest.parent_namespace, '')   AS parent_namespace,
        coalesce(newest.parent_name, '')        AS parent_name,
@@ -29,7 +36,11 @@ SELECT newest.id,
        coalesce(newest.compatibility_root, '') AS compatibility_root,
        newest.activated_at,
        newest.deactivated_at,
-       newest.deleted_at
+       newest.deleted_at,
+       coalesce(restored.uid::text, '')        AS restored_uid,
+       restored.restored_at,
+       restored.completed_at IS NOT NULL       AS restore_completed
   FROM newest
   JOIN needed USING (id)
+  LEFT JOIN restored ON restored.original_uid = newest.uid
  ORDER BY newest.uid;

@@ -1,0 +1,157 @@
+package postgres
+
+import (
+	"context"
+	_ "embed"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+)
+
+var (
+	//go:embed sql/match_restores.sql
+	matchRestoresSQL string
+
+	//go:embed sql/add_restores.sql
+	addRestoresSQL string
+
+	//go:embed sql/complete_restores.sql
+	completeRestoresSQL string
+)
+
+// A RestoreCandidate is a Subscription object that has no activated version under
+// its own uid. The times come from its status. Zero values mean absent.
+type RestoreCandidate struct {
+	UID               string    `json:"uid"`
+	Namespace         string    `json:"namespace"`
+	Name              string    `json:"name"`
+	OfferingNamespace string    `json:"offering_namespace"`
+	OfferingName      string    `json:"offering_name"`
+	ParentNamespace   string    `json:"parent_namespace"`
+	ParentName        string    `json:"parent_name"`
+	ActivatedAt       time.Time `json:"activated_at,omitzero"`
+	DeactivatedAt     time.Time `json:"deactivated_at,omitzero"`
+}
+
+// AdoptSubscriptions links each candidate that was restored under a new uid to the
+// record it continues, and returns the newest version of those records by the
+// candidate's uid. A record matches if it has the same name, Offering and parent,
+// and either has no deactivation or has the candidate's activation time.
+//
+// It is idempotent. If there is no new link it costs one read-only statement, and
+// none without candidates.
+func AdoptSubscriptions(
+	ctx context.Context, pool *pgxpool.Pool, clusterID string, at time.Time, candidates []RestoreCandidate,
+) (map[string]LatestSubscription, error) {
+	matches, err := matchRestores(ctx, pool, clusterID, candidates)
+	if err == nil && slices.ContainsFunc(matches, func(m LatestSubscription) bool { return m.RestoredAt == nil }) {
+		// Read committed, so that the second match sees what the lock's previous holder wrote.
+		err = pgx.BeginTxFunc(ctx, pool, pgx.TxOptions{IsoLevel: pgx.ReadCommitted}, func(tx pgx.Tx) error {
+			matches, err = addRestores(ctx, tx, clusterID, at, candidates)
+			return err
+		})
+	}
+	if err != nil {
+		return nil, fmt.Errorf("cannot check whether %d subscriptions were restored: %w", len(candidates), err)
+	}
+	adopted := make(map[string]LatestSubscription, len(matches))
+	for i := range matches {
+		adopted[matches[i].RestoredUID] = matches[i]
+	}
+	return adopted, nil
+}
+
+func matchRestores(ctx context.Context, db DB, clusterID string, candidates []RestoreCandidate) ([]LatestSubscription, error) {
+	if len(candidates) == 0 {
+		return nil, nil
+	}
+	document, err := json.Marshal(candidates)
+	if err != nil {
+		return nil, err
+	}
+	if document, err = storable(document); err != nil {
+		return nil, err
+	}
+	rows, err := db.Query(ctx, matchRestoresSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "candidates": document})
+	if err != nil {
+		return nil, err
+	}
+	return pgx.CollectRows(rows, pgx.RowToStructByName[LatestSubscription])
+}
+
+// addRestores matches the candidates under the lock and stores the new links.
+func addRestores(ctx context.Context, tx DB, clusterID string, at time.Time, candidates []RestoreCandidate) ([]LatestSubscription, error) {
+	if err := LockRestores(ctx, tx, clusterID); err != nil {
+		return nil, err
+	}
+	matches, err := matchRestores(ctx, tx, clusterID, candidates)
+	if err != nil {
+		return nil, err
+	}
+	activatedAt := make(map[string]*time.Time, len(candidates))
+	for i := range candidates {
+		activatedAt[candidates[i].UID] = instant(candidates[i].ActivatedAt)
+	}
+	var uids, originals []string
+	var activations []*time.Time
+	for i := range matches {
+		if m := &matches[i]; m.RestoredAt == nil {
+			m.RestoredAt = &at
+			uids, originals = append(uids, m.RestoredUID), append(originals, m.UID)
+			activations = append(activations, activatedAt[m.RestoredUID])
+		}
+	}
+	if _, err := tx.Exec(ctx, addRestoresSQL, pgx.StrictNamedArgs{
+		"cluster_id": clusterID, "restored_at": at, "uids": uids, "original_uids": originals, "activated_ats": activations,
+	}); err != nil {
+		return nil, err
+	}
+	// An object may have been recorded as pending before its status was restored.
+	_, err = MarkSubscriptionsDeleted(ctx, tx, clusterID, at, uids...)
+	return matches, err
+}
+
+// LockRestores blocks new links in the cluster until the transaction ends. Take it
+// before deactivating a record whose object is missing, and check
+// subscription_restores in a later statement.
+func LockRestores(ctx context.Context, tx DB, clusterID string) error {
+	work, scope := LockKey{Work: "subscription-restore", Scope: clusterID}.numbers()
+	if _, err := tx.Exec(ctx, "SELECT pg_advisory_xact_lock($1, $2)", work, scope); err != nil {
+		return fmt.Errorf("cannot take the subscription-restore lock: %w", err)
+	}
+	return nil
+}
+
+// CompleteRestores records that the restored objects with these uids no longer
+// wait for other objects. An earlier completion time is kept.
+func CompleteRestores(ctx context.Context, db DB, clusterID string, at time.Time, uids ...string) error {
+	if _, err := db.Exec(ctx, completeRestoresSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "completed_at": at, "uids": uids}); err != nil {
+		return fmt.Errorf("cannot complete the restore of %d subscriptions: %w", len(uids), err)
+	}
+	return nil
+}
+
+// OriginalUID returns the uid under which a restored Subscription is billed. Any
+// other text is returned unchanged.
+func OriginalUID(ctx context.Context, db DB, clusterID, uid string) (string, error) {
+	if uid == "" {
+		return "", nil
+	}
+	var original string
+	rows, err := db.Query(ctx, "SELECT original_uid::text FROM subscription_restores WHERE cluster_id = $1 AND uid::text = lower($2)", clusterID, uid)
+	if err == nil {
+		original, err = pgx.CollectExactlyOneRow(rows, pgx.RowTo[string])
+	}
+	if errors.Is(err, pgx.ErrNoRows) {
+		return uid, nil
+	}
+	if err != nil {
+		return "", fmt.Errorf("cannot check whether subscription %q was restored: %w", uid, err)
+	}
+	return original, nil
+}
