@@ -167,6 +167,10 @@ const (
 	// and its object was restored from a copy of before.
 	ReasonEndRecorded = "EndRecorded"
 
+	// ReasonRestoreIncomplete on Ready: the Subscription was restored from a backup
+	// and is billed, but an object that it depends on is missing or not ready.
+	ReasonRestoreIncomplete = "RestoreIncomplete"
+
 	// ReasonMarkedForDeletion on Active: somebody deleted the Subscription.
 	ReasonMarkedForDeletion = "MarkedForDeletion"
 
