@@ -157,7 +157,8 @@ func quantity(meterName string, a allocation, s subscription, hour time.Time) (*
 	hours, share := big.NewRat(billable, 3600), big.NewRat(billable, ran)
 	switch meterName {
 	case cpuMeter:
-		return hours.Mul(hours, amount(a.CPUCoreUsageAverage)), nil
+		// Prometheus averages over the whole hour, so the value is already in core-hours.
+		return share.Mul(share, amount(a.CPUCoreUsageAverage)), nil
 	case ramMeter:
 		return gib(hours.Mul(hours, amount(a.RAMByteUsageAverage))), nil
 	case volumeMeter:

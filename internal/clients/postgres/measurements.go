@@ -10,6 +10,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgtype"
+
+	"github.com/provider-finops/provider-finops/internal/finops/collection"
 )
 
 //go:embed sql/measurements.sql
@@ -24,7 +26,8 @@ type Measurement struct {
 	ControllerKind string
 	Start, End     time.Time
 	Final          bool
-	PricebookID    int64 // Zero if it has none.
+	PricebookID    int64            // Zero if it has none.
+	Rules          collection.Rules // Of its hour.
 
 	Cores        *big.Rat // On average, like the next two.
 	GPUs         *big.Rat
@@ -43,6 +46,8 @@ type measurementRow struct {
 	AllocEnd         time.Time
 	IsFinalized      bool
 	PricebookID      int64
+	CPUOverWindow    bool
+	NameMatching     collection.NameMatching
 	CPUCoreUsageAvg  pgtype.Numeric `db:"cpu_core_usage_avg"`
 	GPUUsageAvg      pgtype.Numeric `db:"gpu_usage_avg"`
 	RAMBytesUsageAvg pgtype.Numeric `db:"ram_bytes_usage_avg"`
@@ -82,6 +87,7 @@ func (r measurementRow) measurement() Measurement {
 	return Measurement{
 		Namespace: r.Namespace, Name: r.Name, Pod: r.Pod, Controller: r.Controller, ControllerKind: r.ControllerKind,
 		Start: r.AllocStart, End: r.AllocEnd, Final: r.IsFinalized, PricebookID: r.PricebookID,
+		Rules: collection.Rules{CPUOverWindow: r.CPUOverWindow, Matching: r.NameMatching},
 		Cores: exact(r.CPUCoreUsageAvg), GPUs: exact(r.GPUUsageAvg), Bytes: exact(r.RAMBytesUsageAvg),
 		PVByteHours: exact(r.PVByteHours), NetworkBytes: exact(r.NetworkBytes),
 	}

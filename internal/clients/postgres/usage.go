@@ -23,6 +23,9 @@ var (
 	//go:embed sql/add_usage_sources.sql
 	addUsageSourcesSQL string
 
+	//go:embed sql/usage_matches.sql
+	usageMatchesSQL string
+
 	//go:embed sql/usage.sql
 	usageSQL string
 )
@@ -141,7 +144,7 @@ type usageRow struct {
 // until the sequence has ended.
 func ReadUsage(ctx context.Context, db DB, q UsageQuery) iter.Seq2[Usage, error] {
 	return func(yield func(Usage, error) bool) {
-		rows, err := db.Query(ctx, usageSQL, pgx.StrictNamedArgs{
+		rows, err := db.Query(ctx, usageMatchesSQL+usageSQL, pgx.StrictNamedArgs{
 			"cluster_id": q.ClusterID, "aggregation": q.Aggregation, "first_hour": q.First, "end_hour": q.End,
 			"count_first": q.Count.First, "count_end": q.Count.End,
 		})
@@ -168,12 +171,16 @@ func ReadUsage(ctx context.Context, db DB, q UsageQuery) iter.Seq2[Usage, error]
 }
 
 func (r usageRow) usage() Usage {
+	coreSeconds := exact(r.CoreSeconds)
+	if r.ShareSeconds != 1 { // NUMERIC division would round.
+		coreSeconds.Quo(coreSeconds, new(big.Rat).SetInt64(r.ShareSeconds))
+	}
 	return Usage{
 		Subject:      int(r.Subscription),
 		Hour:         r.Hour,
 		PricebookID:  r.PricebookID,
 		ShareSeconds: r.ShareSeconds,
-		CoreSeconds:  exact(r.CoreSeconds),
+		CoreSeconds:  coreSeconds,
 		GPUSeconds:   exact(r.GPUSeconds),
 		ByteSeconds:  exact(r.ByteSeconds),
 		PVByteHours:  exact(r.PVByteHours),

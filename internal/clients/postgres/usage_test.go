@@ -14,6 +14,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/finops/collection"
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/reference"
 )
@@ -177,7 +178,11 @@ func (l ledger) walk(t *testing.T, p place, sub reference.Subscription, rows []r
 		share := big.NewRat(end-start, row.End.Unix()-row.Start.Unix())
 		times := func(text string, factor *big.Rat) *big.Rat { return new(big.Rat).Mul(number(t, text), factor) }
 		network := new(big.Rat).Add(times(row.Sent, share), times(row.Received, share))
-		l.at(p).add(times(row.CPU, span), times(row.GPU, span), times(row.RAM, span), times(row.PVByteHours, share), network)
+		cores := times(row.CPU, span)
+		if row.CPUOverWindow {
+			cores.Mul(times(row.CPU, share), big.NewRat(3600, 1))
+		}
+		l.at(p).add(cores, times(row.GPU, span), times(row.RAM, span), times(row.PVByteHours, share), network)
 	}
 }
 
@@ -203,7 +208,11 @@ func (l ledger) count(t *testing.T, hour time.Time, rows []reference.Allocation,
 		span := new(big.Rat).SetInt64(row.End.Unix() - row.Start.Unix())
 		times := func(text string) *big.Rat { return new(big.Rat).Mul(number(t, text), span) }
 		network := new(big.Rat).Add(number(t, row.Sent), number(t, row.Received))
-		l.at(p).add(times(row.CPU), times(row.GPU), times(row.RAM), number(t, row.PVByteHours), network)
+		cores := times(row.CPU)
+		if row.CPUOverWindow {
+			cores.Mul(number(t, row.CPU), big.NewRat(3600, 1))
+		}
+		l.at(p).add(cores, times(row.GPU), times(row.RAM), number(t, row.PVByteHours), network)
 	}
 }
 
@@ -247,6 +256,9 @@ func TestUsageAgreesWithTheRules(t *testing.T) {
 		hour := midday.Add(time.Duration(n) * time.Hour)
 		measured[hour] = withNobodys(reference.RandomRows(r, hour, books, 150))
 		plantRows(t, db.Pool, hour, measured[hour], ids)
+		if n > 0 { // The first hour has no ledger entry.
+			recordRules(t, db.Pool, hour, measured[hour], collection.Rules{CPUOverWindow: n != 2, Matching: collection.MatchOpenCost})
+		}
 	}
 
 	subjects := make([]postgres.UsageSubject, 0, 400)

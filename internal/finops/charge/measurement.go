@@ -21,6 +21,10 @@ type Measurement struct {
 
 	Cores, GPUs, Bytes        *big.Rat // Averages.
 	PVByteHours, NetworkBytes *big.Rat // Totals.
+
+	// CPUOverWindow is true if Cores is averaged over the whole hour instead. It is
+	// then the total in core-hours.
+	CPUOverWindow bool
 }
 
 // Billable is how many seconds of a row lie in its hour and in the life, and how
@@ -77,9 +81,13 @@ func (b Bill) Line(m Measurement, window time.Time, meter Meter, books Books) (L
 func (m Measurement) over(span, whole int64) Usage {
 	seconds := new(big.Rat).SetInt64(span)
 	times := func(q *big.Rat) *big.Rat { return new(big.Rat).Mul(q, seconds) }
+	coreSeconds := times(m.Cores)
+	if m.CPUOverWindow {
+		coreSeconds.Mul(coreSeconds, big.NewRat(secondsPerHour, whole))
+	}
 	return Usage{
 		BookID: m.BookID, ShareSeconds: whole,
-		CoreSeconds: times(m.Cores), GPUSeconds: times(m.GPUs), ByteSeconds: times(m.Bytes),
+		CoreSeconds: coreSeconds, GPUSeconds: times(m.GPUs), ByteSeconds: times(m.Bytes),
 		PVByteHours: times(m.PVByteHours), NetworkBytes: times(m.NetworkBytes),
 	}
 }

@@ -1,6 +1,9 @@
 package charge
 
-import "strings"
+import (
+	"fmt"
+	"strings"
+)
 
 // A Source selects workloads whose measured usage is charged. Its set fields
 // are combined: each has to match. An empty field is not set.
@@ -10,18 +13,22 @@ type Source struct {
 	Namespace string
 }
 
-// A Workload is how a measured row names what it was measured on.
-type Workload struct {
-	Namespace      string
-	Controller     string
-	ControllerKind string // In whatever case.
-	Pod            string
+// String lists the fields that are set, in YAML flow style.
+func (s Source) String() string {
+	var fields []string
+	for _, f := range [][2]string{{"resourceType", s.Kind}, {"name", s.Name}, {"namespace", s.Namespace}} {
+		if f[1] != "" {
+			fields = append(fields, fmt.Sprintf("%s: %q", f[0], f[1]))
+		}
+	}
+	return "{" + strings.Join(fields, ", ") + "}"
 }
 
 const (
 	kindPod     = "Pod"
 	kindCronJob = "CronJob"
 	kindJob     = "Job"
+	kindRollout = "Rollout"
 )
 
 // pseudo reports whether a namespace is one of those in which OpenCost puts cost
@@ -46,12 +53,12 @@ func (s Source) Selects(w Workload) bool {
 		return false
 	case s.Namespace != "" && s.Namespace != w.Namespace:
 		return false
+	case s.Name != "" && w.hasAlias(s.Kind, s.Name):
+		return true
 	case s.Kind == kindPod:
 		return s.Name == "" || s.Name == w.Pod
-	case s.Kind == kindCronJob && s.Name != "" && strings.EqualFold(w.ControllerKind, kindJob):
-		return s.Name == w.Controller || s.Name == jobOwner(w.Controller)
 	default:
-		return (s.Kind == "" || strings.EqualFold(s.Kind, w.ControllerKind)) && (s.Name == "" || s.Name == w.Controller)
+		return (s.Kind == "" || w.is(s.Kind)) && (s.Name == "" || s.Name == w.Controller)
 	}
 }
 
@@ -64,16 +71,4 @@ func (w Workload) SelectedBy(sources []Source) bool {
 		}
 	}
 	return false
-}
-
-// jobOwner is the CronJob that a Job of that name was made by, if one was:
-// CronJobs name their Jobs after themselves and the minute (OPEN-SUB-14). Other
-// names give an empty one.
-func jobOwner(job string) string {
-	stem := strings.TrimRight(job, "0123456789")
-	owner, dashed := strings.CutSuffix(stem, "-")
-	if !dashed || stem == job {
-		return ""
-	}
-	return owner
 }

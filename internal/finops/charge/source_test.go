@@ -4,6 +4,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"github.com/provider-finops/provider-finops/internal/finops/collection"
 	"github.com/provider-finops/provider-finops/internal/testkit/reference"
 )
 
@@ -57,11 +58,15 @@ func TestSelectsAgrees(t *testing.T) {
 	r := rand.New(rand.NewPCG(5, 6))
 	hour := at("2026-03-05T10:00:00Z")
 	selected := 0
-	for range 2000 {
+	for range 4000 {
 		sub := reference.RandomSubscription(r, hour, 1)
 		for _, row := range reference.RandomRows(r, hour, nil, 10) {
+			row.OpenCostNames = r.IntN(2) == 0
 			for _, s := range sub.Sources {
 				w := Workload{Namespace: row.Namespace, Controller: row.Controller, ControllerKind: row.Kind, Pod: row.Pod}
+				if row.OpenCostNames {
+					w.Matching = collection.MatchOpenCost
+				}
 				want, got := s.Selects(row), Source(s).Selects(w)
 				if want != got {
 					t.Fatalf("%+v on %+v: want %t, got %t", s, w, want, got)

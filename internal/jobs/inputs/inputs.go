@@ -94,8 +94,8 @@ func Books(rows []postgres.RecordedBook) charge.Books {
 // Measurement translates an allocation row.
 func Measurement(m postgres.Measurement) charge.Measurement {
 	return charge.Measurement{
-		Workload: charge.Workload{Namespace: m.Namespace, Controller: m.Controller, ControllerKind: m.ControllerKind, Pod: m.Pod},
-		Start:    m.Start, End: m.End, BookID: m.PricebookID,
+		Workload: charge.Workload{Namespace: m.Namespace, Controller: m.Controller, ControllerKind: m.ControllerKind, Pod: m.Pod, Matching: m.Rules.Matching},
+		Start:    m.Start, End: m.End, BookID: m.PricebookID, CPUOverWindow: m.Rules.CPUOverWindow,
 		Cores: m.Cores, GPUs: m.GPUs, Bytes: m.Bytes, PVByteHours: m.PVByteHours, NetworkBytes: m.NetworkBytes,
 	}
 }

@@ -10,10 +10,10 @@ import (
 var Meters = []string{"cpuHour", "gpuHour", "ramGbHour", "pvGbHour", "networkGb"}
 
 var (
-	kinds      = []string{"deployment", "statefulset", "daemonset", "job", "cronjob", "replicaset", "Deployment", ""}
+	kinds      = []string{"deployment", "statefulset", "daemonset", job, "cronjob", "replicaset", "rollout", "Deployment", ""}
 	wanted     = []string{"", "", "Deployment", "StatefulSet", "DaemonSet", "Job", "CronJob", "ReplicaSet", pod}
 	namespaces = []string{"red", "green", "blue", "__idle__", "__unmounted__", "__unallocated__"}
-	names      = []string{"api", "pg", "sync", "sync-1", "sync-29584140", "sync-29584140-1", "sync-", "-7", "api-x", "%", "a_i", ""}
+	names      = []string{"api", "pg", "sync", "sync-1", "sync-29584140", "sync-29584140-1", "sync-", "-7", "api-x", "api-6d5f7c9b84", "pg 6f1c", "%", "a_i", ""}
 )
 
 // RandomRows draws measured rows of one hour, small enough a world that

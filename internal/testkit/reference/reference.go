@@ -21,6 +21,7 @@ const (
 	monthBoundary = "MonthBoundary"
 
 	pod = "Pod"
+	job = "job"
 )
 
 // A Fee is a fee block as an Offering states it.
@@ -57,6 +58,10 @@ type Allocation struct {
 	CPU, RAM, GPU                    string // Averages: cores, bytes, devices.
 	PVByteHours, Sent, Received      string
 	Book                             *Book
+
+	// The rules of the row's hour. Both are false if its collector recorded none.
+	CPUOverWindow bool // CPU is averaged over the whole hour.
+	OpenCostNames bool // Name matching version 1.
 }
 
 // A Book is a price book: a rate in micros for the meters that have one.
@@ -218,6 +223,9 @@ func (s Subscription) quantity(meter string, hour time.Time, row Allocation) (*b
 	gib := big.NewRat(1, 1<<30)
 	switch meter {
 	case "cpuHour":
+		if row.CPUOverWindow {
+			return product(number(row.CPU), share), true
+		}
 		return product(number(row.CPU), hours), true
 	case "gpuHour":
 		return product(number(row.GPU), hours), true
@@ -249,14 +257,13 @@ func (s Source) Selects(row Allocation) bool {
 	if s.Namespace == "" && pseudo || s.Namespace != "" && s.Namespace != row.Namespace {
 		return false
 	}
+	if s.Name != "" && s.selectsRenamed(row) {
+		return true
+	}
 	if s.Kind == pod {
 		return s.Name == "" || s.Name == row.Pod
 	}
 	kind := strings.ToLower(row.Kind)
-	if s.Kind == "CronJob" && kind == "job" && s.Name != "" {
-		made := strings.TrimPrefix(row.Controller, s.Name+"-")
-		return row.Controller == s.Name || made != row.Controller && made != "" && strings.Trim(made, "0123456789") == ""
-	}
 	return (s.Kind == "" || strings.ToLower(s.Kind) == kind) && (s.Name == "" || s.Name == row.Controller)
 }
 

@@ -2,6 +2,8 @@
 -- the column it is compared with.
 CREATE TEMPORARY TABLE usage_sources (
     subscription   INTEGER NOT NULL,
+    ordinal        INTEGER NOT NULL, -- Index in spec.usageSources.
+    uid            UUID NOT NULL,
     first_window   TIMESTAMPTZ NOT NULL,
     end_window     TIMESTAMPTZ NOT NULL,
     namespace      TEXT COLLATE "C",
