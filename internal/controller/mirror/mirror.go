@@ -60,7 +60,13 @@ type Recorded struct {
 	// ParentUID is, for a Subscription, that of its parent; empty if it has none
 	// or none was seen. The parent's name may go to another.
 	ParentUID string
+
+	// Root is a Subscription's status.compatibilityRoot.
+	Root string
 }
+
+// Open reports whether a Subscription is recorded as activated and not deactivated.
+func (r Recorded) Open() bool { return r.ActivatedAt != nil && r.DeactivatedAt == nil }
 
 // A Mirror is one cluster's part of the database. Its zero value is of no use;
 // a nil Mirror holds everything and stores nothing (--skipDBConnection).
@@ -71,13 +77,17 @@ type Mirror struct {
 
 	newOfferings     batch[postgres.Offering]
 	newSubscriptions batch[postgres.Subscription]
+	candidates       batch[postgres.RestoreCandidate]
+	completions      batch[string]
 
 	mu            sync.Mutex // Guards what follows; never held during a statement.
 	loaded        bool
 	loading       chan struct{} // Closed when the load that is on its way has ended; nil if none is.
 	doubts        int           // How often a statement has ended that nobody knows the outcome of.
 	offerings     map[string]Recorded
-	subscriptions map[string]Recorded
+	subscriptions records
+	restores      map[string]Restore  // By object uid. A link never changes, so a reload keeps it.
+	unmatched     map[string]struct{} // Uids of objects for which the database had no record to continue.
 	tombstones    []postgres.LatestSubscription
 	failed        error
 	failedAt      time.Time
@@ -87,17 +97,24 @@ type Mirror struct {
 
 // New returns the mirror of a cluster. It asks the database nothing yet.
 func New(source Source, clusterID string, c clock.PassiveClock) *Mirror {
-	return &Mirror{source: source, clusterID: clusterID, clock: c}
+	return &Mirror{source: source, clusterID: clusterID, clock: c, restores: map[string]Restore{}, unmatched: map[string]struct{}{}}
 }
 
 // Offering returns what is recorded of the Offering with that uid.
 func (m *Mirror) Offering(ctx context.Context, uid string) (Recorded, bool, error) {
-	return m.lookUp(ctx, uid, func() map[string]Recorded { return m.offerings })
+	return m.lookUp(ctx, func() (Recorded, bool) {
+		r, ok := m.offerings[uid]
+		return r, ok
+	})
 }
 
-// Subscription returns what is recorded of the Subscription with that uid.
+// Subscription returns what is recorded of the Subscription with that uid. For an
+// adopted object it is the record that the object continues.
 func (m *Mirror) Subscription(ctx context.Context, uid string) (Recorded, bool, error) {
-	return m.lookUp(ctx, uid, func() map[string]Recorded { return m.subscriptions })
+	return m.lookUp(ctx, func() (Recorded, bool) {
+		r, ok := m.subscriptions.byUID[m.originalUID(uid)]
+		return r.Recorded, ok
+	})
 }
 
 // Tombstones are the recorded Subscriptions that are gone, but from which a
@@ -151,11 +168,7 @@ func (m *Mirror) storeSubscriptions(ctx context.Context, all []postgres.Subscrip
 			}
 			for i := range all {
 				if v, ok := versions[all[i].UID]; ok {
-					m.subscriptions[v.UID] = Recorded{
-						ID: v.ID, Hash: v.ContentHash,
-						OfferingUID: all[i].OfferingUID, ParentUID: all[i].ParentUID,
-						ActivatedAt: v.ActivatedAt, DeactivatedAt: v.DeactivatedAt,
-					}
+					m.subscriptions.put(v.UID, storedRecord(all[i], v))
 				}
 			}
 		}, err
@@ -180,14 +193,19 @@ func (m *Mirror) CloseSubscription(ctx context.Context, uid string) error {
 }
 
 // ForgetSubscription drops what is remembered of a Subscription that is gone. To
-// keep all that there ever were would take ever more memory.
+// keep all that there ever were would take ever more memory. An open record
+// stays, because its object may be restored.
 func (m *Mirror) ForgetSubscription(uid string) {
 	if m == nil {
 		return
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	delete(m.subscriptions, uid)
+	if original := m.originalUID(uid); !m.subscriptions.byUID[original].Open() {
+		m.subscriptions.remove(original)
+	}
+	delete(m.restores, uid)
+	delete(m.unmatched, uid)
 }
 
 // RecordedOffering returns an Offering as it was last recorded: the one with
@@ -205,7 +223,7 @@ func (m *Mirror) RecordedOffering(ctx context.Context, key postgres.OfferingKey)
 	return found[0], true, nil
 }
 
-func (m *Mirror) lookUp(ctx context.Context, uid string, known func() map[string]Recorded) (Recorded, bool, error) {
+func (m *Mirror) lookUp(ctx context.Context, known func() (Recorded, bool)) (Recorded, bool, error) {
 	if m == nil {
 		return Recorded{}, false, nil
 	}
@@ -214,7 +232,7 @@ func (m *Mirror) lookUp(ctx context.Context, uid string, known func() map[string
 	if _, err := m.load(ctx); err != nil {
 		return Recorded{}, false, err
 	}
-	r, ok := known()[uid]
+	r, ok := known()
 	return r, ok, nil
 }
 
@@ -301,17 +319,14 @@ func (m *Mirror) read(ctx context.Context, pool *pgxpool.Pool) error {
 	for _, o := range offerings {
 		m.offerings[o.UID] = Recorded{ID: o.ID, Hash: o.ContentHash}
 	}
-	m.subscriptions = make(map[string]Recorded, len(subscriptions))
+	m.subscriptions = newRecords(len(subscriptions))
 	m.tombstones = nil
 	for _, s := range subscriptions {
 		if s.DeletedAt != nil {
 			m.tombstones = append(m.tombstones, s)
 			continue
 		}
-		m.subscriptions[s.UID] = Recorded{
-			ID: s.ID, Hash: s.ContentHash,
-			OfferingUID: s.OfferingUID, ParentUID: s.ParentUID, ActivatedAt: s.ActivatedAt, DeactivatedAt: s.DeactivatedAt,
-		}
+		m.remember(s)
 	}
 	if m.doubts == doubts { // Else it may have come too early for what has failed since.
 		m.loaded, m.failed = true, nil

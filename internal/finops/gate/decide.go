@@ -127,7 +127,7 @@ func goOn(in Input, now time.Time) Decision {
 	d := Decision{Root: stamp(in), OfferingUID: in.offeringUID(), Replaced: replacement(in)}
 
 	end, unknown := Endings.Any(in)
-	if !end.Passes() {
+	if !end.Passes() && !in.deferredByRestore(end) {
 		d.Kind, d.Reason, d.Message, d.DeactivatedAt = Ended, end.Reason, end.Message, in.Self.endAt(now)
 		return d
 	}
@@ -138,6 +138,7 @@ func goOn(in Input, now time.Time) Decision {
 
 	objection, err := Activation.First(in)
 	if !objection.Passes() {
+		objection = in.duringRestore(objection)
 		d.Kind, d.Reason, d.Message = Held, objection.Reason, objection.Message
 		d.Loop = loop(in, objection)
 		if err != nil {

@@ -145,7 +145,8 @@ func requirementsCovered(in Input) (Verdict, error) {
 		return Verdict{}, fmt.Errorf("cannot list the family of subscription %s: %w", in.Self.Key, err)
 	}
 
-	offering, uncovered := kin.Uncovered(in.Self.Member(), terms.Requires)
+	required := slices.DeleteFunc(slices.Clone(terms.Requires), func(k ref.Key) bool { return slices.Contains(in.RestoredCoverage, k) })
+	offering, uncovered := kin.Uncovered(in.Self.Member(), required)
 	if !uncovered {
 		return Verdict{}, nil
 	}

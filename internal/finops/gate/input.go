@@ -40,6 +40,14 @@ type Input struct {
 	// root.
 	Family Read[family.Family]
 
+	// RestoredCoverage lists required Offerings whose provider is billed, but is
+	// not in Family because of a restore.
+	RestoredCoverage []ref.Key
+
+	// Restoring says that Self was restored, and that the objects it depends on may
+	// still follow. Their absence does not deactivate it.
+	Restoring bool
+
 	// Target counts only if Self names one.
 	Target Read[Existing]
 

@@ -17,6 +17,9 @@ const (
 
 	// ValidationError is the objection of a gate that could not look.
 	ValidationError Reason = "ValidationError"
+
+	// RestoreIncomplete replaces the reasons above while a restore is in progress.
+	RestoreIncomplete Reason = "RestoreIncomplete"
 )
 
 // Why a Subscription is billed.

@@ -60,7 +60,7 @@ func (e *external) recordedParentOf(ctx context.Context, byName family.ParentOf)
 			return nil, err
 		}
 		uid := e.recordedParentUID(ctx, child.UID)
-		if living != nil && (uid == "" || uid == living.UID) {
+		if living != nil && (uid == "" || uid == e.mirror.OriginalUID(living.UID)) {
 			return living, nil
 		}
 		return e.removed.find(ctx, uid), nil

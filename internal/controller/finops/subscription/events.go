@@ -29,6 +29,8 @@ const (
 	reasonOfferingReplaced   event.Reason = "OfferingReplaced"
 	reasonParentCycle        event.Reason = "ParentCycle"
 	reasonPolicyOverridden   event.Reason = "PolicyOverridden"
+	reasonRestored           event.Reason = "Restored"
+	reasonRestoredAfterEnd   event.Reason = "RestoredAfterEnd"
 	reasonRootUnresolvable   event.Reason = "RootUnresolvable"
 	reasonUsageSourceIgnored event.Reason = "UsageSourceIgnored"
 )
@@ -98,10 +100,10 @@ func usageSourceIgnored(i int) event.Event {
 
 // announce says what has just become different, once it is stored.
 func (e *external) announce(ctx context.Context, before, after *v1alpha1.Subscription, d gate.Decision, unserved *gate.Unserved) {
-	if before.Status.ActivatedAt == nil && after.Status.ActivatedAt != nil {
+	if before.Status.ActivatedAt == nil && after.Status.ActivatedAt != nil && !e.restored() {
 		e.record.Event(after, activated(string(d.Reason)))
 	}
-	if before.Status.DeactivatedAt == nil && after.Status.DeactivatedAt != nil {
+	if before.Status.DeactivatedAt == nil && after.Status.DeactivatedAt != nil && (d.Kind != gate.Resting || !e.restored()) {
 		e.record.Event(after, deactivated(d))
 	}
 	e.announceHold(before, after, d)

@@ -15,6 +15,7 @@
 package subscription
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/errors"
@@ -61,6 +62,11 @@ type external struct {
 	// next is the version to be mirrored.
 	next postgres.Subscription
 
+	// restore links a restored object to its record. While adoptErr is set it is not
+	// known under which uid the object is recorded, and no version may be stored.
+	restore  mirror.Restore
+	adoptErr error
+
 	// retry says what could not be read.
 	retry error
 }
@@ -69,6 +75,9 @@ type external struct {
 // its row in the mirror.
 func (e *external) Observe(ctx context.Context, s *v1alpha1.Subscription) (managed.ExternalObservation, error) {
 	before := s.DeepCopy()
+	if err := e.adopt(ctx, s); err != nil {
+		return managed.ExternalObservation{}, err
+	}
 	note := e.recall(ctx, s)
 	in := e.gather(ctx, s, e.cached)
 	d := gate.Decide(in)
@@ -87,6 +96,9 @@ func (e *external) Observe(ctx context.Context, s *v1alpha1.Subscription) (manag
 	}
 	if err := e.statuses.Keep(ctx, s); err != nil {
 		return managed.ExternalObservation{}, errors.Wrap(err, "cannot store what was decided about the Subscription")
+	}
+	if err := e.advanceRestore(ctx, before, s, d); err != nil {
+		e.retry = err
 	}
 	e.announce(ctx, before, s, d, in.Unserved)
 	e.announceTerms(before, s, in)
@@ -120,8 +132,8 @@ func (e *external) compare(ctx context.Context, s *v1alpha1.Subscription, d gate
 		open := !meta.WasDeleted(s)
 		return managed.ExternalObservation{ResourceExists: open, ResourceUpToDate: open}, nil
 	}
-	stored, ok, err := e.mirror.Subscription(ctx, string(s.UID))
-	if err != nil {
+	stored, ok, err := e.mirror.Subscription(ctx, cmp.Or(e.restore.OriginalUID, string(s.UID)))
+	if err := cmp.Or(e.adoptErr, err); err != nil {
 		return managed.ExternalObservation{}, errors.Wrap(err, "cannot tell what is mirrored of the Subscription")
 	}
 	if e.next, err = e.version(ctx, s, d, stored); err != nil {

@@ -25,7 +25,7 @@ func (e *external) gather(ctx context.Context, s *v1alpha1.Subscription, from vi
 // read reads everything. A read that failed becomes part of the input as such: it
 // does not keep the rest from deciding.
 func (e *external) read(ctx context.Context, s *v1alpha1.Subscription, from view) gate.Input {
-	in := gate.Input{Self: self(s), Rules: e.rules}
+	in := gate.Input{Self: self(s), Rules: e.rules, Restoring: e.restoring(s)}
 	reads := in.Self.Target != nil && gate.TargetPermitted(in).Passes()
 	if in.Self.Deleting || in.Self.DeactivatedAt != nil || !reads {
 		e.targets.watches.release(ctx, s.UID)
@@ -47,6 +47,7 @@ func (e *external) read(ctx context.Context, s *v1alpha1.Subscription, from view
 		in.Root = e.readRoot(ctx, from, in.Self)
 	}
 	in.Family = e.readFamily(ctx, from, in)
+	in.RestoredCoverage = e.restoredCoverage(ctx, in)
 	if reads {
 		in.Target = e.targets.read(ctx, s, in.Self)
 	}

@@ -7,9 +7,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// lives tells the lives of those who were activated, by uid, or false before the
-// first list is complete.
-func lives(subscriptions informed) func(context.Context) (map[string]tick.Life, bool) {
+// lives tells the lives of those who were activated, by original uid, or false
+// before the first list is complete.
+func lives(subscriptions informed, originalUID func(string) string) func(context.Context) (map[string]tick.Life, bool) {
 	return func(context.Context) (map[string]tick.Life, bool) {
 		if !subscriptions.HasSynced() {
 			return nil, false
@@ -24,7 +24,7 @@ func lives(subscriptions informed) func(context.Context) (map[string]tick.Life, 
 			if at := s.Status.DeactivatedAt; at != nil {
 				life.DeactivatedAt = at.Time
 			}
-			all[string(s.UID)] = life
+			all[originalUID(string(s.UID))] = life
 		}
 		return all, true
 	}

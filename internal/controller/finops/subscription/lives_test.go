@@ -20,12 +20,12 @@ func TestLives(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	tell := lives(informer)
+	tell := lives(informer, func(uid string) string { return "original-" + uid })
 	if known, ok := tell(t.Context()); ok {
 		t.Errorf("Nothing is known yet, got %v", known)
 	}
 	informer.synced = true
-	want := map[string]tick.Life{"uid-active": {ActivatedAt: earlier.Time}, "uid-ended": {ActivatedAt: earlier.Time, DeactivatedAt: noon.Time}}
+	want := map[string]tick.Life{"original-uid-active": {ActivatedAt: earlier.Time}, "original-uid-ended": {ActivatedAt: earlier.Time, DeactivatedAt: noon.Time}}
 	if known, ok := tell(t.Context()); !ok || cmp.Diff(want, known) != "" {
 		t.Errorf("-want, +got:\n%s", cmp.Diff(want, known))
 	}

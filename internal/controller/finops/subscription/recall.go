@@ -34,6 +34,9 @@ func (e *external) recall(ctx context.Context, s *v1alpha1.Subscription) (note s
 	if err != nil || !ok {
 		return "" // A database that is away keeps nothing from being decided.
 	}
+	if e.restored() {
+		resumeStatus(s, stored)
+	}
 	if at := stored.ActivatedAt; untold(s.Status.ActivatedAt, at) {
 		s.Status.ActivatedAt = &metav1.Time{Time: *at}
 	} else if differs(s.Status.ActivatedAt, at) {

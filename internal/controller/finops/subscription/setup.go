@@ -55,7 +55,7 @@ func Setup(mgr ctrl.Manager, o frame.Options, m *mirror.Mirror, s Settings) erro
 	}
 	states.read(subscriptions, mgr.GetClient(), o.Clock)
 	if s.Follow != nil {
-		s.Follow(lives(subscriptions))
+		s.Follow(lives(subscriptions, m.OriginalUID))
 	}
 
 	return ctrl.NewControllerManagedBy(mgr).
@@ -70,7 +70,7 @@ func Setup(mgr ctrl.Manager, o frame.Options, m *mirror.Mirror, s Settings) erro
 		WatchesRawSource(watches).
 		WatchesRawSource(m.Returned(f.everybody)).
 		WatchesRawSource(settling.tells()).
-		Complete(newReconciler(mgr, o, m, f, s, settling))
+		Complete(awaitRestoredStatus(mgr.GetClient(), newReconciler(mgr, o, m, f, s, settling)))
 }
 
 func newReconciler(mgr ctrl.Manager, o frame.Options, m *mirror.Mirror, f fanout, s Settings, settling *builtin) reconcile.Reconciler {

@@ -85,6 +85,8 @@ func reason(r gate.Reason) string {
 		return v1alpha1.ReasonParentDeactivated
 	case gate.MarkedForDeletion:
 		return v1alpha1.ReasonMarkedForDeletion
+	case gate.RestoreIncomplete:
+		return v1alpha1.ReasonRestoreIncomplete
 	case gate.ValidationError:
 		return v1alpha1.ReasonValidationError
 	}
@@ -103,9 +105,13 @@ func (e *external) version(ctx context.Context, s *v1alpha1.Subscription, d gate
 		OfferingUID:       cmp.Or(d.OfferingUID, stored.OfferingUID),
 		CompatibilityRoot: s.Status.CompatibilityRoot,
 	}
+	if e.restored() {
+		// The status may hold a new root, if it was written while the database was unavailable.
+		v.UID, v.CompatibilityRoot = e.restore.OriginalUID, cmp.Or(stored.Root, v.CompatibilityRoot)
+	}
 	if s.Spec.Parent != nil {
 		v.ParentNamespace, v.ParentName = s.Spec.Parent.SubscriptionRef.Namespace, s.Spec.Parent.SubscriptionRef.Name
-		v.ParentUID = e.parentUID(ctx, s, stored)
+		v.ParentUID = e.mirror.OriginalUID(e.parentUID(ctx, s, stored))
 	}
 	if at := s.Status.ActivatedAt; at != nil {
 		v.ActivatedAt = at.Time

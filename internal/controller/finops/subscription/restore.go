@@ -1,0 +1,125 @@
+package subscription
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/errors"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
+	kmeta "k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/utils/clock"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/controller/mirror"
+	"github.com/provider-finops/provider-finops/internal/finops/gate"
+	"github.com/provider-finops/provider-finops/internal/objects"
+)
+
+const (
+	// veleroRestoreLabel is set by Velero on every object that it restores.
+	veleroRestoreLabel = "velero.io/restore-name"
+
+	// statusRestoreWait is how long after creating an object Velero may take to
+	// restore its status.
+	statusRestoreWait = 10 * time.Second
+)
+
+// awaitRestoredStatus delays the first reconcile of an object that Velero has just
+// created. Only the status identifies a Subscription that has ended since the
+// backup, and it cannot be restored once the controller has activated the object.
+func awaitRestoredStatus(cache client.Reader, next reconcile.Reconciler) reconcile.Reconciler {
+	return reconcile.Func(func(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
+		s := &v1alpha1.Subscription{}
+		err := cache.Get(ctx, req.NamespacedName, s, client.UnsafeDisableDeepCopy)
+		if err == nil && restoredByVelero(s) && len(s.Status.Conditions) == 0 && objectAge(s).Abs() < statusRestoreWait {
+			return reconcile.Result{RequeueAfter: time.Second}, nil
+		}
+		return next.Reconcile(ctx, req)
+	})
+}
+
+func restoredByVelero(s *v1alpha1.Subscription) bool { return s.Labels[veleroRestoreLabel] != "" }
+
+// objectAge uses the wall clock: creationTimestamp does not follow business time.
+func objectAge(s *v1alpha1.Subscription) time.Duration {
+	return clock.RealClock{}.Since(s.CreationTimestamp.Time)
+}
+
+// adopt finds out whether the object continues the record of another uid. Without
+// the database the reconcile goes on and stores no version. It fails only for an
+// object that is known to be restored and would get a wrong write-once status.
+func (e *external) adopt(ctx context.Context, s *v1alpha1.Subscription) error {
+	e.restore, e.adoptErr = e.mirror.Adopt(ctx, restoreCandidate(s))
+	if s.Status.ActivatedAt == nil && s.DeletionTimestamp == nil && (e.restored() || restoredByVelero(s)) {
+		return errors.Wrap(e.adoptErr, "cannot look up the record of the restored Subscription")
+	}
+	return nil
+}
+
+func restoreCandidate(s *v1alpha1.Subscription) postgres.RestoreCandidate {
+	m := member(s)
+	c := postgres.RestoreCandidate{
+		UID: m.UID, Namespace: s.Namespace, Name: s.Name,
+		OfferingNamespace: m.Offering.Namespace, OfferingName: m.Offering.Name,
+		ParentNamespace: m.Parent.Namespace, ParentName: m.Parent.Name,
+	}
+	if at := s.Status.ActivatedAt; at != nil {
+		c.ActivatedAt = at.Time
+	}
+	if at := s.Status.DeactivatedAt; at != nil {
+		c.DeactivatedAt = at.Time
+	}
+	return c
+}
+
+func (e *external) restored() bool { return e.restore.OriginalUID != "" }
+
+// restoring reports whether objects that the Subscription depends on may still be
+// waiting to be restored. Without the database it judges by the object alone.
+func (e *external) restoring(s *v1alpha1.Subscription) bool {
+	if e.restored() {
+		return !e.restore.Completed && e.clock.Since(e.restore.At) < gate.RestoreGracePeriod
+	}
+	if e.adoptErr == nil || objectAge(s) >= gate.RestoreGracePeriod {
+		return false
+	}
+	activeSince := objects.SoldAt(s)
+	statusPredatesObject := !activeSince.IsZero() && activeSince.Before(s.CreationTimestamp.Time)
+	ready := kmeta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeReady)
+	return restoredByVelero(s) || statusPredatesObject || ready != nil && ready.Reason == v1alpha1.ReasonRestoreIncomplete
+}
+
+// resumeStatus fills in the family and the Active condition of an object that was
+// restored without its status. A failing gate would leave both unset.
+func resumeStatus(s *v1alpha1.Subscription, stored mirror.Recorded) {
+	s.Status.CompatibilityRoot = cmp.Or(s.Status.CompatibilityRoot, stored.Root)
+	if stored.Open() && kmeta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeActive) == nil {
+		s.Report(v1alpha1.Active(v1alpha1.ReasonActivationSucceeded, "billing continues after a restore"))
+	}
+}
+
+// advanceRestore emits the events of a restore, and ends its grace period once every
+// gate passes. Call it after the status is stored.
+func (e *external) advanceRestore(ctx context.Context, before, s *v1alpha1.Subscription, d gate.Decision) error {
+	if !e.restored() || e.restore.Completed {
+		return nil
+	}
+	if d.Kind == gate.Resting && before.Status.DeactivatedAt == nil {
+		e.record.Event(s, event.Warning(reasonRestoredAfterEnd, errors.Errorf(
+			"restored from subscription %s, which ended at %s; it is not billed again: delete it and create a new subscription to resume billing",
+			e.restore.OriginalUID, s.Status.DeactivatedAt.UTC().Format(time.RFC3339))))
+	}
+	if s.Status.DeactivatedAt == nil && e.said.first(s.UID, reasonRestored, 0) {
+		e.record.Event(s, event.Normal(reasonRestored, fmt.Sprintf(
+			"billing continues under the original uid %s, on the same ticks and terms", e.restore.OriginalUID)))
+	}
+	if d.Kind != gate.Billed || d.Retry != nil {
+		return nil
+	}
+	return errors.Wrap(e.mirror.CompleteRestore(ctx, string(s.UID)), "cannot record that the restore is complete")
+}

@@ -1,0 +1,61 @@
+package subscription
+
+import (
+	"context"
+	"slices"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/finops/family"
+	"github.com/provider-finops/provider-finops/internal/finops/gate"
+	"github.com/provider-finops/provider-finops/internal/finops/ref"
+)
+
+// restoredCoverage returns the required Offerings of an active Subscription whose
+// provider is in its recorded family but is not listed under its root. Either the
+// provider's status is not restored yet, or one of the two got a new root because
+// it was restored while the database was unavailable.
+func (e *external) restoredCoverage(ctx context.Context, in gate.Input) []ref.Key {
+	listed, err := in.Family.Get()
+	if err != nil || listed == nil || !in.Self.Active() {
+		return nil
+	}
+	of := in.Self.Member()
+	return slices.DeleteFunc(requirements(in), func(offering ref.Key) bool {
+		if _, covered := listed.Provider(of, offering); covered {
+			return true
+		}
+		return !slices.ContainsFunc(e.mirror.Providers(of.UID, offering), func(recorded family.Member) bool {
+			return e.coversAfterRestore(ctx, of, recorded)
+		})
+	})
+}
+
+// coversAfterRestore reports whether the object that continues an open record covers
+// its Offering for a member. The cache is enough, because a positive answer writes
+// nothing that is final.
+func (e *external) coversAfterRestore(ctx context.Context, of, recorded family.Member) bool {
+	s := &v1alpha1.Subscription{}
+	if ok, err := get(ctx, e.cached, "provider", recorded.Key, s); err != nil || !ok || hasEnded(s) {
+		return false
+	}
+	provider := member(s)
+	if provider.Offering != recorded.Offering || provider.Parent != recorded.Parent {
+		return false
+	}
+	if provider.UID == recorded.UID && of.Root == recorded.Root {
+		return false // No restore is involved, so the listed family decides.
+	}
+	if e.mirror.OriginalUID(provider.UID) != recorded.UID && e.mirror.Unmatched(provider.UID) {
+		return false // A new Subscription has taken the name.
+	}
+	known := map[ref.Key]family.Member{recorded.Key: recorded}
+	if err := e.addAncestors(ctx, known, recorded); err != nil {
+		return false
+	}
+	for k, m := range known {
+		m.Root = recorded.Root
+		known[k] = m
+	}
+	_, covered := kin(recorded.Root, known, e.removed.parents(ctx)).Provider(of, recorded.Offering)
+	return covered
+}

@@ -1,0 +1,305 @@
+package subscription_test
+
+import (
+	"context"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/uuid"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/objects"
+	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
+)
+
+var restoreIncomplete = look{Ready: "False/RestoreIncomplete", Active: billed.Active, Activated: true, Synced: synced}
+
+func unsynced(l look) look { l.Synced = "False/ReconcileError"; return l }
+
+func byVelero(s *v1alpha1.Subscription) {
+	s.Labels = map[string]string{"velero.io/restore-name": "nightly"}
+}
+
+// lose removes the objects without a recorded deactivation, and returns their
+// backups. Pass dependents first.
+func (r *rig) lose(all ...*v1alpha1.Subscription) map[string]*v1alpha1.Subscription {
+	r.t.Helper()
+	backup := map[string]*v1alpha1.Subscription{}
+	for _, s := range all {
+		r.becomes(s, billed)
+		apitest.Eventually(r.t, "the recorded activation of "+s.Name, func(ctx context.Context) error {
+			return r.pool.QueryRow(ctx, "SELECT FROM subscriptions WHERE name = $1 AND activated_at IS NOT NULL", s.Name).Scan()
+		})
+		backup[s.Name] = s.DeepCopy()
+	}
+	r.source.away(errAway)
+	for _, s := range all {
+		r.forceDelete(s)
+	}
+	// A reconcile that is still running must not record the deletion.
+	bystander := r.subscribe(string(uuid.NewUUID()), "", "missing")
+	r.becomes(bystander, unsynced(held("OfferingNotFound")))
+	r.source.away(nil)
+	r.mirror.Probe(r.t.Context())
+	r.clock.SetTime(r.clock.Now().Add(3 * time.Hour))
+	return backup
+}
+
+func (r *rig) forceDelete(o client.Object) {
+	r.t.Helper()
+	if err := r.Delete(r.t.Context(), o); err != nil {
+		r.t.Fatal(err)
+	}
+	err := r.Patch(r.t.Context(), o, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`)))
+	if client.IgnoreNotFound(err) != nil {
+		r.t.Fatal(err)
+	}
+}
+
+// restore creates an object from its backup, without the status.
+func (r *rig) restore(backup *v1alpha1.Subscription, with ...func(*v1alpha1.Subscription)) *v1alpha1.Subscription {
+	r.t.Helper()
+	return r.subscribe(backup.Name, "", "", append(with, func(s *v1alpha1.Subscription) {
+		s.Spec, s.Finalizers = *backup.Spec.DeepCopy(), []string{v1alpha1.SubscriptionFinalizer}
+	})...)
+}
+
+// restoreStatus replaces the status and retries on conflict, as Velero does.
+func (r *rig) restoreStatus(s, backup *v1alpha1.Subscription) {
+	r.t.Helper()
+	if err := objects.RetryOnConflict(func() error {
+		if err := r.Get(r.t.Context(), client.ObjectKeyFromObject(s), s); err != nil {
+			return err
+		}
+		s.Status = *backup.Status.DeepCopy()
+		return r.Status().Update(r.t.Context(), s)
+	}); err != nil {
+		r.t.Fatal(err)
+	}
+}
+
+func (r *rig) wantRestoreEvent(s, original *v1alpha1.Subscription, reason string) {
+	r.t.Helper()
+	var text string
+	apitest.Eventually(r.t, reason+" on "+s.Name, func(ctx context.Context) (err error) {
+		text, err = r.eventOf(ctx, s, reason)
+		return err
+	})
+	if !strings.Contains(text, string(original.UID)) {
+		r.t.Errorf("event %q does not name the original uid %s", text, original.UID)
+	}
+	for _, version := range r.rows(r.t.Context(), s) {
+		if version.Active {
+			r.t.Errorf("%s is recorded as activated under its new uid", s.Name)
+		}
+	}
+}
+
+func (r *rig) wantContinued(s, original *v1alpha1.Subscription) {
+	r.t.Helper()
+	r.becomes(s, billed)
+	r.wantRestoreEvent(s, original, "Restored")
+	if !s.Status.ActivatedAt.Equal(original.Status.ActivatedAt) || s.Status.CompatibilityRoot != original.Status.CompatibilityRoot {
+		r.t.Errorf("%s has status %+v, want the activation and root of %+v", s.Name, s.Status, original.Status)
+	}
+	if n := r.events(s)["Activated"]; n != 0 {
+		r.t.Errorf("%s has %d Activated events, want none", s.Name, n)
+	}
+}
+
+// lostFamily returns the backup of a root and its children vm and disk. The disk
+// requires the vm.
+func (r *rig) lostFamily() map[string]*v1alpha1.Subscription {
+	r.t.Helper()
+	r.offer("basic")
+	r.offer("vm")
+	r.offer("disk", r.requiring("vm"))
+	return r.lose(r.subscribe("disk", "root", "disk"), r.subscribe("vm", "root", "vm"), r.subscribe("root", "", "basic"))
+}
+
+func TestRestoreInEveryOrder(t *testing.T) {
+	for name, withStatus := range map[string]bool{"WithStatus": true, "WithoutStatus": false} {
+		t.Run(name, func(t *testing.T) {
+			r := start(t)
+			backup := r.lostFamily()
+			now := map[string]*v1alpha1.Subscription{}
+			for i, order := range []string{"disk vm root", "disk root vm", "vm disk root", "vm root disk", "root disk vm", "root vm disk"} {
+				if i > 0 {
+					r.lose(now["disk"], now["vm"], now["root"])
+				}
+				for name := range strings.FieldsSeq(order) {
+					now[name] = r.restore(backup[name])
+					if withStatus {
+						r.restoreStatus(now[name], backup[name])
+					}
+					r.wantRestoreEvent(now[name], backup[name], "Restored")
+				}
+				for name, s := range now {
+					r.wantContinued(s, backup[name])
+				}
+			}
+
+			r.resyncs(30)
+			statements := r.count.Count()
+			r.writes.Take()
+			r.resyncs(30)
+			if n, writes := r.count.Count()-statements, r.written(now["disk"]); n != 0 || len(writes) != 0 {
+				t.Errorf("resyncs cost %d statements and the writes %v", n, writes)
+			}
+
+			// The restore is complete, so lost coverage deactivates at once.
+			r.forceDelete(now["vm"])
+			r.becomes(now["disk"], ended("CompatibilityRequirementNotMet"))
+			r.awaitRecordedEnd(backup["disk"])
+		})
+	}
+}
+
+func (r *rig) awaitRecordedEnd(s *v1alpha1.Subscription) {
+	r.t.Helper()
+	apitest.Eventually(r.t, "the recorded deactivation of "+s.Name, func(ctx context.Context) error {
+		return r.pool.QueryRow(ctx, "SELECT FROM subscriptions WHERE uid::text = $1 AND deactivated_at IS NOT NULL", string(s.UID)).Scan()
+	})
+}
+
+func TestRestoreWaitsForTarget(t *testing.T) {
+	r := start(t)
+	r.offer("basic")
+	create := func(name string) client.Object {
+		o := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: r.ns, Name: name}}
+		if err := r.Create(t.Context(), o); err != nil {
+			t.Fatal(err)
+		}
+		return o
+	}
+	targets := []client.Object{create("late"), create("never")}
+	backup := r.lose(
+		r.subscribe("late", "", "basic", target("v1", "ConfigMap", r.ns, "late")),
+		r.subscribe("never", "", "basic", target("v1", "ConfigMap", r.ns, "never")))
+	for _, o := range targets {
+		r.forceDelete(o)
+	}
+	late, never := r.restore(backup["late"]), r.restore(backup["never"])
+	r.becomes(late, restoreIncomplete)
+	r.becomes(never, restoreIncomplete)
+
+	r.clock.SetTime(r.clock.Now().Add(24*time.Hour - time.Second))
+	r.resyncs(10)
+	create("late")
+	r.wantContinued(late, backup["late"])
+	r.becomes(never, restoreIncomplete)
+	r.clock.SetTime(r.clock.Now().Add(time.Second))
+	r.becomes(never, ended("TargetNotFound"))
+}
+
+func TestRestoreEndsWithDeletedParent(t *testing.T) {
+	r := start(t)
+	backup := r.lostFamily()
+	root, disk := r.restore(backup["root"]), r.restore(backup["disk"])
+	r.becomes(disk, restoreIncomplete)
+	if err := r.Delete(t.Context(), root); err != nil {
+		t.Fatal(err)
+	}
+	r.becomes(disk, ended("ParentDeactivated"))
+}
+
+func TestRestoreKeepsRecordedTerms(t *testing.T) {
+	r := start(t)
+	sold := r.offer("basic", fee)
+	backup := r.lose(r.subscribe("web", "", "basic"))["web"]
+	r.forceDelete(sold)
+	s := r.restore(backup)
+	r.becomes(s, restoreIncomplete)
+	r.offer("basic")
+	r.wantContinued(s, backup)
+	r.says(s, v1alpha1.TypeReady, "offering was replaced; recorded terms apply")
+}
+
+func TestRestoreAfterEnd(t *testing.T) {
+	r := start(t)
+	r.offer("basic")
+	s := r.subscribe("web", "", "basic")
+	r.becomes(s, billed)
+	backup := s.DeepCopy()
+	end := noon.Add(time.Hour)
+	r.clock.SetTime(end)
+	if err := r.Delete(t.Context(), s); err != nil {
+		t.Fatal(err)
+	}
+	r.awaitRecordedEnd(s)
+	if _, err := postgres.MarkSubscriptionsDeleted(t.Context(), r.pool, "default", end, string(s.UID)); err != nil {
+		t.Fatal(err)
+	}
+	r.letGo(s)
+	r.clock.SetTime(end.Add(time.Hour))
+
+	s = r.restore(backup, byVelero)
+	r.resyncs(2) // The controller sees the object before its status.
+	r.restoreStatus(s, backup)
+	r.becomes(s, ended("EndRecorded"))
+	r.wantRestoreEvent(s, backup, "RestoredAfterEnd")
+	if !s.Status.DeactivatedAt.Time.Equal(end) {
+		t.Errorf("deactivated at %v, want %v", s.Status.DeactivatedAt, end)
+	}
+
+	r.forceDelete(s)
+	s = r.subscribe("web", "", "basic")
+	r.becomes(s, billed)
+	if !s.Status.ActivatedAt.Time.Equal(end.Add(time.Hour)) || s.Status.CompatibilityRoot != string(s.UID) {
+		t.Errorf("a recreated Subscription is not new: %+v", s.Status)
+	}
+}
+
+func TestRestoreDuringDatabaseOutage(t *testing.T) {
+	t.Run("WithStatus", func(t *testing.T) {
+		r := start(t)
+		backup := r.lostFamily()
+		for i := range backup["disk"].Status.Conditions { // A real backup is more than a second old.
+			c := &backup["disk"].Status.Conditions[i]
+			c.LastTransitionTime.Time = c.LastTransitionTime.Add(-time.Hour)
+		}
+		r.source.away(errAway)
+		disk := r.restore(backup["disk"])
+		r.restoreStatus(disk, backup["disk"])
+		r.becomes(disk, unsynced(restoreIncomplete))
+		r.source.away(nil)
+		r.restore(backup["root"])
+		r.restore(backup["vm"])
+		r.wantContinued(disk, backup["disk"])
+	})
+
+	t.Run("WithoutStatusByVelero", func(t *testing.T) {
+		r := start(t)
+		backup := r.lostFamily()
+		r.source.away(errAway)
+		root := r.restore(backup["root"], byVelero)
+		r.becomes(root, unsynced(look{}))
+		r.source.away(nil)
+		r.wantContinued(root, backup["root"])
+	})
+
+	// Nothing marks root and vm as restored, so they get a new root. The disk gets the
+	// recorded one and must stay covered.
+	t.Run("WithoutStatusOrLabel", func(t *testing.T) {
+		r := start(t)
+		backup := r.lostFamily()
+		r.source.away(errAway)
+		root, vm := r.restore(backup["root"]), r.restore(backup["vm"])
+		r.becomes(vm, unsynced(billed))
+		r.source.away(nil)
+		disk := r.restore(backup["disk"])
+		r.wantRestoreEvent(root, backup["root"], "Restored")
+		r.wantRestoreEvent(vm, backup["vm"], "Restored")
+		r.clock.SetTime(r.clock.Now().Add(48 * time.Hour))
+		r.resyncs(20)
+		r.wantContinued(disk, backup["disk"])
+		r.forceDelete(vm)
+		r.becomes(disk, ended("CompatibilityRequirementNotMet"))
+	})
+}

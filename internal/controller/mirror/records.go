@@ -1,0 +1,93 @@
+package mirror
+
+import (
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/finops/family"
+	"github.com/provider-finops/provider-finops/internal/finops/ref"
+)
+
+// records holds the newest version of each Subscription by its original uid. It
+// indexes the open ones (activated, not deactivated), which a restore can continue.
+type records struct {
+	byUID     map[string]record
+	byName    uidIndex[ref.Key]
+	providers uidIndex[provision]
+}
+
+type record struct {
+	Recorded
+
+	key, offering, parent ref.Key
+}
+
+// A provision is an Offering within the family of one root.
+type provision struct {
+	root     string
+	offering ref.Key
+}
+
+func newRecords(size int) records {
+	return records{byUID: make(map[string]record, size), byName: uidIndex[ref.Key]{}, providers: uidIndex[provision]{}}
+}
+
+func (r records) put(uid string, next record) {
+	r.remove(uid)
+	r.byUID[uid] = next
+	if next.Open() {
+		r.byName.add(next.key, uid)
+		r.providers.add(provision{next.Root, next.offering}, uid)
+	}
+}
+
+func (r records) remove(uid string) {
+	if old, ok := r.byUID[uid]; ok {
+		r.byName.remove(old.key, uid)
+		r.providers.remove(provision{old.Root, old.offering}, uid)
+		delete(r.byUID, uid)
+	}
+}
+
+func (r record) member(uid string) family.Member {
+	return family.Member{UID: uid, Key: r.key, Parent: r.parent, Root: r.Root, Offering: r.offering, Active: r.Open()}
+}
+
+func loadedRecord(s postgres.LatestSubscription) record {
+	return record{
+		Recorded: Recorded{
+			ID: s.ID, Hash: s.ContentHash, OfferingUID: s.OfferingUID, ParentUID: s.ParentUID, Root: s.CompatibilityRoot,
+			ActivatedAt: s.ActivatedAt, DeactivatedAt: s.DeactivatedAt,
+		},
+		key:      ref.Key{Namespace: s.Namespace, Name: s.Name},
+		offering: ref.Key{Namespace: s.OfferingNamespace, Name: s.OfferingName},
+		parent:   ref.Key{Namespace: s.ParentNamespace, Name: s.ParentName},
+	}
+}
+
+func storedRecord(s postgres.Subscription, v postgres.Version) record {
+	return record{
+		Recorded: Recorded{
+			ID: v.ID, Hash: v.ContentHash, OfferingUID: s.OfferingUID, ParentUID: s.ParentUID, Root: s.CompatibilityRoot,
+			ActivatedAt: v.ActivatedAt, DeactivatedAt: v.DeactivatedAt,
+		},
+		key:      ref.Key{Namespace: s.Namespace, Name: s.Name},
+		offering: ref.Key{Namespace: s.OfferingNamespace, Name: s.OfferingName},
+		parent:   ref.Key{Namespace: s.ParentNamespace, Name: s.ParentName},
+	}
+}
+
+// A uidIndex holds a set of uids per key.
+type uidIndex[K comparable] map[K]map[string]struct{}
+
+func (x uidIndex[K]) add(key K, uid string) {
+	if x[key] == nil {
+		x[key] = map[string]struct{}{}
+	}
+	x[key][uid] = struct{}{}
+}
+
+func (x uidIndex[K]) remove(key K, uid string) {
+	delete(x[key], uid)
+	if len(x[key]) == 0 {
+		delete(x, key)
+	}
+}

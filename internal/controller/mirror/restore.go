@@ -1,0 +1,142 @@
+package mirror
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/finops/family"
+	"github.com/provider-finops/provider-finops/internal/finops/ref"
+)
+
+// A Restore links a Subscription object to the record that it continues. The zero
+// value means that the object was not restored.
+type Restore struct {
+	OriginalUID string
+	At          time.Time // When the restore was detected.
+	Completed   bool      // Every gate has passed since.
+}
+
+// Adopt returns the link of a restored Subscription, and creates it if the object
+// matches a record. New and already recorded Subscriptions cost no statement.
+func (m *Mirror) Adopt(ctx context.Context, c postgres.RestoreCandidate) (Restore, error) {
+	if m == nil {
+		return Restore{}, nil
+	}
+	m.mu.Lock()
+	_, err := m.load(ctx)
+	known, ask := m.restores[c.UID], m.mayMatch(c)
+	m.mu.Unlock()
+	if err != nil || !ask {
+		return known, err
+	}
+	err = m.candidates.store(ctx, c, m.adopt)
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.restores[c.UID], err
+}
+
+// mayMatch reports whether the database has to be asked. The caller holds the lock.
+func (m *Mirror) mayMatch(c postgres.RestoreCandidate) bool {
+	uid := m.originalUID(c.UID)
+	switch {
+	case m.subscriptions.byUID[uid].ActivatedAt != nil:
+		return false
+	case uid != c.UID, !c.ActivatedAt.IsZero():
+		return true // Released records are not kept in memory.
+	}
+	_, asked := m.unmatched[c.UID]
+	return !asked && len(m.subscriptions.byName[ref.Key{Namespace: c.Namespace, Name: c.Name}]) > 0
+}
+
+func (m *Mirror) adopt(ctx context.Context, candidates []postgres.RestoreCandidate) error {
+	return m.use(ctx, func(pool *pgxpool.Pool, at time.Time) (func(), error) {
+		adopted, err := postgres.AdoptSubscriptions(ctx, pool, m.clusterID, at, candidates)
+		return func() {
+			for i := range candidates {
+				uid := candidates[i].UID
+				if s, ok := adopted[uid]; ok {
+					m.subscriptions.remove(uid)
+					m.remember(s)
+				} else {
+					m.unmatched[uid] = struct{}{}
+				}
+			}
+		}, err
+	})
+}
+
+// remember keeps a record and its link. The caller holds the lock.
+func (m *Mirror) remember(s postgres.LatestSubscription) {
+	m.subscriptions.put(s.UID, loadedRecord(s))
+	if s.RestoredAt != nil {
+		m.restores[s.RestoredUID] = Restore{OriginalUID: s.UID, At: *s.RestoredAt, Completed: s.RestoreCompleted}
+	}
+}
+
+// CompleteRestore records that every gate of a restored object has passed.
+func (m *Mirror) CompleteRestore(ctx context.Context, uid string) error {
+	if m == nil {
+		return nil
+	}
+	return m.completions.store(ctx, uid, m.completeRestores)
+}
+
+func (m *Mirror) completeRestores(ctx context.Context, uids []string) error {
+	return m.use(ctx, func(pool *pgxpool.Pool, at time.Time) (func(), error) {
+		return func() {
+			for _, uid := range uids {
+				if r, ok := m.restores[uid]; ok {
+					r.Completed = true
+					m.restores[uid] = r
+				}
+			}
+		}, postgres.CompleteRestores(ctx, pool, m.clusterID, at, uids...)
+	})
+}
+
+// OriginalUID returns, from memory, the uid under which an object is recorded.
+func (m *Mirror) OriginalUID(uid string) string {
+	if m == nil {
+		return uid
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.originalUID(uid)
+}
+
+func (m *Mirror) originalUID(uid string) string { return cmp.Or(m.restores[uid].OriginalUID, uid) }
+
+// Providers returns, from memory, the open records of an Offering in the recorded
+// family of the Subscription with that uid. Their objects may not exist.
+func (m *Mirror) Providers(uid string, offering ref.Key) []family.Member {
+	if m == nil {
+		return nil
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	root := m.subscriptions.byUID[m.originalUID(uid)].Root
+	if root == "" {
+		return nil
+	}
+	uids := m.subscriptions.providers[provision{root, offering}]
+	members := make([]family.Member, 0, len(uids))
+	for provider := range uids {
+		members = append(members, m.subscriptions.byUID[provider].member(provider))
+	}
+	return members
+}
+
+// Unmatched reports whether an object is known not to continue another uid's record.
+func (m *Mirror) Unmatched(uid string) bool {
+	if m == nil {
+		return true
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	_, asked := m.unmatched[uid]
+	return asked || m.subscriptions.byUID[uid].ActivatedAt != nil
+}
