@@ -6,8 +6,11 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
+	"github.com/provider-finops/provider-finops/internal/jobs/execution"
 	"github.com/provider-finops/provider-finops/internal/objects"
 )
 
@@ -23,6 +26,9 @@ type world struct {
 	// collecting says that a CostJob of type ResourceCostCollection exists, and
 	// charging that one does which collects charges.
 	collecting, charging bool
+
+	// costJob is the CostJob of this run, nil for a manual run.
+	costJob *corev1.ObjectReference
 }
 
 // gather reads the objects. One that cannot be read ends the run: what could not
@@ -80,6 +86,9 @@ func (r *run) gatherCostJobs(ctx context.Context, w *world) error {
 		}
 		w.collecting = w.collecting || j.Spec.Type == v1alpha1.CostJobTypeResourceCostCollection
 		w.charging = w.charging || objects.CollectsCharges(j)
+		if j.Namespace == r.CostJob.Namespace && j.Name == r.CostJob.Name {
+			w.costJob = new(execution.CostJobReference(j))
+		}
 	}
 	return nil
 }

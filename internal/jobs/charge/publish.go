@@ -46,7 +46,7 @@ func (r *run) publish(ctx context.Context, summed bool) {
 			}
 			patched.Add(1)
 			if newlyParked {
-				r.emit(ctx, s, chargeParked(s.parked))
+				r.events.Emit(ctx, s.reference(), chargeParked(s.parked))
 			}
 			return nil
 		})

@@ -45,6 +45,7 @@ type run struct {
 
 	client  client.Client
 	log     logr.Logger
+	events  execution.EventWriter
 	pool    *pgxpool.Pool
 	settled func() // Nil if nobody asks.
 
@@ -62,7 +63,8 @@ type run struct {
 }
 
 func newRun(s Settings, d Dependencies) *run {
-	return &run{Settings: s, client: d.Client, log: d.Log, settled: d.Settled, now: d.Clock.Now().UTC(), tally: tally{sum: charge.Claims{}}}
+	events := execution.EventWriter{Client: d.Client, Clock: d.Clock, Log: d.Log, Component: FieldManager, Timeout: s.KubernetesOperationTimeout}
+	return &run{Settings: s, client: d.Client, log: d.Log, events: events, settled: d.Settled, now: d.Clock.Now().UTC(), tally: tally{sum: charge.Claims{}}}
 }
 
 // Run does the work of one hour: it writes the charges of all Subscriptions,

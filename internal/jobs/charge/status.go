@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/finops/charge"
@@ -34,6 +35,8 @@ type published struct {
 	empty    time.Time // Where the month begins, if no bucket holds any figure.
 	resolved transition
 	parked   transition
+
+	parkedCondition *metav1.Condition // Nil if the object has none.
 }
 
 // A transition is when a condition took on its status.
@@ -48,7 +51,10 @@ func publishedOn(s *v1alpha1.Subscription) published {
 		Resolved: meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeCostsResolved),
 		Parked:   meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeChargesParked),
 	}
-	return published{digest: r.digest(), empty: emptyMonth(s.Status.Costs), resolved: transitionOf(r.Resolved), parked: transitionOf(r.Parked)}
+	return published{
+		digest: r.digest(), empty: emptyMonth(s.Status.Costs),
+		resolved: transitionOf(r.Resolved), parked: transitionOf(r.Parked), parkedCondition: r.Parked.DeepCopy(),
+	}
 }
 
 // emptyMonth is where the month of three buckets without any figure begins, the
@@ -108,15 +114,12 @@ func (r report) apply(s *subject) (*unstructured.Unstructured, error) {
 			conditions = append(conditions, *c)
 		}
 	}
-	status, err := json.Marshal(struct {
+	// Not encoding/json, which decodes numbers as float64 and loses micros above 2^53.
+	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&struct {
 		Costs      []v1alpha1.CostBucket `json:"costs,omitempty"`
 		Conditions []metav1.Condition    `json:"conditions,omitempty"`
 	}{r.Costs, conditions})
 	if err != nil {
-		return nil, err
-	}
-	var fields map[string]any
-	if err := json.Unmarshal(status, &fields); err != nil {
 		return nil, err
 	}
 
@@ -154,13 +157,16 @@ func (r *run) report(s *subject, summed bool) (report, bool) {
 	}
 
 	var out report
-	if s.parked != nil {
+	switch {
+	case s.parked != nil:
 		out.Parked = s.published.parked.since(s.stamped(v1alpha1.ChargesParked(s.parked.Error())), r.now)
-	} else if s.published.parked.status != "" {
+	case s.failure != nil: // Only a successful charge clears the condition.
+		out.Parked = s.published.parkedCondition
+	case s.published.parked.status != "":
 		out.Parked = s.published.parked.since(s.stamped(v1alpha1.ChargesPlausible(messagePlausible)), r.now)
 	}
 	if err != nil {
-		return out, out.Parked != nil // Figures that do not fit are not shown.
+		return out, s.parked != nil // Figures that do not fit are not shown.
 	}
 	out.Costs = costsOf(buckets)
 	out.Resolved = s.published.resolved.since(s.stamped(v1alpha1.CostsResolved(reason, message)), r.now)

@@ -13,8 +13,7 @@ import (
 // it will never be billed.
 type unrated struct {
 	hours         map[pricing.Meter]int // Hours of Subscriptions, by meter.
-	subscriptions int
-	last          *subject
+	subscriptions map[*subject]bool
 	example       string
 }
 
@@ -25,13 +24,11 @@ func (d *desk) noteUnrated(s *subject, p pass, window time.Time, measured []char
 	for _, m := range s.bill.Unrated(measured, d.books) {
 		if d.unrated.hours == nil {
 			d.unrated.hours = map[pricing.Meter]int{}
+			d.unrated.subscriptions = map[*subject]bool{}
 			d.unrated.example = fmt.Sprintf("%s of %s in hour %s", m, s.key, window.Format(time.RFC3339))
 		}
 		d.unrated.hours[m]++
-		if d.unrated.last != s {
-			d.unrated.subscriptions++
-			d.unrated.last = s
-		}
+		d.unrated.subscriptions[s] = true
 	}
 }
 
@@ -44,5 +41,5 @@ func (u unrated) String() string {
 		}
 	}
 	return fmt.Sprintf("usage of %d Subscriptions has no rate and is not billed: %s; for example %s",
-		u.subscriptions, strings.Join(parts, ", "), u.example)
+		len(u.subscriptions), strings.Join(parts, ", "), u.example)
 }
