@@ -23,7 +23,7 @@ type tally struct {
 // uncounted are the hours that are final now and were not counted yet. Who looks
 // at one Subscription cannot say what nobody claims.
 func (r *run) uncounted(ctx context.Context) (postgres.Hours, error) {
-	if r.one != nil {
+	if r.coverage != coverAll {
 		return postgres.Hours{}, nil
 	}
 	last, err := postgres.CountedThrough(ctx, r.pool, r.scope())

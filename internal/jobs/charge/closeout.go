@@ -24,11 +24,11 @@ func (r *run) closeOut(ctx context.Context) []*subject {
 		if !s.deleting {
 			continue
 		}
-		if hold := charge.Departing.Hold(s.departure(r.pinned)); hold != (charge.Hold{}) {
+		if hold := s.hold(r.pinned); hold != (charge.Hold{}) {
 			r.log.Info(hold.Reason, "subscription", s.key, "gate", hold.Gate)
 			continue
 		}
-		if s.bill != nil {
+		if s.bill != nil && !s.superseded() {
 			last, err := s.bill.CloseOut(r.pinned, r.world.feeCurrency)
 			if err == nil {
 				err = s.bill.Plausible(last, len(last), r.MaxAmount)

@@ -12,6 +12,9 @@
 // the number of statements nor the memory grows with the Subscriptions. One that
 // cannot be charged is left out of its batch and kept; the others go on.
 //
+// An object restored under a new uid is charged under its original record. A
+// Subscription that disappeared before its release is charged from its record.
+//
 // [Release] is the same for a single Subscription, where nobody collects.
 //
 // A run that is repeated writes nothing, and one that is cut off is continued by

@@ -4,7 +4,6 @@ import (
 	"context"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/jobs/execution"
@@ -40,5 +39,5 @@ func (r *run) reportUnrated(ctx context.Context) {
 
 // reference identifies the Subscription in an event.
 func (s *subject) reference() corev1.ObjectReference {
-	return execution.Reference("Subscription", s.key, types.UID(s.uid))
+	return execution.Reference("Subscription", s.key, s.objectUID)
 }

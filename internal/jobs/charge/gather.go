@@ -3,8 +3,6 @@ package charge
 import (
 	"context"
 	"fmt"
-	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -33,9 +31,9 @@ type world struct {
 
 // gather reads the objects. One that cannot be read ends the run: what could not
 // be looked at is not missing.
-func (r *run) gather(ctx context.Context) (world, error) {
+func (r *run) gather(ctx context.Context, visit func(*v1alpha1.Subscription)) (world, error) {
 	if r.one != nil {
-		return r.gatherOne(ctx)
+		return r.gatherOne(ctx, visit)
 	}
 	w := world{offerings: map[ref.Key]*v1alpha1.Offering{}}
 
@@ -43,11 +41,9 @@ func (r *run) gather(ctx context.Context) (world, error) {
 		if err != nil {
 			return world{}, fmt.Errorf("cannot list Subscriptions: %w", err)
 		}
-		if s := newSubject(o); s.billed() || s.deleting {
-			w.subjects = append(w.subjects, s)
-		}
+		visit(o)
+		w.subjects = append(w.subjects, newSubject(o))
 	}
-	slices.SortFunc(w.subjects, func(a, b *subject) int { return strings.Compare(a.uid, b.uid) })
 
 	for o, err := range items(ctx, r, func(l *v1alpha1.OfferingList) []v1alpha1.Offering { return l.Items }) {
 		if err != nil {

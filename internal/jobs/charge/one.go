@@ -36,7 +36,7 @@ type One struct {
 func Release(ctx context.Context, s Settings, d Dependencies, one One) (charge.Hold, error) {
 	s.CostJob, s.Hint = types.NamespacedName{}, hour.Hint{} // By hand, as it were.
 	r := newRun(s, d)
-	r.one = &one
+	r.one, r.coverage = &one, coverOne
 	r.log = r.log.WithValues("only", one.Key)
 
 	err := r.locked(ctx)
@@ -58,7 +58,7 @@ func Release(ctx context.Context, s Settings, d Dependencies, one One) (charge.H
 
 // gatherOne reads what decides about one Subscription, and nothing of others but
 // what is true for all.
-func (r *run) gatherOne(ctx context.Context) (world, error) {
+func (r *run) gatherOne(ctx context.Context, visit func(*v1alpha1.Subscription)) (world, error) {
 	w := world{offerings: map[ref.Key]*v1alpha1.Offering{}}
 	if err := r.gatherCostJobs(ctx, &w); err != nil {
 		return world{}, err
@@ -71,6 +71,7 @@ func (r *run) gatherOne(ctx context.Context) (world, error) {
 			return world{}, err
 		}
 		if s := newSubject(o); s.deleting {
+			visit(o)
 			w.subjects = append(w.subjects, s)
 		}
 	}

@@ -35,7 +35,10 @@ func (r *run) plan(ctx context.Context) error {
 			continue
 		}
 		s.windows = s.bill.Windows(r.pinned, watermarks[s.uid])
-		s.departing = s.deleting && charge.Departing.Hold(s.departure(r.pinned)) == charge.Hold{}
+		if s.superseded() {
+			s.windows = s.windows.Before(*s.missing.SuccessorActivatedAt)
+		}
+		s.departing = s.deleting && s.hold(r.pinned) == charge.Hold{}
 		if s.windows.Count() > 0 && s.windows.First.Before(limit) {
 			s.fail(fmt.Errorf("cannot catch up with hour %s: that is more than %d years", s.windows.First.Format(time.RFC3339), maxCatchUpYears))
 			continue

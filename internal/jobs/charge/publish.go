@@ -29,7 +29,7 @@ func (r *run) publish(ctx context.Context, summed bool) {
 	var group errgroup.Group
 	group.SetLimit(writers)
 	for _, s := range r.world.subjects {
-		if s.rests() || s.overtaken {
+		if s.missing != nil || s.rests() || s.overtaken {
 			continue
 		}
 		out, known := r.report(s, summed)
@@ -88,7 +88,7 @@ func (r *run) apply(ctx context.Context, s *subject, out report) error {
 func (r *run) look(ctx context.Context, s *subject) (bool, error) {
 	var now v1alpha1.Subscription
 	err := r.client.Get(ctx, s.key, &now)
-	if apierrors.IsNotFound(err) || err == nil && string(now.UID) != s.uid {
+	if apierrors.IsNotFound(err) || err == nil && now.UID != s.objectUID {
 		s.changed = true
 		return false, nil
 	}

@@ -19,7 +19,7 @@ import (
 // a row of something that no later run can see. A finalizer that stays after all
 // is removed by the next run.
 func (r *run) release(ctx context.Context, leaving []*subject) {
-	leaving = slices.DeleteFunc(leaving, func(s *subject) bool { return s.behind() || s.changed })
+	leaving = slices.DeleteFunc(leaving, func(s *subject) bool { return s.behind() || s.changed || s.missing != nil })
 	uids := make([]string, len(leaving))
 	for i, s := range leaving {
 		uids[i] = s.uid
@@ -66,7 +66,7 @@ func (r *run) letGo(ctx context.Context, s *subject) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	if string(now.UID) != s.uid {
+	if now.UID != s.objectUID {
 		return false, nil
 	}
 	if !s.isStill(&now) {

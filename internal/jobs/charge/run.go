@@ -41,7 +41,8 @@ type Dependencies struct {
 type run struct {
 	Settings
 
-	one *One // The only Subscription it is about; nil if it is about all.
+	one      *One // The only Subscription it is about; nil if it is about all.
+	coverage coverage
 
 	client  client.Client
 	log     logr.Logger
@@ -124,8 +125,12 @@ func (r *run) open(ctx context.Context) (*pgxpool.Pool, error) {
 
 // work is the run itself, while nobody else runs.
 func (r *run) work(ctx context.Context) error {
+	missing := &missingSettler{
+		pool: r.pool, clusterID: r.ClusterID, now: r.now, grace: r.VanishedGracePeriod,
+		reporter: missingReporter{events: r.events, log: r.log},
+	}
 	var err error
-	if r.world, err = r.gather(ctx); err != nil {
+	if r.world, err = (loader{coverage: r.coverage, missing: missing, gather: r.gather}).load(ctx); err != nil {
 		return err
 	}
 	if err := r.settleBounds(ctx); err != nil {
@@ -148,10 +153,12 @@ func (r *run) work(ctx context.Context) error {
 	summed := r.summarize(ctx)
 	if ctx.Err() == nil { // Told to stop, or without the lock: what is published is for another run.
 		r.publish(ctx, summed == nil)
+		missing.reporter.reportParked(ctx, r.world.subjects)
+		err = missing.release(ctx, leaving)
 		r.release(ctx, leaving)
 	}
 
-	err = errors.Join(summed, r.verdict(ctx))
+	err = errors.Join(err, summed, r.verdict(ctx))
 	if err == nil && r.settled != nil && !slices.ContainsFunc(r.world.subjects, (*subject).behind) {
 		r.settled()
 	}

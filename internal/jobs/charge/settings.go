@@ -16,6 +16,9 @@ import (
 // application is how a run shows among the sessions of the database.
 const application = "provider-finops charges"
 
+// DefaultVanishedGracePeriod leaves time to restore a cluster that was lost over a weekend.
+const DefaultVanishedGracePeriod = 72 * time.Hour
+
 // Settings are what a run is told by its pod.
 type Settings struct {
 	Database  postgres.Config
@@ -35,6 +38,10 @@ type Settings struct {
 
 	// MaxAmount is the largest amount of a row that is believed.
 	MaxAmount money.Micros
+
+	// VanishedGracePeriod is how long a Subscription that disappeared without a
+	// deactivation can be restored before it is settled. Zero settles it at once.
+	VanishedGracePeriod time.Duration
 
 	DatabaseInitTimeout        time.Duration
 	KubernetesOperationTimeout time.Duration
@@ -59,6 +66,7 @@ func FromEnvironment(getenv func(string) string) (Settings, error) {
 		Aggregation:                v.Aggregation(),
 		Limits:                     v.Limits(),
 		MaxAmount:                  money.Micros(v.Whole("MAX_CHARGE_MICROS", "micros", 1, int64(charge.DefaultMaxAmount))),
+		VanishedGracePeriod:        v.Duration("VANISHED_GRACE_PERIOD", DefaultVanishedGracePeriod),
 		DatabaseInitTimeout:        v.DatabaseInitTimeout(),
 		KubernetesOperationTimeout: v.KubernetesTimeout(),
 		StatusUpdateTimeout:        v.StatusUpdateTimeout(),

@@ -24,6 +24,7 @@ func TestFromEnvironment(t *testing.T) {
 			Aggregation:                "namespace,pod,container",
 			Limits:                     collection.Limits{LookbackHours: 2, BackfillHours: 72, ConfirmAfter: 3 * time.Hour},
 			MaxAmount:                  1_000_000_000_000_000,
+			VanishedGracePeriod:        72 * time.Hour,
 			DatabaseInitTimeout:        2 * time.Minute,
 			KubernetesOperationTimeout: time.Minute,
 			StatusUpdateTimeout:        time.Minute,
@@ -49,7 +50,7 @@ func TestFromEnvironment(t *testing.T) {
 				"COSTJOB_NAME": "charges", "COSTJOB_NAMESPACE": "finops", "SCHEDULED_TIMESTAMP": "2026-04-01T13:00:00Z",
 				"JOB_NAME": "charges-cronjob-29584140", "OPENCOST_AGGREGATE": "pod, namespace", "HOURS_LOOKBACK": "5",
 				"MAX_BACKFILL_HOURS": "24", "SETTLE_DELAY": "10m", "EMPTY_CONFIRM_AFTER": "1h", "MAX_CHARGE_MICROS": "7", "CLUSTER_IDENTITY": "e1f2",
-				"DATABASE_INIT_TIMEOUT": "3m", "K8S_OPERATION_TIMEOUT": "4s", "STATUS_UPDATE_TIMEOUT": "5s",
+				"DATABASE_INIT_TIMEOUT": "3m", "K8S_OPERATION_TIMEOUT": "4s", "STATUS_UPDATE_TIMEOUT": "5s", "VANISHED_GRACE_PERIOD": "36h",
 			},
 			want: Settings{
 				Database:                   postgres.Config{DSN: "postgres://db", Schema: "finops", MigrationDir: "/m", Application: application, Owner: postgres.Owner{ClusterID: "east", Identity: "e1f2"}},
@@ -59,6 +60,7 @@ func TestFromEnvironment(t *testing.T) {
 				Aggregation:                "namespace,pod",
 				Limits:                     collection.Limits{LookbackHours: 5, BackfillHours: 24, SettleDelay: 10 * time.Minute, ConfirmAfter: time.Hour},
 				MaxAmount:                  7,
+				VanishedGracePeriod:        36 * time.Hour,
 				DatabaseInitTimeout:        3 * time.Minute,
 				KubernetesOperationTimeout: 4 * time.Second,
 				StatusUpdateTimeout:        5 * time.Second,
@@ -80,9 +82,9 @@ func TestFromEnvironment(t *testing.T) {
 			reason: "What cannot be used is named, and all of it at once.",
 			env: map[string]string{
 				"POSTGRES_CONNECTION_STRING": "postgres://user:secret-word@db", "HOURS_LOOKBACK": "-1", "SETTLE_DELAY": "x",
-				"OPENCOST_AGGREGATE": "planet", "MAX_CHARGE_MICROS": "1e15",
+				"OPENCOST_AGGREGATE": "planet", "MAX_CHARGE_MICROS": "1e15", "VANISHED_GRACE_PERIOD": "3d",
 			},
-			err: "HOURS_LOOKBACK SETTLE_DELAY OPENCOST_AGGREGATE MAX_CHARGE_MICROS",
+			err: "HOURS_LOOKBACK SETTLE_DELAY OPENCOST_AGGREGATE MAX_CHARGE_MICROS VANISHED_GRACE_PERIOD",
 		},
 	}
 	for name, tc := range cases {

@@ -65,6 +65,7 @@ func newStageOn(t *testing.T, db pgtest.DB, cluster string) *stage {
 		Aggregation:                aggregation,
 		Limits:                     collection.Limits{LookbackHours: 2, BackfillHours: 72, ConfirmAfter: 3 * time.Hour},
 		MaxAmount:                  1_000_000_000_000_000,
+		VanishedGracePeriod:        72 * time.Hour,
 		DatabaseInitTimeout:        2 * time.Minute, // Runs wait for one another.
 		KubernetesOperationTimeout: 2 * time.Minute,
 		StatusUpdateTimeout:        2 * time.Minute,

@@ -1,6 +1,7 @@
 package charge
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 	"time"
@@ -19,7 +20,8 @@ import (
 // far it is settled, and what came of it. There may be many thousands, so it
 // holds no more than that of the object.
 type subject struct {
-	uid             string
+	uid             string    // Of the record, which keys the charges.
+	objectUID       types.UID // Differs from uid after a restore.
 	key             types.NamespacedName
 	resourceVersion string
 	generation      int64
@@ -31,6 +33,9 @@ type subject struct {
 	deleting        bool
 	leaving         bool // It was deleted, and no run holds it any more.
 	published       published
+
+	recordedRoot string                  // The compatibility root of a restored object's record.
+	missing      *postgres.MissingRecord // Nil if the object exists.
 
 	bill              *charge.Bill // Nil until the terms are known.
 	offeringUID       string       // Whose terms they are.
@@ -57,6 +62,7 @@ type subject struct {
 func newSubject(s *v1alpha1.Subscription) *subject {
 	sub := &subject{
 		uid:             string(s.UID),
+		objectUID:       s.UID,
 		key:             types.NamespacedName{Namespace: s.Namespace, Name: s.Name},
 		resourceVersion: s.ResourceVersion,
 		generation:      s.Generation,
@@ -131,18 +137,18 @@ func (s *subject) departure(run charge.Run) charge.Departure {
 
 // version is the Subscription as the mirror stores it, for one that has no row
 // there. The labels of its namespace are the controller's to add.
-func version(s *v1alpha1.Subscription, spec []byte, life tick.Life, offeringUID string) postgres.Subscription {
+func version(s *v1alpha1.Subscription, spec []byte, charged *subject) postgres.Subscription {
 	v := postgres.Subscription{
 		Object: postgres.Object{
-			Namespace: s.Namespace, Name: s.Name, UID: string(s.UID), Generation: s.Generation,
+			Namespace: s.Namespace, Name: s.Name, UID: charged.uid, Generation: s.Generation,
 			Spec: spec, Labels: s.Labels, Annotations: s.Annotations,
 		},
 		OfferingNamespace: s.Spec.OfferingRef.Namespace,
 		OfferingName:      s.Spec.OfferingRef.Name,
-		OfferingUID:       offeringUID,
-		CompatibilityRoot: s.Status.CompatibilityRoot,
-		ActivatedAt:       life.ActivatedAt,
-		DeactivatedAt:     life.DeactivatedAt,
+		OfferingUID:       charged.offeringUID,
+		CompatibilityRoot: cmp.Or(charged.recordedRoot, s.Status.CompatibilityRoot),
+		ActivatedAt:       charged.life.ActivatedAt,
+		DeactivatedAt:     charged.life.DeactivatedAt,
 	}
 	if p := s.Spec.Parent; p != nil {
 		v.ParentNamespace, v.ParentName = p.SubscriptionRef.Namespace, p.SubscriptionRef.Name

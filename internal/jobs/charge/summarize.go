@@ -78,8 +78,11 @@ func (r *run) summarize(ctx context.Context) error {
 	}
 	q := postgres.SummaryQuery{ClusterID: r.ClusterID, Hour: span(charge.Hour), Day: span(charge.Day), Month: span(charge.Month)}
 
-	if r.one != nil {
-		q.SubscriptionUID = string(r.one.UID)
+	if r.coverage != coverAll {
+		if r.coverage == coverMissing || len(r.world.subjects) == 0 {
+			return nil // There is no status to publish.
+		}
+		q.SubscriptionUID = r.world.subjects[0].uid
 	}
 	for row, err := range postgres.Summaries(ctx, r.pool, q) {
 		if err != nil {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
@@ -178,12 +179,16 @@ func (r *run) record(ctx context.Context, behind map[string]*subject, recorded m
 // versionsOf reads the objects once more, a page at a time.
 func (r *run) versionsOf(ctx context.Context, wanted map[string]*subject, recorded map[string]record) iter.Seq2[postgres.Subscription, error] {
 	return func(yield func(postgres.Subscription, error) bool) {
+		byObject := make(map[types.UID]*subject, len(wanted))
+		for _, s := range wanted {
+			byObject[s.objectUID] = s
+		}
 		for o, err := range r.subscriptions(ctx) {
 			if err != nil {
 				yield(postgres.Subscription{}, fmt.Errorf("cannot list Subscriptions: %w", err))
 				return
 			}
-			s := wanted[string(o.UID)]
+			s := byObject[o.UID]
 			if s == nil {
 				continue
 			}
@@ -200,7 +205,7 @@ func (r *run) versionsOf(ctx context.Context, wanted map[string]*subject, record
 				yield(postgres.Subscription{}, fmt.Errorf("cannot encode subscription \"%s/%s\": %w", o.Namespace, o.Name, err))
 				return
 			}
-			if !yield(version(o, spec, s.life, s.offeringUID), nil) {
+			if !yield(version(o, spec, s), nil) {
 				return
 			}
 		}

@@ -126,8 +126,9 @@ func below(s, of *v1alpha1.Subscription, named map[v1alpha1.ObjectReference]*v1a
 	return false
 }
 
-// departed looks at whom the database knows and the API server does not: all of
-// their hours have to be final.
+// departed checks that every hour of a record without an object is final. A
+// restored object counts for its original record. The last hours of a superseded
+// record are billed to its successor.
 func (w World) departed(ctx context.Context) ([]string, error) {
 	all, err := w.subscriptions(ctx)
 	if err != nil {
@@ -142,11 +143,13 @@ SELECT concat_ws(' ', 'I7:', v.namespace || '/' || v.name, 'lived from', v.activ
        'and is gone, settled through', w.finalized_through)
   FROM (SELECT DISTINCT ON (uid) * FROM subscriptions WHERE cluster_id = $1 ORDER BY uid, id DESC) AS v
   LEFT JOIN subscription_watermarks AS w ON w.cluster_id = $1 AND w.subscription_uid = v.uid
+  LEFT JOIN missing_subscriptions AS m ON m.cluster_id = $1 AND m.uid = v.uid
  WHERE NOT v.uid = ANY ($2::text[]::uuid[])
+   AND NOT EXISTS (SELECT FROM subscription_restores AS r
+                    WHERE r.cluster_id = $1 AND r.original_uid = v.uid AND r.uid = ANY ($2::text[]::uuid[]))
    AND v.activated_at IS NOT NULL
    AND (v.deactivated_at IS NULL
-        OR w.finalized_through IS NULL
-        OR w.finalized_through + interval '1 hour' < v.deactivated_at
+        OR m.superseded_by IS NULL AND (w.finalized_through IS NULL OR w.finalized_through + interval '1 hour' < v.deactivated_at)
         OR EXISTS (SELECT FROM subscription_charges AS c
                     WHERE c.cluster_id = $1 AND c.subscription_uid = v.uid AND NOT c.finalized))
  ORDER BY 1`, w.Cluster, uids)

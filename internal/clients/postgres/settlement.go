@@ -1,0 +1,198 @@
+package postgres
+
+import (
+	"context"
+	_ "embed"
+	"fmt"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+)
+
+var (
+	//go:embed sql/unsettled_records.sql
+	unsettledRecordsSQL string
+
+	//go:embed sql/missing_records.sql
+	missingRecordsSQL string
+
+	//go:embed sql/mark_missing.sql
+	markMissingSQL string
+
+	//go:embed sql/unmark_missing.sql
+	unmarkMissingSQL string
+
+	//go:embed sql/mark_superseded.sql
+	markSupersededSQL string
+
+	//go:embed sql/mark_seen.sql
+	markSeenSQL string
+
+	//go:embed sql/deactivate_missing.sql
+	deactivateMissingSQL string
+
+	//go:embed sql/count_missing.sql
+	countMissingSQL string
+)
+
+// An UnsettledRecord is a Subscription that was activated and is not released yet.
+type UnsettledRecord struct {
+	Missing  bool  // An earlier run did not find its object.
+	Restores int32 // How many restored objects have continued it.
+}
+
+// UnsettledRecords returns the unsettled Subscriptions of a cluster by uid. It
+// does not read the records of released ones.
+func UnsettledRecords(ctx context.Context, db DB, clusterID string) (map[string]UnsettledRecord, error) {
+	rows, err := db.Query(ctx, unsettledRecordsSQL, pgx.StrictNamedArgs{"cluster_id": clusterID})
+	if err != nil {
+		return nil, fmt.Errorf("cannot read the unsettled subscriptions: %w", err)
+	}
+	records := map[string]UnsettledRecord{}
+	var uid string
+	var record UnsettledRecord
+	if _, err := pgx.ForEachRow(rows, []any{&uid, &record.Missing, &record.Restores}, func() error {
+		records[uid] = record
+		return nil
+	}); err != nil {
+		return nil, fmt.Errorf("cannot read the unsettled subscriptions: %w", err)
+	}
+	return records, nil
+}
+
+// A MissingRecord has what is needed to settle a Subscription without its object.
+type MissingRecord struct {
+	UID               string
+	ObjectUID         string // Differs from UID after a restore.
+	Namespace         string
+	Name              string
+	OfferingNamespace string
+	OfferingName      string
+	ActivatedAt       time.Time
+	DeactivatedAt     *time.Time
+	UsageSources      []byte // JSON.
+	Restores          int32
+
+	// Released is true if a version was stored concurrently with the release,
+	// which lists the record as unsettled again.
+	Released bool
+
+	// MissingSince is nil until [MarkMissing] is called.
+	MissingSince *time.Time
+
+	// LastSeenAt is the latest time at which the object is known to have existed.
+	// It is never inside a final hour, and meaningless after the deactivation.
+	LastSeenAt time.Time
+
+	// SuccessorUID, if set, is a restored copy that is billed as a separate
+	// record from SuccessorActivatedAt.
+	SuccessorUID         string
+	SuccessorActivatedAt *time.Time
+}
+
+// MissingRecords returns those of the given Subscriptions that are unsettled,
+// ordered by uid.
+func MissingRecords(ctx context.Context, db DB, clusterID string, uids []string) ([]MissingRecord, error) {
+	if len(uids) == 0 {
+		return nil, nil
+	}
+	rows, err := db.Query(ctx, missingRecordsSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "uids": uids})
+	if err != nil {
+		return nil, fmt.Errorf("cannot read the missing subscriptions: %w", err)
+	}
+	records, err := pgx.CollectRows(rows, pgx.RowToStructByName[MissingRecord])
+	if err != nil {
+		return nil, fmt.Errorf("cannot read the missing subscriptions: %w", err)
+	}
+	return records, nil
+}
+
+// MarkMissing records that Subscriptions have no object. An earlier mark is kept.
+func MarkMissing(ctx context.Context, db DB, clusterID string, now time.Time, uids []string) error {
+	return markRecords(ctx, db, "missing", markMissingSQL, uids, pgx.StrictNamedArgs{"cluster_id": clusterID, "now": now})
+}
+
+// UnmarkMissing records that Subscriptions have an object again.
+func UnmarkMissing(ctx context.Context, db DB, clusterID string, uids []string) error {
+	return markRecords(ctx, db, "present", unmarkMissingSQL, uids, pgx.StrictNamedArgs{"cluster_id": clusterID})
+}
+
+// MarkSeen records that Subscriptions existed at the given time. It accepts the
+// uids of records and of restored objects.
+func MarkSeen(ctx context.Context, db DB, clusterID string, now time.Time, uids []string) error {
+	return markRecords(ctx, db, "seen", markSeenSQL, uids, pgx.StrictNamedArgs{"cluster_id": clusterID, "now": now})
+}
+
+// MarkSuperseded records the successors of missing Subscriptions, by uid, and
+// deletes the provisional charges of those Subscriptions.
+func MarkSuperseded(ctx context.Context, db DB, clusterID string, successorOf map[string]string) error {
+	uids, successors := make([]string, 0, len(successorOf)), make([]string, 0, len(successorOf))
+	for uid, successor := range successorOf {
+		uids, successors = append(uids, uid), append(successors, successor)
+	}
+	return markRecords(ctx, db, "superseded", markSupersededSQL, uids, pgx.StrictNamedArgs{"cluster_id": clusterID, "successors": successors})
+}
+
+func markRecords(ctx context.Context, db DB, state, sql string, uids []string, args pgx.StrictNamedArgs) error {
+	if len(uids) == 0 {
+		return nil
+	}
+	args["uids"] = uids
+	if _, err := db.Exec(ctx, sql, args); err != nil {
+		return fmt.Errorf("cannot mark %d subscriptions as %s: %w", len(uids), state, err)
+	}
+	return nil
+}
+
+// DeactivateMissing deactivates each record at its LastSeenAt and returns the uids
+// it changed. It holds the lock of [AdoptSubscriptions] and skips the records that
+// were adopted or deactivated since they were read.
+func DeactivateMissing(ctx context.Context, pool *pgxpool.Pool, clusterID string, now time.Time, records []MissingRecord) ([]string, error) {
+	if len(records) == 0 {
+		return nil, nil
+	}
+	uids, times, restores := make([]string, len(records)), make([]time.Time, len(records)), make([]int32, len(records))
+	for i := range records {
+		uids[i], times[i], restores[i] = records[i].UID, records[i].LastSeenAt, records[i].Restores
+	}
+	var deactivated []string
+	// The INSERT needs a snapshot taken after the lock, whatever the server's default.
+	err := pgx.BeginTxFunc(ctx, pool, pgx.TxOptions{IsoLevel: pgx.ReadCommitted}, func(tx pgx.Tx) error {
+		if err := LockRestores(ctx, tx, clusterID); err != nil {
+			return err
+		}
+		rows, err := tx.Query(ctx, deactivateMissingSQL, pgx.StrictNamedArgs{
+			"cluster_id": clusterID, "now": now, "uids": uids, "times": times, "restores": restores,
+		})
+		if err != nil {
+			return err
+		}
+		deactivated, err = pgx.CollectRows(rows, pgx.RowTo[string])
+		return err
+	})
+	if err != nil {
+		return nil, fmt.Errorf("cannot deactivate %d missing subscriptions: %w", len(records), err)
+	}
+	return deactivated, nil
+}
+
+// MissingCounts counts the Subscriptions that disappeared before their release.
+type MissingCounts struct {
+	Vanished int64 // Without a deactivation, in the grace period.
+	Settling int64 // Deactivated, with charges left to finalize.
+	Settled  int64
+}
+
+// CountMissing returns the counts of a cluster.
+func CountMissing(ctx context.Context, db DB, clusterID string) (MissingCounts, error) {
+	rows, err := db.Query(ctx, countMissingSQL, pgx.StrictNamedArgs{"cluster_id": clusterID})
+	if err != nil {
+		return MissingCounts{}, fmt.Errorf("cannot count the missing subscriptions: %w", err)
+	}
+	counts, err := pgx.CollectExactlyOneRow(rows, pgx.RowToStructByName[MissingCounts])
+	if err != nil {
+		return MissingCounts{}, fmt.Errorf("cannot count the missing subscriptions: %w", err)
+	}
+	return counts, nil
+}

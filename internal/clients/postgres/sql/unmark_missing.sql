@@ -1,0 +1,3 @@
+DELETE FROM missing_subscriptions
+ WHERE cluster_id = @cluster_id
+   AND uid = ANY (@uids::text[]::uuid[]);
