@@ -39,7 +39,8 @@ func ClaimCluster(ctx context.Context, db DB, o Owner) error {
 		return fmt.Errorf("cannot tell whose cluster id %q is: %w", o.ClusterID, err)
 	}
 	if holder != o.Identity {
-		return fmt.Errorf("cannot use cluster id %q: it is another cluster's, whose namespace kube-system has the uid %q and not %q; give each cluster a CLUSTER_ID of its own",
+		return fmt.Errorf("cannot use cluster id %q: it is another cluster's, whose namespace kube-system has the uid %q and not %q; give each cluster a CLUSTER_ID of its own"+
+			", or, if this cluster replaces that one, keep the id and delete its row from the table cluster_ids",
 			o.ClusterID, holder, o.Identity)
 	}
 	return nil

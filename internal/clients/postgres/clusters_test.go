@@ -26,7 +26,8 @@ func TestTwoClustersOfOneID(t *testing.T) {
 		{
 			"Another one that has left the id as it was would take the rows of the first for its own.",
 			postgres.Owner{ClusterID: "default", Identity: "b"},
-			`cannot use cluster id "default": it is another cluster's, whose namespace kube-system has the uid "a" and not "b"; give each cluster a CLUSTER_ID of its own`,
+			`cannot use cluster id "default": it is another cluster's, whose namespace kube-system has the uid "a" and not "b"; give each cluster a CLUSTER_ID of its own` +
+				`, or, if this cluster replaces that one, keep the id and delete its row from the table cluster_ids`,
 		},
 		{"With an id of its own it is welcome.", postgres.Owner{ClusterID: "b", Identity: "b"}, ""},
 		{"Who does not know which cluster it is cannot be told from the first.", postgres.Owner{ClusterID: "default"}, ""},

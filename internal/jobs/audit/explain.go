@@ -72,6 +72,10 @@ func find(ctx context.Context, db postgres.DB, clusterID, text string) (postgres
 	if !named {
 		namespace, uid = "", text
 	}
+	uid, err := postgres.OriginalUID(ctx, db, clusterID, uid)
+	if err != nil {
+		return postgres.NamedSubscription{}, nil, err
+	}
 	found, err := postgres.NamedSubscriptions(ctx, db, clusterID, namespace, name, uid)
 	if err != nil {
 		return postgres.NamedSubscription{}, nil, err

@@ -63,6 +63,9 @@ func Verify(ctx context.Context, s Settings, q Request, out io.Writer) (Result, 
 	}
 	defer pool.Close()
 
+	if q.UID, err = postgres.OriginalUID(ctx, pool, s.ClusterID, q.UID); err != nil {
+		return Result{}, err
+	}
 	if err := known(ctx, pool, s.ClusterID, q.UID); err != nil {
 		return Result{}, err
 	}
