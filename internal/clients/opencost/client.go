@@ -68,6 +68,9 @@ func New(base string, o Options) (*Client, error) {
 		return nil, fmt.Errorf("cannot use the URL of OpenCost: scheme %q is neither http nor https", u.Scheme)
 	case u.Hostname() == "":
 		return nil, errors.New("cannot use the URL of OpenCost: it names no host")
+	case strings.Contains(u.EscapedPath()+u.RawQuery+u.Fragment, "@"):
+		// Part of the password was parsed as the host, which errors would repeat.
+		return nil, errors.New(`cannot use the URL of OpenCost: it has "@" after the host; percent-encode "/", "?", "#" and "@" in the password`)
 	case u.RawQuery != "" || u.Fragment != "":
 		return nil, fmt.Errorf("cannot use the URL of OpenCost at %q: it has a query or a fragment", u.Host)
 	}
@@ -152,12 +155,12 @@ func (c *Client) stream(ctx context.Context, q Query, each func(Allocation) bool
 	b := &body{from: bufio.NewReaderSize(response.Body, readAhead), limit: c.maxBytes}
 	if response.StatusCode != http.StatusOK {
 		_, _ = io.CopyN(io.Discard, b, snippetBytes) // For the snippet alone.
-		return &AnswerError{Kind: ErrStatus, Detail: response.Status, Snippet: b.snippet()}
+		return (&AnswerError{Kind: ErrStatus, Detail: response.Status, Snippet: b.snippet()}).redact(c.base.User)
 	}
 
 	if err := decode(b, q, each); err != nil {
 		err.Snippet = b.snippet()
-		return err
+		return err.redact(c.base.User)
 	}
 	return nil
 }
