@@ -39,7 +39,7 @@ func settings() Settings {
 		Image:            "registry.example.org/provider-finops:v1",
 		ImagePullSecrets: `[{"name":"pull"}]`,
 		PostgresDSN:      "postgres://finops:secret@db/finops",
-		OpenCostURL:      "http://opencost.opencost:9003/",
+		OpenCostURL:      "http://me:hunter2@opencost.opencost:9003/",
 		ClusterID:        "blue",
 	}
 }

@@ -2,11 +2,11 @@
 //
 // A CronJob is what the embedded template, the CostJob and the controller's own
 // environment come to (template.go); whatever somebody else writes into it is
-// written over. Its Secret holds the address of the database. Both belong to the
+// written over. Two Secrets hold the connection strings. All three belong to the
 // CostJob and are collected with it, so a CostJob needs no finalizer.
 //
 // What the runs did is for the runs to say: the status of a CostJob is theirs,
-// but for the conditions Ready and Synced. Ready is about the schedule, not about
+// but for the conditions. Ready is about the schedule, not about
 // the runs: whoever composes CostJobs waits for it.
 package costjob
 
@@ -97,7 +97,7 @@ func (e *external) Disconnect(context.Context) error { return nil }
 
 // apply writes what the plan lacks, and reports what came of it.
 func (e *external) apply(ctx context.Context, j *v1alpha1.CostJob) error {
-	if err := e.write(ctx, j); err != nil {
+	if err := e.next.explainAdoption(e.write(ctx, j)); err != nil {
 		j.Report(notScheduled(err))
 		return err
 	}
@@ -106,29 +106,18 @@ func (e *external) apply(ctx context.Context, j *v1alpha1.CostJob) error {
 	return nil
 }
 
-// write writes the Secret first: the CronJob's pods cannot start without it.
+// write writes the Secrets first: the CronJob's pods cannot start without them.
 func (e *external) write(ctx context.Context, j *v1alpha1.CostJob) error {
-	if err := e.applySecret(ctx); err != nil {
-		return err
+	for _, s := range e.next.secrets {
+		if err := e.applySecret(ctx, s); err != nil {
+			return err
+		}
 	}
 	if err := e.applyCronJob(ctx); err != nil {
 		return err
 	}
 
 	return e.showSchedule(ctx, j)
-}
-
-func (e *external) applySecret(ctx context.Context) error {
-	s, owner := e.next.secret, client.FieldOwner(frame.FieldManager)
-	switch e.next.writeSecret {
-	case secretCreate:
-		return errors.Wrapf(e.client.Create(ctx, s, owner), "cannot create Secret %q", client.ObjectKeyFromObject(s).String())
-	case secretUpdate:
-		return errors.Wrapf(e.client.Update(ctx, s, owner), "cannot update Secret %q", client.ObjectKeyFromObject(s).String())
-	case secretFits:
-	}
-
-	return nil
 }
 
 // applyCronJob creates the CronJob, or writes it over. Kubernetes writes its
@@ -166,6 +155,9 @@ func (e *external) applyCronJob(ctx context.Context) error {
 func (e *external) overwrite(ctx context.Context, current *batchv1.CronJob) error {
 	current.Spec = *e.next.wanted.Spec.DeepCopy()
 	current.Labels = e.next.wanted.Labels
+	if !e.next.owns(current) {
+		current.OwnerReferences = e.next.wanted.DeepCopy().OwnerReferences
+	}
 	for _, generation := range []func() int64{
 		func() int64 { return current.Generation + 1 },
 		func() int64 { return current.Generation },

@@ -10,7 +10,6 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/errors"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -36,22 +35,12 @@ type plan struct {
 	hash    string
 	cronJob *batchv1.CronJob // As it stands, nil if there is none.
 
-	secret      *corev1.Secret // As wanted.
-	writeSecret secretWrite
+	secrets []*corev1.Secret // To be written.
 
 	// effective is the schedule to show on a CostJob whose interval is none of
 	// the known ones, empty otherwise.
 	effective string
 }
-
-// A secretWrite is what has to be done about the Secret.
-type secretWrite int
-
-const (
-	secretFits secretWrite = iota
-	secretCreate
-	secretUpdate
-)
 
 // gather reads what stands and computes what is wanted.
 func (e *external) gather(ctx context.Context, j *v1alpha1.CostJob) (plan, error) {
@@ -65,9 +54,17 @@ func (e *external) gather(ctx context.Context, j *v1alpha1.CostJob) (plan, error
 
 	p := plan{}
 	var err error
-	if p.wanted, err = e.settings.cronJob(j); err != nil {
+	if p.cronJob, err = e.readCronJob(ctx, j); err != nil {
 		return plan{}, err
 	}
+	source, err := e.dataSource(ctx, j, p.cronJob)
+	if err != nil {
+		return plan{}, err
+	}
+	if p.wanted, err = e.settings.withVariable(dataSourceVariable, source).cronJob(j); err != nil {
+		return plan{}, err
+	}
+	replaceStuckJob(p.wanted, p.cronJob, e.clock.Now().Add(-e.settings.ClockOffset)) // Kubernetes schedules by the real clock.
 	if err := controllerutil.SetControllerReference(j, p.wanted, e.client.Scheme()); err != nil {
 		return plan{}, errors.Wrap(err, "cannot make the CostJob own its CronJob")
 	}
@@ -78,10 +75,7 @@ func (e *external) gather(ctx context.Context, j *v1alpha1.CostJob) (plan, error
 		p.effective = spec
 	}
 
-	if p.cronJob, err = e.readCronJob(ctx, j); err != nil {
-		return plan{}, err
-	}
-	if err := e.readSecret(ctx, j, &p); err != nil {
+	if p.secrets, err = e.outdatedSecrets(ctx, j, p.owns(p.cronJob)); err != nil {
 		return plan{}, err
 	}
 
@@ -98,46 +92,32 @@ func (e *external) readCronJob(ctx context.Context, j *v1alpha1.CostJob) (*batch
 		return nil, nil //nolint:nilnil // No CronJob is an answer.
 	case err != nil:
 		return nil, errors.Wrapf(err, "cannot read CronJob %q", key.String())
-	case !metav1.IsControlledBy(c, j):
+	case !metav1.IsControlledBy(c, j) && !adoptable(c, j):
 		return nil, &refusal{reasonNameConflict, "CronJob " + strconv.Quote(c.Name) + " belongs to somebody else"}
 	}
 
 	return c, nil
 }
 
-// readSecret reads the Secret from the server: a cache would hold all Secrets of
-// the cluster. One that is not the CostJob's is used as it is: that is how
-// somebody gives the pods other credentials (BETTER-SEC-5).
-func (e *external) readSecret(ctx context.Context, j *v1alpha1.CostJob, p *plan) error {
-	p.secret = e.settings.secret(j)
-	if err := controllerutil.SetControllerReference(j, p.secret, e.client.Scheme()); err != nil {
-		return errors.Wrap(err, "cannot make the CostJob own its Secret")
+// owns reports whether a CronJob exists and is controlled by the CostJob.
+func (p plan) owns(c *batchv1.CronJob) bool {
+	if c == nil {
+		return false
 	}
+	owner := metav1.GetControllerOfNoCopy(c)
 
-	s := &corev1.Secret{}
-	switch err := e.live.Get(ctx, client.ObjectKeyFromObject(p.secret), s); {
-	case kerrors.IsNotFound(err):
-		p.writeSecret = secretCreate
-	case err != nil:
-		return errors.Wrapf(err, "cannot read Secret %q", client.ObjectKeyFromObject(p.secret).String())
-	case !metav1.IsControlledBy(s, j):
-	case !equality.Semantic.DeepEqual(s.Data, p.secret.Data) || !carries(s.Labels, p.secret.Labels):
-		p.writeSecret = secretUpdate
-		p.secret.ResourceVersion = s.ResourceVersion
-	}
-
-	return nil
+	return owner != nil && owner.UID == metav1.GetControllerOfNoCopy(p.wanted).UID
 }
 
 // fits says that a CronJob stands as it was written, and that nothing else is
 // wanted.
 func (p plan) fits(c *batchv1.CronJob) bool {
-	return c != nil && c.Annotations[annotationApplied] == applied(c.Generation, p.hash) && carries(c.Labels, p.wanted.Labels)
+	return p.owns(c) && c.Annotations[annotationApplied] == applied(c.Generation, p.hash) && carries(c.Labels, p.wanted.Labels)
 }
 
 // settled says that nothing has to be written.
 func (p plan) settled(j *v1alpha1.CostJob) bool {
-	return p.fits(p.cronJob) && p.writeSecret == secretFits && j.Annotations[v1alpha1.AnnotationEffectiveSchedule] == p.effective
+	return p.fits(p.cronJob) && len(p.secrets) == 0 && j.Annotations[v1alpha1.AnnotationEffectiveSchedule] == p.effective
 }
 
 // carries says whether an object has all the labels wanted. Others may be there

@@ -8,6 +8,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
@@ -29,7 +30,7 @@ func Setup(mgr ctrl.Manager, o frame.Options, s Settings) error {
 		Named(Name).
 		WithOptions(o.ForControllerRuntime()).
 		For(&v1alpha1.CostJob{}, builder.WithPredicates(resource.DesiredStateChanged())).
-		Owns(&batchv1.CronJob{}, builder.WithPredicates(resource.DesiredStateChanged())).
+		Owns(&batchv1.CronJob{}, builder.WithPredicates(predicate.Or(resource.DesiredStateChanged(), predicate.NewPredicateFuncs(replacesJobs)))).
 		Complete(newReconciler(mgr, o, s))
 }
 

@@ -3,8 +3,8 @@ package costjob
 import (
 	_ "embed"
 	"encoding/json"
+	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/errors"
@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/controller/opencost"
 	"github.com/provider-finops/provider-finops/internal/finops/schedule"
 )
 
@@ -22,12 +23,7 @@ var templateYAML []byte
 
 const (
 	cronJobSuffix = "-cronjob"
-	secretSuffix  = "-costjob-secret"
-
-	// secretKey is the one key of the Secret, and the variable it ends up in.
-	secretKey = "POSTGRES_CONNECTION_STRING" //nolint:gosec // The name of a credential, not one.
-
-	container = "loader"
+	container     = "loader"
 )
 
 // Settings are what the controller's own environment adds to a CronJob.
@@ -43,8 +39,12 @@ type Settings struct {
 	// PostgresDSN is copied into each CostJob's Secret.
 	PostgresDSN string
 
-	// OpenCostURL is where the pods ask OpenCost.
+	// OpenCostURL is copied into a Secret of each CostJob. It may hold a password.
 	OpenCostURL string
+
+	// OpenCost is the Deployment from which the data source is derived. The zero
+	// value disables that.
+	OpenCost opencost.Installation
 
 	// ClusterID is stamped on all rows. The pods get the controller's, so that
 	// their rows join with its own (BETTER-CJ-5).
@@ -80,7 +80,7 @@ const LegacyReferences = "LEGACY_REFERENCE_NAMESPACES"
 func PodVariables() []string {
 	return []string{
 		"HOURS_LOOKBACK", "MAX_BACKFILL_HOURS", "SETTLE_DELAY", "EMPTY_CONFIRM_AFTER", "PRICEBOOK_RESOLUTION",
-		"MAX_CHARGE_MICROS", "ALLOCATION_RETENTION_DAYS", "CHARGE_RETENTION_DAYS", LegacyReferences,
+		"MAX_CHARGE_MICROS", "ALLOCATION_RETENTION_DAYS", "CHARGE_RETENTION_DAYS", LegacyReferences, dataSourceVariable,
 	}
 }
 
@@ -124,6 +124,7 @@ func (s Settings) cronJob(j *v1alpha1.CostJob) (*batchv1.CronJob, error) {
 	if j.Spec.Resources != nil {
 		loader.Resources = *j.Spec.Resources.DeepCopy()
 	}
+	c.Spec.JobTemplate.Spec.ActiveDeadlineSeconds = new(deadlineSeconds(c))
 
 	return c, nil
 }
@@ -141,10 +142,8 @@ func (s Settings) env(j *v1alpha1.CostJob) []corev1.EnvVar {
 	env := []corev1.EnvVar{
 		{Name: "COSTJOB_NAME", Value: j.Name},
 		{Name: "COSTJOB_NAMESPACE", Value: j.Namespace},
-		{Name: secretKey, ValueFrom: &corev1.EnvVarSource{SecretKeyRef: &corev1.SecretKeySelector{
-			LocalObjectReference: corev1.LocalObjectReference{Name: secretName(j)}, Key: secretKey,
-		}}},
-		{Name: "OPENCOST_CONNECTION_STRING", Value: strings.TrimRight(s.OpenCostURL, "/")},
+		databaseURL.envVar(j),
+		openCostURL.envVar(j),
 		{Name: "OPERATOR_IMAGE", Value: s.Image},
 		{Name: "CLUSTER_ID", Value: s.ClusterID},
 	}
@@ -206,23 +205,31 @@ func (s Settings) pullSecrets() ([]corev1.LocalObjectReference, error) {
 	return refs, nil
 }
 
-// secret returns the CostJob's copy of the database's address.
-func (s Settings) secret(j *v1alpha1.CostJob) *corev1.Secret {
-	return &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: j.Namespace,
-			Name:      secretName(j),
-			Labels: map[string]string{
-				"app.kubernetes.io/managed-by": "finops-operator",
-				v1alpha1.LabelCostJob:          j.Name,
-				v1alpha1.LabelCostJobType:      string(j.Spec.Type),
-			},
-		},
-		Type: corev1.SecretTypeOpaque,
-		Data: map[string][]byte{secretKey: []byte(s.PostgresDSN)},
+// withVariable returns a copy of the settings with one of the Variables replaced.
+func (s Settings) withVariable(name, value string) Settings {
+	variables := map[string]string{}
+	maps.Copy(variables, s.Variables)
+	variables[name] = value
+	s.Variables = variables
+
+	return s
+}
+
+// variable returns the literal value of a collector variable in a CronJob, empty
+// if it is unset or the CronJob is nil.
+func variable(c *batchv1.CronJob, name string) string {
+	if c == nil {
+		return ""
 	}
+	for _, loader := range c.Spec.JobTemplate.Spec.Template.Spec.Containers {
+		for _, v := range loader.Env {
+			if loader.Name == container && v.Name == name {
+				return v.Value
+			}
+		}
+	}
+
+	return ""
 }
 
 func cronJobName(j *v1alpha1.CostJob) string { return j.Name + cronJobSuffix }
-
-func secretName(j *v1alpha1.CostJob) string { return j.Name + secretSuffix }

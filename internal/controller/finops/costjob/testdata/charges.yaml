@@ -15,6 +15,7 @@ spec:
         finops.stakater.com/costjob: hourly
         finops.stakater.com/costjob-type: SubscriptionChargeCollection
     spec:
+      activeDeadlineSeconds: 31380
       backoffLimit: 2
       template:
         metadata:
@@ -61,7 +62,10 @@ spec:
                   key: POSTGRES_CONNECTION_STRING
                   name: hourly-costjob-secret
             - name: OPENCOST_CONNECTION_STRING
-              value: http://opencost.opencost:9003
+              valueFrom:
+                secretKeyRef:
+                  key: OPENCOST_CONNECTION_STRING
+                  name: hourly-costjob-opencost
             - name: OPERATOR_IMAGE
               value: registry.example.org/provider-finops:v1
             - name: DATABASE_INIT_TIMEOUT

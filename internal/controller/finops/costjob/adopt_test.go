@@ -1,0 +1,89 @@
+package costjob
+
+import (
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
+)
+
+func TestAdoption(t *testing.T) {
+	owner := func(apiVersion, name string) []metav1.OwnerReference {
+		return []metav1.OwnerReference{{APIVersion: apiVersion, Kind: "CostJob", Name: name, UID: "former", Controller: new(true)}}
+	}
+	cases := map[string]struct {
+		owners []metav1.OwnerReference
+		synced metav1.ConditionStatus
+	}{
+		"NoOwner":      {nil, metav1.ConditionTrue},
+		"StaleOwner":   {owner("finops.stakater.com/v1alpha1", "hourly"), metav1.ConditionTrue},
+		"OtherCostJob": {owner("finops.stakater.com/v1alpha1", "daily"), metav1.ConditionFalse},
+		"OtherGroup":   {owner("example.org/v1", "hourly"), metav1.ConditionFalse},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			b := newBench(t)
+			j := b.create(t, &v1alpha1.CostJob{})
+			apitest.Settle(t, b.make(settings()), j, b.writes, b.synced(j, metav1.ConditionTrue, ""))
+			database := b.secret(t, "hourly-costjob-secret")
+			database.Data["POSTGRES_CONNECTION_STRING"] = []byte("postgres://former")
+			restored := []client.Object{b.cronJob(t.Context(), t, j), database, b.secret(t, "hourly-costjob-opencost")}
+			for _, o := range restored {
+				o.SetOwnerReferences(tc.owners)
+				if err := b.c.Update(t.Context(), o); err != nil {
+					t.Fatal(err)
+				}
+			}
+
+			apitest.Settle(t, b.make(settings()), j, b.writes, b.synced(j, tc.synced, ""))
+			adopted := tc.synced == metav1.ConditionTrue
+			for _, o := range restored {
+				if err := b.c.Get(t.Context(), client.ObjectKeyFromObject(o), o); err != nil {
+					t.Fatal(err)
+				}
+				if metav1.IsControlledBy(o, j) != adopted || len(o.GetOwnerReferences()) != 1 {
+					t.Errorf("%s: owners %v, want adopted = %t", o.GetName(), o.GetOwnerReferences(), adopted)
+				}
+			}
+			if got := string(database.Data["POSTGRES_CONNECTION_STRING"]); (got == settings().PostgresDSN) != adopted {
+				t.Errorf("connection string %q, want updated = %t", got, adopted)
+			}
+		})
+	}
+}
+
+// TestUserSecretIsNotAdopted also checks that the pods get the OpenCost URL,
+// which a user's database Secret does not contain.
+func TestUserSecretIsNotAdopted(t *testing.T) {
+	b := newBench(t)
+	supplied := &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Namespace: b.ns, Name: "hourly-costjob-secret"},
+		StringData: map[string]string{"POSTGRES_CONNECTION_STRING": "postgres://restricted"},
+	}
+	if err := b.c.Create(t.Context(), supplied); err != nil {
+		t.Fatal(err)
+	}
+	j := b.create(t, &v1alpha1.CostJob{})
+	apitest.Settle(t, b.make(settings()), j, b.writes, b.synced(j, metav1.ConditionTrue, ""))
+
+	if got := b.secret(t, supplied.Name); got.ResourceVersion != supplied.ResourceVersion {
+		t.Error("the user's Secret was written")
+	}
+	if got := string(b.secret(t, "hourly-costjob-opencost").Data["OPENCOST_CONNECTION_STRING"]); got != "http://me:hunter2@opencost.opencost:9003" {
+		t.Errorf("OpenCost URL = %q", got)
+	}
+}
+
+func (b *bench) secret(t *testing.T, name string) *corev1.Secret {
+	t.Helper()
+	s := &corev1.Secret{}
+	if err := b.c.Get(t.Context(), client.ObjectKey{Namespace: b.ns, Name: name}, s); err != nil {
+		t.Fatal(err)
+	}
+
+	return s
+}

@@ -1,0 +1,91 @@
+package costjob
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"testing"
+	"time"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
+)
+
+func TestDeadline(t *testing.T) {
+	cases := map[string]struct {
+		fetch    time.Duration
+		backfill string
+		want     int64
+	}{
+		"Defaults":      {want: (15 + 6*5 + 67*2) * 60},
+		"NoBackfill":    {backfill: "0", want: (15 + 6*5) * 60},
+		"LongBackfill":  {backfill: "405", want: (15 + 6*5 + 400*2) * 60},
+		"CappedCatchUp": {fetch: time.Hour, want: (15 + 6*63 + 67*30) * 60},
+		"NoOverflow":    {fetch: math.MaxInt64, want: math.MaxInt32},
+	}
+	for name, tc := range cases {
+		s := settings()
+		s.Variables = map[string]string{"MAX_BACKFILL_HOURS": tc.backfill}
+		c, err := s.cronJob(&v1alpha1.CostJob{Spec: v1alpha1.CostJobSpec{OpenCostFetchTimeout: &metav1.Duration{Duration: tc.fetch}}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := *c.Spec.JobTemplate.Spec.ActiveDeadlineSeconds; got != tc.want {
+			t.Errorf("%s: activeDeadlineSeconds = %d, want %d", name, got, tc.want)
+		}
+	}
+}
+
+// TestStuckJobIsReplaced runs the CronJob controller of Kubernetes against a Job
+// that was created without a deadline.
+func TestStuckJobIsReplaced(t *testing.T) {
+	b := newBench(t)
+	r := b.make(settings())
+	j := b.create(t, &v1alpha1.CostJob{Spec: v1alpha1.CostJobSpec{Interval: metav1.Duration{Duration: time.Minute}}})
+	apitest.Settle(t, r, j, b.writes, b.synced(j, metav1.ConditionTrue, ""))
+
+	c := b.cronJob(t.Context(), t, j)
+	stuck := &batchv1.Job{Spec: *c.Spec.JobTemplate.Spec.DeepCopy(), ObjectMeta: metav1.ObjectMeta{
+		Namespace: b.ns, Name: "stuck",
+		OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(c, batchv1.SchemeGroupVersion.WithKind("CronJob"))},
+	}}
+	stuck.Spec.ActiveDeadlineSeconds = nil
+	if err := b.c.Create(t.Context(), stuck); err != nil {
+		t.Fatal(err)
+	}
+	activeFor := func(d time.Duration) {
+		c.Status.Active = []corev1.ObjectReference{{Namespace: b.ns, Name: stuck.Name, UID: stuck.UID}}
+		c.Status.LastScheduleTime = new(metav1.NewTime(time.Now().Add(-d))) //nolint:forbidigo // Kubernetes schedules by the real clock.
+		if err := b.c.Status().Update(t.Context(), c); err != nil {
+			t.Fatal(err)
+		}
+	}
+	wantPolicy := func(want batchv1.ConcurrencyPolicy) {
+		apitest.Settle(t, r, j, b.writes, func(ctx context.Context) error {
+			if got := b.cronJob(ctx, t, j).Spec.ConcurrencyPolicy; got != want {
+				return fmt.Errorf("concurrencyPolicy = %s, want %s", got, want)
+			}
+			return nil
+		})
+	}
+
+	activeFor(2 * time.Hour)
+	wantPolicy(batchv1.ForbidConcurrent)
+	activeFor(4 * time.Hour)
+	wantPolicy(batchv1.ReplaceConcurrent)
+
+	apitest.ControllerManager(t, apitest.CronJobs)
+	apitest.Eventually(t, "the deletion of the stuck Job", func(ctx context.Context) error {
+		if err := b.c.Get(ctx, client.ObjectKeyFromObject(stuck), stuck); !kerrors.IsNotFound(err) {
+			return errStill(err)
+		}
+		return nil
+	})
+	wantPolicy(batchv1.ForbidConcurrent)
+}

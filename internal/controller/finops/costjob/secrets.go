@@ -1,0 +1,100 @@
+package costjob
+
+import (
+	"context"
+	"strings"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/errors"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/controller/frame"
+)
+
+// A credential is a variable that the pods read from a Secret. Each has its own
+// Secret, so that users can supply one without the other.
+type credential struct {
+	suffix string // Of the Secret's name.
+	key    string // In the Secret, and the name of the variable.
+}
+
+var (
+	databaseURL = credential{"-costjob-secret", "POSTGRES_CONNECTION_STRING"}
+	openCostURL = credential{"-costjob-opencost", "OPENCOST_CONNECTION_STRING"}
+)
+
+func (c credential) envVar(j *v1alpha1.CostJob) corev1.EnvVar {
+	return corev1.EnvVar{Name: c.key, ValueFrom: &corev1.EnvVarSource{SecretKeyRef: &corev1.SecretKeySelector{
+		LocalObjectReference: corev1.LocalObjectReference{Name: j.Name + c.suffix}, Key: c.key,
+	}}}
+}
+
+func (c credential) secret(j *v1alpha1.CostJob, value string) *corev1.Secret {
+	return &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: j.Namespace,
+			Name:      j.Name + c.suffix,
+			Labels: map[string]string{
+				labelManagedBy:            managedBy,
+				v1alpha1.LabelCostJob:     j.Name,
+				v1alpha1.LabelCostJobType: string(j.Spec.Type),
+			},
+		},
+		Type: corev1.SecretTypeOpaque,
+		Data: map[string][]byte{c.key: []byte(value)},
+	}
+}
+
+// outdatedSecrets returns the Secrets to write; those that exist carry their
+// resourceVersion. It bypasses the cache, which would hold every Secret of the
+// cluster.
+func (e *external) outdatedSecrets(ctx context.Context, j *v1alpha1.CostJob, ownsCronJob bool) ([]*corev1.Secret, error) {
+	var outdated []*corev1.Secret
+	for _, wanted := range []*corev1.Secret{
+		databaseURL.secret(j, e.settings.PostgresDSN),
+		openCostURL.secret(j, strings.TrimRight(e.settings.OpenCostURL, "/")),
+	} {
+		if err := controllerutil.SetControllerReference(j, wanted, e.client.Scheme()); err != nil {
+			return nil, errors.Wrap(err, "cannot make the CostJob own its Secret")
+		}
+		key, current := client.ObjectKeyFromObject(wanted), &corev1.Secret{}
+		switch err := e.live.Get(ctx, key, current); {
+		case kerrors.IsNotFound(err):
+			outdated = append(outdated, wanted)
+		case err != nil:
+			return nil, errors.Wrapf(err, "cannot read Secret %q", key.String())
+		case needsUpdate(current, wanted, j, ownsCronJob):
+			wanted.ResourceVersion = current.ResourceVersion
+			outdated = append(outdated, wanted)
+		}
+	}
+
+	return outdated, nil
+}
+
+// needsUpdate is false for a Secret that a user supplied to give the pods other
+// credentials. That includes one of ours that was detached and edited while the
+// CronJob kept its owner, which a restore does not do.
+func needsUpdate(current, wanted *corev1.Secret, j *v1alpha1.CostJob, ownsCronJob bool) bool {
+	sameData := equality.Semantic.DeepEqual(current.Data, wanted.Data)
+	if metav1.IsControlledBy(current, j) {
+		return !sameData || !carries(current.Labels, wanted.Labels)
+	}
+	detached := ownsCronJob && len(current.OwnerReferences) == 0 && !sameData
+
+	return adoptable(current, j) && !detached
+}
+
+func (e *external) applySecret(ctx context.Context, s *corev1.Secret) error {
+	key, owner := client.ObjectKeyFromObject(s).String(), client.FieldOwner(frame.FieldManager)
+	if s.ResourceVersion == "" {
+		return errors.Wrapf(e.client.Create(ctx, s, owner), "cannot create Secret %q", key)
+	}
+
+	return errors.Wrapf(e.client.Update(ctx, s, owner), "cannot update Secret %q", key)
+}

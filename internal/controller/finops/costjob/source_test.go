@@ -1,0 +1,70 @@
+package costjob
+
+import (
+	"context"
+	"testing"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/controller/opencost"
+	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
+)
+
+func TestDataSource(t *testing.T) {
+	b := newBench(t)
+	j := b.create(t, &v1alpha1.CostJob{})
+	s := settings()
+	s.OpenCost = opencost.Installation{Namespace: b.ns, Deployment: "opencost"}
+	check := func(set, want, wantReason string) {
+		t.Helper()
+		r := b.make(s.withVariable("OPENCOST_DATA_SOURCE", set))
+		apitest.Settle(t, r, j, b.writes, b.synced(j, metav1.ConditionTrue, ""))
+		var reason string
+		if c := meta.FindStatusCondition(j.Status.Conditions, "DataSourceVerified"); c != nil {
+			reason = c.Reason
+			b.event(t, j, reason)
+		}
+		if got := variable(b.cronJob(t.Context(), t, j), "OPENCOST_DATA_SOURCE"); got != want || reason != wantReason {
+			t.Errorf("got %q with reason %q, want %q with reason %q", got, reason, want, wantReason)
+		}
+		apitest.AssertQuiet(t, r, j, b.writes)
+	}
+	check("", "", "DataSourceUnknown")
+
+	labels := map[string]string{"app": "opencost"}
+	d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: b.ns, Name: "opencost"}}
+	d.Spec.Selector, d.Spec.Template.Labels = &metav1.LabelSelector{MatchLabels: labels}, labels
+	d.Spec.Template.Spec.Containers = []corev1.Container{{
+		Name: "opencost", Image: "opencost", Env: []corev1.EnvVar{{Name: "COLLECTOR_DATA_SOURCE_ENABLED", Value: "true"}},
+	}}
+	if err := b.c.Create(t.Context(), d); err != nil {
+		t.Fatal(err)
+	}
+	check("prometheus", "prometheus", "DataSourceMismatch")
+	check("", "collector", "")
+
+	unavailable := &external{connector: &connector{settings: s, live: interceptor.NewClient(b.c, interceptor.Funcs{
+		Get: func(context.Context, client.WithWatch, client.ObjectKey, client.Object, ...client.GetOption) error {
+			return kerrors.NewServiceUnavailable("restarting")
+		},
+	})}}
+	if got, err := unavailable.dataSource(t.Context(), j, b.cronJob(t.Context(), t, j)); got != "collector" || err != nil {
+		t.Errorf("failed read: got %q, %v; want the CronJob's value", got, err)
+	}
+	if got, err := unavailable.dataSource(t.Context(), j, nil); err == nil {
+		t.Errorf("failed read without a CronJob: got %q, want an error", got)
+	}
+
+	if err := b.c.Delete(t.Context(), d); err != nil {
+		t.Fatal(err)
+	}
+	check("", "collector", "DataSourceUnknown")
+	check("collector", "collector", "")
+}
