@@ -208,6 +208,8 @@ var refusals = map[string][]refusal{
 	"late_changes_not_negative":     {{"", "allocation_hours", record{"late_changes": -1}}},
 	"cpu_average_is_known":          {{"", "allocation_hours", record{"cpu_average": "peak"}}},
 	"name_matching_is_known":        {{"", "allocation_hours", record{"name_matching": 2}}},
+	"doubt_is_known":                {{"", "allocation_hours", record{"doubt": ""}}},
+	"gpu_rows_not_negative":         {{"", "allocation_hours", record{"idle_gpu_rows": -1}}, {"", "allocation_hours", record{"dropped_gpu_rows": -1}}},
 	"day_has_rows":                  {{"", "allocation_days", record{"row_count": 0}}},
 	"spec_is_object":                {{"", "offerings", record{"spec": "text"}}, {"", "subscriptions", record{"spec": []int{}}}},
 	"parent_is_named_in_full":       {{"", "subscriptions", record{"parent_name": "web"}}},

@@ -88,7 +88,7 @@ func statements() []mutant {
 		{name: "a row that OpenCost has forgotten stays", file: sql + "/drop_stale_allocations.sql", old: "       AND NOT a.is_finalized\n       AND NOT EXISTS (", new: "       AND a.is_finalized\n       AND NOT EXISTS (", test: test, run: "TestStoreHour"},
 		{name: "an hour that was spared is made final", file: sql + "/finalize_stragglers.sql", old: " AND a.hour <> ALL (@spared::timestamptz[])\n", new: " AND coalesce(@spared::timestamptz[] IS NOT NULL, true)\n", test: test, run: "TestFinalizeStragglers"},
 		{name: "the oldest version of a Subscription is charged", file: sql + "/newest_subscriptions.sql", old: "ORDER BY uid, id DESC", new: "ORDER BY uid, id", test: test, run: "TestNewestSubscriptions"},
-		{name: "the oldest hour that may still be fetched is given up", file: sql + "/settle_lost_hours.sql", old: "       AND hour < @oldest\n       AND state = 'failed'", new: "       AND hour <= @oldest\n       AND state = 'failed'", test: test, run: "TestSettleLostHours"},
+		{name: "the oldest hour that may still be fetched is given up", file: sql + "/overdue_hours.sql", old: "AND hour < @oldest", new: "AND hour <= @oldest", test: test, run: "TestSettleLostHours"},
 		{name: "usage of other clusters is charged", file: sql + "/usage_matches.sql", old: "     WHERE cluster_id = @cluster_id\n       AND aggregation = @aggregation\n       AND hour >= @first_hour", new: "     WHERE cluster_id <> '' AND @cluster_id::text <> ''\n       AND aggregation = @aggregation\n       AND hour >= @first_hour", test: test, run: "TestUsage"},
 	}
 }

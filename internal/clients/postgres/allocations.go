@@ -24,6 +24,9 @@ var (
 	//go:embed sql/add_staged_allocations.sql
 	addStagedAllocationsSQL string
 
+	//go:embed sql/hour_has_usage.sql
+	hourHasUsageSQL string
+
 	//go:embed sql/stage_days.sql
 	stageDaysSQL string
 
@@ -52,6 +55,11 @@ type Batch struct {
 	Book        *PriceBookRow // What the rows are priced with; nil if nobody knows yet.
 	CollectedAt time.Time
 	Rules       collection.Rules
+
+	// NoUsage means that no row has CPU or RAM usage, which is known only after the
+	// rows are encoded. They are stored as provisional regardless of Finalized,
+	// and never replace rows with usage.
+	NoUsage bool
 }
 
 // Stored tells what became of a Batch.
@@ -83,10 +91,15 @@ func (b Batch) store(ctx context.Context, tx pgx.Tx, rows AllocationRows) (Store
 	if rows.Count == 0 {
 		return Stored{}, nil
 	}
+	if b.NoUsage && !b.Fresh {
+		if keep, err := exists(ctx, tx, hourHasUsageSQL, b.key()); err != nil || keep {
+			return Stored{}, err
+		}
+	}
 	if _, err := tx.Exec(ctx, stageDaysSQL); err != nil {
 		return Stored{}, err
 	}
-	if b.Fresh {
+	if b.Fresh && !b.NoUsage {
 		return b.load(ctx, tx, rows)
 	}
 	return b.replace(ctx, tx, rows)
@@ -117,6 +130,11 @@ func (b Batch) replace(ctx context.Context, tx pgx.Tx, rows AllocationRows) (Sto
 	n, err := copyInto(ctx, tx, copyStagedAllocationsSQL, rows)
 	if err != nil {
 		return Stored{}, err
+	}
+	if b.NoUsage && b.Finalized {
+		if _, err := tx.Exec(ctx, "UPDATE pg_temp.staged_allocations SET is_finalized = false"); err != nil {
+			return Stored{}, err
+		}
 	}
 
 	stored := Stored{Rows: n}

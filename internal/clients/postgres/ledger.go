@@ -25,12 +25,6 @@ var (
 	//go:embed sql/finalize_stragglers.sql
 	finalizeStragglersSQL string
 
-	//go:embed sql/settle_lost_hours.sql
-	settleLostHoursSQL string
-
-	//go:embed sql/late_changes.sql
-	lateChangesSQL string
-
 	//go:embed sql/summary_is_behind.sql
 	summaryIsBehindSQL string
 )
@@ -97,8 +91,12 @@ func orZero(t *time.Time) time.Time {
 type HourRecord struct {
 	Hour  time.Time
 	State collection.State
+	Doubt collection.Doubt
 	Late  int64 // How many rows of the answer came too late; see collection.Late.
 	Err   error // Why the fetch failed, if it did.
+
+	// Corrections are those of the final rows. The GPU counts are recorded.
+	Corrections collection.Corrections
 
 	// Rules apply to the rows just stored. Nil keeps the recorded rules.
 	Rules *collection.Rules
@@ -125,26 +123,13 @@ func RecordHour(ctx context.Context, db DB, s Scope, r HourRecord, at time.Time)
 	_, err := db.Exec(ctx, recordHourSQL, pgx.StrictNamedArgs{
 		"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "hour": r.Hour, "state": string(r.State),
 		"failures": failures, "last_error": lastError, "late_changes": r.Late, "updated_at": at,
-		"cpu_average": average, "name_matching": matching,
+		"cpu_average": average, "name_matching": matching, "doubt": string(r.Doubt),
+		"idle_gpu_rows": r.Corrections.IdleGPUs, "dropped_gpu_rows": r.Corrections.DroppedGPUs,
 	})
 	if err != nil {
 		return fmt.Errorf("cannot record hour %q as %s: %w", r.Hour.UTC().Format(time.RFC3339), r.State, err)
 	}
 	return nil
-}
-
-// LateChanges returns how many rows of all hours were answered otherwise once they
-// were final.
-func LateChanges(ctx context.Context, db DB, s Scope) (int64, error) {
-	rows, err := db.Query(ctx, lateChangesSQL, pgx.StrictNamedArgs{"cluster_id": s.ClusterID, "aggregation": s.Aggregation})
-	if err != nil {
-		return 0, fmt.Errorf("cannot count the late changes of cluster %q: %w", s.ClusterID, err)
-	}
-	n, err := pgx.CollectExactlyOneRow(rows, pgx.RowTo[int64])
-	if err != nil {
-		return 0, fmt.Errorf("cannot count the late changes of cluster %q: %w", s.ClusterID, err)
-	}
-	return n, nil
 }
 
 // printable is text that the database accepts, of a length that a person reads.
@@ -179,22 +164,6 @@ func FinalizeStragglers(ctx context.Context, db DB, s Scope, t Settlement, at ti
 		return 0, fmt.Errorf("cannot finalize the stragglers before hour %q: %w", t.Pinned.UTC().Format(time.RFC3339), err)
 	}
 	return n, nil
-}
-
-// SettleLostHours settles the hours that are too old to be fetched again, and
-// returns those that were never fetched and are given up by this call.
-func SettleLostHours(ctx context.Context, db DB, s Scope, oldest, at time.Time) ([]time.Time, error) {
-	rows, err := db.Query(ctx, settleLostHoursSQL, pgx.StrictNamedArgs{
-		"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "oldest": oldest, "updated_at": at,
-	})
-	if err != nil {
-		return nil, fmt.Errorf("cannot settle the hours before %q: %w", oldest.UTC().Format(time.RFC3339), err)
-	}
-	given, err := pgx.CollectRows(rows, pgx.RowTo[time.Time])
-	if err != nil {
-		return nil, fmt.Errorf("cannot settle the hours before %q: %w", oldest.UTC().Format(time.RFC3339), err)
-	}
-	return given, nil
 }
 
 // SummaryIsBehind says whether the summary view differs from the roll-up in the

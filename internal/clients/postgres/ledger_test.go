@@ -2,6 +2,7 @@ package postgres_test
 
 import (
 	"errors"
+	"slices"
 	"testing"
 	"time"
 
@@ -39,7 +40,8 @@ func TestLateChanges(t *testing.T) {
 		if err := postgres.RecordHour(t.Context(), pool, allocationScope, record, lunchtime); err != nil {
 			t.Fatal(err)
 		}
-		total, err := postgres.LateChanges(t.Context(), pool, allocationScope)
+		totals, err := postgres.SumLedger(t.Context(), pool, allocationScope)
+		total := totals.LateChanges
 		if err != nil || stored.Late != step.want || total != step.total {
 			t.Errorf("%s\n%d late changes, %d in all (%v), want %d and %d", step.reason, stored.Late, total, err, step.want, step.total)
 		}
@@ -199,10 +201,15 @@ func TestSettleLostHours(t *testing.T) {
 		return given
 	}
 
-	if diff := cmp.Diff([]time.Time{lunchtime.Add(-79 * time.Hour)}, settle(), cmp.Comparer(time.Time.Equal)); diff != "" {
+	var missed []time.Time // Three unfinished hours, and 77 without an entry.
+	for n := -80; n < 0; n++ {
+		missed = append(missed, lunchtime.Add(time.Duration(n)*time.Hour))
+	}
+	if diff := cmp.Diff(missed, settle(), cmp.Comparer(time.Time.Equal)); diff != "" {
 		t.Errorf("hours given up: -want, +got:\n%s", diff)
 	}
-	want := []string{"empty -", "failed given up: cut off", "open -", "failed cut off", "open -"}
+	want := slices.Concat([]string{"empty -", "failed given up: cut off", "open -"},
+		slices.Repeat([]string{"failed given up: never fetched"}, 77), []string{"failed cut off", "open -"})
 	if diff := cmp.Diff(want, list(t, pool, "SELECT state || ' ' || coalesce(last_error, '-') FROM allocation_hours ORDER BY hour")); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}

@@ -64,7 +64,8 @@ type figures struct {
 	boundary time.Time // Zero while nothing is measured for good.
 	gap      int
 	lag      *time.Duration // Nil while it is not known.
-	late     int64
+	overdue  int
+	totals   postgres.LedgerTotals
 	claims   []postgres.UsageClaim // Of the last hour that a charge run has counted.
 }
 
@@ -135,7 +136,12 @@ func (w *Watcher) read(ctx context.Context) (figures, error) {
 	if f.lag, err = w.lag(ctx, pool, now); err != nil {
 		return figures{}, err
 	}
-	if f.late, err = postgres.LateChanges(ctx, pool, w.scope); err != nil {
+	uncollected, err := postgres.OverdueHours(ctx, pool, w.scope, w.limits.Oldest(present))
+	if err != nil {
+		return figures{}, err
+	}
+	f.overdue = len(uncollected)
+	if f.totals, err = postgres.SumLedger(ctx, pool, w.scope); err != nil {
 		return figures{}, err
 	}
 	f.claims, err = postgres.UsageClaims(ctx, pool, w.scope, time.Time{})
@@ -148,6 +154,10 @@ func (w *Watcher) Describe(out chan<- *prometheus.Desc) {
 	out <- gap
 	out <- lag
 	out <- late
+	out <- doubtful
+	out <- overdue
+	out <- incomplete
+	out <- unbilledGPUs
 	out <- unclaimed
 	out <- unrated
 }
@@ -166,7 +176,8 @@ func (w *Watcher) Collect(out chan<- prometheus.Metric) {
 	if w.now.lag != nil {
 		out <- prometheus.MustNewConstMetric(lag, prometheus.GaugeValue, w.now.lag.Seconds())
 	}
-	out <- prometheus.MustNewConstMetric(late, prometheus.CounterValue, float64(w.now.late))
+	out <- prometheus.MustNewConstMetric(late, prometheus.CounterValue, float64(w.now.totals.LateChanges))
+	w.now.collectDoubts(out)
 	for _, c := range w.now.claims {
 		if c.Measured.Sign() > 0 { // Nothing is no part of nothing.
 			out <- ratio(unclaimed, c.Meter, c.Unclaimed, c.Measured)

@@ -24,6 +24,7 @@ func TestWatcher(t *testing.T) {
 		sql    string
 		lives  map[string]tick.Life // Not known if it is nil.
 		want   string
+		doubts doubts
 	}{
 		"Nothing": {
 			reason: "Nobody has ever collected: there is no boundary, and no gap in what has not begun.",
@@ -74,6 +75,19 @@ finops_usage_unrated_ratio{meter="cpuHour"} 0.125
 finops_charge_watermark_lag_seconds 7200
 `,
 		},
+		"Doubts": {
+			reason: "A doubtful hour counts as incomplete once it is final.",
+			sql: ledger("7 final", "8 final", "9 open", "10 open") +
+				"UPDATE allocation_hours SET doubt = 'no_usage', idle_gpu_rows = 1, dropped_gpu_rows = 2 WHERE hour < '2026-04-01T10:00:00Z';",
+			want:   gauges("1.775034e+09", "1"),
+			doubts: doubts{waiting: 1, noUsage: 2, idleGPUs: 3, droppedGPUs: 6},
+		},
+		"BeyondTheBackfillLimit": {
+			reason: "The hour 77 hours ago was given up, and the four after it are overdue.",
+			sql:    ledger("5 failed") + "UPDATE allocation_hours SET doubt = 'missed', hour = hour - interval '72 hours';",
+			want:   gauges("", "72"),
+			doubts: doubts{missed: 1, overdue: 4},
+		},
 		"OtherCluster": {
 			reason: "What another cluster lacks is its own business.",
 			sql:    strings.ReplaceAll(ledger("5 failed"), "'blue'", "'green'"),
@@ -105,7 +119,7 @@ finops_charge_watermark_lag_seconds 7200
 			if err := w.look(t.Context()); err != nil {
 				t.Fatal(err)
 			}
-			if err := testutil.CollectAndCompare(w, strings.NewReader(tc.want)); err != nil {
+			if err := testutil.CollectAndCompare(w, strings.NewReader(tc.want+tc.doubts.text())); err != nil {
 				t.Errorf("%s\n%v", tc.reason, err)
 			}
 		})
@@ -158,4 +172,26 @@ finops_allocation_late_change_total ` + late + "\n"
 finops_allocation_boundary_timestamp_seconds ` + boundary + "\n" + text
 	}
 	return text
+}
+
+type doubts struct{ waiting, overdue, missed, noUsage, idleGPUs, droppedGPUs int }
+
+func (d doubts) text() string {
+	return fmt.Sprintf(`# HELP finops_allocation_doubtful_hours Closed hours without CPU and RAM usage that wait for late data.
+# TYPE finops_allocation_doubtful_hours gauge
+finops_allocation_doubtful_hours %d
+# HELP finops_allocation_overdue_hours Uncollected hours beyond the backfill limit that the next allocation run gives up.
+# TYPE finops_allocation_overdue_hours gauge
+finops_allocation_overdue_hours %d
+# HELP finops_allocation_incomplete_hours Hours that were finalized or given up without complete usage.
+# TYPE finops_allocation_incomplete_hours gauge
+finops_allocation_incomplete_hours{reason="late"} 0
+finops_allocation_incomplete_hours{reason="missed"} %d
+finops_allocation_incomplete_hours{reason="no_items"} 0
+finops_allocation_incomplete_hours{reason="no_usage"} %d
+# HELP finops_allocation_unbilled_gpu_rows_total Final allocation rows with a GPU count but no GPU usage, or the reverse.
+# TYPE finops_allocation_unbilled_gpu_rows_total counter
+finops_allocation_unbilled_gpu_rows_total{reason="no_count"} %d
+finops_allocation_unbilled_gpu_rows_total{reason="no_usage"} %d
+`, d.waiting, d.overdue, d.missed, d.noUsage, d.droppedGPUs, d.idleGPUs)
 }

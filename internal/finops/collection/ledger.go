@@ -32,6 +32,9 @@ type Entry struct {
 	Hour  time.Time
 	State State
 
+	Doubt     Doubt
+	DoubtedAt *time.Time // When the entry last changed; nil without a Doubt.
+
 	// HasOpen and HasFinal say whether rows of either kind are stored.
 	HasOpen  bool
 	HasFinal bool

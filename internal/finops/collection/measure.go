@@ -1,6 +1,7 @@
 package collection
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/finops/decimal"
@@ -29,6 +30,11 @@ type Sample struct {
 	PVByteHours, SentBytes, RecvBytes decimal.Decimal
 }
 
+// HasUsage reports whether the workload used any CPU or RAM.
+func (s Sample) HasUsage() bool {
+	return s.CPUCores.Sign() > 0 || s.RAMBytes.Sign() > 0
+}
+
 // A Measurement is what is stored of a Sample: an interval within the hour and
 // quantities that are not negative.
 type Measurement struct {
@@ -45,6 +51,10 @@ type Corrections struct {
 	Negative int64 // Quantities that were negative and count as zero.
 	Clipped  int64 // Intervals that did not lie within their hour, or ran backwards.
 	IdleGPUs int64 // Workloads with GPUs of which nothing was used: unmonitored ones look the same.
+
+	DroppedGPUs int64 // Workloads whose GPU usage is not billed because their GPU count is zero.
+
+	FirstIdleGPU, FirstDroppedGPU string // Workload names, for events.
 }
 
 // Add adds other counts.
@@ -52,6 +62,9 @@ func (c *Corrections) Add(o Corrections) {
 	c.Negative += o.Negative
 	c.Clipped += o.Clipped
 	c.IdleGPUs += o.IdleGPUs
+	c.DroppedGPUs += o.DroppedGPUs
+	c.FirstIdleGPU = cmp.Or(c.FirstIdleGPU, o.FirstIdleGPU)
+	c.FirstDroppedGPU = cmp.Or(c.FirstDroppedGPU, o.FirstDroppedGPU)
 }
 
 // Measure returns what is stored of a sample of an hour. Negative quantities are
@@ -88,7 +101,10 @@ func Measure(s Sample, h time.Time) (Measurement, Corrections) {
 		c.Clipped++
 	}
 	if m.GPUs.Sign() > 0 && m.GPUsUsed.Sign() == 0 {
-		c.IdleGPUs++
+		c.IdleGPUs, c.FirstIdleGPU = 1, s.Name
+	}
+	if s.GPUUsage.Sign() > 0 && m.GPUsUsed.Sign() == 0 {
+		c.DroppedGPUs, c.FirstDroppedGPU = 1, s.Name
 	}
 	return m, c
 }

@@ -79,7 +79,7 @@ func TestMeasure(t *testing.T) {
 			sample: Sample{Workload: web, Start: minute(0), End: minute(60), GPUs: number("1")},
 			want: want{
 				measurement: Measurement{Workload: web, Start: minute(0), End: minute(60), GPUs: number("1")},
-				corrections: Corrections{IdleGPUs: 1},
+				corrections: Corrections{IdleGPUs: 1, FirstIdleGPU: web.Name},
 			},
 		},
 		"TwoWrongsMakeNoRight": {

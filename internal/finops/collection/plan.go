@@ -62,24 +62,28 @@ type Answer struct {
 	Failed bool      // It did not end with a whole answer.
 	Items  int64     // What the answer held.
 	Began  time.Time // When the fetch began.
+
+	NoUsage    bool // No item has CPU or RAM usage.
+	MayBeEmpty bool // An empty response is plausible; see PredatesCollection.
 }
 
-// Conclude returns the state of an hour after an answer. Rows that are stored
-// outlive an answer without any item (OPEN-CJ-7: OpenCost forgets), and a fetch
-// that fails takes nothing back that was confirmed.
+func (a Answer) measured() bool { return a.Items > 0 && !a.NoUsage }
+
+// Conclude returns the state of an hour after a response. Without usage the hour
+// stays open until that is confirmed, and is then finalized with the rows it has.
+// A failed fetch does not reopen an hour that was confirmed empty.
 func (l Limits) Conclude(before Entry, a Answer, pinned, now time.Time) State {
-	measured := a.Items > 0 || before.stored()
 	switch {
 	case a.Failed && before.State == Empty:
 		return Empty
 	case a.Failed:
 		return Failed
-	case measured && l.Finalizes(before.Hour, pinned, now):
-		return Final
-	case measured:
+	case !a.measured() && !l.confirms(before, a):
 		return Open
-	case before.State == Empty || l.believes(before.Hour, a):
+	case a.Items == 0 && !before.stored():
 		return Empty
+	case l.Finalizes(before.Hour, pinned, now):
+		return Final
 	default:
 		return Open
 	}
@@ -93,10 +97,4 @@ func Late(before Entry, a Answer, otherwise int64) int64 {
 		return a.Items
 	}
 	return otherwise
-}
-
-// believes says whether an answer without any item was asked for so late that
-// nothing is to be expected any more (OPEN-CJ-25).
-func (l Limits) believes(h time.Time, a Answer) bool {
-	return !a.Began.Before(h.Add(hour.Length + l.ConfirmAfter))
 }

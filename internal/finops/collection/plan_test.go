@@ -176,8 +176,8 @@ func TestConclude(t *testing.T) {
 			before: Entry{Hour: at(96), State: Open}, answer: Answer{Began: at(100)}, want: Empty,
 		},
 		"EmptyButMeasuredBefore": {
-			reason: "OpenCost forgets; what is stored is the better evidence and is finalized (OPEN-CJ-7).",
-			before: Entry{Hour: at(99), State: Open, HasOpen: true}, answer: Answer{Began: at(100)}, want: Final,
+			reason: "The stored rows cover part of the hour, so it waits for a complete response.",
+			before: Entry{Hour: at(99), State: Open, HasOpen: true}, answer: Answer{Began: at(100)}, want: Open,
 		},
 		"Failed": {
 			reason: "Rows stored earlier stay, and the hour is fetched again.",

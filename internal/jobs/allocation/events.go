@@ -14,9 +14,21 @@ const (
 	// set PRICEBOOK_RESOLUTION to active.
 	ReasonPriceBookNotActive = "PriceBookNotActive"
 
-	// ReasonHourGivenUp surfaces once for an hour that OpenCost did not answer
-	// for as long as it was asked. Its usage is not charged.
-	ReasonHourGivenUp = "HourGivenUp"
+	// ReasonUsageMissing reports closed hours without CPU and RAM usage. They
+	// stay provisional.
+	ReasonUsageMissing = "UsageMissing"
+
+	// ReasonHourIncomplete reports hours whose usage did not arrive in time.
+	ReasonHourIncomplete = "HourIncomplete"
+
+	// ReasonGPUUsageMissing reports reserved GPUs without usage.
+	ReasonGPUUsageMissing = "GPUUsageMissing"
+
+	// ReasonGPUUsageDropped reports GPU usage of workloads with a GPU count of zero.
+	ReasonGPUUsageDropped = "GPUUsageDropped"
+
+	// ReasonAggregationTooCoarse reports an aggregation that merges pods.
+	ReasonAggregationTooCoarse = "AggregationTooCoarse"
 )
 
 // warn emits a warning event for the CostJob.

@@ -3,6 +3,7 @@ package allocation
 import (
 	"context"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/clients/opencost"
@@ -20,6 +21,7 @@ const ahead = 6
 type fetched struct {
 	batch       postgres.Batch
 	parts       []*spool // In the order of the rows' key.
+	idleShards  []idleShard
 	corrections collection.Corrections
 	err         error
 }
@@ -118,6 +120,7 @@ func (r *run) fetchHour(ctx context.Context, h time.Time) *fetched {
 	if f.err != nil {
 		f.close() // Nobody gets to see half an hour.
 	}
+	f.batch.NoUsage = !slices.ContainsFunc(f.parts, func(s *spool) bool { return s.hasUsage })
 	return f
 }
 
@@ -147,6 +150,7 @@ func (r *run) spool(ctx context.Context, b postgres.Batch, q opencost.Query) (_ 
 		if err != nil {
 			return nil, corrected, err
 		}
+		s.hasUsage = s.hasUsage || sample(a).HasUsage()
 		m, corrections := collection.Measure(sample(a), b.Hour)
 		corrected.Add(corrections)
 		row = postgres.AppendAllocation(row[:0], &b, &m)

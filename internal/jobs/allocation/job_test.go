@@ -95,7 +95,7 @@ func TestHours(t *testing.T) {
 			hours: []string{"9 empty 0 0", "10 final 3 3", "11 final 3 3", "12 final 3 3", "13 open 3 0"},
 		},
 		"OpenCostForgets": {
-			reason: "An answer without any item deletes nothing; what is stored is finalized with its hour (OPEN-CJ-7).",
+			reason: "An empty response deletes nothing, and the stored rows stay provisional.",
 			play: func(w *world) {
 				w.collect(10)
 				w.opencost.answer(10, items(at(10)))
@@ -103,7 +103,7 @@ func TestHours(t *testing.T) {
 				w.collect(11)
 			},
 			asked: []int{10, 11},
-			hours: []string{"5 final 3 3", "6 final 3 3", "7 final 3 3", "8 final 3 3", "9 final 3 3", "10 final 3 3", "11 open 3 0"},
+			hours: []string{"5 final 3 3", "6 final 3 3", "7 final 3 3", "8 final 3 3", "9 final 3 3", "10 open 3 0", "11 open 3 0"},
 		},
 		"Vanished": {
 			reason: "A workload that the second fetch does not know any more goes.",
@@ -216,7 +216,8 @@ func TestAbandonedHour(t *testing.T) {
 	w.fail(10)
 	w.collect(20, 21)
 
-	want := []string{"HourGivenUp: hour 2026-04-01T09:00:00Z was never collected and is too old to be fetched again"}
+	// Hour 9 failed, hour 10 was in progress, and no run requested 11 to 15.
+	want := []string{"HourGivenUp: 7 hours (2026-04-01T09:00:00Z to 2026-04-01T15:00:00Z) were not collected completely and are too old to be fetched again"}
 	if diff := cmp.Diff(want, w.events()); diff != "" {
 		t.Errorf("events: -want, +got:\n%s", diff)
 	}

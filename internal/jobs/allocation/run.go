@@ -13,6 +13,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/finops/collection"
+	"github.com/provider-finops/provider-finops/internal/jobs/execution"
 )
 
 // progressEvery is after how many hours of a long catch-up the log says how far
@@ -41,6 +42,8 @@ type tally struct {
 	hours, rows, added, removed, finalized, late int64
 	corrections                                  collection.Corrections
 	failed                                       []failedHour
+	open                                         []time.Time // Hours that must stay provisional.
+	warnings                                     warnings
 }
 
 type failedHour struct {
@@ -58,6 +61,7 @@ func (r *run) do(ctx context.Context) error {
 
 	fetcher := r.fetch(ctx, slices.Concat(plan.CatchUp, plan.Window))
 	defer fetcher.close()
+	defer r.emitWarnings(ctx)
 
 	// Catch-up hours are committed one by one, so that a long catch-up that is
 	// cut off keeps what it has (BETTER-CJ-8).
@@ -159,9 +163,22 @@ func (r *run) keepHour(ctx context.Context, tx pgx.Tx, f *fetched, done *tally) 
 	}
 
 	before := r.ledger.At(h)
-	answer := collection.Answer{Failed: err != nil, Items: stored.Rows, Began: r.now}
+	answer := collection.Answer{
+		Failed: err != nil, Began: r.now, NoUsage: f.batch.NoUsage,
+		MayBeEmpty: done.rows == 0 && limits.PredatesCollection(h, r.ledger),
+	}
+	if err == nil {
+		answer.Items = f.rows().Count
+	}
 	late := collection.Late(before, answer, stored.Late)
-	record := postgres.HourRecord{Hour: h, State: limits.Conclude(before, answer, r.pinned, r.now), Late: late, Err: err}
+	record := postgres.HourRecord{
+		Hour: h, Late: late, Err: err,
+		State: limits.Conclude(before, answer, r.pinned, r.now),
+		Doubt: collection.DoubtAfter(before, answer, r.pinned, r.now),
+	}
+	if record.State == collection.Final && stored.Rows > 0 {
+		record.Corrections = f.corrections
+	}
 	// Final rows keep the rules they may have been billed by.
 	if err == nil && stored.Rows > 0 && !before.HasFinal {
 		record.Rules = &f.batch.Rules
@@ -183,6 +200,10 @@ func (r *run) keepHour(ctx context.Context, tx pgx.Tx, f *fetched, done *tally) 
 		r.Log.Info("OpenCost tells a final hour otherwise; what is final stays as it is", "hour", h.Format(time.RFC3339), "rows", late)
 	}
 	done.corrections.Add(f.corrections)
+	done.warnings.add(before, record)
+	if record.State == collection.Open {
+		done.open = append(done.open, h)
+	}
 	return nil
 }
 
@@ -204,25 +225,28 @@ func (r *run) storeHour(ctx context.Context, tx pgx.Tx, f *fetched) (stored post
 func (r *run) settle(ctx context.Context) error {
 	oldest := r.Settings.Limits.Oldest(r.pinned)
 	settlement := postgres.Settlement{Pinned: r.pinned, Oldest: oldest, Spared: r.Settings.Limits.Spared(r.pinned, r.now)}
+	settlement.Spared = append(settlement.Spared, r.done.open...)
 	for _, f := range r.done.failed {
 		settlement.Spared = append(settlement.Spared, f.hour)
 	}
 
 	bounded, cancel := context.WithTimeout(ctx, r.Settings.Timeouts.DatabaseInsert)
 	defer cancel()
+	lost, err := postgres.SettleLostHours(bounded, r.pool, r.scope, oldest, r.now)
+	if err != nil {
+		return err
+	}
+	if len(lost) > 0 {
+		e := execution.HoursGivenUp(lost)
+		r.Log.Info(e.Message, "reason", e.Reason)
+		r.warn(ctx, r.costJob, e.Reason, e.Message)
+	}
+
 	finalized, err := postgres.FinalizeStragglers(bounded, r.pool, r.scope, settlement, r.now)
 	if err != nil {
 		return err
 	}
 	r.done.finalized = finalized
-
-	lost, err := postgres.SettleLostHours(bounded, r.pool, r.scope, oldest, r.now)
-	if err != nil {
-		return err
-	}
-	for _, h := range lost {
-		r.warn(ctx, r.costJob, ReasonHourGivenUp, fmt.Sprintf("hour %s was never collected and is too old to be fetched again", h.UTC().Format(time.RFC3339)))
-	}
 
 	return r.refresh(ctx)
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -27,15 +28,15 @@ const maxRounds = 5
 // new: the rows are those of one query for the whole hour. Only the last answer
 // can miss what appears after it, as that one query would.
 func (r *run) fetchSharded(ctx context.Context, f *fetched, size, concurrency int) error {
-	known := map[string]bool{}
+	known, usage := map[string]bool{}, map[string]bool{}
 	for range maxRounds {
-		discovered, err := r.discover(ctx, f.batch.Hour)
+		discovered, err := r.discover(ctx, f.batch.Hour, usage)
 		if err != nil {
 			return fmt.Errorf("cannot discover the namespaces: %w", err)
 		}
 		missing := slices.DeleteFunc(discovered, func(n string) bool { return known[n] })
 		if len(missing) == 0 {
-			return nil
+			return checkIdleShards(f.idleShards, usage)
 		}
 
 		strays, err := r.fetchShards(ctx, f, collection.Shards(missing, size), concurrency)
@@ -60,8 +61,31 @@ func (r *run) fetchSharded(ctx context.Context, f *fetched, size, concurrency in
 	return fmt.Errorf("cannot split the hour by namespace: new ones appeared in each of %d rounds", maxRounds)
 }
 
-// discover lists the namespaces of an hour.
-func (r *run) discover(ctx context.Context, h time.Time) ([]string, error) {
+// An idleShard is a group of namespaces whose response had no CPU or RAM usage.
+type idleShard struct {
+	namespaces []string
+	empty      bool
+}
+
+// checkIdleShards rejects an hour in which a shard lacks what the discovery
+// reported. Monitoring failed between the requests, and the usage of the other
+// shards would otherwise finalize the hour.
+func checkIdleShards(shards []idleShard, usage map[string]bool) error {
+	for _, s := range shards {
+		for _, n := range s.namespaces {
+			used, listed := usage[n]
+			placeholder := strings.HasPrefix(n, "__") // Such as __idle__, which a filter need not match.
+			if !placeholder && (used || listed && s.empty) {
+				return fmt.Errorf("inconsistent responses: the shard of namespace %q lacks the usage that OpenCost reports for the namespace", n)
+			}
+		}
+	}
+	return nil
+}
+
+// discover lists the namespaces of an hour, and records in usage whether each
+// has CPU or RAM usage.
+func (r *run) discover(ctx context.Context, h time.Time, usage map[string]bool) ([]string, error) {
 	query := r.query(h)
 	query.Aggregate = "namespace"
 
@@ -71,6 +95,7 @@ func (r *run) discover(ctx context.Context, h time.Time) ([]string, error) {
 			return nil, err
 		}
 		namespaces = append(namespaces, a.Namespace)
+		usage[a.Namespace] = usage[a.Namespace] || sample(a).HasUsage()
 	}
 	return slices.Concat(collection.Shards(namespaces, 1)...), nil
 }
@@ -102,10 +127,13 @@ func (r *run) fetchShards(ctx context.Context, f *fetched, groups [][]string, co
 	}
 	err := all.Wait()
 
-	for _, s := range shards {
+	for n, s := range shards {
 		if s.spool != nil {
 			f.parts = append(f.parts, s.spool)
 			f.corrections.Add(s.corrections)
+			if !s.hasUsage {
+				f.idleShards = append(f.idleShards, idleShard{namespaces: groups[n], empty: s.count == 0})
+			}
 		}
 	}
 	if err != nil {

@@ -14,6 +14,8 @@ type spool struct {
 	file  *os.File
 	out   *bufio.Writer
 	count int64
+
+	hasUsage bool // Some row has CPU or RAM usage.
 }
 
 func newSpool() (*spool, error) {

@@ -1,6 +1,8 @@
 -- The hours of a span that something is known about. Rows are looked for by key, one probe each.
 SELECT h.hour,
        coalesce(l.state, '') AS state,
+       coalesce(l.doubt, '') AS doubt,
+       CASE WHEN l.doubt IS NOT NULL THEN l.updated_at END AS doubted_at,
        EXISTS (SELECT FROM provider_allocations AS a
                 WHERE a.cluster_id = @cluster_id AND a.aggregation = @aggregation AND a.hour = h.hour
                   AND NOT a.is_finalized) AS has_open,

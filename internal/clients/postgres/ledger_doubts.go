@@ -1,0 +1,103 @@
+package postgres
+
+import (
+	"context"
+	_ "embed"
+	"fmt"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/finops/collection"
+	"github.com/provider-finops/provider-finops/internal/finops/hour"
+)
+
+var (
+	//go:embed sql/overdue_hours.sql
+	overdueHoursSQL string
+
+	//go:embed sql/settle_lost_hours.sql
+	settleLostHoursSQL string
+
+	//go:embed sql/ledger_totals.sql
+	ledgerTotalsSQL string
+)
+
+// OverdueHours returns, in ascending order, the hours before oldest that lack a
+// complete response and have not been given up yet.
+func OverdueHours(ctx context.Context, db DB, s Scope, oldest time.Time) ([]time.Time, error) {
+	var first, until time.Time
+	overdue := []time.Time{} // Nil would be NULL as a parameter.
+	rows, err := db.Query(ctx, overdueHoursSQL, pgx.StrictNamedArgs{"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "oldest": oldest})
+	if err == nil {
+		_, err = pgx.ForEachRow(rows, []any{&first, &until}, func() error {
+			for h := first.UTC(); h.Before(until); h = h.Add(hour.Length) {
+				overdue = append(overdue, h)
+			}
+			return nil
+		})
+	}
+	if err != nil {
+		return nil, fmt.Errorf("cannot list the uncollected hours before %q: %w", oldest.UTC().Format(time.RFC3339), err)
+	}
+	return overdue, nil
+}
+
+// SettleLostHours records the overdue hours before oldest as missed. It returns
+// each hour to one caller only. Call it before FinalizeStragglers, after which a
+// partly collected hour cannot be told from a complete one.
+func SettleLostHours(ctx context.Context, db DB, s Scope, oldest, at time.Time) ([]time.Time, error) {
+	overdue, err := OverdueHours(ctx, db, s, oldest)
+	if err != nil {
+		return nil, err
+	}
+	var given []time.Time
+	rows, err := db.Query(ctx, settleLostHoursSQL, pgx.StrictNamedArgs{
+		"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "oldest": oldest, "overdue": overdue, "updated_at": at,
+	})
+	if err == nil {
+		given, err = pgx.CollectRows(rows, pgx.RowTo[time.Time])
+	}
+	if err != nil {
+		return nil, fmt.Errorf("cannot settle the hours before %q: %w", oldest.UTC().Format(time.RFC3339), err)
+	}
+	return given, nil
+}
+
+// LedgerTotals are sums over all hours of a scope.
+type LedgerTotals struct {
+	Doubtful   int64                      // Hours that wait for late data.
+	Incomplete map[collection.Doubt]int64 // Hours that no longer wait.
+
+	LateChanges, IdleGPURows, DroppedGPURows int64
+}
+
+// SumLedger returns the totals of a scope.
+func SumLedger(ctx context.Context, db DB, s Scope) (LedgerTotals, error) {
+	var (
+		doubt                      collection.Doubt
+		provisional                bool
+		hours, late, idle, dropped int64
+	)
+	t := LedgerTotals{Incomplete: map[collection.Doubt]int64{}}
+	rows, err := db.Query(ctx, ledgerTotalsSQL, pgx.StrictNamedArgs{"cluster_id": s.ClusterID, "aggregation": s.Aggregation})
+	if err == nil {
+		_, err = pgx.ForEachRow(rows, []any{&doubt, &provisional, &hours, &late, &idle, &dropped}, func() error {
+			t.LateChanges += late
+			t.IdleGPURows += idle
+			t.DroppedGPURows += dropped
+			switch {
+			case doubt == "":
+			case provisional:
+				t.Doubtful += hours
+			default:
+				t.Incomplete[doubt] += hours
+			}
+			return nil
+		})
+	}
+	if err != nil {
+		return LedgerTotals{}, fmt.Errorf("cannot sum the ledger of cluster %q: %w", s.ClusterID, err)
+	}
+	return t, nil
+}

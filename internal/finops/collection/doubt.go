@@ -1,0 +1,100 @@
+package collection
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/finops/hour"
+)
+
+// A Doubt is why the usage billed for an hour may be incomplete. It stays in the
+// ledger after the hour is finalized. The zero value means no doubt.
+type Doubt string
+
+// The values of allocation_hours.doubt.
+const (
+	NoItems     Doubt = "no_items" // The response was empty.
+	NoUsage     Doubt = "no_usage" // No item had CPU or RAM usage.
+	Missed      Doubt = "missed"   // The hour passed the backfill limit without a complete response.
+	ArrivedLate Doubt = "late"     // Usage arrived after the hour stopped holding the boundary.
+)
+
+// DoubtAfter returns the doubt about an hour after a response. Running containers
+// always use memory, so a closed hour without usage indicates a monitoring outage.
+func DoubtAfter(before Entry, a Answer, pinned, now time.Time) Doubt {
+	closed := before.Hour.Before(pinned) && !now.Before(before.Hour.Add(hour.Length))
+	released := before.Doubt == Missed || before.Doubt == ArrivedLate || before.State == Empty && before.Doubt != ""
+	switch {
+	case a.Failed || !closed:
+		return before.Doubt
+	case a.measured() && released:
+		return ArrivedLate
+	case a.measured():
+		return ""
+	case released:
+		return before.Doubt
+	case a.Items > 0:
+		return NoUsage
+	case a.MayBeEmpty && !before.stored():
+		return before.Doubt
+	default:
+		return NoItems
+	}
+}
+
+// PredatesCollection reports whether h lies in the lookback of the first run with
+// no stored hour before it. OpenCost may not have been installed then.
+func (l Limits) PredatesCollection(h time.Time, known Ledger) bool {
+	if slices.ContainsFunc(known.Entries, func(e Entry) bool { return e.stored() && e.Hour.Before(h) }) {
+		return false
+	}
+	return known.First.IsZero() || h.Before(known.First.Add(time.Duration(l.LookbackHours)*hour.Length))
+}
+
+// confirms reports whether a response without usage ends the wait for late data.
+//
+// Provisional rows prove that workloads ran, so one response is not enough for
+// such an hour, even if the collector runs only once a day. A retry within the
+// same clock hour does not count as a second response.
+func (l Limits) confirms(before Entry, a Answer) bool {
+	due := before.Hour.Add(hour.Length + l.ConfirmAfter)
+	switch {
+	case before.State == Empty || before.State == Final:
+		return true
+	case a.Began.Before(due):
+		return false
+	case !before.HasOpen || l.ConfirmAfter == 0:
+		return true
+	default:
+		return before.DoubtedAt != nil && (before.DoubtedAt.Before(due) || before.DoubtedAt.Before(hour.Of(a.Began)))
+	}
+}
+
+// DescribeHours formats ascending hours for an event, as "hour T" or as
+// "3 hours (T1 to T2, T3)". Ranges include both ends.
+func DescribeHours(hours []time.Time) string {
+	const maxRanges = 8
+	stamp := func(i int) string { return hours[i].UTC().Format(time.RFC3339) }
+	if len(hours) == 1 {
+		return "hour " + stamp(0)
+	}
+
+	var ranges []string
+	first := 0
+	for i, h := range hours {
+		if i+1 < len(hours) && hours[i+1].Sub(h) == hour.Length {
+			continue
+		}
+		text := stamp(first)
+		if i > first {
+			text += " to " + stamp(i)
+		}
+		ranges, first = append(ranges, text), i+1
+	}
+	if len(ranges) > maxRanges {
+		ranges = append(ranges[:maxRanges], "and more")
+	}
+	return fmt.Sprintf("%d hours (%s)", len(hours), strings.Join(ranges, ", "))
+}

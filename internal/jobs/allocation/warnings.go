@@ -1,0 +1,64 @@
+package allocation
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/finops/collection"
+)
+
+// warnings accumulates unbilled and doubtful usage, so that a run emits one event
+// per reason. Only changes to the ledger count: a replay emits nothing.
+type warnings struct {
+	doubtful, incomplete []time.Time
+
+	finalized []time.Time
+	final     collection.Corrections // Of the finalized hours.
+}
+
+func (w *warnings) add(before collection.Entry, after postgres.HourRecord) {
+	if after.State == collection.Final {
+		w.finalized = append(w.finalized, after.Hour)
+		w.final.Add(after.Corrections)
+	}
+	switch {
+	case after.Doubt == "" || after.Doubt == before.Doubt && after.State == before.State:
+	case after.State == collection.Open:
+		w.doubtful = append(w.doubtful, after.Hour)
+	default:
+		w.incomplete = append(w.incomplete, after.Hour)
+	}
+}
+
+// emitWarnings reports on the hours that the run has committed.
+func (r *run) emitWarnings(ctx context.Context) {
+	warnf := func(reason, format string, args ...any) {
+		message := fmt.Sprintf(format, args...)
+		r.Log.Info(message, "reason", reason)
+		r.warn(ctx, r.costJob, reason, message)
+	}
+
+	w := r.done.warnings
+	if len(w.doubtful) > 0 {
+		warnf(ReasonUsageMissing, "OpenCost reports no CPU or RAM usage for %s; check its metrics source. Late data is billed if it arrives within EMPTY_CONFIRM_AFTER (%s)",
+			collection.DescribeHours(w.doubtful), r.Settings.Limits.ConfirmAfter)
+	}
+	if len(w.incomplete) > 0 {
+		warnf(ReasonHourIncomplete, "OpenCost did not report CPU or RAM usage for %s in time; the final charges may be too low",
+			collection.DescribeHours(w.incomplete))
+	}
+	if w.final.IdleGPUs > 0 {
+		warnf(ReasonGPUUsageMissing, "GPUs are reserved but report no usage and are not billed; unless they are idle, check the DCGM exporter. Allocations: %d, first %.200q",
+			w.final.IdleGPUs, w.final.FirstIdleGPU)
+	}
+	if w.final.DroppedGPUs > 0 {
+		warnf(ReasonGPUUsageDropped, "GPU usage is measured but not billed because gpuCount is 0; OpenCost may not count the requested resource, such as a MIG slice. Allocations: %d, first %.200q",
+			w.final.DroppedGPUs, w.final.FirstDroppedGPU)
+	}
+	if len(w.finalized) > 0 && collection.MergesPods(r.scope.Aggregation) && r.Settings.DataSource != collection.SourceCollector {
+		warnf(ReasonAggregationTooCoarse, "OPENCOST_AGGREGATE %q merges pods, so the CPU of short-lived pods is underbilled in %s; add pod",
+			r.scope.Aggregation, collection.DescribeHours(w.finalized))
+	}
+}

@@ -1,0 +1,1 @@
+ALTER TABLE allocation_hours DROP COLUMN doubt, DROP COLUMN dropped_gpu_rows, DROP COLUMN idle_gpu_rows;
