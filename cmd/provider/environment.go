@@ -58,6 +58,7 @@ func readEnvironment(getenv func(string) string) (environment, error) {
 	// What the pods are handed is read as they will read it.
 	pods := jobs.Of(podEnvironment(getenv))
 	e.clusterID, e.limits = pods.ClusterID(), pods.Limits()
+	_ = pods.DataSource() // Only validated here.
 	if err := pods.Err(); err != nil {
 		wrong = append(wrong, err)
 	}

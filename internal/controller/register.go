@@ -64,6 +64,7 @@ type part struct {
 // the books that prices come from and the CostJobs that charge and release; then
 // is called when those controllers are set up.
 func parts(mgr ctrl.Manager, o frame.Options, s Settings, then func() error) []part {
+	s.CostJob.OpenCost = s.OpenCost
 	named := func(name string, setup func() error) func() error {
 		return func() error { return errors.Wrapf(setup(), "cannot set up %s", name) }
 	}
