@@ -20,14 +20,17 @@ var commands = map[string]func(ctx context.Context, args []string, getenv func(s
 	"migrate":     migrateSchema,
 }
 
-const verifyUsage = `provider-finops verify [--from HOUR] [--to HOUR] [--subscription UID]
+const verifyUsage = `provider-finops verify [--from HOUR] [--to HOUR] [--subscription UID] [--strict]
 
 Computes every final charge again, from the recorded versions, price books and
-allocation rows, and writes each difference. Exit code 0: none; 1: some, or it
-could not look; 2: wrong arguments.
+allocation rows, and writes each difference. It also reports missing hours,
+unsettled or overlapping Subscriptions and stale provisional rows.
 
-Reads POSTGRES_CONNECTION_STRING, FINOPS_DB_SCHEMA, CLUSTER_ID and
-OPENCOST_AGGREGATE, as the collectors do.
+Exit code 0: no differences; 1: differences, completeness findings with --strict,
+or the check failed; 2: invalid arguments.
+
+Reads POSTGRES_CONNECTION_STRING, FINOPS_DB_SCHEMA, CLUSTER_ID, OPENCOST_AGGREGATE,
+SETTLE_DELAY and EMPTY_CONFIRM_AFTER, as the collectors do.
 
 `
 
@@ -36,6 +39,7 @@ func verify(ctx context.Context, args []string, getenv func(string) string, stdo
 	from := set.String("from", "", "first hour, such as 2026-04-01T00 or 2026-04-01 or 2026-04; empty: the first there is")
 	to := set.String("to", "", "hour to end before, in the same forms; empty: all")
 	uid := set.String("subscription", "", "uid of the one Subscription to verify; empty: all")
+	strict := set.Bool("strict", false, "also exit with 1 if billing is incomplete")
 	if code, done := parsed(set, args, 0, 0, stdout, stderr); done {
 		return code
 	}
@@ -59,12 +63,27 @@ func verify(ctx context.Context, args []string, getenv func(string) string, stdo
 	if err != nil {
 		return failed(stderr, err)
 	}
+	// Without --to, the check ends at the last run, so that a backup also passes.
+	var now time.Time
+	if !q.To.IsZero() {
+		now = time.Now()
+	}
+	findings, err := audit.CheckCompleteness(ctx, settings, q, now)
+	if err == nil {
+		err = audit.WriteFindings(stdout, findings)
+	}
+	if err != nil {
+		return failed(stderr, err)
+	}
+	if span := result.Available; result.Rows == 0 && !span.First.IsZero() {
+		fmt.Fprintf(stdout, "No final rows are selected. The cluster has final rows from %s to %s.\n", span.First.Format(time.RFC3339), span.End.Format(time.RFC3339))
+	}
 	_, err = fmt.Fprintf(stdout, "%d final rows of %d Subscriptions, %s micros in all: %d differences\n",
 		result.Rows, result.Subscriptions, result.Amount, result.Differences)
 	if err != nil {
 		return failed(stderr, err)
 	}
-	if result.Differences > 0 {
+	if result.Differences > 0 || *strict && len(findings) > 0 {
 		return 1
 	}
 	return 0

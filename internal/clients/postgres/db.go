@@ -23,3 +23,12 @@ func exists(ctx context.Context, db DB, sql string, args ...any) (bool, error) {
 	}
 	return pgx.CollectExactlyOneRow(rows, pgx.RowTo[bool])
 }
+
+// queryStructs runs a query and scans its columns into the fields of T by name.
+func queryStructs[T any](ctx context.Context, db DB, sql string, args ...any) ([]T, error) {
+	rows, err := db.Query(ctx, sql, args...)
+	if err != nil {
+		return nil, err
+	}
+	return pgx.CollectRows(rows, pgx.RowToStructByName[T])
+}

@@ -361,6 +361,10 @@ func TestParsePeriod(t *testing.T) {
 		"Hour":       {"As people type it.", "2026-04-01T10", "2026-04-01T10:00:00Z", "2026-04-01T11:00:00Z"},
 		"Instant":    {"As a status shows it.", "2026-04-01T10:00:00Z", "2026-04-01T10:00:00Z", "2026-04-01T11:00:00Z"},
 		"OtherZone":  {"Another zone's hour is still an hour.", "2026-04-01T12:00:00+02:00", "2026-04-01T10:00:00Z", "2026-04-01T11:00:00Z"},
+		"Psql":       {"As psql prints it.", "2027-01-10 10:00:00+00", "2027-01-10T10:00:00Z", "2027-01-10T11:00:00Z"},
+		"PsqlIndia":  {"An offset with minutes.", "2027-01-10 15:30:00+05:30", "2027-01-10T10:00:00Z", "2027-01-10T11:00:00Z"},
+		"NoOffset":   {"UTC is assumed.", "2027-01-10T10:00", "2027-01-10T10:00:00Z", "2027-01-10T11:00:00Z"},
+		"Go":         {"As Go prints it.", "2027-01-10 10:00:00 +0000 UTC", "2027-01-10T10:00:00Z", "2027-01-10T11:00:00Z"},
 		"HalfAnHour": {"No row begins there.", "2026-04-01T10:30:00Z", "", ""},
 		"Year":       {"There is no bucket of a year.", "2026", "", ""},
 	}

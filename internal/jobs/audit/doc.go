@@ -7,6 +7,8 @@
 // same for one row and shows its working. How a row is computed is decided by
 // package finops/charge, as for the collector.
 //
+// Completeness reports what was never charged, was charged twice or is overdue.
+//
 // What cannot be computed again is not compared: the currency of a fee, which is
 // that of the price book that was active when it was charged.
 package audit

@@ -3,6 +3,7 @@ package audit
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/finops/charge"
@@ -19,8 +20,10 @@ type Period struct {
 func (p Period) isHour() bool { return p.Granularity == charge.Hour }
 
 // ParsePeriod reads a month such as 2026-04, a day such as 2026-04-01, or an hour
-// such as 2026-04-01T10 or 2026-04-01T10:00:00Z.
+// such as 2026-04-01T10 or 2026-04-01T10:00:00Z. An hour may also be written as
+// psql prints it. Without an offset it is in UTC.
 func ParsePeriod(text string) (Period, error) {
+	normalized := strings.Replace(strings.TrimSuffix(strings.ToUpper(strings.TrimSpace(text)), " UTC"), " ", "T", 1)
 	for _, form := range []struct {
 		layout      string
 		granularity charge.Granularity
@@ -29,9 +32,16 @@ func ParsePeriod(text string) (Period, error) {
 		{time.DateOnly, charge.Day},
 		{"2006-01-02T15", charge.Hour},
 		{"2006-01-02T15:04Z07:00", charge.Hour},
+		{"2006-01-02T15Z07", charge.Hour},
+		{"2006-01-02T15:04", charge.Hour},
+		{"2006-01-02T15:04Z07", charge.Hour},
+		{"2006-01-02T15:04:05", charge.Hour},
+		{"2006-01-02T15:04:05Z07", charge.Hour},
+		{"2006-01-02T15:04:05Z0700", charge.Hour},
+		{"2006-01-02T15:04:05 Z0700", charge.Hour},
 		{time.RFC3339, charge.Hour},
 	} {
-		t, err := time.Parse(form.layout, text)
+		t, err := time.Parse(form.layout, normalized)
 		if err != nil {
 			continue
 		}

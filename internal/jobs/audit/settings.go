@@ -1,6 +1,8 @@
 package audit
 
 import (
+	"time"
+
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/jobs/environment"
 )
@@ -13,6 +15,9 @@ type Settings struct {
 	Database    postgres.Config
 	ClusterID   string
 	Aggregation string
+
+	// Grace is that of a CompletenessQuery.
+	Grace time.Duration
 }
 
 // FromEnvironment reads the variables that the collector's pod has, too (50.3).
@@ -20,5 +25,7 @@ type Settings struct {
 func FromEnvironment(getenv func(string) string) (Settings, error) {
 	v := environment.Of(getenv)
 	s := Settings{Database: v.Database(application), ClusterID: v.ClusterID(), Aggregation: v.Aggregation()}
+	limits := v.Limits()
+	s.Grace = limits.SettleDelay + limits.ConfirmAfter + time.Hour
 	return s, v.Err()
 }

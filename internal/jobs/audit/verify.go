@@ -32,6 +32,10 @@ type Result struct {
 	// Amount is the sum of the rows as they were computed again, in micros of
 	// whatever currencies.
 	Amount *big.Int
+
+	// Available is the range of the cluster's final rows, regardless of the request.
+	// It is zero if there are none.
+	Available postgres.Hours
 }
 
 // A Request says which final charges are verified.
@@ -140,6 +144,7 @@ func (v *verification) span(ctx context.Context, db postgres.DB, q Request) (pos
 	if !some || err != nil {
 		return span, false, err
 	}
+	v.result.Available = span
 	if from := hour.Of(q.From); !q.From.IsZero() && span.First.Before(from) {
 		span.First = from
 	}

@@ -1,0 +1,137 @@
+package postgres
+
+import (
+	"context"
+	_ "embed"
+	"fmt"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgtype"
+
+	"github.com/provider-finops/provider-finops/internal/finops/collection"
+)
+
+var (
+	//go:embed sql/collector_progress.sql
+	collectorProgressSQL string
+
+	//go:embed sql/collected_hours.sql
+	collectedHoursSQL string
+
+	//go:embed sql/charge_coverage.sql
+	chargeCoverageSQL string
+)
+
+// CollectorProgress is how far the collectors of a cluster have come. A time is
+// zero if there is no such record.
+type CollectorProgress struct {
+	FirstHour, LastHour    time.Time // Of the collection ledger, both included.
+	CollectedAt, ChargedAt time.Time // The latest write of each collector.
+	FirstCharge            time.Time // The oldest hour that still has a charge.
+}
+
+// ReadCollectorProgress returns the progress of a scope.
+func ReadCollectorProgress(ctx context.Context, db DB, s Scope) (CollectorProgress, error) {
+	rows, err := queryStructs[struct{ FirstHour, LastHour, CollectedAt, ChargedAt, FirstCharge *time.Time }](ctx, db, collectorProgressSQL,
+		pgx.StrictNamedArgs{"cluster_id": s.ClusterID, "aggregation": s.Aggregation})
+	if err != nil {
+		return CollectorProgress{}, fmt.Errorf("cannot read the progress of the collectors: %w", err)
+	}
+	r := rows[0]
+	return CollectorProgress{
+		FirstHour: orZero(r.FirstHour), LastHour: orZero(r.LastHour),
+		CollectedAt: orZero(r.CollectedAt), ChargedAt: orZero(r.ChargedAt), FirstCharge: orZero(r.FirstCharge),
+	}, nil
+}
+
+// A CollectedHour is an entry of the collection ledger.
+type CollectedHour struct {
+	Hour             time.Time
+	State            collection.State
+	Doubt            string // Empty if the collector recorded none.
+	OtherAggregation bool
+	GivenUp          bool
+	NoUsage          bool // It has rows, and none with CPU or memory usage.
+	FetchedEarly     bool // It has rows, and all were fetched before the hour ended.
+}
+
+// CollectedHours returns a cluster's ledger entries of all aggregations, oldest first.
+func CollectedHours(ctx context.Context, db DB, s Scope, hours Hours) ([]CollectedHour, error) {
+	entries, err := queryStructs[CollectedHour](ctx, db, collectedHoursSQL, pgx.StrictNamedArgs{
+		"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "first_hour": hours.First, "end_hour": hours.End,
+	})
+	if err != nil {
+		return nil, fmt.Errorf("cannot read the collected hours: %w", err)
+	}
+	return entries, nil
+}
+
+// A ChargeCoverage is an activated Subscription and the hours it has charges for.
+type ChargeCoverage struct {
+	UID               string
+	Name              string // namespace/name
+	VersionID         int64
+	OfferingVersionID int64 // Zero if no Offering was recorded.
+	ActivatedAt       time.Time
+	DeactivatedAt     *time.Time
+	FinalizedThrough  *time.Time
+	Released          bool
+
+	FinalFees   []Hours `db:"-"` // Sorted and disjoint.
+	Provisional []Hours `db:"-"` // Sorted and disjoint.
+	Missing     bool    `db:"-"` // A charge run found no object.
+	Superseded  bool    `db:"-"` // A restored copy is billed for its remaining time.
+}
+
+type timeRanges = pgtype.Multirange[pgtype.Range[time.Time]]
+
+// ChargeCoverages returns the coverage within hours, ordered by name and activation.
+// A uid selects that Subscription and the others that have had its name.
+func ChargeCoverages(ctx context.Context, db DB, clusterID, uid string, hours Hours) ([]ChargeCoverage, error) {
+	rows, err := queryStructs[struct {
+		ChargeCoverage
+
+		FeeRanges         timeRanges `db:"final_fees"`
+		ProvisionalRanges timeRanges `db:"provisional"`
+	}](ctx, db, chargeCoverageSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "uid": uid, "first_window": hours.First, "end_window": hours.End})
+	if err != nil {
+		return nil, fmt.Errorf("cannot read which hours were charged: %w", err)
+	}
+	superseded, err := supersededByUID(ctx, db, clusterID)
+	if err != nil {
+		return nil, fmt.Errorf("cannot read the missing Subscriptions: %w", err)
+	}
+	all := make([]ChargeCoverage, len(rows))
+	for i, r := range rows {
+		r.FinalFees, r.Provisional = rangesToHours(r.FeeRanges), rangesToHours(r.ProvisionalRanges)
+		r.Superseded, r.Missing = superseded[r.UID]
+		all[i] = r.ChargeCoverage
+	}
+	return all, nil
+}
+
+// supersededByUID has a key for each missing Subscription. An audit does not
+// migrate, so the table may not exist yet.
+func supersededByUID(ctx context.Context, db DB, clusterID string) (map[string]bool, error) {
+	superseded := map[string]bool{}
+	if found, err := exists(ctx, db, "SELECT to_regclass('missing_subscriptions') IS NOT NULL"); err != nil || !found {
+		return superseded, err
+	}
+	rows, err := queryStructs[struct {
+		UID        string
+		Superseded bool
+	}](ctx, db, "SELECT uid::text, superseded_by IS NOT NULL AS superseded FROM missing_subscriptions WHERE cluster_id = $1", clusterID)
+	for _, r := range rows {
+		superseded[r.UID] = r.Superseded
+	}
+	return superseded, err
+}
+
+func rangesToHours(ranges timeRanges) []Hours {
+	hours := make([]Hours, len(ranges))
+	for i, r := range ranges {
+		hours[i] = Hours{First: r.Lower.UTC(), End: r.Upper.UTC()}
+	}
+	return hours
+}

@@ -1,0 +1,182 @@
+package audit
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/finops/collection"
+	"github.com/provider-finops/provider-finops/internal/finops/hour"
+)
+
+const (
+	// longestInterval is the longest schedule of a CostJob.
+	longestInterval = 24 * time.Hour
+
+	// defaultGrace is an hour more than the default EMPTY_CONFIRM_AFTER.
+	defaultGrace = 4 * time.Hour
+)
+
+// A CompletenessQuery selects what Completeness checks.
+type CompletenessQuery struct {
+	ClusterID, Aggregation string
+	Request                Request
+
+	// Now is business time. The latest write of a collector is used if it is later.
+	Now time.Time
+
+	// Grace is how long after its end a run may leave an hour provisional. Zero means four hours.
+	Grace time.Duration
+
+	// RequireFinal makes every hour before Request.To due, without any grace.
+	RequireFinal bool
+}
+
+// CheckCompleteness connects and runs Completeness on one snapshot.
+func CheckCompleteness(ctx context.Context, s Settings, q Request, now time.Time) ([]Finding, error) {
+	pool, err := open(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	defer pool.Close()
+
+	var findings []Finding
+	err = pgx.BeginTxFunc(ctx, pool, pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly}, func(tx pgx.Tx) error {
+		findings, err = Completeness(ctx, tx, CompletenessQuery{ClusterID: s.ClusterID, Aggregation: s.Aggregation, Request: q, Now: now, Grace: s.Grace})
+		return err
+	})
+	if err != nil {
+		return nil, fmt.Errorf("cannot check completeness: %w", err)
+	}
+	return findings, nil
+}
+
+// Completeness returns the hours that are unbilled, billed twice or overdue, grouped
+// by kind. It only reads and creates no temporary table. Pass a repeatable-read
+// transaction if collectors may be running.
+func Completeness(ctx context.Context, db postgres.DB, q CompletenessQuery) ([]Finding, error) {
+	c := &completeness{CompletenessQuery: q, hours: postgres.Hours{First: hour.Of(q.Request.From), End: endOfTime}}
+	c.Request.UID = strings.ToLower(q.Request.UID)
+	c.Grace = cmp.Or(q.Grace, defaultGrace)
+	if !q.Request.To.IsZero() {
+		c.hours.End = ceilHour(q.Request.To)
+	}
+
+	scope := postgres.Scope{ClusterID: q.ClusterID, Aggregation: q.Aggregation}
+	var err error
+	if c.progress, err = postgres.ReadCollectorProgress(ctx, db, scope); err != nil {
+		return nil, err
+	}
+	c.Now = latest(q.Now, latest(c.progress.CollectedAt, c.progress.ChargedAt))
+	subscriptions, err := loadCoverage(ctx, db, q.ClusterID, c.Request.UID, c.hours)
+	if err != nil {
+		return nil, err
+	}
+	entries, err := postgres.CollectedHours(ctx, db, scope, c.hours)
+	if err != nil {
+		return nil, err
+	}
+
+	var metered []postgres.Hours
+	for i, s := range subscriptions {
+		c.checkOverlaps(s, subscriptions[i+1:])
+		if !c.selects(s.UID) {
+			continue
+		}
+		c.checkCharges(s)
+		if s.bill.Metered() {
+			metered = append(metered, s.activeHours()...)
+		}
+	}
+	c.checkCollection(entries, union(metered))
+	slices.SortStableFunc(c.findings, func(a, b Finding) int { return cmp.Compare(a.Kind, b.Kind) })
+	return c.findings, nil
+}
+
+// completeness accumulates the findings of one query.
+type completeness struct {
+	CompletenessQuery
+
+	hours    postgres.Hours
+	progress postgres.CollectorProgress
+	findings []Finding
+}
+
+func (c *completeness) selects(uid string) bool { return c.Request.UID == "" || c.Request.UID == uid }
+
+// report adds f for each range of hours within the request.
+func (c *completeness) report(f Finding, hours hourSet) {
+	for _, f.Hours = range hours.intersect(between(c.hours.First, c.hours.End)) {
+		c.findings = append(c.findings, f)
+	}
+}
+
+// due returns the end of the hours that a collector should have finalized, given
+// its last run and how old its input may be.
+func (c *completeness) due(lastRun time.Time, inputLag time.Duration) time.Time {
+	if c.RequireFinal && !c.Request.To.IsZero() {
+		return c.hours.End
+	}
+	return hour.Of(latest(lastRun, c.Now.Add(-longestInterval)).Add(-c.Grace - inputLag))
+}
+
+// checkCollection reports the hours whose usage is missing. metered holds the hours
+// in which a selected Subscription pays for usage.
+func (c *completeness) checkCollection(entries []postgres.CollectedHour, metered hourSet) {
+	var ledger hourSet
+	if !c.progress.FirstHour.IsZero() {
+		ledger = between(c.progress.FirstHour, c.progress.LastHour.Add(hour.Length))
+	}
+	due := c.due(c.progress.CollectedAt, 0)
+
+	var known []postgres.Hours
+	byKind := map[Kind][]postgres.Hours{}
+	for _, e := range entries {
+		h := between(e.Hour, e.Hour.Add(hour.Length))
+		if e.OtherAggregation {
+			// OPENCOST_AGGREGATE was changed. The former ledger is checked separately.
+			known = append(known, h.before(c.progress.FirstHour)...)
+			continue
+		}
+		known = append(known, h...)
+		if kind := classifyHour(e, due); kind != "" {
+			byKind[kind] = append(byKind[kind], h...)
+		}
+	}
+	expected := union(slices.Concat(ledger, metered.before(due)))
+	byKind[HourNotCollected] = append(byKind[HourNotCollected], expected.minus(union(known))...)
+
+	for kind, ranges := range byKind {
+		hours := union(ranges)
+		// A new installation looks back at empty hours from before OpenCost ran.
+		if c.Request.UID != "" || kind == HourWithoutUsage {
+			hours = hours.intersect(metered)
+		}
+		c.report(Finding{Kind: kind}, hours)
+	}
+}
+
+// classifyHour returns the empty Kind for a healthy hour.
+func classifyHour(e postgres.CollectedHour, due time.Time) Kind {
+	switch {
+	case e.State == collection.Failed && e.GivenUp:
+		return HourGivenUp
+	case e.State == collection.Failed:
+		return HourNotCollected
+	case e.State == collection.Open && e.Hour.Before(due):
+		return StaleAllocations
+	case e.State == collection.Open:
+		return ""
+	case e.State == collection.Empty || e.NoUsage:
+		return HourWithoutUsage
+	case e.Doubt != "" || e.FetchedEarly:
+		return HourPartial
+	}
+	return ""
+}

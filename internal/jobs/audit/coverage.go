@@ -1,0 +1,128 @@
+package audit
+
+import (
+	"context"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/finops/charge"
+	"github.com/provider-finops/provider-finops/internal/finops/hour"
+)
+
+// coverage pairs the charged hours of a Subscription with its latest terms.
+type coverage struct {
+	postgres.ChargeCoverage
+
+	bill charge.Bill
+}
+
+func loadCoverage(ctx context.Context, db postgres.DB, clusterID, uid string, hours postgres.Hours) ([]coverage, error) {
+	records, err := postgres.ChargeCoverages(ctx, db, clusterID, uid, hours)
+	if err != nil {
+		return nil, err
+	}
+	versions := make([]*tenure, len(records))
+	for i, r := range records {
+		versions[i] = &tenure{versionID: r.VersionID, offeringVersionID: r.OfferingVersionID}
+		versions[i].life.ActivatedAt = r.ActivatedAt.UTC()
+		if r.DeactivatedAt != nil {
+			versions[i].life.DeactivatedAt = r.DeactivatedAt.UTC()
+		}
+	}
+	if err := bind(ctx, db, clusterID, versions); err != nil {
+		return nil, err
+	}
+	all := make([]coverage, len(records))
+	for i, r := range records {
+		all[i] = coverage{r, versions[i].bill}
+	}
+	return all, nil
+}
+
+// finalEnd is the first hour that the watermark does not cover.
+func (s coverage) finalEnd() time.Time {
+	if s.FinalizedThrough == nil {
+		return hour.Of(s.ActivatedAt)
+	}
+	return s.FinalizedThrough.UTC().Add(hour.Length)
+}
+
+func (s coverage) activeEnd() time.Time {
+	if s.DeactivatedAt == nil {
+		return endOfTime
+	}
+	return s.DeactivatedAt.UTC().Truncate(time.Second)
+}
+
+func (s coverage) activeHours() hourSet {
+	return between(hour.Of(s.ActivatedAt), ceilHour(s.activeEnd()))
+}
+
+// fee reports whether an hour has a fee row, and whether its amount is above zero.
+// A fee that overflows counts as owed.
+func (s coverage) fee(window time.Time) (hasRow, owed bool) {
+	rows, err := s.bill.Closed(charge.Run{Hour: endOfTime}, window, nil, nil, "")
+	return err != nil || len(rows) > 0, err != nil || len(rows) > 0 && rows[0].Amount > 0
+}
+
+// outstanding returns the billable hours after the watermark. Between deactivation
+// and the closing tick nothing is owed, and a released Subscription has no rows.
+func (s coverage) outstanding(billable charge.Windows) hourSet {
+	if s.Superseded || s.bill.Sources() == 0 && s.OfferingVersionID != 0 {
+		return nil
+	}
+	hours := s.activeHours().before(billable.End)
+	if s.DeactivatedAt != nil {
+		closing := billable.End.Add(-hour.Length)
+		if _, owed := s.fee(closing); owed {
+			hours = union(append(hours, between(closing, billable.End).minus(s.FinalFees)...))
+		}
+	}
+	return hours.intersect(between(s.finalEnd(), endOfTime))
+}
+
+func (c *completeness) checkCharges(s coverage) {
+	finding := func(k Kind) Finding { return Finding{Kind: k, UID: s.UID, Name: s.Name} }
+	billable := s.bill.Windows(charge.Run{Hour: endOfTime}, time.Time{})
+
+	// Retention drops whole months, oldest first.
+	retainedFrom := c.progress.FirstCharge
+	if retainedFrom.IsZero() {
+		retainedFrom = c.Now
+	}
+	retainedFrom, _ = charge.Month.Span(retainedFrom)
+	if hasFee, _ := s.fee(billable.First); hasFee {
+		c.report(finding(ChargesMissing), between(latest(billable.First, retainedFrom), earliest(billable.End, s.finalEnd())).minus(s.FinalFees))
+	}
+
+	due := c.due(c.progress.ChargedAt, 0)
+	switch gone := s.Released || s.Missing; {
+	case gone && s.DeactivatedAt != nil:
+		due = endOfTime
+	case gone:
+		due = latest(due, hour.Of(latest(c.Now, s.finalEnd())).Add(hour.Length))
+	case s.bill.Metered():
+		due = c.due(c.progress.ChargedAt, longestInterval)
+	}
+	outstanding := s.outstanding(billable).before(due)
+	if s.Released {
+		outstanding = outstanding.intersect(between(retainedFrom, endOfTime))
+	}
+	c.report(finding(Unsettled), outstanding)
+	c.report(finding(StaleCharges), hourSet(s.Provisional).before(latest(due, s.finalEnd())))
+}
+
+// checkOverlaps reports the hours in which s and a later record of the same name
+// were both active and finalized. following is ordered by name and activation.
+func (c *completeness) checkOverlaps(s coverage, following []coverage) {
+	for _, other := range following {
+		if other.Name != s.Name || !other.ActivatedAt.Before(s.activeEnd()) {
+			return
+		}
+		end := earliest(earliest(s.activeEnd(), s.finalEnd()), earliest(other.activeEnd(), other.finalEnd()))
+		billed := s.bill.Sources() > 0 && other.bill.Sources() > 0
+		if billed && other.ActivatedAt.Before(end) && (c.selects(s.UID) || c.selects(other.UID)) {
+			c.report(Finding{Kind: Overlap, UID: s.UID, Name: s.Name, OtherUID: other.UID}, between(hour.Of(other.ActivatedAt), ceilHour(end)))
+		}
+	}
+}
