@@ -1,0 +1,117 @@
+package compat
+
+import (
+	"crypto/sha256"
+	"flag"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/provider-finops/provider-finops/internal/testkit/providertest"
+)
+
+var (
+	record = flag.String("record", "", "record the source tree under this release name before checking it")
+	source = flag.String("source", "", "absolute path of the source tree to check or record; empty: this repository")
+)
+
+// A surface is the set of entries found in a source tree, such as "make test".
+// An entry maps to true if it is known to be public. Only those are recorded,
+// but every entry satisfies a record, so code is free to move.
+type surface map[string]bool
+
+func (s surface) addf(format string, args ...any) { s[fmt.Sprintf(format, args...)] = true }
+
+func (s surface) public() []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(s)), func(entry string) bool { return !s[entry] })
+}
+
+// breaks lists the released entries that are missing, and the validations that
+// were added to released CRD fields.
+func (s surface) breaks(released []string) []string {
+	var found []string
+	fields := map[string]bool{}
+	for _, entry := range released {
+		words := strings.Fields(entry)
+		if words[0] == "field" {
+			fields[words[1]] = true
+		}
+		if _, ok := s[entry]; !ok && words[0] != "validation" {
+			found = append(found, "removed or changed: "+entry)
+		}
+	}
+	for _, entry := range s.public() {
+		if words := strings.Fields(entry); words[0] == "validation" && fields[words[1]] && !slices.Contains(released, entry) {
+			found = append(found, "added: "+entry)
+		}
+	}
+	return found
+}
+
+func TestReleasedSurface(t *testing.T) {
+	root := sourceRoot(t)
+	s := surface{}
+	for _, path := range glob(t, root+"/package/crds/*.yaml") {
+		s.addCRD(t, readFile(t, path))
+	}
+	for _, path := range glob(t, root+"/migrations/*.sql") {
+		s.addf("migration %s %.8x", filepath.Base(path), sha256.Sum256(readFile(t, path)))
+	}
+	s.addMakefile(string(readFile(t, root+"/Makefile")))
+	s.addLiterals(t, root)
+	s.addProgram(t, providertest.Build(t, root, "./cmd/provider"))
+	s.addProgram(t, providertest.Build(t, root+"/cluster", "./cmd/harness"))
+
+	if *record != "" {
+		writeRecord(t, "surface.txt", []byte(strings.Join(s.public(), "\n")+"\n"))
+	}
+	for _, path := range glob(t, "testdata/*/surface.txt") {
+		report(t, path, s.breaks(readLines(t, path)))
+	}
+}
+
+func (s surface) addMakefile(text string) {
+	for _, m := range regexp.MustCompile(`(?m)^([a-z][a-z0-9 -]*):`).FindAllStringSubmatch(text, -1) {
+		for target := range strings.FieldsSeq(m[1]) {
+			s.addf("make %s", target)
+		}
+	}
+	for _, m := range regexp.MustCompile(`\$\(([A-Z_]+)\)`).FindAllStringSubmatch(text, -1) {
+		s["make-variable "+m[1]] = regexp.MustCompile(`## .*\b` + m[1] + `=`).MatchString(text)
+	}
+}
+
+func sourceRoot(t *testing.T) string {
+	if *source != "" {
+		return *source
+	}
+	return providertest.Root(t)
+}
+
+func writeRecord(t *testing.T, name string, data []byte) {
+	t.Helper()
+	dir := filepath.Join("testdata", *record)
+	must(t, os.MkdirAll(dir, 0o755))
+	must(t, os.WriteFile(filepath.Join(dir, name), data, 0o644))
+}
+
+func readLines(t *testing.T, path string) []string {
+	t.Helper()
+	return strings.Split(strings.TrimSpace(string(readFile(t, path))), "\n")
+}
+
+// report fails the test for each difference that is not listed as compatible.
+func report(t *testing.T, path string, differences []string) {
+	t.Helper()
+	compatible := readLines(t, "testdata/compatible.txt")
+	for _, d := range differences {
+		if !slices.Contains(compatible, d) {
+			t.Errorf("incompatible with %s (see test/compat/README.md):\n%s", path, d)
+		}
+	}
+}
