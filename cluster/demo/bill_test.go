@@ -101,6 +101,8 @@ func TestExpectedUsage(t *testing.T) {
 		a.Properties.Namespace = "shop"
 		return a
 	}
+	short := measured("0.17558", "0", "0", "0", "0")
+	short.Start, short.End = at("10:10:00"), at("10:15:00")
 	cases := map[string]struct {
 		reason    string
 		meter     meter
@@ -114,6 +116,11 @@ func TestExpectedUsage(t *testing.T) {
 			reason: "2.5 cores for 45 minutes at 0.031 and a margin of 15 %.",
 			meter:  meter{"cpuHour", factor(1150)}, rate: "0.031", activated: "10:15:00",
 			rows: []allocation{measured("2.5", "0", "0", "0", "0")}, want: 66843,
+		},
+		"ShortPod": {
+			reason: "The CPU average covers the whole hour and is not prorated again.",
+			meter:  meter{Name: "cpuHour"}, rate: "0.031", activated: "09:00:00",
+			rows: []allocation{short}, want: 5442,
 		},
 		"RAM": {
 			reason: "3 GiB for an hour at 0.004 and 0.0002 more.",

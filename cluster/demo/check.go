@@ -22,6 +22,9 @@ func (d *demo) check(ctx context.Context) error {
 	if err := d.checkByHand(ctx, s, d.first.Add(handHour)); err != nil {
 		return err
 	}
+	if err := d.checkBatch(ctx, d.first.Add(handHour)); err != nil {
+		return err
+	}
 	return d.checkAll(ctx, s)
 }
 

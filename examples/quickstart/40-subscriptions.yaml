@@ -1,5 +1,5 @@
-# Who has bought what. The tenant's platform, with all that runs in payments
-# and the cart of its shop …
+# The tenant's platform: everything in payments, the shop's cart, and the
+# short-lived pods in batch.
 apiVersion: finops.stakater.com/v1alpha1
 kind: Subscription
 metadata:
@@ -14,8 +14,9 @@ spec:
     - resourceType: Deployment
       name: cart
       namespace: shop
+    - namespace: batch
 ---
-# … and, below it, the managed web shop.
+# Its child, the managed web shop.
 apiVersion: finops.stakater.com/v1alpha1
 kind: Subscription
 metadata:
