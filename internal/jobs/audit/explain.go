@@ -47,6 +47,10 @@ func Explain(ctx context.Context, s Settings, q Question, out io.Writer) error {
 
 	p := &printer{out: out}
 	p.heading(who, namesakes, q)
+	e := explanation{Settings: s, pool: pool, printer: p}
+	if err := e.unmatchedSources(ctx, who, q); err != nil {
+		return err
+	}
 	if len(rows) == 0 {
 		p.linef("No charges.")
 		return p.err
@@ -55,7 +59,6 @@ func Explain(ctx context.Context, s Settings, q Question, out io.Writer) error {
 		p.sums(rows, q.Period)
 		return p.err
 	}
-	e := explanation{Settings: s, pool: pool, printer: p}
 	for _, row := range rows {
 		if err := e.row(ctx, row); err != nil {
 			return err
@@ -249,7 +252,7 @@ func (e explanation) usageRow(ctx context.Context, t *tenure, row postgres.Recor
 			amount.Add(amount, l.Amount)
 		}
 		if lines++; lines <= maxLines {
-			e.measured(m.Name, m.Namespace, l, books[measured.BookID].Currency)
+			e.measured(m.Name, meter.Name, l, books[measured.BookID].Currency)
 		}
 	}
 	if lines > maxLines {

@@ -79,8 +79,29 @@ func (p *printer) sums(rows []postgres.RecordedCharge, period Period) {
 	for _, k := range keys {
 		p.linef("  %-34s %20s micros  %s", "sum of "+k.source, sums[k], k.currency)
 	}
-	p.linef("  %-34s %20s micros", "sum of the "+string(period.Granularity), total)
+	if mixesCurrencies(rows) {
+		p.linef("  No total: the charges are in more than one currency.")
+	} else {
+		p.linef("  %-34s %20s micros", "sum of the "+string(period.Granularity), total)
+	}
 	p.linef("\nName an hour for how it was computed, such as %s.", rows[0].Window.UTC().Format("2006-01-02T15"))
+}
+
+// mixesCurrencies reports whether the non-zero amounts are in several currencies.
+// A usage row without a currency was itself priced in several; a fee without one
+// was charged while no PriceBook was active.
+func mixesCurrencies(rows []postgres.RecordedCharge) bool {
+	currencies := map[string]bool{}
+	for _, row := range rows {
+		switch {
+		case row.AmountMicros == 0:
+		case row.Currency != "":
+			currencies[row.Currency] = true
+		case row.Source != string(pricing.MeterSubscription):
+			return true
+		}
+	}
+	return len(currencies) > 1
 }
 
 // standing marks a row that may still change.
@@ -99,8 +120,11 @@ func (p *printer) rowHeading(row postgres.RecordedCharge, offerings []postgres.R
 }
 
 // measured writes what one allocation row adds.
-func (p *printer) measured(name, namespace string, l charge.Line, currency string) {
-	p.linef("  Measured    %s in %s, %s to %s, %d of %d seconds billable", name, namespace, instant(l.Start), instant(l.End), l.SpanSeconds, l.WholeSeconds)
+func (p *printer) measured(name string, meter pricing.Meter, l charge.Line, currency string) {
+	p.linef("  Measured    %s in %s, %s to %s, %d of %d seconds billable", name, l.Namespace, instant(l.Start), instant(l.End), l.SpanSeconds, l.WholeSeconds)
+	if meter == pricing.MeterCPUHour && l.CPUOverWindow && l.End.Sub(l.Start) < time.Hour {
+		p.linef("              %s cores averaged over the whole hour, so the run time is already included", decimal(l.Cores))
+	}
 	if l.BookID == 0 {
 		p.linef("              %s, not billed: it was measured without a price book", decimal(l.Quantity))
 		return
