@@ -1,10 +1,11 @@
 -- What a version says of its usage sources, each name in the column it is compared with. The name beside Pod is that of
 -- a pod, and the kind says nothing else; one that says nothing at all selects nothing. Versions are looked up one by one:
 -- a join is planned for the table as it was when somebody analyzed it last, and may read all of it.
-INSERT INTO usage_sources (subscription, ordinal, uid, first_window, end_window, namespace, kind, controller, pod)
+INSERT INTO usage_sources (subscription, ordinal, uid, source_hash, first_window, end_window, namespace, kind, controller, pod)
 SELECT l.subscription,
        s.ordinality - 1,
        v.uid,
+       sha256(textsend(ARRAY[s."resourceType", s.name, s.namespace]::text)),
        l.first_window,
        l.end_window,
        nullif(s.namespace, ''),

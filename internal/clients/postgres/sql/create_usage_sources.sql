@@ -6,6 +6,7 @@ CREATE TEMPORARY TABLE usage_sources (
     uid            UUID NOT NULL,
     first_window   TIMESTAMPTZ NOT NULL,
     end_window     TIMESTAMPTZ NOT NULL,
+    source_hash    BYTEA NOT NULL,   -- Identifies the source across edits of the list.
     namespace      TEXT COLLATE "C",
     kind           TEXT COLLATE "C",
     controller     TEXT COLLATE "C",
