@@ -32,6 +32,16 @@ var server struct {
 	mu  sync.Mutex
 	env *envtest.Environment
 	err error
+
+	flags map[string]string
+}
+
+// MainWithFlags is Main with additional kube-apiserver flags, named without
+// the leading dashes, for the server that Config and Client use.
+func MainWithFlags(m *testing.M, flags map[string]string) int {
+	server.flags = flags
+
+	return Main(m)
 }
 
 // Main runs the tests and then stops what they have started. Call it from
@@ -116,6 +126,9 @@ func newServer() (*envtest.Environment, error) {
 	env, err := environment()
 	if err != nil {
 		return nil, err
+	}
+	for name, value := range server.flags {
+		env.ControlPlane.GetAPIServer().Configure().Append(name, value)
 	}
 	if _, err := env.Start(); err != nil {
 		if stopErr := env.Stop(); stopErr != nil {

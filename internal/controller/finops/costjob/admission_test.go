@@ -19,7 +19,7 @@ import (
 // Admission that changes every CronJob of a namespace as it is written: a field
 // nobody else sets, and an empty label. Policies of that kind are common.
 const mutating = `
-apiVersion: admissionregistration.k8s.io/v1
+apiVersion: admissionregistration.k8s.io/v1beta1
 kind: MutatingAdmissionPolicy
 metadata: {name: NAMESPACE}
 spec:
@@ -41,7 +41,7 @@ spec:
 `
 
 const mutatingBinding = `
-apiVersion: admissionregistration.k8s.io/v1
+apiVersion: admissionregistration.k8s.io/v1beta1
 kind: MutatingAdmissionPolicyBinding
 metadata: {name: NAMESPACE}
 spec: {policyName: NAMESPACE}

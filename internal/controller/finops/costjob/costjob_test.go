@@ -32,7 +32,13 @@ import (
 // update rewrites the files that CronJobs are held against. Read them then.
 var update = flag.Bool("update", false, "rewrite testdata")
 
-func TestMain(m *testing.M) { os.Exit(apitest.Main(m)) }
+func TestMain(m *testing.M) {
+	// MutatingAdmissionPolicy is beta and off by default before Kubernetes 1.36.
+	os.Exit(apitest.MainWithFlags(m, map[string]string{
+		"feature-gates":  "MutatingAdmissionPolicy=true",
+		"runtime-config": "admissionregistration.k8s.io/v1beta1=true",
+	}))
+}
 
 func settings() Settings {
 	return Settings{
