@@ -174,6 +174,9 @@ func (r *run) settleBounds(ctx context.Context) error {
 	}
 	evidence.Collecting = r.world.collecting
 	r.pinned.SettledBefore = r.Limits.Boundary(r.pinned.Hour, evidence).Cap(r.pinned.Hour)
+	if err := r.checkOverdueHours(ctx, evidence); err != nil {
+		return err
+	}
 
 	books, err := postgres.RecordedBooks(ctx, r.pool, r.ClusterID)
 	if err != nil {
