@@ -111,7 +111,7 @@ func (b Batch) load(ctx context.Context, tx pgx.Tx, rows AllocationRows) (Stored
 	if err != nil {
 		return Stored{}, err
 	}
-	_, err = tx.Exec(ctx, sumHourSQL, b.key())
+	_, err = tx.Exec(ctx, sumHourSQL, b.rollUpArgs())
 	return Stored{Rows: n, Added: n}, err
 }
 
@@ -139,21 +139,21 @@ func (b Batch) replace(ctx context.Context, tx pgx.Tx, rows AllocationRows) (Sto
 
 	stored := Stored{Rows: n}
 	if b.PartlyFinal {
-		if stored.Late, err = b.change(ctx, tx, countLateChangesSQL); err != nil {
+		if stored.Late, err = b.change(ctx, tx, countLateChangesSQL, b.key()); err != nil {
 			return Stored{}, err
 		}
 	}
-	if stored.Removed, err = b.change(ctx, tx, dropStaleAllocationsSQL); err != nil {
+	if stored.Removed, err = b.change(ctx, tx, dropStaleAllocationsSQL, b.key()); err != nil {
 		return Stored{}, err
 	}
-	stored.Added, err = b.change(ctx, tx, addStagedAllocationsSQL)
+	stored.Added, err = b.change(ctx, tx, addStagedAllocationsSQL, b.rollUpArgs())
 	return stored, err
 }
 
 // change writes, notes what that means for the day, and returns how many rows it
 // wrote; or it only counts.
-func (b Batch) change(ctx context.Context, tx pgx.Tx, sql string) (int64, error) {
-	rows, err := tx.Query(ctx, sql, b.key())
+func (Batch) change(ctx context.Context, tx pgx.Tx, sql string, args pgx.StrictNamedArgs) (int64, error) {
+	rows, err := tx.Query(ctx, sql, args)
 	if err != nil {
 		return 0, err
 	}
@@ -173,6 +173,15 @@ func FoldDays(ctx context.Context, tx pgx.Tx) error {
 
 func (b Batch) key() pgx.StrictNamedArgs {
 	return pgx.StrictNamedArgs{"cluster_id": b.ClusterID, "aggregation": b.Aggregation, "hour": b.Hour}
+}
+
+// rollUpArgs applies a window average to the daily roll-up only for final rows.
+// Provisional rows are subtracted again when they are replaced, possibly under
+// other rules or by an older collector, so they always count by run time.
+func (b Batch) rollUpArgs() pgx.StrictNamedArgs {
+	args := b.key()
+	args["cpu_over_window"] = b.Finalized && b.Rules.CPUOverWindow
+	return args
 }
 
 // stage makes the table that an hour waits in, or empties the one that an

@@ -27,6 +27,8 @@ type Sample struct {
 	GPUs     decimal.Decimal // Reserved.
 	GPUUsage decimal.Decimal // Of a device, on average; see GPUsUsed.
 
+	Source DataSource
+
 	PVByteHours, SentBytes, RecvBytes decimal.Decimal
 }
 
@@ -93,6 +95,9 @@ func Measure(s Sample, h time.Time) (Measurement, Corrections) {
 		RecvBytes:   atLeastZero(s.RecvBytes),
 	}
 	m.GPUsUsed = GPUsUsed(atLeastZero(s.GPUUsage), m.GPUs)
+	if s.Source == SourceCollector && m.GPUs.Cmp(decimal.FromInt(1)) > 0 && s.GPUUsage.Sign() > 0 {
+		m.GPUsUsed = s.GPUUsage // The collector source has already summed the container's devices.
+	}
 
 	if m.End.Before(m.Start) {
 		m.End = m.Start

@@ -151,7 +151,9 @@ func (r *run) spool(ctx context.Context, b postgres.Batch, q opencost.Query) (_ 
 			return nil, corrected, err
 		}
 		s.hasUsage = s.hasUsage || sample(a).HasUsage()
-		m, corrections := collection.Measure(sample(a), b.Hour)
+		item := sample(a)
+		item.Source = r.Settings.DataSource
+		m, corrections := collection.Measure(item, b.Hour)
 		corrected.Add(corrections)
 		row = postgres.AppendAllocation(row[:0], &b, &m)
 		if err := s.add(row); err != nil {

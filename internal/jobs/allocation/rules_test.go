@@ -1,10 +1,15 @@
 package allocation
 
 import (
+	"fmt"
+	"net/http"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/finops/collection"
 )
 
@@ -51,4 +56,43 @@ func TestRulesChangeOnlyWithRefetchedRows(t *testing.T) {
 		t.Errorf("only the provisional hour takes the new rules: -want, +got:\n%s", diff)
 	}
 	w.holds(10)
+}
+
+// halfHourPod responds with a pod that ran for the first half of the hour on four
+// GPUs, with a CPU average of 1 and a GPU usage of 0.2.
+func halfHourPod(h time.Time) http.HandlerFunc {
+	body := strings.Replace(document(h, "batch/etl-1/app etl 1"),
+		stamp(h.Add(time.Hour))+`","minutes":60`,
+		stamp(h.Add(30*time.Minute))+`","minutes":30,"gpuCount":4,"gpuUsageAverage":0.2`, 1)
+	return func(w http.ResponseWriter, _ *http.Request) { _, _ = fmt.Fprint(w, body) }
+}
+
+func TestDailyUsageByDataSource(t *testing.T) {
+	cases := map[string]struct {
+		source collection.DataSource
+		runs   []int
+		want   string // Core-seconds and GPU-seconds.
+	}{
+		"FinalAtOnce":         {collection.SourcePrometheus, []int{11}, "3600 1440"},
+		"FetchedAgain":        {collection.SourcePrometheus, []int{10, 11}, "3600 1440"},
+		"NeverFetchedAgain":   {collection.SourcePrometheus, []int{10}, "3600 1440"},
+		"Collector":           {collection.SourceCollector, []int{10, 11}, "1800 360"},
+		"CollectorNeverAgain": {collection.SourceCollector, []int{10}, "1800 360"},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t)
+			w.settings.DataSource, w.settings.Limits.LookbackHours = tc.source, 1
+			w.opencost.answer(10, halfHourPod(at(10)))
+			w.collect(tc.runs...)
+			scope := postgres.Scope{ClusterID: w.settings.ClusterID, Aggregation: w.settings.Aggregation}
+			if _, err := postgres.FinalizeStragglers(t.Context(), w.database.Pool, scope, postgres.Settlement{Pinned: at(100), Oldest: at(28)}, at(100)); err != nil {
+				t.Fatal(err)
+			}
+			got := w.list("SELECT cpu_core_seconds || ' ' || gpu_seconds FROM allocation_days WHERE namespace = 'batch'")
+			if diff := cmp.Diff([]string{tc.want}, got); diff != "" {
+				t.Errorf("-want, +got:\n%s", diff)
+			}
+		})
+	}
 }

@@ -254,7 +254,7 @@ func (r *run) settle(ctx context.Context) error {
 // refresh updates the summary if the run wrote rows, or if an earlier one that
 // was cut off did.
 func (r *run) refresh(ctx context.Context) error {
-	if r.done.added+r.done.removed == 0 {
+	if r.done.added+r.done.removed+r.done.finalized == 0 {
 		behind, err := postgres.SummaryIsBehind(ctx, r.pool, r.scope, r.Settings.Limits.Oldest(r.pinned), r.pinned)
 		if err != nil || !behind {
 			return err

@@ -29,7 +29,8 @@ WITH added AS (
            controller_kind,
            controller,
            count(*),
-           sum(cpu_core_usage_avg) * extract(epoch FROM alloc_end - alloc_start),
+           sum(cpu_core_usage_avg) * CASE WHEN @cpu_over_window AND alloc_end - alloc_start > interval '0' THEN 3600
+                                          ELSE extract(epoch FROM alloc_end - alloc_start) END,
            sum(gpu_usage_avg) * extract(epoch FROM alloc_end - alloc_start),
            sum(ram_bytes_usage_avg) * extract(epoch FROM alloc_end - alloc_start),
            sum(pv_byte_hours),

@@ -7,7 +7,21 @@ WITH finalized AS (
        AND NOT a.is_finalized
        AND (a.aggregation = @aggregation AND a.hour < @pinned AND a.hour <> ALL (@spared::timestamptz[])
             OR a.aggregation <> @aggregation AND a.hour < @oldest)
-    RETURNING a.aggregation, a.hour
+    RETURNING a.aggregation, a.hour, a.namespace, a.controller_kind, a.controller, a.cpu_core_usage_avg,
+              extract(epoch FROM a.alloc_end - a.alloc_start) AS seconds
+), rolled_up AS (
+    -- Provisional rows were added to their day by run time. A window average of CPU covers the rest of the hour too.
+    UPDATE allocation_days AS d
+       SET cpu_core_seconds = trim_scale(d.cpu_core_seconds + rest.core_seconds)
+      FROM (SELECT aggregation, (hour AT TIME ZONE 'UTC')::date AS day, f.namespace, f.controller_kind, f.controller,
+                   sum(f.cpu_core_usage_avg * (3600 - f.seconds)) AS core_seconds
+              FROM finalized AS f
+              JOIN allocation_hours AS l USING (aggregation, hour)
+             WHERE l.cluster_id = @cluster_id AND l.cpu_average = 'window' AND f.seconds > 0 AND f.seconds < 3600
+             GROUP BY 1, 2, 3, 4, 5) AS rest
+     WHERE d.cluster_id = @cluster_id
+       AND (d.aggregation, d.day, d.namespace, d.controller_kind, d.controller)
+           = (rest.aggregation, rest.day, rest.namespace, rest.controller_kind, rest.controller)
 ), hours AS (
     SELECT aggregation, hour, count(*) AS row_count
       FROM finalized
