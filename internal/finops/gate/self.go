@@ -23,14 +23,14 @@ func SelfParent(self ref.Key, parent *ref.Key) Verdict {
 }
 
 // SelfTarget objects to a Subscription that names itself as its target, in
-// whatever version of the API: versions are spellings of one object. It is
-// asked at admission and again by the target gate.
+// any API version and any case of the kind, because discovery also resolves
+// "subscription". Both admission and the target gate call it.
 func SelfTarget(self ref.Key, target *Target) Verdict {
 	if target == nil {
 		return Verdict{}
 	}
 	group, _, versioned := strings.Cut(target.APIVersion, "/")
-	if !versioned || group != subscriptionGroup || target.Kind != subscriptionKind || target.Namespace != self.Namespace || target.Name != self.Name {
+	if !versioned || group != subscriptionGroup || !strings.EqualFold(target.Kind, subscriptionKind) || target.Namespace != self.Namespace || target.Name != self.Name {
 		return Verdict{}
 	}
 	return Verdict{TargetIsSelfReference, fmt.Sprintf("subscription %s names itself as its target", self)}

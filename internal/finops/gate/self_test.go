@@ -23,6 +23,7 @@ func TestSelfTarget(t *testing.T) {
 		"None":           {reason: "Without a target there is nothing to object to."},
 		"Itself":         {reason: "Name, namespace, kind and API are its own.", target: target("finops.stakater.com/v1alpha1", "Subscription", "team", "disk"), want: itself},
 		"OtherVersion":   {reason: "A version is a spelling of the same object.", target: target("finops.stakater.com/v1", "Subscription", "team", "disk"), want: itself},
+		"LowerCaseKind":  {reason: "Discovery also resolves the kind in lower case.", target: target("finops.stakater.com/v1alpha1", "subscription", "team", "disk"), want: itself},
 		"OtherName":      {reason: "Another Subscription may be the target.", target: target("finops.stakater.com/v1alpha1", "Subscription", "team", "vm")},
 		"OtherNamespace": {reason: "A namesake elsewhere is another Subscription.", target: target("finops.stakater.com/v1alpha1", "Subscription", "blue", "disk")},
 		"NoNamespace":    {reason: "A namespace is never filled in, so this names nothing.", target: target("finops.stakater.com/v1alpha1", "Subscription", "", "disk")},

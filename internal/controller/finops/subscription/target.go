@@ -66,6 +66,9 @@ func (t targets) get(ctx context.Context, s *v1alpha1.Subscription, self gate.Su
 	}
 
 	of := client.ObjectKey{Namespace: target.Namespace, Name: target.Name}
+	if mapping.Scope.Name() == meta.RESTScopeNameRoot {
+		of.Namespace = "" // Watch events of cluster-scoped objects carry no namespace.
+	}
 	gated := self.TargetGate == gate.TargetReady && !self.Active()
 	t.watches.hold(ctx, s.UID, hold{kind: kind, target: of, request: request(self.Key), gated: gated})
 	if !gated {

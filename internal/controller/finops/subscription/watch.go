@@ -251,7 +251,7 @@ func offeringChanged() predicate.Predicate {
 			before, ok := e.ObjectOld.(*v1alpha1.Offering)
 			after, same := e.ObjectNew.(*v1alpha1.Offering)
 			return ok && same && (before.Status.Ready != after.Status.Ready || before.UID != after.UID ||
-				before.Annotations[v1alpha1.AnnotationAllowedNamespaces] != after.Annotations[v1alpha1.AnnotationAllowedNamespaces])
+				!slices.Equal(soldTo(before), soldTo(after)))
 		},
 	}
 }
