@@ -66,10 +66,12 @@ spec: {%s}
 
 // What is said again and again.
 const (
-	notARate     = `spec.rates.cpuHour: Invalid value: "%s": spec.rates.cpuHour in body should match '^([0-9]+(\.[0-9]+)?)?$'`
-	notACurrency = `spec.currency: Invalid value: "%s": spec.currency in body should match '^[A-Z]{3}$'`
-	unread       = `cannot collect 1 of 1 hours, the first of them "2026-04-01T10:00:00Z": cannot read the allocations of window "2026-04-01T10:00:00Z,2026-04-01T11:00:00Z" from OpenCost at "SERVER": `
-	notAPeriod   = "spec.pricing.subscriptionFee: Invalid value: period must be a Go duration (e.g. '1h') for ActivatedAt alignment, or a plain integer for boundary alignments"
+	notARate = `spec.rates.cpuHour: Invalid value: "%s": spec.rates.cpuHour in body should match '^([0-9]+(\.[0-9]+)?)?$'
+spec.rates.cpuHour: Invalid value: "string": must be a plain decimal such as "0.031"`
+	notACurrency = `spec.currency: Invalid value: "%s": spec.currency in body should match '^[A-Z]{3}$'
+spec.currency: Invalid value: "string": must be an ISO 4217 code of three capital letters, such as EUR`
+	unread     = `cannot collect 1 of 1 hours, the first of them "2026-04-01T10:00:00Z": cannot read the allocations of window "2026-04-01T10:00:00Z,2026-04-01T11:00:00Z" from OpenCost at "SERVER": `
+	notAPeriod = "spec.pricing.subscriptionFee: Invalid value: period must be a Go duration (e.g. '1h') for ActivatedAt alignment, or a plain integer for boundary alignments"
 )
 
 func book(currency, rate string) string { return fmt.Sprintf(priceBook, currency, rate) }

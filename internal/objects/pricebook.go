@@ -16,6 +16,7 @@ func Book(b *v1alpha1.PriceBook) pricing.Book {
 		Generation: b.Generation,
 		Active:     b.Status.Active,
 		Mode:       string(b.Spec.ValuationMode),
+		Currency:   b.Spec.Currency,
 	}
 	if r := b.Spec.Rates; r != nil {
 		book.Rates = &pricing.Rates{

@@ -165,6 +165,16 @@ spec:
                     description: SubscriptionFee is charged for every period, whatever
                       is used.
                     properties:
+                      currency:
+                        description: |-
+                          Currency is the ISO 4217 code that the fee is charged in, for example EUR.
+                          If omitted, each charge takes the currency of the active PriceBook.
+                        pattern: ^[A-Z]{3}$
+                        type: string
+                        x-kubernetes-validations:
+                        - message: must be an ISO 4217 code of three capital letters,
+                            such as EUR
+                          rule: self.matches('^[A-Z]{3}$')
                       minPeriods:
                         description: |-
                           MinPeriods is how many periods have to pass since the activation before a
@@ -350,6 +360,16 @@ spec:
                     description: SubscriptionFee is the fee of the spec, its period
                       with its unit.
                     properties:
+                      currency:
+                        description: |-
+                          Currency is the ISO 4217 code that the fee is charged in, for example EUR.
+                          If omitted, each charge takes the currency of the active PriceBook.
+                        pattern: ^[A-Z]{3}$
+                        type: string
+                        x-kubernetes-validations:
+                        - message: must be an ISO 4217 code of three capital letters,
+                            such as EUR
+                          rule: self.matches('^[A-Z]{3}$')
                       minPeriods:
                         description: |-
                           MinPeriods is how many periods have to pass since the activation before a

@@ -64,6 +64,10 @@ spec:
                   example EUR. It is a label: nothing is ever converted.
                 pattern: ^[A-Z]{3}$
                 type: string
+                x-kubernetes-validations:
+                - message: must be an ISO 4217 code of three capital letters, such
+                    as EUR
+                  rule: self.matches('^[A-Z]{3}$')
               rates:
                 description: |-
                   Rates are the prices per unit. In currency mode they have to be given,
@@ -74,38 +78,59 @@ spec:
                     description: CPUHour is the price of one virtual CPU for an hour.
                     pattern: ^([0-9]+(\.[0-9]+)?)?$
                     type: string
+                    x-kubernetes-validations:
+                    - message: must be a plain decimal such as "0.031"
+                      rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
                   gpuHour:
                     description: GPUHour is the price of one GPU for an hour.
                     pattern: ^([0-9]+(\.[0-9]+)?)?$
                     type: string
+                    x-kubernetes-validations:
+                    - message: must be a plain decimal such as "0.031"
+                      rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
                   networkGiB:
                     description: |-
                       NetworkGiB is the price of one gibibyte moved over the network, in either
                       direction and whatever its other end.
                     pattern: ^([0-9]+(\.[0-9]+)?)?$
                     type: string
+                    x-kubernetes-validations:
+                    - message: must be a plain decimal such as "0.031"
+                      rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
                   pvGbHour:
-                    description: PVGbHour is the price of one gigabyte of persistent
+                    description: PVGbHour is the price of one gibibyte of persistent
                       volume for an hour.
                     pattern: ^([0-9]+(\.[0-9]+)?)?$
                     type: string
+                    x-kubernetes-validations:
+                    - message: must be a plain decimal such as "0.031"
+                      rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
                   ramGbHour:
-                    description: RAMGbHour is the price of one gigabyte of memory
+                    description: RAMGbHour is the price of one gibibyte of memory
                       for an hour.
                     pattern: ^([0-9]+(\.[0-9]+)?)?$
                     type: string
+                    x-kubernetes-validations:
+                    - message: must be a plain decimal such as "0.031"
+                      rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
                   spotCPUHour:
                     description: |-
                       SpotCPUHour is the price of one virtual CPU for an hour on spot nodes.
                       OpenCost shows it; charges never use it.
                     pattern: ^([0-9]+(\.[0-9]+)?)?$
                     type: string
+                    x-kubernetes-validations:
+                    - message: must be a plain decimal such as "0.031"
+                      rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
                   spotRAMGbHour:
                     description: |-
-                      SpotRAMGbHour is the price of one gigabyte of memory for an hour on spot
+                      SpotRAMGbHour is the price of one gibibyte of memory for an hour on spot
                       nodes. OpenCost shows it; charges never use it.
                     pattern: ^([0-9]+(\.[0-9]+)?)?$
                     type: string
+                    x-kubernetes-validations:
+                    - message: must be a plain decimal such as "0.031"
+                      rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
                 type: object
               valuationMode:
                 description: |-
@@ -205,6 +230,24 @@ spec:
                   the status is about.
                 format: int64
                 type: integer
+              observedPrices:
+                description: |-
+                  ObservedPrices is set on the active PriceBook. The controller compares it
+                  with the spec to warn about a new currency or a large rate change.
+                properties:
+                  currency:
+                    description: Currency is the ISO 4217 code.
+                    type: string
+                  rateMicros:
+                    additionalProperties:
+                      format: int64
+                      type: integer
+                    description: RateMicros are the last usable rates by name, in
+                      millionths of the currency.
+                    type: object
+                required:
+                - currency
+                type: object
               ready:
                 description: |-
                   Ready repeats the status of the condition Ready: this book's own rates

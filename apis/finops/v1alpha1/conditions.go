@@ -17,6 +17,10 @@ const (
 	// on a PriceBook whether it is the one in force.
 	TypeActive = "Active"
 
+	// TypeSpecWarning is True while a PriceBook, Offering or Subscription has a
+	// setting that is valid but probably unintended, and absent otherwise.
+	TypeSpecWarning = "SpecWarning"
+
 	// TypePricingResolved says whether an Offering's prices are published.
 	TypePricingResolved = "PricingResolved"
 

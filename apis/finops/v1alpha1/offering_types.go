@@ -87,6 +87,13 @@ type SubscriptionFee struct {
 	// 19000000 is 19.00.
 	// +kubebuilder:validation:Minimum=1
 	PriceMicros int64 `json:"priceMicros"`
+
+	// Currency is the ISO 4217 code that the fee is charged in, for example EUR.
+	// If omitted, each charge takes the currency of the active PriceBook.
+	// +optional
+	// +kubebuilder:validation:Pattern=`^[A-Z]{3}$`
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[A-Z]{3}$')",message="must be an ISO 4217 code of three capital letters, such as EUR"
+	Currency string `json:"currency,omitempty"`
 }
 
 // A Meter charges one kind of usage.

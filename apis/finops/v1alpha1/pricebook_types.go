@@ -27,6 +27,7 @@ type PriceBookSpec struct {
 	// Currency is the ISO 4217 code of the currency the rates are in, for
 	// example EUR. It is a label: nothing is ever converted.
 	// +kubebuilder:validation:Pattern=`^[A-Z]{3}$`
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[A-Z]{3}$')",message="must be an ISO 4217 code of three capital letters, such as EUR"
 	Currency string `json:"currency"`
 
 	// ValuationMode says what the rates mean. Only currency, money per unit, is
@@ -48,39 +49,46 @@ type PriceRates struct {
 	// CPUHour is the price of one virtual CPU for an hour.
 	// +optional
 	// +kubebuilder:validation:Pattern=`^([0-9]+(\.[0-9]+)?)?$`
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+([.][0-9]+)?)?$')",message=`must be a plain decimal such as "0.031"`
 	CPUHour string `json:"cpuHour,omitempty"`
 
 	// SpotCPUHour is the price of one virtual CPU for an hour on spot nodes.
 	// OpenCost shows it; charges never use it.
 	// +optional
 	// +kubebuilder:validation:Pattern=`^([0-9]+(\.[0-9]+)?)?$`
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+([.][0-9]+)?)?$')",message=`must be a plain decimal such as "0.031"`
 	SpotCPUHour string `json:"spotCPUHour,omitempty"`
 
-	// RAMGbHour is the price of one gigabyte of memory for an hour.
+	// RAMGbHour is the price of one gibibyte of memory for an hour.
 	// +optional
 	// +kubebuilder:validation:Pattern=`^([0-9]+(\.[0-9]+)?)?$`
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+([.][0-9]+)?)?$')",message=`must be a plain decimal such as "0.031"`
 	RAMGbHour string `json:"ramGbHour,omitempty"`
 
-	// SpotRAMGbHour is the price of one gigabyte of memory for an hour on spot
+	// SpotRAMGbHour is the price of one gibibyte of memory for an hour on spot
 	// nodes. OpenCost shows it; charges never use it.
 	// +optional
 	// +kubebuilder:validation:Pattern=`^([0-9]+(\.[0-9]+)?)?$`
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+([.][0-9]+)?)?$')",message=`must be a plain decimal such as "0.031"`
 	SpotRAMGbHour string `json:"spotRAMGbHour,omitempty"`
 
-	// PVGbHour is the price of one gigabyte of persistent volume for an hour.
+	// PVGbHour is the price of one gibibyte of persistent volume for an hour.
 	// +optional
 	// +kubebuilder:validation:Pattern=`^([0-9]+(\.[0-9]+)?)?$`
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+([.][0-9]+)?)?$')",message=`must be a plain decimal such as "0.031"`
 	PVGbHour string `json:"pvGbHour,omitempty"`
 
 	// GPUHour is the price of one GPU for an hour.
 	// +optional
 	// +kubebuilder:validation:Pattern=`^([0-9]+(\.[0-9]+)?)?$`
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+([.][0-9]+)?)?$')",message=`must be a plain decimal such as "0.031"`
 	GPUHour string `json:"gpuHour,omitempty"`
 
 	// NetworkGiB is the price of one gibibyte moved over the network, in either
 	// direction and whatever its other end.
 	// +optional
 	// +kubebuilder:validation:Pattern=`^([0-9]+(\.[0-9]+)?)?$`
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+([.][0-9]+)?)?$')",message=`must be a plain decimal such as "0.031"`
 	NetworkGiB string `json:"networkGiB,omitempty"`
 }
 
@@ -113,6 +121,21 @@ type PriceBookStatus struct {
 	// there on the book in force only, and only while that book is ready.
 	// +optional
 	ActivePricing map[string]string `json:"activePricing,omitempty"`
+
+	// ObservedPrices is set on the active PriceBook. The controller compares it
+	// with the spec to warn about a new currency or a large rate change.
+	// +optional
+	ObservedPrices *ObservedPrices `json:"observedPrices,omitempty"`
+}
+
+// ObservedPrices are the active prices as the controller last observed them.
+type ObservedPrices struct {
+	// Currency is the ISO 4217 code.
+	Currency string `json:"currency"`
+
+	// RateMicros are the last usable rates by name, in millionths of the currency.
+	// +optional
+	RateMicros map[string]int64 `json:"rateMicros,omitempty"`
 }
 
 // A PriceBook is a price list. The books of all namespaces stand for election,

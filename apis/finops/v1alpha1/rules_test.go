@@ -89,6 +89,7 @@ func TestCreate(t *testing.T) {
 		"BookWithoutMode":   {reason: "The mode has no default.", manifest: priceBook, changes: []change{{"spec.valuationMode", absent}}, want: refusal{"spec.valuationMode", "Required value"}},
 		"BookWithoutSpec":   {reason: "A book is its prices.", manifest: priceBook, changes: []change{{"spec", absent}}, want: refusal{"spec", "Required value"}},
 		"CurrencyLowerCase": {reason: "Currency codes are capitals.", manifest: priceBook, changes: []change{{"spec.currency", "eur"}}, want: refusal{"spec.currency", "in body should match '^[A-Z]{3}$'"}},
+		"CurrencyExample":   {reason: "The error shows an example.", manifest: priceBook, changes: []change{{"spec.currency", "eur"}}, want: refusal{"spec.currency", "such as EUR"}},
 		"CurrencyTooLong":   {reason: "Currency codes have three letters.", manifest: priceBook, changes: []change{{"spec.currency", "EURO"}}, want: refusal{"spec.currency", "in body should match '^[A-Z]{3}$'"}},
 		"CurrencyMissing":   {reason: "Amounts without a currency mean nothing.", manifest: priceBook, changes: []change{{"spec.currency", absent}}, want: refusal{"spec.currency", "Required value"}},
 

@@ -97,7 +97,9 @@ func TestRates(t *testing.T) {
 		}
 		for _, rate := range []string{"-1", "+1", "1e3", "1,000", "€1", ".5", "5.", " 1", "1 ", "NaN", "abc", "١"} {
 			t.Run(field+"="+rate, func(t *testing.T) {
-				assertRefused(t, "No plain decimal.", dryRun(t, c, object(t, ns, priceBook, change{path, rate})), refusal{path, pattern})
+				err := dryRun(t, c, object(t, ns, priceBook, change{path, rate}))
+				assertRefused(t, "No plain decimal.", err, refusal{path, pattern})
+				assertRefused(t, "The error shows an example.", err, refusal{path, `such as "0.031"`})
 			})
 		}
 		t.Run(field+"=number", func(t *testing.T) {

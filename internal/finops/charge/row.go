@@ -118,6 +118,9 @@ func (b Bill) feeRow(window, end time.Time, currency string) (Row, error) {
 	if err != nil {
 		return Row{}, err
 	}
+	if b.terms.FeeCurrency != "" {
+		currency = b.terms.FeeCurrency
+	}
 	price := b.terms.Fee.PriceMicros
 	return Row{
 		Window:    window,

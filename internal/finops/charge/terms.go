@@ -20,6 +20,10 @@ type Meter struct {
 type Terms struct {
 	Fee    *tick.Terms // Nil if there is none.
 	Meters []Meter     // Without the meter "subscription", which is never billed (OPEN-OFF-5).
+
+	// FeeCurrency pins the currency of the fee. If empty, the currency of the
+	// active PriceBook applies.
+	FeeCurrency string
 }
 
 // NewTerms checks the meters of an Offering and leaves out the one that no

@@ -52,6 +52,7 @@ type Book struct {
 	Generation int64
 	Active     bool
 	Mode       string
+	Currency   string
 
 	// Rates is nil if the book has no such block, which is not the same as an
 	// empty one: an empty block prices everything at nothing (BETTER-PB-5).

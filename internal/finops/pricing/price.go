@@ -35,6 +35,7 @@ type Fee struct {
 	Alignment   string
 	Period      string
 	PriceMicros money.Micros
+	Currency    string // Empty unless pinned.
 }
 
 // An Item is one entry of an Offering's resourcePricing.
@@ -98,7 +99,7 @@ func Resolve(t Terms, books []Book) (Price, Refusal) {
 		return price, Refusal{}
 	}
 
-	book, ok := sellingBook(books)
+	book, ok := ActiveBook(books)
 	if !ok {
 		return Price{}, Refusal{NoActivePricebook, fmt.Sprintf("offering %s: no active pricebook to resolve metered pricing", t.Offering)}
 	}
@@ -129,10 +130,10 @@ func Moved(published []UnitPrice, t Terms, books []Book) bool {
 	return refusal == (Refusal{}) && !slices.Equal(now.Units, published)
 }
 
-// sellingBook returns the book that prices Offerings: the active one in currency
+// ActiveBook returns the book that prices Offerings: the active one in currency
 // mode. Should two claim the slot for a moment, neither is believed: which of
 // them holds it is not decided here.
-func sellingBook(books []Book) (Book, bool) {
+func ActiveBook(books []Book) (Book, bool) {
 	active := slices.DeleteFunc(slices.Clone(books), func(b Book) bool { return !b.Active || b.Mode != Currency })
 	if len(active) != 1 {
 		return Book{}, false

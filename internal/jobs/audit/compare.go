@@ -67,7 +67,7 @@ func differences(want charge.Row, got postgres.RecordedCharge) ([]string, error)
 	differ("quantity", decimal(recordedQuantity(want)), decimal(got.Quantity))
 	differ("unit price", price(want.UnitPrice), price(got.UnitPriceMicros))
 	differ("price book", strconv.FormatInt(want.BookID, 10), strconv.FormatInt(got.PricebookID, 10))
-	if want.Source != pricing.MeterSubscription {
+	if want.Source != pricing.MeterSubscription || want.Currency != "" { // A fee's currency is known only if pinned.
 		differ("currency", strconv.Quote(want.Currency), strconv.Quote(got.Currency))
 	}
 

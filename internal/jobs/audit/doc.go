@@ -9,6 +9,6 @@
 //
 // Completeness reports what was never charged, was charged twice or is overdue.
 //
-// What cannot be computed again is not compared: the currency of a fee, which is
-// that of the price book that was active when it was charged.
+// The currency of a fee is compared only if the Offering pins it. Otherwise it
+// came from the PriceBook that was active at the time, which is not recorded.
 package audit

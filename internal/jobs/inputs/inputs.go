@@ -37,7 +37,11 @@ func Terms(p v1alpha1.Pricing) (charge.Terms, error) {
 		}
 		meters = append(meters, meter)
 	}
-	return charge.NewTerms(fee, meters)
+	terms, err := charge.NewTerms(fee, meters)
+	if err == nil && fee != nil {
+		terms.FeeCurrency = p.SubscriptionFee.Currency
+	}
+	return terms, err
 }
 
 // RecordedSpec reads the specification of an Offering from the mirror.

@@ -72,7 +72,7 @@ func Lookup(ctx context.Context, from client.Reader) offer.Lookup {
 func terms(o *v1alpha1.Offering) pricing.Terms {
 	t := pricing.Terms{Offering: ref.Key{Namespace: o.Namespace, Name: o.Name}}
 	if fee := o.Spec.Pricing.SubscriptionFee; fee != nil {
-		t.Fee = &pricing.Fee{Alignment: string(fee.TickAlignment), Period: fee.Period, PriceMicros: money.Micros(fee.PriceMicros)}
+		t.Fee = &pricing.Fee{Alignment: string(fee.TickAlignment), Period: fee.Period, PriceMicros: money.Micros(fee.PriceMicros), Currency: fee.Currency}
 	}
 	for _, m := range o.Spec.Pricing.ResourcePricing {
 		item := pricing.Item{Meter: pricing.Meter(m.Name)}

@@ -1,0 +1,24 @@
+package offering
+
+import (
+	"testing"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+)
+
+// A new optional field must not change the hashes in existing databases.
+func TestHashWithoutFeeCurrencyIsStable(t *testing.T) {
+	// sha256sum of {"spec":{"pricing":{"subscriptionFee":{"period":"1h","priceMicros":40000000,"tickAlignment":"ActivatedAt"}}}}
+	const stored = "b881a9a54e7b0aa803c9e85640e831af49aae2a5ab3cc0dbe87c131a6cb03df0"
+	for currency, same := range map[string]bool{"": true, "USD": false} {
+		o := &v1alpha1.Offering{}
+		o.Spec.Pricing.SubscriptionFee = &v1alpha1.SubscriptionFee{Period: "1h", PriceMicros: 40000000, TickAlignment: "ActivatedAt", Currency: currency}
+		v, err := version(o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, err := v.Hash(); err != nil || (got == stored) != same {
+			t.Errorf("currency %q: hash %s, error %v", currency, got, err)
+		}
+	}
+}
