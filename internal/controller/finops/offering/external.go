@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/controller/finops/warnings"
 	"github.com/provider-finops/provider-finops/internal/controller/frame"
 	"github.com/provider-finops/provider-finops/internal/controller/mirror"
 	"github.com/provider-finops/provider-finops/internal/finops/offer"
@@ -55,17 +56,21 @@ func (e *external) Observe(ctx context.Context, o *v1alpha1.Offering) (managed.E
 		return e.observeDeletion(ctx, o)
 	}
 
-	d := offer.Decide(gather(ctx, e.cache, o))
+	in := gather(ctx, e.cache, o)
+	d := offer.Decide(in)
 	if d.Publish != nil {
 		// A published price stays, so what it is made of is read from the server.
-		d = offer.Decide(gather(ctx, e.live, o))
+		in = gather(ctx, e.live, o)
+		d = offer.Decide(in)
 	}
 	before := o.DeepCopy()
 	report(o, d, e.clock.Now())
+	added := setWarnings(o, in)
 	if err := e.statuses.Keep(ctx, o); err != nil {
 		return managed.ExternalObservation{}, errors.Wrap(err, "cannot store what was decided about the Offering")
 	}
 	e.announce(before, o)
+	warnings.Record(e.record, o, added)
 	if d.Retry != nil {
 		return managed.ExternalObservation{}, errors.Wrap(d.Retry, "cannot read what decides about the Offering")
 	}

@@ -41,7 +41,6 @@ func TestWorkedElection(t *testing.T) {
 		{"b/new annotated as well", func() { b.edit(t, fresh, annotate("true")) }, fresh, old, younger},
 		{"the annotation removed from b/new", func() { b.edit(t, fresh, annotate("")) }, old, fresh, notAnnotated},
 		{"removed from a/old as well", func() { b.edit(t, old, annotate("")) }, old, fresh, neverAnnotated},
-		{"b/new annotated with another value", func() { b.edit(t, fresh, annotate("True")) }, old, fresh, neverAnnotated},
 	}
 	for _, s := range steps {
 		t.Log(s.what)
@@ -49,6 +48,12 @@ func TestWorkedElection(t *testing.T) {
 		b.await(t, s.winner, winner)
 		b.await(t, s.loser, b.lost(s.loser, s.winner, s.why))
 	}
+
+	b.edit(t, fresh, annotate("True"))
+	ignored := b.lost(fresh, old, neverAnnotated)
+	ignored.ActiveMessage += `; annotation finops.stakater.com/active: "True" is ignored: the value must be exactly "true"`
+	b.await(t, fresh, ignored)
+	b.await(t, old, winner)
 
 	if err := b.c.Delete(t.Context(), old); err != nil {
 		t.Fatal(err)

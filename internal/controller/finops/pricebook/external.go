@@ -25,6 +25,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/controller/finops/warnings"
 	"github.com/provider-finops/provider-finops/internal/controller/frame"
 )
 
@@ -37,6 +38,7 @@ type connector struct {
 	clock    clock.PassiveClock
 	record   event.Recorder
 	again    *frame.Again
+	prices   priceTracker
 
 	// wake makes a book reconcile now.
 	wake func(ctx context.Context, b *v1alpha1.PriceBook)
@@ -76,6 +78,10 @@ func (e *external) Observe(ctx context.Context, b *v1alpha1.PriceBook) (managed.
 		return managed.ExternalObservation{}, errors.Wrap(err, "cannot elect the active price book")
 	}
 	e.next = plan{outcome: o, ready: ready}
+	if o.won(b) && b.Status.Active {
+		e.prices.observe(b)
+		warnings.Record(e.record, b, e.prices.commit(b))
+	}
 
 	if o.won(b) && ready && rendered(b) {
 		if e.next.push, err = e.compare(ctx, b); err != nil {

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/controller/finops/warnings"
 )
 
 // errOvertaken says that a decision would come out differently by now.
@@ -78,6 +79,8 @@ func (e *external) demote(ctx context.Context, b *v1alpha1.PriceBook) error {
 	held := b.Status.Active
 	b.Status.Active = false
 	b.Status.ActivePricing = nil
+	e.prices.seed(b)
+	b.Status.ObservedPrices = nil
 	b.Report(v1alpha1.Demoted(e.next.messageDemoted(b)))
 	if err := e.statuses.Keep(ctx, b); err != nil {
 		return errors.Wrapf(err, "cannot demote price book %q", key(b))
@@ -107,12 +110,14 @@ func (e *external) resign(ctx context.Context, b *v1alpha1.PriceBook) error {
 // promote gives it to a book that is marked. The others have lost it before.
 func (e *external) promote(ctx context.Context, b *v1alpha1.PriceBook) error {
 	b.Status.Active = true
+	e.prices.observe(b)
 	b.Report(v1alpha1.Activated(messagePromoted(b)))
 	if err := e.statuses.Keep(ctx, b); err != nil {
 		return errors.Wrapf(err, "cannot promote price book %q", key(b))
 	}
 	switches.Inc()
 	e.record.Event(b, activated())
+	warnings.Record(e.record, b, e.prices.commit(b))
 	if e.next.annotated > 1 {
 		e.record.Event(b, severalAnnotated(e.next.annotated, key(b)))
 	}

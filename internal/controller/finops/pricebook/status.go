@@ -2,13 +2,16 @@ package pricebook
 
 import (
 	"fmt"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/controller/finops/warnings"
 	"github.com/provider-finops/provider-finops/internal/finops/election"
 	"github.com/provider-finops/provider-finops/internal/finops/pricing"
+	"github.com/provider-finops/provider-finops/internal/finops/warning"
 	"github.com/provider-finops/provider-finops/internal/objects"
 )
 
@@ -26,7 +29,9 @@ const (
 // same.
 func (e *external) validate(b *v1alpha1.PriceBook) bool {
 	b.Status.ObservedGeneration = b.Generation
-	note, err := objects.Book(b).Validate()
+	book := objects.Book(b)
+	warnings.Record(e.record, b, warnings.SetCondition(&b.Status.Conditions, b.Generation, warning.Rates(book)))
+	note, err := book.Validate()
 	if err != nil {
 		if !meta.IsStatusConditionFalse(b.Status.Conditions, v1alpha1.TypeReady) {
 			e.record.Event(b, parseFailed(err))
@@ -108,8 +113,12 @@ func (o outcome) messageDemoted(b *v1alpha1.PriceBook) string {
 	if ousted := o.winner != nil && o.winner.Namespace == b.Namespace && rendered(o.winner); rendered(b) && !ousted {
 		message += messageOwnNamespace
 	}
+	parts := []string{message}
+	for _, w := range warning.ActiveMarker(v1alpha1.AnnotationActive, b.Annotations, b.Labels) {
+		parts = append(parts, w.Message)
+	}
 
-	return message
+	return strings.Join(parts, "; ")
 }
 
 // takesOver says whether a book is marked as the next to hold the slot. No field

@@ -48,6 +48,7 @@ type connector struct {
 	clock    clock.PassiveClock
 	record   event.Recorder
 	said     once
+	checker  *specChecker
 	builtin  *builtin // Nil if it is switched off.
 }
 
@@ -89,6 +90,7 @@ func (e *external) Observe(ctx context.Context, s *v1alpha1.Subscription) (manag
 
 	report(s, d)
 	remark(s, note)
+	warnings := e.checker.setCondition(ctx, s)
 	if s.GetCondition(xpv2.TypeSynced).Reason == "" && d.Retry == nil && e.mirror.Usable() {
 		// The first look will very likely succeed. To say so now saves every new
 		// Subscription a write; a failure is written as such.
@@ -102,6 +104,7 @@ func (e *external) Observe(ctx context.Context, s *v1alpha1.Subscription) (manag
 	}
 	e.announce(ctx, before, s, d, in.Unserved)
 	e.announceTerms(before, s, in)
+	e.checker.recordEvents(ctx, s, warnings)
 	e.replaced.set(member(s), d.Replaced)
 	e.builtin.consider(s)
 

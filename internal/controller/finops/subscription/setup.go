@@ -48,6 +48,7 @@ func Setup(mgr ctrl.Manager, o frame.Options, m *mirror.Mirror, s Settings) erro
 		return errors.Wrap(err, "cannot add what settles Subscriptions")
 	}
 	f := fanout{cache: mgr.GetClient(), evidence: newEvidence(mgr.GetAPIReader()), replaced: newReplaced(), targets: watches}
+	f.checker = &specChecker{cache: mgr.GetClient(), mirror: m, record: frame.Recorder(mgr, Name)}
 	f.removed = &removed{tombstones: m.Tombstones, living: f.hasChildren, forget: m.ForgetSubscription}
 	subscriptions, err := subscriptionsIn(mgr.GetCache())
 	if err != nil {
@@ -63,6 +64,7 @@ func Setup(mgr ctrl.Manager, o frame.Options, m *mirror.Mirror, s Settings) erro
 		WithOptions(o.ForControllerRuntime()).
 		For(&v1alpha1.Subscription{}, builder.WithPredicates(predicate.Or(resource.DesiredStateChanged(), finalizerLost()))).
 		Watches(&v1alpha1.Subscription{}, f.relatives()).
+		Watches(&v1alpha1.Subscription{}, f.checker.handler()).
 		Watches(&v1alpha1.Offering{}, handler.EnqueueRequestsFromMapFunc(f.bound), builder.WithPredicates(offeringChanged())).
 		Watches(&v1alpha1.CostJob{}, handler.EnqueueRequestsFromMapFunc(f.deleted), builder.WithPredicates(collectorChanged())).
 		Watches(&corev1.Namespace{}, handler.EnqueueRequestsFromMapFunc(f.within), builder.OnlyMetadata,
@@ -98,6 +100,7 @@ func newReconciler(mgr ctrl.Manager, o frame.Options, m *mirror.Mirror, f fanout
 		clock:    o.Clock,
 		record:   frame.Recorder(mgr, Name),
 		said:     newOnce(),
+		checker:  f.checker,
 		builtin:  settling,
 	})
 }

@@ -29,6 +29,7 @@ type fanout struct {
 	evidence *evidence
 	replaced *replaced
 	targets  *targetWatches
+	checker  *specChecker
 }
 
 type queue = workqueue.TypedRateLimitingInterface[reconcile.Request]

@@ -1,0 +1,19 @@
+package offering
+
+import (
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/controller/finops/warnings"
+	"github.com/provider-finops/provider-finops/internal/finops/offer"
+	"github.com/provider-finops/provider-finops/internal/finops/warning"
+)
+
+// SpecWarnings returns the warnings that do not depend on a PriceBook.
+func SpecWarnings(o *v1alpha1.Offering) []warning.Warning { return warning.Offering(terms(o), nil) }
+
+// setWarnings updates the SpecWarning condition and returns the new warnings.
+func setWarnings(o *v1alpha1.Offering, in offer.Input) []warning.Warning {
+	if in.BooksErr != nil {
+		return nil // A failed read must not clear a warning.
+	}
+	return warnings.SetCondition(&o.Status.Conditions, o.Generation, warning.Offering(in.Terms, in.Books))
+}

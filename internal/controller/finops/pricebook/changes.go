@@ -1,0 +1,62 @@
+package pricebook
+
+import (
+	"sync/atomic"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/finops/money"
+	"github.com/provider-finops/provider-finops/internal/finops/pricing"
+	"github.com/provider-finops/provider-finops/internal/finops/warning"
+	"github.com/provider-finops/provider-finops/internal/objects"
+)
+
+// priceTracker detects changes of the active prices. The copy in memory survives
+// the deletion of the active PriceBook; status.observedPrices survives a restart.
+type priceTracker struct {
+	last atomic.Pointer[v1alpha1.ObservedPrices]
+}
+
+// seed adopts the prices in a PriceBook's status if none are known yet.
+func (t *priceTracker) seed(b *v1alpha1.PriceBook) {
+	t.last.CompareAndSwap(nil, b.Status.ObservedPrices.DeepCopy())
+}
+
+// observe sets status.observedPrices of the active PriceBook. Unusable prices
+// keep the previous values, so that their correction is compared with those.
+func (t *priceTracker) observe(b *v1alpha1.PriceBook) {
+	t.seed(b)
+	observed := t.last.Load().DeepCopy()
+	if observed == nil {
+		observed = &v1alpha1.ObservedPrices{}
+	}
+	now := warning.PricesOf(objects.Book(b))
+	observed.Currency = now.Currency
+	if now.Rates != nil {
+		observed.RateMicros = make(map[string]int64, len(now.Rates))
+		for field, rate := range now.Rates {
+			observed.RateMicros[string(field)] = int64(rate)
+		}
+	}
+	b.Status.ObservedPrices = observed
+}
+
+// commit makes the observed prices the baseline and returns the warnings about
+// the change.
+func (t *priceTracker) commit(b *v1alpha1.PriceBook) []warning.Warning {
+	if b.Status.ObservedPrices == nil {
+		return nil // Pruned by the CRD of an older release.
+	}
+	previous := t.last.Swap(b.Status.ObservedPrices.DeepCopy())
+	if previous == nil {
+		return nil
+	}
+	return warning.PricesChanged(pricesOf(previous), pricesOf(b.Status.ObservedPrices))
+}
+
+func pricesOf(o *v1alpha1.ObservedPrices) warning.Prices {
+	p := warning.Prices{Currency: o.Currency, Rates: pricing.Tariff{}}
+	for field, rate := range o.RateMicros {
+		p.Rates[pricing.Field(field)] = money.Micros(rate)
+	}
+	return p
+}

@@ -1,0 +1,77 @@
+package subscription
+
+import (
+	"context"
+	"encoding/json"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/finops/gate"
+	"github.com/provider-finops/provider-finops/internal/finops/warning"
+)
+
+// EditWarnings returns the warnings about replacing a Subscription's spec. Edits
+// before activation affect no charge. Sources still matter after deactivation,
+// until the last hour is final.
+func EditWarnings(before *v1alpha1.Subscription, after v1alpha1.SubscriptionSpec) []warning.Warning {
+	if before.Status.ActivatedAt == nil {
+		return nil
+	}
+	found := warning.SourcesChanged(warningSources(before.Spec), warningSources(after))
+	if before.Status.DeactivatedAt == nil {
+		found = append(found, warning.TargetChanged(specTarget(before.Spec), specTarget(after))...)
+	}
+	return found
+}
+
+func specTarget(spec v1alpha1.SubscriptionSpec) *gate.Target {
+	if spec.Lifecycle == nil {
+		return nil
+	}
+	return Target(spec.Lifecycle.TargetRef)
+}
+
+// reconciledGeneration is the last generation that a controller reconciled. The
+// conditions that the charge collector writes do not count.
+func reconciledGeneration(s *v1alpha1.Subscription) int64 {
+	var generation int64
+	for _, c := range s.Status.Conditions {
+		if c.Type == v1alpha1.TypeReady || c.Type == v1alpha1.TypeSynced || c.Type == v1alpha1.TypeDeleting {
+			generation = max(generation, c.ObservedGeneration)
+		}
+	}
+	return generation
+}
+
+// noteMissedEdit reports whether an activated Subscription changed while no
+// controller was running, and if so saves it for missedEdits.
+func (c *specChecker) noteMissedEdit(s *v1alpha1.Subscription) bool {
+	last := reconciledGeneration(s)
+	missed := s.Status.ActivatedAt != nil && last > 0 && last < s.Generation
+	if missed {
+		c.missed.Store(s.UID, s)
+	}
+	return missed
+}
+
+// missedEdits compares a saved Subscription with the mirrored spec of its last
+// reconciled generation. The newest row would not do: the charge collector may
+// have mirrored the edit already.
+func (c *specChecker) missedEdits(ctx context.Context, uid types.UID) []warning.Warning {
+	saved, _ := c.missed.Load(uid)
+	s, ok := saved.(*v1alpha1.Subscription)
+	if !ok {
+		return nil
+	}
+	spec, err := c.mirror.SubscriptionSpecAt(ctx, string(uid), reconciledGeneration(s))
+	if err != nil {
+		return nil // The mirror requeues all Subscriptions when the database is back.
+	}
+	c.missed.Delete(uid)
+	before := &v1alpha1.Subscription{Status: s.Status}
+	if spec == nil || json.Unmarshal(spec, &before.Spec) != nil {
+		return nil
+	}
+	return EditWarnings(before, s.Spec)
+}
