@@ -239,8 +239,8 @@ func trusted(t *testing.T, kubectl func(string, ...string) (string, error)) {
 			t.Fatalf("%v\n%s", err, out)
 		}
 		told := bundle("tell", "patch", configuration, "--patch-file="+folder+"/trust.yaml")
-		if fields := strings.Fields(told); len(fields) != 4 || fields[0] != fields[1] || fields[2] != "Fail" || fields[3] != "Fail" {
-			t.Fatalf("want two bundles and two policies, got %q", told)
+		if fields := strings.Fields(told); len(fields) != 6 || fields[0] != fields[1] || fields[0] != fields[2] || strings.Join(fields[3:], " ") != "Fail Fail Ignore" {
+			t.Fatalf("want three bundles and three policies, got %q", told)
 		}
 		return told
 	}

@@ -102,8 +102,8 @@ func writeCertificate(folder, namespace string, c webhook.Certificate, trusted [
 		"type":     "kubernetes.io/tls",
 		"data":     object{"tls.crt": c.Cert, "tls.key": c.Key},
 	}
-	webhooks := make([]object, 0, 2)
-	for _, name := range []string{"voffering-v1alpha1.kb.io", "vsubscription-v1alpha1.kb.io"} {
+	webhooks := make([]object, 0, 3)
+	for _, name := range []string{"voffering-v1alpha1.kb.io", "vsubscription-v1alpha1.kb.io", "warnings.finops.stakater.com"} {
 		webhooks = append(webhooks, object{"name": name, "clientConfig": object{"caBundle": trusted}})
 	}
 	if err := os.MkdirAll(folder, 0o700); err != nil {

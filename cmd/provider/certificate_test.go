@@ -43,8 +43,8 @@ func made(t *testing.T, args ...string) (corev1.Secret, admissionv1.ValidatingWe
 			t.Errorf("%s is to be read by nobody else, got %v, %v", name, info.Mode(), err)
 		}
 	}
-	if len(configuration.Webhooks) != 2 {
-		t.Fatalf("want 2 webhooks, got %d", len(configuration.Webhooks))
+	if len(configuration.Webhooks) != 3 {
+		t.Fatalf("want 3 webhooks, got %d", len(configuration.Webhooks))
 	}
 	return secret, configuration
 }

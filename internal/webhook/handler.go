@@ -60,7 +60,7 @@ func (h *handler) Handle(ctx context.Context, req admission.Request) admission.R
 	case found != objection{}:
 		return refuse(http.StatusForbidden, found)
 	}
-	return admission.Allowed("")
+	return admitWithWarnings(ctx, req)
 }
 
 // refuse carries the reason twice: the text that a user sees is made of the

@@ -39,7 +39,9 @@ func (v *subscriptions) create(ctx context.Context, req admission.Request) (obje
 			return objection{string(verdict.Reason), verdict.Message}, nil
 		}
 	}
-	if l := s.Spec.Lifecycle; l != nil {
+	// Other spellings of the kind were always admitted and must remain restorable
+	// from a backup. They get a warning, and the target gate blocks activation.
+	if l := s.Spec.Lifecycle; l != nil && l.TargetRef != nil && l.TargetRef.Kind == v1alpha1.SubscriptionGroupVersionKind.Kind {
 		if verdict := gate.SelfTarget(self.Key, subscription.Target(l.TargetRef)); !verdict.Passes() {
 			return objection{string(verdict.Reason), verdict.Message}, nil
 		}

@@ -6,10 +6,10 @@
 // such as a reference to something that does not exist yet, is admitted on
 // purpose, so that a set of objects can be applied in any order.
 //
-// It is asked about the creation of Offerings and Subscriptions and about the
-// deletion of Offerings, and about nothing else: updates, status writes and the
-// removal of finalizers have to work while nobody answers. Not to know is no
-// permission: where a read fails the request is refused.
+// Only the creation of Offerings and Subscriptions and the deletion of Offerings
+// can be rejected, and a failed read rejects them. Updates, status writes and
+// finalizer removal must work during an outage, so warnings about edits and about
+// PriceBooks come from a separate webhook that fails open.
 package webhook
 
 import (
@@ -29,6 +29,7 @@ import (
 const (
 	OfferingPath     = "/validate-finops-stakater-com-v1alpha1-offering"
 	SubscriptionPath = "/validate-finops-stakater-com-v1alpha1-subscription"
+	WarningsPath     = "/warn-finops-stakater-com-v1alpha1"
 )
 
 // Settings choose what is checked beyond the documented.
@@ -41,7 +42,7 @@ type Settings struct {
 	Guard offer.Guard
 }
 
-// Setup registers both webhooks with the manager's server, and lets the manager
+// Setup registers the webhooks with the manager's server, and lets the manager
 // be ready only once they can answer. The controllers of Offerings and
 // Subscriptions have to be set up as well: their indexes are used.
 func Setup(mgr ctrl.Manager, s Settings) error {
@@ -64,6 +65,8 @@ func SetupClosed(mgr ctrl.Manager, s Settings) (open func() error, err error) {
 	server := mgr.GetWebhookServer()
 	server.Register(OfferingPath, &admission.Webhook{Handler: d.before(offerings.handler())})
 	server.Register(SubscriptionPath, &admission.Webhook{Handler: d.before(subscriptions.handler())})
+	// A recovered panic would reject the request, whereas a failed call is ignored.
+	server.Register(WarningsPath, &admission.Webhook{Handler: admission.HandlerFunc(admitWithWarnings), RecoverPanic: new(bool)})
 	for name, ready := range map[string]func(*http.Request) error{"webhooks": server.StartedChecker(), "webhook-caches": d.check} {
 		if err := mgr.AddReadyzCheck(name, ready); err != nil {
 			return nil, errors.Wrapf(err, "cannot add readiness check %q", name)

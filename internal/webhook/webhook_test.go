@@ -138,7 +138,7 @@ func TestParentCycles(t *testing.T) {
 }
 
 // TestShippedConfiguration holds the configuration against the contract: what it
-// asks about, and that it fails closed.
+// asks about, and that only the warnings fail open.
 func TestShippedConfiguration(t *testing.T) {
 	hook := apitest.ShippedWebhooks(t)
 	if diff := cmp.Diff("finops-operator-validating-webhook-configuration", hook.Name); diff != "" {
@@ -151,8 +151,12 @@ func TestShippedConfiguration(t *testing.T) {
 	}
 	got := make([]asked, 0, len(hook.Webhooks))
 	for _, h := range hook.Webhooks {
-		if *h.FailurePolicy != admissionregistrationv1.Fail || *h.SideEffects != admissionregistrationv1.SideEffectClassNone || !slices.Equal(h.AdmissionReviewVersions, []string{"v1"}) {
-			t.Errorf("%s does not fail closed, or has side effects", h.Name)
+		policy := admissionregistrationv1.Fail
+		if *h.ClientConfig.Service.Path == webhook.WarningsPath {
+			policy = admissionregistrationv1.Ignore
+		}
+		if *h.FailurePolicy != policy || *h.SideEffects != admissionregistrationv1.SideEffectClassNone || !slices.Equal(h.AdmissionReviewVersions, []string{"v1"}) {
+			t.Errorf("%s lacks failurePolicy %s, or has side effects", h.Name, policy)
 		}
 		if len(h.Rules) != 1 || !slices.Equal(h.Rules[0].APIGroups, []string{v1alpha1.GroupVersion.Group}) {
 			t.Fatalf("%s: rules %v, want one, for our group alone", h.Name, h.Rules)
@@ -166,6 +170,7 @@ func TestShippedConfiguration(t *testing.T) {
 	want := []asked{
 		{"voffering-v1alpha1.kb.io", webhook.OfferingPath, service, []string{"offerings"}, []admissionregistrationv1.OperationType{"CREATE", "DELETE"}},
 		{"vsubscription-v1alpha1.kb.io", webhook.SubscriptionPath, service, []string{"subscriptions"}, []admissionregistrationv1.OperationType{"CREATE"}},
+		{"warnings.finops.stakater.com", webhook.WarningsPath, service, []string{"pricebooks", "subscriptions"}, []admissionregistrationv1.OperationType{"CREATE", "UPDATE"}},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)

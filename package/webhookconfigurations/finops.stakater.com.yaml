@@ -1,5 +1,5 @@
-# What the API server asks the controller about. Creations and deletions only:
-# updates, status and finalizers of what exists never wait for an answer.
+# Only creations and deletions can be rejected, so an outage of the controller
+# never blocks updates, status writes or finalizer removal.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
 metadata:
@@ -41,3 +41,28 @@ webhooks:
         resources: [subscriptions]
         operations: [CREATE]
         scope: Namespaced
+  # Only returns warnings. It never rejects, and it fails open.
+  - name: warnings.finops.stakater.com
+    admissionReviewVersions: [v1]
+    clientConfig:
+      service:
+        name: finops-operator-webhook-service
+        namespace: finops-operator-system
+        path: /warn-finops-stakater-com-v1alpha1
+        port: 443
+    failurePolicy: Ignore
+    matchPolicy: Equivalent
+    sideEffects: None
+    timeoutSeconds: 2
+    rules:
+      - apiGroups: [finops.stakater.com]
+        apiVersions: [v1alpha1]
+        resources: [pricebooks, subscriptions]
+        operations: [CREATE, UPDATE]
+        scope: Namespaced
+    matchConditions:
+      - name: not-being-deleted
+        expression: "!has(object.metadata.deletionTimestamp)"
+      # New Subscriptions get their warnings from the webhook above.
+      - name: pricebook-or-spec-edit
+        expression: "request.resource.resource == 'pricebooks' || (request.operation == 'UPDATE' && object.spec != oldObject.spec)"
