@@ -73,3 +73,8 @@ func podEnvironment(getenv func(string) string) func(string) string {
 func (s *settler) Settle(ctx context.Context, key types.NamespacedName, uid types.UID) (finops.Hold, error) {
 	return charge.Release(ctx, s.settings, s.means, charge.One{Key: key, UID: uid})
 }
+
+// SettleMissing settles the Subscriptions that disappeared before their release.
+func (s *settler) SettleMissing(ctx context.Context) error {
+	return charge.SettleMissing(ctx, s.settings, s.means)
+}

@@ -15,8 +15,8 @@ import (
 
 // Follow has the watcher tell how far the charges of Subscriptions are behind. It is
 // told their lives, by uid, or false while they are not known: the database also
-// knows some that nobody will ever settle, because they went by force or with their
-// cluster. A nil Watcher tells nothing.
+// holds missing Subscriptions, which have their own metric.
+// A nil Watcher tells nothing.
 func (w *Watcher) Follow(lives func(context.Context) (map[string]tick.Life, bool)) {
 	if w == nil {
 		return

@@ -61,6 +61,7 @@ type Watcher struct {
 }
 
 type figures struct {
+	missing  postgres.MissingCounts
 	boundary time.Time // Zero while nothing is measured for good.
 	gap      int
 	lag      *time.Duration // Nil while it is not known.
@@ -144,6 +145,9 @@ func (w *Watcher) read(ctx context.Context) (figures, error) {
 	if f.totals, err = postgres.SumLedger(ctx, pool, w.scope); err != nil {
 		return figures{}, err
 	}
+	if f.missing, err = postgres.CountMissing(ctx, pool, w.scope.ClusterID); err != nil {
+		return figures{}, err
+	}
 	f.claims, err = postgres.UsageClaims(ctx, pool, w.scope, time.Time{})
 	return f, err
 }
@@ -160,6 +164,8 @@ func (w *Watcher) Describe(out chan<- *prometheus.Desc) {
 	out <- unbilledGPUs
 	out <- unclaimed
 	out <- unrated
+	out <- missingSubscriptions
+	out <- settledMissing
 }
 
 // Collect implements prometheus.Collector.
@@ -178,6 +184,7 @@ func (w *Watcher) Collect(out chan<- prometheus.Metric) {
 	}
 	out <- prometheus.MustNewConstMetric(late, prometheus.CounterValue, float64(w.now.totals.LateChanges))
 	w.now.collectDoubts(out)
+	collectMissing(out, w.now.missing)
 	for _, c := range w.now.claims {
 		if c.Measured.Sign() > 0 { // Nothing is no part of nothing.
 			out <- ratio(unclaimed, c.Meter, c.Unclaimed, c.Measured)

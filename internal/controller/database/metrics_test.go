@@ -20,11 +20,12 @@ import (
 // TestWatcher looks at the ledger of a cluster at 10:05 on the first of April.
 func TestWatcher(t *testing.T) {
 	cases := map[string]struct {
-		reason string
-		sql    string
-		lives  map[string]tick.Life // Not known if it is nil.
-		want   string
-		doubts doubts
+		reason  string
+		missing postgres.MissingCounts
+		sql     string
+		lives   map[string]tick.Life // Not known if it is nil.
+		want    string
+		doubts  doubts
 	}{
 		"Nothing": {
 			reason: "Nobody has ever collected: there is no boundary, and no gap in what has not begun.",
@@ -88,6 +89,12 @@ finops_charge_watermark_lag_seconds 7200
 			want:   gauges("", "72"),
 			doubts: doubts{missed: 1, overdue: 4},
 		},
+		"Missing": {
+			reason:  "Missing Subscriptions are counted by state.",
+			sql:     missingSQL,
+			missing: postgres.MissingCounts{Vanished: 1, Settling: 2, Settled: 3},
+			want:    gauges("", "0"),
+		},
 		"OtherCluster": {
 			reason: "What another cluster lacks is its own business.",
 			sql:    strings.ReplaceAll(ledger("5 failed"), "'blue'", "'green'"),
@@ -119,7 +126,7 @@ finops_charge_watermark_lag_seconds 7200
 			if err := w.look(t.Context()); err != nil {
 				t.Fatal(err)
 			}
-			if err := testutil.CollectAndCompare(w, strings.NewReader(tc.want+tc.doubts.text())); err != nil {
+			if err := testutil.CollectAndCompare(w, strings.NewReader(missingMetrics(tc.missing)+tc.want+tc.doubts.text())); err != nil {
 				t.Errorf("%s\n%v", tc.reason, err)
 			}
 		})

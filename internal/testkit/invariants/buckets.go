@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 )
 
 // buckets adds up the rows of every bucket that is shown, source by source.
@@ -26,8 +27,12 @@ func (w World) buckets(ctx context.Context) ([]string, error) {
 		if c := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeCostsResolved); c == nil || c.Reason != v1alpha1.ReasonFromDB {
 			continue
 		}
+		uid, err := postgres.OriginalUID(ctx, w.DB, w.Cluster, string(s.UID))
+		if err != nil {
+			return found, err
+		}
 		for _, b := range s.Status.Costs {
-			want, err := w.sums(ctx, string(s.UID), b)
+			want, err := w.sums(ctx, uid, b)
 			if err != nil {
 				return found, err
 			}

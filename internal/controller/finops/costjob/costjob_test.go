@@ -154,7 +154,7 @@ func TestCronJob(t *testing.T) {
 				s.DatabaseSchema, s.ImagePullSecrets, s.ClusterIdentity = "finops", "", "00000000-0000-4000-8000-00000000c1u5"
 				s.Variables = map[string]string{
 					"HOURS_LOOKBACK": "8", "MAX_BACKFILL_HOURS": "240", "SETTLE_DELAY": "10m", "EMPTY_CONFIRM_AFTER": "6h",
-					"PRICEBOOK_RESOLUTION": "active", "MAX_CHARGE_MICROS": "1000000000", "ALLOCATION_RETENTION_DAYS": "400",
+					"PRICEBOOK_RESOLUTION": "active", "MAX_CHARGE_MICROS": "1000000000", "VANISHED_GRACE_PERIOD": "36h", "ALLOCATION_RETENTION_DAYS": "400",
 					"CHARGE_RETENTION_DAYS": "3650", LegacyReferences: "true", "PATH": "is nobody's business",
 				}
 			},

@@ -2,6 +2,7 @@ package subscription
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"time"
 
@@ -37,6 +38,9 @@ const (
 type Settler interface {
 	// Settle returns what holds the Subscription, zero if nothing does any more.
 	Settle(ctx context.Context, key types.NamespacedName, uid types.UID) (charge.Hold, error)
+
+	// SettleMissing settles the Subscriptions that disappeared before their release.
+	SettleMissing(ctx context.Context) error
 }
 
 // builtin settles deleted Subscriptions where nobody else does (BETTER-SUB-11): one
@@ -78,7 +82,8 @@ func newBuiltin(mgr ctrl.Manager, o frame.Options, s Settings) (*builtin, error)
 		settler: s.Settler, after: s.BuiltinReleaseAfter, cache: mgr.GetClient(), clock: o.Clock, log: o.Logger.WithValues("controller", Name),
 		atMost: o.Poll, waiting: workqueue.NewTypedDelayingQueue[types.NamespacedName](), attempts: map[types.NamespacedName]attempt{},
 	}
-	return b, mgr.Add(b)
+	sweeper := &missingSweeper{settler: b.settler, cache: b.cache, clock: b.clock, log: b.log, poll: o.Poll}
+	return b, errors.Join(mgr.Add(b), mgr.Add(sweeper))
 }
 
 // NeedLeaderElection is true: one is enough. Should two be at it, the lock of the

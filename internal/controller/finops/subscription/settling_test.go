@@ -69,7 +69,9 @@ func (s *settling) of(name string) []string {
 func lonely(t *testing.T, dsn string) (*rig, *settling) {
 	t.Helper()
 	var r *rig
-	s := &settling{api: apitest.Client(t), dsn: dsn, clock: func() clock.PassiveClock { return r.clock }}
+	started := make(chan struct{}) // The first sweep may begin before r is set.
+	defer close(started)
+	s := &settling{api: apitest.Client(t), dsn: dsn, clock: func() clock.PassiveClock { <-started; return r.clock }}
 	mgr, writes := apitest.Manager(t)
 	r = startBeside(t, mgr, writes, subscription.Settings{BuiltinReleaseAfter: time.Hour, Settler: s}, dsn)
 	return r, s

@@ -65,6 +65,7 @@ func Setup(mgr ctrl.Manager, o frame.Options, m *mirror.Mirror, s Settings) erro
 		For(&v1alpha1.Subscription{}, builder.WithPredicates(predicate.Or(resource.DesiredStateChanged(), finalizerLost()))).
 		Watches(&v1alpha1.Subscription{}, f.relatives()).
 		Watches(&v1alpha1.Subscription{}, f.checker.handler()).
+		Watches(&v1alpha1.Subscription{}, recordRemoval(m, o.Logger.WithValues("controller", Name))).
 		Watches(&v1alpha1.Offering{}, handler.EnqueueRequestsFromMapFunc(f.bound), builder.WithPredicates(offeringChanged())).
 		Watches(&v1alpha1.CostJob{}, handler.EnqueueRequestsFromMapFunc(f.deleted), builder.WithPredicates(collectorChanged())).
 		Watches(&corev1.Namespace{}, handler.EnqueueRequestsFromMapFunc(f.within), builder.OnlyMetadata,

@@ -94,6 +94,8 @@ spec:
               value: active
             - name: MAX_CHARGE_MICROS
               value: "1000000000"
+            - name: VANISHED_GRACE_PERIOD
+              value: 36h
             - name: ALLOCATION_RETENTION_DAYS
               value: "400"
             - name: CHARGE_RETENTION_DAYS

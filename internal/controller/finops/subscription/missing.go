@@ -1,0 +1,67 @@
+package subscription
+
+import (
+	"context"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/utils/clock"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/controller/mirror"
+	"github.com/provider-finops/provider-finops/internal/finops/hour"
+)
+
+// recordRemovalTimeout bounds the statement of [recordRemoval].
+const recordRemovalTimeout = 30 * time.Second
+
+// recordRemoval stores when an active Subscription was removed without being
+// deactivated, for example while paused. Unless it is restored, a charge run later
+// deactivates it at that time. If the write fails the run uses an earlier time.
+func recordRemoval(m *mirror.Mirror, log logging.Logger) handler.EventHandler {
+	return handler.Funcs{DeleteFunc: func(ctx context.Context, e event.DeleteEvent, _ queue) {
+		s, ok := e.Object.(*v1alpha1.Subscription)
+		// A deletion that the watch missed happened at an unknown time.
+		if !ok || e.DeleteStateUnknown || s.Status.ActivatedAt == nil || s.Status.DeactivatedAt != nil {
+			return
+		}
+		ctx, cancel := context.WithTimeout(ctx, recordRemovalTimeout)
+		defer cancel()
+		if err := m.MarkSubscriptionSeen(ctx, string(s.UID)); err != nil {
+			log.Info("cannot record the removal of a Subscription", "subscription", client.ObjectKeyFromObject(s), "error", err.Error())
+		}
+	}}
+}
+
+// A missingSweeper settles the Subscriptions that disappeared before their
+// release, once an hour while no charge collector exists. It runs on the leader.
+type missingSweeper struct {
+	settler Settler
+	cache   client.Reader
+	clock   clock.PassiveClock
+	log     logging.Logger
+	poll    time.Duration // How often the clock is read; it may be offset at any time.
+}
+
+// Start runs until its context ends.
+func (s *missingSweeper) Start(ctx context.Context) error {
+	var next time.Time
+	wait.UntilWithContext(ctx, func(ctx context.Context) {
+		now := s.clock.Now()
+		if now.Before(next) || !noCollector(ctx, s.cache) {
+			return
+		}
+		ctx, cancel := context.WithTimeout(ctx, settleTimeout)
+		defer cancel()
+		next = hour.Of(now).Add(hour.Length)
+		if err := s.settler.SettleMissing(ctx); err != nil {
+			s.log.Info("cannot settle the missing Subscriptions", "error", err.Error())
+			next = now.Add(settleAgain)
+		}
+	}, s.poll)
+	return nil
+}

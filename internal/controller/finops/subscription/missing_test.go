@@ -1,0 +1,59 @@
+package subscription_test
+
+import (
+	"context"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/go-logr/logr"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/provider-finops/provider-finops/internal/jobs/charge"
+	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
+	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
+)
+
+func (s *settling) SettleMissing(ctx context.Context) error {
+	env := map[string]string{"POSTGRES_CONNECTION_STRING": s.dsn, "VANISHED_GRACE_PERIOD": "1h"}
+	settings, err := charge.FromEnvironment(func(name string) string { return env[name] })
+	if err != nil {
+		return err
+	}
+	return charge.SettleMissing(ctx, settings, charge.Dependencies{Client: s.api, Clock: s.clock(), Log: logr.Discard()})
+}
+
+func TestBuiltinSettlesPausedAndRemoved(t *testing.T) {
+	r, _ := lonely(t, pgtest.Database(t).DSN)
+	awaitRow := func(from string, args ...any) {
+		t.Helper()
+		apitest.Eventually(t, from, func(ctx context.Context) error {
+			return r.pool.QueryRow(ctx, "SELECT FROM "+from, args...).Scan()
+		})
+	}
+	r.offer("plain", fee)
+	sub := r.subscribe("paused", "", "plain")
+	r.becomes(sub, billed)
+	awaitRow("unsettled_subscriptions")
+	pause := client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"annotations":{"crossplane.io/paused":"true"}}}`))
+	if err := r.Patch(t.Context(), sub, pause); err != nil {
+		t.Fatal(err)
+	}
+	r.clock.SetTime(noon.Add(time.Hour))
+	awaitRow("unsettled_subscriptions WHERE last_seen_at = $1", noon.Add(time.Hour))
+
+	removed := noon.Add(90 * time.Minute) // In the second period, after the sweep of that hour.
+	r.clock.SetTime(removed)
+	r.letGo(sub)
+	awaitRow("unsettled_subscriptions WHERE last_seen_at = $1", removed)
+	r.clock.SetTime(noon.Add(2 * time.Hour))
+	awaitRow("missing_subscriptions")
+	r.clock.SetTime(noon.Add(3 * time.Hour))
+	awaitRow("subscriptions WHERE deleted_at IS NOT NULL AND deactivated_at = $1", removed)
+
+	want := []string{"12 subscription 40000000 final", "13 subscription 40000000 final"}
+	if got := r.charged(sub); !slices.Equal(want, got) {
+		t.Errorf("charges: want %v, got %v", want, got)
+	}
+}
