@@ -34,6 +34,10 @@ const (
 	// TypeChargesParked says whether an implausible charge of a Subscription is
 	// held back. Somebody has to look at it.
 	TypeChargesParked = "ChargesParked"
+
+	// TypeUsageUnmatched is True while a Subscription has a usage source that has
+	// never matched a workload, and absent otherwise.
+	TypeUsageUnmatched = "UsageUnmatched"
 )
 
 // Reasons of several kinds.
@@ -197,6 +201,10 @@ const (
 	// ReasonChargesPlausible on ChargesParked=False: what was held back has been
 	// settled.
 	ReasonChargesPlausible = "ChargesPlausible"
+
+	// ReasonUsageSourceUnmatched on UsageUnmatched: the sources named in the message
+	// matched nothing in at least 24 collected hours.
+	ReasonUsageSourceUnmatched = "UsageSourceUnmatched"
 )
 
 // Ready says that an object can be used, or that nothing stands against its

@@ -31,11 +31,15 @@ type UnmatchedSources struct {
 
 // CheckSources records which sources staged by [StageUsage] match an allocation
 // before end, and returns those with no match after the given number of final
-// hours. It reads no allocations once every source has matched. It unstages
+// hours. It costs one statement once every source has matched. It unstages
 // sources, so [ReadUsage] must not be called on the connection afterwards.
 func CheckSources(ctx context.Context, db DB, s Scope, end time.Time, hours int) ([]UnmatchedSources, error) {
-	if err := s.recordMatches(ctx, db, end); err != nil {
+	pending, err := s.recordMatches(ctx, db, end)
+	if err != nil {
 		return nil, fmt.Errorf("cannot record matched usage sources: %w", err)
+	}
+	if !pending {
+		return nil, nil
 	}
 	rows, err := db.Query(ctx, unmatchedSourcesSQL, pgx.StrictNamedArgs{
 		"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "end_hour": end, "hours": hours,
@@ -52,26 +56,22 @@ func CheckSources(ctx context.Context, db DB, s Scope, end time.Time, hours int)
 
 // recordMatches searches backwards from end. Most sources match in the last
 // hours, so a long catch-up is rarely read twice.
-func (s Scope) recordMatches(ctx context.Context, db DB, end time.Time) error {
-	if _, err := db.Exec(ctx, dropMatchedSourcesSQL, pgx.StrictNamedArgs{"cluster_id": s.ClusterID}); err != nil {
-		return err
-	}
-	for step := 2 * time.Hour; ; step = 24 * time.Hour {
-		rows, err := db.Query(ctx, "SELECT min(first_window) FROM usage_sources WHERE first_window < least(end_window, $1)", end)
+// It reports whether any source is left unmatched.
+func (s Scope) recordMatches(ctx context.Context, db DB, end time.Time) (bool, error) {
+	unstage := func(sql string, args pgx.StrictNamedArgs) (*time.Time, error) {
+		rows, err := db.Query(ctx, sql, args)
 		if err != nil {
-			return err
+			return nil, err
 		}
-		earliest, err := pgx.CollectExactlyOneRow(rows, pgx.RowTo[*time.Time])
-		if err != nil || earliest == nil {
-			return err
-		}
+		return pgx.CollectExactlyOneRow(rows, pgx.RowTo[*time.Time])
+	}
+	earliest, err := unstage(dropMatchedSourcesSQL, pgx.StrictNamedArgs{"cluster_id": s.ClusterID})
+	for step := 3 * time.Hour; err == nil && earliest != nil && earliest.Before(end); step = 24 * time.Hour {
 		first := end.Add(-min(step, end.Sub(*earliest)))
-		_, err = db.Exec(ctx, usageMatchesSQL+recordMatchedSourcesSQL, pgx.StrictNamedArgs{
+		earliest, err = unstage(usageMatchesSQL+recordMatchedSourcesSQL, pgx.StrictNamedArgs{
 			"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "first_hour": first, "end_hour": end,
 		})
-		if err != nil {
-			return err
-		}
 		end = first
 	}
+	return earliest != nil, err
 }

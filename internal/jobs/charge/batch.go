@@ -37,6 +37,7 @@ func (r *run) charge(ctx context.Context) error {
 			return fmt.Errorf("cannot go on charging: %w", context.Cause(ctx))
 		}
 	}
+	desk.checkSources(ctx)
 	return nil
 }
 

@@ -45,6 +45,7 @@ func (r *run) publish(ctx context.Context, summed bool) {
 				return nil
 			}
 			patched.Add(1)
+			r.warnUnmatched(ctx, s, out.Unmatched)
 			if newlyParked {
 				r.events.Emit(ctx, s.reference(), chargeParked(s.parked))
 			}

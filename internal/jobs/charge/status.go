@@ -20,12 +20,13 @@ const (
 	messagePlausible      = "what was held back has been settled"
 )
 
-// A report is what the collector says on a Subscription: the costs and its two
+// A report is what the collector says on a Subscription: the costs and its
 // conditions, and nothing of anybody else's.
 type report struct {
-	Costs    []v1alpha1.CostBucket `json:"costs"`
-	Resolved *metav1.Condition     `json:"resolved"`
-	Parked   *metav1.Condition     `json:"parked"`
+	Costs     []v1alpha1.CostBucket `json:"costs"`
+	Resolved  *metav1.Condition     `json:"resolved"`
+	Parked    *metav1.Condition     `json:"parked"`
+	Unmatched *metav1.Condition     `json:"unmatched"`
 }
 
 // published is how the report stands on the object: enough to tell whether
@@ -37,6 +38,7 @@ type published struct {
 	parked   transition
 
 	parkedCondition *metav1.Condition // Nil if the object has none.
+	unmatched       *metav1.Condition // Likewise.
 }
 
 // A transition is when a condition took on its status.
@@ -47,12 +49,13 @@ type transition struct {
 
 func publishedOn(s *v1alpha1.Subscription) published {
 	r := report{
-		Costs:    s.Status.Costs,
-		Resolved: meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeCostsResolved),
-		Parked:   meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeChargesParked),
+		Costs:     s.Status.Costs,
+		Resolved:  meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeCostsResolved),
+		Parked:    meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeChargesParked),
+		Unmatched: meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeUsageUnmatched),
 	}
 	return published{
-		digest: r.digest(), empty: emptyMonth(s.Status.Costs),
+		digest: r.digest(), empty: emptyMonth(s.Status.Costs), unmatched: r.Unmatched.DeepCopy(),
 		resolved: transitionOf(r.Resolved), parked: transitionOf(r.Parked), parkedCondition: r.Parked.DeepCopy(),
 	}
 }
@@ -109,7 +112,7 @@ func (r report) digest() [sha256.Size]byte {
 // name may have gone to another one.
 func (r report) apply(s *subject) (*unstructured.Unstructured, error) {
 	var conditions []metav1.Condition
-	for _, c := range []*metav1.Condition{r.Resolved, r.Parked} {
+	for _, c := range []*metav1.Condition{r.Resolved, r.Parked, r.Unmatched} {
 		if c != nil {
 			conditions = append(conditions, *c)
 		}
@@ -156,7 +159,7 @@ func (r *run) report(s *subject, summed bool) (report, bool) {
 		s.refuse(err)
 	}
 
-	var out report
+	out := report{Unmatched: s.unmatchedCondition(r.now)}
 	switch {
 	case s.parked != nil:
 		out.Parked = s.published.parked.since(s.stamped(v1alpha1.ChargesParked(s.parked.Error())), r.now)

@@ -47,6 +47,9 @@ type subject struct {
 	// that the hour in progress has nothing for it.
 	departing bool
 
+	sourcesChecked bool
+	unmatched      *postgres.UnmatchedSources // Nil if the check found none.
+
 	sums *sums // Nil if it has no rows in the month.
 
 	failure error // What was recorded against it. The first failure stands.
