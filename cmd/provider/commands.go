@@ -58,6 +58,9 @@ func verify(ctx context.Context, args []string, getenv func(string) string, stdo
 	if err != nil {
 		return refuse(stderr, err)
 	}
+	if err := locateAudit(ctx, &settings, stderr); err != nil {
+		return failed(stderr, err)
+	}
 
 	result, err := audit.Verify(ctx, settings, q, stdout)
 	if err != nil {
@@ -117,6 +120,9 @@ func explain(ctx context.Context, args []string, getenv func(string) string, std
 	settings, err := audit.FromEnvironment(getenv)
 	if err != nil {
 		return refuse(stderr, err)
+	}
+	if err := locateAudit(ctx, &settings, stderr); err != nil {
+		return failed(stderr, err)
 	}
 
 	q := audit.Question{Subscription: set.Arg(0), Period: period, Source: source}

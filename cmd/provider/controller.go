@@ -29,6 +29,7 @@ import (
 	ctrlwebhook "sigs.k8s.io/controller-runtime/pkg/webhook"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/controller"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/costjob"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/offering"
@@ -95,12 +96,19 @@ func runController(ctx context.Context, f *flags, getenv func(string) string) er
 	if err != nil {
 		return err
 	}
-	m, watcher, err := newMirror(ctx, mgr, f, env, owner, now)
+	db := postgres.Config{
+		DSN: env.postgresDSN, Schema: env.databaseSchema, MigrationDir: env.migrationDir, Owner: owner, Application: "provider-finops controller",
+	}
+	if !f.skipDBConnection {
+		db = locate(ctx, log, db)
+		env.databaseSchema, env.clusterID = db.Schema, db.Owner.ClusterID
+	}
+	m, watcher, err := newMirror(ctx, mgr, f, env, db, now)
 	if err != nil {
 		return err
 	}
 
-	settler, err := newSettler(mgr, f, getenv, owner, now, log)
+	settler, err := newSettler(mgr, f, getenv, db, now, log)
 	if err != nil {
 		return err
 	}

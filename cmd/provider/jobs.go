@@ -50,6 +50,17 @@ func runAllocation(ctx context.Context, f *flags, getenv func(string) string) er
 		return err
 	}
 
+	database := locate(ctx, log, postgres.Config{
+		DSN:          settings.PostgresDSN,
+		Schema:       settings.DatabaseSchema,
+		MigrationDir: settings.MigrationDir,
+		Owner:        postgres.Owner{ClusterID: settings.ClusterID, Identity: settings.ClusterIdentity},
+		Application:  "provider-finops allocations",
+
+		WorksWithNewer: true,
+	})
+	settings.ClusterID = database.Owner.ClusterID
+
 	job := &allocation.Job{
 		Settings: settings,
 		Clock:    businessClock(f.clockOffset),
@@ -57,15 +68,7 @@ func runAllocation(ctx context.Context, f *flags, getenv func(string) string) er
 		Source:   source,
 		Kube:     kube,
 		Connect: func(ctx context.Context) (*pgxpool.Pool, error) {
-			return postgres.Open(ctx, postgres.Config{
-				DSN:          settings.PostgresDSN,
-				Schema:       settings.DatabaseSchema,
-				MigrationDir: settings.MigrationDir,
-				Owner:        postgres.Owner{ClusterID: settings.ClusterID, Identity: settings.ClusterIdentity},
-				Application:  "provider-finops allocations",
-
-				WorksWithNewer: true,
-			})
+			return postgres.Open(ctx, database)
 		},
 	}
 	return job.Run(ctx)
@@ -88,6 +91,9 @@ func runCharge(ctx context.Context, f *flags, getenv func(string) string) error 
 	}
 
 	settings.Database.WorksWithNewer = true
+	settings.Database = locate(ctx, log, settings.Database)
+	settings.ClusterID = settings.Database.Owner.ClusterID
+	keep.ClusterID = settings.ClusterID
 	settled := false
 	err = charge.Run(ctx, settings, charge.Dependencies{
 		Client:  kube,

@@ -11,8 +11,11 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"strings"
 	"syscall"
 	"time"
+
+	jobs "github.com/provider-finops/provider-finops/internal/jobs/environment"
 )
 
 // gracePeriod is how long a process may take to end once it was told to. What
@@ -21,11 +24,21 @@ import (
 const gracePeriod = 9 * time.Second
 
 func main() {
+	trimEnvironment()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, func() { time.AfterFunc(gracePeriod, cutOff) })
 	code := run(ctx, os.Args[1:], os.Getenv, os.Stdout, os.Stderr)
 	stop()
 	os.Exit(code)
+}
+
+// trimEnvironment covers the variables that libraries read, such as KUBECONFIG and PGHOST.
+func trimEnvironment() {
+	trimmed := jobs.Trimmed(os.Getenv)
+	for _, variable := range os.Environ() {
+		name, _, _ := strings.Cut(variable, "=")
+		_ = os.Setenv(name, trimmed(name)) // It fails only for an empty name.
+	}
 }
 
 // cutOff ends the process, whatever it waits for.
@@ -37,6 +50,7 @@ func cutOff() {
 // run returns the exit code: 0 for success, 1 for a mode that failed, 2 for
 // flags or variables it cannot start with.
 func run(ctx context.Context, args []string, getenv func(string) string, stdout, stderr io.Writer) int {
+	getenv = jobs.Trimmed(getenv)
 	if len(args) > 0 && commands[args[0]] != nil {
 		return commands[args[0]](ctx, args[1:], getenv, stdout, stderr)
 	}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 
@@ -15,7 +16,7 @@ Upgrades the database schema to the version of this binary and exits. It needs
 no cluster and is safe to repeat or interrupt. Exit code 0: the schema is up to
 date; 1: the upgrade failed; 2: invalid arguments.
 
-Reads POSTGRES_CONNECTION_STRING, FINOPS_DB_SCHEMA and FINOPS_MIGRATION_DIR.
+Reads POSTGRES_CONNECTION_STRING, FINOPS_DB_SCHEMA, CLUSTER_ID and FINOPS_MIGRATION_DIR.
 
 `
 
@@ -30,6 +31,7 @@ func migrateSchema(ctx context.Context, args []string, getenv func(string) strin
 	}
 	variables := jobs.Of(getenv)
 	config := variables.Database("provider-finops migrate")
+	config.Owner = variables.Owner()
 	if err := variables.Err(); err != nil {
 		return refuse(stderr, err)
 	}
@@ -43,10 +45,18 @@ func migrateSchema(ctx context.Context, args []string, getenv func(string) strin
 	config.OnMigrated = func(from, to uint) {
 		result = fmt.Sprintf("upgraded the schema from version %d to %d", from, to)
 	}
+	if err := config.Validate(); err != nil {
+		return refuse(stderr, fmt.Errorf("invalid POSTGRES_CONNECTION_STRING or FINOPS_DB_SCHEMA: %w", err))
+	}
+	location, _, err := postgres.Locate(ctx, config)
+	if err != nil {
+		return failed(stderr, errors.Join(err, context.Cause(ctx)))
+	}
+	config.Schema = location.Schema
 	// Unlike postgres.Open, this does not claim a cluster ID.
 	pool, err := postgres.NewPool(ctx, config)
 	if err != nil {
-		return refuse(stderr, fmt.Errorf("invalid POSTGRES_CONNECTION_STRING or FINOPS_DB_SCHEMA: %w", err))
+		return failed(stderr, err)
 	}
 	defer postgres.Close(ctx, pool)
 	if err := postgres.Migrate(ctx, pool, config); err != nil {

@@ -17,21 +17,13 @@ import (
 
 // newMirror connects the controllers to the database, or to none if that was
 // asked for, and watches what is in it.
-func newMirror(ctx context.Context, mgr ctrl.Manager, f *flags, env environment, owner postgres.Owner, now clock.PassiveClock) (*mirror.Mirror, *database.Watcher, error) {
+func newMirror(ctx context.Context, mgr ctrl.Manager, f *flags, env environment, db postgres.Config, now clock.PassiveClock) (*mirror.Mirror, *database.Watcher, error) {
 	if f.skipDBConnection {
 		return nil, nil, nil // A nil mirror is one that stores nothing, and a nil watcher tells nothing.
 	}
 	log := mgr.GetLogger().WithName("database")
-	connection, err := database.New(ctx, postgres.Config{
-		DSN:          env.postgresDSN,
-		Schema:       env.databaseSchema,
-		MigrationDir: env.migrationDir,
-		Owner:        owner,
-		Application:  "provider-finops controller",
-		OnMigrated: func(from, to uint) {
-			log.Info("upgraded the schema", "from", from, "to", to)
-		},
-	}, now, logging.NewLogrLogger(log))
+	db.OnMigrated = func(from, to uint) { log.Info("upgraded the schema", "from", from, "to", to) }
+	connection, err := database.New(ctx, db, now, logging.NewLogrLogger(log))
 	if err != nil {
 		return nil, nil, &settingError{fmt.Errorf("cannot use POSTGRES_CONNECTION_STRING: %w", err)}
 	}

@@ -34,7 +34,7 @@ type settler struct {
 // asked for, or if there is no database to settle anything in. It is told what the
 // controller tells the pods of the collectors, and it reads from the API server
 // itself, as they do.
-func newSettler(mgr ctrl.Manager, f *flags, getenv func(string) string, owner postgres.Owner, now clock.PassiveClock, log logr.Logger) (subscription.Settler, error) {
+func newSettler(mgr ctrl.Manager, f *flags, getenv func(string) string, db postgres.Config, now clock.PassiveClock, log logr.Logger) (subscription.Settler, error) {
 	if f.builtinReleaseAfter == 0 || f.skipDBConnection {
 		return nil, nil //nolint:nilnil // Nothing is settled then.
 	}
@@ -42,7 +42,8 @@ func newSettler(mgr ctrl.Manager, f *flags, getenv func(string) string, owner po
 	if err != nil {
 		return nil, &settingError{err}
 	}
-	settings.Database.Owner = owner
+	db.Application = settings.Database.Application
+	settings.Database, settings.ClusterID = db, db.Owner.ClusterID
 	settings.DatabaseInitTimeout = settleWait
 	kube, err := client.New(mgr.GetConfig(), client.Options{HTTPClient: mgr.GetHTTPClient(), Scheme: mgr.GetScheme(), Mapper: mgr.GetRESTMapper()})
 	if err != nil {

@@ -49,6 +49,10 @@ type Config struct {
 	// Owner is the cluster whose rows are worked on. See [ClaimCluster].
 	Owner Owner
 
+	// CheckLocation makes Prepare fail with ErrWrongLocation unless Schema and
+	// Owner.ClusterID are what Locate returns.
+	CheckLocation bool
+
 	// MigrationDir replaces the embedded migrations (FINOPS_MIGRATION_DIR).
 	MigrationDir string
 
@@ -72,6 +76,13 @@ type Config struct {
 	// OnMigrated, if set, is told about an upgrade of the schema that this
 	// process carried out. From is 0 for an empty database.
 	OnMigrated func(from, to uint)
+}
+
+// Validate checks the connection string and the schema name without connecting.
+func (c Config) Validate() error {
+	c.Schema = TrimSetting(c.Schema)
+	_, err := parse(c)
+	return err
 }
 
 // Open connects, upgrades the schema if it is older than the binary, claims the
@@ -113,6 +124,11 @@ func Close(ctx context.Context, pool *pgxpool.Pool) {
 // Prepare makes sure that a pool can be used for what the configuration says:
 // the schema is upgraded and the cluster id is claimed.
 func Prepare(ctx context.Context, pool *pgxpool.Pool, cfg Config) error {
+	if cfg.CheckLocation {
+		if err := checkLocation(ctx, cfg); err != nil {
+			return err
+		}
+	}
 	if err := Migrate(ctx, pool, cfg); err != nil {
 		return err
 	}

@@ -84,10 +84,14 @@ func (c *Connection) Pool() (*pgxpool.Pool, error) {
 func (c *Connection) Ready() <-chan struct{} { return c.ready }
 
 // Start upgrades the schema, trying until it succeeds, and then keeps the
-// months ahead. It ends with its context.
+// months ahead. It ends with its context, or with postgres.ErrWrongLocation: the
+// controllers cannot change their cluster ID without a restart.
 func (c *Connection) Start(ctx context.Context) error {
 	defer postgres.Close(ctx, c.pool)
 	if err := c.upgrade(ctx); err != nil {
+		if errors.Is(err, postgres.ErrWrongLocation) {
+			return err
+		}
 		return nil // The context has ended, which is how this is stopped.
 	}
 	wait.UntilWithContext(ctx, c.makeMonths, monthsEvery)
@@ -109,6 +113,9 @@ func (c *Connection) upgrade(ctx context.Context) error {
 		}
 		c.set(err)
 		c.started()
+		if errors.Is(err, postgres.ErrWrongLocation) {
+			return false, err
+		}
 		return err == nil, nil
 	})
 }

@@ -13,7 +13,6 @@ import (
 
 // The compiled-in fallbacks (50.3), for a variable that is absent from the pod.
 const (
-	defaultClusterID     = "default"
 	defaultLookbackHours = 2
 	defaultBackfillHours = 72
 	defaultConfirmAfter  = 3 * time.Hour
@@ -34,10 +33,10 @@ func (v *Variables) Database(application string) postgres.Config {
 // key, and the entry of an index is bounded.
 const MaxClusterID = 253
 
-// ClusterID scopes all rows.
+// ClusterID scopes all rows. It is not trimmed yet: see postgres.Locate.
 func (v *Variables) ClusterID() string {
-	id := v.Text("CLUSTER_ID", defaultClusterID)
-	if len(id) > MaxClusterID || !utf8.ValidString(id) {
+	id := v.Text("CLUSTER_ID", postgres.DefaultClusterID)
+	if len(postgres.TrimSetting(id)) > MaxClusterID || !utf8.ValidString(id) {
 		v.refusef("CLUSTER_ID", "must be text of at most %d bytes, not %d bytes that begin with %.20q", MaxClusterID, len(id), id)
 	}
 	return id

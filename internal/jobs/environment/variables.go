@@ -21,7 +21,7 @@ type Variables struct {
 }
 
 // Of returns the variables that a function looks up.
-func Of(getenv func(string) string) *Variables { return &Variables{getenv: getenv} }
+func Of(getenv func(string) string) *Variables { return &Variables{getenv: Trimmed(getenv)} }
 
 // Err is everything that is wrong with what was asked for so far, a line each.
 func (v *Variables) Err() error { return errors.Join(v.wrong...) }

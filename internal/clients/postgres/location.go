@@ -1,0 +1,197 @@
+package postgres
+
+import (
+	"cmp"
+	"context"
+	_ "embed"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"github.com/jackc/pgx/v5"
+)
+
+var (
+	//go:embed sql/installed_schemas.sql
+	installedSchemasSQL string
+
+	//go:embed sql/stored_cluster_ids.sql
+	storedClusterIDsSQL string
+
+	//go:embed sql/cluster_activity.sql
+	clusterActivitySQL string
+)
+
+// DefaultClusterID is used when CLUSTER_ID is not set.
+const DefaultClusterID = "default"
+
+// ErrWrongLocation means that a process started without the database and assumed
+// the wrong Location. A restart corrects it.
+var ErrWrongLocation = errors.New("FINOPS_DB_SCHEMA or CLUSTER_ID differs in surrounding whitespace from the value to use")
+
+// TrimSetting removes surrounding whitespace and byte order marks.
+func TrimSetting(value string) string {
+	return strings.TrimFunc(value, func(r rune) bool { return unicode.IsSpace(r) || r == '\uFEFF' })
+}
+
+// A Location is where the rows of a cluster are stored.
+type Location struct {
+	Schema    string // Empty for the connection's search path.
+	ClusterID string
+}
+
+func (l Location) String() string {
+	if l.Schema == "" {
+		return fmt.Sprintf("cluster ID %q", l.ClusterID)
+	}
+	return fmt.Sprintf("cluster ID %q in schema %q", l.ClusterID, l.Schema)
+}
+
+func (l Location) trimmed() Location {
+	return Location{TrimSetting(l.Schema), cmp.Or(TrimSetting(l.ClusterID), DefaultClusterID)}
+}
+
+// Locate returns the Location for the untrimmed schema and cluster ID of cfg. Both
+// are trimmed, unless rows are already stored under a spelling that differs only in
+// surrounding whitespace: leaving those would charge every hour again. If there are
+// several such spellings, the others are returned as unused. Locate writes nothing.
+func Locate(ctx context.Context, cfg Config) (use Location, unused []Location, err error) {
+	configured := Location{cfg.Schema, cfg.Owner.ClusterID}
+	cfg.Schema = ""
+	pool, err := NewPool(ctx, cfg)
+	if err != nil {
+		return Location{}, nil, err
+	}
+	defer Close(ctx, pool)
+
+	err = pgx.BeginTxFunc(ctx, pool, pgx.TxOptions{AccessMode: pgx.ReadOnly}, func(tx pgx.Tx) error {
+		var stored []Location
+		if use, stored, err = storedLocations(ctx, tx, configured); err != nil || len(stored) == 0 {
+			return err
+		}
+		if use = stored[0]; len(stored) == 1 {
+			return nil
+		}
+		candidates, err := readCandidates(ctx, tx, stored)
+		if err == nil {
+			use, unused, err = chooseLocation(configured, cfg.Owner.Identity, candidates)
+		}
+		return err
+	})
+	if err != nil {
+		return Location{}, nil, redacted(fmt.Errorf("cannot look up %s: %w", configured, err), pool.Config().ConnConfig.Password)
+	}
+	return use, unused, nil
+}
+
+func checkLocation(ctx context.Context, cfg Config) error {
+	use, _, err := Locate(ctx, cfg)
+	if err == nil && use != (Location{cfg.Schema, cfg.Owner.ClusterID}) {
+		return fmt.Errorf("%w; the next start uses %s", ErrWrongLocation, use)
+	}
+	return err
+}
+
+// storedLocations returns where a cluster without rows would start, and the
+// spellings of configured that have rows.
+func storedLocations(ctx context.Context, tx pgx.Tx, configured Location) (fresh Location, stored []Location, err error) {
+	want := configured.trimmed()
+	schemas, err := queryStructs[struct{ Name string }](ctx, tx, installedSchemasSQL, versionTable)
+	if err != nil {
+		return Location{}, nil, err
+	}
+	schemas = slices.DeleteFunc(schemas, func(s struct{ Name string }) bool { return TrimSetting(s.Name) != want.Schema })
+	fresh = want
+	for i, schema := range schemas {
+		if i == 0 || schema.Name == configured.Schema {
+			fresh.Schema = schema.Name
+		}
+		if err := setLocalSchema(ctx, tx, schema.Name); err != nil {
+			return Location{}, nil, err
+		}
+		ids, err := clusterIDs(ctx, tx, storedClusterIDsSQL)
+		if err != nil {
+			return Location{}, nil, err
+		}
+		for _, id := range ids {
+			if l := (Location{schema.Name, id}); l.trimmed() == want {
+				stored = append(stored, l)
+			}
+		}
+	}
+	return fresh, stored, nil
+}
+
+func setLocalSchema(ctx context.Context, tx pgx.Tx, schema string) error {
+	path := "DEFAULT"
+	if schema != "" {
+		path = pgx.Identifier{schema}.Sanitize()
+	}
+	_, err := tx.Exec(ctx, "SET LOCAL search_path TO "+path)
+	return err
+}
+
+type locationCandidate struct {
+	Where     Location `db:"-"`
+	Identity  string   // Empty if the ID was never claimed.
+	WrittenAt time.Time
+	UIDs      []string // Of its Subscriptions, sorted.
+}
+
+func readCandidates(ctx context.Context, tx pgx.Tx, stored []Location) ([]locationCandidate, error) {
+	candidates := make([]locationCandidate, len(stored))
+	for i, l := range stored {
+		if err := setLocalSchema(ctx, tx, l.Schema); err != nil {
+			return nil, err
+		}
+		rows, err := queryStructs[locationCandidate](ctx, tx, clusterActivitySQL, l.ClusterID)
+		if err != nil {
+			return nil, err
+		}
+		candidates[i] = rows[0]
+		candidates[i].Where = l
+	}
+	return candidates, nil
+}
+
+func (c locationCandidate) sameCluster(other locationCandidate) bool {
+	if c.Identity != "" && other.Identity != "" {
+		return c.Identity == other.Identity
+	}
+	return c.Where == other.Where || slices.ContainsFunc(c.UIDs, func(uid string) bool {
+		_, shared := slices.BinarySearch(other.UIDs, uid)
+		return shared
+	})
+}
+
+// chooseLocation picks one of several spellings. An untrimmed value selects exactly
+// its own rows. A clean value selects those that the same cluster wrote last,
+// because it may just have been cleaned.
+func chooseLocation(configured Location, identity string, candidates []locationCandidate) (use Location, unused []Location, err error) {
+	exact := slices.IndexFunc(candidates, func(c locationCandidate) bool {
+		return c.Where == configured && (identity == "" || c.Identity == "" || c.Identity == identity)
+	})
+	known := exact
+	if known < 0 && identity != "" {
+		known = slices.IndexFunc(candidates, func(c locationCandidate) bool { return c.Identity == identity })
+	}
+	pinned := exact >= 0 && configured != configured.trimmed()
+
+	anchor := candidates[max(known, 0)]
+	best := anchor
+	for _, c := range candidates {
+		switch {
+		case anchor.sameCluster(c):
+			unused = append(unused, c.Where)
+			if !pinned && c.WrittenAt.After(best.WrittenAt) {
+				best = c
+			}
+		case known < 0:
+			return Location{}, nil, fmt.Errorf("%s and %s belong to different clusters; set CLUSTER_ID and FINOPS_DB_SCHEMA exactly as stored", anchor.Where, c.Where)
+		}
+	}
+	return best.Where, slices.DeleteFunc(unused, func(l Location) bool { return l == best.Where }), nil
+}
