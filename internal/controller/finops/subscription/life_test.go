@@ -33,7 +33,9 @@ func TestActivation(t *testing.T) {
 	if err := r.Update(t.Context(), ns); err != nil {
 		t.Fatal(err)
 	}
-	watch, err := apitest.Client(t).Watch(t.Context(), &v1alpha1.SubscriptionList{}, client.InNamespace(r.ns))
+	// Without a resourceVersion the server may close the watch if its cache lags behind etcd.
+	watch, err := apitest.Client(t).Watch(t.Context(), &v1alpha1.SubscriptionList{},
+		&client.ListOptions{Namespace: r.ns, Raw: &metav1.ListOptions{ResourceVersion: "0"}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,7 +9,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/uuid"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
@@ -38,17 +37,24 @@ func (r *rig) lose(all ...*v1alpha1.Subscription) map[string]*v1alpha1.Subscript
 		})
 		backup[s.Name] = s.DeepCopy()
 	}
-	r.source.away(errAway)
 	for _, s := range all {
+		// Once it is paused, no late reconcile can record the deletion.
+		r.setPaused(s, "true")
+		paused := billed
+		paused.Synced = "False/ReconcilePaused"
+		r.becomes(s, paused)
 		r.forceDelete(s)
 	}
-	// A reconcile that is still running must not record the deletion.
-	bystander := r.subscribe(string(uuid.NewUUID()), "", "missing")
-	r.becomes(bystander, unsynced(held("OfferingNotFound")))
-	r.source.away(nil)
-	r.mirror.Probe(r.t.Context())
 	r.clock.SetTime(r.clock.Now().Add(3 * time.Hour))
 	return backup
+}
+
+func (r *rig) setPaused(s *v1alpha1.Subscription, value string) {
+	r.t.Helper()
+	patch := `{"metadata":{"annotations":{"crossplane.io/paused":"` + value + `"}}}`
+	if err := r.Patch(r.t.Context(), s, client.RawPatch(types.MergePatchType, []byte(patch))); err != nil {
+		r.t.Fatal(err)
+	}
 }
 
 func (r *rig) forceDelete(o client.Object) {
@@ -302,4 +308,24 @@ func TestRestoreDuringDatabaseOutage(t *testing.T) {
 		r.forceDelete(vm)
 		r.becomes(disk, ended("CompatibilityRequirementNotMet"))
 	})
+}
+
+// The disk keeps its uid and is reconciled before its restored provider has a status.
+func TestRestoreOfProviderAlone(t *testing.T) {
+	r := start(t)
+	r.offer("basic")
+	r.offer("vm")
+	r.offer("disk", r.requiring("vm"))
+	r.subscribe("root", "", "basic")
+	vm, disk := r.subscribe("vm", "root", "vm"), r.subscribe("disk", "root", "disk")
+	r.becomes(disk, billed)
+	r.setPaused(disk, "true")
+	backup := r.lose(vm)["vm"]
+	vm = r.restore(backup, func(s *v1alpha1.Subscription) { s.Annotations = map[string]string{"crossplane.io/paused": "true"} })
+	r.setPaused(disk, "false")
+	r.resyncs(10)
+	r.becomes(disk, billed)
+	r.setPaused(vm, "false")
+	r.wantContinued(vm, backup)
+	r.becomes(disk, billed)
 }
