@@ -62,7 +62,6 @@ func CheckCompleteness(ctx context.Context, s Settings, q Request, now time.Time
 // transaction if collectors may be running.
 func Completeness(ctx context.Context, db postgres.DB, q CompletenessQuery) ([]Finding, error) {
 	c := &completeness{CompletenessQuery: q, hours: postgres.Hours{First: hour.Of(q.Request.From), End: endOfTime}}
-	c.Request.UID = strings.ToLower(q.Request.UID)
 	c.Grace = cmp.Or(q.Grace, defaultGrace)
 	if !q.Request.To.IsZero() {
 		c.hours.End = ceilHour(q.Request.To)
@@ -70,6 +69,9 @@ func Completeness(ctx context.Context, db postgres.DB, q CompletenessQuery) ([]F
 
 	scope := postgres.Scope{ClusterID: q.ClusterID, Aggregation: q.Aggregation}
 	var err error
+	if c.Request.UID, err = postgres.OriginalUID(ctx, db, q.ClusterID, strings.ToLower(q.Request.UID)); err != nil {
+		return nil, err
+	}
 	if c.progress, err = postgres.ReadCollectorProgress(ctx, db, scope); err != nil {
 		return nil, err
 	}

@@ -49,6 +49,7 @@ func TestCompleteness(t *testing.T) {
 	copyCharged := feeRow(restoredCopy, 10, true) + `INSERT INTO subscription_watermarks (cluster_id, subscription_uid, finalized_through, updated_at)
 		VALUES ('test', '` + restoredCopy + `', '2026-04-01 10:00Z', '2026-04-01 12:00Z');`
 	doubled := version(restoredCopy, "activated_at, NULL, NULL") + feeRow(restoredCopy, 9, true) + copyCharged
+	missing := "INSERT INTO missing_subscriptions (cluster_id, uid, missing_since) VALUES ('test', '" + orders + "', '2026-04-01 12:00Z');"
 	cluster := func(k audit.Kind, first, end int) audit.Finding {
 		return audit.Finding{Kind: k, Hours: postgres.Hours{First: april(first), End: april(end)}}
 	}
@@ -107,6 +108,19 @@ func TestCompleteness(t *testing.T) {
 		},
 		"RestoredAndChargedAgain": {change: doubled, want: findings{own(audit.Overlap, 9, 11)}},
 		"OverlapOfTheCopy":        {change: doubled, query: query{Request: audit.Request{UID: restoredCopy}}, want: findings{own(audit.Overlap, 9, 11)}},
+		"Doubted":                 {change: "UPDATE allocation_hours SET doubt = 'late' WHERE hour = '2026-04-01 10:00Z'", want: findings{cluster(audit.HourPartial, 10, 11)}},
+		"Vanished":                {change: missing + feeRow(orders, 11, false), want: findings{own(audit.StaleCharges, 11, 12), own(audit.Unsettled, 11, 13)}},
+		"FinalizerRemoved": {
+			change: daily + missing + version(orders, "activated_at, '2026-04-01 11:30Z', NULL"),
+			want:   findings{own(audit.Unsettled, 11, 12), own(audit.Unsettled, 23, 24)},
+		},
+		"Superseded": {change: daily + missing + released + "UPDATE missing_subscriptions SET superseded_by = '" + restoredCopy + "'"},
+		"SelectedByRestoredUID": {
+			change: collected(9, 9, "empty") + `INSERT INTO subscription_restores (cluster_id, uid, original_uid, restored_at)
+				VALUES ('test', '` + restoredCopy + "', '" + orders + "', '2026-04-01 12:00Z')",
+			query: query{Request: audit.Request{UID: restoredCopy}},
+			want:  findings{cluster(audit.HourWithoutUsage, 9, 10)},
+		},
 		"RequireFinal": {
 			query: query{Request: audit.Request{To: april(13)}, RequireFinal: true},
 			want:  findings{cluster(audit.HourNotCollected, 12, 13), cluster(audit.StaleAllocations, 11, 12), own(audit.Unsettled, 11, 13)},
