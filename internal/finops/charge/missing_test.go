@@ -1,0 +1,47 @@
+package charge_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/finops/charge"
+	"github.com/provider-finops/provider-finops/internal/finops/pricing"
+	"github.com/provider-finops/provider-finops/internal/finops/tick"
+)
+
+// The Subscription is metered and active from 00:00 to 01:00. Its closing tick is
+// at 06:00, and minPeriods ends three days later.
+func TestGatesWithoutObject(t *testing.T) {
+	clock := func(h int) time.Time { return time.Date(2026, 4, 1, h, 0, 0, 0, time.UTC) }
+	fee, err := tick.ParseTerms("ActivatedAt", "6h", 10, 13)
+	if err != nil {
+		t.Fatal(err)
+	}
+	life := tick.Life{ActivatedAt: clock(0), DeactivatedAt: clock(1)}
+	bill := charge.NewBill(charge.Terms{Fee: &fee, Meters: []charge.Meter{{Name: pricing.MeterCPUHour}}}, life, true)
+	supersededAt := func(at time.Time) charge.Chain {
+		return charge.Superseded(charge.Windows{First: clock(0), End: clock(6)}.Before(at))
+	}
+	cases := map[string]struct {
+		gates         charge.Chain
+		settledBefore int
+		failure       string
+		want          charge.Gate
+	}{
+		"ClosingTickProvisional":   {charge.Missing, 5, "", charge.GateMinPeriods},
+		"ClosingTickFinal":         {charge.Missing, 6, "", ""},
+		"Failed":                   {charge.Missing, 6, "failed", charge.GateError},
+		"SupersededProvisional":    {supersededAt(clock(3).Add(time.Minute)), 2, "", charge.GateSettled},
+		"SupersededFinal":          {supersededAt(clock(3).Add(time.Minute)), 3, "", ""},
+		"SupersededFromActivation": {supersededAt(clock(0)), 0, "", ""},
+		"SupersededFailed":         {supersededAt(clock(0)), 6, "failed", charge.GateError},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			run := charge.Run{Hour: clock(8), SettledBefore: clock(tc.settledBefore)}
+			if got := tc.gates.Hold(charge.Departure{Run: run, Life: life, Bill: &bill, Failure: tc.failure}); got.Gate != tc.want {
+				t.Errorf("Gate: want %q, got %+v", tc.want, got)
+			}
+		})
+	}
+}
