@@ -46,6 +46,7 @@ var good = map[string]record{
 	"subscription_restores": {
 		"cluster_id": "default", "uid": "00000000-0000-4000-8000-0000000000ff", "original_uid": uid, "restored_at": "2026-11-10T10:00:00Z",
 	},
+	"charge_runs":        {"cluster_id": "elsewhere", "hour": "2026-11-10T10:00:00Z"},
 	"cluster_ids":        {"cluster_id": "elsewhere", "identity": uid},
 	"current_pricebooks": {"pricebook_id": 1, "since": "2026-11-10T10:00:00Z", "uid": uid, "cluster_id": "default"},
 	"allocation_hours": {
@@ -147,6 +148,7 @@ var refusals = map[string][]refusal{
 		{"", "subscriptions", record{"cluster_id": ""}},
 		{"", "subscription_charges", record{"cluster_id": ""}},
 		{"", "subscription_watermarks", record{"cluster_id": ""}},
+		{"", "charge_runs", record{"cluster_id": ""}},
 		{"", "cluster_ids", record{"cluster_id": ""}},
 		{"", "subscription_restores", record{"cluster_id": ""}},
 	},

@@ -129,6 +129,7 @@ func runController(ctx context.Context, f *flags, getenv func(string) string) er
 			ReleaseNeverActivated:   f.releaseNeverActivated,
 			BuiltinReleaseAfter:     f.builtinReleaseAfter,
 			Settler:                 settler,
+			BusinessTime:            func(t time.Time) time.Time { return t.Add(f.clockOffset) },
 			Follow:                  watcher.Follow,
 			TargetKinds:             splitNames(f.targetKinds),
 			TargetSameNamespaceOnly: f.targetSameNamespaceOnly,

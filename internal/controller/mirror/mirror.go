@@ -77,6 +77,7 @@ type Mirror struct {
 
 	newOfferings     batch[postgres.Offering]
 	newSubscriptions batch[postgres.Subscription]
+	progress         batch[*progressRequest]
 	candidates       batch[postgres.RestoreCandidate]
 	completions      batch[string]
 

@@ -113,7 +113,7 @@ func start(in Input, now time.Time) Decision {
 		d.Loop = loop(in, objection)
 		return d
 	}
-	d.Kind, d.Reason, d.ActivatedAt = Billed, ActivationSucceeded, &now
+	d.Kind, d.Reason, d.ActivatedAt = Billed, ActivationSucceeded, in.Self.startAt(now)
 	if in.overruled() {
 		d.Message = overruledMessage
 	}
@@ -207,22 +207,4 @@ func loop(in Input, objection Verdict) []ref.Key {
 		return nil
 	}
 	return in.ParentLoop
-}
-
-// farthestBehind is how far a clock may be behind that of the charge runs. Who
-// is farther ahead is not believed: it would be a contract that goes on.
-const farthestBehind = 24 * time.Hour
-
-// endAt is when a Subscription ends that ends now. A clock that was set back, or
-// is behind that of the charge runs, ends nothing before it began, nor before an
-// hour that has been charged for good.
-func (s Subscription) endAt(now time.Time) *time.Time {
-	end := now
-	if s.ChargedTo != nil && s.ChargedTo.After(end) && s.ChargedTo.Sub(now) <= farthestBehind {
-		end = s.ChargedTo.UTC()
-	}
-	if s.ActivatedAt != nil && s.ActivatedAt.After(end) {
-		end = *s.ActivatedAt
-	}
-	return &end
 }

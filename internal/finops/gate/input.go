@@ -124,6 +124,9 @@ type Subscription struct {
 	// none: what lies before it may be final.
 	ChargedTo *time.Time
 
+	// Bounds limit how early an activation or deactivation can be.
+	Bounds Bounds
+
 	// SoldAt is when it became active by the clock that also stamps the creation
 	// of objects, which business time need not follow. Zero if unknown.
 	SoldAt time.Time

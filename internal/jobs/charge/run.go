@@ -125,6 +125,10 @@ func (r *run) open(ctx context.Context) (*pgxpool.Pool, error) {
 
 // work is the run itself, while nobody else runs.
 func (r *run) work(ctx context.Context) error {
+	// Before the list, so that a deactivation which the list misses is bounded by this hour.
+	if err := postgres.RecordChargeRun(ctx, r.pool, r.ClusterID, r.pinned.Hour, r.now); err != nil {
+		return err
+	}
 	missing := &missingSettler{
 		pool: r.pool, clusterID: r.ClusterID, now: r.now, grace: r.VanishedGracePeriod,
 		reporter: missingReporter{events: r.events, log: r.log},

@@ -17,6 +17,7 @@ package subscription
 import (
 	"cmp"
 	"context"
+	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/errors"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
@@ -50,6 +51,8 @@ type connector struct {
 	said     once
 	checker  *specChecker
 	builtin  *builtin // Nil if it is switched off.
+
+	businessTime func(time.Time) time.Time // See Settings.BusinessTime.
 }
 
 // Connect returns a client for one reconcile of one Subscription.
@@ -86,6 +89,7 @@ func (e *external) Observe(ctx context.Context, s *v1alpha1.Subscription) (manag
 		in = e.gather(ctx, s, e.live)
 		d = gate.Decide(in)
 	}
+	d = e.decideWithinBounds(ctx, s, in, d)
 	e.retry = errors.Wrap(d.Retry, "cannot read what decides about the Subscription")
 
 	report(s, d)
@@ -103,6 +107,7 @@ func (e *external) Observe(ctx context.Context, s *v1alpha1.Subscription) (manag
 		e.retry = err
 	}
 	e.announce(ctx, before, s, d, in.Unserved)
+	e.warnOfClockSkew(s, d, in.Now)
 	e.announceTerms(before, s, in)
 	e.checker.recordEvents(ctx, s, warnings)
 	e.replaced.set(member(s), d.Replaced)

@@ -29,6 +29,10 @@ type Settings struct {
 	BuiltinReleaseAfter time.Duration
 	Settler             Settler
 
+	// BusinessTime converts an API server timestamp to business time. It is nil
+	// if the two clocks are unrelated.
+	BusinessTime func(time.Time) time.Time
+
 	// Follow, if it is set, is handed what tells the lives of all Subscriptions.
 	Follow func(func(context.Context) (map[string]tick.Life, bool))
 

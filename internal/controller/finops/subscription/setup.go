@@ -103,6 +103,8 @@ func newReconciler(mgr ctrl.Manager, o frame.Options, m *mirror.Mirror, f fanout
 		said:     newOnce(),
 		checker:  f.checker,
 		builtin:  settling,
+
+		businessTime: s.BusinessTime,
 	})
 }
 

@@ -1,0 +1,50 @@
+package subscription
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/errors"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/finops/gate"
+)
+
+const (
+	reasonClockSkew event.Reason = "ClockSkew"
+
+	// toleratedSkew is the largest correction that is applied without a warning.
+	toleratedSkew = time.Minute
+)
+
+// decideWithinBounds repeats a decision that activates or deactivates, this time
+// with the bounds that guard against a slow clock. Other decisions cost no query.
+func (e *external) decideWithinBounds(ctx context.Context, s *v1alpha1.Subscription, in gate.Input, d gate.Decision) gate.Decision {
+	switch {
+	case d.ActivatedAt != nil && e.businessTime != nil:
+		created := e.businessTime(s.CreationTimestamp.Time)
+		in.Self.Bounds.CreatedAt = &created
+	case d.DeactivatedAt != nil && in.Self.Active():
+		// A database outage must not block a deactivation. The hour in
+		// status.costs is then the only bound.
+		if p, err := e.mirror.ChargeProgress(ctx, string(s.UID)); err == nil {
+			in.Self.Bounds.RunHour, in.Self.Bounds.FinalBefore = p.RunHour, p.FinalBefore
+		}
+	default:
+		return d
+	}
+	return gate.Decide(in)
+}
+
+// warnOfClockSkew emits an event if a bound moved a timestamp noticeably.
+func (e *external) warnOfClockSkew(s *v1alpha1.Subscription, d gate.Decision, now time.Time) {
+	at := cmp.Or(d.DeactivatedAt, d.ActivatedAt)
+	if at == nil || at.Sub(now) <= toleratedSkew {
+		return
+	}
+	e.record.Event(s, event.Warning(reasonClockSkew, errors.Errorf(
+		"recorded %s instead of the controller's time %s, which is behind the API server or the charge collector; synchronize the node clocks",
+		at.Format(time.RFC3339), now.UTC().Format(time.RFC3339))))
+}

@@ -1,0 +1,48 @@
+package gate
+
+import "time"
+
+// maxRunLead is how far the hour of a charge run may be ahead of the controller's
+// clock. A larger lead is ignored: it would extend billing on a wrong or forged time.
+const maxRunLead = 24 * time.Hour
+
+// Bounds are times observed by other clocks. They keep a controller with a slow
+// clock from recording an impossible activation or deactivation. Nil is unknown.
+type Bounds struct {
+	// CreatedAt is the object's creation timestamp, in business time.
+	CreatedAt *time.Time
+
+	// RunHour is the hour in progress of the latest charge run, which may be
+	// finalizing the hours before it.
+	RunHour *time.Time
+
+	// FinalBefore is the end of the Subscription's last final hour.
+	FinalBefore *time.Time
+}
+
+// startAt returns the activation time: now, but not before the object existed.
+func (s Subscription) startAt(now time.Time) *time.Time {
+	return latest(now, s.Bounds.CreatedAt)
+}
+
+// endAt returns the deactivation time: now, but not before the activation and
+// not inside an hour that is final or being finalized.
+func (s Subscription) endAt(now time.Time) *time.Time {
+	return latest(now, s.ActivatedAt, s.Bounds.FinalBefore, plausibleRun(now, s.ChargedTo), plausibleRun(now, s.Bounds.RunHour))
+}
+
+func plausibleRun(now time.Time, hour *time.Time) *time.Time {
+	if hour == nil || hour.Sub(now) > maxRunLead {
+		return nil
+	}
+	return hour
+}
+
+func latest(at time.Time, others ...*time.Time) *time.Time {
+	for _, t := range others {
+		if t != nil && t.After(at) {
+			at = t.UTC().Truncate(time.Second)
+		}
+	}
+	return &at
+}
