@@ -1,3 +1,4 @@
-// Package crossplane is the module of Crossplane itself, as released, apart from the
-// other tools' because it needs other versions of Kubernetes' libraries.
+// Package crossplane pins the Crossplane release that the tests run. Its
+// dependencies are raised to the versions in crossplane-cli, pkgtool and the
+// composition function, so that the four share compiled packages.
 package crossplane
