@@ -150,7 +150,7 @@ func over(s *v1alpha1.Subscription) bool { return s.Status.DeactivatedAt != nil 
 // writtenOnce watches until the test ends that nothing that is written once is
 // written twice.
 func (r *replicas) writtenOnce() {
-	w, err := r.Watch(r.t.Context(), &v1alpha1.SubscriptionList{}, client.InNamespace(r.ns))
+	w, err := r.Watch(r.t.Context(), &v1alpha1.SubscriptionList{}, client.InNamespace(r.ns), apitest.FromWatchCache())
 	if err != nil {
 		r.t.Fatal(err)
 	}

@@ -69,7 +69,7 @@ func TestWorkedElection(t *testing.T) {
 // returned function ends the watch and tells how often the slot was seen moving.
 func (b *bench) neverTwo(t *testing.T) (stop func()) {
 	t.Helper()
-	w, err := b.c.Watch(t.Context(), &v1alpha1.PriceBookList{})
+	w, err := b.c.Watch(t.Context(), &v1alpha1.PriceBookList{}, apitest.FromWatchCache())
 	if err != nil {
 		t.Fatal(err)
 	}

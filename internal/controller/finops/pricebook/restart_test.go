@@ -37,7 +37,7 @@ func TestRestartStorm(t *testing.T) {
 	b.quietFor(t) // So that the first edit finds a restart allowed.
 	before := b.rollout(t)[restartedAtKey]
 
-	w, err := b.c.Watch(t.Context(), &appsv1.DeploymentList{}, client.InNamespace(b.opencost.Namespace))
+	w, err := b.c.Watch(t.Context(), &appsv1.DeploymentList{}, client.InNamespace(b.opencost.Namespace), apitest.FromWatchCache())
 	if err != nil {
 		t.Fatal(err)
 	}
