@@ -139,8 +139,8 @@ func TestBadInput(t *testing.T) {
 		{"margin: both", applied(fmt.Sprintf(margins, "absoluteMicros: 1, factorMilli: 1")), "spec.pricing.resourcePricing[0].margins: Invalid value: absoluteMicros and factorMilli are mutually exclusive — set only one"},
 		{"margin: negative amount", applied(fmt.Sprintf(margins, "absoluteMicros: -1")), "spec.pricing.resourcePricing[0].margins: Invalid value: absoluteMicros must be >= 0"},
 		{"margin: negative factor", applied(fmt.Sprintf(margins, "factorMilli: -1")), "spec.pricing.resourcePricing[0].margins: Invalid value: factorMilli must be >= 0"},
-		{"margin: 2^63", applied(fmt.Sprintf(margins, "absoluteMicros: 9223372036854775808")), "spec.pricing.resourcePricing[0].margins.absoluteMicros: Invalid value: \"float64\": spec.pricing.resourcePricing[0].margins.absoluteMicros in body must be of type int64: \"float64\"\n<nil>: Invalid value: \"\": Checked value must be of type integer with format int64 in spec.pricing.resourcePricing[0].margins.absoluteMicros\n<nil>: Invalid value: null: some validation rules were not checked because the object was invalid; correct the existing errors to complete validation"},
-		{"margin: factor of 2^63", applied(fmt.Sprintf(margins, "factorMilli: 9223372036854775808")), "spec.pricing.resourcePricing[0].margins.factorMilli: Invalid value: \"float64\": spec.pricing.resourcePricing[0].margins.factorMilli in body must be of type int64: \"float64\"\n<nil>: Invalid value: \"\": Checked value must be of type integer with format int64 in spec.pricing.resourcePricing[0].margins.factorMilli\n<nil>: Invalid value: null: some validation rules were not checked because the object was invalid; correct the existing errors to complete validation"},
+		{"margin: 2^63", applied(fmt.Sprintf(margins, "absoluteMicros: 9223372036854775808")), "spec.pricing.resourcePricing[0].margins.absoluteMicros: Invalid value: \"number\": spec.pricing.resourcePricing[0].margins.absoluteMicros in body must be of type integer: \"number\"\n<nil>: Invalid value: null: some validation rules were not checked because the object was invalid; correct the existing errors to complete validation"},
+		{"margin: factor of 2^63", applied(fmt.Sprintf(margins, "factorMilli: 9223372036854775808")), "spec.pricing.resourcePricing[0].margins.factorMilli: Invalid value: \"number\": spec.pricing.resourcePricing[0].margins.factorMilli in body must be of type integer: \"number\"\n<nil>: Invalid value: null: some validation rules were not checked because the object was invalid; correct the existing errors to complete validation"},
 
 		// Periods.
 		{"period: 0h", applied(fmt.Sprintf(feed, "ActivatedAt", "0h", "")), notAPeriod},
@@ -150,7 +150,7 @@ func TestBadInput(t *testing.T) {
 		{"period: 1mo of months", applied(fmt.Sprintf(feed, "MonthBoundary", "1mo", "")), accepted},
 		{"period: of another alignment", applied(fmt.Sprintf(feed, "MonthBoundary", "24h", "")), notAPeriod},
 		{"minPeriods: -1", applied(fmt.Sprintf(feed, "ActivatedAt", "1h", ", minPeriods: -1")), "spec.pricing.subscriptionFee.minPeriods: Invalid value: -1: spec.pricing.subscriptionFee.minPeriods in body should be greater than or equal to 1"},
-		{"minPeriods: 2^31", applied(fmt.Sprintf(feed, "ActivatedAt", "1h", ", minPeriods: 2147483648")), `<nil>: Invalid value: "": Checked value must be of type integer with format int32 in spec.pricing.subscriptionFee.minPeriods`},
+		{"minPeriods: 2^31", applied(fmt.Sprintf(feed, "ActivatedAt", "1h", ", minPeriods: 2147483648")), `spec.pricing.subscriptionFee.minPeriods: Invalid value: 2147483648: spec.pricing.subscriptionFee.minPeriods in body should be less than or equal to 2147483647`},
 
 		// Names.
 		{"name: 254 characters", applied(bound(strings.Repeat("x", 254), "plain")), `metadata.name: Invalid value: "x…": must be no more than 253 characters`},

@@ -208,6 +208,7 @@ spec:
                     description: NamespacesPerShard is how many namespaces one query
                       asks for.
                     format: int32
+                    maximum: 2147483647
                     minimum: 1
                     type: integer
                 type: object

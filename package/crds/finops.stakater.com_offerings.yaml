@@ -181,6 +181,7 @@ spec:
                           deleted Subscription is let go. It delays the deletion and is not charged:
                           nothing is billed after the end.
                         format: int32
+                        maximum: 2147483647
                         minimum: 1
                         type: integer
                       period:
@@ -376,6 +377,7 @@ spec:
                           deleted Subscription is let go. It delays the deletion and is not charged:
                           nothing is billed after the end.
                         format: int32
+                        maximum: 2147483647
                         minimum: 1
                         type: integer
                       period:

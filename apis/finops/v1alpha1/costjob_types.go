@@ -134,6 +134,7 @@ type CostJobSharding struct {
 	// +optional
 	// +kubebuilder:default=25
 	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=2147483647
 	NamespacesPerShard int32 `json:"namespacesPerShard,omitempty"`
 
 	// Concurrency is how many queries run at once.

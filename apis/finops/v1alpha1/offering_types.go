@@ -81,6 +81,7 @@ type SubscriptionFee struct {
 	// nothing is billed after the end.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=2147483647
 	MinPeriods *int32 `json:"minPeriods,omitempty"`
 
 	// PriceMicros is the price of one period, in millionths of the currency:
