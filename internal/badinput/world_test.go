@@ -126,8 +126,7 @@ func refusal(err error) string {
 	}
 	lines := make([]string, 0, len(s.Details.Causes))
 	for _, c := range s.Details.Causes {
-		// Kubernetes 1.34 prints the type of an object that fails a CEL rule; 1.36 does not.
-		lines = append(lines, c.Field+": "+strings.Replace(c.Message, `Invalid value: "object": `, "Invalid value: ", 1))
+		lines = append(lines, c.Field+": "+c.Message)
 	}
-	return strings.Join(lines, "\n")
+	return normalize(strings.Join(lines, "\n"))
 }
