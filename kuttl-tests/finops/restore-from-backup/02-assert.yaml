@@ -1,0 +1,9 @@
+# The family is complete.
+apiVersion: kuttl.dev/v1beta1
+kind: TestAssert
+commands:
+  - script: |
+      set -eu
+      . "$STORY/backup.sh"
+      ready acme-platform
+      ready acme-web
