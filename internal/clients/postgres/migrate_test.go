@@ -181,6 +181,7 @@ func TestWorksWithNewer(t *testing.T) {
 }
 
 func TestMigrateRefuses(t *testing.T) {
+	latest, _ := countMigrations(t)
 	cases := map[string]struct {
 		reason string
 		before []string
@@ -193,7 +194,7 @@ func TestMigrateRefuses(t *testing.T) {
 				"CREATE TABLE finops_schema_migrations (version bigint not null primary key, dirty boolean not null)",
 				"INSERT INTO finops_schema_migrations VALUES (9999, false)",
 			},
-			want: `cannot use schema "public": it is at version 9999 and this release knows 24; run the release that upgraded it, or a newer one`,
+			want: `cannot use schema "public": it is at version 9999 and this release knows ` + fmt.Sprint(latest) + `; run the release that upgraded it, or a newer one`,
 		},
 		"Dirty": {
 			reason: "Somebody ran another tool; only a person can say what state it left.",
@@ -431,4 +432,21 @@ func TestRights(t *testing.T) {
 		t.Fatalf("an up-to-date schema without rights: %v", err)
 	}
 	pool.Close()
+}
+
+// countMigrations returns the number of migrations and of the tables that they
+// create, including the version table.
+func countMigrations(t *testing.T) (versions, tables int) {
+	names, err := filepath.Glob("../../../migrations/*.up.sql")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range names {
+		text, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		tables += strings.Count("\n"+string(text), "\nCREATE TABLE ")
+	}
+	return len(names), tables + 1
 }
