@@ -18,7 +18,7 @@ import (
 )
 
 // modules are the directories of the Go modules with importable packages.
-var modules = []string{".", "cluster"}
+var modules = []string{".", "cluster", "cluster/function"}
 
 func TestReleasedGoAPI(t *testing.T) {
 	root := sourceRoot(t)

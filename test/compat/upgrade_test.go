@@ -37,7 +37,7 @@ func TestUpgrade(t *testing.T) {
 	}
 	verify := func(rows, micros int) {
 		t.Helper()
-		out := succeed(in.Run("verify"))
+		out := succeed(in.Run("verify", "--strict"))
 		if !regexp.MustCompile(fmt.Sprintf(`\b%d\b.*\b%d\b`, rows, micros)).MatchString(out) {
 			t.Errorf("want %d rows and %d micros verified, got:\n%s", rows, micros, out)
 		}
