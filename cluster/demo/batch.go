@@ -13,6 +13,7 @@ import (
 // at about 0.9 cores.
 const (
 	batchNamespace = "batch"
+	batchJob       = "etl"
 	batchMinutes   = 12
 	batchCores     = 0.9
 	batchTolerance = 0.05 // The load varies, and Prometheus samples it.
@@ -43,7 +44,7 @@ func (d *demo) checkBatch(ctx context.Context, hour time.Time) error {
 		return err
 	}
 
-	at := slices.IndexFunc(measured, func(a allocation) bool { return a.Properties.Namespace == batchNamespace })
+	at := slices.IndexFunc(measured, func(a allocation) bool { return a.Properties.Controller == batchJob })
 	if at < 0 {
 		return errors.New("the recorded hour has no batch pod")
 	}

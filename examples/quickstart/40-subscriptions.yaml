@@ -1,5 +1,5 @@
-# The tenant's platform: everything in payments, the shop's cart, and the
-# short-lived pods in batch.
+# The tenant's platform: everything in payments, the shop's cart, and
+# everything in batch, which includes short-lived pods.
 apiVersion: finops.stakater.com/v1alpha1
 kind: Subscription
 metadata:
