@@ -118,8 +118,8 @@ func (e *external) advanceRestore(ctx context.Context, before, s *v1alpha1.Subsc
 		e.record.Event(s, event.Normal(reasonRestored, fmt.Sprintf(
 			"billing continues under the original uid %s, on the same ticks and terms", e.restore.OriginalUID)))
 	}
-	if d.Kind != gate.Billed || d.Retry != nil {
-		return nil
+	if d.Kind == gate.Billed && d.Retry == nil {
+		return errors.Wrap(e.mirror.CompleteRestore(ctx, string(s.UID)), "cannot record that the restore is complete")
 	}
-	return errors.Wrap(e.mirror.CompleteRestore(ctx, string(s.UID)), "cannot record that the restore is complete")
+	return nil
 }
