@@ -11,7 +11,7 @@ import (
 const missingSQL = `
 INSERT INTO subscriptions (cluster_id, uid, namespace, name, generation, content_hash, spec, offering_namespace, offering_name,
                            valid_from, activated_at, deactivated_at, deleted_at)
-SELECT 'blue', gen_random_uuid(), 'acme', n, 1, n, '{}', 'acme', 'plan', now(), now(),
+SELECT 'blue', gen_random_uuid(), 'acme', n, 1, n, '{}', 'acme', 'plan', now(), '2026-04-01T00:00:00Z',
        CASE WHEN n > 1 THEN now() END, CASE WHEN n > 3 THEN now() END
   FROM generate_series(0, 6) AS n;
 INSERT INTO missing_subscriptions (cluster_id, uid, missing_since) SELECT cluster_id, uid, now() FROM subscriptions WHERE name <> '0';`
