@@ -58,7 +58,7 @@ func readEnvironment(getenv func(string) string) (environment, error) {
 	// What the pods are handed is read as they will read it.
 	pods := jobs.Of(podEnvironment(getenv))
 	e.clusterID, e.limits = pods.ClusterID(), pods.Limits()
-	_ = pods.DataSource() // Only validated here.
+	_ = pods.DataSource()                     // Only validated here.
 	pods.Duration("VANISHED_GRACE_PERIOD", 0) // Only validated here: a bad value would fail every charge run.
 	if err := pods.Err(); err != nil {
 		wrong = append(wrong, err)

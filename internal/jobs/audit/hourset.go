@@ -36,7 +36,7 @@ func union(ranges []postgres.Hours) hourSet {
 }
 
 func (s hourSet) minus(other hourSet) hourSet {
-	var rest hourSet
+	rest := make(hourSet, 0, len(s))
 	for _, r := range s {
 		for _, cut := range other {
 			rest = append(rest, between(r.First, earliest(r.End, cut.First))...)
