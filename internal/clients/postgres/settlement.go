@@ -78,7 +78,7 @@ type MissingRecord struct {
 	// which lists the record as unsettled again.
 	Released bool
 
-	// MissingSince is nil until [MarkMissing] is called.
+	// MissingSince is nil until [MarkMissing] is called, and again after a restore.
 	MissingSince *time.Time
 
 	// LastSeenAt is the latest time at which the object is known to have existed.
@@ -108,7 +108,7 @@ func MissingRecords(ctx context.Context, db DB, clusterID string, uids []string)
 	return records, nil
 }
 
-// MarkMissing records that Subscriptions have no object. An earlier mark is kept.
+// MarkMissing records that Subscriptions have no object. It replaces an earlier mark.
 func MarkMissing(ctx context.Context, db DB, clusterID string, now time.Time, uids []string) error {
 	return markRecords(ctx, db, "missing", markMissingSQL, uids, pgx.StrictNamedArgs{"cluster_id": clusterID, "now": now})
 }

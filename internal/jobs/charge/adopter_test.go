@@ -2,6 +2,7 @@ package charge_test
 
 import (
 	"testing"
+	"time"
 
 	clocktesting "k8s.io/utils/clock/testing"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -100,5 +101,26 @@ func TestAdoptionExcludesSettlement(t *testing.T) {
 	s.vanish("sub") // A restored object can vanish too.
 	s.mustRun("2026-04-01T18:00:00Z")
 	s.wantFinalTotal(original, 60)
+	s.wantMissing(postgres.MissingCounts{Settled: 1})
+}
+
+func TestSecondLossGetsFullGracePeriod(t *testing.T) {
+	s, _ := hourlyStage(t)
+	s.settings.VanishedGracePeriod = 2 * time.Hour
+	s.vanish("sub")
+	s.mustRun("2026-04-01T13:00:00Z")
+
+	// Only the controller sees the restored object.
+	restored := s.subscription("sub", "hourly", "2026-04-01T09:20:00Z")
+	_, err := postgres.AdoptSubscriptions(t.Context(), s.db.Pool, s.cluster, at("2026-04-01T14:00:00Z"), []postgres.RestoreCandidate{{
+		UID: string(restored.UID), Namespace: s.namespace, Name: "sub", OfferingNamespace: s.namespace, OfferingName: "hourly",
+	}})
+	s.must(err)
+	s.vanish("sub")
+
+	s.mustRun("2026-04-01T20:00:00Z")
+	s.mustRun("2026-04-01T21:00:00Z")
+	s.wantMissing(postgres.MissingCounts{Vanished: 1})
+	s.mustRun("2026-04-01T22:00:00Z")
 	s.wantMissing(postgres.MissingCounts{Settled: 1})
 }

@@ -3,8 +3,8 @@ SELECT u.uid::text AS uid, v.namespace, v.name, v.offering_namespace, v.offering
        history.released,
        restore.restores,
        coalesce(restore.object_uid, u.uid)::text AS object_uid,
-       -- A restore restarts the grace period, even if no run saw the restored object.
-       CASE WHEN m.uid IS NOT NULL THEN greatest(m.missing_since, restore.restored_at) END AS missing_since,
+       -- A restore ends an absence, even if no run saw the restored object. The next one gets a full grace period.
+       CASE WHEN restore.restored_at IS NULL OR restore.restored_at <= m.missing_since THEN m.missing_since END AS missing_since,
        -- Each of these was written while the object existed. It was active in the hour of a provisional row.
        date_trunc('second', greatest(
            v.activated_at + interval '1 second', v.valid_from, u.last_seen_at, restore.restored_at,
