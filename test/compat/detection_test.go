@@ -65,7 +65,8 @@ func TestDetection(t *testing.T) {
 	released, releasedAPI := loadSamples(t, strings.NewReplacer())
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			if !strings.Contains(sampleCRD+sampleHelp+sampleMakefile+sampleCode+sampleAPI, tc.from) {
+			samples := sampleCRD + sampleHelp + sampleMakefile + sampleCode + sampleAPI
+			if !strings.Contains(samples, tc.from) {
 				t.Fatalf("no sample contains %q", tc.from)
 			}
 			current, currentAPI := loadSamples(t, strings.NewReplacer(tc.from, tc.to))

@@ -2,7 +2,6 @@ package compat
 
 import (
 	"context"
-	"errors"
 	"flag"
 	"fmt"
 	"net/http"
@@ -103,12 +102,9 @@ func awaitReconcile(t *testing.T, in *providertest.Installation) {
 	patch := client.MergeFrom(s.DeepCopy())
 	s.Labels = map[string]string{"upgraded": "true"}
 	must(t, in.Client.Patch(t.Context(), &s, patch))
-	apitest.Eventually(t, "a new version of the Subscription", func(context.Context) error {
-		if len(in.Strings(`SELECT name FROM subscriptions
-			WHERE labels ? 'upgraded' AND activated_at = '2027-01-15T08:20:13Z' AND deactivated_at IS NULL`)) == 0 {
-			return errors.New("no active version has the label and the original activation time")
-		}
-		return nil
+	apitest.Eventually(t, "a labelled version that is still active", func(ctx context.Context) error {
+		return in.DB.QueryRow(ctx, `SELECT name FROM subscriptions
+			WHERE labels ? 'upgraded' AND activated_at = '2027-01-15T08:20:13Z' AND deactivated_at IS NULL`).Scan(new(string))
 	})
 }
 

@@ -13,15 +13,15 @@ import (
 
 func (r *run) check() {
 	reported := r.readReports()
-	// Exactly the lost hours must be reported: warning about every hour does not pass.
+	// A report excuses missing usage, so it is allowed only for hours that could not be collected.
 	for h := range r.hours {
-		if lost := !r.collectable(h); reported.eventHours[h] != lost || reported.verifyHours[h] != lost {
-			r.t.Errorf("hour %d (%s): lost: %t, named by an event: %t, named by verify: %t",
-				h, at(h, 0), lost, reported.eventHours[h], reported.verifyHours[h])
+		if reported.eventHours[h] != reported.verifyHours[h] || reported.eventHours[h] && r.collectable(h) {
+			r.t.Errorf("hour %d (%s): collectable: %t, named by an event: %t, named by verify: %t",
+				h, at(h, 0), r.collectable(h), reported.eventHours[h], reported.verifyHours[h])
 		}
 	}
 	for _, s := range r.subscriptions {
-		if wrong := r.wrongLines(s); len(wrong) > 0 {
+		if wrong := r.wrongLines(s, reported.eventHours); len(wrong) > 0 {
 			r.t.Errorf("%s (fee %v, %s to %s, ending %q) has %d wrong lines:\n%s",
 				s, s.fee, s.activated, s.ended, s.ending, len(wrong), strings.Join(wrong[:min(len(wrong), 8)], "\n"))
 		}
@@ -35,7 +35,7 @@ func (r *run) check() {
 }
 
 // wrongLines compares the final charges of a Subscription with what it owes.
-func (r *run) wrongLines(s *subscription) []string {
+func (r *run) wrongLines(s *subscription, reportedHours map[int]bool) []string {
 	most := s.owed(s.ended)
 	if s.ending == staysActive {
 		most = s.owed(at(r.hours, 0))
@@ -45,7 +45,7 @@ func (r *run) wrongLines(s *subscription) []string {
 	if s.ending == vanished { // The provider cannot know when it disappeared.
 		least = s.owed(s.lastSeen)
 	}
-	maps.DeleteFunc(least, func(l line, _ int64) bool { return l.source != feeSource && !r.collectable(l.hour) })
+	maps.DeleteFunc(least, func(l line, _ int64) bool { return l.source != feeSource && reportedHours[l.hour] })
 
 	billed := r.billed(s)
 	lines := maps.Clone(most)

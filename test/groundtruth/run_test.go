@@ -145,6 +145,9 @@ func (r *run) changeObjects(hour int) {
 	// has stopped. In the last case a collector sees them first.
 	r.random.Shuffle(len(due), func(i, j int) { due[i], due[j] = due[j], due[i] })
 	before, during, after := due[:len(due)/3], due[len(due)/3:len(due)*3/4], due[len(due)*3/4:]
+	if r.chargeDown[hour+1] { // A restore that no process sees cannot end the grace period.
+		during, after = due[len(before):], nil
+	}
 	for _, b := range before {
 		r.restore(b)
 	}
@@ -179,7 +182,7 @@ func (r *run) awaitTimestamp(s *subscription, what string, hour int) time.Time {
 	var stamp time.Time
 	apitest.Eventually(r.t, fmt.Sprintf("%s being %s", s, what), func(ctx context.Context) error {
 		o := s.object()
-		r.must(r.get(o))
+		r.must(r.Client.Get(ctx, client.ObjectKeyFromObject(o), o))
 		if _, found, _ := unstructured.NestedString(o.Object, "status", what+"At"); !found {
 			return fmt.Errorf("its status is %v", o.Object["status"])
 		}
@@ -192,8 +195,8 @@ func (r *run) awaitTimestamp(s *subscription, what string, hour int) time.Time {
 }
 
 func (r *run) awaitReconcile(o *object) {
-	apitest.Eventually(r.t, "a reconcile", func(context.Context) error {
-		r.must(r.get(o))
+	apitest.Eventually(r.t, "a reconcile", func(ctx context.Context) error {
+		r.must(r.Client.Get(ctx, client.ObjectKeyFromObject(o), o))
 		if conditions, _, _ := unstructured.NestedSlice(o.Object, "status", "conditions"); !slices.ContainsFunc(conditions, isSynced) {
 			return fmt.Errorf("%s %s has status %v", o.GetKind(), client.ObjectKeyFromObject(o), o.Object["status"])
 		}
