@@ -61,7 +61,7 @@ linters:
             - {pkg: k8s.io, desc: "Clients of other systems know no Kubernetes."}
             - {pkg: sigs.k8s.io, desc: "Clients of other systems know no Kubernetes."}
         shells:
-          files: ["**/internal/controller/**", "**/internal/jobs/**", "**/internal/objects/**", "**/internal/webhook/**", "!$test"]
+          files: ["**/internal/controller/**", "**/internal/jobs/**", "**/internal/audit/**", "**/internal/convert/**", "**/internal/legacyref/**", "**/internal/webhook/**", "!$test"]
           deny:
             - {pkg: github.com/provider-finops/provider-finops/cmd, desc: "Imports point one way."}
             - {pkg: github.com/provider-finops/provider-finops/internal/testkit, desc: "Test support stays in tests."}
@@ -83,7 +83,7 @@ linters:
         - pattern: ^time\.Sleep$
           msg: "Wait on a condition or step a clock."
         - pattern: ^retry\.(RetryOnConflict|OnError)$
-          msg: "It takes what ran out of time for a success; use objects.RetryOnConflict."
+          msg: "It takes what ran out of time for a success; use convert.RetryOnConflict."
         - pattern: ^(fmt\.Print.*|print|println)$
           msg: "Write to a writer or a logger that was handed in."
     gocognit:
@@ -115,13 +115,13 @@ linters:
   exclusions:
     generated: strict
     rules:
-      - path: (^|/)cmd/
+      - path: (^|/)(cmd|test/mutation)/
         linters: [forbidigo]
       - path: (^|/)cluster/
         linters: [forbidigo, noctx, gosec]
       - path: _test\.go$
         linters: [dupl, gosec, gocognit, maintidx, noctx, forcetypeassert, nestif, containedctx, prealloc]
-      - path: internal/bench/
+      - path: test/bench/
         # A stopwatch reads the machine's clock, and a raw limit copies whole tables.
         linters: [forbidigo, unqueryvet]
       - path: internal/testkit/
@@ -129,7 +129,7 @@ linters:
       - path: apis/
         # Kubernetes' types repeat themselves by design.
         linters: [dupl, gochecknoinits]
-      - path: internal/controller/frame/options\.go
+      - path: internal/controller/reconciler/options\.go
         # crossplane-runtime's recorder wraps the kind of recorder that controller-runtime retires.
         text: GetEventRecorderFor is deprecated
         linters: [staticcheck]

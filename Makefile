@@ -17,12 +17,12 @@ HARNESS := $(OUTPUT)/harness
 LINTER  := $(OUTPUT)/golangci-lint
 
 # The modules with code of our own. Others only pin tools.
-MODULES := . cluster cluster/function cluster/argocd cluster/crossplane/pkgtool
+MODULES := . cluster cluster/function cluster/test/argocd cluster/crossplane/pkgtool
 
 # `make test` skips these and `make conformance` runs them. Only Crossplane cases
 # belong in SLOW_CASES: the check for unused RBAC rules needs all the others.
 SLOW_TESTS      := Test(Conformance[A-Za-z0-9_]*|ServerCrashes|StoppedAtAnyTime|Scarce|Memory|MemoryOfSources|RebuildOnChange|NodeKilled)
-SLOW_PACKAGE    := cluster/tenant
+SLOW_PACKAGE    := cluster/test/tenant
 SLOW_CASES      := package/leave,package/safe-start,package/uninstall,tenant/any-order,tenant/deletions,tenant/disturbances,tenant/life
 SLOW_NODE_CASES := anywhere,tenant/deletions
 
@@ -135,13 +135,13 @@ bench-docs: ## Put the last report of make bench into docs/performance.md.
 
 .PHONY: faults
 faults: harness ## Run the tests of what goes wrong (docs/design/faults.md), with more bad days, crashes and patience than usual.
-	@grep -oE '`(internal|cmd)/[a-z/]+: Test[A-Za-z]+`' docs/design/faults.md | tr -d '`' | sort -u | \
-		awk -F': ' '{ t[$$1] = t[$$1] (t[$$1] ? "|" : "") $$2 } END { for (p in t) print "./" p, "-run=^(" t[p] ")$$" (p ~ /faults$$/ ? " -seeds=5 -rest=3000 -crowd=3000" : p ~ /jobs.(allocation|charge)$$/ ? " -every=1" : p ~ /provider$$/ ? " -every=3" : "") }' > $(OUTPUT)/faults
+	@grep -oE '`(internal|cmd|test)/[a-z/]+: Test[A-Za-z]+`' docs/design/faults.md | tr -d '`' | sort -u | \
+		awk -F': ' '{ t[$$1] = t[$$1] (t[$$1] ? "|" : "") $$2 } END { for (p in t) print "./" p, "-run=^(" t[p] ")$$" (p ~ /faults$$/ ? " -seeds=5 -rest=3000 -crowd=3000" : p ~ /jobs.(allocation|chargerun)$$/ ? " -every=1" : p ~ /provider$$/ ? " -every=3" : "") }' > $(OUTPUT)/faults
 	@$(HARNESS) with --assets --postgres -- bash -c 'while read -r args; do set -f; echo "go test $$args"; go test -count=1 -timeout=30m $$args </dev/null || exit; done < $(OUTPUT)/faults'
 
 .PHONY: mutants
 mutants: harness ## Make the product wrong in many small ways, and have its tests notice each (ONLY=text chooses).
-	@$(HARNESS) with --assets --postgres -- go run ./cmd/mutants $(if $(ONLY),--only "$(ONLY)")
+	@$(HARNESS) with --assets --postgres -- go run ./test/mutation $(if $(ONLY),--only "$(ONLY)")
 
 FUZZTIME ?= 1m
 

@@ -19,11 +19,11 @@ import (
 	"github.com/go-logr/logr"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
-	"github.com/provider-finops/provider-finops/internal/bench"
-	"github.com/provider-finops/provider-finops/internal/bench/charging"
-	"github.com/provider-finops/provider-finops/internal/bench/collect"
-	"github.com/provider-finops/provider-finops/internal/bench/growth"
-	"github.com/provider-finops/provider-finops/internal/bench/lifecycle"
+	"github.com/provider-finops/provider-finops/test/bench"
+	"github.com/provider-finops/provider-finops/test/bench/charging"
+	"github.com/provider-finops/provider-finops/test/bench/collect"
+	"github.com/provider-finops/provider-finops/test/bench/growth"
+	"github.com/provider-finops/provider-finops/test/bench/lifecycle"
 )
 
 // goals are all there are, in the order in which they are measured.

@@ -8,9 +8,9 @@ import (
 	"github.com/go-logr/logr"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
-	"github.com/provider-finops/provider-finops/internal/bench"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
+	"github.com/provider-finops/provider-finops/test/bench"
 )
 
 // TestEveryGoalIsMeasured measures everything at a size that takes no time. How

@@ -34,10 +34,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/finops/costjob"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/offering"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/subscription"
-	"github.com/provider-finops/provider-finops/internal/controller/frame"
-	"github.com/provider-finops/provider-finops/internal/controller/legacy"
 	"github.com/provider-finops/provider-finops/internal/controller/opencost"
+	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/controller/scrape"
+	"github.com/provider-finops/provider-finops/internal/legacyref"
 	"github.com/provider-finops/provider-finops/internal/webhook"
 )
 
@@ -191,8 +191,8 @@ func newScheme() (*runtime.Scheme, error) {
 }
 
 // controllerOptions are those of every kind. One limiter serves all of them.
-func controllerOptions(f *flags, log logr.Logger, now clock.PassiveClock) frame.Options {
-	return frame.Options{
+func controllerOptions(f *flags, log logr.Logger, now clock.PassiveClock) reconciler.Options {
+	return reconciler.Options{
 		Logger:                  logging.NewLogrLogger(log),
 		Clock:                   now,
 		Poll:                    f.poll,
@@ -232,7 +232,7 @@ func newManager(f *flags, getenv func(string) string, webhooks ctrlwebhook.Serve
 	// Nothing here reads who wrote a field, and it is half of an object.
 	transform := cache.TransformStripManagedFields()
 	if legacyReferences {
-		transform = legacy.Transform(transform)
+		transform = legacyref.Transform(transform)
 	}
 
 	mgr, err := ctrl.NewManager(cfg, ctrl.Options{
@@ -258,7 +258,7 @@ func newManager(f *flags, getenv func(string) string, webhooks ctrlwebhook.Serve
 		return nil, fmt.Errorf("cannot set up the manager: %w", err)
 	}
 	if legacyReferences {
-		mgr = legacy.Manager(mgr)
+		mgr = legacyref.Manager(mgr)
 	}
 	return mgr, errors.Join(
 		mgr.AddHealthzCheck("healthz", healthz.Ping),

@@ -15,10 +15,10 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/clients/opencost"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
-	"github.com/provider-finops/provider-finops/internal/controller/legacy"
 	"github.com/provider-finops/provider-finops/internal/jobs/allocation"
-	"github.com/provider-finops/provider-finops/internal/jobs/charge"
+	"github.com/provider-finops/provider-finops/internal/jobs/chargerun"
 	"github.com/provider-finops/provider-finops/internal/jobs/retention"
+	"github.com/provider-finops/provider-finops/internal/legacyref"
 )
 
 // Where a job's garbage collector starts to work harder, unless GOMEMLIMIT says
@@ -75,7 +75,7 @@ func runAllocation(ctx context.Context, f *flags, getenv func(string) string) er
 }
 
 func runCharge(ctx context.Context, f *flags, getenv func(string) string) error {
-	settings, err := charge.FromEnvironment(getenv)
+	settings, err := chargerun.FromEnvironment(getenv)
 	keep, unreadable := retention.FromEnvironment(getenv)
 	if err := errors.Join(err, unreadable); err != nil {
 		return &settingError{err}
@@ -87,7 +87,7 @@ func runCharge(ctx context.Context, f *flags, getenv func(string) string) error 
 		return err
 	}
 	if readsLegacyReferences(f, getenv) {
-		kube = legacy.Client(kube)
+		kube = legacyref.Client(kube)
 	}
 
 	settings.Database.WorksWithNewer = true
@@ -95,7 +95,7 @@ func runCharge(ctx context.Context, f *flags, getenv func(string) string) error 
 	settings.ClusterID = settings.Database.Owner.ClusterID
 	keep.ClusterID = settings.ClusterID
 	settled := false
-	err = charge.Run(ctx, settings, charge.Dependencies{
+	err = chargerun.Run(ctx, settings, chargerun.Dependencies{
 		Client:  kube,
 		Clock:   businessClock(f.clockOffset),
 		Log:     log,

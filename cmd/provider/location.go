@@ -8,8 +8,8 @@ import (
 
 	"github.com/go-logr/logr"
 
+	"github.com/provider-finops/provider-finops/internal/audit"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
-	"github.com/provider-finops/provider-finops/internal/jobs/audit"
 )
 
 // locateTimeout limits how long an unresponsive database delays the start of a mode.

@@ -15,9 +15,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/costjob"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/subscription"
-	"github.com/provider-finops/provider-finops/internal/controller/legacy"
 	finops "github.com/provider-finops/provider-finops/internal/finops/charge"
-	"github.com/provider-finops/provider-finops/internal/jobs/charge"
+	"github.com/provider-finops/provider-finops/internal/jobs/chargerun"
+	"github.com/provider-finops/provider-finops/internal/legacyref"
 )
 
 // settleWait is how long the controller waits for the database, and for a run that
@@ -26,8 +26,8 @@ const settleWait = 30 * time.Second
 
 // settler settles single Subscriptions with the means of the charge run.
 type settler struct {
-	settings charge.Settings
-	means    charge.Dependencies
+	settings chargerun.Settings
+	means    chargerun.Dependencies
 }
 
 // newSettler returns what --builtin-release-after settles with, nil if it is not
@@ -38,7 +38,7 @@ func newSettler(mgr ctrl.Manager, f *flags, getenv func(string) string, db postg
 	if f.builtinReleaseAfter == 0 || f.skipDBConnection {
 		return nil, nil //nolint:nilnil // Nothing is settled then.
 	}
-	settings, err := charge.FromEnvironment(podEnvironment(getenv))
+	settings, err := chargerun.FromEnvironment(podEnvironment(getenv))
 	if err != nil {
 		return nil, &settingError{err}
 	}
@@ -50,9 +50,9 @@ func newSettler(mgr ctrl.Manager, f *flags, getenv func(string) string, db postg
 		return nil, fmt.Errorf("cannot set up the client that settles Subscriptions: %w", err)
 	}
 	if readsLegacyReferences(f, getenv) {
-		kube = legacy.Client(kube)
+		kube = legacyref.Client(kube)
 	}
-	return &settler{settings, charge.Dependencies{Client: kube, Clock: now, Log: log.WithName("settle")}}, nil
+	return &settler{settings, chargerun.Dependencies{Client: kube, Clock: now, Log: log.WithName("settle")}}, nil
 }
 
 // podEnvironment is what the pods of a collector would find of the controller's
@@ -72,10 +72,10 @@ func podEnvironment(getenv func(string) string) func(string) string {
 
 // Settle settles a Subscription and lets it go.
 func (s *settler) Settle(ctx context.Context, key types.NamespacedName, uid types.UID) (finops.Hold, error) {
-	return charge.Release(ctx, s.settings, s.means, charge.One{Key: key, UID: uid})
+	return chargerun.Release(ctx, s.settings, s.means, chargerun.One{Key: key, UID: uid})
 }
 
 // SettleMissing settles the Subscriptions that disappeared before their release.
 func (s *settler) SettleMissing(ctx context.Context) error {
-	return charge.SettleMissing(ctx, s.settings, s.means)
+	return chargerun.SettleMissing(ctx, s.settings, s.means)
 }

@@ -21,7 +21,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/finops/offering"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/pricebook"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/subscription"
-	"github.com/provider-finops/provider-finops/internal/controller/frame"
+	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
@@ -57,7 +57,7 @@ func TestLimiter(t *testing.T) {
 	ns := apitest.Namespace(t, c)
 	mgr, _ := apitest.Manager(t)
 	limiter := &closedLimiter{asked: map[string]bool{}}
-	o := frame.Options{Logger: logging.NewNopLogger(), Clock: clock.RealClock{}, Poll: time.Hour, MaxConcurrentReconciles: 4, Limiter: limiter}
+	o := reconciler.Options{Logger: logging.NewNopLogger(), Clock: clock.RealClock{}, Poll: time.Hour, MaxConcurrentReconciles: 4, Limiter: limiter}
 	err := Setup(mgr, o, installed(ns))
 	if err != nil {
 		t.Fatal(err)

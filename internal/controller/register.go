@@ -12,10 +12,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/finops/offering"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/pricebook"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/subscription"
-	"github.com/provider-finops/provider-finops/internal/controller/frame"
 	"github.com/provider-finops/provider-finops/internal/controller/mirror"
 	"github.com/provider-finops/provider-finops/internal/controller/opencost"
-	"github.com/provider-finops/provider-finops/internal/controller/timeline"
+	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
+	"github.com/provider-finops/provider-finops/internal/controller/restore"
 )
 
 // Settings are what single controllers need beside the options of all.
@@ -43,7 +43,7 @@ type Settings struct {
 }
 
 // Setup adds all controllers to the manager. All kinds have to be served.
-func Setup(mgr ctrl.Manager, o frame.Options, s Settings) error {
+func Setup(mgr ctrl.Manager, o reconciler.Options, s Settings) error {
 	for _, p := range parts(mgr, o, s, nil) {
 		if err := p.setup(); err != nil {
 			return err
@@ -63,7 +63,7 @@ type part struct {
 // parts lists them. Who sells needs both kinds, because each watches the other,
 // the books that prices come from and the CostJobs that charge and release; then
 // is called when those controllers are set up.
-func parts(mgr ctrl.Manager, o frame.Options, s Settings, then func() error) []part {
+func parts(mgr ctrl.Manager, o reconciler.Options, s Settings, then func() error) []part {
 	s.CostJob.OpenCost = s.OpenCost
 	named := func(name string, setup func() error) func() error {
 		return func() error { return errors.Wrapf(setup(), "cannot set up %s", name) }
@@ -105,7 +105,7 @@ func parts(mgr ctrl.Manager, o frame.Options, s Settings, then func() error) []p
 			setup: inOrder(
 				named(offering.Name, func() error { return offering.Setup(mgr, o, s.Mirror, s.Offering) }),
 				named(subscription.Name, func() error { return subscription.Setup(mgr, o, s.Mirror, s.Subscription) }),
-				func() error { return timeline.Setup(mgr, timeline.LookEvery) },
+				func() error { return restore.Setup(mgr, restore.LookEvery) },
 				then,
 			),
 		},

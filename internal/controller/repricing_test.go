@@ -26,10 +26,10 @@ import (
 	openCostClient "github.com/provider-finops/provider-finops/internal/clients/opencost"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/costjob"
-	"github.com/provider-finops/provider-finops/internal/controller/frame"
 	"github.com/provider-finops/provider-finops/internal/controller/opencost"
+	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/jobs/allocation"
-	"github.com/provider-finops/provider-finops/internal/jobs/charge"
+	"github.com/provider-finops/provider-finops/internal/jobs/chargerun"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
@@ -57,7 +57,7 @@ func openShop(t *testing.T, opens time.Time) *shop {
 	t.Cleanup(s.openCost.Close)
 
 	mgr, _ := apitest.Manager(t)
-	o := frame.Options{Logger: logging.NewNopLogger(), Clock: s.clock, Poll: time.Hour, MaxConcurrentReconciles: 4, Limiter: ratelimiter.NewGlobal(1000)}
+	o := reconciler.Options{Logger: logging.NewNopLogger(), Clock: s.clock, Poll: time.Hour, MaxConcurrentReconciles: 4, Limiter: ratelimiter.NewGlobal(1000)}
 	err := Setup(mgr, o, Settings{
 		OpenCost: opencost.Installation{Namespace: s.ns, Deployment: "opencost"},
 		CostJob:  costjob.Settings{Image: "provider-finops:v1", PostgresDSN: "postgres://db", OpenCostURL: s.openCost.URL, ClusterID: "default"},
@@ -171,11 +171,11 @@ func (s *shop) collect(at time.Time) {
 		s.Fatalf("measuring at %s: %v", at, err)
 	}
 
-	charging, err := charge.FromEnvironment(getenv)
+	charging, err := chargerun.FromEnvironment(getenv)
 	if err != nil {
 		s.Fatal(err)
 	}
-	if err := charge.Run(s.Context(), charging, charge.Dependencies{Client: s.api, Clock: s.clock, Log: testr.New(s.T)}); err != nil {
+	if err := chargerun.Run(s.Context(), charging, chargerun.Dependencies{Client: s.api, Clock: s.clock, Log: testr.New(s.T)}); err != nil {
 		s.Fatalf("charging at %s: %v", at, err)
 	}
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/offering"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/subscription"
-	"github.com/provider-finops/provider-finops/internal/controller/frame"
+	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 	"github.com/provider-finops/provider-finops/internal/testkit/invariants"
 )
@@ -106,7 +106,7 @@ func isBilled(s *v1alpha1.Subscription) bool {
 func TestServerRestarts(t *testing.T) {
 	server := apitest.Own(t)
 	mgr := server.Manager(t)
-	o := frame.Options{
+	o := reconciler.Options{
 		Logger: logging.NewNopLogger(), Clock: clock.RealClock{}, Poll: 100 * time.Millisecond, MaxConcurrentReconciles: 8, Limiter: ratelimiter.NewGlobal(1000),
 	}
 	if err := errors.Join(offering.Setup(mgr, o, nil, offering.Settings{}), subscription.Setup(mgr, o, nil, subscription.Settings{})); err != nil {

@@ -21,7 +21,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/controller/frame"
+	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 )
 
 const (
@@ -42,7 +42,7 @@ const (
 //
 // Then is called when the controllers of Offerings and Subscriptions are set up,
 // which may be long after the manager has started.
-func SetupAsServed(ctx context.Context, mgr ctrl.Manager, o frame.Options, s Settings, then func() error) error {
+func SetupAsServed(ctx context.Context, mgr ctrl.Manager, o reconciler.Options, s Settings, then func() error) error {
 	var waiting []part
 	missing := map[schema.GroupVersionKind]bool{}
 	for _, p := range parts(mgr, o, s, then) { //nolint:contextcheck // What is set up outlives the call.
@@ -89,7 +89,7 @@ func unserved(mapper meta.RESTMapper, kinds []schema.GroupVersionKind) ([]schema
 
 // setupLater sets up each part when a definition of each of its kinds has been
 // established.
-func setupLater(ctx context.Context, mgr ctrl.Manager, o frame.Options, waiting []part) error {
+func setupLater(ctx context.Context, mgr ctrl.Manager, o reconciler.Options, waiting []part) error {
 	if err := mayWatchDefinitions(ctx, mgr); err != nil {
 		return err
 	}

@@ -17,14 +17,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/controller/frame"
+	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
 // TestParts holds who waits for whom: a kind that is not served stops nobody but
 // those that work with it, and together the parts are all kinds.
 func TestParts(t *testing.T) {
-	all := parts(nil, frame.Options{}, Settings{}, nil)
+	all := parts(nil, reconciler.Options{}, Settings{}, nil)
 	cases := map[string]struct {
 		reason string
 		absent string

@@ -9,9 +9,9 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/offering"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/subscription"
+	"github.com/provider-finops/provider-finops/internal/convert"
 	"github.com/provider-finops/provider-finops/internal/finops/gate"
 	"github.com/provider-finops/provider-finops/internal/finops/warning"
-	"github.com/provider-finops/provider-finops/internal/objects"
 )
 
 // admitWithWarnings admits any request and attaches the warnings that the request
@@ -54,10 +54,10 @@ func subscriptionWarnings(before, after *v1alpha1.Subscription) []warning.Warnin
 }
 
 func priceBookWarnings(before, after *v1alpha1.PriceBook) []warning.Warning {
-	book := objects.Book(after)
+	book := convert.Book(after)
 	found := warning.Rates(book)
 	if before.Status.Active {
-		return append(found, warning.PricesChanged(warning.PricesOf(objects.Book(before)), warning.PricesOf(book))...)
+		return append(found, warning.PricesChanged(warning.PricesOf(convert.Book(before)), warning.PricesOf(book))...)
 	}
 	return append(found, warning.ActiveMarker(v1alpha1.AnnotationActive, after.Annotations, after.Labels)...)
 }

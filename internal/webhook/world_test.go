@@ -23,7 +23,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/offering"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/subscription"
-	"github.com/provider-finops/provider-finops/internal/controller/frame"
+	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 	"github.com/provider-finops/provider-finops/internal/testkit/invariants"
 	"github.com/provider-finops/provider-finops/internal/webhook"
@@ -56,7 +56,7 @@ func serve(t *testing.T, door apitest.Door, s webhook.Settings) *world {
 func run(t *testing.T, door apitest.Door, s webhook.Settings) {
 	t.Helper()
 	mgr, _ := apitest.Manager(t, door.Serve)
-	o := frame.Options{Logger: logging.NewNopLogger(), Clock: clock.RealClock{}, MaxConcurrentReconciles: 2, Limiter: ratelimiter.NewGlobal(500)}
+	o := reconciler.Options{Logger: logging.NewNopLogger(), Clock: clock.RealClock{}, MaxConcurrentReconciles: 2, Limiter: ratelimiter.NewGlobal(500)}
 	for _, setup := range []func() error{
 		func() error { return offering.Setup(mgr, o, nil, offering.Settings{}) },
 		func() error { return subscription.Setup(mgr, o, nil, subscription.Settings{}) },

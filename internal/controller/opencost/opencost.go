@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
-	"github.com/provider-finops/provider-finops/internal/controller/frame"
+	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 )
 
 const (
@@ -98,7 +98,7 @@ func (i Installation) restart(ctx context.Context, c client.Client, live client.
 	if err != nil {
 		return 0, err
 	}
-	switch err := c.Patch(ctx, d, client.RawPatch(types.MergePatchType, patch), client.FieldOwner(frame.FieldManager)); {
+	switch err := c.Patch(ctx, d, client.RawPatch(types.MergePatchType, patch), client.FieldOwner(reconciler.FieldManager)); {
 	case kerrors.IsConflict(err):
 		return retryInterval, nil
 	case err != nil:

@@ -8,10 +8,10 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/convert"
 	"github.com/provider-finops/provider-finops/internal/finops/collection"
 	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
-	"github.com/provider-finops/provider-finops/internal/objects"
 )
 
 // resolveBook finds the book that rows are priced with (part 20.10) and stores
@@ -24,7 +24,7 @@ func (j *Job) resolveBook(ctx context.Context, db postgres.DB, costJob *v1alpha1
 	}
 	books := make([]pricing.Book, len(found))
 	for i := range found {
-		books[i] = objects.Book(&found[i])
+		books[i] = convert.Book(&found[i])
 	}
 
 	for _, candidate := range collection.Books(books, costJob.Namespace, j.Settings.ActiveBookFirst) {

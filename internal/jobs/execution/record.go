@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/objects"
+	"github.com/provider-finops/provider-finops/internal/convert"
 )
 
 // How many bytes of an error a record keeps, as they are written in JSON. People
@@ -55,7 +55,7 @@ func Outcome(ctx context.Context, err error) error {
 func Write(ctx context.Context, c client.Client, job types.NamespacedName, r Record, within time.Duration) error {
 	ctx, cancel := outliving(ctx, within)
 	defer cancel()
-	err := objects.RetryOnConflict(func() error {
+	err := convert.RetryOnConflict(func() error {
 		var costJob v1alpha1.CostJob
 		if err := c.Get(ctx, job, &costJob); err != nil {
 			return err

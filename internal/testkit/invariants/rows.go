@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/provider-finops/provider-finops/internal/jobs/audit"
+	"github.com/provider-finops/provider-finops/internal/audit"
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 

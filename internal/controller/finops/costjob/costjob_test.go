@@ -25,7 +25,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/controller/frame"
+	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
@@ -66,7 +66,7 @@ func newBench(t *testing.T) *bench {
 	c := apitest.Client(t)
 
 	return &bench{c: c, ns: apitest.Namespace(t, c), writes: writes, make: func(s Settings) reconcile.Reconciler {
-		return newReconciler(mgr, frame.Options{
+		return newReconciler(mgr, reconciler.Options{
 			Logger: logging.NewNopLogger(), Clock: clock.RealClock{}, Poll: time.Minute, MaxConcurrentReconciles: 1, Limiter: ratelimiter.NewGlobal(1000),
 		}, s)
 	}}
@@ -472,7 +472,7 @@ func TestPaused(t *testing.T) {
 func TestController(t *testing.T) {
 	apitest.ControllerManager(t, apitest.GarbageCollector)
 	mgr, _ := apitest.Manager(t)
-	o := frame.Options{Logger: logging.NewNopLogger(), Clock: clock.RealClock{}, Poll: time.Hour, MaxConcurrentReconciles: 2, Limiter: ratelimiter.NewGlobal(1000)}
+	o := reconciler.Options{Logger: logging.NewNopLogger(), Clock: clock.RealClock{}, Poll: time.Hour, MaxConcurrentReconciles: 2, Limiter: ratelimiter.NewGlobal(1000)}
 	if err := Setup(mgr, o, settings()); err != nil {
 		t.Fatal(err)
 	}

@@ -23,8 +23,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/controller/frame"
-	"github.com/provider-finops/provider-finops/internal/objects"
+	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
+	"github.com/provider-finops/provider-finops/internal/convert"
 )
 
 // connector makes the external client of one reconcile.
@@ -126,12 +126,12 @@ func (e *external) applyCronJob(ctx context.Context) error {
 	if e.next.cronJob == nil {
 		c := e.next.wanted.DeepCopy()
 		meta.AddAnnotations(c, map[string]string{annotationApplied: applied(1, e.next.hash)})
-		return errors.Wrapf(e.client.Create(ctx, c, client.FieldOwner(frame.FieldManager)),
+		return errors.Wrapf(e.client.Create(ctx, c, client.FieldOwner(reconciler.FieldManager)),
 			"cannot create CronJob %q", client.ObjectKeyFromObject(c).String())
 	}
 
 	c := e.next.cronJob.DeepCopy()
-	err := objects.RetryOnConflict(func() error {
+	err := convert.RetryOnConflict(func() error {
 		if e.next.fits(c) {
 			return nil
 		}
@@ -163,7 +163,7 @@ func (e *external) overwrite(ctx context.Context, current *batchv1.CronJob) erro
 		func() int64 { return current.Generation },
 	} {
 		meta.AddAnnotations(current, map[string]string{annotationApplied: applied(generation(), e.next.hash)})
-		if err := e.client.Update(ctx, current, client.FieldOwner(frame.FieldManager)); err != nil {
+		if err := e.client.Update(ctx, current, client.FieldOwner(reconciler.FieldManager)); err != nil {
 			return err
 		}
 		if current.Annotations[annotationApplied] == applied(current.Generation, e.next.hash) {
@@ -186,7 +186,7 @@ func (e *external) showSchedule(ctx context.Context, j *v1alpha1.CostJob) error 
 	} else {
 		meta.AddAnnotations(noted, map[string]string{v1alpha1.AnnotationEffectiveSchedule: e.next.effective})
 	}
-	if err := e.client.Patch(ctx, noted, client.MergeFrom(j), client.FieldOwner(frame.FieldManager)); err != nil {
+	if err := e.client.Patch(ctx, noted, client.MergeFrom(j), client.FieldOwner(reconciler.FieldManager)); err != nil {
 		return errors.Wrap(err, "cannot note the schedule on the CostJob")
 	}
 	j.SetAnnotations(noted.GetAnnotations())

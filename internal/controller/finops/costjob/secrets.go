@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/controller/frame"
+	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 )
 
 // A credential is a variable that the pods read from a Secret. Each has its own
@@ -91,7 +91,7 @@ func needsUpdate(current, wanted *corev1.Secret, j *v1alpha1.CostJob, ownsCronJo
 }
 
 func (e *external) applySecret(ctx context.Context, s *corev1.Secret) error {
-	key, owner := client.ObjectKeyFromObject(s).String(), client.FieldOwner(frame.FieldManager)
+	key, owner := client.ObjectKeyFromObject(s).String(), client.FieldOwner(reconciler.FieldManager)
 	if s.ResourceVersion == "" {
 		return errors.Wrapf(e.client.Create(ctx, s, owner), "cannot create Secret %q", key)
 	}

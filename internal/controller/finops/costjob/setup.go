@@ -12,14 +12,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/controller/frame"
+	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 )
 
 // Name of the controller.
 const Name = "costjob-controller"
 
 // Setup adds the controller of CostJobs to the manager.
-func Setup(mgr ctrl.Manager, o frame.Options, s Settings) error {
+func Setup(mgr ctrl.Manager, o reconciler.Options, s Settings) error {
 	err := metrics.Registry.Register(collector{reader: mgr.GetClient()})
 	var again prometheus.AlreadyRegisteredError // By another manager of this process; one tells enough.
 	if err != nil && !errors.As(err, &again) {
@@ -34,14 +34,14 @@ func Setup(mgr ctrl.Manager, o frame.Options, s Settings) error {
 		Complete(newReconciler(mgr, o, s))
 }
 
-func newReconciler(mgr ctrl.Manager, o frame.Options, s Settings) reconcile.Reconciler {
-	kind := frame.Kind{Name: Name, GVK: v1alpha1.CostJobGroupVersionKind}
+func newReconciler(mgr ctrl.Manager, o reconciler.Options, s Settings) reconcile.Reconciler {
+	kind := reconciler.Kind{Name: Name, GVK: v1alpha1.CostJobGroupVersionKind}
 
-	return frame.NewReconciler[*v1alpha1.CostJob](mgr, o, kind, frame.NewStatuses(mgr.GetClient()), &connector{
+	return reconciler.NewReconciler[*v1alpha1.CostJob](mgr, o, kind, reconciler.NewStatuses(mgr.GetClient()), &connector{
 		client:   mgr.GetClient(),
 		live:     mgr.GetAPIReader(),
 		settings: s,
-		record:   frame.Recorder(mgr, Name),
+		record:   reconciler.Recorder(mgr, Name),
 		clock:    o.Clock,
 	})
 }

@@ -25,8 +25,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/controller/frame"
 	"github.com/provider-finops/provider-finops/internal/controller/opencost"
+	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
@@ -59,7 +59,7 @@ func newBench(t *testing.T, bundled bool, spec v1alpha1.FinOpsProviderSpec) *ben
 		clock:    clocktesting.NewFakePassiveClock(start),
 	}
 	log := funcr.New(func(prefix, args string) { b.log = append(b.log, prefix+" "+args) }, funcr.Options{Verbosity: 10})
-	b.r = newReconciler(mgr, frame.Options{
+	b.r = newReconciler(mgr, reconciler.Options{
 		Logger: logging.NewLogrLogger(log), Clock: b.clock, Poll: time.Hour, MaxConcurrentReconciles: 1, Limiter: ratelimiter.NewGlobal(1000),
 	}, b.opencost, bundled)
 

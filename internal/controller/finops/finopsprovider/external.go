@@ -27,8 +27,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/controller/frame"
 	"github.com/provider-finops/provider-finops/internal/controller/opencost"
+	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/finops/cloud"
 )
 
@@ -40,7 +40,7 @@ type connector struct {
 	opencost opencost.Installation
 	bundled  bool // The multi-tenant operator runs OpenCost.
 	clock    clock.PassiveClock
-	again    *frame.Again
+	again    *reconciler.Again
 	log      logging.Logger
 }
 
@@ -203,7 +203,7 @@ func (e *external) Disconnect(context.Context) error { return nil }
 func (e *external) patch(ctx context.Context, u, before *unstructured.Unstructured) error {
 	patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
 
-	return errors.Wrapf(e.client.Patch(ctx, u, patch, client.FieldOwner(frame.FieldManager)),
+	return errors.Wrapf(e.client.Patch(ctx, u, patch, client.FieldOwner(reconciler.FieldManager)),
 		"cannot configure OpenCost resource %q", client.ObjectKeyFromObject(u).String())
 }
 

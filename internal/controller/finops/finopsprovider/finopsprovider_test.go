@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
-	"github.com/provider-finops/provider-finops/internal/controller/frame"
+	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
@@ -120,7 +120,7 @@ func TestBundled(t *testing.T) {
 func TestController(t *testing.T) {
 	b := newBench(t, false, onPremises())
 	mgr, _ := apitest.Manager(t)
-	o := frame.Options{Logger: logging.NewNopLogger(), Clock: b.clock, Poll: time.Hour, MaxConcurrentReconciles: 1, Limiter: ratelimiter.NewGlobal(1000)}
+	o := reconciler.Options{Logger: logging.NewNopLogger(), Clock: b.clock, Poll: time.Hour, MaxConcurrentReconciles: 1, Limiter: ratelimiter.NewGlobal(1000)}
 	if err := Setup(mgr, o, b.opencost, false); err != nil {
 		t.Fatal(err)
 	}

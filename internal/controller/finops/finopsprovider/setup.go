@@ -7,8 +7,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/controller/frame"
 	"github.com/provider-finops/provider-finops/internal/controller/opencost"
+	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 )
 
 // Name of the controller.
@@ -16,7 +16,7 @@ const Name = "finopsprovider-controller"
 
 // Setup adds the controller of the FinOpsProvider to the manager. Bundled says
 // that the multi-tenant operator runs OpenCost (MTO_ENABLED).
-func Setup(mgr ctrl.Manager, o frame.Options, i opencost.Installation, bundled bool) error {
+func Setup(mgr ctrl.Manager, o reconciler.Options, i opencost.Installation, bundled bool) error {
 	return ctrl.NewControllerManagedBy(mgr).
 		Named(Name).
 		WithOptions(o.ForControllerRuntime()).
@@ -24,11 +24,11 @@ func Setup(mgr ctrl.Manager, o frame.Options, i opencost.Installation, bundled b
 		Complete(newReconciler(mgr, o, i, bundled))
 }
 
-func newReconciler(mgr ctrl.Manager, o frame.Options, i opencost.Installation, bundled bool) reconcile.Reconciler {
-	again := &frame.Again{}
-	kind := frame.Kind{Name: Name, GVK: v1alpha1.FinOpsProviderGroupVersionKind, Again: again}
+func newReconciler(mgr ctrl.Manager, o reconciler.Options, i opencost.Installation, bundled bool) reconcile.Reconciler {
+	again := &reconciler.Again{}
+	kind := reconciler.Kind{Name: Name, GVK: v1alpha1.FinOpsProviderGroupVersionKind, Again: again}
 
-	return frame.NewReconciler[*v1alpha1.FinOpsProvider](mgr, o, kind, frame.NewStatuses(mgr.GetClient()), &connector{
+	return reconciler.NewReconciler[*v1alpha1.FinOpsProvider](mgr, o, kind, reconciler.NewStatuses(mgr.GetClient()), &connector{
 		client:   mgr.GetClient(),
 		live:     mgr.GetAPIReader(),
 		mapper:   mgr.GetRESTMapper(),

@@ -20,8 +20,8 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/warnings"
-	"github.com/provider-finops/provider-finops/internal/controller/frame"
 	"github.com/provider-finops/provider-finops/internal/controller/mirror"
+	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/finops/offer"
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
@@ -31,7 +31,7 @@ type connector struct {
 	cache    client.Reader // Reads from the cache.
 	live     client.Reader // Reads from the server.
 	guard    offer.Guard
-	statuses *frame.Statuses
+	statuses *reconciler.Statuses
 	mirror   *mirror.Mirror // Nil without a database.
 	clock    clock.PassiveClock
 	record   event.Recorder

@@ -10,11 +10,11 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/index"
+	"github.com/provider-finops/provider-finops/internal/convert"
 	"github.com/provider-finops/provider-finops/internal/finops/money"
 	"github.com/provider-finops/provider-finops/internal/finops/offer"
 	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
-	"github.com/provider-finops/provider-finops/internal/objects"
 )
 
 // pageSize bounds one answer of the API server.
@@ -100,7 +100,7 @@ func books(ctx context.Context, from client.Reader) ([]pricing.Book, error) {
 	}
 	all := make([]pricing.Book, 0, len(list.Items))
 	for i := range list.Items {
-		all = append(all, objects.Book(&list.Items[i]))
+		all = append(all, convert.Book(&list.Items[i]))
 	}
 	return all, nil
 }

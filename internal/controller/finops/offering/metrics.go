@@ -1,8 +1,8 @@
 package offering
 
 import (
-	"github.com/provider-finops/provider-finops/internal/controller/finops/mirrored"
+	"github.com/provider-finops/provider-finops/internal/controller/mirror"
 )
 
 // mirrorErrors counts versions that could not be stored.
-var mirrorErrors = mirrored.Errors.WithLabelValues("Offering")
+var mirrorErrors = mirror.Errors.WithLabelValues("Offering")

@@ -26,8 +26,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/index"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/offering"
-	"github.com/provider-finops/provider-finops/internal/controller/frame"
 	"github.com/provider-finops/provider-finops/internal/controller/mirror"
+	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
@@ -68,7 +68,7 @@ func start(t *testing.T) *rig {
 	}
 	t.Cleanup(pool.Close)
 	clk := clocktesting.NewFakePassiveClock(noon)
-	o := frame.Options{
+	o := reconciler.Options{
 		Logger: logging.NewNopLogger(), Clock: clk, Poll: 200 * time.Millisecond, MaxConcurrentReconciles: 4, Limiter: ratelimiter.NewGlobal(1000),
 	}
 	if err := offering.Setup(mgr, o, mirror.New(source{pool}, "default", clk), offering.Settings{}); err != nil {

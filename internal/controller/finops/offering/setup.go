@@ -16,8 +16,8 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/index"
-	"github.com/provider-finops/provider-finops/internal/controller/frame"
 	"github.com/provider-finops/provider-finops/internal/controller/mirror"
+	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/finops/offer"
 )
 
@@ -37,7 +37,7 @@ type Settings struct {
 
 // Setup adds the controller of Offerings to the manager, and the index of
 // Offerings. The index of Subscriptions is added by theirs. A nil mirror is none.
-func Setup(mgr ctrl.Manager, o frame.Options, m *mirror.Mirror, s Settings) error {
+func Setup(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, s Settings) error {
 	if err := index.AddOfferings(context.Background(), index.Cluster(mgr.GetCache())); err != nil {
 		return err
 	}
@@ -54,23 +54,23 @@ func Setup(mgr ctrl.Manager, o frame.Options, m *mirror.Mirror, s Settings) erro
 		Complete(newReconciler(mgr, o, m, s))
 }
 
-func newReconciler(mgr ctrl.Manager, o frame.Options, m *mirror.Mirror, s Settings) reconcile.Reconciler {
-	statuses := frame.NewStatuses(mgr.GetClient())
-	kind := frame.Kind{
+func newReconciler(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, s Settings) reconcile.Reconciler {
+	statuses := reconciler.NewStatuses(mgr.GetClient())
+	kind := reconciler.Kind{
 		Name:      Name,
 		GVK:       v1alpha1.OfferingGroupVersionKind,
 		Finalizer: v1alpha1.OfferingFinalizer,
 		Poll:      poll,
 	}
 
-	return frame.NewReconciler[*v1alpha1.Offering](mgr, o, kind, statuses, &connector{
+	return reconciler.NewReconciler[*v1alpha1.Offering](mgr, o, kind, statuses, &connector{
 		cache:    mgr.GetClient(),
 		live:     mgr.GetAPIReader(),
 		statuses: statuses,
 		mirror:   m,
 		guard:    s.Guard,
 		clock:    o.Clock,
-		record:   frame.Recorder(mgr, Name),
+		record:   reconciler.Recorder(mgr, Name),
 	})
 }
 

@@ -21,8 +21,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/controller/frame"
 	"github.com/provider-finops/provider-finops/internal/controller/opencost"
+	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
@@ -80,8 +80,8 @@ func newBench(t *testing.T) *bench {
 	return b
 }
 
-func options(c clock.PassiveClock) frame.Options {
-	return frame.Options{
+func options(c clock.PassiveClock) reconciler.Options {
+	return reconciler.Options{
 		Logger: logging.NewNopLogger(), Clock: c, Poll: time.Hour,
 		MaxConcurrentReconciles: 4, Limiter: ratelimiter.NewGlobal(1000),
 	}

@@ -4,10 +4,10 @@ import (
 	"sync/atomic"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/convert"
 	"github.com/provider-finops/provider-finops/internal/finops/money"
 	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 	"github.com/provider-finops/provider-finops/internal/finops/warning"
-	"github.com/provider-finops/provider-finops/internal/objects"
 )
 
 // priceTracker detects changes of the active prices. The copy in memory survives
@@ -29,7 +29,7 @@ func (t *priceTracker) observe(b *v1alpha1.PriceBook) {
 	if observed == nil {
 		observed = &v1alpha1.ObservedPrices{}
 	}
-	now := warning.PricesOf(objects.Book(b))
+	now := warning.PricesOf(convert.Book(b))
 	observed.Currency = now.Currency
 	if now.Rates != nil {
 		observed.RateMicros = make(map[string]int64, len(now.Rates))

@@ -26,18 +26,18 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/warnings"
-	"github.com/provider-finops/provider-finops/internal/controller/frame"
+	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 )
 
 // connector makes the external client of one reconcile.
 type connector struct {
 	client   client.Client // Writes; reads from the cache.
 	live     client.Reader // Reads from the server.
-	statuses *frame.Statuses
+	statuses *reconciler.Statuses
 	settings Settings
 	clock    clock.PassiveClock
 	record   event.Recorder
-	again    *frame.Again
+	again    *reconciler.Again
 	prices   priceTracker
 
 	// wake makes a book reconcile now.

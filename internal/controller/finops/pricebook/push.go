@@ -16,10 +16,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/controller/frame"
 	"github.com/provider-finops/provider-finops/internal/controller/opencost"
+	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
+	"github.com/provider-finops/provider-finops/internal/convert"
 	"github.com/provider-finops/provider-finops/internal/finops/pricing"
-	"github.com/provider-finops/provider-finops/internal/objects"
 )
 
 const (
@@ -49,7 +49,7 @@ func (e *external) compare(ctx context.Context, b *v1alpha1.PriceBook) (push, er
 		return push{}, err
 	}
 
-	p := push{document: pricing.Document(b.Name, *objects.Book(b).Rates), stored: cm}
+	p := push{document: pricing.Document(b.Name, *convert.Book(b).Rates), stored: cm}
 	p.write = cm == nil || !pricing.SameDocument(cm.Data[documentKey], p.document)
 	if cm != nil {
 		_, p.restart = cm.Annotations[opencost.AnnotationRestartPending]
@@ -118,11 +118,11 @@ func told(b *v1alpha1.PriceBook, err error) bool {
 func (e *external) note(ctx context.Context, cm *corev1.ConfigMap) error {
 	on := cm.Annotations[opencost.AnnotationRestartPending]
 
-	return objects.RetryOnConflict(func() error {
+	return convert.RetryOnConflict(func() error {
 		before := cm.DeepCopy()
 		meta.RemoveAnnotations(cm, opencost.AnnotationRestartPending)
 		patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
-		err := e.client.Patch(ctx, cm, patch, client.FieldOwner(frame.FieldManager))
+		err := e.client.Patch(ctx, cm, patch, client.FieldOwner(reconciler.FieldManager))
 		if !kerrors.IsConflict(err) {
 			return client.IgnoreNotFound(err)
 		}
@@ -154,7 +154,7 @@ func (e *external) store(ctx context.Context, p push) (*corev1.ConfigMap, error)
 			Data:       map[string]string{documentKey: text},
 		}
 
-		return cm, errors.Wrapf(e.client.Create(ctx, cm, client.FieldOwner(frame.FieldManager)),
+		return cm, errors.Wrapf(e.client.Create(ctx, cm, client.FieldOwner(reconciler.FieldManager)),
 			"cannot create the pricing document, ConfigMap %q", client.ObjectKeyFromObject(cm).String())
 	}
 
@@ -169,6 +169,6 @@ func (e *external) store(ctx context.Context, p push) (*corev1.ConfigMap, error)
 	// replaced since, must not come on top of a newer one.
 	patch := client.MergeFromWithOptions(p.stored, client.MergeFromWithOptimisticLock{})
 
-	return cm, errors.Wrapf(e.client.Patch(ctx, cm, patch, client.FieldOwner(frame.FieldManager)),
+	return cm, errors.Wrapf(e.client.Patch(ctx, cm, patch, client.FieldOwner(reconciler.FieldManager)),
 		"cannot write the pricing document, ConfigMap %q", client.ObjectKeyFromObject(cm).String())
 }

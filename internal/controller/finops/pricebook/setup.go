@@ -18,8 +18,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/controller/frame"
 	"github.com/provider-finops/provider-finops/internal/controller/opencost"
+	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 )
 
 // Name of the controller.
@@ -36,7 +36,7 @@ type Settings struct {
 }
 
 // Setup adds the controller of PriceBooks to the manager.
-func Setup(mgr ctrl.Manager, o frame.Options, s Settings) error {
+func Setup(mgr ctrl.Manager, o reconciler.Options, s Settings) error {
 	err := metrics.Registry.Register(collector{reader: mgr.GetClient()})
 	var again prometheus.AlreadyRegisteredError // By another manager of this process; one tells enough.
 	if err != nil && !errors.As(err, &again) {
@@ -70,18 +70,18 @@ func Setup(mgr ctrl.Manager, o frame.Options, s Settings) error {
 		}))
 }
 
-func newReconciler(mgr ctrl.Manager, o frame.Options, s Settings, wake func(context.Context, *v1alpha1.PriceBook)) reconcile.Reconciler {
-	statuses := frame.NewStatuses(mgr.GetClient())
-	again := &frame.Again{}
-	kind := frame.Kind{Name: Name, GVK: v1alpha1.PriceBookGroupVersionKind, Again: again}
+func newReconciler(mgr ctrl.Manager, o reconciler.Options, s Settings, wake func(context.Context, *v1alpha1.PriceBook)) reconcile.Reconciler {
+	statuses := reconciler.NewStatuses(mgr.GetClient())
+	again := &reconciler.Again{}
+	kind := reconciler.Kind{Name: Name, GVK: v1alpha1.PriceBookGroupVersionKind, Again: again}
 
-	return frame.NewReconciler[*v1alpha1.PriceBook](mgr, o, kind, statuses, &connector{
+	return reconciler.NewReconciler[*v1alpha1.PriceBook](mgr, o, kind, statuses, &connector{
 		client:   mgr.GetClient(),
 		live:     mgr.GetAPIReader(),
 		statuses: statuses,
 		settings: s,
 		clock:    o.Clock,
-		record:   frame.Recorder(mgr, Name),
+		record:   reconciler.Recorder(mgr, Name),
 		again:    again,
 		wake:     wake,
 	})

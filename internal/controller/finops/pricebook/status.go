@@ -9,10 +9,10 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/warnings"
+	"github.com/provider-finops/provider-finops/internal/convert"
 	"github.com/provider-finops/provider-finops/internal/finops/election"
 	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 	"github.com/provider-finops/provider-finops/internal/finops/warning"
-	"github.com/provider-finops/provider-finops/internal/objects"
 )
 
 const (
@@ -29,7 +29,7 @@ const (
 // same.
 func (e *external) validate(b *v1alpha1.PriceBook) bool {
 	b.Status.ObservedGeneration = b.Generation
-	book := objects.Book(b)
+	book := convert.Book(b)
 	warnings.Record(e.record, b, warnings.SetCondition(&b.Status.Conditions, b.Generation, warning.Rates(book)))
 	note, err := book.Validate()
 	if err != nil {

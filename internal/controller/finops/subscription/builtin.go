@@ -18,7 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/controller/frame"
+	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/finops/charge"
 	"github.com/provider-finops/provider-finops/internal/finops/gate"
 	"github.com/provider-finops/provider-finops/internal/finops/hour"
@@ -74,7 +74,7 @@ type attempt struct {
 }
 
 // newBuiltin returns what settles by itself, nil if it is not to.
-func newBuiltin(mgr ctrl.Manager, o frame.Options, s Settings) (*builtin, error) {
+func newBuiltin(mgr ctrl.Manager, o reconciler.Options, s Settings) (*builtin, error) {
 	if s.Settler == nil || s.BuiltinReleaseAfter <= 0 {
 		return nil, nil //nolint:nilnil // A nil builtin is one that is switched off.
 	}

@@ -22,8 +22,8 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/index"
-	"github.com/provider-finops/provider-finops/internal/controller/frame"
 	"github.com/provider-finops/provider-finops/internal/controller/mirror"
+	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
@@ -209,7 +209,7 @@ func TestConfirmedByTheServer(t *testing.T) {
 				replaced: newReplaced(),
 				evidence: newEvidence(server),
 				targets:  targets{watches: &targetWatches{}},
-				statuses: frame.NewStatuses(cached),
+				statuses: reconciler.NewStatuses(cached),
 				clock:    clocktesting.NewFakePassiveClock(noon.Time),
 				record:   event.NewNopRecorder(),
 				said:     newOnce(),
@@ -254,7 +254,7 @@ func TestConflict(t *testing.T) {
 		live:     view{Reader: c, live: true},
 		removed:  &removed{tombstones: (*mirror.Mirror)(nil).Tombstones},
 		replaced: newReplaced(),
-		statuses: frame.NewStatuses(c),
+		statuses: reconciler.NewStatuses(c),
 		targets:  targets{watches: &targetWatches{}},
 		clock:    clocktesting.NewFakePassiveClock(noon.Time),
 		record:   counting{&said},
@@ -302,7 +302,7 @@ func TestTheHourPassesMeanwhile(t *testing.T) {
 		live:     view{Reader: store(t, slow, there...), live: true},
 		removed:  &removed{tombstones: (*mirror.Mirror)(nil).Tombstones},
 		replaced: newReplaced(),
-		statuses: frame.NewStatuses(cached),
+		statuses: reconciler.NewStatuses(cached),
 		targets:  targets{watches: &targetWatches{}},
 		clock:    clk,
 		record:   event.NewNopRecorder(),

@@ -29,8 +29,8 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
-	"github.com/provider-finops/provider-finops/internal/controller/frame"
 	"github.com/provider-finops/provider-finops/internal/controller/mirror"
+	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/finops/gate"
 )
 
@@ -44,7 +44,7 @@ type connector struct {
 	evidence *evidence
 	terms    *recordedTerms
 	rules    gate.Rules
-	statuses *frame.Statuses
+	statuses *reconciler.Statuses
 	mirror   *mirror.Mirror // Nil without a database.
 	clock    clock.PassiveClock
 	record   event.Recorder

@@ -7,10 +7,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/convert"
 	"github.com/provider-finops/provider-finops/internal/finops/family"
 	"github.com/provider-finops/provider-finops/internal/finops/gate"
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
-	"github.com/provider-finops/provider-finops/internal/objects"
 )
 
 // gather reads everything that decides about a Subscription, and then the clock:
@@ -79,8 +79,8 @@ func self(s *v1alpha1.Subscription) gate.Subscription {
 	if at := s.Status.DeactivatedAt; at != nil {
 		g.DeactivatedAt = &at.Time
 	}
-	g.ChargedTo = objects.ChargedTo(s)
-	g.SoldAt = objects.SoldAt(s)
+	g.ChargedTo = convert.ChargedTo(s)
+	g.SoldAt = convert.SoldAt(s)
 	return g
 }
 
@@ -134,7 +134,7 @@ func noCollector(ctx context.Context, from client.Reader) bool {
 		return false
 	}
 	for i := range jobs.Items {
-		if objects.CollectsCharges(&jobs.Items[i]) {
+		if convert.CollectsCharges(&jobs.Items[i]) {
 			return false
 		}
 	}

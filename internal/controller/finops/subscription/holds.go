@@ -7,11 +7,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/convert"
 	"github.com/provider-finops/provider-finops/internal/finops/charge"
 	"github.com/provider-finops/provider-finops/internal/finops/hour"
 	"github.com/provider-finops/provider-finops/internal/finops/money"
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
-	"github.com/provider-finops/provider-finops/internal/objects"
 )
 
 // What holds a deleted Subscription: the gates of the charge collector, as it
@@ -41,7 +41,7 @@ func newHolds(ctx context.Context, from *counted) holds {
 	var last v1alpha1.ExecutionRecord
 	for i := range jobs.Items {
 		j := &jobs.Items[i]
-		if !objects.CollectsCharges(j) {
+		if !convert.CollectsCharges(j) {
 			continue
 		}
 		h.noCollector = false

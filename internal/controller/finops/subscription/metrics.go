@@ -15,11 +15,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/controller/finops/mirrored"
+	"github.com/provider-finops/provider-finops/internal/controller/mirror"
 )
 
 // mirrorErrors counts versions that could not be stored.
-var mirrorErrors = mirrored.Errors.WithLabelValues("Subscription")
+var mirrorErrors = mirror.Errors.WithLabelValues("Subscription")
 
 // states counts Subscriptions as often as somebody asks for metrics. None of
 // its labels names one: there may be very many, and what they cost is not for

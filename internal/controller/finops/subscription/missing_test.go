@@ -10,18 +10,18 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/provider-finops/provider-finops/internal/jobs/charge"
+	"github.com/provider-finops/provider-finops/internal/jobs/chargerun"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
 func (s *settling) SettleMissing(ctx context.Context) error {
 	env := map[string]string{"POSTGRES_CONNECTION_STRING": s.dsn, "VANISHED_GRACE_PERIOD": "1h"}
-	settings, err := charge.FromEnvironment(func(name string) string { return env[name] })
+	settings, err := chargerun.FromEnvironment(func(name string) string { return env[name] })
 	if err != nil {
 		return err
 	}
-	return charge.SettleMissing(ctx, settings, charge.Dependencies{Client: s.api, Clock: s.clock(), Log: logr.Discard()})
+	return chargerun.SettleMissing(ctx, settings, chargerun.Dependencies{Client: s.api, Clock: s.clock(), Log: logr.Discard()})
 }
 
 func TestBuiltinSettlesPausedAndRemoved(t *testing.T) {

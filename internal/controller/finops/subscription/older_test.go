@@ -15,7 +15,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/subscription"
-	"github.com/provider-finops/provider-finops/internal/controller/legacy"
+	"github.com/provider-finops/provider-finops/internal/legacyref"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
@@ -76,9 +76,9 @@ func TestOlderReferences(t *testing.T) {
 // namespaces. What is stored of the objects stays.
 func TestLegacyReferences(t *testing.T) {
 	mgr, writes := apitest.Manager(t, func(o *ctrl.Options) {
-		o.Cache.DefaultTransform = legacy.Transform(cache.TransformStripManagedFields())
+		o.Cache.DefaultTransform = legacyref.Transform(cache.TransformStripManagedFields())
 	})
-	r := startOn(t, legacy.Manager(mgr), writes, subscription.Settings{})
+	r := startOn(t, legacyref.Manager(mgr), writes, subscription.Settings{})
 	root, node, part := older(r)
 	for _, s := range []*v1alpha1.Subscription{root, node, part} {
 		r.becomes(s, billed)

@@ -16,8 +16,8 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/controller/mirror"
+	"github.com/provider-finops/provider-finops/internal/convert"
 	"github.com/provider-finops/provider-finops/internal/finops/gate"
-	"github.com/provider-finops/provider-finops/internal/objects"
 )
 
 const (
@@ -88,7 +88,7 @@ func (e *external) restoring(s *v1alpha1.Subscription) bool {
 	if e.adoptErr == nil || objectAge(s) >= gate.RestoreGracePeriod {
 		return false
 	}
-	activeSince := objects.SoldAt(s)
+	activeSince := convert.SoldAt(s)
 	statusPredatesObject := !activeSince.IsZero() && activeSince.Before(s.CreationTimestamp.Time)
 	ready := kmeta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeReady)
 	return restoredByVelero(s) || statusPredatesObject || ready != nil && ready.Reason == v1alpha1.ReasonRestoreIncomplete

@@ -25,8 +25,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/offering"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/subscription"
-	"github.com/provider-finops/provider-finops/internal/controller/frame"
 	"github.com/provider-finops/provider-finops/internal/controller/mirror"
+	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/finops/collection"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 	"github.com/provider-finops/provider-finops/internal/testkit/invariants"
@@ -107,7 +107,7 @@ func startBeside(t *testing.T, mgr ctrl.Manager, writes *apitest.Writes, setting
 	if err := mgr.Add(m); err != nil { // It notices when the database is back.
 		t.Fatal(err)
 	}
-	o := frame.Options{
+	o := reconciler.Options{
 		Logger: logging.NewNopLogger(), Clock: r.clock, Poll: 200 * time.Millisecond, MaxConcurrentReconciles: 4, Limiter: ratelimiter.NewGlobal(1000),
 	}
 	if err := offering.Setup(mgr, o, m, offering.Settings{}); err != nil {

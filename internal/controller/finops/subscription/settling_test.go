@@ -17,7 +17,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/subscription"
 	finops "github.com/provider-finops/provider-finops/internal/finops/charge"
-	"github.com/provider-finops/provider-finops/internal/jobs/charge"
+	"github.com/provider-finops/provider-finops/internal/jobs/chargerun"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
@@ -43,11 +43,11 @@ func (s *settling) Settle(ctx context.Context, key types.NamespacedName, uid typ
 	if fail != nil || hold != (finops.Hold{}) {
 		return hold, fail
 	}
-	settings, err := charge.FromEnvironment(func(name string) string { return map[string]string{"POSTGRES_CONNECTION_STRING": s.dsn}[name] })
+	settings, err := chargerun.FromEnvironment(func(name string) string { return map[string]string{"POSTGRES_CONNECTION_STRING": s.dsn}[name] })
 	if err != nil {
 		return finops.Hold{}, err
 	}
-	return charge.Release(ctx, settings, charge.Dependencies{Client: s.api, Clock: now, Log: logr.Discard()}, charge.One{Key: key, UID: uid})
+	return chargerun.Release(ctx, settings, chargerun.Dependencies{Client: s.api, Clock: now, Log: logr.Discard()}, chargerun.One{Key: key, UID: uid})
 }
 
 // does makes it hold everybody, or fail, or settle.

@@ -15,8 +15,8 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/index"
-	"github.com/provider-finops/provider-finops/internal/controller/frame"
 	"github.com/provider-finops/provider-finops/internal/controller/mirror"
+	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/finops/gate"
 )
 
@@ -35,7 +35,7 @@ var namespaceKind = corev1.SchemeGroupVersion.WithKind("Namespace")
 
 // Setup adds the controller of Subscriptions to the manager, and the indexes of
 // Subscriptions. A nil mirror is none.
-func Setup(mgr ctrl.Manager, o frame.Options, m *mirror.Mirror, s Settings) error {
+func Setup(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, s Settings) error {
 	if err := index.AddSubscriptions(context.Background(), index.Cluster(mgr.GetCache())); err != nil {
 		return err
 	}
@@ -48,7 +48,7 @@ func Setup(mgr ctrl.Manager, o frame.Options, m *mirror.Mirror, s Settings) erro
 		return errors.Wrap(err, "cannot add what settles Subscriptions")
 	}
 	f := fanout{cache: mgr.GetClient(), evidence: newEvidence(mgr.GetAPIReader()), replaced: newReplaced(), targets: watches}
-	f.checker = &specChecker{cache: mgr.GetClient(), mirror: m, record: frame.Recorder(mgr, Name)}
+	f.checker = &specChecker{cache: mgr.GetClient(), mirror: m, record: reconciler.Recorder(mgr, Name)}
 	f.removed = &removed{tombstones: m.Tombstones, living: f.hasChildren, forget: m.ForgetSubscription}
 	subscriptions, err := subscriptionsIn(mgr.GetCache())
 	if err != nil {
@@ -76,9 +76,9 @@ func Setup(mgr ctrl.Manager, o frame.Options, m *mirror.Mirror, s Settings) erro
 		Complete(awaitRestoredStatus(mgr.GetClient(), newReconciler(mgr, o, m, f, s, settling)))
 }
 
-func newReconciler(mgr ctrl.Manager, o frame.Options, m *mirror.Mirror, f fanout, s Settings, settling *builtin) reconcile.Reconciler {
-	statuses := frame.NewStatuses(mgr.GetClient())
-	kind := frame.Kind{
+func newReconciler(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, f fanout, s Settings, settling *builtin) reconcile.Reconciler {
+	statuses := reconciler.NewStatuses(mgr.GetClient())
+	kind := reconciler.Kind{
 		Name:      Name,
 		GVK:       v1alpha1.SubscriptionGroupVersionKind,
 		Finalizer: v1alpha1.SubscriptionFinalizer,
@@ -87,7 +87,7 @@ func newReconciler(mgr ctrl.Manager, o frame.Options, m *mirror.Mirror, f fanout
 		Poll:    f.targets.poll,
 	}
 
-	return frame.NewReconciler[*v1alpha1.Subscription](mgr, o, kind, statuses, &connector{
+	return reconciler.NewReconciler[*v1alpha1.Subscription](mgr, o, kind, statuses, &connector{
 		cached:   view{Reader: mgr.GetClient()},
 		live:     view{Reader: newSharing(mgr.GetAPIReader()), live: true},
 		targets:  targets{live: mgr.GetAPIReader(), mapper: mgr.GetRESTMapper(), watches: f.targets},
@@ -99,7 +99,7 @@ func newReconciler(mgr ctrl.Manager, o frame.Options, m *mirror.Mirror, f fanout
 		statuses: statuses,
 		mirror:   m,
 		clock:    o.Clock,
-		record:   frame.Recorder(mgr, Name),
+		record:   reconciler.Recorder(mgr, Name),
 		said:     newOnce(),
 		checker:  f.checker,
 		builtin:  settling,

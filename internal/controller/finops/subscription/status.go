@@ -11,9 +11,9 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
-	"github.com/provider-finops/provider-finops/internal/controller/legacy"
 	"github.com/provider-finops/provider-finops/internal/controller/mirror"
 	"github.com/provider-finops/provider-finops/internal/finops/gate"
+	"github.com/provider-finops/provider-finops/internal/legacyref"
 )
 
 // messagePasses is said of a Subscription of which there is nothing else to
@@ -35,13 +35,13 @@ func report(s *v1alpha1.Subscription, d gate.Decision) {
 	r := reason(d.Reason)
 	switch d.Kind {
 	case gate.Held:
-		s.Report(v1alpha1.NotReady(r, legacy.Noted(d.Message, s))) // Active stays what it was, reason included (OPEN-SUB-17).
+		s.Report(v1alpha1.NotReady(r, legacyref.Noted(d.Message, s))) // Active stays what it was, reason included (OPEN-SUB-17).
 	case gate.Billed:
 		message := d.Message
 		if message == "" {
 			message = messagePasses
 		}
-		s.Report(v1alpha1.Ready(r, legacy.Noted(message, s)), v1alpha1.Active(r, message))
+		s.Report(v1alpha1.Ready(r, legacyref.Noted(message, s)), v1alpha1.Active(r, message))
 	case gate.Ended:
 		s.Report(ended(r), v1alpha1.Inactive(r, d.Message))
 	case gate.Resting:

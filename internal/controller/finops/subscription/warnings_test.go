@@ -18,8 +18,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/offering"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/subscription"
-	"github.com/provider-finops/provider-finops/internal/controller/frame"
 	"github.com/provider-finops/provider-finops/internal/controller/mirror"
+	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
@@ -40,7 +40,7 @@ func stoppedRig(t *testing.T) (*rig, func(*testing.T)) {
 		sub.Cleanup(func() { r.t = t })
 		mgr, _ := apitest.Manager(sub)
 		m := mirror.New(&source{pool: pool}, "default", r.clock)
-		o := frame.Options{Logger: logging.NewNopLogger(), Clock: r.clock, Poll: time.Hour, MaxConcurrentReconciles: 4, Limiter: ratelimiter.NewGlobal(1000)}
+		o := reconciler.Options{Logger: logging.NewNopLogger(), Clock: r.clock, Poll: time.Hour, MaxConcurrentReconciles: 4, Limiter: ratelimiter.NewGlobal(1000)}
 		if err := offering.Setup(mgr, o, m, offering.Settings{}); err != nil {
 			sub.Fatal(err)
 		}

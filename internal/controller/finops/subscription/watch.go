@@ -15,9 +15,9 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/index"
+	"github.com/provider-finops/provider-finops/internal/convert"
 	"github.com/provider-finops/provider-finops/internal/finops/family"
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
-	"github.com/provider-finops/provider-finops/internal/objects"
 )
 
 // A fanout finds the Subscriptions that an event can concern, and no others:
@@ -261,7 +261,7 @@ func offeringChanged() predicate.Predicate {
 func collectorChanged() predicate.Predicate {
 	collects := func(o client.Object) bool {
 		j, ok := o.(*v1alpha1.CostJob)
-		return ok && objects.CollectsCharges(j)
+		return ok && convert.CollectsCharges(j)
 	}
 	return predicate.Funcs{
 		CreateFunc: func(e event.CreateEvent) bool { return collects(e.Object) && !e.IsInInitialList },

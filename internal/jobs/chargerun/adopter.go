@@ -1,0 +1,73 @@
+package chargerun
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/finops/tick"
+)
+
+// An adopter links objects that were restored under a new uid to their original
+// records. The controller does the same, but a run may see the object first.
+type adopter struct {
+	pool      *pgxpool.Pool
+	clusterID string
+	now       time.Time
+
+	// unsettled are the records that were open before the objects were listed.
+	unsettled map[string]postgres.UnsettledRecord
+
+	candidates []postgres.RestoreCandidate
+}
+
+// consider notes an object as possibly restored, unless its own uid is billed.
+func (a *adopter) consider(o *v1alpha1.Subscription) {
+	if _, billed := a.unsettled[string(o.UID)]; billed {
+		return
+	}
+	life := lifeOf(o)
+	c := postgres.RestoreCandidate{
+		UID: string(o.UID), Namespace: o.Namespace, Name: o.Name,
+		OfferingNamespace: o.Spec.OfferingRef.Namespace, OfferingName: o.Spec.OfferingRef.Name,
+		ActivatedAt: life.ActivatedAt, DeactivatedAt: life.DeactivatedAt,
+	}
+	if p := o.Spec.Parent; p != nil {
+		c.ParentNamespace, c.ParentName = p.SubscriptionRef.Namespace, p.SubscriptionRef.Name
+	}
+	a.candidates = append(a.candidates, c)
+}
+
+// adopt makes the restored subjects continue their records.
+func (a *adopter) adopt(ctx context.Context, subjects []*subject) error {
+	records, err := postgres.AdoptSubscriptions(ctx, a.pool, a.clusterID, a.now, a.candidates)
+	if err != nil {
+		return err
+	}
+	for _, s := range subjects {
+		if record, restored := records[string(s.objectUID)]; restored {
+			s.continueRecord(record)
+		}
+	}
+	return nil
+}
+
+// continueRecord bills a restored object by the recorded times, which its status
+// lacks until the controller has copied them.
+func (s *subject) continueRecord(record postgres.LatestSubscription) {
+	if record.DeletedAt != nil {
+		// The charges are final. Without an activation the object is not billed,
+		// and is released as soon as it is deleted.
+		s.life = tick.Life{DeactivatedAt: cmp.Or(record.DeactivatedAt, record.DeletedAt).UTC()}
+		return
+	}
+	s.uid, s.recordedRoot = record.UID, record.CompatibilityRoot
+	s.life.ActivatedAt = record.ActivatedAt.UTC()
+	if record.DeactivatedAt != nil {
+		s.life.DeactivatedAt = record.DeactivatedAt.UTC()
+	}
+}

@@ -1,0 +1,126 @@
+package chargerun_test
+
+import (
+	"testing"
+	"time"
+
+	clocktesting "k8s.io/utils/clock/testing"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/jobs/chargerun"
+)
+
+// No controller runs here, so the charge run sees the restored object first.
+func TestAdoptionBillsEachHourOnce(t *testing.T) {
+	for name, activated := range map[string]string{
+		"WithStatus": "2026-04-01T09:20:00Z", "WithoutStatus": "", "ActivatedAgain": "2026-04-01T14:45:00Z",
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, original := hourlyStage(t)
+			s.subscription("twin", "hourly", "2026-04-01T09:20:00Z")
+			s.vanish("sub")
+			s.mustRun("2026-04-01T13:00:00Z")
+			restored := s.subscription("sub", "hourly", activated)
+
+			s.mustRun("2026-04-01T18:00:00Z")
+			s.wantSameAsTwin("sub")
+			s.wantMissing(postgres.MissingCounts{})
+			if costs := s.get("sub").Status.Costs; len(costs) != 3 || costs[1].Current != 80 {
+				t.Errorf("Costs of the day: want 80 micros, got %+v", costs)
+			}
+
+			s.remove("sub", "2026-04-01T18:30:00Z")
+			s.mustRun("2026-04-01T19:00:00Z")
+			s.wantFinalTotal(original, 100) // 10:20 to 19:20.
+			s.wantFinalTotal(restored, 0)
+			if !s.gone("sub") {
+				t.Error("The restored object was not released")
+			}
+			s.holds(nil, "2026-04-01T19:00:00Z")
+		})
+	}
+}
+
+func TestAdoptionOfReleasedRecordBillsNothing(t *testing.T) {
+	s, original := hourlyStage(t)
+	s.remove("sub", "2026-04-01T12:30:00Z")
+	s.mustRun("2026-04-01T13:00:00Z")
+	restored := s.subscription("sub", "hourly", "2026-04-01T09:20:00Z")
+	s.mustRun("2026-04-01T18:00:00Z")
+	s.remove("sub", "2026-04-01T18:30:00Z")
+	s.mustRun("2026-04-01T19:00:00Z")
+	s.wantFinalTotal(original, 40)
+	s.wantFinalTotal(restored, 0)
+	if !s.gone("sub") {
+		t.Error("The restored object was not released")
+	}
+}
+
+func TestAdoptionByBuiltinRelease(t *testing.T) {
+	s, original := hourlyStage(t)
+	s.vanish("sub")
+	restored := s.subscription("sub", "hourly", "2026-04-01T09:20:00Z")
+	s.remove("sub", "2026-04-01T13:30:00Z")
+	d := chargerun.Dependencies{Client: s.api, Clock: clocktesting.NewFakePassiveClock(at("2026-04-01T14:10:00Z")), Log: s.logger()}
+	hold, err := chargerun.Release(t.Context(), s.settings, d, chargerun.One{Key: client.ObjectKeyFromObject(restored), UID: restored.UID})
+	if err != nil || !s.gone("sub") {
+		t.Fatalf("Release: %v, %v", hold, err)
+	}
+	s.wantFinalTotal(original, 50)
+	s.wantFinalTotal(restored, 0)
+}
+
+func TestAdoptionExcludesSettlement(t *testing.T) {
+	s, original := hourlyStage(t)
+	s.settings.VanishedGracePeriod = 0
+	s.vanish("sub")
+	now := at("2026-04-01T13:00:00Z")
+	stale, err := postgres.MissingRecords(t.Context(), s.db.Pool, s.cluster, []string{string(original.UID)})
+	if err != nil || len(stale) != 1 {
+		t.Fatalf("MissingRecords: %v, %v", stale, err)
+	}
+
+	s.afterList(func() {
+		restored := s.subscription("sub", "hourly", "2026-04-01T09:20:00Z")
+		_, err := postgres.AdoptSubscriptions(t.Context(), s.db.Pool, s.cluster, now, []postgres.RestoreCandidate{{
+			UID: string(restored.UID), Namespace: s.namespace, Name: "sub", OfferingNamespace: s.namespace, OfferingName: "hourly",
+		}})
+		s.must(err)
+	})
+	s.mustRun("2026-04-01T13:00:00Z")
+	s.wantMissing(postgres.MissingCounts{})
+	if ended, err := postgres.DeactivateMissing(t.Context(), s.db.Pool, s.cluster, now, stale); err != nil || len(ended) != 0 {
+		t.Errorf("DeactivateMissing of a record read before its adoption: want no change, got %v, %v", ended, err)
+	}
+
+	s.mustRun("2026-04-01T15:00:00Z")
+	s.wantFinalTotal(original, 50)
+	s.holds(nil, "2026-04-01T15:00:00Z")
+
+	s.vanish("sub") // A restored object can vanish too.
+	s.mustRun("2026-04-01T18:00:00Z")
+	s.wantFinalTotal(original, 60)
+	s.wantMissing(postgres.MissingCounts{Settled: 1})
+}
+
+func TestSecondLossGetsFullGracePeriod(t *testing.T) {
+	s, _ := hourlyStage(t)
+	s.settings.VanishedGracePeriod = 2 * time.Hour
+	s.vanish("sub")
+	s.mustRun("2026-04-01T13:00:00Z")
+
+	// Only the controller sees the restored object.
+	restored := s.subscription("sub", "hourly", "2026-04-01T09:20:00Z")
+	_, err := postgres.AdoptSubscriptions(t.Context(), s.db.Pool, s.cluster, at("2026-04-01T14:00:00Z"), []postgres.RestoreCandidate{{
+		UID: string(restored.UID), Namespace: s.namespace, Name: "sub", OfferingNamespace: s.namespace, OfferingName: "hourly",
+	}})
+	s.must(err)
+	s.vanish("sub")
+
+	s.mustRun("2026-04-01T20:00:00Z")
+	s.mustRun("2026-04-01T21:00:00Z")
+	s.wantMissing(postgres.MissingCounts{Vanished: 1})
+	s.mustRun("2026-04-01T22:00:00Z")
+	s.wantMissing(postgres.MissingCounts{Settled: 1})
+}

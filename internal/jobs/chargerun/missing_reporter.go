@@ -1,0 +1,99 @@
+package chargerun
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/go-logr/logr"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/jobs/execution"
+)
+
+// Reasons of the events about Subscriptions that disappeared before their release.
+const (
+	reasonFinalizerRemoved    = "FinalizerRemoved"
+	reasonVanished            = "SubscriptionVanished"
+	reasonSettledFromDatabase = "SettledFromDatabase"
+	reasonSuperseded          = "SubscriptionSuperseded"
+)
+
+// A missingNotice is an event about a missing Subscription.
+type missingNotice struct {
+	about corev1.ObjectReference
+	event execution.Event
+}
+
+func detectedNotice(r *postgres.MissingRecord, graceEnd time.Time) missingNotice {
+	about := execution.Reference("Subscription", types.NamespacedName{Namespace: r.Namespace, Name: r.Name}, types.UID(r.ObjectUID))
+	if r.DeactivatedAt != nil {
+		return missingNotice{about, execution.Warning(reasonFinalizerRemoved, fmt.Sprintf(
+			"the object was removed before its release; it was deactivated at %s and will be settled from the database",
+			r.DeactivatedAt.UTC().Format(time.RFC3339)))}
+	}
+	return missingNotice{about, execution.Warning(reasonVanished, fmt.Sprintf(
+		"the object no longer exists and no deactivation is recorded; unless it is restored by %s, it will be settled as deactivated at %s, when it was last seen",
+		graceEnd.Format(time.RFC3339), r.LastSeenAt.UTC().Format(time.RFC3339)))}
+}
+
+func settledNotice(s *subject) missingNotice {
+	if s.superseded() {
+		return missingNotice{s.reference(), execution.Warning(reasonSuperseded, fmt.Sprintf(
+			"record %s was closed without its closing tick, because a restored copy is billed as record %s from %s; compare their charges",
+			s.uid, s.missing.SuccessorUID, s.missing.SuccessorActivatedAt.UTC().Format(time.RFC3339)))}
+	}
+	return missingNotice{s.reference(), execution.Normal(reasonSettledFromDatabase,
+		"all charges are final; the Subscription was deactivated at "+s.life.DeactivatedAt.Format(time.RFC3339))}
+}
+
+// A missingReporter emits the events about missing Subscriptions. Their namespace
+// may be gone too, so the CostJob gets a summary for each reason.
+type missingReporter struct {
+	events  execution.EventWriter
+	log     logr.Logger
+	costJob *corev1.ObjectReference // Nil if the run has none.
+}
+
+func (m missingReporter) report(ctx context.Context, notices []missingNotice) {
+	var examples []missingNotice
+	counts := map[string]int{}
+	for _, n := range notices {
+		reason := n.event.Reason
+		if counts[reason]++; counts[reason] == 1 {
+			examples = append(examples, n)
+		}
+		m.log.Info(n.event.Message, "subscription", n.about.Namespace+"/"+n.about.Name, "reason", reason)
+		if counts[reason] > maxNamed {
+			continue
+		}
+		if err := m.events.Create(ctx, n.about, n.event); err != nil {
+			m.log.Info("cannot emit an event; the namespace may be gone", "reason", reason, "error", err.Error())
+		}
+	}
+	if m.costJob == nil {
+		return
+	}
+	for _, n := range examples {
+		summary := n.event
+		summary.Message = fmt.Sprintf("Subscription %s/%s: %s", n.about.Namespace, n.about.Name, n.event.Message)
+		if more := counts[summary.Reason] - 1; more > 0 {
+			summary.Message += fmt.Sprintf(" (and %d more, see the log of the run)", more)
+		}
+		m.events.Emit(ctx, *m.costJob, summary)
+	}
+}
+
+// reportParked reports the missing Subscriptions with a parked charge, which have
+// no status to carry the condition.
+func (m missingReporter) reportParked(ctx context.Context, subjects []*subject) {
+	var notices []missingNotice
+	for _, s := range subjects {
+		if s.missing != nil && s.parked != nil {
+			notices = append(notices, missingNotice{s.reference(), chargeParked(s.parked)})
+		}
+	}
+	m.report(ctx, notices)
+}

@@ -1,0 +1,26 @@
+package chargerun_test
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+// A deactivation that the run's list misses must already see the run's hour.
+func TestRunRecordsItsHourBeforeListing(t *testing.T) {
+	s := newStage(t)
+	var got []string
+	listed := false
+	s.writes.look = func(r *http.Request) error {
+		if !listed && strings.HasSuffix(r.URL.Path, "/subscriptions") {
+			listed, got = true, s.lines(`SELECT to_char(hour AT TIME ZONE 'UTC', 'YYYY-MM-DD HH24') FROM charge_runs`)
+		}
+		return nil
+	}
+	s.mustRun("2026-04-01T10:00:00Z")
+	if diff := cmp.Diff([]string{"2026-04-01 10"}, got); diff != "" {
+		t.Errorf("charge_runs at the first list: -want, +got:\n%s", diff)
+	}
+}

@@ -1,0 +1,79 @@
+package chargerun_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"k8s.io/apimachinery/pkg/api/meta"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+)
+
+func TestUnmatchedSourceWarnsOnce(t *testing.T) {
+	s := newStage(t)
+	book := s.tariff("EUR", 20000)
+	s.offering("usage", withMeters(v1alpha1.OfferingSpec{}, v1alpha1.MeterCPUHour))
+	hour := func(n int) string {
+		return at("2026-04-01T00:00:00Z").Add(time.Duration(n) * time.Hour).Format(time.RFC3339)
+	}
+	pod := func(name string) v1alpha1.UsageSource {
+		return v1alpha1.UsageSource{ResourceType: "Pod", Name: name, Namespace: "app"}
+	}
+	s.subscription("typo", "usage", hour(0), pod("api-1"), v1alpha1.UsageSource{Namespace: "appp"})
+	s.subscription("once", "usage", hour(0), pod("first-hour"), pod("first-hour"))
+	s.subscription("daily", "usage", hour(0), pod("last-hour"))
+	s.subscription("weekly", "usage", hour(0), pod("later"))
+	s.subscription("ended", "usage", hour(0), pod("never"))
+	s.end("ended", hour(2))
+
+	expect := func(n int, want ...string) {
+		t.Helper()
+		s.mustRun(hour(n))
+		var got []string
+		for _, name := range []string{"typo", "once", "daily", "weekly", "ended"} {
+			if c := meta.FindStatusCondition(s.get(name).Status.Conditions, v1alpha1.TypeUsageUnmatched); c != nil {
+				fields, _, _ := strings.Cut(c.Message, " matched no workload since "+hour(0))
+				got = append(got, name+" "+fields)
+			}
+		}
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("conditions at hour %d: -want, +got:\n%s", n, diff)
+		}
+	}
+
+	s.measure(hour(0), "first-hour", "1", book, true)
+	for n := range 23 {
+		s.measure(hour(n), "api-1", "1", book, true)
+	}
+	expect(30) // Only 23 of these hours were collected.
+
+	s.measure(hour(30), "last-hour", "1", book, true)
+	both := []string{"typo spec.usageSources[1]", "weekly spec.usageSources[0]"}
+	expect(31, both...)
+	const versions = "SELECT xmin::text || ctid::text FROM usage_source_matches ORDER BY ctid"
+	before := s.lines(versions)
+	expect(32, both...)
+	if diff := cmp.Diff(before, s.lines(versions)); diff != "" {
+		t.Errorf("a run without a new match wrote rows: -before, +after:\n%s", diff)
+	}
+
+	s.exec("ALTER TABLE usage_source_matches RENAME TO unavailable")
+	expect(33, both...)
+	s.exec("ALTER TABLE unavailable RENAME TO usage_source_matches")
+
+	// A match clears the condition, and so does an edit. Moved entries keep their history.
+	s.measure(hour(33), "later", "1", book, true)
+	edited := s.get("typo")
+	edited.Spec.UsageSources = []v1alpha1.UsageSource{pod("not-started-yet"), pod("api-1")}
+	s.must(s.api.Update(t.Context(), edited))
+	expect(34)
+
+	events := slices.DeleteFunc(s.events(), func(e string) bool { return !strings.Contains(e, "Unmatched") })
+	slices.Sort(events)
+	if diff := cmp.Diff([]string{"typo UsageSourceUnmatched", "weekly UsageSourceUnmatched"}, events); diff != "" {
+		t.Errorf("events: -want, +got:\n%s", diff)
+	}
+}

@@ -1,0 +1,335 @@
+package collect
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/provider-finops/provider-finops/internal/clients/opencost"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/test/bench"
+	"github.com/provider-finops/provider-finops/test/bench/rig"
+)
+
+// A stand is everything around the process that is measured.
+type stand struct {
+	*rig.Rig
+
+	url        string // Of OpenCost and of the API server.
+	kubeconfig string
+	pinned     time.Time
+	hour       *hourOfItems
+}
+
+func newStand(ctx context.Context, env *bench.Env) (*stand, error) {
+	r, err := rig.New(ctx, env, "collect")
+	return &stand{Rig: r, pinned: time.Now().UTC().Truncate(time.Hour)}, err
+}
+
+// serve serves OpenCost and the API server, on one address.
+func (r *stand) serve(hour *hourOfItems) (stop func(), err error) {
+	mux := http.NewServeMux()
+	mux.Handle("GET /allocation/compute", hour)
+	serveAPI(mux)
+	server := httptest.NewServer(mux)
+	r.hour, r.url = hour, server.URL
+	r.kubeconfig, err = r.Kubeconfig(server.URL)
+	return server.Close, err
+}
+
+func measure(ctx context.Context, env *bench.Env) (_ *figures, err error) {
+	r, err := newStand(ctx, env)
+	if err != nil {
+		return nil, err
+	}
+	defer r.Close()
+	stop, err := r.serve(newHour(env.Scaled(items)))
+	if err != nil {
+		return nil, err
+	}
+	defer stop()
+
+	f := &figures{nameBytes: r.hour.nameBytes, itemBytes: r.hour.bytes / int64(env.Scaled(items))}
+	if f.decoded, f.decodedBytes, err = r.decode(ctx); err != nil {
+		return nil, err
+	}
+	return f, r.measure(ctx, f)
+}
+
+func (r *stand) measure(ctx context.Context, f *figures) error {
+	alone, drop, err := r.database(ctx, 0)
+	if err != nil {
+		return err
+	}
+	f.single, err = r.collect(ctx, alone, "HOURS_LOOKBACK=0", "MAX_BACKFILL_HOURS=0")
+	drop()
+	if err != nil {
+		return err
+	}
+	// A machine that others work on is never the same twice, so that everything
+	// is done twice, in turn, and the better time counts, for the limit as well.
+	for range 2 {
+		if err := r.load(ctx, f); err != nil {
+			return err
+		}
+		if err := r.replay(ctx, f); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// better keeps the quicker of two passes, and the most memory of either.
+func better(before, now pass) pass {
+	if before.Wall == 0 {
+		return now
+	}
+	now.Memory = max(now.Memory, before.Memory)
+	if before.Wall < now.Wall {
+		now.Wall, now.CPU, now.server = before.Wall, before.CPU, before.server
+	}
+	return now
+}
+
+// load collects hours that are final, and copies the same rows.
+func (r *stand) load(ctx context.Context, f *figures) error {
+	pool, drop, err := r.database(ctx, hours)
+	if err != nil {
+		return err
+	}
+	defer drop()
+	r.Env.Logf("collecting %d hours of %d items", hours, r.Env.Scaled(items))
+	collected, err := r.collect(ctx, pool, closed...)
+	if err != nil {
+		return err
+	}
+	f.closed = better(f.closed, collected)
+	if err := r.weigh(ctx, pool, f); err != nil {
+		return err
+	}
+
+	r.Env.Logf("copying the same rows")
+	if err := r.keepRows(ctx, pool); err != nil {
+		return err
+	}
+	copied, err := r.bareCopy(ctx)
+	f.raw = better(f.raw, copied)
+	return err
+}
+
+// replay collects hours that stay open, twice.
+func (r *stand) replay(ctx context.Context, f *figures) error {
+	pool, drop, err := r.database(ctx, hours)
+	if err != nil {
+		return err
+	}
+	defer drop()
+	r.Env.Logf("collecting %d hours that stay open, twice", hours)
+	first, err := r.collect(ctx, pool, open...)
+	if err != nil {
+		return err
+	}
+	f.first = better(f.first, first)
+	once := figures{}
+	if err := r.weigh(ctx, pool, &once); err != nil {
+		return err
+	}
+	before, err := tuples(ctx, pool)
+	if err != nil {
+		return err
+	}
+	again, err := r.collect(ctx, pool, open...)
+	if err != nil {
+		return err
+	}
+	f.replay = better(f.replay, again)
+	after, err := tuples(ctx, pool)
+	if err != nil {
+		return err
+	}
+	f.inserted += after[0] - before[0]
+	f.updated += after[1] - before[1]
+	twice := figures{}
+	if err := r.weigh(ctx, pool, &twice); err != nil {
+		return err
+	}
+	f.growth = float64(twice.tableBytes) / float64(once.tableBytes)
+	return nil
+}
+
+// weigh looks at what the rows take.
+func (r *stand) weigh(ctx context.Context, pool *pgxpool.Pool, f *figures) error {
+	err := pool.QueryRow(ctx, `SELECT (SELECT count(*) FROM provider_allocations), sum(pg_total_relation_size(inhrelid)), sum(pg_relation_size(inhrelid))
+		FROM pg_inherits WHERE inhparent = 'provider_allocations'::regclass AND pg_relation_size(inhrelid) > 0`).Scan(&f.rows, &f.tableBytes, &f.heapBytes)
+	if err != nil {
+		return fmt.Errorf("cannot weigh the table: %w", err)
+	}
+	if want := int64(hours * r.Env.Scaled(items)); f.rows != want {
+		return fmt.Errorf("%d rows were collected, want %d", f.rows, want)
+	}
+	return nil
+}
+
+// What a run is told: the documented window and the hours before it; and whether
+// hours stay open, so that another run fetches them again.
+var (
+	closed = []string{"HOURS_LOOKBACK=5", "MAX_BACKFILL_HOURS=" + strconv.Itoa(hours-1)}
+	open   = append([]string{"SETTLE_DELAY=1000h"}, closed...)
+)
+
+// collect runs the product over all hours that are due.
+func (r *stand) collect(ctx context.Context, pool *pgxpool.Pool, variables ...string) (pass, error) {
+	if err := rig.Checkpoint(ctx, pool); err != nil {
+		return pass{}, err
+	}
+	from, err := position(ctx, pool)
+	if err != nil {
+		return pass{}, err
+	}
+	computed := watchServer(ctx, pool)
+	p, err := r.run(ctx, pool, variables...)
+	p.server = computed()
+	if err != nil {
+		return pass{}, err
+	}
+	to, err := position(ctx, pool)
+	p.wal = to - from
+	return p, err
+}
+
+func (r *stand) run(ctx context.Context, pool *pgxpool.Pool, variables ...string) (pass, error) {
+	variables = append([]string{
+		"KUBECONFIG=" + r.kubeconfig, "COSTJOB_NAMESPACE=" + namespace, "COSTJOB_NAME=" + costJob,
+		"POSTGRES_CONNECTION_STRING=" + pool.Config().ConnString(), "OPENCOST_CONNECTION_STRING=" + r.url,
+		"SCHEDULED_TIMESTAMP=" + r.pinned.Format(time.RFC3339), "OPENCOST_FETCH_TIMEOUT=10m", "HTTP_CLIENT_TIMEOUT=10m",
+	}, variables...)
+	p, err := r.Run(ctx, []string{"--mode=cronjob"}, variables...)
+	if err != nil {
+		return pass{}, err
+	}
+	return pass{Pass: p}, r.settled(ctx, pool)
+}
+
+// settled waits until the server has counted what the process did: a session
+// reports when it ends.
+func (r *stand) settled(ctx context.Context, pool *pgxpool.Pool) error {
+	for there := true; there; {
+		err := pool.QueryRow(ctx, `SELECT EXISTS (SELECT FROM pg_stat_activity
+			WHERE datname = current_database() AND application_name = 'provider-finops allocations')`).Scan(&there)
+		if err != nil {
+			return fmt.Errorf("cannot wait for the sessions of the process: %w", err)
+		}
+	}
+	return nil
+}
+
+// decode reads all answers as the product does and keeps none.
+func (r *stand) decode(ctx context.Context) (took time.Duration, read int64, err error) {
+	client, err := opencost.New(r.url, opencost.Options{Timeout: 10 * time.Minute})
+	if err != nil {
+		return 0, 0, err
+	}
+	began := time.Now()
+	for n := range hours {
+		h := r.pinned.Add(-time.Duration(n) * time.Hour)
+		for _, err := range client.Allocations(ctx, opencost.Query{Start: h, End: h.Add(time.Hour), Aggregate: "namespace,pod,container", Step: "1h"}) {
+			if err != nil {
+				return 0, 0, err
+			}
+		}
+		read += r.hour.bytes
+	}
+	return time.Since(began), read, nil
+}
+
+// keepRows writes the rows down in the order of their key.
+func (r *stand) keepRows(ctx context.Context, from *pgxpool.Pool) (err error) {
+	file, err := os.Create(filepath.Join(r.Folder, "rows"))
+	if err != nil {
+		return fmt.Errorf("cannot keep the rows: %w", err)
+	}
+	defer func() { err = errors.Join(err, file.Close()) }()
+	return from.AcquireFunc(ctx, func(c *pgxpool.Conn) error {
+		_, err := c.Conn().PgConn().CopyTo(ctx, file, "COPY (SELECT * FROM provider_allocations ORDER BY cluster_id, aggregation, hour, namespace, name) TO STDOUT (FORMAT binary)")
+		return err
+	})
+}
+
+// bareCopy copies the rows that were kept into an equal table elsewhere.
+func (r *stand) bareCopy(ctx context.Context) (pass, error) {
+	file, err := os.Open(filepath.Join(r.Folder, "rows"))
+	if err != nil {
+		return pass{}, fmt.Errorf("cannot read the rows: %w", err)
+	}
+	defer file.Close() //nolint:errcheck // It was only read.
+
+	pool, drop, err := r.database(ctx, 0)
+	if err != nil {
+		return pass{}, err
+	}
+	defer drop()
+	if _, err := postgres.EnsureMonths(ctx, pool, r.pinned.Add(-hours*time.Hour), r.pinned); err != nil {
+		return pass{}, err
+	}
+	if err := exec1(ctx, pool, `INSERT INTO pricebooks (cluster_id, namespace, name, uid, generation, currency, content_hash)
+		VALUES ('default', 'finops', 'tariff', gen_random_uuid(), 1, 'EUR', 'hash')`); err != nil {
+		return pass{}, err
+	}
+	if err := rig.Checkpoint(ctx, pool); err != nil {
+		return pass{}, err
+	}
+	began := time.Now()
+	err = pool.AcquireFunc(ctx, func(c *pgxpool.Conn) error {
+		_, err := c.Conn().PgConn().CopyFrom(ctx, file, "COPY provider_allocations FROM STDIN (FORMAT binary)")
+		return err
+	})
+	return pass{Pass: rig.Pass{Wall: time.Since(began)}}, err
+}
+
+// database is a migrated one. A past above zero is how many hours ago somebody
+// collected for the last time.
+func (r *stand) database(ctx context.Context, past int) (_ *pgxpool.Pool, drop func(), err error) {
+	pool, drop, err := rig.Database(ctx, r.Env, "collect")
+	if err != nil {
+		return nil, nil, err
+	}
+	if past > 0 {
+		_, err = pool.Exec(ctx, `INSERT INTO allocation_hours (cluster_id, aggregation, hour, state, updated_at)
+			VALUES ('default', 'namespace,pod,container', $1, 'empty', now())`, r.pinned.Add(-time.Duration(past)*time.Hour))
+	}
+	return pool, drop, err
+}
+
+// tuples counts what was inserted, and what was updated or deleted, in all of
+// the product's tables.
+func tuples(ctx context.Context, pool *pgxpool.Pool) (n [2]int64, err error) {
+	err = pool.QueryRow(ctx, "SELECT sum(n_tup_ins)::bigint, sum(n_tup_upd + n_tup_del)::bigint FROM pg_stat_user_tables").Scan(&n[0], &n[1])
+	if err != nil {
+		err = fmt.Errorf("cannot read the server's counters: %w", err)
+	}
+	return n, err
+}
+
+func position(ctx context.Context, pool *pgxpool.Pool) (bytes int64, err error) {
+	err = pool.QueryRow(ctx, "SELECT pg_wal_lsn_diff(pg_current_wal_insert_lsn(), '0/0')::bigint").Scan(&bytes)
+	if err != nil {
+		err = fmt.Errorf("cannot read the position in the WAL: %w", err)
+	}
+	return bytes, err
+}
+
+func exec1(ctx context.Context, pool *pgxpool.Pool, sql string) error {
+	if _, err := pool.Exec(ctx, sql); err != nil {
+		return fmt.Errorf("cannot %s: %w", strings.ToLower(strings.Fields(sql)[0]), err)
+	}
+	return nil
+}
