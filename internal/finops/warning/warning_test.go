@@ -91,19 +91,19 @@ func TestEdits(t *testing.T) {
 	})
 }
 
-func book(currency, rate string) pricing.Book {
-	return pricing.Book{Active: true, Mode: pricing.Currency, Currency: currency, Rates: &pricing.Rates{PVGbHour: rate}}
+func book(rate string) pricing.Book {
+	return pricing.Book{Active: true, Mode: pricing.Currency, Currency: "EUR", Rates: &pricing.Rates{PVGbHour: rate}}
 }
 
 func TestOffering(t *testing.T) {
 	fee := func(alignment, period, currency string, items ...pricing.Item) []Warning {
 		f := &pricing.Fee{Alignment: alignment, Period: period, PriceMicros: 500_000_000, Currency: currency}
-		return Offering(pricing.Terms{Fee: f, Items: items}, []pricing.Book{book("EUR", "1")})
+		return Offering(pricing.Terms{Fee: f, Items: items}, []pricing.Book{book("1")})
 	}
 	storage := pricing.Item{Meter: pricing.MeterPVGbHour}
 	factor := func(f int64, rate string) []Warning {
 		item := pricing.Item{Meter: storage.Meter, Margin: money.Margin{FactorMilli: &f}}
-		return Offering(pricing.Terms{Items: []pricing.Item{item}}, []pricing.Book{book("EUR", rate)})
+		return Offering(pricing.Terms{Items: []pricing.Item{item}}, []pricing.Book{book(rate)})
 	}
 	run(t, map[string]testCase{
 		"Minute":        {fee("ActivatedAt", "1m", ""), ReasonShortFeePeriod, "500.00 costs 720000.00 per day"},
@@ -127,13 +127,13 @@ func TestOffering(t *testing.T) {
 
 func TestPriceBook(t *testing.T) {
 	change := func(from, to string) []Warning {
-		return PricesChanged(PricesOf(book("EUR", from)), PricesOf(book("EUR", to)))
+		return PricesChanged(PricesOf(book(from)), PricesOf(book(to)))
 	}
 	marker := func(v string) map[string]string { return map[string]string{"active": v} }
 	run(t, map[string]testCase{
-		"RoundedToZero":      {Rates(book("EUR", "0.0000004")), ReasonRateRoundedToZero, `rates.pvGbHour "0.0000004"`},
-		"RoundedUp":          {got: Rates(book("EUR", "0.0000005"))},
-		"Zero":               {got: Rates(book("EUR", "0.00000000"))},
+		"RoundedToZero":      {Rates(book("0.0000004")), ReasonRateRoundedToZero, `rates.pvGbHour "0.0000004"`},
+		"RoundedUp":          {got: Rates(book("0.0000005"))},
+		"Zero":               {got: Rates(book("0.00000000"))},
 		"Tenfold":            {change("0.031", "0.31"), ReasonLargeRateChange, "from 0.031 EUR to 0.31 EUR"},
 		"Tenth":              {change("0.31", "0.031"), ReasonLargeRateChange, "from 0.31 EUR to 0.031 EUR"},
 		"AlmostTenfold":      {got: change("0.031", "0.309999")},

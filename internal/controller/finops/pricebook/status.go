@@ -113,12 +113,12 @@ func (o outcome) messageDemoted(b *v1alpha1.PriceBook) string {
 	if ousted := o.winner != nil && o.winner.Namespace == b.Namespace && rendered(o.winner); rendered(b) && !ousted {
 		message += messageOwnNamespace
 	}
-	parts := []string{message}
+	var ignored strings.Builder
 	for _, w := range warning.ActiveMarker(v1alpha1.AnnotationActive, b.Annotations, b.Labels) {
-		parts = append(parts, w.Message)
+		ignored.WriteString("; " + w.Message)
 	}
 
-	return strings.Join(parts, "; ")
+	return message + ignored.String()
 }
 
 // takesOver says whether a book is marked as the next to hold the slot. No field
