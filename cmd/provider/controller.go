@@ -34,9 +34,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/finops/costjob"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/offering"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/subscription"
+	"github.com/provider-finops/provider-finops/internal/controller/metricsauth"
 	"github.com/provider-finops/provider-finops/internal/controller/opencost"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
-	"github.com/provider-finops/provider-finops/internal/controller/scrape"
 	"github.com/provider-finops/provider-finops/internal/legacyref"
 	"github.com/provider-finops/provider-finops/internal/webhook"
 )
@@ -276,7 +276,7 @@ func metricsOptions(f *flags) metricsserver.Options {
 		TLSOpts:       []func(*tls.Config){withoutHTTP2},
 	}
 	if f.metricsSecure {
-		o.FilterProvider = scrape.Filter(clock.RealClock{})
+		o.FilterProvider = metricsauth.Filter
 	}
 	return o
 }
