@@ -28,9 +28,9 @@ func (r record) with(changes record) record {
 	return out
 }
 
-// good holds one row per table that every rule accepts. A book, an Offering
+// validRows holds one row per table that every rule accepts. A book, an Offering
 // and a Subscription with id 1 exist.
-var good = map[string]record{
+var validRows = map[string]record{
 	"pricebooks": {
 		"id": 7, "generation": 1, "cpu_hour_micros": 31000, "uid": uid, "cluster_id": "default", "namespace": "finops",
 		"name": "standard", "currency": "EUR", "content_hash": "other",
@@ -100,11 +100,11 @@ func insert(t *testing.T, db postgres.DB, table string, row record) error {
 	return err
 }
 
-// history gives a database the book and the versions that charges refer to.
-func history(t *testing.T, db *pgxpool.Pool) {
+// seedVersions gives a database the book and the versions that charges refer to.
+func seedVersions(t *testing.T, db *pgxpool.Pool) {
 	t.Helper()
 	for _, table := range []string{"pricebooks", "offerings", "subscriptions"} {
-		row := good[table].with(record{"id": 1, "content_hash": "first"})
+		row := validRows[table].with(record{"id": 1, "content_hash": "first"})
 		if err := insert(t, db, table, row); err != nil {
 			t.Fatalf("cannot insert into %s: %v", table, err)
 		}
@@ -115,23 +115,23 @@ func history(t *testing.T, db *pgxpool.Pool) {
 	}
 }
 
-// violated is the name of the rule that refused a statement.
-func violated(err error) string {
-	var refused *pgconn.PgError
-	if errors.As(err, &refused) {
-		return refused.ConstraintName
+// violatedConstraint is the name of the rule that refused a statement.
+func violatedConstraint(err error) string {
+	var pgErr *pgconn.PgError
+	if errors.As(err, &pgErr) {
+		return pgErr.ConstraintName
 	}
 	return ""
 }
 
-type refusal struct {
+type violation struct {
 	reason string
 	table  string
 	change record
 }
 
-// refusals holds, for every named rule, rows that it has to refuse.
-var refusals = map[string][]refusal{
+// violations holds, for every named rule, rows that it has to refuse.
+var violations = map[string][]violation{
 	"id_is_positive": {
 		{"Id 0 means no book to others, so it never exists.", "pricebooks", record{"id": 0}},
 		{"", "offerings", record{"id": 0}},
@@ -232,14 +232,14 @@ var refusals = map[string][]refusal{
 	"finalized_through_is_whole": {{"", "subscription_watermarks", record{"finalized_through": "2026-11-10T10:00:00.000001Z"}}},
 }
 
-func TestRulesRefuse(t *testing.T) {
+func TestConstraintsRejectInvalidRows(t *testing.T) {
 	db := pgtest.Database(t)
-	history(t, db.Pool)
-	for rule, cases := range refusals {
+	seedVersions(t, db.Pool)
+	for constraint, cases := range violations {
 		for _, tc := range cases {
-			t.Run(rule, func(t *testing.T) {
-				err := insert(t, db.Pool, tc.table, good[tc.table].with(tc.change))
-				if diff := cmp.Diff(rule, violated(err)); diff != "" {
+			t.Run(constraint, func(t *testing.T) {
+				err := insert(t, db.Pool, tc.table, validRows[tc.table].with(tc.change))
+				if diff := cmp.Diff(constraint, violatedConstraint(err)); diff != "" {
 					t.Errorf("%s\n%s %v: %v\n-want, +got:\n%s", tc.reason, tc.table, tc.change, err, diff)
 				}
 			})
@@ -247,12 +247,12 @@ func TestRulesRefuse(t *testing.T) {
 	}
 }
 
-// TestRulesAccept shows that the rows from which the refused ones were made
+// TestConstraintsAcceptValidRows shows that the rows from which the refused ones were made
 // are good, so that each was refused for what it changed.
-func TestRulesAccept(t *testing.T) {
+func TestConstraintsAcceptValidRows(t *testing.T) {
 	db := pgtest.Database(t)
-	history(t, db.Pool)
-	for table, row := range good {
+	seedVersions(t, db.Pool)
+	for table, row := range validRows {
 		t.Run(table, func(t *testing.T) {
 			if err := insert(t, db.Pool, table, row); err != nil {
 				t.Errorf("a good row was refused: %v", err)
@@ -261,9 +261,9 @@ func TestRulesAccept(t *testing.T) {
 	}
 }
 
-// TestEveryRuleIsTested fails when a migration brings a rule that nobody has
+// TestEveryConstraintIsTested fails when a migration brings a rule that nobody has
 // seen refuse.
-func TestEveryRuleIsTested(t *testing.T) {
+func TestEveryConstraintIsTested(t *testing.T) {
 	db := pgtest.Database(t)
 	rows, err := db.Pool.Query(t.Context(), `
 		SELECT DISTINCT o.conname::text
@@ -279,7 +279,7 @@ func TestEveryRuleIsTested(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(slices.Sorted(maps.Keys(refusals)), got); diff != "" {
+	if diff := cmp.Diff(slices.Sorted(maps.Keys(violations)), got); diff != "" {
 		t.Errorf("rules with a test: -tested, +existing:\n%s", diff)
 	}
 }

@@ -9,9 +9,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestHistoryRefuses tries every way we know by which a stored bill, or what
+// TestHistoryIsImmutable tries every way we know by which a stored bill, or what
 // it was computed from, could be changed.
-func TestHistoryRefuses(t *testing.T) {
+func TestHistoryIsImmutable(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		sql    string
@@ -101,8 +101,8 @@ func TestHistoryRefuses(t *testing.T) {
 		},
 	}
 	db := pgtest.Database(t)
-	history(t, db.Pool)
-	if err := insert(t, db.Pool, "subscription_charges", good["subscription_charges"]); err != nil {
+	seedVersions(t, db.Pool)
+	if err := insert(t, db.Pool, "subscription_charges", validRows["subscription_charges"]); err != nil {
 		t.Fatal(err)
 	}
 	for name, tc := range cases {
@@ -110,18 +110,18 @@ func TestHistoryRefuses(t *testing.T) {
 			conn := connect(t, db.DSN)
 			// One message, so one transaction, which SET LOCAL needs.
 			_, err := conn.PgConn().Exec(t.Context(), tc.sql).ReadAll()
-			if diff := cmp.Diff(tc.want, violated(err)); diff != "" {
+			if diff := cmp.Diff(tc.want, violatedConstraint(err)); diff != "" {
 				t.Errorf("%s\n%s: %v\n-want, +got:\n%s", tc.reason, tc.sql, err, diff)
 			}
 		})
 	}
 }
 
-// TestHistoryAllows runs what has to stay possible, in this order.
-func TestHistoryAllows(t *testing.T) {
+// TestHistoryAllowsRoutineChanges runs what has to stay possible, in this order.
+func TestHistoryAllowsRoutineChanges(t *testing.T) {
 	db := pgtest.Database(t)
-	history(t, db.Pool)
-	final := good["subscription_charges"]
+	seedVersions(t, db.Pool)
+	final := validRows["subscription_charges"]
 	for _, row := range []record{
 		final,
 		final.with(record{"finalized": false, "charge_source": "ramGbHour"}),
@@ -153,7 +153,7 @@ func TestHistoryAllows(t *testing.T) {
 // TestSummary reads the roll-up in the units of the meters.
 func TestSummary(t *testing.T) {
 	db := pgtest.Database(t)
-	row := good["allocation_days"].with(record{
+	row := validRows["allocation_days"].with(record{
 		"cpu_core_seconds": 5400, "gpu_seconds": 7200, "ram_byte_seconds": 3221225472 * 3600, "pv_byte_hours": 10737418240,
 		"network_bytes": 2147483648, "row_count": 24,
 	})

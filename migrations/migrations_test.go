@@ -50,9 +50,9 @@ func connect(t *testing.T, dsn string) *pgx.Conn {
 	return conn
 }
 
-// library drives the files by the plain migration library, which is how people
+// newMigrator drives the files by the plain migration library, which is how people
 // who ship them in /migrations would.
-func library(t *testing.T, dsn string) *migrate.Migrate {
+func newMigrator(t *testing.T, dsn string) *migrate.Migrate {
 	t.Helper()
 	config, err := pgx.ParseConfig(dsn)
 	if err != nil {
@@ -80,7 +80,7 @@ func library(t *testing.T, dsn string) *migrate.Migrate {
 
 func TestUpDownUp(t *testing.T) {
 	dsn := pgtest.Empty(t)
-	m := library(t, dsn)
+	m := newMigrator(t, dsn)
 	empty := schema(t, dsn)
 
 	if err := m.Up(); err != nil {
@@ -106,11 +106,11 @@ func TestUpDownUp(t *testing.T) {
 	}
 }
 
-// TestEachStepBack goes one step up, back and up again at every migration, so
+// TestEachMigrationIsReversible goes one step up, back and up again at every migration, so
 // that no down file leaves something to a later one.
-func TestEachStepBack(t *testing.T) {
+func TestEachMigrationIsReversible(t *testing.T) {
 	dsn := pgtest.Empty(t)
-	m := library(t, dsn)
+	m := newMigrator(t, dsn)
 	for {
 		before := schema(t, dsn)
 		err := m.Steps(1)

@@ -27,14 +27,14 @@ func at(t *testing.T, text string) time.Time {
 	return instant
 }
 
-func months(t *testing.T, db postgres.DB, of string) []string {
+func partitions(t *testing.T, db postgres.DB, table string) []string {
 	t.Helper()
 	rows, err := db.Query(t.Context(), `
 		SELECT c.relname || ' ' || pg_get_expr(c.relpartbound, c.oid)
 		  FROM pg_inherits AS i
 		  JOIN pg_class AS c ON c.oid = i.inhrelid
 		 WHERE i.inhparent = to_regclass($1)
-		 ORDER BY c.relname`, of)
+		 ORDER BY c.relname`, table)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -45,7 +45,7 @@ func months(t *testing.T, db postgres.DB, of string) []string {
 	return names
 }
 
-func TestMonthsAtTheEdges(t *testing.T) {
+func TestPartitionBoundsAreUTC(t *testing.T) {
 	db := pgtest.Database(t)
 	// A session elsewhere must not move the edges: months are UTC.
 	conn := connect(t, db.DSN)
@@ -53,7 +53,7 @@ func TestMonthsAtTheEdges(t *testing.T) {
 		t.Fatal(err)
 	}
 	for table, column := range map[string]string{"provider_allocations": "hour", "subscription_charges": "window_start"} {
-		for _, name := range months(t, db.Pool, table) {
+		for _, name := range partitions(t, db.Pool, table) {
 			month, _, _ := strings.Cut(name, " ")
 			if _, err := db.Pool.Exec(t.Context(), "DROP TABLE "+month); err != nil {
 				t.Fatalf("cannot drop %s, partitioned by %s: %v", month, column, err)
@@ -61,12 +61,12 @@ func TestMonthsAtTheEdges(t *testing.T) {
 		}
 	}
 
-	var made int
-	err := conn.QueryRow(t.Context(), "SELECT finops_ensure_months('2027-12-31T23:59:59.999999Z', '2028-02-29T23:00:00Z')").Scan(&made)
+	var created int
+	err := conn.QueryRow(t.Context(), "SELECT finops_ensure_months('2027-12-31T23:59:59.999999Z', '2028-02-29T23:00:00Z')").Scan(&created)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(6, made); diff != "" {
+	if diff := cmp.Diff(6, created); diff != "" {
 		t.Errorf("three months of two tables: -want, +got:\n%s", diff)
 	}
 	want := []string{
@@ -74,14 +74,14 @@ func TestMonthsAtTheEdges(t *testing.T) {
 		"subscription_charges_2028_01 FOR VALUES FROM ('2028-01-01 00:00:00+00') TO ('2028-02-01 00:00:00+00')",
 		"subscription_charges_2028_02 FOR VALUES FROM ('2028-02-01 00:00:00+00') TO ('2028-03-01 00:00:00+00')",
 	}
-	if diff := cmp.Diff(want, monthsInUTC(t, db)); diff != "" {
+	if diff := cmp.Diff(want, partitionsInUTC(t, db)); diff != "" {
 		t.Errorf("months of charges: -want, +got:\n%s", diff)
 	}
 
 	// The last hour of a year and the first of the next lie in different months.
-	history(t, db.Pool)
-	charge := good["subscription_charges"]
-	for start, home := range map[string]string{
+	seedVersions(t, db.Pool)
+	charge := validRows["subscription_charges"]
+	for start, partition := range map[string]string{
 		"2027-12-31T23:00:00Z": "subscription_charges_2027_12",
 		"2028-01-01T00:00:00Z": "subscription_charges_2028_01",
 		"2028-02-29T23:00:00Z": "subscription_charges_2028_02",
@@ -97,37 +97,37 @@ func TestMonthsAtTheEdges(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if diff := cmp.Diff(home, got); diff != "" {
+		if diff := cmp.Diff(partition, got); diff != "" {
 			t.Errorf("window %s: -want, +got:\n%s", start, diff)
 		}
 	}
 
 	// Nobody made March, and nothing catches its rows in silence.
 	march := charge.with(record{"window_start": "2028-03-01T00:00:00Z", "window_end": "2028-03-01T01:00:00Z"})
-	var refused *pgconn.PgError
-	if err := insert(t, db.Pool, "subscription_charges", march); !errors.As(err, &refused) || refused.Code != pgerrcode.CheckViolation {
+	var pgErr *pgconn.PgError
+	if err := insert(t, db.Pool, "subscription_charges", march); !errors.As(err, &pgErr) || pgErr.Code != pgerrcode.CheckViolation {
 		t.Errorf("a month that nobody made: want a refusal, got %v", err)
 	}
 }
 
-func monthsInUTC(t *testing.T, db pgtest.DB) []string {
+func partitionsInUTC(t *testing.T, db pgtest.DB) []string {
 	t.Helper()
 	conn := connect(t, db.DSN)
 	if _, err := conn.Exec(t.Context(), "SET timezone = 'UTC'"); err != nil {
 		t.Fatal(err)
 	}
-	return months(t, conn, "subscription_charges")
+	return partitions(t, conn, "subscription_charges")
 }
 
-func TestFirstMonths(t *testing.T) {
+func TestInitialPartitions(t *testing.T) {
 	db := pgtest.Database(t)
 	var now time.Time
 	if err := db.Pool.QueryRow(t.Context(), "SELECT now()").Scan(&now); err != nil {
 		t.Fatal(err)
 	}
-	made, err := postgres.EnsureMonths(t.Context(), db.Pool, now, now.AddDate(0, 1, 0))
-	if made != 0 || err != nil {
-		t.Errorf("the migrations left out %d months of this time, %v", made, err)
+	created, err := postgres.EnsureMonths(t.Context(), db.Pool, now, now.AddDate(0, 1, 0))
+	if created != 0 || err != nil {
+		t.Errorf("the migrations left out %d months of this time, %v", created, err)
 	}
 }
 
@@ -136,7 +136,7 @@ func TestEnsureMonths(t *testing.T) {
 		reason      string
 		first, last string
 		want        int
-		refused     string
+		wantErr     string
 	}{
 		"CloseOutYearsAhead": {
 			reason: "OPEN-CJ-23: the closing tick of a period of 999 months, and only its month.",
@@ -151,21 +151,21 @@ func TestEnsureMonths(t *testing.T) {
 		"Backwards": {
 			reason: "No span.",
 			first:  "2027-02-01T00:00:00Z", last: "2027-01-01T00:00:00Z",
-			refused: "not a span of time",
+			wantErr: "not a span of time",
 		},
 		"SlipOfThePen": {
 			reason: "A wrong unit must not make a hundred thousand tables.",
 			first:  "2026-11-01T00:00:00Z", last: "9999-01-01T00:00:00Z",
-			refused: "more than 1200 at once",
+			wantErr: "more than 1200 at once",
 		},
 	}
 	db := pgtest.Database(t)
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			got, err := postgres.EnsureMonths(t.Context(), db.Pool, at(t, tc.first), at(t, tc.last))
-			if tc.refused != "" {
-				if err == nil || !strings.Contains(err.Error(), tc.refused) {
-					t.Errorf("%s\nwant an error with %q, got %v", tc.reason, tc.refused, err)
+			if tc.wantErr != "" {
+				if err == nil || !strings.Contains(err.Error(), tc.wantErr) {
+					t.Errorf("%s\nwant an error with %q, got %v", tc.reason, tc.wantErr, err)
 				}
 				return
 			}
@@ -183,11 +183,11 @@ func TestEnsureMonths(t *testing.T) {
 	}
 }
 
-// TestMonthsByManyAtOnce lets eight callers miss the same months, while a
+// TestEnsureMonthsConcurrently lets eight callers miss the same months, while a
 // transaction that has written to another month stays open.
-func TestMonthsByManyAtOnce(t *testing.T) {
+func TestEnsureMonthsConcurrently(t *testing.T) {
 	db := pgtest.Database(t)
-	history(t, db.Pool)
+	seedVersions(t, db.Pool)
 
 	writer := connect(t, db.DSN)
 	tx, err := writer.Begin(t.Context())
@@ -195,7 +195,7 @@ func TestMonthsByManyAtOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	for table, row := range map[string]record{
-		"subscription_charges": good["subscription_charges"], "provider_allocations": good["provider_allocations"],
+		"subscription_charges": validRows["subscription_charges"], "provider_allocations": validRows["provider_allocations"],
 	} {
 		if err := insert(t, tx, table, row); err != nil {
 			t.Fatal(err)
@@ -203,19 +203,19 @@ func TestMonthsByManyAtOnce(t *testing.T) {
 	}
 
 	const callers = 8
-	made := make([]int, callers)
+	created := make([]int, callers)
 	var group errgroup.Group
 	for i := range callers {
 		conn := connect(t, db.DSN)
 		group.Go(func() error {
-			return conn.QueryRow(t.Context(), "SELECT finops_ensure_months('2030-01-01Z', '2030-06-01Z')").Scan(&made[i])
+			return conn.QueryRow(t.Context(), "SELECT finops_ensure_months('2030-01-01Z', '2030-06-01Z')").Scan(&created[i])
 		})
 	}
 	if err := group.Wait(); err != nil {
 		t.Fatalf("a caller failed: %v", err)
 	}
 	sum := 0
-	for _, n := range made {
+	for _, n := range created {
 		sum += n
 	}
 	if diff := cmp.Diff(12, sum); diff != "" {
@@ -226,9 +226,9 @@ func TestMonthsByManyAtOnce(t *testing.T) {
 	}
 }
 
-// TestMonthsWithoutRights shows that a collector needs no right to create
+// TestEnsureMonthsPrivileges shows that a collector needs no right to create
 // tables, and that nobody can call the function who was not let.
-func TestMonthsWithoutRights(t *testing.T) {
+func TestEnsureMonthsPrivileges(t *testing.T) {
 	db := pgtest.Database(t)
 	role := "finops_runner_" + strings.TrimPrefix(db.Pool.Config().ConnConfig.Database, "finops_test_")
 	admin := db.Pool
@@ -248,7 +248,7 @@ func TestMonthsWithoutRights(t *testing.T) {
 		}
 	})
 
-	as := func(sql string) error {
+	execAsRole := func(sql string) error {
 		return pgx.BeginFunc(t.Context(), admin, func(tx pgx.Tx) error {
 			// A table of the caller's own, in front of ours, must not be taken for it.
 			for _, prepare := range []string{
@@ -267,14 +267,14 @@ func TestMonthsWithoutRights(t *testing.T) {
 	}
 
 	call := "SELECT public.finops_ensure_months('2031-01-01Z', '2031-01-01Z')"
-	var refused *pgconn.PgError
-	if err := as(call); !errors.As(err, &refused) || refused.Code != pgerrcode.InsufficientPrivilege {
+	var pgErr *pgconn.PgError
+	if err := execAsRole(call); !errors.As(err, &pgErr) || pgErr.Code != pgerrcode.InsufficientPrivilege {
 		t.Errorf("a role without EXECUTE: want a refusal, got %v", err)
 	}
 	if _, err := admin.Exec(t.Context(), "GRANT EXECUTE ON FUNCTION finops_ensure_months TO "+role); err != nil {
 		t.Fatal(err)
 	}
-	if err := as(call); err != nil {
+	if err := execAsRole(call); err != nil {
 		t.Fatalf("a role with EXECUTE: %v", err)
 	}
 	want := "public.subscription_charges_2031_01"
@@ -282,12 +282,12 @@ func TestMonthsWithoutRights(t *testing.T) {
 	if err := admin.QueryRow(t.Context(), "SELECT to_regclass($1)::text", want).Scan(&got); err != nil || got == nil {
 		t.Errorf("the month of the real table is missing: %v", err)
 	}
-	if left := months(t, admin, "mine.subscription_charges"); len(left) != 0 {
+	if left := partitions(t, admin, "mine.subscription_charges"); len(left) != 0 {
 		t.Errorf("the caller's own table got months: %v", left)
 	}
 }
 
-func TestDetachedMonth(t *testing.T) {
+func TestDetachedPartition(t *testing.T) {
 	db := pgtest.Database(t)
 	june := at(t, "2031-06-01T00:00:00Z")
 	if _, err := postgres.EnsureMonths(t.Context(), db.Pool, june, june); err != nil {

@@ -8,9 +8,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestPartitionsOfAnAdministrator writes to June 2020 beside an existing
+// TestCustomPartitions writes to June 2020 beside an existing
 // partition, then drops what ended by July 1.
-func TestPartitionsOfAnAdministrator(t *testing.T) {
+func TestCustomPartitions(t *testing.T) {
 	for name, tc := range map[string]struct {
 		bounds      string
 		provisional bool

@@ -60,7 +60,7 @@ func TestDropMonths(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			db := pgtest.Database(t)
-			history(t, db.Pool)
+			seedVersions(t, db.Pool)
 			for _, sql := range append([]string{
 				"SELECT finops_ensure_months('2026-06-01Z', '2027-01-01Z')",
 				allocation("2026-06-01T00:00:00Z", "default", true), allocation("2026-08-01T00:00:00Z", "default", true),
@@ -90,8 +90,8 @@ func TestDropMonths(t *testing.T) {
 	}
 }
 
-// TestDropMonthsRefuses what nobody can mean.
-func TestDropMonthsRefuses(t *testing.T) {
+// TestDropMonthsRejectsInvalidArguments what nobody can mean.
+func TestDropMonthsRejectsInvalidArguments(t *testing.T) {
 	db := pgtest.Database(t)
 	for name, call := range map[string]string{
 		"TooShort":   "finops_drop_months('provider_allocations', 'default', '2027-01-01Z', 30)",

@@ -23,7 +23,7 @@ var (
 // containers make 3.6 million rows a month.
 func TestSize(t *testing.T) {
 	db := pgtest.Database(t)
-	history(t, db.Pool)
+	seedVersions(t, db.Pool)
 	_, err := db.Pool.Exec(t.Context(), `
 		INSERT INTO subscriptions (id, generation, valid_from, uid, cluster_id, namespace, name, content_hash, spec,
 		                           offering_namespace, offering_name) OVERRIDING SYSTEM VALUE

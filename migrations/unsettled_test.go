@@ -19,7 +19,7 @@ func TestUnsettledSubscriptionsAreTracked(t *testing.T) {
 		t.Fatal(err)
 	}
 	dsn := pgtest.Empty(t)
-	m, conn := library(t, dsn), connect(t, dsn)
+	m, conn := newMigrator(t, dsn), connect(t, dsn)
 	if err := m.Migrate(uint(version - 1)); err != nil {
 		t.Fatal(err)
 	}

@@ -38,8 +38,8 @@ type Allocation struct {
 	RecvBytes   decimal.Decimal
 }
 
-// An asked is a query as answers are held against it.
-type asked struct {
+// An preparedQuery is a query as answers are held against it.
+type preparedQuery struct {
 	Query
 
 	wanted     map[string]struct{} // Namespaces; nil for all.
@@ -47,8 +47,8 @@ type asked struct {
 	dimensions []string            // Of a key; nil if a key cannot be taken apart.
 }
 
-func ask(q Query) *asked {
-	a := &asked{Query: q, start: q.Start.UTC().Format(time.RFC3339), end: q.End.UTC().Format(time.RFC3339)}
+func prepareQuery(q Query) *preparedQuery {
+	a := &preparedQuery{Query: q, start: q.Start.UTC().Format(time.RFC3339), end: q.End.UTC().Format(time.RFC3339)}
 	if q.Namespaces != nil {
 		a.wanted = make(map[string]struct{}, len(q.Namespaces))
 		for _, n := range q.Namespaces {
@@ -62,8 +62,8 @@ func ask(q Query) *asked {
 	return a
 }
 
-// instant reads one, most of which are an end of the window.
-func (q *asked) instant(text []byte) (time.Time, error) {
+// parseTime reads one, most of which are an end of the window.
+func (q *preparedQuery) parseTime(text []byte) (time.Time, error) {
 	switch string(text) {
 	case q.start:
 		return q.Start.UTC(), nil
@@ -74,26 +74,26 @@ func (q *asked) instant(text []byte) (time.Time, error) {
 	}
 }
 
-// is compares instants, not texts: a server may write its own zone.
-func (q *asked) is(want time.Time, text []byte) bool {
-	got, err := q.instant(text)
+// timeEquals compares instants, not texts: a server may write its own zone.
+func (q *preparedQuery) timeEquals(want time.Time, text []byte) bool {
+	got, err := q.parseTime(text)
 	return err == nil && got.Equal(want)
 }
 
 // allocation returns the item of a key, if it is one that was asked for.
-func (i *item) allocation(key string, q *asked) (Allocation, error) {
-	refuse := func(kind error, format string, args ...any) (Allocation, error) {
+func (i *item) allocation(key string, q *preparedQuery) (Allocation, error) {
+	reject := func(kind error, format string, args ...any) (Allocation, error) {
 		return Allocation{}, &AnswerError{Kind: kind, Detail: fmt.Sprintf("item %q: ", abbreviate(key)) + fmt.Sprintf(format, args...)}
 	}
 
 	if !i.hasName {
-		return refuse(ErrItem, "it has no name")
+		return reject(ErrItem, "it has no name")
 	}
 	if string(i.name) != key {
-		return refuse(ErrItem, "its name is %q", abbreviate(string(i.name)))
+		return reject(ErrItem, "its name is %q", abbreviate(string(i.name)))
 	}
-	if !q.is(q.Start, i.windowStart) || !q.is(q.End, i.windowEnd) {
-		return refuse(ErrWindow, "its window is %q to %q", abbreviate(string(i.windowStart)), abbreviate(string(i.windowEnd)))
+	if !q.timeEquals(q.Start, i.windowStart) || !q.timeEquals(q.End, i.windowEnd) {
+		return reject(ErrWindow, "its window is %q to %q", abbreviate(string(i.windowStart)), abbreviate(string(i.windowEnd)))
 	}
 
 	a := Allocation{
@@ -115,17 +115,17 @@ func (i *item) allocation(key string, q *asked) (Allocation, error) {
 		{"controller", a.Controller},
 		{"controllerKind", a.ControllerKind},
 	} {
-		if fault := unstorable(text.value); fault != "" {
-			return refuse(ErrItem, "%s %s", text.field, fault)
+		if problem := validateText(text.value); problem != "" {
+			return reject(ErrItem, "%s %s", text.field, problem)
 		}
 	}
 
 	var err error
-	if a.Start, err = q.instant(i.start); err != nil {
-		return refuse(ErrItem, "start: %q is not an instant", abbreviate(string(i.start)))
+	if a.Start, err = q.parseTime(i.start); err != nil {
+		return reject(ErrItem, "start: %q is not an instant", abbreviate(string(i.start)))
 	}
-	if a.End, err = q.instant(i.end); err != nil {
-		return refuse(ErrItem, "end: %q is not an instant", abbreviate(string(i.end)))
+	if a.End, err = q.parseTime(i.end); err != nil {
+		return reject(ErrItem, "end: %q is not an instant", abbreviate(string(i.end)))
 	}
 	return a, nil
 }
@@ -162,14 +162,14 @@ func (a *Allocation) identify(i *item, dimensions []string) {
 	}
 
 	// A name of OpenCost's own, such as __idle__, stands for all dimensions.
-	if own, _, _ := strings.Cut(a.Name, "/"); a.Namespace == "" && strings.HasPrefix(own, "__") {
-		a.Namespace = own
+	if prefix, _, _ := strings.Cut(a.Name, "/"); a.Namespace == "" && strings.HasPrefix(prefix, "__") {
+		a.Namespace = prefix
 	}
 }
 
-// unstorable says why PostgreSQL would refuse a text in the middle of a load;
+// validateText says why PostgreSQL would refuse a text in the middle of a load;
 // nothing if it would not.
-func unstorable(text string) string {
+func validateText(text string) string {
 	switch {
 	case strings.IndexByte(text, 0) >= 0:
 		return "holds a NUL"

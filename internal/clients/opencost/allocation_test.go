@@ -17,8 +17,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/decimal"
 )
 
-// TestRecordedAnswers reads one item out of each recorded answer in full.
-func TestRecordedAnswers(t *testing.T) {
+// TestRecordedResponses reads one item out of each recorded answer in full.
+func TestRecordedResponses(t *testing.T) {
 	at := func(clock string) time.Time {
 		when, err := time.Parse(time.RFC3339, "2026-11-29T"+clock+"Z")
 		if err != nil {
@@ -166,42 +166,42 @@ func TestItem(t *testing.T) {
 	}{
 		"NestedGPUUsage": {
 			reason: "Since 2025 the usage is nested; the flat member wins nothing.",
-			body:   with(item, `"gpuUsageAverage":0`, `"gpuUsageAverage":0.1,"gpuAllocation":{"gpuDevice":"a","gpuUsageAverage":0.75}`),
+			body:   responseReplacing(item, `"gpuUsageAverage":0`, `"gpuUsageAverage":0.1,"gpuAllocation":{"gpuDevice":"a","gpuUsageAverage":0.75}`),
 			pick:   func(a Allocation) string { return a.GPUUsage.String() }, want: "0.75",
 		},
 		"NestedGPUUsageOfZero": {
 			reason: "A measured zero is a measurement.",
-			body:   with(item, `"gpuUsageAverage":0`, `"gpuUsageAverage":0.1,"gpuAllocation":{"gpuUsageAverage":0}`),
+			body:   responseReplacing(item, `"gpuUsageAverage":0`, `"gpuUsageAverage":0.1,"gpuAllocation":{"gpuUsageAverage":0}`),
 			pick:   func(a Allocation) string { return a.GPUUsage.String() }, want: "0",
 		},
 		"NoGPUAllocation": {
 			reason: "Null without a GPU; the flat member is looked at.",
-			body:   with(item, `"gpuUsageAverage":0`, `"gpuUsageAverage":0.1,"gpuAllocation":null`),
+			body:   responseReplacing(item, `"gpuUsageAverage":0`, `"gpuUsageAverage":0.1,"gpuAllocation":null`),
 			pick:   func(a Allocation) string { return a.GPUUsage.String() }, want: "0.1",
 		},
 		"NullGPUUsage": {
 			reason: "A null inside falls back as well.",
-			body:   with(item, `"gpuUsageAverage":0`, `"gpuUsageAverage":0.1,"gpuAllocation":{"gpuUsageAverage":null}`),
+			body:   responseReplacing(item, `"gpuUsageAverage":0`, `"gpuUsageAverage":0.1,"gpuAllocation":{"gpuUsageAverage":null}`),
 			pick:   func(a Allocation) string { return a.GPUUsage.String() }, want: "0.1",
 		},
 		"Null": {
 			reason: "OpenCost's form of NaN.",
-			body:   with(item, `"minutes":5`, `"minutes":null`),
+			body:   responseReplacing(item, `"minutes":5`, `"minutes":null`),
 			pick:   func(a Allocation) string { return a.Minutes.String() }, want: "0",
 		},
 		"Absent": {
 			reason: "Any member may be missing in some version.",
-			body:   with(item, `"minutes":5,`, ``),
+			body:   responseReplacing(item, `"minutes":5,`, ``),
 			pick:   func(a Allocation) string { return a.Minutes.String() }, want: "0",
 		},
 		"Exponent": {
 			reason: "Small numbers come with one.",
-			body:   with(item, `"minutes":5`, `"minutes":7e-05`),
+			body:   responseReplacing(item, `"minutes":5`, `"minutes":7e-05`),
 			pick:   func(a Allocation) string { return a.Minutes.String() }, want: "0.00007",
 		},
 		"Negative": {
 			reason: "Reported as sent (opencost#4057).",
-			body:   with(item, `"minutes":5`, `"minutes":-2.45`),
+			body:   responseReplacing(item, `"minutes":5`, `"minutes":-2.45`),
 			pick:   func(a Allocation) string { return a.Minutes.String() }, want: "-2.45",
 		},
 		"NullProperties": {
@@ -211,7 +211,7 @@ func TestItem(t *testing.T) {
 		},
 		"PropertiesDisagree": {
 			reason: "The key is what the row is stored under.",
-			body:   with(item, `"namespace":"batch"`, `"namespace":"other"`),
+			body:   responseReplacing(item, `"namespace":"batch"`, `"namespace":"other"`),
 			pick:   func(a Allocation) string { return a.Namespace }, want: "batch",
 		},
 	}

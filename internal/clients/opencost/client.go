@@ -191,8 +191,8 @@ func (c *Client) get(ctx context.Context, q Query) (*http.Response, error) {
 	response, err := c.http.Do(request)
 	if err != nil {
 		// The URL that the error would repeat says who we are to OpenCost.
-		if failed := (*url.Error)(nil); errors.As(err, &failed) {
-			err = failed.Err
+		if urlErr := (*url.Error)(nil); errors.As(err, &urlErr) {
+			err = urlErr.Err
 		}
 		return nil, fmt.Errorf("no answer: %w", err)
 	}

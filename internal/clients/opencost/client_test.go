@@ -50,7 +50,7 @@ func TestRecordedErrors(t *testing.T) {
 
 		"resolution-larger-than-window": nil, // No error, to OpenCost.
 
-		"summary-window-garbage": errNoAnswer,              // The handler panicked: the connection was closed.
+		"summary-window-garbage": errNoResponse,            // The handler panicked: the connection was closed.
 		"window-impossible-date": context.DeadlineExceeded, // Not a byte in 400 s.
 	}
 
@@ -65,10 +65,10 @@ func TestRecordedErrors(t *testing.T) {
 			handler := replay(t, recorded)
 			timeout := time.Minute
 			switch {
-			case errors.Is(want, errNoAnswer):
+			case errors.Is(want, errNoResponse):
 				handler = hangUp
 			case errors.Is(want, context.DeadlineExceeded):
-				handler, timeout = keepWaiting, 50*time.Millisecond
+				handler, timeout = neverRespond, 50*time.Millisecond
 			}
 
 			got, err := collect(t, handler, hour10, Options{Timeout: timeout})
@@ -77,8 +77,8 @@ func TestRecordedErrors(t *testing.T) {
 				if err != nil || len(got) != 1 {
 					t.Fatalf("%d items and %v, want the one item", len(got), err)
 				}
-			case errors.Is(want, errNoAnswer):
-				if refused := (*AnswerError)(nil); err == nil || errors.As(err, &refused) {
+			case errors.Is(want, errNoResponse):
+				if responseErr := (*AnswerError)(nil); err == nil || errors.As(err, &responseErr) {
 					t.Fatalf("got %v, want an error about the connection", err)
 				}
 			case !errors.Is(err, want):
@@ -92,11 +92,11 @@ func TestRecordedErrors(t *testing.T) {
 	}
 }
 
-// errNoAnswer stands for a connection that ends without an answer.
-var errNoAnswer = errors.New("no answer")
+// errNoResponse stands for a connection that ends without an answer.
+var errNoResponse = errors.New("no answer")
 
-// TestAnswers reads bodies that came with HTTP status 200, or would have.
-func TestAnswers(t *testing.T) {
+// TestResponseValidation reads bodies that came with HTTP status 200, or would have.
+func TestResponseValidation(t *testing.T) {
 	item := string(firstItem(t))
 	var volumes strings.Builder
 	for n := range 40_000 {
@@ -114,7 +114,7 @@ func TestAnswers(t *testing.T) {
 		"NoSet":        {reason: "A window of no width.", body: `{"code":200,"data":[]}`},
 		"NullData":     {reason: "A range that is nil.", body: `{"code":200,"data":null}`},
 		"OneItem":      {reason: "One set with one item.", body: `{"code":200,"data":[{` + item + `}]}`, items: 1},
-		"ManyVolumes":  {reason: "One item stands for all volumes that nobody mounts.", body: with(item, `"pvs":null`, `"pvs":{`+strings.TrimSuffix(volumes.String(), ",")+`}`), items: 1},
+		"ManyVolumes":  {reason: "One item stands for all volumes that nobody mounts.", body: responseReplacing(item, `"pvs":null`, `"pvs":{`+strings.TrimSuffix(volumes.String(), ",")+`}`), items: 1},
 		"OtherOrder":   {reason: "The members of an object have no order.", body: `{"data":[{` + item + `}],"warning":"w","code":200}` + "\n", items: 1},
 		"CodeInBody":   {reason: "An error inside of HTTP 200.", body: `{"code":500,"data":null,"message":"Error: x"}`, want: ErrCode},
 		"CodeAfter":    {reason: "The same after the data: nothing of it counts.", body: `{"data":[{` + item + `}],"code":500}`, want: ErrCode},
@@ -135,27 +135,27 @@ func TestAnswers(t *testing.T) {
 		"Array":        {reason: "An answer is an object.", body: `[]`, want: ErrShape},
 		"Null":         {reason: "Not even null.", body: `null`, want: ErrShape},
 
-		"SameKeyTwice":    {reason: "Which of the two would be billed?", body: set(item + `,` + item), want: ErrBroken},
-		"SameMemberTwice": {reason: "The same within an item.", body: with(item, `"minutes":`, `"minutes":1,"minutes":`), want: ErrBroken},
-		"SameLabelTwice":  {reason: "Also where nobody looks: the document is not what its author meant.", body: with(item, `"labels":{"app":"etl"`, `"labels":{"app":"etl","app":"etl"`), want: ErrBroken},
+		"SameKeyTwice":    {reason: "Which of the two would be billed?", body: responseWith(item + `,` + item), want: ErrBroken},
+		"SameMemberTwice": {reason: "The same within an item.", body: responseReplacing(item, `"minutes":`, `"minutes":1,"minutes":`), want: ErrBroken},
+		"SameLabelTwice":  {reason: "Also where nobody looks: the document is not what its author meant.", body: responseReplacing(item, `"labels":{"app":"etl"`, `"labels":{"app":"etl","app":"etl"`), want: ErrBroken},
 		"SameDataTwice":   {reason: "The same for the sets.", body: `{"code":200,"data":[{}],"data":[{}]}`, want: ErrBroken},
 		"SameCodeTwice":   {reason: "The same in the envelope.", body: `{"code":200,"data":[{}],"code":200}`, want: ErrBroken},
-		"InvalidUTF8":     {reason: "Replaced in silence by others, refused by the database.", body: set(strings.ReplaceAll(item, "etl", "e\xffl")), want: ErrBroken},
-		"LoneSurrogate":   {reason: "An escape that is no character.", body: set(strings.ReplaceAll(item, "etl", `e\ud800l`)), want: ErrBroken},
-		"NUL":             {reason: "Legal in JSON, refused by the database in the middle of a load.", body: set(strings.ReplaceAll(item, "etl", `e\u0000l`)), want: ErrItem},
-		"NULInController": {reason: "In any column.", body: with(item, `"controller":"`, `"controller":"\u0000`), want: ErrItem},
-		"LongName":        {reason: "An index entry is bounded.", body: set(strings.ReplaceAll(item, "etl", strings.Repeat("e", 2000))), want: ErrItem},
-		"OtherName":       {reason: "The key and the name are one.", body: with(item, `"name":"`, `"name":"x`), want: ErrItem},
-		"NoName":          {reason: "Every version sends it.", body: with(item, `"name":`, `"nome":`), want: ErrItem},
-		"OtherWindow":     {reason: "Another hour than was asked for.", body: set(strings.ReplaceAll(item, `"start":"2026-11-29T10:00:00Z","end":"2026-11-29T11`, `"start":"2026-11-29T10:00:00Z","end":"2026-11-29T12`)), want: ErrWindow},
-		"OpenWindow":      {reason: "OpenCost's text for a window without an end.", body: set(strings.ReplaceAll(item, `"end":"2026-11-29T11:00:00Z"}`, `"end":"null"}`)), want: ErrWindow},
-		"NoStart":         {reason: "Without its interval an item cannot be billed.", body: with(item, `"start":"2026-11-29T10:10:00Z",`, ``), want: ErrItem},
-		"TextForNumber":   {reason: "A number is a number.", body: with(item, `"minutes":5`, `"minutes":"5"`), want: ErrItem},
-		"NaN":             {reason: "No number at all.", body: with(item, `"minutes":5`, `"minutes":NaN`), want: ErrBroken},
-		"HugeNumber":      {reason: "No cluster uses this much.", body: with(item, `"minutes":5`, `"minutes":1e300`), want: ErrItem},
-		"ItemIsNoObject":  {reason: "An item is an object.", body: set(`"a/b/c":1`), want: ErrItem},
-		"NullItem":        {reason: "An item that is null has no window.", body: set(`"a/b/c":null`), want: ErrItem},
-		"HugeValue":       {reason: "A text without an end is noticed before it fills the memory.", body: set(`"a":{"labels":{"x":"` + strings.Repeat("y", 2*valueBytes) + `"}}`), want: ErrTooLarge},
+		"InvalidUTF8":     {reason: "Replaced in silence by others, refused by the database.", body: responseWith(strings.ReplaceAll(item, "etl", "e\xffl")), want: ErrBroken},
+		"LoneSurrogate":   {reason: "An escape that is no character.", body: responseWith(strings.ReplaceAll(item, "etl", `e\ud800l`)), want: ErrBroken},
+		"NUL":             {reason: "Legal in JSON, refused by the database in the middle of a load.", body: responseWith(strings.ReplaceAll(item, "etl", `e\u0000l`)), want: ErrItem},
+		"NULInController": {reason: "In any column.", body: responseReplacing(item, `"controller":"`, `"controller":"\u0000`), want: ErrItem},
+		"LongName":        {reason: "An index entry is bounded.", body: responseWith(strings.ReplaceAll(item, "etl", strings.Repeat("e", 2000))), want: ErrItem},
+		"OtherName":       {reason: "The key and the name are one.", body: responseReplacing(item, `"name":"`, `"name":"x`), want: ErrItem},
+		"NoName":          {reason: "Every version sends it.", body: responseReplacing(item, `"name":`, `"nome":`), want: ErrItem},
+		"OtherWindow":     {reason: "Another hour than was asked for.", body: responseWith(strings.ReplaceAll(item, `"start":"2026-11-29T10:00:00Z","end":"2026-11-29T11`, `"start":"2026-11-29T10:00:00Z","end":"2026-11-29T12`)), want: ErrWindow},
+		"OpenWindow":      {reason: "OpenCost's text for a window without an end.", body: responseWith(strings.ReplaceAll(item, `"end":"2026-11-29T11:00:00Z"}`, `"end":"null"}`)), want: ErrWindow},
+		"NoStart":         {reason: "Without its interval an item cannot be billed.", body: responseReplacing(item, `"start":"2026-11-29T10:10:00Z",`, ``), want: ErrItem},
+		"TextForNumber":   {reason: "A number is a number.", body: responseReplacing(item, `"minutes":5`, `"minutes":"5"`), want: ErrItem},
+		"NaN":             {reason: "No number at all.", body: responseReplacing(item, `"minutes":5`, `"minutes":NaN`), want: ErrBroken},
+		"HugeNumber":      {reason: "No cluster uses this much.", body: responseReplacing(item, `"minutes":5`, `"minutes":1e300`), want: ErrItem},
+		"ItemIsNoObject":  {reason: "An item is an object.", body: responseWith(`"a/b/c":1`), want: ErrItem},
+		"NullItem":        {reason: "An item that is null has no window.", body: responseWith(`"a/b/c":null`), want: ErrItem},
+		"HugeValue":       {reason: "A text without an end is noticed before it fills the memory.", body: responseWith(`"a":{"labels":{"x":"` + strings.Repeat("y", 2*maxValueBytes) + `"}}`), want: ErrTooLarge},
 	}
 
 	for name, tc := range cases {

@@ -25,7 +25,7 @@ import (
 type decoder struct {
 	*jsontext.Decoder
 
-	asked *asked
+	query *preparedQuery
 	each  func(Allocation) bool
 	items reader
 
@@ -41,7 +41,7 @@ func decode(b *body, q Query, each func(Allocation) bool) *AnswerError {
 	seed := maphash.MakeSeed()
 	d := &decoder{
 		Decoder: jsontext.NewDecoder(b, jsontext.AllowDuplicateNames(true)),
-		asked:   ask(q),
+		query:   prepareQuery(q),
 		each:    each,
 		items:   reader{seed: seed},
 		seed:    seed,
@@ -49,7 +49,7 @@ func decode(b *body, q Query, each func(Allocation) bool) *AnswerError {
 	}
 	b.consumed = d.InputOffset
 
-	err := d.answer()
+	err := d.envelope()
 	if err == nil || d.stopped {
 		return nil
 	}
@@ -58,16 +58,16 @@ func decode(b *body, q Query, each func(Allocation) bool) *AnswerError {
 		err = b.err
 	}
 
-	if refused := (*AnswerError)(nil); errors.As(err, &refused) {
-		refused.Offset = d.InputOffset()
-		return refused
+	if responseErr := (*AnswerError)(nil); errors.As(err, &responseErr) {
+		responseErr.Offset = d.InputOffset()
+		return responseErr
 	}
-	return &AnswerError{Kind: ErrBroken, Detail: reason(err), Offset: d.InputOffset(), Cause: b.err}
+	return &AnswerError{Kind: ErrBroken, Detail: syntaxMessage(err), Offset: d.InputOffset(), Cause: b.err}
 }
 
-// answer reads the envelope. Its members may come in any order, so the code is
+// envelope reads the envelope. Its members may come in any order, so the code is
 // looked at when it comes and missed only at the end.
-func (d *decoder) answer() error {
+func (d *decoder) envelope() error {
 	if err := d.enter('{', "the answer"); err != nil {
 		return err
 	}
@@ -165,12 +165,12 @@ func (d *decoder) set() error {
 			return err
 		}
 		if !d.wants(allocation) {
-			if d.asked.Foreign != nil {
-				d.asked.Foreign(allocation.Namespace)
+			if d.query.Foreign != nil {
+				d.query.Foreign(allocation.Namespace)
 			}
 			continue
 		}
-		if !d.first(name) {
+		if !d.markSeen(name) {
 			return fmt.Errorf("it has item %q twice", abbreviate(name))
 		}
 		if !d.each(allocation) {
@@ -185,21 +185,21 @@ func (d *decoder) set() error {
 // wants says whether an item was asked for. One without a namespace is asked for
 // by the name that the server has for that.
 func (d *decoder) wants(a Allocation) bool {
-	if d.asked.wanted == nil {
+	if d.query.wanted == nil {
 		return true
 	}
-	_, asked := d.asked.wanted[cmp.Or(a.Namespace, unallocated)]
-	return asked
+	_, ok := d.query.wanted[cmp.Or(a.Namespace, unallocated)]
+	return ok
 }
 
-// first says whether a key has not occurred before. Of a billion answers of the
+// markSeen says whether a key has not occurred before. Of a billion answers of the
 // largest size that is accepted, one has two keys with one hash; it is refused,
 // and accepted when it is read again with another seed.
-func (d *decoder) first(key string) bool {
+func (d *decoder) markSeen(key string) bool {
 	hash := maphash.String(d.seed, key)
-	_, again := d.seen[hash]
+	_, duplicate := d.seen[hash]
 	d.seen[hash] = struct{}{}
-	return !again
+	return !duplicate
 }
 
 // item reads the item of a key.
@@ -212,7 +212,7 @@ func (d *decoder) item(key string) (Allocation, error) {
 	var i item
 	d.items.reset(value)
 	err = i.read(&d.items)
-	if d.items.twice {
+	if d.items.duplicate {
 		// One name twice, or two with one hash: who remembers names can tell.
 		if err := jsontext.NewDecoder(bytes.NewReader(value)).SkipValue(); err != nil {
 			return Allocation{}, err
@@ -221,7 +221,7 @@ func (d *decoder) item(key string) (Allocation, error) {
 	if err != nil {
 		return Allocation{}, &AnswerError{Kind: ErrItem, Detail: fmt.Sprintf("item %q: %s", abbreviate(key), err)}
 	}
-	return i.allocation(key, d.asked)
+	return i.allocation(key, d.query)
 }
 
 // enter reads the opening of an object or array.
@@ -238,9 +238,9 @@ func (d *decoder) enter(kind jsontext.Kind, what string) error {
 	return err
 }
 
-// reason is the text of an error of the tokenizer, without what it says about
+// syntaxMessage is the text of an error of the tokenizer, without what it says about
 // itself.
-func reason(err error) string {
+func syntaxMessage(err error) string {
 	if syntactic := (*jsontext.SyntacticError)(nil); errors.As(err, &syntactic) && syntactic.Err != nil {
 		err = syntactic.Err
 	}

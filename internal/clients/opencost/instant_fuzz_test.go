@@ -14,9 +14,9 @@ func FuzzInstant(f *testing.F) {
 	} {
 		f.Add(text)
 	}
-	q := ask(hour10)
+	q := prepareQuery(hour10)
 	f.Fuzz(func(t *testing.T, text string) {
-		got, err := q.instant([]byte(text))
+		got, err := q.parseTime([]byte(text))
 		want, wantErr := time.Parse(time.RFC3339, text)
 		if (err == nil) != (wantErr == nil) || err == nil && !got.Equal(want) {
 			t.Fatalf("instant(%q) = %s, %v; want %s, %v", text, got, err, want, wantErr)
@@ -24,8 +24,8 @@ func FuzzInstant(f *testing.F) {
 		if err != nil {
 			return
 		}
-		elsewhere := got.In(time.FixedZone("", -9*3600-1800)).Format(time.RFC3339Nano)
-		if is := q.is(hour10.Start, []byte(text)); is != got.Equal(hour10.Start) || is != q.is(hour10.Start, []byte(elsewhere)) {
+		otherZone := got.In(time.FixedZone("", -9*3600-1800)).Format(time.RFC3339Nano)
+		if is := q.timeEquals(hour10.Start, []byte(text)); is != got.Equal(hour10.Start) || is != q.timeEquals(hour10.Start, []byte(otherZone)) {
 			t.Fatalf("whether %q is the start of the window depends on its zone: %t", text, is)
 		}
 	})

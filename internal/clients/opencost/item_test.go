@@ -77,11 +77,11 @@ func (r reference) item() (item, error) {
 // library's own decoder: the same is accepted, and it says the same.
 func FuzzItem(f *testing.F) {
 	for _, file := range []string{"hour10-ns-pod-container.json", "utcoffset-poduid-hour10.json", "hour10-idle.json", "hour07-nan-usage.json"} {
-		var answer struct{ Data []map[string]jsontext.Value }
-		if err := json.Unmarshal(readFile(f, file), &answer, json.MatchCaseInsensitiveNames(true)); err != nil {
+		var response struct{ Data []map[string]jsontext.Value }
+		if err := json.Unmarshal(readFile(f, file), &response, json.MatchCaseInsensitiveNames(true)); err != nil {
 			f.Fatal(err)
 		}
-		for _, item := range answer.Data[0] {
+		for _, item := range response.Data[0] {
 			f.Add([]byte(item))
 		}
 	}
@@ -112,7 +112,7 @@ func FuzzItem(f *testing.F) {
 		r := reader{seed: maphash.MakeSeed()}
 		r.reset(value)
 		gotErr := got.read(&r)
-		if r.twice && gotErr == nil {
+		if r.duplicate && gotErr == nil {
 			gotErr = errors.New("a name twice")
 		}
 
@@ -122,8 +122,8 @@ func FuzzItem(f *testing.F) {
 		if gotErr != nil {
 			return
 		}
-		if len(r.left) > 0 && strings.Trim(string(r.left), " \t\r\n") != "" {
-			t.Fatalf("%q: %q was not read", text, r.left)
+		if len(r.rest) > 0 && strings.Trim(string(r.rest), " \t\r\n") != "" {
+			t.Fatalf("%q: %q was not read", text, r.rest)
 		}
 		if diff := cmp.Diff(want, got, cmp.AllowUnexported(item{}, quantity{}), cmp.Comparer(bytes.Equal)); diff != "" {
 			t.Fatalf("%q: -want, +got:\n%s", text, diff)
@@ -134,13 +134,13 @@ func FuzzItem(f *testing.F) {
 // BenchmarkDecode reads recorded items, over and over.
 func BenchmarkDecode(b *testing.B) {
 	whole := readFile(b, "hour10-ns-pod-container.json")
-	var answer struct {
+	var response struct {
 		Data []map[string]jsontext.Value `json:"data"`
 	}
-	if err := json.Unmarshal(whole, &answer); err != nil {
+	if err := json.Unmarshal(whole, &response); err != nil {
 		b.Fatal(err)
 	}
-	items := len(answer.Data[0])
+	items := len(response.Data[0])
 
 	b.SetBytes(int64(len(whole)))
 	b.ReportAllocs()

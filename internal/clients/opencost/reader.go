@@ -15,30 +15,30 @@ import (
 // One thing it does find that the tokenizer was told not to look for: names that
 // occur twice in an object, however deep, read or skipped.
 type reader struct {
-	left []byte // What is still to be read.
+	rest []byte // What is still to be read.
 
-	seed   maphash.Seed
-	hashes []uint64 // Of the names of the objects that are open, one after another.
-	twice  bool     // Two names of one object have one hash.
+	seed      maphash.Seed
+	hashes    []uint64 // Of the names of the objects that are open, one after another.
+	duplicate bool     // Two names of one object have one hash.
 }
 
 func (r *reader) reset(value []byte) {
-	r.left, r.hashes, r.twice = value, r.hashes[:0], false
+	r.rest, r.hashes, r.duplicate = value, r.hashes[:0], false
 }
 
 // kind is the first character of the value that comes next.
 func (r *reader) kind() byte {
-	r.separators()
-	return r.left[0]
+	r.skipSeparators()
+	return r.rest[0]
 }
 
-// separators stand between values. Of a well-formed text one knows which.
-func (r *reader) separators() {
-	for n, c := range r.left {
+// skipSeparators stand between values. Of a well-formed text one knows which.
+func (r *reader) skipSeparators() {
+	for n, c := range r.rest {
 		switch c {
 		case ' ', '\t', '\n', '\r', ',', ':':
 		default:
-			r.left = r.left[n:]
+			r.rest = r.rest[n:]
 			return
 		}
 	}
@@ -53,7 +53,7 @@ type object struct {
 func (r *reader) object(member string) (object, error) {
 	switch r.kind() {
 	case '{':
-		r.left = r.left[1:]
+		r.rest = r.rest[1:]
 		return object{open: true, names: len(r.hashes)}, nil
 	case 'n':
 		r.skip()
@@ -72,11 +72,11 @@ func (r *reader) more(o object) bool {
 		return true
 	}
 
-	r.left = r.left[1:]
+	r.rest = r.rest[1:]
 	names := r.hashes[o.names:]
 	slices.Sort(names)
 	for n := 1; n < len(names); n++ {
-		r.twice = r.twice || names[n] == names[n-1]
+		r.duplicate = r.duplicate || names[n] == names[n-1]
 	}
 	r.hashes = r.hashes[:o.names]
 	return false
@@ -84,7 +84,7 @@ func (r *reader) more(o object) bool {
 
 // name reads the name of a member.
 func (r *reader) name() []byte {
-	r.separators()
+	r.skipSeparators()
 	name := r.text()
 	r.hashes = append(r.hashes, maphash.Bytes(r.seed, name))
 	return name
@@ -102,24 +102,24 @@ func (r *reader) text() []byte {
 
 // quoted reads a text as it stands.
 func (r *reader) quoted() (quoted []byte, escaped bool) {
-	end := 1 + bytes.IndexByte(r.left[1:], '"')
-	if escaped = bytes.IndexByte(r.left[:end], '\\') >= 0; escaped {
-		for end = 1; r.left[end] != '"'; end++ {
-			if r.left[end] == '\\' {
+	end := 1 + bytes.IndexByte(r.rest[1:], '"')
+	if escaped = bytes.IndexByte(r.rest[:end], '\\') >= 0; escaped {
+		for end = 1; r.rest[end] != '"'; end++ {
+			if r.rest[end] == '\\' {
 				end++
 			}
 		}
 	}
-	quoted, r.left = r.left[:end+1], r.left[end+1:]
+	quoted, r.rest = r.rest[:end+1], r.rest[end+1:]
 	return quoted, escaped
 }
 
 // raw reads a value as it stands.
 func (r *reader) raw() []byte {
-	r.separators()
-	value := r.left
+	r.skipSeparators()
+	value := r.rest
 	r.skip()
-	return value[:len(value)-len(r.left)]
+	return value[:len(value)-len(r.rest)]
 }
 
 // skip passes over a value.
@@ -130,23 +130,23 @@ func (r *reader) skip() {
 			r.name()
 		}
 	case '[':
-		for r.left = r.left[1:]; r.kind() != ']'; {
+		for r.rest = r.rest[1:]; r.kind() != ']'; {
 			r.skip()
 		}
-		r.left = r.left[1:]
+		r.rest = r.rest[1:]
 	case '"':
 		r.quoted()
 	default:
 		end := 0
-		for end < len(r.left) && !ends(r.left[end]) {
+		for end < len(r.rest) && !isDelimiter(r.rest[end]) {
 			end++
 		}
-		r.left = r.left[end:]
+		r.rest = r.rest[end:]
 	}
 }
 
-// ends says whether a character cannot be one of a number or a word.
-func ends(c byte) bool {
+// isDelimiter says whether a character cannot be one of a number or a word.
+func isDelimiter(c byte) bool {
 	switch c {
 	case ',', ']', '}', ' ', '\t', '\n', '\r':
 		return true

@@ -22,9 +22,9 @@ func collect(t *testing.T, handler http.HandlerFunc, q Query, o Options) ([]Allo
 }
 
 // all reads an answer to its end.
-func all(answer iter.Seq2[Allocation, error]) ([]Allocation, error) {
+func all(response iter.Seq2[Allocation, error]) ([]Allocation, error) {
 	var items []Allocation
-	for a, err := range answer {
+	for a, err := range response {
 		if err != nil {
 			return nil, err
 		}
@@ -88,8 +88,8 @@ func hangUp(w http.ResponseWriter, _ *http.Request) {
 	_ = connection.Close()
 }
 
-// keepWaiting answers nothing until the client goes away.
-func keepWaiting(_ http.ResponseWriter, r *http.Request) {
+// neverRespond answers nothing until the client goes away.
+func neverRespond(_ http.ResponseWriter, r *http.Request) {
 	<-r.Context().Done()
 }
 
@@ -116,18 +116,18 @@ func firstItem(t *testing.T) []byte {
 	return whole[from:to]
 }
 
-// set is an answer with the items of a text.
-func set(items string) string {
+// responseWith is an answer with the items of a text.
+func responseWith(items string) string {
 	return `{"code":200,"status":"success","data":[{` + items + `}]}`
 }
 
-// with is an answer with one item in which something was replaced. It fails
+// responseReplacing is an answer with one item in which something was replaced. It fails
 // loudly when there is nothing to replace.
-func with(item, old, replacement string) string {
+func responseReplacing(item, old, replacement string) string {
 	if !strings.Contains(item, old) {
 		panic("the item does not hold " + old)
 	}
-	return set(strings.Replace(item, old, replacement, 1))
+	return responseWith(strings.Replace(item, old, replacement, 1))
 }
 
 func readFile(t testing.TB, name string) []byte {

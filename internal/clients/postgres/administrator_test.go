@@ -19,11 +19,11 @@ func TestStoreHourWithAddedColumns(t *testing.T) {
 		}
 	}
 	for n, row := range []string{"web-1 0.5", "web-1 2"} {
-		if _, err := storeHour(t, pool, postgres.Batch{Hour: lunchtime, Fresh: n == 0}, sequence(measured(row), nil)); err != nil {
+		if _, err := storeHour(t, pool, postgres.Batch{Hour: allocationHour, Fresh: n == 0}, sequence(parseMeasurements(row), nil)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if diff := cmp.Diff([]string{"7200"}, list(t, pool, "SELECT cpu_core_seconds::text FROM allocation_days")); diff != "" {
+	if diff := cmp.Diff([]string{"7200"}, queryStrings(t, pool, "SELECT cpu_core_seconds::text FROM allocation_days")); diff != "" {
 		t.Errorf("core-seconds: -want, +got:\n%s", diff)
 	}
 }
@@ -43,7 +43,7 @@ func TestChangedSearchPathStartsNoSecondLedger(t *testing.T) {
 			}
 		}
 	}
-	if n := value[int](t, db.DSN, "SELECT count(*) FROM pg_class WHERE relnamespace = 'data'::regnamespace"); n != 0 {
+	if n := queryValue[int](t, db.DSN, "SELECT count(*) FROM pg_class WHERE relnamespace = 'data'::regnamespace"); n != 0 {
 		t.Errorf("%d relations were created", n)
 	}
 	// An explicit schema creates a second installation, which then works without the variable too.

@@ -34,7 +34,7 @@ var (
 	sumHourSQL string
 
 	//go:embed sql/fold_days.sql
-	foldDaysSQL string
+	updateDailyRollupSQL string
 )
 
 // A Scope is what is collected together: the rows of one cluster, grouped in one
@@ -124,7 +124,7 @@ func (b Batch) replace(ctx context.Context, tx pgx.Tx, rows AllocationRows) (Sto
 			return Stored{Rows: rows.Count}, err
 		}
 	}
-	if err := stage(ctx, tx); err != nil {
+	if err := resetStagingTable(ctx, tx); err != nil {
 		return Stored{}, err
 	}
 	n, err := copyInto(ctx, tx, copyStagedAllocationsSQL, rows)
@@ -139,20 +139,20 @@ func (b Batch) replace(ctx context.Context, tx pgx.Tx, rows AllocationRows) (Sto
 
 	stored := Stored{Rows: n}
 	if b.PartlyFinal {
-		if stored.Late, err = b.change(ctx, tx, countLateChangesSQL, b.key()); err != nil {
+		if stored.Late, err = b.queryCount(ctx, tx, countLateChangesSQL, b.key()); err != nil {
 			return Stored{}, err
 		}
 	}
-	if stored.Removed, err = b.change(ctx, tx, dropStaleAllocationsSQL, b.key()); err != nil {
+	if stored.Removed, err = b.queryCount(ctx, tx, dropStaleAllocationsSQL, b.key()); err != nil {
 		return Stored{}, err
 	}
-	stored.Added, err = b.change(ctx, tx, addStagedAllocationsSQL, b.rollUpArgs())
+	stored.Added, err = b.queryCount(ctx, tx, addStagedAllocationsSQL, b.rollUpArgs())
 	return stored, err
 }
 
-// change writes, notes what that means for the day, and returns how many rows it
+// queryCount writes, notes what that means for the day, and returns how many rows it
 // wrote; or it only counts.
-func (Batch) change(ctx context.Context, tx pgx.Tx, sql string, args pgx.StrictNamedArgs) (int64, error) {
+func (Batch) queryCount(ctx context.Context, tx pgx.Tx, sql string, args pgx.StrictNamedArgs) (int64, error) {
 	rows, err := tx.Query(ctx, sql, args)
 	if err != nil {
 		return 0, err
@@ -163,7 +163,7 @@ func (Batch) change(ctx context.Context, tx pgx.Tx, sql string, args pgx.StrictN
 // FoldDays moves what the hours of a transaction have changed into the roll-up.
 // It is the last thing to do in that transaction, once for all its hours.
 func FoldDays(ctx context.Context, tx pgx.Tx) error {
-	for _, sql := range []string{stageDaysSQL, foldDaysSQL} {
+	for _, sql := range []string{stageDaysSQL, updateDailyRollupSQL} {
 		if _, err := tx.Exec(ctx, sql); err != nil {
 			return fmt.Errorf("cannot bring the roll-up of the days up to date: %w", err)
 		}
@@ -184,9 +184,9 @@ func (b Batch) rollUpArgs() pgx.StrictNamedArgs {
 	return args
 }
 
-// stage makes the table that an hour waits in, or empties the one that an
+// resetStagingTable makes the table that an hour waits in, or empties the one that an
 // earlier hour of the transaction has left.
-func stage(ctx context.Context, tx pgx.Tx) error {
+func resetStagingTable(ctx context.Context, tx pgx.Tx) error {
 	for _, sql := range []string{stageAllocationsSQL, "TRUNCATE pg_temp.staged_allocations"} {
 		if _, err := tx.Exec(ctx, sql); err != nil {
 			return err

@@ -20,30 +20,30 @@ var storedAllocationsSQL string
 // join the two, and most replays find everything as it was.
 func (b Batch) isStored(ctx context.Context, tx pgx.Tx, rows AllocationRows) (bool, error) {
 	seed := maphash.MakeSeed()
-	stored, err := b.storedSum(ctx, tx, seed)
+	stored, err := b.storedChecksum(ctx, tx, seed)
 	if err != nil || stored.count != rows.Count {
 		return false, err
 	}
-	given, err := sumRows(rows.From(), seed)
-	return err == nil && stored == given, err
+	incoming, err := checksumRows(rows.From(), seed)
+	return err == nil && stored == incoming, err
 }
 
-// A rowSum stands for a set of rows, whatever their order: the sum of their
+// A rowChecksum stands for a set of rows, whatever their order: the sum of their
 // hashes. Two sets that differ have one sum once in 2^64 runs, and no set can be
 // made up to do so, as the hashes are seeded anew for each comparison.
-type rowSum struct {
+type rowChecksum struct {
 	count int64
 	sum   uint64
 }
 
-func (s *rowSum) add(seed maphash.Seed, columns []byte) {
+func (s *rowChecksum) add(seed maphash.Seed, columns []byte) {
 	s.count++
 	s.sum += maphash.Bytes(seed, columns)
 }
 
-// storedSum reads what the server has. Its values come in the form in which
+// storedChecksum reads what the server has. Its values come in the form in which
 // AppendAllocation writes them: text is the same in either format.
-func (b Batch) storedSum(ctx context.Context, tx pgx.Tx, seed maphash.Seed) (s rowSum, err error) {
+func (b Batch) storedChecksum(ctx context.Context, tx pgx.Tx, seed maphash.Seed) (s rowChecksum, err error) {
 	args := b.key()
 	args["pricebook_id"] = (*int64)(nil)
 	if b.Book != nil {
@@ -51,7 +51,7 @@ func (b Batch) storedSum(ctx context.Context, tx pgx.Tx, seed maphash.Seed) (s r
 	}
 	rows, err := tx.Query(ctx, storedAllocationsSQL, args)
 	if err != nil {
-		return rowSum{}, err
+		return rowChecksum{}, err
 	}
 	defer rows.Close()
 
@@ -71,9 +71,9 @@ func (b Batch) storedSum(ctx context.Context, tx pgx.Tx, seed maphash.Seed) (s r
 	return s, rows.Err()
 }
 
-// sumRows reads what AppendAllocation has written, and leaves out what the rows
+// checksumRows reads what AppendAllocation has written, and leaves out what the rows
 // of a batch have in common.
-func sumRows(from io.Reader, seed maphash.Seed) (s rowSum, err error) {
+func checksumRows(from io.Reader, seed maphash.Seed) (s rowChecksum, err error) {
 	in := bufio.NewReaderSize(from, 1<<16)
 	var columns []byte
 	for {
@@ -81,14 +81,14 @@ func sumRows(from io.Reader, seed maphash.Seed) (s rowSum, err error) {
 		if _, err := io.ReadFull(in, count[:]); err == io.EOF {
 			return s, nil
 		} else if err != nil {
-			return rowSum{}, err
+			return rowChecksum{}, err
 		}
 
 		columns = columns[:0]
 		for n := range binary.BigEndian.Uint16(count[:]) {
 			from := len(columns)
 			if columns, err = appendColumn(columns, in); err != nil {
-				return rowSum{}, fmt.Errorf("cannot read row %d again: %w", s.count+1, err)
+				return rowChecksum{}, fmt.Errorf("cannot read row %d again: %w", s.count+1, err)
 			}
 			if n < batchColumns {
 				columns = columns[:from]

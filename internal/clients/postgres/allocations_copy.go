@@ -48,14 +48,14 @@ type AllocationRows struct {
 // it, and the transaction that stores it has none left but to pass bytes on.
 func AppendAllocation(to []byte, b *Batch, m *collection.Measurement) []byte {
 	to = binary.BigEndian.AppendUint16(to, allocationColumns)
-	to = appendInstant(to, b.CollectedAt)
+	to = appendTimestamp(to, b.CollectedAt)
 	to = appendText(to, b.ClusterID)
 	to = appendText(to, b.Aggregation)
-	to = appendInstant(to, b.Hour)
+	to = appendTimestamp(to, b.Hour)
 	to = appendText(to, m.Namespace)
 	to = appendText(to, m.Name)
-	to = appendInstant(to, m.Start)
-	to = appendInstant(to, m.End)
+	to = appendTimestamp(to, m.Start)
+	to = appendTimestamp(to, m.End)
 	if b.Book == nil {
 		to = appendNull(to)
 	} else {
@@ -82,7 +82,7 @@ func AppendAllocation(to []byte, b *Batch, m *collection.Measurement) []byte {
 // copyInto passes rows on to the server. An error of the rows themselves is
 // returned as it is: the one that the server makes of it says less.
 func copyInto(ctx context.Context, tx pgx.Tx, sql string, rows AllocationRows) (int64, error) {
-	from := &remembering{from: rows.From()}
+	from := &errorRecorder{from: rows.From()}
 	framed := io.MultiReader(bytes.NewReader(copyHeader), from, bytes.NewReader(copyTrailer))
 
 	tag, err := tx.Conn().PgConn().CopyFrom(ctx, framed, sql)
@@ -92,14 +92,14 @@ func copyInto(ctx context.Context, tx pgx.Tx, sql string, rows AllocationRows) (
 	return tag.RowsAffected(), err
 }
 
-// A remembering reader keeps the error that ended it.
-type remembering struct {
+// A errorRecorder reader keeps the error that ended it.
+type errorRecorder struct {
 	from io.Reader
 	err  error
 }
 
 // Read implements io.Reader.
-func (r *remembering) Read(p []byte) (int, error) {
+func (r *errorRecorder) Read(p []byte) (int, error) {
 	n, err := r.from.Read(p)
 	if err != nil && err != io.EOF {
 		r.err = err
@@ -135,7 +135,9 @@ func appendBool(to []byte, b bool) []byte {
 // postgresEpoch is the beginning of the year 2000, in microseconds since 1970.
 const postgresEpoch = 946_684_800_000_000
 
-func appendInstant(to []byte, t time.Time) []byte { return appendInt(to, t.UnixMicro()-postgresEpoch) }
+func appendTimestamp(to []byte, t time.Time) []byte {
+	return appendInt(to, t.UnixMicro()-postgresEpoch)
+}
 
 // appendNumeric writes an exact number: digits of four decimal places each, the
 // place of the first of them, a sign and how many decimals are shown.
@@ -165,11 +167,11 @@ func appendNumeric(to []byte, d decimal.Decimal) []byte {
 	}
 	count := len(groups) / 2
 	weight := count - (scale+padding)/places - 1
-	least := 0 // Zeros at the end are not sent.
-	for least < count && groups[2*least] == 0 && groups[2*least+1] == 0 {
-		least++
+	trailingZeros := 0 // Zeros at the end are not sent.
+	for trailingZeros < count && groups[2*trailingZeros] == 0 && groups[2*trailingZeros+1] == 0 {
+		trailingZeros++
 	}
-	if least == count {
+	if trailingZeros == count {
 		weight = 0
 	}
 
@@ -177,12 +179,12 @@ func appendNumeric(to []byte, d decimal.Decimal) []byte {
 	if d.Sign() < 0 {
 		sign = negative
 	}
-	to = binary.BigEndian.AppendUint32(to, uint32(8+2*(count-least))) //nolint:gosec // A few dozen digits at most.
-	to = binary.BigEndian.AppendUint16(to, uint16(count-least))       //nolint:gosec // As above.
+	to = binary.BigEndian.AppendUint32(to, uint32(8+2*(count-trailingZeros))) //nolint:gosec // A few dozen digits at most.
+	to = binary.BigEndian.AppendUint16(to, uint16(count-trailingZeros))       //nolint:gosec // As above.
 	to = binary.BigEndian.AppendUint16(to, uint16(weight))
 	to = binary.BigEndian.AppendUint16(to, sign)
 	to = binary.BigEndian.AppendUint16(to, uint16(scale)) //nolint:gosec // As above.
-	for n := count - 1; n >= least; n-- {
+	for n := count - 1; n >= trailingZeros; n-- {
 		to = append(to, groups[2*n+1], groups[2*n])
 	}
 	return to

@@ -189,7 +189,7 @@ func RecordedCharges(ctx context.Context, db DB, q ChargeQuery) iter.Seq2[Record
 
 func (r recordedCharge) charge() RecordedCharge {
 	return RecordedCharge{
-		UID: r.UID, Window: r.WindowStart, Source: r.Source, AmountMicros: r.AmountMicros, Quantity: exact(r.Quantity),
+		UID: r.UID, Window: r.WindowStart, Source: r.Source, AmountMicros: r.AmountMicros, Quantity: numericToRat(r.Quantity),
 		UnitPriceMicros: r.UnitPriceMicros, Currency: r.Currency, PricebookID: r.PricebookID, Finalized: r.Finalized,
 		SubscriptionVersionID: r.SubscriptionVersionID, OfferingVersionID: r.OfferingVersionID, Details: r.Details,
 	}

@@ -31,8 +31,8 @@ var (
 	hasChargesSQL string
 )
 
-// expectManySQL is withoutLoopsSQL within a transaction.
-const expectManySQL = "SET LOCAL enable_nestloop = off"
+// disableNestedLoopsLocalSQL is withoutLoopsSQL within a transaction.
+const disableNestedLoopsLocalSQL = "SET LOCAL enable_nestloop = off"
 
 // A Charge is what a Subscription owes for one hour and one source.
 type Charge struct {
@@ -70,7 +70,7 @@ type Hours struct {
 // PrepareCharges makes the tables in which batches arrive, unless the session of
 // the connection has them.
 func PrepareCharges(ctx context.Context, db DB) error {
-	if _, err := db.Exec(ctx, createStagedChargesSQL+createStagedWindowsSQL+withoutJITSQL); err != nil {
+	if _, err := db.Exec(ctx, createStagedChargesSQL+createStagedWindowsSQL+disableJITSQL); err != nil {
 		return fmt.Errorf("cannot prepare for charges: %w", err)
 	}
 	return nil
@@ -161,7 +161,7 @@ func (c Charge) appendTo(row []any) ([]any, error) {
 	}
 	quantity := pgtype.Numeric{Int: c.QuantityCoefficient, Exp: -c.QuantityDigits, Valid: c.QuantityCoefficient != nil}
 	return append(row,
-		uid, c.WindowStart, c.Source, c.AmountMicros, quantity, c.UnitPriceMicros, absent(c.Currency), c.Finalized,
+		uid, c.WindowStart, c.Source, c.AmountMicros, quantity, c.UnitPriceMicros, nullIfEmpty(c.Currency), c.Finalized,
 		c.OfferingVersionID, c.SubscriptionVersionID, book, details,
 	), nil
 }
@@ -169,7 +169,7 @@ func (c Charge) appendTo(row []any) ([]any, error) {
 // ExpectMany tells the server, until the transaction ends, that what is staged in
 // it speaks for very many Subscriptions, whatever its statistics say.
 func ExpectMany(ctx context.Context, db DB) error {
-	if _, err := db.Exec(ctx, expectManySQL); err != nil {
+	if _, err := db.Exec(ctx, disableNestedLoopsLocalSQL); err != nil {
 		return fmt.Errorf("cannot prepare for many charges: %w", err)
 	}
 	return nil

@@ -55,7 +55,7 @@ func AddUsageClaims(ctx context.Context, db DB, s Scope, at time.Time, claims []
 	measured, unclaimed, unrated := make([]pgtype.Numeric, len(claims)), make([]pgtype.Numeric, len(claims)), make([]pgtype.Numeric, len(claims))
 	for i, c := range claims {
 		hours[i], meters[i] = c.Hour, c.Meter
-		measured[i], unclaimed[i], unrated[i] = cutOff(c.Measured), cutOff(c.Unclaimed), cutOff(c.Unrated)
+		measured[i], unclaimed[i], unrated[i] = truncatedNumeric(c.Measured), truncatedNumeric(c.Unclaimed), truncatedNumeric(c.Unrated)
 	}
 	_, err := db.Exec(ctx, addUsageClaimsSQL, pgx.StrictNamedArgs{
 		"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "at": at,
@@ -71,11 +71,11 @@ func AddUsageClaims(ctx context.Context, db DB, s Scope, at time.Time, claims []
 // last one that was counted if the time is zero. There are none if nobody has
 // counted it.
 func UsageClaims(ctx context.Context, db DB, s Scope, hour time.Time) ([]UsageClaim, error) {
-	var asked *time.Time
+	var requested *time.Time
 	if !hour.IsZero() {
-		asked = &hour
+		requested = &hour
 	}
-	rows, err := db.Query(ctx, usageClaimsSQL, pgx.StrictNamedArgs{"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "hour": asked})
+	rows, err := db.Query(ctx, usageClaimsSQL, pgx.StrictNamedArgs{"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "hour": requested})
 	if err != nil {
 		return nil, fmt.Errorf("cannot read usage claims: %w", err)
 	}
@@ -87,7 +87,7 @@ func UsageClaims(ctx context.Context, db DB, s Scope, hour time.Time) ([]UsageCl
 			Unclaimed pgtype.Numeric
 			Unrated   pgtype.Numeric
 		}](row)
-		return UsageClaim{Hour: r.Hour.UTC(), Meter: r.Meter, Measured: exact(r.Measured), Unclaimed: exact(r.Unclaimed), Unrated: exact(r.Unrated)}, err
+		return UsageClaim{Hour: r.Hour.UTC(), Meter: r.Meter, Measured: numericToRat(r.Measured), Unclaimed: numericToRat(r.Unclaimed), Unrated: numericToRat(r.Unrated)}, err
 	})
 	if err != nil {
 		return nil, fmt.Errorf("cannot read usage claims: %w", err)
@@ -95,10 +95,10 @@ func UsageClaims(ctx context.Context, db DB, s Scope, hour time.Time) ([]UsageCl
 	return claims, nil
 }
 
-// cutOff is a rational as a NUMERIC, without what lies behind its last digit, so
+// truncatedNumeric is a rational as a NUMERIC, without what lies behind its last digit, so
 // that parts are never more than what they are parts of.
-func cutOff(q *big.Rat) pgtype.Numeric {
-	scaled := new(big.Int).Mul(tenTo(claimDigits), q.Num())
+func truncatedNumeric(q *big.Rat) pgtype.Numeric {
+	scaled := new(big.Int).Mul(pow10(claimDigits), q.Num())
 	scaled.Quo(scaled, q.Denom())
 	return pgtype.Numeric{Int: scaled, Exp: -claimDigits, Valid: true}
 }

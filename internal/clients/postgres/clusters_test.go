@@ -13,9 +13,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestTwoClustersOfOneID lets several clusters use a database, one after the
+// TestClaimClusterRejectsSecondCluster lets several clusters use a database, one after the
 // other. An id is kept for the first that used it (opencost#3823).
-func TestTwoClustersOfOneID(t *testing.T) {
+func TestClaimClusterRejectsSecondCluster(t *testing.T) {
 	steps := []struct {
 		reason string
 		owner  postgres.Owner
@@ -61,24 +61,24 @@ func TestTwoClustersOfOneID(t *testing.T) {
 	}
 }
 
-// slow is a database to which somebody else gets before each command.
-type slow struct {
+// hookedDB is a database to which somebody else gets before each command.
+type hookedDB struct {
 	*pgxpool.Pool
 
 	before func()
 }
 
-func (s slow) Exec(ctx context.Context, sql string, args ...any) (pgconn.CommandTag, error) {
+func (s hookedDB) Exec(ctx context.Context, sql string, args ...any) (pgconn.CommandTag, error) {
 	s.before()
 	return s.Pool.Exec(ctx, sql, args...)
 }
 
-// TestTwoClustersAtOnce has two clusters find that nobody has an id yet. It is kept
+// TestClaimClusterRace has two clusters find that nobody has an id yet. It is kept
 // for the faster one.
-func TestTwoClustersAtOnce(t *testing.T) {
+func TestClaimClusterRace(t *testing.T) {
 	pool := pgtest.Database(t).Pool
 	faster := postgres.Owner{ClusterID: "default", Identity: "a"}
-	late := slow{Pool: pool, before: func() {
+	late := hookedDB{Pool: pool, before: func() {
 		if err := postgres.ClaimCluster(t.Context(), pool, faster); err != nil {
 			t.Error(err)
 		}

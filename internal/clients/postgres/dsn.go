@@ -41,7 +41,7 @@ func parseConnectionString(dsn string) (*pgxpool.Config, error) {
 	for range 3 {
 		config, err := pgxpool.ParseConfig(dsn)
 		if err != nil {
-			return nil, errors.New(complaint(err))
+			return nil, errors.New(parseErrorMessage(err))
 		}
 		conn := &config.ConnConfig.Config
 		if err := checkValues(conn); err != nil {
@@ -67,7 +67,7 @@ func checkForm(dsn string) error {
 		return errors.New("it is a JDBC URL; use one that begins with postgresql://, such as the key uri of a CloudNativePG Secret")
 	case base64Text.MatchString(dsn):
 		return errors.New("it looks like base64; check that the Secret is not encoded twice")
-	case cutShort(dsn):
+	case hasUnescapedUserinfo(dsn):
 		return errors.New("the user name or password holds a character that ends the host part of a URL; " +
 			"write /, ?, # and @ as %2F, %3F, %23 and %40")
 	}
@@ -94,10 +94,10 @@ func checkValues(c *pgconn.Config) error {
 	return nil
 }
 
-// cutShort tells a URL whose user name or password holds a character that ends
+// hasUnescapedUserinfo tells a URL whose user name or password holds a character that ends
 // it: the rest is then taken for a host, a path or a query, which errors name.
 // One @ ends the user's part, and none stands in the path behind it.
-func cutShort(dsn string) bool {
+func hasUnescapedUserinfo(dsn string) bool {
 	_, rest, isURL := strings.Cut(dsn, "://")
 	if !isURL {
 		return false
@@ -116,24 +116,24 @@ func cutShort(dsn string) bool {
 		found && !strings.Contains(authority, "@") && !strings.HasPrefix(tail, "/")
 }
 
-// complaint turns a parser's error into one of our own sentences. Only the
+// parseErrorMessage turns a parser's error into one of our own sentences. Only the
 // choice between them depends on the error, so nothing of the connection
 // string can come through.
-func complaint(err error) string {
+func parseErrorMessage(err error) string {
 	// Match the cause only: the quoted string also names parameters that are fine.
 	text := err.Error()
 	if end := strings.LastIndex(text, "`: "); end >= 0 {
 		text = text[end:]
 	}
-	for _, c := range complaints {
-		if strings.Contains(text, c.sign) {
-			return c.sentence
+	for _, c := range parseErrorMessages {
+		if strings.Contains(text, c.match) {
+			return c.message
 		}
 	}
 	return unknownForm
 }
 
-var complaints = []struct{ sign, sentence string }{
+var parseErrorMessages = []struct{ match, message string }{
 	{"sslmode is invalid", "sslmode is none of disable, allow, prefer, require, verify-ca, verify-full"},
 	{"unable to read CA file", "the file named by sslrootcert cannot be read"},
 	{"unable to add CA to cert pool", "the file named by sslrootcert holds no certificate"},

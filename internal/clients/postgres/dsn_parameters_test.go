@@ -75,7 +75,7 @@ func TestServerErrorsAreRedacted(t *testing.T) {
 		"password=S3cret":         "no entry for password S3cret",
 		"password=first S3cret=x": `unrecognized configuration parameter "S3cret"`,
 	} {
-		dsn := "host=127.0.0.1 sslmode=disable port=" + port(askingServer(t, "42704", message)) + " " + suffix
+		dsn := "host=127.0.0.1 sslmode=disable port=" + port(rejectingServer(t, "42704", message)) + " " + suffix
 		pool, err := postgres.NewPool(t.Context(), postgres.Config{DSN: dsn})
 		if err != nil {
 			t.Fatal(err)

@@ -25,8 +25,8 @@ import (
 // no part that would stand in an error anyway.
 const secret = `Zq7@/:?#%&= 'w\x9K`
 
-// guarded makes a role with that password, and returns it with the server.
-func guarded(t *testing.T) (role string, admin *pgx.ConnConfig) {
+// createPasswordRole makes a role with that password, and returns it with the server.
+func createPasswordRole(t *testing.T) (role string, admin *pgx.ConnConfig) {
 	t.Helper()
 	admin = pgtest.Admin(t)
 	conn, err := pgx.ConnectConfig(t.Context(), admin)
@@ -58,7 +58,7 @@ func guarded(t *testing.T) (role string, admin *pgx.ConnConfig) {
 // TestDSNForms opens and migrates one database by every form of connection
 // string that libpq knows.
 func TestDSNForms(t *testing.T) {
-	role, admin := guarded(t)
+	role, admin := createPasswordRole(t)
 	host, port := admin.Host, fmt.Sprint(admin.Port)
 	encoded := url.UserPassword("", secret).String() // With its colon.
 	kv := strings.NewReplacer(`\`, `\\`, `'`, `\'`).Replace(secret)
@@ -125,7 +125,7 @@ func TestDSNForms(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			empty := pgtest.Empty(t)
-			exec1(t.Context(), t, empty, "CREATE SCHEMA billing")
+			execAll(t.Context(), t, empty, "CREATE SCHEMA billing")
 			u, err := url.Parse(empty)
 			if err != nil {
 				t.Fatal(err)
@@ -145,13 +145,13 @@ func TestDSNForms(t *testing.T) {
 				t.Errorf("%s\nthe password came out as %q", tc.reason, got)
 			}
 
-			home := "public"
+			schema := "public"
 			if strings.HasPrefix(name, "SearchPath") {
-				home = "billing"
+				schema = "billing"
 			}
-			tables := value[int](t, empty, "SELECT count(*) FROM pg_class WHERE relnamespace = $1::regnamespace AND relkind IN ('r', 'p') AND NOT relispartition", home)
+			tables := queryValue[int](t, empty, "SELECT count(*) FROM pg_class WHERE relnamespace = $1::regnamespace AND relkind IN ('r', 'p') AND NOT relispartition", schema)
 			if _, want := countMigrations(t); tables != want {
-				t.Errorf("%s\nwant %d tables in schema %s, got %d", tc.reason, want, home, tables)
+				t.Errorf("%s\nwant %d tables in schema %s, got %d", tc.reason, want, schema, tables)
 			}
 		})
 	}
@@ -159,15 +159,15 @@ func TestDSNForms(t *testing.T) {
 
 // TestNoErrorShowsThePassword provokes every failure we know of.
 func TestNoErrorShowsThePassword(t *testing.T) {
-	asking := askingServer(t, "28P01", "password authentication failed for user \"finops\"")
-	echoing := askingServer(t, "28000", "no entry for user finops with password S3cretWord")
-	silent := listener(t)
+	rejecting := rejectingServer(t, "28P01", "password authentication failed for user \"finops\"")
+	echoing := rejectingServer(t, "28000", "no entry for user finops with password S3cretWord")
+	silent := silentServer(t)
 	dir := t.TempDir()
 	garbage := filepath.Join(dir, "ca.pem")
 	if err := os.WriteFile(garbage, []byte("no certificate"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	const word = "S3cretWord"
+	const password = "S3cretWord"
 
 	cases := map[string]struct {
 		dsn    string
@@ -202,10 +202,10 @@ func TestNoErrorShowsThePassword(t *testing.T) {
 		"Refused":       {dsn: "postgres://finops:S3cretWord@127.0.0.1:1/finops?sslmode=disable", want: "connection refused"},
 		"UnknownHost":   {dsn: "postgres://finops:S3cretWord@database.invalid/finops?sslmode=disable", want: "database.invalid"},
 		"NoSocket":      {dsn: "host=" + dir + " user=finops password=S3cretWord dbname=finops", want: "no such file or directory"},
-		"WrongPassword": {dsn: "postgres://finops:S3cretWord@" + asking + "/finops?sslmode=disable", want: "password authentication failed for user"},
-		"WrongInKV":     {dsn: "host=127.0.0.1 port=" + port(asking) + " user=finops password='S3cretWord' dbname=finops sslmode=disable", want: "28P01"},
+		"WrongPassword": {dsn: "postgres://finops:S3cretWord@" + rejecting + "/finops?sslmode=disable", want: "password authentication failed for user"},
+		"WrongInKV":     {dsn: "host=127.0.0.1 port=" + port(rejecting) + " user=finops password='S3cretWord' dbname=finops sslmode=disable", want: "28P01"},
 		"ServerEchoes":  {dsn: "postgres://finops:S3cretWord@" + echoing + "/finops?sslmode=disable", want: "with password xxxxx"},
-		"NoTLS":         {dsn: "postgres://finops:S3cretWord@" + asking + "/finops?sslmode=require", want: "refused TLS"},
+		"NoTLS":         {dsn: "postgres://finops:S3cretWord@" + rejecting + "/finops?sslmode=require", want: "refused TLS"},
 		"Deadline":      {dsn: "postgres://finops:S3cretWord@" + silent + "/finops?sslmode=disable", want: "deadline exceeded"},
 	}
 	for name, tc := range cases {
@@ -222,7 +222,7 @@ func TestNoErrorShowsThePassword(t *testing.T) {
 			}
 			// The whole chain is looked at: somebody may print a part of it.
 			for ; err != nil; err = errors.Unwrap(err) {
-				for _, hidden := range append(tc.absent, word) {
+				for _, hidden := range append(tc.absent, password) {
 					if strings.Contains(fmt.Sprintf("%v %+v %q", err, err, err.Error()), hidden) {
 						t.Errorf("an error shows %q: %v", hidden, err)
 					}
@@ -243,8 +243,8 @@ func port(address string) string {
 	return p
 }
 
-// listener accepts connections and says nothing.
-func listener(t *testing.T) string {
+// silentServer accepts connections and says nothing.
+func silentServer(t *testing.T) string {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -254,9 +254,9 @@ func listener(t *testing.T) string {
 	return l.Addr().String()
 }
 
-// askingServer speaks as much of the protocol as a refusal takes: it refuses
+// rejectingServer speaks as much of the protocol as a refusal takes: it refuses
 // TLS, reads who comes, and answers with an error.
-func askingServer(t *testing.T, code, message string) string {
+func rejectingServer(t *testing.T, code, message string) string {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -272,7 +272,7 @@ func askingServer(t *testing.T, code, message string) string {
 			if err != nil {
 				return err
 			}
-			if err := refuse(conn, code, message); err != nil {
+			if err := rejectLogin(conn, code, message); err != nil {
 				return err
 			}
 		}
@@ -286,7 +286,7 @@ func askingServer(t *testing.T, code, message string) string {
 	return l.Addr().String()
 }
 
-func refuse(conn net.Conn, code, message string) error {
+func rejectLogin(conn net.Conn, code, message string) error {
 	defer func() { _ = conn.Close() }()
 	backend := pgproto3.NewBackend(conn, conn)
 	for {

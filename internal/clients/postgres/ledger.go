@@ -26,7 +26,7 @@ var (
 	finalizeStragglersSQL string
 
 	//go:embed sql/summary_is_behind.sql
-	summaryIsBehindSQL string
+	summaryIsStaleSQL string
 )
 
 // CollectionEvidence returns what is known about the collection of a scope: its
@@ -108,7 +108,7 @@ func RecordHour(ctx context.Context, db DB, s Scope, r HourRecord, at time.Time)
 	var failures int
 	var lastError *string
 	if r.Err != nil {
-		text := printable(r.Err.Error())
+		text := sanitizeMessage(r.Err.Error())
 		failures, lastError = 1, &text
 	}
 
@@ -132,8 +132,8 @@ func RecordHour(ctx context.Context, db DB, s Scope, r HourRecord, at time.Time)
 	return nil
 }
 
-// printable is text that the database accepts, of a length that a person reads.
-func printable(text string) string {
+// sanitizeMessage is text that the database accepts, of a length that a person reads.
+func sanitizeMessage(text string) string {
 	const limit = 2000
 	text = strings.ReplaceAll(strings.ToValidUTF8(text, "\uFFFD"), "\x00", "\uFFFD")
 	if len(text) > limit {
@@ -169,13 +169,13 @@ func FinalizeStragglers(ctx context.Context, db DB, s Scope, t Settlement, at ti
 // SummaryIsBehind says whether the summary view differs from the roll-up in the
 // days from first to last.
 func SummaryIsBehind(ctx context.Context, db DB, s Scope, first, last time.Time) (bool, error) {
-	behind, err := exists(ctx, db, summaryIsBehindSQL, pgx.StrictNamedArgs{
+	stale, err := exists(ctx, db, summaryIsStaleSQL, pgx.StrictNamedArgs{
 		"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "first_day": first.UTC(), "last_day": last.UTC(),
 	})
 	if err != nil {
 		return false, fmt.Errorf("cannot compare the summary of the allocations: %w", err)
 	}
-	return behind, nil
+	return stale, nil
 }
 
 // RefreshSummary brings the summary view up to date. Readers go on meanwhile.

@@ -17,7 +17,7 @@ var (
 	overdueHoursSQL string
 
 	//go:embed sql/settle_lost_hours.sql
-	settleLostHoursSQL string
+	recordMissedHoursSQL string
 
 	//go:embed sql/ledger_totals.sql
 	ledgerTotalsSQL string
@@ -51,17 +51,17 @@ func SettleLostHours(ctx context.Context, db DB, s Scope, oldest, at time.Time) 
 	if err != nil {
 		return nil, err
 	}
-	var given []time.Time
-	rows, err := db.Query(ctx, settleLostHoursSQL, pgx.StrictNamedArgs{
+	var missed []time.Time
+	rows, err := db.Query(ctx, recordMissedHoursSQL, pgx.StrictNamedArgs{
 		"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "oldest": oldest, "overdue": overdue, "updated_at": at,
 	})
 	if err == nil {
-		given, err = pgx.CollectRows(rows, pgx.RowTo[time.Time])
+		missed, err = pgx.CollectRows(rows, pgx.RowTo[time.Time])
 	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot settle the hours before %q: %w", oldest.UTC().Format(time.RFC3339), err)
 	}
-	return given, nil
+	return missed, nil
 }
 
 // LedgerTotals are sums over all hours of a scope.

@@ -17,7 +17,7 @@ import (
 // is counted, and the same answer again is no news.
 func TestLateChanges(t *testing.T) {
 	pool := allocationDatabase(t)
-	if _, err := storeHour(t, pool, postgres.Batch{Hour: lunchtime, Fresh: true, Finalized: true}, sequence(measured("web-1 1", "web-2 1", "db-1 1"), nil)); err != nil {
+	if _, err := storeHour(t, pool, postgres.Batch{Hour: allocationHour, Fresh: true, Finalized: true}, sequence(parseMeasurements("web-1 1", "web-2 1", "db-1 1"), nil)); err != nil {
 		t.Fatal(err)
 	}
 
@@ -27,17 +27,17 @@ func TestLateChanges(t *testing.T) {
 		want   int64 // Of the answer.
 		total  int64
 	}{
-		{"The same is no change.", measured("web-1 1", "web-2 1", "db-1 1"), 0, 0},
-		{"One is told otherwise, one not at all; one is new.", measured("web-1 2", "db-1 1", "new-1 1"), 2, 2},
-		{"Told again it is no news.", measured("web-1 2", "db-1 1", "new-1 1"), 2, 2},
-		{"Less is no news either.", measured("web-1 1", "db-1 1", "new-1 1"), 1, 2},
+		{"The same is no change.", parseMeasurements("web-1 1", "web-2 1", "db-1 1"), 0, 0},
+		{"One is told otherwise, one not at all; one is new.", parseMeasurements("web-1 2", "db-1 1", "new-1 1"), 2, 2},
+		{"Told again it is no news.", parseMeasurements("web-1 2", "db-1 1", "new-1 1"), 2, 2},
+		{"Less is no news either.", parseMeasurements("web-1 1", "db-1 1", "new-1 1"), 1, 2},
 	} {
-		stored, err := storeHour(t, pool, postgres.Batch{Hour: lunchtime, PartlyFinal: true}, sequence(step.rows, nil))
+		stored, err := storeHour(t, pool, postgres.Batch{Hour: allocationHour, PartlyFinal: true}, sequence(step.rows, nil))
 		if err != nil {
 			t.Fatal(err)
 		}
-		record := postgres.HourRecord{Hour: lunchtime, State: collection.Open, Late: stored.Late}
-		if err := postgres.RecordHour(t.Context(), pool, allocationScope, record, lunchtime); err != nil {
+		record := postgres.HourRecord{Hour: allocationHour, State: collection.Open, Late: stored.Late}
+		if err := postgres.RecordHour(t.Context(), pool, allocationScope, record, allocationHour); err != nil {
 			t.Fatal(err)
 		}
 		totals, err := postgres.SumLedger(t.Context(), pool, allocationScope)
@@ -46,7 +46,7 @@ func TestLateChanges(t *testing.T) {
 			t.Errorf("%s\n%d late changes, %d in all (%v), want %d and %d", step.reason, stored.Late, total, err, step.want, step.total)
 		}
 	}
-	got := list(t, pool, "SELECT name || ' ' || trim_scale(cpu_core_usage_avg) FROM provider_allocations WHERE is_finalized ORDER BY name")
+	got := queryStrings(t, pool, "SELECT name || ' ' || trim_scale(cpu_core_usage_avg) FROM provider_allocations WHERE is_finalized ORDER BY name")
 	if diff := cmp.Diff([]string{"db-1 1", "web-1 1", "web-2 1"}, got); diff != "" {
 		t.Errorf("what was final: -want, +got:\n%s", diff)
 	}
@@ -56,12 +56,12 @@ func TestRecordHour(t *testing.T) {
 	pool := allocationDatabase(t)
 	record := func(state collection.State, err error, at time.Time) {
 		t.Helper()
-		if err := postgres.RecordHour(t.Context(), pool, allocationScope, postgres.HourRecord{Hour: lunchtime, State: state, Err: err}, at); err != nil {
+		if err := postgres.RecordHour(t.Context(), pool, allocationScope, postgres.HourRecord{Hour: allocationHour, State: state, Err: err}, at); err != nil {
 			t.Fatal(err)
 		}
 	}
 	stored := func() []string {
-		return list(t, pool, "SELECT concat_ws('|', state, row_count, attempts, coalesce(last_error, '-'), updated_at) FROM allocation_hours")
+		return queryStrings(t, pool, "SELECT concat_ws('|', state, row_count, attempts, coalesce(last_error, '-'), updated_at) FROM allocation_hours")
 	}
 
 	for _, step := range []struct {
@@ -69,25 +69,25 @@ func TestRecordHour(t *testing.T) {
 		do     func()
 		want   string
 	}{
-		{"The first look.", func() { record(collection.Open, nil, lunchtime) }, "open|0|0|-|2026-04-01 12:00:00+00"},
-		{"The same again is not written.", func() { record(collection.Open, nil, lunchtime.Add(time.Hour)) }, "open|0|0|-|2026-04-01 12:00:00+00"},
+		{"The first look.", func() { record(collection.Open, nil, allocationHour) }, "open|0|0|-|2026-04-01 12:00:00+00"},
+		{"The same again is not written.", func() { record(collection.Open, nil, allocationHour.Add(time.Hour)) }, "open|0|0|-|2026-04-01 12:00:00+00"},
 		{
 			"A failure is counted; its text is made printable.",
-			func() { record(collection.Failed, errors.New("cut \x00 off\xff"), lunchtime.Add(time.Hour)) },
+			func() { record(collection.Failed, errors.New("cut \x00 off\xff"), allocationHour.Add(time.Hour)) },
 			"failed|0|1|cut \uFFFD off\uFFFD|2026-04-01 13:00:00+00",
 		},
 		{
 			"So is the next one.",
-			func() { record(collection.Failed, errors.New("cut off"), lunchtime.Add(2*time.Hour)) },
+			func() { record(collection.Failed, errors.New("cut off"), allocationHour.Add(2*time.Hour)) },
 			"failed|0|2|cut off|2026-04-01 14:00:00+00",
 		},
 		{
 			"A success takes the error away and keeps the count.",
 			func() {
-				if _, err := storeHour(t, pool, postgres.Batch{Hour: lunchtime, Fresh: true}, sequence(measured("web-1 1", "web-2 1"), nil)); err != nil {
+				if _, err := storeHour(t, pool, postgres.Batch{Hour: allocationHour, Fresh: true}, sequence(parseMeasurements("web-1 1", "web-2 1"), nil)); err != nil {
 					t.Fatal(err)
 				}
-				record(collection.Final, nil, lunchtime.Add(3*time.Hour))
+				record(collection.Final, nil, allocationHour.Add(3*time.Hour))
 			},
 			"final|2|2|-|2026-04-01 15:00:00+00",
 		},
@@ -103,14 +103,14 @@ func TestCollectionEvidence(t *testing.T) {
 	pool := allocationDatabase(t)
 	read := func() collection.Evidence {
 		t.Helper()
-		got, err := postgres.CollectionEvidence(t.Context(), pool, allocationScope, lunchtime, lunchtime.Add(3*time.Hour))
+		got, err := postgres.CollectionEvidence(t.Context(), pool, allocationScope, allocationHour, allocationHour.Add(3*time.Hour))
 		if err != nil {
 			t.Fatal(err)
 		}
 		return got
 	}
 	entry := func(n int) collection.Entry {
-		return collection.Entry{Hour: lunchtime.Add(time.Duration(n) * time.Hour)}
+		return collection.Entry{Hour: allocationHour.Add(time.Duration(n) * time.Hour)}
 	}
 
 	want := collection.Evidence{Ledger: collection.Ledger{Entries: []collection.Entry{entry(0), entry(1), entry(2), entry(3)}}}
@@ -118,22 +118,22 @@ func TestCollectionEvidence(t *testing.T) {
 		t.Errorf("nothing collected: -want, +got:\n%s", diff)
 	}
 
-	plant(t, pool, -48, collection.Empty, "")
-	plant(t, pool, 0, collection.Final, "final")
-	plant(t, pool, 1, collection.Open, "open")
-	plant(t, pool, 3, collection.Failed, "")
+	seedHour(t, pool, -48, collection.Empty, "")
+	seedHour(t, pool, 0, collection.Final, "final")
+	seedHour(t, pool, 1, collection.Open, "open")
+	seedHour(t, pool, 3, collection.Failed, "")
 
 	want = collection.Evidence{
 		Measured:     true,
-		EarliestOpen: lunchtime.Add(time.Hour),
+		EarliestOpen: allocationHour.Add(time.Hour),
 		Ledger: collection.Ledger{
-			First:         lunchtime.Add(-48 * time.Hour),
-			LastCollected: lunchtime.Add(time.Hour), // The failed hour was not collected.
+			First:         allocationHour.Add(-48 * time.Hour),
+			LastCollected: allocationHour.Add(time.Hour), // The failed hour was not collected.
 			Entries: []collection.Entry{
-				{Hour: lunchtime, State: collection.Final, HasFinal: true},
-				{Hour: lunchtime.Add(time.Hour), State: collection.Open, HasOpen: true},
+				{Hour: allocationHour, State: collection.Final, HasFinal: true},
+				{Hour: allocationHour.Add(time.Hour), State: collection.Open, HasOpen: true},
 				entry(2),
-				{Hour: lunchtime.Add(3 * time.Hour), State: collection.Failed},
+				{Hour: allocationHour.Add(3 * time.Hour), State: collection.Failed},
 			},
 		},
 	}
@@ -144,10 +144,10 @@ func TestCollectionEvidence(t *testing.T) {
 
 func TestFinalizeStragglers(t *testing.T) {
 	pool := allocationDatabase(t)
-	plant(t, pool, -80, collection.Failed, "open") // Failed for good: what is stored is all there will be.
-	plant(t, pool, 0, collection.Open, "open")
-	plant(t, pool, 1, collection.Failed, "open") // Failed in this run, so spared.
-	plant(t, pool, 2, collection.Open, "open")   // In progress.
+	seedHour(t, pool, -80, collection.Failed, "open") // Failed for good: what is stored is all there will be.
+	seedHour(t, pool, 0, collection.Open, "open")
+	seedHour(t, pool, 1, collection.Failed, "open") // Failed in this run, so spared.
+	seedHour(t, pool, 2, collection.Open, "open")   // In progress.
 	if _, err := pool.Exec(t.Context(), `INSERT INTO provider_allocations (cluster_id, aggregation, hour, namespace, name, alloc_start, alloc_end, collected_at, is_finalized)
 		SELECT 'default', 'namespace', hour, 'shop', 'shop', hour, hour + interval '1 hour', now(), false
 		FROM unnest(ARRAY['2026-03-25T12:00:00Z', '2026-04-01T12:00:00Z']::timestamptz[]) AS hour`); err != nil {
@@ -157,8 +157,8 @@ func TestFinalizeStragglers(t *testing.T) {
 	settle := func() int64 {
 		t.Helper()
 		n, err := postgres.FinalizeStragglers(t.Context(), pool, allocationScope, postgres.Settlement{
-			Pinned: lunchtime.Add(2 * time.Hour), Oldest: lunchtime.Add(-70 * time.Hour), Spared: []time.Time{lunchtime.Add(time.Hour)},
-		}, lunchtime.Add(2*time.Hour))
+			Pinned: allocationHour.Add(2 * time.Hour), Oldest: allocationHour.Add(-70 * time.Hour), Spared: []time.Time{allocationHour.Add(time.Hour)},
+		}, allocationHour.Add(2*time.Hour))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -171,12 +171,12 @@ func TestFinalizeStragglers(t *testing.T) {
 	want := []string{
 		"namespace 2026-03-25 12:00:00+00", "namespace,pod,container 2026-03-29 04:00:00+00", "namespace,pod,container 2026-04-01 12:00:00+00",
 	}
-	got := list(t, pool, "SELECT aggregation || ' ' || hour FROM provider_allocations WHERE is_finalized ORDER BY 1")
+	got := queryStrings(t, pool, "SELECT aggregation || ' ' || hour FROM provider_allocations WHERE is_finalized ORDER BY 1")
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("final rows: -want, +got:\n%s", diff)
 	}
 	want = []string{"failed", "final", "failed", "open"}
-	if diff := cmp.Diff(want, list(t, pool, "SELECT state FROM allocation_hours ORDER BY hour")); diff != "" {
+	if diff := cmp.Diff(want, queryStrings(t, pool, "SELECT state FROM allocation_hours ORDER BY hour")); diff != "" {
 		t.Errorf("states: -want, +got:\n%s", diff)
 	}
 	if n := settle(); n != 0 {
@@ -184,47 +184,47 @@ func TestFinalizeStragglers(t *testing.T) {
 	}
 }
 
-func TestSettleLostHours(t *testing.T) {
+func TestRecordMissedHours(t *testing.T) {
 	pool := allocationDatabase(t)
-	plant(t, pool, -80, collection.Open, "")
-	plant(t, pool, -79, collection.Failed, "")
-	plant(t, pool, -78, collection.Open, "open")
-	plant(t, pool, 0, collection.Failed, "") // The oldest that is fetched again.
-	plant(t, pool, 1, collection.Open, "")
+	seedHour(t, pool, -80, collection.Open, "")
+	seedHour(t, pool, -79, collection.Failed, "")
+	seedHour(t, pool, -78, collection.Open, "open")
+	seedHour(t, pool, 0, collection.Failed, "") // The oldest that is fetched again.
+	seedHour(t, pool, 1, collection.Open, "")
 
 	settle := func() []time.Time {
 		t.Helper()
-		given, err := postgres.SettleLostHours(t.Context(), pool, allocationScope, lunchtime, lunchtime.Add(2*time.Hour))
+		missed, err := postgres.SettleLostHours(t.Context(), pool, allocationScope, allocationHour, allocationHour.Add(2*time.Hour))
 		if err != nil {
 			t.Fatal(err)
 		}
-		return given
+		return missed
 	}
 
 	var missed []time.Time // Three unfinished hours, and 77 without an entry.
 	for n := -80; n < 0; n++ {
-		missed = append(missed, lunchtime.Add(time.Duration(n)*time.Hour))
+		missed = append(missed, allocationHour.Add(time.Duration(n)*time.Hour))
 	}
 	if diff := cmp.Diff(missed, settle(), cmp.Comparer(time.Time.Equal)); diff != "" {
 		t.Errorf("hours given up: -want, +got:\n%s", diff)
 	}
 	want := slices.Concat([]string{"empty -", "failed given up: cut off", "open -"},
 		slices.Repeat([]string{"failed given up: never fetched"}, 77), []string{"failed cut off", "open -"})
-	if diff := cmp.Diff(want, list(t, pool, "SELECT state || ' ' || coalesce(last_error, '-') FROM allocation_hours ORDER BY hour")); diff != "" {
+	if diff := cmp.Diff(want, queryStrings(t, pool, "SELECT state || ' ' || coalesce(last_error, '-') FROM allocation_hours ORDER BY hour")); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
-	if given := settle(); len(given) > 0 {
-		t.Errorf("%s were given up twice", given)
+	if got := settle(); len(got) > 0 {
+		t.Errorf("%s were given up twice", got)
 	}
 }
 
-// plant puts an hour, counted from lunchtime, into the ledger, with a row of the kind
+// seedHour puts an hour, counted from lunchtime, into the ledger, with a row of the kind
 // "open" or "final", or without any.
-func plant(t *testing.T, pool *pgxpool.Pool, n int, state collection.State, row string) {
+func seedHour(t *testing.T, pool *pgxpool.Pool, n int, state collection.State, row string) {
 	t.Helper()
-	hour := lunchtime.Add(time.Duration(n) * time.Hour)
+	hour := allocationHour.Add(time.Duration(n) * time.Hour)
 	if row != "" {
-		if _, err := storeHour(t, pool, postgres.Batch{Hour: hour, Fresh: true, Finalized: row == "final"}, sequence(measured("web-1 1"), nil)); err != nil {
+		if _, err := storeHour(t, pool, postgres.Batch{Hour: hour, Fresh: true, Finalized: row == "final"}, sequence(parseMeasurements("web-1 1"), nil)); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -42,7 +42,7 @@ func TestLocateClusterID(t *testing.T) {
 				_, err := db.Pool.Exec(t.Context(), `
 					WITH collected AS (INSERT INTO allocation_hours (cluster_id, aggregation, hour, state, updated_at) VALUES ($1, 'namespace', $2, 'final', $2))
 					INSERT INTO subscriptions (cluster_id, valid_from, uid, generation, namespace, name, content_hash, offering_namespace, offering_name, spec)
-					SELECT $1, $2, nullif($3, '')::uuid, 1, 'n', 'n', 'h', 'n', 'n', '{}' WHERE $3 <> ''`, s.id, lunchtime.AddDate(0, 0, i), s.subscription)
+					SELECT $1, $2, nullif($3, '')::uuid, 1, 'n', 'n', 'h', 'n', 'n', '{}' WHERE $3 <> ''`, s.id, allocationHour.AddDate(0, 0, i), s.subscription)
 				if err = errors.Join(err, postgres.ClaimCluster(t.Context(), db.Pool, postgres.Owner{ClusterID: s.id, Identity: s.identity})); err != nil {
 					t.Fatal(err)
 				}
@@ -78,7 +78,7 @@ func TestLocateSchema(t *testing.T) {
 			t.Errorf("opening %q without Locate: %v", configured, err)
 		}
 	}
-	if n := value[int](t, cfg.DSN, "SELECT count(*) FROM pg_class WHERE relname = 'subscriptions'"); n != 2 {
+	if n := queryValue[int](t, cfg.DSN, "SELECT count(*) FROM pg_class WHERE relname = 'subscriptions'"); n != 2 {
 		t.Errorf("%d schemas have the tables, want 2", n)
 	}
 }

@@ -32,9 +32,9 @@ type LockKey struct {
 
 func migrationLock(schema string) LockKey { return LockKey{Work: "schema-migration", Scope: schema} }
 
-// numbers are the two keys that PostgreSQL knows. The hash is part of the
+// advisoryKeys are the two keys that PostgreSQL knows. The hash is part of the
 // contract between releases that run side by side.
-func (k LockKey) numbers() (work, scope int32) {
+func (k LockKey) advisoryKeys() (work, scope int32) {
 	return hash32(k.Work), hash32(k.Scope)
 }
 
@@ -73,24 +73,24 @@ func withLock(
 	if err != nil {
 		return fmt.Errorf("cannot connect for the %s lock: %w", key.Work, err)
 	}
-	defer letGo(ctx, conn)
+	defer unlockAndClose(ctx, conn)
 
 	if err := acquire(ctx, conn, key, wait); err != nil {
 		return err
 	}
 
-	held, release := context.WithCancelCause(ctx)
+	lockCtx, release := context.WithCancelCause(ctx)
 	watched := make(chan struct{})
 	go func() {
 		defer close(watched)
 		// Nobody notifies, so this returns when the connection breaks or the
 		// work is done.
-		if _, err := conn.WaitForNotification(held); err != nil && held.Err() == nil {
+		if _, err := conn.WaitForNotification(lockCtx); err != nil && lockCtx.Err() == nil {
 			release(fmt.Errorf("%w: %w", ErrLockLost, err))
 		}
 	}()
-	err = work(held)
-	if cause := context.Cause(held); err != nil && errors.Is(cause, ErrLockLost) {
+	err = work(lockCtx)
+	if cause := context.Cause(lockCtx); err != nil && errors.Is(cause, ErrLockLost) {
 		err = fmt.Errorf("%w: %w", cause, err)
 	}
 	release(context.Canceled)
@@ -99,7 +99,7 @@ func withLock(
 }
 
 func acquire(ctx context.Context, conn *pgx.Conn, key LockKey, wait time.Duration) error {
-	work, scope := key.numbers()
+	work, scope := key.advisoryKeys()
 	if wait == 0 {
 		rows, err := conn.Query(ctx, "SELECT pg_try_advisory_lock($1, $2)", work, scope)
 		if err != nil {
@@ -116,8 +116,8 @@ func acquire(ctx context.Context, conn *pgx.Conn, key LockKey, wait time.Duratio
 	}
 
 	_, err := conn.Exec(ctx, "SELECT pg_advisory_lock($1, $2)", work, scope)
-	var failed *pgconn.PgError
-	if errors.As(err, &failed) && failed.Code == pgerrcode.LockNotAvailable {
+	var pgErr *pgconn.PgError
+	if errors.As(err, &pgErr) && pgErr.Code == pgerrcode.LockNotAvailable {
 		return fmt.Errorf("cannot take the %s lock: %w", key.Work, ErrLockTaken)
 	}
 	if err != nil {
@@ -126,15 +126,15 @@ func acquire(ctx context.Context, conn *pgx.Conn, key LockKey, wait time.Duratio
 	return nil
 }
 
-// letGo frees the lock and ends its connection, also when the context that it
+// unlockAndClose frees the lock and ends its connection, also when the context that it
 // was used under has ended. The lock is given back by a statement, because the
 // server reads that a connection was closed some time after it was.
-func letGo(ctx context.Context, conn *pgx.Conn) {
-	patience := pingTimeout
+func unlockAndClose(ctx context.Context, conn *pgx.Conn) {
+	timeout := pingTimeout
 	if ctx.Err() != nil {
-		patience = partingTimeout
+		timeout = shutdownTimeout
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
 	defer cancel()
 	if !conn.IsClosed() {
 		_, _ = conn.Exec(ctx, "SELECT pg_advisory_unlock_all()") // If it fails, the end of the session does it.

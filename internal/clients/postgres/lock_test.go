@@ -14,7 +14,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-var charging = postgres.LockKey{Work: "charge-collection", Scope: cluster}
+var chargeLock = postgres.LockKey{Work: "charge-collection", Scope: cluster}
 
 const waitingSQL = `SELECT EXISTS (SELECT FROM pg_locks AS l JOIN pg_database AS d ON d.oid = l.database
 	WHERE l.locktype = 'advisory' AND NOT l.granted AND d.datname = current_database())`
@@ -25,7 +25,7 @@ func TestLockIsExclusive(t *testing.T) {
 	var group errgroup.Group
 	for range 6 {
 		group.Go(func() error {
-			return postgres.WithLock(t.Context(), db.Pool, charging, patience, func(ctx context.Context) error {
+			return postgres.WithLock(t.Context(), db.Pool, chargeLock, testTimeout, func(ctx context.Context) error {
 				if inside.Add(1) > 1 {
 					tooMany.Add(1)
 				}
@@ -50,15 +50,15 @@ func TestLockTaken(t *testing.T) {
 		wait   time.Duration
 		want   error
 	}{
-		"Try":          {reason: "Who does not wait learns it at once.", key: charging, want: postgres.ErrLockTaken},
-		"WaitInVain":   {reason: "BETTER-CJ-10: a second run waits, then gives up.", key: charging, wait: 100 * time.Millisecond, want: postgres.ErrLockTaken},
-		"OtherCluster": {reason: "Clusters that share a database do not wait for each other.", key: postgres.LockKey{Work: charging.Work, Scope: "elsewhere"}},
-		"OtherWork":    {reason: "Collecting does not wait for charging.", key: postgres.LockKey{Work: "allocation-collection", Scope: cluster}, wait: patience},
+		"Try":          {reason: "Who does not wait learns it at once.", key: chargeLock, want: postgres.ErrLockTaken},
+		"WaitInVain":   {reason: "BETTER-CJ-10: a second run waits, then gives up.", key: chargeLock, wait: 100 * time.Millisecond, want: postgres.ErrLockTaken},
+		"OtherCluster": {reason: "Clusters that share a database do not wait for each other.", key: postgres.LockKey{Work: chargeLock.Work, Scope: "elsewhere"}},
+		"OtherWork":    {reason: "Collecting does not wait for charging.", key: postgres.LockKey{Work: "allocation-collection", Scope: cluster}, wait: testTimeout},
 	}
 	db := pgtest.Database(t)
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			err := postgres.WithLock(t.Context(), db.Pool, charging, 0, func(ctx context.Context) error {
+			err := postgres.WithLock(t.Context(), db.Pool, chargeLock, 0, func(ctx context.Context) error {
 				ran := false
 				err := postgres.WithLock(ctx, db.Pool, tc.key, tc.wait, func(context.Context) error {
 					ran = true
@@ -88,12 +88,12 @@ func TestLockWaits(t *testing.T) {
 	}
 	var group errgroup.Group
 	second := func() error {
-		return postgres.WithLock(t.Context(), db.Pool, charging, patience, func(context.Context) error {
+		return postgres.WithLock(t.Context(), db.Pool, chargeLock, testTimeout, func(context.Context) error {
 			note("second")
 			return nil
 		})
 	}
-	err := postgres.WithLock(t.Context(), db.Pool, charging, 0, func(ctx context.Context) error {
+	err := postgres.WithLock(t.Context(), db.Pool, chargeLock, 0, func(ctx context.Context) error {
 		group.Go(second)
 		await(ctx, t, db.DSN, waitingSQL)
 		note("first")
@@ -111,17 +111,17 @@ func TestLockWaits(t *testing.T) {
 // somebody else can have it.
 func TestLockLost(t *testing.T) {
 	db := pgtest.Database(t)
-	err := postgres.WithLock(t.Context(), db.Pool, charging, 0, func(held context.Context) error {
-		exec1(context.WithoutCancel(held), t, db.DSN, `SELECT pg_terminate_backend(l.pid) FROM pg_locks AS l JOIN pg_database AS d ON d.oid = l.database
+	err := postgres.WithLock(t.Context(), db.Pool, chargeLock, 0, func(lockCtx context.Context) error {
+		execAll(context.WithoutCancel(lockCtx), t, db.DSN, `SELECT pg_terminate_backend(l.pid) FROM pg_locks AS l JOIN pg_database AS d ON d.oid = l.database
 			WHERE l.locktype = 'advisory' AND d.datname = current_database()`)
-		<-held.Done()
-		return held.Err()
+		<-lockCtx.Done()
+		return lockCtx.Err()
 	})
 	if !errors.Is(err, postgres.ErrLockLost) || !errors.Is(err, context.Canceled) {
 		t.Errorf("want both %v and what the work returned, got %v", postgres.ErrLockLost, err)
 	}
 	// The server says goodbye before it frees what the session held.
-	if err := postgres.WithLock(t.Context(), db.Pool, charging, patience, func(context.Context) error { return nil }); err != nil {
+	if err := postgres.WithLock(t.Context(), db.Pool, chargeLock, testTimeout, func(context.Context) error { return nil }); err != nil {
 		t.Errorf("the next one: %v", err)
 	}
 }
@@ -132,14 +132,14 @@ func TestLockAndCancel(t *testing.T) {
 	db := pgtest.Database(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	var group errgroup.Group
-	err := postgres.WithLock(ctx, db.Pool, charging, 0, func(held context.Context) error {
+	err := postgres.WithLock(ctx, db.Pool, chargeLock, 0, func(lockCtx context.Context) error {
 		group.Go(func() error {
-			return postgres.WithLock(ctx, db.Pool, charging, patience, func(context.Context) error { return nil })
+			return postgres.WithLock(ctx, db.Pool, chargeLock, testTimeout, func(context.Context) error { return nil })
 		})
-		await(held, t, db.DSN, waitingSQL)
+		await(lockCtx, t, db.DSN, waitingSQL)
 		cancel()
-		<-held.Done()
-		return held.Err()
+		<-lockCtx.Done()
+		return lockCtx.Err()
 	})
 	if !errors.Is(err, context.Canceled) || errors.Is(err, postgres.ErrLockLost) {
 		t.Errorf("the holder: want %v, got %v", context.Canceled, err)
@@ -147,7 +147,7 @@ func TestLockAndCancel(t *testing.T) {
 	if err := group.Wait(); !errors.Is(err, context.Canceled) {
 		t.Errorf("the waiter: want %v, got %v", context.Canceled, err)
 	}
-	if err := postgres.WithLock(t.Context(), db.Pool, charging, patience, func(context.Context) error { return nil }); err != nil {
+	if err := postgres.WithLock(t.Context(), db.Pool, chargeLock, testTimeout, func(context.Context) error { return nil }); err != nil {
 		t.Errorf("the next one: %v", err)
 	}
 }

@@ -88,7 +88,7 @@ func (r measurementRow) measurement() Measurement {
 		Namespace: r.Namespace, Name: r.Name, Pod: r.Pod, Controller: r.Controller, ControllerKind: r.ControllerKind,
 		Start: r.AllocStart, End: r.AllocEnd, Final: r.IsFinalized, PricebookID: r.PricebookID,
 		Rules: collection.Rules{CPUOverWindow: r.CPUOverWindow, Matching: r.NameMatching},
-		Cores: exact(r.CPUCoreUsageAvg), GPUs: exact(r.GPUUsageAvg), Bytes: exact(r.RAMBytesUsageAvg),
-		PVByteHours: exact(r.PVByteHours), NetworkBytes: exact(r.NetworkBytes),
+		Cores: numericToRat(r.CPUCoreUsageAvg), GPUs: numericToRat(r.GPUUsageAvg), Bytes: numericToRat(r.RAMBytesUsageAvg),
+		PVByteHours: numericToRat(r.PVByteHours), NetworkBytes: numericToRat(r.NetworkBytes),
 	}
 }

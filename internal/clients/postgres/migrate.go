@@ -58,25 +58,25 @@ func upgrade(ctx context.Context, pool *pgxpool.Pool, cfg Config) error {
 	}
 	defer func() { _ = files.Close() }()
 
-	now, err := readState(ctx, pool, cfg.Schema)
+	state, err := readState(ctx, pool, cfg.Schema)
 	if err != nil {
 		return err
 	}
-	if done, err := now.settled(latest, cfg.WorksWithNewer); done || err != nil {
+	if done, err := state.upToDate(latest, cfg.WorksWithNewer); done || err != nil {
 		return err
 	}
 
 	config := pool.Config().ConnConfig
 	return withLock(ctx, config, migrationLock(cfg.Schema), -1, func(ctx context.Context) error {
 		// Whoever held the lock before us may have done the work.
-		now, err := readState(ctx, pool, cfg.Schema)
+		state, err := readState(ctx, pool, cfg.Schema)
 		if err != nil {
 			return err
 		}
-		if done, err := now.settled(latest, cfg.WorksWithNewer); done || err != nil {
+		if done, err := state.upToDate(latest, cfg.WorksWithNewer); done || err != nil {
 			return err
 		}
-		if !now.HasSchema {
+		if !state.HasSchema {
 			if _, err := pool.Exec(ctx, "CREATE SCHEMA IF NOT EXISTS "+pgx.Identifier{cfg.Schema}.Sanitize()); err != nil {
 				return fmt.Errorf("cannot create schema %q: %w", cfg.Schema, err)
 			}
@@ -85,7 +85,7 @@ func upgrade(ctx context.Context, pool *pgxpool.Pool, cfg Config) error {
 			return err
 		}
 		if cfg.OnMigrated != nil {
-			cfg.OnMigrated(now.Version, latest)
+			cfg.OnMigrated(state.Version, latest)
 		}
 		return nil
 	})
@@ -132,8 +132,8 @@ func applyAll(ctx context.Context, config *pgx.ConnConfig, files source.Driver) 
 	}
 	defer func() { _ = driver.Close() }()
 
-	one := &atomically{Driver: driver}
-	m, err := migrate.NewWithInstance("files", files, "pgx5", one)
+	atomic := &atomicDriver{Driver: driver}
+	m, err := migrate.NewWithInstance("files", files, "pgx5", atomic)
 	if err != nil {
 		return fmt.Errorf("cannot set up the migrations: %w", err)
 	}
@@ -141,7 +141,7 @@ func applyAll(ctx context.Context, config *pgx.ConnConfig, files source.Driver) 
 	context.AfterFunc(ctx, func() { m.GracefulStop <- true })
 
 	if err := m.Up(); err != nil && !errors.Is(err, migrate.ErrNoChange) {
-		return describe(one.next, err)
+		return migrationError(atomic.next, err)
 	}
 	return ctx.Err()
 }
@@ -162,17 +162,17 @@ func openSQL(ctx context.Context, config *pgx.ConnConfig) *sql.DB {
 	return stdlib.OpenDB(*config)
 }
 
-// describe shortens the library's error, which quotes the whole file.
-func describe(version int, err error) error {
-	var failed database.Error
-	if !errors.As(err, &failed) {
+// migrationError shortens the library's error, which quotes the whole file.
+func migrationError(version int, err error) error {
+	var dbErr database.Error
+	if !errors.As(err, &dbErr) {
 		return fmt.Errorf("cannot apply the migrations: %w", err)
 	}
 	// The library counts lines from the position, also when the server has
 	// given none.
-	var refused *pgconn.PgError
-	if errors.As(failed.OrigErr, &refused) && refused.Position > 0 {
-		return fmt.Errorf("cannot apply migration %d, line %d: %w", version, failed.Line, failed.OrigErr)
+	var pgErr *pgconn.PgError
+	if errors.As(dbErr.OrigErr, &pgErr) && pgErr.Position > 0 {
+		return fmt.Errorf("cannot apply migration %d, line %d: %w", version, dbErr.Line, dbErr.OrigErr)
 	}
-	return fmt.Errorf("cannot apply migration %d: %w", version, failed.OrigErr)
+	return fmt.Errorf("cannot apply migration %d: %w", version, dbErr.OrigErr)
 }

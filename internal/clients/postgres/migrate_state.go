@@ -12,8 +12,8 @@ import (
 //go:embed sql/schema_state.sql
 var schemaStateSQL string
 
-// tables are what the first migrations create. None may exist before.
-var tables = []string{
+// initialTables are what the first migrations create. None may exist before.
+var initialTables = []string{
 	"allocation_days", "allocation_hours", "mv_provider_allocations_summary", "offerings", "pricebooks",
 	"provider_allocations", "subscription_charges", "subscription_watermarks", "subscriptions",
 }
@@ -34,7 +34,7 @@ type schemaState struct {
 
 func readState(ctx context.Context, db DB, schema string) (schemaState, error) {
 	rows, err := db.Query(ctx, schemaStateSQL, pgx.StrictNamedArgs{
-		"schema": schema, "version_table": versionTable, "tables": tables,
+		"schema": schema, "version_table": versionTable, "tables": initialTables,
 	})
 	if err != nil {
 		return schemaState{}, fmt.Errorf("cannot read the state of the schema: %w", err)
@@ -61,8 +61,8 @@ func readState(ctx context.Context, db DB, schema string) (schemaState, error) {
 	return state, nil
 }
 
-// settled says that there is nothing to do, or why nothing may be done.
-func (s schemaState) settled(latest uint, newer bool) (bool, error) {
+// upToDate says that there is nothing to do, or why nothing may be done.
+func (s schemaState) upToDate(latest uint, allowNewer bool) (bool, error) {
 	switch {
 	case !s.HasVersions && len(s.Elsewhere) > 0:
 		return false, fmt.Errorf("cannot create the tables in schema %q, the first in the search path: they already exist in %q, "+
@@ -75,7 +75,7 @@ func (s schemaState) settled(latest uint, newer bool) (bool, error) {
 		return false, fmt.Errorf("cannot use schema %q: migration %d is marked dirty in %s, by hand or by another tool; "+
 			"find out whether its changes are there, then set version to %d if they are or %d if not, and dirty to false",
 			s.Home, s.Version, versionTable, s.Version, s.Version-1)
-	case s.Version > latest && !newer:
+	case s.Version > latest && !allowNewer:
 		return false, fmt.Errorf("cannot use schema %q: it is at version %d and this release knows %d; "+
 			"run the release that upgraded it, or a newer one", s.Home, s.Version, latest)
 	}

@@ -23,9 +23,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-const patience = 2 * time.Minute
+const testTimeout = 2 * time.Minute
 
-func exec1(ctx context.Context, t *testing.T, dsn string, statements ...string) {
+func execAll(ctx context.Context, t *testing.T, dsn string, statements ...string) {
 	t.Helper()
 	conn, err := pgx.Connect(ctx, dsn)
 	if err != nil {
@@ -39,7 +39,7 @@ func exec1(ctx context.Context, t *testing.T, dsn string, statements ...string) 
 	}
 }
 
-func value[T any](t *testing.T, dsn, sql string, args ...any) T {
+func queryValue[T any](t *testing.T, dsn, sql string, args ...any) T {
 	t.Helper()
 	conn, err := pgx.Connect(t.Context(), dsn)
 	if err != nil {
@@ -56,7 +56,7 @@ func value[T any](t *testing.T, dsn, sql string, args ...any) T {
 // await asks the server until it says yes.
 func await(ctx context.Context, t *testing.T, dsn, sql string, args ...any) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, testTimeout)
 	defer cancel()
 	conn, err := pgx.Connect(ctx, dsn)
 	if err != nil {
@@ -84,7 +84,7 @@ func migrator(t *testing.T, dsn string, env ...string) (*exec.Cmd, *bytes.Buffer
 	return cmd, &out
 }
 
-func files(t *testing.T, contents map[string]string) string {
+func writeFiles(t *testing.T, contents map[string]string) string {
 	t.Helper()
 	dir := t.TempDir()
 	for name, text := range contents {
@@ -95,9 +95,9 @@ func files(t *testing.T, contents map[string]string) string {
 	return dir
 }
 
-// TestProcessesMigrateAtOnce starts eight processes on an empty database: one
+// TestProcessesMigrateConcurrently starts eight processes on an empty database: one
 // does the work, all succeed.
-func TestProcessesMigrateAtOnce(t *testing.T) {
+func TestProcessesMigrateConcurrently(t *testing.T) {
 	for name, schema := range map[string]string{"OwnSearchPath": "", "SchemaOfOurs": "billing of acme"} {
 		t.Run(name, func(t *testing.T) {
 			dsn := pgtest.Empty(t)
@@ -137,9 +137,9 @@ func TestProcessesMigrateAtOnce(t *testing.T) {
 	}
 }
 
-// TestGoroutinesMigrateAtOnce is the same within one process, over pools of
+// TestGoroutinesMigrateConcurrently is the same within one process, over pools of
 // their own and through the public call.
-func TestGoroutinesMigrateAtOnce(t *testing.T) {
+func TestGoroutinesMigrateConcurrently(t *testing.T) {
 	dsn := pgtest.Empty(t)
 	var group errgroup.Group
 	for range 8 {
@@ -158,14 +158,14 @@ func TestGoroutinesMigrateAtOnce(t *testing.T) {
 
 // TestWorksWithNewer: whoever says so works with what a newer release has made
 // of the schema, and leaves it as it is (OPEN-DB-9, part 70.8).
-func TestWorksWithNewer(t *testing.T) {
+func TestAllowNewerSchema(t *testing.T) {
 	dsn := pgtest.Empty(t)
 	first, err := postgres.Open(t.Context(), postgres.Config{DSN: dsn})
 	if err != nil {
 		t.Fatal(err)
 	}
 	first.Close()
-	exec1(t.Context(), t, dsn, "UPDATE finops_schema_migrations SET version = version + 1", "ALTER TABLE offerings ADD COLUMN next_release text")
+	execAll(t.Context(), t, dsn, "UPDATE finops_schema_migrations SET version = version + 1", "ALTER TABLE offerings ADD COLUMN next_release text")
 
 	if pool, err := postgres.Open(t.Context(), postgres.Config{DSN: dsn}); err == nil {
 		pool.Close()
@@ -180,7 +180,7 @@ func TestWorksWithNewer(t *testing.T) {
 	pool.Close()
 }
 
-func TestMigrateRefuses(t *testing.T) {
+func TestMigrateRejectsUnusableSchema(t *testing.T) {
 	latest, _ := countMigrations(t)
 	cases := map[string]struct {
 		reason string
@@ -246,7 +246,7 @@ func TestMigrateRefuses(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			dsn := pgtest.Empty(t)
-			exec1(t.Context(), t, dsn, tc.before...)
+			execAll(t.Context(), t, dsn, tc.before...)
 			pool, err := postgres.Open(t.Context(), postgres.Config{DSN: dsn, Schema: tc.schema})
 			if err == nil {
 				pool.Close()
@@ -259,11 +259,11 @@ func TestMigrateRefuses(t *testing.T) {
 	}
 }
 
-// TestForeignTablesElsewhere keeps its tables beside those of another
+// TestSeparateSchemaAvoidsConflicts keeps its tables beside those of another
 // installation, as the refusal advises.
-func TestForeignTablesElsewhere(t *testing.T) {
+func TestSeparateSchemaAvoidsConflicts(t *testing.T) {
 	dsn := pgtest.Empty(t)
-	exec1(t.Context(), t, dsn, "CREATE TABLE offerings (theirs int)", "INSERT INTO offerings VALUES (1)")
+	execAll(t.Context(), t, dsn, "CREATE TABLE offerings (theirs int)", "INSERT INTO offerings VALUES (1)")
 	pool, err := postgres.Open(t.Context(), postgres.Config{DSN: dsn, Schema: "finops"})
 	if err != nil {
 		t.Fatal(err)
@@ -273,16 +273,16 @@ func TestForeignTablesElsewhere(t *testing.T) {
 		t.Fatal(err)
 	}
 	got := []int{
-		value[int](t, dsn, "SELECT count(*) FROM public.offerings WHERE theirs = 1"),
-		value[int](t, dsn, "SELECT count(*) FROM finops.offerings"),
-		value[int](t, dsn, "SELECT count(*) FROM pg_class WHERE relnamespace = 'public'::regnamespace"),
+		queryValue[int](t, dsn, "SELECT count(*) FROM public.offerings WHERE theirs = 1"),
+		queryValue[int](t, dsn, "SELECT count(*) FROM finops.offerings"),
+		queryValue[int](t, dsn, "SELECT count(*) FROM pg_class WHERE relnamespace = 'public'::regnamespace"),
 	}
 	if diff := cmp.Diff([]int{1, 1, 1}, got); diff != "" {
 		t.Errorf("theirs, ours, relations in theirs: -want, +got:\n%s", diff)
 	}
-	made, err := postgres.EnsureMonths(t.Context(), pool, aprilNoon, aprilNoon)
-	if err != nil || made != 2 {
-		t.Errorf("months in a schema of ours: want 2, got %d, %v", made, err)
+	created, err := postgres.EnsureMonths(t.Context(), pool, aprilNoon, aprilNoon)
+	if err != nil || created != 2 {
+		t.Errorf("months in a schema of ours: want 2, got %d, %v", created, err)
 	}
 }
 
@@ -294,7 +294,7 @@ func TestKilledWhileMigrating(t *testing.T) {
 		"0001_one.up.sql": "CREATE TABLE one (n int);",
 		"0002_two.up.sql": "CREATE TABLE two (n int); SELECT pg_sleep(600); -- The last line is a comment without an end",
 	}
-	cmd, out := migrator(t, dsn, "FINOPS_MIGRATION_DIR="+files(t, slow))
+	cmd, out := migrator(t, dsn, "FINOPS_MIGRATION_DIR="+writeFiles(t, slow))
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -306,14 +306,14 @@ func TestKilledWhileMigrating(t *testing.T) {
 		t.Fatalf("the process was not killed: %s", out)
 	}
 
-	if diff := cmp.Diff("1/false", value[string](t, dsn, "SELECT version || '/' || dirty FROM finops_schema_migrations")); diff != "" {
+	if diff := cmp.Diff("1/false", queryValue[string](t, dsn, "SELECT version || '/' || dirty FROM finops_schema_migrations")); diff != "" {
 		t.Errorf("version after the kill: -want, +got:\n%s", diff)
 	}
 
 	// The server has not noticed yet: the statement still runs. A successor
 	// waits for it as long as it may, and says so.
 	quick := map[string]string{"0001_one.up.sql": slow["0001_one.up.sql"], "0002_two.up.sql": "CREATE TABLE two (n int);"}
-	dir := files(t, quick)
+	dir := writeFiles(t, quick)
 	ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
 	defer cancel()
 	if pool, err := postgres.Open(ctx, postgres.Config{DSN: dsn, MigrationDir: dir}); !errors.Is(err, context.DeadlineExceeded) {
@@ -323,13 +323,13 @@ func TestKilledWhileMigrating(t *testing.T) {
 		t.Errorf("while the old statement runs: want a deadline, got %v", err)
 	}
 
-	exec1(t.Context(), t, dsn, "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event = 'PgSleep' AND datname = current_database()")
+	execAll(t.Context(), t, dsn, "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event = 'PgSleep' AND datname = current_database()")
 	pool, err := postgres.Open(t.Context(), postgres.Config{DSN: dsn, MigrationDir: dir})
 	if err != nil {
 		t.Fatalf("the next process: %v", err)
 	}
 	pool.Close()
-	if diff := cmp.Diff("2/false", value[string](t, dsn, "SELECT version || '/' || dirty FROM finops_schema_migrations")); diff != "" {
+	if diff := cmp.Diff("2/false", queryValue[string](t, dsn, "SELECT version || '/' || dirty FROM finops_schema_migrations")); diff != "" {
 		t.Errorf("version after the next process: -want, +got:\n%s", diff)
 	}
 }
@@ -337,7 +337,7 @@ func TestKilledWhileMigrating(t *testing.T) {
 // TestFailingMigration leaves the schema where it was, and says which line.
 func TestFailingMigration(t *testing.T) {
 	dsn := pgtest.Empty(t)
-	broken := files(t, map[string]string{
+	broken := writeFiles(t, map[string]string{
 		"0001_one.up.sql": "CREATE TABLE one (n int);",
 		"0002_two.up.sql": "CREATE TABLE two (n int);\nINSERT INTO three VALUES (1);",
 	})
@@ -350,7 +350,7 @@ func TestFailingMigration(t *testing.T) {
 	if diff := cmp.Diff(want, err.Error()); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
-	got := value[string](t, dsn, "SELECT version || '/' || dirty || '/' || (to_regclass('two') IS NULL) FROM finops_schema_migrations")
+	got := queryValue[string](t, dsn, "SELECT version || '/' || dirty || '/' || (to_regclass('two') IS NULL) FROM finops_schema_migrations")
 	if diff := cmp.Diff("1/false/true", got); diff != "" {
 		t.Errorf("version, dirty, nothing half done: -want, +got:\n%s", diff)
 	}
@@ -369,7 +369,7 @@ func TestMigrationDir(t *testing.T) {
 		},
 		"Empty": {
 			reason: "A folder without migrations is a mistake.",
-			dir:    files(t, map[string]string{"README.md": "nothing"}),
+			dir:    writeFiles(t, map[string]string{"README.md": "nothing"}),
 			want:   "cannot find any migration in",
 		},
 	}
@@ -387,16 +387,16 @@ func TestMigrationDir(t *testing.T) {
 	}
 }
 
-// TestRights runs with a role that may not create anything: an up-to-date
+// TestOpenWithoutCreatePrivilege runs with a role that may not create anything: an up-to-date
 // schema is all it needs, an old one is refused with the reason.
-func TestRights(t *testing.T) {
+func TestOpenWithoutCreatePrivilege(t *testing.T) {
 	dsn := pgtest.Empty(t)
 	u, err := url.Parse(dsn)
 	if err != nil {
 		t.Fatal(err)
 	}
 	role := "finops_reader_" + strings.TrimPrefix(u.Path, "/finops_test_")
-	exec1(t.Context(), t, dsn,
+	execAll(t.Context(), t, dsn,
 		fmt.Sprintf("CREATE ROLE %s LOGIN PASSWORD 'reader'", role),
 		"REVOKE CREATE ON SCHEMA public FROM PUBLIC")
 	t.Cleanup(func() {
@@ -427,7 +427,7 @@ func TestRights(t *testing.T) {
 		t.Fatal(err)
 	}
 	pool.Close()
-	exec1(t.Context(), t, dsn, "GRANT SELECT ON ALL TABLES IN SCHEMA public TO "+role)
+	execAll(t.Context(), t, dsn, "GRANT SELECT ON ALL TABLES IN SCHEMA public TO "+role)
 	if pool, err = postgres.Open(t.Context(), postgres.Config{DSN: reader}); err != nil {
 		t.Fatalf("an up-to-date schema without rights: %v", err)
 	}

@@ -77,7 +77,7 @@ func (s Subscription) Hash() (string, error) {
 		NamespaceLabels   map[string]string `json:"namespaceLabels,omitempty"`
 	}{
 		s.Spec, s.OfferingUID, s.ParentUID, s.CompatibilityRoot,
-		instant(s.ActivatedAt), instant(s.DeactivatedAt), s.NamespaceLabels,
+		apiTime(s.ActivatedAt), apiTime(s.DeactivatedAt), s.NamespaceLabels,
 	})
 	if err != nil {
 		return "", fmt.Errorf("cannot hash subscription \"%s/%s\": %w", s.Namespace, s.Name, err)
@@ -130,10 +130,10 @@ func withoutNulls(value any) any {
 	return value
 }
 
-// storable replaces NUL characters, which JSON and the API server allow, an
+// replaceNULsInJSON replaces NUL characters, which JSON and the API server allow, an
 // annotation for example, and PostgreSQL does not. One such object must not
 // keep all others of a statement from being stored.
-func storable(text []byte) ([]byte, error) {
+func replaceNULsInJSON(text []byte) ([]byte, error) {
 	if !bytes.Contains(text, []byte(`\u0000`)) {
 		return text, nil
 	}
@@ -167,8 +167,8 @@ func withoutNULs(value any) any {
 	return value
 }
 
-// instant is how the API knows a time: in whole seconds, UTC.
-func instant(t time.Time) *time.Time {
+// apiTime is how the API knows a time: in whole seconds, UTC.
+func apiTime(t time.Time) *time.Time {
 	if t.IsZero() {
 		return nil
 	}
@@ -176,8 +176,8 @@ func instant(t time.Time) *time.Time {
 	return &t
 }
 
-// absent turns an empty string into SQL's NULL.
-func absent(text string) *string {
+// nullIfEmpty turns an empty string into SQL's NULL.
+func nullIfEmpty(text string) *string {
 	if text == "" {
 		return nil
 	}

@@ -27,12 +27,12 @@ var (
 // stream through: there may be very many. It has to be called within a
 // transaction.
 func AddMissingSubscriptions(
-	ctx context.Context, db DB, clusterID string, at time.Time, given iter.Seq2[Subscription, error], each func(uid string, id int64),
+	ctx context.Context, db DB, clusterID string, at time.Time, subscriptions iter.Seq2[Subscription, error], each func(uid string, id int64),
 ) error {
 	if _, err := db.Exec(ctx, stageSubscriptionsSQL); err != nil {
 		return fmt.Errorf("cannot prepare for subscriptions: %w", err)
 	}
-	if _, err := copyRows(ctx, db, "staged_subscriptions", []string{"object"}, documents(given)); err != nil {
+	if _, err := copyRows(ctx, db, "staged_subscriptions", []string{"object"}, documents(subscriptions)); err != nil {
 		return fmt.Errorf("cannot stage subscriptions: %w", err)
 	}
 	rows, err := db.Query(ctx, addMissingSubscriptionsSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "valid_from": at})
@@ -50,9 +50,9 @@ func AddMissingSubscriptions(
 	return nil
 }
 
-func documents(given iter.Seq2[Subscription, error]) iter.Seq2[[]any, error] {
+func documents(subscriptions iter.Seq2[Subscription, error]) iter.Seq2[[]any, error] {
 	return func(yield func([]any, error) bool) {
-		for s, err := range given {
+		for s, err := range subscriptions {
 			if err != nil {
 				yield(nil, err)
 				return
@@ -72,7 +72,7 @@ func (s Subscription) document() ([]byte, error) {
 	}
 	document, err := json.Marshal(row)
 	if err == nil {
-		document, err = storable(document)
+		document, err = replaceNULsInJSON(document)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot encode subscription \"%s/%s\" for the mirror: %w", s.Namespace, s.Name, err)

@@ -74,7 +74,7 @@ func matchRestores(ctx context.Context, db DB, clusterID string, candidates []Re
 	if err != nil {
 		return nil, err
 	}
-	if document, err = storable(document); err != nil {
+	if document, err = replaceNULsInJSON(document); err != nil {
 		return nil, err
 	}
 	rows, err := db.Query(ctx, matchRestoresSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "candidates": document})
@@ -95,7 +95,7 @@ func addRestores(ctx context.Context, tx DB, clusterID string, at time.Time, can
 	}
 	activatedAt := make(map[string]*time.Time, len(candidates))
 	for i := range candidates {
-		activatedAt[candidates[i].UID] = instant(candidates[i].ActivatedAt)
+		activatedAt[candidates[i].UID] = apiTime(candidates[i].ActivatedAt)
 	}
 	var uids, originals []string
 	var activations []*time.Time
@@ -120,7 +120,7 @@ func addRestores(ctx context.Context, tx DB, clusterID string, at time.Time, can
 // before deactivating a record whose object is missing, and check
 // subscription_restores in a later statement.
 func LockRestores(ctx context.Context, tx DB, clusterID string) error {
-	work, scope := LockKey{Work: "subscription-restore", Scope: clusterID}.numbers()
+	work, scope := LockKey{Work: "subscription-restore", Scope: clusterID}.advisoryKeys()
 	if _, err := tx.Exec(ctx, "SELECT pg_advisory_xact_lock($1, $2)", work, scope); err != nil {
 		return fmt.Errorf("cannot take the subscription-restore lock: %w", err)
 	}

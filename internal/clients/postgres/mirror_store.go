@@ -78,7 +78,7 @@ func markDeleted(ctx context.Context, db DB, sql, clusterID string, at time.Time
 
 // mirrored is an object on its way into a mirror. The names are those of the
 // columns: all objects of a statement travel as one JSON document.
-type mirrored struct {
+type mirrorRow struct {
 	UID         string            `json:"uid"`
 	Namespace   string            `json:"namespace"`
 	Name        string            `json:"name"`
@@ -89,21 +89,21 @@ type mirrored struct {
 	Annotations map[string]string `json:"annotations,omitempty"`
 }
 
-func (o Object) mirrored(contentHash string) mirrored {
-	return mirrored{
+func (o Object) mirrorRow(contentHash string) mirrorRow {
+	return mirrorRow{
 		UID: o.UID, Namespace: o.Namespace, Name: o.Name, Generation: o.Generation,
 		ContentHash: contentHash, Spec: o.Spec, Labels: o.Labels, Annotations: o.Annotations,
 	}
 }
 
 type mirroredOffering struct {
-	mirrored
+	mirrorRow
 
 	ResolvedPricing json.RawMessage `json:"resolved_pricing,omitempty"`
 }
 
 type mirroredSubscription struct {
-	mirrored
+	mirrorRow
 
 	OfferingNamespace string            `json:"offering_namespace"`
 	OfferingName      string            `json:"offering_name"`
@@ -117,21 +117,21 @@ type mirroredSubscription struct {
 	NamespaceLabels   map[string]string `json:"namespace_labels,omitempty"`
 }
 
-func storeOfferings(ctx context.Context, db DB, clusterID string, at time.Time, onlyMissing bool, given []Offering) ([]Version, error) {
-	rows := make([]mirroredOffering, 0, len(given))
-	for _, o := range given {
+func storeOfferings(ctx context.Context, db DB, clusterID string, at time.Time, onlyMissing bool, items []Offering) ([]Version, error) {
+	rows := make([]mirroredOffering, 0, len(items))
+	for _, o := range items {
 		sum, err := o.Hash()
 		if err != nil {
 			return nil, err
 		}
-		rows = append(rows, mirroredOffering{mirrored: o.mirrored(sum), ResolvedPricing: o.ResolvedPricing})
+		rows = append(rows, mirroredOffering{mirrorRow: o.mirrorRow(sum), ResolvedPricing: o.ResolvedPricing})
 	}
 	return store(ctx, db, storeOfferingsSQL, clusterID, at, onlyMissing, rows)
 }
 
-func storeSubscriptions(ctx context.Context, db DB, clusterID string, at time.Time, given []Subscription) ([]Version, error) {
-	rows := make([]mirroredSubscription, 0, len(given))
-	for _, s := range given {
+func storeSubscriptions(ctx context.Context, db DB, clusterID string, at time.Time, items []Subscription) ([]Version, error) {
+	rows := make([]mirroredSubscription, 0, len(items))
+	for _, s := range items {
 		row, err := s.row()
 		if err != nil {
 			return nil, err
@@ -147,16 +147,16 @@ func (s Subscription) row() (mirroredSubscription, error) {
 		return mirroredSubscription{}, err
 	}
 	return mirroredSubscription{
-		mirrored:          s.mirrored(sum),
+		mirrorRow:         s.mirrorRow(sum),
 		OfferingNamespace: s.OfferingNamespace,
 		OfferingName:      s.OfferingName,
-		OfferingUID:       absent(s.OfferingUID),
+		OfferingUID:       nullIfEmpty(s.OfferingUID),
 		ParentNamespace:   s.parentNamespace(),
-		ParentName:        absent(s.ParentName),
-		ParentUID:         absent(s.ParentUID),
-		CompatibilityRoot: absent(s.CompatibilityRoot),
-		ActivatedAt:       instant(s.ActivatedAt),
-		DeactivatedAt:     instant(s.DeactivatedAt),
+		ParentName:        nullIfEmpty(s.ParentName),
+		ParentUID:         nullIfEmpty(s.ParentUID),
+		CompatibilityRoot: nullIfEmpty(s.CompatibilityRoot),
+		ActivatedAt:       apiTime(s.ActivatedAt),
+		DeactivatedAt:     apiTime(s.DeactivatedAt),
 		NamespaceLabels:   s.NamespaceLabels,
 	}, nil
 }
@@ -170,26 +170,26 @@ func (s Subscription) parentNamespace() *string {
 	return &s.ParentNamespace
 }
 
-func store[T any](ctx context.Context, db DB, sql, clusterID string, at time.Time, onlyMissing bool, given []T) ([]Version, error) {
-	if len(given) == 0 {
+func store[T any](ctx context.Context, db DB, sql, clusterID string, at time.Time, onlyMissing bool, items []T) ([]Version, error) {
+	if len(items) == 0 {
 		return nil, nil
 	}
-	objects, err := json.Marshal(given)
+	objects, err := json.Marshal(items)
 	if err != nil {
-		return nil, fmt.Errorf("cannot encode %d objects for the mirror: %w", len(given), err)
+		return nil, fmt.Errorf("cannot encode %d objects for the mirror: %w", len(items), err)
 	}
-	if objects, err = storable(objects); err != nil {
-		return nil, fmt.Errorf("cannot encode %d objects for the mirror: %w", len(given), err)
+	if objects, err = replaceNULsInJSON(objects); err != nil {
+		return nil, fmt.Errorf("cannot encode %d objects for the mirror: %w", len(items), err)
 	}
 	rows, err := db.Query(ctx, sql, pgx.StrictNamedArgs{
 		"cluster_id": clusterID, "objects": objects, "valid_from": at, "only_missing": onlyMissing,
 	})
 	if err != nil {
-		return nil, fmt.Errorf("cannot mirror %d objects: %w", len(given), err)
+		return nil, fmt.Errorf("cannot mirror %d objects: %w", len(items), err)
 	}
 	versions, err := pgx.CollectRows(rows, pgx.RowToStructByNameLax[Version])
 	if err != nil {
-		return nil, fmt.Errorf("cannot mirror %d objects: %w", len(given), err)
+		return nil, fmt.Errorf("cannot mirror %d objects: %w", len(items), err)
 	}
 	return versions, nil
 }

@@ -335,9 +335,9 @@ func TestSubscriptionsMirror(t *testing.T) {
 	}
 }
 
-// TestStoreWhatPostgreSQLCannot mirrors an object that holds a character which
+// TestStoreReplacesNULs mirrors an object that holds a character which
 // no text of PostgreSQL can, beside one that does not.
-func TestStoreWhatPostgreSQLCannot(t *testing.T) {
+func TestStoreReplacesNULs(t *testing.T) {
 	db := pgtest.Database(t)
 	odd := subscription(uidA, "odd", func(s *postgres.Subscription) {
 		s.Annotations = map[string]string{"note": "a\x00b", "path": `C:\u0000`}

@@ -21,11 +21,11 @@ func EnsureMonths(ctx context.Context, pool *pgxpool.Pool, first, last time.Time
 	if err != nil {
 		return 0, fmt.Errorf("cannot make the months from %s to %s: %w", month(first), month(last), err)
 	}
-	made, err := pgx.CollectExactlyOneRow(rows, pgx.RowTo[int])
+	created, err := pgx.CollectExactlyOneRow(rows, pgx.RowTo[int])
 	if err != nil {
 		return 0, fmt.Errorf("cannot make the months from %s to %s: %w", month(first), month(last), err)
 	}
-	return made, nil
+	return created, nil
 }
 
 func month(t time.Time) string { return t.UTC().Format("2006-01") }

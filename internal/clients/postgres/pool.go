@@ -23,9 +23,9 @@ const (
 	// the meantime is replaced instead of failing the next statement.
 	pingAfterIdle = 50 * time.Millisecond
 
-	pingTimeout    = 5 * time.Second
-	partingTimeout = 2 * time.Second
-	connectTimeout = 10 * time.Second
+	pingTimeout     = 5 * time.Second
+	shutdownTimeout = 2 * time.Second
+	connectTimeout  = 10 * time.Second
 
 	// lockTimeout is how long a statement waits for a lock that somebody else
 	// holds, unless the DSN says otherwise. A run that waited without end would
@@ -117,7 +117,7 @@ func Close(ctx context.Context, pool *pgxpool.Pool) {
 	}
 	select {
 	case <-closed:
-	case <-time.After(partingTimeout):
+	case <-time.After(shutdownTimeout):
 	}
 }
 

@@ -58,10 +58,10 @@ func TestPoolSettings(t *testing.T) {
 	}
 }
 
-// TestInstantsAreUTC reads in a process and a session that live elsewhere.
-func TestInstantsAreUTC(t *testing.T) {
+// TestTimestampsAreUTC reads in a process and a session that live elsewhere.
+func TestTimestampsAreUTC(t *testing.T) {
 	db := pgtest.Database(t)
-	exec1(t.Context(), t, db.DSN, `ALTER DATABASE `+db.Pool.Config().ConnConfig.Database+` SET timezone = 'Asia/Kathmandu'`)
+	execAll(t.Context(), t, db.DSN, `ALTER DATABASE `+db.Pool.Config().ConnConfig.Database+` SET timezone = 'Asia/Kathmandu'`)
 	db.Pool.Reset()
 	var got time.Time
 	if err := db.Pool.QueryRow(t.Context(), "SELECT $1::timestamptz", aprilNoon.In(time.FixedZone("", -3600))).Scan(&got); err != nil {
@@ -86,7 +86,7 @@ func TestDeadConnections(t *testing.T) {
 		if err := pool.QueryRow(t.Context(), "SELECT pg_backend_pid()").Scan(&pid); err != nil {
 			t.Fatalf("a statement after the sessions were ended: %v", err)
 		}
-		exec1(t.Context(), t, dsn, fmt.Sprintf("SELECT pg_terminate_backend(%d)", pid))
+		execAll(t.Context(), t, dsn, fmt.Sprintf("SELECT pg_terminate_backend(%d)", pid))
 		// Gone, and rested for longer than the pool trusts a connection.
 		await(t.Context(), t, dsn, `SELECT NOT EXISTS (SELECT FROM pg_stat_activity WHERE pid = $1)
 			AND clock_timestamp() - backend_start > interval '100 milliseconds'
@@ -121,25 +121,25 @@ func TestPoolIsSmall(t *testing.T) {
 	if err := group.Wait(); err != nil {
 		t.Fatal(err)
 	}
-	sessions := value[int](t, dsn, "SELECT count(*) FROM pg_stat_activity WHERE application_name = 'crowd'")
-	if made := pool.Stat().NewConnsCount(); sessions > 4 || made > 10 {
-		t.Errorf("2000 mirrored objects: want at most 4 sessions and 10 connections made, got %d and %d", sessions, made)
+	sessions := queryValue[int](t, dsn, "SELECT count(*) FROM pg_stat_activity WHERE application_name = 'crowd'")
+	if created := pool.Stat().NewConnsCount(); sessions > 4 || created > 10 {
+		t.Errorf("2000 mirrored objects: want at most 4 sessions and 10 connections made, got %d and %d", sessions, created)
 	}
 }
 
-// TestReturningServer has the server refuse for a while. The pool is usable
+// TestPoolRecoversAfterOutage has the server refuse for a while. The pool is usable
 // again without being made anew.
-func TestReturningServer(t *testing.T) {
+func TestPoolRecoversAfterOutage(t *testing.T) {
 	db := pgtest.Database(t)
 	name := db.Pool.Config().ConnConfig.Database
 	admin := pgtest.Admin(t).ConnString()
-	exec1(t.Context(), t, admin, "ALTER DATABASE "+name+" ALLOW_CONNECTIONS false",
+	execAll(t.Context(), t, admin, "ALTER DATABASE "+name+" ALLOW_CONNECTIONS false",
 		"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '"+name+"'")
 	await(t.Context(), t, admin, "SELECT NOT EXISTS (SELECT FROM pg_stat_activity WHERE datname = $1)", name)
 	if _, err := db.Pool.Exec(t.Context(), "SELECT 1"); err == nil {
 		t.Error("the server is away: want an error")
 	}
-	exec1(t.Context(), t, admin, "ALTER DATABASE "+name+" ALLOW_CONNECTIONS true")
+	execAll(t.Context(), t, admin, "ALTER DATABASE "+name+" ALLOW_CONNECTIONS true")
 	if _, err := db.Pool.Exec(t.Context(), "SELECT 1"); err != nil {
 		t.Errorf("the server is back: %v", err)
 	}

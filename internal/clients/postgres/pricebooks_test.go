@@ -30,7 +30,7 @@ func TestStorePriceBook(t *testing.T) {
 		{"Another currency is another row.", book("USD", pricing.Tariff{pricing.FieldCPUHour: 31000}), 4},
 		{"Going back to old rates is going back to the old row.", book("EUR", pricing.Tariff{pricing.FieldCPUHour: 31000}), 1},
 	} {
-		got, err := postgres.StorePriceBook(t.Context(), pool, cluster, step.book, lunchtime.Add(time.Minute))
+		got, err := postgres.StorePriceBook(t.Context(), pool, cluster, step.book, allocationHour.Add(time.Minute))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -40,7 +40,7 @@ func TestStorePriceBook(t *testing.T) {
 	}
 
 	want := []string{"31000|-", "32000|-", "32000|0", "31000|-"}
-	got := list(t, pool, "SELECT concat_ws('|', cpu_hour_micros, coalesce(pv_gb_hour_micros::text, '-')) FROM pricebooks ORDER BY id")
+	got := queryStrings(t, pool, "SELECT concat_ws('|', cpu_hour_micros, coalesce(pv_gb_hour_micros::text, '-')) FROM pricebooks ORDER BY id")
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
@@ -55,14 +55,14 @@ func TestLastPriceBook(t *testing.T) {
 	for _, cpu := range []money.Micros{1, 2} {
 		b := postgres.PriceBook{Namespace: "finops", Name: "tariff", UID: uidA, Currency: "EUR", Tariff: pricing.Tariff{}}
 		b.Tariff[pricing.FieldCPUHour] = cpu
-		if _, err := postgres.StorePriceBook(t.Context(), pool, cluster, b, lunchtime); err != nil {
+		if _, err := postgres.StorePriceBook(t.Context(), pool, cluster, b, allocationHour); err != nil {
 			t.Fatal(err)
 		}
 	}
 	// The first rates come back: they have a row already, and it is the last again.
 	first := postgres.PriceBook{Namespace: "finops", Name: "tariff", UID: uidA, Currency: "EUR", Tariff: pricing.Tariff{pricing.FieldCPUHour: 1}}
 	for range 2 {
-		if _, err := postgres.StorePriceBook(t.Context(), pool, cluster, first, lunchtime); err != nil {
+		if _, err := postgres.StorePriceBook(t.Context(), pool, cluster, first, allocationHour); err != nil {
 			t.Fatal(err)
 		}
 		back, known, err := postgres.LastPriceBook(t.Context(), pool, cluster, uidA)
@@ -71,7 +71,7 @@ func TestLastPriceBook(t *testing.T) {
 		}
 	}
 	other := postgres.PriceBook{Namespace: "finops", Name: "tariff", UID: uidA, Currency: "EUR", Tariff: pricing.Tariff{pricing.FieldCPUHour: 2}}
-	if _, err := postgres.StorePriceBook(t.Context(), pool, cluster, other, lunchtime); err != nil {
+	if _, err := postgres.StorePriceBook(t.Context(), pool, cluster, other, allocationHour); err != nil {
 		t.Fatal(err)
 	}
 	got, known, err := postgres.LastPriceBook(t.Context(), pool, cluster, uidA)

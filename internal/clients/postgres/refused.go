@@ -11,12 +11,12 @@ import (
 // cannot represent, a constraint, a limit of its own. The same data would be
 // refused again, and other data would not.
 func IsRefusedData(err error) bool {
-	refused := (*pgconn.PgError)(nil)
-	if !errors.As(err, &refused) {
+	pgErr := (*pgconn.PgError)(nil)
+	if !errors.As(err, &pgErr) {
 		return false
 	}
 	for _, class := range []string{"22", "23", "54"} { // Data exception, integrity, program limit.
-		if strings.HasPrefix(refused.Code, class) {
+		if strings.HasPrefix(pgErr.Code, class) {
 			return true
 		}
 	}

@@ -83,9 +83,9 @@ func (r summaryRow) summary() Summary {
 	return Summary{
 		UID:                 r.UID,
 		Source:              r.Source,
-		Hour:                exact(r.Hour).Num(), // Sums of whole micros are whole.
-		Day:                 exact(r.Day).Num(),
-		Month:               exact(r.Month).Num(),
+		Hour:                numericToRat(r.Hour).Num(), // Sums of whole micros are whole.
+		Day:                 numericToRat(r.Day).Num(),
+		Month:               numericToRat(r.Month).Num(),
 		FirstCurrency:       r.FirstCurrency,
 		LastCurrency:        r.LastCurrency,
 		SomeWithoutCurrency: r.SomeWithoutCurrency,

@@ -36,8 +36,8 @@ func summaries(t *testing.T, pool *pgxpool.Pool, cluster, uid string, hour time.
 	return lines
 }
 
-// plainSums adds up the rows and knows of nothing else.
-func plainSums(t *testing.T, pool *pgxpool.Pool, cluster, uid string, hour time.Time) []string {
+// referenceSums adds up the rows and knows of nothing else.
+func referenceSums(t *testing.T, pool *pgxpool.Pool, cluster, uid string, hour time.Time) []string {
 	t.Helper()
 	rows, err := pool.Query(t.Context(), `
 		SELECT format('%s %s %s %s %s "%s" "%s" %s', subscription_uid, charge_source,
@@ -59,15 +59,15 @@ func plainSums(t *testing.T, pool *pgxpool.Pool, cluster, uid string, hour time.
 	return lines
 }
 
-// spring begins with the last day of one month and ends with the first of another.
-var spring = postgres.Hours{First: time.Date(2026, 4, 30, 0, 0, 0, 0, time.UTC), End: time.Date(2026, 6, 2, 0, 0, 0, 0, time.UTC)}
+// summaryRange begins with the last day of one month and ends with the first of another.
+var summaryRange = postgres.Hours{First: time.Date(2026, 4, 30, 0, 0, 0, 0, time.UTC), End: time.Date(2026, 6, 2, 0, 0, 0, 0, time.UTC)}
 
-// chargeable is a database with the months of spring, and two Subscriptions in
+// chargeDatabase is a database with the months of spring, and two Subscriptions in
 // each of two clusters.
-func chargeable(t *testing.T) *pgxpool.Pool {
+func chargeDatabase(t *testing.T) *pgxpool.Pool {
 	t.Helper()
 	pool := pgtest.Database(t).Pool
-	if _, err := postgres.EnsureMonths(t.Context(), pool, spring.First, spring.End); err != nil {
+	if _, err := postgres.EnsureMonths(t.Context(), pool, summaryRange.First, summaryRange.End); err != nil {
 		t.Fatal(err)
 	}
 	mustExec(t, pool, `
@@ -76,7 +76,7 @@ func chargeable(t *testing.T) *pgxpool.Pool {
 	mustExec(t, pool, `
 		INSERT INTO subscriptions (cluster_id, namespace, name, uid, generation, content_hash, valid_from, offering_namespace, offering_name, spec)
 		SELECT c, 'red', u, u::uuid, 1, 'planted', '2026-05-01Z', 'catalogue', 'both', '{}'
-		  FROM unnest(ARRAY['east', 'west']) AS c, unnest($1::text[]) AS u`, []string{first, second})
+		  FROM unnest(ARRAY['east', 'west']) AS c, unnest($1::text[]) AS u`, []string{firstUID, secondUID})
 	return pool
 }
 
@@ -109,24 +109,24 @@ const (
 		 WHERE cluster_id = $1 AND NOT finalized AND window_start >= $2 ORDER BY random() LIMIT 5)`
 )
 
-// TestSumsAreThoseOfTheRows does to charges what runs do, in any order, over the
+// TestSummariesMatchRows does to charges what runs do, in any order, over the
 // ends of months and in amounts of which a few add up to more than an amount can
 // be. After each step the sums are those of the rows, source by source.
-func TestSumsAreThoseOfTheRows(t *testing.T) {
-	pool := chargeable(t)
+func TestSummariesMatchRows(t *testing.T) {
+	pool := chargeDatabase(t)
 	random := rand.New(rand.NewPCG(9, 5)) // The same steps each time.
-	hours := int(spring.End.Sub(spring.First).Hours())
-	anyHour := func() time.Time { return spring.First.Add(time.Duration(random.IntN(hours)) * time.Hour) }
-	some := func(final float64, most int64, mixed bool) func(string, time.Time) int64 {
+	hours := int(summaryRange.End.Sub(summaryRange.First).Hours())
+	anyHour := func() time.Time { return summaryRange.First.Add(time.Duration(random.IntN(hours)) * time.Hour) }
+	insert := func(final float64, limit int64, mixed bool) func(string, time.Time) int64 {
 		return func(cluster string, at time.Time) int64 {
 			last := at.Add(time.Duration(random.IntN(60)) * time.Hour)
-			if !last.Before(spring.End) {
-				last = spring.End.Add(-time.Hour)
+			if !last.Before(summaryRange.End) {
+				last = summaryRange.End.Add(-time.Hour)
 			}
-			return mustExec(t, pool, addChargesSQL, cluster, at, last, final, most, mixed)
+			return mustExec(t, pool, addChargesSQL, cluster, at, last, final, limit, mixed)
 		}
 	}
-	open := func(verb string) func(string, time.Time) int64 {
+	modify := func(verb string) func(string, time.Time) int64 {
 		return func(cluster string, at time.Time) int64 {
 			return mustExec(t, pool, verb+" WHERE"+openChargesSQL, cluster, at)
 		}
@@ -134,29 +134,29 @@ func TestSumsAreThoseOfTheRows(t *testing.T) {
 	steps := []struct {
 		name string
 		do   func(cluster string, at time.Time) int64
-		did  int64
+		rows int64
 	}{
-		{name: "charge closed hours", do: some(1, 1e6, false)},
-		{name: "charge hours that may still change", do: some(0.3, 1e6, false)},
-		{name: "charge in several currencies", do: some(0.5, 1e6, true)},
-		{name: "charge more than an amount can hold", do: some(0.5, 9e18, false)},
-		{name: "correct", do: open("UPDATE subscription_charges SET amount_micros = amount_micros / 2 + 7")},
-		{name: "lose the currency", do: open("UPDATE subscription_charges SET currency = NULL")},
-		{name: "take back", do: open("DELETE FROM subscription_charges")},
-		{name: "make final", do: open("UPDATE subscription_charges SET finalized = true")},
+		{name: "charge closed hours", do: insert(1, 1e6, false)},
+		{name: "charge hours that may still change", do: insert(0.3, 1e6, false)},
+		{name: "charge in several currencies", do: insert(0.5, 1e6, true)},
+		{name: "charge more than an amount can hold", do: insert(0.5, 9e18, false)},
+		{name: "correct", do: modify("UPDATE subscription_charges SET amount_micros = amount_micros / 2 + 7")},
+		{name: "lose the currency", do: modify("UPDATE subscription_charges SET currency = NULL")},
+		{name: "take back", do: modify("DELETE FROM subscription_charges")},
+		{name: "make final", do: modify("UPDATE subscription_charges SET finalized = true")},
 	}
 	for n := range 120 {
 		step, cluster := &steps[random.IntN(len(steps))], []string{"east", "west"}[random.IntN(2)]
-		step.did += step.do(cluster, anyHour())
+		step.rows += step.do(cluster, anyHour())
 		for _, of := range []string{"east", "west"} {
-			at, uid := anyHour(), []string{"", first}[random.IntN(2)]
-			if diff := cmp.Diff(plainSums(t, pool, of, uid, at), summaries(t, pool, of, uid, at)); diff != "" {
+			at, uid := anyHour(), []string{"", firstUID}[random.IntN(2)]
+			if diff := cmp.Diff(referenceSums(t, pool, of, uid, at), summaries(t, pool, of, uid, at)); diff != "" {
 				t.Fatalf("Step %d, %s in %s: the sums of %s at %s: -rows, +got:\n%s", n, step.name, cluster, of, at.Format(time.RFC3339), diff)
 			}
 		}
 	}
 	for _, step := range steps {
-		if step.did == 0 {
+		if step.rows == 0 {
 			t.Errorf("Never was there anything to %s", step.name)
 		}
 	}

@@ -50,7 +50,7 @@ func TestSizeOfHoursWrittenTwice(t *testing.T) {
 
 	dead := 0
 	for n := range hours {
-		hour := lunchtime.Add(time.Duration(n) * time.Hour)
+		hour := allocationHour.Add(time.Duration(n) * time.Hour)
 		err := pgx.BeginFunc(t.Context(), pool, func(tx pgx.Tx) error {
 			if n > 0 {
 				before := hour.Add(-time.Hour)

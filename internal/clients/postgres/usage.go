@@ -18,7 +18,7 @@ var (
 	createUsageSourcesSQL string
 
 	//go:embed sql/create_usage_lives.sql
-	createUsageLivesSQL string
+	createUsagePeriodsSQL string
 
 	//go:embed sql/add_usage_sources.sql
 	addUsageSourcesSQL string
@@ -31,14 +31,14 @@ var (
 )
 
 const (
-	// withoutJITSQL keeps the server from compiling the large statements of a run,
+	// disableJITSQL keeps the server from compiling the large statements of a run,
 	// which takes longer than they do.
-	withoutJITSQL = "SET jit = off;"
+	disableJITSQL = "SET jit = off;"
 
-	// withoutLoopsSQL keeps it from comparing each row of one table with each of
+	// disableNestedLoopsSQL keeps it from comparing each row of one table with each of
 	// another. It has no statistics of the hours that were written last, takes them
 	// for nearly empty, and then would.
-	withoutLoopsSQL = "SET enable_nestloop = off;"
+	disableNestedLoopsSQL = "SET enable_nestloop = off;"
 )
 
 // A UsageSubject is a Subscription whose usage is asked for. Subjects are known
@@ -56,25 +56,25 @@ type UsageSubject struct {
 // afterwards. The usage sources do not leave the database: there may be any number
 // of them.
 func StageUsage(ctx context.Context, db DB, clusterID string, subjects iter.Seq[UsageSubject]) error {
-	if _, err := db.Exec(ctx, createUsageSourcesSQL+createUsageLivesSQL+withoutJITSQL); err != nil {
+	if _, err := db.Exec(ctx, createUsageSourcesSQL+createUsagePeriodsSQL+disableJITSQL); err != nil {
 		return fmt.Errorf("cannot prepare for usage sources: %w", err)
 	}
 
 	columns := []string{"subscription", "version_id", "active_from", "active_to", "first_window", "end_window"}
-	if _, err := copyRows(ctx, db, "usage_lives", columns, lifeRows(subjects)); err != nil {
+	if _, err := copyRows(ctx, db, "usage_lives", columns, activePeriodRows(subjects)); err != nil {
 		return fmt.Errorf("cannot stage the lives of metered subscriptions: %w", err)
 	}
 	if _, err := db.Exec(ctx, addUsageSourcesSQL, pgx.StrictNamedArgs{"cluster_id": clusterID}); err != nil {
 		return fmt.Errorf("cannot stage usage sources: %w", err)
 	}
 	// Nobody analyzes temporary tables by himself, and the plan is worth it.
-	if _, err := db.Exec(ctx, "ANALYZE usage_sources, usage_lives;"+withoutLoopsSQL); err != nil {
+	if _, err := db.Exec(ctx, "ANALYZE usage_sources, usage_lives;"+disableNestedLoopsSQL); err != nil {
 		return fmt.Errorf("cannot analyze the staged usage sources: %w", err)
 	}
 	return nil
 }
 
-func lifeRows(subjects iter.Seq[UsageSubject]) iter.Seq2[[]any, error] {
+func activePeriodRows(subjects iter.Seq[UsageSubject]) iter.Seq2[[]any, error] {
 	return func(yield func([]any, error) bool) {
 		n := int32(0)
 		for s := range subjects {
@@ -171,7 +171,7 @@ func ReadUsage(ctx context.Context, db DB, q UsageQuery) iter.Seq2[Usage, error]
 }
 
 func (r usageRow) usage() Usage {
-	coreSeconds := exact(r.CoreSeconds)
+	coreSeconds := numericToRat(r.CoreSeconds)
 	if r.ShareSeconds != 1 { // NUMERIC division would round.
 		coreSeconds.Quo(coreSeconds, new(big.Rat).SetInt64(r.ShareSeconds))
 	}
@@ -181,20 +181,20 @@ func (r usageRow) usage() Usage {
 		PricebookID:  r.PricebookID,
 		ShareSeconds: r.ShareSeconds,
 		CoreSeconds:  coreSeconds,
-		GPUSeconds:   exact(r.GPUSeconds),
-		ByteSeconds:  exact(r.ByteSeconds),
-		PVByteHours:  exact(r.PVByteHours),
-		NetworkBytes: exact(r.NetworkBytes),
+		GPUSeconds:   numericToRat(r.GPUSeconds),
+		ByteSeconds:  numericToRat(r.ByteSeconds),
+		PVByteHours:  numericToRat(r.PVByteHours),
+		NetworkBytes: numericToRat(r.NetworkBytes),
 	}
 }
 
-// exact turns a finite NUMERIC into a rational. The tables let no other in.
-func exact(n pgtype.Numeric) *big.Rat {
+// numericToRat turns a finite NUMERIC into a rational. The tables let no other in.
+func numericToRat(n pgtype.Numeric) *big.Rat {
 	value := new(big.Rat)
 	if n.Int == nil || n.Int.Sign() == 0 {
 		return value
 	}
-	power := tenTo(max(n.Exp, -n.Exp))
+	power := pow10(max(n.Exp, -n.Exp))
 	if n.Exp >= 0 {
 		return value.SetInt(new(big.Int).Mul(power, n.Int))
 	}
@@ -209,8 +209,8 @@ var powersOfTen = func() (powers [32]*big.Int) {
 	return powers
 }()
 
-// tenTo is a power of ten, to be read only.
-func tenTo(n int32) *big.Int {
+// pow10 is a power of ten, to be read only.
+func pow10(n int32) *big.Int {
 	if int(n) < len(powersOfTen) {
 		return powersOfTen[n]
 	}

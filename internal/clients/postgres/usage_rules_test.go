@@ -18,7 +18,7 @@ import (
 func recordRules(t *testing.T, pool *pgxpool.Pool, hour time.Time, rows []reference.Allocation, rules collection.Rules) {
 	t.Helper()
 	record := postgres.HourRecord{Hour: hour, State: collection.Final, Rules: &rules}
-	if err := postgres.RecordHour(t.Context(), pool, postgres.Scope{ClusterID: billed, Aggregation: aggregation}, record, hour); err != nil {
+	if err := postgres.RecordHour(t.Context(), pool, postgres.Scope{ClusterID: billingCluster, Aggregation: aggregation}, record, hour); err != nil {
 		t.Fatal(err)
 	}
 	for i := range rows {
@@ -58,20 +58,20 @@ func TestUsageNameMatching(t *testing.T) {
 		{"pod-as-controller", "", "db-0", "statefulset", "db", "db-0 6f1c", false, false},
 	}
 	for _, matching := range []collection.NameMatching{collection.MatchLegacy, collection.MatchOpenCost} {
-		db, end := pgtest.Database(t), midday.Add(time.Hour)
+		db, end := pgtest.Database(t), chargeHour.Add(time.Hour)
 		rows := make([]reference.Allocation, len(cases))
 		sources := make([]reference.Source, len(cases))
 		subjects := make([]postgres.UsageSubject, len(cases))
 		for i, tc := range cases {
 			rows[i] = reference.Allocation{
-				Namespace: tc.id, Kind: tc.kind, Controller: tc.controller, Pod: tc.pod, Start: midday, End: end,
+				Namespace: tc.id, Kind: tc.kind, Controller: tc.controller, Pod: tc.pod, Start: chargeHour, End: end,
 				CPU: "1", RAM: "0", GPU: "0", PVByteHours: "0", Sent: "0", Received: "0",
 			}
 			sources[i] = reference.Source{Kind: tc.resourceType, Name: tc.name, Namespace: tc.id}
-			subjects[i] = postgres.UsageSubject{VersionID: plantSources(t, db.Pool, sources[i:i+1]), ActiveFrom: midday, FirstWindow: midday, EndWindow: end}
+			subjects[i] = postgres.UsageSubject{VersionID: seedSources(t, db.Pool, sources[i:i+1]), ActiveFrom: chargeHour, FirstWindow: chargeHour, EndWindow: end}
 		}
-		plantRows(t, db.Pool, midday, rows, nil)
-		recordRules(t, db.Pool, midday, rows, collection.Rules{Matching: matching})
+		seedAllocations(t, db.Pool, chargeHour, rows, nil)
+		recordRules(t, db.Pool, chargeHour, rows, collection.Rules{Matching: matching})
 		inSQL := subjectsWithUsage(t, db.Pool, subjects)
 
 		for i, tc := range cases {
@@ -94,11 +94,11 @@ func subjectsWithUsage(t *testing.T, pool *pgxpool.Pool, subjects []postgres.Usa
 		t.Fatal(err)
 	}
 	defer conn.Release()
-	if err := postgres.StageUsage(t.Context(), conn, billed, slices.Values(subjects)); err != nil {
+	if err := postgres.StageUsage(t.Context(), conn, billingCluster, slices.Values(subjects)); err != nil {
 		t.Fatal(err)
 	}
 	found := map[int]bool{}
-	for u, err := range postgres.ReadUsage(t.Context(), conn, postgres.UsageQuery{ClusterID: billed, Aggregation: aggregation, First: midday, End: midday.Add(time.Hour)}) {
+	for u, err := range postgres.ReadUsage(t.Context(), conn, postgres.UsageQuery{ClusterID: billingCluster, Aggregation: aggregation, First: chargeHour, End: chargeHour.Add(time.Hour)}) {
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -20,14 +20,14 @@ import (
 )
 
 const (
-	billed      = "billed"
-	aggregation = "namespace,pod,container"
+	billingCluster = "billed"
+	aggregation    = "namespace,pod,container"
 )
 
-var midday = time.Date(2026, 3, 5, 12, 0, 0, 0, time.UTC)
+var chargeHour = time.Date(2026, 3, 5, 12, 0, 0, 0, time.UTC)
 
-// plantBook stores a price book and returns its id.
-func plantBook(t *testing.T, pool *pgxpool.Pool, book *reference.Book) int64 {
+// seedPriceBook stores a price book and returns its id.
+func seedPriceBook(t *testing.T, pool *pgxpool.Pool, book *reference.Book) int64 {
 	t.Helper()
 	rate := func(meter string) *int64 {
 		if micros, ok := book.Rates[meter]; ok {
@@ -41,7 +41,7 @@ func plantBook(t *testing.T, pool *pgxpool.Pool, book *reference.Book) int64 {
 		       gpu_hour_micros, ram_gb_hour_micros, pv_gb_hour_micros, network_gib_micros)
 		VALUES ($1, 'finops', 'tariff', $2, 1, 'EUR', $3, $4, $5, $6, $7, $8)
 		RETURNING id`,
-		billed, uuid.NewString(), uuid.NewString(), rate("cpuHour"), rate("gpuHour"), rate("ramGbHour"), rate("pvGbHour"), rate("networkGb"),
+		billingCluster, uuid.NewString(), uuid.NewString(), rate("cpuHour"), rate("gpuHour"), rate("ramGbHour"), rate("pvGbHour"), rate("networkGb"),
 	).Scan(&id)
 	if err != nil {
 		t.Fatalf("cannot plant a book: %v", err)
@@ -49,8 +49,8 @@ func plantBook(t *testing.T, pool *pgxpool.Pool, book *reference.Book) int64 {
 	return id
 }
 
-// plantRows stores measured rows of one hour.
-func plantRows(t *testing.T, pool *pgxpool.Pool, hour time.Time, rows []reference.Allocation, ids map[*reference.Book]int64) {
+// seedAllocations stores measured rows of one hour.
+func seedAllocations(t *testing.T, pool *pgxpool.Pool, hour time.Time, rows []reference.Allocation, ids map[*reference.Book]int64) {
 	t.Helper()
 	if _, err := postgres.EnsureMonths(t.Context(), pool, hour, hour); err != nil {
 		t.Fatal(err)
@@ -69,7 +69,7 @@ func plantRows(t *testing.T, pool *pgxpool.Pool, hour time.Time, rows []referenc
 			       pv_byte_hours, network_transfer_bytes, network_receive_bytes, pricebook_id, currency)
 			VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $3, true, $11::text::numeric, $12::text::numeric,
 			       $13::text::numeric, $14::text::numeric, $15::text::numeric, $16::text::numeric, $17, $18)`,
-			billed, aggregation, hour, r.Namespace, fmt.Sprintf("row-%d", i), r.Pod, r.Controller, r.Kind, r.Start, r.End,
+			billingCluster, aggregation, hour, r.Namespace, fmt.Sprintf("row-%d", i), r.Pod, r.Controller, r.Kind, r.Start, r.End,
 			r.CPU, r.RAM, r.GPU, r.PVByteHours, r.Sent, r.Received, book, currency)
 	}
 	if err := pool.SendBatch(t.Context(), batch).Close(); err != nil {
@@ -84,15 +84,15 @@ func plantRows(t *testing.T, pool *pgxpool.Pool, hour time.Time, rows []referenc
 		       alloc_start, alloc_end, collected_at, is_finalized, cpu_core_usage_avg, ram_bytes_usage_avg, gpu_usage_avg,
 		       pv_byte_hours, network_transfer_bytes, network_receive_bytes
 		  FROM provider_allocations
-		 WHERE cluster_id = $1 AND hour = $2`, billed, hour)
+		 WHERE cluster_id = $1 AND hour = $2`, billingCluster, hour)
 	if err != nil {
 		t.Fatalf("cannot plant the rows of another cluster: %v", err)
 	}
 }
 
-// plantSources stores a version of somebody with some usage sources, and returns
+// seedSources stores a version of somebody with some usage sources, and returns
 // its id.
-func plantSources(t *testing.T, pool *pgxpool.Pool, sources []reference.Source) int64 {
+func seedSources(t *testing.T, pool *pgxpool.Pool, sources []reference.Source) int64 {
 	t.Helper()
 	list := make([]map[string]string, len(sources))
 	for i, s := range sources {
@@ -111,18 +111,18 @@ func plantSources(t *testing.T, pool *pgxpool.Pool, sources []reference.Source) 
 	err := pool.QueryRow(t.Context(), `
 		INSERT INTO subscriptions (cluster_id, namespace, name, uid, generation, content_hash, valid_from, offering_namespace, offering_name, spec)
 		VALUES ($1, 'red', 'somebody', gen_random_uuid(), 1, 'planted', $2, 'red', 'offering', $3)
-		RETURNING id`, billed, midday, spec).Scan(&id)
+		RETURNING id`, billingCluster, chargeHour, spec).Scan(&id)
 	if err != nil {
 		t.Fatalf("cannot plant usage sources: %v", err)
 	}
 	return id
 }
 
-// consumed is what one subject used in one hour under one book, in the units of
+// usageSum is what one subject used in one hour under one book, in the units of
 // seconds and hours that the sums have once they are divided.
-type consumed struct{ cores, gpus, bytes, pv, network *big.Rat }
+type usageSum struct{ cores, gpus, bytes, pv, network *big.Rat }
 
-func (c *consumed) add(cores, gpus, bytes, pv, network *big.Rat) {
+func (c *usageSum) add(cores, gpus, bytes, pv, network *big.Rat) {
 	c.cores.Add(c.cores, cores)
 	c.gpus.Add(c.gpus, gpus)
 	c.bytes.Add(c.bytes, bytes)
@@ -130,21 +130,21 @@ func (c *consumed) add(cores, gpus, bytes, pv, network *big.Rat) {
 	c.network.Add(c.network, network)
 }
 
-func (c *consumed) String() string {
+func (c *usageSum) String() string {
 	return fmt.Sprintf("%s cores, %s gpus, %s bytes, %s pv, %s network", c.cores.RatString(), c.gpus.RatString(), c.bytes.RatString(), c.pv.RatString(), c.network.RatString())
 }
 
-type place struct {
+type usageKey struct {
 	subject int
 	hour    time.Time
 	book    int64
 }
 
-type ledger map[place]*consumed
+type usageTotals map[usageKey]*usageSum
 
-func (l ledger) at(p place) *consumed {
+func (l usageTotals) at(p usageKey) *usageSum {
 	if l[p] == nil {
-		l[p] = &consumed{new(big.Rat), new(big.Rat), new(big.Rat), new(big.Rat), new(big.Rat)}
+		l[p] = &usageSum{new(big.Rat), new(big.Rat), new(big.Rat), new(big.Rat), new(big.Rat)}
 	}
 	return l[p]
 }
@@ -158,9 +158,9 @@ func number(t *testing.T, text string) *big.Rat {
 	return n
 }
 
-// walk adds up the rows of one hour that a Subscription's sources select, one by
+// addSubscription adds up the rows of one hour that a Subscription's sources select, one by
 // one.
-func (l ledger) walk(t *testing.T, p place, sub reference.Subscription, rows []reference.Allocation, ids map[*reference.Book]int64) {
+func (l usageTotals) addSubscription(t *testing.T, p usageKey, sub reference.Subscription, rows []reference.Allocation, ids map[*reference.Book]int64) {
 	t.Helper()
 	for _, row := range rows {
 		if !slices.ContainsFunc(sub.Sources, func(s reference.Source) bool { return s.Selects(row) }) {
@@ -186,18 +186,18 @@ func (l ledger) walk(t *testing.T, p place, sub reference.Subscription, rows []r
 	}
 }
 
-// count adds up all rows of an hour, as claimed or as unclaimed.
-func (l ledger) count(t *testing.T, hour time.Time, rows []reference.Allocation, lives []reference.Subscription, subjects []postgres.UsageSubject, ids map[*reference.Book]int64) {
+// addClaims adds up all rows of an hour, as claimed or as unclaimed.
+func (l usageTotals) addClaims(t *testing.T, hour time.Time, rows []reference.Allocation, subscriptions []reference.Subscription, subjects []postgres.UsageSubject, ids map[*reference.Book]int64) {
 	t.Helper()
 	for _, row := range rows {
-		p := place{subject: postgres.Unclaimed, hour: hour, book: ids[row.Book]}
-		for n, sub := range lives {
-			asked := !hour.Before(subjects[n].FirstWindow) && hour.Before(subjects[n].EndWindow)
+		p := usageKey{subject: postgres.Unclaimed, hour: hour, book: ids[row.Book]}
+		for n, sub := range subscriptions {
+			inWindow := !hour.Before(subjects[n].FirstWindow) && hour.Before(subjects[n].EndWindow)
 			start, end := max(row.Start.Unix(), sub.Activated.Unix()), row.End.Unix()
 			if !sub.Deactivated.IsZero() {
 				end = min(end, sub.Deactivated.Unix())
 			}
-			if asked && start < end && slices.ContainsFunc(sub.Sources, func(s reference.Source) bool { return s.Selects(row) }) {
+			if inWindow && start < end && slices.ContainsFunc(sub.Sources, func(s reference.Source) bool { return s.Selects(row) }) {
 				p.subject = postgres.Claimed
 			}
 		}
@@ -216,8 +216,8 @@ func (l ledger) count(t *testing.T, hour time.Time, rows []reference.Allocation,
 	}
 }
 
-// agree compares all figures.
-func (l ledger) agree(t *testing.T, got ledger) {
+// compare compares all figures.
+func (l usageTotals) compare(t *testing.T, got usageTotals) {
 	t.Helper()
 	for p, c := range l {
 		if got[p] == nil || got[p].String() != c.String() {
@@ -231,8 +231,8 @@ func (l ledger) agree(t *testing.T, got ledger) {
 	}
 }
 
-// withNobodys adds rows that no source names, some of them in a reserved namespace.
-func withNobodys(rows []reference.Allocation) []reference.Allocation {
+// withUnclaimedRows adds rows that no source names, some of them in a reserved namespace.
+func withUnclaimedRows(rows []reference.Allocation) []reference.Allocation {
 	for i, namespace := range []string{"nobody", "nobody", "__idle__", "__idle__"} {
 		row := rows[i]
 		row.Namespace, row.Controller, row.Kind, row.Pod = namespace, "nothing", "nothing", "nothing"
@@ -241,57 +241,57 @@ func withNobodys(rows []reference.Allocation) []reference.Allocation {
 	return rows
 }
 
-// TestUsageAgreesWithTheRules compares what the statement selects and adds up
+// TestUsageMatchesReference compares what the statement selects and adds up
 // with a walk over every row by the rules of usage sources: random sources that
 // overlap, names that look alike, rows and lives that begin and end anywhere. What
 // is claimed by nobody is counted by the same rules.
-func TestUsageAgreesWithTheRules(t *testing.T) {
+func TestUsageMatchesReference(t *testing.T) {
 	db := pgtest.Database(t)
 	r := rand.New(rand.NewPCG(11, 12))
 
 	books := []*reference.Book{reference.RandomBook(r), reference.RandomBook(r)}
-	ids := map[*reference.Book]int64{books[0]: plantBook(t, db.Pool, books[0]), books[1]: plantBook(t, db.Pool, books[1])}
+	ids := map[*reference.Book]int64{books[0]: seedPriceBook(t, db.Pool, books[0]), books[1]: seedPriceBook(t, db.Pool, books[1])}
 	measured := map[time.Time][]reference.Allocation{}
 	for n := range 4 {
-		hour := midday.Add(time.Duration(n) * time.Hour)
-		measured[hour] = withNobodys(reference.RandomRows(r, hour, books, 150))
-		plantRows(t, db.Pool, hour, measured[hour], ids)
+		hour := chargeHour.Add(time.Duration(n) * time.Hour)
+		measured[hour] = withUnclaimedRows(reference.RandomRows(r, hour, books, 150))
+		seedAllocations(t, db.Pool, hour, measured[hour], ids)
 		if n > 0 { // The first hour has no ledger entry.
 			recordRules(t, db.Pool, hour, measured[hour], collection.Rules{CPUOverWindow: n != 2, Matching: collection.MatchOpenCost})
 		}
 	}
 
 	subjects := make([]postgres.UsageSubject, 0, 400)
-	var lives []reference.Subscription
-	want := ledger{}
+	var subscriptions []reference.Subscription
+	want := usageTotals{}
 	for range 400 {
-		sub := reference.RandomSubscription(r, midday, 3)
-		subject := postgres.UsageSubject{ActiveFrom: sub.Activated, ActiveTo: sub.Deactivated, FirstWindow: midday, EndWindow: midday.Add(4 * time.Hour)}
+		sub := reference.RandomSubscription(r, chargeHour, 3)
+		subject := postgres.UsageSubject{ActiveFrom: sub.Activated, ActiveTo: sub.Deactivated, FirstWindow: chargeHour, EndWindow: chargeHour.Add(4 * time.Hour)}
 		if r.IntN(4) == 0 {
-			subject.FirstWindow = midday.Add(time.Hour) // The first hour is final already.
+			subject.FirstWindow = chargeHour.Add(time.Hour) // The first hour is final already.
 		}
 		if r.IntN(4) == 0 {
-			subject.EndWindow = midday.Add(2 * time.Hour)
+			subject.EndWindow = chargeHour.Add(2 * time.Hour)
 		}
-		subject.VersionID = plantSources(t, db.Pool, sub.Sources)
+		subject.VersionID = seedSources(t, db.Pool, sub.Sources)
 		n := len(subjects)
 		subjects = append(subjects, subject)
 
-		lives = append(lives, sub)
+		subscriptions = append(subscriptions, sub)
 		for hour, rows := range measured {
 			if !hour.Before(subject.FirstWindow) && hour.Before(subject.EndWindow) {
-				want.walk(t, place{subject: n, hour: hour}, sub, rows, ids)
+				want.addSubscription(t, usageKey{subject: n, hour: hour}, sub, rows, ids)
 			}
 		}
 	}
 
 	query := postgres.UsageQuery{
-		ClusterID: billed, Aggregation: aggregation, First: midday, End: midday.Add(4 * time.Hour),
-		Count: postgres.Hours{First: midday.Add(2 * time.Hour), End: midday.Add(9 * time.Hour)},
+		ClusterID: billingCluster, Aggregation: aggregation, First: chargeHour, End: chargeHour.Add(4 * time.Hour),
+		Count: postgres.Hours{First: chargeHour.Add(2 * time.Hour), End: chargeHour.Add(9 * time.Hour)},
 	}
 	for hour, rows := range measured {
 		if !hour.Before(query.Count.First) {
-			want.count(t, hour, rows, lives, subjects, ids)
+			want.addClaims(t, hour, rows, subscriptions, subjects, ids)
 		}
 	}
 
@@ -300,16 +300,16 @@ func TestUsageAgreesWithTheRules(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Release()
-	if err := postgres.StageUsage(t.Context(), conn, billed, slices.Values(subjects)); err != nil {
+	if err := postgres.StageUsage(t.Context(), conn, billingCluster, slices.Values(subjects)); err != nil {
 		t.Fatal(err)
 	}
-	got := ledger{}
-	last := place{subject: postgres.Unclaimed}
+	got := usageTotals{}
+	last := usageKey{subject: postgres.Unclaimed}
 	for u, err := range postgres.ReadUsage(t.Context(), conn, query) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		p := place{u.Subject, u.Hour, u.PricebookID}
+		p := usageKey{u.Subject, u.Hour, u.PricebookID}
 		if p.subject < last.subject || p.subject == last.subject && p.hour.Before(last.hour) {
 			t.Fatalf("usage comes by subject and hour, but %v came after %v", p, last)
 		}
@@ -318,13 +318,13 @@ func TestUsageAgreesWithTheRules(t *testing.T) {
 		got.at(p).add(u.CoreSeconds, u.GPUSeconds, u.ByteSeconds, new(big.Rat).Quo(u.PVByteHours, share), new(big.Rat).Quo(u.NetworkBytes, share))
 	}
 
-	for _, who := range []int{postgres.Claimed, postgres.Unclaimed} {
-		if p := (place{who, midday.Add(3 * time.Hour), ids[books[0]]}); want[p] == nil && want[place{p.subject, p.hour, ids[books[1]]}] == nil {
-			t.Errorf("Nothing is counted for subject %d: the random world says nothing of it", who)
+	for _, subject := range []int{postgres.Claimed, postgres.Unclaimed} {
+		if p := (usageKey{subject, chargeHour.Add(3 * time.Hour), ids[books[0]]}); want[p] == nil && want[usageKey{p.subject, p.hour, ids[books[1]]}] == nil {
+			t.Errorf("Nothing is counted for subject %d: the random world says nothing of it", subject)
 		}
 	}
 	if len(want) < 300 {
 		t.Errorf("Only %d figures: the random world is too empty to say anything", len(want))
 	}
-	want.agree(t, got)
+	want.compare(t, got)
 }

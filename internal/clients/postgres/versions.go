@@ -15,7 +15,7 @@ var (
 	newestSubscriptionsSQL string
 
 	//go:embed sql/recorded_books.sql
-	recordedBooksSQL string
+	recordedPriceBooksSQL string
 )
 
 // A RecordedSubscription is the newest mirror row of a Subscription: the Offering
@@ -67,7 +67,7 @@ type RecordedBook struct {
 
 // RecordedBooks returns all price books that were ever used, oldest first.
 func RecordedBooks(ctx context.Context, db DB, clusterID string) ([]RecordedBook, error) {
-	rows, err := db.Query(ctx, recordedBooksSQL, pgx.StrictNamedArgs{"cluster_id": clusterID})
+	rows, err := db.Query(ctx, recordedPriceBooksSQL, pgx.StrictNamedArgs{"cluster_id": clusterID})
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the recorded price books: %w", err)
 	}

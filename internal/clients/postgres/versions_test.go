@@ -14,26 +14,26 @@ import (
 // names the last, and whoever has none is left out.
 func TestNewestSubscriptions(t *testing.T) {
 	db := pgtest.Database(t)
-	_, versions := plantVersions(t, db.Pool, first, second)
-	later, err := postgres.StoreSubscriptions(t.Context(), db.Pool, billed, midday, postgres.Subscription{
-		Object:            postgres.Object{Namespace: "red", Name: "subscription-0", UID: first, Generation: 2, Spec: []byte(`{"usageSources": []}`)},
+	_, versions := seedVersions(t, db.Pool, firstUID, secondUID)
+	later, err := postgres.StoreSubscriptions(t.Context(), db.Pool, billingCluster, chargeHour, postgres.Subscription{
+		Object:            postgres.Object{Namespace: "red", Name: "subscription-0", UID: firstUID, Generation: 2, Spec: []byte(`{"usageSources": []}`)},
 		OfferingNamespace: "red", OfferingName: "offering",
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if later[0].ID == versions[first] {
+	if later[0].ID == versions[firstUID] {
 		t.Fatal("there is no second version, so this test shows nothing")
 	}
 	var got []postgres.RecordedSubscription
-	err = postgres.NewestSubscriptions(t.Context(), db.Pool, billed, []string{second, first, "33333333-3333-3333-3333-333333333333"},
+	err = postgres.NewestSubscriptions(t.Context(), db.Pool, billingCluster, []string{secondUID, firstUID, "33333333-3333-3333-3333-333333333333"},
 		func(newest postgres.RecordedSubscription) { got = append(got, newest) })
 	if err != nil {
 		t.Fatal(err)
 	}
 	none := json.RawMessage("[]")
 	want := []postgres.RecordedSubscription{
-		{UID: first, ID: later[0].ID, UsageSources: none}, {UID: second, ID: versions[second], UsageSources: none},
+		{UID: firstUID, ID: later[0].ID, UsageSources: none}, {UID: secondUID, ID: versions[secondUID], UsageSources: none},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("NewestSubscriptions(...): -want, +got:\n%s", diff)
