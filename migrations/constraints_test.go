@@ -28,8 +28,7 @@ func (r record) with(changes record) record {
 	return out
 }
 
-// validRows holds one row per table that every rule accepts. A book, an Offering
-// and a Subscription with id 1 exist.
+// validRows holds one row per table that satisfies all constraints after seedVersions.
 var validRows = map[string]record{
 	"pricebooks": {
 		"id": 7, "generation": 1, "cpu_hour_micros": 31000, "uid": uid, "cluster_id": "default", "namespace": "finops",
@@ -100,7 +99,8 @@ func insert(t *testing.T, db postgres.DB, table string, row record) error {
 	return err
 }
 
-// seedVersions gives a database the book and the versions that charges refer to.
+// seedVersions inserts a PriceBook, Offering and Subscription with ID 1 and creates
+// the partitions for November 2026.
 func seedVersions(t *testing.T, db *pgxpool.Pool) {
 	t.Helper()
 	for _, table := range []string{"pricebooks", "offerings", "subscriptions"} {
@@ -115,7 +115,7 @@ func seedVersions(t *testing.T, db *pgxpool.Pool) {
 	}
 }
 
-// violatedConstraint is the name of the rule that refused a statement.
+// violatedConstraint returns the constraint name in err, or "" if it has none.
 func violatedConstraint(err error) string {
 	var pgErr *pgconn.PgError
 	if errors.As(err, &pgErr) {
@@ -130,16 +130,16 @@ type violation struct {
 	change record
 }
 
-// violations holds, for every named rule, rows that it has to refuse.
+// violations maps each constraint to changes of a valid row that violate it.
 var violations = map[string][]violation{
 	"id_is_positive": {
-		{"Id 0 means no book to others, so it never exists.", "pricebooks", record{"id": 0}},
+		{"ID 0 is reserved to mean no PriceBook.", "pricebooks", record{"id": 0}},
 		{"", "offerings", record{"id": 0}},
 		{"", "subscriptions", record{"id": -1}},
 	},
 	"restored_uid_is_new": {{"A record cannot continue itself.", "subscription_restores", record{"uid": uid}}},
 	"cluster_is_named": {
-		{"Rows of no cluster are nobody's.", "pricebooks", record{"cluster_id": ""}},
+		{"Every row belongs to a cluster.", "pricebooks", record{"cluster_id": ""}},
 		{"", "provider_allocations", record{"cluster_id": "", "pricebook_id": nil, "currency": nil}},
 		{"", "allocation_hours", record{"cluster_id": ""}},
 		{"", "usage_claims", record{"cluster_id": ""}},
@@ -152,17 +152,17 @@ var violations = map[string][]violation{
 		{"", "cluster_ids", record{"cluster_id": ""}},
 		{"", "subscription_restores", record{"cluster_id": ""}},
 	},
-	"cluster_is_known": {{"Nobody is no owner.", "cluster_ids", record{"identity": ""}}},
+	"cluster_is_known": {{"A claim requires an identity.", "cluster_ids", record{"identity": ""}}},
 	"aggregation_is_named": {
-		{"Two aggregations of one hour would be billed twice (OPEN-DB-5).", "provider_allocations", record{"aggregation": ""}},
+		{"The aggregation keeps an hour that was collected in two ways from being billed twice.", "provider_allocations", record{"aggregation": ""}},
 		{"", "allocation_hours", record{"aggregation": ""}},
 		{"", "usage_claims", record{"aggregation": ""}},
 		{"", "allocation_days", record{"aggregation": ""}},
 	},
-	"book_is_named":                       {{"A book is an object.", "pricebooks", record{"name": ""}}},
+	"book_is_named":                       {{"A PriceBook requires a name.", "pricebooks", record{"name": ""}}},
 	"object_is_named":                     {{"", "offerings", record{"namespace": ""}}, {"", "subscriptions", record{"name": ""}}},
 	"content_is_hashed":                   {{"", "pricebooks", record{"content_hash": ""}}, {"", "offerings", record{"content_hash": ""}}, {"", "subscriptions", record{"content_hash": ""}}},
-	"pricebook_is_stored_once":            {{"Equal rates are one row.", "pricebooks", record{"content_hash": "first"}}},
+	"pricebook_is_stored_once":            {{"Identical rates share one row.", "pricebooks", record{"content_hash": "first"}}},
 	"offering_version_is_stored_once":     {{"", "offerings", record{"content_hash": "first"}}},
 	"subscription_version_is_stored_once": {{"", "subscriptions", record{"content_hash": "first"}}},
 	"currency_is_a_code": {
@@ -176,13 +176,13 @@ var violations = map[string][]violation{
 	},
 	"hour_is_whole": {
 		{"", "provider_allocations", record{"hour": "2026-11-10T10:00:01Z"}},
-		{"A whole hour somewhere else is none in UTC.", "provider_allocations", record{"hour": "2026-11-10T10:00:00+05:30"}},
+		{"Hours are aligned in UTC.", "provider_allocations", record{"hour": "2026-11-10T10:00:00+05:30"}},
 		{"", "allocation_hours", record{"hour": "2026-11-10T10:30:00Z"}},
 		{"", "usage_claims", record{"hour": "2026-11-10T10:30:00Z"}},
 	},
 	"interval_is_in_the_hour": {
 		{"Starts before the hour.", "provider_allocations", record{"alloc_start": "2026-11-10T09:59:59Z"}},
-		{"Ends after it.", "provider_allocations", record{"alloc_end": "2026-11-10T11:00:01Z"}},
+		{"Ends after the hour.", "provider_allocations", record{"alloc_end": "2026-11-10T11:00:01Z"}},
 		{"Ends before it starts.", "provider_allocations", record{"alloc_end": "2026-11-10T10:09:59Z"}},
 	},
 	"book_and_currency_go_together": {
@@ -200,10 +200,10 @@ var violations = map[string][]violation{
 		{"", "allocation_days", record{"gpu_seconds": "NaN"}},
 		{"", "usage_claims", record{"measured": "NaN"}},
 	},
-	"allocation_names_its_book":     {{"", "provider_allocations", record{"pricebook_id": 99}}, {"A book of another cluster.", "provider_allocations", record{"cluster_id": "elsewhere"}}},
+	"allocation_names_its_book":     {{"", "provider_allocations", record{"pricebook_id": 99}}, {"The PriceBook must belong to the same cluster.", "provider_allocations", record{"cluster_id": "elsewhere"}}},
 	"current_book_is_stored":        {{"", "current_pricebooks", record{"pricebook_id": 99}}},
 	"meter_is_usage":                {{"A fee is not measured.", "usage_claims", record{"meter": "subscription"}}},
-	"claims_are_parts":              {{"More than there is.", "usage_claims", record{"measured": 1.4}}, {"", "usage_claims", record{"unclaimed": -1}}},
+	"claims_are_parts":              {{"Unclaimed plus unrated usage cannot exceed the total.", "usage_claims", record{"measured": 1.4}}, {"", "usage_claims", record{"unclaimed": -1}}},
 	"state_is_known":                {{"", "allocation_hours", record{"state": "done"}}},
 	"counts_not_negative":           {{"", "allocation_hours", record{"state": "open", "row_count": -1}}, {"", "allocation_hours", record{"attempts": -1}}},
 	"empty_has_no_rows":             {{"", "allocation_hours", record{"row_count": 1}}},
@@ -222,7 +222,7 @@ var violations = map[string][]violation{
 		{"", "subscription_charges", record{"window_start": "2026-11-10T10:30:00Z", "window_end": "2026-11-10T11:30:00Z"}},
 	},
 	"window_is_one_hour":         {{"", "subscription_charges", record{"window_end": "2026-11-10T12:00:00Z"}}},
-	"source_is_known":            {{"A meter that nobody sums up.", "subscription_charges", record{"charge_source": "cpuhour"}}},
+	"source_is_known":            {{"An unknown meter would be missing from totals.", "subscription_charges", record{"charge_source": "cpuhour"}}},
 	"fee_has_no_book":            {{"", "subscription_charges", record{"charge_source": "subscription"}}},
 	"amount_not_negative":        {{"", "subscription_charges", record{"amount_micros": -1}}},
 	"unit_price_not_negative":    {{"", "subscription_charges", record{"unit_price_micros": -1}}},
@@ -247,22 +247,20 @@ func TestConstraintsRejectInvalidRows(t *testing.T) {
 	}
 }
 
-// TestConstraintsAcceptValidRows shows that the rows from which the refused ones were made
-// are good, so that each was refused for what it changed.
+// The base rows must be valid, so that each violation is caused by its change alone.
 func TestConstraintsAcceptValidRows(t *testing.T) {
 	db := pgtest.Database(t)
 	seedVersions(t, db.Pool)
 	for table, row := range validRows {
 		t.Run(table, func(t *testing.T) {
 			if err := insert(t, db.Pool, table, row); err != nil {
-				t.Errorf("a good row was refused: %v", err)
+				t.Errorf("cannot insert a valid row: %v", err)
 			}
 		})
 	}
 }
 
-// TestEveryConstraintIsTested fails when a migration brings a rule that nobody has
-// seen refuse.
+// A migration that adds a constraint must add a case to violations.
 func TestEveryConstraintIsTested(t *testing.T) {
 	db := pgtest.Database(t)
 	rows, err := db.Pool.Query(t.Context(), `
@@ -280,6 +278,6 @@ func TestEveryConstraintIsTested(t *testing.T) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(slices.Sorted(maps.Keys(violations)), got); diff != "" {
-		t.Errorf("rules with a test: -tested, +existing:\n%s", diff)
+		t.Errorf("constraints: -tested, +existing:\n%s", diff)
 	}
 }

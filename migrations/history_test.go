@@ -9,8 +9,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestHistoryIsImmutable tries every way we know by which a stored bill, or what
-// it was computed from, could be changed.
+// TestHistoryIsImmutable tries to modify final charges and the versions they were
+// computed from.
 func TestHistoryIsImmutable(t *testing.T) {
 	cases := map[string]struct {
 		reason string
@@ -18,12 +18,12 @@ func TestHistoryIsImmutable(t *testing.T) {
 		want   string
 	}{
 		"UpdateFinalized": {
-			reason: "OPEN-CJ-16: a finalized row is final.",
+			reason: "A final charge cannot be updated.",
 			sql:    "UPDATE subscription_charges SET amount_micros = 2 WHERE finalized",
 			want:   "finalized_charge_is_history",
 		},
 		"Reopen": {
-			reason: "A row that could be reopened would not be final.",
+			reason: "A final charge cannot become provisional.",
 			sql:    "UPDATE subscription_charges SET finalized = false WHERE finalized",
 			want:   "finalized_charge_is_history",
 		},
@@ -33,69 +33,69 @@ func TestHistoryIsImmutable(t *testing.T) {
 			want:   "finalized_charge_is_history",
 		},
 		"DeleteFinalized": {
-			reason: "Taking a bill away changes it.",
+			reason: "A final charge cannot be deleted.",
 			sql:    "DELETE FROM subscription_charges WHERE finalized",
 			want:   "finalized_charge_is_history",
 		},
-		"ByTheMonth": {
-			reason: "The months are tables that can be named.",
+		"UpdatePartition": {
+			reason: "Partitions are protected when addressed directly.",
 			sql:    "UPDATE subscription_charges_2026_11 SET amount_micros = 2 WHERE finalized",
 			want:   "finalized_charge_is_history",
 		},
-		"MoveToAnotherMonth": {
-			reason: "An update of the window deletes here and inserts there.",
+		"MoveToAnotherPartition": {
+			reason: "An update across partitions runs as a delete and an insert.",
 			sql:    "UPDATE subscription_charges SET window_start = window_start + interval '31 days', window_end = window_end + interval '31 days' WHERE finalized",
 			want:   "finalized_charge_is_history",
 		},
 		"Upsert": {
-			reason: "A statement that forgets the condition.",
+			reason: "An unconditional upsert cannot overwrite a final charge.",
 			sql: `INSERT INTO subscription_charges
 				SELECT * FROM subscription_charges WHERE finalized
 				ON CONFLICT (cluster_id, subscription_uid, window_start, charge_source) DO UPDATE SET amount_micros = 2`,
 			want: "finalized_charge_is_history",
 		},
 		"Replica": {
-			reason: "The mode in which ordinary triggers are silent.",
+			reason: "The trigger also fires in replica mode, which disables ordinary triggers.",
 			sql:    "SET LOCAL session_replication_role = replica; UPDATE subscription_charges SET amount_micros = 2 WHERE finalized",
 			want:   "finalized_charge_is_history",
 		},
 		"TruncateAll": {
-			reason: "Row triggers do not see it.",
+			reason: "TRUNCATE bypasses row triggers.",
 			sql:    "TRUNCATE subscription_charges",
 			want:   "charges_are_not_truncated",
 		},
-		"TruncateAMonth": {
-			reason: "The parent's statement triggers do not see it.",
+		"TruncatePartition": {
+			reason: "Truncating a partition bypasses the parent's statement triggers.",
 			sql:    "TRUNCATE subscription_charges_2026_11",
 			want:   "charges_are_not_truncated",
 		},
-		"TruncateWhatItRefersTo": {
-			reason: "Reaches the charges by way of the foreign key.",
+		"TruncateCascade": {
+			reason: "TRUNCATE CASCADE reaches the charges through a foreign key.",
 			sql:    "TRUNCATE offerings CASCADE",
 			want:   "charges_are_not_truncated",
 		},
 		"DeleteVersion": {
-			reason: "70.9: versions that a charge names are never removed.",
+			reason: "A referenced Offering version cannot be deleted.",
 			sql:    "DELETE FROM offerings",
 			want:   "charge_names_its_offering",
 		},
 		"DeleteSubscriptionVersion": {
-			reason: "70.9: versions that a charge names are never removed.",
+			reason: "A referenced Subscription version cannot be deleted.",
 			sql:    "DELETE FROM subscriptions",
 			want:   "charge_names_its_subscription",
 		},
 		"ChangeRates": {
-			reason: "OPEN-DB-4: a changed book is a new row.",
+			reason: "Changed rates require a new row.",
 			sql:    "UPDATE pricebooks SET cpu_hour_micros = 1",
 			want:   "pricebook_is_append_only",
 		},
 		"ChangeTerms": {
-			reason: "A bill is explained by the terms it names.",
+			reason: "Explaining a charge requires its original terms.",
 			sql:    `UPDATE offerings SET spec = '{"price": 0}'`,
 			want:   "offering_version_is_history",
 		},
 		"ChangeTenant": {
-			reason: "Charges roll up to the tenant of their time.",
+			reason: "Charges stay attributed to the tenant at the time of billing.",
 			sql:    `UPDATE subscriptions SET namespace_labels = '{"stakater.com/tenant": "other"}'`,
 			want:   "subscription_version_is_history",
 		},
@@ -108,7 +108,7 @@ func TestHistoryIsImmutable(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			conn := connect(t, db.DSN)
-			// One message, so one transaction, which SET LOCAL needs.
+			// A multi-statement query runs as one transaction, which SET LOCAL needs.
 			_, err := conn.PgConn().Exec(t.Context(), tc.sql).ReadAll()
 			if diff := cmp.Diff(tc.want, violatedConstraint(err)); diff != "" {
 				t.Errorf("%s\n%s: %v\n-want, +got:\n%s", tc.reason, tc.sql, err, diff)
@@ -117,7 +117,6 @@ func TestHistoryIsImmutable(t *testing.T) {
 	}
 }
 
-// TestHistoryAllowsRoutineChanges runs what has to stay possible, in this order.
 func TestHistoryAllowsRoutineChanges(t *testing.T) {
 	db := pgtest.Database(t)
 	seedVersions(t, db.Pool)
@@ -136,12 +135,12 @@ func TestHistoryAllowsRoutineChanges(t *testing.T) {
 		sql    string
 		rows   int64
 	}{
-		{"An open row is computed again.", "UPDATE subscription_charges SET amount_micros = 5 WHERE charge_source = 'ramGbHour'", 1},
-		{"And becomes final.", "UPDATE subscription_charges SET finalized = true WHERE charge_source = 'ramGbHour'", 1},
-		{"OPEN-CJ-15: an open row may turn out to be none.", "DELETE FROM subscription_charges WHERE charge_source = 'gpuHour'", 1},
-		{"A version's object goes.", "UPDATE offerings SET deleted_at = '2026-11-11T00:00:00Z'", 1},
-		{"A book that nothing names yet may go.", "DELETE FROM pricebooks WHERE id <> 1", 0},
-		{"BETTER-DB-2: a month is dropped whole.", "DROP TABLE subscription_charges_2026_11", 0},
+		{"A provisional charge can be updated.", "UPDATE subscription_charges SET amount_micros = 5 WHERE charge_source = 'ramGbHour'", 1},
+		{"A provisional charge can be finalized.", "UPDATE subscription_charges SET finalized = true WHERE charge_source = 'ramGbHour'", 1},
+		{"A provisional charge can be deleted.", "DELETE FROM subscription_charges WHERE charge_source = 'gpuHour'", 1},
+		{"A version can be marked deleted.", "UPDATE offerings SET deleted_at = '2026-11-11T00:00:00Z'", 1},
+		{"DELETE is allowed on unreferenced PriceBooks.", "DELETE FROM pricebooks WHERE id <> 1", 0},
+		{"A whole partition can be dropped.", "DROP TABLE subscription_charges_2026_11", 0},
 	} {
 		tag, err := db.Pool.Exec(t.Context(), step.sql)
 		if err != nil || tag.RowsAffected() != step.rows {
@@ -150,7 +149,7 @@ func TestHistoryAllowsRoutineChanges(t *testing.T) {
 	}
 }
 
-// TestSummary reads the roll-up in the units of the meters.
+// The summary view converts the daily rollup to meter units.
 func TestSummary(t *testing.T) {
 	db := pgtest.Database(t)
 	row := validRows["allocation_days"].with(record{

@@ -1,16 +1,15 @@
-// Package migrations holds the schema of the database: numbered pairs of SQL
-// files, one idea each. A file is never edited once it is released; what it got
-// wrong is put right by a later one.
+// Package migrations embeds the database schema as numbered pairs of up and down
+// SQL files, one change per pair. Never edit a released file; add a migration.
 //
-// Each file runs in one transaction together with the note that it ran, so it
-// holds no BEGIN and no statement that cannot run in a transaction. Names are
-// not qualified: they land in the first schema of the search path.
+// Each file runs in one transaction with its version update, so it must not contain
+// BEGIN or statements that cannot run in a transaction. Names are unqualified, so
+// objects are created in the first schema of the search path.
 package migrations
 
 import "embed"
 
-// Files are the migrations that this binary knows. The image ships the same
-// files in /migrations for people who want to read them.
+// Files contains the migrations. The image also ships them in /migrations for
+// reference.
 //
 //go:embed *.sql
 var Files embed.FS

@@ -50,8 +50,8 @@ func connect(t *testing.T, dsn string) *pgx.Conn {
 	return conn
 }
 
-// newMigrator drives the files by the plain migration library, which is how people
-// who ship them in /migrations would.
+// newMigrator uses plain golang-migrate, as an administrator would with the files in
+// /migrations.
 func newMigrator(t *testing.T, dsn string) *migrate.Migrate {
 	t.Helper()
 	config, err := pgx.ParseConfig(dsn)
@@ -95,7 +95,7 @@ func TestUpDownUp(t *testing.T) {
 		t.Fatalf("down: %v", err)
 	}
 	if diff := cmp.Diff(empty, schema(t, dsn)); diff != "" {
-		t.Errorf("down left or took something: -before, +after:\n%s", diff)
+		t.Errorf("schema after up and down: -want, +got:\n%s", diff)
 	}
 
 	if err := m.Up(); err != nil {
@@ -106,8 +106,7 @@ func TestUpDownUp(t *testing.T) {
 	}
 }
 
-// TestEachMigrationIsReversible goes one step up, back and up again at every migration, so
-// that no down file leaves something to a later one.
+// Each down file must revert its own migration without relying on another down file.
 func TestEachMigrationIsReversible(t *testing.T) {
 	dsn := pgtest.Empty(t)
 	m := newMigrator(t, dsn)
@@ -129,7 +128,7 @@ func TestEachMigrationIsReversible(t *testing.T) {
 		if err := m.Steps(-1); err != nil {
 			t.Fatalf("step down from %d: %v", version, err)
 		}
-		// The months of the last one hold bills: they stay until their tables go.
+		// Partitions may hold charges, so they are dropped only with their parent tables.
 		if got := schema(t, dsn); !strings.Contains(strings.Join(after, "\n"), "subscription_charges_20") {
 			if diff := cmp.Diff(before, got); diff != "" {
 				t.Errorf("step down from %d: -want, +got:\n%s", version, diff)

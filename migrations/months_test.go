@@ -47,7 +47,7 @@ func partitions(t *testing.T, db postgres.DB, table string) []string {
 
 func TestPartitionBoundsAreUTC(t *testing.T) {
 	db := pgtest.Database(t)
-	// A session elsewhere must not move the edges: months are UTC.
+	// The session's time zone must not affect the bounds.
 	conn := connect(t, db.DSN)
 	if _, err := conn.Exec(t.Context(), "SET timezone = 'Pacific/Kiritimati'"); err != nil {
 		t.Fatal(err)
@@ -67,7 +67,7 @@ func TestPartitionBoundsAreUTC(t *testing.T) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(6, created); diff != "" {
-		t.Errorf("three months of two tables: -want, +got:\n%s", diff)
+		t.Errorf("partitions created: -want, +got:\n%s", diff)
 	}
 	want := []string{
 		"subscription_charges_2027_12 FOR VALUES FROM ('2027-12-01 00:00:00+00') TO ('2028-01-01 00:00:00+00')",
@@ -75,10 +75,10 @@ func TestPartitionBoundsAreUTC(t *testing.T) {
 		"subscription_charges_2028_02 FOR VALUES FROM ('2028-02-01 00:00:00+00') TO ('2028-03-01 00:00:00+00')",
 	}
 	if diff := cmp.Diff(want, partitionsInUTC(t, db)); diff != "" {
-		t.Errorf("months of charges: -want, +got:\n%s", diff)
+		t.Errorf("charge partitions: -want, +got:\n%s", diff)
 	}
 
-	// The last hour of a year and the first of the next lie in different months.
+	// Hours at year and leap-day boundaries are routed to the right partition.
 	seedVersions(t, db.Pool)
 	charge := validRows["subscription_charges"]
 	for start, partition := range map[string]string{
@@ -102,11 +102,11 @@ func TestPartitionBoundsAreUTC(t *testing.T) {
 		}
 	}
 
-	// Nobody made March, and nothing catches its rows in silence.
+	// March has no partition, and there is no default partition.
 	march := charge.with(record{"window_start": "2028-03-01T00:00:00Z", "window_end": "2028-03-01T01:00:00Z"})
 	var pgErr *pgconn.PgError
 	if err := insert(t, db.Pool, "subscription_charges", march); !errors.As(err, &pgErr) || pgErr.Code != pgerrcode.CheckViolation {
-		t.Errorf("a month that nobody made: want a refusal, got %v", err)
+		t.Errorf("insert without a partition = %v, want a check violation", err)
 	}
 }
 
@@ -127,7 +127,7 @@ func TestInitialPartitions(t *testing.T) {
 	}
 	created, err := postgres.EnsureMonths(t.Context(), db.Pool, now, now.AddDate(0, 1, 0))
 	if created != 0 || err != nil {
-		t.Errorf("the migrations left out %d months of this time, %v", created, err)
+		t.Errorf("EnsureMonths() after migrating = %d, %v, want 0, nil", created, err)
 	}
 }
 
@@ -139,22 +139,22 @@ func TestEnsureMonths(t *testing.T) {
 		wantErr     string
 	}{
 		"CloseOutYearsAhead": {
-			reason: "OPEN-CJ-23: the closing tick of a period of 999 months, and only its month.",
+			reason: "The closing tick of a 999-month period needs only its own month.",
 			first:  "2110-01-31T23:00:00Z", last: "2110-01-31T23:00:00Z",
 			want: 2,
 		},
 		"LongCatchUp": {
-			reason: "A Subscription that was activated long ago is charged from its beginning.",
+			reason: "A Subscription activated long ago needs every month since then.",
 			first:  "2019-05-01T00:00:00Z", last: "2020-04-30T23:00:00Z",
 			want: 24,
 		},
 		"Backwards": {
-			reason: "No span.",
+			reason: "The range must not end before it starts.",
 			first:  "2027-02-01T00:00:00Z", last: "2027-01-01T00:00:00Z",
 			wantErr: "not a span of time",
 		},
-		"SlipOfThePen": {
-			reason: "A wrong unit must not make a hundred thousand tables.",
+		"RangeTooLong": {
+			reason: "A unit error must not create a hundred thousand tables.",
 			first:  "2026-11-01T00:00:00Z", last: "9999-01-01T00:00:00Z",
 			wantErr: "more than 1200 at once",
 		},
@@ -177,14 +177,14 @@ func TestEnsureMonths(t *testing.T) {
 			}
 			again, err := postgres.EnsureMonths(t.Context(), db.Pool, at(t, tc.first), at(t, tc.last))
 			if again != 0 || err != nil {
-				t.Errorf("a second call made %d months, %v", again, err)
+				t.Errorf("second EnsureMonths() = %d, %v, want 0, nil", again, err)
 			}
 		})
 	}
 }
 
-// TestEnsureMonthsConcurrently lets eight callers miss the same months, while a
-// transaction that has written to another month stays open.
+// Concurrent callers create each partition once and are not blocked by an open
+// transaction that wrote to another partition.
 func TestEnsureMonthsConcurrently(t *testing.T) {
 	db := pgtest.Database(t)
 	seedVersions(t, db.Pool)
@@ -219,15 +219,14 @@ func TestEnsureMonthsConcurrently(t *testing.T) {
 		sum += n
 	}
 	if diff := cmp.Diff(12, sum); diff != "" {
-		t.Errorf("months made by all callers: -want, +got:\n%s", diff)
+		t.Errorf("partitions created by all callers: -want, +got:\n%s", diff)
 	}
 	if err := tx.Commit(t.Context()); err != nil {
-		t.Errorf("the writer was disturbed: %v", err)
+		t.Errorf("cannot commit the open transaction: %v", err)
 	}
 }
 
-// TestEnsureMonthsPrivileges shows that a collector needs no right to create
-// tables, and that nobody can call the function who was not let.
+// Calling finops_ensure_months requires EXECUTE but not CREATE.
 func TestEnsureMonthsPrivileges(t *testing.T) {
 	db := pgtest.Database(t)
 	role := "finops_runner_" + strings.TrimPrefix(db.Pool.Config().ConnConfig.Database, "finops_test_")
@@ -250,7 +249,7 @@ func TestEnsureMonthsPrivileges(t *testing.T) {
 
 	execAsRole := func(sql string) error {
 		return pgx.BeginFunc(t.Context(), admin, func(tx pgx.Tx) error {
-			// A table of the caller's own, in front of ours, must not be taken for it.
+			// Tables earlier in the caller's search path must not shadow the real ones.
 			for _, prepare := range []string{
 				"SET LOCAL ROLE " + role,
 				"SET LOCAL search_path = mine, public",
@@ -269,7 +268,7 @@ func TestEnsureMonthsPrivileges(t *testing.T) {
 	call := "SELECT public.finops_ensure_months('2031-01-01Z', '2031-01-01Z')"
 	var pgErr *pgconn.PgError
 	if err := execAsRole(call); !errors.As(err, &pgErr) || pgErr.Code != pgerrcode.InsufficientPrivilege {
-		t.Errorf("a role without EXECUTE: want a refusal, got %v", err)
+		t.Errorf("a role without EXECUTE: got %v, want a permission error", err)
 	}
 	if _, err := admin.Exec(t.Context(), "GRANT EXECUTE ON FUNCTION finops_ensure_months TO "+role); err != nil {
 		t.Fatal(err)
@@ -280,10 +279,10 @@ func TestEnsureMonthsPrivileges(t *testing.T) {
 	want := "public.subscription_charges_2031_01"
 	var got *string
 	if err := admin.QueryRow(t.Context(), "SELECT to_regclass($1)::text", want).Scan(&got); err != nil || got == nil {
-		t.Errorf("the month of the real table is missing: %v", err)
+		t.Errorf("the real table has no new partition: %v", err)
 	}
 	if left := partitions(t, admin, "mine.subscription_charges"); len(left) != 0 {
-		t.Errorf("the caller's own table got months: %v", left)
+		t.Errorf("the shadowing table has partitions %v, want none", left)
 	}
 }
 

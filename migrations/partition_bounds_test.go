@@ -8,8 +8,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestCustomPartitions writes to June 2020 beside an existing
-// partition, then drops what ended by July 1.
+// TestCustomPartitions writes to June 2020 with an administrator's partition in place,
+// then drops the partitions that ended by July 1.
 func TestCustomPartitions(t *testing.T) {
 	for name, tc := range map[string]struct {
 		bounds      string

@@ -11,8 +11,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestDropMonths drops months of 2026 as of 2027, and looks at what stays. The
-// months from June to November hold rows; history() charges in November.
+// TestDropMonths applies retention on 2027-01-01 to partitions from June 2026 on.
 func TestDropMonths(t *testing.T) {
 	cases := map[string]struct {
 		reason  string
@@ -21,35 +20,35 @@ func TestDropMonths(t *testing.T) {
 		days    int
 		want    []string
 	}{
-		"OldOnes": {
-			reason: "A month that ended 153 days ago goes with a limit of 150, one that ended 123 days ago does not.",
+		"Expired": {
+			reason: "A retention of 150 days drops a month that ended 153 days ago and keeps one that ended 122 days ago.",
 			table:  "provider_allocations", days: 150,
 			want: []string{"provider_allocations_2026_06", "provider_allocations_2026_07"},
 		},
 		"OpenRow": {
-			reason:  "One row that is not final keeps its month, and no other.",
+			reason:  "A provisional row protects only its own partition.",
 			prepare: []string{allocation("2026-06-10T10:00:00Z", "default", false)},
 			table:   "provider_allocations", days: 150,
 			want: []string{"provider_allocations_2026_07"},
 		},
 		"OtherCluster": {
-			reason:  "A month with a row of another cluster is not this one's to drop, be that before or after it in the alphabet.",
+			reason:  "A row of another cluster protects its partition, whether that ID sorts before or after this one.",
 			prepare: []string{allocation("2026-06-10T10:00:00Z", "aaa", true), allocation("2026-07-10T10:00:00Z", "zzz", true)},
 			table:   "provider_allocations", days: 150,
 		},
 		"ChargeIsOpen": {
-			reason:  "Allocations stay while a charge of them, or an earlier one, may be computed again.",
+			reason:  "Allocations are kept while a charge in the same or an earlier month is provisional.",
 			prepare: []string{charge("2026-06-30T23:00:00Z", false)},
 			table:   "provider_allocations", days: 150,
 		},
 		"LaterChargeIsOpen": {
-			reason:  "A later charge needs later allocations only.",
+			reason:  "A provisional charge does not protect earlier months.",
 			prepare: []string{charge("2026-07-01T00:00:00Z", false)},
 			table:   "provider_allocations", days: 150,
 			want: []string{"provider_allocations_2026_06"},
 		},
 		"Charges": {
-			reason:  "Charges that are final go like allocations, guarded as they are against everything else.",
+			reason:  "Retention can drop final charges, which are otherwise immutable.",
 			prepare: []string{charge("2026-06-30T23:00:00Z", true), charge("2026-07-01T00:00:00Z", false)},
 			table:   "subscription_charges", days: 150,
 			want: []string{"subscription_charges_2026_06"},
@@ -70,7 +69,7 @@ func TestDropMonths(t *testing.T) {
 				}
 			}
 
-			// The migrations have made months of the present; they are no concern of this test.
+			// Ignore the partitions that the migrations created for the current date.
 			rows, err := db.Pool.Query(t.Context(), "SELECT month FROM finops_drop_months($1, 'default', '2027-01-01Z', $2) AS month WHERE month LIKE '%\\_2026\\_0%'", tc.table, tc.days)
 			if err != nil {
 				t.Fatal(err)
@@ -84,13 +83,12 @@ func TestDropMonths(t *testing.T) {
 			}
 			var left int
 			if err := db.Pool.QueryRow(t.Context(), "SELECT count(*) FROM offerings").Scan(&left); err != nil || left == 0 {
-				t.Errorf("%s\nversions must stay: %d, %v", tc.reason, left, err)
+				t.Errorf("%s\ngot %d Offering versions, %v; want them kept", tc.reason, left, err)
 			}
 		})
 	}
 }
 
-// TestDropMonthsRejectsInvalidArguments what nobody can mean.
 func TestDropMonthsRejectsInvalidArguments(t *testing.T) {
 	db := pgtest.Database(t)
 	for name, call := range map[string]string{
@@ -100,7 +98,7 @@ func TestDropMonthsRejectsInvalidArguments(t *testing.T) {
 		"NoCluster":  "finops_drop_months('provider_allocations', NULL, '2027-01-01Z', 100)",
 	} {
 		if _, err := db.Pool.Exec(t.Context(), "SELECT "+call); err == nil {
-			t.Errorf("%s: %s was not refused", name, call)
+			t.Errorf("%s: %s succeeded, want an error", name, call)
 		}
 	}
 }

@@ -18,9 +18,9 @@ var (
 	fillChargesSQL string
 )
 
-// TestSize fills a month hour by hour, as the collectors do, with 100,000 rows
-// of either table, and looks at what a row costs with its indexes: 5,000
-// containers make 3.6 million rows a month.
+// TestSize writes 100,000 rows per table hour by hour, as the collectors do, and
+// limits the bytes per row including indexes. 5,000 containers produce 3.6 million
+// rows a month.
 func TestSize(t *testing.T) {
 	db := pgtest.Database(t)
 	seedVersions(t, db.Pool)
@@ -64,7 +64,7 @@ func TestSize(t *testing.T) {
 			t.Logf("%s: %d rows, %d bytes each: %d in the table and %d in its indexes",
 				table, rows, total/rows, heap/rows, indexes/rows)
 			if total/rows > tc.bound {
-				t.Errorf("%d bytes a row, more than %d", total/rows, tc.bound)
+				t.Errorf("%d bytes per row, want at most %d", total/rows, tc.bound)
 			}
 		})
 	}

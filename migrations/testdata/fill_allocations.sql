@@ -1,4 +1,4 @@
--- One hour of 5,000 containers with names as they look in a cluster, in the order in which OpenCost's answer comes.
+-- One hour of 5,000 containers with realistic names, in the order of an OpenCost response.
 INSERT INTO provider_allocations (
        hour, alloc_start, alloc_end, collected_at, pricebook_id, currency, is_finalized, cluster_id, aggregation, namespace,
        name, pod, container, controller, controller_kind, minutes, cpu_core_usage_avg, ram_bytes_usage_avg, gpu_count,

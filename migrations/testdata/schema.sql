@@ -1,4 +1,4 @@
--- Everything that makes the schema, as lines of text in one order: two schemas are equal if these are.
+-- Describes the current schema as sorted lines, for comparison.
 SELECT line
   FROM (
     SELECT format('column %s.%s %s%s%s', c.relname, a.attname, format_type(a.atttypid, a.atttypmod),

@@ -8,20 +8,20 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/decimal"
 )
 
-// maxName bounds the length of a name in bytes. Kubernetes needs 381 for
-// namespace, pod and container; an index entry holds no more than twice this.
+// maxName limits the length of a name in bytes. Namespace, pod and container need
+// up to 381. A PostgreSQL index entry fits only two names of the maximum length.
 const maxName = 1024
 
-// An Allocation is what OpenCost measured of one workload in one window.
+// An Allocation is the usage of one workload in one window.
 //
-// Quantities are exact and as sent, negative ones included; what OpenCost could
-// not measure (it writes null) is zero.
+// Quantities are exactly as OpenCost sent them and may be negative. Null, which
+// OpenCost sends for an unmeasured value, becomes zero.
 type Allocation struct {
 	// Name is the key of the item: the values of the aggregation, joined by "/".
 	Name string
 
-	// What the item belongs to, as far as its aggregation tells. OpenCost has
-	// names of its own that begin with "__", for what belongs to no workload.
+	// The workload, as far as the aggregation identifies it. OpenCost reserves
+	// names that start with "__" for usage outside any workload.
 	Namespace, Pod, Container, Controller, ControllerKind string
 
 	// Start and End are when the workload ran, as rounded by OpenCost. They may
@@ -29,22 +29,22 @@ type Allocation struct {
 	Start, End time.Time
 
 	Minutes     decimal.Decimal // End - Start, in minutes.
-	CPUCores    decimal.Decimal // Cores used, on average over the minutes.
-	RAMBytes    decimal.Decimal // Bytes used, on average over the minutes.
+	CPUCores    decimal.Decimal // Average cores used.
+	RAMBytes    decimal.Decimal // Average bytes used.
 	GPUs        decimal.Decimal // Devices reserved.
-	GPUUsage    decimal.Decimal // Usage of a device, on average over devices and minutes.
-	PVByteHours decimal.Decimal // Bytes of volumes, times hours.
+	GPUUsage    decimal.Decimal // Average utilization per device.
+	PVByteHours decimal.Decimal // Volume bytes multiplied by hours.
 	SentBytes   decimal.Decimal
 	RecvBytes   decimal.Decimal
 }
 
-// An preparedQuery is a query as answers are held against it.
+// A preparedQuery is a Query with precomputed values for validating items.
 type preparedQuery struct {
 	Query
 
 	wanted     map[string]struct{} // Namespaces; nil for all.
-	start, end string              // As most servers write them.
-	dimensions []string            // Of a key; nil if a key cannot be taken apart.
+	start, end string              // In RFC 3339 and UTC, as most servers format them.
+	dimensions []string            // The parts of an item key; nil if keys cannot be split.
 }
 
 func prepareQuery(q Query) *preparedQuery {
@@ -55,14 +55,14 @@ func prepareQuery(q Query) *preparedQuery {
 			a.wanted[n] = struct{}{}
 		}
 	}
-	// Values of labels and annotations may hold the separator themselves.
+	// Label and annotation values can contain the "/" separator.
 	if !strings.Contains(q.Aggregate, ":") {
 		a.dimensions = strings.Split(q.Aggregate, ",")
 	}
 	return a
 }
 
-// parseTime reads one, most of which are an end of the window.
+// parseTime parses an RFC 3339 time, with a fast path for the window's bounds.
 func (q *preparedQuery) parseTime(text []byte) (time.Time, error) {
 	switch string(text) {
 	case q.start:
@@ -74,13 +74,13 @@ func (q *preparedQuery) parseTime(text []byte) (time.Time, error) {
 	}
 }
 
-// timeEquals compares instants, not texts: a server may write its own zone.
+// timeEquals compares parsed times because OpenCost may use its local time zone.
 func (q *preparedQuery) timeEquals(want time.Time, text []byte) bool {
 	got, err := q.parseTime(text)
 	return err == nil && got.Equal(want)
 }
 
-// allocation returns the item of a key, if it is one that was asked for.
+// allocation validates the item against its key and the query, and converts it.
 func (i *item) allocation(key string, q *preparedQuery) (Allocation, error) {
 	reject := func(kind error, format string, args ...any) (Allocation, error) {
 		return Allocation{}, &AnswerError{Kind: kind, Detail: fmt.Sprintf("item %q: ", abbreviate(key)) + fmt.Sprintf(format, args...)}
@@ -122,17 +122,17 @@ func (i *item) allocation(key string, q *preparedQuery) (Allocation, error) {
 
 	var err error
 	if a.Start, err = q.parseTime(i.start); err != nil {
-		return reject(ErrItem, "start: %q is not an instant", abbreviate(string(i.start)))
+		return reject(ErrItem, "start: %q is not an RFC 3339 time", abbreviate(string(i.start)))
 	}
 	if a.End, err = q.parseTime(i.end); err != nil {
-		return reject(ErrItem, "end: %q is not an instant", abbreviate(string(i.end)))
+		return reject(ErrItem, "end: %q is not an RFC 3339 time", abbreviate(string(i.end)))
 	}
 	return a, nil
 }
 
-// identify says what an item belongs to. Where its key has exactly one part per
-// dimension it wins over the properties, which OpenCost loses when it merges
-// items.
+// identify sets the namespace, pod and container. A key with exactly one part per
+// dimension takes precedence over the properties, which OpenCost drops when it
+// merges items.
 func (a *Allocation) identify(i *item, dimensions []string) {
 	if strings.Count(a.Name, "/")+1 != len(dimensions) {
 		dimensions = nil
@@ -161,18 +161,18 @@ func (a *Allocation) identify(i *item, dimensions []string) {
 		a.Container = string(i.container)
 	}
 
-	// A name of OpenCost's own, such as __idle__, stands for all dimensions.
+	// A reserved name such as __idle__ replaces all dimensions of the key.
 	if prefix, _, _ := strings.Cut(a.Name, "/"); a.Namespace == "" && strings.HasPrefix(prefix, "__") {
 		a.Namespace = prefix
 	}
 }
 
-// validateText says why PostgreSQL would refuse a text in the middle of a load;
-// nothing if it would not.
+// validateText returns why PostgreSQL would reject text during COPY, or "" if it is
+// valid.
 func validateText(text string) string {
 	switch {
 	case strings.IndexByte(text, 0) >= 0:
-		return "holds a NUL"
+		return "contains a NUL"
 	case len(text) > maxName:
 		return fmt.Sprintf("is %d bytes long, more than %d", len(text), maxName)
 	default:

@@ -17,7 +17,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/decimal"
 )
 
-// TestRecordedResponses reads one item out of each recorded answer in full.
+// TestRecordedResponses checks the item count and one complete item of each response.
 func TestRecordedResponses(t *testing.T) {
 	at := func(clock string) time.Time {
 		when, err := time.Parse(time.RFC3339, "2026-11-29T"+clock+"Z")
@@ -45,7 +45,7 @@ func TestRecordedResponses(t *testing.T) {
 		want   want
 	}{
 		"GPU": {
-			reason: "v2.4 sends the usage of a GPU flat in the item.",
+			reason: "v2.4 sends GPU usage as a top-level member.",
 			file:   "hour10-ns-pod-container.json",
 			query:  hour10,
 			want: want{items: 16, item: Allocation{
@@ -57,7 +57,7 @@ func TestRecordedResponses(t *testing.T) {
 			}},
 		},
 		"OlderServer": {
-			reason: "v1.108 has no GPU usage, which then is zero.",
+			reason: "v1.108 does not send GPU usage, so it is zero.",
 			file:   "v1.108.1/hour10-ns-pod-container.json",
 			query:  hour10,
 			want: want{items: 16, item: Allocation{
@@ -69,7 +69,7 @@ func TestRecordedResponses(t *testing.T) {
 			}},
 		},
 		"Idle": {
-			reason: "A server may send idle cost unasked; its one name stands for every dimension.",
+			reason: "OpenCost may send idle cost unrequested. Its name becomes the namespace.",
 			file:   "hour10-idle.json",
 			query:  hour10,
 			want: want{items: 17, item: Allocation{
@@ -77,7 +77,7 @@ func TestRecordedResponses(t *testing.T) {
 			}},
 		},
 		"Outage": {
-			reason: "In the hour of an outage every pod is there, with minutes and nothing else.",
+			reason: "During an outage, pods have minutes but no usage.",
 			file:   "hour03-outage.json",
 			query:  of("03:00:00", "04:00:00", hour10.Aggregate),
 			want: want{items: 15, item: Allocation{
@@ -86,7 +86,7 @@ func TestRecordedResponses(t *testing.T) {
 			}},
 		},
 		"OtherZone": {
-			reason: "A server with an offset writes windows in its zone; the instants are the same. Its pods carry their uid.",
+			reason: "Windows may use the server's time zone, and pod names may include the UID.",
 			file:   "utcoffset-poduid-hour10.json",
 			query:  hour10,
 			want: want{items: 18, item: Allocation{
@@ -98,7 +98,7 @@ func TestRecordedResponses(t *testing.T) {
 			}},
 		},
 		"KeyWithSlash": {
-			reason: "An annotation's value holds the separator: the key is not taken apart.",
+			reason: "Keys are not split when aggregating by annotation, whose values can contain a slash.",
 			file:   "hour10-annotation-owner.json",
 			query:  of("10:00:00", "11:00:00", "annotation:example.test/owner"),
 			want: want{items: 2, item: Allocation{
@@ -109,7 +109,7 @@ func TestRecordedResponses(t *testing.T) {
 			}},
 		},
 		"EmptyKey": {
-			reason: "Everything in one item has no name, and is one item.",
+			reason: "Aggregating by all yields one item with an empty name.",
 			file:   "hour10-all.json",
 			query:  of("10:00:00", "11:00:00", "all"),
 			want: want{items: 1, item: Allocation{
@@ -119,7 +119,7 @@ func TestRecordedResponses(t *testing.T) {
 			}},
 		},
 		"Clusters": {
-			reason: "Equal names of two clusters are two items when asked for by cluster.",
+			reason: "Aggregating by cluster keeps workloads with the same name separate.",
 			file:   "hour15-two-clusters-cluster-ns-pod-container.json",
 			query:  of("15:00:00", "16:00:00", "cluster,namespace,pod,container"),
 			want: want{items: 17, item: Allocation{
@@ -129,14 +129,14 @@ func TestRecordedResponses(t *testing.T) {
 				SentBytes: number("90022702.37288"), RecvBytes: number("61379115.25424"),
 			}},
 		},
-		"NoData":       {reason: "Before anything was measured.", file: "before-data-empty-hour.json", query: hour10},
-		"NoWidth":      {reason: "A window without width.", file: "zero-width-window.json", query: hour10},
-		"OnlyIdle":     {reason: "A set that OpenCost has lost.", file: "nodes-only-45min-idle-null.json", query: hour10},
-		"ThreeSteps":   {reason: "Not the one set that was asked for, even if each is empty.", file: "before-data-three-steps.json", query: hour10, want: want{err: ErrShape}},
-		"Summary":      {reason: "The answer of another endpoint.", file: "hour10-summary.json", query: hour10, want: want{err: ErrShape}},
-		"OtherStep":    {reason: "A step that does not divide the window.", file: "hours09-11-step90m.json", query: of("09:00:00", "11:00:00", "cluster"), want: want{err: ErrWindow}},
-		"OtherHour":    {reason: "The answer to another question.", file: "hour10-ns-pod-container.json", query: of("09:00:00", "10:00:00", hour10.Aggregate), want: want{err: ErrWindow}},
-		"EdgesOfTheir": {reason: "OpenCost's serialiser with an open window among its items.", file: "serialiser-edge-cases.json", query: hour10, want: want{err: ErrWindow}},
+		"NoData":              {reason: "A window before the first sample is empty.", file: "before-data-empty-hour.json", query: hour10},
+		"NoWidth":             {reason: "A zero-width window is empty.", file: "zero-width-window.json", query: hour10},
+		"OnlyIdle":            {reason: "OpenCost returns null for a set with only idle cost.", file: "nodes-only-45min-idle-null.json", query: hour10},
+		"ThreeSteps":          {reason: "Multiple sets are rejected, even if they are empty.", file: "before-data-three-steps.json", query: hour10, want: want{err: ErrShape}},
+		"Summary":             {reason: "A response from the summary endpoint is rejected.", file: "hour10-summary.json", query: hour10, want: want{err: ErrShape}},
+		"OtherStep":           {reason: "A step that does not divide the window.", file: "hours09-11-step90m.json", query: of("09:00:00", "11:00:00", "cluster"), want: want{err: ErrWindow}},
+		"OtherHour":           {reason: "A response for another window is rejected.", file: "hour10-ns-pod-container.json", query: of("09:00:00", "10:00:00", hour10.Aggregate), want: want{err: ErrWindow}},
+		"SerializerEdgeCases": {reason: "An item with an open window is rejected.", file: "serialiser-edge-cases.json", query: hour10, want: want{err: ErrWindow}},
 	}
 
 	for name, tc := range cases {
@@ -154,7 +154,7 @@ func TestRecordedResponses(t *testing.T) {
 	}
 }
 
-// TestItem reads items made by hand, for what no recorded answer holds.
+// TestItem uses synthetic items for cases that no recording covers.
 func TestItem(t *testing.T) {
 	item := string(firstItem(t))
 
@@ -165,27 +165,27 @@ func TestItem(t *testing.T) {
 		want   string
 	}{
 		"NestedGPUUsage": {
-			reason: "Since 2025 the usage is nested; the flat member wins nothing.",
+			reason: "Nested GPU usage, sent since 2025, takes precedence.",
 			body:   responseReplacing(item, `"gpuUsageAverage":0`, `"gpuUsageAverage":0.1,"gpuAllocation":{"gpuDevice":"a","gpuUsageAverage":0.75}`),
 			pick:   func(a Allocation) string { return a.GPUUsage.String() }, want: "0.75",
 		},
 		"NestedGPUUsageOfZero": {
-			reason: "A measured zero is a measurement.",
+			reason: "A nested zero takes precedence too.",
 			body:   responseReplacing(item, `"gpuUsageAverage":0`, `"gpuUsageAverage":0.1,"gpuAllocation":{"gpuUsageAverage":0}`),
 			pick:   func(a Allocation) string { return a.GPUUsage.String() }, want: "0",
 		},
 		"NoGPUAllocation": {
-			reason: "Null without a GPU; the flat member is looked at.",
+			reason: "A null gpuAllocation falls back to the top-level member.",
 			body:   responseReplacing(item, `"gpuUsageAverage":0`, `"gpuUsageAverage":0.1,"gpuAllocation":null`),
 			pick:   func(a Allocation) string { return a.GPUUsage.String() }, want: "0.1",
 		},
 		"NullGPUUsage": {
-			reason: "A null inside falls back as well.",
+			reason: "Null nested usage falls back to the top-level member.",
 			body:   responseReplacing(item, `"gpuUsageAverage":0`, `"gpuUsageAverage":0.1,"gpuAllocation":{"gpuUsageAverage":null}`),
 			pick:   func(a Allocation) string { return a.GPUUsage.String() }, want: "0.1",
 		},
 		"Null": {
-			reason: "OpenCost's form of NaN.",
+			reason: "OpenCost encodes NaN as null, which becomes zero.",
 			body:   responseReplacing(item, `"minutes":5`, `"minutes":null`),
 			pick:   func(a Allocation) string { return a.Minutes.String() }, want: "0",
 		},
@@ -195,7 +195,7 @@ func TestItem(t *testing.T) {
 			pick:   func(a Allocation) string { return a.Minutes.String() }, want: "0",
 		},
 		"Exponent": {
-			reason: "Small numbers come with one.",
+			reason: "Small numbers use exponent notation.",
 			body:   responseReplacing(item, `"minutes":5`, `"minutes":7e-05`),
 			pick:   func(a Allocation) string { return a.Minutes.String() }, want: "0.00007",
 		},
@@ -205,12 +205,12 @@ func TestItem(t *testing.T) {
 			pick:   func(a Allocation) string { return a.Minutes.String() }, want: "-2.45",
 		},
 		"NullProperties": {
-			reason: "The key says where it belongs.",
+			reason: "The key alone identifies the workload.",
 			body:   `{"code":200,"data":[{"shop/web/app":{"name":"shop/web/app","properties":null,"window":{"start":"2026-11-29T10:00:00Z","end":"2026-11-29T11:00:00Z"},"start":"2026-11-29T10:00:00Z","end":"2026-11-29T11:00:00Z"}}]}`,
 			pick:   func(a Allocation) string { return a.Namespace + "|" + a.Pod + "|" + a.Container + "|" + a.Controller }, want: "shop|web|app|",
 		},
 		"PropertiesDisagree": {
-			reason: "The key is what the row is stored under.",
+			reason: "The key takes precedence over the properties.",
 			body:   responseReplacing(item, `"namespace":"batch"`, `"namespace":"other"`),
 			pick:   func(a Allocation) string { return a.Namespace }, want: "batch",
 		},
@@ -229,9 +229,8 @@ func TestItem(t *testing.T) {
 	}
 }
 
-// FuzzDecode compares with the standard library's decoder, which accepts more:
-// whatever is accepted here is a document with the same items there, and every
-// text in it can be stored.
+// FuzzDecode checks that every accepted response has the same items according to the
+// more lenient encoding/json, and that PostgreSQL can store its strings.
 func FuzzDecode(f *testing.F) {
 	for _, name := range []string{"hour10-all.json", "before-data-empty-hour.json", "before-data-three-steps.json", "nodes-only-45min-idle-null.json", "zero-width-window.json", "hour10-annotation-owner.json"} {
 		f.Add(readFile(f, name))
@@ -251,7 +250,7 @@ func FuzzDecode(f *testing.F) {
 		})
 		if err != nil {
 			if err.Error() == "" || !errors.Is(err, err.Kind) {
-				t.Fatalf("an error that says nothing: %#v", err)
+				t.Fatalf("error is empty or does not wrap its kind: %#v", err)
 			}
 			return
 		}
@@ -261,7 +260,7 @@ func FuzzDecode(f *testing.F) {
 			Data []map[string]json.RawMessage `json:"data"`
 		}
 		if err := json.Unmarshal(text, &reference); err != nil || len(reference.Data) > 1 {
-			t.Fatalf("%q was accepted, against %v with %d sets", text, err, len(reference.Data))
+			t.Fatalf("%q was accepted, but encoding/json returns error %v and %d sets", text, err, len(reference.Data))
 		}
 		var want []string
 		for _, set := range reference.Data {

@@ -9,27 +9,27 @@ import (
 )
 
 const (
-	// snippetBytes is how much of an answer is kept for the log.
+	// snippetBytes is how much of a response is quoted in errors.
 	snippetBytes = 500
 
-	// maxValueBytes bounds what is held in memory of an answer, which is one item. An
-	// item lists every volume that it stands for, in some 150 bytes each, and one
-	// stands for all volumes of a cluster that nobody mounts.
+	// maxValueBytes limits the size of an item, the only part of a response held
+	// in memory. An item lists its volumes at about 150 bytes each, and a single
+	// item covers all unmounted volumes of a cluster.
 	maxValueBytes = 16 << 20
 )
 
-// A body reads an answer within its bounds and remembers how it began.
+// A body enforces size limits on a response and keeps its first bytes for errors.
 type body struct {
 	from  io.Reader
 	limit int64
 
-	// consumed returns how many bytes the decoder is done with, so that a value
-	// without an end is noticed before it fills the memory.
+	// consumed returns the decoder's offset, which is used to detect an oversized
+	// value before it exhausts memory.
 	consumed func() int64
 
 	read int64
 	head []byte
-	err  error // What ended the reading, if it was not the end.
+	err  error // The last read error other than io.EOF.
 }
 
 // Read implements io.Reader.
@@ -54,7 +54,7 @@ func (b *body) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// snippet returns the beginning of the answer as text that can be shown.
+// snippet returns the start of the response as valid UTF-8.
 func (b *body) snippet() string {
 	head := bytes.TrimSpace(b.head)
 	for len(head) > 0 && !utf8.Valid(head) && !utf8.FullRune(head[max(0, len(head)-utf8.UTFMax):]) {

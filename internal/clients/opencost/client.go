@@ -1,14 +1,12 @@
 // Package opencost reads measured allocations from OpenCost.
 //
-// OpenCost has no paging, answers errors with status 200 now and then, and cuts
-// bodies off; nothing in its protocol tells a whole answer from half of one but
-// the document itself. So an answer is read item by item in bounded memory and
-// counts only once it has ended well: whoever stores the items must be able to
-// take them back until then. What cannot be trusted is refused as a whole, with
-// an error that says what was wrong.
+// OpenCost has no pagination, sometimes reports errors with HTTP status 200, and can
+// truncate a body without any signal other than incomplete JSON. The client streams
+// items in bounded memory, so it can validate a response only at its end. Callers
+// must be able to discard the items until then. One invalid item fails the whole
+// response.
 //
-// The package reports what was measured. Which numbers are plausible, and what
-// is stored for them, is decided elsewhere.
+// Values are returned as measured. Plausibility checks are left to callers.
 package opencost
 
 import (
@@ -28,51 +26,50 @@ const (
 	// path is the documented endpoint. Every released version serves it.
 	path = "/allocation/compute"
 
-	// unallocated is what OpenCost calls the namespace of what has none.
+	// unallocated is OpenCost's placeholder for a missing namespace.
 	unallocated = "__unallocated__"
 
-	// DefaultMaxBytes is how large an answer may be. An item takes some 1.7 kB,
+	// DefaultMaxBytes limits the size of a response. An item takes about 1.7 kB,
 	// so this is an hour of about 150,000 containers.
 	DefaultMaxBytes = 256 << 20
 
-	// readAhead is how much of an answer is asked of the network at once.
+	// readAhead is the size of the read buffer.
 	readAhead = 64 << 10
 
-	// DefaultTimeout bounds one request, its answer included.
+	// DefaultTimeout limits one request, including reading the response.
 	DefaultTimeout = 90 * time.Second
 )
 
-// Options of a Client. The zero value of each field is its default.
+// Options configures a Client. Zero values select the defaults.
 type Options struct {
-	Timeout   time.Duration     // Of one request, the whole answer included.
-	MaxBytes  int64             // Of one answer, uncompressed.
-	Transport http.RoundTripper // How requests travel.
+	Timeout   time.Duration // Per request, including reading the response.
+	MaxBytes  int64         // Per response, after decompression.
+	Transport http.RoundTripper
 }
 
-// A Client reads from one OpenCost.
+// A Client queries one OpenCost server.
 type Client struct {
 	base     *url.URL
 	http     *http.Client
 	maxBytes int64
 }
 
-// New returns a Client of the OpenCost at a base URL: scheme, host, and the path
-// prefix of a proxy if there is one. Neither this error nor any other repeats
-// what the URL says before its host, which may be a password.
+// New returns a Client for a base URL, which may include a proxy's path prefix.
+// Errors from New and from the Client never contain the URL's credentials.
 func New(base string, o Options) (*Client, error) {
 	u, err := url.Parse(strings.TrimRight(base, "/"))
 	switch {
 	case err != nil:
-		return nil, errors.New("cannot use the URL of OpenCost: it does not parse")
+		return nil, errors.New("cannot use the OpenCost URL: it does not parse")
 	case u.Scheme != "http" && u.Scheme != "https":
-		return nil, fmt.Errorf("cannot use the URL of OpenCost: scheme %q is neither http nor https", u.Scheme)
+		return nil, fmt.Errorf("cannot use the OpenCost URL: scheme %q is neither http nor https", u.Scheme)
 	case u.Hostname() == "":
-		return nil, errors.New("cannot use the URL of OpenCost: it names no host")
+		return nil, errors.New("cannot use the OpenCost URL: it has no host")
 	case strings.Contains(u.EscapedPath()+u.RawQuery+u.Fragment, "@"):
 		// Part of the password was parsed as the host, which errors would repeat.
-		return nil, errors.New(`cannot use the URL of OpenCost: it has "@" after the host; percent-encode "/", "?", "#" and "@" in the password`)
+		return nil, errors.New(`cannot use the OpenCost URL: it has "@" after the host; percent-encode "/", "?", "#" and "@" in the password`)
 	case u.RawQuery != "" || u.Fragment != "":
-		return nil, fmt.Errorf("cannot use the URL of OpenCost at %q: it has a query or a fragment", u.Host)
+		return nil, fmt.Errorf("cannot use the OpenCost URL at %q: it has a query or a fragment", u.Host)
 	}
 
 	c := &Client{
@@ -81,8 +78,8 @@ func New(base string, o Options) (*Client, error) {
 		http: &http.Client{
 			Timeout:   DefaultTimeout,
 			Transport: o.Transport,
-			// A base URL that redirects is a wrong one; a password in it must
-			// not travel to wherever it leads.
+			// A redirect indicates a wrong base URL, and following it could leak
+			// the credentials.
 			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		},
 	}
@@ -95,48 +92,45 @@ func New(base string, o Options) (*Client, error) {
 	return c, nil
 }
 
-// A Query asks for the allocations of one window, as one set.
+// A Query selects the allocations of one window, as a single set.
 type Query struct {
 	Start, End time.Time // [Start, End), whole seconds.
 	Aggregate  string    // The dimensions of an item, such as "namespace,pod,container".
-	Step       string    // The width of a set; as wide as the window.
-	Resolution string    // What starts and ends of items are rounded to.
+	Step       string    // The duration of a set; must equal the window.
+	Resolution string    // The granularity of item start and end times.
 
-	// Namespaces are those whose items are wanted, none of them empty; nil means
-	// all. Servers before 2025 do not know the filter and answer with everything,
-	// so it is applied here too: the items are the same, whoever leaves the others
-	// out.
+	// Namespaces filters the items; nil selects all. Names must not be empty.
+	// OpenCost releases before 2025 ignore the filter, so the client applies it too.
 	Namespaces []string
 
-	// Foreign, if it is not nil, is told the namespace of each item that came
-	// without having been asked for.
+	// OnFiltered, if set, is called with the namespace of each item that the
+	// client drops because it is not in Namespaces.
 	Foreign func(namespace string)
 }
 
-// filter is the query's namespaces in the server's language.
+// filter formats Namespaces in OpenCost's filter syntax.
 func (q Query) filter() (string, error) {
 	quoted := make([]string, 0, len(q.Namespaces))
 	for _, n := range q.Namespaces {
 		if n == "" || strings.ContainsAny(n, "\"\\") {
-			return "", fmt.Errorf("namespace %q cannot be asked for", n)
+			return "", fmt.Errorf("cannot filter by namespace %q", n)
 		}
 		quoted = append(quoted, `"`+n+`"`)
 	}
 	return "namespace:" + strings.Join(quoted, ","), nil
 }
 
-// window is written the one way that every version reads alike: RFC 3339 in UTC
-// with a capital Z and no fraction. Anything else may be misread in silence.
+// window uses the only format that all OpenCost versions parse alike: RFC 3339 in
+// UTC with an uppercase Z and no fraction. Others may be silently misparsed.
 func (q Query) window() string {
 	return q.Start.UTC().Format(time.RFC3339) + "," + q.End.UTC().Format(time.RFC3339)
 }
 
-// Allocations streams what was measured in the window of a query. An error ends
-// the sequence, and takes back every item that came before it: only a sequence
-// that ends without one was a whole answer. A sequence without any item is what
-// OpenCost says of an hour without workloads and of one it knows nothing about.
+// Allocations streams the allocations that match q. An error ends the sequence and
+// invalidates all earlier items. An empty sequence means either that no workloads
+// ran or that OpenCost has no data for the window.
 //
-// Idle cost and accumulation are never asked for: they lose data.
+// It never requests idle cost or accumulation, because both options lose data.
 func (c *Client) Allocations(ctx context.Context, q Query) iter.Seq2[Allocation, error] {
 	return func(yield func(Allocation, error) bool) {
 		if err := c.stream(ctx, q, func(a Allocation) bool { return yield(a, nil) }); err != nil {
@@ -150,11 +144,11 @@ func (c *Client) stream(ctx context.Context, q Query, each func(Allocation) bool
 	if err != nil {
 		return err
 	}
-	defer response.Body.Close() //nolint:errcheck // Nothing that was read depends on it.
+	defer response.Body.Close() //nolint:errcheck // A close error does not affect the data read.
 
 	b := &body{from: bufio.NewReaderSize(response.Body, readAhead), limit: c.maxBytes}
 	if response.StatusCode != http.StatusOK {
-		_, _ = io.CopyN(io.Discard, b, snippetBytes) // For the snippet alone.
+		_, _ = io.CopyN(io.Discard, b, snippetBytes) // Fills the snippet.
 		return (&AnswerError{Kind: ErrStatus, Detail: response.Status, Snippet: b.snippet()}).redact(c.base.User)
 	}
 
@@ -184,17 +178,17 @@ func (c *Client) get(ctx context.Context, q Query) (*http.Response, error) {
 
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, u.String(), http.NoBody)
 	if err != nil {
-		return nil, errors.New("the request cannot be built")
+		return nil, errors.New("cannot build the request")
 	}
 	request.Header.Set("Accept", "application/json")
 
 	response, err := c.http.Do(request)
 	if err != nil {
-		// The URL that the error would repeat says who we are to OpenCost.
+		// A url.Error quotes the URL, including the user name.
 		if urlErr := (*url.Error)(nil); errors.As(err, &urlErr) {
 			err = urlErr.Err
 		}
-		return nil, fmt.Errorf("no answer: %w", err)
+		return nil, fmt.Errorf("no response: %w", err)
 	}
 	return response, nil
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 )
 
-// hour10 is the window that most recorded answers are of.
+// hour10 is the query of most recorded responses.
 var hour10 = Query{
 	Start:      time.Date(2026, 11, 29, 10, 0, 0, 0, time.UTC),
 	End:        time.Date(2026, 11, 29, 11, 0, 0, 0, time.UTC),
@@ -41,17 +41,17 @@ func TestRecordedErrors(t *testing.T) {
 		"resolution-zero":             ErrStatus,
 		"step-negative":               ErrStatus,
 		"step-zero":                   ErrStatus,
-		"trailing-slash":              ErrStatus, // Not followed: a base URL that redirects is a wrong one.
+		"trailing-slash":              ErrStatus, // Redirects are not followed.
 		"window-end-before-start":     ErrStatus,
-		"window-fraction":             ErrStatus, // Two documents in one body; the status is looked at first.
+		"window-fraction":             ErrStatus, // The body has two documents, but the status is checked first.
 		"window-garbage":              ErrStatus,
 		"window-missing":              ErrStatus,
 		"window-offset-zone":          ErrStatus,
 
-		"resolution-larger-than-window": nil, // No error, to OpenCost.
+		"resolution-larger-than-window": nil, // OpenCost accepts this.
 
 		"summary-window-garbage": errNoResponse,            // The handler panicked: the connection was closed.
-		"window-impossible-date": context.DeadlineExceeded, // Not a byte in 400 s.
+		"window-impossible-date": context.DeadlineExceeded, // OpenCost sent nothing for 400 s.
 	}
 
 	files, err := filepath.Glob("testdata/errors/*.http")
@@ -92,10 +92,10 @@ func TestRecordedErrors(t *testing.T) {
 	}
 }
 
-// errNoResponse stands for a connection that ends without an answer.
-var errNoResponse = errors.New("no answer")
+// errNoResponse marks cases in which the connection closes without a response.
+var errNoResponse = errors.New("no response")
 
-// TestResponseValidation reads bodies that came with HTTP status 200, or would have.
+// TestResponseValidation serves each body with HTTP status 200.
 func TestResponseValidation(t *testing.T) {
 	item := string(firstItem(t))
 	var volumes strings.Builder
@@ -109,53 +109,53 @@ func TestResponseValidation(t *testing.T) {
 		items  int
 		want   error
 	}{
-		"NoItems":      {reason: "An hour without workloads, or one OpenCost knows nothing of.", body: `{"code":200,"data":[{}]}`},
-		"NullSet":      {reason: "What is left of a set that held only idle cost.", body: `{"code":200,"data":[null]}`},
-		"NoSet":        {reason: "A window of no width.", body: `{"code":200,"data":[]}`},
-		"NullData":     {reason: "A range that is nil.", body: `{"code":200,"data":null}`},
+		"NoItems":      {reason: "An hour without workloads or without data is empty.", body: `{"code":200,"data":[{}]}`},
+		"NullSet":      {reason: "A set that held only idle cost is null.", body: `{"code":200,"data":[null]}`},
+		"NoSet":        {reason: "A zero-width window has no set.", body: `{"code":200,"data":[]}`},
+		"NullData":     {reason: "A nil range is encoded as null.", body: `{"code":200,"data":null}`},
 		"OneItem":      {reason: "One set with one item.", body: `{"code":200,"data":[{` + item + `}]}`, items: 1},
-		"ManyVolumes":  {reason: "One item stands for all volumes that nobody mounts.", body: responseReplacing(item, `"pvs":null`, `"pvs":{`+strings.TrimSuffix(volumes.String(), ",")+`}`), items: 1},
-		"OtherOrder":   {reason: "The members of an object have no order.", body: `{"data":[{` + item + `}],"warning":"w","code":200}` + "\n", items: 1},
-		"CodeInBody":   {reason: "An error inside of HTTP 200.", body: `{"code":500,"data":null,"message":"Error: x"}`, want: ErrCode},
-		"CodeAfter":    {reason: "The same after the data: nothing of it counts.", body: `{"data":[{` + item + `}],"code":500}`, want: ErrCode},
-		"CodeText":     {reason: "A code is a number.", body: `{"code":"200","data":[{}]}`, want: ErrCode},
-		"NoCode":       {reason: "Without a code it is no answer of OpenCost.", body: `{"data":[{}]}`, want: ErrCode},
-		"NoData":       {reason: "Nor without data.", body: `{"code":200}`, want: ErrShape},
-		"Empty":        {reason: "What comes of a number that could not be marshalled.", body: ``, want: ErrBroken},
-		"Space":        {reason: "The same, with an end of line.", body: "\n", want: ErrBroken},
-		"HTML":         {reason: "A proxy's page with status 200.", body: `<html><body>502 Bad Gateway</body></html>`, want: ErrBroken},
-		"Text":         {reason: "Plain text in front of the document.", body: "Invalid 'window'\n" + `{"code":200,"data":[{}]}`, want: ErrBroken},
-		"Trailing":     {reason: "A second document.", body: `{"code":200,"data":[{}]}{"code":500}`, want: ErrBroken},
-		"TrailingText": {reason: "Rubbish behind the document.", body: `{"code":200,"data":[{}]}x`, want: ErrBroken},
-		"CutAfterItem": {reason: "The trap: cut after the last item, where a naive loop sees the end.", body: `{"code":200,"data":[{` + item, want: ErrBroken},
-		"CutAfterSet":  {reason: "Cut before the last brace.", body: `{"code":200,"data":[{` + item + `}]`, want: ErrBroken},
-		"TwoSets":      {reason: "The step was not what was asked for.", body: `{"code":200,"data":[{},{}]}`, want: ErrShape},
-		"NoArray":      {reason: "The summary endpoint's shape.", body: `{"code":200,"data":{"sets":[]}}`, want: ErrShape},
-		"NoObject":     {reason: "A set is an object.", body: `{"code":200,"data":["x"]}`, want: ErrShape},
-		"Array":        {reason: "An answer is an object.", body: `[]`, want: ErrShape},
-		"Null":         {reason: "Not even null.", body: `null`, want: ErrShape},
+		"ManyVolumes":  {reason: "One large item lists all unmounted volumes.", body: responseReplacing(item, `"pvs":null`, `"pvs":{`+strings.TrimSuffix(volumes.String(), ",")+`}`), items: 1},
+		"OtherOrder":   {reason: "Members may come in any order.", body: `{"data":[{` + item + `}],"warning":"w","code":200}` + "\n", items: 1},
+		"CodeInBody":   {reason: "An error code is detected despite HTTP status 200.", body: `{"code":500,"data":null,"message":"Error: x"}`, want: ErrCode},
+		"CodeAfter":    {reason: "An error code after the data invalidates the items.", body: `{"data":[{` + item + `}],"code":500}`, want: ErrCode},
+		"CodeText":     {reason: "The code must be a number.", body: `{"code":"200","data":[{}]}`, want: ErrCode},
+		"NoCode":       {reason: "The code is required.", body: `{"data":[{}]}`, want: ErrCode},
+		"NoData":       {reason: "The data member is required.", body: `{"code":200}`, want: ErrShape},
+		"Empty":        {reason: "OpenCost sends an empty body if it cannot marshal a number.", body: ``, want: ErrBroken},
+		"Space":        {reason: "A body with only whitespace is rejected.", body: "\n", want: ErrBroken},
+		"HTML":         {reason: "A proxy's error page is rejected.", body: `<html><body>502 Bad Gateway</body></html>`, want: ErrBroken},
+		"Text":         {reason: "Text before the document is rejected.", body: "Invalid 'window'\n" + `{"code":200,"data":[{}]}`, want: ErrBroken},
+		"Trailing":     {reason: "A second document is rejected.", body: `{"code":200,"data":[{}]}{"code":500}`, want: ErrBroken},
+		"TrailingText": {reason: "Text after the document is rejected.", body: `{"code":200,"data":[{}]}x`, want: ErrBroken},
+		"CutAfterItem": {reason: "Truncation after an item must not be mistaken for the end of the set.", body: `{"code":200,"data":[{` + item, want: ErrBroken},
+		"CutAfterSet":  {reason: "Truncation before the last brace is detected.", body: `{"code":200,"data":[{` + item + `}]`, want: ErrBroken},
+		"TwoSets":      {reason: "Multiple sets indicate a wrong step.", body: `{"code":200,"data":[{},{}]}`, want: ErrShape},
+		"NoArray":      {reason: "The summary endpoint's format is rejected.", body: `{"code":200,"data":{"sets":[]}}`, want: ErrShape},
+		"NoObject":     {reason: "A set must be an object.", body: `{"code":200,"data":["x"]}`, want: ErrShape},
+		"Array":        {reason: "The response must be an object.", body: `[]`, want: ErrShape},
+		"Null":         {reason: "The response must not be null.", body: `null`, want: ErrShape},
 
-		"SameKeyTwice":    {reason: "Which of the two would be billed?", body: responseWith(item + `,` + item), want: ErrBroken},
-		"SameMemberTwice": {reason: "The same within an item.", body: responseReplacing(item, `"minutes":`, `"minutes":1,"minutes":`), want: ErrBroken},
-		"SameLabelTwice":  {reason: "Also where nobody looks: the document is not what its author meant.", body: responseReplacing(item, `"labels":{"app":"etl"`, `"labels":{"app":"etl","app":"etl"`), want: ErrBroken},
-		"SameDataTwice":   {reason: "The same for the sets.", body: `{"code":200,"data":[{}],"data":[{}]}`, want: ErrBroken},
-		"SameCodeTwice":   {reason: "The same in the envelope.", body: `{"code":200,"data":[{}],"code":200}`, want: ErrBroken},
-		"InvalidUTF8":     {reason: "Replaced in silence by others, refused by the database.", body: responseWith(strings.ReplaceAll(item, "etl", "e\xffl")), want: ErrBroken},
-		"LoneSurrogate":   {reason: "An escape that is no character.", body: responseWith(strings.ReplaceAll(item, "etl", `e\ud800l`)), want: ErrBroken},
-		"NUL":             {reason: "Legal in JSON, refused by the database in the middle of a load.", body: responseWith(strings.ReplaceAll(item, "etl", `e\u0000l`)), want: ErrItem},
-		"NULInController": {reason: "In any column.", body: responseReplacing(item, `"controller":"`, `"controller":"\u0000`), want: ErrItem},
-		"LongName":        {reason: "An index entry is bounded.", body: responseWith(strings.ReplaceAll(item, "etl", strings.Repeat("e", 2000))), want: ErrItem},
-		"OtherName":       {reason: "The key and the name are one.", body: responseReplacing(item, `"name":"`, `"name":"x`), want: ErrItem},
-		"NoName":          {reason: "Every version sends it.", body: responseReplacing(item, `"name":`, `"nome":`), want: ErrItem},
-		"OtherWindow":     {reason: "Another hour than was asked for.", body: responseWith(strings.ReplaceAll(item, `"start":"2026-11-29T10:00:00Z","end":"2026-11-29T11`, `"start":"2026-11-29T10:00:00Z","end":"2026-11-29T12`)), want: ErrWindow},
-		"OpenWindow":      {reason: "OpenCost's text for a window without an end.", body: responseWith(strings.ReplaceAll(item, `"end":"2026-11-29T11:00:00Z"}`, `"end":"null"}`)), want: ErrWindow},
+		"SameKeyTwice":    {reason: "Duplicate keys make the usage ambiguous.", body: responseWith(item + `,` + item), want: ErrBroken},
+		"SameMemberTwice": {reason: "Duplicate members of an item are rejected.", body: responseReplacing(item, `"minutes":`, `"minutes":1,"minutes":`), want: ErrBroken},
+		"SameLabelTwice":  {reason: "Duplicates are detected in skipped values too.", body: responseReplacing(item, `"labels":{"app":"etl"`, `"labels":{"app":"etl","app":"etl"`), want: ErrBroken},
+		"SameDataTwice":   {reason: "A duplicate data member is rejected.", body: `{"code":200,"data":[{}],"data":[{}]}`, want: ErrBroken},
+		"SameCodeTwice":   {reason: "A duplicate code member is rejected.", body: `{"code":200,"data":[{}],"code":200}`, want: ErrBroken},
+		"InvalidUTF8":     {reason: "Invalid UTF-8 is rejected rather than silently replaced.", body: responseWith(strings.ReplaceAll(item, "etl", "e\xffl")), want: ErrBroken},
+		"LoneSurrogate":   {reason: "An unpaired surrogate is not a character.", body: responseWith(strings.ReplaceAll(item, "etl", `e\ud800l`)), want: ErrBroken},
+		"NUL":             {reason: "NUL is valid JSON but would abort the COPY.", body: responseWith(strings.ReplaceAll(item, "etl", `e\u0000l`)), want: ErrItem},
+		"NULInController": {reason: "NUL is rejected in every stored field.", body: responseReplacing(item, `"controller":"`, `"controller":"\u0000`), want: ErrItem},
+		"LongName":        {reason: "A name must fit in an index entry.", body: responseWith(strings.ReplaceAll(item, "etl", strings.Repeat("e", 2000))), want: ErrItem},
+		"OtherName":       {reason: "The name must equal the key.", body: responseReplacing(item, `"name":"`, `"name":"x`), want: ErrItem},
+		"NoName":          {reason: "The name is required; every OpenCost version sends it.", body: responseReplacing(item, `"name":`, `"nome":`), want: ErrItem},
+		"OtherWindow":     {reason: "The window must match the query.", body: responseWith(strings.ReplaceAll(item, `"start":"2026-11-29T10:00:00Z","end":"2026-11-29T11`, `"start":"2026-11-29T10:00:00Z","end":"2026-11-29T12`)), want: ErrWindow},
+		"OpenWindow":      {reason: "A window without an end is rejected.", body: responseWith(strings.ReplaceAll(item, `"end":"2026-11-29T11:00:00Z"}`, `"end":"null"}`)), want: ErrWindow},
 		"NoStart":         {reason: "Without its interval an item cannot be billed.", body: responseReplacing(item, `"start":"2026-11-29T10:10:00Z",`, ``), want: ErrItem},
-		"TextForNumber":   {reason: "A number is a number.", body: responseReplacing(item, `"minutes":5`, `"minutes":"5"`), want: ErrItem},
-		"NaN":             {reason: "No number at all.", body: responseReplacing(item, `"minutes":5`, `"minutes":NaN`), want: ErrBroken},
-		"HugeNumber":      {reason: "No cluster uses this much.", body: responseReplacing(item, `"minutes":5`, `"minutes":1e300`), want: ErrItem},
-		"ItemIsNoObject":  {reason: "An item is an object.", body: responseWith(`"a/b/c":1`), want: ErrItem},
+		"TextForNumber":   {reason: "A quantity must not be a string.", body: responseReplacing(item, `"minutes":5`, `"minutes":"5"`), want: ErrItem},
+		"NaN":             {reason: "NaN is not valid JSON.", body: responseReplacing(item, `"minutes":5`, `"minutes":NaN`), want: ErrBroken},
+		"HugeNumber":      {reason: "An out-of-range quantity is rejected.", body: responseReplacing(item, `"minutes":5`, `"minutes":1e300`), want: ErrItem},
+		"ItemNotAnObject": {reason: "An item must be an object.", body: responseWith(`"a/b/c":1`), want: ErrItem},
 		"NullItem":        {reason: "An item that is null has no window.", body: responseWith(`"a/b/c":null`), want: ErrItem},
-		"HugeValue":       {reason: "A text without an end is noticed before it fills the memory.", body: responseWith(`"a":{"labels":{"x":"` + strings.Repeat("y", 2*maxValueBytes) + `"}}`), want: ErrTooLarge},
+		"HugeValue":       {reason: "An oversized value is rejected before it exhausts memory.", body: responseWith(`"a":{"labels":{"x":"` + strings.Repeat("y", 2*maxValueBytes) + `"}}`), want: ErrTooLarge},
 	}
 
 	for name, tc := range cases {
@@ -171,19 +171,19 @@ func TestResponseValidation(t *testing.T) {
 	}
 }
 
-// TestTruncation cuts a real answer at every byte and wants an error each time.
+// A recorded response truncated at any byte must be rejected.
 func TestTruncation(t *testing.T) {
 	whole := readFile(t, "hour10-ns-pod-container.json")
 
 	for n := range whole {
 		err := decode(&body{from: bytes.NewReader(whole[:n]), limit: DefaultMaxBytes}, hour10, func(Allocation) bool { return true })
-		// Within its digits a code looks like another code.
+		// A truncated code such as 20 is reported as ErrCode.
 		if !errors.Is(err, ErrBroken) && !errors.Is(err, ErrCode) {
 			t.Fatalf("cut after %d of %d bytes: got %v, want %v", n, len(whole), err, ErrBroken)
 		}
 	}
 	if err := decode(&body{from: bytes.NewReader(whole), limit: DefaultMaxBytes}, hour10, func(Allocation) bool { return true }); err != nil {
-		t.Fatalf("not cut: %v", err)
+		t.Fatalf("cannot decode the complete response: %v", err)
 	}
 }
 
@@ -200,7 +200,7 @@ func TestBounds(t *testing.T) {
 	t.Run("SlowLoris", func(t *testing.T) {
 		_, err := collect(t, drip(whole), hour10, Options{Timeout: 10 * time.Second})
 		if !errors.Is(err, context.DeadlineExceeded) || !errors.Is(err, ErrBroken) {
-			t.Errorf("got %v, want a broken answer by a passed deadline", err)
+			t.Errorf("got %v, want ErrMalformed caused by context.DeadlineExceeded", err)
 		}
 	})
 
@@ -232,10 +232,10 @@ func TestBounds(t *testing.T) {
 				t.Fatal(err)
 			}
 			read++
-			break // A reader may stop at any time; nothing follows then.
+			break // The iterator must not yield again.
 		}
 		if read == 0 {
-			t.Error("there was nothing to read")
+			t.Error("got no items, want one")
 		}
 	})
 }
@@ -266,12 +266,12 @@ func TestNew(t *testing.T) {
 		"TrailingSlash": {reason: "Trimmed, or the server would redirect.", base: "http://opencost:9003/"},
 		"Prefix":        {reason: "A proxy may serve it under a path.", base: "https://proxy/model/"},
 		"User":          {reason: "Basic authentication of a proxy.", base: "http://me:secret@proxy"},
-		"NoScheme":      {reason: "A host is no URL.", base: "opencost:9003", want: `cannot use the URL of OpenCost: scheme "opencost" is neither http nor https`},
-		"OtherScheme":   {reason: "Nothing else is spoken.", base: "ftp://opencost", want: `cannot use the URL of OpenCost: scheme "ftp" is neither http nor https`},
-		"NoHost":        {reason: "Somebody has to answer.", base: "http://", want: `cannot use the URL of OpenCost: it names no host`},
-		"Empty":         {reason: "As an empty variable.", base: "", want: `cannot use the URL of OpenCost: scheme "" is neither http nor https`},
-		"Query":         {reason: "The query is the client's.", base: "http://me:secret@opencost?x=1", want: `cannot use the URL of OpenCost at "opencost": it has a query or a fragment`},
-		"Unparsable":    {reason: "A parser's error would repeat the password.", base: "http://me:secret%zz@opencost", want: `cannot use the URL of OpenCost: it does not parse`},
+		"NoScheme":      {reason: "The scheme is required.", base: "opencost:9003", want: `cannot use the OpenCost URL: scheme "opencost" is neither http nor https`},
+		"OtherScheme":   {reason: "Only HTTP and HTTPS are supported.", base: "ftp://opencost", want: `cannot use the OpenCost URL: scheme "ftp" is neither http nor https`},
+		"NoHost":        {reason: "The host is required.", base: "http://", want: `cannot use the OpenCost URL: it has no host`},
+		"Empty":         {reason: "An empty URL is rejected.", base: "", want: `cannot use the OpenCost URL: scheme "" is neither http nor https`},
+		"Query":         {reason: "The client sets the query itself.", base: "http://me:secret@opencost?x=1", want: `cannot use the OpenCost URL at "opencost": it has a query or a fragment`},
+		"Unparsable":    {reason: "A parser's error would repeat the password.", base: "http://me:secret%zz@opencost", want: `cannot use the OpenCost URL: it does not parse`},
 	}
 
 	for name, tc := range cases {
@@ -288,8 +288,7 @@ func TestNew(t *testing.T) {
 	}
 }
 
-// TestNoSecretInErrors makes a request fail in every stage and looks for the
-// password of the URL.
+// The URL's credentials must not appear in an error from any stage of a request.
 func TestNoSecretInErrors(t *testing.T) {
 	for name, handler := range map[string]http.HandlerFunc{
 		"Refused":   func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusUnauthorized) },
@@ -307,7 +306,7 @@ func TestNoSecretInErrors(t *testing.T) {
 			}
 			_, err = all(client.Allocations(t.Context(), hour10))
 			if err == nil || strings.Contains(err.Error(), "hunter2") || strings.Contains(err.Error(), "someone") {
-				t.Errorf("got %v, want an error without who asks", err)
+				t.Errorf("got %v, want an error without credentials", err)
 			}
 		})
 	}

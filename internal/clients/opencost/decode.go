@@ -13,15 +13,12 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// A decoder reads one answer. The tokens come from a decoder that is strict by
-// itself: it refuses names that occur twice in an object, text that is not
-// UTF-8, and an end of input anywhere but after the whole document. (That of
-// the standard library's first generation lets all three pass.)
+// A decoder reads one response. It uses jsontext, which unlike encoding/json's
+// tokenizer rejects duplicate names, invalid UTF-8 and truncated documents.
 //
-// One thing it is told to let pass: to know the names of a set it would hold
-// every one of them, which is most of what a run needs in memory. So the items
-// are read as they come, with all its strictness inside of each, and their keys
-// are told apart by their hashes.
+// jsontext's duplicate check is disabled because it retains every item key, which
+// would dominate a run's memory. Duplicates are detected by hash instead: item
+// keys here, and names within an item by reader.
 type decoder struct {
 	*jsontext.Decoder
 
@@ -30,13 +27,13 @@ type decoder struct {
 	items reader
 
 	seed maphash.Seed
-	seen map[uint64]struct{} // Hashes of the keys that were asked for.
+	seen map[uint64]struct{} // Hashes of the keys that passed the filter.
 
-	stopped bool // The reader has seen enough.
+	stopped bool // The callback returned false.
 }
 
-// decode reads an answer and hands each of its items over. It returns nil only
-// for a whole answer, or if each said that it wants no more.
+// decode calls each for every item. It returns nil only if the response is complete
+// and valid, or if each returned false.
 func decode(b *body, q Query, each func(Allocation) bool) *AnswerError {
 	seed := maphash.MakeSeed()
 	d := &decoder{
@@ -54,7 +51,7 @@ func decode(b *body, q Query, each func(Allocation) bool) *AnswerError {
 		return nil
 	}
 	if b.err != nil {
-		// Whatever the decoder made of it, this is why it got no further.
+		// The read error is the root cause of the decoding error.
 		err = b.err
 	}
 
@@ -65,10 +62,10 @@ func decode(b *body, q Query, each func(Allocation) bool) *AnswerError {
 	return &AnswerError{Kind: ErrBroken, Detail: syntaxMessage(err), Offset: d.InputOffset(), Cause: b.err}
 }
 
-// envelope reads the envelope. Its members may come in any order, so the code is
-// looked at when it comes and missed only at the end.
+// envelope reads the top-level object. Members can come in any order, so missing
+// ones are detected only at the end.
 func (d *decoder) envelope() error {
-	if err := d.enter('{', "the answer"); err != nil {
+	if err := d.enter('{', "the response"); err != nil {
 		return err
 	}
 
@@ -101,9 +98,9 @@ func (d *decoder) envelope() error {
 
 	switch _, err := d.ReadToken(); {
 	case err == nil:
-		return errors.New("something follows the document")
+		return errors.New("unexpected data after the document")
 	case err != io.EOF: //nolint:errorlint // Only io.EOF itself is a clean end.
-		return fmt.Errorf("something follows the document: %w", err)
+		return fmt.Errorf("unexpected data after the document: %w", err)
 	case !hasCode:
 		return &AnswerError{Kind: ErrCode, Detail: "it has no code"}
 	case !hasData:
@@ -123,8 +120,8 @@ func (d *decoder) code() error {
 	return nil
 }
 
-// data reads the sets. OpenCost says "nothing" in four ways: null, no set, a set
-// that is null and a set without items.
+// data reads the array of sets. OpenCost encodes an empty result as null, [],
+// [null] or [{}].
 func (d *decoder) data() error {
 	if d.PeekKind() == 'n' {
 		return d.SkipValue()
@@ -182,8 +179,8 @@ func (d *decoder) set() error {
 	return err
 }
 
-// wants says whether an item was asked for. One without a namespace is asked for
-// by the name that the server has for that.
+// wants reports whether a passes the namespace filter. An item without a namespace
+// matches "__unallocated__".
 func (d *decoder) wants(a Allocation) bool {
 	if d.query.wanted == nil {
 		return true
@@ -192,9 +189,9 @@ func (d *decoder) wants(a Allocation) bool {
 	return ok
 }
 
-// markSeen says whether a key has not occurred before. Of a billion answers of the
-// largest size that is accepted, one has two keys with one hash; it is refused,
-// and accepted when it is read again with another seed.
+// markSeen records key and reports whether it is new. About one in a billion
+// responses of the maximum size has a hash collision and is rejected. The retry
+// uses a different seed.
 func (d *decoder) markSeen(key string) bool {
 	hash := maphash.String(d.seed, key)
 	_, duplicate := d.seen[hash]
@@ -202,7 +199,7 @@ func (d *decoder) markSeen(key string) bool {
 	return !duplicate
 }
 
-// item reads the item of a key.
+// item reads and validates the value that follows key.
 func (d *decoder) item(key string) (Allocation, error) {
 	value, err := d.ReadValue()
 	if err != nil {
@@ -213,7 +210,7 @@ func (d *decoder) item(key string) (Allocation, error) {
 	d.items.reset(value)
 	err = i.read(&d.items)
 	if d.items.duplicate {
-		// One name twice, or two with one hash: who remembers names can tell.
+		// Rule out a hash collision with jsontext's exact duplicate check.
 		if err := jsontext.NewDecoder(bytes.NewReader(value)).SkipValue(); err != nil {
 			return Allocation{}, err
 		}
@@ -231,26 +228,25 @@ func (d *decoder) enter(kind jsontext.Kind, what string) error {
 		return &AnswerError{Kind: ErrShape, Detail: fmt.Sprintf("%s begins with %s", what, got)}
 	}
 
-	_, err := d.ReadToken() // Of nothing to peek at it says why.
+	_, err := d.ReadToken() // Returns the error if PeekKind failed.
 	if err == io.EOF {      //nolint:errorlint // As above.
 		return errors.New("it is empty")
 	}
 	return err
 }
 
-// syntaxMessage is the text of an error of the tokenizer, without what it says about
-// itself.
+// syntaxMessage returns the message of a jsontext error without its prefix and position.
 func syntaxMessage(err error) string {
 	if syntactic := (*jsontext.SyntacticError)(nil); errors.As(err, &syntactic) && syntactic.Err != nil {
 		err = syntactic.Err
 	}
 	if errors.Is(err, io.ErrUnexpectedEOF) {
-		return "it is cut off"
+		return "it is truncated"
 	}
 	return abbreviate(err.Error())
 }
 
-// abbreviate keeps a hostile text out of a message.
+// abbreviate truncates untrusted text for use in an error.
 func abbreviate(text string) string {
 	const limit = 200
 	if len(text) <= limit {

@@ -6,42 +6,42 @@ import (
 	"strings"
 )
 
-// The kinds of answers that are refused.
+// The kinds of [ResponseError].
 var (
 	// ErrStatus is an HTTP status other than 200.
-	ErrStatus = errors.New("the request was refused")
+	ErrStatus = errors.New("unexpected HTTP status")
 
 	// ErrCode is an error that OpenCost reports under HTTP status 200.
-	ErrCode = errors.New("the answer reports an error")
+	ErrCode = errors.New("the response reports an error")
 
-	// ErrBroken is a body that is not exactly one whole JSON document: empty,
-	// cut off, HTML, something after its end, a name that occurs twice in an
-	// object, text that is not UTF-8.
-	ErrBroken = errors.New("the answer is not one whole JSON document")
+	// ErrMalformed means that the body is not exactly one valid JSON document. It
+	// is empty, truncated or HTML, or has trailing data, duplicate names or
+	// invalid UTF-8.
+	ErrBroken = errors.New("the response is not valid JSON")
 
-	// ErrShape is a document that is not an answer with one set of items.
-	ErrShape = errors.New("the answer does not hold one set of allocations")
+	// ErrShape means that the JSON is not an envelope with one allocation set.
+	ErrShape = errors.New("the response is not a single allocation set")
 
-	// ErrWindow is a set of another window than was asked for.
-	ErrWindow = errors.New("the answer is for another window")
+	// ErrWindow means that an item's window differs from the requested one.
+	ErrWindow = errors.New("the response is for another window")
 
 	// ErrItem is an item with a value that cannot be stored.
-	ErrItem = errors.New("the answer holds an item that cannot be used")
+	ErrItem = errors.New("the response contains an invalid item")
 
-	// ErrTooLarge is an answer, or a single value in one, beyond its bound.
-	ErrTooLarge = errors.New("the answer is too large")
+	// ErrTooLarge means that the response or one of its values exceeds a size limit.
+	ErrTooLarge = errors.New("the response is too large")
 )
 
-// An AnswerError says what was wrong with an answer.
+// A ResponseError describes a rejected response.
 type AnswerError struct {
 	Kind    error  // One of the kinds above.
-	Detail  string // What exactly, naming the item and the field if it is one.
-	Offset  int64  // In bytes from the start of the answer.
-	Snippet string // How the answer began, for the log.
-	Cause   error  // What stopped the reading, if it was not the answer itself.
+	Detail  string // Includes the item and field, if applicable.
+	Offset  int64  // In bytes from the start of the body.
+	Snippet string // The start of the body.
+	Cause   error  // The underlying read error, if any.
 }
 
-// Error says it in one line.
+// Error implements error.
 func (e *AnswerError) Error() string {
 	var s strings.Builder
 	s.WriteString(e.Kind.Error())
@@ -57,7 +57,7 @@ func (e *AnswerError) Error() string {
 	return s.String()
 }
 
-// Unwrap gives the kind of the error and its cause.
+// Unwrap returns Kind and, if set, Cause.
 func (e *AnswerError) Unwrap() []error {
 	if e.Cause == nil {
 		return []error{e.Kind}

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// FuzzInstant reads timestamps: the quick way for the ends of the window tells
-// the same as the standard library, and a window is known again in any zone.
+// FuzzInstant checks that parseTime agrees with time.Parse and that timeEquals ignores
+// the time zone.
 func FuzzInstant(f *testing.F) {
 	for _, text := range []string{
 		"2026-11-29T10:00:00Z", "2026-11-29T11:00:00Z", "2026-11-29T15:30:00+05:30", "2026-11-29T10:00:00.000Z", "2026-11-29T10:00:00,5Z",
@@ -19,14 +19,14 @@ func FuzzInstant(f *testing.F) {
 		got, err := q.parseTime([]byte(text))
 		want, wantErr := time.Parse(time.RFC3339, text)
 		if (err == nil) != (wantErr == nil) || err == nil && !got.Equal(want) {
-			t.Fatalf("instant(%q) = %s, %v; want %s, %v", text, got, err, want, wantErr)
+			t.Fatalf("parseTime(%q) = %s, %v; want %s, %v", text, got, err, want, wantErr)
 		}
 		if err != nil {
 			return
 		}
 		otherZone := got.In(time.FixedZone("", -9*3600-1800)).Format(time.RFC3339Nano)
 		if is := q.timeEquals(hour10.Start, []byte(text)); is != got.Equal(hour10.Start) || is != q.timeEquals(hour10.Start, []byte(otherZone)) {
-			t.Fatalf("whether %q is the start of the window depends on its zone: %t", text, is)
+			t.Fatalf("timeEquals(start, %q) = %t, which is wrong or depends on the time zone", text, is)
 		}
 	})
 }

@@ -6,9 +6,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/decimal"
 )
 
-// An item is an allocation on the wire. Any other member is passed over: later
-// versions have more, and earlier ones fewer. A member that is null is as good as
-// absent. Texts are parts of the answer and gone when it is read on.
+// An item is the wire form of an allocation. Members vary between OpenCost versions,
+// so unknown ones are ignored and null is treated as absent. The byte slices point
+// into the decoder's buffer and are valid only until the next read.
 type item struct {
 	hasName bool
 	name    []byte
@@ -21,7 +21,7 @@ type item struct {
 	minutes, cpuCores, ramBytes, gpus, pvByteHours, sentBytes, recvBytes quantity
 
 	gpuUsage  quantity // Up to v2.4.
-	gpuNested quantity // Since then, within an object that is null without a GPU.
+	gpuNested quantity // Later versions: inside gpuAllocation, which is null without a GPU.
 }
 
 // A quantity is a number or null on the wire.
@@ -31,13 +31,13 @@ type quantity struct {
 	known bool
 }
 
-// A kindError is a member that is of another kind than it has to be.
+// A kindError reports a member with the wrong JSON type or an out-of-range value.
 type kindError struct{ member, detail string }
 
 // Error implements error.
 func (e *kindError) Error() string { return e.member + ": " + e.detail }
 
-// read reads the one object that a reader holds.
+// read decodes the object in r.
 func (i *item) read(r *reader) error {
 	o, err := r.object("it")
 	for err == nil && r.more(o) {
@@ -126,7 +126,7 @@ func (i *item) readGPUs(r *reader) error {
 	return err
 }
 
-// string reads a text. Null is an empty one.
+// string reads a JSON string. Null is read as empty.
 func (r *reader) string(member string) ([]byte, error) {
 	switch r.kind() {
 	case '"':
@@ -135,11 +135,11 @@ func (r *reader) string(member string) ([]byte, error) {
 		r.skip()
 		return nil, nil
 	default:
-		return nil, &kindError{member, fmt.Sprintf("%s is no text", abbreviate(string(r.raw())))}
+		return nil, &kindError{member, fmt.Sprintf("%s is not a string", abbreviate(string(r.raw())))}
 	}
 }
 
-// quantity reads the text of a number, never a float of it.
+// quantity reads a number as an exact decimal.
 func (r *reader) quantity(member string) (quantity, error) {
 	switch kind := r.kind(); {
 	case kind == 'n':

@@ -14,7 +14,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/decimal"
 )
 
-// A reference is an item as the library's own decoder reads it.
+// A reference is an item decoded by json.Unmarshal.
 type reference struct {
 	Name       *string `json:"name"`
 	Properties struct {
@@ -73,8 +73,8 @@ func (r reference) item() (item, error) {
 	return i, failed
 }
 
-// FuzzItem reads whatever the tokenizer lets pass, and compares with the
-// library's own decoder: the same is accepted, and it says the same.
+// FuzzItem checks that item.read and json.Unmarshal accept the same well-formed values
+// and produce the same result.
 func FuzzItem(f *testing.F) {
 	for _, file := range []string{"hour10-ns-pod-container.json", "utcoffset-poduid-hour10.json", "hour10-idle.json", "hour07-nan-usage.json"} {
 		var response struct{ Data []map[string]jsontext.Value }
@@ -113,7 +113,7 @@ func FuzzItem(f *testing.F) {
 		r.reset(value)
 		gotErr := got.read(&r)
 		if r.duplicate && gotErr == nil {
-			gotErr = errors.New("a name twice")
+			gotErr = errors.New("duplicate name")
 		}
 
 		if (gotErr == nil) != (wantErr == nil) {
@@ -131,7 +131,6 @@ func FuzzItem(f *testing.F) {
 	})
 }
 
-// BenchmarkDecode reads recorded items, over and over.
 func BenchmarkDecode(b *testing.B) {
 	whole := readFile(b, "hour10-ns-pod-container.json")
 	var response struct {

@@ -8,31 +8,28 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// A reader walks through one value of which is known that it is well formed: the
-// tokenizer has looked at every byte of it before. So it checks nothing again,
-// and finds its way by quotes and brackets alone.
-//
-// One thing it does find that the tokenizer was told not to look for: names that
-// occur twice in an object, however deep, read or skipped.
+// A reader scans one JSON value that jsontext has already validated, so it does no
+// syntax checks. It does detect duplicate object names at any depth, including in
+// skipped values, because that check is disabled in jsontext.
 type reader struct {
-	rest []byte // What is still to be read.
+	rest []byte // Unread input.
 
 	seed      maphash.Seed
-	hashes    []uint64 // Of the names of the objects that are open, one after another.
-	duplicate bool     // Two names of one object have one hash.
+	hashes    []uint64 // A stack of the name hashes of all open objects.
+	duplicate bool     // Two names in one object have the same hash.
 }
 
 func (r *reader) reset(value []byte) {
 	r.rest, r.hashes, r.duplicate = value, r.hashes[:0], false
 }
 
-// kind is the first character of the value that comes next.
+// kind returns the first byte of the next value.
 func (r *reader) kind() byte {
 	r.skipSeparators()
 	return r.rest[0]
 }
 
-// skipSeparators stand between values. Of a well-formed text one knows which.
+// skipSeparators skips whitespace, commas and colons.
 func (r *reader) skipSeparators() {
 	for n, c := range r.rest {
 		switch c {
@@ -44,10 +41,10 @@ func (r *reader) skipSeparators() {
 	}
 }
 
-// An object is one that is being read. Null is one without members.
+// An object is the state of a JSON object being read. Null is an empty object.
 type object struct {
 	open  bool
-	names int // Where the hashes of its names begin.
+	names int // The index of its first name in reader.hashes.
 }
 
 func (r *reader) object(member string) (object, error) {
@@ -59,11 +56,12 @@ func (r *reader) object(member string) (object, error) {
 		r.skip()
 		return object{}, nil
 	default:
-		return object{}, &kindError{member, abbreviate(string(r.raw())) + " is no object"}
+		return object{}, &kindError{member, abbreviate(string(r.raw())) + " is not an object"}
 	}
 }
 
-// more says whether another member follows, and leaves the object if not.
+// more reports whether another member follows. If not, it consumes the closing
+// brace and checks for duplicate names.
 func (r *reader) more(o object) bool {
 	if !o.open {
 		return false
@@ -90,7 +88,7 @@ func (r *reader) name() []byte {
 	return name
 }
 
-// text reads a text, and returns what it says.
+// text reads a string and unescapes it.
 func (r *reader) text() []byte {
 	quoted, escaped := r.quoted()
 	if !escaped {
@@ -100,7 +98,7 @@ func (r *reader) text() []byte {
 	return text
 }
 
-// quoted reads a text as it stands.
+// quoted reads a string, keeping its quotes and escapes.
 func (r *reader) quoted() (quoted []byte, escaped bool) {
 	end := 1 + bytes.IndexByte(r.rest[1:], '"')
 	if escaped = bytes.IndexByte(r.rest[:end], '\\') >= 0; escaped {
@@ -114,7 +112,7 @@ func (r *reader) quoted() (quoted []byte, escaped bool) {
 	return quoted, escaped
 }
 
-// raw reads a value as it stands.
+// raw reads a value without decoding it.
 func (r *reader) raw() []byte {
 	r.skipSeparators()
 	value := r.rest
@@ -122,7 +120,7 @@ func (r *reader) raw() []byte {
 	return value[:len(value)-len(r.rest)]
 }
 
-// skip passes over a value.
+// skip discards the next value.
 func (r *reader) skip() {
 	switch r.kind() {
 	case '{':
@@ -145,7 +143,7 @@ func (r *reader) skip() {
 	}
 }
 
-// isDelimiter says whether a character cannot be one of a number or a word.
+// isDelimiter reports whether c ends a number or literal.
 func isDelimiter(c byte) bool {
 	switch c {
 	case ',', ']', '}', ' ', '\t', '\n', '\r':

@@ -13,15 +13,14 @@ import (
 	"testing"
 )
 
-// collect reads everything a server answers to a query. It returns no item of an
-// answer that did not end well, as nobody may keep one.
+// collect runs q against handler and returns all items, or none on error.
 func collect(t *testing.T, handler http.HandlerFunc, q Query, o Options) ([]Allocation, error) {
 	t.Helper()
 
 	return all(newClient(t, handler, o).Allocations(t.Context(), q))
 }
 
-// all reads an answer to its end.
+// all drains a sequence, discarding its items on error.
 func all(response iter.Seq2[Allocation, error]) ([]Allocation, error) {
 	var items []Allocation
 	for a, err := range response {
@@ -53,7 +52,7 @@ func write(body string) http.HandlerFunc {
 	}
 }
 
-// replay answers what curl recorded: status line, headers, body.
+// replay serves a raw HTTP response recorded with curl.
 func replay(t *testing.T, recorded []byte) http.HandlerFunc {
 	t.Helper()
 
@@ -61,7 +60,7 @@ func replay(t *testing.T, recorded []byte) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		response, err := http.ReadResponse(bufio.NewReader(bytes.NewReader(append(head, "\r\n\r\n"...))), nil)
 		if err != nil {
-			t.Errorf("cannot read the recorded answer: %v", err)
+			t.Errorf("cannot read the recorded response: %v", err)
 			return
 		}
 		defer response.Body.Close() //nolint:errcheck // It is empty.
@@ -76,7 +75,7 @@ func replay(t *testing.T, recorded []byte) http.HandlerFunc {
 	}
 }
 
-// hangUp closes the connection without another word.
+// hangUp resets the connection.
 func hangUp(w http.ResponseWriter, _ *http.Request) {
 	connection, _, err := http.NewResponseController(w).Hijack()
 	if err != nil {
@@ -88,13 +87,13 @@ func hangUp(w http.ResponseWriter, _ *http.Request) {
 	_ = connection.Close()
 }
 
-// neverRespond answers nothing until the client goes away.
+// neverRespond blocks until the client disconnects.
 func neverRespond(_ http.ResponseWriter, r *http.Request) {
 	<-r.Context().Done()
 }
 
-// drip answers the beginning of a body, one byte after the other, and then
-// nothing until the client goes away.
+// drip sends the first 100 bytes of body one at a time, then blocks until the client
+// disconnects.
 func drip(body string) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		for n := range 100 {
@@ -105,8 +104,8 @@ func drip(body string) http.HandlerFunc {
 	}
 }
 
-// firstItem returns the key and value of one item of a recorded answer, a
-// container of a Job that ran for five minutes.
+// firstItem returns the key and value of a recorded item: a Job container that ran for
+// five minutes.
 func firstItem(t *testing.T) []byte {
 	t.Helper()
 
@@ -116,13 +115,13 @@ func firstItem(t *testing.T) []byte {
 	return whole[from:to]
 }
 
-// responseWith is an answer with the items of a text.
+// responseWith wraps items in a successful response.
 func responseWith(items string) string {
 	return `{"code":200,"status":"success","data":[{` + items + `}]}`
 }
 
-// responseReplacing is an answer with one item in which something was replaced. It fails
-// loudly when there is nothing to replace.
+// responseReplacing returns a response with item, in which old is replaced once. It
+// panics if item does not contain old.
 func responseReplacing(item, old, replacement string) string {
 	if !strings.Contains(item, old) {
 		panic("the item does not hold " + old)

@@ -37,22 +37,21 @@ var (
 	updateDailyRollupSQL string
 )
 
-// A Scope is what is collected together: the rows of one cluster, grouped in one
-// way.
+// A Scope identifies the allocations of one cluster and one OpenCost aggregation.
 type Scope struct {
 	ClusterID   string
 	Aggregation string
 }
 
-// A Batch is an hour of allocations on its way into the database.
+// A Batch describes one hour of allocations to store.
 type Batch struct {
 	Scope
 
 	Hour        time.Time
 	Fresh       bool          // Nothing is stored for the hour.
-	PartlyFinal bool          // Some of what is stored is final.
-	Finalized   bool          // The hour is not fetched again.
-	Book        *PriceBookRow // What the rows are priced with; nil if nobody knows yet.
+	PartlyFinal bool          // Some stored rows are final.
+	Finalized   bool          // Store the rows as final; the hour is not fetched again.
+	Book        *PriceBookRow // Prices the rows; nil if no PriceBook is known yet.
 	CollectedAt time.Time
 	Rules       collection.Rules
 
@@ -62,23 +61,22 @@ type Batch struct {
 	NoUsage bool
 }
 
-// Stored tells what became of a Batch.
+// StoreResult holds the row counts of a [StoreHour] call.
 type Stored struct {
-	Rows    int64 // In the answer.
+	Rows    int64 // Rows in the batch.
 	Added   int64
 	Removed int64
-	Late    int64 // Final rows that the answer tells otherwise. They stand.
+	Late    int64 // Final rows that differ from the batch. They are not changed.
 }
 
-// StoreHour replaces what is stored for an hour by what is measured now, except
-// where a final row stands. What is equal is not written. An answer without any
-// row changes nothing (OPEN-CJ-7: what is stored is the better evidence).
+// StoreHour replaces the provisional rows of an hour. Final and unchanged rows are
+// not written. An empty batch changes nothing, because OpenCost also returns no
+// rows for an hour whose data it has lost.
 //
-// The rows are those that AppendAllocation has written for the same batch. The
-// transaction has to end with FoldDays, which keeps the roll-up in step. If the
-// reading of the rows ends with an error, StoreHour returns that error, and what
-// it has written must be rolled back, to a savepoint or as a whole. Two rows of
-// one name are an error of the database.
+// The rows must be encoded by [AppendAllocation] for the same batch, and the
+// transaction must end with [UpdateDailyRollup]. StoreHour fails if reading the
+// rows fails or two of them have the same name. The caller must then roll back
+// the transaction or a savepoint.
 func StoreHour(ctx context.Context, tx pgx.Tx, b Batch, rows AllocationRows) (Stored, error) {
 	stored, err := b.store(ctx, tx, rows)
 	if err != nil {
@@ -105,7 +103,7 @@ func (b Batch) store(ctx context.Context, tx pgx.Tx, rows AllocationRows) (Store
 	return b.replace(ctx, tx, rows)
 }
 
-// load is the quickest way there is: no comparison, no second copy (design R7).
+// load copies a new hour directly into the table, without staging or comparing it.
 func (b Batch) load(ctx context.Context, tx pgx.Tx, rows AllocationRows) (Stored, error) {
 	n, err := copyInto(ctx, tx, copyAllocationsSQL, rows)
 	if err != nil {
@@ -115,10 +113,10 @@ func (b Batch) load(ctx context.Context, tx pgx.Tx, rows AllocationRows) (Stored
 	return Stored{Rows: n, Added: n}, err
 }
 
-// replace compares with what is stored, and writes the difference.
+// replace writes only the rows that differ from the stored ones.
 func (b Batch) replace(ctx context.Context, tx pgx.Tx, rows AllocationRows) (Stored, error) {
-	// Rows that become final now are different all of them, and beside final ones
-	// more is asked than whether anything is.
+	// The checksum cannot help when finalizing, which changes every row, or with
+	// final rows, whose differences must be counted.
 	if !b.Finalized && !b.PartlyFinal {
 		if same, err := b.isStored(ctx, tx, rows); err != nil || same {
 			return Stored{Rows: rows.Count}, err
@@ -150,8 +148,7 @@ func (b Batch) replace(ctx context.Context, tx pgx.Tx, rows AllocationRows) (Sto
 	return stored, err
 }
 
-// queryCount writes, notes what that means for the day, and returns how many rows it
-// wrote; or it only counts.
+// queryCount runs a statement that returns a row count.
 func (Batch) queryCount(ctx context.Context, tx pgx.Tx, sql string, args pgx.StrictNamedArgs) (int64, error) {
 	rows, err := tx.Query(ctx, sql, args)
 	if err != nil {
@@ -160,12 +157,12 @@ func (Batch) queryCount(ctx context.Context, tx pgx.Tx, sql string, args pgx.Str
 	return pgx.CollectExactlyOneRow(rows, pgx.RowTo[int64])
 }
 
-// FoldDays moves what the hours of a transaction have changed into the roll-up.
-// It is the last thing to do in that transaction, once for all its hours.
+// UpdateDailyRollup applies the changes that [StoreHour] made in tx to
+// allocation_days. Call it once, at the end of the transaction.
 func FoldDays(ctx context.Context, tx pgx.Tx) error {
 	for _, sql := range []string{stageDaysSQL, updateDailyRollupSQL} {
 		if _, err := tx.Exec(ctx, sql); err != nil {
-			return fmt.Errorf("cannot bring the roll-up of the days up to date: %w", err)
+			return fmt.Errorf("cannot update the daily rollup: %w", err)
 		}
 	}
 	return nil
@@ -175,7 +172,7 @@ func (b Batch) key() pgx.StrictNamedArgs {
 	return pgx.StrictNamedArgs{"cluster_id": b.ClusterID, "aggregation": b.Aggregation, "hour": b.Hour}
 }
 
-// rollUpArgs applies a window average to the daily roll-up only for final rows.
+// rollUpArgs applies a window average to the daily rollup only for final rows.
 // Provisional rows are subtracted again when they are replaced, possibly under
 // other rules or by an older collector, so they always count by run time.
 func (b Batch) rollUpArgs() pgx.StrictNamedArgs {
@@ -184,8 +181,8 @@ func (b Batch) rollUpArgs() pgx.StrictNamedArgs {
 	return args
 }
 
-// resetStagingTable makes the table that an hour waits in, or empties the one that an
-// earlier hour of the transaction has left.
+// resetStagingTable creates staged_allocations, or empties it if the transaction
+// has already staged an hour.
 func resetStagingTable(ctx context.Context, tx pgx.Tx) error {
 	for _, sql := range []string{stageAllocationsSQL, "TRUNCATE pg_temp.staged_allocations"} {
 		if _, err := tx.Exec(ctx, sql); err != nil {

@@ -15,9 +15,8 @@ import (
 //go:embed sql/stored_allocations.sql
 var storedAllocationsSQL string
 
-// isStored says whether the rows are exactly what is stored for their hour. To
-// read an hour costs the server a small part of what it costs to stage it and to
-// join the two, and most replays find everything as it was.
+// isStored reports whether rows equal the stored rows of the hour. Reading an hour
+// is much cheaper than staging and joining it, and most replays change nothing.
 func (b Batch) isStored(ctx context.Context, tx pgx.Tx, rows AllocationRows) (bool, error) {
 	seed := maphash.MakeSeed()
 	stored, err := b.storedChecksum(ctx, tx, seed)
@@ -28,9 +27,9 @@ func (b Batch) isStored(ctx context.Context, tx pgx.Tx, rows AllocationRows) (bo
 	return err == nil && stored == incoming, err
 }
 
-// A rowChecksum stands for a set of rows, whatever their order: the sum of their
-// hashes. Two sets that differ have one sum once in 2^64 runs, and no set can be
-// made up to do so, as the hashes are seeded anew for each comparison.
+// A rowChecksum is an order-independent sum of row hashes. Different sets collide
+// with probability 2^-64. Each comparison uses a new seed, so collisions cannot
+// be crafted.
 type rowChecksum struct {
 	count int64
 	sum   uint64
@@ -41,8 +40,8 @@ func (s *rowChecksum) add(seed maphash.Seed, columns []byte) {
 	s.sum += maphash.Bytes(seed, columns)
 }
 
-// storedChecksum reads what the server has. Its values come in the form in which
-// AppendAllocation writes them: text is the same in either format.
+// storedChecksum hashes the stored rows. Their raw values match the encoding of
+// AppendAllocation; strings are identical in the text and binary formats.
 func (b Batch) storedChecksum(ctx context.Context, tx pgx.Tx, seed maphash.Seed) (s rowChecksum, err error) {
 	args := b.key()
 	args["pricebook_id"] = (*int64)(nil)
@@ -63,7 +62,7 @@ func (b Batch) storedChecksum(ctx context.Context, tx pgx.Tx, seed maphash.Seed)
 				columns = appendNull(columns)
 				continue
 			}
-			columns = binary.BigEndian.AppendUint32(columns, uint32(len(value))) //nolint:gosec // A column of a row that was read.
+			columns = binary.BigEndian.AppendUint32(columns, uint32(len(value))) //nolint:gosec // The protocol limits lengths to 32 bits.
 			columns = append(columns, value...)
 		}
 		s.add(seed, columns)
@@ -71,8 +70,7 @@ func (b Batch) storedChecksum(ctx context.Context, tx pgx.Tx, seed maphash.Seed)
 	return s, rows.Err()
 }
 
-// checksumRows reads what AppendAllocation has written, and leaves out what the rows
-// of a batch have in common.
+// checksumRows hashes rows encoded by AppendAllocation, without the batch columns.
 func checksumRows(from io.Reader, seed maphash.Seed) (s rowChecksum, err error) {
 	in := bufio.NewReaderSize(from, 1<<16)
 	var columns []byte
@@ -98,7 +96,7 @@ func checksumRows(from io.Reader, seed maphash.Seed) (s rowChecksum, err error) 
 	}
 }
 
-// appendColumn reads a value with its length.
+// appendColumn reads one length-prefixed value and appends it, prefix included.
 func appendColumn(to []byte, in *bufio.Reader) ([]byte, error) {
 	head, err := in.Peek(4)
 	if err != nil {

@@ -22,30 +22,28 @@ var (
 	copyStagedAllocationsSQL string
 )
 
-// The frame of a COPY in binary format: a signature, no flags and no extension
-// before the rows, and a row of -1 columns after them.
+// The binary COPY header is a signature, zero flags and an empty extension area.
+// The trailer is a column count of -1.
 var (
 	copyHeader  = []byte("PGCOPY\n\xff\r\n\x00\x00\x00\x00\x00\x00\x00\x00\x00")
 	copyTrailer = []byte{0xff, 0xff}
 )
 
-// allocationColumns is how many columns AppendAllocation writes, in the order of
-// sql/copy_allocations.sql; batchColumns are the first of them, which tell the
-// batch and not the row.
+// AppendAllocation writes allocationColumns columns in the order of
+// sql/copy_allocations.sql. The first batchColumns are constant within a batch.
 const (
 	allocationColumns = 23
 	batchColumns      = 4
 )
 
-// AllocationRows are rows that AppendAllocation has written.
+// AllocationRows are rows encoded by [AppendAllocation].
 type AllocationRows struct {
 	Count int64
-	From  func() io.Reader // One after another, nothing else; from the first again at each call.
+	From  func() io.Reader // Returns a new reader of all rows, without COPY header or trailer.
 }
 
-// AppendAllocation appends a row of a batch to text that waits to be copied. It
-// is what the server reads, so whoever fetches an hour does the work of encoding
-// it, and the transaction that stores it has none left but to pass bytes on.
+// AppendAllocation appends one row in binary COPY format. Rows are encoded while
+// they are fetched, so that the transaction only has to forward bytes.
 func AppendAllocation(to []byte, b *Batch, m *collection.Measurement) []byte {
 	to = binary.BigEndian.AppendUint16(to, allocationColumns)
 	to = appendTimestamp(to, b.CollectedAt)
@@ -79,8 +77,8 @@ func AppendAllocation(to []byte, b *Batch, m *collection.Measurement) []byte {
 	return to
 }
 
-// copyInto passes rows on to the server. An error of the rows themselves is
-// returned as it is: the one that the server makes of it says less.
+// copyInto streams rows to a COPY statement. A read error takes precedence over
+// the less specific error that PostgreSQL returns for the aborted COPY.
 func copyInto(ctx context.Context, tx pgx.Tx, sql string, rows AllocationRows) (int64, error) {
 	from := &errorRecorder{from: rows.From()}
 	framed := io.MultiReader(bytes.NewReader(copyHeader), from, bytes.NewReader(copyTrailer))
@@ -92,7 +90,7 @@ func copyInto(ctx context.Context, tx pgx.Tx, sql string, rows AllocationRows) (
 	return tag.RowsAffected(), err
 }
 
-// A errorRecorder reader keeps the error that ended it.
+// An errorRecorder is a reader that records its last error other than io.EOF.
 type errorRecorder struct {
 	from io.Reader
 	err  error
@@ -107,21 +105,20 @@ func (r *errorRecorder) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// What follows is PostgreSQL's binary form of the types of the columns, each
-// after its length.
+// The functions below append length-prefixed values in PostgreSQL's binary format.
 
 const nullLength = 0xffffffff
 
 func appendNull(to []byte) []byte { return binary.BigEndian.AppendUint32(to, nullLength) }
 
 func appendText(to []byte, s string) []byte {
-	to = binary.BigEndian.AppendUint32(to, uint32(len(s))) //nolint:gosec // A name; the client bounds its length.
+	to = binary.BigEndian.AppendUint32(to, uint32(len(s))) //nolint:gosec // The OpenCost client limits the length of names.
 	return append(to, s...)
 }
 
 func appendInt(to []byte, n int64) []byte {
 	to = binary.BigEndian.AppendUint32(to, 8)
-	return binary.BigEndian.AppendUint64(to, uint64(n)) //nolint:gosec // The bits are what is sent.
+	return binary.BigEndian.AppendUint64(to, uint64(n)) //nolint:gosec // The wire format is two's complement.
 }
 
 func appendBool(to []byte, b bool) []byte {
@@ -132,7 +129,7 @@ func appendBool(to []byte, b bool) []byte {
 	return append(to, 0)
 }
 
-// postgresEpoch is the beginning of the year 2000, in microseconds since 1970.
+// postgresEpoch is 2000-01-01T00:00:00Z in Unix microseconds.
 const postgresEpoch = 946_684_800_000_000
 
 func appendTimestamp(to []byte, t time.Time) []byte {
@@ -167,7 +164,7 @@ func appendNumeric(to []byte, d decimal.Decimal) []byte {
 	}
 	count := len(groups) / 2
 	weight := count - (scale+padding)/places - 1
-	trailingZeros := 0 // Zeros at the end are not sent.
+	trailingZeros := 0 // Omitted from the encoding.
 	for trailingZeros < count && groups[2*trailingZeros] == 0 && groups[2*trailingZeros+1] == 0 {
 		trailingZeros++
 	}

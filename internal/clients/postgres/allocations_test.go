@@ -25,7 +25,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// allocationHour is the hour most of these tests are about.
+// allocationHour is the default hour of the allocation tests.
 var allocationHour = time.Date(2026, 4, 1, 12, 0, 0, 0, time.UTC)
 
 var allocationScope = postgres.Scope{ClusterID: cluster, Aggregation: collection.DefaultAggregation}
@@ -48,7 +48,7 @@ func TestStoreHour(t *testing.T) {
 		want   want
 	}{
 		"Fresh": {
-			reason: "A fresh hour goes straight into the table, and its day with it.",
+			reason: "A new hour is inserted and added to the daily rollup.",
 			steps:  []step{{rows: parseMeasurements("web-1 0.5", "web-2 0.25", "db-1 2")}},
 			want: want{
 				stored: postgres.Stored{Rows: 3, Added: 3},
@@ -66,7 +66,7 @@ func TestStoreHour(t *testing.T) {
 			},
 		},
 		"Vanished": {
-			reason: "A workload that is no longer reported goes (OPEN-CJ-7), what is changed is replaced, what is new is added.",
+			reason: "Unreported rows are deleted, changed rows replaced and new rows added.",
 			steps:  []step{{rows: parseMeasurements("web-1 0.5", "web-2 1", "db-1 2")}, {rows: parseMeasurements("web-1 0.75", "web-2 1", "cache-1 3")}},
 			want: want{
 				stored: postgres.Stored{Rows: 3, Added: 2, Removed: 2},
@@ -75,7 +75,7 @@ func TestStoreHour(t *testing.T) {
 			},
 		},
 		"Finalizing": {
-			reason: "The last fetch of an hour makes its rows final, equal ones too; the day stays as it is.",
+			reason: "Finalizing rewrites unchanged rows too and leaves the rollup unchanged.",
 			steps:  []step{{rows: parseMeasurements("web-1 0.5")}, {rows: parseMeasurements("web-1 0.5"), finalized: true}},
 			want: want{
 				stored: postgres.Stored{Rows: 1, Added: 1, Removed: 1},
@@ -84,7 +84,7 @@ func TestStoreHour(t *testing.T) {
 			},
 		},
 		"Final": {
-			reason: "A final row is never touched, neither changed nor taken for vanished.",
+			reason: "Final rows are neither updated nor deleted.",
 			steps:  []step{{rows: parseMeasurements("web-1 0.5", "web-2 1"), finalized: true}, {rows: parseMeasurements("web-1 9")}},
 			want: want{
 				stored: postgres.Stored{Rows: 1},
@@ -92,8 +92,8 @@ func TestStoreHour(t *testing.T) {
 				days:   []string{"web 2 5400"},
 			},
 		},
-		"Nothing": {
-			reason: "An answer without any row deletes nothing: OpenCost forgets.",
+		"EmptyResponse": {
+			reason: "An empty response deletes nothing, because OpenCost may have lost its data.",
 			steps:  []step{{rows: parseMeasurements("web-1 0.5")}, {}},
 			want: want{
 				rows: []string{"web-1 0.5 open"},
@@ -149,10 +149,9 @@ func TestStoreHourWritesEveryColumn(t *testing.T) {
 	}
 }
 
-// TestStoreHourRollsBack lets an hour fail at its last row, in both ways it
-// is stored, and in the database as well as before it.
+// A failed hour is rolled back without affecting the other hours of its transaction.
 func TestStoreHourRollsBack(t *testing.T) {
-	errTruncated := errors.New("the answer is cut off")
+	errTruncated := errors.New("truncated response")
 
 	cases := map[string]struct {
 		reason string
@@ -160,13 +159,13 @@ func TestStoreHourRollsBack(t *testing.T) {
 		rows   iter.Seq2[collection.Measurement, error]
 		want   error
 	}{
-		"FreshHourCutOff":  {reason: "A COPY into the table itself.", fresh: true, rows: sequence(parseMeasurements("a-1 1", "b-1 2"), errTruncated), want: errTruncated},
-		"StoredHourCutOff": {reason: "A COPY into the staging table.", rows: sequence(parseMeasurements("a-1 1", "b-1 2"), errTruncated), want: errTruncated},
-		"NothingButAnError": {
-			reason: "An error before any row.", fresh: true, rows: sequence(nil, errTruncated), want: errTruncated,
+		"FreshHourTruncated":  {reason: "A read error aborts the direct COPY.", fresh: true, rows: sequence(parseMeasurements("a-1 1", "b-1 2"), errTruncated), want: errTruncated},
+		"StoredHourTruncated": {reason: "A read error aborts the COPY into the staging table.", rows: sequence(parseMeasurements("a-1 1", "b-1 2"), errTruncated), want: errTruncated},
+		"ErrorBeforeFirstRow": {
+			reason: "A read error is returned even if no row precedes it.", fresh: true, rows: sequence(nil, errTruncated), want: errTruncated,
 		},
-		"RefusedByTheDatabase": {
-			reason: "One name twice is the database's to find.", fresh: true, rows: sequence(parseMeasurements("a-1 1", "a-1 2"), nil), want: errUniqueViolation,
+		"DuplicateName": {
+			reason: "PostgreSQL rejects two rows with the same name.", fresh: true, rows: sequence(parseMeasurements("a-1 1", "a-1 2"), nil), want: errUniqueViolation,
 		},
 	}
 
@@ -210,7 +209,7 @@ func TestStoreHourRollsBack(t *testing.T) {
 	}
 }
 
-// errUniqueViolation stands for what the server says of a row that is there.
+// errUniqueViolation makes matchesError expect SQLSTATE 23505.
 var errUniqueViolation = errors.New("unique_violation")
 
 func matchesError(err, want error) bool {
@@ -218,7 +217,6 @@ func matchesError(err, want error) bool {
 	return errors.Is(err, want) || errors.Is(want, errUniqueViolation) && errors.As(err, &pgErr) && pgErr.Code == "23505"
 }
 
-// TestReplayWritesNothing looks at the server's own counters.
 func TestReplayWritesNothing(t *testing.T) {
 	pool := allocationDatabase(t)
 	rows := parseMeasurements("web-1 0.5", "web-2 1", "db-1 2")
@@ -244,9 +242,8 @@ func TestReplayWritesNothing(t *testing.T) {
 	}
 }
 
-// TestStoreHourComparesEveryColumn changes one value of an answer at a time and wants that
-// row to be replaced, and no other: whatever makes a replay quick may overlook
-// no difference.
+// The checksum fast path must detect a change in any column, and only the changed row
+// may be replaced.
 func TestStoreHourComparesEveryColumn(t *testing.T) {
 	pool := allocationDatabase(t)
 	store := func(fresh bool, rows []collection.Measurement) postgres.Stored {
@@ -263,7 +260,7 @@ func TestStoreHourComparesEveryColumn(t *testing.T) {
 	again := slices.Clone(rows)
 	slices.Reverse(again)
 	if diff := cmp.Diff(postgres.Stored{Rows: 3}, store(false, again)); diff != "" {
-		t.Errorf("the same in another order: -want, +got:\n%s", diff)
+		t.Errorf("reordered rows: -want, +got:\n%s", diff)
 	}
 
 	one, replaced := quantity("1"), postgres.Stored{Rows: 3, Added: 1, Removed: 1}

@@ -39,35 +39,35 @@ var (
 	namedSubscriptionsSQL string
 )
 
-// An AuditSubject is a Subscription of which something is final, as it was last
-// recorded.
+// An AuditSubject is the latest version of a Subscription that has final charges
+// or a watermark.
 type AuditSubject struct {
 	UID               string
 	Namespace         string
 	Name              string
-	VersionID         int64 // Zero, and no name, if it was never recorded.
+	VersionID         int64 // Zero if it was never mirrored; the name is then empty.
 	ActivatedAt       *time.Time
 	DeactivatedAt     *time.Time
 	OfferingVersionID int64      // Zero if no Offering was recorded.
 	FinalizedThrough  *time.Time // Its watermark, nil if there is none.
 }
 
-// AuditSubjects returns everybody of whom something is final, in the order of
-// uids; a uid that is not empty asks for that one alone.
+// AuditSubjects returns the subjects of a cluster, ordered by UID. A non-empty uid
+// selects one Subscription.
 func AuditSubjects(ctx context.Context, db DB, clusterID, uid string) ([]AuditSubject, error) {
 	rows, err := db.Query(ctx, auditSubjectsSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "uid": uid})
 	if err != nil {
-		return nil, fmt.Errorf("cannot read who was charged: %w", err)
+		return nil, fmt.Errorf("cannot list the charged subscriptions: %w", err)
 	}
 	subjects, err := pgx.CollectRows(rows, pgx.RowToStructByName[AuditSubject])
 	if err != nil {
-		return nil, fmt.Errorf("cannot read who was charged: %w", err)
+		return nil, fmt.Errorf("cannot list the charged subscriptions: %w", err)
 	}
 	return subjects, nil
 }
 
-// A VersionChange is an hour from which on the final rows of a Subscription name
-// these versions.
+// A VersionChange is the first hour from which a Subscription's final charges
+// reference the given versions.
 type VersionChange struct {
 	UID                   string
 	FirstWindow           time.Time
@@ -75,25 +75,24 @@ type VersionChange struct {
 	OfferingVersionID     int64
 }
 
-// VersionChanges returns the versions that the final rows in the given hours
-// name, in the order of uid and hour; a uid that is not empty asks for that one
-// alone.
+// VersionChanges returns the version changes within hours, ordered by UID and
+// hour. A non-empty uid selects one Subscription.
 func VersionChanges(ctx context.Context, db DB, clusterID, uid string, hours Hours) ([]VersionChange, error) {
 	rows, err := db.Query(ctx, auditVersionsSQL, pgx.StrictNamedArgs{
 		"cluster_id": clusterID, "uid": uid, "first_window": hours.First, "end_window": hours.End,
 	})
 	if err != nil {
-		return nil, fmt.Errorf("cannot read the versions that charges name: %w", err)
+		return nil, fmt.Errorf("cannot read the versions that charges reference: %w", err)
 	}
 	changes, err := pgx.CollectRows(rows, pgx.RowToStructByName[VersionChange])
 	if err != nil {
-		return nil, fmt.Errorf("cannot read the versions that charges name: %w", err)
+		return nil, fmt.Errorf("cannot read the versions that charges reference: %w", err)
 	}
 	return changes, nil
 }
 
-// SubscriptionSources calls each with the usage sources of every version asked
-// for, as the API writes them.
+// SubscriptionSources calls each with the spec.usageSources JSON of every version
+// in ids.
 func SubscriptionSources(ctx context.Context, db DB, clusterID string, ids []int64, each func(id int64, sources []byte) error) error {
 	rows, err := db.Query(ctx, subscriptionSourcesSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "ids": ids})
 	if err != nil {
@@ -107,7 +106,7 @@ func SubscriptionSources(ctx context.Context, db DB, clusterID string, ids []int
 	return nil
 }
 
-// OfferingVersions returns the versions asked for, in the order of ids.
+// OfferingVersions returns the given Offering versions, ordered by ID.
 func OfferingVersions(ctx context.Context, db DB, clusterID string, ids []int64) ([]RecordedOffering, error) {
 	rows, err := db.Query(ctx, offeringVersionsSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "ids": ids})
 	if err != nil {
@@ -120,14 +119,14 @@ func OfferingVersions(ctx context.Context, db DB, clusterID string, ids []int64)
 	return versions, nil
 }
 
-// A RecordedCharge is a charge as it stands in the table.
+// A RecordedCharge is a row of subscription_charges.
 type RecordedCharge struct {
 	UID                   string
 	Window                time.Time
 	Source                string
 	AmountMicros          int64
 	Quantity              *big.Rat
-	UnitPriceMicros       *int64 // Nil if the row has several.
+	UnitPriceMicros       *int64 // Nil if several prices apply.
 	Currency              string // Empty if there is none.
 	PricebookID           int64  // Zero if there is none.
 	Finalized             bool
@@ -151,15 +150,15 @@ type recordedCharge struct {
 	Details               json.RawMessage
 }
 
-// A ChargeQuery asks for rows.
+// A ChargeQuery selects rows for [RecordedCharges].
 type ChargeQuery struct {
 	ClusterID string
-	UID       string // Empty asks for everybody.
+	UID       string // Empty selects all Subscriptions.
 	Hours     Hours
 	OnlyFinal bool
 }
 
-// RecordedCharges streams rows in the order of uid, hour and source.
+// RecordedCharges streams charges ordered by UID, hour and source.
 func RecordedCharges(ctx context.Context, db DB, q ChargeQuery) iter.Seq2[RecordedCharge, error] {
 	return func(yield func(RecordedCharge, error) bool) {
 		rows, err := db.Query(ctx, recordedChargesSQL, pgx.StrictNamedArgs{
@@ -195,8 +194,8 @@ func (r recordedCharge) charge() RecordedCharge {
 	}
 }
 
-// FinalSpan returns the hours in which a cluster has final rows, or has to have
-// them. It reports false if there are none.
+// FinalSpan returns the range from a cluster's first final charge through its last
+// final charge or watermark. It reports false if no charge is final.
 func FinalSpan(ctx context.Context, db DB, clusterID string) (Hours, bool, error) {
 	rows, err := db.Query(ctx, finalSpanSQL, pgx.StrictNamedArgs{"cluster_id": clusterID})
 	if err != nil {
@@ -206,28 +205,27 @@ func FinalSpan(ctx context.Context, db DB, clusterID string) (Hours, bool, error
 	if err != nil {
 		return Hours{}, false, fmt.Errorf("cannot read which hours are final: %w", err)
 	}
-	if span.FirstWindow == nil { // A watermark alone has no beginning.
+	if span.FirstWindow == nil { // A watermark alone gives no start.
 		return Hours{}, false, nil
 	}
 	return Hours{First: *span.FirstWindow, End: *span.EndWindow}, true, nil
 }
 
-// NextFinal returns the first hour from the given one on in which a Subscription,
-// or anybody if the uid is empty, has a final row. It reports false if there is
-// none.
+// NextFinal returns the first hour at or after from that has a final charge, or
+// false if there is none. A non-empty uid selects one Subscription.
 func NextFinal(ctx context.Context, db DB, clusterID, uid string, from time.Time) (time.Time, bool, error) {
 	rows, err := db.Query(ctx, nextFinalSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "uid": uid, "first_window": from})
 	if err != nil {
-		return time.Time{}, false, fmt.Errorf("cannot look for further charges: %w", err)
+		return time.Time{}, false, fmt.Errorf("cannot find the next final charge: %w", err)
 	}
 	next, err := pgx.CollectExactlyOneRow(rows, pgx.RowTo[*time.Time])
 	if err != nil {
-		return time.Time{}, false, fmt.Errorf("cannot look for further charges: %w", err)
+		return time.Time{}, false, fmt.Errorf("cannot find the next final charge: %w", err)
 	}
 	return orZero(next), next != nil, nil
 }
 
-// A NamedSubscription is somebody who has held a name.
+// A NamedSubscription is the latest version of a Subscription found by name or UID.
 type NamedSubscription struct {
 	ID            int64
 	UID           string
@@ -238,17 +236,18 @@ type NamedSubscription struct {
 	DeletedAt     *time.Time
 }
 
-// NamedSubscriptions returns everybody who has held a name, or has the uid.
+// NamedSubscriptions returns the Subscriptions with the given name or UID,
+// including deleted ones.
 func NamedSubscriptions(ctx context.Context, db DB, clusterID, namespace, name, uid string) ([]NamedSubscription, error) {
 	rows, err := db.Query(ctx, namedSubscriptionsSQL, pgx.StrictNamedArgs{
 		"cluster_id": clusterID, "namespace": namespace, "name": name, "uid": uid,
 	})
 	if err != nil {
-		return nil, fmt.Errorf("cannot look for a subscription: %w", err)
+		return nil, fmt.Errorf("cannot look up the subscription: %w", err)
 	}
 	named, err := pgx.CollectRows(rows, pgx.RowToStructByName[NamedSubscription])
 	if err != nil {
-		return nil, fmt.Errorf("cannot look for a subscription: %w", err)
+		return nil, fmt.Errorf("cannot look up the subscription: %w", err)
 	}
 	return named, nil
 }

@@ -10,9 +10,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestAuditReadsOnlySelectedSubscription asks for one Subscription among many, over and over, and counts
-// what is read of the charges. To audit one must not cost what it costs to audit
-// all, whether the server plans each question anew or once.
+// Auditing one Subscription must not read the charges of others. The queries are
+// repeated to cover both custom and generic plans.
 func TestAuditReadsOnlySelectedSubscription(t *testing.T) {
 	db := pgtest.Database(t)
 	const others, hours, times = 300, 100, 10
@@ -25,7 +24,7 @@ func TestAuditReadsOnlySelectedSubscription(t *testing.T) {
 		INSERT INTO subscription_charges (cluster_id, subscription_uid, window_start, window_end, charge_source, amount_micros,
 		       finalized, offering_version_id, subscription_version_id, created_at, updated_at)
 		SELECT $1, uid, $2::timestamptz + h * interval '1 hour', $2::timestamptz + (h + 1) * interval '1 hour', 'subscription', 7, true, $3, $4, $2, $2
-		  FROM (SELECT $5::uuid AS uid UNION ALL SELECT gen_random_uuid() FROM generate_series(1, $6)) AS who, generate_series(0, $7 - 1) AS h`,
+		  FROM (SELECT $5::uuid AS uid UNION ALL SELECT gen_random_uuid() FROM generate_series(1, $6)) AS uids, generate_series(0, $7 - 1) AS h`,
 		billingCluster, chargeHour, offering, versions[firstUID], firstUID, others, hours)
 	if err != nil {
 		t.Fatal(err)
@@ -46,7 +45,7 @@ func TestAuditReadsOnlySelectedSubscription(t *testing.T) {
 				return err
 			}
 			if len(subjects) != 1 || len(changes) != 1 {
-				t.Errorf("want one subject whose rows name one version, got %v and %v", subjects, changes)
+				t.Errorf("got subjects %v and version changes %v, want one of each", subjects, changes)
 			}
 		}
 		return tx.QueryRow(t.Context(), `
@@ -60,17 +59,17 @@ func TestAuditReadsOnlySelectedSubscription(t *testing.T) {
 	}
 }
 
-// TestAuditSubjectsUsesSkipScan asks for everybody of whom something is final, and counts what is
-// read of the charges: a row or two of each, however long they have been charged.
+// Listing subjects must read only a few charges per Subscription, however long its
+// history is.
 func TestAuditSubjectsUsesSkipScan(t *testing.T) {
 	pool := chargeDatabase(t)
 	const subscriptions, days = 200, 20
-	charge := func(cluster, who string, final bool) {
+	charge := func(cluster, uids string, final bool) {
 		mustExec(t, pool, `
 			INSERT INTO subscription_charges (cluster_id, subscription_uid, window_start, window_end, charge_source, amount_micros,
 			       finalized, offering_version_id, subscription_version_id, created_at, updated_at)
-			SELECT s.cluster_id, who.uid, h, h + interval '1 hour', 'subscription', 7, $3, (SELECT id FROM offerings WHERE cluster_id = $1), s.id, now(), h
-			  FROM (`+who+`) AS who, subscriptions AS s, generate_series($4::timestamptz, $4 + make_interval(days => $5), interval '6 hours') AS h
+			SELECT s.cluster_id, uids.uid, h, h + interval '1 hour', 'subscription', 7, $3, (SELECT id FROM offerings WHERE cluster_id = $1), s.id, now(), h
+			  FROM (`+uids+`) AS uids, subscriptions AS s, generate_series($4::timestamptz, $4 + make_interval(days => $5), interval '6 hours') AS h
 			 WHERE s.cluster_id = $1 AND s.uid = $2::uuid`, cluster, firstUID, final, summaryRange.First, days)
 	}
 	charge("east", "SELECT gen_random_uuid() AS uid FROM generate_series(1, 200)", true)
@@ -86,12 +85,12 @@ func TestAuditSubjectsUsesSkipScan(t *testing.T) {
 		if err != nil {
 			return err
 		}
-		if want := subscriptions + 2; len(subjects) != want { // The first one, and whom only a watermark knows.
+		if want := subscriptions + 2; len(subjects) != want { // Plus firstUID and one that has only a watermark.
 			t.Errorf("want %d subjects, got %d", want, len(subjects))
 		}
 		for _, s := range subjects {
 			if s.UID == secondUID {
-				t.Error("one of whom nothing is final is among them")
+				t.Error("AuditSubjects() includes a Subscription without final charges")
 			}
 		}
 		return tx.QueryRow(t.Context(), `
@@ -101,6 +100,6 @@ func TestAuditSubjectsUsesSkipScan(t *testing.T) {
 		t.Fatal(err)
 	}
 	if limit := int64(4 * subscriptions); read > limit {
-		t.Errorf("%d rows of the charges were read, want at most %d", read, limit)
+		t.Errorf("read %d charges, want at most %d", read, limit)
 	}
 }

@@ -31,10 +31,10 @@ var (
 	hasChargesSQL string
 )
 
-// disableNestedLoopsLocalSQL is withoutLoopsSQL within a transaction.
+// disableNestedLoopsLocalSQL limits disableNestedLoopsSQL to one transaction.
 const disableNestedLoopsLocalSQL = "SET LOCAL enable_nestloop = off"
 
-// A Charge is what a Subscription owes for one hour and one source.
+// A Charge is the amount billed to a Subscription for one hour and one source.
 type Charge struct {
 	SubscriptionUID string
 	WindowStart     time.Time
@@ -54,46 +54,47 @@ type Charge struct {
 	Details               json.RawMessage // Nil if there are none.
 }
 
-// A ChargedWindow says for which hours of a Subscription a batch speaks: open
-// rows from First on, within the batch, that it does not hold are gone.
+// A ChargedWindow marks the hours of a Subscription that a batch recomputes, from
+// First to the end of the batch. Provisional rows in these hours are deleted
+// unless the batch contains them.
 type ChargedWindow struct {
 	SubscriptionUID  string
 	First            time.Time
-	FinalizedThrough time.Time // The new watermark, zero if the batch makes none.
+	FinalizedThrough time.Time // The new watermark, or zero to leave it unchanged.
 }
 
-// Hours are those from First to End, not included.
+// Hours is the half-open range [First, End).
 type Hours struct {
 	First, End time.Time
 }
 
-// PrepareCharges makes the tables in which batches arrive, unless the session of
-// the connection has them.
+// PrepareCharges creates the session's staging tables and disables JIT. It is
+// idempotent.
 func PrepareCharges(ctx context.Context, db DB) error {
 	if _, err := db.Exec(ctx, createStagedChargesSQL+createStagedWindowsSQL+disableJITSQL); err != nil {
-		return fmt.Errorf("cannot prepare for charges: %w", err)
+		return fmt.Errorf("cannot create the staging tables for charges: %w", err)
 	}
 	return nil
 }
 
-// HasCharges reports whether a cluster has a row in any of the hours. Where it has
-// none, a batch can go straight into the table, with [AddCharges].
+// HasCharges reports whether a cluster has any charge within hours. If not, the
+// caller can skip staging and use [AddCharges].
 func HasCharges(ctx context.Context, db DB, clusterID string, hours Hours) (bool, error) {
 	has, err := exists(ctx, db, hasChargesSQL, pgx.StrictNamedArgs{
 		"cluster_id": clusterID, "first_window": hours.First, "end_window": hours.End,
 	})
 	if err != nil {
-		return false, fmt.Errorf("cannot look for charges: %w", err)
+		return false, fmt.Errorf("cannot check for existing charges: %w", err)
 	}
 	return has, nil
 }
 
-// AddCharges copies charges into the table, none of which may stand there, and
-// returns how many it wrote.
+// AddCharges copies charges directly into subscription_charges and returns their
+// number. It fails if one already exists.
 func AddCharges(ctx context.Context, db DB, clusterID string, now time.Time, charges iter.Seq2[Charge, error]) (int64, error) {
 	columns := slices.Concat(stagedColumns, []string{"cluster_id", "window_end", "created_at", "updated_at"})
 	rows := func(yield func([]any, error) bool) {
-		row := make([]any, 0, len(columns)) // One for all: a row is sent before the next is asked for.
+		row := make([]any, 0, len(columns)) // Reused: COPY encodes a row before it reads the next.
 		for c, err := range charges {
 			if err != nil {
 				yield(nil, err)
@@ -112,8 +113,8 @@ func AddCharges(ctx context.Context, db DB, clusterID string, now time.Time, cha
 	return written, nil
 }
 
-// StageCharges takes in the charges of a batch, within its transaction. Stop
-// the sequence with an error and nothing is staged.
+// StageCharges copies charges into a staging table that is emptied on commit, and
+// returns their number. If the sequence yields an error, nothing is staged.
 func StageCharges(ctx context.Context, db DB, charges iter.Seq2[Charge, error]) (int64, error) {
 	staged, err := copyRows(ctx, db, "staged_charges", stagedColumns, stagedRows(charges))
 	if err != nil {
@@ -166,16 +167,16 @@ func (c Charge) appendTo(row []any) ([]any, error) {
 	), nil
 }
 
-// ExpectMany tells the server, until the transaction ends, that what is staged in
-// it speaks for very many Subscriptions, whatever its statistics say.
+// DisableNestedLoops discourages nested loop joins until the transaction ends. Use
+// it for large batches, whose row counts the planner may underestimate.
 func ExpectMany(ctx context.Context, db DB) error {
 	if _, err := db.Exec(ctx, disableNestedLoopsLocalSQL); err != nil {
-		return fmt.Errorf("cannot prepare for many charges: %w", err)
+		return fmt.Errorf("cannot disable nested loop joins: %w", err)
 	}
 	return nil
 }
 
-// StageWindows takes in what the batch speaks for.
+// StageWindows stages the input of [DeleteVanishedCharges] and [AdvanceWatermarks].
 func StageWindows(ctx context.Context, db DB, windows iter.Seq[ChargedWindow]) error {
 	rows := func(yield func([]any, error) bool) {
 		for w := range windows {
@@ -200,8 +201,8 @@ func StageWindows(ctx context.Context, db DB, windows iter.Seq[ChargedWindow]) e
 	return nil
 }
 
-// DeleteVanishedCharges deletes the open rows that the batch speaks for and does
-// not hold, and returns how many it deleted.
+// DeleteVanishedCharges deletes the provisional charges that are in a staged window
+// but were not staged themselves. It returns the number of rows deleted.
 func DeleteVanishedCharges(ctx context.Context, db DB, clusterID string, hours Hours) (int64, error) {
 	tag, err := db.Exec(ctx, deleteVanishedChargesSQL, pgx.StrictNamedArgs{
 		"cluster_id": clusterID, "first_window": hours.First, "end_window": hours.End,
@@ -212,9 +213,8 @@ func DeleteVanishedCharges(ctx context.Context, db DB, clusterID string, hours H
 	return tag.RowsAffected(), nil
 }
 
-// MergeCharges moves the staged charges, all of which lie in the given hours,
-// into the table. It touches neither a finalized row nor an equal one, and
-// returns how many it wrote.
+// MergeCharges upserts the staged charges, which must all be within hours. It skips
+// final and unchanged rows and returns the number of rows written.
 func MergeCharges(ctx context.Context, db DB, clusterID string, hours Hours, now time.Time) (int64, error) {
 	tag, err := db.Exec(ctx, mergeChargesSQL, pgx.StrictNamedArgs{
 		"cluster_id": clusterID, "first_window": hours.First, "end_window": hours.End, "now": now,

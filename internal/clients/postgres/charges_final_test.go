@@ -12,10 +12,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestFinalChargesAreNotDeleted computes hours again and finds nothing in them: what is
-// open goes, what is final stays, and nobody tries to delete it, which its table
-// would refuse. A cluster that was restored from another's backup has the same
-// uids; its rows are not looked at.
+// An empty batch deletes only provisional charges; deleting a final one would fail in
+// a trigger. A cluster restored from this one's backup has the same UIDs and must be
+// unaffected.
 func TestFinalChargesAreNotDeleted(t *testing.T) {
 	db := pgtest.Database(t)
 	if _, err := postgres.EnsureMonths(t.Context(), db.Pool, chargeHour, chargeHour); err != nil {
@@ -35,13 +34,13 @@ func TestFinalChargesAreNotDeleted(t *testing.T) {
 	copyToOtherCluster(t, db.Pool)
 
 	_, deleted := storeCharges(t, db.Pool, hours, nil, windows)
-	want := []string{before[0], before[1]} // The open one is that of the other cluster.
+	want := []string{before[0], before[1]} // The provisional row belongs to the other cluster.
 	if diff := cmp.Diff(want, dumpCharges(t, db.Pool)); diff != "" || deleted != 1 {
 		t.Errorf("%d rows were deleted, want 1: -want, +got:\n%s", deleted, diff)
 	}
 }
 
-// copyToOtherCluster gives another cluster a copy of the open row.
+// copyToOtherCluster copies the provisional charge to a second cluster.
 func copyToOtherCluster(t *testing.T, pool *pgxpool.Pool) {
 	t.Helper()
 	const cluster = "elsewhere"

@@ -19,8 +19,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// storeCharges stores charges the way a run does and returns how many rows were
-// written and deleted.
+// storeCharges stores a batch as a charge run does and returns the row counts.
 func storeCharges(t *testing.T, pool *pgxpool.Pool, hours postgres.Hours, charges []postgres.Charge, windows []postgres.ChargedWindow) (written, deleted int64) {
 	t.Helper()
 	conn, err := pool.Acquire(t.Context())
@@ -28,7 +27,7 @@ func storeCharges(t *testing.T, pool *pgxpool.Pool, hours postgres.Hours, charge
 		t.Fatal(err)
 	}
 	defer func() {
-		_ = conn.Conn().Close(t.Context()) // Its temporary tables go with it.
+		_ = conn.Conn().Close(t.Context()) // Drops the temporary tables.
 		conn.Release()
 	}()
 	if err := postgres.PrepareCharges(t.Context(), conn); err != nil {
@@ -65,7 +64,7 @@ func chargeSeq(charges []postgres.Charge) iter.Seq2[postgres.Charge, error] {
 	}
 }
 
-// dumpCharges is what stands in the table, without the columns that say when.
+// dumpCharges formats all charges, without their creation and update times.
 func dumpCharges(t *testing.T, pool *pgxpool.Pool) []string {
 	t.Helper()
 	rows, err := pool.Query(t.Context(), `
@@ -84,8 +83,7 @@ func dumpCharges(t *testing.T, pool *pgxpool.Pool) []string {
 	return lines
 }
 
-// seedVersions stores a version of an Offering and of Subscriptions, which
-// charges have to name.
+// seedVersions stores the Offering and Subscription versions that charges reference.
 func seedVersions(t *testing.T, pool *pgxpool.Pool, subscriptions ...string) (offering int64, versions map[string]int64) {
 	t.Helper()
 	object := func(uid, name string) postgres.Object {
@@ -161,7 +159,7 @@ func TestChargesAreMerged(t *testing.T) {
 			}},
 		},
 		{
-			reason: "Equal rows are not written again, and a final one is not changed whatever comes.",
+			reason: "Unchanged and final rows are not written.",
 			charges: []postgres.Charge{
 				charge(firstUID, 0, "subscription", 99, false), charge(firstUID, 1, "subscription", 2, false),
 				charge(firstUID, 1, "cpuHour", 3, false), charge(secondUID, 0, "subscription", 4, false),
@@ -173,7 +171,7 @@ func TestChargesAreMerged(t *testing.T) {
 			}},
 		},
 		{
-			reason:  "An open row that is not computed again vanishes; a Subscription that was left out keeps its own.",
+			reason:  "A provisional row missing from the batch is deleted, unless its Subscription has no staged window.",
 			charges: []postgres.Charge{charge(firstUID, 1, "subscription", 5, true)},
 			windows: []postgres.ChargedWindow{window(firstUID, 1, 1)},
 			want: want{written: 1, deleted: 1, rows: []string{
@@ -181,7 +179,7 @@ func TestChargesAreMerged(t *testing.T) {
 			}},
 		},
 		{
-			reason:  "What lies before the window of a Subscription is not spoken for.",
+			reason:  "Rows before a Subscription's staged window are kept.",
 			windows: []postgres.ChargedWindow{window(secondUID, 1, -1)},
 			want: want{rows: []string{
 				line(firstUID, 0, "subscription", 1, "t"), line(firstUID, 1, "subscription", 5, "t"), line(secondUID, 0, "subscription", 4, "f"),
@@ -201,11 +199,11 @@ func TestChargesAreMerged(t *testing.T) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(map[string]time.Time{firstUID: chargeHour.Add(time.Hour)}, got); diff != "" {
-		t.Errorf("The watermark of the first rose to its last final hour, the second has none: -want, +got:\n%s", diff)
+		t.Errorf("Watermarks(): -want, +got:\n%s", diff)
 	}
 	storeCharges(t, db.Pool, hours, nil, []postgres.ChargedWindow{window(firstUID, 3, 0)})
 	if got, err = postgres.Watermarks(t.Context(), db.Pool, billingCluster, []string{firstUID}); err != nil || !got[firstUID].Equal(chargeHour.Add(time.Hour)) {
-		t.Errorf("A watermark never falls: want %s, got %v, %v", chargeHour.Add(time.Hour), got, err)
+		t.Errorf("watermark after staging an older one: want %s, got %v, %v", chargeHour.Add(time.Hour), got, err)
 	}
 }
 
@@ -229,7 +227,7 @@ func TestSummaries(t *testing.T) {
 		charge(firstUID, monthStart, 10, "EUR"),
 		charge(firstUID, chargeHour.Truncate(24*time.Hour), 100, "EUR"),
 		charge(firstUID, chargeHour, 1000, "EUR"),
-		charge(firstUID, monthEnd.Add(-time.Hour), 10000, "EUR"), // A close-out counts where its window lies.
+		charge(firstUID, monthEnd.Add(-time.Hour), 10000, "EUR"), // A future close-out charge counts in the month of its window.
 		charge(firstUID, monthEnd, 100000, "USD"),
 		charge(secondUID, chargeHour, large, ""),
 		charge(secondUID, chargeHour.Add(time.Hour), large, "CHF"),
@@ -257,8 +255,8 @@ func TestSummaries(t *testing.T) {
 	}
 }
 
-// TestStageChargesReturnsSourceError checks that an error in the middle of a batch
-// reaches the caller and leaves the connection usable.
+// An error in the middle of a batch must reach the caller and leave the connection
+// usable.
 func TestStageChargesReturnsSourceError(t *testing.T) {
 	db := pgtest.Database(t)
 	conn, err := db.Pool.Acquire(t.Context())
@@ -269,7 +267,7 @@ func TestStageChargesReturnsSourceError(t *testing.T) {
 	if err := postgres.PrepareCharges(t.Context(), conn); err != nil {
 		t.Fatal(err)
 	}
-	broken := errors.New("the source broke")
+	broken := errors.New("injected source error")
 	_, err = postgres.StageCharges(t.Context(), conn, func(yield func(postgres.Charge, error) bool) {
 		if yield(postgres.Charge{SubscriptionUID: firstUID, WindowStart: chargeHour, Source: "subscription"}, nil) {
 			yield(postgres.Charge{}, broken)
@@ -279,6 +277,6 @@ func TestStageChargesReturnsSourceError(t *testing.T) {
 		t.Errorf("StageCharges: want %v, got %v", broken, err)
 	}
 	if _, err := conn.Exec(t.Context(), "SELECT 1"); err != nil {
-		t.Errorf("The connection after a broken COPY: %v", err)
+		t.Errorf("cannot use the connection after an aborted COPY: %v", err)
 	}
 }

@@ -22,11 +22,11 @@ var (
 	usageClaimsSQL string
 )
 
-// claimDigits is how many digits behind the point a quantity is stored with.
+// claimDigits is the number of decimal places of a stored quantity.
 const claimDigits = 12
 
-// A UsageClaim is how much of what one meter measured in an hour is claimed by
-// nobody, and how much is claimed and has no rate, in units of the meter.
+// A UsageClaim holds one meter's totals for an hour, in the meter's unit. Unclaimed
+// usage matches no Subscription. Unrated usage matches one but has no rate.
 type UsageClaim struct {
 	Hour      time.Time
 	Meter     string
@@ -67,9 +67,8 @@ func AddUsageClaims(ctx context.Context, db DB, s Scope, at time.Time, claims []
 	return nil
 }
 
-// UsageClaims returns the claims of an hour in the order of meters, those of the
-// last one that was counted if the time is zero. There are none if nobody has
-// counted it.
+// UsageClaims returns the claims of an hour, ordered by meter. The zero time selects
+// the last counted hour. The result is empty for an hour that was not counted.
 func UsageClaims(ctx context.Context, db DB, s Scope, hour time.Time) ([]UsageClaim, error) {
 	var requested *time.Time
 	if !hour.IsZero() {
@@ -95,8 +94,8 @@ func UsageClaims(ctx context.Context, db DB, s Scope, hour time.Time) ([]UsageCl
 	return claims, nil
 }
 
-// truncatedNumeric is a rational as a NUMERIC, without what lies behind its last digit, so
-// that parts are never more than what they are parts of.
+// truncatedNumeric truncates q to claimDigits places. Rounding could make unclaimed
+// plus unrated usage exceed the measured total.
 func truncatedNumeric(q *big.Rat) pgtype.Numeric {
 	scaled := new(big.Int).Mul(pow10(claimDigits), q.Num())
 	scaled.Quo(scaled, q.Denom())

@@ -15,16 +15,16 @@ var claimClusterSQL string
 //go:embed sql/known_cluster.sql
 var knownClusterSQL string
 
-// An Owner is a cluster, by the id that scopes its rows and by what tells it
-// from every other cluster: the uid of its namespace kube-system.
+// An Owner identifies a cluster. ClusterID scopes its rows, and Identity is the UID
+// of its kube-system namespace.
 type Owner struct {
 	ClusterID string
-	Identity  string // Empty if it is not known; then nothing is claimed.
+	Identity  string // Empty if unknown, which skips the claim.
 }
 
-// ClaimCluster keeps a cluster id for the first cluster that uses it, and refuses
-// every other: each would take the rows of the other for its own. An id that is
-// this cluster's already costs one query and writes nothing.
+// ClaimCluster reserves a cluster ID for the first cluster that uses it and fails
+// for any other, so that two clusters never share rows. Repeating a claim costs
+// one query and writes nothing.
 func ClaimCluster(ctx context.Context, db DB, o Owner) error {
 	if o.Identity == "" {
 		return nil
@@ -36,10 +36,10 @@ func ClaimCluster(ctx context.Context, db DB, o Owner) error {
 		}
 	}
 	if err != nil {
-		return fmt.Errorf("cannot tell whose cluster id %q is: %w", o.ClusterID, err)
+		return fmt.Errorf("cannot claim cluster id %q: %w", o.ClusterID, err)
 	}
 	if holder != o.Identity {
-		return fmt.Errorf("cannot use cluster id %q: it is another cluster's, whose namespace kube-system has the uid %q and not %q; give each cluster a CLUSTER_ID of its own"+
+		return fmt.Errorf("cannot use cluster id %q: it belongs to another cluster, whose kube-system namespace has UID %q and not %q; set a unique CLUSTER_ID for each cluster"+
 			", or, if this cluster replaces that one, keep the id and delete its row from the table cluster_ids",
 			o.ClusterID, holder, o.Identity)
 	}
@@ -54,14 +54,14 @@ func clusterHolder(ctx context.Context, db DB, clusterID string) (string, error)
 	return pgx.CollectExactlyOneRow(rows, pgx.RowTo[string])
 }
 
-// FormerIDs returns the other ids that a cluster has used. Under each of them its
-// Subscriptions were charged, too.
+// FormerClusterIDs returns the other IDs that the cluster has claimed. Its
+// Subscriptions were also charged under each of them.
 func FormerIDs(ctx context.Context, db DB, o Owner) ([]string, error) {
 	return clusterIDs(ctx, db, "SELECT cluster_id FROM cluster_ids WHERE identity = $1 AND cluster_id <> $2 ORDER BY cluster_id", o.Identity, o.ClusterID)
 }
 
-// KnownCluster fails for an id under which nothing is: no cluster, Subscription,
-// charge or hour that was collected.
+// RequireCluster returns an error that lists the claimed IDs if clusterID has no
+// claim, Subscription, charge or collected hour.
 func KnownCluster(ctx context.Context, db DB, clusterID string) error {
 	found, err := clusterIDs(ctx, db, knownClusterSQL, clusterID)
 	if err != nil || len(found) > 0 {
@@ -77,11 +77,11 @@ func KnownCluster(ctx context.Context, db DB, clusterID string) error {
 func clusterIDs(ctx context.Context, db DB, sql string, args ...any) ([]string, error) {
 	rows, err := db.Query(ctx, sql, args...)
 	if err != nil {
-		return nil, fmt.Errorf("cannot read the ids of clusters: %w", err)
+		return nil, fmt.Errorf("cannot list cluster IDs: %w", err)
 	}
 	ids, err := pgx.CollectRows(rows, pgx.RowTo[string])
 	if err != nil {
-		return nil, fmt.Errorf("cannot read the ids of clusters: %w", err)
+		return nil, fmt.Errorf("cannot list cluster IDs: %w", err)
 	}
 	return ids, nil
 }

@@ -13,24 +13,23 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestClaimClusterRejectsSecondCluster lets several clusters use a database, one after the
-// other. An id is kept for the first that used it (opencost#3823).
+// Clusters that share an ID would mix their rows, as in opencost#3823.
 func TestClaimClusterRejectsSecondCluster(t *testing.T) {
 	steps := []struct {
 		reason string
 		owner  postgres.Owner
 		want   string
 	}{
-		{"The first one is welcome.", postgres.Owner{ClusterID: "default", Identity: "a"}, ""},
-		{"It comes back.", postgres.Owner{ClusterID: "default", Identity: "a"}, ""},
+		{"The first claim succeeds.", postgres.Owner{ClusterID: "default", Identity: "a"}, ""},
+		{"Claiming is idempotent.", postgres.Owner{ClusterID: "default", Identity: "a"}, ""},
 		{
-			"Another one that has left the id as it was would take the rows of the first for its own.",
+			"A second cluster cannot use the same ID.",
 			postgres.Owner{ClusterID: "default", Identity: "b"},
-			`cannot use cluster id "default": it is another cluster's, whose namespace kube-system has the uid "a" and not "b"; give each cluster a CLUSTER_ID of its own` +
+			`cannot use cluster id "default": it belongs to another cluster, whose kube-system namespace has UID "a" and not "b"; set a unique CLUSTER_ID for each cluster` +
 				`, or, if this cluster replaces that one, keep the id and delete its row from the table cluster_ids`,
 		},
-		{"With an id of its own it is welcome.", postgres.Owner{ClusterID: "b", Identity: "b"}, ""},
-		{"Who does not know which cluster it is cannot be told from the first.", postgres.Owner{ClusterID: "default"}, ""},
+		{"A second cluster can use a different ID.", postgres.Owner{ClusterID: "b", Identity: "b"}, ""},
+		{"An unknown identity skips the check.", postgres.Owner{ClusterID: "default"}, ""},
 		{"A cluster may have two ids.", postgres.Owner{ClusterID: "a", Identity: "a"}, ""},
 	}
 	dsn := pgtest.Empty(t)
@@ -57,11 +56,11 @@ func TestClaimClusterRejectsSecondCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(before, pgtest.Changes(t, pool)); diff != "" {
-		t.Errorf("an id that is claimed already: -before, +after:\n%s", diff)
+		t.Errorf("a repeated claim changed rows: -before, +after:\n%s", diff)
 	}
 }
 
-// hookedDB is a database to which somebody else gets before each command.
+// hookedDB calls a hook before each Exec.
 type hookedDB struct {
 	*pgxpool.Pool
 
@@ -73,8 +72,7 @@ func (s hookedDB) Exec(ctx context.Context, sql string, args ...any) (pgconn.Com
 	return s.Pool.Exec(ctx, sql, args...)
 }
 
-// TestClaimClusterRace has two clusters find that nobody has an id yet. It is kept
-// for the faster one.
+// If two clusters both find an ID unclaimed, the first INSERT wins.
 func TestClaimClusterRace(t *testing.T) {
 	pool := pgtest.Database(t).Pool
 	faster := postgres.Owner{ClusterID: "default", Identity: "a"}
@@ -84,10 +82,10 @@ func TestClaimClusterRace(t *testing.T) {
 		}
 	}}
 	err := postgres.ClaimCluster(t.Context(), late, postgres.Owner{ClusterID: "default", Identity: "b"})
-	if err == nil || !strings.Contains(err.Error(), "it is another cluster's") {
-		t.Errorf("the slower one: got error %v", err)
+	if err == nil || !strings.Contains(err.Error(), "it belongs to another cluster") {
+		t.Errorf("ClaimCluster() for the loser = %v, want a conflict", err)
 	}
 	if err := postgres.ClaimCluster(t.Context(), pool, faster); err != nil {
-		t.Errorf("the faster one: %v", err)
+		t.Errorf("ClaimCluster() for the winner = %v, want nil", err)
 	}
 }

@@ -7,15 +7,15 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// DB is what the pool and a transaction share, so that the caller of a
-// statement decides whether it stands alone.
+// DB is implemented by pools, connections and transactions, so callers control
+// transaction boundaries.
 type DB interface {
 	Exec(ctx context.Context, sql string, args ...any) (pgconn.CommandTag, error)
 	Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error)
 	CopyFrom(ctx context.Context, table pgx.Identifier, columns []string, rows pgx.CopyFromSource) (int64, error)
 }
 
-// exists runs a query that answers with one boolean.
+// exists runs a query that returns one boolean.
 func exists(ctx context.Context, db DB, sql string, args ...any) (bool, error) {
 	rows, err := db.Query(ctx, sql, args...)
 	if err != nil {

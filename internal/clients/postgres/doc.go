@@ -1,8 +1,7 @@
-// Package postgres speaks to the database: the pool, the schema's upgrade, and
-// one typed method per statement. It reports what is stored and stores what it
-// is given; what either means is decided elsewhere.
+// Package postgres is the storage layer: the connection pool, schema migration and
+// typed wrappers for the statements in sql/. Billing decisions are left to callers.
 //
-// Money is int64 micros. Instants are UTC. Quantities are NUMERIC and never
-// pass through a float. Business time comes in as an argument: no statement
-// asks the server what time it is.
+// Amounts are int64 micros and times are UTC. Quantities are NUMERIC and are never
+// converted to floats. Callers pass the current time; billing never depends on
+// PostgreSQL's clock.
 package postgres

@@ -68,7 +68,7 @@ func checkForm(dsn string) error {
 	case base64Text.MatchString(dsn):
 		return errors.New("it looks like base64; check that the Secret is not encoded twice")
 	case hasUnescapedUserinfo(dsn):
-		return errors.New("the user name or password holds a character that ends the host part of a URL; " +
+		return errors.New("the user name or password contains an unescaped URL delimiter; " +
 			"write /, ?, # and @ as %2F, %3F, %23 and %40")
 	}
 	return nil
@@ -94,9 +94,9 @@ func checkValues(c *pgconn.Config) error {
 	return nil
 }
 
-// hasUnescapedUserinfo tells a URL whose user name or password holds a character that ends
-// it: the rest is then taken for a host, a path or a query, which errors name.
-// One @ ends the user's part, and none stands in the path behind it.
+// hasUnescapedUserinfo reports whether the user name or password of a URL contains
+// an unescaped delimiter. The remainder would be parsed as a host, path or query
+// and appear in errors. A valid URL has at most one @ before its path and none in it.
 func hasUnescapedUserinfo(dsn string) bool {
 	_, rest, isURL := strings.Cut(dsn, "://")
 	if !isURL {
@@ -109,16 +109,15 @@ func hasUnescapedUserinfo(dsn string) bool {
 	if strings.Count(authority, "@") > 1 {
 		return true
 	}
-	// user=name@server and the like may stand in a query, behind their name.
+	// An @ is valid in a query value, as in user=name@server.
 	path, query, _ := strings.Cut(tail, "?")
 	name, _, found := strings.Cut(query, "@")
 	return strings.Contains(path, "@") || found && !strings.Contains(name, "=") ||
 		found && !strings.Contains(authority, "@") && !strings.HasPrefix(tail, "/")
 }
 
-// parseErrorMessage turns a parser's error into one of our own sentences. Only the
-// choice between them depends on the error, so nothing of the connection
-// string can come through.
+// parseErrorMessage maps a pgx parse error to a fixed message, so that no part of
+// the connection string can leak.
 func parseErrorMessage(err error) string {
 	// Match the cause only: the quoted string also names parameters that are fine.
 	text := err.Error()
@@ -134,19 +133,19 @@ func parseErrorMessage(err error) string {
 }
 
 var parseErrorMessages = []struct{ match, message string }{
-	{"sslmode is invalid", "sslmode is none of disable, allow, prefer, require, verify-ca, verify-full"},
+	{"sslmode is invalid", "sslmode must be one of disable, allow, prefer, require, verify-ca, verify-full"},
 	{"unable to read CA file", "the file named by sslrootcert cannot be read"},
-	{"unable to add CA to cert pool", "the file named by sslrootcert holds no certificate"},
+	{"unable to add CA to cert pool", "the file named by sslrootcert contains no certificate"},
 	{"sslcertmode", "sslcertmode must be disable, allow or require"},
 	{"channel_binding", "channel_binding must be disable, prefer or require"},
 	{"require_auth", "require_auth is not a list of authentication methods"},
 	{"_protocol_version", "min_protocol_version and max_protocol_version are not a valid range"},
-	{"sslkey", "sslcert and sslkey name no usable pair of files"},
-	{" cert:", "sslcert and sslkey name no usable pair of files"},
+	{"sslkey", "sslcert and sslkey must name a readable certificate and its key"},
+	{" cert:", "sslcert and sslkey must name a readable certificate and its key"},
 	{"failed to configure TLS", "its TLS settings cannot be used"},
-	{"invalid port", "the port is no number between 1 and 65535"},
-	{"port numbers to", "there are not as many ports as hosts"},
-	{"connect_timeout", "connect_timeout is no number of seconds"},
+	{"invalid port", "the port must be a number between 1 and 65535"},
+	{"port numbers to", "the number of ports must match the number of hosts"},
+	{"connect_timeout", "connect_timeout must be a number of seconds"},
 	{"target_session_attrs", "target_session_attrs has an unknown value"},
 	{"failed to read service", "the service file or the service it names cannot be read"},
 	{"pool_", "one of its pool_ settings cannot be used"},

@@ -21,11 +21,12 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// secret has every character that has a meaning in one of the forms. It holds
-// no part that would stand in an error anyway.
+// secret contains every character that is special in a connection string, and no
+// substring that errors contain by coincidence.
 const secret = `Zq7@/:?#%&= 'w\x9K`
 
-// createPasswordRole makes a role with that password, and returns it with the server.
+// createPasswordRole creates a role whose password is secret. It returns the role's
+// name and the administrator's connection settings.
 func createPasswordRole(t *testing.T) (role string, admin *pgx.ConnConfig) {
 	t.Helper()
 	admin = pgtest.Admin(t)
@@ -55,12 +56,11 @@ func createPasswordRole(t *testing.T) (role string, admin *pgx.ConnConfig) {
 	return role, admin
 }
 
-// TestDSNForms opens and migrates one database by every form of connection
-// string that libpq knows.
+// TestDSNForms opens and migrates a database with each libpq connection string format.
 func TestDSNForms(t *testing.T) {
 	role, admin := createPasswordRole(t)
 	host, port := admin.Host, fmt.Sprint(admin.Port)
-	encoded := url.UserPassword("", secret).String() // With its colon.
+	encoded := url.UserPassword("", secret).String() // Includes the leading colon.
 	kv := strings.NewReplacer(`\`, `\\`, `'`, `\'`).Replace(secret)
 
 	cases := map[string]struct {
@@ -69,53 +69,53 @@ func TestDSNForms(t *testing.T) {
 		password bool
 	}{
 		"PostgresURL": {
-			reason: "The usual form, the password percent-encoded (%40 for @).", password: true,
+			reason: "A URL may have a percent-encoded password.", password: true,
 			dsn: func(db string) string {
 				return "postgres://" + role + encoded + "@" + net.JoinHostPort(host, port) + "/" + db + "?sslmode=disable"
 			},
 		},
 		"PostgresqlURL": {
-			reason: "The other scheme.", password: true,
+			reason: "The postgresql:// scheme is accepted.", password: true,
 			dsn: func(db string) string {
 				return "postgresql://" + role + encoded + "@" + net.JoinHostPort(host, port) + "/" + db +
 					"?sslmode=disable&connect_timeout=5"
 			},
 		},
 		"KeyValue": {
-			reason: "key=value, quoted.", password: true,
+			reason: "Key/value pairs may have a quoted password.", password: true,
 			dsn: func(db string) string {
 				return "host=" + host + " port=" + port + " dbname=" + db + " user=" + role + " password='" + kv + "' sslmode=disable"
 			},
 		},
 		"PasswordInQuery": {
-			reason: "Everything in the query.", password: true,
+			reason: "Host and credentials may be query parameters.", password: true,
 			dsn: func(db string) string {
 				q := url.Values{"user": {role}, "password": {secret}, "sslmode": {"disable"}, "host": {host}, "port": {port}}
 				return "postgres:///" + db + "?" + strings.ReplaceAll(q.Encode(), "+", "%20")
 			},
 		},
 		"SearchPathInOptions": {
-			reason: "The connection's own search path is where the tables go.",
+			reason: "Tables are created in the search path set through options.",
 			dsn: func(db string) string {
 				return "postgres://" + role + "@" + net.JoinHostPort(host, port) + "/" + db +
 					"?sslmode=disable&options=-csearch_path%3Dbilling"
 			},
 		},
 		"SearchPathAsParameter": {
-			reason: "The same as a parameter of its own.",
+			reason: "Tables are created in the search path set as a parameter.",
 			dsn: func(db string) string {
 				return "postgres://" + role + "@" + net.JoinHostPort(host, port) + "/" + db + "?sslmode=disable&search_path=billing"
 			},
 		},
 		"PoolSettings": {
-			reason: "Settings of the pool must not reach the server as parameters it does not know.",
+			reason: "Pool settings are not sent to PostgreSQL, which would reject them.",
 			dsn: func(db string) string {
 				return "postgres://" + role + "@" + net.JoinHostPort(host, port) + "/" + db +
 					"?sslmode=prefer&pool_max_conns=2&pool_max_conn_lifetime=1h"
 			},
 		},
 		"SeveralHosts": {
-			reason: "A list of hosts, the first of which is away.",
+			reason: "The second host is used if the first is unavailable.",
 			dsn: func(db string) string {
 				return "postgres://" + role + "@127.0.0.1:1," + net.JoinHostPort(host, port) + "/" + db +
 					"?sslmode=disable&target_session_attrs=read-write"
@@ -135,14 +135,13 @@ func TestDSNForms(t *testing.T) {
 				t.Fatalf("%s\n%v", tc.reason, err)
 			}
 			defer pool.Close()
-			// A server may trust who comes from its own machine, so what would
-			// be shown to one that does not is looked at, too.
+			// The test server may use trust authentication, so check the parsed password too.
 			want := ""
 			if tc.password {
 				want = secret
 			}
 			if got := pool.Config().ConnConfig.Password; got != want {
-				t.Errorf("%s\nthe password came out as %q", tc.reason, got)
+				t.Errorf("%s\nunexpected password %q", tc.reason, got)
 			}
 
 			schema := "public"
@@ -157,7 +156,6 @@ func TestDSNForms(t *testing.T) {
 	}
 }
 
-// TestNoErrorShowsThePassword provokes every failure we know of.
 func TestNoErrorShowsThePassword(t *testing.T) {
 	rejecting := rejectingServer(t, "28P01", "password authentication failed for user \"finops\"")
 	echoing := rejectingServer(t, "28000", "no entry for user finops with password S3cretWord")
@@ -172,13 +170,13 @@ func TestNoErrorShowsThePassword(t *testing.T) {
 	cases := map[string]struct {
 		dsn    string
 		want   string
-		absent []string // What must not be shown, beside the whole password.
+		absent []string // Password fragments that must not appear either.
 	}{
 		"Empty":          {dsn: "  ", want: "it is empty"},
 		"NoForm":         {dsn: "S3cretWord", want: "neither a URL"},
 		"OtherScheme":    {dsn: "mysql://finops:S3cretWord@db/finops", want: "neither a URL"},
-		"BadPort":        {dsn: "postgres://finops:S3cretWord@db:99999/finops", want: "the port is no number between 1 and 65535"},
-		"PortIsWord":     {dsn: "postgres://finops:S3cretWord@db:port/finops", want: "the port is no number between 1 and 65535"},
+		"BadPort":        {dsn: "postgres://finops:S3cretWord@db:99999/finops", want: "the port must be a number between 1 and 65535"},
+		"PortIsWord":     {dsn: "postgres://finops:S3cretWord@db:port/finops", want: "the port must be a number between 1 and 65535"},
 		"BadEscape":      {dsn: "postgres://finops:S3cret%ZZWord@db/finops", want: "neither a URL", absent: []string{"S3cret", "%ZZ"}},
 		"SpaceInURL":     {dsn: "postgres://finops:S3cretWord@d b/finops", want: "neither a URL"},
 		"Slash":          {dsn: "postgres://finops:S3cret/Word@db/finops", want: "write /, ?, # and @ as %2F, %3F, %23 and %40", absent: []string{"S3cret", "Word"}},
@@ -188,16 +186,16 @@ func TestNoErrorShowsThePassword(t *testing.T) {
 		"At":             {dsn: "postgres://finops:1234@Word@db/finops", want: "write /, ?, # and @ as", absent: []string{"1234", "Word"}},
 		"AtAndSlash":     {dsn: "postgres://finops:12@34/Word@db/finops", want: "write /, ?, # and @ as", absent: []string{"34", "Word"}},
 		"AtAndQuestion":  {dsn: "postgres://finops:12@34?Word@db/finops", want: "write /, ?, # and @ as", absent: []string{"34", "Word"}},
-		"BadSSLMode":     {dsn: "postgres://finops:S3cretWord@db/finops?sslmode=maybe", want: "sslmode is none of"},
+		"BadSSLMode":     {dsn: "postgres://finops:S3cretWord@db/finops?sslmode=maybe", want: "sslmode must be one of"},
 		"NoCA":           {dsn: "postgres://finops:S3cretWord@db/finops?sslmode=verify-full&sslrootcert=" + dir + "/none.pem", want: "the file named by sslrootcert cannot be read"},
-		"BadCA":          {dsn: "postgres://finops:S3cretWord@db/finops?sslmode=verify-full&sslrootcert=" + garbage, want: "the file named by sslrootcert holds no certificate"},
-		"BadTimeout":     {dsn: "host=db user=finops password=S3cretWord connect_timeout=soon", want: "connect_timeout is no number of seconds"},
+		"BadCA":          {dsn: "postgres://finops:S3cretWord@db/finops?sslmode=verify-full&sslrootcert=" + garbage, want: "the file named by sslrootcert contains no certificate"},
+		"BadTimeout":     {dsn: "host=db user=finops password=S3cretWord connect_timeout=soon", want: "connect_timeout must be a number of seconds"},
 		"OpenQuote":      {dsn: "host=db password='S3cretWord user=finops", want: "neither a URL"},
 		"NoEquals":       {dsn: "host=db password S3cretWord", want: "neither a URL"},
 		"BadAttributes":  {dsn: "postgres://finops:S3cretWord@db/finops?target_session_attrs=best", want: "target_session_attrs has an unknown value"},
 		"BadPool":        {dsn: "postgres://finops:S3cretWord@db/finops?pool_max_conns=many", want: "one of its pool_ settings cannot be used"},
 		"NoService":      {dsn: "postgres://finops:S3cretWord@/finops?service=none&servicefile=" + dir + "/none", want: "the service file or the service it names cannot be read"},
-		"PortsAndHosts":  {dsn: "host=a,b port=1,2,3 password=S3cretWord", want: "there are not as many ports as hosts"},
+		"PortsAndHosts":  {dsn: "host=a,b port=1,2,3 password=S3cretWord", want: "the number of ports must match the number of hosts"},
 
 		"Refused":       {dsn: "postgres://finops:S3cretWord@127.0.0.1:1/finops?sslmode=disable", want: "connection refused"},
 		"UnknownHost":   {dsn: "postgres://finops:S3cretWord@database.invalid/finops?sslmode=disable", want: "database.invalid"},
@@ -220,7 +218,7 @@ func TestNoErrorShowsThePassword(t *testing.T) {
 				pool.Close()
 				t.Fatal("want an error")
 			}
-			// The whole chain is looked at: somebody may print a part of it.
+			// Check wrapped errors too, because a caller may log any of them.
 			for ; err != nil; err = errors.Unwrap(err) {
 				for _, hidden := range append(tc.absent, password) {
 					if strings.Contains(fmt.Sprintf("%v %+v %q", err, err, err.Error()), hidden) {
@@ -232,7 +230,7 @@ func TestNoErrorShowsThePassword(t *testing.T) {
 				}
 			}
 			if tc.want != "" {
-				t.Errorf("no error says %q", tc.want)
+				t.Errorf("no error in the chain contains %q", tc.want)
 			}
 		})
 	}
@@ -243,7 +241,7 @@ func port(address string) string {
 	return p
 }
 
-// silentServer accepts connections and says nothing.
+// silentServer returns the address of a listener that never responds.
 func silentServer(t *testing.T) string {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -254,8 +252,8 @@ func silentServer(t *testing.T) string {
 	return l.Addr().String()
 }
 
-// rejectingServer speaks as much of the protocol as a refusal takes: it refuses
-// TLS, reads who comes, and answers with an error.
+// rejectingServer starts a fake PostgreSQL server that declines TLS and rejects every
+// login with the given error. It returns its address.
 func rejectingServer(t *testing.T, code, message string) string {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -280,7 +278,7 @@ func rejectingServer(t *testing.T, code, message string) string {
 	t.Cleanup(func() {
 		_ = l.Close()
 		if err := group.Wait(); err != nil {
-			t.Errorf("the server that asks: %v", err)
+			t.Errorf("fake server failed: %v", err)
 		}
 	})
 	return l.Addr().String()
@@ -292,7 +290,7 @@ func rejectLogin(conn net.Conn, code, message string) error {
 	for {
 		first, err := backend.ReceiveStartupMessage()
 		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-			return nil // Who does not get TLS hangs up.
+			return nil // A client that requires TLS disconnects.
 		}
 		if err != nil {
 			return err

@@ -29,9 +29,8 @@ var (
 	summaryIsStaleSQL string
 )
 
-// CollectionEvidence returns what is known about the collection of a scope: its
-// ledger with the hours from first to last, both included, and what is stored.
-// Whether anybody collects is for the caller to add.
+// CollectionEvidence returns the collection state of a scope, with ledger entries
+// for the hours in [first, last]. The caller adds whether a collector is configured.
 func CollectionEvidence(ctx context.Context, db DB, s Scope, first, last time.Time) (collection.Evidence, error) {
 	ev, err := s.evidence(ctx, db, first, last)
 	if err != nil {
@@ -87,13 +86,13 @@ func orZero(t *time.Time) time.Time {
 	return t.UTC()
 }
 
-// An HourRecord is what a run writes into the ledger about one hour.
+// An HourRecord is the outcome of collecting one hour.
 type HourRecord struct {
 	Hour  time.Time
 	State collection.State
 	Doubt collection.Doubt
-	Late  int64 // How many rows of the answer came too late; see collection.Late.
-	Err   error // Why the fetch failed, if it did.
+	Late  int64 // Final rows that differ from the response; see collection.Late.
+	Err   error // The fetch error, if any.
 
 	// Corrections are those of the final rows. The GPU counts are recorded.
 	Corrections collection.Corrections
@@ -102,8 +101,8 @@ type HourRecord struct {
 	Rules *collection.Rules
 }
 
-// RecordHour writes what became of an hour into the ledger, unless the ledger
-// says so already.
+// RecordHour upserts the ledger entry of an hour. An unchanged entry is not
+// written, but every failure is counted.
 func RecordHour(ctx context.Context, db DB, s Scope, r HourRecord, at time.Time) error {
 	var failures int
 	var lastError *string
@@ -132,7 +131,7 @@ func RecordHour(ctx context.Context, db DB, s Scope, r HourRecord, at time.Time)
 	return nil
 }
 
-// sanitizeMessage is text that the database accepts, of a length that a person reads.
+// sanitizeMessage truncates text and replaces the bytes that PostgreSQL rejects.
 func sanitizeMessage(text string) string {
 	const limit = 2000
 	text = strings.ReplaceAll(strings.ToValidUTF8(text, "\uFFFD"), "\x00", "\uFFFD")
@@ -142,32 +141,32 @@ func sanitizeMessage(text string) string {
 	return text
 }
 
-// A Settlement says which hours a run may finalize as they are.
+// FinalizeBounds selects the hours to finalize without another fetch.
 type Settlement struct {
-	Pinned time.Time   // Hours before this one.
-	Oldest time.Time   // Hours before this one are not fetched again.
-	Spared []time.Time // These not, whatever their age.
+	Pinned time.Time   // Exclusive upper bound for the scope's aggregation.
+	Oldest time.Time   // The oldest hour that is still fetched; the bound for other aggregations.
+	Spared []time.Time // Hours of the scope that stay provisional regardless of age.
 }
 
-// FinalizeStragglers makes final what earlier runs have left open, and returns
-// how many rows that were.
+// FinalizeStragglers finalizes the rows that earlier runs left provisional and
+// returns their number.
 func FinalizeStragglers(ctx context.Context, db DB, s Scope, t Settlement, at time.Time) (int64, error) {
 	rows, err := db.Query(ctx, finalizeStragglersSQL, pgx.StrictNamedArgs{
 		"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "pinned": t.Pinned, "oldest": t.Oldest,
 		"spared": append([]time.Time{}, t.Spared...), "updated_at": at,
 	})
 	if err != nil {
-		return 0, fmt.Errorf("cannot finalize the stragglers before hour %q: %w", t.Pinned.UTC().Format(time.RFC3339), err)
+		return 0, fmt.Errorf("cannot finalize provisional allocations before hour %q: %w", t.Pinned.UTC().Format(time.RFC3339), err)
 	}
 	n, err := pgx.CollectExactlyOneRow(rows, pgx.RowTo[int64])
 	if err != nil {
-		return 0, fmt.Errorf("cannot finalize the stragglers before hour %q: %w", t.Pinned.UTC().Format(time.RFC3339), err)
+		return 0, fmt.Errorf("cannot finalize provisional allocations before hour %q: %w", t.Pinned.UTC().Format(time.RFC3339), err)
 	}
 	return n, nil
 }
 
-// SummaryIsBehind says whether the summary view differs from the roll-up in the
-// days from first to last.
+// SummaryIsStale reports whether the summary view differs from the daily rollup on
+// any day in [first, last].
 func SummaryIsBehind(ctx context.Context, db DB, s Scope, first, last time.Time) (bool, error) {
 	stale, err := exists(ctx, db, summaryIsStaleSQL, pgx.StrictNamedArgs{
 		"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "first_day": first.UTC(), "last_day": last.UTC(),
@@ -178,7 +177,7 @@ func SummaryIsBehind(ctx context.Context, db DB, s Scope, first, last time.Time)
 	return stale, nil
 }
 
-// RefreshSummary brings the summary view up to date. Readers go on meanwhile.
+// RefreshSummary refreshes the summary view without blocking readers.
 func RefreshSummary(ctx context.Context, db DB) error {
 	if _, err := db.Exec(ctx, "REFRESH MATERIALIZED VIEW CONCURRENTLY mv_provider_allocations_summary"); err != nil {
 		return fmt.Errorf("cannot refresh the summary of the allocations: %w", err)

@@ -43,9 +43,9 @@ func OverdueHours(ctx context.Context, db DB, s Scope, oldest time.Time) ([]time
 	return overdue, nil
 }
 
-// SettleLostHours records the overdue hours before oldest as missed. It returns
-// each hour to one caller only. Call it before FinalizeStragglers, after which a
-// partly collected hour cannot be told from a complete one.
+// RecordMissedHours records the overdue hours before oldest as missed. It returns
+// each hour to one caller only. Call it before FinalizeStragglers, which makes a
+// partly collected hour indistinguishable from a complete one.
 func SettleLostHours(ctx context.Context, db DB, s Scope, oldest, at time.Time) ([]time.Time, error) {
 	overdue, err := OverdueHours(ctx, db, s, oldest)
 	if err != nil {
@@ -59,7 +59,7 @@ func SettleLostHours(ctx context.Context, db DB, s Scope, oldest, at time.Time) 
 		missed, err = pgx.CollectRows(rows, pgx.RowTo[time.Time])
 	}
 	if err != nil {
-		return nil, fmt.Errorf("cannot settle the hours before %q: %w", oldest.UTC().Format(time.RFC3339), err)
+		return nil, fmt.Errorf("cannot record the missed hours before %q: %w", oldest.UTC().Format(time.RFC3339), err)
 	}
 	return missed, nil
 }

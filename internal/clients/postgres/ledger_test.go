@@ -13,8 +13,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/collection"
 )
 
-// TestLateChanges answers an hour with a final row otherwise: the row stands, it
-// is counted, and the same answer again is no news.
+// Differences from final rows are counted once and never applied.
 func TestLateChanges(t *testing.T) {
 	pool := allocationDatabase(t)
 	if _, err := storeHour(t, pool, postgres.Batch{Hour: allocationHour, Fresh: true, Finalized: true}, sequence(parseMeasurements("web-1 1", "web-2 1", "db-1 1"), nil)); err != nil {
@@ -24,13 +23,13 @@ func TestLateChanges(t *testing.T) {
 	for _, step := range []struct {
 		reason string
 		rows   []collection.Measurement
-		want   int64 // Of the answer.
+		want   int64 // For this response.
 		total  int64
 	}{
-		{"The same is no change.", parseMeasurements("web-1 1", "web-2 1", "db-1 1"), 0, 0},
-		{"One is told otherwise, one not at all; one is new.", parseMeasurements("web-1 2", "db-1 1", "new-1 1"), 2, 2},
-		{"Told again it is no news.", parseMeasurements("web-1 2", "db-1 1", "new-1 1"), 2, 2},
-		{"Less is no news either.", parseMeasurements("web-1 1", "db-1 1", "new-1 1"), 1, 2},
+		{"Identical rows are not counted.", parseMeasurements("web-1 1", "web-2 1", "db-1 1"), 0, 0},
+		{"A changed and a missing row are counted, but a new row is not.", parseMeasurements("web-1 2", "db-1 1", "new-1 1"), 2, 2},
+		{"A replay does not increase the total.", parseMeasurements("web-1 2", "db-1 1", "new-1 1"), 2, 2},
+		{"Fewer differences do not decrease the total.", parseMeasurements("web-1 1", "db-1 1", "new-1 1"), 1, 2},
 	} {
 		stored, err := storeHour(t, pool, postgres.Batch{Hour: allocationHour, PartlyFinal: true}, sequence(step.rows, nil))
 		if err != nil {
@@ -48,7 +47,7 @@ func TestLateChanges(t *testing.T) {
 	}
 	got := queryStrings(t, pool, "SELECT name || ' ' || trim_scale(cpu_core_usage_avg) FROM provider_allocations WHERE is_finalized ORDER BY name")
 	if diff := cmp.Diff([]string{"db-1 1", "web-1 1", "web-2 1"}, got); diff != "" {
-		t.Errorf("what was final: -want, +got:\n%s", diff)
+		t.Errorf("final rows: -want, +got:\n%s", diff)
 	}
 }
 
@@ -69,20 +68,20 @@ func TestRecordHour(t *testing.T) {
 		do     func()
 		want   string
 	}{
-		{"The first look.", func() { record(collection.Open, nil, allocationHour) }, "open|0|0|-|2026-04-01 12:00:00+00"},
-		{"The same again is not written.", func() { record(collection.Open, nil, allocationHour.Add(time.Hour)) }, "open|0|0|-|2026-04-01 12:00:00+00"},
+		{"The first record creates the entry.", func() { record(collection.Open, nil, allocationHour) }, "open|0|0|-|2026-04-01 12:00:00+00"},
+		{"An unchanged entry is not written.", func() { record(collection.Open, nil, allocationHour.Add(time.Hour)) }, "open|0|0|-|2026-04-01 12:00:00+00"},
 		{
-			"A failure is counted; its text is made printable.",
+			"A failure is counted and its message sanitized.",
 			func() { record(collection.Failed, errors.New("cut \x00 off\xff"), allocationHour.Add(time.Hour)) },
 			"failed|0|1|cut \uFFFD off\uFFFD|2026-04-01 13:00:00+00",
 		},
 		{
-			"So is the next one.",
+			"Each further failure is counted.",
 			func() { record(collection.Failed, errors.New("cut off"), allocationHour.Add(2*time.Hour)) },
 			"failed|0|2|cut off|2026-04-01 14:00:00+00",
 		},
 		{
-			"A success takes the error away and keeps the count.",
+			"A success clears the error and keeps the count.",
 			func() {
 				if _, err := storeHour(t, pool, postgres.Batch{Hour: allocationHour, Fresh: true}, sequence(parseMeasurements("web-1 1", "web-2 1"), nil)); err != nil {
 					t.Fatal(err)
@@ -144,9 +143,9 @@ func TestCollectionEvidence(t *testing.T) {
 
 func TestFinalizeStragglers(t *testing.T) {
 	pool := allocationDatabase(t)
-	seedHour(t, pool, -80, collection.Failed, "open") // Failed for good: what is stored is all there will be.
+	seedHour(t, pool, -80, collection.Failed, "open") // Too old to retry.
 	seedHour(t, pool, 0, collection.Open, "open")
-	seedHour(t, pool, 1, collection.Failed, "open") // Failed in this run, so spared.
+	seedHour(t, pool, 1, collection.Failed, "open") // Failed in this run, so excluded.
 	seedHour(t, pool, 2, collection.Open, "open")   // In progress.
 	if _, err := pool.Exec(t.Context(), `INSERT INTO provider_allocations (cluster_id, aggregation, hour, namespace, name, alloc_start, alloc_end, collected_at, is_finalized)
 		SELECT 'default', 'namespace', hour, 'shop', 'shop', hour, hour + interval '1 hour', now(), false
@@ -166,7 +165,7 @@ func TestFinalizeStragglers(t *testing.T) {
 	}
 
 	if n := settle(); n != 3 {
-		t.Errorf("%d rows were finalized, want those of the oldest hour, of lunchtime, and the other aggregation's old one", n)
+		t.Errorf("FinalizeStragglers() = %d, want 3: hours -80 and 0, and the old hour of the other aggregation", n)
 	}
 	want := []string{
 		"namespace 2026-03-25 12:00:00+00", "namespace,pod,container 2026-03-29 04:00:00+00", "namespace,pod,container 2026-04-01 12:00:00+00",
@@ -206,7 +205,7 @@ func TestRecordMissedHours(t *testing.T) {
 		missed = append(missed, allocationHour.Add(time.Duration(n)*time.Hour))
 	}
 	if diff := cmp.Diff(missed, settle(), cmp.Comparer(time.Time.Equal)); diff != "" {
-		t.Errorf("hours given up: -want, +got:\n%s", diff)
+		t.Errorf("missed hours: -want, +got:\n%s", diff)
 	}
 	want := slices.Concat([]string{"empty -", "failed given up: cut off", "open -"},
 		slices.Repeat([]string{"failed given up: never fetched"}, 77), []string{"failed cut off", "open -"})
@@ -214,12 +213,12 @@ func TestRecordMissedHours(t *testing.T) {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
 	if got := settle(); len(got) > 0 {
-		t.Errorf("%s were given up twice", got)
+		t.Errorf("second RecordMissedHours() = %s, want none", got)
 	}
 }
 
-// seedHour puts an hour, counted from lunchtime, into the ledger, with a row of the kind
-// "open" or "final", or without any.
+// seedHour records the hour n hours after allocationHour. If row is "open" or "final",
+// it also stores one such allocation.
 func seedHour(t *testing.T, pool *pgxpool.Pool, n int, state collection.State, row string) {
 	t.Helper()
 	hour := allocationHour.Add(time.Duration(n) * time.Hour)

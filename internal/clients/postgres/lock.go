@@ -15,16 +15,15 @@ import (
 )
 
 var (
-	// ErrLockTaken says that somebody else held a lock for as long as one was
-	// ready to wait.
+	// ErrLockTaken means that another session held the lock until the wait timed out.
 	ErrLockTaken = errors.New("another process holds the lock")
 
-	// ErrLockLost says that the connection which held a lock broke, so that
-	// somebody else may hold it by now.
-	ErrLockLost = errors.New("the connection that held the lock is gone")
+	// ErrLockLost means that the lock's connection broke. Another process may
+	// already hold the lock.
+	ErrLockLost = errors.New("lost the connection that held the lock")
 )
 
-// A LockKey names an advisory lock: what is done, and for whom.
+// A LockKey identifies an advisory lock.
 type LockKey struct {
 	Work  string // For example charge-collection.
 	Scope string // For example a cluster id.
@@ -32,8 +31,8 @@ type LockKey struct {
 
 func migrationLock(schema string) LockKey { return LockKey{Work: "schema-migration", Scope: schema} }
 
-// advisoryKeys are the two keys that PostgreSQL knows. The hash is part of the
-// contract between releases that run side by side.
+// advisoryKeys returns the arguments of pg_advisory_lock. The hash must not change:
+// different releases share the lock during an upgrade.
 func (k LockKey) advisoryKeys() (work, scope int32) {
 	return hash32(k.Work), hash32(k.Scope)
 }
@@ -44,29 +43,29 @@ func hash32(text string) int32 {
 	return int32(h.Sum32()) //nolint:gosec // All 32 bits are the key; the sign means nothing.
 }
 
-// WithLock runs work while it holds an advisory lock, and returns ErrLockTaken
-// without running it if the lock is not to be had within wait.
+// WithLock runs work under an advisory lock. If the lock is not acquired within
+// wait, it returns ErrLockTaken without running work.
 //
-// The lock lives on a connection of its own. The server frees it when that
-// connection ends, however it ends; the context that work receives then ends
-// too, with the cause ErrLockLost, so that two never work at once for long.
+// The lock uses a dedicated connection, and PostgreSQL releases it if that
+// connection breaks. The context passed to work is then canceled with the cause
+// ErrLockLost, which keeps any overlap with the next holder short.
 func WithLock(
 	ctx context.Context, pool *pgxpool.Pool, key LockKey, wait time.Duration, work func(context.Context) error,
 ) error {
 	return withLock(ctx, pool.Config().ConnConfig, key, max(wait, 0), work)
 }
 
-// withLock waits without end if wait is negative.
+// withLock waits indefinitely if wait is negative.
 func withLock(
 	ctx context.Context, config *pgx.ConnConfig, key LockKey, wait time.Duration, work func(context.Context) error,
 ) error {
 	config = config.Copy()
-	config.RuntimeParams["idle_session_timeout"] = "0" // It rests for as long as the work takes.
+	config.RuntimeParams["idle_session_timeout"] = "0" // The session is idle while work runs.
 	switch {
 	case wait < 0:
 		config.RuntimeParams["lock_timeout"] = "0"
 	case wait > 0:
-		// The server gives up by itself; it would not notice that we have.
+		// Time out in PostgreSQL: a waiting backend does not detect a disconnect.
 		config.RuntimeParams["lock_timeout"] = strconv.FormatInt(max(wait.Milliseconds(), 1), 10)
 	}
 	conn, err := pgx.ConnectConfig(ctx, config)
@@ -83,8 +82,8 @@ func withLock(
 	watched := make(chan struct{})
 	go func() {
 		defer close(watched)
-		// Nobody notifies, so this returns when the connection breaks or the
-		// work is done.
+		// The session listens on no channel, so this blocks until the connection
+		// breaks or work returns.
 		if _, err := conn.WaitForNotification(lockCtx); err != nil && lockCtx.Err() == nil {
 			release(fmt.Errorf("%w: %w", ErrLockLost, err))
 		}
@@ -126,9 +125,8 @@ func acquire(ctx context.Context, conn *pgx.Conn, key LockKey, wait time.Duratio
 	return nil
 }
 
-// unlockAndClose frees the lock and ends its connection, also when the context that it
-// was used under has ended. The lock is given back by a statement, because the
-// server reads that a connection was closed some time after it was.
+// unlockAndClose releases the lock and closes conn, even if ctx is canceled. It
+// unlocks explicitly because PostgreSQL handles a disconnect asynchronously.
 func unlockAndClose(ctx context.Context, conn *pgx.Conn) {
 	timeout := pingTimeout
 	if ctx.Err() != nil {
@@ -137,7 +135,7 @@ func unlockAndClose(ctx context.Context, conn *pgx.Conn) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
 	defer cancel()
 	if !conn.IsClosed() {
-		_, _ = conn.Exec(ctx, "SELECT pg_advisory_unlock_all()") // If it fails, the end of the session does it.
+		_, _ = conn.Exec(ctx, "SELECT pg_advisory_unlock_all()") // On error, closing the session releases the lock.
 	}
 	_ = conn.Close(ctx)
 }

@@ -39,7 +39,7 @@ func TestLockIsExclusive(t *testing.T) {
 		t.Fatal(err)
 	}
 	if n := tooMany.Load(); n > 0 {
-		t.Errorf("%d began while another worked", n)
+		t.Errorf("%d callers ran while another held the lock", n)
 	}
 }
 
@@ -50,8 +50,8 @@ func TestLockTaken(t *testing.T) {
 		wait   time.Duration
 		want   error
 	}{
-		"Try":          {reason: "Who does not wait learns it at once.", key: chargeLock, want: postgres.ErrLockTaken},
-		"WaitInVain":   {reason: "BETTER-CJ-10: a second run waits, then gives up.", key: chargeLock, wait: 100 * time.Millisecond, want: postgres.ErrLockTaken},
+		"Try":          {reason: "A zero wait fails immediately.", key: chargeLock, want: postgres.ErrLockTaken},
+		"Timeout":      {reason: "A second run fails when its wait expires.", key: chargeLock, wait: 100 * time.Millisecond, want: postgres.ErrLockTaken},
 		"OtherCluster": {reason: "Clusters that share a database do not wait for each other.", key: postgres.LockKey{Work: chargeLock.Work, Scope: "elsewhere"}},
 		"OtherWork":    {reason: "Collecting does not wait for charging.", key: postgres.LockKey{Work: "allocation-collection", Scope: cluster}, wait: testTimeout},
 	}
@@ -76,7 +76,6 @@ func TestLockTaken(t *testing.T) {
 	}
 }
 
-// TestLockWaits has a second one wait until the first is done.
 func TestLockWaits(t *testing.T) {
 	db := pgtest.Database(t)
 	var order []string
@@ -103,12 +102,12 @@ func TestLockWaits(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(order) != 2 || order[0] != "first" {
-		t.Errorf("order of work: %v", order)
+		t.Errorf("order = %v, want [first second]", order)
 	}
 }
 
-// TestLockLost ends the session that holds the lock: the holder is told, and
-// somebody else can have it.
+// Terminating the lock's session must cancel the holder's context and release the
+// lock.
 func TestLockLost(t *testing.T) {
 	db := pgtest.Database(t)
 	err := postgres.WithLock(t.Context(), db.Pool, chargeLock, 0, func(lockCtx context.Context) error {
@@ -118,16 +117,16 @@ func TestLockLost(t *testing.T) {
 		return lockCtx.Err()
 	})
 	if !errors.Is(err, postgres.ErrLockLost) || !errors.Is(err, context.Canceled) {
-		t.Errorf("want both %v and what the work returned, got %v", postgres.ErrLockLost, err)
+		t.Errorf("want an error that wraps %v and context.Canceled, got %v", postgres.ErrLockLost, err)
 	}
-	// The server says goodbye before it frees what the session held.
+	// Wait, because PostgreSQL reports the termination before it releases the session's
+	// locks.
 	if err := postgres.WithLock(t.Context(), db.Pool, chargeLock, testTimeout, func(context.Context) error { return nil }); err != nil {
-		t.Errorf("the next one: %v", err)
+		t.Errorf("cannot reacquire the lock: %v", err)
 	}
 }
 
-// TestLockAndCancel ends the caller's context while it holds and while it
-// waits: both return, and the lock is free.
+// Cancellation must stop both the holder and a waiter, and release the lock.
 func TestLockAndCancel(t *testing.T) {
 	db := pgtest.Database(t)
 	ctx, cancel := context.WithCancel(t.Context())
@@ -148,6 +147,6 @@ func TestLockAndCancel(t *testing.T) {
 		t.Errorf("the waiter: want %v, got %v", context.Canceled, err)
 	}
 	if err := postgres.WithLock(t.Context(), db.Pool, chargeLock, testTimeout, func(context.Context) error { return nil }); err != nil {
-		t.Errorf("the next one: %v", err)
+		t.Errorf("cannot reacquire the lock: %v", err)
 	}
 }

@@ -9,9 +9,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 )
 
-// migratorVariable turns the test binary into a process that opens the
-// database it names and ends, for tests that need processes rather than
-// goroutines.
+// migratorVariable makes the test binary migrate the given database and exit. Tests
+// use it to run migrations in a separate process.
 const migratorVariable = "FINOPS_TEST_MIGRATOR_DSN"
 
 func TestMain(m *testing.M) {

@@ -27,13 +27,13 @@ type Measurement struct {
 	Start, End     time.Time
 	Final          bool
 	PricebookID    int64            // Zero if it has none.
-	Rules          collection.Rules // Of its hour.
+	Rules          collection.Rules // The rules recorded for its hour.
 
-	Cores        *big.Rat // On average, like the next two.
-	GPUs         *big.Rat
-	Bytes        *big.Rat
-	PVByteHours  *big.Rat // In all, like the last.
-	NetworkBytes *big.Rat
+	Cores        *big.Rat // Average.
+	GPUs         *big.Rat // Average.
+	Bytes        *big.Rat // Average memory usage.
+	PVByteHours  *big.Rat // Total.
+	NetworkBytes *big.Rat // Total sent and received.
 }
 
 type measurementRow struct {

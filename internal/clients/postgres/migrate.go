@@ -23,23 +23,21 @@ import (
 	"github.com/provider-finops/provider-finops/migrations"
 )
 
-// versionTable is where the schema's version is kept. It is not the library's
-// default name, which another installation may already use (OPEN-DB-9).
+// versionTable stores the schema version. It avoids golang-migrate's default name,
+// which another application may already use.
 const versionTable = "finops_schema_migrations"
 
-// libraryLockTimeout bounds nothing: the caller's context does. The library's
-// own lock is free as a rule, because ours is taken first; only the session of
-// a process that was killed may still hold it, until its statement has ended.
+// libraryLockTimeout is long so that the caller's context limits the wait instead.
+// golang-migrate's lock is normally free because migrationLock is taken first, but
+// the session of a killed process holds it until its statement ends.
 const libraryLockTimeout = time.Hour
 
-// Migrate brings the schema up to the version of the binary, or of
-// MigrationDir. A schema that is up to date costs one query, no lock and no
-// right to create anything. Of several processes at once one migrates and the
-// others wait, as long as ctx lets them.
+// Migrate applies pending migrations, from cfg.MigrationDir if set. An up-to-date
+// schema is only read and needs no lock or CREATE privilege. Among concurrent
+// callers, one migrates and the others wait until it finishes or ctx is done.
 //
-// It refuses a schema that is newer than the binary, unless the caller works
-// with one, or marked dirty, and
-// tables of the same names that somebody else made (OPEN-DB-1).
+// It fails if the schema is dirty, contains conflicting tables of another
+// installation, or is newer than the migrations and cfg.AllowNewerSchema is false.
 func Migrate(ctx context.Context, pool *pgxpool.Pool, cfg Config) error {
 	err := upgrade(ctx, pool, cfg)
 	if err == nil {
@@ -68,7 +66,7 @@ func upgrade(ctx context.Context, pool *pgxpool.Pool, cfg Config) error {
 
 	config := pool.Config().ConnConfig
 	return withLock(ctx, config, migrationLock(cfg.Schema), -1, func(ctx context.Context) error {
-		// Whoever held the lock before us may have done the work.
+		// The previous lock holder may already have migrated.
 		state, err := readState(ctx, pool, cfg.Schema)
 		if err != nil {
 			return err
@@ -118,7 +116,7 @@ func openMigrations(dir string) (source.Driver, uint, error) {
 	}
 }
 
-// applyAll runs the outstanding migrations on a connection of its own.
+// applyAll runs the pending migrations on a dedicated connection.
 func applyAll(ctx context.Context, config *pgx.ConnConfig, files source.Driver) error {
 	ctx, done := context.WithCancel(ctx)
 	defer done()
@@ -146,8 +144,8 @@ func applyAll(ctx context.Context, config *pgx.ConnConfig, files source.Driver) 
 	return ctx.Err()
 }
 
-// openSQL opens the database for a library that knows no context: when ctx
-// ends, its connections are cut.
+// openSQL returns a database whose connections are closed when ctx is done, because
+// golang-migrate does not accept a context.
 func openSQL(ctx context.Context, config *pgx.ConnConfig) *sql.DB {
 	config = config.Copy()
 	config.Tracer = nil
@@ -162,14 +160,13 @@ func openSQL(ctx context.Context, config *pgx.ConnConfig) *sql.DB {
 	return stdlib.OpenDB(*config)
 }
 
-// migrationError shortens the library's error, which quotes the whole file.
+// migrationError shortens golang-migrate's error, which quotes the whole file.
 func migrationError(version int, err error) error {
 	var dbErr database.Error
 	if !errors.As(err, &dbErr) {
 		return fmt.Errorf("cannot apply the migrations: %w", err)
 	}
-	// The library counts lines from the position, also when the server has
-	// given none.
+	// The line number is valid only if PostgreSQL reported a position.
 	var pgErr *pgconn.PgError
 	if errors.As(dbErr.OrigErr, &pgErr) && pgErr.Position > 0 {
 		return fmt.Errorf("cannot apply migration %d, line %d: %w", version, dbErr.Line, dbErr.OrigErr)

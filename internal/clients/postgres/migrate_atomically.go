@@ -9,14 +9,13 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// atomicDriver lets a migration and the note that it ran be one transaction.
+// atomicDriver applies a migration and records its version in one transaction.
 //
-// The library marks the schema dirty, runs the file, and unmarks it: three
-// transactions. A process that is killed in between leaves a mark that only a
-// person can remove, although nothing is half done. Several statements sent
-// as one message are one transaction, so here the note travels with the file:
-// after a kill the schema is at the old version or at the new one, and the
-// next process goes on by itself.
+// golang-migrate uses three: set the dirty flag, run the file, clear the flag. A
+// process killed in between leaves a flag that needs manual repair, although the
+// schema is consistent. PostgreSQL runs a multi-statement query as one transaction,
+// so this driver appends the version update to the file. After a crash the schema
+// is at the old or the new version, and the next process resumes from there.
 type atomicDriver struct {
 	database.Driver
 
@@ -24,7 +23,8 @@ type atomicDriver struct {
 	ran  bool
 }
 
-// SetVersion is called before a file with dirty, and after it without.
+// SetVersion defers the update to Run. It is called with dirty set before each
+// migration, and with dirty unset after it.
 func (a *atomicDriver) SetVersion(version int, dirty bool) error {
 	if dirty {
 		a.next, a.ran = version, false
@@ -36,7 +36,7 @@ func (a *atomicDriver) SetVersion(version int, dirty bool) error {
 	return a.Driver.SetVersion(version, false)
 }
 
-// Run applies a file together with the version it leads to.
+// Run applies a migration and updates the version table.
 func (a *atomicDriver) Run(file io.Reader) error {
 	table := pgx.Identifier{versionTable}.Sanitize()
 	setVersion := fmt.Sprintf("\n;\nDELETE FROM %s;\n", table)

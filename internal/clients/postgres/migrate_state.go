@@ -12,18 +12,18 @@ import (
 //go:embed sql/schema_state.sql
 var schemaStateSQL string
 
-// initialTables are what the first migrations create. None may exist before.
+// initialTables are created by the first migrations and must not exist before them.
 var initialTables = []string{
 	"allocation_days", "allocation_hours", "mv_provider_allocations_summary", "offerings", "pricebooks",
 	"provider_allocations", "subscription_charges", "subscription_watermarks", "subscriptions",
 }
 
-// schemaState is what a database holds before anything is done to it.
+// schemaState describes the target schema before migration.
 type schemaState struct {
-	Home        string // Where new tables land; empty if the search path leads nowhere.
-	HasSchema   bool   // Home exists, and is the schema asked for.
-	HasVersions bool   // Our version table is there.
-	Taken       string // The first table of ours that is there.
+	Home        string // current_schema(); empty if no schema in the search path exists.
+	HasSchema   bool   // Home exists and is the configured schema, if any.
+	HasVersions bool   // versionTable exists.
+	Taken       string // The first of initialTables that exists.
 
 	// Elsewhere lists the other schemas with a version table, if no schema is configured.
 	Elsewhere []string
@@ -44,13 +44,13 @@ func readState(ctx context.Context, db DB, schema string) (schemaState, error) {
 		return schemaState{}, fmt.Errorf("cannot read the state of the schema: %w", err)
 	}
 	if state.Home == "" && schema == "" {
-		return schemaState{}, errors.New("cannot find a schema to work in: no schema of the search path exists")
+		return schemaState{}, errors.New("cannot select a schema: no schema in the search path exists")
 	}
 	if !state.HasSchema || !state.HasVersions {
 		return state, nil
 	}
 
-	// No row at all is version 0: the table is made before the first migration.
+	// An empty table means version 0: it is created before the first migration.
 	rows, err = db.Query(ctx, "SELECT version, dirty FROM "+versionTable+" ORDER BY version DESC LIMIT 1")
 	if err != nil {
 		return schemaState{}, fmt.Errorf("cannot read the schema's version: %w", err)
@@ -61,7 +61,8 @@ func readState(ctx context.Context, db DB, schema string) (schemaState, error) {
 	return state, nil
 }
 
-// upToDate says that there is nothing to do, or why nothing may be done.
+// upToDate reports whether all migrations are applied. It returns an error if the
+// schema must not be used.
 func (s schemaState) upToDate(latest uint, allowNewer bool) (bool, error) {
 	switch {
 	case !s.HasVersions && len(s.Elsewhere) > 0:
@@ -69,14 +70,14 @@ func (s schemaState) upToDate(latest uint, allowNewer bool) (bool, error) {
 			"and a second copy would charge every hour again; set FINOPS_DB_SCHEMA to the existing schema, or to %q for a separate installation",
 			s.Home, s.Elsewhere, s.Home)
 	case s.HasSchema && !s.HasVersions && s.Taken != "":
-		return false, fmt.Errorf("cannot use schema %q: it holds a table %q that another installation made; "+
-			"set FINOPS_DB_SCHEMA to keep our tables in a schema of their own", s.Home, s.Taken)
+		return false, fmt.Errorf("cannot use schema %q: it contains a table %q created by another installation; "+
+			"set FINOPS_DB_SCHEMA to use a separate schema", s.Home, s.Taken)
 	case s.Dirty:
 		return false, fmt.Errorf("cannot use schema %q: migration %d is marked dirty in %s, by hand or by another tool; "+
-			"find out whether its changes are there, then set version to %d if they are or %d if not, and dirty to false",
+			"check whether its changes are applied, then set version to %d if they are or %d if not, and dirty to false",
 			s.Home, s.Version, versionTable, s.Version, s.Version-1)
 	case s.Version > latest && !allowNewer:
-		return false, fmt.Errorf("cannot use schema %q: it is at version %d and this release knows %d; "+
+		return false, fmt.Errorf("cannot use schema %q: it is at version %d and this release supports up to %d; "+
 			"run the release that upgraded it, or a newer one", s.Home, s.Version, latest)
 	}
 	return s.Version >= latest, nil

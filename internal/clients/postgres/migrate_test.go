@@ -53,7 +53,7 @@ func queryValue[T any](t *testing.T, dsn, sql string, args ...any) T {
 	return v
 }
 
-// await asks the server until it says yes.
+// await polls a boolean query until it returns true.
 func await(ctx context.Context, t *testing.T, dsn, sql string, args ...any) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(ctx, testTimeout)
@@ -70,7 +70,7 @@ func await(ctx context.Context, t *testing.T, dsn, sql string, args ...any) {
 	}
 }
 
-// migrator is a process that opens the database.
+// migrator returns a command that migrates the database, and its output buffer.
 func migrator(t *testing.T, dsn string, env ...string) (*exec.Cmd, *bytes.Buffer) {
 	t.Helper()
 	self, err := os.Executable()
@@ -95,10 +95,9 @@ func writeFiles(t *testing.T, contents map[string]string) string {
 	return dir
 }
 
-// TestProcessesMigrateConcurrently starts eight processes on an empty database: one
-// does the work, all succeed.
+// Exactly one of eight processes migrates an empty database, and all succeed.
 func TestProcessesMigrateConcurrently(t *testing.T) {
-	for name, schema := range map[string]string{"OwnSearchPath": "", "SchemaOfOurs": "billing of acme"} {
+	for name, schema := range map[string]string{"DefaultSearchPath": "", "ConfiguredSchema": "billing of acme"} {
 		t.Run(name, func(t *testing.T) {
 			dsn := pgtest.Empty(t)
 			const processes = 8
@@ -115,14 +114,14 @@ func TestProcessesMigrateConcurrently(t *testing.T) {
 				if strings.HasPrefix(out.String(), "migrated from 0 to ") {
 					migrated++
 				} else if out.Len() > 0 {
-					t.Errorf("a process said: %s", out)
+					t.Errorf("unexpected output: %s", out)
 				}
 			}
 			if err != nil || migrated != 1 {
 				t.Errorf("want one process that migrates and none that fails, got %d, %v", migrated, err)
 			}
 			if schema != "" {
-				return // What holds is looked up on the connection's own search path.
+				return // The invariants use the default search path.
 			}
 			pool, err := postgres.NewPool(t.Context(), postgres.Config{DSN: dsn, Application: "pgtest"})
 			if err != nil {
@@ -130,15 +129,14 @@ func TestProcessesMigrateConcurrently(t *testing.T) {
 			}
 			defer pool.Close()
 			if err := postgres.ClaimCluster(t.Context(), pool, postgres.Owner{ClusterID: cluster, Identity: "first"}); err != nil {
-				t.Fatal(err) // Nobody can be audited of whom nothing is known.
+				t.Fatal(err) // The audit rejects an unknown cluster.
 			}
 			invariants.Check(t, invariants.World{DB: pool, Cluster: cluster, Aggregation: collection.DefaultAggregation})
 		})
 	}
 }
 
-// TestGoroutinesMigrateConcurrently is the same within one process, over pools of
-// their own and through the public call.
+// Migrations must also be serialized between pools in one process.
 func TestGoroutinesMigrateConcurrently(t *testing.T) {
 	dsn := pgtest.Empty(t)
 	var group errgroup.Group
@@ -152,12 +150,11 @@ func TestGoroutinesMigrateConcurrently(t *testing.T) {
 		})
 	}
 	if err := group.Wait(); err != nil {
-		t.Errorf("one of eight failed: %v", err)
+		t.Errorf("concurrent Open() failed: %v", err)
 	}
 }
 
-// TestWorksWithNewer: whoever says so works with what a newer release has made
-// of the schema, and leaves it as it is (OPEN-DB-9, part 70.8).
+// AllowNewerSchema accepts a schema from a newer release without migrating it.
 func TestAllowNewerSchema(t *testing.T) {
 	dsn := pgtest.Empty(t)
 	first, err := postgres.Open(t.Context(), postgres.Config{DSN: dsn})
@@ -169,13 +166,13 @@ func TestAllowNewerSchema(t *testing.T) {
 
 	if pool, err := postgres.Open(t.Context(), postgres.Config{DSN: dsn}); err == nil {
 		pool.Close()
-		t.Error("A controller of this release works on the next one's schema.")
+		t.Error("Open() accepted a newer schema without AllowNewerSchema")
 	}
 	pool, err := postgres.Open(t.Context(), postgres.Config{DSN: dsn, WorksWithNewer: true, OnMigrated: func(from, to uint) {
 		t.Errorf("migrated from %d to %d", from, to)
 	}})
 	if err != nil {
-		t.Fatalf("A run of this release does not work on the next one's schema: %v", err)
+		t.Fatalf("Open() with AllowNewerSchema failed: %v", err)
 	}
 	pool.Close()
 }
@@ -189,56 +186,56 @@ func TestMigrateRejectsUnusableSchema(t *testing.T) {
 		want   string
 	}{
 		"Newer": {
-			reason: "OPEN-DB-9: an old binary does not touch a schema it does not know.",
+			reason: "A schema newer than the binary is rejected by default.",
 			before: []string{
 				"CREATE TABLE finops_schema_migrations (version bigint not null primary key, dirty boolean not null)",
 				"INSERT INTO finops_schema_migrations VALUES (9999, false)",
 			},
-			want: `cannot use schema "public": it is at version 9999 and this release knows ` + fmt.Sprint(latest) + `; run the release that upgraded it, or a newer one`,
+			want: `cannot use schema "public": it is at version 9999 and this release supports up to ` + fmt.Sprint(latest) + `; run the release that upgraded it, or a newer one`,
 		},
 		"Dirty": {
-			reason: "Somebody ran another tool; only a person can say what state it left.",
+			reason: "A dirty flag left by another tool needs manual repair.",
 			before: []string{
 				"CREATE TABLE finops_schema_migrations (version bigint not null primary key, dirty boolean not null)",
 				"INSERT INTO finops_schema_migrations VALUES (3, true)",
 			},
 			want: `cannot use schema "public": migration 3 is marked dirty in finops_schema_migrations, by hand or by another tool; ` +
-				`find out whether its changes are there, then set version to 3 if they are or 2 if not, and dirty to false`,
+				`check whether its changes are applied, then set version to 3 if they are or 2 if not, and dirty to false`,
 		},
 		"Foreign": {
-			reason: "OPEN-DB-1: tables of another installation are never altered.",
+			reason: "Tables of another installation are never altered.",
 			before: []string{
 				"CREATE TABLE subscription_charges (id int)",
 				"CREATE TABLE schema_migrations (version bigint, dirty boolean)",
 			},
-			want: `cannot use schema "public": it holds a table "subscription_charges" that another installation made; ` +
-				`set FINOPS_DB_SCHEMA to keep our tables in a schema of their own`,
+			want: `cannot use schema "public": it contains a table "subscription_charges" created by another installation; ` +
+				`set FINOPS_DB_SCHEMA to use a separate schema`,
 		},
 		"ForeignView": {
-			reason: "The view is a documented name, too.",
+			reason: "The name of the summary view can conflict too.",
 			before: []string{"CREATE VIEW mv_provider_allocations_summary AS SELECT 1"},
-			want: `cannot use schema "public": it holds a table "mv_provider_allocations_summary" that another installation made; ` +
-				`set FINOPS_DB_SCHEMA to keep our tables in a schema of their own`,
+			want: `cannot use schema "public": it contains a table "mv_provider_allocations_summary" created by another installation; ` +
+				`set FINOPS_DB_SCHEMA to use a separate schema`,
 		},
-		"ForeignInOurSchema": {
-			reason: "The schema named is the one that counts.",
+		"ForeignInConfiguredSchema": {
+			reason: "Conflicts are checked in the configured schema.",
 			before: []string{`CREATE SCHEMA "Billing"`, `CREATE TABLE "Billing".offerings (id int)`},
 			schema: "Billing",
-			want: `cannot use schema "Billing": it holds a table "offerings" that another installation made; ` +
-				`set FINOPS_DB_SCHEMA to keep our tables in a schema of their own`,
+			want: `cannot use schema "Billing": it contains a table "offerings" created by another installation; ` +
+				`set FINOPS_DB_SCHEMA to use a separate schema`,
 		},
 		"NoSchema": {
-			reason: "Nowhere to create anything.",
+			reason: "The search path must contain an existing schema.",
 			before: []string{"DROP SCHEMA public"},
-			want:   "cannot find a schema to work in: no schema of the search path exists",
+			want:   "cannot select a schema: no schema in the search path exists",
 		},
 		"ReservedSchema": {
-			reason: "PostgreSQL would refuse it later, with less to say.",
+			reason: "A reserved name is rejected early, with a clearer error than PostgreSQL's.",
 			schema: "pg_finops",
-			want:   `cannot use schema "pg_finops": PostgreSQL keeps that name for itself`,
+			want:   `cannot use schema "pg_finops": the name is reserved by PostgreSQL`,
 		},
 		"LongSchema": {
-			reason: "PostgreSQL would cut it short without a word.",
+			reason: "PostgreSQL would silently truncate the name.",
 			schema: strings.Repeat("s", 64),
 			want:   `cannot use schema "` + strings.Repeat("s", 64) + `": the name is longer than 63 bytes`,
 		},
@@ -250,7 +247,7 @@ func TestMigrateRejectsUnusableSchema(t *testing.T) {
 			pool, err := postgres.Open(t.Context(), postgres.Config{DSN: dsn, Schema: tc.schema})
 			if err == nil {
 				pool.Close()
-				t.Fatalf("%s\nwant a refusal", tc.reason)
+				t.Fatalf("%s\nOpen() succeeded, want an error", tc.reason)
 			}
 			if diff := cmp.Diff(tc.want, err.Error()); diff != "" {
 				t.Errorf("%s\n-want, +got:\n%s", tc.reason, diff)
@@ -259,8 +256,8 @@ func TestMigrateRejectsUnusableSchema(t *testing.T) {
 	}
 }
 
-// TestSeparateSchemaAvoidsConflicts keeps its tables beside those of another
-// installation, as the refusal advises.
+// Setting FINOPS_DB_SCHEMA, as the conflict error advises, must leave the other
+// installation untouched.
 func TestSeparateSchemaAvoidsConflicts(t *testing.T) {
 	dsn := pgtest.Empty(t)
 	execAll(t.Context(), t, dsn, "CREATE TABLE offerings (theirs int)", "INSERT INTO offerings VALUES (1)")
@@ -278,16 +275,16 @@ func TestSeparateSchemaAvoidsConflicts(t *testing.T) {
 		queryValue[int](t, dsn, "SELECT count(*) FROM pg_class WHERE relnamespace = 'public'::regnamespace"),
 	}
 	if diff := cmp.Diff([]int{1, 1, 1}, got); diff != "" {
-		t.Errorf("theirs, ours, relations in theirs: -want, +got:\n%s", diff)
+		t.Errorf("rows in public, rows in finops, relations in public: -want, +got:\n%s", diff)
 	}
 	created, err := postgres.EnsureMonths(t.Context(), pool, aprilNoon, aprilNoon)
 	if err != nil || created != 2 {
-		t.Errorf("months in a schema of ours: want 2, got %d, %v", created, err)
+		t.Errorf("EnsureMonths() = %d, %v, want 2", created, err)
 	}
 }
 
-// TestKilledWhileMigrating kills a process in the middle of its second
-// migration. The next one goes on by itself: nothing is dirty, nothing half.
+// A process killed during a migration leaves a clean schema, and the next process
+// resumes without manual repair.
 func TestKilledWhileMigrating(t *testing.T) {
 	dsn := pgtest.Empty(t)
 	slow := map[string]string{
@@ -310,8 +307,8 @@ func TestKilledWhileMigrating(t *testing.T) {
 		t.Errorf("version after the kill: -want, +got:\n%s", diff)
 	}
 
-	// The server has not noticed yet: the statement still runs. A successor
-	// waits for it as long as it may, and says so.
+	// The killed process's statement is still running, so the next process blocks until
+	// its deadline.
 	quick := map[string]string{"0001_one.up.sql": slow["0001_one.up.sql"], "0002_two.up.sql": "CREATE TABLE two (n int);"}
 	dir := writeFiles(t, quick)
 	ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
@@ -334,7 +331,7 @@ func TestKilledWhileMigrating(t *testing.T) {
 	}
 }
 
-// TestFailingMigration leaves the schema where it was, and says which line.
+// A failed migration is rolled back, and the error includes the line number.
 func TestFailingMigration(t *testing.T) {
 	dsn := pgtest.Empty(t)
 	broken := writeFiles(t, map[string]string{
@@ -352,7 +349,7 @@ func TestFailingMigration(t *testing.T) {
 	}
 	got := queryValue[string](t, dsn, "SELECT version || '/' || dirty || '/' || (to_regclass('two') IS NULL) FROM finops_schema_migrations")
 	if diff := cmp.Diff("1/false/true", got); diff != "" {
-		t.Errorf("version, dirty, nothing half done: -want, +got:\n%s", diff)
+		t.Errorf("version/dirty/rolled back: -want, +got:\n%s", diff)
 	}
 }
 
@@ -363,12 +360,12 @@ func TestMigrationDir(t *testing.T) {
 		want   string
 	}{
 		"Missing": {
-			reason: "FINOPS_MIGRATION_DIR wins, so a wrong one is an error and not the embedded files.",
+			reason: "A missing directory does not fall back to the embedded migrations.",
 			dir:    "/does/not/exist",
 			want:   `cannot read the migrations of "/does/not/exist": failed to init driver with path .: open .: no such file or directory`,
 		},
 		"Empty": {
-			reason: "A folder without migrations is a mistake.",
+			reason: "A directory without migrations is an error.",
 			dir:    writeFiles(t, map[string]string{"README.md": "nothing"}),
 			want:   "cannot find any migration in",
 		},
@@ -387,8 +384,8 @@ func TestMigrationDir(t *testing.T) {
 	}
 }
 
-// TestOpenWithoutCreatePrivilege runs with a role that may not create anything: an up-to-date
-// schema is all it needs, an old one is refused with the reason.
+// A read-only role can open an up-to-date schema, and gets a permission error if
+// migrations are pending.
 func TestOpenWithoutCreatePrivilege(t *testing.T) {
 	dsn := pgtest.Empty(t)
 	u, err := url.Parse(dsn)
@@ -420,7 +417,7 @@ func TestOpenWithoutCreatePrivilege(t *testing.T) {
 		pool.Close()
 	}
 	if want := "permission denied for schema public"; err == nil || !strings.Contains(err.Error(), want) {
-		t.Errorf("an old schema without rights: want an error with %q, got %v", want, err)
+		t.Errorf("with pending migrations: want an error with %q, got %v", want, err)
 	}
 
 	if pool, err = postgres.Open(t.Context(), postgres.Config{DSN: dsn}); err != nil {
@@ -429,7 +426,7 @@ func TestOpenWithoutCreatePrivilege(t *testing.T) {
 	pool.Close()
 	execAll(t.Context(), t, dsn, "GRANT SELECT ON ALL TABLES IN SCHEMA public TO "+role)
 	if pool, err = postgres.Open(t.Context(), postgres.Config{DSN: reader}); err != nil {
-		t.Fatalf("an up-to-date schema without rights: %v", err)
+		t.Fatalf("cannot open an up-to-date schema: %v", err)
 	}
 	pool.Close()
 }

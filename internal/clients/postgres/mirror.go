@@ -10,15 +10,14 @@ import (
 	"time"
 )
 
-// An Object is what the mirrors store of any object of the API.
+// An Object holds the fields common to all mirrored Kubernetes objects.
 type Object struct {
 	Namespace  string
 	Name       string
 	UID        string
 	Generation int64
 
-	// Spec is the object's spec as JSON. Its layout does not matter: equal
-	// content in another order or with other spaces is equal.
+	// Spec is JSON. Key order and whitespace do not affect the content hash.
 	Spec json.RawMessage
 
 	Labels      map[string]string
@@ -40,7 +39,7 @@ type Subscription struct {
 
 	OfferingNamespace string
 	OfferingName      string
-	OfferingUID       string // Of the Offering whose terms apply (BETTER-OFF-5).
+	OfferingUID       string // The Offering whose terms apply, even if its name is reused.
 	ParentNamespace   string
 	ParentName        string
 	ParentUID         string
@@ -50,9 +49,9 @@ type Subscription struct {
 	NamespaceLabels   map[string]string
 }
 
-// Hash is what tells versions of an Offering apart: spec and published price
-// (OPEN-DB-6). Nothing else of the status makes a version, and neither do
-// labels and annotations, which are stored as they were when one began.
+// Hash returns the content hash of the spec and resolved pricing. Other status
+// fields, labels and annotations do not create a version. A version keeps the
+// labels and annotations that the object had when the version was written.
 func (o Offering) Hash() (string, error) {
 	sum, err := hash(struct {
 		Spec            json.RawMessage `json:"spec"`
@@ -64,8 +63,8 @@ func (o Offering) Hash() (string, error) {
 	return sum, nil
 }
 
-// Hash is what tells versions of a Subscription apart: its spec, the labels of
-// its namespace, when it was billed, and what it was resolved to (OPEN-DB-6).
+// Hash returns the content hash of the spec, resolved references, active period and
+// namespace labels. A change to any of them creates a version.
 func (s Subscription) Hash() (string, error) {
 	sum, err := hash(struct {
 		Spec              json.RawMessage   `json:"spec"`
@@ -85,8 +84,8 @@ func (s Subscription) Hash() (string, error) {
 	return sum, nil
 }
 
-// hash sums up a value's canonical JSON, so that the controller and the charge
-// run, which read the same object by different ways, come to the same result.
+// hash returns the SHA-256 of a value's canonical JSON. The controller and the
+// charge run encode objects differently and must get the same hash.
 func hash(value any) (string, error) {
 	text, err := json.Marshal(value)
 	if err != nil {
@@ -100,8 +99,8 @@ func hash(value any) (string, error) {
 	return hex.EncodeToString(sum[:]), nil
 }
 
-// canonical writes JSON with sorted keys and without spaces or members that
-// are null. Numbers keep their digits; they never become floats.
+// canonical sorts keys and removes whitespace and null members. Numbers are
+// preserved exactly.
 func canonical(text []byte) ([]byte, error) {
 	decoder := json.NewDecoder(bytes.NewReader(text))
 	decoder.UseNumber()
@@ -130,9 +129,8 @@ func withoutNulls(value any) any {
 	return value
 }
 
-// replaceNULsInJSON replaces NUL characters, which JSON and the API server allow, an
-// annotation for example, and PostgreSQL does not. One such object must not
-// keep all others of a statement from being stored.
+// replaceNULsInJSON applies ReplaceNULs to every string. The API server accepts NUL,
+// for example in annotations, and one such object would fail a whole statement.
 func replaceNULsInJSON(text []byte) ([]byte, error) {
 	if !bytes.Contains(text, []byte(`\u0000`)) {
 		return text, nil
@@ -146,7 +144,8 @@ func replaceNULsInJSON(text []byte) ([]byte, error) {
 	return json.Marshal(withoutNULs(value))
 }
 
-// Storable is a text as the mirror stores it.
+// ReplaceNULs returns text as the mirror stores it: NUL, which PostgreSQL rejects,
+// becomes U+FFFD.
 func Storable(text string) string { return strings.ReplaceAll(text, "\x00", "\uFFFD") }
 
 func withoutNULs(value any) any {
@@ -167,7 +166,8 @@ func withoutNULs(value any) any {
 	return value
 }
 
-// apiTime is how the API knows a time: in whole seconds, UTC.
+// apiTime truncates t to whole seconds in UTC, as the Kubernetes API does. It
+// returns nil for the zero time.
 func apiTime(t time.Time) *time.Time {
 	if t.IsZero() {
 		return nil
@@ -176,7 +176,6 @@ func apiTime(t time.Time) *time.Time {
 	return &t
 }
 
-// nullIfEmpty turns an empty string into SQL's NULL.
 func nullIfEmpty(text string) *string {
 	if text == "" {
 		return nil

@@ -19,18 +19,18 @@ var (
 	addMissingSubscriptionsSQL string
 )
 
-// AddMissingSubscriptions writes a row for Subscriptions that have none, and for
-// those that are charged by another life or other usage sources than their newest
-// row says. It calls each with the newest row of every one, in the order of uids.
-// A caller who cannot see everything that makes a version, such as the labels of
-// namespaces, uses this one; that is taken over from the row before. Subscriptions
-// stream through: there may be very many. It has to be called within a
-// transaction.
+// AddMissingSubscriptions adds a version for each Subscription that has none, or
+// whose active period or usage sources differ from its latest version. It calls
+// each with the latest version ID of every Subscription, ordered by UID.
+//
+// It serves callers that lack some hashed fields, such as namespace labels, and
+// copies those from the previous version. The input is streamed to limit memory.
+// db must be a transaction.
 func AddMissingSubscriptions(
 	ctx context.Context, db DB, clusterID string, at time.Time, subscriptions iter.Seq2[Subscription, error], each func(uid string, id int64),
 ) error {
 	if _, err := db.Exec(ctx, stageSubscriptionsSQL); err != nil {
-		return fmt.Errorf("cannot prepare for subscriptions: %w", err)
+		return fmt.Errorf("cannot create the staging table for subscriptions: %w", err)
 	}
 	if _, err := copyRows(ctx, db, "staged_subscriptions", []string{"object"}, documents(subscriptions)); err != nil {
 		return fmt.Errorf("cannot stage subscriptions: %w", err)

@@ -21,7 +21,7 @@ var (
 	recordedOfferingsSQL string
 )
 
-// A LatestOffering is what the newest row of a living Offering says.
+// A LatestOffering is the latest version of an Offering that is not deleted.
 type LatestOffering struct {
 	ID          int64
 	UID         string
@@ -30,8 +30,8 @@ type LatestOffering struct {
 	ContentHash string
 }
 
-// LatestOfferings returns the newest row of every Offering of a cluster that
-// was not marked deleted, in the order of uids.
+// LatestOfferings returns the cluster's Offerings that are not marked deleted,
+// ordered by UID.
 func LatestOfferings(ctx context.Context, db DB, clusterID string) ([]LatestOffering, error) {
 	rows, err := db.Query(ctx, latestOfferingsSQL, pgx.StrictNamedArgs{"cluster_id": clusterID})
 	if err != nil {
@@ -44,7 +44,7 @@ func LatestOfferings(ctx context.Context, db DB, clusterID string) ([]LatestOffe
 	return latest, nil
 }
 
-// A LatestSubscription is what the newest row of a Subscription says. Empty
+// A LatestSubscription is the latest version of a Subscription. Empty
 // strings and nil mean absent.
 type LatestSubscription struct {
 	ID                int64
@@ -62,23 +62,21 @@ type LatestSubscription struct {
 	ActivatedAt       *time.Time
 	DeactivatedAt     *time.Time
 
-	// DeletedAt is set on a tombstone: the object is gone, but a living one
-	// descends from it, and its own reference completes the chain (OPEN-SUB-5,
-	// BETTER-SUB-4).
+	// DeletedAt is set on a tombstone: a deleted ancestor of an existing
+	// Subscription, whose parent reference is needed to reach the family's root.
 	DeletedAt *time.Time
 
 	// RestoredUID is the uid of the object that continues this record, and
-	// RestoredAt when the two were linked. RestoreCompleted says that every gate
+	// RestoredAt when the two were linked. RestoreCompleted means that every gate
 	// has passed since.
 	RestoredUID      string
 	RestoredAt       *time.Time
 	RestoreCompleted bool
 }
 
-// LatestSubscriptions returns the newest row of every living Subscription of a
-// cluster and of every deleted one from which a living one descends, in the
-// order of uids. The other deleted ones are history that nobody asks for; they
-// would grow without end.
+// LatestSubscriptions returns the cluster's existing Subscriptions and their deleted
+// ancestors, ordered by UID. Other deleted Subscriptions are omitted because their
+// number is unbounded.
 func LatestSubscriptions(ctx context.Context, db DB, clusterID string) ([]LatestSubscription, error) {
 	rows, err := db.Query(ctx, latestSubscriptionsSQL, pgx.StrictNamedArgs{"cluster_id": clusterID})
 	if err != nil {
@@ -91,7 +89,7 @@ func LatestSubscriptions(ctx context.Context, db DB, clusterID string) ([]Latest
 	return latest, nil
 }
 
-// A RecordedOffering is an Offering as it was last mirrored, with its terms.
+// A RecordedOffering is a mirrored version of an Offering, including its terms.
 type RecordedOffering struct {
 	ID              int64
 	UID             string
@@ -102,18 +100,17 @@ type RecordedOffering struct {
 	DeletedAt       *time.Time
 }
 
-// An OfferingKey asks for a recorded Offering: for the one with that uid, or,
-// with no uid, for the one that held the name last.
+// An OfferingKey selects an Offering by UID or, if UID is empty, the most recent
+// Offering with the name.
 type OfferingKey struct {
 	UID       string
 	Namespace string
 	Name      string
 }
 
-// RecordedOfferings returns the newest row of each Offering asked for, as far
-// as there is one, without duplicates and in the order of their ids. It is
-// where terms come from when the object is gone or its name went to another
-// (BETTER-SUB-5, BETTER-OFF-5).
+// RecordedOfferings returns the latest version for each key that has one,
+// deduplicated and ordered by ID. It supplies the terms of an Offering that was
+// deleted or whose name was reused.
 func RecordedOfferings(ctx context.Context, db DB, clusterID string, keys ...OfferingKey) ([]RecordedOffering, error) {
 	if len(keys) == 0 {
 		return nil, nil

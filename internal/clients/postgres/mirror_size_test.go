@@ -13,10 +13,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestStoreAvoidsSequentialScans stores versions over one connection, whose plan was
-// made when the table was empty, and counts the rows that were read one by one
-// from the table itself. There are none: what a version costs must not grow with
-// how many others there are.
+// The cost of storing a version must not grow with the table. A single connection
+// ensures that the plan cached for the empty table is reused.
 func TestStoreAvoidsSequentialScans(t *testing.T) {
 	dsn := pgtest.Database(t).DSN
 	config, err := pgxpool.ParseConfig(dsn)
@@ -37,7 +35,7 @@ func TestStoreAvoidsSequentialScans(t *testing.T) {
 			subscriptions[i] = subscription(uuid.NewString(), fmt.Sprintf("s-%d-%d", round, i))
 			offerings[i] = postgres.Offering{Object: subscriptions[i].Object}
 		}
-		for range 2 { // As new ones, and as ones that are known.
+		for range 2 { // Insert, then replay.
 			if _, err := postgres.StoreSubscriptions(t.Context(), pool, cluster, aprilNoon, subscriptions...); err != nil {
 				t.Fatal(err)
 			}
@@ -53,17 +51,17 @@ func TestStoreAvoidsSequentialScans(t *testing.T) {
 	}
 	counts, err := pgx.CollectRows(rows, pgx.RowTo[int64])
 	if err != nil || len(counts) != 2 || counts[0] != 1200 || counts[1] != 1200 {
-		t.Fatalf("the test stores other than it means: %v, %v", counts, err)
+		t.Fatalf("row counts = %v, %v, want [1200 1200]", counts, err)
 	}
-	if read := seqScanRows(t.Context(), t, pool); read > counts[0]+counts[1] { // Our own counting, once each.
-		t.Errorf("%d rows were read in turn", read-counts[0]-counts[1])
+	if read := seqScanRows(t.Context(), t, pool); read > counts[0]+counts[1] { // count(*) above scanned each table once.
+		t.Errorf("sequential scans read %d rows, want 0", read-counts[0]-counts[1])
 	}
 }
 
-// seqScanRows is how many rows of the mirrors were read by scans of the tables.
+// seqScanRows returns the number of mirror rows read by sequential scans.
 func seqScanRows(ctx context.Context, t *testing.T, pool *pgxpool.Pool) (read int64) {
 	t.Helper()
-	for _, sql := range []string{"SELECT pg_stat_force_next_flush()", "SELECT 1"} { // The session reports after the first, and has reported by the second.
+	for _, sql := range []string{"SELECT pg_stat_force_next_flush()", "SELECT 1"} { // The second statement waits for the flush.
 		if _, err := pool.Exec(ctx, sql); err != nil {
 			t.Fatal(err)
 		}

@@ -24,22 +24,21 @@ var (
 	markSubscriptionsDeletedSQL string
 )
 
-// A Version is the newest row of an object, the one that charges name.
+// A Version identifies an object's latest mirror row, which new charges reference.
 type Version struct {
 	UID         string
 	ID          int64
 	ContentHash string
 	New         bool // Written by the call that returned it.
 
-	// The life that is recorded of a Subscription; nil is not yet. What was
-	// recorded once stays, whatever a later version was to say.
+	// The recorded active period of a Subscription. Each time is nil until it is
+	// first stored, and StoreSubscriptions never changes it afterwards.
 	ActivatedAt   *time.Time
 	DeactivatedAt *time.Time
 }
 
-// StoreOfferings writes a row for every Offering whose content differs from
-// its newest row, and returns the newest row of each, in the order of uids.
-// Equal content writes nothing. At is when the versions begin.
+// StoreOfferings adds a version, valid from at, for each Offering whose content
+// hash changed. It returns the latest version of all given Offerings, ordered by UID.
 func StoreOfferings(ctx context.Context, db DB, clusterID string, at time.Time, offerings ...Offering) ([]Version, error) {
 	return storeOfferings(ctx, db, clusterID, at, false, offerings)
 }
@@ -54,8 +53,8 @@ func StoreSubscriptions(ctx context.Context, db DB, clusterID string, at time.Ti
 	return storeSubscriptions(ctx, db, clusterID, at, subscriptions)
 }
 
-// MarkOfferingsDeleted notes on the newest rows that their objects are gone,
-// once: an earlier note stays. It returns how many rows it changed.
+// MarkOfferingsDeleted sets deleted_at on the latest version of each Offering,
+// unless it is already set. It returns the number of rows changed.
 func MarkOfferingsDeleted(ctx context.Context, db DB, clusterID string, at time.Time, uids ...string) (int64, error) {
 	return markDeleted(ctx, db, markOfferingsDeletedSQL, clusterID, at, uids)
 }
@@ -76,8 +75,8 @@ func markDeleted(ctx context.Context, db DB, sql, clusterID string, at time.Time
 	return tag.RowsAffected(), nil
 }
 
-// mirrored is an object on its way into a mirror. The names are those of the
-// columns: all objects of a statement travel as one JSON document.
+// mirrorRow holds the columns common to both mirror tables. Rows are sent as one
+// JSON parameter, so the tags must match the column names.
 type mirrorRow struct {
 	UID         string            `json:"uid"`
 	Namespace   string            `json:"namespace"`
@@ -161,8 +160,8 @@ func (s Subscription) row() (mirroredSubscription, error) {
 	}, nil
 }
 
-// parentNamespace is empty, and not absent, where a parent is named without one: an
-// older release has let that in.
+// parentNamespace returns "" rather than NULL for a parent reference without a
+// namespace, which an older release accepted.
 func (s Subscription) parentNamespace() *string {
 	if s.ParentName == "" {
 		return nil

@@ -59,40 +59,40 @@ func TestHash(t *testing.T) {
 		want   bool
 	}{
 		"SameContentOtherLayout": {
-			reason: "The controller and the charge run encode the same spec by different ways.",
+			reason: "The controller and the charge run encode the same spec differently.",
 			other: subscription(uidA, "web", func(s *postgres.Subscription) {
 				s.Spec = json.RawMessage(`{ "parentRef" : null , "offeringRef":{"name":"base"}}`)
 			}),
 			want: true,
 		},
-		"LabelsAreNoVersion": {
-			reason: "Labels of the object are stored with a version, but do not make one.",
+		"LabelsIgnored": {
+			reason: "Labels are stored but not hashed.",
 			other:  subscription(uidA, "web", func(s *postgres.Subscription) { s.Labels = map[string]string{"a": "b"} }),
 			want:   true,
 		},
-		"GenerationIsNoVersion": {
-			reason: "A generation moves for defaults that a new CRD brings; the content says whether anything changed.",
+		"GenerationIgnored": {
+			reason: "The generation is not hashed, because new CRD defaults can increase it.",
 			other:  subscription(uidA, "web", func(s *postgres.Subscription) { s.Generation = 7 }),
 			want:   true,
 		},
 		"Spec": {
-			reason: "OPEN-DB-6: the spec makes a version.",
+			reason: "The spec is hashed.",
 			other:  subscription(uidA, "web", func(s *postgres.Subscription) { s.Spec = json.RawMessage(`{}`) }),
 		},
 		"NamespaceLabels": {
-			reason: "OPEN-DB-6: a namespace that goes to another tenant makes a version.",
+			reason: "Moving the namespace to another tenant creates a version.",
 			other:  subscription(uidA, "web", func(s *postgres.Subscription) { s.NamespaceLabels = nil }),
 		},
 		"Activation": {
-			reason: "OPEN-DB-6: timestamps make a version.",
+			reason: "The activation time is hashed.",
 			other:  subscription(uidA, "web", func(s *postgres.Subscription) { s.ActivatedAt = aprilNoon }),
 		},
 		"Root": {
-			reason: "OPEN-DB-6: the root makes a version.",
+			reason: "The compatibility root is hashed.",
 			other:  subscription(uidA, "web", func(s *postgres.Subscription) { s.CompatibilityRoot = uidB }),
 		},
 		"AdoptedOffering": {
-			reason: "BETTER-OFF-5: whose terms apply is kept, so it makes a version.",
+			reason: "The Offering's UID is hashed, because it determines the terms.",
 			other:  subscription(uidA, "web", func(s *postgres.Subscription) { s.OfferingUID = uidB }),
 		},
 	}
@@ -128,7 +128,7 @@ func TestHashOfTimes(t *testing.T) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("the API keeps whole seconds of UTC, so parts of one and zones must not make a version: -want, +got:\n%s", diff)
+		t.Errorf("Hash() depends on the time zone or fractional seconds: -want, +got:\n%s", diff)
 	}
 }
 
@@ -144,7 +144,7 @@ func TestHashKeepsDigits(t *testing.T) {
 		t.Fatal(err)
 	}
 	if a == b {
-		t.Error("two prices that a float cannot tell apart have one hash")
+		t.Error("prices that differ only beyond float64 precision have the same hash")
 	}
 }
 
@@ -162,14 +162,14 @@ func TestStoreOfferings(t *testing.T) {
 	}
 	ignoreHash := cmpopts.IgnoreFields(postgres.Version{}, "ContentHash")
 
-	// Many objects in one statement; answers come in the order of uids.
+	// Results are ordered by UID.
 	got := store(aprilNoon, offering(uidB, "second", `{"n":1}`), offering(uidA, "first", `{"n":1}`))
 	want := []postgres.Version{{UID: uidA, ID: 1, New: true}, {UID: uidB, ID: 2, New: true}}
 	if diff := cmp.Diff(want, got, ignoreHash); diff != "" {
 		t.Fatalf("first store: -want, +got:\n%s", diff)
 	}
 
-	// Equal content writes nothing at all: the server's own counters say so.
+	// Unchanged content writes nothing.
 	before := pgtest.Changes(t, db.Pool)
 	got = store(aprilNoon.Add(time.Hour), offering(uidA, "first", `{ "n": 1 }`), offering(uidB, "second", `{"n":1}`))
 	want = []postgres.Version{{UID: uidA, ID: 1}, {UID: uidB, ID: 2}}
@@ -180,18 +180,18 @@ func TestStoreOfferings(t *testing.T) {
 		t.Errorf("equal content changed rows: -before, +after:\n%s", diff)
 	}
 
-	// A resolved price makes a version; going back makes another, although the
-	// clock stands still.
+	// Resolving the price and reverting it each create a version, even with the same
+	// timestamp.
 	resolved := offering(uidA, "first", `{"n":1}`)
 	resolved.ResolvedPricing = json.RawMessage(`{"meters":[]}`)
 	store(aprilNoon.Add(2*time.Hour), resolved)
 	got = store(aprilNoon.Add(2*time.Hour), offering(uidA, "first", `{"n":1}`))
 	want = []postgres.Version{{UID: uidA, ID: 4, New: true}}
 	if diff := cmp.Diff(want, got, ignoreHash); diff != "" {
-		t.Errorf("there and back: -want, +got:\n%s", diff)
+		t.Errorf("reverted content: -want, +got:\n%s", diff)
 	}
 
-	// Only what has no row at all.
+	// StoreMissingOfferings ignores changes to mirrored Offerings.
 	got, err := postgres.StoreMissingOfferings(ctx, db.Pool, cluster, aprilNoon, resolved, offering(uidC, "third", `{}`))
 	if err != nil {
 		t.Fatal(err)
@@ -201,7 +201,7 @@ func TestStoreOfferings(t *testing.T) {
 		t.Errorf("missing only: -want, +got:\n%s", diff)
 	}
 
-	// Another cluster in the same database knows nothing of these.
+	// Rows are scoped to their cluster.
 	others, err := postgres.LatestOfferings(ctx, db.Pool, "elsewhere")
 	if err != nil {
 		t.Fatal(err)
@@ -236,24 +236,24 @@ func TestRecordedOfferings(t *testing.T) {
 		want   []postgres.RecordedOffering
 	}{
 		"ByUID": {
-			reason: "BETTER-OFF-5: whose name went to another is still found by uid.",
+			reason: "An Offering whose name was reused is still found by UID.",
 			keys:   []postgres.OfferingKey{{UID: uidA}},
 			want:   []postgres.RecordedOffering{recordedA},
 		},
 		"ByName": {
-			reason: "By name it is the one that held the name last.",
+			reason: "A name selects the most recent Offering.",
 			keys:   []postgres.OfferingKey{{Namespace: "catalog", Name: "base"}},
 			want:   []postgres.RecordedOffering{recordedB},
 		},
-		"ManyAtOnce": {
-			reason: "A run asks once, however many it needs, and gets each row once.",
+		"MultipleKeys": {
+			reason: "Duplicate matches are merged and unknown keys ignored.",
 			keys: []postgres.OfferingKey{
 				{UID: uidA}, {UID: uidB}, {UID: uidC}, {Namespace: "catalog", Name: "base"}, {Namespace: "catalog", Name: "other"},
 			},
 			want: []postgres.RecordedOffering{recordedA, recordedB},
 		},
 		"None": {
-			reason: "Nothing asked, nothing read.",
+			reason: "No keys select no rows.",
 		},
 	}
 	for name, tc := range cases {
@@ -273,7 +273,7 @@ func TestSubscriptionsMirror(t *testing.T) {
 	db := pgtest.Database(t)
 	ctx := t.Context()
 
-	// a <- b <- c, where b will go; d is alone and will go too.
+	// a is the parent of b, and b of c. b and the unrelated d are deleted below.
 	active := func(s *postgres.Subscription) {
 		s.ActivatedAt, s.OfferingUID, s.CompatibilityRoot = aprilNoon.Add(-time.Hour), uidD, uidA
 	}
@@ -318,10 +318,10 @@ func TestSubscriptionsMirror(t *testing.T) {
 	tombstone.DeletedAt = &gone
 	want := []postgres.LatestSubscription{row(1, uidA, "a", "", ""), tombstone, row(3, uidC, "c", uidB, "b")}
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("the living, and the dead in between them: -want, +got:\n%s", diff)
+		t.Errorf("LatestSubscriptions(): -want, +got:\n%s", diff)
 	}
 
-	// What comes in late about a uid that is gone does not bring it back.
+	// A late version must not undelete a Subscription.
 	late := subscription(uidD, "d", func(s *postgres.Subscription) { s.DeactivatedAt = aprilNoon })
 	if _, err := postgres.StoreSubscriptions(ctx, db.Pool, cluster, aprilNoon.Add(2*time.Hour), late); err != nil {
 		t.Fatal(err)
@@ -335,8 +335,7 @@ func TestSubscriptionsMirror(t *testing.T) {
 	}
 }
 
-// TestStoreReplacesNULs mirrors an object that holds a character which
-// no text of PostgreSQL can, beside one that does not.
+// A NUL in one object must not fail the batch.
 func TestStoreReplacesNULs(t *testing.T) {
 	db := pgtest.Database(t)
 	odd := subscription(uidA, "odd", func(s *postgres.Subscription) {

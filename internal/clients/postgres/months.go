@@ -9,48 +9,47 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// EnsureMonths makes the monthly partitions that hold the instants from first
-// to last, both included, and returns how many were missing. Months that exist
-// cost one query and no lock.
+// EnsureMonths creates the monthly partitions that cover [first, last] and returns
+// how many it created. If all exist, it costs one query and takes no lock.
 //
-// It takes the pool and no transaction, because the locks it may need are to
-// be held for an instant: call it before the transaction that writes.
+// It takes a pool so that DDL locks are released immediately. Call it before
+// starting the transaction that writes the rows.
 func EnsureMonths(ctx context.Context, pool *pgxpool.Pool, first, last time.Time) (int, error) {
 	rows, err := pool.Query(ctx, "SELECT finops_ensure_months(@first, @last)",
 		pgx.StrictNamedArgs{"first": first, "last": last})
 	if err != nil {
-		return 0, fmt.Errorf("cannot make the months from %s to %s: %w", month(first), month(last), err)
+		return 0, fmt.Errorf("cannot create partitions from %s to %s: %w", month(first), month(last), err)
 	}
 	created, err := pgx.CollectExactlyOneRow(rows, pgx.RowTo[int])
 	if err != nil {
-		return 0, fmt.Errorf("cannot make the months from %s to %s: %w", month(first), month(last), err)
+		return 0, fmt.Errorf("cannot create partitions from %s to %s: %w", month(first), month(last), err)
 	}
 	return created, nil
 }
 
 func month(t time.Time) string { return t.UTC().Format("2006-01") }
 
-// A MonthlyTable is one that is kept by months.
+// A MonthlyTable is the name of a table partitioned by month.
 type MonthlyTable string
 
-// The tables that are kept by months.
+// The partitioned tables.
 const (
 	AllocationMonths MonthlyTable = "provider_allocations"
 	ChargeMonths     MonthlyTable = "subscription_charges"
 )
 
-// DropMonths drops the months of a table that ended at least so many days before
-// an instant, and returns their names. What is not final, or another cluster's,
-// stays (BETTER-DB-2).
+// DropMonths drops the partitions that ended at least the given number of days
+// before at, and returns their names. It keeps partitions that contain provisional
+// rows or rows of another cluster.
 func DropMonths(ctx context.Context, db DB, table MonthlyTable, clusterID string, days int, at time.Time) ([]string, error) {
 	rows, err := db.Query(ctx, "SELECT finops_drop_months(@table, @cluster_id, @at, @days)",
 		pgx.StrictNamedArgs{"table": string(table), "cluster_id": clusterID, "at": at, "days": days})
 	if err != nil {
-		return nil, fmt.Errorf("cannot drop the old months of table %q: %w", table, err)
+		return nil, fmt.Errorf("cannot drop expired partitions of table %q: %w", table, err)
 	}
 	dropped, err := pgx.CollectRows(rows, pgx.RowTo[string])
 	if err != nil {
-		return nil, fmt.Errorf("cannot drop the old months of table %q: %w", table, err)
+		return nil, fmt.Errorf("cannot drop expired partitions of table %q: %w", table, err)
 	}
 	return dropped, nil
 }

@@ -13,40 +13,37 @@ import (
 )
 
 const (
-	// defaultMaxConns bounds the pool unless the DSN says pool_max_conns. The
+	// defaultMaxConns limits the pool unless the DSN sets pool_max_conns. The
 	// controllers and jobs send few statements; many pods share one server.
 	defaultMaxConns = 4
 
-	// pingAfterIdle is how long a connection may rest before it is asked
-	// whether it is alive when it is next used. Statements that follow each
-	// other closely pay nothing; a connection that the server has closed in
-	// the meantime is replaced instead of failing the next statement.
+	// pingAfterIdle is the idle time after which a connection is pinged before
+	// reuse. Back-to-back statements skip the ping, and a connection that
+	// PostgreSQL has closed is replaced instead of failing a statement.
 	pingAfterIdle = 50 * time.Millisecond
 
 	pingTimeout     = 5 * time.Second
 	shutdownTimeout = 2 * time.Second
 	connectTimeout  = 10 * time.Second
 
-	// lockTimeout is how long a statement waits for a lock that somebody else
-	// holds, unless the DSN says otherwise. A run that waited without end would
-	// look alive, and keep others from the work.
+	// lockTimeout applies unless the DSN sets lock_timeout. A run that waited
+	// indefinitely would appear healthy while blocking other runs.
 	lockTimeout = "60s"
 
 	maxConnIdleTime = 5 * time.Minute
 )
 
-// Config says which database is used, and how.
+// Config configures the connection pool and schema migration.
 type Config struct {
 	// DSN is the connection string as the user gave it: a postgres:// or
 	// postgresql:// URL, or key=value pairs. It is a secret.
 	DSN string
 
-	// Schema is the PostgreSQL schema that holds everything (FINOPS_DB_SCHEMA,
-	// OPEN-DB-1). It is created if missing. Empty means the connection's own
-	// search path.
+	// Schema contains all of the provider's tables (FINOPS_DB_SCHEMA) and is
+	// created if missing. If empty, the connection's search path is used.
 	Schema string
 
-	// Owner is the cluster whose rows are worked on. See [ClaimCluster].
+	// Owner identifies this cluster. See [ClaimCluster].
 	Owner Owner
 
 	// CheckLocation makes Prepare fail with ErrWrongLocation unless Schema and
@@ -56,25 +53,24 @@ type Config struct {
 	// MigrationDir replaces the embedded migrations (FINOPS_MIGRATION_DIR).
 	MigrationDir string
 
-	// AtLeastConns is how many connections are needed at once. A pool_max_conns
-	// of the DSN that is lower would have them wait for each other for ever, so
-	// it is raised.
+	// RequiredConns is the number of connections that the caller holds at once.
+	// A lower pool_max_conns would deadlock and is raised to this value.
 	AtLeastConns int32
 
-	// Application is what pg_stat_activity shows unless the DSN names one.
-	// Empty means provider-finops.
+	// Application is the application_name, unless the DSN sets one. It defaults
+	// to provider-finops.
 	Application string
 
-	// Tracer, if set, sees every statement.
+	// Tracer, if set, is called for every statement.
 	Tracer pgx.QueryTracer
 
-	// WorksWithNewer accepts a schema that a newer release has upgraded. A run
-	// sets it, whose pod an upgrade of the controller may overtake (part 70.8):
-	// what the next releases add to the schema, this one does not have to know.
+	// AllowNewerSchema accepts a schema migrated by a newer release. Collectors set
+	// it because their pods can outlive a controller upgrade. Migrations are
+	// backward compatible with them.
 	WorksWithNewer bool
 
-	// OnMigrated, if set, is told about an upgrade of the schema that this
-	// process carried out. From is 0 for an empty database.
+	// OnMigrated, if set, is called after this process has migrated the schema.
+	// from is 0 for an empty database.
 	OnMigrated func(from, to uint)
 }
 
@@ -85,9 +81,8 @@ func (c Config) Validate() error {
 	return err
 }
 
-// Open connects, upgrades the schema if it is older than the binary, claims the
-// cluster id, and returns a pool. What it may take is bounded by ctx. No error it
-// returns shows a password.
+// Open connects, applies pending migrations and claims the cluster ID, all within
+// the deadline of ctx. Its errors never contain the password.
 func Open(ctx context.Context, cfg Config) (*pgxpool.Pool, error) {
 	pool, err := NewPool(ctx, cfg)
 	if err != nil {
@@ -100,10 +95,9 @@ func Open(ctx context.Context, cfg Config) (*pgxpool.Pool, error) {
 	return pool, nil
 }
 
-// Close closes a pool. As long as ctx lives it waits for every session to end.
-// Who is told to stop waits for a moment only: to take leave of a server that
-// answers no more takes the library longer than a process is given to end, and
-// with the process its sessions end anyway.
+// Close closes a pool and waits for its sessions to end. Once ctx is done, it waits
+// at most shutdownTimeout: with an unresponsive server, pgx would outlast the
+// termination grace period, and exiting closes the connections anyway.
 func Close(ctx context.Context, pool *pgxpool.Pool) {
 	closed := make(chan struct{})
 	go func() {
@@ -121,8 +115,7 @@ func Close(ctx context.Context, pool *pgxpool.Pool) {
 	}
 }
 
-// Prepare makes sure that a pool can be used for what the configuration says:
-// the schema is upgraded and the cluster id is claimed.
+// Prepare applies pending migrations and claims the cluster ID.
 func Prepare(ctx context.Context, pool *pgxpool.Pool, cfg Config) error {
 	if cfg.CheckLocation {
 		if err := checkLocation(ctx, cfg); err != nil {
@@ -135,9 +128,8 @@ func Prepare(ctx context.Context, pool *pgxpool.Pool, cfg Config) error {
 	return redacted(ClaimCluster(ctx, pool, cfg.Owner), pool.Config().ConnConfig.Password)
 }
 
-// NewPool returns a pool that connects when it is first used, for those who
-// have other work to do while the database is away. Call Prepare before
-// anything else.
+// NewPool returns a pool that connects lazily, so a process can start while the
+// database is unavailable. Call [Prepare] before using it.
 func NewPool(ctx context.Context, cfg Config) (*pgxpool.Pool, error) {
 	config, err := parse(cfg)
 	if err != nil {
@@ -186,7 +178,7 @@ func parse(cfg Config) (*pgxpool.Config, error) {
 	return config, nil
 }
 
-// readInUTC makes instants come back in UTC, wherever the process runs.
+// readInUTC scans timestamps as UTC regardless of the local time zone.
 func readInUTC(_ context.Context, conn *pgx.Conn) error {
 	conn.TypeMap().RegisterType(&pgtype.Type{
 		Name:  "timestamptz",
@@ -196,17 +188,16 @@ func readInUTC(_ context.Context, conn *pgx.Conn) error {
 	return nil
 }
 
-// checkSchemaName refuses what PostgreSQL would cut short, without a word, or
-// keep for itself.
+// checkSchemaName rejects names that PostgreSQL reserves or would silently truncate.
 func checkSchemaName(name string) error {
 	const longest = 63 // NAMEDATALEN - 1
 	switch {
 	case len(name) > longest:
 		return fmt.Errorf("cannot use schema %q: the name is longer than %d bytes", name, longest)
 	case strings.HasPrefix(name, "pg_") || name == "information_schema":
-		return fmt.Errorf("cannot use schema %q: PostgreSQL keeps that name for itself", name)
+		return fmt.Errorf("cannot use schema %q: the name is reserved by PostgreSQL", name)
 	case strings.ContainsRune(name, 0):
-		return errors.New("cannot use a schema whose name holds a NUL byte")
+		return errors.New("cannot use a schema whose name contains a NUL byte")
 	}
 	return nil
 }

@@ -21,19 +21,19 @@ func TestPoolSettings(t *testing.T) {
 		want   string
 	}{
 		"Application": {
-			reason: "An operator sees in pg_stat_activity who is connected.",
+			reason: "The default application_name identifies the provider in pg_stat_activity.",
 			config: postgres.Config{},
 			query:  "SELECT current_setting('application_name')",
 			want:   "provider-finops",
 		},
 		"ApplicationOfMode": {
-			reason: "Each mode has its name.",
+			reason: "Each mode can set its application_name.",
 			config: postgres.Config{Application: "provider-finops cronjob"},
 			query:  "SELECT current_setting('application_name')",
 			want:   "provider-finops cronjob",
 		},
 		"Schema": {
-			reason: "The schema named is the whole search path: nothing of ours is found elsewhere by chance.",
+			reason: "The search path contains only the configured schema, so names cannot resolve to other tables.",
 			config: postgres.Config{Schema: `Billing "A"`},
 			query:  "SELECT current_setting('search_path')",
 			want:   `"Billing ""A"""`,
@@ -58,7 +58,7 @@ func TestPoolSettings(t *testing.T) {
 	}
 }
 
-// TestTimestampsAreUTC reads in a process and a session that live elsewhere.
+// Neither the session's nor the parameter's time zone affects scanned values.
 func TestTimestampsAreUTC(t *testing.T) {
 	db := pgtest.Database(t)
 	execAll(t.Context(), t, db.DSN, `ALTER DATABASE `+db.Pool.Config().ConnConfig.Database+` SET timezone = 'Asia/Kathmandu'`)
@@ -72,8 +72,7 @@ func TestTimestampsAreUTC(t *testing.T) {
 	}
 }
 
-// TestDeadConnections ends every session of a pool, as a failover or an
-// operator would. The next statement succeeds, and soon.
+// The pool must transparently replace terminated sessions, as after a failover.
 func TestDeadConnections(t *testing.T) {
 	dsn := pgtest.Empty(t)
 	pool, err := postgres.Open(t.Context(), postgres.Config{DSN: dsn + "&pool_max_conns=1"})
@@ -87,7 +86,7 @@ func TestDeadConnections(t *testing.T) {
 			t.Fatalf("a statement after the sessions were ended: %v", err)
 		}
 		execAll(t.Context(), t, dsn, fmt.Sprintf("SELECT pg_terminate_backend(%d)", pid))
-		// Gone, and rested for longer than the pool trusts a connection.
+		// Wait until the session has ended and pingAfterIdle has elapsed.
 		await(t.Context(), t, dsn, `SELECT NOT EXISTS (SELECT FROM pg_stat_activity WHERE pid = $1)
 			AND clock_timestamp() - backend_start > interval '100 milliseconds'
 			 FROM pg_stat_activity WHERE pid = pg_backend_pid()`, pid)
@@ -100,11 +99,10 @@ func TestDeadConnections(t *testing.T) {
 	}
 }
 
-// TestPoolIsSmall runs many statements at once and counts sessions: known
-// from another project as thousands of connections an hour.
+// Concurrent statements must reuse a few connections rather than open new ones.
 func TestPoolIsSmall(t *testing.T) {
 	dsn := pgtest.Empty(t)
-	pool, err := postgres.Open(t.Context(), postgres.Config{DSN: dsn, Application: "crowd"})
+	pool, err := postgres.Open(t.Context(), postgres.Config{DSN: dsn, Application: "load"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -121,14 +119,12 @@ func TestPoolIsSmall(t *testing.T) {
 	if err := group.Wait(); err != nil {
 		t.Fatal(err)
 	}
-	sessions := queryValue[int](t, dsn, "SELECT count(*) FROM pg_stat_activity WHERE application_name = 'crowd'")
+	sessions := queryValue[int](t, dsn, "SELECT count(*) FROM pg_stat_activity WHERE application_name = 'load'")
 	if created := pool.Stat().NewConnsCount(); sessions > 4 || created > 10 {
 		t.Errorf("2000 mirrored objects: want at most 4 sessions and 10 connections made, got %d and %d", sessions, created)
 	}
 }
 
-// TestPoolRecoversAfterOutage has the server refuse for a while. The pool is usable
-// again without being made anew.
 func TestPoolRecoversAfterOutage(t *testing.T) {
 	db := pgtest.Database(t)
 	name := db.Pool.Config().ConnConfig.Database
@@ -137,10 +133,10 @@ func TestPoolRecoversAfterOutage(t *testing.T) {
 		"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '"+name+"'")
 	await(t.Context(), t, admin, "SELECT NOT EXISTS (SELECT FROM pg_stat_activity WHERE datname = $1)", name)
 	if _, err := db.Pool.Exec(t.Context(), "SELECT 1"); err == nil {
-		t.Error("the server is away: want an error")
+		t.Error("Exec() succeeded during the outage, want an error")
 	}
 	execAll(t.Context(), t, admin, "ALTER DATABASE "+name+" ALLOW_CONNECTIONS true")
 	if _, err := db.Pool.Exec(t.Context(), "SELECT 1"); err != nil {
-		t.Errorf("the server is back: %v", err)
+		t.Errorf("Exec() failed after the outage: %v", err)
 	}
 }

@@ -29,7 +29,7 @@ var (
 	lastPriceBookSQL string
 )
 
-// A PriceBook is what is stored of the rates of a PriceBook object.
+// A PriceBook holds the stored fields of a PriceBook object.
 type PriceBook struct {
 	Namespace  string
 	Name       string
@@ -39,27 +39,27 @@ type PriceBook struct {
 	Tariff     pricing.Tariff
 }
 
-// A PriceBookRow names a stored price book. Its id is positive.
+// A PriceBookRow identifies a stored PriceBook version. ID is always positive.
 type PriceBookRow struct {
 	ID       int64
 	Currency string
 }
 
-// hash is over currency and rates: what a row was priced with, and nothing else.
+// hash covers only the fields that affect prices: the currency and the rates.
 func (b PriceBook) hash() string {
 	var s strings.Builder
 	s.WriteString("currency=" + b.Currency)
 	for _, f := range pricing.Fields() {
 		if micros := b.Tariff.Micros(f); micros != nil {
-			fmt.Fprintf(&s, " %s=%d", f, *micros) // An unset rate is not a zero (OPEN-PB-8).
+			fmt.Fprintf(&s, " %s=%d", f, *micros) // An unset rate must hash differently from zero.
 		}
 	}
 	sum := sha256.Sum256([]byte(s.String()))
 	return hex.EncodeToString(sum[:])
 }
 
-// StorePriceBook returns the row that holds a book's present currency and rates,
-// writes it if there is none, and notes that this is what the book says now.
+// StorePriceBook finds or inserts the version with b's currency and rates, and
+// records it as the PriceBook's current version.
 func StorePriceBook(ctx context.Context, db DB, clusterID string, b PriceBook, at time.Time) (PriceBookRow, error) {
 	row, err := b.store(ctx, db, clusterID, at)
 	if err == nil {
@@ -102,8 +102,8 @@ func (b PriceBook) store(ctx context.Context, db DB, clusterID string, at time.T
 	return PriceBookRow{ID: id, Currency: b.Currency}, nil
 }
 
-// LastPriceBook returns the row of what a book said last while it was sound, and
-// false if it never was. Rates that come back come back to the row they had.
+// LastPriceBook returns the last valid version of a PriceBook, or false if none was
+// stored. It need not have the highest ID: reverted rates reuse their earlier row.
 func LastPriceBook(ctx context.Context, db DB, clusterID, uid string) (PriceBookRow, bool, error) {
 	rows, err := db.Query(ctx, lastPriceBookSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "uid": uid})
 	if err != nil {

@@ -23,12 +23,12 @@ func TestStorePriceBook(t *testing.T) {
 		book   postgres.PriceBook
 		want   int64
 	}{
-		{"A new book is a row.", book("EUR", pricing.Tariff{pricing.FieldCPUHour: 31000}), 1},
-		{"The same book is that row.", book("EUR", pricing.Tariff{pricing.FieldCPUHour: 31000}), 1},
-		{"Other rates are another row; rows are never changed.", book("EUR", pricing.Tariff{pricing.FieldCPUHour: 32000}), 2},
-		{"An explicit zero is not an unset rate (OPEN-PB-8).", book("EUR", pricing.Tariff{pricing.FieldCPUHour: 32000, pricing.FieldPVGbHour: 0}), 3},
-		{"Another currency is another row.", book("USD", pricing.Tariff{pricing.FieldCPUHour: 31000}), 4},
-		{"Going back to old rates is going back to the old row.", book("EUR", pricing.Tariff{pricing.FieldCPUHour: 31000}), 1},
+		{"A new PriceBook adds a row.", book("EUR", pricing.Tariff{pricing.FieldCPUHour: 31000}), 1},
+		{"An unchanged PriceBook reuses its row.", book("EUR", pricing.Tariff{pricing.FieldCPUHour: 31000}), 1},
+		{"Changed rates add a row.", book("EUR", pricing.Tariff{pricing.FieldCPUHour: 32000}), 2},
+		{"An explicit zero differs from an unset rate.", book("EUR", pricing.Tariff{pricing.FieldCPUHour: 32000, pricing.FieldPVGbHour: 0}), 3},
+		{"A changed currency adds a row.", book("USD", pricing.Tariff{pricing.FieldCPUHour: 31000}), 4},
+		{"Reverted rates reuse the earlier row.", book("EUR", pricing.Tariff{pricing.FieldCPUHour: 31000}), 1},
 	} {
 		got, err := postgres.StorePriceBook(t.Context(), pool, cluster, step.book, allocationHour.Add(time.Minute))
 		if err != nil {
@@ -49,7 +49,7 @@ func TestStorePriceBook(t *testing.T) {
 func TestLastPriceBook(t *testing.T) {
 	pool := pgtest.Database(t).Pool
 	if _, known, err := postgres.LastPriceBook(t.Context(), pool, cluster, uidA); known || err != nil {
-		t.Errorf("known = %t, %v; want a book that was never stored to be unknown", known, err)
+		t.Errorf("LastPriceBook() before any store = %t, %v, want false, nil", known, err)
 	}
 
 	for _, cpu := range []money.Micros{1, 2} {
@@ -59,7 +59,7 @@ func TestLastPriceBook(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	// The first rates come back: they have a row already, and it is the last again.
+	// Reverting the rates makes the first row current again.
 	first := postgres.PriceBook{Namespace: "finops", Name: "tariff", UID: uidA, Currency: "EUR", Tariff: pricing.Tariff{pricing.FieldCPUHour: 1}}
 	for range 2 {
 		if _, err := postgres.StorePriceBook(t.Context(), pool, cluster, first, allocationHour); err != nil {
@@ -67,7 +67,7 @@ func TestLastPriceBook(t *testing.T) {
 		}
 		back, known, err := postgres.LastPriceBook(t.Context(), pool, cluster, uidA)
 		if diff := cmp.Diff(postgres.PriceBookRow{ID: 1, Currency: "EUR"}, back); diff != "" || !known || err != nil {
-			t.Errorf("rates that came back: known = %t, %v; -want, +got:\n%s", known, err, diff)
+			t.Errorf("reverted rates: known = %t, %v; -want, +got:\n%s", known, err, diff)
 		}
 	}
 	other := postgres.PriceBook{Namespace: "finops", Name: "tariff", UID: uidA, Currency: "EUR", Tariff: pricing.Tariff{pricing.FieldCPUHour: 2}}

@@ -7,9 +7,9 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// IsRefusedData says whether the server refused what it was given: a value it
-// cannot represent, a constraint, a limit of its own. The same data would be
-// refused again, and other data would not.
+// IsDataError reports whether PostgreSQL rejected a statement because of its data:
+// an invalid value, a constraint violation or an exceeded limit. Retrying with the
+// same data fails again, but other data may succeed.
 func IsRefusedData(err error) bool {
 	pgErr := (*pgconn.PgError)(nil)
 	if !errors.As(err, &pgErr) {

@@ -14,26 +14,25 @@ import (
 //go:embed sql/summaries.sql
 var summariesSQL string
 
-// A SummaryQuery gives the three spans, ends not included. The hour and the day
-// have to lie in the month.
+// A SummaryQuery selects the charges to sum. Hour and Day must be within Month.
 type SummaryQuery struct {
 	ClusterID string
 
-	// SubscriptionUID is the only one to be summed up; empty means all.
+	// SubscriptionUID selects one Subscription; empty selects all.
 	SubscriptionUID string
 
 	Hour, Day, Month Hours
 }
 
-// A Summary is what is recorded for one Subscription and source, in micros. The
-// sums may be larger than an amount can be.
+// A Summary holds the totals of one Subscription and source, in micros. They may
+// exceed int64.
 type Summary struct {
 	UID              string
 	Source           string
 	Hour, Day, Month *big.Int
 
-	// The currencies of the month's rows: the first and the last in the order of
-	// their codes, empty if none has one.
+	// The alphabetically first and last currency codes of the month's rows, or
+	// empty if no row has a currency.
 	FirstCurrency, LastCurrency string
 	SomeWithoutCurrency         bool
 }
@@ -47,8 +46,8 @@ type summaryRow struct {
 	SomeWithoutCurrency bool
 }
 
-// Summaries streams the sums of the Subscriptions of a cluster that have a row in
-// the month, in the order of uids, in one statement.
+// Summaries streams the totals of the Subscriptions that have charges in the month,
+// ordered by UID and source. It runs one statement.
 func Summaries(ctx context.Context, db DB, q SummaryQuery) iter.Seq2[Summary, error] {
 	return func(yield func(Summary, error) bool) {
 		rows, err := db.Query(ctx, summariesSQL, pgx.StrictNamedArgs{
@@ -58,7 +57,7 @@ func Summaries(ctx context.Context, db DB, q SummaryQuery) iter.Seq2[Summary, er
 			"month_start": q.Month.First, "month_end": q.Month.End,
 		})
 		if err != nil {
-			yield(Summary{}, fmt.Errorf("cannot sum up the charges: %w", err))
+			yield(Summary{}, fmt.Errorf("cannot sum the charges: %w", err))
 			return
 		}
 		defer rows.Close()
@@ -66,7 +65,7 @@ func Summaries(ctx context.Context, db DB, q SummaryQuery) iter.Seq2[Summary, er
 		for rows.Next() {
 			row, err := pgx.RowToStructByName[summaryRow](rows)
 			if err != nil {
-				yield(Summary{}, fmt.Errorf("cannot sum up the charges: %w", err))
+				yield(Summary{}, fmt.Errorf("cannot sum the charges: %w", err))
 				return
 			}
 			if !yield(row.summary(), nil) {
@@ -74,7 +73,7 @@ func Summaries(ctx context.Context, db DB, q SummaryQuery) iter.Seq2[Summary, er
 			}
 		}
 		if err := rows.Err(); err != nil {
-			yield(Summary{}, fmt.Errorf("cannot sum up the charges: %w", err))
+			yield(Summary{}, fmt.Errorf("cannot sum the charges: %w", err))
 		}
 	}
 }
@@ -83,7 +82,7 @@ func (r summaryRow) summary() Summary {
 	return Summary{
 		UID:                 r.UID,
 		Source:              r.Source,
-		Hour:                numericToRat(r.Hour).Num(), // Sums of whole micros are whole.
+		Hour:                numericToRat(r.Hour).Num(), // Always an integer.
 		Day:                 numericToRat(r.Day).Num(),
 		Month:               numericToRat(r.Month).Num(),
 		FirstCurrency:       r.FirstCurrency,

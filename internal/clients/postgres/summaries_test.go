@@ -1,4 +1,3 @@
-// READ /tmp/figures/RULING.md FIRST (charge_days is not built; your other files were taken back). Remove this line.
 package postgres_test
 
 import (
@@ -15,7 +14,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// summaries are what the product says of a month, in the words of plainSums.
+// summaries formats the result of postgres.Summaries like referenceSums.
 func summaries(t *testing.T, pool *pgxpool.Pool, cluster, uid string, hour time.Time) []string {
 	t.Helper()
 	day := hour.Truncate(24 * time.Hour)
@@ -36,7 +35,7 @@ func summaries(t *testing.T, pool *pgxpool.Pool, cluster, uid string, hour time.
 	return lines
 }
 
-// referenceSums adds up the rows and knows of nothing else.
+// referenceSums computes the expected totals with an independent query.
 func referenceSums(t *testing.T, pool *pgxpool.Pool, cluster, uid string, hour time.Time) []string {
 	t.Helper()
 	rows, err := pool.Query(t.Context(), `
@@ -59,11 +58,11 @@ func referenceSums(t *testing.T, pool *pgxpool.Pool, cluster, uid string, hour t
 	return lines
 }
 
-// summaryRange begins with the last day of one month and ends with the first of another.
+// summaryRange spans two month boundaries.
 var summaryRange = postgres.Hours{First: time.Date(2026, 4, 30, 0, 0, 0, 0, time.UTC), End: time.Date(2026, 6, 2, 0, 0, 0, 0, time.UTC)}
 
-// chargeDatabase is a database with the months of spring, and two Subscriptions in
-// each of two clusters.
+// chargeDatabase returns a database with partitions for summaryRange and two
+// Subscriptions in each of two clusters.
 func chargeDatabase(t *testing.T) *pgxpool.Pool {
 	t.Helper()
 	pool := pgtest.Database(t).Pool
@@ -72,10 +71,10 @@ func chargeDatabase(t *testing.T) *pgxpool.Pool {
 	}
 	mustExec(t, pool, `
 		INSERT INTO offerings (cluster_id, namespace, name, uid, generation, content_hash, valid_from, spec)
-		SELECT c, 'catalogue', 'both', gen_random_uuid(), 1, 'planted', '2026-05-01Z', '{}' FROM unnest(ARRAY['east', 'west']) AS c`)
+		SELECT c, 'catalogue', 'both', gen_random_uuid(), 1, 'seeded', '2026-05-01Z', '{}' FROM unnest(ARRAY['east', 'west']) AS c`)
 	mustExec(t, pool, `
 		INSERT INTO subscriptions (cluster_id, namespace, name, uid, generation, content_hash, valid_from, offering_namespace, offering_name, spec)
-		SELECT c, 'red', u, u::uuid, 1, 'planted', '2026-05-01Z', 'catalogue', 'both', '{}'
+		SELECT c, 'red', u, u::uuid, 1, 'seeded', '2026-05-01Z', 'catalogue', 'both', '{}'
 		  FROM unnest(ARRAY['east', 'west']) AS c, unnest($1::text[]) AS u`, []string{firstUID, secondUID})
 	return pool
 }
@@ -102,19 +101,18 @@ const (
 		 WHERE s.cluster_id = $1 AND random() < 0.8
 		ON CONFLICT DO NOTHING`
 
-	// openChargesSQL names some rows that are not final.
+	// openChargesSQL is a condition that selects up to five random provisional rows.
 	openChargesSQL = `
 		cluster_id = $1 AND NOT finalized AND (subscription_uid, window_start, charge_source) IN (
 		SELECT subscription_uid, window_start, charge_source FROM subscription_charges
 		 WHERE cluster_id = $1 AND NOT finalized AND window_start >= $2 ORDER BY random() LIMIT 5)`
 )
 
-// TestSummariesMatchRows does to charges what runs do, in any order, over the
-// ends of months and in amounts of which a few add up to more than an amount can
-// be. After each step the sums are those of the rows, source by source.
+// TestSummariesMatchRows applies random inserts, updates and deletes and checks the
+// totals after each. It covers month boundaries and totals beyond int64.
 func TestSummariesMatchRows(t *testing.T) {
 	pool := chargeDatabase(t)
-	random := rand.New(rand.NewPCG(9, 5)) // The same steps each time.
+	random := rand.New(rand.NewPCG(9, 5)) // Fixed seed.
 	hours := int(summaryRange.End.Sub(summaryRange.First).Hours())
 	anyHour := func() time.Time { return summaryRange.First.Add(time.Duration(random.IntN(hours)) * time.Hour) }
 	insert := func(final float64, limit int64, mixed bool) func(string, time.Time) int64 {
@@ -136,14 +134,14 @@ func TestSummariesMatchRows(t *testing.T) {
 		do   func(cluster string, at time.Time) int64
 		rows int64
 	}{
-		{name: "charge closed hours", do: insert(1, 1e6, false)},
-		{name: "charge hours that may still change", do: insert(0.3, 1e6, false)},
-		{name: "charge in several currencies", do: insert(0.5, 1e6, true)},
-		{name: "charge more than an amount can hold", do: insert(0.5, 9e18, false)},
-		{name: "correct", do: modify("UPDATE subscription_charges SET amount_micros = amount_micros / 2 + 7")},
-		{name: "lose the currency", do: modify("UPDATE subscription_charges SET currency = NULL")},
-		{name: "take back", do: modify("DELETE FROM subscription_charges")},
-		{name: "make final", do: modify("UPDATE subscription_charges SET finalized = true")},
+		{name: "insert final charges", do: insert(1, 1e6, false)},
+		{name: "insert provisional charges", do: insert(0.3, 1e6, false)},
+		{name: "insert mixed currencies", do: insert(0.5, 1e6, true)},
+		{name: "insert amounts whose sum overflows", do: insert(0.5, 9e18, false)},
+		{name: "update amounts", do: modify("UPDATE subscription_charges SET amount_micros = amount_micros / 2 + 7")},
+		{name: "clear the currency", do: modify("UPDATE subscription_charges SET currency = NULL")},
+		{name: "delete", do: modify("DELETE FROM subscription_charges")},
+		{name: "finalize", do: modify("UPDATE subscription_charges SET finalized = true")},
 	}
 	for n := range 120 {
 		step, cluster := &steps[random.IntN(len(steps))], []string{"east", "west"}[random.IntN(2)]
@@ -151,13 +149,13 @@ func TestSummariesMatchRows(t *testing.T) {
 		for _, of := range []string{"east", "west"} {
 			at, uid := anyHour(), []string{"", firstUID}[random.IntN(2)]
 			if diff := cmp.Diff(referenceSums(t, pool, of, uid, at), summaries(t, pool, of, uid, at)); diff != "" {
-				t.Fatalf("Step %d, %s in %s: the sums of %s at %s: -rows, +got:\n%s", n, step.name, cluster, of, at.Format(time.RFC3339), diff)
+				t.Fatalf("step %d (%s in %s): Summaries() of %s at %s: -want, +got:\n%s", n, step.name, cluster, of, at.Format(time.RFC3339), diff)
 			}
 		}
 	}
 	for _, step := range steps {
 		if step.rows == 0 {
-			t.Errorf("Never was there anything to %s", step.name)
+			t.Errorf("step never affected a row: %s", step.name)
 		}
 	}
 }

@@ -11,10 +11,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/collection"
 )
 
-// TestSizeOfHoursWrittenTwice collects as an hourly CostJob does: each hour is
-// stored in its first minutes and replaced once it has closed, every row of it. So
-// half of what is written is dead. How much a row takes then depends on how soon
-// the room is used again: a month is vacuumed when a twentieth of it is dead.
+// TestSizeOfHoursWrittenTwice simulates an hourly CostJob, which stores each hour in
+// its first minutes and replaces every row after it ends. Half of all tuples die, so
+// the size per row depends on vacuuming, which partitions trigger at 5% dead tuples.
 func TestSizeOfHoursWrittenTwice(t *testing.T) {
 	const hours, rows = 30, 1_000
 	pool := allocationDatabase(t)
@@ -42,9 +41,9 @@ func TestSizeOfHoursWrittenTwice(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		t.Logf("%.0f bytes a row, %.0f of them in the indexes", bytes/live, indexes/live)
+		t.Logf("%.0f bytes per row, %.0f of them in indexes", bytes/live, indexes/live)
 		if bytes/live > want {
-			t.Errorf("%.0f bytes a row, want at most %.0f", bytes/live, want)
+			t.Errorf("%.0f bytes per row, want at most %.0f", bytes/live, want)
 		}
 	}
 
@@ -67,7 +66,7 @@ func TestSizeOfHoursWrittenTwice(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if dead > 50+n*rows/20 { // As autovacuum decides, with the settings of a month.
+		if dead > 50+n*rows/20 { // The partition's autovacuum threshold.
 			if _, err := pool.Exec(t.Context(), "VACUUM (ANALYZE) provider_allocations"); err != nil {
 				t.Fatal(err)
 			}
@@ -76,7 +75,7 @@ func TestSizeOfHoursWrittenTwice(t *testing.T) {
 	}
 	perRow(500)
 
-	// What an administrator may do with a month that is over.
+	// An administrator can reindex a completed month to reclaim space.
 	if _, err := pool.Exec(t.Context(), "REINDEX TABLE CONCURRENTLY provider_allocations"); err != nil {
 		t.Fatal(err)
 	}

@@ -15,10 +15,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestPlansWithStaleStatistics charges many Subscriptions for an hour that came after the
-// server made its statistics, as the last hours always do. It takes them for
-// nearly empty then, and must not compare everybody with everybody for that. What
-// it would do for usage its plan says; of charges it counts the rows it looks at.
+// Hours written since the last ANALYZE are estimated as almost empty, which must not
+// lead to quadratic joins. The test checks the plan of the usage query and counts the
+// rows that the charge statements scan.
 func TestPlansWithStaleStatistics(t *testing.T) {
 	const size = 1_500
 	db := pgtest.Database(t)
@@ -35,7 +34,7 @@ func TestPlansWithStaleStatistics(t *testing.T) {
 	offering, _ := seedVersions(t, db.Pool)
 	_, err = db.Pool.Exec(t.Context(), `
 		INSERT INTO subscriptions (cluster_id, namespace, name, uid, generation, content_hash, valid_from, offering_namespace, offering_name, spec)
-		SELECT $1, 'red', 'member', ('00000000-0000-4000-8000-' || lpad(n::text, 12, '0'))::uuid, 1, 'planted', $2, 'red', 'offering',
+		SELECT $1, 'red', 'member', ('00000000-0000-4000-8000-' || lpad(n::text, 12, '0'))::uuid, 1, 'seeded', $2, 'red', 'offering',
 		       jsonb_build_object('usageSources', jsonb_build_array(jsonb_build_object('namespace', 'ns-' || n)))
 		  FROM generate_series(0, $3 - 1) AS n`, billingCluster, chargeHour, size)
 	must(err)
@@ -100,7 +99,7 @@ func TestPlansWithStaleStatistics(t *testing.T) {
 		plan, err := pgx.CollectRows(rows, pgx.RowTo[string])
 		must(err)
 		if all := strings.Join(plan, "\n"); strings.Contains(all, "Nested Loop") {
-			t.Errorf("Usage is joined row by row:\n%s", all)
+			t.Errorf("the usage plan contains a nested loop:\n%s", all)
 		}
 
 		found := 0
@@ -112,7 +111,7 @@ func TestPlansWithStaleStatistics(t *testing.T) {
 			}
 		}
 		if found != size {
-			t.Errorf("Usage of %d Subscriptions: found that of %d", size, found)
+			t.Errorf("want usage for %d Subscriptions, got %d", size, found)
 		}
 		return nil
 	}))
@@ -136,7 +135,7 @@ func TestPlansWithStaleStatistics(t *testing.T) {
 		must(err)
 		must(postgres.AdvanceWatermarks(t.Context(), tx, billingCluster, chargeHour))
 		if n := scannedRows(tx, "staged_charges", "staged_windows") - before; deleted != 0 || written != 0 || n > 20*size {
-			t.Errorf("The same charges of %d Subscriptions once more: deleted %d, wrote %d, and looked at %d staged rows", size, deleted, written, n)
+			t.Errorf("replay for %d Subscriptions deleted %d, wrote %d and scanned %d rows; want no writes and at most 20 scanned rows each", size, deleted, written, n)
 		}
 		return nil
 	}))

@@ -31,43 +31,41 @@ var (
 )
 
 const (
-	// disableJITSQL keeps the server from compiling the large statements of a run,
-	// which takes longer than they do.
+	// disableJITSQL turns off JIT compilation, which takes longer than executing
+	// the large statements of a run.
 	disableJITSQL = "SET jit = off;"
 
-	// disableNestedLoopsSQL keeps it from comparing each row of one table with each of
-	// another. It has no statistics of the hours that were written last, takes them
-	// for nearly empty, and then would.
+	// disableNestedLoopsSQL prevents quadratic joins. Recent hours have no
+	// statistics yet, so the planner estimates them as almost empty.
 	disableNestedLoopsSQL = "SET enable_nestloop = off;"
 )
 
-// A UsageSubject is a Subscription whose usage is asked for. Subjects are known
-// by their place in the list that is staged.
+// A UsageSubject is a Subscription to read usage for. Results refer to it by its
+// index in the staged sequence.
 type UsageSubject struct {
-	VersionID   int64 // Of the mirror row that has its usage sources.
+	VersionID   int64 // The mirror row that supplies the usage sources.
 	ActiveFrom  time.Time
-	ActiveTo    time.Time // Zero for a life that goes on.
-	FirstWindow time.Time // The hours from FirstWindow to EndWindow, not included,
-	EndWindow   time.Time // are what may be asked for.
+	ActiveTo    time.Time // Zero while the Subscription is active.
+	FirstWindow time.Time // The first hour to read.
+	EndWindow   time.Time // Exclusive.
 }
 
-// StageUsage tells the session of a connection whose usage [Usage] will ask
-// for. The session serves nothing else from then on, so close the connection
-// afterwards. The usage sources do not leave the database: there may be any number
-// of them.
+// StageUsage stores the subjects for [ReadUsage] in temporary tables. It changes the
+// session's planner settings, so close the connection after use. Usage sources are
+// expanded inside PostgreSQL because their number is unbounded.
 func StageUsage(ctx context.Context, db DB, clusterID string, subjects iter.Seq[UsageSubject]) error {
 	if _, err := db.Exec(ctx, createUsageSourcesSQL+createUsagePeriodsSQL+disableJITSQL); err != nil {
-		return fmt.Errorf("cannot prepare for usage sources: %w", err)
+		return fmt.Errorf("cannot create the staging tables for usage sources: %w", err)
 	}
 
 	columns := []string{"subscription", "version_id", "active_from", "active_to", "first_window", "end_window"}
 	if _, err := copyRows(ctx, db, "usage_lives", columns, activePeriodRows(subjects)); err != nil {
-		return fmt.Errorf("cannot stage the lives of metered subscriptions: %w", err)
+		return fmt.Errorf("cannot stage the active periods of metered subscriptions: %w", err)
 	}
 	if _, err := db.Exec(ctx, addUsageSourcesSQL, pgx.StrictNamedArgs{"cluster_id": clusterID}); err != nil {
 		return fmt.Errorf("cannot stage usage sources: %w", err)
 	}
-	// Nobody analyzes temporary tables by himself, and the plan is worth it.
+	// Autovacuum does not analyze temporary tables, and the joins need statistics.
 	if _, err := db.Exec(ctx, "ANALYZE usage_sources, usage_lives;"+disableNestedLoopsSQL); err != nil {
 		return fmt.Errorf("cannot analyze the staged usage sources: %w", err)
 	}
@@ -90,14 +88,14 @@ func activePeriodRows(subjects iter.Seq[UsageSubject]) iter.Seq2[[]any, error] {
 	}
 }
 
-// A Usage is what one subject consumed in one hour under one price book, added
-// up exactly over its rows. Averages count with the billable seconds of their
-// row, totals with its billable seconds too, but then to be divided by
-// ShareSeconds, the length of the row; rows that are billable as a whole have
-// both as one. A PricebookID of zero is that of rows without a book.
+// A Usage is an exact sum of allocations for one subject, hour and PriceBook.
+// Subject is a staged index, [Claimed] or [Unclaimed]. PricebookID is zero for rows
+// without a PriceBook.
 //
-// Two subjects are nobody: [Claimed] has all that some subject consumed any of,
-// and [Unclaimed] what none did.
+// CoreSeconds, GPUSeconds and ByteSeconds cover only the billable time. The caller
+// must divide PVByteHours and NetworkBytes by ShareSeconds. For partly billable
+// rows they are multiplied by the billable seconds, and ShareSeconds is the
+// duration of the row. For fully billable rows both factors are 1.
 type Usage struct {
 	Subject      int
 	Hour         time.Time
@@ -111,14 +109,15 @@ type Usage struct {
 	NetworkBytes *big.Rat
 }
 
-// The subjects that stand for all rows of an hour.
+// Pseudo-subjects for cluster totals. Claimed sums the rows that are at least partly
+// billable to a subject, and Unclaimed sums the rest.
 const (
 	Unclaimed = -2
 	Claimed   = -1
 )
 
-// A UsageQuery names the hours from First to End, not included. Those of Count
-// that are among them are counted, too.
+// A UsageQuery selects the hours in [First, End). Those that are also in Count get
+// [Claimed] and [Unclaimed] totals.
 type UsageQuery struct {
 	ClusterID   string
 	Aggregation string
@@ -138,10 +137,9 @@ type usageRow struct {
 	NetworkBytes pgtype.Numeric
 }
 
-// ReadUsage streams the usage of the staged subjects in the order of subject
-// and hour, in one statement however many there are; what is counted over all
-// rows comes first. The connection is busy
-// until the sequence has ended.
+// ReadUsage streams the usage of all staged subjects from one statement, ordered by
+// subject and hour, with the pseudo-subjects first. The connection is busy until
+// the iteration ends.
 func ReadUsage(ctx context.Context, db DB, q UsageQuery) iter.Seq2[Usage, error] {
 	return func(yield func(Usage, error) bool) {
 		rows, err := db.Query(ctx, usageMatchesSQL+usageSQL, pgx.StrictNamedArgs{
@@ -188,7 +186,7 @@ func (r usageRow) usage() Usage {
 	}
 }
 
-// numericToRat turns a finite NUMERIC into a rational. The tables let no other in.
+// numericToRat converts a finite NUMERIC exactly. Constraints exclude NaN and infinity.
 func numericToRat(n pgtype.Numeric) *big.Rat {
 	value := new(big.Rat)
 	if n.Int == nil || n.Int.Sign() == 0 {
@@ -201,7 +199,7 @@ func numericToRat(n pgtype.Numeric) *big.Rat {
 	return value.SetFrac(n.Int, power)
 }
 
-// powersOfTen are those that nearly all numbers need.
+// powersOfTen caches the common exponents.
 var powersOfTen = func() (powers [32]*big.Int) {
 	for n := range powers {
 		powers[n] = new(big.Int).Exp(big.NewInt(10), big.NewInt(int64(n)), nil)
@@ -209,7 +207,7 @@ var powersOfTen = func() (powers [32]*big.Int) {
 	return powers
 }()
 
-// pow10 is a power of ten, to be read only.
+// pow10 returns 10^n. The result is shared and must not be modified.
 func pow10(n int32) *big.Int {
 	if int(n) < len(powersOfTen) {
 		return powersOfTen[n]
@@ -217,10 +215,10 @@ func pow10(n int32) *big.Int {
 	return new(big.Int).Exp(big.NewInt(10), big.NewInt(int64(n)), nil)
 }
 
-// copyRows feeds a COPY from a sequence, which ends with its first error.
+// copyRows copies rows into table and aborts at the first error they yield.
 func copyRows(ctx context.Context, db DB, table string, columns []string, rows iter.Seq2[[]any, error]) (int64, error) {
 	next, stop := iter.Pull2(rows)
-	defer stop() // Whatever ends the COPY ends the sequence, too.
+	defer stop()
 	return db.CopyFrom(ctx, pgx.Identifier{table}, columns, pgx.CopyFromFunc(func() ([]any, error) {
 		row, err, _ := next()
 		return row, err

@@ -26,7 +26,7 @@ const (
 
 var chargeHour = time.Date(2026, 3, 5, 12, 0, 0, 0, time.UTC)
 
-// seedPriceBook stores a price book and returns its id.
+// seedPriceBook stores a PriceBook and returns its ID.
 func seedPriceBook(t *testing.T, pool *pgxpool.Pool, book *reference.Book) int64 {
 	t.Helper()
 	rate := func(meter string) *int64 {
@@ -44,12 +44,12 @@ func seedPriceBook(t *testing.T, pool *pgxpool.Pool, book *reference.Book) int64
 		billingCluster, uuid.NewString(), uuid.NewString(), rate("cpuHour"), rate("gpuHour"), rate("ramGbHour"), rate("pvGbHour"), rate("networkGb"),
 	).Scan(&id)
 	if err != nil {
-		t.Fatalf("cannot plant a book: %v", err)
+		t.Fatalf("cannot insert the PriceBook: %v", err)
 	}
 	return id
 }
 
-// seedAllocations stores measured rows of one hour.
+// seedAllocations stores the final allocations of one hour.
 func seedAllocations(t *testing.T, pool *pgxpool.Pool, hour time.Time, rows []reference.Allocation, ids map[*reference.Book]int64) {
 	t.Helper()
 	if _, err := postgres.EnsureMonths(t.Context(), pool, hour, hour); err != nil {
@@ -73,9 +73,9 @@ func seedAllocations(t *testing.T, pool *pgxpool.Pool, hour time.Time, rows []re
 			r.CPU, r.RAM, r.GPU, r.PVByteHours, r.Sent, r.Received, book, currency)
 	}
 	if err := pool.SendBatch(t.Context(), batch).Close(); err != nil {
-		t.Fatalf("cannot plant rows: %v", err)
+		t.Fatalf("cannot insert allocations: %v", err)
 	}
-	// Another cluster has measured the same, which is nobody's business here.
+	// Copy the rows to another cluster to detect queries that ignore cluster_id.
 	_, err := pool.Exec(t.Context(), `
 		INSERT INTO provider_allocations (cluster_id, aggregation, hour, namespace, name, pod, controller, controller_kind,
 		       alloc_start, alloc_end, collected_at, is_finalized, cpu_core_usage_avg, ram_bytes_usage_avg, gpu_usage_avg,
@@ -86,19 +86,18 @@ func seedAllocations(t *testing.T, pool *pgxpool.Pool, hour time.Time, rows []re
 		  FROM provider_allocations
 		 WHERE cluster_id = $1 AND hour = $2`, billingCluster, hour)
 	if err != nil {
-		t.Fatalf("cannot plant the rows of another cluster: %v", err)
+		t.Fatalf("cannot insert the allocations of another cluster: %v", err)
 	}
 }
 
-// seedSources stores a version of somebody with some usage sources, and returns
-// its id.
+// seedSources stores a Subscription version with the given sources and returns its ID.
 func seedSources(t *testing.T, pool *pgxpool.Pool, sources []reference.Source) int64 {
 	t.Helper()
 	list := make([]map[string]string, len(sources))
 	for i, s := range sources {
 		list[i] = map[string]string{}
 		for field, value := range map[string]string{"resourceType": s.Kind, "name": s.Name, "namespace": s.Namespace} {
-			if value != "" || i%2 == 0 { // Left out or empty, it is not set.
+			if value != "" || i%2 == 0 { // Cover both omitted and empty fields.
 				list[i][field] = value
 			}
 		}
@@ -110,16 +109,15 @@ func seedSources(t *testing.T, pool *pgxpool.Pool, sources []reference.Source) i
 	var id int64
 	err := pool.QueryRow(t.Context(), `
 		INSERT INTO subscriptions (cluster_id, namespace, name, uid, generation, content_hash, valid_from, offering_namespace, offering_name, spec)
-		VALUES ($1, 'red', 'somebody', gen_random_uuid(), 1, 'planted', $2, 'red', 'offering', $3)
+		VALUES ($1, 'red', 'metered', gen_random_uuid(), 1, 'seeded', $2, 'red', 'offering', $3)
 		RETURNING id`, billingCluster, chargeHour, spec).Scan(&id)
 	if err != nil {
-		t.Fatalf("cannot plant usage sources: %v", err)
+		t.Fatalf("cannot insert usage sources: %v", err)
 	}
 	return id
 }
 
-// usageSum is what one subject used in one hour under one book, in the units of
-// seconds and hours that the sums have once they are divided.
+// A usageSum holds the quantities of postgres.Usage after division by ShareSeconds.
 type usageSum struct{ cores, gpus, bytes, pv, network *big.Rat }
 
 func (c *usageSum) add(cores, gpus, bytes, pv, network *big.Rat) {
@@ -153,13 +151,12 @@ func number(t *testing.T, text string) *big.Rat {
 	t.Helper()
 	n, ok := new(big.Rat).SetString(text)
 	if !ok {
-		t.Fatalf("no number %q", text)
+		t.Fatalf("invalid number %q", text)
 	}
 	return n
 }
 
-// addSubscription adds up the rows of one hour that a Subscription's sources select, one by
-// one.
+// addSubscription adds the billable share of each row that sub's sources select.
 func (l usageTotals) addSubscription(t *testing.T, p usageKey, sub reference.Subscription, rows []reference.Allocation, ids map[*reference.Book]int64) {
 	t.Helper()
 	for _, row := range rows {
@@ -186,7 +183,7 @@ func (l usageTotals) addSubscription(t *testing.T, p usageKey, sub reference.Sub
 	}
 }
 
-// addClaims adds up all rows of an hour, as claimed or as unclaimed.
+// addClaims adds each row of an hour to the Claimed or Unclaimed total.
 func (l usageTotals) addClaims(t *testing.T, hour time.Time, rows []reference.Allocation, subscriptions []reference.Subscription, subjects []postgres.UsageSubject, ids map[*reference.Book]int64) {
 	t.Helper()
 	for _, row := range rows {
@@ -216,7 +213,7 @@ func (l usageTotals) addClaims(t *testing.T, hour time.Time, rows []reference.Al
 	}
 }
 
-// compare compares all figures.
+// compare reports every total in got that is wrong, missing or unexpected.
 func (l usageTotals) compare(t *testing.T, got usageTotals) {
 	t.Helper()
 	for p, c := range l {
@@ -231,9 +228,9 @@ func (l usageTotals) compare(t *testing.T, got usageTotals) {
 	}
 }
 
-// withUnclaimedRows adds rows that no source names, some of them in a reserved namespace.
+// withUnclaimedRows adds rows that no source selects, some in a reserved namespace.
 func withUnclaimedRows(rows []reference.Allocation) []reference.Allocation {
-	for i, namespace := range []string{"nobody", "nobody", "__idle__", "__idle__"} {
+	for i, namespace := range []string{"unclaimed", "unclaimed", "__idle__", "__idle__"} {
 		row := rows[i]
 		row.Namespace, row.Controller, row.Kind, row.Pod = namespace, "nothing", "nothing", "nothing"
 		rows = append(rows, row)
@@ -241,10 +238,9 @@ func withUnclaimedRows(rows []reference.Allocation) []reference.Allocation {
 	return rows
 }
 
-// TestUsageMatchesReference compares what the statement selects and adds up
-// with a walk over every row by the rules of usage sources: random sources that
-// overlap, names that look alike, rows and lives that begin and end anywhere. What
-// is claimed by nobody is counted by the same rules.
+// TestUsageMatchesReference compares the usage query, including its claim totals, with
+// a row-by-row computation. The random input has overlapping sources, similar names,
+// and arbitrary allocation intervals and active periods.
 func TestUsageMatchesReference(t *testing.T) {
 	db := pgtest.Database(t)
 	r := rand.New(rand.NewPCG(11, 12))
@@ -311,7 +307,7 @@ func TestUsageMatchesReference(t *testing.T) {
 		}
 		p := usageKey{u.Subject, u.Hour, u.PricebookID}
 		if p.subject < last.subject || p.subject == last.subject && p.hour.Before(last.hour) {
-			t.Fatalf("usage comes by subject and hour, but %v came after %v", p, last)
+			t.Fatalf("%v follows %v, want results ordered by subject and hour", p, last)
 		}
 		last = p
 		share := new(big.Rat).SetInt64(u.ShareSeconds)
@@ -320,11 +316,11 @@ func TestUsageMatchesReference(t *testing.T) {
 
 	for _, subject := range []int{postgres.Claimed, postgres.Unclaimed} {
 		if p := (usageKey{subject, chargeHour.Add(3 * time.Hour), ids[books[0]]}); want[p] == nil && want[usageKey{p.subject, p.hour, ids[books[1]]}] == nil {
-			t.Errorf("Nothing is counted for subject %d: the random world says nothing of it", subject)
+			t.Errorf("the random input has no usage for subject %d", subject)
 		}
 	}
 	if len(want) < 300 {
-		t.Errorf("Only %d figures: the random world is too empty to say anything", len(want))
+		t.Errorf("the random input yields %d totals, want at least 300", len(want))
 	}
 	want.compare(t, got)
 }

@@ -18,22 +18,20 @@ var (
 	recordedPriceBooksSQL string
 )
 
-// A RecordedSubscription is the newest mirror row of a Subscription: the Offering
-// it was recorded to be bound to, if any, what it was charged by then, and whether
-// it has been let go.
+// A RecordedSubscription holds the billing inputs of a Subscription's latest
+// version. OfferingUID is empty if it is not bound to an Offering.
 type RecordedSubscription struct {
 	UID           string
 	ID            int64
 	OfferingUID   string
 	ActivatedAt   *time.Time
 	DeactivatedAt *time.Time
-	Gone          bool            // It was settled and let go.
-	UsageSources  json.RawMessage // A list, as it stands in the spec.
+	Gone          bool            // Its charges are final and it was released.
+	UsageSources  json.RawMessage // spec.usageSources.
 }
 
-// NewestSubscriptions calls each with the newest mirror row of every uid that has
-// one, whatever it says, in the order of uids. There may be very many, so they are
-// not gathered.
+// NewestSubscriptions calls each with the latest version of every mirrored UID,
+// including deleted ones, in UID order. Rows are streamed to limit memory.
 func NewestSubscriptions(ctx context.Context, db DB, clusterID string, uids []string, each func(RecordedSubscription)) error {
 	rows, err := db.Query(ctx, newestSubscriptionsSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "uids": uids})
 	if err != nil {
@@ -44,7 +42,7 @@ func NewestSubscriptions(ctx context.Context, db DB, clusterID string, uids []st
 		&newest.UID, &newest.ID, &newest.OfferingUID, &newest.ActivatedAt, &newest.DeactivatedAt, &newest.Gone, &newest.UsageSources,
 	}, func() error {
 		each(newest)
-		newest = RecordedSubscription{} // Who keeps one keeps its sources, too.
+		newest = RecordedSubscription{} // The callback may retain UsageSources, so do not reuse it.
 		return nil
 	})
 	if err != nil {
@@ -53,8 +51,8 @@ func NewestSubscriptions(ctx context.Context, db DB, clusterID string, uids []st
 	return nil
 }
 
-// A RecordedBook is what usage is charged by: the rates under which it was
-// measured, in micros. A rate that is nil is not set.
+// A RecordedPriceBook holds the rates, in micros, that were active when usage was
+// collected. Unset rates are nil.
 type RecordedBook struct {
 	ID               int64
 	Currency         string
@@ -65,7 +63,7 @@ type RecordedBook struct {
 	NetworkGiBMicros *int64 `db:"network_gib_micros"`
 }
 
-// RecordedBooks returns all price books that were ever used, oldest first.
+// RecordedPriceBooks returns all of a cluster's PriceBook versions, oldest first.
 func RecordedBooks(ctx context.Context, db DB, clusterID string) ([]RecordedBook, error) {
 	rows, err := db.Query(ctx, recordedPriceBooksSQL, pgx.StrictNamedArgs{"cluster_id": clusterID})
 	if err != nil {

@@ -10,8 +10,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestNewestSubscriptions stores two versions of one and one of another: a charge
-// names the last, and whoever has none is left out.
+// Only the latest version is returned, and UIDs without a version are omitted.
 func TestNewestSubscriptions(t *testing.T) {
 	db := pgtest.Database(t)
 	_, versions := seedVersions(t, db.Pool, firstUID, secondUID)
@@ -23,7 +22,7 @@ func TestNewestSubscriptions(t *testing.T) {
 		t.Fatal(err)
 	}
 	if later[0].ID == versions[firstUID] {
-		t.Fatal("there is no second version, so this test shows nothing")
+		t.Fatal("setup did not create a second version")
 	}
 	var got []postgres.RecordedSubscription
 	err = postgres.NewestSubscriptions(t.Context(), db.Pool, billingCluster, []string{secondUID, firstUID, "33333333-3333-3333-3333-333333333333"},

@@ -36,8 +36,8 @@ func Watermarks(ctx context.Context, db DB, clusterID string, uids []string) (ma
 	return watermarks, nil
 }
 
-// AdvanceWatermarks raises the watermarks to what the staged windows say, in the
-// transaction of their rows.
+// AdvanceWatermarks raises the watermarks to those of the staged windows. Call it in
+// the transaction that writes the charges.
 func AdvanceWatermarks(ctx context.Context, db DB, clusterID string, now time.Time) error {
 	if _, err := db.Exec(ctx, advanceWatermarksSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "now": now}); err != nil {
 		return fmt.Errorf("cannot advance the watermarks: %w", err)

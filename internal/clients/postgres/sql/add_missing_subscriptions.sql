@@ -1,6 +1,5 @@
--- A uid without any row gets one, and so does one whose newest row tells another life or other usage sources than it is
--- charged by: whoever computes a charge again reads them in the version that the charge names. Else the newest row
--- stands, whatever it says.
+-- Adds a version if the uid has none, or if its active period or usage sources changed: an audit recomputes a charge
+-- from the version that the charge references. Other differences are ignored.
 WITH given AS (
     SELECT DISTINCT ON (uid)
            uid, namespace, name, generation, content_hash, spec, labels, annotations, offering_namespace, offering_name,
@@ -26,12 +25,12 @@ WITH given AS (
                                compatibility_root, activated_at, deactivated_at, namespace_labels, deleted_at, valid_from)
     SELECT @cluster_id, g.uid, g.namespace, g.name, g.generation, g.content_hash, g.spec, g.labels, g.annotations,
            g.offering_namespace, g.offering_name,
-           -- What was sold stays what was sold (BETTER-OFF-5). While it waited nothing was.
+           -- The Offering is fixed at activation. Until then it may change.
            coalesce(CASE WHEN n.activated_at IS NOT NULL THEN n.offering_uid END, g.offering_uid, n.offering_uid),
            g.parent_namespace, g.parent_name, coalesce(n.parent_uid, g.parent_uid), g.compatibility_root, g.activated_at,
            g.deactivated_at, n.namespace_labels,
-           n.deleted_at,                                                   -- A uid that is gone does not come back.
-           greatest(@valid_from, n.valid_from + interval '1 microsecond') -- Versions follow each other.
+           n.deleted_at,                                                  -- Deletion is permanent.
+           greatest(@valid_from, n.valid_from + interval '1 microsecond') -- Strictly increasing.
       FROM given AS g
       LEFT JOIN newest AS n USING (uid)
      WHERE n.uid IS NULL

@@ -1,4 +1,5 @@
--- What is stored by now is equal or final; the rest is new, and counts for its day.
+-- Inserts the missing rows and stages their rollup deltas. Runs after drop_stale_allocations.sql, so every row that is
+-- still stored is unchanged or final.
 WITH added AS (
     INSERT INTO provider_allocations (
            cluster_id, aggregation, hour, namespace, name, alloc_start, alloc_end, collected_at, pricebook_id, is_finalized,

@@ -1,4 +1,4 @@
--- What was counted once stands: it says what was claimed when the hour became final.
+-- Claims are never updated: they record the state when the hour became final.
 INSERT INTO usage_claims (hour, counted_at, cluster_id, aggregation, meter, measured, unclaimed, unrated, rules_applied)
 SELECT hour, @at, @cluster_id, @aggregation, meter, measured, unclaimed, unrated, true
   FROM unnest(@hours::timestamptz[], @meters::text[], @measured::numeric[], @unclaimed::numeric[], @unrated::numeric[])

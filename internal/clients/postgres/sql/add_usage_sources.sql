@@ -1,6 +1,6 @@
--- What a version says of its usage sources, each name in the column it is compared with. The name beside Pod is that of
--- a pod, and the kind says nothing else; one that says nothing at all selects nothing. Versions are looked up one by one:
--- a join is planned for the table as it was when somebody analyzed it last, and may read all of it.
+-- Expands spec.usageSources. For resourceType Pod, the name matches the pod and any controller kind; otherwise it matches
+-- the controller. A source without criteria selects nothing. LATERAL with LIMIT forces one index lookup per version,
+-- whereas a join planned from stale statistics may scan the whole table.
 INSERT INTO usage_sources (subscription, ordinal, uid, source_hash, first_window, end_window, namespace, kind, controller, pod)
 SELECT l.subscription,
        s.ordinality - 1,

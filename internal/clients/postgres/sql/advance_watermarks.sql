@@ -1,4 +1,4 @@
--- A watermark only ever rises.
+-- Watermarks never move backwards.
 INSERT INTO subscription_watermarks AS w (cluster_id, subscription_uid, finalized_through, updated_at)
 SELECT @cluster_id, subscription_uid, finalized_through, @now
   FROM staged_windows

@@ -1,7 +1,6 @@
--- Everybody of whom something is final, as last recorded: how far, and the versions to assume where no row names any. One
--- that was never recorded has no version: its rows are somebody's mistake, which an audit is there to find.
--- One who is asked for is looked up by the key, and of all others one row each: from one Subscription to the next along
--- the key, past the thousands of rows that each of them has.
+-- Every Subscription with a final charge or a watermark. Its latest versions are the fallback for hours without charges.
+-- One that was never mirrored gets version 0, so that the audit reports its charges.
+-- The recursive CTE is a skip scan of the primary key: it reads one charge per Subscription instead of thousands.
 WITH RECURSIVE final AS (
     (SELECT subscription_uid
        FROM subscription_charges

@@ -1,4 +1,4 @@
--- Where the final rows of a Subscription begin to name other versions than those before them.
+-- The hours in which a Subscription's final charges start to reference different versions.
 SELECT uid, first_window, subscription_version_id, offering_version_id
   FROM (SELECT subscription_uid::text AS uid,
                window_start AS first_window,

@@ -1,4 +1,4 @@
--- Rows that are final and that the new answer tells otherwise, or not at all.
+-- Counts the final rows that are different in, or missing from, the staged response.
 SELECT count(*)
   FROM provider_allocations AS a
   LEFT JOIN staged_allocations AS s

@@ -1,4 +1,4 @@
--- Where the rows of a batch arrive before they are merged. They last as long as the batch's transaction.
+-- The input of merge_charges.sql.
 CREATE TEMPORARY TABLE IF NOT EXISTS staged_charges (
     subscription_uid         UUID NOT NULL,
     window_start             TIMESTAMPTZ NOT NULL,

@@ -1,4 +1,4 @@
--- For which hours a batch speaks: from first_window on, for the Subscriptions listed and no others.
+-- The Subscriptions that a batch recomputes, each from its first_window.
 CREATE TEMPORARY TABLE IF NOT EXISTS staged_windows (
     subscription_uid   UUID NOT NULL,
     first_window       TIMESTAMPTZ NOT NULL,

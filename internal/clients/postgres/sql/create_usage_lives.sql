@@ -1,4 +1,4 @@
--- Instants of a life are seconds since the epoch, for they are compared with seconds.
+-- The active period of each staged Subscription, in Unix seconds to match the arithmetic in usage.sql.
 CREATE TEMPORARY TABLE usage_lives (
     subscription  INTEGER NOT NULL,
     version_id    BIGINT NOT NULL,

@@ -1,5 +1,4 @@
--- What a run charges usage for, for as long as its session lasts. Unset fields of a source are NULL; a name stands in
--- the column it is compared with.
+-- The usage sources of a run. Unset fields are NULL. A source's name is stored in controller or pod, whichever it matches.
 CREATE TEMPORARY TABLE usage_sources (
     subscription   INTEGER NOT NULL,
     ordinal        INTEGER NOT NULL, -- Index in spec.usageSources.

@@ -1,5 +1,5 @@
--- An open row that the run did not compute again has nothing behind it any more: its usage is gone, or the life ended
--- before its hour. Subscriptions that were left out of the batch have no window here, and keep what they have.
+-- Deletes provisional charges that the run no longer produces: the usage disappeared, or the Subscription was deactivated
+-- before that hour. Subscriptions outside the batch have no staged window and are unaffected.
 DELETE FROM subscription_charges AS c
  USING staged_windows AS w
  WHERE c.cluster_id = @cluster_id

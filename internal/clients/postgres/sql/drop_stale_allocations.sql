@@ -1,6 +1,5 @@
--- Of an hour that is not final, whatever the new answer does not hold exactly as it is stored goes: workloads that are
--- no longer reported (OPEN-CJ-7) and rows that are about to be replaced. Equal rows stay, so a replay writes nothing. What
--- goes counts against its day.
+-- Deletes provisional rows that changed or are no longer reported, and stages their negative rollup deltas. Unchanged
+-- rows are kept, so a replay writes nothing.
 WITH dropped AS (
     DELETE FROM provider_allocations AS a
      WHERE a.cluster_id = @cluster_id

@@ -1,5 +1,5 @@
--- From the first final hour to the end of the last one, which a watermark vouches for even if its rows are gone. Both are
--- null while nothing is final. A window is an hour, so the index on its start finds both ends.
+-- The range of final hours, or NULLs if there are none. A watermark extends it even if the charges are missing. Windows
+-- last one hour, so the index on window_start yields both bounds.
 SELECT min(window_start) AS first_window,
        greatest(max(window_start) + interval '1 hour',
                 (SELECT max(finalized_through) + interval '1 hour'

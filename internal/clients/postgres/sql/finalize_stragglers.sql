@@ -1,5 +1,5 @@
--- Rows that no run fetches again are as good as they get. Those of another aggregation are somebody else's until they
--- are too old to be fetched. An hour whose fetch has failed in the end keeps its state.
+-- Finalizes rows that will not be fetched again. Rows of another aggregation are left to its collector until they are too
+-- old to fetch. A failed hour keeps its ledger state.
 WITH finalized AS (
     UPDATE provider_allocations AS a
        SET is_finalized = true

@@ -1,5 +1,5 @@
--- Moves what has changed into the roll-up. A workload without any row left goes; what adds up to nothing is not
--- touched. Scales are trimmed, so equal sums look equal however they were added up.
+-- Applies the staged deltas to allocation_days, skipping zero deltas and deleting workloads that have no rows left.
+-- trim_scale gives equal sums the same representation regardless of how they were accumulated.
 WITH moved AS (
     SELECT cluster_id, aggregation, day, namespace, controller_kind, controller,
            sum(row_count)        AS row_count,

@@ -1,4 +1,4 @@
--- Written only when a book begins to say something else, or something again.
+-- Writes only when the current version changes, which includes reverting to an earlier one.
 INSERT INTO current_pricebooks AS c (pricebook_id, since, uid, cluster_id)
 SELECT @pricebook_id::bigint, @since::timestamptz, @uid::uuid, @cluster_id::text
  WHERE NOT EXISTS (

@@ -1,4 +1,4 @@
--- Something that stands under the id, if there is anything.
+-- Returns one row if the cluster ID is in use.
 SELECT cluster_id FROM cluster_ids WHERE cluster_id = $1
 UNION ALL
 SELECT cluster_id FROM subscriptions WHERE cluster_id = $1

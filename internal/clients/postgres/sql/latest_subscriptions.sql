@@ -1,5 +1,5 @@
--- The living, and from them upwards every ancestor that is gone. A parent is known by its uid alone: its name may have
--- gone to another, and who takes that one for the parent invents a family.
+-- Existing Subscriptions and their deleted ancestors. Parents are matched by uid only: a reused name would join
+-- unrelated families.
 WITH RECURSIVE newest AS MATERIALIZED (
     SELECT DISTINCT ON (uid) id, uid, namespace, name, content_hash, offering_uid, parent_namespace, parent_name,
            parent_uid, compatibility_root, activated_at, deactivated_at, deleted_at, offering_namespace, offering_name

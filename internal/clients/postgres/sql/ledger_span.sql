@@ -1,4 +1,4 @@
--- How far back and forth anything was collected. Each figure is one end of an index.
+-- The bounds of the collected data. Each subquery reads one end of an index.
 SELECT (SELECT min(hour) FROM allocation_hours
          WHERE cluster_id = @cluster_id AND aggregation = @aggregation) AS first,
        greatest(

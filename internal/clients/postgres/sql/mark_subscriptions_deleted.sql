@@ -1,4 +1,4 @@
--- The newest row of an object says that it is gone. The first time it was said stands.
+-- Marks the latest version as deleted. An earlier deletion time is kept.
 UPDATE subscriptions
    SET deleted_at = @deleted_at
  WHERE cluster_id = @cluster_id

@@ -1,5 +1,4 @@
--- A finalized charge is history, and an equal one is not worth a write: rows that stand as they are never reach the
--- INSERT, which would lock them.
+-- Final and unchanged rows are filtered out before the INSERT, because ON CONFLICT locks even rows it does not update.
 INSERT INTO subscription_charges AS c (
        cluster_id, subscription_uid, window_start, window_end, charge_source, amount_micros, quantity, unit_price_micros,
        currency, finalized, offering_version_id, subscription_version_id, pricebook_id, details, created_at, updated_at)
@@ -21,7 +20,7 @@ SELECT @cluster_id, s.subscription_uid, s.window_start, s.window_start + interva
             IS DISTINCT FROM
             (s.amount_micros, s.quantity, s.unit_price_micros, s.currency, s.finalized,
              s.offering_version_id, s.subscription_version_id, s.pricebook_id, s.details))
- ORDER BY s.subscription_uid, s.window_start, s.charge_source -- Two runs lock in one order.
+ ORDER BY s.subscription_uid, s.window_start, s.charge_source -- A fixed lock order prevents deadlocks.
 ON CONFLICT (cluster_id, subscription_uid, window_start, charge_source) DO UPDATE
    SET amount_micros = excluded.amount_micros,
        quantity = excluded.quantity,

@@ -1,4 +1,4 @@
--- The hours of a span that something is known about. Rows are looked for by key, one probe each.
+-- One row for each hour of the range, with or without a ledger entry. Each EXISTS is one index probe.
 SELECT h.hour,
        coalesce(l.state, '') AS state,
        coalesce(l.doubt, '') AS doubt,

@@ -1,4 +1,4 @@
--- An entry that says the same already is not written again; a failure is always news. Attempts count the failures.
+-- Skips the write if the entry is unchanged, except for a failure, which increments attempts.
 -- NULL rules keep the recorded ones.
 INSERT INTO allocation_hours AS l (cluster_id, aggregation, hour, state, row_count, attempts, last_error, late_changes,
                                    updated_at, cpu_average, name_matching, doubt, idle_gpu_rows, dropped_gpu_rows)

@@ -1,5 +1,5 @@
--- Where an hour waits to be compared with what is stored of it. It is gone with the transaction. Its key lets either
--- side be looked up in the other whatever the planner believes about the size of a table that is a second old.
+-- Holds one hour for comparison with the stored rows. The primary key allows index lookups in either join direction,
+-- however the planner estimates a table without statistics.
 -- The columns are listed because an administrator may have added others to provider_allocations.
 CREATE TEMPORARY TABLE IF NOT EXISTS staged_allocations (
     hour                    TIMESTAMPTZ NOT NULL,

@@ -1,4 +1,4 @@
--- What the hours of a transaction add to their days and take from them. It is gone with the transaction.
+-- Collects a transaction's deltas for update_daily_rollup.sql.
 -- The columns are listed because an administrator may have added others to allocation_days.
 CREATE TEMPORARY TABLE IF NOT EXISTS moved_days (
     day               DATE NOT NULL,

@@ -1,2 +1,2 @@
--- Where objects wait to be mirrored, each as one document. It is gone with the transaction.
+-- The input of add_missing_subscriptions.sql: one JSON document per Subscription.
 CREATE TEMPORARY TABLE IF NOT EXISTS staged_subscriptions (object JSONB NOT NULL) ON COMMIT DROP;

@@ -1,11 +1,11 @@
--- Content that equals the newest row of its uid is stored already, and costs no write at all.
+-- Adds a version only if the content hash differs from that of the latest one.
 WITH given AS (
     SELECT uid, namespace, name, generation, content_hash, spec, resolved_pricing, labels, annotations
       FROM jsonb_to_recordset(@objects::jsonb) AS object (
            uid uuid, namespace text, name text, generation bigint, content_hash text, spec jsonb,
            resolved_pricing jsonb, labels jsonb, annotations jsonb)
 ), newest AS (
-    -- One look into the index each. A join is planned while the table is small, and reads all of it when it no longer is.
+    -- One index lookup per uid. A join plan cached while the table was small would keep scanning it as it grows.
     SELECT last.*
       FROM (SELECT DISTINCT uid FROM given) AS asked
      CROSS JOIN LATERAL (SELECT o.uid, o.id, o.content_hash, o.valid_from, o.deleted_at
@@ -19,8 +19,8 @@ WITH given AS (
                            annotations, deleted_at, valid_from)
     SELECT @cluster_id, given.uid, given.namespace, given.name, given.generation, given.content_hash, given.spec,
            given.resolved_pricing, given.labels, given.annotations,
-           newest.deleted_at, -- A uid that is gone does not come back.
-           greatest(@valid_from, newest.valid_from + interval '1 microsecond') -- Versions follow each other.
+           newest.deleted_at, -- Deletion is permanent.
+           greatest(@valid_from, newest.valid_from + interval '1 microsecond') -- Strictly increasing.
       FROM given
       LEFT JOIN newest USING (uid)
      WHERE newest.uid IS NULL

@@ -1,4 +1,4 @@
--- Content that equals the newest row of its uid is stored already, and costs no write at all.
+-- Adds a version only if the content hash differs from that of the latest one.
 WITH given AS (
     SELECT uid, namespace, name, generation, content_hash, spec, labels, annotations, offering_namespace, offering_name,
            offering_uid, parent_namespace, parent_name, parent_uid, compatibility_root, activated_at, deactivated_at,
@@ -9,7 +9,7 @@ WITH given AS (
            parent_name text, parent_uid uuid, compatibility_root text, activated_at timestamptz,
            deactivated_at timestamptz, namespace_labels jsonb)
 ), newest AS (
-    -- One look into the index each. A join is planned while the table is small, and reads all of it when it no longer is.
+    -- One index lookup per uid. A join plan cached while the table was small would keep scanning it as it grows.
     SELECT last.*
       FROM (SELECT DISTINCT uid FROM given) AS asked
      CROSS JOIN LATERAL (SELECT s.uid, s.id, s.content_hash, s.valid_from, s.deleted_at,
@@ -26,11 +26,11 @@ WITH given AS (
     SELECT @cluster_id, given.uid, given.namespace, given.name, given.generation, given.content_hash, given.spec,
            given.labels, given.annotations, given.offering_namespace, given.offering_name, given.offering_uid,
            given.parent_namespace, given.parent_name, given.parent_uid, given.compatibility_root,
-           coalesce(newest.activated_at, given.activated_at), -- What was recorded of a life stays true.
+           coalesce(newest.activated_at, given.activated_at), -- Recorded times take precedence.
            coalesce(newest.deactivated_at, given.deactivated_at),
            given.namespace_labels,
-           newest.deleted_at, -- A uid that is gone does not come back.
-           greatest(@valid_from, newest.valid_from + interval '1 microsecond') -- Versions follow each other.
+           newest.deleted_at, -- Deletion is permanent.
+           greatest(@valid_from, newest.valid_from + interval '1 microsecond') -- Strictly increasing.
       FROM given
       LEFT JOIN newest USING (uid)
      WHERE newest.uid IS NULL

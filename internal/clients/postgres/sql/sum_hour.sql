@@ -1,6 +1,5 @@
--- What a fresh hour adds to its day. Quantities are summed up in units in which that is exact, so the day comes out the
--- same on whatever way it got there. Most workloads of an hour ran for equally long, so the time is multiplied in once for
--- all those that did, not once a row.
+-- Stages the rollup deltas of a new hour. The units need no division, so daily totals are exact in any order of updates.
+-- Most rows have the same duration, so grouping by it saves a multiplication per row.
 INSERT INTO moved_days (cluster_id, aggregation, day, namespace, controller_kind, controller, row_count,
                         cpu_core_seconds, gpu_seconds, ram_byte_seconds, pv_byte_hours, network_bytes)
 SELECT @cluster_id,

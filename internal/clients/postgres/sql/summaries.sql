@@ -1,5 +1,5 @@
--- All three buckets of all Subscriptions, or of one, in one pass over the month. Sums are NUMERIC, so one that does not fit an
--- amount is one Subscription's trouble and not that of the statement.
+-- Computes hour, day and month totals in one scan. The sums are NUMERIC, so a total beyond BIGINT affects only its
+-- Subscription instead of failing the statement.
 SELECT subscription_uid::text AS uid,
        charge_source AS source,
        coalesce(sum(amount_micros) FILTER (WHERE window_start >= @hour_start AND window_start < @hour_end), 0) AS hour,

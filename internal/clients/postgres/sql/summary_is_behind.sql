@@ -1,5 +1,5 @@
--- A run that was cut off after its commit has not refreshed the summary, and the next one may have nothing to write.
--- The expressions are those of the view. Only days that a run may write are compared.
+-- A run interrupted after its commit leaves the view stale, and the next run may have nothing to write. The expressions
+-- must match the view's. Only days that a run can write are compared.
 WITH wanted AS (
     SELECT day, namespace, controller_kind, controller, row_count,
            round(cpu_core_seconds / 3600, 6)              AS cpu_hours,

@@ -48,6 +48,6 @@ SELECT subscription,
        sum(pv_byte_hours * CASE WHEN span = whole THEN 1 ELSE span END) AS pv_byte_hours,
        sum(network_bytes * CASE WHEN span = whole THEN 1 ELSE span END) AS network_bytes
   FROM billable
- WHERE span > 0 -- Outside of the life, or of no length, nothing was measured that could be billed.
+ WHERE span > 0 -- Skip rows that are outside the active period or have no duration.
  GROUP BY subscription, hour, pricebook_id, share_seconds
  ORDER BY subscription, hour, pricebook_id, share_seconds;

@@ -16,7 +16,7 @@ WITH rules AS MATERIALIZED (
            controller,
            lower(controller_kind) AS kind,
            pod,
-           coalesce(pricebook_id, 0) AS pricebook_id, -- A row without a book is never billed, but reported.
+           coalesce(pricebook_id, 0) AS pricebook_id, -- Rows without a PriceBook are reported but not billed.
            floor(extract(epoch FROM alloc_start))::bigint AS began,
            floor(extract(epoch FROM alloc_end))::bigint   AS ended,
            hour IN (SELECT hour FROM rules WHERE cpu_over_window) AS cpu_over_window,
