@@ -33,7 +33,7 @@ var (
 	//go:embed sql/sum_hour.sql
 	sumHourSQL string
 
-	//go:embed sql/fold_days.sql
+	//go:embed sql/update_daily_rollup.sql
 	updateDailyRollupSQL string
 )
 

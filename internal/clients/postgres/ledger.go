@@ -25,7 +25,7 @@ var (
 	//go:embed sql/finalize_stragglers.sql
 	finalizeStragglersSQL string
 
-	//go:embed sql/summary_is_behind.sql
+	//go:embed sql/summary_is_stale.sql
 	summaryIsStaleSQL string
 )
 

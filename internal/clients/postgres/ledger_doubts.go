@@ -16,7 +16,7 @@ var (
 	//go:embed sql/overdue_hours.sql
 	overdueHoursSQL string
 
-	//go:embed sql/settle_lost_hours.sql
+	//go:embed sql/record_missed_hours.sql
 	recordMissedHoursSQL string
 
 	//go:embed sql/ledger_totals.sql

@@ -17,7 +17,7 @@ var (
 	//go:embed sql/create_usage_sources.sql
 	createUsageSourcesSQL string
 
-	//go:embed sql/create_usage_lives.sql
+	//go:embed sql/create_usage_periods.sql
 	createUsagePeriodsSQL string
 
 	//go:embed sql/add_usage_sources.sql
@@ -59,14 +59,14 @@ func StageUsage(ctx context.Context, db DB, clusterID string, subjects iter.Seq[
 	}
 
 	columns := []string{"subscription", "version_id", "active_from", "active_to", "first_window", "end_window"}
-	if _, err := copyRows(ctx, db, "usage_lives", columns, activePeriodRows(subjects)); err != nil {
+	if _, err := copyRows(ctx, db, "usage_periods", columns, activePeriodRows(subjects)); err != nil {
 		return fmt.Errorf("cannot stage the active periods of metered subscriptions: %w", err)
 	}
 	if _, err := db.Exec(ctx, addUsageSourcesSQL, pgx.StrictNamedArgs{"cluster_id": clusterID}); err != nil {
 		return fmt.Errorf("cannot stage usage sources: %w", err)
 	}
 	// Autovacuum does not analyze temporary tables, and the joins need statistics.
-	if _, err := db.Exec(ctx, "ANALYZE usage_sources, usage_lives;"+disableNestedLoopsSQL); err != nil {
+	if _, err := db.Exec(ctx, "ANALYZE usage_sources, usage_periods;"+disableNestedLoopsSQL); err != nil {
 		return fmt.Errorf("cannot analyze the staged usage sources: %w", err)
 	}
 	return nil

@@ -14,7 +14,7 @@ var (
 	//go:embed sql/newest_subscriptions.sql
 	newestSubscriptionsSQL string
 
-	//go:embed sql/recorded_books.sql
+	//go:embed sql/recorded_pricebooks.sql
 	recordedPriceBooksSQL string
 )
 

@@ -20,8 +20,8 @@ WITH added AS (
      ORDER BY s.namespace, s.name
     RETURNING cluster_id, aggregation, hour, namespace, controller_kind, controller, alloc_start, alloc_end,
               cpu_core_usage_avg, gpu_usage_avg, ram_bytes_usage_avg, pv_byte_hours, network_transfer_bytes, network_receive_bytes
-), moved AS (
-    INSERT INTO moved_days (cluster_id, aggregation, day, namespace, controller_kind, controller, row_count,
+), deltas AS (
+    INSERT INTO day_deltas (cluster_id, aggregation, day, namespace, controller_kind, controller, row_count,
                             cpu_core_seconds, gpu_seconds, ram_byte_seconds, pv_byte_hours, network_bytes)
     SELECT cluster_id,
            aggregation,

@@ -12,7 +12,7 @@ SELECT l.subscription,
        CASE WHEN s."resourceType" = 'Pod' THEN NULL ELSE lower(nullif(s."resourceType", '')) END,
        CASE WHEN s."resourceType" = 'Pod' THEN NULL ELSE nullif(s.name, '') END,
        CASE WHEN s."resourceType" = 'Pod' THEN nullif(s.name, '') END
-  FROM usage_lives AS l
+  FROM usage_periods AS l
  CROSS JOIN LATERAL (SELECT uid, coalesce(spec -> 'usageSources', '[]') AS sources
                        FROM subscriptions
                       WHERE cluster_id = @cluster_id

@@ -20,8 +20,8 @@ WITH dropped AS (
                    a.gpu_usage_avg, a.pv_byte_hours, a.network_transfer_bytes, a.network_receive_bytes))
     RETURNING a.cluster_id, a.aggregation, a.hour, a.namespace, a.controller_kind, a.controller, a.alloc_start, a.alloc_end,
               a.cpu_core_usage_avg, a.gpu_usage_avg, a.ram_bytes_usage_avg, a.pv_byte_hours, a.network_transfer_bytes, a.network_receive_bytes
-), moved AS (
-    INSERT INTO moved_days (cluster_id, aggregation, day, namespace, controller_kind, controller, row_count,
+), deltas AS (
+    INSERT INTO day_deltas (cluster_id, aggregation, day, namespace, controller_kind, controller, row_count,
                             cpu_core_seconds, gpu_seconds, ram_byte_seconds, pv_byte_hours, network_bytes)
     SELECT cluster_id,
            aggregation,

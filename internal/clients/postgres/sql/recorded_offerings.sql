@@ -7,7 +7,7 @@ WITH by_uid AS (
 ), by_name AS (
     SELECT DISTINCT ON (o.namespace, o.name) o.id
       FROM offerings AS o
-      JOIN unnest(@namespaces::text[], @names::text[]) AS asked (namespace, name) USING (namespace, name)
+      JOIN unnest(@namespaces::text[], @names::text[]) AS requested (namespace, name) USING (namespace, name)
      WHERE o.cluster_id = @cluster_id
      ORDER BY o.namespace, o.name, o.id DESC
 )

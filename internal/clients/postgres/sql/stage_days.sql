@@ -1,6 +1,6 @@
 -- Collects a transaction's deltas for update_daily_rollup.sql.
 -- The columns are listed because an administrator may have added others to allocation_days.
-CREATE TEMPORARY TABLE IF NOT EXISTS moved_days (
+CREATE TEMPORARY TABLE IF NOT EXISTS day_deltas (
     day               DATE NOT NULL,
     row_count         BIGINT NOT NULL,
     cluster_id        TEXT COLLATE "C" NOT NULL,

@@ -7,11 +7,11 @@ WITH given AS (
 ), newest AS (
     -- One index lookup per uid. A join plan cached while the table was small would keep scanning it as it grows.
     SELECT last.*
-      FROM (SELECT DISTINCT uid FROM given) AS asked
+      FROM (SELECT DISTINCT uid FROM given) AS requested
      CROSS JOIN LATERAL (SELECT o.uid, o.id, o.content_hash, o.valid_from, o.deleted_at
                            FROM offerings AS o
                           WHERE o.cluster_id = @cluster_id
-                            AND o.uid = asked.uid
+                            AND o.uid = requested.uid
                           ORDER BY o.id DESC
                           LIMIT 1) AS last
 ), written AS (

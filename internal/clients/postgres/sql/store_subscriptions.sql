@@ -11,12 +11,12 @@ WITH given AS (
 ), newest AS (
     -- One index lookup per uid. A join plan cached while the table was small would keep scanning it as it grows.
     SELECT last.*
-      FROM (SELECT DISTINCT uid FROM given) AS asked
+      FROM (SELECT DISTINCT uid FROM given) AS requested
      CROSS JOIN LATERAL (SELECT s.uid, s.id, s.content_hash, s.valid_from, s.deleted_at,
                                 s.activated_at, s.deactivated_at
                            FROM subscriptions AS s
                           WHERE s.cluster_id = @cluster_id
-                            AND s.uid = asked.uid
+                            AND s.uid = requested.uid
                           ORDER BY s.id DESC
                           LIMIT 1) AS last
 ), written AS (

@@ -1,6 +1,6 @@
 -- Stages the rollup deltas of a new hour. The units need no division, so daily totals are exact in any order of updates.
 -- Most rows have the same duration, so grouping by it saves a multiplication per row.
-INSERT INTO moved_days (cluster_id, aggregation, day, namespace, controller_kind, controller, row_count,
+INSERT INTO day_deltas (cluster_id, aggregation, day, namespace, controller_kind, controller, row_count,
                         cpu_core_seconds, gpu_seconds, ram_byte_seconds, pv_byte_hours, network_bytes)
 SELECT @cluster_id,
        @aggregation,

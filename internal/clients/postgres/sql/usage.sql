@@ -12,7 +12,7 @@
            m.ended - m.began AS whole,
            least(m.ended, l.active_to) - greatest(m.began, l.active_from) AS span
       FROM matched
-      JOIN usage_lives AS l USING (subscription)
+      JOIN usage_periods AS l USING (subscription)
       JOIN measured AS m USING (row)
 ), counted AS (
     SELECT CASE WHEN c.row IS NULL THEN -2 ELSE -1 END AS subscription,

@@ -1,5 +1,5 @@
 -- The active period of each staged Subscription, in Unix seconds to match the arithmetic in usage.sql.
-CREATE TEMPORARY TABLE usage_lives (
+CREATE TEMPORARY TABLE usage_periods (
     subscription  INTEGER NOT NULL,
     version_id    BIGINT NOT NULL,
     active_from   BIGINT NOT NULL,

@@ -1,6 +1,6 @@
 -- Applies the staged deltas to allocation_days, skipping zero deltas and deleting workloads that have no rows left.
 -- trim_scale gives equal sums the same representation regardless of how they were accumulated.
-WITH moved AS (
+WITH deltas AS (
     SELECT cluster_id, aggregation, day, namespace, controller_kind, controller,
            sum(row_count)        AS row_count,
            sum(cpu_core_seconds) AS cpu_core_seconds,
@@ -8,7 +8,7 @@ WITH moved AS (
            sum(ram_byte_seconds) AS ram_byte_seconds,
            sum(pv_byte_hours)    AS pv_byte_hours,
            sum(network_bytes)    AS network_bytes
-      FROM moved_days
+      FROM day_deltas
      GROUP BY cluster_id, aggregation, day, namespace, controller_kind, controller
 ), result AS (
     SELECT cluster_id, aggregation, day, namespace, controller_kind, controller,
@@ -18,7 +18,7 @@ WITH moved AS (
            trim_scale(m.ram_byte_seconds + coalesce(d.ram_byte_seconds, 0)) AS ram_byte_seconds,
            trim_scale(m.pv_byte_hours + coalesce(d.pv_byte_hours, 0))       AS pv_byte_hours,
            trim_scale(m.network_bytes + coalesce(d.network_bytes, 0))       AS network_bytes
-      FROM moved AS m
+      FROM deltas AS m
       LEFT JOIN allocation_days AS d USING (cluster_id, aggregation, day, namespace, controller_kind, controller)
      WHERE (m.row_count, m.cpu_core_seconds, m.gpu_seconds, m.ram_byte_seconds, m.pv_byte_hours, m.network_bytes)
            <> (0, 0, 0, 0, 0, 0)

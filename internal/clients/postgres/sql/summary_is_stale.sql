@@ -20,4 +20,4 @@ WITH wanted AS (
        AND day BETWEEN @first_day AND @last_day
 )
 SELECT EXISTS (TABLE wanted EXCEPT TABLE shown)
-    OR EXISTS (TABLE shown EXCEPT TABLE wanted) AS behind;
+    OR EXISTS (TABLE shown EXCEPT TABLE wanted) AS stale;
