@@ -8,7 +8,6 @@ import (
 	"io/fs"
 	"regexp"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/golang-migrate/migrate/v4"
@@ -108,6 +107,7 @@ func TestUpDownUp(t *testing.T) {
 
 // Each down file must revert its own migration without relying on another down file.
 func TestEachMigrationIsReversible(t *testing.T) {
+	const createsPartitions = 12 // 0012_first_months
 	dsn := pgtest.Empty(t)
 	m := newMigrator(t, dsn)
 	for {
@@ -129,7 +129,7 @@ func TestEachMigrationIsReversible(t *testing.T) {
 			t.Fatalf("step down from %d: %v", version, err)
 		}
 		// Partitions may hold charges, so they are dropped only with their parent tables.
-		if got := schema(t, dsn); !strings.Contains(strings.Join(after, "\n"), "subscription_charges_20") {
+		if got := schema(t, dsn); version != createsPartitions {
 			if diff := cmp.Diff(before, got); diff != "" {
 				t.Errorf("step down from %d: -want, +got:\n%s", version, diff)
 			}

@@ -117,7 +117,7 @@ func TestDSNForms(t *testing.T) {
 		"SeveralHosts": {
 			reason: "The second host is used if the first is unavailable.",
 			dsn: func(db string) string {
-				return "postgres://" + role + "@127.0.0.1:1," + net.JoinHostPort(host, port) + "/" + db +
+				return "postgres://" + role + "@" + closedAddress(t) + "," + net.JoinHostPort(host, port) + "/" + db +
 					"?sslmode=disable&target_session_attrs=read-write"
 			},
 		},
@@ -197,8 +197,8 @@ func TestNoErrorShowsThePassword(t *testing.T) {
 		"NoService":      {dsn: "postgres://finops:S3cretWord@/finops?service=none&servicefile=" + dir + "/none", want: "the service file or the service it names cannot be read"},
 		"PortsAndHosts":  {dsn: "host=a,b port=1,2,3 password=S3cretWord", want: "the number of ports must match the number of hosts"},
 
-		"Refused":       {dsn: "postgres://finops:S3cretWord@127.0.0.1:1/finops?sslmode=disable", want: "connection refused"},
-		"UnknownHost":   {dsn: "postgres://finops:S3cretWord@database.invalid/finops?sslmode=disable", want: "database.invalid"},
+		"Refused":       {dsn: "postgres://finops:S3cretWord@" + closedAddress(t) + "/finops?sslmode=disable", want: "connection refused"},
+		"UnknownHost":   {dsn: "postgres://finops:S3cretWord@database..invalid/finops?sslmode=disable", want: "database..invalid"}, // The empty label fails without a DNS query.
 		"NoSocket":      {dsn: "host=" + dir + " user=finops password=S3cretWord dbname=finops", want: "no such file or directory"},
 		"WrongPassword": {dsn: "postgres://finops:S3cretWord@" + rejecting + "/finops?sslmode=disable", want: "password authentication failed for user"},
 		"WrongInKV":     {dsn: "host=127.0.0.1 port=" + port(rejecting) + " user=finops password='S3cretWord' dbname=finops sslmode=disable", want: "28P01"},
@@ -239,6 +239,17 @@ func TestNoErrorShowsThePassword(t *testing.T) {
 func port(address string) string {
 	_, p, _ := net.SplitHostPort(address)
 	return p
+}
+
+// closedAddress returns the address of a listener that has been closed.
+func closedAddress(t *testing.T) string {
+	t.Helper()
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = l.Close() }()
+	return l.Addr().String()
 }
 
 // silentServer returns the address of a listener that never responds.
