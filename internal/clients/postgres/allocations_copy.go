@@ -136,8 +136,8 @@ func appendTimestamp(to []byte, t time.Time) []byte {
 	return appendInt(to, t.UnixMicro()-postgresEpoch)
 }
 
-// appendNumeric writes an exact number: digits of four decimal places each, the
-// place of the first of them, a sign and how many decimals are shown.
+// appendNumeric appends a NUMERIC: the digit count, the weight of the first digit, the
+// sign, the display scale and the base-10000 digits.
 func appendNumeric(to []byte, d decimal.Decimal) []byte {
 	const (
 		positive, negative = 0x0000, 0x4000
@@ -147,7 +147,7 @@ func appendNumeric(to []byte, d decimal.Decimal) []byte {
 	decimals, exponent := d.AppendDigits(text[:0])
 	scale := int(-exponent)
 
-	// The last digit may stand for fewer than four decimals, zeros behind them.
+	// Pad the fraction with zeros to a whole base-10000 digit.
 	padding := (places - scale%places) % places
 	groups := digits[:0]
 	for end, width := len(decimals), places-padding; end > 0; end, width = end-width, places {
@@ -160,7 +160,7 @@ func appendNumeric(to []byte, d decimal.Decimal) []byte {
 				value *= 10
 			}
 		}
-		groups = binary.LittleEndian.AppendUint16(groups, value) // Turned round below.
+		groups = binary.LittleEndian.AppendUint16(groups, value) // Reversed below.
 	}
 	count := len(groups) / 2
 	weight := count - (scale+padding)/places - 1

@@ -287,17 +287,17 @@ func TestStoreHourComparesEveryColumn(t *testing.T) {
 		changed := slices.Clone(rows)
 		change(&changed[0])
 		if diff := cmp.Diff(replaced, store(false, changed)); diff != "" {
-			t.Errorf("%s has another value: -want, +got:\n%s", column, diff)
+			t.Errorf("after changing %s: -want, +got:\n%s", column, diff)
 		}
 		if diff := cmp.Diff(replaced, store(false, rows)); diff != "" {
-			t.Errorf("%s has its value again: -want, +got:\n%s", column, diff)
+			t.Errorf("after reverting %s: -want, +got:\n%s", column, diff)
 		}
 	}
 	checkRollup(t, pool)
 }
 
-// TestRollupEqualsSumOfHours is the law of the roll-up: whatever happens to the hours, in
-// whatever order, a day is the sum of its hours.
+// The rollup must stay consistent under random inserts, replacements and
+// finalizations.
 func TestRollupEqualsSumOfHours(t *testing.T) {
 	pool := allocationDatabase(t)
 	random := rand.New(rand.NewPCG(2026, 11))
@@ -310,7 +310,7 @@ func TestRollupEqualsSumOfHours(t *testing.T) {
 			rows = append(rows, parseMeasurements(fmt.Sprintf("w%d-%d %d.%05d", n%3, n, random.IntN(4), random.IntN(100_000)))...)
 		}
 		hour := allocationHour.Add(time.Duration(random.IntN(30)) * time.Hour)
-		for n := range rows { // They ran for as long as each other, or not.
+		for n := range rows { // Mix equal and different durations.
 			rows[n].Start, rows[n].End = hour, hour.Add(time.Duration(random.IntN(4)*20)*time.Minute)
 		}
 		result, err := storeHour(t, pool, postgres.Batch{Hour: hour, Fresh: !stored[hour], Finalized: random.IntN(8) == 0}, sequence(rows, nil))
@@ -322,8 +322,8 @@ func TestRollupEqualsSumOfHours(t *testing.T) {
 	checkRollup(t, pool)
 }
 
-// checkRollup compares the roll-up with the sum of the hours, by text, so that
-// two scales of one number are told apart.
+// checkRollup compares allocation_days with the sum of the hourly rows. It compares
+// text so that differences in scale are detected too.
 func checkRollup(t *testing.T, pool *pgxpool.Pool) {
 	t.Helper()
 
@@ -338,7 +338,7 @@ func checkRollup(t *testing.T, pool *pgxpool.Pool) {
 		       trim_scale(sum(network_transfer_bytes + network_receive_bytes)) AS network_bytes
 		  FROM provider_allocations GROUP BY 1, 2, 3, 4) AS sums ORDER BY day, controller`)
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("the roll-up: -sum of the hours, +stored:\n%s", diff)
+		t.Errorf("daily rollup: -want, +got:\n%s", diff)
 	}
 }
 
@@ -354,30 +354,30 @@ func TestSummary(t *testing.T) {
 	}
 
 	if stale() {
-		t.Error("an empty summary is behind an empty roll-up")
+		t.Error("empty database: SummaryIsStale() = true, want false")
 	}
 	if _, err := storeHour(t, pool, postgres.Batch{Hour: allocationHour, Fresh: true}, sequence(parseMeasurements("web-1 0.5", "db-1 2"), nil)); err != nil {
 		t.Fatal(err)
 	}
 	if !stale() {
-		t.Error("the summary is not behind rows that were added")
+		t.Error("after adding rows: SummaryIsStale() = false, want true")
 	}
 	if err := postgres.RefreshSummary(t.Context(), pool); err != nil {
 		t.Fatal(err)
 	}
 	if stale() {
-		t.Error("the summary is behind after its refresh")
+		t.Error("after a refresh: SummaryIsStale() = true, want false")
 	}
 	if _, err := storeHour(t, pool, postgres.Batch{Hour: allocationHour}, sequence(parseMeasurements("web-1 0.5"), nil)); err != nil {
 		t.Fatal(err)
 	}
 	if !stale() {
-		t.Error("the summary is not behind a row that has gone")
+		t.Error("after deleting a row: SummaryIsStale() = false, want true")
 	}
 }
 
-// parseMeasurements makes measurements of texts such as "web-1 0.5": a container of a
-// controller and the cores it used for an hour.
+// parseMeasurements builds one-hour measurements from strings such as "web-1 0.5": pod
+// web-1 of controller web used 0.5 cores.
 func parseMeasurements(texts ...string) []collection.Measurement {
 	all := make([]collection.Measurement, 0, len(texts))
 	for _, text := range texts {
@@ -404,7 +404,7 @@ func sequence(rows []collection.Measurement, err error) iter.Seq2[collection.Mea
 	}
 }
 
-// allocationDatabase is a database with the months these tests write to.
+// allocationDatabase returns a database with partitions around allocationHour.
 func allocationDatabase(t *testing.T) *pgxpool.Pool {
 	t.Helper()
 	pool := pgtest.Database(t).Pool
@@ -414,7 +414,7 @@ func allocationDatabase(t *testing.T) *pgxpool.Pool {
 	return pool
 }
 
-// storeHour stores a batch in a transaction of its own.
+// storeHour stores a batch and updates the rollup in one transaction.
 func storeHour(t *testing.T, pool *pgxpool.Pool, b postgres.Batch, rows iter.Seq2[collection.Measurement, error]) (stored postgres.Stored, err error) {
 	t.Helper()
 	err = pgx.BeginFunc(t.Context(), pool, func(tx pgx.Tx) error {
@@ -449,7 +449,7 @@ func inSavepoint(ctx context.Context, tx pgx.Tx, b postgres.Batch, rows iter.Seq
 	return stored, err
 }
 
-// queryStrings runs a query of one text column.
+// queryStrings runs a query that returns one text column.
 func queryStrings(t *testing.T, pool *pgxpool.Pool, sql string) []string {
 	t.Helper()
 	rows, err := pool.Query(t.Context(), sql)
@@ -474,9 +474,8 @@ func quantity(text string) decimal.Decimal {
 	return d
 }
 
-// TestNumericEncodingIsExact reads back numbers of every length and scale: what
-// is sent is PostgreSQL's own form of them, so a digit in the wrong place would
-// be money.
+// TestNumericEncodingIsExact checks the binary NUMERIC encoder against PostgreSQL's
+// text parser for many lengths and scales.
 func TestNumericEncodingIsExact(t *testing.T) {
 	random := rand.New(rand.NewPCG(7, 11))
 	texts := []string{
@@ -508,6 +507,6 @@ func TestNumericEncodingIsExact(t *testing.T) {
 		WHERE (cpu_core_usage_avg, pv_byte_hours, network_transfer_bytes)
 		      <> (split_part(name, ' ', 2)::numeric, split_part(name, ' ', 2)::numeric * 0.5, split_part(name, ' ', 2)::numeric * 1000) ORDER BY name`)
 	if len(wrong) > 0 {
-		t.Errorf("%d of %d quantities arrived otherwise, the first: %s", len(wrong), len(texts), wrong[0])
+		t.Errorf("%d of %d quantities were stored incorrectly; first: %s", len(wrong), len(texts), wrong[0])
 	}
 }
