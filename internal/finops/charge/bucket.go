@@ -86,9 +86,9 @@ func (b Bill) FromCalculator(run Run) ([]Bucket, error) {
 	})
 }
 
-type current func(Granularity, pricing.Meter) (money.Micros, error)
+type currentFunc func(Granularity, pricing.Meter) (money.Micros, error)
 
-func (b Bill) buckets(run Run, current current) ([]Bucket, error) {
+func (b Bill) buckets(run Run, current currentFunc) ([]Bucket, error) {
 	var buckets []Bucket
 	for _, g := range Granularities() {
 		bucket, err := b.bucket(g, run, current)
@@ -100,7 +100,7 @@ func (b Bill) buckets(run Run, current current) ([]Bucket, error) {
 	return buckets, nil
 }
 
-func (b Bill) bucket(g Granularity, run Run, current current) (Bucket, error) {
+func (b Bill) bucket(g Granularity, run Run, current currentFunc) (Bucket, error) {
 	bucket := Bucket{Granularity: g}
 	bucket.Start, bucket.End = g.Span(run.Hour)
 

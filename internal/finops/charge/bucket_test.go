@@ -12,14 +12,14 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// figures are the totals of a bucket as the tables of the specification write
+// bucketTotals are the totals of a bucket as the tables of the specification write
 // them.
-type figures struct{ Current, Projected money.Micros }
+type bucketTotals struct{ Current, Projected money.Micros }
 
-func totals(buckets []Bucket) map[Granularity]figures {
-	all := map[Granularity]figures{}
+func totals(buckets []Bucket) map[Granularity]bucketTotals {
+	all := map[Granularity]bucketTotals{}
 	for _, b := range buckets {
-		all[b.Granularity] = figures{b.Current, b.Projected}
+		all[b.Granularity] = bucketTotals{b.Current, b.Projected}
 	}
 	return all
 }
@@ -55,37 +55,37 @@ func TestWorkedBuckets(t *testing.T) {
 		reason string
 		bill   Bill
 		hour   string
-		want   map[Granularity]figures
+		want   map[Granularity]bucketTotals
 	}{
 		"A": {
 			reason: "Hourly: four ticks so far, fifteen this day, 711 this month.",
 			bill:   NewBill(hourly, since("2026-04-01T09:00:00Z"), false), hour: "2026-04-01T13:00:00Z",
-			want: map[Granularity]figures{Hour: {0, 40000000}, Day: {160000000, 600000000}, Month: {160000000, 28440000000}},
+			want: map[Granularity]bucketTotals{Hour: {0, 40000000}, Day: {160000000, 600000000}, Month: {160000000, 28440000000}},
 		},
 		"B": {
 			reason: "Daily: the boundary of the next midnight closes this day.",
 			bill:   NewBill(daily, since("2026-03-05T10:20:30Z"), false), hour: "2026-03-07T09:00:00Z",
-			want: map[Granularity]figures{Hour: {}, Day: {0, 24000000}, Month: {37658333, 637658333}},
+			want: map[Granularity]bucketTotals{Hour: {}, Day: {0, 24000000}, Month: {37658333, 637658333}},
 		},
 		"C": {
 			reason: "Ended: nothing is projected beyond the snap.",
 			bill:   NewBill(daily, between("2026-03-05T10:20:30Z", "2026-03-07T08:30:00Z"), false), hour: "2026-03-07T09:00:00Z",
-			want: map[Granularity]figures{Hour: {}, Day: {0, 24000000}, Month: {37658333, 61658333}},
+			want: map[Granularity]bucketTotals{Hour: {}, Day: {0, 24000000}, Month: {37658333, 61658333}},
 		},
 		"D": {
 			reason: "Half hours: two ticks an hour.",
 			bill:   NewBill(halfHours, since("2026-03-01T09:10:00Z"), false), hour: "2026-03-01T11:00:00Z",
-			want: map[Granularity]figures{Hour: {0, 1000000}, Day: {1500000, 14500000}, Month: {1500000, 734500000}},
+			want: map[Granularity]bucketTotals{Hour: {0, 1000000}, Day: {1500000, 14500000}, Month: {1500000, 734500000}},
 		},
 		"EndedLongAgo": {
 			reason: "The buckets of an ended Subscription become empty as time passes (OPEN-BILL-8).",
 			bill:   NewBill(hourly, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), false), hour: "2026-05-02T00:00:00Z",
-			want: map[Granularity]figures{Hour: {}, Day: {}, Month: {}},
+			want: map[Granularity]bucketTotals{Hour: {}, Day: {}, Month: {}},
 		},
 		"NothingPriced": {
 			reason: "An Offering that charges nothing has three empty buckets (BETTER-BILL-1).",
 			bill:   NewBill(Terms{}, since("2026-04-01T09:00:00Z"), true), hour: "2026-04-01T13:00:00Z",
-			want: map[Granularity]figures{Hour: {}, Day: {}, Month: {}},
+			want: map[Granularity]bucketTotals{Hour: {}, Day: {}, Month: {}},
 		},
 	}
 	for name, tc := range cases {

@@ -41,7 +41,7 @@ func between(activated, deactivated string) tick.Life {
 
 func run(hour string) Run { return Run{Hour: at(hour), SettledBefore: at(hour)} }
 
-func runSettled(hour, settledBefore string) Run {
+func runWithBoundary(hour, settledBefore string) Run {
 	return Run{Hour: at(hour), SettledBefore: at(settledBefore)}
 }
 

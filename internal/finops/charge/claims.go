@@ -26,15 +26,15 @@ func (c Claims) Add(u Usage, claimed bool, books Books) {
 		if !metered {
 			continue
 		}
-		of := c.of(m)
+		claim := c.forMeter(m)
 		quantity := u.quantity(m)
-		of.Measured.Add(of.Measured, quantity)
+		claim.Measured.Add(claim.Measured, quantity)
 		_, rated := books[u.BookID].Rates[field]
 		switch {
 		case !claimed:
-			of.Unclaimed.Add(of.Unclaimed, quantity)
+			claim.Unclaimed.Add(claim.Unclaimed, quantity)
 		case !rated:
-			of.Unrated.Add(of.Unrated, quantity)
+			claim.Unrated.Add(claim.Unrated, quantity)
 		}
 	}
 }
@@ -42,14 +42,14 @@ func (c Claims) Add(u Usage, claimed bool, books Books) {
 // Merge adds other claims.
 func (c Claims) Merge(other Claims) {
 	for m, o := range other {
-		of := c.of(m)
-		of.Measured.Add(of.Measured, o.Measured)
-		of.Unclaimed.Add(of.Unclaimed, o.Unclaimed)
-		of.Unrated.Add(of.Unrated, o.Unrated)
+		claim := c.forMeter(m)
+		claim.Measured.Add(claim.Measured, o.Measured)
+		claim.Unclaimed.Add(claim.Unclaimed, o.Unclaimed)
+		claim.Unrated.Add(claim.Unrated, o.Unrated)
 	}
 }
 
-func (c Claims) of(m pricing.Meter) *Claim {
+func (c Claims) forMeter(m pricing.Meter) *Claim {
 	if c[m] == nil {
 		c[m] = &Claim{Measured: new(big.Rat), Unclaimed: new(big.Rat), Unrated: new(big.Rat)}
 	}

@@ -11,20 +11,20 @@ import (
 // still charged: who has ended counts until its last hour is final. The lives, and
 // the latest final hours of those that have one, are by uid. Without anybody to be
 // charged nobody lags behind.
-func Lag(now time.Time, lives map[string]tick.Life, finalThrough map[string]time.Time) time.Duration {
+func Lag(now time.Time, periods map[string]tick.Life, finalThrough map[string]time.Time) time.Duration {
 	var lag time.Duration
-	for uid, life := range lives {
-		if life.ActivatedAt.IsZero() {
+	for uid, active := range periods {
+		if active.ActivatedAt.IsZero() {
 			continue
 		}
-		settled := life.ActivatedAt
-		if through, some := finalThrough[uid]; some && through.Add(hour.Length).After(settled) {
-			settled = through.Add(hour.Length)
+		finalEnd := active.ActivatedAt
+		if through, ok := finalThrough[uid]; ok && through.Add(hour.Length).After(finalEnd) {
+			finalEnd = through.Add(hour.Length)
 		}
-		if life.Ended() && !settled.Before(life.DeactivatedAt) {
+		if active.Ended() && !finalEnd.Before(active.DeactivatedAt) {
 			continue
 		}
-		lag = max(lag, now.Sub(settled))
+		lag = max(lag, now.Sub(finalEnd))
 	}
 	return lag
 }

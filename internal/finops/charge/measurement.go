@@ -32,9 +32,9 @@ type Measurement struct {
 func (b Bill) Billable(m Measurement, window time.Time) (span, whole int64) {
 	from, to := max(m.Start.Unix(), window.Unix()), min(m.End.Unix(), window.Add(hour.Length).Unix())
 	whole = max(0, to-from)
-	from = max(from, b.life.ActivatedAt.Unix())
-	if b.life.Ended() {
-		to = min(to, b.life.DeactivatedAt.Unix())
+	from = max(from, b.active.ActivatedAt.Unix())
+	if b.active.Ended() {
+		to = min(to, b.active.DeactivatedAt.Unix())
 	}
 	return max(0, to-from), whole
 }
@@ -65,7 +65,7 @@ func (b Bill) Line(m Measurement, window time.Time, meter Meter, books Books) (L
 		return l, nil
 	}
 
-	l.Quantity = m.over(l.SpanSeconds, l.WholeSeconds).quantity(meter.Name)
+	l.Quantity = m.usage(l.SpanSeconds, l.WholeSeconds).quantity(meter.Name)
 	if !l.Rated {
 		return l, nil
 	}
@@ -77,8 +77,8 @@ func (b Bill) Line(m Measurement, window time.Time, meter Meter, books Books) (L
 	return l, nil
 }
 
-// over is what a row counts for so many of its seconds.
-func (m Measurement) over(span, whole int64) Usage {
+// usage is what a row counts for so many of its seconds.
+func (m Measurement) usage(span, whole int64) Usage {
 	seconds := new(big.Rat).SetInt64(span)
 	times := func(q *big.Rat) *big.Rat { return new(big.Rat).Mul(q, seconds) }
 	coreSeconds := times(m.Cores)

@@ -9,7 +9,7 @@ import (
 // Missing is [Departing] for a Subscription whose object no longer exists. Both
 // lead to the same rows. Once those are final there is no object left for
 // minPeriods to keep, so the record does not wait for it.
-var Missing = Chain{deactivated, minPeriodsPassedOrFullyCharged, settled, nothingRecorded}
+var Missing = Chain{deactivated, minPeriodsPassedOrFullyCharged, chargesFinalized, noFailure}
 
 func minPeriodsPassedOrFullyCharged(d Departure) Hold {
 	if d.Bill != nil && d.Bill.Over(d.Bill.finalEnd(d.Run)) {
@@ -33,5 +33,5 @@ func Superseded(w Windows) Chain {
 		}
 		return Hold{GateSettled, "Charges not finalized up to the activation of the restored copy"}
 	}
-	return Chain{final, nothingRecorded}
+	return Chain{final, noFailure}
 }

@@ -19,7 +19,7 @@ const DefaultMaxAmount money.Micros = 1_000_000_000_000_000
 // Plausible checks the rows a run has computed for so many hours of one
 // Subscription. The error names the figure and the bound.
 func (b Bill) Plausible(rows []Row, hours int, maxAmount money.Micros) error {
-	if most := hours * b.Sources(); len(rows) > most {
+	if limit := hours * b.Sources(); len(rows) > limit {
 		return fmt.Errorf("%d rows for %d hours of %d sources: %w", len(rows), hours, b.Sources(), ErrImplausible)
 	}
 	for _, row := range rows {

@@ -15,15 +15,15 @@ import (
 )
 
 var (
-	// lives is how many random lives are billed twice. Before a release more of
+	// caseCount is how many random lives are billed twice. Before a release more of
 	// them are: go test ./internal/finops/charge -run Reference -lives 100000.
-	lives = flag.Int("lives", 20_000, "random lives to bill twice")
+	caseCount = flag.Int("lives", 20_000, "random lives to bill twice")
 
 	seed = flag.Uint64("seed", 7, "of what is random")
 )
 
-// anywhere draws an hour of the eighteen months around a leap day.
-func anywhere(r *rand.Rand) time.Time {
+// randomHour draws an hour of the eighteen months around a leap day.
+func randomHour(r *rand.Rand) time.Time {
 	begin, end := at("2027-06-01T00:00:00Z"), at("2028-12-01T00:00:00Z")
 	return begin.Add(time.Duration(r.IntN(int(end.Sub(begin)/time.Hour))) * time.Hour)
 }
@@ -50,9 +50,9 @@ func billOf(t *testing.T, s reference.Subscription) Bill {
 	return NewBill(terms, tick.Life{ActivatedAt: s.Activated, DeactivatedAt: s.Deactivated}, hasSources)
 }
 
-// measured adds rows up as the database does: by book, and for rows that are
+// sumUsage adds rows up as the database does: by book, and for rows that are
 // billable in part by their length.
-func measured(s reference.Subscription, rows []reference.Allocation, ids map[*reference.Book]int64) []Usage {
+func sumUsage(s reference.Subscription, rows []reference.Allocation, ids map[*reference.Book]int64) []Usage {
 	type key struct{ book, share int64 }
 	sums := map[key]*Usage{}
 	sources := make([]Source, 0, len(s.Sources))
@@ -104,11 +104,11 @@ func measured(s reference.Subscription, rows []reference.Allocation, ids map[*re
 // TestAgreesWithReference bills random lives hour by hour and compares every row,
 // to the micro, with the reference calculator.
 func TestAgreesWithReference(t *testing.T) {
-	t.Logf("%d lives, seed %d", *lives, *seed)
+	t.Logf("%d lives, seed %d", *caseCount, *seed)
 	r := rand.New(rand.NewPCG(*seed, 8))
 	usageRows, feeTicks := 0, 0
-	for n := range *lives {
-		begin := anywhere(r)
+	for n := range *caseCount {
+		begin := randomHour(r)
 		sub := reference.RandomSubscription(r, begin, 4)
 		bill := billOf(t, sub)
 		now := run(begin.Add(12 * time.Hour).Format(time.RFC3339))
@@ -126,7 +126,7 @@ func TestAgreesWithReference(t *testing.T) {
 
 		bill.Windows(now, time.Time{}).Each(func(window time.Time) bool {
 			rows := reference.RandomRows(r, window, refBooks, r.IntN(4))
-			got, err := bill.Closed(now, window, measured(sub, rows, ids), books, "")
+			got, err := bill.Closed(now, window, sumUsage(sub, rows, ids), books, "")
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -147,7 +147,7 @@ func TestAgreesWithReference(t *testing.T) {
 			return true
 		})
 	}
-	if usageRows < *lives/2 || feeTicks < *lives/2 {
+	if usageRows < *caseCount/2 || feeTicks < *caseCount/2 {
 		t.Errorf("Only %d rows of usage and %d with a fee: the random world is too empty to say anything", usageRows, feeTicks)
 	}
 }
@@ -157,8 +157,8 @@ func TestAgreesWithReference(t *testing.T) {
 func TestLongLivesAgreeWithReference(t *testing.T) {
 	r := rand.New(rand.NewPCG(*seed, 11))
 	ticks := 0
-	for n := range *lives / 20 {
-		sub := reference.RandomSubscription(r, anywhere(r), 18*30*24)
+	for n := range *caseCount / 20 {
+		sub := reference.RandomSubscription(r, randomHour(r), 18*30*24)
 		if sub.Fee == nil {
 			continue
 		}
@@ -185,7 +185,7 @@ func TestLongLivesAgreeWithReference(t *testing.T) {
 			}
 		}
 	}
-	if ticks < *lives/50 {
+	if ticks < *caseCount/50 {
 		t.Errorf("Only %d hours with a fee: the random world is too empty to say anything", ticks)
 	}
 }
@@ -195,8 +195,8 @@ func TestLongLivesAgreeWithReference(t *testing.T) {
 // the Subscription is let go.
 func TestWholeLifeIsCharged(t *testing.T) {
 	r := rand.New(rand.NewPCG(9, 10))
-	for n := range *lives / 10 {
-		begin := anywhere(r)
+	for n := range *caseCount / 10 {
+		begin := randomHour(r)
 		sub := reference.RandomSubscription(r, begin, 40)
 		if sub.Fee == nil || sub.Deactivated.IsZero() {
 			continue
@@ -208,9 +208,9 @@ func TestWholeLifeIsCharged(t *testing.T) {
 		if now.SettledBefore.After(now.Hour) {
 			now.SettledBefore = now.Hour
 		}
-		departure := Departure{Run: now, Life: tick.Life{ActivatedAt: sub.Activated, DeactivatedAt: sub.Deactivated}, Bill: &bill}
-		if hold := Departing.Hold(departure); hold != (Hold{}) {
-			t.Fatalf("life %d: %+v", n, hold)
+		input := Departure{Run: now, Life: tick.Life{ActivatedAt: sub.Activated, DeactivatedAt: sub.Deactivated}, Bill: &bill}
+		if blocker := Departing.Hold(input); blocker != (Hold{}) {
+			t.Fatalf("life %d: %+v", n, blocker)
 		}
 
 		final := map[time.Time]money.Micros{}

@@ -22,7 +22,7 @@ type Departure struct {
 	Failure string
 }
 
-func (d Departure) billed() bool { return !d.Life.ActivatedAt.IsZero() }
+func (d Departure) activated() bool { return !d.Life.ActivatedAt.IsZero() }
 
 // A Gate is something a deleted Subscription has to pass before it is let go.
 type Gate string
@@ -43,7 +43,7 @@ type Hold struct {
 
 // Departing is what a deleted Subscription has to pass, all on one run (50.8).
 // Holding is no error: the next run asks again.
-var Departing = Chain{deactivated, minPeriodsPassed, settled, nothingRecorded}
+var Departing = Chain{deactivated, minPeriodsPassed, chargesFinalized, noFailure}
 
 // A Chain is a row of gates of which the first that holds is reported.
 type Chain []func(Departure) Hold
@@ -69,15 +69,15 @@ func deactivated(d Departure) Hold {
 // minPeriodsPassed counts to the pinned hour, so that retries decide alike
 // (OPEN-CJ-22), and past the end, so that an early deletion reaches the count.
 func minPeriodsPassed(d Departure) Hold {
-	if !d.billed() || d.Bill == nil || d.Bill.fee == nil || d.Bill.fee.MinPeriodsPassed(d.Run.Hour) {
+	if !d.activated() || d.Bill == nil || d.Bill.fee == nil || d.Bill.fee.MinPeriodsPassed(d.Run.Hour) {
 		return Hold{}
 	}
 	return Hold{GateMinPeriods, "MinPeriods not yet satisfied, keeping finalizer"}
 }
 
-// settled holds until the hour of the end is final in this run.
-func settled(d Departure) Hold {
-	if !d.billed() {
+// chargesFinalized holds until the hour of the end is final in this run.
+func chargesFinalized(d Departure) Hold {
+	if !d.activated() {
 		return Hold{}
 	}
 	if d.Bill != nil && d.Bill.Final(d.Run, hour.Of(d.Life.DeactivatedAt)) {
@@ -86,9 +86,9 @@ func settled(d Departure) Hold {
 	return Hold{GateSettled, "Charges not finalized through deactivation hour, keeping finalizer"}
 }
 
-// nothingRecorded holds after any error, so that the next run retries rather
+// noFailure holds after any error, so that the next run retries rather
 // than lets something go whose final hours were never charged.
-func nothingRecorded(d Departure) Hold {
+func noFailure(d Departure) Hold {
 	if d.Failure == "" {
 		return Hold{}
 	}
@@ -108,7 +108,7 @@ func (b Bill) CloseOut(run Run, feeCurrency string) ([]Row, error) {
 
 	var rows []Row
 	first, last := b.finalEnd(run), hourAtOrAfter(end).Add(-hour.Length)
-	if ending := hour.Of(b.life.DeactivatedAt); first.Before(ending) {
+	if ending := hour.Of(b.active.DeactivatedAt); first.Before(ending) {
 		first = ending
 	}
 	for h := first; h.Before(run.Hour) && !h.After(last); h = h.Add(hour.Length) {

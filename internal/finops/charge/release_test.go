@@ -14,11 +14,11 @@ import (
 // deletion of its worked run, 50.9.
 func TestDeparting(t *testing.T) {
 	minimum := Terms{Fee: feeWithMinimum(tick.ActivatedAt, "1h", 40000000, 24)}
-	departure := func(terms Terms, metered bool, life tick.Life, r Run) Departure {
-		bill := NewBill(terms, life, metered)
-		return Departure{Run: r, Life: life, Bill: &bill}
+	input := func(terms Terms, metered bool, active tick.Life, r Run) Departure {
+		bill := NewBill(terms, active, metered)
+		return Departure{Run: r, Life: active, Bill: &bill}
 	}
-	failed := departure(hourly, false, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), run("2026-04-01T14:00:00Z"))
+	failed := input(hourly, false, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), run("2026-04-01T14:00:00Z"))
 	failed.Failure = "cannot store"
 	noTerms := Departure{Run: run("2026-04-01T14:00:00Z"), Life: between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), Failure: "cannot read offering"}
 	neverActivated := Departure{Run: run("2026-04-01T13:00:00Z"), Life: tick.Life{DeactivatedAt: at("2026-04-01T13:42:07Z")}}
@@ -26,70 +26,70 @@ func TestDeparting(t *testing.T) {
 	neverActivatedAndFailed.Failure = "cannot write"
 
 	cases := map[string]struct {
-		reason    string
-		departure Departure
-		want      Gate
+		reason string
+		input  Departure
+		want   Gate
 	}{
 		"Settled": {
-			reason:    "The hour of the end has closed.",
-			departure: departure(hourly, false, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), run("2026-04-01T14:00:00Z")),
+			reason: "The hour of the end has closed.",
+			input:  input(hourly, false, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), run("2026-04-01T14:00:00Z")),
 		},
 		"InProgress": {
-			reason:    "The hour of the end has not.",
-			departure: departure(hourly, false, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), run("2026-04-01T13:00:00Z")),
-			want:      GateSettled,
+			reason: "The hour of the end has not.",
+			input:  input(hourly, false, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), run("2026-04-01T13:00:00Z")),
+			want:   GateSettled,
 		},
 		"MeteredOpen": {
-			reason:    "It has, but its measurements are provisional (50.9).",
-			departure: departure(both, true, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), runSettled("2026-04-01T14:00:00Z", "2026-04-01T13:00:00Z")),
-			want:      GateSettled,
+			reason: "It has, but its measurements are provisional (50.9).",
+			input:  input(both, true, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), runWithBoundary("2026-04-01T14:00:00Z", "2026-04-01T13:00:00Z")),
+			want:   GateSettled,
 		},
 		"MeteredSettled": {
-			reason:    "One run later they are not (50.9).",
-			departure: departure(both, true, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), runSettled("2026-04-01T15:00:00Z", "2026-04-01T14:00:00Z")),
+			reason: "One run later they are not (50.9).",
+			input:  input(both, true, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), runWithBoundary("2026-04-01T15:00:00Z", "2026-04-01T14:00:00Z")),
 		},
 		"NotDeactivated": {
-			reason:    "The last billable instant is unknown.",
-			departure: departure(hourly, false, since("2026-04-01T09:00:00Z"), run("2026-04-01T14:00:00Z")),
-			want:      GateDeactivated,
+			reason: "The last billable instant is unknown.",
+			input:  input(hourly, false, since("2026-04-01T09:00:00Z"), run("2026-04-01T14:00:00Z")),
+			want:   GateDeactivated,
 		},
 		"MinPeriodsOpen": {
-			reason:    "23 ticks have passed at 09:00 (60.6).",
-			departure: departure(minimum, false, between("2026-03-05T09:15:00Z", "2026-03-05T10:00:00Z"), run("2026-03-06T09:00:00Z")),
-			want:      GateMinPeriods,
+			reason: "23 ticks have passed at 09:00 (60.6).",
+			input:  input(minimum, false, between("2026-03-05T09:15:00Z", "2026-03-05T10:00:00Z"), run("2026-03-06T09:00:00Z")),
+			want:   GateMinPeriods,
 		},
 		"MinPeriodsPassed": {
-			reason:    "The count goes on after the end, or it could never be reached.",
-			departure: departure(minimum, false, between("2026-03-05T09:15:00Z", "2026-03-05T10:00:00Z"), run("2026-03-06T10:00:00Z")),
+			reason: "The count goes on after the end, or it could never be reached.",
+			input:  input(minimum, false, between("2026-03-05T09:15:00Z", "2026-03-05T10:00:00Z"), run("2026-03-06T10:00:00Z")),
 		},
 		"Failed": {
-			reason:    "Whatever was recorded in this run keeps it.",
-			departure: failed,
-			want:      GateError,
+			reason: "Whatever was recorded in this run keeps it.",
+			input:  failed,
+			want:   GateError,
 		},
 		"WithoutTerms": {
-			reason:    "Without terms nothing was charged, so nothing is settled.",
-			departure: noTerms,
-			want:      GateSettled,
+			reason: "Without terms nothing was charged, so nothing is settled.",
+			input:  noTerms,
+			want:   GateSettled,
 		},
 		"NeverActivated": {
-			reason:    "Nothing was ever billed, so there is nothing to settle (OPEN-SUB-11).",
-			departure: neverActivated,
+			reason: "Nothing was ever billed, so there is nothing to settle (OPEN-SUB-11).",
+			input:  neverActivated,
 		},
 		"NeverActivatedAndFailed": {
-			reason:    "The last gate is for everybody.",
-			departure: neverActivatedAndFailed,
-			want:      GateError,
+			reason: "The last gate is for everybody.",
+			input:  neverActivatedAndFailed,
+			want:   GateError,
 		},
 		"NeverActivatedNorEnded": {
-			reason:    "And the first.",
-			departure: Departure{Run: run("2026-04-01T13:00:00Z")},
-			want:      GateDeactivated,
+			reason: "And the first.",
+			input:  Departure{Run: run("2026-04-01T13:00:00Z")},
+			want:   GateDeactivated,
 		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			if got := Departing.Hold(tc.departure); got.Gate != tc.want || (got.Reason == "") != (tc.want == "") {
+			if got := Departing.Hold(tc.input); got.Gate != tc.want || (got.Reason == "") != (tc.want == "") {
 				t.Errorf("%s\nHold(...): want gate %q with a reason, got %+v", tc.reason, tc.want, got)
 			}
 		})
@@ -137,7 +137,7 @@ func TestCloseOut(t *testing.T) {
 		},
 		"MeteredAheadOfTheBoundary": {
 			reason: "Hours after the end that waited for measurements have none to wait for.",
-			bill:   NewBill(meteredMonthly, between("2026-03-10T00:00:00Z", "2026-04-30T20:10:00Z"), true), run: runSettled("2026-04-30T23:00:00Z", "2026-04-30T21:00:00Z"),
+			bill:   NewBill(meteredMonthly, between("2026-03-10T00:00:00Z", "2026-04-30T20:10:00Z"), true), run: runWithBoundary("2026-04-30T23:00:00Z", "2026-04-30T21:00:00Z"),
 			want: []Row{
 				row("2026-04-30T21:00:00Z", 0, "0", Details{}),
 				row("2026-04-30T22:00:00Z", 0, "0", Details{}),
@@ -146,7 +146,7 @@ func TestCloseOut(t *testing.T) {
 		},
 		"MeteredSnapBehindThePinnedHour": {
 			reason: "A closing tick that the pass could not make final is made final.",
-			bill:   NewBill(meteredMonthly, between("2026-03-10T00:00:00Z", "2026-04-30T22:10:00Z"), true), run: runSettled("2026-05-01T02:00:00Z", "2026-04-30T23:00:00Z"),
+			bill:   NewBill(meteredMonthly, between("2026-03-10T00:00:00Z", "2026-04-30T22:10:00Z"), true), run: runWithBoundary("2026-05-01T02:00:00Z", "2026-04-30T23:00:00Z"),
 			want: []Row{row("2026-04-30T23:00:00Z", price, "1", Details{})},
 		},
 		"UsageOnly": {

@@ -153,7 +153,7 @@ func (m Meter) row(window time.Time, usage []Usage, books Books) (Row, bool, err
 		q := u.quantity(m.Name)
 		quantity.Add(quantity, q)
 		amount.Add(amount, new(big.Rat).Mul(q, new(big.Rat).SetInt64(int64(price))))
-		parts = add(parts, part{book: book, price: price, quantity: q})
+		parts = mergePart(parts, part{book: book, price: price, quantity: q})
 	}
 	if len(parts) == 0 {
 		return Row{}, false, nil
@@ -175,8 +175,8 @@ type part struct {
 	quantity *big.Rat
 }
 
-// add keeps one part per book.
-func add(parts []part, p part) []part {
+// mergePart keeps one part per book.
+func mergePart(parts []part, p part) []part {
 	for i := range parts {
 		if parts[i].book.ID == p.book.ID {
 			parts[i].quantity = new(big.Rat).Add(parts[i].quantity, p.quantity)

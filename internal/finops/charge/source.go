@@ -31,9 +31,9 @@ const (
 	kindRollout = "Rollout"
 )
 
-// pseudo reports whether a namespace is one of those in which OpenCost puts cost
+// isPseudoNamespace reports whether a namespace is one of those in which OpenCost puts cost
 // that no workload caused. It is nobody's unless somebody names it (BETTER-CJ-9).
-func pseudo(namespace string) bool {
+func isPseudoNamespace(namespace string) bool {
 	return namespace == "__idle__" || namespace == "__unmounted__" || namespace == "__unallocated__"
 }
 
@@ -49,7 +49,7 @@ func (s Source) Selects(w Workload) bool {
 	switch {
 	case s.Ignored():
 		return false
-	case s.Namespace == "" && pseudo(w.Namespace):
+	case s.Namespace == "" && isPseudoNamespace(w.Namespace):
 		return false
 	case s.Namespace != "" && s.Namespace != w.Namespace:
 		return false

@@ -50,17 +50,17 @@ func NewTerms(fee *tick.Terms, meters []Meter) (Terms, error) {
 // A Bill is terms applied to the life of one Subscription.
 type Bill struct {
 	terms   Terms
-	life    tick.Life
+	active  tick.Life
 	fee     *tick.Fee
 	metered bool
 }
 
 // NewBill applies terms to a life. Usage is charged only where both sides agree:
 // hasSources says that the Subscription has a source that selects something.
-func NewBill(terms Terms, life tick.Life, hasSources bool) Bill {
-	b := Bill{terms: terms, life: life, metered: hasSources && len(terms.Meters) > 0}
+func NewBill(terms Terms, active tick.Life, hasSources bool) Bill {
+	b := Bill{terms: terms, active: active, metered: hasSources && len(terms.Meters) > 0}
 	if terms.Fee != nil {
-		fee := terms.Fee.Over(life)
+		fee := terms.Fee.Over(active)
 		b.fee = &fee
 	}
 	return b
@@ -85,11 +85,11 @@ func (b Bill) Sources() int {
 // end is the instant after which nothing is charged: the snap of the fee, and
 // without a fee the recorded end itself (OPEN-CJ-17).
 func (b Bill) end() (time.Time, bool) {
-	if !b.life.Ended() {
+	if !b.active.Ended() {
 		return time.Time{}, false
 	}
 	if b.fee == nil {
-		return b.life.DeactivatedAt.UTC().Truncate(time.Second), true
+		return b.active.DeactivatedAt.UTC().Truncate(time.Second), true
 	}
 	return b.fee.Snap()
 }

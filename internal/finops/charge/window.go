@@ -58,7 +58,7 @@ func (w Windows) Count() int {
 // way, however much there is to catch up (OPEN-CJ-20), and not past the end of
 // the life (OPEN-CJ-17).
 func (b Bill) Windows(run Run, finalizedThrough time.Time) Windows {
-	w := Windows{First: hour.Of(b.life.ActivatedAt), End: run.Hour}
+	w := Windows{First: hour.Of(b.active.ActivatedAt), End: run.Hour}
 	if next := finalizedThrough.Add(hour.Length); !finalizedThrough.IsZero() && next.After(w.First) {
 		w.First = next
 	}

@@ -85,12 +85,12 @@ func TestWindows(t *testing.T) {
 		},
 		"MeteredBeyondTheBoundary": {
 			reason: "What is measured provisionally is charged provisionally, and the watermark waits (50.9).",
-			bill:   NewBill(both, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), true), run: runSettled("2026-04-01T14:00:00Z", "2026-04-01T13:00:00Z"), watermark: "2026-04-01T11:00:00Z",
+			bill:   NewBill(both, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), true), run: runWithBoundary("2026-04-01T14:00:00Z", "2026-04-01T13:00:00Z"), watermark: "2026-04-01T11:00:00Z",
 			want: want{hours: []string{"12", "13*"}, through: "2026-04-01T12:00:00Z"},
 		},
 		"MeteredPromoted": {
 			reason: "The next run finds the boundary higher and promotes the hour (50.9).",
-			bill:   NewBill(both, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), true), run: runSettled("2026-04-01T15:00:00Z", "2026-04-01T14:00:00Z"), watermark: "2026-04-01T12:00:00Z",
+			bill:   NewBill(both, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), true), run: runWithBoundary("2026-04-01T15:00:00Z", "2026-04-01T14:00:00Z"), watermark: "2026-04-01T12:00:00Z",
 			want: want{hours: []string{"13"}, through: "2026-04-01T13:00:00Z"},
 		},
 		"NothingMeasured": {

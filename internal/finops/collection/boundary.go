@@ -10,19 +10,19 @@ import (
 // the hours below it is final, hours without any measurement included, which
 // count as measured zero. The zero Boundary lies below every hour.
 type Boundary struct {
-	none bool
-	at   time.Time
+	unbounded bool
+	at        time.Time
 }
 
 // Unbounded is the Boundary above every hour: nobody collects.
-func Unbounded() Boundary { return Boundary{none: true} }
+func Unbounded() Boundary { return Boundary{unbounded: true} }
 
 // Below returns the Boundary under which every hour before at lies.
 func Below(at time.Time) Boundary { return Boundary{at: at.UTC()} }
 
 // Settles says whether the measurements of an hour are final.
 func (b Boundary) Settles(h time.Time) bool {
-	return b.none || h.Before(b.at)
+	return b.unbounded || h.Before(b.at)
 }
 
 // Cap returns the earlier of the Boundary and an hour: the end of what a charge
@@ -57,22 +57,22 @@ type Evidence struct {
 // is final, and no hour after the last collected one is. Nor is an hour that
 // failed, whose emptiness is unconfirmed, or that no run has looked at yet,
 // while it may still be fetched (OPEN-CJ-25).
-func (l Limits) Boundary(pinned time.Time, ev Evidence) Boundary {
+func (l Limits) Boundary(pinned time.Time, in Evidence) Boundary {
 	b := Unbounded()
-	if !ev.EarliestOpen.IsZero() {
-		b = Below(ev.EarliestOpen)
+	if !in.EarliestOpen.IsZero() {
+		b = Below(in.EarliestOpen)
 	}
 
 	switch {
-	case !ev.Collecting:
+	case !in.Collecting:
 		return b
-	case !ev.Measured || ev.Ledger.LastCollected.IsZero():
+	case !in.Measured || in.Ledger.LastCollected.IsZero():
 		return Boundary{}
 	}
 
-	end := b.Cap(ev.Ledger.LastCollected.Add(hour.Length))
+	end := b.Cap(in.Ledger.LastCollected.Add(hour.Length))
 	for h := l.Oldest(pinned); h.Before(end); h = h.Add(hour.Length) {
-		if ev.Ledger.missing(h) {
+		if in.Ledger.missing(h) {
 			return Below(h)
 		}
 	}

@@ -51,7 +51,7 @@ func TestBoundary(t *testing.T) {
 		},
 		"DoubtedHour": {
 			reason:   "An empty answer is not yet a measured zero.",
-			evidence: Evidence{Collecting: true, Measured: true, EarliestOpen: at(100), Ledger: ledger(final(80, 96), doubted(97), final(98, 99), open(100))},
+			evidence: Evidence{Collecting: true, Measured: true, EarliestOpen: at(100), Ledger: ledger(final(80, 96), unconfirmed(97), final(98, 99), open(100))},
 			want:     Below(at(97)),
 		},
 		"ConfirmedHour": {
@@ -116,16 +116,16 @@ func TestBoundaryNeverPassesAPlannedHour(t *testing.T) {
 	random := rand.New(rand.NewPCG(2026, 4))
 
 	for range 20_000 {
-		known := ledger(anything(random))
-		ev := Evidence{Collecting: true, Ledger: known}
+		known := ledger(randomEntries(random))
+		in := Evidence{Collecting: true, Ledger: known}
 		for _, e := range known.Entries {
-			ev.Measured = ev.Measured || e.stored()
-			if e.HasOpen && ev.EarliestOpen.IsZero() {
-				ev.EarliestOpen = e.Hour
+			in.Measured = in.Measured || e.stored()
+			if e.HasOpen && in.EarliestOpen.IsZero() {
+				in.EarliestOpen = e.Hour
 			}
 		}
 
-		boundary := limits.Boundary(at(100), ev)
+		boundary := limits.Boundary(at(100), in)
 		for _, h := range limits.Plan(at(100), known).CatchUp {
 			if boundary.Settles(h) {
 				t.Fatalf("hour %s is settled and yet to be fetched: ledger %+v", h, known)
@@ -134,11 +134,11 @@ func TestBoundaryNeverPassesAPlannedHour(t *testing.T) {
 	}
 }
 
-// anything returns entries in any state, with gaps.
-func anything(random *rand.Rand) []Entry {
+// randomEntries returns entries in any state, with gaps.
+func randomEntries(random *rand.Rand) []Entry {
 	var entries []Entry
 	for n := random.IntN(95); n <= 100; n += 1 + random.IntN(2)*random.IntN(8) {
-		kinds := [][]Entry{final(n, n), empty(n, n), open(n), doubted(n), failed(n)}
+		kinds := [][]Entry{final(n, n), empty(n, n), open(n), unconfirmed(n), failed(n)}
 		entries = append(entries, kinds[random.IntN(len(kinds))]...)
 	}
 	return entries

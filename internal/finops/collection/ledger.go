@@ -45,9 +45,9 @@ func (e Entry) stored() bool {
 	return e.HasOpen || e.HasFinal
 }
 
-// finished says that the hour is fully finalized: it has rows, and all of them
+// finalized says that the hour is fully finalized: it has rows, and all of them
 // are final.
-func (e Entry) finished() bool {
+func (e Entry) finalized() bool {
 	return e.HasFinal && !e.HasOpen
 }
 
@@ -77,7 +77,7 @@ func (l Ledger) At(h time.Time) Entry {
 func (l Ledger) missing(h time.Time) bool {
 	e := l.At(h)
 	switch {
-	case e.finished():
+	case e.finalized():
 		return false
 	case e.HasOpen:
 		return true

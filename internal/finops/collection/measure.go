@@ -84,8 +84,8 @@ func Measure(s Sample, h time.Time) (Measurement, Corrections) {
 
 	m := Measurement{
 		Workload:    s.Workload,
-		Start:       within(s.Start, h),
-		End:         within(s.End, h),
+		Start:       clampToHour(s.Start, h),
+		End:         clampToHour(s.End, h),
 		Minutes:     atLeastZero(s.Minutes),
 		CPUCores:    atLeastZero(s.CPUCores),
 		RAMBytes:    atLeastZero(s.RAMBytes),
@@ -114,8 +114,8 @@ func Measure(s Sample, h time.Time) (Measurement, Corrections) {
 	return m, c
 }
 
-// within moves an instant into an hour, both ends included.
-func within(t, h time.Time) time.Time {
+// clampToHour moves an instant into an hour, both ends included.
+func clampToHour(t, h time.Time) time.Time {
 	switch end := h.Add(hour.Length); {
 	case t.Before(h):
 		return h

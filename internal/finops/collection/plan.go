@@ -30,7 +30,7 @@ func (l Limits) Plan(pinned time.Time, known Ledger) Plan {
 		}
 	}
 	for h := window; !h.After(pinned); h = h.Add(hour.Length) {
-		if !known.At(h).finished() {
+		if !known.At(h).finalized() {
 			p.Window = append(p.Window, h)
 		}
 	}
@@ -48,13 +48,13 @@ func (l Limits) Finalizes(h, pinned, now time.Time) bool {
 // Spared returns the hours before the pinned one that a run must not finalize
 // yet, because the settle delay has not passed since they closed.
 func (l Limits) Spared(pinned, now time.Time) []time.Time {
-	var spared []time.Time
+	var hours []time.Time
 	for h := l.Oldest(pinned); h.Before(pinned); h = h.Add(hour.Length) {
 		if !l.Finalizes(h, pinned, now) {
-			spared = append(spared, h)
+			hours = append(hours, h)
 		}
 	}
-	return spared
+	return hours
 }
 
 // An Answer is how the fetch of an hour ended.
@@ -67,20 +67,20 @@ type Answer struct {
 	MayBeEmpty bool // An empty response is plausible; see PredatesCollection.
 }
 
-func (a Answer) measured() bool { return a.Items > 0 && !a.NoUsage }
+func (result Answer) measured() bool { return result.Items > 0 && !result.NoUsage }
 
 // Conclude returns the state of an hour after a response. Without usage the hour
 // stays open until that is confirmed, and is then finalized with the rows it has.
 // A failed fetch does not reopen an hour that was confirmed empty.
-func (l Limits) Conclude(before Entry, a Answer, pinned, now time.Time) State {
+func (l Limits) Conclude(before Entry, result Answer, pinned, now time.Time) State {
 	switch {
-	case a.Failed && before.State == Empty:
+	case result.Failed && before.State == Empty:
 		return Empty
-	case a.Failed:
+	case result.Failed:
 		return Failed
-	case !a.measured() && !l.confirms(before, a):
+	case !result.measured() && !l.confirms(before, result):
 		return Open
-	case a.Items == 0 && !before.stored():
+	case result.Items == 0 && !before.stored():
 		return Empty
 	case l.Finalizes(before.Hour, pinned, now):
 		return Final
@@ -92,9 +92,9 @@ func (l Limits) Conclude(before Entry, a Answer, pinned, now time.Time) State {
 // Late returns how many rows of an answer came too late for the bill, given how
 // many final ones it tells otherwise: those, and every row of an hour that was
 // confirmed to be empty. Charges may have become final in between.
-func Late(before Entry, a Answer, otherwise int64) int64 {
+func Late(before Entry, result Answer, changedFinal int64) int64 {
 	if before.State == Empty && !before.stored() {
-		return a.Items
+		return result.Items
 	}
-	return otherwise
+	return changedFinal
 }

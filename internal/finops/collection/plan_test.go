@@ -75,7 +75,7 @@ func TestPlan(t *testing.T) {
 		"StragglersAndDoubts": {
 			reason: "Before the window a provisional, a doubted empty and a failed hour are fetched again; final and confirmed ones are not.",
 			limits: limits,
-			ledger: ledger(final(85, 86), open(87), doubted(88), failed(89), empty(90, 91), final(92, 99)),
+			ledger: ledger(final(85, 86), open(87), unconfirmed(88), failed(89), empty(90, 91), final(92, 99)),
 			want:   Plan{CatchUp: span(87, 89), Window: span(100, 100)},
 		},
 		"NoBackfill": {
@@ -241,9 +241,9 @@ func empty(from, to int) []Entry {
 	return entries
 }
 
-func open(n int) []Entry    { return []Entry{{Hour: at(n), State: Open, HasOpen: true}} }
-func doubted(n int) []Entry { return []Entry{{Hour: at(n), State: Open}} }
-func failed(n int) []Entry  { return []Entry{{Hour: at(n), State: Failed}} }
+func open(n int) []Entry        { return []Entry{{Hour: at(n), State: Open, HasOpen: true}} }
+func unconfirmed(n int) []Entry { return []Entry{{Hour: at(n), State: Open}} }
+func failed(n int) []Entry      { return []Entry{{Hour: at(n), State: Failed}} }
 
 // ledger puts entries together as a run would read them.
 func ledger(parts ...[]Entry) Ledger {

@@ -48,11 +48,11 @@ func Parse(text string) (Decimal, error) {
 	negative, digits, exponent, err := scan(text)
 	switch {
 	case err != nil:
-		return Decimal{}, refuse(text, err)
+		return Decimal{}, parseError(text, err)
 	case digits == "":
 		return Decimal{}, nil
 	case exponent < -MaxDigits || len(digits)-strings.Count(digits, ".")+exponent > MaxDigits:
-		return Decimal{}, refuse(text, ErrRange)
+		return Decimal{}, parseError(text, ErrRange)
 	}
 
 	if len(digits)+max(exponent, 0) > smallDigits {
@@ -82,9 +82,9 @@ func parseLarge(negative bool, digits string, exponent int) Decimal {
 	return canonical(coefficient, int32(min(exponent, 0))) //nolint:gosec // Within the bounds of MaxDigits.
 }
 
-// refuse keeps a copy of the text. Nothing else of it is kept, so a caller's
+// parseError keeps a copy of the text. Nothing else of it is kept, so a caller's
 // text need not outlive the call.
-func refuse(text string, err error) error {
+func parseError(text string, err error) error {
 	return fmt.Errorf("cannot read quantity %q: %w", strings.Clone(abbreviate(text)), err)
 }
 

@@ -18,9 +18,9 @@ var (
 func annotated(b Book) Book { b.Annotation = "true"; return b }
 func incumbent(b Book) Book { b.Incumbent = true; return b }
 func deleting(b Book) Book  { b.Deleting = true; return b }
-func outside(b Book) Book   { b.Outside = true; return b }
+func excluded(b Book) Book  { b.Outside = true; return b }
 
-func marked(b Book, value string) Book { b.Annotation = value; return b }
+func withAnnotation(b Book, value string) Book { b.Annotation = value; return b }
 
 // TestWinner holds the worked election of part 20.3, row by row, and the rules
 // around it.
@@ -80,12 +80,12 @@ func TestWinner(t *testing.T) {
 		},
 		"Outside": {
 			reason: "Whoever may not set prices for the cluster does not, even if nobody else does (BETTER-SEC-2).",
-			books:  []Book{older, outside(annotated(incumbent(newer)))},
+			books:  []Book{older, excluded(annotated(incumbent(newer)))},
 			want:   "a/old",
 		},
 		"OnlyOutside": {
 			reason: "Without a book of an admitted namespace nobody wins.",
-			books:  []Book{outside(older), outside(annotated(newer))},
+			books:  []Book{excluded(older), excluded(annotated(newer))},
 		},
 		"OnlyDeleting": {
 			reason: "If every book is being deleted nobody wins.",
@@ -93,7 +93,7 @@ func TestWinner(t *testing.T) {
 		},
 		"OtherAnnotationValues": {
 			reason: "Only the exact value true asks for the slot (OPEN-PB-2).",
-			books:  []Book{incumbent(older), marked(newer, "True"), marked(Book{Namespace: "c", Name: "one", CreatedAt: twelve}, "1")},
+			books:  []Book{incumbent(older), withAnnotation(newer, "True"), withAnnotation(Book{Namespace: "c", Name: "one", CreatedAt: twelve}, "1")},
 			want:   "a/old",
 		},
 		"TwinsByNamespace": {

@@ -30,7 +30,7 @@ func TestWinnerProperties(t *testing.T) {
 
 	for i := range *caseCount {
 		books := randomBooks(rng)
-		if err := holds(rng, books); err != nil {
+		if err := checkProperties(rng, books); err != nil {
 			t.Fatalf("case %d of seed %d: %v\namong %+v", i, *seed, err, books)
 		}
 		if _, ok := Winner(books); ok {
@@ -43,14 +43,14 @@ func TestWinnerProperties(t *testing.T) {
 	}
 }
 
-// holds returns the first property that these books break.
-func holds(rng *rand.Rand, books []Book) error {
+// checkProperties returns the first property that these books break.
+func checkProperties(rng *rand.Rand, books []Book) error {
 	given := slices.Clone(books)
 	want, ok := Winner(books)
 	if !slices.Equal(given, books) {
 		return fmt.Errorf("the election has changed its input")
 	}
-	left := lastStanding(books)
+	left := referenceWinners(books)
 	if ok != (len(left) > 0) {
 		return fmt.Errorf("a winner: %t, but the rules leave over %v", ok, left)
 	}
@@ -72,33 +72,33 @@ func holds(rng *rand.Rand, books []Book) error {
 		return fmt.Errorf("of a subset %v wins, although %v wins against more books", got, want)
 	}
 
-	settled := slices.Clone(books)
-	for i := range settled {
-		settled[i].Incumbent = settled[i] == want
-		if settled[i] != want && Why(want, settled[i]) == "" {
-			return fmt.Errorf("nobody can say why %v has lost", settled[i])
+	recorded := slices.Clone(books)
+	for i := range recorded {
+		recorded[i].Incumbent = recorded[i] == want
+		if recorded[i] != want && Why(want, recorded[i]) == "" {
+			return fmt.Errorf("nobody can say why %v has lost", recorded[i])
 		}
 	}
-	if got, _ := Winner(settled); got.Namespace != want.Namespace || got.Name != want.Name {
+	if got, _ := Winner(recorded); got.Namespace != want.Namespace || got.Name != want.Name {
 		return fmt.Errorf("the slot moves from %v to %v when the result is recorded", want, got)
 	}
 
 	// A new book never displaces a recorded winner by itself.
-	newcomer := Book{Namespace: "0", Name: "newcomer", CreatedAt: ten.Add(time.Duration(rng.IntN(9)) * time.Hour), Annotation: "True"}
-	if got, _ := Winner(append(settled, newcomer)); got.Name != want.Name {
+	added := Book{Namespace: "0", Name: "newcomer", CreatedAt: ten.Add(time.Duration(rng.IntN(9)) * time.Hour), Annotation: "True"}
+	if got, _ := Winner(append(recorded, added)); got.Name != want.Name {
 		return fmt.Errorf("%v takes the slot from %v without being annotated", got, want)
 	}
 
 	return nil
 }
 
-// lastStanding applies the rules of part 20.3 as they are written, each of them
+// referenceWinners applies the rules of part 20.3 as they are written, each of them
 // to those whom the one before has left over.
-func lastStanding(books []Book) []Book {
-	left := keep(books, func(b Book) bool { return !b.Deleting && !b.Outside })
-	if annotated := keep(left, func(b Book) bool { return b.Annotation == "true" }); len(annotated) > 0 {
+func referenceWinners(books []Book) []Book {
+	left := filter(books, func(b Book) bool { return !b.Deleting && !b.Outside })
+	if annotated := filter(left, func(b Book) bool { return b.Annotation == "true" }); len(annotated) > 0 {
 		left = annotated
-	} else if incumbents := keep(left, func(b Book) bool { return b.Incumbent }); len(incumbents) > 0 {
+	} else if incumbents := filter(left, func(b Book) bool { return b.Incumbent }); len(incumbents) > 0 {
 		left = incumbents
 	}
 	for _, beats := range []func(a, b Book) bool{
@@ -107,13 +107,13 @@ func lastStanding(books []Book) []Book {
 		func(a, b Book) bool { return a.Name < b.Name },
 	} {
 		among := left
-		left = keep(among, func(b Book) bool { return !slices.ContainsFunc(among, func(a Book) bool { return beats(a, b) }) })
+		left = filter(among, func(b Book) bool { return !slices.ContainsFunc(among, func(a Book) bool { return beats(a, b) }) })
 	}
 
 	return left
 }
 
-func keep(books []Book, which func(Book) bool) []Book {
+func filter(books []Book, which func(Book) bool) []Book {
 	return slices.DeleteFunc(slices.Clone(books), func(b Book) bool { return !which(b) })
 }
 

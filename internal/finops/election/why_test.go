@@ -31,7 +31,7 @@ func TestWhy(t *testing.T) {
 		},
 		"OtherValue": {
 			reason: "A value that does not count is no annotation (OPEN-PB-2).",
-			winner: annotated(older), loser: marked(newer, "True"),
+			winner: annotated(older), loser: withAnnotation(newer, "True"),
 			want: "it is annotated as active, and this one is not",
 		},
 		"BothAnnotated": {
@@ -52,7 +52,7 @@ func TestWhy(t *testing.T) {
 		},
 		"Outside": {
 			reason: "An annotation cannot help here.",
-			winner: older, loser: outside(annotated(newer)),
+			winner: older, loser: excluded(annotated(newer)),
 			want: "books of this namespace take no part in the election",
 		},
 	}

@@ -37,15 +37,15 @@ func New(root string, members []Member, removed map[ref.Key]ref.Key) Family {
 // Provider returns the member that covers an Offering for a Subscription: an
 // active one, bound to exactly that Offering, that is neither the Subscription
 // itself nor beneath it. If there are several it is the first by name.
-func (f Family) Provider(of Member, offering ref.Key) (Member, bool) {
+func (f Family) Provider(dependent Member, offering ref.Key) (Member, bool) {
 	var provider Member
 	var found bool
 	for _, k := range f.active[offering] {
 		m := f.members[k]
-		if m.Key == of.Key || m.UID == of.UID {
+		if m.Key == dependent.Key || m.UID == dependent.UID {
 			continue
 		}
-		if found && ref.Compare(provider.Key, m.Key) < 0 || f.beneath(m, of) {
+		if found && ref.Compare(provider.Key, m.Key) < 0 || f.isDescendant(m, dependent) {
 			continue
 		}
 		provider, found = m, true
@@ -55,21 +55,21 @@ func (f Family) Provider(of Member, offering ref.Key) (Member, bool) {
 
 // Uncovered returns the first of the required Offerings that nobody covers for
 // a Subscription, or false if all are covered.
-func (f Family) Uncovered(of Member, required []ref.Key) (ref.Key, bool) {
+func (f Family) Uncovered(dependent Member, required []ref.Key) (ref.Key, bool) {
 	for _, offering := range required {
-		if _, ok := f.Provider(of, offering); !ok {
+		if _, ok := f.Provider(dependent, offering); !ok {
 			return offering, true
 		}
 	}
 	return ref.Key{}, false
 }
 
-// beneath tells whether m is a descendant of top. A link that nobody knows any
+// isDescendant tells whether m is a descendant of top. A link that nobody knows any
 // more leads nowhere: assuming that it leads to top would end innocents.
-func (f Family) beneath(m, top Member) bool {
+func (f Family) isDescendant(m, ancestor Member) bool {
 	parent := m.Parent
 	for range len(f.members) + len(f.removed) + 1 { // Longer is a loop.
-		if parent == top.Key {
+		if parent == ancestor.Key {
 			return true
 		}
 		if next, ok := f.members[parent]; ok {

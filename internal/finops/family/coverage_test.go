@@ -12,11 +12,11 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-const top = "root"
+const rootUID = "root"
 
 func tree(members ...Member) []Member {
 	for i := range members {
-		members[i].Root = top
+		members[i].Root = rootUID
 	}
 	return members
 }
@@ -45,7 +45,7 @@ func acme() []Member {
 	)
 }
 
-func ended(members []Member, names ...string) []Member {
+func deactivated(members []Member, names ...string) []Member {
 	for i := range members {
 		if slices.Contains(names, members[i].Key.Name) {
 			members[i].Active = false
@@ -74,12 +74,12 @@ func TestProvider(t *testing.T) {
 	}{
 		// The worked tree of part 40.6.
 		"Sibling":        {reason: "backup-1 is covered by its sibling.", members: suite(), of: "backup-1", offering: "node-std", want: "node-1"},
-		"NephewsChild":   {reason: "node-2 is not below backup-1.", members: ended(suite(), "node-1"), of: "backup-1", offering: "node-std", want: "node-2"},
+		"NephewsChild":   {reason: "node-2 is not below backup-1.", members: deactivated(suite(), "node-1"), of: "backup-1", offering: "node-std", want: "node-2"},
 		"Ancestor":       {reason: "Ancestors count.", members: suite(), of: "audit-1", offering: "suite", want: "suite-1"},
 		"Uncle":          {reason: "Uncles count.", members: suite(), of: "seal-1", offering: "node-std", want: "node-1"},
-		"Grandchild":     {reason: "Coverage never flows up: node-2 is below audit-1.", members: ended(suite(), "node-1"), of: "audit-1", offering: "node-std"},
-		"OwnChild":       {reason: "Coverage never flows up: node-2 is below seal-1.", members: ended(suite(), "node-1"), of: "seal-1", offering: "node-std"},
-		"LaterSibling":   {reason: "A later sibling covers as well.", members: append(ended(suite(), "node-1"), tree(sub("node-3", "suite-1", "node-std"))...), of: "audit-1", offering: "node-std", want: "node-3"},
+		"Grandchild":     {reason: "Coverage never flows up: node-2 is below audit-1.", members: deactivated(suite(), "node-1"), of: "audit-1", offering: "node-std"},
+		"OwnChild":       {reason: "Coverage never flows up: node-2 is below seal-1.", members: deactivated(suite(), "node-1"), of: "seal-1", offering: "node-std"},
+		"LaterSibling":   {reason: "A later sibling covers as well.", members: append(deactivated(suite(), "node-1"), tree(sub("node-3", "suite-1", "node-std"))...), of: "audit-1", offering: "node-std", want: "node-3"},
 		"OnlyItself":     {reason: "Nobody covers itself.", members: suite(), of: "audit-1", offering: "audit"},
 		"RootHasNobody":  {reason: "Everybody else is beneath the root.", members: suite(), of: "suite-1", offering: "node-std"},
 		"OtherNamespace": {reason: "The Offering is matched by namespace and name.", members: suite(), of: "backup-1", offering: "other/node-std"},
@@ -88,32 +88,32 @@ func TestProvider(t *testing.T) {
 		"Disk":                {reason: "acme-vm is its sibling.", members: acme(), of: "acme-disk", offering: "vm-standard", want: "acme-vm"},
 		"Monitor":             {reason: "acme-vm is its sibling.", members: acme(), of: "acme-monitor", offering: "vm-standard", want: "acme-vm"},
 		"Alert":               {reason: "acme-vm is its uncle.", members: acme(), of: "acme-alert", offering: "vm-standard", want: "acme-vm"},
-		"MonitorWithoutVM":    {reason: "The spare is below the monitor.", members: ended(acme(), "acme-vm"), of: "acme-monitor", offering: "vm-standard"},
-		"AlertWithoutVM":      {reason: "The spare is below the alert.", members: ended(acme(), "acme-vm"), of: "acme-alert", offering: "vm-standard"},
-		"DiskKeepsSpare":      {reason: "The spare covers the disk until it ends with its parents.", members: ended(acme(), "acme-vm"), of: "acme-disk", offering: "vm-standard", want: "acme-vm-spare"},
-		"DiskLosesSpareLast":  {reason: "When the spare has ended nobody is left.", members: ended(acme(), "acme-vm", "acme-monitor", "acme-alert", "acme-vm-spare"), of: "acme-disk", offering: "vm-standard"},
+		"MonitorWithoutVM":    {reason: "The spare is below the monitor.", members: deactivated(acme(), "acme-vm"), of: "acme-monitor", offering: "vm-standard"},
+		"AlertWithoutVM":      {reason: "The spare is below the alert.", members: deactivated(acme(), "acme-vm"), of: "acme-alert", offering: "vm-standard"},
+		"DiskKeepsSpare":      {reason: "The spare covers the disk until it ends with its parents.", members: deactivated(acme(), "acme-vm"), of: "acme-disk", offering: "vm-standard", want: "acme-vm-spare"},
+		"DiskLosesSpareLast":  {reason: "When the spare has ended nobody is left.", members: deactivated(acme(), "acme-vm", "acme-monitor", "acme-alert", "acme-vm-spare"), of: "acme-disk", offering: "vm-standard"},
 		"UnstampedIsNobody":   {reason: "A member without a stamp is invisible.", members: append(acme(), sub("new-vm", "acme-bundle", "vm-custom")), of: "acme-disk", offering: "vm-custom"},
-		"OtherFamilyIsNobody": {reason: "Only the own family covers.", members: append(acme(), stamped(sub("other-vm", "", "vm-custom"), "elsewhere")), of: "acme-disk", offering: "vm-custom"},
+		"OtherFamilyIsNobody": {reason: "Only the own family covers.", members: append(acme(), withRoot(sub("other-vm", "", "vm-custom"), "elsewhere")), of: "acme-disk", offering: "vm-custom"},
 
 		// Links whose object is gone (OPEN-SUB-5).
 		"BelowRemoved": {
 			reason:  "The parent that a removed Subscription named completes the chain: node-2 is still beneath audit-1.",
-			members: withoutSeal(ended(suite(), "node-1")), removed: map[ref.Key]ref.Key{key("seal-1"): key("audit-1")},
+			members: withoutSeal(deactivated(suite(), "node-1")), removed: map[ref.Key]ref.Key{key("seal-1"): key("audit-1")},
 			of: "audit-1", offering: "node-std",
 		},
 		"UnknownLink": {
 			reason:  "A link nobody knows leads nowhere; assuming otherwise would end innocents.",
-			members: withoutSeal(ended(suite(), "node-1")),
+			members: withoutSeal(deactivated(suite(), "node-1")),
 			of:      "audit-1", offering: "node-std", want: "node-2",
 		},
 		"RemovedAndRecreated": {
 			reason:  "A living namesake counts before the memory of the removed one.",
-			members: append(withoutSeal(ended(suite(), "node-1")), tree(sub("seal-1", "suite-1", "seal"))...), removed: map[ref.Key]ref.Key{key("seal-1"): key("audit-1")},
+			members: append(withoutSeal(deactivated(suite(), "node-1")), tree(sub("seal-1", "suite-1", "seal"))...), removed: map[ref.Key]ref.Key{key("seal-1"): key("audit-1")},
 			of: "audit-1", offering: "node-std", want: "node-2",
 		},
 		"RemovedInALoop": {
 			reason:  "A memory that contradicts itself ends the walk, it does not hang it.",
-			members: withoutSeal(ended(suite(), "node-1")), removed: map[ref.Key]ref.Key{key("seal-1"): key("x"), key("x"): key("seal-1")},
+			members: withoutSeal(deactivated(suite(), "node-1")), removed: map[ref.Key]ref.Key{key("seal-1"): key("x"), key("x"): key("seal-1")},
 			of: "audit-1", offering: "node-std", want: "node-2",
 		},
 	}
@@ -124,7 +124,7 @@ func TestProvider(t *testing.T) {
 			if tc.offering == "other/node-std" {
 				offering = ref.Key{Namespace: "other", Name: "node-std"}
 			}
-			got, _ := New(top, tc.members, tc.removed).Provider(member(tc.members, tc.of), offering)
+			got, _ := New(rootUID, tc.members, tc.removed).Provider(member(tc.members, tc.of), offering)
 			if diff := cmp.Diff(tc.want, got.Key.Name); diff != "" {
 				t.Errorf("%s\nProvider(%s, %s): -want +got:\n%s", tc.reason, tc.of, tc.offering, diff)
 			}
@@ -146,7 +146,7 @@ func TestUncovered(t *testing.T) {
 
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			got, uncovered := New(top, suite(), nil).Uncovered(member(suite(), "audit-1"), tc.required)
+			got, uncovered := New(rootUID, suite(), nil).Uncovered(member(suite(), "audit-1"), tc.required)
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("%s\nUncovered(...): -want +got:\n%s", tc.reason, diff)
 			}
@@ -165,11 +165,11 @@ func TestProviderAgainstTheAlgorithm(t *testing.T) {
 
 	for range 3000 {
 		members, removed := randomFamily(rng)
-		f := New(top, members, removed)
+		f := New(rootUID, members, removed)
 
 		shuffled := slices.Clone(members)
 		rng.Shuffle(len(shuffled), func(i, j int) { shuffled[i], shuffled[j] = shuffled[j], shuffled[i] })
-		g := New(top, shuffled, removed)
+		g := New(rootUID, shuffled, removed)
 
 		for _, s := range members {
 			offering := key(fmt.Sprintf("offering-%d", rng.IntN(3)))
@@ -177,7 +177,7 @@ func TestProviderAgainstTheAlgorithm(t *testing.T) {
 			if other, _ := g.Provider(s, offering); got != other {
 				t.Fatalf("Provider(%v, %v) depends on the order of the members: %v, then %v", s, offering, got, other)
 			}
-			want := coveredByTheAlgorithm(s, offering, members, removed)
+			want := referenceCovered(s, offering, members, removed)
 			if covered != want {
 				t.Fatalf("Provider(%v, %v) in %v (removed %v): got %t, want %t", s, offering, members, removed, covered, want)
 			}
@@ -185,7 +185,7 @@ func TestProviderAgainstTheAlgorithm(t *testing.T) {
 	}
 }
 
-func coveredByTheAlgorithm(s Member, offering ref.Key, members []Member, removed map[ref.Key]ref.Key) bool {
+func referenceCovered(s Member, offering ref.Key, members []Member, removed map[ref.Key]ref.Key) bool {
 	parents := map[ref.Key]ref.Key{}
 	maps.Copy(parents, removed)
 	for _, m := range members {

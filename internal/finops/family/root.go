@@ -12,8 +12,8 @@ const (
 	// meant.
 	maxDepth = 10_000
 
-	// maxHint bounds the search for a loop, which only improves a message.
-	maxHint = 64
+	// maxCycleSearch bounds the search for a loop, which only improves a message.
+	maxCycleSearch = 64
 )
 
 // ErrTooDeep says that a walk was given up before it came to a root.
@@ -77,17 +77,17 @@ func Root(m Member, parentOf ParentOf) (string, error) {
 // is a hint for people and gives up in silence where the walk fails or takes
 // too long (BETTER-SUB-3).
 func Loop(m Member, parentOf ParentOf) []ref.Key {
-	err := walk(m, parentOf, maxHint, func(Member) bool { return false })
-	var loop *LoopError
-	if errors.As(err, &loop) {
-		return loop.Path
+	err := walk(m, parentOf, maxCycleSearch, func(Member) bool { return false })
+	var cycle *LoopError
+	if errors.As(err, &cycle) {
+		return cycle.Path
 	}
 	return nil
 }
 
 // walk visits m and its ancestors upwards until one of them is enough or has no
 // parent.
-func walk(m Member, parentOf ParentOf, limit int, enough func(Member) bool) error {
+func walk(m Member, parentOf ParentOf, limit int, stop func(Member) bool) error {
 	var path []ref.Key
 	at := map[ref.Key]int{}
 
@@ -98,7 +98,7 @@ func walk(m Member, parentOf ParentOf, limit int, enough func(Member) bool) erro
 		at[m.Key] = len(path)
 		path = append(path, m.Key)
 
-		if enough(m) || m.Parent.IsZero() {
+		if stop(m) || m.Parent.IsZero() {
 			return nil
 		}
 		parent, err := parentOf(m)

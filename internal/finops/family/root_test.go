@@ -21,9 +21,9 @@ func sub(name, parent, offering string) Member {
 	return m
 }
 
-func stamped(m Member, root string) Member { m.Root = root; return m }
+func withRoot(m Member, root string) Member { m.Root = root; return m }
 
-func among(members ...Member) ParentOf {
+func lookupIn(members ...Member) ParentOf {
 	return func(child Member) (*Member, error) {
 		for _, m := range members {
 			if m.Key == child.Parent {
@@ -36,7 +36,7 @@ func among(members ...Member) ParentOf {
 
 var errDown = errors.New("the server is down")
 
-func down(Member) (*Member, error) { return nil, errDown }
+func failingLookup(Member) (*Member, error) { return nil, errDown }
 
 func TestRoot(t *testing.T) {
 	type want struct {
@@ -65,43 +65,43 @@ func TestRoot(t *testing.T) {
 		"OwnRoot": {
 			reason:   "A Subscription without parent is its own root; nothing is read.",
 			of:       sub("a", "", ""),
-			parentOf: down,
+			parentOf: failingLookup,
 			want:     want{Root: "uid-a"},
 		},
 		"Grandparent": {
 			reason:   "The topmost ancestor is the root.",
 			of:       sub("c", "b", ""),
-			parentOf: among(sub("b", "a", ""), sub("a", "", "")),
+			parentOf: lookupIn(sub("b", "a", ""), sub("a", "", "")),
 			want:     want{Root: "uid-a"},
 		},
 		"StampedParent": {
 			reason:   "A stamp is final, so the walk ends there (OPEN-SUB-4).",
 			of:       sub("c", "b", ""),
-			parentOf: among(stamped(sub("b", "gone", ""), "uid-a")),
+			parentOf: lookupIn(withRoot(sub("b", "gone", ""), "uid-a")),
 			want:     want{Root: "uid-a"},
 		},
 		"MissingLink": {
 			reason:   "A root is never guessed.",
 			of:       sub("c", "b", ""),
-			parentOf: among(sub("b", "a", "")),
+			parentOf: lookupIn(sub("b", "a", "")),
 			want:     want{Err: "the chain of parents is broken: subscription ns/a does not exist"},
 		},
 		"Loop": {
 			reason:   "The walk refuses to loop.",
 			of:       sub("a", "b", ""),
-			parentOf: among(sub("b", "a", ""), sub("a", "b", "")),
+			parentOf: lookupIn(sub("b", "a", ""), sub("a", "b", "")),
 			want:     want{Err: "parent cycle: ns/a -> ns/b -> ns/a"},
 		},
 		"Itself": {
 			reason:   "The shortest loop.",
 			of:       sub("a", "a", ""),
-			parentOf: among(sub("a", "a", "")),
+			parentOf: lookupIn(sub("a", "a", "")),
 			want:     want{Err: "parent cycle: ns/a -> ns/a"},
 		},
 		"LookupFailed": {
 			reason:   "Could not look is not gone.",
 			of:       sub("c", "b", ""),
-			parentOf: down,
+			parentOf: failingLookup,
 			want:     want{Err: "the server is down"},
 		},
 		"TooDeep": {
@@ -136,24 +136,24 @@ func TestLoop(t *testing.T) {
 		"None": {
 			reason:   "A chain that ends has no loop.",
 			of:       sub("b", "a", ""),
-			parentOf: among(sub("a", "", "")),
+			parentOf: lookupIn(sub("a", "", "")),
 		},
 		"Member": {
 			reason:   "A loop is named from the Subscription that asks.",
 			of:       sub("x", "y", ""),
-			parentOf: among(sub("x", "y", ""), sub("y", "x", "")),
+			parentOf: lookupIn(sub("x", "y", ""), sub("y", "x", "")),
 			want:     []ref.Key{key("x"), key("y"), key("x")},
 		},
 		"Below": {
 			reason:   "Whoever hangs below a loop is told the loop, not the way to it.",
 			of:       sub("w", "x", ""),
-			parentOf: among(sub("x", "y", ""), sub("y", "x", "")),
+			parentOf: lookupIn(sub("x", "y", ""), sub("y", "x", "")),
 			want:     []ref.Key{key("x"), key("y"), key("x")},
 		},
 		"Failed": {
 			reason:   "A hint is given up in silence.",
 			of:       sub("b", "a", ""),
-			parentOf: down,
+			parentOf: failingLookup,
 		},
 	}
 

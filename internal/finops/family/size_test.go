@@ -30,12 +30,12 @@ func TestDeepChain(t *testing.T) {
 	if root != "uid-0" || err != nil {
 		t.Errorf("Root(the last): %q, %v", root, err)
 	}
-	kin := New("uid-0", chain, nil)
+	f := New("uid-0", chain, nil)
 	for i, m := range chain {
-		if _, ok := kin.Provider(m, top); ok != (i > 0) {
+		if _, ok := f.Provider(m, top); ok != (i > 0) {
 			t.Fatalf("the top covers member %d: %t", i, ok)
 		}
-		if _, ok := kin.Provider(m, bottom); ok {
+		if _, ok := f.Provider(m, bottom); ok {
 			t.Fatalf("the bottom covers member %d, which is above it", i)
 		}
 	}

@@ -7,7 +7,7 @@ var (
 	// contract: the first objection is the one people see. The stamp of the root
 	// stands where it is written, after the parent and before coverage, which is
 	// searched under it.
-	Activation = Chain{offeringReady, parentReady, rooted, requirementsCovered, targetExists}
+	Activation = Chain{offeringReady, parentReady, rootResolved, requirementsCovered, targetExists}
 
 	// Endings end an active Subscription, for good. The Offering is not among
 	// them: whatever happens to it, what was sold goes on.
@@ -49,17 +49,17 @@ func (c Chain) First(in Input) (Verdict, error) {
 // the other gates could not; with an objection it is of no consequence
 // (BETTER-SUB-2).
 func (c Chain) Any(in Input) (Verdict, error) {
-	var unknown []error
+	var errs []error
 	for _, gate := range c {
 		v, err := gate(in)
 		switch {
 		case errors.Is(err, errOfferingMissing):
 			// That much is known, and asking again would not tell more.
 		case err != nil:
-			unknown = append(unknown, err)
+			errs = append(errs, err)
 		case !v.Passes():
 			return v, nil
 		}
 	}
-	return Verdict{}, errors.Join(unknown...)
+	return Verdict{}, errors.Join(errs...)
 }

@@ -34,13 +34,13 @@ const (
 const NoCollector = "; no SubscriptionChargeCollection CostJob exists"
 
 const (
-	// blocked opens the message of every wind-down.
-	blocked = "DeletionBlocked: waiting for a SubscriptionChargeCollection run to settle the charges"
+	// deletionBlockedMessage opens the message of every wind-down.
+	deletionBlockedMessage = "DeletionBlocked: waiting for a SubscriptionChargeCollection run to settle the charges"
 
 	deletedMessage  = "the subscription was deleted"
 	replacedMessage = "offering was replaced; recorded terms apply"
 
-	overruledMessage = "the offering's own policy applies, which it does not allow to override"
+	overrideDeniedMessage = "the offering's own policy applies, which it does not allow to override"
 )
 
 // A Decision is what one look at a Subscription comes to.
@@ -94,53 +94,53 @@ func Decide(in Input) Decision {
 	now := in.Now.UTC().Truncate(time.Second)
 	switch {
 	case in.Self.Deleting:
-		return windDown(in, now)
+		return decideDeleted(in, now)
 	case in.Self.DeactivatedAt != nil:
 		return Decision{Kind: Resting}
 	case in.Self.Active():
-		return goOn(in, now)
+		return decideActive(in, now)
 	default:
-		return start(in, now)
+		return decidePending(in, now)
 	}
 }
 
-// start tests whether a Subscription can be activated.
-func start(in Input, now time.Time) Decision {
-	objection, err := Activation.First(in)
-	d := Decision{Root: stamp(in), OfferingUID: in.offeringUID()}
-	if !objection.Passes() {
-		d.Kind, d.Reason, d.Message, d.Retry = Held, objection.Reason, objection.Message, err
-		d.Loop = loop(in, objection)
+// decidePending tests whether a Subscription can be activated.
+func decidePending(in Input, now time.Time) Decision {
+	verdict, err := Activation.First(in)
+	d := Decision{Root: rootToRecord(in), OfferingUID: in.offeringUID()}
+	if !verdict.Passes() {
+		d.Kind, d.Reason, d.Message, d.Retry = Held, verdict.Reason, verdict.Message, err
+		d.Loop = parentCycle(in, verdict)
 		return d
 	}
 	d.Kind, d.Reason, d.ActivatedAt = Billed, ActivationSucceeded, in.Self.startAt(now)
-	if in.overruled() {
-		d.Message = overruledMessage
+	if in.overrideDenied() {
+		d.Message = overrideDeniedMessage
 	}
 	return d
 }
 
-// goOn tests whether an active Subscription has to end. The three causes are
+// decideActive tests whether an active Subscription has to end. The three causes are
 // tested whatever an earlier gate says, so that an Offering which is not ready
 // does not keep a Subscription alive, and billed, for ever (BETTER-SUB-2).
-func goOn(in Input, now time.Time) Decision {
-	d := Decision{Root: stamp(in), OfferingUID: in.offeringUID(), Replaced: replacement(in)}
+func decideActive(in Input, now time.Time) Decision {
+	d := Decision{Root: rootToRecord(in), OfferingUID: in.offeringUID(), Replaced: offeringReplaced(in)}
 
-	end, unknown := Endings.Any(in)
+	end, readErr := Endings.Any(in)
 	if !end.Passes() && !in.deferredByRestore(end) {
 		d.Kind, d.Reason, d.Message, d.DeactivatedAt = Ended, end.Reason, end.Message, in.Self.endAt(now)
 		return d
 	}
-	d.Retry = unknown
+	d.Retry = readErr
 	if _, err := in.root(); err != nil {
 		d.Rootless, d.Retry = err, err
 	}
 
-	objection, err := Activation.First(in)
-	if !objection.Passes() {
-		objection = in.duringRestore(objection)
-		d.Kind, d.Reason, d.Message = Held, objection.Reason, objection.Message
-		d.Loop = loop(in, objection)
+	verdict, err := Activation.First(in)
+	if !verdict.Passes() {
+		verdict = in.duringRestore(verdict)
+		d.Kind, d.Reason, d.Message = Held, verdict.Reason, verdict.Message
+		d.Loop = parentCycle(in, verdict)
 		if err != nil {
 			d.Retry = err
 		}
@@ -154,16 +154,16 @@ func goOn(in Input, now time.Time) Decision {
 	if d.Replaced {
 		d.Message = replacedMessage
 	}
-	if in.overruled() {
-		d.Message = strings.TrimPrefix(d.Message+"; "+overruledMessage, "; ")
+	if in.overrideDenied() {
+		d.Message = strings.TrimPrefix(d.Message+"; "+overrideDeniedMessage, "; ")
 	}
 	return d
 }
 
-// windDown deactivates what was deleted, whether it was ever activated or not
+// decideDeleted deactivates what was deleted, whether it was ever activated or not
 // (OPEN-SUB-11), unless it ended earlier.
-func windDown(in Input, now time.Time) Decision {
-	d := Decision{Kind: WindingDown, Reason: MarkedForDeletion, Message: deletedMessage, Waiting: blocked}
+func decideDeleted(in Input, now time.Time) Decision {
+	d := Decision{Kind: WindingDown, Reason: MarkedForDeletion, Message: deletedMessage, Waiting: deletionBlockedMessage}
 	if in.Unserved != nil {
 		d.Waiting += in.Unserved.String()
 	}
@@ -176,10 +176,10 @@ func windDown(in Input, now time.Time) Decision {
 	return d
 }
 
-// stamp is the root to be written. A Subscription that waits is stamped when
+// rootToRecord is the root to be written. A Subscription that waits is stamped when
 // its chain of ancestors is complete, which is after the parent gate; an active
 // one whenever its root can be found.
-func stamp(in Input) string {
+func rootToRecord(in Input) string {
 	if in.Self.Root != "" {
 		return ""
 	}
@@ -193,7 +193,7 @@ func stamp(in Input) string {
 	return root
 }
 
-func replacement(in Input) bool {
+func offeringReplaced(in Input) bool {
 	current, err := in.Offering.Get()
 	if err != nil || current == nil {
 		return false
@@ -202,8 +202,8 @@ func replacement(in Input) bool {
 	return err == nil && recorded != nil
 }
 
-func loop(in Input, objection Verdict) []ref.Key {
-	if objection.Reason != ParentSubscriptionNotReady && objection.Reason != CircularDependencyDetected {
+func parentCycle(in Input, verdict Verdict) []ref.Key {
+	if verdict.Reason != ParentSubscriptionNotReady && verdict.Reason != CircularDependencyDetected {
 		return nil
 	}
 	return in.ParentLoop

@@ -79,14 +79,14 @@ func TestEndings(t *testing.T) {
 		},
 		"UnknownKindWhileWaiting": {
 			reason: "An object of a kind that does not exist does not exist (OPEN-SUB-6).",
-			in:     waiting(targetIs(Failed[Existing](&UnknownKindError{workload}))),
+			in:     pending(targetIs(Failed[Existing](&UnknownKindError{workload}))),
 			want: Decision{
 				Reason: TargetNotFound, Message: "target StatefulSet data/pg does not exist: the cluster has no kind StatefulSet in apps/v1", Root: root,
 			},
 		},
 		"RootOfAFamilyWithRequirements": {
 			reason: "Everybody is beneath a root; the message says that it will never be covered (BETTER-SUB-9).",
-			in:     waiting(requires, covered, func(in *Input) { in.Self.Parent = nil; in.Self.UID = root; in.Self.Key = parent }),
+			in:     pending(requires, covered, func(in *Input) { in.Self.Parent = nil; in.Self.UID = root; in.Self.Key = parent }),
 			want: Decision{
 				Reason: CompatibilityRequirementNotMet, Message: uncovered + "; a subscription without parent can never be covered", Root: root,
 			},
@@ -120,7 +120,7 @@ func TestEndings(t *testing.T) {
 			reason: "A deletion is an end like any other.",
 			in:     active(func(in *Input) { in.Self.Deleting = true; in.Self.ChargedTo = &charged }),
 			want: Decision{
-				Kind: WindingDown, Reason: MarkedForDeletion, Message: deletedMessage, Waiting: blocked, DeactivatedAt: &charged,
+				Kind: WindingDown, Reason: MarkedForDeletion, Message: deletedMessage, Waiting: deletionBlockedMessage, DeactivatedAt: &charged,
 			},
 		},
 		"EndedEarlier": {
@@ -160,8 +160,8 @@ func TestEndings(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			got := Decide(tc.in)
 			if tc.want.Rootless != nil || tc.want.Retry != nil {
-				sameText(t, tc.want.Retry, got.Retry)
-				sameText(t, tc.want.Rootless, got.Rootless)
+				assertErrorSuffix(t, tc.want.Retry, got.Retry)
+				assertErrorSuffix(t, tc.want.Rootless, got.Rootless)
 				tc.want.Rootless, tc.want.Retry, got.Rootless, got.Retry = nil, nil, nil, nil
 			}
 			if diff := compare(tc.want, got); diff != "" {
@@ -171,9 +171,9 @@ func TestEndings(t *testing.T) {
 	}
 }
 
-// sameText wants an error to end in the text of another: it may have been
+// assertErrorSuffix wants an error to end in the text of another: it may have been
 // wrapped on the way.
-func sameText(t *testing.T, want, got error) {
+func assertErrorSuffix(t *testing.T, want, got error) {
 	t.Helper()
 	if want == nil && got == nil {
 		return
@@ -234,8 +234,8 @@ func TestPolicyIsAskedAgain(t *testing.T) {
 // TestReplacedOffering holds BETTER-OFF-5.
 func TestReplacedOffering(t *testing.T) {
 	demanding := Terms{Requires: []ref.Key{needed}}
-	sold := Recorded{OfferingUID: "uid-sold", SpecHash: "sold", Active: true}
-	soldOrphan := Recorded{OfferingUID: "uid-sold", SpecHash: "sold", Active: true, Terms: Terms{OnParentEnd: new(Orphan)}}
+	original := Recorded{OfferingUID: "uid-sold", SpecHash: "sold", Active: true}
+	originalOrphan := Recorded{OfferingUID: "uid-sold", SpecHash: "sold", Active: true, Terms: Terms{OnParentEnd: new(Orphan)}}
 	whileWaiting := Recorded{OfferingUID: "uid-sold", SpecHash: "sold", Terms: demanding}
 	current := func(hash string, created time.Time, t Terms) func(*Input) {
 		return offeringIs(Found(Offering{UID: "uid-other", SpecHash: hash, CreatedAt: created, Ready: true, Terms: t}))
@@ -260,27 +260,27 @@ func TestReplacedOffering(t *testing.T) {
 		},
 		"OtherTerms": {
 			reason: "The recorded terms require nothing, so the new requirement ends nobody.",
-			in:     active(current("other", after, demanding), recorded(Found(sold))),
+			in:     active(current("other", after, demanding), recorded(Found(original))),
 			want:   Decision{Kind: Billed, Reason: ActivationSucceeded, Message: "offering was replaced; recorded terms apply", Replaced: true},
 		},
 		"RecordedPolicy": {
 			reason: "The lifecycle policy is one of the terms.",
-			in:     active(current("other", after, Terms{}), recorded(Found(soldOrphan)), parentIs(Gone[Parent]())),
+			in:     active(current("other", after, Terms{}), recorded(Found(originalOrphan)), parentIs(Gone[Parent]())),
 			want:   Decision{Kind: Billed, Reason: Orphaned, Message: "offering was replaced; recorded terms apply", Replaced: true},
 		},
 		"NotReady": {
 			reason: "Gate 1 judges the Offering as it is now.",
-			in:     active(offeringIs(Found(Offering{UID: "uid-other", SpecHash: "other"})), recorded(Found(sold))),
+			in:     active(offeringIs(Found(Offering{UID: "uid-other", SpecHash: "other"})), recorded(Found(original))),
 			want:   Decision{Reason: OfferingNotReady, Message: "offering catalogue/vm-disk is not ready", Replaced: true},
 		},
 		"EqualTerms": {
 			reason: "An Offering recreated with its own spec is the documented repair.",
-			in:     active(current("sold", after, Terms{}), recorded(Found(sold))),
+			in:     active(current("sold", after, Terms{}), recorded(Found(original))),
 			want:   Decision{Kind: Billed, Reason: ActivationSucceeded},
 		},
 		"NeverActivated": {
 			reason: "Whoever has not been activated takes the new terms.",
-			in:     waiting(current("other", after, demanding), recorded(Found(sold)), covered),
+			in:     pending(current("other", after, demanding), recorded(Found(original)), covered),
 			want:   Decision{Kind: Billed, Reason: ActivationSucceeded, ActivatedAt: &second, Root: root},
 		},
 		"NothingRecorded": {
@@ -338,8 +338,8 @@ func TestRecordedOffering(t *testing.T) {
 		in     Input
 		want   string
 	}{
-		"Waiting":         {reason: "Who waits takes the Offering of now.", in: waiting(recorded(Found(other))), want: "uid-offering"},
-		"Activated":       {reason: "What is sold is recorded from the start.", in: waiting(covered), want: "uid-offering"},
+		"Waiting":         {reason: "Who waits takes the Offering of now.", in: pending(recorded(Found(other))), want: "uid-offering"},
+		"Activated":       {reason: "What is sold is recorded from the start.", in: pending(covered), want: "uid-offering"},
 		"Active":          {reason: "It is the one that is recorded.", in: active(recorded(Found(Recorded{OfferingUID: "uid-offering"}))), want: "uid-offering"},
 		"NothingRecorded": {reason: "What was not recorded yet is recorded late.", in: active(), want: "uid-offering"},
 		"Replaced":        {reason: "The recorded one stands.", in: active(recorded(Found(other)))},
@@ -365,10 +365,10 @@ func TestFinal(t *testing.T) {
 		in     Input
 		want   bool
 	}{
-		"Activation": {reason: "activatedAt is never taken back.", in: waiting(), want: true},
-		"Stamp":      {reason: "A root is never taken back.", in: waiting(requires), want: true},
+		"Activation": {reason: "activatedAt is never taken back.", in: pending(), want: true},
+		"Stamp":      {reason: "A root is never taken back.", in: pending(requires), want: true},
 		"End":        {reason: "deactivatedAt is never taken back.", in: active(targetIs(Gone[Existing]())), want: true},
-		"Hold":       {reason: "A hold clears by itself.", in: waiting(unready)},
+		"Hold":       {reason: "A hold clears by itself.", in: pending(unready)},
 		"Billed":     {reason: "Nothing new is written.", in: active()},
 		"Deletion":   {reason: "It is known from the object itself.", in: active(deleted)},
 	}

@@ -100,10 +100,10 @@ func orphaned(in Input) (bool, error) {
 	return policy == Orphan, err
 }
 
-// rooted is not a gate of its own: it keeps a Subscription without a root from
+// rootResolved is not a gate of its own: it keeps a Subscription without a root from
 // being activated. One that has been active since before there were roots goes
 // on without one, and without coverage (BETTER-SUB-4).
-func rooted(in Input) (Verdict, error) {
+func rootResolved(in Input) (Verdict, error) {
 	if _, err := in.root(); err != nil && !in.Self.Active() {
 		return Verdict{}, err
 	}
@@ -137,8 +137,8 @@ func requirementsCovered(in Input) (Verdict, error) {
 	if _, err := in.root(); err != nil {
 		return Verdict{}, nil //nolint:nilerr // It never joined a family (rooted), so nothing is searched.
 	}
-	kin, err := in.Family.Get()
-	if err == nil && kin == nil {
+	members, err := in.Family.Get()
+	if err == nil && members == nil {
 		err = errors.New("there is no family")
 	}
 	if err != nil {
@@ -146,7 +146,7 @@ func requirementsCovered(in Input) (Verdict, error) {
 	}
 
 	required := slices.DeleteFunc(slices.Clone(terms.Requires), func(k ref.Key) bool { return slices.Contains(in.RestoredCoverage, k) })
-	offering, uncovered := kin.Uncovered(in.Self.Member(), required)
+	offering, uncovered := members.Uncovered(in.Self.Member(), required)
 	if !uncovered {
 		return Verdict{}, nil
 	}

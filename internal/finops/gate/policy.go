@@ -51,8 +51,8 @@ func (in Input) replaced(current Offering) (*Recorded, error) {
 // that was sold: the record is of a Subscription that still waited, which takes
 // whatever Offering has the name when it is activated, and the present one was
 // there by then. A record of its being active may have failed.
-func OvertakenBySale(recordedActive bool, created, soldAt time.Time) bool {
-	return !recordedActive && !soldAt.IsZero() && !created.After(soldAt)
+func OvertakenBySale(recordedActive bool, created, activatedAt time.Time) bool {
+	return !recordedActive && !activatedAt.IsZero() && !created.After(activatedAt)
 }
 
 // offeringUID is that of the Offering whose terms apply, empty if that cannot be
@@ -128,9 +128,9 @@ func (in Input) Overrides(p Policy) bool {
 	return err == nil && applies != p
 }
 
-// overruled tells whether the Subscription has a policy of its own that does
+// overrideDenied tells whether the Subscription has a policy of its own that does
 // not count.
-func (in Input) overruled() bool {
+func (in Input) overrideDenied() bool {
 	if in.Self.OnParentEnd == nil || !in.Rules.EnforceAllowOverride {
 		return false
 	}

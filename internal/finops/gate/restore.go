@@ -18,10 +18,10 @@ func (in Input) deferredByRestore(end Verdict) bool {
 }
 
 // duringRestore reports a failed gate as part of the restore, if one is in progress.
-func (in Input) duringRestore(objection Verdict) Verdict {
+func (in Input) duringRestore(verdict Verdict) Verdict {
 	if !in.Restoring {
-		return objection
+		return verdict
 	}
 	return Verdict{RestoreIncomplete, fmt.Sprintf("%s; missing objects do not deactivate the subscription for %d hours after its restore",
-		objection.Message, int(RestoreGracePeriod/time.Hour))}
+		verdict.Message, int(RestoreGracePeriod/time.Hour))}
 }

@@ -14,16 +14,16 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// A world is a cluster of Subscriptions and Offerings in which decisions are
+// A fakeCluster is a cluster of Subscriptions and Offerings in which decisions are
 // carried out one after the other, in any order.
-type world struct {
+type fakeCluster struct {
 	now       time.Time
-	subs      map[string]*citizen
+	subs      map[string]*fakeSubscription
 	offerings map[string]Offering
 	removed   map[ref.Key]ref.Key
 }
 
-type citizen struct {
+type fakeSubscription struct {
 	Subscription
 
 	Ready  bool
@@ -32,29 +32,29 @@ type citizen struct {
 
 func key(name string) ref.Key { return ref.Key{Namespace: "ns", Name: name} }
 
-func newWorld(offerings map[string]Terms) *world {
-	w := &world{now: activation, subs: map[string]*citizen{}, offerings: map[string]Offering{}, removed: map[ref.Key]ref.Key{}}
+func newFakeCluster(offerings map[string]Terms) *fakeCluster {
+	c := &fakeCluster{now: activation, subs: map[string]*fakeSubscription{}, offerings: map[string]Offering{}, removed: map[ref.Key]ref.Key{}}
 	for name, terms := range offerings {
-		w.offerings[name] = Offering{UID: "uid-" + name, Ready: true, SpecHash: name, Terms: terms}
+		c.offerings[name] = Offering{UID: "uid-" + name, Ready: true, SpecHash: name, Terms: terms}
 	}
-	return w
+	return c
 }
 
-func (w *world) apply(name, parent, offering string) {
+func (c *fakeCluster) apply(name, parent, offering string) {
 	s := Subscription{UID: "uid-" + name, Key: key(name), Offering: key(offering)}
 	if parent != "" {
 		s.Parent = new(key(parent))
 	}
-	w.subs[name] = &citizen{Subscription: s}
+	c.subs[name] = &fakeSubscription{Subscription: s}
 }
 
-func (w *world) input(s *citizen) Input {
-	in := Input{Now: w.now, Self: s.Subscription, Offering: Gone[Offering](), Parent: Gone[Parent](), Recorded: Gone[Recorded]()}
-	if o, ok := w.offerings[s.Offering.Name]; ok {
+func (c *fakeCluster) input(s *fakeSubscription) Input {
+	in := Input{Now: c.now, Self: s.Subscription, Offering: Gone[Offering](), Parent: Gone[Parent](), Recorded: Gone[Recorded]()}
+	if o, ok := c.offerings[s.Offering.Name]; ok {
 		in.Offering = Found(o)
 	}
 	if s.Parent != nil {
-		if p, ok := w.subs[s.Parent.Name]; ok {
+		if p, ok := c.subs[s.Parent.Name]; ok {
 			in.Parent = Found(Parent{Ready: p.Ready, Deactivated: p.DeactivatedAt != nil})
 		}
 	}
@@ -63,31 +63,31 @@ func (w *world) input(s *citizen) Input {
 	if root == "" {
 		var err error
 		in.Root = Failed[string](errTimeout)
-		if root, err = family.Root(s.Member(), w.parentOf); err == nil {
+		if root, err = family.Root(s.Member(), c.parentOf); err == nil {
 			in.Root = Found(root)
 		}
 	}
-	members := make([]family.Member, 0, len(w.subs))
-	for _, m := range w.subs {
+	members := make([]family.Member, 0, len(c.subs))
+	for _, m := range c.subs {
 		members = append(members, m.Member())
 	}
-	in.Family = Found(family.New(root, members, w.removed))
+	in.Family = Found(family.New(root, members, c.removed))
 	return in
 }
 
-func (w *world) parentOf(child family.Member) (*family.Member, error) {
-	if p, ok := w.subs[child.Parent.Name]; ok {
+func (c *fakeCluster) parentOf(child family.Member) (*family.Member, error) {
+	if p, ok := c.subs[child.Parent.Name]; ok {
 		return new(p.Member()), nil
 	}
 	return nil, nil //nolint:nilnil // The documented answer for what does not exist.
 }
 
-// look decides about one Subscription and carries the decision out. It tells
+// reconcile decides about one Subscription and carries the decision out. It tells
 // whether anything changed.
-func (w *world) look(name string) bool {
-	s := w.subs[name]
+func (c *fakeCluster) reconcile(name string) bool {
+	s := c.subs[name]
 	before := *s
-	d := Decide(w.input(s))
+	d := Decide(c.input(s))
 	if d.ActivatedAt != nil {
 		s.ActivatedAt = d.ActivatedAt
 	}
@@ -103,13 +103,13 @@ func (w *world) look(name string) bool {
 	return before.Ready != s.Ready || before.Reason != s.Reason || before.Root != s.Root
 }
 
-// settle looks at everybody in turn until nothing changes any more.
-func (w *world) settle(t *testing.T, order []string) {
+// converge looks at everybody in turn until nothing changes any more.
+func (c *fakeCluster) converge(t *testing.T, order []string) {
 	t.Helper()
 	for range 10 * (len(order) + 1) {
 		changed := false
 		for _, name := range order {
-			if _, ok := w.subs[name]; ok && w.look(name) {
+			if _, ok := c.subs[name]; ok && c.reconcile(name) {
 				changed = true
 			}
 		}
@@ -120,38 +120,38 @@ func (w *world) settle(t *testing.T, order []string) {
 	t.Fatal("the world does not settle")
 }
 
-func (w *world) remove(name string) { w.subs[name].Deleting = true }
+func (c *fakeCluster) remove(name string) { c.subs[name].Deleting = true }
 
-func (w *world) reasons() map[string]Reason {
+func (c *fakeCluster) reasons() map[string]Reason {
 	got := map[string]Reason{}
-	for name, s := range w.subs {
+	for name, s := range c.subs {
 		got[name] = s.Reason
 	}
 	return got
 }
 
-func (w *world) names() []string { return slices.Sorted(maps.Keys(w.subs)) }
+func (c *fakeCluster) names() []string { return slices.Sorted(maps.Keys(c.subs)) }
 
 // TestSequenceA applies a child before its parent (part 40.12).
 func TestSequenceA(t *testing.T) {
-	w := newWorld(map[string]Terms{"basic": {}})
-	w.apply("child", "parent", "basic")
-	w.look("child")
-	if diff := cmp.Diff(map[string]Reason{"child": ParentSubscriptionNotFound}, w.reasons()); diff != "" {
+	c := newFakeCluster(map[string]Terms{"basic": {}})
+	c.apply("child", "parent", "basic")
+	c.reconcile("child")
+	if diff := cmp.Diff(map[string]Reason{"child": ParentSubscriptionNotFound}, c.reasons()); diff != "" {
 		t.Fatalf("The child waits for its parent, unstamped.\n-want +got:\n%s", diff)
 	}
-	if w.subs["child"].Root != "" {
-		t.Fatalf("The child is stamped %q before its chain is complete", w.subs["child"].Root)
+	if c.subs["child"].Root != "" {
+		t.Fatalf("The child is stamped %q before its chain is complete", c.subs["child"].Root)
 	}
 
-	w.apply("parent", "", "basic")
-	w.look("parent")
-	w.now = w.now.Add(time.Second)
-	w.look("child")
+	c.apply("parent", "", "basic")
+	c.reconcile("parent")
+	c.now = c.now.Add(time.Second)
+	c.reconcile("child")
 
 	want := map[string]time.Time{"parent": activation, "child": activation.Add(time.Second)}
 	got := map[string]time.Time{}
-	for name, s := range w.subs {
+	for name, s := range c.subs {
 		got[name] = *s.ActivatedAt
 		if s.Root != "uid-parent" {
 			t.Errorf("%s is stamped %q, not with its parent's uid", name, s.Root)
@@ -163,28 +163,28 @@ func TestSequenceA(t *testing.T) {
 }
 
 // suite is the worked tree of part 40.6, all active, without node-3.
-func suite(t *testing.T) *world {
+func suite(t *testing.T) *fakeCluster {
 	t.Helper()
-	w := newWorld(map[string]Terms{
+	c := newFakeCluster(map[string]Terms{
 		"suite": {}, "node-std": {},
 		"backup": {Requires: []ref.Key{key("node-std")}},
 		"audit":  {Requires: []ref.Key{key("node-std"), key("suite")}},
 		"seal":   {Requires: []ref.Key{key("node-std")}},
 		"orphan": {OnParentEnd: new(Orphan)},
 	})
-	w.apply("suite-1", "", "suite")
-	w.apply("node-1", "suite-1", "node-std")
-	w.apply("backup-1", "suite-1", "backup")
-	w.apply("audit-1", "suite-1", "audit")
-	w.apply("seal-1", "audit-1", "seal")
-	w.apply("node-2", "seal-1", "node-std")
-	w.settle(t, w.names())
-	for name, s := range w.subs {
+	c.apply("suite-1", "", "suite")
+	c.apply("node-1", "suite-1", "node-std")
+	c.apply("backup-1", "suite-1", "backup")
+	c.apply("audit-1", "suite-1", "audit")
+	c.apply("seal-1", "audit-1", "seal")
+	c.apply("node-2", "seal-1", "node-std")
+	c.converge(t, c.names())
+	for name, s := range c.subs {
 		if !s.Active() {
 			t.Fatalf("%s is not active: %s", name, s.Reason)
 		}
 	}
-	return w
+	return c
 }
 
 // TestSequenceB deletes node-1 of the worked tree in every order of looking
@@ -192,22 +192,22 @@ func suite(t *testing.T) *world {
 func TestSequenceB(t *testing.T) {
 	rng := rand.New(rand.NewPCG(40, 12))
 	for range 200 {
-		w := suite(t)
-		w.subs["node-2"].OnParentEnd = new(Orphan)
-		w.remove("node-1")
+		c := suite(t)
+		c.subs["node-2"].OnParentEnd = new(Orphan)
+		c.remove("node-1")
 
-		order := w.names()
+		order := c.names()
 		rng.Shuffle(len(order), func(i, j int) { order[i], order[j] = order[j], order[i] })
-		w.settle(t, order)
+		c.converge(t, order)
 
 		want := map[string]Reason{
 			"suite-1": ActivationSucceeded, "node-1": MarkedForDeletion, "backup-1": ActivationSucceeded,
 			"audit-1": CompatibilityRequirementNotMet, "seal-1": CompatibilityRequirementNotMet, "node-2": Orphaned,
 		}
-		if w.subs["seal-1"].Reason == ParentDeactivated {
+		if c.subs["seal-1"].Reason == ParentDeactivated {
 			want["seal-1"] = ParentDeactivated // Legal: its parent had ended first.
 		}
-		if diff := cmp.Diff(want, w.reasons()); diff != "" {
+		if diff := cmp.Diff(want, c.reasons()); diff != "" {
 			t.Fatalf("Order %v.\n-want +got:\n%s", order, diff)
 		}
 	}
@@ -215,19 +215,19 @@ func TestSequenceB(t *testing.T) {
 
 // TestWorkedTreeVariants holds the rest of the worked tree of part 40.6.
 func TestWorkedTreeVariants(t *testing.T) {
-	w := suite(t)
-	w.remove("node-1")
-	w.settle(t, w.names())
-	if w.subs["node-2"].Reason != ParentDeactivated || w.subs["backup-1"].Reason != CompatibilityRequirementNotMet {
-		t.Errorf("With policy Deactivate node-2 ends with seal-1 and takes the coverage of backup-1 along, got %v", w.reasons())
+	c := suite(t)
+	c.remove("node-1")
+	c.converge(t, c.names())
+	if c.subs["node-2"].Reason != ParentDeactivated || c.subs["backup-1"].Reason != CompatibilityRequirementNotMet {
+		t.Errorf("With policy Deactivate node-2 ends with seal-1 and takes the coverage of backup-1 along, got %v", c.reasons())
 	}
 
-	w = suite(t)
-	w.apply("node-3", "suite-1", "node-std")
-	w.settle(t, w.names())
-	w.remove("node-1")
-	w.settle(t, w.names())
-	for name, s := range w.subs {
+	c = suite(t)
+	c.apply("node-3", "suite-1", "node-std")
+	c.converge(t, c.names())
+	c.remove("node-1")
+	c.converge(t, c.names())
+	for name, s := range c.subs {
 		if name != "node-1" && !s.Active() {
 			t.Errorf("With node-3 in place beforehand nothing ends, but %s has: %s", name, s.Reason)
 		}
@@ -242,30 +242,30 @@ func TestCompatibilityPageTree(t *testing.T) {
 	requiresVM := Terms{Requires: []ref.Key{key("vm-standard")}}
 
 	for range 200 {
-		w := newWorld(map[string]Terms{
+		c := newFakeCluster(map[string]Terms{
 			"platform-core": {}, "vm-standard": {}, "vm-disk": requiresVM, "monitoring": requiresVM, "alerting": requiresVM,
 		})
-		w.apply("acme-bundle", "", "platform-core")
-		w.apply("acme-vm", "acme-bundle", "vm-standard")
-		w.apply("acme-disk", "acme-bundle", "vm-disk")
-		w.apply("acme-monitor", "acme-bundle", "monitoring")
-		w.apply("acme-alert", "acme-monitor", "alerting")
-		w.apply("acme-vm-spare", "acme-alert", "vm-standard")
+		c.apply("acme-bundle", "", "platform-core")
+		c.apply("acme-vm", "acme-bundle", "vm-standard")
+		c.apply("acme-disk", "acme-bundle", "vm-disk")
+		c.apply("acme-monitor", "acme-bundle", "monitoring")
+		c.apply("acme-alert", "acme-monitor", "alerting")
+		c.apply("acme-vm-spare", "acme-alert", "vm-standard")
 
-		order := w.names()
+		order := c.names()
 		rng.Shuffle(len(order), func(i, j int) { order[i], order[j] = order[j], order[i] })
-		w.settle(t, order)
-		w.remove("acme-vm")
-		w.settle(t, order)
+		c.converge(t, order)
+		c.remove("acme-vm")
+		c.converge(t, order)
 
 		want := map[string]Reason{
 			"acme-bundle": ActivationSucceeded, "acme-vm": MarkedForDeletion, "acme-disk": CompatibilityRequirementNotMet,
 			"acme-monitor": CompatibilityRequirementNotMet, "acme-alert": CompatibilityRequirementNotMet, "acme-vm-spare": ParentDeactivated,
 		}
-		if w.subs["acme-alert"].Reason == ParentDeactivated {
+		if c.subs["acme-alert"].Reason == ParentDeactivated {
 			want["acme-alert"] = ParentDeactivated // Legal: the monitor had ended first.
 		}
-		if diff := cmp.Diff(want, w.reasons()); diff != "" {
+		if diff := cmp.Diff(want, c.reasons()); diff != "" {
 			t.Fatalf("Order %v.\n-want +got:\n%s", order, diff)
 		}
 	}
@@ -279,34 +279,34 @@ func TestCascadeProperties(t *testing.T) {
 
 	for range 300 {
 		seed := rng.Uint64()
-		one, other := randomWorld(t, seed), randomWorld(t, seed)
-		victim := one.names()[rng.IntN(len(one.subs))]
+		one, other := randomCluster(t, seed), randomCluster(t, seed)
+		removed := one.names()[rng.IntN(len(one.subs))]
 
 		var ended [2]map[string]bool
-		for i, w := range []*world{one, other} {
-			order := w.names()
+		for i, c := range []*fakeCluster{one, other} {
+			order := c.names()
 			rng.Shuffle(len(order), func(i, j int) { order[i], order[j] = order[j], order[i] })
-			w.remove(victim)
-			w.settle(t, order)
+			c.remove(removed)
+			c.converge(t, order)
 
 			ended[i] = map[string]bool{}
-			for name, s := range w.subs {
+			for name, s := range c.subs {
 				ended[i][name] = s.DeactivatedAt != nil
 				if !s.Active() {
 					continue
 				}
-				if v, err := requirementsCovered(w.input(s)); err != nil || !v.Passes() {
+				if v, err := requirementsCovered(c.input(s)); err != nil || !v.Passes() {
 					t.Fatalf("%s is active without coverage: %v %v", name, v, err)
 				}
 			}
 		}
 		if diff := cmp.Diff(ended[0], ended[1]); diff != "" {
-			t.Fatalf("Who ends depends on the order (seed %d, victim %s).\n-one +other:\n%s", seed, victim, diff)
+			t.Fatalf("Who ends depends on the order (seed %d, victim %s).\n-one +other:\n%s", seed, removed, diff)
 		}
 	}
 }
 
-func randomWorld(t *testing.T, seed uint64) *world {
+func randomCluster(t *testing.T, seed uint64) *fakeCluster {
 	t.Helper()
 	rng := rand.New(rand.NewPCG(seed, 1))
 
@@ -324,11 +324,11 @@ func randomWorld(t *testing.T, seed uint64) *world {
 		terms[fmt.Sprintf("offering-%d", i)] = o
 	}
 
-	w := newWorld(terms)
-	w.apply("sub-0", "", "offering-0")
+	c := newFakeCluster(terms)
+	c.apply("sub-0", "", "offering-0")
 	for i := range 1 + rng.IntN(10) {
-		w.apply(fmt.Sprintf("sub-%d", i+1), fmt.Sprintf("sub-%d", rng.IntN(i+1)), fmt.Sprintf("offering-%d", rng.IntN(4)))
+		c.apply(fmt.Sprintf("sub-%d", i+1), fmt.Sprintf("sub-%d", rng.IntN(i+1)), fmt.Sprintf("offering-%d", rng.IntN(4)))
 	}
-	w.settle(t, w.names())
-	return w
+	c.converge(t, c.names())
+	return c
 }

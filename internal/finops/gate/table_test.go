@@ -29,9 +29,9 @@ var (
 	workload = Target{APIVersion: "apps/v1", Kind: "StatefulSet", Namespace: "data", Name: "pg"}
 )
 
-// waiting is a Subscription with a parent and a target that passes every gate
+// pending is a Subscription with a parent and a target that passes every gate
 // and has never been activated.
-func waiting(with ...func(*Input)) Input {
+func pending(with ...func(*Input)) Input {
 	in := Input{
 		Now:      now,
 		Self:     Subscription{UID: "uid-disk", Key: self, Offering: offering, Parent: &parent, Target: &workload},
@@ -50,7 +50,7 @@ func waiting(with ...func(*Input)) Input {
 
 // active is the same Subscription after its activation.
 func active(with ...func(*Input)) Input {
-	return waiting(append([]func(*Input){func(in *Input) {
+	return pending(append([]func(*Input){func(in *Input) {
 		in.Self.ActivatedAt = &activation
 		in.Self.SoldAt = activation
 		in.Self.Root = root
@@ -99,37 +99,37 @@ func TestStateTable(t *testing.T) {
 	}{
 		"Row02OfferingMissing": {
 			reason: "Nothing is sold without an Offering, and nothing is stamped before the parent gate.",
-			in:     waiting(offeringIs(Gone[Offering]())),
+			in:     pending(offeringIs(Gone[Offering]())),
 			want:   Decision{Reason: OfferingNotFound, Message: "offering catalogue/vm-disk does not exist"},
 		},
 		"Row03OfferingNotReady": {
 			reason: "An Offering that is not ready is not sold yet.",
-			in:     waiting(unready),
+			in:     pending(unready),
 			want:   Decision{Reason: OfferingNotReady, Message: "offering catalogue/vm-disk is not ready"},
 		},
 		"Row04ParentMissing": {
 			reason: "A child may be applied before its parent; there is no chain to stamp.",
-			in:     waiting(parentIs(Gone[Parent]())),
+			in:     pending(parentIs(Gone[Parent]())),
 			want:   Decision{Reason: ParentSubscriptionNotFound, Message: "parent subscription team/vm does not exist"},
 		},
 		"Row05ParentNotReady": {
 			reason: "A parent that waits makes its children wait.",
-			in:     waiting(parentIs(Found(Parent{}))),
+			in:     pending(parentIs(Found(Parent{}))),
 			want:   Decision{Reason: ParentSubscriptionNotReady, Message: "parent subscription team/vm is not ready"},
 		},
 		"Row06ParentEnded": {
 			reason: "The policy is for active Subscriptions only: this one is held, for ever.",
-			in:     waiting(parentIs(Found(Parent{Deactivated: true})), policyIs(Orphan)),
+			in:     pending(parentIs(Found(Parent{Deactivated: true})), policyIs(Orphan)),
 			want:   Decision{Reason: ParentSubscriptionDeactivated, Message: "parent subscription team/vm has been deactivated, which never clears"},
 		},
 		"Row07OwnParent": {
 			reason: "What admission refuses may have arrived past it.",
-			in:     waiting(func(in *Input) { in.Self.Parent = &self }),
+			in:     pending(func(in *Input) { in.Self.Parent = &self }),
 			want:   Decision{Reason: CircularDependencyDetected, Message: "subscription team/disk names itself as its parent"},
 		},
 		"Row08ParentLoop": {
 			reason: "The loop is named, the reason stays (BETTER-SUB-3).",
-			in:     waiting(parentIs(Found(Parent{})), func(in *Input) { in.ParentLoop = []ref.Key{self, parent, self} }),
+			in:     pending(parentIs(Found(Parent{})), func(in *Input) { in.ParentLoop = []ref.Key{self, parent, self} }),
 			want: Decision{
 				Reason:  ParentSubscriptionNotReady,
 				Message: "parent subscription team/vm is not ready; parent cycle: team/disk -> team/vm -> team/disk",
@@ -138,7 +138,7 @@ func TestStateTable(t *testing.T) {
 		},
 		"Row09NeverCovered": {
 			reason: "It waits for a provider, and is stamped so that it hears of one.",
-			in:     waiting(requires),
+			in:     pending(requires),
 			want: Decision{
 				Reason:  CompatibilityRequirementNotMet,
 				Message: "required offering catalogue/vm-standard not covered by an active subscription in the family",
@@ -147,12 +147,12 @@ func TestStateTable(t *testing.T) {
 		},
 		"Row10TargetMissing": {
 			reason: "It waits for its target.",
-			in:     waiting(targetIs(Gone[Existing]())),
+			in:     pending(targetIs(Gone[Existing]())),
 			want:   Decision{Reason: TargetNotFound, Message: "target StatefulSet data/pg does not exist", Root: root},
 		},
 		"Row11OwnTarget": {
 			reason: "What admission refuses may have arrived past it.",
-			in:     waiting(ownTarget),
+			in:     pending(ownTarget),
 			want:   Decision{Reason: TargetIsSelfReference, Message: "subscription team/disk names itself as its target", Root: root},
 		},
 		"Row11OwnTargetWhileActive": {
@@ -162,36 +162,36 @@ func TestStateTable(t *testing.T) {
 		},
 		"Row12OfferingUnread": {
 			reason: "Could not look is no verdict.",
-			in:     waiting(offeringIs(Failed[Offering](errTimeout))),
+			in:     pending(offeringIs(Failed[Offering](errTimeout))),
 			want:   Decision{Reason: ValidationError, Message: "the server did not answer", Retry: errTimeout},
 		},
 		"Row12ParentUnread": {
 			reason: "Could not look is no verdict.",
-			in:     waiting(parentIs(Failed[Parent](errTimeout))),
+			in:     pending(parentIs(Failed[Parent](errTimeout))),
 			want:   Decision{Reason: ValidationError, Message: "the server did not answer", Retry: errTimeout},
 		},
 		"Row12RootUnread": {
 			reason: "Nothing activates without a root.",
-			in:     waiting(func(in *Input) { in.Root = Failed[string](errTimeout) }),
+			in:     pending(func(in *Input) { in.Root = Failed[string](errTimeout) }),
 			want: Decision{
 				Reason: ValidationError, Message: "cannot find the root of subscription team/disk: the server did not answer", Retry: errTimeout,
 			},
 		},
 		"Row12FamilyUnread": {
 			reason: "Could not look is no verdict.",
-			in:     waiting(requires, func(in *Input) { in.Family = Failed[family.Family](errTimeout) }),
+			in:     pending(requires, func(in *Input) { in.Family = Failed[family.Family](errTimeout) }),
 			want: Decision{
 				Reason: ValidationError, Message: "cannot list the family of subscription team/disk: the server did not answer", Root: root, Retry: errTimeout,
 			},
 		},
 		"Row12TargetUnread": {
 			reason: "Could not look is no verdict.",
-			in:     waiting(targetIs(Failed[Existing](errTimeout))),
+			in:     pending(targetIs(Failed[Existing](errTimeout))),
 			want:   Decision{Reason: ValidationError, Message: "the server did not answer", Root: root, Retry: errTimeout},
 		},
 		"Row13AllPass": {
 			reason: "Activation is stamped in whole seconds, together with the root.",
-			in:     waiting(requires, covered),
+			in:     pending(requires, covered),
 			want:   Decision{Kind: Billed, Reason: ActivationSucceeded, ActivatedAt: &second, Root: root},
 		},
 		"Row13StillPasses": {
@@ -201,7 +201,7 @@ func TestStateTable(t *testing.T) {
 		},
 		"Row13NothingToPass": {
 			reason: "Without parent, requirements and target only the Offering counts.",
-			in: waiting(func(in *Input) {
+			in: pending(func(in *Input) {
 				in.Self.Parent, in.Self.Target = nil, nil
 				in.Parent, in.Target = Read[Parent]{}, Read[Existing]{}
 			}),
@@ -283,7 +283,7 @@ func TestStateTable(t *testing.T) {
 		},
 		"Row25DeletedNeverActivated": {
 			reason: "It winds down like everybody else, or it would hang for ever (OPEN-SUB-11); gates are not asked.",
-			in:     waiting(deleted, offeringIs(Gone[Offering]()), func(in *Input) { in.NoCollector = true }),
+			in:     pending(deleted, offeringIs(Gone[Offering]()), func(in *Input) { in.NoCollector = true }),
 			want: Decision{
 				Kind: WindingDown, Reason: MarkedForDeletion, Message: deletedMessage, DeactivatedAt: &second,
 				Waiting: "DeletionBlocked: waiting for a SubscriptionChargeCollection run to settle the charges; no SubscriptionChargeCollection CostJob exists",

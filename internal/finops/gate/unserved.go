@@ -19,14 +19,14 @@ type Unserved struct {
 	Held string
 }
 
-const unservedSince = "; without one since "
+const noCollectorSince = "; without one since "
 
 // String completes what a wind-down waits for.
-func (u Unserved) String() string {
-	text := unservedSince + u.Since.UTC().Format(time.RFC3339) +
-		", the controller settles them itself from " + u.From.UTC().Format(time.RFC3339) + " on"
-	if u.Held != "" {
-		text += " (" + u.Held + ")"
+func (f Unserved) String() string {
+	text := noCollectorSince + f.Since.UTC().Format(time.RFC3339) +
+		", the controller settles them itself from " + f.From.UTC().Format(time.RFC3339) + " on"
+	if f.Held != "" {
+		text += " (" + f.Held + ")"
 	}
 	return text
 }
@@ -34,8 +34,8 @@ func (u Unserved) String() string {
 // UnservedSince reads from what was said of a wind-down since when it has been
 // unserved. It is all that is remembered of that over a restart. It reports false
 // if nothing of the kind was said.
-func UnservedSince(said string) (time.Time, bool) {
-	_, after, found := strings.Cut(said, unservedSince)
+func UnservedSince(message string) (time.Time, bool) {
+	_, after, found := strings.Cut(message, noCollectorSince)
 	text, _, _ := strings.Cut(after, ",")
 	since, err := time.Parse(time.RFC3339, text)
 	return since, found && err == nil

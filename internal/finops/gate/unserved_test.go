@@ -14,15 +14,15 @@ func TestUnserved(t *testing.T) {
 	in.NoCollector = true
 	in.Unserved = &Unserved{Since: since, From: since.Add(time.Hour), Held: "could not look; without one since yesterday, as it were"}
 
-	said := Decide(in).Waiting
+	message := Decide(in).Waiting
 	want := "DeletionBlocked: waiting for a SubscriptionChargeCollection run to settle the charges; without one since 2026-03-02T12:30:00Z, " +
 		"the controller settles them itself from 2026-03-02T13:30:00Z on (could not look; without one since yesterday, as it were); " +
 		"no SubscriptionChargeCollection CostJob exists"
-	if diff := cmp.Diff(want, said); diff != "" {
+	if diff := cmp.Diff(want, message); diff != "" {
 		t.Errorf("what is waited for: -want, +got:\n%s", diff)
 	}
-	if got, ok := UnservedSince(said); !ok || !got.Equal(since) {
-		t.Errorf("UnservedSince(%q) = %s, %t", said, got, ok)
+	if got, ok := UnservedSince(message); !ok || !got.Equal(since) {
+		t.Errorf("UnservedSince(%q) = %s, %t", message, got, ok)
 	}
 	in.Unserved = nil
 	for _, other := range []string{"", Decide(in).Waiting, "; without one since yesterday, the controller settles them itself"} {

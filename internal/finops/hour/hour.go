@@ -68,7 +68,7 @@ func Of(t time.Time) time.Time {
 // else the one that contains now. It returns ErrAhead for an hour that begins
 // more than five minutes after now.
 func Pin(hint Hint, now time.Time) (time.Time, Source, error) {
-	at, source := instant(hint, now)
+	at, source := scheduledTime(hint, now)
 
 	pinned := Of(at)
 	if pinned.After(now.Add(maxLead)) {
@@ -89,22 +89,22 @@ func Begun(pinned, now time.Time) time.Time {
 	return pinned
 }
 
-func instant(hint Hint, now time.Time) (time.Time, Source) {
+func scheduledTime(hint Hint, now time.Time) (time.Time, Source) {
 	if at, err := time.Parse(time.RFC3339, hint.Scheduled); err == nil {
 		return at, FromSchedule
 	}
-	if at, ok := ofJob(hint.Job, hint.CronJob, now); ok {
+	if at, ok := timeFromJobName(hint.Job, hint.CronJob, now); ok {
 		return at, FromJobName
 	}
 	return now, FromClock
 }
 
-// ofJob reads the minute a CronJob was due from the name of the Job it made,
+// timeFromJobName reads the minute a CronJob was due from the name of the Job it made,
 // which is the CronJob's name and the minutes since the Unix epoch. Any other
 // name that happens to end in digits says nothing.
-func ofJob(job, cronJob string, now time.Time) (time.Time, bool) {
-	suffix, made := strings.CutPrefix(job, cronJob+"-")
-	if !made || cronJob == "" {
+func timeFromJobName(job, cronJob string, now time.Time) (time.Time, bool) {
+	suffix, ok := strings.CutPrefix(job, cronJob+"-")
+	if !ok || cronJob == "" {
 		return time.Time{}, false
 	}
 

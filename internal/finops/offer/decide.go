@@ -46,29 +46,29 @@ type Decision struct {
 // Decide says whether an Offering can be sold, and at which price. A price is
 // published once: a book that changes or vanishes later does not move it.
 func Decide(in Input) Decision {
-	held, err := requirements(in.Self, in.Lookup)
+	verdict, err := requirements(in.Self, in.Lookup)
 	if err != nil {
-		return in.held(Verdict{ValidationError, err.Error()}, err)
+		return in.blocked(Verdict{ValidationError, err.Error()}, err)
 	}
-	if !held.Passes() {
-		return in.held(held, nil)
+	if !verdict.Passes() {
+		return in.blocked(verdict, nil)
 	}
 
 	if in.Published != nil {
-		moved := in.BooksErr == nil && pricing.Moved(in.Published.Units, in.Terms, in.Books)
-		return Decision{Pricing: pricing.Published(in.origin(), moved), Retry: in.BooksErr}
+		changed := in.BooksErr == nil && pricing.Moved(in.Published.Units, in.Terms, in.Books)
+		return Decision{Pricing: pricing.Published(in.origin(), changed), Retry: in.BooksErr}
 	}
 	if in.BooksErr != nil {
-		return in.held(Verdict{ValidationError, in.BooksErr.Error()}, in.BooksErr)
+		return in.blocked(Verdict{ValidationError, in.BooksErr.Error()}, in.BooksErr)
 	}
-	price, refusal := pricing.Resolve(in.Terms, in.Books)
-	if refusal != (pricing.Refusal{}) {
-		return in.held(Verdict{Reason(refusal.Reason), refusal.Message}, nil)
+	price, failure := pricing.Resolve(in.Terms, in.Books)
+	if failure != (pricing.Refusal{}) {
+		return in.blocked(Verdict{Reason(failure.Reason), failure.Message}, nil)
 	}
 	return Decision{Pricing: pricing.Published(price.Origin, false), Publish: &price}
 }
 
-func (in Input) held(v Verdict, retry error) Decision {
+func (in Input) blocked(v Verdict, retry error) Decision {
 	return Decision{Held: v, Pricing: pricing.StillPublished(v.Message, in.origin()), Retry: retry}
 }
 

@@ -8,8 +8,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// shown is how many dependents a message names.
-const shown = 5
+// maxListed is how many dependents a message names.
+const maxListed = 5
 
 // A Subscriber is a Subscription as its Offering sees it.
 type Subscriber struct {
@@ -67,12 +67,12 @@ func Deletable(self ref.Key, subscribers []Subscriber, offerings []Offering) Ver
 // list names the first few in order, and how many more there are.
 func list(keys []ref.Key) string {
 	slices.SortFunc(keys, ref.Compare)
-	names := make([]string, 0, shown)
-	for _, k := range keys[:min(len(keys), shown)] {
+	names := make([]string, 0, maxListed)
+	for _, k := range keys[:min(len(keys), maxListed)] {
 		names = append(names, k.String())
 	}
 	text := strings.Join(names, ", ")
-	if more := len(keys) - shown; more > 0 {
+	if more := len(keys) - maxListed; more > 0 {
 		text += fmt.Sprintf(" and %d more", more)
 	}
 	return text

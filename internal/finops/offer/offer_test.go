@@ -32,7 +32,7 @@ func offering(name string, requires ...string) Offering {
 func unready(o Offering) Offering  { o.Ready = false; return o }
 func deleting(o Offering) Offering { o.Deleting = true; return o }
 
-func among(offerings ...Offering) Lookup {
+func lookupIn(offerings ...Offering) Lookup {
 	return func(k ref.Key) (*Offering, error) {
 		for _, o := range offerings {
 			if o.Key == k {
@@ -43,7 +43,7 @@ func among(offerings ...Offering) Lookup {
 	}
 }
 
-func down(ref.Key) (*Offering, error) { return nil, errTimeout }
+func failingLookup(ref.Key) (*Offering, error) { return nil, errTimeout }
 
 func TestRequirements(t *testing.T) {
 	cases := map[string]struct {
@@ -56,69 +56,69 @@ func TestRequirements(t *testing.T) {
 		"None": {
 			reason: "Without requirements nothing is looked up.",
 			self:   offering("a"),
-			lookup: down,
+			lookup: failingLookup,
 		},
 		"Met": {
 			reason: "What is required exists and is ready.",
 			self:   offering("a", "b", "c"),
-			lookup: among(offering("b", "c"), offering("c")),
+			lookup: lookupIn(offering("b", "c"), offering("c")),
 		},
 		"Itself": {
 			reason: "The shortest cycle, found even if the Offering does not exist yet.",
 			self:   offering("a", "a"),
-			lookup: among(),
+			lookup: lookupIn(),
 			want:   Verdict{CircularDependencyDetected, "circular dependency: ns/a -> ns/a"},
 		},
 		"Path": {
 			reason: "The message carries the path that closes the loop.",
 			self:   offering("a", "x", "b"),
-			lookup: among(offering("b", "c"), offering("c", "a"), offering("x")),
+			lookup: lookupIn(offering("b", "c"), offering("c", "a"), offering("x")),
 			want:   Verdict{CircularDependencyDetected, "circular dependency: ns/a -> ns/b -> ns/c -> ns/a"},
 		},
 		"CycleElsewhere": {
 			reason: "A cycle that is only reachable is reported too.",
 			self:   offering("a", "b"),
-			lookup: among(offering("b", "c"), offering("c", "b")),
+			lookup: lookupIn(offering("b", "c"), offering("c", "b")),
 			want:   Verdict{CircularDependencyDetected, "circular dependency: ns/a -> ns/b -> ns/c -> ns/b"},
 		},
 		"Diamond": {
 			reason: "Two paths to one Offering are no cycle.",
 			self:   offering("a", "b", "c"),
-			lookup: among(offering("b", "d"), offering("c", "d"), offering("d")),
+			lookup: lookupIn(offering("b", "d"), offering("c", "d"), offering("d")),
 		},
 		"CycleBeforeMissing": {
 			reason: "A cycle is reported before anything else (OPEN-OFF-3).",
 			self:   offering("a", "missing", "b"),
-			lookup: among(unready(offering("b", "a"))),
+			lookup: lookupIn(unready(offering("b", "a"))),
 			want:   Verdict{CircularDependencyDetected, "circular dependency: ns/a -> ns/b -> ns/a"},
 		},
 		"MissingBeforeNotReady": {
 			reason: "What does not exist is reported before what is not ready (OPEN-OFF-3).",
 			self:   offering("a", "b", "missing"),
-			lookup: among(unready(offering("b"))),
+			lookup: lookupIn(unready(offering("b"))),
 			want:   Verdict{RequiredOfferingNotFound, "required offering ns/missing does not exist"},
 		},
 		"FirstMissing": {
 			reason: "The first in the order of the list is named.",
 			self:   offering("a", "z", "y"),
-			lookup: among(),
+			lookup: lookupIn(),
 			want:   Verdict{RequiredOfferingNotFound, "required offering ns/z does not exist"},
 		},
 		"FirstNotReady": {
 			reason: "The first in the order of the list is named.",
 			self:   offering("a", "z", "y"),
-			lookup: among(unready(offering("y")), unready(offering("z"))),
+			lookup: lookupIn(unready(offering("y")), unready(offering("z"))),
 			want:   Verdict{RequiredOfferingNotReady, "required offering ns/z is not ready"},
 		},
 		"MissingFurtherOn": {
 			reason: "What a requirement lacks shows as that requirement not being ready, not here.",
 			self:   offering("a", "b"),
-			lookup: among(offering("b", "missing")),
+			lookup: lookupIn(offering("b", "missing")),
 		},
 		"Unread": {
 			reason: "Could not look is an error.",
 			self:   offering("a", "b"),
-			lookup: down,
+			lookup: failingLookup,
 			err:    errTimeout,
 		},
 	}
@@ -153,7 +153,7 @@ func TestAcyclicAgainstReachability(t *testing.T) {
 			graph = append(graph, o)
 		}
 
-		v, err := Acyclic(graph[0], among(graph...))
+		v, err := Acyclic(graph[0], lookupIn(graph...))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -284,7 +284,7 @@ func TestDecide(t *testing.T) {
 
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			tc.in.Lookup = among()
+			tc.in.Lookup = lookupIn()
 			if diff := cmp.Diff(tc.want, Decide(tc.in), cmpopts.EquateErrors()); diff != "" {
 				t.Errorf("%s\nDecide(...): -want +got:\n%s", tc.reason, diff)
 			}

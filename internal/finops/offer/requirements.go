@@ -47,7 +47,7 @@ type Lookup func(ref.Key) (*Offering, error)
 // walk is depth first, in the order of the lists. What does not exist cannot
 // close a cycle. It is asked at admission and on every look.
 func Acyclic(o Offering, lookup Lookup) (Verdict, error) {
-	w := walk{lookup: lookup, at: map[ref.Key]bool{}, explored: map[ref.Key]bool{}}
+	w := walk{lookup: lookup, onPath: map[ref.Key]bool{}, explored: map[ref.Key]bool{}}
 	path, err := w.cycle(o)
 	if err != nil || path == nil {
 		return Verdict{}, err
@@ -59,16 +59,16 @@ func Acyclic(o Offering, lookup Lookup) (Verdict, error) {
 type walk struct {
 	lookup   Lookup
 	path     []ref.Key
-	at       map[ref.Key]bool // What is on the path.
+	onPath   map[ref.Key]bool // What is on the path.
 	explored map[ref.Key]bool // What leads to no cycle.
 }
 
 // cycle returns the path from the first Offering of the walk to the first one
 // that is met again, or nil.
 func (w *walk) cycle(o Offering) ([]ref.Key, error) {
-	w.path, w.at[o.Key] = append(w.path, o.Key), true
+	w.path, w.onPath[o.Key] = append(w.path, o.Key), true
 	for _, r := range o.Requires {
-		if w.at[r] {
+		if w.onPath[r] {
 			return append(w.path, r), nil
 		}
 		if w.explored[r] {
@@ -87,7 +87,7 @@ func (w *walk) cycle(o Offering) ([]ref.Key, error) {
 		}
 		w.explored[r] = true
 	}
-	w.path, w.at[o.Key] = w.path[:len(w.path)-1], false
+	w.path, w.onPath[o.Key] = w.path[:len(w.path)-1], false
 	return nil, nil
 }
 

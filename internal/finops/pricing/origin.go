@@ -28,8 +28,8 @@ func OriginIn(message string) string { return originText.FindString(message) }
 
 // Published is the message of a price that stands: its origin, and whether the
 // charges have moved away from it.
-func Published(origin string, moved bool) string {
-	if moved {
+func Published(origin string, changed bool) string {
+	if changed {
 		return origin + newerRates
 	}
 	return origin

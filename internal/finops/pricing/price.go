@@ -103,7 +103,7 @@ func Resolve(t Terms, books []Book) (Price, Refusal) {
 	if !ok {
 		return Price{}, Refusal{NoActivePricebook, fmt.Sprintf("offering %s: no active pricebook to resolve metered pricing", t.Offering)}
 	}
-	if r := unfit(t, book); r != (Refusal{}) {
+	if r := checkUsedRates(t, book); r != (Refusal{}) {
 		return Price{}, r
 	}
 	tariff, _, err := book.tariff()
@@ -112,9 +112,9 @@ func Resolve(t Terms, books []Book) (Price, Refusal) {
 	}
 
 	for _, item := range t.Items {
-		unit, refusal := unitPrice(t, item, book, tariff)
-		if refusal != (Refusal{}) {
-			return Price{}, refusal
+		unit, failure := unitPrice(t, item, book, tariff)
+		if failure != (Refusal{}) {
+			return Price{}, failure
 		}
 		price.Units = append(price.Units, unit)
 	}
@@ -126,8 +126,8 @@ func Resolve(t Terms, books []Book) (Price, Refusal) {
 // published ones (BETTER-OFF-3). Books that give none do not: what is
 // published stays published, and nothing newer is charged.
 func Moved(published []UnitPrice, t Terms, books []Book) bool {
-	now, refusal := Resolve(t, books)
-	return refusal == (Refusal{}) && !slices.Equal(now.Units, published)
+	now, failure := Resolve(t, books)
+	return failure == (Refusal{}) && !slices.Equal(now.Units, published)
 }
 
 // ActiveBook returns the book that prices Offerings: the active one in currency
@@ -141,9 +141,9 @@ func ActiveBook(books []Book) (Book, bool) {
 	return active[0], true
 }
 
-// unfit looks only at the rates that the Offering needs, so that the message
+// checkUsedRates looks only at the rates that the Offering needs, so that the message
 // names the meter and not some rate the Offering does not use.
-func unfit(t Terms, book Book) Refusal {
+func checkUsedRates(t Terms, book Book) Refusal {
 	if book.Rates == nil {
 		return Refusal{}
 	}

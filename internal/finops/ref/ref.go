@@ -44,10 +44,10 @@ func Path(keys []Key) string {
 	return join(keys[:pathHead], arrow) + fmt.Sprintf("%s(%d more)%s", arrow, skipped, arrow) + join(keys[len(keys)-pathTail:], arrow)
 }
 
-func join(keys []Key, between string) string {
+func join(keys []Key, sep string) string {
 	names := make([]string, 0, len(keys))
 	for _, k := range keys {
 		names = append(names, k.String())
 	}
-	return strings.Join(names, between)
+	return strings.Join(names, sep)
 }

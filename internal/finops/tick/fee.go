@@ -48,10 +48,10 @@ type Fee struct {
 }
 
 // Over applies the terms to a life.
-func (t Terms) Over(life Life) Fee {
-	f := Fee{terms: t, grid: grid{period: t.Period, activated: life.ActivatedAt.Unix()}, ended: life.Ended()}
+func (t Terms) Over(active Life) Fee {
+	f := Fee{terms: t, grid: grid{period: t.Period, activated: active.ActivatedAt.Unix()}, ended: active.Ended()}
 	if f.ended {
-		f.snap = f.grid.snap(life.DeactivatedAt.Unix())
+		f.snap = f.grid.snap(active.DeactivatedAt.Unix())
 	}
 	return f
 }

@@ -12,10 +12,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/money"
 )
 
-// walked is the fee computed the slow way: boundary by boundary with the
+// referenceFee is the fee computed the slow way: boundary by boundary with the
 // calendar of the standard library, adding up one price each.
-func walked(alignment Alignment, count int, suffix string, price int64, life Life, start, end time.Time) (*big.Int, int64) {
-	activated := life.ActivatedAt.UTC()
+func referenceFee(alignment Alignment, count int, suffix string, price int64, active Life, start, end time.Time) (*big.Int, int64) {
+	activated := active.ActivatedAt.UTC()
 	var next func(time.Time) time.Time
 	var first time.Time
 	var full int64
@@ -40,9 +40,9 @@ func walked(alignment Alignment, count int, suffix string, price int64, life Lif
 		full = int64(count) * 2629800
 	}
 
-	if life.Ended() {
+	if active.Ended() {
 		snap := first
-		for snap.Before(life.DeactivatedAt) {
+		for snap.Before(active.DeactivatedAt) {
 			snap = next(snap)
 		}
 		if end.After(snap) {
@@ -84,17 +84,17 @@ func randomFee(r *rand.Rand) (Alignment, int, string, int64, Life) {
 	if r.IntN(4) == 0 {
 		activated = activated.Truncate([]time.Duration{time.Hour, 24 * time.Hour}[r.IntN(2)])
 	}
-	life := Life{ActivatedAt: activated}
+	active := Life{ActivatedAt: activated}
 	if r.IntN(2) == 0 {
-		life.DeactivatedAt = activated.Add(time.Duration(r.Int64N(60*86400)) * time.Second)
+		active.DeactivatedAt = activated.Add(time.Duration(r.Int64N(60*86400)) * time.Second)
 		if r.IntN(3) == 0 {
-			life.DeactivatedAt = life.DeactivatedAt.Truncate(time.Hour)
+			active.DeactivatedAt = active.DeactivatedAt.Truncate(time.Hour)
 		}
-		if life.DeactivatedAt.Before(activated) {
-			life.DeactivatedAt = activated
+		if active.DeactivatedAt.Before(activated) {
+			active.DeactivatedAt = activated
 		}
 	}
-	return alignment, count, suffix, 1 + r.Int64N(1_000_000_000_000), life
+	return alignment, count, suffix, 1 + r.Int64N(1_000_000_000_000), active
 }
 
 // TestAgreesWithWalking compares the closed form with a walk over the calendar,
@@ -102,16 +102,16 @@ func randomFee(r *rand.Rand) (Alignment, int, string, int64, Life) {
 func TestAgreesWithWalking(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	for n := range 3000 {
-		alignment, count, suffix, price, life := randomFee(r)
-		fee := terms(t, alignment, strconv.Itoa(count)+suffix, money.Micros(price)).Over(life)
-		start := life.ActivatedAt.Add(time.Duration(r.Int64N(40*86400)-5*86400) * time.Second)
+		alignment, count, suffix, price, active := randomFee(r)
+		fee := terms(t, alignment, strconv.Itoa(count)+suffix, money.Micros(price)).Over(active)
+		start := active.ActivatedAt.Add(time.Duration(r.Int64N(40*86400)-5*86400) * time.Second)
 		end := start.Add(time.Duration(r.Int64N(40*86400)) * time.Second)
 
-		want, ticks := walked(alignment, count, suffix, price, life, start, end)
+		want, ticks := referenceFee(alignment, count, suffix, price, active, start, end)
 		got, err := fee.Due(start, end)
 		if err != nil || big.NewInt(int64(got.Amount)).Cmp(want) != 0 || got.Ticks != ticks {
 			t.Fatalf("seed case %d: %s %d%s of %d micros, life %+v, span (%s, %s]: walked %d ticks for %s micros, got %+v, %v",
-				n, alignment, count, suffix, price, life, start, end, ticks, want, got, err)
+				n, alignment, count, suffix, price, active, start, end, ticks, want, got, err)
 		}
 	}
 }
@@ -121,12 +121,12 @@ func TestAgreesWithWalking(t *testing.T) {
 func TestSplitsAddUp(t *testing.T) {
 	r := rand.New(rand.NewPCG(3, 4))
 	for n := range 2000 {
-		alignment, count, suffix, price, life := randomFee(r)
-		fee := terms(t, alignment, strconv.Itoa(count)+suffix, money.Micros(price)).Over(life)
+		alignment, count, suffix, price, active := randomFee(r)
+		fee := terms(t, alignment, strconv.Itoa(count)+suffix, money.Micros(price)).Over(active)
 
 		cuts := make([]time.Time, 2+r.IntN(30))
 		for i := range cuts {
-			cuts[i] = life.ActivatedAt.Add(time.Duration(r.Int64N(90*86400)-5*86400) * time.Second)
+			cuts[i] = active.ActivatedAt.Add(time.Duration(r.Int64N(90*86400)-5*86400) * time.Second)
 		}
 		slices.SortFunc(cuts, time.Time.Compare)
 
@@ -144,7 +144,7 @@ func TestSplitsAddUp(t *testing.T) {
 		}
 		whole, err := fee.Amount(cuts[0], cuts[len(cuts)-1])
 		if err != nil || sum != whole {
-			t.Fatalf("seed case %d: %s %d%s, life %+v, cut at %v: parts add up to %d, the whole is %d, %v", n, alignment, count, suffix, life, cuts, sum, whole, err)
+			t.Fatalf("seed case %d: %s %d%s, life %+v, cut at %v: parts add up to %d, the whole is %d, %v", n, alignment, count, suffix, active, cuts, sum, whole, err)
 		}
 	}
 }
@@ -155,7 +155,7 @@ func FuzzAmount(f *testing.F) {
 	f.Add(uint8(0), uint16(90), int64(1000000), int64(1772705100), int64(0), int64(1772705100), uint32(3600), uint32(1800))
 	f.Add(uint8(3), uint16(1), int64(500000000), int64(1773100800), int64(3160800), int64(1773100800), uint32(9000000), uint32(77))
 	f.Add(uint8(1), uint16(5), int64(9_000_000_000_000_000_000), int64(-1), int64(5), int64(-9999), uint32(4000000000), uint32(2000000000))
-	f.Fuzz(func(t *testing.T, kind uint8, count uint16, price, activated, lived, start int64, length, cut uint32) {
+	f.Fuzz(func(t *testing.T, kind uint8, count uint16, price, activated, duration, start int64, length, cut uint32) {
 		alignment := []Alignment{ActivatedAt, HourBoundary, DayBoundary, MonthBoundary}[kind%4]
 		suffix := []string{"m", "h", "d", "mo"}[kind%4]
 		parsed, err := ParseTerms(alignment, fmt.Sprintf("%d%s", count, suffix), money.Micros(price), 0)
@@ -163,12 +163,12 @@ func FuzzAmount(f *testing.F) {
 			return
 		}
 		const century = 100 * 365 * 86400
-		activated, lived, start = activated%century, lived%century, start%century
-		life := Life{ActivatedAt: time.Unix(activated, 0)}
-		if lived > 0 {
-			life.DeactivatedAt = time.Unix(activated+lived, 0)
+		activated, duration, start = activated%century, duration%century, start%century
+		active := Life{ActivatedAt: time.Unix(activated, 0)}
+		if duration > 0 {
+			active.DeactivatedAt = time.Unix(activated+duration, 0)
 		}
-		fee := parsed.Over(life)
+		fee := parsed.Over(active)
 
 		from, to := time.Unix(start, 0), time.Unix(start+int64(length), 0)
 		middle := time.Unix(start+int64(min(cut, length)), 0)
@@ -182,7 +182,7 @@ func FuzzAmount(f *testing.F) {
 			t.Fatalf("a part of a span that costs %d overflows: %v, %v", whole, errLeft, errRight)
 		}
 		if sum, err := money.Sum(left, right); err != nil || sum != whole || left < 0 || right < 0 {
-			t.Fatalf("%s %s from %d for %d: (%d, %d] costs %d, cut at %d it costs %d + %d (%v)", alignment, parsed.Period, activated, lived, from.Unix(), to.Unix(), whole, middle.Unix(), left, right, err)
+			t.Fatalf("%s %s from %d for %d: (%d, %d] costs %d, cut at %d it costs %d + %d (%v)", alignment, parsed.Period, activated, duration, from.Unix(), to.Unix(), whole, middle.Unix(), left, right, err)
 		}
 	})
 }

@@ -66,14 +66,14 @@ func TestHourlyRows(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			life := Life{ActivatedAt: at(t, tc.activated)}
+			active := Life{ActivatedAt: at(t, tc.activated)}
 			if tc.deactivated != "" {
-				life.DeactivatedAt = at(t, tc.deactivated)
+				active.DeactivatedAt = at(t, tc.deactivated)
 			}
-			fee := terms(t, tc.alignment, tc.period, tc.price).Over(life)
+			fee := terms(t, tc.alignment, tc.period, tc.price).Over(active)
 			got := rows{}
 			// The first window begins long before the life, which costs nothing (60.11).
-			for hour := life.ActivatedAt.Truncate(time.Hour).Add(-48 * time.Hour); hour.Before(at(t, tc.until)); hour = hour.Add(time.Hour) {
+			for hour := active.ActivatedAt.Truncate(time.Hour).Add(-48 * time.Hour); hour.Before(at(t, tc.until)); hour = hour.Add(time.Hour) {
 				amount, err := fee.Amount(hour, hour.Add(time.Hour))
 				if err != nil {
 					t.Fatalf("%s\nAmount(%s): %v", tc.reason, hour, err)
