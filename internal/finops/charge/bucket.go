@@ -12,18 +12,18 @@ import (
 // A Granularity is the length of a bucket.
 type Granularity string
 
-// The granularities.
+// Supported granularities.
 const (
 	Hour  Granularity = "hour"
 	Day   Granularity = "day"
 	Month Granularity = "month"
 )
 
-// Granularities are all there are, in the order in which they are shown.
+// Granularities returns all granularities in display order.
 func Granularities() []Granularity { return []Granularity{Hour, Day, Month} }
 
-// Span is the bucket's window in UTC around the pinned hour of a run, end not
-// included. It does not move with a reader's clock.
+// Span returns the UTC interval [start, end) of the bucket that contains a run's
+// pinned hour.
 func (g Granularity) Span(pinned time.Time) (start, end time.Time) {
 	year, month, day := pinned.UTC().Date()
 	switch g {
@@ -38,41 +38,41 @@ func (g Granularity) Span(pinned time.Time) (start, end time.Time) {
 	return hour.Of(pinned), hour.Of(pinned).Add(hour.Length)
 }
 
-// Over reports whether nothing is ever charged in or after a span that begins at
-// start: the life has ended before it, closing tick included.
+// EndedBy reports whether billing, including the closing tick, ended at or before
+// start. No span that begins there has a charge.
 func (b Bill) Over(start time.Time) bool {
 	end, ended := b.end()
 	return ended && !start.Before(end)
 }
 
-// Recorded is what stands in a Subscription's rows: the sum for every source
-// and granularity.
+// Recorded holds the sums of a Subscription's stored charges by granularity and
+// source.
 type Recorded map[Granularity]map[pricing.Meter]money.Micros
 
-// A Bucket sums up one window of a Subscription's charges.
+// A Bucket is the total of a Subscription's charges over an hour, day or month.
 type Bucket struct {
 	Granularity        Granularity
 	Start, End         time.Time
 	Current, Projected money.Micros
-	Breakdown          []Share // Sources without any figure are left out.
+	Breakdown          []Share // Omits sources whose amounts are both zero.
 }
 
-// A Share is one source's part of a bucket. Only the fee is ever projected.
+// A Share is one source's part of a bucket. Only the fee is projected.
 type Share struct {
 	Source             pricing.Meter
 	Current, Projected money.Micros
 }
 
-// FromRecorded gives the buckets of a run with the charges that are recorded
-// (60.8). They are three, each computed on its own.
+// FromRecorded returns the hour, day and month buckets of a run, taking the
+// current amounts from stored charges.
 func (b Bill) FromRecorded(run Run, recorded Recorded) ([]Bucket, error) {
 	return b.buckets(run, func(g Granularity, source pricing.Meter) (money.Micros, error) {
 		return recorded[g][source], nil
 	})
 }
 
-// FromCalculator gives the buckets of a run without any record: the fee up to
-// the pinned hour, and no usage (OPEN-BILL-7).
+// FromCalculator returns the buckets of a run without reading stored charges. The
+// current amounts contain the fee up to the pinned hour and no usage.
 func (b Bill) FromCalculator(run Run) ([]Bucket, error) {
 	return b.buckets(run, func(g Granularity, source pricing.Meter) (money.Micros, error) {
 		start, end := g.Span(run.Hour)

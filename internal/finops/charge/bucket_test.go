@@ -12,8 +12,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// bucketTotals are the totals of a bucket as the tables of the specification write
-// them.
 type bucketTotals struct{ Current, Projected money.Micros }
 
 func totals(buckets []Bucket) map[Granularity]bucketTotals {
@@ -24,8 +22,7 @@ func totals(buckets []Bucket) map[Granularity]bucketTotals {
 	return all
 }
 
-// recordedFee adds up the rows a life would have at a run, the way the database
-// does.
+// recordedFee sums the fee rows that the database would hold after run r.
 func recordedFee(t *testing.T, bill Bill, r Run) Recorded {
 	t.Helper()
 	recorded := Recorded{}
@@ -46,8 +43,8 @@ func recordedFee(t *testing.T, bill Bill, r Run) Recorded {
 	return recorded
 }
 
-// TestWorkedBuckets holds the buckets (a) to (c) of the specification, 60.8, on
-// both paths, which agree on the fee, and others that follow from its rules.
+// TestFeeBuckets checks that FromRecorded and FromCalculator both return the
+// expected fee totals.
 func TestWorkedBuckets(t *testing.T) {
 	daily := Terms{Fee: fee(tick.DayBoundary, "1", 24000000)}
 	halfHours := Terms{Fee: fee(tick.ActivatedAt, "30m", 500000)}
@@ -57,33 +54,33 @@ func TestWorkedBuckets(t *testing.T) {
 		hour   string
 		want   map[Granularity]bucketTotals
 	}{
-		"A": {
-			reason: "Hourly: four ticks so far, fifteen this day, 711 this month.",
+		"Hourly": {
+			reason: "Four ticks have passed; the day has 15 and the month 711.",
 			bill:   NewBill(hourly, since("2026-04-01T09:00:00Z"), false), hour: "2026-04-01T13:00:00Z",
 			want: map[Granularity]bucketTotals{Hour: {0, 40000000}, Day: {160000000, 600000000}, Month: {160000000, 28440000000}},
 		},
-		"B": {
-			reason: "Daily: the boundary of the next midnight closes this day.",
+		"Daily": {
+			reason: "The tick at the next midnight belongs to the current day.",
 			bill:   NewBill(daily, since("2026-03-05T10:20:30Z"), false), hour: "2026-03-07T09:00:00Z",
 			want: map[Granularity]bucketTotals{Hour: {}, Day: {0, 24000000}, Month: {37658333, 637658333}},
 		},
-		"C": {
-			reason: "Ended: nothing is projected beyond the snap.",
+		"Deactivated": {
+			reason: "Nothing is projected after the closing tick.",
 			bill:   NewBill(daily, between("2026-03-05T10:20:30Z", "2026-03-07T08:30:00Z"), false), hour: "2026-03-07T09:00:00Z",
 			want: map[Granularity]bucketTotals{Hour: {}, Day: {0, 24000000}, Month: {37658333, 61658333}},
 		},
-		"D": {
-			reason: "Half hours: two ticks an hour.",
+		"HalfHourly": {
+			reason: "Each hour has two ticks.",
 			bill:   NewBill(halfHours, since("2026-03-01T09:10:00Z"), false), hour: "2026-03-01T11:00:00Z",
 			want: map[Granularity]bucketTotals{Hour: {0, 1000000}, Day: {1500000, 14500000}, Month: {1500000, 734500000}},
 		},
-		"EndedLongAgo": {
-			reason: "The buckets of an ended Subscription become empty as time passes (OPEN-BILL-8).",
+		"DeactivatedLastMonth": {
+			reason: "Buckets after the end of billing are empty.",
 			bill:   NewBill(hourly, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), false), hour: "2026-05-02T00:00:00Z",
 			want: map[Granularity]bucketTotals{Hour: {}, Day: {}, Month: {}},
 		},
-		"NothingPriced": {
-			reason: "An Offering that charges nothing has three empty buckets (BETTER-BILL-1).",
+		"FreeOffering": {
+			reason: "An Offering without a fee or meters has three empty buckets.",
 			bill:   NewBill(Terms{}, since("2026-04-01T09:00:00Z"), true), hour: "2026-04-01T13:00:00Z",
 			want: map[Granularity]bucketTotals{Hour: {}, Day: {}, Month: {}},
 		},
@@ -103,7 +100,7 @@ func TestWorkedBuckets(t *testing.T) {
 				t.Fatal(err)
 			}
 			if diff := cmp.Diff(recorded, calculated); diff != "" {
-				t.Errorf("%s\nThe fee is the same on both paths: -recorded, +calculated:\n%s", tc.reason, diff)
+				t.Errorf("%s\nFromCalculator(...): -recorded, +calculated:\n%s", tc.reason, diff)
 			}
 		})
 	}
@@ -135,19 +132,19 @@ func TestBuckets(t *testing.T) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("Usage adds to what is current and never to what is projected; the order is fixed; sources without a figure are left out.\nFromRecorded(...): -want, +got:\n%s", diff)
+		t.Errorf("Usage is not projected, sources keep their order, and zero shares are omitted.\nFromRecorded(...): -want, +got:\n%s", diff)
 	}
 }
 
 func TestBucketOverflow(t *testing.T) {
 	bill := NewBill(Terms{Fee: fee(tick.ActivatedAt, "1h", money.Max/10)}, since("2026-04-01T09:00:00Z"), false)
 	if _, err := bill.FromRecorded(run("2026-04-01T10:00:00Z"), nil); !errors.Is(err, money.ErrOverflow) {
-		t.Errorf("A projection that does not fit: want %v, got %v", money.ErrOverflow, err)
+		t.Errorf("FromRecorded(overflowing projection): want %v, got %v", money.ErrOverflow, err)
 	}
 	bill = NewBill(usage, since("2026-04-01T09:00:00Z"), true)
 	recorded := Recorded{Day: {pricing.MeterCPUHour: money.Max, pricing.MeterGPUHour: 1}}
 	if _, err := bill.FromRecorded(run("2026-04-01T10:00:00Z"), recorded); !errors.Is(err, money.ErrOverflow) {
-		t.Errorf("A sum that does not fit: want %v, got %v", money.ErrOverflow, err)
+		t.Errorf("FromRecorded(overflowing sum): want %v, got %v", money.ErrOverflow, err)
 	}
 }
 
@@ -159,10 +156,10 @@ func TestSpan(t *testing.T) {
 		start, end  string
 	}{
 		"Hour":      {"The pinned hour.", Hour, "2026-12-31T23:00:00Z", "2026-12-31T23:00:00Z", "2027-01-01T00:00:00Z"},
-		"Day":       {"The day of the pinned hour, in UTC whatever zone it is written in.", Day, "2026-03-08T01:00:00+05:00", "2026-03-07T00:00:00Z", "2026-03-08T00:00:00Z"},
-		"February":  {"A month has its own length.", Month, "2026-02-28T23:00:00Z", "2026-02-01T00:00:00Z", "2026-03-01T00:00:00Z"},
-		"LeapMonth": {"In leap years too.", Month, "2028-02-29T00:00:00Z", "2028-02-01T00:00:00Z", "2028-03-01T00:00:00Z"},
-		"YearsEnd":  {"December ends with the year.", Month, "2026-12-31T23:00:00Z", "2026-12-01T00:00:00Z", "2027-01-01T00:00:00Z"},
+		"Day":       {"The day is the UTC day, regardless of the input's time zone.", Day, "2026-03-08T01:00:00+05:00", "2026-03-07T00:00:00Z", "2026-03-08T00:00:00Z"},
+		"February":  {"The month is the calendar month.", Month, "2026-02-28T23:00:00Z", "2026-02-01T00:00:00Z", "2026-03-01T00:00:00Z"},
+		"LeapMonth": {"February includes the leap day.", Month, "2028-02-29T00:00:00Z", "2028-02-01T00:00:00Z", "2028-03-01T00:00:00Z"},
+		"YearEnd":   {"December ends in the next year.", Month, "2026-12-31T23:00:00Z", "2026-12-01T00:00:00Z", "2027-01-01T00:00:00Z"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -181,16 +178,16 @@ func TestOver(t *testing.T) {
 		start  string
 		want   bool
 	}{
-		"LivesOn":          {"What has not ended is charged.", NewBill(hourly, since("2026-04-01T09:00:00Z"), false), "2026-05-01T00:00:00Z", false},
-		"BeforeTheSnap":    {"Its closing tick is still to come.", NewBill(hourly, between("2026-04-01T09:00:00Z", "2026-04-30T23:30:00Z"), false), "2026-04-30T23:30:00Z", false},
-		"AtTheSnap":        {"A boundary belongs to the hour that it ends.", NewBill(monthly, between("2026-03-10T00:00:00Z", "2026-04-15T13:00:00Z"), false), "2026-05-01T00:00:00Z", true},
-		"UsageAtTheEnd":    {"Usage has no snap.", NewBill(usage, between("2026-04-01T09:00:00Z", "2026-04-30T23:30:00Z"), true), "2026-04-30T23:00:00Z", false},
-		"UsageAfterTheEnd": {"Usage has no snap.", NewBill(usage, between("2026-04-01T09:00:00Z", "2026-04-30T23:30:00Z"), true), "2026-05-01T00:00:00Z", true},
+		"Active":                  {"An active Subscription is still charged.", NewBill(hourly, since("2026-04-01T09:00:00Z"), false), "2026-05-01T00:00:00Z", false},
+		"BeforeClosingTick":       {"The closing tick is still due.", NewBill(hourly, between("2026-04-01T09:00:00Z", "2026-04-30T23:30:00Z"), false), "2026-04-30T23:30:00Z", false},
+		"AtClosingTick":           {"A boundary belongs to the hour that it ends.", NewBill(monthly, between("2026-03-10T00:00:00Z", "2026-04-15T13:00:00Z"), false), "2026-05-01T00:00:00Z", true},
+		"UsageBeforeDeactivation": {"Usage is charged up to the deactivation.", NewBill(usage, between("2026-04-01T09:00:00Z", "2026-04-30T23:30:00Z"), true), "2026-04-30T23:00:00Z", false},
+		"UsageAfterDeactivation":  {"Without a fee, billing stops at the deactivation.", NewBill(usage, between("2026-04-01T09:00:00Z", "2026-04-30T23:30:00Z"), true), "2026-05-01T00:00:00Z", true},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			if got := tc.bill.Over(at(tc.start)); got != tc.want {
-				t.Errorf("%s\nOver(%s): want %t, got %t", tc.reason, tc.start, tc.want, got)
+				t.Errorf("%s\nEndedBy(%s): want %t, got %t", tc.reason, tc.start, tc.want, got)
 			}
 		})
 	}

@@ -10,9 +10,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// The tests of this package share what follows: times, fees and lives that read
-// like the tables they come from.
-
 func at(text string) time.Time {
 	when, err := time.Parse(time.RFC3339, text)
 	if err != nil {
@@ -45,7 +42,7 @@ func runWithBoundary(hour, settledBefore string) Run {
 	return Run{Hour: at(hour), SettledBefore: at(settledBefore)}
 }
 
-func absolute(micros int64) money.Margin { return money.Margin{AbsoluteMicros: &micros} } //nolint:unparam // The tables say how much.
+func absolute(micros int64) money.Margin { return money.Margin{AbsoluteMicros: &micros} } //nolint:unparam // Test cases state the margin explicitly.
 
 func factor(milli int64) money.Margin { return money.Margin{FactorMilli: &milli} }
 
@@ -57,8 +54,8 @@ func rat(text string) *big.Rat {
 	return r
 }
 
-// used is the usage of one row: averages with their billable seconds, totals
-// with the billable share of the row.
+// used returns the usage of an allocation that lasts rowSeconds and is billable
+// for spanSeconds.
 func used(book int64, spanSeconds, rowSeconds int64, quantities map[pricing.Meter]string) Usage {
 	get := func(m pricing.Meter) *big.Rat {
 		if text, ok := quantities[m]; ok {
@@ -79,16 +76,16 @@ func used(book int64, spanSeconds, rowSeconds int64, quantities map[pricing.Mete
 
 func TestNewTerms(t *testing.T) {
 	if _, err := NewTerms(nil, []Meter{{Name: pricing.MeterCPUHour}, {Name: pricing.MeterCPUHour}}); err == nil {
-		t.Error("Two entries of one meter would write one and the same row (OPEN-OFF-2): want an error, got none")
+		t.Error("NewTerms(duplicate meter) = nil, want an error")
 	}
 	if _, err := NewTerms(nil, []Meter{{Name: "egressGb"}}); err == nil {
-		t.Error("A meter nobody knows: want an error, got none")
+		t.Error("NewTerms(unknown meter) = nil, want an error")
 	}
 	terms, err := NewTerms(nil, []Meter{{Name: pricing.MeterSubscription}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	if NewBill(terms, since("2026-03-05T10:00:00Z"), true).Metered() {
-		t.Error("The meter subscription has no calculator (OPEN-OFF-5): want no metered bill, got one")
+		t.Error("Metered() = true with only the subscription meter, want false")
 	}
 }

@@ -6,20 +6,20 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 )
 
-// Claims say how much of what was measured in an hour somebody is billed for, by
-// meter, in its units. A row counts as claimed if any Subscription is billed for
-// any of it; which meters its Offering sells is no matter.
+// Claims track, per meter, how much measured usage is attributed to a
+// Subscription. An allocation is claimed if any Subscription is billed for any
+// part of it, regardless of which meters its Offering declares.
 type Claims map[pricing.Meter]*Claim
 
-// A Claim is about one meter. What is neither unclaimed nor unrated may be
-// billed.
+// A Claim holds the quantities of one meter, in that meter's units. Usage that is
+// neither unclaimed nor unrated is billable.
 type Claim struct {
 	Measured  *big.Rat
-	Unclaimed *big.Rat // Selected by nobody.
-	Unrated   *big.Rat // Selected by somebody, but its book has no rate for it, or it has no book.
+	Unclaimed *big.Rat // Not selected by any Subscription.
+	Unrated   *big.Rat // Selected, but without a PriceBook or a rate.
 }
 
-// Add counts usage, all of which is claimed or none of it.
+// Add counts u as either entirely claimed or entirely unclaimed.
 func (c Claims) Add(u Usage, claimed bool, books Books) {
 	for _, m := range Sources() {
 		field, metered := m.Field()
@@ -39,7 +39,7 @@ func (c Claims) Add(u Usage, claimed bool, books Books) {
 	}
 }
 
-// Merge adds other claims.
+// Merge adds other to c.
 func (c Claims) Merge(other Claims) {
 	for m, o := range other {
 		claim := c.forMeter(m)

@@ -9,8 +9,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 )
 
-// TestClaims counts two hours of cores, in the first of which network was sold
-// that has no rate.
+// TestClaims merges two hours of CPU usage. The first also has network usage
+// without a rate.
 func TestClaims(t *testing.T) {
 	books := Books{7: {ID: 7, Rates: pricing.Tariff{pricing.FieldCPUHour: 31000}}}
 	used := func(book, coreSeconds, networkBytes int64) Usage {
@@ -22,7 +22,7 @@ func TestClaims(t *testing.T) {
 	first, second := Claims{}, Claims{}
 	first.Add(used(7, 3600, 1<<30), true, books)
 	first.Add(used(7, 1800, 0), false, books)
-	second.Add(used(0, 900, 0), true, books) // Measured without a book.
+	second.Add(used(0, 900, 0), true, books) // No PriceBook.
 	second.Add(used(0, 900, 0), false, books)
 	sum := Claims{}
 	sum.Merge(first)
@@ -39,12 +39,12 @@ func TestClaims(t *testing.T) {
 		pricing.MeterNetworkGb: {"1", "0", "1"},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("Measured, claimed by nobody, claimed without a rate: -want, +got:\n%s", diff)
+		t.Errorf("measured, unclaimed, unrated: -want, +got:\n%s", diff)
 	}
 	if len(sum) != 5 {
-		t.Errorf("A meter of which nothing was used is counted, too: want 5 meters, got %d", len(sum))
+		t.Errorf("got %d meters, want 5 including the unused ones", len(sum))
 	}
 	if first[pricing.MeterCPUHour].Measured.Cmp(big.NewRat(3, 2)) != 0 {
-		t.Error("Adding to the sum must leave its parts alone")
+		t.Error("Merge() modified its argument")
 	}
 }

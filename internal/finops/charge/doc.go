@@ -1,18 +1,18 @@
-// Package charge computes what a Subscription owes for an hour, which hours a
-// collector run has to write, what is published about them, and when a deleted
-// Subscription may go.
+// Package charge computes a Subscription's hourly charges, the hours a charge run
+// must write, the cost summary in the status, and when the finalizer of a deleted
+// Subscription can be removed.
 //
-// A charge row is for one Subscription, one hour and one source: the fee, or a
-// usage meter. The fee comes from the terms and the life alone (package tick).
-// Usage comes from what was measured: the collector adds up, exactly, what each
-// Subscription's sources consumed in an hour under one price book, and this
-// package prices it with that book's rates and the Offering's margins.
+// A charge row covers one Subscription, one hour and one source: the fee or a
+// usage meter. The fee depends only on the terms and the active period (see
+// package tick). For usage, the collector sums allocations exactly per
+// Subscription, hour and PriceBook, and this package applies that PriceBook's
+// rates and the Offering's margins.
 //
-// Rows become final when nothing they were computed from can change any more,
-// and a final row is history. So everything here depends on the pinned hour of
-// the run and never on a clock: the same run again gives the same rows.
+// A row is finalized once its inputs can no longer change, and is immutable from
+// then on. Rows depend on the run's pinned hour rather than the clock, so runs
+// are idempotent.
 //
-// The package knows no database and no API object. Which workloads a source
-// selects is decided by [Source.Selects]; the collector's SQL does the same set
-// by set and is tested against it.
+// The package does no I/O. [Source.Selects] defines which workloads a usage
+// source selects; the collector's SQL implements the same rule and is tested
+// against it.
 package charge

@@ -7,10 +7,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// Lag is how far behind now the slowest Subscription is settled, of those that are
-// still charged: who has ended counts until its last hour is final. The lives, and
-// the latest final hours of those that have one, are by uid. Without anybody to be
-// charged nobody lags behind.
+// Lag returns the longest time for which any Subscription has no final charges,
+// or zero if there is nothing to charge. A deactivated Subscription counts until
+// its last hour is final. Both maps are keyed by UID; finalThrough holds the
+// start of the latest final hour.
 func Lag(now time.Time, periods map[string]tick.Life, finalThrough map[string]time.Time) time.Duration {
 	var lag time.Duration
 	for uid, active := range periods {

@@ -7,7 +7,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// TestLag looks at a quarter past two at Subscriptions that were activated at noon.
+// TestLag computes the lag at 14:15. The default activation is at 12:00.
 func TestLag(t *testing.T) {
 	noon := time.Date(2026, time.April, 1, 12, 0, 0, 0, time.UTC)
 	at := func(minutes int) time.Time { return noon.Add(time.Duration(minutes) * time.Minute) }
@@ -19,38 +19,38 @@ func TestLag(t *testing.T) {
 		final   map[string]time.Time
 		want    time.Duration
 	}{
-		"Nobody": {reason: "Nobody is behind."},
-		"Never": {
-			reason:  "Who has never been settled is behind since his activation.",
+		"NoSubscriptions": {reason: "There is no lag without Subscriptions."},
+		"NeverFinalized": {
+			reason:  "Without a final hour, the lag starts at the activation.",
 			periods: map[string]tick.Life{"a": active}, want: 135 * time.Minute,
 		},
 		"UpToDate": {
-			reason:  "The hour in progress is all that is left.",
+			reason:  "Only the hour in progress is not final.",
 			periods: map[string]tick.Life{"a": active}, final: map[string]time.Time{"a": at(60)}, want: 15 * time.Minute,
 		},
-		"TheSlowestCounts": {
-			reason:  "One is an hour further behind.",
+		"LargestLag": {
+			reason:  "The Subscription that is furthest behind determines the lag.",
 			periods: map[string]tick.Life{"a": active, "b": active, "c": active},
 			final:   map[string]time.Time{"a": at(60), "b": at(0), "c": at(60)}, want: 75 * time.Minute,
 		},
 		"ActivatedWithinTheHour": {
-			reason:  "Before the activation there was nothing to be settled.",
+			reason:  "Time before the activation does not count.",
 			periods: map[string]tick.Life{"a": {ActivatedAt: at(125)}}, want: 10 * time.Minute,
 		},
 		"NotActivated": {
-			reason:  "It is not charged.",
+			reason:  "A pending Subscription has no charges.",
 			periods: map[string]tick.Life{"a": {}},
 		},
-		"Ended": {
-			reason:  "Its last hour is not final.",
+		"Deactivated": {
+			reason:  "A deactivated Subscription counts until its last hour is final.",
 			periods: map[string]tick.Life{"a": {ActivatedAt: noon, DeactivatedAt: at(90)}}, final: map[string]time.Time{"a": at(0)}, want: 75 * time.Minute,
 		},
-		"EndedAndSettled": {
-			reason:  "Nothing is charged any more.",
+		"DeactivatedAndFinal": {
+			reason:  "A fully charged Subscription does not count.",
 			periods: map[string]tick.Life{"a": {ActivatedAt: noon, DeactivatedAt: at(60)}}, final: map[string]time.Time{"a": at(0)},
 		},
-		"MovedAhead": {
-			reason:  "A clock that was set back makes nobody early.",
+		"ClockSetBack": {
+			reason:  "The lag is never negative.",
 			periods: map[string]tick.Life{"a": active}, final: map[string]time.Time{"a": at(180)},
 		},
 	}

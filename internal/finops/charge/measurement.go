@@ -11,13 +11,13 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// A Measurement is one measured row of an hour: averages over its own interval,
-// totals for all of it.
+// A Measurement is one stored allocation. Its averages and totals apply to the
+// interval from Start to End.
 type Measurement struct {
 	Workload
 
 	Start, End time.Time
-	BookID     int64 // Zero if no book was known.
+	BookID     int64 // Zero if the allocation has no PriceBook.
 
 	Cores, GPUs, Bytes        *big.Rat // Averages.
 	PVByteHours, NetworkBytes *big.Rat // Totals.
@@ -27,8 +27,8 @@ type Measurement struct {
 	CPUOverWindow bool
 }
 
-// Billable is how many seconds of a row lie in its hour and in the life, and how
-// many in its hour (60.9).
+// Billable returns the seconds of m that lie in both the hour and the active
+// period (span), and those that lie in the hour (whole).
 func (b Bill) Billable(m Measurement, window time.Time) (span, whole int64) {
 	from, to := max(m.Start.Unix(), window.Unix()), min(m.End.Unix(), window.Add(hour.Length).Unix())
 	whole = max(0, to-from)
@@ -39,23 +39,23 @@ func (b Bill) Billable(m Measurement, window time.Time) (span, whole int64) {
 	return max(0, to-from), whole
 }
 
-// A Line is what one measured row adds to a charge.
+// A Line is one allocation's contribution to a charge.
 type Line struct {
 	Measurement
 
-	SpanSeconds, WholeSeconds int64 // Billable seconds of all there are.
+	SpanSeconds, WholeSeconds int64 // See [Bill.Billable].
 
-	// Rated says that the row's book has a rate for the meter. A row without one
-	// is never billed.
+	// Rated is true if the allocation's PriceBook has a rate for the meter. Unrated
+	// allocations are not billed.
 	Rated    bool
 	Rate     money.Micros
-	Price    money.Micros // The rate with the margin.
+	Price    money.Micros // The rate after applying the margin.
 	Quantity *big.Rat
-	Amount   *big.Rat // Exact, in micros; rounded down only when all lines are added up.
+	Amount   *big.Rat // Exact micros. Only the sum of all lines is rounded.
 }
 
-// Line prices one measured row for one of the bill's meters. What it says about
-// all rows of an hour adds up to the row that [Bill.Closed] gives.
+// Line prices one allocation for one meter. The lines of an hour add up to the
+// row that [Bill.ClosedRows] returns.
 func (b Bill) Line(m Measurement, window time.Time, meter Meter, books Books) (Line, error) {
 	l := Line{Measurement: m, Quantity: new(big.Rat), Amount: new(big.Rat)}
 	l.SpanSeconds, l.WholeSeconds = b.Billable(m, window)
@@ -77,7 +77,7 @@ func (b Bill) Line(m Measurement, window time.Time, meter Meter, books Books) (L
 	return l, nil
 }
 
-// usage is what a row counts for so many of its seconds.
+// usage returns the usage of m for span out of its whole seconds.
 func (m Measurement) usage(span, whole int64) Usage {
 	seconds := new(big.Rat).SetInt64(span)
 	times := func(q *big.Rat) *big.Rat { return new(big.Rat).Mul(q, seconds) }
@@ -92,7 +92,7 @@ func (m Measurement) usage(span, whole int64) Usage {
 	}
 }
 
-// Meter returns one of the meters that usage is charged by.
+// Meter returns the named meter, or false if the bill does not charge for it.
 func (b Bill) Meter(name pricing.Meter) (Meter, bool) {
 	if !b.metered {
 		return Meter{}, false
@@ -105,7 +105,7 @@ func (b Bill) Meter(name pricing.Meter) (Meter, bool) {
 	return Meter{}, false
 }
 
-// Fee returns the terms of the fee and what it is over the life, if there is one.
+// Fee returns the fee's terms and calculator, or false if there is no fee.
 func (b Bill) Fee() (tick.Terms, tick.Fee, bool) {
 	if b.fee == nil {
 		return tick.Terms{}, tick.Fee{}, false

@@ -6,9 +6,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/hour"
 )
 
-// Missing is [Departing] for a Subscription whose object no longer exists. Both
-// lead to the same rows. Once those are final there is no object left for
-// minPeriods to keep, so the record does not wait for it.
+// MissingObjectGates replaces [ReleaseGates] for a Subscription whose object no
+// longer exists. Both lead to the same rows. Once those are final, minPeriods is
+// skipped because there is no object to retain.
 var Missing = Chain{deactivated, minPeriodsPassedOrFullyCharged, chargesFinalized, noFailure}
 
 func minPeriodsPassedOrFullyCharged(d Departure) Hold {
@@ -24,8 +24,8 @@ func (w Windows) Before(t time.Time) Windows {
 	return w.Within(w.First, hour.Of(t))
 }
 
-// Superseded returns the gates of a Subscription that is charged for the hours in
-// w only, because another record is billed for the time after them.
+// SupersededGates returns the gates of a Subscription that is charged only for
+// the hours in w, because another record is billed for later hours.
 func Superseded(w Windows) Chain {
 	final := func(d Departure) Hold {
 		if w.Count() == 0 || d.Bill != nil && d.Bill.Final(d.Run, w.End.Add(-hour.Length)) {

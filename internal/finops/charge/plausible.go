@@ -8,16 +8,16 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/money"
 )
 
-// ErrImplausible says that a charge breaks a bound and is held back, for it is
-// more likely a mistake than a bill (design R5).
+// ErrImplausible is returned when a charge exceeds a sanity limit. Such a charge
+// is probably wrong, so it is parked instead of stored.
 var ErrImplausible = errors.New("implausible charge")
 
-// DefaultMaxAmount is the largest amount of a row that is believed: a thousand
-// million units of a currency in one hour.
+// DefaultMaxAmount is the default limit for one row: a billion currency units per
+// hour.
 const DefaultMaxAmount money.Micros = 1_000_000_000_000_000
 
-// Plausible checks the rows a run has computed for so many hours of one
-// Subscription. The error names the figure and the bound.
+// CheckPlausible validates the number and amounts of the rows computed for the
+// given number of hours. The error wraps [ErrImplausible].
 func (b Bill) Plausible(rows []Row, hours int, maxAmount money.Micros) error {
 	if limit := hours * b.Sources(); len(rows) > limit {
 		return fmt.Errorf("%d rows for %d hours of %d sources: %w", len(rows), hours, b.Sources(), ErrImplausible)
@@ -31,8 +31,8 @@ func (b Bill) Plausible(rows []Row, hours int, maxAmount money.Micros) error {
 	return nil
 }
 
-// Parked reports whether an error means that a charge is held back rather than
-// that something failed: it is implausible, or does not fit at all.
+// IsParked reports whether err means that the charge must be parked because it is
+// implausible or overflows.
 func Parked(err error) bool {
 	return errors.Is(err, ErrImplausible) || errors.Is(err, money.ErrOverflow)
 }

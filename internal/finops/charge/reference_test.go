@@ -15,20 +15,21 @@ import (
 )
 
 var (
-	// caseCount is how many random lives are billed twice. Before a release more of
-	// them are: go test ./internal/finops/charge -run Reference -lives 100000.
-	caseCount = flag.Int("lives", 20_000, "random lives to bill twice")
+	// Raise caseCount before a release:
+	//
+	//	go test ./internal/finops/charge -run Reference -lives 100000
+	caseCount = flag.Int("lives", 20_000, "number of random Subscriptions")
 
-	seed = flag.Uint64("seed", 7, "of what is random")
+	seed = flag.Uint64("seed", 7, "random seed")
 )
 
-// randomHour draws an hour of the eighteen months around a leap day.
+// randomHour returns an hour in an 18-month range that contains a leap day.
 func randomHour(r *rand.Rand) time.Time {
 	begin, end := at("2027-06-01T00:00:00Z"), at("2028-12-01T00:00:00Z")
 	return begin.Add(time.Duration(r.IntN(int(end.Sub(begin)/time.Hour))) * time.Hour)
 }
 
-// billOf states a random Subscription in the product's terms.
+// billOf converts a reference Subscription to a Bill.
 func billOf(t *testing.T, s reference.Subscription) Bill {
 	t.Helper()
 	var f *tick.Terms
@@ -50,8 +51,8 @@ func billOf(t *testing.T, s reference.Subscription) Bill {
 	return NewBill(terms, tick.Life{ActivatedAt: s.Activated, DeactivatedAt: s.Deactivated}, hasSources)
 }
 
-// sumUsage adds rows up as the database does: by book, and for rows that are
-// billable in part by their length.
+// sumUsage groups allocations like the collector's SQL: by PriceBook and, if only
+// partly billable, by length.
 func sumUsage(s reference.Subscription, rows []reference.Allocation, ids map[*reference.Book]int64) []Usage {
 	type key struct{ book, share int64 }
 	sums := map[key]*Usage{}
@@ -95,16 +96,16 @@ func sumUsage(s reference.Subscription, rows []reference.Allocation, ids map[*re
 		u.NetworkBytes.Add(u.NetworkBytes, times(weight, row.Sent, row.Received))
 	}
 	all := make([]Usage, 0, len(sums))
-	for _, u := range sums { // In whatever order the map gives them: it must not matter.
+	for _, u := range sums { // The result must not depend on map order.
 		all = append(all, *u)
 	}
 	return all
 }
 
-// TestAgreesWithReference bills random lives hour by hour and compares every row,
-// to the micro, with the reference calculator.
+// TestAgreesWithReference bills random Subscriptions and compares every row with
+// the reference calculator.
 func TestAgreesWithReference(t *testing.T) {
-	t.Logf("%d lives, seed %d", *caseCount, *seed)
+	t.Logf("%d Subscriptions, seed %d", *caseCount, *seed)
 	r := rand.New(rand.NewPCG(*seed, 8))
 	usageRows, feeTicks := 0, 0
 	for n := range *caseCount {
@@ -132,11 +133,11 @@ func TestAgreesWithReference(t *testing.T) {
 			}
 			want := sub.Hour(window, rows)
 			if len(got) != len(want) {
-				t.Fatalf("life %d, hour %s: want %v, got %+v", n, window, want, got)
+				t.Fatalf("case %d, hour %s: want %v, got %+v", n, window, want, got)
 			}
 			for _, row := range got {
 				if w := want[string(row.Source)]; w == nil || w.Cmp(big.NewInt(int64(row.Amount))) != 0 {
-					t.Fatalf("seed %d, life %d %+v, hour %s, %s: want %s, got %d", *seed, n, sub, window, row.Source, w, row.Amount)
+					t.Fatalf("seed %d, case %d %+v, hour %s, %s: want %s, got %d", *seed, n, sub, window, row.Source, w, row.Amount)
 				}
 				if row.Source != pricing.MeterSubscription {
 					usageRows++
@@ -148,12 +149,12 @@ func TestAgreesWithReference(t *testing.T) {
 		})
 	}
 	if usageRows < *caseCount/2 || feeTicks < *caseCount/2 {
-		t.Errorf("Only %d rows of usage and %d with a fee: the random world is too empty to say anything", usageRows, feeTicks)
+		t.Errorf("too few samples: %d usage rows and %d non-zero fee rows", usageRows, feeTicks)
 	}
 }
 
-// TestLongLivesAgreeWithReference looks at single hours of the fee all over the
-// eighteen months that follow an activation, most of them around a boundary.
+// TestLongActivePeriodsAgreeWithReference samples hourly fees up to 18 months
+// after the activation, half of them at a month boundary.
 func TestLongLivesAgreeWithReference(t *testing.T) {
 	r := rand.New(rand.NewPCG(*seed, 11))
 	ticks := 0
@@ -166,7 +167,7 @@ func TestLongLivesAgreeWithReference(t *testing.T) {
 		until := sub.Activated.AddDate(1, 6, 0)
 		for range 8 {
 			window := sub.Activated.Truncate(time.Hour).Add(time.Duration(r.IntN(18*30*24)) * time.Hour)
-			if r.IntN(2) == 0 { // The midnight that begins a month closes the hour before it.
+			if r.IntN(2) == 0 { // A month boundary is charged in the hour before it.
 				window = time.Date(window.Year(), window.Month()+1, 1, 0, 0, 0, 0, time.UTC).Add(-time.Hour)
 			}
 			if window.After(until) {
@@ -178,7 +179,7 @@ func TestLongLivesAgreeWithReference(t *testing.T) {
 			}
 			want := sub.Between(window, window.Add(time.Hour))
 			if want.Cmp(big.NewInt(int64(got[0].Amount))) != 0 {
-				t.Fatalf("seed %d, life %d %+v of %+v, hour %s: want %s, got %d", *seed, n, sub.Fee, sub, window, want, got[0].Amount)
+				t.Fatalf("seed %d, case %d %+v of %+v, hour %s: want %s, got %d", *seed, n, sub.Fee, sub, window, want, got[0].Amount)
 			}
 			if got[0].Amount > 0 {
 				ticks++
@@ -186,13 +187,12 @@ func TestLongLivesAgreeWithReference(t *testing.T) {
 		}
 	}
 	if ticks < *caseCount/50 {
-		t.Errorf("Only %d hours with a fee: the random world is too empty to say anything", ticks)
+		t.Errorf("too few samples: %d hours with a fee", ticks)
 	}
 }
 
-// TestWholeLifeIsCharged checks for random ended lives that what the passes and
-// the close-out write adds up to the reference's fee of the whole life, whenever
-// the Subscription is let go.
+// TestTotalFeeAgreesWithReference checks that hourly and close-out rows add up to
+// the reference's total fee, regardless of when the Subscription is released.
 func TestWholeLifeIsCharged(t *testing.T) {
 	r := rand.New(rand.NewPCG(9, 10))
 	for n := range *caseCount / 10 {
@@ -210,7 +210,7 @@ func TestWholeLifeIsCharged(t *testing.T) {
 		}
 		input := Departure{Run: now, Life: tick.Life{ActivatedAt: sub.Activated, DeactivatedAt: sub.Deactivated}, Bill: &bill}
 		if blocker := Departing.Hold(input); blocker != (Hold{}) {
-			t.Fatalf("life %d: %+v", n, blocker)
+			t.Fatalf("case %d: %+v", n, blocker)
 		}
 
 		final := map[time.Time]money.Micros{}
@@ -241,7 +241,7 @@ func TestWholeLifeIsCharged(t *testing.T) {
 		}
 		want := sub.Between(sub.Activated, sub.Deactivated.AddDate(10, 0, 0))
 		if want.Cmp(big.NewInt(int64(got))) != 0 {
-			t.Fatalf("life %d %+v %s of %+v, run %+v: want %s, got %d", n, sub.Fee, strings.Join([]string{sub.Activated.String(), sub.Deactivated.String()}, " to "), sub, now, want, got)
+			t.Fatalf("case %d %+v %s of %+v, run %+v: want %s, got %d", n, sub.Fee, strings.Join([]string{sub.Activated.String(), sub.Deactivated.String()}, " to "), sub, now, want, got)
 		}
 	}
 }

@@ -9,25 +9,26 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// A Departure is what decides whether a deleted Subscription may go.
+// A ReleaseInput is the state that decides whether a deleted Subscription can be
+// released, that is, have its finalizer removed.
 type Departure struct {
 	Run  Run
-	Life tick.Life // Without ActivatedAt if it was never billed.
+	Life tick.Life // ActivatedAt is zero if it was never activated.
 
-	// Bill is nil if the terms could not be read, and for a Subscription that
-	// was never activated, for which they are not (OPEN-SUB-11).
+	// Bill is nil if the terms could not be read or the Subscription was never
+	// activated.
 	Bill *Bill
 
-	// Failure is what was recorded against it in this run, empty if nothing was.
+	// Failure is the error recorded for the Subscription in this run, if any.
 	Failure string
 }
 
 func (d Departure) activated() bool { return !d.Life.ActivatedAt.IsZero() }
 
-// A Gate is something a deleted Subscription has to pass before it is let go.
+// A Gate names a check that a deleted Subscription must pass to be released.
 type Gate string
 
-// The gates, as the collector names them.
+// Gate names, as the collector reports them.
 const (
 	GateDeactivated Gate = "deactivated"
 	GateMinPeriods  Gate = "minPeriods"
@@ -35,20 +36,20 @@ const (
 	GateError       Gate = "error"
 )
 
-// A Hold is why a Subscription is kept. The zero Hold lets it go.
+// A Blocker describes the gate that blocks a release. The zero value allows it.
 type Hold struct {
 	Gate   Gate
-	Reason string // For the log.
+	Reason string // Log message.
 }
 
-// Departing is what a deleted Subscription has to pass, all on one run (50.8).
-// Holding is no error: the next run asks again.
+// ReleaseGates must all pass in the same run for a Subscription to be released. A
+// blocked release is not an error; the next run checks again.
 var Departing = Chain{deactivated, minPeriodsPassed, chargesFinalized, noFailure}
 
-// A Chain is a row of gates of which the first that holds is reported.
+// A Chain is an ordered list of gates.
 type Chain []func(Departure) Hold
 
-// Hold asks the gates in their order.
+// Check returns the first blocker, or the zero value if all gates pass.
 func (c Chain) Hold(d Departure) Hold {
 	for _, gate := range c {
 		if h := gate(d); h != (Hold{}) {
@@ -58,7 +59,7 @@ func (c Chain) Hold(d Departure) Hold {
 	return Hold{}
 }
 
-// deactivated holds while the last billable instant is unknown.
+// deactivated blocks until the deactivation time is known.
 func deactivated(d Departure) Hold {
 	if d.Life.Ended() {
 		return Hold{}
@@ -66,8 +67,9 @@ func deactivated(d Departure) Hold {
 	return Hold{GateDeactivated, "Not deactivated yet, keeping finalizer"}
 }
 
-// minPeriodsPassed counts to the pinned hour, so that retries decide alike
-// (OPEN-CJ-22), and past the end, so that an early deletion reaches the count.
+// minPeriodsPassed counts ticks up to the pinned hour, so retries get the same
+// result. Ticks after the deactivation count too, or a Subscription deleted early
+// would never reach the minimum.
 func minPeriodsPassed(d Departure) Hold {
 	if !d.activated() || d.Bill == nil || d.Bill.fee == nil || d.Bill.fee.MinPeriodsPassed(d.Run.Hour) {
 		return Hold{}
@@ -75,7 +77,7 @@ func minPeriodsPassed(d Departure) Hold {
 	return Hold{GateMinPeriods, "MinPeriods not yet satisfied, keeping finalizer"}
 }
 
-// chargesFinalized holds until the hour of the end is final in this run.
+// chargesFinalized blocks until the hour of the deactivation is final.
 func chargesFinalized(d Departure) Hold {
 	if !d.activated() {
 		return Hold{}
@@ -86,8 +88,8 @@ func chargesFinalized(d Departure) Hold {
 	return Hold{GateSettled, "Charges not finalized through deactivation hour, keeping finalizer"}
 }
 
-// noFailure holds after any error, so that the next run retries rather
-// than lets something go whose final hours were never charged.
+// noFailure blocks after any error, because the last hours may not have been
+// charged. The next run retries.
 func noFailure(d Departure) Hold {
 	if d.Failure == "" {
 		return Hold{}
@@ -95,11 +97,10 @@ func noFailure(d Departure) Hold {
 	return Hold{GateError, d.Failure}
 }
 
-// CloseOut gives the rows that nobody will be there to write or to finish once
-// the Subscription is gone. A settled one has no usage left, so its fee is
-// known up to the snap: the closed hours that the run could not make final, and
-// the closing tick of a long period in the hour of the snap, final although
-// that hour has not come (OPEN-CJ-23).
+// CloseOut returns the final fee rows to write before a release, since no later
+// run will see the Subscription. Its usage is already final, so the remaining fee
+// is known. The rows cover the closed hours that the run could not finalize and
+// the closing tick, whose hour may be in the future.
 func (b Bill) CloseOut(run Run, feeCurrency string) ([]Row, error) {
 	end, ended := b.end()
 	if !ended || b.fee == nil {

@@ -10,8 +10,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// TestDeparting holds the four gates of the specification, 50.8, and the
-// deletion of its worked run, 50.9.
 func TestDeparting(t *testing.T) {
 	minimum := Terms{Fee: feeWithMinimum(tick.ActivatedAt, "1h", 40000000, 24)}
 	input := func(terms Terms, metered bool, active tick.Life, r Run) Departure {
@@ -30,59 +28,59 @@ func TestDeparting(t *testing.T) {
 		input  Departure
 		want   Gate
 	}{
-		"Settled": {
-			reason: "The hour of the end has closed.",
+		"Finalized": {
+			reason: "The deactivation hour has closed.",
 			input:  input(hourly, false, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), run("2026-04-01T14:00:00Z")),
 		},
 		"InProgress": {
-			reason: "The hour of the end has not.",
+			reason: "The deactivation hour is still in progress.",
 			input:  input(hourly, false, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), run("2026-04-01T13:00:00Z")),
 			want:   GateSettled,
 		},
 		"MeteredOpen": {
-			reason: "It has, but its measurements are provisional (50.9).",
+			reason: "The deactivation hour has closed, but its allocations are provisional.",
 			input:  input(both, true, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), runWithBoundary("2026-04-01T14:00:00Z", "2026-04-01T13:00:00Z")),
 			want:   GateSettled,
 		},
-		"MeteredSettled": {
-			reason: "One run later they are not (50.9).",
+		"MeteredFinalized": {
+			reason: "The allocations of the deactivation hour are final.",
 			input:  input(both, true, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), runWithBoundary("2026-04-01T15:00:00Z", "2026-04-01T14:00:00Z")),
 		},
 		"NotDeactivated": {
-			reason: "The last billable instant is unknown.",
+			reason: "The deactivation time is unknown.",
 			input:  input(hourly, false, since("2026-04-01T09:00:00Z"), run("2026-04-01T14:00:00Z")),
 			want:   GateDeactivated,
 		},
 		"MinPeriodsOpen": {
-			reason: "23 ticks have passed at 09:00 (60.6).",
+			reason: "Only 23 of 24 ticks have passed at 09:00.",
 			input:  input(minimum, false, between("2026-03-05T09:15:00Z", "2026-03-05T10:00:00Z"), run("2026-03-06T09:00:00Z")),
 			want:   GateMinPeriods,
 		},
 		"MinPeriodsPassed": {
-			reason: "The count goes on after the end, or it could never be reached.",
+			reason: "Ticks after the deactivation count towards minPeriods.",
 			input:  input(minimum, false, between("2026-03-05T09:15:00Z", "2026-03-05T10:00:00Z"), run("2026-03-06T10:00:00Z")),
 		},
 		"Failed": {
-			reason: "Whatever was recorded in this run keeps it.",
+			reason: "An error in this run blocks the release.",
 			input:  failed,
 			want:   GateError,
 		},
 		"WithoutTerms": {
-			reason: "Without terms nothing was charged, so nothing is settled.",
+			reason: "Charges cannot be finalized without the terms.",
 			input:  noTerms,
 			want:   GateSettled,
 		},
 		"NeverActivated": {
-			reason: "Nothing was ever billed, so there is nothing to settle (OPEN-SUB-11).",
+			reason: "A Subscription that was never activated has no charges to finalize.",
 			input:  neverActivated,
 		},
 		"NeverActivatedAndFailed": {
-			reason: "The last gate is for everybody.",
+			reason: "An error also blocks a Subscription that was never activated.",
 			input:  neverActivatedAndFailed,
 			want:   GateError,
 		},
-		"NeverActivatedNorEnded": {
-			reason: "And the first.",
+		"NeverActivatedOrDeactivated": {
+			reason: "A deactivation time is required even without an activation.",
 			input:  Departure{Run: run("2026-04-01T13:00:00Z")},
 			want:   GateDeactivated,
 		},
@@ -90,7 +88,7 @@ func TestDeparting(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			if got := Departing.Hold(tc.input); got.Gate != tc.want || (got.Reason == "") != (tc.want == "") {
-				t.Errorf("%s\nHold(...): want gate %q with a reason, got %+v", tc.reason, tc.want, got)
+				t.Errorf("%s\nCheck(...): want gate %q with a reason, got %+v", tc.reason, tc.want, got)
 			}
 		})
 	}
@@ -113,30 +111,30 @@ func TestCloseOut(t *testing.T) {
 		want   []Row
 	}{
 		"Monthly": {
-			reason: "The closing tick lies weeks ahead, and nobody will be there to write it (OPEN-CJ-23).",
+			reason: "A future closing tick is written before the release.",
 			bill:   NewBill(monthly, between("2026-03-10T00:00:00Z", "2026-04-15T13:42:07Z"), false), run: run("2026-04-15T14:00:00Z"),
 			want: []Row{row("2026-04-30T23:00:00Z", price, "1", Details{CloseOut: true})},
 		},
 		"OpeningIsClosing": {
-			reason: "If it is the opening tick too it stays reduced.",
+			reason: "A closing tick that is also the opening tick is prorated.",
 			bill:   NewBill(monthly, between("2026-03-10T00:00:00Z", "2026-03-10T00:10:00Z"), false), run: run("2026-03-10T01:00:00Z"),
 			want: []Row{row("2026-03-31T23:00:00Z", 361396303, "1", Details{ProratedSeconds: 1900800, CloseOut: true})},
 		},
 		"SnapInThePinnedHour": {
-			reason: "The hour in progress counts as one that has not come.",
+			reason: "A closing tick in the hour in progress is written in advance.",
 			bill:   NewBill(monthly, between("2026-03-10T00:00:00Z", "2026-03-31T22:10:00Z"), false), run: run("2026-03-31T23:00:00Z"),
 			want: []Row{row("2026-03-31T23:00:00Z", 361396303, "1", Details{ProratedSeconds: 1900800, CloseOut: true})},
 		},
 		"SnapAtThePinnedHour": {
-			reason: "A tick that is due has been written by the pass.",
+			reason: "A closing tick in a final hour is already written.",
 			bill:   NewBill(monthly, between("2026-03-10T00:00:00Z", "2026-03-31T23:10:00Z"), false), run: run("2026-04-01T00:00:00Z"),
 		},
-		"HeldByMinPeriods": {
-			reason: "Long after the snap nothing is left.",
+		"BlockedByMinPeriods": {
+			reason: "No rows remain if the release is long after the closing tick.",
 			bill:   NewBill(monthly, between("2026-03-10T00:00:00Z", "2026-03-31T23:10:00Z"), false), run: run("2026-06-01T00:00:00Z"),
 		},
 		"MeteredAheadOfTheBoundary": {
-			reason: "Hours after the end that waited for measurements have none to wait for.",
+			reason: "Hours after the deactivation do not wait for allocations.",
 			bill:   NewBill(meteredMonthly, between("2026-03-10T00:00:00Z", "2026-04-30T20:10:00Z"), true), run: runWithBoundary("2026-04-30T23:00:00Z", "2026-04-30T21:00:00Z"),
 			want: []Row{
 				row("2026-04-30T21:00:00Z", 0, "0", Details{}),
@@ -145,7 +143,7 @@ func TestCloseOut(t *testing.T) {
 			},
 		},
 		"MeteredSnapBehindThePinnedHour": {
-			reason: "A closing tick that the pass could not make final is made final.",
+			reason: "A provisional closing tick is finalized.",
 			bill:   NewBill(meteredMonthly, between("2026-03-10T00:00:00Z", "2026-04-30T22:10:00Z"), true), run: runWithBoundary("2026-05-01T02:00:00Z", "2026-04-30T23:00:00Z"),
 			want: []Row{row("2026-04-30T23:00:00Z", price, "1", Details{})},
 		},
@@ -153,8 +151,8 @@ func TestCloseOut(t *testing.T) {
 			reason: "Usage is never written in advance.",
 			bill:   NewBill(usage, between("2026-04-01T09:20:00Z", "2026-04-01T10:30:00Z"), true), run: run("2026-04-01T11:00:00Z"),
 		},
-		"NotEnded": {
-			reason: "What goes on has no close.",
+		"Active": {
+			reason: "An active Subscription has no close-out rows.",
 			bill:   NewBill(monthly, since("2026-03-10T00:00:00Z"), false), run: run("2026-04-01T11:00:00Z"),
 		},
 	}

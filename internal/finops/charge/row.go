@@ -12,8 +12,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 )
 
-// Sources are all that a row can be for, in the order in which they are shown
-// (OPEN-BILL-5).
+// Sources returns all charge sources in display order.
 func Sources() []pricing.Meter {
 	return []pricing.Meter{
 		pricing.MeterSubscription, pricing.MeterCPUHour, pricing.MeterGPUHour,
@@ -21,38 +20,38 @@ func Sources() []pricing.Meter {
 	}
 }
 
-// A Row is what one Subscription owes for one hour and one source.
+// A Row is the charge of one Subscription for one hour and one source.
 type Row struct {
 	Window    time.Time // The start of the hour.
 	Source    pricing.Meter
 	Amount    money.Micros
 	Quantity  *big.Rat      // Ticks for the fee, units for usage.
-	UnitPrice *money.Micros // Per tick or unit; nil if the measured rows had several.
-	BookID    int64         // Zero for the fee, and if several books took part.
-	Currency  string        // Empty if unknown, or if several took part.
+	UnitPrice *money.Micros // Per tick or unit; nil if several prices apply.
+	BookID    int64         // Zero for the fee, or if several PriceBooks apply.
+	Currency  string        // Empty if unknown, or if several currencies apply.
 	Finalized bool
 	Details   Details
 }
 
-// Details say what a row was made of where its figures do not.
+// Details explain an amount that quantity and unit price alone do not.
 type Details struct {
-	// ProratedSeconds is the length of the opening tick, if it is in the row and
-	// was charged by its length.
+	// ProratedSeconds is the length of the opening tick if the row contains a
+	// prorated one.
 	ProratedSeconds int64 `json:"proratedSeconds,omitempty"`
 
-	// CloseOut marks a row that was written before its hour had come (OPEN-CJ-23).
+	// CloseOut marks a row that was written in advance by [Bill.CloseOut].
 	CloseOut bool `json:"closeOut,omitempty"`
 
-	// Books is the split of a row in which several books took part (OPEN-BILL-12).
+	// Books is the breakdown of a row that was priced by several PriceBooks.
 	Books []BookShare `json:"books,omitempty"`
 }
 
-// IsZero reports whether there is nothing to say.
+// IsZero reports whether no detail is set.
 func (d Details) IsZero() bool {
 	return d.ProratedSeconds == 0 && !d.CloseOut && len(d.Books) == 0
 }
 
-// A BookShare is the part of a usage row that was measured under one book.
+// A BookShare is the part of a usage row that one PriceBook priced.
 type BookShare struct {
 	BookID          int64  `json:"pricebookId"`
 	Currency        string `json:"currency"`
@@ -60,12 +59,11 @@ type BookShare struct {
 	Quantity        string `json:"quantity"`
 }
 
-// QuantityDigits is how many digits behind the point a quantity is recorded
-// with. A quantity explains an amount; no amount is computed from it.
+// QuantityDigits is the number of decimal places of a stored quantity. Stored
+// quantities are informational; amounts are computed from exact ones.
 const QuantityDigits = 12
 
-// DecimalQuantity is a quantity as it is recorded, cut off after
-// [QuantityDigits]: a coefficient to be divided by 10^QuantityDigits.
+// DecimalQuantity returns q × 10^[QuantityDigits], truncated to an integer.
 func DecimalQuantity(q *big.Rat) *big.Int {
 	scaled := new(big.Int).Mul(q.Num(), quantityScale)
 	return scaled.Quo(scaled, q.Denom())
@@ -73,16 +71,15 @@ func DecimalQuantity(q *big.Rat) *big.Int {
 
 var quantityScale = new(big.Int).Exp(big.NewInt(10), big.NewInt(QuantityDigits), nil)
 
-// Closed gives the rows of an hour that has ended: the fee for the boundaries
-// in it, which is a row even if it is nothing (OPEN-CJ-15), and a row for every
-// meter that has usage with a rate. feeCurrency is the one of the active book,
-// for a fee has none of its own (OPEN-DB-8).
+// ClosedRows returns the rows of a closed hour: one for the fee, even if its
+// amount is zero, and one per meter that has rated usage. feeCurrency is the
+// active PriceBook's currency, which applies unless the terms pin one.
 func (b Bill) Closed(run Run, window time.Time, usage []Usage, books Books, feeCurrency string) ([]Row, error) {
 	return b.rows(window, window.Add(hour.Length), usage, books, feeCurrency, b.Final(run, window))
 }
 
-// Current gives the rows of the hour in progress, none of them final. Its fee is
-// zero until the hour has closed (OPEN-CJ-19).
+// CurrentRows returns the provisional rows of the hour in progress. The fee is
+// zero until the hour closes.
 func (b Bill) Current(run Run, usage []Usage, books Books, feeCurrency string) ([]Row, error) {
 	return b.rows(run.Hour, run.Hour, usage, books, feeCurrency, false)
 }
@@ -133,9 +130,9 @@ func (b Bill) feeRow(window, end time.Time, currency string) (Row, error) {
 	}, nil
 }
 
-// row prices the usage of one hour. Usage without a book, or whose book has no
-// rate for the meter, is dropped and never billed at the bare margin; without
-// any other the hour has no row, which is not the same as a row of nothing.
+// row prices one hour of usage. Usage without a PriceBook or a rate is skipped,
+// so the margin alone is never billed. It returns false if no rated usage
+// remains, which is distinct from a row with a zero amount.
 func (m Meter) row(window time.Time, usage []Usage, books Books) (Row, bool, error) {
 	field, _ := m.Name.Field()
 	amount, quantity := new(big.Rat), new(big.Rat)
@@ -168,14 +165,14 @@ func (m Meter) row(window time.Time, usage []Usage, books Books) (Row, bool, err
 	return row, true, nil
 }
 
-// A part is the usage of a row under one book.
+// A part is the usage of a row that one PriceBook priced.
 type part struct {
 	book     Book
 	price    money.Micros
 	quantity *big.Rat
 }
 
-// mergePart keeps one part per book.
+// mergePart adds p to the part with the same PriceBook, or appends it.
 func mergePart(parts []part, p part) []part {
 	for i := range parts {
 		if parts[i].book.ID == p.book.ID {
@@ -186,8 +183,8 @@ func mergePart(parts []part, p part) []part {
 	return append(parts, p)
 }
 
-// attribute records the book, price and currency the parts have in common, and
-// the split if they have no common book.
+// attribute sets the PriceBook, unit price and currency where all parts agree,
+// and adds a breakdown if there are several PriceBooks.
 func (r *Row) attribute(parts []part) {
 	slices.SortFunc(parts, func(a, b part) int { return cmp.Compare(a.book.ID, b.book.ID) })
 	first := parts[0]
@@ -213,7 +210,7 @@ func (r *Row) attribute(parts []part) {
 	}
 }
 
-// decimalText writes a quantity as it is recorded, in plain digits.
+// decimalText formats a quantity at the stored precision, without an exponent.
 func decimalText(q *big.Rat) string {
 	recorded := new(big.Rat).SetFrac(DecimalQuantity(q), quantityScale)
 	if digits, exact := recorded.FloatPrec(); exact {

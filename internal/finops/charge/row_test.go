@@ -20,8 +20,6 @@ var compareRats = cmp.Comparer(func(a, b *big.Rat) bool {
 	return a.Cmp(b) == 0
 })
 
-// TestUsageRows holds the worked usage of the specification, 60.9, and what
-// becomes of usage without a rate.
 func TestUsageRows(t *testing.T) {
 	micros := func(m money.Micros) *money.Micros { return &m }
 	book := func(id int64, currency string, rates pricing.Tariff) Book {
@@ -65,28 +63,28 @@ func TestUsageRows(t *testing.T) {
 			want:   []Row{{Amount: 1200, Quantity: rat("10"), UnitPrice: micros(120), BookID: 1, Currency: "EUR"}},
 		},
 		"GPU": {
-			reason: "What is used is billed, not what is reserved.",
+			reason: "GPU usage is billed, not the reservation.",
 			meter:  Meter{pricing.MeterGPUHour, factor(1200)},
 			usage:  []Usage{used(1, 3600, 3600, map[pricing.Meter]string{pricing.MeterGPUHour: "2"})},
 			books:  first(pricing.Tariff{pricing.FieldGPUHour: 1800000}),
 			want:   []Row{{Amount: 4320000, Quantity: rat("2"), UnitPrice: micros(2160000), BookID: 1, Currency: "EUR"}},
 		},
 		"Network": {
-			reason: "Both directions, without a factor of time; the meter networkGb has the rate networkGiB.",
+			reason: "Network bytes are a total, priced with the networkGiB rate.",
 			meter:  Meter{Name: pricing.MeterNetworkGb},
 			usage:  []Usage{used(1, 3600, 3600, map[pricing.Meter]string{pricing.MeterNetworkGb: "2147483648"})},
 			books:  first(pricing.Tariff{pricing.FieldNetworkGiB: 90000}),
 			want:   []Row{{Amount: 180000, Quantity: rat("2"), UnitPrice: micros(90000), BookID: 1, Currency: "EUR"}},
 		},
 		"NetworkFor45Minutes": {
-			reason: "The first and the last hour of a life are trimmed by their share.",
+			reason: "Totals are prorated in a partly billable hour.",
 			meter:  Meter{Name: pricing.MeterNetworkGb},
 			usage:  []Usage{used(1, 2700, 3600, map[pricing.Meter]string{pricing.MeterNetworkGb: "2147483648"})},
 			books:  first(pricing.Tariff{pricing.FieldNetworkGiB: 90000}),
 			want:   []Row{{Amount: 135000, Quantity: rat("1.5"), UnitPrice: micros(90000), BookID: 1, Currency: "EUR"}},
 		},
 		"TwoBooks": {
-			reason: "Rounding each row would give 37437; the split says what was mixed (OPEN-BILL-12).",
+			reason: "The sum is rounded once (per-part rounding gives 37437), and the breakdown is recorded.",
 			meter:  Meter{pricing.MeterCPUHour, factor(1150)},
 			usage: []Usage{
 				used(2, 2400, 2400, map[pricing.Meter]string{pricing.MeterCPUHour: "1"}),
@@ -102,7 +100,7 @@ func TestUsageRows(t *testing.T) {
 			}}}},
 		},
 		"TwoBooksOnePrice": {
-			reason: "A price that is the same for all is recorded, whichever the currencies.",
+			reason: "A common unit price is recorded even if the currencies differ.",
 			meter:  Meter{Name: pricing.MeterCPUHour},
 			usage: []Usage{
 				used(1, 1800, 1800, map[pricing.Meter]string{pricing.MeterCPUHour: "1"}),
@@ -118,7 +116,7 @@ func TestUsageRows(t *testing.T) {
 			}}}},
 		},
 		"OneBookInParts": {
-			reason: "Rows of different length come in parts; one book is one book.",
+			reason: "Parts with the same PriceBook are merged.",
 			meter:  Meter{Name: pricing.MeterNetworkGb},
 			usage: []Usage{
 				used(1, 30, 60, map[pricing.Meter]string{pricing.MeterNetworkGb: "1073741824"}),
@@ -128,7 +126,7 @@ func TestUsageRows(t *testing.T) {
 			want:  []Row{{Amount: 1501, Quantity: rat("1.5"), UnitPrice: micros(1001), BookID: 1, Currency: "EUR"}},
 		},
 		"UnsetRate": {
-			reason: "Usage whose book has no rate is dropped, never billed at the bare margin.",
+			reason: "Usage without a rate is not billed, even with a margin.",
 			meter:  Meter{pricing.MeterCPUHour, absolute(200)},
 			usage:  []Usage{used(1, 3600, 3600, map[pricing.Meter]string{pricing.MeterCPUHour: "1"})},
 			books:  first(pricing.Tariff{pricing.FieldRAMGbHour: 4000}),
@@ -141,12 +139,12 @@ func TestUsageRows(t *testing.T) {
 			want:   []Row{{Amount: 200, Quantity: rat("1"), UnitPrice: micros(200), BookID: 1, Currency: "EUR"}},
 		},
 		"NoUsage": {
-			reason: "Without a row nothing is written: absent is not zero (OPEN-CJ-15).",
+			reason: "An hour without allocations has no usage row.",
 			meter:  Meter{Name: pricing.MeterCPUHour},
 			books:  first(pricing.Tariff{pricing.FieldCPUHour: 31000}),
 		},
 		"Idle": {
-			reason: "A row that was measured and used nothing is a row of nothing.",
+			reason: "An allocation with zero usage produces a zero row.",
 			meter:  Meter{Name: pricing.MeterCPUHour},
 			usage:  []Usage{used(1, 3600, 3600, nil)},
 			books:  first(pricing.Tariff{pricing.FieldCPUHour: 31000}),
@@ -162,10 +160,10 @@ func TestUsageRows(t *testing.T) {
 			}
 			got, err := bill.Closed(run("2026-03-05T11:00:00Z"), window, tc.usage, tc.books, "EUR")
 			if err != nil {
-				t.Fatalf("%s\nClosed: %v", tc.reason, err)
+				t.Fatalf("%s\nClosedRows: %v", tc.reason, err)
 			}
 			if diff := cmp.Diff(tc.want, got, compareRats, cmpopts.EquateEmpty()); diff != "" {
-				t.Errorf("%s\nClosed(...): -want, +got:\n%s", tc.reason, diff)
+				t.Errorf("%s\nClosedRows(...): -want, +got:\n%s", tc.reason, diff)
 			}
 		})
 	}
@@ -188,12 +186,12 @@ func TestFeeRows(t *testing.T) {
 		want    []Row
 	}{
 		"Opening": {
-			reason: "The opening tick says how long it was.",
+			reason: "The opening tick records its length.",
 			window: "2026-03-05T23:00:00Z",
 			want:   row("2026-03-05T23:00:00Z", 13658333, "1", true, Details{ProratedSeconds: 49170}),
 		},
-		"Nothing": {
-			reason: "An hour without a boundary has a row too: it marks the hour (OPEN-CJ-15).",
+		"NoBoundary": {
+			reason: "An hour without a tick boundary has a zero row.",
 			window: "2026-03-06T10:00:00Z",
 			want:   row("2026-03-06T10:00:00Z", 0, "0", true, Details{}),
 		},
@@ -203,7 +201,7 @@ func TestFeeRows(t *testing.T) {
 			want:   row("2026-03-06T23:00:00Z", price, "1", true, Details{}),
 		},
 		"Current": {
-			reason:  "The hour in progress has reached none of its boundaries (OPEN-CJ-19).",
+			reason:  "The fee of the hour in progress is zero.",
 			window:  "2026-03-07T23:00:00Z",
 			current: true,
 			want:    row("2026-03-07T23:00:00Z", 0, "0", false, Details{}),
@@ -242,7 +240,7 @@ func TestOverflowIsRefused(t *testing.T) {
 			bill := NewBill(Terms{Meters: []Meter{tc.meter}}, since("2026-03-05T10:00:00Z"), true)
 			_, err := bill.Closed(run("2026-03-05T11:00:00Z"), window, []Usage{used(1, 3600, 3600, map[pricing.Meter]string{pricing.MeterCPUHour: tc.cores})}, books, "")
 			if !errors.Is(err, money.ErrOverflow) || !Parked(err) {
-				t.Errorf("%s\nClosed: want %v, which parks, got %v", tc.reason, money.ErrOverflow, err)
+				t.Errorf("%s\nClosedRows(): want parked with %v, got %v", tc.reason, money.ErrOverflow, err)
 			}
 		})
 	}
@@ -257,15 +255,15 @@ func TestPlausible(t *testing.T) {
 		hours  int
 		parked bool
 	}{
-		"AtTheBound": {reason: "The bound itself is believed.", rows: []Row{row(DefaultMaxAmount)}, hours: 1},
-		"AboveIt":    {reason: "More is held back.", rows: []Row{row(DefaultMaxAmount + 1)}, hours: 1, parked: true},
+		"AtLimit":    {reason: "The limit is inclusive.", rows: []Row{row(DefaultMaxAmount)}, hours: 1},
+		"AboveLimit": {reason: "A larger amount is parked.", rows: []Row{row(DefaultMaxAmount + 1)}, hours: 1, parked: true},
 		"TooMany":    {reason: "An hour has one row per source.", rows: []Row{row(1), row(1)}, hours: 1, parked: true},
-		"TwoHours":   {reason: "Two hours have two.", rows: []Row{row(1), row(1)}, hours: 2},
+		"TwoHours":   {reason: "The row limit scales with the number of hours.", rows: []Row{row(1), row(1)}, hours: 2},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			if err := bill.Plausible(tc.rows, tc.hours, DefaultMaxAmount); Parked(err) != tc.parked {
-				t.Errorf("%s\nPlausible: want parked %t, got %v", tc.reason, tc.parked, err)
+				t.Errorf("%s\nCheckPlausible: want parked %t, got %v", tc.reason, tc.parked, err)
 			}
 		})
 	}

@@ -16,10 +16,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/reference"
 )
 
-// A fakeStore is the database as far as one Subscription is concerned: rows, its
-// watermark, and whether its object is still there. It takes a batch whole or
-// not at all, never changes a final row, and drops open rows that a batch speaks
-// for and does not hold.
+// A fakeStore models the rows, watermark and release of one Subscription. Like
+// the database, it commits batches atomically, never changes a final row, and
+// deletes provisional rows in a batch's range that the batch omits.
 type fakeStore struct {
 	rows      map[rowKey]Row
 	watermark time.Time
@@ -33,7 +32,7 @@ type rowKey struct {
 
 func newStore() *fakeStore { return &fakeStore{rows: map[rowKey]Row{}} }
 
-// commit takes a batch over the hours from first to end, not included.
+// commit stores a batch that covers the hours in [first, end).
 func (s *fakeStore) commit(rows []Row, first, end, watermark time.Time) {
 	inBatch := map[rowKey]bool{}
 	for _, row := range rows {
@@ -53,9 +52,8 @@ func (s *fakeStore) commit(rows []Row, first, end, watermark time.Time) {
 	}
 }
 
-// dump is everything that is final, in words, and whether the object is there.
-// Hours of nothing after the end are left out: there is a row for as many of them
-// as the release has waited.
+// dump formats the final rows and the release state. It omits zero rows after the
+// deactivation, because their number depends on when the release happened.
 func (s *fakeStore) dump(ended time.Time) []string {
 	var lines []string
 	for at, row := range s.rows {
@@ -68,16 +66,15 @@ func (s *fakeStore) dump(ended time.Time) []string {
 	return append(lines, fmt.Sprintf("released %t", s.released))
 }
 
-// A scenario is what a simulation is about: one Subscription, and what is
-// measured in each hour, first for the time being and then for good.
+// A scenario is one Subscription with its provisional and final allocations.
 type scenario struct {
 	sub         reference.Subscription
 	begin       time.Time
 	hours       int
-	deletion    time.Time // When it is deleted; zero for one that lives on.
+	deletion    time.Time // Zero if never deleted.
 	provisional map[time.Time][]reference.Allocation
 	final       map[time.Time][]reference.Allocation
-	delay       time.Duration // How long after its hour a measurement is final.
+	delay       time.Duration // Time until a closed hour's allocations are final.
 	ids         map[*reference.Book]int64
 	books       Books
 }
@@ -107,7 +104,7 @@ func randomScenario(r *rand.Rand) *scenario {
 	return sc
 }
 
-// subscriptionAt is the Subscription as a run at that hour finds it.
+// subscriptionAt returns the Subscription's state at the given time.
 func (sc *scenario) subscriptionAt(now time.Time) reference.Subscription {
 	sub := sc.sub
 	if sub.Deactivated.After(now) {
@@ -119,10 +116,9 @@ func (sc *scenario) subscriptionAt(now time.Time) reference.Subscription {
 // A step is one transaction of a run, or one write to the API server.
 type step func()
 
-// steps are a run at an hour, as the collector takes them: the closed hours in
-// batches, the hour in progress, the close-out, the release. Each sees what the
-// store holds when it is its turn. What was measured is what stands at clock,
-// which for a late retry lies after the hour.
+// steps returns a run's steps in the collector's order: batches of closed hours,
+// the hour in progress, the close-out and the release. Allocations are read as of
+// clock, which is after pinned for a late retry.
 func (sc *scenario) steps(t *testing.T, s *fakeStore, pinned, clock time.Time, batch int) []step {
 	sub := sc.subscriptionAt(clock)
 	if s.released || sub.Activated.After(clock) {
@@ -177,7 +173,8 @@ func (sc *scenario) steps(t *testing.T, s *fakeStore, pinned, clock time.Time, b
 	return steps
 }
 
-// wantAmounts is what the reference says that was owed for every hour of an ended life.
+// wantAmounts returns the reference amounts for the hours before finalEnd and, if
+// released, for the closing tick.
 func (sc *scenario) wantAmounts(released bool, finalEnd time.Time) map[rowKey]string {
 	want := map[rowKey]string{}
 	end := sc.sub.Deactivated
@@ -203,11 +200,9 @@ func (sc *scenario) wantAmounts(released bool, finalEnd time.Time) map[rowKey]st
 	return want
 }
 
-// TestInterleavings runs random schedules: hours that are skipped, repeated, or
-// retried late, batches of any size, and a crash after any step. What is final
-// afterwards is what undisturbed hourly runs leave, and what the reference says;
-// no final row ever changes; and nothing goes before its rows are there (F2, F12,
-// I7, I8).
+// TestInterleavings simulates skipped, repeated and late runs with random batch
+// sizes and crashes. Final rows must match both fault-free hourly runs and the
+// reference, must never change, and must be complete before the release.
 func TestInterleavings(t *testing.T) {
 	crashes, released := 0, 0
 	for n := range *caseCount / 10 {
@@ -239,14 +234,14 @@ func TestInterleavings(t *testing.T) {
 				}
 			}
 		}
-		for range 2 { // The second one has nothing to do.
+		for range 2 { // The second run must be a no-op.
 			for _, do := range sc.steps(t, faulty, last, last, 24) {
 				do()
 			}
 		}
 
 		if want, got := baseline.dump(sc.sub.Deactivated), faulty.dump(sc.sub.Deactivated); !slices.Equal(want, got) {
-			t.Fatalf("seed %d, life %d %+v: undisturbed %v, disturbed %v", *seed, n, sc.sub, want, got)
+			t.Fatalf("seed %d, case %d %+v: without faults %v, with faults %v", *seed, n, sc.sub, want, got)
 		}
 		if faulty.released {
 			released++
@@ -254,16 +249,17 @@ func TestInterleavings(t *testing.T) {
 		sc.checkResult(t, n, faulty, last)
 	}
 	if crashes < *caseCount/10 || released < *caseCount/100 {
-		t.Errorf("%d crashes and %d releases: the random world is too quiet to say anything", crashes, released)
+		t.Errorf("too few samples: %d crashes and %d releases", crashes, released)
 	}
 }
 
-// checkInvariants holds after every step.
+// checkInvariants verifies that a step changed no final row, and that a released
+// Subscription is fully charged.
 func (sc *scenario) checkInvariants(t *testing.T, n int, before map[rowKey]Row, s *fakeStore) {
 	t.Helper()
 	for at, row := range before {
 		if now, ok := s.rows[at]; row.Finalized && (!ok || now.Amount != row.Amount || !now.Finalized) {
-			t.Fatalf("seed %d, life %d %+v: the final row %v has changed from %+v to %+v", *seed, n, sc.sub, at, row, now)
+			t.Fatalf("seed %d, case %d %+v: the final row %v has changed from %+v to %+v", *seed, n, sc.sub, at, row, now)
 		}
 	}
 	if !s.released {
@@ -271,12 +267,12 @@ func (sc *scenario) checkInvariants(t *testing.T, n int, before map[rowKey]Row, 
 	}
 	for at, amount := range sc.wantAmounts(true, hour.Of(sc.sub.Deactivated).Add(hour.Length)) {
 		if row, ok := s.rows[at]; !ok || !row.Finalized || fmt.Sprint(row.Amount) != amount {
-			t.Fatalf("seed %d, life %d %+v: released while %v is %+v, should be %s", *seed, n, sc.sub, at, row, amount)
+			t.Fatalf("seed %d, case %d %+v: released while %v is %+v, should be %s", *seed, n, sc.sub, at, row, amount)
 		}
 	}
 }
 
-// checkResult holds at the end: everything settled is what the reference says.
+// checkResult compares the final rows with the reference.
 func (sc *scenario) checkResult(t *testing.T, n int, s *fakeStore, last time.Time) {
 	t.Helper()
 	finalEnd := last
@@ -288,12 +284,12 @@ func (sc *scenario) checkResult(t *testing.T, n int, s *fakeStore, last time.Tim
 	}
 	for at, amount := range sc.wantAmounts(s.released, finalEnd) {
 		if row, ok := s.rows[at]; !ok || !row.Finalized || fmt.Sprint(row.Amount) != amount {
-			t.Fatalf("seed %d, life %d %+v: %v is %+v at the end, should be %s", *seed, n, sc.sub, at, row, amount)
+			t.Fatalf("seed %d, case %d %+v: %v is %+v at the end, should be %s", *seed, n, sc.sub, at, row, amount)
 		}
 	}
 	for at, row := range s.rows {
 		if !row.Finalized && s.released {
-			t.Fatalf("seed %d, life %d %+v: %v was left open by a release", *seed, n, sc.sub, at)
+			t.Fatalf("seed %d, case %d %+v: %v was left open by a release", *seed, n, sc.sub, at)
 		}
 	}
 }

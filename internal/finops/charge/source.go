@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// A Source selects workloads whose measured usage is charged. Its set fields
-// are combined: each has to match. An empty field is not set.
+// A Source selects the workloads whose usage is charged. All non-empty fields
+// must match.
 type Source struct {
 	Kind      string // The resourceType, such as "StatefulSet".
 	Name      string
@@ -31,20 +31,19 @@ const (
 	kindRollout = "Rollout"
 )
 
-// isPseudoNamespace reports whether a namespace is one of those in which OpenCost puts cost
-// that no workload caused. It is nobody's unless somebody names it (BETTER-CJ-9).
+// isPseudoNamespace reports whether OpenCost uses namespace for cost that belongs
+// to no workload. A source must name such a namespace to select it.
 func isPseudoNamespace(namespace string) bool {
 	return namespace == "__idle__" || namespace == "__unmounted__" || namespace == "__unallocated__"
 }
 
-// Ignored reports whether a source selects nothing because it says nothing: one
-// without any field, or of kind Pod alone, which adds no filter and would select
-// the whole cluster (BETTER-SUB-12).
+// Ignored reports whether the source has no effective filter: it is empty or sets
+// only the kind Pod. It then selects nothing rather than the whole cluster.
 func (s Source) Ignored() bool {
 	return s.Name == "" && s.Namespace == "" && (s.Kind == "" || s.Kind == kindPod)
 }
 
-// Selects reports whether a workload is selected (40.10).
+// Selects reports whether the source matches w.
 func (s Source) Selects(w Workload) bool {
 	switch {
 	case s.Ignored():
@@ -62,8 +61,8 @@ func (s Source) Selects(w Workload) bool {
 	}
 }
 
-// SelectedBy reports whether any of the sources selects the workload. However
-// many do, it counts once (OPEN-SUB-12).
+// SelectedBy reports whether any source matches w. A workload that matches
+// several sources is charged once.
 func (w Workload) SelectedBy(sources []Source) bool {
 	for _, s := range sources {
 		if s.Selects(w) {

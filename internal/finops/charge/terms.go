@@ -16,18 +16,18 @@ type Meter struct {
 	Margin money.Margin
 }
 
-// Terms are what an Offering charges: a fee, usage, both or nothing.
+// Terms are the fee and usage meters of an Offering. Both are optional.
 type Terms struct {
-	Fee    *tick.Terms // Nil if there is none.
-	Meters []Meter     // Without the meter "subscription", which is never billed (OPEN-OFF-5).
+	Fee    *tick.Terms // Nil if there is no fee.
+	Meters []Meter     // Excludes the "subscription" meter, which has no usage.
 
 	// FeeCurrency pins the currency of the fee. If empty, the currency of the
 	// active PriceBook applies.
 	FeeCurrency string
 }
 
-// NewTerms checks the meters of an Offering and leaves out the one that no
-// calculator exists for.
+// NewTerms returns the terms without the "subscription" meter. It returns an
+// error for a duplicate or unknown meter.
 func NewTerms(fee *tick.Terms, meters []Meter) (Terms, error) {
 	terms := Terms{Fee: fee}
 	seen := map[pricing.Meter]bool{}
@@ -47,7 +47,7 @@ func NewTerms(fee *tick.Terms, meters []Meter) (Terms, error) {
 	return terms, nil
 }
 
-// A Bill is terms applied to the life of one Subscription.
+// A Bill applies terms to the active period of one Subscription.
 type Bill struct {
 	terms   Terms
 	active  tick.Life
@@ -55,8 +55,9 @@ type Bill struct {
 	metered bool
 }
 
-// NewBill applies terms to a life. Usage is charged only where both sides agree:
-// hasSources says that the Subscription has a source that selects something.
+// NewBill returns the bill for an active period. Usage is charged only if the
+// terms have meters and hasSources is true, meaning that the Subscription has a
+// usage source that is not ignored.
 func NewBill(terms Terms, active tick.Life, hasSources bool) Bill {
 	b := Bill{terms: terms, active: active, metered: hasSources && len(terms.Meters) > 0}
 	if terms.Fee != nil {
@@ -66,11 +67,11 @@ func NewBill(terms Terms, active tick.Life, hasSources bool) Bill {
 	return b
 }
 
-// Metered reports whether usage is charged, so that rows cannot be final before
-// the measurements are.
+// Metered reports whether usage is charged. If so, rows cannot be finalized
+// before the allocations are.
 func (b Bill) Metered() bool { return b.metered }
 
-// Sources is how many rows an hour can have at most.
+// SourceCount returns the maximum number of rows per hour.
 func (b Bill) Sources() int {
 	n := 0
 	if b.fee != nil {
@@ -82,8 +83,8 @@ func (b Bill) Sources() int {
 	return n
 }
 
-// end is the instant after which nothing is charged: the snap of the fee, and
-// without a fee the recorded end itself (OPEN-CJ-17).
+// end returns when billing stops: at the end of the closing tick or, without a
+// fee, at the deactivation. It returns false while the Subscription is active.
 func (b Bill) end() (time.Time, bool) {
 	if !b.active.Ended() {
 		return time.Time{}, false
@@ -94,7 +95,7 @@ func (b Bill) end() (time.Time, bool) {
 	return b.fee.Snap()
 }
 
-// hourAtOrAfter is the first start of an hour that is not before t.
+// hourAtOrAfter rounds t up to a whole hour.
 func hourAtOrAfter(t time.Time) time.Time {
 	if h := hour.Of(t); !h.Before(t) {
 		return h

@@ -20,11 +20,11 @@ func TestUnrated(t *testing.T) {
 		usage  []Usage
 		want   []pricing.Meter
 	}{
-		"Rated":       {"A rate of zero is a rate.", bill, []Usage{used(1, 3600, 1, cores)}, nil},
-		"NoRate":      {"The book says nothing about memory.", bill, []Usage{used(1, 3600, 1, memory)}, []pricing.Meter{pricing.MeterRAMGbHour}},
-		"NoBook":      {"Measured while no book was known.", bill, []Usage{used(0, 3600, 1, cores)}, []pricing.Meter{pricing.MeterCPUHour}},
-		"NothingUsed": {"Nothing is missing where nothing was used.", bill, []Usage{used(0, 3600, 1, nil)}, nil},
-		"NotSold":     {"A fee alone asks for no rate.", NewBill(hourly, since("2026-04-01T09:00:00Z"), true), []Usage{used(0, 3600, 1, cores)}, nil},
+		"Rated":       {"An explicit zero counts as a rate.", bill, []Usage{used(1, 3600, 1, cores)}, nil},
+		"NoRate":      {"The PriceBook has no memory rate.", bill, []Usage{used(1, 3600, 1, memory)}, []pricing.Meter{pricing.MeterRAMGbHour}},
+		"NoBook":      {"The allocation has no PriceBook.", bill, []Usage{used(0, 3600, 1, cores)}, []pricing.Meter{pricing.MeterCPUHour}},
+		"NothingUsed": {"Zero usage needs no rate.", bill, []Usage{used(0, 3600, 1, nil)}, nil},
+		"FeeOnly":     {"A bill without meters needs no rates.", NewBill(hourly, since("2026-04-01T09:00:00Z"), true), []Usage{used(0, 3600, 1, cores)}, nil},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

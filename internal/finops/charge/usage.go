@@ -8,23 +8,18 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 )
 
-// gibibyte is the "Gb" of every meter (60.1).
+// gibibyte is the unit that meter names call "Gb".
 const gibibyte = 1 << 30
 
-// secondsPerHour is what an average has to be integrated over to make one unit
-// per hour.
 const secondsPerHour = int64(hour.Length / time.Second)
 
-// A Usage is what one Subscription's sources consumed in one hour of its life
-// under one price book, added up over rows that share ShareSeconds. All sums
-// are exact.
+// A Usage is the exact sum of a Subscription's allocations that have the same
+// hour, PriceBook and ShareSeconds.
 //
-// What is measured as an average counts with the billable seconds of the row.
-// What is measured as a total counts with the billable share of the row, which
-// is its billable seconds over all its seconds: the sums hold the products with
-// the former, ShareSeconds is the latter, to be divided by. For rows that are
-// billable as a whole the collector saves the trouble: product of one, divided
-// by one.
+// Averages are multiplied by the allocation's billable seconds. Totals are
+// prorated: the sums hold total × billable seconds, and ShareSeconds holds the
+// allocation's length to divide by. For fully billable allocations the collector
+// uses 1 for both, so they can be summed regardless of length.
 type Usage struct {
 	BookID       int64
 	ShareSeconds int64 // At least 1.
@@ -32,11 +27,11 @@ type Usage struct {
 	CoreSeconds  *big.Rat
 	GPUSeconds   *big.Rat
 	ByteSeconds  *big.Rat // Memory.
-	PVByteHours  *big.Rat // Times seconds of share.
-	NetworkBytes *big.Rat // Sent and received, times seconds of share.
+	PVByteHours  *big.Rat // Multiplied by the billable seconds.
+	NetworkBytes *big.Rat // Sent plus received, multiplied by the billable seconds.
 }
 
-// quantity is how many units of a meter were used.
+// quantity returns the usage in the units of meter m.
 func (u Usage) quantity(m pricing.Meter) *big.Rat {
 	var sum *big.Rat
 	divisor := big.NewInt(1)
@@ -62,8 +57,8 @@ func (u Usage) quantity(m pricing.Meter) *big.Rat {
 	return new(big.Rat).Quo(sum, new(big.Rat).SetInt(divisor))
 }
 
-// Unrated are the meters of the bill for which something was used that has no
-// rate: it is dropped, and somebody should know (60.9).
+// Unrated returns the bill's meters that have usage without a rate. That usage is
+// not billed, so callers should report it.
 func (b Bill) Unrated(usage []Usage, books Books) []pricing.Meter {
 	if !b.metered {
 		return nil
@@ -81,13 +76,13 @@ func (b Bill) Unrated(usage []Usage, books Books) []pricing.Meter {
 	return unrated
 }
 
-// A Book is what a price book's recorded rates were when its rows were
-// measured.
+// A PriceBook is a snapshot of the rates that applied when an allocation was
+// collected.
 type Book struct {
 	ID       int64
 	Currency string
 	Rates    pricing.Tariff
 }
 
-// Books are the recorded price books by their id.
+// PriceBooks maps database IDs to snapshots.
 type Books map[int64]Book

@@ -6,25 +6,23 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/hour"
 )
 
-// A Run is what a collector run is pinned to.
+// A Run holds the times that are fixed for the duration of a charge run.
 type Run struct {
-	// Hour is the hour in progress. It never changes while the run lasts.
+	// Hour is the start of the hour in progress.
 	Hour time.Time
 
-	// SettledBefore is the end of the hours whose measurements are final: the
-	// allocation boundary or the Hour, whichever is earlier. The zero time
-	// settles nothing.
+	// FinalBefore is the end of the hours whose allocations are final: the earlier of
+	// the allocation boundary and Hour. If zero, none are final.
 	SettledBefore time.Time
 }
 
-// Windows are the hours a run has to write for one Subscription, each named by
-// its start.
+// Windows are the hours that a run must write for one Subscription.
 type Windows struct {
-	// First to End, End not included, are the closed hours, oldest first. There
-	// are none if End is not after First.
+	// First and End delimit the closed hours, [First, End). The range is empty if End
+	// is not after First.
 	First, End time.Time
 
-	// Current says that the hour in progress is written too.
+	// Current is true if the hour in progress must be written too.
 	Current bool
 }
 
@@ -37,7 +35,7 @@ func (w Windows) Each(do func(start time.Time) bool) {
 	}
 }
 
-// Within cuts the closed hours to those from start to end, end not included.
+// Within restricts the closed hours to [start, end).
 func (w Windows) Within(start, end time.Time) Windows {
 	if w.First.Before(start) {
 		w.First = start
@@ -48,15 +46,14 @@ func (w Windows) Within(start, end time.Time) Windows {
 	return w
 }
 
-// Count is the number of closed hours.
+// Count returns the number of closed hours.
 func (w Windows) Count() int {
 	return max(0, int(w.End.Sub(w.First)/hour.Length))
 }
 
-// Windows says which hours a run has to write, given the latest hour that is
-// already final, or the zero time if none is (OPEN-CJ-14). A run goes all the
-// way, however much there is to catch up (OPEN-CJ-20), and not past the end of
-// the life (OPEN-CJ-17).
+// Windows returns the hours that a run must write. finalizedThrough is the latest
+// final hour, or zero if there is none. The range covers the entire backlog and
+// stops at the end of billing.
 func (b Bill) Windows(run Run, finalizedThrough time.Time) Windows {
 	w := Windows{First: hour.Of(b.active.ActivatedAt), End: run.Hour}
 	if next := finalizedThrough.Add(hour.Length); !finalizedThrough.IsZero() && next.After(w.First) {
@@ -71,15 +68,15 @@ func (b Bill) Windows(run Run, finalizedThrough time.Time) Windows {
 	return w
 }
 
-// Final reports whether the rows of a closed hour will never change: at once
-// for a Subscription that is charged a fee only, and for a metered one as soon
-// as the measurements are final. All rows of an hour share the answer
-// (OPEN-CJ-13), for there is one watermark and it must not pass open usage.
+// Final reports whether the rows of a closed hour can be finalized: immediately
+// without metered usage, otherwise once the allocations are final. All rows of an
+// hour are finalized together, because a Subscription has one watermark and it
+// must not pass provisional usage.
 func (b Bill) Final(run Run, window time.Time) bool {
 	return window.Before(b.finalEnd(run))
 }
 
-// finalEnd is the end of a run's final hours.
+// finalEnd returns the end of the hours that the run can finalize.
 func (b Bill) finalEnd(run Run) time.Time {
 	if b.metered && run.SettledBefore.Before(run.Hour) {
 		return run.SettledBefore
@@ -87,8 +84,8 @@ func (b Bill) finalEnd(run Run) time.Time {
 	return run.Hour
 }
 
-// FinalThrough is the latest of the closed hours such that it and all before it
-// are final: the new watermark. It reports false if none of them is.
+// FinalThrough returns the new watermark: the start of the latest final hour in
+// w. It returns false if no hour in w is final.
 func (b Bill) FinalThrough(run Run, w Windows) (time.Time, bool) {
 	end := w.End
 	if f := b.finalEnd(run); f.Before(end) {

@@ -17,8 +17,6 @@ var (
 	both    = Terms{Fee: hourly.Fee, Meters: usage.Meters}
 )
 
-// TestWindows holds the worked run of the specification, 50.9, and the bounds
-// of OPEN-CJ-14, -17 and -20.
 func TestWindows(t *testing.T) {
 	const none = ""
 	type want struct {
@@ -34,77 +32,77 @@ func TestWindows(t *testing.T) {
 		want      want
 	}{
 		"FirstRun": {
-			reason: "From the hour of the activation to the pinned one.",
+			reason: "The first run starts at the activation hour.",
 			bill:   NewBill(hourly, since("2026-04-01T09:00:00Z"), false), run: run("2026-04-01T10:00:00Z"),
 			want: want{hours: []string{"09"}, current: true, through: "2026-04-01T09:00:00Z"},
 		},
 		"NextRun": {
-			reason: "From the watermark on.",
+			reason: "Later runs start after the watermark.",
 			bill:   NewBill(hourly, since("2026-04-01T09:00:00Z"), false), run: run("2026-04-01T11:00:00Z"), watermark: "2026-04-01T09:00:00Z",
 			want: want{hours: []string{"10"}, current: true, through: "2026-04-01T10:00:00Z"},
 		},
 		"AfterACrash": {
-			reason: "The run of 12:00 did nothing, so that of 13:00 does two hours.",
+			reason: "The 13:00 run catches up on the failed 12:00 run.",
 			bill:   NewBill(hourly, since("2026-04-01T09:00:00Z"), false), run: run("2026-04-01T13:00:00Z"), watermark: "2026-04-01T10:00:00Z",
 			want: want{hours: []string{"11", "12"}, current: true, through: "2026-04-01T12:00:00Z"},
 		},
 		"SameHourAgain": {
-			reason: "Nothing is left but the hour in progress.",
+			reason: "A repeated run writes only the hour in progress.",
 			bill:   NewBill(hourly, since("2026-04-01T09:00:00Z"), false), run: run("2026-04-01T13:00:00Z"), watermark: "2026-04-01T12:00:00Z",
 			want: want{current: true},
 		},
 		"EarlierHourAgain": {
-			reason: "A late retry of a past hour finds everything final, that hour included.",
+			reason: "A late retry writes nothing if its hour is already final.",
 			bill:   NewBill(hourly, since("2026-04-01T09:00:00Z"), false), run: run("2026-04-01T11:00:00Z"), watermark: "2026-04-01T12:00:00Z",
 			want: want{},
 		},
-		"Ended": {
-			reason: "The hour after the snap is not written, nor is it in progress (50.9).",
+		"Deactivated": {
+			reason: "No hour after the closing tick is written.",
 			bill:   NewBill(hourly, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), false), run: run("2026-04-01T14:00:00Z"), watermark: "2026-04-01T12:00:00Z",
 			want: want{hours: []string{"13"}, through: "2026-04-01T13:00:00Z"},
 		},
-		"EndedLongAgo": {
-			reason: "An ended Subscription that nobody deletes is written no more.",
+		"DeactivatedLongAgo": {
+			reason: "A fully charged Subscription gets no more rows.",
 			bill:   NewBill(hourly, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), false), run: run("2026-04-03T00:00:00Z"), watermark: "2026-04-01T13:00:00Z",
 			want: want{},
 		},
-		"EndedOnTheHour": {
+		"DeactivatedOnTheHour": {
 			reason: "A boundary belongs to the hour it ends.",
 			bill:   NewBill(hourly, between("2026-04-01T09:00:00Z", "2026-04-01T11:00:00Z"), false), run: run("2026-04-01T13:00:00Z"),
 			want: want{hours: []string{"09", "10"}, through: "2026-04-01T10:00:00Z"},
 		},
-		"EndedMonthly": {
-			reason: "Until the snap there are hours to mark, the one in progress included.",
+		"DeactivatedMonthly": {
+			reason: "Hours are written until the closing tick, including the one in progress.",
 			bill:   NewBill(monthly, between("2026-03-10T00:00:00Z", "2026-04-15T13:00:00Z"), false), run: run("2026-04-15T15:00:00Z"), watermark: "2026-04-15T12:00:00Z",
 			want: want{hours: []string{"13", "14"}, current: true, through: "2026-04-15T14:00:00Z"},
 		},
-		"UsageOnlyEnded": {
-			reason: "Without a fee there is no snap: the recorded end takes its place.",
+		"UsageOnlyDeactivated": {
+			reason: "Without a fee, billing stops at the deactivation.",
 			bill:   NewBill(usage, between("2026-04-01T09:20:00Z", "2026-04-01T10:30:00Z"), true), run: run("2026-04-01T13:00:00Z"),
 			want: want{hours: []string{"09", "10"}, through: "2026-04-01T10:00:00Z"},
 		},
 		"MeteredBeyondTheBoundary": {
-			reason: "What is measured provisionally is charged provisionally, and the watermark waits (50.9).",
+			reason: "Provisional allocations give provisional charges and do not advance the watermark.",
 			bill:   NewBill(both, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), true), run: runWithBoundary("2026-04-01T14:00:00Z", "2026-04-01T13:00:00Z"), watermark: "2026-04-01T11:00:00Z",
 			want: want{hours: []string{"12", "13*"}, through: "2026-04-01T12:00:00Z"},
 		},
-		"MeteredPromoted": {
-			reason: "The next run finds the boundary higher and promotes the hour (50.9).",
+		"MeteredFinalized": {
+			reason: "The hour is finalized once the boundary passes it.",
 			bill:   NewBill(both, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), true), run: runWithBoundary("2026-04-01T15:00:00Z", "2026-04-01T14:00:00Z"), watermark: "2026-04-01T12:00:00Z",
 			want: want{hours: []string{"13"}, through: "2026-04-01T13:00:00Z"},
 		},
 		"NothingMeasured": {
-			reason: "Without any measurement nothing metered is final.",
+			reason: "Metered charges stay provisional until allocations exist.",
 			bill:   NewBill(both, since("2026-04-01T12:10:00Z"), true), run: Run{Hour: at("2026-04-01T14:00:00Z")},
 			want: want{hours: []string{"12*", "13*"}, current: true},
 		},
 		"SourcesWithoutMeters": {
-			reason: "Usage that is not priced holds nothing up.",
+			reason: "Usage sources without meters do not delay finalization.",
 			bill:   NewBill(hourly, since("2026-04-01T12:10:00Z"), true), run: Run{Hour: at("2026-04-01T14:00:00Z")},
 			want: want{hours: []string{"12", "13"}, current: true, through: "2026-04-01T13:00:00Z"},
 		},
 		"ActivatedInTheHour": {
-			reason: "A life that has just begun has only the hour in progress.",
+			reason: "A newly activated Subscription has only the hour in progress.",
 			bill:   NewBill(hourly, since("2026-04-01T14:10:00Z"), false), run: run("2026-04-01T14:00:00Z"),
 			want: want{current: true},
 		},
@@ -147,9 +145,9 @@ func TestWithin(t *testing.T) {
 	w := Windows{First: at("2026-04-01T09:00:00Z"), End: at("2026-04-03T00:00:00Z"), Current: true}
 	got := w.Within(at("2026-04-01T00:00:00Z"), at("2026-04-02T00:00:00Z"))
 	if got.Count() != 15 || !got.Current {
-		t.Errorf("The first day of a life that began at 09:00 has 15 hours, got %d", got.Count())
+		t.Errorf("Within(first day).Count() = %d, want 15 with Current set", got.Count())
 	}
 	if n := w.Within(at("2026-04-05T00:00:00Z"), at("2026-04-06T00:00:00Z")).Count(); n != 0 {
-		t.Errorf("A day after the windows has none of them, got %d", n)
+		t.Errorf("Within(later day).Count() = %d, want 0", n)
 	}
 }

@@ -1,49 +1,47 @@
-// Package cloud decides what OpenCost has to be told about the place where a
-// cluster runs.
+// Package cloud derives OpenCost settings from the options of a FinOpsProvider.
 //
-// The four blocks of a FinOpsProvider are looked at in one order, and the first
-// that says something decides. A cloud block says something only if it names a
-// Secret, which is not the same as running outside the clouds (part 20.1).
+// The option blocks are checked in a fixed order and the first usable one wins. A
+// cloud block is usable only if it names a Secret; without one it does not fall
+// back to the on-premises settings.
 package cloud
 
 import "fmt"
 
-// Pricebook is the one pricing model source that means anything. Every other
-// text leaves OpenCost's custom pricing as it is.
+// Pricebook is the only recognized pricingModelSource. Any other value leaves
+// OpenCost's custom pricing unchanged.
 const Pricebook = "Pricebook"
 
-// A Vendor is the block of one cloud vendor.
+// A Vendor holds the options of one cloud vendor.
 type Vendor struct {
 	// IntegrationSecret is the name of the Secret that OpenCost uses.
 	IntegrationSecret string
 
-	// PricingModelSource is where prices come from.
+	// PricingModelSource enables custom pricing if it equals [Pricebook].
 	PricingModelSource string
 }
 
-// Options are the blocks of a FinOpsProvider; those not set are nil.
+// Options are the option blocks of a FinOpsProvider. Unset blocks are nil.
 type Options struct {
 	AWS   *Vendor
 	GCP   *Vendor
 	Azure *Vendor
 
-	// OnPremises says that the block for clusters outside the clouds is set.
+	// OnPremises is true if the on-premises block is set.
 	OnPremises bool
 }
 
-// Settings are what OpenCost is to be told. They only switch things on: what a
-// zero field would mean is left as it is.
+// Settings are the OpenCost features to enable. A zero field leaves its feature
+// unchanged.
 type Settings struct {
-	// IntegrationSecret switches the costs of the cloud's own services on, with
-	// the Secret of that name.
+	// IntegrationSecret enables cloud costs, using the named Secret.
 	IntegrationSecret string
 
-	// CustomPricing switches pricing by price books on.
+	// CustomPricing enables pricing from PriceBooks.
 	CustomPricing bool
 }
 
-// vendors are the blocks of the clouds in the order in which they are looked at,
-// by the names that users know.
+// vendors returns the cloud blocks and their API field names in order of
+// precedence.
 func (o Options) vendors() []block {
 	return []block{{"awsoptions", o.AWS}, {"gcpoptions", o.GCP}, {"azureoptions", o.Azure}}
 }
@@ -53,8 +51,8 @@ type block struct {
 	vendor *Vendor
 }
 
-// Select returns the settings of the first block that says something, or false
-// if none does.
+// Select returns the settings of the first usable block, or false if there is
+// none.
 func (o Options) Select() (Settings, bool) {
 	for _, v := range o.vendors() {
 		if v.vendor != nil && v.vendor.IntegrationSecret != "" {
@@ -71,17 +69,17 @@ func (o Options) Select() (Settings, bool) {
 	return Settings{}, false
 }
 
-// Remark says what in the blocks has no effect, although whoever wrote it will
-// have expected one; mostly nothing. It never repeats the name of a Secret.
+// Warning describes the first option that is set but has no effect, or returns
+// "". It never includes the name of a Secret.
 func (o Options) Remark() string {
 	for _, v := range o.vendors() {
 		switch {
 		case v.vendor == nil:
 			continue
 		case v.vendor.IntegrationSecret == "":
-			return v.name + " needs a cloudIntegrationSecret and has no effect without"
+			return v.name + " has no effect without a cloudIntegrationSecret"
 		case v.vendor.PricingModelSource != "" && v.vendor.PricingModelSource != Pricebook:
-			return fmt.Sprintf("pricingModelSource %q of %s has no effect; only %s switches custom pricing on", v.vendor.PricingModelSource, v.name, Pricebook)
+			return fmt.Sprintf("pricingModelSource %q of %s has no effect; only %s enables custom pricing", v.vendor.PricingModelSource, v.name, Pricebook)
 		}
 	}
 

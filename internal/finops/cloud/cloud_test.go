@@ -6,7 +6,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// TestSelect is the table of part 20.1, "Branch selection".
 func TestSelect(t *testing.T) {
 	type want struct {
 		Settings Settings
@@ -18,37 +17,37 @@ func TestSelect(t *testing.T) {
 		want    want
 	}{
 		"AWS": {
-			reason:  "A block with a Secret is a branch.",
+			reason:  "A cloud block with a Secret is selected.",
 			options: Options{AWS: &Vendor{IntegrationSecret: "aws"}},
 			want:    want{Settings{IntegrationSecret: "aws"}, true},
 		},
 		"GCPPricebook": {
-			reason:  "The one text that means something.",
+			reason:  "The Pricebook source enables custom pricing.",
 			options: Options{GCP: &Vendor{IntegrationSecret: "gcp", PricingModelSource: "Pricebook"}},
 			want:    want{Settings{IntegrationSecret: "gcp", CustomPricing: true}, true},
 		},
 		"AzurePriceBook": {
-			reason:  "Capital P, lower-case b, and nothing else.",
+			reason:  "The source is case-sensitive.",
 			options: Options{Azure: &Vendor{IntegrationSecret: "azure", PricingModelSource: "PriceBook"}},
 			want:    want{Settings{IntegrationSecret: "azure"}, true},
 		},
 		"CloudWithoutSecret": {
-			reason:  "Pricing alone is no branch.",
+			reason:  "A cloud block without a Secret is not usable.",
 			options: Options{AWS: &Vendor{PricingModelSource: "Pricebook"}},
 			want:    want{Settings{}, false},
 		},
 		"OnPremises": {
-			reason:  "Custom pricing is switched on without being asked for.",
+			reason:  "The on-premises block always enables custom pricing.",
 			options: Options{OnPremises: true},
 			want:    want{Settings{CustomPricing: true}, true},
 		},
-		"FirstThatHolds": {
-			reason:  "The walk goes on past a block that says nothing.",
+		"FirstUsable": {
+			reason:  "Unusable blocks are skipped.",
 			options: Options{AWS: &Vendor{}, GCP: &Vendor{IntegrationSecret: "gcp"}, OnPremises: true},
 			want:    want{Settings{IntegrationSecret: "gcp"}, true},
 		},
 		"None": {
-			reason: "Nothing set, nothing said.",
+			reason: "Empty options select nothing.",
 			want:   want{Settings{}, false},
 		},
 	}
@@ -62,43 +61,42 @@ func TestSelect(t *testing.T) {
 	}
 }
 
-// TestRemark lists what users write in vain.
 func TestRemark(t *testing.T) {
 	cases := map[string]struct {
 		reason  string
 		options Options
 		want    string
 	}{
-		"Nothing": {
-			reason: "Without a block there is nothing to remark on.",
+		"Empty": {
+			reason: "Empty options cause no warning.",
 		},
 		"OnPremises": {
-			reason:  "Outside the clouds everything has its effect.",
+			reason:  "The on-premises block causes no warning.",
 			options: Options{OnPremises: true},
 		},
 		"Effective": {
-			reason:  "What works needs no words.",
+			reason:  "Valid options cause no warning.",
 			options: Options{AWS: &Vendor{IntegrationSecret: "s", PricingModelSource: "Pricebook"}},
 		},
-		"LeftAlone": {
-			reason:  "No source means to leave pricing alone, and is no mistake.",
+		"NoSource": {
+			reason:  "pricingModelSource is optional.",
 			options: Options{AWS: &Vendor{IntegrationSecret: "s"}},
 		},
 		"NoSecret": {
-			reason:  "The block that was meant is named.",
+			reason:  "The warning names the block that lacks a Secret.",
 			options: Options{Azure: &Vendor{PricingModelSource: "Pricebook"}},
-			want:    "azureoptions needs a cloudIntegrationSecret and has no effect without",
+			want:    "azureoptions has no effect without a cloudIntegrationSecret",
 		},
 		"OtherSource": {
-			reason:  "The value is compared exactly, which a typing error does not show; the Secret is not repeated.",
+			reason:  "The warning quotes the unrecognized source and omits the Secret's name.",
 			options: Options{GCP: &Vendor{IntegrationSecret: "hidden", PricingModelSource: "pricebook"}},
-			want:    `pricingModelSource "pricebook" of gcpoptions has no effect; only Pricebook switches custom pricing on`,
+			want:    `pricingModelSource "pricebook" of gcpoptions has no effect; only Pricebook enables custom pricing`,
 		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			if diff := cmp.Diff(tc.want, tc.options.Remark()); diff != "" {
-				t.Errorf("\n%s\nRemark(): -want, +got:\n%s", tc.reason, diff)
+				t.Errorf("\n%s\nWarning(): -want, +got:\n%s", tc.reason, diff)
 			}
 		})
 	}

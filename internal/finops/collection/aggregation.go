@@ -7,27 +7,29 @@ import (
 	"strings"
 )
 
-// DefaultAggregation is what rows are grouped by unless somebody says otherwise.
+// DefaultAggregation is the default grouping of allocations.
 const DefaultAggregation = "namespace,pod,container"
 
-// dimensions are the words OpenCost knows, in the order in which a key is put
-// together. Labels and annotations come last.
+// dimensions lists OpenCost's aggregation dimensions in canonical order. Labels
+// and annotations sort after them.
 var dimensions = []string{
 	"cluster", "node", "namespace", "controllerKind", "controller", "service", "deployment", "statefulset", "daemonset", "job",
 	"providerID", "department", "environment", "owner", "product", "team", "pod", "container",
 }
 
-// Aggregation returns a list of dimensions in its one form, so that two ways to
-// write it are one key: without spaces, each word as OpenCost spells it, in a
-// fixed order. OpenCost drops a word it does not know in silence and sums up
-// what should be kept apart, so such a word is refused here, and so is a list
-// without the namespace, which nobody could be charged by.
+// Aggregation returns the canonical form of a comma-separated list of dimensions,
+// so that equivalent lists produce the same key: no spaces, OpenCost's spelling
+// and a fixed order.
+//
+// It rejects unknown dimensions, which OpenCost would silently drop, merging rows
+// that should stay separate. It also rejects duplicates and lists without the
+// namespace, which usage sources need.
 func Aggregation(list string) (string, error) {
 	var words []string
 	for word := range strings.SplitSeq(list, ",") {
 		word, known := dimension(strings.TrimSpace(word))
 		if !known {
-			return "", fmt.Errorf("cannot aggregate by %q: OpenCost knows no such dimension", word)
+			return "", fmt.Errorf("cannot aggregate by %q: unknown OpenCost dimension", word)
 		}
 		if slices.Contains(words, word) {
 			return "", fmt.Errorf("cannot aggregate by %q twice", word)
@@ -35,7 +37,7 @@ func Aggregation(list string) (string, error) {
 		words = append(words, word)
 	}
 	if !slices.Contains(words, "namespace") {
-		return "", fmt.Errorf("cannot aggregate by %q: charges need the namespace", list)
+		return "", fmt.Errorf("cannot aggregate by %q: the list must include namespace", list)
 	}
 
 	slices.SortFunc(words, func(a, b string) int {
@@ -44,7 +46,7 @@ func Aggregation(list string) (string, error) {
 	return strings.Join(words, ","), nil
 }
 
-// dimension returns a word as OpenCost spells it.
+// dimension returns OpenCost's spelling of word, and whether it is a dimension.
 func dimension(word string) (string, bool) {
 	for _, known := range dimensions {
 		if strings.EqualFold(word, known) {

@@ -7,13 +7,13 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 )
 
-// Books returns the PriceBooks a run may price its rows with, in the order in
-// which they are tried (part 20.10). Only books in currency mode are money.
+// CandidatePriceBooks returns the currency-mode PriceBooks that can price a run's
+// allocations, in order of preference.
 //
-// The books of the run's own namespace come first: the one in force if it is
-// there, then the others by name. The one in force follows wherever it is. With
-// activeFirst (PRICEBOOK_RESOLUTION=active) it is the very first. Whoever tries
-// them passes over one that is unready and has never been sound.
+// PriceBooks in the run's namespace come first: the active one, then the others
+// by name. An active PriceBook in another namespace comes last, or first with
+// activeFirst (PRICEBOOK_RESOLUTION=active). Callers skip a candidate that is not
+// ready and has never had valid rates.
 func Books(all []pricing.Book, namespace string, activeFirst bool) []pricing.Book {
 	tier := func(b pricing.Book) int {
 		switch own := b.Key.Namespace == namespace; {

@@ -23,17 +23,17 @@ func TestBooks(t *testing.T) {
 		want        []string
 	}{
 		"FirstByName": {
-			reason: "The documented lookup: the first book of the namespace, by name; a book in force elsewhere is the last resort.",
+			reason: "PriceBooks in the namespace are sorted by name and precede an active one elsewhere.",
 			all:    []pricing.Book{book("own", "b"), active(book("other", "a")), book("own", "a")},
 			want:   []string{"own/a", "own/b", "other/a"},
 		},
 		"ActiveInTheNamespace": {
-			reason: "Among the books of the namespace the one in force comes first.",
+			reason: "Within the namespace, the active PriceBook comes first.",
 			all:    []pricing.Book{book("own", "a"), active(book("own", "b"))},
 			want:   []string{"own/b", "own/a"},
 		},
 		"NoneInTheNamespace": {
-			reason: "Without a book of its own the namespace uses the one in force (BETTER-PB-6), and no other.",
+			reason: "From other namespaces, only the active PriceBook is a candidate.",
 			all:    []pricing.Book{book("other", "a"), active(book("other", "b"))},
 			want:   []string{"other/b"},
 		},
@@ -44,10 +44,10 @@ func TestBooks(t *testing.T) {
 			want:        []string{"other/z", "own/a"},
 		},
 		"Percent": {
-			reason: "Weights are not money, in force or not.",
+			reason: "Percent-mode PriceBooks are excluded, even if active.",
 			all:    []pricing.Book{percent(book("own", "a")), percent(active(book("other", "b")))},
 		},
-		"None": {reason: "There may be no book at all; rows are priced later."},
+		"None": {reason: "There may be no candidates; rows are then priced later."},
 	}
 
 	for name, tc := range cases {
@@ -57,7 +57,7 @@ func TestBooks(t *testing.T) {
 				got = append(got, b.Key.Namespace+"/"+b.Key.Name)
 			}
 			if diff := cmp.Diff(tc.want, got); diff != "" {
-				t.Errorf("%s\nBooks(...): -want, +got:\n%s", tc.reason, diff)
+				t.Errorf("%s\nCandidatePriceBooks(...): -want, +got:\n%s", tc.reason, diff)
 			}
 		})
 	}

@@ -6,27 +6,28 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/hour"
 )
 
-// A Boundary is the allocation boundary of a charge run: what was measured for
-// the hours below it is final, hours without any measurement included, which
-// count as measured zero. The zero Boundary lies below every hour.
+// A Boundary is the time before which a charge run treats allocations as final.
+// Earlier hours without allocations count as zero usage. With the zero Boundary
+// no hour is final.
 type Boundary struct {
 	unbounded bool
 	at        time.Time
 }
 
-// Unbounded is the Boundary above every hour: nobody collects.
+// Unbounded returns the Boundary that makes every hour final. It applies when
+// allocations are not collected.
 func Unbounded() Boundary { return Boundary{unbounded: true} }
 
-// Below returns the Boundary under which every hour before at lies.
+// Below returns the Boundary that makes the hours before at final.
 func Below(at time.Time) Boundary { return Boundary{at: at.UTC()} }
 
-// Settles says whether the measurements of an hour are final.
+// IsFinal reports whether the allocations of hour h are final.
 func (b Boundary) Settles(h time.Time) bool {
 	return b.unbounded || h.Before(b.at)
 }
 
-// Cap returns the earlier of the Boundary and an hour: the end of what a charge
-// run pinned to that hour may finalize for a metered Subscription.
+// Cap returns the earlier of the boundary and h. A charge run pinned to h can
+// finalize metered charges up to that time.
 func (b Boundary) Cap(h time.Time) time.Time {
 	if b.Settles(h) {
 		return h
@@ -34,16 +35,15 @@ func (b Boundary) Cap(h time.Time) time.Time {
 	return b.at
 }
 
-// Evidence is what the Boundary is decided from.
+// BoundaryInput is the state from which a Boundary is computed.
 type Evidence struct {
-	// Collecting says that a CostJob of type ResourceCostCollection exists.
+	// Collecting is true if a ResourceCostCollection CostJob exists.
 	Collecting bool
 
-	// Measured says that the cluster has any allocation row at all.
+	// Measured is true if the cluster has at least one allocation row.
 	Measured bool
 
-	// EarliestOpen is the earliest hour that holds a row which is not final;
-	// zero if there is none.
+	// EarliestOpen is the earliest hour with a provisional row, or zero.
 	EarliestOpen time.Time
 
 	Ledger Ledger
@@ -51,12 +51,11 @@ type Evidence struct {
 
 // Boundary returns the allocation boundary of a charge run pinned to an hour.
 //
-// The documented rule is the earliest hour with a row that is not final. It
-// alone holds where nobody collects. Where somebody does, a collector that is
-// dead must not make usage final at zero (OPEN-CJ-12): without any row nothing
-// is final, and no hour after the last collected one is. Nor is an hour that
-// failed, whose emptiness is unconfirmed, or that no run has looked at yet,
-// while it may still be fetched (OPEN-CJ-25).
+// Without an allocation CostJob, it is the earliest hour with a provisional row.
+// With one, a broken collector must not cause usage to be finalized at zero.
+// Nothing is final until a row exists, and the boundary stops after the last
+// collected hour. It also stops at any hour within the backfill limit that
+// failed, is empty but unconfirmed, or was never fetched.
 func (l Limits) Boundary(pinned time.Time, in Evidence) Boundary {
 	b := Unbounded()
 	if !in.EarliestOpen.IsZero() {
@@ -79,8 +78,8 @@ func (l Limits) Boundary(pinned time.Time, in Evidence) Boundary {
 	return Below(end)
 }
 
-// Gap returns how many hours before the present one are not settled, of those
-// that a run may still fetch.
+// Gap returns the number of closed hours within the backfill limit that still
+// need to be fetched.
 func (l Limits) Gap(present time.Time, known Ledger) int {
 	gap := 0
 	for h := l.Oldest(present); h.Before(present); h = h.Add(hour.Length) {

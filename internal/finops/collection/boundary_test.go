@@ -14,58 +14,58 @@ func TestBoundary(t *testing.T) {
 		evidence Evidence
 		want     Boundary
 	}{
-		"NobodyCollects": {
-			reason:   "Nobody will ever collect, so usage is settled as it stands (OPEN-CJ-12).",
+		"NoCostJob": {
+			reason:   "Without a CostJob or provisional rows, every hour is final.",
 			evidence: Evidence{},
 			want:     Unbounded(),
 		},
-		"NobodyCollectsAnyMore": {
-			reason:   "The documented rule alone holds: the earliest hour with a provisional row.",
+		"CostJobDeleted": {
+			reason:   "Without a CostJob, the boundary is the earliest provisional hour.",
 			evidence: Evidence{Measured: true, EarliestOpen: at(90), Ledger: ledger(final(80, 89), open(90), failed(91))},
 			want:     Below(at(90)),
 		},
 		"NothingMeasuredYet": {
-			reason:   "With no row at all nothing metered is final.",
+			reason:   "No hour is final before the first allocation row exists.",
 			evidence: Evidence{Collecting: true},
 			want:     Boundary{},
 		},
-		"NothingEverMeasured": {
-			reason:   "The same when every hour was confirmed to be empty: a cluster without a single container is more likely a broken collector.",
+		"AllHoursEmpty": {
+			reason:   "A cluster with only empty hours probably has a broken collector.",
 			evidence: Evidence{Collecting: true, Ledger: ledger(empty(80, 99))},
 			want:     Boundary{},
 		},
 		"Hourly": {
-			reason:   "The hour in progress holds provisional rows.",
+			reason:   "The hour in progress has provisional rows.",
 			evidence: Evidence{Collecting: true, Measured: true, EarliestOpen: at(100), Ledger: ledger(final(80, 99), open(100))},
 			want:     Below(at(100)),
 		},
-		"CollectorIsDead": {
-			reason:   "Every stored row is final, yet nothing after the last collected hour was measured.",
+		"CollectorStopped": {
+			reason:   "The boundary stops after the last collected hour.",
 			evidence: Evidence{Collecting: true, Measured: true, Ledger: ledger(final(80, 90))},
 			want:     Below(at(91)),
 		},
 		"FailedHour": {
-			reason:   "What is fetched for a failed hour later must find its charges open (OPEN-CJ-25).",
+			reason:   "A failed hour blocks the boundary, so a later fetch can still be charged.",
 			evidence: Evidence{Collecting: true, Measured: true, EarliestOpen: at(100), Ledger: ledger(final(80, 89), failed(90), final(91, 99), open(100))},
 			want:     Below(at(90)),
 		},
-		"DoubtedHour": {
-			reason:   "An empty answer is not yet a measured zero.",
+		"UnconfirmedHour": {
+			reason:   "An unconfirmed empty hour blocks the boundary.",
 			evidence: Evidence{Collecting: true, Measured: true, EarliestOpen: at(100), Ledger: ledger(final(80, 96), unconfirmed(97), final(98, 99), open(100))},
 			want:     Below(at(97)),
 		},
 		"ConfirmedHour": {
-			reason:   "A confirmed empty hour is a measured zero.",
+			reason:   "A confirmed empty hour counts as zero usage.",
 			evidence: Evidence{Collecting: true, Measured: true, EarliestOpen: at(100), Ledger: ledger(final(80, 94), empty(95, 96), final(97, 99), open(100))},
 			want:     Below(at(100)),
 		},
 		"Gap": {
-			reason:   "Hours that no run has looked at yet are still to be fetched.",
+			reason:   "Hours that were never fetched block the boundary.",
 			evidence: Evidence{Collecting: true, Measured: true, EarliestOpen: at(100), Ledger: ledger(final(80, 89), final(92, 99), open(100))},
 			want:     Below(at(90)),
 		},
-		"FailedHourFellOut": {
-			reason:   "An hour that may not be fetched any more holds nobody.",
+		"FailedHourBeyondBackfill": {
+			reason:   "An hour beyond the backfill limit does not block the boundary.",
 			evidence: Evidence{Collecting: true, Measured: true, EarliestOpen: at(100), Ledger: ledger(failed(27), final(28, 99), open(100))},
 			want:     Below(at(100)),
 		},
@@ -92,11 +92,11 @@ func TestBoundarySettles(t *testing.T) {
 		boundary Boundary
 		want     want
 	}{
-		"Zero":      {reason: "Nothing lies below it.", boundary: Boundary{}, want: want{end: time.Time{}}},
-		"Unbounded": {reason: "Everything lies below it.", boundary: Unbounded(), want: want{settles: true, end: at(10)}},
-		"After":     {reason: "An hour below it is settled.", boundary: Below(at(11)), want: want{settles: true, end: at(10)}},
-		"On":        {reason: "The hour at it is not.", boundary: Below(at(10)), want: want{end: at(10)}},
-		"Before":    {reason: "Nor is one after it.", boundary: Below(at(9)), want: want{end: at(9)}},
+		"Zero":      {reason: "No hour is final.", boundary: Boundary{}, want: want{end: time.Time{}}},
+		"Unbounded": {reason: "Every hour is final.", boundary: Unbounded(), want: want{settles: true, end: at(10)}},
+		"After":     {reason: "An hour before the boundary is final.", boundary: Below(at(11)), want: want{settles: true, end: at(10)}},
+		"On":        {reason: "The hour at the boundary is not final.", boundary: Below(at(10)), want: want{end: at(10)}},
+		"Before":    {reason: "An hour after the boundary is not final.", boundary: Below(at(9)), want: want{end: at(9)}},
 	}
 
 	for name, tc := range cases {
@@ -109,9 +109,8 @@ func TestBoundarySettles(t *testing.T) {
 	}
 }
 
-// TestBoundaryNeverPassesAPlannedHour is the law that ties the two rules of
-// this package together: whatever has happened to the hours, no run fetches an
-// hour before the window that charges already hold for final.
+// TestBoundaryNeverPassesAPlannedHour checks on random ledgers that Plan never
+// backfills an hour that Boundary treats as final.
 func TestBoundaryNeverPassesAPlannedHour(t *testing.T) {
 	random := rand.New(rand.NewPCG(2026, 4))
 
@@ -128,13 +127,13 @@ func TestBoundaryNeverPassesAPlannedHour(t *testing.T) {
 		boundary := limits.Boundary(at(100), in)
 		for _, h := range limits.Plan(at(100), known).CatchUp {
 			if boundary.Settles(h) {
-				t.Fatalf("hour %s is settled and yet to be fetched: ledger %+v", h, known)
+				t.Fatalf("hour %s is final but planned for backfill: ledger %+v", h, known)
 			}
 		}
 	}
 }
 
-// randomEntries returns entries in any state, with gaps.
+// randomEntries returns entries in random states, with gaps.
 func randomEntries(random *rand.Rand) []Entry {
 	var entries []Entry
 	for n := random.IntN(95); n <= 100; n += 1 + random.IntN(2)*random.IntN(8) {

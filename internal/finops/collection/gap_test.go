@@ -25,12 +25,12 @@ func TestGap(t *testing.T) {
 		known  Ledger
 		want   int
 	}{
-		"NeverCollected":  {reason: "What has not begun has no gap.", want: 0},
+		"NeverCollected":  {reason: "There is no gap before the first run.", want: 0},
 		"UpToDate":        {reason: "The hour in progress does not count.", known: ledger(entry(2, Final), entry(1, Final), entry(0, Open)), want: 0},
-		"ConfirmedEmpty":  {reason: "Measured zero is measured.", known: ledger(entry(2, Empty), entry(1, Final)), want: 0},
-		"FailedAndOpen":   {reason: "Neither is settled.", known: ledger(entry(3, Failed), entry(2, Open), entry(1, Final)), want: 2},
-		"NotLookedAt":     {reason: "Hours after the last run are missing.", known: ledger(entry(4, Final)), want: 3},
-		"OutsideBackfill": {reason: "What no run fetches any more is lost, and said otherwise.", known: ledger(entry(80, Failed), entry(1, Final)), want: 70},
+		"ConfirmedEmpty":  {reason: "A confirmed empty hour is not missing.", known: ledger(entry(2, Empty), entry(1, Final)), want: 0},
+		"FailedAndOpen":   {reason: "Failed and provisional hours are missing.", known: ledger(entry(3, Failed), entry(2, Open), entry(1, Final)), want: 2},
+		"NotFetched":      {reason: "Hours after the last run are missing.", known: ledger(entry(4, Final)), want: 3},
+		"OutsideBackfill": {reason: "Hours beyond the backfill limit are reported separately.", known: ledger(entry(80, Failed), entry(1, Final)), want: 70},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

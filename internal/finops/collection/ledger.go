@@ -1,12 +1,10 @@
-// Package collection decides which hours an allocation run asks OpenCost for,
-// what becomes of an hour it has asked for, and up to where charges may rely on
-// what was collected.
+// Package collection decides which hours an allocation run fetches from OpenCost,
+// the state of each hour afterwards, and which hours are final for billing.
 //
-// Everything here is decided from the ledger: one entry per hour that a run has
-// looked at. The plan of a run and the boundary of the charges share one notion
-// of an hour that is still missing, so that the boundary never passes an hour
-// whose measurement may yet arrive. How hours are fetched and stored is left to
-// the job, what is charged for them to others.
+// Decisions are based on the ledger, which has one entry per attempted hour.
+// [Limits.Plan] and [Limits.Boundary] share one definition of a missing hour, so
+// the boundary never passes an hour that is waiting for a backfill. The package
+// does no I/O.
 package collection
 
 import (
@@ -16,18 +14,18 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/hour"
 )
 
-// A State is what the ledger says about an hour.
+// A State is the collection state of an hour.
 type State string
 
-// The states of an hour. The zero State means that no run has looked at it.
+// Collection states. The zero State means that the hour was never fetched.
 const (
-	Open   State = "open"   // Answered, but not for good.
-	Final  State = "final"  // Measured, and never fetched again.
-	Empty  State = "empty"  // Confirmed to hold nothing: measured zero.
-	Failed State = "failed" // Asked for in vain.
+	Open   State = "open"   // Fetched, but provisional.
+	Final  State = "final"  // Complete; never fetched again.
+	Empty  State = "empty"  // Confirmed to have no usage.
+	Failed State = "failed" // The last fetch failed.
 )
 
-// An Entry is what is known about one hour.
+// An Entry is the ledger record of one hour.
 type Entry struct {
 	Hour  time.Time
 	State State
@@ -35,34 +33,32 @@ type Entry struct {
 	Doubt     Doubt
 	DoubtedAt *time.Time // When the entry last changed; nil without a Doubt.
 
-	// HasOpen and HasFinal say whether rows of either kind are stored.
+	// HasOpen and HasFinal are true if provisional or final rows exist.
 	HasOpen  bool
 	HasFinal bool
 }
 
-// stored says whether the hour has rows at all.
+// stored reports whether the hour has any rows.
 func (e Entry) stored() bool {
 	return e.HasOpen || e.HasFinal
 }
 
-// finalized says that the hour is fully finalized: it has rows, and all of them
-// are final.
+// finalized reports whether the hour has rows and all of them are final.
 func (e Entry) finalized() bool {
 	return e.HasFinal && !e.HasOpen
 }
 
-// A Ledger is what is known about the hours of one cluster and aggregation.
+// A Ledger is the collection history of one cluster and aggregation.
 type Ledger struct {
-	// First is the earliest hour any run has looked at, LastCollected the latest
-	// one that was fetched with success, empty or not. Zero if there is none.
+	// First is the earliest attempted hour. LastCollected is the latest hour that was
+	// fetched successfully, even if empty. Each is zero if there is none.
 	First, LastCollected time.Time
 
-	// Entries are the hours something is known about, in the order of time.
-	// Those before the oldest hour of the limits need not be among them.
+	// Entries are sorted by hour. Hours before [Limits.Oldest] may be omitted.
 	Entries []Entry
 }
 
-// At returns what is known about an hour.
+// At returns the entry of hour h. An unknown hour has the zero State.
 func (l Ledger) At(h time.Time) Entry {
 	i, known := slices.BinarySearchFunc(l.Entries, h, func(e Entry, h time.Time) int { return e.Hour.Compare(h) })
 	if !known {
@@ -71,9 +67,8 @@ func (l Ledger) At(h time.Time) Entry {
 	return l.Entries[i]
 }
 
-// missing says that the measurement of an hour is not settled: it failed, it is
-// provisional, its emptiness is unconfirmed, or it lies in a gap that no run
-// has looked at since the first one.
+// missing reports whether h still needs to be fetched: it failed, is provisional,
+// is empty but unconfirmed, or was skipped after collection started.
 func (l Ledger) missing(h time.Time) bool {
 	e := l.At(h)
 	switch {
@@ -88,16 +83,16 @@ func (l Ledger) missing(h time.Time) bool {
 	}
 }
 
-// Limits bound what a run does. Each is a setting of the pods.
+// Limits are the collector settings that control fetching and finalization.
 type Limits struct {
-	LookbackHours int           // HOURS_LOOKBACK: hours before the pinned one that every run looks at.
-	BackfillHours int           // MAX_BACKFILL_HOURS: how far back a missed hour is still fetched (BETTER-CJ-8).
-	SettleDelay   time.Duration // SETTLE_DELAY: how long a closed hour stays provisional (OPEN-CJ-8).
-	ConfirmAfter  time.Duration // EMPTY_CONFIRM_AFTER: how long an empty hour is doubted (OPEN-CJ-25).
+	LookbackHours int           // HOURS_LOOKBACK: hours before the pinned one that every run checks.
+	BackfillHours int           // MAX_BACKFILL_HOURS: maximum age of a missed hour that is still fetched.
+	SettleDelay   time.Duration // SETTLE_DELAY: how long a closed hour stays provisional.
+	ConfirmAfter  time.Duration // EMPTY_CONFIRM_AFTER: how long an empty hour waits for late data.
 }
 
-// Oldest returns the earliest hour a run pinned to an hour may fetch. A backfill
-// shorter than the lookback takes nothing from the lookback.
+// Oldest returns the earliest hour that a run may fetch, using the longer of
+// backfill and lookback.
 func (l Limits) Oldest(pinned time.Time) time.Time {
 	return pinned.Add(-time.Duration(max(l.BackfillHours, l.LookbackHours)) * hour.Length)
 }

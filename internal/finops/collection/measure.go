@@ -8,24 +8,24 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/hour"
 )
 
-// A Workload is what a measurement belongs to. Name is its key within an hour
-// and aggregation; the other parts are empty where the aggregation or OpenCost
-// does not know them.
+// A Workload identifies the subject of an allocation. Name is unique within an
+// hour and aggregation. Other fields are empty if the aggregation or OpenCost
+// omits them.
 type Workload struct {
 	Name, Namespace, Pod, Container, Controller, ControllerKind string
 }
 
-// A Sample is what OpenCost says of a workload, as it says it.
+// A Sample is an unvalidated allocation as OpenCost reports it.
 type Sample struct {
 	Workload
 
 	Start, End time.Time
 	Minutes    decimal.Decimal
 
-	CPUCores decimal.Decimal // Used, on average.
-	RAMBytes decimal.Decimal // Used, on average.
+	CPUCores decimal.Decimal // Average usage.
+	RAMBytes decimal.Decimal // Average usage.
 	GPUs     decimal.Decimal // Reserved.
-	GPUUsage decimal.Decimal // Of a device, on average; see GPUsUsed.
+	GPUUsage decimal.Decimal // Average utilization per device; see GPUsUsed.
 
 	Source DataSource
 
@@ -37,8 +37,8 @@ func (s Sample) HasUsage() bool {
 	return s.CPUCores.Sign() > 0 || s.RAMBytes.Sign() > 0
 }
 
-// A Measurement is what is stored of a Sample: an interval within the hour and
-// quantities that are not negative.
+// A Measurement is a Sample normalized for storage: its interval lies within the
+// hour and its quantities are non-negative.
 type Measurement struct {
 	Workload
 
@@ -48,18 +48,19 @@ type Measurement struct {
 	CPUCores, RAMBytes, GPUs, GPUsUsed, PVByteHours, SentBytes, RecvBytes decimal.Decimal
 }
 
-// Corrections counts what was wrong with samples, because silence hides money.
+// Corrections counts anomalies in samples. They affect charges, so the collector
+// reports them.
 type Corrections struct {
-	Negative int64 // Quantities that were negative and count as zero.
-	Clipped  int64 // Intervals that did not lie within their hour, or ran backwards.
-	IdleGPUs int64 // Workloads with GPUs of which nothing was used: unmonitored ones look the same.
+	Negative int64 // Negative quantities that were clamped to zero.
+	Clipped  int64 // Intervals that exceeded their hour or were reversed.
+	IdleGPUs int64 // Workloads with GPUs but no GPU usage; they may be unmonitored.
 
 	DroppedGPUs int64 // Workloads whose GPU usage is not billed because their GPU count is zero.
 
 	FirstIdleGPU, FirstDroppedGPU string // Workload names, for events.
 }
 
-// Add adds other counts.
+// Add adds the counts of o to c.
 func (c *Corrections) Add(o Corrections) {
 	c.Negative += o.Negative
 	c.Clipped += o.Clipped
@@ -69,9 +70,8 @@ func (c *Corrections) Add(o Corrections) {
 	c.FirstDroppedGPU = cmp.Or(c.FirstDroppedGPU, o.FirstDroppedGPU)
 }
 
-// Measure returns what is stored of a sample of an hour. Negative quantities are
-// clamped to zero, and the interval is clipped to the hour; one that runs
-// backwards is empty.
+// Measure normalizes a sample of hour h. It clamps negative quantities to zero
+// and clips the interval to the hour. A reversed interval becomes empty.
 func Measure(s Sample, h time.Time) (Measurement, Corrections) {
 	var c Corrections
 	atLeastZero := func(d decimal.Decimal) decimal.Decimal {
@@ -114,7 +114,7 @@ func Measure(s Sample, h time.Time) (Measurement, Corrections) {
 	return m, c
 }
 
-// clampToHour moves an instant into an hour, both ends included.
+// clampToHour clamps t to [h, h+1h].
 func clampToHour(t, h time.Time) time.Time {
 	switch end := h.Add(hour.Length); {
 	case t.Before(h):
@@ -126,10 +126,9 @@ func clampToHour(t, h time.Time) time.Time {
 	}
 }
 
-// GPUsUsed returns how many GPUs a workload drives (OPEN-CJ-11). What OpenCost
-// calls the usage average is the usage of one device, averaged over the
-// reserved ones: it counts for all of them. An average above one cannot be a
-// share of a device, so it is taken for the number itself.
+// GPUsUsed returns the number of GPUs that a workload used. OpenCost reports the
+// average utilization per reserved device, so it is multiplied by their number.
+// An average above 1 cannot be a utilization and is treated as a device count.
 func GPUsUsed(average, reserved decimal.Decimal) decimal.Decimal {
 	if average.Cmp(decimal.FromInt(1)) <= 0 {
 		return average.Mul(reserved)

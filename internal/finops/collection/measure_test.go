@@ -23,8 +23,8 @@ func TestMeasure(t *testing.T) {
 		sample Sample
 		want   want
 	}{
-		"AsItIs": {
-			reason: "What is plausible is stored as it was sent.",
+		"Valid": {
+			reason: "A valid sample is unchanged.",
 			sample: Sample{
 				Workload: web, Start: minute(10), End: minute(15), Minutes: number("5"), CPUCores: number("0.17558"), RAMBytes: number("56406708.63636"),
 				PVByteHours: number("1"), SentBytes: number("2"), RecvBytes: number("3"),
@@ -35,7 +35,7 @@ func TestMeasure(t *testing.T) {
 			}},
 		},
 		"Negative": {
-			reason: "Negative quantities are zero and counted; nobody is paid for using less than nothing.",
+			reason: "Negative quantities are clamped to zero and counted.",
 			sample: Sample{Workload: web, Start: minute(0), End: minute(60), Minutes: number("-2.45"), CPUCores: number("-1"), SentBytes: number("7")},
 			want: want{
 				measurement: Measurement{Workload: web, Start: minute(0), End: minute(60), SentBytes: number("7")},
@@ -43,7 +43,7 @@ func TestMeasure(t *testing.T) {
 			},
 		},
 		"Backwards": {
-			reason: "An end before the start (opencost#4057) is no interval.",
+			reason: "A reversed interval (opencost#4057) becomes empty.",
 			sample: Sample{Workload: web, Start: minute(60), End: minute(0), CPUCores: number("1")},
 			want: want{
 				measurement: Measurement{Workload: web, Start: minute(60), End: minute(60), CPUCores: number("1")},
@@ -51,7 +51,7 @@ func TestMeasure(t *testing.T) {
 			},
 		},
 		"LongerThanTheHour": {
-			reason: "Only what lies in the hour belongs to it.",
+			reason: "The interval is clipped to the hour.",
 			sample: Sample{Workload: web, Start: minute(-30), End: minute(90)},
 			want: want{
 				measurement: Measurement{Workload: web, Start: minute(0), End: minute(60)},
@@ -59,7 +59,7 @@ func TestMeasure(t *testing.T) {
 			},
 		},
 		"InAnotherHour": {
-			reason: "What lies outside is an empty interval at its edge.",
+			reason: "An interval outside the hour becomes empty.",
 			sample: Sample{Workload: web, Start: minute(90), End: minute(95)},
 			want: want{
 				measurement: Measurement{Workload: web, Start: minute(60), End: minute(60)},
@@ -67,7 +67,7 @@ func TestMeasure(t *testing.T) {
 			},
 		},
 		"NoTime": {
-			reason: "The year 1 is how OpenCost writes that it does not know.",
+			reason: "OpenCost reports an unknown time as the zero time.",
 			sample: Sample{Workload: web},
 			want: want{
 				measurement: Measurement{Workload: web, Start: minute(0), End: minute(0)},
@@ -75,15 +75,15 @@ func TestMeasure(t *testing.T) {
 			},
 		},
 		"UnusedGPU": {
-			reason: "A GPU that nobody watches looks like one that nobody uses, so it is counted.",
+			reason: "An idle GPU is counted, because it may be unmonitored.",
 			sample: Sample{Workload: web, Start: minute(0), End: minute(60), GPUs: number("1")},
 			want: want{
 				measurement: Measurement{Workload: web, Start: minute(0), End: minute(60), GPUs: number("1")},
 				corrections: Corrections{IdleGPUs: 1, FirstIdleGPU: web.Name},
 			},
 		},
-		"TwoWrongsMakeNoRight": {
-			reason: "The product of two negative numbers would be a charge.",
+		"NegativeGPUCountAndUsage": {
+			reason: "Two negative values must not multiply to positive usage.",
 			sample: Sample{Workload: web, Start: minute(0), End: minute(60), GPUs: number("-2"), GPUUsage: number("-0.5")},
 			want: want{
 				measurement: Measurement{Workload: web, Start: minute(0), End: minute(60)},
@@ -108,12 +108,12 @@ func TestGPUsUsed(t *testing.T) {
 		average, reserved string
 		want              string
 	}{
-		"EightReservedTwoDriven": {reason: "The documented example: a workload that reserves eight and drives two is charged for two.", average: "0.25", reserved: "8", want: "2"},
-		"OneHalfUsed":            {reason: "A recorded answer: one GPU at 52.501 %.", average: "0.52501", reserved: "1", want: "0.52501"},
-		"AllUsed":                {reason: "An average of one is every device in full.", average: "1", reserved: "4", want: "4"},
-		"MoreThanOne":            {reason: "No device is used by more than all of it, so this is a number of devices.", average: "2", reserved: "8", want: "2"},
-		"Nothing":                {reason: "Nothing is used.", average: "0", reserved: "8", want: "0"},
-		"NoneReserved":           {reason: "A share of no device is nothing.", average: "0.5", reserved: "0", want: "0"},
+		"EightReservedTwoUsed": {reason: "Eight GPUs at 25% are charged as two.", average: "0.25", reserved: "8", want: "2"},
+		"OneHalfUsed":          {reason: "A value recorded from OpenCost: one GPU at 52.501%.", average: "0.52501", reserved: "1", want: "0.52501"},
+		"AllUsed":              {reason: "An average of 1 means that all devices are fully used.", average: "1", reserved: "4", want: "4"},
+		"MoreThanOne":          {reason: "An average above 1 is a device count.", average: "2", reserved: "8", want: "2"},
+		"Idle":                 {reason: "Idle GPUs have no usage.", average: "0", reserved: "8", want: "0"},
+		"NoneReserved":         {reason: "Utilization without reserved devices gives no usage.", average: "0.5", reserved: "0", want: "0"},
 	}
 
 	for name, tc := range cases {

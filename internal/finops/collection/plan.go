@@ -6,20 +6,19 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/hour"
 )
 
-// A Plan is what a run fetches, each list in the order of time.
+// A Plan lists the hours that a run fetches, in ascending order.
 type Plan struct {
-	// CatchUp are the hours before the documented window that were missed. Each
-	// is committed on its own, so that a long catch-up keeps what it has.
+	// CatchUp lists missing hours before the lookback window. Each is committed
+	// separately, so an interrupted backfill keeps its progress.
 	CatchUp []time.Time
 
-	// Window are the hours of the documented window, the pinned one included,
-	// that are not fully finalized yet.
+	// Window lists the hours of the lookback window, including the pinned hour, that
+	// are not fully finalized.
 	Window []time.Time
 }
 
-// Plan returns the hours a run fetches. The documented window is the pinned
-// hour and those of the lookback before it; hours that were missed earlier are
-// caught up with (BETTER-CJ-8), stragglers among them.
+// Plan returns the hours to fetch: the lookback window up to the pinned hour, and
+// earlier hours that are missing or still provisional.
 func (l Limits) Plan(pinned time.Time, known Ledger) Plan {
 	var p Plan
 
@@ -38,15 +37,14 @@ func (l Limits) Plan(pinned time.Time, known Ledger) Plan {
 	return p
 }
 
-// Finalizes says whether what a run pinned to an hour stores for h is final: h
-// has closed before the pinned hour, and by the clock at least the settle delay
-// ago (OPEN-CJ-8).
+// Finalizes reports whether a run can finalize hour h: it precedes the pinned
+// hour and closed at least SettleDelay before now.
 func (l Limits) Finalizes(h, pinned, now time.Time) bool {
 	return h.Before(pinned) && !now.Before(h.Add(hour.Length+l.SettleDelay))
 }
 
-// Spared returns the hours before the pinned one that a run must not finalize
-// yet, because the settle delay has not passed since they closed.
+// HoursInSettleDelay returns the hours before the pinned one that cannot be
+// finalized yet because they closed less than SettleDelay ago.
 func (l Limits) Spared(pinned, now time.Time) []time.Time {
 	var hours []time.Time
 	for h := l.Oldest(pinned); h.Before(pinned); h = h.Add(hour.Length) {
@@ -57,11 +55,11 @@ func (l Limits) Spared(pinned, now time.Time) []time.Time {
 	return hours
 }
 
-// An Answer is how the fetch of an hour ended.
+// A FetchResult is the outcome of fetching one hour.
 type Answer struct {
-	Failed bool      // It did not end with a whole answer.
-	Items  int64     // What the answer held.
-	Began  time.Time // When the fetch began.
+	Failed bool  // No complete response was received.
+	Items  int64 // Number of allocations in the response.
+	Began  time.Time
 
 	NoUsage    bool // No item has CPU or RAM usage.
 	MayBeEmpty bool // An empty response is plausible; see PredatesCollection.
@@ -69,7 +67,7 @@ type Answer struct {
 
 func (result Answer) measured() bool { return result.Items > 0 && !result.NoUsage }
 
-// Conclude returns the state of an hour after a response. Without usage the hour
+// NextState returns the state of an hour after a fetch. An hour without usage
 // stays open until that is confirmed, and is then finalized with the rows it has.
 // A failed fetch does not reopen an hour that was confirmed empty.
 func (l Limits) Conclude(before Entry, result Answer, pinned, now time.Time) State {
@@ -89,9 +87,9 @@ func (l Limits) Conclude(before Entry, result Answer, pinned, now time.Time) Sta
 	}
 }
 
-// Late returns how many rows of an answer came too late for the bill, given how
-// many final ones it tells otherwise: those, and every row of an hour that was
-// confirmed to be empty. Charges may have become final in between.
+// LateRows returns the number of fetched rows that may have arrived after their
+// charges were finalized. That is every row if the hour was confirmed empty, and
+// otherwise changedFinal, the number that differ from stored final rows.
 func Late(before Entry, result Answer, changedFinal int64) int64 {
 	if before.State == Empty && !before.stored() {
 		return result.Items

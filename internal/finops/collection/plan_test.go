@@ -7,7 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// limits are the defaults of the pods.
+// limits are the collector's defaults.
 var limits = Limits{LookbackHours: 5, BackfillHours: 72, ConfirmAfter: 3 * time.Hour}
 
 func TestPlan(t *testing.T) {
@@ -20,24 +20,24 @@ func TestPlan(t *testing.T) {
 		want   Plan
 	}{
 		"FirstRun": {
-			reason: "A first run looks at the documented hours; nothing was missed before there was a collector.",
+			reason: "The first run fetches the lookback window and does not backfill.",
 			limits: limits,
 			want:   Plan{Window: span(95, 100)},
 		},
 		"HourlyRun": {
-			reason: "What is fully finalized is dropped; the pinned hour is fetched whatever is known of it.",
+			reason: "Finalized hours are skipped and provisional ones are fetched.",
 			limits: limits,
 			ledger: ledger(final(90, 98), open(99), open(100)),
 			want:   Plan{Window: span(99, 100)},
 		},
 		"Rerun": {
-			reason: "The hour that is in progress is never finished by its own run.",
+			reason: "A repeated run fetches the hour in progress again.",
 			limits: limits,
 			ledger: ledger(final(90, 99), open(100)),
 			want:   Plan{Window: span(100, 100)},
 		},
 		"RerunOfAnHourFinalizedSince": {
-			reason: "A late retry finds its hour finalized by the run after it and leaves it alone.",
+			reason: "A late retry skips its hour if a later run finalized it.",
 			limits: limits,
 			ledger: ledger(final(90, 100), open(101)),
 			want:   Plan{},
@@ -49,43 +49,43 @@ func TestPlan(t *testing.T) {
 			want:   Plan{Window: append(span(97, 97), span(99, 100)...)},
 		},
 		"EmptyHourInTheWindow": {
-			reason: "Only rows drop an hour from the documented window; it costs one request to look again.",
+			reason: "Empty hours in the lookback window are fetched again.",
 			limits: limits,
 			ledger: ledger(final(90, 95), empty(96, 97), final(98, 99)),
 			want:   Plan{Window: append(span(96, 97), span(100, 100)...)},
 		},
 		"Daily": {
-			reason: "The default interval of 24h: the hour that was in progress at the last run and the 18 after it are caught up with (L2).",
+			reason: "A daily run backfills the last run's hour in progress and the 18 hours after it.",
 			limits: limits,
 			ledger: ledger(final(71, 75), open(76)),
 			want:   Plan{CatchUp: span(76, 94), Window: span(95, 100)},
 		},
 		"Outage": {
-			reason: "Forty days without a run: as far back as OpenCost may be asked, and no further.",
+			reason: "After a 40-day outage, the plan stops at the backfill limit.",
 			limits: limits,
 			ledger: Ledger{First: at(-900), LastCollected: at(-860)},
 			want:   Plan{CatchUp: span(28, 94), Window: span(95, 100)},
 		},
-		"GapBehindARunByHand": {
-			reason: "Not the last collected hour decides but which hours are missing.",
+		"GapBeforeManualRun": {
+			reason: "Missing hours before the last collected one are backfilled.",
 			limits: limits,
 			ledger: ledger(final(88, 88), final(91, 99)),
 			want:   Plan{CatchUp: span(89, 90), Window: span(100, 100)},
 		},
-		"StragglersAndDoubts": {
-			reason: "Before the window a provisional, a doubted empty and a failed hour are fetched again; final and confirmed ones are not.",
+		"MixedStates": {
+			reason: "Provisional, unconfirmed and failed hours are backfilled; final and confirmed ones are not.",
 			limits: limits,
 			ledger: ledger(final(85, 86), open(87), unconfirmed(88), failed(89), empty(90, 91), final(92, 99)),
 			want:   Plan{CatchUp: span(87, 89), Window: span(100, 100)},
 		},
 		"NoBackfill": {
-			reason: "Without backfill the documented window is all there is.",
+			reason: "Without backfill, only the lookback window is fetched.",
 			limits: Limits{LookbackHours: 5},
 			ledger: ledger(final(71, 75), open(76)),
 			want:   Plan{Window: span(95, 100)},
 		},
 		"NoLookback": {
-			reason: "A run of the pinned hour alone is legal.",
+			reason: "Without lookback, only the pinned hour is fetched.",
 			limits: Limits{},
 			want:   Plan{Window: span(100, 100)},
 		},
@@ -112,7 +112,7 @@ func TestFinalizes(t *testing.T) {
 		want   bool
 	}{
 		"JustClosed": {
-			reason: "The documented behaviour: an hour is final seconds after it closed.",
+			reason: "Without a delay, an hour is final as soon as it closes.",
 			limits: limits, hour: 99, now: at(100).Add(2 * time.Second), want: true,
 		},
 		"InProgress": {
@@ -120,15 +120,15 @@ func TestFinalizes(t *testing.T) {
 			limits: limits, hour: 100, now: at(103), want: false,
 		},
 		"NotClosedByTheClock": {
-			reason: "A schedule ahead of the clock does not close the hour the clock is in.",
+			reason: "A run pinned ahead of the clock does not finalize the current hour.",
 			limits: limits, hour: 99, now: at(100).Add(-time.Second), want: false,
 		},
-		"Settling": {
-			reason: "OPEN-CJ-8 with 10m: a run that starts 9:59 after the hour leaves it provisional.",
+		"WithinDelay": {
+			reason: "The hour is provisional one second before the delay expires.",
 			limits: settling, hour: 99, now: at(100).Add(10*time.Minute - time.Second), want: false,
 		},
-		"Settled": {
-			reason: "OPEN-CJ-8 with 10m: after ten minutes it is final.",
+		"AfterDelay": {
+			reason: "The hour is final when the delay expires.",
 			limits: settling, hour: 99, now: at(100).Add(10 * time.Minute), want: true,
 		},
 	}
@@ -144,7 +144,7 @@ func TestFinalizes(t *testing.T) {
 
 	got := settling.Spared(at(100), at(100).Add(time.Minute))
 	if diff := cmp.Diff(span(99, 99), got); diff != "" {
-		t.Errorf("Spared(...): -want, +got:\n%s", diff)
+		t.Errorf("HoursInSettleDelay(...): -want, +got:\n%s", diff)
 	}
 }
 
@@ -164,11 +164,11 @@ func TestConclude(t *testing.T) {
 			before: Entry{Hour: at(100)}, answer: Answer{Items: 3, Began: at(100)}, want: Open,
 		},
 		"InProgressAndEmpty": {
-			reason: "Nothing may have run yet; nobody concludes anything from that.",
+			reason: "An empty hour in progress stays open.",
 			before: Entry{Hour: at(100)}, answer: Answer{Began: at(100)}, want: Open,
 		},
 		"EmptyTooSoon": {
-			reason: "An outage looks like an idle cluster, so an empty hour is doubted for three hours.",
+			reason: "An outage looks like an idle cluster, so an empty hour stays open for three hours.",
 			before: Entry{Hour: at(97)}, answer: Answer{Began: at(101).Add(-time.Second)}, want: Open,
 		},
 		"EmptyLongEnough": {
@@ -184,19 +184,19 @@ func TestConclude(t *testing.T) {
 			before: Entry{Hour: at(99), State: Open, HasOpen: true}, answer: Answer{Failed: true, Began: at(100)}, want: Failed,
 		},
 		"FailedAfterConfirmation": {
-			reason: "A confirmed hour does not hold the boundary again because OpenCost is away.",
+			reason: "An OpenCost outage does not reopen a confirmed hour.",
 			before: Entry{Hour: at(96), State: Empty}, answer: Answer{Failed: true, Began: at(100)}, want: Empty,
 		},
 		"DataAfterConfirmation": {
-			reason: "What is measured is stored, however late.",
+			reason: "Late data is still stored.",
 			before: Entry{Hour: at(96), State: Empty}, answer: Answer{Items: 1, Began: at(100)}, want: Final,
 		},
 		"EmptyAgainByAnEarlierClock": {
-			reason: "What was confirmed stays confirmed.",
+			reason: "An earlier clock does not revert a confirmation.",
 			before: Entry{Hour: at(96), State: Empty}, answer: Answer{Began: at(97)}, want: Empty,
 		},
-		"AnsweredAfterFailing": {
-			reason: "The next run heals.",
+		"SuccessAfterFailure": {
+			reason: "A successful retry finalizes a failed hour.",
 			before: Entry{Hour: at(98), State: Failed}, answer: Answer{Items: 1, Began: at(100)}, want: Final,
 		},
 	}
@@ -205,18 +205,18 @@ func TestConclude(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			got := limits.Conclude(tc.before, tc.answer, at(100), at(100))
 			if diff := cmp.Diff(tc.want, got); diff != "" {
-				t.Errorf("%s\nConclude(...): -want, +got:\n%s", tc.reason, diff)
+				t.Errorf("%s\nNextState(...): -want, +got:\n%s", tc.reason, diff)
 			}
 		})
 	}
 }
 
-// at returns the n-th hour of some count.
+// at returns the time n hours after a fixed start.
 func at(n int) time.Time {
 	return time.Date(2026, 4, 1, 0, 0, 0, 0, time.UTC).Add(time.Duration(n) * time.Hour)
 }
 
-// span returns the hours from one to another, both included.
+// span returns the hours in [from, to].
 func span(from, to int) []time.Time {
 	var hours []time.Time
 	for n := from; n <= to; n++ {
@@ -245,7 +245,7 @@ func open(n int) []Entry        { return []Entry{{Hour: at(n), State: Open, HasO
 func unconfirmed(n int) []Entry { return []Entry{{Hour: at(n), State: Open}} }
 func failed(n int) []Entry      { return []Entry{{Hour: at(n), State: Failed}} }
 
-// ledger puts entries together as a run would read them.
+// ledger builds a Ledger from sorted entries.
 func ledger(parts ...[]Entry) Ledger {
 	var l Ledger
 	for _, entries := range parts {

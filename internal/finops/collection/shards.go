@@ -5,13 +5,12 @@ import (
 	"strings"
 )
 
-// Unallocated is what OpenCost calls the namespace of what has none.
+// Unallocated is OpenCost's placeholder for allocations without a namespace.
 const Unallocated = "__unallocated__"
 
-// Shards splits the namespaces of an hour into groups of at most size, one for
-// each query. They are sorted by name, so equal namespaces are split alike and
-// the groups one after another are in the order of the rows' key. Each namespace
-// is in one group, however often it is named.
+// Shards splits namespaces into groups of at most size, one per query. The names
+// are deduplicated and sorted, so the split is deterministic and follows the
+// order of the rows' key.
 func Shards(namespaces []string, size int) [][]string {
 	sorted := slices.Clone(namespaces)
 	for i, n := range sorted {

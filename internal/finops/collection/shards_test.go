@@ -15,12 +15,12 @@ func TestShards(t *testing.T) {
 		want       [][]string
 	}{
 		"None":          {reason: "An hour without namespaces needs no query.", size: 25},
-		"Sorted":        {reason: "The order in which they were discovered does not matter.", namespaces: []string{"shop", "acme", "ml"}, size: 2, want: [][]string{{"acme", "ml"}, {"shop"}}},
+		"Sorted":        {reason: "Input order does not matter.", namespaces: []string{"shop", "acme", "ml"}, size: 2, want: [][]string{{"acme", "ml"}, {"shop"}}},
 		"Full":          {reason: "No empty group follows a full one.", namespaces: []string{"a", "b", "c", "d"}, size: 2, want: [][]string{{"a", "b"}, {"c", "d"}}},
 		"Twice":         {reason: "A namespace in two groups would be fetched twice.", namespaces: []string{"b", "a", "b"}, size: 1, want: [][]string{{"a"}, {"b"}}},
-		"Pseudo":        {reason: "OpenCost's own namespaces are asked for like others; what has none has a name there.", namespaces: []string{"a", "__unmounted__", ""}, size: 9, want: [][]string{{"__unallocated__", "__unmounted__", "a"}}},
-		"NoSizeAtAll":   {reason: "A size that is none cannot make a group without members.", namespaces: []string{"a", "b"}, want: [][]string{{"a"}, {"b"}}},
-		"LargerThanAll": {reason: "One group holds all.", namespaces: []string{"a", "b"}, size: 100, want: [][]string{{"a", "b"}}},
+		"Pseudo":        {reason: "Pseudo-namespaces are included, and the empty namespace is __unallocated__.", namespaces: []string{"a", "__unmounted__", ""}, size: 9, want: [][]string{{"__unallocated__", "__unmounted__", "a"}}},
+		"ZeroSize":      {reason: "The size is at least 1.", namespaces: []string{"a", "b"}, want: [][]string{{"a"}, {"b"}}},
+		"LargerThanAll": {reason: "All namespaces fit in one group.", namespaces: []string{"a", "b"}, size: 100, want: [][]string{{"a", "b"}}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -1,10 +1,9 @@
-// Package decimal holds measured quantities: exact decimal numbers of a size
-// that can be measured.
+// Package decimal implements bounded, exact decimal numbers for measured
+// quantities.
 //
-// A quantity arrives as decimal text and leaves into a NUMERIC. In between it is
-// compared, and now and then multiplied; it is never rounded and never a float.
-// The bounds are far beyond anything a cluster can consume, and narrow enough
-// that a damaged number cannot cost memory or time.
+// Quantities are parsed from JSON and stored as NUMERIC without rounding or
+// conversion to floating point. The bounds exceed any real usage, but keep a
+// malformed number from consuming excessive memory or CPU.
 package decimal
 
 import (
@@ -16,34 +15,34 @@ import (
 	"strings"
 )
 
-// MaxDigits is how many digits a quantity may have on either side of the point.
-// A zebibyte for a century is 28 digits of byte-hours.
+// MaxDigits is the maximum number of digits on each side of the decimal point.
+// For scale, a zebibyte stored for a century is 28 digits of byte-hours.
 const MaxDigits = 30
 
 var (
-	// ErrSyntax says that a text is not a number as JSON writes it.
+	// ErrSyntax is returned for text that is not a JSON number.
 	ErrSyntax = errors.New("not a decimal number")
 
-	// ErrRange says that a number has more than MaxDigits digits on one side of
-	// the point.
+	// ErrRange is returned for a number that exceeds MaxDigits.
 	ErrRange = errors.New("out of range")
 )
 
-// A Decimal is an exact decimal number. The zero Decimal is zero. Equal numbers
-// have one representation, whatever text they came from.
+// A Decimal is an exact decimal number. The zero value is 0, and equal numbers
+// have the same representation.
 //
-// Almost every quantity fits into 64 bits, and is kept there: a run reads
-// millions of them.
+// A run parses millions of quantities, so the common case of a 64-bit coefficient
+// avoids big.Int.
 type Decimal struct {
 	small    int64    // The coefficient; not divisible by ten unless the exponent is 0.
-	large    *big.Int // The coefficient instead, if it does not fit into small.
+	large    *big.Int // Replaces small if the coefficient exceeds 64 bits.
 	exponent int32    // Never positive.
 }
 
-// smallDigits is how many digits fit into 64 bits, whichever they are.
+// smallDigits is the number of digits that always fit in an int64.
 const smallDigits = 18
 
-// Parse returns the number of a text in the syntax of JSON, exponents included.
+// Parse parses a JSON number, with or without an exponent. The error wraps
+// [ErrSyntax] or [ErrRange].
 func Parse(text string) (Decimal, error) {
 	negative, digits, exponent, err := scan(text)
 	switch {
@@ -82,15 +81,14 @@ func parseLarge(negative bool, digits string, exponent int) Decimal {
 	return canonical(coefficient, int32(min(exponent, 0))) //nolint:gosec // Within the bounds of MaxDigits.
 }
 
-// parseError keeps a copy of the text. Nothing else of it is kept, so a caller's
-// text need not outlive the call.
+// parseError clones text so that Parse does not retain the caller's buffer.
 func parseError(text string, err error) error {
 	return fmt.Errorf("cannot read quantity %q: %w", strings.Clone(abbreviate(text)), err)
 }
 
-// scan takes a number apart: significant digits without zeros on either end,
-// the point among them if it is there, and the power of ten they count in. Zero
-// has no digits.
+// scan splits a number into sign, significant digits and power of ten. The digits
+// have no leading or trailing zeros, may contain the decimal point, and are empty
+// for zero.
 func scan(text string) (negative bool, digits string, exponent int, err error) {
 	number, negative := strings.CutPrefix(text, "-")
 
@@ -119,8 +117,8 @@ func scan(text string) (negative bool, digits string, exponent int, err error) {
 	return negative, strings.TrimLeft(digits, "0."), shift - len(fraction), nil
 }
 
-// scanExponent reads what follows the digits: nothing, or the power of ten. One
-// of more than a few digits is returned as one that no number may have.
+// scanExponent parses an optional exponent. Huge values saturate instead of
+// overflowing, and fail the range check later.
 func scanExponent(text string) (int, error) {
 	if text == "" {
 		return 0, nil
@@ -158,10 +156,10 @@ func leadingDigits(s string) (digits, rest string) {
 	return s[:n], s[n:]
 }
 
-// FromInt returns a whole number.
+// FromInt returns n as a Decimal.
 func FromInt(n int64) Decimal { return Decimal{small: n} }
 
-// Sign is -1, 0 or +1.
+// Sign returns -1, 0 or +1.
 func (d Decimal) Sign() int {
 	if d.large != nil {
 		return d.large.Sign()
@@ -169,7 +167,7 @@ func (d Decimal) Sign() int {
 	return cmp.Compare(d.small, 0)
 }
 
-// Cmp is -1, 0 or +1 as d is less than, equal to or greater than e.
+// Cmp returns -1, 0 or +1 if d is less than, equal to or greater than e.
 func (d Decimal) Cmp(e Decimal) int {
 	if d.large == nil && e.large == nil && d.exponent == e.exponent {
 		return cmp.Compare(d.small, e.small)
@@ -177,13 +175,12 @@ func (d Decimal) Cmp(e Decimal) int {
 	return d.Rat().Cmp(e.Rat())
 }
 
-// Equal says whether both are the same number.
+// Equal reports whether d and e are the same number.
 func (d Decimal) Equal(e Decimal) bool {
 	return d.Cmp(e) == 0
 }
 
-// Mul returns d × e, exactly. The product of two numbers in range has at most
-// twice as many digits.
+// Mul returns the exact product d × e, which may have up to twice MaxDigits.
 func (d Decimal) Mul(e Decimal) Decimal {
 	if d.Sign() == 0 || e.Sign() == 0 {
 		return Decimal{}
@@ -196,15 +193,15 @@ func (d Decimal) Rat() *big.Rat {
 	return new(big.Rat).SetFrac(d.coefficient(), power(-d.exponent))
 }
 
-// AppendDigits appends the digits of the coefficient without its sign, and
-// returns them with the power of ten that the last of them counts in, which is
-// never positive. Zero has no digits.
+// AppendDigits appends the digits of the unsigned coefficient and returns the
+// extended buffer and the exponent, which is never positive. It appends nothing
+// for zero.
 func (d Decimal) AppendDigits(to []byte) (digits []byte, exponent int32) {
 	switch {
 	case d.large != nil:
 		return new(big.Int).Abs(d.large).Append(to, 10), d.exponent
 	case d.small < 0:
-		return strconv.AppendUint(to, -uint64(d.small), 10), d.exponent //nolint:gosec // The smallest int64 is its own negative, and its bits are the magnitude.
+		return strconv.AppendUint(to, -uint64(d.small), 10), d.exponent //nolint:gosec // Unsigned negation gives the magnitude, even for MinInt64.
 	case d.small > 0:
 		return strconv.AppendInt(to, d.small, 10), d.exponent
 	default:
@@ -224,7 +221,8 @@ func (d Decimal) coefficient() *big.Int {
 	return big.NewInt(d.small)
 }
 
-// canonical drops zeros behind the point, and the large form of what is small.
+// canonical removes trailing fractional zeros and uses the int64 form if
+// possible.
 func canonical(coefficient *big.Int, exponent int32) Decimal {
 	ten, remainder := big.NewInt(10), new(big.Int)
 	for exponent < 0 {
@@ -244,7 +242,7 @@ func power(n int32) *big.Int {
 	return new(big.Int).Exp(big.NewInt(10), big.NewInt(int64(n)), nil)
 }
 
-// abbreviate keeps a hostile text out of a message.
+// abbreviate truncates untrusted input for an error message.
 func abbreviate(text string) string {
 	const limit = 40
 	if len(text) <= limit {

@@ -1,10 +1,9 @@
-// Package election decides which PriceBook is the active one.
+// Package election decides which PriceBook is active.
 //
-// The cluster has one slot for an active book. The choice depends only on the
-// books themselves, never on which of them is looked at or in which order they
-// are listed, so every reconcile of every book comes to the same answer.
-// Whether a book's rates parse plays no part: a winner that is not ready keeps
-// the slot, and its trouble shows on its own Ready condition.
+// A cluster has at most one active PriceBook. The result depends only on the set
+// of PriceBooks, not on list order or on which one is being reconciled. Rates are
+// not considered: a winner with invalid rates stays active and reports the error
+// in its Ready condition.
 package election
 
 import (
@@ -13,38 +12,36 @@ import (
 	"time"
 )
 
-// Elected is the one value of the annotation finops.stakater.com/active that
-// asks for the slot. Anything else, "True" and "1" included, does not
-// (OPEN-PB-2).
+// ActiveAnnotationValue is the only value of the finops.stakater.com/active
+// annotation that requests activation. Others, such as "True" and "1", are
+// ignored.
 const Elected = "true"
 
-// A Book is what the election knows of one PriceBook.
+// A PriceBook holds the fields that affect the election.
 type Book struct {
 	Namespace string
 	Name      string
 
-	// CreatedAt is the book's creation timestamp.
+	// CreatedAt is the creation timestamp.
 	CreatedAt time.Time
 
 	// Annotation is the value of finops.stakater.com/active, empty if absent.
 	Annotation string
 
-	// Incumbent says that the book holds the slot now.
+	// Incumbent is true if the PriceBook is currently active.
 	Incumbent bool
 
-	// Deleting books are no candidates; somebody else's finalizer may still
-	// hold one (OPEN-PB-1).
+	// Deleting is true if the PriceBook has a deletion timestamp. It is then not a
+	// candidate, even while a finalizer retains it.
 	Deleting bool
 
-	// Outside says that the book's namespace takes no part in the election
-	// (BETTER-SEC-2).
+	// Excluded is true if the PriceBook's namespace is excluded from the election.
 	Outside bool
 }
 
-// candidate says whether the book takes part.
 func (b Book) candidate() bool { return !b.Deleting && !b.Outside }
 
-// The tiers of candidates. Only the best tier that is not empty takes part.
+// Candidate tiers, in order of precedence.
 const (
 	tierAnnotated = iota
 	tierIncumbent
@@ -62,19 +59,19 @@ func (b Book) tier() int {
 	}
 }
 
-// Compare orders Books from the one that should hold the slot to the one that
-// should hold it least. The order is total for books with different names.
+// Compare orders PriceBooks by precedence, highest first. The order is total for
+// distinct objects.
 func Compare(a, b Book) int {
 	return cmp.Or(
-		cmp.Compare(a.tier(), b.tier()),       // Annotated, then incumbent, then any;
-		b.CreatedAt.Compare(a.CreatedAt),      // among equals the younger;
-		cmp.Compare(a.Namespace, b.Namespace), // among twins the name decides,
-		cmp.Compare(a.Name, b.Name),           // so that there is one answer.
+		cmp.Compare(a.tier(), b.tier()),
+		b.CreatedAt.Compare(a.CreatedAt),      // Newest first.
+		cmp.Compare(a.Namespace, b.Namespace), // Break ties deterministically.
+		cmp.Compare(a.Name, b.Name),
 	)
 }
 
-// Winner returns the Book that holds the slot, or false if there is no
-// candidate. It does not change books.
+// Winner returns the PriceBook that should be active, or false if there is no
+// candidate. It does not modify books.
 func Winner(books []Book) (Book, bool) {
 	candidates := slices.DeleteFunc(slices.Clone(books), func(b Book) bool { return !b.candidate() })
 	if len(candidates) == 0 {

@@ -22,29 +22,27 @@ func excluded(b Book) Book  { b.Outside = true; return b }
 
 func withAnnotation(b Book, value string) Book { b.Annotation = value; return b }
 
-// TestWinner holds the worked election of part 20.3, row by row, and the rules
-// around it.
 func TestWinner(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		books  []Book
 		want   string
 	}{
-		"Nobody": {
-			reason: "Without books there is no winner.",
+		"Empty": {
+			reason: "Without PriceBooks there is no winner.",
 		},
 		"Bootstrap": {
-			reason: "Without an annotation and an incumbent the newest book wins.",
+			reason: "Without an annotation and an incumbent the newest PriceBook wins.",
 			books:  []Book{older, newer},
 			want:   "b/new",
 		},
 		"IncumbentStays": {
-			reason: "A new book never displaces a working incumbent by itself.",
+			reason: "A new PriceBook does not displace the incumbent without an annotation.",
 			books:  []Book{incumbent(older), newer},
 			want:   "a/old",
 		},
 		"OldAnnotated": {
-			reason: "An annotation beats everything that has none.",
+			reason: "An annotated PriceBook beats a newer one without the annotation.",
 			books:  []Book{annotated(incumbent(older)), newer},
 			want:   "a/old",
 		},
@@ -54,60 +52,60 @@ func TestWinner(t *testing.T) {
 			want:   "a/old",
 		},
 		"BothAnnotated": {
-			reason: "Not the book annotated last wins, but the younger one.",
+			reason: "The newest annotated PriceBook wins, regardless of when it was annotated.",
 			books:  []Book{annotated(incumbent(older)), annotated(newer)},
 			want:   "b/new",
 		},
 		"AnnotationRemovedFromNew": {
-			reason: "The first tier holds the old book alone, so it wins again.",
+			reason: "The only remaining annotated PriceBook wins.",
 			books:  []Book{annotated(older), incumbent(newer)},
 			want:   "a/old",
 		},
 		"AnnotationRemovedFromOldAsWell": {
-			reason: "Without any annotation the incumbent keeps the slot.",
+			reason: "Without annotations, the incumbent stays active.",
 			books:  []Book{incumbent(older), newer},
 			want:   "a/old",
 		},
 		"OldDeleted": {
-			reason: "When the incumbent is gone the newest remaining book takes over.",
+			reason: "When the incumbent is gone the newest remaining PriceBook takes over.",
 			books:  []Book{newer},
 			want:   "b/new",
 		},
 		"Deleting": {
-			reason: "A book that is being deleted is no candidate, however it is marked (OPEN-PB-1).",
+			reason: "A PriceBook that is being deleted is not a candidate, even if annotated.",
 			books:  []Book{older, deleting(annotated(incumbent(newer)))},
 			want:   "a/old",
 		},
-		"Outside": {
-			reason: "Whoever may not set prices for the cluster does not, even if nobody else does (BETTER-SEC-2).",
+		"Excluded": {
+			reason: "A PriceBook in an excluded namespace is not a candidate, even if annotated.",
 			books:  []Book{older, excluded(annotated(incumbent(newer)))},
 			want:   "a/old",
 		},
-		"OnlyOutside": {
-			reason: "Without a book of an admitted namespace nobody wins.",
+		"OnlyExcluded": {
+			reason: "There is no winner if all PriceBooks are excluded.",
 			books:  []Book{excluded(older), excluded(annotated(newer))},
 		},
 		"OnlyDeleting": {
-			reason: "If every book is being deleted nobody wins.",
+			reason: "There is no winner if all PriceBooks are being deleted.",
 			books:  []Book{deleting(older), deleting(newer)},
 		},
 		"OtherAnnotationValues": {
-			reason: "Only the exact value true asks for the slot (OPEN-PB-2).",
+			reason: "Only the exact value true requests activation.",
 			books:  []Book{incumbent(older), withAnnotation(newer, "True"), withAnnotation(Book{Namespace: "c", Name: "one", CreatedAt: twelve}, "1")},
 			want:   "a/old",
 		},
-		"TwinsByNamespace": {
-			reason: "Books of one age are told apart by namespace first.",
+		"TieByNamespace": {
+			reason: "The namespace breaks a tie in creation time.",
 			books:  []Book{{Namespace: "b", Name: "a", CreatedAt: ten}, {Namespace: "a", Name: "b", CreatedAt: ten}},
 			want:   "a/b",
 		},
-		"TwinsByName": {
-			reason: "Books of one age in one namespace are told apart by name.",
+		"TieByName": {
+			reason: "The name breaks a tie within a namespace.",
 			books:  []Book{{Namespace: "a", Name: "b", CreatedAt: ten}, {Namespace: "a", Name: "a", CreatedAt: ten}},
 			want:   "a/a",
 		},
 		"TwoIncumbents": {
-			reason: "Should two books claim the slot, the younger keeps it.",
+			reason: "The newer of two incumbents wins.",
 			books:  []Book{incumbent(older), incumbent(newer)},
 			want:   "b/new",
 		},

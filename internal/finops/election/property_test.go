@@ -9,18 +9,17 @@ import (
 	"time"
 )
 
-// Many cases take a flag of their own:
+// To run more cases:
 //
 //	go test ./internal/finops/election -run Properties -cases 1000000 -seed 7
 var (
-	caseCount = flag.Int("cases", 5000, "how many random clusters TestWinnerProperties holds elections in")
-	seed      = flag.Uint64("seed", 0, "of the random clusters; 0 draws one")
+	caseCount = flag.Int("cases", 5000, "number of random elections")
+	seed      = flag.Uint64("seed", 0, "random seed; 0 picks one")
 )
 
-// TestWinnerProperties checks on random clusters that the winner is the one that
-// the rules, applied one after the other, leave over; that it depends neither on
-// the order of the list nor on books it beats; and that the result stands once
-// it is recorded.
+// TestWinnerProperties checks on random input that the winner matches a reference
+// implementation, is independent of list order and of the losers, and is stable
+// once recorded.
 func TestWinnerProperties(t *testing.T) {
 	if *seed == 0 {
 		*seed = rand.Uint64()
@@ -39,61 +38,60 @@ func TestWinnerProperties(t *testing.T) {
 	}
 	t.Logf("%d elections with seed %d, %d of them with a winner", *caseCount, *seed, elected)
 	if elected < *caseCount/2 {
-		t.Errorf("only %d of %d elections had a winner: the cases test little", elected, *caseCount)
+		t.Errorf("too few samples: %d of %d elections had a winner", elected, *caseCount)
 	}
 }
 
-// checkProperties returns the first property that these books break.
+// checkProperties returns an error for the first violated property.
 func checkProperties(rng *rand.Rand, books []Book) error {
 	given := slices.Clone(books)
 	want, ok := Winner(books)
 	if !slices.Equal(given, books) {
-		return fmt.Errorf("the election has changed its input")
+		return fmt.Errorf("the election modified its input")
 	}
 	left := referenceWinners(books)
 	if ok != (len(left) > 0) {
-		return fmt.Errorf("a winner: %t, but the rules leave over %v", ok, left)
+		return fmt.Errorf("winner found = %t, reference winners = %v", ok, left)
 	}
 	if !ok {
 		return nil
 	}
 	if len(left) != 1 || left[0] != want {
-		return fmt.Errorf("the winner is %v, but the rules leave over %v", want, left)
+		return fmt.Errorf("winner = %v, want %v", want, left)
 	}
 
 	shuffled := slices.Clone(books)
 	rng.Shuffle(len(shuffled), func(i, j int) { shuffled[i], shuffled[j] = shuffled[j], shuffled[i] })
 	if got, _ := Winner(shuffled); got != want {
-		return fmt.Errorf("the order of the list decides: %v, then %v", want, got)
+		return fmt.Errorf("winner depends on list order: %v, then %v", want, got)
 	}
 
 	subset := slices.DeleteFunc(slices.Clone(books), func(b Book) bool { return b != want && rng.IntN(2) == 0 })
 	if got, _ := Winner(subset); got != want {
-		return fmt.Errorf("of a subset %v wins, although %v wins against more books", got, want)
+		return fmt.Errorf("winner after removing losers = %v, want %v", got, want)
 	}
 
 	recorded := slices.Clone(books)
 	for i := range recorded {
 		recorded[i].Incumbent = recorded[i] == want
 		if recorded[i] != want && Why(want, recorded[i]) == "" {
-			return fmt.Errorf("nobody can say why %v has lost", recorded[i])
+			return fmt.Errorf("no explanation for loser %v", recorded[i])
 		}
 	}
 	if got, _ := Winner(recorded); got.Namespace != want.Namespace || got.Name != want.Name {
-		return fmt.Errorf("the slot moves from %v to %v when the result is recorded", want, got)
+		return fmt.Errorf("winner changed from %v to %v after recording the result", want, got)
 	}
 
-	// A new book never displaces a recorded winner by itself.
-	added := Book{Namespace: "0", Name: "newcomer", CreatedAt: ten.Add(time.Duration(rng.IntN(9)) * time.Hour), Annotation: "True"}
+	// A new PriceBook without a valid annotation must not displace the incumbent.
+	added := Book{Namespace: "0", Name: "added", CreatedAt: ten.Add(time.Duration(rng.IntN(9)) * time.Hour), Annotation: "True"}
 	if got, _ := Winner(append(recorded, added)); got.Name != want.Name {
-		return fmt.Errorf("%v takes the slot from %v without being annotated", got, want)
+		return fmt.Errorf("%v displaced %v without being annotated", got, want)
 	}
 
 	return nil
 }
 
-// referenceWinners applies the rules of part 20.3 as they are written, each of them
-// to those whom the one before has left over.
+// referenceWinners applies the election rules as successive filters.
 func referenceWinners(books []Book) []Book {
 	left := filter(books, func(b Book) bool { return !b.Deleting && !b.Outside })
 	if annotated := filter(left, func(b Book) bool { return b.Annotation == "true" }); len(annotated) > 0 {
@@ -117,7 +115,7 @@ func filter(books []Book, which func(Book) bool) []Book {
 	return slices.DeleteFunc(slices.Clone(books), func(b Book) bool { return !which(b) })
 }
 
-// randomBooks draws few different values, so that all kinds of ties are common.
+// randomBooks uses few distinct values, so that ties are common.
 func randomBooks(rng *rand.Rand) []Book {
 	books := make([]Book, rng.IntN(7))
 	for i, name := range rng.Perm(len(books)) {

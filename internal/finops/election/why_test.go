@@ -6,7 +6,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// TestWhy lists what the owner of a book that has lost is told.
 func TestWhy(t *testing.T) {
 	cases := map[string]struct {
 		reason string
@@ -15,51 +14,51 @@ func TestWhy(t *testing.T) {
 		want   string
 	}{
 		"Incumbent": {
-			reason: "Without annotations the one that has the slot keeps it.",
+			reason: "Without annotations, the incumbent stays active.",
 			winner: incumbent(older), loser: newer,
-			want: "it holds the slot, and none is annotated as active",
+			want: "it is already active, and no PriceBook is annotated as active",
 		},
 		"Bootstrap": {
-			reason: "The youngest has just won the first election: from now on it is the incumbent.",
+			reason: "The winner of the first election is described as the incumbent.",
 			winner: newer, loser: older,
-			want: "it holds the slot, and none is annotated as active",
+			want: "it is already active, and no PriceBook is annotated as active",
 		},
 		"Annotated": {
-			reason: "The one that lost the slot learns what it lacks.",
+			reason: "The message names the missing annotation.",
 			winner: annotated(newer), loser: incumbent(older),
 			want: "it is annotated as active, and this one is not",
 		},
 		"OtherValue": {
-			reason: "A value that does not count is no annotation (OPEN-PB-2).",
+			reason: "An invalid annotation value is ignored.",
 			winner: annotated(older), loser: withAnnotation(newer, "True"),
 			want: "it is annotated as active, and this one is not",
 		},
 		"BothAnnotated": {
-			reason: "That the younger object wins is what users expect least.",
+			reason: "The message explains that the newer object wins.",
 			winner: annotated(newer), loser: annotated(incumbent(older)),
-			want: "both are annotated as active, and it is the younger one",
+			want: "both are annotated as active, and it is newer",
 		},
-		"Twins": {
-			reason: "Of two as old as each other the name decides.",
+		"Tie": {
+			reason: "The name breaks a tie in creation time.",
 			winner: annotated(Book{Namespace: "a", Name: "a", CreatedAt: ten}),
 			loser:  annotated(Book{Namespace: "a", Name: "b", CreatedAt: ten}),
-			want:   "both are annotated as active and equally old, and its name comes first",
+			want:   "both are annotated as active and have the same creation time, and its name sorts first",
 		},
 		"Deleting": {
-			reason: "Whatever it carries, a book that goes is no candidate.",
+			reason: "Deletion takes precedence over the annotation.",
 			winner: older, loser: deleting(annotated(newer)),
 			want: "this one is being deleted",
 		},
-		"Outside": {
-			reason: "An annotation cannot help here.",
+		"Excluded": {
+			reason: "Namespace exclusion takes precedence over the annotation.",
 			winner: older, loser: excluded(annotated(newer)),
-			want: "books of this namespace take no part in the election",
+			want: "PriceBooks in this namespace are excluded from the election",
 		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			if diff := cmp.Diff(tc.want, Why(tc.winner, tc.loser)); diff != "" {
-				t.Errorf("\n%s\nWhy(...): -want, +got:\n%s", tc.reason, diff)
+				t.Errorf("\n%s\nExplain(...): -want, +got:\n%s", tc.reason, diff)
 			}
 		})
 	}

@@ -4,21 +4,20 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// A Family is what is known of the Subscriptions under one root.
+// A Family is the set of Subscriptions that share a root ancestor.
 type Family struct {
 	members map[ref.Key]Member
 
-	// active finds the active members by what they are bound to.
+	// active indexes the active members by Offering.
 	active map[ref.Key][]ref.Key
 
 	// removed holds the parents of members that no longer exist.
 	removed map[ref.Key]ref.Key
 }
 
-// New returns the family under a root. Members with another root, or without
-// one yet, are invisible in it. Removed holds, for Subscriptions that no longer
-// exist, the parent that each of them named: their children are still beneath
-// it (OPEN-SUB-5). It may be nil.
+// New returns the family of the given root UID, ignoring members with a different
+// or empty root. removed maps Subscriptions that no longer exist to their
+// parents, so ancestry can be traced through them. It may be nil.
 func New(root string, members []Member, removed map[ref.Key]ref.Key) Family {
 	f := Family{members: make(map[ref.Key]Member, len(members)), active: map[ref.Key][]ref.Key{}, removed: removed}
 	for _, m := range members {
@@ -34,9 +33,9 @@ func New(root string, members []Member, removed map[ref.Key]ref.Key) Family {
 	return f
 }
 
-// Provider returns the member that covers an Offering for a Subscription: an
-// active one, bound to exactly that Offering, that is neither the Subscription
-// itself nor beneath it. If there are several it is the first by name.
+// Provider returns the member that covers a required Offering for dependent: an
+// active Subscription to that Offering that is neither dependent nor one of its
+// descendants. If several qualify, it returns the first by namespace and name.
 func (f Family) Provider(dependent Member, offering ref.Key) (Member, bool) {
 	var provider Member
 	var found bool
@@ -53,8 +52,8 @@ func (f Family) Provider(dependent Member, offering ref.Key) (Member, bool) {
 	return provider, found
 }
 
-// Uncovered returns the first of the required Offerings that nobody covers for
-// a Subscription, or false if all are covered.
+// Uncovered returns the first required Offering that has no provider, or false if
+// all are covered.
 func (f Family) Uncovered(dependent Member, required []ref.Key) (ref.Key, bool) {
 	for _, offering := range required {
 		if _, ok := f.Provider(dependent, offering); !ok {
@@ -64,11 +63,11 @@ func (f Family) Uncovered(dependent Member, required []ref.Key) (ref.Key, bool) 
 	return ref.Key{}, false
 }
 
-// isDescendant tells whether m is a descendant of top. A link that nobody knows any
-// more leads nowhere: assuming that it leads to top would end innocents.
+// isDescendant reports whether m descends from ancestor. It returns false at an
+// unknown link, because a wrong guess would deactivate a covered Subscription.
 func (f Family) isDescendant(m, ancestor Member) bool {
 	parent := m.Parent
-	for range len(f.members) + len(f.removed) + 1 { // Longer is a loop.
+	for range len(f.members) + len(f.removed) + 1 { // A longer path is a cycle.
 		if parent == ancestor.Key {
 			return true
 		}

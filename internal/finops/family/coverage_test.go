@@ -21,7 +21,7 @@ func tree(members ...Member) []Member {
 	return members
 }
 
-// suite is the worked tree of part 40.6, without node-3.
+// suite returns a family with node-std providers at two depths.
 func suite() []Member {
 	return tree(
 		sub("suite-1", "", "suite"),
@@ -33,7 +33,7 @@ func suite() []Member {
 	)
 }
 
-// acme is the tree of the compatibility page (part 40.6).
+// acme returns a family with a VM and a deeply nested spare VM.
 func acme() []Member {
 	return tree(
 		sub("acme-bundle", "", "platform-core"),
@@ -72,47 +72,45 @@ func TestProvider(t *testing.T) {
 		offering string
 		want     string
 	}{
-		// The worked tree of part 40.6.
-		"Sibling":        {reason: "backup-1 is covered by its sibling.", members: suite(), of: "backup-1", offering: "node-std", want: "node-1"},
-		"NephewsChild":   {reason: "node-2 is not below backup-1.", members: deactivated(suite(), "node-1"), of: "backup-1", offering: "node-std", want: "node-2"},
-		"Ancestor":       {reason: "Ancestors count.", members: suite(), of: "audit-1", offering: "suite", want: "suite-1"},
-		"Uncle":          {reason: "Uncles count.", members: suite(), of: "seal-1", offering: "node-std", want: "node-1"},
-		"Grandchild":     {reason: "Coverage never flows up: node-2 is below audit-1.", members: deactivated(suite(), "node-1"), of: "audit-1", offering: "node-std"},
-		"OwnChild":       {reason: "Coverage never flows up: node-2 is below seal-1.", members: deactivated(suite(), "node-1"), of: "seal-1", offering: "node-std"},
-		"LaterSibling":   {reason: "A later sibling covers as well.", members: append(deactivated(suite(), "node-1"), tree(sub("node-3", "suite-1", "node-std"))...), of: "audit-1", offering: "node-std", want: "node-3"},
-		"OnlyItself":     {reason: "Nobody covers itself.", members: suite(), of: "audit-1", offering: "audit"},
-		"RootHasNobody":  {reason: "Everybody else is beneath the root.", members: suite(), of: "suite-1", offering: "node-std"},
-		"OtherNamespace": {reason: "The Offering is matched by namespace and name.", members: suite(), of: "backup-1", offering: "other/node-std"},
+		"Sibling":            {reason: "backup-1 is covered by its sibling.", members: suite(), of: "backup-1", offering: "node-std", want: "node-1"},
+		"NephewsChild":       {reason: "node-2 is not below backup-1.", members: deactivated(suite(), "node-1"), of: "backup-1", offering: "node-std", want: "node-2"},
+		"Ancestor":           {reason: "Ancestors count.", members: suite(), of: "audit-1", offering: "suite", want: "suite-1"},
+		"Uncle":              {reason: "Uncles count.", members: suite(), of: "seal-1", offering: "node-std", want: "node-1"},
+		"Grandchild":         {reason: "Coverage never flows up: node-2 is below audit-1.", members: deactivated(suite(), "node-1"), of: "audit-1", offering: "node-std"},
+		"OwnChild":           {reason: "Coverage never flows up: node-2 is below seal-1.", members: deactivated(suite(), "node-1"), of: "seal-1", offering: "node-std"},
+		"LaterSibling":       {reason: "A later sibling covers as well.", members: append(deactivated(suite(), "node-1"), tree(sub("node-3", "suite-1", "node-std"))...), of: "audit-1", offering: "node-std", want: "node-3"},
+		"OnlyItself":         {reason: "A Subscription does not cover itself.", members: suite(), of: "audit-1", offering: "audit"},
+		"RootIsNeverCovered": {reason: "All other members descend from the root.", members: suite(), of: "suite-1", offering: "node-std"},
+		"OtherNamespace":     {reason: "The Offering is matched by namespace and name.", members: suite(), of: "backup-1", offering: "other/node-std"},
 
-		// The tree of the compatibility page.
-		"Disk":                {reason: "acme-vm is its sibling.", members: acme(), of: "acme-disk", offering: "vm-standard", want: "acme-vm"},
-		"Monitor":             {reason: "acme-vm is its sibling.", members: acme(), of: "acme-monitor", offering: "vm-standard", want: "acme-vm"},
-		"Alert":               {reason: "acme-vm is its uncle.", members: acme(), of: "acme-alert", offering: "vm-standard", want: "acme-vm"},
-		"MonitorWithoutVM":    {reason: "The spare is below the monitor.", members: deactivated(acme(), "acme-vm"), of: "acme-monitor", offering: "vm-standard"},
-		"AlertWithoutVM":      {reason: "The spare is below the alert.", members: deactivated(acme(), "acme-vm"), of: "acme-alert", offering: "vm-standard"},
-		"DiskKeepsSpare":      {reason: "The spare covers the disk until it ends with its parents.", members: deactivated(acme(), "acme-vm"), of: "acme-disk", offering: "vm-standard", want: "acme-vm-spare"},
-		"DiskLosesSpareLast":  {reason: "When the spare has ended nobody is left.", members: deactivated(acme(), "acme-vm", "acme-monitor", "acme-alert", "acme-vm-spare"), of: "acme-disk", offering: "vm-standard"},
-		"UnstampedIsNobody":   {reason: "A member without a stamp is invisible.", members: append(acme(), sub("new-vm", "acme-bundle", "vm-custom")), of: "acme-disk", offering: "vm-custom"},
-		"OtherFamilyIsNobody": {reason: "Only the own family covers.", members: append(acme(), withRoot(sub("other-vm", "", "vm-custom"), "elsewhere")), of: "acme-disk", offering: "vm-custom"},
+		"Disk":               {reason: "acme-vm is its sibling.", members: acme(), of: "acme-disk", offering: "vm-standard", want: "acme-vm"},
+		"Monitor":            {reason: "acme-vm is its sibling.", members: acme(), of: "acme-monitor", offering: "vm-standard", want: "acme-vm"},
+		"Alert":              {reason: "acme-vm is its uncle.", members: acme(), of: "acme-alert", offering: "vm-standard", want: "acme-vm"},
+		"MonitorWithoutVM":   {reason: "The spare is below the monitor.", members: deactivated(acme(), "acme-vm"), of: "acme-monitor", offering: "vm-standard"},
+		"AlertWithoutVM":     {reason: "The spare is below the alert.", members: deactivated(acme(), "acme-vm"), of: "acme-alert", offering: "vm-standard"},
+		"DiskKeepsSpare":     {reason: "The spare covers the disk while it is active.", members: deactivated(acme(), "acme-vm"), of: "acme-disk", offering: "vm-standard", want: "acme-vm-spare"},
+		"DiskLosesSpareLast": {reason: "No provider remains after the spare is deactivated.", members: deactivated(acme(), "acme-vm", "acme-monitor", "acme-alert", "acme-vm-spare"), of: "acme-disk", offering: "vm-standard"},
+		"MemberWithoutRoot":  {reason: "A Subscription without a recorded root is ignored.", members: append(acme(), sub("new-vm", "acme-bundle", "vm-custom")), of: "acme-disk", offering: "vm-custom"},
+		"OtherFamily":        {reason: "Members of other families are ignored.", members: append(acme(), withRoot(sub("other-vm", "", "vm-custom"), "elsewhere")), of: "acme-disk", offering: "vm-custom"},
 
-		// Links whose object is gone (OPEN-SUB-5).
+		// Chains through removed Subscriptions.
 		"BelowRemoved": {
-			reason:  "The parent that a removed Subscription named completes the chain: node-2 is still beneath audit-1.",
+			reason:  "Ancestry is traced through the removed parent, so node-2 still descends from audit-1.",
 			members: withoutSeal(deactivated(suite(), "node-1")), removed: map[ref.Key]ref.Key{key("seal-1"): key("audit-1")},
 			of: "audit-1", offering: "node-std",
 		},
 		"UnknownLink": {
-			reason:  "A link nobody knows leads nowhere; assuming otherwise would end innocents.",
+			reason:  "An unknown link is not assumed to be a descendant, which could wrongly remove coverage.",
 			members: withoutSeal(deactivated(suite(), "node-1")),
 			of:      "audit-1", offering: "node-std", want: "node-2",
 		},
 		"RemovedAndRecreated": {
-			reason:  "A living namesake counts before the memory of the removed one.",
+			reason:  "An existing Subscription takes precedence over a removed one with the same name.",
 			members: append(withoutSeal(deactivated(suite(), "node-1")), tree(sub("seal-1", "suite-1", "seal"))...), removed: map[ref.Key]ref.Key{key("seal-1"): key("audit-1")},
 			of: "audit-1", offering: "node-std", want: "node-2",
 		},
-		"RemovedInALoop": {
-			reason:  "A memory that contradicts itself ends the walk, it does not hang it.",
+		"RemovedCycle": {
+			reason:  "The walk terminates if removed parents form a cycle.",
 			members: withoutSeal(deactivated(suite(), "node-1")), removed: map[ref.Key]ref.Key{key("seal-1"): key("x"), key("x"): key("seal-1")},
 			of: "audit-1", offering: "node-std", want: "node-2",
 		},
@@ -138,10 +136,10 @@ func TestUncovered(t *testing.T) {
 		required []ref.Key
 		want     ref.Key
 	}{
-		"Nothing":    {reason: "Whoever requires nothing is covered."},
-		"All":        {reason: "audit-1 has both.", required: []ref.Key{key("node-std"), key("suite")}},
-		"FirstNamed": {reason: "The first uncovered entry in the order of the list is reported.", required: []ref.Key{key("suite"), key("x"), key("w")}, want: key("x")},
-		"Twice":      {reason: "Requiring the same twice is requiring it.", required: []ref.Key{key("suite"), key("suite")}},
+		"NoRequirements": {reason: "An empty list is always covered."},
+		"All":            {reason: "Both requirements are covered.", required: []ref.Key{key("node-std"), key("suite")}},
+		"FirstNamed":     {reason: "The first uncovered entry in the order of the list is reported.", required: []ref.Key{key("suite"), key("x"), key("w")}, want: key("x")},
+		"Duplicate":      {reason: "One provider covers a duplicated requirement.", required: []ref.Key{key("suite"), key("suite")}},
 	}
 
 	for name, tc := range cases {
@@ -157,9 +155,9 @@ func TestUncovered(t *testing.T) {
 	}
 }
 
-// TestProviderAgainstTheAlgorithm compares with the algorithm of part 40.6 on
-// random trees: descendants by repeated membership, then the rest is tested. It
-// also checks that the order of the members changes nothing.
+// TestProviderAgreesWithReference compares Provider on random trees with a
+// reference that computes the full set of descendants. It also checks that member
+// order does not matter.
 func TestProviderAgainstTheAlgorithm(t *testing.T) {
 	rng := rand.New(rand.NewPCG(40, 6))
 
@@ -206,8 +204,8 @@ func referenceCovered(s Member, offering ref.Key, members []Member, removed map[
 	})
 }
 
-// randomFamily is a tree of which some members were removed; some of those are
-// remembered.
+// randomFamily returns a random tree with some members removed. Only some of
+// those have a recorded parent.
 func randomFamily(rng *rand.Rand) ([]Member, map[ref.Key]ref.Key) {
 	all := tree(sub("m-0", "", "offering-0"))
 	for i := range rng.IntN(12) {

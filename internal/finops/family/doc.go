@@ -1,12 +1,10 @@
-// Package family decides who is related to whom: the root of a Subscription,
-// its ancestors, and which other member of its family covers what its Offering
-// requires.
+// Package family resolves a Subscription's root ancestor and finds the relatives
+// that cover the Offerings it requires.
 //
-// A family is all Subscriptions that share one root ancestor. Parents are named
-// by namespace and name and never change, but they can disappear while their
-// children live on. So a link may lead through a Subscription that no longer
-// exists, and what is no longer known is never guessed: a wrong root is final,
-// and a wrong verdict on coverage ends a contract for good.
+// A family is all Subscriptions that share a root. Parent references are
+// immutable, but a parent can be deleted before its children, so a chain may have
+// missing links. These are never guessed: both a recorded root and a deactivation
+// for lost coverage are permanent.
 //
-// What a lack of coverage costs is decided by package gate.
+// Package gate decides the consequences of missing coverage.
 package family

@@ -8,18 +8,17 @@ import (
 )
 
 const (
-	// maxDepth bounds a walk to the root. A tree that deep is no tree anybody
-	// meant.
+	// maxDepth limits the walk to the root. No legitimate tree is this deep.
 	maxDepth = 10_000
 
-	// maxCycleSearch bounds the search for a loop, which only improves a message.
+	// maxCycleSearch limits FindCycle, whose result is only diagnostic.
 	maxCycleSearch = 64
 )
 
-// ErrTooDeep says that a walk was given up before it came to a root.
+// ErrTooDeep is returned when the depth limit is reached before the root.
 var ErrTooDeep = errors.New("too many ancestors")
 
-// A Member is what the family knows of one Subscription.
+// A Member holds the fields of a Subscription that affect its family.
 type Member struct {
 	UID string
 	Key ref.Key
@@ -27,38 +26,36 @@ type Member struct {
 	// Parent is the zero Key if the Subscription has none.
 	Parent ref.Key
 
-	// Root is the uid of the root ancestor, empty until it is stamped.
+	// Root is the UID of the root ancestor, or empty until it is recorded.
 	Root string
 
-	// Offering is what the Subscription is bound to.
+	// Offering is the referenced Offering.
 	Offering ref.Key
 
-	// Active says that it has been activated and not been deactivated.
-	// Readiness plays no part.
+	// Active is true between activation and deactivation, regardless of readiness.
 	Active bool
 }
 
-// ParentOf finds the parent of a Member that names one. It returns nil if the
-// parent is known not to exist, and an error if it could not be looked up.
+// ParentOf looks up the parent of child. It returns nil if the parent does not
+// exist, and an error if the lookup failed.
 type ParentOf func(child Member) (*Member, error)
 
-// A BrokenChainError names the ancestor that does not exist.
+// A BrokenChainError reports an ancestor that does not exist.
 type BrokenChainError struct{ Missing ref.Key }
 
 func (e *BrokenChainError) Error() string {
 	return fmt.Sprintf("the chain of parents is broken: subscription %s does not exist", e.Missing)
 }
 
-// A LoopError names the members of a loop of parents, the first of them again
-// at the end.
+// A CycleError reports a cycle of parent references. Path starts and ends with
+// the same Subscription.
 type LoopError struct{ Path []ref.Key }
 
 func (e *LoopError) Error() string { return "parent cycle: " + ref.Path(e.Path) }
 
-// Root returns the uid of the topmost ancestor. The walk ends early at an
-// ancestor that carries its stamp already, because every stamp is final
-// (OPEN-SUB-4). It returns a [*BrokenChainError] or [*LoopError] if there is no
-// root, [ErrTooDeep], or what the lookup failed with.
+// Root returns the UID of the topmost ancestor. Recorded roots are immutable, so
+// the walk stops at the first member that has one. The error is a
+// [*BrokenChainError], a [*CycleError], [ErrTooDeep] or the lookup's error.
 func Root(m Member, parentOf ParentOf) (string, error) {
 	var root string
 	err := walk(m, parentOf, maxDepth, func(a Member) bool {
@@ -73,9 +70,8 @@ func Root(m Member, parentOf ParentOf) (string, error) {
 	return root, err
 }
 
-// Loop returns the loop that the parents of a Subscription run into, or nil. It
-// is a hint for people and gives up in silence where the walk fails or takes
-// too long (BETTER-SUB-3).
+// FindCycle returns the cycle that m's parent references lead into, or nil. It is
+// best effort and also returns nil if a lookup fails or the chain is too long.
 func Loop(m Member, parentOf ParentOf) []ref.Key {
 	err := walk(m, parentOf, maxCycleSearch, func(Member) bool { return false })
 	var cycle *LoopError
@@ -85,8 +81,7 @@ func Loop(m Member, parentOf ParentOf) []ref.Key {
 	return nil
 }
 
-// walk visits m and its ancestors upwards until one of them is enough or has no
-// parent.
+// walk visits m and its ancestors until stop returns true or it reaches the root.
 func walk(m Member, parentOf ParentOf, limit int, stop func(Member) bool) error {
 	var path []ref.Key
 	at := map[ref.Key]int{}
@@ -110,5 +105,5 @@ func walk(m Member, parentOf ParentOf, limit int, stop func(Member) bool) error 
 		}
 		m = *parent
 	}
-	return fmt.Errorf("cannot find the root above %s: %w", path[0], ErrTooDeep)
+	return fmt.Errorf("cannot find the root ancestor of %s: %w", path[0], ErrTooDeep)
 }

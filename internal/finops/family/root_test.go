@@ -12,7 +12,7 @@ import (
 
 func key(name string) ref.Key { return ref.Key{Namespace: "ns", Name: name} }
 
-// sub is a Subscription named after its uid. An empty parent is none.
+// sub returns an active Member. An empty parent makes it a root.
 func sub(name, parent, offering string) Member {
 	m := Member{UID: "uid-" + name, Key: key(name), Offering: key(offering), Active: true}
 	if parent != "" {
@@ -34,7 +34,7 @@ func lookupIn(members ...Member) ParentOf {
 	}
 }
 
-var errDown = errors.New("the server is down")
+var errDown = errors.New("connection refused")
 
 func failingLookup(Member) (*Member, error) { return nil, errDown }
 
@@ -74,41 +74,41 @@ func TestRoot(t *testing.T) {
 			parentOf: lookupIn(sub("b", "a", ""), sub("a", "", "")),
 			want:     want{Root: "uid-a"},
 		},
-		"StampedParent": {
-			reason:   "A stamp is final, so the walk ends there (OPEN-SUB-4).",
+		"ParentWithRoot": {
+			reason:   "The walk stops at an ancestor with a recorded root.",
 			of:       sub("c", "b", ""),
 			parentOf: lookupIn(withRoot(sub("b", "gone", ""), "uid-a")),
 			want:     want{Root: "uid-a"},
 		},
 		"MissingLink": {
-			reason:   "A root is never guessed.",
+			reason:   "A missing ancestor is an error.",
 			of:       sub("c", "b", ""),
 			parentOf: lookupIn(sub("b", "a", "")),
 			want:     want{Err: "the chain of parents is broken: subscription ns/a does not exist"},
 		},
-		"Loop": {
-			reason:   "The walk refuses to loop.",
+		"Cycle": {
+			reason:   "A cycle is an error.",
 			of:       sub("a", "b", ""),
 			parentOf: lookupIn(sub("b", "a", ""), sub("a", "b", "")),
 			want:     want{Err: "parent cycle: ns/a -> ns/b -> ns/a"},
 		},
 		"Itself": {
-			reason:   "The shortest loop.",
+			reason:   "A self-reference is a cycle.",
 			of:       sub("a", "a", ""),
 			parentOf: lookupIn(sub("a", "a", "")),
 			want:     want{Err: "parent cycle: ns/a -> ns/a"},
 		},
 		"LookupFailed": {
-			reason:   "Could not look is not gone.",
+			reason:   "A failed lookup is not treated as a missing parent.",
 			of:       sub("c", "b", ""),
 			parentOf: failingLookup,
-			want:     want{Err: "the server is down"},
+			want:     want{Err: "connection refused"},
 		},
 		"TooDeep": {
-			reason:   "Every walk has a limit.",
+			reason:   "The walk stops at the depth limit.",
 			of:       chain[0],
 			parentOf: longChain,
-			want:     want{Err: "cannot find the root above ns/0: too many ancestors"},
+			want:     want{Err: "cannot find the root ancestor of ns/0: too many ancestors"},
 		},
 	}
 
@@ -134,24 +134,24 @@ func TestLoop(t *testing.T) {
 		want     []ref.Key
 	}{
 		"None": {
-			reason:   "A chain that ends has no loop.",
+			reason:   "A chain that reaches a root has no cycle.",
 			of:       sub("b", "a", ""),
 			parentOf: lookupIn(sub("a", "", "")),
 		},
 		"Member": {
-			reason:   "A loop is named from the Subscription that asks.",
+			reason:   "The path starts at the given member of the cycle.",
 			of:       sub("x", "y", ""),
 			parentOf: lookupIn(sub("x", "y", ""), sub("y", "x", "")),
 			want:     []ref.Key{key("x"), key("y"), key("x")},
 		},
 		"Below": {
-			reason:   "Whoever hangs below a loop is told the loop, not the way to it.",
+			reason:   "The path omits members that only lead to the cycle.",
 			of:       sub("w", "x", ""),
 			parentOf: lookupIn(sub("x", "y", ""), sub("y", "x", "")),
 			want:     []ref.Key{key("x"), key("y"), key("x")},
 		},
 		"Failed": {
-			reason:   "A hint is given up in silence.",
+			reason:   "Lookup errors are ignored.",
 			of:       sub("b", "a", ""),
 			parentOf: failingLookup,
 		},
@@ -160,7 +160,7 @@ func TestLoop(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			if diff := cmp.Diff(tc.want, Loop(tc.of, tc.parentOf)); diff != "" {
-				t.Errorf("%s\nLoop(...): -want +got:\n%s", tc.reason, diff)
+				t.Errorf("%s\nFindCycle(...): -want +got:\n%s", tc.reason, diff)
 			}
 		})
 	}

@@ -7,8 +7,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// TestDeepChain walks a chain of a thousand: what is at the top covers all below
-// it, and what is at the bottom covers nobody above it.
+// TestDeepChain checks that in a chain of 1,000 the root covers all descendants
+// and the leaf covers no ancestor.
 func TestDeepChain(t *testing.T) {
 	const deep = 1_000
 	top, bottom, other := ref.Key{Namespace: "c", Name: "top"}, ref.Key{Namespace: "c", Name: "bottom"}, ref.Key{Namespace: "c", Name: "other"}
@@ -22,27 +22,26 @@ func TestDeepChain(t *testing.T) {
 	}
 	chain[0].Offering, chain[deep-1].Offering = top, bottom
 	for _, m := range chain {
-		m.Root = "" // As before anybody is stamped.
+		m.Root = "" // Force a walk to the top.
 		byKey[m.Key] = m
 	}
 
 	root, err := Root(byKey[chain[deep-1].Key], func(child Member) (*Member, error) { m := byKey[child.Parent]; return &m, nil })
 	if root != "uid-0" || err != nil {
-		t.Errorf("Root(the last): %q, %v", root, err)
+		t.Errorf("Root(leaf) = %q, %v, want uid-0", root, err)
 	}
 	f := New("uid-0", chain, nil)
 	for i, m := range chain {
 		if _, ok := f.Provider(m, top); ok != (i > 0) {
-			t.Fatalf("the top covers member %d: %t", i, ok)
+			t.Fatalf("root covers member %d = %t, want true only for descendants", i, ok)
 		}
 		if _, ok := f.Provider(m, bottom); ok {
-			t.Fatalf("the bottom covers member %d, which is above it", i)
+			t.Fatalf("leaf covers its ancestor %d", i)
 		}
 	}
 }
 
-// TestWideFamily has ten thousand siblings ask for the same provider. They are
-// as many steps, not as many squared: the test would not end.
+// TestWideFamily checks coverage for 10,000 siblings that share a provider.
 func TestWideFamily(t *testing.T) {
 	const wide = 10_000
 	node, part := ref.Key{Namespace: "c", Name: "node"}, ref.Key{Namespace: "c", Name: "part"}
@@ -61,7 +60,7 @@ func TestWideFamily(t *testing.T) {
 			t.Fatalf("%s lacks %s", m.Key, missing)
 		}
 		if _, uncovered := without.Uncovered(m, []ref.Key{node}); !uncovered {
-			t.Fatalf("%s is covered by a node that has ended", m.Key)
+			t.Fatalf("%s is covered by a deactivated provider", m.Key)
 		}
 	}
 }

@@ -3,35 +3,34 @@ package gate
 import "errors"
 
 var (
-	// Activation is what a Subscription has to pass to be billed. The order is
-	// contract: the first objection is the one people see. The stamp of the root
-	// stands where it is written, after the parent and before coverage, which is
-	// searched under it.
+	// Activation lists the gates that a Subscription must pass to be billed. The
+	// order is part of the API, because the status reports the first failure. The
+	// root is resolved after the parent gate and before coverage, which needs it.
 	Activation = Chain{offeringReady, parentReady, rootResolved, requirementsCovered, targetExists}
 
-	// Endings end an active Subscription, for good. The Offering is not among
-	// them: whatever happens to it, what was sold goes on.
+	// Deactivation lists the gates whose failure permanently deactivates an active
+	// Subscription. A missing or unready Offering never does.
 	Endings = Chain{parentEnded, requirementsCovered, targetGone}
 )
 
-// A Gate answers with an objection, the zero Verdict to let the Subscription
-// pass, or an error if it cannot tell.
+// A Gate checks one precondition. It returns the zero Verdict if the check
+// passes, and an error if it cannot be evaluated.
 type Gate func(Input) (Verdict, error)
 
-// A Verdict is what a gate objects. The zero Verdict lets pass.
+// A Verdict describes a failed gate. The zero value means that the gate passed.
 type Verdict struct {
-	Reason  Reason // CamelCase, for machines.
-	Message string // One line for people. The same facts give the same text.
+	Reason  Reason
+	Message string // A single human-readable line, deterministic for a given input.
 }
 
-// Passes reports whether nothing is objected.
+// Passes reports whether the gate passed.
 func (v Verdict) Passes() bool { return v == Verdict{} }
 
-// A Chain is a policy: gates in their order.
+// A Chain is an ordered list of gates.
 type Chain []Gate
 
-// First returns the first objection. A gate that cannot tell objects too, with
-// reason ValidationError and the error beside it.
+// First returns the verdict of the first gate that does not pass. If that gate
+// returned an error, First returns it with a ValidationError verdict.
 func (c Chain) First(in Input) (Verdict, error) {
 	for _, gate := range c {
 		v, err := gate(in)
@@ -45,16 +44,15 @@ func (c Chain) First(in Input) (Verdict, error) {
 	return Verdict{}, nil
 }
 
-// Any returns the first objection of a gate that can tell. The error says what
-// the other gates could not; with an objection it is of no consequence
-// (BETTER-SUB-2).
+// Any returns the verdict of the first failed gate, skipping gates that cannot be
+// evaluated. Their errors are returned only if no gate failed.
 func (c Chain) Any(in Input) (Verdict, error) {
 	var errs []error
 	for _, gate := range c {
 		v, err := gate(in)
 		switch {
 		case errors.Is(err, errOfferingMissing):
-			// That much is known, and asking again would not tell more.
+			// The Offering is confirmed missing, so a retry would not help.
 		case err != nil:
 			errs = append(errs, err)
 		case !v.Passes():

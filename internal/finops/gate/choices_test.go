@@ -8,8 +8,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// TestChoices tests what departs from the documented behaviour, each with and
-// without its choice being made.
 func TestChoices(t *testing.T) {
 	deactivate, orphan := Deactivate, Orphan
 	forbids := func(in *Input) {
@@ -41,39 +39,39 @@ func TestChoices(t *testing.T) {
 		want   want
 	}{
 		"OverrideAllowed": {
-			reason: "Without the rule a block of one's own decides, whatever the Offering forbids.",
+			reason: "By default the Subscription's policy applies, even if the Offering forbids overrides.",
 			in:     active(forbids, parentIs(Gone[Parent]())),
 			want:   want{Ended, ParentDeactivated},
 		},
 		"OverrideForbidden": {
-			reason: "With the rule the Offering's policy stands (BETTER-SUB-1).",
+			reason: "With EnforceAllowOverride, the Offering's policy applies.",
 			in:     active(forbids, parentIs(Gone[Parent]()), rule(Rules{EnforceAllowOverride: true})),
 			want:   want{Billed, Orphaned},
 		},
-		"Circle":         {reason: "A loop is told in the message only.", in: pending(cycle), want: want{Held, ParentSubscriptionNotReady}},
-		"CircleDetected": {reason: "With the rule it has a reason of its own (BETTER-SUB-3).", in: pending(cycle, rule(Rules{DetectParentCycles: true})), want: want{Held, CircularDependencyDetected}},
-		"SoldElsewhere":  {reason: "An Offering that lists namespaces is not sold to others (BETTER-SEC-3).", in: pending(allowed("other")), want: want{Held, OfferingNotReady}},
-		"SoldHere":       {reason: "It is sold to those it lists.", in: pending(allowed("other", "team")), want: want{Billed, ActivationSucceeded}},
-		"SoldBefore":     {reason: "What was sold goes on.", in: active(allowed("other")), want: want{Billed, ActivationSucceeded}},
-		"Unready":        {reason: "Who asks for a ready target waits for it (BETTER-SUB-10).", in: pending(unready), want: want{Held, TargetNotFound}},
-		"UnreadyLater":   {reason: "It is asked before the activation only.", in: active(unready), want: want{Billed, ActivationSucceeded}},
+		"Cycle":                          {reason: "By default a cycle appears only in the message.", in: pending(cycle), want: want{Held, ParentSubscriptionNotReady}},
+		"CycleDetected":                  {reason: "With DetectParentCycles, a cycle has its own reason.", in: pending(cycle, rule(Rules{DetectParentCycles: true})), want: want{Held, CircularDependencyDetected}},
+		"NamespaceNotAllowed":            {reason: "A Subscription outside the allowed namespaces is blocked.", in: pending(allowed("other")), want: want{Held, OfferingNotReady}},
+		"NamespaceAllowed":               {reason: "A Subscription in an allowed namespace is activated.", in: pending(allowed("other", "team")), want: want{Billed, ActivationSucceeded}},
+		"NamespaceNotAllowedWhileActive": {reason: "Allowed namespaces do not affect an active Subscription.", in: active(allowed("other")), want: want{Billed, ActivationSucceeded}},
+		"ReadErrory":                     {reason: "With TargetReady, an unready target blocks activation.", in: pending(unready), want: want{Held, TargetNotFound}},
+		"ReadErroryLater":                {reason: "Target readiness is checked only before activation.", in: active(unready), want: want{Billed, ActivationSucceeded}},
 		"KindPermitted": {
-			reason: "A kind on the list is read as ever (BETTER-SUB-8).",
+			reason: "A target of a permitted kind passes.",
 			in:     pending(targetIs(Found(Existing{})), rule(Rules{TargetKinds: []string{"apps/v1/StatefulSet"}})),
 			want:   want{Billed, ActivationSucceeded},
 		},
 		"KindForbidden": {
-			reason: "Any other is held, and that it does not exist is not told.",
+			reason: "A forbidden kind blocks activation without disclosing whether the target exists.",
 			in:     pending(targetIs(Gone[Existing]()), rule(Rules{TargetKinds: []string{"v1/ConfigMap"}})),
 			want:   want{Held, ValidationError},
 		},
 		"KindForbiddenLater": {
-			reason: "Nor does it end anybody: nobody looks at it.",
+			reason: "A forbidden target is not read, so it cannot cause a deactivation.",
 			in:     active(targetIs(Gone[Existing]()), rule(Rules{TargetKinds: []string{"v1/ConfigMap"}})),
 			want:   want{Held, ValidationError},
 		},
 		"NamespaceForbidden": {
-			reason: "Nobody learns what another namespace holds.",
+			reason: "The existence of a target in another namespace is not disclosed.",
 			in:     pending(targetIs(Gone[Existing]()), rule(Rules{TargetSameNamespaceOnly: true})),
 			want:   want{Held, ValidationError},
 		},

@@ -7,89 +7,88 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// A Kind is what becomes of a Subscription.
+// A Kind is the lifecycle state that a decision results in.
 type Kind int
 
 const (
-	// Held is one that a gate objects to. If it is active it stays so and is
-	// billed.
+	// Blocked means that a gate failed. An active Subscription stays active and is
+	// still billed.
 	Held Kind = iota
 
-	// Billed is one that every gate lets pass.
+	// Billed means that all gates passed.
 	Billed
 
-	// Ended is one that ends with this decision.
+	// Deactivated means that this decision deactivates the Subscription.
 	Ended
 
-	// Resting is one that ended earlier. Nothing is tested any more and nothing
-	// changes.
+	// AlreadyDeactivated means that an earlier decision did. Gates are no longer
+	// evaluated.
 	Resting
 
-	// WindingDown is one that was deleted, and waits for the last charges.
+	// Terminating means that the Subscription is deleted and waits for its final
+	// charges.
 	WindingDown
 )
 
-// NoCollector ends the message of a wind-down that nothing will end
-// (BETTER-SUB-11).
+// NoCollector is appended to the deletion message if no charge CostJob exists. It
+// is read back from the status, so the text must not change.
 const NoCollector = "; no SubscriptionChargeCollection CostJob exists"
 
 const (
-	// deletionBlockedMessage opens the message of every wind-down.
 	deletionBlockedMessage = "DeletionBlocked: waiting for a SubscriptionChargeCollection run to settle the charges"
 
 	deletedMessage  = "the subscription was deleted"
 	replacedMessage = "offering was replaced; recorded terms apply"
 
-	overrideDeniedMessage = "the offering's own policy applies, which it does not allow to override"
+	overrideDeniedMessage = "the offering's lifecycle policy applies because it does not allow overrides"
 )
 
-// A Decision is what one look at a Subscription comes to.
+// A Decision is the result of evaluating a Subscription.
 type Decision struct {
 	Kind Kind
 
-	// Reason and Message say what the first objection is (Held), why it is
-	// billed (Billed), or the cause of the end (Ended, WindingDown).
+	// Reason and Message describe the first failed gate (Blocked), why the
+	// Subscription is billed (Billed), or the cause of the deactivation (Deactivated,
+	// Terminating).
 	Reason  Reason
 	Message string
 
-	// Waiting is what a wind-down waits for.
+	// Waiting describes what blocks the deletion of a terminating Subscription.
 	Waiting string
 
-	// What has to be stored with the decision; nil or empty where nothing new
-	// was decided. None of it can be taken back.
+	// New values to persist, or nil or empty if unchanged. They are immutable once
+	// written.
 	ActivatedAt   *time.Time
 	DeactivatedAt *time.Time
 	Root          string
 
-	// OfferingUID is that of the Offering to be recorded with the Subscription.
-	// If it is empty, what was recorded stands.
+	// OfferingUID identifies the Offering to record for the Subscription. If empty,
+	// the existing record is kept.
 	OfferingUID string
 
-	// Replaced says that the Offering is another than the one that was sold, and
-	// that the terms recorded then go on.
+	// Replaced is true if the Offering was recreated with different terms after the
+	// activation. The recorded terms still apply.
 	Replaced bool
 
-	// Loop is the loop of parents that keeps the Subscription from ever being
-	// activated.
+	// Cycle is the cycle of parent references that prevents activation, if any.
 	Loop []ref.Key
 
-	// Rootless says why an active Subscription belongs to no family.
+	// RootErr is set if the root of an active Subscription cannot be resolved.
 	Rootless error
 
-	// Retry says what could not be read, if that could have changed the
-	// decision.
+	// Retry is set if a failed read could have changed the decision.
 	Retry error
 }
 
-// Final reports whether the decision writes something that cannot be taken back
-// because of what was read about other objects. Such a decision is stored only
-// if it is the same when everything is read from the server itself. That a
-// Subscription was deleted is known from the object, and never changes.
+// Irreversible reports whether the decision makes a permanent change based on the
+// state of other objects. Callers must confirm it with uncached reads before
+// persisting it. A deletion needs no confirmation, because it is read from the
+// Subscription itself and cannot be undone.
 func (d Decision) Final() bool {
 	return d.Kind == Ended || d.ActivatedAt != nil || d.Root != ""
 }
 
-// Decide says what becomes of a Subscription.
+// Decide returns the next lifecycle state of a Subscription.
 func Decide(in Input) Decision {
 	now := in.Now.UTC().Truncate(time.Second)
 	switch {
@@ -104,7 +103,7 @@ func Decide(in Input) Decision {
 	}
 }
 
-// decidePending tests whether a Subscription can be activated.
+// decidePending activates the Subscription if all gates pass.
 func decidePending(in Input, now time.Time) Decision {
 	verdict, err := Activation.First(in)
 	d := Decision{Root: rootToRecord(in), OfferingUID: in.offeringUID()}
@@ -120,9 +119,9 @@ func decidePending(in Input, now time.Time) Decision {
 	return d
 }
 
-// decideActive tests whether an active Subscription has to end. The three causes are
-// tested whatever an earlier gate says, so that an Offering which is not ready
-// does not keep a Subscription alive, and billed, for ever (BETTER-SUB-2).
+// decideActive checks whether an active Subscription must be deactivated. The
+// causes are checked independently of the activation gates. Otherwise an unready
+// Offering would mask them and billing would continue indefinitely.
 func decideActive(in Input, now time.Time) Decision {
 	d := Decision{Root: rootToRecord(in), OfferingUID: in.offeringUID(), Replaced: offeringReplaced(in)}
 
@@ -149,7 +148,7 @@ func decideActive(in Input, now time.Time) Decision {
 
 	d.Kind, d.Reason = Billed, ActivationSucceeded
 	if orphan, err := orphaned(in); err == nil && orphan {
-		d.Reason, d.Message = Orphaned, "parent subscription "+in.Self.Parent.String()+" has ended; the subscription goes on without it"
+		d.Reason, d.Message = Orphaned, "parent subscription "+in.Self.Parent.String()+" has ended; the subscription stays active under the Orphan policy"
 	}
 	if d.Replaced {
 		d.Message = replacedMessage
@@ -160,8 +159,8 @@ func decideActive(in Input, now time.Time) Decision {
 	return d
 }
 
-// decideDeleted deactivates what was deleted, whether it was ever activated or not
-// (OPEN-SUB-11), unless it ended earlier.
+// decideDeleted sets the deactivation time if there is none. It does so even for
+// a Subscription that was never activated, because the release requires it.
 func decideDeleted(in Input, now time.Time) Decision {
 	d := Decision{Kind: WindingDown, Reason: MarkedForDeletion, Message: deletedMessage, Waiting: deletionBlockedMessage}
 	if in.Unserved != nil {
@@ -176,9 +175,9 @@ func decideDeleted(in Input, now time.Time) Decision {
 	return d
 }
 
-// rootToRecord is the root to be written. A Subscription that waits is stamped when
-// its chain of ancestors is complete, which is after the parent gate; an active
-// one whenever its root can be found.
+// rootToRecord returns the root UID to persist, or "". A pending Subscription
+// gets one after it passes the parent gate, when its ancestry is complete. An
+// active one gets it as soon as it can be resolved.
 func rootToRecord(in Input) string {
 	if in.Self.Root != "" {
 		return ""

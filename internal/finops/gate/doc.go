@@ -1,20 +1,16 @@
-// Package gate decides the life of a Subscription: whether it may be billed,
-// and whether it has to end.
+// Package gate decides when a Subscription is activated and deactivated.
 //
-// A Subscription has to pass four gates, in one order: its Offering, its parent,
-// the coverage of what the Offering requires, and its target. When all pass for
-// the first time it is activated, and billing starts. The gates are tested on
-// every look. For an active Subscription three facts end it for good: the parent
-// has ended, coverage is lost, the target is deleted. Whatever else fails only
-// shows, and never stops the charges.
+// Every reconcile evaluates four gates in order: the Offering, the parent,
+// coverage of the required Offerings, and the target. The Subscription is
+// activated, and billing starts, when all of them first pass. It is permanently
+// deactivated when its parent is deactivated, its coverage is lost or its target
+// is deleted. Other failures are reported but do not stop billing.
 //
-// Everything is decided from an [Input]: what was read, the time included. That
-// something is gone is a fact somebody has proved; that it could not be read is
-// kept apart from it in every [Read] and ends nothing, because no end can be
-// taken back. Decisions that cannot be taken back are marked as such
-// ([Decision.Final]), so that the caller can make them again from the server
-// itself before it stores them.
+// [Decide] is a pure function of its [Input], which includes the time. A [Read]
+// distinguishes a missing object from a failed read, and a failed read never
+// causes a deactivation. [Decision.Irreversible] identifies the decisions that
+// callers must confirm with uncached reads.
 //
-// Who is related to whom is decided by package family; what an end costs, by
-// the packages that compute charges.
+// Package family resolves ancestry and coverage; packages charge and tick compute
+// the charges.
 package gate

@@ -8,7 +8,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// offeringReady is gate 1.
+// offeringReady checks that the Offering exists and is ready. Before activation
+// it must also allow the Subscription's namespace.
 func offeringReady(in Input) (Verdict, error) {
 	offering, err := in.Offering.Get()
 	switch {
@@ -19,13 +20,13 @@ func offeringReady(in Input) (Verdict, error) {
 	case !offering.Ready:
 		return Verdict{OfferingNotReady, fmt.Sprintf("offering %s is not ready", in.Self.Offering)}, nil
 	case !in.Self.Active() && offering.SoldTo != nil && !slices.Contains(offering.SoldTo, in.Self.Key.Namespace):
-		return Verdict{OfferingNotReady, fmt.Sprintf("offering %s is not sold to namespace %s", in.Self.Offering, in.Self.Key.Namespace)}, nil
+		return Verdict{OfferingNotReady, fmt.Sprintf("offering %s does not allow subscriptions from namespace %s", in.Self.Offering, in.Self.Key.Namespace)}, nil
 	}
 	return Verdict{}, nil
 }
 
-// parentReady is gate 2. An active Subscription passes it without a parent if
-// its policy lets it go on as an orphan.
+// parentReady checks that the parent, if any, is ready. An active Subscription
+// with the Orphan policy also passes after losing its parent.
 func parentReady(in Input) (Verdict, error) {
 	if in.Self.Parent == nil {
 		return Verdict{}, nil
@@ -56,8 +57,7 @@ func parentReady(in Input) (Verdict, error) {
 	return Verdict{}, nil
 }
 
-// parentLost objects to a parent that is missing or has ended. Neither is ever
-// taken back.
+// parentLost fails if the parent is missing or deactivated.
 func parentLost(in Input) (Verdict, error) {
 	parent, err := in.Parent.Get()
 	switch {
@@ -66,12 +66,12 @@ func parentLost(in Input) (Verdict, error) {
 	case parent == nil:
 		return Verdict{ParentSubscriptionNotFound, fmt.Sprintf("parent subscription %s does not exist", in.Self.Parent)}, nil
 	case parent.Deactivated:
-		return Verdict{ParentSubscriptionDeactivated, fmt.Sprintf("parent subscription %s has been deactivated, which never clears", in.Self.Parent)}, nil
+		return Verdict{ParentSubscriptionDeactivated, fmt.Sprintf("parent subscription %s has been deactivated permanently", in.Self.Parent)}, nil
 	}
 	return Verdict{}, nil
 }
 
-// parentEnded ends an active Subscription together with its parent.
+// parentEnded fails if the parent is lost and the policy is Deactivate.
 func parentEnded(in Input) (Verdict, error) {
 	if in.Self.Parent == nil || *in.Self.Parent == in.Self.Key {
 		return Verdict{}, nil
@@ -86,8 +86,8 @@ func parentEnded(in Input) (Verdict, error) {
 	return Verdict{ParentDeactivated, fmt.Sprintf("parent subscription %s has ended", in.Self.Parent)}, nil
 }
 
-// orphaned tells whether an active Subscription has lost its parent and goes on
-// without. The policy is asked only then.
+// orphaned reports whether an active Subscription has lost its parent and has the
+// Orphan policy. The policy is resolved only if the parent is lost.
 func orphaned(in Input) (bool, error) {
 	if !in.Self.Active() || in.Self.Parent == nil {
 		return false, nil
@@ -100,9 +100,9 @@ func orphaned(in Input) (bool, error) {
 	return policy == Orphan, err
 }
 
-// rootResolved is not a gate of its own: it keeps a Subscription without a root from
-// being activated. One that has been active since before there were roots goes
-// on without one, and without coverage (BETTER-SUB-4).
+// rootResolved prevents activation without a root. A Subscription that was
+// activated before roots were recorded stays active without one, and its coverage
+// is not checked.
 func rootResolved(in Input) (Verdict, error) {
 	if _, err := in.root(); err != nil && !in.Self.Active() {
 		return Verdict{}, err
@@ -110,7 +110,7 @@ func rootResolved(in Input) (Verdict, error) {
 	return Verdict{}, nil
 }
 
-// root is the uid of the root, stamped earlier or found now.
+// root returns the recorded root UID, or else the one resolved in this reconcile.
 func (in Input) root() (string, error) {
 	if in.Self.Root != "" {
 		return in.Self.Root, nil
@@ -125,17 +125,17 @@ func (in Input) root() (string, error) {
 	return *root, nil
 }
 
-// requirementsCovered is gate 3.
+// requirementsCovered checks that the family covers every required Offering.
 func requirementsCovered(in Input) (Verdict, error) {
 	terms, err := in.terms()
 	if err != nil {
-		return Verdict{}, fmt.Errorf("cannot tell what offering %s requires: %w", in.Self.Offering, err)
+		return Verdict{}, fmt.Errorf("cannot determine what offering %s requires: %w", in.Self.Offering, err)
 	}
 	if len(terms.Requires) == 0 {
 		return Verdict{}, nil
 	}
 	if _, err := in.root(); err != nil {
-		return Verdict{}, nil //nolint:nilerr // It never joined a family (rooted), so nothing is searched.
+		return Verdict{}, nil //nolint:nilerr // Without a root there is no family to search; see rootResolved.
 	}
 	members, err := in.Family.Get()
 	if err == nil && members == nil {
@@ -152,13 +152,13 @@ func requirementsCovered(in Input) (Verdict, error) {
 	}
 	message := fmt.Sprintf("required offering %s not covered by an active subscription in the family", offering)
 	if in.Self.Parent == nil {
-		message += "; a subscription without parent can never be covered" // BETTER-SUB-9.
+		message += "; a subscription without parent can never be covered"
 	}
 	return Verdict{CompatibilityRequirementNotMet, message}, nil
 }
 
-// targetExists is gate 4. To exist is enough, unless the Subscription asks for
-// more before it is activated.
+// targetExists checks that the target, if any, is permitted and exists. With
+// [TargetReady] it must also be ready before activation.
 func targetExists(in Input) (Verdict, error) {
 	if v := TargetPermitted(in); !v.Passes() {
 		return v, nil
@@ -172,8 +172,8 @@ func targetExists(in Input) (Verdict, error) {
 	return Verdict{}, nil
 }
 
-// TargetPermitted objects to a target that must not be named. Nobody reads such
-// a target: to be told whether it exists is more than its author may know.
+// TargetPermitted fails for a self-reference or a target that the rules forbid.
+// Callers must not read such a target: the status would disclose its existence.
 func TargetPermitted(in Input) Verdict {
 	t := in.Self.Target
 	if t == nil {
@@ -191,17 +191,16 @@ func TargetPermitted(in Input) Verdict {
 	return Verdict{}
 }
 
-// targetGone objects to a target that is proved not to exist. A Subscription
-// that names itself is no such thing, and never ends for it (OPEN-SUB-1).
+// targetGone fails if the target is confirmed missing. Forbidden targets and
+// self-references pass, so they never cause a deactivation.
 func targetGone(in Input) (Verdict, error) {
 	if in.Self.Target == nil || !TargetPermitted(in).Passes() {
 		return Verdict{}, nil
 	}
 	target, err := in.Target.Get()
 
-	// An object of a kind that does not exist does not exist. But a kind that
-	// seems to be gone may be a discovery that failed, and that ends nothing
-	// (OPEN-SUB-6).
+	// Before activation, an unknown kind counts as a missing target. Afterwards it is
+	// an error, because a discovery failure must not cause a deactivation.
 	var unknown *UnknownKindError
 	if errors.As(err, &unknown) && !in.Self.Active() {
 		return Verdict{TargetNotFound, fmt.Sprintf("target %s does not exist: %s", in.Self.Target, unknown)}, nil

@@ -8,135 +8,128 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// Input is everything that is decided from.
+// Input is the state that [Decide] evaluates.
 type Input struct {
-	// Now is business time. It is used in whole seconds, as it is stored
-	// (OPEN-SUB-2).
+	// Now is the business time: the clock plus any configured offset. It is truncated
+	// to seconds, the precision of the status.
 	Now time.Time
 
 	Self Subscription
 
-	// Rules are those that are chosen.
+	// Rules are the options enabled on the controller.
 	Rules Rules
 
 	Offering Read[Offering]
 
-	// Recorded are the terms that were recorded for the Subscription, gone if
-	// there are none (BETTER-OFF-5).
+	// Recorded holds the terms stored for the Subscription, or [Gone] if none are.
 	Recorded Read[Recorded]
 
-	// Parent counts only if Self names one.
+	// Parent is ignored if Self has no parent.
 	Parent Read[Parent]
 
-	// ParentLoop is the loop that the parents run into, if one was found. It
-	// only completes a message (BETTER-SUB-3).
+	// ParentCycle is the cycle that the parent references lead into, if any. It
+	// affects only the reported reason and message.
 	ParentLoop []ref.Key
 
-	// Root is the uid of the root ancestor. It counts only while Self carries no
-	// stamp, and fails if there is no root to be found.
+	// Root is the UID of the root ancestor, or [Failed] if it cannot be resolved. It
+	// is ignored once Self.Root is set.
 	Root Read[string]
 
-	// Family counts only if there are requirements. It is the family under the
-	// root.
+	// Family is the root's family. It is ignored if the Offering has no requirements.
 	Family Read[family.Family]
 
 	// RestoredCoverage lists required Offerings whose provider is billed, but is
 	// not in Family because of a restore.
 	RestoredCoverage []ref.Key
 
-	// Restoring says that Self was restored, and that the objects it depends on may
-	// still follow. Their absence does not deactivate it.
+	// Restoring is true if Self was restored and the objects it depends on may still
+	// follow. Their absence does not deactivate it.
 	Restoring bool
 
-	// Target counts only if Self names one.
+	// Target is ignored if Self has no target.
 	Target Read[Existing]
 
-	// NoCollector says that it is proved that nothing releases deleted
-	// Subscriptions in this cluster (BETTER-SUB-11).
+	// NoCollector is true if the cluster is confirmed to have no CostJob that
+	// releases deleted Subscriptions.
 	NoCollector bool
 
-	// Unserved is what follows from that, nil if nothing does.
+	// FallbackRelease is set if the controller will release the Subscription instead.
 	Unserved *Unserved
 }
 
-// Rules choose what differs from the documented behaviour. The zero Rules are
-// that.
+// Rules are optional behaviours. All are disabled in the zero value.
 type Rules struct {
-	// EnforceAllowOverride makes the policy of an Offering stand that forbids to
-	// override it, whatever the Subscription says (BETTER-SUB-1).
+	// EnforceAllowOverride ignores the Subscription's lifecycle policy if the
+	// Offering forbids overrides.
 	EnforceAllowOverride bool
 
-	// DetectParentCycles gives a loop of parents a reason of its own
-	// (BETTER-SUB-3).
+	// DetectParentCycles reports a parent cycle as CircularDependencyDetected.
 	DetectParentCycles bool
 
-	// TargetKinds are those that may be targets, as apiVersion/Kind; none means
-	// all. TargetSameNamespaceOnly forbids all targets but those beside the
-	// Subscription (BETTER-SUB-8).
+	// TargetKinds lists the permitted target kinds as apiVersion/Kind; empty permits
+	// all. TargetSameNamespaceOnly restricts targets to the Subscription's namespace.
 	TargetKinds             []string
 	TargetSameNamespaceOnly bool
 }
 
-// Existing is a target that is there. To exist is enough, unless the
-// Subscription asks for more.
+// TargetState describes a target that exists.
 type Existing struct {
-	// Unready says that it is not ready, if somebody asked.
+	// Unready is true if readiness was requested and the target is not ready.
 	Unready bool
 }
 
-// A TargetGate says what a target has to be before the Subscription is
-// activated.
+// A TargetGate is the state that a target must reach before activation.
 type TargetGate string
 
-// TargetReady asks for more than existence (BETTER-SUB-10).
+// TargetReady requires the target to be ready. By default it only has to exist.
 const TargetReady TargetGate = "ready"
 
-// A Subscription is the one that is decided about.
+// A Subscription holds the fields of the object being evaluated.
 type Subscription struct {
 	UID string
 	Key ref.Key
 
-	// Offering is what it is bound to.
+	// Offering is the referenced Offering.
 	Offering ref.Key
 
-	// Parent is nil if it names none.
+	// Parent is nil for a root Subscription.
 	Parent *ref.Key
 
-	// OnParentEnd is its own policy, nil if it has no lifecycle block. In a block
-	// that does not say, the policy is Deactivate.
+	// OnParentDeactivate is nil without a lifecycle block. A block that omits the
+	// policy means Deactivate.
 	OnParentEnd *Policy
 
-	// Target is nil if it names none.
+	// Target is nil without a target reference.
 	Target *Target
 
-	// TargetGate is what it asks of its target.
+	// TargetGate is empty if the target only has to exist.
 	TargetGate TargetGate
 
-	// Deleting says that it has been deleted.
+	// Deleting is true if the object has a deletion timestamp.
 	Deleting bool
 
-	// What has been decided earlier; none of it is ever undone.
+	// Results of earlier decisions, immutable once set.
 	ActivatedAt   *time.Time
 	DeactivatedAt *time.Time
 	Root          string
 
-	// ChargedTo is the hour in progress of the last charge run, nil if there was
-	// none: what lies before it may be final.
+	// ChargedTo is the hour in progress of the last charge run, or nil before the
+	// first. Earlier hours may be final.
 	ChargedTo *time.Time
 
 	// Bounds limit how early an activation or deactivation can be.
 	Bounds Bounds
 
-	// SoldAt is when it became active by the clock that also stamps the creation
-	// of objects, which business time need not follow. Zero if unknown.
+	// WallActivatedAt is the activation in wall-clock time, or zero if unknown.
+	// Unlike business time, it is comparable with creation timestamps.
 	SoldAt time.Time
 }
 
-// Active tells whether the Subscription is being billed. Readiness plays no
-// part.
+// Active reports whether the Subscription is being billed, regardless of
+// readiness.
 func (s Subscription) Active() bool { return s.ActivatedAt != nil && s.DeactivatedAt == nil }
 
-// Member is the Subscription as its family sees it.
+// Member converts the Subscription to a family member.
 func (s Subscription) Member() family.Member {
 	m := family.Member{UID: s.UID, Key: s.Key, Root: s.Root, Offering: s.Offering, Active: s.Active()}
 	if s.Parent != nil {
@@ -145,55 +138,55 @@ func (s Subscription) Member() family.Member {
 	return m
 }
 
-// Terms are what an Offering says about the life of its Subscriptions.
+// Terms are the fields of an Offering that affect a Subscription's lifecycle.
 type Terms struct {
 	Requires []ref.Key
 
-	// OnParentEnd is nil if the Offering does not say.
+	// OnParentDeactivate is nil if the Offering sets no policy.
 	OnParentEnd *Policy
 
-	// ForbidsOverride says that the policy is not to be overridden. It counts
-	// only by the rule that enforces it.
+	// ForbidsOverride is true if Subscriptions must not override the policy. It
+	// applies only with [Rules.EnforceAllowOverride].
 	ForbidsOverride bool
 }
 
-// An Offering as it is now.
+// An Offering is the current state of the referenced Offering.
 type Offering struct {
 	UID       string
 	CreatedAt time.Time
 	Ready     bool
 
-	// SoldTo are the namespaces it is sold to, nil if to all (BETTER-SEC-3).
+	// AllowedNamespaces lists the namespaces that may subscribe. Nil allows all.
 	SoldTo []string
 
-	// Metered says that usage is billed.
+	// Metered is true if the Offering charges for usage.
 	Metered bool
 
-	// SpecHash tells specs apart.
+	// SpecHash is equal for Offerings with equal specs.
 	SpecHash string
 
 	Terms Terms
 }
 
-// Recorded are the terms of the Offering that the Subscription was last
-// recorded with.
+// Recorded is the snapshot of the Offering that is stored with the Subscription.
 type Recorded struct {
 	OfferingUID string
 	SpecHash    string
 	Terms       Terms
 
-	// Active says that it was recorded so: before, it may have been sold another.
+	// Active is true if the Subscription was recorded as active. An earlier snapshot
+	// may be of an Offering that was replaced before the activation.
 	Active bool
 }
 
-// A Parent is the Subscription named as parent.
+// A Parent is the state of the parent Subscription.
 type Parent struct {
 	Ready       bool
 	Deactivated bool
 }
 
-// A Target is what a Subscription pays for. Namespace is empty for kinds
-// without one, and only for those.
+// A Target references the object that a Subscription pays for. Namespace is empty
+// only for cluster-scoped kinds.
 type Target struct {
 	APIVersion string
 	Kind       string
@@ -209,8 +202,8 @@ func (t Target) String() string {
 	return fmt.Sprintf("%s %s/%s", t.Kind, t.Namespace, t.Name)
 }
 
-// An UnknownKindError is what reading a target fails with if the API server,
-// asked anew, knows no such kind. The caller makes it.
+// An UnknownKindError reports that the target's kind is not served, even after
+// refreshing discovery. Callers pass it in [Input.Target].
 type UnknownKindError struct{ Target Target }
 
 func (e *UnknownKindError) Error() string {

@@ -6,10 +6,11 @@ import (
 	"time"
 )
 
-// A Policy says what becomes of an active Subscription whose parent ends.
+// A Policy determines what happens to an active Subscription when its parent is
+// deactivated or deleted.
 type Policy string
 
-// The policies, as the API spells them.
+// Policies, with their API values.
 const (
 	Deactivate Policy = "Deactivate"
 	Orphan     Policy = "Orphan"
@@ -20,60 +21,59 @@ var (
 	errTermsUnknown    = errors.New("the offering may have been replaced, and the recorded terms could not be read")
 )
 
-// replaced tells whether another Offering has taken the name of the one that an
-// active Subscription runs on, with other terms. One with equal terms is the
-// same to everybody: that is how a lost Offering is repaired (BETTER-OFF-5).
+// replaced returns the recorded terms if an active Subscription's Offering was
+// recreated with a different spec, and nil otherwise. Recreating it with the same
+// spec is how users restore a lost Offering, and is not a replacement.
 //
-// It is an error if that cannot be told. An Offering that is older than the sale
-// cannot be a replacement, so a database that is away keeps nothing from being
-// decided about the rest.
+// It returns an error if the record is needed but cannot be read. An Offering
+// older than the activation cannot be a replacement, so a database outage does
+// not block decisions in that case.
 func (in Input) replaced(current Offering) (*Recorded, error) {
 	if !in.Self.Active() {
-		return nil, nil //nolint:nilnil // Only an active one runs on recorded terms.
+		return nil, nil //nolint:nilnil // Recorded terms apply only while active.
 	}
 	recorded, err := in.Recorded.Get()
 	if err != nil {
 		if in.Self.SoldAt.IsZero() || current.CreatedAt.After(in.Self.SoldAt) {
 			return nil, fmt.Errorf("%w: %w", errTermsUnknown, err)
 		}
-		return nil, nil //nolint:nilnil // It is the one that was sold.
+		return nil, nil //nolint:nilnil // The Offering predates the activation.
 	}
 	if recorded == nil || recorded.OfferingUID == current.UID || recorded.SpecHash == current.SpecHash {
-		return nil, nil //nolint:nilnil // Nothing recorded, or nothing that differs.
+		return nil, nil //nolint:nilnil // There is no record, or it matches.
 	}
 	if OvertakenBySale(recorded.Active, current.CreatedAt, in.Self.SoldAt) {
-		return nil, nil //nolint:nilnil // What was recorded is not what was sold.
+		return nil, nil //nolint:nilnil // The record is stale.
 	}
 	return recorded, nil
 }
 
-// OvertakenBySale tells whether the Offering that was recorded is not the one
-// that was sold: the record is of a Subscription that still waited, which takes
-// whatever Offering has the name when it is activated, and the present one was
-// there by then. A record of its being active may have failed.
+// ReplacedBeforeActivation reports whether a recorded Offering is stale: it was
+// recorded while the Subscription was pending, and the current Offering already
+// existed at the activation. This happens if recording the activation failed.
 func OvertakenBySale(recordedActive bool, created, activatedAt time.Time) bool {
 	return !recordedActive && !activatedAt.IsZero() && !created.After(activatedAt)
 }
 
-// offeringUID is that of the Offering whose terms apply, empty if that cannot be
-// told or the Offering does not exist.
+// offeringUID returns the UID of the current Offering if its terms apply. It
+// returns "" if they do not, or if that cannot be determined.
 func (in Input) offeringUID() string {
 	current, err := in.Offering.Get()
 	if err != nil || current == nil {
 		return ""
 	}
 	if _, err := in.Recorded.Get(); err != nil && in.Self.Active() {
-		return "" // What was recorded must not be overwritten unseen.
+		return "" // Do not overwrite a record that could not be read.
 	}
 	if recorded, err := in.replaced(*current); err != nil || recorded != nil {
-		return "" // What was recorded stands.
+		return "" // Keep the recorded terms.
 	}
 	return current.UID
 }
 
-// terms are the ones that apply to the Subscription. They are known only as
-// long as its Offering can be read: what was recorded once is no evidence for
-// an end.
+// terms returns the terms that apply to the Subscription. It fails if the
+// Offering is missing or unreadable, because recorded requirements alone must not
+// cause a deactivation.
 func (in Input) terms() (Terms, error) {
 	current, err := in.Offering.Get()
 	if err != nil {
@@ -92,9 +92,9 @@ func (in Input) terms() (Terms, error) {
 	return current.Terms, nil
 }
 
-// policy is what applies when the parent ends. A lifecycle block of the
-// Subscription's own decides alone, also where it only names a target. An
-// Offering that cannot be read is replaced by what was recorded of it.
+// policy returns the effective policy. The Subscription's lifecycle block takes
+// precedence, even if it only sets a target, unless overrides are denied. If the
+// Offering cannot be read, its recorded terms are used.
 func (in Input) policy() (Policy, error) {
 	own := in.Self.OnParentEnd
 	if own != nil && !in.Rules.EnforceAllowOverride {
@@ -104,10 +104,10 @@ func (in Input) policy() (Policy, error) {
 	if err != nil {
 		recorded, recordErr := in.Recorded.Get()
 		if recordErr != nil {
-			err = recordErr // This is what may come out differently next time.
+			err = recordErr // Return the error that a retry can resolve.
 		}
 		if recorded == nil {
-			return "", fmt.Errorf("cannot tell the policy for an ended parent: %w", err)
+			return "", fmt.Errorf("cannot determine the onParentDeactivate policy: %w", err)
 		}
 		terms = recorded.Terms
 	}
@@ -117,8 +117,8 @@ func (in Input) policy() (Policy, error) {
 	return orDeactivate(terms.OnParentEnd), nil
 }
 
-// Overrides tells whether the Offering has that policy and the Subscription's
-// own block puts another in its place.
+// Overrides reports whether the Offering has policy p and the Subscription's
+// lifecycle block replaces it with another.
 func (in Input) Overrides(p Policy) bool {
 	terms, err := in.terms()
 	if err != nil || in.Self.OnParentEnd == nil || terms.OnParentEnd == nil || *terms.OnParentEnd != p {
@@ -128,8 +128,8 @@ func (in Input) Overrides(p Policy) bool {
 	return err == nil && applies != p
 }
 
-// overrideDenied tells whether the Subscription has a policy of its own that does
-// not count.
+// overrideDenied reports whether the Subscription sets a policy that is ignored
+// because the Offering forbids overrides.
 func (in Input) overrideDenied() bool {
 	if in.Self.OnParentEnd == nil || !in.Rules.EnforceAllowOverride {
 		return false

@@ -2,11 +2,11 @@ package gate
 
 import "errors"
 
-// errNotRead is the answer of a Read that nobody made.
+// errNotRead is the error of the zero Read.
 var errNotRead = errors.New("not read")
 
-// A Read is what reading something came to: it was found, it is proved not to
-// exist, or nobody knows. The zero Read was never made, and tells nothing.
+// A Read is the result of a lookup: found, confirmed missing, or failed. The zero
+// value means not attempted, and behaves like a failure.
 type Read[T any] struct {
 	value T
 	state state
@@ -21,23 +21,23 @@ const (
 	gone
 )
 
-// Found is a Read of something that exists.
+// Found returns the Read of an object that exists.
 func Found[T any](value T) Read[T] { return Read[T]{value: value, state: found} }
 
-// Gone is a Read of something that the server said does not exist.
+// Gone returns the Read of an object that is confirmed missing.
 func Gone[T any]() Read[T] { return Read[T]{state: gone} }
 
-// Failed is a Read that did not work. It is not evidence of anything.
+// Failed returns the Read of a failed lookup. The object may or may not exist.
 func Failed[T any](err error) Read[T] { return Read[T]{err: err} }
 
-// Get returns what was found, nil if it is proved not to exist, and an error if
-// neither is known.
+// Get returns the value, nil if it is confirmed missing, or an error if the read
+// failed or was not attempted.
 func (r Read[T]) Get() (*T, error) {
 	switch r.state {
 	case found:
 		return &r.value, nil
 	case gone:
-		return nil, nil //nolint:nilnil // Three answers; this one is "it does not exist".
+		return nil, nil //nolint:nilnil // Nil means confirmed missing.
 	case unread:
 		if r.err != nil {
 			return nil, r.err

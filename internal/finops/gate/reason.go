@@ -1,9 +1,9 @@
 package gate
 
-// A Reason is the word for why a Subscription is where it is.
+// A Reason is a Subscription condition reason.
 type Reason string
 
-// What a gate objects, in the order of the gates.
+// Reasons for a failed gate, in gate order.
 const (
 	OfferingNotFound               Reason = "OfferingNotFound"
 	OfferingNotReady               Reason = "OfferingNotReady"
@@ -11,24 +11,25 @@ const (
 	ParentSubscriptionNotReady     Reason = "ParentSubscriptionNotReady"
 	ParentSubscriptionDeactivated  Reason = "ParentSubscriptionDeactivated"
 	CircularDependencyDetected     Reason = "CircularDependencyDetected"
-	CompatibilityRequirementNotMet Reason = "CompatibilityRequirementNotMet" // Ends an active one, too.
-	TargetNotFound                 Reason = "TargetNotFound"                 // Ends an active one, too.
+	CompatibilityRequirementNotMet Reason = "CompatibilityRequirementNotMet" // Also a deactivation reason.
+	TargetNotFound                 Reason = "TargetNotFound"                 // Also a deactivation reason.
 	TargetIsSelfReference          Reason = "TargetIsSelfReference"
 
-	// ValidationError is the objection of a gate that could not look.
+	// ValidationError means that a gate could not be evaluated or the target is
+	// forbidden.
 	ValidationError Reason = "ValidationError"
 
 	// RestoreIncomplete replaces the reasons above while a restore is in progress.
 	RestoreIncomplete Reason = "RestoreIncomplete"
 )
 
-// Why a Subscription is billed.
+// Reasons for a billed Subscription.
 const (
 	ActivationSucceeded Reason = "ActivationSucceeded"
 	Orphaned            Reason = "Orphaned"
 )
 
-// Why a Subscription has ended, beside lost coverage and a deleted target.
+// Deactivation reasons, in addition to lost coverage and a deleted target.
 const (
 	ParentDeactivated Reason = "ParentDeactivated"
 	MarkedForDeletion Reason = "MarkedForDeletion"

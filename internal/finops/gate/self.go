@@ -7,14 +7,13 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// What a Subscription is called when it is somebody's target.
 const (
 	subscriptionGroup = "finops.stakater.com"
 	subscriptionKind  = "Subscription"
 )
 
-// SelfParent objects to a Subscription that names itself as its parent. It is
-// asked at admission and again by the parent gate.
+// SelfParent fails if a Subscription references itself as its parent. Both
+// admission and the parent gate call it.
 func SelfParent(self ref.Key, parent *ref.Key) Verdict {
 	if parent == nil || *parent != self {
 		return Verdict{}
@@ -22,8 +21,8 @@ func SelfParent(self ref.Key, parent *ref.Key) Verdict {
 	return Verdict{CircularDependencyDetected, fmt.Sprintf("subscription %s names itself as its parent", self)}
 }
 
-// SelfTarget objects to a Subscription that names itself as its target, in
-// any API version and any case of the kind, because discovery also resolves
+// SelfTarget fails if a Subscription references itself as its target. It ignores
+// the API version and the case of the kind, because discovery also resolves
 // "subscription". Both admission and the target gate call it.
 func SelfTarget(self ref.Key, target *Target) Verdict {
 	if target == nil {

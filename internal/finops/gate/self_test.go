@@ -20,16 +20,16 @@ func TestSelfTarget(t *testing.T) {
 		target *Target
 		want   Verdict
 	}{
-		"None":           {reason: "Without a target there is nothing to object to."},
-		"Itself":         {reason: "Name, namespace, kind and API are its own.", target: target("finops.stakater.com/v1alpha1", "Subscription", "team", "disk"), want: itself},
-		"OtherVersion":   {reason: "A version is a spelling of the same object.", target: target("finops.stakater.com/v1", "Subscription", "team", "disk"), want: itself},
+		"None":           {reason: "A Subscription without a target passes."},
+		"Itself":         {reason: "Group, kind, namespace and name all match.", target: target("finops.stakater.com/v1alpha1", "Subscription", "team", "disk"), want: itself},
+		"OtherVersion":   {reason: "The API version is ignored.", target: target("finops.stakater.com/v1", "Subscription", "team", "disk"), want: itself},
 		"LowerCaseKind":  {reason: "Discovery also resolves the kind in lower case.", target: target("finops.stakater.com/v1alpha1", "subscription", "team", "disk"), want: itself},
 		"OtherName":      {reason: "Another Subscription may be the target.", target: target("finops.stakater.com/v1alpha1", "Subscription", "team", "vm")},
-		"OtherNamespace": {reason: "A namesake elsewhere is another Subscription.", target: target("finops.stakater.com/v1alpha1", "Subscription", "blue", "disk")},
-		"NoNamespace":    {reason: "A namespace is never filled in, so this names nothing.", target: target("finops.stakater.com/v1alpha1", "Subscription", "", "disk")},
-		"OtherKind":      {reason: "An Offering of that name is no Subscription.", target: target("finops.stakater.com/v1alpha1", "Offering", "team", "disk")},
-		"OtherGroup":     {reason: "Nor is somebody else's Subscription.", target: target("messaging.knative.dev/v1", "Subscription", "team", "disk")},
-		"NoGroup":        {reason: "The core group has no Subscriptions; its name is no version.", target: target("finops.stakater.com", "Subscription", "team", "disk")},
+		"OtherNamespace": {reason: "The same name in another namespace is a different object.", target: target("finops.stakater.com/v1alpha1", "Subscription", "blue", "disk")},
+		"NoNamespace":    {reason: "The namespace is not defaulted.", target: target("finops.stakater.com/v1alpha1", "Subscription", "", "disk")},
+		"OtherKind":      {reason: "Another kind is a different object.", target: target("finops.stakater.com/v1alpha1", "Offering", "team", "disk")},
+		"OtherGroup":     {reason: "A Subscription of another API group is a different object.", target: target("messaging.knative.dev/v1", "Subscription", "team", "disk")},
+		"NoGroup":        {reason: "An apiVersion without a slash refers to the core group.", target: target("finops.stakater.com", "Subscription", "team", "disk")},
 	}
 
 	for name, tc := range cases {

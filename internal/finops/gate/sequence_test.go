@@ -14,8 +14,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// A fakeCluster is a cluster of Subscriptions and Offerings in which decisions are
-// carried out one after the other, in any order.
+// A fakeCluster holds Subscriptions and Offerings that tests can reconcile in any
+// order.
 type fakeCluster struct {
 	now       time.Time
 	subs      map[string]*fakeSubscription
@@ -27,7 +27,7 @@ type fakeSubscription struct {
 	Subscription
 
 	Ready  bool
-	Reason Reason // On Ready while it waits or is billed, on Active when it has ended.
+	Reason Reason // From Ready, or from Active after the deactivation.
 }
 
 func key(name string) ref.Key { return ref.Key{Namespace: "ns", Name: name} }
@@ -79,11 +79,10 @@ func (c *fakeCluster) parentOf(child family.Member) (*family.Member, error) {
 	if p, ok := c.subs[child.Parent.Name]; ok {
 		return new(p.Member()), nil
 	}
-	return nil, nil //nolint:nilnil // The documented answer for what does not exist.
+	return nil, nil //nolint:nilnil // ParentOf returns nil for a missing parent.
 }
 
-// reconcile decides about one Subscription and carries the decision out. It tells
-// whether anything changed.
+// reconcile applies one decision and reports whether the Subscription changed.
 func (c *fakeCluster) reconcile(name string) bool {
 	s := c.subs[name]
 	before := *s
@@ -103,7 +102,7 @@ func (c *fakeCluster) reconcile(name string) bool {
 	return before.Ready != s.Ready || before.Reason != s.Reason || before.Root != s.Root
 }
 
-// converge looks at everybody in turn until nothing changes any more.
+// converge reconciles the Subscriptions in order until none changes.
 func (c *fakeCluster) converge(t *testing.T, order []string) {
 	t.Helper()
 	for range 10 * (len(order) + 1) {
@@ -117,7 +116,7 @@ func (c *fakeCluster) converge(t *testing.T, order []string) {
 			return
 		}
 	}
-	t.Fatal("the world does not settle")
+	t.Fatal("Subscriptions did not converge")
 }
 
 func (c *fakeCluster) remove(name string) { c.subs[name].Deleting = true }
@@ -132,16 +131,15 @@ func (c *fakeCluster) reasons() map[string]Reason {
 
 func (c *fakeCluster) names() []string { return slices.Sorted(maps.Keys(c.subs)) }
 
-// TestSequenceA applies a child before its parent (part 40.12).
 func TestSequenceA(t *testing.T) {
 	c := newFakeCluster(map[string]Terms{"basic": {}})
 	c.apply("child", "parent", "basic")
 	c.reconcile("child")
 	if diff := cmp.Diff(map[string]Reason{"child": ParentSubscriptionNotFound}, c.reasons()); diff != "" {
-		t.Fatalf("The child waits for its parent, unstamped.\n-want +got:\n%s", diff)
+		t.Fatalf("reasons before the parent exists: -want +got:\n%s", diff)
 	}
 	if c.subs["child"].Root != "" {
-		t.Fatalf("The child is stamped %q before its chain is complete", c.subs["child"].Root)
+		t.Fatalf("child root = %q before the parent exists, want none", c.subs["child"].Root)
 	}
 
 	c.apply("parent", "", "basic")
@@ -154,15 +152,15 @@ func TestSequenceA(t *testing.T) {
 	for name, s := range c.subs {
 		got[name] = *s.ActivatedAt
 		if s.Root != "uid-parent" {
-			t.Errorf("%s is stamped %q, not with its parent's uid", name, s.Root)
+			t.Errorf("%s root = %q, want the parent's UID", name, s.Root)
 		}
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("The fees of the two start one second apart.\n-want +got:\n%s", diff)
+		t.Errorf("activation times: -want +got:\n%s", diff)
 	}
 }
 
-// suite is the worked tree of part 40.6, all active, without node-3.
+// suite returns an active family with node-std providers at two depths.
 func suite(t *testing.T) *fakeCluster {
 	t.Helper()
 	c := newFakeCluster(map[string]Terms{
@@ -187,8 +185,9 @@ func suite(t *testing.T) *fakeCluster {
 	return c
 }
 
-// TestSequenceB deletes node-1 of the worked tree in every order of looking
-// (part 40.12): what ends does not depend on the order, only why.
+// TestCascadeIsOrderIndependent deletes a provider and reconciles in random
+// orders. The order may affect the reasons, but not which Subscriptions are
+// deactivated.
 func TestSequenceB(t *testing.T) {
 	rng := rand.New(rand.NewPCG(40, 12))
 	for range 200 {
@@ -205,7 +204,7 @@ func TestSequenceB(t *testing.T) {
 			"audit-1": CompatibilityRequirementNotMet, "seal-1": CompatibilityRequirementNotMet, "node-2": Orphaned,
 		}
 		if c.subs["seal-1"].Reason == ParentDeactivated {
-			want["seal-1"] = ParentDeactivated // Legal: its parent had ended first.
+			want["seal-1"] = ParentDeactivated // Valid if its parent was reconciled first.
 		}
 		if diff := cmp.Diff(want, c.reasons()); diff != "" {
 			t.Fatalf("Order %v.\n-want +got:\n%s", order, diff)
@@ -213,13 +212,13 @@ func TestSequenceB(t *testing.T) {
 	}
 }
 
-// TestWorkedTreeVariants holds the rest of the worked tree of part 40.6.
+// TestProviderDeletion checks the cascade with and without a second provider.
 func TestWorkedTreeVariants(t *testing.T) {
 	c := suite(t)
 	c.remove("node-1")
 	c.converge(t, c.names())
 	if c.subs["node-2"].Reason != ParentDeactivated || c.subs["backup-1"].Reason != CompatibilityRequirementNotMet {
-		t.Errorf("With policy Deactivate node-2 ends with seal-1 and takes the coverage of backup-1 along, got %v", c.reasons())
+		t.Errorf("reasons = %v, want node-2 deactivated with its parent and backup-1 uncovered", c.reasons())
 	}
 
 	c = suite(t)
@@ -229,14 +228,14 @@ func TestWorkedTreeVariants(t *testing.T) {
 	c.converge(t, c.names())
 	for name, s := range c.subs {
 		if name != "node-1" && !s.Active() {
-			t.Errorf("With node-3 in place beforehand nothing ends, but %s has: %s", name, s.Reason)
+			t.Errorf("%s was deactivated although node-3 covers it: %s", name, s.Reason)
 		}
 	}
 }
 
-// TestCompatibilityPageTree deletes acme-vm of the compatibility page in every order of
-// looking: in the end all three requiring Subscriptions are inactive, the disk
-// after the spare.
+// TestCascadeThroughSpareProvider deletes a VM and reconciles in random orders.
+// The spare VM is deactivated with its parent, so the disk loses its coverage
+// too.
 func TestCompatibilityPageTree(t *testing.T) {
 	rng := rand.New(rand.NewPCG(40, 6))
 	requiresVM := Terms{Requires: []ref.Key{key("vm-standard")}}
@@ -263,7 +262,7 @@ func TestCompatibilityPageTree(t *testing.T) {
 			"acme-monitor": CompatibilityRequirementNotMet, "acme-alert": CompatibilityRequirementNotMet, "acme-vm-spare": ParentDeactivated,
 		}
 		if c.subs["acme-alert"].Reason == ParentDeactivated {
-			want["acme-alert"] = ParentDeactivated // Legal: the monitor had ended first.
+			want["acme-alert"] = ParentDeactivated // Valid if its parent was reconciled first.
 		}
 		if diff := cmp.Diff(want, c.reasons()); diff != "" {
 			t.Fatalf("Order %v.\n-want +got:\n%s", order, diff)
@@ -271,9 +270,9 @@ func TestCompatibilityPageTree(t *testing.T) {
 	}
 }
 
-// TestCascadeProperties ends one member of random families and looks at the
-// others in two random orders: who ends is the same, whoever ended never comes
-// back, and whoever is active in the end is covered.
+// TestCascadeProperties deletes one member of a random family and reconciles in
+// two random orders. Both must deactivate the same Subscriptions and leave all
+// active ones covered.
 func TestCascadeProperties(t *testing.T) {
 	rng := rand.New(rand.NewPCG(2026, 3))
 
@@ -301,7 +300,7 @@ func TestCascadeProperties(t *testing.T) {
 			}
 		}
 		if diff := cmp.Diff(ended[0], ended[1]); diff != "" {
-			t.Fatalf("Who ends depends on the order (seed %d, victim %s).\n-one +other:\n%s", seed, removed, diff)
+			t.Fatalf("deactivations depend on reconcile order (seed %d, deleted %s): -one +other:\n%s", seed, removed, diff)
 		}
 	}
 }
@@ -313,7 +312,7 @@ func randomCluster(t *testing.T, seed uint64) *fakeCluster {
 	terms := map[string]Terms{}
 	for i := range 4 {
 		var o Terms
-		for j := range i { // Requirements point one way, so there is an order of activation.
+		for j := range i { // Keep the requirement graph acyclic.
 			if rng.IntN(3) == 0 {
 				o.Requires = append(o.Requires, key(fmt.Sprintf("offering-%d", j)))
 			}

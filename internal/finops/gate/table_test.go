@@ -20,7 +20,7 @@ var (
 	now        = time.Date(2026, time.March, 2, 12, 0, 1, 987654321, time.UTC)
 	second     = time.Date(2026, time.March, 2, 12, 0, 1, 0, time.UTC)
 
-	errTimeout = errors.New("the server did not answer")
+	errTimeout = errors.New("request timed out")
 
 	self     = ref.Key{Namespace: "team", Name: "disk"}
 	parent   = ref.Key{Namespace: "team", Name: "vm"}
@@ -29,8 +29,8 @@ var (
 	workload = Target{APIVersion: "apps/v1", Kind: "StatefulSet", Namespace: "data", Name: "pg"}
 )
 
-// pending is a Subscription with a parent and a target that passes every gate
-// and has never been activated.
+// pending returns a Subscription with a parent and a target that passes all gates
+// and is not yet activated.
 func pending(with ...func(*Input)) Input {
 	in := Input{
 		Now:      now,
@@ -48,7 +48,7 @@ func pending(with ...func(*Input)) Input {
 	return in
 }
 
-// active is the same Subscription after its activation.
+// active returns the same Subscription after its activation.
 func active(with ...func(*Input)) Input {
 	return pending(append([]func(*Input){func(in *Input) {
 		in.Self.ActivatedAt = &activation
@@ -73,7 +73,7 @@ func offers(t Terms) func(*Input) {
 	return offeringIs(Found(Offering{UID: "uid-offering", Ready: true, SpecHash: "a", Terms: t}))
 }
 
-// requires makes the Offering require the one that covered provides.
+// requires adds a requirement that the covered option satisfies.
 func requires(in *Input) { offers(Terms{Requires: []ref.Key{needed}})(in) }
 
 func covered(in *Input) {
@@ -82,53 +82,50 @@ func covered(in *Input) {
 	}, nil))
 }
 
-// compare leaves errors to errors.Is.
-//
-// Which Offering is recorded has a test of its own.
+// compare diffs decisions, matching errors with errors.Is. It ignores
+// OfferingUID, which TestRecordedOffering covers.
 func compare(want, got Decision) string {
 	return cmp.Diff(want, got, cmpopts.EquateErrors(), cmpopts.IgnoreFields(Decision{}, "OfferingUID"))
 }
 
-// TestStateTable holds the rows of part 40.11 by their numbers. Row 1 is what
-// stands before the first decision, and row 26 what stands after the last.
 func TestStateTable(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		in     Input
 		want   Decision
 	}{
-		"Row02OfferingMissing": {
-			reason: "Nothing is sold without an Offering, and nothing is stamped before the parent gate.",
+		"OfferingMissing": {
+			reason: "A missing Offering blocks activation, and no root is recorded.",
 			in:     pending(offeringIs(Gone[Offering]())),
 			want:   Decision{Reason: OfferingNotFound, Message: "offering catalogue/vm-disk does not exist"},
 		},
-		"Row03OfferingNotReady": {
-			reason: "An Offering that is not ready is not sold yet.",
+		"OfferingNotReady": {
+			reason: "An unready Offering blocks activation.",
 			in:     pending(unready),
 			want:   Decision{Reason: OfferingNotReady, Message: "offering catalogue/vm-disk is not ready"},
 		},
-		"Row04ParentMissing": {
-			reason: "A child may be applied before its parent; there is no chain to stamp.",
+		"ParentMissing": {
+			reason: "A child created before its parent waits without a root.",
 			in:     pending(parentIs(Gone[Parent]())),
 			want:   Decision{Reason: ParentSubscriptionNotFound, Message: "parent subscription team/vm does not exist"},
 		},
-		"Row05ParentNotReady": {
-			reason: "A parent that waits makes its children wait.",
+		"ParentNotReady": {
+			reason: "An unready parent blocks activation.",
 			in:     pending(parentIs(Found(Parent{}))),
 			want:   Decision{Reason: ParentSubscriptionNotReady, Message: "parent subscription team/vm is not ready"},
 		},
-		"Row06ParentEnded": {
-			reason: "The policy is for active Subscriptions only: this one is held, for ever.",
+		"ParentDeactivatedWhilePending": {
+			reason: "The Orphan policy does not apply before activation.",
 			in:     pending(parentIs(Found(Parent{Deactivated: true})), policyIs(Orphan)),
-			want:   Decision{Reason: ParentSubscriptionDeactivated, Message: "parent subscription team/vm has been deactivated, which never clears"},
+			want:   Decision{Reason: ParentSubscriptionDeactivated, Message: "parent subscription team/vm has been deactivated permanently"},
 		},
-		"Row07OwnParent": {
-			reason: "What admission refuses may have arrived past it.",
+		"OwnParent": {
+			reason: "A self-reference is rejected even if admission was bypassed.",
 			in:     pending(func(in *Input) { in.Self.Parent = &self }),
 			want:   Decision{Reason: CircularDependencyDetected, Message: "subscription team/disk names itself as its parent"},
 		},
-		"Row08ParentLoop": {
-			reason: "The loop is named, the reason stays (BETTER-SUB-3).",
+		"ParentCycle": {
+			reason: "The message names the cycle; the reason is unchanged.",
 			in:     pending(parentIs(Found(Parent{})), func(in *Input) { in.ParentLoop = []ref.Key{self, parent, self} }),
 			want: Decision{
 				Reason:  ParentSubscriptionNotReady,
@@ -136,8 +133,8 @@ func TestStateTable(t *testing.T) {
 				Loop:    []ref.Key{self, parent, self},
 			},
 		},
-		"Row09NeverCovered": {
-			reason: "It waits for a provider, and is stamped so that it hears of one.",
+		"NeverCovered": {
+			reason: "The root is recorded, so that a new provider triggers a reconcile.",
 			in:     pending(requires),
 			want: Decision{
 				Reason:  CompatibilityRequirementNotMet,
@@ -145,144 +142,144 @@ func TestStateTable(t *testing.T) {
 				Root:    root,
 			},
 		},
-		"Row10TargetMissing": {
-			reason: "It waits for its target.",
+		"TargetMissing": {
+			reason: "A missing target blocks activation.",
 			in:     pending(targetIs(Gone[Existing]())),
 			want:   Decision{Reason: TargetNotFound, Message: "target StatefulSet data/pg does not exist", Root: root},
 		},
-		"Row11OwnTarget": {
-			reason: "What admission refuses may have arrived past it.",
+		"OwnTarget": {
+			reason: "A self-reference is rejected even if admission was bypassed.",
 			in:     pending(ownTarget),
 			want:   Decision{Reason: TargetIsSelfReference, Message: "subscription team/disk names itself as its target", Root: root},
 		},
-		"Row11OwnTargetWhileActive": {
-			reason: "Only a target that is really missing ends anything (OPEN-SUB-1).",
+		"OwnTargetWhileActive": {
+			reason: "A self-reference does not deactivate.",
 			in:     active(ownTarget, targetIs(Gone[Existing]())),
 			want:   Decision{Reason: TargetIsSelfReference, Message: "subscription team/disk names itself as its target"},
 		},
-		"Row12OfferingUnread": {
-			reason: "Could not look is no verdict.",
+		"OfferingReadError": {
+			reason: "A failed read blocks activation and is retried.",
 			in:     pending(offeringIs(Failed[Offering](errTimeout))),
-			want:   Decision{Reason: ValidationError, Message: "the server did not answer", Retry: errTimeout},
+			want:   Decision{Reason: ValidationError, Message: "request timed out", Retry: errTimeout},
 		},
-		"Row12ParentUnread": {
-			reason: "Could not look is no verdict.",
+		"ParentReadError": {
+			reason: "A failed read blocks activation and is retried.",
 			in:     pending(parentIs(Failed[Parent](errTimeout))),
-			want:   Decision{Reason: ValidationError, Message: "the server did not answer", Retry: errTimeout},
+			want:   Decision{Reason: ValidationError, Message: "request timed out", Retry: errTimeout},
 		},
-		"Row12RootUnread": {
-			reason: "Nothing activates without a root.",
+		"RootReadError": {
+			reason: "Activation requires a root.",
 			in:     pending(func(in *Input) { in.Root = Failed[string](errTimeout) }),
 			want: Decision{
-				Reason: ValidationError, Message: "cannot find the root of subscription team/disk: the server did not answer", Retry: errTimeout,
+				Reason: ValidationError, Message: "cannot find the root of subscription team/disk: request timed out", Retry: errTimeout,
 			},
 		},
-		"Row12FamilyUnread": {
-			reason: "Could not look is no verdict.",
+		"FamilyReadError": {
+			reason: "A failed read blocks activation and is retried.",
 			in:     pending(requires, func(in *Input) { in.Family = Failed[family.Family](errTimeout) }),
 			want: Decision{
-				Reason: ValidationError, Message: "cannot list the family of subscription team/disk: the server did not answer", Root: root, Retry: errTimeout,
+				Reason: ValidationError, Message: "cannot list the family of subscription team/disk: request timed out", Root: root, Retry: errTimeout,
 			},
 		},
-		"Row12TargetUnread": {
-			reason: "Could not look is no verdict.",
+		"TargetReadError": {
+			reason: "A failed read blocks activation and is retried.",
 			in:     pending(targetIs(Failed[Existing](errTimeout))),
-			want:   Decision{Reason: ValidationError, Message: "the server did not answer", Root: root, Retry: errTimeout},
+			want:   Decision{Reason: ValidationError, Message: "request timed out", Root: root, Retry: errTimeout},
 		},
-		"Row13AllPass": {
-			reason: "Activation is stamped in whole seconds, together with the root.",
+		"AllPass": {
+			reason: "The activation time is truncated to seconds and recorded with the root.",
 			in:     pending(requires, covered),
 			want:   Decision{Kind: Billed, Reason: ActivationSucceeded, ActivatedAt: &second, Root: root},
 		},
-		"Row13StillPasses": {
-			reason: "What was stamped is not stamped again.",
+		"StillPasses": {
+			reason: "The activation time and root are written only once.",
 			in:     active(requires, covered),
 			want:   Decision{Kind: Billed, Reason: ActivationSucceeded},
 		},
-		"Row13NothingToPass": {
-			reason: "Without parent, requirements and target only the Offering counts.",
+		"OfferingOnly": {
+			reason: "Gates without a parent, requirement or target pass.",
 			in: pending(func(in *Input) {
 				in.Self.Parent, in.Self.Target = nil, nil
 				in.Parent, in.Target = Read[Parent]{}, Read[Existing]{}
 			}),
 			want: Decision{Kind: Billed, Reason: ActivationSucceeded, ActivatedAt: &second, Root: root},
 		},
-		"Row14OfferingUnreadyWhileActive": {
-			reason: "Whatever happens to the Offering, what was sold goes on.",
+		"OfferingReadErroryWhileActive": {
+			reason: "An unready Offering does not deactivate.",
 			in:     active(unready),
 			want:   Decision{Reason: OfferingNotReady, Message: "offering catalogue/vm-disk is not ready"},
 		},
-		"Row15OfferingDeletedWhileActive": {
-			reason: "That it does not exist is known, so there is nothing to retry.",
+		"OfferingDeletedWhileActive": {
+			reason: "A missing Offering neither deactivates nor causes a retry.",
 			in:     active(offeringIs(Gone[Offering]())),
 			want:   Decision{Reason: OfferingNotFound, Message: "offering catalogue/vm-disk does not exist"},
 		},
-		"Row16ParentNotReadyWhileActive": {
-			reason: "A parent that is briefly not ready ends nothing.",
+		"ParentNotReadyWhileActive": {
+			reason: "An unready parent does not deactivate.",
 			in:     active(parentIs(Found(Parent{}))),
 			want:   Decision{Reason: ParentSubscriptionNotReady, Message: "parent subscription team/vm is not ready"},
 		},
-		"Row17ParentGone": {
-			reason: "Without any lifecycle block a child ends with its parent.",
+		"ParentGone": {
+			reason: "By default, a missing parent deactivates the child.",
 			in:     active(parentIs(Gone[Parent]())),
 			want:   Decision{Kind: Ended, Reason: ParentDeactivated, Message: "parent subscription team/vm has ended", DeactivatedAt: &second},
 		},
-		"Row17ParentEnded": {
-			reason: "A parent that ended is as good as gone, ready or not.",
+		"ParentDeactivated": {
+			reason: "A deactivated parent deactivates the child, even if still ready.",
 			in:     active(parentIs(Found(Parent{Deactivated: true, Ready: true}))),
 			want:   Decision{Kind: Ended, Reason: ParentDeactivated, Message: "parent subscription team/vm has ended", DeactivatedAt: &second},
 		},
-		"Row18Orphan": {
-			reason: "An orphan goes on, as long as it is covered.",
+		"Orphan": {
+			reason: "A covered orphan stays active.",
 			in:     active(requires, policyIs(Orphan), parentIs(Gone[Parent]()), covered),
 			want: Decision{
-				Kind: Billed, Reason: Orphaned, Message: "parent subscription team/vm has ended; the subscription goes on without it",
+				Kind: Billed, Reason: Orphaned, Message: "parent subscription team/vm has ended; the subscription stays active under the Orphan policy",
 			},
 		},
-		"Row19OrphanNotCovered": {
-			reason: "Orphan is about the lifecycle, not an exemption from the requirement.",
+		"OrphanNotCovered": {
+			reason: "An orphan still needs coverage.",
 			in:     active(requires, policyIs(Orphan), parentIs(Gone[Parent]())),
 			want: Decision{
 				Kind: Ended, Reason: CompatibilityRequirementNotMet, DeactivatedAt: &second,
 				Message: "required offering catalogue/vm-standard not covered by an active subscription in the family",
 			},
 		},
-		"Row20CoverageLost": {
-			reason: "Coverage is not a one-time check.",
+		"CoverageLost": {
+			reason: "Losing coverage deactivates the Subscription.",
 			in:     active(requires),
 			want: Decision{
 				Kind: Ended, Reason: CompatibilityRequirementNotMet, DeactivatedAt: &second,
 				Message: "required offering catalogue/vm-standard not covered by an active subscription in the family",
 			},
 		},
-		"Row21TargetDeleted": {
-			reason: "What was paid for is gone.",
+		"TargetDeleted": {
+			reason: "Deleting the target deactivates the Subscription.",
 			in:     active(targetIs(Gone[Existing]())),
 			want:   Decision{Kind: Ended, Reason: TargetNotFound, Message: "target StatefulSet data/pg does not exist", DeactivatedAt: &second},
 		},
-		"Row22TargetUnreadWhileActive": {
-			reason: "Could not look ends nothing.",
+		"TargetReadErrorWhileActive": {
+			reason: "A failed read does not deactivate.",
 			in:     active(targetIs(Failed[Existing](errTimeout))),
-			want:   Decision{Reason: ValidationError, Message: "the server did not answer", Retry: errTimeout},
+			want:   Decision{Reason: ValidationError, Message: "request timed out", Retry: errTimeout},
 		},
-		"Row23DeletedWhileActive": {
-			reason: "A deletion ends it, and waits.",
+		"DeletedWhileActive": {
+			reason: "A deleted Subscription is deactivated and waits for its final charges.",
 			in:     active(deleted),
 			want: Decision{
 				Kind: WindingDown, Reason: MarkedForDeletion, Message: deletedMessage, DeactivatedAt: &second,
 				Waiting: "DeletionBlocked: waiting for a SubscriptionChargeCollection run to settle the charges",
 			},
 		},
-		"Row24DeletedAfterAnEnd": {
-			reason: "An earlier end keeps its time; the reason is rewritten.",
+		"DeletedAfterDeactivation": {
+			reason: "The deactivation time is kept and the reason is updated.",
 			in:     active(deleted, func(in *Input) { in.Self.DeactivatedAt = &earlier }),
 			want: Decision{
 				Kind: WindingDown, Reason: MarkedForDeletion, Message: deletedMessage,
 				Waiting: "DeletionBlocked: waiting for a SubscriptionChargeCollection run to settle the charges",
 			},
 		},
-		"Row25DeletedNeverActivated": {
-			reason: "It winds down like everybody else, or it would hang for ever (OPEN-SUB-11); gates are not asked.",
+		"DeletedNeverActivated": {
+			reason: "Gates are skipped and a deactivation time is set, because the release requires it.",
 			in:     pending(deleted, offeringIs(Gone[Offering]()), func(in *Input) { in.NoCollector = true }),
 			want: Decision{
 				Kind: WindingDown, Reason: MarkedForDeletion, Message: deletedMessage, DeactivatedAt: &second,

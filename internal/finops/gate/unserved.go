@@ -5,23 +5,23 @@ import (
 	"time"
 )
 
-// Unserved is what becomes of a deleted Subscription that no collector will
-// release, where the controller may do so itself (BETTER-SUB-11).
+// FallbackRelease describes when the controller will charge and release a deleted
+// Subscription itself because no charge CostJob exists.
 type Unserved struct {
-	// Since is from when on no collector has been there, or the deletion if that
-	// came later.
+	// Since is the later of the deletion and the start of the CostJob's absence.
 	Since time.Time
 
-	// From is when the controller settles it at the earliest.
+	// NotBefore is the earliest time of the release.
 	From time.Time
 
-	// Held is what the last attempt came to, empty before the first.
+	// BlockedBy is why the last attempt did not succeed, or empty before the first.
 	Held string
 }
 
 const noCollectorSince = "; without one since "
 
-// String completes what a wind-down waits for.
+// String returns a suffix for the deletion message. [ParseNoCollectorSince] reads
+// it back, so the text up to the comma must not change.
 func (f Unserved) String() string {
 	text := noCollectorSince + f.Since.UTC().Format(time.RFC3339) +
 		", the controller settles them itself from " + f.From.UTC().Format(time.RFC3339) + " on"
@@ -31,9 +31,9 @@ func (f Unserved) String() string {
 	return text
 }
 
-// UnservedSince reads from what was said of a wind-down since when it has been
-// unserved. It is all that is remembered of that over a restart. It reports false
-// if nothing of the kind was said.
+// ParseNoCollectorSince extracts [FallbackRelease.Since] from a deletion message,
+// or returns false. The message is the only place where the timer is persisted
+// across restarts.
 func UnservedSince(message string) (time.Time, bool) {
 	_, after, found := strings.Cut(message, noCollectorSince)
 	text, _, _ := strings.Cut(after, ",")

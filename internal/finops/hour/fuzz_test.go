@@ -6,12 +6,11 @@ import (
 	"time"
 )
 
-// FuzzPin pins hours from whatever a pod is told: the answer is a whole hour of
-// UTC that has begun, made of the first thing that says one, and the same for
-// the same instant in another zone.
+// FuzzPin checks that Pin returns a whole UTC hour that is not in the future,
+// uses the first valid source, and ignores the time zone.
 func FuzzPin(f *testing.F) {
 	now := time.Date(2026, time.March, 29, 1, 30, 0, 0, time.UTC)
-	minute := "29579130" // Of now, since 1970.
+	minute := "29579130" // Minutes from the Unix epoch to now.
 	for _, seed := range [][3]string{
 		{"2026-03-29T01:00:00Z", "", ""},
 		{"2026-03-29T03:00:00+02:00", "hourly-" + minute, "hourly"},
@@ -34,12 +33,12 @@ func FuzzPin(f *testing.F) {
 			return
 		}
 		if pinned.Location() != time.UTC || pinned.Unix()%3600 != 0 || pinned.Nanosecond() != 0 || pinned.After(now.Add(maxLead)) {
-			t.Fatalf("Pin(%+v) = %s, which is no hour that has begun", hint, pinned)
+			t.Fatalf("Pin(%+v) = %s, want a whole UTC hour that has started", hint, pinned)
 		}
 
 		at, err := time.Parse(time.RFC3339, scheduled)
 		if (err == nil) != (source == FromSchedule) || (hint.Unread() == "") != (err == nil || scheduled == "") {
-			t.Fatalf("Pin(%+v) goes by %s, and %q is left unread: %v", hint, source, hint.Unread(), err)
+			t.Fatalf("Pin(%+v) used source %s with InvalidSchedule() = %q; parse error: %v", hint, source, hint.Unread(), err)
 		}
 		if source != FromSchedule {
 			if source == FromClock && !pinned.Equal(Of(now)) || now.Sub(pinned) > maxJobAge+Length {
@@ -48,7 +47,7 @@ func FuzzPin(f *testing.F) {
 			return
 		}
 		if d := at.Sub(pinned); d < 0 || d >= Length {
-			t.Fatalf("Pin(%+v) = %s, which does not hold %s", hint, pinned, at)
+			t.Fatalf("Pin(%+v) = %s, want the hour that contains %s", hint, pinned, at)
 		}
 		hint.Scheduled = at.In(time.FixedZone("", 5*3600+1800)).Format(time.RFC3339Nano)
 		if elsewhere, _, err := Pin(hint, now); err != nil || !elsewhere.Equal(pinned) {

@@ -1,9 +1,8 @@
-// Package hour decides which hour a collector run works on.
+// Package hour determines the hour that a collector run processes.
 //
-// The unit of all collection is the whole hour in UTC, named by its start. A
-// run is pinned to one such hour when it starts, from what scheduled it and not
-// from the clock, so that every retry of a Job does the same work. Both
-// collectors pin alike; what they then do with the hour is theirs.
+// Both collectors work in whole UTC hours, identified by their start. A run is
+// pinned to its scheduled hour rather than the current one, so every retry of a
+// Job does the same work.
 package hour
 
 import (
@@ -18,39 +17,36 @@ import (
 const Length = time.Hour
 
 const (
-	// maxLead is how far the pinned hour may lie ahead of the clock: a little,
-	// because two machines never agree, and no more, because an hour that has
-	// not begun has nothing to measure (design R14).
+	// maxLead is the tolerated clock skew: how far the pinned hour may be in the
+	// future.
 	maxLead = 5 * time.Minute
 
-	// maxJobAge is how old a Job may be for its name to be believed (BETTER-CJ-6).
+	// maxJobAge is the maximum age of a timestamp that is accepted from a Job name.
 	maxJobAge = 7 * 24 * time.Hour
 )
 
-// ErrAhead says that the pinned hour has not begun.
+// ErrFutureHour is returned if the pinned hour has not started.
 var ErrAhead = errors.New("the hour has not begun")
 
-// A Source says what an hour was pinned by.
+// A Source is the origin of a pinned hour.
 type Source string
 
-// The sources of an hour, in the order in which they are asked.
+// Sources, in order of precedence.
 const (
 	FromSchedule Source = "schedule" // SCHEDULED_TIMESTAMP.
 	FromJobName  Source = "job name" // The suffix a CronJob gives its Jobs.
-	FromClock    Source = "clock"    // Nothing said otherwise: a run by hand.
+	FromClock    Source = "clock"    // The current time, for manual runs.
 )
 
-// A Hint is what a run knows about why it was started. Every part of it may be
-// empty.
+// A Hint describes how a run was scheduled. All fields are optional.
 type Hint struct {
-	Scheduled string // SCHEDULED_TIMESTAMP: RFC 3339, in whatever zone.
-	Job       string // The name of the Job this run belongs to.
-	CronJob   string // The name of the CronJob that would have made the Job.
+	Scheduled string // SCHEDULED_TIMESTAMP: RFC 3339, in any time zone.
+	Job       string // The name of the run's Job.
+	CronJob   string // The name of the CronJob that creates scheduled Jobs.
 }
 
-// Unread returns a scheduled time that is there and cannot be read, or nothing.
-// A run goes by what comes after it then, and should say so: whoever wrote it
-// meant another hour.
+// InvalidSchedule returns Scheduled if it cannot be parsed, and "" otherwise.
+// [Pin] ignores an invalid value, so callers should warn about it.
 func (h Hint) Unread() string {
 	if _, err := time.Parse(time.RFC3339, h.Scheduled); err != nil {
 		return h.Scheduled
@@ -63,25 +59,24 @@ func Of(t time.Time) time.Time {
 	return t.UTC().Truncate(Length)
 }
 
-// Pin returns the hour a run works on: the one that was scheduled, else the one
-// in the Job's name (BETTER-CJ-6: Kubernetes never fills the former on a pod),
-// else the one that contains now. It returns ErrAhead for an hour that begins
-// more than five minutes after now.
+// Pin returns the hour that a run processes. It uses the scheduled timestamp,
+// then the Job's name (Kubernetes does not set that timestamp on pods), then now.
+// It returns [ErrFutureHour] if the hour starts more than five minutes after now.
 func Pin(hint Hint, now time.Time) (time.Time, Source, error) {
 	at, source := scheduledTime(hint, now)
 
 	pinned := Of(at)
 	if pinned.After(now.Add(maxLead)) {
-		return time.Time{}, source, fmt.Errorf("cannot work on hour %q by the %s at %q: %w",
+		return time.Time{}, source, fmt.Errorf("cannot process hour %q from the %s at %q: %w",
 			pinned.Format(time.RFC3339), source, now.UTC().Format(time.RFC3339), ErrAhead)
 	}
 
 	return pinned, source, nil
 }
 
-// Begun returns the pinned hour if it has begun, else the one that contains now.
-// Where two machines' clocks disagree a run may be pinned a little ahead, but
-// what is settled then has no later chance: an hour is closed when it is over.
+// ClampToNow returns the earlier of pinned and the current hour. Clock skew can
+// pin a run slightly ahead, and finalizing an hour that has not ended cannot be
+// undone.
 func Begun(pinned, now time.Time) time.Time {
 	if current := Of(now); pinned.After(current) {
 		return current
@@ -99,9 +94,9 @@ func scheduledTime(hint Hint, now time.Time) (time.Time, Source) {
 	return now, FromClock
 }
 
-// timeFromJobName reads the minute a CronJob was due from the name of the Job it made,
-// which is the CronJob's name and the minutes since the Unix epoch. Any other
-// name that happens to end in digits says nothing.
+// timeFromJobName parses the scheduled time from a Job name of the form
+// <cronJob>-<minutes since the Unix epoch>. It returns false for other names and
+// for implausible times.
 func timeFromJobName(job, cronJob string, now time.Time) (time.Time, bool) {
 	suffix, ok := strings.CutPrefix(job, cronJob+"-")
 	if !ok || cronJob == "" {

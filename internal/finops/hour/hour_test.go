@@ -24,77 +24,77 @@ func TestPin(t *testing.T) {
 		want   want
 	}{
 		"Scheduled": {
-			reason: "What was scheduled is worked on, however late the run starts.",
+			reason: "The scheduled hour is used even if the run starts late.",
 			hint:   Hint{Scheduled: "2026-03-30T07:59:59Z"},
 			want:   want{hour: at("2026-03-30T07:00:00Z"), source: FromSchedule},
 		},
 		"ScheduledWestOfGreenwich": {
-			reason: "Kubernetes writes the zone of the CronJob; the hour is one of UTC.",
+			reason: "A timestamp in the CronJob's time zone is converted to UTC.",
 			hint:   Hint{Scheduled: "2026-04-01T05:00:00-07:00"},
 			want:   want{hour: at("2026-04-01T12:00:00Z"), source: FromSchedule},
 		},
 		"ScheduledInAHalfHourZone": {
-			reason: "13:00 in a zone of half hours is not on the hour in UTC: convert first, truncate then.",
+			reason: "The time is converted to UTC before it is truncated.",
 			hint:   Hint{Scheduled: "2026-04-01T13:00:00+05:30"},
 			want:   want{hour: at("2026-04-01T07:00:00Z"), source: FromSchedule},
 		},
-		"ScheduledTwiceByWinterTime": {
-			reason: "The first 02:00 of that night is another hour of UTC than the second.",
+		"ScheduledInRepeatedDSTHour": {
+			reason: "The offset disambiguates a repeated local hour.",
 			hint:   Hint{Scheduled: "2025-10-26T02:00:00+02:00"},
 			want:   want{hour: at("2025-10-26T00:00:00Z"), source: FromSchedule},
 		},
 		"ScheduledBeforeJob": {
-			reason: "The documented variable is asked first.",
+			reason: "SCHEDULED_TIMESTAMP takes precedence over the Job name.",
 			hint:   Hint{Scheduled: "2026-04-01T11:00:00Z", Job: "hourly-cronjob-29584140", CronJob: "hourly-cronjob"},
 			want:   want{hour: at("2026-04-01T11:00:00Z"), source: FromSchedule},
 		},
 		"JobName": {
-			reason: "The specification's example of BETTER-CJ-6.",
+			reason: "The Job name's suffix is minutes since the Unix epoch.",
 			hint:   Hint{Job: "hourly-cronjob-29584140", CronJob: "hourly-cronjob"},
 			want:   want{hour: at("2026-04-01T13:00:00Z"), source: FromJobName},
 		},
-		"JobNameAfterRubbish": {
-			reason: "A timestamp that does not parse is as good as none.",
+		"JobNameAfterInvalidSchedule": {
+			reason: "An invalid timestamp is ignored.",
 			hint:   Hint{Scheduled: "13 o'clock", Job: "hourly-cronjob-29584085", CronJob: "hourly-cronjob"},
 			want:   want{hour: at("2026-04-01T12:00:00Z"), source: FromJobName},
 		},
-		"JobOfAnother": {
-			reason: "Only the name of this CronJob counts, not one that begins with it.",
+		"JobOfOtherCronJob": {
+			reason: "A Job of a CronJob with the same name prefix is ignored.",
 			hint:   Hint{Job: "hourly-cronjob-b-29584080", CronJob: "hourly-cronjob"},
 			want:   want{hour: at("2026-04-01T13:00:00Z"), source: FromClock},
 		},
-		"JobByHand": {
-			reason: "A Job made by hand has no minute in its name.",
+		"ManualJob": {
+			reason: "A manually created Job has no timestamp suffix.",
 			hint:   Hint{Job: "hourly-cronjob-manual", CronJob: "hourly-cronjob"},
 			want:   want{hour: at("2026-04-01T13:00:00Z"), source: FromClock},
 		},
 		"JobTooOld": {
-			reason: "Digits that mean a time more than seven days ago are no schedule.",
+			reason: "A suffix more than seven days old is ignored.",
 			hint:   Hint{Job: "hourly-cronjob-29574059", CronJob: "hourly-cronjob"},
 			want:   want{hour: at("2026-04-01T13:00:00Z"), source: FromClock},
 		},
 		"JobInTheFuture": {
-			reason: "A number that means a time to come is none a CronJob has given.",
+			reason: "A suffix in the future is ignored.",
 			hint:   Hint{Job: "hourly-cronjob-29584240", CronJob: "hourly-cronjob"},
 			want:   want{hour: at("2026-04-01T13:00:00Z"), source: FromClock},
 		},
 		"JobWithoutCronJob": {
-			reason: "Without the CronJob's name every name would fit.",
+			reason: "The Job name is ignored without the CronJob's name.",
 			hint:   Hint{Job: "-29584140"},
 			want:   want{hour: at("2026-04-01T13:00:00Z"), source: FromClock},
 		},
-		"Nothing": {
-			reason: "A run by hand works on the current hour.",
+		"NoHint": {
+			reason: "A manual run uses the current hour.",
 			want:   want{hour: at("2026-04-01T13:00:00Z"), source: FromClock},
 		},
-		"LittleAhead": {
-			reason: "Clocks differ: five minutes ahead are accepted.",
+		"WithinClockSkew": {
+			reason: "Five minutes of clock skew are tolerated.",
 			hint:   Hint{Scheduled: "2026-04-01T14:00:00Z"},
 			now:    at("2026-04-01T13:55:00Z"),
 			want:   want{hour: at("2026-04-01T14:00:00Z"), source: FromSchedule},
 		},
 		"TooFarAhead": {
-			reason: "An hour that has not begun is refused (design R14).",
+			reason: "An hour more than five minutes ahead is rejected.",
 			hint:   Hint{Scheduled: "2026-04-01T14:00:00Z"},
 			now:    at("2026-04-01T13:54:59Z"),
 			want:   want{source: FromSchedule, err: ErrAhead},
@@ -129,10 +129,10 @@ func TestUnread(t *testing.T) {
 		hint   Hint
 		want   string
 	}{
-		"Absent":   {reason: "Kubernetes leaves it empty on a pod; nobody has to hear of that."},
-		"Readable": {reason: "It counts, so nothing is to be said.", hint: Hint{Scheduled: "2026-04-01T05:00:00-07:00"}},
-		"Rubbish":  {reason: "Whoever wrote it meant another hour than the clock's.", hint: Hint{Scheduled: "yesterday"}, want: "yesterday"},
-		"NoZone":   {reason: "A time without a zone is none.", hint: Hint{Scheduled: "2026-04-01T05:00:00"}, want: "2026-04-01T05:00:00"},
+		"Absent":  {reason: "An empty value is normal on a pod."},
+		"Valid":   {reason: "A valid timestamp is not reported.", hint: Hint{Scheduled: "2026-04-01T05:00:00-07:00"}},
+		"Invalid": {reason: "An invalid timestamp is reported.", hint: Hint{Scheduled: "yesterday"}, want: "yesterday"},
+		"NoZone":  {reason: "The time zone is required.", hint: Hint{Scheduled: "2026-04-01T05:00:00"}, want: "2026-04-01T05:00:00"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -149,9 +149,9 @@ func TestBegun(t *testing.T) {
 		pinned, now string
 		want        string
 	}{
-		"Usual":        {"The hour of the schedule has just begun.", "2026-04-01T05:00:00Z", "2026-04-01T05:00:07Z", "2026-04-01T05:00:00Z"},
-		"Late":         {"A retry works on its own hour, however late it is.", "2026-04-01T05:00:00Z", "2026-04-01T09:30:00Z", "2026-04-01T05:00:00Z"},
-		"ALittleAhead": {"The hour before is not over on this clock, so it must not be closed.", "2026-04-01T05:00:00Z", "2026-04-01T04:59:58Z", "2026-04-01T04:00:00Z"},
+		"OnTime": {"The pinned hour has just started.", "2026-04-01T05:00:00Z", "2026-04-01T05:00:07Z", "2026-04-01T05:00:00Z"},
+		"Late":   {"A late retry keeps its pinned hour.", "2026-04-01T05:00:00Z", "2026-04-01T09:30:00Z", "2026-04-01T05:00:00Z"},
+		"Ahead":  {"The previous hour has not ended, so it must not be closed.", "2026-04-01T05:00:00Z", "2026-04-01T04:59:58Z", "2026-04-01T04:00:00Z"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -163,7 +163,7 @@ func TestBegun(t *testing.T) {
 				return at
 			}
 			if diff := cmp.Diff(parse(tc.want), Begun(parse(tc.pinned), parse(tc.now))); diff != "" {
-				t.Errorf("%s\nBegun(...): -want, +got:\n%s", tc.reason, diff)
+				t.Errorf("%s\nClampToNow(...): -want, +got:\n%s", tc.reason, diff)
 			}
 		})
 	}

@@ -7,9 +7,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// TestClocksGoBack runs every hour of a night in which the clocks of a zone go
-// back, and of one in which they go forward: the runs at 02:00 are two and none,
-// and each works on an hour of its own, without a hole.
+// TestPinAcrossDSTChanges checks that hourly runs get consecutive UTC hours when
+// a local hour is repeated or skipped.
 func TestClocksGoBack(t *testing.T) {
 	for night, texts := range map[string][]string{
 		"Back":    {"2026-10-25T01:00:00+02:00", "2026-10-25T02:00:00+02:00", "2026-10-25T02:00:00+01:00", "2026-10-25T03:00:00+01:00"},
@@ -26,7 +25,7 @@ func TestClocksGoBack(t *testing.T) {
 				got, want = append(got, pinned), append(want, first.Add(time.Duration(n)*Length).UTC())
 			}
 			if diff := cmp.Diff(want, got); diff != "" {
-				t.Errorf("the hours of the night: -want, +got:\n%s", diff)
+				t.Errorf("pinned hours: -want, +got:\n%s", diff)
 			}
 		})
 	}

@@ -5,21 +5,20 @@ import (
 	"math/big"
 )
 
-// A Margin is what an Offering puts on top of a price book's rate. The zero
-// Margin leaves the rate as it is. An explicit zero differs from none
-// (OPEN-API-6): a factor of zero makes a meter free. At most one of the two may
-// be set.
+// A Margin is an Offering's adjustment to a PriceBook rate. At most one field may
+// be set. The zero Margin leaves the rate unchanged, whereas an explicit factor
+// of zero makes the meter free.
 type Margin struct {
 	AbsoluteMicros *int64 // Added to the rate.
 	FactorMilli    *int64 // Multiplies the rate, in thousandths.
 }
 
-// factorUnit is the factor that changes nothing.
+// factorUnit is a factor of 1.0 in thousandths.
 const factorUnit = 1000
 
-// Apply gives the unit price in micros for a rate in micros: rate + absolute,
-// or rate × factor / 1000 rounded down (OPEN-OFF-1), never below zero. It
-// returns [ErrOverflow] for a price that does not fit.
+// Apply returns the unit price for a rate: rate + absolute, or rate × factor /
+// 1000 rounded down. Negative prices are clamped to zero. It returns
+// [ErrOverflow] if the price is too large.
 func (m Margin) Apply(rate Micros) (Micros, error) {
 	price := big.NewInt(int64(rate))
 	switch {

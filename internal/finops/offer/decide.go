@@ -4,47 +4,47 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 )
 
-// Input is everything that is decided from.
+// Input is the state that [Decide] evaluates.
 type Input struct {
 	Self   Offering
 	Terms  pricing.Terms
 	Lookup Lookup
 
-	// Published is nil until a price has been.
+	// Published is nil until a price is published.
 	Published *Published
 
-	// Books are all PriceBooks, unless reading them failed.
+	// Books lists all PriceBooks. It is ignored if BooksErr is set.
 	Books    []pricing.Book
 	BooksErr error
 }
 
-// Published is the price of an Offering as it stands in its status.
+// Published is the price in an Offering's status.
 type Published struct {
 	Units []pricing.UnitPrice
 
-	// Message is that of the condition that tells about the price. It is the
-	// only record of where the price came from.
+	// Message is the pricing condition's message, the only record of which PriceBook
+	// the price came from.
 	Message string
 }
 
-// A Decision is what one look at an Offering comes to.
+// A Decision is the result of evaluating an Offering.
 type Decision struct {
-	// Held is the objection, zero if the Offering can be sold.
+	// Blocked is why the Offering is not ready, or zero if it is.
 	Held Verdict
 
-	// Pricing is what is said about the price, whether held or not.
+	// Pricing is the pricing condition's message. It is also set when blocked.
 	Pricing string
 
-	// Publish is the price to publish now, nil if there is one or can be none.
-	// It cannot be taken back.
+	// Publish is the price to publish, or nil if one is already published or none can
+	// be resolved. Publishing is irreversible.
 	Publish *pricing.Price
 
-	// Retry says what could not be read.
+	// Retry is the error of a failed read, if any.
 	Retry error
 }
 
-// Decide says whether an Offering can be sold, and at which price. A price is
-// published once: a book that changes or vanishes later does not move it.
+// Decide returns an Offering's readiness and price. The price is published once;
+// later changes to PriceBooks do not affect it.
 func Decide(in Input) Decision {
 	verdict, err := requirements(in.Self, in.Lookup)
 	if err != nil {

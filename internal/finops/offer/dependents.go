@@ -8,28 +8,29 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// maxListed is how many dependents a message names.
+// maxListed is the maximum number of dependents named in a message.
 const maxListed = 5
 
-// A Subscriber is a Subscription as its Offering sees it.
+// A Subscriber holds the fields of a Subscription that affect Offering deletion.
 type Subscriber struct {
 	Key      ref.Key
 	Offering ref.Key
 	Ready    bool
 }
 
-// A Guard says who keeps an Offering from being deleted.
+// A Guard selects which dependents block the deletion of an Offering.
 type Guard int
 
 const (
 	// GuardAll counts every dependent.
 	GuardAll Guard = iota
 
-	// GuardReady counts only those that are ready.
+	// GuardReady counts only ready dependents.
 	GuardReady
 )
 
-// Deletable objects to the deletion of an Offering by those that count.
+// Deletable is like the function [Deletable], restricted to the dependents that g
+// counts.
 func (g Guard) Deletable(self ref.Key, subscribers []Subscriber, offerings []Offering) Verdict {
 	if g == GuardReady {
 		subscribers = slices.DeleteFunc(slices.Clone(subscribers), func(s Subscriber) bool { return !s.Ready })
@@ -38,11 +39,10 @@ func (g Guard) Deletable(self ref.Key, subscribers []Subscriber, offerings []Off
 	return Deletable(self, subscribers, offerings)
 }
 
-// Deletable objects to the deletion of an Offering while something depends on
-// it: every Subscription that is bound to it, in whatever state, until it is
-// gone; and every Offering that requires it and is not itself being deleted
-// (BETTER-OFF-4). Subscriptions are named first (OPEN-OFF-6). It is asked at
-// admission and again before the finalizer is removed.
+// Deletable fails while an Offering has dependents: Subscriptions that reference
+// it, in any state, or Offerings that require it and are not being deleted.
+// Subscriptions are reported first. It is called at admission and again before
+// the finalizer is removed.
 func Deletable(self ref.Key, subscribers []Subscriber, offerings []Offering) Verdict {
 	var bound, requiring []ref.Key
 	for _, s := range subscribers {
@@ -64,7 +64,7 @@ func Deletable(self ref.Key, subscribers []Subscriber, offerings []Offering) Ver
 	return Verdict{}
 }
 
-// list names the first few in order, and how many more there are.
+// list sorts keys and formats the first maxListed, with a count of the rest.
 func list(keys []ref.Key) string {
 	slices.SortFunc(keys, ref.Compare)
 	names := make([]string, 0, maxListed)

@@ -1,10 +1,10 @@
-// Package offer decides about Offerings: whether one can be sold, at which
-// price it is published, and whether it may be deleted.
+// Package offer decides whether an Offering is ready, which price it publishes,
+// and whether it can be deleted.
 //
-// An Offering can be sold when everything it requires can be, and when it has a
-// price. The price is published once and stays; the requirements are tested on
-// every look. Nothing here is final except the published price.
+// An Offering is ready when all Offerings it requires are ready and its price is
+// resolved. Requirements are checked on every reconcile; only the published price
+// is immutable.
 //
-// Prices themselves are decided by package pricing. What a requirement means
-// for a Subscription is another question, which package gate answers.
+// Package pricing computes the price. Package gate enforces requirements on
+// Subscriptions.
 package offer

@@ -8,7 +8,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// TestGuard tests who counts (BETTER-OFF-4).
 func TestGuard(t *testing.T) {
 	self := ref.Key{Namespace: "catalogue", Name: "base"}
 	subscriber := func(ready bool) []Subscriber {
@@ -24,11 +23,11 @@ func TestGuard(t *testing.T) {
 		offerings   []Offering
 		want        Reason
 	}{
-		"AllUnreadySubscriber": {reason: "One that has ended has still to be settled.", subscribers: subscriber(false), want: DependentSubscriptionsExist},
-		"AllUnreadyOffering":   {reason: "So does an Offering that waits.", offerings: requiring(false), want: DependentOfferingsExist},
-		"ReadyIgnoresUnready":  {reason: "By choice only those count that are ready.", guard: GuardReady, subscribers: subscriber(false), offerings: requiring(false)},
-		"ReadySubscriber":      {reason: "Those do count.", guard: GuardReady, subscribers: subscriber(true), want: DependentSubscriptionsExist},
-		"ReadyOffering":        {reason: "Of both kinds.", guard: GuardReady, offerings: requiring(true), want: DependentOfferingsExist},
+		"AllReadErrorySubscriber": {reason: "GuardAll counts unready Subscriptions, which may have charges to finalize.", subscribers: subscriber(false), want: DependentSubscriptionsExist},
+		"AllReadErroryOffering":   {reason: "GuardAll counts unready Offerings.", offerings: requiring(false), want: DependentOfferingsExist},
+		"ReadyIgnoresReadErrory":  {reason: "GuardReady ignores unready dependents.", guard: GuardReady, subscribers: subscriber(false), offerings: requiring(false)},
+		"ReadySubscriber":         {reason: "GuardReady counts ready Subscriptions.", guard: GuardReady, subscribers: subscriber(true), want: DependentSubscriptionsExist},
+		"ReadyOffering":           {reason: "GuardReady counts ready Offerings.", guard: GuardReady, offerings: requiring(true), want: DependentOfferingsExist},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

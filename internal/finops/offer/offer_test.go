@@ -13,7 +13,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-var errTimeout = errors.New("the server did not answer")
+var errTimeout = errors.New("request timed out")
 
 func key(name string) ref.Key { return ref.Key{Namespace: "ns", Name: name} }
 
@@ -59,7 +59,7 @@ func TestRequirements(t *testing.T) {
 			lookup: failingLookup,
 		},
 		"Met": {
-			reason: "What is required exists and is ready.",
+			reason: "All required Offerings exist and are ready.",
 			self:   offering("a", "b", "c"),
 			lookup: lookupIn(offering("b", "c"), offering("c")),
 		},
@@ -70,7 +70,7 @@ func TestRequirements(t *testing.T) {
 			want:   Verdict{CircularDependencyDetected, "circular dependency: ns/a -> ns/a"},
 		},
 		"Path": {
-			reason: "The message carries the path that closes the loop.",
+			reason: "The message contains the path of the cycle.",
 			self:   offering("a", "x", "b"),
 			lookup: lookupIn(offering("b", "c"), offering("c", "a"), offering("x")),
 			want:   Verdict{CircularDependencyDetected, "circular dependency: ns/a -> ns/b -> ns/c -> ns/a"},
@@ -82,41 +82,41 @@ func TestRequirements(t *testing.T) {
 			want:   Verdict{CircularDependencyDetected, "circular dependency: ns/a -> ns/b -> ns/c -> ns/b"},
 		},
 		"Diamond": {
-			reason: "Two paths to one Offering are no cycle.",
+			reason: "Two paths to one Offering are not a cycle.",
 			self:   offering("a", "b", "c"),
 			lookup: lookupIn(offering("b", "d"), offering("c", "d"), offering("d")),
 		},
 		"CycleBeforeMissing": {
-			reason: "A cycle is reported before anything else (OPEN-OFF-3).",
+			reason: "A cycle is reported before anything else.",
 			self:   offering("a", "missing", "b"),
 			lookup: lookupIn(unready(offering("b", "a"))),
 			want:   Verdict{CircularDependencyDetected, "circular dependency: ns/a -> ns/b -> ns/a"},
 		},
 		"MissingBeforeNotReady": {
-			reason: "What does not exist is reported before what is not ready (OPEN-OFF-3).",
+			reason: "A missing Offering is reported before an unready one.",
 			self:   offering("a", "b", "missing"),
 			lookup: lookupIn(unready(offering("b"))),
 			want:   Verdict{RequiredOfferingNotFound, "required offering ns/missing does not exist"},
 		},
 		"FirstMissing": {
-			reason: "The first in the order of the list is named.",
+			reason: "The first failure in list order is reported.",
 			self:   offering("a", "z", "y"),
 			lookup: lookupIn(),
 			want:   Verdict{RequiredOfferingNotFound, "required offering ns/z does not exist"},
 		},
 		"FirstNotReady": {
-			reason: "The first in the order of the list is named.",
+			reason: "The first failure in list order is reported.",
 			self:   offering("a", "z", "y"),
 			lookup: lookupIn(unready(offering("y")), unready(offering("z"))),
 			want:   Verdict{RequiredOfferingNotReady, "required offering ns/z is not ready"},
 		},
-		"MissingFurtherOn": {
-			reason: "What a requirement lacks shows as that requirement not being ready, not here.",
+		"TransitiveMissing": {
+			reason: "Only direct requirements are checked for existence.",
 			self:   offering("a", "b"),
 			lookup: lookupIn(offering("b", "missing")),
 		},
-		"Unread": {
-			reason: "Could not look is an error.",
+		"ReadError": {
+			reason: "A failed lookup is an error.",
 			self:   offering("a", "b"),
 			lookup: failingLookup,
 			err:    errTimeout,
@@ -136,9 +136,8 @@ func TestRequirements(t *testing.T) {
 	}
 }
 
-// TestAcyclicAgainstReachability compares the walk with the definition on
-// random graphs: there is a cycle to report exactly if some Offering reachable
-// from the first reaches itself.
+// TestAcyclicAgainstReachability compares Acyclic with the transitive closure of
+// random graphs: it must fail exactly if a reachable Offering reaches itself.
 func TestAcyclicAgainstReachability(t *testing.T) {
 	rng := rand.New(rand.NewPCG(30, 4))
 
@@ -148,7 +147,7 @@ func TestAcyclicAgainstReachability(t *testing.T) {
 		for i := range n {
 			o := offering(fmt.Sprint(i))
 			for range rng.IntN(3) {
-				o.Requires = append(o.Requires, key(fmt.Sprint(rng.IntN(n+1)))) // One of them does not exist.
+				o.Requires = append(o.Requires, key(fmt.Sprint(rng.IntN(n+1)))) // Offering n does not exist.
 			}
 			graph = append(graph, o)
 		}
@@ -163,9 +162,8 @@ func TestAcyclicAgainstReachability(t *testing.T) {
 	}
 }
 
-// TestAcyclicDeep walks a chain that is longer than anybody meant, with a loop at
-// its end: admission waits for the answer, and a path must not be held once for
-// each of its members.
+// TestAcyclicDeep checks a very long chain, with and without a cycle at its end.
+// Acyclic runs during admission, so it must not copy the path at each level.
 func TestAcyclicDeep(t *testing.T) {
 	const length = 20_000
 	chain := map[ref.Key]*Offering{}
@@ -176,13 +174,13 @@ func TestAcyclicDeep(t *testing.T) {
 	find := func(k ref.Key) (*Offering, error) { return chain[k], nil }
 
 	if v, err := Acyclic(offering("new", "0"), find); err != nil || !v.Passes() {
-		t.Errorf("Acyclic(...) of a chain: got %.80v, %v, want no objection", v, err)
+		t.Errorf("Acyclic(chain) = %.80v, %v, want a pass", v, err)
 	}
 	last := offering(fmt.Sprint(length), fmt.Sprint(length-1))
 	chain[last.Key] = &last
 	v, err := Acyclic(offering("new", "0"), find)
 	if err != nil || v.Reason != CircularDependencyDetected {
-		t.Errorf("Acyclic(...) of a chain with a loop: got %.80v, %v, want %s", v, err, CircularDependencyDetected)
+		t.Errorf("Acyclic(chain with cycle) = %.80v, %v, want %s", v, err, CircularDependencyDetected)
 	}
 }
 
@@ -229,22 +227,22 @@ func TestDecide(t *testing.T) {
 		want   Decision
 	}{
 		"Publish": {
-			reason: "The price is published, and its origin said (BETTER-OFF-2).",
+			reason: "The price is published with its origin.",
 			in:     Input{Self: offering("a"), Terms: metered, Books: book("0.025")},
 			want:   Decision{Pricing: from, Publish: &pricing.Price{Units: units, Origin: from}},
 		},
 		"NoBook": {
-			reason: "A refusal is the objection on both conditions.",
+			reason: "A pricing failure is reported on both conditions.",
 			in:     Input{Self: offering("a"), Terms: metered},
 			want:   Decision{Held: Verdict{NoActivePricebook, noBook}, Pricing: noBook},
 		},
-		"BooksUnread": {
-			reason: "Could not look is no missing book.",
+		"BooksReadError": {
+			reason: "A failed list is not reported as a missing PriceBook.",
 			in:     Input{Self: offering("a"), Terms: metered, BooksErr: errTimeout},
-			want:   Decision{Held: Verdict{ValidationError, "the server did not answer"}, Pricing: "the server did not answer", Retry: errTimeout},
+			want:   Decision{Held: Verdict{ValidationError, "request timed out"}, Pricing: "request timed out", Retry: errTimeout},
 		},
 		"RequirementsBeforePrice": {
-			reason: "The requirement graph is tested before the price (part 30.3).",
+			reason: "The requirement graph is tested before the price.",
 			in:     Input{Self: offering("a", "b"), Terms: metered},
 			want: Decision{
 				Held: Verdict{RequiredOfferingNotFound, "required offering ns/b does not exist"}, Pricing: "required offering ns/b does not exist",
@@ -255,18 +253,18 @@ func TestDecide(t *testing.T) {
 			in:     Input{Self: offering("a"), Terms: metered, Published: &Published{Units: units, Message: from}},
 			want:   Decision{Pricing: from},
 		},
-		"Moved": {
-			reason: "Charges use newer rates than the published ones (BETTER-OFF-3).",
+		"RatesChanged": {
+			reason: "Charges use newer rates than the published ones.",
 			in:     Input{Self: offering("a"), Terms: metered, Books: book("0.03"), Published: &Published{Units: units, Message: from}},
 			want:   Decision{Pricing: from + " (charges now use newer rates)"},
 		},
-		"MovedBack": {
-			reason: "When the rates are back the note goes.",
+		"RatesReverted": {
+			reason: "The note is removed when the rates match again.",
 			in:     Input{Self: offering("a"), Terms: metered, Books: book("0.025"), Published: &Published{Units: units, Message: from + " (charges now use newer rates)"}},
 			want:   Decision{Pricing: from},
 		},
-		"HeldThoughPublished": {
-			reason: "A requirement that is lost holds an Offering whose price stands; the origin is kept.",
+		"BlockedAfterPublishing": {
+			reason: "A missing requirement blocks the Offering, and the message keeps the origin.",
 			in:     Input{Self: offering("a", "b"), Terms: metered, Published: &Published{Units: units, Message: from}},
 			want: Decision{
 				Held:    Verdict{RequiredOfferingNotFound, "required offering ns/b does not exist"},
@@ -274,7 +272,7 @@ func TestDecide(t *testing.T) {
 			},
 		},
 		"Recovered": {
-			reason: "The origin is read back from the message that kept it.",
+			reason: "The origin is restored from the previous message.",
 			in: Input{Self: offering("a"), Terms: metered, Books: book("0.025"), Published: &Published{
 				Units: units, Message: "required offering ns/b does not exist; the published price was " + from,
 			}},
@@ -307,38 +305,38 @@ func TestDeletable(t *testing.T) {
 		offerings   []Offering
 		want        Verdict
 	}{
-		"Nobody": {
-			reason:      "Others are no dependents.",
+		"NoDependents": {
+			reason:      "References to other Offerings are ignored.",
 			subscribers: []Subscriber{{Key: key("s"), Offering: key("b")}},
 			offerings:   []Offering{offering("b", "c")},
 		},
 		"Subscriptions": {
-			reason:      "Every Subscription that still names it counts; they are named in order.",
+			reason:      "Referencing Subscriptions block deletion and are listed in order.",
 			subscribers: bound("t", "s"),
 			want:        Verdict{DependentSubscriptionsExist, "offering ns/a is still referenced by subscriptions ns/s, ns/t"},
 		},
 		"Many": {
-			reason:      "A message stays short.",
+			reason:      "A long list is truncated.",
 			subscribers: bound("1", "2", "3", "4", "5", "6", "7"),
 			want:        Verdict{DependentSubscriptionsExist, "offering ns/a is still referenced by subscriptions ns/1, ns/2, ns/3, ns/4, ns/5 and 2 more"},
 		},
 		"Offerings": {
-			reason:    "Ready or not, an Offering that requires it counts.",
+			reason:    "A requiring Offering blocks deletion even if it is not ready.",
 			offerings: []Offering{unready(offering("b", "a"))},
 			want:      Verdict{DependentOfferingsExist, "offering ns/a is still required by dependent resources ns/b"},
 		},
 		"Both": {
-			reason:      "Subscriptions are named first (OPEN-OFF-6).",
+			reason:      "Subscriptions are named first.",
 			subscribers: bound("s"),
 			offerings:   []Offering{offering("b", "a")},
 			want:        Verdict{DependentSubscriptionsExist, "offering ns/a is still referenced by subscriptions ns/s"},
 		},
 		"DeletedTogether": {
-			reason:    "An Offering that is being deleted holds no other.",
+			reason:    "An Offering that is being deleted does not block deletion.",
 			offerings: []Offering{deleting(offering("b", "a"))},
 		},
 		"Itself": {
-			reason:    "An Offering that requires itself must not hold itself.",
+			reason:    "A self-reference does not block deletion.",
 			offerings: []Offering{offering("a", "a")},
 		},
 	}

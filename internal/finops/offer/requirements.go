@@ -6,32 +6,32 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// A Reason is the word for what stands against an Offering.
+// A Reason is an Offering condition reason.
 type Reason string
 
-// What holds an Offering, and what holds its deletion.
+// Reasons that block readiness or deletion.
 const (
 	CircularDependencyDetected Reason = "CircularDependencyDetected"
 	RequiredOfferingNotFound   Reason = "RequiredOfferingNotFound"
 	RequiredOfferingNotReady   Reason = "RequiredOfferingNotReady"
 	NoActivePricebook          Reason = "NoActivePricebook"
 	PricebookParseFailed       Reason = "PricebookParseFailed"
-	ValidationError            Reason = "ValidationError" // Could not look, or cannot be priced.
+	ValidationError            Reason = "ValidationError" // A read failed, or the terms cannot be priced.
 
 	DependentSubscriptionsExist Reason = "DependentSubscriptionsExist"
 	DependentOfferingsExist     Reason = "DependentOfferingsExist"
 )
 
-// A Verdict is an objection. The zero Verdict objects to nothing.
+// A Verdict describes a failed check. The zero value means that the check passed.
 type Verdict struct {
 	Reason  Reason
 	Message string
 }
 
-// Passes reports whether nothing is objected.
+// Passes reports whether the check passed.
 func (v Verdict) Passes() bool { return v == Verdict{} }
 
-// An Offering is what others see of one.
+// An Offering is a node in the requirement graph.
 type Offering struct {
 	Key      ref.Key
 	Requires []ref.Key
@@ -39,13 +39,13 @@ type Offering struct {
 	Deleting bool
 }
 
-// A Lookup finds an Offering by name. It returns nil if it is known not to
-// exist, and an error if it could not be looked up.
+// A Lookup gets an Offering. It returns nil if the Offering does not exist, and
+// an error if the lookup failed.
 type Lookup func(ref.Key) (*Offering, error)
 
-// Acyclic objects to a requirement path that returns to an Offering on it. The
-// walk is depth first, in the order of the lists. What does not exist cannot
-// close a cycle. It is asked at admission and on every look.
+// Acyclic fails if a requirement cycle is reachable from o. It searches depth
+// first in list order and skips missing Offerings. It is called at admission and
+// on every reconcile.
 func Acyclic(o Offering, lookup Lookup) (Verdict, error) {
 	w := walk{lookup: lookup, onPath: map[ref.Key]bool{}, explored: map[ref.Key]bool{}}
 	path, err := w.cycle(o)
@@ -55,16 +55,16 @@ func Acyclic(o Offering, lookup Lookup) (Verdict, error) {
 	return Verdict{CircularDependencyDetected, "circular dependency: " + ref.Path(path)}, nil
 }
 
-// A walk is where a search for a cycle has come to.
+// A walk is the state of a depth-first search for a cycle.
 type walk struct {
 	lookup   Lookup
 	path     []ref.Key
-	onPath   map[ref.Key]bool // What is on the path.
-	explored map[ref.Key]bool // What leads to no cycle.
+	onPath   map[ref.Key]bool
+	explored map[ref.Key]bool // Offerings known not to reach a cycle.
 }
 
-// cycle returns the path from the first Offering of the walk to the first one
-// that is met again, or nil.
+// cycle returns the path from the start of the walk to the first repeated
+// Offering, or nil.
 func (w *walk) cycle(o Offering) ([]ref.Key, error) {
 	w.path, w.onPath[o.Key] = append(w.path, o.Key), true
 	for _, r := range o.Requires {
@@ -91,9 +91,9 @@ func (w *walk) cycle(o Offering) ([]ref.Key, error) {
 	return nil, nil
 }
 
-// requirements objects to the first that is not met: a cycle before anything
-// else, because it also makes its members unready and only the cycle is the
-// cause; then what does not exist; then what is not ready (OPEN-OFF-3).
+// requirements reports a cycle, else the first missing Offering, else the first
+// unready one. A cycle comes first because it is the root cause of its members
+// being unready.
 func requirements(o Offering, lookup Lookup) (Verdict, error) {
 	if v, err := Acyclic(o, lookup); err != nil || !v.Passes() {
 		return v, err

@@ -9,11 +9,11 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// Currency is the one valuation mode that is money. The other, percent, is
-// accepted and prices nothing (part 20.6).
+// Currency is the only valuation mode that produces prices. The API also accepts
+// percent, which pricing ignores.
 const Currency = "currency"
 
-// Rates are a book's rates as they are written; an empty one is not set.
+// Rates are a PriceBook's unparsed rates. An empty string means unset.
 type Rates struct {
 	CPUHour       string
 	SpotCPUHour   string
@@ -46,7 +46,7 @@ func (r Rates) Of(f Field) string {
 	}
 }
 
-// A Book is what pricing knows of one PriceBook.
+// A PriceBook holds the fields that affect pricing.
 type Book struct {
 	Key        ref.Key
 	Generation int64
@@ -54,19 +54,19 @@ type Book struct {
 	Mode       string
 	Currency   string
 
-	// Rates is nil if the book has no such block, which is not the same as an
-	// empty one: an empty block prices everything at nothing (BETTER-PB-5).
+	// Rates is nil if the block is absent, which is an error in currency mode. An
+	// empty block is valid and leaves all rates unset.
 	Rates *Rates
 }
 
-// errNoRates is reported as it is, so it speaks of the fields by name.
+// errNoRates appears in a condition, so it uses API field names.
 var errNoRates = errors.New("rates must be set when valuationMode is currency")
 
-// A Tariff is a book's rates in micros. A field that is absent is not set; a
-// zero is an explicit one (OPEN-PB-8).
+// A Tariff holds a PriceBook's rates in micros. Unset rates have no entry; zero
+// is an explicit rate.
 type Tariff map[Field]money.Micros
 
-// Micros returns the rate as a pointer, nil if it is not set.
+// Micros returns the rate, or nil if it is unset.
 func (t Tariff) Micros(f Field) *money.Micros {
 	if m, ok := t[f]; ok {
 		return &m
@@ -74,8 +74,8 @@ func (t Tariff) Micros(f Field) *money.Micros {
 	return nil
 }
 
-// Parse reads the rates of a book in the order of [Fields] and stops at the
-// first that is none, with a [*RateError]. The notes say what was rounded.
+// Parse parses rates in the order of [Fields] and returns a [*RateError] for the
+// first invalid one. The notes describe rates that were rounded.
 func Parse(r Rates) (t Tariff, notes []string, err error) {
 	t = Tariff{}
 	for _, f := range Fields() {
@@ -94,9 +94,9 @@ func Parse(r Rates) (t Tariff, notes []string, err error) {
 	return t, notes, nil
 }
 
-// Validate says whether a book is ready. The error is the text of its Ready
-// condition, reason PricebookParseFailed; the note is what a ready book has to
-// say, mostly nothing. Only books in currency mode can be wrong.
+// Validate checks the rates of a currency-mode PriceBook; other modes always
+// pass. The error is the Ready message for reason PricebookParseFailed. The note
+// lists rounded rates, if any.
 func (b Book) Validate() (note string, err error) {
 	if b.Mode != Currency {
 		return "", nil
@@ -105,7 +105,7 @@ func (b Book) Validate() (note string, err error) {
 	return strings.Join(notes, "; "), err
 }
 
-// tariff reads the rates of a book in currency mode.
+// tariff parses the rates of a currency-mode PriceBook.
 func (b Book) tariff() (Tariff, []string, error) {
 	if b.Rates == nil {
 		return nil, nil, errNoRates

@@ -1,12 +1,9 @@
-// Package pricing decides what a PriceBook and an Offering come to in money:
-// which rates a book states, what a meter costs with its margin, what an
-// Offering publishes as its price, and what OpenCost is told.
+// Package pricing parses PriceBook rates, resolves an Offering's unit prices and
+// renders OpenCost's custom pricing document.
 //
-// A rate that is not set is not a rate of zero. The difference is kept
-// everywhere (OPEN-PB-8): without a rate nothing is sold, at a rate of zero it
-// is sold for its margin.
+// An unset rate differs from a zero rate throughout: a meter without a rate
+// cannot be priced, while a meter with a zero rate costs its margin.
 //
-// The package relies on package money for every product and every rounding. It
-// does not know which book is active (package election decides) and does not
-// compute charges.
+// Package money applies margins, package election selects the active PriceBook,
+// and package charge computes charges.
 package pricing

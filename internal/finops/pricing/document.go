@@ -7,10 +7,9 @@ import (
 	"maps"
 )
 
-// Document is what OpenCost is told about a book: the eleven keys of its custom
-// pricing file, all of them text. Rates are carried over as they are written;
-// OpenCost knows no rate that is not set, so that one becomes "0". The name of
-// the book is part of the document and its namespace is not (OPEN-PB-4).
+// Document returns OpenCost's custom pricing document for a PriceBook. Rates are
+// copied verbatim. Unset rates become "0", because OpenCost cannot represent
+// them. The description contains the PriceBook's name but not its namespace.
 func Document(name string, r Rates) map[string]string {
 	return map[string]string{
 		"provider":              "custom",
@@ -34,8 +33,8 @@ func orZero(rate string) string {
 	return rate
 }
 
-// EncodeDocument writes a document in its one form: keys ascending, two spaces,
-// a newline at the end (OPEN-PB-5).
+// EncodeDocument returns canonical JSON: sorted keys, two-space indentation and a
+// trailing newline.
 func EncodeDocument(doc map[string]string) (string, error) {
 	var b bytes.Buffer
 	e := json.NewEncoder(&b)
@@ -47,10 +46,8 @@ func EncodeDocument(doc map[string]string) (string, error) {
 	return b.String(), nil
 }
 
-// SameDocument tells whether stored text says the same as a document. The
-// parsed documents are compared, so that one written by another program in
-// another form does not restart OpenCost. Text that is no such document is
-// different.
+// SameDocument reports whether stored is valid JSON that equals doc. It ignores
+// formatting, so reformatting by another tool does not restart OpenCost.
 func SameDocument(stored string, doc map[string]string) bool {
 	var parsed map[string]string
 	if err := json.Unmarshal([]byte(stored), &parsed); err != nil {

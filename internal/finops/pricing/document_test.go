@@ -12,21 +12,20 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// TestDocument compares with golden files: the bytes decide whether other
-// programs see a change.
+// TestDocument uses golden files, because other tools detect changes by bytes.
 func TestDocument(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		book   string
 		rates  Rates
 	}{
-		"WorkedExample": {
-			reason: "The example of part 20.4: what is not set is \"0\", never a blank.",
+		"UnsetRates": {
+			reason: "Unset rates are written as \"0\".",
 			book:   "tariff-a",
 			rates:  Rates{CPUHour: "0.025", RAMGbHour: "0.0035"},
 		},
 		"AllRates": {
-			reason: "Rates are carried over as they are written, and networkGiB prices all three ways out.",
+			reason: "Rates are copied verbatim, and networkGiB sets all three egress prices.",
 			book:   "all-rates",
 			rates: Rates{
 				CPUHour: "1.80", SpotCPUHour: "2", RAMGbHour: "003", SpotRAMGbHour: "4", PVGbHour: "5", GPUHour: "0.0", NetworkGiB: "7",
@@ -67,14 +66,14 @@ func TestSameDocument(t *testing.T) {
 		stored string
 		want   bool
 	}{
-		"OtherForm":   {reason: "Another program's white space changes nothing (OPEN-PB-5).", stored: strings.NewReplacer("\n", "", "  ", " ").Replace(own), want: true},
-		"OtherRate":   {reason: "A rate changed.", stored: strings.Replace(own, "0.025", "0.026", 1)},
-		"OtherZero":   {reason: "Values are text: OpenCost would read the same, we do not guess.", stored: strings.Replace(own, "0.025", "0.0250", 1)},
-		"MissingKey":  {reason: "Ten keys are not eleven.", stored: strings.Replace(own, "  \"GPU\": \"0\",\n", "", 1)},
-		"FurtherKey":  {reason: "Twelve keys are not eleven.", stored: strings.Replace(own, "{", `{"LBIngressDataCost": "0",`, 1)},
-		"NumberValue": {reason: "All values are text.", stored: strings.Replace(own, `"0.025"`, "0.025", 1)},
-		"NotJSON":     {reason: "What cannot be read is different.", stored: own[1:]},
-		"Nothing":     {reason: "What is not there is different."},
+		"OtherFormatting": {reason: "Whitespace is ignored.", stored: strings.NewReplacer("\n", "", "  ", " ").Replace(own), want: true},
+		"OtherRate":       {reason: "A rate changed.", stored: strings.Replace(own, "0.025", "0.026", 1)},
+		"TrailingZero":    {reason: "Values are compared as strings.", stored: strings.Replace(own, "0.025", "0.0250", 1)},
+		"MissingKey":      {reason: "A missing key is a difference.", stored: strings.Replace(own, "  \"GPU\": \"0\",\n", "", 1)},
+		"ExtraKey":        {reason: "An extra key is a difference.", stored: strings.Replace(own, "{", `{"LBIngressDataCost": "0",`, 1)},
+		"NumberValue":     {reason: "Values must be strings.", stored: strings.Replace(own, `"0.025"`, "0.025", 1)},
+		"NotJSON":         {reason: "Invalid JSON never matches.", stored: own[1:]},
+		"Empty":           {reason: "An empty document never matches."},
 	}
 
 	for name, tc := range cases {
@@ -86,10 +85,9 @@ func TestSameDocument(t *testing.T) {
 	}
 }
 
-// TestDocumentIsWhatOpenCostReads holds a document against one that a real
-// OpenCost has read: the same keys, letter by letter, and nothing but text.
-// OpenCost replaces the whole of a file by built-in prices, with no more than a
-// line in its log, if one value is a number.
+// TestDocumentMatchesOpenCostSchema compares keys and value types with a file
+// that a real OpenCost loaded. If any value is a JSON number, OpenCost only logs
+// the error and falls back to its built-in prices.
 func TestDocumentIsWhatOpenCostReads(t *testing.T) {
 	file, err := os.ReadFile(filepath.Join("testdata", "opencost-default.json"))
 	if err != nil {
@@ -107,11 +105,11 @@ func TestDocumentIsWhatOpenCostReads(t *testing.T) {
 		}
 		var doc map[string]string
 		if err := json.Unmarshal([]byte(text), &doc); err != nil {
-			t.Fatalf("rate %q: want text under every key: %v\n%s", rate, err, text)
+			t.Fatalf("rate %q: want only string values: %v\n%s", rate, err, text)
 		}
 		for key, value := range doc {
 			if _, ok := read[key]; !ok {
-				t.Errorf("OpenCost does not know key %q", key)
+				t.Errorf("key %q is not in OpenCost's default document", key)
 			}
 			if key == "provider" || key == "description" {
 				continue

@@ -1,9 +1,9 @@
 package pricing
 
-// A Meter names something an Offering can price.
+// A Meter is a billable dimension of an Offering.
 type Meter string
 
-// The meters, as Offerings spell them.
+// Meters, with their API values.
 const (
 	MeterSubscription Meter = "subscription"
 	MeterCPUHour      Meter = "cpuHour"
@@ -13,9 +13,8 @@ const (
 	MeterNetworkGb    Meter = "networkGb"
 )
 
-// Field returns the rate a meter is priced with, or false for the meter
-// subscription, which no rate belongs to. The network has two names: the rate
-// is networkGiB, the meter networkGb.
+// Field returns the rate that prices the meter, or false for the subscription
+// meter and unknown ones. Note that meter networkGb uses rate networkGiB.
 func (m Meter) Field() (Field, bool) {
 	switch m {
 	case MeterCPUHour:
@@ -38,8 +37,8 @@ func (m Meter) Field() (Field, bool) {
 // A Field names a rate of a PriceBook.
 type Field string
 
-// The rates, as PriceBooks spell them. The two for spot nodes are for OpenCost
-// only: no meter uses them.
+// Rates, with their API field names. Spot rates are only passed to OpenCost; no
+// meter uses them.
 const (
 	FieldCPUHour       Field = "cpuHour"
 	FieldSpotCPUHour   Field = "spotCPUHour"

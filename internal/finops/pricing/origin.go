@@ -6,28 +6,27 @@ import (
 )
 
 const (
-	// originNone is said of a price that took nothing from a book.
+	// originNone is the origin of a price that needs no PriceBook.
 	originNone = "resolved without a pricebook"
 
-	// newerRates is appended when the charges have moved away from the
-	// published price (BETTER-OFF-3).
+	// newerRates is appended when current rates differ from the published price.
 	newerRates = " (charges now use newer rates)"
 )
 
-// Nothing in the API holds which book a price came from, so the message of the
-// condition is the record, and it is read back from there.
+// originText matches the origin in a condition message. No API field records
+// which PriceBook a price came from, so this text must not change.
 var originText = regexp.MustCompile(`resolved from pricebook \S+/\S+ generation [0-9]+|` + originNone)
 
 func origin(b Book) string {
 	return fmt.Sprintf("resolved from pricebook %s generation %d", b.Key, b.Generation)
 }
 
-// OriginIn finds the origin of a published price in the message of an earlier
-// condition, or returns empty text.
+// ParseOrigin extracts the origin of a published price from a condition message,
+// or returns "".
 func OriginIn(message string) string { return originText.FindString(message) }
 
-// Published is the message of a price that stands: its origin, and whether the
-// charges have moved away from it.
+// PublishedMessage returns the condition message for a published price, with a
+// note if the rates have changed since.
 func Published(origin string, changed bool) string {
 	if changed {
 		return origin + newerRates
@@ -35,8 +34,8 @@ func Published(origin string, changed bool) string {
 	return origin
 }
 
-// StillPublished is the message of an Offering that is held although its price
-// stands. It keeps the origin, which would be lost otherwise.
+// BlockedMessage appends the origin of a published price to the message of a
+// blocked Offering, so that the origin is not lost.
 func StillPublished(message, origin string) string {
 	if origin == "" {
 		return message

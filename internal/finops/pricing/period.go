@@ -2,7 +2,7 @@ package pricing
 
 import "github.com/provider-finops/provider-finops/internal/finops/tick"
 
-// The alignments of fee ticks, as Offerings spell them.
+// Tick alignments, with their API values.
 const (
 	AlignActivatedAt   = string(tick.ActivatedAt)
 	AlignHourBoundary  = string(tick.HourBoundary)
@@ -10,8 +10,8 @@ const (
 	AlignMonthBoundary = string(tick.MonthBoundary)
 )
 
-// CanonicalPeriod writes a period as it is published. One that cannot be read is
-// shown as it was given: that it cannot be charged is said elsewhere.
+// CanonicalPeriod returns the published form of a period. An invalid period is
+// returned unchanged; the error is reported elsewhere.
 func CanonicalPeriod(alignment, period string) string {
 	p, err := tick.ParsePeriod(tick.Alignment(alignment), period)
 	if err != nil {

@@ -8,29 +8,29 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// A Reason says why an Offering has no price.
+// A Reason is why an Offering's price cannot be resolved.
 type Reason string
 
-// The reasons, as the Offering's conditions carry them.
+// Offering condition reasons.
 const (
-	// NoActivePricebook: no active book is in currency mode.
+	// NoActivePricebook means that no currency-mode PriceBook is active.
 	NoActivePricebook Reason = "NoActivePricebook"
 
-	// PricebookParseFailed: the active book does not state the rates.
+	// PricebookParseFailed means that a rate is invalid or a needed one is unset.
 	PricebookParseFailed Reason = "PricebookParseFailed"
 
-	// ValidationError: the Offering asks for what cannot be priced.
+	// ValidationError means that the Offering's terms cannot be priced.
 	ValidationError Reason = "ValidationError"
 )
 
-// A Refusal is why there is no price. The zero Refusal refuses nothing.
+// A Failure describes why a price cannot be resolved. The zero value is success.
 type Refusal struct {
 	Reason  Reason
 	Message string
 }
 
-// A Fee is a subscription fee as an Offering states it. Only what pricing
-// changes or reads is named by it; the rest is copied by the caller.
+// A Fee holds the fields of a subscription fee that pricing uses. Callers copy
+// the other fields to the status.
 type Fee struct {
 	Alignment   string
 	Period      string
@@ -44,34 +44,33 @@ type Item struct {
 	Margin money.Margin
 }
 
-// Terms are what an Offering charges for.
+// Terms are the fee and meters of an Offering.
 type Terms struct {
 	Offering ref.Key
 	Fee      *Fee
 	Items    []Item
 }
 
-// A UnitPrice is what one unit of a meter costs, its margin included.
+// A UnitPrice is the price of one unit of a meter, including the margin.
 type UnitPrice struct {
 	Meter  Meter
 	Micros money.Micros
 }
 
-// A Price is what an Offering publishes.
+// A Price is the resolved pricing that an Offering publishes in its status.
 type Price struct {
-	// Units has an entry per declared meter, in the Offering's order. It is
-	// empty, never nil.
+	// Units has one entry per declared meter, in spec order. It is never nil.
 	Units []UnitPrice
 
 	// FeePeriod is the fee's period in its published form, empty without a fee.
 	FeePeriod string
 
-	// Origin says which book the units came from (BETTER-OFF-2).
+	// Origin identifies the PriceBook and generation that Units came from.
 	Origin string
 }
 
-// Duplicate returns a refusal if a meter is declared twice: the two would write
-// one and the same charge row (OPEN-OFF-2).
+// Duplicate fails if a meter is declared twice, because both entries would write
+// the same charge row.
 func (t Terms) Duplicate() Refusal {
 	seen := map[Meter]bool{}
 	for _, item := range t.Items {
@@ -83,9 +82,8 @@ func (t Terms) Duplicate() Refusal {
 	return Refusal{}
 }
 
-// Resolve gives the price of an Offering from all PriceBooks there are. The
-// refusal is zero if there is a price. Refusing is deliberate: a margin on a
-// missing rate would publish the margin as the price.
+// Resolve returns an Offering's price, given all PriceBooks. A missing rate is a
+// failure: treating it as zero would publish the margin alone as the price.
 func Resolve(t Terms, books []Book) (Price, Refusal) {
 	if r := t.Duplicate(); r != (Refusal{}) {
 		return Price{}, r
@@ -122,17 +120,15 @@ func Resolve(t Terms, books []Book) (Price, Refusal) {
 	return price, Refusal{}
 }
 
-// Moved tells whether the books as they are now give other unit prices than the
-// published ones (BETTER-OFF-3). Books that give none do not: what is
-// published stays published, and nothing newer is charged.
+// PriceChanged reports whether the current PriceBooks resolve to unit prices
+// other than the published ones. It returns false if they do not resolve.
 func Moved(published []UnitPrice, t Terms, books []Book) bool {
 	now, failure := Resolve(t, books)
 	return failure == (Refusal{}) && !slices.Equal(now.Units, published)
 }
 
-// ActiveBook returns the book that prices Offerings: the active one in currency
-// mode. Should two claim the slot for a moment, neither is believed: which of
-// them holds it is not decided here.
+// ActivePriceBook returns the active currency-mode PriceBook. It returns false if
+// there is none, or if several are briefly marked active during an election.
 func ActiveBook(books []Book) (Book, bool) {
 	active := slices.DeleteFunc(slices.Clone(books), func(b Book) bool { return !b.Active || b.Mode != Currency })
 	if len(active) != 1 {
@@ -141,8 +137,8 @@ func ActiveBook(books []Book) (Book, bool) {
 	return active[0], true
 }
 
-// checkUsedRates looks only at the rates that the Offering needs, so that the message
-// names the meter and not some rate the Offering does not use.
+// checkUsedRates validates only the rates that the Offering uses, so that the
+// message can name the affected meter.
 func checkUsedRates(t Terms, book Book) Refusal {
 	if book.Rates == nil {
 		return Refusal{}
@@ -163,8 +159,7 @@ func checkUsedRates(t Terms, book Book) Refusal {
 
 func unitPrice(t Terms, item Item, book Book, tariff Tariff) (UnitPrice, Refusal) {
 	if item.Meter == MeterSubscription {
-		// The fee by another name: it never charges, and its margin is ignored
-		// (OPEN-OFF-5).
+		// This meter mirrors the fee. It adds no charge and its margin is ignored.
 		unit := UnitPrice{Meter: item.Meter}
 		if t.Fee != nil {
 			unit.Micros = t.Fee.PriceMicros
@@ -177,7 +172,7 @@ func unitPrice(t Terms, item Item, book Book, tariff Tariff) (UnitPrice, Refusal
 	}
 	rate := tariff.Micros(field)
 	if rate == nil {
-		return UnitPrice{}, Refusal{PricebookParseFailed, fmt.Sprintf("rate %q is unset on pricebook %s", field, book.Key)} // OPEN-OFF-4.
+		return UnitPrice{}, Refusal{PricebookParseFailed, fmt.Sprintf("rate %q is unset on pricebook %s", field, book.Key)}
 	}
 	micros, err := item.Margin.Apply(*rate)
 	if err != nil {

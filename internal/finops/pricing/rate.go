@@ -9,43 +9,41 @@ import (
 )
 
 const (
-	// fractionDigits is how many decimals a micro has.
+	// fractionDigits is the number of decimal places of a micro.
 	fractionDigits = 6
 
-	// maxText is how much of a value a message repeats: what does not fit a
-	// condition could not be reported at all.
+	// maxText limits a quoted value, in bytes, so that the message fits in a
+	// condition.
 	maxText = 64
 
-	// largestRate is money.Max as a rate is written.
+	// largestRate is money.Max in currency units.
 	largestRate = "9223372036854.775807"
 )
 
-// A RateError says which rate of a book is not one, and why.
+// A RateError reports an invalid PriceBook rate.
 type RateError struct {
 	Field  Field
 	Value  string
 	Detail string
 }
 
-// Error has the documented form: rate "<field>" ("<value>"): <detail>.
+// Error returns a message of the form: rate "<field>" ("<value>"): <detail>.
 func (e *RateError) Error() string {
 	return fmt.Sprintf("rate %q (%q): %s", e.Field, clip(e.Value), e.Detail)
 }
 
-// A Rate is one parsed rate of a book.
+// A Rate is a parsed PriceBook rate.
 type Rate struct {
 	// Micros per unit, nil if the rate is not set.
 	Micros *money.Micros
 
-	// Rounded says that the text has more decimals than a micro, and that they
-	// were not all zero.
+	// Rounded is true if non-zero digits beyond the sixth decimal place were lost.
 	Rounded bool
 }
 
-// ParseRate reads a rate in units of the currency, such as "0.031", as micros.
-// The arithmetic is on digits, so "0.031" is exactly 31000. Text below one
-// micro is rounded half up (OPEN-PB-7). Empty text is a rate that is not set.
-// The error tells what is wrong, but not with which rate.
+// ParseRate converts a rate in currency units to micros without using floating
+// point, so "0.031" is exactly 31000. Fractions of a micro are rounded half up.
+// Empty text is an unset rate. The error does not name the field.
 func ParseRate(text string) (Rate, error) {
 	if text == "" {
 		return Rate{}, nil
@@ -64,7 +62,7 @@ func ParseRate(text string) (Rate, error) {
 	var micros uint64
 	if digits != "" {
 		var err error
-		// The only error left is that of the range.
+		// The digits are validated, so only a range error is possible.
 		if micros, err = strconv.ParseUint(digits, 10, 63); err != nil {
 			return Rate{}, fmt.Errorf("larger than %s", largestRate)
 		}
@@ -80,8 +78,7 @@ func ParseRate(text string) (Rate, error) {
 	return Rate{Micros: &m, Rounded: strings.Trim(rest, "0") != ""}, nil
 }
 
-// isDigits accepts what the API's pattern accepts: at least one ASCII digit and
-// nothing else.
+// isDigits reports whether s is one or more ASCII digits, as in the CRD pattern.
 func isDigits(s string) bool {
 	if s == "" {
 		return false
@@ -94,7 +91,7 @@ func isDigits(s string) bool {
 	return true
 }
 
-// clip shortens a value that is too long to be repeated to a user.
+// clip truncates s to maxText bytes for use in a message.
 func clip(s string) string {
 	if len(s) <= maxText {
 		return s

@@ -26,23 +26,22 @@ func TestParseRate(t *testing.T) {
 		text   string
 		want   want
 	}{
-		// The numbers of part 20.5.
-		"Thousandths":    {reason: "Exact, as a float would not be.", text: "0.031", want: want{Rate: Rate{Micros: new(money.Micros(31000))}}},
-		"HundredMicros":  {reason: "Exact.", text: "0.00012", want: want{Rate: Rate{Micros: new(money.Micros(120))}}},
-		"OneDecimal":     {reason: "Exact.", text: "1.8", want: want{Rate: Rate{Micros: new(money.Micros(1800000))}}},
-		"TrailingZero":   {reason: "The same amount, written with one more zero.", text: "1.80", want: want{Rate: Rate{Micros: new(money.Micros(1800000))}}},
-		"Unset":          {reason: "No text is no rate (OPEN-PB-8).", text: "", want: want{}},
-		"Zero":           {reason: "A zero is a rate (OPEN-PB-8).", text: "0", want: want{Rate: Rate{Micros: new(money.Micros(0))}}},
-		"Largest":        {reason: "The largest rate there is.", text: "9223372036854.775807", want: want{Rate: Rate{Micros: new(money.Max)}}},
-		"OneTooMuch":     {reason: "One micro more does not fit.", text: "9223372036854.775808", want: want{Err: tooLarge}},
+		"Thousandths":    {reason: "There is no floating-point error.", text: "0.031", want: want{Rate: Rate{Micros: new(money.Micros(31000))}}},
+		"HundredMicros":  {reason: "Leading fractional zeros are kept.", text: "0.00012", want: want{Rate: Rate{Micros: new(money.Micros(120))}}},
+		"OneDecimal":     {reason: "A short fraction is padded.", text: "1.8", want: want{Rate: Rate{Micros: new(money.Micros(1800000))}}},
+		"TrailingZero":   {reason: "Trailing zeros do not change the value.", text: "1.80", want: want{Rate: Rate{Micros: new(money.Micros(1800000))}}},
+		"Unset":          {reason: "Empty text is an unset rate.", text: "", want: want{}},
+		"Zero":           {reason: "Zero is an explicit rate.", text: "0", want: want{Rate: Rate{Micros: new(money.Micros(0))}}},
+		"Largest":        {reason: "The maximum rate is accepted.", text: "9223372036854.775807", want: want{Rate: Rate{Micros: new(money.Max)}}},
+		"Overflow":       {reason: "One micro more does not fit.", text: "9223372036854.775808", want: want{Err: tooLarge}},
 		"RoundedOverTop": {reason: "Rounding up must not wrap around.", text: "9223372036854.7758075", want: want{Err: tooLarge}},
 		"RoundedAtTop":   {reason: "Rounding down at the top still fits.", text: "9223372036854.7758074", want: want{Rate: Rate{Micros: new(money.Max), Rounded: true}}},
-		"BelowAMicro":    {reason: "The example of OPEN-PB-7.", text: "0.0000004", want: want{Rate: Rate{Micros: new(money.Micros(0)), Rounded: true}}},
-		"HalfAMicro":     {reason: "Half a micro is rounded up (OPEN-PB-7).", text: "0.0000005", want: want{Rate: Rate{Micros: new(money.Micros(1)), Rounded: true}}},
-		"SevenZeros":     {reason: "Decimals that are zero are not lost.", text: "1.0000000", want: want{Rate: Rate{Micros: new(money.Micros(1000000))}}},
-		"LeadingZeros":   {reason: "The pattern admits them.", text: "000000000000000000000.5", want: want{Rate: Rate{Micros: new(money.Micros(500000))}}},
+		"BelowAMicro":    {reason: "Less than half a micro is rounded down.", text: "0.0000004", want: want{Rate: Rate{Micros: new(money.Micros(0)), Rounded: true}}},
+		"HalfAMicro":     {reason: "Half a micro is rounded up.", text: "0.0000005", want: want{Rate: Rate{Micros: new(money.Micros(1)), Rounded: true}}},
+		"SevenZeros":     {reason: "Extra zeros do not count as rounding.", text: "1.0000000", want: want{Rate: Rate{Micros: new(money.Micros(1000000))}}},
+		"LeadingZeros":   {reason: "The CRD pattern allows leading zeros.", text: "000000000000000000000.5", want: want{Rate: Rate{Micros: new(money.Micros(500000))}}},
 
-		// What the pattern keeps out may be stored already.
+		// Stored objects may contain values that the CRD would reject.
 		"ThirtyDigits":  {reason: "Far too large.", text: strings.Repeat("9", 30), want: want{Err: tooLarge}},
 		"Exponent":      {reason: "No exponents.", text: "1e3", want: want{Err: notDecimal}},
 		"Sign":          {reason: "No signs.", text: "-1", want: want{Err: notDecimal}},
@@ -53,7 +52,7 @@ func TestParseRate(t *testing.T) {
 		"TrailingDot":   {reason: "A dot needs a digit after it.", text: "5.", want: want{Err: notDecimal}},
 		"TwoDots":       {reason: "One dot at most.", text: "1.2.3", want: want{Err: notDecimal}},
 		"Blank":         {reason: "A blank is not a digit.", text: " ", want: want{Err: notDecimal}},
-		"Underscore":    {reason: "Go's own digits separator is none of ours.", text: "1_000", want: want{Err: notDecimal}},
+		"Underscore":    {reason: "Go's digit separator is rejected.", text: "1_000", want: want{Err: notDecimal}},
 		"UnicodeDigits": {reason: "Only ASCII digits count.", text: "١٢", want: want{Err: notDecimal}},
 	}
 
@@ -73,9 +72,8 @@ func TestParseRate(t *testing.T) {
 
 var ratePattern = regexp.MustCompile(`^([0-9]+(\.[0-9]+)?)?$`)
 
-// FuzzParseRate compares the parser with rational arithmetic: it accepts
-// exactly what the API's pattern accepts and an amount can hold, and its
-// answer is never more than half a micro away.
+// FuzzParseRate compares ParseRate with math/big. It must accept exactly the
+// values that match the CRD pattern and fit in Micros, and round them half up.
 func FuzzParseRate(f *testing.F) {
 	for _, seed := range []string{"", "0", "0.031", "1.80", "9223372036854.775807", "9223372036854.7758075", "0.0000005", ".", "00", "1e9", "0.99999999"} {
 		f.Add(seed)
@@ -85,13 +83,13 @@ func FuzzParseRate(f *testing.F) {
 
 		if !ratePattern.MatchString(text) || strings.Contains(text, "\n") {
 			if err == nil {
-				t.Fatalf("ParseRate(%q) accepts what the pattern refuses", text)
+				t.Fatalf("ParseRate(%q) accepted a value that the CRD pattern rejects", text)
 			}
 			return
 		}
 		if text == "" {
 			if err != nil || got.Micros != nil {
-				t.Fatalf("ParseRate of nothing: got %v, %v", got, err)
+				t.Fatalf("ParseRate(empty) = %v, %v, want an unset rate", got, err)
 			}
 			return
 		}
@@ -131,44 +129,44 @@ func TestValidate(t *testing.T) {
 		book   Book
 		want   want
 	}{
-		"Good": {
-			reason: "A book whose rates parse has nothing to say.",
+		"Valid": {
+			reason: "Valid rates produce no note.",
 			book:   Book{Mode: Currency, Rates: &Rates{CPUHour: "0.025", GPUHour: "1.80"}},
 		},
 		"EmptyBlock": {
-			reason: "An empty block is valid and prices everything at nothing (part 20.7).",
+			reason: "An empty rates block is valid.",
 			book:   Book{Mode: Currency, Rates: &Rates{}},
 		},
 		"NoBlock": {
-			reason: "Without the block there is no price list (BETTER-PB-5).",
+			reason: "The rates block is required in currency mode.",
 			book:   Book{Mode: Currency},
 			want:   want{Err: "rates must be set when valuationMode is currency"},
 		},
 		"PercentWithoutBlock": {
-			reason: "A percent book is ready without any parsing (part 20.6).",
+			reason: "The rates block is optional in percent mode.",
 			book:   Book{Mode: "percent"},
 		},
-		"PercentWithNonsense": {
-			reason: "A percent book is ready without any parsing (part 20.6).",
+		"PercentWithInvalidRate": {
+			reason: "Rates are not parsed in percent mode.",
 			book:   Book{Mode: "percent", Rates: &Rates{CPUHour: strings.Repeat("9", 30)}},
 		},
 		"TooLarge": {
-			reason: "The documented form of the message.",
+			reason: "The error names the field and the value.",
 			book:   Book{Mode: Currency, Rates: &Rates{PVGbHour: "9223372036855"}},
 			want:   want{Err: `rate "pvGbHour" ("9223372036855"): larger than 9223372036854.775807`},
 		},
 		"FirstFailureWins": {
-			reason: "ramGbHour is checked before gpuHour (part 20.5).",
+			reason: "ramGbHour is checked before gpuHour.",
 			book:   Book{Mode: Currency, Rates: &Rates{GPUHour: "x", RAMGbHour: "y"}},
 			want:   want{Err: `rate "ramGbHour" ("y"): not a decimal number`},
 		},
 		"Rounded": {
-			reason: "Whatever was lost is named, in the order of checking (OPEN-PB-7).",
+			reason: "Rounded rates are listed in field order.",
 			book:   Book{Mode: Currency, Rates: &Rates{NetworkGiB: "0.0000019", PVGbHour: "0.0000004"}},
 			want:   want{Note: `rate "pvGbHour" ("0.0000004") rounded to 0 micros; rate "networkGiB" ("0.0000019") rounded to 2 micros`},
 		},
 		"LongValue": {
-			reason: "A value that would not fit a condition is cut, or it could never be reported.",
+			reason: "A long value is truncated to fit in a condition.",
 			book:   Book{Mode: Currency, Rates: &Rates{CPUHour: long}},
 			want:   want{Err: fmt.Sprintf("rate \"cpuHour\" (\"%s…\"): larger than 9223372036854.775807", long[:64])},
 		},
@@ -195,7 +193,7 @@ func TestParseKeepsUnsetApartFromZero(t *testing.T) {
 	}
 	want := Tariff{FieldCPUHour: 0, FieldRAMGbHour: 3500}
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("A rate that is not set has no entry, one of zero has.\nParse(...): -want +got:\n%s", diff)
+		t.Errorf("Parse(...): -want +got:\n%s", diff)
 	}
 	if diff := cmp.Diff([]*money.Micros{new(money.Micros(0)), nil}, []*money.Micros{got.Micros(FieldCPUHour), got.Micros(FieldGPUHour)}); diff != "" {
 		t.Errorf("Micros(...): -want +got:\n%s", diff)

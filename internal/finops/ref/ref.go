@@ -1,5 +1,5 @@
-// Package ref names objects the way every reference of the billing API does:
-// by namespace and name, both always written out.
+// Package ref identifies objects by namespace and name, like the references in
+// the billing API.
 package ref
 
 import (
@@ -8,9 +8,8 @@ import (
 	"strings"
 )
 
-// A Key is the namespace and name of an object of a kind the context knows.
-// A reference is never completed from the namespace of the object that
-// carries it, so two equal Keys always mean the same object.
+// A Key is the namespace and name of an object. The namespace is never defaulted
+// from the referring object, so equal Keys identify the same object of a kind.
 type Key struct {
 	Namespace string
 	Name      string
@@ -19,7 +18,7 @@ type Key struct {
 // String returns namespace/name, the form used in every message.
 func (k Key) String() string { return k.Namespace + "/" + k.Name }
 
-// IsZero reports whether the Key names nothing at all.
+// IsZero reports whether both namespace and name are empty.
 func (k Key) IsZero() bool { return k == Key{} }
 
 // Compare orders Keys by namespace, then name.
@@ -27,14 +26,14 @@ func Compare(a, b Key) int {
 	return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
 }
 
-// pathHead and pathTail are how much of a long walk is written.
+// The number of leading and trailing keys that Path keeps.
 const (
 	pathHead = 12
 	pathTail = 4
 )
 
-// Path writes a walk from reference to reference: "a/x -> b/y -> a/x". Of a
-// long one it writes how it begins and ends, because messages have a limit.
+// Path formats a chain of references as "a/x -> b/y -> a/x". It elides the middle
+// of a long chain, because messages have a size limit.
 func Path(keys []Key) string {
 	const arrow = " -> "
 	skipped := len(keys) - pathHead - pathTail

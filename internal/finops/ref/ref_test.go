@@ -14,21 +14,21 @@ func TestPath(t *testing.T) {
 		keys   []Key
 		want   string
 	}{
-		"Nothing": {
-			reason: "No walk has no text.",
+		"Empty": {
+			reason: "An empty path is an empty string.",
 		},
-		"Loop": {
-			reason: "A loop is written with its first member repeated at the end by the caller.",
+		"Cycle": {
+			reason: "Repeated keys are kept.",
 			keys:   []Key{{"a", "x"}, {"b", "y"}, {"a", "x"}},
 			want:   "a/x -> b/y -> a/x",
 		},
-		"LongestWhole": {
-			reason: "To leave out a single one would make nothing shorter.",
+		"LongestUnabridged": {
+			reason: "Eliding a single key would not shorten the message.",
 			keys:   walk(17),
 			want:   "n/0 -> n/1 -> n/2 -> n/3 -> n/4 -> n/5 -> n/6 -> n/7 -> n/8 -> n/9 -> n/10 -> n/11 -> n/12 -> n/13 -> n/14 -> n/15 -> n/16",
 		},
 		"Long": {
-			reason: "Messages have a limit: of a long walk the beginning and the end are written.",
+			reason: "The middle of a long path is elided.",
 			keys:   walk(10_000),
 			want:   "n/0 -> n/1 -> n/2 -> n/3 -> n/4 -> n/5 -> n/6 -> n/7 -> n/8 -> n/9 -> n/10 -> n/11 -> (9984 more) -> n/9996 -> n/9997 -> n/9998 -> n/9999",
 		},
@@ -57,6 +57,6 @@ func TestCompare(t *testing.T) {
 
 	want := []Key{{"a", "a"}, {"a", "b"}, {"b", "a"}}
 	if diff := cmp.Diff(want, keys); diff != "" {
-		t.Errorf("The namespace decides before the name.\nCompare(...): -want +got:\n%s", diff)
+		t.Errorf("Compare(...) must order by namespace, then name: -want +got:\n%s", diff)
 	}
 }

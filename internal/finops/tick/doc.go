@@ -1,31 +1,26 @@
-// Package tick computes fees: when a price is due, how much of it, and until
-// when.
+// Package tick computes recurring subscription fees.
 //
-// A fee is a price per period. Each life of a Subscription has a row of tick
-// boundaries, all strictly after its activation, and each boundary is worth one
-// price:
+// A fee is a price per period. A Subscription has a sequence of tick boundaries,
+// all strictly after its activation, and the price is due at each of them:
 //
 //	activation        b1             b2             b3
 //	    |-------------|--------------|--------------|----- ...
 //	      opening tick   full tick      full tick
 //
-// Where the boundaries lie depends on the alignment. Under ActivatedAt they
-// follow the activation, so every tick is a full one. Under the three boundary
-// alignments they lie on a grid that the whole cluster shares, so the opening
-// tick is shorter than a period and its price is reduced in proportion.
+// With the ActivatedAt alignment, boundaries are measured from the activation and
+// every tick is full. The other alignments place them on hour, day or month
+// boundaries, so the opening tick may be short and is prorated.
 //
-// Three rules do the rest:
+// The following rules apply:
 //
-//   - A window of time is charged for the boundaries in (start, end]. So a
-//     boundary belongs to the window that ends with it, adjoining windows
-//     neither overlap nor leave a gap, and however a span is split the parts
-//     add up to the whole.
-//   - An ended life is charged up to its snap, the first boundary at or after
-//     the end. So the closing tick is charged in full and nothing after it.
-//   - The minimum of periods counts boundaries since the activation and changes
-//     no amount: it only says how long a deleted Subscription is kept.
+//   - A window is charged for the boundaries in (start, end]. Adjacent windows
+//     neither overlap nor leave gaps, so the parts of a span add up to its total.
+//   - A deactivated Subscription is charged up to its snap: the first boundary at
+//     or after the deactivation. The closing tick is charged in full.
+//   - minPeriods counts boundaries since the activation. It delays the removal of
+//     a deleted Subscription and does not affect amounts.
 //
-// Everything is a closed form: no answer takes longer because a life is longer.
-// Times are UTC and whole seconds (fractions are cut off), counts and lengths
-// are int64, products are of any size, and the one rounding is down.
+// All calculations take constant time. Times are UTC and truncated to seconds,
+// counts and lengths are int64, products have arbitrary precision, and the result
+// is rounded down once.
 package tick

@@ -8,7 +8,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/money"
 )
 
-// TestEnding holds the table of the specification, 60.5, and the ends of 60.11.
 func TestEnding(t *testing.T) {
 	cases := map[string]struct {
 		reason      string
@@ -21,37 +20,37 @@ func TestEnding(t *testing.T) {
 		want        money.Micros
 	}{
 		"FiveHours": {
-			reason:    "The hour in which it ends is charged in full.",
+			reason:    "The closing tick is charged in full.",
 			alignment: ActivatedAt, period: "1h", price: 40000000,
 			activated: "2026-04-01T09:00:00Z", deactivated: "2026-04-01T13:42:07Z",
 			snap: "2026-04-01T14:00:00Z", want: 200000000,
 		},
 		"FourDays": {
-			reason:    "Days that follow the activation close at its time of day.",
+			reason:    "24h ticks end at the activation's time of day.",
 			alignment: ActivatedAt, period: "24h", price: 7200000,
 			activated: "2026-03-01T09:15:00Z", deactivated: "2026-03-04T12:00:00Z",
 			snap: "2026-03-05T09:15:00Z", want: 28800000,
 		},
 		"HourGrid": {
-			reason:    "The opening tick is reduced, the closing one is not.",
+			reason:    "The opening tick is prorated; the closing tick is not.",
 			alignment: HourBoundary, period: "1", price: 40000000,
 			activated: "2026-03-05T07:15:00Z", deactivated: "2026-03-05T09:40:00Z",
 			snap: "2026-03-05T10:00:00Z", want: 110000000,
 		},
 		"OnABoundary": {
-			reason:    "An end on a boundary is its own snap.",
+			reason:    "A deactivation on a boundary starts no new tick.",
 			alignment: HourBoundary, period: "1", price: 40000000,
 			activated: "2026-03-05T07:15:00Z", deactivated: "2026-03-05T10:00:00Z",
 			snap: "2026-03-05T10:00:00Z", want: 110000000,
 		},
 		"OnTheFirstBoundary": {
-			reason:    "So is one on the first: the opening tick is all there is.",
+			reason:    "A deactivation on the first boundary costs only the opening tick.",
 			alignment: HourBoundary, period: "1", price: 40000000,
 			activated: "2026-03-05T07:15:00Z", deactivated: "2026-03-05T08:00:00Z",
 			snap: "2026-03-05T08:00:00Z", want: 30000000,
 		},
 		"AfterOnePeriod": {
-			reason:    "And so is one after exactly one period.",
+			reason:    "A deactivation after exactly one period costs one tick.",
 			alignment: ActivatedAt, period: "1h", price: 40000000,
 			activated: "2026-04-01T09:00:00Z", deactivated: "2026-04-01T10:00:00Z",
 			snap: "2026-04-01T10:00:00Z", want: 40000000,
@@ -69,13 +68,13 @@ func TestEnding(t *testing.T) {
 			snap: "2026-05-01T00:00:00Z", want: 861396303,
 		},
 		"BeforeTheFirstBoundary": {
-			reason:    "The opening tick is the closing tick too, and stays reduced.",
+			reason:    "A closing tick that is also the opening tick is prorated.",
 			alignment: MonthBoundary, period: "1", price: 300000000,
 			activated: "2026-08-12T09:15:00Z", deactivated: "2026-08-12T09:15:30Z",
 			snap: "2026-09-01T00:00:00Z", want: 193326488,
 		},
 		"WithinOneHour": {
-			reason:    "A short life on the hour grid never costs two hours.",
+			reason:    "An active period within one hour costs only the opening tick.",
 			alignment: HourBoundary, period: "1", price: 3600,
 			activated: "2026-03-05T10:20:00Z", deactivated: "2026-03-05T10:50:00Z",
 			snap: "2026-03-05T11:00:00Z", want: 2400,
@@ -99,7 +98,7 @@ func TestEnding(t *testing.T) {
 				t.Fatalf("%s\nAmount: %v", tc.reason, err)
 			}
 			if diff := cmp.Diff(tc.want, got); diff != "" {
-				t.Errorf("%s\nAmount(whole life and a century): -want, +got:\n%s", tc.reason, diff)
+				t.Errorf("%s\nAmount(activation to 100 years after the snap): -want, +got:\n%s", tc.reason, diff)
 			}
 		})
 	}

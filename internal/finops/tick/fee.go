@@ -8,14 +8,14 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/money"
 )
 
-// Terms are what an Offering asks for: a price for every period.
+// Terms define an Offering's recurring fee.
 type Terms struct {
 	Period      Period
 	PriceMicros money.Micros
-	MinPeriods  int64 // Ticks before a deleted Subscription may go; zero if none are asked for.
+	MinPeriods  int64 // Ticks before a deleted Subscription can be released; zero if unset.
 }
 
-// ParseTerms reads a fee block. The error names the field that cannot be read.
+// ParseTerms validates the fields of a fee. The error names the invalid field.
 func ParseTerms(alignment Alignment, period string, price money.Micros, minPeriods int64) (Terms, error) {
 	p, err := ParsePeriod(alignment, period)
 	if err != nil {
@@ -25,21 +25,22 @@ func ParseTerms(alignment Alignment, period string, price money.Micros, minPerio
 		return Terms{}, fmt.Errorf("cannot charge a fee of priceMicros %d: want at least 1", price)
 	}
 	if minPeriods < 0 {
-		return Terms{}, fmt.Errorf("cannot keep a Subscription for minPeriods %d: want at least 1, or none", minPeriods)
+		return Terms{}, fmt.Errorf("cannot use minPeriods %d: want at least 1, or none", minPeriods)
 	}
 	return Terms{Period: p, PriceMicros: price, MinPeriods: minPeriods}, nil
 }
 
-// A Life is the time for which a Subscription is billed.
+// An ActivePeriod is the time from a Subscription's activation to its
+// deactivation.
 type Life struct {
 	ActivatedAt   time.Time
-	DeactivatedAt time.Time // Zero while it has not ended. As recorded: never snapped.
+	DeactivatedAt time.Time // Zero while active. Not rounded to a tick boundary.
 }
 
-// Ended reports whether the life has an end.
+// Ended reports whether the Subscription is deactivated.
 func (l Life) Ended() bool { return !l.DeactivatedAt.IsZero() }
 
-// A Fee is terms applied to one life. It answers what any span of time costs.
+// A Fee computes the fee of one Subscription for any span of time.
 type Fee struct {
 	terms Terms
 	grid  grid
@@ -47,7 +48,7 @@ type Fee struct {
 	snap  int64
 }
 
-// Over applies the terms to a life.
+// Apply returns the Fee for an active period.
 func (t Terms) Over(active Life) Fee {
 	f := Fee{terms: t, grid: grid{period: t.Period, activated: active.ActivatedAt.Unix()}, ended: active.Ended()}
 	if f.ended {
@@ -56,15 +57,15 @@ func (t Terms) Over(active Life) Fee {
 	return f
 }
 
-// Ticks counts the boundaries after the activation and not after t. It goes on
-// counting after the end, for that is what minPeriods is measured in (50.8).
+// Ticks returns the number of boundaries in (activation, t]. It includes those
+// after the deactivation, because minPeriods counts them.
 func (f Fee) Ticks(t time.Time) int64 { return f.grid.ticks(t.Unix()) }
 
-// Boundary is the n-th tick boundary, n >= 1.
+// Boundary returns the nth tick boundary, n >= 1.
 func (f Fee) Boundary(n int64) time.Time { return time.Unix(f.grid.boundary(n), 0).UTC() }
 
-// Snap is the first boundary at or after the end, up to which an ended life is
-// charged. A life that has not ended has none.
+// Snap returns the first boundary at or after the deactivation, where billing
+// stops. It returns false while the Subscription is active.
 func (f Fee) Snap() (time.Time, bool) {
 	if !f.ended {
 		return time.Time{}, false
@@ -72,30 +73,28 @@ func (f Fee) Snap() (time.Time, bool) {
 	return time.Unix(f.snap, 0).UTC(), true
 }
 
-// MinPeriodsPassed reports whether a deleted Subscription may go at t, as far as
-// its fee is concerned.
+// MinPeriodsPassed reports whether at least MinPeriods ticks have passed at t.
 func (f Fee) MinPeriodsPassed(t time.Time) bool { return f.Ticks(t) >= f.terms.MinPeriods }
 
-// A Due is what one span of time costs.
+// A Due is the fee for one span of time.
 type Due struct {
-	Ticks  int64 // Boundaries in the span, the opening one included.
+	Ticks  int64 // Boundaries in the span, including that of the opening tick.
 	Amount money.Micros
 
-	// ProratedSeconds is how long the opening tick was, if it is in the span and
-	// was measured by its length. Zero otherwise.
+	// ProratedSeconds is the length of the opening tick if the span contains a
+	// prorated one, and zero otherwise.
 	ProratedSeconds int64
 }
 
-// Amount is the fee for (start, end]: one price for every boundary in it, the
-// opening one reduced, nothing beyond the snap of an ended life, nothing for a
-// span that ends before it starts. It returns [money.ErrOverflow] if the result
-// does not fit.
+// Amount returns the fee for (start, end]: one price per boundary up to
+// [Fee.Snap], with the opening tick prorated. An empty or reversed span costs
+// nothing. It returns [money.ErrOverflow] if the result is too large.
 func (f Fee) Amount(start, end time.Time) (money.Micros, error) {
 	due, err := f.Due(start, end)
 	return due.Amount, err
 }
 
-// Due is [Fee.Amount] with what it was made of.
+// Due is like [Fee.Amount], but also returns the tick count and proration.
 func (f Fee) Due(start, end time.Time) (Due, error) {
 	from, to := start.Unix(), end.Unix()
 	if f.ended {
@@ -126,9 +125,8 @@ func (f Fee) Due(start, end time.Time) (Due, error) {
 	return due, nil
 }
 
-// opening is the price of the opening tick: in proportion to its length, and
-// never more than a full one (OPEN-BILL-3: a month of 31 days is longer than
-// the fixed length it is measured against).
+// opening returns the prorated price of the opening tick. It is capped at the
+// full price, because a 31-day month is longer than the nominal month.
 func (f Fee) opening() (money.Micros, error) {
 	if f.terms.Period.alignment == ActivatedAt {
 		return f.terms.PriceMicros, nil

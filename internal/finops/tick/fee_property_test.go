@@ -12,8 +12,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/money"
 )
 
-// referenceFee is the fee computed the slow way: boundary by boundary with the
-// calendar of the standard library, adding up one price each.
+// referenceFee returns the fee and tick count by iterating over the boundaries
+// with package time.
 func referenceFee(alignment Alignment, count int, suffix string, price int64, active Life, start, end time.Time) (*big.Int, int64) {
 	activated := active.ActivatedAt.UTC()
 	var next func(time.Time) time.Time
@@ -69,7 +69,7 @@ func referenceFee(alignment Alignment, count int, suffix string, price int64, ac
 	return total, ticks
 }
 
-// randomFee draws terms and a life of days to years.
+// randomFee returns random terms and a random active period.
 func randomFee(r *rand.Rand) (Alignment, int, string, int64, Life) {
 	alignment := []Alignment{ActivatedAt, HourBoundary, DayBoundary, MonthBoundary}[r.IntN(4)]
 	suffix := map[Alignment]string{HourBoundary: "h", DayBoundary: "d", MonthBoundary: "mo"}[alignment]
@@ -77,7 +77,7 @@ func randomFee(r *rand.Rand) (Alignment, int, string, int64, Life) {
 	if alignment == ActivatedAt {
 		suffix = []string{"s", "m", "h"}[r.IntN(3)]
 		if suffix == "s" {
-			count += 1000 // A life of years in single seconds is a long walk.
+			count += 1000 // Short periods make referenceFee slow.
 		}
 	}
 	activated := time.Unix(1_700_000_000+r.Int64N(4*365*86400), 0).UTC()
@@ -97,8 +97,7 @@ func randomFee(r *rand.Rand) (Alignment, int, string, int64, Life) {
 	return alignment, count, suffix, 1 + r.Int64N(1_000_000_000_000), active
 }
 
-// TestAgreesWithWalking compares the closed form with a walk over the calendar,
-// for random terms, lives and spans.
+// TestDueAgreesWithReference compares Due with referenceFee on random input.
 func TestAgreesWithWalking(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	for n := range 3000 {
@@ -110,14 +109,14 @@ func TestAgreesWithWalking(t *testing.T) {
 		want, ticks := referenceFee(alignment, count, suffix, price, active, start, end)
 		got, err := fee.Due(start, end)
 		if err != nil || big.NewInt(int64(got.Amount)).Cmp(want) != 0 || got.Ticks != ticks {
-			t.Fatalf("seed case %d: %s %d%s of %d micros, life %+v, span (%s, %s]: walked %d ticks for %s micros, got %+v, %v",
+			t.Fatalf("case %d: %s %d%s of %d micros, active %+v, span (%s, %s]: want %d ticks and %s micros, got %+v, %v",
 				n, alignment, count, suffix, price, active, start, end, ticks, want, got, err)
 		}
 	}
 }
 
-// TestSplitsAddUp checks that however a span is split the parts cost what the
-// whole costs, and that asking again or in another order changes nothing.
+// TestSplitsAddUp checks that the parts of a randomly split span, computed in any
+// order, add up to its total.
 func TestSplitsAddUp(t *testing.T) {
 	r := rand.New(rand.NewPCG(3, 4))
 	for n := range 2000 {
@@ -144,13 +143,13 @@ func TestSplitsAddUp(t *testing.T) {
 		}
 		whole, err := fee.Amount(cuts[0], cuts[len(cuts)-1])
 		if err != nil || sum != whole {
-			t.Fatalf("seed case %d: %s %d%s, life %+v, cut at %v: parts add up to %d, the whole is %d, %v", n, alignment, count, suffix, active, cuts, sum, whole, err)
+			t.Fatalf("case %d: %s %d%s, active %+v, split at %v: sum of parts = %d, want %d (%v)", n, alignment, count, suffix, active, cuts, sum, whole, err)
 		}
 	}
 }
 
-// FuzzAmount looks for a span whose halves do not add up, and for a result that
-// is negative, which only an overflow could make it.
+// FuzzAmount checks that two parts of a span add up to its total, and that no
+// overflow makes an amount negative.
 func FuzzAmount(f *testing.F) {
 	f.Add(uint8(0), uint16(90), int64(1000000), int64(1772705100), int64(0), int64(1772705100), uint32(3600), uint32(1800))
 	f.Add(uint8(3), uint16(1), int64(500000000), int64(1773100800), int64(3160800), int64(1773100800), uint32(9000000), uint32(77))
@@ -174,7 +173,7 @@ func FuzzAmount(f *testing.F) {
 		middle := time.Unix(start+int64(min(cut, length)), 0)
 		whole, err := fee.Amount(from, to)
 		if err != nil {
-			return // Refused, not wrapped around.
+			return // The overflow was detected.
 		}
 		left, errLeft := fee.Amount(from, middle)
 		right, errRight := fee.Amount(middle, to)

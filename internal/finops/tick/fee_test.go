@@ -28,8 +28,6 @@ func terms(t *testing.T, alignment Alignment, period string, price money.Micros)
 	return parsed
 }
 
-// TestBoundaries holds the examples of the specification, 60.2, and the first
-// boundaries of 60.11.
 func TestBoundaries(t *testing.T) {
 	cases := map[string]struct {
 		reason    string
@@ -44,22 +42,22 @@ func TestBoundaries(t *testing.T) {
 			want: []string{"2026-03-05T11:50:00Z", "2026-03-05T13:20:00Z", "2026-03-05T14:50:00Z", "2026-03-05T16:20:00Z", "2026-03-05T17:50:00Z"},
 		},
 		"HourBoundary6": {
-			reason:    "Six divides a day, so the grid is that of every day.",
+			reason:    "Six hours divide a day, so the boundaries repeat daily.",
 			alignment: HourBoundary, period: "6", activated: "2026-03-05T10:20:00Z",
 			want: []string{"2026-03-05T12:00:00Z", "2026-03-05T18:00:00Z", "2026-03-06T00:00:00Z", "2026-03-06T06:00:00Z"},
 		},
 		"HourBoundary5": {
-			reason:    "Five does not, so the grid is counted from the epoch (OPEN-BILL-1).",
+			reason:    "Five hours do not divide a day; boundaries are counted from the epoch.",
 			alignment: HourBoundary, period: "5", activated: "2026-03-05T10:20:00Z",
 			want: []string{"2026-03-05T12:00:00Z", "2026-03-05T17:00:00Z", "2026-03-05T22:00:00Z", "2026-03-06T03:00:00Z", "2026-03-06T08:00:00Z", "2026-03-06T13:00:00Z"},
 		},
 		"DayBoundary1": {
-			reason:    "Midnights.",
+			reason:    "Boundaries fall on midnight.",
 			alignment: DayBoundary, period: "1", activated: "2026-03-05T10:20:30Z",
 			want: []string{"2026-03-06T00:00:00Z", "2026-03-07T00:00:00Z", "2026-03-08T00:00:00Z"},
 		},
 		"DayBoundary7": {
-			reason:    "The first midnight comes whatever the period is.",
+			reason:    "The first boundary is the next midnight, regardless of the period.",
 			alignment: DayBoundary, period: "7", activated: "2026-03-05T22:00:00Z",
 			want: []string{"2026-03-06T00:00:00Z", "2026-03-13T00:00:00Z", "2026-03-20T00:00:00Z"},
 		},
@@ -69,22 +67,22 @@ func TestBoundaries(t *testing.T) {
 			want: []string{"2026-09-01T00:00:00Z", "2026-10-01T00:00:00Z"},
 		},
 		"MonthBoundary3": {
-			reason:    "Three months after that of the activation, over a year's end (OPEN-BILL-2).",
+			reason:    "Months are counted from the activation month, across the end of the year.",
 			alignment: MonthBoundary, period: "3", activated: "2026-08-12T09:15:00Z",
 			want: []string{"2026-11-01T00:00:00Z", "2027-02-01T00:00:00Z", "2027-05-01T00:00:00Z", "2027-08-01T00:00:00Z"},
 		},
 		"OnTheHourGrid": {
-			reason:    "An activation on the grid is no boundary itself.",
+			reason:    "An aligned activation is not itself a boundary.",
 			alignment: HourBoundary, period: "1", activated: "2026-03-05T10:00:00Z",
 			want: []string{"2026-03-05T11:00:00Z", "2026-03-05T12:00:00Z"},
 		},
 		"OnTheMonthGrid": {
-			reason:    "An activation on the grid is no boundary itself.",
+			reason:    "An aligned activation is not itself a boundary.",
 			alignment: MonthBoundary, period: "1", activated: "2026-08-01T00:00:00Z",
 			want: []string{"2026-09-01T00:00:00Z"},
 		},
 		"LeapDay": {
-			reason:    "The twenty-ninth of February is a day like any other.",
+			reason:    "The leap day has its own tick.",
 			alignment: DayBoundary, period: "1", activated: "2028-02-28T12:00:00Z",
 			want: []string{"2028-02-29T00:00:00Z", "2028-03-01T00:00:00Z"},
 		},
@@ -94,12 +92,12 @@ func TestBoundaries(t *testing.T) {
 			want: []string{"2027-08-01T00:00:00Z", "2028-08-01T00:00:00Z"},
 		},
 		"EndOfJanuary": {
-			reason:    "Months are ticked on their first, so an activation on the 31st shifts nothing.",
+			reason:    "An activation on the 31st does not shift the boundaries.",
 			alignment: MonthBoundary, period: "1", activated: "2026-01-31T10:00:00Z",
 			want: []string{"2026-02-01T00:00:00Z", "2026-03-01T00:00:00Z", "2026-04-01T00:00:00Z"},
 		},
-		"SummerTime": {
-			reason:    "Where clocks go forward UTC does not.",
+		"DST": {
+			reason:    "Daylight saving time does not affect boundaries.",
 			alignment: HourBoundary, period: "1", activated: "2026-03-08T07:30:00-05:00",
 			want: []string{"2026-03-08T13:00:00Z", "2026-03-08T14:00:00Z"},
 		},
@@ -122,8 +120,6 @@ func TestBoundaries(t *testing.T) {
 	}
 }
 
-// TestOpeningTick holds the table of the specification, 60.4, the cap of
-// OPEN-BILL-3 and the large price of 60.11.
 func TestOpeningTick(t *testing.T) {
 	cases := map[string]struct {
 		reason    string
@@ -137,13 +133,13 @@ func TestOpeningTick(t *testing.T) {
 		"SixHours":     {reason: "100 of 360 minutes.", alignment: HourBoundary, period: "6", price: 90000000, activated: "2026-03-05T10:20:00Z", want: Due{Ticks: 1, Amount: 25000000, ProratedSeconds: 6000}},
 		"Day":          {reason: "Rounded down once.", alignment: DayBoundary, period: "1", price: 24000000, activated: "2026-03-05T10:20:30Z", want: Due{Ticks: 1, Amount: 13658333, ProratedSeconds: 49170}},
 		"Week":         {reason: "Two hours of a week.", alignment: DayBoundary, period: "7", price: 70000000, activated: "2026-03-05T22:00:00Z", want: Due{Ticks: 1, Amount: 833333, ProratedSeconds: 7200}},
-		"Month":        {reason: "Against the fixed length of a month.", alignment: MonthBoundary, period: "1", price: 300000000, activated: "2026-08-12T09:15:00Z", want: Due{Ticks: 1, Amount: 193326488, ProratedSeconds: 1694700}},
+		"Month":        {reason: "Prorated against the nominal month.", alignment: MonthBoundary, period: "1", price: 300000000, activated: "2026-08-12T09:15:00Z", want: Due{Ticks: 1, Amount: 193326488, ProratedSeconds: 1694700}},
 		"LateMonth":    {reason: "Twelve days of August.", alignment: MonthBoundary, period: "1", price: 300000000, activated: "2026-08-20T00:00:00Z", want: Due{Ticks: 1, Amount: 118275154, ProratedSeconds: 1036800}},
 		"LateFebruary": {reason: "Nine days of February.", alignment: MonthBoundary, period: "1", price: 300000000, activated: "2026-02-20T00:00:00Z", want: Due{Ticks: 1, Amount: 88706365, ProratedSeconds: 777600}},
 		"March":        {reason: "Twenty-two days of March.", alignment: MonthBoundary, period: "1", price: 500000000, activated: "2026-03-10T00:00:00Z", want: Due{Ticks: 1, Amount: 361396303, ProratedSeconds: 1900800}},
-		"Quarter":      {reason: "Against three fixed months.", alignment: MonthBoundary, period: "3", price: 900000000, activated: "2026-08-12T09:15:00Z", want: Due{Ticks: 1, Amount: 794558521, ProratedSeconds: 6965100}},
-		"LongMonth":    {reason: "An opening tick is never more than a full one (OPEN-BILL-3).", alignment: MonthBoundary, period: "1", price: 300000000, activated: "2026-08-01T00:00:00Z", want: Due{Ticks: 1, Amount: 300000000, ProratedSeconds: 2678400}},
-		"ShortMonth":   {reason: "A whole February is less than a fixed month.", alignment: MonthBoundary, period: "1", price: 300000000, activated: "2026-02-01T00:00:00Z", want: Due{Ticks: 1, Amount: 275975359, ProratedSeconds: 2419200}},
+		"Quarter":      {reason: "Prorated against three nominal months.", alignment: MonthBoundary, period: "3", price: 900000000, activated: "2026-08-12T09:15:00Z", want: Due{Ticks: 1, Amount: 794558521, ProratedSeconds: 6965100}},
+		"LongMonth":    {reason: "The opening tick is capped at the full price.", alignment: MonthBoundary, period: "1", price: 300000000, activated: "2026-08-01T00:00:00Z", want: Due{Ticks: 1, Amount: 300000000, ProratedSeconds: 2678400}},
+		"ShortMonth":   {reason: "February is shorter than the nominal month.", alignment: MonthBoundary, period: "1", price: 300000000, activated: "2026-02-01T00:00:00Z", want: Due{Ticks: 1, Amount: 275975359, ProratedSeconds: 2419200}},
 		"OnTheGrid":    {reason: "A whole hour costs a whole price.", alignment: HourBoundary, period: "1", price: 40000000, activated: "2026-03-05T10:00:00Z", want: Due{Ticks: 1, Amount: 40000000, ProratedSeconds: 3600}},
 		"ActivatedAt":  {reason: "A tick that starts with the activation is always full.", alignment: ActivatedAt, period: "90m", price: 7, activated: "2026-03-05T10:20:30Z", want: Due{Ticks: 1, Amount: 7}},
 		"LargestPrice": {reason: "The product needs more than 64 bits, the result does not.", alignment: MonthBoundary, period: "999", price: 9_000_000_000_000_000_000, activated: "2026-08-12T09:15:00Z", want: Due{Ticks: 1, Amount: 8996611601334393942, ProratedSeconds: 2626181100}},
@@ -162,7 +158,6 @@ func TestOpeningTick(t *testing.T) {
 	}
 }
 
-// TestMinPeriods holds the table of the specification, 60.6.
 func TestMinPeriods(t *testing.T) {
 	cases := map[string]struct {
 		reason    string
@@ -171,7 +166,7 @@ func TestMinPeriods(t *testing.T) {
 		first     string
 	}{
 		"HourGrid":    {reason: "The opening tick counts although it is short.", alignment: HourBoundary, period: "1", first: "2026-03-06T09:00:00Z"},
-		"ActivatedAt": {reason: "24 hours after 09:15 is 09:15, which the run of 09:00 has not seen.", alignment: ActivatedAt, period: "1h", first: "2026-03-06T10:00:00Z"},
+		"ActivatedAt": {reason: "The 24th tick is at 09:15, after the 09:00 run.", alignment: ActivatedAt, period: "1h", first: "2026-03-06T10:00:00Z"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -180,7 +175,7 @@ func TestMinPeriods(t *testing.T) {
 				t.Fatal(err)
 			}
 			activated := at(t, "2026-03-05T09:15:00Z")
-			// The end changes nothing: an early deletion has to reach the count too.
+			// Ticks after an early deactivation must still count.
 			fee := parsed.Over(Life{ActivatedAt: activated, DeactivatedAt: activated.Add(time.Minute)})
 			for hour := activated.Truncate(time.Hour); !hour.After(activated.AddDate(0, 0, 3)); hour = hour.Add(time.Hour) {
 				if got, want := fee.MinPeriodsPassed(hour), !hour.Before(at(t, tc.first)); got != want {
@@ -191,8 +186,8 @@ func TestMinPeriods(t *testing.T) {
 	}
 }
 
-// TestWideWindow charges an opening tick together with full ones: only the
-// opening one is reduced (60.11).
+// TestWideWindow checks that only the opening tick is prorated in a window with
+// several ticks.
 func TestWideWindow(t *testing.T) {
 	fee := terms(t, DayBoundary, "1", 24000000).Over(Life{ActivatedAt: at(t, "2026-03-05T10:20:30Z")})
 	got, err := fee.Due(at(t, "2026-03-01T00:00:00Z"), at(t, "2026-03-09T00:00:00Z"))
@@ -217,12 +212,12 @@ func TestOverflow(t *testing.T) {
 
 func TestParseTerms(t *testing.T) {
 	if _, err := ParseTerms(HourBoundary, "1", 0, 0); err == nil {
-		t.Error("A price of nothing: want an error, got none")
+		t.Error("ParseTerms(zero price) = nil, want an error")
 	}
 	if _, err := ParseTerms(HourBoundary, "1", 1, -1); err == nil {
-		t.Error("A negative minimum of periods: want an error, got none")
+		t.Error("ParseTerms(negative minPeriods) = nil, want an error")
 	}
 	if _, err := ParseTerms(HourBoundary, "1d", 1, 0); err == nil {
-		t.Error("A period of another alignment: want an error, got none")
+		t.Error("ParseTerms(wrong unit) = nil, want an error")
 	}
 }

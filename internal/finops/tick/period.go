@@ -6,15 +6,15 @@ import (
 	"strings"
 )
 
-// An Alignment says on which grid the tick boundaries lie.
+// An Alignment determines where tick boundaries fall.
 type Alignment string
 
-// The alignments there are.
+// Supported alignments.
 const (
-	ActivatedAt   Alignment = "ActivatedAt"   // One period after another, from the activation on.
-	HourBoundary  Alignment = "HourBoundary"  // Every n hours since the Unix epoch (OPEN-BILL-1).
+	ActivatedAt   Alignment = "ActivatedAt"   // Every period from the activation.
+	HourBoundary  Alignment = "HourBoundary"  // Every n hours since the Unix epoch.
 	DayBoundary   Alignment = "DayBoundary"   // Midnight, then every n days.
-	MonthBoundary Alignment = "MonthBoundary" // The first of every n-th month after that of the activation (OPEN-BILL-2).
+	MonthBoundary Alignment = "MonthBoundary" // The first day of every nth month after the activation month.
 )
 
 const (
@@ -22,36 +22,34 @@ const (
 	secondsPerHour   = 60 * secondsPerMinute
 	secondsPerDay    = 24 * secondsPerHour
 
-	// secondsPerMonth is what the opening tick of a month is measured against:
-	// a twelfth of 365.25 days, whatever month it is.
+	// secondsPerMonth is the nominal month used for proration: 365.25 days / 12.
 	secondsPerMonth = 2_629_800
 
 	monthsPerYear = 12
 )
 
-// maxPeriodLength is how long the text of a period may be.
+// maxPeriodLength is the maximum length of a period string.
 const maxPeriodLength = 8
 
-// A Period is the length of a tick: a count of units on the grid of an
-// alignment. Make one with [ParsePeriod]; the zero Period is of no use.
+// A Period is the length and alignment of a tick. Use [ParsePeriod] to create
+// one; the zero value is invalid.
 type Period struct {
 	alignment Alignment
 	count     int64
-	suffix    string // The unit as it is published, such as "mo".
+	suffix    string // The unit, such as "mo".
 	seconds   int64  // The nominal length of the whole period.
 }
 
-// A unit is what a period counts under some alignment.
 type unit struct {
 	suffix  string
 	seconds int64
 }
 
-// A rule says how periods are written under one alignment (OPEN-API-8).
+// A rule is the period syntax of one alignment.
 type rule struct {
-	units     []unit // The suffixes that are understood.
-	bare      bool   // The suffix may be left out.
-	maxDigits int    // Without leading zeros.
+	units     []unit
+	bare      bool // The unit suffix is optional.
+	maxDigits int  // Without leading zeros.
 }
 
 var rules = map[Alignment]rule{
@@ -61,9 +59,8 @@ var rules = map[Alignment]rule{
 	MonthBoundary: {units: []unit{{"mo", secondsPerMonth}}, bare: true, maxDigits: 3},
 }
 
-// ParsePeriod reads the text of a period under an alignment: a whole number
-// greater than zero and its unit, which the boundary alignments let one leave
-// out. The error names the text and what would have been understood.
+// ParsePeriod parses a positive integer followed by a unit. The unit is optional
+// for all alignments except ActivatedAt.
 func ParsePeriod(alignment Alignment, text string) (Period, error) {
 	r, known := rules[alignment]
 	if !known {
@@ -94,15 +91,15 @@ func ParsePeriod(alignment Alignment, text string) (Period, error) {
 	return Period{alignment: alignment, count: n, suffix: u.suffix, seconds: n * u.seconds}, nil
 }
 
-// Alignment is the grid the period is meant for.
+// Alignment returns the period's alignment.
 func (p Period) Alignment() Alignment { return p.alignment }
 
-// String is the form in which a period is published: without leading zeros and
-// always with its unit, which is never converted to another (30.5).
+// String returns the canonical form: no leading zeros and an explicit unit. The
+// unit is never converted, so "60m" does not become "1h".
 func (p Period) String() string { return strconv.FormatInt(p.count, 10) + p.suffix }
 
-// Seconds is the nominal length of a full period. A month counts 2,629,800
-// seconds, whichever it is.
+// Seconds returns the nominal length of a full period. Every month counts as
+// 2,629,800 seconds.
 func (p Period) Seconds() int64 { return p.seconds }
 
 func (r rule) unit(suffix string) (unit, bool) {

@@ -9,8 +9,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/money"
 )
 
-// TestHourlyRows holds the table of the specification, 60.7, two windows of
-// 60.5, and the window with several boundaries of 60.11.
 func TestHourlyRows(t *testing.T) {
 	type rows map[string]money.Micros
 	cases := map[string]struct {
@@ -48,18 +46,18 @@ func TestHourlyRows(t *testing.T) {
 			alignment: MonthBoundary, period: "1", price: 300000000, activated: "2026-08-12T09:15:00Z", until: "2026-10-01T00:00:00Z",
 			want: rows{"2026-08-31T23": 193326488, "2026-09-30T23": 300000000},
 		},
-		"EndedFourDays": {
-			reason:    "Each day's window is the one of its closing time.",
+		"DeactivatedAfterFourDays": {
+			reason:    "Each tick is charged in the hour in which it ends.",
 			alignment: ActivatedAt, period: "24h", price: 7200000, activated: "2026-03-01T09:15:00Z", deactivated: "2026-03-04T12:00:00Z", until: "2026-03-10T00:00:00Z",
 			want: rows{"2026-03-02T09": 7200000, "2026-03-03T09": 7200000, "2026-03-04T09": 7200000, "2026-03-05T09": 7200000},
 		},
-		"EndedMonths": {
-			reason:    "The closing tick stands in the last hour of its month.",
+		"DeactivatedMonthly": {
+			reason:    "The closing tick is charged in the last hour of its month.",
 			alignment: MonthBoundary, period: "1", price: 500000000, activated: "2026-03-10T00:00:00Z", deactivated: "2026-04-15T13:00:00Z", until: "2026-07-01T00:00:00Z",
 			want: rows{"2026-03-31T23": 361396303, "2026-04-30T23": 500000000},
 		},
-		"OpeningAndMore": {
-			reason:    "Of several boundaries in one window only the first can be reduced, and under ActivatedAt none is.",
+		"SeveralTicksInFirstHour": {
+			reason:    "ActivatedAt never prorates, even with several ticks in a window.",
 			alignment: ActivatedAt, period: "7m", price: 1000, activated: "2026-03-05T10:20:00Z", until: "2026-03-05T11:00:00Z",
 			want: rows{"2026-03-05T10": 5000},
 		},
@@ -72,7 +70,7 @@ func TestHourlyRows(t *testing.T) {
 			}
 			fee := terms(t, tc.alignment, tc.period, tc.price).Over(active)
 			got := rows{}
-			// The first window begins long before the life, which costs nothing (60.11).
+			// Start early to check that hours before the activation are free.
 			for hour := active.ActivatedAt.Truncate(time.Hour).Add(-48 * time.Hour); hour.Before(at(t, tc.until)); hour = hour.Add(time.Hour) {
 				amount, err := fee.Amount(hour, hour.Add(time.Hour))
 				if err != nil {

@@ -3,17 +3,16 @@ package tick
 import (
 	"testing"
 	"time"
-	_ "time/tzdata" // Zones, on a machine without any.
+	_ "time/tzdata" // For hosts without a time zone database.
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/provider-finops/provider-finops/internal/finops/money"
 )
 
-// TestNoZoneMatters bills a year that begins in the hour in which the clocks of
-// New York go forward. Whatever zone its instants are written in, days have 24
-// hours, the boundaries are those of UTC, and the days of the year add up to what
-// the year costs.
+// TestFeeIgnoresTimeZone bills a year that starts at a DST change in New York. In
+// every time zone, boundaries must match UTC and the days must add up to the
+// year.
 func TestNoZoneMatters(t *testing.T) {
 	zones := map[string]*time.Location{"UTC": time.UTC, "NewYork": zone(t, "America/New_York"), "Berlin": zone(t, "Europe/Berlin"), "LordHowe": zone(t, "Australia/Lord_Howe")}
 	begin := at(t, "2026-03-08T07:30:00Z")
@@ -41,10 +40,10 @@ func TestNoZoneMatters(t *testing.T) {
 					t.Fatal(err)
 				}
 				if diff := cmp.Diff(want, sum); diff != "" {
-					t.Errorf("the days of a year, written in the zone of %s: -want, +got:\n%s", where, diff)
+					t.Errorf("sum of days in zone %s: -want, +got:\n%s", where, diff)
 				}
 				if diff := cmp.Diff(terms.Over(Life{ActivatedAt: begin}).Boundary(1), fee.Boundary(1)); diff != "" {
-					t.Errorf("the first boundary, written in the zone of %s: -want, +got:\n%s", where, diff)
+					t.Errorf("first boundary in zone %s: -want, +got:\n%s", where, diff)
 				}
 			}
 		})
