@@ -45,7 +45,7 @@ func recordedFee(t *testing.T, bill Bill, r Run) Recorded {
 
 // TestFeeBuckets checks that FromRecorded and FromCalculator both return the
 // expected fee totals.
-func TestWorkedBuckets(t *testing.T) {
+func TestFeeBuckets(t *testing.T) {
 	daily := Terms{Fee: fee(tick.DayBoundary, "1", 24000000)}
 	halfHours := Terms{Fee: fee(tick.ActivatedAt, "30m", 500000)}
 	cases := map[string]struct {
@@ -171,7 +171,7 @@ func TestSpan(t *testing.T) {
 	}
 }
 
-func TestOver(t *testing.T) {
+func TestEndedBy(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		bill   Bill

@@ -11,11 +11,11 @@ import (
 // skipped because there is no object to retain.
 var Missing = Chain{deactivated, minPeriodsPassedOrFullyCharged, chargesFinalized, noFailure}
 
-func minPeriodsPassedOrFullyCharged(d Departure) Hold {
-	if d.Bill != nil && d.Bill.Over(d.Bill.finalEnd(d.Run)) {
+func minPeriodsPassedOrFullyCharged(in Departure) Hold {
+	if in.Bill != nil && in.Bill.Over(in.Bill.finalEnd(in.Run)) {
 		return Hold{}
 	}
-	return minPeriodsPassed(d)
+	return minPeriodsPassed(in)
 }
 
 // Before returns the closed hours that end at or before t.
@@ -27,8 +27,8 @@ func (w Windows) Before(t time.Time) Windows {
 // SupersededGates returns the gates of a Subscription that is charged only for
 // the hours in w, because another record is billed for later hours.
 func Superseded(w Windows) Chain {
-	final := func(d Departure) Hold {
-		if w.Count() == 0 || d.Bill != nil && d.Bill.Final(d.Run, w.End.Add(-hour.Length)) {
+	final := func(in Departure) Hold {
+		if w.Count() == 0 || in.Bill != nil && in.Bill.Final(in.Run, w.End.Add(-hour.Length)) {
 			return Hold{}
 		}
 		return Hold{GateSettled, "Charges not finalized up to the activation of the restored copy"}

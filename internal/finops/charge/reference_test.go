@@ -155,7 +155,7 @@ func TestAgreesWithReference(t *testing.T) {
 
 // TestLongActivePeriodsAgreeWithReference samples hourly fees up to 18 months
 // after the activation, half of them at a month boundary.
-func TestLongLivesAgreeWithReference(t *testing.T) {
+func TestLongActivePeriodsAgreeWithReference(t *testing.T) {
 	r := rand.New(rand.NewPCG(*seed, 11))
 	ticks := 0
 	for n := range *caseCount / 20 {
@@ -193,7 +193,7 @@ func TestLongLivesAgreeWithReference(t *testing.T) {
 
 // TestTotalFeeAgreesWithReference checks that hourly and close-out rows add up to
 // the reference's total fee, regardless of when the Subscription is released.
-func TestWholeLifeIsCharged(t *testing.T) {
+func TestTotalFeeAgreesWithReference(t *testing.T) {
 	r := rand.New(rand.NewPCG(9, 10))
 	for n := range *caseCount / 10 {
 		begin := randomHour(r)

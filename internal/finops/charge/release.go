@@ -23,7 +23,7 @@ type Departure struct {
 	Failure string
 }
 
-func (d Departure) activated() bool { return !d.Life.ActivatedAt.IsZero() }
+func (in Departure) activated() bool { return !in.Life.ActivatedAt.IsZero() }
 
 // A Gate names a check that a deleted Subscription must pass to be released.
 type Gate string
@@ -50,9 +50,9 @@ var Departing = Chain{deactivated, minPeriodsPassed, chargesFinalized, noFailure
 type Chain []func(Departure) Hold
 
 // Check returns the first blocker, or the zero value if all gates pass.
-func (c Chain) Hold(d Departure) Hold {
+func (c Chain) Hold(in Departure) Hold {
 	for _, gate := range c {
-		if h := gate(d); h != (Hold{}) {
+		if h := gate(in); h != (Hold{}) {
 			return h
 		}
 	}
@@ -60,8 +60,8 @@ func (c Chain) Hold(d Departure) Hold {
 }
 
 // deactivated blocks until the deactivation time is known.
-func deactivated(d Departure) Hold {
-	if d.Life.Ended() {
+func deactivated(in Departure) Hold {
+	if in.Life.Ended() {
 		return Hold{}
 	}
 	return Hold{GateDeactivated, "Not deactivated yet, keeping finalizer"}
@@ -70,19 +70,19 @@ func deactivated(d Departure) Hold {
 // minPeriodsPassed counts ticks up to the pinned hour, so retries get the same
 // result. Ticks after the deactivation count too, or a Subscription deleted early
 // would never reach the minimum.
-func minPeriodsPassed(d Departure) Hold {
-	if !d.activated() || d.Bill == nil || d.Bill.fee == nil || d.Bill.fee.MinPeriodsPassed(d.Run.Hour) {
+func minPeriodsPassed(in Departure) Hold {
+	if !in.activated() || in.Bill == nil || in.Bill.fee == nil || in.Bill.fee.MinPeriodsPassed(in.Run.Hour) {
 		return Hold{}
 	}
 	return Hold{GateMinPeriods, "MinPeriods not yet satisfied, keeping finalizer"}
 }
 
 // chargesFinalized blocks until the hour of the deactivation is final.
-func chargesFinalized(d Departure) Hold {
-	if !d.activated() {
+func chargesFinalized(in Departure) Hold {
+	if !in.activated() {
 		return Hold{}
 	}
-	if d.Bill != nil && d.Bill.Final(d.Run, hour.Of(d.Life.DeactivatedAt)) {
+	if in.Bill != nil && in.Bill.Final(in.Run, hour.Of(in.Life.DeactivatedAt)) {
 		return Hold{}
 	}
 	return Hold{GateSettled, "Charges not finalized through deactivation hour, keeping finalizer"}
@@ -90,11 +90,11 @@ func chargesFinalized(d Departure) Hold {
 
 // noFailure blocks after any error, because the last hours may not have been
 // charged. The next run retries.
-func noFailure(d Departure) Hold {
-	if d.Failure == "" {
+func noFailure(in Departure) Hold {
+	if in.Failure == "" {
 		return Hold{}
 	}
-	return Hold{GateError, d.Failure}
+	return Hold{GateError, in.Failure}
 }
 
 // CloseOut returns the final fee rows to write before a release, since no later

@@ -10,7 +10,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-func TestDeparting(t *testing.T) {
+func TestReleaseGates(t *testing.T) {
 	minimum := Terms{Fee: feeWithMinimum(tick.ActivatedAt, "1h", 40000000, 24)}
 	input := func(terms Terms, metered bool, active tick.Life, r Run) Departure {
 		bill := NewBill(terms, active, metered)

@@ -224,7 +224,7 @@ func TestFeeRows(t *testing.T) {
 	}
 }
 
-func TestOverflowIsRefused(t *testing.T) {
+func TestOverflowIsParked(t *testing.T) {
 	window := at("2026-03-05T10:00:00Z")
 	books := Books{1: {ID: 1, Currency: "EUR", Rates: pricing.Tariff{pricing.FieldCPUHour: money.Max}}}
 	cases := map[string]struct {

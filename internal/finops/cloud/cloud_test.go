@@ -61,7 +61,7 @@ func TestSelect(t *testing.T) {
 	}
 }
 
-func TestRemark(t *testing.T) {
+func TestWarning(t *testing.T) {
 	cases := map[string]struct {
 		reason  string
 		options Options

@@ -10,70 +10,70 @@ import (
 
 func TestBoundary(t *testing.T) {
 	cases := map[string]struct {
-		reason   string
-		evidence Evidence
-		want     Boundary
+		reason string
+		input  Evidence
+		want   Boundary
 	}{
 		"NoCostJob": {
-			reason:   "Without a CostJob or provisional rows, every hour is final.",
-			evidence: Evidence{},
-			want:     Unbounded(),
+			reason: "Without a CostJob or provisional rows, every hour is final.",
+			input:  Evidence{},
+			want:   Unbounded(),
 		},
 		"CostJobDeleted": {
-			reason:   "Without a CostJob, the boundary is the earliest provisional hour.",
-			evidence: Evidence{Measured: true, EarliestOpen: at(90), Ledger: ledger(final(80, 89), open(90), failed(91))},
-			want:     Below(at(90)),
+			reason: "Without a CostJob, the boundary is the earliest provisional hour.",
+			input:  Evidence{Measured: true, EarliestOpen: at(90), Ledger: ledger(final(80, 89), open(90), failed(91))},
+			want:   Below(at(90)),
 		},
 		"NothingMeasuredYet": {
-			reason:   "No hour is final before the first allocation row exists.",
-			evidence: Evidence{Collecting: true},
-			want:     Boundary{},
+			reason: "No hour is final before the first allocation row exists.",
+			input:  Evidence{Collecting: true},
+			want:   Boundary{},
 		},
 		"AllHoursEmpty": {
-			reason:   "A cluster with only empty hours probably has a broken collector.",
-			evidence: Evidence{Collecting: true, Ledger: ledger(empty(80, 99))},
-			want:     Boundary{},
+			reason: "A cluster with only empty hours probably has a broken collector.",
+			input:  Evidence{Collecting: true, Ledger: ledger(empty(80, 99))},
+			want:   Boundary{},
 		},
 		"Hourly": {
-			reason:   "The hour in progress has provisional rows.",
-			evidence: Evidence{Collecting: true, Measured: true, EarliestOpen: at(100), Ledger: ledger(final(80, 99), open(100))},
-			want:     Below(at(100)),
+			reason: "The hour in progress has provisional rows.",
+			input:  Evidence{Collecting: true, Measured: true, EarliestOpen: at(100), Ledger: ledger(final(80, 99), open(100))},
+			want:   Below(at(100)),
 		},
 		"CollectorStopped": {
-			reason:   "The boundary stops after the last collected hour.",
-			evidence: Evidence{Collecting: true, Measured: true, Ledger: ledger(final(80, 90))},
-			want:     Below(at(91)),
+			reason: "The boundary stops after the last collected hour.",
+			input:  Evidence{Collecting: true, Measured: true, Ledger: ledger(final(80, 90))},
+			want:   Below(at(91)),
 		},
 		"FailedHour": {
-			reason:   "A failed hour blocks the boundary, so a later fetch can still be charged.",
-			evidence: Evidence{Collecting: true, Measured: true, EarliestOpen: at(100), Ledger: ledger(final(80, 89), failed(90), final(91, 99), open(100))},
-			want:     Below(at(90)),
+			reason: "A failed hour blocks the boundary, so a later fetch can still be charged.",
+			input:  Evidence{Collecting: true, Measured: true, EarliestOpen: at(100), Ledger: ledger(final(80, 89), failed(90), final(91, 99), open(100))},
+			want:   Below(at(90)),
 		},
 		"UnconfirmedHour": {
-			reason:   "An unconfirmed empty hour blocks the boundary.",
-			evidence: Evidence{Collecting: true, Measured: true, EarliestOpen: at(100), Ledger: ledger(final(80, 96), unconfirmed(97), final(98, 99), open(100))},
-			want:     Below(at(97)),
+			reason: "An unconfirmed empty hour blocks the boundary.",
+			input:  Evidence{Collecting: true, Measured: true, EarliestOpen: at(100), Ledger: ledger(final(80, 96), unconfirmed(97), final(98, 99), open(100))},
+			want:   Below(at(97)),
 		},
 		"ConfirmedHour": {
-			reason:   "A confirmed empty hour counts as zero usage.",
-			evidence: Evidence{Collecting: true, Measured: true, EarliestOpen: at(100), Ledger: ledger(final(80, 94), empty(95, 96), final(97, 99), open(100))},
-			want:     Below(at(100)),
+			reason: "A confirmed empty hour counts as zero usage.",
+			input:  Evidence{Collecting: true, Measured: true, EarliestOpen: at(100), Ledger: ledger(final(80, 94), empty(95, 96), final(97, 99), open(100))},
+			want:   Below(at(100)),
 		},
 		"Gap": {
-			reason:   "Hours that were never fetched block the boundary.",
-			evidence: Evidence{Collecting: true, Measured: true, EarliestOpen: at(100), Ledger: ledger(final(80, 89), final(92, 99), open(100))},
-			want:     Below(at(90)),
+			reason: "Hours that were never fetched block the boundary.",
+			input:  Evidence{Collecting: true, Measured: true, EarliestOpen: at(100), Ledger: ledger(final(80, 89), final(92, 99), open(100))},
+			want:   Below(at(90)),
 		},
 		"FailedHourBeyondBackfill": {
-			reason:   "An hour beyond the backfill limit does not block the boundary.",
-			evidence: Evidence{Collecting: true, Measured: true, EarliestOpen: at(100), Ledger: ledger(failed(27), final(28, 99), open(100))},
-			want:     Below(at(100)),
+			reason: "An hour beyond the backfill limit does not block the boundary.",
+			input:  Evidence{Collecting: true, Measured: true, EarliestOpen: at(100), Ledger: ledger(failed(27), final(28, 99), open(100))},
+			want:   Below(at(100)),
 		},
 	}
 
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			got := limits.Boundary(at(100), tc.evidence)
+			got := limits.Boundary(at(100), tc.input)
 			if diff := cmp.Diff(tc.want, got, cmp.AllowUnexported(Boundary{})); diff != "" {
 				t.Errorf("%s\nBoundary(...): -want, +got:\n%s", tc.reason, diff)
 			}
@@ -81,10 +81,10 @@ func TestBoundary(t *testing.T) {
 	}
 }
 
-func TestBoundarySettles(t *testing.T) {
+func TestBoundaryIsFinal(t *testing.T) {
 	type want struct {
-		settles bool
-		end     time.Time
+		final bool
+		end   time.Time
 	}
 
 	cases := map[string]struct {
@@ -93,15 +93,15 @@ func TestBoundarySettles(t *testing.T) {
 		want     want
 	}{
 		"Zero":      {reason: "No hour is final.", boundary: Boundary{}, want: want{end: time.Time{}}},
-		"Unbounded": {reason: "Every hour is final.", boundary: Unbounded(), want: want{settles: true, end: at(10)}},
-		"After":     {reason: "An hour before the boundary is final.", boundary: Below(at(11)), want: want{settles: true, end: at(10)}},
+		"Unbounded": {reason: "Every hour is final.", boundary: Unbounded(), want: want{final: true, end: at(10)}},
+		"After":     {reason: "An hour before the boundary is final.", boundary: Below(at(11)), want: want{final: true, end: at(10)}},
 		"On":        {reason: "The hour at the boundary is not final.", boundary: Below(at(10)), want: want{end: at(10)}},
 		"Before":    {reason: "An hour after the boundary is not final.", boundary: Below(at(9)), want: want{end: at(9)}},
 	}
 
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			got := want{settles: tc.boundary.Settles(at(10)), end: tc.boundary.Cap(at(10))}
+			got := want{final: tc.boundary.Settles(at(10)), end: tc.boundary.Cap(at(10))}
 			if diff := cmp.Diff(tc.want, got, cmp.AllowUnexported(want{})); diff != "" {
 				t.Errorf("%s\n-want, +got:\n%s", tc.reason, diff)
 			}

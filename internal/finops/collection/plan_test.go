@@ -148,62 +148,62 @@ func TestFinalizes(t *testing.T) {
 	}
 }
 
-func TestConclude(t *testing.T) {
+func TestNextState(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		before Entry
-		answer Answer
+		result Answer
 		want   State
 	}{
 		"Measured": {
 			reason: "A closed hour with rows is final.",
-			before: Entry{Hour: at(99)}, answer: Answer{Items: 3, Began: at(100)}, want: Final,
+			before: Entry{Hour: at(99)}, result: Answer{Items: 3, Began: at(100)}, want: Final,
 		},
 		"InProgress": {
 			reason: "The hour in progress is open.",
-			before: Entry{Hour: at(100)}, answer: Answer{Items: 3, Began: at(100)}, want: Open,
+			before: Entry{Hour: at(100)}, result: Answer{Items: 3, Began: at(100)}, want: Open,
 		},
 		"InProgressAndEmpty": {
 			reason: "An empty hour in progress stays open.",
-			before: Entry{Hour: at(100)}, answer: Answer{Began: at(100)}, want: Open,
+			before: Entry{Hour: at(100)}, result: Answer{Began: at(100)}, want: Open,
 		},
 		"EmptyTooSoon": {
 			reason: "An outage looks like an idle cluster, so an empty hour stays open for three hours.",
-			before: Entry{Hour: at(97)}, answer: Answer{Began: at(101).Add(-time.Second)}, want: Open,
+			before: Entry{Hour: at(97)}, result: Answer{Began: at(101).Add(-time.Second)}, want: Open,
 		},
 		"EmptyLongEnough": {
 			reason: "A fetch that began three hours after the end of the hour confirms it.",
-			before: Entry{Hour: at(96), State: Open}, answer: Answer{Began: at(100)}, want: Empty,
+			before: Entry{Hour: at(96), State: Open}, result: Answer{Began: at(100)}, want: Empty,
 		},
 		"EmptyButMeasuredBefore": {
 			reason: "The stored rows cover part of the hour, so it waits for a complete response.",
-			before: Entry{Hour: at(99), State: Open, HasOpen: true}, answer: Answer{Began: at(100)}, want: Open,
+			before: Entry{Hour: at(99), State: Open, HasOpen: true}, result: Answer{Began: at(100)}, want: Open,
 		},
 		"Failed": {
 			reason: "Rows stored earlier stay, and the hour is fetched again.",
-			before: Entry{Hour: at(99), State: Open, HasOpen: true}, answer: Answer{Failed: true, Began: at(100)}, want: Failed,
+			before: Entry{Hour: at(99), State: Open, HasOpen: true}, result: Answer{Failed: true, Began: at(100)}, want: Failed,
 		},
 		"FailedAfterConfirmation": {
 			reason: "An OpenCost outage does not reopen a confirmed hour.",
-			before: Entry{Hour: at(96), State: Empty}, answer: Answer{Failed: true, Began: at(100)}, want: Empty,
+			before: Entry{Hour: at(96), State: Empty}, result: Answer{Failed: true, Began: at(100)}, want: Empty,
 		},
 		"DataAfterConfirmation": {
 			reason: "Late data is still stored.",
-			before: Entry{Hour: at(96), State: Empty}, answer: Answer{Items: 1, Began: at(100)}, want: Final,
+			before: Entry{Hour: at(96), State: Empty}, result: Answer{Items: 1, Began: at(100)}, want: Final,
 		},
 		"EmptyAgainByAnEarlierClock": {
 			reason: "An earlier clock does not revert a confirmation.",
-			before: Entry{Hour: at(96), State: Empty}, answer: Answer{Began: at(97)}, want: Empty,
+			before: Entry{Hour: at(96), State: Empty}, result: Answer{Began: at(97)}, want: Empty,
 		},
 		"SuccessAfterFailure": {
 			reason: "A successful retry finalizes a failed hour.",
-			before: Entry{Hour: at(98), State: Failed}, answer: Answer{Items: 1, Began: at(100)}, want: Final,
+			before: Entry{Hour: at(98), State: Failed}, result: Answer{Items: 1, Began: at(100)}, want: Final,
 		},
 	}
 
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			got := limits.Conclude(tc.before, tc.answer, at(100), at(100))
+			got := limits.Conclude(tc.before, tc.result, at(100), at(100))
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("%s\nNextState(...): -want, +got:\n%s", tc.reason, diff)
 			}

@@ -140,10 +140,10 @@ func scanExponent(text string) (int, error) {
 		return 0, ErrSyntax
 	}
 
-	const absurd = 1_000_000_000
+	const maxExponent = 1_000_000_000
 	power := 0
 	for _, d := range []byte(digits) {
-		power = min(power*10+int(d-'0'), absurd)
+		power = min(power*10+int(d-'0'), maxExponent)
 	}
 	return sign * power, nil
 }

@@ -158,7 +158,7 @@ func TestUncovered(t *testing.T) {
 // TestProviderAgreesWithReference compares Provider on random trees with a
 // reference that computes the full set of descendants. It also checks that member
 // order does not matter.
-func TestProviderAgainstTheAlgorithm(t *testing.T) {
+func TestProviderAgreesWithReference(t *testing.T) {
 	rng := rand.New(rand.NewPCG(40, 6))
 
 	for range 3000 {

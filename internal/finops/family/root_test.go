@@ -126,7 +126,7 @@ func TestRoot(t *testing.T) {
 	}
 }
 
-func TestLoop(t *testing.T) {
+func TestFindCycle(t *testing.T) {
 	cases := map[string]struct {
 		reason   string
 		of       Member

@@ -13,7 +13,7 @@ import (
 
 // TestDeactivation checks that each cause of deactivation is evaluated even if an
 // earlier gate fails, and that a failed read never deactivates.
-func TestEndings(t *testing.T) {
+func TestDeactivation(t *testing.T) {
 	const uncovered = "required offering catalogue/vm-standard not covered by an active subscription in the family"
 	charged, farAhead := second.Add(time.Hour), second.Add(25*time.Hour)
 	unreadyRequires := func(in *Input) {
@@ -223,7 +223,7 @@ func TestPolicy(t *testing.T) {
 // TestPolicyReadErrorIsRetried covers a missing Offering during a database
 // outage. The recorded policy may require a deactivation, so the read must be
 // retried.
-func TestPolicyIsAskedAgain(t *testing.T) {
+func TestPolicyReadErrorIsRetried(t *testing.T) {
 	in := active(offeringIs(Gone[Offering]()), parentIs(Gone[Parent]()), func(in *Input) { in.Recorded = Failed[Recorded](errTimeout) })
 	want := Decision{Reason: OfferingNotFound, Message: "offering catalogue/vm-disk does not exist", Retry: errTimeout}
 	if diff := compare(want, Decide(in)); diff != "" {
@@ -235,7 +235,7 @@ func TestReplacedOffering(t *testing.T) {
 	demanding := Terms{Requires: []ref.Key{needed}}
 	original := Recorded{OfferingUID: "uid-original", SpecHash: "original", Active: true}
 	originalOrphan := Recorded{OfferingUID: "uid-original", SpecHash: "original", Active: true, Terms: Terms{OnParentEnd: new(Orphan)}}
-	whileWaiting := Recorded{OfferingUID: "uid-original", SpecHash: "original", Terms: demanding}
+	whilePending := Recorded{OfferingUID: "uid-original", SpecHash: "original", Terms: demanding}
 	current := func(hash string, created time.Time, t Terms) func(*Input) {
 		return offeringIs(Found(Offering{UID: "uid-other", SpecHash: hash, CreatedAt: created, Ready: true, Terms: t}))
 	}
@@ -249,12 +249,12 @@ func TestReplacedOffering(t *testing.T) {
 	}{
 		"RecordedWhilePending": {
 			reason: "A stale record from before the activation must not deactivate the Subscription.",
-			in:     active(current("other", before, Terms{}), recorded(Found(whileWaiting))),
+			in:     active(current("other", before, Terms{}), recorded(Found(whilePending))),
 			want:   Decision{Kind: Billed, Reason: ActivationSucceeded, OfferingUID: "uid-other"},
 		},
 		"RecordedWhilePendingAndOfferingNewer": {
 			reason: "The recorded terms apply if the Offering was replaced after the activation.",
-			in:     active(current("other", after, Terms{}), recorded(Found(whileWaiting)), covered),
+			in:     active(current("other", after, Terms{}), recorded(Found(whilePending)), covered),
 			want:   Decision{Kind: Billed, Reason: ActivationSucceeded, Message: "offering was replaced; recorded terms apply", Replaced: true},
 		},
 		"OtherTerms": {
@@ -358,7 +358,7 @@ func TestRecordedOffering(t *testing.T) {
 	}
 }
 
-func TestFinal(t *testing.T) {
+func TestIrreversible(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		in     Input

@@ -131,7 +131,7 @@ func (c *fakeCluster) reasons() map[string]Reason {
 
 func (c *fakeCluster) names() []string { return slices.Sorted(maps.Keys(c.subs)) }
 
-func TestSequenceA(t *testing.T) {
+func TestChildCreatedBeforeParent(t *testing.T) {
 	c := newFakeCluster(map[string]Terms{"basic": {}})
 	c.apply("child", "parent", "basic")
 	c.reconcile("child")
@@ -188,7 +188,7 @@ func suite(t *testing.T) *fakeCluster {
 // TestCascadeIsOrderIndependent deletes a provider and reconciles in random
 // orders. The order may affect the reasons, but not which Subscriptions are
 // deactivated.
-func TestSequenceB(t *testing.T) {
+func TestCascadeIsOrderIndependent(t *testing.T) {
 	rng := rand.New(rand.NewPCG(40, 12))
 	for range 200 {
 		c := suite(t)
@@ -213,7 +213,7 @@ func TestSequenceB(t *testing.T) {
 }
 
 // TestProviderDeletion checks the cascade with and without a second provider.
-func TestWorkedTreeVariants(t *testing.T) {
+func TestProviderDeletion(t *testing.T) {
 	c := suite(t)
 	c.remove("node-1")
 	c.converge(t, c.names())
@@ -236,7 +236,7 @@ func TestWorkedTreeVariants(t *testing.T) {
 // TestCascadeThroughSpareProvider deletes a VM and reconciles in random orders.
 // The spare VM is deactivated with its parent, so the disk loses its coverage
 // too.
-func TestCompatibilityPageTree(t *testing.T) {
+func TestCascadeThroughSpareProvider(t *testing.T) {
 	rng := rand.New(rand.NewPCG(40, 6))
 	requiresVM := Terms{Requires: []ref.Key{key("vm-standard")}}
 

@@ -123,7 +123,7 @@ func at(s string) time.Time {
 	return t.UTC()
 }
 
-func TestUnread(t *testing.T) {
+func TestInvalidSchedule(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		hint   Hint
@@ -143,7 +143,7 @@ func TestUnread(t *testing.T) {
 	}
 }
 
-func TestBegun(t *testing.T) {
+func TestClampToNow(t *testing.T) {
 	cases := map[string]struct {
 		reason      string
 		pinned, now string

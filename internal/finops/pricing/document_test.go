@@ -88,7 +88,7 @@ func TestSameDocument(t *testing.T) {
 // TestDocumentMatchesOpenCostSchema compares keys and value types with a file
 // that a real OpenCost loaded. If any value is a JSON number, OpenCost only logs
 // the error and falls back to its built-in prices.
-func TestDocumentIsWhatOpenCostReads(t *testing.T) {
+func TestDocumentMatchesOpenCostSchema(t *testing.T) {
 	file, err := os.ReadFile(filepath.Join("testdata", "opencost-default.json"))
 	if err != nil {
 		t.Fatal(err)

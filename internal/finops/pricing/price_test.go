@@ -168,7 +168,7 @@ func TestResolve(t *testing.T) {
 	}
 }
 
-func TestMoved(t *testing.T) {
+func TestPriceChanged(t *testing.T) {
 	terms := Terms{Items: items(MeterCPUHour)}
 	published := []UnitPrice{{MeterCPUHour, 25000}}
 	book := func(cpu string) []Book {

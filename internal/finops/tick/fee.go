@@ -38,7 +38,7 @@ type Life struct {
 }
 
 // Ended reports whether the Subscription is deactivated.
-func (l Life) Ended() bool { return !l.DeactivatedAt.IsZero() }
+func (p Life) Ended() bool { return !p.DeactivatedAt.IsZero() }
 
 // A Fee computes the fee of one Subscription for any span of time.
 type Fee struct {

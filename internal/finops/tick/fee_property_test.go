@@ -98,7 +98,7 @@ func randomFee(r *rand.Rand) (Alignment, int, string, int64, Life) {
 }
 
 // TestDueAgreesWithReference compares Due with referenceFee on random input.
-func TestAgreesWithWalking(t *testing.T) {
+func TestDueAgreesWithReference(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	for n := range 3000 {
 		alignment, count, suffix, price, active := randomFee(r)

@@ -13,7 +13,7 @@ import (
 // TestFeeIgnoresTimeZone bills a year that starts at a DST change in New York. In
 // every time zone, boundaries must match UTC and the days must add up to the
 // year.
-func TestNoZoneMatters(t *testing.T) {
+func TestFeeIgnoresTimeZone(t *testing.T) {
 	zones := map[string]*time.Location{"UTC": time.UTC, "NewYork": zone(t, "America/New_York"), "Berlin": zone(t, "Europe/Berlin"), "LordHowe": zone(t, "Australia/Lord_Howe")}
 	begin := at(t, "2026-03-08T07:30:00Z")
 	for name, terms := range map[string]Terms{

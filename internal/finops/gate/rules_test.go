@@ -8,7 +8,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-func TestChoices(t *testing.T) {
+func TestOptionalRules(t *testing.T) {
 	deactivate, orphan := Deactivate, Orphan
 	forbids := func(in *Input) {
 		in.Self.OnParentEnd = &deactivate

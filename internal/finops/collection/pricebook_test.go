@@ -9,7 +9,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-func TestBooks(t *testing.T) {
+func TestCandidatePriceBooks(t *testing.T) {
 	book := func(namespace, name string) pricing.Book {
 		return pricing.Book{Key: ref.Key{Namespace: namespace, Name: name}, Mode: pricing.Currency}
 	}

@@ -9,7 +9,7 @@ import (
 
 // TestPinAcrossDSTChanges checks that hourly runs get consecutive UTC hours when
 // a local hour is repeated or skipped.
-func TestClocksGoBack(t *testing.T) {
+func TestPinAcrossDSTChanges(t *testing.T) {
 	for night, texts := range map[string][]string{
 		"Back":    {"2026-10-25T01:00:00+02:00", "2026-10-25T02:00:00+02:00", "2026-10-25T02:00:00+01:00", "2026-10-25T03:00:00+01:00"},
 		"Forward": {"2026-03-29T00:00:00+01:00", "2026-03-29T01:00:00+01:00", "2026-03-29T03:00:00+02:00", "2026-03-29T04:00:00+02:00"},

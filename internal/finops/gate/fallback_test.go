@@ -9,7 +9,7 @@ import (
 
 // TestFallbackReleaseMessage checks that the timer round-trips through the
 // deletion message.
-func TestUnserved(t *testing.T) {
+func TestFallbackReleaseMessage(t *testing.T) {
 	since := time.Date(2026, time.March, 2, 12, 30, 0, 0, time.UTC)
 	in := active(deleted)
 	in.NoCollector = true

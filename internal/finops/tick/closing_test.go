@@ -8,7 +8,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/money"
 )
 
-func TestEnding(t *testing.T) {
+func TestClosingTick(t *testing.T) {
 	cases := map[string]struct {
 		reason      string
 		alignment   Alignment

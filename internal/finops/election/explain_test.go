@@ -6,7 +6,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-func TestWhy(t *testing.T) {
+func TestExplain(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		winner Book
