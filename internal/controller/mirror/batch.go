@@ -24,8 +24,8 @@ type entry[T any] struct {
 	err   error
 }
 
-// store returns when a statement that held the value has ended.
-func (b *batch[T]) store(ctx context.Context, value T, statement func(context.Context, []T) error) error {
+// submit returns when a statement that held the value has ended.
+func (b *batch[T]) submit(ctx context.Context, value T, statement func(context.Context, []T) error) error {
 	e := &entry[T]{value: value}
 	b.mu.Lock()
 	b.waiting = append(b.waiting, e)

@@ -26,9 +26,9 @@ import (
 )
 
 const (
-	// restAfterFailure is how long a database that failed is left alone, whoever
+	// failureBackoff is how long a database that failed is left alone, whoever
 	// asks: thousands of objects must not each find out for themselves.
-	restAfterFailure = 30 * time.Second
+	failureBackoff = 30 * time.Second
 
 	// loadTimeout bounds the reading of what is recorded. A server whose disk
 	// stands still accepts connections and never answers; one that holds the
@@ -84,7 +84,7 @@ type Mirror struct {
 	mu            sync.Mutex // Guards what follows; never held during a statement.
 	loaded        bool
 	loading       chan struct{} // Closed when the load that is on its way has ended; nil if none is.
-	doubts        int           // How often a statement has ended that nobody knows the outcome of.
+	invalidations int           // How often a statement has ended that nobody knows the outcome of.
 	offerings     map[string]Recorded
 	subscriptions records
 	restores      map[string]Restore  // By object uid. A link never changes, so a reload keeps it.
@@ -92,8 +92,8 @@ type Mirror struct {
 	tombstones    []postgres.LatestSubscription
 	failed        error
 	failedAt      time.Time
-	missed        bool // Somebody got an error since the last return.
-	returned      []func()
+	needsRequeue  bool // Somebody got an error since the last return.
+	onRecovery    []func()
 }
 
 // New returns the mirror of a cluster. It asks the database nothing yet.
@@ -126,7 +126,7 @@ func (m *Mirror) Tombstones(ctx context.Context) ([]postgres.LatestSubscription,
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if _, err := m.load(ctx); err != nil {
+	if _, err := m.ensureLoaded(ctx); err != nil {
 		return nil, err
 	}
 	return m.tombstones, nil
@@ -137,11 +137,11 @@ func (m *Mirror) StoreOffering(ctx context.Context, o postgres.Offering) error {
 	if m == nil {
 		return nil
 	}
-	return m.newOfferings.store(ctx, o, m.storeOfferings)
+	return m.newOfferings.submit(ctx, o, m.storeOfferings)
 }
 
 func (m *Mirror) storeOfferings(ctx context.Context, all []postgres.Offering) error {
-	return m.use(ctx, func(pool *pgxpool.Pool, at time.Time) (func(), error) {
+	return m.execute(ctx, func(pool *pgxpool.Pool, at time.Time) (func(), error) {
 		stored, err := postgres.StoreOfferings(ctx, pool, m.clusterID, at, all...)
 		return func() {
 			for _, v := range stored {
@@ -156,11 +156,11 @@ func (m *Mirror) StoreSubscription(ctx context.Context, s postgres.Subscription)
 	if m == nil {
 		return nil
 	}
-	return m.newSubscriptions.store(ctx, s, m.storeSubscriptions)
+	return m.newSubscriptions.submit(ctx, s, m.storeSubscriptions)
 }
 
 func (m *Mirror) storeSubscriptions(ctx context.Context, all []postgres.Subscription) error {
-	return m.use(ctx, func(pool *pgxpool.Pool, at time.Time) (func(), error) {
+	return m.execute(ctx, func(pool *pgxpool.Pool, at time.Time) (func(), error) {
 		stored, err := postgres.StoreSubscriptions(ctx, pool, m.clusterID, at, all...)
 		return func() {
 			versions := make(map[string]postgres.Version, len(stored))
@@ -178,7 +178,7 @@ func (m *Mirror) storeSubscriptions(ctx context.Context, all []postgres.Subscrip
 
 // CloseOffering notes that an Offering is gone.
 func (m *Mirror) CloseOffering(ctx context.Context, uid string) error {
-	return m.use(ctx, func(pool *pgxpool.Pool, at time.Time) (func(), error) {
+	return m.execute(ctx, func(pool *pgxpool.Pool, at time.Time) (func(), error) {
 		_, err := postgres.MarkOfferingsDeleted(ctx, pool, m.clusterID, at, uid)
 		return func() { delete(m.offerings, uid) }, err
 	})
@@ -187,7 +187,7 @@ func (m *Mirror) CloseOffering(ctx context.Context, uid string) error {
 // CloseSubscription notes that a Subscription is gone. What is remembered of it
 // stays until the next load: it may be asked for once more before it is gone.
 func (m *Mirror) CloseSubscription(ctx context.Context, uid string) error {
-	return m.use(ctx, func(pool *pgxpool.Pool, at time.Time) (func(), error) {
+	return m.execute(ctx, func(pool *pgxpool.Pool, at time.Time) (func(), error) {
 		_, err := postgres.MarkSubscriptionsDeleted(ctx, pool, m.clusterID, at, uid)
 		return func() {}, err
 	})
@@ -214,7 +214,7 @@ func (m *Mirror) ForgetSubscription(uid string) {
 // case that the object itself cannot say. False means that there is none.
 func (m *Mirror) RecordedOffering(ctx context.Context, key postgres.OfferingKey) (postgres.RecordedOffering, bool, error) {
 	var found []postgres.RecordedOffering
-	err := m.use(ctx, func(pool *pgxpool.Pool, _ time.Time) (_ func(), err error) {
+	err := m.execute(ctx, func(pool *pgxpool.Pool, _ time.Time) (_ func(), err error) {
 		found, err = postgres.RecordedOfferings(ctx, pool, m.clusterID, key)
 		return func() {}, err
 	})
@@ -230,58 +230,58 @@ func (m *Mirror) lookUp(ctx context.Context, known func() (Recorded, bool)) (Rec
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if _, err := m.load(ctx); err != nil {
+	if _, err := m.ensureLoaded(ctx); err != nil {
 		return Recorded{}, false, err
 	}
 	r, ok := known()
 	return r, ok, nil
 }
 
-// use runs a statement, remembers what it returns to be remembered, and forgets
+// execute runs a statement, remembers what it returns to be remembered, and forgets
 // everything if it fails.
-func (m *Mirror) use(ctx context.Context, statement func(*pgxpool.Pool, time.Time) (remember func(), err error)) error {
+func (m *Mirror) execute(ctx context.Context, statement func(*pgxpool.Pool, time.Time) (updateCache func(), err error)) error {
 	if m == nil {
 		return nil
 	}
 	m.mu.Lock()
-	pool, err := m.load(ctx)
+	pool, err := m.ensureLoaded(ctx)
 	m.mu.Unlock()
 	if err != nil {
 		return err
 	}
-	remember, err := statement(pool, m.clock.Now())
+	updateCache, err := statement(pool, m.clock.Now())
 
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	switch {
 	case err == nil:
-		remember()
+		updateCache()
 		return nil
 	case postgres.IsRefusedData(err): // No reason to leave it alone with the others.
 		return fmt.Errorf("cannot use the mirror: %w", err)
 	default:
 		m.loaded = false
-		m.doubts++
+		m.invalidations++
 		return m.fail(ctx, err)
 	}
 }
 
-// load makes sure that what is recorded is known. The caller holds the lock,
+// ensureLoaded makes sure that what is recorded is known. The caller holds the lock,
 // which is given up while the database is asked. Nobody waits for a load of a
 // database that has failed before.
-func (m *Mirror) load(ctx context.Context) (*pgxpool.Pool, error) {
+func (m *Mirror) ensureLoaded(ctx context.Context) (*pgxpool.Pool, error) {
 	for {
 		pool, err := m.source.Pool()
 		switch {
 		case err != nil:
-			m.missed = true
+			m.needsRequeue = true
 			return nil, err // Nothing was attempted.
 		case m.loaded:
 			return pool, nil
-		case m.failed != nil && (m.loading != nil || m.clock.Since(m.failedAt) < restAfterFailure):
+		case m.failed != nil && (m.loading != nil || m.clock.Since(m.failedAt) < failureBackoff):
 			return nil, m.failed
 		case m.loading == nil:
-			return pool, m.read(ctx, pool)
+			return pool, m.reload(ctx, pool)
 		}
 		if err := m.await(ctx, m.loading); err != nil {
 			return nil, err
@@ -301,11 +301,11 @@ func (m *Mirror) await(ctx context.Context, loaded <-chan struct{}) error {
 	}
 }
 
-// read loads what is recorded, without the lock meanwhile. What is stored while
+// reload loads what is recorded, without the lock meanwhile. What is stored while
 // it reads may be missing in it, and is stored once more at worst, which writes
 // nothing.
-func (m *Mirror) read(ctx context.Context, pool *pgxpool.Pool) error {
-	doubts := m.doubts
+func (m *Mirror) reload(ctx context.Context, pool *pgxpool.Pool) error {
+	invalidations := m.invalidations
 	m.loading = make(chan struct{})
 	m.mu.Unlock()
 	offerings, subscriptions, err := m.latest(ctx, pool)
@@ -327,9 +327,9 @@ func (m *Mirror) read(ctx context.Context, pool *pgxpool.Pool) error {
 			m.tombstones = append(m.tombstones, s)
 			continue
 		}
-		m.remember(s)
+		m.cacheRecord(s)
 	}
-	if m.doubts == doubts { // Else it may have come too early for what has failed since.
+	if m.invalidations == invalidations { // Else it may have come too early for what has failed since.
 		m.loaded, m.failed = true, nil
 	}
 	return nil
@@ -350,7 +350,7 @@ func (m *Mirror) latest(ctx context.Context, pool *pgxpool.Pool) ([]postgres.Lat
 // about the database.
 func (m *Mirror) fail(ctx context.Context, err error) error {
 	err = fmt.Errorf("cannot use the mirror: %w", err)
-	m.missed = true
+	m.needsRequeue = true
 	if !errors.Is(ctx.Err(), context.Canceled) {
 		m.failed, m.failedAt = err, m.clock.Now()
 	}

@@ -61,7 +61,7 @@ func subscription(uid string) postgres.Subscription {
 	}
 }
 
-func TestWhatIsKnownCostsNoStatement(t *testing.T) {
+func TestLookupRunsNoStatement(t *testing.T) {
 	pool, count := open(t)
 	clk := clocktesting.NewFakePassiveClock(time.Date(2026, 4, 1, 12, 0, 0, 0, time.UTC))
 	m := mirror.New(&source{pool: pool}, "default", clk)
@@ -109,7 +109,7 @@ func TestWhatIsKnownCostsNoStatement(t *testing.T) {
 	}
 }
 
-func TestOneRefusedObjectDoesNotStopTheOthers(t *testing.T) {
+func TestRejectedObjectDoesNotBlockOthers(t *testing.T) {
 	pool, _ := open(t)
 	clk := clocktesting.NewFakePassiveClock(time.Date(2026, 4, 1, 12, 0, 0, 0, time.UTC))
 	m := mirror.New(&source{pool: pool}, "default", clk)
@@ -121,8 +121,8 @@ func TestOneRefusedObjectDoesNotStopTheOthers(t *testing.T) {
 		noise[i] = 'a' + byte(rand.IntN(26))
 	}
 	large.NamespaceLabels = map[string]string{"stakater.com/tenant": string(noise)} // No entry of an index is that large.
-	for what, refused := range map[string]postgres.Subscription{"no uid": none, "a tenant of eight kilobytes": large} {
-		if err := m.StoreSubscription(t.Context(), refused); err == nil {
+	for what, rejected := range map[string]postgres.Subscription{"no uid": none, "a tenant of eight kilobytes": large} {
+		if err := m.StoreSubscription(t.Context(), rejected); err == nil {
 			t.Fatalf("StoreSubscription(...) took an object with %s", what)
 		}
 		if err := m.StoreSubscription(t.Context(), subscription(otherUID)); err != nil {
@@ -131,7 +131,7 @@ func TestOneRefusedObjectDoesNotStopTheOthers(t *testing.T) {
 	}
 }
 
-func TestADatabaseThatFailedIsLeftAlone(t *testing.T) {
+func TestBackoffAfterFailure(t *testing.T) {
 	pool, count := open(t)
 	clk := clocktesting.NewFakePassiveClock(time.Date(2026, 4, 1, 12, 0, 0, 0, time.UTC))
 	m := mirror.New(&source{pool: pool}, "default", clk)
@@ -150,8 +150,8 @@ func TestADatabaseThatFailedIsLeftAlone(t *testing.T) {
 	if _, _, err := m.Subscription(t.Context(), subscriptionUID); err == nil {
 		t.Error("Subscription(...) answered from memory after a statement of unknown outcome")
 	}
-	if asked := count.Count() - before; asked != 0 {
-		t.Errorf("%d statements reached a database that had just failed", asked)
+	if n := count.Count() - before; n != 0 {
+		t.Errorf("%d statements reached a database that had just failed", n)
 	}
 
 	if _, err := pool.Exec(t.Context(), "ALTER TABLE away RENAME TO subscriptions"); err != nil {
@@ -164,10 +164,10 @@ func TestADatabaseThatFailedIsLeftAlone(t *testing.T) {
 }
 
 func TestNoDatabase(t *testing.T) {
-	away := errors.New("cannot use the database yet")
-	m := mirror.New(&source{err: away}, "default", clocktesting.NewFakePassiveClock(time.Time{}))
-	if _, _, err := m.Offering(t.Context(), offeringUID); !errors.Is(err, away) {
-		t.Errorf("Offering(...) without a database: got error %v, want %v", err, away)
+	outage := errors.New("cannot use the database yet")
+	m := mirror.New(&source{err: outage}, "default", clocktesting.NewFakePassiveClock(time.Time{}))
+	if _, _, err := m.Offering(t.Context(), offeringUID); !errors.Is(err, outage) {
+		t.Errorf("Offering(...) without a database: got error %v, want %v", err, outage)
 	}
 
 	var none *mirror.Mirror
@@ -176,9 +176,9 @@ func TestNoDatabase(t *testing.T) {
 	}
 }
 
-// TestStoredTogether stores many versions at once. They share statements, one
+// TestConcurrentWritesAreBatched stores many versions at once. They share statements, one
 // that is refused fails alone, and each is remembered as what it was.
-func TestStoredTogether(t *testing.T) {
+func TestConcurrentWritesAreBatched(t *testing.T) {
 	const n = 100
 	pool, count := open(t)
 	clk := clocktesting.NewFakePassiveClock(time.Date(2026, 4, 1, 12, 0, 0, 0, time.UTC))
@@ -223,9 +223,9 @@ func TestStoredTogether(t *testing.T) {
 	}
 }
 
-// TestReturn checks that who could not record something is told once the
+// TestRequeueOnRecovery checks that who could not record something is told once the
 // database is back, and nobody is told as long as nobody missed it.
-func TestReturn(t *testing.T) {
+func TestRequeueOnRecovery(t *testing.T) {
 	pool, _ := open(t)
 	clk := clocktesting.NewFakePassiveClock(time.Date(2026, 4, 1, 12, 0, 0, 0, time.UTC))
 	src := &source{pool: pool}
@@ -249,14 +249,14 @@ func TestReturn(t *testing.T) {
 	if err := m.StoreSubscription(t.Context(), subscription(subscriptionUID)); err != nil {
 		t.Fatal(err)
 	}
-	calm := probed()
+	healthy := probed()
 	src.err = errors.New("the database is away")
 	if err := m.StoreSubscription(t.Context(), subscription(otherUID)); err == nil {
 		t.Fatal("StoreSubscription(...) without a database succeeded")
 	}
-	away := probed()
+	outage := probed()
 	src.err = nil
-	if diff := cmp.Diff([]int{0, 0, 1, 0}, []int{calm, away, probed(), probed()}); diff != "" {
+	if diff := cmp.Diff([]int{0, 0, 1, 0}, []int{healthy, outage, probed(), probed()}); diff != "" {
 		t.Errorf("who looks before, during, at the return and after: -want +got:\n%s", diff)
 	}
 }

@@ -24,7 +24,7 @@ func (m *Mirror) ChargeProgress(ctx context.Context, uid string) (postgres.Charg
 		return postgres.ChargeProgress{}, nil
 	}
 	request := &progressRequest{uid: uid}
-	err := m.progress.store(ctx, request, m.readProgress)
+	err := m.progress.submit(ctx, request, m.readProgress)
 	return request.result, err
 }
 
@@ -33,7 +33,7 @@ func (m *Mirror) readProgress(ctx context.Context, requests []*progressRequest) 
 	for i, r := range requests {
 		uids[i] = r.uid
 	}
-	return m.use(ctx, func(pool *pgxpool.Pool, _ time.Time) (func(), error) {
+	return m.execute(ctx, func(pool *pgxpool.Pool, _ time.Time) (func(), error) {
 		ctx, cancel := context.WithTimeout(ctx, progressTimeout)
 		defer cancel()
 		results, err := postgres.ReadChargeProgress(ctx, pool, m.clusterID, uids)

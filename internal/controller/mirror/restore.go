@@ -27,13 +27,13 @@ func (m *Mirror) Adopt(ctx context.Context, c postgres.RestoreCandidate) (Restor
 		return Restore{}, nil
 	}
 	m.mu.Lock()
-	_, err := m.load(ctx)
-	known, ask := m.restores[c.UID], m.mayMatch(c)
+	_, err := m.ensureLoaded(ctx)
+	known, query := m.restores[c.UID], m.mayMatch(c)
 	m.mu.Unlock()
-	if err != nil || !ask {
+	if err != nil || !query {
 		return known, err
 	}
-	err = m.candidates.store(ctx, c, m.adopt)
+	err = m.candidates.submit(ctx, c, m.adopt)
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.restores[c.UID], err
@@ -48,19 +48,19 @@ func (m *Mirror) mayMatch(c postgres.RestoreCandidate) bool {
 	case uid != c.UID, !c.ActivatedAt.IsZero():
 		return true // Released records are not kept in memory.
 	}
-	_, asked := m.unmatched[c.UID]
-	return !asked && len(m.subscriptions.byName[ref.Key{Namespace: c.Namespace, Name: c.Name}]) > 0
+	_, queried := m.unmatched[c.UID]
+	return !queried && len(m.subscriptions.byName[ref.Key{Namespace: c.Namespace, Name: c.Name}]) > 0
 }
 
 func (m *Mirror) adopt(ctx context.Context, candidates []postgres.RestoreCandidate) error {
-	return m.use(ctx, func(pool *pgxpool.Pool, at time.Time) (func(), error) {
+	return m.execute(ctx, func(pool *pgxpool.Pool, at time.Time) (func(), error) {
 		adopted, err := postgres.AdoptSubscriptions(ctx, pool, m.clusterID, at, candidates)
 		return func() {
 			for i := range candidates {
 				uid := candidates[i].UID
 				if s, ok := adopted[uid]; ok {
 					m.subscriptions.remove(uid)
-					m.remember(s)
+					m.cacheRecord(s)
 				} else {
 					m.unmatched[uid] = struct{}{}
 				}
@@ -69,8 +69,8 @@ func (m *Mirror) adopt(ctx context.Context, candidates []postgres.RestoreCandida
 	})
 }
 
-// remember keeps a record and its link. The caller holds the lock.
-func (m *Mirror) remember(s postgres.LatestSubscription) {
+// cacheRecord keeps a record and its link. The caller holds the lock.
+func (m *Mirror) cacheRecord(s postgres.LatestSubscription) {
 	m.subscriptions.put(s.UID, loadedRecord(s))
 	if s.RestoredAt != nil {
 		m.restores[s.RestoredUID] = Restore{OriginalUID: s.UID, At: *s.RestoredAt, Completed: s.RestoreCompleted}
@@ -82,11 +82,11 @@ func (m *Mirror) CompleteRestore(ctx context.Context, uid string) error {
 	if m == nil {
 		return nil
 	}
-	return m.completions.store(ctx, uid, m.completeRestores)
+	return m.completions.submit(ctx, uid, m.completeRestores)
 }
 
 func (m *Mirror) completeRestores(ctx context.Context, uids []string) error {
-	return m.use(ctx, func(pool *pgxpool.Pool, at time.Time) (func(), error) {
+	return m.execute(ctx, func(pool *pgxpool.Pool, at time.Time) (func(), error) {
 		return func() {
 			for _, uid := range uids {
 				if r, ok := m.restores[uid]; ok {
@@ -137,6 +137,6 @@ func (m *Mirror) Unmatched(uid string) bool {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	_, asked := m.unmatched[uid]
-	return asked || m.subscriptions.byUID[uid].ActivatedAt != nil
+	_, queried := m.unmatched[uid]
+	return queried || m.subscriptions.byUID[uid].ActivatedAt != nil
 }

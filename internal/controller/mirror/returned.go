@@ -10,32 +10,32 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 )
 
-// probeEvery is how long a database that is back goes unnoticed. Objects would
+// probeInterval is how long a database that is back goes unnoticed. Objects would
 // find out for themselves, but each only as late as its own backoff says.
-const probeEvery = 5 * time.Second
+const probeInterval = 5 * time.Second
 
 // Start notices when a database that was away is back, and tells those who have
 // asked to be told. It ends with its context.
 func (m *Mirror) Start(ctx context.Context) error {
-	wait.UntilWithContext(ctx, m.Probe, probeEvery)
+	wait.UntilWithContext(ctx, m.Probe, probeInterval)
 	return nil
 }
 
 // Probe asks a database that was away whether it is back.
 func (m *Mirror) Probe(ctx context.Context) {
 	m.mu.Lock()
-	if !m.missed {
+	if !m.needsRequeue {
 		m.mu.Unlock()
 		return
 	}
 	m.failedAt = time.Time{} // Who asks here does not have to wait.
-	_, err := m.load(ctx)
-	var tell []func()
+	_, err := m.ensureLoaded(ctx)
+	var callbacks []func()
 	if err == nil {
-		m.missed, tell = false, m.returned
+		m.needsRequeue, callbacks = false, m.onRecovery
 	}
 	m.mu.Unlock()
-	for _, f := range tell {
+	for _, f := range callbacks {
 		f()
 	}
 }
@@ -48,7 +48,7 @@ func (m *Mirror) Usable() bool {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.loaded && !m.missed
+	return m.loaded && !m.needsRequeue
 }
 
 // Returned is a source of requests for a controller: those that a function
@@ -60,7 +60,7 @@ func (m *Mirror) Returned(all func(context.Context) []reconcile.Request) source.
 		}
 		m.mu.Lock()
 		defer m.mu.Unlock()
-		m.returned = append(m.returned, func() {
+		m.onRecovery = append(m.onRecovery, func() {
 			for _, r := range all(ctx) {
 				q.Forget(r) // Its backoff was for the database.
 				q.Add(r)

@@ -11,7 +11,7 @@ import (
 
 // MarkSubscriptionSeen records that the object with that uid existed until now.
 func (m *Mirror) MarkSubscriptionSeen(ctx context.Context, uid string) error {
-	return m.use(ctx, func(pool *pgxpool.Pool, at time.Time) (func(), error) {
+	return m.execute(ctx, func(pool *pgxpool.Pool, at time.Time) (func(), error) {
 		return func() {}, postgres.MarkSeen(ctx, pool, m.clusterID, at, []string{uid})
 	})
 }

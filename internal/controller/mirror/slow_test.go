@@ -16,10 +16,10 @@ import (
 // waitsForLock holds of a session that waits for what [hold] holds.
 const waitsForLock = "state = 'active' AND wait_event_type = 'Lock'"
 
-// TestADatabaseThatDoesNotAnswer has a load hang, as it does on a server whose
+// TestUnresponsiveDatabase has a load hang, as it does on a server whose
 // disk stands still. Whoever decides about contracts asks the mirror first, so
 // nobody may have to wait for the end of that.
-func TestADatabaseThatDoesNotAnswer(t *testing.T) {
+func TestUnresponsiveDatabase(t *testing.T) {
 	clk := clocktesting.NewFakePassiveClock(time.Date(2026, 4, 1, 12, 0, 0, 0, time.UTC))
 
 	t.Run("AfterAFailure", func(t *testing.T) {
@@ -35,7 +35,7 @@ func TestADatabaseThatDoesNotAnswer(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		answer := hold(t, pool)
+		unlock := lockSubscriptions(t, pool)
 		probed := make(chan struct{})
 		go func() {
 			defer close(probed)
@@ -43,13 +43,13 @@ func TestADatabaseThatDoesNotAnswer(t *testing.T) {
 		}()
 		pgtest.Await(t, pool, waitsForLock)
 
-		asked := make(chan error, 1)
+		result := make(chan error, 1)
 		go func() {
 			_, _, err := m.Subscription(t.Context(), subscriptionUID)
-			asked <- err
+			result <- err
 		}()
 		select {
-		case err := <-asked:
+		case err := <-result:
 			if err == nil {
 				t.Error("Subscription(...) knows what nobody has read")
 			}
@@ -57,7 +57,7 @@ func TestADatabaseThatDoesNotAnswer(t *testing.T) {
 			t.Error("Subscription(...) waits for the probe of a database that has failed")
 		}
 
-		answer()
+		unlock()
 		<-probed
 		if _, _, err := m.Subscription(t.Context(), subscriptionUID); err != nil {
 			t.Errorf("Subscription(...) once the database answers: %v", err)
@@ -67,7 +67,7 @@ func TestADatabaseThatDoesNotAnswer(t *testing.T) {
 	t.Run("AtTheStart", func(t *testing.T) {
 		pool, _ := open(t)
 		m := mirror.New(&source{pool: pool}, "default", clk)
-		answer := hold(t, pool)
+		unlock := lockSubscriptions(t, pool)
 		first := make(chan error, 1)
 		go func() {
 			_, _, err := m.Subscription(t.Context(), subscriptionUID)
@@ -75,11 +75,11 @@ func TestADatabaseThatDoesNotAnswer(t *testing.T) {
 		}()
 		pgtest.Await(t, pool, waitsForLock)
 
-		given, giveUp := context.WithCancel(t.Context())
-		giveUp()
+		canceled, cancel := context.WithCancel(t.Context())
+		cancel()
 		second := make(chan error, 1)
 		go func() {
-			_, _, err := m.Subscription(given, subscriptionUID)
+			_, _, err := m.Subscription(canceled, subscriptionUID)
 			second <- err
 		}()
 		select {
@@ -96,7 +96,7 @@ func TestADatabaseThatDoesNotAnswer(t *testing.T) {
 			_, _, err := m.Subscription(t.Context(), subscriptionUID)
 			third <- err
 		}()
-		answer()
+		unlock()
 		if err := <-first; err != nil {
 			t.Errorf("Subscription(...) that was slow: %v", err)
 		}
@@ -106,9 +106,9 @@ func TestADatabaseThatDoesNotAnswer(t *testing.T) {
 	})
 }
 
-// hold keeps everybody from reading Subscriptions, until the function it returns
+// lockSubscriptions keeps everybody from reading Subscriptions, until the function it returns
 // is called.
-func hold(t *testing.T, pool *pgxpool.Pool) func() {
+func lockSubscriptions(t *testing.T, pool *pgxpool.Pool) func() {
 	t.Helper()
 	conn, err := pgx.ConnectConfig(t.Context(), pool.Config().ConnConfig)
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 // returns nil if none is recorded.
 func (m *Mirror) SubscriptionSpecAt(ctx context.Context, uid string, generation int64) (json.RawMessage, error) {
 	var spec json.RawMessage
-	err := m.use(ctx, func(pool *pgxpool.Pool, _ time.Time) (_ func(), err error) {
+	err := m.execute(ctx, func(pool *pgxpool.Pool, _ time.Time) (_ func(), err error) {
 		spec, err = postgres.SubscriptionSpecAt(ctx, pool, m.clusterID, uid, generation)
 		return func() {}, err
 	})

@@ -24,10 +24,10 @@ func parentOf(ctx context.Context, from client.Reader) family.ParentOf {
 	}
 }
 
-// parentLoop looks for a loop above a Subscription that waits for its parent. A
+// parentCycleOf looks for a loop above a Subscription that waits for its parent. A
 // loop that ran through an active Subscription would have kept it from ever
 // becoming so.
-func parentLoop(ctx context.Context, from client.Reader, in gate.Input) []ref.Key {
+func parentCycleOf(ctx context.Context, from client.Reader, in gate.Input) []ref.Key {
 	if parent, err := in.Parent.Get(); err != nil || parent == nil || parent.Ready || in.Self.Active() {
 		return nil
 	}
@@ -55,15 +55,15 @@ func (e *external) readRoot(ctx context.Context, from client.Reader, self gate.S
 // nothing was recorded the living one of that name is taken.
 func (e *external) recordedParentOf(ctx context.Context, byName family.ParentOf) family.ParentOf {
 	return func(child family.Member) (*family.Member, error) {
-		living, err := byName(child)
+		existing, err := byName(child)
 		if err != nil {
 			return nil, err
 		}
 		uid := e.recordedParentUID(ctx, child.UID)
-		if living != nil && (uid == "" || uid == e.mirror.OriginalUID(living.UID)) {
-			return living, nil
+		if existing != nil && (uid == "" || uid == e.mirror.OriginalUID(existing.UID)) {
+			return existing, nil
 		}
-		return e.removed.find(ctx, uid), nil
+		return e.tombstones.find(ctx, uid), nil
 	}
 }
 
@@ -73,5 +73,5 @@ func (e *external) recordedParentUID(ctx context.Context, uid string) string {
 	if stored, ok, err := e.mirror.Subscription(ctx, uid); err == nil && ok {
 		return stored.ParentUID
 	}
-	return e.removed.parentUID(ctx, uid)
+	return e.tombstones.parentUID(ctx, uid)
 }

@@ -28,9 +28,9 @@ const (
 	// settleTimeout bounds one attempt. There may be months to catch up with.
 	settleTimeout = 10 * time.Minute
 
-	// settleAgain is when somebody who was held is tried again: an hour that was
+	// settleRetryInterval is when somebody who was held is tried again: an hour that was
 	// not measured yet may be by then.
-	settleAgain = 10 * time.Minute
+	settleRetryInterval = 10 * time.Minute
 )
 
 // A Settler settles the charges of one deleted Subscription and lets it go, as a
@@ -43,44 +43,44 @@ type Settler interface {
 	SettleMissing(ctx context.Context) error
 }
 
-// builtin settles deleted Subscriptions where nobody else does (BETTER-SUB-11): one
+// fallbackReleaser settles deleted Subscriptions where nobody else does (BETTER-SUB-11): one
 // after the other, and apart from the reconciles, which only say when. A nil
 // builtin is one that is switched off.
 //
 // How long somebody has been waiting is kept in the message of Deleting, so that a
 // restart does not begin anew.
-type builtin struct {
+type fallbackReleaser struct {
 	settler Settler
 	after   time.Duration
 	cache   client.Reader
 	clock   clock.PassiveClock
 	log     logging.Logger
 
-	// atMost is how long time passes unseen: business time may be moved.
-	atMost time.Duration
+	// maxDelay is how long time passes unseen: business time may be moved.
+	maxDelay time.Duration
 
-	waiting workqueue.TypedDelayingInterface[types.NamespacedName]
+	pending workqueue.TypedDelayingInterface[types.NamespacedName]
 
-	mu       sync.Mutex
-	attempts map[types.NamespacedName]attempt
-	look     queue // Of the controller; nil until it has started.
+	mu             sync.Mutex
+	attempts       map[types.NamespacedName]attempt
+	reconcileQueue queue // Of the controller; nil until it has started.
 }
 
 // An attempt is the last one at a Subscription.
 type attempt struct {
-	uid  types.UID
-	next time.Time
-	held string
+	uid       types.UID
+	next      time.Time
+	blockedBy string
 }
 
-// newBuiltin returns what settles by itself, nil if it is not to.
-func newBuiltin(mgr ctrl.Manager, o reconciler.Options, s Settings) (*builtin, error) {
+// newFallbackReleaser returns what settles by itself, nil if it is not to.
+func newFallbackReleaser(mgr ctrl.Manager, o reconciler.Options, s Settings) (*fallbackReleaser, error) {
 	if s.Settler == nil || s.BuiltinReleaseAfter <= 0 {
 		return nil, nil //nolint:nilnil // A nil builtin is one that is switched off.
 	}
-	b := &builtin{
+	b := &fallbackReleaser{
 		settler: s.Settler, after: s.BuiltinReleaseAfter, cache: mgr.GetClient(), clock: o.Clock, log: o.Logger.WithValues("controller", Name),
-		atMost: o.Poll, waiting: workqueue.NewTypedDelayingQueue[types.NamespacedName](), attempts: map[types.NamespacedName]attempt{},
+		maxDelay: o.Poll, pending: workqueue.NewTypedDelayingQueue[types.NamespacedName](), attempts: map[types.NamespacedName]attempt{},
 	}
 	sweeper := &missingSweeper{settler: b.settler, cache: b.cache, clock: b.clock, log: b.log, poll: o.Poll}
 	return b, errors.Join(mgr.Add(b), mgr.Add(sweeper))
@@ -88,38 +88,38 @@ func newBuiltin(mgr ctrl.Manager, o reconciler.Options, s Settings) (*builtin, e
 
 // NeedLeaderElection is true: one is enough. Should two be at it, the lock of the
 // charge runs keeps them apart.
-func (b *builtin) NeedLeaderElection() bool { return true }
+func (b *fallbackReleaser) NeedLeaderElection() bool { return true }
 
 // Start settles until its context ends.
-func (b *builtin) Start(ctx context.Context) error {
-	defer context.AfterFunc(ctx, b.waiting.ShutDown)()
+func (b *fallbackReleaser) Start(ctx context.Context) error {
+	defer context.AfterFunc(ctx, b.pending.ShutDown)()
 	for {
-		key, over := b.waiting.Get()
-		if over || ctx.Err() != nil {
+		key, shutdown := b.pending.Get()
+		if shutdown || ctx.Err() != nil {
 			return nil // Who is still in line is looked at by whoever leads next.
 		}
-		if wait := b.serve(ctx, key); wait > 0 {
-			b.waiting.AddAfter(key, min(wait, b.atMost))
+		if wait := b.process(ctx, key); wait > 0 {
+			b.pending.AddAfter(key, min(wait, b.maxDelay))
 		}
-		b.waiting.Done(key)
+		b.pending.Done(key)
 	}
 }
 
-// serve settles a Subscription if its time has come, and returns how long to wait
+// process settles a Subscription if its time has come, and returns how long to wait
 // until it is looked at again; zero if only an event can change anything.
-func (b *builtin) serve(ctx context.Context, key types.NamespacedName) time.Duration {
+func (b *fallbackReleaser) process(ctx context.Context, key types.NamespacedName) time.Duration {
 	s := &v1alpha1.Subscription{}
 	if err := b.cache.Get(ctx, key, s); err != nil || s.DeletionTimestamp == nil || !controllerutil.ContainsFinalizer(s, v1alpha1.SubscriptionFinalizer) {
 		b.forget(key)
 		return 0
 	}
-	u := b.unserved(ctx, s, noCollector(ctx, b.cache))
+	u := b.schedule(ctx, s, noCollector(ctx, b.cache))
 	if u == nil {
 		b.forget(key)
 		return 0
 	}
 	due := u.From
-	if last := b.last(s); last.next.After(due) {
+	if last := b.lastAttempt(s); last.next.After(due) {
 		due = last.next
 	}
 	if wait := due.Sub(b.clock.Now()); wait > 0 {
@@ -129,24 +129,24 @@ func (b *builtin) serve(ctx context.Context, key types.NamespacedName) time.Dura
 	ctx, cancel := context.WithTimeout(ctx, settleTimeout)
 	defer cancel()
 	hold, err := b.settler.Settle(ctx, key, s.UID)
-	done := attempt{uid: s.UID, next: b.clock.Now().Add(settleAgain), held: hold.Reason}
+	done := attempt{uid: s.UID, next: b.clock.Now().Add(settleRetryInterval), blockedBy: hold.Reason}
 	if err != nil {
 		b.log.Info("cannot settle a Subscription", "subscription", key, "error", err.Error())
-		done.held = "the last attempt failed: " + err.Error()
+		done.blockedBy = "the last attempt failed: " + err.Error()
 	}
-	b.note(key, done)
-	return settleAgain
+	b.recordAttempt(key, done)
+	return settleRetryInterval
 }
 
-// unserved is what becomes of a deleted Subscription, nil if nothing does by itself.
-func (b *builtin) unserved(ctx context.Context, s *v1alpha1.Subscription, noCollector bool) *gate.Unserved {
+// schedule is what becomes of a deleted Subscription, nil if nothing does by itself.
+func (b *fallbackReleaser) schedule(ctx context.Context, s *v1alpha1.Subscription, noCollector bool) *gate.Unserved {
 	if b == nil || !noCollector {
 		return nil
 	}
 	now := b.clock.Now().UTC().Truncate(time.Second)
-	u := &gate.Unserved{Since: now, Held: b.last(s).held}
-	if said := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeDeleting); said != nil {
-		if since, ok := gate.UnservedSince(said.Message); ok {
+	u := &gate.Unserved{Since: now, Held: b.lastAttempt(s).blockedBy}
+	if deleting := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeDeleting); deleting != nil {
+		if since, ok := gate.UnservedSince(deleting.Message); ok {
 			u.Since = since
 		}
 	}
@@ -164,20 +164,20 @@ func (b *builtin) unserved(ctx context.Context, s *v1alpha1.Subscription, noColl
 	if closed := hour.Of(ended).Add(hour.Length); closed.After(u.From) {
 		u.From = closed
 	}
-	if served, asked := minPeriodsEnd(ctx, b.cache, s); asked && served.After(u.From) {
-		u.From = served
+	if earliest, ok := minPeriodsEnd(ctx, b.cache, s); ok && earliest.After(u.From) {
+		u.From = earliest
 	}
 	return u
 }
 
-// consider has a Subscription settled when its time comes.
-func (b *builtin) consider(s *v1alpha1.Subscription) {
+// enqueueIfDeleted has a Subscription settled when its time comes.
+func (b *fallbackReleaser) enqueueIfDeleted(s *v1alpha1.Subscription) {
 	if b != nil && s.DeletionTimestamp != nil {
-		b.waiting.Add(client.ObjectKeyFromObject(s))
+		b.pending.Add(client.ObjectKeyFromObject(s))
 	}
 }
 
-func (b *builtin) last(s *v1alpha1.Subscription) attempt {
+func (b *fallbackReleaser) lastAttempt(s *v1alpha1.Subscription) attempt {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if a := b.attempts[client.ObjectKeyFromObject(s)]; a.uid == s.UID {
@@ -187,30 +187,30 @@ func (b *builtin) last(s *v1alpha1.Subscription) attempt {
 }
 
 // forget drops the attempts at somebody who is gone, or whom a collector serves.
-func (b *builtin) forget(key types.NamespacedName) {
+func (b *fallbackReleaser) forget(key types.NamespacedName) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	delete(b.attempts, key)
 }
 
-// note remembers an attempt, and has the Subscription say what came of it.
-func (b *builtin) note(key types.NamespacedName, a attempt) {
+// recordAttempt remembers an attempt, and has the Subscription say what came of it.
+func (b *fallbackReleaser) recordAttempt(key types.NamespacedName, a attempt) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	told := b.attempts[key].held == a.held
+	unchanged := b.attempts[key].blockedBy == a.blockedBy
 	b.attempts[key] = a
-	if !told && b.look != nil {
-		b.look.Add(reconcile.Request{NamespacedName: key})
+	if !unchanged && b.reconcileQueue != nil {
+		b.reconcileQueue.Add(reconcile.Request{NamespacedName: key})
 	}
 }
 
-// tells is the source of those who have something new to say.
-func (b *builtin) tells() source.Source {
+// source is the source of those who have something new to say.
+func (b *fallbackReleaser) source() source.Source {
 	return source.Func(func(_ context.Context, q queue) error {
 		if b != nil {
 			b.mu.Lock()
 			defer b.mu.Unlock()
-			b.look = q
+			b.reconcileQueue = q
 		}
 		return nil
 	})

@@ -18,9 +18,9 @@ func TestSlowClockDoesNotActivateBeforeCreation(t *testing.T) {
 	// The API server is three hours ahead of the controller.
 	offset := noon.Add(3 * time.Hour).Sub(time.Now().Truncate(time.Second)) //nolint:forbidigo // The API server uses the wall clock.
 	r := startWith(t, subscription.Settings{BusinessTime: func(at time.Time) time.Time { return at.Add(offset) }})
-	r.offer("plain", fee)
+	r.createOffering("plain", fee)
 	s := r.subscribe("new", "", "plain")
-	r.becomes(s, billed)
+	r.awaitState(s, billed)
 
 	if got, want := s.Status.ActivatedAt.Time, s.CreationTimestamp.Add(offset); !got.Equal(want) {
 		t.Errorf("activatedAt = %s, want the creation time %s", got, want)
@@ -53,9 +53,9 @@ func TestSlowClockDoesNotDeactivateInFinalHour(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			r := start(t)
-			r.offer("plain", fee)
+			r.createOffering("plain", fee)
 			s := r.subscribe("deleted", "", "plain")
-			r.becomes(s, billed)
+			r.awaitState(s, billed)
 			for _, run := range tc.runs {
 				if err := postgres.RecordChargeRun(t.Context(), r.pool, "default", noon.Add(run), noon.Add(run)); err != nil {
 					t.Fatal(err)
@@ -70,7 +70,7 @@ func TestSlowClockDoesNotDeactivateInFinalHour(t *testing.T) {
 			if err := r.Delete(t.Context(), s); err != nil {
 				t.Fatal(err)
 			}
-			r.becomes(s, gone)
+			r.awaitState(s, terminating)
 			if got, want := s.Status.DeactivatedAt.Time, noon.Add(tc.want); !got.Equal(want) {
 				t.Errorf("%s\ndeactivatedAt = %s, want %s", tc.reason, got, want)
 			}

@@ -44,7 +44,7 @@ func (i indexes) IndexField(_ context.Context, obj client.Object, field string, 
 	return nil
 }
 
-func store(t *testing.T, broken interceptor.Funcs, objects ...client.Object) client.Client {
+func newFakeClient(t *testing.T, broken interceptor.Funcs, objects ...client.Object) client.Client {
 	t.Helper()
 	b := fake.NewClientBuilder().WithScheme(apitest.Scheme()).WithObjects(objects...).
 		WithStatusSubresource(&v1alpha1.Subscription{}).WithInterceptorFuncs(broken)
@@ -76,7 +76,7 @@ func isActive(s *v1alpha1.Subscription) {
 	s.Report(v1alpha1.Ready("ActivationSucceeded", ""), v1alpha1.Active("ActivationSucceeded", ""))
 }
 
-func hasEndedAt(s *v1alpha1.Subscription) { s.Status.DeactivatedAt = &earlier }
+func isDeactivated(s *v1alpha1.Subscription) { s.Status.DeactivatedAt = &earlier }
 
 func offeringOf(name string, requires ...string) *v1alpha1.Offering {
 	o := &v1alpha1.Offering{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: name, UID: types.UID("uid-" + name)}}
@@ -90,10 +90,10 @@ func offeringOf(name string, requires ...string) *v1alpha1.Offering {
 	return o
 }
 
-// TestConfirmedByTheServer has a cache that says one thing and a server that
+// TestFinalDecisionUsesUncachedReads has a cache that says one thing and a server that
 // says another. What cannot be taken back follows the server; what the server
 // could not be asked about is not decided.
-func TestConfirmedByTheServer(t *testing.T) {
+func TestFinalDecisionUsesUncachedReads(t *testing.T) {
 	type want struct {
 		Ready       string
 		Activated   bool
@@ -154,7 +154,7 @@ func TestConfirmedByTheServer(t *testing.T) {
 			reason: "A parent that was fine in the cache, and is not, activates nobody.",
 			self:   sub("self", "root", "basic"),
 			cached: []client.Object{root},
-			server: []client.Object{sub("root", "", "basic", isActive, hasEndedAt)},
+			server: []client.Object{sub("root", "", "basic", isActive, isDeactivated)},
 			want:   want{Ready: "ParentSubscriptionDeactivated"},
 		},
 		"ProviderNotInCacheYet": {
@@ -183,7 +183,7 @@ func TestConfirmedByTheServer(t *testing.T) {
 			reason: "A provider that was active in the cache, and is not, activates nobody.",
 			self:   sub("self", "root", "disk"),
 			cached: []client.Object{root, vm},
-			server: []client.Object{root, sub("vm", "root", "vm", isActive, hasEndedAt)},
+			server: []client.Object{root, sub("vm", "root", "vm", isActive, isDeactivated)},
 			want:   want{Ready: "CompatibilityRequirementNotMet"},
 		},
 		"SecondProvider": {
@@ -200,19 +200,19 @@ func TestConfirmedByTheServer(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "ns"}}
 			both := append([]client.Object{ns, tc.self}, offerings...)
-			cached := store(t, interceptor.Funcs{}, append(tc.cached, both...)...)
-			server := store(t, tc.broken, append(tc.server, both...)...)
+			cached := newFakeClient(t, interceptor.Funcs{}, append(tc.cached, both...)...)
+			server := newFakeClient(t, tc.broken, append(tc.server, both...)...)
 			e := &external{connector: &connector{
-				cached:   view{Reader: cached},
-				live:     view{Reader: newSharing(server), live: true},
-				removed:  &removed{tombstones: (*mirror.Mirror)(nil).Tombstones},
-				replaced: newReplaced(),
-				evidence: newEvidence(server),
-				targets:  targets{watches: &targetWatches{}},
-				statuses: reconciler.NewStatuses(cached),
-				clock:    clocktesting.NewFakePassiveClock(noon.Time),
-				record:   event.NewNopRecorder(),
-				said:     newOnce(),
+				cached:      view{Reader: cached},
+				live:        view{Reader: newCoalescingReader(server), live: true},
+				tombstones:  &tombstones{load: (*mirror.Mirror)(nil).Tombstones},
+				replaced:    newReplacedIndex(),
+				familyLists: newFamilyListCache(server),
+				targets:     targets{watches: &targetWatches{}},
+				statuses:    reconciler.NewStatuses(cached),
+				clock:       clocktesting.NewFakePassiveClock(noon.Time),
+				record:      event.NewNopRecorder(),
+				deduper:     newEventDeduper(),
 			}}
 
 			s := &v1alpha1.Subscription{}
@@ -247,18 +247,18 @@ func TestConfirmedByTheServer(t *testing.T) {
 // read. Nothing is stored, nothing follows; the runtime looks again.
 func TestConflict(t *testing.T) {
 	self := sub("self", "", "basic")
-	c := store(t, interceptor.Funcs{}, self, offeringOf("basic"), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "ns"}})
-	said := 0
+	c := newFakeClient(t, interceptor.Funcs{}, self, offeringOf("basic"), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "ns"}})
+	events := 0
 	e := &external{connector: &connector{
-		cached:   view{Reader: c},
-		live:     view{Reader: c, live: true},
-		removed:  &removed{tombstones: (*mirror.Mirror)(nil).Tombstones},
-		replaced: newReplaced(),
-		statuses: reconciler.NewStatuses(c),
-		targets:  targets{watches: &targetWatches{}},
-		clock:    clocktesting.NewFakePassiveClock(noon.Time),
-		record:   counting{&said},
-		said:     newOnce(),
+		cached:     view{Reader: c},
+		live:       view{Reader: c, live: true},
+		tombstones: &tombstones{load: (*mirror.Mirror)(nil).Tombstones},
+		replaced:   newReplacedIndex(),
+		statuses:   reconciler.NewStatuses(c),
+		targets:    targets{watches: &targetWatches{}},
+		clock:      clocktesting.NewFakePassiveClock(noon.Time),
+		record:     countingRecorder{&events},
+		deduper:    newEventDeduper(),
 	}}
 
 	stale := &v1alpha1.Subscription{}
@@ -277,20 +277,20 @@ func TestConflict(t *testing.T) {
 	if err := c.Get(t.Context(), client.ObjectKeyFromObject(self), fresh); err != nil {
 		t.Fatal(err)
 	}
-	if fresh.Status.ActivatedAt != nil || said > 0 {
-		t.Errorf("An activation was stored (%v) or announced (%d events) on a stale object", fresh.Status.ActivatedAt, said)
+	if fresh.Status.ActivatedAt != nil || events > 0 {
+		t.Errorf("An activation was stored (%v) or announced (%d events) on a stale object", fresh.Status.ActivatedAt, events)
 	}
 	if _, err := e.Observe(t.Context(), fresh); err != nil || fresh.Status.ActivatedAt == nil {
 		t.Errorf("The next look: error %v, activated %v", err, fresh.Status.ActivatedAt)
 	}
 }
 
-// TestTheHourPassesMeanwhile has the server take so long to answer that the hour
+// TestClockIsReadAfterSlowRequests has the server take so long to answer that the hour
 // passes. A charge run may have made it final by then, so the end lies after it.
-func TestTheHourPassesMeanwhile(t *testing.T) {
+func TestClockIsReadAfterSlowRequests(t *testing.T) {
 	self := sub("self", "gone", "basic", isActive)
-	there := []client.Object{self, offeringOf("basic"), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "ns"}}}
-	cached := store(t, interceptor.Funcs{}, there...)
+	objects := []client.Object{self, offeringOf("basic"), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "ns"}}}
+	cached := newFakeClient(t, interceptor.Funcs{}, objects...)
 	clk := clocktesting.NewFakePassiveClock(noon.Add(-time.Second))
 	after := metav1.NewTime(noon.Add(3 * time.Second))
 	slow := interceptor.Funcs{Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object, opts ...client.GetOption) error {
@@ -298,15 +298,15 @@ func TestTheHourPassesMeanwhile(t *testing.T) {
 		return c.Get(ctx, key, o, opts...)
 	}}
 	e := &external{connector: &connector{
-		cached:   view{Reader: cached},
-		live:     view{Reader: store(t, slow, there...), live: true},
-		removed:  &removed{tombstones: (*mirror.Mirror)(nil).Tombstones},
-		replaced: newReplaced(),
-		statuses: reconciler.NewStatuses(cached),
-		targets:  targets{watches: &targetWatches{}},
-		clock:    clk,
-		record:   event.NewNopRecorder(),
-		said:     newOnce(),
+		cached:     view{Reader: cached},
+		live:       view{Reader: newFakeClient(t, slow, objects...), live: true},
+		tombstones: &tombstones{load: (*mirror.Mirror)(nil).Tombstones},
+		replaced:   newReplacedIndex(),
+		statuses:   reconciler.NewStatuses(cached),
+		targets:    targets{watches: &targetWatches{}},
+		clock:      clk,
+		record:     event.NewNopRecorder(),
+		deduper:    newEventDeduper(),
 	}}
 
 	s := &v1alpha1.Subscription{}
@@ -321,22 +321,22 @@ func TestTheHourPassesMeanwhile(t *testing.T) {
 	}
 }
 
-// TestClockBehindTheChargeRuns ends what has been charged beyond the clock.
-func TestClockBehindTheChargeRuns(t *testing.T) {
+// TestChargedToUsesHourlyBucket ends what has been charged beyond the clock.
+func TestChargedToUsesHourlyBucket(t *testing.T) {
 	charged := metav1.NewTime(noon.Add(time.Hour))
 	s := sub("self", "", "basic", isActive)
 	s.Status.Costs = []v1alpha1.CostBucket{
 		{Granularity: v1alpha1.CostGranularityDay, Start: earlier},
 		{Granularity: v1alpha1.CostGranularityHour, Start: charged},
 	}
-	if got := self(s).ChargedTo; got == nil || !got.Equal(charged.Time) {
+	if got := gateSubscription(s).ChargedTo; got == nil || !got.Equal(charged.Time) {
 		t.Errorf("It is charged to %v, want %v", got, charged)
 	}
 }
 
-// counting counts events.
-type counting struct{ n *int }
+// countingRecorder counts events.
+type countingRecorder struct{ n *int }
 
-func (r counting) Event(runtime.Object, event.Event) { *r.n++ }
+func (r countingRecorder) Event(runtime.Object, event.Event) { *r.n++ }
 
-func (r counting) WithAnnotations(...string) event.Recorder { return r }
+func (r countingRecorder) WithAnnotations(...string) event.Recorder { return r }

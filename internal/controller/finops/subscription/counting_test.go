@@ -15,9 +15,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// watched waits until the server counts so many watches of the kind that was
+// awaitWatchCount waits until the server counts so many watches of the kind that was
 // made for this test.
-func (r *rig) watched(want int) {
+func (r *fixture) awaitWatchCount(want int) {
 	r.t.Helper()
 	server, err := kubernetes.NewForConfig(apitest.Config(r.t))
 	if err != nil {
@@ -46,42 +46,42 @@ func (r *rig) watched(want int) {
 	})
 }
 
-// TestTargetWatchIsCounted has three Subscriptions share the watch of their
+// TestTargetWatchIsReferenceCounted has three Subscriptions share the watch of their
 // targets' kind. It lasts until the last of them needs it no longer, whatever
 // the reason, and comes back for the next.
-func TestTargetWatchIsCounted(t *testing.T) {
+func TestTargetWatchIsReferenceCounted(t *testing.T) {
 	r := start(t)
-	r.offer("basic")
-	apiVersion := kindOfTheirs(t, r, "counted.example.org")
+	r.createOffering("basic")
+	apiVersion := installDatabaseCRD(t, r, "counted.example.org")
 	for _, name := range []string{"a", "b", "c"} {
-		r.object(apiVersion, "Database", name)
+		r.createObject(apiVersion, "Database", name)
 	}
-	r.watched(0)
+	r.awaitWatchCount(0)
 
 	on := func(name, of string) *v1alpha1.Subscription {
 		t.Helper()
 		s := r.subscribe(name, "", "basic", target(apiVersion, "Database", r.ns, of))
-		r.becomes(s, billed)
+		r.awaitState(s, billed)
 		return s
 	}
 	removed, edited, over := on("removed", "a"), on("edited", "b"), on("over", "c")
-	r.watched(1)
+	r.awaitWatchCount(1)
 
 	if err := r.Delete(t.Context(), removed); err != nil {
 		t.Fatal(err)
 	}
-	r.becomes(removed, gone)
+	r.awaitState(removed, terminating)
 	r.release(removed)
-	r.resyncs(10)
-	r.watched(1)
+	r.awaitReconciles(10)
+	r.awaitWatchCount(1)
 
 	before := edited.DeepCopy()
 	edited.Spec.Lifecycle.TargetRef = &v1alpha1.TargetReference{APIVersion: "v1", Kind: "Namespace", Name: r.ns}
 	if err := r.Patch(t.Context(), edited, client.MergeFrom(before)); err != nil {
 		t.Fatal(err)
 	}
-	r.resyncs(10)
-	r.watched(1)
+	r.awaitReconciles(10)
+	r.awaitWatchCount(1)
 
 	c := &unstructured.Unstructured{}
 	c.SetAPIVersion(apiVersion)
@@ -91,9 +91,9 @@ func TestTargetWatchIsCounted(t *testing.T) {
 	if err := r.Delete(t.Context(), c); err != nil {
 		t.Fatal(err)
 	}
-	r.becomes(over, ended("TargetNotFound"))
-	r.watched(0)
+	r.awaitState(over, deactivated("TargetNotFound"))
+	r.awaitWatchCount(0)
 
 	on("later", "a")
-	r.watched(1)
+	r.awaitWatchCount(1)
 }

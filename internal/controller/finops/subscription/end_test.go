@@ -18,21 +18,21 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// settled waits for a few looks and wants none of them to have written
+// assertNoWrites waits for a few looks and wants none of them to have written
 // anything, neither to the API server nor to the database.
-func (r *rig) settled(s *v1alpha1.Subscription) {
+func (r *fixture) assertNoWrites(s *v1alpha1.Subscription) {
 	r.t.Helper()
 	for last := ""; last == "" || last != s.ResourceVersion; { // The deadline of the test bounds this.
 		last = s.ResourceVersion
-		r.resyncs(5)
+		r.awaitReconciles(5)
 		if err := r.Get(r.t.Context(), client.ObjectKeyFromObject(s), s); err != nil {
 			r.t.Fatal(err)
 		}
 	}
 	r.writes.Take()
 	before := r.count.Count()
-	r.resyncs(5)
-	if w := r.written(s); len(w) > 0 {
+	r.awaitReconciles(5)
+	if w := r.takeWrites(s); len(w) > 0 {
 		r.t.Errorf("%s is written although it is settled: %v", s.Name, w)
 	}
 	if n := r.count.Count() - before; n > 0 {
@@ -42,13 +42,13 @@ func (r *rig) settled(s *v1alpha1.Subscription) {
 
 func TestDeletion(t *testing.T) {
 	r := start(t)
-	r.offer("basic")
+	r.createOffering("basic")
 	keeper := r.subscribe("keeper", "", "basic") // Goes on being looked at while the others rest.
 	s := r.subscribe("sub", "", "basic")
 	waiting := r.subscribe("waiting", "", "missing")
-	r.becomes(keeper, billed)
-	r.becomes(s, billed)
-	r.becomes(waiting, held("OfferingNotFound"))
+	r.awaitState(keeper, billed)
+	r.awaitState(s, billed)
+	r.awaitState(waiting, blocked("OfferingNotFound"))
 	r.clock.SetTime(noon.Add(time.Hour))
 	for _, d := range []*v1alpha1.Subscription{s, waiting} {
 		if err := r.Delete(t.Context(), d); err != nil {
@@ -56,7 +56,7 @@ func TestDeletion(t *testing.T) {
 		}
 	}
 
-	r.becomes(s, gone)
+	r.awaitState(s, terminating)
 	if !s.Status.DeactivatedAt.Time.Equal(noon.Add(time.Hour)) {
 		t.Errorf("deactivatedAt is %v, the clock said %v", s.Status.DeactivatedAt, noon.Add(time.Hour))
 	}
@@ -67,9 +67,9 @@ func TestDeletion(t *testing.T) {
 	}
 
 	// Who was never activated winds down in the same way (OPEN-SUB-11).
-	never := gone
+	never := terminating
 	never.Activated = false
-	r.becomes(waiting, never)
+	r.awaitState(waiting, never)
 
 	// The end is mirrored; the finalizer stays; nothing happens any more.
 	apitest.Eventually(t, "the end in the mirror", func(ctx context.Context) error {
@@ -78,7 +78,7 @@ func TestDeletion(t *testing.T) {
 		}
 		return nil
 	})
-	r.settled(s)
+	r.assertNoWrites(s)
 	if !slices.Contains(s.Finalizers, v1alpha1.SubscriptionFinalizer) {
 		t.Fatalf("The finalizer is gone: %v", s.Finalizers)
 	}
@@ -105,30 +105,30 @@ func TestDeletion(t *testing.T) {
 			t.Error(err)
 		}
 	})
-	r.says(s, "Deleting", blocked)
-	r.becomes(s, gone)
+	r.awaitMessage(s, "Deleting", blocked)
+	r.awaitState(s, terminating)
 	r.release(s)
 	r.release(waiting)
 }
 
-// TestDeletedAfterAnEnd checks row 24 of the state table on the way.
-func TestDeletedAfterAnEnd(t *testing.T) {
+// TestDeletionKeepsDeactivationTime checks row 24 of the state table on the way.
+func TestDeletionKeepsDeactivationTime(t *testing.T) {
 	r := start(t)
-	r.offer("basic")
+	r.createOffering("basic")
 	parent := r.subscribe("parent", "", "basic")
 	child := r.subscribe("child", "parent", "basic")
-	r.becomes(child, billed)
+	r.awaitState(child, billed)
 	if err := r.Delete(t.Context(), parent); err != nil {
 		t.Fatal(err)
 	}
-	r.becomes(child, ended("ParentDeactivated"))
+	r.awaitState(child, deactivated("ParentDeactivated"))
 	at := child.Status.DeactivatedAt.Time
 
 	r.clock.SetTime(noon.Add(time.Hour))
 	if err := r.Delete(t.Context(), child); err != nil {
 		t.Fatal(err)
 	}
-	r.becomes(child, gone)
+	r.awaitState(child, terminating)
 	if !child.Status.DeactivatedAt.Time.Equal(at) {
 		t.Errorf("deactivatedAt moved from %v to %v", at, child.Status.DeactivatedAt)
 	}
@@ -138,16 +138,16 @@ func TestDeletedAfterAnEnd(t *testing.T) {
 // runtime calls nothing but Observe: what there is to say is said there.
 func TestForegroundDeletion(t *testing.T) {
 	r := start(t)
-	r.offer("basic")
+	r.createOffering("basic")
 	s := r.subscribe("sub", "", "basic")
 	child := r.subscribe("child", "sub", "basic")
-	r.becomes(s, billed)
-	r.becomes(child, billed)
+	r.awaitState(s, billed)
+	r.awaitState(child, billed)
 	if err := r.Delete(t.Context(), s, client.PropagationPolicy(metav1.DeletePropagationForeground)); err != nil {
 		t.Fatal(err)
 	}
-	r.becomes(s, gone)
-	r.becomes(child, ended("ParentDeactivated"))
+	r.awaitState(s, terminating)
+	r.awaitState(child, deactivated("ParentDeactivated"))
 	if diff := cmp.Diff([]string{v1alpha1.SubscriptionFinalizer, metav1.FinalizerDeleteDependents}, s.Finalizers); diff != "" {
 		t.Errorf("Both finalizers stay.\n-want +got:\n%s", diff)
 	}
@@ -155,25 +155,25 @@ func TestForegroundDeletion(t *testing.T) {
 
 func TestPaused(t *testing.T) {
 	r := start(t)
-	r.offer("basic")
+	r.createOffering("basic")
 	parent := r.subscribe("parent", "", "basic")
 	child := r.subscribe("child", "parent", "basic")
-	r.becomes(child, billed)
+	r.awaitState(child, billed)
 	pause(t, r, child, "true")
 	paused := billed
 	paused.Synced = "False/ReconcilePaused"
-	r.becomes(child, paused)
+	r.awaitState(child, paused)
 
 	if err := r.Delete(t.Context(), parent); err != nil {
 		t.Fatal(err)
 	}
-	r.becomes(parent, gone)
-	r.becomes(child, paused)
+	r.awaitState(parent, terminating)
+	r.awaitState(child, paused)
 	pause(t, r, child, "false")
-	r.becomes(child, ended("ParentDeactivated"))
+	r.awaitState(child, deactivated("ParentDeactivated"))
 }
 
-func pause(t *testing.T, r *rig, s *v1alpha1.Subscription, value string) {
+func pause(t *testing.T, r *fixture, s *v1alpha1.Subscription, value string) {
 	t.Helper()
 	before := s.DeepCopy()
 	s.Annotations = map[string]string{"crossplane.io/paused": value}
@@ -182,31 +182,31 @@ func pause(t *testing.T, r *rig, s *v1alpha1.Subscription, value string) {
 	}
 }
 
-// TestDatabaseAway has no database: gates and endings go on, Synced says what
+// TestDatabaseUnavailable has no database: gates and endings go on, Synced says what
 // is missing, and the mirror catches up.
-func TestDatabaseAway(t *testing.T) {
+func TestDatabaseUnavailable(t *testing.T) {
 	r := start(t)
-	r.offer("basic")
-	r.source.away(errAway)
+	r.createOffering("basic")
+	r.source.setError(errUnavailable)
 
 	parent := r.subscribe("parent", "", "basic")
 	child := r.subscribe("child", "parent", "basic")
 	unsynced := billed
 	unsynced.Synced = "False/ReconcileError"
-	r.becomes(parent, unsynced)
-	r.becomes(child, unsynced)
-	if got := message(child, "Synced"); !strings.HasSuffix(got, errAway.Error()) {
+	r.awaitState(parent, unsynced)
+	r.awaitState(child, unsynced)
+	if got := message(child, "Synced"); !strings.HasSuffix(got, errUnavailable.Error()) {
 		t.Errorf("Synced says %q", got)
 	}
 	if err := r.Delete(t.Context(), parent); err != nil {
 		t.Fatal(err)
 	}
-	over := ended("ParentDeactivated")
+	over := deactivated("ParentDeactivated")
 	over.Synced = "False/ReconcileError"
-	r.becomes(child, over)
+	r.awaitState(child, over)
 
-	r.source.away(nil)
-	r.becomes(child, ended("ParentDeactivated"))
+	r.source.setError(nil)
+	r.awaitState(child, deactivated("ParentDeactivated"))
 	if rows := r.rows(t.Context(), child); len(rows) != 1 || !rows[0].Ended || !rows[0].Active {
 		t.Errorf("The mirror has what was missed, got %v", rows)
 	}

@@ -58,11 +58,11 @@ func deletionBlocked(message string, until time.Time) event.Event {
 }
 
 func gateFailed(why, message string, active bool) event.Event {
-	follows := "nothing is billed until every gate passes"
+	effect := "nothing is billed until every gate passes"
 	if active {
-		follows = "it is billed on meanwhile"
+		effect = "it is billed on meanwhile"
 	}
-	return event.Warning(reasonGateFailed, errors.Errorf("%s: %s; %s", why, message, follows))
+	return event.Warning(reasonGateFailed, errors.Errorf("%s: %s; %s", why, message, effect))
 }
 
 // noChargeCollector says from when on the controller does what nobody else does,
@@ -98,34 +98,34 @@ func usageSourceIgnored(i int) event.Event {
 	return event.Warning(reasonUsageSourceIgnored, errors.Errorf("usageSources[%d] says nothing but resourceType Pod and would select the whole cluster", i))
 }
 
-// announce says what has just become different, once it is stored.
-func (e *external) announce(ctx context.Context, before, after *v1alpha1.Subscription, d gate.Decision, unserved *gate.Unserved) {
+// recordTransitionEvents says what has just become different, once it is stored.
+func (e *external) recordTransitionEvents(ctx context.Context, before, after *v1alpha1.Subscription, d gate.Decision, unserved *gate.Unserved) {
 	if before.Status.ActivatedAt == nil && after.Status.ActivatedAt != nil && !e.restored() {
 		e.record.Event(after, activated(string(d.Reason)))
 	}
 	if before.Status.DeactivatedAt == nil && after.Status.DeactivatedAt != nil && (d.Kind != gate.Resting || !e.restored()) {
 		e.record.Event(after, deactivated(d))
 	}
-	e.announceHold(before, after, d)
-	e.announceDeletion(ctx, before, after, unserved)
+	e.recordGateEvents(before, after, d)
+	e.recordDeletionEvents(ctx, before, after, unserved)
 
-	if d.Replaced && e.said.first(after.UID, reasonOfferingReplaced, 0) {
+	if d.Replaced && e.deduper.first(after.UID, reasonOfferingReplaced, 0) {
 		e.record.Event(after, offeringReplaced(key(after.Spec.OfferingRef)))
 	}
-	if d.Rootless != nil && e.said.first(after.UID, reasonRootUnresolvable, 0) {
+	if d.Rootless != nil && e.deduper.first(after.UID, reasonRootUnresolvable, 0) {
 		e.record.Event(after, rootUnresolvable(d.Rootless))
 	}
 	for i, u := range after.Spec.UsageSources {
-		if u == (v1alpha1.UsageSource{ResourceType: "Pod"}) && e.said.first(after.UID, reasonUsageSourceIgnored, i) {
+		if u == (v1alpha1.UsageSource{ResourceType: "Pod"}) && e.deduper.first(after.UID, reasonUsageSourceIgnored, i) {
 			e.record.Event(after, usageSourceIgnored(i)) // BETTER-SUB-12.
 		}
 	}
 }
 
-// announceTerms says, with the activation, what of the terms may be other than
+// recordTermsEvents says, with the activation, what of the terms may be other than
 // meant: usage that nobody is charged for (L23), and a policy that the
 // Subscription's own block overrides (L31).
-func (e *external) announceTerms(before, after *v1alpha1.Subscription, in gate.Input) {
+func (e *external) recordTermsEvents(before, after *v1alpha1.Subscription, in gate.Input) {
 	offering, err := in.Offering.Get()
 	if err != nil || offering == nil || before.Status.ActivatedAt != nil || after.Status.ActivatedAt == nil {
 		return
@@ -141,34 +141,34 @@ func (e *external) announceTerms(before, after *v1alpha1.Subscription, in gate.I
 	}
 }
 
-func (e *external) announceHold(before, after *v1alpha1.Subscription, d gate.Decision) {
+func (e *external) recordGateEvents(before, after *v1alpha1.Subscription, d gate.Decision) {
 	if d.Kind != gate.Held {
 		return
 	}
-	was := meta.FindStatusCondition(before.Status.Conditions, v1alpha1.TypeReady)
-	if was == nil || was.Reason != string(d.Reason) {
+	previous := meta.FindStatusCondition(before.Status.Conditions, v1alpha1.TypeReady)
+	if previous == nil || previous.Reason != string(d.Reason) {
 		e.record.Event(after, gateFailed(string(d.Reason), d.Message, after.Status.ActivatedAt != nil))
 	}
-	if len(d.Loop) > 0 && e.said.first(after.UID, reasonParentCycle, 0) {
+	if len(d.Loop) > 0 && e.deduper.first(after.UID, reasonParentCycle, 0) {
 		e.record.Event(after, parentCycle(d.Loop))
 	}
 }
 
-func (e *external) announceDeletion(ctx context.Context, before, after *v1alpha1.Subscription, unserved *gate.Unserved) {
-	is := meta.FindStatusCondition(after.Status.Conditions, v1alpha1.TypeDeleting)
-	if is == nil {
+func (e *external) recordDeletionEvents(ctx context.Context, before, after *v1alpha1.Subscription, unserved *gate.Unserved) {
+	current := meta.FindStatusCondition(after.Status.Conditions, v1alpha1.TypeDeleting)
+	if current == nil {
 		return
 	}
-	was := meta.FindStatusCondition(before.Status.Conditions, v1alpha1.TypeDeleting)
-	if was == nil {
-		until, asked := minPeriodsEnd(ctx, e.cached, after)
-		if asked && !hour.Of(e.clock.Now()).Before(until) {
+	previous := meta.FindStatusCondition(before.Status.Conditions, v1alpha1.TypeDeleting)
+	if previous == nil {
+		until, ok := minPeriodsEnd(ctx, e.cached, after)
+		if ok && !hour.Of(e.clock.Now()).Before(until) {
 			until = time.Time{}
 		}
-		e.record.Event(after, deletionBlocked(is.Message, until))
+		e.record.Event(after, deletionBlocked(current.Message, until))
 	}
-	lacks := strings.HasSuffix(is.Message, gate.NoCollector)
-	if lacks && (was == nil || !strings.HasSuffix(was.Message, gate.NoCollector)) {
+	collectorMissing := strings.HasSuffix(current.Message, gate.NoCollector)
+	if collectorMissing && (previous == nil || !strings.HasSuffix(previous.Message, gate.NoCollector)) {
 		var from time.Time
 		if unserved != nil {
 			from = unserved.From
@@ -177,27 +177,27 @@ func (e *external) announceDeletion(ctx context.Context, before, after *v1alpha1
 	}
 }
 
-// remembered bounds what once remembers.
-const remembered = 4096
+// maxDedupedEvents bounds what once remembers.
+const maxDedupedEvents = 4096
 
-// once remembers what was said about whom, for what leaves no trace in the
+// eventDeduper remembers what was said about whom, for what leaves no trace in the
 // object by which a later pass could tell. A restart says it once more.
-type once struct{ said *lru.Cache }
+type eventDeduper struct{ seen *lru.Cache }
 
-func newOnce() once { return once{said: lru.New(remembered)} }
+func newEventDeduper() eventDeduper { return eventDeduper{seen: lru.New(maxDedupedEvents)} }
 
-type statement struct {
-	about  types.UID
+type eventKey struct {
+	uid    types.UID
 	reason event.Reason
 	detail int
 }
 
 // first reports whether something is said for the first time.
-func (o once) first(about types.UID, reason event.Reason, detail int) bool {
-	s := statement{about, reason, detail}
-	if _, ok := o.said.Get(s); ok {
+func (o eventDeduper) first(uid types.UID, reason event.Reason, detail int) bool {
+	s := eventKey{uid, reason, detail}
+	if _, ok := o.seen.Get(s); ok {
 		return false
 	}
-	o.said.Add(s, true)
+	o.seen.Add(s, true)
 	return true
 }

@@ -36,21 +36,21 @@ import (
 
 // connector makes the external client of one reconcile.
 type connector struct {
-	cached   view // Reads from the cache.
-	live     view // Reads from the server.
-	targets  targets
-	removed  *removed
-	replaced *replaced
-	evidence *evidence
-	terms    *recordedTerms
-	rules    gate.Rules
-	statuses *reconciler.Statuses
-	mirror   *mirror.Mirror // Nil without a database.
-	clock    clock.PassiveClock
-	record   event.Recorder
-	said     once
-	checker  *specChecker
-	builtin  *builtin // Nil if it is switched off.
+	cached      view // Reads from the cache.
+	live        view // Reads from the server.
+	targets     targets
+	tombstones  *tombstones
+	replaced    *replacedIndex
+	familyLists *familyListCache
+	terms       *recordedTerms
+	rules       gate.Rules
+	statuses    *reconciler.Statuses
+	mirror      *mirror.Mirror // Nil without a database.
+	clock       clock.PassiveClock
+	record      event.Recorder
+	deduper     eventDeduper
+	checker     *specChecker
+	releaser    *fallbackReleaser // Nil if it is switched off.
 
 	businessTime func(time.Time) time.Time // See Settings.BusinessTime.
 }
@@ -82,7 +82,7 @@ func (e *external) Observe(ctx context.Context, s *v1alpha1.Subscription) (manag
 	if err := e.adopt(ctx, s); err != nil {
 		return managed.ExternalObservation{}, err
 	}
-	note := e.recall(ctx, s)
+	note := e.restoreTimestamps(ctx, s)
 	in := e.gather(ctx, s, e.cached)
 	d := gate.Decide(in)
 	if d.Final() {
@@ -92,8 +92,8 @@ func (e *external) Observe(ctx context.Context, s *v1alpha1.Subscription) (manag
 	d = e.decideWithinBounds(ctx, s, in, d)
 	e.retry = errors.Wrap(d.Retry, "cannot read what decides about the Subscription")
 
-	report(s, d)
-	remark(s, note)
+	applyDecision(s, d)
+	appendReadyNote(s, note)
 	warnings := e.checker.setCondition(ctx, s)
 	if s.GetCondition(xpv2.TypeSynced).Reason == "" && d.Retry == nil && e.mirror.Usable() {
 		// The first look will very likely succeed. To say so now saves every new
@@ -106,26 +106,26 @@ func (e *external) Observe(ctx context.Context, s *v1alpha1.Subscription) (manag
 	if err := e.advanceRestore(ctx, before, s, d); err != nil {
 		e.retry = err
 	}
-	e.announce(ctx, before, s, d, in.Unserved)
+	e.recordTransitionEvents(ctx, before, s, d, in.Unserved)
 	e.warnOfClockSkew(s, d, in.Now)
-	e.announceTerms(before, s, in)
+	e.recordTermsEvents(before, s, in)
 	e.checker.recordEvents(ctx, s, warnings)
 	e.replaced.set(member(s), d.Replaced)
-	e.builtin.consider(s)
+	e.releaser.enqueueIfDeleted(s)
 
 	o, err := e.compare(ctx, s, d)
 	if err == nil && o.ResourceUpToDate {
 		err = e.retry // Otherwise the mirror comes first, and the error after it.
 	}
 	if err == nil && meta.WasDeleted(s) && !o.ResourceExists {
-		err = e.settleSynced(ctx, s)
+		err = e.clearSyncError(ctx, s)
 	}
 	return o, err
 }
 
-// settleSynced takes back what an attempt that failed has said of a deleted
+// clearSyncError takes back what an attempt that failed has said of a deleted
 // Subscription: after the last one the runtime writes no status any more.
-func (e *external) settleSynced(ctx context.Context, s *v1alpha1.Subscription) error {
+func (e *external) clearSyncError(ctx context.Context, s *v1alpha1.Subscription) error {
 	if s.GetCondition(xpv2.TypeSynced).Status != corev1.ConditionFalse {
 		return nil
 	}
@@ -144,7 +144,7 @@ func (e *external) compare(ctx context.Context, s *v1alpha1.Subscription, d gate
 	if err := cmp.Or(e.adoptErr, err); err != nil {
 		return managed.ExternalObservation{}, errors.Wrap(err, "cannot tell what is mirrored of the Subscription")
 	}
-	if e.next, err = e.version(ctx, s, d, stored); err != nil {
+	if e.next, err = e.mirrorVersion(ctx, s, d, stored); err != nil {
 		return managed.ExternalObservation{}, err
 	}
 	hash, err := e.next.Hash()
@@ -187,7 +187,7 @@ func (e *external) store(ctx context.Context) error {
 		mirrorErrors.Inc()
 		return errors.Wrap(err, "cannot mirror the Subscription")
 	}
-	if !e.tellsItsLife(ctx, e.next.UID) {
+	if !e.hasRecordedTimestamps(ctx, e.next.UID) {
 		return errors.New("the database knows more of the life of the Subscription than its object does: it is told at the next look")
 	}
 	return e.retry

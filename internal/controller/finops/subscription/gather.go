@@ -25,14 +25,14 @@ func (e *external) gather(ctx context.Context, s *v1alpha1.Subscription, from vi
 // read reads everything. A read that failed becomes part of the input as such: it
 // does not keep the rest from deciding.
 func (e *external) read(ctx context.Context, s *v1alpha1.Subscription, from view) gate.Input {
-	in := gate.Input{Self: self(s), Rules: e.rules, Restoring: e.restoring(s)}
-	reads := in.Self.Target != nil && gate.TargetPermitted(in).Passes()
-	if in.Self.Deleting || in.Self.DeactivatedAt != nil || !reads {
-		e.targets.watches.release(ctx, s.UID)
+	in := gate.Input{Self: gateSubscription(s), Rules: e.rules, Restoring: e.restoring(s)}
+	readsTarget := in.Self.Target != nil && gate.TargetPermitted(in).Passes()
+	if in.Self.Deleting || in.Self.DeactivatedAt != nil || !readsTarget {
+		e.targets.watches.unregister(ctx, s.UID)
 	}
 	if in.Self.Deleting {
 		in.NoCollector = noCollector(ctx, from)
-		in.Unserved = e.builtin.unserved(ctx, s, in.NoCollector)
+		in.Unserved = e.releaser.schedule(ctx, s, in.NoCollector)
 		return in
 	}
 	if in.Self.DeactivatedAt != nil {
@@ -40,22 +40,22 @@ func (e *external) read(ctx context.Context, s *v1alpha1.Subscription, from view
 	}
 
 	in.Offering = readOffering(ctx, from, s.Spec.OfferingRef)
-	in.Recorded = e.recorded(ctx, s, in.Offering)
+	in.Recorded = e.readRecordedTerms(ctx, s, in.Offering)
 	in.Parent = readParent(ctx, from, in.Self)
-	in.ParentLoop = parentLoop(ctx, from, in)
+	in.ParentLoop = parentCycleOf(ctx, from, in)
 	if in.Self.Root == "" {
 		in.Root = e.readRoot(ctx, from, in.Self)
 	}
 	in.Family = e.readFamily(ctx, from, in)
 	in.RestoredCoverage = e.restoredCoverage(ctx, in)
-	if reads {
+	if readsTarget {
 		in.Target = e.targets.read(ctx, s, in.Self)
 	}
 	return in
 }
 
-// self is the Subscription as the gates see it.
-func self(s *v1alpha1.Subscription) gate.Subscription {
+// gateSubscription is the Subscription as the gates see it.
+func gateSubscription(s *v1alpha1.Subscription) gate.Subscription {
 	g := gate.Subscription{
 		UID:      string(s.UID),
 		Key:      ref.Key{Namespace: s.Namespace, Name: s.Name},
@@ -93,7 +93,7 @@ func Target(r *v1alpha1.TargetReference) *gate.Target {
 }
 
 // member is a Subscription as its family sees it.
-func member(s *v1alpha1.Subscription) family.Member { return self(s).Member() }
+func member(s *v1alpha1.Subscription) family.Member { return gateSubscription(s).Member() }
 
 func key(r v1alpha1.ObjectReference) ref.Key { return ref.Key{Namespace: r.Namespace, Name: r.Name} }
 

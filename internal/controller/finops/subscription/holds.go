@@ -17,23 +17,23 @@ import (
 // What holds a deleted Subscription: the gates of the charge collector, as it
 // names them, and that there is none.
 const (
-	holdMinPeriods = string(charge.GateMinPeriods)
-	holdSettled    = string(charge.GateSettled)
-	holdError      = string(charge.GateError)
-	holdCollector  = "collector"
+	blockerMinPeriods = string(charge.GateMinPeriods)
+	blockerSettled    = string(charge.GateSettled)
+	blockerError      = string(charge.GateError)
+	blockerCollector  = "collector"
 )
 
-// holds tells what holds deleted Subscriptions, as far as it can be seen from
+// releaseBlockers tells what holds deleted Subscriptions, as far as it can be seen from
 // here: the charge run decides with what it has computed.
-type holds struct {
-	counted
+type releaseBlockers struct {
+	metricSources
 
 	noCollector bool
 	failedAt    time.Time // When the last charge run began, if it failed.
 }
 
-func newHolds(ctx context.Context, from *counted) holds {
-	h := holds{counted: *from, noCollector: true}
+func newReleaseBlockers(ctx context.Context, from *metricSources) releaseBlockers {
+	h := releaseBlockers{metricSources: *from, noCollector: true}
 	jobs := &v1alpha1.CostJobList{}
 	if err := from.cache.List(ctx, jobs, client.UnsafeDisableDeepCopy); err != nil { // The cache does not fail once it is filled.
 		return h
@@ -58,24 +58,24 @@ func newHolds(ctx context.Context, from *counted) holds {
 }
 
 // of returns what holds a deleted Subscription.
-func (h holds) of(ctx context.Context, s *v1alpha1.Subscription) string {
+func (h releaseBlockers) of(ctx context.Context, s *v1alpha1.Subscription) string {
 	switch {
 	case h.noCollector:
-		return holdCollector
+		return blockerCollector
 	case isParked(s):
-		return holdError
+		return blockerError
 	case !h.minPeriodsPassed(ctx, s):
-		return holdMinPeriods
+		return blockerMinPeriods
 	case s.Status.DeactivatedAt != nil && h.failedAt.After(s.Status.DeactivatedAt.Time):
-		return holdError
+		return blockerError
 	}
-	return holdSettled
+	return blockerSettled
 }
 
 // minPeriodsPassed counts up to the hour of now, as a run for it would.
-func (h holds) minPeriodsPassed(ctx context.Context, s *v1alpha1.Subscription) bool {
-	end, asked := minPeriodsEnd(ctx, h.cache, s)
-	return !asked || !hour.Of(h.clock.Now()).Before(end)
+func (h releaseBlockers) minPeriodsPassed(ctx context.Context, s *v1alpha1.Subscription) bool {
+	end, ok := minPeriodsEnd(ctx, h.cache, s)
+	return !ok || !hour.Of(h.clock.Now()).Before(end)
 }
 
 // minPeriodsEnd is the first hour whose charge run may release a Subscription,

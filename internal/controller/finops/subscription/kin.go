@@ -39,37 +39,37 @@ func (e *external) readFamily(ctx context.Context, from view, in gate.Input) gat
 		return gate.Read[family.Family]{} // Nobody asks.
 	}
 
-	gone := e.removed.parents(ctx)
+	removedParents := e.tombstones.parents(ctx)
 	if from.live && in.Self.Active() {
-		kin, err := e.evidence.kin(ctx, root, required, gone)
+		fam, err := e.familyLists.get(ctx, root, required, removedParents)
 		if err != nil {
 			return gate.Failed[family.Family](errors.Wrap(err, "cannot list the family"))
 		}
-		return gate.Found(kin)
+		return gate.Found(fam)
 	}
 
 	known := map[ref.Key]family.Member{}
 	for _, offering := range required {
-		if err := e.addProviders(ctx, from, known, in.Self.Member(), root, offering, gone); err != nil {
+		if err := e.addProviders(ctx, from, known, in.Self.Member(), root, offering, removedParents); err != nil {
 			return gate.Failed[family.Family](errors.Wrapf(err, "cannot find who covers offering %s", offering))
 		}
 	}
-	return gate.Found(kin(root, known, gone))
+	return gate.Found(newFamily(root, known, removedParents))
 }
 
-func kin(root string, known map[ref.Key]family.Member, gone map[ref.Key]ref.Key) family.Family {
+func newFamily(root string, known map[ref.Key]family.Member, removedParents map[ref.Key]ref.Key) family.Family {
 	members := make([]family.Member, 0, len(known))
 	for _, m := range known {
 		members = append(members, m)
 	}
-	return family.New(root, members, gone)
+	return family.New(root, members, removedParents)
 }
 
 // addProviders adds the members that provide an Offering, each with its
 // ancestors, until one of them covers it. If the server is to be asked, those
 // are left out that it does not confirm.
-func (e *external) addProviders(ctx context.Context, from view, known map[ref.Key]family.Member, of family.Member, root string, offering ref.Key, gone map[ref.Key]ref.Key) error {
-	candidates, err := list(ctx, e.cached, client.MatchingFields{index.SubscriptionsByProvision: index.Binding(root, offering.String())})
+func (e *external) addProviders(ctx context.Context, from view, known map[ref.Key]family.Member, of family.Member, root string, offering ref.Key, removedParents map[ref.Key]ref.Key) error {
+	candidates, err := listMembers(ctx, e.cached, client.MatchingFields{index.SubscriptionsByProvision: index.Binding(root, offering.String())})
 	if err != nil {
 		return err
 	}
@@ -90,7 +90,7 @@ func (e *external) addProviders(ctx context.Context, from view, known map[ref.Ke
 		if err := e.addAncestors(ctx, known, m); err != nil {
 			return err
 		}
-		if _, covered := kin(root, known, gone).Provider(of, offering); covered {
+		if _, covered := newFamily(root, known, removedParents).Provider(of, offering); covered {
 			return nil
 		}
 	}
@@ -129,11 +129,11 @@ func requirements(in gate.Input) []ref.Key {
 	return required
 }
 
-// list returns the members that a list of the cache holds. Nothing of what it
+// listMembers returns the members that a list of the cache holds. Nothing of what it
 // reads is changed, so nothing is copied.
-func list(ctx context.Context, cache client.Reader, which ...client.ListOption) ([]family.Member, error) {
+func listMembers(ctx context.Context, cache client.Reader, opts ...client.ListOption) ([]family.Member, error) {
 	l := &v1alpha1.SubscriptionList{}
-	if err := cache.List(ctx, l, append(which, client.UnsafeDisableDeepCopy)...); err != nil {
+	if err := cache.List(ctx, l, append(opts, client.UnsafeDisableDeepCopy)...); err != nil {
 		return nil, err
 	}
 	return membersOf(l), nil

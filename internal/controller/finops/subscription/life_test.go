@@ -24,7 +24,7 @@ import (
 // row, and neither any more once it is settled.
 func TestActivation(t *testing.T) {
 	r := start(t)
-	o := r.offer("basic")
+	o := r.createOffering("basic")
 	ns := &corev1.Namespace{}
 	if err := r.Get(t.Context(), client.ObjectKey{Name: r.ns}, ns); err != nil {
 		t.Fatal(err)
@@ -54,7 +54,7 @@ func TestActivation(t *testing.T) {
 	r.writes.Take()
 
 	s := r.subscribe("sub", "", "basic")
-	r.becomes(s, billed)
+	r.awaitState(s, billed)
 	if !s.Status.ActivatedAt.Time.Equal(noon) || s.Status.CompatibilityRoot != string(s.UID) || s.Status.Ready != metav1.ConditionTrue {
 		t.Errorf("activatedAt %v, root %q, ready %q", s.Status.ActivatedAt, s.Status.CompatibilityRoot, s.Status.Ready)
 	}
@@ -64,7 +64,7 @@ func TestActivation(t *testing.T) {
 
 	path := "/apis/finops.stakater.com/v1alpha1/namespaces/" + r.ns + "/subscriptions/sub"
 	want := []string{"PATCH " + path, "PUT " + path + "/status"}
-	if diff := cmp.Diff(want, r.written(s)); diff != "" {
+	if diff := cmp.Diff(want, r.takeWrites(s)); diff != "" {
 		t.Errorf("Finalizer, and the decision with Synced.\n-want +got:\n%s", diff)
 	}
 	uid, offeringUID, tenant := string(s.UID), string(o.UID), "blue"
@@ -76,8 +76,8 @@ func TestActivation(t *testing.T) {
 	})
 
 	before := r.count.Count()
-	r.resyncs(10)
-	if w := r.written(s); len(w) > 0 {
+	r.awaitReconciles(10)
+	if w := r.takeWrites(s); len(w) > 0 {
 		t.Errorf("A settled Subscription is written: %v", w)
 	}
 	if n := r.count.Count() - before; n > 0 {
@@ -112,20 +112,20 @@ func TestActivation(t *testing.T) {
 func TestGates(t *testing.T) {
 	r := start(t)
 	child := r.subscribe("child", "parent", "basic")
-	r.becomes(child, held("OfferingNotFound"))
-	r.offer("basic")
-	r.becomes(child, held("ParentSubscriptionNotFound"))
+	r.awaitState(child, blocked("OfferingNotFound"))
+	r.createOffering("basic")
+	r.awaitState(child, blocked("ParentSubscriptionNotFound"))
 	if child.Status.CompatibilityRoot != "" {
 		t.Errorf("The child is stamped %q before its chain is complete", child.Status.CompatibilityRoot)
 	}
 
 	parent := r.subscribe("parent", "", "basic")
-	r.becomes(parent, billed)
-	r.becomes(child, billed)
+	r.awaitState(parent, billed)
+	r.awaitState(child, billed)
 	if child.Status.CompatibilityRoot != string(parent.UID) {
 		t.Errorf("The child is stamped %q, its root is %q", child.Status.CompatibilityRoot, parent.UID)
 	}
-	r.said(child, "Activated") // It arrives after what it tells of.
+	r.awaitEvent(child, "Activated") // It arrives after what it tells of.
 	// OfferingNotFound, perhaps OfferingNotReady, ParentSubscriptionNotFound,
 	// perhaps ParentSubscriptionNotReady.
 	if got := r.events(child); got["Activated"] != 1 || got["GateFailed"] < 2 || got["GateFailed"] > 4 {
@@ -136,16 +136,16 @@ func TestGates(t *testing.T) {
 func TestCoverage(t *testing.T) {
 	r := start(t)
 	for _, name := range []string{"platform-core", "vm-standard"} {
-		r.offer(name)
+		r.createOffering(name)
 	}
 	for _, name := range []string{"vm-disk", "monitoring", "alerting"} {
-		r.offer(name, r.requiring("vm-standard"))
+		r.createOffering(name, r.requiring("vm-standard"))
 	}
 
 	// The tree of the compatibility page.
 	bundle := r.subscribe("acme-bundle", "", "platform-core")
 	disk := r.subscribe("acme-disk", "acme-bundle", "vm-disk")
-	r.becomes(disk, held("CompatibilityRequirementNotMet"))
+	r.awaitState(disk, blocked("CompatibilityRequirementNotMet"))
 	if disk.Status.CompatibilityRoot != string(bundle.UID) {
 		t.Errorf("Who waits for coverage is stamped %q, its root is %q", disk.Status.CompatibilityRoot, bundle.UID)
 	}
@@ -154,26 +154,26 @@ func TestCoverage(t *testing.T) {
 	alert := r.subscribe("acme-alert", "acme-monitor", "alerting")
 	spare := r.subscribe("acme-vm-spare", "acme-alert", "vm-standard")
 	for _, s := range []*v1alpha1.Subscription{bundle, disk, vm, monitor, alert, spare} {
-		r.becomes(s, billed)
+		r.awaitState(s, billed)
 	}
 
 	if err := r.Delete(t.Context(), vm); err != nil {
 		t.Fatal(err)
 	}
-	r.becomes(vm, gone)
-	r.becomes(monitor, ended("CompatibilityRequirementNotMet"))
-	r.becomes(disk, ended("CompatibilityRequirementNotMet"))
-	r.becomes(spare, ended("ParentDeactivated"))
+	r.awaitState(vm, terminating)
+	r.awaitState(monitor, deactivated("CompatibilityRequirementNotMet"))
+	r.awaitState(disk, deactivated("CompatibilityRequirementNotMet"))
+	r.awaitState(spare, deactivated("ParentDeactivated"))
 	apitest.Eventually(t, "the end of the alert", func(ctx context.Context) error {
 		if err := r.Get(ctx, client.ObjectKeyFromObject(alert), alert); err != nil {
 			return err
 		}
-		if l := lookAt(alert); l != ended("CompatibilityRequirementNotMet") && l != ended("ParentDeactivated") { // Both are legal.
+		if l := stateOf(alert); l != deactivated("CompatibilityRequirementNotMet") && l != deactivated("ParentDeactivated") { // Both are legal.
 			return fmt.Errorf("it looks %v", l)
 		}
 		return nil
 	})
-	r.becomes(bundle, billed)
+	r.awaitState(bundle, billed)
 	if want := "deactivated: CompatibilityRequirementNotMet"; message(disk, "Ready") != want {
 		t.Errorf("Ready says %q, want %q", message(disk, "Ready"), want)
 	}
@@ -183,8 +183,8 @@ func TestCoverage(t *testing.T) {
 
 	// Nothing reopens what has ended.
 	r.subscribe("acme-vm-2", "acme-bundle", "vm-standard")
-	r.resyncs(10)
-	r.becomes(disk, ended("CompatibilityRequirementNotMet"))
+	r.awaitReconciles(10)
+	r.awaitState(disk, deactivated("CompatibilityRequirementNotMet"))
 	apitest.Eventually(t, "the end in the mirror", func(ctx context.Context) error {
 		if rows := r.rows(ctx, disk); len(rows) == 0 || !rows[len(rows)-1].Ended {
 			return fmt.Errorf("got %v", rows)
@@ -193,15 +193,15 @@ func TestCoverage(t *testing.T) {
 	})
 }
 
-func TestParentEnds(t *testing.T) {
+func TestParentDeactivation(t *testing.T) {
 	r := start(t)
-	r.offer("basic")
+	r.createOffering("basic")
 	parent := r.subscribe("parent", "", "basic")
 	child := r.subscribe("child", "parent", "basic")
 	grandchild := r.subscribe("grandchild", "child", "basic")
 	left := r.subscribe("left", "parent", "basic", orphan)
 	for _, s := range []*v1alpha1.Subscription{parent, child, grandchild, left} {
-		r.becomes(s, billed)
+		r.awaitState(s, billed)
 	}
 	r.clock.SetTime(noon.Add(time.Hour))
 	if err := r.Delete(t.Context(), parent); err != nil {
@@ -210,10 +210,10 @@ func TestParentEnds(t *testing.T) {
 
 	orphaned := billed
 	orphaned.Ready, orphaned.Active = "True/Orphaned", "True/Orphaned"
-	r.becomes(parent, gone)
-	r.becomes(child, ended("ParentDeactivated"))
-	r.becomes(grandchild, ended("ParentDeactivated"))
-	r.becomes(left, orphaned)
+	r.awaitState(parent, terminating)
+	r.awaitState(child, deactivated("ParentDeactivated"))
+	r.awaitState(grandchild, deactivated("ParentDeactivated"))
+	r.awaitState(left, orphaned)
 	if !child.Status.DeactivatedAt.Time.Equal(noon.Add(time.Hour)) {
 		t.Errorf("deactivatedAt is %v, the clock said %v", child.Status.DeactivatedAt, noon.Add(time.Hour))
 	}
@@ -221,7 +221,7 @@ func TestParentEnds(t *testing.T) {
 	// The charge collector releases the parent. Its uid stays in the chain.
 	uid := string(parent.UID)
 	r.release(parent)
-	r.becomes(left, orphaned)
+	r.awaitState(left, orphaned)
 	versions := len(r.rows(t.Context(), left))
 	left.Labels = map[string]string{"seen": "again"}
 	left.Spec.UsageSources = []v1alpha1.UsageSource{{Namespace: r.ns}}
@@ -269,7 +269,7 @@ func TestParentEnds(t *testing.T) {
 
 	// A namesake is a parent in name: the orphan is none any more (OPEN-SUB-18).
 	r.subscribe("parent", "", "basic")
-	r.becomes(left, billed)
+	r.awaitState(left, billed)
 	if left.Status.CompatibilityRoot != uid {
 		t.Errorf("The root moved from %q to %q", uid, left.Status.CompatibilityRoot)
 	}
@@ -277,7 +277,7 @@ func TestParentEnds(t *testing.T) {
 
 // release takes the finalizer off, as the charge collector does, and waits for
 // the end of the object.
-func (r *rig) release(s *v1alpha1.Subscription) {
+func (r *fixture) release(s *v1alpha1.Subscription) {
 	r.t.Helper()
 	if err := r.Get(r.t.Context(), client.ObjectKeyFromObject(s), s); err != nil {
 		r.t.Fatal(err)
@@ -287,5 +287,5 @@ func (r *rig) release(s *v1alpha1.Subscription) {
 	if err := r.Patch(r.t.Context(), s, client.MergeFrom(before)); err != nil {
 		r.t.Fatal(err)
 	}
-	r.goes(s)
+	r.awaitRemoval(s)
 }

@@ -7,9 +7,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// lives tells the lives of those who were activated, by original uid, or false
+// activePeriods tells the lives of those who were activated, by original uid, or false
 // before the first list is complete.
-func lives(subscriptions informed, originalUID func(string) string) func(context.Context) (map[string]tick.Life, bool) {
+func activePeriods(subscriptions informerStore, originalUID func(string) string) func(context.Context) (map[string]tick.Life, bool) {
 	return func(context.Context) (map[string]tick.Life, bool) {
 		if !subscriptions.HasSynced() {
 			return nil, false
@@ -20,11 +20,11 @@ func lives(subscriptions informed, originalUID func(string) string) func(context
 			if !ok || s.Status.ActivatedAt == nil {
 				continue
 			}
-			life := tick.Life{ActivatedAt: s.Status.ActivatedAt.Time}
+			period := tick.Life{ActivatedAt: s.Status.ActivatedAt.Time}
 			if at := s.Status.DeactivatedAt; at != nil {
-				life.DeactivatedAt = at.Time
+				period.DeactivatedAt = at.Time
 			}
-			all[originalUID(string(s.UID))] = life
+			all[originalUID(string(s.UID))] = period
 		}
 		return all, true
 	}

@@ -9,10 +9,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// TestLives tells who was activated, and who has ended; nothing before the first
+// TestActivePeriods tells who was activated, and who has ended; nothing before the first
 // list is complete.
-func TestLives(t *testing.T) {
-	informer := &filledInformer{Store: toolscache.NewStore(toolscache.MetaNamespaceKeyFunc)}
+func TestActivePeriods(t *testing.T) {
+	informer := &fakeInformer{Store: toolscache.NewStore(toolscache.MetaNamespaceKeyFunc)}
 	ended := sub("ended", "", "o", isActive)
 	ended.Status.DeactivatedAt = &noon
 	for _, o := range []any{sub("waiting", "", "o"), sub("active", "", "o", isActive), ended} {
@@ -20,13 +20,13 @@ func TestLives(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	tell := lives(informer, func(uid string) string { return "original-" + uid })
-	if known, ok := tell(t.Context()); ok {
+	periods := activePeriods(informer, func(uid string) string { return "original-" + uid })
+	if known, ok := periods(t.Context()); ok {
 		t.Errorf("Nothing is known yet, got %v", known)
 	}
 	informer.synced = true
 	want := map[string]tick.Life{"original-uid-active": {ActivatedAt: earlier.Time}, "original-uid-ended": {ActivatedAt: earlier.Time, DeactivatedAt: noon.Time}}
-	if known, ok := tell(t.Context()); !ok || cmp.Diff(want, known) != "" {
+	if known, ok := periods(t.Context()); !ok || cmp.Diff(want, known) != "" {
 		t.Errorf("-want, +got:\n%s", cmp.Diff(want, known))
 	}
 }

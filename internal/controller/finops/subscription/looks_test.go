@@ -17,15 +17,15 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// A look is what a user sees of a Subscription: status and reason of its
+// A state is what a user sees of a Subscription: status and reason of its
 // conditions, and whether its facts are stamped.
-type look struct {
+type state struct {
 	Ready, Active, Deleting, Synced string
 	Activated, Deactivated          bool
 }
 
-func lookAt(s *v1alpha1.Subscription) look {
-	l := look{Activated: s.Status.ActivatedAt != nil, Deactivated: s.Status.DeactivatedAt != nil}
+func stateOf(s *v1alpha1.Subscription) state {
+	l := state{Activated: s.Status.ActivatedAt != nil, Deactivated: s.Status.DeactivatedAt != nil}
 	for _, c := range s.Status.Conditions {
 		text := string(c.Status) + "/" + c.Reason
 		switch c.Type {
@@ -45,35 +45,35 @@ func lookAt(s *v1alpha1.Subscription) look {
 const synced = "True/ReconcileSuccess"
 
 var (
-	billed = look{Ready: "True/ActivationSucceeded", Active: "True/ActivationSucceeded", Activated: true, Synced: synced}
-	gone   = look{
+	billed      = state{Ready: "True/ActivationSucceeded", Active: "True/ActivationSucceeded", Activated: true, Synced: synced}
+	terminating = state{
 		Ready: "False/ValidationSucceeded", Active: "False/MarkedForDeletion", Deleting: "False/WaitingForCollectionJob",
 		Activated: true, Deactivated: true, Synced: synced,
 	}
 )
 
-func held(reason string) look { return look{Ready: "False/" + reason, Synced: synced} }
+func blocked(reason string) state { return state{Ready: "False/" + reason, Synced: synced} }
 
-func ended(reason string) look {
-	return look{Ready: "False/ValidationSucceeded", Active: "False/" + reason, Activated: true, Deactivated: true, Synced: synced}
+func deactivated(reason string) state {
+	return state{Ready: "False/ValidationSucceeded", Active: "False/" + reason, Activated: true, Deactivated: true, Synced: synced}
 }
 
-// becomes waits until a Subscription looks as wanted.
-func (r *rig) becomes(s *v1alpha1.Subscription, want look) {
+// awaitState waits until a Subscription looks as wanted.
+func (r *fixture) awaitState(s *v1alpha1.Subscription, want state) {
 	r.t.Helper()
 	apitest.Eventually(r.t, "the wanted look of "+s.Name, func(ctx context.Context) error {
 		if err := r.Get(ctx, client.ObjectKeyFromObject(s), s); err != nil {
 			return err
 		}
-		if diff := cmp.Diff(want, lookAt(s)); diff != "" {
+		if diff := cmp.Diff(want, stateOf(s)); diff != "" {
 			return fmt.Errorf("-want +got:\n%s\n%v", diff, s.Status.Conditions)
 		}
 		return nil
 	})
 }
 
-// says waits until the message of a condition is the one.
-func (r *rig) says(s *v1alpha1.Subscription, condition, want string) {
+// awaitMessage waits until the message of a condition is the one.
+func (r *fixture) awaitMessage(s *v1alpha1.Subscription, condition, want string) {
 	r.t.Helper()
 	apitest.Eventually(r.t, "what "+s.Name+" says in "+condition, func(ctx context.Context) error {
 		if err := r.Get(ctx, client.ObjectKeyFromObject(s), s); err != nil {
@@ -86,8 +86,8 @@ func (r *rig) says(s *v1alpha1.Subscription, condition, want string) {
 	})
 }
 
-// goes waits until a Subscription is gone.
-func (r *rig) goes(s *v1alpha1.Subscription) {
+// awaitRemoval waits until a Subscription is gone.
+func (r *fixture) awaitRemoval(s *v1alpha1.Subscription) {
 	r.t.Helper()
 	apitest.Eventually(r.t, "the end of "+s.Name, func(ctx context.Context) error {
 		if err := r.Get(ctx, client.ObjectKeyFromObject(s), s); !kerrors.IsNotFound(err) {
@@ -107,9 +107,9 @@ func message(s *v1alpha1.Subscription, condition string) string {
 	return ""
 }
 
-// resyncs waits until the controller has looked at something so many times
+// awaitReconciles waits until the controller has looked at something so many times
 // more.
-func (r *rig) resyncs(n float64) {
+func (r *fixture) awaitReconciles(n float64) {
 	r.t.Helper()
 	before := reconciles(r.t)
 	apitest.Eventually(r.t, "more reconciles", func(context.Context) error {
@@ -136,7 +136,7 @@ type row struct {
 	Tenant      *string
 }
 
-func (r *rig) rows(ctx context.Context, s *v1alpha1.Subscription) []row {
+func (r *fixture) rows(ctx context.Context, s *v1alpha1.Subscription) []row {
 	r.t.Helper()
 	rows, err := r.pool.Query(ctx, `SELECT activated_at IS NOT NULL AS active, deactivated_at IS NOT NULL AS ended,
 		compatibility_root AS root, parent_uid::text AS parent_uid, offering_uid::text AS offering_uid, tenant
@@ -152,7 +152,7 @@ func (r *rig) rows(ctx context.Context, s *v1alpha1.Subscription) []row {
 }
 
 // events counts the events of ours about a Subscription, by reason.
-func (r *rig) events(s *v1alpha1.Subscription) map[string]int {
+func (r *fixture) events(s *v1alpha1.Subscription) map[string]int {
 	r.t.Helper()
 	list := &corev1.EventList{}
 	if err := r.List(r.t.Context(), list, client.InNamespace(r.ns)); err != nil {
@@ -171,7 +171,7 @@ func (r *rig) events(s *v1alpha1.Subscription) map[string]int {
 }
 
 // eventOf returns the message of an event of a Subscription.
-func (r *rig) eventOf(ctx context.Context, s *v1alpha1.Subscription, reason string) (string, error) {
+func (r *fixture) eventOf(ctx context.Context, s *v1alpha1.Subscription, reason string) (string, error) {
 	list := &corev1.EventList{}
 	if err := r.List(ctx, list, client.InNamespace(s.Namespace)); err != nil {
 		return "", err

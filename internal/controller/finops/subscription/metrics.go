@@ -21,10 +21,10 @@ import (
 // mirrorErrors counts versions that could not be stored.
 var mirrorErrors = mirror.Errors.WithLabelValues("Subscription")
 
-// states counts Subscriptions as often as somebody asks for metrics. None of
+// stateMetrics counts Subscriptions as often as somebody asks for metrics. None of
 // its labels names one: there may be very many, and what they cost is not for
 // everybody who may read metrics.
-var states = registered(&collector{
+var stateMetrics = mustRegister(&collector{
 	byState: prometheus.NewDesc("finops_subscriptions", "Subscriptions by where they are in their life.", []string{"state"}, nil),
 	byReason: prometheus.NewDesc("finops_subscription_gate_failures",
 		"Subscriptions that have not ended and that a gate objects to, by its reason.", []string{"reason"}, nil),
@@ -33,7 +33,7 @@ var states = registered(&collector{
 	parked: prometheus.NewDesc("finops_subscriptions_charges_parked", "Subscriptions whose bill is held back as implausible.", nil, nil),
 })
 
-func registered(c *collector) *collector {
+func mustRegister(c *collector) *collector {
 	metrics.Registry.MustRegister(c)
 	return c
 }
@@ -52,39 +52,39 @@ type collector struct {
 	byReason *prometheus.Desc
 	waiting  *prometheus.Desc
 	parked   *prometheus.Desc
-	from     atomic.Pointer[counted]
+	sources  atomic.Pointer[metricSources]
 }
 
-// counted is what a collector counts from.
-type counted struct {
-	subscriptions informed
+// metricSources is what a collector counts from.
+type metricSources struct {
+	subscriptions informerStore
 	cache         client.Reader
 	clock         clock.PassiveClock
 }
 
-// informed is what an informer holds. A list of the cache is one of copies, and
+// informerStore is what an informer holds. A list of the cache is one of copies, and
 // of ten thousand Subscriptions that would be seven megabytes every time.
-type informed interface {
+type informerStore interface {
 	HasSynced() bool
 	GetStore() toolscache.Store
 }
 
-// subscriptionsIn finds the informer of Subscriptions.
-func subscriptionsIn(c cache.Cache) (informed, error) {
+// subscriptionInformer finds the informer of Subscriptions.
+func subscriptionInformer(c cache.Cache) (informerStore, error) {
 	informer, err := c.GetInformer(context.Background(), &v1alpha1.Subscription{}, cache.BlockUntilSynced(false))
 	if err != nil {
 		return nil, errors.Wrap(err, "cannot watch Subscriptions")
 	}
-	holding, ok := informer.(informed)
+	typed, ok := informer.(informerStore)
 	if !ok {
 		return nil, errors.Errorf("cannot count Subscriptions: a %T shows nothing of what it holds", informer)
 	}
-	return holding, nil
+	return typed, nil
 }
 
-// read makes the collector count from here on.
-func (c *collector) read(subscriptions informed, cache client.Reader, now clock.PassiveClock) {
-	c.from.Store(&counted{subscriptions, cache, now})
+// setSources makes the collector count from here on.
+func (c *collector) setSources(subscriptions informerStore, cache client.Reader, now clock.PassiveClock) {
+	c.sources.Store(&metricSources{subscriptions, cache, now})
 }
 
 // Describe names the metrics.
@@ -97,15 +97,15 @@ func (c *collector) Describe(ch chan<- *prometheus.Desc) {
 
 // Collect counts.
 func (c *collector) Collect(ch chan<- prometheus.Metric) {
-	from := c.from.Load()
+	from := c.sources.Load()
 	if from == nil || !from.subscriptions.HasSynced() {
 		return
 	}
 	byState := map[string]int{stateWaiting: 0, stateActive: 0, stateEnded: 0, stateDeleting: 0}
 	byReason := map[string]int{}
-	byHold := map[string]int{holdMinPeriods: 0, holdSettled: 0, holdError: 0, holdCollector: 0}
+	byBlocker := map[string]int{blockerMinPeriods: 0, blockerSettled: 0, blockerError: 0, blockerCollector: 0}
 	parked := 0
-	holds := newHolds(context.Background(), from)
+	blockers := newReleaseBlockers(context.Background(), from)
 	for _, o := range from.subscriptions.GetStore().List() {
 		s, ok := o.(*v1alpha1.Subscription) // The cache's own, only to be read.
 		if !ok {
@@ -114,7 +114,7 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 		state := stateOf(s)
 		byState[state]++
 		if state == stateDeleting {
-			byHold[holds.of(context.Background(), s)]++
+			byBlocker[blockers.of(context.Background(), s)]++
 		}
 		ready := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeReady)
 		if (state == stateWaiting || state == stateActive) && ready != nil && ready.Status == metav1.ConditionFalse {
@@ -125,7 +125,7 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 		}
 	}
 	ch <- prometheus.MustNewConstMetric(c.parked, prometheus.GaugeValue, float64(parked))
-	for desc, counts := range map[*prometheus.Desc]map[string]int{c.byState: byState, c.byReason: byReason, c.waiting: byHold} {
+	for desc, counts := range map[*prometheus.Desc]map[string]int{c.byState: byState, c.byReason: byReason, c.waiting: byBlocker} {
 		for value, n := range counts {
 			ch <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, float64(n), value)
 		}

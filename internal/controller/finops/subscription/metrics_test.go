@@ -15,31 +15,31 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// filledInformer holds what it is given.
-type filledInformer struct {
+// fakeInformer holds what it is given.
+type fakeInformer struct {
 	toolscache.Store
 
 	synced bool
 }
 
-func (i *filledInformer) HasSynced() bool            { return i.synced }
-func (i *filledInformer) GetStore() toolscache.Store { return i.Store }
+func (i *fakeInformer) HasSynced() bool            { return i.synced }
+func (i *fakeInformer) GetStore() toolscache.Store { return i.Store }
 
 func TestMetrics(t *testing.T) {
 	held := func(s *v1alpha1.Subscription) { s.Report(v1alpha1.NotReady("OfferingNotFound", "")) }
 	deleted := func(s *v1alpha1.Subscription) { s.DeletionTimestamp = &noon }
-	informer := &filledInformer{Store: toolscache.NewStore(toolscache.MetaNamespaceKeyFunc)}
+	informer := &fakeInformer{Store: toolscache.NewStore(toolscache.MetaNamespaceKeyFunc)}
 	for _, s := range []*v1alpha1.Subscription{
 		sub("new", "", "o"), sub("waiting", "", "o", held), sub("held", "", "o", isActive, held), sub("active", "", "o", isActive),
-		sub("ended", "", "o", isActive, hasEndedAt, held), sub("deleted", "", "o", isActive, hasEndedAt, deleted),
+		sub("ended", "", "o", isActive, isDeactivated, held), sub("deleted", "", "o", isActive, isDeactivated, deleted),
 	} {
 		if err := informer.Add(s); err != nil {
 			t.Fatal(err)
 		}
 	}
 	now := clocktesting.NewFakePassiveClock(noon.Time)
-	c := &collector{byState: states.byState, byReason: states.byReason, waiting: states.waiting, parked: states.parked}
-	c.read(informer, store(t, interceptor.Funcs{}), now)
+	c := &collector{byState: stateMetrics.byState, byReason: stateMetrics.byReason, waiting: stateMetrics.waiting, parked: stateMetrics.parked}
+	c.setSources(informer, newFakeClient(t, interceptor.Funcs{}), now)
 	if n := testutil.CollectAndCount(c); n != 0 {
 		t.Errorf("Before the first list is complete there is nothing to count: got %d metrics", n)
 	}
@@ -70,9 +70,9 @@ finops_subscriptions_waiting_release{gate="settled"} 0
 	}
 }
 
-// TestHolds tells apart what a deleted Subscription waits for: time, which helps
+// TestReleaseBlockers tells apart what a deleted Subscription waits for: time, which helps
 // by itself, and what somebody has to look into.
-func TestHolds(t *testing.T) {
+func TestReleaseBlockers(t *testing.T) {
 	two := int32(2)
 	keeps := offeringOf("keeps")
 	keeps.Spec.Pricing.SubscriptionFee = &v1alpha1.SubscriptionFee{TickAlignment: "ActivatedAt", Period: "1h", PriceMicros: 1, MinPeriods: &two}
@@ -97,18 +97,18 @@ func TestHolds(t *testing.T) {
 		now    metav1.Time
 		want   string
 	}{
-		"NoCollector":         {reason: "Nothing charges, so nothing else matters.", sub: sub("s", "", "keeps", isActive, hasEndedAt), now: noon, want: "collector"},
-		"MinPeriods":          {reason: "One of two hours has passed.", sub: sub("s", "", "keeps", isActive, hasEndedAt), job: collector(), now: noon, want: "minPeriods"},
-		"MinPeriodsInsideRun": {reason: "A run counts to its hour, so an unfinished one is none.", sub: sub("s", "", "keeps", isActive, hasEndedAt), job: collector(), now: metav1.NewTime(noon.Add(59 * time.Minute)), want: "minPeriods"},
-		"MinPeriodsFailedRun": {reason: "That a run failed is not what holds it.", sub: sub("s", "", "keeps", isActive, hasEndedAt), job: collector(run(noon, v1alpha1.ExecutionStatusFailed)), now: noon, want: "minPeriods"},
-		"MinPeriodsPassed":    {reason: "After the second hour a run has to settle it.", sub: sub("s", "", "keeps", isActive, hasEndedAt), job: collector(), now: later, want: "settled"},
-		"NeverActivated":      {reason: "Who was never billed keeps nothing.", sub: sub("s", "", "keeps", hasEndedAt), job: collector(), now: noon, want: "settled"},
-		"NoMinPeriods":        {reason: "The Offering asks for none.", sub: sub("s", "", "basic", isActive, hasEndedAt), job: collector(), now: noon, want: "settled"},
-		"OfferingGone":        {reason: "The run counts by the recorded terms.", sub: sub("s", "", "gone", isActive, hasEndedAt), job: collector(), now: noon, want: "settled"},
-		"Parked":              {reason: "A bill that is held back holds whatever else does.", sub: sub("s", "", "keeps", isActive, hasEndedAt, parked), job: collector(), now: noon, want: "error"},
-		"RunFailed":           {reason: "The last run since the end has failed.", sub: sub("s", "", "basic", isActive, hasEndedAt), job: collector(run(noon, v1alpha1.ExecutionStatusFailed)), now: later, want: "error"},
-		"RunFailedBefore":     {reason: "What failed before the end says nothing about it.", sub: sub("s", "", "basic", isActive, hasEndedAt), job: collector(run(metav1.NewTime(earlier.Add(-time.Hour)), v1alpha1.ExecutionStatusFailed)), now: noon, want: "settled"},
-		"RunSucceededSince":   {reason: "The latest run counts, wherever it stands in the list.", sub: sub("s", "", "basic", isActive, hasEndedAt), job: collector(run(later, v1alpha1.ExecutionStatusSuccess), run(noon, v1alpha1.ExecutionStatusFailed)), now: later, want: "settled"},
+		"NoCollector":         {reason: "Nothing charges, so nothing else matters.", sub: sub("s", "", "keeps", isActive, isDeactivated), now: noon, want: "collector"},
+		"MinPeriods":          {reason: "One of two hours has passed.", sub: sub("s", "", "keeps", isActive, isDeactivated), job: collector(), now: noon, want: "minPeriods"},
+		"MinPeriodsInsideRun": {reason: "A run counts to its hour, so an unfinished one is none.", sub: sub("s", "", "keeps", isActive, isDeactivated), job: collector(), now: metav1.NewTime(noon.Add(59 * time.Minute)), want: "minPeriods"},
+		"MinPeriodsFailedRun": {reason: "That a run failed is not what holds it.", sub: sub("s", "", "keeps", isActive, isDeactivated), job: collector(run(noon, v1alpha1.ExecutionStatusFailed)), now: noon, want: "minPeriods"},
+		"MinPeriodsPassed":    {reason: "After the second hour a run has to settle it.", sub: sub("s", "", "keeps", isActive, isDeactivated), job: collector(), now: later, want: "settled"},
+		"NeverActivated":      {reason: "Who was never billed keeps nothing.", sub: sub("s", "", "keeps", isDeactivated), job: collector(), now: noon, want: "settled"},
+		"NoMinPeriods":        {reason: "The Offering asks for none.", sub: sub("s", "", "basic", isActive, isDeactivated), job: collector(), now: noon, want: "settled"},
+		"OfferingGone":        {reason: "The run counts by the recorded terms.", sub: sub("s", "", "gone", isActive, isDeactivated), job: collector(), now: noon, want: "settled"},
+		"Parked":              {reason: "A bill that is held back holds whatever else does.", sub: sub("s", "", "keeps", isActive, isDeactivated, parked), job: collector(), now: noon, want: "error"},
+		"RunFailed":           {reason: "The last run since the end has failed.", sub: sub("s", "", "basic", isActive, isDeactivated), job: collector(run(noon, v1alpha1.ExecutionStatusFailed)), now: later, want: "error"},
+		"RunFailedBefore":     {reason: "What failed before the end says nothing about it.", sub: sub("s", "", "basic", isActive, isDeactivated), job: collector(run(metav1.NewTime(earlier.Add(-time.Hour)), v1alpha1.ExecutionStatusFailed)), now: noon, want: "settled"},
+		"RunSucceededSince":   {reason: "The latest run counts, wherever it stands in the list.", sub: sub("s", "", "basic", isActive, isDeactivated), job: collector(run(later, v1alpha1.ExecutionStatusSuccess), run(noon, v1alpha1.ExecutionStatusFailed)), now: later, want: "settled"},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -116,8 +116,8 @@ func TestHolds(t *testing.T) {
 			if c.job != nil {
 				objects = append(objects, c.job)
 			}
-			from := &counted{cache: store(t, interceptor.Funcs{}, objects...), clock: clocktesting.NewFakePassiveClock(c.now.Time)}
-			if got := newHolds(t.Context(), from).of(t.Context(), c.sub); got != c.want {
+			from := &metricSources{cache: newFakeClient(t, interceptor.Funcs{}, objects...), clock: clocktesting.NewFakePassiveClock(c.now.Time)}
+			if got := newReleaseBlockers(t.Context(), from).of(t.Context(), c.sub); got != c.want {
 				t.Errorf("%s: want %q, got %q", c.reason, c.want, got)
 			}
 		})

@@ -60,7 +60,7 @@ func (s *missingSweeper) Start(ctx context.Context) error {
 		next = hour.Of(now).Add(hour.Length)
 		if err := s.settler.SettleMissing(ctx); err != nil {
 			s.log.Info("cannot settle the missing Subscriptions", "error", err.Error())
-			next = now.Add(settleAgain)
+			next = now.Add(settleRetryInterval)
 		}
 	}, s.poll)
 	return nil

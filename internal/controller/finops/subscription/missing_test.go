@@ -15,7 +15,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-func (s *settling) SettleMissing(ctx context.Context) error {
+func (s *recordingSettler) SettleMissing(ctx context.Context) error {
 	env := map[string]string{"POSTGRES_CONNECTION_STRING": s.dsn, "VANISHED_GRACE_PERIOD": "1h"}
 	settings, err := chargerun.FromEnvironment(func(name string) string { return env[name] })
 	if err != nil {
@@ -25,16 +25,16 @@ func (s *settling) SettleMissing(ctx context.Context) error {
 }
 
 func TestBuiltinSettlesPausedAndRemoved(t *testing.T) {
-	r, _ := lonely(t, pgtest.Database(t).DSN)
+	r, _ := startWithoutCollector(t, pgtest.Database(t).DSN)
 	awaitRow := func(from string, args ...any) {
 		t.Helper()
 		apitest.Eventually(t, from, func(ctx context.Context) error {
 			return r.pool.QueryRow(ctx, "SELECT FROM "+from, args...).Scan()
 		})
 	}
-	r.offer("plain", fee)
+	r.createOffering("plain", fee)
 	sub := r.subscribe("paused", "", "plain")
-	r.becomes(sub, billed)
+	r.awaitState(sub, billed)
 	awaitRow("unsettled_subscriptions")
 	pause := client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"annotations":{"crossplane.io/paused":"true"}}}`))
 	if err := r.Patch(t.Context(), sub, pause); err != nil {
@@ -45,7 +45,7 @@ func TestBuiltinSettlesPausedAndRemoved(t *testing.T) {
 
 	removed := noon.Add(90 * time.Minute) // In the second period, after the sweep of that hour.
 	r.clock.SetTime(removed)
-	r.letGo(sub)
+	r.removeWithoutFinalizer(sub)
 	awaitRow("unsettled_subscriptions WHERE last_seen_at = $1", removed)
 	r.clock.SetTime(noon.Add(2 * time.Hour))
 	awaitRow("missing_subscriptions")
@@ -53,7 +53,7 @@ func TestBuiltinSettlesPausedAndRemoved(t *testing.T) {
 	awaitRow("subscriptions WHERE deleted_at IS NOT NULL AND deactivated_at = $1", removed)
 
 	want := []string{"12 subscription 40000000 final", "13 subscription 40000000 final"}
-	if got := r.charged(sub); !slices.Equal(want, got) {
+	if got := r.charges(sub); !slices.Equal(want, got) {
 		t.Errorf("charges: want %v, got %v", want, got)
 	}
 }

@@ -19,9 +19,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// older puts a family of an older release on the server: none of its references
+// createLegacyFamily puts a family of an older release on the server: none of its references
 // has a namespace. The part is below the root and requires the node.
-func older(r *rig) (root, node, part *v1alpha1.Subscription) {
+func createLegacyFamily(r *fixture) (root, node, part *v1alpha1.Subscription) {
 	r.t.Helper()
 	restore := []func(){
 		apitest.RelaxReferences(r.t, r, "subscriptions", "offeringRef"),
@@ -53,17 +53,17 @@ func older(r *rig) (root, node, part *v1alpha1.Subscription) {
 	return root, node, part
 }
 
-// TestOlderReferences has references without a namespace resolve to nothing: who
+// TestReferenceWithoutNamespaceFailsValidation has references without a namespace resolve to nothing: who
 // carries them is held and told so, and nothing of them is ever filled in.
-func TestOlderReferences(t *testing.T) {
+func TestReferenceWithoutNamespaceFailsValidation(t *testing.T) {
 	r := start(t)
-	root, _, part := older(r)
+	root, _, part := createLegacyFamily(r)
 	for _, s := range []*v1alpha1.Subscription{root, part} {
 		apitest.Eventually(t, "a held "+s.Name, func(ctx context.Context) error {
 			if err := r.Get(ctx, client.ObjectKeyFromObject(s), s); err != nil {
 				return err
 			}
-			if lookAt(s).Ready != "False/ValidationError" || !strings.Contains(message(s, v1alpha1.TypeReady), "has no namespace") {
+			if stateOf(s).Ready != "False/ValidationError" || !strings.Contains(message(s, v1alpha1.TypeReady), "has no namespace") {
 				return fmt.Errorf("%v", s.Status.Conditions)
 			}
 			return nil
@@ -79,9 +79,9 @@ func TestLegacyReferences(t *testing.T) {
 		o.Cache.DefaultTransform = legacyref.Transform(cache.TransformStripManagedFields())
 	})
 	r := startOn(t, legacyref.Manager(mgr), writes, subscription.Settings{})
-	root, node, part := older(r)
+	root, node, part := createLegacyFamily(r)
 	for _, s := range []*v1alpha1.Subscription{root, node, part} {
-		r.becomes(s, billed)
+		r.awaitState(s, billed)
 	}
 	want := fmt.Sprintf("every gate passes; references without a namespace are read in the object's own: offeringRef as %[1]s/disk, parent as %[1]s/root", r.ns)
 	if got := message(part, v1alpha1.TypeReady); got != want {
@@ -108,7 +108,7 @@ func TestLegacyReferences(t *testing.T) {
 	if err := r.Delete(t.Context(), vm); err != nil {
 		t.Fatal(err)
 	}
-	r.resyncs(10)
+	r.awaitReconciles(10)
 	if err := r.Get(t.Context(), client.ObjectKeyFromObject(vm), vm); err != nil {
 		t.Fatalf("it was let go: %v", err)
 	}
@@ -116,7 +116,7 @@ func TestLegacyReferences(t *testing.T) {
 	if err := r.Delete(t.Context(), node); err != nil {
 		t.Fatal(err)
 	}
-	r.becomes(part, billed) // The root is an active vm, too.
+	r.awaitState(part, billed) // The root is an active vm, too.
 	if err := r.Delete(t.Context(), root); err != nil {
 		t.Fatal(err)
 	}
@@ -129,7 +129,7 @@ func TestLegacyReferences(t *testing.T) {
 
 	// Once nobody refers to it any more the Offering goes.
 	for _, s := range []*v1alpha1.Subscription{root, node, part} {
-		r.letGo(s)
+		r.removeWithoutFinalizer(s)
 	}
 	disk := &v1alpha1.Offering{}
 	disk.SetNamespace(r.ns)

@@ -41,29 +41,29 @@ func TestAnyOrder(t *testing.T) {
 		t.Fatal(err)
 	}
 	if *orderSeed != 0 {
-		live(t, x, *orderSeed)
+		simulate(t, x, *orderSeed)
 		return
 	}
 	base := rand.Uint64()
 	for i := range uint64(*orders) {
-		if live(t, x, base+i); t.Failed() {
+		if simulate(t, x, base+i); t.Failed() {
 			return
 		}
 	}
 }
 
-// A life is one family, on a server and in a cache, with what is yet to happen.
-type life struct {
+// A simulation is one family, on a server and in a cache, with what is yet to happen.
+type simulation struct {
 	t    *testing.T
 	seed uint64
 	rng  *rand.Rand
 
-	server, cache *world
+	server, cache *snapshot
 	oracle        oracle
 	events        []change
 	fanout        fanout
 	controller    *connector
-	queue         *picked
+	queue         *randomQueue
 	log           []string
 
 	wrote     map[types.UID]int  // The version of the controller's last write.
@@ -74,78 +74,78 @@ type life struct {
 // A change is an event that the cache has not seen yet.
 type change struct{ before, after *v1alpha1.Subscription }
 
-// picked is a queue that hands out any of its items.
-type picked struct {
+// randomQueue is a queue that hands out any of its items.
+type randomQueue struct {
 	workqueue.TypedRateLimitingInterface[reconcile.Request]
 
 	items []reconcile.Request
 }
 
-func (q *picked) Add(r reconcile.Request) {
+func (q *randomQueue) Add(r reconcile.Request) {
 	if !slices.Contains(q.items, r) {
 		q.items = append(q.items, r)
 	}
 }
 
-func live(t *testing.T, x *byField, seed uint64) {
+func simulate(t *testing.T, x *fieldIndexes, seed uint64) {
 	t.Helper()
-	server, cache := newWorld(x), newWorld(x)
-	l := &life{
+	server, cache := newSnapshot(x), newSnapshot(x)
+	sim := &simulation{
 		t: t, seed: seed, rng: rand.New(rand.NewPCG(seed, 40)), server: server, cache: cache,
-		oracle: oracle{world: server, removed: map[ref.Key]ref.Key{}}, queue: &picked{},
+		oracle: oracle{server: server, removed: map[ref.Key]ref.Key{}}, queue: &randomQueue{},
 		wrote: map[types.UID]int{}, uncovered: map[types.UID]bool{}, orphaned: map[types.UID]bool{},
 	}
-	l.fanout = fanout{cache: cache, evidence: newEvidence(server), replaced: newReplaced(), targets: &targetWatches{}}
-	l.fanout.removed = &removed{tombstones: (*mirror.Mirror)(nil).Tombstones, living: l.fanout.hasChildren, forget: (*mirror.Mirror)(nil).ForgetSubscription}
-	l.controller = &connector{
-		cached: view{Reader: cache}, live: view{Reader: newSharing(server), live: true}, targets: targets{watches: l.fanout.targets},
-		removed: l.fanout.removed, replaced: l.fanout.replaced, evidence: l.fanout.evidence,
-		clock: clocktesting.NewFakePassiveClock(noon.Time), record: xpevent.NewNopRecorder(), said: newOnce(),
+	sim.fanout = fanout{cache: cache, familyLists: newFamilyListCache(server), replaced: newReplacedIndex(), targets: &targetWatches{}}
+	sim.fanout.tombstones = &tombstones{load: (*mirror.Mirror)(nil).Tombstones, hasChildren: sim.fanout.hasChildren, forget: (*mirror.Mirror)(nil).ForgetSubscription}
+	sim.controller = &connector{
+		cached: view{Reader: cache}, live: view{Reader: newCoalescingReader(server), live: true}, targets: targets{watches: sim.fanout.targets},
+		tombstones: sim.fanout.tombstones, replaced: sim.fanout.replaced, familyLists: sim.fanout.familyLists,
+		clock: clocktesting.NewFakePassiveClock(noon.Time), record: xpevent.NewNopRecorder(), deduper: newEventDeduper(),
 	}
-	offerings, plan := randomPlan(l.rng)
+	offerings, plan := randomPlan(sim.rng)
 	for _, o := range offerings {
 		server.offerings[ref.Key{Namespace: o.Namespace, Name: o.Name}] = o
 		cache.offerings[ref.Key{Namespace: o.Namespace, Name: o.Name}] = o
 	}
-	l.run(plan)
+	sim.run(plan)
 }
 
 // run does, at each step, one of what can be done.
-func (l *life) run(plan []*v1alpha1.Subscription) {
-	left := 2 + l.rng.IntN(6) // Deletions and removals.
-	for step := 0; !l.t.Failed(); step++ {
+func (sim *simulation) run(plan []*v1alpha1.Subscription) {
+	left := 2 + sim.rng.IntN(6) // Deletions and removals.
+	for step := 0; !sim.t.Failed(); step++ {
 		if step > 5_000 {
-			l.failf("it never comes to rest")
+			sim.failf("it never comes to rest")
 			return
 		}
-		if len(l.events) == 0 && len(l.queue.items) == 0 {
-			l.atRest()
-			if len(plan) == 0 && (left == 0 || len(l.server.subs) == 0) {
+		if len(sim.events) == 0 && len(sim.queue.items) == 0 {
+			sim.checkConverged()
+			if len(plan) == 0 && (left == 0 || len(sim.server.subs) == 0) {
 				return
 			}
 		}
-		switch n := l.rng.IntN(10); {
+		switch n := sim.rng.IntN(10); {
 		case n < 2 && len(plan) > 0:
-			l.create(plan[0])
+			sim.create(plan[0])
 			plan = plan[1:]
-		case n < 3 && left > 0 && len(l.server.subs) > 0:
+		case n < 3 && left > 0 && len(sim.server.subs) > 0:
 			left--
-			l.take()
-		case n < 7 && len(l.events) > 0:
-			l.deliver()
-		case len(l.queue.items) > 0:
-			i := l.rng.IntN(len(l.queue.items))
-			r := l.queue.items[i]
-			l.queue.items = slices.Delete(l.queue.items, i, i+1)
-			l.look(r)
+			sim.deleteOrRelease()
+		case n < 7 && len(sim.events) > 0:
+			sim.deliver()
+		case len(sim.queue.items) > 0:
+			i := sim.rng.IntN(len(sim.queue.items))
+			r := sim.queue.items[i]
+			sim.queue.items = slices.Delete(sim.queue.items, i, i+1)
+			sim.reconcile(r)
 		}
 	}
 }
 
-func (l *life) failf(format string, args ...any) {
-	l.t.Helper()
-	from := max(0, len(l.log)-60)
-	l.t.Errorf("-order-seed=%d: %s\n%s", l.seed, fmt.Sprintf(format, args...), join(l.log[from:]))
+func (sim *simulation) failf(format string, args ...any) {
+	sim.t.Helper()
+	from := max(0, len(sim.log)-60)
+	sim.t.Errorf("-order-seed=%d: %s\n%s", sim.seed, fmt.Sprintf(format, args...), join(sim.log[from:]))
 }
 
 func join(lines []string) (text string) {
@@ -155,157 +155,159 @@ func join(lines []string) (text string) {
 	return text
 }
 
-func (l *life) notef(format string, args ...any) { l.log = append(l.log, fmt.Sprintf(format, args...)) }
+func (sim *simulation) logf(format string, args ...any) {
+	sim.log = append(sim.log, fmt.Sprintf(format, args...))
+}
 
 // write stores on the server, and tells the cache later.
-func (l *life) write(before, after *v1alpha1.Subscription) {
-	l.server.version++
+func (sim *simulation) write(before, after *v1alpha1.Subscription) {
+	sim.server.version++
 	if after == nil {
 		gone := before.DeepCopy()
-		gone.ResourceVersion = strconv.Itoa(l.server.version) // As a watch tells it.
+		gone.ResourceVersion = strconv.Itoa(sim.server.version) // As a watch tells it.
 		before = gone
-		delete(l.server.subs, keyOf(before))
-		delete(l.oracle.removed, keyOf(before))
+		delete(sim.server.subs, keyOf(before))
+		delete(sim.oracle.removed, keyOf(before))
 		if before.Spec.Parent != nil {
-			l.oracle.removed[keyOf(before)] = key(before.Spec.Parent.SubscriptionRef)
+			sim.oracle.removed[keyOf(before)] = key(before.Spec.Parent.SubscriptionRef)
 		}
 	} else {
-		after.ResourceVersion = strconv.Itoa(l.server.version)
-		l.server.subs[keyOf(after)] = after
+		after.ResourceVersion = strconv.Itoa(sim.server.version)
+		sim.server.subs[keyOf(after)] = after
 	}
-	l.events = append(l.events, change{before, after})
+	sim.events = append(sim.events, change{before, after})
 
-	for _, s := range l.server.subs {
+	for _, s := range sim.server.subs {
 		if s.Status.ActivatedAt == nil || s.Status.DeactivatedAt != nil {
 			continue
 		}
-		if s.Status.CompatibilityRoot != "" && l.oracle.gap(s, s.Status.CompatibilityRoot) != "" {
-			l.uncovered[s.UID] = true
+		if s.Status.CompatibilityRoot != "" && sim.oracle.firstUncovered(s, s.Status.CompatibilityRoot) != "" {
+			sim.uncovered[s.UID] = true
 		}
 		if s.Spec.Parent != nil {
-			if p := l.server.subs[key(s.Spec.Parent.SubscriptionRef)]; p == nil || p.Status.DeactivatedAt != nil {
-				l.orphaned[s.UID] = true
+			if p := sim.server.subs[key(s.Spec.Parent.SubscriptionRef)]; p == nil || p.Status.DeactivatedAt != nil {
+				sim.orphaned[s.UID] = true
 			}
 		}
 	}
 }
 
-func (l *life) create(s *v1alpha1.Subscription) {
-	if _, there := l.server.subs[keyOf(s)]; there {
+func (sim *simulation) create(s *v1alpha1.Subscription) {
+	if _, exists := sim.server.subs[keyOf(s)]; exists {
 		return // Its namesake is still there.
 	}
 	parent := ""
 	if s.Spec.Parent != nil {
 		parent = s.Spec.Parent.SubscriptionRef.Name
 	}
-	l.notef("create %s under %q, bound to %s, which requires %v, %v", s.Name, parent, s.Spec.OfferingRef.Name, l.oracle.required(s), s.Spec.Lifecycle)
-	l.write(nil, s.DeepCopy())
+	sim.logf("create %s under %q, bound to %s, which requires %v, %v", s.Name, parent, s.Spec.OfferingRef.Name, sim.oracle.required(s), s.Spec.Lifecycle)
+	sim.write(nil, s.DeepCopy())
 }
 
-// take deletes somebody, or lets somebody go who was deleted.
-func (l *life) take() {
-	all := slices.SortedFunc(keys(l.server.subs), ref.Compare)
-	s := l.server.subs[all[l.rng.IntN(len(all))]]
+// deleteOrRelease deletes somebody, or lets somebody go who was deleted.
+func (sim *simulation) deleteOrRelease() {
+	all := slices.SortedFunc(keys(sim.server.subs), ref.Compare)
+	s := sim.server.subs[all[sim.rng.IntN(len(all))]]
 	if s.DeletionTimestamp == nil {
-		l.notef("delete %s", s.Name)
+		sim.logf("delete %s", s.Name)
 		deleted := s.DeepCopy()
 		deleted.DeletionTimestamp = &noon
-		l.write(s, deleted)
+		sim.write(s, deleted)
 		return
 	}
-	l.notef("release %s", s.Name)
-	l.write(s, nil)
+	sim.logf("release %s", s.Name)
+	sim.write(s, nil)
 }
 
 // deliver has the cache see the next event: one watch brings them in order.
-func (l *life) deliver() {
-	c := l.events[0]
-	l.events = l.events[1:]
+func (sim *simulation) deliver() {
+	c := sim.events[0]
+	sim.events = sim.events[1:]
 
-	ctx, handler := l.t.Context(), l.fanout.relatives()
+	ctx, handler := sim.t.Context(), sim.fanout.familyHandler()
 	switch {
 	case c.before == nil:
-		l.cache.subs[keyOf(c.after)] = c.after
-		handler.Create(ctx, event.CreateEvent{Object: c.after}, l.queue)
-		l.queue.Add(request(keyOf(c.after)))
+		sim.cache.subs[keyOf(c.after)] = c.after
+		handler.Create(ctx, event.CreateEvent{Object: c.after}, sim.queue)
+		sim.queue.Add(request(keyOf(c.after)))
 	case c.after == nil:
-		delete(l.cache.subs, keyOf(c.before))
-		handler.Delete(ctx, event.DeleteEvent{Object: c.before}, l.queue)
-		l.queue.Add(request(keyOf(c.before)))
+		delete(sim.cache.subs, keyOf(c.before))
+		handler.Delete(ctx, event.DeleteEvent{Object: c.before}, sim.queue)
+		sim.queue.Add(request(keyOf(c.before)))
 	default:
-		l.cache.subs[keyOf(c.after)] = c.after
-		handler.Update(ctx, event.UpdateEvent{ObjectOld: c.before, ObjectNew: c.after}, l.queue)
+		sim.cache.subs[keyOf(c.after)] = c.after
+		handler.Update(ctx, event.UpdateEvent{ObjectOld: c.before, ObjectNew: c.after}, sim.queue)
 		if (c.before.DeletionTimestamp == nil) != (c.after.DeletionTimestamp == nil) {
-			l.queue.Add(request(keyOf(c.after)))
+			sim.queue.Add(request(keyOf(c.after)))
 		}
 	}
 }
 
-// look is what Observe does: decide, decide again, and store on the version that
+// reconcile is what Observe does: decide, decide again, and store on the version that
 // was decided on.
-func (l *life) look(r reconcile.Request) {
-	cached, ok := l.cache.subs[ref.Key{Namespace: r.Namespace, Name: r.Name}]
+func (sim *simulation) reconcile(r reconcile.Request) {
+	cached, ok := sim.cache.subs[ref.Key{Namespace: r.Namespace, Name: r.Name}]
 	if !ok {
 		return
 	}
-	if wrote, err := strconv.Atoi(cached.ResourceVersion); err != nil || wrote < l.wrote[cached.UID] {
-		l.queue.Add(r) // The cache has not seen the last own write, so nothing is kept ([frame.Statuses]).
+	if wrote, err := strconv.Atoi(cached.ResourceVersion); err != nil || wrote < sim.wrote[cached.UID] {
+		sim.queue.Add(r) // The cache has not seen the last own write, so nothing is kept ([frame.Statuses]).
 		return
 	}
 	s := cached.DeepCopy()
-	e := &external{connector: l.controller}
-	d := gate.Decide(e.gather(l.t.Context(), s, e.cached))
+	e := &external{connector: sim.controller}
+	d := gate.Decide(e.gather(sim.t.Context(), s, e.cached))
 	if d.Final() {
-		d = gate.Decide(e.gather(l.t.Context(), s, e.live))
+		d = gate.Decide(e.gather(sim.t.Context(), s, e.live))
 	}
-	report(s, d)
+	applyDecision(s, d)
 	if equality.Semantic.DeepEqual(cached.Status, s.Status) {
 		return
 	}
-	current := l.server.subs[keyOf(s)]
+	current := sim.server.subs[keyOf(s)]
 	if current == nil || current.UID != s.UID || current.ResourceVersion != s.ResourceVersion {
-		l.queue.Add(r) // A conflict.
+		sim.queue.Add(r) // A conflict.
 		return
 	}
-	l.notef("%s: %s -> %s", s.Name, said(cached), said(s))
-	l.judge(current, s)
-	l.write(current, s)
-	l.wrote[s.UID] = l.server.version
+	sim.logf("%s: %s -> %s", s.Name, reportedState(cached), reportedState(s))
+	sim.checkWrite(current, s)
+	sim.write(current, s)
+	sim.wrote[s.UID] = sim.server.version
 }
 
-// judge asks the oracle whether something may be written that is never undone.
-func (l *life) judge(before, after *v1alpha1.Subscription) {
+// checkWrite asks the oracle whether something may be written that is never undone.
+func (sim *simulation) checkWrite(before, after *v1alpha1.Subscription) {
 	switch {
 	case before.Status.ActivatedAt == nil && after.Status.ActivatedAt != nil:
-		if want := l.oracle.verdict(before); want != said(after) {
-			l.failf("%s is activated, and the oracle says %s", after.Name, want)
+		if want := sim.oracle.wantState(before); want != reportedState(after) {
+			sim.failf("%s is activated, and the oracle says %s", after.Name, want)
 		}
 	case before.Status.DeactivatedAt == nil && after.Status.DeactivatedAt != nil && after.DeletionTimestamp == nil:
-		allowed := said(after) == "ended/"+v1alpha1.ReasonParentDeactivated && l.orphaned[after.UID] ||
-			said(after) == "ended/"+v1alpha1.ReasonCompatibilityRequirementNotMet && l.uncovered[after.UID]
+		allowed := reportedState(after) == "ended/"+v1alpha1.ReasonParentDeactivated && sim.orphaned[after.UID] ||
+			reportedState(after) == "ended/"+v1alpha1.ReasonCompatibilityRequirementNotMet && sim.uncovered[after.UID]
 		if !allowed {
-			l.failf("%s is %s, for which there never was a cause", after.Name, said(after))
+			sim.failf("%s is %s, for which there never was a cause", after.Name, reportedState(after))
 		}
 	case before.Status.DeactivatedAt != nil && after.Status.DeactivatedAt == nil,
 		before.Status.ActivatedAt != nil && after.Status.ActivatedAt == nil:
-		l.failf("%s takes back what is final", after.Name)
+		sim.failf("%s takes back what is final", after.Name)
 	}
-	if root := before.Status.CompatibilityRoot; root == "" && after.Status.CompatibilityRoot != "" && after.Status.CompatibilityRoot != l.oracle.root(before) {
-		l.failf("%s has root %s, not %s", after.Name, after.Status.CompatibilityRoot, l.oracle.root(before))
+	if root := before.Status.CompatibilityRoot; root == "" && after.Status.CompatibilityRoot != "" && after.Status.CompatibilityRoot != sim.oracle.root(before) {
+		sim.failf("%s has root %s, not %s", after.Name, after.Status.CompatibilityRoot, sim.oracle.root(before))
 	}
 }
 
-// atRest compares everybody with the oracle.
-func (l *life) atRest() {
-	for _, s := range l.server.subs {
+// checkConverged compares everybody with the oracle.
+func (sim *simulation) checkConverged() {
+	for _, s := range sim.server.subs {
 		switch {
 		case s.DeletionTimestamp != nil:
 			if s.Status.DeactivatedAt == nil {
-				l.failf("%s was deleted and has not ended", s.Name)
+				sim.failf("%s was deleted and has not ended", s.Name)
 			}
 		case s.Status.DeactivatedAt == nil:
-			if want := l.oracle.verdict(s); want != said(s) {
-				l.failf("at rest %s says %s, and the oracle %s", s.Name, said(s), want)
+			if want := sim.oracle.wantState(s); want != reportedState(s) {
+				sim.failf("at rest %s says %s, and the oracle %s", s.Name, reportedState(s), want)
 			}
 		}
 	}

@@ -23,43 +23,43 @@ import (
 func TestOutage(t *testing.T) {
 	server := pgtest.Own(t)
 	mgr, writes := apitest.Manager(t)
-	r := startBeside(t, mgr, writes, subscription.Settings{}, server.DSN)
-	r.offer("basic")
-	r.offer("vm")
-	r.offer("disk", r.requiring("vm"))
+	r := startWithDatabase(t, mgr, writes, subscription.Settings{}, server.DSN)
+	r.createOffering("basic")
+	r.createOffering("vm")
+	r.createOffering("disk", r.requiring("vm"))
 	before := r.subscribe("before", "", "basic")
 	vm, child, disk := r.subscribe("vm", "before", "vm"), r.subscribe("child", "before", "basic"), r.subscribe("disk", "before", "disk")
 	for _, s := range []*v1alpha1.Subscription{before, vm, child, disk} {
-		r.becomes(s, billed)
+		r.awaitState(s, billed)
 	}
 
 	server.Halt()
-	unrecorded := func(l look) look { l.Synced = "False/ReconcileError"; return l }
+	unrecorded := func(l state) state { l.Synced = "False/ReconcileError"; return l }
 	during := r.subscribe("during", "before", "basic")
-	r.becomes(during, unrecorded(billed))
+	r.awaitState(during, unrecorded(billed))
 	if got := message(during, v1alpha1.TypeSynced); !strings.Contains(got, "cannot use the mirror") || strings.Contains(got, server.DSN) {
 		t.Errorf("Synced says %q", got)
 	}
 	if err := r.Delete(t.Context(), vm); err != nil {
 		t.Fatal(err)
 	}
-	r.becomes(vm, unrecorded(gone))
-	r.becomes(disk, unrecorded(ended("CompatibilityRequirementNotMet")))
+	r.awaitState(vm, unrecorded(terminating))
+	r.awaitState(disk, unrecorded(deactivated("CompatibilityRequirementNotMet")))
 	if err := r.Delete(t.Context(), before); err != nil {
 		t.Fatal(err)
 	}
-	r.becomes(before, unrecorded(gone))
-	r.becomes(child, unrecorded(ended("ParentDeactivated")))
-	r.becomes(during, unrecorded(ended("ParentDeactivated")))
+	r.awaitState(before, unrecorded(terminating))
+	r.awaitState(child, unrecorded(deactivated("ParentDeactivated")))
+	r.awaitState(during, unrecorded(deactivated("ParentDeactivated")))
 	after := r.subscribe("after", "", "nothing")
-	r.becomes(after, unrecorded(held("OfferingNotFound")))
+	r.awaitState(after, unrecorded(blocked("OfferingNotFound")))
 
 	server.Resume()
-	for s, want := range map[*v1alpha1.Subscription]look{
-		before: gone, vm: gone, after: held("OfferingNotFound"), disk: ended("CompatibilityRequirementNotMet"),
-		child: ended("ParentDeactivated"), during: ended("ParentDeactivated"),
+	for s, want := range map[*v1alpha1.Subscription]state{
+		before: terminating, vm: terminating, after: blocked("OfferingNotFound"), disk: deactivated("CompatibilityRequirementNotMet"),
+		child: deactivated("ParentDeactivated"), during: deactivated("ParentDeactivated"),
 	} {
-		r.becomes(s, want)
+		r.awaitState(s, want)
 		apitest.Eventually(t, "what was missed of "+s.Name, func(ctx context.Context) error {
 			rows := r.rows(ctx, s)
 			if len(rows) == 0 || rows[len(rows)-1].Ended != want.Deactivated || rows[len(rows)-1].Active != want.Activated {
@@ -75,19 +75,19 @@ func TestOutage(t *testing.T) {
 	for _, s := range []*v1alpha1.Subscription{before, vm, child, disk, during, after} {
 		written[s.Name] = len(r.rows(t.Context(), s))
 	}
-	r.resyncs(30)
+	r.awaitReconciles(30)
 	for _, s := range []*v1alpha1.Subscription{before, vm, child, disk, during, after} {
 		if diff := cmp.Diff(written[s.Name], len(r.rows(t.Context(), s))); diff != "" {
 			t.Errorf("versions of %s: -want +got:\n%s", s.Name, diff)
 		}
 	}
-	r.holds(server.DSN)
+	r.checkInvariants(server.DSN)
 }
 
-// TestServerRefuses lets a server that is there refuse to store anything. Gates
+// TestDatabaseRejectsWrites lets a server that is there refuse to store anything. Gates
 // and endings go on, each object says what is missing, and afterwards what was
 // missed is recorded, with nobody touching anything (F4).
-func TestServerRefuses(t *testing.T) {
+func TestDatabaseRejectsWrites(t *testing.T) {
 	for name, refusal := range pgtest.Refusals() {
 		if name == "TooManyConnections" {
 			continue // One is enough for the controllers.
@@ -95,18 +95,18 @@ func TestServerRefuses(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			db, dsn, begin := refusal.Make(t)
 			mgr, writes := apitest.Manager(t)
-			r := startBeside(t, mgr, writes, subscription.Settings{}, dsn)
-			r.offer("vm")
+			r := startWithDatabase(t, mgr, writes, subscription.Settings{}, dsn)
+			r.createOffering("vm")
 			vm := r.subscribe("vm", "", "vm")
-			r.becomes(vm, billed)
+			r.awaitState(vm, billed)
 
 			end := begin()
 			r.pool.Reset() // What is set for a database holds for new sessions.
-			unrecorded := func(l look) look { l.Synced = "False/ReconcileError"; return l }
+			unrecorded := func(l state) state { l.Synced = "False/ReconcileError"; return l }
 			during := r.subscribe("during", "vm", "vm", func(s *v1alpha1.Subscription) {
-				s.Annotations = map[string]string{"note": bulky()}
+				s.Annotations = map[string]string{"note": incompressibleText()}
 			})
-			r.becomes(during, unrecorded(billed))
+			r.awaitState(during, unrecorded(billed))
 			// What was being written when it began may end in another way.
 			apitest.Eventually(t, "what Synced says", func(ctx context.Context) error {
 				if err := r.Get(ctx, client.ObjectKeyFromObject(during), during); err != nil {
@@ -120,13 +120,13 @@ func TestServerRefuses(t *testing.T) {
 			if err := r.Delete(t.Context(), vm); err != nil {
 				t.Fatal(err)
 			}
-			r.becomes(vm, unrecorded(gone))
-			r.becomes(during, unrecorded(ended("ParentDeactivated")))
+			r.awaitState(vm, unrecorded(terminating))
+			r.awaitState(during, unrecorded(deactivated("ParentDeactivated")))
 
 			end()
 			r.pool.Reset()
-			for s, want := range map[*v1alpha1.Subscription]look{vm: gone, during: ended("ParentDeactivated")} {
-				r.becomes(s, want)
+			for s, want := range map[*v1alpha1.Subscription]state{vm: terminating, during: deactivated("ParentDeactivated")} {
+				r.awaitState(s, want)
 				apitest.Eventually(t, "what was missed of "+s.Name, func(ctx context.Context) error {
 					if rows := r.rows(ctx, s); len(rows) == 0 || !rows[len(rows)-1].Ended {
 						return fmt.Errorf("%+v", rows)
@@ -134,13 +134,13 @@ func TestServerRefuses(t *testing.T) {
 					return nil
 				})
 			}
-			r.holds(db.DSN)
+			r.checkInvariants(db.DSN)
 		})
 	}
 }
 
-// bulky is a text of 100 kB that does not get shorter by being compressed.
-func bulky() string {
+// incompressibleText is a text of 100 kB that does not get shorter by being compressed.
+func incompressibleText() string {
 	noise := make([]byte, 50<<10)
 	_, _ = rand.NewChaCha8([32]byte{}).Read(noise) // It never fails.
 	return hex.EncodeToString(noise)

@@ -13,15 +13,15 @@ import (
 )
 
 const (
-	// recalled is said of one that has ended without its object knowing, or at
+	// messageRecordedDeactivation is said of one that has ended without its object knowing, or at
 	// another time than that knows.
-	recalled = "it ended at %s, as the database knows; the object was restored from an earlier copy"
+	messageRecordedDeactivation = "it ended at %s, as the database knows; the object was restored from an earlier copy"
 
-	// begun is said of one that has begun at another time than its object knows.
-	begun = "it was activated at %s, as the database knows, and is charged from then on; the object was restored from an earlier copy"
+	// messageRecordedActivation is said of one that has begun at another time than its object knows.
+	messageRecordedActivation = "it was activated at %s, as the database knows, and is charged from then on; the object was restored from an earlier copy"
 )
 
-// recall tells a Subscription what is recorded of its life and the object does not
+// restoreTimestamps tells a Subscription what is recorded of its life and the object does not
 // say, because it was restored from an earlier copy. What was written once is not
 // written again with another time: it would be billed twice, or for longer than it
 // lived. Without a database nothing is known.
@@ -29,7 +29,7 @@ const (
 // An object that has begun or ended anew, before the database could be asked, keeps
 // the time that it says. It is charged by the one that is recorded, and that is
 // what is returned, to be said.
-func (e *external) recall(ctx context.Context, s *v1alpha1.Subscription) (note string) {
+func (e *external) restoreTimestamps(ctx context.Context, s *v1alpha1.Subscription) (note string) {
 	stored, ok, err := e.mirror.Subscription(ctx, string(s.UID))
 	if err != nil || !ok {
 		return "" // A database that is away keeps nothing from being decided.
@@ -37,47 +37,49 @@ func (e *external) recall(ctx context.Context, s *v1alpha1.Subscription) (note s
 	if e.restored() {
 		resumeStatus(s, stored)
 	}
-	if at := stored.ActivatedAt; untold(s.Status.ActivatedAt, at) {
+	if at := stored.ActivatedAt; missingFromStatus(s.Status.ActivatedAt, at) {
 		s.Status.ActivatedAt = &metav1.Time{Time: *at}
 	} else if differs(s.Status.ActivatedAt, at) {
-		note = fmt.Sprintf(begun, at.UTC().Format(time.RFC3339))
+		note = fmt.Sprintf(messageRecordedActivation, at.UTC().Format(time.RFC3339))
 	}
-	if at := stored.DeactivatedAt; untold(s.Status.DeactivatedAt, at) {
+	if at := stored.DeactivatedAt; missingFromStatus(s.Status.DeactivatedAt, at) {
 		s.Status.DeactivatedAt = &metav1.Time{Time: *at}
-		s.Report(ended(v1alpha1.ReasonEndRecorded), v1alpha1.Inactive(v1alpha1.ReasonEndRecorded, fmt.Sprintf(recalled, at.UTC().Format(time.RFC3339))))
+		s.Report(deactivatedCondition(v1alpha1.ReasonEndRecorded), v1alpha1.Inactive(v1alpha1.ReasonEndRecorded, fmt.Sprintf(messageRecordedDeactivation, at.UTC().Format(time.RFC3339))))
 	} else if differs(s.Status.DeactivatedAt, at) {
-		note = fmt.Sprintf(recalled, at.UTC().Format(time.RFC3339))
+		note = fmt.Sprintf(messageRecordedDeactivation, at.UTC().Format(time.RFC3339))
 	}
 	return note
 }
 
-// remark adds to what is said of a Subscription what its object cannot say.
-func remark(s *v1alpha1.Subscription, note string) {
-	said := kmeta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeReady)
-	if note == "" || said == nil || strings.HasSuffix(said.Message, note) {
+// appendReadyNote adds to what is said of a Subscription what its object cannot say.
+func appendReadyNote(s *v1alpha1.Subscription, note string) {
+	ready := kmeta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeReady)
+	if note == "" || ready == nil || strings.HasSuffix(ready.Message, note) {
 		return
 	}
-	c := *said
+	c := *ready
 	c.Message += "; " + note
 	s.Report(c)
 }
 
-// tellsItsLife reports whether the object says all that was recorded before the
+// hasRecordedTimestamps reports whether the object says all that was recorded before the
 // version that has just been mirrored.
-func (e *external) tellsItsLife(ctx context.Context, uid string) bool {
+func (e *external) hasRecordedTimestamps(ctx context.Context, uid string) bool {
 	stored, ok, err := e.mirror.Subscription(ctx, uid)
-	return err != nil || !ok || !untold(instant(e.next.ActivatedAt), stored.ActivatedAt) && !untold(instant(e.next.DeactivatedAt), stored.DeactivatedAt)
+	return err != nil || !ok || !missingFromStatus(optionalTime(e.next.ActivatedAt), stored.ActivatedAt) && !missingFromStatus(optionalTime(e.next.DeactivatedAt), stored.DeactivatedAt)
 }
 
-// untold reports whether something is recorded and nothing is said.
-func untold(said *metav1.Time, recorded *time.Time) bool { return recorded != nil && said == nil }
+// missingFromStatus reports whether something is recorded and nothing is said.
+func missingFromStatus(status *metav1.Time, recorded *time.Time) bool {
+	return recorded != nil && status == nil
+}
 
 // differs reports whether something is recorded, and another is said.
-func differs(said *metav1.Time, recorded *time.Time) bool {
-	return recorded != nil && said != nil && !said.Time.Equal(*recorded)
+func differs(status *metav1.Time, recorded *time.Time) bool {
+	return recorded != nil && status != nil && !status.Time.Equal(*recorded)
 }
 
-func instant(t time.Time) *metav1.Time {
+func optionalTime(t time.Time) *metav1.Time {
 	if t.IsZero() {
 		return nil
 	}

@@ -13,16 +13,16 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// TestLivedTwice has the API server restored from a copy of before an activation,
+// TestRecordedTimestampsOverrideStatus has the API server restored from a copy of before an activation,
 // or an end, while the database is away: there is nobody to ask, so both happen
 // anew. When the database is back it knows otherwise, and an object on which all is
 // written once cannot be put right. It says what it is charged by, and it can still
 // be ended, deleted and settled.
-func TestLivedTwice(t *testing.T) {
+func TestRecordedTimestampsOverrideStatus(t *testing.T) {
 	r := start(t)
-	unrecorded := func(l look) look { l.Synced = "False/ReconcileError"; return l }
-	// lived records a life that the object does not know of.
-	lived := func(s *v1alpha1.Subscription, from, to time.Time) {
+	unrecorded := func(l state) state { l.Synced = "False/ReconcileError"; return l }
+	// recordPeriod records a life that the object does not know of.
+	recordPeriod := func(s *v1alpha1.Subscription, from, to time.Time) {
 		t.Helper()
 		_, err := r.pool.Exec(t.Context(), `
 			INSERT INTO subscriptions (cluster_id, uid, namespace, name, generation, content_hash, spec, offering_namespace, offering_name,
@@ -33,7 +33,7 @@ func TestLivedTwice(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	told := func(s *v1alpha1.Subscription, what string) {
+	awaitNote := func(s *v1alpha1.Subscription, what string) {
 		t.Helper()
 		apitest.Eventually(t, "what "+s.Name+" is charged by", func(ctx context.Context) error {
 			if err := r.Get(ctx, client.ObjectKeyFromObject(s), s); err != nil {
@@ -45,39 +45,39 @@ func TestLivedTwice(t *testing.T) {
 			return nil
 		})
 	}
-	r.offer("plain", fee)
+	r.createOffering("plain", fee)
 
-	r.source.away(errAway)
-	begun, over := r.subscribe("begun", "", "plain"), r.subscribe("over", "", "plain")
-	for _, s := range []*v1alpha1.Subscription{begun, over} {
-		r.becomes(s, unrecorded(billed))
+	r.source.setError(errUnavailable)
+	active, deleted := r.subscribe("begun", "", "plain"), r.subscribe("over", "", "plain")
+	for _, s := range []*v1alpha1.Subscription{active, deleted} {
+		r.awaitState(s, unrecorded(billed))
 	}
-	if err := r.Delete(t.Context(), over); err != nil {
+	if err := r.Delete(t.Context(), deleted); err != nil {
 		t.Fatal(err)
 	}
-	r.becomes(over, unrecorded(gone))
-	lived(begun, noon.Add(-time.Hour), noon.Add(-time.Hour))
-	lived(over, noon.Add(-time.Hour), noon.Add(-time.Minute))
-	r.source.away(nil)
-	r.becomes(begun, billed)
-	told(begun, "it was activated at 2026-03-02T11:00:00Z, as the database knows")
-	r.becomes(over, gone)
-	told(over, "it ended at 2026-03-02T11:59:00Z, as the database knows")
+	r.awaitState(deleted, unrecorded(terminating))
+	recordPeriod(active, noon.Add(-time.Hour), noon.Add(-time.Hour))
+	recordPeriod(deleted, noon.Add(-time.Hour), noon.Add(-time.Minute))
+	r.source.setError(nil)
+	r.awaitState(active, billed)
+	awaitNote(active, "it was activated at 2026-03-02T11:00:00Z, as the database knows")
+	r.awaitState(deleted, terminating)
+	awaitNote(deleted, "it ended at 2026-03-02T11:59:00Z, as the database knows")
 
 	r.clock.SetTime(noon.Add(time.Hour))
-	if err := r.Delete(t.Context(), begun); err != nil {
+	if err := r.Delete(t.Context(), active); err != nil {
 		t.Fatal(err)
 	}
-	r.becomes(begun, gone)
-	told(begun, "it was activated at 2026-03-02T11:00:00Z, as the database knows")
-	r.becomes(r.subscribe("bystander", "", "plain"), billed) // By whom it can be told that time passes.
-	r.resyncs(20)
+	r.awaitState(active, terminating)
+	awaitNote(active, "it was activated at 2026-03-02T11:00:00Z, as the database knows")
+	r.awaitState(r.subscribe("bystander", "", "plain"), billed) // By whom it can be told that time passes.
+	r.awaitReconciles(20)
 	r.writes.Take()
-	r.resyncs(20)
-	if w := append(r.written(begun), r.written(over)...); len(w) > 0 {
+	r.awaitReconciles(20)
+	if w := append(r.takeWrites(active), r.takeWrites(deleted)...); len(w) > 0 {
 		t.Errorf("who has been told is written again: %v", w)
 	}
-	for s, want := range map[*v1alpha1.Subscription]string{begun: "11:00-13:00", over: "11:00-11:59"} {
+	for s, want := range map[*v1alpha1.Subscription]string{active: "11:00-13:00", deleted: "11:00-11:59"} {
 		var got string
 		err := r.pool.QueryRow(t.Context(), `
 			SELECT to_char(activated_at AT TIME ZONE 'UTC', 'HH24:MI') || to_char(deactivated_at AT TIME ZONE 'UTC', '-HH24:MI')

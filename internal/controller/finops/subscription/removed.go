@@ -11,17 +11,17 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// removed remembers Subscriptions that are gone while others still descend from
+// tombstones remembers Subscriptions that are gone while others still descend from
 // them: those below are still below (OPEN-SUB-5), and still have their root
 // (BETTER-SUB-4). It learns of them from the events of their end, and from the
 // mirror of those that went before this process led. What it does not know is
 // unknown, and ends nobody.
-type removed struct {
-	// tombstones reads those of the mirror.
-	tombstones func(context.Context) ([]postgres.LatestSubscription, error)
+type tombstones struct {
+	// load reads those of the mirror.
+	load func(context.Context) ([]postgres.LatestSubscription, error)
 
-	// living tells whether a living Subscription names that parent.
-	living func(context.Context, ref.Key) bool
+	// hasChildren tells whether a living Subscription names that parent.
+	hasChildren func(context.Context, ref.Key) bool
 
 	// forget is told the uid of everybody whom nobody asks for any more.
 	forget func(uid string)
@@ -30,9 +30,9 @@ type removed struct {
 	seen []family.Member // In the order of their ends.
 }
 
-// note remembers a Subscription that has just gone, if it is still needed, and
+// add remembers a Subscription that has just gone, if it is still needed, and
 // forgets the ancestors that were only needed for it.
-func (r *removed) note(ctx context.Context, m family.Member) {
+func (r *tombstones) add(ctx context.Context, m family.Member) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.needed(ctx, m.Key) {
@@ -51,13 +51,13 @@ func (r *removed) note(ctx context.Context, m family.Member) {
 	}
 }
 
-func (r *removed) needed(ctx context.Context, k ref.Key) bool {
-	return r.living(ctx, k) || slices.ContainsFunc(r.seen, func(t family.Member) bool { return t.Parent == k })
+func (r *tombstones) needed(ctx context.Context, k ref.Key) bool {
+	return r.hasChildren(ctx, k) || slices.ContainsFunc(r.seen, func(t family.Member) bool { return t.Parent == k })
 }
 
 // parents are the parents that the removed ones named. Of two that had one name
 // the later counts.
-func (r *removed) parents(ctx context.Context) map[ref.Key]ref.Key {
+func (r *tombstones) parents(ctx context.Context) map[ref.Key]ref.Key {
 	parents := map[ref.Key]ref.Key{}
 	for _, row := range r.rows(ctx) {
 		if row.ParentName != "" {
@@ -75,7 +75,7 @@ func (r *removed) parents(ctx context.Context) map[ref.Key]ref.Key {
 }
 
 // find returns the removed Subscription with that uid, or nil.
-func (r *removed) find(ctx context.Context, uid string) *family.Member {
+func (r *tombstones) find(ctx context.Context, uid string) *family.Member {
 	for _, row := range r.rows(ctx) {
 		if row.UID == uid {
 			return &family.Member{
@@ -96,7 +96,7 @@ func (r *removed) find(ctx context.Context, uid string) *family.Member {
 }
 
 // parentUID is that of the parent of a removed Subscription, empty if unknown.
-func (r *removed) parentUID(ctx context.Context, uid string) string {
+func (r *tombstones) parentUID(ctx context.Context, uid string) string {
 	for _, row := range r.rows(ctx) {
 		if row.UID == uid {
 			return row.ParentUID
@@ -106,8 +106,8 @@ func (r *removed) parentUID(ctx context.Context, uid string) string {
 }
 
 // rows are the tombstones of the mirror, the latest last.
-func (r *removed) rows(ctx context.Context) []postgres.LatestSubscription {
-	rows, err := r.tombstones(ctx)
+func (r *tombstones) rows(ctx context.Context) []postgres.LatestSubscription {
+	rows, err := r.load(ctx)
 	if err != nil {
 		return nil
 	}

@@ -23,9 +23,9 @@ func node(name, parent string) family.Member {
 	return m
 }
 
-// TestRemovedForgets lets a tree go in two orders. What is remembered is what
+// TestTombstonesArePruned lets a tree go in two orders. What is remembered is what
 // somebody living descends from, and in the end nothing.
-func TestRemovedForgets(t *testing.T) {
+func TestTombstonesArePruned(t *testing.T) {
 	tree := map[string]family.Member{"root": node("root", ""), "mid": node("mid", "root"), "leaf": node("leaf", "mid"), "side": node("side", "root")}
 
 	cases := map[string]struct {
@@ -47,13 +47,13 @@ func TestRemovedForgets(t *testing.T) {
 
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			living := maps.Clone(tree)
+			existing := maps.Clone(tree)
 			forgotten := map[string]int{}
-			r := &removed{
-				forget:     func(uid string) { forgotten[uid]++ },
-				tombstones: func(context.Context) ([]postgres.LatestSubscription, error) { return nil, nil },
-				living: func(_ context.Context, parent ref.Key) bool {
-					for _, m := range living {
+			r := &tombstones{
+				forget: func(uid string) { forgotten[uid]++ },
+				load:   func(context.Context) ([]postgres.LatestSubscription, error) { return nil, nil },
+				hasChildren: func(_ context.Context, parent ref.Key) bool {
+					for _, m := range existing {
 						if m.Parent == parent {
 							return true
 						}
@@ -62,8 +62,8 @@ func TestRemovedForgets(t *testing.T) {
 				},
 			}
 			for i, n := range tc.order {
-				delete(living, n)
-				r.note(t.Context(), tree[n])
+				delete(existing, n)
+				r.add(t.Context(), tree[n])
 				if diff := cmp.Diff(tc.want[i], r.parents(t.Context())); diff != "" {
 					t.Errorf("%s\nparents() after the end of %s: -want +got:\n%s", tc.reason, n, diff)
 				}
@@ -78,14 +78,14 @@ func TestRemovedForgets(t *testing.T) {
 	}
 }
 
-// TestRemovedFromTheMirror reads what went before this process led.
-func TestRemovedFromTheMirror(t *testing.T) {
+// TestTombstonesFromMirror reads what went before this process led.
+func TestTombstonesFromMirror(t *testing.T) {
 	rows := []postgres.LatestSubscription{
 		{ID: 7, UID: "uid-new", Namespace: "ns", Name: "mid", ParentNamespace: "ns", ParentName: "b", ParentUID: "uid-b"},
 		{ID: 3, UID: "uid-old", Namespace: "ns", Name: "mid", ParentNamespace: "ns", ParentName: "a", ParentUID: "uid-a", CompatibilityRoot: "uid-top"},
 		{ID: 4, UID: "uid-root", Namespace: "ns", Name: "root"},
 	}
-	r := &removed{tombstones: func(context.Context) ([]postgres.LatestSubscription, error) { return rows, nil }}
+	r := &tombstones{load: func(context.Context) ([]postgres.LatestSubscription, error) { return rows, nil }}
 
 	if diff := cmp.Diff(map[ref.Key]ref.Key{k("mid"): k("b")}, r.parents(t.Context())); diff != "" {
 		t.Errorf("Of two with one name the later counts.\nparents(): -want +got:\n%s", diff)
@@ -101,7 +101,7 @@ func TestRemovedFromTheMirror(t *testing.T) {
 		t.Errorf("Nobody has no uid, got %v", got)
 	}
 
-	r.tombstones = func(context.Context) ([]postgres.LatestSubscription, error) {
+	r.load = func(context.Context) ([]postgres.LatestSubscription, error) {
 		return rows, errors.New("the database is away")
 	}
 	if diff := cmp.Diff(map[ref.Key]ref.Key{}, r.parents(t.Context())); diff != "" {
@@ -119,28 +119,28 @@ func TestRecordedAncestry(t *testing.T) {
 	}
 
 	cases := map[string]struct {
-		reason string
-		rows   []postgres.LatestSubscription
-		living []family.Member
-		want   string
-		broken bool
+		reason   string
+		rows     []postgres.LatestSubscription
+		existing []family.Member
+		want     string
+		broken   bool
 	}{
 		"AllGone":         {reason: "The chain leads through the removed ones.", rows: rows, want: "uid-root"},
-		"Living":          {reason: "A living parent of the recorded uid is the parent.", rows: rows, living: []family.Member{{UID: "uid-mid", Key: k("mid"), Root: "uid-root"}}, want: "uid-root"},
-		"Namesake":        {reason: "One that has taken the name is not.", rows: rows, living: []family.Member{{UID: "uid-other", Key: k("mid"), Root: "uid-elsewhere"}}, want: "uid-root"},
+		"Living":          {reason: "A living parent of the recorded uid is the parent.", rows: rows, existing: []family.Member{{UID: "uid-mid", Key: k("mid"), Root: "uid-root"}}, want: "uid-root"},
+		"Namesake":        {reason: "One that has taken the name is not.", rows: rows, existing: []family.Member{{UID: "uid-other", Key: k("mid"), Root: "uid-elsewhere"}}, want: "uid-root"},
 		"NothingKnown":    {reason: "A link that nobody knows is no root.", broken: true},
 		"HalfKnown":       {reason: "A chain that breaks further up is no root.", rows: rows[1:], broken: true},
-		"NamesakeOnly":    {reason: "With the recorded parent unknown its namesake is not taken.", rows: rows[2:], living: []family.Member{{UID: "uid-other", Key: k("mid"), Root: "uid-elsewhere"}}, broken: true},
-		"NothingRecorded": {reason: "Without a record the living parent is the parent.", living: []family.Member{{UID: "uid-mid", Key: k("mid"), Root: "uid-root"}}, want: "uid-root"},
+		"NamesakeOnly":    {reason: "With the recorded parent unknown its namesake is not taken.", rows: rows[2:], existing: []family.Member{{UID: "uid-other", Key: k("mid"), Root: "uid-elsewhere"}}, broken: true},
+		"NothingRecorded": {reason: "Without a record the living parent is the parent.", existing: []family.Member{{UID: "uid-mid", Key: k("mid"), Root: "uid-root"}}, want: "uid-root"},
 	}
 
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			e := &external{connector: &connector{
-				removed: &removed{tombstones: func(context.Context) ([]postgres.LatestSubscription, error) { return tc.rows, nil }},
+				tombstones: &tombstones{load: func(context.Context) ([]postgres.LatestSubscription, error) { return tc.rows, nil }},
 			}}
 			byName := func(child family.Member) (*family.Member, error) {
-				for _, m := range tc.living {
+				for _, m := range tc.existing {
 					if m.Key == child.Parent {
 						return &m, nil
 					}

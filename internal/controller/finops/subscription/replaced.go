@@ -7,35 +7,37 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// replaced holds the few Subscriptions that run on recorded terms: what they
+// replacedIndex holds the few Subscriptions that run on recorded terms: what they
 // require does not follow from their Offering, so no index finds them by it.
-type replaced struct {
+type replacedIndex struct {
 	mu     sync.Mutex
 	byRoot map[string]map[ref.Key]family.Member
 }
 
-func newReplaced() *replaced { return &replaced{byRoot: map[string]map[ref.Key]family.Member{}} }
+func newReplacedIndex() *replacedIndex {
+	return &replacedIndex{byRoot: map[string]map[ref.Key]family.Member{}}
+}
 
 // set says of a member whether it is one of them.
-func (r *replaced) set(m family.Member, is bool) {
+func (r *replacedIndex) set(m family.Member, replaced bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	kin := r.byRoot[m.Root]
+	fam := r.byRoot[m.Root]
 	switch {
-	case is && kin == nil:
+	case replaced && fam == nil:
 		r.byRoot[m.Root] = map[ref.Key]family.Member{m.Key: m}
-	case is:
-		kin[m.Key] = m
-	case kin != nil:
-		delete(kin, m.Key)
-		if len(kin) == 0 {
+	case replaced:
+		fam[m.Key] = m
+	case fam != nil:
+		delete(fam, m.Key)
+		if len(fam) == 0 {
 			delete(r.byRoot, m.Root)
 		}
 	}
 }
 
-// in returns those of a family.
-func (r *replaced) in(root string) []family.Member {
+// inFamily returns those of a family.
+func (r *replacedIndex) inFamily(root string) []family.Member {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	members := make([]family.Member, 0, len(r.byRoot[root]))

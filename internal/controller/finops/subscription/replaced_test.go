@@ -16,17 +16,17 @@ import (
 // another does not change what was sold.
 func TestReplacedOffering(t *testing.T) {
 	r := start(t)
-	sold := r.offer("basic")
+	subscribed := r.createOffering("basic")
 	s := r.subscribe("sub", "", "basic")
-	r.becomes(s, billed)
-	uid := string(sold.UID)
+	r.awaitState(s, billed)
+	uid := string(subscribed.UID)
 
 	// Its new requirement would end the Subscription, which is its own root.
-	r.offer("more")
-	r.replace(sold, r.requiring("more"))
-	r.says(s, "Ready", "offering was replaced; recorded terms apply")
-	r.becomes(s, billed)
-	r.settled(s)
+	r.createOffering("more")
+	r.replace(subscribed, r.requiring("more"))
+	r.awaitMessage(s, "Ready", "offering was replaced; recorded terms apply")
+	r.awaitState(s, billed)
+	r.assertNoWrites(s)
 	if got := r.events(s)["OfferingReplaced"]; got != 1 {
 		t.Errorf("OfferingReplaced is announced %d times", got)
 	}
@@ -35,8 +35,8 @@ func TestReplacedOffering(t *testing.T) {
 	}
 
 	// Recreated as it was it is the same to everybody: that repairs it.
-	r.replace(sold)
-	r.becomes(s, billed)
+	r.replace(subscribed)
+	r.awaitState(s, billed)
 	apitest.Eventually(t, "the repair", func(ctx context.Context) error {
 		if err := r.Get(ctx, client.ObjectKeyFromObject(s), s); err != nil {
 			return err
@@ -49,15 +49,15 @@ func TestReplacedOffering(t *testing.T) {
 	})
 }
 
-// TestReplacedBeforeTheSale has a Subscription wait while another Offering takes
+// TestOfferingReplacedBeforeActivation has a Subscription wait while another Offering takes
 // the name of the one that was recorded with it, and the database is away until
 // it is active: it was sold the other one, and that is what is recorded.
-func TestReplacedBeforeTheSale(t *testing.T) {
+func TestOfferingReplacedBeforeActivation(t *testing.T) {
 	r := start(t)
-	old := r.offer("basic")
-	r.offer("family")
+	old := r.createOffering("basic")
+	r.createOffering("family")
 	s := r.subscribe("sub", "parent", "basic")
-	r.becomes(s, held("ParentSubscriptionNotFound"))
+	r.awaitState(s, blocked("ParentSubscriptionNotFound"))
 	apitest.Eventually(t, "the first record", func(ctx context.Context) error {
 		if rows := r.rows(ctx, s); len(rows) == 0 || rows[0].OfferingUID == nil {
 			return fmt.Errorf("recorded are %d versions", len(rows))
@@ -65,21 +65,21 @@ func TestReplacedBeforeTheSale(t *testing.T) {
 		return nil
 	})
 
-	r.source.away(errAway)
-	sold := r.replace(old, func(spec *v1alpha1.OfferingSpec) {
+	r.source.setError(errUnavailable)
+	subscribed := r.replace(old, func(spec *v1alpha1.OfferingSpec) {
 		spec.Lifecycle = &v1alpha1.OfferingLifecycle{OnParentDeactivate: v1alpha1.ParentDeactivateActionOrphan}
 	})
 	r.subscribe("parent", "", "family")
 	unrecorded := billed
 	unrecorded.Synced = "False/ReconcileError"
-	r.becomes(s, unrecorded)
+	r.awaitState(s, unrecorded)
 
-	r.source.away(nil)
-	r.becomes(s, billed)
+	r.source.setError(nil)
+	r.awaitState(s, billed)
 	apitest.Eventually(t, "the record of the sale", func(ctx context.Context) error {
 		rows := r.rows(ctx, s)
-		if last := rows[len(rows)-1]; !last.Active || *last.OfferingUID != string(sold.UID) {
-			return fmt.Errorf("recorded is Offering %q, active %t; sold was %q", *last.OfferingUID, last.Active, sold.UID)
+		if last := rows[len(rows)-1]; !last.Active || *last.OfferingUID != string(subscribed.UID) {
+			return fmt.Errorf("recorded is Offering %q, active %t; sold was %q", *last.OfferingUID, last.Active, subscribed.UID)
 		}
 		return nil
 	})
@@ -92,7 +92,7 @@ func TestReplacedBeforeTheSale(t *testing.T) {
 }
 
 // replace has another Offering take the name of one.
-func (r *rig) replace(old *v1alpha1.Offering, with ...func(*v1alpha1.OfferingSpec)) *v1alpha1.Offering {
+func (r *fixture) replace(old *v1alpha1.Offering, with ...func(*v1alpha1.OfferingSpec)) *v1alpha1.Offering {
 	r.t.Helper()
 	o := &v1alpha1.Offering{}
 	if err := r.Get(r.t.Context(), client.ObjectKeyFromObject(old), o); err != nil {
@@ -106,13 +106,13 @@ func (r *rig) replace(old *v1alpha1.Offering, with ...func(*v1alpha1.OfferingSpe
 	if err := r.Delete(r.t.Context(), o); err != nil {
 		r.t.Fatal(err)
 	}
-	force(r, o)
-	return r.offer(old.Name, with...)
+	awaitForcedRemoval(r, o)
+	return r.createOffering(old.Name, with...)
 }
 
-// force takes the finalizer off a deleted Offering until it is gone: the
+// awaitForcedRemoval takes the finalizer off a deleted Offering until it is gone: the
 // controller may have put it back before the deletion.
-func force(r *rig, o *v1alpha1.Offering) {
+func awaitForcedRemoval(r *fixture, o *v1alpha1.Offering) {
 	r.t.Helper()
 	apitest.Eventually(r.t, "the end of "+o.Name, func(ctx context.Context) error {
 		now := &v1alpha1.Offering{}

@@ -114,7 +114,7 @@ func (e *external) advanceRestore(ctx context.Context, before, s *v1alpha1.Subsc
 			"restored from subscription %s, which ended at %s; it is not billed again: delete it and create a new subscription to resume billing",
 			e.restore.OriginalUID, s.Status.DeactivatedAt.UTC().Format(time.RFC3339))))
 	}
-	if s.Status.DeactivatedAt == nil && e.said.first(s.UID, reasonRestored, 0) {
+	if s.Status.DeactivatedAt == nil && e.deduper.first(s.UID, reasonRestored, 0) {
 		e.record.Event(s, event.Normal(reasonRestored, fmt.Sprintf(
 			"billing continues under the original uid %s, on the same ticks and terms", e.restore.OriginalUID)))
 	}

@@ -56,6 +56,6 @@ func (e *external) coversAfterRestore(ctx context.Context, of, recorded family.M
 		m.Root = recorded.Root
 		known[k] = m
 	}
-	_, covered := kin(recorded.Root, known, e.removed.parents(ctx)).Provider(of, recorded.Offering)
+	_, covered := newFamily(recorded.Root, known, e.tombstones.parents(ctx)).Provider(of, recorded.Offering)
 	return covered
 }

@@ -17,9 +17,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-var restoreIncomplete = look{Ready: "False/RestoreIncomplete", Active: billed.Active, Activated: true, Synced: synced}
+var restoreIncomplete = state{Ready: "False/RestoreIncomplete", Active: billed.Active, Activated: true, Synced: synced}
 
-func unsynced(l look) look { l.Synced = "False/ReconcileError"; return l }
+func unsynced(l state) state { l.Synced = "False/ReconcileError"; return l }
 
 func byVelero(s *v1alpha1.Subscription) {
 	s.Labels = map[string]string{"velero.io/restore-name": "nightly"}
@@ -27,11 +27,11 @@ func byVelero(s *v1alpha1.Subscription) {
 
 // lose removes the objects without a recorded deactivation, and returns their
 // backups. Pass dependents first.
-func (r *rig) lose(all ...*v1alpha1.Subscription) map[string]*v1alpha1.Subscription {
+func (r *fixture) lose(all ...*v1alpha1.Subscription) map[string]*v1alpha1.Subscription {
 	r.t.Helper()
 	backup := map[string]*v1alpha1.Subscription{}
 	for _, s := range all {
-		r.becomes(s, billed)
+		r.awaitState(s, billed)
 		apitest.Eventually(r.t, "the recorded activation of "+s.Name, func(ctx context.Context) error {
 			return r.pool.QueryRow(ctx, "SELECT FROM subscriptions WHERE name = $1 AND activated_at IS NOT NULL", s.Name).Scan()
 		})
@@ -42,14 +42,14 @@ func (r *rig) lose(all ...*v1alpha1.Subscription) map[string]*v1alpha1.Subscript
 		r.setPaused(s, "true")
 		paused := billed
 		paused.Synced = "False/ReconcilePaused"
-		r.becomes(s, paused)
+		r.awaitState(s, paused)
 		r.forceDelete(s)
 	}
 	r.clock.SetTime(r.clock.Now().Add(3 * time.Hour))
 	return backup
 }
 
-func (r *rig) setPaused(s *v1alpha1.Subscription, value string) {
+func (r *fixture) setPaused(s *v1alpha1.Subscription, value string) {
 	r.t.Helper()
 	patch := `{"metadata":{"annotations":{"crossplane.io/paused":"` + value + `"}}}`
 	if err := r.Patch(r.t.Context(), s, client.RawPatch(types.MergePatchType, []byte(patch))); err != nil {
@@ -57,7 +57,7 @@ func (r *rig) setPaused(s *v1alpha1.Subscription, value string) {
 	}
 }
 
-func (r *rig) forceDelete(o client.Object) {
+func (r *fixture) forceDelete(o client.Object) {
 	r.t.Helper()
 	if err := r.Delete(r.t.Context(), o); err != nil {
 		r.t.Fatal(err)
@@ -69,7 +69,7 @@ func (r *rig) forceDelete(o client.Object) {
 }
 
 // restore creates an object from its backup, without the status.
-func (r *rig) restore(backup *v1alpha1.Subscription, with ...func(*v1alpha1.Subscription)) *v1alpha1.Subscription {
+func (r *fixture) restore(backup *v1alpha1.Subscription, with ...func(*v1alpha1.Subscription)) *v1alpha1.Subscription {
 	r.t.Helper()
 	return r.subscribe(backup.Name, "", "", append(with, func(s *v1alpha1.Subscription) {
 		s.Spec, s.Finalizers = *backup.Spec.DeepCopy(), []string{v1alpha1.SubscriptionFinalizer}
@@ -77,7 +77,7 @@ func (r *rig) restore(backup *v1alpha1.Subscription, with ...func(*v1alpha1.Subs
 }
 
 // restoreStatus replaces the status and retries on conflict, as Velero does.
-func (r *rig) restoreStatus(s, backup *v1alpha1.Subscription) {
+func (r *fixture) restoreStatus(s, backup *v1alpha1.Subscription) {
 	r.t.Helper()
 	if err := convert.RetryOnConflict(func() error {
 		if err := r.Get(r.t.Context(), client.ObjectKeyFromObject(s), s); err != nil {
@@ -90,7 +90,7 @@ func (r *rig) restoreStatus(s, backup *v1alpha1.Subscription) {
 	}
 }
 
-func (r *rig) wantRestoreEvent(s, original *v1alpha1.Subscription, reason string) {
+func (r *fixture) wantRestoreEvent(s, original *v1alpha1.Subscription, reason string) {
 	r.t.Helper()
 	var text string
 	apitest.Eventually(r.t, reason+" on "+s.Name, func(ctx context.Context) (err error) {
@@ -107,9 +107,9 @@ func (r *rig) wantRestoreEvent(s, original *v1alpha1.Subscription, reason string
 	}
 }
 
-func (r *rig) wantContinued(s, original *v1alpha1.Subscription) {
+func (r *fixture) wantContinued(s, original *v1alpha1.Subscription) {
 	r.t.Helper()
-	r.becomes(s, billed)
+	r.awaitState(s, billed)
 	r.wantRestoreEvent(s, original, "Restored")
 	if !s.Status.ActivatedAt.Equal(original.Status.ActivatedAt) || s.Status.CompatibilityRoot != original.Status.CompatibilityRoot {
 		r.t.Errorf("%s has status %+v, want the activation and root of %+v", s.Name, s.Status, original.Status)
@@ -121,11 +121,11 @@ func (r *rig) wantContinued(s, original *v1alpha1.Subscription) {
 
 // lostFamily returns the backup of a root and its children vm and disk. The disk
 // requires the vm.
-func (r *rig) lostFamily() map[string]*v1alpha1.Subscription {
+func (r *fixture) lostFamily() map[string]*v1alpha1.Subscription {
 	r.t.Helper()
-	r.offer("basic")
-	r.offer("vm")
-	r.offer("disk", r.requiring("vm"))
+	r.createOffering("basic")
+	r.createOffering("vm")
+	r.createOffering("disk", r.requiring("vm"))
 	return r.lose(r.subscribe("disk", "root", "disk"), r.subscribe("vm", "root", "vm"), r.subscribe("root", "", "basic"))
 }
 
@@ -151,23 +151,23 @@ func TestRestoreInEveryOrder(t *testing.T) {
 				}
 			}
 
-			r.resyncs(30)
+			r.awaitReconciles(30)
 			statements := r.count.Count()
 			r.writes.Take()
-			r.resyncs(30)
-			if n, writes := r.count.Count()-statements, r.written(now["disk"]); n != 0 || len(writes) != 0 {
+			r.awaitReconciles(30)
+			if n, writes := r.count.Count()-statements, r.takeWrites(now["disk"]); n != 0 || len(writes) != 0 {
 				t.Errorf("resyncs cost %d statements and the writes %v", n, writes)
 			}
 
 			// The restore is complete, so lost coverage deactivates at once.
 			r.forceDelete(now["vm"])
-			r.becomes(now["disk"], ended("CompatibilityRequirementNotMet"))
+			r.awaitState(now["disk"], deactivated("CompatibilityRequirementNotMet"))
 			r.awaitRecordedEnd(backup["disk"])
 		})
 	}
 }
 
-func (r *rig) awaitRecordedEnd(s *v1alpha1.Subscription) {
+func (r *fixture) awaitRecordedEnd(s *v1alpha1.Subscription) {
 	r.t.Helper()
 	apitest.Eventually(r.t, "the recorded deactivation of "+s.Name, func(ctx context.Context) error {
 		return r.pool.QueryRow(ctx, "SELECT FROM subscriptions WHERE uid::text = $1 AND deactivated_at IS NOT NULL", string(s.UID)).Scan()
@@ -176,7 +176,7 @@ func (r *rig) awaitRecordedEnd(s *v1alpha1.Subscription) {
 
 func TestRestoreWaitsForTarget(t *testing.T) {
 	r := start(t)
-	r.offer("basic")
+	r.createOffering("basic")
 	create := func(name string) client.Object {
 		o := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: r.ns, Name: name}}
 		if err := r.Create(t.Context(), o); err != nil {
@@ -192,46 +192,46 @@ func TestRestoreWaitsForTarget(t *testing.T) {
 		r.forceDelete(o)
 	}
 	late, never := r.restore(backup["late"]), r.restore(backup["never"])
-	r.becomes(late, restoreIncomplete)
-	r.becomes(never, restoreIncomplete)
+	r.awaitState(late, restoreIncomplete)
+	r.awaitState(never, restoreIncomplete)
 
 	r.clock.SetTime(r.clock.Now().Add(24*time.Hour - time.Second))
-	r.resyncs(10)
+	r.awaitReconciles(10)
 	create("late")
 	r.wantContinued(late, backup["late"])
-	r.becomes(never, restoreIncomplete)
+	r.awaitState(never, restoreIncomplete)
 	r.clock.SetTime(r.clock.Now().Add(time.Second))
-	r.becomes(never, ended("TargetNotFound"))
+	r.awaitState(never, deactivated("TargetNotFound"))
 }
 
 func TestRestoreEndsWithDeletedParent(t *testing.T) {
 	r := start(t)
 	backup := r.lostFamily()
 	root, disk := r.restore(backup["root"]), r.restore(backup["disk"])
-	r.becomes(disk, restoreIncomplete)
+	r.awaitState(disk, restoreIncomplete)
 	if err := r.Delete(t.Context(), root); err != nil {
 		t.Fatal(err)
 	}
-	r.becomes(disk, ended("ParentDeactivated"))
+	r.awaitState(disk, deactivated("ParentDeactivated"))
 }
 
 func TestRestoreKeepsRecordedTerms(t *testing.T) {
 	r := start(t)
-	sold := r.offer("basic", fee)
+	sold := r.createOffering("basic", fee)
 	backup := r.lose(r.subscribe("web", "", "basic"))["web"]
 	r.forceDelete(sold)
 	s := r.restore(backup)
-	r.becomes(s, restoreIncomplete)
-	r.offer("basic")
+	r.awaitState(s, restoreIncomplete)
+	r.createOffering("basic")
 	r.wantContinued(s, backup)
-	r.says(s, v1alpha1.TypeReady, "offering was replaced; recorded terms apply")
+	r.awaitMessage(s, v1alpha1.TypeReady, "offering was replaced; recorded terms apply")
 }
 
 func TestRestoreAfterEnd(t *testing.T) {
 	r := start(t)
-	r.offer("basic")
+	r.createOffering("basic")
 	s := r.subscribe("web", "", "basic")
-	r.becomes(s, billed)
+	r.awaitState(s, billed)
 	backup := s.DeepCopy()
 	end := noon.Add(time.Hour)
 	r.clock.SetTime(end)
@@ -242,13 +242,13 @@ func TestRestoreAfterEnd(t *testing.T) {
 	if _, err := postgres.MarkSubscriptionsDeleted(t.Context(), r.pool, "default", end, string(s.UID)); err != nil {
 		t.Fatal(err)
 	}
-	r.letGo(s)
+	r.removeWithoutFinalizer(s)
 	r.clock.SetTime(end.Add(time.Hour))
 
 	s = r.restore(backup, byVelero)
-	r.resyncs(2) // The controller sees the object before its status.
+	r.awaitReconciles(2) // The controller sees the object before its status.
 	r.restoreStatus(s, backup)
-	r.becomes(s, ended("EndRecorded"))
+	r.awaitState(s, deactivated("EndRecorded"))
 	r.wantRestoreEvent(s, backup, "RestoredAfterEnd")
 	if !s.Status.DeactivatedAt.Time.Equal(end) {
 		t.Errorf("deactivated at %v, want %v", s.Status.DeactivatedAt, end)
@@ -256,7 +256,7 @@ func TestRestoreAfterEnd(t *testing.T) {
 
 	r.forceDelete(s)
 	s = r.subscribe("web", "", "basic")
-	r.becomes(s, billed)
+	r.awaitState(s, billed)
 	if !s.Status.ActivatedAt.Time.Equal(end.Add(time.Hour)) || s.Status.CompatibilityRoot != string(s.UID) {
 		t.Errorf("a recreated Subscription is not new: %+v", s.Status)
 	}
@@ -270,11 +270,11 @@ func TestRestoreDuringDatabaseOutage(t *testing.T) {
 			c := &backup["disk"].Status.Conditions[i]
 			c.LastTransitionTime.Time = c.LastTransitionTime.Add(-time.Hour)
 		}
-		r.source.away(errAway)
+		r.source.setError(errUnavailable)
 		disk := r.restore(backup["disk"])
 		r.restoreStatus(disk, backup["disk"])
-		r.becomes(disk, unsynced(restoreIncomplete))
-		r.source.away(nil)
+		r.awaitState(disk, unsynced(restoreIncomplete))
+		r.source.setError(nil)
 		r.restore(backup["root"])
 		r.restore(backup["vm"])
 		r.wantContinued(disk, backup["disk"])
@@ -283,10 +283,10 @@ func TestRestoreDuringDatabaseOutage(t *testing.T) {
 	t.Run("WithoutStatusByVelero", func(t *testing.T) {
 		r := start(t)
 		backup := r.lostFamily()
-		r.source.away(errAway)
+		r.source.setError(errUnavailable)
 		root := r.restore(backup["root"], byVelero)
-		r.becomes(root, unsynced(look{}))
-		r.source.away(nil)
+		r.awaitState(root, unsynced(state{}))
+		r.source.setError(nil)
 		r.wantContinued(root, backup["root"])
 	})
 
@@ -295,37 +295,37 @@ func TestRestoreDuringDatabaseOutage(t *testing.T) {
 	t.Run("WithoutStatusOrLabel", func(t *testing.T) {
 		r := start(t)
 		backup := r.lostFamily()
-		r.source.away(errAway)
+		r.source.setError(errUnavailable)
 		root, vm := r.restore(backup["root"]), r.restore(backup["vm"])
-		r.becomes(vm, unsynced(billed))
-		r.source.away(nil)
+		r.awaitState(vm, unsynced(billed))
+		r.source.setError(nil)
 		disk := r.restore(backup["disk"])
 		r.wantRestoreEvent(root, backup["root"], "Restored")
 		r.wantRestoreEvent(vm, backup["vm"], "Restored")
 		r.clock.SetTime(r.clock.Now().Add(48 * time.Hour))
-		r.resyncs(20)
+		r.awaitReconciles(20)
 		r.wantContinued(disk, backup["disk"])
 		r.forceDelete(vm)
-		r.becomes(disk, ended("CompatibilityRequirementNotMet"))
+		r.awaitState(disk, deactivated("CompatibilityRequirementNotMet"))
 	})
 }
 
 // The disk keeps its uid and is reconciled before its restored provider has a status.
 func TestRestoreOfProviderAlone(t *testing.T) {
 	r := start(t)
-	r.offer("basic")
-	r.offer("vm")
-	r.offer("disk", r.requiring("vm"))
+	r.createOffering("basic")
+	r.createOffering("vm")
+	r.createOffering("disk", r.requiring("vm"))
 	r.subscribe("root", "", "basic")
 	vm, disk := r.subscribe("vm", "root", "vm"), r.subscribe("disk", "root", "disk")
-	r.becomes(disk, billed)
+	r.awaitState(disk, billed)
 	r.setPaused(disk, "true")
 	backup := r.lose(vm)["vm"]
 	vm = r.restore(backup, func(s *v1alpha1.Subscription) { s.Annotations = map[string]string{"crossplane.io/paused": "true"} })
 	r.setPaused(disk, "false")
-	r.resyncs(10)
-	r.becomes(disk, billed)
+	r.awaitReconciles(10)
+	r.awaitState(disk, billed)
 	r.setPaused(vm, "false")
 	r.wantContinued(vm, backup)
-	r.becomes(disk, billed)
+	r.awaitState(disk, billed)
 }

@@ -53,17 +53,17 @@ func (s *source) Pool() (*pgxpool.Pool, error) {
 	return s.pool, s.err
 }
 
-func (s *source) away(err error) {
+func (s *source) setError(err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.err = err
 }
 
-var errAway = errors.New("the database is away")
+var errUnavailable = errors.New("the database is away")
 
-// rig is an API server with the controllers of Offerings and Subscriptions and
+// fixture is an API server with the controllers of Offerings and Subscriptions and
 // a database.
-type rig struct {
+type fixture struct {
 	client.Client
 
 	t      *testing.T
@@ -76,22 +76,22 @@ type rig struct {
 	writes *apitest.Writes
 }
 
-func start(t *testing.T) *rig { t.Helper(); return startWith(t, subscription.Settings{}) }
+func start(t *testing.T) *fixture { t.Helper(); return startWith(t, subscription.Settings{}) }
 
 // startWith is start with some of the choices made.
-func startWith(t *testing.T, settings subscription.Settings) *rig {
+func startWith(t *testing.T, settings subscription.Settings) *fixture {
 	t.Helper()
 	mgr, writes := apitest.Manager(t)
 	return startOn(t, mgr, writes, settings)
 }
 
-func startOn(t *testing.T, mgr ctrl.Manager, writes *apitest.Writes, settings subscription.Settings) *rig {
+func startOn(t *testing.T, mgr ctrl.Manager, writes *apitest.Writes, settings subscription.Settings) *fixture {
 	t.Helper()
-	return startBeside(t, mgr, writes, settings, pgtest.Database(t).DSN)
+	return startWithDatabase(t, mgr, writes, settings, pgtest.Database(t).DSN)
 }
 
-// startBeside is startOn with a database.
-func startBeside(t *testing.T, mgr ctrl.Manager, writes *apitest.Writes, settings subscription.Settings, dsn string) *rig {
+// startWithDatabase is startOn with a database.
+func startWithDatabase(t *testing.T, mgr ctrl.Manager, writes *apitest.Writes, settings subscription.Settings, dsn string) *fixture {
 	t.Helper()
 	count := &pgtest.Steps{}
 	pool, err := postgres.NewPool(t.Context(), postgres.Config{DSN: dsn, Tracer: count})
@@ -99,7 +99,7 @@ func startBeside(t *testing.T, mgr ctrl.Manager, writes *apitest.Writes, setting
 		t.Fatal(err)
 	}
 	t.Cleanup(pool.Close)
-	r := &rig{
+	r := &fixture{
 		t: t, pool: pool, count: count, source: &source{pool: pool}, writes: writes, clock: clocktesting.NewFakePassiveClock(noon),
 	}
 	m := mirror.New(r.source, "default", r.clock)
@@ -118,14 +118,14 @@ func startBeside(t *testing.T, mgr ctrl.Manager, writes *apitest.Writes, setting
 	}
 	r.Client = apitest.Client(t)
 	r.ns = apitest.Namespace(t, r.Client)
-	t.Cleanup(r.clear)
+	t.Cleanup(r.cleanup)
 	apitest.Run(t, mgr)
 	return r
 }
 
-// clear removes what a test leaves behind, after its manager has stopped: the
+// cleanup removes what a test leaves behind, after its manager has stopped: the
 // next test's would find it.
-func (r *rig) clear() {
+func (r *fixture) cleanup() {
 	ctx := context.Background()
 	subscriptions, offerings := &v1alpha1.SubscriptionList{}, &v1alpha1.OfferingList{}
 	for _, list := range []client.ObjectList{subscriptions, offerings} {
@@ -150,8 +150,8 @@ func (r *rig) clear() {
 	}
 }
 
-// holds checks everything that has to hold after a fault.
-func (r *rig) holds(dsn string) {
+// checkInvariants checks everything that has to hold after a fault.
+func (r *fixture) checkInvariants(dsn string) {
 	r.t.Helper()
 	pool, err := postgres.NewPool(r.t.Context(), postgres.Config{DSN: dsn, Application: "pgtest"})
 	if err != nil {
@@ -163,8 +163,8 @@ func (r *rig) holds(dsn string) {
 	})
 }
 
-// letGo deletes a Subscription and lets it go, as the charge collector does.
-func (r *rig) letGo(s *v1alpha1.Subscription) {
+// removeWithoutFinalizer deletes a Subscription and lets it go, as the charge collector does.
+func (r *fixture) removeWithoutFinalizer(s *v1alpha1.Subscription) {
 	r.t.Helper()
 	ctx := r.t.Context()
 	if err := r.Patch(ctx, s, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`))); client.IgnoreNotFound(err) != nil {
@@ -175,18 +175,18 @@ func (r *rig) letGo(s *v1alpha1.Subscription) {
 	}
 }
 
-// written are the writes to a Subscription since they were last asked for.
-func (r *rig) written(s *v1alpha1.Subscription) []string {
+// takeWrites are the writes to a Subscription since they were last asked for.
+func (r *fixture) takeWrites(s *v1alpha1.Subscription) []string {
 	path := "/namespaces/" + s.Namespace + "/subscriptions/" + s.Name
 	return slices.DeleteFunc(r.writes.Take(), func(w string) bool { return !strings.Contains(w+"/", path+"/") })
 }
 
-func (r *rig) ref(name string) v1alpha1.ObjectReference {
+func (r *fixture) ref(name string) v1alpha1.ObjectReference {
 	return v1alpha1.ObjectReference{Namespace: r.ns, Name: name}
 }
 
-// offer creates an Offering and waits until it can be sold.
-func (r *rig) offer(name string, with ...func(*v1alpha1.OfferingSpec)) *v1alpha1.Offering {
+// createOffering creates an Offering and waits until it can be sold.
+func (r *fixture) createOffering(name string, with ...func(*v1alpha1.OfferingSpec)) *v1alpha1.Offering {
 	r.t.Helper()
 	o := &v1alpha1.Offering{ObjectMeta: metav1.ObjectMeta{Namespace: r.ns, Name: name}}
 	for _, f := range with {
@@ -207,7 +207,7 @@ func (r *rig) offer(name string, with ...func(*v1alpha1.OfferingSpec)) *v1alpha1
 	return o
 }
 
-func (r *rig) requiring(names ...string) func(*v1alpha1.OfferingSpec) {
+func (r *fixture) requiring(names ...string) func(*v1alpha1.OfferingSpec) {
 	return func(s *v1alpha1.OfferingSpec) {
 		s.Compatibility = &v1alpha1.Compatibility{}
 		for _, n := range names {
@@ -217,7 +217,7 @@ func (r *rig) requiring(names ...string) func(*v1alpha1.OfferingSpec) {
 }
 
 // subscribe creates a Subscription. An empty parent is none.
-func (r *rig) subscribe(name, parent, offering string, with ...func(*v1alpha1.Subscription)) *v1alpha1.Subscription {
+func (r *fixture) subscribe(name, parent, offering string, with ...func(*v1alpha1.Subscription)) *v1alpha1.Subscription {
 	r.t.Helper()
 	s := &v1alpha1.Subscription{
 		ObjectMeta: metav1.ObjectMeta{Namespace: r.ns, Name: name},

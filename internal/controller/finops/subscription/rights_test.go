@@ -23,8 +23,8 @@ import (
 // controllerUser is who the controller is in a test about rights.
 const controllerUser = "system:serviceaccount:finops-operator-system:finops-operator-controller-manager"
 
-// kindOfTheirs is a kind that nobody knew when the roles were written.
-func kindOfTheirs(t *testing.T, c client.Client, group string) (apiVersion string) {
+// installDatabaseCRD is a kind that nobody knew when the roles were written.
+func installDatabaseCRD(t *testing.T, c client.Client, group string) (apiVersion string) {
 	t.Helper()
 	preserve := true
 	crd := &apiextensionsv1.CustomResourceDefinition{
@@ -49,8 +49,8 @@ func kindOfTheirs(t *testing.T, c client.Client, group string) (apiVersion strin
 	return group + "/v1"
 }
 
-// object creates an object of any kind, as soon as the server knows the kind.
-func (r *rig) object(apiVersion, kind, name string) {
+// createObject creates an object of any kind, as soon as the server knows the kind.
+func (r *fixture) createObject(apiVersion, kind, name string) {
 	r.t.Helper()
 	u := &unstructured.Unstructured{Object: map[string]any{"metadata": map[string]any{"namespace": r.ns, "name": name}, "revision": int64(1), "data": map[string]any{"of": name}}}
 	u.SetAPIVersion(apiVersion)
@@ -76,11 +76,11 @@ func grant(t *testing.T, c client.Client, role string) {
 	})
 }
 
-// TestTargetRights applies the roles that are shipped for the reading of
+// TestTargetRBAC applies the roles that are shipped for the reading of
 // targets, with the controller an account that has no other right to one. A kind
 // that a role with the label grants can be a target; one that is granted by none,
 // or no longer, ends nothing, not even if the target goes meanwhile.
-func TestTargetRights(t *testing.T) {
+func TestTargetRBAC(t *testing.T) {
 	admin := apitest.Client(t)
 	apitest.ControllerManager(t, apitest.RoleAggregation)
 	own := &rbacv1.ClusterRole{
@@ -110,13 +110,13 @@ func TestTargetRights(t *testing.T) {
 
 	mgr, writes := apitest.ManagerAs(t, controllerUser)
 	r := startOn(t, mgr, writes, subscription.Settings{})
-	apiVersion := kindOfTheirs(t, admin, "theirs.example.org")
-	r.object(apiVersion, "Database", "db")
-	r.object("apps/v1", "ControllerRevision", "job")
-	r.offer("basic")
+	apiVersion := installDatabaseCRD(t, admin, "theirs.example.org")
+	r.createObject(apiVersion, "Database", "db")
+	r.createObject("apps/v1", "ControllerRevision", "job")
+	r.createOffering("basic")
 
 	workload := r.subscribe("workload", "", "basic", target("apps/v1", "ControllerRevision", r.ns, "job"))
-	r.becomes(workload, billed)
+	r.awaitState(workload, billed)
 	database := r.subscribe("database", "", "basic", target(apiVersion, "Database", r.ns, "db"))
 	forbidden := func(active string) {
 		t.Helper()
@@ -124,37 +124,37 @@ func TestTargetRights(t *testing.T) {
 			if err := r.Get(ctx, client.ObjectKeyFromObject(database), database); err != nil {
 				return err
 			}
-			said := message(database, v1alpha1.TypeReady)
-			l := lookAt(database)
+			text := message(database, v1alpha1.TypeReady)
+			l := stateOf(database)
 			if l.Ready != "False/ValidationError" || l.Active != active || l.Deactivated ||
-				!strings.Contains(said, `finops.stakater.com/aggregate-to-target-reader: "true"`) || !strings.Contains(said, "databases") {
-				return fmt.Errorf("%+v, %q", l, said)
+				!strings.Contains(text, `finops.stakater.com/aggregate-to-target-reader: "true"`) || !strings.Contains(text, "databases") {
+				return fmt.Errorf("%+v, %q", l, text)
 			}
 			return nil
 		})
 	}
 	forbidden("")
 
-	theirs := &rbacv1.ClusterRole{
+	customRole := &rbacv1.ClusterRole{
 		ObjectMeta: metav1.ObjectMeta{Name: "theirs"},
 		Rules:      []rbacv1.PolicyRule{{APIGroups: []string{"theirs.example.org"}, Resources: []string{"databases"}, Verbs: []string{"get", "list", "watch"}}},
 	}
-	if err := admin.Create(t.Context(), theirs); err != nil {
+	if err := admin.Create(t.Context(), customRole); err != nil {
 		t.Fatal(err)
 	}
-	r.resyncs(10)
+	r.awaitReconciles(10)
 	forbidden("") // A role without the label grants the controller nothing.
 
 	label := func(labels map[string]string) {
 		t.Helper()
-		theirs.Labels = labels
-		if err := admin.Update(t.Context(), theirs); err != nil {
+		customRole.Labels = labels
+		if err := admin.Update(t.Context(), customRole); err != nil {
 			t.Fatal(err)
 		}
 	}
 	readers := map[string]string{"finops.stakater.com/aggregate-to-target-reader": "true"}
 	label(readers)
-	r.becomes(database, billed)
+	r.awaitState(database, billed)
 
 	label(nil)
 	forbidden("True/ActivationSucceeded")
@@ -166,13 +166,13 @@ func TestTargetRights(t *testing.T) {
 	if err := admin.Delete(t.Context(), gone); err != nil {
 		t.Fatal(err)
 	}
-	r.resyncs(10)
+	r.awaitReconciles(10)
 	forbidden("True/ActivationSucceeded") // What cannot be looked at is not gone.
 
 	label(readers)
-	r.becomes(database, ended("TargetNotFound"))
-	r.becomes(workload, billed)
-	for _, name := range []string{"finops-operator-target-reader", "finops-operator-target-reader-workloads", own.Name, theirs.Name} {
+	r.awaitState(database, deactivated("TargetNotFound"))
+	r.awaitState(workload, billed)
+	for _, name := range []string{"finops-operator-target-reader", "finops-operator-target-reader-workloads", own.Name, customRole.Name} {
 		if err := admin.Delete(context.Background(), &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: name}}); err != nil {
 			t.Error(errors.Join(errors.New("cannot clear up"), err))
 		}

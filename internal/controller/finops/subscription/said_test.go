@@ -17,8 +17,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// said waits for an event of a Subscription and returns its message.
-func (r *rig) said(s *v1alpha1.Subscription, reason string) string {
+// awaitEvent waits for an event of a Subscription and returns its message.
+func (r *fixture) awaitEvent(s *v1alpha1.Subscription, reason string) string {
 	r.t.Helper()
 	var text string
 	apitest.Eventually(r.t, "an event "+reason, func(ctx context.Context) error {
@@ -29,14 +29,14 @@ func (r *rig) said(s *v1alpha1.Subscription, reason string) string {
 	return text
 }
 
-// TestTermsAreSaidOnce has terms that may be other than meant: usage sources
+// TestTermsEventsAreEmittedOnce has terms that may be other than meant: usage sources
 // without meters (L23), and a block that only names a target but overrides the
 // Offering's Orphan (L31). Both are events of the activation, and nothing later
 // repeats them. What the block was taken for then comes true.
-func TestTermsAreSaidOnce(t *testing.T) {
+func TestTermsEventsAreEmittedOnce(t *testing.T) {
 	r := start(t)
-	r.offer("basic")
-	r.offer("keeps", func(s *v1alpha1.OfferingSpec) {
+	r.createOffering("basic")
+	r.createOffering("keeps", func(s *v1alpha1.OfferingSpec) {
 		s.Lifecycle = &v1alpha1.OfferingLifecycle{OnParentDeactivate: v1alpha1.ParentDeactivateActionOrphan}
 	})
 	parent := r.subscribe("parent", "", "basic")
@@ -44,53 +44,53 @@ func TestTermsAreSaidOnce(t *testing.T) {
 		s.Spec.UsageSources = []v1alpha1.UsageSource{{Namespace: r.ns}}
 	})
 	orphaned := r.subscribe("orphaned", "parent", "keeps")
-	r.becomes(child, billed)
-	r.becomes(orphaned, billed)
+	r.awaitState(child, billed)
+	r.awaitState(orphaned, billed)
 
 	want := "usageSources are given, but the offering has no resourcePricing: no usage is billed"
-	if diff := cmp.Diff(want, r.said(child, "NoUsageBilled")); diff != "" {
+	if diff := cmp.Diff(want, r.awaitEvent(child, "NoUsageBilled")); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
 	want = fmt.Sprintf("offering %s/keeps says Orphan, but the lifecycle block of the subscription says or defaults to Deactivate: it will end with its parent", r.ns)
-	if diff := cmp.Diff(want, r.said(child, "PolicyOverridden")); diff != "" {
+	if diff := cmp.Diff(want, r.awaitEvent(child, "PolicyOverridden")); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
 
 	if err := r.Delete(t.Context(), parent); err != nil {
 		t.Fatal(err)
 	}
-	r.becomes(child, ended("ParentDeactivated"))
-	left := look{Ready: "True/Orphaned", Active: "True/Orphaned", Activated: true, Synced: synced}
-	r.becomes(orphaned, left)
-	r.resyncs(10)
+	r.awaitState(child, deactivated("ParentDeactivated"))
+	left := state{Ready: "True/Orphaned", Active: "True/Orphaned", Activated: true, Synced: synced}
+	r.awaitState(orphaned, left)
+	r.awaitReconciles(10)
 	want = fmt.Sprintf("billed no longer: ParentDeactivated: %s; this is final, another subscription has to take its place", message(child, v1alpha1.TypeActive))
-	if diff := cmp.Diff(want, r.said(child, "Deactivated")); diff != "" {
+	if diff := cmp.Diff(want, r.awaitEvent(child, "Deactivated")); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
-	if diff := cmp.Diff("billed no longer: MarkedForDeletion", r.said(parent, "Deactivated")); diff != "" {
+	if diff := cmp.Diff("billed no longer: MarkedForDeletion", r.awaitEvent(parent, "Deactivated")); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
 	got := r.events(child)
-	if diff := cmp.Diff(map[string]int{"Activated": 1, "Deactivated": 1, "NoUsageBilled": 1, "PolicyOverridden": 1}, withoutHolds(got)); diff != "" {
+	if diff := cmp.Diff(map[string]int{"Activated": 1, "Deactivated": 1, "NoUsageBilled": 1, "PolicyOverridden": 1}, withoutGateFailed(got)); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
-	if diff := cmp.Diff(map[string]int{"Activated": 1}, withoutHolds(r.events(orphaned))); diff != "" {
+	if diff := cmp.Diff(map[string]int{"Activated": 1}, withoutGateFailed(r.events(orphaned))); diff != "" {
 		t.Errorf("who has nothing of his own overrides nothing: -want +got:\n%s", diff)
 	}
 }
 
-// TestHoldsAreSaid tells who waits that nothing is billed, and who is active that
+// TestGateFailedEvent tells who waits that nothing is billed, and who is active that
 // billing goes on.
-func TestHoldsAreSaid(t *testing.T) {
+func TestGateFailedEvent(t *testing.T) {
 	r := start(t)
-	basic := r.offer("basic")
+	basic := r.createOffering("basic")
 	waits, active := r.subscribe("waits", "", "nothing"), r.subscribe("active", "", "basic")
-	r.becomes(waits, held("OfferingNotFound"))
+	r.awaitState(waits, blocked("OfferingNotFound"))
 	want := fmt.Sprintf("OfferingNotFound: offering %s/nothing does not exist; nothing is billed until every gate passes", r.ns)
-	if diff := cmp.Diff(want, r.said(waits, "GateFailed")); diff != "" {
+	if diff := cmp.Diff(want, r.awaitEvent(waits, "GateFailed")); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
-	r.becomes(active, billed)
+	r.awaitState(active, billed)
 	if err := r.Patch(t.Context(), basic, client.RawPatch("application/merge-patch+json", []byte(`{"metadata":{"finalizers":null}}`))); err != nil {
 		t.Fatal(err)
 	}
@@ -113,8 +113,8 @@ func TestHoldsAreSaid(t *testing.T) {
 	})
 }
 
-// withoutHolds leaves out what depends on the order of arrival.
-func withoutHolds(events map[string]int) map[string]int {
+// withoutGateFailed leaves out what depends on the order of arrival.
+func withoutGateFailed(events map[string]int) map[string]int {
 	delete(events, "GateFailed")
 	return events
 }
@@ -123,10 +123,10 @@ func withoutHolds(events map[string]int) map[string]int {
 // for (OPEN-SUB-11), with the mirror told before; who was waits for a charge run.
 func TestReleaseNeverActivated(t *testing.T) {
 	r := startWith(t, subscription.Settings{ReleaseNeverActivated: true})
-	r.offer("basic")
+	r.createOffering("basic")
 	sold, never := r.subscribe("sold", "", "basic"), r.subscribe("never", "", "nothing")
-	r.becomes(sold, billed)
-	r.becomes(never, held("OfferingNotFound"))
+	r.awaitState(sold, billed)
+	r.awaitState(never, blocked("OfferingNotFound"))
 	apitest.Eventually(t, "the mirror of who waits", func(ctx context.Context) error {
 		if rows := r.rows(ctx, never); len(rows) != 1 {
 			return fmt.Errorf("%d rows", len(rows))
@@ -138,11 +138,11 @@ func TestReleaseNeverActivated(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	r.goes(never)
-	r.becomes(sold, gone)
-	r.becomes(r.subscribe("bystander", "", "basic"), billed)
-	r.resyncs(10)
-	r.becomes(sold, gone)
+	r.awaitRemoval(never)
+	r.awaitState(sold, terminating)
+	r.awaitState(r.subscribe("bystander", "", "basic"), billed)
+	r.awaitReconciles(10)
+	r.awaitState(sold, terminating)
 
 	var closed, open bool
 	const isClosed = `SELECT deleted_at IS NOT NULL FROM subscriptions WHERE uid = $1::text::uuid ORDER BY id DESC LIMIT 1`
@@ -158,10 +158,10 @@ func TestReleaseNeverActivated(t *testing.T) {
 // end is mirrored while they do, and what is mirrored stays as it is when they
 // let go, before us or after.
 func TestForeignFinalizer(t *testing.T) {
-	const theirs = "example.org/backup"
+	const foreign = "example.org/backup"
 	r := start(t)
-	r.offer("basic")
-	r.becomes(r.subscribe("bystander", "", "basic"), billed) // By whom it can be told that time passes.
+	r.createOffering("basic")
+	r.awaitState(r.subscribe("bystander", "", "basic"), billed) // By whom it can be told that time passes.
 	drop := func(s *v1alpha1.Subscription, finalizer string) {
 		t.Helper()
 		if err := r.Get(t.Context(), client.ObjectKeyFromObject(s), s); err != nil {
@@ -173,15 +173,15 @@ func TestForeignFinalizer(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for _, first := range []string{theirs, v1alpha1.SubscriptionFinalizer} {
-		s := r.subscribe("first-"+map[bool]string{true: "theirs", false: "ours"}[first == theirs], "", "basic", func(s *v1alpha1.Subscription) {
-			s.Finalizers = []string{theirs}
+	for _, first := range []string{foreign, v1alpha1.SubscriptionFinalizer} {
+		s := r.subscribe("first-"+map[bool]string{true: "theirs", false: "ours"}[first == foreign], "", "basic", func(s *v1alpha1.Subscription) {
+			s.Finalizers = []string{foreign}
 		})
-		r.becomes(s, billed)
+		r.awaitState(s, billed)
 		if err := r.Delete(t.Context(), s); err != nil {
 			t.Fatal(err)
 		}
-		r.becomes(s, gone)
+		r.awaitState(s, terminating)
 		var rows []row
 		apitest.Eventually(t, "the end in the mirror", func(ctx context.Context) error {
 			if rows = r.rows(ctx, s); len(rows) == 0 || !rows[len(rows)-1].Ended {
@@ -191,45 +191,45 @@ func TestForeignFinalizer(t *testing.T) {
 		})
 
 		drop(s, first)
-		r.resyncs(10)
+		r.awaitReconciles(10)
 		if err := r.Get(t.Context(), client.ObjectKeyFromObject(s), s); err != nil {
 			t.Fatalf("it did not wait for the other finalizer: %v", err)
 		}
-		left := theirs
-		if first == theirs {
+		left := foreign
+		if first == foreign {
 			left = v1alpha1.SubscriptionFinalizer
 		}
 		if diff := cmp.Diff([]string{left}, s.Finalizers); diff != "" {
 			t.Errorf("finalizers: -want +got:\n%s", diff)
 		}
-		if diff := cmp.Diff(gone, lookAt(s)); diff != "" {
+		if diff := cmp.Diff(terminating, stateOf(s)); diff != "" {
 			t.Errorf("-want +got:\n%s", diff)
 		}
 		if diff := cmp.Diff(rows, r.rows(t.Context(), s)); diff != "" {
 			t.Errorf("what is mirrored has changed: -want +got:\n%s", diff)
 		}
 		drop(s, left)
-		r.goes(s)
+		r.awaitRemoval(s)
 		if diff := cmp.Diff(rows, r.rows(t.Context(), s)); diff != "" {
 			t.Errorf("what is mirrored has changed with the object's end: -want +got:\n%s", diff)
 		}
 	}
 }
 
-// TestHowLongMinPeriodsKeepIt deletes a Subscription in the first of its three
+// TestDeletionBlockedEventNamesMinPeriods deletes a Subscription in the first of its three
 // periods. Who describes it reads when it can go; who has served them reads no
 // such thing.
-func TestHowLongMinPeriodsKeepIt(t *testing.T) {
+func TestDeletionBlockedEventNamesMinPeriods(t *testing.T) {
 	r := start(t)
 	least := int32(3)
-	r.offer("bound", func(s *v1alpha1.OfferingSpec) {
+	r.createOffering("bound", func(s *v1alpha1.OfferingSpec) {
 		s.Pricing.SubscriptionFee = &v1alpha1.SubscriptionFee{
 			PriceMicros: 1_000_000, Period: "6h", TickAlignment: v1alpha1.TickAlignmentActivatedAt, MinPeriods: &least,
 		}
 	})
 	early, late := r.subscribe("early", "", "bound"), r.subscribe("late", "", "bound")
 	for _, s := range []*v1alpha1.Subscription{early, late} {
-		r.becomes(s, billed)
+		r.awaitState(s, billed)
 	}
 
 	const waits = "DeletionBlocked: waiting for a SubscriptionChargeCollection run to settle the charges; no SubscriptionChargeCollection CostJob exists"
@@ -244,7 +244,7 @@ func TestHowLongMinPeriodsKeepIt(t *testing.T) {
 		if err := r.Delete(t.Context(), deleted.s); err != nil {
 			t.Fatal(err)
 		}
-		if diff := cmp.Diff(deleted.want, r.said(deleted.s, "DeletionBlocked")); diff != "" {
+		if diff := cmp.Diff(deleted.want, r.awaitEvent(deleted.s, "DeletionBlocked")); diff != "" {
 			t.Errorf("%s: -want +got:\n%s", deleted.s.Name, diff)
 		}
 	}

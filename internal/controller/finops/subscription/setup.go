@@ -43,74 +43,74 @@ func Setup(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, s Settings)
 	if err != nil {
 		return err
 	}
-	settling, err := newBuiltin(mgr, o, s)
+	releaser, err := newFallbackReleaser(mgr, o, s)
 	if err != nil {
 		return errors.Wrap(err, "cannot add what settles Subscriptions")
 	}
-	f := fanout{cache: mgr.GetClient(), evidence: newEvidence(mgr.GetAPIReader()), replaced: newReplaced(), targets: watches}
+	f := fanout{cache: mgr.GetClient(), familyLists: newFamilyListCache(mgr.GetAPIReader()), replaced: newReplacedIndex(), targets: watches}
 	f.checker = &specChecker{cache: mgr.GetClient(), mirror: m, record: reconciler.Recorder(mgr, Name)}
-	f.removed = &removed{tombstones: m.Tombstones, living: f.hasChildren, forget: m.ForgetSubscription}
-	subscriptions, err := subscriptionsIn(mgr.GetCache())
+	f.tombstones = &tombstones{load: m.Tombstones, hasChildren: f.hasChildren, forget: m.ForgetSubscription}
+	subscriptions, err := subscriptionInformer(mgr.GetCache())
 	if err != nil {
 		return err
 	}
-	states.read(subscriptions, mgr.GetClient(), o.Clock)
+	stateMetrics.setSources(subscriptions, mgr.GetClient(), o.Clock)
 	if s.Follow != nil {
-		s.Follow(lives(subscriptions, m.OriginalUID))
+		s.Follow(activePeriods(subscriptions, m.OriginalUID))
 	}
 
 	return ctrl.NewControllerManagedBy(mgr).
 		Named(Name).
 		WithOptions(o.ForControllerRuntime()).
 		For(&v1alpha1.Subscription{}, builder.WithPredicates(predicate.Or(resource.DesiredStateChanged(), finalizerLost()))).
-		Watches(&v1alpha1.Subscription{}, f.relatives()).
+		Watches(&v1alpha1.Subscription{}, f.familyHandler()).
 		Watches(&v1alpha1.Subscription{}, f.checker.handler()).
 		Watches(&v1alpha1.Subscription{}, recordRemoval(m, o.Logger.WithValues("controller", Name))).
-		Watches(&v1alpha1.Offering{}, handler.EnqueueRequestsFromMapFunc(f.bound), builder.WithPredicates(offeringChanged())).
-		Watches(&v1alpha1.CostJob{}, handler.EnqueueRequestsFromMapFunc(f.deleted), builder.WithPredicates(collectorChanged())).
-		Watches(&corev1.Namespace{}, handler.EnqueueRequestsFromMapFunc(f.within), builder.OnlyMetadata,
+		Watches(&v1alpha1.Offering{}, handler.EnqueueRequestsFromMapFunc(f.forOffering), builder.WithPredicates(offeringChanged())).
+		Watches(&v1alpha1.CostJob{}, handler.EnqueueRequestsFromMapFunc(f.forCollector), builder.WithPredicates(collectorChanged())).
+		Watches(&corev1.Namespace{}, handler.EnqueueRequestsFromMapFunc(f.forNamespace), builder.OnlyMetadata,
 			builder.WithPredicates(predicate.And(notCreated(), predicate.LabelChangedPredicate{}))).
 		WatchesRawSource(watches).
-		WatchesRawSource(m.Returned(f.everybody)).
-		WatchesRawSource(settling.tells()).
-		Complete(awaitRestoredStatus(mgr.GetClient(), newReconciler(mgr, o, m, f, s, settling)))
+		WatchesRawSource(m.Returned(f.all)).
+		WatchesRawSource(releaser.source()).
+		Complete(awaitRestoredStatus(mgr.GetClient(), newReconciler(mgr, o, m, f, s, releaser)))
 }
 
-func newReconciler(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, f fanout, s Settings, settling *builtin) reconcile.Reconciler {
+func newReconciler(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, f fanout, s Settings, releaser *fallbackReleaser) reconcile.Reconciler {
 	statuses := reconciler.NewStatuses(mgr.GetClient())
 	kind := reconciler.Kind{
 		Name:      Name,
 		GVK:       v1alpha1.SubscriptionGroupVersionKind,
 		Finalizer: v1alpha1.SubscriptionFinalizer,
 		// The charge collector releases, but for whom it never charged.
-		Release: func(ctx context.Context, o resource.Object) (bool, error) { return release(ctx, s, m, o) },
+		Release: func(ctx context.Context, o resource.Object) (bool, error) { return releaseNeverActivated(ctx, s, m, o) },
 		Poll:    f.targets.poll,
 	}
 
 	return reconciler.NewReconciler[*v1alpha1.Subscription](mgr, o, kind, statuses, &connector{
-		cached:   view{Reader: mgr.GetClient()},
-		live:     view{Reader: newSharing(mgr.GetAPIReader()), live: true},
-		targets:  targets{live: mgr.GetAPIReader(), mapper: mgr.GetRESTMapper(), watches: f.targets},
-		removed:  f.removed,
-		replaced: f.replaced,
-		evidence: f.evidence,
-		terms:    &recordedTerms{load: m.RecordedOffering, known: map[string]gate.Recorded{}},
-		rules:    s.rules(),
-		statuses: statuses,
-		mirror:   m,
-		clock:    o.Clock,
-		record:   reconciler.Recorder(mgr, Name),
-		said:     newOnce(),
-		checker:  f.checker,
-		builtin:  settling,
+		cached:      view{Reader: mgr.GetClient()},
+		live:        view{Reader: newCoalescingReader(mgr.GetAPIReader()), live: true},
+		targets:     targets{live: mgr.GetAPIReader(), mapper: mgr.GetRESTMapper(), watches: f.targets},
+		tombstones:  f.tombstones,
+		replaced:    f.replaced,
+		familyLists: f.familyLists,
+		terms:       &recordedTerms{load: m.RecordedOffering, known: map[string]gate.Recorded{}},
+		rules:       s.rules(),
+		statuses:    statuses,
+		mirror:      m,
+		clock:       o.Clock,
+		record:      reconciler.Recorder(mgr, Name),
+		deduper:     newEventDeduper(),
+		checker:     f.checker,
+		releaser:    releaser,
 
 		businessTime: s.BusinessTime,
 	})
 }
 
-// release lets a Subscription go that was never activated, if that is asked for
+// releaseNeverActivated lets a Subscription go that was never activated, if that is asked for
 // (OPEN-SUB-11).
-func release(ctx context.Context, s Settings, m *mirror.Mirror, o resource.Object) (bool, error) {
+func releaseNeverActivated(ctx context.Context, s Settings, m *mirror.Mirror, o resource.Object) (bool, error) {
 	sub, ok := o.(*v1alpha1.Subscription)
 	if !ok || !s.ReleaseNeverActivated || sub.Status.ActivatedAt != nil {
 		return false, nil
@@ -121,7 +121,7 @@ func release(ctx context.Context, s Settings, m *mirror.Mirror, o resource.Objec
 // poll looks at a target more often if nothing would be heard of its end.
 func (w *targetWatches) poll(mg resource.Managed, common time.Duration) time.Duration {
 	s, ok := mg.(*v1alpha1.Subscription)
-	if !ok || s.Spec.Lifecycle == nil || s.Spec.Lifecycle.TargetRef == nil || s.Status.DeactivatedAt != nil || w.hears(mg) {
+	if !ok || s.Spec.Lifecycle == nil || s.Spec.Lifecycle.TargetRef == nil || s.Status.DeactivatedAt != nil || w.isWatching(mg) {
 		return common
 	}
 	if s.Status.ActivatedAt == nil {

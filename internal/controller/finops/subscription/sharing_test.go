@@ -18,43 +18,43 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// bubble is the clock of the goroutines that a test has to itself: nothing waits
+// virtualClock is the clock of the goroutines that a test has to itself: nothing waits
 // for it in earnest.
-var bubble = clock.RealClock{}
+var virtualClock = clock.RealClock{}
 
-// slowly answers after a second, with what was true when it was asked: a
+// slowGet answers after a second, with what was true when it was asked: a
 // generation that grows by the second.
-func slowly(reads *atomic.Int32, fails error) interceptor.Funcs {
-	began := bubble.Now()
+func slowGet(reads *atomic.Int32, fails error) interceptor.Funcs {
+	began := virtualClock.Now()
 	return interceptor.Funcs{Get: func(_ context.Context, _ client.WithWatch, key client.ObjectKey, into client.Object, _ ...client.GetOption) error {
 		reads.Add(1)
 		into.SetName(key.Name)
-		into.SetGeneration(int64(bubble.Since(began) / time.Second))
-		bubble.Sleep(time.Second)
+		into.SetGeneration(int64(virtualClock.Since(began) / time.Second))
+		virtualClock.Sleep(time.Second)
 		return fails
 	}}
 }
 
-// TestSharedReadIsNoOlderThanItsQuestion has many ask for the same object, at
+// TestCoalescedReadIsNeverStale has many ask for the same object, at
 // different times while reads are on their way. All get an answer that was
 // given after they asked, and far fewer reads are made than there are questions.
-func TestSharedReadIsNoOlderThanItsQuestion(t *testing.T) {
+func TestCoalescedReadIsNeverStale(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var reads atomic.Int32
-		began := bubble.Now()
-		shared := newSharing(store(t, slowly(&reads, nil)))
+		began := virtualClock.Now()
+		shared := newCoalescingReader(newFakeClient(t, slowGet(&reads, nil)))
 
 		var all sync.WaitGroup
 		for i := range 100 {
 			all.Go(func() {
-				bubble.Sleep(time.Duration(i) * 50 * time.Millisecond)
-				asked := bubble.Since(began)
+				virtualClock.Sleep(time.Duration(i) * 50 * time.Millisecond)
+				calledAt := virtualClock.Since(began)
 				o := &v1alpha1.Offering{}
 				if err := shared.Get(t.Context(), client.ObjectKey{Namespace: "ns", Name: "basic"}, o); err != nil {
 					t.Error(err)
 				}
-				if said := time.Duration(o.Generation) * time.Second; said < asked.Truncate(time.Second) {
-					t.Errorf("asked at %s, answered with what was true at %s", asked, said)
+				if readAt := time.Duration(o.Generation) * time.Second; readAt < calledAt.Truncate(time.Second) {
+					t.Errorf("asked at %s, answered with what was true at %s", calledAt, readAt)
 				}
 			})
 		}
@@ -65,12 +65,12 @@ func TestSharedReadIsNoOlderThanItsQuestion(t *testing.T) {
 	})
 }
 
-// TestSharedReadOfTwo never hands one object's answer to who asked for another,
+// TestCoalescedReadKeysAndErrors never hands one object's answer to who asked for another,
 // or a failure to who asked after it.
-func TestSharedReadOfTwo(t *testing.T) {
+func TestCoalescedReadKeysAndErrors(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var reads atomic.Int32
-		shared := newSharing(store(t, slowly(&reads, nil)))
+		shared := newCoalescingReader(newFakeClient(t, slowGet(&reads, nil)))
 		var all sync.WaitGroup
 		for i := range 40 {
 			all.Go(func() {
@@ -83,7 +83,7 @@ func TestSharedReadOfTwo(t *testing.T) {
 		}
 		all.Wait()
 
-		failing := newSharing(store(t, slowly(&reads, fmt.Errorf("once: %w", errDown))))
+		failing := newCoalescingReader(newFakeClient(t, slowGet(&reads, fmt.Errorf("once: %w", errDown))))
 		for range 10 {
 			all.Go(func() {
 				if err := failing.Get(t.Context(), client.ObjectKey{Namespace: "ns", Name: "basic"}, &v1alpha1.Offering{}); !errors.Is(err, errDown) {

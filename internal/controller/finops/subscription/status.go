@@ -20,8 +20,8 @@ import (
 // say.
 const messagePasses = "every gate passes"
 
-// report says on the Subscription what was decided.
-func report(s *v1alpha1.Subscription, d gate.Decision) {
+// applyDecision says on the Subscription what was decided.
+func applyDecision(s *v1alpha1.Subscription, d gate.Decision) {
 	if d.Root != "" {
 		s.Status.CompatibilityRoot = d.Root
 	}
@@ -43,17 +43,17 @@ func report(s *v1alpha1.Subscription, d gate.Decision) {
 		}
 		s.Report(v1alpha1.Ready(r, legacyref.Noted(message, s)), v1alpha1.Active(r, message))
 	case gate.Ended:
-		s.Report(ended(r), v1alpha1.Inactive(r, d.Message))
+		s.Report(deactivatedCondition(r), v1alpha1.Inactive(r, d.Message))
 	case gate.Resting:
 		// What was said at the end stands.
 	case gate.WindingDown:
-		s.Report(ended(r), v1alpha1.Inactive(r, d.Message), v1alpha1.DeletionHeld(v1alpha1.ReasonWaitingForCollectionJob, d.Waiting))
+		s.Report(deactivatedCondition(r), v1alpha1.Inactive(r, d.Message), v1alpha1.DeletionHeld(v1alpha1.ReasonWaitingForCollectionJob, d.Waiting))
 	}
 }
 
-// ended is Ready of every Subscription that has ended. Clients match on its
+// deactivatedCondition is Ready of every Subscription that has ended. Clients match on its
 // reason, which says nothing; the message names the cause (OPEN-SUB-10).
-func ended(cause string) metav1.Condition {
+func deactivatedCondition(cause string) metav1.Condition {
 	return v1alpha1.NotReady(v1alpha1.ReasonValidationSucceeded, "deactivated: "+cause)
 }
 
@@ -93,8 +93,8 @@ func reason(r gate.Reason) string {
 	return v1alpha1.ReasonValidationError
 }
 
-// version is the Subscription as the mirror stores it.
-func (e *external) version(ctx context.Context, s *v1alpha1.Subscription, d gate.Decision, stored mirror.Recorded) (postgres.Subscription, error) {
+// mirrorVersion is the Subscription as the mirror stores it.
+func (e *external) mirrorVersion(ctx context.Context, s *v1alpha1.Subscription, d gate.Decision, stored mirror.Recorded) (postgres.Subscription, error) {
 	v := postgres.Subscription{
 		Object: postgres.Object{
 			Namespace: s.Namespace, Name: s.Name, UID: string(s.UID), Generation: s.Generation,

@@ -33,10 +33,10 @@ func (t targets) read(ctx context.Context, s *v1alpha1.Subscription, self gate.S
 	ready, err := t.get(ctx, s, self)
 	switch {
 	case err == nil:
-		t.watches.found(s.UID, true)
+		t.watches.recordRead(s.UID, true)
 		return gate.Found(gate.Existing{Unready: !ready})
 	case isGone(err):
-		t.watches.found(s.UID, false)
+		t.watches.recordRead(s.UID, false)
 		return gate.Gone[gate.Existing]()
 	case meta.IsNoMatchError(err), isUnserved(err):
 		return gate.Failed[gate.Existing](&gate.UnknownKindError{Target: target})
@@ -65,31 +65,31 @@ func (t targets) get(ctx context.Context, s *v1alpha1.Subscription, self gate.Su
 		return false, errors.Errorf("targetRef has no namespace, which a %s needs", target.Kind)
 	}
 
-	of := client.ObjectKey{Namespace: target.Namespace, Name: target.Name}
+	targetKey := client.ObjectKey{Namespace: target.Namespace, Name: target.Name}
 	if mapping.Scope.Name() == meta.RESTScopeNameRoot {
-		of.Namespace = "" // Watch events of cluster-scoped objects carry no namespace.
+		targetKey.Namespace = "" // Watch events of cluster-scoped objects carry no namespace.
 	}
 	gated := self.TargetGate == gate.TargetReady && !self.Active()
-	t.watches.hold(ctx, s.UID, hold{kind: kind, target: of, request: request(self.Key), gated: gated})
+	t.watches.register(ctx, s.UID, registration{kind: kind, target: targetKey, request: request(self.Key), awaitsReady: gated})
 	if !gated {
-		return true, t.live.Get(ctx, of, ofKind(kind))
+		return true, t.live.Get(ctx, targetKey, ofKind(kind))
 	}
 	whole := &unstructured.Unstructured{}
 	whole.SetGroupVersionKind(kind)
-	if err := t.live.Get(ctx, of, whole); err != nil {
+	if err := t.live.Get(ctx, targetKey, whole); err != nil {
 		return false, err
 	}
-	return mayBeReady(whole), nil
+	return reportsReady(whole), nil
 }
 
-// mayBeReady tells whether an object says of itself that it is ready or
+// reportsReady tells whether an object says of itself that it is ready or
 // available, and never that it is not (BETTER-SUB-10).
-func mayBeReady(o *unstructured.Unstructured) bool {
+func reportsReady(o *unstructured.Unstructured) bool {
 	conditions, _, err := unstructured.NestedSlice(o.Object, "status", "conditions")
 	if err != nil {
 		return false
 	}
-	says := false
+	found := false
 	for _, c := range conditions {
 		condition, ok := c.(map[string]any)
 		if !ok || condition["type"] != "Ready" && condition["type"] != "Available" {
@@ -98,9 +98,9 @@ func mayBeReady(o *unstructured.Unstructured) bool {
 		if condition["status"] == string(metav1.ConditionFalse) {
 			return false
 		}
-		says = true
+		found = true
 	}
-	return says
+	return found
 }
 
 // isGone tells whether the server knows the kind and says that the object does

@@ -19,31 +19,31 @@ import (
 
 func TestTarget(t *testing.T) {
 	r := start(t)
-	r.offer("basic")
+	r.createOffering("basic")
 	s := r.subscribe("sub", "", "basic", target("v1", "ConfigMap", r.ns, "workload"))
-	r.becomes(s, held("TargetNotFound"))
+	r.awaitState(s, blocked("TargetNotFound"))
 	workload := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: r.ns, Name: "workload"}}
 	if err := r.Create(t.Context(), workload); err != nil {
 		t.Fatal(err)
 	}
-	r.becomes(s, billed)
+	r.awaitState(s, billed)
 	if err := r.Delete(t.Context(), workload); err != nil {
 		t.Fatal(err)
 	}
-	r.becomes(s, ended("TargetNotFound"))
+	r.awaitState(s, deactivated("TargetNotFound"))
 	if got, want := message(s, "Active"), fmt.Sprintf("target ConfigMap %s/workload does not exist", r.ns); got != want {
 		t.Errorf("Active says %q, want %q", got, want)
 	}
 
 	lost := r.subscribe("lost", "", "basic", target("v1", "ConfigMap", "", "workload"))
-	l := held("ValidationError")
+	l := blocked("ValidationError")
 	l.Synced = "False/ReconcileError"
-	r.becomes(lost, l)
+	r.awaitState(lost, l)
 	if got, want := message(lost, "Ready"), "cannot read target ConfigMap workload: targetRef has no namespace, which a ConfigMap needs"; got != want {
 		t.Errorf("Ready says %q, want %q", got, want)
 	}
 	cluster := r.subscribe("cluster", "", "basic", target("v1", "Namespace", "", r.ns))
-	r.becomes(cluster, billed)
+	r.awaitState(cluster, billed)
 }
 
 // TestTargetKind takes the whole kind of a target away (OPEN-SUB-6). While the
@@ -52,15 +52,15 @@ func TestTarget(t *testing.T) {
 // controller is told: its kind stops being served.
 func TestTargetKind(t *testing.T) {
 	r := start(t)
-	r.offer("basic")
+	r.createOffering("basic")
 	group := r.ns + ".example.org"
 	s := r.subscribe("sub", "", "basic", target(group+"/v1", "Machine", r.ns, "vm"))
-	r.becomes(s, held("TargetNotFound"))
+	r.awaitState(s, blocked("TargetNotFound"))
 	if got, want := message(s, "Ready"), fmt.Sprintf("target Machine %s/vm does not exist: the cluster has no kind Machine in %s/v1", r.ns, group); got != want {
 		t.Errorf("Ready says %q, want %q", got, want)
 	}
 
-	crd := machines(group)
+	crd := machineCRD(group)
 	if err := r.Create(t.Context(), crd); err != nil {
 		t.Fatal(err)
 	}
@@ -69,7 +69,7 @@ func TestTargetKind(t *testing.T) {
 	vm.SetNamespace(r.ns)
 	vm.SetName("vm")
 	apitest.Eventually(t, "a machine", func(ctx context.Context) error { return r.Create(ctx, vm.DeepCopy()) })
-	r.becomes(s, billed)
+	r.awaitState(s, billed)
 
 	// Another version is served from now on, and the old one is not.
 	serve := func(first, second bool) {
@@ -83,10 +83,10 @@ func TestTargetKind(t *testing.T) {
 	serve(false, true)
 	unread := billed
 	unread.Ready, unread.Synced = "False/ValidationError", "False/ReconcileError"
-	r.becomes(s, unread)
+	r.awaitState(s, unread)
 
 	serve(true, true)
-	r.becomes(s, billed)
+	r.awaitState(s, billed)
 	if err := r.Delete(t.Context(), crd); err != nil {
 		t.Fatal(err)
 	}
@@ -98,8 +98,8 @@ func TestTargetKind(t *testing.T) {
 	})
 }
 
-// machines is a kind with two versions of which the first is served.
-func machines(group string) *apiextensionsv1.CustomResourceDefinition {
+// machineCRD is a kind with two versions of which the first is served.
+func machineCRD(group string) *apiextensionsv1.CustomResourceDefinition {
 	yes := true
 	anything := &apiextensionsv1.CustomResourceValidation{OpenAPIV3Schema: &apiextensionsv1.JSONSchemaProps{Type: "object", XPreserveUnknownFields: &yes}}
 	return &apiextensionsv1.CustomResourceDefinition{

@@ -27,23 +27,23 @@ type targetWatches struct {
 	// one would stop it for everybody.
 	informers cache.Cache
 
-	mu    sync.Mutex
-	queue queue // Nil until the controller has started.
-	held  map[types.UID]hold
-	kinds map[schema.GroupVersionKind]*watchedKind
+	mu            sync.Mutex
+	queue         queue // Nil until the controller has started.
+	registrations map[types.UID]registration
+	kinds         map[schema.GroupVersionKind]*watchedKind
 }
 
-// A hold is one Subscription's share in a watch.
-type hold struct {
+// A registration is one Subscription's share in a watch.
+type registration struct {
 	kind    schema.GroupVersionKind
 	target  client.ObjectKey
 	request reconcile.Request
 
-	// looked says that the target was read since, and exists what was found.
-	looked, exists bool
+	// checked says that the target was read since, and exists what was found.
+	checked, exists bool
 
-	// gated says that it waits for the target to become ready.
-	gated bool
+	// awaitsReady says that it waits for the target to become ready.
+	awaitsReady bool
 }
 
 type watchedKind struct {
@@ -53,8 +53,8 @@ type watchedKind struct {
 	// says may be old, for a watch can break at any time.
 	synced bool
 
-	// by finds the holds of a target.
-	by map[client.ObjectKey]map[types.UID]struct{}
+	// byTarget finds the holds of a target.
+	byTarget map[client.ObjectKey]map[types.UID]struct{}
 }
 
 // newTargetWatches makes the cache of the watches and hands it to the manager,
@@ -75,9 +75,9 @@ func newTargetWatches(mgr ctrl.Manager) (*targetWatches, error) {
 		return nil, errors.Wrap(err, "cannot make the cache of targets")
 	}
 	w := &targetWatches{
-		informers: informers,
-		held:      map[types.UID]hold{},
-		kinds:     map[schema.GroupVersionKind]*watchedKind{},
+		informers:     informers,
+		registrations: map[types.UID]registration{},
+		kinds:         map[schema.GroupVersionKind]*watchedKind{},
 	}
 	return w, errors.Wrap(mgr.Add(informers), "cannot add the cache of targets")
 }
@@ -100,66 +100,66 @@ func (w *targetWatches) Start(_ context.Context, q queue) error {
 	return nil
 }
 
-// hold makes sure that a target's kind is watched for a Subscription. It comes
+// register makes sure that a target's kind is watched for a Subscription. It comes
 // before the target is read: what happens after the reading is then an event.
 // That a kind cannot be watched is no error.
-func (w *targetWatches) hold(ctx context.Context, uid types.UID, h hold) {
+func (w *targetWatches) register(ctx context.Context, uid types.UID, reg registration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if before, ok := w.held[uid]; ok {
-		if before.kind == h.kind && before.target == h.target {
-			h.looked, h.exists = before.looked, before.exists
-			w.held[uid] = h
+	if before, ok := w.registrations[uid]; ok {
+		if before.kind == reg.kind && before.target == reg.target {
+			reg.checked, reg.exists = before.checked, before.exists
+			w.registrations[uid] = reg
 			return
 		}
 		w.drop(ctx, uid, before)
 	}
-	k := w.kinds[h.kind]
+	k := w.kinds[reg.kind]
 	if k == nil {
-		if k = w.watch(ctx, h.kind); k == nil {
+		if k = w.watch(ctx, reg.kind); k == nil {
 			return
 		}
-		w.kinds[h.kind] = k
+		w.kinds[reg.kind] = k
 	}
-	if k.by[h.target] == nil {
-		k.by[h.target] = map[types.UID]struct{}{}
+	if k.byTarget[reg.target] == nil {
+		k.byTarget[reg.target] = map[types.UID]struct{}{}
 	}
-	k.by[h.target][uid] = struct{}{}
-	w.held[uid] = h
+	k.byTarget[reg.target][uid] = struct{}{}
+	w.registrations[uid] = reg
 }
 
-// found notes what reading a target came to.
-func (w *targetWatches) found(uid types.UID, exists bool) {
+// recordRead notes what reading a target came to.
+func (w *targetWatches) recordRead(uid types.UID, exists bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if h, ok := w.held[uid]; ok {
-		h.looked, h.exists = true, exists
-		w.held[uid] = h
+	if reg, ok := w.registrations[uid]; ok {
+		reg.checked, reg.exists = true, exists
+		w.registrations[uid] = reg
 	}
 }
 
-// release ends a Subscription's share, and the watch with the last.
-func (w *targetWatches) release(ctx context.Context, uid types.UID) {
+// unregister ends a Subscription's share, and the watch with the last.
+func (w *targetWatches) unregister(ctx context.Context, uid types.UID) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if h, ok := w.held[uid]; ok {
-		w.drop(ctx, uid, h)
+	if reg, ok := w.registrations[uid]; ok {
+		w.drop(ctx, uid, reg)
 	}
 }
 
-func (w *targetWatches) drop(ctx context.Context, uid types.UID, h hold) {
-	delete(w.held, uid)
-	k := w.kinds[h.kind]
-	delete(k.by[h.target], uid)
-	if len(k.by[h.target]) == 0 {
-		delete(k.by, h.target)
+func (w *targetWatches) drop(ctx context.Context, uid types.UID, reg registration) {
+	delete(w.registrations, uid)
+	k := w.kinds[reg.kind]
+	delete(k.byTarget[reg.target], uid)
+	if len(k.byTarget[reg.target]) == 0 {
+		delete(k.byTarget, reg.target)
 	}
-	if len(k.by) > 0 {
+	if len(k.byTarget) > 0 {
 		return
 	}
-	delete(w.kinds, h.kind)
+	delete(w.kinds, reg.kind)
 	k.stop()
-	_ = w.informers.RemoveInformer(ctx, ofKind(h.kind)) // It only fails for what is no object.
+	_ = w.informers.RemoveInformer(ctx, ofKind(reg.kind)) // It only fails for what is no object.
 }
 
 // watch begins to watch a kind, and returns nil if that cannot even be tried.
@@ -169,9 +169,9 @@ func (w *targetWatches) watch(ctx context.Context, kind schema.GroupVersionKind)
 		return nil
 	}
 	_, err = informer.AddEventHandler(toolscache.ResourceEventHandlerFuncs{
-		AddFunc:    func(o any) { w.heard(kind, o, func(h hold) bool { return !h.looked || !h.exists }) },
-		UpdateFunc: func(_, o any) { w.heard(kind, o, func(h hold) bool { return h.gated }) },
-		DeleteFunc: func(o any) { w.heard(kind, o, func(h hold) bool { return !h.looked || h.exists }) },
+		AddFunc:    func(o any) { w.onEvent(kind, o, func(reg registration) bool { return !reg.checked || !reg.exists }) },
+		UpdateFunc: func(_, o any) { w.onEvent(kind, o, func(reg registration) bool { return reg.awaitsReady }) },
+		DeleteFunc: func(o any) { w.onEvent(kind, o, func(reg registration) bool { return !reg.checked || reg.exists }) },
 	})
 	if err != nil {
 		_ = w.informers.RemoveInformer(ctx, ofKind(kind))
@@ -180,37 +180,37 @@ func (w *targetWatches) watch(ctx context.Context, kind schema.GroupVersionKind)
 
 	// The watch outlives the reconcile that needed it first.
 	watching, stop := context.WithCancel(context.WithoutCancel(ctx))
-	k := &watchedKind{stop: stop, by: map[client.ObjectKey]map[types.UID]struct{}{}}
+	k := &watchedKind{stop: stop, byTarget: map[client.ObjectKey]map[types.UID]struct{}{}}
 	go func() {
 		if toolscache.WaitForCacheSync(watching.Done(), informer.HasSynced) {
-			w.established(watching, kind, k)
+			w.onSynced(watching, kind, k)
 		}
 	}()
 	return k
 }
 
-// established has those look whose target was deleted between their last look
+// onSynced has those look whose target was deleted between their last look
 // and the beginning of the watch: for them there is no event.
-func (w *targetWatches) established(ctx context.Context, kind schema.GroupVersionKind, k *watchedKind) {
+func (w *targetWatches) onSynced(ctx context.Context, kind schema.GroupVersionKind, k *watchedKind) {
 	w.mu.Lock()
 	k.synced = true
-	var doubtful []hold
-	for uid := range w.held {
-		if h := w.held[uid]; h.kind == kind && h.exists {
-			doubtful = append(doubtful, h)
+	var unverified []registration
+	for uid := range w.registrations {
+		if reg := w.registrations[uid]; reg.kind == kind && reg.exists {
+			unverified = append(unverified, reg)
 		}
 	}
 	w.mu.Unlock()
 
-	for _, h := range doubtful {
-		if err := w.informers.Get(ctx, h.target, ofKind(kind)); kerrors.IsNotFound(err) {
-			w.enqueue(h.request)
+	for _, reg := range unverified {
+		if err := w.informers.Get(ctx, reg.target, ofKind(kind)); kerrors.IsNotFound(err) {
+			w.enqueue(reg.request)
 		}
 	}
 }
 
-// heard has those look whom an event of a target concerns.
-func (w *targetWatches) heard(kind schema.GroupVersionKind, o any, concerns func(hold) bool) {
+// onEvent has those look whom an event of a target concerns.
+func (w *targetWatches) onEvent(kind schema.GroupVersionKind, o any, affects func(registration) bool) {
 	if gone, ok := o.(toolscache.DeletedFinalStateUnknown); ok {
 		o = gone.Obj
 	}
@@ -221,9 +221,9 @@ func (w *targetWatches) heard(kind schema.GroupVersionKind, o any, concerns func
 	w.mu.Lock()
 	var requests []reconcile.Request
 	if k := w.kinds[kind]; k != nil {
-		for uid := range k.by[client.ObjectKeyFromObject(m)] {
-			if h := w.held[uid]; concerns(h) {
-				requests = append(requests, h.request)
+		for uid := range k.byTarget[client.ObjectKeyFromObject(m)] {
+			if reg := w.registrations[uid]; affects(reg) {
+				requests = append(requests, reg.request)
 			}
 		}
 	}
@@ -242,12 +242,12 @@ func (w *targetWatches) enqueue(requests ...reconcile.Request) {
 	}
 }
 
-// hears tells whether the end of a Subscription's target would be heard of.
-func (w *targetWatches) hears(mg resource.Managed) bool {
+// isWatching tells whether the end of a Subscription's target would be heard of.
+func (w *targetWatches) isWatching(mg resource.Managed) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	h, ok := w.held[mg.GetUID()]
-	return ok && w.kinds[h.kind].synced
+	reg, ok := w.registrations[mg.GetUID()]
+	return ok && w.kinds[reg.kind].synced
 }
 
 func ofKind(kind schema.GroupVersionKind) *metav1.PartialObjectMetadata {

@@ -22,15 +22,15 @@ func TestClusterScopedTargetWithNamespaceIsWatched(t *testing.T) {
 	mapper.Add(kind, meta.RESTScopeRoot)
 	q := workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[reconcile.Request]())
 	defer q.ShutDown()
-	w := &targetWatches{queue: q, held: map[types.UID]hold{}, kinds: map[schema.GroupVersionKind]*watchedKind{
-		kind: {by: map[client.ObjectKey]map[types.UID]struct{}{}},
+	w := &targetWatches{queue: q, registrations: map[types.UID]registration{}, kinds: map[schema.GroupVersionKind]*watchedKind{
+		kind: {byTarget: map[client.ObjectKey]map[types.UID]struct{}{}},
 	}}
 	s := &v1alpha1.Subscription{Spec: v1alpha1.SubscriptionSpec{Lifecycle: &v1alpha1.SubscriptionLifecycle{
 		TargetRef: &v1alpha1.TargetReference{APIVersion: "v1", Kind: "Node", Namespace: "shop", Name: "gpu-1"},
 	}}}
-	targets{live: newWorld(nil), mapper: mapper, watches: w}.read(t.Context(), s, self(s))
+	targets{live: newSnapshot(nil), mapper: mapper, watches: w}.read(t.Context(), s, gateSubscription(s))
 
-	w.heard(kind, &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Name: "gpu-1"}}, func(hold) bool { return true })
+	w.onEvent(kind, &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Name: "gpu-1"}}, func(registration) bool { return true })
 	if q.Len() != 1 {
 		t.Errorf("an event of the Node enqueued %d Subscriptions, want 1", q.Len())
 	}

@@ -31,16 +31,16 @@ func readOffering(ctx context.Context, from client.Reader, r v1alpha1.ObjectRefe
 		UID:       string(o.UID),
 		CreatedAt: o.CreationTimestamp.Time,
 		Ready:     o.Status.Ready == "True",
-		SoldTo:    soldTo(o),
+		SoldTo:    allowedNamespaces(o),
 		Metered:   len(o.Spec.Pricing.ResourcePricing) > 0,
 		SpecHash:  string(text),
 		Terms:     terms(o.Spec),
 	})
 }
 
-// soldTo are the namespaces that an Offering is sold to, nil if to all
+// allowedNamespaces are the namespaces that an Offering is sold to, nil if to all
 // (BETTER-SEC-3). An annotation that names nobody sells to nobody.
-func soldTo(o *v1alpha1.Offering) []string {
+func allowedNamespaces(o *v1alpha1.Offering) []string {
 	list, ok := o.Annotations[v1alpha1.AnnotationAllowedNamespaces]
 	if !ok {
 		return nil
@@ -68,10 +68,10 @@ func terms(spec v1alpha1.OfferingSpec) gate.Terms {
 	return t
 }
 
-// recorded are the terms that an active Subscription was recorded with. As long
+// readRecordedTerms are the terms that an active Subscription was recorded with. As long
 // as the Offering is the one that was recorded they are its own, and nothing is
 // read for them.
-func (e *external) recorded(ctx context.Context, s *v1alpha1.Subscription, current gate.Read[gate.Offering]) gate.Read[gate.Recorded] {
+func (e *external) readRecordedTerms(ctx context.Context, s *v1alpha1.Subscription, current gate.Read[gate.Offering]) gate.Read[gate.Recorded] {
 	if e.mirror == nil || s.Status.ActivatedAt == nil {
 		return gate.Gone[gate.Recorded]()
 	}
@@ -85,7 +85,7 @@ func (e *external) recorded(ctx context.Context, s *v1alpha1.Subscription, curre
 	if o, err := current.Get(); err == nil && o != nil && o.UID == stored.OfferingUID {
 		return gate.Found(gate.Recorded{OfferingUID: o.UID, SpecHash: o.SpecHash, Terms: o.Terms, Active: stored.ActivatedAt != nil})
 	}
-	terms, err := e.terms.of(ctx, stored.OfferingUID).Get()
+	terms, err := e.terms.get(ctx, stored.OfferingUID).Get()
 	switch {
 	case err != nil:
 		return gate.Failed[gate.Recorded](err)
@@ -105,8 +105,8 @@ type recordedTerms struct {
 	known map[string]gate.Recorded
 }
 
-func (r *recordedTerms) of(ctx context.Context, uid string) gate.Read[gate.Recorded] {
-	if t, ok := r.remembered(uid); ok {
+func (r *recordedTerms) get(ctx context.Context, uid string) gate.Read[gate.Recorded] {
+	if t, ok := r.cached(uid); ok {
 		return gate.Found(t)
 	}
 
@@ -132,7 +132,7 @@ func (r *recordedTerms) of(ctx context.Context, uid string) gate.Read[gate.Recor
 	return gate.Found(t)
 }
 
-func (r *recordedTerms) remembered(uid string) (gate.Recorded, bool) {
+func (r *recordedTerms) cached(uid string) (gate.Recorded, bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	t, ok := r.known[uid]

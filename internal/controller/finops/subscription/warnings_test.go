@@ -24,17 +24,17 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// stoppedRig returns a rig without controllers, and a function that runs them
+// stoppedFixture returns a rig without controllers, and a function that runs them
 // until the given test ends. They do not poll, so only watches cause reconciles.
-func stoppedRig(t *testing.T) (*rig, func(*testing.T)) {
+func stoppedFixture(t *testing.T) (*fixture, func(*testing.T)) {
 	pool, err := postgres.NewPool(t.Context(), postgres.Config{DSN: pgtest.Database(t).DSN})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(pool.Close)
-	r := &rig{Client: apitest.Client(t), t: t, pool: pool, clock: clocktesting.NewFakePassiveClock(noon)}
+	r := &fixture{Client: apitest.Client(t), t: t, pool: pool, clock: clocktesting.NewFakePassiveClock(noon)}
 	r.ns = apitest.Namespace(t, r.Client)
-	t.Cleanup(r.clear)
+	t.Cleanup(r.cleanup)
 	return r, func(sub *testing.T) {
 		r.t = sub
 		sub.Cleanup(func() { r.t = t })
@@ -57,7 +57,7 @@ func withSource(namespace, name string) func(*v1alpha1.Subscription) {
 	}
 }
 
-func (r *rig) patchSpec(s *v1alpha1.Subscription, spec string) {
+func (r *fixture) patchSpec(s *v1alpha1.Subscription, spec string) {
 	r.t.Helper()
 	if err := r.Patch(r.t.Context(), s, client.RawPatch(types.MergePatchType, []byte(`{"spec":`+spec+`}`))); err != nil {
 		r.t.Fatal(err)
@@ -65,7 +65,7 @@ func (r *rig) patchSpec(s *v1alpha1.Subscription, spec string) {
 }
 
 // awaitWarning waits until SpecWarning contains want, or is absent if want is empty.
-func (r *rig) awaitWarning(s *v1alpha1.Subscription, want string) {
+func (r *fixture) awaitWarning(s *v1alpha1.Subscription, want string) {
 	r.t.Helper()
 	apitest.Eventually(r.t, "SpecWarning of "+s.Name, func(ctx context.Context) error {
 		if err := r.Get(ctx, client.ObjectKeyFromObject(s), s); err != nil {
@@ -80,23 +80,23 @@ func (r *rig) awaitWarning(s *v1alpha1.Subscription, want string) {
 
 func TestSpecWarningIsWrittenOnceAndClears(t *testing.T) {
 	r := start(t)
-	r.offer("basic")
+	r.createOffering("basic")
 	s := r.subscribe("sub", "", "basic", withSource("Shop", ""))
-	r.becomes(s, billed)
-	r.awaitWarning(s, r.said(s, "InvalidUsageSource"))
-	r.resyncs(5)
-	r.written(s)
-	r.resyncs(5)
-	if writes, n := r.written(s), r.events(s)["InvalidUsageSource"]; len(writes) != 0 || n != 1 {
+	r.awaitState(s, billed)
+	r.awaitWarning(s, r.awaitEvent(s, "InvalidUsageSource"))
+	r.awaitReconciles(5)
+	r.takeWrites(s)
+	r.awaitReconciles(5)
+	if writes, n := r.takeWrites(s), r.events(s)["InvalidUsageSource"]; len(writes) != 0 || n != 1 {
 		t.Errorf("after resyncs: writes %q and %d events, want none and 1", writes, n)
 	}
 	r.patchSpec(s, `{"usageSources":[{"namespace":"shop"}]}`)
 	r.awaitWarning(s, "")
-	r.said(s, "UsageSourcesChanged")
+	r.awaitEvent(s, "UsageSourcesChanged")
 }
 
 func TestOverlapWithinFamily(t *testing.T) {
-	r, run := stoppedRig(t)
+	r, run := stoppedFixture(t)
 	run(t)
 	b := &v1alpha1.PriceBook{
 		ObjectMeta: metav1.ObjectMeta{Namespace: r.ns, Name: "prices"},
@@ -115,16 +115,16 @@ func TestOverlapWithinFamily(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, meter := range map[string]v1alpha1.MeterName{"cpu": "cpuHour", "gpu": "gpuHour"} {
-		r.offer(name, func(s *v1alpha1.OfferingSpec) { s.Pricing.ResourcePricing = []v1alpha1.Meter{{Name: meter}} })
+		r.createOffering(name, func(s *v1alpha1.OfferingSpec) { s.Pricing.ResourcePricing = []v1alpha1.Meter{{Name: meter}} })
 	}
 	plan := r.subscribe("plan", "", "cpu", withSource("shop", ""))
-	r.becomes(plan, billed)
+	r.awaitState(plan, billed)
 	for _, s := range []*v1alpha1.Subscription{
 		r.subscribe("other-meter", "plan", "gpu", withSource("shop", "")),
 		r.subscribe("other-namespace", "plan", "cpu", withSource("blog", "web")),
 		r.subscribe("other-family", "", "cpu", withSource("shop", "")),
 	} {
-		r.becomes(s, billed)
+		r.awaitState(s, billed)
 		r.awaitWarning(s, "")
 	}
 
@@ -138,13 +138,13 @@ func TestOverlapWithinFamily(t *testing.T) {
 }
 
 func TestEditWhileControllerIsDown(t *testing.T) {
-	r, run := stoppedRig(t)
+	r, run := stoppedFixture(t)
 	var s *v1alpha1.Subscription
 	if !t.Run("Activate", func(t *testing.T) {
 		run(t)
-		r.offer("basic")
+		r.createOffering("basic")
 		s = r.subscribe("sub", "", "basic", withSource("shop", ""))
-		r.becomes(s, billed)
+		r.awaitState(s, billed)
 		apitest.Eventually(t, "a mirror row", func(ctx context.Context) error {
 			return r.pool.QueryRow(ctx, "SELECT 1 FROM subscriptions WHERE uid::text = $1", string(s.UID)).Scan(new(int))
 		})
@@ -161,7 +161,7 @@ func TestEditWhileControllerIsDown(t *testing.T) {
 	}
 	run(t)
 	for reason, want := range map[string]string{"UsageSourcesChanged": `removed {namespace: "shop"}`, "TargetChanged": `from none to "v1 Namespace typo"`} {
-		if got := r.said(s, reason); !strings.Contains(got, want) {
+		if got := r.awaitEvent(s, reason); !strings.Contains(got, want) {
 			t.Errorf("%s: got %q, want %q", reason, got, want)
 		}
 	}
@@ -169,13 +169,13 @@ func TestEditWhileControllerIsDown(t *testing.T) {
 
 func TestLowerCaseSelfTarget(t *testing.T) {
 	r := start(t)
-	r.offer("basic")
-	r.becomes(r.subscribe("new", "", "basic", target("finops.stakater.com/v1alpha1", "subscription", r.ns, "new")), held("TargetIsSelfReference"))
+	r.createOffering("basic")
+	r.awaitState(r.subscribe("new", "", "basic", target("finops.stakater.com/v1alpha1", "subscription", r.ns, "new")), blocked("TargetIsSelfReference"))
 
 	s := r.subscribe("active", "", "basic")
-	r.becomes(s, billed)
+	r.awaitState(s, billed)
 	r.patchSpec(s, `{"lifecycle":{"targetRef":{"apiVersion":"finops.stakater.com/v1alpha1","kind":"subscription","name":"active","namespace":"`+r.ns+`"}}}`)
 	stillBilled := billed
 	stillBilled.Ready = "False/TargetIsSelfReference"
-	r.becomes(s, stillBilled)
+	r.awaitState(s, stillBilled)
 }

@@ -24,29 +24,29 @@ import (
 // costs and conditions concern nobody, and the flip of a member only those whose
 // answer can be another for it (design R3).
 type fanout struct {
-	cache    client.Reader
-	removed  *removed
-	evidence *evidence
-	replaced *replaced
-	targets  *targetWatches
-	checker  *specChecker
+	cache       client.Reader
+	tombstones  *tombstones
+	familyLists *familyListCache
+	replaced    *replacedIndex
+	targets     *targetWatches
+	checker     *specChecker
 }
 
 type queue = workqueue.TypedRateLimitingInterface[reconcile.Request]
 
-// relatives enqueues who may be covered or not any more when the activation of a
+// familyHandler enqueues who may be covered or not any more when the activation of a
 // Subscription flips, and its children when it appears, goes, or changes in what
 // they wait for (BETTER-SUB-6).
-func (f fanout) relatives() handler.EventHandler {
+func (f fanout) familyHandler() handler.EventHandler {
 	return handler.Funcs{
 		CreateFunc: func(ctx context.Context, e event.CreateEvent, q queue) {
-			f.evidence.saw(e.Object)
+			f.familyLists.observeVersion(e.Object)
 			if s, ok := e.Object.(*v1alpha1.Subscription); ok && !e.IsInInitialList { // At the start everybody is looked at anyway.
 				f.enqueue(ctx, q, s, f.children(ctx, s))
 			}
 		},
 		UpdateFunc: func(ctx context.Context, e event.UpdateEvent, q queue) {
-			f.evidence.saw(e.ObjectNew)
+			f.familyLists.observeVersion(e.ObjectNew)
 			before, ok := e.ObjectOld.(*v1alpha1.Subscription)
 			after, same := e.ObjectNew.(*v1alpha1.Subscription)
 			if !ok || !same {
@@ -55,8 +55,8 @@ func (f fanout) relatives() handler.EventHandler {
 			was, is := member(before), member(after)
 			switch {
 			case was.Active != is.Active || is.Active && was.Root != is.Root:
-				f.evidence.note(after, !is.Active)
-				f.enqueue(ctx, q, after, f.concerned(ctx, after))
+				f.familyLists.recordChange(after, !is.Active)
+				f.enqueue(ctx, q, after, f.affected(ctx, after))
 			case before.Status.Ready != after.Status.Ready || hasEnded(before) != hasEnded(after):
 				f.enqueue(ctx, q, after, f.children(ctx, after))
 			}
@@ -67,27 +67,27 @@ func (f fanout) relatives() handler.EventHandler {
 			}
 		},
 		DeleteFunc: func(ctx context.Context, e event.DeleteEvent, q queue) {
-			f.evidence.saw(e.Object)
+			f.familyLists.observeVersion(e.Object)
 			if s, ok := e.Object.(*v1alpha1.Subscription); ok {
-				f.targets.release(ctx, s.UID)
-				f.removed.note(ctx, member(s))
+				f.targets.unregister(ctx, s.UID)
+				f.tombstones.add(ctx, member(s))
 				f.replaced.set(member(s), false)
-				f.evidence.note(s, true)
+				f.familyLists.recordChange(s, true)
 				if e.DeleteStateUnknown {
 					// The watch was broken meanwhile, so this is how it was seen last, and
 					// its version says nothing about its end.
-					f.evidence.forget(member(s).Root)
+					f.familyLists.invalidate(member(s).Root)
 				}
-				f.enqueue(ctx, q, s, f.concerned(ctx, s))
+				f.enqueue(ctx, q, s, f.affected(ctx, s))
 			}
 		},
 	}
 }
 
-// concerned are those whose answer can be another when a member has been
+// affected are those whose answer can be another when a member has been
 // activated, has ended or is gone: its children, and the members that require
 // its Offering, now or by what was recorded.
-func (f fanout) concerned(ctx context.Context, s *v1alpha1.Subscription) []family.Member {
+func (f fanout) affected(ctx context.Context, s *v1alpha1.Subscription) []family.Member {
 	m, children := member(s), f.children(ctx, s)
 	if m.Root == "" {
 		return children // It is in no family yet.
@@ -99,17 +99,17 @@ func (f fanout) concerned(ctx context.Context, s *v1alpha1.Subscription) []famil
 	}
 
 	requiring := &v1alpha1.OfferingList{}
-	which := client.MatchingFields{index.OfferingsByRequired: m.Offering.String()}
-	if err := f.cache.List(ctx, requiring, which, client.UnsafeDisableDeepCopy); err != nil { // The cache does not fail once it is filled.
+	opts := client.MatchingFields{index.OfferingsByRequired: m.Offering.String()}
+	if err := f.cache.List(ctx, requiring, opts, client.UnsafeDisableDeepCopy); err != nil { // The cache does not fail once it is filled.
 		return children
 	}
-	concerned := slices.Concat(children, f.replaced.in(m.Root))
+	affected := slices.Concat(children, f.replaced.inFamily(m.Root))
 	for i := range requiring.Items {
 		o := &requiring.Items[i]
 		bound := index.Binding(m.Root, o.Namespace+"/"+o.Name)
-		concerned = append(concerned, f.list(ctx, client.MatchingFields{index.SubscriptionsByBinding: bound})...)
+		affected = append(affected, f.list(ctx, client.MatchingFields{index.SubscriptionsByBinding: bound})...)
 	}
-	return concerned
+	return affected
 }
 
 func (f fanout) children(ctx context.Context, s *v1alpha1.Subscription) []family.Member {
@@ -179,19 +179,19 @@ func (f fanout) hasChildren(ctx context.Context, k ref.Key) bool {
 	return len(f.list(ctx, client.MatchingFields{index.SubscriptionsByParent: k.String()})) > 0
 }
 
-// bound maps an Offering to its Subscriptions.
-func (f fanout) bound(ctx context.Context, o client.Object) []reconcile.Request {
+// forOffering maps an Offering to its Subscriptions.
+func (f fanout) forOffering(ctx context.Context, o client.Object) []reconcile.Request {
 	return requests(f.list(ctx, client.MatchingFields{index.SubscriptionsByOffering: o.GetNamespace() + "/" + o.GetName()}))
 }
 
-// within maps a namespace to the Subscriptions in it: its labels are mirrored
+// forNamespace maps a namespace to the Subscriptions in it: its labels are mirrored
 // with them.
-func (f fanout) within(ctx context.Context, ns client.Object) []reconcile.Request {
+func (f fanout) forNamespace(ctx context.Context, ns client.Object) []reconcile.Request {
 	return requests(f.list(ctx, client.InNamespace(ns.GetName())))
 }
 
-// deleted maps a charge collector to the Subscriptions that wait for one.
-func (f fanout) deleted(ctx context.Context, _ client.Object) []reconcile.Request {
+// forCollector maps a charge collector to the Subscriptions that wait for one.
+func (f fanout) forCollector(ctx context.Context, _ client.Object) []reconcile.Request {
 	list := &v1alpha1.SubscriptionList{}
 	if err := f.cache.List(ctx, list); err != nil { // The cache does not fail once it is filled.
 		return nil
@@ -205,12 +205,12 @@ func (f fanout) deleted(ctx context.Context, _ client.Object) []reconcile.Reques
 	return waiting
 }
 
-// everybody maps the return of the database to all Subscriptions: what they
+// all maps the return of the database to all Subscriptions: what they
 // could not record is recorded now.
-func (f fanout) everybody(ctx context.Context) []reconcile.Request { return requests(f.list(ctx)) }
+func (f fanout) all(ctx context.Context) []reconcile.Request { return requests(f.list(ctx)) }
 
-func (f fanout) list(ctx context.Context, which ...client.ListOption) []family.Member {
-	members, err := list(ctx, f.cache, which...)
+func (f fanout) list(ctx context.Context, opts ...client.ListOption) []family.Member {
+	members, err := listMembers(ctx, f.cache, opts...)
 	if err != nil { // The cache does not fail once it is filled.
 		return nil
 	}
@@ -252,7 +252,7 @@ func offeringChanged() predicate.Predicate {
 			before, ok := e.ObjectOld.(*v1alpha1.Offering)
 			after, same := e.ObjectNew.(*v1alpha1.Offering)
 			return ok && same && (before.Status.Ready != after.Status.Ready || before.UID != after.UID ||
-				!slices.Equal(soldTo(before), soldTo(after)))
+				!slices.Equal(allowedNamespaces(before), allowedNamespaces(after)))
 		},
 	}
 }

@@ -74,10 +74,10 @@ func TestDeepestFirst(t *testing.T) {
 	}
 }
 
-// TestConcernedAgainstEverybody compares with the documented rule, by which the
+// TestAffectedAgreesWithFullScan compares with the documented rule, by which the
 // flip of a member makes the whole family be looked at: in random families and
 // for every flip, whoever would get another answer is among those concerned.
-func TestConcernedAgainstEverybody(t *testing.T) {
+func TestAffectedAgreesWithFullScan(t *testing.T) {
 	rng := rand.New(rand.NewPCG(40, 3))
 	changed := 0
 	for range 150 {
@@ -93,20 +93,20 @@ func TestConcernedAgainstEverybody(t *testing.T) {
 			after.Status.DeactivatedAt = &noon
 		}
 
-		f := fanout{cache: familyStore(t, offerings, subs), replaced: newReplaced(), targets: &targetWatches{}}
-		concerned := map[ref.Key]bool{}
-		for _, m := range f.concerned(t.Context(), after) {
-			concerned[m.Key] = true
+		f := fanout{cache: familyStore(t, offerings, subs), replaced: newReplacedIndex(), targets: &targetWatches{}}
+		affected := map[ref.Key]bool{}
+		for _, m := range f.affected(t.Context(), after) {
+			affected[m.Key] = true
 		}
 
-		was := answers(offerings, replace(subs, flip, before))
-		is := answers(offerings, subs)
+		was := gateResults(offerings, replace(subs, flip, before))
+		is := gateResults(offerings, subs)
 		for k, answer := range is {
 			if answer == was[k] || k == member(after).Key {
 				continue
 			}
 			changed++
-			if !concerned[k] {
+			if !affected[k] {
 				t.Fatalf("%s gets another answer by the flip of %s and is not looked at", k, after.Name)
 			}
 		}
@@ -122,18 +122,18 @@ func replace(subs []*v1alpha1.Subscription, at int, by *v1alpha1.Subscription) [
 	return subs
 }
 
-// answers says of everybody whether the parent is active, and which requirement
+// gateResults says of everybody whether the parent is active, and which requirement
 // is not covered.
-func answers(offerings []*v1alpha1.Offering, subs []*v1alpha1.Subscription) map[ref.Key]string {
+func gateResults(offerings []*v1alpha1.Offering, subs []*v1alpha1.Subscription) map[ref.Key]string {
 	members := make([]family.Member, 0, len(subs))
 	for _, s := range subs {
 		members = append(members, member(s))
 	}
-	kin := family.New("uid-s-0", members, nil)
+	fam := family.New("uid-s-0", members, nil)
 	got := map[ref.Key]string{}
 	for _, m := range members {
 		i := slices.IndexFunc(offerings, func(o *v1alpha1.Offering) bool { return o.Name == m.Offering.Name })
-		uncovered, _ := kin.Uncovered(m, terms(offerings[i].Spec).Requires)
+		uncovered, _ := fam.Uncovered(m, terms(offerings[i].Spec).Requires)
 		parent := slices.ContainsFunc(members, func(p family.Member) bool { return p.Key == m.Parent && p.Active })
 		got[m.Key] = fmt.Sprint(parent, uncovered)
 	}
@@ -180,13 +180,13 @@ func familyStore(t *testing.T, offerings []*v1alpha1.Offering, subs []*v1alpha1.
 	for _, s := range subs {
 		all = append(all, s.DeepCopy())
 	}
-	return store(t, interceptor.Funcs{}, all...)
+	return newFakeClient(t, interceptor.Funcs{}, all...)
 }
 
-// TestStampedLooksAgain checks that a Subscription looks once more when the cache
+// TestRequeueWhenRootIsSet checks that a Subscription looks once more when the cache
 // has its root: members that were activated before did not find it in their
 // family, so nobody told it of them.
-func TestStampedLooksAgain(t *testing.T) {
+func TestRequeueWhenRootIsSet(t *testing.T) {
 	waiting := sub("self", "root", "disk")
 	waiting.Status.CompatibilityRoot = ""
 	stamped := waiting.DeepCopy()
@@ -194,18 +194,18 @@ func TestStampedLooksAgain(t *testing.T) {
 	q := workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[reconcile.Request]())
 	defer q.ShutDown()
 
-	f := fanout{cache: familyStore(t, nil, []*v1alpha1.Subscription{stamped}), replaced: newReplaced(), targets: &targetWatches{}}
-	f.relatives().Update(t.Context(), event.UpdateEvent{ObjectOld: waiting, ObjectNew: stamped}, q)
+	f := fanout{cache: familyStore(t, nil, []*v1alpha1.Subscription{stamped}), replaced: newReplacedIndex(), targets: &targetWatches{}}
+	f.familyHandler().Update(t.Context(), event.UpdateEvent{ObjectOld: waiting, ObjectNew: stamped}, q)
 	first := q.Len()
-	f.relatives().Update(t.Context(), event.UpdateEvent{ObjectOld: stamped, ObjectNew: stamped}, q)
+	f.familyHandler().Update(t.Context(), event.UpdateEvent{ObjectOld: stamped, ObjectNew: stamped}, q)
 	if diff := cmp.Diff([]int{1, 1}, []int{first, q.Len()}); diff != "" {
 		t.Errorf("who looks at the stamp, and without one: -want +got:\n%s", diff)
 	}
 }
 
-// TestEvidence counts the lists that a family costs. A list serves whoever is
+// TestFamilyListCacheInvalidation counts the lists that a family costs. A list serves whoever is
 // decided after it, as long as nothing has happened since that they depend on.
-func TestEvidence(t *testing.T) {
+func TestFamilyListCacheInvalidation(t *testing.T) {
 	vm, disk := k("vm"), k("disk")
 	at := func(version, offering string, with ...func(*v1alpha1.Subscription)) *v1alpha1.Subscription {
 		s := sub("m", "root", offering, append([]func(*v1alpha1.Subscription){isActive}, with...)...)
@@ -215,31 +215,31 @@ func TestEvidence(t *testing.T) {
 
 	cases := map[string]struct {
 		reason string
-		then   func(e *evidence)
+		then   func(e *familyListCache)
 		ask    ref.Key
 		want   int // Lists in all, the first included.
 	}{
-		"Nothing":         {reason: "A thousand members share one list.", then: func(*evidence) {}, ask: vm, want: 1},
-		"ProviderLost":    {reason: "A provider that ended after the list makes another one.", then: func(e *evidence) { e.note(at("2000", "vm", hasEndedAt), true) }, ask: vm, want: 2},
-		"EarlierLoss":     {reason: "What ended before the list is in it.", then: func(e *evidence) { e.note(at("1", "vm", hasEndedAt), true) }, ask: vm, want: 1},
-		"OthersLost":      {reason: "The ends of a cascade concern only those who require them.", then: func(e *evidence) { e.note(at("2000", "disk", hasEndedAt), true) }, ask: vm, want: 1},
-		"OthersLostAsked": {reason: "They do concern those.", then: func(e *evidence) { e.note(at("2000", "disk", hasEndedAt), true) }, ask: disk, want: 2},
-		"Gained":          {reason: "Whoever was activated might cover.", then: func(e *evidence) { e.note(at("2000", "disk"), false) }, ask: vm, want: 2},
-		"NoVersion":       {reason: "What cannot be compared makes another list.", then: func(e *evidence) { e.note(at("x", "disk"), false) }, ask: vm, want: 2},
+		"Nothing":         {reason: "A thousand members share one list.", then: func(*familyListCache) {}, ask: vm, want: 1},
+		"ProviderLost":    {reason: "A provider that ended after the list makes another one.", then: func(e *familyListCache) { e.recordChange(at("2000", "vm", isDeactivated), true) }, ask: vm, want: 2},
+		"EarlierLoss":     {reason: "What ended before the list is in it.", then: func(e *familyListCache) { e.recordChange(at("1", "vm", isDeactivated), true) }, ask: vm, want: 1},
+		"OthersLost":      {reason: "The ends of a cascade concern only those who require them.", then: func(e *familyListCache) { e.recordChange(at("2000", "disk", isDeactivated), true) }, ask: vm, want: 1},
+		"OthersLostAsked": {reason: "They do concern those.", then: func(e *familyListCache) { e.recordChange(at("2000", "disk", isDeactivated), true) }, ask: disk, want: 2},
+		"Gained":          {reason: "Whoever was activated might cover.", then: func(e *familyListCache) { e.recordChange(at("2000", "disk"), false) }, ask: vm, want: 2},
+		"NoVersion":       {reason: "What cannot be compared makes another list.", then: func(e *familyListCache) { e.recordChange(at("x", "disk"), false) }, ask: vm, want: 2},
 	}
 
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			lists := 0
-			e := newEvidence(store(t, versioned(&lists), sub("root", "", "vm", isActive)))
+			e := newFamilyListCache(newFakeClient(t, versioned(&lists), sub("root", "", "vm", isActive)))
 			for range 3 {
-				if _, err := e.kin(t.Context(), "uid-root", []ref.Key{vm}, nil); err != nil {
+				if _, err := e.get(t.Context(), "uid-root", []ref.Key{vm}, nil); err != nil {
 					t.Fatal(err)
 				}
 			}
 			tc.then(e)
 			for range 3 {
-				if _, err := e.kin(t.Context(), "uid-root", []ref.Key{tc.ask}, nil); err != nil {
+				if _, err := e.get(t.Context(), "uid-root", []ref.Key{tc.ask}, nil); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -250,22 +250,22 @@ func TestEvidence(t *testing.T) {
 	}
 }
 
-// TestEvidenceOfAnUnseenEnd breaks the watch while a provider ends and goes: all
+// TestFamilyListCacheAfterMissedDeletion breaks the watch while a provider ends and goes: all
 // that is told of it is how it was seen last, which is older than the list that
 // still has it.
-func TestEvidenceOfAnUnseenEnd(t *testing.T) {
+func TestFamilyListCacheAfterMissedDeletion(t *testing.T) {
 	provider := sub("provider", "root", "vm", isActive)
 	provider.Finalizers = nil
-	api := store(t, versioned(new(int)), sub("root", "", "base", isActive), provider)
-	e := newEvidence(api)
+	api := newFakeClient(t, versioned(new(int)), sub("root", "", "base", isActive), provider)
+	e := newFamilyListCache(api)
 	needs := sub("needs", "root", "disk", isActive)
 	covered := func() bool {
 		t.Helper()
-		kin, err := e.kin(t.Context(), "uid-root", []ref.Key{k("vm")}, nil)
+		fam, err := e.get(t.Context(), "uid-root", []ref.Key{k("vm")}, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
-		_, lacks := kin.Uncovered(member(needs), []ref.Key{k("vm")})
+		_, lacks := fam.Uncovered(member(needs), []ref.Key{k("vm")})
 		return !lacks
 	}
 	before := covered()
@@ -275,11 +275,11 @@ func TestEvidenceOfAnUnseenEnd(t *testing.T) {
 	}
 	q := workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[reconcile.Request]())
 	defer q.ShutDown()
-	f := fanout{cache: familyStore(t, nil, nil), evidence: e, replaced: newReplaced(), targets: &targetWatches{}}
-	f.removed = &removed{living: f.hasChildren, forget: func(string) {}}
+	f := fanout{cache: familyStore(t, nil, nil), familyLists: e, replaced: newReplacedIndex(), targets: &targetWatches{}}
+	f.tombstones = &tombstones{hasChildren: f.hasChildren, forget: func(string) {}}
 	last := provider.DeepCopy()
 	last.ResourceVersion = "900"
-	f.relatives().Delete(t.Context(), event.DeleteEvent{Object: last, DeleteStateUnknown: true}, q)
+	f.familyHandler().Delete(t.Context(), event.DeleteEvent{Object: last, DeleteStateUnknown: true}, q)
 
 	if diff := cmp.Diff([]bool{true, false}, []bool{before, covered()}); diff != "" {
 		t.Errorf("covered before and after: -want +got:\n%s", diff)

@@ -16,23 +16,23 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// A world is what a server holds, or a cache that lags behind it. It is read
+// A snapshot is what a server holds, or a cache that lags behind it. It is read
 // like a client, with the indexes of the cache, and costs nothing.
-type world struct {
+type snapshot struct {
 	subs      map[ref.Key]*v1alpha1.Subscription
 	offerings map[ref.Key]*v1alpha1.Offering
 	version   int
-	indexes   *byField
+	indexes   *fieldIndexes
 }
 
-type byField struct{ subs, offerings map[string]client.IndexerFunc }
+type fieldIndexes struct{ subs, offerings map[string]client.IndexerFunc }
 
-func newWorld(x *byField) *world {
-	return &world{subs: map[ref.Key]*v1alpha1.Subscription{}, offerings: map[ref.Key]*v1alpha1.Offering{}, indexes: x}
+func newSnapshot(x *fieldIndexes) *snapshot {
+	return &snapshot{subs: map[ref.Key]*v1alpha1.Subscription{}, offerings: map[ref.Key]*v1alpha1.Offering{}, indexes: x}
 }
 
 // IndexField keeps the functions that the real cache would be given.
-func (x *byField) IndexField(_ context.Context, o client.Object, field string, f client.IndexerFunc) error {
+func (x *fieldIndexes) IndexField(_ context.Context, o client.Object, field string, f client.IndexerFunc) error {
 	switch o.(type) {
 	case *v1alpha1.Subscription:
 		x.subs[field] = f
@@ -42,8 +42,8 @@ func (x *byField) IndexField(_ context.Context, o client.Object, field string, f
 	return nil
 }
 
-func newIndexes() (*byField, error) {
-	x := &byField{subs: map[string]client.IndexerFunc{}, offerings: map[string]client.IndexerFunc{}}
+func newIndexes() (*fieldIndexes, error) {
+	x := &fieldIndexes{subs: map[string]client.IndexerFunc{}, offerings: map[string]client.IndexerFunc{}}
 	if err := index.AddSubscriptions(context.Background(), x); err != nil {
 		return nil, err
 	}
@@ -51,7 +51,7 @@ func newIndexes() (*byField, error) {
 }
 
 // Get reads one object.
-func (w *world) Get(_ context.Context, k client.ObjectKey, into client.Object, _ ...client.GetOption) error {
+func (w *snapshot) Get(_ context.Context, k client.ObjectKey, into client.Object, _ ...client.GetOption) error {
 	at := ref.Key{Namespace: k.Namespace, Name: k.Name}
 	switch o := into.(type) {
 	case *v1alpha1.Subscription:
@@ -69,20 +69,20 @@ func (w *world) Get(_ context.Context, k client.ObjectKey, into client.Object, _
 }
 
 // List reads what an index finds, or everything.
-func (w *world) List(_ context.Context, into client.ObjectList, opts ...client.ListOption) error {
+func (w *snapshot) List(_ context.Context, into client.ObjectList, opts ...client.ListOption) error {
 	options := &client.ListOptions{}
 	options.ApplyOptions(opts)
 	switch l := into.(type) {
 	case *v1alpha1.SubscriptionList:
 		l.ResourceVersion = strconv.Itoa(w.version)
 		for _, k := range slices.SortedFunc(keys(w.subs), ref.Compare) {
-			if chosen(options.FieldSelector, w.indexes.subs, w.subs[k]) {
+			if matchesSelector(options.FieldSelector, w.indexes.subs, w.subs[k]) {
 				l.Items = append(l.Items, *w.subs[k])
 			}
 		}
 	case *v1alpha1.OfferingList:
 		for _, k := range slices.SortedFunc(keys(w.offerings), ref.Compare) {
-			if chosen(options.FieldSelector, w.indexes.offerings, w.offerings[k]) {
+			if matchesSelector(options.FieldSelector, w.indexes.offerings, w.offerings[k]) {
 				l.Items = append(l.Items, *w.offerings[k])
 			}
 		}
@@ -100,7 +100,7 @@ func keys[V any](m map[ref.Key]V) func(func(ref.Key) bool) {
 	}
 }
 
-func chosen(by fields.Selector, x map[string]client.IndexerFunc, o client.Object) bool {
+func matchesSelector(by fields.Selector, x map[string]client.IndexerFunc, o client.Object) bool {
 	if by == nil {
 		return true
 	}
