@@ -7,24 +7,24 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 )
 
-// A batch stores what comes while a statement runs with the next one. One
-// statement costs a round trip and a flush to disk, however many rows it has.
+// A batch collects the values submitted while a statement runs and passes them all
+// to the next one. They share its round trip and disk flush.
 type batch[T any] struct {
-	running sync.Mutex // Held while a statement runs; who waits for it is in the next.
+	running sync.Mutex // Held while a statement runs.
 
 	mu      sync.Mutex
 	waiting []*entry[T]
 }
 
-// An entry is what one caller wants to have stored. Whoever holds running may
-// touch done and err.
+// An entry is one caller's value. batch.running guards done and err.
 type entry[T any] struct {
 	value T
 	done  bool
 	err   error
 }
 
-// submit returns when a statement that held the value has ended.
+// submit blocks until a statement that includes value has finished, and returns its
+// error.
 func (b *batch[T]) submit(ctx context.Context, value T, statement func(context.Context, []T) error) error {
 	e := &entry[T]{value: value}
 	b.mu.Lock()
@@ -33,7 +33,7 @@ func (b *batch[T]) submit(ctx context.Context, value T, statement func(context.C
 
 	b.running.Lock()
 	defer b.running.Unlock()
-	if e.done { // By somebody who came before.
+	if e.done { // Another caller's statement included it.
 		return e.err
 	}
 	b.mu.Lock()
@@ -45,8 +45,8 @@ func (b *batch[T]) submit(ctx context.Context, value T, statement func(context.C
 	return e.err
 }
 
-// run stores all in one statement. What the database refuses is stored one by
-// one, so that only those fail whose fault it is.
+// run executes one statement for all entries. If PostgreSQL rejects the data, it
+// retries them one by one so that only the invalid entries fail.
 func (b *batch[T]) run(ctx context.Context, all []*entry[T], statement func(context.Context, []T) error) {
 	values := make([]T, 0, len(all))
 	for _, e := range all {

@@ -6,9 +6,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 )
 
-// Errors counts, by kind, the versions that could not be stored or closed. Each
-// is tried again.
+// Errors counts failed mirror writes by kind. Every failed write is retried.
 var Errors = promauto.With(metrics.Registry).NewCounterVec(prometheus.CounterOpts{
 	Name: "finops_mirror_errors_total",
-	Help: "How often a version of an object could not be brought into the database.",
+	Help: "Total number of failed attempts to mirror an object to the database.",
 }, []string{"kind"})

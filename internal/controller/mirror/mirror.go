@@ -1,15 +1,13 @@
-// Package mirror knows from memory which versions of Offerings and
-// Subscriptions the database holds, so that a settled object costs no query.
+// Package mirror writes versions of Offerings and Subscriptions to the database. It
+// caches the newest version of each, so an up-to-date object costs no query.
 //
-// What is remembered is loaded by one query per kind when it is first needed,
-// which is when this process leads, and again after a statement has failed: the
-// outcome of that statement is unknown, and another process may have led in
-// between. While the database is away every question is answered with an error,
-// and at once: one that does not answer must not keep anybody from deciding. What
-// follows from that is the caller's decision. [Mirror.Start] notices when the
-// database is back, and has all those look again who could not record something.
+// The cache is loaded on first use, after leader election, with one query per kind.
+// It is reloaded after a failed statement, because that statement's outcome is
+// unknown and another replica may have been leader since. During a database outage
+// calls fail fast, so reconciles are not blocked. [Mirror.Start] detects the
+// recovery and requeues the objects.
 //
-// Versions that are to be stored at the same time share one statement.
+// Concurrent writes are batched into one statement.
 package mirror
 
 import (
@@ -26,17 +24,16 @@ import (
 )
 
 const (
-	// failureBackoff is how long a database that failed is left alone, whoever
-	// asks: thousands of objects must not each find out for themselves.
+	// failureBackoff is how long calls fail fast after a database error, so that
+	// thousands of reconciles do not each retry.
 	failureBackoff = 30 * time.Second
 
-	// loadTimeout bounds the reading of what is recorded. A server whose disk
-	// stands still accepts connections and never answers; one that holds the
-	// versions of years takes its time.
+	// loadTimeout limits loading the cache. It allows for years of versions, but ends
+	// the wait for a server that accepts connections and never responds.
 	loadTimeout = 2 * time.Minute
 )
 
-// A Source hands out the pool, or says why it cannot be used.
+// A Source returns the connection pool, or an error if the database is unavailable.
 type Source interface {
 	Pool() (*pgxpool.Pool, error)
 }
@@ -46,19 +43,17 @@ type Recorded struct {
 	ID   int64
 	Hash string
 
-	// OfferingUID is, for a Subscription, that of the Offering whose terms it
-	// was activated on, or would have been as long as it was not; empty if none
-	// was recorded (BETTER-OFF-5).
+	// OfferingUID identifies the Offering on whose terms a Subscription was activated,
+	// or would be if it is pending. It is empty if none was recorded.
 	OfferingUID string
 
-	// ActivatedAt and DeactivatedAt are the life that is recorded of a
-	// Subscription; nil is not yet. They stay true, whatever the object says: one
-	// that knows less of its life has been restored from an earlier copy.
+	// ActivatedAt and DeactivatedAt are nil until recorded. They take precedence over
+	// the Subscription's status, which may come from a backup.
 	ActivatedAt   *time.Time
 	DeactivatedAt *time.Time
 
-	// ParentUID is, for a Subscription, that of its parent; empty if it has none
-	// or none was seen. The parent's name may go to another.
+	// ParentUID identifies a Subscription's parent even if its name is reused. It is
+	// empty if there is no parent or it was never found.
 	ParentUID string
 
 	// Root is a Subscription's status.compatibilityRoot.
@@ -68,8 +63,9 @@ type Recorded struct {
 // Open reports whether a Subscription is recorded as activated and not deactivated.
 func (r Recorded) Open() bool { return r.ActivatedAt != nil && r.DeactivatedAt == nil }
 
-// A Mirror is one cluster's part of the database. Its zero value is of no use;
-// a nil Mirror holds everything and stores nothing (--skipDBConnection).
+// A Mirror reads and writes the object versions of one cluster. Create it with
+// [New]. With --skipDBConnection it is nil: writes do nothing and lookups find
+// nothing.
 type Mirror struct {
 	source    Source
 	clusterID string
@@ -81,10 +77,10 @@ type Mirror struct {
 	candidates       batch[postgres.RestoreCandidate]
 	completions      batch[string]
 
-	mu            sync.Mutex // Guards what follows; never held during a statement.
+	mu            sync.Mutex // Guards the fields below. Never held during a statement.
 	loaded        bool
-	loading       chan struct{} // Closed when the load that is on its way has ended; nil if none is.
-	invalidations int           // How often a statement has ended that nobody knows the outcome of.
+	loading       chan struct{} // Closed when the load in progress ends; nil if there is none.
+	invalidations int           // Number of statements that failed with an unknown outcome.
 	offerings     map[string]Recorded
 	subscriptions records
 	restores      map[string]Restore  // By object uid. A link never changes, so a reload keeps it.
@@ -92,16 +88,16 @@ type Mirror struct {
 	tombstones    []postgres.LatestSubscription
 	failed        error
 	failedAt      time.Time
-	needsRequeue  bool // Somebody got an error since the last return.
+	needsRequeue  bool // A call has failed since the last recovery.
 	onRecovery    []func()
 }
 
-// New returns the mirror of a cluster. It asks the database nothing yet.
+// New returns the mirror of a cluster. It does not query the database.
 func New(source Source, clusterID string, c clock.PassiveClock) *Mirror {
 	return &Mirror{source: source, clusterID: clusterID, clock: c, restores: map[string]Restore{}, unmatched: map[string]struct{}{}}
 }
 
-// Offering returns what is recorded of the Offering with that uid.
+// Offering returns the newest recorded version of an Offering, if there is one.
 func (m *Mirror) Offering(ctx context.Context, uid string) (Recorded, bool, error) {
 	return m.lookUp(ctx, func() (Recorded, bool) {
 		r, ok := m.offerings[uid]
@@ -109,8 +105,8 @@ func (m *Mirror) Offering(ctx context.Context, uid string) (Recorded, bool, erro
 	})
 }
 
-// Subscription returns what is recorded of the Subscription with that uid. For an
-// adopted object it is the record that the object continues.
+// Subscription returns the newest recorded version of a Subscription, if there is
+// one. For an adopted object it returns the record that the object continues.
 func (m *Mirror) Subscription(ctx context.Context, uid string) (Recorded, bool, error) {
 	return m.lookUp(ctx, func() (Recorded, bool) {
 		r, ok := m.subscriptions.byUID[m.originalUID(uid)]
@@ -118,8 +114,8 @@ func (m *Mirror) Subscription(ctx context.Context, uid string) (Recorded, bool, 
 	})
 }
 
-// Tombstones are the recorded Subscriptions that are gone, but from which a
-// living one descends (OPEN-SUB-5).
+// Tombstones returns the removed Subscriptions that still had descendants when the
+// cache was loaded.
 func (m *Mirror) Tombstones(ctx context.Context) ([]postgres.LatestSubscription, error) {
 	if m == nil {
 		return nil, nil
@@ -176,7 +172,7 @@ func (m *Mirror) storeSubscriptions(ctx context.Context, all []postgres.Subscrip
 	})
 }
 
-// CloseOffering notes that an Offering is gone.
+// CloseOffering marks an Offering as deleted.
 func (m *Mirror) CloseOffering(ctx context.Context, uid string) error {
 	return m.execute(ctx, func(pool *pgxpool.Pool, at time.Time) (func(), error) {
 		_, err := postgres.MarkOfferingsDeleted(ctx, pool, m.clusterID, at, uid)
@@ -184,8 +180,8 @@ func (m *Mirror) CloseOffering(ctx context.Context, uid string) error {
 	})
 }
 
-// CloseSubscription notes that a Subscription is gone. What is remembered of it
-// stays until the next load: it may be asked for once more before it is gone.
+// CloseSubscription marks a Subscription as deleted. It keeps the cache entry,
+// because the object may be reconciled again before it is removed.
 func (m *Mirror) CloseSubscription(ctx context.Context, uid string) error {
 	return m.execute(ctx, func(pool *pgxpool.Pool, at time.Time) (func(), error) {
 		_, err := postgres.MarkSubscriptionsDeleted(ctx, pool, m.clusterID, at, uid)
@@ -193,9 +189,8 @@ func (m *Mirror) CloseSubscription(ctx context.Context, uid string) error {
 	})
 }
 
-// ForgetSubscription drops what is remembered of a Subscription that is gone. To
-// keep all that there ever were would take ever more memory. An open record
-// stays, because its object may be restored.
+// ForgetSubscription evicts a removed Subscription from the cache to bound memory
+// use. An open record is kept, because its object may be restored.
 func (m *Mirror) ForgetSubscription(uid string) {
 	if m == nil {
 		return
@@ -209,9 +204,9 @@ func (m *Mirror) ForgetSubscription(uid string) {
 	delete(m.unmatched, uid)
 }
 
-// RecordedOffering returns an Offering as it was last recorded: the one with
-// the key's uid, or the last that had its name. It is a query, for the rare
-// case that the object itself cannot say. False means that there is none.
+// RecordedOffering returns the last recorded version of the Offering with the key's
+// uid, or else of the last one with its name, and whether there is one. It always
+// runs a query; use it only for deleted or replaced Offerings.
 func (m *Mirror) RecordedOffering(ctx context.Context, key postgres.OfferingKey) (postgres.RecordedOffering, bool, error) {
 	var found []postgres.RecordedOffering
 	err := m.execute(ctx, func(pool *pgxpool.Pool, _ time.Time) (_ func(), err error) {
@@ -237,8 +232,8 @@ func (m *Mirror) lookUp(ctx context.Context, known func() (Recorded, bool)) (Rec
 	return r, ok, nil
 }
 
-// execute runs a statement, remembers what it returns to be remembered, and forgets
-// everything if it fails.
+// execute runs a statement and, on success, calls the returned updateCache under the
+// lock. Any failure other than rejected data invalidates the cache.
 func (m *Mirror) execute(ctx context.Context, statement func(*pgxpool.Pool, time.Time) (updateCache func(), err error)) error {
 	if m == nil {
 		return nil
@@ -257,7 +252,7 @@ func (m *Mirror) execute(ctx context.Context, statement func(*pgxpool.Pool, time
 	case err == nil:
 		updateCache()
 		return nil
-	case postgres.IsRefusedData(err): // No reason to leave it alone with the others.
+	case postgres.IsRefusedData(err): // The database is healthy, so do not back off.
 		return fmt.Errorf("cannot use the mirror: %w", err)
 	default:
 		m.loaded = false
@@ -266,16 +261,16 @@ func (m *Mirror) execute(ctx context.Context, statement func(*pgxpool.Pool, time
 	}
 }
 
-// ensureLoaded makes sure that what is recorded is known. The caller holds the lock,
-// which is given up while the database is asked. Nobody waits for a load of a
-// database that has failed before.
+// ensureLoaded loads the cache if necessary and returns the pool. The caller must
+// hold m.mu, which is released during the queries. After a failure, callers get that
+// error instead of waiting for a load in progress.
 func (m *Mirror) ensureLoaded(ctx context.Context) (*pgxpool.Pool, error) {
 	for {
 		pool, err := m.source.Pool()
 		switch {
 		case err != nil:
 			m.needsRequeue = true
-			return nil, err // Nothing was attempted.
+			return nil, err // No statement ran, so the cache stays valid.
 		case m.loaded:
 			return pool, nil
 		case m.failed != nil && (m.loading != nil || m.clock.Since(m.failedAt) < failureBackoff):
@@ -289,7 +284,7 @@ func (m *Mirror) ensureLoaded(ctx context.Context) (*pgxpool.Pool, error) {
 	}
 }
 
-// await waits for somebody else's load, without the lock.
+// await releases m.mu while it waits for another caller's load.
 func (m *Mirror) await(ctx context.Context, loaded <-chan struct{}) error {
 	m.mu.Unlock()
 	defer m.mu.Lock()
@@ -301,9 +296,8 @@ func (m *Mirror) await(ctx context.Context, loaded <-chan struct{}) error {
 	}
 }
 
-// reload loads what is recorded, without the lock meanwhile. What is stored while
-// it reads may be missing in it, and is stored once more at worst, which writes
-// nothing.
+// reload replaces the cache, releasing m.mu during the queries. It may miss a
+// concurrent write, which is harmless because storing a version is idempotent.
 func (m *Mirror) reload(ctx context.Context, pool *pgxpool.Pool) error {
 	invalidations := m.invalidations
 	m.loading = make(chan struct{})
@@ -329,7 +323,7 @@ func (m *Mirror) reload(ctx context.Context, pool *pgxpool.Pool) error {
 		}
 		m.cacheRecord(s)
 	}
-	if m.invalidations == invalidations { // Else it may have come too early for what has failed since.
+	if m.invalidations == invalidations { // Otherwise a statement failed during the load, and the result may be stale.
 		m.loaded, m.failed = true, nil
 	}
 	return nil
@@ -346,8 +340,7 @@ func (m *Mirror) latest(ctx context.Context, pool *pgxpool.Pool) ([]postgres.Lat
 	return offerings, subscriptions, err
 }
 
-// fail remembers when the database failed. A caller that gave up says nothing
-// about the database.
+// fail wraps err and starts the backoff, unless the caller canceled its context.
 func (m *Mirror) fail(ctx context.Context, err error) error {
 	err = fmt.Errorf("cannot use the mirror: %w", err)
 	m.needsRequeue = true

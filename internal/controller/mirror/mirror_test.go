@@ -28,7 +28,7 @@ const (
 	otherUID        = "00000000-0000-4000-8000-00000000000b"
 )
 
-// source is a database that can be taken away.
+// source is a mirror.Source that can simulate an outage.
 type source struct {
 	pool *pgxpool.Pool
 	err  error
@@ -36,7 +36,7 @@ type source struct {
 
 func (s *source) Pool() (*pgxpool.Pool, error) { return s.pool, s.err }
 
-// open returns a migrated database whose statements are counted from here on.
+// open returns a pool for a migrated database, and its statement counter.
 func open(t *testing.T) (*pgxpool.Pool, *pgtest.Steps) {
 	t.Helper()
 	count := &pgtest.Steps{}
@@ -89,23 +89,23 @@ func TestLookupRunsNoStatement(t *testing.T) {
 		t.Errorf("Subscription(...): -want, +got:\n%s", diff)
 	}
 	if after := count.Count(); after != before {
-		t.Errorf("looking up what is known cost %d statements", after-before)
+		t.Errorf("a cached lookup ran %d statements, want 0", after-before)
 	}
 
-	// Of one that is gone nothing is remembered; another process still reads it.
+	// ForgetSubscription evicts only the cache entry.
 	m.ForgetSubscription(subscriptionUID)
 	if _, ok, err := m.Subscription(t.Context(), subscriptionUID); ok || err != nil {
-		t.Errorf("Subscription(...) of one that is forgotten: ok %t, error %v", ok, err)
+		t.Errorf("Subscription(...) after ForgetSubscription: ok %t, error %v", ok, err)
 	}
 
-	// Another process reads the same from the database.
+	// A new Mirror loads the same record from the database.
 	fresh := mirror.New(&source{pool: pool}, "default", clk)
 	again, ok, err := fresh.Subscription(t.Context(), subscriptionUID)
 	if !ok || err != nil {
 		t.Fatalf("Subscription(...) of a new process: ok %t, error %v", ok, err)
 	}
 	if diff := cmp.Diff(got, again); diff != "" {
-		t.Errorf("a new process knows something else: -want, +got:\n%s", diff)
+		t.Errorf("reloaded record: -want, +got:\n%s", diff)
 	}
 }
 
@@ -116,14 +116,14 @@ func TestRejectedObjectDoesNotBlockOthers(t *testing.T) {
 
 	none, large := subscription(subscriptionUID), subscription(subscriptionUID)
 	none.UID = "none"
-	noise := make([]byte, 8<<10) // What repeats itself would be compressed.
+	noise := make([]byte, 8<<10) // Random, so that PostgreSQL cannot compress it.
 	for i := range noise {
 		noise[i] = 'a' + byte(rand.IntN(26))
 	}
-	large.NamespaceLabels = map[string]string{"stakater.com/tenant": string(noise)} // No entry of an index is that large.
+	large.NamespaceLabels = map[string]string{"stakater.com/tenant": string(noise)} // Exceeds the maximum size of an index entry.
 	for what, rejected := range map[string]postgres.Subscription{"no uid": none, "a tenant of eight kilobytes": large} {
 		if err := m.StoreSubscription(t.Context(), rejected); err == nil {
-			t.Fatalf("StoreSubscription(...) took an object with %s", what)
+			t.Fatalf("StoreSubscription(...) accepted an object with %s", what)
 		}
 		if err := m.StoreSubscription(t.Context(), subscription(otherUID)); err != nil {
 			t.Errorf("StoreSubscription(...) of another object after one with %s: %v", what, err)
@@ -139,22 +139,22 @@ func TestBackoffAfterFailure(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if _, err := pool.Exec(t.Context(), "ALTER TABLE subscriptions RENAME TO away"); err != nil {
+	if _, err := pool.Exec(t.Context(), "ALTER TABLE subscriptions RENAME TO renamed"); err != nil {
 		t.Fatal(err)
 	}
 	if err := m.StoreSubscription(t.Context(), subscription(otherUID)); err == nil {
-		t.Fatal("StoreSubscription(...) into a table that is away succeeded")
+		t.Fatal("StoreSubscription(...) succeeded without its table")
 	}
 
 	before := count.Count()
 	if _, _, err := m.Subscription(t.Context(), subscriptionUID); err == nil {
-		t.Error("Subscription(...) answered from memory after a statement of unknown outcome")
+		t.Error("Subscription(...) used the cache after a failed statement")
 	}
 	if n := count.Count() - before; n != 0 {
-		t.Errorf("%d statements reached a database that had just failed", n)
+		t.Errorf("%d statements ran during the backoff, want 0", n)
 	}
 
-	if _, err := pool.Exec(t.Context(), "ALTER TABLE away RENAME TO subscriptions"); err != nil {
+	if _, err := pool.Exec(t.Context(), "ALTER TABLE renamed RENAME TO subscriptions"); err != nil {
 		t.Fatal(err)
 	}
 	clk.SetTime(clk.Now().Add(time.Minute))
@@ -172,12 +172,12 @@ func TestNoDatabase(t *testing.T) {
 
 	var none *mirror.Mirror
 	if err := none.StoreOffering(t.Context(), offering()); err != nil {
-		t.Errorf("StoreOffering(...) of no mirror: %v", err)
+		t.Errorf("StoreOffering(...) on a nil Mirror: %v", err)
 	}
 }
 
-// TestConcurrentWritesAreBatched stores many versions at once. They share statements, one
-// that is refused fails alone, and each is remembered as what it was.
+// Concurrent writes share statements. A rejected version fails alone, and each of
+// the others is cached with its own values.
 func TestConcurrentWritesAreBatched(t *testing.T) {
 	const n = 100
 	pool, count := open(t)
@@ -218,13 +218,12 @@ func TestConcurrentWritesAreBatched(t *testing.T) {
 			t.Errorf("Subscription(%q): %+v, %t, %v", uid(i), got, ok, err)
 		}
 	}
-	if statements := count.Count() - before; statements > n+20 { // Beside those of the batch with the refused one.
+	if statements := count.Count() - before; statements > n+20 { // The batch with the rejected version is retried one by one.
 		t.Errorf("%d objects took %d statements", n, statements)
 	}
 }
 
-// TestRequeueOnRecovery checks that who could not record something is told once the
-// database is back, and nobody is told as long as nobody missed it.
+// Objects are requeued exactly once after an outage, and not otherwise.
 func TestRequeueOnRecovery(t *testing.T) {
 	pool, _ := open(t)
 	clk := clocktesting.NewFakePassiveClock(time.Date(2026, 4, 1, 12, 0, 0, 0, time.UTC))
@@ -250,13 +249,13 @@ func TestRequeueOnRecovery(t *testing.T) {
 		t.Fatal(err)
 	}
 	healthy := probed()
-	src.err = errors.New("the database is away")
+	src.err = errors.New("the database is unavailable")
 	if err := m.StoreSubscription(t.Context(), subscription(otherUID)); err == nil {
 		t.Fatal("StoreSubscription(...) without a database succeeded")
 	}
 	outage := probed()
 	src.err = nil
 	if diff := cmp.Diff([]int{0, 0, 1, 0}, []int{healthy, outage, probed(), probed()}); diff != "" {
-		t.Errorf("who looks before, during, at the return and after: -want +got:\n%s", diff)
+		t.Errorf("requeues before, during, at the end of and after the outage: -want +got:\n%s", diff)
 	}
 }

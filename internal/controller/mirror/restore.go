@@ -39,7 +39,7 @@ func (m *Mirror) Adopt(ctx context.Context, c postgres.RestoreCandidate) (Restor
 	return m.restores[c.UID], err
 }
 
-// mayMatch reports whether the database has to be asked. The caller holds the lock.
+// mayMatch reports whether a query is needed to match c. The caller holds the lock.
 func (m *Mirror) mayMatch(c postgres.RestoreCandidate) bool {
 	uid := m.originalUID(c.UID)
 	switch {
@@ -69,7 +69,7 @@ func (m *Mirror) adopt(ctx context.Context, candidates []postgres.RestoreCandida
 	})
 }
 
-// cacheRecord keeps a record and its link. The caller holds the lock.
+// cacheRecord caches a record and its link. The caller holds the lock.
 func (m *Mirror) cacheRecord(s postgres.LatestSubscription) {
 	m.subscriptions.put(s.UID, loadedRecord(s))
 	if s.RestoredAt != nil {

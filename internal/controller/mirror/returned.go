@@ -10,25 +10,25 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 )
 
-// probeInterval is how long a database that is back goes unnoticed. Objects would
-// find out for themselves, but each only as late as its own backoff says.
+// probeInterval is how often a failed database is probed. Without probing, each
+// object would wait out its own backoff after an outage.
 const probeInterval = 5 * time.Second
 
-// Start notices when a database that was away is back, and tells those who have
-// asked to be told. It ends with its context.
+// Start calls [Mirror.Probe] periodically until ctx is canceled.
 func (m *Mirror) Start(ctx context.Context) error {
 	wait.UntilWithContext(ctx, m.Probe, probeInterval)
 	return nil
 }
 
-// Probe asks a database that was away whether it is back.
+// Probe checks whether the database has recovered from a failure, and if so triggers
+// the sources returned by [Mirror.RequeueOnRecovery].
 func (m *Mirror) Probe(ctx context.Context) {
 	m.mu.Lock()
 	if !m.needsRequeue {
 		m.mu.Unlock()
 		return
 	}
-	m.failedAt = time.Time{} // Who asks here does not have to wait.
+	m.failedAt = time.Time{} // Probes bypass the backoff.
 	_, err := m.ensureLoaded(ctx)
 	var callbacks []func()
 	if err == nil {
@@ -40,8 +40,7 @@ func (m *Mirror) Probe(ctx context.Context) {
 	}
 }
 
-// Usable tells whether what is stored now is likely to be stored. A nil Mirror
-// always is.
+// Usable reports whether a write is likely to succeed. It is true for a nil Mirror.
 func (m *Mirror) Usable() bool {
 	if m == nil {
 		return true
@@ -51,8 +50,8 @@ func (m *Mirror) Usable() bool {
 	return m.loaded && !m.needsRequeue
 }
 
-// Returned is a source of requests for a controller: those that a function
-// lists when the database is back.
+// RequeueOnRecovery returns a source that enqueues the result of all whenever the
+// database recovers.
 func (m *Mirror) Returned(all func(context.Context) []reconcile.Request) source.Source {
 	return source.Func(func(ctx context.Context, q workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
 		if m == nil {
@@ -62,7 +61,7 @@ func (m *Mirror) Returned(all func(context.Context) []reconcile.Request) source.
 		defer m.mu.Unlock()
 		m.onRecovery = append(m.onRecovery, func() {
 			for _, r := range all(ctx) {
-				q.Forget(r) // Its backoff was for the database.
+				q.Forget(r) // Reset the backoff that the outage caused.
 				q.Add(r)
 			}
 		})

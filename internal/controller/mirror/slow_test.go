@@ -13,25 +13,24 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// waitsForLock holds of a session that waits for what [hold] holds.
+// waitsForLock matches a session that is blocked by [lockSubscriptions].
 const waitsForLock = "state = 'active' AND wait_event_type = 'Lock'"
 
-// TestUnresponsiveDatabase has a load hang, as it does on a server whose
-// disk stands still. Whoever decides about contracts asks the mirror first, so
-// nobody may have to wait for the end of that.
+// The load hangs, as it would on a stalled disk. Every reconcile uses the mirror, so
+// callers must not be forced to wait for it.
 func TestUnresponsiveDatabase(t *testing.T) {
 	clk := clocktesting.NewFakePassiveClock(time.Date(2026, 4, 1, 12, 0, 0, 0, time.UTC))
 
 	t.Run("AfterAFailure", func(t *testing.T) {
 		pool, _ := open(t)
 		m := mirror.New(&source{pool: pool}, "default", clk)
-		if _, err := pool.Exec(t.Context(), "ALTER TABLE subscriptions RENAME TO away"); err != nil {
+		if _, err := pool.Exec(t.Context(), "ALTER TABLE subscriptions RENAME TO renamed"); err != nil {
 			t.Fatal(err)
 		}
 		if err := m.StoreSubscription(t.Context(), subscription(subscriptionUID)); err == nil {
 			t.Fatal("StoreSubscription(...) without a table reports no error")
 		}
-		if _, err := pool.Exec(t.Context(), "ALTER TABLE away RENAME TO subscriptions"); err != nil {
+		if _, err := pool.Exec(t.Context(), "ALTER TABLE renamed RENAME TO subscriptions"); err != nil {
 			t.Fatal(err)
 		}
 
@@ -51,20 +50,20 @@ func TestUnresponsiveDatabase(t *testing.T) {
 		select {
 		case err := <-result:
 			if err == nil {
-				t.Error("Subscription(...) knows what nobody has read")
+				t.Error("Subscription(...) succeeded before the cache was loaded")
 			}
 		case <-probed:
-			t.Error("Subscription(...) waits for the probe of a database that has failed")
+			t.Error("Subscription(...) blocked on the probe of a failed database")
 		}
 
 		unlock()
 		<-probed
 		if _, _, err := m.Subscription(t.Context(), subscriptionUID); err != nil {
-			t.Errorf("Subscription(...) once the database answers: %v", err)
+			t.Errorf("Subscription(...) after recovery: %v", err)
 		}
 	})
 
-	t.Run("AtTheStart", func(t *testing.T) {
+	t.Run("InitialLoad", func(t *testing.T) {
 		pool, _ := open(t)
 		m := mirror.New(&source{pool: pool}, "default", clk)
 		unlock := lockSubscriptions(t, pool)
@@ -85,10 +84,10 @@ func TestUnresponsiveDatabase(t *testing.T) {
 		select {
 		case err := <-second:
 			if err == nil {
-				t.Error("Subscription(...) knows what nobody has read")
+				t.Error("Subscription(...) succeeded before the cache was loaded")
 			}
 		case <-first:
-			t.Error("Subscription(...) waits on although its caller has given up")
+			t.Error("Subscription(...) ignored its canceled context")
 		}
 
 		third := make(chan error, 1)
@@ -106,8 +105,8 @@ func TestUnresponsiveDatabase(t *testing.T) {
 	})
 }
 
-// lockSubscriptions keeps everybody from reading Subscriptions, until the function it returns
-// is called.
+// lockSubscriptions locks the subscriptions table until the returned function is
+// called.
 func lockSubscriptions(t *testing.T, pool *pgxpool.Pool) func() {
 	t.Helper()
 	conn, err := pgx.ConnectConfig(t.Context(), pool.Config().ConnConfig)

@@ -11,7 +11,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// parentOf finds parents by name.
+// parentOf returns a function that looks up a member's parent by name.
 func parentOf(ctx context.Context, from client.Reader) family.ParentOf {
 	return func(child family.Member) (*family.Member, error) {
 		p := &v1alpha1.Subscription{}
@@ -24,9 +24,9 @@ func parentOf(ctx context.Context, from client.Reader) family.ParentOf {
 	}
 }
 
-// parentCycleOf looks for a loop above a Subscription that waits for its parent. A
-// loop that ran through an active Subscription would have kept it from ever
-// becoming so.
+// parentCycleOf returns the cycle among the ancestors of a Subscription that waits
+// for its parent, or nil. Active Subscriptions are skipped: a cycle would have
+// prevented their activation.
 func parentCycleOf(ctx context.Context, from client.Reader, in gate.Input) []ref.Key {
 	if parent, err := in.Parent.Get(); err != nil || parent == nil || parent.Ready || in.Self.Active() {
 		return nil
@@ -34,11 +34,10 @@ func parentCycleOf(ctx context.Context, from client.Reader, in gate.Input) []ref
 	return family.Loop(in.Self.Member(), parentOf(ctx, from))
 }
 
-// readRoot finds the root of a Subscription that is not stamped yet. For one
-// that waits, every ancestor has to be there. One that has been active since
-// before there were stamps may have lost ancestors: those are found in the
-// mirror, by the uid that was recorded of them, never by name alone
-// (BETTER-SUB-4).
+// readRoot resolves the family root of a Subscription without
+// status.compatibilityRoot. All ancestors of a pending Subscription must exist. One
+// that was activated before the field was introduced may have lost ancestors. Those
+// are looked up in the mirror by recorded uid, because names can be reused.
 func (e *external) readRoot(ctx context.Context, from client.Reader, self gate.Subscription) gate.Read[string] {
 	up := parentOf(ctx, from)
 	if self.Active() {
@@ -51,8 +50,8 @@ func (e *external) readRoot(ctx context.Context, from client.Reader, self gate.S
 	return gate.Found(root)
 }
 
-// recordedParentOf finds the parent that was recorded, alive or removed. Where
-// nothing was recorded the living one of that name is taken.
+// recordedParentOf returns a function that looks up a member's recorded parent, even
+// if it has been removed. It falls back to byName if no parent uid is recorded.
 func (e *external) recordedParentOf(ctx context.Context, byName family.ParentOf) family.ParentOf {
 	return func(child family.Member) (*family.Member, error) {
 		existing, err := byName(child)
@@ -67,8 +66,8 @@ func (e *external) recordedParentOf(ctx context.Context, byName family.ParentOf)
 	}
 }
 
-// recordedParentUID is that of the parent under which a Subscription was
-// recorded, empty if nothing was, or if the mirror cannot be asked.
+// recordedParentUID returns the recorded uid of a Subscription's parent. It is empty
+// if none is recorded or the database is unavailable.
 func (e *external) recordedParentUID(ctx context.Context, uid string) string {
 	if stored, ok, err := e.mirror.Subscription(ctx, uid); err == nil && ok {
 		return stored.ParentUID

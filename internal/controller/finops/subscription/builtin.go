@@ -25,30 +25,30 @@ import (
 )
 
 const (
-	// settleTimeout bounds one attempt. There may be months to catch up with.
+	// settleTimeout limits one attempt, which may have to charge several months.
 	settleTimeout = 10 * time.Minute
 
-	// settleRetryInterval is when somebody who was held is tried again: an hour that was
-	// not measured yet may be by then.
+	// settleRetryInterval is the delay after a blocked or failed attempt. Missing usage
+	// may have been collected by then.
 	settleRetryInterval = 10 * time.Minute
 )
 
-// A Settler settles the charges of one deleted Subscription and lets it go, as a
+// A Settler finalizes the charges of deleted Subscriptions and releases them, as a
 // charge run does.
 type Settler interface {
-	// Settle returns what holds the Subscription, zero if nothing does any more.
+	// Settle returns what blocks the release, or the zero Hold if nothing does.
 	Settle(ctx context.Context, key types.NamespacedName, uid types.UID) (charge.Hold, error)
 
 	// SettleMissing settles the Subscriptions that disappeared before their release.
 	SettleMissing(ctx context.Context) error
 }
 
-// fallbackReleaser settles deleted Subscriptions where nobody else does (BETTER-SUB-11): one
-// after the other, and apart from the reconciles, which only say when. A nil
-// builtin is one that is switched off.
+// A fallbackReleaser settles and releases deleted Subscriptions while no charge
+// collector exists. Reconciles only enqueue them; a single worker does the work. A
+// nil fallbackReleaser is disabled.
 //
-// How long somebody has been waiting is kept in the message of Deleting, so that a
-// restart does not begin anew.
+// The start of the wait is stored in the message of the Deleting condition, so it
+// survives a restart.
 type fallbackReleaser struct {
 	settler Settler
 	after   time.Duration
@@ -56,27 +56,28 @@ type fallbackReleaser struct {
 	clock   clock.PassiveClock
 	log     logging.Logger
 
-	// maxDelay is how long time passes unseen: business time may be moved.
+	// maxDelay caps the requeue delay, because the clock offset can change.
 	maxDelay time.Duration
 
 	pending workqueue.TypedDelayingInterface[types.NamespacedName]
 
 	mu             sync.Mutex
 	attempts       map[types.NamespacedName]attempt
-	reconcileQueue queue // Of the controller; nil until it has started.
+	reconcileQueue queue // Nil until the controller has started.
 }
 
-// An attempt is the last one at a Subscription.
+// An attempt is the outcome of the latest call to Settle for a Subscription.
 type attempt struct {
 	uid       types.UID
 	next      time.Time
 	blockedBy string
 }
 
-// newFallbackReleaser returns what settles by itself, nil if it is not to.
+// newFallbackReleaser adds a fallbackReleaser and a missingSweeper to the manager.
+// It returns nil if the settings disable them.
 func newFallbackReleaser(mgr ctrl.Manager, o reconciler.Options, s Settings) (*fallbackReleaser, error) {
 	if s.Settler == nil || s.BuiltinReleaseAfter <= 0 {
-		return nil, nil //nolint:nilnil // A nil builtin is one that is switched off.
+		return nil, nil //nolint:nilnil // A nil fallbackReleaser is disabled.
 	}
 	b := &fallbackReleaser{
 		settler: s.Settler, after: s.BuiltinReleaseAfter, cache: mgr.GetClient(), clock: o.Clock, log: o.Logger.WithValues("controller", Name),
@@ -86,17 +87,17 @@ func newFallbackReleaser(mgr ctrl.Manager, o reconciler.Options, s Settings) (*f
 	return b, errors.Join(mgr.Add(b), mgr.Add(sweeper))
 }
 
-// NeedLeaderElection is true: one is enough. Should two be at it, the lock of the
-// charge runs keeps them apart.
+// NeedLeaderElection returns true. If two replicas briefly both act as leader, the
+// charge run lock serializes them.
 func (b *fallbackReleaser) NeedLeaderElection() bool { return true }
 
-// Start settles until its context ends.
+// Start processes the queue until ctx is canceled.
 func (b *fallbackReleaser) Start(ctx context.Context) error {
 	defer context.AfterFunc(ctx, b.pending.ShutDown)()
 	for {
 		key, shutdown := b.pending.Get()
 		if shutdown || ctx.Err() != nil {
-			return nil // Who is still in line is looked at by whoever leads next.
+			return nil // The next leader enqueues the remaining Subscriptions again.
 		}
 		if wait := b.process(ctx, key); wait > 0 {
 			b.pending.AddAfter(key, min(wait, b.maxDelay))
@@ -105,8 +106,8 @@ func (b *fallbackReleaser) Start(ctx context.Context) error {
 	}
 }
 
-// process settles a Subscription if its time has come, and returns how long to wait
-// until it is looked at again; zero if only an event can change anything.
+// process settles a Subscription if it is due. It returns the requeue delay, or zero
+// if no requeue is needed.
 func (b *fallbackReleaser) process(ctx context.Context, key types.NamespacedName) time.Duration {
 	s := &v1alpha1.Subscription{}
 	if err := b.cache.Get(ctx, key, s); err != nil || s.DeletionTimestamp == nil || !controllerutil.ContainsFinalizer(s, v1alpha1.SubscriptionFinalizer) {
@@ -138,7 +139,8 @@ func (b *fallbackReleaser) process(ctx context.Context, key types.NamespacedName
 	return settleRetryInterval
 }
 
-// schedule is what becomes of a deleted Subscription, nil if nothing does by itself.
+// schedule returns when the controller will settle a deleted Subscription. It
+// returns nil if the releaser is disabled or a collector exists.
 func (b *fallbackReleaser) schedule(ctx context.Context, s *v1alpha1.Subscription, noCollector bool) *gate.Unserved {
 	if b == nil || !noCollector {
 		return nil
@@ -155,8 +157,8 @@ func (b *fallbackReleaser) schedule(ctx context.Context, s *v1alpha1.Subscriptio
 		return u
 	}
 
-	// What a charge run would wait for is known in advance, but for the
-	// measurements.
+	// An attempt cannot succeed before the deactivation hour and minPeriods have passed.
+	// Only the wait for usage cannot be predicted.
 	ended := now
 	if at := s.Status.DeactivatedAt; at != nil {
 		ended = at.Time
@@ -170,7 +172,7 @@ func (b *fallbackReleaser) schedule(ctx context.Context, s *v1alpha1.Subscriptio
 	return u
 }
 
-// enqueueIfDeleted has a Subscription settled when its time comes.
+// enqueueIfDeleted queues a deleted Subscription to be settled when it is due.
 func (b *fallbackReleaser) enqueueIfDeleted(s *v1alpha1.Subscription) {
 	if b != nil && s.DeletionTimestamp != nil {
 		b.pending.Add(client.ObjectKeyFromObject(s))
@@ -186,14 +188,15 @@ func (b *fallbackReleaser) lastAttempt(s *v1alpha1.Subscription) attempt {
 	return attempt{}
 }
 
-// forget drops the attempts at somebody who is gone, or whom a collector serves.
+// forget drops the last attempt of a Subscription that is gone or has a collector.
 func (b *fallbackReleaser) forget(key types.NamespacedName) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	delete(b.attempts, key)
 }
 
-// recordAttempt remembers an attempt, and has the Subscription say what came of it.
+// recordAttempt saves an attempt. If the outcome changed, it requests a reconcile to
+// update the Deleting condition.
 func (b *fallbackReleaser) recordAttempt(key types.NamespacedName, a attempt) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -204,7 +207,7 @@ func (b *fallbackReleaser) recordAttempt(key types.NamespacedName, a attempt) {
 	}
 }
 
-// source is the source of those who have something new to say.
+// source connects the releaser to the controller's work queue.
 func (b *fallbackReleaser) source() source.Source {
 	return source.Func(func(_ context.Context, q queue) error {
 		if b != nil {

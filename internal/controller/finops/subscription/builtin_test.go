@@ -29,10 +29,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestBuiltinRelease deletes two Subscriptions half an hour after noon, one of which
-// has three periods to serve. Each is settled when its time comes and not before, to
-// the micro and once, although two replicas are at it that both believe to lead; who
-// lives is left alone.
+// Two Subscriptions are deleted at 12:30, one with minPeriods 3. Each must be
+// settled exactly once and only when due, although two replicas act as leader. The
+// active Subscription must not be charged.
 func TestBuiltinRelease(t *testing.T) {
 	dsn := pgtest.Database(t).DSN
 	r, s := startWithoutCollector(t, dsn)
@@ -43,7 +42,7 @@ func TestBuiltinRelease(t *testing.T) {
 	}
 	r.createOffering("plain", fee)
 	r.createOffering("bound", fee, func(s *v1alpha1.OfferingSpec) { s.Pricing.SubscriptionFee.MinPeriods = new(int32(3)) })
-	plain, bound, existing := r.subscribe("plain", "", "plain"), r.subscribe("bound", "", "bound"), r.subscribe("living", "", "plain")
+	plain, bound, existing := r.subscribe("plain", "", "plain"), r.subscribe("bound", "", "bound"), r.subscribe("active", "", "plain")
 	for _, sub := range []*v1alpha1.Subscription{plain, bound, existing} {
 		r.awaitState(sub, billed)
 	}
@@ -56,14 +55,14 @@ func TestBuiltinRelease(t *testing.T) {
 	}
 	r.awaitDeletingMessage(plain, fallbackMessage("12:30", "13:30", ""))
 	r.awaitDeletingMessage(bound, fallbackMessage("12:30", "15:00", ""))
-	if got, want := r.awaitEvent(bound, "NoChargeCollector"), "the controller settles this one itself from 2026-03-02T15:00:00Z on"; !strings.Contains(got, want) {
-		t.Errorf("an event that says so: want %q in %q", want, got)
+	if got, want := r.awaitEvent(bound, "NoChargeCollector"), "the controller will settle the charges at 2026-03-02T15:00:00Z or later"; !strings.Contains(got, want) {
+		t.Errorf("NoChargeCollector event: want %q in %q", want, got)
 	}
 
 	at(noon.Add(89 * time.Minute))
 	r.awaitReconciles(20)
 	if early := slices.Concat(s.callsFor("plain"), others.callsFor("plain"), r.charges(plain)); len(early) > 0 {
-		t.Errorf("somebody was settled early: %v", early)
+		t.Errorf("settled before it was due: %v", early)
 	}
 	at(noon.Add(90 * time.Minute))
 	r.awaitRemoval(plain)
@@ -71,33 +70,34 @@ func TestBuiltinRelease(t *testing.T) {
 		t.Errorf("charges: -want, +got:\n%s", diff)
 	}
 	if got, want := r.awaitEvent(plain, "Released"), "since no SubscriptionChargeCollection CostJob exists"; !strings.Contains(got, want) {
-		t.Errorf("an event that says who has let it go: want %q in %q", want, got)
+		t.Errorf("Released event: want %q in %q", want, got)
 	}
 	if n := r.events(plain)["Released"]; n != 1 {
-		t.Errorf("it was let go %d times", n)
+		t.Errorf("got %d Released events, want 1", n)
 	}
 	if early := slices.Concat(s.callsFor("bound"), others.callsFor("bound"), r.charges(bound), r.charges(existing)); len(early) > 0 {
-		t.Errorf("somebody else was settled: %v", early)
+		t.Errorf("other Subscriptions were settled: %v", early)
 	}
 
 	at(noon.Add(3 * time.Hour))
 	r.awaitRemoval(bound)
-	if diff := cmp.Diff([]string{"12 subscription 40000000 final"}, r.charges(bound)); diff != "" { // To its end, however long it stayed.
+	if diff := cmp.Diff([]string{"12 subscription 40000000 final"}, r.charges(bound)); diff != "" { // Charges stop at deactivation, not at release.
 		t.Errorf("charges: -want, +got:\n%s", diff)
 	}
 	r.awaitState(existing, billed)
 	if rows := r.charges(existing); len(rows) > 0 {
-		t.Errorf("who lives was charged: %v", rows)
+		t.Errorf("the active Subscription was charged: %v", rows)
 	}
 }
 
-// TestBuiltinReleaseRetriesWhenBlocked says what holds a Subscription, and tries again in ten minutes.
+// A blocked or failed attempt shows in the Deleting condition and is retried after
+// ten minutes.
 func TestBuiltinReleaseRetriesWhenBlocked(t *testing.T) {
 	r, s := startWithoutCollector(t, pgtest.Database(t).DSN)
 	r.createOffering("plain", fee)
 	sub := r.subscribe("held", "", "plain")
 	r.awaitState(sub, billed)
-	r.awaitState(r.subscribe("bystander", "", "plain"), billed) // By whom it can be told that time passes.
+	r.awaitState(r.subscribe("bystander", "", "plain"), billed) // Keeps the reconcile counter advancing.
 	if err := r.Delete(t.Context(), sub); err != nil {
 		t.Fatal(err)
 	}
@@ -111,7 +111,7 @@ func TestBuiltinReleaseRetriesWhenBlocked(t *testing.T) {
 	r.awaitReconciles(20)
 	s.setResult(finops.Hold{}, errUnavailable)
 	r.clock.SetTime(noon.Add(70 * time.Minute))
-	r.awaitDeletingMessage(sub, fallbackMessage("12:00", "13:00", " (the last attempt failed: the database is away)"))
+	r.awaitDeletingMessage(sub, fallbackMessage("12:00", "13:00", " (the last attempt failed: the database is unavailable)"))
 	s.setResult(finops.Hold{}, nil)
 	r.clock.SetTime(noon.Add(80 * time.Minute))
 	r.awaitRemoval(sub)
@@ -120,9 +120,8 @@ func TestBuiltinReleaseRetriesWhenBlocked(t *testing.T) {
 	}
 }
 
-// TestBuiltinReleaseDefersToCollector has a collector come and go. While there is one
-// nothing is settled from here, however long it takes, and each time that it goes
-// the wait begins anew.
+// The controller settles nothing while a collector exists, and restarts the wait
+// each time the collector is deleted.
 func TestBuiltinReleaseDefersToCollector(t *testing.T) {
 	r, s := startWithoutCollector(t, pgtest.Database(t).DSN)
 	r.createOffering("plain", fee)
@@ -161,7 +160,7 @@ func TestBuiltinReleaseDefersToCollector(t *testing.T) {
 	r.clock.SetTime(noon.Add(8 * time.Hour))
 	r.awaitReconciles(20)
 	if calls := s.callsFor("served"); len(calls) > 0 {
-		t.Errorf("somebody was to be settled whom a collector serves: %v", calls)
+		t.Errorf("Settle() was called although a collector exists: %v", calls)
 	}
 	deleteCollector(job)
 	r.awaitDeletingMessage(sub, fallbackMessage("20:00", "21:00", ""))
@@ -172,7 +171,7 @@ func TestBuiltinReleaseDefersToCollector(t *testing.T) {
 	}
 }
 
-// runControllers runs the controllers until the returned function is called.
+// runControllers runs the controllers until stop is called.
 func runControllers(t *testing.T, r *fixture, settings subscription.Settings) (stop func()) {
 	t.Helper()
 	mgr, _ := apitest.Manager(t)
@@ -194,8 +193,8 @@ func runControllers(t *testing.T, r *fixture, settings subscription.Settings) (s
 	})
 }
 
-// TestBuiltinRestart ends the controller while somebody waits, and once more in the
-// middle of settling him. What he has waited counts, and he is charged once.
+// The controller restarts during the wait, and again between charging and releasing.
+// The wait must not restart, and the Subscription must be charged once.
 func TestBuiltinRestart(t *testing.T) {
 	db := pgtest.Database(t)
 	r := &fixture{t: t, Client: apitest.Client(t), pool: db.Pool, clock: clocktesting.NewFakePassiveClock(noon)}
@@ -223,7 +222,7 @@ func TestBuiltinRestart(t *testing.T) {
 	})
 	stop = runControllers(t, r, settings)
 	r.clock.SetTime(noon.Add(time.Hour))
-	r.awaitDeletingMessage(sub, fallbackMessage("12:00", "13:00", fmt.Sprintf(` (cannot remove the finalizer of Subscription "%s/waiting": the database is away)`, r.ns)))
+	r.awaitDeletingMessage(sub, fallbackMessage("12:00", "13:00", fmt.Sprintf(` (cannot remove the finalizer of Subscription "%s/waiting": the database is unavailable)`, r.ns)))
 
 	stop()
 	want := []string{"12 subscription 40000000 final"}
@@ -232,7 +231,7 @@ func TestBuiltinRestart(t *testing.T) {
 	}
 	s.api = r.Client
 	stop = runControllers(t, r, settings)
-	r.awaitRemoval(sub) // At once: what an attempt came to is not remembered.
+	r.awaitRemoval(sub) // The retry delay does not survive a restart.
 	if diff := cmp.Diff(want, r.charges(sub)); diff != "" {
 		t.Errorf("charges: -want, +got:\n%s", diff)
 	}

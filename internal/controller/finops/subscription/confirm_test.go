@@ -27,16 +27,16 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// These tests show a reconcile a cache that lags behind the server, which a
-// real server cannot be made to do on purpose.
+// These tests use fake clients, because a real informer cache cannot be made to lag
+// on demand.
 
 var (
-	errDown = errors.New("the server did not answer")
+	errDown = errors.New("the API server is unavailable")
 	noon    = metav1.NewTime(time.Date(2026, time.March, 2, 12, 0, 0, 0, time.UTC))
 	earlier = metav1.NewTime(noon.Add(-time.Hour))
 )
 
-// indexes gives the fake client the indexes of the cache.
+// indexes registers the cache indexes with a fake client.
 type indexes struct{ *fake.ClientBuilder }
 
 func (i indexes) IndexField(_ context.Context, obj client.Object, field string, values client.IndexerFunc) error {
@@ -90,9 +90,8 @@ func offeringOf(name string, requires ...string) *v1alpha1.Offering {
 	return o
 }
 
-// TestFinalDecisionUsesUncachedReads has a cache that says one thing and a server that
-// says another. What cannot be taken back follows the server; what the server
-// could not be asked about is not decided.
+// When the cache and the API server disagree, irreversible decisions follow the API
+// server. They are postponed if it cannot be read.
 func TestFinalDecisionUsesUncachedReads(t *testing.T) {
 	type want struct {
 		Ready       string
@@ -124,74 +123,74 @@ func TestFinalDecisionUsesUncachedReads(t *testing.T) {
 		self   *v1alpha1.Subscription
 		cached []client.Object
 		server []client.Object
-		broken interceptor.Funcs // Of the server.
+		broken interceptor.Funcs // Injects API server errors.
 		want   want
 	}{
 		"ParentNotInCacheYet": {
-			reason: "A parent that the server has is not gone.",
+			reason: "A parent that is missing only from the cache causes no deactivation.",
 			self:   sub("self", "root", "basic", isActive),
 			server: []client.Object{root},
 			want:   want{Ready: "ActivationSucceeded", Activated: true},
 		},
 		"ParentGone": {
-			reason: "A parent that the server does not have is.",
+			reason: "A parent that is missing from the API server causes a deactivation.",
 			self:   sub("self", "root", "basic", isActive),
 			want:   want{Ready: "ValidationSucceeded", Activated: true, Deactivated: true},
 		},
 		"ParentGoneUnconfirmed": {
-			reason: "If the server cannot be asked nothing ends.",
+			reason: "A failed read causes no deactivation.",
 			self:   sub("self", "root", "basic", isActive),
 			broken: readsFail,
 			want:   want{Ready: "ValidationError", Activated: true, Err: errDown},
 		},
 		"ParentNotServed": {
-			reason: "A server, or who stands before it, that knows no such path says nothing about the parent.",
+			reason: "A 404 for an unknown path, for example from a proxy, does not prove that the parent is gone.",
 			self:   sub("self", "root", "basic", isActive),
 			broken: notServed,
 			want:   want{Ready: "ValidationError", Activated: true, Err: errDown},
 		},
-		"ParentEndedInTheMeantime": {
-			reason: "A parent that was fine in the cache, and is not, activates nobody.",
+		"ParentActiveOnlyInCache": {
+			reason: "A parent that is active only in the cache allows no activation.",
 			self:   sub("self", "root", "basic"),
 			cached: []client.Object{root},
 			server: []client.Object{sub("root", "", "basic", isActive, isDeactivated)},
 			want:   want{Ready: "ParentSubscriptionDeactivated"},
 		},
 		"ProviderNotInCacheYet": {
-			reason: "A family is listed from the server before somebody ends for what is missing in it.",
+			reason: "Lost coverage is confirmed by listing the family from the API server.",
 			self:   sub("self", "root", "disk", isActive),
 			cached: []client.Object{root},
 			server: []client.Object{root, vm},
 			want:   want{Ready: "ActivationSucceeded", Activated: true},
 		},
 		"ProviderGone": {
-			reason: "A provider that the server does not list covers nothing.",
+			reason: "Coverage is lost if the API server lists no provider.",
 			self:   sub("self", "root", "disk", isActive),
 			cached: []client.Object{root},
 			server: []client.Object{root},
 			want:   want{Ready: "ValidationSucceeded", Activated: true, Deactivated: true},
 		},
 		"ProviderGoneUnconfirmed": {
-			reason: "If the server cannot list nothing ends.",
+			reason: "A failed list causes no deactivation.",
 			self:   sub("self", "root", "disk", isActive),
 			cached: []client.Object{root},
 			server: []client.Object{root},
 			broken: listsFail,
 			want:   want{Ready: "ValidationError", Activated: true, Err: errDown},
 		},
-		"ProviderEndedInTheMeantime": {
-			reason: "A provider that was active in the cache, and is not, activates nobody.",
+		"ProviderActiveOnlyInCache": {
+			reason: "A provider that is active only in the cache allows no activation.",
 			self:   sub("self", "root", "disk"),
 			cached: []client.Object{root, vm},
 			server: []client.Object{root, sub("vm", "root", "vm", isActive, isDeactivated)},
 			want:   want{Ready: "CompatibilityRequirementNotMet"},
 		},
 		"SecondProvider": {
-			reason: "If the first provider has gone in the meantime, the next one is asked.",
+			reason: "If the first provider has been removed, the next one is checked.",
 			self:   sub("self", "root", "disk"),
 			cached: []client.Object{root, vm, sub("vm-2", "root", "vm", isActive)},
 			server: []client.Object{root, sub("vm-2", "root", "vm", isActive)},
-			broken: listsFail, // A list is not needed: nobody ends.
+			broken: listsFail, // An activation needs no list.
 			want:   want{Ready: "ActivationSucceeded", Activated: true},
 		},
 	}
@@ -243,8 +242,8 @@ func TestFinalDecisionUsesUncachedReads(t *testing.T) {
 	}
 }
 
-// TestConflict decides on an object that somebody has changed since it was
-// read. Nothing is stored, nothing follows; the runtime looks again.
+// A decision on a stale object stores nothing and emits no event. The next reconcile
+// succeeds.
 func TestConflict(t *testing.T) {
 	self := sub("self", "", "basic")
 	c := newFakeClient(t, interceptor.Funcs{}, self, offeringOf("basic"), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "ns"}})
@@ -278,15 +277,15 @@ func TestConflict(t *testing.T) {
 		t.Fatal(err)
 	}
 	if fresh.Status.ActivatedAt != nil || events > 0 {
-		t.Errorf("An activation was stored (%v) or announced (%d events) on a stale object", fresh.Status.ActivatedAt, events)
+		t.Errorf("stale object: activatedAt = %v with %d events, want neither", fresh.Status.ActivatedAt, events)
 	}
 	if _, err := e.Observe(t.Context(), fresh); err != nil || fresh.Status.ActivatedAt == nil {
-		t.Errorf("The next look: error %v, activated %v", err, fresh.Status.ActivatedAt)
+		t.Errorf("second Observe() = %v with activatedAt %v, want an activation", err, fresh.Status.ActivatedAt)
 	}
 }
 
-// TestClockIsReadAfterSlowRequests has the server take so long to answer that the hour
-// passes. A charge run may have made it final by then, so the end lies after it.
+// The hour ends during a slow read. A charge run may have finalized it, so the
+// deactivation must fall into the next hour.
 func TestClockIsReadAfterSlowRequests(t *testing.T) {
 	self := sub("self", "gone", "basic", isActive)
 	objects := []client.Object{self, offeringOf("basic"), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "ns"}}}
@@ -317,11 +316,12 @@ func TestClockIsReadAfterSlowRequests(t *testing.T) {
 		t.Fatal(err)
 	}
 	if at := s.Status.DeactivatedAt; at == nil || !at.Equal(&after) {
-		t.Errorf("It ends at %v, want %v", at, after)
+		t.Errorf("deactivatedAt = %v, want %v", at, after)
 	}
 }
 
-// TestChargedToUsesHourlyBucket ends what has been charged beyond the clock.
+// The hourly cost bucket bounds the deactivation time if the controller's clock is
+// slow.
 func TestChargedToUsesHourlyBucket(t *testing.T) {
 	charged := metav1.NewTime(noon.Add(time.Hour))
 	s := sub("self", "", "basic", isActive)
@@ -330,11 +330,11 @@ func TestChargedToUsesHourlyBucket(t *testing.T) {
 		{Granularity: v1alpha1.CostGranularityHour, Start: charged},
 	}
 	if got := gateSubscription(s).ChargedTo; got == nil || !got.Equal(charged.Time) {
-		t.Errorf("It is charged to %v, want %v", got, charged)
+		t.Errorf("ChargedTo = %v, want %v", got, charged)
 	}
 }
 
-// countingRecorder counts events.
+// A countingRecorder counts events.
 type countingRecorder struct{ n *int }
 
 func (r countingRecorder) Event(runtime.Object, event.Event) { *r.n++ }

@@ -15,8 +15,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// awaitWatchCount waits until the server counts so many watches of the kind that was
-// made for this test.
+// awaitWatchCount waits until the API server's metrics show want watches on the
+// group counted.example.org.
 func (r *fixture) awaitWatchCount(want int) {
 	r.t.Helper()
 	server, err := kubernetes.NewForConfig(apitest.Config(r.t))
@@ -40,15 +40,14 @@ func (r *fixture) awaitWatchCount(want int) {
 			got += n
 		}
 		if got != want {
-			return fmt.Errorf("the server counts %d", got)
+			return fmt.Errorf("got %d watches", got)
 		}
 		return nil
 	})
 }
 
-// TestTargetWatchIsReferenceCounted has three Subscriptions share the watch of their
-// targets' kind. It lasts until the last of them needs it no longer, whatever
-// the reason, and comes back for the next.
+// Three Subscriptions share one watch. It stops when the last one is deleted,
+// retargeted or deactivated, and starts again for a new one.
 func TestTargetWatchIsReferenceCounted(t *testing.T) {
 	r := start(t)
 	r.createOffering("basic")

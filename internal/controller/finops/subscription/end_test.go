@@ -18,11 +18,11 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// assertNoWrites waits for a few looks and wants none of them to have written
-// anything, neither to the API server nor to the database.
+// assertNoWrites waits for s to converge and checks that further reconciles cause no
+// API writes and no SQL statements.
 func (r *fixture) assertNoWrites(s *v1alpha1.Subscription) {
 	r.t.Helper()
-	for last := ""; last == "" || last != s.ResourceVersion; { // The deadline of the test bounds this.
+	for last := ""; last == "" || last != s.ResourceVersion; { // Bounded by the test deadline.
 		last = s.ResourceVersion
 		r.awaitReconciles(5)
 		if err := r.Get(r.t.Context(), client.ObjectKeyFromObject(s), s); err != nil {
@@ -33,17 +33,17 @@ func (r *fixture) assertNoWrites(s *v1alpha1.Subscription) {
 	before := r.count.Count()
 	r.awaitReconciles(5)
 	if w := r.takeWrites(s); len(w) > 0 {
-		r.t.Errorf("%s is written although it is settled: %v", s.Name, w)
+		r.t.Errorf("%s is up to date but was written: %v", s.Name, w)
 	}
 	if n := r.count.Count() - before; n > 0 {
-		r.t.Errorf("%s costs %d statements although it is settled", s.Name, n)
+		r.t.Errorf("%s is up to date but caused %d statements", s.Name, n)
 	}
 }
 
 func TestDeletion(t *testing.T) {
 	r := start(t)
 	r.createOffering("basic")
-	keeper := r.subscribe("keeper", "", "basic") // Goes on being looked at while the others rest.
+	keeper := r.subscribe("keeper", "", "basic") // Keeps the reconcile counter advancing.
 	s := r.subscribe("sub", "", "basic")
 	waiting := r.subscribe("waiting", "", "missing")
 	r.awaitState(keeper, billed)
@@ -58,21 +58,21 @@ func TestDeletion(t *testing.T) {
 
 	r.awaitState(s, terminating)
 	if !s.Status.DeactivatedAt.Time.Equal(noon.Add(time.Hour)) {
-		t.Errorf("deactivatedAt is %v, the clock said %v", s.Status.DeactivatedAt, noon.Add(time.Hour))
+		t.Errorf("deactivatedAt = %v, want %v", s.Status.DeactivatedAt, noon.Add(time.Hour))
 	}
 	const blocked = "DeletionBlocked: waiting for a SubscriptionChargeCollection run to settle the charges"
 	const none = "; no SubscriptionChargeCollection CostJob exists"
 	if got := message(s, "Deleting"); got != blocked+none {
-		t.Errorf("Deleting says %q", got)
+		t.Errorf("unexpected Deleting message %q", got)
 	}
 
-	// Who was never activated winds down in the same way (OPEN-SUB-11).
+	// A Subscription that was never activated also waits for a charge run.
 	never := terminating
 	never.Activated = false
 	r.awaitState(waiting, never)
 
-	// The end is mirrored; the finalizer stays; nothing happens any more.
-	apitest.Eventually(t, "the end in the mirror", func(ctx context.Context) error {
+	// The deactivation is mirrored, the finalizer stays, and nothing else is written.
+	apitest.Eventually(t, "the mirrored deactivation", func(ctx context.Context) error {
 		if rows := r.rows(ctx, s); len(rows) != 2 || !rows[1].Ended {
 			return fmt.Errorf("got %v", rows)
 		}
@@ -84,12 +84,12 @@ func TestDeletion(t *testing.T) {
 	}
 	want := map[string]int{"Activated": 1, "Deactivated": 1, "DeletionBlocked": 1, "NoChargeCollector": 1}
 	if diff := cmp.Diff(want, r.events(s)); diff != "" {
-		t.Errorf("Each once.\n-want +got:\n%s", diff)
+		t.Errorf("events: -want +got:\n%s", diff)
 	}
 
-	// A collector appears: the message is told so. What a failed attempt has said is
-	// taken back, although the runtime writes no status any more.
-	s.SetConditions(xpv2.ReconcileError(errors.New("a bad day")))
+	// Creating a collector updates the message. That reconcile also clears an earlier
+	// error, although crossplane-runtime no longer writes the status.
+	s.SetConditions(xpv2.ReconcileError(errors.New("injected error")))
 	if err := r.Status().Update(t.Context(), s); err != nil {
 		t.Fatal(err)
 	}
@@ -111,7 +111,6 @@ func TestDeletion(t *testing.T) {
 	r.release(waiting)
 }
 
-// TestDeletionKeepsDeactivationTime checks row 24 of the state table on the way.
 func TestDeletionKeepsDeactivationTime(t *testing.T) {
 	r := start(t)
 	r.createOffering("basic")
@@ -134,8 +133,8 @@ func TestDeletionKeepsDeactivationTime(t *testing.T) {
 	}
 }
 
-// TestForegroundDeletion has a second finalizer on the object, with which the
-// runtime calls nothing but Observe: what there is to say is said there.
+// With a second finalizer crossplane-runtime calls only Observe, which must
+// therefore store the deactivation itself.
 func TestForegroundDeletion(t *testing.T) {
 	r := start(t)
 	r.createOffering("basic")
@@ -149,7 +148,7 @@ func TestForegroundDeletion(t *testing.T) {
 	r.awaitState(s, terminating)
 	r.awaitState(child, deactivated("ParentDeactivated"))
 	if diff := cmp.Diff([]string{v1alpha1.SubscriptionFinalizer, metav1.FinalizerDeleteDependents}, s.Finalizers); diff != "" {
-		t.Errorf("Both finalizers stay.\n-want +got:\n%s", diff)
+		t.Errorf("finalizers: -want +got:\n%s", diff)
 	}
 }
 
@@ -182,8 +181,8 @@ func pause(t *testing.T, r *fixture, s *v1alpha1.Subscription, value string) {
 	}
 }
 
-// TestDatabaseUnavailable has no database: gates and endings go on, Synced says what
-// is missing, and the mirror catches up.
+// Activation and deactivation work during a database outage. Synced reports the
+// error, and the mirror catches up afterwards.
 func TestDatabaseUnavailable(t *testing.T) {
 	r := start(t)
 	r.createOffering("basic")
@@ -196,7 +195,7 @@ func TestDatabaseUnavailable(t *testing.T) {
 	r.awaitState(parent, unsynced)
 	r.awaitState(child, unsynced)
 	if got := message(child, "Synced"); !strings.HasSuffix(got, errUnavailable.Error()) {
-		t.Errorf("Synced says %q", got)
+		t.Errorf("unexpected Synced message %q", got)
 	}
 	if err := r.Delete(t.Context(), parent); err != nil {
 		t.Fatal(err)
@@ -208,6 +207,6 @@ func TestDatabaseUnavailable(t *testing.T) {
 	r.source.setError(nil)
 	r.awaitState(child, deactivated("ParentDeactivated"))
 	if rows := r.rows(t.Context(), child); len(rows) != 1 || !rows[0].Ended || !rows[0].Active {
-		t.Errorf("The mirror has what was missed, got %v", rows)
+		t.Errorf("mirror rows = %v, want one with both timestamps", rows)
 	}
 }

@@ -18,7 +18,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// The events of a Subscription (part 80.2).
+// Event reasons of Subscriptions.
 const (
 	reasonActivated          event.Reason = "Activated"
 	reasonDeactivated        event.Reason = "Deactivated"
@@ -36,23 +36,22 @@ const (
 )
 
 func activated(why string) event.Event {
-	return event.Normal(reasonActivated, "billed from now on: "+why)
+	return event.Normal(reasonActivated, "billing started: "+why)
 }
 
-// deactivated says what cannot be seen in the object: that nothing opens the
-// contract again, whatever is repaired.
+// deactivated points out that a deactivation is permanent, which the status does not
+// show.
 func deactivated(d gate.Decision) event.Event {
 	if d.Reason == gate.MarkedForDeletion {
-		return event.Normal(reasonDeactivated, "billed no longer: "+string(d.Reason))
+		return event.Normal(reasonDeactivated, "billing stopped: "+string(d.Reason))
 	}
-	return event.Normal(reasonDeactivated, fmt.Sprintf("billed no longer: %s: %s; this is final, another subscription has to take its place", d.Reason, d.Message))
+	return event.Normal(reasonDeactivated, fmt.Sprintf("billing stopped: %s: %s; deactivation is permanent, create a new subscription to resume billing", d.Reason, d.Message))
 }
 
-// deletionBlocked says until when nothing can release it, if that is known: the
-// zero time is not.
+// deletionBlocked adds the earliest release hour to message, unless until is zero.
 func deletionBlocked(message string, until time.Time) event.Event {
 	if !until.IsZero() {
-		message += "; its minPeriods keep it until a run for the hour " + until.Format(time.RFC3339) + " or a later one"
+		message += "; minPeriods blocks the release until a charge run for the hour " + until.Format(time.RFC3339) + " or later"
 	}
 	return event.Normal(reasonDeletionBlocked, message)
 }
@@ -60,30 +59,30 @@ func deletionBlocked(message string, until time.Time) event.Event {
 func gateFailed(why, message string, active bool) event.Event {
 	effect := "nothing is billed until every gate passes"
 	if active {
-		effect = "it is billed on meanwhile"
+		effect = "billing continues"
 	}
 	return event.Warning(reasonGateFailed, errors.Errorf("%s: %s; %s", why, message, effect))
 }
 
-// noChargeCollector says from when on the controller does what nobody else does,
-// if it does at all: else that is the zero time.
+// noChargeCollector reports that no collector exists. from is when the controller
+// will settle the Subscription itself, or zero if it will not.
 func noChargeCollector(from time.Time) event.Event {
 	if from.IsZero() {
-		return event.Warning(reasonNoChargeCollector, errors.New("nothing releases deleted Subscriptions: no SubscriptionChargeCollection CostJob exists"))
+		return event.Warning(reasonNoChargeCollector, errors.New("deleted Subscriptions cannot be released: no SubscriptionChargeCollection CostJob exists"))
 	}
 	return event.Warning(reasonNoChargeCollector, errors.Errorf(
-		"no SubscriptionChargeCollection CostJob exists; the controller settles this one itself from %s on", from.Format(time.RFC3339)))
+		"no SubscriptionChargeCollection CostJob exists; the controller will settle the charges at %s or later", from.Format(time.RFC3339)))
 }
 
 func noUsageBilled(why string) event.Event { return event.Normal(reasonNoUsageBilled, why) }
 
 func policyOverridden(offering ref.Key) event.Event {
 	return event.Warning(reasonPolicyOverridden, errors.Errorf(
-		"offering %s says Orphan, but the lifecycle block of the subscription says or defaults to Deactivate: it will end with its parent", offering))
+		"offering %s sets Orphan, but spec.lifecycle.onParentDeactivate is set or defaults to Deactivate: the subscription will be deactivated with its parent", offering))
 }
 
 func offeringReplaced(offering ref.Key) event.Event {
-	return event.Warning(reasonOfferingReplaced, errors.Errorf("offering %s was replaced by one with other terms; the recorded terms apply", offering))
+	return event.Warning(reasonOfferingReplaced, errors.Errorf("offering %s was replaced by one with different terms; the recorded terms apply", offering))
 }
 
 func parentCycle(loop []ref.Key) event.Event {
@@ -95,10 +94,11 @@ func rootUnresolvable(err error) event.Event {
 }
 
 func usageSourceIgnored(i int) event.Event {
-	return event.Warning(reasonUsageSourceIgnored, errors.Errorf("usageSources[%d] says nothing but resourceType Pod and would select the whole cluster", i))
+	return event.Warning(reasonUsageSourceIgnored, errors.Errorf("usageSources[%d] is ignored: it sets only resourceType Pod and would select the whole cluster", i))
 }
 
-// recordTransitionEvents says what has just become different, once it is stored.
+// recordTransitionEvents emits events for the status changes from before to after,
+// and one-time warnings. Call it after the status is stored.
 func (e *external) recordTransitionEvents(ctx context.Context, before, after *v1alpha1.Subscription, d gate.Decision, unserved *gate.Unserved) {
 	if before.Status.ActivatedAt == nil && after.Status.ActivatedAt != nil && !e.restored() {
 		e.record.Event(after, activated(string(d.Reason)))
@@ -117,14 +117,13 @@ func (e *external) recordTransitionEvents(ctx context.Context, before, after *v1
 	}
 	for i, u := range after.Spec.UsageSources {
 		if u == (v1alpha1.UsageSource{ResourceType: "Pod"}) && e.deduper.first(after.UID, reasonUsageSourceIgnored, i) {
-			e.record.Event(after, usageSourceIgnored(i)) // BETTER-SUB-12.
+			e.record.Event(after, usageSourceIgnored(i))
 		}
 	}
 }
 
-// recordTermsEvents says, with the activation, what of the terms may be other than
-// meant: usage that nobody is charged for (L23), and a policy that the
-// Subscription's own block overrides (L31).
+// recordTermsEvents reports likely mistakes once, at activation: usage that is not
+// billed, and an Orphan policy that the Subscription's lifecycle block overrides.
 func (e *external) recordTermsEvents(before, after *v1alpha1.Subscription, in gate.Input) {
 	offering, err := in.Offering.Get()
 	if err != nil || offering == nil || before.Status.ActivatedAt != nil || after.Status.ActivatedAt == nil {
@@ -177,11 +176,11 @@ func (e *external) recordDeletionEvents(ctx context.Context, before, after *v1al
 	}
 }
 
-// maxDedupedEvents bounds what once remembers.
+// maxDedupedEvents is the capacity of an eventDeduper.
 const maxDedupedEvents = 4096
 
-// eventDeduper remembers what was said about whom, for what leaves no trace in the
-// object by which a later pass could tell. A restart says it once more.
+// An eventDeduper suppresses repeats of events that have no matching status
+// transition. Its state is in memory, so such events repeat after a restart.
 type eventDeduper struct{ seen *lru.Cache }
 
 func newEventDeduper() eventDeduper { return eventDeduper{seen: lru.New(maxDedupedEvents)} }
@@ -192,7 +191,7 @@ type eventKey struct {
 	detail int
 }
 
-// first reports whether something is said for the first time.
+// first marks an event as emitted and reports whether it is new.
 func (o eventDeduper) first(uid types.UID, reason event.Reason, detail int) bool {
 	s := eventKey{uid, reason, detail}
 	if _, ok := o.seen.Get(s); ok {

@@ -19,57 +19,52 @@ import (
 )
 
 const (
-	// pageSize bounds one answer of the API server.
+	// pageSize is the maximum number of objects per list response.
 	pageSize = 500
 
-	// maxCachedFamilies bounds how many lists are kept. A family whose list is
-	// dropped is listed again.
+	// maxCachedFamilies is the capacity of a familyListCache.
 	maxCachedFamilies = 32
 )
 
-// familyListCache lists families from the server, for those that may have to end for
-// what is missing in one.
+// A familyListCache lists families from the API server, to confirm that coverage is
+// lost before a Subscription is deactivated.
 //
-// A list may serve every member that is decided by it, as long as it was made
-// after the events that led there (design R2): not before the last provider of
-// what is required has ended, and not before the last member of the family was
-// activated. Otherwise the end of one provider would have each of a thousand
-// members list all of them.
+// A list is reused if it is at least as new as the family's last activation and the
+// last deactivation of a provider of each required Offering. Without reuse, the loss
+// of one provider would make every member list the whole family.
 type familyListCache struct {
 	live client.Reader
 
-	// latest is the newest version of a Subscription that the cache has shown. What
-	// the server lists is never older, unless its store was restored from an earlier
-	// copy: such a list proves nothing.
+	// latest is the newest Subscription resourceVersion that the informer has delivered.
+	// An older list means that etcd was restored from a backup, and is rejected.
 	latest atomic.Uint64
 
 	mu       sync.Mutex
-	families *lru.Cache // Root → *listed.
+	families *lru.Cache // From root uid to *familyList.
 }
 
 func newFamilyListCache(live client.Reader) *familyListCache {
 	return &familyListCache{live: live, families: lru.New(maxCachedFamilies)}
 }
 
-// A familyList family is what the server said at one version.
+// A familyList holds the members of a family at one resourceVersion.
 type familyList struct {
-	// Versions of the events that came since the list was first asked for: of
-	// the last activation, and of the last end by Offering. The evidence's lock
-	// guards them.
+	// The resourceVersions of the last activation, and of the last deactivation per
+	// Offering, since the entry was created. Guarded by familyListCache.mu.
 	lastActivation   uint64
 	lastDeactivation map[ref.Key]uint64
 
-	mu      sync.Mutex // Held while listing, so that whoever waits shares the answer.
+	mu      sync.Mutex // Held while listing, so that concurrent callers share the result.
 	version uint64
 	members []family.Member
 
-	// family is the family of the members, and of gone, the parents of those who are
-	// gone. To make it for each of a thousand members would cost a million steps.
+	// family is built from members and removedParents. Rebuilding it for each member
+	// would take quadratic time.
 	family         family.Family
 	removedParents map[ref.Key]ref.Key
 }
 
-// observeVersion remembers how new the cache is.
+// observeVersion records the resourceVersion of a watch event.
 func (c *familyListCache) observeVersion(o client.Object) {
 	version, err := strconv.ParseUint(o.GetResourceVersion(), 10, 64)
 	if err != nil {
@@ -80,9 +75,9 @@ func (c *familyListCache) observeVersion(o client.Object) {
 	}
 }
 
-// recordChange remembers that the cache has seen a member be activated, or be lost to
-// those it covers. Where there is no list at hand there is nothing to remember:
-// the next list is made after this.
+// recordChange records that a member was activated or, if lost is true, deactivated
+// or removed. Uncached families are skipped, because their next list includes the
+// change.
 func (c *familyListCache) recordChange(s *v1alpha1.Subscription, lost bool) {
 	m := member(s)
 	c.mu.Lock()
@@ -94,7 +89,7 @@ func (c *familyListCache) recordChange(s *v1alpha1.Subscription, lost bool) {
 	version, err := strconv.ParseUint(s.ResourceVersion, 10, 64)
 	switch {
 	case err != nil:
-		c.families.Remove(m.Root) // There is nothing to compare.
+		c.families.Remove(m.Root) // The list cannot be shown to be new enough.
 	case lost:
 		f.lastDeactivation[m.Offering] = max(f.lastDeactivation[m.Offering], version)
 	default:
@@ -102,15 +97,15 @@ func (c *familyListCache) recordChange(s *v1alpha1.Subscription, lost bool) {
 	}
 }
 
-// invalidate drops the list at hand of a family.
+// invalidate drops the cached list of a family.
 func (c *familyListCache) invalidate(root string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.families.Remove(root)
 }
 
-// get returns a family as the server lists it, from the list at hand if that is
-// late enough for those who require the Offerings.
+// get returns a family as listed by the API server. It reuses the cached list if
+// that is new enough for the required Offerings.
 func (c *familyListCache) get(ctx context.Context, root string, required []ref.Key, removedParents map[ref.Key]ref.Key) (family.Family, error) {
 	f, since := c.entry(root, required)
 	f.mu.Lock()
@@ -125,7 +120,7 @@ func (c *familyListCache) get(ctx context.Context, root string, required []ref.K
 	since = max(since, c.latest.Load())
 	members, version, err := listPages(ctx, c.live, client.MatchingFields{index.SubscriptionsByRoot: root})
 	if kerrors.IsBadRequest(err) {
-		// This server does not select by root, so it lists everybody.
+		// The API server does not support the field selector. List all Subscriptions.
 		members, version, err = listPages(ctx, c.live)
 	}
 	if err != nil {
@@ -139,8 +134,8 @@ func (c *familyListCache) get(ctx context.Context, root string, required []ref.K
 	return f.family, nil
 }
 
-// entry returns the list at hand, empty if there is none, and the version that
-// it must not be older than.
+// entry returns the cache entry of a family, creating it if needed, and the minimum
+// resourceVersion that its list must have.
 func (c *familyListCache) entry(root string, required []ref.Key) (*familyList, uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -165,7 +160,7 @@ func (c *familyListCache) lookup(root string) (*familyList, bool) {
 	return f, ok
 }
 
-// listPages lists in pages, all of one version.
+// listPages returns all members of a paginated list and its resourceVersion.
 func listPages(ctx context.Context, from client.Reader, opts ...client.ListOption) (members []family.Member, version uint64, err error) {
 	members = []family.Member{}
 	for next := ""; ; {

@@ -11,9 +11,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// TestFamilyListCacheRejectsStaleList lists a family from a store that was restored from an
-// earlier copy: what is missing in it may only be missing in the copy. As soon as
-// the server is as new as what was seen before, its list counts.
+// After an etcd restore, a list can be older than the events already observed and
+// may lack members. It is rejected until its resourceVersion catches up.
 func TestFamilyListCacheRejectsStaleList(t *testing.T) {
 	version := ""
 	lists := 0
@@ -29,7 +28,7 @@ func TestFamilyListCacheRejectsStaleList(t *testing.T) {
 		s.ResourceVersion = version
 		return s
 	}
-	for _, v := range []string{"9", "20", "8"} { // Events of several objects may cross.
+	for _, v := range []string{"9", "20", "8"} { // Events of different objects can arrive out of order.
 		e.observeVersion(seen(v))
 	}
 
@@ -39,25 +38,25 @@ func TestFamilyListCacheRejectsStaleList(t *testing.T) {
 		accepted bool
 	}{
 		{version: "19", lists: 1, accepted: false},
-		{version: "19", lists: 2, accepted: false}, // Nothing of it is kept.
+		{version: "19", lists: 2, accepted: false}, // A rejected list is not cached.
 		{version: "20", lists: 3, accepted: true},
-		{version: "19", lists: 3, accepted: true}, // The list at hand serves.
+		{version: "19", lists: 3, accepted: true}, // Served from the cache.
 	} {
 		version = step.version
 		_, err := e.get(t.Context(), "uid-root", []ref.Key{{Namespace: "ns", Name: "vm"}}, nil)
 		if accepted := err == nil; accepted != step.accepted || lists != step.lists {
-			t.Errorf("A list of version %s: want evidence %t after %d lists, got %d lists, %v", step.version, step.accepted, step.lists, lists, err)
+			t.Errorf("list at resourceVersion %s: want accepted = %t after %d lists, got %d lists and error %v", step.version, step.accepted, step.lists, lists, err)
 		}
 	}
 
-	// A provider is lost: the list has to be newer than that.
+	// After a provider is lost, the list must be at least as new as that event.
 	e.recordChange(seen("25"), true)
 	version = "24"
 	if _, err := e.get(t.Context(), "uid-root", []ref.Key{{Namespace: "ns", Name: "vm"}}, nil); err == nil {
-		t.Error("A list from before the loss was taken for evidence of it")
+		t.Error("get() accepted a list older than the loss of the provider")
 	}
 	version = "25"
 	if _, err := e.get(t.Context(), "uid-root", []ref.Key{{Namespace: "ns", Name: "vm"}}, nil); err != nil {
-		t.Errorf("A list as new as the loss: %v", err)
+		t.Errorf("get() rejected a list as new as the loss of the provider: %v", err)
 	}
 }

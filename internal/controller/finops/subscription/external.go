@@ -1,17 +1,16 @@
-// Package subscription keeps Subscriptions: it tests the gates on every look,
-// activates each one once, ends each one once, and mirrors its versions into the
-// database.
+// Package subscription reconciles Subscriptions. It evaluates the gates on every
+// reconcile, activates and deactivates each Subscription at most once, and mirrors
+// its versions to the database.
 //
-// What is outside of a Subscription, in the sense of the managed reconciler, is
-// its row in the mirror. Whether it is billed or has to end is decided by package
-// gate, and stored in Observe, by a write of its own and on the resourceVersion
-// that was decided on: no later write of the runtime can be relied on. A decision
-// that cannot be taken back is made twice: on what the cache holds, and again on
-// what the server itself says.
+// The external resource of the managed reconciler is the Subscription's mirror row.
+// Package gate makes the decision. Observe stores it with its own status update,
+// conditional on the resourceVersion that it read, because crossplane-runtime does
+// not always write the status afterwards. An irreversible decision is first made
+// from the informer cache and then repeated with uncached reads.
 //
-// A database that is away keeps nothing from being decided. A deleted
-// Subscription is released by the charge collector; if there is none, and that is
-// asked for, from here, by the same steps.
+// A database outage does not block decisions. The charge collector releases deleted
+// Subscriptions. If none exists, the controller can be configured to release them
+// with the same code.
 package subscription
 
 import (
@@ -34,10 +33,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/gate"
 )
 
-// connector makes the external client of one reconcile.
+// A connector holds the dependencies that all reconciles share.
 type connector struct {
-	cached      view // Reads from the cache.
-	live        view // Reads from the server.
+	cached      view // Reads from the informer cache.
+	live        view // Reads from the API server.
 	targets     targets
 	tombstones  *tombstones
 	replaced    *replacedIndex
@@ -50,7 +49,7 @@ type connector struct {
 	record      event.Recorder
 	deduper     eventDeduper
 	checker     *specChecker
-	releaser    *fallbackReleaser // Nil if it is switched off.
+	releaser    *fallbackReleaser // Nil if disabled.
 
 	businessTime func(time.Time) time.Time // See Settings.BusinessTime.
 }
@@ -71,7 +70,7 @@ type external struct {
 	restore  mirror.Restore
 	adoptErr error
 
-	// retry says what could not be read.
+	// retry is an error that requeues the Subscription after it has been mirrored.
 	retry error
 }
 
@@ -90,7 +89,7 @@ func (e *external) Observe(ctx context.Context, s *v1alpha1.Subscription) (manag
 		d = gate.Decide(in)
 	}
 	d = e.decideWithinBounds(ctx, s, in, d)
-	e.retry = errors.Wrap(d.Retry, "cannot read what decides about the Subscription")
+	e.retry = errors.Wrap(d.Retry, "cannot evaluate the gates of the Subscription")
 
 	applyDecision(s, d)
 	appendReadyNote(s, note)
@@ -101,7 +100,7 @@ func (e *external) Observe(ctx context.Context, s *v1alpha1.Subscription) (manag
 		s.SetConditions(xpv2.ReconcileSuccess())
 	}
 	if err := e.statuses.Keep(ctx, s); err != nil {
-		return managed.ExternalObservation{}, errors.Wrap(err, "cannot store what was decided about the Subscription")
+		return managed.ExternalObservation{}, errors.Wrap(err, "cannot update the status of the Subscription")
 	}
 	if err := e.advanceRestore(ctx, before, s, d); err != nil {
 		e.retry = err
@@ -123,18 +122,18 @@ func (e *external) Observe(ctx context.Context, s *v1alpha1.Subscription) (manag
 	return o, err
 }
 
-// clearSyncError takes back what an attempt that failed has said of a deleted
-// Subscription: after the last one the runtime writes no status any more.
+// clearSyncError resets Synced=False on a deleted Subscription. crossplane-runtime
+// no longer writes the status once the external resource is gone.
 func (e *external) clearSyncError(ctx context.Context, s *v1alpha1.Subscription) error {
 	if s.GetCondition(xpv2.TypeSynced).Status != corev1.ConditionFalse {
 		return nil
 	}
 	s.SetConditions(xpv2.ReconcileSuccess())
-	return errors.Wrap(e.statuses.Keep(ctx, s), "cannot store that the Subscription is synced")
+	return errors.Wrap(e.statuses.Keep(ctx, s), "cannot update the Synced condition of the Subscription")
 }
 
-// compare holds the Subscription against its row in the mirror, from memory. A
-// deleted one is gone, for the runtime, as soon as its end is mirrored.
+// compare checks, without a query, whether the mirror holds the current version. A
+// deleted Subscription is reported as nonexistent once its deactivation is mirrored.
 func (e *external) compare(ctx context.Context, s *v1alpha1.Subscription, d gate.Decision) (managed.ExternalObservation, error) {
 	if e.mirror == nil {
 		open := !meta.WasDeleted(s)
@@ -142,7 +141,7 @@ func (e *external) compare(ctx context.Context, s *v1alpha1.Subscription, d gate
 	}
 	stored, ok, err := e.mirror.Subscription(ctx, cmp.Or(e.restore.OriginalUID, string(s.UID)))
 	if err := cmp.Or(e.adoptErr, err); err != nil {
-		return managed.ExternalObservation{}, errors.Wrap(err, "cannot tell what is mirrored of the Subscription")
+		return managed.ExternalObservation{}, errors.Wrap(err, "cannot look up the Subscription in the mirror")
 	}
 	if e.next, err = e.mirrorVersion(ctx, s, d, stored); err != nil {
 		return managed.ExternalObservation{}, err
@@ -154,8 +153,8 @@ func (e *external) compare(ctx context.Context, s *v1alpha1.Subscription, d gate
 	current := ok && stored.Hash == hash
 	if meta.WasDeleted(s) {
 		if !current && len(s.Finalizers) > 1 {
-			// The runtime waits until the others' finalizers are gone. The end is
-			// not to wait: charges read it from the mirror.
+			// crossplane-runtime does not call Delete while other finalizers remain. Store the
+			// deactivation now, because charge runs read it from the mirror.
 			return managed.ExternalObservation{ResourceExists: true}, e.store(ctx)
 		}
 		return managed.ExternalObservation{ResourceExists: !current, ResourceUpToDate: current}, nil
@@ -168,18 +167,17 @@ func (e *external) Create(ctx context.Context, _ *v1alpha1.Subscription) (manage
 	return managed.ExternalCreation{}, e.store(ctx)
 }
 
-// Update mirrors a further version.
+// Update mirrors a new version.
 func (e *external) Update(ctx context.Context, _ *v1alpha1.Subscription) (managed.ExternalUpdate, error) {
 	return managed.ExternalUpdate{}, e.store(ctx)
 }
 
-// Delete mirrors the end. The object stays until the charge collector has
-// settled it.
+// Delete mirrors the deactivation. The finalizer stays until the charges are final.
 func (e *external) Delete(ctx context.Context, _ *v1alpha1.Subscription) (managed.ExternalDelete, error) {
 	return managed.ExternalDelete{}, e.store(ctx)
 }
 
-// Disconnect does nothing: what a reconcile uses is shared.
+// Disconnect does nothing, because all clients are shared.
 func (e *external) Disconnect(context.Context) error { return nil }
 
 func (e *external) store(ctx context.Context) error {
@@ -188,7 +186,7 @@ func (e *external) store(ctx context.Context) error {
 		return errors.Wrap(err, "cannot mirror the Subscription")
 	}
 	if !e.hasRecordedTimestamps(ctx, e.next.UID) {
-		return errors.New("the database knows more of the life of the Subscription than its object does: it is told at the next look")
+		return errors.New("status lacks an activation or deactivation time recorded in the database; the next reconcile restores it")
 	}
 	return e.retry
 }

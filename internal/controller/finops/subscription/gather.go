@@ -13,17 +13,17 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// gather reads everything that decides about a Subscription, and then the clock:
-// a large family may take seconds, and what ends now does not end in an hour that
-// was over, and charged for good, meanwhile.
+// gather collects the input of the gates. It reads the clock last: listing a large
+// family can take seconds, and a deactivation must not fall into an hour that was
+// finalized in the meantime.
 func (e *external) gather(ctx context.Context, s *v1alpha1.Subscription, from view) gate.Input {
 	in := e.read(ctx, s, from)
 	in.Now = e.clock.Now()
 	return in
 }
 
-// read reads everything. A read that failed becomes part of the input as such: it
-// does not keep the rest from deciding.
+// read fetches the objects that the gates need. A failed read is recorded in the
+// input, so the other gates can still be evaluated.
 func (e *external) read(ctx context.Context, s *v1alpha1.Subscription, from view) gate.Input {
 	in := gate.Input{Self: gateSubscription(s), Rules: e.rules, Restoring: e.restoring(s)}
 	readsTarget := in.Self.Target != nil && gate.TargetPermitted(in).Passes()
@@ -36,7 +36,7 @@ func (e *external) read(ctx context.Context, s *v1alpha1.Subscription, from view
 		return in
 	}
 	if in.Self.DeactivatedAt != nil {
-		return in // It is not tested any more.
+		return in // Gates are not evaluated after deactivation.
 	}
 
 	in.Offering = readOffering(ctx, from, s.Spec.OfferingRef)
@@ -54,7 +54,7 @@ func (e *external) read(ctx context.Context, s *v1alpha1.Subscription, from view
 	return in
 }
 
-// gateSubscription is the Subscription as the gates see it.
+// gateSubscription converts a Subscription to the type of package gate.
 func gateSubscription(s *v1alpha1.Subscription) gate.Subscription {
 	g := gate.Subscription{
 		UID:      string(s.UID),
@@ -84,7 +84,7 @@ func gateSubscription(s *v1alpha1.Subscription) gate.Subscription {
 	return g
 }
 
-// Target is a target reference as the gates see it.
+// Target converts a target reference to the type of package gate. Nil stays nil.
 func Target(r *v1alpha1.TargetReference) *gate.Target {
 	if r == nil {
 		return nil
@@ -92,14 +92,13 @@ func Target(r *v1alpha1.TargetReference) *gate.Target {
 	return &gate.Target{APIVersion: r.APIVersion, Kind: r.Kind, Namespace: r.Namespace, Name: r.Name}
 }
 
-// member is a Subscription as its family sees it.
+// member converts a Subscription to a family member.
 func member(s *v1alpha1.Subscription) family.Member { return gateSubscription(s).Member() }
 
 func key(r v1alpha1.ObjectReference) ref.Key { return ref.Key{Namespace: r.Namespace, Name: r.Name} }
 
-// get reads one object. False means that the server, or the cache, says that it
-// does not exist. A reference without namespace reads nothing: older releases
-// may have stored one, and it is never filled in (OPEN-API-1).
+// get reads one object and reports whether it exists. A reference without a
+// namespace, which older releases accepted, is an error and is never defaulted.
 func get(ctx context.Context, from client.Reader, field string, k ref.Key, into client.Object) (bool, error) {
 	if k.Namespace == "" {
 		return false, errors.Errorf("%s %q has no namespace", field, k.Name)
@@ -113,7 +112,7 @@ func get(ctx context.Context, from client.Reader, field string, k ref.Key, into 
 
 func readParent(ctx context.Context, from client.Reader, self gate.Subscription) gate.Read[gate.Parent] {
 	if self.Parent == nil || *self.Parent == self.Key {
-		return gate.Read[gate.Parent]{} // Nobody asks.
+		return gate.Read[gate.Parent]{} // The gates do not need it.
 	}
 	p := &v1alpha1.Subscription{}
 	ok, err := get(ctx, from, "parent", *self.Parent, p)
@@ -126,8 +125,8 @@ func readParent(ctx context.Context, from client.Reader, self gate.Subscription)
 	return gate.Found(gate.Parent{Ready: p.Status.Ready == "True", Deactivated: p.Status.DeactivatedAt != nil})
 }
 
-// noCollector tells whether it is certain that nothing in the cluster releases
-// deleted Subscriptions.
+// noCollector reports whether the cluster has no charge collector. It returns false
+// if CostJobs cannot be listed.
 func noCollector(ctx context.Context, from client.Reader) bool {
 	jobs := &v1alpha1.CostJobList{}
 	if err := from.List(ctx, jobs); err != nil {

@@ -14,8 +14,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// What holds a deleted Subscription: the gates of the charge collector, as it
-// names them, and that there is none.
+// Values of the gate label of finops_subscriptions_waiting_release: the charge
+// collector's release gates, and one for a missing collector.
 const (
 	blockerMinPeriods = string(charge.GateMinPeriods)
 	blockerSettled    = string(charge.GateSettled)
@@ -23,19 +23,19 @@ const (
 	blockerCollector  = "collector"
 )
 
-// releaseBlockers tells what holds deleted Subscriptions, as far as it can be seen from
-// here: the charge run decides with what it has computed.
+// releaseBlockers estimates from cached objects why deleted Subscriptions are not
+// released yet. It serves metrics only; the charge run makes the actual decision.
 type releaseBlockers struct {
 	metricSources
 
 	noCollector bool
-	failedAt    time.Time // When the last charge run began, if it failed.
+	failedAt    time.Time // Start of the last charge run if it failed, otherwise zero.
 }
 
 func newReleaseBlockers(ctx context.Context, from *metricSources) releaseBlockers {
 	h := releaseBlockers{metricSources: *from, noCollector: true}
 	jobs := &v1alpha1.CostJobList{}
-	if err := from.cache.List(ctx, jobs, client.UnsafeDisableDeepCopy); err != nil { // The cache does not fail once it is filled.
+	if err := from.cache.List(ctx, jobs, client.UnsafeDisableDeepCopy); err != nil { // A synced cache does not fail.
 		return h
 	}
 	var last v1alpha1.ExecutionRecord
@@ -57,7 +57,7 @@ func newReleaseBlockers(ctx context.Context, from *metricSources) releaseBlocker
 	return h
 }
 
-// of returns what holds a deleted Subscription.
+// of returns what blocks the release of a deleted Subscription.
 func (h releaseBlockers) of(ctx context.Context, s *v1alpha1.Subscription) string {
 	switch {
 	case h.noCollector:
@@ -72,15 +72,16 @@ func (h releaseBlockers) of(ctx context.Context, s *v1alpha1.Subscription) strin
 	return blockerSettled
 }
 
-// minPeriodsPassed counts up to the hour of now, as a run for it would.
+// minPeriodsPassed evaluates minPeriods at the start of the current hour, as a
+// charge run does.
 func (h releaseBlockers) minPeriodsPassed(ctx context.Context, s *v1alpha1.Subscription) bool {
 	end, ok := minPeriodsEnd(ctx, h.cache, s)
 	return !ok || !hour.Of(h.clock.Now()).Before(end)
 }
 
-// minPeriodsEnd is the first hour whose charge run may release a Subscription,
-// as far as its minPeriods are concerned. What cannot be told is not asked for:
-// the run counts by the recorded terms then.
+// minPeriodsEnd returns the first hour at which minPeriods allows a release. It
+// returns false if no minimum applies or the Offering cannot be read. In the latter
+// case the charge run uses the recorded terms.
 func minPeriodsEnd(ctx context.Context, from client.Reader, s *v1alpha1.Subscription) (time.Time, bool) {
 	if s.Status.ActivatedAt == nil {
 		return time.Time{}, false

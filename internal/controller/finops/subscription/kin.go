@@ -14,21 +14,20 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// A view is where a reconcile reads from: the cache or the server itself.
+// A view reads from either the informer cache or the API server.
 type view struct {
 	client.Reader
 
-	// live is set for the server.
+	// live is true for the API server.
 	live bool
 }
 
-// readFamily reads as much of the family of a Subscription as decides about its
-// coverage, if somebody asks.
+// readFamily reads the part of the family that determines a Subscription's coverage.
 //
-// From the cache these are, for each requirement, its providers up to the first
-// that covers, and their ancestors. From the server it is the same with each
-// provider read anew, as long as the Subscription waits: it can only gain. For
-// one that is active, and may have to end for what is missing, the server lists.
+// For each required Offering it reads providers and their ancestors until one covers
+// the Subscription. Before an activation it is enough to confirm those providers
+// with the API server. A deactivation needs proof that no provider exists, so for an
+// active Subscription the live view lists the whole family.
 func (e *external) readFamily(ctx context.Context, from view, in gate.Input) gate.Read[family.Family] {
 	required := requirements(in)
 	root := in.Self.Root
@@ -36,7 +35,7 @@ func (e *external) readFamily(ctx context.Context, from view, in gate.Input) gat
 		root = *found
 	}
 	if len(required) == 0 || root == "" {
-		return gate.Read[family.Family]{} // Nobody asks.
+		return gate.Read[family.Family]{} // The gates do not need it.
 	}
 
 	removedParents := e.tombstones.parents(ctx)
@@ -51,7 +50,7 @@ func (e *external) readFamily(ctx context.Context, from view, in gate.Input) gat
 	known := map[ref.Key]family.Member{}
 	for _, offering := range required {
 		if err := e.addProviders(ctx, from, known, in.Self.Member(), root, offering, removedParents); err != nil {
-			return gate.Failed[family.Family](errors.Wrapf(err, "cannot find who covers offering %s", offering))
+			return gate.Failed[family.Family](errors.Wrapf(err, "cannot find a provider of offering %s", offering))
 		}
 	}
 	return gate.Found(newFamily(root, known, removedParents))
@@ -65,9 +64,8 @@ func newFamily(root string, known map[ref.Key]family.Member, removedParents map[
 	return family.New(root, members, removedParents)
 }
 
-// addProviders adds the members that provide an Offering, each with its
-// ancestors, until one of them covers it. If the server is to be asked, those
-// are left out that it does not confirm.
+// addProviders adds providers of an Offering and their ancestors to known, until one
+// covers the member. With a live view it rereads each provider from the API server.
 func (e *external) addProviders(ctx context.Context, from view, known map[ref.Key]family.Member, of family.Member, root string, offering ref.Key, removedParents map[ref.Key]ref.Key) error {
 	candidates, err := listMembers(ctx, e.cached, client.MatchingFields{index.SubscriptionsByProvision: index.Binding(root, offering.String())})
 	if err != nil {
@@ -97,8 +95,8 @@ func (e *external) addProviders(ctx context.Context, from view, known map[ref.Ke
 	return nil
 }
 
-// addAncestors adds those of a member that are there. Parents never change, so
-// the cache is as good as the server.
+// addAncestors adds the existing ancestors of m to known. spec.parent is immutable,
+// so cached reads are enough.
 func (e *external) addAncestors(ctx context.Context, known map[ref.Key]family.Member, m family.Member) error {
 	for !m.Parent.IsZero() {
 		if _, done := known[m.Parent]; done {
@@ -110,14 +108,13 @@ func (e *external) addAncestors(ctx context.Context, known map[ref.Key]family.Me
 			return err
 		}
 		m = member(s)
-		m.Active = false // It only links: whether it covers was not asked.
+		m.Active = false // Its state is unconfirmed, so it must not count as a provider.
 		known[m.Key] = m
 	}
 	return nil
 }
 
-// requirements are all that somebody may ask the family for: what the Offering
-// requires now, and what was recorded.
+// requirements returns the Offerings required by the current and the recorded terms.
 func requirements(in gate.Input) []ref.Key {
 	var required []ref.Key
 	if o, err := in.Offering.Get(); err == nil && o != nil {
@@ -129,8 +126,8 @@ func requirements(in gate.Input) []ref.Key {
 	return required
 }
 
-// listMembers returns the members that a list of the cache holds. Nothing of what it
-// reads is changed, so nothing is copied.
+// listMembers lists Subscriptions from the cache. It only reads them, so it skips
+// the deep copy.
 func listMembers(ctx context.Context, cache client.Reader, opts ...client.ListOption) ([]family.Member, error) {
 	l := &v1alpha1.SubscriptionList{}
 	if err := cache.List(ctx, l, append(opts, client.UnsafeDisableDeepCopy)...); err != nil {

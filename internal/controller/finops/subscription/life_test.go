@@ -20,8 +20,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// TestActivation follows a Subscription from its creation: three writes and one
-// row, and neither any more once it is settled.
+// A new Subscription costs two API writes and one mirror row. Resyncs cost nothing.
 func TestActivation(t *testing.T) {
 	r := start(t)
 	o := r.createOffering("basic")
@@ -59,16 +58,16 @@ func TestActivation(t *testing.T) {
 		t.Errorf("activatedAt %v, root %q, ready %q", s.Status.ActivatedAt, s.Status.CompatibilityRoot, s.Status.Ready)
 	}
 	if len(s.Annotations) > 0 {
-		t.Errorf("The runtime's annotations are stored: %v", s.Annotations)
+		t.Errorf("crossplane-runtime annotations were stored: %v", s.Annotations)
 	}
 
 	path := "/apis/finops.stakater.com/v1alpha1/namespaces/" + r.ns + "/subscriptions/sub"
 	want := []string{"PATCH " + path, "PUT " + path + "/status"}
 	if diff := cmp.Diff(want, r.takeWrites(s)); diff != "" {
-		t.Errorf("Finalizer, and the decision with Synced.\n-want +got:\n%s", diff)
+		t.Errorf("writes: -want +got:\n%s", diff)
 	}
 	uid, offeringUID, tenant := string(s.UID), string(o.UID), "blue"
-	apitest.Eventually(t, "one version, with everything that was decided", func(ctx context.Context) error {
+	apitest.Eventually(t, "one complete mirror row", func(ctx context.Context) error {
 		if diff := cmp.Diff([]row{{Active: true, Root: &uid, OfferingUID: &offeringUID, Tenant: &tenant}}, r.rows(ctx, s)); diff != "" {
 			return fmt.Errorf("-want +got:\n%s", diff)
 		}
@@ -78,23 +77,23 @@ func TestActivation(t *testing.T) {
 	before := r.count.Count()
 	r.awaitReconciles(10)
 	if w := r.takeWrites(s); len(w) > 0 {
-		t.Errorf("A settled Subscription is written: %v", w)
+		t.Errorf("an up-to-date Subscription was written: %v", w)
 	}
 	if n := r.count.Count() - before; n > 0 {
-		t.Errorf("A settled Subscription costs %d statements", n)
+		t.Errorf("an up-to-date Subscription caused %d statements", n)
 	}
 	if diff := cmp.Diff(map[string]int{"Activated": 1}, r.events(s)); diff != "" {
-		t.Errorf("An event is for what happened, not for every pass.\n-want +got:\n%s", diff)
+		t.Errorf("events after resyncs: -want +got:\n%s", diff)
 	}
 
-	// Whatever anybody could see of it: no activation without the finalizer.
+	// No observable version is active without the finalizer.
 	if first := <-activated; first == nil {
-		t.Error("Nobody could see the activation")
+		t.Error("the watch did not deliver the activation")
 	} else if !slices.Contains(first.Finalizers, v1alpha1.SubscriptionFinalizer) {
-		t.Errorf("Version %s is active and has no finalizer", first.ResourceVersion)
+		t.Errorf("resourceVersion %s is active and has no finalizer", first.ResourceVersion)
 	}
 
-	// What makes a version is mirrored, the labels of the namespace too.
+	// A change to the namespace labels creates a new mirror version.
 	ns.Labels["stakater.com/tenant"] = "green"
 	if err := r.Update(t.Context(), ns); err != nil {
 		t.Fatal(err)
@@ -107,8 +106,7 @@ func TestActivation(t *testing.T) {
 	})
 }
 
-// TestGates holds Subscriptions at each gate that something can be missing at,
-// and lets them through as it appears. Only events move them.
+// A Subscription passes each gate as the missing object is created.
 func TestGates(t *testing.T) {
 	r := start(t)
 	child := r.subscribe("child", "parent", "basic")
@@ -116,20 +114,20 @@ func TestGates(t *testing.T) {
 	r.createOffering("basic")
 	r.awaitState(child, blocked("ParentSubscriptionNotFound"))
 	if child.Status.CompatibilityRoot != "" {
-		t.Errorf("The child is stamped %q before its chain is complete", child.Status.CompatibilityRoot)
+		t.Errorf("compatibilityRoot = %q before the parent exists, want none", child.Status.CompatibilityRoot)
 	}
 
 	parent := r.subscribe("parent", "", "basic")
 	r.awaitState(parent, billed)
 	r.awaitState(child, billed)
 	if child.Status.CompatibilityRoot != string(parent.UID) {
-		t.Errorf("The child is stamped %q, its root is %q", child.Status.CompatibilityRoot, parent.UID)
+		t.Errorf("compatibilityRoot = %q, want %q", child.Status.CompatibilityRoot, parent.UID)
 	}
-	r.awaitEvent(child, "Activated") // It arrives after what it tells of.
+	r.awaitEvent(child, "Activated") // Events are written asynchronously.
 	// OfferingNotFound, perhaps OfferingNotReady, ParentSubscriptionNotFound,
 	// perhaps ParentSubscriptionNotReady.
 	if got := r.events(child); got["Activated"] != 1 || got["GateFailed"] < 2 || got["GateFailed"] > 4 {
-		t.Errorf("One event for each reason, got %v", got)
+		t.Errorf("events = %v, want one Activated and one GateFailed per reason", got)
 	}
 }
 
@@ -142,12 +140,12 @@ func TestCoverage(t *testing.T) {
 		r.createOffering(name, r.requiring("vm-standard"))
 	}
 
-	// The tree of the compatibility page.
+	// The example family from the documentation on compatibility.
 	bundle := r.subscribe("acme-bundle", "", "platform-core")
 	disk := r.subscribe("acme-disk", "acme-bundle", "vm-disk")
 	r.awaitState(disk, blocked("CompatibilityRequirementNotMet"))
 	if disk.Status.CompatibilityRoot != string(bundle.UID) {
-		t.Errorf("Who waits for coverage is stamped %q, its root is %q", disk.Status.CompatibilityRoot, bundle.UID)
+		t.Errorf("compatibilityRoot while waiting for coverage = %q, want %q", disk.Status.CompatibilityRoot, bundle.UID)
 	}
 	vm := r.subscribe("acme-vm", "acme-bundle", "vm-standard")
 	monitor := r.subscribe("acme-monitor", "acme-bundle", "monitoring")
@@ -164,28 +162,28 @@ func TestCoverage(t *testing.T) {
 	r.awaitState(monitor, deactivated("CompatibilityRequirementNotMet"))
 	r.awaitState(disk, deactivated("CompatibilityRequirementNotMet"))
 	r.awaitState(spare, deactivated("ParentDeactivated"))
-	apitest.Eventually(t, "the end of the alert", func(ctx context.Context) error {
+	apitest.Eventually(t, "the deactivation of acme-alert", func(ctx context.Context) error {
 		if err := r.Get(ctx, client.ObjectKeyFromObject(alert), alert); err != nil {
 			return err
 		}
-		if l := stateOf(alert); l != deactivated("CompatibilityRequirementNotMet") && l != deactivated("ParentDeactivated") { // Both are legal.
-			return fmt.Errorf("it looks %v", l)
+		if l := stateOf(alert); l != deactivated("CompatibilityRequirementNotMet") && l != deactivated("ParentDeactivated") { // Depends on the reconcile order.
+			return fmt.Errorf("state is %v", l)
 		}
 		return nil
 	})
 	r.awaitState(bundle, billed)
 	if want := "deactivated: CompatibilityRequirementNotMet"; message(disk, "Ready") != want {
-		t.Errorf("Ready says %q, want %q", message(disk, "Ready"), want)
+		t.Errorf("Ready message = %q, want %q", message(disk, "Ready"), want)
 	}
 	if want := fmt.Sprintf("required offering %s/vm-standard not covered by an active subscription in the family", r.ns); message(disk, "Active") != want {
-		t.Errorf("Active says %q, want %q", message(disk, "Active"), want)
+		t.Errorf("Active message = %q, want %q", message(disk, "Active"), want)
 	}
 
-	// Nothing reopens what has ended.
+	// A new provider does not reactivate the Subscription.
 	r.subscribe("acme-vm-2", "acme-bundle", "vm-standard")
 	r.awaitReconciles(10)
 	r.awaitState(disk, deactivated("CompatibilityRequirementNotMet"))
-	apitest.Eventually(t, "the end in the mirror", func(ctx context.Context) error {
+	apitest.Eventually(t, "the mirrored deactivation", func(ctx context.Context) error {
 		if rows := r.rows(ctx, disk); len(rows) == 0 || !rows[len(rows)-1].Ended {
 			return fmt.Errorf("got %v", rows)
 		}
@@ -215,10 +213,10 @@ func TestParentDeactivation(t *testing.T) {
 	r.awaitState(grandchild, deactivated("ParentDeactivated"))
 	r.awaitState(left, orphaned)
 	if !child.Status.DeactivatedAt.Time.Equal(noon.Add(time.Hour)) {
-		t.Errorf("deactivatedAt is %v, the clock said %v", child.Status.DeactivatedAt, noon.Add(time.Hour))
+		t.Errorf("deactivatedAt = %v, want %v", child.Status.DeactivatedAt, noon.Add(time.Hour))
 	}
 
-	// The charge collector releases the parent. Its uid stays in the chain.
+	// The parent's uid stays in the child's mirror rows after the parent is released.
 	uid := string(parent.UID)
 	r.release(parent)
 	r.awaitState(left, orphaned)
@@ -228,7 +226,7 @@ func TestParentDeactivation(t *testing.T) {
 	if err := r.Update(t.Context(), left); err != nil {
 		t.Fatal(err)
 	}
-	apitest.Eventually(t, "a version after the parent's end", func(ctx context.Context) error {
+	apitest.Eventually(t, "a version after the parent's removal", func(ctx context.Context) error {
 		rows := r.rows(ctx, left)
 		last := rows[len(rows)-1]
 		if len(rows) == versions || last.ParentUID == nil || *last.ParentUID != uid {
@@ -237,8 +235,8 @@ func TestParentDeactivation(t *testing.T) {
 		return nil
 	})
 
-	// A Subscription from before there were stamps finds its root through the
-	// parent that is gone (BETTER-SUB-4).
+	// A Subscription activated before compatibilityRoot was introduced resolves its root
+	// through the removed parent.
 	old := r.subscribe("old", parent.Name, "basic", orphan, func(s *v1alpha1.Subscription) {
 		s.Annotations = map[string]string{meta.AnnotationKeyReconciliationPaused: "true"}
 	})
@@ -257,17 +255,18 @@ func TestParentDeactivation(t *testing.T) {
 	if err := r.Patch(t.Context(), old, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"annotations":null}}`))); err != nil {
 		t.Fatal(err)
 	}
-	apitest.Eventually(t, "a stamp", func(ctx context.Context) error {
+	apitest.Eventually(t, "status.compatibilityRoot", func(ctx context.Context) error {
 		if err := r.Get(ctx, client.ObjectKeyFromObject(old), old); err != nil {
 			return err
 		}
 		if old.Status.CompatibilityRoot != uid {
-			return fmt.Errorf("it is %q", old.Status.CompatibilityRoot)
+			return fmt.Errorf("got %q", old.Status.CompatibilityRoot)
 		}
 		return nil
 	})
 
-	// A namesake is a parent in name: the orphan is none any more (OPEN-SUB-18).
+	// A new Subscription with the parent's name clears Orphaned, but the root is
+	// unchanged.
 	r.subscribe("parent", "", "basic")
 	r.awaitState(left, billed)
 	if left.Status.CompatibilityRoot != uid {
@@ -275,8 +274,8 @@ func TestParentDeactivation(t *testing.T) {
 	}
 }
 
-// release takes the finalizer off, as the charge collector does, and waits for
-// the end of the object.
+// release removes the finalizer, as the charge collector does, and waits until the
+// object is gone.
 func (r *fixture) release(s *v1alpha1.Subscription) {
 	r.t.Helper()
 	if err := r.Get(r.t.Context(), client.ObjectKeyFromObject(s), s); err != nil {

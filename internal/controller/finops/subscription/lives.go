@@ -7,8 +7,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// activePeriods tells the lives of those who were activated, by original uid, or false
-// before the first list is complete.
+// activePeriods returns a function that lists the active periods of all activated
+// Subscriptions by original uid. That function returns false until the informer has
+// synced.
 func activePeriods(subscriptions informerStore, originalUID func(string) string) func(context.Context) (map[string]tick.Life, bool) {
 	return func(context.Context) (map[string]tick.Life, bool) {
 		if !subscriptions.HasSynced() {
@@ -16,7 +17,7 @@ func activePeriods(subscriptions informerStore, originalUID func(string) string)
 		}
 		all := map[string]tick.Life{}
 		for _, o := range subscriptions.GetStore().List() {
-			s, ok := o.(*v1alpha1.Subscription) // The cache's own, only to be read.
+			s, ok := o.(*v1alpha1.Subscription) // Shared with the cache; do not modify.
 			if !ok || s.Status.ActivatedAt == nil {
 				continue
 			}

@@ -9,8 +9,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// TestActivePeriods tells who was activated, and who has ended; nothing before the first
-// list is complete.
 func TestActivePeriods(t *testing.T) {
 	informer := &fakeInformer{Store: toolscache.NewStore(toolscache.MetaNamespaceKeyFunc)}
 	ended := sub("ended", "", "o", isActive)
@@ -22,7 +20,7 @@ func TestActivePeriods(t *testing.T) {
 	}
 	periods := activePeriods(informer, func(uid string) string { return "original-" + uid })
 	if known, ok := periods(t.Context()); ok {
-		t.Errorf("Nothing is known yet, got %v", known)
+		t.Errorf("got %v before the informer synced", known)
 	}
 	informer.synced = true
 	want := map[string]tick.Life{"original-uid-active": {ActivatedAt: earlier.Time}, "original-uid-ended": {ActivatedAt: earlier.Time, DeactivatedAt: noon.Time}}

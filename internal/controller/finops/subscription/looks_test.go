@@ -17,8 +17,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// A state is what a user sees of a Subscription: status and reason of its
-// conditions, and whether its facts are stamped.
+// A state summarizes a Subscription's status: each condition as "Status/Reason", and
+// which timestamps are set.
 type state struct {
 	Ready, Active, Deleting, Synced string
 	Activated, Deactivated          bool
@@ -58,10 +58,10 @@ func deactivated(reason string) state {
 	return state{Ready: "False/ValidationSucceeded", Active: "False/" + reason, Activated: true, Deactivated: true, Synced: synced}
 }
 
-// awaitState waits until a Subscription looks as wanted.
+// awaitState waits until s has the wanted state. It refreshes s.
 func (r *fixture) awaitState(s *v1alpha1.Subscription, want state) {
 	r.t.Helper()
-	apitest.Eventually(r.t, "the wanted look of "+s.Name, func(ctx context.Context) error {
+	apitest.Eventually(r.t, "the expected state of "+s.Name, func(ctx context.Context) error {
 		if err := r.Get(ctx, client.ObjectKeyFromObject(s), s); err != nil {
 			return err
 		}
@@ -72,10 +72,10 @@ func (r *fixture) awaitState(s *v1alpha1.Subscription, want state) {
 	})
 }
 
-// awaitMessage waits until the message of a condition is the one.
+// awaitMessage waits until a condition of s has the wanted message.
 func (r *fixture) awaitMessage(s *v1alpha1.Subscription, condition, want string) {
 	r.t.Helper()
-	apitest.Eventually(r.t, "what "+s.Name+" says in "+condition, func(ctx context.Context) error {
+	apitest.Eventually(r.t, "the message of "+s.Name+" in "+condition, func(ctx context.Context) error {
 		if err := r.Get(ctx, client.ObjectKeyFromObject(s), s); err != nil {
 			return err
 		}
@@ -86,18 +86,18 @@ func (r *fixture) awaitMessage(s *v1alpha1.Subscription, condition, want string)
 	})
 }
 
-// awaitRemoval waits until a Subscription is gone.
+// awaitRemoval waits until s no longer exists.
 func (r *fixture) awaitRemoval(s *v1alpha1.Subscription) {
 	r.t.Helper()
-	apitest.Eventually(r.t, "the end of "+s.Name, func(ctx context.Context) error {
+	apitest.Eventually(r.t, "the removal of "+s.Name, func(ctx context.Context) error {
 		if err := r.Get(ctx, client.ObjectKeyFromObject(s), s); !kerrors.IsNotFound(err) {
-			return errors.Join(err, fmt.Errorf("it waits: %s", message(s, v1alpha1.TypeDeleting)))
+			return errors.Join(err, fmt.Errorf("still exists: %s", message(s, v1alpha1.TypeDeleting)))
 		}
 		return nil
 	})
 }
 
-// message of a condition of a Subscription.
+// message returns the message of a condition, or "" if the condition is absent.
 func message(s *v1alpha1.Subscription, condition string) string {
 	for _, c := range s.Status.Conditions {
 		if c.Type == condition {
@@ -107,8 +107,7 @@ func message(s *v1alpha1.Subscription, condition string) string {
 	return ""
 }
 
-// awaitReconciles waits until the controller has looked at something so many times
-// more.
+// awaitReconciles waits for n more reconciles of any Subscriptions.
 func (r *fixture) awaitReconciles(n float64) {
 	r.t.Helper()
 	before := reconciles(r.t)
@@ -120,7 +119,7 @@ func (r *fixture) awaitReconciles(n float64) {
 	})
 }
 
-// reconciles is how often the controller has looked at anything so far.
+// reconciles returns the controller's total number of reconciles.
 func reconciles(t *testing.T) float64 {
 	t.Helper()
 	return apitest.ByController(t, apitest.Reconciles)[subscription.Name]
@@ -151,7 +150,7 @@ func (r *fixture) rows(ctx context.Context, s *v1alpha1.Subscription) []row {
 	return all
 }
 
-// events counts the events of ours about a Subscription, by reason.
+// events counts the events of s by reason, without those of crossplane-runtime.
 func (r *fixture) events(s *v1alpha1.Subscription) map[string]int {
 	r.t.Helper()
 	list := &corev1.EventList{}
@@ -181,5 +180,5 @@ func (r *fixture) eventOf(ctx context.Context, s *v1alpha1.Subscription, reason 
 			return e.Message, nil
 		}
 	}
-	return "", fmt.Errorf("none of %d", len(list.Items))
+	return "not found among %d events", fmt.Errorf("none of %d", len(list.Items))
 }

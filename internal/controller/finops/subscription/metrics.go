@@ -21,16 +21,15 @@ import (
 // mirrorErrors counts versions that could not be stored.
 var mirrorErrors = mirror.Errors.WithLabelValues("Subscription")
 
-// stateMetrics counts Subscriptions as often as somebody asks for metrics. None of
-// its labels names one: there may be very many, and what they cost is not for
-// everybody who may read metrics.
+// stateMetrics counts Subscriptions on each scrape. No label identifies a
+// Subscription, to limit cardinality and to keep billing data out of the metrics.
 var stateMetrics = mustRegister(&collector{
-	byState: prometheus.NewDesc("finops_subscriptions", "Subscriptions by where they are in their life.", []string{"state"}, nil),
+	byState: prometheus.NewDesc("finops_subscriptions", "Number of Subscriptions by lifecycle state.", []string{"state"}, nil),
 	byReason: prometheus.NewDesc("finops_subscription_gate_failures",
-		"Subscriptions that have not ended and that a gate objects to, by its reason.", []string{"reason"}, nil),
+		"Number of waiting or active Subscriptions that fail a gate, by reason.", []string{"reason"}, nil),
 	waiting: prometheus.NewDesc("finops_subscriptions_waiting_release",
-		"Deleted Subscriptions that are still there, by what holds them: minPeriods, settled (their charges are not final yet), error (their bill is held back, or the last charge run failed), or collector, since nothing charges.", []string{"gate"}, nil),
-	parked: prometheus.NewDesc("finops_subscriptions_charges_parked", "Subscriptions whose bill is held back as implausible.", nil, nil),
+		"Number of deleted Subscriptions awaiting release, by blocking gate: minPeriods, settled (charges are not final yet), error (charges are parked or the last charge run failed) or collector (no charge collector exists).", []string{"gate"}, nil),
+	parked: prometheus.NewDesc("finops_subscriptions_charges_parked", "Number of Subscriptions whose charges are parked as implausible.", nil, nil),
 })
 
 func mustRegister(c *collector) *collector {
@@ -38,7 +37,7 @@ func mustRegister(c *collector) *collector {
 	return c
 }
 
-// The states of a life. A Subscription is in one of them.
+// Values of the state label. They are mutually exclusive.
 const (
 	stateWaiting  = "waiting"
 	stateActive   = "active"
@@ -46,7 +45,7 @@ const (
 	stateDeleting = "deleting"
 )
 
-// A collector counts what the cache holds.
+// A collector computes Subscription metrics from the informer cache.
 type collector struct {
 	byState  *prometheus.Desc
 	byReason *prometheus.Desc
@@ -55,21 +54,22 @@ type collector struct {
 	sources  atomic.Pointer[metricSources]
 }
 
-// metricSources is what a collector counts from.
+// metricSources are the inputs of a collector.
 type metricSources struct {
 	subscriptions informerStore
 	cache         client.Reader
 	clock         clock.PassiveClock
 }
 
-// informerStore is what an informer holds. A list of the cache is one of copies, and
-// of ten thousand Subscriptions that would be seven megabytes every time.
+// An informerStore gives direct access to an informer's objects. A client List would
+// copy them on every scrape, about 7 MB for 10,000 Subscriptions.
 type informerStore interface {
 	HasSynced() bool
 	GetStore() toolscache.Store
 }
 
-// subscriptionInformer finds the informer of Subscriptions.
+// subscriptionInformer returns the Subscription informer without waiting for it to
+// sync.
 func subscriptionInformer(c cache.Cache) (informerStore, error) {
 	informer, err := c.GetInformer(context.Background(), &v1alpha1.Subscription{}, cache.BlockUntilSynced(false))
 	if err != nil {
@@ -77,17 +77,17 @@ func subscriptionInformer(c cache.Cache) (informerStore, error) {
 	}
 	typed, ok := informer.(informerStore)
 	if !ok {
-		return nil, errors.Errorf("cannot count Subscriptions: a %T shows nothing of what it holds", informer)
+		return nil, errors.Errorf("cannot count Subscriptions: informer %T does not expose its store", informer)
 	}
 	return typed, nil
 }
 
-// setSources makes the collector count from here on.
+// setSources enables the collector, which reports nothing until then.
 func (c *collector) setSources(subscriptions informerStore, cache client.Reader, now clock.PassiveClock) {
 	c.sources.Store(&metricSources{subscriptions, cache, now})
 }
 
-// Describe names the metrics.
+// Describe implements prometheus.Collector.
 func (c *collector) Describe(ch chan<- *prometheus.Desc) {
 	ch <- c.byState
 	ch <- c.byReason
@@ -95,7 +95,7 @@ func (c *collector) Describe(ch chan<- *prometheus.Desc) {
 	ch <- c.parked
 }
 
-// Collect counts.
+// Collect implements prometheus.Collector.
 func (c *collector) Collect(ch chan<- prometheus.Metric) {
 	from := c.sources.Load()
 	if from == nil || !from.subscriptions.HasSynced() {
@@ -107,7 +107,7 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 	parked := 0
 	blockers := newReleaseBlockers(context.Background(), from)
 	for _, o := range from.subscriptions.GetStore().List() {
-		s, ok := o.(*v1alpha1.Subscription) // The cache's own, only to be read.
+		s, ok := o.(*v1alpha1.Subscription) // Shared with the cache; do not modify.
 		if !ok {
 			continue
 		}

@@ -15,7 +15,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// fakeInformer holds what it is given.
+// A fakeInformer serves a fixed store.
 type fakeInformer struct {
 	toolscache.Store
 
@@ -41,24 +41,24 @@ func TestMetrics(t *testing.T) {
 	c := &collector{byState: stateMetrics.byState, byReason: stateMetrics.byReason, waiting: stateMetrics.waiting, parked: stateMetrics.parked}
 	c.setSources(informer, newFakeClient(t, interceptor.Funcs{}), now)
 	if n := testutil.CollectAndCount(c); n != 0 {
-		t.Errorf("Before the first list is complete there is nothing to count: got %d metrics", n)
+		t.Errorf("got %d metrics before the informer synced, want 0", n)
 	}
 	informer.synced = true
 
 	const want = `
-# HELP finops_subscription_gate_failures Subscriptions that have not ended and that a gate objects to, by its reason.
+# HELP finops_subscription_gate_failures Number of waiting or active Subscriptions that fail a gate, by reason.
 # TYPE finops_subscription_gate_failures gauge
 finops_subscription_gate_failures{reason="OfferingNotFound"} 2
-# HELP finops_subscriptions Subscriptions by where they are in their life.
+# HELP finops_subscriptions Number of Subscriptions by lifecycle state.
 # TYPE finops_subscriptions gauge
 finops_subscriptions{state="active"} 2
 finops_subscriptions{state="deleting"} 1
 finops_subscriptions{state="ended"} 1
 finops_subscriptions{state="waiting"} 2
-# HELP finops_subscriptions_charges_parked Subscriptions whose bill is held back as implausible.
+# HELP finops_subscriptions_charges_parked Number of Subscriptions whose charges are parked as implausible.
 # TYPE finops_subscriptions_charges_parked gauge
 finops_subscriptions_charges_parked 0
-# HELP finops_subscriptions_waiting_release Deleted Subscriptions that are still there, by what holds them: minPeriods, settled (their charges are not final yet), error (their bill is held back, or the last charge run failed), or collector, since nothing charges.
+# HELP finops_subscriptions_waiting_release Number of deleted Subscriptions awaiting release, by blocking gate: minPeriods, settled (charges are not final yet), error (charges are parked or the last charge run failed) or collector (no charge collector exists).
 # TYPE finops_subscriptions_waiting_release gauge
 finops_subscriptions_waiting_release{gate="collector"} 1
 finops_subscriptions_waiting_release{gate="error"} 0
@@ -70,8 +70,8 @@ finops_subscriptions_waiting_release{gate="settled"} 0
 	}
 }
 
-// TestReleaseBlockers tells apart what a deleted Subscription waits for: time, which helps
-// by itself, and what somebody has to look into.
+// The gate label separates waits that end by themselves from those that need an
+// operator.
 func TestReleaseBlockers(t *testing.T) {
 	two := int32(2)
 	keeps := offeringOf("keeps")
@@ -97,18 +97,18 @@ func TestReleaseBlockers(t *testing.T) {
 		now    metav1.Time
 		want   string
 	}{
-		"NoCollector":         {reason: "Nothing charges, so nothing else matters.", sub: sub("s", "", "keeps", isActive, isDeactivated), now: noon, want: "collector"},
+		"NoCollector":         {reason: "A missing collector takes precedence.", sub: sub("s", "", "keeps", isActive, isDeactivated), now: noon, want: "collector"},
 		"MinPeriods":          {reason: "One of two hours has passed.", sub: sub("s", "", "keeps", isActive, isDeactivated), job: collector(), now: noon, want: "minPeriods"},
-		"MinPeriodsInsideRun": {reason: "A run counts to its hour, so an unfinished one is none.", sub: sub("s", "", "keeps", isActive, isDeactivated), job: collector(), now: metav1.NewTime(noon.Add(59 * time.Minute)), want: "minPeriods"},
-		"MinPeriodsFailedRun": {reason: "That a run failed is not what holds it.", sub: sub("s", "", "keeps", isActive, isDeactivated), job: collector(run(noon, v1alpha1.ExecutionStatusFailed)), now: noon, want: "minPeriods"},
-		"MinPeriodsPassed":    {reason: "After the second hour a run has to settle it.", sub: sub("s", "", "keeps", isActive, isDeactivated), job: collector(), now: later, want: "settled"},
-		"NeverActivated":      {reason: "Who was never billed keeps nothing.", sub: sub("s", "", "keeps", isDeactivated), job: collector(), now: noon, want: "settled"},
-		"NoMinPeriods":        {reason: "The Offering asks for none.", sub: sub("s", "", "basic", isActive, isDeactivated), job: collector(), now: noon, want: "settled"},
-		"OfferingGone":        {reason: "The run counts by the recorded terms.", sub: sub("s", "", "gone", isActive, isDeactivated), job: collector(), now: noon, want: "settled"},
-		"Parked":              {reason: "A bill that is held back holds whatever else does.", sub: sub("s", "", "keeps", isActive, isDeactivated, parked), job: collector(), now: noon, want: "error"},
-		"RunFailed":           {reason: "The last run since the end has failed.", sub: sub("s", "", "basic", isActive, isDeactivated), job: collector(run(noon, v1alpha1.ExecutionStatusFailed)), now: later, want: "error"},
-		"RunFailedBefore":     {reason: "What failed before the end says nothing about it.", sub: sub("s", "", "basic", isActive, isDeactivated), job: collector(run(metav1.NewTime(earlier.Add(-time.Hour)), v1alpha1.ExecutionStatusFailed)), now: noon, want: "settled"},
-		"RunSucceededSince":   {reason: "The latest run counts, wherever it stands in the list.", sub: sub("s", "", "basic", isActive, isDeactivated), job: collector(run(later, v1alpha1.ExecutionStatusSuccess), run(noon, v1alpha1.ExecutionStatusFailed)), now: later, want: "settled"},
+		"MinPeriodsInsideRun": {reason: "A run evaluates minPeriods at the start of its hour.", sub: sub("s", "", "keeps", isActive, isDeactivated), job: collector(), now: metav1.NewTime(noon.Add(59 * time.Minute)), want: "minPeriods"},
+		"MinPeriodsFailedRun": {reason: "minPeriods takes precedence over a failed run.", sub: sub("s", "", "keeps", isActive, isDeactivated), job: collector(run(noon, v1alpha1.ExecutionStatusFailed)), now: noon, want: "minPeriods"},
+		"MinPeriodsPassed":    {reason: "After the second hour only the final charges are outstanding.", sub: sub("s", "", "keeps", isActive, isDeactivated), job: collector(), now: later, want: "settled"},
+		"NeverActivated":      {reason: "minPeriods does not apply without an activation.", sub: sub("s", "", "keeps", isDeactivated), job: collector(), now: noon, want: "settled"},
+		"NoMinPeriods":        {reason: "The Offering sets no minPeriods.", sub: sub("s", "", "basic", isActive, isDeactivated), job: collector(), now: noon, want: "settled"},
+		"OfferingGone":        {reason: "Only the charge run reads minPeriods from the recorded terms.", sub: sub("s", "", "gone", isActive, isDeactivated), job: collector(), now: noon, want: "settled"},
+		"Parked":              {reason: "Parked charges take precedence over minPeriods.", sub: sub("s", "", "keeps", isActive, isDeactivated, parked), job: collector(), now: noon, want: "error"},
+		"RunFailed":           {reason: "The last run after the deactivation failed.", sub: sub("s", "", "basic", isActive, isDeactivated), job: collector(run(noon, v1alpha1.ExecutionStatusFailed)), now: later, want: "error"},
+		"RunFailedBefore":     {reason: "A failure before the deactivation is ignored.", sub: sub("s", "", "basic", isActive, isDeactivated), job: collector(run(metav1.NewTime(earlier.Add(-time.Hour)), v1alpha1.ExecutionStatusFailed)), now: noon, want: "settled"},
+		"RunSucceededSince":   {reason: "The latest run applies, regardless of its position in the history.", sub: sub("s", "", "basic", isActive, isDeactivated), job: collector(run(later, v1alpha1.ExecutionStatusSuccess), run(noon, v1alpha1.ExecutionStatusFailed)), now: later, want: "settled"},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {

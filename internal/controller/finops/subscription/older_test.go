@@ -19,8 +19,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// createLegacyFamily puts a family of an older release on the server: none of its references
-// has a namespace. The part is below the root and requires the node.
+// createLegacyFamily creates a family whose references have no namespace, as older
+// releases allowed. node and part are children of root, and part requires the
+// Offering of the other two.
 func createLegacyFamily(r *fixture) (root, node, part *v1alpha1.Subscription) {
 	r.t.Helper()
 	restore := []func(){
@@ -53,13 +54,12 @@ func createLegacyFamily(r *fixture) (root, node, part *v1alpha1.Subscription) {
 	return root, node, part
 }
 
-// TestReferenceWithoutNamespaceFailsValidation has references without a namespace resolve to nothing: who
-// carries them is held and told so, and nothing of them is ever filled in.
+// By default a reference without a namespace is not resolved, and Ready reports why.
 func TestReferenceWithoutNamespaceFailsValidation(t *testing.T) {
 	r := start(t)
 	root, _, part := createLegacyFamily(r)
 	for _, s := range []*v1alpha1.Subscription{root, part} {
-		apitest.Eventually(t, "a held "+s.Name, func(ctx context.Context) error {
+		apitest.Eventually(t, "a ValidationError on "+s.Name, func(ctx context.Context) error {
 			if err := r.Get(ctx, client.ObjectKeyFromObject(s), s); err != nil {
 				return err
 			}
@@ -71,9 +71,9 @@ func TestReferenceWithoutNamespaceFailsValidation(t *testing.T) {
 	}
 }
 
-// TestLegacyReferences reads them as they were meant (--legacy-reference-namespaces):
-// the family is sold, covers, ends and goes, and what is mirrored of it names
-// namespaces. What is stored of the objects stays.
+// With --legacy-reference-namespaces such references resolve in the object's own
+// namespace throughout the lifecycle. Mirror rows include the namespace, and the
+// stored spec is unchanged.
 func TestLegacyReferences(t *testing.T) {
 	mgr, writes := apitest.Manager(t, func(o *ctrl.Options) {
 		o.Cache.DefaultTransform = legacyref.Transform(cache.TransformStripManagedFields())
@@ -88,9 +88,9 @@ func TestLegacyReferences(t *testing.T) {
 		t.Errorf("want %q, got %q", want, got)
 	}
 	if part.Spec.OfferingRef.Namespace != "" || part.Spec.Parent.SubscriptionRef.Namespace != "" {
-		t.Errorf("something was written back: %v", part.Spec)
+		t.Errorf("the stored spec was modified: %v", part.Spec)
 	}
-	apitest.Eventually(t, "the mirror of the part", func(ctx context.Context) error {
+	apitest.Eventually(t, "the mirror row of part", func(ctx context.Context) error {
 		var offering, parent string
 		err := r.pool.QueryRow(ctx, `SELECT offering_namespace || '/' || offering_name, parent_namespace || '/' || parent_name
 			FROM subscriptions WHERE uid = $1::text::uuid ORDER BY id DESC LIMIT 1`, string(part.UID)).Scan(&offering, &parent)
@@ -100,7 +100,7 @@ func TestLegacyReferences(t *testing.T) {
 		return nil
 	})
 
-	// An Offering that is still used stays, also if only such references use it.
+	// References without a namespace also block the deletion of an Offering.
 	vm := &v1alpha1.Offering{}
 	if err := r.Get(t.Context(), client.ObjectKey{Namespace: r.ns, Name: "vm"}, vm); err != nil {
 		t.Fatal(err)
@@ -110,24 +110,24 @@ func TestLegacyReferences(t *testing.T) {
 	}
 	r.awaitReconciles(10)
 	if err := r.Get(t.Context(), client.ObjectKeyFromObject(vm), vm); err != nil {
-		t.Fatalf("it was let go: %v", err)
+		t.Fatalf("the Offering was released while in use: %v", err)
 	}
 
 	if err := r.Delete(t.Context(), node); err != nil {
 		t.Fatal(err)
 	}
-	r.awaitState(part, billed) // The root is an active vm, too.
+	r.awaitState(part, billed) // root also provides the vm Offering.
 	if err := r.Delete(t.Context(), root); err != nil {
 		t.Fatal(err)
 	}
-	apitest.Eventually(t, "the end of the part", func(ctx context.Context) error {
+	apitest.Eventually(t, "the deactivation of part", func(ctx context.Context) error {
 		if err := r.Get(ctx, client.ObjectKeyFromObject(part), part); err != nil || part.Status.DeactivatedAt == nil {
 			return errors.Join(err, fmt.Errorf("%v", part.Status.Conditions))
 		}
 		return nil
 	})
 
-	// Once nobody refers to it any more the Offering goes.
+	// The Offering is released once it is unreferenced.
 	for _, s := range []*v1alpha1.Subscription{root, node, part} {
 		r.removeWithoutFinalizer(s)
 	}
@@ -137,9 +137,9 @@ func TestLegacyReferences(t *testing.T) {
 	if err := r.Delete(t.Context(), disk); err != nil {
 		t.Fatal(err)
 	}
-	apitest.Eventually(t, "the end of the Offering", func(ctx context.Context) error {
+	apitest.Eventually(t, "the removal of the Offering", func(ctx context.Context) error {
 		if err := r.Get(ctx, client.ObjectKeyFromObject(vm), vm); !kerrors.IsNotFound(err) {
-			return errors.Join(err, errors.New("it is still there"))
+			return errors.Join(err, errors.New("still exists"))
 		}
 		return nil
 	})

@@ -8,17 +8,17 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// An oracle reads the rules word by word and looks at everybody: it knows no
-// index, no cache and no event. Part 40.6 is its pattern.
+// An oracle is a naive reference implementation of the gates. It scans all objects
+// and uses no indexes, caches or events.
 type oracle struct {
 	server *snapshot
 
-	// removed are the parents that those named who are gone, for ever.
+	// removed maps each removed Subscription to its parent. It is never pruned.
 	removed map[ref.Key]ref.Key
 }
 
-// firstUncovered is the first required Offering that nobody covers for a Subscription with
-// that root.
+// firstUncovered returns the first Offering required by s that has no provider in
+// the family of root, or "".
 func (o oracle) firstUncovered(s *v1alpha1.Subscription, root string) string {
 	beneath := o.descendants(s, root)
 	for _, required := range o.required(s) {
@@ -44,11 +44,11 @@ func (o oracle) required(s *v1alpha1.Subscription) []ref.Key {
 	return required
 }
 
-// descendants adds children of descendants until there are no more.
+// descendants returns s and all its descendants.
 func (o oracle) descendants(s *v1alpha1.Subscription, root string) map[ref.Key]bool {
 	links := maps.Clone(o.removed)
 	for _, p := range o.server.subs {
-		delete(links, keyOf(p)) // The name is a living one's now.
+		delete(links, keyOf(p)) // An existing object has reused the name.
 		if p.Status.CompatibilityRoot == root && p.Spec.Parent != nil {
 			links[keyOf(p)] = key(p.Spec.Parent.SubscriptionRef)
 		}
@@ -65,7 +65,8 @@ func (o oracle) descendants(s *v1alpha1.Subscription, root string) map[ref.Key]b
 	return beneath
 }
 
-// root walks up to who has no parent.
+// root returns the uid of the family root, or "" if the parent chain is broken or
+// cyclic.
 func (o oracle) root(s *v1alpha1.Subscription) string {
 	seen := map[ref.Key]bool{}
 	for s != nil && !seen[keyOf(s)] {
@@ -81,8 +82,8 @@ func (o oracle) root(s *v1alpha1.Subscription) string {
 	return ""
 }
 
-// wantState is what Ready has to say of a Subscription that nobody has deleted:
-// status and reason. An end is told by the reason of Active, with a cross.
+// wantState returns the expected state of a Subscription that is not being deleted:
+// "Status/Reason" of Ready, or "ended/Reason" of Active if it must be deactivated.
 func (o oracle) wantState(s *v1alpha1.Subscription) string {
 	active := s.Status.ActivatedAt != nil
 	offering := o.server.offerings[key(s.Spec.OfferingRef)]
@@ -136,7 +137,7 @@ func (o oracle) wantState(s *v1alpha1.Subscription) string {
 
 func keyOf(s *v1alpha1.Subscription) ref.Key { return ref.Key{Namespace: s.Namespace, Name: s.Name} }
 
-// reportedState is what a Subscription says of itself, in the oracle's words.
+// reportedState returns the actual state of s in the format of wantState.
 func reportedState(s *v1alpha1.Subscription) string {
 	if s.Status.DeactivatedAt != nil {
 		for _, c := range s.Status.Conditions {

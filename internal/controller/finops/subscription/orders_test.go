@@ -25,16 +25,14 @@ import (
 )
 
 var (
-	orders    = flag.Int("orders", 10_000, "how many random lives of families TestAnyOrder tries")
-	orderSeed = flag.Uint64("order-seed", 0, "the seed of the only life TestAnyOrder tries; 0: all")
+	orders    = flag.Int("orders", 10_000, "number of random simulations that TestAnyOrder runs")
+	orderSeed = flag.Uint64("order-seed", 0, "if not 0, TestAnyOrder runs only the simulation with this seed")
 )
 
-// TestAnyOrder lives the lives of random families, with the controller's own
-// decisions, events and evidence, in random orders: members come, are deleted,
-// go and come again while others are looked at, and the cache lags behind the
-// server by any number of events. The oracle, which looks at everybody, says at
-// each step whether what was written is right, and whenever nothing is left to
-// be done, that nobody was forgotten.
+// TestAnyOrder runs the controller's decision code and event handlers on random
+// families. Creations, deletions, releases and reconciles interleave randomly, and
+// the cache lags by any number of events. The oracle checks every write, and checks
+// all Subscriptions whenever the queues are empty.
 func TestAnyOrder(t *testing.T) {
 	x, err := newIndexes()
 	if err != nil {
@@ -52,7 +50,8 @@ func TestAnyOrder(t *testing.T) {
 	}
 }
 
-// A simulation is one family, on a server and in a cache, with what is yet to happen.
+// A simulation holds one family in a fake API server and cache, with the pending
+// events and reconciles.
 type simulation struct {
 	t    *testing.T
 	seed uint64
@@ -66,15 +65,16 @@ type simulation struct {
 	queue         *randomQueue
 	log           []string
 
-	wrote     map[types.UID]int  // The version of the controller's last write.
-	uncovered map[types.UID]bool // Who was active without cover at some time.
-	orphaned  map[types.UID]bool // Whose parent was gone or had ended at some time.
+	wrote     map[types.UID]int  // The resourceVersion of the controller's last write.
+	uncovered map[types.UID]bool // Subscriptions that lacked coverage at some point while active.
+	orphaned  map[types.UID]bool // Subscriptions that lost their parent at some point while active.
 }
 
 // A change is an event that the cache has not seen yet.
 type change struct{ before, after *v1alpha1.Subscription }
 
-// randomQueue is a queue that hands out any of its items.
+// A randomQueue is a work queue from which the simulation takes items in random
+// order.
 type randomQueue struct {
 	workqueue.TypedRateLimitingInterface[reconcile.Request]
 
@@ -110,12 +110,12 @@ func simulate(t *testing.T, x *fieldIndexes, seed uint64) {
 	sim.run(plan)
 }
 
-// run does, at each step, one of what can be done.
+// run performs random steps until the plan is done and the family has converged.
 func (sim *simulation) run(plan []*v1alpha1.Subscription) {
 	left := 2 + sim.rng.IntN(6) // Deletions and removals.
 	for step := 0; !sim.t.Failed(); step++ {
 		if step > 5_000 {
-			sim.failf("it never comes to rest")
+			sim.failf("the simulation does not converge")
 			return
 		}
 		if len(sim.events) == 0 && len(sim.queue.items) == 0 {
@@ -159,12 +159,13 @@ func (sim *simulation) logf(format string, args ...any) {
 	sim.log = append(sim.log, fmt.Sprintf(format, args...))
 }
 
-// write stores on the server, and tells the cache later.
+// write applies a change to the API server and queues its watch event. A nil after
+// removes the object.
 func (sim *simulation) write(before, after *v1alpha1.Subscription) {
 	sim.server.version++
 	if after == nil {
 		gone := before.DeepCopy()
-		gone.ResourceVersion = strconv.Itoa(sim.server.version) // As a watch tells it.
+		gone.ResourceVersion = strconv.Itoa(sim.server.version) // A delete event carries a new resourceVersion.
 		before = gone
 		delete(sim.server.subs, keyOf(before))
 		delete(sim.oracle.removed, keyOf(before))
@@ -194,7 +195,7 @@ func (sim *simulation) write(before, after *v1alpha1.Subscription) {
 
 func (sim *simulation) create(s *v1alpha1.Subscription) {
 	if _, exists := sim.server.subs[keyOf(s)]; exists {
-		return // Its namesake is still there.
+		return // The name is still in use.
 	}
 	parent := ""
 	if s.Spec.Parent != nil {
@@ -204,7 +205,8 @@ func (sim *simulation) create(s *v1alpha1.Subscription) {
 	sim.write(nil, s.DeepCopy())
 }
 
-// deleteOrRelease deletes somebody, or lets somebody go who was deleted.
+// deleteOrRelease deletes a random Subscription, or releases it if it is already
+// deleted.
 func (sim *simulation) deleteOrRelease() {
 	all := slices.SortedFunc(keys(sim.server.subs), ref.Compare)
 	s := sim.server.subs[all[sim.rng.IntN(len(all))]]
@@ -219,7 +221,7 @@ func (sim *simulation) deleteOrRelease() {
 	sim.write(s, nil)
 }
 
-// deliver has the cache see the next event: one watch brings them in order.
+// deliver applies the oldest pending event to the cache and calls the handlers.
 func (sim *simulation) deliver() {
 	c := sim.events[0]
 	sim.events = sim.events[1:]
@@ -243,15 +245,15 @@ func (sim *simulation) deliver() {
 	}
 }
 
-// reconcile is what Observe does: decide, decide again, and store on the version that
-// was decided on.
+// reconcile imitates Observe: it decides from the cache, confirms with the API
+// server, and writes with optimistic locking.
 func (sim *simulation) reconcile(r reconcile.Request) {
 	cached, ok := sim.cache.subs[ref.Key{Namespace: r.Namespace, Name: r.Name}]
 	if !ok {
 		return
 	}
 	if wrote, err := strconv.Atoi(cached.ResourceVersion); err != nil || wrote < sim.wrote[cached.UID] {
-		sim.queue.Add(r) // The cache has not seen the last own write, so nothing is kept ([frame.Statuses]).
+		sim.queue.Add(r) // Like the real status writer, wait until the cache has the last write.
 		return
 	}
 	s := cached.DeepCopy()
@@ -275,46 +277,46 @@ func (sim *simulation) reconcile(r reconcile.Request) {
 	sim.wrote[s.UID] = sim.server.version
 }
 
-// checkWrite asks the oracle whether something may be written that is never undone.
+// checkWrite verifies irreversible status changes against the oracle.
 func (sim *simulation) checkWrite(before, after *v1alpha1.Subscription) {
 	switch {
 	case before.Status.ActivatedAt == nil && after.Status.ActivatedAt != nil:
 		if want := sim.oracle.wantState(before); want != reportedState(after) {
-			sim.failf("%s is activated, and the oracle says %s", after.Name, want)
+			sim.failf("%s was activated, want %s", after.Name, want)
 		}
 	case before.Status.DeactivatedAt == nil && after.Status.DeactivatedAt != nil && after.DeletionTimestamp == nil:
 		allowed := reportedState(after) == "ended/"+v1alpha1.ReasonParentDeactivated && sim.orphaned[after.UID] ||
 			reportedState(after) == "ended/"+v1alpha1.ReasonCompatibilityRequirementNotMet && sim.uncovered[after.UID]
 		if !allowed {
-			sim.failf("%s is %s, for which there never was a cause", after.Name, reportedState(after))
+			sim.failf("%s is %s without a cause", after.Name, reportedState(after))
 		}
 	case before.Status.DeactivatedAt != nil && after.Status.DeactivatedAt == nil,
 		before.Status.ActivatedAt != nil && after.Status.ActivatedAt == nil:
-		sim.failf("%s takes back what is final", after.Name)
+		sim.failf("%s lost a write-once timestamp", after.Name)
 	}
 	if root := before.Status.CompatibilityRoot; root == "" && after.Status.CompatibilityRoot != "" && after.Status.CompatibilityRoot != sim.oracle.root(before) {
 		sim.failf("%s has root %s, not %s", after.Name, after.Status.CompatibilityRoot, sim.oracle.root(before))
 	}
 }
 
-// checkConverged compares everybody with the oracle.
+// checkConverged compares every Subscription with the oracle.
 func (sim *simulation) checkConverged() {
 	for _, s := range sim.server.subs {
 		switch {
 		case s.DeletionTimestamp != nil:
 			if s.Status.DeactivatedAt == nil {
-				sim.failf("%s was deleted and has not ended", s.Name)
+				sim.failf("%s was deleted but not deactivated", s.Name)
 			}
 		case s.Status.DeactivatedAt == nil:
 			if want := sim.oracle.wantState(s); want != reportedState(s) {
-				sim.failf("at rest %s says %s, and the oracle %s", s.Name, reportedState(s), want)
+				sim.failf("%s converged to %s, want %s", s.Name, reportedState(s), want)
 			}
 		}
 	}
 }
 
-// randomPlan is a family in any order, cycles and missing parents included, and
-// some of it once more, for when the first have gone.
+// randomPlan returns Offerings and a shuffled family to create, which may have
+// cycles and missing parents. Some members appear twice, to reuse their names.
 func randomPlan(rng *rand.Rand) ([]*v1alpha1.Offering, []*v1alpha1.Subscription) {
 	offerings := make([]*v1alpha1.Offering, 0, 3)
 	for i := range 3 {
@@ -334,7 +336,7 @@ func randomPlan(rng *rand.Rand) ([]*v1alpha1.Offering, []*v1alpha1.Subscription)
 		parent := ""
 		switch {
 		case i > 0 && rng.IntN(12) == 0:
-			parent = fmt.Sprintf("s-%d", rng.IntN(n+1)) // Any: itself, a loop, one that never comes.
+			parent = fmt.Sprintf("s-%d", rng.IntN(n+1)) // May be a self-reference, a cycle or a missing parent.
 		case i > 0:
 			parent = fmt.Sprintf("s-%d", rng.IntN(i))
 		}

@@ -17,9 +17,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestOutage stops the database's server and starts it again. Meanwhile gates and
-// endings go on and each object says on Synced what is missing; afterwards the
-// same process records what was missed, once, with nobody touching anything.
+// TestOutage stops and restarts PostgreSQL. Activation and deactivation continue,
+// and Synced reports the error. Afterwards the controller mirrors the missed changes
+// once, without intervention.
 func TestOutage(t *testing.T) {
 	server := pgtest.Own(t)
 	mgr, writes := apitest.Manager(t)
@@ -38,7 +38,7 @@ func TestOutage(t *testing.T) {
 	during := r.subscribe("during", "before", "basic")
 	r.awaitState(during, unrecorded(billed))
 	if got := message(during, v1alpha1.TypeSynced); !strings.Contains(got, "cannot use the mirror") || strings.Contains(got, server.DSN) {
-		t.Errorf("Synced says %q", got)
+		t.Errorf("unexpected Synced message %q", got)
 	}
 	if err := r.Delete(t.Context(), vm); err != nil {
 		t.Fatal(err)
@@ -60,7 +60,7 @@ func TestOutage(t *testing.T) {
 		child: deactivated("ParentDeactivated"), during: deactivated("ParentDeactivated"),
 	} {
 		r.awaitState(s, want)
-		apitest.Eventually(t, "what was missed of "+s.Name, func(ctx context.Context) error {
+		apitest.Eventually(t, "the mirror to catch up with "+s.Name, func(ctx context.Context) error {
 			rows := r.rows(ctx, s)
 			if len(rows) == 0 || rows[len(rows)-1].Ended != want.Deactivated || rows[len(rows)-1].Active != want.Activated {
 				return fmt.Errorf("%+v", rows)
@@ -69,7 +69,7 @@ func TestOutage(t *testing.T) {
 		})
 	}
 	if n := len(r.rows(t.Context(), during)); n != 1 {
-		t.Errorf("Nobody could see more than one version of what began and ended meanwhile, got %d", n)
+		t.Errorf("got %d versions of the Subscription created during the outage, want 1", n)
 	}
 	written := map[string]int{}
 	for _, s := range []*v1alpha1.Subscription{before, vm, child, disk, during, after} {
@@ -84,13 +84,12 @@ func TestOutage(t *testing.T) {
 	r.checkInvariants(server.DSN)
 }
 
-// TestDatabaseRejectsWrites lets a server that is there refuse to store anything. Gates
-// and endings go on, each object says what is missing, and afterwards what was
-// missed is recorded, with nobody touching anything (F4).
+// PostgreSQL is running but rejects writes. The controller must behave as in
+// TestOutage.
 func TestDatabaseRejectsWrites(t *testing.T) {
 	for name, refusal := range pgtest.Refusals() {
 		if name == "TooManyConnections" {
-			continue // One is enough for the controllers.
+			continue // The controllers need only one connection.
 		}
 		t.Run(name, func(t *testing.T) {
 			db, dsn, begin := refusal.Make(t)
@@ -101,19 +100,19 @@ func TestDatabaseRejectsWrites(t *testing.T) {
 			r.awaitState(vm, billed)
 
 			end := begin()
-			r.pool.Reset() // What is set for a database holds for new sessions.
+			r.pool.Reset() // Database settings apply only to new sessions.
 			unrecorded := func(l state) state { l.Synced = "False/ReconcileError"; return l }
 			during := r.subscribe("during", "vm", "vm", func(s *v1alpha1.Subscription) {
 				s.Annotations = map[string]string{"note": incompressibleText()}
 			})
 			r.awaitState(during, unrecorded(billed))
-			// What was being written when it began may end in another way.
-			apitest.Eventually(t, "what Synced says", func(ctx context.Context) error {
+			// A write that was in flight when the fault began may fail with a different error.
+			apitest.Eventually(t, "the error in Synced", func(ctx context.Context) error {
 				if err := r.Get(ctx, client.ObjectKeyFromObject(during), during); err != nil {
 					return err
 				}
 				if got := message(during, v1alpha1.TypeSynced); !strings.Contains(got, refusal.Says) {
-					return fmt.Errorf("%s\nSynced says %q, want %q in it", refusal.Reason, got, refusal.Says)
+					return fmt.Errorf("%s\nSynced message = %q, want it to contain %q", refusal.Reason, got, refusal.Says)
 				}
 				return nil
 			})
@@ -127,7 +126,7 @@ func TestDatabaseRejectsWrites(t *testing.T) {
 			r.pool.Reset()
 			for s, want := range map[*v1alpha1.Subscription]state{vm: terminating, during: deactivated("ParentDeactivated")} {
 				r.awaitState(s, want)
-				apitest.Eventually(t, "what was missed of "+s.Name, func(ctx context.Context) error {
+				apitest.Eventually(t, "the mirror to catch up with "+s.Name, func(ctx context.Context) error {
 					if rows := r.rows(ctx, s); len(rows) == 0 || !rows[len(rows)-1].Ended {
 						return fmt.Errorf("%+v", rows)
 					}
@@ -139,7 +138,7 @@ func TestDatabaseRejectsWrites(t *testing.T) {
 	}
 }
 
-// incompressibleText is a text of 100 kB that does not get shorter by being compressed.
+// incompressibleText returns 100 KiB of random text.
 func incompressibleText() string {
 	noise := make([]byte, 50<<10)
 	_, _ = rand.NewChaCha8([32]byte{}).Read(noise) // It never fails.

@@ -13,26 +13,26 @@ import (
 )
 
 const (
-	// messageRecordedDeactivation is said of one that has ended without its object knowing, or at
-	// another time than that knows.
-	messageRecordedDeactivation = "it ended at %s, as the database knows; the object was restored from an earlier copy"
+	// messageRecordedDeactivation is used when status.deactivatedAt is missing or
+	// differs from the database.
+	messageRecordedDeactivation = "the database records a deactivation at %s; the object was restored from a backup"
 
-	// messageRecordedActivation is said of one that has begun at another time than its object knows.
-	messageRecordedActivation = "it was activated at %s, as the database knows, and is charged from then on; the object was restored from an earlier copy"
+	// messageRecordedActivation is used when status.activatedAt differs from the
+	// database.
+	messageRecordedActivation = "the database records an activation at %s, which is used for billing; the object was restored from a backup"
 )
 
-// restoreTimestamps tells a Subscription what is recorded of its life and the object does not
-// say, because it was restored from an earlier copy. What was written once is not
-// written again with another time: it would be billed twice, or for longer than it
-// lived. Without a database nothing is known.
+// restoreTimestamps copies the recorded activation and deactivation times to a
+// status that lost them in a restore. New times would bill the Subscription twice or
+// for too long.
 //
-// An object that has begun or ended anew, before the database could be asked, keeps
-// the time that it says. It is charged by the one that is recorded, and that is
-// what is returned, to be said.
+// Both fields are write-once, so a time that was set during a database outage cannot
+// be corrected. Billing then uses the recorded time, and the returned note explains
+// the difference.
 func (e *external) restoreTimestamps(ctx context.Context, s *v1alpha1.Subscription) (note string) {
 	stored, ok, err := e.mirror.Subscription(ctx, string(s.UID))
 	if err != nil || !ok {
-		return "" // A database that is away keeps nothing from being decided.
+		return "" // A database outage must not block the decision.
 	}
 	if e.restored() {
 		resumeStatus(s, stored)
@@ -51,7 +51,8 @@ func (e *external) restoreTimestamps(ctx context.Context, s *v1alpha1.Subscripti
 	return note
 }
 
-// appendReadyNote adds to what is said of a Subscription what its object cannot say.
+// appendReadyNote appends note to the message of the Ready condition. It is
+// idempotent.
 func appendReadyNote(s *v1alpha1.Subscription, note string) {
 	ready := kmeta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeReady)
 	if note == "" || ready == nil || strings.HasSuffix(ready.Message, note) {
@@ -62,19 +63,19 @@ func appendReadyNote(s *v1alpha1.Subscription, note string) {
 	s.Report(c)
 }
 
-// hasRecordedTimestamps reports whether the object says all that was recorded before the
-// version that has just been mirrored.
+// hasRecordedTimestamps reports whether the version just mirrored has every
+// timestamp that the database records.
 func (e *external) hasRecordedTimestamps(ctx context.Context, uid string) bool {
 	stored, ok, err := e.mirror.Subscription(ctx, uid)
 	return err != nil || !ok || !missingFromStatus(optionalTime(e.next.ActivatedAt), stored.ActivatedAt) && !missingFromStatus(optionalTime(e.next.DeactivatedAt), stored.DeactivatedAt)
 }
 
-// missingFromStatus reports whether something is recorded and nothing is said.
+// missingFromStatus reports whether a time is recorded but not set in the status.
 func missingFromStatus(status *metav1.Time, recorded *time.Time) bool {
 	return recorded != nil && status == nil
 }
 
-// differs reports whether something is recorded, and another is said.
+// differs reports whether both times are set and are not equal.
 func differs(status *metav1.Time, recorded *time.Time) bool {
 	return recorded != nil && status != nil && !status.Time.Equal(*recorded)
 }

@@ -13,15 +13,13 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// TestRecordedTimestampsOverrideStatus has the API server restored from a copy of before an activation,
-// or an end, while the database is away: there is nobody to ask, so both happen
-// anew. When the database is back it knows otherwise, and an object on which all is
-// written once cannot be put right. It says what it is charged by, and it can still
-// be ended, deleted and settled.
+// etcd is restored during a database outage, so Subscriptions are activated or
+// deactivated a second time. The write-once status cannot be corrected afterwards.
+// Ready must report the recorded times, and deletion must still work.
 func TestRecordedTimestampsOverrideStatus(t *testing.T) {
 	r := start(t)
 	unrecorded := func(l state) state { l.Synced = "False/ReconcileError"; return l }
-	// recordPeriod records a life that the object does not know of.
+	// recordPeriod inserts a mirror row with times that the status does not have.
 	recordPeriod := func(s *v1alpha1.Subscription, from, to time.Time) {
 		t.Helper()
 		_, err := r.pool.Exec(t.Context(), `
@@ -35,12 +33,12 @@ func TestRecordedTimestampsOverrideStatus(t *testing.T) {
 	}
 	awaitNote := func(s *v1alpha1.Subscription, what string) {
 		t.Helper()
-		apitest.Eventually(t, "what "+s.Name+" is charged by", func(ctx context.Context) error {
+		apitest.Eventually(t, "the recorded time in "+s.Name+"'s Ready message", func(ctx context.Context) error {
 			if err := r.Get(ctx, client.ObjectKeyFromObject(s), s); err != nil {
 				return err
 			}
 			if got := message(s, v1alpha1.TypeReady); strings.Count(got, what) != 1 {
-				return fmt.Errorf("Ready says %q, want %q in it", got, what)
+				return fmt.Errorf("the Ready message is %q, want it to contain %q once", got, what)
 			}
 			return nil
 		})
@@ -48,7 +46,7 @@ func TestRecordedTimestampsOverrideStatus(t *testing.T) {
 	r.createOffering("plain", fee)
 
 	r.source.setError(errUnavailable)
-	active, deleted := r.subscribe("begun", "", "plain"), r.subscribe("over", "", "plain")
+	active, deleted := r.subscribe("active", "", "plain"), r.subscribe("over", "", "plain")
 	for _, s := range []*v1alpha1.Subscription{active, deleted} {
 		r.awaitState(s, unrecorded(billed))
 	}
@@ -60,22 +58,22 @@ func TestRecordedTimestampsOverrideStatus(t *testing.T) {
 	recordPeriod(deleted, noon.Add(-time.Hour), noon.Add(-time.Minute))
 	r.source.setError(nil)
 	r.awaitState(active, billed)
-	awaitNote(active, "it was activated at 2026-03-02T11:00:00Z, as the database knows")
+	awaitNote(active, "the database records an activation at 2026-03-02T11:00:00Z")
 	r.awaitState(deleted, terminating)
-	awaitNote(deleted, "it ended at 2026-03-02T11:59:00Z, as the database knows")
+	awaitNote(deleted, "the database records a deactivation at 2026-03-02T11:59:00Z")
 
 	r.clock.SetTime(noon.Add(time.Hour))
 	if err := r.Delete(t.Context(), active); err != nil {
 		t.Fatal(err)
 	}
 	r.awaitState(active, terminating)
-	awaitNote(active, "it was activated at 2026-03-02T11:00:00Z, as the database knows")
-	r.awaitState(r.subscribe("bystander", "", "plain"), billed) // By whom it can be told that time passes.
+	awaitNote(active, "the database records an activation at 2026-03-02T11:00:00Z")
+	r.awaitState(r.subscribe("bystander", "", "plain"), billed) // Keeps the reconcile counter advancing.
 	r.awaitReconciles(20)
 	r.writes.Take()
 	r.awaitReconciles(20)
 	if w := append(r.takeWrites(active), r.takeWrites(deleted)...); len(w) > 0 {
-		t.Errorf("who has been told is written again: %v", w)
+		t.Errorf("up-to-date Subscriptions were written: %v", w)
 	}
 	for s, want := range map[*v1alpha1.Subscription]string{active: "11:00-13:00", deleted: "11:00-11:59"} {
 		var got string
@@ -83,7 +81,7 @@ func TestRecordedTimestampsOverrideStatus(t *testing.T) {
 			SELECT to_char(activated_at AT TIME ZONE 'UTC', 'HH24:MI') || to_char(deactivated_at AT TIME ZONE 'UTC', '-HH24:MI')
 			  FROM subscriptions WHERE uid = $1::text::uuid ORDER BY id DESC LIMIT 1`, string(s.UID)).Scan(&got)
 		if err != nil || got != want {
-			t.Errorf("the last version of %s tells of a life of %s, want %s, %v", s.Name, got, want, err)
+			t.Errorf("recorded period of %s = %s, want %s; error %v", s.Name, got, want, err)
 		}
 	}
 }

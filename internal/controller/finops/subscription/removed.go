@@ -11,27 +11,27 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// tombstones remembers Subscriptions that are gone while others still descend from
-// them: those below are still below (OPEN-SUB-5), and still have their root
-// (BETTER-SUB-4). It learns of them from the events of their end, and from the
-// mirror of those that went before this process led. What it does not know is
-// unknown, and ends nobody.
+// tombstones tracks removed Subscriptions that still have descendants, so that those
+// keep their ancestry and root. Entries come from delete events and, for removals
+// before this process became leader, from the mirror. A missing entry never causes a
+// deactivation.
 type tombstones struct {
-	// load reads those of the mirror.
+	// load returns the mirror's tombstones.
 	load func(context.Context) ([]postgres.LatestSubscription, error)
 
-	// hasChildren tells whether a living Subscription names that parent.
+	// hasChildren reports whether an existing Subscription has that parent.
 	hasChildren func(context.Context, ref.Key) bool
 
-	// forget is told the uid of everybody whom nobody asks for any more.
+	// forget is called with the uid of each removed Subscription that is no longer
+	// needed.
 	forget func(uid string)
 
 	mu   sync.Mutex
-	seen []family.Member // In the order of their ends.
+	seen []family.Member // In order of removal.
 }
 
-// add remembers a Subscription that has just gone, if it is still needed, and
-// forgets the ancestors that were only needed for it.
+// add records a removed Subscription if it has descendants. Otherwise it prunes the
+// ancestors that were kept only for this one.
 func (r *tombstones) add(ctx context.Context, m family.Member) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -55,8 +55,8 @@ func (r *tombstones) needed(ctx context.Context, k ref.Key) bool {
 	return r.hasChildren(ctx, k) || slices.ContainsFunc(r.seen, func(t family.Member) bool { return t.Parent == k })
 }
 
-// parents are the parents that the removed ones named. Of two that had one name
-// the later counts.
+// parents maps each removed Subscription to its parent. If a name was reused, the
+// later Subscription wins.
 func (r *tombstones) parents(ctx context.Context) map[ref.Key]ref.Key {
 	parents := map[ref.Key]ref.Key{}
 	for _, row := range r.rows(ctx) {
@@ -95,7 +95,8 @@ func (r *tombstones) find(ctx context.Context, uid string) *family.Member {
 	return nil
 }
 
-// parentUID is that of the parent of a removed Subscription, empty if unknown.
+// parentUID returns the parent uid of a removed Subscription, or "" if it is
+// unknown.
 func (r *tombstones) parentUID(ctx context.Context, uid string) string {
 	for _, row := range r.rows(ctx) {
 		if row.UID == uid {
@@ -105,7 +106,7 @@ func (r *tombstones) parentUID(ctx context.Context, uid string) string {
 	return ""
 }
 
-// rows are the tombstones of the mirror, the latest last.
+// rows returns the mirror's tombstones, oldest first, or nil if they cannot be read.
 func (r *tombstones) rows(ctx context.Context) []postgres.LatestSubscription {
 	rows, err := r.load(ctx)
 	if err != nil {

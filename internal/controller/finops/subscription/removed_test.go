@@ -23,23 +23,22 @@ func node(name, parent string) family.Member {
 	return m
 }
 
-// TestTombstonesArePruned lets a tree go in two orders. What is remembered is what
-// somebody living descends from, and in the end nothing.
+// A tombstone is kept only while it has an existing descendant.
 func TestTombstonesArePruned(t *testing.T) {
 	tree := map[string]family.Member{"root": node("root", ""), "mid": node("mid", "root"), "leaf": node("leaf", "mid"), "side": node("side", "root")}
 
 	cases := map[string]struct {
 		reason string
 		order  []string
-		want   []map[ref.Key]ref.Key // After each end.
+		want   []map[ref.Key]ref.Key // After each removal.
 	}{
-		"FromBelow": {
-			reason: "Whoever goes last leaves nobody behind.",
+		"LeavesFirst": {
+			reason: "Removing leaves first creates no tombstones.",
 			order:  []string{"leaf", "mid", "side", "root"},
 			want:   []map[ref.Key]ref.Key{{}, {}, {}, {}},
 		},
-		"FromAbove": {
-			reason: "Who has living descendants is remembered until they have gone.",
+		"RootFirst": {
+			reason: "A tombstone is kept until its descendants are removed.",
 			order:  []string{"root", "mid", "leaf", "side"},
 			want:   []map[ref.Key]ref.Key{{}, {k("mid"): k("root")}, {}, {}},
 		},
@@ -65,20 +64,20 @@ func TestTombstonesArePruned(t *testing.T) {
 				delete(existing, n)
 				r.add(t.Context(), tree[n])
 				if diff := cmp.Diff(tc.want[i], r.parents(t.Context())); diff != "" {
-					t.Errorf("%s\nparents() after the end of %s: -want +got:\n%s", tc.reason, n, diff)
+					t.Errorf("%s\nparents() after removing %s: -want +got:\n%s", tc.reason, n, diff)
 				}
 			}
 			if len(r.seen) > 0 {
-				t.Errorf("%s\nStill remembered: %v", tc.reason, r.seen)
+				t.Errorf("%s\nremaining tombstones: %v", tc.reason, r.seen)
 			}
 			if diff := cmp.Diff(map[string]int{"uid-root": 1, "uid-mid": 1, "uid-leaf": 1, "uid-side": 1}, forgotten); diff != "" {
-				t.Errorf("%s\nforgotten in the mirror: -want +got:\n%s", tc.reason, diff)
+				t.Errorf("%s\nforget() calls: -want +got:\n%s", tc.reason, diff)
 			}
 		})
 	}
 }
 
-// TestTombstonesFromMirror reads what went before this process led.
+// Removals from before this process became leader are read from the mirror.
 func TestTombstonesFromMirror(t *testing.T) {
 	rows := []postgres.LatestSubscription{
 		{ID: 7, UID: "uid-new", Namespace: "ns", Name: "mid", ParentNamespace: "ns", ParentName: "b", ParentUID: "uid-b"},
@@ -88,29 +87,28 @@ func TestTombstonesFromMirror(t *testing.T) {
 	r := &tombstones{load: func(context.Context) ([]postgres.LatestSubscription, error) { return rows, nil }}
 
 	if diff := cmp.Diff(map[ref.Key]ref.Key{k("mid"): k("b")}, r.parents(t.Context())); diff != "" {
-		t.Errorf("Of two with one name the later counts.\nparents(): -want +got:\n%s", diff)
+		t.Errorf("parents() with a reused name: -want +got:\n%s", diff)
 	}
 	want := &family.Member{UID: "uid-old", Key: k("mid"), Parent: k("a"), Root: "uid-top"}
 	if diff := cmp.Diff(want, r.find(t.Context(), "uid-old")); diff != "" {
-		t.Errorf("By uid each is found.\nfind(): -want +got:\n%s", diff)
+		t.Errorf("find(): -want +got:\n%s", diff)
 	}
 	if got := r.parentUID(t.Context(), "uid-old"); got != "uid-a" {
 		t.Errorf("parentUID(): got %q", got)
 	}
 	if got := r.find(t.Context(), ""); got != nil {
-		t.Errorf("Nobody has no uid, got %v", got)
+		t.Errorf("find() with an empty uid = %v, want nil", got)
 	}
 
 	r.load = func(context.Context) ([]postgres.LatestSubscription, error) {
-		return rows, errors.New("the database is away")
+		return rows, errors.New("the database is unavailable")
 	}
 	if diff := cmp.Diff(map[ref.Key]ref.Key{}, r.parents(t.Context())); diff != "" {
-		t.Errorf("What cannot be asked is unknown.\nparents(): -want +got:\n%s", diff)
+		t.Errorf("parents() during an outage: -want +got:\n%s", diff)
 	}
 }
 
-// TestRecordedAncestry holds BETTER-SUB-4: a root is found through ancestors
-// that are gone, by uid, and never guessed.
+// The root is resolved through removed ancestors by uid, and is never guessed.
 func TestRecordedAncestry(t *testing.T) {
 	rows := []postgres.LatestSubscription{
 		{ID: 1, UID: "uid-root", Namespace: "ns", Name: "root"},
@@ -125,13 +123,13 @@ func TestRecordedAncestry(t *testing.T) {
 		want     string
 		broken   bool
 	}{
-		"AllGone":         {reason: "The chain leads through the removed ones.", rows: rows, want: "uid-root"},
-		"Living":          {reason: "A living parent of the recorded uid is the parent.", rows: rows, existing: []family.Member{{UID: "uid-mid", Key: k("mid"), Root: "uid-root"}}, want: "uid-root"},
-		"Namesake":        {reason: "One that has taken the name is not.", rows: rows, existing: []family.Member{{UID: "uid-other", Key: k("mid"), Root: "uid-elsewhere"}}, want: "uid-root"},
-		"NothingKnown":    {reason: "A link that nobody knows is no root.", broken: true},
-		"HalfKnown":       {reason: "A chain that breaks further up is no root.", rows: rows[1:], broken: true},
-		"NamesakeOnly":    {reason: "With the recorded parent unknown its namesake is not taken.", rows: rows[2:], existing: []family.Member{{UID: "uid-other", Key: k("mid"), Root: "uid-elsewhere"}}, broken: true},
-		"NothingRecorded": {reason: "Without a record the living parent is the parent.", existing: []family.Member{{UID: "uid-mid", Key: k("mid"), Root: "uid-root"}}, want: "uid-root"},
+		"AllGone":            {reason: "The chain is followed through tombstones.", rows: rows, want: "uid-root"},
+		"ExistingParent":     {reason: "An existing parent with the recorded uid is used.", rows: rows, existing: []family.Member{{UID: "uid-mid", Key: k("mid"), Root: "uid-root"}}, want: "uid-root"},
+		"ReusedName":         {reason: "An object that reuses the parent's name is ignored.", rows: rows, existing: []family.Member{{UID: "uid-other", Key: k("mid"), Root: "uid-elsewhere"}}, want: "uid-root"},
+		"UnknownParent":      {reason: "An unknown parent breaks the chain.", broken: true},
+		"UnknownGrandparent": {reason: "An unknown grandparent breaks the chain.", rows: rows[1:], broken: true},
+		"ReusedNameOnly":     {reason: "A reused name is ignored even if the recorded parent has no tombstone.", rows: rows[2:], existing: []family.Member{{UID: "uid-other", Key: k("mid"), Root: "uid-elsewhere"}}, broken: true},
+		"NothingRecorded":    {reason: "Without a record the parent is found by name.", existing: []family.Member{{UID: "uid-mid", Key: k("mid"), Root: "uid-root"}}, want: "uid-root"},
 	}
 
 	for name, tc := range cases {
@@ -145,7 +143,7 @@ func TestRecordedAncestry(t *testing.T) {
 						return &m, nil
 					}
 				}
-				return nil, nil //nolint:nilnil // The documented answer for what does not exist.
+				return nil, nil //nolint:nilnil // ParentOf returns nil, nil for a missing parent.
 			}
 
 			got, err := family.Root(node("leaf", "mid"), e.recordedParentOf(t.Context(), byName))

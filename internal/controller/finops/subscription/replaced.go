@@ -7,8 +7,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// replacedIndex holds the few Subscriptions that run on recorded terms: what they
-// require does not follow from their Offering, so no index finds them by it.
+// A replacedIndex holds the Subscriptions whose Offering was replaced. Their
+// requirements come from recorded terms, so the informer indexes cannot find them.
 type replacedIndex struct {
 	mu     sync.Mutex
 	byRoot map[string]map[ref.Key]family.Member
@@ -18,7 +18,7 @@ func newReplacedIndex() *replacedIndex {
 	return &replacedIndex{byRoot: map[string]map[ref.Key]family.Member{}}
 }
 
-// set says of a member whether it is one of them.
+// set adds m to the index or, if replaced is false, removes it.
 func (r *replacedIndex) set(m family.Member, replaced bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -36,7 +36,7 @@ func (r *replacedIndex) set(m family.Member, replaced bool) {
 	}
 }
 
-// inFamily returns those of a family.
+// inFamily returns the indexed members with that root.
 func (r *replacedIndex) inFamily(root string) []family.Member {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -12,8 +12,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// TestReplacedOffering holds BETTER-OFF-5: an Offering that takes the name of
-// another does not change what was sold.
+// Recreating an Offering with different terms does not affect active Subscriptions.
 func TestReplacedOffering(t *testing.T) {
 	r := start(t)
 	subscribed := r.createOffering("basic")
@@ -21,37 +20,37 @@ func TestReplacedOffering(t *testing.T) {
 	r.awaitState(s, billed)
 	uid := string(subscribed.UID)
 
-	// Its new requirement would end the Subscription, which is its own root.
+	// The new requirement would deactivate the Subscription, which has no other family
+	// member.
 	r.createOffering("more")
 	r.replace(subscribed, r.requiring("more"))
 	r.awaitMessage(s, "Ready", "offering was replaced; recorded terms apply")
 	r.awaitState(s, billed)
 	r.assertNoWrites(s)
 	if got := r.events(s)["OfferingReplaced"]; got != 1 {
-		t.Errorf("OfferingReplaced is announced %d times", got)
+		t.Errorf("got %d OfferingReplaced events, want 1", got)
 	}
 	if rows := r.rows(t.Context(), s); *rows[len(rows)-1].OfferingUID != uid {
-		t.Errorf("The recorded Offering is %q, the one that was sold is %q", *rows[len(rows)-1].OfferingUID, uid)
+		t.Errorf("recorded Offering uid = %q, want %q", *rows[len(rows)-1].OfferingUID, uid)
 	}
 
-	// Recreated as it was it is the same to everybody: that repairs it.
+	// An Offering recreated with the original spec is accepted as the same one.
 	r.replace(subscribed)
 	r.awaitState(s, billed)
-	apitest.Eventually(t, "the repair", func(ctx context.Context) error {
+	apitest.Eventually(t, "the recreated Offering to be recorded", func(ctx context.Context) error {
 		if err := r.Get(ctx, client.ObjectKeyFromObject(s), s); err != nil {
 			return err
 		}
 		rows := r.rows(ctx, s)
 		if got := message(s, "Ready"); got != "every gate passes" || *rows[len(rows)-1].OfferingUID == uid {
-			return fmt.Errorf("Ready says %q, recorded is %q", got, *rows[len(rows)-1].OfferingUID)
+			return fmt.Errorf("the Ready message is %q and the recorded Offering %q", got, *rows[len(rows)-1].OfferingUID)
 		}
 		return nil
 	})
 }
 
-// TestOfferingReplacedBeforeActivation has a Subscription wait while another Offering takes
-// the name of the one that was recorded with it, and the database is away until
-// it is active: it was sold the other one, and that is what is recorded.
+// The Offering of a pending Subscription is replaced, and the Subscription is
+// activated, during a database outage. The mirror must record the new Offering.
 func TestOfferingReplacedBeforeActivation(t *testing.T) {
 	r := start(t)
 	old := r.createOffering("basic")
@@ -60,7 +59,7 @@ func TestOfferingReplacedBeforeActivation(t *testing.T) {
 	r.awaitState(s, blocked("ParentSubscriptionNotFound"))
 	apitest.Eventually(t, "the first record", func(ctx context.Context) error {
 		if rows := r.rows(ctx, s); len(rows) == 0 || rows[0].OfferingUID == nil {
-			return fmt.Errorf("recorded are %d versions", len(rows))
+			return fmt.Errorf("got %d versions", len(rows))
 		}
 		return nil
 	})
@@ -76,10 +75,10 @@ func TestOfferingReplacedBeforeActivation(t *testing.T) {
 
 	r.source.setError(nil)
 	r.awaitState(s, billed)
-	apitest.Eventually(t, "the record of the sale", func(ctx context.Context) error {
+	apitest.Eventually(t, "the mirrored activation", func(ctx context.Context) error {
 		rows := r.rows(ctx, s)
 		if last := rows[len(rows)-1]; !last.Active || *last.OfferingUID != string(subscribed.UID) {
-			return fmt.Errorf("recorded is Offering %q, active %t; sold was %q", *last.OfferingUID, last.Active, subscribed.UID)
+			return fmt.Errorf("recorded Offering = %q, active = %t, want %q and true", *last.OfferingUID, last.Active, subscribed.UID)
 		}
 		return nil
 	})
@@ -87,11 +86,11 @@ func TestOfferingReplacedBeforeActivation(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := message(s, "Ready"); got != "every gate passes" {
-		t.Errorf("Ready says %q", got)
+		t.Errorf("unexpected Ready message %q", got)
 	}
 }
 
-// replace has another Offering take the name of one.
+// replace force-deletes an Offering and creates another with the same name.
 func (r *fixture) replace(old *v1alpha1.Offering, with ...func(*v1alpha1.OfferingSpec)) *v1alpha1.Offering {
 	r.t.Helper()
 	o := &v1alpha1.Offering{}
@@ -99,7 +98,7 @@ func (r *fixture) replace(old *v1alpha1.Offering, with ...func(*v1alpha1.Offerin
 		r.t.Fatal(err)
 	}
 	before := o.DeepCopy()
-	o.Finalizers = nil // Past the guard: somebody forces it.
+	o.Finalizers = nil // Bypass the deletion protection.
 	if err := r.Patch(r.t.Context(), o, client.MergeFrom(before)); err != nil {
 		r.t.Fatal(err)
 	}
@@ -110,11 +109,11 @@ func (r *fixture) replace(old *v1alpha1.Offering, with ...func(*v1alpha1.Offerin
 	return r.createOffering(old.Name, with...)
 }
 
-// awaitForcedRemoval takes the finalizer off a deleted Offering until it is gone: the
-// controller may have put it back before the deletion.
+// awaitForcedRemoval removes the finalizer of a deleted Offering until it is gone.
+// The controller may have added it back before the deletion.
 func awaitForcedRemoval(r *fixture, o *v1alpha1.Offering) {
 	r.t.Helper()
-	apitest.Eventually(r.t, "the end of "+o.Name, func(ctx context.Context) error {
+	apitest.Eventually(r.t, "the removal of "+o.Name, func(ctx context.Context) error {
 		now := &v1alpha1.Offering{}
 		err := r.Get(ctx, client.ObjectKeyFromObject(o), now)
 		if kerrors.IsNotFound(err) || err == nil && now.UID != o.UID {
@@ -128,6 +127,6 @@ func awaitForcedRemoval(r *fixture, o *v1alpha1.Offering) {
 		if err := client.IgnoreNotFound(r.Patch(ctx, now, client.MergeFrom(before))); err != nil {
 			return err
 		}
-		return fmt.Errorf("it is still there")
+		return fmt.Errorf("still exists")
 	})
 }

@@ -40,7 +40,7 @@ func TestMain(m *testing.M) {
 
 var noon = time.Date(2026, time.March, 2, 12, 0, 0, 0, time.UTC)
 
-// source is a database that can be taken away.
+// source is a mirror.Source that can simulate an outage.
 type source struct {
 	mu   sync.Mutex
 	pool *pgxpool.Pool
@@ -59,10 +59,10 @@ func (s *source) setError(err error) {
 	s.err = err
 }
 
-var errUnavailable = errors.New("the database is away")
+var errUnavailable = errors.New("the database is unavailable")
 
-// fixture is an API server with the controllers of Offerings and Subscriptions and
-// a database.
+// A fixture runs the Offering and Subscription controllers against a real API server
+// and database.
 type fixture struct {
 	client.Client
 
@@ -78,7 +78,7 @@ type fixture struct {
 
 func start(t *testing.T) *fixture { t.Helper(); return startWith(t, subscription.Settings{}) }
 
-// startWith is start with some of the choices made.
+// startWith is like start, with custom settings.
 func startWith(t *testing.T, settings subscription.Settings) *fixture {
 	t.Helper()
 	mgr, writes := apitest.Manager(t)
@@ -90,7 +90,7 @@ func startOn(t *testing.T, mgr ctrl.Manager, writes *apitest.Writes, settings su
 	return startWithDatabase(t, mgr, writes, settings, pgtest.Database(t).DSN)
 }
 
-// startWithDatabase is startOn with a database.
+// startWithDatabase is like startOn, with an existing database.
 func startWithDatabase(t *testing.T, mgr ctrl.Manager, writes *apitest.Writes, settings subscription.Settings, dsn string) *fixture {
 	t.Helper()
 	count := &pgtest.Steps{}
@@ -104,7 +104,7 @@ func startWithDatabase(t *testing.T, mgr ctrl.Manager, writes *apitest.Writes, s
 	}
 	m := mirror.New(r.source, "default", r.clock)
 	r.mirror = m
-	if err := mgr.Add(m); err != nil { // It notices when the database is back.
+	if err := mgr.Add(m); err != nil { // Runs the recovery probe.
 		t.Fatal(err)
 	}
 	o := reconciler.Options{
@@ -123,8 +123,8 @@ func startWithDatabase(t *testing.T, mgr ctrl.Manager, writes *apitest.Writes, s
 	return r
 }
 
-// cleanup removes what a test leaves behind, after its manager has stopped: the
-// next test's would find it.
+// cleanup removes the test's objects after its manager has stopped, so that the next
+// test's controllers do not reconcile them.
 func (r *fixture) cleanup() {
 	ctx := context.Background()
 	subscriptions, offerings := &v1alpha1.SubscriptionList{}, &v1alpha1.OfferingList{}
@@ -150,7 +150,7 @@ func (r *fixture) cleanup() {
 	}
 }
 
-// checkInvariants checks everything that has to hold after a fault.
+// checkInvariants verifies the system invariants after a fault.
 func (r *fixture) checkInvariants(dsn string) {
 	r.t.Helper()
 	pool, err := postgres.NewPool(r.t.Context(), postgres.Config{DSN: dsn, Application: "pgtest"})
@@ -163,7 +163,7 @@ func (r *fixture) checkInvariants(dsn string) {
 	})
 }
 
-// removeWithoutFinalizer deletes a Subscription and lets it go, as the charge collector does.
+// removeWithoutFinalizer clears the finalizers of s and deletes it.
 func (r *fixture) removeWithoutFinalizer(s *v1alpha1.Subscription) {
 	r.t.Helper()
 	ctx := r.t.Context()
@@ -175,7 +175,7 @@ func (r *fixture) removeWithoutFinalizer(s *v1alpha1.Subscription) {
 	}
 }
 
-// takeWrites are the writes to a Subscription since they were last asked for.
+// takeWrites returns the API writes to s and resets the write log.
 func (r *fixture) takeWrites(s *v1alpha1.Subscription) []string {
 	path := "/namespaces/" + s.Namespace + "/subscriptions/" + s.Name
 	return slices.DeleteFunc(r.writes.Take(), func(w string) bool { return !strings.Contains(w+"/", path+"/") })
@@ -185,7 +185,7 @@ func (r *fixture) ref(name string) v1alpha1.ObjectReference {
 	return v1alpha1.ObjectReference{Namespace: r.ns, Name: name}
 }
 
-// createOffering creates an Offering and waits until it can be sold.
+// createOffering creates an Offering and waits until it is ready.
 func (r *fixture) createOffering(name string, with ...func(*v1alpha1.OfferingSpec)) *v1alpha1.Offering {
 	r.t.Helper()
 	o := &v1alpha1.Offering{ObjectMeta: metav1.ObjectMeta{Namespace: r.ns, Name: name}}
@@ -200,7 +200,7 @@ func (r *fixture) createOffering(name string, with ...func(*v1alpha1.OfferingSpe
 			return err
 		}
 		if o.Status.Ready != metav1.ConditionTrue {
-			return fmt.Errorf("it is %q", o.Status.Ready)
+			return fmt.Errorf("status.ready is %q", o.Status.Ready)
 		}
 		return nil
 	})
@@ -216,7 +216,7 @@ func (r *fixture) requiring(names ...string) func(*v1alpha1.OfferingSpec) {
 	}
 }
 
-// subscribe creates a Subscription. An empty parent is none.
+// subscribe creates a Subscription. An empty parent makes it a root.
 func (r *fixture) subscribe(name, parent, offering string, with ...func(*v1alpha1.Subscription)) *v1alpha1.Subscription {
 	r.t.Helper()
 	s := &v1alpha1.Subscription{

@@ -20,10 +20,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// controllerUser is who the controller is in a test about rights.
+// controllerUser is the controller's ServiceAccount in RBAC tests.
 const controllerUser = "system:serviceaccount:finops-operator-system:finops-operator-controller-manager"
 
-// installDatabaseCRD is a kind that nobody knew when the roles were written.
+// installDatabaseCRD installs a CRD that the shipped ClusterRoles do not cover.
 func installDatabaseCRD(t *testing.T, c client.Client, group string) (apiVersion string) {
 	t.Helper()
 	preserve := true
@@ -49,7 +49,7 @@ func installDatabaseCRD(t *testing.T, c client.Client, group string) (apiVersion
 	return group + "/v1"
 }
 
-// createObject creates an object of any kind, as soon as the server knows the kind.
+// createObject creates an object, retrying until the API server serves its kind.
 func (r *fixture) createObject(apiVersion, kind, name string) {
 	r.t.Helper()
 	u := &unstructured.Unstructured{Object: map[string]any{"metadata": map[string]any{"namespace": r.ns, "name": name}, "revision": int64(1), "data": map[string]any{"of": name}}}
@@ -58,7 +58,7 @@ func (r *fixture) createObject(apiVersion, kind, name string) {
 	apitest.Eventually(r.t, "a "+kind, func(ctx context.Context) error { return r.Create(ctx, u) })
 }
 
-// grant binds a role to the controller.
+// grant binds a ClusterRole to the controller.
 func grant(t *testing.T, c client.Client, role string) {
 	t.Helper()
 	b := &rbacv1.ClusterRoleBinding{
@@ -76,10 +76,9 @@ func grant(t *testing.T, c client.Client, role string) {
 	})
 }
 
-// TestTargetRBAC applies the roles that are shipped for the reading of
-// targets, with the controller an account that has no other right to one. A kind
-// that a role with the label grants can be a target; one that is granted by none,
-// or no longer, ends nothing, not even if the target goes meanwhile.
+// The controller can read targets only through the shipped aggregated ClusterRole. A
+// labelled ClusterRole makes a kind usable as a target. Missing or revoked
+// permissions never cause a deactivation, even if the target is deleted.
 func TestTargetRBAC(t *testing.T) {
 	admin := apitest.Client(t)
 	apitest.ControllerManager(t, apitest.RoleAggregation)
@@ -110,7 +109,7 @@ func TestTargetRBAC(t *testing.T) {
 
 	mgr, writes := apitest.ManagerAs(t, controllerUser)
 	r := startOn(t, mgr, writes, subscription.Settings{})
-	apiVersion := installDatabaseCRD(t, admin, "theirs.example.org")
+	apiVersion := installDatabaseCRD(t, admin, "custom.example.org")
 	r.createObject(apiVersion, "Database", "db")
 	r.createObject("apps/v1", "ControllerRevision", "job")
 	r.createOffering("basic")
@@ -120,7 +119,7 @@ func TestTargetRBAC(t *testing.T) {
 	database := r.subscribe("database", "", "basic", target(apiVersion, "Database", r.ns, "db"))
 	forbidden := func(active string) {
 		t.Helper()
-		apitest.Eventually(t, "an objection that says what is missing", func(ctx context.Context) error {
+		apitest.Eventually(t, "a Ready message that names the missing permission", func(ctx context.Context) error {
 			if err := r.Get(ctx, client.ObjectKeyFromObject(database), database); err != nil {
 				return err
 			}
@@ -136,8 +135,8 @@ func TestTargetRBAC(t *testing.T) {
 	forbidden("")
 
 	customRole := &rbacv1.ClusterRole{
-		ObjectMeta: metav1.ObjectMeta{Name: "theirs"},
-		Rules:      []rbacv1.PolicyRule{{APIGroups: []string{"theirs.example.org"}, Resources: []string{"databases"}, Verbs: []string{"get", "list", "watch"}}},
+		ObjectMeta: metav1.ObjectMeta{Name: "database-reader"},
+		Rules:      []rbacv1.PolicyRule{{APIGroups: []string{"custom.example.org"}, Resources: []string{"databases"}, Verbs: []string{"get", "list", "watch"}}},
 	}
 	if err := admin.Create(t.Context(), customRole); err != nil {
 		t.Fatal(err)
@@ -167,14 +166,14 @@ func TestTargetRBAC(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.awaitReconciles(10)
-	forbidden("True/ActivationSucceeded") // What cannot be looked at is not gone.
+	forbidden("True/ActivationSucceeded") // Forbidden does not prove that the target is gone.
 
 	label(readers)
 	r.awaitState(database, deactivated("TargetNotFound"))
 	r.awaitState(workload, billed)
 	for _, name := range []string{"finops-operator-target-reader", "finops-operator-target-reader-workloads", own.Name, customRole.Name} {
 		if err := admin.Delete(context.Background(), &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: name}}); err != nil {
-			t.Error(errors.Join(errors.New("cannot clear up"), err))
+			t.Error(errors.Join(errors.New("cannot clean up"), err))
 		}
 	}
 }

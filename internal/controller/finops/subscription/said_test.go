@@ -17,7 +17,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// awaitEvent waits for an event of a Subscription and returns its message.
+// awaitEvent waits for an event of s and returns its message.
 func (r *fixture) awaitEvent(s *v1alpha1.Subscription, reason string) string {
 	r.t.Helper()
 	var text string
@@ -29,10 +29,9 @@ func (r *fixture) awaitEvent(s *v1alpha1.Subscription, reason string) string {
 	return text
 }
 
-// TestTermsEventsAreEmittedOnce has terms that may be other than meant: usage sources
-// without meters (L23), and a block that only names a target but overrides the
-// Offering's Orphan (L31). Both are events of the activation, and nothing later
-// repeats them. What the block was taken for then comes true.
+// The child has usage sources but no meters, and a lifecycle block whose default
+// overrides the Offering's Orphan policy. Each causes one event at activation, and
+// the child is then deactivated with its parent, as the warning predicts.
 func TestTermsEventsAreEmittedOnce(t *testing.T) {
 	r := start(t)
 	r.createOffering("basic")
@@ -51,7 +50,7 @@ func TestTermsEventsAreEmittedOnce(t *testing.T) {
 	if diff := cmp.Diff(want, r.awaitEvent(child, "NoUsageBilled")); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
-	want = fmt.Sprintf("offering %s/keeps says Orphan, but the lifecycle block of the subscription says or defaults to Deactivate: it will end with its parent", r.ns)
+	want = fmt.Sprintf("offering %s/keeps sets Orphan, but spec.lifecycle.onParentDeactivate is set or defaults to Deactivate: the subscription will be deactivated with its parent", r.ns)
 	if diff := cmp.Diff(want, r.awaitEvent(child, "PolicyOverridden")); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
@@ -63,11 +62,11 @@ func TestTermsEventsAreEmittedOnce(t *testing.T) {
 	left := state{Ready: "True/Orphaned", Active: "True/Orphaned", Activated: true, Synced: synced}
 	r.awaitState(orphaned, left)
 	r.awaitReconciles(10)
-	want = fmt.Sprintf("billed no longer: ParentDeactivated: %s; this is final, another subscription has to take its place", message(child, v1alpha1.TypeActive))
+	want = fmt.Sprintf("billing stopped: ParentDeactivated: %s; deactivation is permanent, create a new subscription to resume billing", message(child, v1alpha1.TypeActive))
 	if diff := cmp.Diff(want, r.awaitEvent(child, "Deactivated")); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
-	if diff := cmp.Diff("billed no longer: MarkedForDeletion", r.awaitEvent(parent, "Deactivated")); diff != "" {
+	if diff := cmp.Diff("billing stopped: MarkedForDeletion", r.awaitEvent(parent, "Deactivated")); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
 	got := r.events(child)
@@ -75,12 +74,11 @@ func TestTermsEventsAreEmittedOnce(t *testing.T) {
 		t.Errorf("-want +got:\n%s", diff)
 	}
 	if diff := cmp.Diff(map[string]int{"Activated": 1}, withoutGateFailed(r.events(orphaned))); diff != "" {
-		t.Errorf("who has nothing of his own overrides nothing: -want +got:\n%s", diff)
+		t.Errorf("events without a lifecycle block: -want +got:\n%s", diff)
 	}
 }
 
-// TestGateFailedEvent tells who waits that nothing is billed, and who is active that
-// billing goes on.
+// The GateFailed event states whether the Subscription is being billed.
 func TestGateFailedEvent(t *testing.T) {
 	r := start(t)
 	basic := r.createOffering("basic")
@@ -100,34 +98,34 @@ func TestGateFailedEvent(t *testing.T) {
 	if err := r.Patch(t.Context(), basic, client.RawPatch("application/merge-patch+json", []byte(`{"metadata":{"finalizers":null}}`))); client.IgnoreNotFound(err) != nil {
 		t.Fatal(err)
 	}
-	want = fmt.Sprintf("OfferingNotFound: offering %s/basic does not exist; it is billed on meanwhile", r.ns)
-	apitest.Eventually(t, "the objection to who is active", func(ctx context.Context) error {
-		list := &corev1.EventList{} // It may have waited for a moment before, too.
+	want = fmt.Sprintf("OfferingNotFound: offering %s/basic does not exist; billing continues", r.ns)
+	apitest.Eventually(t, "GateFailed on the active Subscription", func(ctx context.Context) error {
+		list := &corev1.EventList{} // There may also be a GateFailed event from before the activation.
 		if err := r.List(ctx, list, client.InNamespace(r.ns)); err != nil {
 			return err
 		}
 		if !slices.ContainsFunc(list.Items, func(e corev1.Event) bool { return e.InvolvedObject.UID == active.UID && e.Message == want }) {
-			return fmt.Errorf("none of %d events says so", len(list.Items))
+			return fmt.Errorf("not found among %d events", len(list.Items))
 		}
 		return nil
 	})
 }
 
-// withoutGateFailed leaves out what depends on the order of arrival.
+// withoutGateFailed drops GateFailed, whose count depends on the reconcile order.
 func withoutGateFailed(events map[string]int) map[string]int {
 	delete(events, "GateFailed")
 	return events
 }
 
-// TestReleaseNeverActivated lets go at once who was never sold, if that is asked
-// for (OPEN-SUB-11), with the mirror told before; who was waits for a charge run.
+// With ReleaseNeverActivated, a pending Subscription is marked as deleted in the
+// mirror and released immediately. An activated one still waits for a charge run.
 func TestReleaseNeverActivated(t *testing.T) {
 	r := startWith(t, subscription.Settings{ReleaseNeverActivated: true})
 	r.createOffering("basic")
 	sold, never := r.subscribe("sold", "", "basic"), r.subscribe("never", "", "nothing")
 	r.awaitState(sold, billed)
 	r.awaitState(never, blocked("OfferingNotFound"))
-	apitest.Eventually(t, "the mirror of who waits", func(ctx context.Context) error {
+	apitest.Eventually(t, "the mirror row of the pending Subscription", func(ctx context.Context) error {
 		if rows := r.rows(ctx, never); len(rows) != 1 {
 			return fmt.Errorf("%d rows", len(rows))
 		}
@@ -150,18 +148,17 @@ func TestReleaseNeverActivated(t *testing.T) {
 		r.pool.QueryRow(t.Context(), isClosed, string(never.UID)).Scan(&closed),
 		r.pool.QueryRow(t.Context(), isClosed, string(sold.UID)).Scan(&open))
 	if err != nil || !closed || open {
-		t.Errorf("the mirror says gone: never sold %t, sold %t, %v", closed, open, err)
+		t.Errorf("marked as deleted: pending %t, activated %t, want true and false; error %v", closed, open, err)
 	}
 }
 
-// TestForeignFinalizer has somebody else hold a deleted Subscription as well. Its
-// end is mirrored while they do, and what is mirrored stays as it is when they
-// let go, before us or after.
+// The deactivation is mirrored while another controller's finalizer is present.
+// Removing the finalizers, in either order, does not change the mirror.
 func TestForeignFinalizer(t *testing.T) {
 	const foreign = "example.org/backup"
 	r := start(t)
 	r.createOffering("basic")
-	r.awaitState(r.subscribe("bystander", "", "basic"), billed) // By whom it can be told that time passes.
+	r.awaitState(r.subscribe("bystander", "", "basic"), billed) // Keeps the reconcile counter advancing.
 	drop := func(s *v1alpha1.Subscription, finalizer string) {
 		t.Helper()
 		if err := r.Get(t.Context(), client.ObjectKeyFromObject(s), s); err != nil {
@@ -183,7 +180,7 @@ func TestForeignFinalizer(t *testing.T) {
 		}
 		r.awaitState(s, terminating)
 		var rows []row
-		apitest.Eventually(t, "the end in the mirror", func(ctx context.Context) error {
+		apitest.Eventually(t, "the mirrored deactivation", func(ctx context.Context) error {
 			if rows = r.rows(ctx, s); len(rows) == 0 || !rows[len(rows)-1].Ended {
 				return fmt.Errorf("%v", rows)
 			}
@@ -193,7 +190,7 @@ func TestForeignFinalizer(t *testing.T) {
 		drop(s, first)
 		r.awaitReconciles(10)
 		if err := r.Get(t.Context(), client.ObjectKeyFromObject(s), s); err != nil {
-			t.Fatalf("it did not wait for the other finalizer: %v", err)
+			t.Fatalf("removed while a finalizer remained: %v", err)
 		}
 		left := foreign
 		if first == foreign {
@@ -206,19 +203,18 @@ func TestForeignFinalizer(t *testing.T) {
 			t.Errorf("-want +got:\n%s", diff)
 		}
 		if diff := cmp.Diff(rows, r.rows(t.Context(), s)); diff != "" {
-			t.Errorf("what is mirrored has changed: -want +got:\n%s", diff)
+			t.Errorf("mirror rows after removing one finalizer: -want +got:\n%s", diff)
 		}
 		drop(s, left)
 		r.awaitRemoval(s)
 		if diff := cmp.Diff(rows, r.rows(t.Context(), s)); diff != "" {
-			t.Errorf("what is mirrored has changed with the object's end: -want +got:\n%s", diff)
+			t.Errorf("mirror rows after removing the object: -want +got:\n%s", diff)
 		}
 	}
 }
 
-// TestDeletionBlockedEventNamesMinPeriods deletes a Subscription in the first of its three
-// periods. Who describes it reads when it can go; who has served them reads no
-// such thing.
+// The DeletionBlocked event names the earliest release hour, unless minPeriods has
+// already passed.
 func TestDeletionBlockedEventNamesMinPeriods(t *testing.T) {
 	r := start(t)
 	least := int32(3)
@@ -234,7 +230,7 @@ func TestDeletionBlockedEventNamesMinPeriods(t *testing.T) {
 
 	const waits = "DeletionBlocked: waiting for a SubscriptionChargeCollection run to settle the charges; no SubscriptionChargeCollection CostJob exists"
 	over := noon.Add(18 * time.Hour)
-	until := "; its minPeriods keep it until a run for the hour " + over.Format(time.RFC3339) + " or a later one"
+	until := "; minPeriods blocks the release until a charge run for the hour " + over.Format(time.RFC3339) + " or later"
 	for _, deleted := range []struct {
 		s    *v1alpha1.Subscription
 		at   time.Time

@@ -8,24 +8,23 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// Settings choose, each under the name of a flag, what differs from the
-// documented behaviour. The zero Settings are that.
+// Settings holds the controller's options, most of which correspond to flags. The
+// zero value is the default behaviour.
 type Settings struct {
-	// EnforceAllowOverride makes the policy of an Offering that forbids to
-	// override it stand (BETTER-SUB-1).
+	// EnforceAllowOverride ignores a Subscription's onParentDeactivate if its Offering
+	// sets allowOverride to false.
 	EnforceAllowOverride bool
 
-	// DetectParentCycles gives a Subscription whose parents run into a loop
-	// another reason (BETTER-SUB-3).
+	// DetectParentCycles reports a cycle of parents as CircularDependencyDetected.
 	DetectParentCycles bool
 
-	// ReleaseNeverActivated lets a deleted Subscription that was never activated
-	// go at once, without a charge run (OPEN-SUB-11).
+	// ReleaseNeverActivated releases a deleted Subscription without a charge run if it
+	// was never activated.
 	ReleaseNeverActivated bool
 
-	// BuiltinReleaseAfter is how long a deleted Subscription waits for a charge
-	// collector where none exists, before the Settler settles it and lets it go
-	// (BETTER-SUB-11). Zero, or no Settler, is for ever.
+	// BuiltinReleaseAfter is how long a deleted Subscription waits without a charge
+	// collector before Settler settles and releases it. Zero or a nil Settler disables
+	// this.
 	BuiltinReleaseAfter time.Duration
 	Settler             Settler
 
@@ -33,15 +32,15 @@ type Settings struct {
 	// if the two clocks are unrelated.
 	BusinessTime func(time.Time) time.Time
 
-	// Follow, if it is set, is handed what tells the lives of all Subscriptions.
+	// RegisterActivePeriods, if set, is called during setup with a function that lists
+	// the active periods of all Subscriptions.
 	Follow func(func(context.Context) (map[string]tick.Life, bool))
 
-	// TargetKinds are those that may be named as targets, as apiVersion/Kind; none
-	// means all (BETTER-SUB-8).
+	// TargetKinds lists the allowed target kinds as apiVersion/Kind. Empty allows all.
 	TargetKinds []string
 
-	// TargetSameNamespaceOnly forbids targets in other namespaces, and those
-	// without one (BETTER-SUB-8).
+	// TargetSameNamespaceOnly forbids targets in other namespaces and cluster-scoped
+	// targets.
 	TargetSameNamespaceOnly bool
 }
 

@@ -21,8 +21,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// recordingSettler settles as the product does, and remembers at what time it was asked to
-// settle whom.
+// A recordingSettler calls the real release code and records the name and time of
+// each call.
 type recordingSettler struct {
 	api   client.Client
 	dsn   string
@@ -30,7 +30,7 @@ type recordingSettler struct {
 
 	mu    sync.Mutex
 	calls []string
-	hold  finops.Hold // If it or the error is set, this is all it does.
+	hold  finops.Hold // If hold or fail is set, Settle only returns them.
 	fail  error
 }
 
@@ -50,22 +50,23 @@ func (s *recordingSettler) Settle(ctx context.Context, key types.NamespacedName,
 	return chargerun.Release(ctx, settings, chargerun.Dependencies{Client: s.api, Clock: now, Log: logr.Discard()}, chargerun.One{Key: key, UID: uid})
 }
 
-// setResult makes it hold everybody, or fail, or settle.
+// setResult makes Settle return a fixed result. Zero values restore the real
+// behaviour.
 func (s *recordingSettler) setResult(hold finops.Hold, fail error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.hold, s.fail = hold, fail
 }
 
-// callsFor is when it was asked to settle somebody.
+// callsFor returns the recorded calls for one Subscription.
 func (s *recordingSettler) callsFor(name string) []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return slices.DeleteFunc(slices.Clone(s.calls), func(l string) bool { return !strings.HasPrefix(l, name+" ") })
 }
 
-// startWithoutCollector is a rig in a cluster without a charge collector, whose controller settles
-// after an hour.
+// startWithoutCollector starts a fixture whose controller settles deleted
+// Subscriptions after an hour.
 func startWithoutCollector(t *testing.T, dsn string) (*fixture, *recordingSettler) {
 	t.Helper()
 	var r *fixture
@@ -77,18 +78,18 @@ func startWithoutCollector(t *testing.T, dsn string) (*fixture, *recordingSettle
 	return r, s
 }
 
-// fee is an hourly fee, counted from the activation.
+// fee adds an hourly fee aligned to the activation.
 func fee(s *v1alpha1.OfferingSpec) {
 	s.Pricing.SubscriptionFee = &v1alpha1.SubscriptionFee{PriceMicros: 40_000_000, Period: "1h", TickAlignment: v1alpha1.TickAlignmentActivatedAt}
 }
 
-// awaitDeletingMessage waits until the message of Deleting says what is to be waited for.
+// awaitDeletingMessage waits until the Deleting condition has the wanted message.
 func (r *fixture) awaitDeletingMessage(s *v1alpha1.Subscription, want string) {
 	r.t.Helper()
 	r.awaitMessage(s, v1alpha1.TypeDeleting, want)
 }
 
-// charges are the rows of a Subscription, in words.
+// charges returns the charge rows of s as "hour source micros [final]".
 func (r *fixture) charges(s *v1alpha1.Subscription) []string {
 	r.t.Helper()
 	rows, err := r.pool.Query(r.t.Context(), `SELECT concat_ws(' ', to_char(window_start AT TIME ZONE 'UTC', 'HH24'), charge_source, amount_micros,
@@ -103,7 +104,7 @@ func (r *fixture) charges(s *v1alpha1.Subscription) []string {
 	return lines
 }
 
-// fallbackMessage is what a Subscription waits for where nobody collects.
+// fallbackMessage returns the expected Deleting message when no collector exists.
 func fallbackMessage(since, from, held string) string {
 	return "DeletionBlocked: waiting for a SubscriptionChargeCollection run to settle the charges; without one since 2026-03-02T" + since +
 		":00Z, the controller settles them itself from 2026-03-02T" + from + ":00Z on" + held + "; no SubscriptionChargeCollection CostJob exists"

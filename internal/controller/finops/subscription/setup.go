@@ -20,12 +20,12 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/gate"
 )
 
-// Name of the controller.
+// Name is the name of the controller.
 const Name = "subscription"
 
 const (
-	// pollTarget is how long the end of a target may go unnoticed (OPEN-SUB-9),
-	// and pollMissing how long one that has appeared.
+	// Poll intervals for targets that cannot be watched: pollTarget for active
+	// Subscriptions, pollMissing for pending ones.
 	pollTarget  = 5 * time.Minute
 	pollMissing = 30 * time.Second
 )
@@ -33,8 +33,8 @@ const (
 // namespaceKind is watched and read as metadata: only labels are mirrored.
 var namespaceKind = corev1.SchemeGroupVersion.WithKind("Namespace")
 
-// Setup adds the controller of Subscriptions to the manager, and the indexes of
-// Subscriptions. A nil mirror is none.
+// Setup adds the Subscription controller and its cache indexes to the manager. m is
+// nil if the controller runs without a database.
 func Setup(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, s Settings) error {
 	if err := index.AddSubscriptions(context.Background(), index.Cluster(mgr.GetCache())); err != nil {
 		return err
@@ -45,7 +45,7 @@ func Setup(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, s Settings)
 	}
 	releaser, err := newFallbackReleaser(mgr, o, s)
 	if err != nil {
-		return errors.Wrap(err, "cannot add what settles Subscriptions")
+		return errors.Wrap(err, "cannot set up the built-in release of Subscriptions")
 	}
 	f := fanout{cache: mgr.GetClient(), familyLists: newFamilyListCache(mgr.GetAPIReader()), replaced: newReplacedIndex(), targets: watches}
 	f.checker = &specChecker{cache: mgr.GetClient(), mirror: m, record: reconciler.Recorder(mgr, Name)}
@@ -82,7 +82,7 @@ func newReconciler(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, f f
 		Name:      Name,
 		GVK:       v1alpha1.SubscriptionGroupVersionKind,
 		Finalizer: v1alpha1.SubscriptionFinalizer,
-		// The charge collector releases, but for whom it never charged.
+		// The charge collector releases all other Subscriptions.
 		Release: func(ctx context.Context, o resource.Object) (bool, error) { return releaseNeverActivated(ctx, s, m, o) },
 		Poll:    f.targets.poll,
 	}
@@ -108,8 +108,9 @@ func newReconciler(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, f f
 	})
 }
 
-// releaseNeverActivated lets a Subscription go that was never activated, if that is asked for
-// (OPEN-SUB-11).
+// releaseNeverActivated implements Settings.ReleaseNeverActivated. It reports
+// whether the finalizer may be removed, and if so marks the mirror record as
+// deleted.
 func releaseNeverActivated(ctx context.Context, s Settings, m *mirror.Mirror, o resource.Object) (bool, error) {
 	sub, ok := o.(*v1alpha1.Subscription)
 	if !ok || !s.ReleaseNeverActivated || sub.Status.ActivatedAt != nil {
@@ -118,7 +119,7 @@ func releaseNeverActivated(ctx context.Context, s Settings, m *mirror.Mirror, o 
 	return true, m.CloseSubscription(ctx, string(sub.UID))
 }
 
-// poll looks at a target more often if nothing would be heard of its end.
+// poll shortens the poll interval of a Subscription whose target is not watched.
 func (w *targetWatches) poll(mg resource.Managed, common time.Duration) time.Duration {
 	s, ok := mg.(*v1alpha1.Subscription)
 	if !ok || s.Spec.Lifecycle == nil || s.Spec.Lifecycle.TargetRef == nil || s.Status.DeactivatedAt != nil || w.isWatching(mg) {

@@ -9,35 +9,33 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// coalescingReader asks the server once for all who want to know the same at the same
-// time. When a family loses its only provider, each of its members reads the
-// same Offering and often the same parent before it ends: as many reads would
-// take longer than the writes.
+// A coalescingReader merges concurrent identical reads into one request. When a
+// family loses its only provider, every member reads the same Offering and often the
+// same parent, and separate reads would take longer than the status updates.
 //
-// Nobody gets an answer to a question that was asked before his own: who comes
-// while a read is on its way waits for the next one. So it is as good evidence
-// as a read of one's own (design R2).
+// Unlike singleflight, a caller never joins a request in flight. It waits for the
+// next one, so the result is never older than the call.
 //
-// What is read is handed to several, so nobody may change it.
+// Results are shared between callers and must not be modified.
 type coalescingReader struct {
 	client.Reader
 
 	mu      sync.Mutex
-	next    map[readKey]*readResult // Those whose question has not been sent yet.
-	running map[readKey]*readResult // Those whose question may have been.
+	next    map[readKey]*readResult // Requests that are not sent yet and can be joined.
+	running map[readKey]*readResult // Requests in flight.
 }
 
-// errReadAborted stands until a read has ended, and stays if it never does.
-var errReadAborted = errors.New("the server was not asked to the end")
+// errReadAborted is returned to the waiting callers if the read panics.
+var errReadAborted = errors.New("the shared API server read was aborted")
 
-// A readKey is which object, or, without a name, the list of all of a kind.
+// A readKey identifies an object or, with an empty key, the list of a kind.
 type readKey struct {
 	kind reflect.Type
 	key  client.ObjectKey
 }
 
 type readResult struct {
-	done  chan struct{} // Closed when what follows stands.
+	done  chan struct{} // Closed once value and err are set.
 	value reflect.Value
 	err   error
 }
@@ -46,7 +44,7 @@ func newCoalescingReader(r client.Reader) *coalescingReader {
 	return &coalescingReader{Reader: r, next: map[readKey]*readResult{}, running: map[readKey]*readResult{}}
 }
 
-// Get reads one object.
+// Get implements client.Reader. Calls with options are not coalesced.
 func (s *coalescingReader) Get(ctx context.Context, key client.ObjectKey, into client.Object, opts ...client.GetOption) error {
 	if len(opts) > 0 {
 		return s.Reader.Get(ctx, key, into, opts...)
@@ -54,7 +52,7 @@ func (s *coalescingReader) Get(ctx context.Context, key client.ObjectKey, into c
 	return s.do(readKey{kind: reflect.TypeOf(into), key: key}, into, func() error { return s.Reader.Get(ctx, key, into) })
 }
 
-// List reads all objects of a kind. A list of some is nobody else's.
+// List implements client.Reader. Calls with options are not coalesced.
 func (s *coalescingReader) List(ctx context.Context, into client.ObjectList, opts ...client.ListOption) error {
 	if len(opts) > 0 {
 		return s.Reader.List(ctx, into, opts...)
@@ -62,13 +60,14 @@ func (s *coalescingReader) List(ctx context.Context, into client.ObjectList, opt
 	return s.do(readKey{kind: reflect.TypeOf(into)}, into, func() error { return s.Reader.List(ctx, into) })
 }
 
-// do has the first who asks read for the others.
+// do joins the next request for q. The first caller sends it, once the request in
+// flight has finished.
 func (s *coalescingReader) do(q readKey, into any, read func() error) error {
 	s.mu.Lock()
 	result, pending := s.next[q]
 	if pending {
 		s.mu.Unlock()
-		<-result.done // The reader's context bounds it.
+		<-result.done // Bounded by the context of the first caller.
 		if result.err == nil {
 			reflect.ValueOf(into).Elem().Set(result.value)
 		}

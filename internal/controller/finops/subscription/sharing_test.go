@@ -18,12 +18,11 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// virtualClock is the clock of the goroutines that a test has to itself: nothing waits
-// for it in earnest.
+// virtualClock is used inside synctest bubbles, where sleeping takes no real time.
 var virtualClock = clock.RealClock{}
 
-// slowGet answers after a second, with what was true when it was asked: a
-// generation that grows by the second.
+// slowGet makes each Get take a second. The returned generation is the second in
+// which the request started.
 func slowGet(reads *atomic.Int32, fails error) interceptor.Funcs {
 	began := virtualClock.Now()
 	return interceptor.Funcs{Get: func(_ context.Context, _ client.WithWatch, key client.ObjectKey, into client.Object, _ ...client.GetOption) error {
@@ -35,9 +34,8 @@ func slowGet(reads *atomic.Int32, fails error) interceptor.Funcs {
 	}}
 }
 
-// TestCoalescedReadIsNeverStale has many ask for the same object, at
-// different times while reads are on their way. All get an answer that was
-// given after they asked, and far fewer reads are made than there are questions.
+// Callers arrive while requests are in flight. Each must get the result of a request
+// that started after its call, and they must share requests.
 func TestCoalescedReadIsNeverStale(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var reads atomic.Int32
@@ -54,19 +52,19 @@ func TestCoalescedReadIsNeverStale(t *testing.T) {
 					t.Error(err)
 				}
 				if readAt := time.Duration(o.Generation) * time.Second; readAt < calledAt.Truncate(time.Second) {
-					t.Errorf("asked at %s, answered with what was true at %s", calledAt, readAt)
+					t.Errorf("Get() called at %s returned a result from %s", calledAt, readAt)
 				}
 			})
 		}
 		all.Wait()
 		if n := reads.Load(); n > 7 {
-			t.Errorf("%d reads for a hundred questions within five seconds", n)
+			t.Errorf("100 calls in five seconds made %d requests, want at most 7", n)
 		}
 	})
 }
 
-// TestCoalescedReadKeysAndErrors never hands one object's answer to who asked for another,
-// or a failure to who asked after it.
+// Results are not shared between keys, errors reach every caller, and no entry
+// leaks.
 func TestCoalescedReadKeysAndErrors(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var reads atomic.Int32
@@ -77,7 +75,7 @@ func TestCoalescedReadKeysAndErrors(t *testing.T) {
 				name := strconv.Itoa(i % 2)
 				o := &v1alpha1.Offering{}
 				if err := shared.Get(t.Context(), client.ObjectKey{Namespace: "ns", Name: name}, o); err != nil || o.Name != name {
-					t.Errorf("asked for %s, got %q, %v", name, o.Name, err)
+					t.Errorf("Get(%s) = %q, %v", name, o.Name, err)
 				}
 			})
 		}
@@ -87,13 +85,13 @@ func TestCoalescedReadKeysAndErrors(t *testing.T) {
 		for range 10 {
 			all.Go(func() {
 				if err := failing.Get(t.Context(), client.ObjectKey{Namespace: "ns", Name: "basic"}, &v1alpha1.Offering{}); !errors.Is(err, errDown) {
-					t.Errorf("want the failure of the read, got %v", err)
+					t.Errorf("Get() = %v, want the error of the shared request", err)
 				}
 			})
 		}
 		all.Wait()
 		if len(shared.next)+len(shared.running)+len(failing.next)+len(failing.running) > 0 {
-			t.Error("something of the reads is still remembered")
+			t.Error("entries remain after all reads have finished")
 		}
 	})
 }

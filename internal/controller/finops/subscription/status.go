@@ -16,11 +16,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/legacyref"
 )
 
-// messagePasses is said of a Subscription of which there is nothing else to
-// say.
+// messagePasses is the default condition message of a billed Subscription.
 const messagePasses = "every gate passes"
 
-// applyDecision says on the Subscription what was decided.
+// applyDecision sets the status fields and conditions of s. It does not store them.
 func applyDecision(s *v1alpha1.Subscription, d gate.Decision) {
 	if d.Root != "" {
 		s.Status.CompatibilityRoot = d.Root
@@ -35,7 +34,7 @@ func applyDecision(s *v1alpha1.Subscription, d gate.Decision) {
 	r := reason(d.Reason)
 	switch d.Kind {
 	case gate.Held:
-		s.Report(v1alpha1.NotReady(r, legacyref.Noted(d.Message, s))) // Active stays what it was, reason included (OPEN-SUB-17).
+		s.Report(v1alpha1.NotReady(r, legacyref.Noted(d.Message, s))) // The Active condition is unchanged.
 	case gate.Billed:
 		message := d.Message
 		if message == "" {
@@ -45,14 +44,14 @@ func applyDecision(s *v1alpha1.Subscription, d gate.Decision) {
 	case gate.Ended:
 		s.Report(deactivatedCondition(r), v1alpha1.Inactive(r, d.Message))
 	case gate.Resting:
-		// What was said at the end stands.
+		// Keep the conditions that were set at deactivation.
 	case gate.WindingDown:
 		s.Report(deactivatedCondition(r), v1alpha1.Inactive(r, d.Message), v1alpha1.DeletionHeld(v1alpha1.ReasonWaitingForCollectionJob, d.Waiting))
 	}
 }
 
-// deactivatedCondition is Ready of every Subscription that has ended. Clients match on its
-// reason, which says nothing; the message names the cause (OPEN-SUB-10).
+// deactivatedCondition returns the Ready condition of a deactivated Subscription.
+// The reason is fixed because clients match on it, so the message carries the cause.
 func deactivatedCondition(cause string) metav1.Condition {
 	return v1alpha1.NotReady(v1alpha1.ReasonValidationSucceeded, "deactivated: "+cause)
 }
@@ -93,7 +92,7 @@ func reason(r gate.Reason) string {
 	return v1alpha1.ReasonValidationError
 }
 
-// mirrorVersion is the Subscription as the mirror stores it.
+// mirrorVersion converts a Subscription to its mirror row.
 func (e *external) mirrorVersion(ctx context.Context, s *v1alpha1.Subscription, d gate.Decision, stored mirror.Recorded) (postgres.Subscription, error) {
 	v := postgres.Subscription{
 		Object: postgres.Object{
@@ -133,8 +132,8 @@ func (e *external) mirrorVersion(ctx context.Context, s *v1alpha1.Subscription, 
 	return v, nil
 }
 
-// parentUID is that of the parent the Subscription has joined a family under.
-// Another one that takes the name later does not become its ancestor.
+// parentUID returns the uid of the parent under which the Subscription joined its
+// family. A later object with the parent's name does not replace it.
 func (e *external) parentUID(ctx context.Context, s *v1alpha1.Subscription, stored mirror.Recorded) string {
 	if stored.ParentUID != "" && (s.Status.CompatibilityRoot != "" || s.Status.ActivatedAt != nil) {
 		return stored.ParentUID

@@ -15,19 +15,18 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/gate"
 )
 
-// readerLabel marks the ClusterRoles that say which kinds may be targets.
+// readerLabel marks the ClusterRoles that grant read access to target kinds.
 const readerLabel = "finops.stakater.com/aggregate-to-target-reader"
 
-// targets tells whether targets exist. Every read goes to the server: the cache
-// holds no target, and to miss one ends a contract.
+// targets checks whether targets exist. Reads are never cached, because a false
+// NotFound would deactivate a Subscription permanently.
 type targets struct {
 	live    client.Reader
-	mapper  meta.RESTMapper // Looks again before it says that a kind does not exist.
+	mapper  meta.RESTMapper // Repeats discovery before it reports an unknown kind.
 	watches *targetWatches
 }
 
-// read reads the target of a Subscription and has its kind watched from then
-// on.
+// read fetches the target of a Subscription and starts watching its kind.
 func (t targets) read(ctx context.Context, s *v1alpha1.Subscription, self gate.Subscription) gate.Read[gate.Existing] {
 	target := *self.Target
 	ready, err := t.get(ctx, s, self)
@@ -41,15 +40,15 @@ func (t targets) read(ctx context.Context, s *v1alpha1.Subscription, self gate.S
 	case meta.IsNoMatchError(err), isUnserved(err):
 		return gate.Failed[gate.Existing](&gate.UnknownKindError{Target: target})
 	case kerrors.IsForbidden(err):
-		// BETTER-SUB-7. The server's own words name the resource and the account.
+		// The wrapped error names the resource and the ServiceAccount.
 		return gate.Failed[gate.Existing](errors.Wrapf(err,
 			"cannot read target %s: get, list and watch have to be granted by a ClusterRole with the label %s: \"true\"", target, readerLabel))
 	}
 	return gate.Failed[gate.Existing](errors.Wrapf(err, "cannot read target %s", target))
 }
 
-// get reads only metadata, and the whole target if its readiness counts. It
-// tells whether the target may be ready.
+// get reads the target and reports whether it is ready. If readiness is not
+// required, it reads only the metadata and returns true.
 func (t targets) get(ctx context.Context, s *v1alpha1.Subscription, self gate.Subscription) (bool, error) {
 	target := *self.Target
 	gv, err := schema.ParseGroupVersion(target.APIVersion)
@@ -82,8 +81,8 @@ func (t targets) get(ctx context.Context, s *v1alpha1.Subscription, self gate.Su
 	return reportsReady(whole), nil
 }
 
-// reportsReady tells whether an object says of itself that it is ready or
-// available, and never that it is not (BETTER-SUB-10).
+// reportsReady reports whether an object has a Ready or Available condition and
+// neither of them is False.
 func reportsReady(o *unstructured.Unstructured) bool {
 	conditions, _, err := unstructured.NestedSlice(o.Object, "status", "conditions")
 	if err != nil {
@@ -103,13 +102,12 @@ func reportsReady(o *unstructured.Unstructured) bool {
 	return found
 }
 
-// isGone tells whether the server knows the kind and says that the object does
-// not exist.
+// isGone reports whether err means that the kind is served and the object does not
+// exist.
 func isGone(err error) bool { return kerrors.IsNotFound(err) && !isUnserved(err) }
 
-// isUnserved tells whether the server did not know what was asked for: the kind
-// is not served any more. The status is 404 as well, but not from the kind's own
-// storage, and it says nothing about the object (OPEN-SUB-6).
+// isUnserved reports whether err is a 404 for a path that the API server does not
+// serve. It does not prove that the object was deleted.
 func isUnserved(err error) bool {
 	return kerrors.IsNotFound(err) && kerrors.HasStatusCause(err, metav1.CauseTypeUnexpectedServerResponse)
 }

@@ -32,7 +32,7 @@ func TestTarget(t *testing.T) {
 	}
 	r.awaitState(s, deactivated("TargetNotFound"))
 	if got, want := message(s, "Active"), fmt.Sprintf("target ConfigMap %s/workload does not exist", r.ns); got != want {
-		t.Errorf("Active says %q, want %q", got, want)
+		t.Errorf("Active message = %q, want %q", got, want)
 	}
 
 	lost := r.subscribe("lost", "", "basic", target("v1", "ConfigMap", "", "workload"))
@@ -40,16 +40,15 @@ func TestTarget(t *testing.T) {
 	l.Synced = "False/ReconcileError"
 	r.awaitState(lost, l)
 	if got, want := message(lost, "Ready"), "cannot read target ConfigMap workload: targetRef has no namespace, which a ConfigMap needs"; got != want {
-		t.Errorf("Ready says %q, want %q", got, want)
+		t.Errorf("Ready message = %q, want %q", got, want)
 	}
 	cluster := r.subscribe("cluster", "", "basic", target("v1", "Namespace", "", r.ns))
 	r.awaitState(cluster, billed)
 }
 
-// TestTargetKind takes the whole kind of a target away (OPEN-SUB-6). While the
-// definition goes, the server removes the objects first, and that ends a
-// Subscription. The one here was activated on an object that outlives what the
-// controller is told: its kind stops being served.
+// A target whose API version is no longer served still exists, so the Subscription
+// must stay active. Deleting the CRD is different: the API server deletes the
+// objects first, which does cause a deactivation.
 func TestTargetKind(t *testing.T) {
 	r := start(t)
 	r.createOffering("basic")
@@ -57,7 +56,7 @@ func TestTargetKind(t *testing.T) {
 	s := r.subscribe("sub", "", "basic", target(group+"/v1", "Machine", r.ns, "vm"))
 	r.awaitState(s, blocked("TargetNotFound"))
 	if got, want := message(s, "Ready"), fmt.Sprintf("target Machine %s/vm does not exist: the cluster has no kind Machine in %s/v1", r.ns, group); got != want {
-		t.Errorf("Ready says %q, want %q", got, want)
+		t.Errorf("Ready message = %q, want %q", got, want)
 	}
 
 	crd := machineCRD(group)
@@ -71,7 +70,7 @@ func TestTargetKind(t *testing.T) {
 	apitest.Eventually(t, "a machine", func(ctx context.Context) error { return r.Create(ctx, vm.DeepCopy()) })
 	r.awaitState(s, billed)
 
-	// Another version is served from now on, and the old one is not.
+	// Stop serving v1 and serve v2 instead.
 	serve := func(first, second bool) {
 		t.Helper()
 		before := crd.DeepCopy()
@@ -90,15 +89,15 @@ func TestTargetKind(t *testing.T) {
 	if err := r.Delete(t.Context(), crd); err != nil {
 		t.Fatal(err)
 	}
-	apitest.Eventually(t, "the end of the definition", func(ctx context.Context) error {
+	apitest.Eventually(t, "the removal of the CRD", func(ctx context.Context) error {
 		if err := r.Get(ctx, client.ObjectKeyFromObject(crd), &apiextensionsv1.CustomResourceDefinition{}); !kerrors.IsNotFound(err) {
-			return errors.Join(errors.New("it is still there"), err)
+			return errors.Join(errors.New("still exists"), err)
 		}
 		return nil
 	})
 }
 
-// machineCRD is a kind with two versions of which the first is served.
+// machineCRD returns a CRD with two versions, of which only v1 is served.
 func machineCRD(group string) *apiextensionsv1.CustomResourceDefinition {
 	yes := true
 	anything := &apiextensionsv1.CustomResourceValidation{OpenAPIV3Schema: &apiextensionsv1.JSONSchemaProps{Type: "object", XPreserveUnknownFields: &yes}}

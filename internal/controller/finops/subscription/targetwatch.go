@@ -17,14 +17,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
-// targetWatches watch the kinds that Subscriptions name as targets, each from
-// the first Subscription that does until the last (OPEN-SUB-9). A watch only
-// says when to look: whether a target exists is always asked of the server. Of
-// a kind that cannot be watched nothing is heard, and it is looked at by the
-// clock.
+// targetWatches runs one metadata watch per target kind, for as long as a
+// Subscription refers to that kind. Events only trigger reconciles; existence is
+// always checked with the API server. Kinds that cannot be watched are polled.
 type targetWatches struct {
-	// informers are a cache of their own, because to stop a watch of a shared
-	// one would stop it for everybody.
+	// informers is separate from the manager's cache, where removing an informer would
+	// affect other controllers.
 	informers cache.Cache
 
 	mu            sync.Mutex
@@ -33,32 +31,31 @@ type targetWatches struct {
 	kinds         map[schema.GroupVersionKind]*watchedKind
 }
 
-// A registration is one Subscription's share in a watch.
+// A registration connects one Subscription to the watch of its target's kind.
 type registration struct {
 	kind    schema.GroupVersionKind
 	target  client.ObjectKey
 	request reconcile.Request
 
-	// checked says that the target was read since, and exists what was found.
+	// checked is true once the target has been read. exists is the latest result.
 	checked, exists bool
 
-	// awaitsReady says that it waits for the target to become ready.
+	// awaitsReady is true while the Subscription waits for the target to become ready.
 	awaitsReady bool
 }
 
 type watchedKind struct {
 	stop context.CancelFunc
 
-	// synced is set when the watch is established. It guards no data: what it
-	// says may be old, for a watch can break at any time.
+	// synced is true once the informer has synced. It is only a hint, because the watch
+	// can break at any time.
 	synced bool
 
-	// byTarget finds the holds of a target.
+	// byTarget holds the uids of the Subscriptions registered for each target.
 	byTarget map[client.ObjectKey]map[types.UID]struct{}
 }
 
-// newTargetWatches makes the cache of the watches and hands it to the manager,
-// which starts it with the controllers.
+// newTargetWatches creates the target cache and adds it to the manager.
 func newTargetWatches(mgr ctrl.Manager) (*targetWatches, error) {
 	log := mgr.GetLogger().WithName("targets")
 	informers, err := cache.New(mgr.GetConfig(), cache.Options{
@@ -67,22 +64,23 @@ func newTargetWatches(mgr ctrl.Manager) (*targetWatches, error) {
 		Mapper:           mgr.GetRESTMapper(),
 		DefaultTransform: onlyIdentity,
 		DefaultWatchErrorHandler: func(_ context.Context, _ *toolscache.Reflector, err error) {
-			// The reflector tries again by itself, more and more rarely.
-			log.V(1).Info("cannot watch a kind of target", "error", err.Error())
+			// The reflector retries with backoff.
+			log.V(1).Info("cannot watch a target kind", "error", err.Error())
 		},
 	})
 	if err != nil {
-		return nil, errors.Wrap(err, "cannot make the cache of targets")
+		return nil, errors.Wrap(err, "cannot create the target cache")
 	}
 	w := &targetWatches{
 		informers:     informers,
 		registrations: map[types.UID]registration{},
 		kinds:         map[schema.GroupVersionKind]*watchedKind{},
 	}
-	return w, errors.Wrap(mgr.Add(informers), "cannot add the cache of targets")
+	return w, errors.Wrap(mgr.Add(informers), "cannot add the target cache to the manager")
 }
 
-// onlyIdentity drops everything of a target but its name and its version.
+// onlyIdentity is a cache transform that keeps only a target's identity and
+// resourceVersion, to save memory.
 func onlyIdentity(o any) (any, error) {
 	if m, ok := o.(*metav1.PartialObjectMetadata); ok {
 		return &metav1.PartialObjectMetadata{TypeMeta: m.TypeMeta, ObjectMeta: metav1.ObjectMeta{
@@ -92,7 +90,7 @@ func onlyIdentity(o any) (any, error) {
 	return o, nil
 }
 
-// Start takes the queue of the controller, so that the watches can fill it.
+// Start implements source.Source. It saves the controller's work queue.
 func (w *targetWatches) Start(_ context.Context, q queue) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -100,9 +98,8 @@ func (w *targetWatches) Start(_ context.Context, q queue) error {
 	return nil
 }
 
-// register makes sure that a target's kind is watched for a Subscription. It comes
-// before the target is read: what happens after the reading is then an event.
-// That a kind cannot be watched is no error.
+// register watches the target's kind for a Subscription, if possible. Call it before
+// reading the target, so that no change after the read is missed.
 func (w *targetWatches) register(ctx context.Context, uid types.UID, reg registration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -128,7 +125,7 @@ func (w *targetWatches) register(ctx context.Context, uid types.UID, reg registr
 	w.registrations[uid] = reg
 }
 
-// recordRead notes what reading a target came to.
+// recordRead records whether the last read found the Subscription's target.
 func (w *targetWatches) recordRead(uid types.UID, exists bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -138,7 +135,8 @@ func (w *targetWatches) recordRead(uid types.UID, exists bool) {
 	}
 }
 
-// unregister ends a Subscription's share, and the watch with the last.
+// unregister removes a Subscription's registration and stops the watch if it was the
+// last one.
 func (w *targetWatches) unregister(ctx context.Context, uid types.UID) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -159,10 +157,10 @@ func (w *targetWatches) drop(ctx context.Context, uid types.UID, reg registratio
 	}
 	delete(w.kinds, reg.kind)
 	k.stop()
-	_ = w.informers.RemoveInformer(ctx, ofKind(reg.kind)) // It only fails for what is no object.
+	_ = w.informers.RemoveInformer(ctx, ofKind(reg.kind)) // Fails only for an invalid object type.
 }
 
-// watch begins to watch a kind, and returns nil if that cannot even be tried.
+// watch starts an informer for a kind. It returns nil if that fails.
 func (w *targetWatches) watch(ctx context.Context, kind schema.GroupVersionKind) *watchedKind {
 	informer, err := w.informers.GetInformer(ctx, ofKind(kind), cache.BlockUntilSynced(false))
 	if err != nil {
@@ -178,7 +176,7 @@ func (w *targetWatches) watch(ctx context.Context, kind schema.GroupVersionKind)
 		return nil
 	}
 
-	// The watch outlives the reconcile that needed it first.
+	// The watch outlives the reconcile that started it.
 	watching, stop := context.WithCancel(context.WithoutCancel(ctx))
 	k := &watchedKind{stop: stop, byTarget: map[client.ObjectKey]map[types.UID]struct{}{}}
 	go func() {
@@ -189,8 +187,8 @@ func (w *targetWatches) watch(ctx context.Context, kind schema.GroupVersionKind)
 	return k
 }
 
-// onSynced has those look whose target was deleted between their last look
-// and the beginning of the watch: for them there is no event.
+// onSynced enqueues the Subscriptions whose target was deleted between their last
+// read and the informer's initial list. Such a deletion produces no event.
 func (w *targetWatches) onSynced(ctx context.Context, kind schema.GroupVersionKind, k *watchedKind) {
 	w.mu.Lock()
 	k.synced = true
@@ -209,7 +207,7 @@ func (w *targetWatches) onSynced(ctx context.Context, kind schema.GroupVersionKi
 	}
 }
 
-// onEvent has those look whom an event of a target concerns.
+// onEvent enqueues the Subscriptions affected by a change to their target.
 func (w *targetWatches) onEvent(kind schema.GroupVersionKind, o any, affects func(registration) bool) {
 	if gone, ok := o.(toolscache.DeletedFinalStateUnknown); ok {
 		o = gone.Obj
@@ -242,7 +240,7 @@ func (w *targetWatches) enqueue(requests ...reconcile.Request) {
 	}
 }
 
-// isWatching tells whether the end of a Subscription's target would be heard of.
+// isWatching reports whether a synced informer covers the Subscription's target.
 func (w *targetWatches) isWatching(mg resource.Managed) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -38,8 +38,8 @@ func readOffering(ctx context.Context, from client.Reader, r v1alpha1.ObjectRefe
 	})
 }
 
-// allowedNamespaces are the namespaces that an Offering is sold to, nil if to all
-// (BETTER-SEC-3). An annotation that names nobody sells to nobody.
+// allowedNamespaces returns the namespaces that may subscribe to an Offering, or nil
+// if all may. An empty annotation allows none.
 func allowedNamespaces(o *v1alpha1.Offering) []string {
 	list, ok := o.Annotations[v1alpha1.AnnotationAllowedNamespaces]
 	if !ok {
@@ -52,7 +52,7 @@ func allowedNamespaces(o *v1alpha1.Offering) []string {
 	return names
 }
 
-// terms are what an Offering says about the life of its Subscriptions.
+// terms extracts the requirements and the lifecycle policy of an Offering.
 func terms(spec v1alpha1.OfferingSpec) gate.Terms {
 	var t gate.Terms
 	if spec.Compatibility != nil {
@@ -68,9 +68,8 @@ func terms(spec v1alpha1.OfferingSpec) gate.Terms {
 	return t
 }
 
-// readRecordedTerms are the terms that an active Subscription was recorded with. As long
-// as the Offering is the one that was recorded they are its own, and nothing is
-// read for them.
+// readRecordedTerms returns the terms on which a Subscription was activated. It
+// needs no query while the current Offering is the recorded one.
 func (e *external) readRecordedTerms(ctx context.Context, s *v1alpha1.Subscription, current gate.Read[gate.Offering]) gate.Read[gate.Recorded] {
 	if e.mirror == nil || s.Status.ActivatedAt == nil {
 		return gate.Gone[gate.Recorded]()
@@ -96,8 +95,8 @@ func (e *external) readRecordedTerms(ctx context.Context, s *v1alpha1.Subscripti
 	return gate.Found(*terms)
 }
 
-// recordedTerms remembers the terms of Offerings that are gone or have lost
-// their name. A spec never changes, so what was read once stays true.
+// recordedTerms caches the terms of deleted or replaced Offerings by uid. Offering
+// specs are immutable, so entries never expire.
 type recordedTerms struct {
 	load func(context.Context, postgres.OfferingKey) (postgres.RecordedOffering, bool, error)
 

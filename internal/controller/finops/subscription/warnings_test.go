@@ -24,8 +24,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// stoppedFixture returns a rig without controllers, and a function that runs them
-// until the given test ends. They do not poll, so only watches cause reconciles.
+// stoppedFixture returns a fixture without controllers, and a function that runs
+// them until the given test ends. They do not poll, so only watches cause
+// reconciles.
 func stoppedFixture(t *testing.T) (*fixture, func(*testing.T)) {
 	pool, err := postgres.NewPool(t.Context(), postgres.Config{DSN: pgtest.Database(t).DSN})
 	if err != nil {

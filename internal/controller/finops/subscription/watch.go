@@ -20,9 +20,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// A fanout finds the Subscriptions that an event can concern, and no others:
-// costs and conditions concern nobody, and the flip of a member only those whose
-// answer can be another for it (design R3).
+// A fanout maps watch events to the Subscriptions whose gate results can change.
+// Updates to costs or conditions enqueue nothing, and an activation or deactivation
+// enqueues only the dependent members of the family.
 type fanout struct {
 	cache       client.Reader
 	tombstones  *tombstones
@@ -34,14 +34,14 @@ type fanout struct {
 
 type queue = workqueue.TypedRateLimitingInterface[reconcile.Request]
 
-// familyHandler enqueues who may be covered or not any more when the activation of a
-// Subscription flips, and its children when it appears, goes, or changes in what
-// they wait for (BETTER-SUB-6).
+// familyHandler enqueues the members whose coverage can change when a Subscription
+// is activated, deactivated or removed. It also enqueues the children when a
+// Subscription is created or its readiness changes.
 func (f fanout) familyHandler() handler.EventHandler {
 	return handler.Funcs{
 		CreateFunc: func(ctx context.Context, e event.CreateEvent, q queue) {
 			f.familyLists.observeVersion(e.Object)
-			if s, ok := e.Object.(*v1alpha1.Subscription); ok && !e.IsInInitialList { // At the start everybody is looked at anyway.
+			if s, ok := e.Object.(*v1alpha1.Subscription); ok && !e.IsInInitialList { // Every Subscription is reconciled at startup anyway.
 				f.enqueue(ctx, q, s, f.children(ctx, s))
 			}
 		},
@@ -61,8 +61,8 @@ func (f fanout) familyHandler() handler.EventHandler {
 				f.enqueue(ctx, q, after, f.children(ctx, after))
 			}
 			if was.Root != is.Root && !is.Active {
-				// Who was activated in its family before this was known did not
-				// find it there, so it looks once more.
+				// Providers that were activated before the root was indexed did not enqueue this
+				// Subscription.
 				q.Add(request(is.Key))
 			}
 		},
@@ -74,8 +74,8 @@ func (f fanout) familyHandler() handler.EventHandler {
 				f.replaced.set(member(s), false)
 				f.familyLists.recordChange(s, true)
 				if e.DeleteStateUnknown {
-					// The watch was broken meanwhile, so this is how it was seen last, and
-					// its version says nothing about its end.
+					// The watch missed the deletion, so the object's resourceVersion may be older than a
+					// cached list that still contains it.
 					f.familyLists.invalidate(member(s).Root)
 				}
 				f.enqueue(ctx, q, s, f.affected(ctx, s))
@@ -84,23 +84,23 @@ func (f fanout) familyHandler() handler.EventHandler {
 	}
 }
 
-// affected are those whose answer can be another when a member has been
-// activated, has ended or is gone: its children, and the members that require
-// its Offering, now or by what was recorded.
+// affected returns the members to reconcile after s was activated, deactivated or
+// removed: its children, and the members whose current or recorded terms may require
+// its Offering.
 func (f fanout) affected(ctx context.Context, s *v1alpha1.Subscription) []family.Member {
 	m, children := member(s), f.children(ctx, s)
 	if m.Root == "" {
-		return children // It is in no family yet.
+		return children // It has not joined a family yet.
 	}
 	if m.Active && slices.ContainsFunc(children, func(c family.Member) bool { return c.Active }) {
-		// It has taken the name of one that is gone, and with it the children:
-		// who is beneath whom is another question now.
+		// s reuses the name of a removed Subscription and inherits its children, which can
+		// change ancestry anywhere in the family.
 		return slices.Concat(children, f.list(ctx, client.MatchingFields{index.SubscriptionsByRoot: m.Root}))
 	}
 
 	requiring := &v1alpha1.OfferingList{}
 	opts := client.MatchingFields{index.OfferingsByRequired: m.Offering.String()}
-	if err := f.cache.List(ctx, requiring, opts, client.UnsafeDisableDeepCopy); err != nil { // The cache does not fail once it is filled.
+	if err := f.cache.List(ctx, requiring, opts, client.UnsafeDisableDeepCopy); err != nil { // A synced cache does not fail.
 		return children
 	}
 	affected := slices.Concat(children, f.replaced.inFamily(m.Root))
@@ -116,8 +116,8 @@ func (f fanout) children(ctx context.Context, s *v1alpha1.Subscription) []family
 	return f.list(ctx, client.MatchingFields{index.SubscriptionsByParent: s.Namespace + "/" + s.Name})
 }
 
-// enqueue adds members, the deepest first: then each is normally judged by its
-// own coverage before the end of its parent reaches it.
+// enqueue adds the members other than s, deepest first. A member's own coverage is
+// then usually evaluated before its parent's deactivation cascades to it.
 func (f fanout) enqueue(ctx context.Context, q queue, s *v1alpha1.Subscription, members []family.Member) {
 	for _, m := range deepestFirst(members, parentOf(ctx, f.cache)) {
 		if m.UID != string(s.UID) {
@@ -126,8 +126,8 @@ func (f fanout) enqueue(ctx context.Context, q queue, s *v1alpha1.Subscription, 
 	}
 }
 
-// deepestFirst orders members by their depth in the tree, without duplicates. A
-// tree has a root, or the depth of those in it does not matter.
+// deepestFirst deduplicates members and sorts them by descending depth. Depths
+// within a cycle are arbitrary.
 func deepestFirst(members []family.Member, up family.ParentOf) []family.Member {
 	known := map[ref.Key]family.Member{}
 	for _, m := range members {
@@ -140,7 +140,7 @@ func deepestFirst(members []family.Member, up family.ParentOf) []family.Member {
 			if _, done := depths[m.Key]; done {
 				break
 			}
-			depths[m.Key] = 0 // A loop ends here.
+			depths[m.Key] = 0 // Mark as visited, to terminate on a cycle.
 			path = append(path, m.Key)
 			if m.Parent.IsZero() {
 				break
@@ -174,7 +174,7 @@ func deepestFirst(members []family.Member, up family.ParentOf) []family.Member {
 	return ordered
 }
 
-// hasChildren tells whether a living Subscription names that parent.
+// hasChildren reports whether an existing Subscription has k as its parent.
 func (f fanout) hasChildren(ctx context.Context, k ref.Key) bool {
 	return len(f.list(ctx, client.MatchingFields{index.SubscriptionsByParent: k.String()})) > 0
 }
@@ -184,16 +184,16 @@ func (f fanout) forOffering(ctx context.Context, o client.Object) []reconcile.Re
 	return requests(f.list(ctx, client.MatchingFields{index.SubscriptionsByOffering: o.GetNamespace() + "/" + o.GetName()}))
 }
 
-// forNamespace maps a namespace to the Subscriptions in it: its labels are mirrored
-// with them.
+// forNamespace maps a namespace to its Subscriptions, whose mirror rows include the
+// namespace labels.
 func (f fanout) forNamespace(ctx context.Context, ns client.Object) []reconcile.Request {
 	return requests(f.list(ctx, client.InNamespace(ns.GetName())))
 }
 
-// forCollector maps a charge collector to the Subscriptions that wait for one.
+// forCollector maps a charge collector to all deleted Subscriptions.
 func (f fanout) forCollector(ctx context.Context, _ client.Object) []reconcile.Request {
 	list := &v1alpha1.SubscriptionList{}
-	if err := f.cache.List(ctx, list); err != nil { // The cache does not fail once it is filled.
+	if err := f.cache.List(ctx, list); err != nil { // A synced cache does not fail.
 		return nil
 	}
 	var waiting []reconcile.Request
@@ -205,13 +205,13 @@ func (f fanout) forCollector(ctx context.Context, _ client.Object) []reconcile.R
 	return waiting
 }
 
-// all maps the return of the database to all Subscriptions: what they
-// could not record is recorded now.
+// all returns every Subscription, so that the mirror catches up after a database
+// outage.
 func (f fanout) all(ctx context.Context) []reconcile.Request { return requests(f.list(ctx)) }
 
 func (f fanout) list(ctx context.Context, opts ...client.ListOption) []family.Member {
 	members, err := listMembers(ctx, f.cache, opts...)
-	if err != nil { // The cache does not fail once it is filled.
+	if err != nil { // A synced cache does not fail.
 		return nil
 	}
 	return members
@@ -229,8 +229,9 @@ func request(k ref.Key) reconcile.Request {
 	return reconcile.Request{NamespacedName: client.ObjectKey{Namespace: k.Namespace, Name: k.Name}}
 }
 
-// finalizerLost lets a living Subscription through that has lost its finalizer:
-// deleted like that it would vanish unbilled.
+// finalizerLost matches updates that remove the finalizer from a Subscription that
+// is not being deleted. The finalizer must be added back, or a deletion would not
+// wait for the final charges.
 func finalizerLost() predicate.Predicate {
 	has := func(o client.Object) bool { return controllerutil.ContainsFinalizer(o, v1alpha1.SubscriptionFinalizer) }
 	return predicate.Funcs{
@@ -243,8 +244,7 @@ func finalizerLost() predicate.Predicate {
 	}
 }
 
-// offeringChanged lets those events of an Offering through that its
-// Subscriptions can depend on.
+// offeringChanged matches the Offering events that can change a gate result.
 func offeringChanged() predicate.Predicate {
 	return predicate.Funcs{
 		CreateFunc: func(e event.CreateEvent) bool { return !e.IsInInitialList },
@@ -257,7 +257,7 @@ func offeringChanged() predicate.Predicate {
 	}
 }
 
-// collectorChanged lets a charge collector through that appears or goes.
+// collectorChanged matches events that can add or remove a charge collector.
 func collectorChanged() predicate.Predicate {
 	collects := func(o client.Object) bool {
 		j, ok := o.(*v1alpha1.CostJob)
@@ -269,7 +269,7 @@ func collectorChanged() predicate.Predicate {
 	}
 }
 
-// notCreated lets everything through but the appearance of an object.
+// notCreated matches all events except creations.
 func notCreated() predicate.Predicate {
 	return predicate.Funcs{CreateFunc: func(event.CreateEvent) bool { return false }}
 }

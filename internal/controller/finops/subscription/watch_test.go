@@ -24,32 +24,32 @@ func TestDeepestFirst(t *testing.T) {
 	cases := map[string]struct {
 		reason  string
 		members []family.Member
-		known   []family.Member // Found only by looking up.
+		known   []family.Member // Ancestors that are not among the members.
 		want    []string
 	}{
 		"Tree": {
-			reason:  "Depth before name.",
+			reason:  "Members are sorted by depth, then by name.",
 			members: []family.Member{node("a", ""), node("b", "a"), node("c", "a"), node("d", "b")},
 			want:    []string{"d", "b", "c", "a"},
 		},
 		"Gaps": {
-			reason:  "Depth is that in the whole tree, not among those that are concerned.",
+			reason:  "Depth includes ancestors that are not among the members.",
 			members: []family.Member{node("x", "a"), node("b", "m2")},
 			known:   []family.Member{node("a", ""), node("m1", "a"), node("m2", "m1")},
 			want:    []string{"b", "x"},
 		},
 		"Duplicates": {
-			reason:  "Nobody is named twice.",
+			reason:  "Duplicates are removed.",
 			members: []family.Member{node("b", "a"), node("a", ""), node("b", "a")},
 			want:    []string{"b", "a"},
 		},
-		"Loop": {
-			reason:  "A loop has no depth, and does not hang.",
+		"Cycle": {
+			reason:  "The sort terminates on a cycle.",
 			members: []family.Member{node("a", "b"), node("b", "a"), node("c", "b")},
 			want:    []string{"a", "c", "b"},
 		},
 		"Orphan": {
-			reason:  "A chain that ends in nothing is counted from there.",
+			reason:  "Depth is counted from the missing parent.",
 			members: []family.Member{node("b", "gone"), node("c", "b")},
 			want:    []string{"c", "b"},
 		},
@@ -74,9 +74,8 @@ func TestDeepestFirst(t *testing.T) {
 	}
 }
 
-// TestAffectedAgreesWithFullScan compares with the documented rule, by which the
-// flip of a member makes the whole family be looked at: in random families and
-// for every flip, whoever would get another answer is among those concerned.
+// One member of a random family is activated or deactivated. affected must return
+// every member whose gate results change in a scan of the whole family.
 func TestAffectedAgreesWithFullScan(t *testing.T) {
 	rng := rand.New(rand.NewPCG(40, 3))
 	changed := 0
@@ -85,7 +84,7 @@ func TestAffectedAgreesWithFullScan(t *testing.T) {
 		flip := rng.IntN(len(subs))
 		before, after := subs[flip].DeepCopy(), subs[flip]
 		if before.Status.DeactivatedAt != nil {
-			continue // Nothing reopens it.
+			continue // Deactivation is permanent.
 		}
 		if before.Status.ActivatedAt == nil {
 			after.Status.ActivatedAt = &noon
@@ -107,12 +106,12 @@ func TestAffectedAgreesWithFullScan(t *testing.T) {
 			}
 			changed++
 			if !affected[k] {
-				t.Fatalf("%s gets another answer by the flip of %s and is not looked at", k, after.Name)
+				t.Fatalf("affected() omits %s, whose gate results change with %s", k, after.Name)
 			}
 		}
 	}
 	if changed < 50 {
-		t.Errorf("only %d answers have changed, so nothing is compared", changed)
+		t.Errorf("only %d results changed, want at least 50 for a meaningful test", changed)
 	}
 }
 
@@ -122,8 +121,8 @@ func replace(subs []*v1alpha1.Subscription, at int, by *v1alpha1.Subscription) [
 	return subs
 }
 
-// gateResults says of everybody whether the parent is active, and which requirement
-// is not covered.
+// gateResults returns, for each member, whether its parent is active and which
+// requirement is not covered.
 func gateResults(offerings []*v1alpha1.Offering, subs []*v1alpha1.Subscription) map[ref.Key]string {
 	members := make([]family.Member, 0, len(subs))
 	for _, s := range subs {
@@ -183,9 +182,8 @@ func familyStore(t *testing.T, offerings []*v1alpha1.Offering, subs []*v1alpha1.
 	return newFakeClient(t, interceptor.Funcs{}, all...)
 }
 
-// TestRequeueWhenRootIsSet checks that a Subscription looks once more when the cache
-// has its root: members that were activated before did not find it in their
-// family, so nobody told it of them.
+// A pending Subscription is requeued when its root reaches the cache, because
+// providers activated before then did not enqueue it.
 func TestRequeueWhenRootIsSet(t *testing.T) {
 	waiting := sub("self", "root", "disk")
 	waiting.Status.CompatibilityRoot = ""
@@ -199,12 +197,11 @@ func TestRequeueWhenRootIsSet(t *testing.T) {
 	first := q.Len()
 	f.familyHandler().Update(t.Context(), event.UpdateEvent{ObjectOld: stamped, ObjectNew: stamped}, q)
 	if diff := cmp.Diff([]int{1, 1}, []int{first, q.Len()}); diff != "" {
-		t.Errorf("who looks at the stamp, and without one: -want +got:\n%s", diff)
+		t.Errorf("queue length after setting the root and after a no-op update: -want +got:\n%s", diff)
 	}
 }
 
-// TestFamilyListCacheInvalidation counts the lists that a family costs. A list serves whoever is
-// decided after it, as long as nothing has happened since that they depend on.
+// A cached list is reused until a relevant member changes.
 func TestFamilyListCacheInvalidation(t *testing.T) {
 	vm, disk := k("vm"), k("disk")
 	at := func(version, offering string, with ...func(*v1alpha1.Subscription)) *v1alpha1.Subscription {
@@ -217,15 +214,15 @@ func TestFamilyListCacheInvalidation(t *testing.T) {
 		reason string
 		then   func(e *familyListCache)
 		ask    ref.Key
-		want   int // Lists in all, the first included.
+		want   int // Total number of list requests.
 	}{
-		"Nothing":         {reason: "A thousand members share one list.", then: func(*familyListCache) {}, ask: vm, want: 1},
-		"ProviderLost":    {reason: "A provider that ended after the list makes another one.", then: func(e *familyListCache) { e.recordChange(at("2000", "vm", isDeactivated), true) }, ask: vm, want: 2},
-		"EarlierLoss":     {reason: "What ended before the list is in it.", then: func(e *familyListCache) { e.recordChange(at("1", "vm", isDeactivated), true) }, ask: vm, want: 1},
-		"OthersLost":      {reason: "The ends of a cascade concern only those who require them.", then: func(e *familyListCache) { e.recordChange(at("2000", "disk", isDeactivated), true) }, ask: vm, want: 1},
-		"OthersLostAsked": {reason: "They do concern those.", then: func(e *familyListCache) { e.recordChange(at("2000", "disk", isDeactivated), true) }, ask: disk, want: 2},
-		"Gained":          {reason: "Whoever was activated might cover.", then: func(e *familyListCache) { e.recordChange(at("2000", "disk"), false) }, ask: vm, want: 2},
-		"NoVersion":       {reason: "What cannot be compared makes another list.", then: func(e *familyListCache) { e.recordChange(at("x", "disk"), false) }, ask: vm, want: 2},
+		"NoChange":                  {reason: "Repeated calls share one list.", then: func(*familyListCache) {}, ask: vm, want: 1},
+		"ProviderLost":              {reason: "A provider deactivated after the list invalidates it.", then: func(e *familyListCache) { e.recordChange(at("2000", "vm", isDeactivated), true) }, ask: vm, want: 2},
+		"EarlierLoss":               {reason: "The list already includes an earlier deactivation.", then: func(e *familyListCache) { e.recordChange(at("1", "vm", isDeactivated), true) }, ask: vm, want: 1},
+		"UnrelatedProviderLost":     {reason: "Losing a provider of an Offering that is not required keeps the list.", then: func(e *familyListCache) { e.recordChange(at("2000", "disk", isDeactivated), true) }, ask: vm, want: 1},
+		"OtherRequiredProviderLost": {reason: "The same loss invalidates the list for a member that requires the Offering.", then: func(e *familyListCache) { e.recordChange(at("2000", "disk", isDeactivated), true) }, ask: disk, want: 2},
+		"MemberActivated":           {reason: "Any activation can add coverage.", then: func(e *familyListCache) { e.recordChange(at("2000", "disk"), false) }, ask: vm, want: 2},
+		"NoVersion":                 {reason: "A malformed resourceVersion invalidates the list.", then: func(e *familyListCache) { e.recordChange(at("x", "disk"), false) }, ask: vm, want: 2},
 	}
 
 	for name, tc := range cases {
@@ -250,9 +247,8 @@ func TestFamilyListCacheInvalidation(t *testing.T) {
 	}
 }
 
-// TestFamilyListCacheAfterMissedDeletion breaks the watch while a provider ends and goes: all
-// that is told of it is how it was seen last, which is older than the list that
-// still has it.
+// The watch misses the deletion of a provider. The delete event then carries a
+// resourceVersion older than the cached list, which must be dropped anyway.
 func TestFamilyListCacheAfterMissedDeletion(t *testing.T) {
 	provider := sub("provider", "root", "vm", isActive)
 	provider.Finalizers = nil
@@ -286,8 +282,8 @@ func TestFamilyListCacheAfterMissedDeletion(t *testing.T) {
 	}
 }
 
-// versioned counts lists and gives them a version, 1000 and then 3000: the fake
-// server's have none.
+// versioned counts list requests and sets their resourceVersion, which the fake
+// client omits: 1000 for the first and 3000 afterwards.
 func versioned(lists *int) interceptor.Funcs {
 	return interceptor.Funcs{List: func(ctx context.Context, c client.WithWatch, l client.ObjectList, o ...client.ListOption) error {
 		*lists++

@@ -6,9 +6,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// TestTerminatingOfferingAcceptsSubscriptions deletes an Offering that somebody is bound to, as it can be
-// where no webhook refuses that. It stays, and is sold like before, until its owner
-// sells it to nobody; who is active goes on.
+// Without the webhook, an Offering can be deleted while in use. Its finalizer keeps
+// it, and it accepts new Subscriptions until allowed-namespaces is set to empty.
+// Active Subscriptions are unaffected.
 func TestTerminatingOfferingAcceptsSubscriptions(t *testing.T) {
 	r := start(t)
 	basic := r.createOffering("basic")
@@ -22,7 +22,7 @@ func TestTerminatingOfferingAcceptsSubscriptions(t *testing.T) {
 	r.removeWithoutFinalizer(before)
 	r.awaitReconciles(10)
 	if err := r.Get(t.Context(), client.ObjectKeyFromObject(basic), basic); err != nil || basic.DeletionTimestamp == nil {
-		t.Fatalf("Who came later holds it as well: %v", err)
+		t.Fatalf("the later Subscription did not block the Offering's deletion: %v", err)
 	}
 
 	patch := client.RawPatch("application/merge-patch+json", []byte(`{"metadata":{"annotations":{"finops.stakater.com/allowed-namespaces":""}}}`))

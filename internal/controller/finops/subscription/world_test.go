@@ -16,8 +16,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// A snapshot is what a server holds, or a cache that lags behind it. It is read
-// like a client, with the indexes of the cache, and costs nothing.
+// A snapshot is a fast in-memory client.Reader with the controller's indexes. It
+// stands in for the API server or for a lagging cache.
 type snapshot struct {
 	subs      map[ref.Key]*v1alpha1.Subscription
 	offerings map[ref.Key]*v1alpha1.Offering
@@ -31,7 +31,7 @@ func newSnapshot(x *fieldIndexes) *snapshot {
 	return &snapshot{subs: map[ref.Key]*v1alpha1.Subscription{}, offerings: map[ref.Key]*v1alpha1.Offering{}, indexes: x}
 }
 
-// IndexField keeps the functions that the real cache would be given.
+// IndexField implements client.FieldIndexer.
 func (x *fieldIndexes) IndexField(_ context.Context, o client.Object, field string, f client.IndexerFunc) error {
 	switch o.(type) {
 	case *v1alpha1.Subscription:
@@ -50,7 +50,7 @@ func newIndexes() (*fieldIndexes, error) {
 	return x, index.AddOfferings(context.Background(), x)
 }
 
-// Get reads one object.
+// Get implements client.Reader.
 func (w *snapshot) Get(_ context.Context, k client.ObjectKey, into client.Object, _ ...client.GetOption) error {
 	at := ref.Key{Namespace: k.Namespace, Name: k.Name}
 	switch o := into.(type) {
@@ -68,7 +68,7 @@ func (w *snapshot) Get(_ context.Context, k client.ObjectKey, into client.Object
 	return kerrors.NewNotFound(schema.GroupResource{Resource: fmt.Sprintf("%T", into)}, k.Name)
 }
 
-// List reads what an index finds, or everything.
+// List implements client.Reader. It supports only field selectors.
 func (w *snapshot) List(_ context.Context, into client.ObjectList, opts ...client.ListOption) error {
 	options := &client.ListOptions{}
 	options.ApplyOptions(opts)
