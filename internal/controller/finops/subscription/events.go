@@ -192,11 +192,11 @@ type eventKey struct {
 }
 
 // first marks an event as emitted and reports whether it is new.
-func (o eventDeduper) first(uid types.UID, reason event.Reason, detail int) bool {
+func (d eventDeduper) first(uid types.UID, reason event.Reason, detail int) bool {
 	s := eventKey{uid, reason, detail}
-	if _, ok := o.seen.Get(s); ok {
+	if _, ok := d.seen.Get(s); ok {
 		return false
 	}
-	o.seen.Add(s, true)
+	d.seen.Add(s, true)
 	return true
 }

@@ -211,18 +211,18 @@ func TestFamilyListCacheInvalidation(t *testing.T) {
 	}
 
 	cases := map[string]struct {
-		reason string
-		then   func(e *familyListCache)
-		ask    ref.Key
-		want   int // Total number of list requests.
+		reason   string
+		then     func(e *familyListCache)
+		required ref.Key
+		want     int // Total number of list requests.
 	}{
-		"NoChange":                  {reason: "Repeated calls share one list.", then: func(*familyListCache) {}, ask: vm, want: 1},
-		"ProviderLost":              {reason: "A provider deactivated after the list invalidates it.", then: func(e *familyListCache) { e.recordChange(at("2000", "vm", isDeactivated), true) }, ask: vm, want: 2},
-		"EarlierLoss":               {reason: "The list already includes an earlier deactivation.", then: func(e *familyListCache) { e.recordChange(at("1", "vm", isDeactivated), true) }, ask: vm, want: 1},
-		"UnrelatedProviderLost":     {reason: "Losing a provider of an Offering that is not required keeps the list.", then: func(e *familyListCache) { e.recordChange(at("2000", "disk", isDeactivated), true) }, ask: vm, want: 1},
-		"OtherRequiredProviderLost": {reason: "The same loss invalidates the list for a member that requires the Offering.", then: func(e *familyListCache) { e.recordChange(at("2000", "disk", isDeactivated), true) }, ask: disk, want: 2},
-		"MemberActivated":           {reason: "Any activation can add coverage.", then: func(e *familyListCache) { e.recordChange(at("2000", "disk"), false) }, ask: vm, want: 2},
-		"NoVersion":                 {reason: "A malformed resourceVersion invalidates the list.", then: func(e *familyListCache) { e.recordChange(at("x", "disk"), false) }, ask: vm, want: 2},
+		"NoChange":                  {reason: "Repeated calls share one list.", then: func(*familyListCache) {}, required: vm, want: 1},
+		"ProviderLost":              {reason: "A provider deactivated after the list invalidates it.", then: func(e *familyListCache) { e.recordChange(at("2000", "vm", isDeactivated), true) }, required: vm, want: 2},
+		"EarlierLoss":               {reason: "The list already includes an earlier deactivation.", then: func(e *familyListCache) { e.recordChange(at("1", "vm", isDeactivated), true) }, required: vm, want: 1},
+		"UnrelatedProviderLost":     {reason: "Losing a provider of an Offering that is not required keeps the list.", then: func(e *familyListCache) { e.recordChange(at("2000", "disk", isDeactivated), true) }, required: vm, want: 1},
+		"OtherRequiredProviderLost": {reason: "The same loss invalidates the list for a member that requires the Offering.", then: func(e *familyListCache) { e.recordChange(at("2000", "disk", isDeactivated), true) }, required: disk, want: 2},
+		"MemberActivated":           {reason: "Any activation can add coverage.", then: func(e *familyListCache) { e.recordChange(at("2000", "disk"), false) }, required: vm, want: 2},
+		"NoVersion":                 {reason: "A malformed resourceVersion invalidates the list.", then: func(e *familyListCache) { e.recordChange(at("x", "disk"), false) }, required: vm, want: 2},
 	}
 
 	for name, tc := range cases {
@@ -236,7 +236,7 @@ func TestFamilyListCacheInvalidation(t *testing.T) {
 			}
 			tc.then(e)
 			for range 3 {
-				if _, err := e.get(t.Context(), "uid-root", []ref.Key{tc.ask}, nil); err != nil {
+				if _, err := e.get(t.Context(), "uid-root", []ref.Key{tc.required}, nil); err != nil {
 					t.Fatal(err)
 				}
 			}

@@ -32,41 +32,41 @@ type tombstones struct {
 
 // add records a removed Subscription if it has descendants. Otherwise it prunes the
 // ancestors that were kept only for this one.
-func (r *tombstones) add(ctx context.Context, m family.Member) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.needed(ctx, m.Key) {
-		r.seen = append(r.seen, m)
+func (ts *tombstones) add(ctx context.Context, m family.Member) {
+	ts.mu.Lock()
+	defer ts.mu.Unlock()
+	if ts.needed(ctx, m.Key) {
+		ts.seen = append(ts.seen, m)
 		return
 	}
-	r.forget(m.UID)
-	for parent := m.Parent; !parent.IsZero() && !r.needed(ctx, parent); {
-		i := slices.IndexFunc(r.seen, func(t family.Member) bool { return t.Key == parent })
+	ts.forget(m.UID)
+	for parent := m.Parent; !parent.IsZero() && !ts.needed(ctx, parent); {
+		i := slices.IndexFunc(ts.seen, func(t family.Member) bool { return t.Key == parent })
 		if i < 0 {
 			return
 		}
-		r.forget(r.seen[i].UID)
-		parent = r.seen[i].Parent
-		r.seen = slices.Delete(r.seen, i, i+1)
+		ts.forget(ts.seen[i].UID)
+		parent = ts.seen[i].Parent
+		ts.seen = slices.Delete(ts.seen, i, i+1)
 	}
 }
 
-func (r *tombstones) needed(ctx context.Context, k ref.Key) bool {
-	return r.hasChildren(ctx, k) || slices.ContainsFunc(r.seen, func(t family.Member) bool { return t.Parent == k })
+func (ts *tombstones) needed(ctx context.Context, k ref.Key) bool {
+	return ts.hasChildren(ctx, k) || slices.ContainsFunc(ts.seen, func(t family.Member) bool { return t.Parent == k })
 }
 
 // parents maps each removed Subscription to its parent. If a name was reused, the
 // later Subscription wins.
-func (r *tombstones) parents(ctx context.Context) map[ref.Key]ref.Key {
+func (ts *tombstones) parents(ctx context.Context) map[ref.Key]ref.Key {
 	parents := map[ref.Key]ref.Key{}
-	for _, row := range r.rows(ctx) {
+	for _, row := range ts.rows(ctx) {
 		if row.ParentName != "" {
 			parents[ref.Key{Namespace: row.Namespace, Name: row.Name}] = ref.Key{Namespace: row.ParentNamespace, Name: row.ParentName}
 		}
 	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for _, t := range r.seen {
+	ts.mu.Lock()
+	defer ts.mu.Unlock()
+	for _, t := range ts.seen {
 		if !t.Parent.IsZero() {
 			parents[t.Key] = t.Parent
 		}
@@ -75,8 +75,8 @@ func (r *tombstones) parents(ctx context.Context) map[ref.Key]ref.Key {
 }
 
 // find returns the removed Subscription with that uid, or nil.
-func (r *tombstones) find(ctx context.Context, uid string) *family.Member {
-	for _, row := range r.rows(ctx) {
+func (ts *tombstones) find(ctx context.Context, uid string) *family.Member {
+	for _, row := range ts.rows(ctx) {
 		if row.UID == uid {
 			return &family.Member{
 				UID: row.UID, Root: row.CompatibilityRoot,
@@ -85,9 +85,9 @@ func (r *tombstones) find(ctx context.Context, uid string) *family.Member {
 			}
 		}
 	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for _, t := range r.seen {
+	ts.mu.Lock()
+	defer ts.mu.Unlock()
+	for _, t := range ts.seen {
 		if t.UID == uid {
 			return &t
 		}
@@ -97,8 +97,8 @@ func (r *tombstones) find(ctx context.Context, uid string) *family.Member {
 
 // parentUID returns the parent uid of a removed Subscription, or "" if it is
 // unknown.
-func (r *tombstones) parentUID(ctx context.Context, uid string) string {
-	for _, row := range r.rows(ctx) {
+func (ts *tombstones) parentUID(ctx context.Context, uid string) string {
+	for _, row := range ts.rows(ctx) {
 		if row.UID == uid {
 			return row.ParentUID
 		}
@@ -107,8 +107,8 @@ func (r *tombstones) parentUID(ctx context.Context, uid string) string {
 }
 
 // rows returns the mirror's tombstones, oldest first, or nil if they cannot be read.
-func (r *tombstones) rows(ctx context.Context) []postgres.LatestSubscription {
-	rows, err := r.load(ctx)
+func (ts *tombstones) rows(ctx context.Context) []postgres.LatestSubscription {
+	rows, err := ts.load(ctx)
 	if err != nil {
 		return nil
 	}

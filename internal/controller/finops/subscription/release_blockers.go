@@ -33,10 +33,10 @@ type releaseBlockers struct {
 }
 
 func newReleaseBlockers(ctx context.Context, from *metricSources) releaseBlockers {
-	h := releaseBlockers{metricSources: *from, noCollector: true}
+	b := releaseBlockers{metricSources: *from, noCollector: true}
 	jobs := &v1alpha1.CostJobList{}
 	if err := from.cache.List(ctx, jobs, client.UnsafeDisableDeepCopy); err != nil { // A synced cache does not fail.
-		return h
+		return b
 	}
 	var last v1alpha1.ExecutionRecord
 	for i := range jobs.Items {
@@ -44,7 +44,7 @@ func newReleaseBlockers(ctx context.Context, from *metricSources) releaseBlocker
 		if !convert.CollectsCharges(j) {
 			continue
 		}
-		h.noCollector = false
+		b.noCollector = false
 		for _, r := range j.Status.ExecutionHistory {
 			if r.ExecutionTime.After(last.ExecutionTime.Time) {
 				last = r
@@ -52,21 +52,21 @@ func newReleaseBlockers(ctx context.Context, from *metricSources) releaseBlocker
 		}
 	}
 	if last.Status != "" && last.Status != v1alpha1.ExecutionStatusSuccess {
-		h.failedAt = last.ExecutionTime.Time
+		b.failedAt = last.ExecutionTime.Time
 	}
-	return h
+	return b
 }
 
 // of returns what blocks the release of a deleted Subscription.
-func (h releaseBlockers) of(ctx context.Context, s *v1alpha1.Subscription) string {
+func (b releaseBlockers) of(ctx context.Context, s *v1alpha1.Subscription) string {
 	switch {
-	case h.noCollector:
+	case b.noCollector:
 		return blockerCollector
 	case isParked(s):
 		return blockerError
-	case !h.minPeriodsPassed(ctx, s):
+	case !b.minPeriodsPassed(ctx, s):
 		return blockerMinPeriods
-	case s.Status.DeactivatedAt != nil && h.failedAt.After(s.Status.DeactivatedAt.Time):
+	case s.Status.DeactivatedAt != nil && b.failedAt.After(s.Status.DeactivatedAt.Time):
 		return blockerError
 	}
 	return blockerSettled
@@ -74,9 +74,9 @@ func (h releaseBlockers) of(ctx context.Context, s *v1alpha1.Subscription) strin
 
 // minPeriodsPassed evaluates minPeriods at the start of the current hour, as a
 // charge run does.
-func (h releaseBlockers) minPeriodsPassed(ctx context.Context, s *v1alpha1.Subscription) bool {
-	end, ok := minPeriodsEnd(ctx, h.cache, s)
-	return !ok || !hour.Of(h.clock.Now()).Before(end)
+func (b releaseBlockers) minPeriodsPassed(ctx context.Context, s *v1alpha1.Subscription) bool {
+	end, ok := minPeriodsEnd(ctx, b.cache, s)
+	return !ok || !hour.Of(b.clock.Now()).Before(end)
 }
 
 // minPeriodsEnd returns the first hour at which minPeriods allows a release. It

@@ -79,80 +79,80 @@ func newFallbackReleaser(mgr ctrl.Manager, o reconciler.Options, s Settings) (*f
 	if s.Settler == nil || s.BuiltinReleaseAfter <= 0 {
 		return nil, nil //nolint:nilnil // A nil fallbackReleaser is disabled.
 	}
-	b := &fallbackReleaser{
+	r := &fallbackReleaser{
 		settler: s.Settler, after: s.BuiltinReleaseAfter, cache: mgr.GetClient(), clock: o.Clock, log: o.Logger.WithValues("controller", Name),
 		maxDelay: o.Poll, pending: workqueue.NewTypedDelayingQueue[types.NamespacedName](), attempts: map[types.NamespacedName]attempt{},
 	}
-	sweeper := &missingSweeper{settler: b.settler, cache: b.cache, clock: b.clock, log: b.log, poll: o.Poll}
-	return b, errors.Join(mgr.Add(b), mgr.Add(sweeper))
+	sweeper := &missingSweeper{settler: r.settler, cache: r.cache, clock: r.clock, log: r.log, poll: o.Poll}
+	return r, errors.Join(mgr.Add(r), mgr.Add(sweeper))
 }
 
 // NeedLeaderElection returns true. If two replicas briefly both act as leader, the
 // charge run lock serializes them.
-func (b *fallbackReleaser) NeedLeaderElection() bool { return true }
+func (r *fallbackReleaser) NeedLeaderElection() bool { return true }
 
 // Start processes the queue until ctx is canceled.
-func (b *fallbackReleaser) Start(ctx context.Context) error {
-	defer context.AfterFunc(ctx, b.pending.ShutDown)()
+func (r *fallbackReleaser) Start(ctx context.Context) error {
+	defer context.AfterFunc(ctx, r.pending.ShutDown)()
 	for {
-		key, shutdown := b.pending.Get()
+		key, shutdown := r.pending.Get()
 		if shutdown || ctx.Err() != nil {
 			return nil // The next leader enqueues the remaining Subscriptions again.
 		}
-		if wait := b.process(ctx, key); wait > 0 {
-			b.pending.AddAfter(key, min(wait, b.maxDelay))
+		if wait := r.process(ctx, key); wait > 0 {
+			r.pending.AddAfter(key, min(wait, r.maxDelay))
 		}
-		b.pending.Done(key)
+		r.pending.Done(key)
 	}
 }
 
 // process settles a Subscription if it is due. It returns the requeue delay, or zero
 // if no requeue is needed.
-func (b *fallbackReleaser) process(ctx context.Context, key types.NamespacedName) time.Duration {
+func (r *fallbackReleaser) process(ctx context.Context, key types.NamespacedName) time.Duration {
 	s := &v1alpha1.Subscription{}
-	if err := b.cache.Get(ctx, key, s); err != nil || s.DeletionTimestamp == nil || !controllerutil.ContainsFinalizer(s, v1alpha1.SubscriptionFinalizer) {
-		b.forget(key)
+	if err := r.cache.Get(ctx, key, s); err != nil || s.DeletionTimestamp == nil || !controllerutil.ContainsFinalizer(s, v1alpha1.SubscriptionFinalizer) {
+		r.forget(key)
 		return 0
 	}
-	u := b.schedule(ctx, s, noCollector(ctx, b.cache))
+	u := r.schedule(ctx, s, noCollector(ctx, r.cache))
 	if u == nil {
-		b.forget(key)
+		r.forget(key)
 		return 0
 	}
 	due := u.From
-	if last := b.lastAttempt(s); last.next.After(due) {
+	if last := r.lastAttempt(s); last.next.After(due) {
 		due = last.next
 	}
-	if wait := due.Sub(b.clock.Now()); wait > 0 {
+	if wait := due.Sub(r.clock.Now()); wait > 0 {
 		return wait
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, settleTimeout)
 	defer cancel()
-	hold, err := b.settler.Settle(ctx, key, s.UID)
-	done := attempt{uid: s.UID, next: b.clock.Now().Add(settleRetryInterval), blockedBy: hold.Reason}
+	hold, err := r.settler.Settle(ctx, key, s.UID)
+	done := attempt{uid: s.UID, next: r.clock.Now().Add(settleRetryInterval), blockedBy: hold.Reason}
 	if err != nil {
-		b.log.Info("cannot settle a Subscription", "subscription", key, "error", err.Error())
+		r.log.Info("cannot settle a Subscription", "subscription", key, "error", err.Error())
 		done.blockedBy = "the last attempt failed: " + err.Error()
 	}
-	b.recordAttempt(key, done)
+	r.recordAttempt(key, done)
 	return settleRetryInterval
 }
 
 // schedule returns when the controller will settle a deleted Subscription. It
 // returns nil if the releaser is disabled or a collector exists.
-func (b *fallbackReleaser) schedule(ctx context.Context, s *v1alpha1.Subscription, noCollector bool) *gate.Unserved {
-	if b == nil || !noCollector {
+func (r *fallbackReleaser) schedule(ctx context.Context, s *v1alpha1.Subscription, noCollector bool) *gate.Unserved {
+	if r == nil || !noCollector {
 		return nil
 	}
-	now := b.clock.Now().UTC().Truncate(time.Second)
-	u := &gate.Unserved{Since: now, Held: b.lastAttempt(s).blockedBy}
+	now := r.clock.Now().UTC().Truncate(time.Second)
+	u := &gate.Unserved{Since: now, Held: r.lastAttempt(s).blockedBy}
 	if deleting := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeDeleting); deleting != nil {
 		if since, ok := gate.UnservedSince(deleting.Message); ok {
 			u.Since = since
 		}
 	}
-	u.From = u.Since.Add(b.after)
+	u.From = u.Since.Add(r.after)
 	if s.Status.ActivatedAt == nil {
 		return u
 	}
@@ -166,54 +166,54 @@ func (b *fallbackReleaser) schedule(ctx context.Context, s *v1alpha1.Subscriptio
 	if closed := hour.Of(ended).Add(hour.Length); closed.After(u.From) {
 		u.From = closed
 	}
-	if earliest, ok := minPeriodsEnd(ctx, b.cache, s); ok && earliest.After(u.From) {
+	if earliest, ok := minPeriodsEnd(ctx, r.cache, s); ok && earliest.After(u.From) {
 		u.From = earliest
 	}
 	return u
 }
 
 // enqueueIfDeleted queues a deleted Subscription to be settled when it is due.
-func (b *fallbackReleaser) enqueueIfDeleted(s *v1alpha1.Subscription) {
-	if b != nil && s.DeletionTimestamp != nil {
-		b.pending.Add(client.ObjectKeyFromObject(s))
+func (r *fallbackReleaser) enqueueIfDeleted(s *v1alpha1.Subscription) {
+	if r != nil && s.DeletionTimestamp != nil {
+		r.pending.Add(client.ObjectKeyFromObject(s))
 	}
 }
 
-func (b *fallbackReleaser) lastAttempt(s *v1alpha1.Subscription) attempt {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if a := b.attempts[client.ObjectKeyFromObject(s)]; a.uid == s.UID {
+func (r *fallbackReleaser) lastAttempt(s *v1alpha1.Subscription) attempt {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if a := r.attempts[client.ObjectKeyFromObject(s)]; a.uid == s.UID {
 		return a
 	}
 	return attempt{}
 }
 
 // forget drops the last attempt of a Subscription that is gone or has a collector.
-func (b *fallbackReleaser) forget(key types.NamespacedName) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	delete(b.attempts, key)
+func (r *fallbackReleaser) forget(key types.NamespacedName) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	delete(r.attempts, key)
 }
 
 // recordAttempt saves an attempt. If the outcome changed, it requests a reconcile to
 // update the Deleting condition.
-func (b *fallbackReleaser) recordAttempt(key types.NamespacedName, a attempt) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	unchanged := b.attempts[key].blockedBy == a.blockedBy
-	b.attempts[key] = a
-	if !unchanged && b.reconcileQueue != nil {
-		b.reconcileQueue.Add(reconcile.Request{NamespacedName: key})
+func (r *fallbackReleaser) recordAttempt(key types.NamespacedName, a attempt) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	unchanged := r.attempts[key].blockedBy == a.blockedBy
+	r.attempts[key] = a
+	if !unchanged && r.reconcileQueue != nil {
+		r.reconcileQueue.Add(reconcile.Request{NamespacedName: key})
 	}
 }
 
 // source connects the releaser to the controller's work queue.
-func (b *fallbackReleaser) source() source.Source {
+func (r *fallbackReleaser) source() source.Source {
 	return source.Func(func(_ context.Context, q queue) error {
-		if b != nil {
-			b.mu.Lock()
-			defer b.mu.Unlock()
-			b.reconcileQueue = q
+		if r != nil {
+			r.mu.Lock()
+			defer r.mu.Unlock()
+			r.reconcileQueue = q
 		}
 		return nil
 	})
