@@ -59,6 +59,7 @@ func (c *connector) Connect(context.Context, *v1alpha1.Subscription) (managed.Ty
 	return &external{connector: c}, nil
 }
 
+// external holds the state of one reconcile.
 type external struct {
 	*connector
 
@@ -74,15 +75,26 @@ type external struct {
 	retry error
 }
 
-// Observe decides about the Subscription, stores what was decided, and compares
-// its row in the mirror.
+// Observe evaluates the gates, stores the result in the status, and compares the
+// Subscription with its mirror row.
 func (e *external) Observe(ctx context.Context, s *v1alpha1.Subscription) (managed.ExternalObservation, error) {
 	before := s.DeepCopy()
 	if err := e.adopt(ctx, s); err != nil {
 		return managed.ExternalObservation{}, err
 	}
-	note := e.restoreTimestamps(ctx, s)
+	restoreNote := e.restoreTimestamps(ctx, s)
+
 	in := e.gather(ctx, s, e.cached)
+	in, d := e.decide(ctx, s, in)
+	if err := e.persist(ctx, before, s, in, d, restoreNote); err != nil {
+		return managed.ExternalObservation{}, err
+	}
+	return e.compare(ctx, s, d)
+}
+
+// decide evaluates the gates. An irreversible decision is repeated with uncached
+// reads, so decide also returns the input that it finally used.
+func (e *external) decide(ctx context.Context, s *v1alpha1.Subscription, in gate.Input) (gate.Input, gate.Decision) {
 	d := gate.Decide(in)
 	if d.Final() {
 		in = e.gather(ctx, s, e.live)
@@ -90,18 +102,24 @@ func (e *external) Observe(ctx context.Context, s *v1alpha1.Subscription) (manag
 	}
 	d = e.decideWithinBounds(ctx, s, in, d)
 	e.retry = errors.Wrap(d.Retry, "cannot evaluate the gates of the Subscription")
+	return in, d
+}
 
+// persist writes the decision to the status. Events and other side effects follow
+// only if that write succeeds.
+func (e *external) persist(ctx context.Context, before, s *v1alpha1.Subscription, in gate.Input, d gate.Decision, restoreNote string) error {
 	applyDecision(s, d)
-	appendReadyNote(s, note)
+	appendReadyNote(s, restoreNote)
 	warnings := e.checker.setCondition(ctx, s)
 	if s.GetCondition(xpv2.TypeSynced).Reason == "" && d.Retry == nil && e.mirror.Usable() {
-		// The first look will very likely succeed. To say so now saves every new
-		// Subscription a write; a failure is written as such.
+		// Setting Synced optimistically saves one write per new Subscription.
+		// crossplane-runtime corrects it if the reconcile fails.
 		s.SetConditions(xpv2.ReconcileSuccess())
 	}
 	if err := e.statuses.Keep(ctx, s); err != nil {
-		return managed.ExternalObservation{}, errors.Wrap(err, "cannot update the status of the Subscription")
+		return errors.Wrap(err, "cannot update the status of the Subscription")
 	}
+
 	if err := e.advanceRestore(ctx, before, s, d); err != nil {
 		e.retry = err
 	}
@@ -111,10 +129,15 @@ func (e *external) Observe(ctx context.Context, s *v1alpha1.Subscription) (manag
 	e.checker.recordEvents(ctx, s, warnings)
 	e.replaced.set(member(s), d.Replaced)
 	e.releaser.enqueueIfDeleted(s)
+	return nil
+}
 
-	o, err := e.compare(ctx, s, d)
+// compare builds the observation from the mirror. If a mirror write is due, e.retry
+// is left for that write to return, because an error here would prevent it.
+func (e *external) compare(ctx context.Context, s *v1alpha1.Subscription, d gate.Decision) (managed.ExternalObservation, error) {
+	o, err := e.compareVersion(ctx, s, d)
 	if err == nil && o.ResourceUpToDate {
-		err = e.retry // Otherwise the mirror comes first, and the error after it.
+		err = e.retry
 	}
 	if err == nil && meta.WasDeleted(s) && !o.ResourceExists {
 		err = e.clearSyncError(ctx, s)
@@ -132,9 +155,9 @@ func (e *external) clearSyncError(ctx context.Context, s *v1alpha1.Subscription)
 	return errors.Wrap(e.statuses.Keep(ctx, s), "cannot update the Synced condition of the Subscription")
 }
 
-// compare checks, without a query, whether the mirror holds the current version. A
+// compareVersion checks, without a query, whether the mirror holds the current version. A
 // deleted Subscription is reported as nonexistent once its deactivation is mirrored.
-func (e *external) compare(ctx context.Context, s *v1alpha1.Subscription, d gate.Decision) (managed.ExternalObservation, error) {
+func (e *external) compareVersion(ctx context.Context, s *v1alpha1.Subscription, d gate.Decision) (managed.ExternalObservation, error) {
 	if e.mirror == nil {
 		open := !meta.WasDeleted(s)
 		return managed.ExternalObservation{ResourceExists: open, ResourceUpToDate: open}, nil
