@@ -3,12 +3,11 @@ package subscription
 import (
 	"context"
 	"maps"
-	"strconv"
 	"sync"
-	"sync/atomic"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/errors"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/util/resourceversion"
 	"k8s.io/utils/lru"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -37,7 +36,7 @@ type familyListCache struct {
 
 	// latest is the newest Subscription resourceVersion that the informer has delivered.
 	// An older list means that etcd was restored from a backup, and is rejected.
-	latest atomic.Uint64
+	latest string // Guarded by mu.
 
 	mu       sync.Mutex
 	families *lru.Cache // From root uid to *familyList.
@@ -51,11 +50,11 @@ func newFamilyListCache(live client.Reader) *familyListCache {
 type familyList struct {
 	// The resourceVersions of the last activation, and of the last deactivation per
 	// Offering, since the entry was created. Guarded by familyListCache.mu.
-	lastActivation   uint64
-	lastDeactivation map[ref.Key]uint64
+	lastActivation   string
+	lastDeactivation map[ref.Key]string
 
 	mu      sync.Mutex // Held while listing, so that concurrent callers share the result.
-	version uint64
+	version string
 	members []family.Member
 
 	// family is built from members and removedParents. Rebuilding it for each member
@@ -66,13 +65,19 @@ type familyList struct {
 
 // observeVersion records the resourceVersion of a watch event.
 func (c *familyListCache) observeVersion(o client.Object) {
-	version, err := strconv.ParseUint(o.GetResourceVersion(), 10, 64)
-	if err != nil {
-		return // There is nothing to compare.
+	version := o.GetResourceVersion()
+	if !isValidVersion(version) {
+		return
 	}
-	for latest := c.latest.Load(); version > latest && !c.latest.CompareAndSwap(latest, version); {
-		latest = c.latest.Load()
-	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.latest = maxVersion(c.latest, version)
+}
+
+func (c *familyListCache) latestVersion() string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.latest
 }
 
 // recordChange records that a member was activated or, if lost is true, deactivated
@@ -86,14 +91,14 @@ func (c *familyListCache) recordChange(s *v1alpha1.Subscription, lost bool) {
 	if !ok {
 		return
 	}
-	version, err := strconv.ParseUint(s.ResourceVersion, 10, 64)
+	version := s.ResourceVersion
 	switch {
-	case err != nil:
+	case !isValidVersion(version):
 		c.families.Remove(m.Root) // The list cannot be shown to be new enough.
 	case lost:
-		f.lastDeactivation[m.Offering] = max(f.lastDeactivation[m.Offering], version)
+		f.lastDeactivation[m.Offering] = maxVersion(f.lastDeactivation[m.Offering], version)
 	default:
-		f.lastActivation = max(f.lastActivation, version)
+		f.lastActivation = maxVersion(f.lastActivation, version)
 	}
 }
 
@@ -110,14 +115,14 @@ func (c *familyListCache) get(ctx context.Context, root string, required []ref.K
 	f, since := c.entry(root, required)
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.members != nil && f.version >= since {
+	if f.members != nil && !isOlder(f.version, since) {
 		if !maps.Equal(f.removedParents, removedParents) {
 			f.family, f.removedParents = family.New(root, f.members, removedParents), removedParents
 		}
 		return f.family, nil
 	}
 
-	since = max(since, c.latest.Load())
+	since = maxVersion(since, c.latestVersion())
 	members, version, err := listPages(ctx, c.live, client.MatchingFields{index.SubscriptionsByRoot: root})
 	if kerrors.IsBadRequest(err) {
 		// The API server does not support the field selector. List all Subscriptions.
@@ -126,8 +131,8 @@ func (c *familyListCache) get(ctx context.Context, root string, required []ref.K
 	if err != nil {
 		return family.Family{}, err
 	}
-	if version < since {
-		return family.Family{}, errors.Errorf("the list of version %d is older than %d, which was seen before", version, since)
+	if isOlder(version, since) {
+		return family.Family{}, errors.Errorf("the list has resourceVersion %q, but %q was already observed", version, since)
 	}
 	f.members, f.version = members, version
 	f.family, f.removedParents = family.New(root, members, removedParents), removedParents
@@ -136,17 +141,17 @@ func (c *familyListCache) get(ctx context.Context, root string, required []ref.K
 
 // entry returns the cache entry of a family, creating it if needed, and the minimum
 // resourceVersion that its list must have.
-func (c *familyListCache) entry(root string, required []ref.Key) (*familyList, uint64) {
+func (c *familyListCache) entry(root string, required []ref.Key) (*familyList, string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	f, ok := c.lookup(root)
 	if !ok {
-		f = &familyList{lastDeactivation: map[ref.Key]uint64{}}
+		f = &familyList{lastDeactivation: map[ref.Key]string{}}
 		c.families.Add(root, f)
 	}
 	since := f.lastActivation
 	for _, offering := range required {
-		since = max(since, f.lastDeactivation[offering])
+		since = maxVersion(since, f.lastDeactivation[offering])
 	}
 	return f, since
 }
@@ -161,18 +166,38 @@ func (c *familyListCache) lookup(root string) (*familyList, bool) {
 }
 
 // listPages returns all members of a paginated list and its resourceVersion.
-func listPages(ctx context.Context, from client.Reader, opts ...client.ListOption) (members []family.Member, version uint64, err error) {
+func listPages(ctx context.Context, from client.Reader, opts ...client.ListOption) (members []family.Member, version string, err error) {
 	members = []family.Member{}
 	for next := ""; ; {
 		l := &v1alpha1.SubscriptionList{}
 		if err := from.List(ctx, l, append(opts, client.Limit(pageSize), client.Continue(next))...); err != nil {
-			return nil, 0, err
+			return nil, "", err
 		}
 		members = append(members, membersOf(l)...)
 		if next = l.Continue; next == "" {
-			// A version that is no number serves nobody else.
-			version, _ = strconv.ParseUint(l.ResourceVersion, 10, 64)
-			return members, version, nil
+			return members, l.ResourceVersion, nil
 		}
 	}
+}
+
+// isOlder reports whether resourceVersion a precedes b. An empty or malformed
+// version precedes every valid one.
+func isOlder(a, b string) bool {
+	order, err := resourceversion.CompareResourceVersion(a, b)
+	if err != nil {
+		return isValidVersion(b)
+	}
+	return order < 0
+}
+
+func isValidVersion(v string) bool {
+	_, err := resourceversion.CompareResourceVersion(v, v)
+	return err == nil
+}
+
+func maxVersion(a, b string) string {
+	if isOlder(a, b) {
+		return b
+	}
+	return a
 }
