@@ -180,5 +180,5 @@ func (r *fixture) eventOf(ctx context.Context, s *v1alpha1.Subscription, reason 
 			return e.Message, nil
 		}
 	}
-	return "not found among %d events", fmt.Errorf("none of %d", len(list.Items))
+	return "", fmt.Errorf("not found among %d events", len(list.Items))
 }
