@@ -159,12 +159,15 @@ func (e *external) clearSyncError(ctx context.Context, s *v1alpha1.Subscription)
 // deleted Subscription is reported as nonexistent once its deactivation is mirrored.
 func (e *external) compareVersion(ctx context.Context, s *v1alpha1.Subscription, d gate.Decision) (managed.ExternalObservation, error) {
 	if e.mirror == nil {
-		open := !meta.WasDeleted(s)
-		return managed.ExternalObservation{ResourceExists: open, ResourceUpToDate: open}, nil
+		return nothingToMirror(s), nil
 	}
 	stored, ok, err := e.mirror.Subscription(ctx, cmp.Or(e.restore.OriginalUID, string(s.UID)))
 	if err := cmp.Or(e.adoptErr, err); err != nil {
 		return managed.ExternalObservation{}, errors.Wrap(err, "cannot look up the Subscription in the mirror")
+	}
+	if e.statusPredatesRecord(s, stored) {
+		e.warnOfEarlierStatus(s)
+		return nothingToMirror(s), nil
 	}
 	if e.next, err = e.mirrorVersion(ctx, s, d, stored); err != nil {
 		return managed.ExternalObservation{}, err
@@ -183,6 +186,12 @@ func (e *external) compareVersion(ctx context.Context, s *v1alpha1.Subscription,
 		return managed.ExternalObservation{ResourceExists: !current, ResourceUpToDate: current}, nil
 	}
 	return managed.ExternalObservation{ResourceExists: ok, ResourceUpToDate: current}, nil
+}
+
+// nothingToMirror returns an observation that causes no Create, Update or Delete.
+func nothingToMirror(s *v1alpha1.Subscription) managed.ExternalObservation {
+	exists := !meta.WasDeleted(s)
+	return managed.ExternalObservation{ResourceExists: exists, ResourceUpToDate: exists}
 }
 
 // Create mirrors the first version.

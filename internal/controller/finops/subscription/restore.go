@@ -79,6 +79,22 @@ func restoreCandidate(s *v1alpha1.Subscription) postgres.RestoreCandidate {
 
 func (e *external) restored() bool { return e.restore.OriginalUID != "" }
 
+// statusPredatesRecord reports whether a restored object was deactivated before its
+// record was activated. It then has the status of an earlier Subscription of the
+// same name, restored after the adoption, and must not change the record.
+func (e *external) statusPredatesRecord(s *v1alpha1.Subscription, stored mirror.Recorded) bool {
+	return e.restored() && hasEnded(s) && stored.ActivatedAt != nil && s.Status.DeactivatedAt.Time.Before(*stored.ActivatedAt)
+}
+
+// warnOfEarlierStatus emits one warning for an object whose status predates its record.
+func (e *external) warnOfEarlierStatus(s *v1alpha1.Subscription) {
+	if e.deduper.first(s.UID, reasonRestoredAfterEnd, 0) {
+		e.record.Event(s, event.Warning(reasonRestoredAfterEnd, errors.Errorf(
+			"the restored status belongs to an earlier subscription of this name, so the object does not continue subscription %s; "+
+				"delete it and create it again without that status to resume billing", e.restore.OriginalUID)))
+	}
+}
+
 // restoring reports whether objects that the Subscription depends on may still be
 // waiting to be restored. Without the database it judges by the object alone.
 func (e *external) restoring(s *v1alpha1.Subscription) bool {
@@ -118,8 +134,10 @@ func (e *external) advanceRestore(ctx context.Context, before, s *v1alpha1.Subsc
 		e.record.Event(s, event.Normal(reasonRestored, fmt.Sprintf(
 			"billing continues under the original uid %s, on the same ticks and terms", e.restore.OriginalUID)))
 	}
-	if d.Kind == gate.Billed && d.Retry == nil {
+	if allGatesPassed(d) {
 		return errors.Wrap(e.mirror.CompleteRestore(ctx, string(s.UID)), "cannot record that the restore is complete")
 	}
 	return nil
 }
+
+func allGatesPassed(d gate.Decision) bool { return d.Kind == gate.Billed && d.Retry == nil }

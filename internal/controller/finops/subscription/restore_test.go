@@ -329,3 +329,38 @@ func TestRestoreOfProviderAlone(t *testing.T) {
 	r.wantContinued(vm, backup)
 	r.awaitState(disk, billed)
 }
+
+// The object is linked to the open record while it has no status. It then receives
+// the status of an earlier, deactivated Subscription of the same name.
+func TestRestoreOfEarlierStatusKeepsRecordOpen(t *testing.T) {
+	for name, activatedAt := range map[string]*metav1.Time{"Activated": {Time: noon.Add(-2 * time.Hour)}, "NeverActivated": nil} {
+		t.Run(name, func(t *testing.T) {
+			r := start(t)
+			r.createOffering("basic")
+			backup := r.lose(r.subscribe("web", "", "basic"))["web"]
+			s := r.restore(backup, func(s *v1alpha1.Subscription) { s.Annotations = map[string]string{"crossplane.io/paused": "true"} })
+			link, err := r.mirror.Adopt(t.Context(), postgres.RestoreCandidate{
+				UID: string(s.UID), Namespace: r.ns, Name: "web", OfferingNamespace: r.ns, OfferingName: "basic",
+			})
+			if err != nil || link.OriginalUID != string(backup.UID) {
+				t.Fatalf("Adopt() = %+v, %v, want a link to %s", link, err, backup.UID)
+			}
+			r.restoreStatus(s, &v1alpha1.Subscription{Status: v1alpha1.SubscriptionStatus{
+				ActivatedAt: activatedAt, DeactivatedAt: &metav1.Time{Time: noon.Add(-time.Hour)},
+			}})
+			r.setPaused(s, "false")
+			r.awaitReconciles(10)
+			for _, version := range r.rows(t.Context(), backup) {
+				if version.Ended {
+					t.Fatal("the open record was deactivated before its activation")
+				}
+			}
+			r.awaitState(s, state{Activated: activatedAt != nil, Deactivated: true, Synced: synced})
+			r.wantRestoreEvent(s, backup, "RestoredAfterEnd")
+
+			// The record can still be continued.
+			r.forceDelete(s)
+			r.wantContinued(r.restore(backup), backup)
+		})
+	}
+}

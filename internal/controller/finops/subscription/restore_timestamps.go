@@ -34,6 +34,9 @@ func (e *external) restoreTimestamps(ctx context.Context, s *v1alpha1.Subscripti
 	if err != nil || !ok {
 		return "" // A database outage must not block the decision.
 	}
+	if e.statusPredatesRecord(s, stored) {
+		return ""
+	}
 	if e.restored() {
 		resumeStatus(s, stored)
 	}
