@@ -32,13 +32,13 @@ const (
 
 // A measurement is one run and what it took.
 type measurement struct {
-	job, what string
-	hour      time.Time
-	usage     product.Usage
+	job, description string
+	hour             time.Time
+	usage            product.Usage
 }
 
-// begin is in the middle of a month, so that hours before it are in the same one.
-var begin = time.Date(2031, time.March, 3, 8, 20, 0, 0, time.UTC)
+// startTime is in the middle of a month, so that hours before it are in the same one.
+var startTime = time.Date(2031, time.March, 3, 8, 20, 0, 0, time.UTC)
 
 // Run measures, prints, and fails if a run has held more than the limit. What
 // ran stays to be looked at only if something fails.
@@ -59,28 +59,28 @@ func Run(ctx context.Context, o Options) error {
 }
 
 func measure(ctx context.Context, o Options, dir string) error {
-	world, err := installation.Start(ctx, installation.Options{Root: o.Root, Dir: dir, Anchor: begin, Items: o.Items, Progress: o.Out})
+	inst, err := installation.Start(ctx, installation.Options{Root: o.Root, Dir: dir, Anchor: startTime, Items: o.Items, Progress: o.Out})
 	if err != nil {
 		return err
 	}
-	defer world.Stop()
-	if err := subscribe(ctx, world); err != nil {
+	defer inst.Stop()
+	if err := subscribe(ctx, inst); err != nil {
 		return err
 	}
-	first := begin.Truncate(time.Hour).Add(time.Hour)
+	first := startTime.Truncate(time.Hour).Add(time.Hour)
 	steps := []measurement{
-		{job: allocationJob, hour: first, what: "six hours at once"},
-		{job: chargeJob, hour: first, what: "the first hour"},
-		{job: allocationJob, hour: first.Add(time.Hour), what: "the closed hour and the new one"},
-		{job: chargeJob, hour: first.Add(time.Hour), what: "the next hour"},
-		{job: allocationJob, hour: first.Add(time.Hour), what: "the same again"},
-		{job: chargeJob, hour: first.Add(time.Hour), what: "the same again"},
+		{job: allocationJob, hour: first, description: "six hours at once"},
+		{job: chargeJob, hour: first, description: "the first hour"},
+		{job: allocationJob, hour: first.Add(time.Hour), description: "the closed hour and the new one"},
+		{job: chargeJob, hour: first.Add(time.Hour), description: "the next hour"},
+		{job: allocationJob, hour: first.Add(time.Hour), description: "the same again"},
+		{job: chargeJob, hour: first.Add(time.Hour), description: "the same again"},
 	}
 	for i, step := range steps {
-		if err := world.Product.MoveTo(ctx, step.hour.Add(time.Minute)); err != nil {
+		if err := inst.Product.MoveTo(ctx, step.hour.Add(time.Minute)); err != nil {
 			return err
 		}
-		if steps[i].usage, err = world.Product.RunCostJob(ctx, namespace, step.job, step.hour); err != nil {
+		if steps[i].usage, err = inst.Product.RunCostJob(ctx, namespace, step.job, step.hour); err != nil {
 			return err
 		}
 	}
@@ -88,11 +88,11 @@ func measure(ctx context.Context, o Options, dir string) error {
 }
 
 // subscribe applies the quickstart, with a parent that is charged for all that was made up too.
-func subscribe(ctx context.Context, world *installation.Installation) error {
-	if err := world.InstallDefinitions(ctx); err != nil {
+func subscribe(ctx context.Context, inst *installation.Installation) error {
+	if err := inst.InstallCRDsAndRBAC(ctx); err != nil {
 		return err
 	}
-	if err := world.Product.MoveTo(ctx, begin); err != nil {
+	if err := inst.Product.MoveTo(ctx, startTime); err != nil {
 		return err
 	}
 	for _, args := range [][]string{
@@ -101,7 +101,7 @@ func subscribe(ctx context.Context, world *installation.Installation) error {
 		{"wait", "--for=condition=Active", "subscriptions.finops.stakater.com", "--all", "-n", "acme", "--timeout=180s"},
 		{"wait", "--for=create", "cronjobs/" + allocationJob + "-cronjob", "cronjobs/" + chargeJob + "-cronjob", "-n", namespace, "--timeout=180s"},
 	} {
-		if _, err := world.Product.Kubectl.Run(ctx, args...); err != nil {
+		if _, err := inst.Product.Kubectl.Run(ctx, args...); err != nil {
 			return err
 		}
 	}
@@ -110,17 +110,17 @@ func subscribe(ctx context.Context, world *installation.Installation) error {
 
 func report(o Options, steps []measurement) error {
 	const mebi = 1 << 20
-	var tooMuch []error
+	var overLimit []error
 	_, _ = fmt.Fprintf(o.Out, "\n%d containers in each hour:\n\n", o.Items)
 	table := tabwriter.NewWriter(o.Out, 0, 0, 2, ' ', 0)
 	_, _ = fmt.Fprintln(table, "JOB\tHOUR\tWHAT\tWALL\tCPU\tMEMORY")
 	for _, m := range steps {
-		_, _ = fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%.1f MiB\n", m.job, m.hour.Format("15:04"), m.what,
+		_, _ = fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%.1f MiB\n", m.job, m.hour.Format("15:04"), m.description,
 			m.usage.Wall.Round(10*time.Millisecond), m.usage.CPU.Round(10*time.Millisecond), float64(m.usage.MemoryBytes)/mebi)
 		if m.usage.MemoryBytes > o.MemoryLimit {
-			tooMuch = append(tooMuch, fmt.Errorf("%s, %s, held %.1f MiB at once, more than %d",
-				m.job, m.what, float64(m.usage.MemoryBytes)/mebi, o.MemoryLimit/mebi))
+			overLimit = append(overLimit, fmt.Errorf("%s, %s, held %.1f MiB at once, more than %d",
+				m.job, m.description, float64(m.usage.MemoryBytes)/mebi, o.MemoryLimit/mebi))
 		}
 	}
-	return errors.Join(table.Flush(), errors.Join(tooMuch...))
+	return errors.Join(table.Flush(), errors.Join(overLimit...))
 }

@@ -17,13 +17,13 @@ const timeout = 10 * time.Minute
 // MoveTime asks the server to set business time, see ParseMove, and returns
 // what it is then; the controller is restarted.
 func MoveTime(ctx context.Context, server, to string) (string, error) {
-	return ask(ctx, server, "/time", url.Values{"to": {to}})
+	return post(ctx, server, "/time", url.Values{"to": {to}})
 }
 
 // Configure asks the server to restart the controller with these flags and
 // variables beside those that it always has, or in their place.
 func Configure(ctx context.Context, server string, settings []string) error {
-	_, err := ask(ctx, server, "/controller", url.Values{"setting": settings})
+	_, err := post(ctx, server, "/controller", url.Values{"setting": settings})
 	return err
 }
 
@@ -34,30 +34,30 @@ func RunCostJob(ctx context.Context, server, namespace, name string, hour time.T
 	if !hour.IsZero() {
 		form.Set("hour", hour.Format(time.RFC3339))
 	}
-	_, err := ask(ctx, server, "/costjob", form)
+	_, err := post(ctx, server, "/costjob", form)
 	return err
 }
 
 // RunJob asks the server to do a node's part for a Job's pod.
 func RunJob(ctx context.Context, server, namespace, name string) error {
-	_, err := ask(ctx, server, "/job", url.Values{"namespace": {namespace}, "name": {name}})
+	_, err := post(ctx, server, "/job", url.Values{"namespace": {namespace}, "name": {name}})
 	return err
 }
 
 // NextHour asks the server to move business time to the next full hour and to
 // run every CostJob for it, and returns a line that says so.
 func NextHour(ctx context.Context, server string) (string, error) {
-	return ask(ctx, server, "/next-hour", url.Values{})
+	return post(ctx, server, "/next-hour", url.Values{})
 }
 
 // SwitchFunction asks the server to start the process of a composition function
 // anew, or to end it.
 func SwitchFunction(ctx context.Context, server, name, state string) error {
-	_, err := ask(ctx, server, "/function", url.Values{"name": {name}, "state": {state}})
+	_, err := post(ctx, server, "/function", url.Values{"name": {name}, "state": {state}})
 	return err
 }
 
-func ask(ctx context.Context, server, path string, form url.Values) (string, error) {
+func post(ctx context.Context, server, path string, form url.Values) (string, error) {
 	if server == "" {
 		return "", fmt.Errorf("cannot reach the harness: %s is not set; the steps of a story have it, and \"make demo KEEP=1\" prints it", Variable)
 	}

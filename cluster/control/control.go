@@ -53,7 +53,7 @@ type Server struct {
 	product Product
 	server  *http.Server
 
-	one     sync.Mutex
+	mu      sync.Mutex
 	stopped bool
 }
 
@@ -73,8 +73,8 @@ func Serve(p Product) (*Server, error) {
 // Stop returns.
 func (s *Server) Stop() {
 	_ = s.server.Close() // There is nothing left to answer.
-	s.one.Lock()
-	defer s.one.Unlock()
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	s.stopped = true
 }
 
@@ -98,8 +98,8 @@ func (s *Server) handler() http.Handler {
 
 func (s *Server) handle(do action) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		s.one.Lock()
-		defer s.one.Unlock()
+		s.mu.Lock()
+		defer s.mu.Unlock()
 		if s.stopped {
 			return // Nobody waits for the answer.
 		}
@@ -157,11 +157,11 @@ func (s *Server) nextHour(ctx context.Context, _ *http.Request) (string, error) 
 	if err != nil {
 		return "", err
 	}
-	who := "there is no CostJob to run"
+	summary := "there is no CostJob to run"
 	if len(ran) > 0 {
-		who = strings.Join(ran, ", ") + ": done"
+		summary = strings.Join(ran, ", ") + ": done"
 	}
-	return hour.Format(time.RFC3339) + "  " + who, nil
+	return hour.Format(time.RFC3339) + "  " + summary, nil
 }
 
 func (s *Server) switchFunction(_ context.Context, r *http.Request) (string, error) {

@@ -18,7 +18,7 @@ var noon = time.Date(2031, 3, 3, 12, 0, 0, 0, time.UTC)
 // A recorder remembers what it was asked to do, and fails if told to. Its clock
 // stands still.
 type recorder struct {
-	asked []string
+	calls []string
 	ran   []string
 	err   error
 }
@@ -26,27 +26,27 @@ type recorder struct {
 func (r *recorder) Now() time.Time { return noon.Add(25 * time.Minute) }
 
 func (r *recorder) NextHour(context.Context) (time.Time, []string, error) {
-	r.asked = append(r.asked, "next hour")
+	r.calls = append(r.calls, "next hour")
 	return noon, r.ran, r.err
 }
 
 func (r *recorder) MoveTo(_ context.Context, at time.Time) error {
-	r.asked = append(r.asked, "time "+at.Format(time.RFC3339))
+	r.calls = append(r.calls, "time "+at.Format(time.RFC3339))
 	return r.err
 }
 
 func (r *recorder) Configure(_ context.Context, settings []string) error {
-	r.asked = append(r.asked, fmt.Sprintf("controller %q", settings))
+	r.calls = append(r.calls, fmt.Sprintf("controller %q", settings))
 	return r.err
 }
 
 func (r *recorder) RunCostJob(_ context.Context, namespace, name string, hour time.Time) (product.Usage, error) {
-	r.asked = append(r.asked, fmt.Sprintf("costjob %s/%s %s", namespace, name, hour.Format(time.RFC3339)))
+	r.calls = append(r.calls, fmt.Sprintf("costjob %s/%s %s", namespace, name, hour.Format(time.RFC3339)))
 	return product.Usage{}, r.err
 }
 
 func (r *recorder) RunJob(_ context.Context, namespace, name string) (product.Usage, error) {
-	r.asked = append(r.asked, fmt.Sprintf("job %s/%s", namespace, name))
+	r.calls = append(r.calls, fmt.Sprintf("job %s/%s", namespace, name))
 	return product.Usage{}, r.err
 }
 
@@ -66,19 +66,19 @@ func TestControl(t *testing.T) {
 		ran    []string
 		err    error
 		want   []string
-		told   string
+		output string
 	}{
 		"Time": {
 			reason: "Business time is set, and what it is then is told.",
 			ask:    move("2031-03-03T09:00:00Z"),
 			want:   []string{"time 2031-03-03T09:00:00Z"},
-			told:   "2031-03-03T12:25:00Z",
+			output: "2031-03-03T12:25:00Z",
 		},
 		"TimeBy": {
 			reason: "A duration counts from business time, not from the machine's.",
 			ask:    move("+90m"),
 			want:   []string{"time 2031-03-03T13:55:00Z"},
-			told:   "2031-03-03T12:25:00Z",
+			output: "2031-03-03T12:25:00Z",
 		},
 		"Controller": {
 			reason: "The controller runs with other settings, in their order.",
@@ -109,13 +109,13 @@ func TestControl(t *testing.T) {
 			ask:    NextHour,
 			ran:    []string{"system/allocations", "system/charges"},
 			want:   []string{"next hour"},
-			told:   "2031-03-03T12:00:00Z  system/allocations, system/charges: done",
+			output: "2031-03-03T12:00:00Z  system/allocations, system/charges: done",
 		},
 		"NextHourOfNobody": {
 			reason: "Where nothing runs, that is told.",
 			ask:    NextHour,
 			want:   []string{"next hour"},
-			told:   "2031-03-03T12:00:00Z  there is no CostJob to run",
+			output: "2031-03-03T12:00:00Z  there is no CostJob to run",
 		},
 		"Failure": {
 			reason: "What went wrong is told in full.",
@@ -132,14 +132,14 @@ func TestControl(t *testing.T) {
 				t.Fatal(err)
 			}
 			t.Cleanup(server.Stop)
-			told, err := tc.ask(t.Context(), server.URL)
+			output, err := tc.ask(t.Context(), server.URL)
 			if diff := cmp.Diff(fmt.Sprint(tc.err), fmt.Sprint(err)); diff != "" {
 				t.Errorf("%s\nerror: -want, +got:\n%s", tc.reason, diff)
 			}
-			if diff := cmp.Diff(tc.want, r.asked); diff != "" {
+			if diff := cmp.Diff(tc.want, r.calls); diff != "" {
 				t.Errorf("%s\nasked: -want, +got:\n%s", tc.reason, diff)
 			}
-			if diff := cmp.Diff(tc.told, told); diff != "" {
+			if diff := cmp.Diff(tc.output, output); diff != "" {
 				t.Errorf("%s\ntold: -want, +got:\n%s", tc.reason, diff)
 			}
 		})
@@ -154,14 +154,14 @@ func TestParseMove(t *testing.T) {
 	}
 }
 
-// A hanger hangs until it is told that nobody waits any more.
-type hanger struct {
+// A blockingProduct hangs until it is told that nobody waits any more.
+type blockingProduct struct {
 	recorder
 
 	began, ended chan struct{}
 }
 
-func (h *hanger) MoveTo(ctx context.Context, _ time.Time) error {
+func (h *blockingProduct) MoveTo(ctx context.Context, _ time.Time) error {
 	close(h.began)
 	<-ctx.Done()
 	close(h.ended)
@@ -171,15 +171,15 @@ func (h *hanger) MoveTo(ctx context.Context, _ time.Time) error {
 // Whatever a command was doing is over when the server has stopped, so that
 // nothing is started behind the back of who takes everything down.
 func TestStop(t *testing.T) {
-	h := &hanger{began: make(chan struct{}), ended: make(chan struct{})}
+	h := &blockingProduct{began: make(chan struct{}), ended: make(chan struct{})}
 	server, err := Serve(h)
 	if err != nil {
 		t.Fatal(err)
 	}
-	answered := make(chan error, 1)
+	result := make(chan error, 1)
 	go func() {
 		_, err := MoveTime(t.Context(), server.URL, "+1h")
-		answered <- err
+		result <- err
 	}()
 	<-h.began
 	server.Stop()
@@ -188,12 +188,12 @@ func TestStop(t *testing.T) {
 	default:
 		t.Error("the server has stopped and a command still runs")
 	}
-	if err := <-answered; err == nil {
+	if err := <-result; err == nil {
 		t.Error("a command that was cut off must fail")
 	}
 }
 
-func TestOutsideOfAStory(t *testing.T) {
+func TestMissingControlURL(t *testing.T) {
 	_, err := MoveTime(t.Context(), "", "+1h")
 	if err == nil || !strings.Contains(err.Error(), Variable) {
 		t.Errorf("got %v, want an error that names %s", err, Variable)

@@ -12,8 +12,8 @@ import (
 	"time"
 )
 
-// tokenLife is longer than anybody keeps a control plane.
-const tokenLife = 90 * 24 * time.Hour
+// tokenTTL is longer than anybody keeps a control plane.
+const tokenTTL = 90 * 24 * time.Hour
 
 // AccountKubeconfig asks for a token of a ServiceAccount, as a kubelet does for
 // a pod of it, and returns a file with it. The account has to exist.
@@ -42,7 +42,7 @@ contexts:
 func (c *ControlPlane) accountToken(ctx context.Context, namespace, name string) (string, error) {
 	body, err := json.Marshal(map[string]any{
 		"apiVersion": "authentication.k8s.io/v1", "kind": "TokenRequest",
-		"spec": map[string]any{"expirationSeconds": int(tokenLife.Seconds())},
+		"spec": map[string]any{"expirationSeconds": int(tokenTTL.Seconds())},
 	})
 	if err != nil {
 		return "", err
@@ -62,13 +62,13 @@ func (c *ControlPlane) accountToken(ctx context.Context, namespace, name string)
 		text, err := io.ReadAll(io.LimitReader(response.Body, 500))
 		return "", errors.Join(fmt.Errorf("the API server answers %s: %s", response.Status, text), err)
 	}
-	var answer struct {
+	var result struct {
 		Status struct {
 			Token string `json:"token"`
 		} `json:"status"`
 	}
-	if err := json.NewDecoder(response.Body).Decode(&answer); err != nil {
+	if err := json.NewDecoder(response.Body).Decode(&result); err != nil {
 		return "", fmt.Errorf("cannot read the API server's answer: %w", err)
 	}
-	return answer.Status.Token, nil
+	return result.Status.Token, nil
 }

@@ -22,11 +22,11 @@ var servingHosts = []string{
 // ports are those that one attempt to start uses.
 type ports struct{ etcd, etcdPeer, apiServer int }
 
-func (p ports) etcdURL() string      { return "http://" + at(p.etcd) }
-func (p ports) etcdPeerURL() string  { return "http://" + at(p.etcdPeer) }
-func (p ports) apiServerURL() string { return "https://" + at(p.apiServer) }
+func (p ports) etcdURL() string      { return "http://" + loopbackAddress(p.etcd) }
+func (p ports) etcdPeerURL() string  { return "http://" + loopbackAddress(p.etcdPeer) }
+func (p ports) apiServerURL() string { return "https://" + loopbackAddress(p.apiServer) }
 
-func at(port int) string { return net.JoinHostPort(loopback, strconv.Itoa(port)) }
+func loopbackAddress(port int) string { return net.JoinHostPort(loopback, strconv.Itoa(port)) }
 
 func etcdArguments(dir string, p ports) []string {
 	return []string{
@@ -72,10 +72,10 @@ func apiServerArguments(dir, logs string, p ports) []string {
 	}
 }
 
-func controllerManagerArguments(dir string, still bool) []string {
+func controllerManagerArguments(dir string, disableCronJobs bool) []string {
 	file := func(name string) string { return filepath.Join(dir, name) }
 	controllers := "*"
-	if still {
+	if disableCronJobs {
 		controllers = "*,-cronjob-controller"
 	}
 	return []string{

@@ -17,8 +17,8 @@ import (
 )
 
 const (
-	certificateLife = 365 * 24 * time.Hour
-	clockSkew       = time.Hour // Between this machine and itself before NTP has set it.
+	certificateValidity = 365 * 24 * time.Hour
+	clockSkew           = time.Hour // Between this machine and itself before NTP has set it.
 )
 
 // An authority signs every certificate of one control plane and writes them
@@ -30,8 +30,8 @@ type authority struct {
 	pem  []byte
 }
 
-// A pair is a certificate and its key, in PEM.
-type pair struct{ cert, key []byte }
+// A keyPair is a certificate and its key, in PEM.
+type keyPair struct{ cert, key []byte }
 
 func newAuthority(dir string) (*authority, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -57,27 +57,27 @@ func newAuthority(dir string) (*authority, error) {
 	if err != nil {
 		return nil, err
 	}
-	return a, a.write("ca", pair{a.pem, signing})
+	return a, a.write("ca", keyPair{a.pem, signing})
 }
 
 // issue signs a certificate for a client and for a server at the hosts, and
 // writes it to <name>.crt and <name>.key.
-func (a *authority) issue(name, user string, groups, hosts []string) (pair, error) {
+func (a *authority) issue(name, user string, groups, hosts []string) (keyPair, error) {
 	p, err := a.sign(name, user, groups, hosts)
 	if err != nil {
-		return pair{}, err
+		return keyPair{}, err
 	}
 	return p, a.write(name, p)
 }
 
-func (a *authority) sign(name, user string, groups, hosts []string) (pair, error) {
+func (a *authority) sign(name, user string, groups, hosts []string) (keyPair, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
-		return pair{}, fmt.Errorf("cannot make the key of %q: %w", name, err)
+		return keyPair{}, fmt.Errorf("cannot make the key of %q: %w", name, err)
 	}
 	template, err := newTemplate(user)
 	if err != nil {
-		return pair{}, err
+		return keyPair{}, err
 	}
 	template.Subject.Organization = groups
 	template.KeyUsage = x509.KeyUsageDigitalSignature
@@ -91,13 +91,13 @@ func (a *authority) sign(name, user string, groups, hosts []string) (pair, error
 	}
 	der, err := x509.CreateCertificate(rand.Reader, template, a.cert, key.Public(), a.key)
 	if err != nil {
-		return pair{}, fmt.Errorf("cannot sign the certificate of %q: %w", name, err)
+		return keyPair{}, fmt.Errorf("cannot sign the certificate of %q: %w", name, err)
 	}
 	private, err := encodeKey(key)
 	if err != nil {
-		return pair{}, err
+		return keyPair{}, err
 	}
-	return pair{encode("CERTIFICATE", der), private}, nil
+	return keyPair{encode("CERTIFICATE", der), private}, nil
 }
 
 // kubeconfig issues a client certificate and writes <name>.kubeconfig.
@@ -150,7 +150,7 @@ func (a *authority) serviceAccountKeys() error {
 	return a.writeFile("sa.key", private)
 }
 
-func (a *authority) write(name string, p pair) error {
+func (a *authority) write(name string, p keyPair) error {
 	if err := a.writeFile(name+".crt", p.cert); err != nil {
 		return err
 	}
@@ -174,7 +174,7 @@ func newTemplate(commonName string) (*x509.Certificate, error) {
 		SerialNumber: serial,
 		Subject:      pkix.Name{CommonName: commonName},
 		NotBefore:    now.Add(-clockSkew),
-		NotAfter:     now.Add(certificateLife),
+		NotAfter:     now.Add(certificateValidity),
 	}, nil
 }
 

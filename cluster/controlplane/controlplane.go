@@ -105,7 +105,7 @@ func (c *ControlPlane) Stop() {
 }
 
 func startOnce(ctx context.Context, tools toolbox.Toolbox, logs string, host Host) (*ControlPlane, error) {
-	dir, err := process.Folder("controlplane")
+	dir, err := process.TempDir("controlplane")
 	if err != nil {
 		return nil, err
 	}

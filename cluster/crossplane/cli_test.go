@@ -21,16 +21,16 @@ import (
 // from. It finds them in its cache, so it does not ask for it.
 const coreImage = "xpkg.crossplane.io/crossplane/crossplane:v2"
 
-// A commandLine is Crossplane's, with the project's package in a registry of its
+// A cliFixture is Crossplane's, with the project's package in a registry of its
 // own, pushed by it.
-type commandLine struct {
+type cliFixture struct {
 	path, cache string
 	extensions  string // Folder with what the examples are to be validated against.
 }
 
-// newCommandLine pushes the package, and looks whether it is in the registry as we
+// newCLIFixture pushes the package, and looks whether it is in the registry as we
 // have built it.
-func newCommandLine(t *testing.T, root string) commandLine {
+func newCLIFixture(t *testing.T, root string) cliFixture {
 	t.Helper()
 	cli, err := toolbox.CrossplaneCLI(t.Context(), root, t.Output())
 	if err != nil {
@@ -47,9 +47,9 @@ func newCommandLine(t *testing.T, root string) commandLine {
 	if _, err := BuildProvider(t.Context(), root, "", file, t.Output()); err != nil {
 		t.Fatal(err)
 	}
-	c := commandLine{path: cli.Path("crossplane"), cache: t.TempDir(), extensions: t.TempDir()}
-	if said, err := c.run(t.Context(), "xpkg", "push", "--package-files="+file, reference); err != nil {
-		t.Fatalf("Crossplane's command line does not push the package: %v: %s", err, said)
+	c := cliFixture{path: cli.Path("crossplane"), cache: t.TempDir(), extensions: t.TempDir()}
+	if out, err := c.run(t.Context(), "xpkg", "push", "--package-files="+file, reference); err != nil {
+		t.Fatalf("Crossplane's command line does not push the package: %v: %s", err, out)
 	}
 	if pushed := manifest(t, images.URL+"/v2/provider-finops/provider-finops/manifests/v0.1.0"); !strings.Contains(pushed, `"io.crossplane.xpkg":"base"`) {
 		t.Errorf("the registry does not know which layer is the package's:\n%s", pushed)
@@ -66,13 +66,13 @@ func newCommandLine(t *testing.T, root string) commandLine {
 	if err := os.WriteFile(filepath.Join(c.extensions, "definition.yaml"), definition, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	c.remember(t, core.Path(toolbox.CrossplaneCRDs))
+	c.cacheCRDs(t, core.Path(toolbox.CrossplaneCRDs))
 	return c
 }
 
-// remember puts Crossplane's own definitions where the command line keeps those of
+// cacheCRDs puts Crossplane's own definitions where the command line keeps those of
 // an image.
-func (c commandLine) remember(t *testing.T, definitions string) {
+func (c cliFixture) cacheCRDs(t *testing.T, definitions string) {
 	t.Helper()
 	dir := filepath.Join(c.cache, strings.ReplaceAll(coreImage, ":", "@"))
 	if err := os.CopyFS(dir, os.DirFS(definitions)); err != nil {
@@ -80,13 +80,13 @@ func (c commandLine) remember(t *testing.T, definitions string) {
 	}
 }
 
-func (c commandLine) run(ctx context.Context, args ...string) (string, error) {
+func (c cliFixture) run(ctx context.Context, args ...string) (string, error) {
 	out, err := process.Command(ctx, c.path, args...).CombinedOutput()
 	return string(out), err
 }
 
 // validate returns what the command line says of manifests.
-func (c commandLine) validate(ctx context.Context, resources string) (string, error) {
+func (c cliFixture) validate(ctx context.Context, resources string) (string, error) {
 	return c.run(ctx, "resource", "validate", c.extensions, resources, "--cache-dir="+c.cache, "--crossplane-image="+coreImage)
 }
 
@@ -127,7 +127,7 @@ func TestConformanceCLI(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := newCommandLine(t, root)
+	c := newCLIFixture(t, root)
 
 	subscription := func(spec string) string {
 		return "apiVersion: finops.stakater.com/v1alpha1\nkind: Subscription\nmetadata: {namespace: shop, name: x}\nspec: " + spec + "\n"
@@ -165,9 +165,9 @@ func TestConformanceCLI(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			said, err := c.validate(t.Context(), resources)
-			if (err != nil) != tc.fails || !strings.Contains(said, tc.want) || (tc.want == valid && !strings.Contains(said, "0 missing schemas")) {
-				t.Errorf("%s\ngot %v, and\n%s", tc.reason, err, said)
+			out, err := c.validate(t.Context(), resources)
+			if (err != nil) != tc.fails || !strings.Contains(out, tc.want) || (tc.want == valid && !strings.Contains(out, "0 missing schemas")) {
+				t.Errorf("%s\ngot %v, and\n%s", tc.reason, err, out)
 			}
 		})
 	}

@@ -123,7 +123,7 @@ func (c *Crossplane) start(ctx context.Context) (err error) {
 	if c.tools, err = FindTools(ctx, c.options.Root, c.options.Progress); err != nil {
 		return err
 	}
-	if err := c.grant(ctx); err != nil {
+	if err := c.applyRBAC(ctx); err != nil {
 		return err
 	}
 	if err := c.initialize(ctx); err != nil {
@@ -148,20 +148,20 @@ func (c *Crossplane) start(ctx context.Context) (err error) {
 	return c.run("", "package-runtime", c.tools.Pkgtool.Path("pkgtool"), runtime)
 }
 
-// roles are the chart's templates that say who may do what.
-var roles = []string{
+// rbacTemplates are the chart's templates that say who may do what.
+var rbacTemplates = []string{
 	"serviceaccount.yaml", "clusterrole.yaml", "clusterrolebinding.yaml",
 	"rbac-manager-serviceaccount.yaml", "rbac-manager-clusterrole.yaml", "rbac-manager-clusterrolebinding.yaml",
 	"rbac-manager-managed-clusterroles.yaml", "rbac-manager-allowed-provider-permissions.yaml",
 }
 
-// grant applies what the chart says about rights, and gets the credentials of
+// applyRBAC applies what the chart says about rights, and gets the credentials of
 // the two programs.
-func (c *Crossplane) grant(ctx context.Context) error {
+func (c *Crossplane) applyRBAC(ctx context.Context) error {
 	if _, err := c.options.Kubectl.Run(ctx, "create", "namespace", Namespace); err != nil {
 		return err
 	}
-	args := append([]string{"chart", "--namespace=" + Namespace, c.tools.Core.Path(toolbox.CrossplaneChart)}, roles...)
+	args := append([]string{"chart", "--namespace=" + Namespace, c.tools.Core.Path(toolbox.CrossplaneChart)}, rbacTemplates...)
 	manifests, err := output(process.Command(ctx, c.tools.Pkgtool.Path("pkgtool"), args...))
 	if err != nil {
 		return err
@@ -229,7 +229,7 @@ func (c *Crossplane) startCore(ctx context.Context) error {
 		return err
 	}
 	return process.WaitFor(ctx, "Crossplane to be ready", func(ctx context.Context) error {
-		return process.Answers(ctx, coreHealth+"/readyz")
+		return process.CheckHTTP(ctx, coreHealth+"/readyz")
 	}, c.processes...)
 }
 

@@ -11,18 +11,18 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
-// offered are the functions that Compositions name, in the version that the
+// standInFunctions are the functions that Compositions name, in the version that the
 // documentation installs. The registry has one of our own under each of these
 // names, and it runs at the address.
-var offered = []struct{ name, version, address string }{
+var standInFunctions = []struct{ name, version, address string }{
 	{"function-patch-and-transform", "v0.8.2", "127.0.0.1:9501"},
 	{"function-cel-filter", "v0.2.0", "127.0.0.1:9503"},
 	{"function-auto-ready", "v0.5.0", "127.0.0.1:9502"},
 }
 
-// elsewhere makes the package manager look into our registry for what manifests
+// imageConfigs makes the package manager look into our registry for what manifests
 // name in others, so that they can be applied word for word.
-const elsewhere = `{"apiVersion":"v1","kind":"List","items":[
+const imageConfigs = `{"apiVersion":"v1","kind":"List","items":[
 {"apiVersion":"pkg.crossplane.io/v1beta1","kind":"ImageConfig","metadata":{"name":"functions"},
  "spec":{"matchImages":[{"prefix":"xpkg.crossplane.io/crossplane-contrib/"}],"rewriteImage":{"prefix":"` + registryAddress + `/provider-finops/"}}},
 {"apiVersion":"pkg.crossplane.io/v1beta1","kind":"ImageConfig","metadata":{"name":"provider"},
@@ -31,7 +31,7 @@ const elsewhere = `{"apiVersion":"v1","kind":"List","items":[
 // FunctionAddresses are where the functions listen that OfferFunctions offers.
 func FunctionAddresses() map[string]string {
 	addresses := map[string]string{}
-	for _, f := range offered {
+	for _, f := range standInFunctions {
 		addresses[f.name] = f.address
 	}
 	return addresses
@@ -42,37 +42,37 @@ type Functions struct {
 	crossplane *Crossplane
 	program    string
 	stop       context.CancelFunc
-	following  sync.WaitGroup
+	watchers   sync.WaitGroup
 
-	one     sync.Mutex
+	mu      sync.Mutex
 	running map[string]*process.Process
 }
 
-// OfferFunctions puts the functions' packages into the registry, and runs the
+// ServeFunctions puts the functions' packages into the registry, and runs the
 // program for each of them once it is installed. What goes wrong then is
 // reported.
-func (c *Crossplane) OfferFunctions(ctx context.Context, program string, report func(error)) (*Functions, error) {
+func (c *Crossplane) ServeFunctions(ctx context.Context, program string, report func(error)) (*Functions, error) {
 	file := c.file("function.xpkg")
 	if _, err := BuildPackage(ctx, c.tools.Pkgtool, Build{Folder: filepath.Join(c.options.Root, "cluster", "function", "package"), Output: file}); err != nil {
 		return nil, err
 	}
-	for _, f := range offered {
+	for _, f := range standInFunctions {
 		if err := c.Push(ctx, file, f.name, f.version); err != nil {
 			return nil, err
 		}
 	}
 	manifest := c.file("elsewhere.json")
-	if err := os.WriteFile(manifest, []byte(elsewhere), 0o600); err != nil {
+	if err := os.WriteFile(manifest, []byte(imageConfigs), 0o600); err != nil {
 		return nil, fmt.Errorf("cannot write a manifest: %w", err)
 	}
 	if _, err := c.options.Kubectl.Run(ctx, "apply", "-f", manifest); err != nil {
 		return nil, err
 	}
-	following, stop := context.WithCancel(context.WithoutCancel(ctx)) // They live longer than this call.
+	watchCtx, stop := context.WithCancel(context.WithoutCancel(ctx)) // They live longer than this call.
 	functions := &Functions{crossplane: c, program: program, stop: stop, running: map[string]*process.Process{}}
-	for _, f := range offered {
-		functions.following.Go(func() {
-			if functions.installed(following, f.name) {
+	for _, f := range standInFunctions {
+		functions.watchers.Go(func() {
+			if functions.waitInstalled(watchCtx, f.name) {
 				if err := functions.Switch(f.name, true); err != nil {
 					report(err)
 				}
@@ -82,13 +82,13 @@ func (c *Crossplane) OfferFunctions(ctx context.Context, program string, report 
 	return functions, nil
 }
 
-// installed waits for the certificate, which the package runtime writes when the
+// waitInstalled waits for the certificate, which the package runtime writes when the
 // package is there. It returns false when nobody waits any more.
-func (f *Functions) installed(ctx context.Context, name string) bool {
+func (f *Functions) waitInstalled(ctx context.Context, name string) bool {
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
 	for {
-		if f.certified(name) {
+		if f.hasCertificate(name) {
 			return true
 		}
 		select {
@@ -99,7 +99,7 @@ func (f *Functions) installed(ctx context.Context, name string) bool {
 	}
 }
 
-func (f *Functions) certified(name string) bool {
+func (f *Functions) hasCertificate(name string) bool {
 	for _, file := range []string{"tls.crt", "tls.key", "ca.crt"} {
 		if _, err := os.Stat(filepath.Join(f.crossplane.Certificates(name), file)); err != nil {
 			return false
@@ -110,8 +110,8 @@ func (f *Functions) certified(name string) bool {
 
 // Switch starts the process of an installed function, or ends it.
 func (f *Functions) Switch(name string, on bool) error {
-	f.one.Lock()
-	defer f.one.Unlock()
+	f.mu.Lock()
+	defer f.mu.Unlock()
 	if running := f.running[name]; running != nil {
 		running.Stop(stopGrace)
 		delete(f.running, name)
@@ -137,8 +137,8 @@ func (f *Functions) Switch(name string, on bool) error {
 // Stop ends all of them.
 func (f *Functions) Stop() {
 	f.stop()
-	f.following.Wait()
-	for _, one := range offered {
+	f.watchers.Wait()
+	for _, one := range standInFunctions {
 		_ = f.Switch(one.name, false) // Ending one does not fail.
 	}
 }

@@ -45,11 +45,11 @@ func TestPackage(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	runs, dir := providerImage(t, root), t.TempDir()
+	runtimeImage, dir := providerImage(t, root), t.TempDir()
 	first, second := filepath.Join(dir, "first.xpkg"), filepath.Join(dir, "second.xpkg")
 	var digests []string
 	for _, file := range []string{first, second} {
-		digest, err := BuildProvider(t.Context(), root, runs, file, t.Output())
+		digest, err := BuildProvider(t.Context(), root, runtimeImage, file, t.Output())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -80,9 +80,9 @@ func TestConformancePackage(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	runs, dir := providerImage(t, root), t.TempDir()
+	runtimeImage, dir := providerImage(t, root), t.TempDir()
 	built := filepath.Join(dir, "pkgtool.xpkg")
-	if _, err := BuildProvider(t.Context(), root, runs, built, t.Output()); err != nil {
+	if _, err := BuildProvider(t.Context(), root, runtimeImage, built, t.Output()); err != nil {
 		t.Fatal(err)
 	}
 	cli, err := toolbox.CrossplaneCLI(t.Context(), root, t.Output())
@@ -91,7 +91,7 @@ func TestConformancePackage(t *testing.T) {
 	}
 	official := filepath.Join(dir, "official.xpkg")
 	if _, err := output(process.Command(t.Context(), cli.Path("crossplane"), "xpkg", "build", "--package-root="+filepath.Join(root, "package"),
-		"--ignore="+notInPackage, "--examples-root="+filepath.Join(dir, "none"), "--embed-runtime-image-tarball="+runs, "--package-file="+official)); err != nil {
+		"--ignore="+notInPackage, "--examples-root="+filepath.Join(dir, "none"), "--embed-runtime-image-tarball="+runtimeImage, "--package-file="+official)); err != nil {
 		t.Fatalf("Crossplane's command line does not take the package: %v", err)
 	}
 	ours, theirs := load(t, built), load(t, official)

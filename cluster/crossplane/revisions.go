@@ -27,8 +27,8 @@ type revision struct {
 	} `json:"spec"`
 }
 
-// A change is an event of a watch, as kubectl prints it.
-type change struct {
+// A watchEvent is an event of a watch, as kubectl prints it.
+type watchEvent struct {
 	Type   string   `json:"type"`
 	Object revision `json:"object"`
 }
@@ -54,7 +54,7 @@ type Runner interface {
 func (c *Crossplane) Follow(ctx context.Context, pkg string, runner Runner, report func(error)) {
 	f := &follower{pkg: pkg, runner: runner, certificates: c.Certificates(pkg), known: map[string]revision{}}
 	for ctx.Err() == nil {
-		if err := c.watch(ctx, func(event string, r revision) error { return f.see(ctx, event, r) }); err != nil && ctx.Err() == nil {
+		if err := c.watch(ctx, func(event string, r revision) error { return f.onEvent(ctx, event, r) }); err != nil && ctx.Err() == nil {
 			report(fmt.Errorf("cannot run package %q: %w", pkg, err))
 		}
 		select {
@@ -65,7 +65,7 @@ func (c *Crossplane) Follow(ctx context.Context, pkg string, runner Runner, repo
 }
 
 // watch hands on every event of a ProviderRevision.
-func (c *Crossplane) watch(ctx context.Context, see func(event string, r revision) error) error {
+func (c *Crossplane) watch(ctx context.Context, onEvent func(event string, r revision) error) error {
 	k := c.options.Kubectl
 	cmd := process.Command(ctx, k.Path, "get", "providerrevisions.pkg.crossplane.io", "--watch", "--output-watch-events", "--output=json")
 	cmd.Env = append(os.Environ(), "KUBECONFIG="+k.Kubeconfig, "KUBECACHEDIR="+k.Cache)
@@ -78,7 +78,7 @@ func (c *Crossplane) watch(ctx context.Context, see func(event string, r revisio
 	}
 	defer func() { _ = cmd.Wait() }() // It ends with its output, or with the context.
 	for events := json.NewDecoder(out); ; {
-		var event change
+		var event watchEvent
 		switch err := events.Decode(&event); {
 		case errors.Is(err, io.EOF):
 			return nil
@@ -86,7 +86,7 @@ func (c *Crossplane) watch(ctx context.Context, see func(event string, r revisio
 			_ = cmd.Cancel() // It would go on writing.
 			return err
 		}
-		if err := see(event.Type, event.Object); err != nil {
+		if err := onEvent(event.Type, event.Object); err != nil {
 			_ = cmd.Cancel()
 			return err
 		}
@@ -101,7 +101,7 @@ type follower struct {
 	running           string
 }
 
-func (f *follower) see(ctx context.Context, event string, r revision) error {
+func (f *follower) onEvent(ctx context.Context, event string, r revision) error {
 	if r.Metadata.Labels[packageLabel] != f.pkg {
 		return nil
 	}
@@ -123,7 +123,7 @@ func (f *follower) see(ctx context.Context, event string, r revision) error {
 		f.running = ""
 		return nil
 	}
-	if err := f.certified(ctx); err != nil {
+	if err := f.waitForCertificate(ctx); err != nil {
 		return err
 	}
 	if err := f.runner.Run(ctx, wanted); err != nil {
@@ -133,8 +133,8 @@ func (f *follower) see(ctx context.Context, event string, r revision) error {
 	return nil
 }
 
-// certified waits for the certificate, as a pod waits for a Secret it mounts.
-func (f *follower) certified(ctx context.Context) error {
+// waitForCertificate waits for the certificate, as a pod waits for a Secret it mounts.
+func (f *follower) waitForCertificate(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, installTimeout)
 	defer cancel()
 	return process.WaitFor(ctx, "the certificate of package "+f.pkg, func(context.Context) error {

@@ -59,10 +59,10 @@ func (d *demo) checkBatch(ctx context.Context, hour time.Time) error {
 	billed, _ := coreHours.Float64()
 
 	d.blank()
-	d.sayf("%s on %s includes the short-lived pod %s/%s:", cpuMeter, parent, batchNamespace, pod.Properties.Pod)
-	d.sayf("    recorded load                        %d minutes at about %g cores: %.2f core hours", batchMinutes, batchCores, used)
-	d.sayf("    OpenCost reports                     %g minutes, %s cores averaged over the whole hour", pod.End.Sub(pod.Start).Minutes(), pod.CPUCoreUsageAverage)
-	d.sayf("    charged                              %.4f core hours", billed)
+	d.printf("%s on %s includes the short-lived pod %s/%s:", cpuMeter, parent, batchNamespace, pod.Properties.Pod)
+	d.printf("    recorded load                        %d minutes at about %g cores: %.2f core hours", batchMinutes, batchCores, used)
+	d.printf("    OpenCost reports                     %g minutes, %s cores averaged over the whole hour", pod.End.Sub(pod.Start).Minutes(), pod.CPUCoreUsageAverage)
+	d.printf("    charged                              %.4f core hours", billed)
 	if billed < used*(1-batchTolerance) || billed > used*(1+batchTolerance) {
 		return fmt.Errorf("pod %s is charged %.4f core hours, but used about %.2f", pod.Properties.Pod, billed, used)
 	}

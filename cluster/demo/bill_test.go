@@ -17,7 +17,7 @@ func at(clock string) time.Time {
 	return time.Date(2026, 4, 1, t.Hour(), t.Minute(), t.Second(), 0, time.UTC)
 }
 
-func living(activated, deactivated string) subscription {
+func activeBetween(activated, deactivated string) subscription {
 	var s subscription
 	s.Status.ActivatedAt = at(activated)
 	if deactivated != "" {
@@ -39,27 +39,27 @@ func TestExpectedFee(t *testing.T) {
 	}{
 		"OwnCycle": {
 			reason: "Each hour since the activation is a tick; the hour in progress owes nothing yet.",
-			fee:    hourly, s: living("09:00:00", ""), last: "13:00:00",
+			fee:    hourly, s: activeBetween("09:00:00", ""), last: "13:00:00",
 			want: map[int]int64{9: 40000000, 10: 40000000, 11: 40000000, 12: 40000000},
 		},
 		"Ended": {
 			reason: "The closing tick is charged in full: five ticks, hours 09 to 13.",
-			fee:    hourly, s: living("09:00:00", "13:42:07"), last: "16:00:00",
+			fee:    hourly, s: activeBetween("09:00:00", "13:42:07"), last: "16:00:00",
 			want: map[int]int64{9: 40000000, 10: 40000000, 11: 40000000, 12: 40000000, 13: 40000000},
 		},
 		"Prorated": {
 			reason: "The opening tick of an aligned fee is charged by the second.",
-			fee:    aligned, s: living("07:15:00", "09:40:00"), last: "12:00:00",
+			fee:    aligned, s: activeBetween("07:15:00", "09:40:00"), last: "12:00:00",
 			want: map[int]int64{7: 30000000, 8: 40000000, 9: 40000000},
 		},
 		"EndedOnBoundary": {
 			reason: "An ending on a boundary is its own closing boundary.",
-			fee:    aligned, s: living("07:15:00", "10:00:00"), last: "12:00:00",
+			fee:    aligned, s: activeBetween("07:15:00", "10:00:00"), last: "12:00:00",
 			want: map[int]int64{7: 30000000, 8: 40000000, 9: 40000000},
 		},
 		"EndedInOpeningTick": {
 			reason: "A closing tick that is the opening one too is prorated.",
-			fee:    aligned, s: living("07:15:00", "07:20:00"), last: "12:00:00",
+			fee:    aligned, s: activeBetween("07:15:00", "07:20:00"), last: "12:00:00",
 			want: map[int]int64{7: 30000000},
 		},
 	}
@@ -83,7 +83,7 @@ func TestExpectedFee(t *testing.T) {
 }
 
 func TestExpectedFeeUnknown(t *testing.T) {
-	if _, err := expectedFee(fee{TickAlignment: "MonthBoundary", Period: "1"}, living("09:00:00", ""), at("10:00:00"), at("11:00:00")); err == nil {
+	if _, err := expectedFee(fee{TickAlignment: "MonthBoundary", Period: "1"}, activeBetween("09:00:00", ""), at("10:00:00"), at("11:00:00")); err == nil {
 		t.Error("a fee that cannot be checked must not pass as right")
 	}
 }
@@ -157,7 +157,7 @@ func TestExpectedUsage(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var book priceBook
 			book.Spec.Rates = map[string]string{rates[tc.meter.Name]: tc.rate}
-			s := living(tc.activated, tc.ended)
+			s := activeBetween(tc.activated, tc.ended)
 			s.Spec.UsageSources = []usageSource{{Namespace: "shop"}}
 			got, err := expectedUsage(tc.meter, book, s, tc.rows, at("10:00:00"))
 			if err != nil {
@@ -178,13 +178,13 @@ func repeat(a allocation, n int) []allocation {
 	return rows
 }
 
-func TestPlain(t *testing.T) {
+func TestExactDecimal(t *testing.T) {
 	for text, want := range map[string]string{"0.96180": "0.9618", "35650": "35650", "1/3": "1/3"} {
 		r, ok := new(big.Rat).SetString(text)
 		if !ok {
 			t.Fatalf("cannot read %q", text)
 		}
-		if diff := cmp.Diff(want, plain(r)); diff != "" {
+		if diff := cmp.Diff(want, exactDecimal(r)); diff != "" {
 			t.Errorf("%s: -want, +got:\n%s", text, diff)
 		}
 	}

@@ -25,7 +25,7 @@ func (d *demo) install(ctx context.Context) error {
 		return err
 	}
 	d.blank()
-	d.sayf("The controller runs, and the API server asks its webhooks. Its business time begins at %s, so that hours can pass at will.", at.Format(time.RFC3339))
+	d.printf("The controller runs, and the API server asks its webhooks. Its business time begins at %s, so that hours can pass at will.", at.Format(time.RFC3339))
 	return nil
 }
 
@@ -47,7 +47,7 @@ func (d *demo) subscribe(ctx context.Context) error {
 
 // passHours runs both collectors at the beginning of each hour.
 func (d *demo) passHours(ctx context.Context) error {
-	d.sayf("Every hour both collectors run, with the arguments and variables of their CronJobs:")
+	d.printf("Every hour both collectors run, with the arguments and variables of their CronJobs:")
 	for i := 1; i <= runs; i++ {
 		if err := d.collectAndCharge(ctx, d.first.Add(time.Duration(i)*time.Hour)); err != nil {
 			return err
@@ -69,11 +69,11 @@ func (d *demo) runCollectors(ctx context.Context, hour time.Time) error {
 			return err
 		}
 	}
-	d.sayf("%s  %s, %s: done", hour.Format("15:04"), allocationJob, chargeJob)
+	d.printf("%s  %s, %s: done", hour.Format("15:04"), allocationJob, chargeJob)
 	return nil
 }
 
-func (d *demo) look(ctx context.Context) error {
+func (d *demo) showStatus(ctx context.Context) error {
 	if err := d.kubectl(ctx, "get finops -A"); err != nil {
 		return err
 	}
@@ -92,13 +92,13 @@ func (d *demo) look(ctx context.Context) error {
 	return d.showCharges(ctx)
 }
 
-// leave deletes the child: it stays until its last hour is settled, and its
+// unsubscribe deletes the child: it stays until its last hour is settled, and its
 // charges stay for good.
-func (d *demo) leave(ctx context.Context) error {
+func (d *demo) unsubscribe(ctx context.Context) error {
 	if err := d.Product.MoveTo(ctx, d.first.Add(deletion)); err != nil {
 		return err
 	}
-	d.sayf("It is %s.", d.first.Add(deletion).Format("15:04"))
+	d.printf("It is %s.", d.first.Add(deletion).Format("15:04"))
 	object := subscriptionKind + "/" + child + " -n " + tenant
 	if err := d.kubectl(ctx, "delete "+object+" --wait=false"); err != nil {
 		return err
@@ -114,7 +114,7 @@ func (d *demo) leave(ctx context.Context) error {
 		return err
 	}
 	d.blank()
-	d.sayf("The next hour settles the charges and lets it go:")
+	d.printf("The next hour settles the charges and lets it go:")
 	if err := d.collectAndCharge(ctx, d.first.Add(release)); err != nil {
 		return err
 	}
@@ -133,9 +133,9 @@ func (d *demo) kubectl(ctx context.Context, command string) error {
 	if strings.ContainsAny(command, "{?") {
 		shown = quoted(command)
 	}
-	d.typed("kubectl " + shown)
+	d.command("kubectl " + shown)
 	text, err := d.Product.Kubectl.Run(ctx, strings.Fields(command)...)
-	d.printed(text)
+	d.output(text)
 	return err
 }
 

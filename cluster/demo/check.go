@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// handHour is the hour, from the story's first, whose figure is worked out in the text.
-const handHour = 2 * time.Hour
+// exampleHour is the hour, from the story's first, whose figure is worked out in the text.
+const exampleHour = 2 * time.Hour
 
 // check works out one figure in the text, and all figures behind it.
 func (d *demo) check(ctx context.Context) error {
@@ -19,17 +19,17 @@ func (d *demo) check(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := d.checkByHand(ctx, s, d.first.Add(handHour)); err != nil {
+	if err := d.showCalculation(ctx, s, d.first.Add(exampleHour)); err != nil {
 		return err
 	}
-	if err := d.checkBatch(ctx, d.first.Add(handHour)); err != nil {
+	if err := d.checkBatch(ctx, d.first.Add(exampleHour)); err != nil {
 		return err
 	}
 	return d.checkAll(ctx, s)
 }
 
-// checkByHand writes out the CPU charge of one whole hour.
-func (d *demo) checkByHand(ctx context.Context, s subscription, hour time.Time) error {
+// showCalculation writes out the CPU charge of one whole hour.
+func (d *demo) showCalculation(ctx context.Context, s subscription, hour time.Time) error {
 	terms, err := d.offering(ctx, s)
 	if err != nil {
 		return err
@@ -51,36 +51,36 @@ func (d *demo) checkByHand(ctx context.Context, s subscription, hour time.Time) 
 	if err != nil {
 		return err
 	}
-	d.sayf("%s on %s, %s to %s. OpenCost measured for Deployment shop/web, in average cores:", cpuMeter, child,
+	d.printf("%s on %s, %s to %s. OpenCost measured for Deployment shop/web, in average cores:", cpuMeter, child,
 		hour.Format("15:04"), hour.Add(time.Hour).Format("15:04"))
 	used := new(big.Rat)
 	for _, a := range measured {
 		if s.selects(a) {
-			d.sayf("    %-36s %s", a.Properties.Pod+"/"+a.Properties.Container, a.CPUCoreUsageAverage)
+			d.printf("    %-36s %s", a.Properties.Pod+"/"+a.Properties.Container, a.CPUCoreUsageAverage)
 			used.Add(used, amount(a.CPUCoreUsageAverage))
 		}
 	}
 	exact := new(big.Rat).Mul(used, price)
 	want := new(big.Int).Quo(exact.Num(), exact.Denom()).Int64()
-	d.sayf("    sum                                  %s core hours, as all ran the whole hour", plain(used))
-	d.sayf("    rate                                 %s %s; with the margin of %d/1000: %s micros",
-		book.Spec.Rates[cpuMeter], book.Spec.Currency, *cpu.Margins.FactorMilli, plain(price))
-	d.sayf("    %s x %s = %s, rounded down: %d micros, %s %s", plain(used), plain(price), plain(exact), want, currency(want), book.Spec.Currency)
+	d.printf("    sum                                  %s core hours, as all ran the whole hour", exactDecimal(used))
+	d.printf("    rate                                 %s %s; with the margin of %d/1000: %s micros",
+		book.Spec.Rates[cpuMeter], book.Spec.Currency, *cpu.Margins.FactorMilli, exactDecimal(price))
+	d.printf("    %s x %s = %s, rounded down: %d micros, %s %s", exactDecimal(used), exactDecimal(price), exactDecimal(exact), want, currency(want), book.Spec.Currency)
 
 	stored, err := d.storedCharges(ctx)
 	if err != nil {
 		return err
 	}
 	got := stored[key{child, hour.Unix(), cpuMeter}]
-	d.sayf("    charged                              %d micros", got)
+	d.printf("    charged                              %d micros", got)
 	if got != want {
 		return fmt.Errorf("the charge of %s for cpuHour at %s is %d micros, want %d", child, hour.Format(time.RFC3339), got, want)
 	}
 	return nil
 }
 
-// plain writes an exact number with the digits it has.
-func plain(r *big.Rat) string {
+// exactDecimal writes an exact number with the digits it has.
+func exactDecimal(r *big.Rat) string {
 	for digits := range 30 {
 		if text := r.FloatString(digits); isExactly(text, r) {
 			return text
@@ -145,8 +145,8 @@ func (d *demo) checkAll(ctx context.Context, ofChild subscription) error {
 		return fmt.Errorf("the bill is not what it should be: %w", err)
 	}
 	d.blank()
-	d.sayf("All %d charges so far were computed anew, tick by tick and from OpenCost's own answers:", len(stored))
-	d.sayf("they agree to the micro.")
+	d.printf("All %d charges so far were computed anew, tick by tick and from OpenCost's own answers:", len(stored))
+	d.printf("they agree to the micro.")
 	return nil
 }
 

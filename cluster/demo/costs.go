@@ -22,7 +22,7 @@ func (d *demo) showCosts(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	d.typed("kubectl get " + subscriptionKind + " -n " + tenant + " -o yaml   # status.costs, as a table, in " + book.Spec.Currency)
+	d.command("kubectl get " + subscriptionKind + " -n " + tenant + " -o yaml   # status.costs, as a table, in " + book.Spec.Currency)
 	var table strings.Builder
 	columns := tabwriter.NewWriter(&table, 0, 0, 2, ' ', tabwriter.AlignRight)
 	_, _ = fmt.Fprintln(columns, "SUBSCRIPTION\tBUCKET\tFROM\tUNTIL\tSOURCE\tCURRENT\tPROJECTED\t")
@@ -41,7 +41,7 @@ func (d *demo) showCosts(ctx context.Context) error {
 	if err := columns.Flush(); err != nil {
 		return err
 	}
-	d.printed(table.String())
+	d.output(table.String())
 	return nil
 }
 
@@ -76,18 +76,18 @@ func (d *demo) showCharges(ctx context.Context) error {
 // query shows a statement and its rows.
 func (d *demo) query(ctx context.Context, sql string) error {
 	sql = strings.TrimSpace(sql)
-	d.typed(`psql "$DSN" -c "` + sql + `"`)
+	d.command(`psql "$DSN" -c "` + sql + `"`)
 	text, err := d.Psql.Run(ctx, sql)
-	d.printed(text)
+	d.output(text)
 	return err
 }
 
 // showBill shows what is left of a Subscription that has gone: its charges.
 func (d *demo) showBill(ctx context.Context, s subscription) error {
 	d.blank()
-	d.sayf("The object is gone; what it owes stays, by its uid. Its last tick began at %s and is charged",
+	d.printf("The object is gone; what it owes stays, by its uid. Its last tick began at %s and is charged",
 		lastTick(s).Format("15:04:05"))
-	d.sayf("in full, in advance: the row of %s was written before the release.", lastTick(s).Add(time.Hour).Format("15:00"))
+	d.printf("in full, in advance: the row of %s was written before the release.", lastTick(s).Add(time.Hour).Format("15:00"))
 	return d.query(ctx, fmt.Sprintf(`
 SELECT charge_source, count(*) FILTER (WHERE amount_micros > 0) AS hours, (sum(amount_micros) / 1e6)::numeric(12,6) AS amount, bool_and(finalized) AS final
   FROM subscription_charges

@@ -49,7 +49,7 @@ type Options struct {
 
 // A demo is one showing.
 type demo struct {
-	*stage
+	*printer
 	*installation.Installation
 
 	root, dir string
@@ -65,16 +65,16 @@ func Run(ctx context.Context, o Options) error {
 	if err != nil {
 		return err
 	}
-	dir, err := stay.Folder(o.Root, "demo", owner.String())
+	dir, err := stay.CreateDir(o.Root, "demo", owner.String())
 	if err != nil {
 		return err
 	}
-	d := &demo{stage: newStage(o.Out), root: o.Root, dir: dir, first: firstHour(time.Now())}
+	d := &demo{printer: newPrinter(o.Out), root: o.Root, dir: dir, first: firstHour(time.Now())}
 	defer d.close()
-	err = d.tell(ctx)
-	told := err == nil
-	if told && o.Keep {
-		err = d.stay(ctx)
+	err = d.runSteps(ctx)
+	completed := err == nil
+	if completed && o.Keep {
+		err = d.keepRunning(ctx)
 	}
 	if err != nil && ctx.Err() == nil {
 		return fmt.Errorf("%w\nthe logs of everything that ran are in %s", err, dir)
@@ -82,7 +82,7 @@ func Run(ctx context.Context, o Options) error {
 	d.close()
 	_ = os.RemoveAll(dir) // It lies in the folder that "make clean" removes.
 	switch {
-	case !told:
+	case !completed:
 		return context.Cause(ctx) // Whatever failed, failed of that.
 	case o.Keep:
 		_, _ = fmt.Fprintln(o.Out, "\nStopped; everything is removed.")
@@ -97,26 +97,26 @@ func firstHour(now time.Time) time.Time {
 	return time.Date(now.Year(), now.Month()+1, 15, 8, 0, 0, 0, time.UTC)
 }
 
-func (d *demo) tell(ctx context.Context) error {
-	for _, chapter := range []struct {
+func (d *demo) runSteps(ctx context.Context) error {
+	for _, step := range []struct {
 		title string
-		tell  func(context.Context) error
+		run   func(context.Context) error
 	}{
 		{"A cluster from nothing", d.startCluster},
 		{"The platform team installs the product", d.install},
 		{"A tenant subscribes", d.subscribe},
 		{fmt.Sprintf("%d hours pass", runs), d.passHours},
 		{"The last hour once more", d.repeat},
-		{"What a user looks at", d.look},
+		{"What a user looks at", d.showStatus},
 		{"One figure by hand, and all the others by machine", d.check},
-		{"The tenant leaves the web shop", d.leave},
+		{"The tenant leaves the web shop", d.unsubscribe},
 	} {
-		d.open(chapter.title)
-		if err := chapter.tell(ctx); err != nil {
+		d.heading(step.title)
+		if err := step.run(ctx); err != nil {
 			return err
 		}
 	}
-	d.open("Done")
+	d.heading("Done")
 	return nil
 }
 
@@ -129,7 +129,7 @@ func (d *demo) startCluster(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	d.sayf("Kubernetes, PostgreSQL and recorded answers of a real OpenCost, all on loopback.")
+	d.printf("Kubernetes, PostgreSQL and recorded answers of a real OpenCost, all on loopback.")
 	return nil
 }
 

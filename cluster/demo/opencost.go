@@ -28,14 +28,14 @@ func (d *demo) allocations(ctx context.Context, hour time.Time) ([]allocation, e
 		return nil, fmt.Errorf("cannot ask OpenCost: %w", err)
 	}
 	defer func() { _ = response.Body.Close() }()
-	var answer struct {
+	var body struct {
 		Data []map[string]allocation `json:"data"`
 	}
-	if err := json.NewDecoder(response.Body).Decode(&answer); err != nil || len(answer.Data) != 1 {
-		return nil, fmt.Errorf("cannot read OpenCost's answer about %s: %w", hour.Format(time.RFC3339), cmp.Or(err, fmt.Errorf("want one set, got %d", len(answer.Data))))
+	if err := json.NewDecoder(response.Body).Decode(&body); err != nil || len(body.Data) != 1 {
+		return nil, fmt.Errorf("cannot read OpenCost's answer about %s: %w", hour.Format(time.RFC3339), cmp.Or(err, fmt.Errorf("want one set, got %d", len(body.Data))))
 	}
-	all := make([]allocation, 0, len(answer.Data[0]))
-	for _, a := range answer.Data[0] {
+	all := make([]allocation, 0, len(body.Data[0]))
+	for _, a := range body.Data[0] {
 		all = append(all, a)
 	}
 	slices.SortFunc(all, func(a, b allocation) int { return cmp.Compare(a.Name, b.Name) })

@@ -36,7 +36,7 @@ func (d *demo) repeat(ctx context.Context) error {
 		}
 		rows += after[i].Rows
 	}
-	d.sayf("Both have run, and none of the %d rows of the %d tables was written anew.", rows, len(tables))
+	d.printf("Both have run, and none of the %d rows of the %d tables was written anew.", rows, len(tables))
 	return nil
 }
 

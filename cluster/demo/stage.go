@@ -7,35 +7,35 @@ import (
 	"time"
 )
 
-// A stage is where the demo speaks: what it does, what a user would type, and
+// A printer is where the demo speaks: what it does, what a user would type, and
 // what that prints.
-type stage struct {
-	out     io.Writer
-	began   time.Time
-	chapter int
+type printer struct {
+	out   io.Writer
+	began time.Time
+	step  int
 }
 
-func newStage(out io.Writer) *stage { return &stage{out: out, began: time.Now()} }
+func newPrinter(out io.Writer) *printer { return &printer{out: out, began: time.Now()} }
 
-// open begins a chapter.
-func (s *stage) open(title string) {
-	s.chapter++
-	_, _ = fmt.Fprintf(s.out, "\n== %d. %s  [%s]\n", s.chapter, title, time.Since(s.began).Round(100*time.Millisecond))
+// heading begins a chapter.
+func (s *printer) heading(title string) {
+	s.step++
+	_, _ = fmt.Fprintf(s.out, "\n== %d. %s  [%s]\n", s.step, title, time.Since(s.began).Round(100*time.Millisecond))
 }
 
 // blank parts two thoughts of a chapter.
-func (s *stage) blank() { _, _ = fmt.Fprintln(s.out) }
+func (s *printer) blank() { _, _ = fmt.Fprintln(s.out) }
 
-func (s *stage) sayf(format string, args ...any) {
+func (s *printer) printf(format string, args ...any) {
 	_, _ = fmt.Fprintf(s.out, "   "+format+"\n", args...)
 }
 
-// typed shows a command, as the user would type it.
-func (s *stage) typed(command string) {
+// command shows a command, as the user would type it.
+func (s *printer) command(command string) {
 	_, _ = fmt.Fprintf(s.out, "\n   $ %s\n", strings.ReplaceAll(command, "\n", "\n     "))
 }
 
-func (s *stage) printed(text string) {
+func (s *printer) output(text string) {
 	if strings.TrimSpace(text) == "" {
 		return
 	}

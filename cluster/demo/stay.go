@@ -12,8 +12,8 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/stay"
 )
 
-// around is what somebody needs who wants to go on from here.
-var around = template.Must(template.New("around").Parse(`
+// usageTemplate is what somebody needs who wants to go on from here.
+var usageTemplate = template.Must(template.New("around").Parse(`
 Everything keeps running. In another terminal:
 
   cd {{.Root}}
@@ -35,8 +35,8 @@ The pages of docs/guides on prices, collecting, subscribing, ending and followin
 followed here. To stop and remove everything: Ctrl-C here, or kill {{.PID}}
 `))
 
-// stay says how to go on, obeys, and waits.
-func (d *demo) stay(ctx context.Context) error {
+// keepRunning says how to go on, obeys, and waits.
+func (d *demo) keepRunning(ctx context.Context) error {
 	server, err := control.Serve(d.Product)
 	if err != nil {
 		return err
@@ -46,13 +46,13 @@ func (d *demo) stay(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("cannot find the harness's own program: %w", err)
 	}
-	if err := stay.Offer(d.dir, []string{
+	if err := stay.Publish(d.dir, []string{
 		"KUBECONFIG=" + d.Testbed.Kubeconfig, "KUBECACHEDIR=" + d.Product.Kubectl.Cache,
 		"DSN=" + d.Psql.DSN, "OPENCOST=" + d.Testbed.OpenCost, control.Variable + "=" + server.URL,
 	}, []string{d.Testbed.Tools.Dir, filepath.Dir(d.Psql.Path), filepath.Dir(harness)}); err != nil {
 		return err
 	}
-	if err := around.Execute(d.out, map[string]any{
+	if err := usageTemplate.Execute(d.out, map[string]any{
 		"Root": d.root, "Harness": harness,
 		"OpenCost": d.Testbed.OpenCost,
 		"Hour":     d.first.Format(time.RFC3339) + "," + d.first.Add(time.Hour).Format(time.RFC3339),

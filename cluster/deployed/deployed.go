@@ -148,16 +148,16 @@ func (p *Product) apply(ctx context.Context) error {
 func (p *Product) ready(ctx context.Context) error {
 	timeout := "--timeout=" + rolloutTimeout.String()
 	if _, err := p.Kubectl.Run(ctx, "rollout", "status", deployment, "-n", product.Namespace, timeout); err != nil {
-		seen, look := p.Kubectl.Run(ctx, "describe", "pods", "-n", product.Namespace, "-l", pods)
-		said, listen := p.Kubectl.Run(ctx, "logs", "-n", product.Namespace, "-l", pods, "--tail=15")
-		return errors.Join(fmt.Errorf("%w\n%s%s", err, seen, said), look, listen)
+		description, describeErr := p.Kubectl.Run(ctx, "describe", "pods", "-n", product.Namespace, "-l", pods)
+		logs, logsErr := p.Kubectl.Run(ctx, "logs", "-n", product.Namespace, "-l", pods, "--tail=15")
+		return errors.Join(fmt.Errorf("%w\n%s%s", err, description, logs), describeErr, logsErr)
 	}
-	return p.follow(ctx, product.Namespace, pods)
+	return p.followLogs(ctx, product.Namespace, pods)
 }
 
-// follow waits until the controller's pod is asked, and writes its log to a file
+// followLogs waits until the controller's pod is asked, and writes its log to a file
 // of the name that it has elsewhere too.
-func (p *Product) follow(ctx context.Context, namespace, pods string) (err error) {
+func (p *Product) followLogs(ctx context.Context, namespace, pods string) (err error) {
 	p.stopFollowing()
 	p.log, err = process.Start(process.Spec{
 		Name: "controller", Path: p.Kubectl.Path, LogDir: p.Dir,
@@ -167,7 +167,7 @@ func (p *Product) follow(ctx context.Context, namespace, pods string) (err error
 	if err != nil {
 		return err
 	}
-	return product.WaitUntilAsked(ctx, p.Kubectl, p.Dir)
+	return product.WaitForWebhooks(ctx, p.Kubectl, p.Dir)
 }
 
 func (p *Product) stopFollowing() {

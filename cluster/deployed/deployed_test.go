@@ -9,8 +9,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// normal is a JSON document, given as text or as a value, in one form.
-func normal(t *testing.T, document any) string {
+// normalizeJSON is a JSON document, given as text or as a value, in one form.
+func normalizeJSON(t *testing.T, document any) string {
 	t.Helper()
 	if text, ok := document.(string); ok {
 		document = json.RawMessage(text)
@@ -74,7 +74,7 @@ func TestNewJob(t *testing.T) {
 					{"name": "sidecar", "args": ["--mode=other"]},
 					{"name": "loader", "args": ` + tc.args + `, "env": [
 						{"name": "CLUSTER_ID", "value": "default"}, {"name": "SCHEDULED_TIMESTAMP", "value": "2031-03-03T09:00:00Z"}]}]}}}}`
-			if diff := cmp.Diff(normal(t, want), normal(t, got)); diff != "" {
+			if diff := cmp.Diff(normalizeJSON(t, want), normalizeJSON(t, got)); diff != "" {
 				t.Errorf("%s\n-want, +got:\n%s", tc.reason, diff)
 			}
 		})
@@ -84,8 +84,8 @@ func TestNewJob(t *testing.T) {
 	}
 }
 
-// TestAgain makes a Job of what the API server has made of it.
-func TestAgain(t *testing.T) {
+// TestRecreateJob makes a Job of what the API server has made of it.
+func TestRecreateJob(t *testing.T) {
 	found := read(t, `{"metadata": {"namespace": "system", "name": "now", "uid": "1", "resourceVersion": "7", "annotations": {"a": "b"}, "ownerReferences": [{"name": "c"}]},
 		"spec": {"suspend": true, "backoffLimit": 2, "selector": {"matchLabels": {"batch.kubernetes.io/controller-uid": "1"}}, "template": {
 			"metadata": {"labels": {"ours": "x", "controller-uid": "1", "job-name": "now", "batch.kubernetes.io/controller-uid": "1", "batch.kubernetes.io/job-name": "now"}},
@@ -93,14 +93,14 @@ func TestAgain(t *testing.T) {
 	want := `{"apiVersion": "batch/v1", "kind": "Job", "metadata": {"namespace": "system", "name": "now", "annotations": {"a": "b"}, "ownerReferences": [{"name": "c"}]},
 		"spec": {"suspend": false, "backoffLimit": 2, "template": {"metadata": {"labels": {"ours": "x"}},
 			"spec": {"containers": [{"name": "loader", "args": ["--mode=cronjob", "--clock-offset=1h0m0s"]}]}}}}`
-	got, err := again(found, time.Hour)
+	got, err := recreateJob(found, time.Hour)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(normal(t, want), normal(t, got)); diff != "" {
+	if diff := cmp.Diff(normalizeJSON(t, want), normalizeJSON(t, got)); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
-	if _, err := again(read(t, `{}`), 0); err == nil {
+	if _, err := recreateJob(read(t, `{}`), 0); err == nil {
 		t.Error("want a Job without the container to be refused")
 	}
 }
@@ -113,7 +113,7 @@ func TestSettings(t *testing.T) {
 	}
 	found := []any{object{"name": "CLUSTER_ID", "value": "default"}, object{"name": "DSN", "valueFrom": object{"secretKeyRef": object{"name": "s"}}}}
 	want := `[{"name": "DSN", "valueFrom": {"secretKeyRef": {"name": "s"}}}, {"name": "CLUSTER_ID", "value": "blue"}, {"name": "EMPTY", "value": ""}]`
-	if diff := cmp.Diff(normal(t, want), normal(t, s.over(found))); diff != "" {
+	if diff := cmp.Diff(normalizeJSON(t, want), normalizeJSON(t, s.mergeEnv(found))); diff != "" {
 		t.Errorf("variables: -want, +got:\n%s", diff)
 	}
 	if diff := cmp.Diff(2, len(found)); diff != "" {

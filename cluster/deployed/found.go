@@ -10,27 +10,27 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/product"
 )
 
-// Found is a product that somebody has installed from the plain manifests, in
+// Existing is a product that somebody has installed from the plain manifests, in
 // whatever version and however changed. What is done to its controller can be
 // undone.
-type Found struct {
+type Existing struct {
 	Product
 
 	deployment object // As it was found.
 	changed    bool
 }
 
-// NewFound is the product in that cluster, with what is written about it in the
+// NewExisting is the product in that cluster, with what is written about it in the
 // folder. Look has to find it.
-func NewFound(kubectl product.Kubectl, root, dir string) *Found {
-	f := &Found{Product: Product{Kubectl: kubectl, Root: root, Dir: dir}}
+func NewExisting(kubectl product.Kubectl, root, dir string) *Existing {
+	f := &Existing{Product: Product{Kubectl: kubectl, Root: root, Dir: dir}}
 	f.restart = f.patch
 	return f
 }
 
-// Look looks for the controller, and for somebody who charges: without, what a
+// Discover looks for the controller, and for somebody who charges: without, what a
 // story leaves would stay.
-func (f *Found) Look(ctx context.Context) error {
+func (f *Existing) Discover(ctx context.Context) error {
 	if err := f.Kubectl.Get(ctx, &f.deployment, deployment, "-n", product.Namespace); err != nil {
 		return fmt.Errorf("cannot find the controller: provider-finops has to be installed there from cluster/install: %w", err)
 	}
@@ -46,7 +46,7 @@ func (f *Found) Look(ctx context.Context) error {
 }
 
 // Restore makes the controller what it was, if it was changed.
-func (f *Found) Restore(ctx context.Context) error {
+func (f *Existing) Restore(ctx context.Context) error {
 	if !f.changed {
 		return nil
 	}
@@ -57,10 +57,10 @@ func (f *Found) Restore(ctx context.Context) error {
 
 // patch makes the Deployment what it was found as, but for flags, variables and
 // clock.
-func (f *Found) patch(ctx context.Context) error {
+func (f *Existing) patch(ctx context.Context) error {
 	f.changed = true
-	spec := at(f.deployment, "spec", "template", "spec")
-	i, manager := named(spec["containers"], "manager")
+	spec := nestedObject(f.deployment, "spec", "template", "spec")
+	i, manager := findByName(spec["containers"], "manager")
 	if manager == nil {
 		return errors.New(`the controller's Deployment has no container "manager"`)
 	}
@@ -72,11 +72,11 @@ func (f *Found) patch(ctx context.Context) error {
 	env, _ := manager["env"].([]any)
 	patch := []object{
 		{"op": "replace", "path": fmt.Sprintf("/spec/template/spec/containers/%d/args", i), "value": args},
-		{"op": "replace", "path": fmt.Sprintf("/spec/template/spec/containers/%d/env", i), "value": f.settings.over(env)},
+		{"op": "replace", "path": fmt.Sprintf("/spec/template/spec/containers/%d/env", i), "value": f.settings.mergeEnv(env)},
 		{"op": "replace", "path": "/spec/strategy", "value": object{"type": "Recreate"}}, // As the harness's own.
 	}
 	if len(f.arguments()) == 0 && len(f.settings.variables) == 0 {
-		patch[2]["value"] = at(f.deployment, "spec")["strategy"]
+		patch[2]["value"] = nestedObject(f.deployment, "spec")["strategy"]
 	}
 	file := filepath.Join(f.Dir, "deployment-patch.json")
 	if err := writeJSON(file, patch); err != nil {
@@ -88,8 +88,8 @@ func (f *Found) patch(ctx context.Context) error {
 	return f.ready(ctx)
 }
 
-// over are the variables with ours in place of those of the same name.
-func (s settings) over(env []any) []any {
+// mergeEnv are the variables with ours in place of those of the same name.
+func (s settings) mergeEnv(env []any) []any {
 	env = slices.DeleteFunc(slices.Clone(env), func(v any) bool { return s.sets(name(v)) })
 	for _, v := range s.entries() {
 		env = append(env, v)

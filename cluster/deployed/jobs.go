@@ -60,7 +60,7 @@ func (p *Product) RunJob(ctx context.Context, namespace, name string) (product.U
 	if err := p.Kubectl.Get(ctx, &found, "job", name, "--namespace="+namespace); err != nil {
 		return product.Usage{}, fmt.Errorf("cannot read Job %q: %w", name, err)
 	}
-	job, err := again(found, p.clockOffset())
+	job, err := recreateJob(found, p.clockOffset())
 	if err != nil {
 		return product.Usage{}, fmt.Errorf("cannot prepare Job %q: %w", name, err)
 	}
@@ -79,7 +79,7 @@ func (p *Product) RunJob(ctx context.Context, namespace, name string) (product.U
 // finish waits for the Job's end and keeps what it has said.
 func (p *Product) finish(ctx context.Context, namespace, job, log string) error {
 	failed := p.wait(ctx, namespace, job)
-	file, err := p.keepLog(ctx, namespace, job, log)
+	file, err := p.saveLog(ctx, namespace, job, log)
 	if failed != nil {
 		return fmt.Errorf("its Job %q failed: %w; its log %s ends with:\n%s", job, errors.Join(failed, err), file, process.Tail(file, 15))
 	}
@@ -114,8 +114,8 @@ func (p *Product) WaitForCronJobs(ctx context.Context) error {
 // newJob is the Job that the CronJob would make, under a name that the API server
 // completes, at another hour, and with a moved clock.
 func newJob(cronJob object, prefix string, hour time.Time, offset time.Duration) (object, error) {
-	template := at(cronJob, "spec", "jobTemplate")
-	loader, err := loaderAt(template, offset)
+	template := nestedObject(cronJob, "spec", "jobTemplate")
+	loader, err := loaderWithOffset(template, offset)
 	if err != nil {
 		return nil, err
 	}
@@ -123,31 +123,31 @@ func newJob(cronJob object, prefix string, hour time.Time, offset time.Duration)
 	env = slices.DeleteFunc(env, func(v any) bool { return name(v) == scheduled })
 	loader["env"] = append(env, object{"name": scheduled, "value": hour.UTC().Format(time.RFC3339)})
 
-	owner, metadata := at(cronJob, "metadata"), at(template, "metadata")
+	owner, metadata := nestedObject(cronJob, "metadata"), nestedObject(template, "metadata")
 	metadata["generateName"], metadata["namespace"] = prefix, owner["namespace"]
 	metadata["ownerReferences"] = []object{{
 		"apiVersion": "batch/v1", "kind": "CronJob", "name": owner["name"], "uid": owner["uid"], "controller": true,
 	}}
-	at(metadata, "annotations")["cronjob.kubernetes.io/instantiate"] = "manual"
+	nestedObject(metadata, "annotations")["cronjob.kubernetes.io/instantiate"] = "manual"
 	job := object{"apiVersion": "batch/v1", "kind": "Job", "metadata": metadata, "spec": template["spec"]}
-	at(job, "spec")["backoffLimit"] = 0 // A run that fails is looked at.
+	nestedObject(job, "spec")["backoffLimit"] = 0 // A run that fails is looked at.
 	return job, nil
 }
 
-// again is the Job as it was before the API server had it, no longer suspended, and
+// recreateJob is the Job as it was before the API server had it, no longer suspended, and
 // with a moved clock.
-func again(found object, offset time.Duration) (object, error) {
-	if _, err := loaderAt(found, offset); err != nil {
+func recreateJob(found object, offset time.Duration) (object, error) {
+	if _, err := loaderWithOffset(found, offset); err != nil {
 		return nil, err
 	}
-	spec := at(found, "spec")
+	spec := nestedObject(found, "spec")
 	delete(spec, "selector")
 	spec["suspend"] = false
-	labels := at(spec, "template", "metadata", "labels")
+	labels := nestedObject(spec, "template", "metadata", "labels")
 	maps.DeleteFunc(labels, func(key string, _ any) bool { return slices.Contains(jobLabels, key) })
 	metadata := object{}
 	for _, key := range []string{"name", "namespace", "labels", "annotations", "ownerReferences"} {
-		if value, ok := at(found, "metadata")[key]; ok {
+		if value, ok := nestedObject(found, "metadata")[key]; ok {
 			metadata[key] = value
 		}
 	}
@@ -157,9 +157,9 @@ func again(found object, offset time.Duration) (object, error) {
 // jobLabels are those that the API server gives to a Job's pods.
 var jobLabels = []string{"batch.kubernetes.io/controller-uid", "batch.kubernetes.io/job-name", "controller-uid", "job-name"}
 
-// loaderAt is the container of a Job, or of a template of one, with a moved clock.
-func loaderAt(job object, offset time.Duration) (object, error) {
-	_, loader := named(at(job, "spec", "template", "spec")["containers"], container)
+// loaderWithOffset is the container of a Job, or of a template of one, with a moved clock.
+func loaderWithOffset(job object, offset time.Duration) (object, error) {
+	_, loader := findByName(nestedObject(job, "spec", "template", "spec")["containers"], container)
 	if loader == nil {
 		return nil, fmt.Errorf("it has no container %q", container)
 	}
@@ -180,8 +180,8 @@ func name(entry any) string {
 	return text
 }
 
-// named is the entry of that name, nil if the list has none.
-func named(list any, wanted string) (int, object) {
+// findByName is the entry of that name, nil if the list has none.
+func findByName(list any, wanted string) (int, object) {
 	entries, _ := list.([]any)
 	i := slices.IndexFunc(entries, func(e any) bool { return name(e) == wanted })
 	if i < 0 {
@@ -191,8 +191,8 @@ func named(list any, wanted string) (int, object) {
 	return i, o
 }
 
-// at is the object below the keys, made if it is missing.
-func at(o object, keys ...string) object {
+// nestedObject is the object below the keys, made if it is missing.
+func nestedObject(o object, keys ...string) object {
 	for _, key := range keys {
 		below, ok := o[key].(object)
 		if !ok {
@@ -231,7 +231,7 @@ func (p *Product) wait(ctx context.Context, namespace, job string) error {
 	return errors.Join(err, failure)
 }
 
-func (p *Product) keepLog(ctx context.Context, namespace, job, name string) (string, error) {
+func (p *Product) saveLog(ctx context.Context, namespace, job, name string) (string, error) {
 	file := filepath.Join(p.Dir, name)
 	text, err := p.Kubectl.Run(ctx, "logs", "job/"+job, "--namespace="+namespace)
 	if err != nil {

@@ -27,9 +27,9 @@ func (p *Product) writeOverlay() (string, error) {
 func (p *Product) kustomization(base string) object {
 	repository, tag, _ := strings.Cut(p.Image, ":")
 	target := object{"kind": "Deployment", "name": "finops-operator-controller-manager"}
-	patches := []object{{"target": target, "patch": text(p.deploymentPatch())}}
+	patches := []object{{"target": target, "patch": encodePatch(p.deploymentPatch())}}
 	if operations := p.argumentsPatch(); len(operations) > 0 {
-		patches = append(patches, object{"target": target, "patch": text(operations)})
+		patches = append(patches, object{"target": target, "patch": encodePatch(operations)})
 	}
 	k := object{
 		"apiVersion": "kustomize.config.k8s.io/v1beta1", "kind": "Kustomization",
@@ -47,8 +47,8 @@ func (p *Product) kustomization(base string) object {
 	return k
 }
 
-// text is a patch as kustomize takes it.
-func text(patch any) string {
+// encodePatch is a patch as kustomize takes it.
+func encodePatch(patch any) string {
 	encoded, err := json.Marshal(patch)
 	if err != nil {
 		panic(err) // Of strings and maps of them.

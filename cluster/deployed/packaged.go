@@ -23,9 +23,9 @@ const (
 	packagePods      = "pkg.crossplane.io/provider=provider-finops"
 	provider         = "providers.pkg.crossplane.io/provider-finops"
 
-	// configured marks a configuration of the controller, so that its Deployment
+	// revisionAnnotation marks a configuration of the controller, so that its Deployment
 	// can be told from one that is yet to follow.
-	configured = "finops.test/configured"
+	revisionAnnotation = "finops.test/configured"
 )
 
 // A Packaged product runs as the pod that Crossplane makes of its package, as
@@ -50,7 +50,7 @@ func NewPackaged(root, dir, reference string) *Packaged {
 // Install applies the examples, with what is different here, and waits until the
 // controller runs and is asked.
 func (p *Packaged) Install(ctx context.Context) error {
-	here := strings.NewReplacer(
+	replacer := strings.NewReplacer(
 		"registry.example.org/provider-finops/provider-finops:v0.1.0", p.Package,
 		"postgres://finops:change-me@postgres.databases:5432/finops?sslmode=require", strconv.Quote(p.DSN),
 		"http://opencost.opencost:9003", p.OpenCost,
@@ -61,7 +61,7 @@ func (p *Packaged) Install(ctx context.Context) error {
 			return fmt.Errorf("cannot read an example: %w", err)
 		}
 		file := filepath.Join(p.Dir, name)
-		if err := os.WriteFile(file, []byte(here.Replace(string(text))), 0o600); err != nil {
+		if err := os.WriteFile(file, []byte(replacer.Replace(string(text))), 0o600); err != nil {
 			return fmt.Errorf("cannot write a manifest: %w", err)
 		}
 		if name == "runtime.yaml" { // It is applied with a clock.
@@ -84,10 +84,10 @@ func (p *Packaged) apply(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	spec := at(runtime, "spec", "deploymentTemplate", "spec")
+	spec := nestedObject(runtime, "spec", "deploymentTemplate", "spec")
 	spec["strategy"] = object{"type": "Recreate"} // Two controllers with different clocks must not be there at once.
-	at(spec, "template", "metadata", "annotations")[configured] = strconv.Itoa(p.changes)
-	_, controller := named(at(spec, "template", "spec")["containers"], "package-runtime")
+	nestedObject(spec, "template", "metadata", "annotations")[revisionAnnotation] = strconv.Itoa(p.changes)
+	_, controller := findByName(nestedObject(spec, "template", "spec")["containers"], "package-runtime")
 	if controller == nil {
 		return errors.New(`examples/crossplane/runtime.yaml has no container "package-runtime"`)
 	}
@@ -96,7 +96,7 @@ func (p *Packaged) apply(ctx context.Context) error {
 		args = append(args, a)
 	}
 	env, _ := controller["env"].([]any)
-	controller["args"], controller["env"] = args, p.settings.over(env)
+	controller["args"], controller["env"] = args, p.settings.mergeEnv(env)
 	file := filepath.Join(p.Dir, "runtime.json")
 	if err := writeJSON(file, runtime); err != nil {
 		return err
@@ -115,9 +115,9 @@ func (p *Packaged) copyRuntime() (object, error) {
 	return runtime, nil
 }
 
-// follows says whether the Deployment of the package's current revision is as it
+// checkRollout says whether the Deployment of the package's current revision is as it
 // was last configured, and its pod is ready.
-func (p *Packaged) follows(ctx context.Context) error {
+func (p *Packaged) checkRollout(ctx context.Context) error {
 	revision, err := p.Kubectl.Run(ctx, "get", provider, "--output=jsonpath={.status.currentRevision}")
 	if err != nil {
 		return err
@@ -134,7 +134,7 @@ func (p *Packaged) follows(ctx context.Context) error {
 	if err := p.Kubectl.Get(ctx, &deployment, "deployment", revision, "-n", packageNamespace); err != nil {
 		return err
 	}
-	if got, want := deployment.Spec.Template.Metadata.Annotations[configured], strconv.Itoa(p.changes); got != want {
+	if got, want := deployment.Spec.Template.Metadata.Annotations[revisionAnnotation], strconv.Itoa(p.changes); got != want {
 		return fmt.Errorf("the Deployment of revision %s has configuration %q, of %q", revision, got, want)
 	}
 	if s := deployment.Status; s.ObservedGeneration < deployment.Metadata.Generation || s.Replicas != 1 || s.UpdatedReplicas != 1 || s.AvailableReplicas != 1 {
@@ -148,10 +148,10 @@ func (p *Packaged) follows(ctx context.Context) error {
 func (p *Packaged) ready(ctx context.Context) error {
 	waiting, cancel := context.WithTimeout(ctx, packageTimeout)
 	defer cancel()
-	if err := process.WaitFor(waiting, "the controller's pod", p.follows); err != nil {
-		seen, look := p.Kubectl.Run(ctx, "describe", provider, "providerrevisions.pkg.crossplane.io,pods", "-n", packageNamespace)
-		said, listen := p.Kubectl.Run(ctx, "logs", "-n", packageNamespace, "-l", packagePods, "--tail=15")
-		return errors.Join(fmt.Errorf("%w\n%s%s", err, seen, said), look, listen)
+	if err := process.WaitFor(waiting, "the controller's pod", p.checkRollout); err != nil {
+		description, describeErr := p.Kubectl.Run(ctx, "describe", provider, "providerrevisions.pkg.crossplane.io,pods", "-n", packageNamespace)
+		logs, logsErr := p.Kubectl.Run(ctx, "logs", "-n", packageNamespace, "-l", packagePods, "--tail=15")
+		return errors.Join(fmt.Errorf("%w\n%s%s", err, description, logs), describeErr, logsErr)
 	}
-	return p.follow(ctx, packageNamespace, packagePods)
+	return p.followLogs(ctx, packageNamespace, packagePods)
 }

@@ -22,9 +22,9 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/stay"
 )
 
-// lookInterval is how often files are looked at. A change is acted upon once
+// pollInterval is how often files are looked at. A change is acted upon once
 // two looks in a row see the same: who saves a dozen files is built for once.
-const lookInterval = 300 * time.Millisecond
+const pollInterval = 300 * time.Millisecond
 
 // recordedBefore is how long before now the first recorded hour is.
 const recordedBefore = 24 * time.Hour
@@ -42,7 +42,7 @@ type loop struct {
 	options Options
 	dir     string
 	builds  int
-	one     sync.Mutex // Held by whoever changes the controller or the clock.
+	mu      sync.Mutex // Held by whoever changes the controller or the clock.
 }
 
 // Run brings up the cluster, says how to use it, and follows changes until the
@@ -56,7 +56,7 @@ func Run(ctx context.Context, o Options) error {
 		return err
 	}
 	l := &loop{options: o}
-	if l.dir, err = stay.Folder(o.Root, "dev", owner.String()); err != nil {
+	if l.dir, err = stay.CreateDir(o.Root, "dev", owner.String()); err != nil {
 		return err
 	}
 	err = l.run(ctx)
@@ -72,7 +72,7 @@ func Run(ctx context.Context, o Options) error {
 }
 
 func (l *loop) run(ctx context.Context) (err error) {
-	before, err := look(l.options.Root) // What changes from here on is followed.
+	before, err := scan(l.options.Root) // What changes from here on is followed.
 	if err != nil {
 		return err
 	}
@@ -84,7 +84,7 @@ func (l *loop) run(ctx context.Context) (err error) {
 		return err
 	}
 	defer l.Stop()
-	if err := l.InstallDefinitions(ctx); err != nil {
+	if err := l.InstallCRDsAndRBAC(ctx); err != nil {
 		return err
 	}
 	if err := l.Product.MoveTo(ctx, now); err != nil {
@@ -93,19 +93,19 @@ func (l *loop) run(ctx context.Context) (err error) {
 	if err := l.RegisterWebhooks(ctx); err != nil {
 		return err
 	}
-	server, err := control.Serve(exclusive{l.Product, &l.one})
+	server, err := control.Serve(lockedProduct{l.Product, &l.mu})
 	if err != nil {
 		return err
 	}
 	defer server.Stop()
-	if err := l.offer(server.URL); err != nil {
+	if err := l.publish(server.URL); err != nil {
 		return err
 	}
-	return l.follow(ctx, before)
+	return l.watch(ctx, before)
 }
 
-// around is what somebody needs who works here.
-var around = template.Must(template.New("around").Parse(`
+// usageTemplate is what somebody needs who works here.
+var usageTemplate = template.Must(template.New("around").Parse(`
 The cluster runs; the controller is built and started again whenever you save. In another terminal:
 
   cd {{.Root}}
@@ -123,34 +123,34 @@ To stop and remove everything: Ctrl-C here, or kill {{.PID}}
 
 `))
 
-// offer says how to get at the cluster, here and to those who attach.
-func (l *loop) offer(controlURL string) error {
+// publish says how to get at the cluster, here and to those who attach.
+func (l *loop) publish(controlURL string) error {
 	harness, err := os.Executable()
 	if err != nil {
 		return fmt.Errorf("cannot find the harness's own program: %w", err)
 	}
-	err = stay.Offer(l.dir, []string{
+	err = stay.Publish(l.dir, []string{
 		"KUBECONFIG=" + l.Testbed.Kubeconfig, "KUBECACHEDIR=" + l.Product.Kubectl.Cache,
 		"DSN=" + l.Psql.DSN, "OPENCOST=" + l.Testbed.OpenCost, control.Variable + "=" + controlURL,
 	}, []string{l.Testbed.Tools.Dir, filepath.Dir(l.Psql.Path), filepath.Dir(harness)})
 	if err != nil {
 		return err
 	}
-	if err := around.Execute(l.options.Out, map[string]any{"Root": l.options.Root, "Logs": l.dir, "PID": os.Getpid()}); err != nil {
+	if err := usageTemplate.Execute(l.options.Out, map[string]any{"Root": l.options.Root, "Logs": l.dir, "PID": os.Getpid()}); err != nil {
 		return fmt.Errorf("cannot say how to use the cluster: %w", err)
 	}
 	return nil
 }
 
-// follow acts upon changes until the context ends, or a part that is not
+// watch acts upon changes until the context ends, or a part that is not
 // rebuilt does. A controller that ends by itself is told of: the next change may
 // be its cure.
-func (l *loop) follow(ctx context.Context, before tree) error {
+func (l *loop) watch(ctx context.Context, before tree) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	ended := make(chan error, 1)
 	go func() { ended <- l.Testbed.Wait(ctx) }()
-	tick := time.NewTicker(lookInterval)
+	tick := time.NewTicker(pollInterval)
 	defer tick.Stop()
 	last := before
 	for {
@@ -158,35 +158,35 @@ func (l *loop) follow(ctx context.Context, before tree) error {
 		case err := <-ended:
 			return err
 		case err := <-l.Product.Failed():
-			l.sayf("%v\nwaiting for a change", err)
+			l.logf("%v\nwaiting for a change", err)
 		case <-tick.C:
-			now, err := look(l.options.Root)
+			now, err := scan(l.options.Root)
 			if err != nil {
 				return err
 			}
-			settled := len(last.changed(now)) == 0
+			stable := len(last.changed(now)) == 0
 			last = now
 			names := before.changed(now)
-			if !settled || len(names) == 0 {
+			if !stable || len(names) == 0 {
 				continue
 			}
 			before = now
-			l.act(ctx, names)
+			l.applyChanges(ctx, names)
 		}
 	}
 }
 
-// act does what the changes ask for. What fails is told, and everything is left
+// applyChanges does what the changes ask for. What fails is told, and everything is left
 // as it runs: whoever has changed it changes it again.
-func (l *loop) act(ctx context.Context, names []string) {
+func (l *loop) applyChanges(ctx context.Context, names []string) {
 	began := time.Now()
-	l.sayf("changed: %s", short(names))
-	l.one.Lock()
-	defer l.one.Unlock()
+	l.logf("changed: %s", abbreviate(names))
+	l.mu.Lock()
+	defer l.mu.Unlock()
 	w := workFor(names)
 	var failed error
-	if w.definitions {
-		failed = l.InstallDefinitions(ctx)
+	if w.manifests {
+		failed = l.InstallCRDsAndRBAC(ctx)
 	}
 	if w.webhooks && failed == nil {
 		failed = l.RegisterWebhooks(ctx)
@@ -197,9 +197,9 @@ func (l *loop) act(ctx context.Context, names []string) {
 	switch {
 	case ctx.Err() != nil:
 	case failed != nil:
-		l.sayf("%v\nwaiting for the next change", failed)
+		l.logf("%v\nwaiting for the next change", failed)
 	default:
-		l.sayf("%s after %s", w, time.Since(began).Round(100*time.Millisecond))
+		l.logf("%s after %s", w, time.Since(began).Round(100*time.Millisecond))
 	}
 }
 
@@ -220,14 +220,14 @@ func (l *loop) rebuild(ctx context.Context) error {
 	return errors.Join(err, os.Remove(old)) // Whoever still runs it holds it open.
 }
 
-func (l *loop) sayf(format string, values ...any) {
+func (l *loop) logf(format string, values ...any) {
 	_, _ = fmt.Fprintf(l.options.Out, "%s %s\n", time.Now().Format(time.TimeOnly), fmt.Sprintf(format, values...))
 }
 
 // String says what was done.
 func (w work) String() string {
 	var done []string
-	if w.definitions {
+	if w.manifests {
 		done = append(done, "definitions and rights applied")
 	}
 	if w.webhooks {
@@ -239,8 +239,8 @@ func (w work) String() string {
 	return strings.Join(done, ", ")
 }
 
-// short names the first few.
-func short(names []string) string {
+// abbreviate names the first few.
+func abbreviate(names []string) string {
 	const shown = 3
 	if len(names) <= shown {
 		return strings.Join(names, ", ")
@@ -248,39 +248,39 @@ func short(names []string) string {
 	return fmt.Sprintf("%s and %d more", strings.Join(names[:shown], ", "), len(names)-shown)
 }
 
-// exclusive is the product, for those who move time while it may be rebuilt.
-type exclusive struct {
+// lockedProduct is the product, for those who move time while it may be rebuilt.
+type lockedProduct struct {
 	product *product.Product
-	one     *sync.Mutex
+	mu      *sync.Mutex
 }
 
 // Now implements control.Product.
-func (e exclusive) Now() time.Time { return e.product.Now() }
+func (e lockedProduct) Now() time.Time { return e.product.Now() }
 
 // MoveTo implements control.Product.
-func (e exclusive) MoveTo(ctx context.Context, at time.Time) error {
-	e.one.Lock()
-	defer e.one.Unlock()
+func (e lockedProduct) MoveTo(ctx context.Context, at time.Time) error {
+	e.mu.Lock()
+	defer e.mu.Unlock()
 	return e.product.MoveTo(ctx, at)
 }
 
 // Configure implements control.Product.
-func (e exclusive) Configure(ctx context.Context, settings []string) error {
-	e.one.Lock()
-	defer e.one.Unlock()
+func (e lockedProduct) Configure(ctx context.Context, settings []string) error {
+	e.mu.Lock()
+	defer e.mu.Unlock()
 	return e.product.Configure(ctx, settings)
 }
 
 // RunCostJob implements control.Product.
-func (e exclusive) RunCostJob(ctx context.Context, namespace, name string, hour time.Time) (product.Usage, error) {
-	e.one.Lock()
-	defer e.one.Unlock()
+func (e lockedProduct) RunCostJob(ctx context.Context, namespace, name string, hour time.Time) (product.Usage, error) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
 	return e.product.RunCostJob(ctx, namespace, name, hour)
 }
 
 // NextHour implements control.Product.
-func (e exclusive) NextHour(ctx context.Context) (time.Time, []string, error) {
-	e.one.Lock()
-	defer e.one.Unlock()
+func (e lockedProduct) NextHour(ctx context.Context) (time.Time, []string, error) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
 	return e.product.NextHour(ctx)
 }

@@ -22,21 +22,21 @@ func TestRebuildOnChange(t *testing.T) {
 	root := projectCopy(t)
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
-	var said transcript
+	var output transcript
 	ended := make(chan error, 1)
-	go func() { ended <- Run(ctx, Options{Root: root, Out: &said}) }()
+	go func() { ended <- Run(ctx, Options{Root: root, Out: &output}) }()
 
-	said.wait(t, "To stop and remove everything", ended)
+	output.wait(t, "To stop and remove everything", ended)
 	attached := attach(t, root)
 	attached("kubectl get crd costjobs.finops.stakater.com")
 
 	// A program that says more than the one before it.
 	write(t, root, "cmd/provider/zz.go", "package main\n\nimport \"os\"\n\nfunc init() { _, _ = os.Stderr.WriteString(\"built anew\\n\") }\n")
-	said.wait(t, "controller built and started again", ended)
+	output.wait(t, "controller built and started again", ended)
 	attached(`grep -q "built anew" "$LOGS"`)
 
 	write(t, root, "cmd/provider/zz.go", "package main\n\nbroken\n")
-	said.wait(t, "waiting for the next change", ended)
+	output.wait(t, "waiting for the next change", ended)
 	attached("kubectl apply -f examples/quickstart") // The webhooks of the one before answer.
 	attached("kubectl wait --for=condition=Active subscriptions.finops.stakater.com --all -n acme --timeout=240s")
 
@@ -46,7 +46,7 @@ func TestRebuildOnChange(t *testing.T) {
 		t.Fatal(err)
 	}
 	write(t, root, "package/crds/finops.stakater.com_costjobs.yaml", strings.Replace(string(text), "annotations:\n", "annotations:\n    finops.test/changed: \"true\"\n", 1))
-	said.wait(t, "definitions and rights applied", ended)
+	output.wait(t, "definitions and rights applied", ended)
 	attached("kubectl get crd costjobs.finops.stakater.com -o yaml | grep -q finops.test/changed")
 
 	stop()
@@ -110,14 +110,14 @@ func projectCopy(t *testing.T) string {
 
 // A transcript is what the loop says, for somebody who waits for it.
 type transcript struct {
-	one  sync.Mutex
+	mu   sync.Mutex
 	text strings.Builder
 	seen int // How much of it was waited for.
 }
 
 func (s *transcript) Write(p []byte) (int, error) {
-	s.one.Lock()
-	defer s.one.Unlock()
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	return s.text.Write(p)
 }
 
@@ -127,8 +127,8 @@ func (s *transcript) wait(t *testing.T, want string, ended <-chan error) {
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	err := process.WaitFor(ctx, want, func(context.Context) error {
-		s.one.Lock()
-		defer s.one.Unlock()
+		s.mu.Lock()
+		defer s.mu.Unlock()
 		select {
 		case err := <-ended:
 			t.Fatalf("it has ended: %v\n%s", err, s.text.String())

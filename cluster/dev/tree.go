@@ -22,9 +22,9 @@ type stamp struct {
 	modified time.Time
 }
 
-// look reads the state of all watched files; what cannot change a running
+// scan reads the state of all watched files; what cannot change a running
 // product is left out.
-func look(root string) (tree, error) {
+func scan(root string) (tree, error) {
 	t := tree{}
 	for _, top := range watched {
 		err := filepath.WalkDir(filepath.Join(root, top), func(path string, entry fs.DirEntry, err error) error {
@@ -35,7 +35,7 @@ func look(root string) (tree, error) {
 				return err
 			}
 			name, err := filepath.Rel(root, path)
-			if err != nil || !matters(name) {
+			if err != nil || !affectsProvider(name) {
 				return err
 			}
 			info, err := entry.Info()
@@ -54,8 +54,8 @@ func look(root string) (tree, error) {
 	return t, nil
 }
 
-// matters says whether a file can change what runs.
-func matters(name string) bool {
+// affectsProvider says whether a file can change what runs.
+func affectsProvider(name string) bool {
 	if strings.HasPrefix(filepath.Base(name), ".") || strings.Contains(name, "/testdata/") || strings.HasSuffix(name, "_test.go") {
 		return false
 	}
@@ -80,7 +80,7 @@ func (t tree) changed(now tree) []string {
 }
 
 // What has to be done for a change.
-type work struct{ definitions, webhooks, program bool }
+type work struct{ manifests, webhooks, program bool }
 
 // workFor says what the changed files ask for.
 func workFor(names []string) work {
@@ -90,7 +90,7 @@ func workFor(names []string) work {
 		case strings.HasPrefix(name, "package/webhookconfigurations/"):
 			w.webhooks = true
 		case strings.HasPrefix(name, "package/"), strings.HasPrefix(name, "cluster/install/"):
-			w.definitions = true
+			w.manifests = true
 		default:
 			w.program = true
 		}

@@ -70,12 +70,12 @@ func TestChanged(t *testing.T) {
 			root := t.TempDir()
 			write(t, root, "internal/a.go", "package a")
 			write(t, root, "package/crds/a.yaml", "")
-			before, err := look(root)
+			before, err := scan(root)
 			if err != nil {
 				t.Fatal(err)
 			}
 			tc.change(t, root)
-			now, err := look(root)
+			now, err := scan(root)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -94,8 +94,8 @@ func TestWorkFor(t *testing.T) {
 	}{
 		"Code":     {reason: "Code is built.", names: []string{"internal/a.go", "go.mod"}, want: work{program: true}},
 		"Embedded": {reason: "So is what is embedded.", names: []string{"internal/controller/cronjob.yaml"}, want: work{program: true}},
-		"CRD":      {reason: "A CRD is applied.", names: []string{"package/crds/a.yaml"}, want: work{definitions: true}},
-		"Rights":   {reason: "So are rights.", names: []string{"cluster/install/access/a.yaml"}, want: work{definitions: true}},
+		"CRD":      {reason: "A CRD is applied.", names: []string{"package/crds/a.yaml"}, want: work{manifests: true}},
+		"Rights":   {reason: "So are rights.", names: []string{"cluster/install/access/a.yaml"}, want: work{manifests: true}},
 		"Webhooks": {reason: "Webhooks are registered.", names: []string{"package/webhookconfigurations/a.yaml"}, want: work{webhooks: true}},
 		"All":      {reason: "A change of everything does everything.", names: []string{"apis/a.go", "package/crds/a.yaml", "package/webhookconfigurations/a.yaml"}, want: work{true, true, true}},
 	}

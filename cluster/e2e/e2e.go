@@ -28,12 +28,12 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
-// begin is the business time at which every story begins, so that stories can
+// startTime is the business time at which every story begins, so that stories can
 // name hours and figures. The first recorded hour tells about it.
-var begin = time.Date(2031, time.March, 3, 8, 20, 0, 0, time.UTC)
+var startTime = time.Date(2031, time.March, 3, 8, 20, 0, 0, time.UTC)
 
-// kind is what the folders of runs are called by; see package stay.
-const kind = "e2e"
+// stateKind is what the folders of runs are called by; see package stay.
+const stateKind = "e2e"
 
 // Options of a run.
 type Options struct {
@@ -47,8 +47,8 @@ type Options struct {
 	Out      io.Writer
 }
 
-// folder is where the suites are.
-func (o Options) folder() string {
+// testsDir is where the suites are.
+func (o Options) testsDir() string {
 	if o.Stories != "" {
 		return o.Stories
 	}
@@ -67,7 +67,7 @@ type run struct {
 
 	dir, harness, binary string
 
-	asked asked
+	audit rbacAudit
 
 	// partialAudit is set if a skipped test case would have added to asked, so
 	// that an unused RBAC rule proves nothing.
@@ -78,19 +78,19 @@ type run struct {
 // left stays.
 func Run(ctx context.Context, o Options) error {
 	r := run{Options: o}
-	stories, err := r.choose()
+	testCases, err := r.choose()
 	if err != nil {
 		return err
 	}
-	if stories, err = r.skip(stories); err != nil {
+	if testCases, err = r.skip(testCases); err != nil {
 		return err
 	}
 	if err := r.prepare(ctx); err != nil {
 		return err
 	}
-	failed := r.all(ctx, stories)
+	failed := r.runAll(ctx, testCases)
 	if failed == nil && r.complete() && !r.partialAudit {
-		failed = r.asked.unused()
+		failed = r.audit.unused()
 	}
 	switch {
 	case ctx.Err() != nil:
@@ -109,14 +109,14 @@ func (r *run) prepare(ctx context.Context) (err error) {
 	if err := os.MkdirAll(r.reports(), 0o755); err != nil {
 		return fmt.Errorf("cannot make the folder for reports: %w", err)
 	}
-	if err := stay.Clean(r.Root, kind); err != nil {
+	if err := stay.Clean(r.Root, stateKind); err != nil {
 		return err
 	}
 	owner, err := process.Self()
 	if err != nil {
 		return err
 	}
-	if r.dir, err = stay.Folder(r.Root, kind, owner.String()); err != nil {
+	if r.dir, err = stay.CreateDir(r.Root, stateKind, owner.String()); err != nil {
 		return err
 	}
 	if r.harness, err = os.Executable(); err != nil {
@@ -130,41 +130,41 @@ func (r *run) prepare(ctx context.Context) (err error) {
 	return err
 }
 
-// all tells the stories, so many at once as asked for. What each says is shown
+// runAll tells the stories, so many at once as asked for. What each says is shown
 // in one piece when it has ended.
-func (r *run) all(ctx context.Context, stories []story) error {
+func (r *run) runAll(ctx context.Context, testCases []testCase) error {
 	var (
-		failed  = make([]error, len(stories))
+		failed  = make([]error, len(testCases))
 		running sync.WaitGroup
-		places  = make(chan struct{}, max(1, r.Parallel))
+		slots   = make(chan struct{}, max(1, r.Parallel))
 		show    sync.Mutex
 	)
-	for i, s := range stories {
-		places <- struct{}{}
+	for i, s := range testCases {
+		slots <- struct{}{}
 		running.Go(func() {
-			defer func() { <-places }()
+			defer func() { <-slots }()
 			if ctx.Err() != nil {
 				return
 			}
-			var said bytes.Buffer
+			var output bytes.Buffer
 			began := time.Now()
-			failed[i] = r.story(ctx, s, &said)
+			failed[i] = r.runCase(ctx, s, &output)
 			show.Lock()
 			defer show.Unlock()
-			_, _ = fmt.Fprintf(r.Out, "=== %s\n%s--- %s %s  %s\n", s, &said, outcome(failed[i]), s, time.Since(began).Round(time.Second))
+			_, _ = fmt.Fprintf(r.Out, "=== %s\n%s--- %s %s  %s\n", s, &output, outcome(failed[i]), s, time.Since(began).Round(time.Second))
 		})
 	}
 	running.Wait()
 	bad := slices.DeleteFunc(failed, func(err error) bool { return err == nil })
-	_, _ = fmt.Fprintf(r.Out, "%s, %d failed; reports are in %s\n", count(len(stories)), len(bad), r.reports())
+	_, _ = fmt.Fprintf(r.Out, "%s, %d failed; reports are in %s\n", count(len(testCases)), len(bad), r.reports())
 	return errors.Join(bad...)
 }
 
-func count(stories int) string {
-	if stories == 1 {
+func count(testCases int) string {
+	if testCases == 1 {
 		return "1 story"
 	}
-	return fmt.Sprintf("%d stories", stories)
+	return fmt.Sprintf("%d stories", testCases)
 }
 
 func outcome(err error) string {
@@ -177,49 +177,49 @@ func outcome(err error) string {
 // reports is the folder of the reports of the place.
 func (r *run) reports() string { return filepath.Join(r.Root, "_output", "reports", r.On) }
 
-// story gives the story a world and lets kuttl tell it.
-func (r *run) story(ctx context.Context, s story, out io.Writer) error {
+// runCase gives the story a world and lets kuttl tell it.
+func (r *run) runCase(ctx context.Context, s testCase, out io.Writer) error {
 	dir := filepath.Join(r.dir, s.suite+"-"+s.name)
 	if err := os.Mkdir(dir, 0o755); err != nil {
 		return fmt.Errorf("cannot make a folder for story %s: %w", s, err)
 	}
-	if err := r.tellThere(ctx, s, dir, out); err != nil {
+	if err := r.dispatch(ctx, s, dir, out); err != nil {
 		return fmt.Errorf("story %s: %w; the logs of everything that ran are in %s", s, err, dir)
 	}
 	_ = os.RemoveAll(dir) // Nobody misses the logs of what went well.
 	return nil
 }
 
-func (r *run) tell(ctx context.Context, s story, dir string, out io.Writer) error {
-	begins, err := worldOf(r.Root, s)
+func (r *run) runOnControlPlane(ctx context.Context, s testCase, dir string, out io.Writer) error {
+	fix, err := loadFixture(r.Root, s)
 	if err != nil {
 		return err
 	}
-	if begins.Crossplane && !isolation.Inside() {
-		return r.tellApart(ctx, s, begins, dir, out)
+	if fix.Crossplane && !isolation.Inside() {
+		return r.reexecIsolated(ctx, s, fix, dir, out)
 	}
-	world, err := installation.Start(ctx, installation.Options{
-		Root: r.Root, Dir: dir, Programs: toolbox.Kuttl, Anchor: begin, Binary: r.binary, Progress: out,
+	inst, err := installation.Start(ctx, installation.Options{
+		Root: r.Root, Dir: dir, Programs: toolbox.Kuttl, Anchor: startTime, Binary: r.binary, Progress: out,
 	})
 	if err != nil {
 		return err
 	}
-	defer world.Stop()
-	if err := begins.prepare(ctx, r.Root, dir, world, out); err != nil {
+	defer inst.Stop()
+	if err := fix.prepare(ctx, r.Root, dir, inst, out); err != nil {
 		return err
 	}
-	more, err := begins.variables(ctx, r.Root, out)
+	more, err := fix.variables(ctx, r.Root, out)
 	if err != nil {
 		return err
 	}
-	env := slices.Concat(world.Testbed.Environment(), databaseVariables(world.Psql), more)
-	told := r.serve(ctx, s, dir, out, world.Commanded(), world.Testbed.Tools, env)
-	return errors.Join(told, r.asked.look(ctx, world.Product.Kubectl, filepath.Join(dir, controlplane.AuditLog)))
+	env := slices.Concat(inst.Testbed.Environment(), databaseVariables(inst.Psql), more)
+	runErr := r.serve(ctx, s, dir, out, inst.ControlTarget(), inst.Testbed.Tools, env)
+	return errors.Join(runErr, r.audit.check(ctx, inst.Product.Kubectl, filepath.Join(dir, controlplane.AuditLog)))
 }
 
 // serve lets kuttl tell the story, whose steps reach the product by way of the
 // harness.
-func (r *run) serve(ctx context.Context, s story, dir string, out io.Writer, p control.Product, tools toolbox.Toolbox, env []string, flags ...string) error {
+func (r *run) serve(ctx context.Context, s testCase, dir string, out io.Writer, p control.Product, tools toolbox.Toolbox, env []string, flags ...string) error {
 	server, err := control.Serve(p)
 	if err != nil {
 		return err
@@ -228,7 +228,7 @@ func (r *run) serve(ctx context.Context, s story, dir string, out io.Writer, p c
 	return r.kuttl(ctx, s, dir, out, tools, append(env,
 		"HARNESS="+r.harness, "PROVIDER="+r.binary,
 		control.Variable+"="+server.URL,
-		"LOGS="+dir, "STORY="+filepath.Join(r.folder(), s.suite, s.name),
+		"LOGS="+dir, "STORY="+filepath.Join(r.testsDir(), s.suite, s.name),
 		"ASSERTIONS="+filepath.Join(r.Root, suites, "assertions.sh"),
 	), flags...)
 }
@@ -237,9 +237,9 @@ func databaseVariables(p product.Psql) []string { return []string{"DSN=" + p.DSN
 
 // kuttl runs in the story's own folder, because kuttl writes a kubeconfig
 // with an administrator's key to where it runs.
-func (r *run) kuttl(ctx context.Context, s story, dir string, out io.Writer, tools toolbox.Toolbox, env []string, flags ...string) error {
+func (r *run) kuttl(ctx context.Context, s testCase, dir string, out io.Writer, tools toolbox.Toolbox, env []string, flags ...string) error {
 	args := append([]string{
-		"test", filepath.Join(r.folder(), s.suite),
+		"test", filepath.Join(r.testsDir(), s.suite),
 		"--config=" + filepath.Join(r.Root, suites, "kuttl-test.yaml"), "--test=" + s.name,
 		"--skip-delete", // The cluster goes anyway, or waits for a run.
 		"--artifacts-dir=" + r.reports(), "--report=xml", "--report-name=" + s.suite + "-" + s.name,

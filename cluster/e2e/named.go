@@ -20,11 +20,11 @@ import (
 // fail without.
 const DatabaseVariable = "FINOPS_TEST_DATABASE"
 
-// storyNamespaces is what the names of the stories' namespaces begin with.
-const storyNamespaces = "finops-story-"
+// namespacePrefix is what the names of the stories' namespaces begin with.
+const namespacePrefix = "finops-story-"
 
-// tellNamed tells the story in the cluster that the user has named.
-func (r *run) tellNamed(ctx context.Context, s story, dir string, out io.Writer) error {
+// runOnNamedCluster tells the story in the cluster that the user has named.
+func (r *run) runOnNamedCluster(ctx context.Context, s testCase, dir string, out io.Writer) error {
 	kubeconfig := os.Getenv(testbed.KubeconfigVariable)
 	if kubeconfig == "" {
 		return fmt.Errorf("cannot tell stories in a cluster of yours: %s names none", testbed.KubeconfigVariable)
@@ -33,35 +33,35 @@ func (r *run) tellNamed(ctx context.Context, s story, dir string, out io.Writer)
 	if err != nil {
 		return fmt.Errorf("cannot find the kubeconfig: %w", err)
 	}
-	return r.tellBeside(ctx, s, kubeconfig, dir, out)
+	return r.runInExistingCluster(ctx, s, kubeconfig, dir, out)
 }
 
-// tellBeside tells the story in somebody's cluster, in a namespace of its own.
+// runInExistingCluster tells the story in somebody's cluster, in a namespace of its own.
 // What the story has done to the controller's flags and clock is undone at its
 // end, and the namespace deleted: it goes by itself, once a charge run has settled
 // what was activated in it.
-func (r *run) tellBeside(ctx context.Context, s story, kubeconfig, dir string, out io.Writer) error {
+func (r *run) runInExistingCluster(ctx context.Context, s testCase, kubeconfig, dir string, out io.Writer) error {
 	tools, err := toolbox.Open(ctx, r.Root, out, toolbox.Kuttl...)
 	if err != nil {
 		return err
 	}
 	kubectl := product.Kubectl{Path: tools.Path("kubectl"), Kubeconfig: kubeconfig, Cache: filepath.Join(dir, "kubectl-cache"), Dir: r.Root}
-	p := deployed.NewFound(kubectl, r.Root, dir)
-	if err := p.Look(ctx); err != nil {
+	p := deployed.NewExisting(kubectl, r.Root, dir)
+	if err := p.Discover(ctx); err != nil {
 		return err
 	}
 	defer p.Stop()
-	namespace := fmt.Sprintf("%s%s-%08x", storyNamespaces, s.name, rand.Uint32())
+	namespace := fmt.Sprintf("%s%s-%08x", namespacePrefix, s.name, rand.Uint32())
 	if _, err := kubectl.Run(ctx, "create", "namespace", namespace); err != nil {
 		return err
 	}
 	env := []string{"KUBECONFIG=" + kubeconfig, "KUBECACHEDIR=" + kubectl.Cache, "DSN=" + os.Getenv(DatabaseVariable), "PSQL=psql"}
-	tell := func() error { return r.serve(ctx, s, dir, out, p, tools, env, "--namespace="+namespace) }
-	var told error
+	runTest := func() error { return r.serve(ctx, s, dir, out, p, tools, env, "--namespace="+namespace) }
+	var runErr error
 	if r.Stories != "" {
-		told = tell()
+		runErr = runTest()
 	} else {
-		told = tellOurs(ctx, s, p, namespace, tell)
+		runErr = runBuiltinCase(ctx, s, p, namespace, runTest)
 	}
 
 	ctx = context.WithoutCancel(ctx) // Told to stop, we tidy up all the same.
@@ -70,21 +70,21 @@ func (r *run) tellBeside(ctx context.Context, s story, kubeconfig, dir string, o
 	if deleted == nil {
 		_, _ = fmt.Fprintf(out, "namespace %s is deleted; what was activated in it stays until its hour is over and a run has charged it\n", namespace)
 	}
-	return errors.Join(told, restored, deleted)
+	return errors.Join(runErr, restored, deleted)
 }
 
-// tellOurs sets the clock that one of our own stories may go by, and removes what
+// runBuiltinCase sets the clock that one of our own stories may go by, and removes what
 // it makes outside of its namespace, before the clock is what it was.
-func tellOurs(ctx context.Context, s story, p *deployed.Found, namespace string, tell func() error) error {
-	before, err := lookAround(ctx, p.Kubectl)
+func runBuiltinCase(ctx context.Context, s testCase, p *deployed.Existing, namespace string, runTest func() error) error {
+	before, err := takeSnapshot(ctx, p.Kubectl)
 	if err != nil {
 		return err
 	}
-	if !atMachineTime(s) {
-		if err := p.MoveTo(ctx, begin); err != nil {
+	if !usesWallClock(s) {
+		if err := p.MoveTo(ctx, startTime); err != nil {
 			return err
 		}
 	}
-	told := tell()
-	return errors.Join(told, before.remove(context.WithoutCancel(ctx), namespace))
+	runErr := runTest()
+	return errors.Join(runErr, before.cleanUp(context.WithoutCancel(ctx), namespace))
 }

@@ -27,22 +27,22 @@ type Image struct{ Name, Archive string }
 // is, where stories are told at the machine's time.
 const recordedBefore = 5 * time.Hour
 
-// settleTimeout is how long what a story has left may take to end, to be settled
+// cleanupTimeout is how long what a story has left may take to end, to be settled
 // and to go: namespaces are looked at again every few seconds only.
-const settleTimeout = 5 * time.Minute
+const cleanupTimeout = 5 * time.Minute
 
-// tellOnNode tells the story in a harness of its own, in namespaces of its own.
-func (r *run) tellOnNode(ctx context.Context, s story, dir string, out io.Writer) error {
+// reexecOnNode tells the story in a harness of its own, in namespaces of its own.
+func (r *run) reexecOnNode(ctx context.Context, s testCase, dir string, out io.Writer) error {
 	return realm.Run(ctx, []string{
 		"node-story", "--dir=" + dir, "--stories=" + r.Stories, "--binary=" + r.binary,
 		"--image=" + r.Image.Name, "--archive=" + r.Image.Archive, s.String(),
 	}, out, out)
 }
 
-// TellOnNode tells one story, the selected one, in the namespaces that it is
+// RunCaseOnNode tells one story, the selected one, in the namespaces that it is
 // called in. Folder, binary and image are prepared; see Run.
-func TellOnNode(ctx context.Context, o Options, dir, binary string) error {
-	found, err := findIn(o.folder(), o.Selected)
+func RunCaseOnNode(ctx context.Context, o Options, dir, binary string) error {
+	found, err := findIn(o.testsDir(), o.Selected)
 	if err != nil {
 		return err
 	}
@@ -54,54 +54,54 @@ func TellOnNode(ctx context.Context, o Options, dir, binary string) error {
 	if r.harness, err = os.Executable(); err != nil {
 		return fmt.Errorf("cannot find the harness's own program: %w", err)
 	}
-	return r.tellHere(ctx, found[0], dir, o.Out)
+	return r.runOnNode(ctx, found[0], dir, o.Out)
 }
 
-func (r *run) tellHere(ctx context.Context, s story, dir string, out io.Writer) (err error) {
-	begins, err := worldOf(r.Root, s)
+func (r *run) runOnNode(ctx context.Context, s testCase, dir string, out io.Writer) (err error) {
+	fix, err := loadFixture(r.Root, s)
 	if err != nil {
 		return err
 	}
-	if begins.Crossplane {
-		return r.tellPackageHere(ctx, s, begins, dir, out)
+	if fix.Crossplane {
+		return r.runPackageOnNode(ctx, s, fix, dir, out)
 	}
 	p := &deployed.Product{Root: r.Root, Dir: dir, Image: r.Image.Name}
-	world, err := installation.Start(ctx, installation.Options{
+	inst, err := installation.Start(ctx, installation.Options{
 		Root: r.Root, Dir: dir, Programs: toolbox.Kuttl, Anchor: anchor(s), Now: p.Now, Binary: r.binary,
-		Node: true, Still: !atMachineTime(s), Progress: out,
+		Node: true, Still: !usesWallClock(s), Progress: out,
 	})
 	if err != nil {
 		return err
 	}
-	defer world.Stop()
-	if err := world.Testbed.Node.Import(ctx, r.Image.Archive); err != nil {
+	defer inst.Stop()
+	if err := inst.Testbed.Node.Import(ctx, r.Image.Archive); err != nil {
 		return err
 	}
-	p.Kubectl, p.DSN, p.OpenCost = world.Product.Kubectl, world.Psql.DSN, world.Testbed.OpenCost
+	p.Kubectl, p.DSN, p.OpenCost = inst.Product.Kubectl, inst.Psql.DSN, inst.Testbed.OpenCost
 	defer p.Stop()
-	if !atMachineTime(s) {
-		p.SetTime(begin)
+	if !usesWallClock(s) {
+		p.SetTime(startTime)
 	}
 	installing := time.Now()
 	if err := p.Install(ctx, r.binary); err != nil {
 		return err
 	}
 	_, _ = fmt.Fprintf(out, "installed after %s\n", time.Since(installing).Round(100*time.Millisecond))
-	tell := func() error {
-		env := append(world.Testbed.Environment(), databaseVariables(world.Psql)...)
-		return r.serve(ctx, s, dir, out, p, world.Testbed.Tools, append(env, "IMAGE="+r.Image.Name, "CONTAINERD="+node.Socket()))
+	runTest := func() error {
+		env := append(inst.Testbed.Environment(), databaseVariables(inst.Psql)...)
+		return r.serve(ctx, s, dir, out, p, inst.Testbed.Tools, append(env, "IMAGE="+r.Image.Name, "CONTAINERD="+node.Socket()))
 	}
 	if s.suite == anywhereSuite {
-		tell = func() error { return r.tellAsUser(ctx, s, p, dir, out) }
+		runTest = func() error { return r.simulateExistingCluster(ctx, s, p, dir, out) }
 	}
-	told := tell()
-	return errors.Join(told, r.asked.look(ctx, p.Kubectl, filepath.Join(dir, controlplane.AuditLog)))
+	runErr := runTest()
+	return errors.Join(runErr, r.audit.check(ctx, p.Kubectl, filepath.Join(dir, controlplane.AuditLog)))
 }
 
-// tellAsUser tells the story as in a cluster that a user has named: this one plays
+// simulateExistingCluster tells the story as in a cluster that a user has named: this one plays
 // that part. Then it shows that nothing stays, once the hour is over and a run has
 // charged it.
-func (r *run) tellAsUser(ctx context.Context, s story, p *deployed.Product, dir string, out io.Writer) error {
+func (r *run) simulateExistingCluster(ctx context.Context, s testCase, p *deployed.Product, dir string, out io.Writer) error {
 	if _, err := p.Kubectl.Run(ctx, "apply", "-f", "examples/collectors"); err != nil {
 		return err
 	}
@@ -112,45 +112,45 @@ func (r *run) tellAsUser(ctx context.Context, s story, p *deployed.Product, dir 
 	if err := os.Mkdir(users, 0o755); err != nil {
 		return fmt.Errorf("cannot make a folder for the user: %w", err)
 	}
-	if err := r.tellBeside(ctx, s, p.Kubectl.Kubeconfig, users, out); err != nil {
+	if err := r.runInExistingCluster(ctx, s, p.Kubectl.Kubeconfig, users, out); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, settleTimeout)
+	ctx, cancel := context.WithTimeout(ctx, cleanupTimeout)
 	defer cancel()
-	err := process.WaitFor(ctx, "what the story has left to end", func(ctx context.Context) error { return ended(ctx, p.Kubectl) })
+	err := process.WaitFor(ctx, "what the story has left to end", func(ctx context.Context) error { return checkDeactivated(ctx, p.Kubectl) })
 	if err != nil {
 		return err
 	}
 	if _, _, err := p.NextHour(ctx); err != nil {
 		return err
 	}
-	if err := hasten(ctx, p.Kubectl); err != nil {
+	if err := requeueNamespaces(ctx, p.Kubectl); err != nil {
 		return err
 	}
 	return process.WaitFor(ctx, "what the story has left to go", func(ctx context.Context) error {
 		namespaces, err := p.Kubectl.Run(ctx, "get", "namespaces", "--output=name")
-		if strings.Contains(namespaces, storyNamespaces) {
+		if strings.Contains(namespaces, namespacePrefix) {
 			return fmt.Errorf("there are still %s", strings.Fields(namespaces))
 		}
 		return err
 	})
 }
 
-// hasten has the stories' namespaces looked at again. Kubernetes does so by itself,
+// requeueNamespaces has the stories' namespaces looked at again. Kubernetes does so by itself,
 // but after each time in vain it waits longer, up to a minute.
-func hasten(ctx context.Context, kubectl product.Kubectl) error {
+func requeueNamespaces(ctx context.Context, kubectl product.Kubectl) error {
 	namespaces, err := kubectl.Run(ctx, "get", "namespaces", "--output=name")
 	for name := range strings.FieldsSeq(namespaces) {
-		if strings.Contains(name, storyNamespaces) {
+		if strings.Contains(name, namespacePrefix) {
 			_, _ = kubectl.Run(ctx, "annotate", name, "finops.test/look=again") // One that has gone meanwhile needs none.
 		}
 	}
 	return err
 }
 
-// ended says whether every Subscription has ended: a moved clock would put an end
+// checkDeactivated says whether every Subscription has ended: a moved clock would put an end
 // that has yet to be decided into the next hour.
-func ended(ctx context.Context, kubectl product.Kubectl) error {
+func checkDeactivated(ctx context.Context, kubectl product.Kubectl) error {
 	var list struct {
 		Items []struct {
 			Metadata struct{ Name string }
@@ -168,15 +168,15 @@ func ended(ctx context.Context, kubectl product.Kubectl) error {
 	return nil
 }
 
-// atMachineTime says whether a story is told at the machine's own time: where
+// usesWallClock says whether a story is told at the machine's own time: where
 // CronJobs fire, and where nobody moves the clock.
-func atMachineTime(s story) bool {
+func usesWallClock(s testCase) bool {
 	return s.suite == nodeSuite || s.suite == packageSuite || s.suite == anywhereSuite || s.suite == hoursSuite
 }
 
-func anchor(s story) time.Time {
-	if atMachineTime(s) {
+func anchor(s testCase) time.Time {
+	if usesWallClock(s) {
 		return time.Now().Truncate(time.Hour).Add(-recordedBefore)
 	}
-	return begin
+	return startTime
 }

@@ -24,8 +24,8 @@ const (
 	OnNamed = "named"
 )
 
-// Places are all of them.
-var Places = []string{OnControlPlane, OnNode, OnNamed}
+// Environments are all of them.
+var Environments = []string{OnControlPlane, OnNode, OnNamed}
 
 // nodeSuite is about pods: nowhere else do they run.
 const nodeSuite = "node"
@@ -38,34 +38,34 @@ const anywhereSuite = "anywhere"
 // hoursSuite needs hours to pass, and nothing else.
 const hoursSuite = "hours"
 
-// suits says whether a story is told at the place if nobody asks for one.
-func suits(place string, s story, w world) bool {
-	switch place {
+// runsByDefault says whether a story is told at the place if nobody asks for one.
+func runsByDefault(environment string, s testCase, fix fixture) bool {
+	switch environment {
 	case OnNamed:
-		return s.suite == anywhereSuite && possible(place, w)
+		return s.suite == anywhereSuite && canRun(environment, fix)
 	case OnNode:
-		return possible(place, w)
+		return canRun(environment, fix)
 	default:
-		return s.suite != nodeSuite && possible(place, w)
+		return s.suite != nodeSuite && canRun(environment, fix)
 	}
 }
 
-// possible says whether a story can be told at the place at all.
-func possible(place string, w world) bool {
-	switch place {
+// canRun says whether a story can be told at the place at all.
+func canRun(environment string, fix fixture) bool {
+	switch environment {
 	case OnNamed:
-		return !w.Crossplane && w.Own == ""
+		return !fix.Crossplane && fix.ExclusiveReason == ""
 	case OnNode:
-		return !w.Crossplane || w.Pods != ""
+		return !fix.Crossplane || fix.Pods != ""
 	default:
-		return w.Pods != onlyAsPods
+		return fix.Pods != onlyAsPods
 	}
 }
 
 // choose finds the stories to tell.
-func (r *run) choose() ([]story, error) {
-	if !slices.Contains(Places, r.On) {
-		return nil, fmt.Errorf("there is no place %q to tell stories in; there are %q", r.On, Places)
+func (r *run) choose() ([]testCase, error) {
+	if !slices.Contains(Environments, r.On) {
+		return nil, fmt.Errorf("there is no place %q to tell stories in; there are %q", r.On, Environments)
 	}
 	if r.Stories != "" {
 		var err error
@@ -73,28 +73,28 @@ func (r *run) choose() ([]story, error) {
 			return nil, fmt.Errorf("cannot find the stories: %w", err)
 		}
 	}
-	found, err := findIn(r.folder(), r.Selected)
+	found, err := findIn(r.testsDir(), r.Selected)
 	longestFirst(found)
 	if err != nil || r.Stories != "" {
 		return found, err
 	}
-	var chosen []story
+	var chosen []testCase
 	var left strings.Builder
 	for _, s := range found {
-		w, err := worldOf(r.Root, s)
+		fix, err := loadFixture(r.Root, s)
 		if err != nil {
 			return nil, err
 		}
 		switch {
-		case possible(r.On, w) && (r.Selected != "" || suits(r.On, s, w)):
+		case canRun(r.On, fix) && (r.Selected != "" || runsByDefault(r.On, s, fix)):
 			chosen = append(chosen, s)
-		case r.On == OnNamed && w.Own != "":
-			_, _ = fmt.Fprintf(&left, "\n  %s: %s", s, w.Own)
+		case r.On == OnNamed && fix.ExclusiveReason != "":
+			_, _ = fmt.Fprintf(&left, "\n  %s: %s", s, fix.ExclusiveReason)
 		}
 	}
 	switch {
 	case len(chosen) == 0:
-		return nil, fmt.Errorf("what is selected cannot be told here: choose another place with --on, of %q%s", Places, &left)
+		return nil, fmt.Errorf("what is selected cannot be told here: choose another place with --on, of %q%s", Environments, &left)
 	case left.Len() > 0 && r.Selected != "":
 		_, _ = fmt.Fprintf(r.Out, "These cannot be told in a cluster of yours, and are left out:%s\n", &left)
 	}
@@ -102,26 +102,26 @@ func (r *run) choose() ([]story, error) {
 }
 
 // skip removes the test cases that Skipped names. An unknown name is an error.
-func (r *run) skip(chosen []story) ([]story, error) {
+func (r *run) skip(chosen []testCase) ([]testCase, error) {
 	if r.Skipped == "" {
 		return chosen, nil
 	}
-	skipped, err := findIn(r.folder(), r.Skipped)
+	skipped, err := findIn(r.testsDir(), r.Skipped)
 	if err != nil {
 		return nil, fmt.Errorf("invalid --skip: %w", err)
 	}
-	var kept []story
+	var kept []testCase
 	for _, s := range chosen {
 		if !slices.Contains(skipped, s) {
 			kept = append(kept, s)
 			continue
 		}
-		w, err := worldOf(r.Root, s)
+		fix, err := loadFixture(r.Root, s)
 		if err != nil {
 			return nil, err
 		}
 		// Crossplane cases run in another process and do not add to r.asked.
-		r.partialAudit = r.partialAudit || !w.Crossplane
+		r.partialAudit = r.partialAudit || !fix.Crossplane
 	}
 	if len(kept) == 0 {
 		return nil, fmt.Errorf("--skip=%s leaves no test case to run", r.Skipped)
@@ -130,37 +130,37 @@ func (r *run) skip(chosen []story) ([]story, error) {
 }
 
 // longestFirst puts those that wait for minutes to pass before those that do not.
-func longestFirst(stories []story) {
-	rank := func(s story) int {
+func longestFirst(testCases []testCase) {
+	rank := func(s testCase) int {
 		if s.suite == nodeSuite {
 			return 0
 		}
 		return 1
 	}
-	slices.SortStableFunc(stories, func(a, b story) int { return rank(a) - rank(b) })
+	slices.SortStableFunc(testCases, func(a, b testCase) int { return rank(a) - rank(b) })
 }
 
-// tellThere tells the story where it is to be told.
-func (r *run) tellThere(ctx context.Context, s story, dir string, out io.Writer) error {
+// dispatch tells the story where it is to be told.
+func (r *run) dispatch(ctx context.Context, s testCase, dir string, out io.Writer) error {
 	switch r.On {
 	case OnNode:
 		if err := r.buildFor(ctx, s, out); err != nil {
 			return err
 		}
-		return r.tellOnNode(ctx, s, dir, out)
+		return r.reexecOnNode(ctx, s, dir, out)
 	case OnNamed:
-		return r.tellNamed(ctx, s, dir, out)
+		return r.runOnNamedCluster(ctx, s, dir, out)
 	default:
-		return r.tell(ctx, s, dir, out)
+		return r.runOnControlPlane(ctx, s, dir, out)
 	}
 }
 
 // buildFor makes what Crossplane's part of a story needs while there is a network:
 // in a realm there is none.
-func (r *run) buildFor(ctx context.Context, s story, out io.Writer) error {
-	w, err := worldOf(r.Root, s)
-	if err != nil || !w.Crossplane {
+func (r *run) buildFor(ctx context.Context, s testCase, out io.Writer) error {
+	fix, err := loadFixture(r.Root, s)
+	if err != nil || !fix.Crossplane {
 		return err
 	}
-	return w.build(ctx, r.Root, out)
+	return fix.build(ctx, r.Root, out)
 }

@@ -11,9 +11,9 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/rights"
 )
 
-// elsewhere are rights that no story can be seen to use, and why they are
+// expectedUnused are rights that no story can be seen to use, and why they are
 // granted all the same.
-var elsewhere = []string{
+var expectedUnused = []string{
 	// Asked for by a server that checks who may block the deletion of an owner; ours does not.
 	"finops-operator-manager-role: update costjobs/finalizers.finops.stakater.com",
 	// For a CostJob whose interval is none of the documented ones: its annotation says what it came to.
@@ -25,15 +25,15 @@ var elsewhere = []string{
 	"finops-operator-metrics-auth-role: create tokenreviews.authentication.k8s.io",
 }
 
-// asked gathers what the product's accounts asked for, over all stories.
-type asked struct {
+// rbacAudit gathers what the product's accounts asked for, over all stories.
+type rbacAudit struct {
 	mu      sync.Mutex
 	record  rights.Record
 	granted rights.Granted
 }
 
-// look fails if anything was refused in a story for want of rights.
-func (a *asked) look(ctx context.Context, kubectl product.Kubectl, auditLog string) error {
+// check fails if anything was refused in a story for want of rights.
+func (a *rbacAudit) check(ctx context.Context, kubectl product.Kubectl, auditLog string) error {
 	record, err := rights.Read(auditLog)
 	if err != nil {
 		return err
@@ -58,11 +58,11 @@ func (a *asked) look(ctx context.Context, kubectl product.Kubectl, auditLog stri
 
 // unused fails if a role grants what none of the stories needs. What targets
 // may be read is the user's to say.
-func (a *asked) unused() error {
+func (a *rbacAudit) unused() error {
 	unused := a.granted.Unused(a.record, func(role string) bool {
 		return strings.HasPrefix(role, "finops-operator-") && !strings.Contains(role, "target-reader")
 	})
-	unused = slices.DeleteFunc(unused, func(right string) bool { return slices.Contains(elsewhere, right) })
+	unused = slices.DeleteFunc(unused, func(permission string) bool { return slices.Contains(expectedUnused, permission) })
 	if len(unused) > 0 {
 		return fmt.Errorf("cluster/install/access grants what no story needs:\n  %s", strings.Join(unused, "\n  "))
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 )
 
-func TestFindStories(t *testing.T) {
+func TestFindCases(t *testing.T) {
 	root := t.TempDir()
 	for _, file := range []string{
 		"finops/first-bill/00-subscribe.yaml", "finops/first-bill/00-assert.yaml", "finops/deleted-target-ends/00-given.yaml",
@@ -39,7 +39,7 @@ func TestFindStories(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			found, err := findStories(root, tc.selected)
+			found, err := findCases(root, tc.selected)
 			got := make([]string, 0, len(found))
 			for _, s := range found {
 				got = append(got, s.String())
@@ -54,8 +54,8 @@ func TestFindStories(t *testing.T) {
 	}
 }
 
-// TestNoStories looks for stories where there are none.
-func TestNoStories(t *testing.T) {
+// TestNoCases looks for stories where there are none.
+func TestNoCases(t *testing.T) {
 	folder := t.TempDir()
 	for _, selected := range []string{"", "finops"} {
 		if _, err := findIn(folder, selected); err == nil || !strings.Contains(err.Error(), "there is no story in "+folder) {

@@ -12,12 +12,12 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/product"
 )
 
-// tracedKinds are what stories make outside of their namespaces.
-const tracedKinds = "namespaces,clusterroles,customresourcedefinitions,finops"
+// cleanupKinds are what stories make outside of their namespaces.
+const cleanupKinds = "namespaces,clusterroles,customresourcedefinitions,finops"
 
-// maker is what kuttl calls itself where it creates something. What others make
+// kuttlManager is what kuttl calls itself where it creates something. What others make
 // in the meantime is theirs.
-const maker = "kubectl-kuttl"
+const kuttlManager = "kubectl-kuttl"
 
 // An object is one of those in somebody's cluster.
 type object struct {
@@ -51,18 +51,18 @@ func (o object) arguments() []string {
 	return args
 }
 
-func (o object) made() bool {
-	return slices.ContainsFunc(o.Metadata.ManagedFields, func(m manager) bool { return m.Manager == maker })
+func (o object) createdByKuttl() bool {
+	return slices.ContainsFunc(o.Metadata.ManagedFields, func(m manager) bool { return m.Manager == kuttlManager })
 }
 
-// traces knows what was in somebody's cluster before a story.
-type traces struct {
+// snapshot knows what was in somebody's cluster before a story.
+type snapshot struct {
 	kubectl product.Kubectl
 	before  map[string]bool // By UID.
 }
 
-func lookAround(ctx context.Context, kubectl product.Kubectl) (t traces, err error) {
-	t = traces{kubectl: kubectl, before: map[string]bool{}}
+func takeSnapshot(ctx context.Context, kubectl product.Kubectl) (t snapshot, err error) {
+	t = snapshot{kubectl: kubectl, before: map[string]bool{}}
 	found, err := t.list(ctx)
 	for _, o := range found {
 		t.before[o.Metadata.UID] = true
@@ -70,46 +70,46 @@ func lookAround(ctx context.Context, kubectl product.Kubectl) (t traces, err err
 	return t, err
 }
 
-func (t traces) list(ctx context.Context) ([]object, error) {
+func (t snapshot) list(ctx context.Context) ([]object, error) {
 	var list struct{ Items []object }
-	err := t.kubectl.Get(ctx, &list, tracedKinds, "--all-namespaces", "--show-managed-fields")
+	err := t.kubectl.Get(ctx, &list, cleanupKinds, "--all-namespaces", "--show-managed-fields")
 	return list.Items, err
 }
 
-// remove deletes what the story has made outside of its namespace. Contracts that
+// cleanUp deletes what the story has made outside of its namespace. Contracts that
 // were made in moved time are not waited for: the hour of their end is years ahead,
 // so it is given up, as an administrator may.
-func (t traces) remove(ctx context.Context, namespace string) error {
+func (t snapshot) cleanUp(ctx context.Context, namespace string) error {
 	found, err := t.list(ctx)
 	if err != nil {
 		return err
 	}
-	contracts, others := t.sort(found, namespace)
-	if err := t.end(ctx, contracts); err != nil {
+	subscriptions, others := t.partition(found, namespace)
+	if err := t.deleteSubscriptions(ctx, subscriptions); err != nil {
 		return err
 	}
 	for _, o := range others {
-		timeout := "--timeout=" + settleTimeout.String()
-		err = errors.Join(err, t.try(ctx, append([]string{"delete", "--ignore-not-found", timeout}, o.arguments()...)...))
+		timeout := "--timeout=" + cleanupTimeout.String()
+		err = errors.Join(err, t.runKubectl(ctx, append([]string{"delete", "--ignore-not-found", timeout}, o.arguments()...)...))
 	}
 	return err
 }
 
-// sort tells Subscriptions from everything else that is to go, that in the order
+// partition tells Subscriptions from everything else that is to go, that in the order
 // in which it can: nothing is deleted by itself that goes with its namespace.
-func (t traces) sort(found []object, namespace string) (contracts, others []object) {
+func (t snapshot) partition(found []object, namespace string) (subscriptions, others []object) {
 	namespaces := map[string]bool{}
 	for _, o := range found {
-		if o.Kind == "Namespace" && o.made() && !t.before[o.Metadata.UID] {
+		if o.Kind == "Namespace" && o.createdByKuttl() && !t.before[o.Metadata.UID] {
 			namespaces[o.Metadata.Name] = true
 		}
 	}
 	for _, o := range found {
 		within := namespaces[o.Metadata.Namespace]
 		switch {
-		case t.before[o.Metadata.UID] || o.Metadata.Namespace == namespace || !within && !o.made():
+		case t.before[o.Metadata.UID] || o.Metadata.Namespace == namespace || !within && !o.createdByKuttl():
 		case o.Kind == "Subscription":
-			contracts = append(contracts, o)
+			subscriptions = append(subscriptions, o)
 		case !within:
 			others = append(others, o)
 		}
@@ -118,41 +118,41 @@ func (t traces) sort(found []object, namespace string) (contracts, others []obje
 		return slices.Index([]string{"Namespace", "CustomResourceDefinition", "ClusterRole"}, o.Kind)
 	}
 	slices.SortStableFunc(others, func(a, b object) int { return cmp.Compare(last(a), last(b)) })
-	return contracts, others
+	return subscriptions, others
 }
 
-// end deletes Subscriptions, and lets each go once it has ended.
-func (t traces) end(ctx context.Context, contracts []object) error {
-	for _, c := range contracts {
-		if err := t.try(ctx, append([]string{"delete", "--wait=false", "--ignore-not-found"}, c.arguments()...)...); err != nil {
+// deleteSubscriptions deletes Subscriptions, and lets each go once it has ended.
+func (t snapshot) deleteSubscriptions(ctx context.Context, subscriptions []object) error {
+	for _, c := range subscriptions {
+		if err := t.runKubectl(ctx, append([]string{"delete", "--wait=false", "--ignore-not-found"}, c.arguments()...)...); err != nil {
 			return err
 		}
 	}
-	ctx, cancel := context.WithTimeout(ctx, settleTimeout)
+	ctx, cancel := context.WithTimeout(ctx, cleanupTimeout)
 	defer cancel()
-	for _, c := range contracts {
-		if err := process.WaitFor(ctx, "Subscription "+c.Metadata.Name+" to end", func(ctx context.Context) error { return t.letGo(ctx, c) }); err != nil {
+	for _, c := range subscriptions {
+		if err := process.WaitFor(ctx, "Subscription "+c.Metadata.Name+" to end", func(ctx context.Context) error { return t.removeFinalizers(ctx, c) }); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// letGo gives up the last hour of a Subscription that is deleted and has ended.
-func (t traces) letGo(ctx context.Context, contract object) error {
+// removeFinalizers gives up the last hour of a Subscription that is deleted and has ended.
+func (t snapshot) removeFinalizers(ctx context.Context, subscription object) error {
 	text, err := t.kubectl.Run(ctx, append([]string{
 		"get", "--ignore-not-found", "--output=jsonpath={.status.activatedAt}/{.status.deactivatedAt}",
-	}, contract.arguments()...)...)
+	}, subscription.arguments()...)...)
 	if err != nil || text == "" { // It has gone by itself.
 		return err
 	}
 	if began, ended, _ := strings.Cut(text, "/"); began != "" && ended == "" {
 		return fmt.Errorf("it is active since %s", began)
 	}
-	return t.try(ctx, append([]string{"patch", "--type=merge", `--patch={"metadata":{"finalizers":null}}`}, contract.arguments()...)...)
+	return t.runKubectl(ctx, append([]string{"patch", "--type=merge", `--patch={"metadata":{"finalizers":null}}`}, subscription.arguments()...)...)
 }
 
-func (t traces) try(ctx context.Context, args ...string) error {
+func (t snapshot) runKubectl(ctx context.Context, args ...string) error {
 	_, err := t.kubectl.Run(ctx, args...)
 	return err
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// TestSort says what of what is found after a story is removed, and in which order.
-func TestSort(t *testing.T) {
+// TestCleanupOrder says what of what is found after a story is removed, and in which order.
+func TestCleanupOrder(t *testing.T) {
 	const text = `[
 		{"kind": "Namespace", "metadata": {"uid": "1", "name": "acme", "managedFields": [{"manager": "kubectl-kuttl"}]}},
 		{"kind": "Namespace", "metadata": {"uid": "2", "name": "somebodys", "managedFields": [{"manager": "kubectl-create"}]}},
@@ -26,13 +26,13 @@ func TestSort(t *testing.T) {
 	if err := json.Unmarshal([]byte(text), &found); err != nil {
 		t.Fatal(err)
 	}
-	contracts, others := traces{before: map[string]bool{"old": true, "own": true}}.sort(found, "of-the-story")
+	subscriptions, others := snapshot{before: map[string]bool{"old": true, "own": true}}.partition(found, "of-the-story")
 	for what, tc := range map[string]struct {
 		reason string
 		got    []object
 		want   []string
 	}{
-		"Subscriptions": {"Contracts go first, wherever the story has made them but in its own namespace.", contracts, []string{"Subscription web --namespace=acme"}},
+		"Subscriptions": {"Contracts go first, wherever the story has made them but in its own namespace.", subscriptions, []string{"Subscription web --namespace=acme"}},
 		"Others": {
 			"Then what does not go with a namespace, then namespaces. What was there, and what others have made, stays.", others,
 			[]string{"PriceBook tariff --namespace=catalogue", "Namespace acme", "ClusterRole.v1.rbac.authorization.k8s.io targets"},

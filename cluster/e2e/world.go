@@ -16,12 +16,12 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
-// worldFile says what a story, or every story of a suite, begins with. Without
+// fixtureFile says what a story, or every story of a suite, begins with. Without
 // one that is the product by its plain manifests.
-const worldFile = "world.json"
+const fixtureFile = "world.json"
 
-// A world is what a story begins with.
-type world struct {
+// A fixture is what a story begins with.
+type fixture struct {
 	// Crossplane runs, and the product only as its package. The registry has the
 	// package in the versions of packageVersions.
 	Crossplane bool `json:"crossplane"`
@@ -47,8 +47,8 @@ type world struct {
 	// Installed says that the package is installed and its kinds are served.
 	Installed bool `json:"installed"`
 
-	// Own says why the story cannot be told in somebody's cluster; empty: it can.
-	Own string `json:"own"`
+	// ExclusiveReason says why the story cannot be told in somebody's cluster; empty: it can.
+	ExclusiveReason string `json:"own"`
 }
 
 // What a story of Crossplane's says about pods.
@@ -57,57 +57,57 @@ const (
 	onlyAsPods = "only"
 )
 
-// worldOf reads what the story begins with: its own file, or else its suite's.
-func worldOf(root string, s story) (w world, err error) {
+// loadFixture reads what the story begins with: its own file, or else its suite's.
+func loadFixture(root string, s testCase) (fix fixture, err error) {
 	for _, dir := range []string{filepath.Join(s.suite, s.name), s.suite} {
-		text, err := os.ReadFile(filepath.Join(root, suites, dir, worldFile))
+		text, err := os.ReadFile(filepath.Join(root, suites, dir, fixtureFile))
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
 		if err == nil {
-			err = json.Unmarshal(text, &w)
+			err = json.Unmarshal(text, &fix)
 		}
 		if err != nil {
-			return w, fmt.Errorf("cannot read what story %s begins with: %w", s, err)
+			return fix, fmt.Errorf("cannot read what story %s begins with: %w", s, err)
 		}
-		return w, nil
+		return fix, nil
 	}
-	return w, nil
+	return fix, nil
 }
 
 // prepare puts the product into the cluster, at the business time that every
 // story begins at.
-func (w world) prepare(ctx context.Context, root, dir string, into *installation.Installation, out io.Writer) error {
-	if w.Crossplane {
-		return w.preparePackage(ctx, root, dir, into, out)
+func (fix fixture) prepare(ctx context.Context, root, dir string, inst *installation.Installation, out io.Writer) error {
+	if fix.Crossplane {
+		return fix.preparePackage(ctx, root, dir, inst, out)
 	}
-	if err := into.InstallDefinitions(ctx); err != nil {
+	if err := inst.InstallCRDsAndRBAC(ctx); err != nil {
 		return err
 	}
-	if err := into.Product.MoveTo(ctx, begin); err != nil {
+	if err := inst.Product.MoveTo(ctx, startTime); err != nil {
 		return err
 	}
-	return into.RegisterWebhooks(ctx)
+	return inst.RegisterWebhooks(ctx)
 }
 
-func (w world) preparePackage(ctx context.Context, root, dir string, into *installation.Installation, out io.Writer) error {
-	if err := w.startCrossplane(ctx, root, dir, into, out); err != nil {
+func (fix fixture) preparePackage(ctx context.Context, root, dir string, inst *installation.Installation, out io.Writer) error {
+	if err := fix.startCrossplane(ctx, root, dir, inst, out); err != nil {
 		return err
 	}
-	if err := into.Product.MoveTo(ctx, begin); err != nil || !w.Installed { // It does not run until it is installed.
+	if err := inst.Product.MoveTo(ctx, startTime); err != nil || !fix.Installed { // It does not run until it is installed.
 		return err
 	}
-	return into.InstallPackage(ctx, packageVersions[0])
+	return inst.InstallPackage(ctx, packageVersions[0])
 }
 
 // startCrossplane starts it with everything in its registry, and nothing of that
 // installed.
-func (w world) startCrossplane(ctx context.Context, root, dir string, into *installation.Installation, out io.Writer) error {
-	o := crossplane.Options{Root: root, Runtime: w.Runtime, Activate: w.Activate, Progress: out}
-	if w.Functions {
+func (fix fixture) startCrossplane(ctx context.Context, root, dir string, inst *installation.Installation, out io.Writer) error {
+	o := crossplane.Options{Root: root, Runtime: fix.Runtime, Activate: fix.Activate, Progress: out}
+	if fix.Functions {
 		o.Functions = crossplane.FunctionAddresses()
 	}
-	xp, err := into.StartCrossplane(ctx, o)
+	xp, err := inst.StartCrossplane(ctx, o)
 	if err != nil {
 		return err
 	}
@@ -116,19 +116,19 @@ func (w world) startCrossplane(ctx context.Context, root, dir string, into *inst
 			return err
 		}
 	}
-	if !w.Functions {
+	if !fix.Functions {
 		return nil
 	}
 	function, err := toolbox.Function(ctx, root, out)
 	if err != nil {
 		return err
 	}
-	return into.OfferFunctions(ctx, function.Path("function"))
+	return inst.ServeFunctions(ctx, function.Path("function"))
 }
 
 // variables are what the steps of a story of this world have beside the others.
-func (w world) variables(ctx context.Context, root string, out io.Writer) ([]string, error) {
-	if !w.Functions || w.WithoutCLI {
+func (fix fixture) variables(ctx context.Context, root string, out io.Writer) ([]string, error) {
+	if !fix.Functions || fix.WithoutCLI {
 		return nil, nil
 	}
 	cli, err := toolbox.CrossplaneCLI(ctx, root, out)
@@ -136,20 +136,20 @@ func (w world) variables(ctx context.Context, root string, out io.Writer) ([]str
 }
 
 // build makes what a world needs while there is a network.
-func (w world) build(ctx context.Context, root string, out io.Writer) error {
-	if _, err := crossplane.FindTools(ctx, root, out); err != nil || !w.Functions {
+func (fix fixture) build(ctx context.Context, root string, out io.Writer) error {
+	if _, err := crossplane.FindTools(ctx, root, out); err != nil || !fix.Functions {
 		return err
 	}
-	if _, err := toolbox.Function(ctx, root, out); err != nil || w.WithoutCLI {
+	if _, err := toolbox.Function(ctx, root, out); err != nil || fix.WithoutCLI {
 		return err
 	}
 	_, err := toolbox.CrossplaneCLI(ctx, root, out)
 	return err
 }
 
-// tellApart tells a story of Crossplane's in a harness and a network of its own.
-func (r *run) tellApart(ctx context.Context, s story, w world, dir string, out io.Writer) error {
-	if err := w.build(ctx, r.Root, out); err != nil {
+// reexecIsolated tells a story of Crossplane's in a harness and a network of its own.
+func (r *run) reexecIsolated(ctx context.Context, s testCase, fix fixture, dir string, out io.Writer) error {
+	if err := fix.build(ctx, r.Root, out); err != nil {
 		return err
 	}
 	if err := buildPackages(ctx, r.Root, "", dir, out); err != nil {
@@ -163,10 +163,10 @@ func (r *run) tellApart(ctx context.Context, s story, w world, dir string, out i
 	return isolation.Explain(cmd.Run())
 }
 
-// Tell tells one story, suite/name, in the network that it is called in. Folder
+// RunCase tells one story, suite/name, in the network that it is called in. Folder
 // and binary are prepared; see Run.
-func Tell(ctx context.Context, root, dir, binary, name string, out io.Writer) error {
-	found, err := findStories(root, name)
+func RunCase(ctx context.Context, root, dir, binary, name string, out io.Writer) error {
+	found, err := findCases(root, name)
 	if err != nil {
 		return err
 	}
@@ -180,5 +180,5 @@ func Tell(ctx context.Context, root, dir, binary, name string, out io.Writer) er
 	if r.harness, err = os.Executable(); err != nil {
 		return fmt.Errorf("cannot find the harness's own program: %w", err)
 	}
-	return r.tell(ctx, found[0], dir, out)
+	return r.runOnControlPlane(ctx, found[0], dir, out)
 }

@@ -154,7 +154,7 @@ func walk(t *testing.T, img v1.Image, visit func(*tar.Header, []byte)) {
 	}
 }
 
-func TestRefused(t *testing.T) {
+func TestRejectsUnusableBinary(t *testing.T) {
 	text := filepath.Join(t.TempDir(), "notes")
 	if err := os.WriteFile(text, []byte("not a program"), 0o600); err != nil {
 		t.Fatal(err)

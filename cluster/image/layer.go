@@ -24,15 +24,15 @@ func layerOf(binary string) (v1.Layer, error) {
 	var archive bytes.Buffer
 	w := tar.NewWriter(&archive)
 	for _, e := range []entry{
-		folder("etc/", 0o755),
+		directory("etc/", 0o755),
 		file("etc/group", 0o644, fmt.Appendf(nil, "root:x:0:\nnonroot:x:%d:\n", groupID)),
 		file("etc/passwd", 0o644, fmt.Appendf(nil, "root:x:0:0:root:/:/sbin/nologin\nnonroot:x:%d:%d:nonroot:/tmp:/sbin/nologin\n", userID, groupID)),
-		folder("etc/ssl/", 0o755),
-		folder("etc/ssl/certs/", 0o755),
-		file("etc/ssl/certs/ca-certificates.crt", 0o644, authorities()),
+		directory("etc/ssl/", 0o755),
+		directory("etc/ssl/certs/", 0o755),
+		file("etc/ssl/certs/ca-certificates.crt", 0o644, caBundle()),
 		file(filepath.Base(binary), 0o755, program),
 		// Where the root file system may be written to; elsewhere a volume lies here.
-		folder("tmp/", 0o1777),
+		directory("tmp/", 0o1777),
 	} {
 		if err := e.write(w); err != nil {
 			return nil, fmt.Errorf("cannot add %q to its layer: %w", e.header.Name, err)
@@ -51,9 +51,9 @@ func layerOf(binary string) (v1.Layer, error) {
 	return layer, nil
 }
 
-// authorities are the public ones, as a pinned module has them: the machine's
+// caBundle are the public ones, as a pinned module has them: the machine's
 // own would make the digest the machine's.
-func authorities() []byte {
+func caBundle() []byte {
 	var text bytes.Buffer
 	for root := range bundle.Roots() {
 		if root.Constraint != nil {
@@ -70,7 +70,7 @@ type entry struct {
 	text   []byte
 }
 
-func folder(name string, mode int64) entry {
+func directory(name string, mode int64) entry {
 	return entry{header: tar.Header{Typeflag: tar.TypeDir, Name: name, Mode: mode, ModTime: created, Format: tar.FormatPAX}}
 }
 

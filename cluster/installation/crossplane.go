@@ -33,10 +33,10 @@ func (i *Installation) StartCrossplane(ctx context.Context, o crossplane.Options
 	i.Product.Namespace, i.Product.Account = crossplane.Namespace, crossplane.Package
 	i.Product.Webhooks = &product.Webhooks{Port: webhookPort, Certificates: c.Certificates(crossplane.Package), Mounted: true}
 
-	following, stop := context.WithCancel(context.WithoutCancel(ctx)) // Until Stop.
-	i.unfollow = stop
-	i.following.Go(func() {
-		c.Follow(following, crossplane.Package, &revisions{i.Product, o.Progress}, i.fail)
+	watchCtx, stop := context.WithCancel(context.WithoutCancel(ctx)) // Until Stop.
+	i.stopWatching = stop
+	i.watchers.Go(func() {
+		c.Follow(watchCtx, crossplane.Package, &revisionRunner{i.Product, o.Progress}, i.fail)
 	})
 	return c, nil
 }
@@ -58,18 +58,18 @@ func (i *Installation) InstallPackage(ctx context.Context, version string) error
 	if err := i.WaitForKinds(ctx); err != nil {
 		return err
 	}
-	return i.Product.Webhooks.Asked(ctx, i.Product.Kubectl, i.dir)
+	return i.Product.Webhooks.WaitUntilActive(ctx, i.Product.Kubectl, i.dir)
 }
 
-// OfferFunctions lets composition functions be installed; the program is ours,
+// ServeFunctions lets composition functions be installed; the program is ours,
 // and runs in their place. Commands can switch them on and off from then on.
-func (i *Installation) OfferFunctions(ctx context.Context, program string) (err error) {
-	i.functions, err = i.crossplane.OfferFunctions(ctx, program, i.fail)
+func (i *Installation) ServeFunctions(ctx context.Context, program string) (err error) {
+	i.functions, err = i.crossplane.ServeFunctions(ctx, program, i.fail)
 	return err
 }
 
-// Commanded is what the commands of a story act upon.
-func (i *Installation) Commanded() control.Product {
+// ControlTarget is what the commands of a story act upon.
+func (i *Installation) ControlTarget() control.Product {
 	if i.functions == nil {
 		return i.Product
 	}
@@ -79,8 +79,8 @@ func (i *Installation) Commanded() control.Product {
 	}{i.Product, i.functions}
 }
 
-// CommandedPods is Commanded where the product runs as pods.
-func (i *Installation) CommandedPods(p control.Product) control.Product {
+// ControlTargetFor is Commanded where the product runs as pods.
+func (i *Installation) ControlTargetFor(p control.Product) control.Product {
 	if i.functions == nil {
 		return p
 	}
@@ -90,17 +90,17 @@ func (i *Installation) CommandedPods(p control.Product) control.Product {
 	}{p, i.functions}
 }
 
-// revisions runs the product as the package manager wants it.
-type revisions struct {
+// revisionRunner runs the product as the package manager wants it.
+type revisionRunner struct {
 	product *product.Product
 	out     io.Writer
 }
 
 // Run implements crossplane.Runner.
-func (r *revisions) Run(ctx context.Context, revision string) error {
+func (r *revisionRunner) Run(ctx context.Context, revision string) error {
 	_, _ = fmt.Fprintf(r.out, "revision %s runs\n", revision)
 	return r.product.Install(ctx)
 }
 
 // Stop implements crossplane.Runner.
-func (r *revisions) Stop() { r.product.Uninstall() }
+func (r *revisionRunner) Stop() { r.product.Uninstall() }

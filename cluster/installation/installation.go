@@ -52,11 +52,11 @@ type Installation struct {
 
 	dir string
 
-	crossplane *crossplane.Crossplane // Nil without.
-	functions  *crossplane.Functions  // Nil without.
-	following  sync.WaitGroup
-	unfollow   context.CancelFunc
-	failed     chan error
+	crossplane   *crossplane.Crossplane // Nil without.
+	functions    *crossplane.Functions  // Nil without.
+	watchers     sync.WaitGroup
+	stopWatching context.CancelFunc
+	failed       chan error
 }
 
 // Start brings everything up. It uses nothing that the user has named for
@@ -111,9 +111,9 @@ func (i *Installation) start(ctx context.Context, o Options) (err error) {
 
 // Stop takes everything down.
 func (i *Installation) Stop() {
-	if i.unfollow != nil {
-		i.unfollow()
-		i.following.Wait()
+	if i.stopWatching != nil {
+		i.stopWatching()
+		i.watchers.Wait()
 	}
 	i.Product.Stop()
 	if i.functions != nil {
@@ -162,9 +162,9 @@ func (i *Installation) prepareWebhooks() error {
 	return err
 }
 
-// InstallDefinitions applies the CRDs, and the accounts and rights of the plain
+// InstallCRDsAndRBAC applies the CRDs, and the accounts and rights of the plain
 // manifests, and waits until the CRDs are served.
-func (i *Installation) InstallDefinitions(ctx context.Context) error {
+func (i *Installation) InstallCRDsAndRBAC(ctx context.Context) error {
 	for _, args := range [][]string{
 		{
 			"apply", "-f", "package/crds", "-f", "cluster/install/access", "-f", "package/rbac/target-reader.yaml",

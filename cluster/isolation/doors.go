@@ -10,17 +10,17 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/relay"
 )
 
-// doorsVariable tells the inside the names of the doors, in the order of their
+// portsVariable tells the inside the names of the doors, in the order of their
 // sockets.
-const doorsVariable = "FINOPS_TEST_DOORS"
+const portsVariable = "FINOPS_TEST_DOORS"
 
 // firstFile is the number that a child knows its first extra file by.
 const firstFile = 3
 
-// newDoors listens once for each name, outside. A socket belongs to the network
+// listenOnHost listens once for each name, outside. A socket belongs to the network
 // it was made in, so a process inside that inherits one hears who connects
 // outside.
-func newDoors(names []string) (files []*os.File, err error) {
+func listenOnHost(names []string) (files []*os.File, err error) {
 	for _, name := range names {
 		listener, err := net.ListenTCP("tcp4", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 		if err != nil {
@@ -36,50 +36,50 @@ func newDoors(names []string) (files []*os.File, err error) {
 	return files, nil
 }
 
-// WithDoors gives a command of Command doors: ports on the machine's own loopback
+// WithForwardedPorts gives a command of Command doors: ports on the machine's own loopback
 // interface that lead inside.
-func WithDoors(cmd *exec.Cmd, names ...string) error {
-	files, err := newDoors(names)
+func WithForwardedPorts(cmd *exec.Cmd, names ...string) error {
+	files, err := listenOnHost(names)
 	cmd.ExtraFiles = files
-	cmd.Env = append(cmd.Env, doorsVariable+"="+strings.Join(names, ","))
+	cmd.Env = append(cmd.Env, portsVariable+"="+strings.Join(names, ","))
 	return err
 }
 
-// A Hall is the inside of the doors.
-type Hall struct {
+// A Forwarder is the inside of the doors.
+type Forwarder struct {
 	listeners map[string]net.Listener
 	relays    []*relay.Relay
 }
 
-// EnterHall finds the doors, inside.
-func EnterHall() (*Hall, error) {
-	h := &Hall{listeners: map[string]net.Listener{}}
-	for i, name := range strings.Split(os.Getenv(doorsVariable), ",") {
+// NewForwarder finds the doors, inside.
+func NewForwarder() (*Forwarder, error) {
+	f := &Forwarder{listeners: map[string]net.Listener{}}
+	for i, name := range strings.Split(os.Getenv(portsVariable), ",") {
 		file := os.NewFile(uintptr(firstFile+i), name)
 		listener, err := net.FileListener(file)
 		if err != nil {
 			return nil, fmt.Errorf("cannot find door %q: %w", name, err)
 		}
 		_ = file.Close() // The listener has its own copy, which no child gets.
-		h.listeners[name] = listener
+		f.listeners[name] = listener
 	}
-	return h, nil
+	return f, nil
 }
 
-// Lead lets whoever comes in by the door reach the address inside, and returns
+// Forward lets whoever comes in by the door reach the address inside, and returns
 // the door's own, outside.
-func (h *Hall) Lead(name, address string) string {
-	r := relay.Serve(h.listeners[name], address)
-	h.relays = append(h.relays, r)
+func (f *Forwarder) Forward(name, address string) string {
+	r := relay.Serve(f.listeners[name], address)
+	f.relays = append(f.relays, r)
 	return r.Address
 }
 
 // Close lets nobody in any more, and sees out whoever is there.
-func (h *Hall) Close() {
-	for _, l := range h.listeners {
+func (f *Forwarder) Close() {
+	for _, l := range f.listeners {
 		_ = l.Close() // A relay may have closed it.
 	}
-	for _, r := range h.relays {
+	for _, r := range f.relays {
 		r.Stop()
 	}
 }

@@ -12,7 +12,7 @@ import (
 func TestMain(m *testing.M) {
 	if Inside() {
 		do := inside
-		if os.Getenv(doorsVariable) != "" {
+		if os.Getenv(portsVariable) != "" {
 			do = greet
 		}
 		if err := do(); err != nil {
@@ -57,16 +57,16 @@ func greet() error {
 	if err := Open("10.96.0.1/24"); err != nil {
 		return err
 	}
-	hall, err := EnterHall()
+	forwarder, err := NewForwarder()
 	if err != nil {
 		return err
 	}
-	defer hall.Close()
+	defer forwarder.Close()
 	listener, err := net.Listen("tcp", "127.0.0.1:8080")
 	if err != nil {
 		return err
 	}
-	fmt.Println(hall.Lead("greeting", "127.0.0.1:8080"))
+	fmt.Println(forwarder.Forward("greeting", "127.0.0.1:8080"))
 	connection, err := listener.Accept()
 	if err != nil {
 		return err
@@ -103,12 +103,12 @@ func TestOpenOutside(t *testing.T) {
 }
 
 // What is answered inside is heard outside.
-func TestDoors(t *testing.T) {
+func TestForwardedPorts(t *testing.T) {
 	cmd, err := Command(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := WithDoors(cmd, "greeting"); err != nil {
+	if err := WithForwardedPorts(cmd, "greeting"); err != nil {
 		t.Fatal(err)
 	}
 	out, err := cmd.StdoutPipe()
@@ -126,9 +126,9 @@ func TestDoors(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	heard, err := io.ReadAll(connection)
-	if err != nil || string(heard) != "hello from inside" {
-		t.Errorf("heard %q, %v", heard, err)
+	got, err := io.ReadAll(connection)
+	if err != nil || string(got) != "hello from inside" {
+		t.Errorf("heard %q, %v", got, err)
 	}
 	if err := connection.Close(); err != nil {
 		t.Error(err)

@@ -10,7 +10,7 @@ import (
 
 // containerdConfig is what differs from the defaults, and why.
 func (n *Node) containerdConfig() string {
-	return strings.NewReplacer("FOLDER", folder, "PAUSE", pauseImage, "PLUGINS", n.programs.Plugins, "RUNC", n.programs.Runc).Replace(`version = 2
+	return strings.NewReplacer("FOLDER", stateDir, "PAUSE", pauseImage, "PLUGINS", n.programs.Plugins, "RUNC", n.programs.Runc).Replace(`version = 2
 root = "FOLDER/containerd"
 state = "FOLDER/containerd-state"
 oom_score = 0
@@ -82,5 +82,5 @@ clusterDomain: cluster.local
 clusterDNS: [%[1]s] # Nobody serves names there, and that is said at once.
 resolvConf: %[5]s/resolv.conf
 nodeStatusUpdateFrequency: 5s
-`, Address, join.CA, join.Certificate, join.Key, folder, realm.Group())
+`, Address, join.CA, join.Certificate, join.Key, stateDir, realm.Group())
 }

@@ -10,10 +10,10 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
-// exhausted is what a kubelet ends with when the machine has no more of what it
+// inotifyExhausted is what a kubelet ends with when the machine has no more of what it
 // watches files by. Each cluster takes some twenty of them, and the machine has,
 // unless somebody has raised it, 128 for all of root's.
-const exhausted = "inotify_init: too many open files"
+const inotifyExhausted = "inotify_init: too many open files"
 
 // retryInterval is how long to wait for somebody else to give some back.
 const retryInterval = 2 * time.Second
@@ -31,7 +31,7 @@ func startKubelet(ctx context.Context, spec process.Spec, ready func(context.Con
 			return kubelet, nil
 		}
 		kubelet.Stop(stopGrace)
-		if !strings.Contains(process.Tail(kubelet.Log(), 3), exhausted) {
+		if !strings.Contains(process.Tail(kubelet.Log(), 3), inotifyExhausted) {
 			return nil, err
 		}
 		select {

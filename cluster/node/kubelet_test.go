@@ -21,7 +21,7 @@ func TestStartKubelet(t *testing.T) {
 		reason  string
 		script  string // It says that there is no more time with a file "late".
 		starts  int
-		refused string
+		wantErr string
 	}{
 		"AtOnce": {
 			reason: "Usually one start is enough.",
@@ -35,12 +35,12 @@ func TestStartKubelet(t *testing.T) {
 		"Forever": {
 			reason: "Not for ever, and then it is said what helps.",
 			script: `echo 'err="inotify_init: too many open files"'; touch late; while :; do sleep 0.05; done`, starts: 1,
-			refused: "fs.inotify.max_user_instances",
+			wantErr: "fs.inotify.max_user_instances",
 		},
 		"Other": {
 			reason: "What does not pass is not tried again.",
 			script: `echo 'cannot read the configuration'; exit 1`, starts: 1,
-			refused: "cannot read the configuration",
+			wantErr: "cannot read the configuration",
 		},
 	}
 	for name, tc := range cases {
@@ -61,8 +61,8 @@ func TestStartKubelet(t *testing.T) {
 			if kubelet != nil {
 				defer kubelet.Stop(0)
 			}
-			if tc.refused == "" && err != nil || tc.refused != "" && (err == nil || !strings.Contains(err.Error(), tc.refused)) {
-				t.Errorf("%s\ngot error %v, want %q", tc.reason, err, tc.refused)
+			if tc.wantErr == "" && err != nil || tc.wantErr != "" && (err == nil || !strings.Contains(err.Error(), tc.wantErr)) {
+				t.Errorf("%s\ngot error %v, want %q", tc.reason, err, tc.wantErr)
 			}
 			starts, err := os.ReadFile(filepath.Join(dir, "starts"))
 			if err != nil {

@@ -43,7 +43,7 @@ const networkConfig = `{
       "ipam": {
         "type": "host-local",
         "ranges": [[{"subnet": "` + podNetwork + `", "gateway": "` + Address + `"}]],
-        "dataDir": "` + folder + `/addresses"
+        "dataDir": "` + stateDir + `/addresses"
       }
     }
   ]

@@ -26,9 +26,9 @@ import (
 // Name is what the node is called.
 const Name = "finops-node"
 
-// folder is everything that the node writes, but for what its programs write to
+// stateDir is everything that the node writes, but for what its programs write to
 // places of their own choice; package realm has put memory there.
-const folder = "/run/finops/node"
+const stateDir = "/run/finops/node"
 
 const (
 	startTimeout = 5 * time.Minute
@@ -85,7 +85,7 @@ func (n *Node) start(ctx context.Context, c *controlplane.ControlPlane, o Option
 		return err
 	}
 	n.containerd, err = process.Start(process.Spec{
-		Name: "containerd", Path: n.programs.Containerd, Args: []string{"--config=" + file("containerd.toml")}, Dir: folder, LogDir: o.Logs,
+		Name: "containerd", Path: n.programs.Containerd, Args: []string{"--config=" + file("containerd.toml")}, Dir: stateDir, LogDir: o.Logs,
 	})
 	if err != nil {
 		return err
@@ -94,7 +94,7 @@ func (n *Node) start(ctx context.Context, c *controlplane.ControlPlane, o Option
 		return err
 	}
 	n.kubelet, err = startKubelet(ctx, process.Spec{
-		Name: "kubelet", Path: o.Tools.Path("kubelet"), Dir: folder, LogDir: o.Logs,
+		Name: "kubelet", Path: o.Tools.Path("kubelet"), Dir: stateDir, LogDir: o.Logs,
 		Args: []string{
 			"--config=" + file("kubelet.yaml"), "--kubeconfig=" + join.Kubeconfig, "--root-dir=" + file("kubelet"), "--cert-dir=" + file("pki"),
 			"--hostname-override=" + Name, "--node-ip=" + Address,
@@ -143,7 +143,7 @@ func (n *Node) watch() {
 	close(n.ended)
 }
 
-func file(name string) string { return filepath.Join(folder, name) }
+func file(name string) string { return filepath.Join(stateDir, name) }
 
 func (n *Node) writeFiles(join controlplane.Join) error {
 	for name, text := range map[string]string{

@@ -71,12 +71,12 @@ func TestPods(t *testing.T) {
 		return
 	}
 	visitor := visitorImage(t)
-	before := survey(t)
+	before := hostState(t)
 	for _, round := range []string{"first", "second"} {
 		t.Run(round, func(t *testing.T) { runPods(t, visitor) })
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		err := process.WaitFor(ctx, "everything to be as it was", func(context.Context) error {
-			if diff := cmp.Diff(before, survey(t)); diff != "" {
+			if diff := cmp.Diff(before, hostState(t)); diff != "" {
 				return fmt.Errorf("-before, +after:\n%s", diff)
 			}
 			return nil
@@ -192,9 +192,9 @@ func visitorImage(t *testing.T) string {
 	return archive
 }
 
-// survey is what could be left: mounts, links, addresses, control groups, files
+// hostState is what could be left: mounts, links, addresses, control groups, files
 // and processes.
-func survey(t *testing.T) map[string][]string {
+func hostState(t *testing.T) map[string][]string {
 	t.Helper()
 	seen := map[string][]string{}
 	text, err := os.ReadFile("/proc/self/mounts")
@@ -217,7 +217,7 @@ func survey(t *testing.T) map[string][]string {
 	}
 	for what, pattern := range map[string]string{
 		"control groups": "/sys/fs/cgroup/*" + realm.Group() + "/*/cgroup.procs",
-		"files":          filepath.Dir(folder) + "/*",
+		"files":          filepath.Dir(stateDir) + "/*",
 		"networks":       podNetworks + "*",
 		"processes":      "/proc/[0-9]*",
 	} {

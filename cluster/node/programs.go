@@ -31,7 +31,7 @@ var (
 // Find returns the programs. What is missing it installs if it may (as root,
 // with apt, outside of a realm), and otherwise names.
 func Find(ctx context.Context, progress io.Writer) (Programs, error) {
-	programs, missing := look()
+	programs, missing := locate()
 	if len(missing) == 0 {
 		return programs, nil
 	}
@@ -44,14 +44,14 @@ func Find(ctx context.Context, progress io.Writer) (Programs, error) {
 	if err := process.AptInstall(ctx, apt, progress, missing...); err != nil {
 		return Programs{}, errors.Join(lacks, err)
 	}
-	if programs, missing = look(); len(missing) > 0 {
+	if programs, missing = locate(); len(missing) > 0 {
 		return Programs{}, lacks
 	}
 	return programs, nil
 }
 
-// look returns what is there, and the packages that have the rest.
-func look() (p Programs, missing []string) {
+// locate returns what is there, and the packages that have the rest.
+func locate() (p Programs, missing []string) {
 	find := func(program, pack string) string {
 		path, err := exec.LookPath(program)
 		if err != nil && !slices.Contains(missing, pack) {

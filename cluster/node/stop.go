@@ -30,14 +30,14 @@ func (n *Node) Stop(ctx context.Context) error {
 	}
 	var failed error
 	if n.containerd != nil {
-		failed = n.endContainers(ctx)
+		failed = n.killContainers(ctx)
 		n.containerd.Stop(stopGrace)
 	}
-	return errors.Join(failed, endOrphans(ctx), unmount(), os.RemoveAll(folder), realm.EmptyGroup(ctx), closeNetwork(ctx))
+	return errors.Join(failed, killOrphans(ctx), unmount(), os.RemoveAll(stateDir), realm.EmptyGroup(ctx), closeNetwork(ctx))
 }
 
-// endContainers kills what runs and waits for it to be gone.
-func (n *Node) endContainers(ctx context.Context) error {
+// killContainers kills what runs and waits for it to be gone.
+func (n *Node) killContainers(ctx context.Context) error {
 	return process.WaitFor(ctx, "the node's containers to end", func(ctx context.Context) error {
 		out, err := n.ctr(ctx, "tasks", "list", "--quiet")
 		if err != nil {
@@ -54,10 +54,10 @@ func (n *Node) endContainers(ctx context.Context) error {
 	}, n.containerd)
 }
 
-// endOrphans kills what the node's programs have left to process 1: containerd
+// killOrphans kills what the node's programs have left to process 1: containerd
 // parts with the shims of its containers at once, and one that is told to end
 // while another request is under way stays.
-func endOrphans(ctx context.Context) error {
+func killOrphans(ctx context.Context) error {
 	return process.WaitFor(ctx, "what the node's programs have left behind to end", func(context.Context) error {
 		text, err := os.ReadFile("/proc/1/task/1/children")
 		if err != nil {
@@ -93,7 +93,7 @@ func unmount() error {
 	var failed error
 	for _, line := range slices.Backward(strings.Split(string(text), "\n")) {
 		fields := strings.Fields(line)
-		if len(fields) < 2 || !ours(fields[1]) {
+		if len(fields) < 2 || !isNodeMount(fields[1]) {
 			continue
 		}
 		if err := syscall.Unmount(fields[1], syscall.MNT_DETACH); err != nil {
@@ -110,6 +110,6 @@ func unmount() error {
 // podNetworks is where containerd keeps hold of the networks of pods.
 const podNetworks = "/run/netns/"
 
-func ours(mounted string) bool {
-	return strings.HasPrefix(mounted, folder+"/") || strings.HasPrefix(mounted, podNetworks)
+func isNodeMount(mounted string) bool {
+	return strings.HasPrefix(mounted, stateDir+"/") || strings.HasPrefix(mounted, podNetworks)
 }

@@ -76,7 +76,7 @@ func Start(ctx context.Context, o Options) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	dir, err := process.Folder("postgres")
+	dir, err := process.TempDir("postgres")
 	if err != nil {
 		return nil, err
 	}

@@ -9,8 +9,8 @@ import (
 	"strings"
 )
 
-// Answers asks a URL for 200, and says what it answers otherwise.
-func Answers(ctx context.Context, url string) error {
+// CheckHTTP asks a URL for 200, and says what it answers otherwise.
+func CheckHTTP(ctx context.Context, url string) error {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
 		return err

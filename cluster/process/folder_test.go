@@ -9,13 +9,13 @@ import (
 )
 
 // Only what belongs to a process that is gone is removed.
-func TestCleanFolders(t *testing.T) {
+func TestCleanTempDirs(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir())
 	self, err := Self()
 	if err != nil {
 		t.Fatal(err)
 	}
-	own, err := Folder("test")
+	own, err := TempDir("test")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -33,7 +33,7 @@ func TestCleanFolders(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := CleanFolders(); err != nil {
+	if err := CleanTempDirs(); err != nil {
 		t.Fatal(err)
 	}
 	got := map[string]bool{}

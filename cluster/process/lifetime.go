@@ -9,8 +9,8 @@ import (
 	"syscall"
 )
 
-// ErrToldToStop is the cause of a context that Lifetime has ended.
-var ErrToldToStop = errors.New("told to stop")
+// ErrInterrupted is the cause of a context that Lifetime has ended.
+var ErrInterrupted = errors.New("told to stop")
 
 // Lifetime returns a context that ends on SIGINT, SIGTERM or SIGHUP, and when
 // stdin, if it is a pipe or a socket, is closed at its other end. So whoever
@@ -18,20 +18,20 @@ var ErrToldToStop = errors.New("told to stop")
 // terminal and /dev/null have no other end, and are left alone.
 func Lifetime(ctx context.Context, stdin *os.File) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancelCause(ctx)
-	told := make(chan os.Signal, 1)
-	signal.Notify(told, syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP)
+	signals := make(chan os.Signal, 1)
+	signal.Notify(signals, syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP)
 	go func() {
 		select {
-		case <-told:
-			cancel(ErrToldToStop)
+		case <-signals:
+			cancel(ErrInterrupted)
 		case <-ctx.Done():
 		}
-		signal.Stop(told) // A second signal ends the harness at once.
+		signal.Stop(signals) // A second signal ends the harness at once.
 	}()
 	if isPipe(stdin) {
 		go func() {
 			_, _ = io.Copy(io.Discard, stdin)
-			cancel(ErrToldToStop)
+			cancel(ErrInterrupted)
 		}()
 	}
 	return ctx, func() { cancel(context.Canceled) }

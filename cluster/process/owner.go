@@ -39,9 +39,9 @@ func ParseOwner(text string) (Owner, error) {
 // String is what ParseOwner reads.
 func (o Owner) String() string { return fmt.Sprintf("%d-%d-%d", o.pid, o.started, o.namespace) }
 
-// Lives says whether the process may still run. Of another namespace than ours,
+// Alive says whether the process may still run. Of another namespace than ours,
 // as in a container that shares a folder with us, we cannot tell, so it does.
-func (o Owner) Lives() bool {
+func (o Owner) Alive() bool {
 	if ours, err := namespace(); err != nil || o.namespace != ours {
 		return true
 	}

@@ -10,15 +10,15 @@ import (
 // The range that QuietPort draws from lies below the one that the kernel gives
 // to outgoing connections.
 const (
-	firstQuiet = 20000
-	quietPorts = 12000
+	firstPort = 20000
+	portCount = 12000
 )
 
-// QuietPort returns a free loopback port for a server that stops and starts
+// NonEphemeralPort returns a free loopback port for a server that stops and starts
 // again: no connection takes it in between, as it might one of FreePorts.
-func QuietPort() (int, error) {
-	for range quietPorts {
-		port := firstQuiet + rand.IntN(quietPorts)
+func NonEphemeralPort() (int, error) {
+	for range portCount {
+		port := firstPort + rand.IntN(portCount)
 		l, err := net.Listen("tcp4", net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))
 		if err != nil {
 			continue
@@ -28,7 +28,7 @@ func QuietPort() (int, error) {
 		}
 		return port, nil
 	}
-	return 0, fmt.Errorf("cannot find a free loopback port from %d to %d", firstQuiet, firstQuiet+quietPorts-1)
+	return 0, fmt.Errorf("cannot find a free loopback port from %d to %d", firstPort, firstPort+portCount-1)
 }
 
 // FreePorts returns n different TCP ports that were free on the loopback

@@ -86,10 +86,10 @@ func TestWaitForEndedProcess(t *testing.T) {
 
 func TestWaitForGivesUp(t *testing.T) {
 	ctx, cancel := context.WithCancelCause(t.Context())
-	cancel(ErrToldToStop)
+	cancel(ErrInterrupted)
 	last := errors.New("no answer")
 	err := WaitFor(ctx, "the server", func(context.Context) error { return last })
-	if !errors.Is(err, ErrToldToStop) || !errors.Is(err, last) {
+	if !errors.Is(err, ErrInterrupted) || !errors.Is(err, last) {
 		t.Errorf("got %v, want the reason to give up and the last answer", err)
 	}
 }
@@ -108,7 +108,7 @@ func TestLifetimeEndsWithStdin(t *testing.T) {
 		t.Fatal(err)
 	}
 	<-ctx.Done()
-	if diff := cmp.Diff(ErrToldToStop.Error(), context.Cause(ctx).Error()); diff != "" {
+	if diff := cmp.Diff(ErrInterrupted.Error(), context.Cause(ctx).Error()); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
 }

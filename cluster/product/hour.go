@@ -10,8 +10,8 @@ import (
 
 const allocationType = "ResourceCostCollection"
 
-// soon is how long after the full hour its runs start.
-const soon = 5 * time.Second
+// runDelay is how long after the full hour its runs start.
+const runDelay = 5 * time.Second
 
 // costJob is what is read of a CostJob to run it.
 type costJob struct {
@@ -23,7 +23,7 @@ func (j costJob) String() string { return j.Metadata.Namespace + "/" + j.Metadat
 
 // StartHour sets business time to just after the full hour.
 func (p *Product) StartHour(ctx context.Context, hour time.Time) error {
-	return p.MoveTo(ctx, hour.Add(soon))
+	return p.MoveTo(ctx, hour.Add(runDelay))
 }
 
 // NextHour moves business time to the next full hour and runs every CostJob of
@@ -42,7 +42,7 @@ type Mover interface {
 // NextHour does for any mover what the Product's own method says.
 func NextHour(ctx context.Context, p Mover, kubectl Kubectl) (time.Time, []string, error) {
 	hour := p.Now().Truncate(time.Hour).Add(time.Hour)
-	if err := p.MoveTo(ctx, hour.Add(soon)); err != nil {
+	if err := p.MoveTo(ctx, hour.Add(runDelay)); err != nil {
 		return hour, nil, err
 	}
 	var list struct{ Items []costJob }

@@ -24,10 +24,10 @@ func (k Kubectl) Run(ctx context.Context, args ...string) (string, error) {
 	cmd := process.Command(ctx, k.Path, args...)
 	cmd.Dir = k.Dir
 	cmd.Env = k.Environment()
-	var out, complaint bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &complaint
+	var out, stderr bytes.Buffer
+	cmd.Stdout, cmd.Stderr = &out, &stderr
 	if err := cmd.Run(); err != nil {
-		return out.String(), fmt.Errorf("cannot run kubectl %s: %w\n%s", strings.Join(args, " "), err, complaint.String())
+		return out.String(), fmt.Errorf("cannot run kubectl %s: %w\n%s", strings.Join(args, " "), err, stderr.String())
 	}
 	return out.String(), nil
 }

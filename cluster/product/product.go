@@ -58,8 +58,8 @@ type Product struct {
 	// Namespace and Account are where and as whom the controller runs.
 	Namespace, Account string
 
-	one    sync.Mutex // Held while the controller is stopped and started.
-	absent bool       // Not installed: time moves, and nothing is started.
+	mu          sync.Mutex // Held while the controller is stopped and started.
+	uninstalled bool       // Not installed: time moves, and nothing is started.
 
 	flags      []string     // Of the controller, beside those that it always has.
 	variables  []string     // As "NAME=value"; of a name that it always has, this value counts.
@@ -100,11 +100,11 @@ func (p *Product) Now() time.Time { return time.Now().UTC().Add(p.clockOffset())
 // MoveTo sets business time and starts the controller there, stopping the one
 // that ran before.
 func (p *Product) MoveTo(ctx context.Context, at time.Time) error {
-	p.one.Lock()
-	defer p.one.Unlock()
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	p.stop()
 	p.offset.Store(int64(time.Until(at)))
-	if p.absent {
+	if p.uninstalled {
 		return nil
 	}
 	return p.start(ctx)
@@ -113,19 +113,19 @@ func (p *Product) MoveTo(ctx context.Context, at time.Time) error {
 // Install starts the controller at the present business time, and lets it start
 // whenever time moves.
 func (p *Product) Install(ctx context.Context) error {
-	p.one.Lock()
-	defer p.one.Unlock()
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	p.stop()
-	p.absent = false
+	p.uninstalled = false
 	return p.start(ctx)
 }
 
 // Uninstall stops the controller, and lets nothing but Install start it.
 func (p *Product) Uninstall() {
-	p.one.Lock()
-	defer p.one.Unlock()
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	p.stop()
-	p.absent = true
+	p.uninstalled = true
 }
 
 func (p *Product) start(ctx context.Context) error {
@@ -150,7 +150,7 @@ func (p *Product) start(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()
 	err = process.WaitFor(ctx, "the controller to be ready", func(ctx context.Context) error {
-		return errors.Join(process.Answers(ctx, "http://"+probe+"/readyz"), p.Webhooks.ready(ctx))
+		return errors.Join(process.CheckHTTP(ctx, "http://"+probe+"/readyz"), p.Webhooks.ready(ctx))
 	}, p.controller)
 	if err != nil {
 		return fmt.Errorf("%w; its log is %s", err, p.controller.Log())
@@ -194,8 +194,8 @@ func (p *Product) watch(controller *process.Process, stopping <-chan struct{}) {
 
 // Stop stops the controller, if it runs.
 func (p *Product) Stop() {
-	p.one.Lock()
-	defer p.one.Unlock()
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	p.stop()
 }
 
@@ -213,9 +213,9 @@ const clockFlag = "--clock-offset="
 
 func (p *Product) clockFlag() string { return clockFlag + p.clockOffset().String() }
 
-// clocked are the arguments of a run. The controller has given it its own offset,
+// withClockOffset are the arguments of a run. The controller has given it its own offset,
 // which may be that of a moment ago.
-func (p *Product) clocked(args []string) []string {
+func (p *Product) withClockOffset(args []string) []string {
 	args = slices.DeleteFunc(slices.Clone(args), func(a string) bool { return strings.HasPrefix(a, clockFlag) })
 	return append(args, p.clockFlag())
 }

@@ -17,7 +17,7 @@ import (
 func BuildStatic(ctx context.Context, root, dir, architecture string, progress io.Writer) (string, error) {
 	began := time.Now()
 	binary := filepath.Join(dir, "provider-finops")
-	cmd := process.Command(ctx, "go", "build", "-trimpath", "-buildvcs="+stamped(ctx, root), "-ldflags=-s -w", "-o", binary, "./cmd/provider")
+	cmd := process.Command(ctx, "go", "build", "-trimpath", "-buildvcs="+buildVCS(ctx, root), "-ldflags=-s -w", "-o", binary, "./cmd/provider")
 	cmd.Dir = root
 	cmd.Env = append(os.Environ(), "GOWORK=off", "PWD="+root, "CGO_ENABLED=0", "GOOS=linux", "GOARCH="+architecture)
 	if out, err := cmd.CombinedOutput(); err != nil {
@@ -27,9 +27,9 @@ func BuildStatic(ctx context.Context, root, dir, architecture string, progress i
 	return binary, nil
 }
 
-// stamped says whether git knows a commit: without one the build would fail
+// buildVCS says whether git knows a commit: without one the build would fail
 // that asks for it.
-func stamped(ctx context.Context, root string) string {
+func buildVCS(ctx context.Context, root string) string {
 	cmd := process.Command(ctx, "git", "rev-parse", "--verify", "--quiet", "HEAD")
 	cmd.Dir = root
 	if cmd.Run() != nil {

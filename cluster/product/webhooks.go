@@ -32,7 +32,7 @@ type Webhooks struct {
 
 // NewWebhooks finds a port that stays free between two controllers.
 func NewWebhooks(certificates string, ca []byte) (*Webhooks, error) {
-	port, err := process.QuietPort()
+	port, err := process.NonEphemeralPort()
 	return &Webhooks{Port: port, Certificates: certificates, CA: ca}, err
 }
 
@@ -52,11 +52,11 @@ func (w *Webhooks) Register(ctx context.Context, kubectl Kubectl, dir string) er
 	if _, err := kubectl.Run(ctx, "apply", "-f", file); err != nil {
 		return err
 	}
-	return WaitUntilAsked(ctx, kubectl, dir)
+	return WaitForWebhooks(ctx, kubectl, dir)
 }
 
-// itself is a Subscription that is refused whatever the cluster holds.
-var itself = map[string]any{
+// selfParented is a Subscription that is refused whatever the cluster holds.
+var selfParented = map[string]any{
 	"apiVersion": "finops.stakater.com/v1alpha1", "kind": "Subscription",
 	"metadata": map[string]any{"namespace": "default", "name": "itself"},
 	"spec": map[string]any{
@@ -65,17 +65,17 @@ var itself = map[string]any{
 	},
 }
 
-// Asked waits until the API server asks, if somebody else has registered the
+// WaitUntilActive waits until the API server asks, if somebody else has registered the
 // configuration.
-func (w *Webhooks) Asked(ctx context.Context, kubectl Kubectl, dir string) error {
-	return WaitUntilAsked(ctx, kubectl, dir)
+func (w *Webhooks) WaitUntilActive(ctx context.Context, kubectl Kubectl, dir string) error {
+	return WaitForWebhooks(ctx, kubectl, dir)
 }
 
-// WaitUntilAsked waits until the API server asks the webhooks: it learns of a
+// WaitForWebhooks waits until the API server asks the webhooks: it learns of a
 // configuration a moment after it has stored it. The folder is for a file.
-func WaitUntilAsked(ctx context.Context, kubectl Kubectl, dir string) error {
+func WaitForWebhooks(ctx context.Context, kubectl Kubectl, dir string) error {
 	file := filepath.Join(dir, "refused.json")
-	if err := writeJSON(file, itself); err != nil {
+	if err := writeJSON(file, selfParented); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, readyTimeout)

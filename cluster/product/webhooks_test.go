@@ -35,15 +35,15 @@ func TestRedirect(t *testing.T) {
 			if tc.want == "" {
 				return
 			}
-			if diff := cmp.Diff(normal(t, tc.want), normal(t, configuration)); diff != "" {
+			if diff := cmp.Diff(normalizeJSON(t, tc.want), normalizeJSON(t, configuration)); diff != "" {
 				t.Errorf("%s\n-want, +got:\n%s", tc.reason, diff)
 			}
 		})
 	}
 }
 
-// normal is a JSON document, given as text or as a value, in one form.
-func normal(t *testing.T, document any) string {
+// normalizeJSON is a JSON document, given as text or as a value, in one form.
+func normalizeJSON(t *testing.T, document any) string {
 	t.Helper()
 	if text, ok := document.(string); ok {
 		document = json.RawMessage(text)

@@ -14,16 +14,16 @@ import (
 // folder is where everything temporary lies inside; it is memory, and goes
 // with the namespaces.
 const (
-	folder    = "/run/finops"
-	temporary = folder + "/tmp"
+	stateDir = "/run/finops"
+	tempDir  = stateDir + "/tmp"
 )
 
 // Descriptors that are handed in: the machine's network, in all processes that
 // are started here; and, in the first one, a pipe that is closed when the process
 // that has called Run is no more.
 const (
-	outsideNetwork = 3
-	outsideLife    = 4
+	hostNetworkFD = 3
+	parentPipeFD  = 4
 )
 
 // Begin has to be called before anything else by a program that calls Run. In
@@ -31,12 +31,12 @@ const (
 // prepares them, starts the program once more and does not return.
 func Begin() {
 	if os.Getenv(roleVariable) == roleInside {
-		syscall.CloseOnExec(outsideNetwork) // It is for the harness, not for what it starts.
+		syscall.CloseOnExec(hostNetworkFD) // It is for the harness, not for what it starts.
 	}
 	if os.Getenv(roleVariable) != roleFirst {
 		return
 	}
-	code, err := first()
+	code, err := runInit()
 	if err != nil {
 		fmt.Fprintf(os.Stderr, "harness: cannot prepare the namespaces: %v\n", err)
 		code = 1
@@ -44,12 +44,12 @@ func Begin() {
 	os.Exit(code)
 }
 
-// first is what process 1 does.
-func first() (code int, err error) {
+// runInit is what process 1 does.
+func runInit() (code int, err error) {
 	if os.Getpid() != 1 {
 		return 0, errors.New("this is not their first process: unset " + roleVariable)
 	}
-	syscall.CloseOnExec(outsideLife)
+	syscall.CloseOnExec(parentPipeFD)
 	signals := make(chan os.Signal, 16)
 	signal.Notify(signals, syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP)
 	if err := prepareMounts(); err != nil {
@@ -64,7 +64,7 @@ func first() (code int, err error) {
 	}
 	child, err := os.StartProcess(program, os.Args, &os.ProcAttr{
 		Env:   insideEnvironment(),
-		Files: []*os.File{os.Stdin, os.Stdout, os.Stderr, os.NewFile(outsideNetwork, "network")},
+		Files: []*os.File{os.Stdin, os.Stdout, os.Stderr, os.NewFile(hostNetworkFD, "network")},
 	})
 	if err != nil {
 		return 0, err
@@ -74,16 +74,16 @@ func first() (code int, err error) {
 			_ = child.Signal(s) // An error means that it has just ended.
 		}
 	}()
-	alone := make(chan struct{})
+	orphaned := make(chan struct{})
 	go func() {
-		_, _ = io.Copy(io.Discard, os.NewFile(outsideLife, "life")) // However it ends, nobody holds it any more.
-		close(alone)
-		_ = syscall.Kill(everybody, syscall.SIGKILL)
+		_, _ = io.Copy(io.Discard, os.NewFile(parentPipeFD, "life")) // However it ends, nobody holds it any more.
+		close(orphaned)
+		_ = syscall.Kill(allProcesses, syscall.SIGKILL)
 	}()
 	status, err := reap(child.Pid)
 	select {
-	case <-alone:
-		return 0, tidy()
+	case <-orphaned:
+		return 0, cleanUpOrphaned()
 	default: // Whoever has called Run sees to it.
 	}
 	if status.Signaled() {
@@ -93,14 +93,14 @@ func first() (code int, err error) {
 	return status.ExitStatus(), err
 }
 
-// everybody is all the other processes here.
-const everybody = -1
+// allProcesses is all the other processes here.
+const allProcesses = -1
 
-// tidy does what is left to Run, where that was killed: once all the others are
+// cleanUpOrphaned does what is left to Run, where that was killed: once all the others are
 // gone their control groups go.
-func tidy() error {
+func cleanUpOrphaned() error {
 	for {
-		if _, err := syscall.Wait4(everybody, nil, 0, nil); err != nil && !errors.Is(err, syscall.EINTR) {
+		if _, err := syscall.Wait4(allProcesses, nil, 0, nil); err != nil && !errors.Is(err, syscall.EINTR) {
 			break // There are no others.
 		}
 	}
@@ -111,7 +111,7 @@ func tidy() error {
 // the one has ended.
 func reap(child int) (status syscall.WaitStatus, err error) {
 	for {
-		switch pid, err := syscall.Wait4(everybody, &status, 0, nil); {
+		switch pid, err := syscall.Wait4(allProcesses, &status, 0, nil); {
 		case errors.Is(err, syscall.EINTR):
 		case err != nil:
 			return status, fmt.Errorf("cannot wait for the harness: %w", err)
@@ -128,5 +128,5 @@ func insideEnvironment() []string {
 			env = append(env, variable)
 		}
 	}
-	return append(env, roleVariable+"="+roleInside, "TMPDIR="+temporary)
+	return append(env, roleVariable+"="+roleInside, "TMPDIR="+tempDir)
 }

@@ -22,20 +22,20 @@ import (
 
 // However a run ends, nobody of it lives on; what the kernel leaves is removed
 // by the run itself, or by its first process; or, at the latest, by the next run.
-func TestEnds(t *testing.T) {
+func TestCleanupAfterExit(t *testing.T) {
 	if !root(t) {
 		return
 	}
 	cases := map[string]struct {
 		reason string
 		end    func(t *testing.T, harness int)
-		said   string
+		output string
 		next   bool // The next run removes what is left, whoever's it is.
 	}{
 		"Asked": {
 			reason: "The inside is asked, and everything is removed.",
 			end:    func(t *testing.T, harness int) { send(t, harness, syscall.SIGTERM) },
-			said:   "told to stop\n",
+			output: "told to stop\n",
 		},
 		"Killed": {
 			reason: "Process 1 inside sees to it.",
@@ -54,7 +54,7 @@ func TestEnds(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			cmd, said := startRun(t)
+			cmd, output := startRun(t)
 			pid := cmd.Process.Pid
 			if err := Clean(t.Context()); err != nil {
 				t.Fatal(err)
@@ -63,12 +63,12 @@ func TestEnds(t *testing.T) {
 				t.Fatal("what still runs has lost its control groups")
 			}
 			tc.end(t, pid)
-			rest, err := io.ReadAll(said) // Ends when nobody of them holds it any more.
+			rest, err := io.ReadAll(output) // Ends when nobody of them holds it any more.
 			if err != nil {
 				t.Fatal(err)
 			}
 			_ = cmd.Wait() // How it ended is seen below.
-			if diff := cmp.Diff(tc.said, string(rest)); diff != "" {
+			if diff := cmp.Diff(tc.output, string(rest)); diff != "" {
 				t.Errorf("%s\nsaid: -want, +got:\n%s", tc.reason, diff)
 			}
 			waitUntilGone(t, pid)
@@ -77,7 +77,7 @@ func TestEnds(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			nothingLeft(t, pid)
+			assertNoCgroups(t, pid)
 		})
 	}
 }
@@ -122,11 +122,11 @@ func startRun(t *testing.T) (*exec.Cmd, *bufio.Reader) {
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	said := bufio.NewReader(stdout)
-	if line, err := said.ReadString('\n'); err != nil || line != "waiting\n" {
+	output := bufio.NewReader(stdout)
+	if line, err := output.ReadString('\n'); err != nil || line != "waiting\n" {
 		t.Fatalf("got %q and error %v, want it to wait", line, err)
 	}
-	return cmd, said
+	return cmd, output
 }
 
 // waitUntilGone waits for all processes of the run to be gone; they carry the
@@ -168,7 +168,7 @@ func groups(t *testing.T, pid int) []string {
 	return found
 }
 
-func nothingLeft(t *testing.T, pid int) {
+func assertNoCgroups(t *testing.T, pid int) {
 	t.Helper()
 	if left := groups(t, pid); len(left) > 0 {
 		t.Errorf("control groups are left: %v", left)

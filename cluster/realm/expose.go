@@ -38,7 +38,7 @@ func listenOutside(address string) (net.Listener, error) {
 			return
 		}
 		defer func() { _ = own.Close() }()
-		if err := unix.Setns(outsideNetwork, unix.CLONE_NEWNET); err != nil {
+		if err := unix.Setns(hostNetworkFD, unix.CLONE_NEWNET); err != nil {
 			made <- result{nil, err}
 			return
 		}

@@ -50,7 +50,7 @@ func newGroup() (group, error) {
 	g := group(fmt.Sprintf("%s%s.%d", groupPrefix, owner, runs.Add(1)))
 	for _, hierarchy := range hierarchies() {
 		dir := filepath.Join(hierarchy, string(g))
-		handDown(hierarchy)
+		delegateControllers(hierarchy)
 		if err := os.MkdirAll(dir, 0o755); err != nil {
 			return "", fmt.Errorf("cannot make a control group: %w", err)
 		}
@@ -61,10 +61,10 @@ func newGroup() (group, error) {
 	return g, nil
 }
 
-// handDown lets groups have the controllers of their parent, where there is one
+// delegateControllers lets groups have the controllers of their parent, where there is one
 // hierarchy for all: systemd hands down those that it has a use for itself. What
 // cannot be had a kubelet complains about.
-func handDown(hierarchy string) {
+func delegateControllers(hierarchy string) {
 	has, err := os.ReadFile(filepath.Join(hierarchy, "cgroup.controllers"))
 	if err != nil {
 		return // In the first version there is nothing to hand down.
@@ -169,7 +169,7 @@ func Clean(ctx context.Context) error {
 // owned says whether the run still lives. A name that is not ours counts as owned.
 func (g group) owned() bool {
 	owner, err := process.ParseOwner(g.owner())
-	return err != nil || owner.Lives()
+	return err != nil || owner.Alive()
 }
 
 // EmptyGroup removes what is below the control groups of this run, once no

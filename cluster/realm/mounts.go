@@ -23,25 +23,25 @@ func prepareMounts() error {
 			return err
 		}
 	}
-	if err := os.MkdirAll(temporary, 0o755); err != nil {
+	if err := os.MkdirAll(tempDir, 0o755); err != nil {
 		return fmt.Errorf("cannot make a folder in memory: %w", err)
 	}
-	if err := os.Chmod(temporary, 0o777|os.ModeSticky); err != nil {
+	if err := os.Chmod(tempDir, 0o777|os.ModeSticky); err != nil {
 		return fmt.Errorf("cannot open a folder to everybody: %w", err)
 	}
 	// The machine may itself be a node, or have been one.
-	if err := cover("/var/lib", "kubelet", "cni"); err != nil {
+	if err := maskEntries("/var/lib", "kubelet", "cni"); err != nil {
 		return err
 	}
-	if err := cover("/var/log", "containers", "pods"); err != nil {
+	if err := maskEntries("/var/log", "containers", "pods"); err != nil {
 		return err
 	}
-	return shade()
+	return maskSysctls()
 }
 
-// shaded are settings of the whole machine that a kubelet changes if they are
+// maskedSysctls are settings of the whole machine that a kubelet changes if they are
 // not as it wants them, and what it wants.
-var shaded = map[string]string{
+var maskedSysctls = map[string]string{
 	"kernel/keys/root_maxbytes": "25000000",
 	"kernel/keys/root_maxkeys":  "1000000",
 	"kernel/panic":              "10",
@@ -50,10 +50,10 @@ var shaded = map[string]string{
 	"vm/panic_on_oom":           "0",
 }
 
-// shade makes it find them so, and leaves the machine's as they are.
-func shade() error {
-	dir := filepath.Join(folder, "settings")
-	for name, value := range shaded {
+// maskSysctls makes it find them so, and leaves the machine's as they are.
+func maskSysctls() error {
+	dir := filepath.Join(stateDir, "settings")
+	for name, value := range maskedSysctls {
 		file := filepath.Join(dir, name)
 		if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
 			return fmt.Errorf("cannot make a folder in memory: %w", err)
@@ -75,15 +75,15 @@ func mount(kind, dir string, flags uintptr, options string) error {
 	return nil
 }
 
-// cover puts memory over a folder in which everything is as it was, but for
+// maskEntries puts memory over a folder in which everything is as it was, but for
 // some entries: those are new and empty. So they need not be made, and
 // removed, where the machine sees them.
-func cover(dir string, fresh ...string) error {
+func maskEntries(dir string, fresh ...string) error {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return fmt.Errorf("cannot cover %q: %w", dir, err)
 	}
-	below := filepath.Join(folder, "below", dir)
+	below := filepath.Join(stateDir, "below", dir)
 	if err := os.MkdirAll(below, 0o755); err != nil {
 		return fmt.Errorf("cannot cover %q: %w", dir, err)
 	}
@@ -97,7 +97,7 @@ func cover(dir string, fresh ...string) error {
 		if slices.Contains(fresh, entry.Name()) {
 			continue
 		}
-		if err := show(filepath.Join(below, entry.Name()), filepath.Join(dir, entry.Name()), entry); err != nil {
+		if err := bindEntry(filepath.Join(below, entry.Name()), filepath.Join(dir, entry.Name()), entry); err != nil {
 			return fmt.Errorf("cannot show what is in %q: %w", dir, err)
 		}
 	}
@@ -112,7 +112,7 @@ func cover(dir string, fresh ...string) error {
 	return nil
 }
 
-func show(from, at string, entry os.DirEntry) error {
+func bindEntry(from, at string, entry os.DirEntry) error {
 	switch {
 	case entry.Type()&os.ModeSymlink != 0:
 		to, err := os.Readlink(from)

@@ -44,7 +44,7 @@ func inside(do string) int {
 	var err error
 	switch do {
 	case "look":
-		err = look()
+		err = describeNamespaces()
 	case "wait":
 		err = wait()
 	case "echo":
@@ -59,8 +59,8 @@ func inside(do string) int {
 	return 0
 }
 
-// look says what is different here.
-func look() error {
+// describeNamespaces says what is different here.
+func describeNamespaces() error {
 	links, err := net.Interfaces()
 	if err != nil {
 		return err
@@ -84,7 +84,7 @@ func look() error {
 		}
 		fmt.Println("entries", dir, len(entries))
 	}
-	for name, value := range shaded {
+	for name, value := range maskedSysctls {
 		if err := os.WriteFile(filepath.Join("/proc/sys", name), []byte(value), 0o600); err != nil {
 			return err
 		}
@@ -107,8 +107,8 @@ func look() error {
 // wait starts somebody who ignores every request, takes a place in a control
 // group as a pod would, and waits to be told to stop.
 func wait() error {
-	told := make(chan os.Signal, 1)
-	signal.Notify(told, syscall.SIGTERM)
+	signals := make(chan os.Signal, 1)
+	signal.Notify(signals, syscall.SIGTERM)
 	for _, hierarchy := range hierarchies() {
 		if err := os.MkdirAll(filepath.Join(hierarchy, Group(), "pods", "one"), 0o755); err != nil {
 			return err
@@ -123,15 +123,15 @@ func wait() error {
 		return err
 	}
 	fmt.Println("waiting")
-	<-told
+	<-signals
 	fmt.Println("told to stop")
 	return nil
 }
 
 // echo answers one connection from outside.
 func echo() error {
-	told := make(chan os.Signal, 1)
-	signal.Notify(told, syscall.SIGTERM)
+	signals := make(chan os.Signal, 1)
+	signal.Notify(signals, syscall.SIGTERM)
 	listener, err := net.Listen("tcp", "127.0.0.1:80")
 	if err != nil {
 		return err
@@ -151,7 +151,7 @@ func echo() error {
 	if err := connection.Close(); err != nil {
 		return err
 	}
-	<-told // Whoever is outside has read it all.
+	<-signals // Whoever is outside has read it all.
 	exposed.Stop()
 	return nil
 }

@@ -69,22 +69,22 @@ func run(ctx context.Context, args []string, g group, stdout, stderr io.Writer) 
 		return fmt.Errorf("cannot hold on to the machine's network: %w", err)
 	}
 	defer func() { _ = network.Close() }() // The inside has its own copy.
-	life, held, err := os.Pipe()
+	pipeRead, pipeWrite, err := os.Pipe()
 	if err != nil {
 		return fmt.Errorf("cannot make a pipe for the inside: %w", err)
 	}
-	defer func() { _ = held.Close() }() // The kernel does, if we are killed; process 1 hears of it.
+	defer func() { _ = pipeWrite.Close() }() // The kernel does, if we are killed; process 1 hears of it.
 
 	cmd := exec.Command(program, args...)
 	cmd.Env = append(os.Environ(), roleVariable+"="+roleFirst, groupVariable+"="+string(g))
 	cmd.Stdout, cmd.Stderr = stdout, stderr
-	cmd.ExtraFiles = []*os.File{network, life} // Become outsideNetwork and outsideLife.
+	cmd.ExtraFiles = []*os.File{network, pipeRead} // Become outsideNetwork and outsideLife.
 	cmd.SysProcAttr = &syscall.SysProcAttr{
 		Cloneflags: syscall.CLONE_NEWPID | syscall.CLONE_NEWNS | syscall.CLONE_NEWNET | syscall.CLONE_NEWIPC,
 		Setpgid:    true, // A Ctrl-C in the terminal reaches us alone, and we ask.
 	}
 	err = cmd.Start()
-	_ = life.Close() // The inside has its own copy.
+	_ = pipeRead.Close() // The inside has its own copy.
 	if err != nil {
 		return fmt.Errorf("cannot make namespaces, which in a container takes a privileged one: %w", err)
 	}

@@ -38,9 +38,9 @@ func TestInside(t *testing.T) {
 	if !root(t) {
 		return
 	}
-	var said strings.Builder
+	var output strings.Builder
 	before := settings(t)
-	if err := enter(t, "look", &said); err != nil {
+	if err := enter(t, "look", &output); err != nil {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(before, settings(t)); diff != "" {
@@ -50,7 +50,7 @@ func TestInside(t *testing.T) {
 		"link lo", "process 1", "process", "entries /var/lib/kubelet 0", "entries /var/lib/cni 0", "entries /var/log/pods 0",
 		"entries /var/log/containers 0", "entries /run 1", "entries /dev/shm 0", "entries /run/finops/tmp 0",
 	}
-	lines := strings.Split(strings.TrimSpace(said.String()), "\n")
+	lines := strings.Split(strings.TrimSpace(output.String()), "\n")
 	for i, line := range lines {
 		if strings.HasPrefix(line, "process ") && line != "process 1" {
 			lines[i] = "process" // Its number is the kernel's to choose.
@@ -59,14 +59,14 @@ func TestInside(t *testing.T) {
 	if diff := cmp.Diff(want, lines); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
-	nothingLeft(t, os.Getpid())
+	assertNoCgroups(t, os.Getpid())
 }
 
 // settings are those of the machine that a kubelet would change.
 func settings(t *testing.T) map[string]string {
 	t.Helper()
 	found := map[string]string{}
-	for name := range shaded {
+	for name := range maskedSysctls {
 		text, err := os.ReadFile(filepath.Join("/proc/sys", name))
 		if err != nil {
 			t.Fatal(err)
@@ -84,7 +84,7 @@ func TestExitCode(t *testing.T) {
 	if err := enter(t, "fail", io.Discard); !errors.As(err, &exit) || exit.ExitCode() != 7 {
 		t.Errorf("got %v, want exit code 7", err)
 	}
-	nothingLeft(t, os.Getpid())
+	assertNoCgroups(t, os.Getpid())
 }
 
 func TestExpose(t *testing.T) {
@@ -156,5 +156,5 @@ func TestTwoAtOnce(t *testing.T) {
 	if err := <-first; err != nil {
 		t.Error(err)
 	}
-	nothingLeft(t, os.Getpid())
+	assertNoCgroups(t, os.Getpid())
 }

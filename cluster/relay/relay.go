@@ -14,7 +14,7 @@ type Relay struct {
 
 	listener net.Listener
 	running  sync.WaitGroup
-	one      sync.Mutex
+	mu       sync.Mutex
 	open     map[net.Conn]struct{}
 	closed   bool
 }
@@ -37,12 +37,12 @@ func Serve(listener net.Listener, address string) *Relay {
 // Stop ends it, with all its connections.
 func (r *Relay) Stop() {
 	_ = r.listener.Close()
-	r.one.Lock()
+	r.mu.Lock()
 	r.closed = true
 	for connection := range r.open {
 		_ = connection.Close()
 	}
-	r.one.Unlock()
+	r.mu.Unlock()
 	r.running.Wait()
 }
 
@@ -54,29 +54,29 @@ func (r *Relay) serve(outer net.Conn, address string) {
 	}
 	defer r.track(inner)()
 	var both sync.WaitGroup
-	both.Go(func() { hand(inner, outer) })
-	both.Go(func() { hand(outer, inner) })
+	both.Go(func() { copyAndCloseWrite(inner, outer) })
+	both.Go(func() { copyAndCloseWrite(outer, inner) })
 	both.Wait()
 }
 
 // track makes Stop close the connection; what it returns closes it now.
 func (r *Relay) track(c net.Conn) func() {
-	r.one.Lock()
-	defer r.one.Unlock()
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	r.open[c] = struct{}{}
 	if r.closed {
 		_ = c.Close()
 	}
 	return func() {
-		r.one.Lock()
-		defer r.one.Unlock()
+		r.mu.Lock()
+		defer r.mu.Unlock()
 		delete(r.open, c)
 		_ = c.Close()
 	}
 }
 
-// hand copies until one side has said all, and tells the other.
-func hand(to, from net.Conn) {
+// copyAndCloseWrite copies until one side has said all, and tells the other.
+func copyAndCloseWrite(to, from net.Conn) {
 	_, _ = io.Copy(to, from)
 	if half, ok := to.(*net.TCPConn); ok {
 		_ = half.CloseWrite()

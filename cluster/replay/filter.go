@@ -91,12 +91,12 @@ func parseCondition(text string) (c condition, rest string, err error) {
 	}
 }
 
-// keeps says whether an item passes.
-func (f filter) keeps(properties map[string]any) bool {
+// matches says whether an item passes.
+func (f filter) matches(properties map[string]any) bool {
 	for _, c := range f {
 		// The server has a name for what is not there.
-		value, there := properties[c.field].(string)
-		if !there {
+		value, present := properties[c.field].(string)
+		if !present {
 			value = "__unallocated__"
 		}
 		if slices.ContainsFunc(c.values, func(want string) bool { return c.holds(value, want) }) == c.not {

@@ -17,13 +17,13 @@ import (
 func items(t *testing.T, address string) map[string]json.RawMessage {
 	t.Helper()
 	status, body := get(t, address)
-	var answer struct {
+	var decoded struct {
 		Data []map[string]json.RawMessage `json:"data"`
 	}
-	if err := json.Unmarshal([]byte(body), &answer); err != nil || status != http.StatusOK || len(answer.Data) != 1 {
+	if err := json.Unmarshal([]byte(body), &decoded); err != nil || status != http.StatusOK || len(decoded.Data) != 1 {
 		t.Fatalf("status %d and %v, want one set: %s", status, err, body)
 	}
-	return answer.Data[0]
+	return decoded.Data[0]
 }
 
 func TestFilter(t *testing.T) {
@@ -104,7 +104,7 @@ func TestUnknownFilter(t *testing.T) {
 
 // Made-up items are filtered and discovered like others, so a large hour can be
 // sharded.
-func TestFilterOfMadeUpItems(t *testing.T) {
+func TestFilterOfSyntheticItems(t *testing.T) {
 	server := newServer(t, Options{Anchor: recordedAt, Items: 120})
 	hour := server.URL + "/allocation?" + hours(recordedAt, 1)
 	all, namespaces := items(t, hour+detailed), items(t, hour+"&aggregate=namespace&step=1h")

@@ -100,43 +100,43 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 func (h *Handler) allocation(w http.ResponseWriter, r *http.Request) {
 	query := r.URL.Query()
-	asked, kind := parseWindow(query.Get("window"))
+	requested, kind := parseWindow(query.Get("window"))
 	switch kind {
 	case windowIllegal:
-		refuseWindow(w, query.Get("window"))
+		writeWindowError(w, query.Get("window"))
 		return
 	case windowImpossible:
 		<-r.Context().Done()
 		return
 	case windowRelative:
-		refuse(w, http.StatusNotImplemented, "not recorded: window="+query.Get("window")+"; ask for a pair of instants")
+		writeError(w, http.StatusNotImplemented, "not recorded: window="+query.Get("window")+"; ask for a pair of instants")
 		return
 	case windowPair:
 	}
-	step := parseStep(query.Get("step"), asked)
-	if status, message := h.objection(query.Get, asked, step); status != 0 {
-		refuse(w, status, message)
+	step := parseStep(query.Get("step"), requested)
+	if status, message := h.validate(query.Get, requested, step); status != 0 {
+		writeError(w, status, message)
 		return
 	}
-	told := telling{aggregate: aggregation(query.Get("aggregate"))}
+	selected := selection{aggregate: aggregation(query.Get("aggregate"))}
 	if !h.options.IgnoreFilter {
 		var err error
-		if told.filter, err = parseFilter(query.Get("filter")); err != nil {
-			refuse(w, http.StatusNotImplemented, "not recorded: "+err.Error())
+		if selected.filter, err = parseFilter(query.Get("filter")); err != nil {
+			writeError(w, http.StatusNotImplemented, "not recorded: "+err.Error())
 			return
 		}
 	}
 	w.Header().Set("Content-Type", "application/json")
 	out := bufio.NewWriterSize(w, 64<<10)
-	if err := h.tell(out, told, asked, step); err == nil {
+	if err := h.writeResponse(out, selected, requested, step); err == nil {
 		_ = out.Flush() // A client that has gone needs no answer.
 	}
 }
 
-// objection says why there is no answer to a request with a legal window: in
+// validate says why there is no answer to a request with a legal window: in
 // the server's words where it would refuse, and with status 501 where it would
 // answer something that was not recorded.
-func (h *Handler) objection(get func(string) string, w window, step time.Duration) (status int, message string) {
+func (h *Handler) validate(get func(string) string, w window, step time.Duration) (status int, message string) {
 	const notRecorded = "not recorded: "
 	on := func(parameter string) bool { yes, err := strconv.ParseBool(get(parameter)); return err == nil && yes }
 	switch {
@@ -164,23 +164,23 @@ func aggregation(text string) string {
 	return strings.ToLower(cmp.Or(text, "cluster,node,namespace,pod,container"))
 }
 
-// A telling is how an hour is told.
-type telling struct {
+// A selection is how an hour is told.
+type selection struct {
 	aggregate string
 	filter    filter
 }
 
-// tell writes one set for each hour. The last is not cut at the window's end.
-func (h *Handler) tell(out io.Writer, t telling, asked window, step time.Duration) error {
+// writeResponse writes one set for each hour. The last is not cut at the window's end.
+func (h *Handler) writeResponse(out io.Writer, t selection, requested window, step time.Duration) error {
 	if _, err := io.WriteString(out, `{"code":200,"status":"success","data":[`); err != nil {
 		return err
 	}
 	separator := ""
-	for hour := asked.start; hour.Before(asked.end); hour = hour.Add(step) {
+	for hour := requested.start; hour.Before(requested.end); hour = hour.Add(step) {
 		if _, err := io.WriteString(out, separator); err != nil {
 			return err
 		}
-		if err := h.tellHour(out, t, hour); err != nil {
+		if err := h.writeHour(out, t, hour); err != nil {
 			return err
 		}
 		separator = ","
@@ -189,7 +189,7 @@ func (h *Handler) tell(out io.Writer, t telling, asked window, step time.Duratio
 	return err
 }
 
-func (h *Handler) tellHour(out io.Writer, t telling, hour time.Time) error {
+func (h *Handler) writeHour(out io.Writer, t selection, hour time.Time) error {
 	if hour.After(h.options.Now()) {
 		_, err := io.WriteString(out, "{}")
 		return err
@@ -200,7 +200,7 @@ func (h *Handler) tellHour(out io.Writer, t telling, hour time.Time) error {
 		detailed = byContainer
 	}
 	recordings := h.recordings[detailed]
-	n := turn(h.options.Anchor, hour, len(recordings))
+	n := recordingIndex(h.options.Anchor, hour, len(recordings))
 	all := func(w io.Writer) error {
 		if h.options.Items == 0 {
 			return recordings[n].writeTo(w, hour)
@@ -214,14 +214,14 @@ func (h *Handler) tellHour(out io.Writer, t telling, hour time.Time) error {
 	case t.aggregate == byNamespace:
 		return t.filter.writeNamespaces(out, hour, all)
 	case len(t.filter) > 0:
-		return t.filter.writeKept(out, all)
+		return t.filter.writeMatching(out, all)
 	default:
 		return all(out)
 	}
 }
 
-// turn is which of n recorded hours tells about an hour.
-func turn(anchor, hour time.Time, n int) int {
+// recordingIndex is which of n recorded hours tells about an hour.
+func recordingIndex(anchor, hour time.Time, n int) int {
 	passed := int(hour.Unix()/3600-anchor.Unix()/3600) % n
 	return (passed + n) % n
 }
@@ -234,8 +234,8 @@ type errorDocument struct {
 	Message string `json:"message"`
 }
 
-// refuse answers with the server's error document.
-func refuse(w http.ResponseWriter, status int, message string) {
+// writeError answers with the server's error document.
+func writeError(w http.ResponseWriter, status int, message string) {
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(status)
 	if err := json.NewEncoder(w).Encode(errorDocument{Code: status, Message: "Error: " + message}); err != nil {
@@ -243,9 +243,9 @@ func refuse(w http.ResponseWriter, status int, message string) {
 	}
 }
 
-// refuseWindow answers as servers up to 2026 do: with a line of text, and then
+// writeWindowError answers as servers up to 2026 do: with a line of text, and then
 // an error document of another code.
-func refuseWindow(w http.ResponseWriter, text string) {
+func writeWindowError(w http.ResponseWriter, text string) {
 	http.Error(w, "Invalid 'window' parameter: illegal window: "+text, http.StatusBadRequest)
 	_, _ = fmt.Fprint(w, `{"code":500,"status":"","data":null,"message":"Error: illegal window: [nil, nil)"}`)
 }

@@ -303,7 +303,7 @@ func TestPrefix(t *testing.T) {
 	}
 }
 
-func TestMadeUpItems(t *testing.T) {
+func TestSyntheticItems(t *testing.T) {
 	const n = 1000
 	server := newServer(t, Options{Items: n})
 	hour := recordedAt.AddDate(0, 5, 0)
@@ -321,14 +321,14 @@ func TestMadeUpItems(t *testing.T) {
 			End   time.Time `json:"end"`
 		} `json:"window"`
 	}
-	var answer struct {
+	var decoded struct {
 		Data []map[string]item `json:"data"`
 	}
-	if err := json.Unmarshal([]byte(body), &answer); err != nil {
+	if err := json.Unmarshal([]byte(body), &decoded); err != nil {
 		t.Fatal(err)
 	}
 	made := map[string]int{}
-	for key, i := range answer.Data[0] {
+	for key, i := range decoded.Data[0] {
 		if i.Name != key || !i.Window.Start.Equal(hour) || !i.Window.End.Equal(hour.Add(time.Hour)) {
 			t.Errorf("item %q is called %q and has window %v", key, i.Name, i.Window)
 		}
@@ -342,7 +342,7 @@ func TestMadeUpItems(t *testing.T) {
 	if diff := cmp.Diff(n/itemsPerNamespace, len(made)); diff != "" {
 		t.Errorf("namespaces: -want, +got:\n%s", diff)
 	}
-	if total := len(answer.Data[0]); total <= n {
+	if total := len(decoded.Data[0]); total <= n {
 		t.Errorf("got %d items, want %d and the recorded ones", total, n)
 	}
 	if keys := keysInOrder(t, body); !slices.IsSorted(keys) {
@@ -352,13 +352,13 @@ func TestMadeUpItems(t *testing.T) {
 
 func keysInOrder(t *testing.T, body string) []string {
 	t.Helper()
-	var answer struct {
+	var decoded struct {
 		Data []json.RawMessage `json:"data"`
 	}
-	if err := json.Unmarshal([]byte(body), &answer); err != nil {
+	if err := json.Unmarshal([]byte(body), &decoded); err != nil {
 		t.Fatal(err)
 	}
-	decoder := json.NewDecoder(bytes.NewReader(answer.Data[0]))
+	decoder := json.NewDecoder(bytes.NewReader(decoded.Data[0]))
 	if _, err := decoder.Token(); err != nil {
 		t.Fatal(err)
 	}

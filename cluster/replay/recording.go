@@ -85,16 +85,16 @@ func load() (map[string][]recording, error) {
 
 // parse takes the one set out of an answer and cuts it at its instants.
 func parse(body []byte) (recording, error) {
-	var answer struct {
+	var decoded struct {
 		Data []json.RawMessage `json:"data"`
 	}
-	if err := json.Unmarshal(body, &answer); err != nil {
+	if err := json.Unmarshal(body, &decoded); err != nil {
 		return recording{}, err
 	}
-	if len(answer.Data) != 1 {
-		return recording{}, fmt.Errorf("it has %d sets, want one", len(answer.Data))
+	if len(decoded.Data) != 1 {
+		return recording{}, fmt.Errorf("it has %d sets, want one", len(decoded.Data))
 	}
-	return cut(answer.Data[0])
+	return cut(decoded.Data[0])
 }
 
 // cut finds the instants by their place, not by their look: "start" and "end"
@@ -114,7 +114,7 @@ func cut(set []byte) (recording, error) {
 		if err != nil {
 			return recording{}, err
 		}
-		if !isInstant(path) {
+		if !isTimestamp(path) {
 			continue
 		}
 		at, err := time.Parse(time.RFC3339, value)
@@ -132,8 +132,8 @@ func cut(set []byte) (recording, error) {
 	return r, nil
 }
 
-// isInstant knows <item>.start, <item>.end, <item>.window.start and <item>.window.end.
-func isInstant(path []string) bool {
+// isTimestamp knows <item>.start, <item>.end, <item>.window.start and <item>.window.end.
+func isTimestamp(path []string) bool {
 	last := path[len(path)-1]
 	if last != "start" && last != "end" {
 		return false

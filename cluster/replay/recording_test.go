@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-func TestOnlyInstantsMove(t *testing.T) {
+func TestOnlyTimestampsShift(t *testing.T) {
 	// Labels and sub-objects may be called as instants are.
 	const set = `{"a/b/c":{"name":"a/b/c","properties":{"start":"2026-11-29T10:00:00Z","labels":{"end":"2026-11-29T11:00:00Z"}},` +
 		`"window":{"start":"2026-11-29T10:00:00Z","end":"2026-11-29T11:00:00Z"},"start":"2026-11-29T10:02:30Z","end":"2026-11-29T11:00:00Z",` +
@@ -30,7 +30,7 @@ func TestOnlyInstantsMove(t *testing.T) {
 	}
 }
 
-func TestTurn(t *testing.T) {
+func TestRecordingIndex(t *testing.T) {
 	anchor := time.Date(2026, 11, 29, 7, 0, 0, 0, time.UTC)
 	cases := map[string]struct {
 		reason string
@@ -46,7 +46,7 @@ func TestTurn(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			got := turn(anchor, anchor.Add(time.Duration(tc.hours)*time.Hour), 6)
+			got := recordingIndex(anchor, anchor.Add(time.Duration(tc.hours)*time.Hour), 6)
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("%s\n-want, +got:\n%s", tc.reason, diff)
 			}

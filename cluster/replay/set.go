@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// A told is an item of a set that was told, and what is looked at in it.
-type told struct {
+// A setItem is an item of a set that was told, and what is looked at in it.
+type setItem struct {
 	Key  string          `json:"-"`
 	Text json.RawMessage `json:"-"`
 
@@ -23,7 +23,7 @@ type told struct {
 
 // eachItem reads a set while it is being written, item by item, so that one of
 // any size costs no memory.
-func eachItem(write func(io.Writer) error, each func(told) error) error {
+func eachItem(write func(io.Writer) error, each func(setItem) error) error {
 	from, to := io.Pipe()
 	defer from.Close() //nolint:errcheck // It ends the writing.
 	go func() { to.CloseWithError(write(to)) }()
@@ -37,7 +37,7 @@ func eachItem(write func(io.Writer) error, each func(told) error) error {
 		if err != nil {
 			return fmt.Errorf("cannot read a set again: %w", err)
 		}
-		item := told{Key: fmt.Sprint(key)}
+		item := setItem{Key: fmt.Sprint(key)}
 		if err := d.Decode(&item.Text); err != nil {
 			return fmt.Errorf("cannot read item %q again: %w", item.Key, err)
 		}
@@ -52,14 +52,14 @@ func eachItem(write func(io.Writer) error, each func(told) error) error {
 	return err
 }
 
-// writeKept writes the items of a set that pass a filter, each to the byte.
-func (f filter) writeKept(w io.Writer, write func(io.Writer) error) error {
+// writeMatching writes the items of a set that pass a filter, each to the byte.
+func (f filter) writeMatching(w io.Writer, write func(io.Writer) error) error {
 	separator := "{"
-	err := eachItem(write, func(item told) error {
-		if !f.keeps(item.Properties) {
+	err := eachItem(write, func(item setItem) error {
+		if !f.matches(item.Properties) {
 			return nil
 		}
-		key, err := text(item.Key)
+		key, err := encodeString(item.Key)
 		if err != nil {
 			return err
 		}
@@ -94,8 +94,8 @@ func (f filter) writeNamespaces(w io.Writer, hour time.Time, write func(io.Write
 		Minutes float64   `json:"minutes"`
 	}
 	set := map[string]*item{}
-	err := eachItem(write, func(i told) error {
-		if !f.keeps(i.Properties) {
+	err := eachItem(write, func(i setItem) error {
+		if !f.matches(i.Properties) {
 			return nil
 		}
 		name, _ := i.Properties["namespace"].(string)
@@ -124,7 +124,7 @@ func (f filter) writeNamespaces(w io.Writer, hour time.Time, write func(io.Write
 		return err
 	}
 	for _, name := range slices.Sorted(maps.Keys(set)) {
-		key, err := text(name)
+		key, err := encodeString(name)
 		if err != nil {
 			return err
 		}
@@ -141,8 +141,8 @@ func (f filter) writeNamespaces(w io.Writer, hour time.Time, write func(io.Write
 	return err
 }
 
-// text writes a text as the server does, which escapes nothing it need not.
-func text(s string) ([]byte, error) {
+// encodeString writes a text as the server does, which escapes nothing it need not.
+func encodeString(s string) ([]byte, error) {
 	var out bytes.Buffer
 	e := json.NewEncoder(&out)
 	e.SetEscapeHTML(false)

@@ -11,41 +11,41 @@ import (
 type Granted map[string]*role
 
 type role struct {
-	rights   []Right // Of nobody.
-	accounts []string
+	permissions []Permission // Of nobody.
+	accounts    []string
 }
 
-// anObject is what is read of a role or of a binding.
-type anObject struct {
+// rbacObject is what is read of a role or of a binding.
+type rbacObject struct {
 	Metadata struct {
 		Name string `json:"name"`
 	} `json:"metadata"`
-	Rules    []aRule    `json:"rules"`
-	RoleRef  aReference `json:"roleRef"`
+	Rules    []policyRule `json:"rules"`
+	RoleRef  reference    `json:"roleRef"`
 	Subjects []struct {
-		aReference
+		reference
 
 		Namespace string `json:"namespace"`
 	} `json:"subjects"`
 }
 
-type aReference struct {
+type reference struct {
 	Kind string `json:"kind"`
 	Name string `json:"name"`
 }
 
-type aRule struct {
+type policyRule struct {
 	APIGroups []string `json:"apiGroups"`
 	Resources []string `json:"resources"`
 	Verbs     []string `json:"verbs"`
 }
 
-func (r aRule) rights() []Right {
-	all := make([]Right, 0, len(r.APIGroups)*len(r.Resources)*len(r.Verbs))
+func (r policyRule) permissions() []Permission {
+	all := make([]Permission, 0, len(r.APIGroups)*len(r.Resources)*len(r.Verbs))
 	for _, group := range r.APIGroups {
 		for _, resource := range r.Resources {
 			for _, verb := range r.Verbs {
-				all = append(all, Right{Verb: verb, Group: group, Resource: resource})
+				all = append(all, Permission{Verb: verb, Group: group, Resource: resource})
 			}
 		}
 	}
@@ -56,7 +56,7 @@ func (r aRule) rights() []Right {
 // kinds. Roles that are bound to no account grant nobody anything.
 func Grants(list []byte) (Granted, error) {
 	var all struct {
-		Items []anObject `json:"items"`
+		Items []rbacObject `json:"items"`
 	}
 	if err := json.Unmarshal(list, &all); err != nil {
 		return nil, fmt.Errorf("cannot read roles and bindings: %w", err)
@@ -72,7 +72,7 @@ func Grants(list []byte) (Granted, error) {
 	for _, o := range all.Items {
 		if r := granted[o.Metadata.Name]; r != nil {
 			for _, rule := range o.Rules {
-				r.rights = append(r.rights, rule.rights()...)
+				r.permissions = append(r.permissions, rule.permissions()...)
 			}
 		}
 	}
@@ -95,15 +95,15 @@ func (g Granted) Unused(r Record, roles func(name string) bool) []string {
 		if !roles(name) {
 			continue
 		}
-		for _, right := range role.rights {
+		for _, permission := range role.permissions {
 			used := slices.ContainsFunc(role.accounts, func(account string) bool {
-				right.Account = account
-				watch := right
+				permission.Account = account
+				watch := permission
 				watch.Verb = "watch"
-				return r.Used[right] || right.Verb == "list" && r.Used[watch]
+				return r.Used[permission] || permission.Verb == "list" && r.Used[watch]
 			})
 			if !used {
-				unused = append(unused, name+": "+right.String())
+				unused = append(unused, name+": "+permission.String())
 			}
 		}
 	}

@@ -13,15 +13,15 @@ import (
 	"strings"
 )
 
-// A Right is to do something with a kind of objects, wherever they are.
-type Right struct {
+// A Permission is to do something with a kind of objects, wherever they are.
+type Permission struct {
 	Account  string // "namespace:name"
 	Verb     string
 	Group    string // Empty for the core group.
 	Resource string // With the subresource, as in "offerings/status".
 }
 
-func (r Right) String() string {
+func (r Permission) String() string {
 	resource := r.Resource
 	if r.Group != "" {
 		resource += "." + r.Group
@@ -31,12 +31,12 @@ func (r Right) String() string {
 
 // A Record is what the accounts asked for.
 type Record struct {
-	Used    map[Right]bool
+	Used    map[Permission]bool
 	Refused []string // What for want of rights, in words, each once.
 }
 
-// anEvent is what is read of an audit event.
-type anEvent struct {
+// auditEvent is what is read of an audit event.
+type auditEvent struct {
 	Verb string `json:"verb"`
 	User struct {
 		Username string `json:"username"`
@@ -51,24 +51,24 @@ type anEvent struct {
 }
 
 const (
-	accountPrefix = "system:serviceaccount:"
-	decision      = "authorization.k8s.io/decision"
-	why           = "authorization.k8s.io/reason"
+	accountPrefix      = "system:serviceaccount:"
+	decisionAnnotation = "authorization.k8s.io/decision"
+	reasonAnnotation   = "authorization.k8s.io/reason"
 )
 
 // Read reads an API server's audit log.
 func Read(file string) (Record, error) {
-	r := Record{Used: map[Right]bool{}}
+	r := Record{Used: map[Permission]bool{}}
 	log, err := os.Open(file)
 	if err != nil {
 		return r, fmt.Errorf("cannot read the audit log: %w", err)
 	}
 	defer func() { _ = log.Close() }()
-	refused := map[string]bool{}
+	denied := map[string]bool{}
 	lines := bufio.NewScanner(log)
 	lines.Buffer(nil, 1<<20)
 	for lines.Scan() {
-		var e anEvent
+		var e auditEvent
 		if err := json.Unmarshal(lines.Bytes(), &e); err != nil {
 			return r, fmt.Errorf("cannot read a line of the audit log: %w", err)
 		}
@@ -76,26 +76,26 @@ func Read(file string) (Record, error) {
 		if !ok {
 			continue
 		}
-		if e.Annotations[decision] == "forbid" {
+		if e.Annotations[decisionAnnotation] == "forbid" {
 			path, _, _ := strings.Cut(e.RequestURI, "?")
-			refused[strings.TrimSpace(fmt.Sprintf("%s may not %s %s %s", account, e.Verb, path, e.Annotations[why]))] = true
+			denied[strings.TrimSpace(fmt.Sprintf("%s may not %s %s %s", account, e.Verb, path, e.Annotations[reasonAnnotation]))] = true
 			continue
 		}
 		if o := e.ObjectRef; o != nil {
-			r.Used[Right{account, e.Verb, o.APIGroup, join(o.Resource, o.Subresource)}] = true
+			r.Used[Permission{account, e.Verb, o.APIGroup, join(o.Resource, o.Subresource)}] = true
 		}
 	}
 	if err := lines.Err(); err != nil {
 		return r, fmt.Errorf("cannot read the audit log: %w", err)
 	}
-	r.Refused = slices.Sorted(maps.Keys(refused))
+	r.Refused = slices.Sorted(maps.Keys(denied))
 	return r, nil
 }
 
 // Add makes the record one of both.
 func (r *Record) Add(other Record) {
 	if r.Used == nil {
-		r.Used = map[Right]bool{}
+		r.Used = map[Permission]bool{}
 	}
 	maps.Copy(r.Used, other.Used)
 	r.Refused = append(r.Refused, other.Refused...)

@@ -29,9 +29,9 @@ const roles = `{"items": [
 		{"kind": "ServiceAccount", "namespace": "s", "name": "runner"}, {"kind": "ServiceAccount", "namespace": "s", "name": "controller"}]},
 	{"kind": "ClusterRoleBinding", "metadata": {"name": "people"}, "roleRef": {"name": "nobody's"}, "subjects": [{"kind": "User", "name": "me"}]}]}`
 
-// TestRights reads an API server's words. A refusal for another reason than
+// TestAuditAgainstRoles reads an API server's words. A refusal for another reason than
 // rights (a namespace that ends takes no more events) is none.
-func TestRights(t *testing.T) {
+func TestAuditAgainstRoles(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "audit.log")
 	if err := os.WriteFile(file, []byte(auditLog), 0o600); err != nil {
 		t.Fatal(err)
@@ -43,7 +43,7 @@ func TestRights(t *testing.T) {
 	if diff := cmp.Diff([]string{"s:runner may not get /api/v1/namespaces/n/secrets/x"}, record.Refused); diff != "" {
 		t.Errorf("refused: -want, +got:\n%s", diff)
 	}
-	want := map[Right]bool{
+	want := map[Permission]bool{
 		{"s:controller", "list", "g", "things"}: true, {"s:controller", "watch", "g", "seen"}: true, {"s:controller", "update", "g", "things/status"}: true, {"s:controller", "create", "", "events"}: true,
 	}
 	if diff := cmp.Diff(want, record.Used); diff != "" {

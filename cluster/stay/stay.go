@@ -17,9 +17,9 @@ import (
 // environment is the file with lines for a shell.
 const environment = "environment"
 
-// Folder makes the folder of what runs, such as _output/dev-4711-815-4026531836; the kind
+// CreateDir makes the folder of what runs, such as _output/dev-4711-815-4026531836; the kind
 // says what it is, the owner which process it ends with.
-func Folder(root, kind, owner string) (string, error) {
+func CreateDir(root, kind, owner string) (string, error) {
 	dir := filepath.Join(output(root), kind+"-"+owner)
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return "", fmt.Errorf("cannot make a folder for what is to run: %w", err)
@@ -27,9 +27,9 @@ func Folder(root, kind, owner string) (string, error) {
 	return dir, nil
 }
 
-// Offer says how to get at what runs from another terminal: variables, each as
+// Publish says how to get at what runs from another terminal: variables, each as
 // NAME=value, and folders with programs.
-func Offer(dir string, variables, programs []string) error {
+func Publish(dir string, variables, programs []string) error {
 	var text strings.Builder
 	for _, v := range variables {
 		name, value, _ := strings.Cut(v, "=")
@@ -56,13 +56,13 @@ func quote(value string) string { return "'" + strings.ReplaceAll(value, "'", `'
 // Attach returns the lines of what runs. Where several do, the name, or the
 // beginning of it, says which.
 func Attach(root, name string) (string, error) {
-	folders, err := find(root)
+	states, err := find(root)
 	if err != nil {
 		return "", err
 	}
-	var running, matching []folder
-	for _, f := range folders {
-		if !f.offers || !f.owner.Lives() {
+	var running, matching []stateDir
+	for _, f := range states {
+		if !f.published || !f.owner.Alive() {
 			continue
 		}
 		running = append(running, f)
@@ -89,41 +89,41 @@ func Attach(root, name string) (string, error) {
 // kind have kept for their logs: the next one has begun. Of the kind "" all are.
 // What still runs keeps its own.
 func Clean(root, kind string) error {
-	folders, err := find(root)
-	for _, f := range folders {
-		if ended := f.offers || kind == "" || kind == f.kind; ended && !f.owner.Lives() {
+	states, err := find(root)
+	for _, f := range states {
+		if ended := f.published || kind == "" || kind == f.kind; ended && !f.owner.Alive() {
 			err = errors.Join(err, os.RemoveAll(f.dir))
 		}
 	}
 	return err
 }
 
-// A folder is that of something that runs, or has run.
-type folder struct {
+// A stateDir is that of something that runs, or has run.
+type stateDir struct {
 	dir, kind string
 	owner     process.Owner
-	offers    bool // It says how to attach: nobody has ended it in order.
+	published bool // It says how to attach: nobody has ended it in order.
 }
 
-func find(root string) ([]folder, error) {
+func find(root string) ([]stateDir, error) {
 	dirs, err := filepath.Glob(filepath.Join(output(root), "*-*-*-*"))
 	if err != nil {
 		return nil, fmt.Errorf("cannot look for what runs: %w", err)
 	}
-	var found []folder
+	var found []stateDir
 	for _, dir := range dirs {
 		kind, text, _ := strings.Cut(filepath.Base(dir), "-")
 		if owner, err := process.ParseOwner(text); err == nil { // Others are not ours.
 			_, missing := os.Stat(filepath.Join(dir, environment))
-			found = append(found, folder{dir, kind, owner, missing == nil})
+			found = append(found, stateDir{dir, kind, owner, missing == nil})
 		}
 	}
 	return found, nil
 }
 
-func names(folders []folder) string {
-	text := make([]string, 0, len(folders))
-	for _, f := range folders {
+func names(states []stateDir) string {
+	text := make([]string, 0, len(states))
+	for _, f := range states {
 		text = append(text, filepath.Base(f.dir))
 	}
 	slices.Sort(text)

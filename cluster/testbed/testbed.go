@@ -90,7 +90,7 @@ func Start(ctx context.Context, root string, parts Parts, progress io.Writer) (*
 			return nil, err
 		}
 	}
-	if err := process.CleanFolders(); err != nil {
+	if err := process.CleanTempDirs(); err != nil {
 		return nil, err
 	}
 	if parts.Node {
@@ -98,7 +98,7 @@ func Start(ctx context.Context, root string, parts Parts, progress io.Writer) (*
 			return nil, err
 		}
 	}
-	if err := atOnce(
+	if err := inParallel(
 		func() error { return b.startPostgres(ctx, parts) },
 		func() error { return b.startCluster(ctx, root, parts, progress) },
 		func() error { return b.startReplay(parts) },
@@ -277,8 +277,8 @@ func (b *Testbed) startReplay(parts Parts) error {
 	return err
 }
 
-// atOnce runs all functions side by side and joins their errors.
-func atOnce(functions ...func() error) error {
+// inParallel runs all functions side by side and joins their errors.
+func inParallel(functions ...func() error) error {
 	failed := make([]error, len(functions))
 	var running sync.WaitGroup
 	for i, f := range functions {

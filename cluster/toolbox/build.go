@@ -112,26 +112,26 @@ func runReporting(cmd *exec.Cmd, began time.Time, progress io.Writer) error {
 	var compiled atomic.Int64
 	stop := make(chan struct{})
 	go report(stop, &compiled, began, progress)
-	complaints := follow(stderr, &compiled)
+	diagnostics := scanBuildOutput(stderr, &compiled)
 	close(stop)
 	if err := cmd.Wait(); err != nil {
-		return fmt.Errorf("cannot build the cluster's programs: %w\n%s", err, strings.Join(complaints, "\n"))
+		return fmt.Errorf("cannot build the cluster's programs: %w\n%s", err, strings.Join(diagnostics, "\n"))
 	}
 	return nil
 }
 
-// follow counts the packages and keeps what else the build says.
-func follow(stderr io.Reader, compiled *atomic.Int64) (complaints []string) {
+// scanBuildOutput counts the packages and keeps what else the build says.
+func scanBuildOutput(stderr io.Reader, compiled *atomic.Int64) (diagnostics []string) {
 	lines := bufio.NewScanner(stderr)
 	for lines.Scan() {
 		if line := lines.Text(); isPackage(line) {
 			compiled.Add(1)
 		} else {
-			complaints = append(complaints, line)
+			diagnostics = append(diagnostics, line)
 		}
 	}
 	_, _ = io.Copy(io.Discard, stderr) // A line too long to scan must not block the build.
-	return complaints
+	return diagnostics
 }
 
 func isPackage(line string) bool {

@@ -21,7 +21,7 @@ func lock(ctx context.Context, path string, progress io.Writer) (unlock func(), 
 	}
 	tick := time.NewTicker(lockInterval)
 	defer tick.Stop()
-	for told := false; ; told = true {
+	for reported := false; ; reported = true {
 		err := syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
 		if err == nil {
 			return func() { _ = file.Close() }, nil
@@ -30,7 +30,7 @@ func lock(ctx context.Context, path string, progress io.Writer) (unlock func(), 
 			_ = file.Close()
 			return nil, fmt.Errorf("cannot lock %q: %w", path, err)
 		}
-		if !told {
+		if !reported {
 			_, _ = fmt.Fprintln(progress, "waiting for another harness that is building the cluster's programs")
 		}
 		select {

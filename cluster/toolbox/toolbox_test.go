@@ -88,7 +88,7 @@ func edit(name string) func(*testing.T, string) {
 	return func(t *testing.T, module string) { write(t, filepath.Join(module, name), "changed", 0o644) }
 }
 
-func TestOpenNamedFolder(t *testing.T) {
+func TestOpenAssetsDir(t *testing.T) {
 	dir := t.TempDir()
 	write(t, filepath.Join(dir, "etcd"), "", 0o755)
 	write(t, filepath.Join(dir, "kubectl"), "", 0o644) // Not to be run.
@@ -135,11 +135,11 @@ func TestLock(t *testing.T) {
 
 	impatient, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)
 	defer cancel()
-	var told strings.Builder
-	if _, err := lock(impatient, path, &told); !errors.Is(err, context.DeadlineExceeded) {
+	var reported strings.Builder
+	if _, err := lock(impatient, path, &reported); !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("got %v for a lock that is held, want to run out of time", err)
 	}
-	if diff := cmp.Diff(1, strings.Count(told.String(), "waiting")); diff != "" {
+	if diff := cmp.Diff(1, strings.Count(reported.String(), "waiting")); diff != "" {
 		t.Errorf("times told to wait: -want, +got:\n%s", diff)
 	}
 
@@ -155,7 +155,7 @@ func TestLock(t *testing.T) {
 func TestFollowBuild(t *testing.T) {
 	const output = "go.etcd.io/bbolt\nk8s.io/api/core/v1\n# example.com/broken\n./broken.go:3:1: syntax error\nexample.com/last\n"
 	var n atomic.Int64
-	got := follow(strings.NewReader(output), &n)
+	got := scanBuildOutput(strings.NewReader(output), &n)
 	if diff := cmp.Diff([]string{"# example.com/broken", "./broken.go:3:1: syntax error"}, got); diff != "" {
 		t.Errorf("complaints: -want, +got:\n%s", diff)
 	}

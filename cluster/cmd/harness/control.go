@@ -12,14 +12,14 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/control"
 )
 
-const reach = `For a step of a story, and for a demo that was kept: FINOPS_TEST_CONTROL says
+const controlHelp = `For a step of a story, and for a demo that was kept: FINOPS_TEST_CONTROL says
 where it is.`
 
 var timeCommand = command{
 	name:    "time",
 	args:    "INSTANT | +DURATION",
 	summary: "Set business time, restarting the controller, and print it.",
-	details: reach + " For example: harness time 2031-03-03T09:00:00Z; harness time +30m",
+	details: controlHelp + " For example: harness time 2031-03-03T09:00:00Z; harness time +30m",
 	define: func(*flag.FlagSet) func(context.Context, []string) error {
 		return func(ctx context.Context, args []string) error {
 			if len(args) != 1 {
@@ -40,7 +40,7 @@ var timeCommand = command{
 var nextHourCommand = command{
 	name:    "next-hour",
 	summary: "Move business time to the next full hour and run every CostJob for it.",
-	details: reach + `
+	details: controlHelp + `
 Those that collect allocations run first, then those that charge.`,
 	define: func(*flag.FlagSet) func(context.Context, []string) error {
 		return func(ctx context.Context, _ []string) error {
@@ -57,7 +57,7 @@ var costJobCommand = command{
 	name:    "costjob",
 	args:    "NAMESPACE/NAME [HOUR]",
 	summary: "Run a CostJob as if its CronJob were due at the hour, or at the one in progress.",
-	details: reach + " For example: harness costjob finops-operator-system/charges-hourly 2031-03-03T09:00:00Z",
+	details: controlHelp + " For example: harness costjob finops-operator-system/charges-hourly 2031-03-03T09:00:00Z",
 	define: func(*flag.FlagSet) func(context.Context, []string) error {
 		return func(ctx context.Context, args []string) error {
 			if len(args) < 1 || len(args) > 2 || strings.Count(args[0], "/") != 1 {
@@ -80,7 +80,7 @@ var jobCommand = command{
 	name:    "job",
 	args:    "NAMESPACE/NAME",
 	summary: "Run the pod of a Job that somebody has made, as its node would.",
-	details: reach + " For example, after kubectl create job --from=cronjob/…: harness job finops-operator-system/charges-now",
+	details: controlHelp + " For example, after kubectl create job --from=cronjob/…: harness job finops-operator-system/charges-now",
 	define: func(*flag.FlagSet) func(context.Context, []string) error {
 		return func(ctx context.Context, args []string) error {
 			if len(args) != 1 || strings.Count(args[0], "/") != 1 {
@@ -96,7 +96,7 @@ var controllerCommand = command{
 	name:    "controller",
 	args:    "[-- --FLAG=VALUE | NAME=VALUE]...",
 	summary: "Restart the controller with these flags and variables.",
-	details: reach + ` For example:
+	details: controlHelp + ` For example:
 harness controller -- MTO_ENABLED=true --pricebook-namespaces=prices
 They come beside those that it always has, or in their place, replace those of an
 earlier call, and stay when time moves. OpenCost is away with
@@ -113,7 +113,7 @@ var functionCommand = command{
 	name:    "function",
 	args:    "NAME up|down",
 	summary: "Start the process of a composition function anew, or end it.",
-	details: reach + " For example: harness function function-auto-ready down",
+	details: controlHelp + " For example: harness function function-auto-ready down",
 	define: func(*flag.FlagSet) func(context.Context, []string) error {
 		return func(ctx context.Context, args []string) error {
 			if len(args) != 2 || args[1] != control.FunctionUp && args[1] != control.FunctionDown {

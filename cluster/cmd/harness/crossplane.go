@@ -25,18 +25,18 @@ import (
 
 // The ways from outside into a cluster with Crossplane.
 const (
-	doorAPI      = "api"
-	doorPostgres = "postgres"
-	doorControl  = "control"
+	portAPI      = "api"
+	portPostgres = "postgres"
+	portControl  = "control"
 )
 
-var crossplaneDoors = []string{doorAPI, doorPostgres, doorControl}
+var crossplanePorts = []string{portAPI, portPostgres, portControl}
 
 const packageFile = "provider-finops.xpkg"
 
-// storyCommand is for the harness itself: a story of Crossplane's is told by
+// testCaseCommand is for the harness itself: a story of Crossplane's is told by
 // one in a network of its own.
-var storyCommand = command{
+var testCaseCommand = command{
 	name:    "story",
 	args:    "SUITE/STORY",
 	summary: "Tell one story, inside a network of its own; e2e calls it.",
@@ -53,7 +53,7 @@ var storyCommand = command{
 			if err != nil {
 				return err
 			}
-			return e2e.Tell(ctx, root, *dir, *binary, args[0], os.Stdout)
+			return e2e.RunCase(ctx, root, *dir, *binary, args[0], os.Stdout)
 		}
 	},
 }
@@ -70,7 +70,7 @@ composition function of its own for the three that the examples install.
 Then everything is stopped, and all data removed.`,
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
 		inside := flags.String("inside", "", "for the harness itself: the prepared `folder`")
-		offer := flags.String("offer", "", "for the harness itself: the `folder` that says how to attach")
+		stateDir := flags.String("offer", "", "for the harness itself: the `folder` that says how to attach")
 		activate := flags.String("activate", "*", "which `kinds` of packages exist from the start; empty: none until a ManagedResourceActivationPolicy says so")
 		bare := flags.Bool("bare", false, "do not install the package")
 		return func(ctx context.Context, _ []string) error {
@@ -78,28 +78,28 @@ Then everything is stopped, and all data removed.`,
 			if err != nil {
 				return err
 			}
-			w := withCrossplane{root: root, dir: *inside, offer: *offer, activate: *activate, bare: *bare}
+			w := crossplaneRun{root: root, dir: *inside, stateDir: *stateDir, activate: *activate, bare: *bare}
 			if *inside != "" {
 				ctx, cancel := process.Lifetime(ctx, os.Stdin)
 				defer cancel()
-				return w.inside(ctx)
+				return w.runIsolated(ctx)
 			}
 			ctx, cancel := process.Lifetime(ctx, nil)
 			defer cancel()
-			return w.outside(ctx)
+			return w.runParent(ctx)
 		}
 	},
 }
 
-// withCrossplane is one run of the command, in either of its two processes.
-type withCrossplane struct {
-	root, dir, offer, activate string
-	bare                       bool
+// crossplaneRun is one run of the command, in either of its two processes.
+type crossplaneRun struct {
+	root, dir, stateDir, activate string
+	bare                          bool
 }
 
-// outside builds everything, and runs the inside.
-func (w withCrossplane) outside(ctx context.Context) (err error) {
-	if w.dir, err = process.Folder("crossplane"); err != nil {
+// runParent builds everything, and runs the inside.
+func (w crossplaneRun) runParent(ctx context.Context) (err error) {
+	if w.dir, err = process.TempDir("crossplane"); err != nil {
 		return err
 	}
 	defer func() {
@@ -119,10 +119,10 @@ func (w withCrossplane) outside(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	if w.offer, err = stay.Folder(w.root, "crossplane", owner.String()); err != nil {
+	if w.stateDir, err = stay.CreateDir(w.root, "crossplane", owner.String()); err != nil {
 		return err
 	}
-	defer func() { _ = os.RemoveAll(w.offer) }() // It lies in the folder that "make clean" removes.
+	defer func() { _ = os.RemoveAll(w.stateDir) }() // It lies in the folder that "make clean" removes.
 	if _, err := product.Build(ctx, w.root, w.dir, os.Stderr); err != nil {
 		return err
 	}
@@ -138,11 +138,11 @@ func (w withCrossplane) outside(ctx context.Context) (err error) {
 	if _, err := crossplane.BuildProvider(ctx, w.root, "", filepath.Join(w.dir, packageFile), os.Stderr); err != nil {
 		return err
 	}
-	cmd, err := isolation.Command(ctx, "crossplane", "--inside="+w.dir, "--offer="+w.offer, "--activate="+w.activate, fmt.Sprintf("--bare=%t", w.bare))
+	cmd, err := isolation.Command(ctx, "crossplane", "--inside="+w.dir, "--offer="+w.stateDir, "--activate="+w.activate, fmt.Sprintf("--bare=%t", w.bare))
 	if err != nil {
 		return err
 	}
-	if err := isolation.WithDoors(cmd, crossplaneDoors...); err != nil {
+	if err := isolation.WithForwardedPorts(cmd, crossplanePorts...); err != nil {
 		return err
 	}
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
@@ -154,15 +154,15 @@ func (w withCrossplane) outside(ctx context.Context) (err error) {
 	return err
 }
 
-func (w withCrossplane) inside(ctx context.Context) error {
+func (w crossplaneRun) runIsolated(ctx context.Context) error {
 	if err := isolation.Open(crossplane.ServiceNetwork); err != nil {
 		return err
 	}
-	hall, err := isolation.EnterHall()
+	forwarder, err := isolation.NewForwarder()
 	if err != nil {
 		return err
 	}
-	defer hall.Close()
+	defer forwarder.Close()
 	i, err := installation.Start(ctx, installation.Options{
 		Root: w.root, Dir: w.dir, Anchor: time.Unix(0, 0), Binary: filepath.Join(w.dir, "provider-finops"), Progress: os.Stderr,
 	})
@@ -183,7 +183,7 @@ func (w withCrossplane) inside(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := i.OfferFunctions(ctx, function.Path("function")); err != nil {
+	if err := i.ServeFunctions(ctx, function.Path("function")); err != nil {
 		return err
 	}
 	if !w.bare {
@@ -191,12 +191,12 @@ func (w withCrossplane) inside(ctx context.Context) error {
 			return err
 		}
 	}
-	server, err := control.Serve(i.Commanded())
+	server, err := control.Serve(i.ControlTarget())
 	if err != nil {
 		return err
 	}
 	defer server.Stop()
-	if err := w.tell(os.Stdout, hall, i, server); err != nil {
+	if err := w.publish(os.Stdout, forwarder, i, server); err != nil {
 		return err
 	}
 	return i.Wait(ctx)
@@ -205,25 +205,25 @@ func (w withCrossplane) inside(ctx context.Context) error {
 // version is the one that the package is pushed as.
 const version = "v0.1.0"
 
-// tell says how to get at everything from outside.
-func (w withCrossplane) tell(out io.Writer, hall *isolation.Hall, i *installation.Installation, server *control.Server) error {
-	lead := func(door, inside string) (outside string, err error) {
+// publish says how to get at everything from outside.
+func (w crossplaneRun) publish(out io.Writer, forwarder *isolation.Forwarder, i *installation.Installation, server *control.Server) error {
+	forward := func(port, inside string) (outside string, err error) {
 		u, err := url.Parse(inside)
 		if err != nil {
-			return "", fmt.Errorf("cannot read where %s is: %w", door, err)
+			return "", fmt.Errorf("cannot read where %s is: %w", port, err)
 		}
-		u.Host = hall.Lead(door, u.Host)
+		u.Host = forwarder.Forward(port, u.Host)
 		return u.String(), nil
 	}
-	kubeconfig, err := i.Testbed.KubeconfigAt(w.dir, hall.Lead(doorAPI, i.Testbed.APIServer()))
+	kubeconfig, err := i.Testbed.KubeconfigAt(w.dir, forwarder.Forward(portAPI, i.Testbed.APIServer()))
 	if err != nil {
 		return err
 	}
-	dsn, failed := lead(doorPostgres, i.Psql.DSN)
+	dsn, failed := forward(portPostgres, i.Psql.DSN)
 	if failed != nil {
 		return failed
 	}
-	commands, failed := lead(doorControl, server.URL)
+	commands, failed := forward(portControl, server.URL)
 	if failed != nil {
 		return failed
 	}
@@ -231,7 +231,7 @@ func (w withCrossplane) tell(out io.Writer, hall *isolation.Hall, i *installatio
 	if err != nil {
 		return fmt.Errorf("cannot find the harness's own program: %w", err)
 	}
-	err = stay.Offer(w.offer, []string{
+	err = stay.Publish(w.stateDir, []string{
 		"KUBECONFIG=" + kubeconfig, "KUBECACHEDIR=" + testbed.KubectlCache(kubeconfig),
 		"DSN=" + dsn, control.Variable + "=" + commands, "LOGS=" + w.dir,
 	}, []string{i.Testbed.Tools.Dir, filepath.Dir(i.Psql.Path), filepath.Dir(harness)})

@@ -28,7 +28,7 @@ are kept, and its folder is named.`,
 		on := flags.String("on", "", "`place` to tell them in: controlplane, node or named (default named, if a cluster is, else controlplane)")
 		selected := flags.String("suite", "", "run these `suites or stories` only, such as finops, first-bill or finops/first-bill, parted by commas")
 		skipped := flags.String("skip", "", "leave out these comma-separated `suites or test cases`")
-		stories := flags.String("stories", "", "tell the stories of this `folder` of suites instead of those of the project")
+		tests := flags.String("stories", "", "tell the stories of this `folder` of suites instead of those of the project")
 		parallel := flags.Int("parallel", 0, "run so many `stories` at once (default one for each CPU, at most 4; on the node 3; in a cluster of yours 1)")
 		return func(ctx context.Context, _ []string) error {
 			ctx, cancel := process.Lifetime(ctx, nil)
@@ -37,7 +37,7 @@ are kept, and its folder is named.`,
 			if err != nil {
 				return err
 			}
-			o := e2e.Options{Root: root, On: *on, Stories: *stories, Selected: *selected, Skipped: *skipped, Parallel: *parallel, Out: os.Stdout}
+			o := e2e.Options{Root: root, On: *on, Stories: *tests, Selected: *selected, Skipped: *skipped, Parallel: *parallel, Out: os.Stdout}
 			if o.On == "" {
 				o.On = e2e.OnControlPlane
 				if os.Getenv(testbed.KubeconfigVariable) != "" {
@@ -62,15 +62,15 @@ are kept, and its folder is named.`,
 	},
 }
 
-// nodeStoryCommand is for the harness itself.
-var nodeStoryCommand = command{
+// nodeTestCaseCommand is for the harness itself.
+var nodeTestCaseCommand = command{
 	name:    "node-story",
 	args:    "SUITE/STORY",
 	summary: "Tell one story on a node, inside namespaces of its own; e2e calls it.",
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
 		var (
 			dir     = flags.String("dir", "", "prepared `folder` of the story")
-			stories = flags.String("stories", "", "`folder` of suites")
+			tests   = flags.String("stories", "", "`folder` of suites")
 			binary  = flags.String("binary", "", "the product's `program`")
 			image   = flags.String("image", "", "`name` of the product's image")
 			archive = flags.String("archive", "", "`file` with that image")
@@ -85,8 +85,8 @@ var nodeStoryCommand = command{
 			if err != nil {
 				return err
 			}
-			return e2e.TellOnNode(ctx, e2e.Options{
-				Root: root, Stories: *stories, Selected: args[0], Image: e2e.Image{Name: *image, Archive: *archive}, Out: os.Stdout,
+			return e2e.RunCaseOnNode(ctx, e2e.Options{
+				Root: root, Stories: *tests, Selected: args[0], Image: e2e.Image{Name: *image, Archive: *archive}, Out: os.Stdout,
 			}, *dir, *binary)
 		}
 	},

@@ -30,7 +30,7 @@ type command struct {
 
 // commands is filled in main, because help lists it.
 func commands() []command {
-	return []command{assetsCommand, postgresCommand, replayCommand, upCommand, nodeCommand, withCommand, demoCommand, devCommand, attachCommand, e2eCommand, nodeStoryCommand, imageCommand, packageCommand, benchCommand, timeCommand, nextHourCommand, costJobCommand, jobCommand, controllerCommand, functionCommand, crossplaneCommand, storyCommand, getCommand, cleanCommand}
+	return []command{assetsCommand, postgresCommand, replayCommand, upCommand, nodeCommand, withCommand, demoCommand, devCommand, attachCommand, e2eCommand, nodeTestCaseCommand, imageCommand, packageCommand, benchCommand, timeCommand, nextHourCommand, costJobCommand, jobCommand, controllerCommand, functionCommand, crossplaneCommand, testCaseCommand, getCommand, cleanCommand}
 }
 
 // interrupted is the exit code of what a shell ends with Ctrl-C.
@@ -49,7 +49,7 @@ func main() {
 	var code exitError
 	switch {
 	case err == nil:
-	case errors.Is(err, process.ErrToldToStop):
+	case errors.Is(err, process.ErrInterrupted):
 		fmt.Fprintln(os.Stderr, "harness: told to stop before it was done; everything it had started is gone")
 		os.Exit(interrupted)
 	case errors.As(err, &code):
@@ -99,16 +99,16 @@ func (c command) run(ctx context.Context, args []string) error {
 func (c command) usage(w io.Writer, flags *flag.FlagSet) {
 	flags.SetOutput(w)
 	words := []string{c.name, "[flags]", c.args}
-	some := false
-	flags.VisitAll(func(*flag.Flag) { some = true })
-	if !some {
+	hasFlags := false
+	flags.VisitAll(func(*flag.Flag) { hasFlags = true })
+	if !hasFlags {
 		words = []string{c.name, c.args}
 	}
 	_, _ = fmt.Fprintf(w, "usage: harness %s\n\n%s\n", strings.TrimSpace(strings.Join(words, " ")), c.summary)
 	if c.details != "" {
 		_, _ = fmt.Fprintf(w, "\n%s\n", strings.TrimSpace(c.details))
 	}
-	if some {
+	if hasFlags {
 		_, _ = fmt.Fprintln(w, "\nflags:")
 		flags.PrintDefaults()
 	}

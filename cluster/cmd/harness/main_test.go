@@ -36,13 +36,13 @@ func TestMain(m *testing.M) {
 func harness(t *testing.T, args ...string) *exec.Cmd {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), os.Args[0], args...)
-	cmd.Env = append(os.Environ(), actAsHarness+"=yes", "TMPDIR="+openFolder(t))
+	cmd.Env = append(os.Environ(), actAsHarness+"=yes", "TMPDIR="+sharedTempDir(t))
 	return cmd
 }
 
-// openFolder is a folder that other users can use too; the database server is
+// sharedTempDir is a folder that other users can use too; the database server is
 // one of them if we are root.
-func openFolder(t *testing.T) string {
+func sharedTempDir(t *testing.T) string {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "finops-harness-test-") //nolint:usetesting // A test's own folder is closed to other users.
 	if err != nil {
@@ -163,7 +163,7 @@ func TestPostgresLifetime(t *testing.T) {
 				t.Errorf("%s\nexit code: -want, +got:\n%s", tc.reason, diff)
 			}
 			waitClosed(t, address)
-			left, err := filepath.Glob(filepath.Join(temporary(cmd), "*"))
+			left, err := filepath.Glob(filepath.Join(tempDirOf(cmd), "*"))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -218,7 +218,7 @@ func waitClosed(t *testing.T, address string) {
 	}
 }
 
-func temporary(cmd *exec.Cmd) string {
+func tempDirOf(cmd *exec.Cmd) string {
 	for _, variable := range cmd.Env {
 		if dir, ok := strings.CutPrefix(variable, "TMPDIR="); ok && strings.Contains(dir, "finops-harness-test-") {
 			return dir

@@ -40,7 +40,7 @@ Then everything is stopped, and all data removed.`,
 			if !realm.Inside() {
 				ctx, cancel := process.Lifetime(ctx, os.Stdin)
 				defer cancel()
-				return enterRealm(ctx)
+				return reexecInNamespaces(ctx)
 			}
 			ctx, cancel := process.Lifetime(ctx, nil)
 			defer cancel()
@@ -65,14 +65,14 @@ runs is left alone.`,
 			if err != nil {
 				return err
 			}
-			return errors.Join(realm.Clean(ctx), stay.Clean(root, ""), process.CleanFolders())
+			return errors.Join(realm.Clean(ctx), stay.Clean(root, ""), process.CleanTempDirs())
 		}
 	},
 }
 
-// enterRealm runs this command once more in namespaces of its own, once there is
+// reexecInNamespaces runs this command once more in namespaces of its own, once there is
 // everything that has to come from outside: packages, programs, the image.
-func enterRealm(ctx context.Context) error {
+func reexecInNamespaces(ctx context.Context) error {
 	root, err := toolbox.ProjectRoot(".")
 	if err != nil {
 		return err
@@ -120,7 +120,7 @@ func runNode(ctx context.Context, parts testbed.Parts) error {
 	if err != nil {
 		return err
 	}
-	dir, err := stay.Folder(root, "node", realm.Owner())
+	dir, err := stay.CreateDir(root, "node", realm.Owner())
 	if err != nil {
 		return err
 	}
@@ -134,7 +134,7 @@ func runNode(ctx context.Context, parts testbed.Parts) error {
 	if err := bed.Node.Import(ctx, nodeImage(root)); err != nil {
 		return err
 	}
-	lines, stop, err := leadOutside(bed, dir)
+	lines, stop, err := exposeEndpoints(bed, dir)
 	defer stop()
 	if err != nil {
 		return err
@@ -143,7 +143,7 @@ func runNode(ctx context.Context, parts testbed.Parts) error {
 	if err != nil {
 		return fmt.Errorf("cannot find the harness's own program: %w", err)
 	}
-	if err := stay.Offer(dir, lines, []string{bed.Tools.Dir, filepath.Dir(bed.Psql), filepath.Dir(harness)}); err != nil {
+	if err := stay.Publish(dir, lines, []string{bed.Tools.Dir, filepath.Dir(bed.Psql), filepath.Dir(harness)}); err != nil {
 		return err
 	}
 	for _, line := range lines {
@@ -167,8 +167,8 @@ To stop and remove everything: Ctrl-C here.
 
 `
 
-// leadOutside lets the machine reach the parts, and says where.
-func leadOutside(bed *testbed.Testbed, dir string) (lines []string, stop func(), err error) {
+// exposeEndpoints lets the machine reach the parts, and says where.
+func exposeEndpoints(bed *testbed.Testbed, dir string) (lines []string, stop func(), err error) {
 	var exposed []*relay.Relay
 	stop = func() {
 		for _, e := range exposed {
@@ -186,13 +186,13 @@ func leadOutside(bed *testbed.Testbed, dir string) (lines []string, stop func(),
 	}
 	kubeconfig, failed := bed.KubeconfigAt(dir, expose("127.0.0.1:443"))
 	err = errors.Join(err, failed)
-	dsn := moved(bed.DSN, expose, &err)
+	dsn := exposedURL(bed.DSN, expose, &err)
 	lines = []string{
 		"KUBECONFIG=" + kubeconfig,
 		"KUBECACHEDIR=" + testbed.KubectlCache(kubeconfig),
 		"DSN=" + dsn,
 		testbed.PostgresVariable + "=" + dsn,
-		testbed.OpenCostVariable + "=" + moved(bed.OpenCost, expose, &err),
+		testbed.OpenCostVariable + "=" + exposedURL(bed.OpenCost, expose, &err),
 		"IMAGE=" + imageReference,
 		"POD_POSTGRES=" + bed.DSN,
 		"POD_OPENCOST=" + bed.OpenCost,
@@ -200,8 +200,8 @@ func leadOutside(bed *testbed.Testbed, dir string) (lines []string, stop func(),
 	return lines, stop, err
 }
 
-// moved is the URL at the address where its host is exposed.
-func moved(text string, expose func(string) string, err *error) string {
+// exposedURL is the URL at the address where its host is exposed.
+func exposedURL(text string, expose func(string) string, err *error) string {
 	u, failed := url.Parse(text)
 	if failed != nil {
 		*err = errors.Join(*err, failed)

@@ -30,7 +30,7 @@ func TestNodeKilled(t *testing.T) {
 		}
 		return
 	}
-	before := survey(t)
+	before := hostState(t)
 	killed := startNode(t)
 	killed.kubectl(t, "run", "sleeper", "--image=finops.test/pause:1")
 	killed.kubectl(t, "wait", "--for=condition=Ready", "pod/sleeper", "--timeout=240s")
@@ -38,8 +38,8 @@ func TestNodeKilled(t *testing.T) {
 		t.Fatal(err)
 	}
 	_ = killed.cmd.Wait() // It was killed.
-	waitFor(t, "everybody to be gone", func() error { return gone(killed.cmd.Process.Pid) })
-	asBefore(t, killed.cmd.Process.Pid, before)
+	waitFor(t, "everybody to be gone", func() error { return processesExited(killed.cmd.Process.Pid) })
+	assertHostUnchanged(t, killed.cmd.Process.Pid, before)
 
 	again := startNode(t)
 	again.kubectl(t, "get", "node", "finops-node")
@@ -49,7 +49,7 @@ func TestNodeKilled(t *testing.T) {
 	if err := again.cmd.Wait(); err != nil {
 		t.Errorf("the second harness was not killed, and failed: %v", err)
 	}
-	asBefore(t, again.cmd.Process.Pid, before)
+	assertHostUnchanged(t, again.cmd.Process.Pid, before)
 	for _, run := range []*nodeRun{killed, again} {
 		kubeconfig, _ := strings.CutPrefix(run.env[0], "KUBECONFIG=")
 		if _, err := os.Stat(filepath.Dir(kubeconfig)); err == nil {
@@ -108,9 +108,9 @@ func (r *nodeRun) kubectl(t *testing.T, args ...string) {
 	}
 }
 
-// asBefore says that no control group of the run is left, nor anything else that
+// assertHostUnchanged says that no control group of the run is left, nor anything else that
 // the machine had not.
-func asBefore(t *testing.T, pid int, before map[string][]string) {
+func assertHostUnchanged(t *testing.T, pid int, before map[string][]string) {
 	t.Helper()
 	for _, pattern := range []string{"/sys/fs/cgroup/finops-%d-*", "/sys/fs/cgroup/*/finops-%d-*"} {
 		left, err := filepath.Glob(fmt.Sprintf(pattern, pid))
@@ -119,15 +119,15 @@ func asBefore(t *testing.T, pid int, before map[string][]string) {
 		}
 	}
 	waitFor(t, "the machine to be as it was", func() error {
-		if diff := cmp.Diff(before, survey(t)); diff != "" {
+		if diff := cmp.Diff(before, hostState(t)); diff != "" {
 			return fmt.Errorf("-before, +after:\n%s", diff)
 		}
 		return nil
 	})
 }
 
-// survey is what the machine has that a node makes more of.
-func survey(t *testing.T) map[string][]string {
+// hostState is what the machine has that a node makes more of.
+func hostState(t *testing.T) map[string][]string {
 	t.Helper()
 	seen := map[string][]string{}
 	text, err := os.ReadFile("/proc/self/mounts")
@@ -161,8 +161,8 @@ func survey(t *testing.T) map[string][]string {
 	return seen
 }
 
-// gone is nil once no process of the run is left; each carries its name.
-func gone(pid int) error {
+// processesExited is nil once no process of the run is left; each carries its name.
+func processesExited(pid int) error {
 	mark := fmt.Sprintf("FINOPS_TEST_CGROUP=finops-%d-", pid)
 	environments, err := filepath.Glob("/proc/[0-9]*/environ")
 	for _, file := range environments {

@@ -46,7 +46,7 @@ func definePostgres(flags *flag.FlagSet) func() postgres.Options {
 }
 
 func defineReplay(flags *flag.FlagSet) func() replay.Options {
-	var anchor instantFlag
+	var anchor timeFlag
 	flags.Var(&anchor, "anchor", "the `hour` that the first recorded hour is told about; the others follow, in turn (default 1970-01-01T00:00:00Z)")
 	offset := flags.Duration("clock-offset", 0, "move the replayer's clock: an hour that has not begun on it is empty")
 	items := flags.Int("items", 0, "add this many made-up items to each hour")
@@ -64,11 +64,11 @@ func defineReplay(flags *flag.FlagSet) func() replay.Options {
 	}
 }
 
-// An instantFlag is a point in time.
-type instantFlag struct{ time.Time }
+// An timeFlag is a point in time.
+type timeFlag struct{ time.Time }
 
 // Set implements flag.Value.
-func (i *instantFlag) Set(text string) error {
+func (i *timeFlag) Set(text string) error {
 	at, err := time.Parse(time.RFC3339, text)
 	if err != nil {
 		return fmt.Errorf("want an instant such as 2026-11-29T07:00:00Z: %w", err)
@@ -78,7 +78,7 @@ func (i *instantFlag) Set(text string) error {
 }
 
 // String implements flag.Value.
-func (i *instantFlag) String() string {
+func (i *timeFlag) String() string {
 	if i == nil || i.IsZero() {
 		return ""
 	}

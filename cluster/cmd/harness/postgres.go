@@ -23,7 +23,7 @@ Then the server is stopped and its data removed.`,
 			"read the lines halt, crash, resume and disk from standard input, and print each once it is done (of disk, where there is a small one); the end of the input is that of the server")
 		return func(ctx context.Context, _ []string) error {
 			if *commands {
-				return commanded(ctx, options(), os.Stdin)
+				return serveWithCommands(ctx, options(), os.Stdin)
 			}
 			ctx, cancel := process.Lifetime(ctx, os.Stdin)
 			defer cancel()
@@ -43,8 +43,8 @@ Then the server is stopped and its data removed.`,
 	},
 }
 
-// commanded runs a server that is taken away and given back by who started it.
-func commanded(ctx context.Context, options postgres.Options, input io.Reader) error {
+// serveWithCommands runs a server that is taken away and given back by who started it.
+func serveWithCommands(ctx context.Context, options postgres.Options, input io.Reader) error {
 	ctx, cancel := process.Lifetime(ctx, nil)
 	defer cancel()
 	server, err := postgres.Start(ctx, options)
@@ -68,11 +68,11 @@ func commanded(ctx context.Context, options postgres.Options, input io.Reader) e
 			if !ok {
 				return nil
 			}
-			answer, err := obey(ctx, server, line)
+			reply, err := execute(ctx, server, line)
 			if err != nil {
 				return err
 			}
-			fmt.Println(answer)
+			fmt.Println(reply)
 		}
 	}
 }
@@ -80,7 +80,7 @@ func commanded(ctx context.Context, options postgres.Options, input io.Reader) e
 // smallDisk is the size of a disk that is soon full.
 const smallDisk = 64 << 20
 
-func obey(ctx context.Context, server *postgres.Server, line string) (answer string, err error) {
+func execute(ctx context.Context, server *postgres.Server, line string) (reply string, err error) {
 	switch line {
 	case "halt":
 		server.Halt()

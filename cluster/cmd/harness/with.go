@@ -36,7 +36,7 @@ FINOPS_TEST_OPENCOST. Its exit status is the harness's. For example:
 
 			ctx, cancel := context.WithCancel(ctx)
 			defer cancel()
-			bed, err := startUnlessTold(ctx, cancel, parts(), signals)
+			bed, err := startInterruptibly(ctx, cancel, parts(), signals)
 			if err != nil {
 				return err
 			}
@@ -46,8 +46,8 @@ FINOPS_TEST_OPENCOST. Its exit status is the harness's. For example:
 	},
 }
 
-// startUnlessTold starts the test cluster and gives up on a signal.
-func startUnlessTold(ctx context.Context, cancel context.CancelFunc, parts testbed.Parts, signals <-chan os.Signal) (*testbed.Testbed, error) {
+// startInterruptibly starts the test cluster and gives up on a signal.
+func startInterruptibly(ctx context.Context, cancel context.CancelFunc, parts testbed.Parts, signals <-chan os.Signal) (*testbed.Testbed, error) {
 	type result struct {
 		bed *testbed.Testbed
 		err error
@@ -65,7 +65,7 @@ func startUnlessTold(ctx context.Context, cancel context.CancelFunc, parts testb
 		if r := <-started; r.bed != nil {
 			r.bed.Stop()
 		}
-		return nil, endedBy(s)
+		return nil, signalExitError(s)
 	}
 }
 
@@ -91,8 +91,8 @@ func runProgram(args []string, dir string, env []string, signals <-chan os.Signa
 	}
 }
 
-// endedBy is the exit code that a shell gives to what a signal has ended.
-func endedBy(s os.Signal) error {
+// signalExitError is the exit code that a shell gives to what a signal has ended.
+func signalExitError(s os.Signal) error {
 	number, ok := s.(syscall.Signal)
 	if !ok {
 		return exitError(1)
@@ -107,7 +107,7 @@ func programError(name string, err error) error {
 	}
 	if status, ok := exit.Sys().(syscall.WaitStatus); ok && status.Signaled() {
 		fmt.Fprintf(os.Stderr, "harness: %s was ended by a signal: %v\n", name, status.Signal())
-		return endedBy(status.Signal())
+		return signalExitError(status.Signal())
 	}
 	return exitError(exit.ExitCode())
 }

@@ -63,7 +63,7 @@ func buildPackage(ctx context.Context, root, ignore, image, output string) (dige
 	if err != nil {
 		return "", fmt.Errorf("cannot build package %q: %w", root, err)
 	}
-	if err := writeWhole(output, built); err != nil {
+	if err := writeAtomically(output, built); err != nil {
 		return "", fmt.Errorf("cannot write package %q: %w", output, err)
 	}
 	hash, err := built.Digest()
@@ -73,8 +73,8 @@ func buildPackage(ctx context.Context, root, ignore, image, output string) (dige
 	return hash.String(), nil
 }
 
-// writeWhole writes under another name first, so that nobody takes half of one.
-func writeWhole(file string, built v1.Image) error {
+// writeAtomically writes under another name first, so that nobody takes half of one.
+func writeAtomically(file string, built v1.Image) error {
 	if err := tarball.WriteToFile(file+".new", nil, built); err != nil {
 		return errors.Join(err, os.Remove(file+".new"))
 	}

@@ -17,8 +17,8 @@ import (
 )
 
 const (
-	certificateLife = 365 * 24 * time.Hour
-	clockSkew       = time.Hour
+	certificateValidity = 365 * 24 * time.Hour
+	clockSkew           = time.Hour
 )
 
 // certificate signs one for the package's Service, and for loopback, with
@@ -48,7 +48,7 @@ func certificate(authority map[string][]byte, pkg, namespace string) (map[string
 		DNSNames:     []string{"localhost", host, host + ".svc", host + ".svc.cluster.local"},
 		IPAddresses:  []net.IP{net.IPv4(127, 0, 0, 1)},
 		NotBefore:    now.Add(-clockSkew),
-		NotAfter:     now.Add(certificateLife),
+		NotAfter:     now.Add(certificateValidity),
 		KeyUsage:     x509.KeyUsageDigitalSignature,
 		ExtKeyUsage:  []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
 	}, ca, key.Public(), caKey)

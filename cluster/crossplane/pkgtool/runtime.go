@@ -24,7 +24,7 @@ import (
 
 const (
 	fieldManager = "external-package-runtime"
-	lookInterval = 200 * time.Millisecond
+	pollInterval = 200 * time.Millisecond
 
 	// webhookPort is that of the Service which Crossplane names in a package's
 	// webhook configurations.
@@ -61,10 +61,10 @@ func run(flags *flag.FlagSet) func(context.Context, []string) error {
 		if e.client, err = newClient(); err != nil {
 			return err
 		}
-		tick := time.NewTicker(lookInterval)
+		tick := time.NewTicker(pollInterval)
 		defer tick.Stop()
 		for {
-			if err := e.look(ctx); err != nil && ctx.Err() == nil {
+			if err := e.reconcile(ctx); err != nil && ctx.Err() == nil {
 				fmt.Fprintf(os.Stderr, "pkgtool: %v\n", err)
 			}
 			select {
@@ -93,7 +93,7 @@ func newClient() (client.Client, error) {
 }
 
 // look serves every active revision once.
-func (e *external) look(ctx context.Context) error {
+func (e *external) reconcile(ctx context.Context) error {
 	providers, functions := &pkgv1.ProviderRevisionList{}, &pkgv1.FunctionRevisionList{}
 	if err := errors.Join(e.client.List(ctx, providers), e.client.List(ctx, functions)); err != nil {
 		return fmt.Errorf("cannot list revisions: %w", err)
@@ -126,7 +126,7 @@ func (e *external) provide(ctx context.Context, revision pkgv1.PackageRevisionWi
 	if err := e.expose(ctx, pkg); err != nil {
 		return fmt.Errorf("cannot expose package %q: %w", pkg, err)
 	}
-	if settled(revision, secret, endpoint) {
+	if upToDate(revision, secret, endpoint) {
 		return nil
 	}
 	status := map[string]any{"tlsServerSecretName": secret, "conditions": []any{healthy()}}
@@ -167,12 +167,12 @@ func (e *external) bind(ctx context.Context, revision *pkgv1.ProviderRevision) e
 	return nil
 }
 
-func settled(revision pkgv1.PackageRevisionWithRuntime, secret, endpoint string) bool {
+func upToDate(revision pkgv1.PackageRevisionWithRuntime, secret, endpoint string) bool {
 	if f, ok := revision.(*pkgv1.FunctionRevision); ok && f.Status.Endpoint != endpoint {
 		return false
 	}
-	told := revision.GetObservedTLSServerSecretName()
-	return told != nil && *told == secret && revision.GetCondition(pkgv1.TypeRuntimeHealthy).Status == corev1.ConditionTrue
+	observed := revision.GetObservedTLSServerSecretName()
+	return observed != nil && *observed == secret && revision.GetCondition(pkgv1.TypeRuntimeHealthy).Status == corev1.ConditionTrue
 }
 
 func healthy() map[string]any {
@@ -220,7 +220,7 @@ func (e *external) certify(ctx context.Context, pkg, name string) error {
 		return err
 	}
 	for file, text := range secret.Data {
-		if err := keep(filepath.Join(dir, file), text); err != nil {
+		if err := writeIfChanged(filepath.Join(dir, file), text); err != nil {
 			return err
 		}
 	}
@@ -228,7 +228,7 @@ func (e *external) certify(ctx context.Context, pkg, name string) error {
 }
 
 // keep writes a file under another name first: somebody may be reading it.
-func keep(file string, text []byte) error {
+func writeIfChanged(file string, text []byte) error {
 	if old, err := os.ReadFile(file); err == nil && string(old) == string(text) {
 		return nil
 	}

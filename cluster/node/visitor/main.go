@@ -18,26 +18,26 @@ import (
 	"time"
 )
 
-const account = "/var/run/secrets/kubernetes.io/serviceaccount/"
+const serviceAccountDir = "/var/run/secrets/kubernetes.io/serviceaccount/"
 
 func main() {
 	if os.Args[1] == "stay" {
-		told := make(chan os.Signal, 1)
-		signal.Notify(told, syscall.SIGTERM)
+		signals := make(chan os.Signal, 1)
+		signal.Notify(signals, syscall.SIGTERM)
 		fmt.Println("here to stay")
-		for range told { // It hears, and stays.
+		for range signals { // It hears, and stays.
 		}
 	}
 	server := os.Args[1] // Beside the API server, as a database would be.
-	if err := errors.Join(look(), ask(), connect(server)); err != nil {
+	if err := errors.Join(checkSandbox(), checkAPIAccess(), connect(server)); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
 	fmt.Println("all is well")
 }
 
-// look sees as whom it runs and what it may write to.
-func look() error {
+// checkSandbox sees as whom it runs and what it may write to.
+func checkSandbox() error {
 	var failed error
 	if id := os.Getuid(); id != 65532 {
 		failed = fmt.Errorf("it runs as user %d", id)
@@ -48,13 +48,13 @@ func look() error {
 	return errors.Join(failed, os.WriteFile("/tmp/something", []byte("here"), 0o600))
 }
 
-// ask asks the API server who it is, with the token of its ServiceAccount.
-func ask() error {
-	authority, err := os.ReadFile(account + "ca.crt")
+// checkAPIAccess asks the API server who it is, with the token of its ServiceAccount.
+func checkAPIAccess() error {
+	authority, err := os.ReadFile(serviceAccountDir + "ca.crt")
 	if err != nil {
 		return err
 	}
-	token, err := os.ReadFile(account + "token")
+	token, err := os.ReadFile(serviceAccountDir + "token")
 	if err != nil {
 		return err
 	}

@@ -1,0 +1,6 @@
+package rights
+
+// Right is an alias of Permission.
+//
+// Deprecated: Use Permission.
+type Right = Permission
