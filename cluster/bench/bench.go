@@ -1,5 +1,5 @@
-// Package bench measures what the collectors take on a large hour: it runs both
-// against a test cluster of their own, for hours with any number of containers.
+// Package bench measures the time and memory that both collectors need for large
+// hours, in a dedicated test cluster.
 package bench
 
 import (
@@ -16,11 +16,11 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/product"
 )
 
-// Options of a measurement.
+// Options configures a benchmark run.
 type Options struct {
-	Root        string // Of the repository.
+	Root        string // Repository root.
 	Items       int    // Containers in each hour.
-	MemoryLimit int64  // Bytes that no run may pass.
+	MemoryLimit int64  // Peak memory allowed per run, in bytes.
 	Out         io.Writer
 }
 
@@ -30,31 +30,31 @@ const (
 	chargeJob     = "charges-hourly"
 )
 
-// A measurement is one run and what it took.
+// A measurement is one collector run and its resource usage.
 type measurement struct {
 	job, description string
 	hour             time.Time
 	usage            product.Usage
 }
 
-// startTime is in the middle of a month, so that hours before it are in the same one.
+// startTime is far enough into the month that backfilled hours stay within it.
 var startTime = time.Date(2031, time.March, 3, 8, 20, 0, 0, time.UTC)
 
-// Run measures, prints, and fails if a run has held more than the limit. What
-// ran stays to be looked at only if something fails.
+// Run prints the measurements and returns an error if a run exceeds the memory
+// limit. Logs are kept only on failure.
 func Run(ctx context.Context, o Options) error {
 	output := filepath.Join(o.Root, "_output")
 	if err := os.MkdirAll(output, 0o755); err != nil {
-		return fmt.Errorf("cannot make the output folder: %w", err)
+		return fmt.Errorf("cannot create the output directory: %w", err)
 	}
 	dir, err := os.MkdirTemp(output, "bench-")
 	if err != nil {
-		return fmt.Errorf("cannot make a folder for the measurement: %w", err)
+		return fmt.Errorf("cannot create a directory for the measurement: %w", err)
 	}
 	if err := measure(ctx, o, dir); err != nil && ctx.Err() == nil {
-		return fmt.Errorf("%w\nthe logs of everything that ran are in %s", err, dir)
+		return fmt.Errorf("%w\nlogs are in %s", err, dir)
 	}
-	_ = os.RemoveAll(dir) // It lies in the folder that "make clean" removes.
+	_ = os.RemoveAll(dir) // Best effort; "make clean" removes leftovers.
 	return context.Cause(ctx)
 }
 
@@ -69,12 +69,12 @@ func measure(ctx context.Context, o Options, dir string) error {
 	}
 	first := startTime.Truncate(time.Hour).Add(time.Hour)
 	steps := []measurement{
-		{job: allocationJob, hour: first, description: "six hours at once"},
+		{job: allocationJob, hour: first, description: "six-hour backfill"},
 		{job: chargeJob, hour: first, description: "the first hour"},
-		{job: allocationJob, hour: first.Add(time.Hour), description: "the closed hour and the new one"},
+		{job: allocationJob, hour: first.Add(time.Hour), description: "closed and current hour"},
 		{job: chargeJob, hour: first.Add(time.Hour), description: "the next hour"},
-		{job: allocationJob, hour: first.Add(time.Hour), description: "the same again"},
-		{job: chargeJob, hour: first.Add(time.Hour), description: "the same again"},
+		{job: allocationJob, hour: first.Add(time.Hour), description: "repeated run"},
+		{job: chargeJob, hour: first.Add(time.Hour), description: "repeated run"},
 	}
 	for i, step := range steps {
 		if err := inst.Product.MoveTo(ctx, step.hour.Add(time.Minute)); err != nil {
@@ -87,7 +87,8 @@ func measure(ctx context.Context, o Options, dir string) error {
 	return report(o, steps)
 }
 
-// subscribe applies the quickstart, with a parent that is charged for all that was made up too.
+// subscribe applies the quickstart and widens the parent's usage sources to
+// include the synthetic allocations.
 func subscribe(ctx context.Context, inst *installation.Installation) error {
 	if err := inst.InstallCRDsAndRBAC(ctx); err != nil {
 		return err
@@ -113,12 +114,12 @@ func report(o Options, steps []measurement) error {
 	var overLimit []error
 	_, _ = fmt.Fprintf(o.Out, "\n%d containers in each hour:\n\n", o.Items)
 	table := tabwriter.NewWriter(o.Out, 0, 0, 2, ' ', 0)
-	_, _ = fmt.Fprintln(table, "JOB\tHOUR\tWHAT\tWALL\tCPU\tMEMORY")
+	_, _ = fmt.Fprintln(table, "JOB\tHOUR\tRUN\tWALL\tCPU\tMEMORY")
 	for _, m := range steps {
 		_, _ = fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%.1f MiB\n", m.job, m.hour.Format("15:04"), m.description,
 			m.usage.Wall.Round(10*time.Millisecond), m.usage.CPU.Round(10*time.Millisecond), float64(m.usage.MemoryBytes)/mebi)
 		if m.usage.MemoryBytes > o.MemoryLimit {
-			overLimit = append(overLimit, fmt.Errorf("%s, %s, held %.1f MiB at once, more than %d",
+			overLimit = append(overLimit, fmt.Errorf("%s (%s) peaked at %.1f MiB, above the limit of %d MiB",
 				m.job, m.description, float64(m.usage.MemoryBytes)/mebi, o.MemoryLimit/mebi))
 		}
 	}

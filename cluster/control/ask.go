@@ -11,24 +11,23 @@ import (
 	"time"
 )
 
-// timeout of one request: a few runs or a restart, on a busy machine.
+// timeout allows for several collector runs or a restart on a busy host.
 const timeout = 10 * time.Minute
 
-// MoveTime asks the server to set business time, see ParseMove, and returns
-// what it is then; the controller is restarted.
+// MoveTime sets the simulated time, restarts the controller and returns the new
+// time. See ParseMove for the format.
 func MoveTime(ctx context.Context, server, to string) (string, error) {
 	return post(ctx, server, "/time", url.Values{"to": {to}})
 }
 
-// Configure asks the server to restart the controller with these flags and
-// variables beside those that it always has, or in their place.
+// Configure restarts the controller with flags and environment variables that
+// extend or override its defaults.
 func Configure(ctx context.Context, server string, settings []string) error {
 	_, err := post(ctx, server, "/controller", url.Values{"setting": settings})
 	return err
 }
 
-// RunCostJob asks the server to run a CostJob as if it were due at the hour; a
-// zero hour is the one in progress.
+// RunCostJob runs a CostJob as if scheduled at hour. Zero means the current hour.
 func RunCostJob(ctx context.Context, server, namespace, name string, hour time.Time) error {
 	form := url.Values{"namespace": {namespace}, "name": {name}}
 	if !hour.IsZero() {
@@ -38,20 +37,19 @@ func RunCostJob(ctx context.Context, server, namespace, name string, hour time.T
 	return err
 }
 
-// RunJob asks the server to do a node's part for a Job's pod.
+// RunJob runs a Job's pod in place of a kubelet.
 func RunJob(ctx context.Context, server, namespace, name string) error {
 	_, err := post(ctx, server, "/job", url.Values{"namespace": {namespace}, "name": {name}})
 	return err
 }
 
-// NextHour asks the server to move business time to the next full hour and to
-// run every CostJob for it, and returns a line that says so.
+// NextHour advances the simulated time to the next full hour, runs every CostJob
+// and returns a one-line summary.
 func NextHour(ctx context.Context, server string) (string, error) {
 	return post(ctx, server, "/next-hour", url.Values{})
 }
 
-// SwitchFunction asks the server to start the process of a composition function
-// anew, or to end it.
+// SwitchFunction restarts (FunctionUp) or stops (FunctionDown) a composition function.
 func SwitchFunction(ctx context.Context, server, name, state string) error {
 	_, err := post(ctx, server, "/function", url.Values{"name": {name}, "state": {state}})
 	return err
@@ -59,18 +57,18 @@ func SwitchFunction(ctx context.Context, server, name, state string) error {
 
 func post(ctx context.Context, server, path string, form url.Values) (string, error) {
 	if server == "" {
-		return "", fmt.Errorf("cannot reach the harness: %s is not set; the steps of a story have it, and \"make demo KEEP=1\" prints it", Variable)
+		return "", fmt.Errorf("cannot reach the harness: %s is not set; run this in a test step, or attach to a cluster such as \"make demo KEEP=1\"", Variable)
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, server+path, strings.NewReader(form.Encode()))
 	if err != nil {
-		return "", fmt.Errorf("cannot ask the harness: %w", err)
+		return "", fmt.Errorf("cannot create the control request: %w", err)
 	}
 	request.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {
-		return "", fmt.Errorf("cannot ask the harness, does it still run? %w", err)
+		return "", fmt.Errorf("cannot reach the harness (is it still running?): %w", err)
 	}
 	defer func() { _ = response.Body.Close() }()
 	text, err := io.ReadAll(response.Body)

@@ -1,7 +1,6 @@
-// Package control lets the steps of a story, or whoever looks around in a demo
-// that was kept, reach the harness that runs it: to move business time, to run
-// CostJobs for an hour, and to run the controller with other flags and variables.
-// The server listens on loopback and lives as long as what it controls.
+// Package control is the loopback HTTP API of a running harness. Test steps and
+// attached shells use it to set the simulated time, run CostJobs and reconfigure
+// the controller.
 package control
 
 import (
@@ -17,16 +16,16 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/product"
 )
 
-// What a composition function is switched to.
+// States accepted by SwitchFunction.
 const (
 	FunctionUp   = "up"
 	FunctionDown = "down"
 )
 
-// Variable names the server's URL to the commands.
+// Variable is the environment variable that holds the server's URL.
 const Variable = "FINOPS_TEST_CONTROL"
 
-// A Product is what the commands act upon.
+// A Product is the provider installation that a Server controls.
 type Product interface {
 	Now() time.Time
 	MoveTo(ctx context.Context, at time.Time) error
@@ -35,18 +34,18 @@ type Product interface {
 	NextHour(ctx context.Context) (time.Time, []string, error)
 }
 
-// Functions are what the commands act upon beside it, where Crossplane composes.
+// Functions is optionally implemented by a Product that runs composition functions.
 type Functions interface {
 	Switch(name string, on bool) error
 }
 
-// Pods are what the commands act upon beside it, where no node runs them.
+// Pods is optionally implemented by a Product that can run a Job's pod on demand.
 type Pods interface {
 	RunJob(ctx context.Context, namespace, name string) (product.Usage, error)
 }
 
-// A Server obeys the commands. It does one thing at a time: a clock that moves
-// under a running collector would be nobody's time.
+// A Server handles control requests one at a time, so that the clock never changes
+// during a collector run.
 type Server struct {
 	URL string
 
@@ -57,7 +56,7 @@ type Server struct {
 	stopped bool
 }
 
-// Serve starts a server for the product.
+// Serve starts a server for the provider.
 func Serve(p Product) (*Server, error) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -65,20 +64,19 @@ func Serve(p Product) (*Server, error) {
 	}
 	s := &Server{URL: "http://" + listener.Addr().String(), product: p}
 	s.server = &http.Server{Handler: s.handler(), ReadHeaderTimeout: 10 * time.Second}
-	go func() { _ = s.server.Serve(listener) }() // It ends when it is stopped; a command would notice before.
+	go func() { _ = s.server.Serve(listener) }() // Clients report any failure to serve.
 	return s, nil
 }
 
-// Stop ends the server. What a command was doing is cancelled and over when
-// Stop returns.
+// Stop cancels the request in flight and waits for its handler to return.
 func (s *Server) Stop() {
-	_ = s.server.Close() // There is nothing left to answer.
+	_ = s.server.Close()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.stopped = true
 }
 
-// An action does what a command asks for and returns what is to be told.
+// An action handles a request and returns the response body.
 type action func(ctx context.Context, r *http.Request) (string, error)
 
 func (s *Server) handler() http.Handler {
@@ -101,9 +99,9 @@ func (s *Server) handle(do action) http.HandlerFunc {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		if s.stopped {
-			return // Nobody waits for the answer.
+			return // The connection is already closed.
 		}
-		if err := r.ParseForm(); err != nil { // To its end, so that the context ends with the connection.
+		if err := r.ParseForm(); err != nil { // The body must be drained for a disconnect to cancel the context.
 			http.Error(w, err.Error(), http.StatusBadRequest)
 			return
 		}
@@ -112,7 +110,7 @@ func (s *Server) handle(do action) http.HandlerFunc {
 			http.Error(w, err.Error(), http.StatusInternalServerError)
 			return
 		}
-		_, _ = fmt.Fprint(w, text) // Whoever has gone does not read it.
+		_, _ = fmt.Fprint(w, text)
 	}
 }
 
@@ -146,7 +144,7 @@ func (s *Server) runCostJob(ctx context.Context, r *http.Request) (string, error
 func (s *Server) runJob(ctx context.Context, r *http.Request) (string, error) {
 	pods, ok := s.product.(Pods)
 	if !ok {
-		return "", errors.New("pods are not run by the harness here")
+		return "", errors.New("this cluster does not support running Jobs on demand")
 	}
 	_, err := pods.RunJob(ctx, r.FormValue("namespace"), r.FormValue("name"))
 	return "", err
@@ -167,20 +165,20 @@ func (s *Server) nextHour(ctx context.Context, _ *http.Request) (string, error) 
 func (s *Server) switchFunction(_ context.Context, r *http.Request) (string, error) {
 	functions, ok := s.product.(Functions)
 	if !ok {
-		return "", errors.New("there are no composition functions here")
+		return "", errors.New("this cluster has no composition functions")
 	}
 	return "", functions.Switch(r.FormValue("name"), r.FormValue("state") == FunctionUp)
 }
 
-// ParseMove reads where time is to be moved: to an instant, or by a duration
-// with a plus before it.
+// ParseMove parses an RFC 3339 timestamp or a relative duration such as +90m. The
+// returned function maps the current time to the new one.
 func ParseMove(text string) (func(now time.Time) time.Time, error) {
 	if by, err := time.ParseDuration(text); err == nil && strings.HasPrefix(text, "+") {
 		return func(now time.Time) time.Time { return now.Add(by) }, nil
 	}
 	at, err := time.Parse(time.RFC3339, text)
 	if err != nil {
-		return nil, fmt.Errorf("cannot move time to %q: want an instant such as 2031-03-03T09:00:00Z or a duration such as +90m", text)
+		return nil, fmt.Errorf("cannot move time to %q: want a timestamp such as 2031-03-03T09:00:00Z or a duration such as +90m", text)
 	}
 	return func(time.Time) time.Time { return at }, nil
 }

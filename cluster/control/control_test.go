@@ -15,8 +15,7 @@ import (
 
 var noon = time.Date(2031, 3, 3, 12, 0, 0, 0, time.UTC)
 
-// A recorder remembers what it was asked to do, and fails if told to. Its clock
-// stands still.
+// A recorder is a fake Product with a fixed clock. It records calls and returns err.
 type recorder struct {
 	calls []string
 	ran   []string
@@ -69,19 +68,19 @@ func TestControl(t *testing.T) {
 		output string
 	}{
 		"Time": {
-			reason: "Business time is set, and what it is then is told.",
+			reason: "The time is set and the provider's time is returned.",
 			ask:    move("2031-03-03T09:00:00Z"),
 			want:   []string{"time 2031-03-03T09:00:00Z"},
 			output: "2031-03-03T12:25:00Z",
 		},
 		"TimeBy": {
-			reason: "A duration counts from business time, not from the machine's.",
+			reason: "A duration is relative to the simulated time.",
 			ask:    move("+90m"),
 			want:   []string{"time 2031-03-03T13:55:00Z"},
 			output: "2031-03-03T12:25:00Z",
 		},
 		"Controller": {
-			reason: "The controller runs with other settings, in their order.",
+			reason: "Settings are passed in order.",
 			ask: func(ctx context.Context, server string) (string, error) {
 				return "", Configure(ctx, server, []string{"MTO_ENABLED=true", "--pricebook-namespaces=a,b"})
 			},
@@ -93,32 +92,32 @@ func TestControl(t *testing.T) {
 			want:   []string{"costjob system/charges & more 2031-03-03T09:00:00Z"},
 		},
 		"CostJobNow": {
-			reason: "Without an hour it runs for the one in progress.",
+			reason: "The hour defaults to the current one.",
 			ask:    run("charges", time.Time{}),
 			want:   []string{"costjob system/charges 2031-03-03T12:00:00Z"},
 		},
 		"Job": {
-			reason: "The pod of a Job runs, for whatever it says itself.",
+			reason: "The Job's namespace and name are passed on.",
 			ask: func(ctx context.Context, server string) (string, error) {
 				return "", RunJob(ctx, server, "system", "charges-now")
 			},
 			want: []string{"job system/charges-now"},
 		},
 		"NextHour": {
-			reason: "An hour passes, and who has run is told.",
+			reason: "The response lists the CostJobs that ran.",
 			ask:    NextHour,
 			ran:    []string{"system/allocations", "system/charges"},
 			want:   []string{"next hour"},
 			output: "2031-03-03T12:00:00Z  system/allocations, system/charges: done",
 		},
-		"NextHourOfNobody": {
-			reason: "Where nothing runs, that is told.",
+		"NextHourWithoutJobs": {
+			reason: "The response reports that no CostJob exists.",
 			ask:    NextHour,
 			want:   []string{"next hour"},
 			output: "2031-03-03T12:00:00Z  there is no CostJob to run",
 		},
 		"Failure": {
-			reason: "What went wrong is told in full.",
+			reason: "Errors are returned in full.",
 			ask:    run("charges", at),
 			err:    errors.New("exit status 1; its log ends with:\n    no database"),
 			want:   []string{"costjob system/charges 2031-03-03T09:00:00Z"},
@@ -137,10 +136,10 @@ func TestControl(t *testing.T) {
 				t.Errorf("%s\nerror: -want, +got:\n%s", tc.reason, diff)
 			}
 			if diff := cmp.Diff(tc.want, r.calls); diff != "" {
-				t.Errorf("%s\nasked: -want, +got:\n%s", tc.reason, diff)
+				t.Errorf("%s\ncalls: -want, +got:\n%s", tc.reason, diff)
 			}
 			if diff := cmp.Diff(tc.output, output); diff != "" {
-				t.Errorf("%s\ntold: -want, +got:\n%s", tc.reason, diff)
+				t.Errorf("%s\noutput: -want, +got:\n%s", tc.reason, diff)
 			}
 		})
 	}
@@ -149,12 +148,12 @@ func TestControl(t *testing.T) {
 func TestParseMove(t *testing.T) {
 	for _, text := range []string{"", "today", "90m", "+90", "+", "2031-03-03"} {
 		if _, err := ParseMove(text); err == nil {
-			t.Errorf("%q is neither an instant nor a duration with a plus, and was accepted", text)
+			t.Errorf("ParseMove(%q) succeeded, want an error", text)
 		}
 	}
 }
 
-// A blockingProduct hangs until it is told that nobody waits any more.
+// A blockingProduct blocks in MoveTo until its context is cancelled.
 type blockingProduct struct {
 	recorder
 
@@ -168,8 +167,7 @@ func (h *blockingProduct) MoveTo(ctx context.Context, _ time.Time) error {
 	return ctx.Err()
 }
 
-// Whatever a command was doing is over when the server has stopped, so that
-// nothing is started behind the back of who takes everything down.
+// Stop must wait for handlers, or one could start a process during teardown.
 func TestStop(t *testing.T) {
 	h := &blockingProduct{began: make(chan struct{}), ended: make(chan struct{})}
 	server, err := Serve(h)
@@ -186,10 +184,10 @@ func TestStop(t *testing.T) {
 	select {
 	case <-h.ended:
 	default:
-		t.Error("the server has stopped and a command still runs")
+		t.Error("Stop() returned while a handler was running")
 	}
 	if err := <-result; err == nil {
-		t.Error("a command that was cut off must fail")
+		t.Error("cancelled request succeeded, want an error")
 	}
 }
 

@@ -12,11 +12,11 @@ import (
 	"time"
 )
 
-// tokenTTL is longer than anybody keeps a control plane.
+// tokenTTL outlasts any test control plane.
 const tokenTTL = 90 * 24 * time.Hour
 
-// AccountKubeconfig asks for a token of a ServiceAccount, as a kubelet does for
-// a pod of it, and returns a file with it. The account has to exist.
+// AccountKubeconfig requests a token for an existing ServiceAccount and returns
+// the path of a kubeconfig that uses it.
 func (c *ControlPlane) AccountKubeconfig(ctx context.Context, namespace, name string) (string, error) {
 	token, err := c.accountToken(ctx, namespace, name)
 	if err != nil {
@@ -60,7 +60,7 @@ func (c *ControlPlane) accountToken(ctx context.Context, namespace, name string)
 	defer func() { _ = response.Body.Close() }()
 	if response.StatusCode != http.StatusCreated {
 		text, err := io.ReadAll(io.LimitReader(response.Body, 500))
-		return "", errors.Join(fmt.Errorf("the API server answers %s: %s", response.Status, text), err)
+		return "", errors.Join(fmt.Errorf("the API server returned %s: %s", response.Status, text), err)
 	}
 	var result struct {
 		Status struct {
@@ -68,7 +68,7 @@ func (c *ControlPlane) accountToken(ctx context.Context, namespace, name string)
 		} `json:"status"`
 	}
 	if err := json.NewDecoder(response.Body).Decode(&result); err != nil {
-		return "", fmt.Errorf("cannot read the API server's answer: %w", err)
+		return "", fmt.Errorf("cannot decode the TokenRequest response: %w", err)
 	}
 	return result.Status.Token, nil
 }

@@ -10,16 +10,16 @@ import (
 const (
 	loopback       = "127.0.0.1"
 	serviceNetwork = "10.96.0.0/24"
-	serviceAddress = "10.96.0.1" // The first of that network is the API server's own.
+	serviceAddress = "10.96.0.1" // ClusterIP of the kubernetes Service.
 )
 
-// servingHosts are the names that clients may call the API server by.
+// servingHosts are the SANs of the API server's certificate.
 var servingHosts = []string{
 	loopback, "localhost", "kubernetes", "kubernetes.default", "kubernetes.default.svc",
 	"kubernetes.default.svc.cluster.local", serviceAddress,
 }
 
-// ports are those that one attempt to start uses.
+// ports holds the ports of one start attempt.
 type ports struct{ etcd, etcdPeer, apiServer int }
 
 func (p ports) etcdURL() string      { return "http://" + loopbackAddress(p.etcd) }
@@ -37,7 +37,7 @@ func etcdArguments(dir string, p ports) []string {
 		"--listen-peer-urls=" + p.etcdPeerURL(),
 		"--initial-advertise-peer-urls=" + p.etcdPeerURL(),
 		"--initial-cluster=finops-test=" + p.etcdPeerURL(),
-		"--unsafe-no-fsync", // Nobody needs the data after a power cut.
+		"--unsafe-no-fsync", // The data is disposable.
 		"--log-level=warn",
 	}
 }
@@ -55,7 +55,7 @@ func apiServerArguments(dir, logs string, p ports) []string {
 		"--client-ca-file=" + file("ca.crt"),
 		"--authorization-mode=Node,RBAC",
 		"--enable-admission-plugins=NodeRestriction",
-		// Without these the controller manager complains about a missing CA all the time.
+		// Without these flags the controller manager keeps logging a missing CA.
 		"--requestheader-client-ca-file=" + file("ca.crt"),
 		"--requestheader-allowed-names=front-proxy-client",
 		"--requestheader-username-headers=X-Remote-User",
@@ -81,9 +81,9 @@ func controllerManagerArguments(dir string, disableCronJobs bool) []string {
 	return []string{
 		"--kubeconfig=" + file("controller-manager.kubeconfig"),
 		"--controllers=" + controllers,
-		"--secure-port=0", // Whether it works shows in what it makes.
+		"--secure-port=0", // Readiness is inferred from the default ServiceAccount.
 		"--leader-elect=false",
-		"--kube-api-qps=500", "--kube-api-burst=1000", // Nobody else needs the API server while it starts.
+		"--kube-api-qps=500", "--kube-api-burst=1000", // Client throttling would slow down startup.
 		"--use-service-account-credentials=true", // Each controller has its own role.
 		"--service-account-private-key-file=" + file("sa.key"),
 		"--root-ca-file=" + file("ca.crt"),

@@ -1,11 +1,10 @@
 package controlplane
 
-// AuditLog is the file, in the folder for logs, that says what the product's
-// accounts have asked for and what they were answered.
+// AuditLog is the name of the API server's audit log in the log directory.
 const AuditLog = "audit.log"
 
-// auditPolicy records the accounts of the product's namespace, and nobody else.
-// A watch is recorded when it begins: how it ends says nothing.
+// auditPolicy logs only requests by ServiceAccounts in the provider's namespace.
+// Watches are logged as soon as they start.
 const auditPolicy = `apiVersion: audit.k8s.io/v1
 kind: Policy
 omitStages: [RequestReceived]

@@ -18,11 +18,10 @@ import (
 
 const (
 	certificateValidity = 365 * 24 * time.Hour
-	clockSkew           = time.Hour // Between this machine and itself before NTP has set it.
+	clockSkew           = time.Hour // Tolerates an NTP correction after issuing.
 )
 
-// An authority signs every certificate of one control plane and writes them
-// to its folder.
+// An authority is the CA of one control plane. It writes certificates to dir.
 type authority struct {
 	dir  string
 	cert *x509.Certificate
@@ -36,7 +35,7 @@ type keyPair struct{ cert, key []byte }
 func newAuthority(dir string) (*authority, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
-		return nil, fmt.Errorf("cannot make the authority's key: %w", err)
+		return nil, fmt.Errorf("cannot create the CA key: %w", err)
 	}
 	template, err := newTemplate("finops-test-ca")
 	if err != nil {
@@ -46,11 +45,11 @@ func newAuthority(dir string) (*authority, error) {
 	template.KeyUsage = x509.KeyUsageCertSign | x509.KeyUsageDigitalSignature
 	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
 	if err != nil {
-		return nil, fmt.Errorf("cannot sign the authority's certificate: %w", err)
+		return nil, fmt.Errorf("cannot sign the CA certificate: %w", err)
 	}
 	cert, err := x509.ParseCertificate(der)
 	if err != nil {
-		return nil, fmt.Errorf("cannot read back the authority's certificate: %w", err)
+		return nil, fmt.Errorf("cannot read back the CA certificate: %w", err)
 	}
 	a := &authority{dir: dir, cert: cert, key: key, pem: encode("CERTIFICATE", der)}
 	signing, err := encodeKey(key)
@@ -60,8 +59,8 @@ func newAuthority(dir string) (*authority, error) {
 	return a, a.write("ca", keyPair{a.pem, signing})
 }
 
-// issue signs a certificate for a client and for a server at the hosts, and
-// writes it to <name>.crt and <name>.key.
+// issue signs a client and server certificate for hosts and writes it to
+// <name>.crt and <name>.key.
 func (a *authority) issue(name, user string, groups, hosts []string) (keyPair, error) {
 	p, err := a.sign(name, user, groups, hosts)
 	if err != nil {
@@ -73,7 +72,7 @@ func (a *authority) issue(name, user string, groups, hosts []string) (keyPair, e
 func (a *authority) sign(name, user string, groups, hosts []string) (keyPair, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
-		return keyPair{}, fmt.Errorf("cannot make the key of %q: %w", name, err)
+		return keyPair{}, fmt.Errorf("cannot create the key of %q: %w", name, err)
 	}
 	template, err := newTemplate(user)
 	if err != nil {
@@ -130,11 +129,11 @@ contexts:
 `, server, text(a.pem), user, text(p.cert), text(p.key)), nil
 }
 
-// serviceAccountKeys writes the pair that signs and checks tokens.
+// serviceAccountKeys writes the key pair for ServiceAccount tokens.
 func (a *authority) serviceAccountKeys() error {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
-		return fmt.Errorf("cannot make the key of service accounts: %w", err)
+		return fmt.Errorf("cannot create the key of service accounts: %w", err)
 	}
 	private, err := encodeKey(key)
 	if err != nil {
@@ -167,7 +166,7 @@ func (a *authority) writeFile(name string, text []byte) error {
 func newTemplate(commonName string) (*x509.Certificate, error) {
 	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 120))
 	if err != nil {
-		return nil, fmt.Errorf("cannot draw a serial number: %w", err)
+		return nil, fmt.Errorf("cannot generate a serial number: %w", err)
 	}
 	now := time.Now()
 	return &x509.Certificate{

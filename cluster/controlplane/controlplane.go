@@ -1,7 +1,7 @@
-// Package controlplane runs a Kubernetes control plane (etcd, kube-apiserver,
-// kube-controller-manager) from local binaries: on free loopback ports, with
-// certificates of its own, in a temporary folder that goes when it goes. Unless
-// a node is to join there is no scheduler: pods exist but never run.
+// Package controlplane runs etcd, kube-apiserver and kube-controller-manager from
+// local binaries, on free loopback ports, with a private CA and a temporary
+// directory. The scheduler runs only with StartForNode; otherwise pods stay
+// Pending.
 package controlplane
 
 import (
@@ -29,7 +29,7 @@ const (
 	adminGroup   = "system:masters"
 )
 
-// A ControlPlane is a running one.
+// A ControlPlane is a running Kubernetes control plane.
 type ControlPlane struct {
 	dir       string
 	logs      string
@@ -37,14 +37,14 @@ type ControlPlane struct {
 	authority *authority
 	ports     ports
 	client    *http.Client
-	processes []*process.Process // In the order of their start.
+	processes []*process.Process // In start order.
 	ended     chan struct{}
-	first     *process.Process // The first that ended; valid once ended is closed.
-	host      Host             // Without an address no node joins.
+	first     *process.Process // First to exit; valid once ended is closed.
+	host      Host             // Zero if there is no node.
 }
 
-// Start brings a control plane up and waits until it works. The logs go to the
-// folder logs, or, if that is empty, to the one that Stop removes.
+// Start starts a control plane and waits until it is ready. If logs is empty, logs
+// go to a temporary directory that Stop removes.
 func Start(ctx context.Context, tools toolbox.Toolbox, logs string) (*ControlPlane, error) {
 	return startFor(ctx, tools, logs, Host{})
 }
@@ -63,14 +63,14 @@ func startFor(ctx context.Context, tools toolbox.Toolbox, logs string, host Host
 	return nil, fmt.Errorf("cannot start the control plane: %w", err)
 }
 
-// Kubeconfig is the file with the administrator's credentials.
+// Kubeconfig returns the path of the admin kubeconfig.
 func (c *ControlPlane) Kubeconfig() string { return c.file("admin.kubeconfig") }
 
 // URL is the API server's address.
 func (c *ControlPlane) URL() string { return c.ports.apiServerURL() }
 
-// ServingCertificate writes tls.crt and tls.key for a server on loopback into
-// the folder, and returns the authority that a client has to trust.
+// ServingCertificate writes tls.crt and tls.key for a loopback server to dir and
+// returns the CA certificate in PEM.
 func (c *ControlPlane) ServingCertificate(dir string) ([]byte, error) {
 	p, err := c.authority.sign("webhooks", "webhooks", nil, []string{loopback})
 	if err != nil {
@@ -84,16 +84,16 @@ func (c *ControlPlane) ServingCertificate(dir string) ([]byte, error) {
 	return c.authority.pem, nil
 }
 
-// Done is closed when a part of it has ended.
+// Done is closed when any component exits.
 func (c *ControlPlane) Done() <-chan struct{} { return c.ended }
 
-// Ended explains an end that nobody asked for.
+// Ended waits for Done and returns an error that describes the unexpected exit.
 func (c *ControlPlane) Ended() error {
 	<-c.ended
 	return c.first.Ended()
 }
 
-// Stop ends all parts, those that depend on others first, and removes the folder.
+// Stop stops the components in reverse start order and removes their data.
 func (c *ControlPlane) Stop() {
 	for _, p := range slices.Backward(c.processes) {
 		p.Stop(stopGrace)
@@ -101,7 +101,7 @@ func (c *ControlPlane) Stop() {
 	if c.client != nil {
 		c.client.CloseIdleConnections()
 	}
-	_ = os.RemoveAll(c.dir) // A folder under the temporary one is no harm.
+	_ = os.RemoveAll(c.dir) // Best effort; "harness clean" removes leftovers.
 }
 
 func startOnce(ctx context.Context, tools toolbox.Toolbox, logs string, host Host) (*ControlPlane, error) {
@@ -150,7 +150,7 @@ func (c *ControlPlane) start(ctx context.Context) error {
 	if err := c.runScheduler(); err != nil {
 		return err
 	}
-	// That the controllers work shows in the first thing they make.
+	// The default ServiceAccount appears once the controllers are running.
 	return c.wait(ctx, "the default service account", "/api/v1/namespaces/default/serviceaccounts/default")
 }
 
@@ -182,7 +182,7 @@ func (c *ControlPlane) writeCredentials() (err error) {
 	return c.newClient()
 }
 
-// newClient makes the client that readiness is asked with.
+// newClient creates the admin HTTP client.
 func (c *ControlPlane) newClient() error {
 	admin, err := tls.LoadX509KeyPair(c.file("admin.crt"), c.file("admin.key"))
 	if err != nil {
@@ -221,14 +221,14 @@ func (c *ControlPlane) get(ctx context.Context, path string) error {
 	}
 	defer func() { _ = response.Body.Close() }()
 	if response.StatusCode == http.StatusOK {
-		_, err = io.Copy(io.Discard, response.Body) // So that the connection is used again.
+		_, err = io.Copy(io.Discard, response.Body) // Drain the body to reuse the connection.
 		return err
 	}
 	text, err := io.ReadAll(io.LimitReader(response.Body, 500))
-	return errors.Join(fmt.Errorf("%s answers %s: %s", path, response.Status, text), err)
+	return errors.Join(fmt.Errorf("%s returned %s: %s", path, response.Status, text), err)
 }
 
-// watch closes ended when the first of the parts ends.
+// watch closes ended when the first component exits.
 func (c *ControlPlane) watch() {
 	first := make(chan *process.Process, len(c.processes))
 	for _, p := range c.processes {

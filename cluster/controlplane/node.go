@@ -13,25 +13,25 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
-// servicePort is what pods connect to: the port of the API server's Service. As
-// its server has the same one, nothing has to translate it.
+// servicePort is the port of the kubernetes Service. The API server listens on it
+// directly, so kube-proxy is not needed.
 const servicePort = 443
 
-// ServiceAddress is where pods find the API server. Somebody has to give it to
-// an interface of the network that StartForNode is called in.
+// ServiceAddress is the API server's ClusterIP. Callers of StartForNode must
+// assign it to a local interface.
 const ServiceAddress = serviceAddress
 
-// A Host is a node that a control plane is started for.
+// A Host describes the node that will join a control plane.
 type Host struct {
 	Address string
 
-	// Still says that CronJobs do not fire: they would at the machine's time.
+	// Still disables the CronJob controller, which would fire by the wall clock.
 	Still bool
 }
 
-// StartForNode is Start for a node: with a scheduler, and an API server that pods
-// reach. It listens on all interfaces, at a fixed port, so it is for a network of
-// its own.
+// StartForNode is like Start, but adds a scheduler and makes the API server
+// reachable from pods. It binds a fixed port on all interfaces, so call it only in
+// an isolated network namespace.
 func StartForNode(ctx context.Context, tools toolbox.Toolbox, logs string, host Host) (*ControlPlane, error) {
 	if host.Address == "" {
 		return nil, errors.New("cannot start a control plane for a node without an address")
@@ -39,8 +39,8 @@ func StartForNode(ctx context.Context, tools toolbox.Toolbox, logs string, host 
 	return startFor(ctx, tools, logs, host)
 }
 
-// nodeArguments come after those of an API server without a node, and replace
-// them.
+// nodeArguments returns the API server flags that override the defaults when there
+// is a node.
 func (c *ControlPlane) nodeArguments() []string {
 	if c.host.Address == "" {
 		return nil
@@ -48,9 +48,8 @@ func (c *ControlPlane) nodeArguments() []string {
 	return []string{
 		"--bind-address=0.0.0.0",
 		"--advertise-address=" + c.host.Address,
-		"--endpoint-reconciler-type=lease", // The Service of the API server has an endpoint.
-		// Webhooks are reached at the addresses of their pods: nothing makes the
-		// addresses of Services lead anywhere.
+		"--endpoint-reconciler-type=lease", // Gives the kubernetes Service an endpoint.
+		// Without kube-proxy, webhooks must be called at their pod IPs.
 		"--enable-aggregator-routing=true",
 		"--allow-privileged=true",
 		"--kubelet-client-certificate=" + c.file("kubelet-client.crt"),
@@ -76,16 +75,15 @@ func (c *ControlPlane) runScheduler() error {
 	}
 	return c.run("kube-scheduler", []string{
 		"--kubeconfig=" + c.file("scheduler.kubeconfig"),
-		"--secure-port=0", // Whether it works shows in the pods that it places.
+		"--secure-port=0", // No health endpoint is needed.
 		"--leader-elect=false",
 	})
 }
 
-// A Join is what a node's kubelet needs: names of files.
+// A Join holds the paths of a kubelet's credentials.
 type Join struct{ CA, Kubeconfig, Certificate, Key string }
 
-// JoinNode writes credentials for the node of that name, at the address that
-// the control plane was started for.
+// JoinNode writes credentials for the named node at the address given to StartForNode.
 func (c *ControlPlane) JoinNode(name string) (Join, error) {
 	if c.host.Address == "" {
 		return Join{}, errors.New("cannot join a node: the control plane was started without one")
@@ -102,7 +100,7 @@ func (c *ControlPlane) JoinNode(name string) (Join, error) {
 	}, nil
 }
 
-// Read reads one object of the API, by its path, as administrator.
+// Read gets an API path as admin and decodes the JSON response.
 func (c *ControlPlane) Read(ctx context.Context, path string, into any) error {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, c.URL()+path, nil)
 	if err != nil {
@@ -115,19 +113,19 @@ func (c *ControlPlane) Read(ctx context.Context, path string, into any) error {
 	defer func() { _ = response.Body.Close() }()
 	text, err := io.ReadAll(response.Body)
 	if response.StatusCode != http.StatusOK {
-		return errors.Join(fmt.Errorf("%s answers %s: %s", path, response.Status, text), err)
+		return errors.Join(fmt.Errorf("%s returned %s: %s", path, response.Status, text), err)
 	}
 	if err != nil {
 		return err
 	}
 	if err := json.Unmarshal(text, into); err != nil {
-		return fmt.Errorf("cannot read what %s answers: %w", path, err)
+		return fmt.Errorf("cannot decode the response of %s: %w", path, err)
 	}
 	return nil
 }
 
-// KubeconfigAt writes a copy of the administrator's kubeconfig into the folder
-// that names another address of the API server, on loopback.
+// KubeconfigAt writes an admin kubeconfig for a forwarded loopback address to dir
+// and returns its path.
 func (c *ControlPlane) KubeconfigAt(dir, address string) (string, error) {
 	file := filepath.Join(dir, "kubeconfig")
 	text, err := c.authority.kubeconfigText("admin-outside", "https://"+address, "finops-test-admin", adminGroup)

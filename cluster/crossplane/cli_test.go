@@ -17,19 +17,17 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
-// coreImage is the image that the command line takes Crossplane's own definitions
-// from. It finds them in its cache, so it does not ask for it.
+// coreImage is the CLI's source of Crossplane's CRDs. The test fills the CLI's
+// cache, so the image is never pulled.
 const coreImage = "xpkg.crossplane.io/crossplane/crossplane:v2"
 
-// A cliFixture is Crossplane's, with the project's package in a registry of its
-// own, pushed by it.
+// A cliFixture is the Crossplane CLI and a local registry with the provider package.
 type cliFixture struct {
 	path, cache string
-	extensions  string // Folder with what the examples are to be validated against.
+	extensions  string // Directory with the schemas to validate against.
 }
 
-// newCLIFixture pushes the package, and looks whether it is in the registry as we
-// have built it.
+// newCLIFixture pushes the package with the CLI and checks the pushed manifest.
 func newCLIFixture(t *testing.T, root string) cliFixture {
 	t.Helper()
 	cli, err := toolbox.CrossplaneCLI(t.Context(), root, t.Output())
@@ -49,10 +47,10 @@ func newCLIFixture(t *testing.T, root string) cliFixture {
 	}
 	c := cliFixture{path: cli.Path("crossplane"), cache: t.TempDir(), extensions: t.TempDir()}
 	if out, err := c.run(t.Context(), "xpkg", "push", "--package-files="+file, reference); err != nil {
-		t.Fatalf("Crossplane's command line does not push the package: %v: %s", err, out)
+		t.Fatalf("crossplane xpkg push failed: %v: %s", err, out)
 	}
 	if pushed := manifest(t, images.URL+"/v2/provider-finops/provider-finops/manifests/v0.1.0"); !strings.Contains(pushed, `"io.crossplane.xpkg":"base"`) {
-		t.Errorf("the registry does not know which layer is the package's:\n%s", pushed)
+		t.Errorf("manifest has no base layer annotation:\n%s", pushed)
 	}
 
 	provider := "apiVersion: pkg.crossplane.io/v1\nkind: Provider\nmetadata: {name: provider-finops}\nspec: {package: '" + reference + "'}\n"
@@ -70,8 +68,7 @@ func newCLIFixture(t *testing.T, root string) cliFixture {
 	return c
 }
 
-// cacheCRDs puts Crossplane's own definitions where the command line keeps those of
-// an image.
+// cacheCRDs copies Crossplane's CRDs into the CLI's cache entry for coreImage.
 func (c cliFixture) cacheCRDs(t *testing.T, definitions string) {
 	t.Helper()
 	dir := filepath.Join(c.cache, strings.ReplaceAll(coreImage, ":", "@"))
@@ -85,7 +82,7 @@ func (c cliFixture) run(ctx context.Context, args ...string) (string, error) {
 	return string(out), err
 }
 
-// validate returns what the command line says of manifests.
+// validate returns the output of crossplane resource validate.
 func (c cliFixture) validate(ctx context.Context, resources string) (string, error) {
 	return c.run(ctx, "resource", "validate", c.extensions, resources, "--cache-dir="+c.cache, "--crossplane-image="+coreImage)
 }
@@ -108,8 +105,8 @@ func manifest(t *testing.T, url string) string {
 	return string(text)
 }
 
-// composed is what the command line has rendered of a Tenant, without the Tenant: of
-// that it shows the status only.
+// composed returns the composed resources of a rendered Tenant. It drops the
+// Tenant itself, which is rendered without its spec.
 func composed(t *testing.T, root, name string) string {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join(root, "cluster", "tenant", "testdata", name))
@@ -120,8 +117,8 @@ func composed(t *testing.T, root, name string) string {
 	return subscriptions
 }
 
-// TestConformanceCLI pushes the package by Crossplane's command line, and has it
-// validate every example against what it has pushed, and what a Tenant becomes.
+// TestConformanceCLI validates the examples and a rendered Tenant against a
+// package pushed with the Crossplane CLI.
 func TestConformanceCLI(t *testing.T) {
 	root, err := toolbox.ProjectRoot(".")
 	if err != nil {
@@ -138,23 +135,23 @@ func TestConformanceCLI(t *testing.T) {
 	const valid = "0 failure cases"
 	cases := map[string]struct {
 		reason    string
-		resources string // A folder, or manifests.
-		want      string // What it says.
+		resources string // A directory, or manifests.
+		want      string // Expected substring of the output.
 		fails     bool
 	}{
 		"Quickstart": {reason: "The examples are valid.", resources: filepath.Join(root, "examples", "quickstart"), want: valid},
-		"Collectors": {reason: "Those too.", resources: filepath.Join(root, "examples", "collectors"), want: valid},
+		"Collectors": {reason: "The collector examples are valid.", resources: filepath.Join(root, "examples", "collectors"), want: valid},
 		"Tenant": {
-			reason: "A Tenant is, as its definition says, and its Composition, but for what its functions' own packages would say of their input.", resources: filepath.Join(root, "examples", "tenant"),
+			reason: "The Tenant and Composition are valid; function input schemas are unavailable.", resources: filepath.Join(root, "examples", "tenant"),
 			want: "2 missing schemas, 10 success cases, 0 failure cases",
 		},
-		"Installation": {reason: "What is installed beside the package is.", resources: filepath.Join(root, "examples", "crossplane"), want: valid},
-		"Rendered":     {reason: "So is what a Tenant becomes.", resources: composed(t, root, "audited.yaml"), want: valid},
-		"NoPlan":       {reason: "Without a plan there is nothing to bill.", resources: tenant("{team: web}"), want: "spec.plan", fails: true},
-		"OtherPlan":    {reason: "A plan is one of those that are sold.", resources: tenant("{team: web, plan: gold}"), want: "Unsupported value", fails: true},
-		"OtherAddOn":   {reason: "So is an add-on.", resources: tenant("{team: web, plan: standard, addOns: {sauna: true}}"), want: "unknown field", fails: true},
-		"NoOffering":   {reason: "A Subscription is one to something.", resources: subscription("{}"), want: "spec.offeringRef", fails: true},
-		"Unknown":      {reason: "A field that is misspelt is not overlooked.", resources: subscription("{offeringRef: {name: a, namespace: b}, usageSource: []}"), want: "unknown field", fails: true},
+		"Installation": {reason: "The installation manifests are valid.", resources: filepath.Join(root, "examples", "crossplane"), want: valid},
+		"Rendered":     {reason: "The composed resources are valid.", resources: composed(t, root, "audited.yaml"), want: valid},
+		"NoPlan":       {reason: "The plan is required.", resources: tenant("{team: web}"), want: "spec.plan", fails: true},
+		"OtherPlan":    {reason: "An unknown plan is rejected.", resources: tenant("{team: web, plan: gold}"), want: "Unsupported value", fails: true},
+		"OtherAddOn":   {reason: "An unknown add-on is rejected.", resources: tenant("{team: web, plan: standard, addOns: {sauna: true}}"), want: "unknown field", fails: true},
+		"NoOffering":   {reason: "offeringRef is required.", resources: subscription("{}"), want: "spec.offeringRef", fails: true},
+		"Unknown":      {reason: "A misspelled field is rejected.", resources: subscription("{offeringRef: {name: a, namespace: b}, usageSource: []}"), want: "unknown field", fails: true},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

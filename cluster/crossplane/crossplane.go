@@ -1,9 +1,8 @@
-// Package crossplane runs real Crossplane in a test cluster: its core, a
-// registry with packages, and what Crossplane calls an external package runtime,
-// which stands for the nodes that are not there.
+// Package crossplane runs Crossplane in a test cluster, with a package registry
+// and an external package runtime for clusters without nodes.
 //
-// Core and a provider's webhooks listen on every interface at fixed ports, so
-// all of this runs in a network of its own (package isolation).
+// Crossplane and provider webhooks bind fixed ports on all interfaces, so they
+// must run in an isolated network namespace (see package isolation).
 package crossplane
 
 import (
@@ -20,22 +19,23 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
-// Namespace is where Crossplane lives and packages run.
+// Namespace is the namespace of Crossplane and its packages.
 const Namespace = "crossplane-system"
 
-// What may run packages.
+// Package runtimes.
 const (
 	External   = "External"
 	Deployment = "Deployment"
 )
 
-// ServiceNetwork has to be the loopback interface's, for webhooks to be reached.
+// ServiceNetwork must be assigned to the loopback interface to make webhook
+// Services reachable.
 const ServiceNetwork = "10.96.0.1/24"
 
-// What core's ports are in its network.
+// Fixed addresses inside the network namespace.
 const (
 	coreHealth      = "http://127.0.0.1:8081"
-	coreMetricsPort = 8082 // The RBAC manager has the usual one.
+	coreMetricsPort = 8082 // The RBAC manager uses the default port.
 	registryAddress = "127.0.0.1:5000"
 )
 
@@ -45,11 +45,11 @@ const (
 	stopGrace      = 20 * time.Second
 )
 
-// Tools are the programs that Crossplane's part of a cluster consists of.
+// Tools locates the Crossplane and pkgtool binaries.
 type Tools struct{ Core, Pkgtool toolbox.Toolbox }
 
-// FindTools returns them, built if they are missing. That needs the network, so
-// it has to be done before there is none.
+// FindTools returns the tools, building them if needed. Building needs network
+// access, so call it once before entering the network namespace.
 func FindTools(ctx context.Context, root string, progress io.Writer) (t Tools, err error) {
 	if t.Core, err = toolbox.Crossplane(ctx, root, progress); err != nil {
 		return t, err
@@ -58,40 +58,39 @@ func FindTools(ctx context.Context, root string, progress io.Writer) (t Tools, e
 	return t, err
 }
 
-// Options of a Crossplane.
+// Options configures Start.
 type Options struct {
-	Root    string // Of the repository.
+	Root    string // Repository root.
 	Dir     string // For logs, certificates and packages.
 	Kubectl product.Kubectl
 
-	// Credentials returns a file with those of a ServiceAccount: Crossplane has
-	// the rights that its chart gives it, and no others.
+	// Credentials returns the path of a ServiceAccount's kubeconfig. Crossplane runs
+	// with exactly the RBAC permissions of its Helm chart.
 	Credentials func(ctx context.Context, namespace, account string) (string, error)
 
-	// Runtime of Providers: Deployment, on a node; empty: External, where nobody but
-	// us starts processes. Functions always are such processes.
+	// Runtime is the Provider runtime: Deployment (needs a node) or External, the
+	// default. Functions always use External.
 	Runtime string
 
-	// Activate says which kinds of packages exist from the start, such as "*";
-	// empty: none until a ManagedResourceActivationPolicy says so.
+	// Activate is the pattern of managed resource kinds to activate at startup, such
+	// as "*". If empty, only a ManagedResourceActivationPolicy activates them.
 	Activate string
 
-	// Functions are the addresses that the processes of composition functions
-	// listen on, by the names of their packages.
+	// Functions maps composition function packages to their listen addresses.
 	Functions map[string]string
 
 	Progress io.Writer
 }
 
-// A Crossplane is running.
+// A Crossplane is a running Crossplane installation.
 type Crossplane struct {
 	options   Options
 	tools     Tools
-	accounts  map[string]string // Files with credentials.
+	accounts  map[string]string // Kubeconfig paths by ServiceAccount.
 	processes []*process.Process
 }
 
-// Start brings up core and what it needs.
+// Start starts Crossplane, its RBAC manager, the registry and the package runtime.
 func Start(ctx context.Context, o Options) (*Crossplane, error) {
 	if o.Runtime == "" {
 		o.Runtime = External
@@ -106,15 +105,15 @@ func Start(ctx context.Context, o Options) (*Crossplane, error) {
 	return c, nil
 }
 
-// Stop ends what Start has started.
+// Stop stops the processes in reverse start order.
 func (c *Crossplane) Stop() {
 	for _, p := range slices.Backward(c.processes) {
 		p.Stop(stopGrace)
 	}
 }
 
-// Certificates is the folder with tls.crt and tls.key of a package, once the
-// External runtime has taken care of it.
+// Certificates returns the directory to which the external runtime writes a
+// package's tls.crt and tls.key.
 func (c *Crossplane) Certificates(pkg string) string { return c.file("certificates", pkg) }
 
 func (c *Crossplane) start(ctx context.Context) (err error) {
@@ -140,7 +139,7 @@ func (c *Crossplane) start(ctx context.Context) (err error) {
 	}
 	runtime := []string{
 		"run", "--namespace=" + Namespace, "--certificates=" + c.file("certificates"),
-		fmt.Sprintf("--providers=%t", c.options.Runtime == External), // Otherwise core does it.
+		fmt.Sprintf("--providers=%t", c.options.Runtime == External), // Otherwise Crossplane deploys them.
 	}
 	for pkg, address := range c.options.Functions {
 		runtime = append(runtime, "--function="+pkg+"="+address)
@@ -148,15 +147,14 @@ func (c *Crossplane) start(ctx context.Context) (err error) {
 	return c.run("", "package-runtime", c.tools.Pkgtool.Path("pkgtool"), runtime)
 }
 
-// rbacTemplates are the chart's templates that say who may do what.
+// rbacTemplates are the chart's ServiceAccount and RBAC templates.
 var rbacTemplates = []string{
 	"serviceaccount.yaml", "clusterrole.yaml", "clusterrolebinding.yaml",
 	"rbac-manager-serviceaccount.yaml", "rbac-manager-clusterrole.yaml", "rbac-manager-clusterrolebinding.yaml",
 	"rbac-manager-managed-clusterroles.yaml", "rbac-manager-allowed-provider-permissions.yaml",
 }
 
-// applyRBAC applies what the chart says about rights, and gets the credentials of
-// the two programs.
+// applyRBAC applies rbacTemplates and gets kubeconfigs for Crossplane and its RBAC manager.
 func (c *Crossplane) applyRBAC(ctx context.Context) error {
 	if _, err := c.options.Kubectl.Run(ctx, "create", "namespace", Namespace); err != nil {
 		return err
@@ -167,7 +165,7 @@ func (c *Crossplane) applyRBAC(ctx context.Context) error {
 		return err
 	}
 	if err := os.MkdirAll(c.file(), 0o700); err != nil {
-		return fmt.Errorf("cannot make a folder for Crossplane: %w", err)
+		return fmt.Errorf("cannot create a directory for Crossplane: %w", err)
 	}
 	file := c.file("roles.yaml")
 	if err := os.WriteFile(file, []byte(manifests), 0o600); err != nil {
@@ -190,14 +188,14 @@ func (c *Crossplane) startRBACManager() error {
 	})
 }
 
-// initialize does what core's init container does. It fails the first time,
-// because definitions are not served at once, and is run again, as there.
+// initialize runs the command of Crossplane's init container. It retries, because
+// the first attempt fails before the CRDs are established.
 func (c *Crossplane) initialize(ctx context.Context) error {
 	args := []string{"core", "init"}
 	if c.options.Activate != "" {
 		args = append(args, "--activation="+c.options.Activate)
 	}
-	return process.WaitFor(ctx, "Crossplane's own definitions", func(ctx context.Context) error {
+	return process.WaitFor(ctx, "Crossplane's CRDs", func(ctx context.Context) error {
 		cmd := process.Command(ctx, c.tools.Core.Path("crossplane"), args...)
 		cmd.Env = c.environment("crossplane",
 			"CRDS_PATH="+c.tools.Core.Path(toolbox.CrossplaneCRDs),
@@ -212,9 +210,9 @@ func (c *Crossplane) initialize(ctx context.Context) error {
 
 func (c *Crossplane) startCore(ctx context.Context) error {
 	certificates, cache := c.file("tls-client"), c.file("xpkg-cache")
-	for _, dir := range []string{certificates, cache} { // Without its cache core says of every package that a pipe is closed.
+	for _, dir := range []string{certificates, cache} { // Without the cache directory, packages fail with a closed-pipe error.
 		if err := os.MkdirAll(dir, 0o700); err != nil {
-			return fmt.Errorf("cannot make a folder for core: %w", err)
+			return fmt.Errorf("cannot create a directory for core: %w", err)
 		}
 	}
 	if err := c.writeSecret(ctx, "crossplane-tls-client", certificates); err != nil {
@@ -224,7 +222,7 @@ func (c *Crossplane) startCore(ctx context.Context) error {
 		"--debug", "core", "start", "--package-runtime=Provider=" + c.options.Runtime + ";Function=" + External,
 		"--xpkg-cache-dir=" + cache, "--tls-client-certs-dir=" + certificates,
 		"--poll-interval=10s", "--max-reconcile-rate=10", fmt.Sprintf("--metrics-port=%d", coreMetricsPort),
-		"--circuit-breaker-burst=1000", // What happens here in a minute takes hours elsewhere.
+		"--circuit-breaker-burst=1000", // Tests compress hours of changes into a minute.
 	}); err != nil {
 		return err
 	}
@@ -247,8 +245,7 @@ func (c *Crossplane) writeSecret(ctx context.Context, name, dir string) error {
 	return nil
 }
 
-// run starts a program with the credentials of an account of Crossplane's; none
-// is the administrator.
+// run starts a program as a ServiceAccount, or as admin if account is empty.
 func (c *Crossplane) run(account, name, path string, args []string) error {
 	p, err := process.Start(process.Spec{Name: name, Path: path, Args: args, LogDir: c.options.Dir, Env: c.environment(account)})
 	if err == nil {
@@ -265,7 +262,7 @@ func (c *Crossplane) environment(account string, more ...string) []string {
 	return append(append(os.Environ(), more...),
 		"KUBECONFIG="+kubeconfig,
 		"POD_NAMESPACE="+Namespace, "POD_SERVICE_ACCOUNT=crossplane",
-		"ENABLE_WEBHOOKS=false", // They protect what Usages name; nobody here uses them.
+		"ENABLE_WEBHOOKS=false", // They only enforce Usages, which the tests do not use.
 	)
 }
 

@@ -11,24 +11,23 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
-// standInFunctions are the functions that Compositions name, in the version that the
-// documentation installs. The registry has one of our own under each of these
-// names, and it runs at the address.
+// standInFunctions are the functions that the example Compositions use, at the
+// documented versions. The registry serves cluster/function under each name.
 var standInFunctions = []struct{ name, version, address string }{
 	{"function-patch-and-transform", "v0.8.2", "127.0.0.1:9501"},
 	{"function-cel-filter", "v0.2.0", "127.0.0.1:9503"},
 	{"function-auto-ready", "v0.5.0", "127.0.0.1:9502"},
 }
 
-// imageConfigs makes the package manager look into our registry for what manifests
-// name in others, so that they can be applied word for word.
+// imageConfigs redirects package references to the local registry, so that the
+// examples apply unchanged.
 const imageConfigs = `{"apiVersion":"v1","kind":"List","items":[
 {"apiVersion":"pkg.crossplane.io/v1beta1","kind":"ImageConfig","metadata":{"name":"functions"},
  "spec":{"matchImages":[{"prefix":"xpkg.crossplane.io/crossplane-contrib/"}],"rewriteImage":{"prefix":"` + registryAddress + `/provider-finops/"}}},
 {"apiVersion":"pkg.crossplane.io/v1beta1","kind":"ImageConfig","metadata":{"name":"provider"},
  "spec":{"matchImages":[{"prefix":"registry.example.org/"}],"rewriteImage":{"prefix":"` + registryAddress + `/"}}}]}`
 
-// FunctionAddresses are where the functions listen that OfferFunctions offers.
+// FunctionAddresses returns the listen address of each stand-in function by name.
 func FunctionAddresses() map[string]string {
 	addresses := map[string]string{}
 	for _, f := range standInFunctions {
@@ -37,7 +36,7 @@ func FunctionAddresses() map[string]string {
 	return addresses
 }
 
-// Functions run once their packages are installed.
+// Functions manages the processes of the stand-in composition functions.
 type Functions struct {
 	crossplane *Crossplane
 	program    string
@@ -48,9 +47,8 @@ type Functions struct {
 	running map[string]*process.Process
 }
 
-// ServeFunctions puts the functions' packages into the registry, and runs the
-// program for each of them once it is installed. What goes wrong then is
-// reported.
+// ServeFunctions pushes the function packages and starts program for each one when
+// it is installed. Background errors are passed to report.
 func (c *Crossplane) ServeFunctions(ctx context.Context, program string, report func(error)) (*Functions, error) {
 	file := c.file("function.xpkg")
 	if _, err := BuildPackage(ctx, c.tools.Pkgtool, Build{Folder: filepath.Join(c.options.Root, "cluster", "function", "package"), Output: file}); err != nil {
@@ -61,14 +59,14 @@ func (c *Crossplane) ServeFunctions(ctx context.Context, program string, report 
 			return nil, err
 		}
 	}
-	manifest := c.file("elsewhere.json")
+	manifest := c.file("image-configs.json")
 	if err := os.WriteFile(manifest, []byte(imageConfigs), 0o600); err != nil {
 		return nil, fmt.Errorf("cannot write a manifest: %w", err)
 	}
 	if _, err := c.options.Kubectl.Run(ctx, "apply", "-f", manifest); err != nil {
 		return nil, err
 	}
-	watchCtx, stop := context.WithCancel(context.WithoutCancel(ctx)) // They live longer than this call.
+	watchCtx, stop := context.WithCancel(context.WithoutCancel(ctx)) // Cancelled by Stop.
 	functions := &Functions{crossplane: c, program: program, stop: stop, running: map[string]*process.Process{}}
 	for _, f := range standInFunctions {
 		functions.watchers.Go(func() {
@@ -82,8 +80,8 @@ func (c *Crossplane) ServeFunctions(ctx context.Context, program string, report 
 	return functions, nil
 }
 
-// waitInstalled waits for the certificate, which the package runtime writes when the
-// package is there. It returns false when nobody waits any more.
+// waitInstalled waits for the package runtime to write the function's certificate.
+// It returns false if ctx is cancelled first.
 func (f *Functions) waitInstalled(ctx context.Context, name string) bool {
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
@@ -108,7 +106,7 @@ func (f *Functions) hasCertificate(name string) bool {
 	return true
 }
 
-// Switch starts the process of an installed function, or ends it.
+// Switch restarts an installed function, or stops it if on is false.
 func (f *Functions) Switch(name string, on bool) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -121,7 +119,7 @@ func (f *Functions) Switch(name string, on bool) error {
 	}
 	address, known := FunctionAddresses()[name]
 	if !known {
-		return fmt.Errorf("there is no function %q", name)
+		return fmt.Errorf("unknown function %q", name)
 	}
 	p, err := process.Start(process.Spec{
 		Name: name, Path: f.program, LogDir: f.crossplane.options.Dir, Env: os.Environ(),
@@ -134,11 +132,11 @@ func (f *Functions) Switch(name string, on bool) error {
 	return nil
 }
 
-// Stop ends all of them.
+// Stop stops all functions.
 func (f *Functions) Stop() {
 	f.stop()
 	f.watchers.Wait()
 	for _, one := range standInFunctions {
-		_ = f.Switch(one.name, false) // Ending one does not fail.
+		_ = f.Switch(one.name, false) // Stopping cannot fail.
 	}
 }

@@ -13,28 +13,27 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
-// Package is what this project's package is called, once it is installed.
+// Package is the name of the installed provider package.
 const Package = "provider-finops"
 
-// notInPackage are roles, which a package may not hold: who installs it grants
-// them.
+// notInPackage matches the RBAC manifests, which a package may not contain. Users
+// apply them separately.
 const notInPackage = "rbac/*"
 
-// Reference is what a package is called in the registry.
+// Reference returns a package's reference in the local registry.
 func Reference(name, version string) string {
 	return registryAddress + "/provider-finops/" + name + ":" + version
 }
 
-// A Build says what a package is made of.
+// A Build holds the inputs of BuildPackage.
 type Build struct {
-	Folder string // With crossplane.yaml.
-	Ignore string // Pattern of files in it that do not belong to the package.
-	Image  string // Tarball of the image that runs it; empty: none.
+	Folder string // Directory that contains crossplane.yaml.
+	Ignore string // Pattern of files to exclude.
+	Image  string // Optional runtime image tarball.
 	Output string // File to write.
 }
 
-// BuildPackage writes a package and returns its digest, which is the same for
-// the same contents.
+// BuildPackage writes a package and returns its reproducible digest.
 func BuildPackage(ctx context.Context, tool toolbox.Toolbox, b Build) (digest string, err error) {
 	args := []string{"build", "--root=" + b.Folder, "--ignore=" + b.Ignore, "--output=" + b.Output}
 	if b.Image != "" {
@@ -43,7 +42,7 @@ func BuildPackage(ctx context.Context, tool toolbox.Toolbox, b Build) (digest st
 	return output(process.Command(ctx, tool.Path("pkgtool"), args...))
 }
 
-// Push puts a package into the registry, under its reference.
+// Push uploads a package file to the local registry.
 func (c *Crossplane) Push(ctx context.Context, file, name, version string) error {
 	return process.WaitFor(ctx, "the registry", func(ctx context.Context) error {
 		_, err := output(process.Command(ctx, c.tools.Pkgtool.Path("pkgtool"), "push", "--file="+file, Reference(name, version)))
@@ -51,8 +50,8 @@ func (c *Crossplane) Push(ctx context.Context, file, name, version string) error
 	}, c.processes...)
 }
 
-// Install installs a package of the registry, a Provider or a Function, under
-// its name, and waits until Crossplane calls it healthy.
+// Install installs a Provider or Function from the local registry and waits until
+// it is Healthy.
 func (c *Crossplane) Install(ctx context.Context, kind, name, version string) error {
 	file := c.file(name + ".json")
 	manifest := fmt.Sprintf(`{"apiVersion":"pkg.crossplane.io/v1","kind":%q,"metadata":{"name":%q},"spec":{"package":%q}}`,
@@ -73,7 +72,7 @@ func (c *Crossplane) Install(ctx context.Context, kind, name, version string) er
 	return nil
 }
 
-// BuildProvider makes this project's package.
+// BuildProvider builds the provider-finops package and returns its digest.
 func BuildProvider(ctx context.Context, root, image, file string, progress io.Writer) (digest string, err error) {
 	tool, err := toolbox.Pkgtool(ctx, root, progress)
 	if err != nil {

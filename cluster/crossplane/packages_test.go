@@ -56,7 +56,7 @@ func TestPackage(t *testing.T) {
 		digests = append(digests, digest)
 	}
 	if digests[0] != digests[1] || !strings.HasPrefix(digests[0], "sha256:") {
-		t.Errorf("the same package twice has digests %q", digests)
+		t.Errorf("digests = %q, want two equal SHA-256 digests", digests)
 	}
 
 	ours := load(t, first)
@@ -65,7 +65,7 @@ func TestPackage(t *testing.T) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff([]string{"/provider-finops"}, config.Config.Entrypoint); diff != "" {
-		t.Errorf("what the image runs: -want, +got:\n%s", diff)
+		t.Errorf("entrypoint: -want, +got:\n%s", diff)
 	}
 	layers, err := ours.Layers()
 	if err != nil {
@@ -92,16 +92,16 @@ func TestConformancePackage(t *testing.T) {
 	official := filepath.Join(dir, "official.xpkg")
 	if _, err := output(process.Command(t.Context(), cli.Path("crossplane"), "xpkg", "build", "--package-root="+filepath.Join(root, "package"),
 		"--ignore="+notInPackage, "--examples-root="+filepath.Join(dir, "none"), "--embed-runtime-image-tarball="+runtimeImage, "--package-file="+official)); err != nil {
-		t.Fatalf("Crossplane's command line does not take the package: %v", err)
+		t.Fatalf("crossplane xpkg build failed: %v", err)
 	}
 	ours, theirs := load(t, built), load(t, official)
 	if diff := cmp.Diff(digest(t, theirs), digest(t, ours)); diff != "" {
-		t.Errorf("digest: -Crossplane's command line, +ours:\n%s", diff)
+		t.Errorf("digest: -the Crossplane CLI, +ours:\n%s", diff)
 	}
 }
 
-// checkContents looks for every definition and for what the package says of
-// itself, and for nothing else.
+// checkContents checks that the package holds exactly the CRDs, the webhook
+// configuration and its metadata.
 func checkContents(t *testing.T, root, manifests string) {
 	t.Helper()
 	definitions, err := filepath.Glob(filepath.Join(root, "package", "crds", "*.yaml"))
@@ -115,7 +115,7 @@ func checkContents(t *testing.T, root, manifests string) {
 	var got []string
 	for manifest := range strings.SplitSeq(manifests, "\n---\n") {
 		for line := range strings.Lines(manifest) {
-			if strings.HasPrefix(line, "kind: ") { // Of the object: others are indented.
+			if strings.HasPrefix(line, "kind: ") { // Nested kind fields are indented.
 				got = append(got, strings.TrimSpace(line))
 			}
 		}
@@ -132,7 +132,7 @@ func checkContents(t *testing.T, root, manifests string) {
 		"name: subscriptions.finops.stakater.com", "/validate-finops-stakater-com-v1alpha1-subscription",
 	} {
 		if !strings.Contains(manifests, text) {
-			t.Errorf("The package does not say %q.", text)
+			t.Errorf("package does not contain %q", text)
 		}
 	}
 }
@@ -155,7 +155,7 @@ func digest(t *testing.T, img v1.Image) string {
 	return hash.String()
 }
 
-// readPackage reads package.yaml, alone in its layer.
+// readPackage returns package.yaml, which must be the layer's only file.
 func readPackage(t *testing.T, layer v1.Layer) string {
 	t.Helper()
 	compressed, err := layer.Compressed()
@@ -176,7 +176,7 @@ func readPackage(t *testing.T, layer v1.Layer) string {
 		t.Fatal(err)
 	}
 	if next, err := files.Next(); !errors.Is(err, io.EOF) {
-		t.Errorf("there is more in the layer: %+v, %v", next, err)
+		t.Errorf("unexpected file in the layer: %+v, %v", next, err)
 	}
 	return string(text)
 }

@@ -12,10 +12,10 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
-// retryInterval is how soon a watch that has ended is begun again.
+// retryInterval is the delay before a closed watch is restarted.
 const retryInterval = time.Second
 
-// A revision is what is read of a ProviderRevision.
+// A revision is a partial ProviderRevision.
 type revision struct {
 	Metadata struct {
 		Name              string            `json:"name"`
@@ -27,7 +27,7 @@ type revision struct {
 	} `json:"spec"`
 }
 
-// A watchEvent is an event of a watch, as kubectl prints it.
+// A watchEvent is the output format of kubectl get --output-watch-events.
 type watchEvent struct {
 	Type   string   `json:"type"`
 	Object revision `json:"object"`
@@ -39,18 +39,17 @@ func (r revision) active() bool {
 	return r.Spec.DesiredState == "Active" && r.Metadata.DeletionTimestamp == ""
 }
 
-// A Runner is told which revision of a package is to run, as a node is by the
-// Deployment that it would have: one at a time.
+// A Runner runs one package revision at a time, in place of a Deployment.
 type Runner interface {
-	// Run starts the named revision and stops the one before.
+	// Run stops the current revision and starts the named one.
 	Run(ctx context.Context, revision string) error
 
-	// Stop stops whatever runs.
+	// Stop stops the current revision, if any.
 	Stop()
 }
 
-// Follow lets the runner run what the package manager wants of a Provider, until
-// the context ends. What goes wrong is reported.
+// Follow keeps runner on the Provider's active revision until ctx is cancelled.
+// Errors are passed to report.
 func (c *Crossplane) Follow(ctx context.Context, pkg string, runner Runner, report func(error)) {
 	f := &follower{pkg: pkg, runner: runner, certificates: c.Certificates(pkg), known: map[string]revision{}}
 	for ctx.Err() == nil {
@@ -64,7 +63,7 @@ func (c *Crossplane) Follow(ctx context.Context, pkg string, runner Runner, repo
 	}
 }
 
-// watch hands on every event of a ProviderRevision.
+// watch calls onEvent for each ProviderRevision event.
 func (c *Crossplane) watch(ctx context.Context, onEvent func(event string, r revision) error) error {
 	k := c.options.Kubectl
 	cmd := process.Command(ctx, k.Path, "get", "providerrevisions.pkg.crossplane.io", "--watch", "--output-watch-events", "--output=json")
@@ -76,14 +75,14 @@ func (c *Crossplane) watch(ctx context.Context, onEvent func(event string, r rev
 	if err := cmd.Start(); err != nil {
 		return err
 	}
-	defer func() { _ = cmd.Wait() }() // It ends with its output, or with the context.
+	defer func() { _ = cmd.Wait() }() // kubectl has exited or been cancelled by then.
 	for events := json.NewDecoder(out); ; {
 		var event watchEvent
 		switch err := events.Decode(&event); {
 		case errors.Is(err, io.EOF):
 			return nil
 		case err != nil:
-			_ = cmd.Cancel() // It would go on writing.
+			_ = cmd.Cancel() // Otherwise Wait would block.
 			return err
 		}
 		if err := onEvent(event.Type, event.Object); err != nil {
@@ -93,7 +92,7 @@ func (c *Crossplane) watch(ctx context.Context, onEvent func(event string, r rev
 	}
 }
 
-// A follower knows the revisions of one package and which of them runs.
+// A follower tracks the revisions of one package.
 type follower struct {
 	pkg, certificates string
 	runner            Runner
@@ -133,7 +132,7 @@ func (f *follower) onEvent(ctx context.Context, event string, r revision) error 
 	return nil
 }
 
-// waitForCertificate waits for the certificate, as a pod waits for a Secret it mounts.
+// waitForCertificate blocks until the TLS files exist, like a pod that mounts a Secret.
 func (f *follower) waitForCertificate(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, installTimeout)
 	defer cancel()

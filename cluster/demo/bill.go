@@ -7,9 +7,9 @@ import (
 	"time"
 )
 
-// The bill, computed anew and on purpose in another way than the product does:
-// tick by tick instead of by formula, from OpenCost's answers instead of the
-// stored rows, one hour and one meter at a time.
+// This file is an independent billing calculation. Unlike the provider, it
+// iterates over ticks instead of using a formula, and reads OpenCost instead of
+// the database.
 
 // A charge is what one Subscription owes for one hour and one source.
 type charge struct {
@@ -29,8 +29,8 @@ const (
 	networkMeter = "networkGb"
 )
 
-// expectedBill lists what the Subscription owes for every hour from its
-// activation to the last one, without what is zero.
+// expectedBill returns the Subscription's non-zero charges from activation through
+// the hour last.
 func (d *demo) expectedBill(ctx context.Context, s subscription, last time.Time) ([]charge, error) {
 	terms, err := d.offering(ctx, s)
 	if err != nil {
@@ -67,10 +67,9 @@ func (d *demo) expectedBill(ctx context.Context, s subscription, last time.Time)
 	return bill, nil
 }
 
-// expectedFee walks from boundary to boundary and charges a tick for each that
-// lies in (hour, hour+1h]. The boundary that closes an ended Subscription's
-// last tick is the last; it is charged in advance. Nothing else is charged
-// for the hour in progress.
+// expectedFee charges one tick for each boundary in (hour, hour+1h]. The final
+// tick of a deactivated Subscription is charged in advance; otherwise the current
+// hour has no fee.
 func expectedFee(f fee, s subscription, hour, last time.Time) (*big.Int, error) {
 	var (
 		owed      = new(big.Int)
@@ -104,8 +103,8 @@ func expectedFee(f fee, s subscription, hour, last time.Time) (*big.Int, error) 
 	return owed, nil
 }
 
-// expectedUsage prices every selected container for the time for which it ran
-// and the Subscription was active, adds up, and rounds down once.
+// expectedUsage sums the cost of the selected containers while the Subscription
+// was active, and rounds down once.
 func expectedUsage(m meter, book priceBook, s subscription, measured []allocation, hour time.Time) (*big.Int, error) {
 	price, err := unitPrice(m, book)
 	if err != nil {
@@ -125,8 +124,8 @@ func expectedUsage(m meter, book priceBook, s subscription, measured []allocatio
 	return new(big.Int).Quo(sum.Num(), sum.Denom()), nil
 }
 
-// rates is the price book's name for each meter.
-var rates = map[string]string{cpuMeter: "cpuHour", ramMeter: "ramGbHour", volumeMeter: "pvGbHour", networkMeter: "networkGiB"} //nolint:goconst // Fields of another kind, most of which are called alike.
+// rates maps meters to PriceBook rate fields.
+var rates = map[string]string{cpuMeter: "cpuHour", ramMeter: "ramGbHour", volumeMeter: "pvGbHour", networkMeter: "networkGiB"} //nolint:goconst // PriceBook fields only happen to match the meter names.
 
 func unitPrice(m meter, book priceBook) (*big.Rat, error) {
 	price, err := book.micros(rates[m.Name])

@@ -26,7 +26,6 @@ func activeBetween(activated, deactivated string) subscription {
 	return s
 }
 
-// The specification's examples of fees (60.4, 60.5) and of rows (50.9).
 func TestExpectedFee(t *testing.T) {
 	hourly := fee{TickAlignment: "ActivatedAt", Period: "1h", PriceMicros: 40000000}
 	aligned := fee{TickAlignment: "HourBoundary", Period: "1", PriceMicros: 40000000}
@@ -53,12 +52,12 @@ func TestExpectedFee(t *testing.T) {
 			want: map[int]int64{7: 30000000, 8: 40000000, 9: 40000000},
 		},
 		"EndedOnBoundary": {
-			reason: "An ending on a boundary is its own closing boundary.",
+			reason: "Deactivation on a boundary starts no further tick.",
 			fee:    aligned, s: activeBetween("07:15:00", "10:00:00"), last: "12:00:00",
 			want: map[int]int64{7: 30000000, 8: 40000000, 9: 40000000},
 		},
 		"EndedInOpeningTick": {
-			reason: "A closing tick that is the opening one too is prorated.",
+			reason: "A first tick is prorated even if it is also the last.",
 			fee:    aligned, s: activeBetween("07:15:00", "07:20:00"), last: "12:00:00",
 			want: map[int]int64{7: 30000000},
 		},
@@ -84,11 +83,10 @@ func TestExpectedFee(t *testing.T) {
 
 func TestExpectedFeeUnknown(t *testing.T) {
 	if _, err := expectedFee(fee{TickAlignment: "MonthBoundary", Period: "1"}, activeBetween("09:00:00", ""), at("10:00:00"), at("11:00:00")); err == nil {
-		t.Error("a fee that cannot be checked must not pass as right")
+		t.Error("expectedFee() accepted an unsupported alignment")
 	}
 }
 
-// The specification's examples of usage (60.9).
 func TestExpectedUsage(t *testing.T) {
 	factor := func(f int64) (m struct{ AbsoluteMicros, FactorMilli *int64 }) { m.FactorMilli = &f; return m }
 	absolute := func(a int64) (m struct{ AbsoluteMicros, FactorMilli *int64 }) { m.AbsoluteMicros = &a; return m }
@@ -128,7 +126,7 @@ func TestExpectedUsage(t *testing.T) {
 			rows: []allocation{measured("0", "3221225472", "0", "0", "0")}, want: 12600,
 		},
 		"RAMActiveForThreeQuarters": {
-			reason: "The raw end of the Subscription counts, not the closing boundary.",
+			reason: "Usage stops at deactivation, not at the tick boundary.",
 			meter:  meter{"ramGbHour", absolute(200)}, rate: "0.004", activated: "09:00:00", ended: "10:45:00",
 			rows: []allocation{measured("0", "3221225472", "0", "0", "0")}, want: 9450,
 		},
@@ -148,7 +146,7 @@ func TestExpectedUsage(t *testing.T) {
 			rows: repeat(measured("1e-05", "0", "0", "0", "0"), 100), want: 31,
 		},
 		"NotSelected": {
-			reason: "What runs in another namespace is somebody else's.",
+			reason: "Usage in other namespaces is not charged.",
 			meter:  meter{Name: "cpuHour"}, rate: "0.031", activated: "09:00:00",
 			rows: []allocation{{Start: at("10:00:00"), End: at("11:00:00"), CPUCoreUsageAverage: "9"}}, want: 0,
 		},
@@ -201,7 +199,7 @@ func TestDifferences(t *testing.T) {
 		"Surplus": {k: 1, {Subscription: "b"}: 1},
 	} {
 		if err := differences(map[key]int64{k: 1}, got); err == nil {
-			t.Errorf("%s: a wrong bill passes", name)
+			t.Errorf("%s: differences() = nil, want an error", name)
 		}
 	}
 }

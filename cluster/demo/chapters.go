@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// install is what comes before any tenant: definitions and controller.
+// install applies the CRDs and RBAC and starts the controller.
 func (d *demo) install(ctx context.Context) error {
 	if err := d.kubectl(ctx, "apply -f package/crds -f cluster/install/access -f package/rbac/target-reader.yaml"); err != nil {
 		return err
@@ -25,7 +25,7 @@ func (d *demo) install(ctx context.Context) error {
 		return err
 	}
 	d.blank()
-	d.printf("The controller runs, and the API server asks its webhooks. Its business time begins at %s, so that hours can pass at will.", at.Format(time.RFC3339))
+	d.printf("The controller and its webhooks are ready. The simulated clock starts at %s.", at.Format(time.RFC3339))
 	return nil
 }
 
@@ -92,13 +92,13 @@ func (d *demo) showStatus(ctx context.Context) error {
 	return d.showCharges(ctx)
 }
 
-// unsubscribe deletes the child: it stays until its last hour is settled, and its
-// charges stay for good.
+// unsubscribe deletes the child Subscription. Its finalizer holds it until the
+// last hour's charges are final, and the charges outlive it.
 func (d *demo) unsubscribe(ctx context.Context) error {
 	if err := d.Product.MoveTo(ctx, d.first.Add(deletion)); err != nil {
 		return err
 	}
-	d.printf("It is %s.", d.first.Add(deletion).Format("15:04"))
+	d.printf("The simulated time is %s.", d.first.Add(deletion).Format("15:04"))
 	object := subscriptionKind + "/" + child + " -n " + tenant
 	if err := d.kubectl(ctx, "delete "+object+" --wait=false"); err != nil {
 		return err
@@ -114,7 +114,7 @@ func (d *demo) unsubscribe(ctx context.Context) error {
 		return err
 	}
 	d.blank()
-	d.printf("The next hour settles the charges and lets it go:")
+	d.printf("The next run finalizes the charges and removes the finalizer:")
 	if err := d.collectAndCharge(ctx, d.first.Add(release)); err != nil {
 		return err
 	}
@@ -127,7 +127,7 @@ func (d *demo) unsubscribe(ctx context.Context) error {
 	return d.checkAll(ctx, ended)
 }
 
-// kubectl shows a command and what it prints. Words are split at spaces.
+// kubectl runs a command, split at spaces, and prints it with its output.
 func (d *demo) kubectl(ctx context.Context, command string) error {
 	shown := command
 	if strings.ContainsAny(command, "{?") {
@@ -139,7 +139,7 @@ func (d *demo) kubectl(ctx context.Context, command string) error {
 	return err
 }
 
-// quoted is the command with its last word in quotes, as a shell needs it.
+// quoted shell-quotes the command's last argument.
 func quoted(command string) string {
 	words := strings.Fields(command)
 	last := len(words) - 1

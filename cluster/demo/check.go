@@ -10,10 +10,10 @@ import (
 	"time"
 )
 
-// exampleHour is the hour, from the story's first, whose figure is worked out in the text.
+// exampleHour is the offset from the first hour of the worked example.
 const exampleHour = 2 * time.Hour
 
-// check works out one figure in the text, and all figures behind it.
+// check prints the worked examples and verifies all charges.
 func (d *demo) check(ctx context.Context) error {
 	s, err := d.subscription(ctx, child)
 	if err != nil {
@@ -28,7 +28,7 @@ func (d *demo) check(ctx context.Context) error {
 	return d.checkAll(ctx, s)
 }
 
-// showCalculation writes out the CPU charge of one whole hour.
+// showCalculation prints and verifies the CPU charge of one full hour.
 func (d *demo) showCalculation(ctx context.Context, s subscription, hour time.Time) error {
 	terms, err := d.offering(ctx, s)
 	if err != nil {
@@ -44,7 +44,7 @@ func (d *demo) showCalculation(ctx context.Context, s subscription, hour time.Ti
 	}
 	at := slices.IndexFunc(terms.Spec.Pricing.ResourcePricing, func(m meter) bool { return m.Name == cpuMeter })
 	if at < 0 {
-		return fmt.Errorf("the Offering of %q has no meter cpuHour to work out", child)
+		return fmt.Errorf("the Offering of %q has no cpuHour meter", child)
 	}
 	cpu := terms.Spec.Pricing.ResourcePricing[at]
 	price, err := unitPrice(cpu, book)
@@ -62,7 +62,7 @@ func (d *demo) showCalculation(ctx context.Context, s subscription, hour time.Ti
 	}
 	exact := new(big.Rat).Mul(used, price)
 	want := new(big.Int).Quo(exact.Num(), exact.Denom()).Int64()
-	d.printf("    sum                                  %s core hours, as all ran the whole hour", exactDecimal(used))
+	d.printf("    sum                                  %s core hours (all ran for the full hour)", exactDecimal(used))
 	d.printf("    rate                                 %s %s; with the margin of %d/1000: %s micros",
 		book.Spec.Rates[cpuMeter], book.Spec.Currency, *cpu.Margins.FactorMilli, exactDecimal(price))
 	d.printf("    %s x %s = %s, rounded down: %d micros, %s %s", exactDecimal(used), exactDecimal(price), exactDecimal(exact), want, currency(want), book.Spec.Currency)
@@ -79,7 +79,7 @@ func (d *demo) showCalculation(ctx context.Context, s subscription, hour time.Ti
 	return nil
 }
 
-// exactDecimal writes an exact number with the digits it has.
+// exactDecimal formats r without rounding, as a fraction if necessary.
 func exactDecimal(r *big.Rat) string {
 	for digits := range 30 {
 		if text := r.FloatString(digits); isExactly(text, r) {
@@ -94,14 +94,14 @@ func isExactly(text string, r *big.Rat) bool {
 	return ok && value.Cmp(r) == 0
 }
 
-// A key names one charge row.
+// A key identifies a charge row.
 type key struct {
 	Subscription string
 	Hour         int64 // Unix seconds.
 	Source       string
 }
 
-// storedCharges reads every row that is not zero.
+// storedCharges returns the non-zero charges in micros.
 func (d *demo) storedCharges(ctx context.Context) (map[key]int64, error) {
 	var rows []struct {
 		Name, Source string
@@ -119,8 +119,8 @@ SELECT s.name, c.charge_source AS source, extract(epoch FROM c.window_start)::bi
 	return stored, err
 }
 
-// checkAll compares every stored charge with the bill computed anew. The child
-// is handed in, because it may be gone.
+// checkAll compares every stored charge with the independent calculation. The
+// child is a parameter because it may already be deleted.
 func (d *demo) checkAll(ctx context.Context, ofChild subscription) error {
 	ofParent, err := d.subscription(ctx, parent)
 	if err != nil {
@@ -142,10 +142,10 @@ func (d *demo) checkAll(ctx context.Context, ofChild subscription) error {
 		return err
 	}
 	if err := differences(want, stored); err != nil {
-		return fmt.Errorf("the bill is not what it should be: %w", err)
+		return fmt.Errorf("stored charges differ from the expected ones: %w", err)
 	}
 	d.blank()
-	d.printf("All %d charges so far were computed anew, tick by tick and from OpenCost's own answers:", len(stored))
+	d.printf("All %d charges were recalculated independently from OpenCost's responses:", len(stored))
 	d.printf("they agree to the micro.")
 	return nil
 }

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// currency writes micros as an amount with all its digits.
+// currency formats micros with six decimal places, or as "-" if zero.
 func currency(micros int64) string {
 	if micros == 0 {
 		return "-"
@@ -73,7 +73,7 @@ func (d *demo) showCharges(ctx context.Context) error {
 	return d.query(ctx, chargesByMeter)
 }
 
-// query shows a statement and its rows.
+// query runs a statement and prints it with its result.
 func (d *demo) query(ctx context.Context, sql string) error {
 	sql = strings.TrimSpace(sql)
 	d.command(`psql "$DSN" -c "` + sql + `"`)
@@ -82,12 +82,12 @@ func (d *demo) query(ctx context.Context, sql string) error {
 	return err
 }
 
-// showBill shows what is left of a Subscription that has gone: its charges.
+// showBill prints the charges of a deleted Subscription.
 func (d *demo) showBill(ctx context.Context, s subscription) error {
 	d.blank()
-	d.printf("The object is gone; what it owes stays, by its uid. Its last tick began at %s and is charged",
+	d.printf("The Subscription is deleted; its charges remain under its UID. Its last tick began at %s and is charged",
 		lastTick(s).Format("15:04:05"))
-	d.printf("in full, in advance: the row of %s was written before the release.", lastTick(s).Add(time.Hour).Format("15:00"))
+	d.printf("in full, in advance: the row for %s was written before the finalizer was removed.", lastTick(s).Add(time.Hour).Format("15:00"))
 	return d.query(ctx, fmt.Sprintf(`
 SELECT charge_source, count(*) FILTER (WHERE amount_micros > 0) AS hours, (sum(amount_micros) / 1e6)::numeric(12,6) AS amount, bool_and(finalized) AS final
   FROM subscription_charges
@@ -96,7 +96,7 @@ SELECT charge_source, count(*) FILTER (WHERE amount_micros > 0) AS hours, (sum(a
  ORDER BY charge_source`, s.Metadata.UID))
 }
 
-// lastTick is when the tick began in which the Subscription ended; its period is an hour.
+// lastTick returns the start of the hourly tick in which s was deactivated.
 func lastTick(s subscription) time.Time {
 	active := s.Status.DeactivatedAt.Sub(s.Status.ActivatedAt)
 	return s.Status.ActivatedAt.UTC().Add(active.Truncate(time.Hour))

@@ -1,8 +1,7 @@
-// Package demo runs the whole product once, from nothing to a bill, and shows
-// what a user would look at. It is told in chapters; each of them checks what
-// it shows, and the demo fails if anything is not as it should be.
+// Package demo runs the provider end to end, from an empty cluster to a bill. Each
+// step prints the commands a user would run and verifies the results.
 //
-// Hours pass without waiting: business time is moved (see package product).
+// Time is simulated (see package product), so hours pass without waiting.
 package demo
 
 import (
@@ -18,7 +17,7 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/stay"
 )
 
-// What examples/quickstart calls its objects.
+// Names used in examples/quickstart.
 const (
 	platformNamespace = "finops-operator-system"
 	catalogue         = "catalogue"
@@ -31,8 +30,8 @@ const (
 	subscriptionKind  = "subscriptions.finops.stakater.com"
 )
 
-// The story's hours, from its first. Activation falls into the first one;
-// the child is deleted half an hour after the last run, and released by one more.
+// The timeline, relative to the first hour. The child is deleted 30 minutes after
+// the last regular run and released by the next one.
 const (
 	activation = 20 * time.Minute
 	runs       = 4
@@ -40,23 +39,23 @@ const (
 	release    = (runs + 1) * time.Hour
 )
 
-// Options of the demo.
+// Options configures Run.
 type Options struct {
-	Root string    // Of the repository.
-	Out  io.Writer // Where the story goes.
-	Keep bool      // Leave everything running until the context ends.
+	Root string // Repository root.
+	Out  io.Writer
+	Keep bool // Leave everything running until the context ends.
 }
 
-// A demo is one showing.
+// A demo holds the state of one run.
 type demo struct {
 	*printer
 	*installation.Installation
 
 	root, dir string
-	first     time.Time // The story's first hour.
+	first     time.Time // First simulated hour.
 }
 
-// Run tells the story. On failure its folder with all logs is kept and named.
+// Run runs the demo. On failure it keeps the logs and gives their location in the error.
 func Run(ctx context.Context, o Options) error {
 	if err := stay.Clean(o.Root, "demo"); err != nil {
 		return err
@@ -77,21 +76,21 @@ func Run(ctx context.Context, o Options) error {
 		err = d.keepRunning(ctx)
 	}
 	if err != nil && ctx.Err() == nil {
-		return fmt.Errorf("%w\nthe logs of everything that ran are in %s", err, dir)
+		return fmt.Errorf("%w\nlogs are in %s", err, dir)
 	}
 	d.close()
-	_ = os.RemoveAll(dir) // It lies in the folder that "make clean" removes.
+	_ = os.RemoveAll(dir) // Best effort; "make clean" removes leftovers.
 	switch {
 	case !completed:
-		return context.Cause(ctx) // Whatever failed, failed of that.
+		return context.Cause(ctx) // Any failure was caused by the cancellation.
 	case o.Keep:
-		_, _ = fmt.Fprintln(o.Out, "\nStopped; everything is removed.")
+		_, _ = fmt.Fprintln(o.Out, "\nCluster stopped and removed.")
 	}
 	return nil
 }
 
-// firstHour is 08:00 UTC on the 15th of the next month: the same hours in every
-// showing, in the middle of a month, and after every real timestamp.
+// firstHour returns 08:00 UTC on the 15th of next month. That keeps the output
+// stable, avoids month boundaries and is later than any real timestamp.
 func firstHour(now time.Time) time.Time {
 	now = now.UTC()
 	return time.Date(now.Year(), now.Month()+1, 15, 8, 0, 0, 0, time.UTC)
@@ -102,14 +101,14 @@ func (d *demo) runSteps(ctx context.Context) error {
 		title string
 		run   func(context.Context) error
 	}{
-		{"A cluster from nothing", d.startCluster},
-		{"The platform team installs the product", d.install},
-		{"A tenant subscribes", d.subscribe},
-		{fmt.Sprintf("%d hours pass", runs), d.passHours},
-		{"The last hour once more", d.repeat},
-		{"What a user looks at", d.showStatus},
-		{"One figure by hand, and all the others by machine", d.check},
-		{"The tenant leaves the web shop", d.unsubscribe},
+		{"Start a test cluster", d.startCluster},
+		{"Install the provider", d.install},
+		{"Subscribe a tenant", d.subscribe},
+		{fmt.Sprintf("Collect and charge %d hours", runs), d.passHours},
+		{"Rerun the last hour to check idempotency", d.repeat},
+		{"Inspect status and charges", d.showStatus},
+		{"Verify the charges", d.check},
+		{"Delete a Subscription", d.unsubscribe},
 	} {
 		d.heading(step.title)
 		if err := step.run(ctx); err != nil {
@@ -123,17 +122,17 @@ func (d *demo) runSteps(ctx context.Context) error {
 func (d *demo) startCluster(ctx context.Context) (err error) {
 	d.Installation, err = installation.Start(ctx, installation.Options{
 		Root: d.root, Dir: d.dir,
-		Anchor:   d.first, // The story's first hour is told by the first recorded one.
+		Anchor:   d.first,
 		Progress: indented{d.out},
 	})
 	if err != nil {
 		return err
 	}
-	d.printf("Kubernetes, PostgreSQL and recorded answers of a real OpenCost, all on loopback.")
+	d.printf("Kubernetes, PostgreSQL and a server that replays recorded OpenCost responses are running on loopback.")
 	return nil
 }
 
-// close takes everything down.
+// close stops the cluster. It is idempotent.
 func (d *demo) close() {
 	if d.Installation != nil {
 		d.Stop()
@@ -141,7 +140,7 @@ func (d *demo) close() {
 	}
 }
 
-// indented makes other people's progress part of the chapter.
+// indented aligns progress messages with the demo's output.
 type indented struct{ io.Writer }
 
 func (i indented) Write(text []byte) (int, error) {

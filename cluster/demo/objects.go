@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// subscription is what the demo reads of a Subscription.
+// subscription is a partial Subscription.
 type subscription struct {
 	Metadata struct{ Name, UID string }
 	Spec     struct {
@@ -34,7 +34,7 @@ type bucket struct {
 	}
 }
 
-// offering is what the demo reads of an Offering.
+// offering is a partial Offering.
 type offering struct {
 	Spec struct {
 		Pricing struct {
@@ -54,7 +54,7 @@ type meter struct {
 	Margins struct{ AbsoluteMicros, FactorMilli *int64 }
 }
 
-// priceBook is what the demo reads of a PriceBook: rates by field name.
+// priceBook is a partial PriceBook, with rates keyed by field name.
 type priceBook struct {
 	Spec struct {
 		Currency string
@@ -84,12 +84,12 @@ func (d *demo) priceBook(ctx context.Context) (priceBook, error) {
 func (p priceBook) micros(rate string) (*big.Rat, error) {
 	value, ok := new(big.Rat).SetString(p.Spec.Rates[rate])
 	if !ok {
-		return nil, fmt.Errorf("the price book has no rate %q", rate)
+		return nil, fmt.Errorf("the PriceBook has no rate %q", rate)
 	}
 	return value.Mul(value, big.NewRat(1_000_000, 1)), nil
 }
 
-// An allocation is what OpenCost says about one container in one hour.
+// An allocation is the usage of one container in one hour, as OpenCost reports it.
 type allocation struct {
 	Name       string     `json:"name"`
 	Properties properties `json:"properties"`
@@ -111,7 +111,7 @@ type properties struct {
 	ControllerKind string `json:"controllerKind"`
 }
 
-// amount reads a number exactly; null is nothing.
+// amount parses n exactly. Null is zero.
 func amount(n json.Number) *big.Rat {
 	value, ok := new(big.Rat).SetString(n.String())
 	if !ok {

@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// allocations asks OpenCost itself about one hour, in the order of names.
+// allocations queries OpenCost for one hour and sorts the result by name.
 func (d *demo) allocations(ctx context.Context, hour time.Time) ([]allocation, error) {
 	query := url.Values{
 		"window":    {hour.Format(time.RFC3339) + "," + hour.Add(time.Hour).Format(time.RFC3339)},
@@ -25,14 +25,14 @@ func (d *demo) allocations(ctx context.Context, hour time.Time) ([]allocation, e
 	}
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {
-		return nil, fmt.Errorf("cannot ask OpenCost: %w", err)
+		return nil, fmt.Errorf("cannot query OpenCost: %w", err)
 	}
 	defer func() { _ = response.Body.Close() }()
 	var body struct {
 		Data []map[string]allocation `json:"data"`
 	}
 	if err := json.NewDecoder(response.Body).Decode(&body); err != nil || len(body.Data) != 1 {
-		return nil, fmt.Errorf("cannot read OpenCost's answer about %s: %w", hour.Format(time.RFC3339), cmp.Or(err, fmt.Errorf("want one set, got %d", len(body.Data))))
+		return nil, fmt.Errorf("cannot decode the OpenCost response for %s: %w", hour.Format(time.RFC3339), cmp.Or(err, fmt.Errorf("want one set, got %d", len(body.Data))))
 	}
 	all := make([]allocation, 0, len(body.Data[0]))
 	for _, a := range body.Data[0] {
@@ -42,8 +42,8 @@ func (d *demo) allocations(ctx context.Context, hour time.Time) ([]allocation, e
 	return all, nil
 }
 
-// selects says whether the workload is one of the Subscription's. The demo's
-// sources name namespaces and controllers only.
+// selects reports whether a usage source matches the allocation. Only namespaces
+// and controllers are supported.
 func (s subscription) selects(a allocation) bool {
 	return slices.ContainsFunc(s.Spec.UsageSources, func(source usageSource) bool {
 		return (source.Namespace == "" || source.Namespace == a.Properties.Namespace) &&

@@ -7,15 +7,14 @@ import (
 	"time"
 )
 
-// tables are those that the collectors write.
+// tables lists the tables that the collectors write.
 var tables = []string{
 	"pricebooks", "provider_allocations", "allocation_hours", "allocation_days",
 	"offerings", "subscriptions", "subscription_charges", "subscription_watermarks",
 }
 
-// repeat runs both collectors for the last hour again. Nothing may be written:
-// not even a row by an equal one, which shows in where rows lie and in which
-// transaction wrote them.
+// repeat reruns both collectors for the last hour and checks that they write
+// nothing. Comparing ctid and xmin also detects updates that change no value.
 func (d *demo) repeat(ctx context.Context) error {
 	before, err := d.fingerprints(ctx)
 	if err != nil {
@@ -31,16 +30,16 @@ func (d *demo) repeat(ctx context.Context) error {
 	rows := 0
 	for i, table := range tables {
 		if before[i] != after[i] {
-			return fmt.Errorf("running both collectors again has changed table %s: it had %d rows, now it has %d, and they are not the same",
+			return fmt.Errorf("rerunning the collectors modified table %s (%d rows before, %d after)",
 				table, before[i].Rows, after[i].Rows)
 		}
 		rows += after[i].Rows
 	}
-	d.printf("Both have run, and none of the %d rows of the %d tables was written anew.", rows, len(tables))
+	d.printf("None of the %d rows in %d tables was rewritten.", rows, len(tables))
 	return nil
 }
 
-// A fingerprint tells whether any row of a table has been written since.
+// A fingerprint changes whenever a row of the table is written.
 type fingerprint struct {
 	Rows int    `json:"rows"`
 	Sum  string `json:"sum"`

@@ -7,8 +7,7 @@ import (
 	"time"
 )
 
-// A printer is where the demo speaks: what it does, what a user would type, and
-// what that prints.
+// A printer formats the demo's headings, commands and output.
 type printer struct {
 	out   io.Writer
 	began time.Time
@@ -17,20 +16,19 @@ type printer struct {
 
 func newPrinter(out io.Writer) *printer { return &printer{out: out, began: time.Now()} }
 
-// heading begins a chapter.
+// heading starts the next numbered step.
 func (s *printer) heading(title string) {
 	s.step++
 	_, _ = fmt.Fprintf(s.out, "\n== %d. %s  [%s]\n", s.step, title, time.Since(s.began).Round(100*time.Millisecond))
 }
 
-// blank parts two thoughts of a chapter.
 func (s *printer) blank() { _, _ = fmt.Fprintln(s.out) }
 
 func (s *printer) printf(format string, args ...any) {
 	_, _ = fmt.Fprintf(s.out, "   "+format+"\n", args...)
 }
 
-// command shows a command, as the user would type it.
+// command prints a command after a shell prompt.
 func (s *printer) command(command string) {
 	_, _ = fmt.Fprintf(s.out, "\n   $ %s\n", strings.ReplaceAll(command, "\n", "\n     "))
 }

@@ -12,30 +12,30 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/stay"
 )
 
-// usageTemplate is what somebody needs who wants to go on from here.
-var usageTemplate = template.Must(template.New("around").Parse(`
-Everything keeps running. In another terminal:
+// usageTemplate explains how to use the cluster after --keep.
+var usageTemplate = template.Must(template.New("usage").Parse(`
+The cluster is still running. In another terminal:
 
   cd {{.Root}}
-  eval "$({{.Harness}} attach demo)"   # variables for kubectl, psql and harness, and these on the PATH
+  eval "$({{.Harness}} attach demo)"   # configures kubectl, psql and harness
 
   kubectl get finops -A
-  harness next-hour     # to the next full hour, and every CostJob runs for it
-  harness time +30m     # business time alone
+  harness next-hour     # advance to the next full hour and run every CostJob
+  harness time +30m     # only advance the simulated time
   psql "$DSN" -c 'SELECT window_start, charge_source, amount_micros FROM subscription_charges ORDER BY 1'
   curl '{{.OpenCost}}/allocation?window={{.Hour}}&step=1h&aggregate=namespace,pod,container'
 
-Business time is {{.Now}}; it goes on by itself at the pace of the machine's clock.
-There is no node, so no pod ever runs: "kubectl wait" for a Pod or a Deployment waits in vain, and the
-CronJobs' runs are what next-hour makes. OpenCost tells about the same few workloads, hour after hour.
-kubectl shows the age of what carries business time as <invalid>: to the machine that is the future.
+The simulated time is {{.Now}} and advances in real time.
+There is no node, so pods never run and "kubectl wait" for a Pod or Deployment times out. Use
+next-hour to run the CronJobs. OpenCost reports the same few workloads every hour.
+kubectl shows ages based on simulated timestamps as <invalid>, because they are in the future.
 
 Logs of the controller and of each run: {{.Logs}}
-The pages of docs/guides on prices, collecting, subscribing, ending and following a figure can be
-followed here. To stop and remove everything: Ctrl-C here, or kill {{.PID}}
+You can follow the pricing, collection, subscription, cancellation and charge-tracing guides in
+docs/guides here. To stop and remove everything: Ctrl-C here, or kill {{.PID}}
 `))
 
-// keepRunning says how to go on, obeys, and waits.
+// keepRunning prints usage instructions and serves control requests until ctx is cancelled.
 func (d *demo) keepRunning(ctx context.Context) error {
 	server, err := control.Serve(d.Product)
 	if err != nil {
@@ -44,7 +44,7 @@ func (d *demo) keepRunning(ctx context.Context) error {
 	defer server.Stop()
 	harness, err := os.Executable()
 	if err != nil {
-		return fmt.Errorf("cannot find the harness's own program: %w", err)
+		return fmt.Errorf("cannot find the harness executable: %w", err)
 	}
 	if err := stay.Publish(d.dir, []string{
 		"KUBECONFIG=" + d.Testbed.Kubeconfig, "KUBECACHEDIR=" + d.Product.Kubectl.Cache,
@@ -59,7 +59,7 @@ func (d *demo) keepRunning(ctx context.Context) error {
 		"Now":      d.Product.Now().Format(time.RFC3339),
 		"Logs":     d.dir, "PID": os.Getpid(),
 	}); err != nil {
-		return fmt.Errorf("cannot say how to go on: %w", err)
+		return fmt.Errorf("cannot print usage instructions: %w", err)
 	}
 	return d.Wait(ctx)
 }

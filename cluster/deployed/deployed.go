@@ -1,7 +1,6 @@
-// Package deployed runs provider-finops as its users do: from the plain
-// manifests, as pods of a cluster. Business time is the harness's to choose
-// here too: the controller's Deployment gets another --clock-offset, and a
-// collector's Job is made of its CronJob, with the hour and the same offset.
+// Package deployed runs provider-finops as pods, the way users install it. To
+// simulate time, it sets --clock-offset on the controller's Deployment and creates
+// collector Jobs from their CronJobs with the same offset.
 package deployed
 
 import (
@@ -20,13 +19,12 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/product"
 )
 
-// Of the plain manifests.
+// Names used in cluster/install.
 const (
 	deployment = "deployment/finops-operator-controller-manager"
 	pods       = "control-plane=controller-manager"
 )
 
-// clockFlag moves business time.
 const clockFlag = "--clock-offset="
 
 const (
@@ -34,33 +32,33 @@ const (
 	logGrace       = 2 * time.Second
 )
 
-// A Product is provider-finops in a cluster. Install makes it run.
+// A Product is a provider deployed from the plain manifests. Call Install to start it.
 type Product struct {
-	Kubectl  product.Kubectl // As administrator.
-	Root     string          // Of the repository.
-	Dir      string          // For what is applied, and for logs.
-	Image    string          // The cluster can run it.
-	DSN      string          // Of the product's database, as pods reach it.
-	OpenCost string          // Base URL, as pods reach it.
+	Kubectl  product.Kubectl // Has admin credentials.
+	Root     string          // Repository root.
+	Dir      string          // Directory for generated manifests and logs.
+	Image    string          // Must be available to the nodes.
+	DSN      string          // Must be reachable from pods.
+	OpenCost string          // Base URL, reachable from pods.
 
-	restart  func(context.Context) error // See rerun; nil: from the plain manifests.
-	settings settings                    // Beside those that it always has.
-	offset   atomic.Int64                // Nanoseconds of business time ahead of the machine's.
+	restart  func(context.Context) error // If set, rerun calls it instead of apply.
+	settings settings                    // Overrides set by Configure.
+	offset   atomic.Int64                // Simulated time minus wall time, in nanoseconds.
 	log      *process.Process
 }
 
-// Now is business time.
+// Now returns the simulated time.
 func (p *Product) Now() time.Time { return time.Now().UTC().Add(p.clockOffset()) }
 
 func (p *Product) clockOffset() time.Duration { return time.Duration(p.offset.Load()) }
 
-// SetTime sets business time before the controller runs; it is the machine's
-// otherwise.
+// SetTime sets the simulated time without restarting the controller. The default
+// is the wall clock.
 func (p *Product) SetTime(at time.Time) { p.offset.Store(int64(time.Until(at))) }
 
-// Install applies the manifests, with all that the guide says to have ready,
-// and waits until the controller runs and is asked. The binary makes the
-// certificate.
+// Install applies the manifests and the prerequisites from the install guide, then
+// waits for the controller and its webhooks. It runs binary to generate the
+// webhook certificate.
 func (p *Product) Install(ctx context.Context, binary string) error {
 	secrets := filepath.Join(p.Dir, "secrets.json")
 	if err := writeJSON(secrets, p.secrets()); err != nil {
@@ -68,7 +66,7 @@ func (p *Product) Install(ctx context.Context, binary string) error {
 	}
 	certificate := filepath.Join(p.Dir, "certificate")
 	if out, err := process.Command(ctx, binary, "certificate", certificate).CombinedOutput(); err != nil {
-		return fmt.Errorf("cannot make a certificate: %w\n%s", err, out)
+		return fmt.Errorf("cannot create a certificate: %w\n%s", err, out)
 	}
 	overlay, err := p.writeOverlay()
 	if err != nil {
@@ -77,14 +75,14 @@ func (p *Product) Install(ctx context.Context, binary string) error {
 	for _, args := range [][]string{
 		{"apply", "-f", "cluster/install/access/00-namespace.yaml", "-f", secrets},
 		{"apply", "-k", overlay},
-		{"apply", "-f", "cluster/install/tenant-operator/access.yaml"}, // Some stories are about it.
+		{"apply", "-f", "cluster/install/tenant-operator/access.yaml"}, // Needed by the tenant operator tests.
 		{
 			"patch", "validatingwebhookconfigurations", "finops-operator-validating-webhook-configuration",
 			"--patch-file=" + filepath.Join(certificate, "trust.yaml"),
 		},
 		{"apply", "--server-side", "--field-manager=finops-certificate", "-f", filepath.Join(certificate, "secret.yaml")},
 		{"wait", "--for=condition=Established", "crd", "--all", "--timeout=" + rolloutTimeout.String()},
-		{"api-resources", "--categories=finops"}, // So that kubectl knows what is there now.
+		{"api-resources", "--categories=finops"}, // Refreshes kubectl's discovery cache.
 	} {
 		if _, err := p.Kubectl.Run(ctx, args...); err != nil {
 			return err
@@ -107,14 +105,14 @@ func (p *Product) secrets() map[string]any {
 	}}
 }
 
-// MoveTo sets business time and restarts the controller there.
+// MoveTo sets the simulated time and restarts the controller.
 func (p *Product) MoveTo(ctx context.Context, at time.Time) error {
 	p.SetTime(at)
 	return p.rerun(ctx)
 }
 
-// Configure restarts the controller with these flags and variables, each in one
-// word, instead of those of an earlier call. They stay when time moves.
+// Configure restarts the controller with --flag=value and NAME=value settings.
+// They replace those of earlier calls and persist across MoveTo.
 func (p *Product) Configure(ctx context.Context, words []string) error {
 	s, err := parseSettings(words)
 	if err != nil {
@@ -124,7 +122,7 @@ func (p *Product) Configure(ctx context.Context, words []string) error {
 	return p.rerun(ctx)
 }
 
-// rerun runs the controller with flags, variables and clock as they are now.
+// rerun restarts the controller with the current settings and clock offset.
 func (p *Product) rerun(ctx context.Context) error {
 	if p.restart != nil {
 		return p.restart(ctx)
@@ -143,8 +141,7 @@ func (p *Product) apply(ctx context.Context) error {
 	return p.ready(ctx)
 }
 
-// ready waits until the Deployment is as it was last applied and the API server
-// asks it, and follows its log from then on.
+// ready waits for the rollout and the webhooks, and starts streaming logs.
 func (p *Product) ready(ctx context.Context) error {
 	timeout := "--timeout=" + rolloutTimeout.String()
 	if _, err := p.Kubectl.Run(ctx, "rollout", "status", deployment, "-n", product.Namespace, timeout); err != nil {
@@ -155,8 +152,7 @@ func (p *Product) ready(ctx context.Context) error {
 	return p.followLogs(ctx, product.Namespace, pods)
 }
 
-// followLogs waits until the controller's pod is asked, and writes its log to a file
-// of the name that it has elsewhere too.
+// followLogs streams the pod's log to controller.log and waits for the webhooks.
 func (p *Product) followLogs(ctx context.Context, namespace, pods string) (err error) {
 	p.stopFollowing()
 	p.log, err = process.Start(process.Spec{
@@ -177,7 +173,7 @@ func (p *Product) stopFollowing() {
 	}
 }
 
-// Stop ends what runs outside of the cluster for it.
+// Stop stops streaming logs. The pods keep running.
 func (p *Product) Stop() { p.stopFollowing() }
 
 // settings are flags and variables of the controller.
@@ -196,13 +192,13 @@ func parseSettings(words []string) (settings, error) {
 		case strings.Contains(word, "="):
 			s.variables = append(s.variables, word)
 		default:
-			return s, fmt.Errorf("%q is neither a flag nor a variable with its value", word)
+			return s, fmt.Errorf("invalid setting %q: want --flag=value or NAME=value", word)
 		}
 	}
 	return s, nil
 }
 
-// arguments are those of the container beside what the manifests say.
+// arguments returns the flags to append to the container's args.
 func (p *Product) arguments() []string {
 	if offset := p.clockOffset(); offset != 0 {
 		return append([]string{clockFlag + offset.String()}, p.settings.flags...)

@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// normalizeJSON is a JSON document, given as text or as a value, in one form.
+// normalizeJSON formats JSON text or a value canonically.
 func normalizeJSON(t *testing.T, document any) string {
 	t.Helper()
 	if text, ok := document.(string); ok {
@@ -53,13 +53,13 @@ func TestNewJob(t *testing.T) {
 		offset time.Duration
 		args   string
 	}{
-		"MachineTime": {"Without a moved clock a run has the arguments of its CronJob.", own, 0, own},
-		"Moved":       {"The run has the clock of the harness.", own, 90 * time.Minute, `["--mode=collectionjob", "--clock-offset=1h30m0s"]`},
+		"MachineTime": {"Without an offset the CronJob's args are unchanged.", own, 0, own},
+		"Moved":       {"The harness's offset is appended.", own, 90 * time.Minute, `["--mode=collectionjob", "--clock-offset=1h30m0s"]`},
 		"MovedOn": {
-			"The controller has yet to hear of it.", `["--clock-offset=1h0m0s", "--mode=collectionjob"]`,
+			"A stale offset is replaced.", `["--clock-offset=1h0m0s", "--mode=collectionjob"]`,
 			90 * time.Minute, `["--mode=collectionjob", "--clock-offset=1h30m0s"]`,
 		},
-		"MovedBack": {"The controller has yet to hear of it.", `["--mode=collectionjob", "--clock-offset=1h0m0s"]`, 0, own},
+		"MovedBack": {"A stale offset is removed.", `["--mode=collectionjob", "--clock-offset=1h0m0s"]`, 0, own},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -80,11 +80,11 @@ func TestNewJob(t *testing.T) {
 		})
 	}
 	if _, err := newJob(read(t, `{"metadata": {}}`), "x", hour, 0); err == nil {
-		t.Error("want a CronJob without the container to be refused")
+		t.Error("newJob() accepted a CronJob without the loader container")
 	}
 }
 
-// TestRecreateJob makes a Job of what the API server has made of it.
+// TestRecreateJob checks that server-populated fields are dropped.
 func TestRecreateJob(t *testing.T) {
 	found := read(t, `{"metadata": {"namespace": "system", "name": "now", "uid": "1", "resourceVersion": "7", "annotations": {"a": "b"}, "ownerReferences": [{"name": "c"}]},
 		"spec": {"suspend": true, "backoffLimit": 2, "selector": {"matchLabels": {"batch.kubernetes.io/controller-uid": "1"}}, "template": {
@@ -101,11 +101,10 @@ func TestRecreateJob(t *testing.T) {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
 	if _, err := recreateJob(read(t, `{}`), 0); err == nil {
-		t.Error("want a Job without the container to be refused")
+		t.Error("recreateJob() accepted a Job without the loader container")
 	}
 }
 
-// TestSettings shows what becomes of the container's variables and arguments.
 func TestSettings(t *testing.T) {
 	s, err := parseSettings([]string{"--poll=3s", "CLUSTER_ID=blue", "EMPTY="})
 	if err != nil {
@@ -117,24 +116,23 @@ func TestSettings(t *testing.T) {
 		t.Errorf("variables: -want, +got:\n%s", diff)
 	}
 	if diff := cmp.Diff(2, len(found)); diff != "" {
-		t.Errorf("what was found is changed: -want, +got:\n%s", diff)
+		t.Errorf("input was modified: -want, +got:\n%s", diff)
 	}
 
 	p := Product{settings: s}
 	if diff := cmp.Diff([]string{"--poll=3s"}, p.arguments()); diff != "" {
-		t.Errorf("arguments at the machine's time: -want, +got:\n%s", diff)
+		t.Errorf("arguments without an offset: -want, +got:\n%s", diff)
 	}
 	p.offset.Store(int64(time.Hour))
 	if diff := cmp.Diff([]string{"--clock-offset=1h0m0s", "--poll=3s"}, p.arguments()); diff != "" {
-		t.Errorf("arguments at another: -want, +got:\n%s", diff)
+		t.Errorf("arguments with an offset: -want, +got:\n%s", diff)
 	}
 	if _, err := parseSettings([]string{"poll"}); err == nil {
-		t.Error("want a word that is neither flag nor variable to be refused")
+		t.Error("parseSettings() accepted an invalid setting")
 	}
 }
 
-// TestKustomization shows that an image of the user's own for the collectors is
-// left alone, and that without one they have the controller's.
+// Collectors use the controller's image unless OPERATOR_IMAGE is set.
 func TestKustomization(t *testing.T) {
 	p := Product{Image: "provider-finops:dev"}
 	for variable, want := range map[string]bool{"CLUSTER_ID=blue": true, "OPERATOR_IMAGE=other:1": false} {

@@ -10,42 +10,41 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/product"
 )
 
-// Existing is a product that somebody has installed from the plain manifests, in
-// whatever version and however changed. What is done to its controller can be
-// undone.
+// Existing is a provider that a user installed from the plain manifests, in any
+// version and possibly customized. Restore undoes changes to its controller.
 type Existing struct {
 	Product
 
-	deployment object // As it was found.
+	deployment object // Original state.
 	changed    bool
 }
 
-// NewExisting is the product in that cluster, with what is written about it in the
-// folder. Look has to find it.
+// NewExisting returns the provider in kubectl's cluster, writing files to dir.
+// Call Discover before using it.
 func NewExisting(kubectl product.Kubectl, root, dir string) *Existing {
 	f := &Existing{Product: Product{Kubectl: kubectl, Root: root, Dir: dir}}
 	f.restart = f.patch
 	return f
 }
 
-// Discover looks for the controller, and for somebody who charges: without, what a
-// story leaves would stay.
+// Discover reads the controller's Deployment and checks that a charge CostJob
+// exists. Without one, test Subscriptions would never be released.
 func (f *Existing) Discover(ctx context.Context) error {
 	if err := f.Kubectl.Get(ctx, &f.deployment, deployment, "-n", product.Namespace); err != nil {
-		return fmt.Errorf("cannot find the controller: provider-finops has to be installed there from cluster/install: %w", err)
+		return fmt.Errorf("cannot find the controller; install provider-finops from cluster/install first: %w", err)
 	}
 	charges, err := f.Kubectl.Run(ctx, "get", "costjobs.finops.stakater.com", "--all-namespaces",
 		`--output=jsonpath={.items[?(@.spec.type=="SubscriptionChargeCollection")].metadata.name}`)
 	switch {
 	case err != nil:
-		return fmt.Errorf("cannot look for a CostJob that charges: %w", err)
+		return fmt.Errorf("cannot list CostJobs: %w", err)
 	case charges == "":
-		return errors.New("cannot tell stories in a cluster where nobody charges, as what they leave would stay: make a CostJob of type SubscriptionChargeCollection first")
+		return errors.New("cannot run tests in this cluster: create a CostJob of type SubscriptionChargeCollection first, or test Subscriptions will never be released")
 	}
 	return nil
 }
 
-// Restore makes the controller what it was, if it was changed.
+// Restore reverts any changes to the controller's Deployment.
 func (f *Existing) Restore(ctx context.Context) error {
 	if !f.changed {
 		return nil
@@ -55,8 +54,7 @@ func (f *Existing) Restore(ctx context.Context) error {
 	return f.patch(ctx)
 }
 
-// patch makes the Deployment what it was found as, but for flags, variables and
-// clock.
+// patch applies the current settings and clock offset on top of the original Deployment.
 func (f *Existing) patch(ctx context.Context) error {
 	f.changed = true
 	spec := nestedObject(f.deployment, "spec", "template", "spec")
@@ -73,7 +71,7 @@ func (f *Existing) patch(ctx context.Context) error {
 	patch := []object{
 		{"op": "replace", "path": fmt.Sprintf("/spec/template/spec/containers/%d/args", i), "value": args},
 		{"op": "replace", "path": fmt.Sprintf("/spec/template/spec/containers/%d/env", i), "value": f.settings.mergeEnv(env)},
-		{"op": "replace", "path": "/spec/strategy", "value": object{"type": "Recreate"}}, // As the harness's own.
+		{"op": "replace", "path": "/spec/strategy", "value": object{"type": "Recreate"}}, // Never run two clocks at once.
 	}
 	if len(f.arguments()) == 0 && len(f.settings.variables) == 0 {
 		patch[2]["value"] = nestedObject(f.deployment, "spec")["strategy"]
@@ -88,7 +86,7 @@ func (f *Existing) patch(ctx context.Context) error {
 	return f.ready(ctx)
 }
 
-// mergeEnv are the variables with ours in place of those of the same name.
+// mergeEnv returns a copy of env with the settings' variables added or replaced.
 func (s settings) mergeEnv(env []any) []any {
 	env = slices.DeleteFunc(slices.Clone(env), func(v any) bool { return s.sets(name(v)) })
 	for _, v := range s.entries() {

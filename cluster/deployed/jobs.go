@@ -21,10 +21,9 @@ const (
 	scheduled  = "SCHEDULED_TIMESTAMP"
 )
 
-// RunCostJob makes a Job of the CostJob's CronJob, as if it were due at the
-// hour, and waits for its end. As one of "kubectl create job --from" it belongs to
-// the CronJob: it counts into the history of that, and goes with it. It tells
-// nothing of what the run took.
+// RunCostJob creates a Job as if the CostJob's CronJob were scheduled at hour, and
+// waits for it. As with "kubectl create job --from", the CronJob owns the Job and
+// counts it in its history. The returned Usage is always zero.
 func (p *Product) RunCostJob(ctx context.Context, namespace, name string, hour time.Time) (product.Usage, error) {
 	ctx, cancel := context.WithTimeout(ctx, runTimeout)
 	defer cancel()
@@ -50,9 +49,9 @@ func (p *Product) RunCostJob(ctx context.Context, namespace, name string, hour t
 	return product.Usage{}, nil
 }
 
-// RunJob runs a Job that somebody has made, suspended so that it did not run at the
-// machine's time: it is made once more, with the controller's clock. What is
-// waited for is its end. It tells nothing of what the run took.
+// RunJob recreates a Job with the current clock offset and waits for it. Create
+// the Job suspended, or it first runs by the wall clock. The returned Usage is
+// always zero.
 func (p *Product) RunJob(ctx context.Context, namespace, name string) (product.Usage, error) {
 	ctx, cancel := context.WithTimeout(ctx, runTimeout)
 	defer cancel()
@@ -76,7 +75,7 @@ func (p *Product) RunJob(ctx context.Context, namespace, name string) (product.U
 	return product.Usage{}, p.finish(ctx, namespace, name, name+".log")
 }
 
-// finish waits for the Job's end and keeps what it has said.
+// finish waits for the Job and saves its log.
 func (p *Product) finish(ctx context.Context, namespace, job, log string) error {
 	failed := p.wait(ctx, namespace, job)
 	file, err := p.saveLog(ctx, namespace, job, log)
@@ -86,13 +85,13 @@ func (p *Product) finish(ctx context.Context, namespace, job, log string) error 
 	return err
 }
 
-// NextHour moves business time to the next full hour and runs every CostJob of
-// the cluster for it, whatever its interval. It returns the hour and who has run.
+// NextHour advances to the next full hour and runs every CostJob, regardless of
+// its interval. It returns the hour and the CostJobs that ran.
 func (p *Product) NextHour(ctx context.Context) (time.Time, []string, error) {
 	return product.NextHour(ctx, p, p.Kubectl)
 }
 
-// WaitForCronJobs waits until every CostJob has become a CronJob.
+// WaitForCronJobs waits until every CostJob has a CronJob.
 func (p *Product) WaitForCronJobs(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, runTimeout)
 	defer cancel()
@@ -105,14 +104,14 @@ func (p *Product) WaitForCronJobs(ctx context.Context) error {
 			return err
 		}
 		if len(cronJobs.Items) < len(jobs.Items) {
-			return fmt.Errorf("there are %d, of %d CostJobs", len(cronJobs.Items), len(jobs.Items))
+			return fmt.Errorf("found %d CronJobs for %d CostJobs", len(cronJobs.Items), len(jobs.Items))
 		}
 		return nil
 	})
 }
 
-// newJob is the Job that the CronJob would make, under a name that the API server
-// completes, at another hour, and with a moved clock.
+// newJob instantiates the CronJob's template with a generated name, a scheduled
+// hour and a clock offset.
 func newJob(cronJob object, prefix string, hour time.Time, offset time.Duration) (object, error) {
 	template := nestedObject(cronJob, "spec", "jobTemplate")
 	loader, err := loaderWithOffset(template, offset)
@@ -130,12 +129,12 @@ func newJob(cronJob object, prefix string, hour time.Time, offset time.Duration)
 	}}
 	nestedObject(metadata, "annotations")["cronjob.kubernetes.io/instantiate"] = "manual"
 	job := object{"apiVersion": "batch/v1", "kind": "Job", "metadata": metadata, "spec": template["spec"]}
-	nestedObject(job, "spec")["backoffLimit"] = 0 // A run that fails is looked at.
+	nestedObject(job, "spec")["backoffLimit"] = 0 // Retries would hide failures.
 	return job, nil
 }
 
-// recreateJob is the Job as it was before the API server had it, no longer suspended, and
-// with a moved clock.
+// recreateJob returns the Job without server-populated fields, unsuspended and
+// with the clock offset.
 func recreateJob(found object, offset time.Duration) (object, error) {
 	if _, err := loaderWithOffset(found, offset); err != nil {
 		return nil, err
@@ -154,16 +153,17 @@ func recreateJob(found object, offset time.Duration) (object, error) {
 	return object{"apiVersion": "batch/v1", "kind": "Job", "metadata": metadata, "spec": spec}, nil
 }
 
-// jobLabels are those that the API server gives to a Job's pods.
+// jobLabels are the pod labels that the API server adds to a Job.
 var jobLabels = []string{"batch.kubernetes.io/controller-uid", "batch.kubernetes.io/job-name", "controller-uid", "job-name"}
 
-// loaderWithOffset is the container of a Job, or of a template of one, with a moved clock.
+// loaderWithOffset sets the clock offset on the loader container of a Job or Job
+// template and returns the container.
 func loaderWithOffset(job object, offset time.Duration) (object, error) {
 	_, loader := findByName(nestedObject(job, "spec", "template", "spec")["containers"], container)
 	if loader == nil {
 		return nil, fmt.Errorf("it has no container %q", container)
 	}
-	// The controller has given it its own offset, which may be that of a moment ago.
+	// The offset written by the controller may be stale.
 	args, _ := loader["args"].([]any)
 	args = slices.DeleteFunc(args, func(a any) bool { text, _ := a.(string); return strings.HasPrefix(text, clockFlag) })
 	if offset != 0 {
@@ -173,14 +173,14 @@ func loaderWithOffset(job object, offset time.Duration) (object, error) {
 	return loader, nil
 }
 
-// name is what an entry of a list is called.
+// name returns the name field of a list entry.
 func name(entry any) string {
 	o, _ := entry.(object)
 	text, _ := o["name"].(string)
 	return text
 }
 
-// findByName is the entry of that name, nil if the list has none.
+// findByName returns the index and the entry with that name, or a nil entry.
 func findByName(list any, wanted string) (int, object) {
 	entries, _ := list.([]any)
 	i := slices.IndexFunc(entries, func(e any) bool { return name(e) == wanted })
@@ -191,7 +191,7 @@ func findByName(list any, wanted string) (int, object) {
 	return i, o
 }
 
-// nestedObject is the object below the keys, made if it is missing.
+// nestedObject returns the object at the key path, creating it if needed.
 func nestedObject(o object, keys ...string) object {
 	for _, key := range keys {
 		below, ok := o[key].(object)
@@ -226,7 +226,7 @@ func (p *Product) wait(ctx context.Context, namespace, job string) error {
 				return nil
 			}
 		}
-		return errors.New("it has not ended")
+		return errors.New("still running")
 	})
 	return errors.Join(err, failure)
 }
@@ -239,7 +239,7 @@ func (p *Product) saveLog(ctx context.Context, namespace, job, name string) (str
 	}
 	log, err := os.OpenFile(file, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
-		return file, fmt.Errorf("cannot keep the log of a run: %w", err)
+		return file, fmt.Errorf("cannot save the Job's log: %w", err)
 	}
 	_, err = log.WriteString(text)
 	return file, errors.Join(err, log.Close())

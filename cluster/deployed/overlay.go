@@ -10,16 +10,15 @@ import (
 
 type object = map[string]any
 
-// writeOverlay writes a kustomization as a user would have one, and returns its
-// folder.
+// writeOverlay writes a kustomize overlay of cluster/install and returns its directory.
 func (p *Product) writeOverlay() (string, error) {
 	dir := filepath.Join(p.Dir, "install")
 	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return "", fmt.Errorf("cannot make a folder for a kustomization: %w", err)
+		return "", fmt.Errorf("cannot create a directory for a kustomization: %w", err)
 	}
 	base, err := filepath.Rel(dir, filepath.Join(p.Root, "cluster", "install"))
 	if err != nil {
-		return "", fmt.Errorf("cannot name the manifests: %w", err)
+		return "", fmt.Errorf("cannot resolve the path of the manifests: %w", err)
 	}
 	return dir, writeJSON(filepath.Join(dir, "kustomization.yaml"), p.kustomization(base))
 }
@@ -37,7 +36,7 @@ func (p *Product) kustomization(base string) object {
 		"images":    []object{{"name": "ghcr.io/provider-finops/provider-finops", "newName": repository, "newTag": tag}},
 		"patches":   patches,
 	}
-	if !p.settings.sets("OPERATOR_IMAGE") { // Then the collectors' pods have the controller's.
+	if !p.settings.sets("OPERATOR_IMAGE") { // Collectors default to the controller's image.
 		container := "spec.template.spec.containers.[name=manager]"
 		k["replacements"] = []object{{
 			"source":  object{"kind": target["kind"], "name": target["name"], "fieldPath": container + ".image"},
@@ -47,21 +46,21 @@ func (p *Product) kustomization(base string) object {
 	return k
 }
 
-// encodePatch is a patch as kustomize takes it.
+// encodePatch encodes an inline kustomize patch.
 func encodePatch(patch any) string {
 	encoded, err := json.Marshal(patch)
 	if err != nil {
-		panic(err) // Of strings and maps of them.
+		panic(err) // Strings and maps always encode.
 	}
 	return string(encoded)
 }
 
-// deploymentPatch adds variables. Two controllers with different clocks must not
-// be there at once, so the old one goes first.
+// deploymentPatch adds environment variables. It sets the Recreate strategy so
+// that controllers with different clocks never overlap.
 func (p *Product) deploymentPatch() object {
 	variables := p.settings.entries()
 	for _, v := range variables {
-		v["valueFrom"] = nil // Whatever the manifests say.
+		v["valueFrom"] = nil // Overrides a reference in the base.
 	}
 	return object{
 		"apiVersion": "apps/v1", "kind": "Deployment", "metadata": object{"name": "finops-operator-controller-manager"},
@@ -72,7 +71,7 @@ func (p *Product) deploymentPatch() object {
 	}
 }
 
-// entries are the variables as a container has them.
+// entries returns the variables as container env entries.
 func (s settings) entries() []object {
 	entries := make([]object, 0, len(s.variables))
 	for _, v := range s.variables {
@@ -82,7 +81,7 @@ func (s settings) entries() []object {
 	return entries
 }
 
-// argumentsPatch adds flags behind those of the manifests.
+// argumentsPatch returns JSON patch operations that append the flags.
 func (p *Product) argumentsPatch() []object {
 	arguments := p.arguments()
 	operations := make([]object, 0, len(arguments))

@@ -17,38 +17,37 @@ import (
 // packageTimeout is how long Crossplane and the node may take to replace the pod.
 const packageTimeout = 3 * time.Minute
 
-// Of the product as a package.
+// Names used by the Crossplane package.
 const (
 	packageNamespace = "crossplane-system"
 	packagePods      = "pkg.crossplane.io/provider=provider-finops"
 	provider         = "providers.pkg.crossplane.io/provider-finops"
 
-	// revisionAnnotation marks a configuration of the controller, so that its Deployment
-	// can be told from one that is yet to follow.
+	// revisionAnnotation numbers each configuration, to detect when Crossplane has
+	// updated the Deployment.
 	revisionAnnotation = "finops.test/configured"
 )
 
-// A Packaged product runs as the pod that Crossplane makes of its package, as
-// examples/crossplane says. Install makes it run.
+// Packaged is a provider deployed by Crossplane from examples/crossplane. Call
+// Install to start it.
 type Packaged struct {
 	Product
 
-	Package string // Its reference in the registry.
+	Package string // Package reference.
 
-	runtime string // The DeploymentRuntimeConfig, as the example has it.
+	runtime string // The example's DeploymentRuntimeConfig as JSON.
 	changes int
 }
 
-// NewPackaged is the product as the package of that reference, with its logs in the
-// folder.
+// NewPackaged returns a provider for the package reference, writing logs to dir.
 func NewPackaged(root, dir, reference string) *Packaged {
 	p := &Packaged{Product: Product{Root: root, Dir: dir}, Package: reference}
 	p.restart = p.apply
 	return p
 }
 
-// Install applies the examples, with what is different here, and waits until the
-// controller runs and is asked.
+// Install applies the examples with the test cluster's endpoints and waits for the
+// controller and its webhooks.
 func (p *Packaged) Install(ctx context.Context) error {
 	replacer := strings.NewReplacer(
 		"registry.example.org/provider-finops/provider-finops:v0.1.0", p.Package,
@@ -64,7 +63,7 @@ func (p *Packaged) Install(ctx context.Context) error {
 		if err := os.WriteFile(file, []byte(replacer.Replace(string(text))), 0o600); err != nil {
 			return fmt.Errorf("cannot write a manifest: %w", err)
 		}
-		if name == "runtime.yaml" { // It is applied with a clock.
+		if name == "runtime.yaml" { // Applied later, with the clock offset.
 			if p.runtime, err = p.Kubectl.Run(ctx, "create", "--dry-run=client", "--output=json", "-f", file); err != nil {
 				return err
 			}
@@ -77,7 +76,7 @@ func (p *Packaged) Install(ctx context.Context) error {
 	return p.apply(ctx)
 }
 
-// apply tells Crossplane how the controller is to run, and waits until it does.
+// apply updates the DeploymentRuntimeConfig and waits for the rollout.
 func (p *Packaged) apply(ctx context.Context) error {
 	p.changes++
 	runtime, err := p.copyRuntime()
@@ -85,7 +84,7 @@ func (p *Packaged) apply(ctx context.Context) error {
 		return err
 	}
 	spec := nestedObject(runtime, "spec", "deploymentTemplate", "spec")
-	spec["strategy"] = object{"type": "Recreate"} // Two controllers with different clocks must not be there at once.
+	spec["strategy"] = object{"type": "Recreate"} // Controllers with different clocks must not overlap.
 	nestedObject(spec, "template", "metadata", "annotations")[revisionAnnotation] = strconv.Itoa(p.changes)
 	_, controller := findByName(nestedObject(spec, "template", "spec")["containers"], "package-runtime")
 	if controller == nil {
@@ -115,8 +114,8 @@ func (p *Packaged) copyRuntime() (object, error) {
 	return runtime, nil
 }
 
-// checkRollout says whether the Deployment of the package's current revision is as it
-// was last configured, and its pod is ready.
+// checkRollout returns nil once the current revision's Deployment has the latest
+// configuration and is available.
 func (p *Packaged) checkRollout(ctx context.Context) error {
 	revision, err := p.Kubectl.Run(ctx, "get", provider, "--output=jsonpath={.status.currentRevision}")
 	if err != nil {
@@ -135,7 +134,7 @@ func (p *Packaged) checkRollout(ctx context.Context) error {
 		return err
 	}
 	if got, want := deployment.Spec.Template.Metadata.Annotations[revisionAnnotation], strconv.Itoa(p.changes); got != want {
-		return fmt.Errorf("the Deployment of revision %s has configuration %q, of %q", revision, got, want)
+		return fmt.Errorf("the Deployment of revision %s has configuration %q, want %q", revision, got, want)
 	}
 	if s := deployment.Status; s.ObservedGeneration < deployment.Metadata.Generation || s.Replicas != 1 || s.UpdatedReplicas != 1 || s.AvailableReplicas != 1 {
 		return fmt.Errorf("the Deployment of revision %s has %d pods, %d of them new, %d ready", revision, s.Replicas, s.UpdatedReplicas, s.AvailableReplicas)
@@ -143,8 +142,7 @@ func (p *Packaged) checkRollout(ctx context.Context) error {
 	return nil
 }
 
-// ready waits until the controller runs as it was last configured and the API
-// server asks it, and follows its log from then on.
+// ready waits for the rollout and the webhooks, and starts streaming logs.
 func (p *Packaged) ready(ctx context.Context) error {
 	waiting, cancel := context.WithTimeout(ctx, packageTimeout)
 	defer cancel()

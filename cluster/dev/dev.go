@@ -1,6 +1,5 @@
-// Package dev keeps a cluster with the product in it while somebody works on
-// the product: what changes is built and started again in the same cluster, with
-// the same objects and the same database, at the same business time.
+// Package dev runs a development cluster and rebuilds the provider when its source
+// changes. Objects, the database and the simulated time survive restarts.
 package dev
 
 import (
@@ -22,31 +21,31 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/stay"
 )
 
-// pollInterval is how often files are looked at. A change is acted upon once
-// two looks in a row see the same: who saves a dozen files is built for once.
+// pollInterval is the time between file scans. Changes are applied once two scans
+// agree, so saving many files triggers one build.
 const pollInterval = 300 * time.Millisecond
 
 // recordedBefore is how long before now the first recorded hour is.
 const recordedBefore = 24 * time.Hour
 
-// Options of a loop.
+// Options configures Run.
 type Options struct {
-	Root string // Of the repository.
+	Root string // Repository root.
 	Out  io.Writer
 }
 
-// A loop is one running.
+// A loop holds the state of one Run.
 type loop struct {
 	*installation.Installation
 
 	options Options
 	dir     string
 	builds  int
-	mu      sync.Mutex // Held by whoever changes the controller or the clock.
+	mu      sync.Mutex // Serializes rebuilds and control requests.
 }
 
-// Run brings up the cluster, says how to use it, and follows changes until the
-// context ends. Then everything goes.
+// Run starts the cluster and applies source changes until ctx is cancelled, then
+// removes the cluster.
 func Run(ctx context.Context, o Options) error {
 	if err := stay.Clean(o.Root, "dev"); err != nil {
 		return err
@@ -62,17 +61,17 @@ func Run(ctx context.Context, o Options) error {
 	err = l.run(ctx)
 	switch {
 	case ctx.Err() != nil:
-		err = nil // Whatever failed, failed of that.
+		err = nil // Any failure was caused by the cancellation.
 	case err != nil:
-		return fmt.Errorf("%w; the logs of everything that ran are in %s", err, l.dir)
+		return fmt.Errorf("%w; logs are in %s", err, l.dir)
 	}
-	_ = os.RemoveAll(l.dir) // It lies in the folder that "make clean" removes.
-	_, _ = fmt.Fprintln(o.Out, "\nStopped; everything is removed.")
+	_ = os.RemoveAll(l.dir) // Best effort; "make clean" removes leftovers.
+	_, _ = fmt.Fprintln(o.Out, "\nCluster stopped and removed.")
 	return err
 }
 
 func (l *loop) run(ctx context.Context) (err error) {
-	before, err := scan(l.options.Root) // What changes from here on is followed.
+	before, err := scan(l.options.Root) // Scan first to catch changes made during startup.
 	if err != nil {
 		return err
 	}
@@ -104,30 +103,30 @@ func (l *loop) run(ctx context.Context) (err error) {
 	return l.watch(ctx, before)
 }
 
-// usageTemplate is what somebody needs who works here.
-var usageTemplate = template.Must(template.New("around").Parse(`
-The cluster runs; the controller is built and started again whenever you save. In another terminal:
+// usageTemplate explains how to use the cluster.
+var usageTemplate = template.Must(template.New("usage").Parse(`
+The cluster is running, and the controller is rebuilt on every change. In another terminal:
 
   cd {{.Root}}
   eval "$(_output/harness attach)"
 
   kubectl apply -f examples/quickstart
   kubectl get finops -A
-  harness next-hour     # to the next full hour, and every CostJob runs for it
-  harness time +30m     # business time alone
+  harness next-hour     # advance to the next full hour and run every CostJob
+  harness time +30m     # only advance the simulated time
   psql "$DSN" -c 'SELECT window_start, charge_source, amount_micros FROM subscription_charges ORDER BY 1'
   tail -f {{.Logs}}/controller.log
 
-There is no node: pods exist and do not run; the CronJobs' runs are what next-hour makes. "make node" has one.
+There is no node, so pods never run. Use next-hour to run the CronJobs, or "make node" for real pods.
 To stop and remove everything: Ctrl-C here, or kill {{.PID}}
 
 `))
 
-// publish says how to get at the cluster, here and to those who attach.
+// publish makes the cluster available to harness attach and prints usage instructions.
 func (l *loop) publish(controlURL string) error {
 	harness, err := os.Executable()
 	if err != nil {
-		return fmt.Errorf("cannot find the harness's own program: %w", err)
+		return fmt.Errorf("cannot find the harness executable: %w", err)
 	}
 	err = stay.Publish(l.dir, []string{
 		"KUBECONFIG=" + l.Testbed.Kubeconfig, "KUBECACHEDIR=" + l.Product.Kubectl.Cache,
@@ -137,14 +136,13 @@ func (l *loop) publish(controlURL string) error {
 		return err
 	}
 	if err := usageTemplate.Execute(l.options.Out, map[string]any{"Root": l.options.Root, "Logs": l.dir, "PID": os.Getpid()}); err != nil {
-		return fmt.Errorf("cannot say how to use the cluster: %w", err)
+		return fmt.Errorf("cannot print usage instructions: %w", err)
 	}
 	return nil
 }
 
-// watch acts upon changes until the context ends, or a part that is not
-// rebuilt does. A controller that ends by itself is told of: the next change may
-// be its cure.
+// watch applies changes until ctx is cancelled or a cluster component exits. A
+// controller crash is only logged, since the next change may fix it.
 func (l *loop) watch(ctx context.Context, before tree) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -176,8 +174,8 @@ func (l *loop) watch(ctx context.Context, before tree) error {
 	}
 }
 
-// applyChanges does what the changes ask for. What fails is told, and everything is left
-// as it runs: whoever has changed it changes it again.
+// applyChanges applies manifests and rebuilds as needed. Failures are logged and
+// leave the cluster running.
 func (l *loop) applyChanges(ctx context.Context, names []string) {
 	began := time.Now()
 	l.logf("changed: %s", abbreviate(names))
@@ -203,12 +201,12 @@ func (l *loop) applyChanges(ctx context.Context, names []string) {
 	}
 }
 
-// rebuild builds the program beside the one that runs, and then replaces it.
+// rebuild builds a new binary and restarts the controller only if that succeeds.
 func (l *loop) rebuild(ctx context.Context) error {
 	l.builds++
 	dir := filepath.Join(l.dir, fmt.Sprintf("build-%d", l.builds))
 	if err := os.Mkdir(dir, 0o755); err != nil {
-		return fmt.Errorf("cannot make a folder for a build: %w", err)
+		return fmt.Errorf("cannot create a directory for a build: %w", err)
 	}
 	binary, err := product.Build(ctx, l.options.Root, dir, io.Discard)
 	if err != nil {
@@ -217,29 +215,29 @@ func (l *loop) rebuild(ctx context.Context) error {
 	old := l.Product.Binary
 	l.Product.Binary = binary
 	err = l.Product.MoveTo(ctx, l.Product.Now())
-	return errors.Join(err, os.Remove(old)) // Whoever still runs it holds it open.
+	return errors.Join(err, os.Remove(old)) // Unlinking a running binary is safe.
 }
 
 func (l *loop) logf(format string, values ...any) {
 	_, _ = fmt.Fprintf(l.options.Out, "%s %s\n", time.Now().Format(time.TimeOnly), fmt.Sprintf(format, values...))
 }
 
-// String says what was done.
+// String describes the completed work.
 func (w work) String() string {
 	var done []string
 	if w.manifests {
-		done = append(done, "definitions and rights applied")
+		done = append(done, "CRDs and RBAC applied")
 	}
 	if w.webhooks {
 		done = append(done, "webhooks registered")
 	}
 	if w.program {
-		done = append(done, "controller built and started again")
+		done = append(done, "controller rebuilt and restarted")
 	}
 	return strings.Join(done, ", ")
 }
 
-// abbreviate names the first few.
+// abbreviate joins the first few names and counts the rest.
 func abbreviate(names []string) string {
 	const shown = 3
 	if len(names) <= shown {
@@ -248,7 +246,7 @@ func abbreviate(names []string) string {
 	return fmt.Sprintf("%s and %d more", strings.Join(names[:shown], ", "), len(names)-shown)
 }
 
-// lockedProduct is the product, for those who move time while it may be rebuilt.
+// lockedProduct serializes control requests with rebuilds.
 type lockedProduct struct {
 	product *product.Product
 	mu      *sync.Mutex

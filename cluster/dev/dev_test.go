@@ -16,8 +16,8 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
-// Somebody works on a copy of the project: what he saves runs, what he breaks
-// does not replace what runs, and when he leaves everything is gone.
+// In a copy of the project, a valid change restarts the controller, a broken one
+// leaves it running, and stopping removes all state.
 func TestRebuildOnChange(t *testing.T) {
 	root := projectCopy(t)
 	ctx, stop := context.WithCancel(t.Context())
@@ -30,14 +30,14 @@ func TestRebuildOnChange(t *testing.T) {
 	attached := attach(t, root)
 	attached("kubectl get crd costjobs.finops.stakater.com")
 
-	// A program that says more than the one before it.
-	write(t, root, "cmd/provider/zz.go", "package main\n\nimport \"os\"\n\nfunc init() { _, _ = os.Stderr.WriteString(\"built anew\\n\") }\n")
-	output.wait(t, "controller built and started again", ended)
-	attached(`grep -q "built anew" "$LOGS"`)
+	// Add a log line that identifies the new binary.
+	write(t, root, "cmd/provider/zz.go", "package main\n\nimport \"os\"\n\nfunc init() { _, _ = os.Stderr.WriteString(\"new build marker\\n\") }\n")
+	output.wait(t, "controller rebuilt and restarted", ended)
+	attached(`grep -q "new build marker" "$LOGS"`)
 
 	write(t, root, "cmd/provider/zz.go", "package main\n\nbroken\n")
 	output.wait(t, "waiting for the next change", ended)
-	attached("kubectl apply -f examples/quickstart") // The webhooks of the one before answer.
+	attached("kubectl apply -f examples/quickstart") // The previous build still serves the webhooks.
 	attached("kubectl wait --for=condition=Active subscriptions.finops.stakater.com --all -n acme --timeout=240s")
 
 	crd := filepath.Join(root, "package/crds/finops.stakater.com_costjobs.yaml")
@@ -46,7 +46,7 @@ func TestRebuildOnChange(t *testing.T) {
 		t.Fatal(err)
 	}
 	write(t, root, "package/crds/finops.stakater.com_costjobs.yaml", strings.Replace(string(text), "annotations:\n", "annotations:\n    finops.test/changed: \"true\"\n", 1))
-	output.wait(t, "definitions and rights applied", ended)
+	output.wait(t, "CRDs and RBAC applied", ended)
 	attached("kubectl get crd costjobs.finops.stakater.com -o yaml | grep -q finops.test/changed")
 
 	stop()
@@ -55,11 +55,12 @@ func TestRebuildOnChange(t *testing.T) {
 	}
 	left, err := filepath.Glob(filepath.Join(root, "_output", "dev-*"))
 	if err != nil || len(left) > 0 {
-		t.Errorf("there is %v (%v), want nothing", left, err)
+		t.Errorf("leftover directories %v, error %v", left, err)
 	}
 }
 
-// attach returns somebody in another terminal, who fails the test if a command does.
+// attach returns a function that runs a script in an attached shell and fails the
+// test on error.
 func attach(t *testing.T, root string) func(script string) {
 	t.Helper()
 	text, err := stay.Attach(root, "")
@@ -80,7 +81,7 @@ func attach(t *testing.T, root string) func(script string) {
 	}
 }
 
-// projectCopy is what the product is built from, and what says how its tools are.
+// projectCopy copies the provider's sources, tools and examples to a temporary root.
 func projectCopy(t *testing.T) string {
 	t.Helper()
 	from, err := toolbox.ProjectRoot(".")
@@ -108,11 +109,11 @@ func projectCopy(t *testing.T) string {
 	return root
 }
 
-// A transcript is what the loop says, for somebody who waits for it.
+// A transcript collects Run's output and is safe for concurrent use.
 type transcript struct {
 	mu   sync.Mutex
 	text strings.Builder
-	seen int // How much of it was waited for.
+	seen int // Offset after the last match.
 }
 
 func (s *transcript) Write(p []byte) (int, error) {
@@ -121,7 +122,7 @@ func (s *transcript) Write(p []byte) (int, error) {
 	return s.text.Write(p)
 }
 
-// wait waits for a text after what was waited for before.
+// wait blocks until want appears after the previous match.
 func (s *transcript) wait(t *testing.T, want string, ended <-chan error) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
@@ -131,12 +132,12 @@ func (s *transcript) wait(t *testing.T, want string, ended <-chan error) {
 		defer s.mu.Unlock()
 		select {
 		case err := <-ended:
-			t.Fatalf("it has ended: %v\n%s", err, s.text.String())
+			t.Fatalf("Run() returned early: %v\n%s", err, s.text.String())
 		default:
 		}
 		at := strings.Index(s.text.String()[s.seen:], want)
 		if at < 0 {
-			return errors.New("it says: " + s.text.String()[s.seen:])
+			return errors.New("output so far: " + s.text.String()[s.seen:])
 		}
 		s.seen += at + len(want)
 		return nil

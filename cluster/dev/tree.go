@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// watched is what the running product is made of, from the project's root.
+// watched lists the provider's inputs, relative to the repository root.
 var watched = []string{"apis", "cmd/provider", "internal", "migrations", "package", "cluster/install", "go.mod", "go.sum"}
 
 // A tree is the state of the watched files.
@@ -22,14 +22,13 @@ type stamp struct {
 	modified time.Time
 }
 
-// scan reads the state of all watched files; what cannot change a running
-// product is left out.
+// scan returns the size and modification time of the relevant watched files.
 func scan(root string) (tree, error) {
 	t := tree{}
 	for _, top := range watched {
 		err := filepath.WalkDir(filepath.Join(root, top), func(path string, entry fs.DirEntry, err error) error {
 			if errors.Is(err, os.ErrNotExist) {
-				return nil // It has just gone, as files do that editors write.
+				return nil // Editors create and remove temporary files.
 			}
 			if err != nil || entry.IsDir() {
 				return err
@@ -48,13 +47,13 @@ func scan(root string) (tree, error) {
 			return err
 		})
 		if err != nil {
-			return nil, fmt.Errorf("cannot look for changes: %w", err)
+			return nil, fmt.Errorf("cannot scan for changes: %w", err)
 		}
 	}
 	return t, nil
 }
 
-// affectsProvider says whether a file can change what runs.
+// affectsProvider reports whether a file is a build input or a manifest.
 func affectsProvider(name string) bool {
 	if strings.HasPrefix(filepath.Base(name), ".") || strings.Contains(name, "/testdata/") || strings.HasSuffix(name, "_test.go") {
 		return false
@@ -62,7 +61,7 @@ func affectsProvider(name string) bool {
 	return slices.Contains([]string{".go", ".sql", ".yaml", ".mod", ".sum"}, filepath.Ext(name))
 }
 
-// changed lists the files that are different, new or gone, in order.
+// changed returns the sorted names of modified, added and removed files.
 func (t tree) changed(now tree) []string {
 	var names []string
 	for name, stamp := range now {
@@ -79,10 +78,10 @@ func (t tree) changed(now tree) []string {
 	return names
 }
 
-// What has to be done for a change.
+// work is the set of actions that a change requires.
 type work struct{ manifests, webhooks, program bool }
 
-// workFor says what the changed files ask for.
+// workFor maps changed files to actions.
 func workFor(names []string) work {
 	var w work
 	for _, name := range names {

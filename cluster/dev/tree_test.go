@@ -20,7 +20,6 @@ func write(t *testing.T, root, name, text string) {
 	}
 }
 
-// What changes is seen, whatever changes about it; what cannot matter is not.
 func TestChanged(t *testing.T) {
 	cases := map[string]struct {
 		reason string
@@ -29,12 +28,12 @@ func TestChanged(t *testing.T) {
 	}{
 		"Nothing": {reason: "Without a change there is nothing to do.", change: func(*testing.T, string) {}},
 		"Code": {
-			reason: "Another text is a change.",
+			reason: "Modified content is detected.",
 			change: func(t *testing.T, root string) { write(t, root, "internal/a.go", "package other") },
 			want:   []string{"internal/a.go"},
 		},
 		"SameSize": {
-			reason: "So is one that is as long.",
+			reason: "A new modification time is detected.",
 			change: func(t *testing.T, root string) {
 				if err := os.Chtimes(filepath.Join(root, "internal/a.go"), time.Time{}, time.Unix(1, 0)); err != nil {
 					t.Fatal(err)
@@ -43,12 +42,12 @@ func TestChanged(t *testing.T) {
 			want: []string{"internal/a.go"},
 		},
 		"New": {
-			reason: "So is a file that was not there, in a folder that was not.",
+			reason: "A file in a new directory is detected.",
 			change: func(t *testing.T, root string) { write(t, root, "migrations/9/x.sql", "") },
 			want:   []string{"migrations/9/x.sql"},
 		},
 		"Gone": {
-			reason: "So is one that is there no longer.",
+			reason: "A removed file is detected.",
 			change: func(t *testing.T, root string) {
 				if err := os.Remove(filepath.Join(root, "package/crds/a.yaml")); err != nil {
 					t.Fatal(err)
@@ -57,7 +56,7 @@ func TestChanged(t *testing.T) {
 			want: []string{"package/crds/a.yaml"},
 		},
 		"Others": {
-			reason: "Tests, their data, notes and what editors write do not run.",
+			reason: "Tests, test data, docs and editor files are ignored.",
 			change: func(t *testing.T, root string) {
 				for _, name := range []string{"internal/a_test.go", "internal/testdata/x.go", "internal/.a.go", "internal/a.go~", "apis/README.md", "docs/a.yaml"} {
 					write(t, root, name, "")
@@ -93,11 +92,11 @@ func TestWorkFor(t *testing.T) {
 		want   work
 	}{
 		"Code":     {reason: "Code is built.", names: []string{"internal/a.go", "go.mod"}, want: work{program: true}},
-		"Embedded": {reason: "So is what is embedded.", names: []string{"internal/controller/cronjob.yaml"}, want: work{program: true}},
+		"Embedded": {reason: "Embedded files trigger a build.", names: []string{"internal/controller/cronjob.yaml"}, want: work{program: true}},
 		"CRD":      {reason: "A CRD is applied.", names: []string{"package/crds/a.yaml"}, want: work{manifests: true}},
-		"Rights":   {reason: "So are rights.", names: []string{"cluster/install/access/a.yaml"}, want: work{manifests: true}},
+		"RBAC":     {reason: "RBAC manifests are applied.", names: []string{"cluster/install/access/a.yaml"}, want: work{manifests: true}},
 		"Webhooks": {reason: "Webhooks are registered.", names: []string{"package/webhookconfigurations/a.yaml"}, want: work{webhooks: true}},
-		"All":      {reason: "A change of everything does everything.", names: []string{"apis/a.go", "package/crds/a.yaml", "package/webhookconfigurations/a.yaml"}, want: work{true, true, true}},
+		"All":      {reason: "Actions are combined.", names: []string{"apis/a.go", "package/crds/a.yaml", "package/webhookconfigurations/a.yaml"}, want: work{true, true, true}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

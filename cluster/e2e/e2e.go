@@ -1,9 +1,8 @@
-// Package e2e runs the kuttl stories against the real thing: each story has a
-// control plane, a database and a controller of its own, so no story sees what
-// another one has billed, elected or deleted.
+// Package e2e runs the kuttl test cases. Each gets its own control plane, database
+// and controller, so test cases cannot affect each other.
 //
-// A story may need hours to pass. Its steps call the harness for that (see
-// package control): "$HARNESS" time, "$HARNESS" costjob.
+// Test steps simulate hours with "$HARNESS" time and "$HARNESS" costjob (see
+// package control).
 package e2e
 
 import (
@@ -28,26 +27,26 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
-// startTime is the business time at which every story begins, so that stories can
-// name hours and figures. The first recorded hour tells about it.
+// startTime is the fixed simulated start of a test case, so that assertions can
+// use exact hours and amounts. The first recording maps to its hour.
 var startTime = time.Date(2031, time.March, 3, 8, 20, 0, 0, time.UTC)
 
-// stateKind is what the folders of runs are called by; see package stay.
+// stateKind prefixes the state directory of a run; see package stay.
 const stateKind = "e2e"
 
-// Options of a run.
+// Options configures Run.
 type Options struct {
-	Root     string // Of the repository.
-	On       string // One of Places.
-	Stories  string // Folder of suites; empty: the project's own.
-	Selected string // A suite or a story; empty: all that suit the place.
+	Root     string // Repository root.
+	On       string // One of Environments.
+	Stories  string // Directory of suites; defaults to kuttl-tests.
+	Selected string // Comma-separated suites or test cases; defaults to all that suit the environment.
 	Skipped  string // Comma-separated suites or test cases to leave out.
-	Parallel int    // How many stories at once; each has a cluster of its own.
-	Image    Image  // Of the product, where pods run.
+	Parallel int    // Number of concurrent test cases.
+	Image    Image  // Provider image, for OnNode.
 	Out      io.Writer
 }
 
-// testsDir is where the suites are.
+// testsDir returns the directory that contains the suites.
 func (o Options) testsDir() string {
 	if o.Stories != "" {
 		return o.Stories
@@ -55,13 +54,13 @@ func (o Options) testsDir() string {
 	return filepath.Join(o.Root, suites)
 }
 
-// complete says whether the run asks for every right that the product has: only
-// all of the project's own stories together do.
+// complete reports whether all of the project's test cases are selected. Only such
+// a run exercises every RBAC permission.
 func (o Options) complete() bool {
 	return o.On == OnControlPlane && o.Stories == "" && o.Selected == ""
 }
 
-// A run tells stories about one binary.
+// A run executes test cases against one provider binary.
 type run struct {
 	Options
 
@@ -69,13 +68,13 @@ type run struct {
 
 	audit rbacAudit
 
-	// partialAudit is set if a skipped test case would have added to asked, so
+	// partialAudit is set if a skipped test case would have added to audit, so
 	// that an unused RBAC rule proves nothing.
 	partialAudit bool
 }
 
-// Run runs the stories and fails if one of them does. What a failed one has
-// left stays.
+// Run runs the selected test cases and returns an error if any fails. The logs of
+// failed cases are kept.
 func Run(ctx context.Context, o Options) error {
 	r := run{Options: o}
 	testCases, err := r.choose()
@@ -94,20 +93,20 @@ func Run(ctx context.Context, o Options) error {
 	}
 	switch {
 	case ctx.Err() != nil:
-		failed = context.Cause(ctx) // Whatever failed, failed of that.
+		failed = context.Cause(ctx) // Any failure was caused by the cancellation.
 	case failed != nil:
 		return failed
 	}
-	_ = os.RemoveAll(r.dir) // It lies in the folder that "make clean" removes.
+	_ = os.RemoveAll(r.dir) // Best effort; "make clean" removes leftovers.
 	return failed
 }
 
 func (r *run) prepare(ctx context.Context) (err error) {
-	if err := os.RemoveAll(r.reports()); err != nil { // Those of an earlier run say nothing of this one.
+	if err := os.RemoveAll(r.reports()); err != nil {
 		return fmt.Errorf("cannot remove old reports: %w", err)
 	}
 	if err := os.MkdirAll(r.reports(), 0o755); err != nil {
-		return fmt.Errorf("cannot make the folder for reports: %w", err)
+		return fmt.Errorf("cannot create the directory for reports: %w", err)
 	}
 	if err := stay.Clean(r.Root, stateKind); err != nil {
 		return err
@@ -120,7 +119,7 @@ func (r *run) prepare(ctx context.Context) (err error) {
 		return err
 	}
 	if r.harness, err = os.Executable(); err != nil {
-		return fmt.Errorf("cannot find the harness's own program: %w", err)
+		return fmt.Errorf("cannot find the harness executable: %w", err)
 	}
 	// Test cases in their own network namespace cannot download anything.
 	if _, err := toolbox.Open(ctx, r.Root, r.Out, toolbox.Kuttl...); err != nil {
@@ -130,8 +129,8 @@ func (r *run) prepare(ctx context.Context) (err error) {
 	return err
 }
 
-// runAll tells the stories, so many at once as asked for. What each says is shown
-// in one piece when it has ended.
+// runAll runs up to Parallel test cases at once. Output is buffered per case so
+// that it does not interleave.
 func (r *run) runAll(ctx context.Context, testCases []testCase) error {
 	var (
 		failed  = make([]error, len(testCases))
@@ -164,7 +163,7 @@ func count(testCases int) string {
 	if testCases == 1 {
 		return "1 story"
 	}
-	return fmt.Sprintf("%d stories", testCases)
+	return fmt.Sprintf("%d test cases", testCases)
 }
 
 func outcome(err error) string {
@@ -174,19 +173,19 @@ func outcome(err error) string {
 	return "passed"
 }
 
-// reports is the folder of the reports of the place.
+// reports returns the report directory for the environment.
 func (r *run) reports() string { return filepath.Join(r.Root, "_output", "reports", r.On) }
 
-// runCase gives the story a world and lets kuttl tell it.
+// runCase runs one test case in its own working directory.
 func (r *run) runCase(ctx context.Context, s testCase, out io.Writer) error {
 	dir := filepath.Join(r.dir, s.suite+"-"+s.name)
 	if err := os.Mkdir(dir, 0o755); err != nil {
-		return fmt.Errorf("cannot make a folder for story %s: %w", s, err)
+		return fmt.Errorf("cannot create a directory for test case %s: %w", s, err)
 	}
 	if err := r.dispatch(ctx, s, dir, out); err != nil {
-		return fmt.Errorf("story %s: %w; the logs of everything that ran are in %s", s, err, dir)
+		return fmt.Errorf("test case %s: %w; logs are in %s", s, err, dir)
 	}
-	_ = os.RemoveAll(dir) // Nobody misses the logs of what went well.
+	_ = os.RemoveAll(dir) // Logs are kept only on failure.
 	return nil
 }
 
@@ -217,8 +216,7 @@ func (r *run) runOnControlPlane(ctx context.Context, s testCase, dir string, out
 	return errors.Join(runErr, r.audit.check(ctx, inst.Product.Kubectl, filepath.Join(dir, controlplane.AuditLog)))
 }
 
-// serve lets kuttl tell the story, whose steps reach the product by way of the
-// harness.
+// serve runs kuttl with a control server for the test steps.
 func (r *run) serve(ctx context.Context, s testCase, dir string, out io.Writer, p control.Product, tools toolbox.Toolbox, env []string, flags ...string) error {
 	server, err := control.Serve(p)
 	if err != nil {
@@ -235,13 +233,13 @@ func (r *run) serve(ctx context.Context, s testCase, dir string, out io.Writer, 
 
 func databaseVariables(p product.Psql) []string { return []string{"DSN=" + p.DSN, "PSQL=" + p.Path} }
 
-// kuttl runs in the story's own folder, because kuttl writes a kubeconfig
-// with an administrator's key to where it runs.
+// kuttl runs kuttl in the test case's working directory, because kuttl writes an
+// admin kubeconfig to its current directory.
 func (r *run) kuttl(ctx context.Context, s testCase, dir string, out io.Writer, tools toolbox.Toolbox, env []string, flags ...string) error {
 	args := append([]string{
 		"test", filepath.Join(r.testsDir(), s.suite),
 		"--config=" + filepath.Join(r.Root, suites, "kuttl-test.yaml"), "--test=" + s.name,
-		"--skip-delete", // The cluster goes anyway, or waits for a run.
+		"--skip-delete", // The cluster is disposable, and deletion would block until a charge run.
 		"--artifacts-dir=" + r.reports(), "--report=xml", "--report-name=" + s.suite + "-" + s.name,
 	}, flags...)
 	cmd := process.Command(ctx, tools.Path("kubectl-kuttl"), args...)

@@ -15,19 +15,19 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
-// DatabaseVariable names, to stories in a cluster that the user has named, the
-// product's own database, as it is reached from here. Stories that look at it
-// fail without.
+// DatabaseVariable holds the DSN of the provider's database in an existing
+// cluster, as reachable from this host. Test cases that query the database require
+// it.
 const DatabaseVariable = "FINOPS_TEST_DATABASE"
 
-// namespacePrefix is what the names of the stories' namespaces begin with.
+// namespacePrefix starts the name of each test namespace.
 const namespacePrefix = "finops-story-"
 
-// runOnNamedCluster tells the story in the cluster that the user has named.
+// runOnNamedCluster runs the test case in the cluster of FINOPS_TEST_KUBECONFIG.
 func (r *run) runOnNamedCluster(ctx context.Context, s testCase, dir string, out io.Writer) error {
 	kubeconfig := os.Getenv(testbed.KubeconfigVariable)
 	if kubeconfig == "" {
-		return fmt.Errorf("cannot tell stories in a cluster of yours: %s names none", testbed.KubeconfigVariable)
+		return fmt.Errorf("cannot run tests in an existing cluster: %s is not set", testbed.KubeconfigVariable)
 	}
 	kubeconfig, err := filepath.Abs(kubeconfig)
 	if err != nil {
@@ -36,10 +36,9 @@ func (r *run) runOnNamedCluster(ctx context.Context, s testCase, dir string, out
 	return r.runInExistingCluster(ctx, s, kubeconfig, dir, out)
 }
 
-// runInExistingCluster tells the story in somebody's cluster, in a namespace of its own.
-// What the story has done to the controller's flags and clock is undone at its
-// end, and the namespace deleted: it goes by itself, once a charge run has settled
-// what was activated in it.
+// runInExistingCluster runs the test case in a new namespace, then restores the
+// controller's settings and deletes the namespace. The deletion completes once a
+// charge run releases its Subscriptions.
 func (r *run) runInExistingCluster(ctx context.Context, s testCase, kubeconfig, dir string, out io.Writer) error {
 	tools, err := toolbox.Open(ctx, r.Root, out, toolbox.Kuttl...)
 	if err != nil {
@@ -64,17 +63,18 @@ func (r *run) runInExistingCluster(ctx context.Context, s testCase, kubeconfig, 
 		runErr = runBuiltinCase(ctx, s, p, namespace, runTest)
 	}
 
-	ctx = context.WithoutCancel(ctx) // Told to stop, we tidy up all the same.
+	ctx = context.WithoutCancel(ctx) // Clean up even after an interrupt.
 	restored := p.Restore(ctx)
 	_, deleted := kubectl.Run(ctx, "delete", "namespace", namespace, "--wait=false")
 	if deleted == nil {
-		_, _ = fmt.Fprintf(out, "namespace %s is deleted; what was activated in it stays until its hour is over and a run has charged it\n", namespace)
+		_, _ = fmt.Fprintf(out, "namespace %s is terminating; its Subscriptions are released by the first charge run after this hour\n", namespace)
 	}
 	return errors.Join(runErr, restored, deleted)
 }
 
-// runBuiltinCase sets the clock that one of our own stories may go by, and removes what
-// it makes outside of its namespace, before the clock is what it was.
+// runBuiltinCase runs one of the project's test cases, with simulated time if it
+// needs it. It removes objects outside the test namespace before the caller
+// restores the clock.
 func runBuiltinCase(ctx context.Context, s testCase, p *deployed.Existing, namespace string, runTest func() error) error {
 	before, err := takeSnapshot(ctx, p.Kubectl)
 	if err != nil {

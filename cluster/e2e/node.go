@@ -20,18 +20,17 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
-// An Image is one that nodes can run, and the archive that they import.
+// An Image is a container image name and the archive that nodes import it from.
 type Image struct{ Name, Archive string }
 
-// recordedBefore is how long before the machine's time the first recorded hour
-// is, where stories are told at the machine's time.
+// recordedBefore is the age of the first recording in wall-clock test cases.
 const recordedBefore = 5 * time.Hour
 
-// cleanupTimeout is how long what a story has left may take to end, to be settled
-// and to go: namespaces are looked at again every few seconds only.
+// cleanupTimeout bounds the deactivation, release and deletion of test objects.
+// The namespace controller retries only every few seconds.
 const cleanupTimeout = 5 * time.Minute
 
-// reexecOnNode tells the story in a harness of its own, in namespaces of its own.
+// reexecOnNode runs the test case in a child harness in new Linux namespaces.
 func (r *run) reexecOnNode(ctx context.Context, s testCase, dir string, out io.Writer) error {
 	return realm.Run(ctx, []string{
 		"node-story", "--dir=" + dir, "--stories=" + r.Stories, "--binary=" + r.binary,
@@ -39,20 +38,20 @@ func (r *run) reexecOnNode(ctx context.Context, s testCase, dir string, out io.W
 	}, out, out)
 }
 
-// RunCaseOnNode tells one story, the selected one, in the namespaces that it is
-// called in. Folder, binary and image are prepared; see Run.
+// RunCaseOnNode runs the single test case o.Selected on a node in the current
+// Linux namespaces. Run prepares dir, binary and the image.
 func RunCaseOnNode(ctx context.Context, o Options, dir, binary string) error {
 	found, err := findIn(o.testsDir(), o.Selected)
 	if err != nil {
 		return err
 	}
 	if len(found) != 1 {
-		return fmt.Errorf("%q is not one story", o.Selected)
+		return fmt.Errorf("%q must match exactly one test case", o.Selected)
 	}
 	o.On = OnNode
 	r := run{Options: o, binary: binary, dir: dir}
 	if r.harness, err = os.Executable(); err != nil {
-		return fmt.Errorf("cannot find the harness's own program: %w", err)
+		return fmt.Errorf("cannot find the harness executable: %w", err)
 	}
 	return r.runOnNode(ctx, found[0], dir, o.Out)
 }
@@ -98,9 +97,8 @@ func (r *run) runOnNode(ctx context.Context, s testCase, dir string, out io.Writ
 	return errors.Join(runErr, r.audit.check(ctx, p.Kubectl, filepath.Join(dir, controlplane.AuditLog)))
 }
 
-// simulateExistingCluster tells the story as in a cluster that a user has named: this one plays
-// that part. Then it shows that nothing stays, once the hour is over and a run has
-// charged it.
+// simulateExistingCluster runs the test case the way OnNamed does, then checks
+// that the next hour's charge run leaves no test namespace behind.
 func (r *run) simulateExistingCluster(ctx context.Context, s testCase, p *deployed.Product, dir string, out io.Writer) error {
 	if _, err := p.Kubectl.Run(ctx, "apply", "-f", "examples/collectors"); err != nil {
 		return err
@@ -108,16 +106,16 @@ func (r *run) simulateExistingCluster(ctx context.Context, s testCase, p *deploy
 	if err := p.WaitForCronJobs(ctx); err != nil {
 		return err
 	}
-	users := filepath.Join(dir, "user") // Whose folder has nothing of ours.
+	users := filepath.Join(dir, "user") // Keeps the installation's files out of the test's reach.
 	if err := os.Mkdir(users, 0o755); err != nil {
-		return fmt.Errorf("cannot make a folder for the user: %w", err)
+		return fmt.Errorf("cannot create a directory for the user: %w", err)
 	}
 	if err := r.runInExistingCluster(ctx, s, p.Kubectl.Kubeconfig, users, out); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, cleanupTimeout)
 	defer cancel()
-	err := process.WaitFor(ctx, "what the story has left to end", func(ctx context.Context) error { return checkDeactivated(ctx, p.Kubectl) })
+	err := process.WaitFor(ctx, "the test's Subscriptions to deactivate", func(ctx context.Context) error { return checkDeactivated(ctx, p.Kubectl) })
 	if err != nil {
 		return err
 	}
@@ -127,29 +125,29 @@ func (r *run) simulateExistingCluster(ctx context.Context, s testCase, p *deploy
 	if err := requeueNamespaces(ctx, p.Kubectl); err != nil {
 		return err
 	}
-	return process.WaitFor(ctx, "what the story has left to go", func(ctx context.Context) error {
+	return process.WaitFor(ctx, "the test namespaces to be deleted", func(ctx context.Context) error {
 		namespaces, err := p.Kubectl.Run(ctx, "get", "namespaces", "--output=name")
 		if strings.Contains(namespaces, namespacePrefix) {
-			return fmt.Errorf("there are still %s", strings.Fields(namespaces))
+			return fmt.Errorf("remaining namespaces: %s", strings.Fields(namespaces))
 		}
 		return err
 	})
 }
 
-// requeueNamespaces has the stories' namespaces looked at again. Kubernetes does so by itself,
-// but after each time in vain it waits longer, up to a minute.
+// requeueNamespaces annotates the test namespaces to bypass the namespace
+// controller's backoff of up to a minute.
 func requeueNamespaces(ctx context.Context, kubectl product.Kubectl) error {
 	namespaces, err := kubectl.Run(ctx, "get", "namespaces", "--output=name")
 	for name := range strings.FieldsSeq(namespaces) {
 		if strings.Contains(name, namespacePrefix) {
-			_, _ = kubectl.Run(ctx, "annotate", name, "finops.test/look=again") // One that has gone meanwhile needs none.
+			_, _ = kubectl.Run(ctx, "annotate", name, "finops.test/requeue=true") // It may already be deleted.
 		}
 	}
 	return err
 }
 
-// checkDeactivated says whether every Subscription has ended: a moved clock would put an end
-// that has yet to be decided into the next hour.
+// checkDeactivated returns nil once all Subscriptions are deactivated. Advancing
+// the clock earlier would move a pending deactivation into the next hour.
 func checkDeactivated(ctx context.Context, kubectl product.Kubectl) error {
 	var list struct {
 		Items []struct {
@@ -162,14 +160,14 @@ func checkDeactivated(ctx context.Context, kubectl product.Kubectl) error {
 	}
 	for _, s := range list.Items {
 		if s.Status.DeactivatedAt == "" {
-			return fmt.Errorf("%s has not", s.Metadata.Name)
+			return fmt.Errorf("%s is still active", s.Metadata.Name)
 		}
 	}
 	return nil
 }
 
-// usesWallClock says whether a story is told at the machine's own time: where
-// CronJobs fire, and where nobody moves the clock.
+// usesWallClock reports whether the test case starts without a clock offset, as it
+// must if it relies on CronJobs firing or may not change the clock.
 func usesWallClock(s testCase) bool {
 	return s.suite == nodeSuite || s.suite == packageSuite || s.suite == anywhereSuite || s.suite == hoursSuite
 }

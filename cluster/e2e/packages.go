@@ -12,8 +12,8 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
-// packageVersions are the project's package twice, so that it can be upgraded:
-// the second differs by a label, which makes it another revision.
+// packageVersions are the two versions for upgrade tests. The second adds a label
+// so that it gets a new revision.
 var packageVersions = []string{"v0.1.0", "v0.2.0"}
 
 const nextLabel = "\nmetadata:\n  labels: {version: next}\n"
@@ -22,7 +22,7 @@ func packageFile(dir, version string) string {
 	return filepath.Join(dir, "provider-finops-"+version+".xpkg")
 }
 
-// buildPackages makes both, with the image of the archive in them if there is one.
+// buildPackages builds both versions, embedding the image archive if one is given.
 func buildPackages(ctx context.Context, root, image, dir string, out io.Writer) error {
 	if _, err := crossplane.BuildProvider(ctx, root, image, packageFile(dir, packageVersions[0]), out); err != nil {
 		return err
@@ -40,7 +40,7 @@ func buildPackages(ctx context.Context, root, image, dir string, out io.Writer) 
 	}
 	labelled := strings.Replace(string(text), "\nmetadata:\n", nextLabel, 1)
 	if labelled == string(text) {
-		return fmt.Errorf("cannot tell the next version of the package from this one: its crossplane.yaml has no metadata")
+		return fmt.Errorf("cannot label the upgrade package: crossplane.yaml has no metadata")
 	}
 	if err := os.WriteFile(filepath.Join(next, "crossplane.yaml"), []byte(labelled), 0o600); err != nil {
 		return fmt.Errorf("cannot copy the package: %w", err)

@@ -9,36 +9,34 @@ import (
 	"strings"
 )
 
-// The places in which stories are told.
+// Test environments.
 const (
-	// OnControlPlane gives each story a control plane of its own; controller and
-	// collectors are processes beside it.
+	// OnControlPlane gives each test case its own control plane. The controller and
+	// collectors run as local processes.
 	OnControlPlane = "controlplane"
 
-	// OnNode gives each story a cluster of its own with a node that runs pods, the
-	// product among them, installed from the plain manifests. It needs root.
+	// OnNode gives each test case its own cluster with a node, and deploys the
+	// provider from the plain manifests. It requires root.
 	OnNode = "node"
 
-	// OnNamed tells stories in a cluster that the user has named for it and that
-	// the product is installed in.
+	// OnNamed uses an existing cluster in which the provider is installed.
 	OnNamed = "named"
 )
 
-// Environments are all of them.
+// Environments lists the valid values of Options.On.
 var Environments = []string{OnControlPlane, OnNode, OnNamed}
 
-// nodeSuite is about pods: nowhere else do they run.
+// nodeSuite needs running pods.
 const nodeSuite = "node"
 
-// anywhereSuite is about nothing that a cluster has only one of, and needs no
-// moved time: its stories may be told in somebody's cluster, beside whatever is
-// there. All others are told there only when they are asked for.
+// anywhereSuite changes neither cluster-wide singletons nor the clock. It is the
+// only suite that runs in an existing cluster by default.
 const anywhereSuite = "anywhere"
 
-// hoursSuite needs hours to pass, and nothing else.
+// hoursSuite is like anywhereSuite, but advances the clock.
 const hoursSuite = "hours"
 
-// runsByDefault says whether a story is told at the place if nobody asks for one.
+// runsByDefault reports whether a test case runs without being selected.
 func runsByDefault(environment string, s testCase, fix fixture) bool {
 	switch environment {
 	case OnNamed:
@@ -50,7 +48,7 @@ func runsByDefault(environment string, s testCase, fix fixture) bool {
 	}
 }
 
-// canRun says whether a story can be told at the place at all.
+// canRun reports whether the environment supports the fixture.
 func canRun(environment string, fix fixture) bool {
 	switch environment {
 	case OnNamed:
@@ -62,15 +60,15 @@ func canRun(environment string, fix fixture) bool {
 	}
 }
 
-// choose finds the stories to tell.
+// choose returns the test cases to run.
 func (r *run) choose() ([]testCase, error) {
 	if !slices.Contains(Environments, r.On) {
-		return nil, fmt.Errorf("there is no place %q to tell stories in; there are %q", r.On, Environments)
+		return nil, fmt.Errorf("unknown environment %q: use one of %q", r.On, Environments)
 	}
 	if r.Stories != "" {
 		var err error
 		if r.Stories, err = filepath.Abs(r.Stories); err != nil {
-			return nil, fmt.Errorf("cannot find the stories: %w", err)
+			return nil, fmt.Errorf("cannot find the test cases: %w", err)
 		}
 	}
 	found, err := findIn(r.testsDir(), r.Selected)
@@ -94,9 +92,9 @@ func (r *run) choose() ([]testCase, error) {
 	}
 	switch {
 	case len(chosen) == 0:
-		return nil, fmt.Errorf("what is selected cannot be told here: choose another place with --on, of %q%s", Environments, &left)
+		return nil, fmt.Errorf("the selected test cases cannot run in this environment: set --on to another of %q%s", Environments, &left)
 	case left.Len() > 0 && r.Selected != "":
-		_, _ = fmt.Fprintf(r.Out, "These cannot be told in a cluster of yours, and are left out:%s\n", &left)
+		_, _ = fmt.Fprintf(r.Out, "Skipping test cases that cannot run in an existing cluster:%s\n", &left)
 	}
 	return chosen, nil
 }
@@ -120,7 +118,7 @@ func (r *run) skip(chosen []testCase) ([]testCase, error) {
 		if err != nil {
 			return nil, err
 		}
-		// Crossplane cases run in another process and do not add to r.asked.
+		// Crossplane cases run in another process and do not add to r.audit.
 		r.partialAudit = r.partialAudit || !fix.Crossplane
 	}
 	if len(kept) == 0 {
@@ -129,7 +127,7 @@ func (r *run) skip(chosen []testCase) ([]testCase, error) {
 	return kept, nil
 }
 
-// longestFirst puts those that wait for minutes to pass before those that do not.
+// longestFirst moves the node suite, which waits for real minutes, to the front.
 func longestFirst(testCases []testCase) {
 	rank := func(s testCase) int {
 		if s.suite == nodeSuite {
@@ -140,7 +138,7 @@ func longestFirst(testCases []testCase) {
 	slices.SortStableFunc(testCases, func(a, b testCase) int { return rank(a) - rank(b) })
 }
 
-// dispatch tells the story where it is to be told.
+// dispatch runs the test case in the selected environment.
 func (r *run) dispatch(ctx context.Context, s testCase, dir string, out io.Writer) error {
 	switch r.On {
 	case OnNode:
@@ -155,8 +153,7 @@ func (r *run) dispatch(ctx context.Context, s testCase, dir string, out io.Write
 	}
 }
 
-// buildFor makes what Crossplane's part of a story needs while there is a network:
-// in a realm there is none.
+// buildFor builds a test case's Crossplane tools while the network is still reachable.
 func (r *run) buildFor(ctx context.Context, s testCase, out io.Writer) error {
 	fix, err := loadFixture(r.Root, s)
 	if err != nil || !fix.Crossplane {

@@ -12,7 +12,6 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
-// TestRunsByDefault says what is told where if nobody asks for a story by its name.
 func TestRunsByDefault(t *testing.T) {
 	cases := map[string]struct {
 		reason      string
@@ -21,17 +20,17 @@ func TestRunsByDefault(t *testing.T) {
 		fixture     fixture
 		want        bool
 	}{
-		"ControlPlane": {reason: "What needs no pods is told without.", environment: OnControlPlane, suite: "finops", want: true},
-		"NoPods":       {reason: "What is about pods is not.", environment: OnControlPlane, suite: nodeSuite},
-		"Node":         {reason: "A node can do all that, and more.", environment: OnNode, suite: "finops", want: true},
-		"Crossplane":   {reason: "But for what begins in a cluster of another making.", environment: OnNode, suite: "package", fixture: fixture{Crossplane: true}},
-		"AlsoAsPods":   {reason: "Some of that can be told there as well …", environment: OnNode, suite: "tenant", fixture: fixture{Crossplane: true, Pods: alsoAsPods}, want: true},
-		"NotOnly":      {reason: "… and is told without pods, too.", environment: OnControlPlane, suite: "tenant", fixture: fixture{Crossplane: true, Pods: alsoAsPods}, want: true},
-		"OnlyAsPods":   {reason: "Some is about nothing else.", environment: OnControlPlane, suite: "package", fixture: fixture{Crossplane: true, Pods: onlyAsPods}},
-		"Harmless":     {reason: "In a user's cluster nobody is disturbed …", environment: OnNamed, suite: anywhereSuite, want: true},
-		"Elections":    {reason: "… so nobody is elected there …", environment: OnNamed, suite: "finops"},
-		"Own":          {reason: "What needs a cluster of our own is not told there at all.", environment: OnNamed, suite: anywhereSuite, fixture: fixture{ExclusiveReason: "it deletes something"}},
-		"Time":         {reason: "… and no clock is moved.", environment: OnNamed, suite: hoursSuite},
+		"ControlPlane": {reason: "A case without pods runs on a control plane.", environment: OnControlPlane, suite: "finops", want: true},
+		"NoPods":       {reason: "The node suite needs a node.", environment: OnControlPlane, suite: nodeSuite},
+		"Node":         {reason: "Ordinary cases also run on a node.", environment: OnNode, suite: "finops", want: true},
+		"Crossplane":   {reason: "Crossplane cases do not run on a node by default.", environment: OnNode, suite: "package", fixture: fixture{Crossplane: true}},
+		"AlsoAsPods":   {reason: "A Crossplane case can opt in to running on a node.", environment: OnNode, suite: "tenant", fixture: fixture{Crossplane: true, Pods: alsoAsPods}, want: true},
+		"NotOnly":      {reason: "A case that opts in still runs on a control plane.", environment: OnControlPlane, suite: "tenant", fixture: fixture{Crossplane: true, Pods: alsoAsPods}, want: true},
+		"OnlyAsPods":   {reason: "A pods-only case needs a node.", environment: OnControlPlane, suite: "package", fixture: fixture{Crossplane: true, Pods: onlyAsPods}},
+		"Harmless":     {reason: "Non-disruptive cases run in an existing cluster.", environment: OnNamed, suite: anywhereSuite, want: true},
+		"Elections":    {reason: "Cases that change the active PriceBook are disruptive.", environment: OnNamed, suite: "finops"},
+		"Own":          {reason: "A case that needs a dedicated cluster is excluded.", environment: OnNamed, suite: anywhereSuite, fixture: fixture{ExclusiveReason: "it deletes something"}},
+		"Time":         {reason: "Cases that change the clock are disruptive.", environment: OnNamed, suite: hoursSuite},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -42,7 +41,6 @@ func TestRunsByDefault(t *testing.T) {
 	}
 }
 
-// TestChoose chooses among the project's own stories.
 func TestChoose(t *testing.T) {
 	root, err := toolbox.ProjectRoot(".")
 	if err != nil {
@@ -70,19 +68,19 @@ func TestChoose(t *testing.T) {
 	}
 	testCases, err := (&run{Options: Options{Root: root, On: OnControlPlane, Selected: packageSuite}}).choose()
 	if err != nil || len(testCases) == 0 {
-		t.Errorf("got %v, %v for a suite of which all but one story needs no node", testCases, err)
+		t.Errorf("choose() = %v, %v, want the cases that need no node", testCases, err)
 	}
 	for _, s := range testCases {
 		if s.name == "as-a-pod" {
-			t.Error("A story that needs a node is told without.")
+			t.Error("choose() selected a case that needs a node")
 		}
 	}
 	if testCases, err := (&run{Options: Options{Root: root, On: OnControlPlane, Selected: "package/as-a-pod"}}).choose(); err == nil {
-		t.Errorf("got %v, want a story that needs a node to be refused", testCases)
+		t.Errorf("choose() = %v, want an error for a case that needs a node", testCases)
 	}
 	const ours = "finops/first-bill"
 	if testCases, err := (&run{Options: Options{Root: root, On: OnNamed, Selected: ours}}).choose(); err == nil || !strings.Contains(err.Error(), ours+": it knows") {
-		t.Errorf("got %v, %v, want to be told why %s needs a cluster of our own", testCases, err, ours)
+		t.Errorf("choose() = %v, %v, want the reason why %s needs a dedicated cluster", testCases, err, ours)
 	}
 	var output strings.Builder
 	testCases, err = (&run{Options: Options{Root: root, On: OnNamed, Selected: "finops", Out: &output}}).choose()
@@ -90,7 +88,7 @@ func TestChoose(t *testing.T) {
 		t.Errorf("got %v, %v and %q, want the suite without %s", testCases, err, &output, ours)
 	}
 	if _, err := (&run{Options: Options{Root: root, On: "elsewhere"}}).choose(); err == nil {
-		t.Error("want a place that is not there to be refused")
+		t.Error("choose() accepted an unknown environment")
 	}
 }
 
@@ -129,7 +127,7 @@ func TestSkip(t *testing.T) {
 	}
 }
 
-// TestGuide holds what the guide says of a user's cluster against the stories.
+// TestGuide checks the CI guide's table of test cases against their fixtures.
 func TestGuide(t *testing.T) {
 	root, err := toolbox.ProjectRoot(".")
 	if err != nil {
@@ -163,6 +161,6 @@ func TestGuide(t *testing.T) {
 		runnable[s.name] = canRun(OnNamed, fix)
 	}
 	if diff := cmp.Diff(runnable, output); diff != "" {
-		t.Errorf("stories that can be told in a user's cluster: -are, +said:\n%s", diff)
+		t.Errorf("cases that can run in an existing cluster: -actual, +documented:\n%s", diff)
 	}
 }

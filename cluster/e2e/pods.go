@@ -13,17 +13,16 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
-// packageSuite is about the package itself.
+// packageSuite tests the Crossplane package.
 const packageSuite = "package"
 
-// runPackageOnNode tells a story of Crossplane's on a node, where Crossplane
-// starts the package itself. The registry has it, with its image; containerd
-// pulls it from there.
+// runPackageOnNode runs a Crossplane test case with the Deployment runtime.
+// containerd pulls the package image from the local registry.
 func (r *run) runPackageOnNode(ctx context.Context, s testCase, fix fixture, dir string, out io.Writer) error {
 	p := deployed.NewPackaged(r.Root, dir, crossplane.Reference(crossplane.Package, packageVersions[0]))
 	inst, err := installation.Start(ctx, installation.Options{
 		Root: r.Root, Dir: dir, Programs: toolbox.Kuttl, Anchor: anchor(s), Now: p.Now, Binary: r.binary,
-		Node: true, Still: true, Progress: out, // The steps run what is to run.
+		Node: true, Still: true, Progress: out, // Test steps start the Jobs.
 	})
 	if err != nil {
 		return err

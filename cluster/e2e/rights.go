@@ -11,28 +11,27 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/rights"
 )
 
-// expectedUnused are rights that no story can be seen to use, and why they are
-// granted all the same.
+// expectedUnused lists required permissions that control plane test cases do not exercise.
 var expectedUnused = []string{
-	// Asked for by a server that checks who may block the deletion of an owner; ours does not.
+	// Needed with the OwnerReferencesPermissionEnforcement admission plugin, which is off here.
 	"finops-operator-manager-role: update costjobs/finalizers.finops.stakater.com",
-	// For a CostJob whose interval is none of the documented ones: its annotation says what it came to.
+	// Annotates a CostJob that has a non-standard interval with the resolved value.
 	"finops-operator-manager-role: patch costjobs.finops.stakater.com",
-	// When the connection string has changed.
+	// Used when the connection string changes.
 	"finops-operator-manager-role: update secrets",
-	// Asked for when somebody scrapes, which the stories of the node do.
+	// Used for metrics scrapes, which the node suite tests.
 	"finops-operator-metrics-auth-role: create subjectaccessreviews.authorization.k8s.io",
 	"finops-operator-metrics-auth-role: create tokenreviews.authentication.k8s.io",
 }
 
-// rbacAudit gathers what the product's accounts asked for, over all stories.
+// rbacAudit accumulates the provider's API requests across test cases.
 type rbacAudit struct {
 	mu      sync.Mutex
 	record  rights.Record
 	granted rights.Granted
 }
 
-// check fails if anything was refused in a story for want of rights.
+// check records a test case's audit log and returns an error if RBAC denied a request.
 func (a *rbacAudit) check(ctx context.Context, kubectl product.Kubectl, auditLog string) error {
 	record, err := rights.Read(auditLog)
 	if err != nil {
@@ -51,20 +50,20 @@ func (a *rbacAudit) check(ctx context.Context, kubectl product.Kubectl, auditLog
 		}
 	}
 	if len(record.Refused) > 0 {
-		return fmt.Errorf("the product was refused what it has no right to:\n  %s", strings.Join(record.Refused, "\n  "))
+		return fmt.Errorf("RBAC denied requests by the provider:\n  %s", strings.Join(record.Refused, "\n  "))
 	}
 	return nil
 }
 
-// unused fails if a role grants what none of the stories needs. What targets
-// may be read is the user's to say.
+// unused returns an error if a role grants a permission that no test case used.
+// The target-reader role is exempt because users define its scope.
 func (a *rbacAudit) unused() error {
 	unused := a.granted.Unused(a.record, func(role string) bool {
 		return strings.HasPrefix(role, "finops-operator-") && !strings.Contains(role, "target-reader")
 	})
 	unused = slices.DeleteFunc(unused, func(permission string) bool { return slices.Contains(expectedUnused, permission) })
 	if len(unused) > 0 {
-		return fmt.Errorf("cluster/install/access grants what no story needs:\n  %s", strings.Join(unused, "\n  "))
+		return fmt.Errorf("cluster/install/access grants permissions that no test case uses:\n  %s", strings.Join(unused, "\n  "))
 	}
 	return nil
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// suites is where the stories are: a folder per suite, in it a folder per story.
+// suites is the project's test directory, laid out as <suite>/<test case>.
 const suites = "kuttl-tests"
 
 // A testCase is one kuttl test.
@@ -15,22 +15,22 @@ type testCase struct{ suite, name string }
 
 func (s testCase) String() string { return s.suite + "/" + s.name }
 
-// matches says whether the story is called that, or its suite.
+// matches reports whether selected names the test case or its suite.
 func (s testCase) matches(selected string) bool {
 	return slices.Contains([]string{s.suite, s.name, s.String()}, selected)
 }
 
-// findCases lists the stories in order. Selected are names of suites, of stories,
-// or both with a slash between, parted by commas; empty selects all.
+// findCases returns the project's matching test cases, sorted. selected is a
+// comma-separated list of suite, case or suite/case names; empty matches all.
 func findCases(root, selected string) ([]testCase, error) {
 	return findIn(filepath.Join(root, suites), selected)
 }
 
-// findIn is findStories for any folder of suites.
+// findIn is like findCases for any directory of suites.
 func findIn(folder, selected string) ([]testCase, error) {
 	entries, err := filepath.Glob(filepath.Join(folder, "*", "*", "00-*.yaml"))
 	if err != nil {
-		return nil, fmt.Errorf("cannot list the stories: %w", err)
+		return nil, fmt.Errorf("cannot list the test cases: %w", err)
 	}
 	var all, found []testCase
 	for _, entry := range entries {
@@ -42,15 +42,15 @@ func findIn(folder, selected string) ([]testCase, error) {
 	}
 	slices.SortFunc(all, func(a, b testCase) int { return strings.Compare(a.String(), b.String()) })
 	if len(all) == 0 {
-		return nil, fmt.Errorf("there is no story in %s: want a folder per suite, in it one per story, with files 00-….yaml for its first step", folder)
+		return nil, fmt.Errorf("no test cases in %s: want files matching <suite>/<case>/00-*.yaml", folder)
 	}
 	if selected == "" {
 		return all, nil
 	}
 	names := strings.Split(selected, ",")
-	for _, name := range names { // One of several that is not there would be passed over.
+	for _, name := range names { // A typo must not silently skip tests.
 		if !slices.ContainsFunc(all, func(s testCase) bool { return s.matches(name) }) {
-			return nil, fmt.Errorf("there is no suite and no story %q in %s; there are:%s", name, folder, list(all))
+			return nil, fmt.Errorf("no suite or test case %q in %s; available:%s", name, folder, list(all))
 		}
 	}
 	for _, s := range all {

@@ -29,13 +29,13 @@ func TestFindCases(t *testing.T) {
 		selected string
 		want     []string
 	}{
-		"All":     {reason: "A folder with a first step is a story.", want: []string{"finops/deleted-target-ends", "finops/first-bill", "solar/first-bill"}},
-		"Suite":   {reason: "A suite is all its stories.", selected: "finops", want: []string{"finops/deleted-target-ends", "finops/first-bill"}},
-		"Name":    {reason: "A name is every story of that name.", selected: "first-bill", want: []string{"finops/first-bill", "solar/first-bill"}},
-		"One":     {reason: "Both together are one story.", selected: "solar/first-bill", want: []string{"solar/first-bill"}},
-		"Several": {reason: "Some of them are told in the order of their names.", selected: "solar,deleted-target-ends", want: []string{"finops/deleted-target-ends", "solar/first-bill"}},
-		"Unknown": {reason: "A story that is not there is not passed, it is missing.", selected: "last-bill"},
-		"Missing": {reason: "Nor is one of several.", selected: "solar,last-bill"},
+		"All":     {reason: "A directory with a first step is a test case.", want: []string{"finops/deleted-target-ends", "finops/first-bill", "solar/first-bill"}},
+		"Suite":   {reason: "A suite name selects all its cases.", selected: "finops", want: []string{"finops/deleted-target-ends", "finops/first-bill"}},
+		"Name":    {reason: "A case name matches in every suite.", selected: "first-bill", want: []string{"finops/first-bill", "solar/first-bill"}},
+		"One":     {reason: "A qualified name selects one case.", selected: "solar/first-bill", want: []string{"solar/first-bill"}},
+		"Several": {reason: "Results are sorted by name.", selected: "solar,deleted-target-ends", want: []string{"finops/deleted-target-ends", "solar/first-bill"}},
+		"Unknown": {reason: "An unknown name is an error.", selected: "last-bill"},
+		"Missing": {reason: "An unknown name in a list is an error.", selected: "solar,last-bill"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -48,17 +48,16 @@ func TestFindCases(t *testing.T) {
 				t.Errorf("%s\n-want, +got:\n%s", tc.reason, diff)
 			}
 			if diff := cmp.Diff(tc.want == nil, err != nil); diff != "" {
-				t.Errorf("%s\nrefused: -want, +got:\n%s", tc.reason, diff)
+				t.Errorf("%s\nerror: -want, +got:\n%s", tc.reason, diff)
 			}
 		})
 	}
 }
 
-// TestNoCases looks for stories where there are none.
 func TestNoCases(t *testing.T) {
 	folder := t.TempDir()
 	for _, selected := range []string{"", "finops"} {
-		if _, err := findIn(folder, selected); err == nil || !strings.Contains(err.Error(), "there is no story in "+folder) {
+		if _, err := findIn(folder, selected); err == nil || !strings.Contains(err.Error(), "no test cases in "+folder) {
 			t.Errorf("%q: got error %v", selected, err)
 		}
 	}
@@ -70,10 +69,10 @@ func TestComplete(t *testing.T) {
 		options Options
 		want    bool
 	}{
-		"All":       {"Whatever the product may do, one of them makes it do.", Options{On: OnControlPlane}, true},
-		"Selected":  {"A part of the stories needs a part of the rights.", Options{On: OnControlPlane, Selected: "anywhere"}, false},
-		"Elsewhere": {"Users' stories are about their Offerings, and pass without us being complete.", Options{On: OnControlPlane, Stories: "/billing-tests"}, false},
-		"Node":      {"On a node a few are told.", Options{On: OnNode}, false},
+		"All":       {"A full run exercises every permission.", Options{On: OnControlPlane}, true},
+		"Selected":  {"A subset uses only some permissions.", Options{On: OnControlPlane, Selected: "anywhere"}, false},
+		"Elsewhere": {"User suites need not exercise every permission.", Options{On: OnControlPlane, Stories: "/billing-tests"}, false},
+		"Node":      {"Only some cases run on a node.", Options{On: OnNode}, false},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

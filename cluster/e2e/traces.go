@@ -12,14 +12,14 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/product"
 )
 
-// cleanupKinds are what stories make outside of their namespaces.
+// cleanupKinds are the kinds that test cases create outside their namespace.
 const cleanupKinds = "namespaces,clusterroles,customresourcedefinitions,finops"
 
-// kuttlManager is what kuttl calls itself where it creates something. What others make
-// in the meantime is theirs.
+// kuttlManager is kuttl's field manager. It distinguishes test objects from those
+// that users create during the test.
 const kuttlManager = "kubectl-kuttl"
 
-// An object is one of those in somebody's cluster.
+// An object is the metadata of a Kubernetes object.
 type object struct {
 	APIVersion string   `json:"apiVersion"`
 	Kind       string   `json:"kind"`
@@ -37,8 +37,8 @@ type manager struct {
 	Manager string `json:"manager"`
 }
 
-// arguments name it to kubectl: its kind with the version and the group, as
-// others may have one of that name.
+// arguments returns the kubectl arguments that identify o. The kind is fully
+// qualified because other API groups may use the same name.
 func (o object) arguments() []string {
 	kind := o.Kind
 	if group, version, ok := strings.Cut(o.APIVersion, "/"); ok {
@@ -55,7 +55,7 @@ func (o object) createdByKuttl() bool {
 	return slices.ContainsFunc(o.Metadata.ManagedFields, func(m manager) bool { return m.Manager == kuttlManager })
 }
 
-// snapshot knows what was in somebody's cluster before a story.
+// A snapshot records which objects existed before a test case.
 type snapshot struct {
 	kubectl product.Kubectl
 	before  map[string]bool // By UID.
@@ -76,9 +76,8 @@ func (t snapshot) list(ctx context.Context) ([]object, error) {
 	return list.Items, err
 }
 
-// cleanUp deletes what the story has made outside of its namespace. Contracts that
-// were made in moved time are not waited for: the hour of their end is years ahead,
-// so it is given up, as an administrator may.
+// cleanUp deletes the objects that the test created outside namespace. It
+// force-releases Subscriptions, whose last simulated hour is years in the future.
 func (t snapshot) cleanUp(ctx context.Context, namespace string) error {
 	found, err := t.list(ctx)
 	if err != nil {
@@ -95,8 +94,8 @@ func (t snapshot) cleanUp(ctx context.Context, namespace string) error {
 	return err
 }
 
-// partition tells Subscriptions from everything else that is to go, that in the order
-// in which it can: nothing is deleted by itself that goes with its namespace.
+// partition returns the Subscriptions to delete, and the other objects in deletion
+// order. The latter omit objects that are deleted with their namespace.
 func (t snapshot) partition(found []object, namespace string) (subscriptions, others []object) {
 	namespaces := map[string]bool{}
 	for _, o := range found {
@@ -121,7 +120,7 @@ func (t snapshot) partition(found []object, namespace string) (subscriptions, ot
 	return subscriptions, others
 }
 
-// deleteSubscriptions deletes Subscriptions, and lets each go once it has ended.
+// deleteSubscriptions deletes each Subscription and releases it once it is deactivated.
 func (t snapshot) deleteSubscriptions(ctx context.Context, subscriptions []object) error {
 	for _, c := range subscriptions {
 		if err := t.runKubectl(ctx, append([]string{"delete", "--wait=false", "--ignore-not-found"}, c.arguments()...)...); err != nil {
@@ -138,12 +137,13 @@ func (t snapshot) deleteSubscriptions(ctx context.Context, subscriptions []objec
 	return nil
 }
 
-// removeFinalizers gives up the last hour of a Subscription that is deleted and has ended.
+// removeFinalizers releases a deleted Subscription without charging its last hour.
+// It returns an error while the Subscription is active.
 func (t snapshot) removeFinalizers(ctx context.Context, subscription object) error {
 	text, err := t.kubectl.Run(ctx, append([]string{
 		"get", "--ignore-not-found", "--output=jsonpath={.status.activatedAt}/{.status.deactivatedAt}",
 	}, subscription.arguments()...)...)
-	if err != nil || text == "" { // It has gone by itself.
+	if err != nil || text == "" { // Already deleted.
 		return err
 	}
 	if began, ended, _ := strings.Cut(text, "/"); began != "" && ended == "" {

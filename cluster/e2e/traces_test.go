@@ -8,17 +8,16 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// TestCleanupOrder says what of what is found after a story is removed, and in which order.
 func TestCleanupOrder(t *testing.T) {
 	const text = `[
 		{"kind": "Namespace", "metadata": {"uid": "1", "name": "acme", "managedFields": [{"manager": "kubectl-kuttl"}]}},
-		{"kind": "Namespace", "metadata": {"uid": "2", "name": "somebodys", "managedFields": [{"manager": "kubectl-create"}]}},
+		{"kind": "Namespace", "metadata": {"uid": "2", "name": "unrelated", "managedFields": [{"manager": "kubectl-create"}]}},
 		{"kind": "Namespace", "metadata": {"uid": "old", "name": "catalogue", "managedFields": [{"manager": "kubectl-kuttl"}]}},
-		{"kind": "Namespace", "metadata": {"uid": "own", "name": "of-the-story", "managedFields": [{"manager": "kubectl-create"}]}},
+		{"kind": "Namespace", "metadata": {"uid": "own", "name": "test-namespace", "managedFields": [{"manager": "kubectl-create"}]}},
 		{"kind": "ClusterRole", "apiVersion": "rbac.authorization.k8s.io/v1", "metadata": {"uid": "4", "name": "targets", "managedFields": [{"manager": "kubectl-kuttl"}]}},
 		{"kind": "Subscription", "metadata": {"uid": "5", "namespace": "acme", "name": "web", "managedFields": [{"manager": "kubectl-create"}]}},
-		{"kind": "Subscription", "metadata": {"uid": "6", "namespace": "somebodys", "name": "web", "managedFields": [{"manager": "kubectl-create"}]}},
-		{"kind": "Subscription", "metadata": {"uid": "7", "namespace": "of-the-story", "name": "web", "managedFields": [{"manager": "kubectl-kuttl"}]}},
+		{"kind": "Subscription", "metadata": {"uid": "6", "namespace": "unrelated", "name": "web", "managedFields": [{"manager": "kubectl-create"}]}},
+		{"kind": "Subscription", "metadata": {"uid": "7", "namespace": "test-namespace", "name": "web", "managedFields": [{"manager": "kubectl-kuttl"}]}},
 		{"kind": "Offering", "metadata": {"uid": "8", "namespace": "acme", "name": "web", "managedFields": [{"manager": "kubectl-kuttl"}]}},
 		{"kind": "PriceBook", "metadata": {"uid": "9", "namespace": "catalogue", "name": "tariff", "managedFields": [{"manager": "kubectl-kuttl"}, {"manager": "controller"}]}},
 		{"kind": "PriceBook", "metadata": {"uid": "10", "namespace": "catalogue", "name": "theirs", "managedFields": [{"manager": "argocd"}]}}]`
@@ -26,15 +25,15 @@ func TestCleanupOrder(t *testing.T) {
 	if err := json.Unmarshal([]byte(text), &found); err != nil {
 		t.Fatal(err)
 	}
-	subscriptions, others := snapshot{before: map[string]bool{"old": true, "own": true}}.partition(found, "of-the-story")
+	subscriptions, others := snapshot{before: map[string]bool{"old": true, "own": true}}.partition(found, "test-namespace")
 	for what, tc := range map[string]struct {
 		reason string
 		got    []object
 		want   []string
 	}{
-		"Subscriptions": {"Contracts go first, wherever the story has made them but in its own namespace.", subscriptions, []string{"Subscription web --namespace=acme"}},
+		"Subscriptions": {"Subscriptions that the test created outside its namespace are deleted first.", subscriptions, []string{"Subscription web --namespace=acme"}},
 		"Others": {
-			"Then what does not go with a namespace, then namespaces. What was there, and what others have made, stays.", others,
+			"Namespaced objects precede namespaces. Existing and unrelated objects are kept.", others,
 			[]string{"PriceBook tariff --namespace=catalogue", "Namespace acme", "ClusterRole.v1.rbac.authorization.k8s.io targets"},
 		},
 	} {

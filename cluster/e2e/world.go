@@ -16,48 +16,47 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
-// fixtureFile says what a story, or every story of a suite, begins with. Without
-// one that is the product by its plain manifests.
+// fixtureFile configures the initial cluster of a test case or suite. Without it,
+// the provider is installed from the plain manifests.
 const fixtureFile = "world.json"
 
-// A fixture is what a story begins with.
+// A fixture describes the cluster that a test case starts with.
 type fixture struct {
-	// Crossplane runs, and the product only as its package. The registry has the
-	// package in the versions of packageVersions.
+	// Crossplane starts Crossplane, with packageVersions in its registry. The provider
+	// then runs only as a package.
 	Crossplane bool `json:"crossplane"`
 
-	// Runtime of the package; empty: External. On a node it is the other one.
+	// Runtime is the package runtime. It defaults to External and is always Deployment
+	// on a node.
 	Runtime string `json:"runtime"`
 
-	// Activate says which kinds of packages exist at once, such as "*".
+	// Activate is the pattern of kinds to activate at startup, such as "*".
 	Activate string `json:"activate"`
 
-	// Functions says that the composition functions which examples name can be
-	// installed; ones of our own run in their place. With them the steps have
-	// Crossplane's command line, as CROSSPLANE.
+	// Functions serves stand-ins for the examples' composition functions and sets
+	// CROSSPLANE to the path of the Crossplane CLI.
 	Functions bool `json:"functions"`
 
 	// WithoutCLI leaves CROSSPLANE unset, which saves building the CLI.
 	WithoutCLI bool `json:"withoutCLI"`
 
-	// Pods says that the story can be told on a node too, where Crossplane makes a
-	// Deployment of the package, or there only; see alsoAsPods.
+	// Pods is "also" or "only" if a Crossplane test case can or must run on a node.
 	Pods string `json:"pods"`
 
-	// Installed says that the package is installed and its kinds are served.
+	// Installed installs the package and waits for its CRDs.
 	Installed bool `json:"installed"`
 
-	// ExclusiveReason says why the story cannot be told in somebody's cluster; empty: it can.
+	// ExclusiveReason, if set, explains why the test case needs a dedicated cluster.
 	ExclusiveReason string `json:"own"`
 }
 
-// What a story of Crossplane's says about pods.
+// Values of fixture.Pods.
 const (
 	alsoAsPods = "also"
 	onlyAsPods = "only"
 )
 
-// loadFixture reads what the story begins with: its own file, or else its suite's.
+// loadFixture reads the test case's fixture, falling back to its suite's.
 func loadFixture(root string, s testCase) (fix fixture, err error) {
 	for _, dir := range []string{filepath.Join(s.suite, s.name), s.suite} {
 		text, err := os.ReadFile(filepath.Join(root, suites, dir, fixtureFile))
@@ -68,15 +67,14 @@ func loadFixture(root string, s testCase) (fix fixture, err error) {
 			err = json.Unmarshal(text, &fix)
 		}
 		if err != nil {
-			return fix, fmt.Errorf("cannot read what story %s begins with: %w", s, err)
+			return fix, fmt.Errorf("cannot read the fixture of test case %s: %w", s, err)
 		}
 		return fix, nil
 	}
 	return fix, nil
 }
 
-// prepare puts the product into the cluster, at the business time that every
-// story begins at.
+// prepare installs the provider and sets the clock to startTime.
 func (fix fixture) prepare(ctx context.Context, root, dir string, inst *installation.Installation, out io.Writer) error {
 	if fix.Crossplane {
 		return fix.preparePackage(ctx, root, dir, inst, out)
@@ -94,14 +92,13 @@ func (fix fixture) preparePackage(ctx context.Context, root, dir string, inst *i
 	if err := fix.startCrossplane(ctx, root, dir, inst, out); err != nil {
 		return err
 	}
-	if err := inst.Product.MoveTo(ctx, startTime); err != nil || !fix.Installed { // It does not run until it is installed.
+	if err := inst.Product.MoveTo(ctx, startTime); err != nil || !fix.Installed { // Only sets the clock until the package is installed.
 		return err
 	}
 	return inst.InstallPackage(ctx, packageVersions[0])
 }
 
-// startCrossplane starts it with everything in its registry, and nothing of that
-// installed.
+// startCrossplane starts Crossplane and pushes the packages without installing them.
 func (fix fixture) startCrossplane(ctx context.Context, root, dir string, inst *installation.Installation, out io.Writer) error {
 	o := crossplane.Options{Root: root, Runtime: fix.Runtime, Activate: fix.Activate, Progress: out}
 	if fix.Functions {
@@ -126,7 +123,7 @@ func (fix fixture) startCrossplane(ctx context.Context, root, dir string, inst *
 	return inst.ServeFunctions(ctx, function.Path("function"))
 }
 
-// variables are what the steps of a story of this world have beside the others.
+// variables returns the fixture's extra environment for test steps.
 func (fix fixture) variables(ctx context.Context, root string, out io.Writer) ([]string, error) {
 	if !fix.Functions || fix.WithoutCLI {
 		return nil, nil
@@ -135,7 +132,7 @@ func (fix fixture) variables(ctx context.Context, root string, out io.Writer) ([
 	return []string{"CROSSPLANE=" + cli.Path("crossplane")}, err
 }
 
-// build makes what a world needs while there is a network.
+// build builds the fixture's tools. It needs network access.
 func (fix fixture) build(ctx context.Context, root string, out io.Writer) error {
 	if _, err := crossplane.FindTools(ctx, root, out); err != nil || !fix.Functions {
 		return err
@@ -147,7 +144,7 @@ func (fix fixture) build(ctx context.Context, root string, out io.Writer) error 
 	return err
 }
 
-// reexecIsolated tells a story of Crossplane's in a harness and a network of its own.
+// reexecIsolated runs a Crossplane test case in a child harness in a new network namespace.
 func (r *run) reexecIsolated(ctx context.Context, s testCase, fix fixture, dir string, out io.Writer) error {
 	if err := fix.build(ctx, r.Root, out); err != nil {
 		return err
@@ -163,22 +160,22 @@ func (r *run) reexecIsolated(ctx context.Context, s testCase, fix fixture, dir s
 	return isolation.Explain(cmd.Run())
 }
 
-// RunCase tells one story, suite/name, in the network that it is called in. Folder
-// and binary are prepared; see Run.
+// RunCase runs one test case, given as suite/name, in the current isolated network
+// namespace. Run prepares dir and binary.
 func RunCase(ctx context.Context, root, dir, binary, name string, out io.Writer) error {
 	found, err := findCases(root, name)
 	if err != nil {
 		return err
 	}
 	if len(found) != 1 {
-		return fmt.Errorf("%q is not one story", name)
+		return fmt.Errorf("%q must match exactly one test case", name)
 	}
 	if err := isolation.Open(crossplane.ServiceNetwork); err != nil {
 		return err
 	}
 	r := run{Options: Options{Root: root, On: OnControlPlane, Out: out}, binary: binary}
 	if r.harness, err = os.Executable(); err != nil {
-		return fmt.Errorf("cannot find the harness's own program: %w", err)
+		return fmt.Errorf("cannot find the harness executable: %w", err)
 	}
 	return r.runOnControlPlane(ctx, found[0], dir, out)
 }

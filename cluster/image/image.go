@@ -1,6 +1,5 @@
-// Package image makes a container image out of one static program, without
-// Docker: from scratch, for a user without rights, the same digest for the
-// same program on every machine.
+// Package image builds a reproducible, non-root, from-scratch container image for
+// a static Go binary, without Docker.
 package image
 
 import (
@@ -19,22 +18,21 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/types"
 )
 
-// user and group are without rights and, as numbers, pass runAsNonRoot.
+// The unprivileged user and group. runAsNonRoot requires numeric IDs.
 const (
 	userID  = 65532
 	groupID = 65532
 )
 
-// created is the same for every image: when one was made is no part of what it is.
+// created is fixed to keep the digest reproducible.
 var created = time.Unix(0, 0).UTC()
 
-// Build makes the image of a static Linux program. It runs the program, by the
-// name its file has, as user 65532; whoever connects from it by TLS finds the
-// public authorities; there is a /tmp and no shell.
+// Build returns an image that runs a static Linux binary, under its file name, as
+// user 65532. The image has public CA certificates and /tmp, but no shell.
 func Build(binary string) (v1.Image, error) {
 	img, err := build(binary)
 	if err != nil {
-		return nil, fmt.Errorf("cannot make an image of %q: %w", binary, err)
+		return nil, fmt.Errorf("cannot create an image of %q: %w", binary, err)
 	}
 	return img, nil
 }
@@ -73,14 +71,14 @@ func build(binary string) (v1.Image, error) {
 	return mutate.ConfigFile(img, config)
 }
 
-// Write writes the image as a docker-archive, which ctr, docker and podman
-// load under the reference, such as provider-finops:dev.
+// Write saves the image as a docker-archive for ctr, docker or podman, tagged with
+// reference, such as provider-finops:dev.
 func Write(file, reference string, img v1.Image) (err error) {
 	tag, err := name.NewTag(reference)
 	if err != nil {
-		return fmt.Errorf("cannot name an image %q: %w", reference, err)
+		return fmt.Errorf("invalid image reference %q: %w", reference, err)
 	}
-	// Under another name until it is whole, so that nobody loads half of one.
+	// Write and rename, so that readers never see a partial archive.
 	out, err := os.CreateTemp(filepath.Dir(file), "."+filepath.Base(file)+"-")
 	if err != nil {
 		return fmt.Errorf("cannot write image %q: %w", reference, err)

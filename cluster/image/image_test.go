@@ -19,7 +19,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/tarball"
 )
 
-// compile builds a program in a folder of its own and returns its file.
+// compile builds a minimal static binary and returns its path.
 func compile(t *testing.T, architecture string) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -55,7 +55,7 @@ func digest(t *testing.T, img v1.Image) string {
 	return d.String()
 }
 
-// Wherever and whenever the same source is built, the image is the same.
+// The digest does not depend on the build directory or time.
 func TestSameDigest(t *testing.T) {
 	first, second := mustBuild(t, compile(t, runtime.GOARCH)), mustBuild(t, compile(t, runtime.GOARCH))
 	if diff := cmp.Diff(digest(t, first), digest(t, second)); diff != "" {
@@ -91,8 +91,7 @@ func TestConfig(t *testing.T) {
 	}
 }
 
-// There is the program, what it needs to trust servers and to have a name, a
-// folder for temporary files, and nothing else: no shell above all.
+// The image holds only the binary, CA certificates, user entries and /tmp.
 func TestContent(t *testing.T) {
 	want := []string{
 		"drwxr-xr-x etc/", "-rw-r--r-- etc/group", "-rw-r--r-- etc/passwd", "drwxr-xr-x etc/ssl/", "drwxr-xr-x etc/ssl/certs/",
@@ -108,7 +107,7 @@ func TestContent(t *testing.T) {
 		case h.Name == "little":
 			sameAs(t, binary, text)
 		case strings.HasSuffix(h.Name, ".crt") && !x509.NewCertPool().AppendCertsFromPEM(text):
-			t.Error("there is no authority to trust")
+			t.Error("the CA bundle contains no certificates")
 		}
 	})
 	if diff := cmp.Diff(want, got); diff != "" {
@@ -123,7 +122,7 @@ func sameAs(t *testing.T, file string, text []byte) {
 		t.Fatal(err)
 	}
 	if !bytes.Equal(want, text) {
-		t.Error("the program in the image is another one")
+		t.Error("the binary in the image differs from the input")
 	}
 }
 
@@ -160,21 +159,21 @@ func TestRejectsUnusableBinary(t *testing.T) {
 		t.Fatal(err)
 	}
 	cases := map[string]struct{ reason, binary, want string }{
-		"Missing": {reason: "What is not there has no image.", binary: text + "-elsewhere", want: "no such file"},
-		"Text":    {reason: "Nor has what does not run.", binary: text, want: "it is no Linux program"},
-		"Dynamic": {reason: "Nor has what needs libraries, as the machine's own shell does.", binary: dynamic(t), want: "CGO_ENABLED=0"},
+		"Missing": {reason: "A missing file is rejected.", binary: text + "-elsewhere", want: "no such file"},
+		"Text":    {reason: "A non-ELF file is rejected.", binary: text, want: "not a Linux executable"},
+		"Dynamic": {reason: "A dynamically linked binary is rejected.", binary: dynamic(t), want: "CGO_ENABLED=0"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			_, err := Build(tc.binary)
 			if err == nil || !strings.Contains(err.Error(), tc.want) {
-				t.Errorf("%s\ngot error %v, want one that says %q", tc.reason, err, tc.want)
+				t.Errorf("%s\ngot error %v, want one that contains %q", tc.reason, err, tc.want)
 			}
 		})
 	}
 }
 
-// dynamic is a program that is linked dynamically: the shell of this machine.
+// dynamic returns the path of a dynamically linked binary.
 func dynamic(t *testing.T) string {
 	t.Helper()
 	shell, err := exec.LookPath("sh")

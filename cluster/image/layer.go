@@ -14,12 +14,12 @@ import (
 	"golang.org/x/crypto/x509roots/fallback/bundle"
 )
 
-// layerOf holds the program and the little that it needs around it. Names,
-// modes, owners and times are fixed, and so is the order.
+// layerOf returns the image's only layer. File order and metadata are fixed to
+// keep it reproducible.
 func layerOf(binary string) (v1.Layer, error) {
 	program, err := os.ReadFile(binary)
 	if err != nil {
-		return nil, fmt.Errorf("cannot read it: %w", err)
+		return nil, fmt.Errorf("cannot read the binary: %w", err)
 	}
 	var archive bytes.Buffer
 	w := tar.NewWriter(&archive)
@@ -31,7 +31,7 @@ func layerOf(binary string) (v1.Layer, error) {
 		directory("etc/ssl/certs/", 0o755),
 		file("etc/ssl/certs/ca-certificates.crt", 0o644, caBundle()),
 		file(filepath.Base(binary), 0o755, program),
-		// Where the root file system may be written to; elsewhere a volume lies here.
+		// Pods with a read-only root file system mount a volume here.
 		directory("tmp/", 0o1777),
 	} {
 		if err := e.write(w); err != nil {
@@ -51,20 +51,20 @@ func layerOf(binary string) (v1.Layer, error) {
 	return layer, nil
 }
 
-// caBundle are the public ones, as a pinned module has them: the machine's
-// own would make the digest the machine's.
+// caBundle returns the public root CAs from a pinned module. The host's bundle
+// would make the digest host-dependent.
 func caBundle() []byte {
 	var text bytes.Buffer
 	for root := range bundle.Roots() {
 		if root.Constraint != nil {
-			continue // A file of certificates cannot say what one is trusted for.
+			continue // A PEM bundle cannot express constraints.
 		}
 		text.Write(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: root.Certificate}))
 	}
 	return text.Bytes()
 }
 
-// An entry is one file or folder of a layer.
+// An entry is one file or directory of a layer.
 type entry struct {
 	header tar.Header
 	text   []byte

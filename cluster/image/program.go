@@ -7,27 +7,27 @@ import (
 	"fmt"
 )
 
-// A program is what its own file says about it.
+// A program holds the build metadata of a binary.
 type program struct {
 	architecture string
-	revision     string // Of the source; empty if the build did not know.
+	revision     string // VCS revision, if stamped.
 }
 
-// inspect refuses what could not start in an image with nothing else in it.
+// inspect reads the build metadata. It rejects binaries that cannot run in a scratch image.
 func inspect(binary string) (program, error) {
 	file, err := elf.Open(binary)
 	if err != nil {
-		return program{}, fmt.Errorf("it is no Linux program: %w", err)
+		return program{}, fmt.Errorf("not a Linux executable: %w", err)
 	}
-	defer func() { _ = file.Close() }() // It was only read.
+	defer func() { _ = file.Close() }()
 	for _, segment := range file.Progs {
 		if segment.Type == elf.PT_INTERP {
-			return program{}, errors.New("it is linked dynamically, and from scratch there are no libraries: build it with CGO_ENABLED=0")
+			return program{}, errors.New("the binary is dynamically linked: build it with CGO_ENABLED=0")
 		}
 	}
 	info, err := buildinfo.ReadFile(binary)
 	if err != nil {
-		return program{}, fmt.Errorf("it was not built by Go: %w", err)
+		return program{}, fmt.Errorf("not a Go binary: %w", err)
 	}
 	var p program
 	for _, setting := range info.Settings {
@@ -39,7 +39,7 @@ func inspect(binary string) (program, error) {
 		}
 	}
 	if p.architecture == "" {
-		return program{}, errors.New("it does not say for which architecture it was built")
+		return program{}, errors.New("the build info has no GOARCH")
 	}
 	return p, nil
 }

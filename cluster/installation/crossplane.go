@@ -10,11 +10,11 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/product"
 )
 
-// webhookPort is the one that Crossplane gives a package's Service.
+// webhookPort is the port of a Crossplane package's webhook Service.
 const webhookPort = 9443
 
-// StartCrossplane adds Crossplane to the cluster. From then on the product runs
-// when its package is installed, and only then; business time may be set before.
+// StartCrossplane adds Crossplane to the cluster. Afterwards the provider runs
+// only while its package is installed. The simulated time can be set before that.
 func (i *Installation) StartCrossplane(ctx context.Context, o crossplane.Options) (*crossplane.Crossplane, error) {
 	o.Dir, o.Kubectl, o.Credentials = i.dir, i.Product.Kubectl, i.Testbed.AccountKubeconfig
 	if _, err := o.Kubectl.Run(ctx, "apply", "-k", "examples/crossplane/access"); err != nil {
@@ -26,14 +26,14 @@ func (i *Installation) StartCrossplane(ctx context.Context, o crossplane.Options
 	}
 	i.crossplane = c
 	if o.Runtime == crossplane.Deployment {
-		i.Product.Uninstall() // Crossplane starts the product, in a pod.
+		i.Product.Uninstall() // Crossplane runs the provider as a pod.
 		return c, nil
 	}
 	i.Product.Uninstall()
 	i.Product.Namespace, i.Product.Account = crossplane.Namespace, crossplane.Package
 	i.Product.Webhooks = &product.Webhooks{Port: webhookPort, Certificates: c.Certificates(crossplane.Package), Mounted: true}
 
-	watchCtx, stop := context.WithCancel(context.WithoutCancel(ctx)) // Until Stop.
+	watchCtx, stop := context.WithCancel(context.WithoutCancel(ctx)) // Cancelled by Stop.
 	i.stopWatching = stop
 	i.watchers.Go(func() {
 		c.Follow(watchCtx, crossplane.Package, &revisionRunner{i.Product, o.Progress}, i.fail)
@@ -41,16 +41,16 @@ func (i *Installation) StartCrossplane(ctx context.Context, o crossplane.Options
 	return c, nil
 }
 
-// fail tells Wait of what went wrong in the background.
+// fail passes a background error to Wait.
 func (i *Installation) fail(err error) {
 	select {
 	case i.failed <- err:
-	default: // Somebody has yet to hear of an earlier one.
+	default: // An earlier error is still pending.
 	}
 }
 
-// InstallPackage installs a version of the product that the registry has, and
-// waits until its kinds are served, if they are to be, and its webhooks answer.
+// InstallPackage installs a provider version from the registry and waits for its
+// CRDs and webhooks.
 func (i *Installation) InstallPackage(ctx context.Context, version string) error {
 	if err := i.crossplane.Install(ctx, "Provider", crossplane.Package, version); err != nil {
 		return err
@@ -61,14 +61,14 @@ func (i *Installation) InstallPackage(ctx context.Context, version string) error
 	return i.Product.Webhooks.WaitUntilActive(ctx, i.Product.Kubectl, i.dir)
 }
 
-// ServeFunctions lets composition functions be installed; the program is ours,
-// and runs in their place. Commands can switch them on and off from then on.
+// ServeFunctions makes the examples' composition functions installable, with
+// program as their stand-in. Control requests can then restart and stop them.
 func (i *Installation) ServeFunctions(ctx context.Context, program string) (err error) {
 	i.functions, err = i.crossplane.ServeFunctions(ctx, program, i.fail)
 	return err
 }
 
-// ControlTarget is what the commands of a story act upon.
+// ControlTarget returns the value to pass to control.Serve.
 func (i *Installation) ControlTarget() control.Product {
 	if i.functions == nil {
 		return i.Product
@@ -79,7 +79,7 @@ func (i *Installation) ControlTarget() control.Product {
 	}{i.Product, i.functions}
 }
 
-// ControlTargetFor is Commanded where the product runs as pods.
+// ControlTargetFor is like ControlTarget for a provider that runs as pods.
 func (i *Installation) ControlTargetFor(p control.Product) control.Product {
 	if i.functions == nil {
 		return p
@@ -90,7 +90,7 @@ func (i *Installation) ControlTargetFor(p control.Product) control.Product {
 	}{p, i.functions}
 }
 
-// revisionRunner runs the product as the package manager wants it.
+// revisionRunner runs the provider process for the active package revision.
 type revisionRunner struct {
 	product *product.Product
 	out     io.Writer
@@ -98,7 +98,7 @@ type revisionRunner struct {
 
 // Run implements crossplane.Runner.
 func (r *revisionRunner) Run(ctx context.Context, revision string) error {
-	_, _ = fmt.Fprintf(r.out, "revision %s runs\n", revision)
+	_, _ = fmt.Fprintf(r.out, "starting revision %s\n", revision)
 	return r.product.Install(ctx)
 }
 

@@ -1,6 +1,6 @@
-// Package installation is a test cluster of its own with provider-finops in
-// it: a control plane, a database, replayed OpenCost answers and the product,
-// built and ready to start at any business time.
+// Package installation starts a dedicated test cluster (control plane, PostgreSQL
+// and OpenCost replay server) and prepares provider-finops to run in it at any
+// simulated time.
 package installation
 
 import (
@@ -26,41 +26,41 @@ const kindsTimeout = 5 * time.Minute
 //go:embed opencost.yaml
 var openCostManifest []byte
 
-// Options of an installation.
+// Options configures Start.
 type Options struct {
-	Root     string    // Of the repository.
+	Root     string    // Repository root.
 	Dir      string    // For the binary and all logs.
-	Programs []string  // Of the toolbox, beside those of the control plane.
-	Anchor   time.Time // The hour that the first recorded one is told about.
-	Items    int       // Made-up ones in each hour, beside the recorded.
-	Binary   string    // Of the product; empty: build it.
-	Node     bool      // With a node that runs pods; in a realm only.
-	Still    bool      // On that node CronJobs do not fire; whoever moves time runs them.
+	Programs []string  // Toolbox programs needed in addition to the control plane's.
+	Anchor   time.Time // Hour that the first recording maps to.
+	Items    int       // Synthetic allocations added to each hour.
+	Binary   string    // Provider binary; built if empty.
+	Node     bool      // Adds a node. Requires realm.Inside.
+	Still    bool      // Disables the CronJob controller when there is a node.
 
-	// Now is OpenCost's business time; nil: the Product's.
+	// Now is the replay server's clock. It defaults to Product.Now.
 	Now func() time.Time
 
 	Progress io.Writer
 }
 
-// An Installation is running, but for the controller: that starts when
-// business time is first set.
+// An Installation is a running test cluster. The controller starts on the first
+// call to Product.MoveTo.
 type Installation struct {
 	Testbed *testbed.Testbed
 	Product *product.Product
-	Psql    product.Psql // On the product's database.
+	Psql    product.Psql // Connects to the provider's database.
 
 	dir string
 
-	crossplane   *crossplane.Crossplane // Nil without.
-	functions    *crossplane.Functions  // Nil without.
+	crossplane   *crossplane.Crossplane // Set by StartCrossplane.
+	functions    *crossplane.Functions  // Set by ServeFunctions.
 	watchers     sync.WaitGroup
 	stopWatching context.CancelFunc
 	failed       chan error
 }
 
-// Start brings everything up. It uses nothing that the user has named for
-// tests, because whatever it bills and deletes has to be its own.
+// Start starts all components. It ignores FINOPS_TEST_KUBECONFIG and
+// FINOPS_TEST_POSTGRES, because callers create charges and delete objects.
 func Start(ctx context.Context, o Options) (*Installation, error) {
 	i := &Installation{Product: product.New(o.Dir), dir: o.Dir, failed: make(chan error, 1)}
 	if err := i.start(ctx, o); err != nil {
@@ -109,7 +109,7 @@ func (i *Installation) start(ctx context.Context, o Options) (err error) {
 	return err
 }
 
-// Stop takes everything down.
+// Stop stops all components.
 func (i *Installation) Stop() {
 	if i.stopWatching != nil {
 		i.stopWatching()
@@ -127,7 +127,7 @@ func (i *Installation) Stop() {
 	}
 }
 
-// Wait returns when the context ends, with nil, or when a part does.
+// Wait returns nil when ctx is cancelled, or an error when a component exits.
 func (i *Installation) Wait(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -143,8 +143,8 @@ func (i *Installation) Wait(ctx context.Context) error {
 	}
 }
 
-// RegisterWebhooks tells the API server to ask the controller. From then on
-// Offerings and Subscriptions can be created only while one runs.
+// RegisterWebhooks applies the webhook configuration. Afterwards Offerings and
+// Subscriptions can be created only while the controller runs.
 func (i *Installation) RegisterWebhooks(ctx context.Context) error {
 	return i.Product.Webhooks.Register(ctx, i.Product.Kubectl, i.dir)
 }
@@ -152,7 +152,7 @@ func (i *Installation) RegisterWebhooks(ctx context.Context) error {
 func (i *Installation) prepareWebhooks() error {
 	certificates := filepath.Join(i.dir, "webhooks")
 	if err := os.Mkdir(certificates, 0o700); err != nil {
-		return fmt.Errorf("cannot make the folder for the webhooks' certificate: %w", err)
+		return fmt.Errorf("cannot create the directory for the webhooks' certificate: %w", err)
 	}
 	ca, err := i.Testbed.ServingCertificate(certificates)
 	if err != nil {
@@ -162,13 +162,13 @@ func (i *Installation) prepareWebhooks() error {
 	return err
 }
 
-// InstallCRDsAndRBAC applies the CRDs, and the accounts and rights of the plain
-// manifests, and waits until the CRDs are served.
+// InstallCRDsAndRBAC applies the CRDs and the RBAC objects of the plain manifests,
+// and waits until the CRDs are established.
 func (i *Installation) InstallCRDsAndRBAC(ctx context.Context) error {
 	for _, args := range [][]string{
 		{
 			"apply", "-f", "package/crds", "-f", "cluster/install/access", "-f", "package/rbac/target-reader.yaml",
-			"-f", "cluster/install/tenant-operator/access.yaml", // Some stories are about it.
+			"-f", "cluster/install/tenant-operator/access.yaml", // Needed by the tenant operator tests.
 		},
 	} {
 		if _, err := i.Product.Kubectl.Run(ctx, args...); err != nil {
@@ -178,18 +178,18 @@ func (i *Installation) InstallCRDsAndRBAC(ctx context.Context) error {
 	return i.WaitForKinds(ctx)
 }
 
-// WaitForKinds waits until the product's kinds are served.
+// WaitForKinds waits until the provider's CRDs are established.
 func (i *Installation) WaitForKinds(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, kindsTimeout)
 	defer cancel()
-	err := process.WaitFor(ctx, "the product's kinds", func(ctx context.Context) error { // Somebody else may be making them.
+	err := process.WaitFor(ctx, "the provider's CRDs", func(ctx context.Context) error { // Crossplane may not have created them yet.
 		_, err := i.Product.Kubectl.Run(ctx, "wait", "--for=condition=Established", "-f", "package/crds", "--timeout=60s")
 		return err
 	})
 	if err != nil {
 		return err
 	}
-	_, err = i.Product.Kubectl.Run(ctx, "api-resources", "--categories=finops") // So that kubectl knows what is there now.
+	_, err = i.Product.Kubectl.Run(ctx, "api-resources", "--categories=finops") // Refreshes kubectl's discovery cache.
 	return err
 }
 

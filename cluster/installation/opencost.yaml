@@ -1,5 +1,5 @@
-# Stands for the OpenCost that a real cluster has: the controller restarts it
-# when prices change. No node runs it; its answers are replayed.
+# Placeholder for OpenCost's Deployment, which the controller restarts when prices
+# change. Its pod never runs; the replay server handles the queries.
 apiVersion: v1
 kind: Namespace
 metadata:

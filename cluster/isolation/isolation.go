@@ -1,7 +1,6 @@
-// Package isolation runs the harness once more in a network of its own, where
-// fixed addresses and ports are free and nothing leads out. The machine's own
-// network is never changed. What has to be reached from outside is led in by
-// doors.
+// Package isolation re-executes the harness in a new network namespace, where
+// fixed addresses and ports are free and there is no egress. The host's network is
+// never modified. Use WithForwardedPorts to reach servers from the host.
 package isolation
 
 import (
@@ -16,18 +15,18 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
-// insideVariable tells the inside that it is there.
+// insideVariable is set in the child's environment.
 const insideVariable = "FINOPS_TEST_ISOLATED"
 
-// Inside says whether this process is in a network that Command has made.
+// Inside reports whether this process runs in a namespace created by Command.
 func Inside() bool { return os.Getenv(insideVariable) != "" }
 
-// Command is this program, to be run with the arguments in a network of its
-// own. Whoever is not root gets a user namespace too, in which he is.
+// Command returns a command that runs the current executable in a new network
+// namespace. A non-root caller is mapped to root in a new user namespace.
 func Command(ctx context.Context, args ...string) (*exec.Cmd, error) {
 	program, err := os.Executable()
 	if err != nil {
-		return nil, fmt.Errorf("cannot find the harness's own program: %w", err)
+		return nil, fmt.Errorf("cannot find the harness executable: %w", err)
 	}
 	cmd := process.Command(ctx, program, args...)
 	cmd.Env = append(os.Environ(), insideVariable+"=yes")
@@ -40,23 +39,23 @@ func Command(ctx context.Context, args ...string) (*exec.Cmd, error) {
 	return cmd, nil
 }
 
-// Explain adds to an error of such a command what helps.
+// Explain adds a remedy to errors that indicate that namespaces are not permitted.
 func Explain(err error) error {
 	if errors.Is(err, syscall.EPERM) || errors.Is(err, syscall.ENOSPC) {
-		return fmt.Errorf("cannot make a network of our own, run as root or allow user namespaces: %w", err)
+		return fmt.Errorf("cannot create a network namespace; run as root or enable user namespaces: %w", err)
 	}
 	return err
 }
 
-// Open brings up the loopback interface inside and gives it the address, such
-// as 10.96.0.1/24, with the network around it.
+// Open brings up the loopback interface and assigns it a CIDR such as
+// 10.96.0.1/24. It fails outside the namespace.
 func Open(address string) error {
 	if !Inside() {
-		return errors.New("cannot change the machine's own network")
+		return errors.New("cannot configure the network outside an isolated namespace")
 	}
 	ip, network, err := net.ParseCIDR(address)
 	if err != nil {
-		return fmt.Errorf("cannot read an address: %w", err)
+		return fmt.Errorf("cannot parse the address: %w", err)
 	}
 	if err := bringUp(); err != nil {
 		return err

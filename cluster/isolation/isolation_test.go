@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// The test runs itself inside, where it is the program that Command starts.
+// TestMain also acts as the child that Command starts.
 func TestMain(m *testing.M) {
 	if Inside() {
 		do := inside
@@ -24,7 +24,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// inside listens where a Service would be and everywhere, and connects.
+// inside checks that Service IPs are local and that there is no egress.
 func inside() error {
 	if err := Open("10.96.0.1/24"); err != nil {
 		return err
@@ -46,13 +46,13 @@ func inside() error {
 		}
 	}
 	if c, err := net.Dial("tcp", "192.0.2.1:80"); err == nil {
-		return fmt.Errorf("there is a way out, to %s", c.RemoteAddr())
+		return fmt.Errorf("unexpected egress to %s", c.RemoteAddr())
 	}
 	fmt.Println("isolated")
 	return nil
 }
 
-// greet answers whoever comes in by the door, once.
+// greet serves one connection on a forwarded port.
 func greet() error {
 	if err := Open("10.96.0.1/24"); err != nil {
 		return err
@@ -77,12 +77,12 @@ func greet() error {
 	if err := connection.(*net.TCPConn).CloseWrite(); err != nil {
 		return err
 	}
-	_, err = io.Copy(io.Discard, connection) // Until whoever came has gone.
+	_, err = io.Copy(io.Discard, connection) // Wait for the client to disconnect.
 	return err
 }
 
 func TestIsolated(t *testing.T) {
-	// Somebody on this machine has the port already.
+	// Occupy the same port on the host.
 	listener, err := net.Listen("tcp", "127.0.0.1:8080")
 	if err == nil {
 		defer func() { _ = listener.Close() }()
@@ -98,11 +98,10 @@ func TestIsolated(t *testing.T) {
 
 func TestOpenOutside(t *testing.T) {
 	if err := Open("10.96.0.1/24"); err == nil {
-		t.Error("The machine's own network was changed.")
+		t.Error("Open() succeeded in the host's network namespace")
 	}
 }
 
-// What is answered inside is heard outside.
 func TestForwardedPorts(t *testing.T) {
 	cmd, err := Command(t.Context())
 	if err != nil {
@@ -128,7 +127,7 @@ func TestForwardedPorts(t *testing.T) {
 	}
 	got, err := io.ReadAll(connection)
 	if err != nil || string(got) != "hello from inside" {
-		t.Errorf("heard %q, %v", got, err)
+		t.Errorf("ReadAll() = %q, %v, want the greeting", got, err)
 	}
 	if err := connection.Close(); err != nil {
 		t.Error(err)

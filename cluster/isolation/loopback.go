@@ -9,8 +9,7 @@ import (
 
 const loopback = "lo"
 
-// What the kernel's interface requests are made of (netdevice(7)): a name of 16
-// bytes and a union of 24.
+// Variants of struct ifreq (see netdevice(7)): a 16-byte name and a 24-byte union.
 type (
 	flagsRequest struct {
 		name  [syscall.IFNAMSIZ]byte
@@ -38,8 +37,8 @@ func bringUp() error {
 	return nil
 }
 
-// addAddress is "ip address add ADDRESS/MASK dev lo". To the kernel a whole
-// network on the loopback interface is this machine's.
+// addAddress is "ip address add ADDRESS/MASK dev lo". On the loopback interface,
+// this makes the whole subnet local.
 func addAddress(address net.IP, mask net.IPMask) error {
 	for _, step := range []struct {
 		request uintptr
@@ -60,7 +59,7 @@ func ioctl(request uintptr, argument unsafe.Pointer) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = syscall.Close(socket) }() // It was only asked through.
+	defer func() { _ = syscall.Close(socket) }()
 	if _, _, errno := syscall.Syscall(syscall.SYS_IOCTL, uintptr(socket), request, uintptr(argument)); errno != 0 {
 		return errno
 	}

@@ -8,13 +8,13 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/realm"
 )
 
-// containerdConfig is what differs from the defaults, and why.
+// containerdConfig returns the overrides of containerd's defaults.
 func (n *Node) containerdConfig() string {
 	return strings.NewReplacer("FOLDER", stateDir, "PAUSE", pauseImage, "PLUGINS", n.programs.Plugins, "RUNC", n.programs.Runc).Replace(`version = 2
 root = "FOLDER/containerd"
 state = "FOLDER/containerd-state"
 oom_score = 0
-# These would complain of file systems that are not there, or ask for a collector.
+# These need unavailable file systems or a trace collector.
 disabled_plugins = [
   "io.containerd.snapshotter.v1.aufs", "io.containerd.snapshotter.v1.btrfs", "io.containerd.snapshotter.v1.devmapper",
   "io.containerd.snapshotter.v1.zfs", "io.containerd.internal.v1.opt", "io.containerd.internal.v1.tracing", "io.containerd.tracing.processor.v1.otlp",
@@ -30,7 +30,7 @@ disabled_plugins = [
   disable_apparmor = true
   disable_hugetlb_controller = true
   tolerate_missing_hugetlb_controller = true
-  # Virtual machines and containers may lack the right to lower a score.
+  # Virtual machines and containers may lack permission to lower OOM scores.
   restrict_oom_score_adj = true
 
   [plugins."io.containerd.grpc.v1.cri".cni]
@@ -49,8 +49,9 @@ disabled_plugins = [
 `)
 }
 
-// kubeletConfig likewise. The machine's own limits are not the node's to
-// enforce, nor are its disk and its image store.
+// kubeletConfig returns a configuration that effectively disables resource
+// enforcement, eviction and image garbage collection, since the node shares its
+// host.
 func kubeletConfig(join controlplane.Join) string {
 	return fmt.Sprintf(`apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
@@ -79,7 +80,7 @@ imageGCLowThresholdPercent: 99
 evictionHard: {memory.available: 50Mi, nodefs.available: 1%%, imagefs.available: 1%%}
 volumePluginDir: %[5]s/volume-plugins
 clusterDomain: cluster.local
-clusterDNS: [%[1]s] # Nobody serves names there, and that is said at once.
+clusterDNS: [%[1]s] # No DNS server listens here, so lookups fail fast.
 resolvConf: %[5]s/resolv.conf
 nodeStatusUpdateFrequency: 5s
 `, Address, join.CA, join.Certificate, join.Key, stateDir, realm.Group())

@@ -10,11 +10,11 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
-// pauseImage is what holds a pod's namespaces. No registry has it.
+// pauseImage is the pod sandbox image. It is built locally.
 const pauseImage = "finops.test/pause:1"
 
-// Import makes the images of a docker-archive known to the node. Pods that name
-// one must not insist on pulling it: there is no registry to be reached.
+// Import loads a docker-archive into containerd. Pods must not use imagePullPolicy
+// Always, because no registry is reachable.
 func (n *Node) Import(ctx context.Context, archive string) error {
 	_, err := n.ctr(ctx, "images", "import", archive)
 	if err != nil {
@@ -23,7 +23,7 @@ func (n *Node) Import(ctx context.Context, archive string) error {
 	return nil
 }
 
-// ctr runs containerd's own client.
+// ctr runs the containerd CLI.
 func (n *Node) ctr(ctx context.Context, args ...string) (string, error) {
 	cmd := process.Command(ctx, n.programs.Ctr, append([]string{"--address=" + file("containerd.sock"), "--namespace=k8s.io"}, args...)...)
 	out, err := cmd.CombinedOutput()
@@ -33,7 +33,7 @@ func (n *Node) ctr(ctx context.Context, args ...string) (string, error) {
 	return string(out), nil
 }
 
-// importPause builds the image meanwhile containerd starts.
+// importPause builds the pause image while containerd starts, then imports it.
 func (n *Node) importPause(ctx context.Context, root string) error {
 	binary := file("pause")
 	cmd := process.Command(ctx, "go", "build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", binary, "./node/pause")
@@ -50,7 +50,7 @@ func (n *Node) importPause(ctx context.Context, root string) error {
 	if err := image.Write(archive, pauseImage, img); err != nil {
 		return err
 	}
-	err = process.WaitFor(ctx, "containerd to answer", func(ctx context.Context) error {
+	err = process.WaitFor(ctx, "containerd to be ready", func(ctx context.Context) error {
 		_, err := n.ctr(ctx, "version")
 		return err
 	}, n.containerd)

@@ -10,16 +10,15 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
-// inotifyExhausted is what a kubelet ends with when the machine has no more of what it
-// watches files by. Each cluster takes some twenty of them, and the machine has,
-// unless somebody has raised it, 128 for all of root's.
+// inotifyExhausted is the kubelet's error when no inotify instances are left. Each
+// cluster uses about 20, and the default limit per user is 128.
 const inotifyExhausted = "inotify_init: too many open files"
 
-// retryInterval is how long to wait for somebody else to give some back.
+// retryInterval is the delay before the kubelet is restarted.
 const retryInterval = 2 * time.Second
 
-// startKubelet runs the kubelet until it is ready, once more whenever it ends
-// because others have taken what it needs for a while.
+// startKubelet starts the kubelet and waits until it is ready. It retries while
+// inotify instances are exhausted.
 func startKubelet(ctx context.Context, spec process.Spec, ready func(context.Context) error, on ...*process.Process) (*process.Process, error) {
 	for {
 		kubelet, err := process.Start(spec)
@@ -36,7 +35,7 @@ func startKubelet(ctx context.Context, spec process.Spec, ready func(context.Con
 		}
 		select {
 		case <-ctx.Done():
-			return nil, errors.Join(err, fmt.Errorf("all of this machine's inotify instances are in use: run less at once, or raise the setting fs.inotify.max_user_instances"))
+			return nil, errors.Join(err, fmt.Errorf("no inotify instances left: run fewer clusters in parallel or raise fs.inotify.max_user_instances"))
 		case <-time.After(retryInterval):
 		}
 	}

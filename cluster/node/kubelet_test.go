@@ -14,31 +14,30 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
-// A kubelet that finds the machine exhausted is started again, for as long as
-// there is time; any other end is final.
+// Only inotify exhaustion is retried, and only until the context is cancelled.
 func TestStartKubelet(t *testing.T) {
 	cases := map[string]struct {
 		reason  string
-		script  string // It says that there is no more time with a file "late".
+		script  string // Creating the file "late" cancels the context.
 		starts  int
 		wantErr string
 	}{
 		"AtOnce": {
-			reason: "Usually one start is enough.",
+			reason: "A healthy kubelet is started once.",
 			script: `touch ready; while :; do sleep 0.05; done`, starts: 1,
 		},
 		"Exhausted": {
-			reason: "What others have taken they give back.",
+			reason: "Exhaustion is retried.",
 			script: `if [ $(wc -l < starts) = 1 ]; then echo 'E1130 "Failed to start cAdvisor" err="inotify_init: too many open files"'; exit 1; fi
 				touch ready; while :; do sleep 0.05; done`, starts: 2,
 		},
 		"Forever": {
-			reason: "Not for ever, and then it is said what helps.",
+			reason: "On timeout the error names the sysctl.",
 			script: `echo 'err="inotify_init: too many open files"'; touch late; while :; do sleep 0.05; done`, starts: 1,
 			wantErr: "fs.inotify.max_user_instances",
 		},
 		"Other": {
-			reason: "What does not pass is not tried again.",
+			reason: "Other failures are not retried.",
 			script: `echo 'cannot read the configuration'; exit 1`, starts: 1,
 			wantErr: "cannot read the configuration",
 		},

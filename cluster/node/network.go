@@ -11,25 +11,23 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/realm"
 )
 
-// Address is the node's, on the bridge that its pods are on. What pods have to
-// reach listens there.
+// Address is the node's IP on the pod bridge. Servers that pods use listen on it.
 const Address = "10.244.0.1"
 
-// Network is Address with the network that pods have addresses of.
+// Network is Address with the prefix length of the pod network.
 const Network = Address + "/24"
 
 const podNetwork = "10.244.0.0/24"
 
 const bridge = "finops0"
 
-// bridgeAddress is the bridge's own. One that was given none takes the lowest of
-// those that are connected to it: it would change when pods come and go, and
-// whoever had asked before would speak to nobody until asking again.
+// bridgeAddress pins the bridge's MAC address. By default a bridge takes the
+// lowest address of its ports, so starting or stopping a pod would invalidate
+// other pods' ARP entries.
 const bridgeAddress = "0a:58:0a:f4:00:01"
 
-// networkConfig gives each pod an address on the bridge, and Address as its way
-// to everything else. As nothing leads out of these namespaces, nothing is
-// translated.
+// networkConfig is the CNI configuration: a bridge with Address as the default
+// gateway. There is no egress, so NAT is not needed.
 const networkConfig = `{
   "cniVersion": "0.4.0",
   "name": "finops",
@@ -50,13 +48,13 @@ const networkConfig = `{
 }
 `
 
-// OpenNetwork makes the bridge and gives the API server's Service its address,
-// so that servers can listen before the node starts.
+// OpenNetwork creates the bridge and assigns the API server's ClusterIP, so that
+// servers can bind before the node starts.
 func OpenNetwork(ctx context.Context) error {
 	if !realm.Inside() {
-		return errors.New("cannot change the machine's own network: a node needs namespaces of its own, see package realm")
+		return errors.New("cannot configure the node's network outside isolated namespaces; see package realm")
 	}
-	_ = closeNetwork(ctx) // Of an attempt that got no further.
+	_ = closeNetwork(ctx) // Remove leftovers of a failed start.
 	return ip(ctx,
 		"link add name "+bridge+" address "+bridgeAddress+" type bridge",
 		"address add "+Network+" dev "+bridge,
@@ -65,13 +63,12 @@ func OpenNetwork(ctx context.Context) error {
 	)
 }
 
-// closeNetwork takes back what OpenNetwork has made, and what pods have left:
-// with a pod's network goes its link.
+// closeNetwork undoes OpenNetwork. Pod interfaces are removed with their network namespaces.
 func closeNetwork(ctx context.Context) error {
 	return errors.Join(ip(ctx, "link delete "+bridge), ip(ctx, "address delete "+controlplane.ServiceAddress+"/32 dev lo"))
 }
 
-// ip runs commands of ip(8) in order, to the first that fails.
+// ip runs ip(8) commands and stops at the first failure.
 func ip(ctx context.Context, commands ...string) error {
 	cmd := process.Command(ctx, "ip", "-batch", "-")
 	cmd.Stdin = strings.NewReader(strings.Join(commands, "\n") + "\n")

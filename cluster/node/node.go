@@ -1,11 +1,9 @@
-// Package node runs a real node: containerd, runc and the network plug-ins of
-// the machine's distribution, and Kubernetes' own kubelet. Its pods have a
-// network of their own on a bridge; they reach the API server at the address of
-// its Service, and whatever else listens at Address. Names are not resolved, and
-// of Services only that of the API server leads anywhere.
+// Package node runs a kubelet with the host's containerd, runc and CNI plugins.
+// Pods share a bridge network and can reach the kubernetes Service and servers
+// that listen on Address. DNS and other Services do not work.
 //
-// It needs root, and namespaces of its own (package realm): its addresses, ports
-// and folders are fixed.
+// The node uses fixed addresses, ports and paths, so it requires root and isolated
+// namespaces (see package realm).
 package node
 
 import (
@@ -23,11 +21,11 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
-// Name is what the node is called.
+// Name is the name of the Node object.
 const Name = "finops-node"
 
-// stateDir is everything that the node writes, but for what its programs write to
-// places of their own choice; package realm has put memory there.
+// stateDir holds all node state with a configurable path. Package realm mounts
+// tmpfs over the hard-coded paths.
 const stateDir = "/run/finops/node"
 
 const (
@@ -35,28 +33,28 @@ const (
 	stopGrace    = 20 * time.Second
 )
 
-// Options of a node.
+// Options configures Start.
 type Options struct {
-	Root     string          // Of the repository.
-	Tools    toolbox.Toolbox // With toolbox.Node.
-	Logs     string          // Folder for the logs of the node's programs; empty: they go when it goes.
+	Root     string          // Repository root.
+	Tools    toolbox.Toolbox // Must include toolbox.Node.
+	Logs     string          // Log directory; if empty, Stop removes the logs.
 	Progress io.Writer
 }
 
-// A Node is running.
+// A Node is a running kubelet and containerd.
 type Node struct {
 	programs   Programs
 	containerd *process.Process
 	kubelet    *process.Process
 	ended      chan struct{}
-	first      *process.Process // The first that ended; valid once ended is closed.
+	first      *process.Process // First to exit; valid once ended is closed.
 }
 
-// Start joins a node to a control plane that was started for one at Address,
-// and waits until it takes pods. OpenNetwork has to come first.
+// Start joins a node to a control plane from controlplane.StartForNode and waits
+// until it is Ready. Call OpenNetwork first.
 func Start(ctx context.Context, c *controlplane.ControlPlane, o Options) (*Node, error) {
 	if !realm.Inside() {
-		return nil, errors.New("cannot start a node: it needs namespaces of its own, see package realm")
+		return nil, errors.New("cannot start a node outside isolated namespaces; see package realm")
 	}
 	if o.Logs == "" {
 		o.Logs = file("logs")
@@ -103,7 +101,7 @@ func (n *Node) start(ctx context.Context, c *controlplane.ControlPlane, o Option
 	return err
 }
 
-// ready is nil once the node takes pods.
+// ready returns nil once the Node is Ready.
 func ready(ctx context.Context, c *controlplane.ControlPlane) error {
 	var object struct {
 		Status struct {
@@ -115,19 +113,19 @@ func ready(ctx context.Context, c *controlplane.ControlPlane) error {
 	}
 	for _, condition := range object.Status.Conditions {
 		if condition.Type == "Ready" && condition.Status != "True" {
-			return fmt.Errorf("it is not: %s", condition.Message)
+			return fmt.Errorf("node is not ready: %s", condition.Message)
 		}
 	}
 	if len(object.Status.Conditions) == 0 {
-		return errors.New("it has not said anything yet")
+		return errors.New("node has no conditions yet")
 	}
 	return nil
 }
 
-// Done is closed when a part of it has ended.
+// Done is closed when any component exits.
 func (n *Node) Done() <-chan struct{} { return n.ended }
 
-// Ended explains an end that nobody asked for.
+// Ended waits for Done and returns an error that describes the unexpected exit.
 func (n *Node) Ended() error {
 	<-n.ended
 	return n.first.Ended()
@@ -150,10 +148,10 @@ func (n *Node) writeFiles(join controlplane.Join) error {
 		"containerd.toml":         n.containerdConfig(),
 		"network/finops.conflist": networkConfig,
 		"kubelet.yaml":            kubeletConfig(join),
-		"resolv.conf":             "", // There is no server of names.
+		"resolv.conf":             "", // There is no DNS server.
 	} {
 		if err := os.MkdirAll(filepath.Dir(file(name)), 0o755); err != nil {
-			return fmt.Errorf("cannot make a folder for the node: %w", err)
+			return fmt.Errorf("cannot create a directory for the node: %w", err)
 		}
 		if err := os.WriteFile(file(name), []byte(text), 0o644); err != nil {
 			return fmt.Errorf("cannot write the node's configuration: %w", err)

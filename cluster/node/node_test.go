@@ -27,8 +27,8 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// inside runs the test once more in namespaces of its own, and says whether
-// this is it. Whoever is not root is told so, and that is all there is to see.
+// inside reports whether the test runs in isolated namespaces. If not, it
+// re-executes the test there. Without root it accepts ErrNotRoot.
 func inside(t *testing.T) bool {
 	t.Helper()
 	if realm.Inside() {
@@ -64,8 +64,7 @@ func openTools(t *testing.T) (root string, tools toolbox.Toolbox) {
 	return root, tools
 }
 
-// Pods run, and when the node has been stopped nothing of it is left, however
-// busy it was; so the next one can start where it was.
+// Pods run, and Stop cleans up completely so that a second node can start.
 func TestPods(t *testing.T) {
 	if !inside(t) {
 		return
@@ -75,7 +74,7 @@ func TestPods(t *testing.T) {
 	for _, round := range []string{"first", "second"} {
 		t.Run(round, func(t *testing.T) { runPods(t, visitor) })
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-		err := process.WaitFor(ctx, "everything to be as it was", func(context.Context) error {
+		err := process.WaitFor(ctx, "node resources to be released", func(context.Context) error {
 			if diff := cmp.Diff(before, hostState(t)); diff != "" {
 				return fmt.Errorf("-before, +after:\n%s", diff)
 			}
@@ -109,14 +108,14 @@ func runPods(t *testing.T, visitor string) {
 			t.Error(err)
 		}
 	}()
-	// As a shim of containerd's that was asked to end too early.
+	// Simulate an orphaned containerd shim.
 	if out, err := exec.CommandContext(t.Context(), "sh", "-c", "sleep infinity >&- 2>&- &").CombinedOutput(); err != nil {
 		t.Fatalf("cannot leave a process behind: %v\n%s", err, out)
 	}
 	if err := n.Import(t.Context(), visitor); err != nil {
 		t.Fatal(err)
 	}
-	server, err := net.Listen("tcp", net.JoinHostPort(Address, "0")) // As a database would.
+	server, err := net.Listen("tcp", net.JoinHostPort(Address, "0")) // Stands in for the database.
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -135,19 +134,18 @@ func runPods(t *testing.T, visitor string) {
 	kubectl("apply", "-f", "testdata/pods.yaml")
 	kubectl("wait", "--for=condition=Complete", "job/visitor", "--timeout=240s")
 	kubectl("wait", "--for=condition=Ready", "pod/guest", "--timeout=240s")
-	for pod, want := range map[string]string{"job/visitor": "all is well\n", "pod/guest": "here to stay\n"} {
+	for pod, want := range map[string]string{"job/visitor": "checks passed\n", "pod/guest": "ignoring SIGTERM\n"} {
 		if diff := cmp.Diff(want, kubectl("logs", pod)); diff != "" {
 			t.Errorf("log of %s: -want, +got:\n%s", pod, diff)
 		}
 	}
 	warnings := strings.Fields(kubectl("get", "events", "--field-selector=type=Warning", "--output=jsonpath={.items[*].reason}"))
 	if warnings = slices.DeleteFunc(warnings, func(reason string) bool { return reason == "CgroupV1" }); len(warnings) > 0 {
-		t.Errorf("there are warnings: %s", warnings)
+		t.Errorf("unexpected warning events: %s", warnings)
 	}
 }
 
-// Pods keep speaking to the node while others come and go: the address that they
-// know its bridge by stays, whatever is connected to it.
+// The bridge's MAC address must not change when interfaces are attached.
 func TestBridgeAddress(t *testing.T) {
 	if !inside(t) {
 		return
@@ -164,7 +162,7 @@ func TestBridgeAddress(t *testing.T) {
 			t.Fatal(err)
 		}
 		if diff := cmp.Diff(bridgeAddress, link.HardwareAddr.String()); diff != "" {
-			t.Errorf("beside %s: -want, +got:\n%s", lower, diff)
+			t.Errorf("after attaching %s: -want, +got:\n%s", lower, diff)
 		}
 	}
 	if err := closeNetwork(t.Context()); err != nil {
@@ -172,7 +170,7 @@ func TestBridgeAddress(t *testing.T) {
 	}
 }
 
-// visitorImage builds the image of the program in the visitor folder.
+// visitorImage builds the image of ./visitor and returns the archive's path.
 func visitorImage(t *testing.T) string {
 	t.Helper()
 	binary := filepath.Join(t.TempDir(), "visitor")
@@ -192,8 +190,7 @@ func visitorImage(t *testing.T) string {
 	return archive
 }
 
-// hostState is what could be left: mounts, links, addresses, control groups, files
-// and processes.
+// hostState lists the resources that a node could leak.
 func hostState(t *testing.T) map[string][]string {
 	t.Helper()
 	seen := map[string][]string{}
@@ -216,10 +213,10 @@ func hostState(t *testing.T) map[string][]string {
 		seen["links"] = append(seen["links"], fmt.Sprint(link.Name, addresses))
 	}
 	for what, pattern := range map[string]string{
-		"control groups": "/sys/fs/cgroup/*" + realm.Group() + "/*/cgroup.procs",
-		"files":          filepath.Dir(stateDir) + "/*",
-		"networks":       podNetworks + "*",
-		"processes":      "/proc/[0-9]*",
+		"cgroups":   "/sys/fs/cgroup/*" + realm.Group() + "/*/cgroup.procs",
+		"files":     filepath.Dir(stateDir) + "/*",
+		"networks":  podNetworks + "*",
+		"processes": "/proc/[0-9]*",
 	} {
 		if seen[what], err = filepath.Glob(pattern); err != nil {
 			t.Fatal(err)
@@ -231,24 +228,23 @@ func hostState(t *testing.T) map[string][]string {
 	return seen
 }
 
-// describe is the command of a process, and its name where there is none, as of
-// one that has ended and that nobody has waited for.
+// describe returns a process's name and command line. Zombies have only a name.
 func describe(process string) string {
 	name, _ := os.ReadFile(filepath.Join(process, "comm"))
 	command, _ := os.ReadFile(filepath.Join(process, "cmdline"))
 	return strings.TrimSpace(string(name)) + " " + strings.ReplaceAll(string(command), "\x00", " ")
 }
 
-// Outside of a realm nothing is touched.
+// The host's namespaces must never be modified.
 func TestOutside(t *testing.T) {
 	if realm.Inside() {
-		t.Fatal("this test is for the outside")
+		t.Fatal("this test must run in the host's namespaces")
 	}
 	if err := OpenNetwork(t.Context()); err == nil {
-		t.Error("the machine's own network was changed")
+		t.Error("OpenNetwork() succeeded in the host's namespaces")
 	}
 	if n, err := Start(t.Context(), nil, Options{}); err == nil {
-		t.Errorf("got node %v on the machine itself", n)
+		t.Errorf("Start() = %v in the host's namespaces, want an error", n)
 	}
 }
 
@@ -267,9 +263,9 @@ func TestPlugins(t *testing.T) {
 		dirs   []string
 		want   string
 	}{
-		"First":   {reason: "The first folder that has all is taken.", dirs: []string{half, whole}, want: whole},
-		"Half":    {reason: "One that lacks some is of no use.", dirs: []string{half}},
-		"Missing": {reason: "Nor is one that is not there.", dirs: []string{filepath.Join(half, "elsewhere")}},
+		"First":   {reason: "The first complete directory is used.", dirs: []string{half, whole}, want: whole},
+		"Half":    {reason: "An incomplete directory is ignored.", dirs: []string{half}},
+		"Missing": {reason: "A missing directory is ignored.", dirs: []string{filepath.Join(half, "elsewhere")}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

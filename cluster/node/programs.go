@@ -15,27 +15,26 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/realm"
 )
 
-// Programs are those of the machine's distribution that a node consists of.
+// Programs holds the paths of the host's container runtime.
 type Programs struct {
 	Containerd, Ctr, Runc string
-	Plugins               string // Folder with the network plug-ins.
+	Plugins               string // CNI plugin directory.
 }
 
-// pluginDirs are where distributions keep network plug-ins, and pluginNames
-// those that are needed.
+// The usual CNI plugin directories, and the required plugins.
 var (
 	pluginDirs  = []string{"/usr/lib/cni", "/opt/cni/bin", "/usr/libexec/cni"}
 	pluginNames = []string{"bridge", "host-local", "loopback"}
 )
 
-// Find returns the programs. What is missing it installs if it may (as root,
-// with apt, outside of a realm), and otherwise names.
+// Find locates the programs. It installs missing packages with apt if it runs as
+// root outside a realm; otherwise the error lists them.
 func Find(ctx context.Context, progress io.Writer) (Programs, error) {
 	programs, missing := locate()
 	if len(missing) == 0 {
 		return programs, nil
 	}
-	lacks := fmt.Errorf("cannot run a node: it lacks the packages %s; install them with your distribution's package manager", strings.Join(missing, ", "))
+	lacks := fmt.Errorf("cannot run a node: missing packages %s; install them with your distribution's package manager", strings.Join(missing, ", "))
 	apt, err := exec.LookPath("apt-get")
 	if os.Geteuid() != 0 || err != nil || realm.Inside() {
 		return Programs{}, lacks
@@ -50,7 +49,7 @@ func Find(ctx context.Context, progress io.Writer) (Programs, error) {
 	return programs, nil
 }
 
-// locate returns what is there, and the packages that have the rest.
+// locate returns the programs it finds and the Debian packages of the missing ones.
 func locate() (p Programs, missing []string) {
 	find := func(program, pack string) string {
 		path, err := exec.LookPath(program)
@@ -68,7 +67,7 @@ func locate() (p Programs, missing []string) {
 	return p, missing
 }
 
-// plugins is the first folder that has all of them.
+// plugins returns the first directory that has all required plugins, or "".
 func plugins(dirs []string) string {
 	for _, dir := range dirs {
 		lacks := slices.ContainsFunc(pluginNames, func(name string) bool {

@@ -1,4 +1,4 @@
 package node
 
-// Socket is where containerd's own client finds it, inside.
+// Socket returns the path of containerd's socket in the node's mount namespace.
 func Socket() string { return file("containerd.sock") }

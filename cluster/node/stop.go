@@ -16,17 +16,16 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/realm"
 )
 
-// stopTimeout is for containers to go that were killed.
+// stopTimeout bounds the wait for killed containers to exit.
 const stopTimeout = time.Minute
 
-// Stop ends the node and its pods at once, and takes away what they and it have
-// made: mounts, control groups, links, files. Whatever had called Start may
-// start another one then.
+// Stop kills the node and its pods and removes their mounts, cgroups, network
+// interfaces and files. Another node can be started afterwards.
 func (n *Node) Stop(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopTimeout)
 	defer cancel()
 	if n.kubelet != nil {
-		n.kubelet.Stop(stopGrace) // First, or it would start again what is ended.
+		n.kubelet.Stop(stopGrace) // Stop it first, or it would restart the containers.
 	}
 	var failed error
 	if n.containerd != nil {
@@ -36,7 +35,7 @@ func (n *Node) Stop(ctx context.Context) error {
 	return errors.Join(failed, killOrphans(ctx), unmount(), os.RemoveAll(stateDir), realm.EmptyGroup(ctx), closeNetwork(ctx))
 }
 
-// killContainers kills what runs and waits for it to be gone.
+// killContainers force-deletes containerd's tasks until none is left.
 func (n *Node) killContainers(ctx context.Context) error {
 	return process.WaitFor(ctx, "the node's containers to end", func(ctx context.Context) error {
 		out, err := n.ctr(ctx, "tasks", "list", "--quiet")
@@ -48,17 +47,16 @@ func (n *Node) killContainers(ctx context.Context) error {
 			return nil
 		}
 		for _, task := range tasks {
-			_, _ = n.ctr(ctx, "tasks", "delete", "--force", task) // What fails is listed again.
+			_, _ = n.ctr(ctx, "tasks", "delete", "--force", task) // Failures are retried on the next poll.
 		}
-		return fmt.Errorf("%d are left", len(tasks))
+		return fmt.Errorf("%d tasks remain", len(tasks))
 	}, n.containerd)
 }
 
-// killOrphans kills what the node's programs have left to process 1: containerd
-// parts with the shims of its containers at once, and one that is told to end
-// while another request is under way stays.
+// killOrphans kills the processes reparented to PID 1. containerd daemonizes its
+// shims, and a shim ignores a shutdown that races with another request.
 func killOrphans(ctx context.Context) error {
-	return process.WaitFor(ctx, "what the node's programs have left behind to end", func(context.Context) error {
+	return process.WaitFor(ctx, "orphaned processes to exit", func(context.Context) error {
 		text, err := os.ReadFile("/proc/1/task/1/children")
 		if err != nil {
 			return fmt.Errorf("cannot list the processes: %w", err)
@@ -72,19 +70,19 @@ func killOrphans(ctx context.Context) error {
 			if pid == os.Getpid() {
 				continue
 			}
-			_ = syscall.Kill(pid, syscall.SIGKILL) // An error means that it has just ended.
+			_ = syscall.Kill(pid, syscall.SIGKILL) // Fails only if the process has exited.
 			name, _ := os.ReadFile(filepath.Join("/proc", child, "comm"))
 			left = append(left, strings.TrimSpace(string(name))+" ("+child+")")
 		}
 		if len(left) > 0 {
-			return fmt.Errorf("left are %s", strings.Join(left, ", "))
+			return fmt.Errorf("still running: %s", strings.Join(left, ", "))
 		}
 		return nil
 	})
 }
 
-// unmount takes away all mounts under the node's folder, and the networks of
-// pods, the deepest first.
+// unmount detaches the mounts under stateDir and the pods' network namespaces,
+// deepest first.
 func unmount() error {
 	text, err := os.ReadFile("/proc/self/mounts")
 	if err != nil {
@@ -107,7 +105,7 @@ func unmount() error {
 	return failed
 }
 
-// podNetworks is where containerd keeps hold of the networks of pods.
+// podNetworks is where containerd bind-mounts the pods' network namespaces.
 const podNetworks = "/run/netns/"
 
 func isNodeMount(mounted string) bool {

@@ -9,18 +9,19 @@ import (
 	"syscall"
 )
 
-// serverAccount says as whom to run the server: nil for ourselves. PostgreSQL
-// refuses to run as root, so root runs it as its package's user, or as nobody.
+// serverAccount returns the credentials for the server, or nil for the current
+// user. PostgreSQL refuses to run as root, so root uses an unprivileged system
+// user.
 func serverAccount() (*syscall.Credential, error) {
 	if os.Geteuid() != 0 {
-		return nil, nil //nolint:nilnil // As ourselves, which is no failure.
+		return nil, nil //nolint:nilnil // Nil means the current user.
 	}
 	for _, name := range []string{serverProgram, "nobody"} {
 		if account, err := user.Lookup(name); err == nil {
 			return credential(account)
 		}
 	}
-	return nil, errors.New("cannot run PostgreSQL as root, and there is neither a user postgres nor nobody to run it as")
+	return nil, errors.New("cannot run PostgreSQL as root: create the system user postgres")
 }
 
 func credential(account *user.User) (*syscall.Credential, error) {

@@ -14,13 +14,12 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
-// oldestMajor is the oldest PostgreSQL that the product supports.
+// oldestMajor is the oldest PostgreSQL that the provider supports.
 const oldestMajor = 14
 
-// serverProgram is the server itself.
 const serverProgram = "postgres"
 
-// debianDirs is where Debian and its kin keep server binaries, off the PATH.
+// debianDirs matches Debian's server binary directories, which are not on PATH.
 const debianDirs = "/usr/lib/postgresql/*/bin"
 
 var versionText = regexp.MustCompile(`\(PostgreSQL\) (\d+)`)
@@ -31,18 +30,18 @@ type Binaries struct {
 	Major int
 }
 
-// Path is the full name of one program.
+// Path returns the path of a program.
 func (b Binaries) Path(program string) string { return filepath.Join(b.Dir, program) }
 
-// Find returns the newest installation on the PATH or where Debian keeps them.
-// If there is none, it installs the package when it may (as root, with apt),
-// and otherwise names what is missing.
+// Find returns the newest installation on PATH or in Debian's directories. If
+// there is none, it installs one with apt when running as root, and otherwise
+// returns an error.
 func Find(ctx context.Context, progress io.Writer) (Binaries, error) {
 	found, ok := newest(ctx, candidates())
 	if ok {
 		return found, nil
 	}
-	missing := fmt.Errorf("cannot find PostgreSQL %d or newer (initdb, postgres, psql) on the PATH or in %s: install the package \"postgresql\", or name a server of yours in FINOPS_TEST_POSTGRES", oldestMajor, debianDirs)
+	missing := fmt.Errorf("cannot find PostgreSQL %d or newer (initdb, postgres, psql) on the PATH or in %s: install the package \"postgresql\", or set FINOPS_TEST_POSTGRES to an existing server", oldestMajor, debianDirs)
 	apt, err := exec.LookPath("apt-get")
 	if os.Geteuid() != 0 || err != nil {
 		return Binaries{}, missing
@@ -58,9 +57,9 @@ func Find(ctx context.Context, progress io.Writer) (Binaries, error) {
 }
 
 func candidates() []string {
-	dirs, _ := filepath.Glob(debianDirs) // The pattern is sound.
+	dirs, _ := filepath.Glob(debianDirs) // The pattern is valid.
 	for _, dir := range filepath.SplitList(os.Getenv("PATH")) {
-		// A link on the PATH leads to where its sister programs are.
+		// Resolve symlinks to find the other binaries.
 		if initdb, err := filepath.EvalSymlinks(filepath.Join(dir, "initdb")); err == nil {
 			dirs = append(dirs, filepath.Dir(initdb))
 		}
@@ -79,7 +78,7 @@ func newest(ctx context.Context, dirs []string) (Binaries, bool) {
 	return best, best.Major > 0
 }
 
-// major is the version of a complete installation, 0 for anything else.
+// major returns the major version in dir, or 0 if the installation is incomplete.
 func major(ctx context.Context, dir string) int {
 	for _, program := range []string{"initdb", "psql"} {
 		if _, err := os.Stat(filepath.Join(dir, program)); err != nil {

@@ -1,7 +1,6 @@
-// Package postgres runs a throw-away PostgreSQL server from the machine's own
-// binaries: on a free loopback port, unless told otherwise, in a temporary folder
-// that goes when the server goes. Everybody on this machine may connect, nobody
-// from elsewhere.
+// Package postgres runs a temporary PostgreSQL server from the host's binaries. By
+// default it listens on a free loopback port and trusts all local clients. Its
+// data is removed when it stops.
 package postgres
 
 import (
@@ -24,22 +23,20 @@ const (
 	startTimeout   = 3 * time.Minute
 	stopGrace      = 20 * time.Second
 	attempts       = 5   // A free port may be taken before the server binds it.
-	maxConnections = 200 // Parallel test packages have pools of their own.
+	maxConnections = 200 // Parallel test packages each have a pool.
 	loopback       = "127.0.0.1/32"
 )
 
-// Options of a server.
+// Options configures Start.
 type Options struct {
-	// Fsync makes commits durable. A throw-away server only needs that when
-	// its speed is measured or its machine is switched off.
+	// Fsync makes commits durable. Only benchmarks and crash tests need it.
 	Fsync bool
 
-	// Address is where to listen, with the network whose clients are let in, such
-	// as 10.244.0.1/24; empty: on loopback. Somebody has to see to it that nobody
-	// else reaches it.
+	// Address is a CIDR such as 10.244.0.1/24: the server listens on the IP and trusts
+	// the whole subnet, which the caller must isolate. The default is loopback.
 	Address string
 
-	// Progress is told what takes long; nil: nobody.
+	// Progress, if set, receives messages about slow steps.
 	Progress io.Writer
 }
 
@@ -49,8 +46,8 @@ type Server struct {
 	Port     int
 
 	dir     string
-	host    string // Where it listens.
-	clients string // Who is let in, as a network.
+	host    string // Listen address.
+	clients string // Trusted subnet.
 	fsync   bool
 	account *syscall.Credential
 	process *process.Process
@@ -66,7 +63,7 @@ func Start(ctx context.Context, o Options) (*Server, error) {
 	}
 	address, clients, err := net.ParseCIDR(o.Address)
 	if err != nil {
-		return nil, fmt.Errorf("cannot read where PostgreSQL is to listen: %w", err)
+		return nil, fmt.Errorf("cannot parse the PostgreSQL listen address: %w", err)
 	}
 	binaries, err := Find(ctx, o.Progress)
 	if err != nil {
@@ -88,7 +85,7 @@ func Start(ctx context.Context, o Options) (*Server, error) {
 	return s, nil
 }
 
-// DSN names the maintenance database as the superuser.
+// DSN returns the superuser's connection string for the postgres database.
 func (s *Server) DSN() string {
 	return fmt.Sprintf("postgres://postgres@%s/postgres?sslmode=disable", net.JoinHostPort(s.host, strconv.Itoa(s.Port)))
 }
@@ -96,57 +93,54 @@ func (s *Server) DSN() string {
 // Done is closed when the server has ended.
 func (s *Server) Done() <-chan struct{} { return s.process.Done() }
 
-// Ended explains an end that nobody asked for.
+// Ended waits for Done and returns an error that describes the unexpected exit.
 func (s *Server) Ended() error { return s.process.Ended() }
 
-// Stop ends the server and removes its folder.
+// Stop stops the server and removes its data.
 func (s *Server) Stop() {
 	if s.process != nil {
 		s.process.Stop(stopGrace)
 	}
-	_ = syscall.Unmount(filepath.Join(s.dir, "small"), syscall.MNT_DETACH) // Most have none.
-	_ = os.RemoveAll(s.dir)                                                // A folder under the temporary one is no harm.
+	_ = syscall.Unmount(filepath.Join(s.dir, "small"), syscall.MNT_DETACH) // Only mounted by SmallDisk.
+	_ = os.RemoveAll(s.dir)                                                // Best effort; "harness clean" removes leftovers.
 }
 
 func (s *Server) data() string { return filepath.Join(s.dir, "data") }
 
-// Halt ends the server and keeps its data. It does not wait for clients to leave.
+// Halt performs a fast shutdown and keeps the data.
 func (s *Server) Halt() { s.process.Stop(stopGrace) }
 
-// Crash ends the server as pg_ctl's immediate mode does: nothing is written down
-// any more, and who is connected is cut off.
+// Crash performs an immediate shutdown: connections are dropped and there is no checkpoint.
 func (s *Server) Crash() {
-	_ = syscall.Kill(s.process.PID(), syscall.SIGQUIT) // An error means that it has just ended.
+	_ = syscall.Kill(s.process.PID(), syscall.SIGQUIT) // Fails only if the process has exited.
 	s.process.Stop(stopGrace)
 }
 
-// SmallDisk mounts a file system of so many bytes, on which the server may write,
-// and returns where. It asks for a mount namespace of one's own, with which it
-// goes.
+// SmallDisk mounts a tmpfs of size bytes that the server can write to, and returns
+// its path. Call it in a private mount namespace so that the mount cannot leak.
 func (s *Server) SmallDisk(size int64) (string, error) {
 	at := filepath.Join(s.dir, "small")
 	if err := os.Mkdir(at, 0o700); err != nil {
-		return "", fmt.Errorf("cannot make a small disk: %w", err)
+		return "", fmt.Errorf("cannot create a small disk: %w", err)
 	}
 	if err := syscall.Mount("tmpfs", at, "tmpfs", syscall.MS_NOSUID|syscall.MS_NODEV, fmt.Sprintf("size=%d,mode=0700", size)); err != nil {
 		return "", fmt.Errorf("cannot mount a small disk at %q: %w", at, err)
 	}
 	if s.account != nil {
 		if err := os.Chown(at, int(s.account.Uid), int(s.account.Gid)); err != nil {
-			return "", fmt.Errorf("cannot hand %q to the server's user: %w", at, err)
+			return "", fmt.Errorf("cannot chown %q to the server's user: %w", at, err)
 		}
 	}
 	return at, nil
 }
 
-// Resume serves the data of a server that was halted or has crashed again, on the
-// same port.
+// Resume restarts the server on the same port after Halt or Crash.
 func (s *Server) Resume(ctx context.Context) error { return s.run(ctx) }
 
 func (s *Server) start(ctx context.Context) error {
 	if s.account != nil {
 		if err := os.Chown(s.dir, int(s.account.Uid), int(s.account.Gid)); err != nil {
-			return fmt.Errorf("cannot hand folder %q to the server's user: %w", s.dir, err)
+			return fmt.Errorf("cannot chown %q to the server's user: %w", s.dir, err)
 		}
 	}
 	if err := s.initialise(ctx); err != nil {
@@ -171,7 +165,7 @@ func (s *Server) initialise(ctx context.Context) error {
 	}
 	rule := "host all all " + s.clients + " trust\n" // All databases, all users.
 	if err := os.WriteFile(filepath.Join(s.data(), "pg_hba.conf"), []byte(rule), 0o600); err != nil {
-		return fmt.Errorf("cannot limit PostgreSQL to this machine: %w", err)
+		return fmt.Errorf("cannot write pg_hba.conf: %w", err)
 	}
 	return nil
 }
@@ -193,7 +187,7 @@ func (s *Server) run(ctx context.Context) (err error) {
 	s.process, err = process.Start(process.Spec{
 		Name: serverProgram, Path: s.Binaries.Path(serverProgram), Args: s.arguments(s.fsync),
 		Dir: s.dir, LogDir: s.dir, User: s.account,
-		StopSignal: syscall.SIGINT, // PostgreSQL's fast shutdown: it does not wait for clients to leave.
+		StopSignal: syscall.SIGINT, // Fast shutdown: does not wait for clients.
 	})
 	if err != nil {
 		return err
@@ -210,7 +204,7 @@ func (s *Server) run(ctx context.Context) (err error) {
 func (s *Server) arguments(fsync bool) []string {
 	settings := []string{
 		"listen_addresses=" + s.host,
-		"unix_socket_directories=", // No socket: its path has a length limit that temporary folders can pass.
+		"unix_socket_directories=", // Temporary directories can exceed the socket path limit.
 		"max_connections=" + strconv.Itoa(maxConnections),
 		"timezone=UTC", "log_timezone=UTC",
 	}
@@ -225,8 +219,7 @@ func (s *Server) arguments(fsync bool) []string {
 	return args
 }
 
-// ready reads what pg_ctl reads: line 1 of the server's own file is its process
-// id, line 8 its state.
+// ready checks postmaster.pid like pg_ctl does: line 1 is the PID, line 8 the status.
 func (s *Server) ready(context.Context) error {
 	text, err := os.ReadFile(filepath.Join(s.data(), "postmaster.pid"))
 	if err != nil {

@@ -19,8 +19,7 @@ func query(t *testing.T, s *Server, sql string) string {
 	return strings.TrimSpace(string(out))
 }
 
-// A server serves, and leaves neither a folder, nor a process, nor an open
-// port when it is stopped.
+// Stop leaves no directory, process or open port behind.
 func TestServer(t *testing.T) {
 	temporary := t.TempDir()
 	if err := os.Chmod(temporary, 0o755); err != nil { // The server runs as another user if we are root.
@@ -54,11 +53,11 @@ func TestServer(t *testing.T) {
 		t.Errorf("files left: -want, +got:\n%s", diff)
 	}
 	if out, err := exec.Command(s.Binaries.Path("psql"), s.DSN(), "-XAtqc", "SELECT 1").CombinedOutput(); err == nil {
-		t.Errorf("somebody still answers on the port: %s", out)
+		t.Errorf("the server still accepts connections: %s", out)
 	}
 }
 
-// openToOthers lets other users pass through the folders that the test made.
+// openToOthers makes dir and its temporary parents accessible to other users.
 func openToOthers(t *testing.T, dir string) {
 	t.Helper()
 	for at := dir; strings.HasPrefix(at, os.TempDir()) && at != os.TempDir(); at = at[:strings.LastIndexByte(at, '/')] {
@@ -119,9 +118,9 @@ func TestNewest(t *testing.T) {
 		want   Binaries
 	}{
 		"Newest":     {reason: "The newest wins, wherever it is found.", dirs: []string{good, better, old}, want: Binaries{Dir: better, Major: 17}},
-		"TooOld":     {reason: "What the product does not support is not there.", dirs: []string{old}},
-		"Incomplete": {reason: "A client's package is no server.", dirs: []string{incomplete, good}, want: Binaries{Dir: good, Major: 15}},
-		"Nothing":    {reason: "A folder that is not there is no installation.", dirs: []string{t.TempDir() + "/none"}},
+		"TooOld":     {reason: "Unsupported versions are ignored.", dirs: []string{old}},
+		"Incomplete": {reason: "An installation without initdb is ignored.", dirs: []string{incomplete, good}, want: Binaries{Dir: good, Major: 15}},
+		"Nothing":    {reason: "A missing directory is ignored.", dirs: []string{t.TempDir() + "/none"}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -136,7 +135,7 @@ func TestNewest(t *testing.T) {
 	}
 }
 
-// A halted server is gone for its clients and keeps what they stored.
+// A halted server rejects connections and keeps its data.
 func TestHalt(t *testing.T) {
 	s, err := Start(t.Context(), Options{})
 	if err != nil {
@@ -148,7 +147,7 @@ func TestHalt(t *testing.T) {
 
 	s.Halt()
 	if out, err := exec.Command(s.Binaries.Path("psql"), s.DSN(), "-XAtqc", "SELECT 1").CombinedOutput(); err == nil {
-		t.Errorf("somebody still answers: %s", out)
+		t.Errorf("the server still accepts connections: %s", out)
 	}
 	if err := s.Resume(t.Context()); err != nil {
 		t.Fatal(err)

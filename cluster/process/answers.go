@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// CheckHTTP asks a URL for 200, and says what it answers otherwise.
+// CheckHTTP sends a GET request and returns an error unless the status is 200.
 func CheckHTTP(ctx context.Context, url string) error {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
@@ -22,7 +22,7 @@ func CheckHTTP(ctx context.Context, url string) error {
 	defer func() { _ = response.Body.Close() }()
 	text, err := io.ReadAll(io.LimitReader(response.Body, 500))
 	if response.StatusCode != http.StatusOK {
-		return errors.Join(fmt.Errorf("it answers %s: %s", response.Status, strings.TrimSpace(string(text))), err)
+		return errors.Join(fmt.Errorf("unexpected status %s: %s", response.Status, strings.TrimSpace(string(text))), err)
 	}
 	return err
 }

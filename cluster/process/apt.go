@@ -8,8 +8,7 @@ import (
 	"os/exec"
 )
 
-// AptInstall installs packages of Debian with the given apt-get, which has to
-// run as root.
+// AptInstall installs Debian packages with the given apt-get. It requires root.
 func AptInstall(ctx context.Context, apt string, progress io.Writer, packages ...string) error {
 	for _, args := range [][]string{{"update", "-q"}, append([]string{"install", "-q", "-y", "--no-install-recommends"}, packages...)} {
 		cmd := exec.CommandContext(ctx, apt, args...)

@@ -7,13 +7,12 @@ import (
 	"time"
 )
 
-// commandGrace is how long a command may take to end once it is asked to.
+// commandGrace is the time between SIGTERM and SIGKILL.
 const commandGrace = 20 * time.Second
 
-// Command is a program that is run to its end. It has a process group of its
-// own, so that a Ctrl-C in the terminal reaches the harness alone: a program
-// that the terminal ends looks as if it had failed. When the context ends the
-// whole group is asked to end too, and with the harness the program dies.
+// Command returns a command that runs in its own process group, so that Ctrl-C
+// reaches only the harness and is not mistaken for a failure of the command. The
+// group gets SIGTERM when ctx is cancelled, and the process when the harness dies.
 func Command(ctx context.Context, path string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, path, args...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGTERM}

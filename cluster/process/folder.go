@@ -10,8 +10,8 @@ import (
 
 const tempDirPrefix = "finops-"
 
-// TempDir makes a temporary folder for something of this process, which is to
-// remove it. If it is killed before, CleanFolders does.
+// TempDir creates a temporary directory named after this process. The caller
+// removes it; CleanTempDirs does so if the process is killed.
 func TempDir(kind string) (string, error) {
 	owner, err := Self()
 	if err != nil {
@@ -19,16 +19,16 @@ func TempDir(kind string) (string, error) {
 	}
 	dir, err := os.MkdirTemp("", tempDirPrefix+kind+"-"+owner.String()+"-")
 	if err != nil {
-		return "", fmt.Errorf("cannot make a temporary folder: %w", err)
+		return "", fmt.Errorf("cannot create a temporary directory: %w", err)
 	}
 	return dir, nil
 }
 
-// CleanTempDirs removes the temporary folders of processes that live no longer.
+// CleanTempDirs removes the TempDir directories of processes that have exited.
 func CleanTempDirs() error {
 	dirs, err := filepath.Glob(filepath.Join(os.TempDir(), tempDirPrefix+"*-*-*-*-*"))
 	if err != nil {
-		return fmt.Errorf("cannot list temporary folders: %w", err)
+		return fmt.Errorf("cannot list temporary directories: %w", err)
 	}
 	var failed error
 	for _, dir := range dirs {
@@ -39,11 +39,10 @@ func CleanTempDirs() error {
 	return failed
 }
 
-// tempDirOwner reads the owner from a folder's name; what is not named like ours
-// has none.
+// tempDirOwner parses the owner from the name of a TempDir directory.
 func tempDirOwner(name string) (Owner, bool) {
 	parts := strings.Split(name, "-")
-	if len(parts) != 6 { // finops, the kind, three of the owner, and something to tell it from others.
+	if len(parts) != 6 { // finops-<kind>-<pid>-<start time>-<namespace>-<random>.
 		return Owner{}, false
 	}
 	owner, err := ParseOwner(strings.Join(parts[2:5], "-"))

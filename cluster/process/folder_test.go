@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// Only what belongs to a process that is gone is removed.
+// Only the directories of exited processes are removed.
 func TestCleanTempDirs(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir())
 	self, err := Self()

@@ -9,13 +9,12 @@ import (
 	"syscall"
 )
 
-// ErrInterrupted is the cause of a context that Lifetime has ended.
-var ErrInterrupted = errors.New("told to stop")
+// ErrInterrupted is the cause of a context cancelled by a signal or by closing stdin.
+var ErrInterrupted = errors.New("interrupted")
 
-// Lifetime returns a context that ends on SIGINT, SIGTERM or SIGHUP, and when
-// stdin, if it is a pipe or a socket, is closed at its other end. So whoever
-// started a harness with a pipe takes it down by ending, however it ends. A
-// terminal and /dev/null have no other end, and are left alone.
+// Lifetime returns a context that is cancelled on SIGINT, SIGTERM or SIGHUP, or at
+// EOF if stdin is a pipe or socket. A parent that holds the pipe therefore stops
+// the harness even if it crashes. Terminals and /dev/null are ignored.
 func Lifetime(ctx context.Context, stdin *os.File) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	signals := make(chan os.Signal, 1)
@@ -26,7 +25,7 @@ func Lifetime(ctx context.Context, stdin *os.File) (context.Context, context.Can
 			cancel(ErrInterrupted)
 		case <-ctx.Done():
 		}
-		signal.Stop(signals) // A second signal ends the harness at once.
+		signal.Stop(signals) // A second signal terminates the harness immediately.
 	}()
 	if isPipe(stdin) {
 		go func() {

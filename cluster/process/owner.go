@@ -8,16 +8,15 @@ import (
 	"strings"
 )
 
-// An Owner says which process something belongs to: its id, when it has
-// started, so that a later process with the same id owns nothing, and in which
-// namespace the id counts. As text it can be part of a file's name.
+// An Owner identifies a process by PID, start time and PID namespace. The start
+// time guards against PID reuse. Its string form is safe in file names.
 type Owner struct {
 	pid       int
-	started   uint64 // In the kernel's ticks since boot.
-	namespace uint64 // The kernel's number of it.
+	started   uint64 // Clock ticks since boot.
+	namespace uint64 // Inode of the PID namespace.
 }
 
-// Self is this process.
+// Self returns the Owner of the current process.
 func Self() (Owner, error) {
 	started, err := startTime(os.Getpid())
 	if err != nil {
@@ -27,20 +26,20 @@ func Self() (Owner, error) {
 	return Owner{os.Getpid(), started, namespace}, err
 }
 
-// ParseOwner reads what String has written.
+// ParseOwner parses the output of Owner.String.
 func ParseOwner(text string) (Owner, error) {
 	var o Owner
 	if n, err := fmt.Sscanf(text+"\n", "%d-%d-%d\n", &o.pid, &o.started, &o.namespace); n != 3 || err != nil {
-		return Owner{}, fmt.Errorf("cannot read an owner from %q", text)
+		return Owner{}, fmt.Errorf("cannot parse process owner %q", text)
 	}
 	return o, nil
 }
 
-// String is what ParseOwner reads.
+// String returns "<pid>-<start time>-<namespace>".
 func (o Owner) String() string { return fmt.Sprintf("%d-%d-%d", o.pid, o.started, o.namespace) }
 
-// Alive says whether the process may still run. Of another namespace than ours,
-// as in a container that shares a folder with us, we cannot tell, so it does.
+// Alive reports whether the process may still be running. Processes in another PID
+// namespace, such as a container that shares a directory, are assumed to be alive.
 func (o Owner) Alive() bool {
 	if ours, err := namespace(); err != nil || o.namespace != ours {
 		return true
@@ -49,28 +48,28 @@ func (o Owner) Alive() bool {
 	return err == nil && started == o.started
 }
 
-// namespace is the number of the one that process ids count in.
+// namespace returns the inode of the current PID namespace.
 func namespace() (uint64, error) {
 	text, err := os.Readlink("/proc/self/ns/pid")
 	if err != nil {
-		return 0, fmt.Errorf("cannot ask in which namespace process ids count: %w", err)
+		return 0, fmt.Errorf("cannot read the PID namespace: %w", err)
 	}
 	number, err := strconv.ParseUint(strings.Trim(text, "pid:[]"), 10, 64)
 	if err != nil {
-		return 0, fmt.Errorf("cannot read the namespace %q: %w", text, err)
+		return 0, fmt.Errorf("cannot parse PID namespace %q: %w", text, err)
 	}
 	return number, nil
 }
 
-// startTime asks the kernel when a process has started.
+// startTime returns a process's start time in clock ticks since boot.
 func startTime(pid int) (uint64, error) {
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err != nil {
-		return 0, fmt.Errorf("cannot ask when process %d has started: %w", pid, err)
+		return 0, fmt.Errorf("cannot read the start time of process %d: %w", pid, err)
 	}
-	// The second field is the program's name in brackets and may hold blanks.
+	// Skip the parenthesized command name, which may contain spaces.
 	fields := strings.Fields(string(text[bytes.LastIndexByte(text, ')')+1:]))
-	const state, started = 0, 19 // They are fields 3 and 22, and these begin with field 3.
+	const state, started = 0, 19 // Fields 3 and 22 in proc(5).
 	if len(fields) <= started || fields[state] == "Z" {
 		return 0, fmt.Errorf("process %d has ended", pid)
 	}

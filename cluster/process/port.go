@@ -7,15 +7,15 @@ import (
 	"strconv"
 )
 
-// The range that QuietPort draws from lies below the one that the kernel gives
-// to outgoing connections.
+// A port range below the kernel's ephemeral range.
 const (
 	firstPort = 20000
 	portCount = 12000
 )
 
-// NonEphemeralPort returns a free loopback port for a server that stops and starts
-// again: no connection takes it in between, as it might one of FreePorts.
+// NonEphemeralPort returns a free loopback port for a server that restarts. Unlike
+// a port from FreePorts, it is never assigned to an outgoing connection in
+// between.
 func NonEphemeralPort() (int, error) {
 	for range portCount {
 		port := firstPort + rand.IntN(portCount)
@@ -24,16 +24,15 @@ func NonEphemeralPort() (int, error) {
 			continue
 		}
 		if err := l.Close(); err != nil {
-			return 0, fmt.Errorf("cannot give back port %d: %w", port, err)
+			return 0, fmt.Errorf("cannot release port %d: %w", port, err)
 		}
 		return port, nil
 	}
 	return 0, fmt.Errorf("cannot find a free loopback port from %d to %d", firstPort, firstPort+portCount-1)
 }
 
-// FreePorts returns n different TCP ports that were free on the loopback
-// interface a moment ago. Somebody may take one before its server does, so
-// whoever starts a server has to be ready to try again.
+// FreePorts returns n distinct free loopback ports. Another process may take one
+// first, so callers must retry if binding fails.
 func FreePorts(n int) ([]int, error) {
 	ports := make([]int, 0, n)
 	for range n {
@@ -41,7 +40,7 @@ func FreePorts(n int) ([]int, error) {
 		if err != nil {
 			return nil, fmt.Errorf("cannot find a free loopback port: %w", err)
 		}
-		defer func() { _ = l.Close() }() // All stay open until the last is found, so no two are equal.
+		defer func() { _ = l.Close() }() // Keep all open so that the ports are distinct.
 		_, port, err := net.SplitHostPort(l.Addr().String())
 		if err != nil {
 			return nil, fmt.Errorf("cannot read a loopback address: %w", err)

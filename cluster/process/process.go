@@ -1,6 +1,5 @@
-// Package process starts the programs a test cluster consists of and stops
-// them by their own process id. What it starts dies with the harness, even if
-// the harness is killed hard, and writes its output to a file of its own.
+// Package process supervises the child processes of a test cluster. Each logs to
+// its own file, is stopped by PID, and exits with the harness even after SIGKILL.
 package process
 
 import (
@@ -14,21 +13,20 @@ import (
 	"time"
 )
 
-// A Spec says what to run.
+// A Spec describes a process to start.
 type Spec struct {
-	Name string   // What errors and the log file call it.
+	Name string   // Used in errors and as the log file name.
 	Path string   // The program.
 	Args []string // Without the program's name.
-	Dir  string   // Working directory; empty: the harness's own.
-	Env  []string // Whole environment; nil: the harness's own.
+	Dir  string   // Working directory; inherited if empty.
+	Env  []string // Complete environment; inherited if nil.
 
-	LogDir string // The output goes to <LogDir>/<Name>.log, appended. Made if it is missing.
+	LogDir string // Output is appended to <LogDir>/<Name>.log. Created if missing.
 
-	// User runs the program as somebody else; nil: as the harness's own user.
+	// User, if set, is the user to run as.
 	User *syscall.Credential
 
-	// StopSignal asks the program to end; zero: SIGTERM. It is also what the
-	// kernel sends when the harness dies without having stopped it.
+	// StopSignal is sent by Stop, and by the kernel if the harness dies. The default is SIGTERM.
 	StopSignal syscall.Signal
 }
 
@@ -41,15 +39,15 @@ type Process struct {
 	err  error // Valid once done is closed.
 }
 
-// Start runs the program in a process group of its own, so that a Ctrl-C in
-// the terminal reaches the harness alone, which then stops things in order.
+// Start runs the program in its own process group, so that Ctrl-C reaches only the
+// harness, which then shuts down in order.
 func Start(spec Spec) (*Process, error) {
 	if spec.StopSignal == 0 {
 		spec.StopSignal = syscall.SIGTERM
 	}
 	p := &Process{spec: spec, log: filepath.Join(spec.LogDir, spec.Name+".log"), done: make(chan struct{})}
 	if err := os.MkdirAll(spec.LogDir, 0o755); err != nil {
-		return nil, fmt.Errorf("cannot make the folder for the log of %q: %w", spec.Name, err)
+		return nil, fmt.Errorf("cannot create the directory for the log of %q: %w", spec.Name, err)
 	}
 	out, err := os.OpenFile(p.log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
@@ -74,24 +72,23 @@ func Start(spec Spec) (*Process, error) {
 // PID is the process id.
 func (p *Process) PID() int { return p.cmd.Process.Pid }
 
-// Log is the file with the program's output.
+// Log returns the path of the log file.
 func (p *Process) Log() string { return p.log }
 
 // Done is closed when the program has ended.
 func (p *Process) Done() <-chan struct{} { return p.done }
 
-// Ended explains an end that nobody asked for, with the last lines of the log.
+// Ended waits for the process to exit and returns an error with the tail of its log.
 func (p *Process) Ended() error {
 	<-p.done
 	reason := p.err
 	if reason == nil {
 		reason = errors.New("exit status 0")
 	}
-	return fmt.Errorf("%s ended by itself: %w; its log %s ends with:\n%s", p.spec.Name, reason, p.log, Tail(p.log, 12))
+	return fmt.Errorf("%s exited unexpectedly: %w; its log %s ends with:\n%s", p.spec.Name, reason, p.log, Tail(p.log, 12))
 }
 
-// Stop asks the program to end, and kills it after the grace period. It
-// returns once the program is gone.
+// Stop sends StopSignal, then SIGKILL after the grace period, and waits for the exit.
 func (p *Process) Stop(grace time.Duration) {
 	for _, signal := range []syscall.Signal{p.spec.StopSignal, syscall.SIGKILL} {
 		select {
@@ -99,7 +96,7 @@ func (p *Process) Stop(grace time.Duration) {
 			return
 		default:
 		}
-		_ = p.cmd.Process.Signal(signal) // An error means that it has just ended.
+		_ = p.cmd.Process.Signal(signal) // Fails only if the process has exited.
 		select {
 		case <-p.done:
 			return
@@ -109,8 +106,7 @@ func (p *Process) Stop(grace time.Duration) {
 	<-p.done
 }
 
-// Tail returns the last lines of a file, indented; a file that cannot be read
-// has none.
+// Tail returns the last lines of a file, indented. Read errors are ignored.
 func Tail(path string, lines int) string {
 	text, _ := os.ReadFile(path)
 	all := strings.Split(strings.TrimRight(string(text), "\n"), "\n")

@@ -23,7 +23,7 @@ func shell(t *testing.T, script string) *Process {
 	return p
 }
 
-// logged waits until the program has said something.
+// logged waits until text appears in the process's log.
 func logged(t *testing.T, p *Process, text string) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -46,14 +46,14 @@ func TestStop(t *testing.T) {
 		grace  time.Duration
 		want   string
 	}{
-		"Asked": {
-			reason: "A program that ends when asked has the time to tidy up.",
+		"Graceful": {
+			reason: "A process that handles SIGTERM can clean up.",
 			script: `trap 'echo tidied; exit 0' TERM; echo started; while :; do sleep 0.05; done`,
 			grace:  time.Minute,
 			want:   "    started\n    tidied",
 		},
 		"Killed": {
-			reason: "A program that does not is killed.",
+			reason: "A process that ignores SIGTERM is killed.",
 			script: `trap '' TERM; echo started; while :; do sleep 0.05; done`,
 			grace:  50 * time.Millisecond,
 			want:   "    started",
@@ -77,9 +77,9 @@ func TestStop(t *testing.T) {
 func TestWaitForEndedProcess(t *testing.T) {
 	p := shell(t, `echo cannot bind; exit 3`)
 	err := WaitFor(t.Context(), "the server", func(context.Context) error { return errors.New("no answer") }, p)
-	for _, want := range []string{"cannot wait for the server", "script ended by itself", "exit status 3", "cannot bind"} {
+	for _, want := range []string{"cannot wait for the server", "script exited unexpectedly", "exit status 3", "cannot bind"} {
 		if err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("got error %v, want it to say %q", err, want)
+			t.Errorf("got error %v, want it to contain %q", err, want)
 		}
 	}
 }
@@ -90,7 +90,7 @@ func TestWaitForGivesUp(t *testing.T) {
 	last := errors.New("no answer")
 	err := WaitFor(ctx, "the server", func(context.Context) error { return last })
 	if !errors.Is(err, ErrInterrupted) || !errors.Is(err, last) {
-		t.Errorf("got %v, want the reason to give up and the last answer", err)
+		t.Errorf("WaitFor() = %v, want the cancellation cause and the last error", err)
 	}
 }
 

@@ -6,12 +6,10 @@ import (
 	"time"
 )
 
-// pollInterval is how often a condition outside this process is looked at.
 const pollInterval = 50 * time.Millisecond
 
-// WaitFor looks until done says yes. It gives up when the context ends, saying
-// what was waited for and why the last look said no, or when one of the
-// processes that the condition depends on ends.
+// WaitFor polls until done returns nil. It fails if one of the given processes
+// exits, or if ctx is cancelled, in which case the error wraps done's last error.
 func WaitFor(ctx context.Context, what string, done func(context.Context) error, on ...*Process) error {
 	tick := time.NewTicker(pollInterval)
 	defer tick.Stop()
@@ -29,7 +27,7 @@ func WaitFor(ctx context.Context, what string, done func(context.Context) error,
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("cannot wait any longer for %s (%w); last seen: %w", what, context.Cause(ctx), last)
+			return fmt.Errorf("stopped waiting for %s (%w); last error: %w", what, context.Cause(ctx), last)
 		case <-tick.C:
 		}
 	}

@@ -21,7 +21,7 @@ const (
 	jobNameLabel        = "metadata.labels['" + jobNameKey + "']"
 )
 
-// cronJob is what a run needs of the CronJob that the controller has made.
+// cronJob is a partial CronJob.
 type cronJob struct {
 	Metadata struct{ Name string }
 	Spec     struct {
@@ -52,15 +52,14 @@ type variable struct {
 	}
 }
 
-// A Usage is what one run took.
+// Usage is the resource usage of one collector run.
 type Usage struct {
 	Wall, CPU   time.Duration
-	MemoryBytes int64 // The most it has held at once.
+	MemoryBytes int64 // Peak resident set size.
 }
 
-// RunCostJob does what a node would do with the CostJob's next pod: it runs
-// the container that the controller has written, for the hour that the CronJob
-// would have been due at. The run's log is a file; an error ends with its tail.
+// RunCostJob runs the container of the CostJob's CronJob as a local process, as if
+// scheduled at hour. Output goes to a log file, whose tail is included in errors.
 func (p *Product) RunCostJob(ctx context.Context, namespace, name string, hour time.Time) (Usage, error) {
 	var job cronJob
 	if err := p.Kubectl.Get(ctx, &job, "cronjob", name+"-cronjob", "--namespace="+namespace); err != nil {
@@ -88,9 +87,9 @@ func (s podSpec) loader() (container, error) {
 	return container{}, fmt.Errorf("it has no container %q", containerName)
 }
 
-// fields are those of the pod that the CronJob would have made at an hour. The
-// annotation with the scheduled time is on the Job alone, so a real pod finds
-// that variable empty and goes by its Job's name; both are given here.
+// fields returns the downward API values of a pod scheduled at hour. Real pods
+// lack the scheduled-timestamp annotation, which is only on the Job, and fall back
+// to the Job's name. Both are set here.
 func (j cronJob) fields(hour time.Time) map[string]string {
 	return map[string]string{
 		scheduledAnnotation: hour.UTC().Format(time.RFC3339),
@@ -98,8 +97,7 @@ func (j cronJob) fields(hour time.Time) map[string]string {
 	}
 }
 
-// environment resolves a container's variables as a kubelet would, given the
-// fields of its pod.
+// environment resolves a container's env like a kubelet, using fields for the downward API.
 func (p *Product) environment(ctx context.Context, namespace, account string, variables []variable, fields map[string]string) ([]string, error) {
 	kubeconfig, err := p.Credentials(ctx, namespace, account)
 	if err != nil {
@@ -120,7 +118,7 @@ func (p *Product) environment(ctx context.Context, namespace, account string, va
 				value, known = fields[v.ValueFrom.FieldRef.FieldPath]
 			}
 			if !known {
-				return nil, fmt.Errorf("variable %s has a source that the harness does not know", v.Name)
+				return nil, fmt.Errorf("variable %s has an unsupported valueFrom source", v.Name)
 			}
 		}
 		env = append(env, v.Name+"="+value)
@@ -135,7 +133,7 @@ func (p *Product) secret(ctx context.Context, namespace, name, key string) (stri
 	}
 	value, err := base64.StdEncoding.DecodeString(secret.Data[key])
 	if err != nil || len(value) == 0 {
-		return "", errors.Join(fmt.Errorf("secret %q has nothing under %q", name, key), err)
+		return "", errors.Join(fmt.Errorf("secret %q has no value for key %q", name, key), err)
 	}
 	return string(value), nil
 }

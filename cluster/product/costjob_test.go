@@ -12,7 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// cronJobText is what an API server would say about a generated CronJob.
+// cronJobText is a generated CronJob as the API server returns it.
 const cronJobText = `{"metadata": {"name": "charges-cronjob"}, "spec": {"jobTemplate": {"spec": {"template": {"spec": {"serviceAccountName": "runner", "containers": [
   {"name": "sidecar", "args": ["--wrong"]},
   {"name": "loader", "args": ["--mode=collectionjob", "--clock-offset=1h0m0s"], "env": [
@@ -33,7 +33,7 @@ func script(t *testing.T, name, text string) string {
 	return path
 }
 
-// newProduct has a kubectl that knows one CronJob, given by its text, and one Secret.
+// newProduct returns a Product whose fake kubectl serves cronJob and one Secret.
 func newProduct(t *testing.T, cronJob, binary string) *Product {
 	t.Helper()
 	kubectl := script(t, "kubectl", `
@@ -57,8 +57,8 @@ esac`)
 
 var at = time.Date(2026, 4, 1, 13, 0, 0, 0, time.UTC)
 
-// A run has the container's arguments and variables, the clock of the harness, and
-// nothing of the developer's that could lead it elsewhere.
+// A run gets the container's args and env and the harness's clock offset, but not
+// the developer's environment.
 func TestRunCostJob(t *testing.T) {
 	t.Setenv("POSTGRES_CONNECTION_STRING", "postgres://production")
 	t.Setenv("KUBECONFIG", "/home/me/production")
@@ -70,7 +70,7 @@ func TestRunCostJob(t *testing.T) {
 		t.Fatal(err)
 	}
 	if usage.Wall <= 0 || usage.MemoryBytes <= 0 {
-		t.Errorf("got usage %+v, want what the run took", usage)
+		t.Errorf("usage = %+v, want positive values", usage)
 	}
 	log, err := os.ReadFile(filepath.Join(p.Logs, "charges-2026-04-01T13.log"))
 	if err != nil {
@@ -101,7 +101,7 @@ func TestRunCostJobFails(t *testing.T) {
 		want    []string
 	}{
 		"Run": {
-			reason:  "A run that fails shows the end of its log, and where the rest is.",
+			reason:  "The error includes the log's path and tail.",
 			cronJob: cronJobText, binary: "echo no database; exit 1", name: "charges",
 			want: []string{"exit status 1", "no database", "charges-2026-04-01T13.log"},
 		},
@@ -111,19 +111,19 @@ func TestRunCostJobFails(t *testing.T) {
 			want: []string{`cannot read the CronJob of CostJob "allocations"`, "no such object"},
 		},
 		"NoLoader": {
-			reason:  "Without its container there is nothing to run.",
+			reason:  "The loader container is required.",
 			cronJob: strings.ReplaceAll(cronJobText, `"loader"`, `"other"`), name: "charges",
 			want: []string{`it has no container "loader"`},
 		},
 		"UnknownSource": {
-			reason:  "A variable from somewhere else must not silently be empty.",
+			reason:  "An unsupported source is an error, not an empty value.",
 			cronJob: strings.ReplaceAll(cronJobText, "metadata.labels['batch.kubernetes.io/job-name']", "status.podIP"), name: "charges",
-			want: []string{"variable JOB_NAME has a source that the harness does not know"},
+			want: []string{"variable JOB_NAME has an unsupported valueFrom source"},
 		},
 		"EmptySecret": {
-			reason:  "Nor must a secret.",
+			reason:  "A missing Secret key is an error.",
 			cronJob: strings.ReplaceAll(cronJobText, `"key": "POSTGRES_CONNECTION_STRING"`, `"key": "OTHER"`), name: "charges",
-			want: []string{`secret "charges-costjob-secret" has nothing under "OTHER"`},
+			want: []string{`secret "charges-costjob-secret" has no value for key "OTHER"`},
 		},
 	}
 	for name, tc := range cases {
@@ -131,7 +131,7 @@ func TestRunCostJobFails(t *testing.T) {
 			_, err := newProduct(t, tc.cronJob, tc.binary).RunCostJob(t.Context(), "system", tc.name, at)
 			for _, want := range tc.want {
 				if err == nil || !strings.Contains(err.Error(), want) {
-					t.Errorf("%s\ngot error %v, want it to say %q", tc.reason, err, want)
+					t.Errorf("%s\ngot error %v, want it to contain %q", tc.reason, err, want)
 				}
 			}
 		})

@@ -10,10 +10,10 @@ import (
 
 const allocationType = "ResourceCostCollection"
 
-// runDelay is how long after the full hour its runs start.
+// runDelay is the time from the full hour to the start of its runs.
 const runDelay = 5 * time.Second
 
-// costJob is what is read of a CostJob to run it.
+// costJob is a partial CostJob.
 type costJob struct {
 	Metadata struct{ Namespace, Name string }
 	Spec     struct{ Type string }
@@ -21,25 +21,25 @@ type costJob struct {
 
 func (j costJob) String() string { return j.Metadata.Namespace + "/" + j.Metadata.Name }
 
-// StartHour sets business time to just after the full hour.
+// StartHour sets the simulated time to just after the full hour.
 func (p *Product) StartHour(ctx context.Context, hour time.Time) error {
 	return p.MoveTo(ctx, hour.Add(runDelay))
 }
 
-// NextHour moves business time to the next full hour and runs every CostJob of
-// the cluster for it, whatever its interval. It returns the hour and who has run.
+// NextHour advances to the next full hour and runs every CostJob, regardless of
+// its interval. It returns the hour and the CostJobs that ran.
 func (p *Product) NextHour(ctx context.Context) (time.Time, []string, error) {
 	return NextHour(ctx, p, p.Kubectl)
 }
 
-// A Mover moves time and runs CostJobs, in whatever way.
+// A Mover sets the simulated time and runs CostJobs.
 type Mover interface {
 	Now() time.Time
 	MoveTo(ctx context.Context, at time.Time) error
 	RunCostJob(ctx context.Context, namespace, name string, hour time.Time) (Usage, error)
 }
 
-// NextHour does for any mover what the Product's own method says.
+// NextHour implements Product.NextHour for any Mover.
 func NextHour(ctx context.Context, p Mover, kubectl Kubectl) (time.Time, []string, error) {
 	hour := p.Now().Truncate(time.Hour).Add(time.Hour)
 	if err := p.MoveTo(ctx, hour.Add(runDelay)); err != nil {
@@ -59,7 +59,7 @@ func NextHour(ctx context.Context, p Mover, kubectl Kubectl) (time.Time, []strin
 	return hour, ran, nil
 }
 
-// inOrder puts those that measure before those that charge.
+// inOrder sorts allocation jobs before charge jobs, then by name.
 func inOrder(jobs []costJob) []costJob {
 	rank := func(j costJob) int {
 		if j.Spec.Type == allocationType {

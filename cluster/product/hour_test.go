@@ -24,6 +24,6 @@ func TestInOrder(t *testing.T) {
 	}
 	want := []string{"a/z", "c/x", "a/y", "b/x"}
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("What is charged has to be measured first, and there is one order.\n-want, +got:\n%s", diff)
+		t.Errorf("inOrder(): -want, +got:\n%s", diff)
 	}
 }

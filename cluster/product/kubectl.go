@@ -11,15 +11,15 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
-// A Kubectl speaks to one cluster.
+// Kubectl runs kubectl against one cluster.
 type Kubectl struct {
 	Path       string
 	Kubeconfig string
-	Cache      string // Folder for what it remembers of the cluster.
-	Dir        string // File names are relative to it.
+	Cache      string // Discovery cache directory.
+	Dir        string // Working directory.
 }
 
-// Run returns what kubectl prints. An error says what it said.
+// Run returns kubectl's stdout. Errors include its stderr.
 func (k Kubectl) Run(ctx context.Context, args ...string) (string, error) {
 	cmd := process.Command(ctx, k.Path, args...)
 	cmd.Dir = k.Dir
@@ -32,24 +32,24 @@ func (k Kubectl) Run(ctx context.Context, args ...string) (string, error) {
 	return out.String(), nil
 }
 
-// Environment is what kubectl is run with.
+// Environment returns the environment for kubectl.
 func (k Kubectl) Environment() []string {
 	return append(os.Environ(), "KUBECONFIG="+k.Kubeconfig, "KUBECACHEDIR="+k.Cache)
 }
 
-// Get reads one object, or a list, into a value.
+// Get decodes the output of kubectl get.
 func (k Kubectl) Get(ctx context.Context, into any, args ...string) error {
 	return k.read(ctx, into, append([]string{"get", "--output=json"}, args...)...)
 }
 
-// read reads the JSON that a command prints.
+// read decodes a command's JSON output.
 func (k Kubectl) read(ctx context.Context, into any, args ...string) error {
 	text, err := k.Run(ctx, args...)
 	if err != nil {
 		return err
 	}
 	if err := json.Unmarshal([]byte(text), into); err != nil {
-		return fmt.Errorf("cannot read what kubectl %s prints: %w", strings.Join(args, " "), err)
+		return fmt.Errorf("cannot decode the output of kubectl %s: %w", strings.Join(args, " "), err)
 	}
 	return nil
 }

@@ -10,11 +10,10 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
-// podTimeout is how long a Job's pod may take to come: the controller manager
-// makes it.
+// podTimeout bounds the wait for the Job controller to create a pod.
 const podTimeout = 3 * time.Minute
 
-// pod is what a node needs of one.
+// pod is a partial Pod.
 type pod struct {
 	Metadata struct {
 		Name                string
@@ -24,8 +23,8 @@ type pod struct {
 	Status struct{ Phase string }
 }
 
-// fields are the pod's own, by the paths that its variables name them by. What is
-// not there is empty, as it is for a kubelet.
+// fields returns the downward API values by field path. As with a kubelet, an
+// absent label or annotation is empty.
 func (p pod) fields() map[string]string {
 	fields := map[string]string{scheduledAnnotation: "", jobNameLabel: ""}
 	for key, value := range p.Metadata.Annotations {
@@ -37,10 +36,9 @@ func (p pod) fields() map[string]string {
 	return fields
 }
 
-// RunJob does what a node would do with the waiting pod of a Job, which may have
-// been suspended until now: it runs the container with the arguments and variables
-// of that pod, and says in the pod's status how it has ended, by which the Job goes
-// on. The run's log is a file.
+// RunJob acts as the kubelet for a Job. It unsuspends the Job, runs the container
+// of its Pending pod as a local process, and sets the pod's phase so that the Job
+// progresses. Output goes to a log file.
 func (p *Product) RunJob(ctx context.Context, namespace, name string) (Usage, error) {
 	if _, err := p.Kubectl.Run(ctx, "patch", "job", name, "--namespace="+namespace, "--type=merge", `--patch={"spec":{"suspend":false}}`); err != nil {
 		return Usage{}, err
@@ -54,7 +52,7 @@ func (p *Product) RunJob(ctx context.Context, namespace, name string) (Usage, er
 		return Usage{}, fmt.Errorf("cannot run pod %q: %w", waiting.Metadata.Name, err)
 	}
 	if len(loader.Command) > 0 {
-		return Usage{}, fmt.Errorf("cannot run pod %q: it has a command, want the image's", waiting.Metadata.Name)
+		return Usage{}, fmt.Errorf("cannot run pod %q: it has a command, but only the image's entrypoint is supported", waiting.Metadata.Name)
 	}
 	env, err := p.environment(ctx, namespace, waiting.Spec.ServiceAccountName, loader.Env, waiting.fields())
 	if err != nil {
@@ -71,7 +69,7 @@ func (p *Product) RunJob(ctx context.Context, namespace, name string) (Usage, er
 	return usage, errors.Join(failed, err)
 }
 
-// waitingPod waits for a pod of a Job that nobody has run yet.
+// waitingPod waits for a Pending pod of the Job.
 func (p *Product) waitingPod(ctx context.Context, namespace, job string) (waiting pod, err error) {
 	ctx, cancel := context.WithTimeout(ctx, podTimeout)
 	defer cancel()
@@ -86,7 +84,7 @@ func (p *Product) waitingPod(ctx context.Context, namespace, job string) (waitin
 				return nil
 			}
 		}
-		return fmt.Errorf("none of its %d pods is waiting", len(list.Items))
+		return fmt.Errorf("none of its %d pods is Pending", len(list.Items))
 	})
 	return waiting, err
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// podText is what an API server says of the pod of a Job that was made by hand:
-// no annotation says for when, and its Job's name says nothing of it either.
+// podText lists the pods of a manually created Job. Neither an annotation nor the
+// Job's name gives a scheduled time.
 const podText = `{"items": [
  {"metadata": {"name": "charges-now-old"}, "spec": {}, "status": {"phase": "Failed"}},
  {"metadata": {"name": "charges-now-x", "labels": {"batch.kubernetes.io/job-name": "charges-now"}}, "status": {"phase": "Pending"},
@@ -20,8 +20,8 @@ const podText = `{"items": [
     {"name": "SCHEDULED_TIMESTAMP", "valueFrom": {"fieldRef": {"fieldPath": "metadata.annotations['batch.kubernetes.io/cronjob-scheduled-timestamp']"}}},
     {"name": "JOB_NAME", "valueFrom": {"fieldRef": {"fieldPath": "metadata.labels['batch.kubernetes.io/job-name']"}}}]}]}}]}`
 
-// newPodProduct has a kubectl that knows pods, given by their text, and writes
-// down what it was told to change.
+// newPodProduct returns a Product whose fake kubectl serves pods and records
+// patches in the file changes.
 func newPodProduct(t *testing.T, pods, binary string) (p *Product, changes string) {
 	t.Helper()
 	p = newProduct(t, cronJobText, binary)
@@ -50,7 +50,7 @@ func TestRunJob(t *testing.T) {
 		err    string
 	}{
 		"Succeeds": {
-			reason: "The pod's own variables and nothing else: for when it runs it is not told.",
+			reason: "The run gets only the pod's env, without a scheduled time.",
 			pods:   podText, binary: `echo "args $*"; env | grep -v -e ^PWD= -e ^SHLVL= -e ^_= -e ^PATH= -e ^HOME= -e ^TMPDIR=`,
 			log: []string{
 				"JOB_NAME=charges-now", "KUBECONFIG=/system-runner.kubeconfig", "POSTGRES_CONNECTION_STRING=postgres://a", "SCHEDULED_TIMESTAMP=",
@@ -59,19 +59,19 @@ func TestRunJob(t *testing.T) {
 			status: `patch pod charges-now-x --namespace=system --subresource=status --type=merge --patch={"status":{"phase":"Succeeded"}}`,
 		},
 		"Fails": {
-			reason: "A run that fails is a pod that has failed; its Job makes another.",
+			reason: "A failed run marks the pod Failed.",
 			pods:   podText, binary: "echo no database; exit 1",
 			log:    []string{"no database"},
 			status: `patch pod charges-now-x --namespace=system --subresource=status --type=merge --patch={"status":{"phase":"Failed"}}`,
 			err:    "exit status 1",
 		},
 		"NoLoader": {
-			reason: "Without its container there is nothing to run.",
+			reason: "The loader container is required.",
 			pods:   strings.ReplaceAll(podText, `"loader"`, `"other"`),
 			err:    `it has no container "loader"`,
 		},
 		"Command": {
-			reason: "The image's entry point is what is tested.",
+			reason: "Overriding the entrypoint is rejected.",
 			pods:   strings.ReplaceAll(podText, `"args"`, `"command": ["sh"], "args"`),
 			err:    "it has a command",
 		},
@@ -81,7 +81,7 @@ func TestRunJob(t *testing.T) {
 			p, changes := newPodProduct(t, tc.pods, tc.binary)
 			_, err := p.RunJob(t.Context(), "system", "charges-now")
 			if tc.err == "" && err != nil || tc.err != "" && (err == nil || !strings.Contains(err.Error(), tc.err)) {
-				t.Errorf("%s\ngot error %v, want it to say %q", tc.reason, err, tc.err)
+				t.Errorf("%s\ngot error %v, want it to contain %q", tc.reason, err, tc.err)
 			}
 			for file, want := range map[string][]string{filepath.Join(p.Logs, "charges-now.log"): tc.log, changes: strings.Fields(resumed + " " + tc.status)} {
 				text, _ := os.ReadFile(file)

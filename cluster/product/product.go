@@ -1,10 +1,9 @@
-// Package product builds provider-finops and runs it against a test cluster as
-// a cluster would: the controller as a process that stays, a collector as one
-// run with the arguments and variables of the CronJob that its CostJob became.
+// Package product builds provider-finops and runs it as local processes against a
+// test cluster: the controller continuously, and collectors on demand with the
+// args and env of their CronJobs.
 //
-// Business time is the harness's to choose. Moving it restarts the controller
-// with another --clock-offset and gives later runs the same; the replayer asks
-// this package for the time.
+// Time is simulated. Changing it restarts the controller with a new
+// --clock-offset, which later collector runs and the replay server also use.
 package product
 
 import (
@@ -28,55 +27,54 @@ const (
 	stopGrace    = 20 * time.Second
 )
 
-// Where OpenCost lives in the cluster, as far as the controller is concerned.
+// The OpenCost Deployment that the controller is configured with.
 const (
 	OpenCostNamespace  = "opencost"
 	OpenCostDeployment = "opencost"
-	image              = "provider-finops:test" // No node runs it; a CronJob only has to name one.
+	image              = "provider-finops:test" // Referenced by CronJobs, but never run.
 )
 
-// Where and as whom the plain manifests install the controller.
+// The controller's namespace and ServiceAccount in the plain manifests.
 const (
 	Namespace = "finops-operator-system"
 	account   = "finops-operator-controller-manager"
 )
 
-// A Product is provider-finops, built, and where it finds its cluster. New
-// makes one.
+// A Product is a provider binary and its connection settings. Create it with New.
 type Product struct {
 	Binary   string
-	DSN      string  // Of the product's own database.
+	DSN      string  // Connection string of the provider's database.
 	OpenCost string  // Base URL.
-	Kubectl  Kubectl // As administrator.
-	Logs     string  // Folder for the logs of the controller and of each run.
+	Kubectl  Kubectl // Has admin credentials.
+	Logs     string  // Directory for the logs of the controller and of each run.
 	Webhooks *Webhooks
 
-	// Credentials returns a file with those of a ServiceAccount. Whatever runs of
-	// the product has its own account's rights, and no others.
+	// Credentials returns the path of a ServiceAccount's kubeconfig, so that each
+	// process runs with its production RBAC permissions.
 	Credentials func(ctx context.Context, namespace, account string) (string, error)
 
-	// Namespace and Account are where and as whom the controller runs.
+	// Namespace and Account identify the controller's ServiceAccount.
 	Namespace, Account string
 
 	mu          sync.Mutex // Held while the controller is stopped and started.
-	uninstalled bool       // Not installed: time moves, and nothing is started.
+	uninstalled bool       // If set, MoveTo only changes the clock.
 
-	flags      []string     // Of the controller, beside those that it always has.
-	variables  []string     // As "NAME=value"; of a name that it always has, this value counts.
-	offset     atomic.Int64 // Nanoseconds of business time ahead of the machine's.
+	flags      []string     // Extra controller flags.
+	variables  []string     // NAME=value overrides of the controller's environment.
+	offset     atomic.Int64 // Simulated time minus wall time, in nanoseconds.
 	controller *process.Process
 	stopping   chan struct{} // Closed before the controller is stopped.
 	failed     chan error
 }
 
-// New returns a Product that writes its logs into the folder.
+// New returns a Product that writes its logs into the directory.
 func New(logs string) *Product {
 	return &Product{Logs: logs, Namespace: Namespace, Account: account, failed: make(chan error, 1)}
 }
 
-// Build compiles the binary and returns its name in the folder. What is up to
-// date is not linked again; but the folder's stays as it is if somebody builds
-// anew while it runs.
+// Build compiles the provider and returns its path in dir. The file is a hard link
+// to a shared build output, so an unchanged binary is not relinked and later
+// builds do not replace it.
 func Build(ctx context.Context, root, dir string, progress io.Writer) (string, error) {
 	began := time.Now()
 	shared := filepath.Join(root, "_output", "test", "provider-finops")
@@ -88,17 +86,16 @@ func Build(ctx context.Context, root, dir string, progress io.Writer) (string, e
 	}
 	binary := filepath.Join(dir, filepath.Base(shared))
 	if err := os.Link(shared, binary); err != nil {
-		return "", fmt.Errorf("cannot keep the binary: %w", err)
+		return "", fmt.Errorf("cannot link the binary: %w", err)
 	}
 	_, _ = fmt.Fprintf(progress, "provider-finops built after %s\n", time.Since(began).Round(100*time.Millisecond))
 	return binary, nil
 }
 
-// Now is business time.
+// Now returns the simulated time.
 func (p *Product) Now() time.Time { return time.Now().UTC().Add(p.clockOffset()) }
 
-// MoveTo sets business time and starts the controller there, stopping the one
-// that ran before.
+// MoveTo sets the simulated time and starts or restarts the controller.
 func (p *Product) MoveTo(ctx context.Context, at time.Time) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -110,8 +107,7 @@ func (p *Product) MoveTo(ctx context.Context, at time.Time) error {
 	return p.start(ctx)
 }
 
-// Install starts the controller at the present business time, and lets it start
-// whenever time moves.
+// Install starts the controller at the current simulated time and undoes Uninstall.
 func (p *Product) Install(ctx context.Context) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -120,7 +116,7 @@ func (p *Product) Install(ctx context.Context) error {
 	return p.start(ctx)
 }
 
-// Uninstall stops the controller, and lets nothing but Install start it.
+// Uninstall stops the controller until the next Install.
 func (p *Product) Uninstall() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -155,12 +151,12 @@ func (p *Product) start(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("%w; its log is %s", err, p.controller.Log())
 	}
-	go p.watch(p.controller, p.stopping) // Before it was ready, its end is the caller's to hear of.
+	go p.watch(p.controller, p.stopping) // An earlier exit was returned as an error above.
 	return nil
 }
 
-// Configure restarts the controller with these flags and variables, each in one
-// word, instead of those of an earlier call. They stay when time moves.
+// Configure restarts the controller with --flag=value and NAME=value settings.
+// They replace those of earlier calls and persist across MoveTo.
 func (p *Product) Configure(ctx context.Context, settings []string) error {
 	p.flags, p.variables = nil, nil
 	for _, s := range settings {
@@ -170,14 +166,13 @@ func (p *Product) Configure(ctx context.Context, settings []string) error {
 		case strings.Contains(s, "="):
 			p.variables = append(p.variables, s)
 		default:
-			return fmt.Errorf("%q is neither a flag nor a variable with its value", s)
+			return fmt.Errorf("invalid setting %q: want --flag=value or NAME=value", s)
 		}
 	}
 	return p.MoveTo(ctx, p.Now())
 }
 
-// Failed tells of a controller that was ready and has ended though nobody had
-// stopped it.
+// Failed receives an error if the controller exits unexpectedly after becoming ready.
 func (p *Product) Failed() <-chan error { return p.failed }
 
 func (p *Product) watch(controller *process.Process, stopping <-chan struct{}) {
@@ -187,7 +182,7 @@ func (p *Product) watch(controller *process.Process, stopping <-chan struct{}) {
 	default:
 		select {
 		case p.failed <- controller.Ended():
-		default: // Somebody has yet to hear of an earlier one.
+		default: // An earlier error is still pending.
 		}
 	}
 }
@@ -213,8 +208,7 @@ const clockFlag = "--clock-offset="
 
 func (p *Product) clockFlag() string { return clockFlag + p.clockOffset().String() }
 
-// withClockOffset are the arguments of a run. The controller has given it its own offset,
-// which may be that of a moment ago.
+// withClockOffset replaces the offset in args, which may be stale, with the current one.
 func (p *Product) withClockOffset(args []string) []string {
 	args = slices.DeleteFunc(slices.Clone(args), func(a string) bool { return strings.HasPrefix(a, clockFlag) })
 	return append(args, p.clockFlag())
@@ -231,11 +225,11 @@ func (p *Product) controllerEnvironment(kubeconfig string) []string {
 		"OPENCOST_DEPLOYMENT_NAMESPACE="+OpenCostNamespace,
 		"OPERATOR_IMAGE="+image,
 	)
-	return append(always, p.variables...) // Of several values a process has the last.
+	return append(always, p.variables...) // The last value of a variable wins.
 }
 
-// cleanEnvironment is what a container has: hardly anything. So nothing that
-// the developer has set leads the product elsewhere.
+// cleanEnvironment returns a minimal environment, so that the developer's
+// variables cannot point the provider at another cluster or database.
 func cleanEnvironment() []string {
 	var env []string
 	for _, name := range []string{"PATH", "HOME", "TMPDIR", "GOCOVERDIR"} {

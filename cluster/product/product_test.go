@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// TestControllerEnvironment has a story take away what the controller always has.
+// Configured variables override the defaults.
 func TestControllerEnvironment(t *testing.T) {
 	p := &Product{DSN: "postgres:///finops", OpenCost: "http://127.0.0.1:9003", variables: []string{"OPENCOST_CONNECTION_STRING=http://127.0.0.1:1"}}
 	last := map[string]string{}

@@ -10,13 +10,13 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
-// A Psql speaks to one database.
+// Psql runs psql against one database.
 type Psql struct {
 	Path string
 	DSN  string
 }
 
-// Run returns what psql prints for one statement.
+// Run executes one statement and returns psql's output.
 func (p Psql) Run(ctx context.Context, sql string, options ...string) (string, error) {
 	args := append([]string{p.DSN, "--no-psqlrc", "--set=ON_ERROR_STOP=1", "--command=" + sql}, options...)
 	cmd := process.Command(ctx, p.Path, args...)
@@ -28,7 +28,7 @@ func (p Psql) Run(ctx context.Context, sql string, options ...string) (string, e
 	return string(out), nil
 }
 
-// Rows reads a query's rows into a slice; columns go by their names.
+// Rows decodes a query's rows into a slice, matching columns to fields by name.
 func (p Psql) Rows(ctx context.Context, into any, query string) error {
 	query = strings.TrimSuffix(strings.TrimSpace(query), ";")
 	text, err := p.Run(ctx, "SELECT coalesce(json_agg(r), '[]') FROM ("+query+") AS r", "--tuples-only", "--no-align", "--quiet")
@@ -36,13 +36,12 @@ func (p Psql) Rows(ctx context.Context, into any, query string) error {
 		return err
 	}
 	if err := json.Unmarshal([]byte(text), into); err != nil {
-		return fmt.Errorf("cannot read the database's answer: %w", err)
+		return fmt.Errorf("cannot decode the query result: %w", err)
 	}
 	return nil
 }
 
-// CreateDatabase makes a database on a server, given by the DSN of another of
-// its databases, and returns the new one's DSN.
+// CreateDatabase creates a database on the server of dsn and returns its DSN.
 func CreateDatabase(ctx context.Context, path, dsn, name string) (string, error) {
 	if _, err := (Psql{path, dsn}).Run(ctx, `CREATE DATABASE "`+name+`"`); err != nil {
 		return "", err

@@ -11,9 +11,9 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
-// BuildStatic compiles the binary as "make build" does, for an image: without
-// libraries, without paths of this machine, stamped with the commit where git
-// knows it. It returns the binary's name in the folder.
+// BuildStatic compiles the provider for an image, like "make build": statically
+// linked, with trimmed paths and the commit if available. It returns the path in
+// dir.
 func BuildStatic(ctx context.Context, root, dir, architecture string, progress io.Writer) (string, error) {
 	began := time.Now()
 	binary := filepath.Join(dir, "provider-finops")
@@ -27,8 +27,7 @@ func BuildStatic(ctx context.Context, root, dir, architecture string, progress i
 	return binary, nil
 }
 
-// buildVCS says whether git knows a commit: without one the build would fail
-// that asks for it.
+// buildVCS returns the value for -buildvcs. Stamping fails if there is no commit.
 func buildVCS(ctx context.Context, root string) string {
 	cmd := process.Command(ctx, "git", "rev-parse", "--verify", "--quiet", "HEAD")
 	cmd.Dir = root

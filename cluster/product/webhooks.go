@@ -15,28 +15,29 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
-// webhookManifest is what is installed with a real cluster's Service.
+// webhookManifest is the shipped configuration, which refers to a Service.
 const webhookManifest = "package/webhookconfigurations/finops.stakater.com.yaml"
 
-// Webhooks are where the API server reaches the controller. Outside of the
-// cluster it has no Service, so the configuration names an address.
+// Webhooks is the endpoint of the controller's webhook server. A local process has
+// no Service, so the API server calls it by URL.
 type Webhooks struct {
-	Port         int    // The same for every controller, because the configuration names it.
-	Certificates string // Folder with tls.crt and tls.key.
-	CA           []byte // What the API server has to trust.
+	Port         int    // Stays the same across restarts.
+	Certificates string // Directory with tls.crt and tls.key.
+	CA           []byte // CA bundle for the API server.
 
-	// Mounted says that the controller finds the folder and the port by itself,
-	// as it does in a package of Crossplane's.
+	// Mounted configures the controller like a Crossplane package: with
+	// TLS_SERVER_CERTS_DIR and the default port instead of flags.
 	Mounted bool
 }
 
-// NewWebhooks finds a port that stays free between two controllers.
+// NewWebhooks picks a port that stays free across controller restarts.
 func NewWebhooks(certificates string, ca []byte) (*Webhooks, error) {
 	port, err := process.NonEphemeralPort()
 	return &Webhooks{Port: port, Certificates: certificates, CA: ca}, err
 }
 
-// Register applies the configuration as it is shipped, but for the address.
+// Register applies the shipped configuration with the local URL and waits until it
+// takes effect.
 func (w *Webhooks) Register(ctx context.Context, kubectl Kubectl, dir string) error {
 	var configuration map[string]any
 	if err := kubectl.read(ctx, &configuration, "create", "--dry-run=client", "--output=json", "-f", webhookManifest); err != nil {
@@ -55,7 +56,7 @@ func (w *Webhooks) Register(ctx context.Context, kubectl Kubectl, dir string) er
 	return WaitForWebhooks(ctx, kubectl, dir)
 }
 
-// selfParented is a Subscription that is refused whatever the cluster holds.
+// selfParented is a Subscription that the webhook always rejects.
 var selfParented = map[string]any{
 	"apiVersion": "finops.stakater.com/v1alpha1", "kind": "Subscription",
 	"metadata": map[string]any{"namespace": "default", "name": "itself"},
@@ -65,14 +66,14 @@ var selfParented = map[string]any{
 	},
 }
 
-// WaitUntilActive waits until the API server asks, if somebody else has registered the
-// configuration.
+// WaitUntilActive waits for a configuration applied by another component, such as
+// Crossplane, to take effect.
 func (w *Webhooks) WaitUntilActive(ctx context.Context, kubectl Kubectl, dir string) error {
 	return WaitForWebhooks(ctx, kubectl, dir)
 }
 
-// WaitForWebhooks waits until the API server asks the webhooks: it learns of a
-// configuration a moment after it has stored it. The folder is for a file.
+// WaitForWebhooks waits until the API server calls the webhooks, which lags behind
+// storing their configuration. It writes a probe manifest to dir.
 func WaitForWebhooks(ctx context.Context, kubectl Kubectl, dir string) error {
 	file := filepath.Join(dir, "refused.json")
 	if err := writeJSON(file, selfParented); err != nil {
@@ -80,12 +81,12 @@ func WaitForWebhooks(ctx context.Context, kubectl Kubectl, dir string) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()
-	return process.WaitFor(ctx, "the API server to ask the webhooks", func(ctx context.Context) error {
+	return process.WaitFor(ctx, "the API server to call the webhooks", func(ctx context.Context) error {
 		_, err := kubectl.Run(ctx, "create", "--dry-run=server", "-f", file)
 		if err != nil && strings.Contains(err.Error(), "CircularDependencyDetected") {
 			return nil
 		}
-		return errors.Join(errors.New("it has not asked yet"), err)
+		return errors.Join(errors.New("the probe Subscription was not rejected by the webhook"), err)
 	})
 }
 
@@ -124,15 +125,15 @@ func (w *Webhooks) variable() string {
 	return "ENABLE_WEBHOOKS=" + strconv.FormatBool(w != nil)
 }
 
-// ready is nil once the controller answers on the address.
+// ready returns nil once the webhook server accepts TLS connections.
 func (w *Webhooks) ready(ctx context.Context) error {
 	if w == nil {
 		return nil
 	}
-	dialer := tls.Dialer{Config: &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS12}} // Whether it speaks is all that is asked.
+	dialer := tls.Dialer{Config: &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS12}} // Only a readiness probe.
 	connection, err := dialer.DialContext(ctx, "tcp", w.address())
 	if err != nil {
-		return fmt.Errorf("the webhooks do not answer: %w", err)
+		return fmt.Errorf("cannot connect to the webhook server: %w", err)
 	}
 	return connection.Close()
 }

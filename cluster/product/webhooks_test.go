@@ -17,10 +17,10 @@ func TestRedirect(t *testing.T) {
 		shipped string
 		want    string
 	}{
-		"Shipped":    {reason: "Only the way to the controller differs from what is shipped.", shipped: shipped, want: want},
-		"None":       {reason: "A configuration that asks nobody is not the one that is shipped.", shipped: `{"webhooks": []}`},
-		"NoService":  {reason: "Nor is one that asks somebody else.", shipped: `{"webhooks": [{"name": "x", "clientConfig": {"url": "https://elsewhere"}}]}`},
-		"NoWebhooks": {reason: "Nor is something that is no configuration.", shipped: `{"kind": "List"}`},
+		"Shipped":    {reason: "Only clientConfig changes.", shipped: shipped, want: want},
+		"None":       {reason: "An empty webhook list is rejected.", shipped: `{"webhooks": []}`},
+		"NoService":  {reason: "A webhook without a Service is rejected.", shipped: `{"webhooks": [{"name": "x", "clientConfig": {"url": "https://elsewhere"}}]}`},
+		"NoWebhooks": {reason: "Another kind is rejected.", shipped: `{"kind": "List"}`},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -30,7 +30,7 @@ func TestRedirect(t *testing.T) {
 			}
 			err := (&Webhooks{Port: 20001, CA: []byte("CA")}).redirect(configuration)
 			if diff := cmp.Diff(tc.want == "", err != nil); diff != "" {
-				t.Fatalf("%s\nrefused: -want, +got:\n%s%v", tc.reason, diff, err)
+				t.Fatalf("%s\nerror: -want, +got:\n%s%v", tc.reason, diff, err)
 			}
 			if tc.want == "" {
 				return
@@ -42,7 +42,7 @@ func TestRedirect(t *testing.T) {
 	}
 }
 
-// normalizeJSON is a JSON document, given as text or as a value, in one form.
+// normalizeJSON formats JSON text or a value canonically.
 func normalizeJSON(t *testing.T, document any) string {
 	t.Helper()
 	if text, ok := document.(string); ok {
@@ -62,7 +62,7 @@ func normalizeJSON(t *testing.T, document any) string {
 	return string(text)
 }
 
-// Without webhooks the controller is told so; it does not have to be told where.
+// A nil *Webhooks disables the webhook server.
 func TestNoWebhooks(t *testing.T) {
 	var none *Webhooks
 	if diff := cmp.Diff("ENABLE_WEBHOOKS=false", none.variable()); diff != "" {
@@ -72,6 +72,6 @@ func TestNoWebhooks(t *testing.T) {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
 	if err := none.ready(t.Context()); err != nil {
-		t.Errorf("nobody waits for webhooks that are not there, got %v", err)
+		t.Errorf("ready() = %v, want nil", err)
 	}
 }

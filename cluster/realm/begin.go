@@ -11,27 +11,25 @@ import (
 	"syscall"
 )
 
-// folder is where everything temporary lies inside; it is memory, and goes
-// with the namespaces.
+// Directories on a tmpfs that is freed with the namespaces.
 const (
 	stateDir = "/run/finops"
 	tempDir  = stateDir + "/tmp"
 )
 
-// Descriptors that are handed in: the machine's network, in all processes that
-// are started here; and, in the first one, a pipe that is closed when the process
-// that has called Run is no more.
+// Inherited file descriptors: the host's network namespace and, in PID 1 only, a
+// pipe that closes when the caller of Run exits.
 const (
 	hostNetworkFD = 3
 	parentPipeFD  = 4
 )
 
-// Begin has to be called before anything else by a program that calls Run. In
-// most processes it does nothing. In the first one of new namespaces it
-// prepares them, starts the program once more and does not return.
+// Begin must be called first in any program that calls Run. In PID 1 of the new
+// namespaces it acts as init: it prepares them, re-executes the program and never
+// returns. In other processes it returns immediately.
 func Begin() {
 	if os.Getenv(roleVariable) == roleInside {
-		syscall.CloseOnExec(hostNetworkFD) // It is for the harness, not for what it starts.
+		syscall.CloseOnExec(hostNetworkFD) // Do not leak the host's namespace to children.
 	}
 	if os.Getenv(roleVariable) != roleFirst {
 		return
@@ -44,10 +42,10 @@ func Begin() {
 	os.Exit(code)
 }
 
-// runInit is what process 1 does.
+// runInit is the main function of PID 1.
 func runInit() (code int, err error) {
 	if os.Getpid() != 1 {
-		return 0, errors.New("this is not their first process: unset " + roleVariable)
+		return 0, errors.New("not running as PID 1: unset " + roleVariable)
 	}
 	syscall.CloseOnExec(parentPipeFD)
 	signals := make(chan os.Signal, 16)
@@ -71,12 +69,12 @@ func runInit() (code int, err error) {
 	}
 	go func() {
 		for s := range signals {
-			_ = child.Signal(s) // An error means that it has just ended.
+			_ = child.Signal(s) // Fails only if the process has exited.
 		}
 	}()
 	orphaned := make(chan struct{})
 	go func() {
-		_, _ = io.Copy(io.Discard, os.NewFile(parentPipeFD, "life")) // However it ends, nobody holds it any more.
+		_, _ = io.Copy(io.Discard, os.NewFile(parentPipeFD, "parent")) // Returns when the parent exits.
 		close(orphaned)
 		_ = syscall.Kill(allProcesses, syscall.SIGKILL)
 	}()
@@ -84,31 +82,30 @@ func runInit() (code int, err error) {
 	select {
 	case <-orphaned:
 		return 0, cleanUpOrphaned()
-	default: // Whoever has called Run sees to it.
+	default: // The parent is alive and removes the cgroups.
 	}
 	if status.Signaled() {
-		fmt.Fprintf(os.Stderr, "harness: it was ended by a signal: %v\n", status.Signal())
+		fmt.Fprintf(os.Stderr, "harness: terminated by a signal: %v\n", status.Signal())
 		return 128 + int(status.Signal()), err
 	}
 	return status.ExitStatus(), err
 }
 
-// allProcesses is all the other processes here.
+// allProcesses is the wildcard PID of kill(2) and wait4(2).
 const allProcesses = -1
 
-// cleanUpOrphaned does what is left to Run, where that was killed: once all the others are
-// gone their control groups go.
+// cleanUpOrphaned reaps all processes and removes the cgroups after the caller of
+// Run was killed.
 func cleanUpOrphaned() error {
 	for {
 		if _, err := syscall.Wait4(allProcesses, nil, 0, nil); err != nil && !errors.Is(err, syscall.EINTR) {
-			break // There are no others.
+			break // No children are left.
 		}
 	}
 	return group(os.Getenv(groupVariable)).remove(context.Background())
 }
 
-// reap waits for all children, those that others have left behind too, until
-// the one has ended.
+// reap collects children, including orphans, until the given one exits.
 func reap(child int) (status syscall.WaitStatus, err error) {
 	for {
 		switch pid, err := syscall.Wait4(allProcesses, &status, 0, nil); {

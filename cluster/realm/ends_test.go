@@ -20,8 +20,7 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
-// However a run ends, nobody of it lives on; what the kernel leaves is removed
-// by the run itself, or by its first process; or, at the latest, by the next run.
+// No process survives a run. Its cgroups are removed by Run, by PID 1 or by Clean.
 func TestCleanupAfterExit(t *testing.T) {
 	if !root(t) {
 		return
@@ -30,22 +29,22 @@ func TestCleanupAfterExit(t *testing.T) {
 		reason string
 		end    func(t *testing.T, harness int)
 		output string
-		next   bool // The next run removes what is left, whoever's it is.
+		next   bool // Whether Clean is needed.
 	}{
-		"Asked": {
-			reason: "The inside is asked, and everything is removed.",
+		"Terminated": {
+			reason: "SIGTERM is forwarded and Run cleans up.",
 			end:    func(t *testing.T, harness int) { send(t, harness, syscall.SIGTERM) },
-			output: "told to stop\n",
+			output: "terminated\n",
 		},
 		"Killed": {
-			reason: "Process 1 inside sees to it.",
+			reason: "PID 1 cleans up.",
 			end:    func(t *testing.T, harness int) { send(t, harness, syscall.SIGKILL) },
 		},
 		"BothKilled": {
-			reason: "Control groups are left to the next run.",
+			reason: "The next run removes the cgroups.",
 			end: func(t *testing.T, harness int) {
 				first := onlyChild(t, harness)
-				send(t, first, syscall.SIGSTOP) // It must not come to it.
+				send(t, first, syscall.SIGSTOP) // Prevent it from cleaning up.
 				send(t, harness, syscall.SIGKILL)
 				send(t, first, syscall.SIGKILL)
 			},
@@ -60,16 +59,16 @@ func TestCleanupAfterExit(t *testing.T) {
 				t.Fatal(err)
 			}
 			if len(groups(t, pid)) == 0 {
-				t.Fatal("what still runs has lost its control groups")
+				t.Fatal("Clean() removed the cgroups of a live run")
 			}
 			tc.end(t, pid)
-			rest, err := io.ReadAll(output) // Ends when nobody of them holds it any more.
+			rest, err := io.ReadAll(output) // Returns when all processes have exited.
 			if err != nil {
 				t.Fatal(err)
 			}
-			_ = cmd.Wait() // How it ended is seen below.
+			_ = cmd.Wait() // The outcome is checked below.
 			if diff := cmp.Diff(tc.output, string(rest)); diff != "" {
-				t.Errorf("%s\nsaid: -want, +got:\n%s", tc.reason, diff)
+				t.Errorf("%s\noutput: -want, +got:\n%s", tc.reason, diff)
 			}
 			waitUntilGone(t, pid)
 			if tc.next {
@@ -89,7 +88,7 @@ func send(t *testing.T, pid int, signal syscall.Signal) {
 	}
 }
 
-// onlyChild is that of a process.
+// onlyChild returns the PID of a process's single child.
 func onlyChild(t *testing.T, pid int) int {
 	t.Helper()
 	var found []int
@@ -108,8 +107,7 @@ func onlyChild(t *testing.T, pid int) int {
 	return found[0]
 }
 
-// startRun starts another process that makes a realm, as the harness would,
-// and waits until it is full of life.
+// startRun starts a process that calls Run, and waits until its workload is running.
 func startRun(t *testing.T) (*exec.Cmd, *bufio.Reader) {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), os.Args[0])
@@ -129,14 +127,13 @@ func startRun(t *testing.T) (*exec.Cmd, *bufio.Reader) {
 	return cmd, output
 }
 
-// waitUntilGone waits for all processes of the run to be gone; they carry the
-// name of its control groups.
+// waitUntilGone waits until no process has the run's cgroup in its environment.
 func waitUntilGone(t *testing.T, pid int) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	mark := fmt.Sprintf("%s=%s%d-", groupVariable, groupPrefix, pid)
-	err := process.WaitFor(ctx, "everybody to be gone", func(context.Context) error {
+	err := process.WaitFor(ctx, "all processes to exit", func(context.Context) error {
 		var left []string
 		environments, err := filepath.Glob("/proc/[0-9]*/environ")
 		for _, file := range environments {
@@ -145,7 +142,7 @@ func waitUntilGone(t *testing.T, pid int) {
 			}
 		}
 		if len(left) > 0 {
-			return fmt.Errorf("there are %v", left)
+			return fmt.Errorf("still running: %v", left)
 		}
 		return err
 	})
@@ -154,7 +151,7 @@ func waitUntilGone(t *testing.T, pid int) {
 	}
 }
 
-// groups are the control groups of the runs of a process.
+// groups returns the cgroups owned by pid.
 func groups(t *testing.T, pid int) []string {
 	t.Helper()
 	var found []string
@@ -171,6 +168,6 @@ func groups(t *testing.T, pid int) []string {
 func assertNoCgroups(t *testing.T, pid int) {
 	t.Helper()
 	if left := groups(t, pid); len(left) > 0 {
-		t.Errorf("control groups are left: %v", left)
+		t.Errorf("cgroups are left: %v", left)
 	}
 }

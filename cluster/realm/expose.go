@@ -12,8 +12,8 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/relay"
 )
 
-// Expose lets the machine reach a TCP address inside, until the relay is stopped;
-// its own address is on the machine's loopback interface.
+// Expose forwards a port on the host's loopback interface to a TCP address in the
+// realm, until the relay is stopped.
 func Expose(inside string) (*relay.Relay, error) {
 	listener, err := listenOutside("127.0.0.1:0")
 	if err != nil {
@@ -22,8 +22,8 @@ func Expose(inside string) (*relay.Relay, error) {
 	return relay.Serve(listener, inside), nil
 }
 
-// listenOutside makes a socket in the machine's network; a socket stays where
-// it was made.
+// listenOutside creates a listener in the host's network namespace. The socket
+// stays there after the thread switches back.
 func listenOutside(address string) (net.Listener, error) {
 	type result struct {
 		listener net.Listener
@@ -31,7 +31,7 @@ func listenOutside(address string) (net.Listener, error) {
 	}
 	made := make(chan result, 1)
 	go func() {
-		runtime.LockOSThread() // Only unlocked where the thread is back for certain; else it ends with this function.
+		runtime.LockOSThread() // If switching back fails, the thread stays locked and is discarded.
 		own, err := os.Open("/proc/thread-self/ns/net")
 		if err != nil {
 			made <- result{nil, err}

@@ -18,18 +18,17 @@ import (
 const (
 	groupRoot    = "/sys/fs/cgroup"
 	groupPrefix  = "finops-"
-	removeWithin = time.Minute // Processes that were killed take a moment to leave.
+	removeWithin = time.Minute // Killed processes take a moment to exit.
 )
 
-// A group is the name of the control groups of one run, the same in every
-// hierarchy. It says who owns them, the process that has called Run, and which
-// of its runs it is.
+// A group is the cgroup name of one run in every hierarchy. It encodes the owning
+// process and a sequence number.
 type group string
 
-// runs counts those of this process.
+// runs numbers the calls to Run.
 var runs atomic.Int64
 
-// Owner is the process that has called Run, as it is known outside.
+// Owner returns the process.Owner string of the host process that called Run.
 func Owner() string { return group(os.Getenv(groupVariable)).owner() }
 
 func (g group) owner() string {
@@ -37,11 +36,11 @@ func (g group) owner() string {
 	return owner
 }
 
-// Group is the path of this run's control groups, under the root of each
-// hierarchy, as a node's pods go below it.
+// Group returns this run's cgroup path relative to each hierarchy, for use as the
+// kubelet's cgroupRoot.
 func Group() string { return "/" + os.Getenv(groupVariable) }
 
-// newGroup makes the groups.
+// newGroup creates a cgroup in every hierarchy.
 func newGroup() (group, error) {
 	owner, err := process.Self()
 	if err != nil {
@@ -52,7 +51,7 @@ func newGroup() (group, error) {
 		dir := filepath.Join(hierarchy, string(g))
 		delegateControllers(hierarchy)
 		if err := os.MkdirAll(dir, 0o755); err != nil {
-			return "", fmt.Errorf("cannot make a control group: %w", err)
+			return "", fmt.Errorf("cannot create a cgroup: %w", err)
 		}
 		if err := inheritCPUs(hierarchy, dir); err != nil {
 			return "", err
@@ -61,21 +60,19 @@ func newGroup() (group, error) {
 	return g, nil
 }
 
-// delegateControllers lets groups have the controllers of their parent, where there is one
-// hierarchy for all: systemd hands down those that it has a use for itself. What
-// cannot be had a kubelet complains about.
+// delegateControllers enables all cgroup v2 controllers for child groups, since
+// systemd enables only those it uses. The kubelet reports any that are missing.
 func delegateControllers(hierarchy string) {
 	has, err := os.ReadFile(filepath.Join(hierarchy, "cgroup.controllers"))
 	if err != nil {
-		return // In the first version there is nothing to hand down.
+		return // Not needed with cgroup v1.
 	}
 	for controller := range strings.FieldsSeq(string(has)) {
 		_ = os.WriteFile(filepath.Join(hierarchy, "cgroup.subtree_control"), []byte("+"+controller), 0o600)
 	}
 }
 
-// inheritCPUs gives a new group of the first version's cpuset what its parent
-// has; it begins with none, and no process could enter.
+// inheritCPUs copies the parent's cpuset. A new v1 cpuset is empty and accepts no processes.
 func inheritCPUs(parent, dir string) error {
 	for _, name := range []string{"cpuset.cpus", "cpuset.mems"} {
 		own := filepath.Join(dir, name)
@@ -84,26 +81,25 @@ func inheritCPUs(parent, dir string) error {
 			continue
 		}
 		if _, err := os.Stat(filepath.Join(dir, "cgroup.controllers")); err == nil {
-			continue // In the second version empty means: as above.
+			continue // In cgroup v2, empty means inherited.
 		}
 		if text, err = os.ReadFile(filepath.Join(parent, name)); err == nil {
 			err = os.WriteFile(own, text, 0o600)
 		}
 		if err != nil {
-			return fmt.Errorf("cannot hand a control group its CPUs: %w", err)
+			return fmt.Errorf("cannot initialize the cpuset: %w", err)
 		}
 	}
 	return nil
 }
 
-// hierarchies are the mounted ones: one in the second version, one for each
-// controller in the first.
+// hierarchies returns the cgroup mounts: one for v2, or one per controller for v1.
 func hierarchies() []string {
 	if _, err := os.Stat(filepath.Join(groupRoot, "cgroup.controllers")); err == nil {
 		return []string{groupRoot}
 	}
 	var found []string
-	entries, _ := os.ReadDir(groupRoot) // Without any there is nothing to make and nothing to remove.
+	entries, _ := os.ReadDir(groupRoot) // An error means that there are no hierarchies.
 	for _, entry := range entries {
 		dir := filepath.Join(groupRoot, entry.Name())
 		if _, err := os.Stat(filepath.Join(dir, "cgroup.procs")); err == nil && entry.IsDir() {
@@ -113,11 +109,11 @@ func hierarchies() []string {
 	return found
 }
 
-// remove removes the groups and all below, once nobody is in them.
+// remove deletes the cgroups recursively, waiting until they are empty.
 func (g group) remove(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), removeWithin)
 	defer cancel()
-	return process.WaitFor(ctx, "control groups "+string(g)+" to be empty", func(context.Context) error {
+	return process.WaitFor(ctx, "cgroups "+string(g)+" to be empty", func(context.Context) error {
 		var failed error
 		for _, hierarchy := range hierarchies() {
 			failed = errors.Join(failed, removeTree(filepath.Join(hierarchy, string(g))))
@@ -126,8 +122,8 @@ func (g group) remove(ctx context.Context) error {
 	})
 }
 
-// removeTree removes a folder of folders, the deepest first; the files of a
-// control group cannot be removed and go with it.
+// removeTree removes directories depth-first. Unlike os.RemoveAll, it skips files,
+// which cannot be unlinked in a cgroup.
 func removeTree(dir string) error {
 	var dirs []string
 	err := filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
@@ -150,15 +146,14 @@ func removeTree(dir string) error {
 	return nil
 }
 
-// Clean removes what runs have left that were killed. Those that still run are
-// left alone.
+// Clean removes the cgroups of runs whose owner has exited.
 func Clean(ctx context.Context) error {
 	for _, hierarchy := range hierarchies() {
-		left, _ := filepath.Glob(filepath.Join(hierarchy, groupPrefix+"*-*")) // The pattern is sound.
+		left, _ := filepath.Glob(filepath.Join(hierarchy, groupPrefix+"*-*")) // The pattern is valid.
 		for _, dir := range left {
 			if g := group(filepath.Base(dir)); !g.owned() {
 				if err := g.remove(ctx); err != nil {
-					return fmt.Errorf("cannot remove what an earlier run has left: %w", err)
+					return fmt.Errorf("cannot remove the cgroups of an earlier run: %w", err)
 				}
 			}
 		}
@@ -166,17 +161,17 @@ func Clean(ctx context.Context) error {
 	return nil
 }
 
-// owned says whether the run still lives. A name that is not ours counts as owned.
+// owned reports whether the owner is alive. Unrecognized names count as owned, so
+// they are never removed.
 func (g group) owned() bool {
 	owner, err := process.ParseOwner(g.owner())
 	return err != nil || owner.Alive()
 }
 
-// EmptyGroup removes what is below the control groups of this run, once no
-// process is in them.
+// EmptyGroup removes the children of this run's cgroups, waiting until they are empty.
 func EmptyGroup(ctx context.Context) error {
 	g := group(os.Getenv(groupVariable))
-	return process.WaitFor(ctx, "the control groups below "+string(g)+" to be empty", func(context.Context) error {
+	return process.WaitFor(ctx, "the cgroups below "+string(g)+" to be empty", func(context.Context) error {
 		var failed error
 		for _, hierarchy := range hierarchies() {
 			below, err := filepath.Glob(filepath.Join(hierarchy, string(g), "*", "cgroup.procs"))

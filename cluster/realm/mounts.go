@@ -9,11 +9,11 @@ import (
 	"syscall"
 )
 
-// prepareMounts makes the mounts ours: what is mounted here is seen nowhere
-// else, and what a node writes to fixed places falls into memory.
+// prepareMounts stops mount propagation to the host and puts the node's hard-coded
+// paths on tmpfs.
 func prepareMounts() error {
 	if err := syscall.Mount("", "/", "", syscall.MS_REC|syscall.MS_SLAVE, ""); err != nil {
-		return fmt.Errorf("cannot part our mounts from the machine's: %w", err)
+		return fmt.Errorf("cannot stop mount propagation to the host: %w", err)
 	}
 	if err := mount("proc", "/proc", syscall.MS_NOSUID|syscall.MS_NODEV|syscall.MS_NOEXEC, ""); err != nil {
 		return err
@@ -24,12 +24,12 @@ func prepareMounts() error {
 		}
 	}
 	if err := os.MkdirAll(tempDir, 0o755); err != nil {
-		return fmt.Errorf("cannot make a folder in memory: %w", err)
+		return fmt.Errorf("cannot create the temporary directory: %w", err)
 	}
 	if err := os.Chmod(tempDir, 0o777|os.ModeSticky); err != nil {
-		return fmt.Errorf("cannot open a folder to everybody: %w", err)
+		return fmt.Errorf("cannot make the temporary directory world-writable: %w", err)
 	}
-	// The machine may itself be a node, or have been one.
+	// The host may have kubelet state of its own.
 	if err := maskEntries("/var/lib", "kubelet", "cni"); err != nil {
 		return err
 	}
@@ -39,8 +39,8 @@ func prepareMounts() error {
 	return maskSysctls()
 }
 
-// maskedSysctls are settings of the whole machine that a kubelet changes if they are
-// not as it wants them, and what it wants.
+// maskedSysctls are the host-wide sysctls that a kubelet would set, with the
+// values it expects.
 var maskedSysctls = map[string]string{
 	"kernel/keys/root_maxbytes": "25000000",
 	"kernel/keys/root_maxkeys":  "1000000",
@@ -50,19 +50,20 @@ var maskedSysctls = map[string]string{
 	"vm/panic_on_oom":           "0",
 }
 
-// maskSysctls makes it find them so, and leaves the machine's as they are.
+// maskSysctls bind-mounts files with the expected values over the sysctls, so that
+// the host's stay unchanged.
 func maskSysctls() error {
 	dir := filepath.Join(stateDir, "settings")
 	for name, value := range maskedSysctls {
 		file := filepath.Join(dir, name)
 		if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
-			return fmt.Errorf("cannot make a folder in memory: %w", err)
+			return fmt.Errorf("cannot create a directory for masked sysctls: %w", err)
 		}
 		if err := os.WriteFile(file, []byte(value+"\n"), 0o644); err != nil {
-			return fmt.Errorf("cannot write a setting: %w", err)
+			return fmt.Errorf("cannot write a masked sysctl: %w", err)
 		}
 		if err := syscall.Mount(file, filepath.Join("/proc/sys", name), "", syscall.MS_BIND, ""); err != nil && !errors.Is(err, os.ErrNotExist) {
-			return fmt.Errorf("cannot shade the setting %q: %w", name, err)
+			return fmt.Errorf("cannot mask sysctl %q: %w", name, err)
 		}
 	}
 	return nil
@@ -75,20 +76,20 @@ func mount(kind, dir string, flags uintptr, options string) error {
 	return nil
 }
 
-// maskEntries puts memory over a folder in which everything is as it was, but for
-// some entries: those are new and empty. So they need not be made, and
-// removed, where the machine sees them.
+// maskEntries mounts a tmpfs over dir and bind-mounts the original entries back,
+// except for fresh, which become empty directories. This avoids creating mount
+// points on the host.
 func maskEntries(dir string, fresh ...string) error {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
-		return fmt.Errorf("cannot cover %q: %w", dir, err)
+		return fmt.Errorf("cannot mask %q: %w", dir, err)
 	}
 	below := filepath.Join(stateDir, "below", dir)
 	if err := os.MkdirAll(below, 0o755); err != nil {
-		return fmt.Errorf("cannot cover %q: %w", dir, err)
+		return fmt.Errorf("cannot mask %q: %w", dir, err)
 	}
 	if err := syscall.Mount(dir, below, "", syscall.MS_BIND|syscall.MS_REC, ""); err != nil {
-		return fmt.Errorf("cannot keep what is in %q: %w", dir, err)
+		return fmt.Errorf("cannot bind-mount %q: %w", dir, err)
 	}
 	if err := mount("tmpfs", dir, syscall.MS_NOSUID, "mode=755"); err != nil {
 		return err
@@ -98,16 +99,16 @@ func maskEntries(dir string, fresh ...string) error {
 			continue
 		}
 		if err := bindEntry(filepath.Join(below, entry.Name()), filepath.Join(dir, entry.Name()), entry); err != nil {
-			return fmt.Errorf("cannot show what is in %q: %w", dir, err)
+			return fmt.Errorf("cannot restore the entries of %q: %w", dir, err)
 		}
 	}
 	for _, name := range fresh {
 		if err := os.Mkdir(filepath.Join(dir, name), 0o755); err != nil {
-			return fmt.Errorf("cannot cover %q: %w", dir, err)
+			return fmt.Errorf("cannot mask %q: %w", dir, err)
 		}
 	}
 	if err := syscall.Unmount(below, syscall.MNT_DETACH); err != nil {
-		return fmt.Errorf("cannot let go of %q: %w", below, err)
+		return fmt.Errorf("cannot unmount %q: %w", below, err)
 	}
 	return nil
 }
@@ -135,7 +136,7 @@ func bindEntry(from, at string, entry os.DirEntry) error {
 	}
 	err := syscall.Mount(from, at, "", syscall.MS_BIND|syscall.MS_REC, "")
 	if errors.Is(err, os.ErrNotExist) {
-		return nil // It has gone since it was listed, as logs do.
+		return nil // Removed since it was listed, for example by log rotation.
 	}
 	return err
 }

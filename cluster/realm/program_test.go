@@ -17,7 +17,8 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
-// What the test program does inside, or, as "run", as the one that makes a realm.
+// doVariable selects the action of the re-executed test binary. With the prefix
+// "run ", the binary calls Run itself.
 const doVariable = "FINOPS_TEST_REALM_DO"
 
 func TestMain(m *testing.M) {
@@ -39,11 +40,11 @@ func TestMain(m *testing.M) {
 	}
 }
 
-// inside is what happens in the realm.
+// inside runs an action in the realm and returns the exit code.
 func inside(do string) int {
 	var err error
 	switch do {
-	case "look":
+	case "describe":
 		err = describeNamespaces()
 	case "wait":
 		err = wait()
@@ -59,7 +60,8 @@ func inside(do string) int {
 	return 0
 }
 
-// describeNamespaces says what is different here.
+// describeNamespaces prints the visible interfaces, processes and files, and
+// checks the isolation.
 func describeNamespaces() error {
 	links, err := net.Interfaces()
 	if err != nil {
@@ -93,19 +95,19 @@ func describeNamespaces() error {
 		return err
 	}
 	if _, err := os.Stat("/var/lib/dpkg/status"); err != nil {
-		return fmt.Errorf("what lies beside a node's folders is gone: %w", err)
+		return fmt.Errorf("unmasked host files are not visible: %w", err)
 	}
 	if Group() == "/" {
-		return errors.New("it has no control groups")
+		return errors.New("it has no cgroups")
 	}
 	if connection, err := net.Dial("tcp", "192.0.2.1:80"); err == nil {
-		return fmt.Errorf("there is a way out, to %s", connection.RemoteAddr())
+		return fmt.Errorf("unexpected egress to %s", connection.RemoteAddr())
 	}
 	return nil
 }
 
-// wait starts somebody who ignores every request, takes a place in a control
-// group as a pod would, and waits to be told to stop.
+// wait starts a child that ignores signals, moves it to a pod-like cgroup and
+// blocks until SIGTERM.
 func wait() error {
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, syscall.SIGTERM)
@@ -124,11 +126,11 @@ func wait() error {
 	}
 	fmt.Println("waiting")
 	<-signals
-	fmt.Println("told to stop")
+	fmt.Println("terminated")
 	return nil
 }
 
-// echo answers one connection from outside.
+// echo serves one connection from the host.
 func echo() error {
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, syscall.SIGTERM)
@@ -151,7 +153,7 @@ func echo() error {
 	if err := connection.Close(); err != nil {
 		return err
 	}
-	<-signals // Whoever is outside has read it all.
+	<-signals // Sent once the client has read the response.
 	exposed.Stop()
 	return nil
 }

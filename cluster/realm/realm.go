@@ -1,13 +1,13 @@
-// Package realm runs the harness in namespaces of its own: processes,
-// mounts, network and shared memory. A node in there may use fixed addresses
-// and mount what it likes; parallel runs do not meet; and when the first
-// process ends, by whatever hand, the kernel takes away all the others with
-// their mounts, links and addresses. What the kernel does not take away are
-// control groups: these are removed by Run; where Run was killed, by the first
-// process inside; and where that was killed too, by Clean.
+// Package realm re-executes the harness in new PID, mount, network and IPC
+// namespaces, together called a realm. A node can use fixed addresses and mounts
+// there without conflicting with parallel runs.
 //
-// It needs root. Nothing inside reaches the world, nor the other way round;
-// what has to be reached from outside is let out by Expose.
+// When PID 1 exits, the kernel frees all processes, mounts and interfaces, but not
+// cgroups. Run removes those. If its caller is killed, PID 1 does; if both are
+// killed, Clean does.
+//
+// A realm requires root and has no external connectivity. Use Expose to reach its
+// servers from the host.
 package realm
 
 import (
@@ -21,29 +21,27 @@ import (
 	"time"
 )
 
-// stopGrace is how long the inside may take to end once it is asked to.
+// stopGrace is the time between SIGTERM and SIGKILL.
 const stopGrace = 90 * time.Second
 
-// roleVariable tells a process which part it has; groupVariable the name of
-// the control groups.
+// Environment variables that pass the role and the cgroup name to child processes.
 const (
 	roleVariable  = "FINOPS_TEST_REALM"
 	groupVariable = "FINOPS_TEST_CGROUP"
 
-	roleFirst  = "first"  // Process 1: prepares, starts the next, reaps.
+	roleFirst  = "first"  // PID 1, which acts as init.
 	roleInside = "inside" // The harness itself.
 )
 
-// Inside says whether this process is in namespaces that Run has made.
+// Inside reports whether this process runs in namespaces created by Run.
 func Inside() bool { return os.Getenv(roleVariable) == roleInside }
 
-// ErrNotRoot says that somebody else than root has asked.
-var ErrNotRoot = errors.New("a node needs root: it mounts, makes links and control groups; run the command with sudo, or without the node")
+// ErrNotRoot is returned by Run if the caller is not root.
+var ErrNotRoot = errors.New("a node needs root to create mounts, network interfaces and cgroups; run the command with sudo, or without the node")
 
-// Run runs this program once more, with the arguments, in namespaces of its
-// own, and waits for its end. When the context ends the inside is asked to end
-// too. An end with another code than 0 is an *exec.ExitError. The program has to
-// call Begin before it does anything else.
+// Run re-executes the current program with args in new namespaces and waits for
+// it. Cancelling ctx sends SIGTERM. A non-zero exit is an *exec.ExitError. The
+// program must call Begin first.
 func Run(ctx context.Context, args []string, stdout, stderr io.Writer) error {
 	if os.Geteuid() != 0 {
 		return ErrNotRoot
@@ -62,31 +60,31 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer) error {
 func run(ctx context.Context, args []string, g group, stdout, stderr io.Writer) error {
 	program, err := os.Executable()
 	if err != nil {
-		return fmt.Errorf("cannot find the harness's own program: %w", err)
+		return fmt.Errorf("cannot find the harness executable: %w", err)
 	}
 	network, err := os.Open("/proc/self/ns/net")
 	if err != nil {
-		return fmt.Errorf("cannot hold on to the machine's network: %w", err)
+		return fmt.Errorf("cannot open the host's network namespace: %w", err)
 	}
-	defer func() { _ = network.Close() }() // The inside has its own copy.
+	defer func() { _ = network.Close() }() // The child has its own copy.
 	pipeRead, pipeWrite, err := os.Pipe()
 	if err != nil {
-		return fmt.Errorf("cannot make a pipe for the inside: %w", err)
+		return fmt.Errorf("cannot create a pipe for the child: %w", err)
 	}
-	defer func() { _ = pipeWrite.Close() }() // The kernel does, if we are killed; process 1 hears of it.
+	defer func() { _ = pipeWrite.Close() }() // PID 1 reads EOF once this is closed or we are killed.
 
 	cmd := exec.Command(program, args...)
 	cmd.Env = append(os.Environ(), roleVariable+"="+roleFirst, groupVariable+"="+string(g))
 	cmd.Stdout, cmd.Stderr = stdout, stderr
-	cmd.ExtraFiles = []*os.File{network, pipeRead} // Become outsideNetwork and outsideLife.
+	cmd.ExtraFiles = []*os.File{network, pipeRead} // hostNetworkFD and parentPipeFD.
 	cmd.SysProcAttr = &syscall.SysProcAttr{
 		Cloneflags: syscall.CLONE_NEWPID | syscall.CLONE_NEWNS | syscall.CLONE_NEWNET | syscall.CLONE_NEWIPC,
-		Setpgid:    true, // A Ctrl-C in the terminal reaches us alone, and we ask.
+		Setpgid:    true, // Ctrl-C reaches only the parent, which sends SIGTERM.
 	}
 	err = cmd.Start()
-	_ = pipeRead.Close() // The inside has its own copy.
+	_ = pipeRead.Close() // The child has its own copy.
 	if err != nil {
-		return fmt.Errorf("cannot make namespaces, which in a container takes a privileged one: %w", err)
+		return fmt.Errorf("cannot create namespaces (a container must be privileged): %w", err)
 	}
 	ended := make(chan error, 1)
 	go func() { ended <- cmd.Wait() }()
@@ -95,12 +93,12 @@ func run(ctx context.Context, args []string, g group, stdout, stderr io.Writer) 
 		return err
 	case <-ctx.Done():
 	}
-	_ = cmd.Process.Signal(syscall.SIGTERM) // An error means that it has just ended.
+	_ = cmd.Process.Signal(syscall.SIGTERM) // Fails only if the process has exited.
 	select {
 	case err := <-ended:
 		return err
 	case <-time.After(stopGrace):
 		_ = cmd.Process.Kill()
-		return errors.Join(fmt.Errorf("cannot wait any longer than %s for the inside to end", stopGrace), <-ended)
+		return errors.Join(fmt.Errorf("graceful shutdown timed out after %s", stopGrace), <-ended)
 	}
 }

@@ -15,8 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// root says whether there can be a realm. Whoever is not root is told so, and
-// that is all there is to see.
+// root reports whether the test runs as root. If not, it checks that Run returns ErrNotRoot.
 func root(t *testing.T) bool {
 	t.Helper()
 	if os.Geteuid() == 0 {
@@ -40,11 +39,11 @@ func TestInside(t *testing.T) {
 	}
 	var output strings.Builder
 	before := settings(t)
-	if err := enter(t, "look", &output); err != nil {
+	if err := enter(t, "describe", &output); err != nil {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(before, settings(t)); diff != "" {
-		t.Errorf("the machine's settings: -before, +after:\n%s", diff)
+		t.Errorf("host sysctls: -before, +after:\n%s", diff)
 	}
 	want := []string{
 		"link lo", "process 1", "process", "entries /var/lib/kubelet 0", "entries /var/lib/cni 0", "entries /var/log/pods 0",
@@ -53,7 +52,7 @@ func TestInside(t *testing.T) {
 	lines := strings.Split(strings.TrimSpace(output.String()), "\n")
 	for i, line := range lines {
 		if strings.HasPrefix(line, "process ") && line != "process 1" {
-			lines[i] = "process" // Its number is the kernel's to choose.
+			lines[i] = "process" // The PID varies.
 		}
 	}
 	if diff := cmp.Diff(want, lines); diff != "" {
@@ -62,7 +61,7 @@ func TestInside(t *testing.T) {
 	assertNoCgroups(t, os.Getpid())
 }
 
-// settings are those of the machine that a kubelet would change.
+// settings returns the host's values of maskedSysctls.
 func settings(t *testing.T) map[string]string {
 	t.Helper()
 	found := map[string]string{}
@@ -126,11 +125,11 @@ func TestExpose(t *testing.T) {
 		t.Error(err)
 	}
 	if _, err := net.Dial("tcp", strings.TrimSpace(address)); err == nil {
-		t.Error("the way in is still open")
+		t.Error("the forwarded port is still open")
 	}
 }
 
-// Runs of one process have nothing to do with each other.
+// Concurrent runs of one process are independent.
 func TestTwoAtOnce(t *testing.T) {
 	if !root(t) {
 		return
@@ -145,11 +144,11 @@ func TestTwoAtOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	theirs := groups(t, os.Getpid())
-	if err := enter(t, "look", io.Discard); err != nil {
+	if err := enter(t, "describe", io.Discard); err != nil {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(theirs, groups(t, os.Getpid())); diff != "" {
-		t.Errorf("control groups of the first run: -before, +after the second:\n%s", diff)
+		t.Errorf("cgroups of the first run: -before, +after the second:\n%s", diff)
 	}
 	go func() { _, _ = io.Copy(io.Discard, read) }()
 	stop()

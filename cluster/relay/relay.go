@@ -1,5 +1,5 @@
-// Package relay lets whoever connects to a listener reach an address, which may
-// be in another network: a socket stays in the one that it was made in.
+// Package relay is a TCP proxy. The listener may belong to a different network
+// namespace than the target.
 package relay
 
 import (
@@ -8,9 +8,9 @@ import (
 	"sync"
 )
 
-// A Relay is running until Stop.
+// A Relay forwards connections until Stop is called.
 type Relay struct {
-	Address string // Of the listener.
+	Address string // Listen address.
 
 	listener net.Listener
 	running  sync.WaitGroup
@@ -19,7 +19,7 @@ type Relay struct {
 	closed   bool
 }
 
-// Serve leads everybody who connects to the TCP address.
+// Serve forwards each accepted connection to address in the background.
 func Serve(listener net.Listener, address string) *Relay {
 	r := &Relay{Address: listener.Addr().String(), listener: listener, open: map[net.Conn]struct{}{}}
 	r.running.Go(func() {
@@ -34,7 +34,7 @@ func Serve(listener net.Listener, address string) *Relay {
 	return r
 }
 
-// Stop ends it, with all its connections.
+// Stop closes the listener and all connections.
 func (r *Relay) Stop() {
 	_ = r.listener.Close()
 	r.mu.Lock()
@@ -50,7 +50,7 @@ func (r *Relay) serve(outer net.Conn, address string) {
 	defer r.track(outer)()
 	inner, err := net.Dial("tcp", address)
 	if err != nil {
-		return // The caller sees the connection closed, as by a server that is down.
+		return // The client sees a closed connection.
 	}
 	defer r.track(inner)()
 	var both sync.WaitGroup
@@ -59,7 +59,7 @@ func (r *Relay) serve(outer net.Conn, address string) {
 	both.Wait()
 }
 
-// track makes Stop close the connection; what it returns closes it now.
+// track registers c for Stop and returns a function that closes and unregisters it.
 func (r *Relay) track(c net.Conn) func() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -75,7 +75,7 @@ func (r *Relay) track(c net.Conn) func() {
 	}
 }
 
-// copyAndCloseWrite copies until one side has said all, and tells the other.
+// copyAndCloseWrite copies until EOF and propagates the half-close.
 func copyAndCloseWrite(to, from net.Conn) {
 	_, _ = io.Copy(to, from)
 	if half, ok := to.(*net.TCPConn); ok {

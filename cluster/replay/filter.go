@@ -6,11 +6,11 @@ import (
 	"strings"
 )
 
-// A filter is what its parameter of the same name asks for, in the language that
-// servers know since 2025: conditions that all have to hold.
+// A filter is a conjunction of conditions in the filter language that OpenCost has
+// supported since 2025.
 type filter []condition
 
-// A condition holds for an item one of whose values is as it says.
+// A condition matches if a property matches any of values, or none if not is set.
 type condition struct {
 	field  string
 	holds  func(value, want string) bool
@@ -18,13 +18,13 @@ type condition struct {
 	values []string
 }
 
-// fields are the names of the language, and those of an item's properties.
+// fields maps filter fields to allocation properties.
 var fields = map[string]string{
 	"cluster": "cluster", "node": "node", "namespace": "namespace", "pod": "pod", "container": "container",
 	"controllerKind": "controllerKind", "controllerName": "controller",
 }
 
-// operators in the order in which they are looked for: none begins like a later one.
+// operators are tried in order. None is a prefix of a later one.
 var operators = []struct {
 	text  string
 	holds func(value, want string) bool
@@ -35,8 +35,8 @@ var operators = []struct {
 	{":", func(value, want string) bool { return value == want }},
 }
 
-// parseFilter reads the parameter. Of the language it knows conditions on plain
-// properties, joined by "+"; what else there is it refuses rather than guesses.
+// parseFilter parses conditions on simple properties joined by "+". It rejects the
+// rest of the language.
 func parseFilter(text string) (filter, error) {
 	var f filter
 	for rest := text; rest != ""; {
@@ -63,7 +63,7 @@ func parseCondition(text string) (c condition, rest string, err error) {
 	}
 	field, known := fields[text[:end]]
 	if !known {
-		return c, "", fmt.Errorf("field %q is not among those that are told apart here", text[:end])
+		return c, "", fmt.Errorf("unsupported field %q", text[:end])
 	}
 	c.field = field
 	rest, c.not = strings.CutPrefix(text[end:], "!")
@@ -74,7 +74,7 @@ func parseCondition(text string) (c condition, rest string, err error) {
 		}
 	}
 	if c.holds == nil {
-		return c, "", fmt.Errorf("%q is no operator", rest)
+		return c, "", fmt.Errorf("invalid operator in %q", rest)
 	}
 
 	for {
@@ -91,10 +91,10 @@ func parseCondition(text string) (c condition, rest string, err error) {
 	}
 }
 
-// matches says whether an item passes.
+// matches reports whether an allocation's properties satisfy all conditions.
 func (f filter) matches(properties map[string]any) bool {
 	for _, c := range f {
-		// The server has a name for what is not there.
+		// OpenCost uses a placeholder for missing properties.
 		value, present := properties[c.field].(string)
 		if !present {
 			value = "__unallocated__"

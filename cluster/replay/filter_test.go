@@ -13,7 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// items reads the one set of an answer.
+// items fetches a response and returns its only allocation set.
 func items(t *testing.T, address string) map[string]json.RawMessage {
 	t.Helper()
 	status, body := get(t, address)
@@ -32,13 +32,13 @@ func TestFilter(t *testing.T) {
 		filter string
 		keeps  func(namespace, pod string) bool
 	}{
-		"None":       {"Without a filter everything is told.", ``, func(string, string) bool { return true }},
-		"Namespaces": {"Any of the values will do: the filter of a shard.", `namespace:"shop","ml"`, func(n, _ string) bool { return n == "shop" || n == "ml" }},
-		"Unknown":    {"Nothing is an answer.", `namespace:"nobody"`, func(string, string) bool { return false }},
-		"Not":        {"None of the values may be.", `namespace!:"shop","ml"`, func(n, _ string) bool { return n != "shop" && n != "ml" }},
+		"None":       {"An empty filter matches everything.", ``, func(string, string) bool { return true }},
+		"Namespaces": {"A value list, as used by shards, matches any value.", `namespace:"shop","ml"`, func(n, _ string) bool { return n == "shop" || n == "ml" }},
+		"Unknown":    {"No match gives an empty set.", `namespace:"missing"`, func(string, string) bool { return false }},
+		"Not":        {"Negation excludes all listed values.", `namespace!:"shop","ml"`, func(n, _ string) bool { return n != "shop" && n != "ml" }},
 		"Both":       {"Conditions joined by a plus all have to hold.", `namespace:"shop"+pod<~:"web-"`, func(n, p string) bool { return n == "shop" && strings.HasPrefix(p, "web-") }},
-		"Contains":   {"A part of a value.", `pod~:"7d4b"`, func(_, p string) bool { return strings.Contains(p, "7d4b") }},
-		"Suffix":     {"The end of one.", `pod!~>:"-0"`, func(_, p string) bool { return !strings.HasSuffix(p, "-0") }},
+		"Contains":   {"Substrings match.", `pod~:"7d4b"`, func(_, p string) bool { return strings.Contains(p, "7d4b") }},
+		"Suffix":     {"A suffix match can be negated.", `pod!~>:"-0"`, func(_, p string) bool { return !strings.HasSuffix(p, "-0") }},
 	}
 	server := newServer(t, Options{Anchor: recordedAt})
 	for name, tc := range cases {
@@ -56,7 +56,7 @@ func TestFilter(t *testing.T) {
 					t.Errorf("%s\nhour %d: -want, +got:\n%s", tc.reason, n, diff)
 				}
 
-				// Which namespaces there are, told by the same server, is the same.
+				// The namespace aggregation must agree.
 				namespaces := map[string]bool{}
 				for key := range want {
 					namespaces[strings.Split(key, "/")[0]] = true
@@ -70,7 +70,7 @@ func TestFilter(t *testing.T) {
 	}
 }
 
-// A server before 2025 answers with everything.
+// OpenCost before 2025 ignores the filter.
 func TestIgnoredFilter(t *testing.T) {
 	server := newServer(t, Options{Anchor: recordedAt, IgnoreFilter: true})
 	hour := server.URL + "/allocation?" + hours(recordedAt, 1) + detailed
@@ -79,7 +79,7 @@ func TestIgnoredFilter(t *testing.T) {
 	}
 }
 
-// What the replayer does not know of the language it does not guess.
+// Unsupported filter syntax is rejected.
 func TestUnknownFilter(t *testing.T) {
 	server := newServer(t, Options{Anchor: recordedAt})
 	for name, filter := range map[string]string{
@@ -91,7 +91,7 @@ func TestUnknownFilter(t *testing.T) {
 		"OpenComma":  `namespace:"shop",`,
 		"OpenPlus":   `namespace:"shop"+`,
 		"NoValue":    `namespace:`,
-		"Space":      `namespace:"shop" pod:"a"`, // A plus that was sent as it is.
+		"Space":      `namespace:"shop" pod:"a"`, // An unescaped plus decodes to a space.
 	} {
 		t.Run(name, func(t *testing.T) {
 			status, body := get(t, server.URL+"/allocation?"+hours(recordedAt, 1)+detailed+"&filter="+url.QueryEscape(filter))
@@ -102,8 +102,7 @@ func TestUnknownFilter(t *testing.T) {
 	}
 }
 
-// Made-up items are filtered and discovered like others, so a large hour can be
-// sharded.
+// Synthetic items support filtering and namespace discovery, which sharding needs.
 func TestFilterOfSyntheticItems(t *testing.T) {
 	server := newServer(t, Options{Anchor: recordedAt, Items: 120})
 	hour := server.URL + "/allocation?" + hours(recordedAt, 1)
@@ -114,7 +113,7 @@ func TestFilterOfSyntheticItems(t *testing.T) {
 		maps.Copy(got, items(t, hour+detailed+"&filter="+url.QueryEscape(`namespace:"`+namespace+`"`)))
 	}
 	if diff := cmp.Diff(all, got); diff != "" {
-		t.Errorf("the parts are not the whole: -all, +parts:\n%s", diff)
+		t.Errorf("union of the shards: -all, +shards:\n%s", diff)
 	}
 	if want := "zz-load-00002"; namespaces[want] == nil {
 		t.Errorf("namespace %s is not among the %d discovered", want, len(namespaces))

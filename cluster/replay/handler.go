@@ -1,23 +1,17 @@
-// Package replay serves recorded answers of a real OpenCost server, moved in
-// time, so that every past hour has one. Numbers and names are told again as
-// they were, to the byte; only instants move.
+// Package replay serves recorded OpenCost responses for any past hour. Only
+// timestamps are shifted; all other bytes are unchanged.
 //
-// An hour is told by one of the recorded hours in turn, counted from an
-// anchor, so the same hour always has the same answer. An hour that has not
-// begun on the replayer's clock is empty, as it is on a real server. The hour
-// in progress is told whole: to cut it at the clock would need other numbers
-// than the recorded ones.
+// Hours cycle through the recordings, counted from an anchor, so responses are
+// deterministic. Future hours are empty, as in OpenCost. The current hour is
+// returned in full, because truncating it would require unrecorded values.
 //
-// Asked with a filter, an hour has the items that pass it, each to the byte; a
-// replayer of a server before 2025 ignores the filter, as the recorded one did.
+// A filter selects items without modifying them. Options.IgnoreFilter emulates
+// servers before 2025, including the recorded one.
 //
-// What was not recorded (idle cost, other aggregations, other steps than whole
-// hours, most of the filter's language) is refused with status 501 rather than
-// made up. One thing follows from what was: which namespaces an hour has. So
-// aggregate=namespace is answered for every hour, without quantities where it
-// was not recorded. Errors about the
-// request are those of the real server, including the date that it never
-// answers.
+// Unrecorded queries (idle cost, other aggregations, steps other than one hour,
+// most filter syntax) get status 501. The exception is aggregate=namespace, which
+// is derived without quantities where there is no recording. Invalid requests get
+// OpenCost's errors, and an impossible date hangs as it does there.
 package replay
 
 import (
@@ -32,32 +26,31 @@ import (
 	"time"
 )
 
-// The two paths of the one handler.
+// Both paths serve the same API.
 const (
 	allocationPath = "/allocation"
 	computePath    = allocationPath + "/compute"
 )
 
-// Options of a replayer.
+// Options configures a Handler.
 type Options struct {
-	// Now is the replayer's clock.
+	// Now is the replay server's clock.
 	Now func() time.Time
 
-	// Anchor is the hour that the first recorded hour is told about.
+	// Anchor is the hour that the first recording maps to.
 	Anchor time.Time
 
-	// Items is how many made-up items each hour has beside the recorded ones.
+	// Items is the number of synthetic allocations added to each hour.
 	Items int
 
-	// IgnoreFilter makes it a server before 2025, which knows no filter and
-	// answers with everything.
+	// IgnoreFilter ignores the filter parameter, like OpenCost before 2025.
 	IgnoreFilter bool
 
-	// Prefix is a path, such as /model, under which everything is served too.
+	// Prefix is an optional path prefix, such as /model. Unprefixed paths still work.
 	Prefix string
 }
 
-// A Handler answers as OpenCost does.
+// A Handler emulates the OpenCost allocation API.
 type Handler struct {
 	options    Options
 	recordings map[string][]recording
@@ -86,7 +79,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	switch path {
-	case "/healthz": // Always well, and says nothing.
+	case "/healthz": // Always 200 with an empty body.
 	case allocationPath, computePath:
 		h.allocation(w, r)
 	case allocationPath + "/", computePath + "/":
@@ -109,7 +102,7 @@ func (h *Handler) allocation(w http.ResponseWriter, r *http.Request) {
 		<-r.Context().Done()
 		return
 	case windowRelative:
-		writeError(w, http.StatusNotImplemented, "not recorded: window="+query.Get("window")+"; ask for a pair of instants")
+		writeError(w, http.StatusNotImplemented, "not recorded: window="+query.Get("window")+"; use a pair of timestamps")
 		return
 	case windowPair:
 	}
@@ -129,13 +122,12 @@ func (h *Handler) allocation(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "application/json")
 	out := bufio.NewWriterSize(w, 64<<10)
 	if err := h.writeResponse(out, selected, requested, step); err == nil {
-		_ = out.Flush() // A client that has gone needs no answer.
+		_ = out.Flush() // Fails only if the client disconnected.
 	}
 }
 
-// validate says why there is no answer to a request with a legal window: in
-// the server's words where it would refuse, and with status 501 where it would
-// answer something that was not recorded.
+// validate returns OpenCost's error for an invalid request, status 501 for an
+// unrecorded one, and status 0 otherwise.
 func (h *Handler) validate(get func(string) string, w window, step time.Duration) (status int, message string) {
 	const notRecorded = "not recorded: "
 	on := func(parameter string) bool { yes, err := strconv.ParseBool(get(parameter)); return err == nil && yes }
@@ -147,7 +139,7 @@ func (h *Handler) validate(get func(string) string, w window, step time.Duration
 	case on("includeIdle"), on("accumulate"), get("accumulateBy") != "":
 		return http.StatusNotImplemented, notRecorded + "idle cost and sums"
 	case w.end.Equal(w.start):
-		return 0, "" // No set at all, whatever the step.
+		return 0, "" // An empty window has no sets for any step.
 	case step <= 0:
 		bad := window{w.start, w.start.Add(step)}
 		return http.StatusInternalServerError, fmt.Sprintf("error computing allocations for %s: illegal duration value for %[1]s", bad)
@@ -159,18 +151,18 @@ func (h *Handler) validate(get func(string) string, w window, step time.Duration
 	return 0, ""
 }
 
-// aggregation is the parameter in the form that recordings are listed by.
+// aggregation normalizes the aggregate parameter to a key of recorded.
 func aggregation(text string) string {
 	return strings.ToLower(cmp.Or(text, "cluster,node,namespace,pod,container"))
 }
 
-// A selection is how an hour is told.
+// A selection is the aggregation and filter of a request.
 type selection struct {
 	aggregate string
 	filter    filter
 }
 
-// writeResponse writes one set for each hour. The last is not cut at the window's end.
+// writeResponse writes one set per hour. The last is not truncated to the window.
 func (h *Handler) writeResponse(out io.Writer, t selection, requested window, step time.Duration) error {
 	if _, err := io.WriteString(out, `{"code":200,"status":"success","data":[`); err != nil {
 		return err
@@ -220,13 +212,13 @@ func (h *Handler) writeHour(out io.Writer, t selection, hour time.Time) error {
 	}
 }
 
-// recordingIndex is which of n recorded hours tells about an hour.
+// recordingIndex returns which of n recordings serves the hour.
 func recordingIndex(anchor, hour time.Time, n int) int {
 	passed := int(hour.Unix()/3600-anchor.Unix()/3600) % n
 	return (passed + n) % n
 }
 
-// An errorDocument has its members in the server's order.
+// An errorDocument is OpenCost's error body, with the same field order.
 type errorDocument struct {
 	Code    int    `json:"code"`
 	Status  string `json:"status"`
@@ -234,17 +226,17 @@ type errorDocument struct {
 	Message string `json:"message"`
 }
 
-// writeError answers with the server's error document.
+// writeError responds with an errorDocument.
 func writeError(w http.ResponseWriter, status int, message string) {
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(status)
 	if err := json.NewEncoder(w).Encode(errorDocument{Code: status, Message: "Error: " + message}); err != nil {
-		return // The client has gone.
+		return // The client disconnected.
 	}
 }
 
-// writeWindowError answers as servers up to 2026 do: with a line of text, and then
-// an error document of another code.
+// writeWindowError mimics OpenCost up to 2026, which writes a line of text
+// followed by an error document with a different code.
 func writeWindowError(w http.ResponseWriter, text string) {
 	http.Error(w, "Invalid 'window' parameter: illegal window: "+text, http.StatusBadRequest)
 	_, _ = fmt.Fprint(w, `{"code":500,"status":"","data":null,"message":"Error: illegal window: [nil, nil)"}`)

@@ -66,8 +66,7 @@ func fixture(t *testing.T, name string) string {
 	return string(text)
 }
 
-// Told about the very hour it was recorded in, a recording is the server's
-// answer to the byte.
+// Without a time shift, the response equals the recording byte for byte.
 func TestRecordedHourIsUnchanged(t *testing.T) {
 	cases := map[string]struct {
 		reason string
@@ -76,19 +75,19 @@ func TestRecordedHourIsUnchanged(t *testing.T) {
 		want   string
 	}{
 		"First": {
-			reason: "The anchor's hour is told by the first recording.",
+			reason: "The anchor maps to the first recording.",
 			anchor: recordedAt,
 			query:  hours(recordedAt, 1) + detailed,
 			want:   "hour07-nan-usage.json",
 		},
 		"Last": {
-			reason: "The hour before the anchor is told by the last one.",
+			reason: "The hour before the anchor maps to the last recording.",
 			anchor: recordedAt.Add(8 * time.Hour),
 			query:  hours(recordedAt.Add(7*time.Hour), 1) + detailed,
 			want:   "hour14-boundary-pod.json",
 		},
 		"NoStep": {
-			reason: "A step left out is the whole window.",
+			reason: "The step defaults to the whole window.",
 			anchor: recordedAt,
 			query:  hours(recordedAt, 1) + "&aggregate=namespace,pod,container",
 			want:   "hour07-nan-usage.json",
@@ -100,7 +99,7 @@ func TestRecordedHourIsUnchanged(t *testing.T) {
 		},
 		"UnixWindow": {
 			reason: "A window may be a pair of Unix seconds.",
-			anchor: recordedAt.Add(time.Hour), // The hour whose namespaces were recorded is the third.
+			anchor: recordedAt.Add(time.Hour), // Only the third hour has a namespace recording.
 			query:  "window=1795946400,1795950000&aggregate=namespace",
 			want:   "hour10-namespace.json",
 		},
@@ -128,8 +127,7 @@ func TestRecordedHourIsUnchanged(t *testing.T) {
 
 var instant = regexp.MustCompile(`\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}Z`)
 
-// Moved, every instant of the answer is moved by the same amount, and nothing
-// else differs.
+// All timestamps shift by the same amount, and nothing else changes.
 func TestMovedHour(t *testing.T) {
 	const name = "hour10-ns-pod-container.json"
 	shift := 123*24*time.Hour + 5*time.Hour
@@ -142,14 +140,14 @@ func TestMovedHour(t *testing.T) {
 	})
 
 	hour := time.Date(2026, 11, 29, 10, 0, 0, 0, time.UTC).Add(shift)
-	server := newServer(t, Options{Anchor: hour.Add(-2 * time.Hour)}) // The third recording tells about hour.
+	server := newServer(t, Options{Anchor: hour.Add(-2 * time.Hour)}) // hour maps to the third recording.
 	_, body := get(t, server.URL+"/allocation?"+hours(hour, 1)+detailed)
 	if diff := cmp.Diff(want, body); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
 }
 
-// Several hours in one answer are the answers about each, in order.
+// A multi-hour response concatenates the single-hour sets.
 func TestSeveralHours(t *testing.T) {
 	server := newServer(t, Options{Anchor: recordedAt})
 	const envelope, end = `{"code":200,"status":"success","data":[`, `]}`
@@ -171,7 +169,7 @@ func TestClock(t *testing.T) {
 
 	_, current := get(t, server.URL+"/allocation?"+hours(recordedAt, 1)+detailed)
 	if diff := cmp.Diff(fixture(t, "hour07-nan-usage.json"), current); diff != "" {
-		t.Errorf("The hour in progress is told whole.\n-want, +got:\n%s", diff)
+		t.Errorf("The current hour is returned in full.\n-want, +got:\n%s", diff)
 	}
 	_, next := get(t, server.URL+"/allocation?"+hours(recordedAt.Add(time.Hour), 1)+detailed)
 	if diff := cmp.Diff(fixture(t, "future-hour.json"), next); diff != "" {
@@ -179,7 +177,7 @@ func TestClock(t *testing.T) {
 	}
 }
 
-// The real server's responses to bad requests, from the status line on.
+// Error responses match those recorded from OpenCost, including status and headers.
 func TestErrors(t *testing.T) {
 	const hour = "window=2026-11-29T10:00:00Z,2026-11-29T11:00:00Z"
 	cases := map[string]struct{ method, target, want string }{
@@ -221,7 +219,7 @@ func TestErrors(t *testing.T) {
 	}
 }
 
-// summary is what a client can tell responses apart by.
+// summary returns the parts of a response that matter to clients.
 func summary(t *testing.T, r *http.Response) map[string]string {
 	t.Helper()
 	body, err := io.ReadAll(r.Body)
@@ -255,7 +253,7 @@ func TestNotRecorded(t *testing.T) {
 	}
 }
 
-// The real server walks through two thousand years and does not answer.
+// OpenCost hangs on an impossible date, iterating over two thousand years.
 func TestImpossibleDate(t *testing.T) {
 	synctest.Test(t, impossibleDate)
 }
@@ -276,7 +274,7 @@ func impossibleDate(t *testing.T) {
 	synctest.Wait()
 	select {
 	case <-done:
-		t.Error("there is an answer")
+		t.Error("the handler returned before the request was cancelled")
 	default:
 	}
 	leave()

@@ -14,18 +14,17 @@ import (
 //go:embed testdata/*.json
 var files embed.FS
 
-// The aggregations that are more than keys of the list below.
+// Aggregations with special handling.
 const (
 	byContainer = "namespace,pod,container"
 	byNamespace = "namespace"
 
-	// detailOfNamespaces is the hour whose namespaces were recorded too.
+	// detailOfNamespaces is the hour that was also recorded by namespace.
 	detailOfNamespaces = "hour10-ns-pod-container"
 )
 
-// recorded lists, for each aggregation, the hours there are recordings of, in
-// the order in which they were recorded. Moved in time they follow each other,
-// and the first follows the last.
+// recorded lists the recordings of each aggregation chronologically. They are
+// replayed in a cycle.
 var recorded = map[string][]string{
 	byContainer: {
 		"hour07-nan-usage", "hour09-ns-pod-container", detailOfNamespaces,
@@ -35,21 +34,21 @@ var recorded = map[string][]string{
 	byNamespace:                       {"hour10-namespace"},
 }
 
-// A recording is what a real server said about one hour: its text, cut at each
-// instant in it. Everything but the instants is told again to the byte.
+// A recording is one hour's allocation set, split at its timestamps so that they
+// can be replaced without re-encoding the rest.
 type recording struct {
 	pieces []piece
 }
 
-// A piece is literal text and the instant after it, given from the start of
-// the hour. The last piece has none.
+// A piece is literal text followed by a timestamp, stored as an offset from the
+// start of the hour. The last piece has no timestamp.
 type piece struct {
 	text  []byte
 	after time.Duration
 	last  bool
 }
 
-// writeTo tells the recording as if it were about the hour.
+// writeTo writes the recording with its timestamps shifted to hour.
 func (r recording) writeTo(w io.Writer, hour time.Time) error {
 	for _, p := range r.pieces {
 		if _, err := w.Write(p.text); err != nil {
@@ -83,7 +82,7 @@ func load() (map[string][]recording, error) {
 	return all, nil
 }
 
-// parse takes the one set out of an answer and cuts it at its instants.
+// parse converts a single-set response to a recording.
 func parse(body []byte) (recording, error) {
 	var decoded struct {
 		Data []json.RawMessage `json:"data"`
@@ -97,8 +96,8 @@ func parse(body []byte) (recording, error) {
 	return cut(decoded.Data[0])
 }
 
-// cut finds the instants by their place, not by their look: "start" and "end"
-// of an item and of its window. A label may be called "start" and stay as it is.
+// cut splits a set at its timestamps. It finds them by JSON path, so that a label
+// named "start" is left unchanged.
 func cut(set []byte) (recording, error) {
 	var (
 		r      recording
@@ -132,7 +131,7 @@ func cut(set []byte) (recording, error) {
 	return r, nil
 }
 
-// isTimestamp knows <item>.start, <item>.end, <item>.window.start and <item>.window.end.
+// isTimestamp matches <item>.start, <item>.end and the same under <item>.window.
 func isTimestamp(path []string) bool {
 	last := path[len(path)-1]
 	if last != "start" && last != "end" {

@@ -9,7 +9,7 @@ import (
 )
 
 func TestOnlyTimestampsShift(t *testing.T) {
-	// Labels and sub-objects may be called as instants are.
+	// Labels and nested fields may also be named start or end.
 	const set = `{"a/b/c":{"name":"a/b/c","properties":{"start":"2026-11-29T10:00:00Z","labels":{"end":"2026-11-29T11:00:00Z"}},` +
 		`"window":{"start":"2026-11-29T10:00:00Z","end":"2026-11-29T11:00:00Z"},"start":"2026-11-29T10:02:30Z","end":"2026-11-29T11:00:00Z",` +
 		`"cpuCost":7e-05,"pvs":null,"list":["start",{"end":"x"}],"text":"\"start\":\"2026-11-29T10:00:00Z\""}}`
@@ -37,12 +37,12 @@ func TestRecordingIndex(t *testing.T) {
 		hours  int
 		want   int
 	}{
-		"Anchor":      {reason: "The anchor's hour is told by the first recording.", hours: 0, want: 0},
-		"Next":        {reason: "Hours that follow each other are told by recordings that do.", hours: 1, want: 1},
+		"Anchor":      {reason: "The anchor maps to the first recording.", hours: 0, want: 0},
+		"Next":        {reason: "Consecutive hours map to consecutive recordings.", hours: 1, want: 1},
 		"Around":      {reason: "The first recording follows the last.", hours: 6, want: 0},
 		"Before":      {reason: "Before the anchor the order is the same.", hours: -1, want: 5},
-		"LongBefore":  {reason: "However long before.", hours: -600, want: 0},
-		"BeforeEpoch": {reason: "Even before 1970.", hours: -600001, want: 5},
+		"LongBefore":  {reason: "The cycle extends far into the past.", hours: -600, want: 0},
+		"BeforeEpoch": {reason: "Negative Unix times work.", hours: -600001, want: 5},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -61,12 +61,12 @@ func TestParseStep(t *testing.T) {
 		text   string
 		want   time.Duration
 	}{
-		"Hour":    {reason: "A Go duration is what it says.", text: "1h", want: time.Hour},
-		"Days":    {reason: "Days are taken too.", text: "2d", want: 48 * time.Hour},
-		"Week":    {reason: "So are weeks.", text: "1w", want: 168 * time.Hour},
+		"Hour":    {reason: "Go durations are accepted.", text: "1h", want: time.Hour},
+		"Days":    {reason: "Days are accepted.", text: "2d", want: 48 * time.Hour},
+		"Week":    {reason: "Weeks are accepted.", text: "1w", want: 168 * time.Hour},
 		"Absent":  {reason: "Without a step there is one set.", text: "", want: 5 * time.Hour},
-		"Garbage": {reason: "What cannot be read counts as absent.", text: "often", want: 5 * time.Hour},
-		"Zero":    {reason: "Zero can be read, and is refused later.", text: "0", want: 0},
+		"Garbage": {reason: "An invalid step is ignored.", text: "often", want: 5 * time.Hour},
+		"Zero":    {reason: "Zero parses; validation rejects it later.", text: "0", want: 0},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

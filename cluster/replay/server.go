@@ -11,7 +11,7 @@ import (
 
 const stopGrace = 2 * time.Second
 
-// A Server is a handler on a loopback port.
+// A Server serves a Handler over HTTP.
 type Server struct {
 	URL string // With the prefix, if there is one.
 
@@ -19,11 +19,11 @@ type Server struct {
 	failed chan error
 }
 
-// Serve answers on the address, such as 127.0.0.1:0 for any free port.
+// Serve listens on address, such as 127.0.0.1:0, and serves in the background.
 func Serve(address string, h *Handler) (*Server, error) {
 	listener, err := net.Listen("tcp", address)
 	if err != nil {
-		return nil, fmt.Errorf("cannot listen for OpenCost's clients: %w", err)
+		return nil, fmt.Errorf("cannot start the OpenCost replay server: %w", err)
 	}
 	s := &Server{
 		URL:    "http://" + listener.Addr().String() + h.options.Prefix,
@@ -32,20 +32,20 @@ func Serve(address string, h *Handler) (*Server, error) {
 	}
 	go func() {
 		if err := s.server.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
-			s.failed <- fmt.Errorf("cannot go on serving OpenCost's answers: %w", err)
+			s.failed <- fmt.Errorf("cannot serve OpenCost responses: %w", err)
 		}
 	}()
 	return s, nil
 }
 
-// Failed tells why the server can serve no longer.
+// Failed receives an error if the server stops unexpectedly.
 func (s *Server) Failed() <-chan error { return s.failed }
 
-// Stop lets answers that are being written end, within limits.
+// Stop shuts down the server, with a short grace period for requests in flight.
 func (s *Server) Stop() {
 	ctx, cancel := context.WithTimeout(context.Background(), stopGrace)
 	defer cancel()
 	if err := s.server.Shutdown(ctx); err != nil {
-		_ = s.server.Close() // Whoever still reads has been warned.
+		_ = s.server.Close() // The grace period expired.
 	}
 }

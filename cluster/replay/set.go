@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// A setItem is an item of a set that was told, and what is looked at in it.
+// A setItem is an allocation's raw JSON and the fields needed to filter it.
 type setItem struct {
 	Key  string          `json:"-"`
 	Text json.RawMessage `json:"-"`
@@ -21,28 +21,27 @@ type setItem struct {
 	End        time.Time      `json:"end"`
 }
 
-// eachItem reads a set while it is being written, item by item, so that one of
-// any size costs no memory.
+// eachItem decodes the output of write item by item, in constant memory.
 func eachItem(write func(io.Writer) error, each func(setItem) error) error {
 	from, to := io.Pipe()
-	defer from.Close() //nolint:errcheck // It ends the writing.
+	defer from.Close() //nolint:errcheck // Only unblocks the writer.
 	go func() { to.CloseWithError(write(to)) }()
 
 	d := json.NewDecoder(from)
 	if _, err := d.Token(); err != nil {
-		return fmt.Errorf("cannot read a set again: %w", err)
+		return fmt.Errorf("cannot decode the allocation set: %w", err)
 	}
 	for d.More() {
 		key, err := d.Token()
 		if err != nil {
-			return fmt.Errorf("cannot read a set again: %w", err)
+			return fmt.Errorf("cannot decode the allocation set: %w", err)
 		}
 		item := setItem{Key: fmt.Sprint(key)}
 		if err := d.Decode(&item.Text); err != nil {
-			return fmt.Errorf("cannot read item %q again: %w", item.Key, err)
+			return fmt.Errorf("cannot decode item %q: %w", item.Key, err)
 		}
 		if err := json.Unmarshal(item.Text, &item); err != nil {
-			return fmt.Errorf("cannot read item %q again: %w", item.Key, err)
+			return fmt.Errorf("cannot decode item %q: %w", item.Key, err)
 		}
 		if err := each(item); err != nil {
 			return err
@@ -52,7 +51,7 @@ func eachItem(write func(io.Writer) error, each func(setItem) error) error {
 	return err
 }
 
-// writeMatching writes the items of a set that pass a filter, each to the byte.
+// writeMatching writes the items that match f, unchanged.
 func (f filter) writeMatching(w io.Writer, write func(io.Writer) error) error {
 	separator := "{"
 	err := eachItem(write, func(item setItem) error {
@@ -72,15 +71,15 @@ func (f filter) writeMatching(w io.Writer, write func(io.Writer) error) error {
 	}
 	end := "}"
 	if separator == "{" {
-		end = "{}" // Nothing has passed.
+		end = "{}" // No item matched.
 	}
 	_, err = io.WriteString(w, end)
 	return err
 }
 
-// writeNamespaces writes which namespaces the items of a set belong to, and from
-// when to when. That is what follows from them; quantities do not add up (their
-// averages are over different times), so there are none.
+// writeNamespaces writes the namespaces of the matching items with their time
+// ranges. It omits quantities, because averages over different periods cannot be
+// summed.
 func (f filter) writeNamespaces(w io.Writer, hour time.Time, write func(io.Writer) error) error {
 	type item struct {
 		Name       string            `json:"name"`
@@ -141,7 +140,7 @@ func (f filter) writeNamespaces(w io.Writer, hour time.Time, write func(io.Write
 	return err
 }
 
-// encodeString writes a text as the server does, which escapes nothing it need not.
+// encodeString encodes s as JSON without HTML escaping, like OpenCost.
 func encodeString(s string) ([]byte, error) {
 	var out bytes.Buffer
 	e := json.NewEncoder(&out)

@@ -9,8 +9,7 @@ import (
 	"time"
 )
 
-// The recorded item that made-up ones are copies of, and how many of them
-// share a namespace.
+// The template for synthetic items, and their number per namespace.
 const (
 	templateItem      = "shop/web-7d4b9c6f5d-k8x2p/app"
 	templateNamespace = "shop"
@@ -18,12 +17,12 @@ const (
 	itemsPerNamespace = 50
 )
 
-// templateNames are the places where an item says who it is.
+// templateNames matches the fields that identify the template item.
 var templateNames = regexp.MustCompile(
 	`"` + templateItem + `"|"namespace":"` + templateNamespace + `"|"pod":"` + templatePod + `"`)
 
-// writeWith tells the recording and adds made-up items to it, one by one, so
-// that an hour of any size costs no memory. They come last, and sort last.
+// writeWith writes the recording followed by synthetic items, in constant memory.
+// Their names sort after the recorded ones.
 func (r recording) writeWith(w io.Writer, hour time.Time, items int) error {
 	var set bytes.Buffer
 	if err := r.writeTo(&set, hour); err != nil {
@@ -52,12 +51,12 @@ func (r recording) writeWith(w io.Writer, hour time.Time, items int) error {
 func itemText(set []byte) (string, error) {
 	begin := bytes.Index(set, []byte(`,"`+templateItem+`":{`))
 	if begin < 0 {
-		return "", fmt.Errorf("cannot make up items: the recording has no item %q", templateItem)
+		return "", fmt.Errorf("cannot generate items: the recording has no item %q", templateItem)
 	}
 	rest := string(set[begin+1:])
 	end := strings.Index(rest, `},"`+templateNamespace+`/`)
 	if end < 0 {
-		return "", fmt.Errorf("cannot make up items: nothing follows item %q", templateItem)
+		return "", fmt.Errorf("cannot generate items: nothing follows item %q", templateItem)
 	}
 	return "," + rest[:end+1], nil
 }

@@ -5,8 +5,7 @@ import (
 	"fmt"
 )
 
-// A walker steps through the string values of a JSON document and knows the
-// keys that lead to each.
+// A walker iterates over the string values of a JSON document and their key paths.
 type walker struct {
 	decoder *json.Decoder
 	levels  []level
@@ -46,7 +45,7 @@ func (w *walker) next() (path []string, value string, err error) {
 	}
 }
 
-// takeKey says whether the token is a member's name rather than a value.
+// takeKey reports whether the token is a member's name rather than a value.
 func (w *walker) takeKey(token json.Token) bool {
 	if len(w.levels) == 0 {
 		return false

@@ -11,27 +11,27 @@ import (
 // A window is half-open, [start, end).
 type window struct{ start, end time.Time }
 
-// String writes it as the server's messages do.
+// String formats the window as in OpenCost's error messages.
 func (w window) String() string {
 	const layout = "2006-01-02T15:04:05-0700"
 	return fmt.Sprintf("[%s, %s)", w.start.Format(layout), w.end.Format(layout))
 }
 
 var (
-	// The server's own pattern is not anchored either.
+	// Unanchored, like OpenCost's pattern.
 	instantPair = regexp.MustCompile(`(\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}Z),(\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}Z)`)
 	unixPair    = regexp.MustCompile(`^(\d+)[,|-](\d+)$`)
 	relative    = regexp.MustCompile(`^(today|yesterday|week|lastweek|month|lastmonth|\d+[mhdw]( offset \d+[mhdw])?)$`)
 )
 
-// A windowKind says how the server takes a window parameter.
+// A windowKind classifies a window parameter.
 type windowKind int
 
 const (
-	windowIllegal    windowKind = iota // Refused.
-	windowPair                         // Two instants.
-	windowImpossible                   // A date such as month 13: the server never answers.
-	windowRelative                     // Legal there, but about no particular hour.
+	windowIllegal    windowKind = iota // Rejected.
+	windowPair                         // Two timestamps.
+	windowImpossible                   // A date such as month 13, on which OpenCost hangs.
+	windowRelative                     // Valid in OpenCost, but not replayable.
 )
 
 func parseWindow(text string) (window, windowKind) {
@@ -56,8 +56,8 @@ func parseWindow(text string) (window, windowKind) {
 	return window{}, windowIllegal
 }
 
-// parseStep reads a Go duration, or a number of days or weeks. Like the server
-// it takes what it cannot read for not given: the whole window is one step.
+// parseStep parses a Go duration or a number of days or weeks. Like OpenCost, it
+// falls back to the whole window if the value is invalid.
 func parseStep(text string, w window) time.Duration {
 	whole := w.end.Sub(w.start)
 	days := map[string]time.Duration{"d": 24 * time.Hour, "w": 7 * 24 * time.Hour}

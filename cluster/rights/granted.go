@@ -7,15 +7,15 @@ import (
 	"slices"
 )
 
-// Granted are the rights of roles, by the role's name.
+// Granted holds the permissions and ServiceAccounts of roles, by role name.
 type Granted map[string]*role
 
 type role struct {
-	permissions []Permission // Of nobody.
+	permissions []Permission // Account is unset.
 	accounts    []string
 }
 
-// rbacObject is what is read of a role or of a binding.
+// rbacObject is a partial role or binding.
 type rbacObject struct {
 	Metadata struct {
 		Name string `json:"name"`
@@ -52,8 +52,8 @@ func (r policyRule) permissions() []Permission {
 	return all
 }
 
-// Grants reads what kubectl prints, as JSON, of roles and bindings of both
-// kinds. Roles that are bound to no account grant nobody anything.
+// Grants parses a JSON list of Roles, ClusterRoles and their bindings. It ignores
+// roles that are not bound to a ServiceAccount.
 func Grants(list []byte) (Granted, error) {
 	var all struct {
 		Items []rbacObject `json:"items"`
@@ -86,9 +86,9 @@ func (g Granted) bind(name, account string) {
 	g[name].accounts = append(g[name].accounts, account)
 }
 
-// Unused are the rights of these roles that none of the role's accounts has
-// used, as "role: right". Whoever watches has to list on servers that do not begin
-// a watch with what there is.
+// Unused returns, as "role: permission", the permissions of the selected roles
+// that none of their ServiceAccounts used. A watch counts as a list too, because
+// informers must list on API servers without streaming lists.
 func (g Granted) Unused(r Record, roles func(name string) bool) []string {
 	var unused []string
 	for name, role := range g {

@@ -1,6 +1,5 @@
-// Package rights holds what the product's accounts asked of an API server
-// against what the plain manifests grant them: nothing may have been refused,
-// and what nobody ever asks for need not be granted.
+// Package rights compares an API server's audit log with RBAC roles to find denied
+// requests and unused permissions.
 package rights
 
 import (
@@ -13,7 +12,7 @@ import (
 	"strings"
 )
 
-// A Permission is to do something with a kind of objects, wherever they are.
+// A Permission is a verb on a resource for a ServiceAccount, in any namespace.
 type Permission struct {
 	Account  string // "namespace:name"
 	Verb     string
@@ -29,13 +28,13 @@ func (r Permission) String() string {
 	return r.Verb + " " + resource
 }
 
-// A Record is what the accounts asked for.
+// A Record summarizes the requests of ServiceAccounts.
 type Record struct {
 	Used    map[Permission]bool
-	Refused []string // What for want of rights, in words, each once.
+	Refused []string // Descriptions of the distinct requests that RBAC denied.
 }
 
-// auditEvent is what is read of an audit event.
+// auditEvent is a partial audit.k8s.io Event.
 type auditEvent struct {
 	Verb string `json:"verb"`
 	User struct {
@@ -46,7 +45,7 @@ type auditEvent struct {
 		Resource    string `json:"resource"`
 		Subresource string `json:"subresource"`
 		APIGroup    string `json:"apiGroup"`
-	} `json:"objectRef"` // Nil if the request is about no object.
+	} `json:"objectRef"` // Nil for non-resource requests.
 	Annotations map[string]string `json:"annotations"`
 }
 
@@ -92,7 +91,7 @@ func Read(file string) (Record, error) {
 	return r, nil
 }
 
-// Add makes the record one of both.
+// Add merges other into r.
 func (r *Record) Add(other Record) {
 	if r.Used == nil {
 		r.Used = map[Permission]bool{}

@@ -13,7 +13,7 @@ const auditLog = `{"verb":"list","user":{"username":"system:serviceaccount:s:con
 {"verb":"update","user":{"username":"system:serviceaccount:s:controller"},"requestURI":"/apis/g/v1/namespaces/n/things/x/status","objectRef":{"resource":"things","subresource":"status","apiGroup":"g","namespace":"n","name":"x"},"annotations":{"authorization.k8s.io/decision":"allow"}}
 {"verb":"watch","user":{"username":"system:serviceaccount:s:controller"},"requestURI":"/apis/g/v1/seen","objectRef":{"resource":"seen","apiGroup":"g"},"annotations":{"authorization.k8s.io/decision":"allow"}}
 {"verb":"get","user":{"username":"system:serviceaccount:s:controller"},"requestURI":"/api","annotations":{"authorization.k8s.io/decision":"allow"}}
-{"verb":"delete","user":{"username":"somebody"},"requestURI":"/apis/g/v1/things","objectRef":{"resource":"things","apiGroup":"g"}}
+{"verb":"delete","user":{"username":"admin"},"requestURI":"/apis/g/v1/things","objectRef":{"resource":"things","apiGroup":"g"}}
 {"verb":"get","user":{"username":"system:serviceaccount:s:runner"},"requestURI":"/api/v1/namespaces/n/secrets/x","objectRef":{"resource":"secrets","namespace":"n","name":"x"},"annotations":{"authorization.k8s.io/decision":"forbid","authorization.k8s.io/reason":""}}
 {"verb":"create","user":{"username":"system:serviceaccount:s:controller"},"requestURI":"/api/v1/namespaces/n/events","objectRef":{"resource":"events","namespace":"n"},"responseStatus":{"code":403},"annotations":{"authorization.k8s.io/decision":"allow"}}
 `
@@ -24,13 +24,13 @@ const roles = `{"items": [
 		{"apiGroups": [""], "resources": ["events"], "verbs": ["create"]},
 		{"apiGroups": ["g"], "resources": ["seen"], "verbs": ["list", "watch"]},
 		{"nonResourceURLs": ["/metrics"], "verbs": ["get"]}]},
-	{"kind": "ClusterRole", "metadata": {"name": "nobody's"}, "rules": [{"apiGroups": ["g"], "resources": ["others"], "verbs": ["get"]}]},
+	{"kind": "ClusterRole", "metadata": {"name": "user-role"}, "rules": [{"apiGroups": ["g"], "resources": ["others"], "verbs": ["get"]}]},
 	{"kind": "ClusterRoleBinding", "metadata": {"name": "binding"}, "roleRef": {"name": "manager"}, "subjects": [
 		{"kind": "ServiceAccount", "namespace": "s", "name": "runner"}, {"kind": "ServiceAccount", "namespace": "s", "name": "controller"}]},
-	{"kind": "ClusterRoleBinding", "metadata": {"name": "people"}, "roleRef": {"name": "nobody's"}, "subjects": [{"kind": "User", "name": "me"}]}]}`
+	{"kind": "ClusterRoleBinding", "metadata": {"name": "people"}, "roleRef": {"name": "user-role"}, "subjects": [{"kind": "User", "name": "me"}]}]}`
 
-// TestAuditAgainstRoles reads an API server's words. A refusal for another reason than
-// rights (a namespace that ends takes no more events) is none.
+// A 403 that does not come from RBAC, such as for an event in a terminating
+// namespace, does not count as denied.
 func TestAuditAgainstRoles(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "audit.log")
 	if err := os.WriteFile(file, []byte(auditLog), 0o600); err != nil {
@@ -60,7 +60,7 @@ func TestAuditAgainstRoles(t *testing.T) {
 	}
 }
 
-// TestNoLog shows that no log is not the same as nothing refused.
+// A missing audit log must not pass as a run without denials.
 func TestNoLog(t *testing.T) {
 	if _, err := Read(filepath.Join(t.TempDir(), "audit.log")); err == nil {
 		t.Error("want an error")

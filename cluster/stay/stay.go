@@ -1,6 +1,5 @@
-// Package stay is about what runs for a while: it has a folder of its own in the
-// repository, named after the process it belongs to. A cluster that keeps running
-// leaves in it how somebody in another terminal gets at it.
+// Package stay manages per-process state directories under _output, which "harness
+// attach" uses to find a running cluster.
 package stay
 
 import (
@@ -14,21 +13,21 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
-// environment is the file with lines for a shell.
+// environment is the name of the shell script that Attach returns.
 const environment = "environment"
 
-// CreateDir makes the folder of what runs, such as _output/dev-4711-815-4026531836; the kind
-// says what it is, the owner which process it ends with.
+// CreateDir creates the state directory _output/<kind>-<owner> and returns its
+// path. owner is a process.Owner string.
 func CreateDir(root, kind, owner string) (string, error) {
 	dir := filepath.Join(output(root), kind+"-"+owner)
 	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return "", fmt.Errorf("cannot make a folder for what is to run: %w", err)
+		return "", fmt.Errorf("cannot create the state directory: %w", err)
 	}
 	return dir, nil
 }
 
-// Publish says how to get at what runs from another terminal: variables, each as
-// NAME=value, and folders with programs.
+// Publish makes a cluster available to Attach. variables are NAME=value pairs, and
+// programs are directories to add to PATH.
 func Publish(dir string, variables, programs []string) error {
 	var text strings.Builder
 	for _, v := range variables {
@@ -38,23 +37,23 @@ func Publish(dir string, variables, programs []string) error {
 	if len(programs) > 0 {
 		_, _ = fmt.Fprintf(&text, "export PATH=%s:\"$PATH\"\n", quote(strings.Join(programs, ":")))
 	}
-	// Under another name until it is whole: who finds it takes it.
+	// Write and rename, so that Attach never reads a partial file.
 	file := filepath.Join(dir, environment)
 	err := os.WriteFile(file+".new", []byte(text.String()), 0o600)
 	if err == nil {
 		err = os.Rename(file+".new", file)
 	}
 	if err != nil {
-		return fmt.Errorf("cannot say how to get at what runs: %w", err)
+		return fmt.Errorf("cannot write the attach script: %w", err)
 	}
 	return nil
 }
 
-// quote is the value as one word of a shell.
+// quote shell-quotes a value.
 func quote(value string) string { return "'" + strings.ReplaceAll(value, "'", `'\''`) + "'" }
 
-// Attach returns the lines of what runs. Where several do, the name, or the
-// beginning of it, says which.
+// Attach returns the shell script of the running cluster whose directory starts
+// with name. It returns an error unless exactly one matches.
 func Attach(root, name string) (string, error) {
 	states, err := find(root)
 	if err != nil {
@@ -72,11 +71,11 @@ func Attach(root, name string) (string, error) {
 	}
 	switch {
 	case len(running) == 0:
-		return "", errors.New("cannot attach: nothing runs; start it with \"make dev\", \"make node\", \"make crossplane\" or \"make demo KEEP=1\"")
+		return "", errors.New("cannot attach: no cluster is running; start one with \"make dev\", \"make node\", \"make crossplane\" or \"make demo KEEP=1\"")
 	case len(matching) == 0:
-		return "", fmt.Errorf("cannot attach to %q: it does not run; there are %s", name, names(running))
+		return "", fmt.Errorf("cannot attach to %q: no such cluster; running: %s", name, names(running))
 	case len(matching) > 1:
-		return "", fmt.Errorf("cannot attach: say to which of %s", names(matching))
+		return "", fmt.Errorf("cannot attach: several clusters are running; specify one of %s", names(matching))
 	}
 	text, err := os.ReadFile(filepath.Join(matching[0].dir, environment))
 	if err != nil {
@@ -85,9 +84,8 @@ func Attach(root, name string) (string, error) {
 	return string(text), nil
 }
 
-// Clean removes the folders of what was killed hard, and those that runs of the
-// kind have kept for their logs: the next one has begun. Of the kind "" all are.
-// What still runs keeps its own.
+// Clean removes the directories of killed clusters, and the logs kept by failed
+// runs of the given kind ("" means all kinds). It skips running processes.
 func Clean(root, kind string) error {
 	states, err := find(root)
 	for _, f := range states {
@@ -98,22 +96,22 @@ func Clean(root, kind string) error {
 	return err
 }
 
-// A stateDir is that of something that runs, or has run.
+// A stateDir is the directory of a current or past run.
 type stateDir struct {
 	dir, kind string
 	owner     process.Owner
-	published bool // It says how to attach: nobody has ended it in order.
+	published bool // Whether it has an attach script, which a clean shutdown removes.
 }
 
 func find(root string) ([]stateDir, error) {
 	dirs, err := filepath.Glob(filepath.Join(output(root), "*-*-*-*"))
 	if err != nil {
-		return nil, fmt.Errorf("cannot look for what runs: %w", err)
+		return nil, fmt.Errorf("cannot list state directories: %w", err)
 	}
 	var found []stateDir
 	for _, dir := range dirs {
 		kind, text, _ := strings.Cut(filepath.Base(dir), "-")
-		if owner, err := process.ParseOwner(text); err == nil { // Others are not ours.
+		if owner, err := process.ParseOwner(text); err == nil { // Ignore unrelated directories.
 			_, missing := os.Stat(filepath.Join(dir, environment))
 			found = append(found, stateDir{dir, kind, owner, missing == nil})
 		}

@@ -12,7 +12,7 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
-// publishedDir makes a folder as something that runs, or has run, would.
+// publishedDir creates a state directory with an attach script.
 func publishedDir(t *testing.T, root, kind, owner, value string) string {
 	t.Helper()
 	dir, err := CreateDir(root, kind, owner)
@@ -25,7 +25,7 @@ func publishedDir(t *testing.T, root, kind, owner, value string) string {
 	return dir
 }
 
-// deadOwner is a process that does not run: process 1 has started at another time.
+// deadOwner returns an owner that is not running: PID 1 with a wrong start time.
 func deadOwner(t *testing.T) string {
 	t.Helper()
 	parts := strings.Split(self(t), "-")
@@ -41,7 +41,7 @@ func self(t *testing.T) string {
 	return owner.String()
 }
 
-// A shell reads exactly what was offered.
+// Values survive shell evaluation unchanged.
 func TestPublish(t *testing.T) {
 	const value = `postgres://a b'c"d$e`
 	dir := t.TempDir()
@@ -67,12 +67,12 @@ func TestAttach(t *testing.T) {
 		want    string
 		wantErr string
 	}{
-		"One":       {reason: "Where one runs nobody has to name it.", running: []string{"dev"}, ended: []string{"demo"}, want: "dev"},
-		"Named":     {reason: "Of several, a name chooses.", running: []string{"dev", "node"}, name: "node", want: "node"},
-		"Several":   {reason: "Without a name nobody can tell.", running: []string{"dev", "node"}, wantErr: "say to which of dev-"},
-		"Ended":     {reason: "What has ended does not count.", ended: []string{"dev"}, wantErr: "nothing runs"},
-		"NotThat":   {reason: "A name of none is told what there is.", running: []string{"dev"}, name: "node", wantErr: "there are dev-"},
-		"NoneAtAll": {reason: "Nor does what never was.", wantErr: "nothing runs"},
+		"One":       {reason: "A single cluster needs no name.", running: []string{"dev"}, ended: []string{"demo"}, want: "dev"},
+		"Named":     {reason: "A name selects one of several clusters.", running: []string{"dev", "node"}, name: "node", want: "node"},
+		"Several":   {reason: "Several clusters need a name.", running: []string{"dev", "node"}, wantErr: "specify one of dev-"},
+		"Ended":     {reason: "Stopped clusters are ignored.", ended: []string{"dev"}, wantErr: "no cluster is running"},
+		"NotThat":   {reason: "An unknown name lists the running clusters.", running: []string{"dev"}, name: "node", wantErr: "running: dev-"},
+		"NoneAtAll": {reason: "Having no cluster is an error.", wantErr: "no cluster is running"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -86,7 +86,7 @@ func TestAttach(t *testing.T) {
 			got, err := Attach(root, tc.name)
 			if tc.wantErr != "" {
 				if err == nil || !strings.Contains(err.Error(), tc.wantErr) {
-					t.Errorf("%s\ngot error %v, want one that says %q", tc.reason, err, tc.wantErr)
+					t.Errorf("%s\ngot error %v, want one that contains %q", tc.reason, err, tc.wantErr)
 				}
 				return
 			}
@@ -102,7 +102,7 @@ func TestAttach(t *testing.T) {
 
 func TestClean(t *testing.T) {
 	root := t.TempDir()
-	kept := func(kind, owner string) string { // It offers nothing: it has failed and kept its logs, or is beginning.
+	kept := func(kind, owner string) string { // Unpublished: the run failed or is still starting.
 		dir, err := CreateDir(root, kind, owner)
 		if err != nil {
 			t.Fatal(err)
@@ -130,7 +130,7 @@ func TestClean(t *testing.T) {
 			t.Fatal(err)
 		}
 		if diff := cmp.Diff(step.want, there()); diff != "" {
-			t.Errorf("after Clean of kind %q these are there: -want, +got:\n%s", step.kind, diff)
+			t.Errorf("directories after Clean(%q): -want, +got:\n%s", step.kind, diff)
 		}
 	}
 }

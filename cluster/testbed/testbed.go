@@ -1,10 +1,10 @@
-// Package testbed puts the parts of a test cluster together: the programs,
-// PostgreSQL, a control plane and replayed OpenCost answers. It starts what is
-// asked for, says in environment variables where it is, and takes it down.
+// Package testbed starts and stops the components of a test cluster (binaries,
+// PostgreSQL, control plane, node and OpenCost replay server) and exposes them
+// through environment variables.
 //
-// Something of the user's is taken instead only if it is named for this
-// purpose, because tests migrate databases down and elect price books: an
-// ambient KUBECONFIG or connection string is never looked at.
+// Tests roll back migrations and change the active PriceBook, so an existing
+// cluster or database is used only if a FINOPS_TEST_ variable selects it.
+// KUBECONFIG and other connection strings are ignored.
 package testbed
 
 import (
@@ -27,43 +27,42 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
-// The variables that name a part, for the user to set and for tests to read.
+// Environment variables that locate the components. Users may set them, and tests read them.
 const (
 	PostgresVariable   = "FINOPS_TEST_POSTGRES"   // DSN of a superuser.
-	KubeconfigVariable = "FINOPS_TEST_KUBECONFIG" // File with an administrator's credentials.
+	KubeconfigVariable = "FINOPS_TEST_KUBECONFIG" // Path of an admin kubeconfig.
 	OpenCostVariable   = "FINOPS_TEST_OPENCOST"   // Base URL.
 )
 
-// Parts says what is wanted.
+// Parts selects the components to start.
 type Parts struct {
-	Programs     []string // Of the toolbox; see the sets there.
+	Programs     []string // Toolbox programs, such as toolbox.Envtest.
 	Postgres     *postgres.Options
 	ControlPlane bool
 	Replay       *replay.Options
 
-	// Node adds a node that runs pods. It works in a realm only (package realm), and
-	// as if Fresh; database and replayer listen where pods reach them.
+	// Node adds a node that runs pods. It requires realm.Inside and implies Fresh.
+	// PostgreSQL and the replay server then listen on the node's address.
 	Node bool
 
-	// Still says that no CronJob fires: with a node their pods would run, at the
-	// machine's time.
+	// Still disables the CronJob controller, whose pods would run on the node by the wall clock.
 	Still bool
 
-	// Fresh starts every part, whatever the user has named.
+	// Fresh ignores PostgresVariable and KubeconfigVariable.
 	Fresh bool
 
-	Logs string // Folder for the logs of control plane and node; empty: they go when it goes.
+	Logs string // Directory for control plane and node logs; if empty, Stop removes them.
 }
 
-// A Testbed is what was asked for, running. What was not is empty.
+// A Testbed is a set of running components. Fields of other components are zero.
 type Testbed struct {
 	Tools      toolbox.Toolbox
 	Kubeconfig string
 	DSN        string
-	OpenCost   string // Base URL of the replayer.
-	Psql       string // PostgreSQL's client, with a server of our own.
+	OpenCost   string // Base URL of the replay server.
+	Psql       string // Path of psql, if Start started the server.
 
-	Node *node.Node // Takes images.
+	Node *node.Node
 
 	progress     io.Writer
 	postgres     *postgres.Server
@@ -71,7 +70,7 @@ type Testbed struct {
 	replay       *replay.Server
 }
 
-// Start finds the programs first, and then brings up everything at once.
+// Start locates the binaries and starts the components in parallel.
 func Start(ctx context.Context, root string, parts Parts, progress io.Writer) (*Testbed, error) {
 	began := time.Now()
 	b := &Testbed{progress: progress}
@@ -110,7 +109,7 @@ func Start(ctx context.Context, root string, parts Parts, progress io.Writer) (*
 	return b, nil
 }
 
-// Environment is what a program needs to find the parts.
+// Environment returns the NAME=value pairs that locate the components.
 func (b *Testbed) Environment() []string {
 	var env []string
 	set := func(variable, value string) {
@@ -129,34 +128,32 @@ func (b *Testbed) Environment() []string {
 	return env
 }
 
-// ServingCertificate is for a webhook server; see the control plane's.
+// ServingCertificate writes a webhook certificate to dir and returns the CA in PEM.
 func (b *Testbed) ServingCertificate(dir string) ([]byte, error) {
 	if b.controlPlane == nil {
-		return nil, errors.New("cannot issue a serving certificate: the control plane is not ours")
+		return nil, errors.New("cannot issue a serving certificate: the harness did not start this control plane")
 	}
 	return b.controlPlane.ServingCertificate(dir)
 }
 
-// AccountKubeconfig returns a file with a token of a ServiceAccount; see the
-// control plane's.
+// AccountKubeconfig returns the path of a kubeconfig for a ServiceAccount.
 func (b *Testbed) AccountKubeconfig(ctx context.Context, namespace, name string) (string, error) {
 	if b.controlPlane == nil {
-		return "", errors.New("cannot get a token of a ServiceAccount: the control plane is not ours")
+		return "", errors.New("cannot get a token of a ServiceAccount: the harness did not start this control plane")
 	}
 	return b.controlPlane.AccountKubeconfig(ctx, namespace, name)
 }
 
-// KubeconfigAt is the kubeconfig with another address of the API server; see the
-// control plane's.
+// KubeconfigAt writes an admin kubeconfig for a forwarded address to dir and
+// returns its path.
 func (b *Testbed) KubeconfigAt(dir, address string) (string, error) {
 	if b.controlPlane == nil {
-		return "", errors.New("cannot write a kubeconfig: the control plane is not ours")
+		return "", errors.New("cannot write a kubeconfig: the harness did not start this control plane")
 	}
 	return b.controlPlane.KubeconfigAt(dir, address)
 }
 
-// APIServer is the address of the API server, without a scheme; empty if it is
-// not ours.
+// APIServer returns the API server's host:port, or "" if Start did not start it.
 func (b *Testbed) APIServer() string {
 	if b.controlPlane == nil {
 		return ""
@@ -164,14 +161,13 @@ func (b *Testbed) APIServer() string {
 	return strings.TrimPrefix(b.controlPlane.URL(), "https://")
 }
 
-// KubectlCache is the folder in which kubectl may remember what the control
-// plane of that kubeconfig serves. In the user's own cache it would remember by
-// address, and an address of today was another cluster's yesterday.
+// KubectlCache returns a discovery cache directory for the kubeconfig. The default
+// cache is keyed by address, which test clusters reuse.
 func KubectlCache(kubeconfig string) string {
 	return filepath.Join(filepath.Dir(kubeconfig), "kubectl-cache")
 }
 
-// Wait returns when the context ends, with nil, or when a part does.
+// Wait returns nil when ctx is cancelled, or an error when a component exits.
 func (b *Testbed) Wait(ctx context.Context) error {
 	var postgresDone, controlPlaneDone, nodeDone <-chan struct{}
 	var replayFailed <-chan error
@@ -201,7 +197,7 @@ func (b *Testbed) Wait(ctx context.Context) error {
 	}
 }
 
-// Stop takes down what Start has brought up, and leaves the user's alone.
+// Stop stops the components that Start started.
 func (b *Testbed) Stop() {
 	var stops sync.WaitGroup
 	if b.replay != nil {
@@ -251,7 +247,7 @@ func (b *Testbed) startCluster(ctx context.Context, root string, parts Parts, pr
 func (b *Testbed) stopCluster() {
 	if b.Node != nil {
 		if err := b.Node.Stop(context.Background()); err != nil {
-			_, _ = fmt.Fprintf(b.progress, "the node has left something behind: %v\n", err)
+			_, _ = fmt.Fprintf(b.progress, "cannot clean up the node: %v\n", err)
 		}
 	}
 	if b.controlPlane != nil {
@@ -277,7 +273,7 @@ func (b *Testbed) startReplay(parts Parts) error {
 	return err
 }
 
-// inParallel runs all functions side by side and joins their errors.
+// inParallel runs the functions concurrently and joins their errors.
 func inParallel(functions ...func() error) error {
 	failed := make([]error, len(functions))
 	var running sync.WaitGroup

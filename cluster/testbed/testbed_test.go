@@ -27,13 +27,12 @@ func projectRoot(t *testing.T) string {
 	return root
 }
 
-// A control plane does what CronJobs need: their Jobs, owned; and it leaves
-// nothing behind.
+// The Job controller and garbage collector work, and Stop removes all files.
 func TestControlPlane(t *testing.T) {
 	temporary := t.TempDir()
 	t.Setenv("TMPDIR", temporary)
 	t.Setenv(KubeconfigVariable, "")
-	t.Setenv("KUBECONFIG", "/nonexistent/somebody-elses") // Never looked at.
+	t.Setenv("KUBECONFIG", "/nonexistent/kubeconfig") // Must be ignored.
 
 	bed, err := Start(t.Context(), projectRoot(t), Parts{ControlPlane: true}, io.Discard)
 	if err != nil {
@@ -68,7 +67,7 @@ func TestControlPlane(t *testing.T) {
 	}
 }
 
-// What the user has named is taken, and neither started nor stopped.
+// Components configured by the user are neither started nor stopped.
 func TestNamedParts(t *testing.T) {
 	t.Setenv(PostgresVariable, "postgres://mine")
 	t.Setenv(KubeconfigVariable, "/home/me/config")
@@ -103,11 +102,11 @@ func TestReplay(t *testing.T) {
 	bed.Stop()
 	if response, err := http.Get(bed.OpenCost); err == nil {
 		_ = response.Body.Close()
-		t.Error("somebody still answers on the port")
+		t.Error("the server still accepts connections")
 	}
 }
 
-// A part that cannot start takes the others down with it.
+// If one component fails to start, the others are stopped.
 func TestFailedStart(t *testing.T) {
 	temporary := t.TempDir()
 	t.Setenv("TMPDIR", temporary)
@@ -123,7 +122,7 @@ func TestFailedStart(t *testing.T) {
 	var progress bytes.Buffer
 	_, err := Start(t.Context(), projectRoot(t), Parts{ControlPlane: true, Replay: &replay.Options{Now: time.Now}}, &progress)
 	if err == nil || !strings.Contains(err.Error(), "no luck today") {
-		t.Errorf("got error %v, want what the program said", err)
+		t.Errorf("Start() = %v, want an error with the program's output", err)
 	}
 	if left, _ := filepath.Glob(filepath.Join(temporary, "*")); len(left) > 0 {
 		t.Errorf("files left: %v", left)

@@ -16,37 +16,35 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
-// modulePath is the first tool module's folder, from the project's root.
+// modulePath is the main tool module, relative to the repository root.
 const modulePath = "cluster/tools"
 
-// A set is what is built from one tool module into one folder of the cache.
+// A set describes the programs built from one tool module into one cache entry.
 type set struct {
-	name     string // The folder's, before its key.
-	module   string // Folder, from the project's root.
-	contents string // As people call it, with how long it takes.
+	name     string // Prefix of the cache entry's name.
+	module   string // Relative to the repository root.
+	contents string // Description and expected build time, for progress output.
 	programs []string
 	flags    []string
 
-	// links are further names of the first program.
+	// links are symlinks to create to the first program.
 	links []string
 
-	// files are copied out of a module that the programs come from: its path,
-	// and from there each folder with the name it gets.
+	// files maps directories of the module filesOf to their names in the cache entry.
 	filesOf string
 	files   map[string]string
 }
 
-// buildFlags returns the product's compiler flags with the given linker flags.
+// buildFlags returns the provider's compiler flags with the given linker flags.
 // Any other compiler flag would compile the shared dependencies again.
 func buildFlags(linker string) []string {
 	return []string{"-trimpath", "-buildvcs=false", "-ldflags=" + linker}
 }
 
-// reportInterval is how often a running build says that it runs.
+// reportInterval is the time between progress messages.
 const reportInterval = 10 * time.Second
 
-// cached returns the folder for this state of the tool module, building it
-// under a lock, so that two harnesses do the work once.
+// cached returns the cache entry for the module's current content, building it if needed.
 func (s set) cached(ctx context.Context, root string, progress io.Writer) (Toolbox, error) {
 	module := filepath.Join(root, s.module)
 	version, err := goVersion(ctx, module)
@@ -81,8 +79,7 @@ func (s set) build(ctx context.Context, module, dir string, progress io.Writer) 
 	return nil
 }
 
-// copyFiles takes what the programs need from where they come from, so that
-// they work when the module cache is gone.
+// copyFiles copies runtime files, so that the entry does not depend on the module cache.
 func (s set) copyFiles(ctx context.Context, module, dir string) error {
 	if s.filesOf == "" {
 		return nil
@@ -99,12 +96,11 @@ func (s set) copyFiles(ctx context.Context, module, dir string) error {
 	return nil
 }
 
-// runReporting runs go build -v, which names each package it compiles, and
-// says now and then how far it is.
+// runReporting runs go build -v and periodically reports the number of compiled packages.
 func runReporting(cmd *exec.Cmd, began time.Time, progress io.Writer) error {
 	stderr, err := cmd.StderrPipe()
 	if err != nil {
-		return fmt.Errorf("cannot follow the build: %w", err)
+		return fmt.Errorf("cannot read the build output: %w", err)
 	}
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("cannot start %s: %w", cmd, err)
@@ -120,7 +116,7 @@ func runReporting(cmd *exec.Cmd, began time.Time, progress io.Writer) error {
 	return nil
 }
 
-// scanBuildOutput counts the packages and keeps what else the build says.
+// scanBuildOutput counts package lines and returns all other lines.
 func scanBuildOutput(stderr io.Reader, compiled *atomic.Int64) (diagnostics []string) {
 	lines := bufio.NewScanner(stderr)
 	for lines.Scan() {
@@ -155,13 +151,13 @@ func report(stop <-chan struct{}, compiled *atomic.Int64, began time.Time, progr
 func goVersion(ctx context.Context, module string) (string, error) {
 	out, err := goCommand(ctx, module, "version").Output()
 	if err != nil {
-		return "", fmt.Errorf("cannot ask go for its version, is it on the PATH? %w", err)
+		return "", fmt.Errorf("cannot run go version (is go on PATH?): %w", err)
 	}
 	return strings.TrimSpace(string(out)), nil
 }
 
-// goCommand runs go in the tool module, whatever workspace or flags are set
-// around it, and takes it down with the harness.
+// goCommand returns a go command for the tool module that ignores the caller's
+// GOWORK and GOFLAGS.
 func goCommand(ctx context.Context, module string, args ...string) *exec.Cmd {
 	cmd := process.Command(ctx, "go", args...)
 	cmd.Dir = module

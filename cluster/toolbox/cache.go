@@ -50,13 +50,13 @@ func cacheDir() (string, error) {
 	if base == "" {
 		home, err := os.UserHomeDir()
 		if err != nil {
-			return "", fmt.Errorf("cannot find a cache folder, set XDG_CACHE_HOME: %w", err)
+			return "", fmt.Errorf("cannot find a cache directory, set XDG_CACHE_HOME: %w", err)
 		}
 		base = filepath.Join(home, ".cache")
 	}
 	dir := filepath.Join(base, "provider-finops")
 	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return "", fmt.Errorf("cannot make the cache folder: %w", err)
+		return "", fmt.Errorf("cannot create the cache directory: %w", err)
 	}
 	return dir, nil
 }

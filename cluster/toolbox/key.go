@@ -11,8 +11,7 @@ import (
 	"strings"
 )
 
-// cacheKey tells two builds apart: by the module's files, the flags and the
-// compiler.
+// cacheKey hashes the module's files, the build flags and the Go version.
 func cacheKey(module, version string, flags []string) (string, error) {
 	files, err := moduleFiles(module)
 	if err != nil {

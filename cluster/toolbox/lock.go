@@ -12,8 +12,8 @@ import (
 
 const lockInterval = 200 * time.Millisecond
 
-// lock waits for the file's lock. The kernel drops it when its holder dies,
-// so an interrupted build blocks nobody.
+// lock acquires an exclusive flock on path. The kernel releases it if the holder
+// dies, so an interrupted build leaves no stale lock.
 func lock(ctx context.Context, path string, progress io.Writer) (unlock func(), err error) {
 	file, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR|syscall.O_CLOEXEC, 0o644)
 	if err != nil {

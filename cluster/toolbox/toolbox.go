@@ -14,10 +14,10 @@ import (
 	"strings"
 )
 
-// AssetsVariable names a folder with ready programs. envtest reads it too.
+// AssetsVariable points to a directory of prebuilt binaries. envtest reads it too.
 const AssetsVariable = "KUBEBUILDER_ASSETS"
 
-// What programs are called that more than one set has.
+// Program names.
 const (
 	etcd              = "etcd"
 	apiServer         = "kube-apiserver"
@@ -29,7 +29,7 @@ const (
 	kwok              = "kwok"
 )
 
-// The sets of programs people ask for.
+// Common sets of programs to pass to Open.
 var (
 	Envtest      = []string{etcd, apiServer, kubectl}
 	ControlPlane = []string{etcd, apiServer, controllerManager, kubectl}
@@ -38,10 +38,10 @@ var (
 	Kwok         = []string{kwok}
 )
 
-// A Toolbox is a folder with programs.
+// A Toolbox is a directory with programs.
 type Toolbox struct{ Dir string }
 
-// Path is the full name of one program.
+// Path returns the path of a program.
 func (t Toolbox) Path(program string) string { return filepath.Join(t.Dir, program) }
 
 // Open returns a directory with the needed programs. etcd and Kubernetes come
@@ -56,7 +56,7 @@ func Open(ctx context.Context, root string, progress io.Writer, needed ...string
 		if box, err = openKubernetes(ctx, root, progress); err != nil {
 			return Toolbox{}, err
 		}
-		remedy = "remove the folder and try again"
+		remedy = "remove the directory and try again"
 	}
 	missing := box.missing(needed)
 	if len(missing) == 0 {
@@ -78,11 +78,11 @@ func (t Toolbox) missing(needed []string) []string {
 	return missing
 }
 
-// ProjectRoot is the nearest folder from dir upwards that holds the tool module.
+// ProjectRoot returns the repository root at or above dir.
 func ProjectRoot(dir string) (string, error) {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
-		return "", fmt.Errorf("cannot resolve folder %q: %w", dir, err)
+		return "", fmt.Errorf("cannot resolve directory %q: %w", dir, err)
 	}
 	for at := dir; ; at = filepath.Dir(at) {
 		_, err := os.Stat(filepath.Join(at, modulePath, "go.mod"))
@@ -93,7 +93,7 @@ func ProjectRoot(dir string) (string, error) {
 			return "", fmt.Errorf("cannot look for the project in %q: %w", at, err)
 		}
 		if at == filepath.Dir(at) {
-			return "", fmt.Errorf("cannot find the project: neither %q nor a folder above it has %s/go.mod; call the harness from inside the repository", dir, modulePath)
+			return "", fmt.Errorf("cannot find the project: neither %q nor a directory above it has %s/go.mod; call the harness from inside the repository", dir, modulePath)
 		}
 	}
 }

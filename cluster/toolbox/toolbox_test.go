@@ -49,16 +49,16 @@ func TestCacheKey(t *testing.T) {
 		flags   []string
 		same    bool
 	}{
-		"Nothing":    {reason: "Another copy of the module is the same module.", same: true},
-		"OtherFile":  {reason: "What is not compiled does not matter.", same: true, change: edit("README.md")},
+		"Nothing":    {reason: "The key does not depend on the module's location.", same: true},
+		"OtherFile":  {reason: "Non-Go files are ignored.", same: true, change: edit("README.md")},
 		"Test":       {reason: "Tests are not part of the binary.", same: true, change: edit("cmd/kubebox/main_test.go")},
 		"Nested":     {reason: "A nested module is built separately.", same: true, change: edit("lint/lint.go")},
-		"Versions":   {reason: "Other versions are another build.", change: edit("go.mod")},
-		"Sums":       {reason: "So are other sums.", change: edit("go.sum")},
-		"Program":    {reason: "So is another program.", change: edit("cmd/kubebox/main.go")},
-		"NewProgram": {reason: "So is one more file of it.", change: edit("cmd/kubebox/more.go")},
-		"Compiler":   {reason: "Another compiler may need other caches.", version: "go version go1.27 linux/amd64"},
-		"Flags":      {reason: "Other flags are another build.", flags: []string{"-some", "-more"}},
+		"Versions":   {reason: "go.mod is part of the key.", change: edit("go.mod")},
+		"Sums":       {reason: "go.sum is part of the key.", change: edit("go.sum")},
+		"Program":    {reason: "Source files are part of the key.", change: edit("cmd/kubebox/main.go")},
+		"NewProgram": {reason: "A new source file changes the key.", change: edit("cmd/kubebox/more.go")},
+		"Compiler":   {reason: "The Go version is part of the key.", version: "go version go1.27 linux/amd64"},
+		"Flags":      {reason: "The flags are part of the key.", flags: []string{"-some", "-more"}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -91,7 +91,7 @@ func edit(name string) func(*testing.T, string) {
 func TestOpenAssetsDir(t *testing.T) {
 	dir := t.TempDir()
 	write(t, filepath.Join(dir, "etcd"), "", 0o755)
-	write(t, filepath.Join(dir, "kubectl"), "", 0o644) // Not to be run.
+	write(t, filepath.Join(dir, "kubectl"), "", 0o644) // Not executable.
 	t.Setenv(AssetsVariable, dir)
 
 	box, err := Open(t.Context(), "", io.Discard, "etcd")
@@ -122,7 +122,7 @@ func TestProjectRoot(t *testing.T) {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
 	if got, err := ProjectRoot(t.TempDir()); err == nil {
-		t.Errorf("got %q for a folder outside any project, want an error", got)
+		t.Errorf("got %q for a directory outside any project, want an error", got)
 	}
 }
 
@@ -137,27 +137,27 @@ func TestLock(t *testing.T) {
 	defer cancel()
 	var reported strings.Builder
 	if _, err := lock(impatient, path, &reported); !errors.Is(err, context.DeadlineExceeded) {
-		t.Errorf("got %v for a lock that is held, want to run out of time", err)
+		t.Errorf("lock() = %v while held, want a timeout", err)
 	}
 	if diff := cmp.Diff(1, strings.Count(reported.String(), "waiting")); diff != "" {
-		t.Errorf("times told to wait: -want, +got:\n%s", diff)
+		t.Errorf("wait messages: -want, +got:\n%s", diff)
 	}
 
 	unlock()
 	again, err := lock(t.Context(), path, io.Discard)
 	if err != nil {
-		t.Fatalf("cannot take a lock that was given back: %v", err)
+		t.Fatalf("cannot acquire a released lock: %v", err)
 	}
 	again()
 }
 
-// What go build -v says about packages is counted; the rest is for the error.
+// Package lines are counted, and other lines are kept for the error.
 func TestFollowBuild(t *testing.T) {
 	const output = "go.etcd.io/bbolt\nk8s.io/api/core/v1\n# example.com/broken\n./broken.go:3:1: syntax error\nexample.com/last\n"
 	var n atomic.Int64
 	got := scanBuildOutput(strings.NewReader(output), &n)
 	if diff := cmp.Diff([]string{"# example.com/broken", "./broken.go:3:1: syntax error"}, got); diff != "" {
-		t.Errorf("complaints: -want, +got:\n%s", diff)
+		t.Errorf("diagnostics: -want, +got:\n%s", diff)
 	}
 	if diff := cmp.Diff(int64(3), n.Load()); diff != "" {
 		t.Errorf("packages: -want, +got:\n%s", diff)

@@ -1,5 +1,4 @@
-// Package tools is the module of the programs that the test cluster runs: etcd
-// and Kubernetes (as kubebox), kwok and kuttl. They share one module so that
-// they share every compiled package; it is apart from the product's so that
-// its versions and replacements never reach there.
+// Package tools pins etcd and Kubernetes (built as kubebox), kwok and kuttl. One
+// module lets them share compiled packages and keeps their versions and replace
+// directives out of the provider's module.
 package tools

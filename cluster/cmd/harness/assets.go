@@ -13,12 +13,12 @@ import (
 
 var assetsCommand = command{
 	name:    "assets",
-	summary: "Print the folder with etcd, kube-apiserver, kubectl and the rest, building what is missing.",
-	details: `The folder is what envtest wants in KUBEBUILDER_ASSETS. It is kept in
+	summary: "Install the Kubernetes test binaries and print their directory.",
+	details: `Use the directory as KUBEBUILDER_ASSETS for envtest. It is cached in
 ${XDG_CACHE_HOME:-~/.cache}/provider-finops. etcd and Kubernetes are installed
 from conda-forge if micromamba, mamba or conda is on PATH, and compiled from
 cluster/tools otherwise. FINOPS_TEST_KUBERNETES=conda or =source forces either.
-If KUBEBUILDER_ASSETS is set, its folder is checked and printed instead.`,
+If KUBEBUILDER_ASSETS is set, that directory is checked and printed instead.`,
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
 		kuttl := flags.Bool("kuttl", os.Getenv(toolbox.AssetsVariable) == "", "include kubectl-kuttl")
 		kwok := flags.Bool("kwok", false, "include kwok")

@@ -12,11 +12,11 @@ import (
 
 var benchCommand = command{
 	name:    "bench",
-	summary: "Measure what both collectors take on large hours.",
-	details: "Wall time, CPU time and the most memory held at once, for several runs.",
+	summary: "Benchmark both collectors on large hours.",
+	details: "Reports wall time, CPU time and peak memory for several runs.",
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
 		items := flags.Int("items", 50_000, "`containers` in each hour")
-		limit := flags.Int64("memory", 64, "fail if a run holds more `MiB` than this")
+		limit := flags.Int64("memory", 64, "fail if a run's peak memory exceeds this many `MiB`")
 		return func(ctx context.Context, _ []string) error {
 			ctx, cancel := process.Lifetime(ctx, nil)
 			defer cancel()

@@ -12,18 +12,18 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/control"
 )
 
-const controlHelp = `For a step of a story, and for a demo that was kept: FINOPS_TEST_CONTROL says
-where it is.`
+const controlHelp = `Run it in a test step or after "harness attach". FINOPS_TEST_CONTROL must hold
+the URL of the running harness.`
 
 var timeCommand = command{
 	name:    "time",
-	args:    "INSTANT | +DURATION",
-	summary: "Set business time, restarting the controller, and print it.",
+	args:    "TIMESTAMP | +DURATION",
+	summary: "Set the simulated time, restart the controller and print the new time.",
 	details: controlHelp + " For example: harness time 2031-03-03T09:00:00Z; harness time +30m",
 	define: func(*flag.FlagSet) func(context.Context, []string) error {
 		return func(ctx context.Context, args []string) error {
 			if len(args) != 1 {
-				return errors.New("time needs an instant or a duration, such as 2031-03-03T09:00:00Z or +30m")
+				return errors.New("time needs a timestamp or a duration, such as 2031-03-03T09:00:00Z or +30m")
 			}
 			if _, err := control.ParseMove(args[0]); err != nil {
 				return err
@@ -39,9 +39,9 @@ var timeCommand = command{
 
 var nextHourCommand = command{
 	name:    "next-hour",
-	summary: "Move business time to the next full hour and run every CostJob for it.",
+	summary: "Advance the simulated time to the next full hour and run every CostJob.",
 	details: controlHelp + `
-Those that collect allocations run first, then those that charge.`,
+Allocation jobs run before charge jobs.`,
 	define: func(*flag.FlagSet) func(context.Context, []string) error {
 		return func(ctx context.Context, _ []string) error {
 			done, err := control.NextHour(ctx, os.Getenv(control.Variable))
@@ -56,18 +56,18 @@ Those that collect allocations run first, then those that charge.`,
 var costJobCommand = command{
 	name:    "costjob",
 	args:    "NAMESPACE/NAME [HOUR]",
-	summary: "Run a CostJob as if its CronJob were due at the hour, or at the one in progress.",
+	summary: "Run a CostJob for the given hour (default: the current hour).",
 	details: controlHelp + " For example: harness costjob finops-operator-system/charges-hourly 2031-03-03T09:00:00Z",
 	define: func(*flag.FlagSet) func(context.Context, []string) error {
 		return func(ctx context.Context, args []string) error {
 			if len(args) < 1 || len(args) > 2 || strings.Count(args[0], "/") != 1 {
-				return errors.New("costjob needs a name and may have an hour, such as finops-operator-system/charges-hourly 2031-03-03T09:00:00Z")
+				return errors.New("costjob needs a name and an optional hour, such as finops-operator-system/charges-hourly 2031-03-03T09:00:00Z")
 			}
 			var hour time.Time
 			if len(args) == 2 {
 				var err error
 				if hour, err = time.Parse(time.RFC3339, args[1]); err != nil {
-					return fmt.Errorf("cannot read the hour: %w", err)
+					return fmt.Errorf("cannot parse the hour: %w", err)
 				}
 			}
 			namespace, name, _ := strings.Cut(args[0], "/")
@@ -79,7 +79,7 @@ var costJobCommand = command{
 var jobCommand = command{
 	name:    "job",
 	args:    "NAMESPACE/NAME",
-	summary: "Run the pod of a Job that somebody has made, as its node would.",
+	summary: "Run the pod of an existing Job, in place of a kubelet.",
 	details: controlHelp + " For example, after kubectl create job --from=cronjob/…: harness job finops-operator-system/charges-now",
 	define: func(*flag.FlagSet) func(context.Context, []string) error {
 		return func(ctx context.Context, args []string) error {
@@ -97,11 +97,11 @@ var controllerCommand = command{
 	args:    "[-- --FLAG=VALUE | NAME=VALUE]...",
 	summary: "Restart the controller with these flags and variables.",
 	details: controlHelp + ` For example:
-harness controller -- MTO_ENABLED=true --pricebook-namespaces=prices
-They come beside those that it always has, or in their place, replace those of an
-earlier call, and stay when time moves. OpenCost is away with
-harness controller -- OPENCOST_CONNECTION_STRING=http://127.0.0.1:1
-and back without anything.`,
+  harness controller -- MTO_ENABLED=true --pricebook-namespaces=prices
+The settings extend or override the defaults, replace those of an earlier call,
+and persist when the time changes. To simulate an OpenCost outage:
+  harness controller -- OPENCOST_CONNECTION_STRING=http://127.0.0.1:1
+Run it without arguments to restore the defaults.`,
 	define: func(*flag.FlagSet) func(context.Context, []string) error {
 		return func(ctx context.Context, args []string) error {
 			return control.Configure(ctx, os.Getenv(control.Variable), args)
@@ -112,7 +112,7 @@ and back without anything.`,
 var functionCommand = command{
 	name:    "function",
 	args:    "NAME up|down",
-	summary: "Start the process of a composition function anew, or end it.",
+	summary: "Restart or stop a composition function.",
 	details: controlHelp + " For example: harness function function-auto-ready down",
 	define: func(*flag.FlagSet) func(context.Context, []string) error {
 		return func(ctx context.Context, args []string) error {

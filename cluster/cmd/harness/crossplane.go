@@ -23,7 +23,7 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
-// The ways from outside into a cluster with Crossplane.
+// Ports forwarded from the host into the cluster's network namespace.
 const (
 	portAPI      = "api"
 	portPostgres = "postgres"
@@ -34,18 +34,18 @@ var crossplanePorts = []string{portAPI, portPostgres, portControl}
 
 const packageFile = "provider-finops.xpkg"
 
-// testCaseCommand is for the harness itself: a story of Crossplane's is told by
-// one in a network of its own.
+// testCaseCommand is internal: e2e re-executes the harness with it to isolate each
+// Crossplane test case.
 var testCaseCommand = command{
 	name:    "story",
-	args:    "SUITE/STORY",
-	summary: "Tell one story, inside a network of its own; e2e calls it.",
+	args:    "SUITE/CASE",
+	summary: "Run one kuttl test case in an isolated network namespace (used by e2e).",
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
-		dir := flags.String("dir", "", "prepared `folder` of the story")
-		binary := flags.String("binary", "", "the `program` to tell about")
+		dir := flags.String("dir", "", "prepared working `directory` of the test case")
+		binary := flags.String("binary", "", "`path` of the provider binary")
 		return func(ctx context.Context, args []string) error {
 			if len(args) != 1 {
-				return errors.New("story needs one story, such as package/install")
+				return errors.New("expected one test case, such as package/install")
 			}
 			ctx, cancel := process.Lifetime(ctx, nil)
 			defer cancel()
@@ -60,18 +60,18 @@ var testCaseCommand = command{
 
 var crossplaneCommand = command{
 	name:    "crossplane",
-	summary: "Run a cluster with Crossplane and the product as its package, and say how to attach.",
-	details: `Crossplane listens on every interface, so all of it runs in a network of its own;
-"harness attach" knows the addresses that lead there. There
-is no node: the harness runs the package as the package manager wants it, and a
-composition function of its own for the three that the examples install.
+	summary: "Run a cluster with Crossplane and the provider package installed.",
+	details: `Crossplane listens on all interfaces, so the cluster runs in an isolated network
+namespace. Use "harness attach" to connect. There is no node: the harness runs the
+active package revision as a process, and a stand-in for the three composition
+functions that the examples install.
 
 ` + lifetimeText + `
-Then everything is stopped, and all data removed.`,
+On exit, all components are stopped and their data removed.`,
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
-		inside := flags.String("inside", "", "for the harness itself: the prepared `folder`")
-		stateDir := flags.String("offer", "", "for the harness itself: the `folder` that says how to attach")
-		activate := flags.String("activate", "*", "which `kinds` of packages exist from the start; empty: none until a ManagedResourceActivationPolicy says so")
+		inside := flags.String("inside", "", "internal: the prepared working `directory`")
+		stateDir := flags.String("offer", "", "internal: the state `directory` that attach reads")
+		activate := flags.String("activate", "*", "managed resource `kinds` to activate at startup; if empty, only a ManagedResourceActivationPolicy activates them")
 		bare := flags.Bool("bare", false, "do not install the package")
 		return func(ctx context.Context, _ []string) error {
 			root, err := toolbox.ProjectRoot(".")
@@ -91,26 +91,27 @@ Then everything is stopped, and all data removed.`,
 	},
 }
 
-// crossplaneRun is one run of the command, in either of its two processes.
+// crossplaneRun holds the settings shared by the parent and the isolated process.
 type crossplaneRun struct {
 	root, dir, stateDir, activate string
 	bare                          bool
 }
 
-// runParent builds everything, and runs the inside.
+// runParent builds everything that needs network access, then re-executes the
+// harness in a new network namespace.
 func (w crossplaneRun) runParent(ctx context.Context) (err error) {
 	if w.dir, err = process.TempDir("crossplane"); err != nil {
 		return err
 	}
 	defer func() {
 		if err == nil {
-			_ = os.RemoveAll(w.dir) // A folder under the temporary one is no harm.
+			_ = os.RemoveAll(w.dir) // Best effort; "harness clean" removes leftovers.
 		} else {
-			fmt.Fprintf(os.Stderr, "harness: the logs of everything that ran are in %s\n", w.dir)
+			fmt.Fprintf(os.Stderr, "harness: logs are in %s\n", w.dir)
 		}
 	}()
 	if err := os.Chmod(w.dir, 0o755); err != nil {
-		return fmt.Errorf("cannot open the folder: %w", err)
+		return fmt.Errorf("cannot make the working directory readable: %w", err)
 	}
 	if err := stay.Clean(w.root, "crossplane"); err != nil {
 		return err
@@ -122,7 +123,7 @@ func (w crossplaneRun) runParent(ctx context.Context) (err error) {
 	if w.stateDir, err = stay.CreateDir(w.root, "crossplane", owner.String()); err != nil {
 		return err
 	}
-	defer func() { _ = os.RemoveAll(w.stateDir) }() // It lies in the folder that "make clean" removes.
+	defer func() { _ = os.RemoveAll(w.stateDir) }() // Best effort; "make clean" removes leftovers.
 	if _, err := product.Build(ctx, w.root, w.dir, os.Stderr); err != nil {
 		return err
 	}
@@ -148,8 +149,8 @@ func (w crossplaneRun) runParent(ctx context.Context) (err error) {
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
 	err = isolation.Explain(cmd.Run())
 	if ctx.Err() != nil {
-		fmt.Fprintln(os.Stderr, "\nStopped; everything is removed.")
-		return nil // It was asked to end, and has.
+		fmt.Fprintln(os.Stderr, "\nCluster stopped and removed.")
+		return nil // An interrupt is the normal way to stop.
 	}
 	return err
 }
@@ -202,15 +203,15 @@ func (w crossplaneRun) runIsolated(ctx context.Context) error {
 	return i.Wait(ctx)
 }
 
-// version is the one that the package is pushed as.
+// version is the tag of the pushed package.
 const version = "v0.1.0"
 
-// publish says how to get at everything from outside.
+// publish forwards the cluster's ports to the host and prints how to attach.
 func (w crossplaneRun) publish(out io.Writer, forwarder *isolation.Forwarder, i *installation.Installation, server *control.Server) error {
 	forward := func(port, inside string) (outside string, err error) {
 		u, err := url.Parse(inside)
 		if err != nil {
-			return "", fmt.Errorf("cannot read where %s is: %w", port, err)
+			return "", fmt.Errorf("cannot parse the %s URL: %w", port, err)
 		}
 		u.Host = forwarder.Forward(port, u.Host)
 		return u.String(), nil
@@ -229,7 +230,7 @@ func (w crossplaneRun) publish(out io.Writer, forwarder *isolation.Forwarder, i 
 	}
 	harness, err := os.Executable()
 	if err != nil {
-		return fmt.Errorf("cannot find the harness's own program: %w", err)
+		return fmt.Errorf("cannot find the harness executable: %w", err)
 	}
 	err = stay.Publish(w.stateDir, []string{
 		"KUBECONFIG=" + kubeconfig, "KUBECACHEDIR=" + testbed.KubectlCache(kubeconfig),
@@ -239,14 +240,14 @@ func (w crossplaneRun) publish(out io.Writer, forwarder *isolation.Forwarder, i 
 		return err
 	}
 	_, err = fmt.Fprintf(out, `
-The cluster runs. In another terminal:
+The cluster is running. In another terminal:
 
   cd %s
   eval "$(_output/harness attach crossplane)"
 
   kubectl get providers.pkg.crossplane.io
 
-docs/getting-started-with-crossplane.md goes on from here.
+Continue with docs/getting-started-with-crossplane.md.
 To stop and remove everything: Ctrl-C here.
 
 `, w.root)

@@ -12,13 +12,13 @@ import (
 
 var demoCommand = command{
 	name:    "demo",
-	summary: "Run the whole product once, from nothing to a bill, and show it.",
-	details: `It brings up a control plane, PostgreSQL and replayed OpenCost answers, applies
-examples/quickstart, lets several hours of business time pass, and checks what
-it shows. The first run on a machine builds Kubernetes and takes minutes; later
-ones take less than one. Nothing of yours is touched, nothing stays behind.`,
+	summary: "Run an end-to-end billing demo.",
+	details: `Starts a control plane, PostgreSQL and an OpenCost replay server, applies
+examples/quickstart, simulates several hours and verifies the charges. The first
+run installs or builds Kubernetes, which can take minutes. The demo never uses
+your own cluster or database, and cleans up on exit.`,
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
-		keep := flags.Bool("keep", false, "leave everything running at the end, say how to use it, and wait for Ctrl-C")
+		keep := flags.Bool("keep", false, "keep the cluster running after the demo, until Ctrl-C")
 		return func(ctx context.Context, _ []string) error {
 			ctx, cancel := process.Lifetime(ctx, nil)
 			defer cancel()

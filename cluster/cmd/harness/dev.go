@@ -14,11 +14,11 @@ import (
 
 var devCommand = command{
 	name:    "dev",
-	summary: "Keep a cluster with the product in it, and build and restart that on every change.",
-	details: `A control plane, PostgreSQL, replayed OpenCost answers and the controller. When Go
-files, SQL or embedded manifests change, the controller is built and started
-again; when CRDs, rights or the webhooks' configuration do, they are applied. What
-does not build leaves the one that runs. Objects and data stay until Ctrl-C.`,
+	summary: "Run a development cluster and rebuild the provider on every change.",
+	details: `Starts a control plane, PostgreSQL, an OpenCost replay server and the controller.
+Changes to Go files, SQL or embedded manifests rebuild and restart the controller.
+Changes to CRDs, RBAC or the webhook configuration are applied. If a build fails,
+the previous controller keeps running. Objects and data persist until Ctrl-C.`,
 	define: func(*flag.FlagSet) func(context.Context, []string) error {
 		return func(ctx context.Context, _ []string) error {
 			ctx, cancel := process.Lifetime(ctx, nil)
@@ -35,20 +35,20 @@ does not build leaves the one that runs. Objects and data stay until Ctrl-C.`,
 var attachCommand = command{
 	name:    "attach",
 	args:    "[NAME]",
-	summary: "Print, for a shell to read, how to reach a cluster that was kept running.",
-	details: `That is one of dev, node, crossplane and demo --keep, in this repository:
+	summary: "Print shell commands that connect to a running cluster.",
+	details: `Finds a cluster started in this repository by dev, node, crossplane or demo --keep.
 
   eval "$(_output/harness attach)"
 
-sets KUBECONFIG and the rest, and puts kubectl and psql on the PATH. NAME, such as
-dev or the beginning of a folder's name in _output, chooses among several. If there
-is no such cluster, the shell is handed a failure: put "set -e" before it, or "&&"
-behind it, where what comes next must not reach another one.`,
+sets KUBECONFIG and related variables, and adds kubectl and psql to PATH. If several
+clusters are running, select one with NAME: a prefix of its directory in _output,
+such as dev. If none matches, the eval fails. Use "set -e" or "&&" so that later
+commands cannot run against the wrong cluster.`,
 	define: func(*flag.FlagSet) func(context.Context, []string) error {
 		return func(_ context.Context, args []string) error {
 			text, err := attach(args)
 			if err != nil {
-				text = "false\n" // The shell that reads it would go on elsewhere, in its own cluster perhaps.
+				text = "false\n" // Fail the eval, or the shell would continue against the user's current cluster.
 			}
 			fmt.Print(text)
 			return err

@@ -16,20 +16,22 @@ import (
 
 var e2eCommand = command{
 	name:    "e2e",
-	summary: "Run the kuttl stories.",
-	details: `Each story has a control plane, a database and a controller of its own; or, on the
-node, a cluster in which pods run, with the product installed from the plain
-manifests; or it is told in the cluster that FINOPS_TEST_KUBECONFIG names, if
-that is set. There only stories that disturb nobody are told, unless you name one.
+	summary: "Run the kuttl end-to-end tests.",
+	details: `--on selects the environment:
 
-Reports in JUnit's format go to _output/reports. The logs of a story that failed
-are kept, and its folder is named.`,
+  controlplane  each test case gets its own control plane, database and controller
+  node          each gets a cluster that runs pods, installed from the plain manifests
+  named         the existing cluster in FINOPS_TEST_KUBECONFIG; only non-disruptive
+                test cases run unless --suite selects others
+
+JUnit reports are written to _output/reports. The logs of a failed test case are
+kept, and the error gives their location.`,
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
-		on := flags.String("on", "", "`place` to tell them in: controlplane, node or named (default named, if a cluster is, else controlplane)")
-		selected := flags.String("suite", "", "run these `suites or stories` only, such as finops, first-bill or finops/first-bill, parted by commas")
+		on := flags.String("on", "", "`environment`: controlplane, node or named (default named if FINOPS_TEST_KUBECONFIG is set, else controlplane)")
+		selected := flags.String("suite", "", "run only these comma-separated `suites or test cases`, such as finops, first-bill or finops/first-bill")
 		skipped := flags.String("skip", "", "leave out these comma-separated `suites or test cases`")
-		tests := flags.String("stories", "", "tell the stories of this `folder` of suites instead of those of the project")
-		parallel := flags.Int("parallel", 0, "run so many `stories` at once (default one for each CPU, at most 4; on the node 3; in a cluster of yours 1)")
+		tests := flags.String("stories", "", "run the suites in this `directory` instead of the project's")
+		parallel := flags.Int("parallel", 0, "`number` of concurrent test cases (default one per CPU, at most 4; 3 with --on=node; 1 with --on=named)")
 		return func(ctx context.Context, _ []string) error {
 			ctx, cancel := process.Lifetime(ctx, nil)
 			defer cancel()
@@ -47,7 +49,7 @@ are kept, and its folder is named.`,
 			if o.Parallel == 0 {
 				o.Parallel = map[string]int{
 					e2e.OnControlPlane: min(runtime.NumCPU(), 4),
-					e2e.OnNode:         3, // They wait for minutes to pass, most of the time; but a machine has few inotify instances.
+					e2e.OnNode:         3, // These mostly wait, so inotify instances are the limit rather than CPUs.
 					e2e.OnNamed:        1,
 				}[o.On]
 			}
@@ -62,22 +64,22 @@ are kept, and its folder is named.`,
 	},
 }
 
-// nodeTestCaseCommand is for the harness itself.
+// nodeTestCaseCommand is internal: e2e re-executes the harness with it.
 var nodeTestCaseCommand = command{
 	name:    "node-story",
-	args:    "SUITE/STORY",
-	summary: "Tell one story on a node, inside namespaces of its own; e2e calls it.",
+	args:    "SUITE/CASE",
+	summary: "Run one kuttl test case on a node, in isolated namespaces (used by e2e).",
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
 		var (
-			dir     = flags.String("dir", "", "prepared `folder` of the story")
-			tests   = flags.String("stories", "", "`folder` of suites")
-			binary  = flags.String("binary", "", "the product's `program`")
-			image   = flags.String("image", "", "`name` of the product's image")
-			archive = flags.String("archive", "", "`file` with that image")
+			dir     = flags.String("dir", "", "prepared working `directory` of the test case")
+			tests   = flags.String("stories", "", "`directory` of suites")
+			binary  = flags.String("binary", "", "`path` of the provider binary")
+			image   = flags.String("image", "", "`name` of the provider's image")
+			archive = flags.String("archive", "", "image archive `file`")
 		)
 		return func(ctx context.Context, args []string) error {
 			if len(args) != 1 || !realm.Inside() {
-				return errors.New("node-story needs one story, and is called by e2e only")
+				return errors.New("expected one test case; this command is internal, use harness e2e --on=node")
 			}
 			ctx, cancel := process.Lifetime(ctx, nil)
 			defer cancel()

@@ -12,17 +12,16 @@ import (
 	"time"
 )
 
-// getTimeout is long for an answer, and short for a step of a story.
 const getTimeout = time.Minute
 
 var getCommand = command{
 	name:    "get",
 	args:    "URL",
-	summary: "Ask a server for something and print its answer, the status first.",
-	details: `For a step of a story, so that it needs no curl. Whoever answers is believed:
-what serves metrics signs its certificate itself.`,
+	summary: "Send an HTTP GET request and print the status and body.",
+	details: `Replaces curl in test steps. TLS certificates are not verified, because the
+metrics endpoint uses a self-signed one.`,
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
-		token := flags.String("token", "", "bearer `token` to show")
+		token := flags.String("token", "", "bearer `token` to send")
 		return func(ctx context.Context, args []string) error {
 			if len(args) != 1 {
 				return errors.New("get needs a URL")
@@ -42,7 +41,7 @@ func get(ctx context.Context, url, token string) error {
 	if token != "" {
 		request.Header.Set("Authorization", "Bearer "+token)
 	}
-	client := http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS12}}} // See the details.
+	client := http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS12}}} // Metrics certificates are self-signed.
 	response, err := client.Do(request)
 	if err != nil {
 		return err

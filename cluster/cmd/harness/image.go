@@ -17,12 +17,12 @@ import (
 var imageCommand = command{
 	name:    "image",
 	summary: "Build the container image, without Docker, and print its digest.",
-	details: `From scratch: the static binary, the public certificate authorities, a /tmp;
-it runs as user 65532. The file is a docker-archive: "ctr images import",
-"docker load" and "podman load" take it. The same source and the same Go make
-the same digest.`,
+	details: `The image is built from scratch with the static binary, public CA certificates and
+/tmp, and runs as user 65532. The output is a docker-archive for "ctr images import",
+"docker load" or "podman load". The digest is reproducible for the same source and
+Go version.`,
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
-		reference := flags.String("name", imageReference, "the `name` that the image is loaded under")
+		reference := flags.String("name", imageReference, "image `name` and tag")
 		return defineBuild(flags, "image-%s.tar", func(ctx context.Context, root, architecture, file string) (string, error) {
 			return buildImage(ctx, root, architecture, *reference, file)
 		})
@@ -32,8 +32,8 @@ the same digest.`,
 // A build writes a file for an architecture and returns its digest.
 type build func(ctx context.Context, root, architecture, file string) (digest string, err error)
 
-// defineBuild registers the flags of a command that builds such a file. The
-// pattern makes its name in _output of the architecture's.
+// defineBuild registers the flags shared by the build commands. pattern is the
+// default file name in _output, with %s for the architecture.
 func defineBuild(flags *flag.FlagSet, pattern string, do build) func(context.Context, []string) error {
 	out := flags.String("o", "", "write to this `file` (default "+filepath.Join("_output", fmt.Sprintf(pattern, "ARCH"))+")")
 	architecture := flags.String("arch", runtime.GOARCH, "build for this `architecture`, amd64 or arm64")
@@ -56,13 +56,12 @@ func defineBuild(flags *flag.FlagSet, pattern string, do build) func(context.Con
 	}
 }
 
-// buildImage builds the binary and writes the image around it; the digest is
-// that of the manifest, which a registry would show.
+// buildImage builds the binary, writes its image to file and returns the manifest digest.
 func buildImage(ctx context.Context, root, architecture, reference, file string) (string, error) {
 	dir := filepath.Join(root, "_output", "image-"+architecture)
 	for _, folder := range []string{dir, filepath.Dir(file)} {
 		if err := os.MkdirAll(folder, 0o755); err != nil {
-			return "", fmt.Errorf("cannot make a folder for the image: %w", err)
+			return "", fmt.Errorf("cannot create a directory for the image: %w", err)
 		}
 	}
 	binary, err := product.BuildStatic(ctx, root, dir, architecture, os.Stderr)

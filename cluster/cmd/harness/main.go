@@ -1,7 +1,6 @@
-// Command harness makes a test cluster out of a bare machine and takes it down
-// again: PostgreSQL, a Kubernetes control plane, replayed OpenCost answers. It
-// listens on the loopback interface only, picks free ports, and touches no
-// cluster and no database that it has not started itself or been named.
+// Command harness runs disposable test clusters: PostgreSQL, a Kubernetes control
+// plane and an OpenCost replay server. It listens only on free loopback ports and
+// uses an existing cluster or database only when explicitly configured to.
 package main
 
 import (
@@ -17,27 +16,26 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/realm"
 )
 
-// A command is one thing that the harness does.
+// A command is a harness subcommand.
 type command struct {
 	name    string
-	args    string // As the usage line shows them.
+	args    string // Positional arguments, for the usage line.
 	summary string // One line.
-	details string // What --help says beyond that.
+	details string // Long description for --help.
 
-	// define registers the flags and returns what to do once they are parsed.
+	// define registers the flags and returns the function that runs the command.
 	define func(*flag.FlagSet) func(context.Context, []string) error
 }
 
-// commands is filled in main, because help lists it.
+// commands returns the subcommands in the order in which help lists them.
 func commands() []command {
 	return []command{assetsCommand, postgresCommand, replayCommand, upCommand, nodeCommand, withCommand, demoCommand, devCommand, attachCommand, e2eCommand, nodeTestCaseCommand, imageCommand, packageCommand, benchCommand, timeCommand, nextHourCommand, costJobCommand, jobCommand, controllerCommand, functionCommand, crossplaneCommand, testCaseCommand, getCommand, cleanCommand}
 }
 
-// interrupted is the exit code of what a shell ends with Ctrl-C.
+// interrupted is the conventional exit code after SIGINT.
 const interrupted = 130
 
-// An exitError is the code of a command that was run for the user; it has said
-// itself what went wrong.
+// An exitError is the exit code for a failure that has already been reported.
 type exitError int
 
 func (c exitError) Error() string { return fmt.Sprintf("exit status %d", int(c)) }
@@ -50,7 +48,7 @@ func main() {
 	switch {
 	case err == nil:
 	case errors.Is(err, process.ErrInterrupted):
-		fmt.Fprintln(os.Stderr, "harness: told to stop before it was done; everything it had started is gone")
+		fmt.Fprintln(os.Stderr, "harness: interrupted; all processes were stopped")
 		os.Exit(interrupted)
 	case errors.As(err, &code):
 		os.Exit(int(code))
@@ -74,12 +72,12 @@ func run(ctx context.Context, args []string) error {
 			return c.run(ctx, args[1:])
 		}
 	}
-	return fmt.Errorf("there is no command %q; harness --help lists them", args[0])
+	return fmt.Errorf("unknown command %q; see harness --help", args[0])
 }
 
 func (c command) run(ctx context.Context, args []string) error {
 	flags := flag.NewFlagSet(c.name, flag.ContinueOnError)
-	flags.SetOutput(io.Discard) // It would say what is wrong twice.
+	flags.SetOutput(io.Discard) // Parse errors are printed below.
 	flags.Usage = func() {}
 	do := c.define(flags)
 	switch err := flags.Parse(args); {
@@ -87,11 +85,11 @@ func (c command) run(ctx context.Context, args []string) error {
 		c.usage(os.Stdout, flags)
 		return nil
 	case err != nil:
-		fmt.Fprintf(os.Stderr, "harness %s: %v; --help says more\n", c.name, err)
+		fmt.Fprintf(os.Stderr, "harness %s: %v; see --help\n", c.name, err)
 		return exitError(2)
 	}
 	if flags.NArg() > 0 && c.args == "" {
-		return fmt.Errorf("%s takes no arguments, got %q; harness %s --help says more", c.name, flags.Args(), c.name)
+		return fmt.Errorf("%s takes no arguments, got %q; see harness %s --help", c.name, flags.Args(), c.name)
 	}
 	return do(ctx, flags.Args())
 }
@@ -115,9 +113,9 @@ func (c command) usage(w io.Writer, flags *flag.FlagSet) {
 }
 
 func usage(w io.Writer) {
-	_, _ = fmt.Fprint(w, "usage: harness COMMAND [flags]\n\nMakes a test cluster out of a bare machine and takes it down again.\n\ncommands:\n")
+	_, _ = fmt.Fprint(w, "usage: harness COMMAND [flags]\n\nRuns disposable test clusters for provider-finops.\n\ncommands:\n")
 	for _, c := range commands() {
 		_, _ = fmt.Fprintf(w, "  %-10s %s\n", c.name, c.summary)
 	}
-	_, _ = fmt.Fprint(w, "\nharness COMMAND --help says more about one of them.\n")
+	_, _ = fmt.Fprint(w, "\nRun harness COMMAND --help for details.\n")
 }

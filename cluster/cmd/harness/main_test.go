@@ -22,7 +22,7 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
-// actAsHarness makes the test program be the harness when a test starts it again.
+// actAsHarness makes the re-executed test binary run main.
 const actAsHarness = "FINOPS_TEST_ACT_AS_HARNESS"
 
 func TestMain(m *testing.M) {
@@ -40,11 +40,11 @@ func harness(t *testing.T, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// sharedTempDir is a folder that other users can use too; the database server is
-// one of them if we are root.
+// sharedTempDir returns a world-readable directory. Under root, PostgreSQL runs as
+// another user.
 func sharedTempDir(t *testing.T) string {
 	t.Helper()
-	dir, err := os.MkdirTemp("", "finops-harness-test-") //nolint:usetesting // A test's own folder is closed to other users.
+	dir, err := os.MkdirTemp("", "finops-harness-test-") //nolint:usetesting // t.TempDir is not accessible to other users.
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -64,26 +64,26 @@ func TestCommandLine(t *testing.T) {
 		reason string
 		args   []string
 		code   int
-		stdout string // A part of it.
+		stdout string // Expected substring.
 		stderr string
 	}{
-		"Nothing":        {reason: "Without a command it says what there is.", code: 2, stderr: "commands:"},
-		"Help":           {reason: "So it does when asked.", args: []string{"--help"}, stdout: "commands:"},
-		"CommandHelp":    {reason: "Each command explains itself.", args: []string{replayCommand.name, "--help"}, stdout: "-clock-offset"},
-		"UnknownCommand": {reason: "A typo says where to look.", args: []string{"dwon"}, code: 1, stderr: `there is no command "dwon"; harness --help lists them`},
-		"UnknownFlag":    {reason: "So does an unknown flag.", args: []string{"postgres", "--fsink"}, code: 2, stderr: "harness postgres: flag provided but not defined: -fsink; --help says more\n"},
-		"Surplus":        {reason: "What would be ignored is refused.", args: []string{"assets", "here"}, code: 1, stderr: "assets takes no arguments"},
-		"BadInstant":     {reason: "An instant has one form.", args: []string{replayCommand.name, "--anchor=today"}, code: 2, stderr: "want an instant such as"},
-		"WithNothing":    {reason: "Something has to run.", args: []string{withCommand.name}, code: 1, stderr: "no program is named"},
-		"ExitCode":       {reason: "The program's exit code is the harness's.", args: []string{withCommand.name, "--", "sh", "-c", "echo ran; exit 7"}, code: 7, stdout: "ran"},
-		"Signal":         {reason: "An end by signal is told as a shell tells it.", args: []string{withCommand.name, "--", "sh", "-c", "kill -9 $$"}, code: 137, stderr: "killed"},
-		"NoProgram":      {reason: "A program that is not there is named.", args: []string{withCommand.name, "--", "no-such-program"}, code: 1, stderr: `cannot run "no-such-program"`},
-		"OutsideStory":   {reason: "Steps of a story need a story.", args: []string{"time", "2031-03-03T09:00:00Z"}, code: 1, stderr: "FINOPS_TEST_CONTROL is not set"},
-		"NextHour":       {reason: "So does an hour that is to pass.", args: []string{"next-hour"}, code: 1, stderr: "make demo KEEP=1"},
-		"BadMove":        {reason: "Time moves to an instant or by a duration.", args: []string{"time", "soon"}, code: 1, stderr: "want an instant such as 2031-03-03T09:00:00Z or a duration such as +90m"},
-		"UnknownStory":   {reason: "Who names none of the stories is told which there are.", args: []string{"e2e", "--suite", "bogus"}, code: 1, stderr: "\n  finops/first-bill\n"},
-		"AttachNowhere":  {reason: "A shell that evaluates nothing would succeed, and go on elsewhere.", args: []string{"attach", "no-such-cluster"}, code: 1, stdout: "false\n"},
-		"BadHour":        {reason: "A run needs a name and an hour.", args: []string{"costjob", "charges-hourly"}, code: 1, stderr: "costjob needs a name"},
+		"Nothing":        {reason: "Usage is printed if no command is given.", code: 2, stderr: "commands:"},
+		"Help":           {reason: "--help prints the usage.", args: []string{"--help"}, stdout: "commands:"},
+		"CommandHelp":    {reason: "Each command has its own help.", args: []string{replayCommand.name, "--help"}, stdout: "-clock-offset"},
+		"UnknownCommand": {reason: "An unknown command points to --help.", args: []string{"dwon"}, code: 1, stderr: `unknown command "dwon"; see harness --help`},
+		"UnknownFlag":    {reason: "An unknown flag points to --help.", args: []string{"postgres", "--fsink"}, code: 2, stderr: "harness postgres: flag provided but not defined: -fsink; see --help\n"},
+		"Surplus":        {reason: "Unexpected arguments are rejected.", args: []string{"assets", "here"}, code: 1, stderr: "assets takes no arguments"},
+		"BadInstant":     {reason: "Timestamps must be RFC 3339.", args: []string{replayCommand.name, "--anchor=today"}, code: 2, stderr: "want a timestamp such as"},
+		"WithNothing":    {reason: "A program is required.", args: []string{withCommand.name}, code: 1, stderr: "no program given"},
+		"ExitCode":       {reason: "The program's exit code is propagated.", args: []string{withCommand.name, "--", "sh", "-c", "echo ran; exit 7"}, code: 7, stdout: "ran"},
+		"Signal":         {reason: "A fatal signal gives exit code 128 plus its number.", args: []string{withCommand.name, "--", "sh", "-c", "kill -9 $$"}, code: 137, stderr: "killed"},
+		"NoProgram":      {reason: "The error names a missing program.", args: []string{withCommand.name, "--", "no-such-program"}, code: 1, stderr: `cannot run "no-such-program"`},
+		"NoControlURL":   {reason: "Setting the time needs a running harness.", args: []string{"time", "2031-03-03T09:00:00Z"}, code: 1, stderr: "FINOPS_TEST_CONTROL is not set"},
+		"NextHour":       {reason: "Advancing the hour needs a running harness.", args: []string{"next-hour"}, code: 1, stderr: "make demo KEEP=1"},
+		"BadMove":        {reason: "The argument must be a timestamp or a duration.", args: []string{"time", "soon"}, code: 1, stderr: "want a timestamp such as 2031-03-03T09:00:00Z or a duration such as +90m"},
+		"UnknownCase":    {reason: "An unknown name lists the available test cases.", args: []string{"e2e", "--suite", "bogus"}, code: 1, stderr: "\n  finops/first-bill\n"},
+		"AttachNowhere":  {reason: "The output must make eval fail.", args: []string{"attach", "no-such-cluster"}, code: 1, stdout: "false\n"},
+		"BadHour":        {reason: "The name must include the namespace.", args: []string{"costjob", "charges-hourly"}, code: 1, stderr: "costjob needs a name"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -105,7 +105,7 @@ func TestCommandLine(t *testing.T) {
 	}
 }
 
-// The parts' variables reach the program, and only what was asked for is there.
+// The program gets the variables of the requested components only.
 func TestWithParts(t *testing.T) {
 	cmd := harness(t, withCommand.name, "--replay", "--", "sh", "-c", `echo "$FINOPS_TEST_OPENCOST|$FINOPS_TEST_POSTGRES"`)
 	cmd.Env = append(cmd.Env, "FINOPS_TEST_POSTGRES=")
@@ -114,12 +114,11 @@ func TestWithParts(t *testing.T) {
 		t.Fatal(err)
 	}
 	if text := string(out); !strings.HasPrefix(text, "http://127.0.0.1:") || !strings.HasSuffix(text, "|\n") {
-		t.Errorf("got %q, want the replayer's URL and nothing else", text)
+		t.Errorf("got %q, want the replay server's URL and nothing else", text)
 	}
 }
 
-// A server lives as long as whoever started it: until stdin is closed, a
-// signal comes, or, at the latest, the harness dies.
+// The server stops when stdin closes, on a signal, or when the harness is killed.
 func TestPostgresLifetime(t *testing.T) {
 	cases := map[string]struct {
 		reason string
@@ -128,17 +127,17 @@ func TestPostgresLifetime(t *testing.T) {
 		tidy   bool
 	}{
 		"Stdin": {
-			reason: "Whoever held the pipe has gone.",
+			reason: "Closing stdin stops the server and removes its data.",
 			end:    func(_ *exec.Cmd, stdin io.Closer) error { return stdin.Close() },
 			tidy:   true,
 		},
 		"Signal": {
-			reason: "Somebody has asked.",
+			reason: "SIGTERM stops the server and removes its data.",
 			end:    func(cmd *exec.Cmd, _ io.Closer) error { return cmd.Process.Signal(syscall.SIGTERM) },
 			tidy:   true,
 		},
 		"Killed": {
-			reason: "The kernel tells the server; only its folder stays.",
+			reason: "The parent-death signal stops the server, but its directory remains.",
 			end:    func(cmd *exec.Cmd, _ io.Closer) error { return cmd.Process.Kill() },
 			code:   -1,
 		},
@@ -195,7 +194,7 @@ func startServer(t *testing.T, cmd *exec.Cmd) string {
 	}
 	connection, err := net.Dial("tcp", dsn.Host)
 	if err != nil {
-		t.Fatalf("the server does not serve: %v", err)
+		t.Fatalf("cannot connect to the server: %v", err)
 	}
 	if err := connection.Close(); err != nil {
 		t.Fatal(err)
@@ -209,7 +208,7 @@ func waitClosed(t *testing.T, address string) {
 	defer cancel()
 	err := process.WaitFor(ctx, "the server to end", func(context.Context) error {
 		if connection, err := net.Dial("tcp", address); err == nil {
-			return errors.Join(fmt.Errorf("%s still answers", address), connection.Close())
+			return errors.Join(fmt.Errorf("%s still accepts connections", address), connection.Close())
 		}
 		return nil
 	})

@@ -25,15 +25,15 @@ const imageReference = "provider-finops:dev"
 
 var nodeCommand = command{
 	name:    "node",
-	summary: "Run a cluster with a real node, the image on it, and print where it is.",
-	details: `Pods run: containerd, runc and the network plug-ins are the machine's, installed
-by apt where they are missing; kubelet and scheduler are built with the rest. It
-needs root. All of it lives in namespaces of its own, so the machine sees none
-of its links and mounts; what is printed leads inside. Pods reach PostgreSQL and
-the replayed OpenCost at addresses of the node. Names of Services do not resolve.
+	summary: "Run a cluster with a real node and the provider image, and print its endpoints.",
+	details: `Requires root. Uses the host's containerd, runc and CNI plugins, and installs them
+with apt if they are missing. The kubelet and scheduler come with the other
+Kubernetes binaries. Everything runs in isolated namespaces, so the host's network
+interfaces and mounts are unchanged; the printed endpoints are forwarded. Pods reach
+PostgreSQL and the OpenCost replay server at the node's address. There is no DNS.
 
 ` + lifetimeText + `
-Then everything is stopped, and all data removed.`,
+On exit, all components are stopped and their data removed.`,
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
 		replayArgs := defineReplay(flags)
 		return func(ctx context.Context, _ []string) error {
@@ -54,11 +54,10 @@ Then everything is stopped, and all data removed.`,
 
 var cleanCommand = command{
 	name:    "clean",
-	summary: "Remove what harnesses have left that were killed hard.",
-	details: `That is temporary folders, and the logs of what failed; the next run of the same
-kind does the same. The kernel has taken away the rest, and of a node its first
-process: only if that was killed too, control groups are left to this. What still
-runs is left alone.`,
+	summary: "Remove leftovers of killed or failed runs.",
+	details: `Removes temporary directories and the logs of failed runs, as the next run of the
+same kind also does. Removes a node's cgroups if both the harness and its init
+process were killed. Running clusters are not affected.`,
 	define: func(*flag.FlagSet) func(context.Context, []string) error {
 		return func(ctx context.Context, _ []string) error {
 			root, err := toolbox.ProjectRoot(".")
@@ -70,8 +69,8 @@ runs is left alone.`,
 	},
 }
 
-// reexecInNamespaces runs this command once more in namespaces of its own, once there is
-// everything that has to come from outside: packages, programs, the image.
+// reexecInNamespaces prepares the node's dependencies and runs this command again
+// in new namespaces.
 func reexecInNamespaces(ctx context.Context) error {
 	root, err := toolbox.ProjectRoot(".")
 	if err != nil {
@@ -86,12 +85,12 @@ func reexecInNamespaces(ctx context.Context) error {
 	err = realm.Run(ctx, os.Args[1:], os.Stdout, os.Stderr)
 	var exit *exec.ExitError
 	if errors.As(err, &exit) {
-		return exitError(exit.ExitCode()) // The inside has said why.
+		return exitError(exit.ExitCode()) // The child has printed the error.
 	}
 	return err
 }
 
-// prepareNode sees to everything that has to come from outside.
+// prepareNode installs and builds everything that needs network access.
 func prepareNode(ctx context.Context, root string) error {
 	if os.Geteuid() != 0 {
 		return realm.ErrNotRoot
@@ -114,7 +113,7 @@ func nodeImage(root string) string {
 	return filepath.Join(root, "_output", "image-"+runtime.GOARCH+".tar")
 }
 
-// runNode is the inside of the node command.
+// runNode runs the cluster. It must be called inside the namespaces.
 func runNode(ctx context.Context, parts testbed.Parts) error {
 	root, err := toolbox.ProjectRoot(".")
 	if err != nil {
@@ -127,9 +126,9 @@ func runNode(ctx context.Context, parts testbed.Parts) error {
 	parts.Logs = filepath.Join(dir, "logs")
 	bed, err := testbed.Start(ctx, root, parts, os.Stderr)
 	if err != nil {
-		return fmt.Errorf("%w; the logs of everything that ran are in %s", err, dir)
+		return fmt.Errorf("%w; logs are in %s", err, dir)
 	}
-	defer func() { _ = os.RemoveAll(dir) }() // It lies in the folder that "make clean" removes.
+	defer func() { _ = os.RemoveAll(dir) }() // Best effort; "make clean" removes leftovers.
 	defer bed.Stop()
 	if err := bed.Node.Import(ctx, nodeImage(root)); err != nil {
 		return err
@@ -141,7 +140,7 @@ func runNode(ctx context.Context, parts testbed.Parts) error {
 	}
 	harness, err := os.Executable()
 	if err != nil {
-		return fmt.Errorf("cannot find the harness's own program: %w", err)
+		return fmt.Errorf("cannot find the harness executable: %w", err)
 	}
 	if err := stay.Publish(dir, lines, []string{bed.Tools.Dir, filepath.Dir(bed.Psql), filepath.Dir(harness)}); err != nil {
 		return err
@@ -153,9 +152,9 @@ func runNode(ctx context.Context, parts testbed.Parts) error {
 	return bed.Wait(ctx)
 }
 
-// nodeHint is for people; what is printed otherwise is for programs.
+// nodeHint goes to stderr so that stdout stays machine-readable.
 const nodeHint = `
-The cluster runs. In another terminal:
+The cluster is running. In another terminal:
 
   cd %s
   eval "$(_output/harness attach node)"
@@ -167,7 +166,8 @@ To stop and remove everything: Ctrl-C here.
 
 `
 
-// exposeEndpoints lets the machine reach the parts, and says where.
+// exposeEndpoints forwards each component to the host and returns the endpoints as
+// NAME=value lines.
 func exposeEndpoints(bed *testbed.Testbed, dir string) (lines []string, stop func(), err error) {
 	var exposed []*relay.Relay
 	stop = func() {
@@ -200,7 +200,7 @@ func exposeEndpoints(bed *testbed.Testbed, dir string) (lines []string, stop fun
 	return lines, stop, err
 }
 
-// exposedURL is the URL at the address where its host is exposed.
+// exposedURL exposes the URL's host and returns the URL with the forwarded address.
 func exposedURL(text string, expose func(string) string, err *error) string {
 	u, failed := url.Parse(text)
 	if failed != nil {

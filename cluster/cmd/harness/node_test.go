@@ -20,13 +20,13 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
-// A harness with a node may be killed while pods run: what the machine sees is
-// gone with it, but for a folder, which the next start removes.
+// Killing the harness while pods run leaves only a directory on the host, which
+// the next run removes.
 func TestNodeKilled(t *testing.T) {
 	if os.Geteuid() != 0 {
 		out, err := harness(t, nodeCommand.name).CombinedOutput()
 		if err == nil || !strings.Contains(string(out), realm.ErrNotRoot.Error()) {
-			t.Errorf("got error %v and %s, want to be told that a node needs root", err, out)
+			t.Errorf("got error %v and output %s, want ErrNotRoot", err, out)
 		}
 		return
 	}
@@ -38,22 +38,22 @@ func TestNodeKilled(t *testing.T) {
 		t.Fatal(err)
 	}
 	_ = killed.cmd.Wait() // It was killed.
-	waitFor(t, "everybody to be gone", func() error { return processesExited(killed.cmd.Process.Pid) })
+	waitFor(t, "all processes to exit", func() error { return processesExited(killed.cmd.Process.Pid) })
 	assertHostUnchanged(t, killed.cmd.Process.Pid, before)
 
 	again := startNode(t)
 	again.kubectl(t, "get", "node", "finops-node")
-	if err := again.stdin.Close(); err != nil { // As Ctrl-C, it asks.
+	if err := again.stdin.Close(); err != nil { // Triggers a graceful shutdown.
 		t.Fatal(err)
 	}
 	if err := again.cmd.Wait(); err != nil {
-		t.Errorf("the second harness was not killed, and failed: %v", err)
+		t.Errorf("graceful shutdown failed: %v", err)
 	}
 	assertHostUnchanged(t, again.cmd.Process.Pid, before)
 	for _, run := range []*nodeRun{killed, again} {
 		kubeconfig, _ := strings.CutPrefix(run.env[0], "KUBECONFIG=")
 		if _, err := os.Stat(filepath.Dir(kubeconfig)); err == nil {
-			t.Errorf("there is still %s", filepath.Dir(kubeconfig))
+			t.Errorf("%s was not removed", filepath.Dir(kubeconfig))
 		}
 	}
 }
@@ -62,7 +62,7 @@ func TestNodeKilled(t *testing.T) {
 type nodeRun struct {
 	cmd   *exec.Cmd
 	stdin io.WriteCloser
-	env   []string // What it has printed.
+	env   []string // Printed variables.
 }
 
 func startNode(t *testing.T) *nodeRun {
@@ -84,10 +84,10 @@ func startNode(t *testing.T) *nodeRun {
 	for lines.Scan() {
 		r.env = append(r.env, lines.Text())
 		if strings.HasPrefix(lines.Text(), "POD_OPENCOST=") {
-			return r // That is the last.
+			return r // The last line of output.
 		}
 	}
-	t.Fatalf("the harness has ended, having said %q", r.env)
+	t.Fatalf("harness exited early with output %q", r.env)
 	return nil
 }
 
@@ -108,17 +108,16 @@ func (r *nodeRun) kubectl(t *testing.T, args ...string) {
 	}
 }
 
-// assertHostUnchanged says that no control group of the run is left, nor anything else that
-// the machine had not.
+// assertHostUnchanged checks that the run left no cgroups or other host state.
 func assertHostUnchanged(t *testing.T, pid int, before map[string][]string) {
 	t.Helper()
 	for _, pattern := range []string{"/sys/fs/cgroup/finops-%d-*", "/sys/fs/cgroup/*/finops-%d-*"} {
 		left, err := filepath.Glob(fmt.Sprintf(pattern, pid))
 		if err != nil || len(left) > 0 {
-			t.Errorf("there is still %v; error %v", left, err)
+			t.Errorf("leftover cgroups %v, error %v", left, err)
 		}
 	}
-	waitFor(t, "the machine to be as it was", func() error {
+	waitFor(t, "the host state to be restored", func() error {
 		if diff := cmp.Diff(before, hostState(t)); diff != "" {
 			return fmt.Errorf("-before, +after:\n%s", diff)
 		}
@@ -126,7 +125,7 @@ func assertHostUnchanged(t *testing.T, pid int, before map[string][]string) {
 	})
 }
 
-// hostState is what the machine has that a node makes more of.
+// hostState lists the host resources that a node could leak or modify.
 func hostState(t *testing.T) map[string][]string {
 	t.Helper()
 	seen := map[string][]string{}
@@ -161,13 +160,13 @@ func hostState(t *testing.T) map[string][]string {
 	return seen
 }
 
-// processesExited is nil once no process of the run is left; each carries its name.
+// processesExited returns nil once no process has the run's cgroup in its environment.
 func processesExited(pid int) error {
 	mark := fmt.Sprintf("FINOPS_TEST_CGROUP=finops-%d-", pid)
 	environments, err := filepath.Glob("/proc/[0-9]*/environ")
 	for _, file := range environments {
 		if text, err := os.ReadFile(file); err == nil && strings.Contains(string(text), mark) {
-			return fmt.Errorf("%s is there", filepath.Dir(file))
+			return fmt.Errorf("%s is still running", filepath.Dir(file))
 		}
 	}
 	return err

@@ -11,10 +11,10 @@ import (
 
 var packageCommand = command{
 	name:    "package",
-	summary: "Build the Crossplane package with its image in it, and print its digest.",
-	details: `The file is what "crossplane xpkg build" makes of the folder package and of the
-image that "harness image" makes; "crossplane xpkg push" takes it. The same
-source and the same Go make the same digest.`,
+	summary: "Build the Crossplane package with the embedded image and print its digest.",
+	details: `Equivalent to "crossplane xpkg build" on package/ with the image from "harness
+image". Publish the file with "crossplane xpkg push". The digest is reproducible
+for the same source and Go version.`,
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
 		return defineBuild(flags, "provider-finops-%s.xpkg", buildPackage)
 	},

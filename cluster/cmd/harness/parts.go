@@ -12,14 +12,14 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
-// defineParts registers the flags that say what a test cluster consists of.
+// defineParts registers the flags that select the components of a test cluster.
 func defineParts(flags *flag.FlagSet, controlPlane bool) func() testbed.Parts {
 	var (
 		assets       = flags.Bool("assets", false, "find or build the programs that envtest needs, for KUBEBUILDER_ASSETS")
 		database     = flags.Bool("postgres", false, "run PostgreSQL, unless "+testbed.PostgresVariable+" names a server")
 		cluster      = flags.Bool("controlplane", controlPlane, "run a Kubernetes control plane, unless "+testbed.KubeconfigVariable+" names a cluster")
-		replayed     = flags.Bool("replay", false, "serve recorded OpenCost answers")
-		logs         = flags.String("logs", "", "keep the control plane's logs in this `folder`")
+		replayed     = flags.Bool("replay", false, "serve recorded OpenCost responses")
+		logs         = flags.String("logs", "", "keep the control plane's logs in this `directory`")
 		databaseArgs = definePostgres(flags)
 		replayArgs   = defineReplay(flags)
 	)
@@ -41,17 +41,17 @@ func defineParts(flags *flag.FlagSet, controlPlane bool) func() testbed.Parts {
 }
 
 func definePostgres(flags *flag.FlagSet) func() postgres.Options {
-	fsync := flags.Bool("fsync", false, "make PostgreSQL's commits durable, as a server of consequence would; off, it is faster")
+	fsync := flags.Bool("fsync", false, "make PostgreSQL commits durable, as in production (slower)")
 	return func() postgres.Options { return postgres.Options{Fsync: *fsync, Progress: os.Stderr} }
 }
 
 func defineReplay(flags *flag.FlagSet) func() replay.Options {
 	var anchor timeFlag
-	flags.Var(&anchor, "anchor", "the `hour` that the first recorded hour is told about; the others follow, in turn (default 1970-01-01T00:00:00Z)")
-	offset := flags.Duration("clock-offset", 0, "move the replayer's clock: an hour that has not begun on it is empty")
-	items := flags.Int("items", 0, "add this many made-up items to each hour")
-	ignoreFilter := flags.Bool("ignore-filter", false, "answer as servers before 2025 do, which know no filter")
-	prefix := flags.String("prefix", "", "serve under this `path`, such as /model, too")
+	flags.Var(&anchor, "anchor", "`hour` that the first recording maps to; later hours cycle through the recordings (default 1970-01-01T00:00:00Z)")
+	offset := flags.Duration("clock-offset", 0, "offset of the replay server's clock; future hours are empty")
+	items := flags.Int("items", 0, "add this many synthetic items to each hour")
+	ignoreFilter := flags.Bool("ignore-filter", false, "ignore the filter parameter, like OpenCost before 2025")
+	prefix := flags.String("prefix", "", "also serve under this `path`, such as /model")
 	return func() replay.Options {
 		at := anchor.Time
 		if at.IsZero() {
@@ -64,14 +64,14 @@ func defineReplay(flags *flag.FlagSet) func() replay.Options {
 	}
 }
 
-// An timeFlag is a point in time.
+// A timeFlag is an RFC 3339 flag value.
 type timeFlag struct{ time.Time }
 
 // Set implements flag.Value.
 func (i *timeFlag) Set(text string) error {
 	at, err := time.Parse(time.RFC3339, text)
 	if err != nil {
-		return fmt.Errorf("want an instant such as 2026-11-29T07:00:00Z: %w", err)
+		return fmt.Errorf("want a timestamp such as 2026-11-29T07:00:00Z: %w", err)
 	}
 	i.Time = at
 	return nil

@@ -14,13 +14,13 @@ import (
 
 var postgresCommand = command{
 	name:    "postgres",
-	summary: "Run a throw-away PostgreSQL server and print its DSN.",
+	summary: "Run a temporary PostgreSQL server and print its DSN.",
 	details: lifetimeText + `
-Then the server is stopped and its data removed.`,
+On exit, the server is stopped and its data removed.`,
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
 		options := definePostgres(flags)
 		commands := flags.Bool("commands", false,
-			"read the lines halt, crash, resume and disk from standard input, and print each once it is done (of disk, where there is a small one); the end of the input is that of the server")
+			"read the commands halt, crash, resume and disk from stdin and echo each when done (disk prints the path of a small file system); stop at end of input")
 		return func(ctx context.Context, _ []string) error {
 			if *commands {
 				return serveWithCommands(ctx, options(), os.Stdin)
@@ -43,7 +43,7 @@ Then the server is stopped and its data removed.`,
 	},
 }
 
-// serveWithCommands runs a server that is taken away and given back by who started it.
+// serveWithCommands runs a server and executes fault-injection commands from input.
 func serveWithCommands(ctx context.Context, options postgres.Options, input io.Reader) error {
 	ctx, cancel := process.Lifetime(ctx, nil)
 	defer cancel()
@@ -77,7 +77,7 @@ func serveWithCommands(ctx context.Context, options postgres.Options, input io.R
 	}
 }
 
-// smallDisk is the size of a disk that is soon full.
+// smallDisk is the size in bytes of the file system for disk-full tests.
 const smallDisk = 64 << 20
 
 func execute(ctx context.Context, server *postgres.Server, line string) (reply string, err error) {
@@ -91,7 +91,7 @@ func execute(ctx context.Context, server *postgres.Server, line string) (reply s
 	case "disk":
 		return server.SmallDisk(smallDisk)
 	default:
-		return "", fmt.Errorf("cannot do %q: say halt, crash, resume or disk", line)
+		return "", fmt.Errorf("unknown command %q: use halt, crash, resume or disk", line)
 	}
 	return line, nil
 }

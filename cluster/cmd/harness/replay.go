@@ -12,16 +12,15 @@ import (
 
 var replayCommand = command{
 	name:    "replay",
-	summary: "Serve recorded answers of a real OpenCost, moved in time, and print the URL.",
-	details: `Every whole hour that has begun on the replayer's clock has an answer, at
-/allocation and at /allocation/compute, for the aggregations
-namespace,pod,container and cluster,namespace,pod,container and namespace.
-The hour in progress is told whole. What was not recorded is refused with
-status 501; bad requests are refused as the real server does.
+	summary: "Serve recorded OpenCost responses, shifted in time, and print the URL.",
+	details: `Serves /allocation and /allocation/compute for every hour that has started on the
+server's clock. The current hour is returned in full. Supported aggregations are
+"namespace,pod,container", "cluster,namespace,pod,container" and "namespace".
+Unrecorded queries get status 501; invalid requests get OpenCost's own errors.
 
 ` + lifetimeText,
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
-		listen := flags.String("listen", "127.0.0.1:0", "`address` to listen on; port 0: any free one")
+		listen := flags.String("listen", "127.0.0.1:0", "`address` to listen on; port 0 picks a free port")
 		options := defineReplay(flags)
 		return func(ctx context.Context, _ []string) error {
 			ctx, cancel := process.Lifetime(ctx, os.Stdin)

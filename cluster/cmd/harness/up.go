@@ -11,16 +11,16 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
-const lifetimeText = `It lives until stdin, if that is a pipe, is closed, or until SIGINT or SIGTERM.`
+const lifetimeText = `Runs until SIGINT or SIGTERM, or until stdin is closed if it is a pipe.`
 
 var upCommand = command{
 	name:    "up",
-	summary: "Run a Kubernetes control plane, and more if asked, and print where it is.",
-	details: `What it prints are lines for a shell, KUBECONFIG=<file> among them. There is no
-node: CronJobs make Jobs and Jobs make pods, but no pod runs.
+	summary: "Run a control plane and optional components, and print their endpoints.",
+	details: `Prints shell variable assignments such as KUBECONFIG=<file>. There is no node:
+Jobs and pods are created, but pods never run.
 
 ` + lifetimeText + `
-Then everything is stopped, and all data removed.`,
+On exit, all components are stopped and their data removed.`,
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
 		parts := defineParts(flags, true)
 		return func(ctx context.Context, _ []string) error {

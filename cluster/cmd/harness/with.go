@@ -16,20 +16,20 @@ import (
 var withCommand = command{
 	name:    "with",
 	args:    "-- PROGRAM [ARGUMENT]...",
-	summary: "Run one program with a test cluster around it.",
-	details: `The program, and nobody else, gets the variables that name the parts:
+	summary: "Run a program against a temporary test cluster.",
+	details: `The program's environment points to the requested components:
 KUBEBUILDER_ASSETS, FINOPS_TEST_POSTGRES, FINOPS_TEST_KUBECONFIG, KUBECONFIG,
 FINOPS_TEST_OPENCOST. Its exit status is the harness's. For example:
 
   harness with --assets --postgres -- go test ./...`,
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
 		parts := defineParts(flags, false)
-		dir := flags.String("dir", "", "run the program in this `folder`")
+		dir := flags.String("dir", "", "run the program in this `directory`")
 		return func(ctx context.Context, args []string) error {
 			if len(args) == 0 {
-				return errors.New("no program is named; harness with --help says more")
+				return errors.New("no program given; see harness with --help")
 			}
-			// The program has the terminal; a signal meant for us is meant for it.
+			// Forward signals to the program, which owns the terminal.
 			signals := make(chan os.Signal, 8)
 			signal.Notify(signals, syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP)
 			defer signal.Stop(signals)
@@ -46,7 +46,7 @@ FINOPS_TEST_OPENCOST. Its exit status is the harness's. For example:
 	},
 }
 
-// startInterruptibly starts the test cluster and gives up on a signal.
+// startInterruptibly starts the test cluster and aborts on a signal.
 func startInterruptibly(ctx context.Context, cancel context.CancelFunc, parts testbed.Parts, signals <-chan os.Signal) (*testbed.Testbed, error) {
 	type result struct {
 		bed *testbed.Testbed
@@ -69,7 +69,8 @@ func startInterruptibly(ctx context.Context, cancel context.CancelFunc, parts te
 	}
 }
 
-// runProgram runs it to its end, handing on signals, and returns its exit code.
+// runProgram runs the program, forwards signals to it and returns a non-zero exit
+// code as an exitError.
 func runProgram(args []string, dir string, env []string, signals <-chan os.Signal) error {
 	cmd := exec.Command(args[0], args[1:]...)
 	cmd.Dir = dir
@@ -84,14 +85,14 @@ func runProgram(args []string, dir string, env []string, signals <-chan os.Signa
 	for {
 		select {
 		case s := <-signals:
-			_ = cmd.Process.Signal(s) // An error means that it has just ended.
+			_ = cmd.Process.Signal(s) // Fails only if the process has exited.
 		case err := <-ended:
 			return programError(args[0], err)
 		}
 	}
 }
 
-// signalExitError is the exit code that a shell gives to what a signal has ended.
+// signalExitError returns the shell's exit code for a process killed by s.
 func signalExitError(s os.Signal) error {
 	number, ok := s.(syscall.Signal)
 	if !ok {
@@ -106,7 +107,7 @@ func programError(name string, err error) error {
 		return err
 	}
 	if status, ok := exit.Sys().(syscall.WaitStatus); ok && status.Signaled() {
-		fmt.Fprintf(os.Stderr, "harness: %s was ended by a signal: %v\n", name, status.Signal())
+		fmt.Fprintf(os.Stderr, "harness: %s was terminated by a signal: %v\n", name, status.Signal())
 		return signalExitError(status.Signal())
 	}
 	return exitError(exit.ExitCode())

@@ -17,16 +17,16 @@ import (
 	"github.com/spf13/afero"
 )
 
-// build is what Crossplane's command line does in "xpkg build". Its own takes
+// build is equivalent to "crossplane xpkg build". It exists because the CLI takes
 // three minutes longer to compile.
 func build(flags *flag.FlagSet) func(context.Context, []string) error {
-	root := flags.String("root", "package", "`folder` of the package, with crossplane.yaml")
-	image := flags.String("image", "", "`tarball` of the image that runs it; none: the package has to be run by somebody else")
-	ignore := flags.String("ignore", "", "`pattern` of files in it that do not belong to the package")
+	root := flags.String("root", "package", "`directory` of the package, with crossplane.yaml")
+	image := flags.String("image", "", "runtime image `tarball`; without one the package needs an external runtime")
+	ignore := flags.String("ignore", "", "`pattern` of files to exclude")
 	output := flags.String("output", "", "`file` to write")
 	return func(ctx context.Context, _ []string) error {
 		if *output == "" {
-			return errors.New("--output is needed")
+			return errors.New("--output is required")
 		}
 		digest, err := buildPackage(ctx, *root, *ignore, *image, *output)
 		if err == nil {
@@ -39,7 +39,7 @@ func build(flags *flag.FlagSet) func(context.Context, []string) error {
 func buildPackage(ctx context.Context, root, ignore, image, output string) (digest string, err error) {
 	root, err = filepath.Abs(root)
 	if err != nil {
-		return "", fmt.Errorf("cannot resolve folder %q: %w", root, err)
+		return "", fmt.Errorf("cannot resolve directory %q: %w", root, err)
 	}
 	var options []xpkg.BuildOpt
 	if image != "" {
@@ -51,7 +51,7 @@ func buildPackage(ctx context.Context, root, ignore, image, output string) (dige
 	}
 	objects, err := yaml.New()
 	if err != nil {
-		return "", fmt.Errorf("cannot make a parser: %w", err)
+		return "", fmt.Errorf("cannot create a parser: %w", err)
 	}
 	fs := afero.NewOsFs()
 	manifests := parser.FsFilters(parser.SkipDirs(), parser.SkipNotYAML(), parser.SkipEmpty(), parser.SkipPath(filepath.Join(root, ignore)))
@@ -73,7 +73,7 @@ func buildPackage(ctx context.Context, root, ignore, image, output string) (dige
 	return hash.String(), nil
 }
 
-// writeAtomically writes under another name first, so that nobody takes half of one.
+// writeAtomically renames a temporary file, so readers never see a partial package.
 func writeAtomically(file string, built v1.Image) error {
 	if err := tarball.WriteToFile(file+".new", nil, built); err != nil {
 		return errors.Join(err, os.Remove(file+".new"))

@@ -21,24 +21,24 @@ const (
 	clockSkew           = time.Hour
 )
 
-// certificate signs one for the package's Service, and for loopback, with
-// Crossplane's own authority.
+// certificate issues a certificate for the package's Service and loopback, signed
+// by Crossplane's root CA.
 func certificate(authority map[string][]byte, pkg, namespace string) (map[string][]byte, error) {
 	ca, err := first(authority[corev1.TLSCertKey], x509.ParseCertificate)
 	if err != nil {
-		return nil, fmt.Errorf("cannot read the authority's certificate: %w", err)
+		return nil, fmt.Errorf("cannot read the CA certificate: %w", err)
 	}
 	caKey, err := first(authority[corev1.TLSPrivateKeyKey], x509.ParsePKCS1PrivateKey)
 	if err != nil {
-		return nil, fmt.Errorf("cannot read the authority's key: %w", err)
+		return nil, fmt.Errorf("cannot read the CA key: %w", err)
 	}
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
-		return nil, fmt.Errorf("cannot make a key: %w", err)
+		return nil, fmt.Errorf("cannot create a key: %w", err)
 	}
 	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 120))
 	if err != nil {
-		return nil, fmt.Errorf("cannot draw a serial number: %w", err)
+		return nil, fmt.Errorf("cannot generate a serial number: %w", err)
 	}
 	host := pkg + "." + namespace
 	now := time.Now()
@@ -66,12 +66,12 @@ func certificate(authority map[string][]byte, pkg, namespace string) (map[string
 	}, nil
 }
 
-// first reads the first block of a PEM text.
+// first parses the first PEM block.
 func first[T any](text []byte, read func([]byte) (T, error)) (T, error) {
 	block, _ := pem.Decode(text)
 	if block == nil {
 		var none T
-		return none, errors.New("it is no PEM text")
+		return none, errors.New("no PEM block found")
 	}
 	return read(block.Bytes)
 }

@@ -14,8 +14,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// authority is what Crossplane keeps in crossplane-root-ca: an RSA key in the
-// old form.
+// authority returns data in the format of the crossplane-root-ca Secret, with a
+// PKCS #1 RSA key.
 func authority(t *testing.T) map[string][]byte {
 	t.Helper()
 	key, err := rsa.GenerateKey(rand.Reader, 2048)
@@ -36,8 +36,8 @@ func authority(t *testing.T) map[string][]byte {
 	}
 }
 
-// TestCertificate: core trusts the authority, the API server the certificate
-// itself; both call the package by its Service, and core a Function by its address.
+// Crossplane trusts the CA, whereas the API server trusts the leaf certificate.
+// Both use the Service name, and Crossplane calls Functions by IP address.
 func TestCertificate(t *testing.T) {
 	ca := authority(t)
 	files, err := certificate(ca, "provider-finops", "crossplane-system")
@@ -53,15 +53,15 @@ func TestCertificate(t *testing.T) {
 		roots.AppendCertsFromPEM(trusted)
 		for _, host := range []string{"provider-finops.crossplane-system.svc", "provider-finops.crossplane-system", "127.0.0.1"} {
 			if _, err := pair.Leaf.Verify(x509.VerifyOptions{Roots: roots, DNSName: host}); err != nil {
-				t.Errorf("%s: cannot trust it as %s: %v", name, host, err)
+				t.Errorf("%s: Verify(%s) failed: %v", name, host, err)
 			}
 		}
 	}
 	if _, err := pair.Leaf.Verify(x509.VerifyOptions{Roots: x509.NewCertPool()}); err == nil {
-		t.Error("It is trusted by nobody's authority.")
+		t.Error("Verify() succeeded without trusted roots")
 	}
 	ca[corev1.TLSCertKey] = []byte("no PEM")
 	if _, err := certificate(ca, "provider-finops", "crossplane-system"); err == nil {
-		t.Error("An authority that is none signs.")
+		t.Error("certificate() accepted an invalid CA")
 	}
 }

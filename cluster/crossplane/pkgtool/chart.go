@@ -14,14 +14,13 @@ import (
 	"helm.sh/helm/v3/pkg/engine"
 )
 
-// chart prints what a chart makes of its own values, as far as its templates
-// are named.
+// chart renders the named templates of a Helm chart with its default values.
 func chart(flags *flag.FlagSet) func(context.Context, []string) error {
 	release := flags.String("release", "crossplane", "`name` of the release")
 	namespace := flags.String("namespace", "crossplane-system", "`namespace` of the release")
 	return func(_ context.Context, args []string) error {
 		if len(args) < 2 {
-			return errors.New("usage: pkgtool chart FOLDER TEMPLATE and more templates")
+			return errors.New("usage: pkgtool chart DIRECTORY TEMPLATE [TEMPLATE...]")
 		}
 		manifests, err := render(args[0], *release, *namespace)
 		if err != nil {

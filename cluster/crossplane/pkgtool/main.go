@@ -1,9 +1,8 @@
-// Command pkgtool makes Crossplane packages and serves them where there is no
-// registry, and is what starts them where there is no node.
+// Command pkgtool builds, pushes and serves Crossplane packages, and acts as the
+// external package runtime in clusters without nodes.
 //
-// It is a module of its own because what it is made of takes minutes to compile:
-// the same code that Crossplane's command line builds packages with, a registry,
-// and Helm's renderer.
+// It is a separate module because its dependencies (Crossplane's package builder,
+// a registry and Helm) take minutes to compile.
 package main
 
 import (
@@ -16,14 +15,14 @@ import (
 	"syscall"
 )
 
-// A verb registers its flags and returns what to do once they are parsed.
+// A verb registers a subcommand's flags and returns the function that runs it.
 type verb func(*flag.FlagSet) func(context.Context, []string) error
 
 var verbs = map[string]verb{
-	"build": build, // A package out of its folder, and an image.
-	"push":  push,  // A package to a registry.
-	"serve": serve, // A registry, empty at first.
-	"run":   run,   // What Crossplane calls an external package runtime.
+	"build": build, // Builds a package.
+	"push":  push,  // Pushes a package to a registry.
+	"serve": serve, // Runs an in-memory registry.
+	"run":   run,   // Runs the external package runtime.
 	"chart": chart, // Renders a Helm chart.
 }
 
@@ -39,7 +38,7 @@ func main() {
 
 func do(ctx context.Context, args []string) error {
 	if len(args) == 0 || verbs[args[0]] == nil {
-		return errors.New("usage: pkgtool build | push | serve | run | chart [flags]; pkgtool VERB --help says more")
+		return errors.New("usage: pkgtool build | push | serve | run | chart [flags]; see pkgtool VERB --help")
 	}
 	flags := flag.NewFlagSet("pkgtool "+args[0], flag.ContinueOnError)
 	act := verbs[args[0]](flags)

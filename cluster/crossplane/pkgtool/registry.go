@@ -33,7 +33,7 @@ func serve(flags *flag.FlagSet) func(context.Context, []string) error {
 		}
 		go func() {
 			<-ctx.Done()
-			_ = server.Close() // Nothing in it outlives it.
+			_ = server.Close() // There is no state to flush.
 		}()
 		if err := server.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
 			return fmt.Errorf("cannot serve: %w", err)
@@ -42,8 +42,8 @@ func serve(flags *flag.FlagSet) func(context.Context, []string) error {
 	}
 }
 
-// push writes a package as Crossplane's command line does, which moves the
-// labels that say what a layer holds to where Crossplane looks for them.
+// push uploads a package. Like the Crossplane CLI, it converts layer labels to the
+// annotations that Crossplane reads.
 func push(flags *flag.FlagSet) func(context.Context, []string) error {
 	file := flags.String("file", "", "`package` to push")
 	return func(ctx context.Context, args []string) error {

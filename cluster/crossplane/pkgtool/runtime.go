@@ -26,28 +26,26 @@ const (
 	fieldManager = "external-package-runtime"
 	pollInterval = 200 * time.Millisecond
 
-	// webhookPort is that of the Service which Crossplane names in a package's
-	// webhook configurations.
+	// webhookPort is the Service port in the webhook configurations that Crossplane creates.
 	webhookPort = 9443
 )
 
-// An external is the part of the package manager that Crossplane leaves to
-// others when it is started with --package-runtime=External: it gives each
-// active revision its certificate and its Service and says that it is healthy.
-// Whoever called it starts the processes.
+// An external implements Crossplane's --package-runtime=External. It creates a
+// certificate and a Service for each active revision and marks it healthy. The
+// harness starts the processes.
 type external struct {
 	client       client.Client
 	namespace    string
-	certificates string            // Folder; each package's files go to one named after it.
-	functions    map[string]string // Package → address that its process listens on.
-	providers    bool              // Providers are served, too.
+	certificates string            // Directory with one subdirectory per package.
+	functions    map[string]string // Listen addresses by package.
+	providers    bool              // Whether to reconcile Providers too.
 }
 
 func run(flags *flag.FlagSet) func(context.Context, []string) error {
 	e := &external{functions: map[string]string{}}
 	flags.StringVar(&e.namespace, "namespace", "crossplane-system", "`namespace` of Crossplane")
-	flags.StringVar(&e.certificates, "certificates", "", "`folder` for the certificates, one folder in it for each package")
-	flags.BoolVar(&e.providers, "providers", true, "serve Providers too, and not Functions only")
+	flags.StringVar(&e.certificates, "certificates", "", "`directory` for certificates, with one subdirectory per package")
+	flags.BoolVar(&e.providers, "providers", true, "reconcile Providers as well as Functions")
 	flags.Func("function", "`package=address` that a Function's process listens on; repeat for each", func(text string) error {
 		pkg, address, found := strings.Cut(text, "=")
 		if !found {
@@ -87,12 +85,12 @@ func newClient() (client.Client, error) {
 	}
 	c, err := client.New(config, client.Options{Scheme: scheme})
 	if err != nil {
-		return nil, fmt.Errorf("cannot make a client: %w", err)
+		return nil, fmt.Errorf("cannot create a client: %w", err)
 	}
 	return c, nil
 }
 
-// look serves every active revision once.
+// reconcile processes every active revision once.
 func (e *external) reconcile(ctx context.Context) error {
 	providers, functions := &pkgv1.ProviderRevisionList{}, &pkgv1.FunctionRevisionList{}
 	if err := errors.Join(e.client.List(ctx, providers), e.client.List(ctx, functions)); err != nil {
@@ -101,7 +99,7 @@ func (e *external) reconcile(ctx context.Context) error {
 	var failed []error
 	for i := range providers.Items {
 		if !e.providers {
-			break // They have a runtime of their own.
+			break // They use the Deployment runtime.
 		}
 		failed = append(failed, e.bind(ctx, &providers.Items[i]), e.provide(ctx, &providers.Items[i], pkgv1.ProviderRevisionKind, ""))
 	}
@@ -121,7 +119,7 @@ func (e *external) provide(ctx context.Context, revision pkgv1.PackageRevisionWi
 	pkg := revision.GetLabels()[pkgv1.LabelParentPackage]
 	secret := pkg + "-tls-server"
 	if err := e.certify(ctx, pkg, secret); err != nil {
-		return fmt.Errorf("cannot certify package %q: %w", pkg, err)
+		return fmt.Errorf("cannot issue a certificate for package %q: %w", pkg, err)
 	}
 	if err := e.expose(ctx, pkg); err != nil {
 		return fmt.Errorf("cannot expose package %q: %w", pkg, err)
@@ -138,21 +136,20 @@ func (e *external) provide(ctx context.Context, revision pkgv1.PackageRevisionWi
 	applied.SetName(revision.GetName())
 	err := e.client.Status().Apply(ctx, client.ApplyConfigurationFromUnstructured(applied), client.ForceOwnership, client.FieldOwner(fieldManager))
 	if err != nil {
-		return fmt.Errorf("cannot say that revision %q is healthy: %w", revision.GetName(), err)
+		return fmt.Errorf("cannot mark revision %q healthy: %w", revision.GetName(), err)
 	}
 	fmt.Printf("%s %s is healthy\n", kind, revision.GetName())
 	return nil
 }
 
-// bind gives a Provider's ServiceAccount, called like its package, the role that
-// Crossplane's RBAC manager makes for the revision. With the Deployment runtime
-// the manager does that as well: it finds the account in the Deployment.
+// bind binds a Provider's ServiceAccount to the ClusterRole of its revision. The
+// RBAC manager only does so for ServiceAccounts that it finds in a Deployment.
 func (e *external) bind(ctx context.Context, revision *pkgv1.ProviderRevision) error {
 	pkg := revision.GetLabels()[pkgv1.LabelParentPackage]
 	role := "crossplane:provider:" + revision.GetName() + ":system"
 	binding := &rbacv1.ClusterRoleBinding{
 		ObjectMeta: metav1.ObjectMeta{
-			Name:            "external:" + role, // The manager's own binding is called like the role.
+			Name:            "external:" + role, // Avoids the name of the RBAC manager's binding.
 			OwnerReferences: []metav1.OwnerReference{{APIVersion: pkgv1.SchemeGroupVersion.String(), Kind: pkgv1.ProviderRevisionKind, Name: revision.GetName(), UID: revision.GetUID()}},
 		},
 		RoleRef:  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: role},
@@ -161,7 +158,7 @@ func (e *external) bind(ctx context.Context, revision *pkgv1.ProviderRevision) e
 	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: e.namespace, Name: pkg}}
 	for _, object := range []client.Object{account, binding} {
 		if err := e.client.Create(ctx, object); err != nil && !kerrors.IsAlreadyExists(err) {
-			return fmt.Errorf("cannot give package %q its rights: %w", pkg, err)
+			return fmt.Errorf("cannot create the RBAC objects of package %q: %w", pkg, err)
 		}
 	}
 	return nil
@@ -183,8 +180,8 @@ func healthy() map[string]any {
 	}
 }
 
-// expose makes the Service that webhook configurations name. Nothing selects
-// pods: whoever uses it has to listen on its address.
+// expose creates the webhook Service. It has no selector: the package's process
+// must listen on the ClusterIP.
 func (e *external) expose(ctx context.Context, pkg string) error {
 	service := &corev1.Service{
 		ObjectMeta: metav1.ObjectMeta{Namespace: e.namespace, Name: pkg},
@@ -197,8 +194,7 @@ func (e *external) expose(ctx context.Context, pkg string) error {
 	return err
 }
 
-// certify makes the package's certificate once and keeps its files as they are
-// in the Secret.
+// certify creates the package's TLS Secret if needed and syncs it to files.
 func (e *external) certify(ctx context.Context, pkg, name string) error {
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: e.namespace, Name: name}}
 	err := e.client.Get(ctx, client.ObjectKeyFromObject(secret), secret)
@@ -227,7 +223,7 @@ func (e *external) certify(ctx context.Context, pkg, name string) error {
 	return nil
 }
 
-// keep writes a file under another name first: somebody may be reading it.
+// writeIfChanged replaces a file atomically, because the package may be reading it.
 func writeIfChanged(file string, text []byte) error {
 	if old, err := os.ReadFile(file); err == nil && string(old) == string(text) {
 		return nil

@@ -1,5 +1,4 @@
-// Command pause is the first process of a pod: it holds the pod's namespaces
-// until it is told to end.
+// Command pause holds a pod's namespaces open until SIGINT or SIGTERM.
 package main
 
 import (
@@ -19,8 +18,7 @@ func main() {
 	}
 }
 
-// reap lets go of whatever a container has left behind, where containers of a
-// pod share their processes.
+// reap collects zombies, which pause inherits if the pod shares a PID namespace.
 func reap() {
 	for {
 		pid, err := syscall.Wait4(-1, nil, syscall.WNOHANG, nil)

@@ -1,5 +1,5 @@
-# One that looks around and ends, under what the product's CronJobs ask for, and
-# one that is still there when the node is stopped.
+# A Job that checks its sandbox under the collectors' security context, and a Pod
+# that is still running when the node stops.
 apiVersion: batch/v1
 kind: Job
 metadata: {name: visitor}

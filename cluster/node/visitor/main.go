@@ -1,6 +1,6 @@
-// Command visitor looks around in a pod, for the tests of the node: it fails
-// unless it has what the product's pods rely on. Told to stay, it does so
-// whatever it is told then.
+// Command visitor is the workload of the node tests. It fails unless its pod has
+// the sandbox and connectivity that the provider needs. With the argument "stay"
+// it runs forever and ignores SIGTERM.
 package main
 
 import (
@@ -24,31 +24,31 @@ func main() {
 	if os.Args[1] == "stay" {
 		signals := make(chan os.Signal, 1)
 		signal.Notify(signals, syscall.SIGTERM)
-		fmt.Println("here to stay")
-		for range signals { // It hears, and stays.
+		fmt.Println("ignoring SIGTERM")
+		for range signals { // Discard signals.
 		}
 	}
-	server := os.Args[1] // Beside the API server, as a database would be.
+	server := os.Args[1] // Stands in for the database.
 	if err := errors.Join(checkSandbox(), checkAPIAccess(), connect(server)); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
-	fmt.Println("all is well")
+	fmt.Println("checks passed")
 }
 
-// checkSandbox sees as whom it runs and what it may write to.
+// checkSandbox checks the user ID and that /tmp, but not /, is writable.
 func checkSandbox() error {
 	var failed error
 	if id := os.Getuid(); id != 65532 {
-		failed = fmt.Errorf("it runs as user %d", id)
+		failed = fmt.Errorf("running as user %d, want 65532", id)
 	}
 	if err := os.WriteFile("/somewhere", nil, 0o600); err == nil {
-		failed = errors.Join(failed, errors.New("it can write to the image"))
+		failed = errors.Join(failed, errors.New("the root file system is writable"))
 	}
 	return errors.Join(failed, os.WriteFile("/tmp/something", []byte("here"), 0o600))
 }
 
-// checkAPIAccess asks the API server who it is, with the token of its ServiceAccount.
+// checkAPIAccess authenticates to the API server with the ServiceAccount token.
 func checkAPIAccess() error {
 	authority, err := os.ReadFile(serviceAccountDir + "ca.crt")
 	if err != nil {
@@ -79,7 +79,7 @@ func checkAPIAccess() error {
 	defer func() { _ = response.Body.Close() }()
 	text, err := io.ReadAll(response.Body)
 	if err == nil && !strings.Contains(string(text), "system:serviceaccount:default:default") {
-		err = fmt.Errorf("the API server does not know it: %s", text)
+		err = fmt.Errorf("unexpected SelfSubjectReview: %s", text)
 	}
 	return err
 }

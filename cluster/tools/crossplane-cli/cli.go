@@ -1,3 +1,2 @@
-// Package cli is the module of Crossplane's command line, which its project
-// releases apart from Crossplane.
+// Package cli pins the Crossplane CLI, which is released separately from Crossplane.
 package cli

@@ -1,3 +1,2 @@
-// Package lint is the module of the linter, apart from the product's so that
-// its many dependencies never reach there.
+// Package lint pins the linter, keeping its dependencies out of the provider's module.
 package lint

@@ -1,7 +1,6 @@
-// Command kubebox is etcd, the Kubernetes control plane and kubectl in one
-// binary. It acts as the program it is called by (through a link of that name)
-// or as the one its first argument names. One binary links once and is a third
-// of the size of its parts.
+// Command kubebox is a multi-call binary of etcd and the Kubernetes components.
+// The symlink name or the first argument selects the program. It is linked once
+// and is a third of the size of separate binaries.
 package main
 
 import (
