@@ -8,7 +8,7 @@ import (
 	"sync"
 
 	"github.com/provider-finops/provider-finops/cluster/product"
-	"github.com/provider-finops/provider-finops/cluster/rights"
+	rbac "github.com/provider-finops/provider-finops/cluster/rights"
 )
 
 // expectedUnused lists required permissions that control plane test cases do not exercise.
@@ -27,13 +27,13 @@ var expectedUnused = []string{
 // rbacAudit accumulates the provider's API requests across test cases.
 type rbacAudit struct {
 	mu      sync.Mutex
-	record  rights.Record
-	granted rights.Granted
+	record  rbac.Record
+	granted rbac.Granted
 }
 
 // check records a test case's audit log and returns an error if RBAC denied a request.
 func (a *rbacAudit) check(ctx context.Context, kubectl product.Kubectl, auditLog string) error {
-	record, err := rights.Read(auditLog)
+	record, err := rbac.Read(auditLog)
 	if err != nil {
 		return err
 	}
@@ -45,7 +45,7 @@ func (a *rbacAudit) check(ctx context.Context, kubectl product.Kubectl, auditLog
 		if err != nil {
 			return err
 		}
-		if a.granted, err = rights.Grants([]byte(list)); err != nil {
+		if a.granted, err = rbac.Grants([]byte(list)); err != nil {
 			return err
 		}
 	}
