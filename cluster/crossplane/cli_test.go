@@ -109,7 +109,7 @@ func manifest(t *testing.T, url string) string {
 // Tenant itself, which is rendered without its spec.
 func composed(t *testing.T, root, name string) string {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join(root, "cluster", "tenant", "testdata", name))
+	text, err := os.ReadFile(filepath.Join(root, "cluster", "test", "tenant", "testdata", name))
 	if err != nil {
 		t.Fatal(err)
 	}
