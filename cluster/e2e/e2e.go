@@ -137,6 +137,7 @@ func (r *run) runAll(ctx context.Context, testCases []testCase) error {
 		running sync.WaitGroup
 		slots   = make(chan struct{}, max(1, r.Parallel))
 		show    sync.Mutex
+		passed  int // Guarded by show. Cases skipped after an interrupt do not count.
 	)
 	for i, s := range testCases {
 		slots <- struct{}{}
@@ -150,20 +151,16 @@ func (r *run) runAll(ctx context.Context, testCases []testCase) error {
 			failed[i] = r.runCase(ctx, s, &output)
 			show.Lock()
 			defer show.Unlock()
+			if failed[i] == nil {
+				passed++
+			}
 			_, _ = fmt.Fprintf(r.Out, "=== %s\n%s--- %s %s  %s\n", s, &output, outcome(failed[i]), s, time.Since(began).Round(time.Second))
 		})
 	}
 	running.Wait()
 	bad := slices.DeleteFunc(failed, func(err error) bool { return err == nil })
-	_, _ = fmt.Fprintf(r.Out, "%s, %d failed; reports are in %s\n", count(len(testCases)), len(bad), r.reports())
+	_, _ = fmt.Fprintf(r.Out, "reports are in %s\n%d passed, %d failed\n", r.reports(), passed, len(bad))
 	return errors.Join(bad...)
-}
-
-func count(testCases int) string {
-	if testCases == 1 {
-		return "1 story"
-	}
-	return fmt.Sprintf("%d test cases", testCases)
 }
 
 func outcome(err error) string {
@@ -223,10 +220,12 @@ func (r *run) serve(ctx context.Context, s testCase, dir string, out io.Writer, 
 		return err
 	}
 	defer server.Stop()
+	testDir := filepath.Join(r.testsDir(), s.suite, s.name)
 	return r.kuttl(ctx, s, dir, out, tools, append(env,
 		"HARNESS="+r.harness, "PROVIDER="+r.binary,
 		control.Variable+"="+server.URL,
-		"LOGS="+dir, "STORY="+filepath.Join(r.testsDir(), s.suite, s.name),
+		"LOGS="+dir, "TEST_DIR="+testDir,
+		"STORY="+testDir, // Deprecated alias of TEST_DIR.
 		"ASSERTIONS="+filepath.Join(r.Root, suites, "assertions.sh"),
 	), flags...)
 }

@@ -37,7 +37,8 @@ const packageFile = "provider-finops.xpkg"
 // testCaseCommand is internal: e2e re-executes the harness with it to isolate each
 // Crossplane test case.
 var testCaseCommand = command{
-	name:    "story",
+	name:    "test-case",
+	alias:   "story",
 	args:    "SUITE/CASE",
 	summary: "Run one kuttl test case in an isolated network namespace (used by e2e).",
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {

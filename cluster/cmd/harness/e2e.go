@@ -30,7 +30,7 @@ kept, and the error gives their location.`,
 		on := flags.String("on", "", "`environment`: controlplane, node or named (default named if FINOPS_TEST_KUBECONFIG is set, else controlplane)")
 		selected := flags.String("suite", "", "run only these comma-separated `suites or test cases`, such as finops, first-bill or finops/first-bill")
 		skipped := flags.String("skip", "", "leave out these comma-separated `suites or test cases`")
-		tests := flags.String("stories", "", "run the suites in this `directory` instead of the project's")
+		tests := defineTestsDir(flags)
 		parallel := flags.Int("parallel", 0, "`number` of concurrent test cases (default one per CPU, at most 4; 3 with --on=node; 1 with --on=named)")
 		return func(ctx context.Context, _ []string) error {
 			ctx, cancel := process.Lifetime(ctx, nil)
@@ -64,15 +64,23 @@ kept, and the error gives their location.`,
 	},
 }
 
+// defineTestsDir registers --tests and its deprecated alias.
+func defineTestsDir(flags *flag.FlagSet) *string {
+	dir := flags.String("tests", "", "run the suites in this `directory` instead of the project's")
+	flags.StringVar(dir, "stories", "", "deprecated: use --tests `directory`")
+	return dir
+}
+
 // nodeTestCaseCommand is internal: e2e re-executes the harness with it.
 var nodeTestCaseCommand = command{
-	name:    "node-story",
+	name:    "node-test-case",
+	alias:   "node-story",
 	args:    "SUITE/CASE",
 	summary: "Run one kuttl test case on a node, in isolated namespaces (used by e2e).",
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
 		var (
 			dir     = flags.String("dir", "", "prepared working `directory` of the test case")
-			tests   = flags.String("stories", "", "`directory` of suites")
+			tests   = defineTestsDir(flags)
 			binary  = flags.String("binary", "", "`path` of the provider binary")
 			image   = flags.String("image", "", "`name` of the provider's image")
 			archive = flags.String("archive", "", "image archive `file`")

@@ -19,6 +19,7 @@ import (
 // A command is a harness subcommand.
 type command struct {
 	name    string
+	alias   string // Deprecated name, accepted but not listed in help.
 	args    string // Positional arguments, for the usage line.
 	summary string // One line.
 	details string // Long description for --help.
@@ -68,7 +69,7 @@ func run(ctx context.Context, args []string) error {
 		return nil
 	}
 	for _, c := range commands() {
-		if c.name == args[0] {
+		if c.name == args[0] || c.alias != "" && c.alias == args[0] {
 			return c.run(ctx, args[1:])
 		}
 	}
@@ -115,7 +116,7 @@ func (c command) usage(w io.Writer, flags *flag.FlagSet) {
 func usage(w io.Writer) {
 	_, _ = fmt.Fprint(w, "usage: harness COMMAND [flags]\n\nRuns disposable test clusters for provider-finops.\n\ncommands:\n")
 	for _, c := range commands() {
-		_, _ = fmt.Fprintf(w, "  %-10s %s\n", c.name, c.summary)
+		_, _ = fmt.Fprintf(w, "  %-14s %s\n", c.name, c.summary)
 	}
 	_, _ = fmt.Fprint(w, "\nRun harness COMMAND --help for details.\n")
 }

@@ -82,6 +82,11 @@ func TestCommandLine(t *testing.T) {
 		"NextHour":       {reason: "Advancing the hour needs a running harness.", args: []string{"next-hour"}, code: 1, stderr: "make demo KEEP=1"},
 		"BadMove":        {reason: "The argument must be a timestamp or a duration.", args: []string{"time", "soon"}, code: 1, stderr: "want a timestamp such as 2031-03-03T09:00:00Z or a duration such as +90m"},
 		"UnknownCase":    {reason: "An unknown name lists the available test cases.", args: []string{"e2e", "--suite", "bogus"}, code: 1, stderr: "\n  finops/first-bill\n"},
+		"TestsFlag":      {reason: "--tests selects the directory.", args: []string{"e2e", "--tests=/no-such-dir"}, code: 1, stderr: "no test cases in /no-such-dir"},
+		"FlagAlias":      {reason: "The deprecated flag still works.", args: []string{"e2e", "--stories=/no-such-dir"}, code: 1, stderr: "no test cases in /no-such-dir"},
+		"CommandAlias":   {reason: "The deprecated command still works.", args: []string{"story", "-h"}, stdout: "usage: harness test-case "},
+		"NodeAlias":      {reason: "The deprecated node command still works.", args: []string{"node-story", "-h"}, stdout: "usage: harness node-test-case "},
+		"EmptyCommand":   {reason: "An empty name does not match an unset alias.", args: []string{""}, code: 1, stderr: "unknown command"},
 		"AttachNowhere":  {reason: "The output must make eval fail.", args: []string{"attach", "no-such-cluster"}, code: 1, stdout: "false\n"},
 		"BadHour":        {reason: "The name must include the namespace.", args: []string{"costjob", "charges-hourly"}, code: 1, stderr: "costjob needs a name"},
 	}
