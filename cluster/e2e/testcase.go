@@ -27,8 +27,8 @@ func findCases(root, selected string) ([]testCase, error) {
 }
 
 // findIn is like findCases for any directory of suites.
-func findIn(folder, selected string) ([]testCase, error) {
-	entries, err := filepath.Glob(filepath.Join(folder, "*", "*", "00-*.yaml"))
+func findIn(testsDir, selected string) ([]testCase, error) {
+	entries, err := filepath.Glob(filepath.Join(testsDir, "*", "*", "00-*.yaml"))
 	if err != nil {
 		return nil, fmt.Errorf("cannot list the test cases: %w", err)
 	}
@@ -42,7 +42,7 @@ func findIn(folder, selected string) ([]testCase, error) {
 	}
 	slices.SortFunc(all, func(a, b testCase) int { return strings.Compare(a.String(), b.String()) })
 	if len(all) == 0 {
-		return nil, fmt.Errorf("no test cases in %s: want files matching <suite>/<case>/00-*.yaml", folder)
+		return nil, fmt.Errorf("no test cases in %s: want files matching <suite>/<case>/00-*.yaml", testsDir)
 	}
 	if selected == "" {
 		return all, nil
@@ -50,7 +50,7 @@ func findIn(folder, selected string) ([]testCase, error) {
 	names := strings.Split(selected, ",")
 	for _, name := range names { // A typo must not silently skip tests.
 		if !slices.ContainsFunc(all, func(s testCase) bool { return s.matches(name) }) {
-			return nil, fmt.Errorf("no suite or test case %q in %s; available:%s", name, folder, list(all))
+			return nil, fmt.Errorf("no suite or test case %q in %s; available:%s", name, testsDir, list(all))
 		}
 	}
 	for _, s := range all {

@@ -55,9 +55,9 @@ func TestFindCases(t *testing.T) {
 }
 
 func TestNoCases(t *testing.T) {
-	folder := t.TempDir()
+	testsDir := t.TempDir()
 	for _, selected := range []string{"", "finops"} {
-		if _, err := findIn(folder, selected); err == nil || !strings.Contains(err.Error(), "no test cases in "+folder) {
+		if _, err := findIn(testsDir, selected); err == nil || !strings.Contains(err.Error(), "no test cases in "+testsDir) {
 			t.Errorf("%q: got error %v", selected, err)
 		}
 	}

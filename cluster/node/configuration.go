@@ -10,9 +10,9 @@ import (
 
 // containerdConfig returns the overrides of containerd's defaults.
 func (n *Node) containerdConfig() string {
-	return strings.NewReplacer("FOLDER", stateDir, "PAUSE", pauseImage, "PLUGINS", n.programs.Plugins, "RUNC", n.programs.Runc).Replace(`version = 2
-root = "FOLDER/containerd"
-state = "FOLDER/containerd-state"
+	return strings.NewReplacer("STATE_DIR", stateDir, "PAUSE", pauseImage, "PLUGINS", n.programs.Plugins, "RUNC", n.programs.Runc).Replace(`version = 2
+root = "STATE_DIR/containerd"
+state = "STATE_DIR/containerd-state"
 oom_score = 0
 # These need unavailable file systems or a trace collector.
 disabled_plugins = [
@@ -21,7 +21,7 @@ disabled_plugins = [
 ]
 
 [grpc]
-  address = "FOLDER/containerd.sock"
+  address = "STATE_DIR/containerd.sock"
 
 [plugins."io.containerd.grpc.v1.cri"]
   sandbox_image = "PAUSE"
@@ -35,7 +35,7 @@ disabled_plugins = [
 
   [plugins."io.containerd.grpc.v1.cri".cni]
     bin_dir = "PLUGINS"
-    conf_dir = "FOLDER/network"
+    conf_dir = "STATE_DIR/network"
 
   [plugins."io.containerd.grpc.v1.cri".containerd]
     default_runtime_name = "runc"

@@ -59,8 +59,8 @@ func defineBuild(flags *flag.FlagSet, pattern string, do build) func(context.Con
 // buildImage builds the binary, writes its image to file and returns the manifest digest.
 func buildImage(ctx context.Context, root, architecture, reference, file string) (string, error) {
 	dir := filepath.Join(root, "_output", "image-"+architecture)
-	for _, folder := range []string{dir, filepath.Dir(file)} {
-		if err := os.MkdirAll(folder, 0o755); err != nil {
+	for _, path := range []string{dir, filepath.Dir(file)} {
+		if err := os.MkdirAll(path, 0o755); err != nil {
 			return "", fmt.Errorf("cannot create a directory for the image: %w", err)
 		}
 	}

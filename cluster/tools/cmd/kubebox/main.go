@@ -11,10 +11,10 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	_ "time/tzdata" // CronJobs name time zones, and a bare machine may have no zone files.
+	_ "time/tzdata" // CronJobs use time zones, and the host may lack tzdata.
 
 	"go.etcd.io/etcd/server/v3/etcdmain"
-	_ "k8s.io/client-go/plugin/pkg/client/auth" // What kubectl's kubeconfigs may ask for.
+	_ "k8s.io/client-go/plugin/pkg/client/auth" // Auth plugins for kubectl.
 	"k8s.io/component-base/cli"
 	"k8s.io/component-base/logs"
 	_ "k8s.io/component-base/logs/json/register"
