@@ -74,7 +74,7 @@ func run(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	selected, err := choose(goals(), o.only)
+	selected, err := selectGoals(goals(), o.only)
 	if err != nil {
 		return err
 	}
@@ -102,20 +102,20 @@ func measure(ctx context.Context, o options, selected []bench.Goal) error {
 	if dsn == "" {
 		return errors.New("FINOPS_TEST_POSTGRES must name a PostgreSQL server to measure on; make bench starts one")
 	}
-	machine, err := bench.ThisMachine(ctx, dsn)
+	machine, err := bench.DetectMachine(ctx, dsn)
 	if err != nil {
 		return err
 	}
-	report := &bench.Report{Began: time.Now().UTC().Truncate(time.Second), Scale: o.scale, Machine: machine}
+	report := &bench.Report{Started: time.Now().UTC().Truncate(time.Second), Scale: o.scale, Machine: machine}
 	report.Results = bench.Run(ctx, &bench.Env{PostgresDSN: dsn, Scale: o.scale, Progress: os.Stderr}, selected, time.Now)
-	report.Took = time.Since(report.Began)
+	report.Took = time.Since(report.Started)
 	if err := bench.Table(os.Stdout, report); err != nil {
 		return err
 	}
 	if err := writeAll(filepath.Join(o.out, "bench"), report); err != nil {
 		return err
 	}
-	if n := report.Short(); n > 0 {
+	if n := report.Missed(); n > 0 {
 		return fmt.Errorf("%d of %d goals are short", n, len(report.Results))
 	}
 	return nil
@@ -149,7 +149,7 @@ func document(o options) error {
 func writeAll(base string, report *bench.Report) error {
 	return errors.Join(
 		write(base+".json", func(w io.Writer) error { return bench.JSON(w, report) }),
-		write(base+".svg", func(w io.Writer) error { return bench.Picture(w, report) }))
+		write(base+".svg", func(w io.Writer) error { return bench.Chart(w, report) }))
 }
 
 func ids(goals []bench.Goal) []string {
@@ -160,19 +160,19 @@ func ids(goals []bench.Goal) []string {
 	return all
 }
 
-func choose(all []bench.Goal, only string) ([]bench.Goal, error) {
+func selectGoals(all []bench.Goal, only string) ([]bench.Goal, error) {
 	if only == "" {
 		return all, nil
 	}
-	var chosen []bench.Goal
+	var selected []bench.Goal
 	for id := range strings.SplitSeq(only, ",") {
 		i := slices.IndexFunc(all, func(g bench.Goal) bool { return g.ID == strings.TrimSpace(id) })
 		if i < 0 {
 			return nil, fmt.Errorf("there is no goal %q; there are %s", id, strings.Join(ids(all), ", "))
 		}
-		chosen = append(chosen, all[i])
+		selected = append(selected, all[i])
 	}
-	return chosen, nil
+	return selected, nil
 }
 
 func write(path string, content func(io.Writer) error) (err error) {

@@ -36,8 +36,8 @@ func TestEveryGoalIsMeasured(t *testing.T) {
 			t.Errorf("%s cannot be measured: %s", r.ID, r.Err)
 			continue
 		}
-		if math.IsNaN(r.Ratio) || math.IsInf(r.Ratio, 0) || r.Measure.Limit <= 0 || r.Measure.Unit == "" {
-			t.Errorf("%s is no figure: %+v", r.ID, r.Measure)
+		if math.IsNaN(r.Ratio) || math.IsInf(r.Ratio, 0) || r.Measurement.Baseline <= 0 || r.Measurement.Unit == "" {
+			t.Errorf("%s is no figure: %+v", r.ID, r.Measurement)
 		}
 	}
 }

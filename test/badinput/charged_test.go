@@ -19,24 +19,24 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// charged charges a Subscription with some usage sources for an hour in which
+// charge charges a Subscription with some usage sources for an hour in which
 // one core was used under each of the names, and returns what of it was charged.
-func charged(names []string, sources ...v1alpha1.UsageSource) door {
-	return func(t *testing.T, w *world, _ string) string {
+func charge(names []string, sources ...v1alpha1.UsageSource) action {
+	return func(t *testing.T, f *fixture, _ string) string {
 		t.Helper()
-		db, cluster := w.db, w.cluster()
-		plant(t, db, cluster, names)
+		db, cluster := f.db, f.newClusterID()
+		seedAllocations(t, db, cluster, names)
 		activated := metav1.NewTime(pinned)
 		sub := &v1alpha1.Subscription{
 			ObjectMeta: metav1.ObjectMeta{Namespace: "crowd", Name: "member", UID: "00000000-0000-4000-8000-000000000001", ResourceVersion: "1", Finalizers: []string{v1alpha1.SubscriptionFinalizer}},
 			Spec:       v1alpha1.SubscriptionSpec{OfferingRef: v1alpha1.ObjectReference{Namespace: "crowd", Name: "metered"}, UsageSources: sources},
 			Status:     v1alpha1.SubscriptionStatus{ActivatedAt: &activated},
 		}
-		sold := &v1alpha1.Offering{
+		metered := &v1alpha1.Offering{
 			ObjectMeta: metav1.ObjectMeta{Namespace: "crowd", Name: "metered", UID: "00000000-0000-4000-8000-000000000002"},
 			Spec:       v1alpha1.OfferingSpec{Pricing: v1alpha1.Pricing{ResourcePricing: []v1alpha1.Meter{{Name: v1alpha1.MeterCPUHour}}}},
 		}
-		kube := fake.NewClientBuilder().WithScheme(apitest.Scheme()).WithStatusSubresource(sub).WithObjects(sub, sold).Build()
+		kube := fake.NewClientBuilder().WithScheme(apitest.Scheme()).WithStatusSubresource(sub).WithObjects(sub, metered).Build()
 
 		settings, err := chargerun.FromEnvironment(func(name string) string {
 			return map[string]string{"POSTGRES_CONNECTION_STRING": db.DSN, "CLUSTER_ID": cluster, "SCHEDULED_TIMESTAMP": pinned.Add(time.Hour).Format(time.RFC3339)}[name]
@@ -65,8 +65,8 @@ func charged(names []string, sources ...v1alpha1.UsageSource) door {
 	}
 }
 
-// plant stores an hour in which a Deployment of each name used one core.
-func plant(t *testing.T, db pgtest.DB, cluster string, names []string) {
+// seedAllocations stores an hour in which a Deployment of each name used one core.
+func seedAllocations(t *testing.T, db pgtest.DB, cluster string, names []string) {
 	t.Helper()
 	if _, err := postgres.EnsureMonths(t.Context(), db.Pool, pinned, pinned); err != nil {
 		t.Fatal(err)

@@ -32,12 +32,12 @@ import (
 // accepted is the outcome of what is no mistake after all.
 const accepted = "accepted"
 
-// A door is a way into the product. It returns what came out: the text that the
+// A action is a way into the product. It returns what came out: the text that the
 // user sees, or what became of the input. want is what it may wait for.
-type door func(t *testing.T, w *world, want string) string
+type action func(t *testing.T, f *fixture, want string) string
 
-// read reads manifests into a namespace. The word NAMESPACE in them is its name.
-func read(t *testing.T, namespace, manifest string) *unstructured.Unstructured {
+// parseManifest reads manifests into a namespace. The word NAMESPACE in them is its name.
+func parseManifest(t *testing.T, namespace, manifest string) *unstructured.Unstructured {
 	t.Helper()
 	u := &unstructured.Unstructured{}
 	if err := yaml.Unmarshal([]byte(strings.ReplaceAll(manifest, "NAMESPACE", namespace)), &u.Object); err != nil {
@@ -49,54 +49,54 @@ func read(t *testing.T, namespace, manifest string) *unstructured.Unstructured {
 	return u
 }
 
-func (w *world) create(t *testing.T, namespace string, manifests ...string) {
+func (f *fixture) create(t *testing.T, namespace string, manifests ...string) {
 	t.Helper()
 	for _, m := range manifests {
-		if err := w.Create(t.Context(), read(t, namespace, m)); err != nil {
+		if err := f.Create(t.Context(), parseManifest(t, namespace, m)); err != nil {
 			t.Fatal(err)
 		}
 	}
 }
 
-// applied creates an object. What is refused must not be there.
-func applied(manifest string) door {
-	return func(t *testing.T, w *world, _ string) string {
+// apply creates an object. What is refused must not be there.
+func apply(manifest string) action {
+	return func(t *testing.T, f *fixture, _ string) string {
 		t.Helper()
-		ns := apitest.Namespace(t, w)
-		u := read(t, ns, manifest)
-		err := w.Create(t.Context(), u)
-		there := w.Get(t.Context(), client.ObjectKeyFromObject(u), u) == nil
-		if there != (err == nil) {
-			t.Errorf("created: %v, there: %t", err, there)
+		ns := apitest.Namespace(t, f)
+		u := parseManifest(t, ns, manifest)
+		err := f.Create(t.Context(), u)
+		exists := f.Get(t.Context(), client.ObjectKeyFromObject(u), u) == nil
+		if exists != (err == nil) {
+			t.Errorf("created: %v, there: %t", err, exists)
 		}
 		if err == nil {
-			if err := w.Delete(t.Context(), u); err != nil {
+			if err := f.Delete(t.Context(), u); err != nil {
 				t.Errorf("cannot delete the object: %v", err)
 			}
 			return accepted
 		}
-		return strings.ReplaceAll(refusal(err), ns, "NAMESPACE")
+		return strings.ReplaceAll(rejectionMessage(err), ns, "NAMESPACE")
 	}
 }
 
-// judged creates objects and returns what the last one's condition Ready says
+// reconcile creates objects and returns what the last one's condition Ready says
 // once it has settled.
-func judged(manifests ...string) door {
-	return func(t *testing.T, w *world, want string) string {
+func reconcile(manifests ...string) action {
+	return func(t *testing.T, f *fixture, want string) string {
 		t.Helper()
-		ns := apitest.Namespace(t, w)
-		w.create(t, ns, manifests...)
-		return w.verdict(t, read(t, ns, manifests[len(manifests)-1]), want)
+		ns := apitest.Namespace(t, f)
+		f.create(t, ns, manifests...)
+		return f.waitForReady(t, parseManifest(t, ns, manifests[len(manifests)-1]), want)
 	}
 }
 
-// verdict waits until an object's condition Ready says what is wanted, and
+// waitForReady waits until an object's condition Ready says what is wanted, and
 // returns what it says in the end.
-func (w *world) verdict(t *testing.T, u *unstructured.Unstructured, want string) string {
+func (f *fixture) waitForReady(t *testing.T, u *unstructured.Unstructured, want string) string {
 	t.Helper()
 	ns, got := u.GetNamespace(), ""
-	w.awaits(t, want, func(ctx context.Context) string {
-		if err := w.Get(ctx, client.ObjectKeyFromObject(u), u); err != nil {
+	f.poll(t, want, func(ctx context.Context) string {
+		if err := f.Get(ctx, client.ObjectKeyFromObject(u), u); err != nil {
 			return err.Error()
 		}
 		got = condition(u, "Ready")
@@ -105,14 +105,14 @@ func (w *world) verdict(t *testing.T, u *unstructured.Unstructured, want string)
 	return strings.ReplaceAll(got, ns, "NAMESPACE")
 }
 
-// awaits looks until it sees what is wanted, or for some time.
-func (*world) awaits(t *testing.T, want string, look func(context.Context) string) {
+// poll looks until it sees what is wanted, or for some time.
+func (*fixture) poll(t *testing.T, want string, get func(context.Context) string) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
-	for look(ctx) != want {
+	for get(ctx) != want {
 		select {
 		case <-tick.C:
 		case <-ctx.Done():
@@ -132,20 +132,20 @@ func condition(u *unstructured.Unstructured, kind string) string {
 	return "nothing was said"
 }
 
-// scheduled creates a CostJob and returns the schedule it runs on, and the note
+// schedule creates a CostJob and returns the schedule it runs on, and the note
 // that says so if it is another than was asked for.
-func scheduled(interval string) door {
-	return func(t *testing.T, w *world, want string) string {
+func schedule(interval string) action {
+	return func(t *testing.T, f *fixture, want string) string {
 		t.Helper()
-		ns := apitest.Namespace(t, w)
-		w.create(t, ns, fmt.Sprintf("apiVersion: finops.stakater.com/v1alpha1\nkind: CostJob\nmetadata: {name: hourly}\nspec: {interval: %q}\n", interval))
+		ns := apitest.Namespace(t, f)
+		f.create(t, ns, fmt.Sprintf("apiVersion: finops.stakater.com/v1alpha1\nkind: CostJob\nmetadata: {name: hourly}\nspec: {interval: %q}\n", interval))
 		got := ""
-		w.awaits(t, want, func(ctx context.Context) string {
+		f.poll(t, want, func(ctx context.Context) string {
 			cron, job := &batchv1.CronJob{}, &v1alpha1.CostJob{}
-			if err := w.Get(ctx, client.ObjectKey{Namespace: ns, Name: "hourly-cronjob"}, cron); err != nil {
+			if err := f.Get(ctx, client.ObjectKey{Namespace: ns, Name: "hourly-cronjob"}, cron); err != nil {
 				return err.Error()
 			}
-			if err := w.Get(ctx, client.ObjectKey{Namespace: ns, Name: "hourly"}, job); err != nil {
+			if err := f.Get(ctx, client.ObjectKey{Namespace: ns, Name: "hourly"}, job); err != nil {
 				return err.Error()
 			}
 			got = cron.Spec.Schedule + ", noted: " + job.Annotations[v1alpha1.AnnotationEffectiveSchedule]
@@ -155,29 +155,29 @@ func scheduled(interval string) door {
 	}
 }
 
-// elected creates books, each with another value of the annotation, and returns
+// elect creates books, each with another value of the annotation, and returns
 // which is active. There is one election, so they go again.
-func elected(annotations ...string) door {
-	return func(t *testing.T, w *world, want string) string {
+func elect(annotations ...string) action {
+	return func(t *testing.T, f *fixture, want string) string {
 		t.Helper()
-		ns := apitest.Namespace(t, w)
+		ns := apitest.Namespace(t, f)
 		for i, a := range annotations {
 			m := strings.Replace(fmt.Sprintf(priceBook, "EUR", "1"), "tariff", fmt.Sprintf("book-%d", i), 1)
-			u := read(t, ns, m)
+			u := parseManifest(t, ns, m)
 			u.SetAnnotations(map[string]string{"finops.stakater.com/active": a})
-			if err := w.Create(t.Context(), u); err != nil {
+			if err := f.Create(t.Context(), u); err != nil {
 				t.Fatal(err)
 			}
 			t.Cleanup(func() {
-				if err := w.Delete(context.Background(), u); err != nil {
+				if err := f.Delete(context.Background(), u); err != nil {
 					t.Error(err)
 				}
 			})
 		}
 		got := ""
-		w.awaits(t, want, func(ctx context.Context) string {
+		f.poll(t, want, func(ctx context.Context) string {
 			books := &v1alpha1.PriceBookList{}
-			if err := w.List(ctx, books, client.InNamespace(ns)); err != nil {
+			if err := f.List(ctx, books, client.InNamespace(ns)); err != nil {
 				return err.Error()
 			}
 			var active []string
@@ -193,9 +193,9 @@ func elected(annotations ...string) door {
 	}
 }
 
-// configured makes the settings of a collector from its environment.
-func configured[S any](from func(func(string) string) (S, error), name, value string) door {
-	return func(*testing.T, *world, string) string {
+// configure makes the settings of a collector from its environment.
+func configure[S any](from func(func(string) string) (S, error), name, value string) action {
+	return func(*testing.T, *fixture, string) string {
 		environment := map[string]string{
 			"COSTJOB_NAMESPACE": "finops", "COSTJOB_NAME": "hourly", "POSTGRES_CONNECTION_STRING": "postgres://db", "OPENCOST_CONNECTION_STRING": "http://opencost:9003",
 			name: value,
@@ -207,40 +207,40 @@ func configured[S any](from func(func(string) string) (S, error), name, value st
 	}
 }
 
-// connected opens the database. SERVER in the string is the test server's host
+// connect opens the database. SERVER in the string is the test server's host
 // and port, NAME a database of it.
-func connected(dsn string) door {
-	return func(t *testing.T, _ *world, _ string) string {
+func connect(dsn string) action {
+	return func(t *testing.T, _ *fixture, _ string) string {
 		t.Helper()
 		server := pgtest.Admin(t)
 		database, _, _ := strings.Cut(pgtest.Empty(t), "?")
-		meant := []string{
+		expand := []string{
 			"SERVER", fmt.Sprintf("%s:%d", server.Host, server.Port), "NAME", database[strings.LastIndexByte(database, '/')+1:], "USER", server.User, "FOLDER", t.TempDir(),
 		}
-		said := []string{meant[1], "SERVER", meant[3], "NAME", "user=" + server.User, "user=USER", meant[7], "FOLDER"}
-		for _, without := range []string{"cannot assign requested address", "address family not supported by protocol"} { // A machine without IPv6.
-			said = append(said, without, "connection refused")
+		mask := []string{expand[1], "SERVER", expand[3], "NAME", "user=" + server.User, "user=USER", expand[7], "FOLDER"}
+		for _, message := range []string{"cannot assign requested address", "address family not supported by protocol"} { // A machine without IPv6.
+			mask = append(mask, message, "connection refused")
 		}
-		dsn := strings.NewReplacer(meant...).Replace(dsn)
+		dsn := strings.NewReplacer(expand...).Replace(dsn)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		pool, err := postgres.Open(ctx, postgres.Config{DSN: dsn})
 		if err != nil {
-			return strings.NewReplacer(said...).Replace(err.Error())
+			return strings.NewReplacer(mask...).Replace(err.Error())
 		}
 		pool.Close()
 		return accepted
 	}
 }
 
-// reached makes a client of OpenCost and returns what it would ask for.
-func reached(url string) door {
-	return func(t *testing.T, _ *world, _ string) string {
+// queryOpenCost makes a client of OpenCost and returns what it would ask for.
+func queryOpenCost(url string) action {
+	return func(t *testing.T, _ *fixture, _ string) string {
 		t.Helper()
-		asked := ""
+		requested := ""
 		server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 			user, password, _ := r.BasicAuth()
-			asked = strings.TrimPrefix(user+":"+password+"@", ":@") + r.URL.Path
+			requested = strings.TrimPrefix(user+":"+password+"@", ":@") + r.URL.Path
 		}))
 		defer server.Close()
 		address := strings.TrimPrefix(server.URL, "http://")
@@ -251,7 +251,7 @@ func reached(url string) door {
 		for range c.Allocations(t.Context(), opencost.Query{Start: pinned, End: pinned.Add(time.Hour), Aggregate: "namespace,pod,container", Step: "1h"}) {
 			break // An empty answer is broken; what was asked is known by now.
 		}
-		return asked
+		return requested
 	}
 }
 
@@ -263,20 +263,20 @@ const item = `"default/api-1/main":{"name":"default/api-1/main","properties":{"c
 	`"cpuCores":0.5,"cpuCoreRequestAverage":0.5,"cpuCoreUsageAverage":0.25,"cpuCoreHours":0.5,"cpuCost":0.01,"gpuCount":0,"gpuHours":0,"ramByteUsageAverage":1048576,"ramByteHours":1048576,"pvByteHours":0,` +
 	`"networkTransferBytes":10,"networkReceiveBytes":20,"totalCost":0.01}`
 
-// measured has OpenCost answer with the item, changed, and collects the hour. It
+// collectItem has OpenCost answer with the item, changed, and collects the hour. It
 // returns the error or, if there is none, what was stored. After an error
 // nothing may be.
-func measured(changes ...string) door { return collected(pinned, changes...) }
+func collectItem(changes ...string) action { return collectAt(pinned, changes...) }
 
-func collected(scheduled time.Time, changes ...string) door {
-	return answered(scheduled, http.StatusOK, `{"code":200,"data":[{`+strings.NewReplacer(changes...).Replace(item)+`}]}`)
+func collectAt(scheduled time.Time, changes ...string) action {
+	return collectResponse(scheduled, http.StatusOK, `{"code":200,"data":[{`+strings.NewReplacer(changes...).Replace(item)+`}]}`)
 }
 
-// answered has OpenCost answer with a body and collects the hour.
-func answered(scheduled time.Time, code int, body string) door {
-	return func(t *testing.T, w *world, _ string) string {
+// collectResponse has OpenCost answer with a body and collects the hour.
+func collectResponse(scheduled time.Time, code int, body string) action {
+	return func(t *testing.T, f *fixture, _ string) string {
 		t.Helper()
-		cluster := w.cluster()
+		cluster := f.newClusterID()
 		server := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, _ *http.Request) {
 			out.WriteHeader(code)
 			_, _ = out.Write([]byte(body))
@@ -298,10 +298,10 @@ func answered(scheduled time.Time, code int, body string) door {
 		err = (&allocation.Job{
 			Settings: settings, Clock: clocktesting.NewFakePassiveClock(pinned.Add(30 * time.Second)), Log: logr.Discard(), Source: source, Kube: collectorKube(),
 			Connect: func(ctx context.Context) (*pgxpool.Pool, error) {
-				return postgres.Open(ctx, postgres.Config{DSN: w.db.DSN})
+				return postgres.Open(ctx, postgres.Config{DSN: f.db.DSN})
 			},
 		}).Run(t.Context())
-		stored := rows(t, w.db.Pool, cluster)
+		stored := rows(t, f.db.Pool, cluster)
 		if err != nil {
 			if len(stored) > 0 {
 				t.Errorf("a part of the hour was stored: %q", stored)
@@ -310,7 +310,7 @@ func answered(scheduled time.Time, code int, body string) door {
 			return strings.ReplaceAll(text, strings.TrimPrefix(server.URL, "http://"), "SERVER")
 		}
 		if len(stored) == 0 {
-			return "nothing stored, the hour is " + state(t, w.db.Pool, cluster)
+			return "nothing stored, the hour is " + state(t, f.db.Pool, cluster)
 		}
 		return "stored " + strings.Join(stored, ", ")
 	}
@@ -352,7 +352,7 @@ func state(t *testing.T, pool *pgxpool.Pool, cluster string) string {
 	return s
 }
 
-// long is what nobody wants to read in full.
-var long = regexp.MustCompile("x{100,}")
+// padding is what nobody wants to read in full.
+var padding = regexp.MustCompile("x{100,}")
 
-func short(text string) string { return long.ReplaceAllString(text, "x…") }
+func abbreviate(text string) string { return padding.ReplaceAllString(text, "x…") }

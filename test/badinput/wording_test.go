@@ -20,8 +20,8 @@ var wordings = []struct {
 }
 
 func normalize(message string) string {
-	for _, w := range wordings {
-		message = w.pattern.ReplaceAllString(message, w.replacement)
+	for _, f := range wordings {
+		message = f.pattern.ReplaceAllString(message, f.replacement)
 	}
 	return message
 }

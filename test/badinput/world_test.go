@@ -33,9 +33,9 @@ func TestMain(m *testing.M) {
 	os.Exit(apitest.Main(m))
 }
 
-// A world is an API server with the webhooks and all controllers, which may do
+// A fixture is an API server with the webhooks and all controllers, which may do
 // whatever they need but see StatefulSets.
-type world struct {
+type fixture struct {
 	client.Client
 
 	t        *testing.T
@@ -43,28 +43,28 @@ type world struct {
 	clusters int
 }
 
-// cluster names one of which nothing is stored.
-func (w *world) cluster() string {
-	w.clusters++
-	return fmt.Sprintf("cluster-%d", w.clusters)
+// newClusterID names one of which nothing is stored.
+func (f *fixture) newClusterID() string {
+	f.clusters++
+	return fmt.Sprintf("cluster-%d", f.clusters)
 }
 
-// newWorld starts it.
-func newWorld(t *testing.T) *world {
+// newFixture starts it.
+func newFixture(t *testing.T) *fixture {
 	t.Helper()
-	w := &world{Client: apitest.Client(t), t: t, db: pgtest.Database(t)}
-	door := apitest.NewDoor(t)
-	w.limit()
-	w.serve(door)
-	w.install(door)
-	return w
+	f := &fixture{Client: apitest.Client(t), t: t, db: pgtest.Database(t)}
+	endpoint := apitest.NewDoor(t)
+	f.grantRBAC()
+	f.startManager(endpoint)
+	f.installWebhooks(endpoint)
+	return f
 }
 
 const controllerName = "controller"
 
-// limit gives the controllers' user its rights.
-func (w *world) limit() {
-	w.t.Helper()
+// grantRBAC gives the controllers' user its rights.
+func (f *fixture) grantRBAC() {
+	f.t.Helper()
 	all := []string{"*"}
 	role := &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: controllerName}, Rules: []rbacv1.PolicyRule{
 		{APIGroups: []string{"finops.stakater.com", "", "batch", "apiextensions.k8s.io"}, Resources: all, Verbs: all},
@@ -76,16 +76,16 @@ func (w *world) limit() {
 		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: controllerName},
 	}
 	for _, o := range []client.Object{role, binding} {
-		if err := w.Create(w.t.Context(), o); err != nil {
-			w.t.Fatal(err)
+		if err := f.Create(f.t.Context(), o); err != nil {
+			f.t.Fatal(err)
 		}
 	}
 }
 
-// serve runs the controllers and the webhooks.
-func (w *world) serve(door apitest.Door) {
-	w.t.Helper()
-	mgr, _ := apitest.ManagerAs(w.t, controllerName, door.Serve)
+// startManager runs the controllers and the webhooks.
+func (f *fixture) startManager(endpoint apitest.Door) {
+	f.t.Helper()
+	mgr, _ := apitest.ManagerAs(f.t, controllerName, endpoint.Serve)
 	o := reconciler.Options{Logger: logging.NewNopLogger(), Clock: clock.RealClock{}, Poll: time.Hour, MaxConcurrentReconciles: 4, Limiter: ratelimiter.NewGlobal(1000)}
 	err := errors.Join(
 		controller.Setup(mgr, o, controller.Settings{
@@ -94,18 +94,18 @@ func (w *world) serve(door apitest.Door) {
 		}),
 		webhook.Setup(mgr, webhook.Settings{}))
 	if err != nil {
-		w.t.Fatal(err)
+		f.t.Fatal(err)
 	}
-	apitest.Run(w.t, mgr)
+	apitest.Run(f.t, mgr)
 }
 
-// install has the API server ask at the door.
-func (w *world) install(door apitest.Door) {
-	w.t.Helper()
-	door.Install(w.t, w)
+// installWebhooks has the API server ask at the door.
+func (f *fixture) installWebhooks(endpoint apitest.Door) {
+	f.t.Helper()
+	endpoint.Install(f.t, f)
 	probe := fmt.Sprintf(subscription, "probe", "any") + "  parent: {subscriptionRef: {name: probe, namespace: default}}\n"
-	apitest.Eventually(w.t, "an API server that asks the webhooks", func(ctx context.Context) error {
-		err := w.Create(ctx, read(w.t, metav1.NamespaceDefault, probe), client.DryRunAll)
+	apitest.Eventually(f.t, "an API server that asks the webhooks", func(ctx context.Context) error {
+		err := f.Create(ctx, parseManifest(f.t, metav1.NamespaceDefault, probe), client.DryRunAll)
 		if !strings.Contains(fmt.Sprint(err), "names itself as its parent") {
 			return fmt.Errorf("not yet: %w", err)
 		}
@@ -113,9 +113,9 @@ func (w *world) install(door apitest.Door) {
 	})
 }
 
-// refusal is what a user gets to see, shortened to what the server says about
+// rejectionMessage is what a user gets to see, shortened to what the server says about
 // fields if it does.
-func refusal(err error) string {
+func rejectionMessage(err error) string {
 	var status kerrors.APIStatus
 	if !errors.As(err, &status) {
 		return fmt.Sprint(err)

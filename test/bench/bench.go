@@ -22,12 +22,12 @@ type Goal struct {
 	// Ratio says what Measure divides by what, in words.
 	Ratio string
 
-	// Must is the bound of the ratio: at least that much, or at most if AtMost.
-	Must   float64
+	// Target is the bound of the ratio: at least that much, or at most if AtMost.
+	Target float64
 	AtMost bool
 
 	// Run measures. It reports progress to env.Progress.
-	Run func(ctx context.Context, env *Env) (Measure, error)
+	Run func(ctx context.Context, env *Env) (Measurement, error)
 }
 
 // An Env is what goals measure on.
@@ -56,11 +56,11 @@ func (e *Env) Sizes(sizes []int) []int {
 // Logf reports progress.
 func (e *Env) Logf(format string, args ...any) { fmt.Fprintf(e.Progress, "   "+format+"\n", args...) }
 
-// A Measure is what one goal found.
-type Measure struct {
-	Value float64 `json:"value"` // What the product does.
-	Limit float64 `json:"limit"` // What the machine does at best, or the bound the value is held against.
-	Unit  string  `json:"unit"`
+// A Measurement is what one goal found.
+type Measurement struct {
+	Value    float64 `json:"value"` // What the product does.
+	Baseline float64 `json:"limit"` // What the machine does at best, or the bound the value is held against.
+	Unit     string  `json:"unit"`
 
 	// Notes are further figures, each a line.
 	Notes []string `json:"notes,omitempty"`
@@ -70,28 +70,28 @@ type Measure struct {
 }
 
 // Ratio is the value in parts of the limit.
-func (m Measure) Ratio() float64 { return m.Value / m.Limit }
+func (m Measurement) Ratio() float64 { return m.Value / m.Baseline }
 
 // A Result is a goal with what was measured.
 type Result struct {
-	ID      string        `json:"id"`
-	Title   string        `json:"title"`
-	Means   string        `json:"means"` // What is divided by what.
-	Measure Measure       `json:"measure"`
-	Ratio   float64       `json:"ratio"`
-	Must    float64       `json:"must"`
-	AtMost  bool          `json:"atMost"`
-	Pass    bool          `json:"pass"`
-	Took    time.Duration `json:"tookNanoseconds"`
-	Err     string        `json:"error,omitempty"`
+	ID          string        `json:"id"`
+	Title       string        `json:"title"`
+	Definition  string        `json:"means"` // What is divided by what.
+	Measurement Measurement   `json:"measure"`
+	Ratio       float64       `json:"ratio"`
+	Target      float64       `json:"must"`
+	AtMost      bool          `json:"atMost"`
+	Pass        bool          `json:"pass"`
+	Took        time.Duration `json:"tookNanoseconds"`
+	Err         string        `json:"error,omitempty"`
 }
 
 // Meets reports whether a ratio is good enough for the goal.
 func (g Goal) Meets(ratio float64) bool {
 	if g.AtMost {
-		return ratio <= g.Must
+		return ratio <= g.Target
 	}
-	return ratio >= g.Must
+	return ratio >= g.Target
 }
 
 // Run measures the goals one after another: two at once would measure each
@@ -100,9 +100,9 @@ func Run(ctx context.Context, env *Env, goals []Goal, now func() time.Time) []Re
 	results := make([]Result, 0, len(goals))
 	for _, g := range goals {
 		fmt.Fprintf(env.Progress, "== %s %s\n", g.ID, g.Title)
-		began := now()
+		start := now()
 		m, err := g.Run(ctx, env)
-		r := Result{ID: g.ID, Title: g.Title, Means: g.Ratio, Measure: m, Must: g.Must, AtMost: g.AtMost, Took: now().Sub(began)}
+		r := Result{ID: g.ID, Title: g.Title, Definition: g.Ratio, Measurement: m, Target: g.Target, AtMost: g.AtMost, Took: now().Sub(start)}
 		if err != nil {
 			r.Err = err.Error()
 		} else {
@@ -121,5 +121,5 @@ func (r *Result) String() string {
 		return fmt.Sprintf("%s: could not be measured: %s", r.ID, r.Err)
 	}
 	return fmt.Sprintf("%s: %s of %s %s = %s (must be %s): %s",
-		r.ID, figure(r.Measure.Value), figure(r.Measure.Limit), r.Measure.Unit, figure(r.Ratio), r.bound(), r.verdict())
+		r.ID, formatNumber(r.Measurement.Value), formatNumber(r.Measurement.Baseline), r.Measurement.Unit, formatNumber(r.Ratio), r.bound(), r.verdict())
 }

@@ -14,9 +14,9 @@ import (
 )
 
 func TestRun(t *testing.T) {
-	measured := func(value, limit float64) func(context.Context, *Env) (Measure, error) {
-		return func(context.Context, *Env) (Measure, error) {
-			return Measure{Value: value, Limit: limit, Unit: "rows/s"}, nil
+	measured := func(value, limit float64) func(context.Context, *Env) (Measurement, error) {
+		return func(context.Context, *Env) (Measurement, error) {
+			return Measurement{Value: value, Baseline: limit, Unit: "rows/s"}, nil
 		}
 	}
 	cases := map[string]struct {
@@ -24,11 +24,11 @@ func TestRun(t *testing.T) {
 		goal   Goal
 		want   bool
 	}{
-		"FastEnough":     {"Half of the limit is at least 30 %.", Goal{Must: 0.3, Run: measured(50, 100)}, true},
-		"TooSlow":        {"A fifth of the limit is not.", Goal{Must: 0.3, Run: measured(20, 100)}, false},
-		"SmallEnough":    {"An upper bound is met from below.", Goal{Must: 1, AtMost: true, Run: measured(60, 64)}, true},
-		"TooLarge":       {"An upper bound is broken from above.", Goal{Must: 1, AtMost: true, Run: measured(65, 64)}, false},
-		"CouldNotBeRead": {"A goal that was not measured is not met.", Goal{Must: 1, AtMost: true, Run: func(context.Context, *Env) (Measure, error) { return Measure{}, errors.New("no server") }}, false},
+		"FastEnough":     {"Half of the limit is at least 30 %.", Goal{Target: 0.3, Run: measured(50, 100)}, true},
+		"TooSlow":        {"A fifth of the limit is not.", Goal{Target: 0.3, Run: measured(20, 100)}, false},
+		"SmallEnough":    {"An upper bound is met from below.", Goal{Target: 1, AtMost: true, Run: measured(60, 64)}, true},
+		"TooLarge":       {"An upper bound is broken from above.", Goal{Target: 1, AtMost: true, Run: measured(65, 64)}, false},
+		"CouldNotBeRead": {"A goal that was not measured is not met.", Goal{Target: 1, AtMost: true, Run: func(context.Context, *Env) (Measurement, error) { return Measurement{}, errors.New("no server") }}, false},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -78,21 +78,21 @@ func TestGrowth(t *testing.T) {
 func sample() *Report {
 	m := Curve{Unit: "s", Of: "rows", Points: []Point{{10, 0.01}, {100, 0.2}, {1000, 3}}}.LinearGrowth()
 	return &Report{
-		Began: time.Date(2026, time.March, 5, 10, 0, 0, 0, time.UTC), Took: 9 * time.Minute, Scale: 1,
+		Started: time.Date(2026, time.March, 5, 10, 0, 0, 0, time.UTC), Took: 9 * time.Minute, Scale: 1,
 		Machine: Machine{CPUs: 2, CPU: "some <CPU>", Kernel: "6.1", Go: "go1.26", Postgres: "15.18", Fsync: "on"},
 		Results: []Result{
-			{ID: "P1", Title: "rows & more", Means: "rows by rows", Measure: Measure{Value: 50, Limit: 100, Unit: "rows/s", Notes: []string{"a note"}}, Ratio: 0.5, Must: 0.3, Pass: true},
-			{ID: "P7", Title: "nothing to write", Measure: Measure{Limit: 10, Unit: "writes"}, AtMost: true, Pass: true},
+			{ID: "P1", Title: "rows & more", Definition: "rows by rows", Measurement: Measurement{Value: 50, Baseline: 100, Unit: "rows/s", Notes: []string{"a note"}}, Ratio: 0.5, Target: 0.3, Pass: true},
+			{ID: "P7", Title: "nothing to write", Measurement: Measurement{Baseline: 10, Unit: "writes"}, AtMost: true, Pass: true},
 			{ID: "P9", Title: "no server", Err: "no\nserver"},
-			{ID: "G2", Title: "growth", Measure: m, Ratio: m.Ratio(), Must: 1.2, AtMost: true},
+			{ID: "G2", Title: "growth", Measurement: m, Ratio: m.Ratio(), Target: 1.2, AtMost: true},
 		},
 	}
 }
 
 // The picture is XML whatever the names are, and shows every goal and curve.
-func TestPicture(t *testing.T) {
+func TestChart(t *testing.T) {
 	var out bytes.Buffer
-	if err := Picture(&out, sample()); err != nil {
+	if err := Chart(&out, sample()); err != nil {
 		t.Fatal(err)
 	}
 	seen := map[string]int{}

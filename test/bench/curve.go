@@ -21,23 +21,23 @@ type Point struct {
 // LinearGrowth compares what each costs at the largest size with what each costs
 // at the size before. A ratio of one is linear growth; what costs every one
 // something for every other gives ten where the sizes are tenfold.
-func (c Curve) LinearGrowth() Measure {
-	last, before := c.ends(len(c.Points) - 2)
-	return Measure{
-		Value: last.Value / float64(last.N), Limit: before.Value / float64(before.N), Unit: c.Unit + " each",
+func (c Curve) LinearGrowth() Measurement {
+	last, before := c.lastAnd(len(c.Points) - 2)
+	return Measurement{
+		Value: last.Value / float64(last.N), Baseline: before.Value / float64(before.N), Unit: c.Unit + " each",
 		Notes: []string{c.String()}, Curve: &c,
 	}
 }
 
 // ConstantGrowth compares the value at the largest size with that at the
 // smallest, for what should not depend on the size.
-func (c Curve) ConstantGrowth() Measure {
-	last, first := c.ends(0)
-	return Measure{Value: last.Value, Limit: first.Value, Unit: c.Unit, Notes: []string{c.String()}, Curve: &c}
+func (c Curve) ConstantGrowth() Measurement {
+	last, first := c.lastAnd(0)
+	return Measurement{Value: last.Value, Baseline: first.Value, Unit: c.Unit, Notes: []string{c.String()}, Curve: &c}
 }
 
-// ends are the last point and another one. A curve has at least one.
-func (c Curve) ends(other int) (last, first Point) {
+// lastAnd are the last point and another one. A curve has at least one.
+func (c Curve) lastAnd(other int) (last, first Point) {
 	return c.Points[len(c.Points)-1], c.Points[max(other, 0)]
 }
 

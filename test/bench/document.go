@@ -28,26 +28,26 @@ func Rewrite(document []byte, r *Report) ([]byte, error) {
 // Markdown writes the report for a document.
 func Markdown(r *Report) string {
 	var out strings.Builder
-	fmt.Fprintf(&out, "Made on %s in %s, at scale %s. %s.\n\n", r.Began.UTC().Format("2006-01-02 15:04 UTC"), r.Took.Round(time.Second), figure(r.Scale), r.Machine)
-	fmt.Fprintf(&out, "%d of %d goals pass.\n\n", len(r.Results)-r.Short(), len(r.Results))
+	fmt.Fprintf(&out, "Made on %s in %s, at scale %s. %s.\n\n", r.Started.UTC().Format("2006-01-02 15:04 UTC"), r.Took.Round(time.Second), formatNumber(r.Scale), r.Machine)
+	fmt.Fprintf(&out, "%d of %d goals pass.\n\n", len(r.Results)-r.Missed(), len(r.Results))
 	out.WriteString("| Goal | What | Measured | Limit | | Ratio | Must | Result |\n|---|---|---:|---:|---|---:|---:|---|\n")
 	for i := range r.Results {
-		one := &r.Results[i]
-		if one.Err != "" {
-			fmt.Fprintf(&out, "| %s | %s | | | | | %s | error |\n", one.ID, one.Title, one.bound())
+		result := &r.Results[i]
+		if result.Err != "" {
+			fmt.Fprintf(&out, "| %s | %s | | | | | %s | error |\n", result.ID, result.Title, result.bound())
 			continue
 		}
-		fmt.Fprintf(&out, "| %s | %s | %s | %s | %s | %s | %s | %s |\n", one.ID, one.Title, figure(one.Measure.Value), figure(one.Measure.Limit),
-			one.Measure.Unit, figure(one.Ratio), one.bound(), one.verdict())
+		fmt.Fprintf(&out, "| %s | %s | %s | %s | %s | %s | %s | %s |\n", result.ID, result.Title, formatNumber(result.Measurement.Value), formatNumber(result.Measurement.Baseline),
+			result.Measurement.Unit, formatNumber(result.Ratio), result.bound(), result.verdict())
 	}
 	out.WriteString("\nWhat each ratio is, and what else was seen:\n\n")
 	for i := range r.Results {
-		one := &r.Results[i]
-		fmt.Fprintf(&out, "* **%s**: %s.\n", one.ID, one.Means)
-		if one.Err != "" {
-			fmt.Fprintf(&out, "  It could not be measured: %s.\n", strings.ReplaceAll(one.Err, "\n", " "))
+		result := &r.Results[i]
+		fmt.Fprintf(&out, "* **%s**: %s.\n", result.ID, result.Definition)
+		if result.Err != "" {
+			fmt.Fprintf(&out, "  It could not be measured: %s.\n", strings.ReplaceAll(result.Err, "\n", " "))
 		}
-		for _, note := range one.Measure.Notes {
+		for _, note := range result.Measurement.Notes {
 			fmt.Fprintf(&out, "  %s.\n", note)
 		}
 	}

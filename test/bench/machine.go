@@ -21,8 +21,8 @@ type Machine struct {
 	Fsync    string `json:"fsync"`
 }
 
-// ThisMachine describes the machine of the run and its PostgreSQL.
-func ThisMachine(ctx context.Context, dsn string) (Machine, error) {
+// DetectMachine describes the machine of the run and its PostgreSQL.
+func DetectMachine(ctx context.Context, dsn string) (Machine, error) {
 	m := Machine{CPUs: runtime.GOMAXPROCS(0), Go: runtime.Version()}
 	if text, err := os.ReadFile("/proc/cpuinfo"); err == nil {
 		_, after, _ := strings.Cut(string(text), "model name")

@@ -11,18 +11,18 @@ import (
 
 // A Report is one run with where it was made.
 type Report struct {
-	Began   time.Time     `json:"began"`
+	Started time.Time     `json:"began"`
 	Took    time.Duration `json:"tookNanoseconds"`
 	Scale   float64       `json:"scale"`
 	Machine Machine       `json:"machine"`
 	Results []Result      `json:"results"`
 }
 
-// Short are the results that do not pass.
-func (r *Report) Short() int {
+// Missed are the results that do not pass.
+func (r *Report) Missed() int {
 	n := 0
-	for _, one := range r.Results {
-		if !one.Pass {
+	for _, result := range r.Results {
+		if !result.Pass {
 			n++
 		}
 	}
@@ -43,13 +43,13 @@ func (r *Result) verdict() string {
 // bound is what the ratio has to be.
 func (r *Result) bound() string {
 	if r.AtMost {
-		return "<= " + figure(r.Must)
+		return "<= " + formatNumber(r.Target)
 	}
-	return ">= " + figure(r.Must)
+	return ">= " + formatNumber(r.Target)
 }
 
-// figure writes a number with as many digits as mean something.
-func figure(v float64) string {
+// formatNumber writes a number with as many digits as mean something.
+func formatNumber(v float64) string {
 	if v >= 1000 || v <= -1000 {
 		return strconv.FormatFloat(v, 'f', 0, 64)
 	}
@@ -61,29 +61,29 @@ func Table(w io.Writer, r *Report) error {
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(t, "GOAL\tWHAT\tMEASURED\tLIMIT\tUNIT\tRATIO\tMUST\tRESULT\tTOOK")
 	for i := range r.Results {
-		one := &r.Results[i]
-		took := one.Took.Round(100 * time.Millisecond)
-		if one.Err != "" {
-			fmt.Fprintf(t, "%s\t%s\t\t\t\t\t%s\terror\t%s\n", one.ID, one.Title, one.bound(), took)
+		result := &r.Results[i]
+		took := result.Took.Round(100 * time.Millisecond)
+		if result.Err != "" {
+			fmt.Fprintf(t, "%s\t%s\t\t\t\t\t%s\terror\t%s\n", result.ID, result.Title, result.bound(), took)
 			continue
 		}
-		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", one.ID, one.Title, figure(one.Measure.Value), figure(one.Measure.Limit),
-			one.Measure.Unit, figure(one.Ratio), one.bound(), one.verdict(), took)
+		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", result.ID, result.Title, formatNumber(result.Measurement.Value), formatNumber(result.Measurement.Baseline),
+			result.Measurement.Unit, formatNumber(result.Ratio), result.bound(), result.verdict(), took)
 	}
 	if err := t.Flush(); err != nil {
 		return err
 	}
 	for i := range r.Results {
-		one := &r.Results[i]
-		fmt.Fprintf(w, "\n%s  %s\n", one.ID, one.Means)
-		if one.Err != "" {
-			fmt.Fprintf(w, "    could not be measured: %s\n", one.Err)
+		result := &r.Results[i]
+		fmt.Fprintf(w, "\n%s  %s\n", result.ID, result.Definition)
+		if result.Err != "" {
+			fmt.Fprintf(w, "    could not be measured: %s\n", result.Err)
 		}
-		for _, note := range one.Measure.Notes {
+		for _, note := range result.Measurement.Notes {
 			fmt.Fprintf(w, "    %s\n", note)
 		}
 	}
-	_, err := fmt.Fprintf(w, "\n%s: %d of %d goals pass, in %s.\n", r.Machine, len(r.Results)-r.Short(), len(r.Results), r.Took.Round(time.Second))
+	_, err := fmt.Fprintf(w, "\n%s: %d of %d goals pass, in %s.\n", r.Machine, len(r.Results)-r.Missed(), len(r.Results), r.Took.Round(time.Second))
 	return err
 }
 

@@ -37,20 +37,20 @@ func TestMain(m *testing.M) {
 	os.Exit(apitest.Main(m))
 }
 
-// A line is what lies between the controllers and the API server. It spoils some
+// A faultInjector is what lies between the controllers and the API server. It spoils some
 // requests, drawn from a seed.
-type line struct {
-	mu      sync.Mutex
-	rand    *rand.Rand
-	share   float64 // Of requests that are spoilt,
-	left    int     // until so many more were.
-	writes  int     // That the server has carried out.
-	spoilt  int
-	watches map[io.Closer]struct{}
+type faultInjector struct {
+	mu          sync.Mutex
+	rand        *rand.Rand
+	probability float64 // Of requests that are spoilt,
+	remaining   int     // until so many more were.
+	writes      int     // That the server has carried out.
+	injected    int
+	watches     map[io.Closer]struct{}
 }
 
-func newLine(seed uint64) *line {
-	return &line{rand: rand.New(rand.NewPCG(seed, seed)), watches: map[io.Closer]struct{}{}}
+func newFaultInjector(seed uint64) *faultInjector {
+	return &faultInjector{rand: rand.New(rand.NewPCG(seed, seed)), watches: map[io.Closer]struct{}{}}
 }
 
 // conflict and the rest are what a server says that has its troubles.
@@ -63,7 +63,7 @@ const (
 var errReset = errors.New("connection reset by peer")
 
 // wrap puts the line before a transport.
-func (l *line) wrap(next http.RoundTripper) http.RoundTripper {
+func (l *faultInjector) wrap(next http.RoundTripper) http.RoundTripper {
 	return transport(func(r *http.Request) (*http.Response, error) {
 		if strings.Contains(r.URL.Path, "/events") {
 			return next.RoundTrip(r) // They are no state.
@@ -72,11 +72,11 @@ func (l *line) wrap(next http.RoundTripper) http.RoundTripper {
 		fault := l.fault()
 		switch {
 		case fault == 0 && write:
-			return answer(r, http.StatusConflict, conflict), nil
+			return newResponse(r, http.StatusConflict, conflict), nil
 		case fault == 1:
-			return answer(r, http.StatusInternalServerError, failure), nil
+			return newResponse(r, http.StatusInternalServerError, failure), nil
 		case fault == 2:
-			return answer(r, http.StatusTooManyRequests, busy), nil
+			return newResponse(r, http.StatusTooManyRequests, busy), nil
 		case fault == 3:
 			return nil, errReset
 		}
@@ -84,7 +84,7 @@ func (l *line) wrap(next http.RoundTripper) http.RoundTripper {
 		if err != nil {
 			return nil, err
 		}
-		l.note(r, response, write)
+		l.record(r, response, write)
 		if fault == 4 { // It was carried out, and nobody is told.
 			return nil, errors.Join(errReset, response.Body.Close())
 		}
@@ -93,18 +93,18 @@ func (l *line) wrap(next http.RoundTripper) http.RoundTripper {
 }
 
 // fault draws what happens to a request; five and more is nothing.
-func (l *line) fault() int {
+func (l *faultInjector) fault() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.left == 0 || l.rand.Float64() >= l.share {
+	if l.remaining == 0 || l.rand.Float64() >= l.probability {
 		return 5
 	}
-	l.left--
-	l.spoilt++
+	l.remaining--
+	l.injected++
 	return l.rand.IntN(5)
 }
 
-func (l *line) note(r *http.Request, response *http.Response, write bool) {
+func (l *faultInjector) record(r *http.Request, response *http.Response, write bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if write && response.StatusCode < http.StatusBadRequest {
@@ -115,11 +115,11 @@ func (l *line) note(r *http.Request, response *http.Response, write bool) {
 	}
 }
 
-// cut ends every watch, now and then, if anything goes wrong at all.
-func (l *line) cut() {
+// breakWatches ends every watch, now and then, if anything goes wrong at all.
+func (l *faultInjector) breakWatches() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.left == 0 || l.rand.IntN(50) > 0 {
+	if l.remaining == 0 || l.rand.IntN(50) > 0 {
 		return
 	}
 	for w := range l.watches {
@@ -128,33 +128,33 @@ func (l *line) cut() {
 	}
 }
 
-// spoil has a fifth of the requests go wrong from now on, until so many did.
-func (l *line) spoil(requests int) {
+// inject has a fifth of the requests go wrong from now on, until so many did.
+func (l *faultInjector) inject(requests int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.share, l.left = 1.0/5, requests
+	l.probability, l.remaining = 1.0/5, requests
 }
 
-func (l *line) counts() (writes, spoilt int) {
+func (l *faultInjector) counts() (writes, faults int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.writes, l.spoilt
+	return l.writes, l.injected
 }
 
 type transport func(*http.Request) (*http.Response, error)
 
 func (f transport) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
-func answer(r *http.Request, code int, body string) *http.Response {
+func newResponse(r *http.Request, code int, body string) *http.Response {
 	return &http.Response{
 		StatusCode: code, Status: http.StatusText(code), Proto: "HTTP/1.1", ProtoMajor: 1, ProtoMinor: 1, Request: r,
 		Header: http.Header{"Content-Type": {"application/json"}}, Body: io.NopCloser(strings.NewReader(body)), ContentLength: int64(len(body)),
 	}
 }
 
-// control runs the controllers behind a line, which is put before their transport,
+// startControllers runs the controllers behind a line, which is put before their transport,
 // until the test ends.
-func control(t *testing.T, wrap func(http.RoundTripper) http.RoundTripper) {
+func startControllers(t *testing.T, wrap func(http.RoundTripper) http.RoundTripper) {
 	t.Helper()
 	cfg := apitest.Config(t)
 	cfg.QPS = -1
@@ -171,52 +171,52 @@ func control(t *testing.T, wrap func(http.RoundTripper) http.RoundTripper) {
 // seeds is how many bad days are played: one, unless more are asked for.
 var seeds = flag.Uint64("seeds", 1, "bad days to play")
 
-// rest is for how many looks, fifty in a second, nothing may be written in the
+// quietPolls is for how many looks, fifty in a second, nothing may be written in the
 // end. A try that is put off for longer shows only to who waits for longer.
-var rest = flag.Int("rest", 50, "looks at which nothing may have changed")
+var quietPolls = flag.Int("rest", 50, "looks at which nothing may have changed")
 
-// troubles is how many requests go wrong in each of the two halves of a bad day.
-const troubles = 15
+// faultsPerPhase is how many requests go wrong in each of the two halves of a bad day.
+const faultsPerPhase = 15
 
-// TestBadDays lets a family come to life and lose what it requires. In both a
+// TestConvergesDespiteAPIErrors lets a family come to life and lose what it requires. In both a
 // fifth of the requests go wrong for a while, and watches break. It ends as it
 // does on a good day, nobody is activated or ended twice, and then there is rest.
-func TestBadDays(t *testing.T) {
-	good := newLine(0)
+func TestConvergesDespiteAPIErrors(t *testing.T) {
+	baseline := newFaultInjector(0)
 	var want map[string]string
-	t.Run("GoodDay", func(t *testing.T) { want = play(t, good, 0, nil) })
-	goodWrites, _ := good.counts()
+	t.Run("GoodDay", func(t *testing.T) { want = runScenario(t, baseline, 0, nil) })
+	baselineWrites, _ := baseline.counts()
 
 	for seed := range *seeds {
 		t.Run(fmt.Sprint("Seed", seed), func(t *testing.T) {
-			bad := newLine(seed)
-			if diff := cmp.Diff(want, play(t, bad, troubles, want)); diff != "" {
+			faulty := newFaultInjector(seed)
+			if diff := cmp.Diff(want, runScenario(t, faulty, faultsPerPhase, want)); diff != "" {
 				t.Errorf("how the family ends: -good day, +bad day:\n%s", diff)
 			}
-			writes, spoilt := bad.counts()
-			if spoilt < troubles {
-				t.Errorf("%d requests were spoilt, so this shows little", spoilt)
+			writes, faults := faulty.counts()
+			if faults < faultsPerPhase {
+				t.Errorf("%d requests were spoilt, so this shows little", faults)
 			}
-			if writes > 2*goodWrites {
-				t.Errorf("%d writes, and %d on a good day", writes, goodWrites)
+			if writes > 2*baselineWrites {
+				t.Errorf("%d writes, and %d on a good day", writes, baselineWrites)
 			}
 		})
 	}
 }
 
-// play runs the life of a family, and returns how its members stand in the end.
+// runScenario runs the life of a family, and returns how its members stand in the end.
 // If it is known how they should, that is waited for: who failed last tries again
 // much later.
-func play(t *testing.T, l *line, spoilt int, want map[string]string) map[string]string {
+func runScenario(t *testing.T, l *faultInjector, faults int, want map[string]string) map[string]string {
 	t.Helper()
 	c := apitest.Client(t)
 	ns := apitest.Namespace(t, c)
-	control(t, l.wrap)
-	l.spoil(spoilt)
+	startControllers(t, l.wrap)
+	l.inject(faults)
 
-	objects := []client.Object{offer(ns, "suite"), offer(ns, "node"), offer(ns, "part", "node"), sub(ns, "root", "", "suite"), sub(ns, "node", "root", "node")}
+	objects := []client.Object{newOffering(ns, "suite"), newOffering(ns, "node"), newOffering(ns, "part", "node"), newSubscription(ns, "root", "", "suite"), newSubscription(ns, "node", "root", "node")}
 	for i := range 6 {
-		objects = append(objects, sub(ns, fmt.Sprintf("part-%d", i), "root", "part"), sub(ns, fmt.Sprintf("below-%d", i), fmt.Sprintf("part-%d", i), "suite"))
+		objects = append(objects, newSubscription(ns, fmt.Sprintf("part-%d", i), "root", "part"), newSubscription(ns, fmt.Sprintf("below-%d", i), fmt.Sprintf("part-%d", i), "suite"))
 	}
 	for _, o := range objects {
 		if err := c.Create(t.Context(), o); err != nil {
@@ -225,8 +225,8 @@ func play(t *testing.T, l *line, spoilt int, want map[string]string) map[string]
 	}
 	activated := map[string]metav1.Time{}
 	apitest.Eventually(t, "everybody's activation", func(ctx context.Context) error {
-		l.cut()
-		return each(ctx, c, ns, func(s *v1alpha1.Subscription) error {
+		l.breakWatches()
+		return forEach(ctx, c, ns, func(s *v1alpha1.Subscription) error {
 			if s.Status.ActivatedAt == nil {
 				return fmt.Errorf("%s is not active: %+v", s.Name, s.Status)
 			}
@@ -234,37 +234,37 @@ func play(t *testing.T, l *line, spoilt int, want map[string]string) map[string]
 			return nil
 		})
 	})
-	l.spoil(spoilt)
-	if err := c.Delete(t.Context(), sub(ns, "node", "", "node")); err != nil {
+	l.inject(faults)
+	if err := c.Delete(t.Context(), newSubscription(ns, "node", "", "node")); err != nil {
 		t.Fatal(err)
 	}
 	apitest.Eventually(t, "the end of those who need the node", func(ctx context.Context) error {
-		l.cut()
-		return each(ctx, c, ns, func(s *v1alpha1.Subscription) error {
-			if s.Name != "root" && !settled(s) {
+		l.breakWatches()
+		return forEach(ctx, c, ns, func(s *v1alpha1.Subscription) error {
+			if s.Name != "root" && !isDeactivated(s) {
 				return fmt.Errorf("%s has not ended: %+v", s.Name, s.Status)
 			}
 			return nil
 		})
 	})
 	if want == nil {
-		l.rest(t)
+		l.waitForIdle(t)
 	}
 	got := map[string]string{}
 	apitest.Eventually(t, "the end", func(ctx context.Context) error {
-		got = standing(ctx, t, c, ns, activated)
+		got = familyState(ctx, t, c, ns, activated)
 		if diff := cmp.Diff(want, got); want != nil && diff != "" {
 			return fmt.Errorf("how the family stands: -good day, +bad day:\n%s", diff)
 		}
 		return nil
 	})
-	l.rest(t)
-	invariants.Check(t, invariants.World{API: c, Rest: *rest})
+	l.waitForIdle(t)
+	invariants.Check(t, invariants.World{API: c, Rest: *quietPolls})
 	return got
 }
 
-// rest waits until the controllers have written nothing for a while.
-func (l *line) rest(t *testing.T) {
+// waitForIdle waits until the controllers have written nothing for a while.
+func (l *faultInjector) waitForIdle(t *testing.T) {
 	t.Helper()
 	last, quiet := -1, 0
 	apitest.Eventually(t, "rest", func(context.Context) error {
@@ -278,11 +278,11 @@ func (l *line) rest(t *testing.T) {
 	})
 }
 
-// standing says how everybody stands, and that nobody was activated twice.
-func standing(ctx context.Context, t *testing.T, c client.Client, ns string, activated map[string]metav1.Time) map[string]string {
+// familyState says how everybody stands, and that nobody was activated twice.
+func familyState(ctx context.Context, t *testing.T, c client.Client, ns string, activated map[string]metav1.Time) map[string]string {
 	t.Helper()
 	got := map[string]string{}
-	err := each(ctx, c, ns, func(s *v1alpha1.Subscription) error {
+	err := forEach(ctx, c, ns, func(s *v1alpha1.Subscription) error {
 		got[s.Name] = fmt.Sprintf("ready=%s ended=%t", s.Status.Ready, s.Status.DeactivatedAt != nil)
 		slices.SortFunc(s.Status.Conditions, func(a, b metav1.Condition) int { return strings.Compare(a.Type, b.Type) })
 		for _, cond := range s.Status.Conditions {
@@ -299,7 +299,7 @@ func standing(ctx context.Context, t *testing.T, c client.Client, ns string, act
 	return got
 }
 
-func each(ctx context.Context, c client.Client, ns string, check func(*v1alpha1.Subscription) error) error {
+func forEach(ctx context.Context, c client.Client, ns string, check func(*v1alpha1.Subscription) error) error {
 	l := &v1alpha1.SubscriptionList{}
 	if err := c.List(ctx, l, client.InNamespace(ns)); err != nil {
 		return err
@@ -312,7 +312,7 @@ func each(ctx context.Context, c client.Client, ns string, check func(*v1alpha1.
 	return nil
 }
 
-func offer(ns, name string, requires ...string) *v1alpha1.Offering {
+func newOffering(ns, name string, requires ...string) *v1alpha1.Offering {
 	o := &v1alpha1.Offering{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name}}
 	for _, r := range requires {
 		o.Spec.Compatibility = &v1alpha1.Compatibility{RequiredOfferings: []v1alpha1.ObjectReference{{Namespace: ns, Name: r}}}
@@ -320,7 +320,7 @@ func offer(ns, name string, requires ...string) *v1alpha1.Offering {
 	return o
 }
 
-func sub(ns, name, parent, offering string) *v1alpha1.Subscription {
+func newSubscription(ns, name, parent, offering string) *v1alpha1.Subscription {
 	s := &v1alpha1.Subscription{
 		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name},
 		Spec:       v1alpha1.SubscriptionSpec{OfferingRef: v1alpha1.ObjectReference{Namespace: ns, Name: offering}},

@@ -20,14 +20,14 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// crowd is how many Subscriptions are looked at all the time.
-var crowd = flag.Int("crowd", 150, "Subscriptions in a crowd")
+// subscriptionCount is how many Subscriptions are looked at all the time.
+var subscriptionCount = flag.Int("crowd", 150, "Subscriptions in a crowd")
 
-// TestNewcomerInACrowd has the controllers look at a settled crowd as often as
+// TestActivationUnderLoad has the controllers look at a settled crowd as often as
 // they may, and subscribes one more. It does not wait until everybody has been
 // looked at, nobody else is written for it (provider-kubernetes#32), and all of them
 // are mirrored on the few connections of a pool (provider-sql#195).
-func TestNewcomerInACrowd(t *testing.T) {
+func TestActivationUnderLoad(t *testing.T) {
 	server, db := apitest.Own(t), pgtest.Database(t)
 	pool, err := postgres.Open(t.Context(), postgres.Config{DSN: db.DSN})
 	if err != nil {
@@ -38,35 +38,37 @@ func TestNewcomerInACrowd(t *testing.T) {
 		Client: server.Client(t), t: t, server: server, db: pgtest.DB{Pool: pool, DSN: db.DSN}, clock: clocktesting.NewFakePassiveClock(time.Time{}),
 	}
 	c.ns = apitest.Namespace(t, c.Client)
-	c.at("2026-04-01T09:10:00Z")
+	c.setClock("2026-04-01T09:10:00Z")
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
-	ended := c.control(ctx)
+	stopped := c.startControllers(ctx)
 
-	if err := c.Create(t.Context(), offer(c.ns, "suite")); err != nil {
+	if err := c.Create(t.Context(), newOffering(c.ns, "suite")); err != nil {
 		t.Fatal(err)
 	}
-	var hands errgroup.Group
-	hands.SetLimit(8)
-	for n := range *crowd {
-		hands.Go(func() error { return c.Create(t.Context(), sub(c.ns, fmt.Sprintf("member-%d", n), "", "suite")) })
+	var workers errgroup.Group
+	workers.SetLimit(8)
+	for n := range *subscriptionCount {
+		workers.Go(func() error {
+			return c.Create(t.Context(), newSubscription(c.ns, fmt.Sprintf("member-%d", n), "", "suite"))
+		})
 	}
-	if err := hands.Wait(); err != nil {
+	if err := workers.Wait(); err != nil {
 		t.Fatal(err)
 	}
-	settled := map[string]string{}
+	before := map[string]string{}
 	apitest.Eventually(t, "a settled crowd", func(ctx context.Context) (err error) {
-		settled, err = c.settled(ctx, *crowd)
+		before, err = c.syncedVersions(ctx, *subscriptionCount)
 		return err
 	})
 
-	if err := c.Create(t.Context(), sub(c.ns, "newcomer", "", "suite")); err != nil {
+	if err := c.Create(t.Context(), newSubscription(c.ns, "newcomer", "", "suite")); err != nil {
 		t.Fatal(err)
 	}
 	apitest.Eventually(t, "the newcomer's activation", func(ctx context.Context) error {
-		all, err := c.settled(ctx, *crowd+1)
+		all, err := c.syncedVersions(ctx, *subscriptionCount+1)
 		delete(all, "newcomer")
-		if diff := cmp.Diff(settled, all); err == nil && diff != "" {
+		if diff := cmp.Diff(before, all); err == nil && diff != "" {
 			t.Errorf("versions of the others: -before, +after the newcomer:\n%s", diff)
 		}
 		return err
@@ -77,24 +79,24 @@ func TestNewcomerInACrowd(t *testing.T) {
 		if err := db.Pool.QueryRow(ctx, "SELECT count(DISTINCT uid) FROM subscriptions WHERE activated_at IS NOT NULL").Scan(&mirrored); err != nil {
 			return err
 		}
-		if mirrored != *crowd+1 {
-			return fmt.Errorf("%d Subscriptions are mirrored as active, want %d", mirrored, *crowd+1)
+		if mirrored != *subscriptionCount+1 {
+			return fmt.Errorf("%d Subscriptions are mirrored as active, want %d", mirrored, *subscriptionCount+1)
 		}
 		return nil
 	})
 	if s := pool.Stat(); s.NewConnsCount() > 10 || s.TotalConns() > 4 {
-		t.Errorf("%d connections were made, and there are %d, for %d Subscriptions", s.NewConnsCount(), s.TotalConns(), *crowd+1)
+		t.Errorf("%d connections were made, and there are %d, for %d Subscriptions", s.NewConnsCount(), s.TotalConns(), *subscriptionCount+1)
 	}
 	invariants.Check(t, invariants.World{API: c.Client, DB: db.Pool, Cluster: "default", Aggregation: collection.DefaultAggregation, Rest: 50, Sessions: 4})
 	stop()
-	if err := <-ended; err != nil {
+	if err := <-stopped; err != nil {
 		t.Error(err)
 	}
 }
 
-// settled are the versions of so many Subscriptions, all of them active and with
+// syncedVersions are the versions of so many Subscriptions, all of them active and with
 // everything done that there is to do.
-func (c *cluster) settled(ctx context.Context, want int) (map[string]string, error) {
+func (c *cluster) syncedVersions(ctx context.Context, want int) (map[string]string, error) {
 	var all v1alpha1.SubscriptionList
 	if err := c.List(ctx, &all, client.InNamespace(c.ns)); err != nil {
 		return nil, err

@@ -19,23 +19,23 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/invariants"
 )
 
-// A death comes over a controller when its nth write has been carried out, and
+// A crash comes over a controller when its nth write has been carried out, and
 // before it hears of that: from then on nothing that it does reaches the API server.
-type death struct {
+type crash struct {
 	at int
 
 	mu     sync.Mutex
 	writes int
 }
 
-var errDead = errors.New("the controller is dead")
+var errCrashed = errors.New("the controller is dead")
 
-func (d *death) wrap(next http.RoundTripper) http.RoundTripper {
+func (cr *crash) wrap(next http.RoundTripper) http.RoundTripper {
 	return transport(func(r *http.Request) (*http.Response, error) {
 		if strings.Contains(r.URL.Path, "/events") {
 			return next.RoundTrip(r) // They are no state.
 		}
-		alive, last := d.step(r.Method != http.MethodGet)
+		alive, last := cr.step(r.Method != http.MethodGet)
 		switch {
 		case alive:
 			return next.RoundTrip(r)
@@ -44,119 +44,119 @@ func (d *death) wrap(next http.RoundTripper) http.RoundTripper {
 			if err != nil {
 				return nil, err
 			}
-			return nil, errors.Join(errDead, response.Body.Close())
+			return nil, errors.Join(errCrashed, response.Body.Close())
 		}
-		return nil, errDead
+		return nil, errCrashed
 	})
 }
 
 // step says whether a request goes through, and whether it is the last one.
-func (d *death) step(write bool) (alive, last bool) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if d.writes >= d.at {
+func (cr *crash) step(write bool) (alive, last bool) {
+	cr.mu.Lock()
+	defer cr.mu.Unlock()
+	if cr.writes >= cr.at {
 		return false, false
 	}
 	if !write {
 		return true, false
 	}
-	d.writes++
-	return d.writes < d.at, d.writes == d.at
+	cr.writes++
+	return cr.writes < cr.at, cr.writes == cr.at
 }
 
-func (d *death) came() bool {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	return d.writes >= d.at
+func (cr *crash) happened() bool {
+	cr.mu.Lock()
+	defer cr.mu.Unlock()
+	return cr.writes >= cr.at
 }
 
-// TestKilledController lets a controller die between any two of its writes, while a
+// TestConvergesAfterControllerCrash lets a controller die between any two of its writes, while a
 // family comes to life and loses what it requires, and starts another one.
 // The family ends as it does without, and nobody is activated or ended twice.
-func TestKilledController(t *testing.T) {
-	want, _ := killed(t, &death{at: 1 << 30})
-	deaths := 0
-	for at, died := 1, true; died; at++ {
+func TestConvergesAfterControllerCrash(t *testing.T) {
+	want, _ := runWithCrash(t, &crash{at: 1 << 30})
+	crashes := 0
+	for at, crashed := 1, true; crashed; at++ {
 		t.Run(fmt.Sprintf("AfterWrite%d", at), func(t *testing.T) {
-			died = false // Whatever becomes of this one.
+			crashed = false // Whatever becomes of this one.
 			var got map[string]string
-			if got, died = killed(t, &death{at: at}); died {
-				deaths++
+			if got, crashed = runWithCrash(t, &crash{at: at}); crashed {
+				crashes++
 			}
 			if diff := cmp.Diff(want, got); diff != "" {
 				t.Errorf("how the family ends: -without a death, +with one:\n%s", diff)
 			}
 		})
 	}
-	if deaths < 12 { // A finalizer and a status for six objects, at least.
-		t.Errorf("there were %d deaths, so this shows little", deaths)
+	if crashes < 12 { // A finalizer and a status for six objects, at least.
+		t.Errorf("there were %d deaths, so this shows little", crashes)
 	}
 }
 
-// killed plays the life of a small family, and says how it stands in the end and
+// runWithCrash plays the life of a small family, and says how it stands in the end and
 // whether the first controller died.
-func killed(t *testing.T, d *death) (stands map[string]string, died bool) {
+func runWithCrash(t *testing.T, cr *crash) (state map[string]string, crashed bool) {
 	t.Helper()
 	c := apitest.Client(t)
 	ns := apitest.Namespace(t, c)
 	for _, o := range []client.Object{
-		offer(ns, "suite"), offer(ns, "node"), offer(ns, "part", "node"),
-		sub(ns, "root", "", "suite"), sub(ns, "node", "root", "node"), sub(ns, "part", "root", "part"),
+		newOffering(ns, "suite"), newOffering(ns, "node"), newOffering(ns, "part", "node"),
+		newSubscription(ns, "root", "", "suite"), newSubscription(ns, "node", "root", "node"), newSubscription(ns, "part", "root", "part"),
 	} {
 		if err := c.Create(t.Context(), o); err != nil {
 			t.Fatal(err)
 		}
 	}
-	l := life{Client: c, ns: ns, activated: map[string]metav1.Time{}, ended: map[string]metav1.Time{}}
-	t.Run("First", func(t *testing.T) { control(t, d.wrap); l.live(t, d.came) })
-	died = d.came()
+	sc := scenario{Client: c, ns: ns, activated: map[string]metav1.Time{}, deactivated: map[string]metav1.Time{}}
+	t.Run("First", func(t *testing.T) { startControllers(t, cr.wrap); sc.run(t, cr.happened) })
+	crashed = cr.happened()
 	t.Run("Second", func(t *testing.T) {
-		control(t, newLine(0).wrap)
-		l.live(t, func() bool { return false })
+		startControllers(t, newFaultInjector(0).wrap)
+		sc.run(t, func() bool { return false })
 		invariants.Check(t, invariants.World{API: c, Rest: 10})
 	})
-	return standing(t.Context(), t, c, ns, l.activated), died
+	return familyState(t.Context(), t, c, ns, sc.activated), crashed
 }
 
-// A life is what was seen of a family's.
-type life struct {
+// A scenario is what was seen of a family's.
+type scenario struct {
 	client.Client
 
-	ns               string
-	activated, ended map[string]metav1.Time
+	ns                     string
+	activated, deactivated map[string]metav1.Time
 }
 
-// live waits for everybody's activation, takes the node away, and waits for the end
+// run waits for everybody's activation, takes the node away, and waits for the end
 // of who needs it; or until there is no use in waiting.
-func (l life) live(t *testing.T, over func() bool) {
+func (sc scenario) run(t *testing.T, aborted func() bool) {
 	t.Helper()
 	apitest.Eventually(t, "everybody's activation", func(ctx context.Context) error {
-		return l.each(ctx, t, over, func(s *v1alpha1.Subscription) bool { return s.Status.ActivatedAt != nil })
+		return sc.check(ctx, t, aborted, func(s *v1alpha1.Subscription) bool { return s.Status.ActivatedAt != nil })
 	})
-	if over() && len(l.activated) < 3 {
+	if aborted() && len(sc.activated) < 3 {
 		return
 	}
-	if err := l.Delete(t.Context(), sub(l.ns, "node", "", "node")); err != nil {
+	if err := sc.Delete(t.Context(), newSubscription(sc.ns, "node", "", "node")); err != nil {
 		t.Fatal(err)
 	}
 	apitest.Eventually(t, "the end of those who need the node", func(ctx context.Context) error {
-		return l.each(ctx, t, over, func(s *v1alpha1.Subscription) bool { return s.Name == "root" || settled(s) })
+		return sc.check(ctx, t, aborted, func(s *v1alpha1.Subscription) bool { return s.Name == "root" || isDeactivated(s) })
 	})
 }
 
-// settled says whether a Subscription has ended and says so.
-func settled(s *v1alpha1.Subscription) bool {
-	says := func(condition string) bool { return meta.IsStatusConditionFalse(s.Status.Conditions, condition) }
-	return s.Status.DeactivatedAt != nil && says(v1alpha1.TypeActive) && (s.DeletionTimestamp == nil || says(v1alpha1.TypeDeleting))
+// isDeactivated says whether a Subscription has ended and says so.
+func isDeactivated(s *v1alpha1.Subscription) bool {
+	isFalse := func(condition string) bool { return meta.IsStatusConditionFalse(s.Status.Conditions, condition) }
+	return s.Status.DeactivatedAt != nil && isFalse(v1alpha1.TypeActive) && (s.DeletionTimestamp == nil || isFalse(v1alpha1.TypeDeleting))
 }
 
-// each looks at everybody. What was decided once must not change, whoever looks, and
+// check looks at everybody. What was decided once must not change, whoever looks, and
 // nothing of the runtime's bookkeeping may be left.
-func (l life) each(ctx context.Context, t *testing.T, over func() bool, done func(*v1alpha1.Subscription) bool) error {
+func (sc scenario) check(ctx context.Context, t *testing.T, aborted func() bool, done func(*v1alpha1.Subscription) bool) error {
 	missing := ""
-	err := each(ctx, l.Client, l.ns, func(s *v1alpha1.Subscription) error {
-		same(t, s.Name+" was activated", l.activated, s.Name, s.Status.ActivatedAt)
-		same(t, s.Name+" has ended", l.ended, s.Name, s.Status.DeactivatedAt)
+	err := forEach(ctx, sc.Client, sc.ns, func(s *v1alpha1.Subscription) error {
+		assertUnchanged(t, s.Name+" was activated", sc.activated, s.Name, s.Status.ActivatedAt)
+		assertUnchanged(t, s.Name+" has ended", sc.deactivated, s.Name, s.Status.DeactivatedAt)
 		if len(s.Annotations) > 0 {
 			t.Errorf("%s has annotations %v", s.Name, s.Annotations)
 		}
@@ -165,13 +165,13 @@ func (l life) each(ctx context.Context, t *testing.T, over func() bool, done fun
 		}
 		return nil
 	})
-	if err == nil && missing != "" && !over() {
+	if err == nil && missing != "" && !aborted() {
 		err = errors.New(missing)
 	}
 	return err
 }
 
-func same(t *testing.T, what string, seen map[string]metav1.Time, name string, now *metav1.Time) {
+func assertUnchanged(t *testing.T, what string, seen map[string]metav1.Time, name string, now *metav1.Time) {
 	t.Helper()
 	before, known := seen[name]
 	switch {

@@ -43,16 +43,16 @@ type cluster struct {
 	clock  *clocktesting.FakePassiveClock
 }
 
-// pool is always there.
-type pool struct{ open *pgxpool.Pool }
+// staticPool is always there.
+type staticPool struct{ open *pgxpool.Pool }
 
-func (p pool) Pool() (*pgxpool.Pool, error) { return p.open, nil }
+func (p staticPool) Pool() (*pgxpool.Pool, error) { return p.open, nil }
 
-// control runs the controllers, and returns what ends when they do.
-func (c *cluster) control(ctx context.Context) <-chan error {
+// startControllers runs the controllers, and returns what ends when they do.
+func (c *cluster) startControllers(ctx context.Context) <-chan error {
 	c.t.Helper()
 	mgr := c.server.Manager(c.t)
-	m := mirror.New(pool{c.db.Pool}, "default", c.clock)
+	m := mirror.New(staticPool{c.db.Pool}, "default", c.clock)
 	o := reconciler.Options{Logger: logging.NewNopLogger(), Clock: c.clock, Poll: 200 * time.Millisecond, MaxConcurrentReconciles: 8, Limiter: ratelimiter.NewGlobal(1000)}
 	err := errors.Join(mgr.Add(m), offering.Setup(mgr, o, m, offering.Settings{}), subscription.Setup(mgr, o, m, subscription.Settings{}), restore.Setup(mgr, 20*time.Millisecond)) //nolint:contextcheck // Indexes are made before anything runs.
 	if err != nil {
@@ -63,8 +63,8 @@ func (c *cluster) control(ctx context.Context) <-chan error {
 	return done
 }
 
-// charges runs the charge collector for an hour.
-func (c *cluster) charges(at string) error {
+// runCharges runs the charge collector for an hour.
+func (c *cluster) runCharges(at string) error {
 	c.t.Helper()
 	s, err := chargerun.FromEnvironment(func(name string) string {
 		return map[string]string{"POSTGRES_CONNECTION_STRING": c.db.DSN, "SCHEDULED_TIMESTAMP": at}[name]
@@ -75,8 +75,8 @@ func (c *cluster) charges(at string) error {
 	return chargerun.Run(c.t.Context(), s, chargerun.Dependencies{Client: c.Client, Clock: c.clock, Log: logr.Discard()})
 }
 
-// at sets the clock.
-func (c *cluster) at(text string) {
+// setClock sets the clock.
+func (c *cluster) setClock(text string) {
 	c.t.Helper()
 	now, err := time.Parse(time.RFC3339, text)
 	if err != nil {
@@ -85,9 +85,9 @@ func (c *cluster) at(text string) {
 	c.clock.SetTime(now)
 }
 
-// become waits until each Subscription stands as it is to. One that is not there
+// waitForPeriods waits until each Subscription stands as it is to. One that is not there
 // is gone.
-func (c *cluster) become(what string, want map[string]string) {
+func (c *cluster) waitForPeriods(what string, want map[string]string) {
 	c.t.Helper()
 	apitest.Eventually(c.t, what, func(ctx context.Context) error {
 		got := map[string]string{}
@@ -99,7 +99,7 @@ func (c *cluster) become(what string, want map[string]string) {
 			case err != nil:
 				got[name] = "gone"
 			default:
-				got[name] = standsFrom(s)
+				got[name] = activePeriod(s)
 			}
 		}
 		if diff := cmp.Diff(want, got); diff != "" {
@@ -109,8 +109,8 @@ func (c *cluster) become(what string, want map[string]string) {
 	})
 }
 
-// standsFrom is from when to when one is billed.
-func standsFrom(s *v1alpha1.Subscription) string {
+// activePeriod is from when to when one is billed.
+func activePeriod(s *v1alpha1.Subscription) string {
 	text := ""
 	if at := s.Status.ActivatedAt; at != nil {
 		text = at.UTC().Format("15:04") + "-"
@@ -121,9 +121,9 @@ func standsFrom(s *v1alpha1.Subscription) string {
 	return text
 }
 
-// hour writes what others write in the course of an hour: more than an API server
+// advanceRevision writes what others write in the course of an hour: more than an API server
 // does when it starts.
-func (c *cluster) hour() {
+func (c *cluster) advanceRevision() {
 	c.t.Helper()
 	m := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: c.ns, Name: "others"}}
 	if err := c.Create(c.t.Context(), m); err != nil {
@@ -137,18 +137,18 @@ func (c *cluster) hour() {
 	}
 }
 
-// TestRestored restores an API server from a copy of an hour ago, under running
+// TestEtcdRestore restores an API server from a copy of an hour ago, under running
 // controllers (F8). Versions go back, and so do lives: of those who have begun or
 // ended since, the database knows, and what it knows stands. Nobody ends who has
 // not, and nothing is charged twice.
-func TestRestored(t *testing.T) {
+func TestEtcdRestore(t *testing.T) {
 	server := apitest.Own(t)
 	c := &cluster{Client: server.Client(t), t: t, server: server, db: pgtest.Database(t), clock: clocktesting.NewFakePassiveClock(time.Time{})}
 	c.ns = apitest.Namespace(t, c.Client)
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
-	c.at("2026-04-01T09:10:00Z")
-	ended := c.control(ctx)
+	c.setClock("2026-04-01T09:10:00Z")
+	stopped := c.startControllers(ctx)
 	fee := func(o *v1alpha1.Offering) *v1alpha1.Offering {
 		o.Spec.Pricing.SubscriptionFee = &v1alpha1.SubscriptionFee{TickAlignment: v1alpha1.TickAlignmentHourBoundary, Period: "1", PriceMicros: 40000000}
 		return o
@@ -161,55 +161,55 @@ func TestRestored(t *testing.T) {
 			}
 		}
 	}
-	create(fee(offer(c.ns, "suite")), fee(offer(c.ns, "node")), fee(offer(c.ns, "part", "node")),
-		sub(c.ns, "root", "", "suite"), sub(c.ns, "node", "root", "node"), sub(c.ns, "part", "root", "part"), sub(c.ns, "leaver", "root", "suite"),
-		sub(c.ns, "waiting", "root", "nothing-yet"))
-	c.become("the activations", map[string]string{"root": "09:10-", "node": "09:10-", "part": "09:10-", "leaver": "09:10-", "waiting": ""})
-	c.at("2026-04-01T10:05:00Z")
-	if err := c.charges("2026-04-01T10:00:00Z"); err != nil {
+	create(fee(newOffering(c.ns, "suite")), fee(newOffering(c.ns, "node")), fee(newOffering(c.ns, "part", "node")),
+		newSubscription(c.ns, "root", "", "suite"), newSubscription(c.ns, "node", "root", "node"), newSubscription(c.ns, "part", "root", "part"), newSubscription(c.ns, "leaver", "root", "suite"),
+		newSubscription(c.ns, "waiting", "root", "nothing-yet"))
+	c.waitForPeriods("the activations", map[string]string{"root": "09:10-", "node": "09:10-", "part": "09:10-", "leaver": "09:10-", "waiting": ""})
+	c.setClock("2026-04-01T10:05:00Z")
+	if err := c.runCharges("2026-04-01T10:00:00Z"); err != nil {
 		t.Fatal(err)
 	}
 
 	rollBack := server.Snapshot()
-	c.at("2026-04-01T10:30:00Z")
-	create(fee(offer(c.ns, "nothing-yet")), sub(c.ns, "late", "root", "suite"))
-	if err := errors.Join(c.Delete(t.Context(), sub(c.ns, "leaver", "", "")), c.Delete(t.Context(), sub(c.ns, "node", "", ""))); err != nil {
+	c.setClock("2026-04-01T10:30:00Z")
+	create(fee(newOffering(c.ns, "nothing-yet")), newSubscription(c.ns, "late", "root", "suite"))
+	if err := errors.Join(c.Delete(t.Context(), newSubscription(c.ns, "leaver", "", "")), c.Delete(t.Context(), newSubscription(c.ns, "node", "", ""))); err != nil {
 		t.Fatal(err)
 	}
-	c.become("what has happened since", map[string]string{
+	c.waitForPeriods("what has happened since", map[string]string{
 		"root": "09:10-", "node": "09:10-10:30", "part": "09:10-10:30", "leaver": "09:10-10:30", "waiting": "10:30-", "late": "10:30-",
 	})
-	c.at("2026-04-01T12:05:00Z")
-	apitest.Eventually(t, "a run that lets them go", func(context.Context) error { return c.charges("2026-04-01T12:00:00Z") }) //nolint:contextcheck // A cluster runs under its test's context. By then their ends have been mirrored.
-	c.become("the departures", map[string]string{"leaver": "gone", "node": "gone", "part": "09:10-10:30"})
-	w := invariants.World{API: c.Client, DB: c.db.Pool, Cluster: "default", Aggregation: collection.DefaultAggregation, Sessions: 4}
-	invariants.Check(t, w)
-	w.Before = invariants.Remember(t, w)
+	c.setClock("2026-04-01T12:05:00Z")
+	apitest.Eventually(t, "a run that lets them go", func(context.Context) error { return c.runCharges("2026-04-01T12:00:00Z") }) //nolint:contextcheck // A cluster runs under its test's context. By then their ends have been mirrored.
+	c.waitForPeriods("the departures", map[string]string{"leaver": "gone", "node": "gone", "part": "09:10-10:30"})
+	cfg := invariants.World{API: c.Client, DB: c.db.Pool, Cluster: "default", Aggregation: collection.DefaultAggregation, Sessions: 4}
+	invariants.Check(t, cfg)
+	cfg.Before = invariants.Remember(t, cfg)
 
-	c.hour()
+	c.advanceRevision()
 	rollBack()
 	select { // Whoever starts them again has them read everything anew.
-	case err := <-ended:
+	case err := <-stopped:
 		if !errors.Is(err, restore.ErrWentBack) {
 			t.Fatalf("the controllers ended: %v", err)
 		}
 	case <-time.After(2 * time.Minute):
 		t.Fatal("the controllers go on as if nothing had happened")
 	}
-	c.at("2026-04-01T13:05:00Z")
+	c.setClock("2026-04-01T13:05:00Z")
 	// Nobody but the database knows yet of what is lost, and that is said.
-	if err := c.charges("2026-04-01T13:00:00Z"); err == nil {
+	if err := c.runCharges("2026-04-01T13:00:00Z"); err == nil {
 		t.Error("a run on lives that the database knows otherwise says that it succeeded")
 	}
-	ended = c.control(ctx)
-	c.become("what has been true before", map[string]string{
+	stopped = c.startControllers(ctx)
+	c.waitForPeriods("what has been true before", map[string]string{
 		"root": "09:10-", "node": "09:10-10:30", "part": "09:10-10:30", "leaver": "09:10-10:30", "waiting": "10:30-", "late": "gone",
 	})
-	if err := c.charges("2026-04-01T13:00:00Z"); err != nil {
+	if err := c.runCharges("2026-04-01T13:00:00Z"); err != nil {
 		t.Errorf("a run after that: %v", err)
 	}
-	w.Rest = *rest
-	found, err := w.Violations(t)
+	cfg.Rest = *quietPolls
+	found, err := cfg.Violations(t)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -217,7 +217,7 @@ func TestRestored(t *testing.T) {
 		t.Errorf("whoever was created since is gone, and nobody can know whether it has ended. Want that alone, got %q", found)
 	}
 	stop()
-	if err := <-ended; err != nil {
+	if err := <-stopped; err != nil {
 		t.Error(err)
 	}
 }

@@ -58,7 +58,7 @@ func ControllerManager(t testing.TB, controllers ...string) {
 		t.Fatalf("cannot start the controller manager: %v", err)
 	}
 	t.Cleanup(func() {
-		end(t, cmd)
+		terminate(t, cmd)
 		_ = log.Close()
 		if text, err := os.ReadFile(log.Name()); err == nil && t.Failed() {
 			t.Logf("the controller manager said:\n%s", text)
@@ -66,8 +66,8 @@ func ControllerManager(t testing.TB, controllers ...string) {
 	})
 }
 
-// end asks a process to stop, and kills it if it does not.
-func end(t testing.TB, cmd *exec.Cmd) {
+// terminate asks a process to stop, and kills it if it does not.
+func terminate(t testing.TB, cmd *exec.Cmd) {
 	t.Helper()
 	if err := cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Errorf("cannot stop process %d: %v", cmd.Process.Pid, err)

@@ -17,18 +17,18 @@ import (
 func Kubectl(t testing.TB) func(stdin string, args ...string) (string, error) {
 	t.Helper()
 	file := Kubeconfig(t, "kubectl")
-	folder := filepath.Dir(file)
+	configDir := filepath.Dir(file)
 	dir, err := assets()
 	if err != nil {
 		t.Fatal(err)
 	}
 	return func(stdin string, args ...string) (string, error) {
-		var out, complaint bytes.Buffer
+		var out, stderr bytes.Buffer
 		cmd := exec.Command(filepath.Join(dir, "kubectl"), args...)
-		cmd.Env = append(os.Environ(), "KUBECONFIG="+file, "KUBECACHEDIR="+filepath.Join(folder, "cache"))
-		cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(stdin), &out, &complaint
+		cmd.Env = append(os.Environ(), "KUBECONFIG="+file, "KUBECACHEDIR="+filepath.Join(configDir, "cache"))
+		cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(stdin), &out, &stderr
 		if err := cmd.Run(); err != nil {
-			return out.String(), fmt.Errorf("cannot run kubectl %s: %w\n%s", strings.Join(args, " "), err, &complaint)
+			return out.String(), fmt.Errorf("cannot run kubectl %s: %w\n%s", strings.Join(args, " "), err, &stderr)
 		}
 		return out.String(), nil
 	}

@@ -14,7 +14,7 @@ import (
 // RelaxReferences lets references without a namespace in, as the definitions of older
 // releases did, until the returned function is called. At is the way to the
 // reference, below the spec.
-func RelaxReferences(t testing.TB, c client.Client, kind string, at ...string) (restore func()) {
+func RelaxReferences(t testing.TB, c client.Client, kind string, path ...string) (restore func()) {
 	t.Helper()
 	ctx := t.Context()
 	crd := &apiextensionsv1.CustomResourceDefinition{}
@@ -22,22 +22,22 @@ func RelaxReferences(t testing.TB, c client.Client, kind string, at ...string) (
 	if err := c.Get(ctx, key, crd); err != nil {
 		t.Fatal(err)
 	}
-	present := crd.Spec.DeepCopy()
+	original := crd.Spec.DeepCopy()
 	reference := crd.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties["spec"]
-	var change func(s apiextensionsv1.JSONSchemaProps, at []string) apiextensionsv1.JSONSchemaProps
-	change = func(s apiextensionsv1.JSONSchemaProps, at []string) apiextensionsv1.JSONSchemaProps {
-		if len(at) == 0 {
+	var change func(s apiextensionsv1.JSONSchemaProps, path []string) apiextensionsv1.JSONSchemaProps
+	change = func(s apiextensionsv1.JSONSchemaProps, path []string) apiextensionsv1.JSONSchemaProps {
+		if len(path) == 0 {
 			s.Required = []string{"name"}
 			return s
 		}
-		if at[0] == "[]" {
-			*s.Items.Schema = change(*s.Items.Schema, at[1:])
+		if path[0] == "[]" {
+			*s.Items.Schema = change(*s.Items.Schema, path[1:])
 			return s
 		}
-		s.Properties[at[0]] = change(s.Properties[at[0]], at[1:])
+		s.Properties[path[0]] = change(s.Properties[path[0]], path[1:])
 		return s
 	}
-	crd.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties["spec"] = change(reference, at)
+	crd.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties["spec"] = change(reference, path)
 	if err := c.Update(ctx, crd); err != nil {
 		t.Fatal(err)
 	}
@@ -45,7 +45,7 @@ func RelaxReferences(t testing.TB, c client.Client, kind string, at ...string) (
 		if err := c.Get(ctx, key, crd); err != nil {
 			t.Fatal(err)
 		}
-		crd.Spec = *present
+		crd.Spec = *original
 		if err := c.Update(ctx, crd); err != nil {
 			t.Fatal(err)
 		}

@@ -104,7 +104,7 @@ func (s *Server) do(what string, do func() error) {
 }
 
 // kill ends the one process that runs a program on a folder of this server.
-func (s *Server) kill(program, folder string) {
+func (s *Server) kill(program, dir string) {
 	s.t.Helper()
 	lines, err := filepath.Glob("/proc/[0-9]*/cmdline")
 	if err != nil {
@@ -116,7 +116,7 @@ func (s *Server) kill(program, folder string) {
 			continue // It has ended meanwhile.
 		}
 		command, arguments, _ := strings.Cut(string(text), "\x00")
-		if filepath.Base(command) != program || !strings.Contains(arguments, folder) {
+		if filepath.Base(command) != program || !strings.Contains(arguments, dir) {
 			continue
 		}
 		pid, err := strconv.Atoi(filepath.Base(filepath.Dir(line)))
@@ -134,5 +134,5 @@ func (s *Server) kill(program, folder string) {
 		})
 		return
 	}
-	s.t.Fatalf("cannot find %s of %s", program, folder)
+	s.t.Fatalf("cannot find %s of %s", program, dir)
 }

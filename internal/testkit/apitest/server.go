@@ -23,9 +23,9 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// patience is how long a control plane may take to start or to stop. Machines
+// controlPlaneTimeout is how long a control plane may take to start or to stop. Machines
 // that run tests are often busy.
-const patience = 3 * time.Minute
+const controlPlaneTimeout = 3 * time.Minute
 
 // server is the one server of this test binary.
 var server struct {
@@ -113,7 +113,7 @@ func start(t testing.TB) *envtest.Environment {
 	defer server.mu.Unlock()
 
 	if server.env == nil && server.err == nil {
-		server.env, server.err = newServer()
+		server.env, server.err = startShared()
 	}
 	if server.err != nil {
 		t.Fatalf("cannot start an API server: %v", server.err)
@@ -122,7 +122,7 @@ func start(t testing.TB) *envtest.Environment {
 	return server.env
 }
 
-func newServer() (*envtest.Environment, error) {
+func startShared() (*envtest.Environment, error) {
 	env, err := environment()
 	if err != nil {
 		return nil, err
@@ -158,8 +158,8 @@ func environment() (*envtest.Environment, error) {
 		CRDDirectoryPaths:        []string{filepath.Join(root, "package", "crds")},
 		ErrorIfCRDPathMissing:    true,
 		Scheme:                   Scheme(),
-		ControlPlaneStartTimeout: patience,
-		ControlPlaneStopTimeout:  patience,
+		ControlPlaneStartTimeout: controlPlaneTimeout,
+		ControlPlaneStopTimeout:  controlPlaneTimeout,
 	}, nil
 }
 

@@ -23,38 +23,38 @@ type Door struct{ envtest.WebhookInstallOptions }
 // NewDoor makes one. Nobody stands at it yet.
 func NewDoor(t testing.TB) Door {
 	t.Helper()
-	d := Door{}
-	if err := d.PrepWithoutInstalling(); err != nil {
+	e := Door{}
+	if err := e.PrepWithoutInstalling(); err != nil {
 		t.Fatalf("cannot make a certificate for webhooks: %v", err)
 	}
 	t.Cleanup(func() {
-		if err := d.Cleanup(); err != nil {
+		if err := e.Cleanup(); err != nil {
 			t.Errorf("cannot remove the certificate for webhooks: %v", err)
 		}
 	})
-	return d
+	return e
 }
 
 // Address is that of the door.
-func (d Door) Address() string {
-	return net.JoinHostPort(d.LocalServingHost, strconv.Itoa(d.LocalServingPort))
+func (e Door) Address() string {
+	return net.JoinHostPort(e.LocalServingHost, strconv.Itoa(e.LocalServingPort))
 }
 
 // Serve has a manager serve its webhooks there.
-func (d Door) Serve(o *ctrl.Options) {
-	o.WebhookServer = webhook.NewServer(webhook.Options{Host: d.LocalServingHost, Port: d.LocalServingPort, CertDir: d.LocalServingCertDir})
+func (e Door) Serve(o *ctrl.Options) {
+	o.WebhookServer = webhook.NewServer(webhook.Options{Host: e.LocalServingHost, Port: e.LocalServingPort, CertDir: e.LocalServingCertDir})
 }
 
 // Install applies the webhook configuration that is shipped until the test ends,
 // but for the Service that fronts the controller in a cluster: the API server asks
 // at the door.
-func (d Door) Install(t testing.TB, c client.Client) *admissionregistrationv1.ValidatingWebhookConfiguration {
+func (e Door) Install(t testing.TB, c client.Client) *admissionregistrationv1.ValidatingWebhookConfiguration {
 	t.Helper()
 	hook := ShippedWebhooks(t)
 	for i := range hook.Webhooks {
-		asked := &hook.Webhooks[i].ClientConfig
-		url := "https://" + d.Address() + *asked.Service.Path
-		*asked = admissionregistrationv1.WebhookClientConfig{URL: &url, CABundle: d.LocalServingCAData}
+		config := &hook.Webhooks[i].ClientConfig
+		url := "https://" + e.Address() + *config.Service.Path
+		*config = admissionregistrationv1.WebhookClientConfig{URL: &url, CABundle: e.LocalServingCAData}
 	}
 	if err := c.Create(t.Context(), hook); err != nil {
 		t.Fatalf("cannot install the webhooks: %v", err)

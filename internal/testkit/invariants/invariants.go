@@ -64,9 +64,9 @@ type World struct {
 }
 
 // Check fails the test for everything that does not hold.
-func Check(t testing.TB, w World) {
+func Check(t testing.TB, cfg World) {
 	t.Helper()
-	found, err := w.Violations(t)
+	found, err := cfg.Violations(t)
 	if err != nil {
 		t.Errorf("cannot check the invariants: %v", err)
 	}
@@ -77,23 +77,23 @@ func Check(t testing.TB, w World) {
 
 // Violations are all sentences about what does not hold. They begin with the
 // number of the invariant.
-func (w World) Violations(t testing.TB) ([]string, error) {
+func (cfg World) Violations(t testing.TB) ([]string, error) {
 	t.Helper()
 	checks := []func(context.Context) ([]string, error){}
-	if w.DB != nil {
-		checks = append(checks, w.rows, w.past, w.recomputed)
+	if cfg.DB != nil {
+		checks = append(checks, cfg.rows, cfg.finalRowsUnchanged, cfg.recomputed)
 	}
-	if w.API != nil {
-		checks = append(checks, w.lives, w.families, w.records)
+	if cfg.API != nil {
+		checks = append(checks, cfg.activePeriods, cfg.families, cfg.records)
 	}
-	if w.API != nil && w.DB != nil {
-		checks = append(checks, w.buckets, w.departed)
+	if cfg.API != nil && cfg.DB != nil {
+		checks = append(checks, cfg.buckets, cfg.released)
 	}
-	if w.API != nil && w.Rest > 0 {
-		checks = append(checks, w.rest)
+	if cfg.API != nil && cfg.Rest > 0 {
+		checks = append(checks, cfg.converged)
 	}
-	if w.DB != nil {
-		checks = append(checks, w.sessions)
+	if cfg.DB != nil {
+		checks = append(checks, cfg.sessions)
 	}
 
 	var all []string
@@ -104,15 +104,15 @@ func (w World) Violations(t testing.TB) ([]string, error) {
 			return all, err
 		}
 	}
-	if w.DB != nil && w.Replay != nil {
-		all = append(all, w.replay(t)...)
+	if cfg.DB != nil && cfg.Replay != nil {
+		all = append(all, cfg.replay(t)...)
 	}
 	return all, nil
 }
 
-// texts runs a query of one text column.
-func (w World) texts(ctx context.Context, sql string, args ...any) ([]string, error) {
-	rows, err := w.DB.Query(ctx, sql, args...)
+// queryStrings runs a query of one text column.
+func (cfg World) queryStrings(ctx context.Context, sql string, args ...any) ([]string, error) {
+	rows, err := cfg.DB.Query(ctx, sql, args...)
 	if err != nil {
 		return nil, err
 	}

@@ -26,12 +26,12 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// unguarded lets history be changed.
-const unguarded = `ALTER TABLE subscription_charges DISABLE TRIGGER finalized_charge_is_history;
+// disableTriggers lets history be changed.
+const disableTriggers = `ALTER TABLE subscription_charges DISABLE TRIGGER finalized_charge_is_history;
 	ALTER TABLE subscriptions DISABLE TRIGGER subscription_version_is_history;`
 
-// guarded puts the guards back.
-const guarded = `;ALTER TABLE subscription_charges ENABLE ALWAYS TRIGGER finalized_charge_is_history;`
+// enableTrigger puts the guards back.
+const enableTrigger = `;ALTER TABLE subscription_charges ENABLE ALWAYS TRIGGER finalized_charge_is_history;`
 
 // TestViolations breaks each of them, one at a time.
 func TestViolations(t *testing.T) {
@@ -40,7 +40,7 @@ func TestViolations(t *testing.T) {
 
 		reason string
 		sql    string
-		after  func(w *invariants.World)
+		after  func(cfg *invariants.World)
 		want   []string // The numbers of what does not hold.
 	}{
 		"Sound": {reason: "Charges as they have to be, and what is shown of them."},
@@ -50,16 +50,16 @@ func TestViolations(t *testing.T) {
 		},
 		"Changed": {
 			reason: "A final row was written again, with the same figures.",
-			after: func(w *invariants.World) {
-				for about := range w.Before {
-					w.Before[about] = strings.Replace(w.Before[about], `"updated_at"`, `"updated"`, 1)
+			after: func(cfg *invariants.World) {
+				for key := range cfg.Before {
+					cfg.Before[key] = strings.Replace(cfg.Before[key], `"updated_at"`, `"updated"`, 1)
 				}
 			},
 			want: []string{"I2"},
 		},
 		"Amount": {
 			reason: "A micro less, which the bucket and the calculation notice.",
-			sql:    unguarded + `UPDATE subscription_charges SET amount_micros = 37437 WHERE charge_source = 'cpuHour'` + guarded, want: []string{"I2", "I3"},
+			sql:    disableTriggers + `UPDATE subscription_charges SET amount_micros = 37437 WHERE charge_source = 'cpuHour'` + enableTrigger, want: []string{"I2", "I3"},
 		},
 		"Bucket": {
 			reason:  "What is shown lacks a micro.",
@@ -75,26 +75,26 @@ func TestViolations(t *testing.T) {
 		},
 		"BeforeItBegan": {
 			reason: "Charged for an hour before the life.",
-			sql: unguarded + `UPDATE subscriptions SET activated_at = '2026-04-01T10:15:00Z';
-				UPDATE subscription_charges SET details = '{}' WHERE amount_micros = 1` + guarded,
+			sql: disableTriggers + `UPDATE subscriptions SET activated_at = '2026-04-01T10:15:00Z';
+				UPDATE subscription_charges SET details = '{}' WHERE amount_micros = 1` + enableTrigger,
 			objects: objects{sub: func(s *v1alpha1.Subscription) { s.Status.ActivatedAt = instant("2026-04-01T10:15:00Z") }},
 			want:    []string{"I3", "I4"},
 		},
 		"Gap": {
 			reason: "The watermark vouches for an hour without a row.",
-			sql:    unguarded + `DELETE FROM subscription_charges WHERE amount_micros = 30000000` + guarded, want: []string{"I2", "I3", "I4"},
+			sql:    disableTriggers + `DELETE FROM subscription_charges WHERE amount_micros = 30000000` + enableTrigger, want: []string{"I2", "I3", "I4"},
 		},
 		"TwoEnds": {
 			reason: "It ended, and then later.",
-			sql: unguarded + `UPDATE subscriptions SET deactivated_at = '2026-04-01T11:00:00Z';
+			sql: disableTriggers + `UPDATE subscriptions SET deactivated_at = '2026-04-01T11:00:00Z';
 				INSERT INTO subscriptions (cluster_id, namespace, name, uid, generation, content_hash, valid_from, activated_at, deactivated_at, offering_namespace, offering_name, offering_uid, spec)
-				SELECT cluster_id, namespace, name, uid, generation, 'b', valid_from + interval '1 hour', activated_at, '2026-04-01T12:00:00Z', offering_namespace, offering_name, offering_uid, spec FROM subscriptions` + guarded,
+				SELECT cluster_id, namespace, name, uid, generation, 'b', valid_from + interval '1 hour', activated_at, '2026-04-01T12:00:00Z', offering_namespace, offering_name, offering_uid, spec FROM subscriptions` + enableTrigger,
 			objects: objects{sub: func(s *v1alpha1.Subscription) { s.Status.DeactivatedAt = instant("2026-04-01T12:00:00Z") }},
 			want:    []string{"I5"},
 		},
 		"Reopened": {
 			reason: "It ended, and the object says that it has not.",
-			sql:    unguarded + `UPDATE subscriptions SET deactivated_at = '2026-04-01T11:00:00Z'` + guarded, want: []string{"I5"},
+			sql:    disableTriggers + `UPDATE subscriptions SET deactivated_at = '2026-04-01T11:00:00Z'` + enableTrigger, want: []string{"I5"},
 		},
 		"EndBeforeTheBeginning": {
 			reason:  "Time went back.",
@@ -123,19 +123,19 @@ func TestViolations(t *testing.T) {
 		},
 		"LetGoTooEarly": {
 			reason:  "It is gone, and the hour of its end is not settled.",
-			sql:     unguarded + `UPDATE subscriptions SET deactivated_at = '2026-04-01T11:20:00Z'` + guarded,
+			sql:     disableTriggers + `UPDATE subscriptions SET deactivated_at = '2026-04-01T11:20:00Z'` + enableTrigger,
 			objects: objects{gone: true}, want: []string{"I7"},
 		},
 		"LetGoInTime": {
 			reason:  "It is gone, and everything of it is final.",
-			sql:     unguarded + `UPDATE subscriptions SET deactivated_at = '2026-04-01T11:00:00Z'` + guarded,
+			sql:     disableTriggers + `UPDATE subscriptions SET deactivated_at = '2026-04-01T11:00:00Z'` + enableTrigger,
 			objects: objects{gone: true},
 		},
 		"WritesAgain": {
 			reason: "The same run writes a row as it was.",
-			after: func(w *invariants.World) {
-				w.Replay = func() error {
-					_, err := w.DB.Exec(t.Context(), "UPDATE subscription_watermarks SET updated_at = updated_at")
+			after: func(cfg *invariants.World) {
+				cfg.Replay = func() error {
+					_, err := cfg.DB.Exec(t.Context(), "UPDATE subscription_watermarks SET updated_at = updated_at")
 					return err
 				}
 			},
@@ -143,15 +143,17 @@ func TestViolations(t *testing.T) {
 		},
 		"FailsAgain": {
 			reason: "The same run fails.",
-			after:  func(w *invariants.World) { w.Replay = func() error { return errors.New("it does not work") } }, want: []string{"I8"},
+			after:  func(cfg *invariants.World) { cfg.Replay = func() error { return errors.New("it does not work") } }, want: []string{"I8"},
 		},
 		"Unrecorded": {
 			reason: "One run has left no record.",
-			after:  func(w *invariants.World) { w.Records[types.NamespacedName{Namespace: "finops", Name: "hourly"}] = 2 }, want: []string{"I10"},
+			after: func(cfg *invariants.World) {
+				cfg.Records[types.NamespacedName{Namespace: "finops", Name: "hourly"}] = 2
+			}, want: []string{"I10"},
 		},
 		"RecordedNowhere": {
 			reason: "The records of a CostJob are not there, as it is not.",
-			after:  func(w *invariants.World) { w.Records[types.NamespacedName{Namespace: "finops", Name: "daily"}] = 0 }, want: []string{"I10"},
+			after:  func(cfg *invariants.World) { cfg.Records[types.NamespacedName{Namespace: "finops", Name: "daily"}] = 0 }, want: []string{"I10"},
 		},
 		"RecordedOtherwise": {
 			reason: "The newest record and the status say different things.",
@@ -164,26 +166,26 @@ func TestViolations(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			db := pgtest.Database(t)
-			db.Run(t, read(t))
-			w := invariants.World{
+			db.Run(t, readFixture(t))
+			cfg := invariants.World{
 				API: tc.client(), DB: db.Pool, Cluster: "test", Aggregation: "namespace,pod,container", Replay: func() error { return nil }, Rest: 3,
 				Records: map[types.NamespacedName]int{{Namespace: "finops", Name: "hourly"}: 1},
 			}
-			w.Before = invariants.Remember(t, w)
+			cfg.Before = invariants.Remember(t, cfg)
 			if tc.sql != "" {
 				db.Run(t, tc.sql)
 			}
 			if tc.after != nil {
-				tc.after(&w)
+				tc.after(&cfg)
 			}
-			found, err := w.Violations(t)
+			found, err := cfg.Violations(t)
 			if err != nil {
 				t.Fatal(err)
 			}
 			var got []string
 			for _, f := range found {
-				number, _, _ := strings.Cut(f, ":")
-				got = append(got, number)
+				invariant, _, _ := strings.Cut(f, ":")
+				got = append(got, invariant)
 			}
 			slices.Sort(got)
 			if diff := cmp.Diff(tc.want, slices.Compact(got)); diff != "" {
@@ -193,10 +195,10 @@ func TestViolations(t *testing.T) {
 	}
 }
 
-// TestSessions leaves somebody in a transaction, with a lock.
-func TestSessions(t *testing.T) {
+// TestDetectsLeakedSession leaves somebody in a transaction, with a lock.
+func TestDetectsLeakedSession(t *testing.T) {
 	db := pgtest.Database(t)
-	db.Run(t, read(t))
+	db.Run(t, readFixture(t))
 	config := db.Pool.Config().ConnConfig.Copy()
 	config.RuntimeParams["application_name"] = "a run"
 	conn, err := pgx.ConnectConfig(t.Context(), config)
@@ -206,8 +208,8 @@ func TestSessions(t *testing.T) {
 	if _, err := conn.Exec(t.Context(), "SELECT pg_advisory_lock(1); BEGIN"); err != nil {
 		t.Fatal(err)
 	}
-	w := invariants.World{DB: db.Pool, Cluster: "test", Aggregation: "namespace,pod,container", Patience: time.Second}
-	found, err := w.Violations(t)
+	cfg := invariants.World{DB: db.Pool, Cluster: "test", Aggregation: "namespace,pod,container", Patience: time.Second}
+	found, err := cfg.Violations(t)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -217,12 +219,12 @@ func TestSessions(t *testing.T) {
 	if err := conn.Close(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	w.Patience = 0
-	invariants.Check(t, w)
+	cfg.Patience = 0
+	invariants.Check(t, cfg)
 }
 
-// TestUnrest has somebody write between any two looks.
-func TestUnrest(t *testing.T) {
+// TestDetectsContinuousWrites has somebody write between any two looks.
+func TestDetectsContinuousWrites(t *testing.T) {
 	writes := 0
 	api := interceptor.NewClient(objects{}.client().(client.WithWatch), interceptor.Funcs{
 		List: func(ctx context.Context, c client.WithWatch, l client.ObjectList, opts ...client.ListOption) error {
@@ -240,8 +242,8 @@ func TestUnrest(t *testing.T) {
 			return c.List(ctx, l, opts...)
 		},
 	})
-	w := invariants.World{API: api, Rest: 3, Patience: time.Second}
-	found, err := w.Violations(t)
+	cfg := invariants.World{API: api, Rest: 3, Patience: time.Second}
+	found, err := cfg.Violations(t)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -267,7 +269,7 @@ func (o objects) client() client.Client {
 		Granularity: "day", Start: *instant("2026-04-01T00:00:00Z"), EndExclusive: *instant("2026-04-02T00:00:00Z"), Current: 70037438,
 		Breakdown: []v1alpha1.CostMetric{{Name: "subscription", Current: 70000000, Projected: 100000000}, {Name: "cpuHour", Current: 37438}},
 	}}
-	sold := &v1alpha1.Offering{ObjectMeta: metav1.ObjectMeta{Namespace: "catalogue", Name: "postgres"}}
+	offering := &v1alpha1.Offering{ObjectMeta: metav1.ObjectMeta{Namespace: "catalogue", Name: "postgres"}}
 	job := &v1alpha1.CostJob{ObjectMeta: metav1.ObjectMeta{Namespace: "finops", Name: "hourly"}, Status: v1alpha1.CostJobStatus{
 		LastExecutionTime: instant("2026-04-01T12:00:00Z"), LastExecutionStatus: v1alpha1.ExecutionStatusSuccess,
 		ExecutionHistory: []v1alpha1.ExecutionRecord{{ExecutionTime: *instant("2026-04-01T12:00:00Z"), Status: v1alpha1.ExecutionStatusSuccess}},
@@ -276,12 +278,12 @@ func (o objects) client() client.Client {
 		o.sub(sub)
 	}
 	if o.offering != nil {
-		o.offering(sold)
+		o.offering(offering)
 	}
 	if o.job != nil {
 		o.job(job)
 	}
-	all := append([]client.Object{sold, job}, o.others...)
+	all := append([]client.Object{offering, job}, o.others...)
 	if !o.gone {
 		all = append(all, sub)
 	}
@@ -309,8 +311,8 @@ func instant(text string) *metav1.Time {
 	return &metav1.Time{Time: t}
 }
 
-// read is the world of the audit's tests: two hours of one Subscription.
-func read(t *testing.T) string {
+// readFixture is the world of the audit's tests: two hours of one Subscription.
+func readFixture(t *testing.T) string {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join("..", "..", "jobs", "audit", "testdata", "world.sql"))
 	if err != nil {

@@ -9,16 +9,16 @@ import (
 )
 
 // subscriptions are all there are.
-func (w World) subscriptions(ctx context.Context) ([]v1alpha1.Subscription, error) {
+func (cfg World) subscriptions(ctx context.Context) ([]v1alpha1.Subscription, error) {
 	var l v1alpha1.SubscriptionList
-	err := w.API.List(ctx, &l)
+	err := cfg.API.List(ctx, &l)
 	return l.Items, err
 }
 
-// lives looks at what each Subscription says of itself, and of its life in the
+// activePeriods looks at what each Subscription says of itself, and of its life in the
 // database.
-func (w World) lives(ctx context.Context) ([]string, error) {
-	all, err := w.subscriptions(ctx)
+func (cfg World) activePeriods(ctx context.Context) ([]string, error) {
+	all, err := cfg.subscriptions(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -29,12 +29,12 @@ func (w World) lives(ctx context.Context) ([]string, error) {
 		if from != nil && to != nil && to.Before(from) {
 			found = append(found, fmt.Sprintf("I5: %s/%s ended at %s and began at %s", s.Namespace, s.Name, to, from))
 		}
-		if w.DB == nil {
+		if cfg.DB == nil {
 			continue
 		}
 		var mirroredFrom, mirroredTo *time.Time
-		err := w.DB.QueryRow(ctx, "SELECT max(activated_at), max(deactivated_at) FROM subscriptions WHERE cluster_id = $1 AND uid = $2",
-			w.Cluster, string(s.UID)).Scan(&mirroredFrom, &mirroredTo)
+		err := cfg.DB.QueryRow(ctx, "SELECT max(activated_at), max(deactivated_at) FROM subscriptions WHERE cluster_id = $1 AND uid = $2",
+			cfg.Cluster, string(s.UID)).Scan(&mirroredFrom, &mirroredTo)
 		if err != nil {
 			return found, err
 		}
@@ -51,22 +51,22 @@ func active(s *v1alpha1.Subscription) bool {
 }
 
 // families looks at what everybody's being active rests on.
-func (w World) families(ctx context.Context) ([]string, error) {
-	all, err := w.subscriptions(ctx)
+func (cfg World) families(ctx context.Context) ([]string, error) {
+	all, err := cfg.subscriptions(ctx)
 	if err != nil {
 		return nil, err
 	}
-	var sold v1alpha1.OfferingList
-	if err := w.API.List(ctx, &sold); err != nil {
+	var list v1alpha1.OfferingList
+	if err := cfg.API.List(ctx, &list); err != nil {
 		return nil, err
 	}
 	offerings := map[v1alpha1.ObjectReference]*v1alpha1.Offering{}
-	for i := range sold.Items {
-		offerings[v1alpha1.ObjectReference{Namespace: sold.Items[i].Namespace, Name: sold.Items[i].Name}] = &sold.Items[i]
+	for i := range list.Items {
+		offerings[v1alpha1.ObjectReference{Namespace: list.Items[i].Namespace, Name: list.Items[i].Name}] = &list.Items[i]
 	}
-	named := map[v1alpha1.ObjectReference]*v1alpha1.Subscription{}
+	byName := map[v1alpha1.ObjectReference]*v1alpha1.Subscription{}
 	for i := range all {
-		named[v1alpha1.ObjectReference{Namespace: all[i].Namespace, Name: all[i].Name}] = &all[i]
+		byName[v1alpha1.ObjectReference{Namespace: all[i].Namespace, Name: all[i].Name}] = &all[i]
 	}
 
 	var found []string
@@ -76,7 +76,7 @@ func (w World) families(ctx context.Context) ([]string, error) {
 			continue
 		}
 		if p := s.Spec.Parent; p != nil && !orphaned(s) {
-			if parent := named[p.SubscriptionRef]; parent == nil || parent.Status.DeactivatedAt != nil {
+			if parent := byName[p.SubscriptionRef]; parent == nil || parent.Status.DeactivatedAt != nil {
 				found = append(found, fmt.Sprintf("I6: %s/%s is active, and its parent is not", s.Namespace, s.Name))
 			}
 		}
@@ -85,7 +85,7 @@ func (w World) families(ctx context.Context) ([]string, error) {
 			continue
 		}
 		for _, required := range o.Spec.Compatibility.RequiredOfferings {
-			if !covered(s, required, all, named) {
+			if !covered(s, required, all, byName) {
 				found = append(found, fmt.Sprintf("I6: %s/%s is active, and nobody covers %s/%s", s.Namespace, s.Name, required.Namespace, required.Name))
 			}
 		}
@@ -99,38 +99,38 @@ func orphaned(s *v1alpha1.Subscription) bool {
 
 // covered reports whether some active member of the family has the Offering that
 // is not below the one who requires it.
-func covered(s *v1alpha1.Subscription, required v1alpha1.ObjectReference, all []v1alpha1.Subscription, named map[v1alpha1.ObjectReference]*v1alpha1.Subscription) bool {
+func covered(s *v1alpha1.Subscription, required v1alpha1.ObjectReference, all []v1alpha1.Subscription, byName map[v1alpha1.ObjectReference]*v1alpha1.Subscription) bool {
 	for i := range all {
 		p := &all[i]
-		if p.Status.CompatibilityRoot == s.Status.CompatibilityRoot && active(p) && p.Spec.OfferingRef == required && !below(p, s, named) {
+		if p.Status.CompatibilityRoot == s.Status.CompatibilityRoot && active(p) && p.Spec.OfferingRef == required && !isSelfOrDescendant(p, s, byName) {
 			return true
 		}
 	}
 	return false
 }
 
-// below reports whether one is another, or among its descendants.
-func below(s, of *v1alpha1.Subscription, named map[v1alpha1.ObjectReference]*v1alpha1.Subscription) bool {
-	for range len(named) + 1 { // Parents may go round in a circle.
+// isSelfOrDescendant reports whether one is another, or among its descendants.
+func isSelfOrDescendant(s, ancestor *v1alpha1.Subscription, byName map[v1alpha1.ObjectReference]*v1alpha1.Subscription) bool {
+	for range len(byName) + 1 { // Parents may go round in a circle.
 		if s == nil {
 			return false
 		}
-		if s.UID == of.UID {
+		if s.UID == ancestor.UID {
 			return true
 		}
 		if s.Spec.Parent == nil {
 			return false
 		}
-		s = named[s.Spec.Parent.SubscriptionRef]
+		s = byName[s.Spec.Parent.SubscriptionRef]
 	}
 	return false
 }
 
-// departed checks that every hour of a record without an object is final. A
+// released checks that every hour of a record without an object is final. A
 // restored object counts for its original record. The last hours of a superseded
 // record are billed to its successor.
-func (w World) departed(ctx context.Context) ([]string, error) {
-	all, err := w.subscriptions(ctx)
+func (cfg World) released(ctx context.Context) ([]string, error) {
+	all, err := cfg.subscriptions(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -138,7 +138,7 @@ func (w World) departed(ctx context.Context) ([]string, error) {
 	for i := range all {
 		uids = append(uids, string(all[i].UID))
 	}
-	return w.texts(ctx, `
+	return cfg.queryStrings(ctx, `
 SELECT concat_ws(' ', 'I7:', v.namespace || '/' || v.name, 'lived from', v.activated_at, 'to', v.deactivated_at,
        'and is gone, settled through', w.finalized_through)
   FROM (SELECT DISTINCT ON (uid) * FROM subscriptions WHERE cluster_id = $1 ORDER BY uid, id DESC) AS v
@@ -152,5 +152,5 @@ SELECT concat_ws(' ', 'I7:', v.namespace || '/' || v.name, 'lived from', v.activ
         OR m.superseded_by IS NULL AND (w.finalized_through IS NULL OR w.finalized_through + interval '1 hour' < v.deactivated_at)
         OR EXISTS (SELECT FROM subscription_charges AS c
                     WHERE c.cluster_id = $1 AND c.subscription_uid = v.uid AND NOT c.finalized))
- ORDER BY 1`, w.Cluster, uids)
+ ORDER BY 1`, cfg.Cluster, uids)
 }

@@ -14,10 +14,10 @@ import (
 )
 
 // rows looks at what the database alone can tell.
-func (w World) rows(ctx context.Context) ([]string, error) {
+func (cfg World) rows(ctx context.Context) ([]string, error) {
 	var all []string
-	for _, sql := range []string{singleSQL, guardedSQL, withinLifeSQL, gapsSQL, mirroredLivesSQL} {
-		found, err := w.texts(ctx, sql, w.Cluster)
+	for _, sql := range []string{uniqueChargesSQL, triggerEnabledSQL, withinActivePeriodSQL, gapsSQL, stableTimestampsSQL} {
+		found, err := cfg.queryStrings(ctx, sql, cfg.Cluster)
 		if err != nil {
 			return nil, err
 		}
@@ -27,7 +27,7 @@ func (w World) rows(ctx context.Context) ([]string, error) {
 }
 
 const (
-	singleSQL = `
+	uniqueChargesSQL = `
 SELECT concat_ws(' ', 'I1:', subscription_uid, window_start, charge_source, 'has', count(*), 'rows, the least of', min(amount_micros))
   FROM subscription_charges
  WHERE cluster_id = $1
@@ -36,7 +36,7 @@ HAVING count(*) > 1 OR min(amount_micros) < 0
  ORDER BY 1`
 
 	// A trigger that is disabled anywhere lets history be changed there.
-	guardedSQL = `
+	triggerEnabledSQL = `
 SELECT 'I2: nothing guards the final rows of ' || c.relname
   FROM pg_class AS c
  WHERE $1::text <> ''
@@ -47,7 +47,7 @@ SELECT 'I2: nothing guards the final rows of ' || c.relname
 
 	// The closing tick of a fee may lie ahead of the end; how far and how much is
 	// computed again (I3). Usage ends with the life.
-	withinLifeSQL = `
+	withinActivePeriodSQL = `
 SELECT DISTINCT concat_ws(' ', 'I4:', v.namespace || '/' || v.name, 'lives from', v.activated_at, 'to', v.deactivated_at,
        'and has a row of', c.amount_micros, 'for', c.charge_source, 'at', c.window_start)
   FROM subscription_charges AS c
@@ -74,7 +74,7 @@ SELECT concat_ws(' ', 'I4:', v.namespace || '/' || v.name, 'has no final fee for
  ORDER BY 1`
 
 	// What one version tells of a life, no later one tells otherwise.
-	mirroredLivesSQL = `
+	stableTimestampsSQL = `
 SELECT DISTINCT concat_ws(' ', 'I5:', later.namespace || '/' || later.name, 'lived from', earlier.activated_at, 'to', earlier.deactivated_at,
        'and then from', later.activated_at, 'to', later.deactivated_at)
   FROM subscriptions AS earlier
@@ -91,56 +91,56 @@ type Past map[string]string
 
 // Remember notes what is final now, so that a later look can tell whether it has
 // changed (I2).
-func Remember(t testing.TB, w World) Past {
+func Remember(t testing.TB, cfg World) Past {
 	t.Helper()
-	past, err := w.final(t.Context())
+	snapshot, err := cfg.finalRows(t.Context())
 	if err != nil {
 		t.Fatalf("cannot remember what is final: %v", err)
 	}
-	return past
+	return snapshot
 }
 
-func (w World) final(ctx context.Context) (Past, error) {
-	rows, err := w.DB.Query(ctx, `
+func (cfg World) finalRows(ctx context.Context) (Past, error) {
+	rows, err := cfg.DB.Query(ctx, `
 SELECT concat_ws(' ', subscription_uid, window_start, charge_source), to_jsonb(c)::text
   FROM subscription_charges AS c
- WHERE cluster_id = $1 AND finalized`, w.Cluster)
+ WHERE cluster_id = $1 AND finalized`, cfg.Cluster)
 	if err != nil {
 		return nil, err
 	}
 	defer rows.Close()
-	past := Past{}
+	snapshot := Past{}
 	for rows.Next() {
-		var about, row string
-		if err := rows.Scan(&about, &row); err != nil {
+		var key, row string
+		if err := rows.Scan(&key, &row); err != nil {
 			return nil, err
 		}
-		past[about] = row
+		snapshot[key] = row
 	}
-	return past, rows.Err()
+	return snapshot, rows.Err()
 }
 
-func (w World) past(ctx context.Context) ([]string, error) {
-	if len(w.Before) == 0 {
+func (cfg World) finalRowsUnchanged(ctx context.Context) ([]string, error) {
+	if len(cfg.Before) == 0 {
 		return nil, nil
 	}
-	now, err := w.final(ctx)
+	now, err := cfg.finalRows(ctx)
 	if err != nil {
 		return nil, err
 	}
 	var found []string
-	for about, row := range w.Before {
-		if now[about] != row {
-			found = append(found, fmt.Sprintf("I2: the final row %s was %s and is %s", about, row, now[about]))
+	for key, row := range cfg.Before {
+		if now[key] != row {
+			found = append(found, fmt.Sprintf("I2: the final row %s was %s and is %s", key, row, now[key]))
 		}
 	}
 	return found, nil
 }
 
 // recomputed has everything final computed again from what is stored.
-func (w World) recomputed(ctx context.Context) ([]string, error) {
-	settings := audit.Settings{ClusterID: w.Cluster, Aggregation: w.Aggregation}
-	settings.Database.DSN = w.DB.Config().ConnString()
+func (cfg World) recomputed(ctx context.Context) ([]string, error) {
+	settings := audit.Settings{ClusterID: cfg.Cluster, Aggregation: cfg.Aggregation}
+	settings.Database.DSN = cfg.DB.Config().ConnString()
 	var out strings.Builder
 	result, err := audit.Verify(ctx, settings, audit.Request{}, &out)
 	if err != nil {
@@ -153,8 +153,8 @@ func (w World) recomputed(ctx context.Context) ([]string, error) {
 
 	var rows int64
 	var sum string
-	err = w.DB.QueryRow(ctx, `SELECT count(*), coalesce(sum(amount_micros), 0)::text FROM subscription_charges
-		 WHERE cluster_id = $1 AND finalized`, w.Cluster).Scan(&rows, &sum)
+	err = cfg.DB.QueryRow(ctx, `SELECT count(*), coalesce(sum(amount_micros), 0)::text FROM subscription_charges
+		 WHERE cluster_id = $1 AND finalized`, cfg.Cluster).Scan(&rows, &sum)
 	if err != nil {
 		return nil, err
 	}
@@ -167,13 +167,13 @@ func (w World) recomputed(ctx context.Context) ([]string, error) {
 
 // replay does the last run again. The server counts what is written, also what is
 // written as it was.
-func (w World) replay(t testing.TB) []string {
+func (cfg World) replay(t testing.TB) []string {
 	t.Helper()
-	before := pgtest.Changes(t, w.DB)
-	if err := w.Replay(); err != nil {
+	before := pgtest.Changes(t, cfg.DB)
+	if err := cfg.Replay(); err != nil {
 		return []string{fmt.Sprintf("I8: the last run again: %v", err)}
 	}
-	if diff := cmp.Diff(before, pgtest.Changes(t, w.DB)); diff != "" {
+	if diff := cmp.Diff(before, pgtest.Changes(t, cfg.DB)); diff != "" {
 		return []string{"I8: rows that the same run has written again: -before, +after:\n" + diff}
 	}
 	return nil

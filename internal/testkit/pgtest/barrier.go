@@ -12,7 +12,7 @@ import (
 // StopAt makes the server wait when it is about to insert a row, NEW, of a table
 // for which a condition holds, and strikes then. What it returns lets the server
 // go on, and waits for the striker.
-func StopAt(t testing.TB, pool *pgxpool.Pool, table, condition string, strike func()) (release func()) {
+func StopAt(t testing.TB, pool *pgxpool.Pool, table, condition string, inject func()) (release func()) {
 	t.Helper()
 	const barrier = 4711
 	holder, err := pgx.ConnectConfig(t.Context(), pool.Config().ConnConfig)
@@ -27,13 +27,13 @@ func StopAt(t testing.TB, pool *pgxpool.Pool, table, condition string, strike fu
 	if err != nil {
 		t.Fatal(err)
 	}
-	struck := make(chan struct{})
+	injected := make(chan struct{})
 	go func() {
-		defer close(struck)
-		strike()
+		defer close(injected)
+		inject()
 	}()
 	return func() {
-		<-struck
+		<-injected
 		_ = holder.Close(context.Background())
 	}
 }
@@ -41,11 +41,11 @@ func StopAt(t testing.TB, pool *pgxpool.Pool, table, condition string, strike fu
 // Await waits until there is a session, but for the asking one, of which something
 // holds that pg_stat_activity tells.
 func Await(t testing.TB, pool *pgxpool.Pool, condition string) {
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), sessionTimeout)
 	defer cancel()
-	for there := false; !there; {
+	for found := false; !found; {
 		err := pool.QueryRow(ctx, `SELECT EXISTS (SELECT FROM pg_stat_activity
-			WHERE datname = current_database() AND pid <> pg_backend_pid() AND `+condition+")").Scan(&there)
+			WHERE datname = current_database() AND pid <> pg_backend_pid() AND `+condition+")").Scan(&found)
 		if err != nil {
 			t.Errorf("cannot wait for a session of which %s: %v", condition, err)
 			return

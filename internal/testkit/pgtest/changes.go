@@ -25,7 +25,7 @@ type Change struct {
 // anybody else have to have been closed by the test.
 func Changes(t testing.TB, pool *pgxpool.Pool) map[string]Change {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), sessionTimeout)
 	defer cancel()
 
 	pool.Reset()
@@ -58,8 +58,8 @@ func Changes(t testing.TB, pool *pgxpool.Pool) map[string]Change {
 	return changes
 }
 
-// patience is how long sessions may take to end once they were told to.
-const patience = time.Minute
+// sessionTimeout is how long sessions may take to end once they were told to.
+const sessionTimeout = time.Minute
 
 const (
 	othersSQL = `

@@ -9,9 +9,9 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// Fill writes until the disk is full: first much at a time, then page by page.
+// fillDisk writes until the disk is full: first much at a time, then page by page.
 // What it returns makes room again.
-func Fill(t testing.TB, pool *pgxpool.Pool) (empty func()) {
+func fillDisk(t testing.TB, pool *pgxpool.Pool) (empty func()) {
 	t.Helper()
 	if _, err := pool.Exec(t.Context(), "CREATE TABLE ballast (filler TEXT NOT NULL); ALTER TABLE ballast ALTER COLUMN filler SET STORAGE PLAIN"); err != nil {
 		t.Fatal(err)
@@ -19,9 +19,9 @@ func Fill(t testing.TB, pool *pgxpool.Pool) (empty func()) {
 	for _, rows := range []int{1000, 100, 10, 1} {
 		for full := false; !full; {
 			_, err := pool.Exec(t.Context(), "INSERT INTO ballast SELECT repeat('x', 8000) FROM generate_series(1, $1::int)", rows)
-			var failed *pgconn.PgError
+			var pgErr *pgconn.PgError
 			switch {
-			case errors.As(err, &failed) && failed.Code == pgerrcode.DiskFull:
+			case errors.As(err, &pgErr) && pgErr.Code == pgerrcode.DiskFull:
 				full = true
 			case err != nil:
 				t.Fatal(err)

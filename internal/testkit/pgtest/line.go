@@ -19,9 +19,9 @@ type Line struct {
 
 	server string
 
-	mu      sync.Mutex
-	commits int // So many more until the cut; none if it is not above zero.
-	seen    int
+	mu     sync.Mutex
+	dropAt int // So many more until the cut; none if it is not above zero.
+	seen   int
 }
 
 // NewLine lays a line to a database.
@@ -35,9 +35,9 @@ func NewLine(t testing.TB, dsn string) *Line {
 	if err != nil {
 		t.Fatal(err)
 	}
-	l := &Line{server: u.Host}
+	p := &Line{server: u.Host}
 	u.Host = listener.Addr().String()
-	l.DSN = u.String()
+	p.DSN = u.String()
 	var open sync.WaitGroup
 	open.Go(func() {
 		for {
@@ -45,82 +45,82 @@ func NewLine(t testing.TB, dsn string) *Line {
 			if err != nil {
 				return // The test is over.
 			}
-			open.Go(func() { l.carry(client) })
+			open.Go(func() { p.forward(client) })
 		}
 	})
 	t.Cleanup(func() {
 		_ = listener.Close()
 		open.Wait()
 	})
-	return l
+	return p
 }
 
 // CutAfter cuts the line once the server has carried out the n-th commit from now
 // on. It counts from one.
-func (l *Line) CutAfter(n int) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.commits, l.seen = n, 0
+func (p *Line) CutAfter(n int) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.dropAt, p.seen = n, 0
 }
 
 // Commits is how many there were since the line was last told when to be cut.
-func (l *Line) Commits() int {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.seen
+func (p *Line) Commits() int {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.seen
 }
 
-func (l *Line) cuts() bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.seen++
-	return l.seen == l.commits
+func (p *Line) countCommit() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.seen++
+	return p.seen == p.dropAt
 }
 
-// carry carries a connection until either end closes it, or it is cut.
-func (l *Line) carry(client net.Conn) {
+// forward carries a connection until either end closes it, or it is cut.
+func (p *Line) forward(client net.Conn) {
 	defer func() { _ = client.Close() }()
-	server, err := net.Dial("tcp", l.server)
+	server, err := net.Dial("tcp", p.server)
 	if err != nil {
 		return // To the client it is a connection that ends.
 	}
 
-	answered := make(chan struct{})
+	copied := make(chan struct{})
 	go func() {
-		defer close(answered)
+		defer close(copied)
 		_, _ = io.Copy(client, server) // An error is an end.
 		_ = client.Close()
 	}()
-	defer func() { <-answered }()
+	defer func() { <-copied }()
 	defer func() { _ = server.Close() }()
 
 	in := bufio.NewReader(client)
 	for first := true; ; first = false {
-		message, err := read(in, first)
+		message, err := readMessage(in, first)
 		if err != nil {
 			return
 		}
-		cut := !first && isCommit(message) && l.cuts()
-		if cut {
+		drop := !first && isCommit(message) && p.countCommit()
+		if drop {
 			_ = client.Close() // Before the server is asked: whatever it says, nobody hears it.
-			message = append(message, goodbye...)
+			message = append(message, terminateMessage...)
 		}
 		if _, err := server.Write(message); err != nil {
 			return
 		}
-		if cut {
+		if drop {
 			_, _ = io.Copy(io.Discard, server) // It commits, and then closes.
 			return
 		}
 	}
 }
 
-// goodbye is what a client says that has nothing more to say.
-var goodbye = []byte{'X', 0, 0, 0, 4}
+// terminateMessage is what a client says that has nothing more to say.
+var terminateMessage = []byte{'X', 0, 0, 0, 4}
 
-// read reads one message: its kind, but for the first of a session, its length
+// readMessage reads one message: its kind, but for the first of a session, its length
 // and the rest.
-func read(in *bufio.Reader, first bool) ([]byte, error) {
+func readMessage(in *bufio.Reader, first bool) ([]byte, error) {
 	head := 5
 	if first {
 		head = 4

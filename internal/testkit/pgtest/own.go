@@ -21,9 +21,9 @@ type Server struct {
 	// DSN is the superuser's, of a migrated database.
 	DSN string
 
-	t     testing.TB
-	ask   io.WriteCloser
-	reply *bufio.Reader
+	t      testing.TB
+	stdin  io.WriteCloser
+	stdout *bufio.Reader
 }
 
 // Own runs a server for one test, whatever server the others share.
@@ -34,9 +34,9 @@ func Own(t testing.TB) *Server {
 		t.Fatal(err)
 	}
 	harness := exec.Command("go", "run", "-C", filepath.Join(root, "cluster"), "./cmd/harness", "postgres", "--commands", "--fsync") // Durable, so that a crash takes nothing that was committed.
-	harness.SysProcAttr = ownMounts()
+	harness.SysProcAttr = mountNamespace()
 	harness.Stderr = os.Stderr
-	ask, err := harness.StdinPipe()
+	stdin, err := harness.StdinPipe()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,14 +47,14 @@ func Own(t testing.TB) *Server {
 	if err := harness.Start(); err != nil {
 		t.Fatalf("cannot start the harness: %v", err)
 	}
-	s := &Server{t: t, ask: ask, reply: bufio.NewReader(out)}
+	s := &Server{t: t, stdin: stdin, stdout: bufio.NewReader(out)}
 	t.Cleanup(func() {
-		_ = ask.Close() // The server goes with its input.
+		_ = stdin.Close() // The server goes with its input.
 		if err := harness.Wait(); err != nil {
 			t.Errorf("cannot stop the server: %v", err)
 		}
 	})
-	s.DSN = s.line()
+	s.DSN = s.readLine()
 	pool, err := postgres.Open(t.Context(), postgres.Config{DSN: s.DSN, Application: "pgtest"})
 	if err != nil {
 		t.Fatalf("cannot migrate the test's database: %v", err)
@@ -64,27 +64,27 @@ func Own(t testing.TB) *Server {
 }
 
 // Halt takes the server away. Its data stays.
-func (s *Server) Halt() { s.tell("halt") }
+func (s *Server) Halt() { s.command("halt") }
 
 // Crash takes it away in the middle of whatever it does. What was committed stays.
-func (s *Server) Crash() { s.tell("crash") }
+func (s *Server) Crash() { s.command("crash") }
 
 // Resume gives it back, at the same address.
-func (s *Server) Resume() { s.tell("resume") }
+func (s *Server) Resume() { s.command("resume") }
 
-func (s *Server) tell(what string) {
+func (s *Server) command(command string) {
 	s.t.Helper()
-	if done := s.answer(what); done != what {
-		s.t.Fatalf("told the server to %s, it did %q", what, done)
+	if done := s.request(command); done != command {
+		s.t.Fatalf("told the server to %s, it did %q", command, done)
 	}
 }
 
-func (s *Server) answer(what string) string {
+func (s *Server) request(command string) string {
 	s.t.Helper()
-	if _, err := fmt.Fprintln(s.ask, what); err != nil {
-		s.t.Fatalf("cannot tell the server to %s: %v", what, err)
+	if _, err := fmt.Fprintln(s.stdin, command); err != nil {
+		s.t.Fatalf("cannot tell the server to %s: %v", command, err)
 	}
-	return s.line()
+	return s.readLine()
 }
 
 // Database is the server's, and the test's own way into it.
@@ -107,7 +107,7 @@ func (s *Server) OnSmallDisk() DB {
 		s.t.Fatal(err)
 	}
 	for _, sql := range []string{
-		"CREATE TABLESPACE small LOCATION '" + s.answer("disk") + "'",
+		"CREATE TABLESPACE small LOCATION '" + s.request("disk") + "'",
 		"CREATE DATABASE small TEMPLATE template0 ENCODING 'UTF8' TABLESPACE small",
 	} {
 		if err := execOn(s.t.Context(), admin, sql); err != nil {
@@ -122,9 +122,9 @@ func (s *Server) OnSmallDisk() DB {
 	return db
 }
 
-// ownMounts lets a program mount what nobody else sees. It needs no root where
+// mountNamespace lets a program mount what nobody else sees. It needs no root where
 // users may make namespaces.
-func ownMounts() *syscall.SysProcAttr {
+func mountNamespace() *syscall.SysProcAttr {
 	attr := &syscall.SysProcAttr{Unshareflags: syscall.CLONE_NEWNS}
 	if uid, gid := os.Geteuid(), os.Getegid(); uid != 0 {
 		const mount = 21 // CAP_SYS_ADMIN
@@ -135,9 +135,9 @@ func ownMounts() *syscall.SysProcAttr {
 	return attr
 }
 
-func (s *Server) line() string {
+func (s *Server) readLine() string {
 	s.t.Helper()
-	line, err := s.reply.ReadString('\n')
+	line, err := s.stdout.ReadString('\n')
 	if err != nil {
 		s.t.Fatalf("the server does not answer: %v", err)
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-func TestDatabasesAreApart(t *testing.T) {
+func TestDatabasesAreIsolated(t *testing.T) {
 	first, second := pgtest.Database(t), pgtest.Database(t)
 
 	_, err := first.Pool.Exec(t.Context(),

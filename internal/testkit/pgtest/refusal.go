@@ -27,7 +27,7 @@ func Refusals() map[string]Refusal {
 			Make: func(t testing.TB) (DB, string, func() func()) {
 				t.Helper()
 				db := Own(t).OnSmallDisk()
-				return db, db.DSN, func() func() { return Fill(t, db.Pool) }
+				return db, db.DSN, func() func() { return fillDisk(t, db.Pool) }
 			},
 		},
 		"ReadOnly": {
@@ -79,7 +79,7 @@ func Refusals() map[string]Refusal {
 
 // Role returns the DSN of a role that may what the database's owner may, and what
 // alters that role and nobody else, as in "CONNECTION LIMIT 17".
-func Role(t testing.TB, db DB) (dsn string, alterRole func(how string)) {
+func Role(t testing.TB, db DB) (dsn string, alterRole func(options string)) {
 	t.Helper()
 	u, err := url.Parse(db.DSN)
 	if err != nil {
@@ -94,9 +94,9 @@ func Role(t testing.TB, db DB) (dsn string, alterRole func(how string)) {
 	})
 	alter(t, db, "GRANT "+pgx.Identifier{db.Pool.Config().ConnConfig.User}.Sanitize()+" TO "+role)
 	u.User = url.UserPassword(role, "role")
-	return u.String(), func(how string) {
+	return u.String(), func(options string) {
 		t.Helper()
-		alter(t, db, "ALTER ROLE "+role+" "+how)
+		alter(t, db, "ALTER ROLE "+role+" "+options)
 	}
 }
 

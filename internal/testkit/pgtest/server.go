@@ -23,10 +23,10 @@ var (
 	// server is one per test binary.
 	server = sync.OnceValues(findServer)
 
-	// leash is the harness's standard input. It is kept, because a file that
+	// harnessStdin is the harness's standard input. It is kept, because a file that
 	// nothing refers to is closed by the garbage collector, and the server
 	// would go in the middle of a test.
-	leash io.Closer //nolint:unused // Held, not used.
+	harnessStdin io.Closer //nolint:unused // Held, not used.
 )
 
 func findServer() (string, error) {
@@ -46,7 +46,7 @@ func startServer() (string, error) {
 	}
 	harness := exec.Command("go", "run", "-C", filepath.Join(root, "cluster"), "./cmd/harness", "postgres")
 	harness.Stderr = os.Stderr
-	if leash, err = harness.StdinPipe(); err != nil {
+	if harnessStdin, err = harness.StdinPipe(); err != nil {
 		return "", fmt.Errorf("cannot hold the harness by its input: %w", err)
 	}
 	out, err := harness.StdoutPipe()

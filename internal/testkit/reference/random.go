@@ -10,10 +10,10 @@ import (
 var Meters = []string{"cpuHour", "gpuHour", "ramGbHour", "pvGbHour", "networkGb"}
 
 var (
-	kinds      = []string{"deployment", "statefulset", "daemonset", job, "cronjob", "replicaset", "rollout", "Deployment", ""}
-	wanted     = []string{"", "", "Deployment", "StatefulSet", "DaemonSet", "Job", "CronJob", "ReplicaSet", pod}
-	namespaces = []string{"red", "green", "blue", "__idle__", "__unmounted__", "__unallocated__"}
-	names      = []string{"api", "pg", "sync", "sync-1", "sync-29584140", "sync-29584140-1", "sync-", "-7", "api-x", "api-6d5f7c9b84", "pg 6f1c", "%", "a_i", ""}
+	kinds       = []string{"deployment", "statefulset", "daemonset", job, "cronjob", "replicaset", "rollout", "Deployment", ""}
+	sourceKinds = []string{"", "", "Deployment", "StatefulSet", "DaemonSet", "Job", "CronJob", "ReplicaSet", pod}
+	namespaces  = []string{"red", "green", "blue", "__idle__", "__unmounted__", "__unallocated__"}
+	names       = []string{"api", "pg", "sync", "sync-1", "sync-29584140", "sync-29584140-1", "sync-", "-7", "api-x", "api-6d5f7c9b84", "pg 6f1c", "%", "a_i", ""}
 )
 
 // RandomRows draws measured rows of one hour, small enough a world that
@@ -96,7 +96,7 @@ func RandomSubscription(r *rand.Rand, around time.Time, hours int) Subscription 
 		s.Meters = append(s.Meters, meter)
 	}
 	for range r.IntN(4) {
-		src := Source{Kind: pick(r, wanted)}
+		src := Source{Kind: pick(r, sourceKinds)}
 		if r.IntN(2) == 0 {
 			src.Namespace = pick(r, namespaces)
 		}

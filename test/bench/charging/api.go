@@ -18,21 +18,21 @@ import (
 
 // catalogue is where the Offering of all members lies, and crowd where they lie.
 const (
-	catalogue = "catalogue"
-	crowd     = "crowd"
-	offered   = "both"
+	catalogue    = "catalogue"
+	tenant       = "crowd"
+	offeringName = "both"
 )
 
-// begin is when all members were activated.
-var begin = time.Date(2026, time.March, 5, 0, 0, 0, 0, time.UTC)
+// activatedAt is when all members were activated.
+var activatedAt = time.Date(2026, time.March, 5, 0, 0, 0, 0, time.UTC)
 
-// member is the n-th Subscription, with what a real one carries around.
-func member(n int) v1alpha1.Subscription {
-	written := metav1.NewTime(begin)
+// subscription is the n-th Subscription, with what a real one carries around.
+func subscription(n int) v1alpha1.Subscription {
+	written := metav1.NewTime(activatedAt)
 	fields := `{"f:metadata":{"f:finalizers":{".":{},"v:\"finops.stakater.com/subscription\"":{}}},"f:spec":{".":{},"f:offeringRef":{".":{},"f:name":{},"f:namespace":{}},"f:usageSources":{}}}`
 	return v1alpha1.Subscription{
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: crowd, Name: fmt.Sprintf("member-%d", n), UID: types.UID(fmt.Sprintf("00000000-0000-4000-8000-%012d", n)),
+			Namespace: tenant, Name: fmt.Sprintf("member-%d", n), UID: types.UID(fmt.Sprintf("00000000-0000-4000-8000-%012d", n)),
 			ResourceVersion: "1", Generation: 1, Finalizers: []string{v1alpha1.SubscriptionFinalizer}, CreationTimestamp: written,
 			Labels: map[string]string{"app.kubernetes.io/managed-by": "crossplane", "crossplane.io/composite": fmt.Sprintf("tenant-%d", n)},
 			ManagedFields: []metav1.ManagedFieldsEntry{
@@ -41,7 +41,7 @@ func member(n int) v1alpha1.Subscription {
 			},
 		},
 		Spec: v1alpha1.SubscriptionSpec{
-			OfferingRef:  v1alpha1.ObjectReference{Namespace: catalogue, Name: offered},
+			OfferingRef:  v1alpha1.ObjectReference{Namespace: catalogue, Name: offeringName},
 			UsageSources: []v1alpha1.UsageSource{{Namespace: fmt.Sprintf("ns-%d", n)}},
 		},
 		Status: v1alpha1.SubscriptionStatus{ActivatedAt: &written},
@@ -51,7 +51,7 @@ func member(n int) v1alpha1.Subscription {
 // offering is what all members are charged on: a fee and two meters.
 func offering() v1alpha1.Offering {
 	return v1alpha1.Offering{
-		ObjectMeta: metav1.ObjectMeta{Namespace: catalogue, Name: offered, UID: "10000000-0000-4000-8000-000000000001", Generation: 1},
+		ObjectMeta: metav1.ObjectMeta{Namespace: catalogue, Name: offeringName, UID: "10000000-0000-4000-8000-000000000001", Generation: 1},
 		Spec: v1alpha1.OfferingSpec{Pricing: v1alpha1.Pricing{
 			SubscriptionFee: &v1alpha1.SubscriptionFee{TickAlignment: v1alpha1.TickAlignmentHourBoundary, Period: "1", PriceMicros: 1000},
 			ResourcePricing: []v1alpha1.Meter{{Name: v1alpha1.MeterCPUHour}, {Name: v1alpha1.MeterRAMGbHour}},
@@ -59,16 +59,16 @@ func offering() v1alpha1.Offering {
 	}
 }
 
-// A crowdAPI answers what a charge run asks an API server, for any number of
+// A stubAPI answers what a charge run asks an API server, for any number of
 // members, so that what is measured is the run and not the server.
-type crowdAPI struct {
+type stubAPI struct {
 	size    int
 	patched atomic.Int64
 }
 
-func (a *crowdAPI) handler() http.Handler {
+func (a *stubAPI) handler() http.Handler {
 	mux := http.NewServeMux()
-	answer := func(object any) http.HandlerFunc {
+	respond := func(object any) http.HandlerFunc {
 		return func(w http.ResponseWriter, _ *http.Request) { reply(w, object) }
 	}
 	version := metav1.GroupVersionForDiscovery{GroupVersion: v1alpha1.GroupVersion.String(), Version: v1alpha1.GroupVersion.Version}
@@ -82,10 +82,10 @@ func (a *crowdAPI) handler() http.Handler {
 		})
 	}
 	path := "/apis/" + v1alpha1.GroupVersion.String()
-	mux.HandleFunc("GET /api", answer(metav1.APIVersions{TypeMeta: metav1.TypeMeta{Kind: "APIVersions"}, Versions: []string{"v1"}}))
-	mux.HandleFunc("GET /apis", answer(metav1.APIGroupList{TypeMeta: metav1.TypeMeta{Kind: "APIGroupList", APIVersion: "v1"}, Groups: []metav1.APIGroup{group}}))
-	mux.HandleFunc("GET /apis/"+v1alpha1.GroupVersion.Group, answer(group))
-	mux.HandleFunc("GET "+path, answer(resources))
+	mux.HandleFunc("GET /api", respond(metav1.APIVersions{TypeMeta: metav1.TypeMeta{Kind: "APIVersions"}, Versions: []string{"v1"}}))
+	mux.HandleFunc("GET /apis", respond(metav1.APIGroupList{TypeMeta: metav1.TypeMeta{Kind: "APIGroupList", APIVersion: "v1"}, Groups: []metav1.APIGroup{group}}))
+	mux.HandleFunc("GET /apis/"+v1alpha1.GroupVersion.Group, respond(group))
+	mux.HandleFunc("GET "+path, respond(resources))
 
 	offerings := &v1alpha1.OfferingList{Items: []v1alpha1.Offering{offering()}}
 	offerings.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("OfferingList"))
@@ -93,15 +93,15 @@ func (a *crowdAPI) handler() http.Handler {
 	books.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("PriceBookList"))
 	jobs := &v1alpha1.CostJobList{}
 	jobs.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("CostJobList"))
-	mux.HandleFunc("GET "+path+"/offerings", answer(offerings))
-	mux.HandleFunc("GET "+path+"/pricebooks", answer(books))
-	mux.HandleFunc("GET "+path+"/costjobs", answer(jobs))
+	mux.HandleFunc("GET "+path+"/offerings", respond(offerings))
+	mux.HandleFunc("GET "+path+"/pricebooks", respond(books))
+	mux.HandleFunc("GET "+path+"/costjobs", respond(jobs))
 	mux.HandleFunc("GET "+path+"/subscriptions", a.list)
 	mux.HandleFunc("PATCH "+path+"/namespaces/{namespace}/subscriptions/{name}/status", a.patch)
 	return mux
 }
 
-func (a *crowdAPI) list(w http.ResponseWriter, r *http.Request) {
+func (a *stubAPI) list(w http.ResponseWriter, r *http.Request) {
 	from, _ := strconv.Atoi(r.URL.Query().Get("continue")) // Empty is the beginning.
 	limit, err := strconv.Atoi(r.URL.Query().Get("limit"))
 	if err != nil {
@@ -111,7 +111,7 @@ func (a *crowdAPI) list(w http.ResponseWriter, r *http.Request) {
 	page.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("SubscriptionList"))
 	to := min(from+limit, a.size)
 	for n := from; n < to; n++ {
-		page.Items = append(page.Items, member(n))
+		page.Items = append(page.Items, subscription(n))
 	}
 	if to < a.size {
 		page.Continue = strconv.Itoa(to)
@@ -120,15 +120,15 @@ func (a *crowdAPI) list(w http.ResponseWriter, r *http.Request) {
 }
 
 // patch takes what it is given.
-func (a *crowdAPI) patch(w http.ResponseWriter, r *http.Request) {
+func (a *stubAPI) patch(w http.ResponseWriter, r *http.Request) {
 	a.patched.Add(1)
-	given, err := io.ReadAll(r.Body)
+	body, err := io.ReadAll(r.Body)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
 	w.Header().Set("Content-Type", "application/json")
-	_, _ = w.Write(given) // A client that has gone needs no answer.
+	_, _ = w.Write(body) // A client that has gone needs no answer.
 }
 
 func reply(w http.ResponseWriter, object any) {

@@ -12,57 +12,57 @@ import (
 // The hours that are compared: one as large as a cluster's, and one of many more
 // rows that belong to the same Subscriptions.
 const (
-	flatMembers = 1_000
-	flatTimes   = 20
+	flatSubscriptions = 1_000
+	flatFactor        = 20
 )
 
 // flat charges the same Subscriptions for an hour, and for one of twenty times
 // the rows.
-func flat(ctx context.Context, env *bench.Env) (bench.Measure, error) {
-	r, err := newStand(ctx, env)
+func flat(ctx context.Context, env *bench.Env) (bench.Measurement, error) {
+	r, err := newFixture(ctx, env)
 	if err != nil {
-		return bench.Measure{}, err
+		return bench.Measurement{}, err
 	}
 	defer r.Close()
-	size, items := env.Scaled(flatMembers), env.Scaled(hourItems)
-	few, err := r.hourOf(ctx, items, size)
+	size, items := env.Scaled(flatSubscriptions), env.Scaled(hourItems)
+	few, err := r.chargeHour(ctx, items, size)
 	if err != nil {
-		return bench.Measure{}, err
+		return bench.Measurement{}, err
 	}
-	many, err := r.hourOf(ctx, flatTimes*items, size)
+	many, err := r.chargeHour(ctx, flatFactor*items, size)
 	if err != nil {
-		return bench.Measure{}, err
+		return bench.Measurement{}, err
 	}
-	return bench.Measure{
-		Value: mebibytes(many.Memory), Limit: mebibytes(few.Memory), Unit: "MiB",
-		Notes: []string{fmt.Sprintf("%d Subscriptions; %d allocation rows in %s, %d in %s", size, items, few.Wall.Round(1e6), flatTimes*items, many.Wall.Round(1e6))},
+	return bench.Measurement{
+		Value: mebibytes(many.Memory), Baseline: mebibytes(few.Memory), Unit: "MiB",
+		Notes: []string{fmt.Sprintf("%d Subscriptions; %d allocation rows in %s, %d in %s", size, items, few.Wall.Round(1e6), flatFactor*items, many.Wall.Round(1e6))},
 	}, nil
 }
 
-// hourOf charges so many members for a first hour of so many allocation rows, at
+// chargeHour charges so many members for a first hour of so many allocation rows, at
 // least one for each.
-func (r *stand) hourOf(ctx context.Context, items, size int) (rig.Pass, error) {
+func (r *fixture) chargeHour(ctx context.Context, items, size int) (rig.Stats, error) {
 	pool, drop, err := r.database(ctx, 1, items, size)
 	if err != nil {
-		return rig.Pass{}, err
+		return rig.Stats{}, err
 	}
 	defer drop()
 	_, kubeconfig, stop, err := r.serve(size)
 	if err != nil {
-		return rig.Pass{}, err
+		return rig.Stats{}, err
 	}
 	defer stop()
 	r.Env.Logf("charging %d Subscriptions for an hour of %d allocation rows", size, items)
-	p, err := r.run(ctx, kubeconfig, pool, begin.Add(time.Hour))
+	p, err := r.run(ctx, kubeconfig, pool, activatedAt.Add(time.Hour))
 	if err != nil {
-		return rig.Pass{}, err
+		return rig.Stats{}, err
 	}
 	var rows int
-	if err := pool.QueryRow(ctx, "SELECT count(*) FROM subscription_charges WHERE window_start = $1", begin).Scan(&rows); err != nil {
-		return rig.Pass{}, fmt.Errorf("cannot count the rows: %w", err)
+	if err := pool.QueryRow(ctx, "SELECT count(*) FROM subscription_charges WHERE window_start = $1", activatedAt).Scan(&rows); err != nil {
+		return rig.Stats{}, fmt.Errorf("cannot count the rows: %w", err)
 	}
 	if want := 3 * size; rows != want {
-		return rig.Pass{}, fmt.Errorf("%d rows were charged, want %d", rows, want)
+		return rig.Stats{}, fmt.Errorf("%d rows were charged, want %d", rows, want)
 	}
 	return p, nil
 }

@@ -26,14 +26,14 @@ const writers = 16
 
 // hourly measures a run in which everybody's costs have changed, for an hour has
 // passed, on a real API server.
-func hourly(ctx context.Context, env *bench.Env) (_ bench.Measure, err error) {
+func hourly(ctx context.Context, env *bench.Env) (_ bench.Measurement, err error) {
 	assets := os.Getenv("KUBEBUILDER_ASSETS")
 	if assets == "" {
-		return bench.Measure{}, errors.New("KUBEBUILDER_ASSETS must name an API server to measure on; make bench finds one")
+		return bench.Measurement{}, errors.New("KUBEBUILDER_ASSETS must name an API server to measure on; make bench finds one")
 	}
-	r, err := newStand(ctx, env)
+	r, err := newFixture(ctx, env)
 	if err != nil {
-		return bench.Measure{}, err
+		return bench.Measurement{}, err
 	}
 	defer r.Close()
 
@@ -45,70 +45,70 @@ func hourly(ctx context.Context, env *bench.Env) (_ bench.Measure, err error) {
 	config, err := control.Start()
 	defer func() { err = errors.Join(err, control.Stop()) }()
 	if err != nil {
-		return bench.Measure{}, fmt.Errorf("cannot start an API server: %w", err)
+		return bench.Measurement{}, fmt.Errorf("cannot start an API server: %w", err)
 	}
-	kubeconfig := filepath.Join(r.Folder, "kubeconfig")
+	kubeconfig := filepath.Join(r.Dir, "kubeconfig")
 	if err := os.WriteFile(kubeconfig, control.KubeConfig, 0o600); err != nil {
-		return bench.Measure{}, fmt.Errorf("cannot write the kubeconfig: %w", err)
+		return bench.Measurement{}, fmt.Errorf("cannot write the kubeconfig: %w", err)
 	}
 	scheme := runtime.NewScheme()
 	if err := errors.Join(v1alpha1.AddToScheme(scheme), corev1.AddToScheme(scheme)); err != nil {
-		return bench.Measure{}, fmt.Errorf("cannot register the API's types: %w", err)
+		return bench.Measurement{}, fmt.Errorf("cannot register the API's types: %w", err)
 	}
 	config.QPS = -1
 	kube, err := client.New(config, client.Options{Scheme: scheme})
 	if err != nil {
-		return bench.Measure{}, fmt.Errorf("cannot make a client: %w", err)
+		return bench.Measurement{}, fmt.Errorf("cannot make a client: %w", err)
 	}
 	return r.hourly(ctx, kube, kubeconfig)
 }
 
-func (r *stand) hourly(ctx context.Context, kube client.Client, kubeconfig string) (bench.Measure, error) {
-	size := r.Env.Scaled(members)
+func (r *fixture) hourly(ctx context.Context, kube client.Client, kubeconfig string) (bench.Measurement, error) {
+	size := r.Env.Scaled(subscriptions)
 	pool, drop, err := r.database(ctx, 4, size, size)
 	if err != nil {
-		return bench.Measure{}, err
+		return bench.Measurement{}, err
 	}
 	defer drop()
 	r.Env.Logf("creating %d Subscriptions", size)
 	if err := populate(ctx, kube, size); err != nil {
-		return bench.Measure{}, err
+		return bench.Measurement{}, err
 	}
-	if _, err := r.run(ctx, kubeconfig, pool, begin.Add(time.Hour)); err != nil {
-		return bench.Measure{}, err
+	if _, err := r.run(ctx, kubeconfig, pool, activatedAt.Add(time.Hour)); err != nil {
+		return bench.Measurement{}, err
 	}
 
 	r.Env.Logf("patching %d statuses", size)
 	before, err := patchAll(ctx, kube, size, 1)
 	if err != nil {
-		return bench.Measure{}, err
+		return bench.Measurement{}, err
 	}
 	r.Env.Logf("charging the next hour")
-	changed, err := r.run(ctx, kubeconfig, pool, begin.Add(2*time.Hour))
+	changed, err := r.run(ctx, kubeconfig, pool, activatedAt.Add(2*time.Hour))
 	if err != nil {
-		return bench.Measure{}, err
+		return bench.Measurement{}, err
 	}
-	settled, err := r.run(ctx, kubeconfig, pool, begin.Add(2*time.Hour))
+	unchanged, err := r.run(ctx, kubeconfig, pool, activatedAt.Add(2*time.Hour))
 	if err != nil {
-		return bench.Measure{}, err
+		return bench.Measurement{}, err
 	}
 	after, err := patchAll(ctx, kube, size, 2)
 	if err != nil {
-		return bench.Measure{}, err
+		return bench.Measurement{}, err
 	}
-	bare := (before + after) / 2 // The machine is noisy.
-	return bench.Measure{
-		Value: changed.Wall.Seconds(), Limit: bare.Seconds(), Unit: "s",
+	baseline := (before + after) / 2 // The machine is noisy.
+	return bench.Measurement{
+		Value: changed.Wall.Seconds(), Baseline: baseline.Seconds(), Unit: "s",
 		Notes: []string{
 			fmt.Sprintf("%d Subscriptions, all of them changed; bare patches took %s before and %s after", size, before.Round(1e6), after.Round(1e6)),
-			fmt.Sprintf("the same hour again, nobody changed: %s, no request but for the lists; peak %.1f MiB", settled.Wall.Round(1e6), mebibytes(changed.Memory)),
+			fmt.Sprintf("the same hour again, nobody changed: %s, no request but for the lists; peak %.1f MiB", unchanged.Wall.Round(1e6), mebibytes(changed.Memory)),
 		},
 	}, nil
 }
 
 // populate creates members as the controller leaves them: active.
 func populate(ctx context.Context, kube client.Client, size int) error {
-	for _, name := range []string{catalogue, crowd} {
+	for _, name := range []string{catalogue, tenant} {
 		if err := kube.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}); err != nil {
 			return fmt.Errorf("cannot create namespace %q: %w", name, err)
 		}
@@ -118,8 +118,8 @@ func populate(ctx context.Context, kube client.Client, size int) error {
 	if err := kube.Create(ctx, &o); err != nil {
 		return fmt.Errorf("cannot create the Offering: %w", err)
 	}
-	return each(ctx, size, func(ctx context.Context, n int) error {
-		s := member(n)
+	return parallel(ctx, size, func(ctx context.Context, n int) error {
+		s := subscription(n)
 		activated := s.Status.ActivatedAt
 		s.ObjectMeta = metav1.ObjectMeta{Namespace: s.Namespace, Name: s.Name, Finalizers: s.Finalizers, Labels: s.Labels}
 		if err := kube.Create(ctx, &s); err != nil {
@@ -137,8 +137,8 @@ func populate(ctx context.Context, kube client.Client, size int) error {
 // patchAll applies costs of the collector's size to everybody, as the collector
 // does, and nothing else.
 func patchAll(ctx context.Context, kube client.Client, size int, amount int64) (time.Duration, error) {
-	began := time.Now()
-	err := each(ctx, size, func(ctx context.Context, n int) error {
+	start := time.Now()
+	err := parallel(ctx, size, func(ctx context.Context, n int) error {
 		costs := make([]any, 0, 3)
 		for _, g := range []string{"hour", "day", "month"} {
 			costs = append(costs, map[string]any{
@@ -152,17 +152,17 @@ func patchAll(ctx context.Context, kube client.Client, size int, amount int64) (
 		}
 		o := &unstructured.Unstructured{Object: map[string]any{"status": map[string]any{"costs": costs}}}
 		o.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("Subscription"))
-		o.SetNamespace(crowd)
+		o.SetNamespace(tenant)
 		o.SetName(fmt.Sprintf("member-%d", n))
 		if err := kube.Status().Apply(ctx, client.ApplyConfigurationFromUnstructured(o), client.FieldOwner("bench"), client.ForceOwnership); err != nil {
 			return fmt.Errorf("cannot patch a status: %w", err)
 		}
 		return nil
 	})
-	return time.Since(began), err
+	return time.Since(start), err
 }
 
-func each(ctx context.Context, size int, do func(context.Context, int) error) error {
+func parallel(ctx context.Context, size int, do func(context.Context, int) error) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(writers)
 	for n := range size {

@@ -12,93 +12,93 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench/rig"
 )
 
-// figures are what P3C and P4 share.
-type figures struct {
-	members, items int
-	rows           int64 // Of the first day.
+// results are what P3C and P4 share.
+type results struct {
+	subscriptions, items int
+	rows                 int64 // Of the first day.
 
-	idle, first, again, large rig.Pass
-	statement                 time.Duration
+	idle, first, replay, large rig.Stats
+	statement                  time.Duration
 }
 
-func measure(ctx context.Context, env *bench.Env) (*figures, error) {
-	r, err := newStand(ctx, env)
+func measure(ctx context.Context, env *bench.Env) (*results, error) {
+	r, err := newFixture(ctx, env)
 	if err != nil {
 		return nil, err
 	}
 	defer r.Close()
-	f := &figures{members: env.Scaled(members), items: env.Scaled(hourItems)}
+	f := &results{subscriptions: env.Scaled(subscriptions), items: env.Scaled(hourItems)}
 	if err := r.firstDay(ctx, f); err != nil {
 		return nil, err
 	}
-	f.large, err = r.hourOf(ctx, f.items, f.members)
+	f.large, err = r.chargeHour(ctx, f.items, f.subscriptions)
 	return f, err
 }
 
 // firstDay charges everybody for a day of which nobody has a row, nor a version
 // in the mirror, and then once more, which writes nothing. The better of two
 // single statements, before and after, is the limit.
-func (r *stand) firstDay(ctx context.Context, f *figures) error {
-	pool, drop, err := r.database(ctx, hours, f.members, f.members)
+func (r *fixture) firstDay(ctx context.Context, f *results) error {
+	pool, drop, err := r.database(ctx, hours, f.subscriptions, f.subscriptions)
 	if err != nil {
 		return err
 	}
 	defer drop()
-	_, nobody, stop, err := r.serve(0)
+	_, emptyKubeconfig, stop, err := r.serve(0)
 	if err != nil {
 		return err
 	}
-	f.idle, err = r.run(ctx, nobody, pool, begin.Add(hours*time.Hour))
+	f.idle, err = r.run(ctx, emptyKubeconfig, pool, activatedAt.Add(hours*time.Hour))
 	stop()
 	if err != nil {
 		return err
 	}
 
-	api, kubeconfig, stop, err := r.serve(f.members)
+	api, kubeconfig, stop, err := r.serve(f.subscriptions)
 	if err != nil {
 		return err
 	}
 	defer stop()
-	if f.statement, err = r.oneStatement(ctx, f.members); err != nil {
+	if f.statement, err = r.oneStatement(ctx, f.subscriptions); err != nil {
 		return err
 	}
-	r.Env.Logf("charging %d Subscriptions for %d hours", f.members, hours)
-	if f.first, err = r.run(ctx, kubeconfig, pool, begin.Add(hours*time.Hour)); err != nil {
+	r.Env.Logf("charging %d Subscriptions for %d hours", f.subscriptions, hours)
+	if f.first, err = r.run(ctx, kubeconfig, pool, activatedAt.Add(hours*time.Hour)); err != nil {
 		return err
 	}
 	if err := pool.QueryRow(ctx, "SELECT count(*) FROM subscription_charges").Scan(&f.rows); err != nil {
 		return fmt.Errorf("cannot count the rows: %w", err)
 	}
-	if want := int64(f.members) * (hours*3 + 1); f.rows != want {
+	if want := int64(f.subscriptions) * (hours*3 + 1); f.rows != want {
 		return fmt.Errorf("%d rows were charged, want %d", f.rows, want)
 	}
-	if want := int64(f.members); api.patched.Load() != want {
+	if want := int64(f.subscriptions); api.patched.Load() != want {
 		return fmt.Errorf("%d statuses were written, want %d", api.patched.Load(), want)
 	}
-	if f.again, err = r.run(ctx, kubeconfig, pool, begin.Add(hours*time.Hour)); err != nil {
+	if f.replay, err = r.run(ctx, kubeconfig, pool, activatedAt.Add(hours*time.Hour)); err != nil {
 		return err
 	}
-	again, err := r.oneStatement(ctx, f.members)
+	again, err := r.oneStatement(ctx, f.subscriptions)
 	f.statement = min(f.statement, again)
 	return err
 }
 
 // oneStatement writes the same rows of the closed hours without any program, and
 // those of the hour in progress, and tells how long that took.
-func (r *stand) oneStatement(ctx context.Context, size int) (time.Duration, error) {
+func (r *fixture) oneStatement(ctx context.Context, size int) (time.Duration, error) {
 	pool, drop, err := r.database(ctx, hours, size, size)
 	if err != nil {
 		return 0, err
 	}
 	defer drop()
-	if err := mirror(ctx, pool, size); err != nil {
+	if err := seedSubscriptions(ctx, pool, size); err != nil {
 		return 0, err
 	}
 	r.Env.Logf("writing the same rows by one statement")
 	if err := rig.Checkpoint(ctx, pool); err != nil {
 		return 0, err
 	}
-	began := time.Now()
+	start := time.Now()
 	tag, err := pool.Exec(ctx, `
 		INSERT INTO subscription_charges AS c (cluster_id, subscription_uid, window_start, window_end, charge_source, amount_micros,
 		       quantity, unit_price_micros, currency, finalized, offering_version_id, subscription_version_id, pricebook_id,
@@ -118,7 +118,7 @@ func (r *stand) oneStatement(ctx context.Context, size int) (time.Duration, erro
 		ON CONFLICT (cluster_id, subscription_uid, window_start, charge_source) DO UPDATE
 		   SET amount_micros = excluded.amount_micros
 		 WHERE NOT c.finalized`, collection.DefaultAggregation)
-	took := time.Since(began)
+	took := time.Since(start)
 	if err != nil {
 		return 0, fmt.Errorf("cannot charge by one statement: %w", err)
 	}
@@ -128,9 +128,9 @@ func (r *stand) oneStatement(ctx context.Context, size int) (time.Duration, erro
 	return took, nil
 }
 
-// mirror stores a version of everybody, and a table that says what each may be
+// seedSubscriptions stores a version of everybody, and a table that says what each may be
 // charged for.
-func mirror(ctx context.Context, pool *pgxpool.Pool, size int) error {
+func seedSubscriptions(ctx context.Context, pool *pgxpool.Pool, size int) error {
 	for _, sql := range []string{
 		`INSERT INTO offerings (cluster_id, namespace, name, uid, generation, content_hash, valid_from, spec)
 		 VALUES ('crowd', 'catalogue', 'both', gen_random_uuid(), 1, 'planted', '2026-03-05T00:00:00Z', '{}')`,

@@ -14,28 +14,28 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench/rig"
 )
 
-// A stand is what the binary is run on.
-type stand struct{ *rig.Rig }
+// A fixture is what the binary is run on.
+type fixture struct{ *rig.Runner }
 
-func newStand(ctx context.Context, env *bench.Env) (*stand, error) {
+func newFixture(ctx context.Context, env *bench.Env) (*fixture, error) {
 	r, err := rig.New(ctx, env, "charging")
-	return &stand{r}, err
+	return &fixture{r}, err
 }
 
 // run runs the binary for an hour, by a clock that stands a few seconds after it.
-func (r *stand) run(ctx context.Context, kubeconfig string, pool *pgxpool.Pool, pinned time.Time) (rig.Pass, error) {
+func (r *fixture) run(ctx context.Context, kubeconfig string, pool *pgxpool.Pool, pinned time.Time) (rig.Stats, error) {
 	if err := rig.Checkpoint(ctx, pool); err != nil {
-		return rig.Pass{}, err
+		return rig.Stats{}, err
 	}
 	offset := time.Until(pinned.Add(7 * time.Second)).Round(time.Second)
 	return r.Run(ctx, []string{"--mode=collectionjob", "--clock-offset=" + offset.String()},
-		"KUBECONFIG="+kubeconfig, "CLUSTER_ID="+crowd, "POSTGRES_CONNECTION_STRING="+pool.Config().ConnString(),
+		"KUBECONFIG="+kubeconfig, "CLUSTER_ID="+tenant, "POSTGRES_CONNECTION_STRING="+pool.Config().ConnString(),
 		"SCHEDULED_TIMESTAMP="+pinned.Format(time.RFC3339))
 }
 
 // serve is an API server with so many members.
-func (r *stand) serve(size int) (api *crowdAPI, kubeconfig string, stop func(), err error) {
-	api = &crowdAPI{size: size}
+func (r *fixture) serve(size int) (api *stubAPI, kubeconfig string, stop func(), err error) {
+	api = &stubAPI{size: size}
 	server := httptest.NewServer(api.handler())
 	kubeconfig, err = r.Kubeconfig(server.URL)
 	return api, kubeconfig, server.Close, err
@@ -43,25 +43,25 @@ func (r *stand) serve(size int) (api *crowdAPI, kubeconfig string, stop func(), 
 
 // database is a migrated one with measured hours from begin on: so many rows in
 // each, spread over the namespaces of the members.
-func (r *stand) database(ctx context.Context, measured, items, size int) (_ *pgxpool.Pool, drop func(), err error) {
-	return database(ctx, r.Env, measured, items, size)
+func (r *fixture) database(ctx context.Context, hourCount, items, size int) (_ *pgxpool.Pool, drop func(), err error) {
+	return database(ctx, r.Env, hourCount, items, size)
 }
 
-func database(ctx context.Context, env *bench.Env, measured, items, size int) (_ *pgxpool.Pool, drop func(), err error) {
+func database(ctx context.Context, env *bench.Env, hourCount, items, size int) (_ *pgxpool.Pool, drop func(), err error) {
 	pool, drop, err := rig.Database(ctx, env, "charging")
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := plant(ctx, pool, measured, items, size); err != nil {
+	if err := seedAllocations(ctx, pool, hourCount, items, size); err != nil {
 		drop()
 		return nil, nil, err
 	}
 	return pool, drop, nil
 }
 
-func plant(ctx context.Context, pool *pgxpool.Pool, measured, items, size int) error {
-	last := begin.Add(time.Duration(measured-1) * time.Hour)
-	if _, err := postgres.EnsureMonths(ctx, pool, begin, last.Add(2*time.Hour)); err != nil {
+func seedAllocations(ctx context.Context, pool *pgxpool.Pool, hourCount, items, size int) error {
+	last := activatedAt.Add(time.Duration(hourCount-1) * time.Hour)
+	if _, err := postgres.EnsureMonths(ctx, pool, activatedAt, last.Add(2*time.Hour)); err != nil {
 		return err
 	}
 	_, err := pool.Exec(ctx, `
@@ -76,7 +76,7 @@ func plant(ctx context.Context, pool *pgxpool.Pool, measured, items, size int) e
 		SELECT 'crowd', $1, h, 'ns-' || n % $5::int, 'ns-' || n % $5::int || '/api-' || n || '/main', 'api-' || n, 'api', 'deployment',
 		       h, h + interval '1 hour', h, true, (n % 800) / 100.0 + 0.00123, 3221225472 + n, (SELECT id FROM pricebooks), 'EUR'
 		  FROM generate_series($2::timestamptz, $3::timestamptz, interval '1 hour') AS h,
-		       generate_series(0, $4::int - 1) AS n`, collection.DefaultAggregation, begin, last, items, max(size, 1))
+		       generate_series(0, $4::int - 1) AS n`, collection.DefaultAggregation, activatedAt, last, items, max(size, 1))
 	if err != nil {
 		return fmt.Errorf("cannot plant allocations: %w", err)
 	}

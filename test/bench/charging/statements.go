@@ -19,27 +19,27 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench"
 )
 
-// few is the number of Subscriptions that a large number is compared with.
-const few = 10
+// baselineSize is the number of Subscriptions that a large number is compared with.
+const baselineSize = 10
 
 // statements counts what an hourly run sends to the database.
-func statements(ctx context.Context, env *bench.Env) (bench.Measure, error) {
-	size := env.Scaled(members)
-	small, err := countStatements(ctx, env, few)
+func statements(ctx context.Context, env *bench.Env) (bench.Measurement, error) {
+	size := env.Scaled(subscriptions)
+	small, err := countStatements(ctx, env, baselineSize)
 	if err != nil {
-		return bench.Measure{}, err
+		return bench.Measurement{}, err
 	}
 	large, err := countStatements(ctx, env, size)
 	if err != nil {
-		return bench.Measure{}, err
+		return bench.Measurement{}, err
 	}
 	if small != large {
-		return bench.Measure{}, fmt.Errorf("%d statements for %d Subscriptions, %d for %d", small, few, large, size)
+		return bench.Measurement{}, fmt.Errorf("%d statements for %d Subscriptions, %d for %d", small, baselineSize, large, size)
 	}
 	const allowed = 30 + 5*2
-	return bench.Measure{
-		Value: float64(large), Limit: allowed, Unit: "statements",
-		Notes: []string{fmt.Sprintf("the same for %d and for %d Subscriptions", few, size)},
+	return bench.Measurement{
+		Value: float64(large), Baseline: allowed, Unit: "statements",
+		Notes: []string{fmt.Sprintf("the same for %d and for %d Subscriptions", baselineSize, size)},
 	}, nil
 }
 
@@ -68,7 +68,7 @@ func countStatements(ctx context.Context, env *bench.Env, size int) (int64, erro
 		return 0, err
 	}
 	defer drop()
-	server := httptest.NewServer((&crowdAPI{size: size}).handler())
+	server := httptest.NewServer((&stubAPI{size: size}).handler())
 	defer server.Close()
 	scheme := runtime.NewScheme()
 	if err := v1alpha1.AddToScheme(scheme); err != nil {
@@ -81,11 +81,11 @@ func countStatements(ctx context.Context, env *bench.Env, size int) (int64, erro
 
 	counter := &tracer{}
 	var before int64
-	for _, pinned := range []time.Time{begin.Add(time.Hour), begin.Add(2 * time.Hour)} {
+	for _, pinned := range []time.Time{activatedAt.Add(time.Hour), activatedAt.Add(2 * time.Hour)} {
 		settings, err := chargerun.FromEnvironment(func(name string) string {
 			return map[string]string{
 				"POSTGRES_CONNECTION_STRING": pool.Config().ConnString(),
-				"CLUSTER_ID":                 crowd, "SCHEDULED_TIMESTAMP": pinned.Format(time.RFC3339),
+				"CLUSTER_ID":                 tenant, "SCHEDULED_TIMESTAMP": pinned.Format(time.RFC3339),
 			}[name]
 		})
 		if err != nil {

@@ -7,16 +7,16 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench/rig"
 )
 
-const memoryBound = 64 << 20
+const memoryLimit = 64 << 20
 
-// figures are what was measured.
-type figures struct {
+// results are what was measured.
+type results struct {
 	rows   int64
-	closed pass // Hours that are final.
-	first  pass // Hours that stay open,
-	replay pass // and are fetched again.
-	raw    pass // A bare COPY of the rows of the first.
-	single pass // One hour alone.
+	closed runStats // Hours that are final.
+	first  runStats // Hours that stay open,
+	replay runStats // and are fetched again.
+	raw    runStats // A bare COPY of the rows of the first.
+	single runStats // One hour alone.
 
 	updated                 int64 // Tuples that the replay has updated or deleted, of all tables.
 	inserted                int64 // And inserted.
@@ -26,18 +26,18 @@ type figures struct {
 	decodedBytes, itemBytes int64
 }
 
-// A pass is one run over the rows.
-type pass struct {
-	rig.Pass
+// A runStats is one run over the rows.
+type runStats struct {
+	rig.Stats
 
 	server time.Duration // CPU of the server, for the process.
 	wal    int64
 }
 
-func (f *figures) rate(p pass) float64 { return float64(f.rows) / p.Wall.Seconds() }
-func (f *figures) copyRate() float64   { return f.rate(f.raw) }
+func (f *results) rate(p runStats) float64 { return float64(f.rows) / p.Wall.Seconds() }
+func (f *results) copyRate() float64       { return f.rate(f.raw) }
 
-func (f *figures) speedNotes() []string {
+func (f *results) speedNotes() []string {
 	rows := float64(f.rows)
 	perRow := func(d time.Duration) float64 { return float64(d.Microseconds()) / rows }
 	return []string{
@@ -53,9 +53,9 @@ func (f *figures) speedNotes() []string {
 func mib(bytes int64) float64 { return float64(bytes) / (1 << 20) }
 
 // memory is the most that any of the runs had.
-func (f *figures) memory() int64 { return max(f.closed.Memory, f.first.Memory, f.replay.Memory) }
+func (f *results) memory() int64 { return max(f.closed.Memory, f.first.Memory, f.replay.Memory) }
 
-func (f *figures) memoryNotes() []string {
+func (f *results) memoryNotes() []string {
 	return []string{fmt.Sprintf("one hour %.1f MiB, %d hours %.1f MiB, their replay %.1f MiB",
 		mib(f.single.Memory), hours, mib(f.closed.Memory), mib(f.replay.Memory))}
 }

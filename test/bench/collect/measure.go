@@ -20,23 +20,23 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench/rig"
 )
 
-// A stand is everything around the process that is measured.
-type stand struct {
-	*rig.Rig
+// A fixture is everything around the process that is measured.
+type fixture struct {
+	*rig.Runner
 
 	url        string // Of OpenCost and of the API server.
 	kubeconfig string
 	pinned     time.Time
-	hour       *hourOfItems
+	hour       *hourResponse
 }
 
-func newStand(ctx context.Context, env *bench.Env) (*stand, error) {
+func newFixture(ctx context.Context, env *bench.Env) (*fixture, error) {
 	r, err := rig.New(ctx, env, "collect")
-	return &stand{Rig: r, pinned: time.Now().UTC().Truncate(time.Hour)}, err
+	return &fixture{Runner: r, pinned: time.Now().UTC().Truncate(time.Hour)}, err
 }
 
 // serve serves OpenCost and the API server, on one address.
-func (r *stand) serve(hour *hourOfItems) (stop func(), err error) {
+func (r *fixture) serve(hour *hourResponse) (stop func(), err error) {
 	mux := http.NewServeMux()
 	mux.Handle("GET /allocation/compute", hour)
 	serveAPI(mux)
@@ -46,8 +46,8 @@ func (r *stand) serve(hour *hourOfItems) (stop func(), err error) {
 	return server.Close, err
 }
 
-func measure(ctx context.Context, env *bench.Env) (_ *figures, err error) {
-	r, err := newStand(ctx, env)
+func measure(ctx context.Context, env *bench.Env) (_ *results, err error) {
+	r, err := newFixture(ctx, env)
 	if err != nil {
 		return nil, err
 	}
@@ -58,19 +58,19 @@ func measure(ctx context.Context, env *bench.Env) (_ *figures, err error) {
 	}
 	defer stop()
 
-	f := &figures{nameBytes: r.hour.nameBytes, itemBytes: r.hour.bytes / int64(env.Scaled(items))}
+	f := &results{nameBytes: r.hour.nameBytes, itemBytes: r.hour.bytes / int64(env.Scaled(items))}
 	if f.decoded, f.decodedBytes, err = r.decode(ctx); err != nil {
 		return nil, err
 	}
 	return f, r.measure(ctx, f)
 }
 
-func (r *stand) measure(ctx context.Context, f *figures) error {
-	alone, drop, err := r.database(ctx, 0)
+func (r *fixture) measure(ctx context.Context, f *results) error {
+	pool, drop, err := r.database(ctx, 0)
 	if err != nil {
 		return err
 	}
-	f.single, err = r.collect(ctx, alone, "HOURS_LOOKBACK=0", "MAX_BACKFILL_HOURS=0")
+	f.single, err = r.collect(ctx, pool, "HOURS_LOOKBACK=0", "MAX_BACKFILL_HOURS=0")
 	drop()
 	if err != nil {
 		return err
@@ -88,8 +88,8 @@ func (r *stand) measure(ctx context.Context, f *figures) error {
 	return nil
 }
 
-// better keeps the quicker of two passes, and the most memory of either.
-func better(before, now pass) pass {
+// fastest keeps the quicker of two passes, and the most memory of either.
+func fastest(before, now runStats) runStats {
 	if before.Wall == 0 {
 		return now
 	}
@@ -101,73 +101,73 @@ func better(before, now pass) pass {
 }
 
 // load collects hours that are final, and copies the same rows.
-func (r *stand) load(ctx context.Context, f *figures) error {
+func (r *fixture) load(ctx context.Context, f *results) error {
 	pool, drop, err := r.database(ctx, hours)
 	if err != nil {
 		return err
 	}
 	defer drop()
 	r.Env.Logf("collecting %d hours of %d items", hours, r.Env.Scaled(items))
-	collected, err := r.collect(ctx, pool, closed...)
+	collected, err := r.collect(ctx, pool, finalHoursEnv...)
 	if err != nil {
 		return err
 	}
-	f.closed = better(f.closed, collected)
-	if err := r.weigh(ctx, pool, f); err != nil {
+	f.closed = fastest(f.closed, collected)
+	if err := r.measureSize(ctx, pool, f); err != nil {
 		return err
 	}
 
 	r.Env.Logf("copying the same rows")
-	if err := r.keepRows(ctx, pool); err != nil {
+	if err := r.dumpRows(ctx, pool); err != nil {
 		return err
 	}
-	copied, err := r.bareCopy(ctx)
-	f.raw = better(f.raw, copied)
+	copied, err := r.rawCopy(ctx)
+	f.raw = fastest(f.raw, copied)
 	return err
 }
 
 // replay collects hours that stay open, twice.
-func (r *stand) replay(ctx context.Context, f *figures) error {
+func (r *fixture) replay(ctx context.Context, f *results) error {
 	pool, drop, err := r.database(ctx, hours)
 	if err != nil {
 		return err
 	}
 	defer drop()
 	r.Env.Logf("collecting %d hours that stay open, twice", hours)
-	first, err := r.collect(ctx, pool, open...)
+	first, err := r.collect(ctx, pool, openHoursEnv...)
 	if err != nil {
 		return err
 	}
-	f.first = better(f.first, first)
-	once := figures{}
-	if err := r.weigh(ctx, pool, &once); err != nil {
+	f.first = fastest(f.first, first)
+	once := results{}
+	if err := r.measureSize(ctx, pool, &once); err != nil {
 		return err
 	}
 	before, err := tuples(ctx, pool)
 	if err != nil {
 		return err
 	}
-	again, err := r.collect(ctx, pool, open...)
+	again, err := r.collect(ctx, pool, openHoursEnv...)
 	if err != nil {
 		return err
 	}
-	f.replay = better(f.replay, again)
+	f.replay = fastest(f.replay, again)
 	after, err := tuples(ctx, pool)
 	if err != nil {
 		return err
 	}
 	f.inserted += after[0] - before[0]
 	f.updated += after[1] - before[1]
-	twice := figures{}
-	if err := r.weigh(ctx, pool, &twice); err != nil {
+	twice := results{}
+	if err := r.measureSize(ctx, pool, &twice); err != nil {
 		return err
 	}
 	f.growth = float64(twice.tableBytes) / float64(once.tableBytes)
 	return nil
 }
 
-// weigh looks at what the rows take.
-func (r *stand) weigh(ctx context.Context, pool *pgxpool.Pool, f *figures) error {
+// measureSize looks at what the rows take.
+func (r *fixture) measureSize(ctx context.Context, pool *pgxpool.Pool, f *results) error {
 	err := pool.QueryRow(ctx, `SELECT (SELECT count(*) FROM provider_allocations), sum(pg_total_relation_size(inhrelid)), sum(pg_relation_size(inhrelid))
 		FROM pg_inherits WHERE inhparent = 'provider_allocations'::regclass AND pg_relation_size(inhrelid) > 0`).Scan(&f.rows, &f.tableBytes, &f.heapBytes)
 	if err != nil {
@@ -182,31 +182,31 @@ func (r *stand) weigh(ctx context.Context, pool *pgxpool.Pool, f *figures) error
 // What a run is told: the documented window and the hours before it; and whether
 // hours stay open, so that another run fetches them again.
 var (
-	closed = []string{"HOURS_LOOKBACK=5", "MAX_BACKFILL_HOURS=" + strconv.Itoa(hours-1)}
-	open   = append([]string{"SETTLE_DELAY=1000h"}, closed...)
+	finalHoursEnv = []string{"HOURS_LOOKBACK=5", "MAX_BACKFILL_HOURS=" + strconv.Itoa(hours-1)}
+	openHoursEnv  = append([]string{"SETTLE_DELAY=1000h"}, finalHoursEnv...)
 )
 
 // collect runs the product over all hours that are due.
-func (r *stand) collect(ctx context.Context, pool *pgxpool.Pool, variables ...string) (pass, error) {
+func (r *fixture) collect(ctx context.Context, pool *pgxpool.Pool, variables ...string) (runStats, error) {
 	if err := rig.Checkpoint(ctx, pool); err != nil {
-		return pass{}, err
+		return runStats{}, err
 	}
-	from, err := position(ctx, pool)
+	from, err := walPosition(ctx, pool)
 	if err != nil {
-		return pass{}, err
+		return runStats{}, err
 	}
-	computed := watchServer(ctx, pool)
+	stopWatch := watchPostgresCPU(ctx, pool)
 	p, err := r.run(ctx, pool, variables...)
-	p.server = computed()
+	p.server = stopWatch()
 	if err != nil {
-		return pass{}, err
+		return runStats{}, err
 	}
-	to, err := position(ctx, pool)
+	to, err := walPosition(ctx, pool)
 	p.wal = to - from
 	return p, err
 }
 
-func (r *stand) run(ctx context.Context, pool *pgxpool.Pool, variables ...string) (pass, error) {
+func (r *fixture) run(ctx context.Context, pool *pgxpool.Pool, variables ...string) (runStats, error) {
 	variables = append([]string{
 		"KUBECONFIG=" + r.kubeconfig, "COSTJOB_NAMESPACE=" + namespace, "COSTJOB_NAME=" + costJob,
 		"POSTGRES_CONNECTION_STRING=" + pool.Config().ConnString(), "OPENCOST_CONNECTION_STRING=" + r.url,
@@ -214,17 +214,17 @@ func (r *stand) run(ctx context.Context, pool *pgxpool.Pool, variables ...string
 	}, variables...)
 	p, err := r.Run(ctx, []string{"--mode=cronjob"}, variables...)
 	if err != nil {
-		return pass{}, err
+		return runStats{}, err
 	}
-	return pass{Pass: p}, r.settled(ctx, pool)
+	return runStats{Stats: p}, r.waitForDisconnect(ctx, pool)
 }
 
-// settled waits until the server has counted what the process did: a session
+// waitForDisconnect waits until the server has counted what the process did: a session
 // reports when it ends.
-func (r *stand) settled(ctx context.Context, pool *pgxpool.Pool) error {
-	for there := true; there; {
+func (r *fixture) waitForDisconnect(ctx context.Context, pool *pgxpool.Pool) error {
+	for connected := true; connected; {
 		err := pool.QueryRow(ctx, `SELECT EXISTS (SELECT FROM pg_stat_activity
-			WHERE datname = current_database() AND application_name = 'provider-finops allocations')`).Scan(&there)
+			WHERE datname = current_database() AND application_name = 'provider-finops allocations')`).Scan(&connected)
 		if err != nil {
 			return fmt.Errorf("cannot wait for the sessions of the process: %w", err)
 		}
@@ -233,12 +233,12 @@ func (r *stand) settled(ctx context.Context, pool *pgxpool.Pool) error {
 }
 
 // decode reads all answers as the product does and keeps none.
-func (r *stand) decode(ctx context.Context) (took time.Duration, read int64, err error) {
+func (r *fixture) decode(ctx context.Context) (took time.Duration, read int64, err error) {
 	client, err := opencost.New(r.url, opencost.Options{Timeout: 10 * time.Minute})
 	if err != nil {
 		return 0, 0, err
 	}
-	began := time.Now()
+	start := time.Now()
 	for n := range hours {
 		h := r.pinned.Add(-time.Duration(n) * time.Hour)
 		for _, err := range client.Allocations(ctx, opencost.Query{Start: h, End: h.Add(time.Hour), Aggregate: "namespace,pod,container", Step: "1h"}) {
@@ -248,12 +248,12 @@ func (r *stand) decode(ctx context.Context) (took time.Duration, read int64, err
 		}
 		read += r.hour.bytes
 	}
-	return time.Since(began), read, nil
+	return time.Since(start), read, nil
 }
 
-// keepRows writes the rows down in the order of their key.
-func (r *stand) keepRows(ctx context.Context, from *pgxpool.Pool) (err error) {
-	file, err := os.Create(filepath.Join(r.Folder, "rows"))
+// dumpRows writes the rows down in the order of their key.
+func (r *fixture) dumpRows(ctx context.Context, from *pgxpool.Pool) (err error) {
+	file, err := os.Create(filepath.Join(r.Dir, "rows"))
 	if err != nil {
 		return fmt.Errorf("cannot keep the rows: %w", err)
 	}
@@ -264,47 +264,47 @@ func (r *stand) keepRows(ctx context.Context, from *pgxpool.Pool) (err error) {
 	})
 }
 
-// bareCopy copies the rows that were kept into an equal table elsewhere.
-func (r *stand) bareCopy(ctx context.Context) (pass, error) {
-	file, err := os.Open(filepath.Join(r.Folder, "rows"))
+// rawCopy copies the rows that were kept into an equal table elsewhere.
+func (r *fixture) rawCopy(ctx context.Context) (runStats, error) {
+	file, err := os.Open(filepath.Join(r.Dir, "rows"))
 	if err != nil {
-		return pass{}, fmt.Errorf("cannot read the rows: %w", err)
+		return runStats{}, fmt.Errorf("cannot read the rows: %w", err)
 	}
 	defer file.Close() //nolint:errcheck // It was only read.
 
 	pool, drop, err := r.database(ctx, 0)
 	if err != nil {
-		return pass{}, err
+		return runStats{}, err
 	}
 	defer drop()
 	if _, err := postgres.EnsureMonths(ctx, pool, r.pinned.Add(-hours*time.Hour), r.pinned); err != nil {
-		return pass{}, err
+		return runStats{}, err
 	}
-	if err := exec1(ctx, pool, `INSERT INTO pricebooks (cluster_id, namespace, name, uid, generation, currency, content_hash)
+	if err := execSQL(ctx, pool, `INSERT INTO pricebooks (cluster_id, namespace, name, uid, generation, currency, content_hash)
 		VALUES ('default', 'finops', 'tariff', gen_random_uuid(), 1, 'EUR', 'hash')`); err != nil {
-		return pass{}, err
+		return runStats{}, err
 	}
 	if err := rig.Checkpoint(ctx, pool); err != nil {
-		return pass{}, err
+		return runStats{}, err
 	}
-	began := time.Now()
+	start := time.Now()
 	err = pool.AcquireFunc(ctx, func(c *pgxpool.Conn) error {
 		_, err := c.Conn().PgConn().CopyFrom(ctx, file, "COPY provider_allocations FROM STDIN (FORMAT binary)")
 		return err
 	})
-	return pass{Pass: rig.Pass{Wall: time.Since(began)}}, err
+	return runStats{Stats: rig.Stats{Wall: time.Since(start)}}, err
 }
 
 // database is a migrated one. A past above zero is how many hours ago somebody
 // collected for the last time.
-func (r *stand) database(ctx context.Context, past int) (_ *pgxpool.Pool, drop func(), err error) {
+func (r *fixture) database(ctx context.Context, backlogHours int) (_ *pgxpool.Pool, drop func(), err error) {
 	pool, drop, err := rig.Database(ctx, r.Env, "collect")
 	if err != nil {
 		return nil, nil, err
 	}
-	if past > 0 {
+	if backlogHours > 0 {
 		_, err = pool.Exec(ctx, `INSERT INTO allocation_hours (cluster_id, aggregation, hour, state, updated_at)
-			VALUES ('default', 'namespace,pod,container', $1, 'empty', now())`, r.pinned.Add(-time.Duration(past)*time.Hour))
+			VALUES ('default', 'namespace,pod,container', $1, 'empty', now())`, r.pinned.Add(-time.Duration(backlogHours)*time.Hour))
 	}
 	return pool, drop, err
 }
@@ -319,7 +319,7 @@ func tuples(ctx context.Context, pool *pgxpool.Pool) (n [2]int64, err error) {
 	return n, err
 }
 
-func position(ctx context.Context, pool *pgxpool.Pool) (bytes int64, err error) {
+func walPosition(ctx context.Context, pool *pgxpool.Pool) (bytes int64, err error) {
 	err = pool.QueryRow(ctx, "SELECT pg_wal_lsn_diff(pg_current_wal_insert_lsn(), '0/0')::bigint").Scan(&bytes)
 	if err != nil {
 		err = fmt.Errorf("cannot read the position in the WAL: %w", err)
@@ -327,7 +327,7 @@ func position(ctx context.Context, pool *pgxpool.Pool) (bytes int64, err error) 
 	return bytes, err
 }
 
-func exec1(ctx context.Context, pool *pgxpool.Pool, sql string) error {
+func execSQL(ctx context.Context, pool *pgxpool.Pool, sql string) error {
 	if _, err := pool.Exec(ctx, sql); err != nil {
 		return fmt.Errorf("cannot %s: %w", strings.ToLower(strings.Fields(sql)[0]), err)
 	}

@@ -10,9 +10,9 @@ import (
 	"time"
 )
 
-// An hourOfItems is an answer of OpenCost, ready but for its instants, so that
+// An hourResponse is an answer of OpenCost, ready but for its instants, so that
 // serving it costs next to nothing of the machine that is measured.
-type hourOfItems struct {
+type hourResponse struct {
 	pieces    [][]byte // Between instants.
 	ends      []bool   // Whether the instant after a piece is the end of the hour.
 	bytes     int64
@@ -23,7 +23,7 @@ type hourOfItems struct {
 var (
 	teams      = []string{"payments", "shop", "search", "ml-platform", "observability", "identity", "billing-eu", "data"}
 	components = []string{"api", "worker", "checkout-api", "ingest", "postgresql", "web", "feature-store", "cron-runner"}
-	sides      = []string{"app", "istio-proxy", "metrics", "postgres"}
+	containers = []string{"app", "istio-proxy", "metrics", "postgres"}
 )
 
 const (
@@ -33,7 +33,7 @@ const (
 
 // newHour makes an hour of n items of some 1.65 kB, as real ones are, their keys
 // sorted like a server's.
-func newHour(n int) *hourOfItems {
+func newHour(n int) *hourResponse {
 	var labels strings.Builder
 	for i := range 14 {
 		fmt.Fprintf(&labels, `"label_%02d_of_a_certain_length":"a value that is neither short nor long",`, i)
@@ -58,7 +58,7 @@ func newHour(n int) *hourOfItems {
 	}
 	text.WriteString(`}]}`)
 
-	h := &hourOfItems{nameBytes: float64(names) / float64(n)}
+	h := &hourResponse{nameBytes: float64(names) / float64(n)}
 	rest := text.Bytes()
 	for {
 		at := bytes.IndexAny(rest, startMark+endMark)
@@ -77,10 +77,10 @@ func newHour(n int) *hourOfItems {
 func keys(n int) []string {
 	all := make([]string, n)
 	for i := range all {
-		pod := i / len(sides)
+		pod := i / len(containers)
 		space := pod / 60
 		all[i] = fmt.Sprintf("%s-%03d/%s-%s-%s/%s", teams[space%len(teams)], space, components[pod%len(components)],
-			suffix(pod/len(components)/3, 10), suffix(pod*7919, 5), sides[i%len(sides)])
+			suffix(pod/len(components)/3, 10), suffix(pod*7919, 5), containers[i%len(containers)])
 	}
 	slices.Sort(all)
 	return all
@@ -99,7 +99,7 @@ func suffix(n, length int) string {
 }
 
 // ServeHTTP answers every hour alike.
-func (h *hourOfItems) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (h *hourResponse) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	from, to, _ := strings.Cut(r.URL.Query().Get("window"), ",")
 	if _, err := time.Parse(time.RFC3339, from); err != nil {
 		http.Error(w, "illegal window", http.StatusBadRequest)

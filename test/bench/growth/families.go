@@ -17,32 +17,32 @@ import (
 )
 
 const (
-	tenant  = "tenant"
-	suite   = "suite" // What the root is bound to, the node, and
-	node    = "node"
-	part    = "part" // everybody else, which requires the node's.
-	theRoot = "root"
-	theNode = "node"
+	tenant   = "tenant"
+	suite    = "suite" // What the root is bound to, the node, and
+	node     = "node"
+	part     = "part" // everybody else, which requires the node's.
+	rootName = "root"
+	nodeName = "node"
 
-	// others are the root and the node.
-	others = 2
+	// extraMembers are the root and the node.
+	extraMembers = 2
 
-	// hands is how many requests the measurement makes at once.
-	hands = 8
+	// workers is how many requests the measurement makes at once.
+	workers = 8
 
-	// sample is how many settled members are looked at.
-	sample = 100
+	// sampleSize is how many settled members are looked at.
+	sampleSize = 100
 )
 
-// A life is what one family cost.
-type life struct {
+// A familyResult is what one family cost.
+type familyResult struct {
 	members int
-	look    looks   // At settled members, one at a time.
-	memory  float64 // MiB, when all are active.
+	steady  histogram // At settled members, one at a time.
+	memory  float64   // MiB, when all are active.
 
-	cascade       time.Duration // From the end of the first to that of the last.
-	ending        looks
-	endingWritten int // Writes.
+	cascade           time.Duration // From the end of the first to that of the last.
+	cascadeReconciles histogram
+	cascadeWrites     int // Writes.
 }
 
 func offering(name string, requires ...string) *v1alpha1.Offering {
@@ -67,138 +67,138 @@ func subscription(name, parent, offering string) *v1alpha1.Subscription {
 func name(i int) string { return fmt.Sprintf("s-%05d", i) }
 
 // wide has everybody directly below the root, deep each below the one before.
-func wide(int) string { return theRoot }
+func wide(int) string { return rootName }
 
 func deep(i int) string {
 	if i == 0 {
-		return theRoot
+		return rootName
 	}
 	return name(i - 1)
 }
 
-// live brings up a family below one root, looks at it, and ends the root.
-func live(ctx context.Context, env *bench.Env, dir, binary string, n int, parent func(int) string) (l life, err error) {
+// measureFamily brings up a family below one root, looks at it, and ends the root.
+func measureFamily(ctx context.Context, env *bench.Env, dir, binary string, n int, parent func(int) string) (r familyResult, err error) {
 	env.Logf("a family of %d", n)
 	if dir, err = os.MkdirTemp(dir, "family-"); err != nil {
-		return l, fmt.Errorf("cannot make a folder: %w", err)
+		return r, fmt.Errorf("cannot make a folder: %w", err)
 	}
-	w, err := newWorld(ctx, env, dir, binary)
+	f, err := newFixture(ctx, env, dir, binary)
 	if err != nil {
-		return l, err
+		return r, err
 	}
 	defer func() {
-		if stopErr := w.stop(ctx); err == nil {
+		if stopErr := f.stop(ctx); err == nil {
 			err = stopErr
 		}
 	}()
-	l.members = n
-	if err := w.populate(ctx, n, parent); err != nil {
-		return l, err
+	r.members = n
+	if err := f.populate(ctx, n, parent); err != nil {
+		return r, err
 	}
-	if l.memory, err = w.peak(); err != nil {
-		return l, err
+	if r.memory, err = f.peak(); err != nil {
+		return r, err
 	}
-	if l.look, err = w.lookAtSome(ctx, n); err != nil {
-		return l, err
+	if r.steady, err = f.reconcileSample(ctx, n); err != nil {
+		return r, err
 	}
-	return l, w.end(ctx, &l)
+	return r, f.deleteRoot(ctx, &r)
 }
 
-func (w *world) populate(ctx context.Context, n int, parent func(int) string) error {
+func (f *fixture) populate(ctx context.Context, n int, parent func(int) string) error {
 	namespace := map[string]any{"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": tenant}}
-	if err := w.api.Add("namespaces", namespace); err != nil {
+	if err := f.api.Add("namespaces", namespace); err != nil {
 		return fmt.Errorf("cannot create the namespace: %w", err)
 	}
 	for _, o := range []client.Object{
-		offering(suite), offering(node), offering(part, node), subscription(theRoot, "", suite), subscription(theNode, theRoot, node),
+		offering(suite), offering(node), offering(part, node), subscription(rootName, "", suite), subscription(nodeName, rootName, node),
 	} {
-		if err := w.Create(ctx, o); err != nil {
+		if err := f.Create(ctx, o); err != nil {
 			return fmt.Errorf("cannot create %s: %w", o.GetName(), err)
 		}
 	}
 	group, inner := errgroup.WithContext(ctx)
-	group.SetLimit(hands)
+	group.SetLimit(workers)
 	for i := range n {
-		group.Go(func() error { return w.Create(inner, subscription(name(i), parent(i), part)) })
+		group.Go(func() error { return f.Create(inner, subscription(name(i), parent(i), part)) })
 	}
 	if err := group.Wait(); err != nil {
 		return fmt.Errorf("cannot create a member: %w", err)
 	}
-	if err := w.wait(ctx, "everybody to be active", func(context.Context) bool { return w.having("activatedAt") == n+others }); err != nil {
+	if err := f.wait(ctx, "everybody to be active", func(context.Context) bool { return f.countWithStatus("activatedAt") == n+extraMembers }); err != nil {
 		return err
 	}
-	return w.rest(ctx)
+	return f.waitForIdle(ctx)
 }
 
-// having counts Subscriptions by a field of their status.
-func (w *world) having(field string) int {
-	return w.api.Count("subscriptions", func(o map[string]any) bool {
+// countWithStatus counts Subscriptions by a field of their status.
+func (f *fixture) countWithStatus(field string) int {
+	return f.api.Count("subscriptions", func(o map[string]any) bool {
 		status, _ := o["status"].(map[string]any)
 		return status[field] != nil
 	})
 }
 
-// lookAtSome edits members in a way that concerns nobody, one after another.
-func (w *world) lookAtSome(ctx context.Context, n int) (looks, error) {
-	before, err := w.looks(ctx)
+// reconcileSample edits members in a way that concerns nobody, one after another.
+func (f *fixture) reconcileSample(ctx context.Context, n int) (histogram, error) {
+	before, err := f.reconciles(ctx)
 	if err != nil {
-		return looks{}, err
+		return histogram{}, err
 	}
-	written := w.api.Writes("subscriptions")
-	for i := range sample {
+	written := f.api.Writes("subscriptions")
+	for i := range sampleSize {
 		patch := fmt.Appendf(nil, `{"metadata":{"annotations":{"seen":"%d"}}}`, i)
-		err := w.Patch(ctx, subscription(name(i*max(n/sample, 1)%n), "", part), client.RawPatch(types.MergePatchType, patch))
+		err := f.Patch(ctx, subscription(name(i*max(n/sampleSize, 1)%n), "", part), client.RawPatch(types.MergePatchType, patch))
 		if err != nil {
-			return looks{}, fmt.Errorf("cannot edit a member: %w", err)
+			return histogram{}, fmt.Errorf("cannot edit a member: %w", err)
 		}
-		looked := func(ctx context.Context) bool {
-			now, err := w.looks(ctx)
+		reconciled := func(ctx context.Context) bool {
+			now, err := f.reconciles(ctx)
 			return err == nil && now.count > before.count+float64(i)
 		}
-		if err := w.wait(ctx, "a look at what was edited", looked); err != nil {
-			return looks{}, err
+		if err := f.wait(ctx, "a look at what was edited", reconciled); err != nil {
+			return histogram{}, err
 		}
 	}
-	if more := w.api.Writes("subscriptions") - written - sample; more != 0 {
-		return looks{}, fmt.Errorf("looking at settled members wrote %d times", more)
+	if more := f.api.Writes("subscriptions") - written - sampleSize; more != 0 {
+		return histogram{}, fmt.Errorf("looking at settled members wrote %d times", more)
 	}
-	after, err := w.looks(ctx)
+	after, err := f.reconciles(ctx)
 	return after.since(before), err
 }
 
-// end deletes the root, and waits until all have ended.
-func (w *world) end(ctx context.Context, l *life) error {
-	before, err := w.looks(ctx)
+// deleteRoot deletes the root, and waits until all have ended.
+func (f *fixture) deleteRoot(ctx context.Context, r *familyResult) error {
+	before, err := f.reconciles(ctx)
 	if err != nil {
 		return err
 	}
-	written := w.api.Writes("subscriptions")
-	began := time.Now()
-	if err := w.Delete(ctx, subscription(theRoot, "", suite)); err != nil {
+	written := f.api.Writes("subscriptions")
+	start := time.Now()
+	if err := f.Delete(ctx, subscription(rootName, "", suite)); err != nil {
 		return fmt.Errorf("cannot delete the root: %w", err)
 	}
-	if err := w.wait(ctx, "everybody to end", func(context.Context) bool { return w.having("deactivatedAt") == l.members+others }); err != nil {
+	if err := f.wait(ctx, "everybody to end", func(context.Context) bool { return f.countWithStatus("deactivatedAt") == r.members+extraMembers }); err != nil {
 		return err
 	}
-	l.cascade = time.Since(began)
-	if err := w.rest(ctx); err != nil {
+	r.cascade = time.Since(start)
+	if err := f.waitForIdle(ctx); err != nil {
 		return err
 	}
-	after, err := w.looks(ctx)
-	l.ending = after.since(before)
-	l.endingWritten = w.api.Writes("subscriptions") - written - 1 // The deletion itself.
+	after, err := f.reconciles(ctx)
+	r.cascadeReconciles = after.since(before)
+	r.cascadeWrites = f.api.Writes("subscriptions") - written - 1 // The deletion itself.
 	return err
 }
 
 // mean is in milliseconds.
-func (l looks) mean() float64 { return 1000 * l.seconds / l.count }
+func (r histogram) mean() float64 { return 1000 * r.seconds / r.count }
 
-// most is the time in milliseconds that a share of the looks kept: the next of
+// quantile is the time in milliseconds that a share of the looks kept: the next of
 // the bounds that the product counts by.
-func (l looks) most(share float64) float64 {
+func (r histogram) quantile(q float64) float64 {
 	least := math.Inf(1)
-	for bound, n := range l.within {
-		if n >= share*l.count {
+	for bound, n := range r.buckets {
+		if n >= q*r.count {
 			least = min(least, bound)
 		}
 	}

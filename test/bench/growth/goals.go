@@ -23,34 +23,34 @@ const depth = 1_000
 // P9 that is about size.
 func Goals() []bench.Goal {
 	m := &measurement{}
-	goal := func(id, title, ratio string, must float64, read func(lives, life) bench.Measure) bench.Goal {
-		return bench.Goal{ID: id, Title: title, Ratio: ratio, Must: must, AtMost: true, Run: func(ctx context.Context, env *bench.Env) (bench.Measure, error) {
+	goal := func(id, title, ratio string, must float64, read func(familyResults, familyResult) bench.Measurement) bench.Goal {
+		return bench.Goal{ID: id, Title: title, Ratio: ratio, Target: must, AtMost: true, Run: func(ctx context.Context, env *bench.Env) (bench.Measurement, error) {
 			m.once.Do(func() { m.wide, m.deep, m.err = measure(ctx, env) })
 			if m.err != nil {
-				return bench.Measure{}, m.err
+				return bench.Measurement{}, m.err
 			}
 			return read(m.wide, m.deep), nil
 		}}
 	}
 	return []bench.Goal{
-		goal("P7t", "time of a look in a large family", "within so much were 99 of 100 looks at settled members, one at a time, by 20 ms", 1, func(l lives, _ life) bench.Measure {
-			last := l[len(l)-1]
-			return bench.Measure{Value: last.look.most(0.99), Limit: 20, Unit: "ms", Notes: []string{
-				fmt.Sprintf("%.0f looks in a family of %d, %.2f ms on average", last.look.count, last.members, last.look.mean()),
+		goal("P7t", "time of a look in a large family", "within so much were 99 of 100 looks at settled members, one at a time, by 20 ms", 1, func(r familyResults, _ familyResult) bench.Measurement {
+			last := r[len(r)-1]
+			return bench.Measurement{Value: last.steady.quantile(0.99), Baseline: 20, Unit: "ms", Notes: []string{
+				fmt.Sprintf("%.0f looks in a family of %d, %.2f ms on average", last.steady.count, last.members, last.steady.mean()),
 			}}
 		}),
-		goal("P9dr", "looks when a deep chain ends from its top", "reconciles by members", 3, func(_ lives, d life) bench.Measure { return d.endingLooks() }),
-		goal("P9dw", "writes when a deep chain ends from its top", "writes by members", 1.2, func(_ lives, d life) bench.Measure { return d.endingWrites() }),
-		goal("P9br", "looks when a wide family loses its root", "reconciles by members", 3, func(l lives, _ life) bench.Measure { return l[len(l)-1].endingLooks() }),
-		goal("P9bw", "writes when a wide family loses its root", "writes by members", 1.2, func(l lives, _ life) bench.Measure { return l[len(l)-1].endingWrites() }),
-		goal("G1", "growth of a reconcile", "time of a look in the largest family by that in the smallest", 3, func(l lives, _ life) bench.Measure {
-			return l.curve("ms", func(l life) float64 { return l.look.mean() }).ConstantGrowth()
+		goal("P9dr", "looks when a deep chain ends from its top", "reconciles by members", 3, func(_ familyResults, d familyResult) bench.Measurement { return d.reconcilesPerMember() }),
+		goal("P9dw", "writes when a deep chain ends from its top", "writes by members", 1.2, func(_ familyResults, d familyResult) bench.Measurement { return d.writesPerMember() }),
+		goal("P9br", "looks when a wide family loses its root", "reconciles by members", 3, func(r familyResults, _ familyResult) bench.Measurement { return r[len(r)-1].reconcilesPerMember() }),
+		goal("P9bw", "writes when a wide family loses its root", "writes by members", 1.2, func(r familyResults, _ familyResult) bench.Measurement { return r[len(r)-1].writesPerMember() }),
+		goal("G1", "growth of a reconcile", "time of a look in the largest family by that in the smallest", 3, func(r familyResults, _ familyResult) bench.Measurement {
+			return r.curve("ms", func(r familyResult) float64 { return r.steady.mean() }).ConstantGrowth()
 		}),
-		goal("G2", "growth of a cascade", "time for each member of the largest family by that of the second largest", 1.5, func(l lives, _ life) bench.Measure {
-			return l.curve("s", func(l life) float64 { return l.cascade.Seconds() }).LinearGrowth()
+		goal("G2", "growth of a cascade", "time for each member of the largest family by that of the second largest", 1.5, func(r familyResults, _ familyResult) bench.Measurement {
+			return r.curve("s", func(r familyResult) float64 { return r.cascade.Seconds() }).LinearGrowth()
 		}),
-		goal("G3", "growth of memory", "MiB for each Subscription of the most by those of the second most", 1.2, func(l lives, _ life) bench.Measure {
-			return l.curve("MiB", func(l life) float64 { return l.memory }).LinearGrowth()
+		goal("G3", "growth of memory", "MiB for each Subscription of the most by those of the second most", 1.2, func(r familyResults, _ familyResult) bench.Measurement {
+			return r.curve("MiB", func(r familyResult) float64 { return r.memory }).LinearGrowth()
 		}),
 	}
 }
@@ -58,49 +58,49 @@ func Goals() []bench.Goal {
 // A measurement is made once, by whichever goal comes first.
 type measurement struct {
 	once sync.Once
-	wide lives
-	deep life
+	wide familyResults
+	deep familyResult
 	err  error
 }
 
-// lives are by ascending size.
-type lives []life
+// familyResults are by ascending size.
+type familyResults []familyResult
 
-func (l lives) curve(unit string, read func(life) float64) bench.Curve {
+func (r familyResults) curve(unit string, read func(familyResult) float64) bench.Curve {
 	c := bench.Curve{Unit: unit, Of: "Subscriptions"}
-	for _, one := range l {
+	for _, one := range r {
 		c.Points = append(c.Points, bench.Point{N: one.members, Value: read(one)})
 	}
 	return c
 }
 
-func (l life) endingLooks() bench.Measure {
-	return bench.Measure{Value: l.ending.count, Limit: float64(l.members), Unit: "reconciles", Notes: []string{
-		fmt.Sprintf("%d members, in %.2f s", l.members, l.cascade.Seconds()),
+func (r familyResult) reconcilesPerMember() bench.Measurement {
+	return bench.Measurement{Value: r.cascadeReconciles.count, Baseline: float64(r.members), Unit: "reconciles", Notes: []string{
+		fmt.Sprintf("%d members, in %.2f s", r.members, r.cascade.Seconds()),
 	}}
 }
 
-func (l life) endingWrites() bench.Measure {
-	return bench.Measure{Value: float64(l.endingWritten), Limit: float64(l.members), Unit: "writes"}
+func (r familyResult) writesPerMember() bench.Measurement {
+	return bench.Measurement{Value: float64(r.cascadeWrites), Baseline: float64(r.members), Unit: "writes"}
 }
 
-func measure(ctx context.Context, env *bench.Env) (w lives, d life, err error) {
+func measure(ctx context.Context, env *bench.Env) (w familyResults, d familyResult, err error) {
 	dir, err := os.MkdirTemp("", "bench-growth-")
 	if err != nil {
-		return nil, life{}, fmt.Errorf("cannot make a folder: %w", err)
+		return nil, familyResult{}, fmt.Errorf("cannot make a folder: %w", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	binary, err := build(ctx, dir)
 	if err != nil {
-		return nil, life{}, err
+		return nil, familyResult{}, err
 	}
 	for _, n := range env.Sizes(sizes) {
-		l, err := live(ctx, env, dir, binary, n, wide)
+		r, err := measureFamily(ctx, env, dir, binary, n, wide)
 		if err != nil {
-			return nil, life{}, err
+			return nil, familyResult{}, err
 		}
-		w = append(w, l)
+		w = append(w, r)
 	}
-	d, err = live(ctx, env, dir, binary, env.Scaled(depth), deep)
+	d, err = measureFamily(ctx, env, dir, binary, env.Scaled(depth), deep)
 	return w, d, err
 }

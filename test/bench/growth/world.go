@@ -29,11 +29,11 @@ import (
 )
 
 const (
-	// patience bounds each wait of a measurement.
-	patience = 3 * time.Minute
+	// waitTimeout bounds each wait of a measurement.
+	waitTimeout = 3 * time.Minute
 
-	// look is how often a wait looks.
-	look = 20 * time.Millisecond
+	// pollInterval is how often a wait looks.
+	pollInterval = 20 * time.Millisecond
 )
 
 // resources are what the product asks an API server for.
@@ -43,20 +43,20 @@ var resources = []memapi.Resource{
 	{Group: "finops.stakater.com", Version: "v1alpha1", Plural: "pricebooks", Kind: "PriceBook"},
 	{Group: "finops.stakater.com", Version: "v1alpha1", Plural: "costjobs", Kind: "CostJob"},
 	{Group: "finops.stakater.com", Version: "v1alpha1", Plural: "finopsproviders", Kind: "FinOpsProvider"},
-	{Version: "v1", Plural: "namespaces", Kind: "Namespace", ClusterWide: true},
+	{Version: "v1", Plural: "namespaces", Kind: "Namespace", ClusterScoped: true},
 	{Version: "v1", Plural: "configmaps", Kind: "ConfigMap"},
 	{Version: "v1", Plural: "secrets", Kind: "Secret"},
 	{Version: "v1", Plural: "events", Kind: "Event"},
 	{Version: "v1", Plural: "pods", Kind: "Pod"},
 	{Group: "apps", Version: "v1", Plural: "deployments", Kind: "Deployment"},
 	{Group: "batch", Version: "v1", Plural: "cronjobs", Kind: "CronJob"},
-	{Group: "apiextensions.k8s.io", Version: "v1", Plural: "customresourcedefinitions", Kind: "CustomResourceDefinition", ClusterWide: true},
+	{Group: "apiextensions.k8s.io", Version: "v1", Plural: "customresourcedefinitions", Kind: "CustomResourceDefinition", ClusterScoped: true},
 	{Group: "batch", Version: "v1", Plural: "jobs", Kind: "Job"},
 }
 
-// A world is an API server in memory, a real database, and the product as a
+// A fixture is an API server in memory, a real database, and the product as a
 // process with the defaults of all its flags.
-type world struct {
+type fixture struct {
 	client.Client
 
 	env      *bench.Env
@@ -79,29 +79,29 @@ func build(ctx context.Context, dir string) (string, error) {
 	return binary, nil
 }
 
-func newWorld(ctx context.Context, env *bench.Env, dir, binary string) (w *world, err error) {
-	w = &world{env: env, dir: dir, api: memapi.Start(resources...), database: fmt.Sprintf("bench_growth_%d_%d", os.Getpid(), time.Now().UnixNano())}
+func newFixture(ctx context.Context, env *bench.Env, dir, binary string) (f *fixture, err error) {
+	f = &fixture{env: env, dir: dir, api: memapi.Start(resources...), database: fmt.Sprintf("bench_growth_%d_%d", os.Getpid(), time.Now().UnixNano())}
 	defer func() {
 		if err != nil {
-			err = errors.Join(err, w.stop(ctx))
+			err = errors.Join(err, f.stop(ctx))
 		}
 	}()
 	scheme := runtime.NewScheme()
 	if err := v1alpha1.AddToScheme(scheme); err != nil {
-		return w, fmt.Errorf("cannot register the API's types: %w", err)
+		return f, fmt.Errorf("cannot register the API's types: %w", err)
 	}
-	if w.Client, err = client.New(&rest.Config{Host: w.api.URL(), QPS: -1}, client.Options{Scheme: scheme}); err != nil {
-		return w, fmt.Errorf("cannot make a client: %w", err)
+	if f.Client, err = client.New(&rest.Config{Host: f.api.URL(), QPS: -1}, client.Options{Scheme: scheme}); err != nil {
+		return f, fmt.Errorf("cannot make a client: %w", err)
 	}
-	if err := w.administer(ctx, "CREATE DATABASE "+w.database); err != nil {
-		return w, err
+	if err := f.administer(ctx, "CREATE DATABASE "+f.database); err != nil {
+		return f, err
 	}
-	return w, w.start(ctx, binary)
+	return f, f.start(ctx, binary)
 }
 
 // administer sends a statement to the server's own database.
-func (w *world) administer(ctx context.Context, sql string) error {
-	c, err := pgx.Connect(ctx, w.env.PostgresDSN)
+func (f *fixture) administer(ctx context.Context, sql string) error {
+	c, err := pgx.Connect(ctx, f.env.PostgresDSN)
 	if err != nil {
 		return errors.New("cannot connect to the server")
 	}
@@ -110,14 +110,14 @@ func (w *world) administer(ctx context.Context, sql string) error {
 }
 
 // start runs the product until it has looked at the API server.
-func (w *world) start(ctx context.Context, binary string) error {
-	kubeconfig := filepath.Join(w.dir, "kubeconfig")
+func (f *fixture) start(ctx context.Context, binary string) error {
+	kubeconfig := filepath.Join(f.dir, "kubeconfig")
 	text := fmt.Sprintf(`{"apiVersion":"v1","kind":"Config","current-context":"bench","contexts":[{"name":"bench","context":{"cluster":"bench","user":"bench"}}],`+
-		`"clusters":[{"name":"bench","cluster":{"server":%q}}],"users":[{"name":"bench","user":{}}]}`, w.api.URL())
+		`"clusters":[{"name":"bench","cluster":{"server":%q}}],"users":[{"name":"bench","user":{}}]}`, f.api.URL())
 	if err := os.WriteFile(kubeconfig, []byte(text), 0o600); err != nil {
 		return fmt.Errorf("cannot write the kubeconfig: %w", err)
 	}
-	cfg, err := pgx.ParseConfig(w.env.PostgresDSN)
+	cfg, err := pgx.ParseConfig(f.env.PostgresDSN)
 	if err != nil {
 		return errors.New("cannot read the DSN of the server")
 	}
@@ -129,14 +129,14 @@ func (w *world) start(ctx context.Context, binary string) error {
 	if err := listener.Close(); err != nil {
 		return fmt.Errorf("cannot free a port: %w", err)
 	}
-	w.metrics = "http://" + address + "/metrics"
-	log, err := os.Create(filepath.Join(w.dir, "provider.log"))
+	f.metrics = "http://" + address + "/metrics"
+	log, err := os.Create(filepath.Join(f.dir, "provider.log"))
 	if err != nil {
 		return fmt.Errorf("cannot open a log: %w", err)
 	}
 	cmd := exec.CommandContext(ctx, binary, "--metrics-bind-address="+address, "--metrics-secure=false", "--health-probe-bind-address=0") //nolint:gosec // A path of our own.
 	cmd.Env = append(os.Environ(), "KUBECONFIG="+kubeconfig, "POD_NAMESPACE=default", "ENABLE_WEBHOOKS=false",
-		fmt.Sprintf("POSTGRES_CONNECTION_STRING=host=%s port=%d user=%s password='%s' dbname=%s", cfg.Host, cfg.Port, cfg.User, cfg.Password, w.database),
+		fmt.Sprintf("POSTGRES_CONNECTION_STRING=host=%s port=%d user=%s password='%s' dbname=%s", cfg.Host, cfg.Port, cfg.User, cfg.Password, f.database),
 		"OPENCOST_CONNECTION_STRING=http://127.0.0.1:1", "OPENCOST_DEPLOYMENT_NAME=opencost", "OPENCOST_DEPLOYMENT_NAMESPACE=opencost")
 	cmd.Stdout, cmd.Stderr = log, log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGTERM}
@@ -144,34 +144,34 @@ func (w *world) start(ctx context.Context, binary string) error {
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("cannot start the product: %w", err)
 	}
-	w.product, w.ended = cmd, make(chan error, 1)
-	go func() { w.ended <- errors.Join(cmd.Wait(), log.Close()) }()
-	return w.wait(ctx, "the product's metrics", func(ctx context.Context) bool { _, err := w.read(ctx); return err == nil })
+	f.product, f.ended = cmd, make(chan error, 1)
+	go func() { f.ended <- errors.Join(cmd.Wait(), log.Close()) }()
+	return f.wait(ctx, "the product's metrics", func(ctx context.Context) bool { _, err := f.read(ctx); return err == nil })
 }
 
 // stop ends everything.
-func (w *world) stop(ctx context.Context) error {
+func (f *fixture) stop(ctx context.Context) error {
 	ctx = context.WithoutCancel(ctx) // Also after the measurement was given up.
-	if w.product != nil {
-		if err := w.product.Process.Signal(syscall.SIGTERM); err != nil {
+	if f.product != nil {
+		if err := f.product.Process.Signal(syscall.SIGTERM); err != nil {
 			return fmt.Errorf("cannot stop the product: %w", err)
 		}
-		<-w.ended // It was told to stop, so how it ended says nothing.
+		<-f.ended // It was told to stop, so how it ended says nothing.
 	}
-	w.api.Close()
-	return w.administer(ctx, "DROP DATABASE IF EXISTS "+w.database+" WITH (FORCE)")
+	f.api.Close()
+	return f.administer(ctx, "DROP DATABASE IF EXISTS "+f.database+" WITH (FORCE)")
 }
 
 // wait looks until a condition holds.
-func (w *world) wait(ctx context.Context, what string, holds func(context.Context) bool) error {
-	err := wait.PollUntilContextTimeout(ctx, look, patience, true, func(ctx context.Context) (bool, error) {
+func (f *fixture) wait(ctx context.Context, what string, done func(context.Context) bool) error {
+	err := wait.PollUntilContextTimeout(ctx, pollInterval, waitTimeout, true, func(ctx context.Context) (bool, error) {
 		select {
-		case err := <-w.ended:
-			w.ended <- err
-			log, _ := os.ReadFile(filepath.Join(w.dir, "provider.log")) // Better than nothing.
+		case err := <-f.ended:
+			f.ended <- err
+			log, _ := os.ReadFile(filepath.Join(f.dir, "provider.log")) // Better than nothing.
 			return false, fmt.Errorf("the product has ended: %w\n%s", err, log)
 		default:
-			return holds(ctx), nil
+			return done(ctx), nil
 		}
 	})
 	if err != nil {
@@ -180,12 +180,12 @@ func (w *world) wait(ctx context.Context, what string, holds func(context.Contex
 	return nil
 }
 
-// rest waits until the product has done nothing for a while.
-func (w *world) rest(ctx context.Context) error {
-	var last looks
+// waitForIdle waits until the product has done nothing for a while.
+func (f *fixture) waitForIdle(ctx context.Context) error {
+	var last histogram
 	since := time.Now()
-	return w.wait(ctx, "rest", func(ctx context.Context) bool {
-		now, err := w.looks(ctx)
+	return f.wait(ctx, "rest", func(ctx context.Context) bool {
+		now, err := f.reconciles(ctx)
 		if err != nil || now.count != last.count {
 			last, since = now, time.Now()
 			return false
@@ -194,23 +194,23 @@ func (w *world) rest(ctx context.Context) error {
 	})
 }
 
-// looks are the reconciles of Subscriptions so far, by how long they took.
-type looks struct {
+// histogram are the reconciles of Subscriptions so far, by how long they took.
+type histogram struct {
 	count, seconds float64
-	within         map[float64]float64 // So many took at most so many seconds.
+	buckets        map[float64]float64 // So many took at most so many seconds.
 }
 
-func (l looks) since(before looks) looks {
-	d := looks{count: l.count - before.count, seconds: l.seconds - before.seconds, within: map[float64]float64{}}
-	for bound, n := range l.within {
-		d.within[bound] = n - before.within[bound]
+func (r histogram) since(before histogram) histogram {
+	d := histogram{count: r.count - before.count, seconds: r.seconds - before.seconds, buckets: map[float64]float64{}}
+	for bound, n := range r.buckets {
+		d.buckets[bound] = n - before.buckets[bound]
 	}
 	return d
 }
 
-func (w *world) looks(ctx context.Context) (looks, error) {
-	text, err := w.read(ctx)
-	l := looks{within: map[float64]float64{}}
+func (f *fixture) reconciles(ctx context.Context) (histogram, error) {
+	text, err := f.read(ctx)
+	r := histogram{buckets: map[float64]float64{}}
 	lines := bufio.NewScanner(bytes.NewReader(text))
 	for lines.Scan() {
 		name, rest, _ := strings.Cut(lines.Text(), "{")
@@ -223,21 +223,21 @@ func (w *world) looks(ctx context.Context) (looks, error) {
 		}
 		switch strings.TrimPrefix(name, "controller_runtime_reconcile_time_seconds") {
 		case "_count":
-			l.count += value
+			r.count += value
 		case "_sum":
-			l.seconds += value
+			r.seconds += value
 		case "_bucket":
 			_, after, _ := strings.Cut(rest, `le="`)
 			if bound, err := strconv.ParseFloat(after[:strings.IndexByte(after, '"')], 64); err == nil {
-				l.within[bound] += value
+				r.buckets[bound] += value
 			}
 		}
 	}
-	return l, err
+	return r, err
 }
 
-func (w *world) read(ctx context.Context) ([]byte, error) {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, w.metrics, nil)
+func (f *fixture) read(ctx context.Context) ([]byte, error) {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, f.metrics, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -250,15 +250,15 @@ func (w *world) read(ctx context.Context) ([]byte, error) {
 }
 
 // peak is the most memory the product has used so far, in MiB.
-func (w *world) peak() (float64, error) {
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", w.product.Process.Pid))
+func (f *fixture) peak() (float64, error) {
+	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", f.product.Process.Pid))
 	if err != nil {
 		return 0, fmt.Errorf("cannot read the memory of the product: %w", err)
 	}
 	_, after, _ := strings.Cut(string(text), "VmHWM:")
 	var kib float64
 	if _, err := fmt.Sscanf(after, "%f kB", &kib); err != nil {
-		return 0, fmt.Errorf("cannot read the memory of process %d: %w", w.product.Process.Pid, err)
+		return 0, fmt.Errorf("cannot read the memory of process %d: %w", f.product.Process.Pid, err)
 	}
 	return kib / 1024, nil
 }

@@ -17,48 +17,48 @@ import (
 
 // counters are what has been done so far.
 type counters struct {
-	reconciles float64 // Of Subscriptions, by the product's own count.
-	writes     float64 // To Subscriptions, by the API server's count, whoever made them.
-	statement  float64 // When the product last asked the database something, in seconds.
+	reconciles    float64 // Of Subscriptions, by the product's own count.
+	writes        float64 // To Subscriptions, by the API server's count, whoever made them.
+	lastStatement float64 // When the product last asked the database something, in seconds.
 }
 
 func (c counters) since(before counters) counters {
-	return counters{c.reconciles - before.reconciles, c.writes - before.writes, c.statement - before.statement}
+	return counters{c.reconciles - before.reconciles, c.writes - before.writes, c.lastStatement - before.lastStatement}
 }
 
-func (w *world) count(ctx context.Context) (counters, error) {
-	reconciles, err := w.reconciles(ctx)
+func (f *fixture) count(ctx context.Context) (counters, error) {
+	reconciles, err := f.reconciles(ctx)
 	if err != nil {
 		return counters{}, err
 	}
-	writes, err := w.writes(ctx)
+	writes, err := f.writes(ctx)
 	if err != nil {
 		return counters{}, err
 	}
-	statement, err := w.statement(ctx)
+	statement, err := f.lastStatement(ctx)
 	return counters{reconciles, writes, statement}, err
 }
 
-func (w *world) reconciles(ctx context.Context) (float64, error) {
-	text, err := w.metrics(ctx)
+func (f *fixture) reconciles(ctx context.Context) (float64, error) {
+	text, err := f.metrics(ctx)
 	return sum(text, "controller_runtime_reconcile_total{", `controller="subscription"`), err
 }
 
 // metricStates reads from the product how many are in which state: it has
 // everybody in memory.
-func (w *world) metricStates(ctx context.Context) (states, error) {
-	text, err := w.metrics(ctx)
+func (f *fixture) metricStates(ctx context.Context) (states, error) {
+	text, err := f.metrics(ctx)
 	in := func(state string) int { return int(sum(text, "finops_subscriptions{", `state="`+state+`"`)) }
-	objections := int(sum(text, "finops_subscription_gate_failures{"))
-	s := states{ready: in("active"), ended: in("ended") + in("deleting")}
-	if objections > 0 {
+	gateFailures := int(sum(text, "finops_subscription_gate_failures{"))
+	s := states{ready: in("active"), deactivated: in("ended") + in("deleting")}
+	if gateFailures > 0 {
 		s.ready = 0
 	}
 	return s, err
 }
 
-func (w *world) metrics(ctx context.Context) ([]byte, error) {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, w.provider.metrics, nil)
+func (f *fixture) metrics(ctx context.Context) ([]byte, error) {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, f.provider.metrics, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -75,8 +75,8 @@ func (w *world) metrics(ctx context.Context) ([]byte, error) {
 
 // writes are the successful ones: what the server refuses for a conflict changes
 // nothing.
-func (w *world) writes(ctx context.Context) (float64, error) {
-	c, err := kubernetes.NewForConfig(w.server.Config)
+func (f *fixture) writes(ctx context.Context) (float64, error) {
+	c, err := kubernetes.NewForConfig(f.server.Config)
 	if err != nil {
 		return 0, fmt.Errorf("cannot make a client: %w", err)
 	}
@@ -112,21 +112,21 @@ func sum(text []byte, metric string, labels ...string) float64 {
 	return total
 }
 
-// statement is when the product last sent a statement, by the database's clock.
+// lastStatement is when the product last sent a statement, by the database's clock.
 // What it counts is known only seconds later, so it cannot be waited for. The
 // look at the ledger, once a minute, is left out: it concerns no Subscription.
-func (w *world) statement(ctx context.Context) (float64, error) {
+func (f *fixture) lastStatement(ctx context.Context) (float64, error) {
 	var last float64
-	err := w.query(ctx, func(c *pgx.Conn) error {
+	err := f.query(ctx, func(c *pgx.Conn) error {
 		return c.QueryRow(ctx, `SELECT coalesce(extract(epoch FROM max(query_start)), 0)::float8
-			FROM pg_stat_activity WHERE datname = $1 AND application_name LIKE 'provider-finops%' AND query !~ 'allocation_hours|usage_claims'`, w.database).Scan(&last)
+			FROM pg_stat_activity WHERE datname = $1 AND application_name LIKE 'provider-finops%' AND query !~ 'allocation_hours|usage_claims'`, f.database).Scan(&last)
 	})
 	return last, err
 }
 
 // peak is the most memory the product has used so far, in MiB.
-func (w *world) peak() (float64, error) {
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", w.provider.cmd.Process.Pid))
+func (f *fixture) peak() (float64, error) {
+	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", f.provider.cmd.Process.Pid))
 	if err != nil {
 		return 0, fmt.Errorf("cannot read the memory of the product: %w", err)
 	}
@@ -136,5 +136,5 @@ func (w *world) peak() (float64, error) {
 			return kib / 1024, err
 		}
 	}
-	return 0, fmt.Errorf("the memory of process %d is not told", w.provider.cmd.Process.Pid)
+	return 0, fmt.Errorf("the memory of process %d is not told", f.provider.cmd.Process.Pid)
 }

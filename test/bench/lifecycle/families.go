@@ -21,9 +21,9 @@ const (
 	// tenant is where everything lies.
 	tenant = "tenant"
 
-	// hands is how many requests the measurement makes at once, which the server
+	// workers is how many requests the measurement makes at once, which the server
 	// takes at about its full rate.
-	hands = 16
+	workers = 16
 
 	// planPrefix begins the names of the Offerings that a crowd subscribes to.
 	planPrefix = "plan-"
@@ -54,9 +54,9 @@ func subscription(name, parent, offering string) *v1alpha1.Subscription {
 	return s
 }
 
-// furnish makes what every measurement begins with.
-func (w *world) furnish(ctx context.Context) error {
-	return w.create(ctx,
+// seed makes what every measurement begins with.
+func (f *fixture) seed(ctx context.Context) error {
+	return f.create(ctx,
 		&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: tenant}},
 		offering("suite"), offering("node"), offering("part", "node"), offering("plain"))
 }
@@ -64,16 +64,16 @@ func (w *world) furnish(ctx context.Context) error {
 // plan is the name of one of the Offerings that a crowd subscribes to.
 func plan(i int) string { return planPrefix + strconv.Itoa(i) }
 
-// offer makes so many Offerings and waits until they can be sold.
-func (w *world) offer(ctx context.Context, n int) error {
-	if err := each(ctx, n, func(ctx context.Context, i int) error { return w.Create(ctx, offering(plan(i))) }); err != nil {
+// createOfferings makes so many Offerings and waits until they can be sold.
+func (f *fixture) createOfferings(ctx context.Context, n int) error {
+	if err := parallel(ctx, n, func(ctx context.Context, i int) error { return f.Create(ctx, offering(plan(i))) }); err != nil {
 		return err
 	}
-	return w.wait(ctx, "the Offerings to be ready", func(ctx context.Context) (bool, error) {
+	return f.wait(ctx, "the Offerings to be ready", func(ctx context.Context) (bool, error) {
 		ready := 0
 		for page := ""; ; {
 			list := &v1alpha1.OfferingList{}
-			if err := w.List(ctx, list, client.InNamespace(tenant), client.Limit(pageSize), client.Continue(page)); err != nil {
+			if err := f.List(ctx, list, client.InNamespace(tenant), client.Limit(pageSize), client.Continue(page)); err != nil {
 				return false, fmt.Errorf("cannot list Offerings: %w", err)
 			}
 			for i := range list.Items {
@@ -88,19 +88,19 @@ func (w *world) offer(ctx context.Context, n int) error {
 	})
 }
 
-func (w *world) create(ctx context.Context, objects ...client.Object) error {
+func (f *fixture) create(ctx context.Context, objects ...client.Object) error {
 	for _, o := range objects {
-		if err := w.Create(ctx, o); err != nil {
+		if err := f.Create(ctx, o); err != nil {
 			return fmt.Errorf("cannot create %s: %w", o.GetName(), err)
 		}
 	}
 	return nil
 }
 
-// each does something n times, as many at once as there are hands.
-func each(ctx context.Context, n int, do func(ctx context.Context, i int) error) error {
+// parallel does something n times, as many at once as there are hands.
+func parallel(ctx context.Context, n int, do func(ctx context.Context, i int) error) error {
 	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(hands)
+	group.SetLimit(workers)
 	for i := range n {
 		group.Go(func() error { return do(ctx, i) })
 	}
@@ -108,13 +108,13 @@ func each(ctx context.Context, n int, do func(ctx context.Context, i int) error)
 }
 
 // states counts Subscriptions.
-type states struct{ ready, ended, all int }
+type states struct{ ready, deactivated, all int }
 
-func (w *world) states(ctx context.Context) (states, error) {
+func (f *fixture) states(ctx context.Context) (states, error) {
 	var s states
 	for page := ""; ; {
 		list := &v1alpha1.SubscriptionList{}
-		if err := w.List(ctx, list, client.InNamespace(tenant), client.Limit(pageSize), client.Continue(page)); err != nil {
+		if err := f.List(ctx, list, client.InNamespace(tenant), client.Limit(pageSize), client.Continue(page)); err != nil {
 			return s, fmt.Errorf("cannot list Subscriptions: %w", err)
 		}
 		for i := range list.Items {
@@ -123,7 +123,7 @@ func (w *world) states(ctx context.Context) (states, error) {
 				s.ready++
 			}
 			if list.Items[i].Status.DeactivatedAt != nil {
-				s.ended++
+				s.deactivated++
 			}
 		}
 		if page = list.Continue; page == "" {
@@ -132,21 +132,21 @@ func (w *world) states(ctx context.Context) (states, error) {
 	}
 }
 
-// until waits for a state of all Subscriptions. It looks by the product's own
+// waitForStates waits for a state of all Subscriptions. It looks by the product's own
 // metrics: to list thousands again and again would be measured as well.
-func (w *world) until(ctx context.Context, what string, holds func(states) bool) error {
-	return w.wait(ctx, what, func(ctx context.Context) (bool, error) {
-		s, err := w.metricStates(ctx)
-		return err == nil && holds(s), err
+func (f *fixture) waitForStates(ctx context.Context, what string, done func(states) bool) error {
+	return f.wait(ctx, what, func(ctx context.Context) (bool, error) {
+		s, err := f.metricStates(ctx)
+		return err == nil && done(s), err
 	})
 }
 
-// rest waits until the product has nothing to do any more.
-func (w *world) rest(ctx context.Context) error {
+// waitForIdle waits until the product has nothing to do any more.
+func (f *fixture) waitForIdle(ctx context.Context) error {
 	var last counters
 	quiet := 0
-	return w.wait(ctx, "rest", func(ctx context.Context) (bool, error) {
-		now, err := w.count(ctx)
+	return f.wait(ctx, "rest", func(ctx context.Context) (bool, error) {
+		now, err := f.count(ctx)
 		if err != nil {
 			return false, err
 		}
@@ -156,50 +156,50 @@ func (w *world) rest(ctx context.Context) error {
 			quiet = 0
 		}
 		last = now
-		return time.Duration(quiet)*look >= time.Second, nil
+		return time.Duration(quiet)*pollInterval >= time.Second, nil
 	})
 }
 
 // rawRate is how many status updates a second the server takes from so many
 // hands. The objects are like those that the product works on, and so is the
 // write: it ends what is active. Nobody watches them.
-func (w *world) rawRate(ctx context.Context, n int) (float64, error) {
+func (f *fixture) rawRate(ctx context.Context, n int) (float64, error) {
 	scratch := make([]*v1alpha1.Subscription, n)
-	err := each(ctx, n, func(ctx context.Context, i int) error {
+	err := parallel(ctx, n, func(ctx context.Context, i int) error {
 		s := subscription(fmt.Sprintf("scratch-%d", i), "root", "part")
 		s.Finalizers = []string{v1alpha1.SubscriptionFinalizer}
-		if err := w.Create(ctx, s); err != nil {
+		if err := f.Create(ctx, s); err != nil {
 			return err
 		}
-		now := metav1.NewTime(w.clock.Now())
+		now := metav1.NewTime(f.clock.Now())
 		s.Status.ActivatedAt, s.Status.CompatibilityRoot = &now, string(s.UID)
 		s.Report(v1alpha1.Ready(v1alpha1.ReasonActivationSucceeded, "every gate passes"), v1alpha1.Active(v1alpha1.ReasonActivationSucceeded, "every gate passes"))
 		s.SetConditions(xpv2.ReconcileSuccess())
 		scratch[i] = s
-		return w.Status().Update(ctx, s)
+		return f.Status().Update(ctx, s)
 	})
 	if err != nil {
 		return 0, err
 	}
-	now := metav1.NewTime(w.clock.Now())
-	began := w.clock.Now()
-	err = each(ctx, n, func(ctx context.Context, i int) error {
+	now := metav1.NewTime(f.clock.Now())
+	start := f.clock.Now()
+	err = parallel(ctx, n, func(ctx context.Context, i int) error {
 		s := scratch[i]
 		s.Status.DeactivatedAt = &now
 		s.Report(
 			v1alpha1.NotReady(v1alpha1.ReasonValidationSucceeded, "deactivated: "+v1alpha1.ReasonCompatibilityRequirementNotMet),
 			v1alpha1.Inactive(v1alpha1.ReasonCompatibilityRequirementNotMet, "required offering tenant/node not covered by an active subscription in the family"))
-		return w.Status().Update(ctx, s)
+		return f.Status().Update(ctx, s)
 	})
-	took := w.clock.Since(began)
+	took := f.clock.Since(start)
 	if err != nil {
 		return 0, err
 	}
-	err = each(ctx, n, func(ctx context.Context, i int) error {
-		if err := w.Patch(ctx, scratch[i], client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`))); err != nil {
+	err = parallel(ctx, n, func(ctx context.Context, i int) error {
+		if err := f.Patch(ctx, scratch[i], client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`))); err != nil {
 			return err
 		}
-		return w.Delete(ctx, scratch[i])
+		return f.Delete(ctx, scratch[i])
 	})
 	return float64(n) / took.Seconds(), err
 }
@@ -207,18 +207,18 @@ func (w *world) rawRate(ctx context.Context, n int) (float64, error) {
 // rawRateAround measures the raw rate before and after something, without the
 // product: what else the machine does changes within a minute. It returns the
 // rate of both together.
-func (w *world) rawRateAround(ctx context.Context, do func() error) (float64, error) {
-	before, err := w.rawRate(ctx, sampleSize)
+func (f *fixture) rawRateAround(ctx context.Context, do func() error) (float64, error) {
+	before, err := f.rawRate(ctx, sampleSize)
 	if err != nil {
 		return 0, err
 	}
 	if err := do(); err != nil {
 		return 0, err
 	}
-	if err := w.stopProvider(); err != nil {
+	if err := f.stopProvider(); err != nil {
 		return 0, err
 	}
-	after, err := w.rawRate(ctx, sampleSize)
-	w.env.Logf("%.0f raw status writes a second before, %.0f after", before, after)
+	after, err := f.rawRate(ctx, sampleSize)
+	f.env.Logf("%.0f raw status writes a second before, %.0f after", before, after)
 	return 2 / (1/before + 1/after), err
 }

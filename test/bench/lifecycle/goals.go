@@ -19,13 +19,13 @@ import (
 
 // Sizes at scale 1, and the sample for the raw rate.
 const (
-	crowdSize  = 2_000
+	bulkSize   = 2_000
 	familySize = 2_000
 	chainSize  = 200
 	sampleSize = 1_000
 
-	// subscribersEach is how many Subscriptions of the crowd share an Offering.
-	subscribersEach = 10
+	// subscriptionsPerOffering is how many Subscriptions of the crowd share an Offering.
+	subscriptionsPerOffering = 10
 
 	// memoryLimit is for ten thousand Subscriptions, in MiB, whatever the scale.
 	memoryLimit = 130
@@ -35,22 +35,22 @@ const (
 // have missed: R4 and R5. Those with one number and several letters are read off
 // one measurement, and so are all that are about a crowd.
 func Goals() []bench.Goal {
-	crowd, family, chain := once(measureCrowd), once(measureFamily), once(measureChain)
-	goal := func(id, title, ratio string, must float64, figures func(context.Context, *bench.Env) (map[string]bench.Measure, error)) bench.Goal {
-		return bench.Goal{ID: id, Title: title, Ratio: ratio, Must: must, AtMost: true, Run: func(ctx context.Context, env *bench.Env) (bench.Measure, error) {
-			all, err := figures(ctx, env)
+	bulk, family, chain := once(measureBulk), once(measureFamily), once(measureChain)
+	goal := func(id, title, ratio string, must float64, results func(context.Context, *bench.Env) (map[string]bench.Measurement, error)) bench.Goal {
+		return bench.Goal{ID: id, Title: title, Ratio: ratio, Target: must, AtMost: true, Run: func(ctx context.Context, env *bench.Env) (bench.Measurement, error) {
+			all, err := results(ctx, env)
 			return all[id], err
 		}}
 	}
 	return []bench.Goal{
-		goal("P12", "new Subscriptions become ready", "time by that of two raw status writes each", 2, crowd),
-		goal("P12w", "writes of a new Subscription", "writes by Subscriptions", 3, crowd),
-		goal("P11", "start with settled Subscriptions", "seconds until all were looked at by 20 s", 1, crowd),
-		goal("P11w", "writes at that start", "writes by Subscriptions", 0, crowd),
-		goal("P10", "memory with Subscriptions", "peak by 130 MiB", 1, crowd),
-		goal("P7", "a look at what is settled", "writes and statements by looks", 0, crowd),
-		goal("R4", "a newcomer among everybody idle is Ready", "seconds from its creation by 5 s", 1, crowd),
-		goal("R5", "connections of a whole pass", "sessions with the database by 10", 1, crowd),
+		goal("P12", "new Subscriptions become ready", "time by that of two raw status writes each", 2, bulk),
+		goal("P12w", "writes of a new Subscription", "writes by Subscriptions", 3, bulk),
+		goal("P11", "start with settled Subscriptions", "seconds until all were looked at by 20 s", 1, bulk),
+		goal("P11w", "writes at that start", "writes by Subscriptions", 0, bulk),
+		goal("P10", "memory with Subscriptions", "peak by 130 MiB", 1, bulk),
+		goal("P7", "a look at what is settled", "writes and statements by looks", 0, bulk),
+		goal("R4", "a newcomer among everybody idle is Ready", "seconds from its creation by 5 s", 1, bulk),
+		goal("R5", "connections of a whole pass", "sessions with the database by 10", 1, bulk),
 		goal("P8", "a family loses its only provider", "time by that of as many raw status writes", 2, family),
 		goal("P8r", "looks in that cascade", "reconciles by members", 3, family),
 		goal("P8w", "writes in that cascade", "writes by members", 1.2, family),
@@ -60,228 +60,228 @@ func Goals() []bench.Goal {
 }
 
 // once measures at the first asking.
-func once(measure func(context.Context, *world) (map[string]bench.Measure, error)) func(context.Context, *bench.Env) (map[string]bench.Measure, error) {
+func once(measure func(context.Context, *fixture) (map[string]bench.Measurement, error)) func(context.Context, *bench.Env) (map[string]bench.Measurement, error) {
 	var (
 		first   sync.Once
-		figures map[string]bench.Measure
+		results map[string]bench.Measurement
 		err     error
 	)
-	return func(ctx context.Context, env *bench.Env) (map[string]bench.Measure, error) {
+	return func(ctx context.Context, env *bench.Env) (map[string]bench.Measurement, error) {
 		first.Do(func() {
-			var w *world
-			if w, err = newWorld(ctx, env); err != nil {
+			var f *fixture
+			if f, err = newFixture(ctx, env); err != nil {
 				return
 			}
-			defer func() { err = errors.Join(err, w.stop(ctx)) }()
-			if err = w.furnish(ctx); err == nil {
-				figures, err = measure(ctx, w)
+			defer func() { err = errors.Join(err, f.stop(ctx)) }()
+			if err = f.seed(ctx); err == nil {
+				results, err = measure(ctx, f)
 			}
 		})
-		return figures, err
+		return results, err
 	}
 }
 
-// measureCrowd brings up a crowd, looks at all of it, and starts once more.
-func measureCrowd(ctx context.Context, w *world) (map[string]bench.Measure, error) {
-	n := w.env.Scaled(crowdSize)
-	rate, err := w.rawRate(ctx, sampleSize)
+// measureBulk brings up a crowd, looks at all of it, and starts once more.
+func measureBulk(ctx context.Context, f *fixture) (map[string]bench.Measurement, error) {
+	n := f.env.Scaled(bulkSize)
+	rate, err := f.rawRate(ctx, sampleSize)
 	if err != nil {
 		return nil, err
 	}
-	w.env.Logf("%.0f raw status writes a second", rate)
-	if err := w.startProvider(ctx); err != nil {
+	f.env.Logf("%.0f raw status writes a second", rate)
+	if err := f.startProvider(ctx); err != nil {
 		return nil, err
 	}
-	plans := max(1, n/subscribersEach)
-	if err := w.offer(ctx, plans); err != nil {
+	plans := max(1, n/subscriptionsPerOffering)
+	if err := f.createOfferings(ctx, plans); err != nil {
 		return nil, err
 	}
-	before, err := w.count(ctx)
+	before, err := f.count(ctx)
 	if err != nil {
 		return nil, err
 	}
-	began := w.clock.Now()
-	err = each(ctx, n, func(ctx context.Context, i int) error {
-		return w.Create(ctx, subscription(fmt.Sprintf("s-%d", i), "", plan(i%plans)))
+	start := f.clock.Now()
+	err = parallel(ctx, n, func(ctx context.Context, i int) error {
+		return f.Create(ctx, subscription(fmt.Sprintf("s-%d", i), "", plan(i%plans)))
 	})
 	if err != nil {
 		return nil, err
 	}
-	applied := w.clock.Since(began)
-	if err := w.until(ctx, "all Subscriptions to be active", func(s states) bool { return s.ready == n }); err != nil {
+	applied := f.clock.Since(start)
+	if err := f.waitForStates(ctx, "all Subscriptions to be active", func(s states) bool { return s.ready == n }); err != nil {
 		return nil, err
 	}
-	took := w.clock.Since(began)
-	if err := w.rest(ctx); err != nil {
+	took := f.clock.Since(start)
+	if err := f.waitForIdle(ctx); err != nil {
 		return nil, err
 	}
-	after, err := w.count(ctx)
+	after, err := f.count(ctx)
 	if err != nil {
 		return nil, err
 	}
-	spent, size := after.since(before), float64(n)
-	figures := map[string]bench.Measure{
-		"P12": {Value: took.Seconds(), Limit: 2 * size / rate, Unit: "s", Notes: []string{
+	delta, size := after.since(before), float64(n)
+	results := map[string]bench.Measurement{
+		"P12": {Value: took.Seconds(), Baseline: 2 * size / rate, Unit: "s", Notes: []string{
 			fmt.Sprintf("%d Subscriptions; applying them took %.1f s of it", n, applied.Seconds()),
-			fmt.Sprintf("the server takes %.0f status writes a second from %d hands", rate, hands),
+			fmt.Sprintf("the server takes %.0f status writes a second from %d hands", rate, workers),
 		}},
-		"P12w": {Value: spent.writes, Limit: size, Unit: "writes", Notes: []string{fmt.Sprintf("%.2f looks each", spent.reconciles/size)}},
+		"P12w": {Value: delta.writes, Baseline: size, Unit: "writes", Notes: []string{fmt.Sprintf("%.2f looks each", delta.reconciles/size)}},
 	}
-	if figures["P7"], err = w.measureLooks(ctx, n); err != nil {
+	if results["P7"], err = f.measureResync(ctx, n); err != nil {
 		return nil, err
 	}
-	if figures["R4"], err = w.measureNewcomer(ctx, n, plan(0)); err != nil {
+	if results["R4"], err = f.measureActivation(ctx, n, plan(0)); err != nil {
 		return nil, err
 	}
-	if err := w.stopProvider(); err != nil {
+	if err := f.stopProvider(); err != nil {
 		return nil, err
 	}
-	if figures["R5"], err = w.measureSessions(ctx, n+1); err != nil {
+	if results["R5"], err = f.measureSessions(ctx, n+1); err != nil {
 		return nil, err
 	}
-	return figures, w.measureStart(ctx, n+1, figures)
+	return results, f.measureStart(ctx, n+1, results)
 }
 
-// measureLooks makes the product look at everybody, by an edit that concerns
+// measureResync makes the product look at everybody, by an edit that concerns
 // nothing it keeps.
-func (w *world) measureLooks(ctx context.Context, n int) (bench.Measure, error) {
-	before, err := w.count(ctx)
+func (f *fixture) measureResync(ctx context.Context, n int) (bench.Measurement, error) {
+	before, err := f.count(ctx)
 	if err != nil {
-		return bench.Measure{}, err
+		return bench.Measurement{}, err
 	}
-	err = each(ctx, n, func(ctx context.Context, i int) error {
+	err = parallel(ctx, n, func(ctx context.Context, i int) error {
 		patch := client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"annotations":{"seen":"once"}}}`))
-		return w.Patch(ctx, subscription(fmt.Sprintf("s-%d", i), "", "plain"), patch)
+		return f.Patch(ctx, subscription(fmt.Sprintf("s-%d", i), "", "plain"), patch)
 	})
 	if err != nil {
-		return bench.Measure{}, err
+		return bench.Measurement{}, err
 	}
-	if err := w.rest(ctx); err != nil {
-		return bench.Measure{}, err
+	if err := f.waitForIdle(ctx); err != nil {
+		return bench.Measurement{}, err
 	}
-	after, err := w.count(ctx)
-	spent := after.since(before)
-	writes := spent.writes - float64(n) // Ours.
-	asked := 0.0
-	if spent.statement > 0 { // Less: what was last has gone with its connection.
-		asked = 1
+	after, err := f.count(ctx)
+	delta := after.since(before)
+	writes := delta.writes - float64(n) // Ours.
+	queried := 0.0
+	if delta.lastStatement > 0 { // Less: what was last has gone with its connection.
+		queried = 1
 	}
-	return bench.Measure{Value: writes + asked, Limit: spent.reconciles, Unit: "writes and statements", Notes: []string{
-		fmt.Sprintf("%.0f looks, %.0f writes, a statement: %t", spent.reconciles, writes, asked > 0),
+	return bench.Measurement{Value: writes + queried, Baseline: delta.reconciles, Unit: "writes and statements", Notes: []string{
+		fmt.Sprintf("%.0f looks, %.0f writes, a statement: %t", delta.reconciles, writes, queried > 0),
 	}}, err
 }
 
 // measureStart starts the product anew.
-func (w *world) measureStart(ctx context.Context, n int, figures map[string]bench.Measure) error {
-	before, err := w.writes(ctx)
+func (f *fixture) measureStart(ctx context.Context, n int, results map[string]bench.Measurement) error {
+	before, err := f.writes(ctx)
 	if err != nil {
 		return err
 	}
-	began := w.clock.Now()
-	if err := w.startProvider(ctx); err != nil {
+	start := f.clock.Now()
+	if err := f.startProvider(ctx); err != nil {
 		return err
 	}
-	err = w.wait(ctx, "a look at everybody", func(ctx context.Context) (bool, error) {
-		done, err := w.reconciles(ctx)
+	err = f.wait(ctx, "a look at everybody", func(ctx context.Context) (bool, error) {
+		done, err := f.reconciles(ctx)
 		return done >= float64(n), err
 	})
 	if err != nil {
 		return err
 	}
-	took := w.clock.Since(began)
-	if err := w.rest(ctx); err != nil {
+	took := f.clock.Since(start)
+	if err := f.waitForIdle(ctx); err != nil {
 		return err
 	}
-	after, err := w.writes(ctx)
+	after, err := f.writes(ctx)
 	if err != nil {
 		return err
 	}
-	peak, err := w.peak()
-	figures["P11"] = bench.Measure{Value: took.Seconds(), Limit: 20, Unit: "s"}
-	figures["P11w"] = bench.Measure{Value: after - before, Limit: float64(n), Unit: "writes"}
-	figures["P10"] = bench.Measure{Value: peak, Limit: memoryLimit, Unit: "MiB", Notes: []string{
-		fmt.Sprintf("%d Subscriptions of %d Offerings; VmHWM, the first list included", n, max(1, n/subscribersEach)),
+	peak, err := f.peak()
+	results["P11"] = bench.Measurement{Value: took.Seconds(), Baseline: 20, Unit: "s"}
+	results["P11w"] = bench.Measurement{Value: after - before, Baseline: float64(n), Unit: "writes"}
+	results["P10"] = bench.Measurement{Value: peak, Baseline: memoryLimit, Unit: "MiB", Notes: []string{
+		fmt.Sprintf("%d Subscriptions of %d Offerings; VmHWM, the first list included", n, max(1, n/subscriptionsPerOffering)),
 	}}
 	return err
 }
 
 // measureFamily has a root, the only node, and a crowd that requires one.
-func measureFamily(ctx context.Context, w *world) (map[string]bench.Measure, error) {
-	n := w.env.Scaled(familySize)
-	return w.measureEnd(ctx, "P8", n, "node-1", []*v1alpha1.Subscription{subscription("root", "", "suite"), subscription("node-1", "root", "node")},
+func measureFamily(ctx context.Context, f *fixture) (map[string]bench.Measurement, error) {
+	n := f.env.Scaled(familySize)
+	return f.measureCascade(ctx, "P8", n, "node-1", []*v1alpha1.Subscription{subscription("root", "", "suite"), subscription("node-1", "root", "node")},
 		func(i int) *v1alpha1.Subscription { return subscription(fmt.Sprintf("s-%d", i), "root", "part") })
 }
 
 // measureChain has each below the one before.
-func measureChain(ctx context.Context, w *world) (map[string]bench.Measure, error) {
-	n := w.env.Scaled(chainSize)
-	return w.measureEnd(ctx, "P9", n, "s-0", []*v1alpha1.Subscription{subscription("s-0", "", "plain")},
+func measureChain(ctx context.Context, f *fixture) (map[string]bench.Measurement, error) {
+	n := f.env.Scaled(chainSize)
+	return f.measureCascade(ctx, "P9", n, "s-0", []*v1alpha1.Subscription{subscription("s-0", "", "plain")},
 		func(i int) *v1alpha1.Subscription {
 			return subscription(fmt.Sprintf("s-%d", i+1), fmt.Sprintf("s-%d", i), "plain")
 		})
 }
 
-// measureEnd brings up a family, deletes one of those that hold it up, and waits
+// measureCascade brings up a family, deletes one of those that hold it up, and waits
 // until n have ended for it.
-func (w *world) measureEnd(ctx context.Context, id string, n int, taken string, first []*v1alpha1.Subscription, other func(i int) *v1alpha1.Subscription) (map[string]bench.Measure, error) {
+func (f *fixture) measureCascade(ctx context.Context, id string, n int, deleted string, first []*v1alpha1.Subscription, other func(i int) *v1alpha1.Subscription) (map[string]bench.Measurement, error) {
 	var took time.Duration
-	var spent counters
-	rate, err := w.rawRateAround(ctx, func() (err error) {
-		took, spent, err = w.end(ctx, n, taken, first, other)
+	var delta counters
+	rate, err := f.rawRateAround(ctx, func() (err error) {
+		took, delta, err = f.runCascade(ctx, n, deleted, first, other)
 		return err
 	})
 	size := float64(n)
-	return map[string]bench.Measure{
-		id: {Value: took.Seconds(), Limit: size / rate, Unit: "s", Notes: []string{
-			fmt.Sprintf("%d members; the server takes %.0f status writes a second from %d hands", n, rate, hands),
+	return map[string]bench.Measurement{
+		id: {Value: took.Seconds(), Baseline: size / rate, Unit: "s", Notes: []string{
+			fmt.Sprintf("%d members; the server takes %.0f status writes a second from %d hands", n, rate, workers),
 		}},
-		id + "r": {Value: spent.reconciles, Limit: size, Unit: "reconciles", Notes: []string{fmt.Sprintf("%d members, in %.1f s", n, took.Seconds())}},
-		id + "w": {Value: spent.writes, Limit: size, Unit: "writes"},
+		id + "r": {Value: delta.reconciles, Baseline: size, Unit: "reconciles", Notes: []string{fmt.Sprintf("%d members, in %.1f s", n, took.Seconds())}},
+		id + "w": {Value: delta.writes, Baseline: size, Unit: "writes"},
 	}, err
 }
 
-// end returns how long the end of the family took, and what was done for it.
-func (w *world) end(ctx context.Context, n int, taken string, first []*v1alpha1.Subscription, other func(i int) *v1alpha1.Subscription) (took time.Duration, spent counters, err error) {
-	if err := w.startProvider(ctx); err != nil {
+// runCascade returns how long the end of the family took, and what was done for it.
+func (f *fixture) runCascade(ctx context.Context, n int, deleted string, first []*v1alpha1.Subscription, other func(i int) *v1alpha1.Subscription) (took time.Duration, delta counters, err error) {
+	if err := f.startProvider(ctx); err != nil {
 		return 0, counters{}, err
 	}
 	for _, s := range first {
-		if err := w.Create(ctx, s); err != nil {
+		if err := f.Create(ctx, s); err != nil {
 			return 0, counters{}, err
 		}
 	}
-	if err := each(ctx, n, func(ctx context.Context, i int) error { return w.Create(ctx, other(i)) }); err != nil {
+	if err := parallel(ctx, n, func(ctx context.Context, i int) error { return f.Create(ctx, other(i)) }); err != nil {
 		return 0, counters{}, err
 	}
-	if err := w.until(ctx, "the family to be active", func(s states) bool { return s.ready == n+len(first) }); err != nil {
+	if err := f.waitForStates(ctx, "the family to be active", func(s states) bool { return s.ready == n+len(first) }); err != nil {
 		return 0, counters{}, err
 	}
-	if err := w.rest(ctx); err != nil {
+	if err := f.waitForIdle(ctx); err != nil {
 		return 0, counters{}, err
 	}
-	before, err := w.count(ctx)
+	before, err := f.count(ctx)
 	if err != nil {
 		return 0, counters{}, err
 	}
 
-	began := w.clock.Now()
-	if err := w.Delete(ctx, subscription(taken, "", "plain")); err != nil {
+	start := f.clock.Now()
+	if err := f.Delete(ctx, subscription(deleted, "", "plain")); err != nil {
 		return 0, counters{}, err
 	}
-	if err := w.until(ctx, "the family to end", func(s states) bool { return s.ended >= n }); err != nil {
+	if err := f.waitForStates(ctx, "the family to end", func(s states) bool { return s.deactivated >= n }); err != nil {
 		return 0, counters{}, err
 	}
-	took = w.clock.Since(began)
-	if err := w.rest(ctx); err != nil {
+	took = f.clock.Since(start)
+	if err := f.waitForIdle(ctx); err != nil {
 		return 0, counters{}, err
 	}
-	after, err := w.count(ctx)
+	after, err := f.count(ctx)
 	if err != nil {
 		return 0, counters{}, err
 	}
-	s, err := w.states(ctx)
-	if err == nil && s.ended != n+1 {
-		err = fmt.Errorf("%d have ended, not %d", s.ended, n+1)
+	s, err := f.states(ctx)
+	if err == nil && s.deactivated != n+1 {
+		err = fmt.Errorf("%d have ended, not %d", s.deactivated, n+1)
 	}
 	return took, after.since(before), err
 }

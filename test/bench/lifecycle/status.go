@@ -28,24 +28,24 @@ const (
 // StatusSize is P15.
 func StatusSize() []bench.Goal {
 	return []bench.Goal{{
-		ID: "P15", Title: "status of a Subscription with five meters", Ratio: "bytes of JSON by 4,000; no history is longer than ten", Must: 1, AtMost: true,
-		Run: func(ctx context.Context, env *bench.Env) (m bench.Measure, err error) {
-			w, err := newWorld(ctx, env)
+		ID: "P15", Title: "status of a Subscription with five meters", Ratio: "bytes of JSON by 4,000; no history is longer than ten", Target: 1, AtMost: true,
+		Run: func(ctx context.Context, env *bench.Env) (m bench.Measurement, err error) {
+			f, err := newFixture(ctx, env)
 			if err != nil {
-				return bench.Measure{}, err
+				return bench.Measurement{}, err
 			}
-			defer func() { err = errors.Join(err, w.stop(ctx)) }()
-			if err := w.furnish(ctx); err != nil {
-				return bench.Measure{}, err
+			defer func() { err = errors.Join(err, f.stop(ctx)) }()
+			if err := f.seed(ctx); err != nil {
+				return bench.Measurement{}, err
 			}
-			return w.measureStatus(ctx)
+			return f.measureStatus(ctx)
 		},
 	}}
 }
 
 // measureStatus has one Subscription with all there is to say about it: a parent,
 // a requirement, a fee and every meter, charged for hours of every unit.
-func (w *world) measureStatus(ctx context.Context) (bench.Measure, error) {
+func (f *fixture) measureStatus(ctx context.Context) (bench.Measurement, error) {
 	metered := offering("metered", "node")
 	metered.Spec.Pricing = v1alpha1.Pricing{
 		SubscriptionFee: &v1alpha1.SubscriptionFee{TickAlignment: v1alpha1.TickAlignmentHourBoundary, Period: "1", PriceMicros: 123_456_789},
@@ -56,7 +56,7 @@ func (w *world) measureStatus(ctx context.Context) (bench.Measure, error) {
 	charged := subscription("charged", "root", "metered")
 	charged.Spec.UsageSources = []v1alpha1.UsageSource{{Namespace: "workloads"}}
 	meta := func(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: tenant, Name: name} }
-	err := w.create(ctx,
+	err := f.create(ctx,
 		&v1alpha1.PriceBook{ObjectMeta: meta("tariff"), Spec: v1alpha1.PriceBookSpec{
 			Currency: "EUR", ValuationMode: v1alpha1.ValuationModeCurrency,
 			Rates: &v1alpha1.PriceRates{CPUHour: "0.031", GPUHour: "2.5", RAMGbHour: "0.004", PVGbHour: "0.0001", NetworkGiB: "0.09"},
@@ -64,32 +64,32 @@ func (w *world) measureStatus(ctx context.Context) (bench.Measure, error) {
 		&v1alpha1.CostJob{ObjectMeta: meta("charges"), Spec: v1alpha1.CostJobSpec{Type: v1alpha1.CostJobTypeSubscriptionChargeCollection, Interval: metav1.Duration{Duration: time.Hour}}},
 		metered, subscription("root", "", "suite"), subscription("node-1", "root", "node"), charged)
 	if err != nil {
-		return bench.Measure{}, err
+		return bench.Measurement{}, err
 	}
-	if err := w.startProvider(ctx); err != nil {
-		return bench.Measure{}, err
+	if err := f.startProvider(ctx); err != nil {
+		return bench.Measurement{}, err
 	}
-	if err := w.until(ctx, "the Subscription to be active", func(s states) bool { return s.ready == 3 }); err != nil {
-		return bench.Measure{}, err
+	if err := f.waitForStates(ctx, "the Subscription to be active", func(s states) bool { return s.ready == 3 }); err != nil {
+		return bench.Measurement{}, err
 	}
-	if err := w.rest(ctx); err != nil {
-		return bench.Measure{}, err
+	if err := f.waitForIdle(ctx); err != nil {
+		return bench.Measurement{}, err
 	}
-	first := w.clock.Now().UTC().Truncate(time.Hour)
-	if err := w.consume(ctx, first); err != nil {
-		return bench.Measure{}, err
+	first := f.clock.Now().UTC().Truncate(time.Hour)
+	if err := f.seedUsage(ctx, first); err != nil {
+		return bench.Measurement{}, err
 	}
 	for n := range runs {
-		if err := w.charge(ctx, first.Add(time.Duration(n+1)*time.Hour)); err != nil {
-			return bench.Measure{}, err
+		if err := f.charge(ctx, first.Add(time.Duration(n+1)*time.Hour)); err != nil {
+			return bench.Measurement{}, err
 		}
 	}
-	return w.weighStatus(ctx)
+	return f.statusSize(ctx)
 }
 
-// consume plants usage of every kind in the hours of the runs.
-func (w *world) consume(ctx context.Context, first time.Time) error {
-	cfg, err := pgx.ParseConfig(w.dsn)
+// seedUsage plants usage of every kind in the hours of the runs.
+func (f *fixture) seedUsage(ctx context.Context, first time.Time) error {
+	cfg, err := pgx.ParseConfig(f.dsn)
 	if err != nil {
 		return errors.New("cannot read the DSN of the database")
 	}
@@ -118,10 +118,10 @@ func (w *world) consume(ctx context.Context, first time.Time) error {
 }
 
 // charge runs the charge collector for an hour, a minute after it.
-func (w *world) charge(ctx context.Context, pinned time.Time) error {
-	offset := pinned.Add(time.Minute).Sub(w.clock.Now()).Round(time.Second)
-	cmd := exec.CommandContext(ctx, w.binary, "--mode=collectionjob", "--clock-offset="+offset.String()) //nolint:gosec // A path of our own.
-	cmd.Env = append(os.Environ(), "KUBECONFIG="+w.kubeconfig(), "POSTGRES_CONNECTION_STRING="+w.dsn, "COSTJOB_NAMESPACE="+tenant, "COSTJOB_NAME=charges",
+func (f *fixture) charge(ctx context.Context, pinned time.Time) error {
+	offset := pinned.Add(time.Minute).Sub(f.clock.Now()).Round(time.Second)
+	cmd := exec.CommandContext(ctx, f.binary, "--mode=collectionjob", "--clock-offset="+offset.String()) //nolint:gosec // A path of our own.
+	cmd.Env = append(os.Environ(), "KUBECONFIG="+f.kubeconfig(), "POSTGRES_CONNECTION_STRING="+f.dsn, "COSTJOB_NAMESPACE="+tenant, "COSTJOB_NAME=charges",
 		"SCHEDULED_TIMESTAMP="+pinned.Format(time.RFC3339))
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("the charge collector failed: %w\n%s", err, out)
@@ -129,31 +129,31 @@ func (w *world) charge(ctx context.Context, pinned time.Time) error {
 	return nil
 }
 
-func (w *world) weighStatus(ctx context.Context) (bench.Measure, error) {
+func (f *fixture) statusSize(ctx context.Context) (bench.Measurement, error) {
 	s, j := subscription("charged", "", ""), &v1alpha1.CostJob{}
-	if err := w.Get(ctx, client.ObjectKeyFromObject(s), s); err != nil {
-		return bench.Measure{}, fmt.Errorf("cannot read the Subscription: %w", err)
+	if err := f.Get(ctx, client.ObjectKeyFromObject(s), s); err != nil {
+		return bench.Measurement{}, fmt.Errorf("cannot read the Subscription: %w", err)
 	}
-	if err := w.Get(ctx, client.ObjectKey{Namespace: tenant, Name: "charges"}, j); err != nil {
-		return bench.Measure{}, fmt.Errorf("cannot read the CostJob: %w", err)
+	if err := f.Get(ctx, client.ObjectKey{Namespace: tenant, Name: "charges"}, j); err != nil {
+		return bench.Measurement{}, fmt.Errorf("cannot read the CostJob: %w", err)
 	}
 	text, err := json.Marshal(s.Status)
 	if err != nil {
-		return bench.Measure{}, fmt.Errorf("cannot encode the status: %w", err)
+		return bench.Measurement{}, fmt.Errorf("cannot encode the status: %w", err)
 	}
-	parts := 0
+	entries := 0
 	for _, c := range s.Status.Costs {
-		parts = max(parts, len(c.Breakdown))
+		entries = max(entries, len(c.Breakdown))
 	}
-	if parts != 6 {
-		return bench.Measure{}, fmt.Errorf("the costs are made of %d parts, want a fee and five meters: %s", parts, text)
+	if entries != 6 {
+		return bench.Measurement{}, fmt.Errorf("the costs are made of %d parts, want a fee and five meters: %s", entries, text)
 	}
 	if n := len(j.Status.ExecutionHistory); n != v1alpha1.MaxExecutionHistory {
-		return bench.Measure{}, fmt.Errorf("the history has %d entries after %d runs, want %d", n, runs, v1alpha1.MaxExecutionHistory)
+		return bench.Measurement{}, fmt.Errorf("the history has %d entries after %d runs, want %d", n, runs, v1alpha1.MaxExecutionHistory)
 	}
 	history, err := json.Marshal(j.Status)
-	return bench.Measure{Value: float64(len(text)), Limit: statusLimit, Unit: "bytes", Notes: []string{
-		fmt.Sprintf("%d summaries of %d parts each, %d conditions", len(s.Status.Costs), parts, len(s.Status.Conditions)),
+	return bench.Measurement{Value: float64(len(text)), Baseline: statusLimit, Unit: "bytes", Notes: []string{
+		fmt.Sprintf("%d summaries of %d parts each, %d conditions", len(s.Status.Costs), entries, len(s.Status.Conditions)),
 		fmt.Sprintf("after %d runs the status of their CostJob has %d entries, %d bytes", runs, len(j.Status.ExecutionHistory), len(history)),
 	}}, err
 }

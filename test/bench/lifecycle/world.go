@@ -26,20 +26,20 @@ import (
 )
 
 const (
-	// patience bounds each wait of a measurement.
-	patience = 10 * time.Minute
+	// waitTimeout bounds each wait of a measurement.
+	waitTimeout = 10 * time.Minute
 
-	// look is how often a wait looks.
-	look = 500 * time.Millisecond
+	// pollInterval is how often a wait looks.
+	pollInterval = 500 * time.Millisecond
 
 	// clientRate leaves the client of the measurement without a limit that would
 	// matter.
 	clientRate = 10_000
 )
 
-// A world is an API server, a database, and the product as a process with the
+// A fixture is an API server, a database, and the product as a process with the
 // defaults of all its flags.
-type world struct {
+type fixture struct {
 	client.Client
 
 	env      *bench.Env
@@ -52,50 +52,50 @@ type world struct {
 	provider *provider
 }
 
-// newWorld starts everything but the product.
-func newWorld(ctx context.Context, env *bench.Env) (w *world, err error) {
-	w = &world{env: env, clock: clock.RealClock{}}
+// newFixture starts everything but the product.
+func newFixture(ctx context.Context, env *bench.Env) (f *fixture, err error) {
+	f = &fixture{env: env, clock: clock.RealClock{}}
 	defer func() {
 		if err != nil {
-			err = errors.Join(err, w.stop(ctx))
+			err = errors.Join(err, f.stop(ctx))
 		}
 	}()
-	if w.dir, err = os.MkdirTemp("", "finops-bench-"); err != nil {
-		return w, fmt.Errorf("cannot make a folder: %w", err)
+	if f.dir, err = os.MkdirTemp("", "finops-bench-"); err != nil {
+		return f, fmt.Errorf("cannot make a folder: %w", err)
 	}
-	w.binary = filepath.Join(w.dir, "provider-finops")
-	build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags=-s -w", "-o", w.binary, "./cmd/provider") //nolint:gosec // A path of our own.
+	f.binary = filepath.Join(f.dir, "provider-finops")
+	build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags=-s -w", "-o", f.binary, "./cmd/provider") //nolint:gosec // A path of our own.
 	build.Env = append(os.Environ(), "CGO_ENABLED=0")
 	if out, err := build.CombinedOutput(); err != nil {
-		return w, fmt.Errorf("cannot build the product: %w: %s", err, out)
+		return f, fmt.Errorf("cannot build the product: %w: %s", err, out)
 	}
-	if err := w.startServer(); err != nil {
-		return w, err
+	if err := f.startServer(); err != nil {
+		return f, err
 	}
-	return w, w.createDatabase(ctx)
+	return f, f.createDatabase(ctx)
 }
 
-func (w *world) startServer() error {
+func (f *fixture) startServer() error {
 	scheme := runtime.NewScheme()
 	if err := errors.Join(clientgoscheme.AddToScheme(scheme), apiextensionsv1.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)); err != nil {
 		return err
 	}
 	never := false
-	w.server = &envtest.Environment{
+	f.server = &envtest.Environment{
 		UseExistingCluster:    &never,
 		CRDDirectoryPaths:     []string{filepath.Join("package", "crds")},
 		ErrorIfCRDPathMissing: true,
 		Scheme:                scheme,
 	}
-	cfg, err := w.server.Start()
+	cfg, err := f.server.Start()
 	if err != nil {
 		return fmt.Errorf("cannot start an API server: %w", err)
 	}
 	cfg.QPS, cfg.Burst = clientRate, clientRate
-	if w.Client, err = client.New(cfg, client.Options{Scheme: scheme}); err != nil {
+	if f.Client, err = client.New(cfg, client.Options{Scheme: scheme}); err != nil {
 		return fmt.Errorf("cannot make a client: %w", err)
 	}
-	user, err := w.server.AddUser(envtest.User{Name: "provider", Groups: []string{"system:masters"}}, nil)
+	user, err := f.server.AddUser(envtest.User{Name: "provider", Groups: []string{"system:masters"}}, nil)
 	if err != nil {
 		return fmt.Errorf("cannot add a user: %w", err)
 	}
@@ -103,53 +103,53 @@ func (w *world) startServer() error {
 	if err != nil {
 		return fmt.Errorf("cannot write a kubeconfig: %w", err)
 	}
-	return os.WriteFile(w.kubeconfig(), kubeconfig, 0o600)
+	return os.WriteFile(f.kubeconfig(), kubeconfig, 0o600)
 }
 
-func (w *world) kubeconfig() string { return filepath.Join(w.dir, "kubeconfig") }
+func (f *fixture) kubeconfig() string { return filepath.Join(f.dir, "kubeconfig") }
 
-func (w *world) createDatabase(ctx context.Context) error {
-	w.database = strings.ToLower(strings.ReplaceAll(filepath.Base(w.dir), "-", "_"))
-	err := w.query(ctx, func(c *pgx.Conn) error {
-		_, err := c.Exec(ctx, "CREATE DATABASE "+pgx.Identifier{w.database}.Sanitize())
+func (f *fixture) createDatabase(ctx context.Context) error {
+	f.database = strings.ToLower(strings.ReplaceAll(filepath.Base(f.dir), "-", "_"))
+	err := f.query(ctx, func(c *pgx.Conn) error {
+		_, err := c.Exec(ctx, "CREATE DATABASE "+pgx.Identifier{f.database}.Sanitize())
 		return err
 	})
 	if err != nil {
 		return err
 	}
-	cfg, err := pgx.ParseConfig(w.env.PostgresDSN)
+	cfg, err := pgx.ParseConfig(f.env.PostgresDSN)
 	if err != nil {
 		return errors.New("cannot read the DSN of the server")
 	}
-	w.dsn = fmt.Sprintf("host=%s port=%d user=%s password='%s' dbname=%s", cfg.Host, cfg.Port, cfg.User, cfg.Password, w.database)
+	f.dsn = fmt.Sprintf("host=%s port=%d user=%s password='%s' dbname=%s", cfg.Host, cfg.Port, cfg.User, cfg.Password, f.database)
 	return nil
 }
 
 // query uses a connection of its own to the server's own database, so that it
 // leaves no trace in the one that is measured.
-func (w *world) query(ctx context.Context, f func(*pgx.Conn) error) error {
-	c, err := pgx.Connect(ctx, w.env.PostgresDSN)
+func (f *fixture) query(ctx context.Context, use func(*pgx.Conn) error) error {
+	c, err := pgx.Connect(ctx, f.env.PostgresDSN)
 	if err != nil {
 		return errors.New("cannot connect to the server")
 	}
-	return errors.Join(f(c), c.Close(ctx))
+	return errors.Join(use(c), c.Close(ctx))
 }
 
 // stop ends everything that was started.
-func (w *world) stop(ctx context.Context) error {
+func (f *fixture) stop(ctx context.Context) error {
 	var failed []error
-	failed = append(failed, w.stopProvider())
-	if w.server != nil {
-		failed = append(failed, w.server.Stop())
+	failed = append(failed, f.stopProvider())
+	if f.server != nil {
+		failed = append(failed, f.server.Stop())
 	}
-	if w.database != "" {
+	if f.database != "" {
 		ctx := context.WithoutCancel(ctx) // Also after the measurement was given up.
-		failed = append(failed, w.query(ctx, func(c *pgx.Conn) error {
-			_, err := c.Exec(ctx, "DROP DATABASE IF EXISTS "+pgx.Identifier{w.database}.Sanitize()+" WITH (FORCE)")
+		failed = append(failed, f.query(ctx, func(c *pgx.Conn) error {
+			_, err := c.Exec(ctx, "DROP DATABASE IF EXISTS "+pgx.Identifier{f.database}.Sanitize()+" WITH (FORCE)")
 			return err
 		}))
 	}
-	return errors.Join(append(failed, os.RemoveAll(w.dir))...)
+	return errors.Join(append(failed, os.RemoveAll(f.dir))...)
 }
 
 // A provider is the running product.
@@ -160,7 +160,7 @@ type provider struct {
 }
 
 // startProvider runs the product, which begins with what is there.
-func (w *world) startProvider(ctx context.Context) error {
+func (f *fixture) startProvider(ctx context.Context) error {
 	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {
 		return fmt.Errorf("cannot find a port: %w", err)
@@ -169,11 +169,11 @@ func (w *world) startProvider(ctx context.Context) error {
 	if err := listener.Close(); err != nil {
 		return err
 	}
-	cmd := exec.CommandContext(ctx, w.binary, "--metrics-bind-address="+address, "--metrics-secure=false", "--health-probe-bind-address=0") //nolint:gosec // A path of our own.
-	cmd.Env = append(os.Environ(), "KUBECONFIG="+w.kubeconfig(), "POSTGRES_CONNECTION_STRING="+w.dsn,
+	cmd := exec.CommandContext(ctx, f.binary, "--metrics-bind-address="+address, "--metrics-secure=false", "--health-probe-bind-address=0") //nolint:gosec // A path of our own.
+	cmd.Env = append(os.Environ(), "KUBECONFIG="+f.kubeconfig(), "POSTGRES_CONNECTION_STRING="+f.dsn,
 		"OPENCOST_CONNECTION_STRING=http://127.0.0.1:1", "OPENCOST_DEPLOYMENT_NAME=opencost", "OPENCOST_DEPLOYMENT_NAMESPACE=opencost",
 		"POD_NAMESPACE=default", "ENABLE_WEBHOOKS=false")
-	log, err := os.Create(filepath.Join(w.dir, "provider.log"))
+	log, err := os.Create(filepath.Join(f.dir, "provider.log"))
 	if err != nil {
 		return fmt.Errorf("cannot open a log: %w", err)
 	}
@@ -183,20 +183,20 @@ func (w *world) startProvider(ctx context.Context) error {
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("cannot start the product: %w", err)
 	}
-	w.provider = &provider{cmd: cmd, done: make(chan error, 1), metrics: "http://" + address + "/metrics"}
-	go func(p *provider) { p.done <- errors.Join(cmd.Wait(), log.Close()) }(w.provider)
-	return w.wait(ctx, "the product's metrics", func(ctx context.Context) (bool, error) {
-		_, err := w.reconciles(ctx)
+	f.provider = &provider{cmd: cmd, done: make(chan error, 1), metrics: "http://" + address + "/metrics"}
+	go func(p *provider) { p.done <- errors.Join(cmd.Wait(), log.Close()) }(f.provider)
+	return f.wait(ctx, "the product's metrics", func(ctx context.Context) (bool, error) {
+		_, err := f.reconciles(ctx)
 		return err == nil, nil
 	})
 }
 
-func (w *world) stopProvider() error {
-	if w.provider == nil {
+func (f *fixture) stopProvider() error {
+	if f.provider == nil {
 		return nil
 	}
-	p := w.provider
-	w.provider = nil
+	p := f.provider
+	f.provider = nil
 	if err := p.cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		return fmt.Errorf("cannot stop the product: %w", err)
 	}
@@ -205,8 +205,8 @@ func (w *world) stopProvider() error {
 }
 
 // wait looks until a condition holds.
-func (w *world) wait(ctx context.Context, what string, holds func(context.Context) (bool, error)) error {
-	err := wait.PollUntilContextTimeout(ctx, look, patience, true, holds)
+func (f *fixture) wait(ctx context.Context, what string, done func(context.Context) (bool, error)) error {
+	err := wait.PollUntilContextTimeout(ctx, pollInterval, waitTimeout, true, done)
 	if err != nil {
 		return fmt.Errorf("waiting for %s: %w", what, err)
 	}

@@ -20,7 +20,7 @@ import (
 // A Resource is a kind of objects that the server knows.
 type Resource struct {
 	Group, Version, Plural, Kind string
-	ClusterWide                  bool
+	ClusterScoped                bool
 }
 
 func (r Resource) path() string {
@@ -76,12 +76,12 @@ func (s *Server) Add(plural string, o map[string]any) error {
 func (s *Server) Writes(plural string) int {
 	s.store.mu.Lock()
 	defer s.store.mu.Unlock()
-	return s.store.of(plural).writes
+	return s.store.collection(plural).writes
 }
 
 // Count tells how many objects of a kind have something.
-func (s *Server) Count(plural string, has func(o map[string]any) bool) int {
-	all, _ := s.store.list(plural, func(o object) bool { return has(o) })
+func (s *Server) Count(plural string, matches func(o map[string]any) bool) int {
+	all, _ := s.store.list(plural, func(o object) bool { return matches(o) })
 	return len(all)
 }
 
@@ -99,7 +99,7 @@ func (s *Server) discover(mux *http.ServeMux) {
 			lists[r.path()] = l
 		}
 		l.APIResources = append(l.APIResources, metav1.APIResource{
-			Name: r.Plural, SingularName: strings.ToLower(r.Kind), Kind: r.Kind, Namespaced: !r.ClusterWide,
+			Name: r.Plural, SingularName: strings.ToLower(r.Kind), Kind: r.Kind, Namespaced: !r.ClusterScoped,
 			Verbs: metav1.Verbs{"get", "list", "watch", "create", "update", "patch", "delete"},
 		})
 	}
@@ -108,131 +108,131 @@ func (s *Server) discover(mux *http.ServeMux) {
 	for _, name := range slices.Sorted(maps.Keys(groups)) {
 		g := groups[name]
 		all.Groups = append(all.Groups, g)
-		mux.HandleFunc("GET /apis/"+name, func(w http.ResponseWriter, _ *http.Request) { reply(w, http.StatusOK, g) })
+		mux.HandleFunc("GET /apis/"+name, func(w http.ResponseWriter, _ *http.Request) { writeJSON(w, http.StatusOK, g) })
 	}
-	mux.HandleFunc("GET /apis", func(w http.ResponseWriter, _ *http.Request) { reply(w, http.StatusOK, all) })
+	mux.HandleFunc("GET /apis", func(w http.ResponseWriter, _ *http.Request) { writeJSON(w, http.StatusOK, all) })
 	mux.HandleFunc("GET /api", func(w http.ResponseWriter, _ *http.Request) {
-		reply(w, http.StatusOK, metav1.APIVersions{TypeMeta: metav1.TypeMeta{Kind: "APIVersions"}, Versions: []string{"v1"}})
+		writeJSON(w, http.StatusOK, metav1.APIVersions{TypeMeta: metav1.TypeMeta{Kind: "APIVersions"}, Versions: []string{"v1"}})
 	})
 	for path, l := range lists {
-		mux.HandleFunc("GET "+path, func(w http.ResponseWriter, _ *http.Request) { reply(w, http.StatusOK, l) })
+		mux.HandleFunc("GET "+path, func(w http.ResponseWriter, _ *http.Request) { writeJSON(w, http.StatusOK, l) })
 	}
 }
 
 func (s *Server) serve(mux *http.ServeMux, r Resource) {
-	one := r.path() + "/namespaces/{namespace}/" + r.Plural + "/{name}"
-	if r.ClusterWide {
-		one = r.path() + "/" + r.Plural + "/{name}"
+	objectPath := r.path() + "/namespaces/{namespace}/" + r.Plural + "/{name}"
+	if r.ClusterScoped {
+		objectPath = r.path() + "/" + r.Plural + "/{name}"
 	} else {
-		mux.HandleFunc("POST "+r.path()+"/namespaces/{namespace}/"+r.Plural, func(w http.ResponseWriter, q *http.Request) { s.create(w, q, r) })
-		mux.HandleFunc("GET "+r.path()+"/namespaces/{namespace}/"+r.Plural, func(w http.ResponseWriter, q *http.Request) { s.list(w, q, r) })
+		mux.HandleFunc("POST "+r.path()+"/namespaces/{namespace}/"+r.Plural, func(w http.ResponseWriter, req *http.Request) { s.create(w, req, r) })
+		mux.HandleFunc("GET "+r.path()+"/namespaces/{namespace}/"+r.Plural, func(w http.ResponseWriter, req *http.Request) { s.list(w, req, r) })
 	}
-	mux.HandleFunc("GET "+r.path()+"/"+r.Plural, func(w http.ResponseWriter, q *http.Request) { s.list(w, q, r) })
-	mux.HandleFunc("GET "+one, func(w http.ResponseWriter, q *http.Request) {
-		o, ok := s.store.get(r.Plural, key(q))
+	mux.HandleFunc("GET "+r.path()+"/"+r.Plural, func(w http.ResponseWriter, req *http.Request) { s.list(w, req, r) })
+	mux.HandleFunc("GET "+objectPath, func(w http.ResponseWriter, req *http.Request) {
+		o, ok := s.store.get(r.Plural, key(req))
 		if !ok {
-			refuse(w, errNotFound)
+			writeError(w, errNotFound)
 			return
 		}
-		reply(w, http.StatusOK, o)
+		writeJSON(w, http.StatusOK, o)
 	})
 	for _, method := range []string{http.MethodPut, http.MethodPatch} {
-		mux.HandleFunc(method+" "+one, func(w http.ResponseWriter, q *http.Request) { s.change(w, q, r, "") })
-		mux.HandleFunc(method+" "+one+"/status", func(w http.ResponseWriter, q *http.Request) { s.change(w, q, r, "status") })
+		mux.HandleFunc(method+" "+objectPath, func(w http.ResponseWriter, req *http.Request) { s.update(w, req, r, "") })
+		mux.HandleFunc(method+" "+objectPath+"/status", func(w http.ResponseWriter, req *http.Request) { s.update(w, req, r, "status") })
 	}
-	mux.HandleFunc("DELETE "+one, func(w http.ResponseWriter, q *http.Request) {
-		o, err := s.store.change(r.Plural, key(q), func(o object) error {
+	mux.HandleFunc("DELETE "+objectPath, func(w http.ResponseWriter, req *http.Request) {
+		o, err := s.store.update(r.Plural, key(req), func(o object) error {
 			if o.meta()["deletionTimestamp"] == nil {
 				o.meta()["deletionTimestamp"] = time.Now().UTC().Format(time.RFC3339)
-				another(o)
+				incrementGeneration(o)
 			}
 			return nil
 		})
-		answer(w, http.StatusOK, o, err)
+		writeResult(w, http.StatusOK, o, err)
 	})
 }
 
-func key(q *http.Request) string { return q.PathValue("namespace") + "/" + q.PathValue("name") }
+func key(req *http.Request) string { return req.PathValue("namespace") + "/" + req.PathValue("name") }
 
-func (s *Server) create(w http.ResponseWriter, q *http.Request, r Resource) {
-	text, err := io.ReadAll(q.Body)
+func (s *Server) create(w http.ResponseWriter, req *http.Request, r Resource) {
+	text, err := io.ReadAll(req.Body)
 	if err != nil {
-		refuse(w, err)
+		writeError(w, err)
 		return
 	}
-	if !strings.Contains(q.Header.Get("Content-Type"), "json") {
+	if !strings.Contains(req.Header.Get("Content-Type"), "json") {
 		// Events come as Protobuf. They are no state, and are thrown away.
-		reply(w, http.StatusCreated, map[string]any{"apiVersion": r.apiVersion(), "kind": r.Kind, "metadata": map[string]any{}})
+		writeJSON(w, http.StatusCreated, map[string]any{"apiVersion": r.apiVersion(), "kind": r.Kind, "metadata": map[string]any{}})
 		return
 	}
 	o, err := decode(text)
 	if err == nil {
 		o["apiVersion"], o["kind"] = r.apiVersion(), r.Kind
-		o.meta()["namespace"] = q.PathValue("namespace")
+		o.meta()["namespace"] = req.PathValue("namespace")
 		delete(o, "status")
 		o, err = s.store.create(r.Plural, o)
 	}
-	answer(w, http.StatusCreated, o, err)
+	writeResult(w, http.StatusCreated, o, err)
 }
 
-// change replaces or patches an object, or its status alone.
-func (s *Server) change(w http.ResponseWriter, q *http.Request, r Resource, part string) {
-	text, err := io.ReadAll(q.Body)
+// update replaces or patches an object, or its status alone.
+func (s *Server) update(w http.ResponseWriter, req *http.Request, r Resource, subresource string) {
+	text, err := io.ReadAll(req.Body)
 	if err != nil {
-		refuse(w, err)
+		writeError(w, err)
 		return
 	}
-	given, err := decode(text)
+	body, err := decode(text)
 	if err != nil {
-		refuse(w, err)
+		writeError(w, err)
 		return
 	}
-	o, err := s.store.change(r.Plural, key(q), func(o object) error {
-		if v := given.meta().text("resourceVersion"); v != "" && v != o.meta().text("resourceVersion") {
+	o, err := s.store.update(r.Plural, key(req), func(o object) error {
+		if v := body.meta().text("resourceVersion"); v != "" && v != o.meta().text("resourceVersion") {
 			return errConflict
 		}
 		spec := o["spec"]
 		defer func() {
 			if !reflect.DeepEqual(spec, o["spec"]) {
-				another(o)
+				incrementGeneration(o)
 			}
 		}()
 		switch {
-		case q.Method == http.MethodPatch:
-			merge(o, given)
-		case part != "":
-			o[part] = given[part]
+		case req.Method == http.MethodPatch:
+			merge(o, body)
+		case subresource != "":
+			o[subresource] = body[subresource]
 		default:
 			status := o["status"]
 			clear(o)
-			maps.Copy(o, given)
+			maps.Copy(o, body)
 			o["status"] = status
 		}
 		return nil
 	})
-	answer(w, http.StatusOK, o, err)
+	writeResult(w, http.StatusOK, o, err)
 }
 
-// another generation is what the state that is wanted makes, and a deletion.
-func another(o object) {
+// incrementGeneration generation is what the state that is wanted makes, and a deletion.
+func incrementGeneration(o object) {
 	generation, _ := o.meta()["generation"].(float64)
 	o.meta()["generation"] = generation + 1
 }
 
-func (s *Server) list(w http.ResponseWriter, q *http.Request, r Resource) {
-	wanted, err := selected(q)
+func (s *Server) list(w http.ResponseWriter, req *http.Request, r Resource) {
+	matches, err := parseSelector(req)
 	if err != nil {
-		refuse(w, err)
+		writeError(w, err)
 		return
 	}
-	if q.URL.Query().Get("watch") != "" {
-		s.watch(w, q, r, wanted)
+	if req.URL.Query().Get("watch") != "" {
+		s.watch(w, req, r, matches)
 		return
 	}
-	all, version := s.store.list(r.Plural, wanted)
+	all, version := s.store.list(r.Plural, matches)
 	items := make([]object, 0, len(all))
-	from, _ := strconv.Atoi(q.URL.Query().Get("continue")) // Empty is the beginning.
-	limit, err := strconv.Atoi(q.URL.Query().Get("limit"))
+	from, _ := strconv.Atoi(req.URL.Query().Get("continue")) // Empty is the beginning.
+	limit, err := strconv.Atoi(req.URL.Query().Get("limit"))
 	if err != nil || limit == 0 {
 		limit = len(all)
 	}
@@ -243,25 +243,25 @@ func (s *Server) list(w http.ResponseWriter, q *http.Request, r Resource) {
 		m["continue"] = strconv.Itoa(to)
 	}
 	kind, apiVersion := r.Kind+"List", r.apiVersion()
-	if partial(q) {
+	if wantsMetadataOnly(req) {
 		kind, apiVersion = "PartialObjectMetadataList", "meta.k8s.io/v1"
 		for i, o := range items {
 			items[i] = object{"kind": "PartialObjectMetadata", "apiVersion": apiVersion, "metadata": o["metadata"]}
 		}
 	}
-	reply(w, http.StatusOK, map[string]any{"kind": kind, "apiVersion": apiVersion, "metadata": m, "items": items})
+	writeJSON(w, http.StatusOK, map[string]any{"kind": kind, "apiVersion": apiVersion, "metadata": m, "items": items})
 }
 
-// partial tells whether only the metadata of objects is asked for.
-func partial(q *http.Request) bool {
-	return strings.Contains(q.Header.Get("Accept"), "PartialObjectMetadata")
+// wantsMetadataOnly tells whether only the metadata of objects is asked for.
+func wantsMetadataOnly(req *http.Request) bool {
+	return strings.Contains(req.Header.Get("Accept"), "PartialObjectMetadata")
 }
 
-// selected reads which objects are asked for. Field selectors are paths with
+// parseSelector reads which objects are asked for. Field selectors are paths with
 // one value each.
-func selected(q *http.Request) (func(object) bool, error) {
-	namespace, fields := q.PathValue("namespace"), map[string]string{}
-	if selector := q.URL.Query().Get("fieldSelector"); selector != "" {
+func parseSelector(req *http.Request) (func(object) bool, error) {
+	namespace, fields := req.PathValue("namespace"), map[string]string{}
+	if selector := req.URL.Query().Get("fieldSelector"); selector != "" {
 		for pair := range strings.SplitSeq(selector, ",") {
 			path, value, ok := strings.Cut(pair, "=")
 			if !ok {
@@ -275,7 +275,7 @@ func selected(q *http.Request) (func(object) bool, error) {
 			return false
 		}
 		for path, value := range fields {
-			if at(o, path) != value {
+			if fieldValue(o, path) != value {
 				return false
 			}
 		}
@@ -283,7 +283,7 @@ func selected(q *http.Request) (func(object) bool, error) {
 	}, nil
 }
 
-func at(o map[string]any, path string) string {
+func fieldValue(o map[string]any, path string) string {
 	names := strings.Split(path, ".")
 	for _, name := range names[:len(names)-1] {
 		inner, ok := o[name].(map[string]any)
@@ -297,11 +297,11 @@ func at(o map[string]any, path string) string {
 }
 
 // watch tells changes for as long as the client listens.
-func (s *Server) watch(w http.ResponseWriter, q *http.Request, r Resource, wanted func(object) bool) {
-	version, err := strconv.Atoi(q.URL.Query().Get("resourceVersion"))
-	if err != nil || q.URL.Query().Get("sendInitialEvents") != "" {
+func (s *Server) watch(w http.ResponseWriter, req *http.Request, r Resource, matches func(object) bool) {
+	version, err := strconv.Atoi(req.URL.Query().Get("resourceVersion"))
+	if err != nil || req.URL.Query().Get("sendInitialEvents") != "" {
 		// The client lists then, as with servers that cannot stream a list.
-		reply(w, http.StatusUnprocessableEntity, status(http.StatusUnprocessableEntity, metav1.StatusReasonInvalid, "list first"))
+		writeJSON(w, http.StatusUnprocessableEntity, status(http.StatusUnprocessableEntity, metav1.StatusReasonInvalid, "list first"))
 		return
 	}
 	w.Header().Set("Content-Type", "application/json")
@@ -311,14 +311,14 @@ func (s *Server) watch(w http.ResponseWriter, q *http.Request, r Resource, wante
 		if err := flush.Flush(); err != nil {
 			return
 		}
-		changes, more := s.store.since(r.Plural, version)
+		changes, notify := s.store.since(r.Plural, version)
 		for _, c := range changes {
 			version = c.version
 			o := c.Object
-			if !wanted(o) {
+			if !matches(o) {
 				continue
 			}
-			if partial(q) {
+			if wantsMetadataOnly(req) {
 				o = object{"kind": "PartialObjectMetadata", "apiVersion": "meta.k8s.io/v1", "metadata": o["metadata"]}
 			}
 			if err := out.Encode(map[string]any{"type": c.Type, "object": o}); err != nil {
@@ -329,22 +329,22 @@ func (s *Server) watch(w http.ResponseWriter, q *http.Request, r Resource, wante
 			continue
 		}
 		select {
-		case <-more:
-		case <-q.Context().Done():
+		case <-notify:
+		case <-req.Context().Done():
 			return
 		}
 	}
 }
 
-func answer(w http.ResponseWriter, code int, o object, err error) {
+func writeResult(w http.ResponseWriter, code int, o object, err error) {
 	if err != nil {
-		refuse(w, err)
+		writeError(w, err)
 		return
 	}
-	reply(w, code, o)
+	writeJSON(w, code, o)
 }
 
-func refuse(w http.ResponseWriter, err error) {
+func writeError(w http.ResponseWriter, err error) {
 	code, reason := http.StatusBadRequest, metav1.StatusReasonBadRequest
 	switch {
 	case errors.Is(err, errNotFound):
@@ -354,7 +354,7 @@ func refuse(w http.ResponseWriter, err error) {
 	case errors.Is(err, errConflict):
 		code, reason = http.StatusConflict, metav1.StatusReasonConflict
 	}
-	reply(w, code, status(code, reason, err.Error()))
+	writeJSON(w, code, status(code, reason, err.Error()))
 }
 
 func status(code int, reason metav1.StatusReason, message string) metav1.Status {
@@ -363,7 +363,7 @@ func status(code int, reason metav1.StatusReason, message string) metav1.Status 
 	}
 }
 
-func reply(w http.ResponseWriter, code int, o any) {
+func writeJSON(w http.ResponseWriter, code int, o any) {
 	text, err := json.Marshal(o)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)

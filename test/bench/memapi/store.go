@@ -26,7 +26,7 @@ var (
 // An object is JSON, as it travels.
 type object map[string]any
 
-func (o object) part(name string) object {
+func (o object) child(name string) object {
 	m, ok := o[name].(map[string]any)
 	if !ok {
 		m = map[string]any{}
@@ -35,7 +35,7 @@ func (o object) part(name string) object {
 	return m
 }
 
-func (o object) meta() object { return o.part("metadata") }
+func (o object) meta() object { return o.child("metadata") }
 
 func (o object) text(field string) string {
 	s, _ := o[field].(string)
@@ -44,8 +44,8 @@ func (o object) text(field string) string {
 
 func (o object) key() string { return o.meta().text("namespace") + "/" + o.meta().text("name") }
 
-// A change is what a watch tells.
-type change struct {
+// A event is what a watch tells.
+type event struct {
 	Type    string
 	Object  object
 	version int
@@ -55,8 +55,8 @@ type change struct {
 // changed: every write stores another object.
 type collection struct {
 	objects map[string]object
-	changes []change
-	more    chan struct{} // Closed when there are more changes.
+	events  []event
+	notify  chan struct{} // Closed when there are more changes.
 	writes  int
 }
 
@@ -68,21 +68,21 @@ type store struct {
 	collections map[string]*collection
 }
 
-func (s *store) of(resource string) *collection {
+func (s *store) collection(resource string) *collection {
 	c := s.collections[resource]
 	if c == nil {
-		c = &collection{objects: map[string]object{}, more: make(chan struct{})}
+		c = &collection{objects: map[string]object{}, notify: make(chan struct{})}
 		s.collections[resource] = c
 	}
 	return c
 }
 
-// keep stores an object, or forgets it if it has to go, and tells the watches.
-func (s *store) keep(resource, kind string, o object) object {
+// commit stores an object, or forgets it if it has to go, and tells the watches.
+func (s *store) commit(resource, kind string, o object) object {
 	s.version++
 	m := o.meta()
 	m["resourceVersion"] = strconv.Itoa(s.version)
-	c := s.of(resource)
+	c := s.collection(resource)
 	finalizers, _ := m["finalizers"].([]any)
 	switch {
 	case m["deletionTimestamp"] != nil && len(finalizers) == 0:
@@ -91,16 +91,16 @@ func (s *store) keep(resource, kind string, o object) object {
 	default:
 		c.objects[o.key()] = o
 	}
-	c.changes = append(c.changes, change{Type: kind, Object: o, version: s.version})
-	close(c.more)
-	c.more = make(chan struct{})
+	c.events = append(c.events, event{Type: kind, Object: o, version: s.version})
+	close(c.notify)
+	c.notify = make(chan struct{})
 	return o
 }
 
 func (s *store) create(resource string, o object) (object, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.of(resource).objects[o.key()] != nil {
+	if s.collection(resource).objects[o.key()] != nil {
 		return nil, errExists
 	}
 	s.uids++
@@ -108,14 +108,14 @@ func (s *store) create(resource string, o object) (object, error) {
 	m["uid"] = fmt.Sprintf("00000000-0000-4000-8000-%012d", s.uids)
 	m["creationTimestamp"] = time.Now().UTC().Format(time.RFC3339)
 	m["generation"] = 1
-	return s.keep(resource, "ADDED", o), nil
+	return s.commit(resource, "ADDED", o), nil
 }
 
-// change replaces an object by what change makes of a copy of it.
-func (s *store) change(resource, key string, change func(object) error) (object, error) {
+// mutate replaces an object by what change makes of a copy of it.
+func (s *store) update(resource, key string, mutate func(object) error) (object, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	before := s.of(resource).objects[key]
+	before := s.collection(resource).objects[key]
 	if before == nil {
 		return nil, errNotFound
 	}
@@ -123,21 +123,21 @@ func (s *store) change(resource, key string, change func(object) error) (object,
 	if err != nil {
 		return nil, err
 	}
-	if err := change(after); err != nil {
+	if err := mutate(after); err != nil {
 		return nil, err
 	}
-	s.of(resource).writes++
-	return s.keep(resource, "MODIFIED", after), nil
+	s.collection(resource).writes++
+	return s.commit(resource, "MODIFIED", after), nil
 }
 
 // list returns the objects that are wanted, by name, and the version they are of.
-func (s *store) list(resource string, wanted func(object) bool) ([]object, int) {
+func (s *store) list(resource string, matches func(object) bool) ([]object, int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var all []object
-	objects := s.of(resource).objects
+	objects := s.collection(resource).objects
 	for _, key := range slices.Sorted(maps.Keys(objects)) {
-		if wanted(objects[key]) {
+		if matches(objects[key]) {
 			all = append(all, objects[key])
 		}
 	}
@@ -147,17 +147,17 @@ func (s *store) list(resource string, wanted func(object) bool) ([]object, int) 
 func (s *store) get(resource, key string) (object, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	o, ok := s.of(resource).objects[key]
+	o, ok := s.collection(resource).objects[key]
 	return o, ok
 }
 
 // since returns what changed after a version, and what to wait for if nothing did.
-func (s *store) since(resource string, version int) ([]change, <-chan struct{}) {
+func (s *store) since(resource string, version int) ([]event, <-chan struct{}) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	c := s.of(resource)
-	at, _ := slices.BinarySearchFunc(c.changes, version+1, func(c change, version int) int { return c.version - version })
-	return slices.Clone(c.changes[at:]), c.more
+	c := s.collection(resource)
+	at, _ := slices.BinarySearchFunc(c.events, version+1, func(c event, version int) int { return c.version - version })
+	return slices.Clone(c.events[at:]), c.notify
 }
 
 func clone(o object) (object, error) {
@@ -183,7 +183,7 @@ func merge(into, patch object) {
 		case nil:
 			delete(into, name)
 		case map[string]any:
-			merge(into.part(name), v)
+			merge(into.child(name), v)
 		default:
 			into[name] = v
 		}

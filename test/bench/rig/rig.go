@@ -15,10 +15,10 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench"
 )
 
-// A Rig is the product's binary and a folder to work in.
-type Rig struct {
-	Env    *bench.Env
-	Folder string
+// A Runner is the product's binary and a folder to work in.
+type Runner struct {
+	Env *bench.Env
+	Dir string
 
 	binary string
 	name   string
@@ -26,12 +26,12 @@ type Rig struct {
 
 // New builds the binary. The name is for what is left behind should the machine
 // fail.
-func New(ctx context.Context, env *bench.Env, name string) (*Rig, error) {
+func New(ctx context.Context, env *bench.Env, name string) (*Runner, error) {
 	folder, err := os.MkdirTemp("", "bench-"+name+"-")
 	if err != nil {
 		return nil, fmt.Errorf("cannot make a folder: %w", err)
 	}
-	r := &Rig{Env: env, Folder: folder, name: name, binary: filepath.Join(folder, "provider-finops")}
+	r := &Runner{Env: env, Dir: folder, name: name, binary: filepath.Join(folder, "provider-finops")}
 	build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags=-s -w", "-o", r.binary, "./cmd/provider") //nolint:gosec // Our own.
 	build.Env = append(os.Environ(), "CGO_ENABLED=0")                                                                 // As it is shipped.
 	if out, err := build.CombinedOutput(); err != nil {
@@ -42,16 +42,16 @@ func New(ctx context.Context, env *bench.Env, name string) (*Rig, error) {
 }
 
 // Close removes the folder.
-func (r *Rig) Close() {
-	if err := os.RemoveAll(r.Folder); err != nil {
-		r.Env.Logf("cannot remove %s: %v", r.Folder, err)
+func (r *Runner) Close() {
+	if err := os.RemoveAll(r.Dir); err != nil {
+		r.Env.Logf("cannot remove %s: %v", r.Dir, err)
 	}
 }
 
 // Kubeconfig writes how an API server without any authentication is reached, and
 // returns the name of the file.
-func (r *Rig) Kubeconfig(url string) (string, error) {
-	file := filepath.Join(r.Folder, "kubeconfig")
+func (r *Runner) Kubeconfig(url string) (string, error) {
+	file := filepath.Join(r.Dir, "kubeconfig")
 	text := fmt.Sprintf(`{"apiVersion":"v1","kind":"Config","current-context":"bench","contexts":[{"name":"bench","context":{"cluster":"bench","user":"bench"}}],`+
 		`"clusters":[{"name":"bench","cluster":{"server":%q}}],"users":[{"name":"bench","user":{}}]}`, url)
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
@@ -60,30 +60,30 @@ func (r *Rig) Kubeconfig(url string) (string, error) {
 	return file, nil
 }
 
-// A Pass is one run of the process.
-type Pass struct {
+// A Stats is one run of the process.
+type Stats struct {
 	Wall, CPU time.Duration // CPU of the process alone.
 	Memory    int64         // The most it ever had, in bytes.
 }
 
 // Run runs the binary with some arguments, and variables beside those of this
 // process.
-func (r *Rig) Run(ctx context.Context, args []string, variables ...string) (Pass, error) {
+func (r *Runner) Run(ctx context.Context, args []string, variables ...string) (Stats, error) {
 	cmd := exec.CommandContext(ctx, r.binary, args...) //nolint:gosec // Our own.
 	cmd.Env = append(os.Environ(), variables...)
 	var log strings.Builder
 	cmd.Stdout, cmd.Stderr = &log, &log
 
-	began := time.Now()
+	start := time.Now()
 	if err := cmd.Start(); err != nil {
-		return Pass{}, fmt.Errorf("cannot start the process: %w", err)
+		return Stats{}, fmt.Errorf("cannot start the process: %w", err)
 	}
 	peak := watchMemory(cmd.Process.Pid)
 	if err := cmd.Wait(); err != nil {
-		return Pass{}, fmt.Errorf("the process failed: %w\n%s", err, log.String())
+		return Stats{}, fmt.Errorf("the process failed: %w\n%s", err, log.String())
 	}
-	wall := time.Since(began)
-	return Pass{Wall: wall, CPU: cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime(), Memory: <-peak}, nil
+	wall := time.Since(start)
+	return Stats{Wall: wall, CPU: cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime(), Memory: <-peak}, nil
 }
 
 // watchMemory tells the most memory that a process ever had, once it is gone.
