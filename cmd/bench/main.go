@@ -1,5 +1,4 @@
-// Command bench measures the product against limits measured in the same run
-// and prints which goals are met. `make bench` runs it on servers of its own.
+// Package command implements the command line of cmd/bench.
 package main
 
 import (
@@ -26,7 +25,7 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench/lifecycle"
 )
 
-// goals are all there are, in the order in which they are measured.
+// goals returns all goals in the order they run.
 func goals() []bench.Goal {
 	return slices.Concat[[]bench.Goal](
 		collect.Goals(),
@@ -49,7 +48,6 @@ func main() {
 	}
 }
 
-// options are what the command is told.
 type options struct {
 	list     bool
 	only     string
@@ -61,11 +59,11 @@ type options struct {
 func parse(args []string) (options, error) {
 	var o options
 	set := flag.NewFlagSet("bench", flag.ContinueOnError)
-	set.BoolVar(&o.list, "list", false, "print the goals and measure none")
-	set.StringVar(&o.only, "only", "", "comma-separated goals to measure, such as P1,P3; empty: all")
-	set.Float64Var(&o.scale, "scale", 1, "multiplies the sizes; 1 fits ten minutes on two cores")
-	set.StringVar(&o.out, "out", "_output", "folder that the report is written to, as bench.json and bench.svg")
-	set.StringVar(&o.document, "document", "", "measure nothing, but put the last report into this document, and its picture and data beside it")
+	set.BoolVar(&o.list, "list", false, "list the goals without running them")
+	set.StringVar(&o.only, "only", "", "comma-separated goals to run, such as P1,P3 (default: all)")
+	set.Float64Var(&o.scale, "scale", 1, "workload size multiplier; 1 takes about ten minutes on two cores")
+	set.StringVar(&o.out, "out", "_output", "directory for the report files bench.json and bench.svg")
+	set.StringVar(&o.document, "document", "", "instead of running, insert the last report into this Markdown file and write its chart and data next to it")
 	return o, set.Parse(args)
 }
 
@@ -97,10 +95,10 @@ func list(w io.Writer, goals []bench.Goal) error {
 }
 
 func measure(ctx context.Context, o options, selected []bench.Goal) error {
-	log.SetLogger(logr.Discard()) // What is measured has logs of its own; the libraries would complain of none.
+	log.SetLogger(logr.Discard()) // controller-runtime warns if no logger is set.
 	dsn := os.Getenv("FINOPS_TEST_POSTGRES")
 	if dsn == "" {
-		return errors.New("FINOPS_TEST_POSTGRES must name a PostgreSQL server to measure on; make bench starts one")
+		return errors.New("FINOPS_TEST_POSTGRES must be set to the DSN of a PostgreSQL server; make bench starts one")
 	}
 	machine, err := bench.DetectMachine(ctx, dsn)
 	if err != nil {
@@ -116,18 +114,18 @@ func measure(ctx context.Context, o options, selected []bench.Goal) error {
 		return err
 	}
 	if n := report.Missed(); n > 0 {
-		return fmt.Errorf("%d of %d goals are short", n, len(report.Results))
+		return fmt.Errorf("%d of %d goals missed their target", n, len(report.Results))
 	}
 	return nil
 }
 
-// document puts the last report into a document.
+// document inserts the last report into a Markdown file.
 func document(o options) error {
 	file, err := os.Open(filepath.Join(o.out, "bench.json"))
 	if err != nil {
-		return fmt.Errorf("cannot read the last report, make bench writes one: %w", err)
+		return fmt.Errorf("cannot read the last report (run make bench first): %w", err)
 	}
-	defer file.Close() //nolint:errcheck // It was only read.
+	defer file.Close() //nolint:errcheck // Read-only file.
 	report, err := bench.Read(file)
 	if err != nil {
 		return err
@@ -139,13 +137,13 @@ func document(o options) error {
 	if text, err = bench.Rewrite(text, report); err != nil {
 		return fmt.Errorf("cannot write %s: %w", o.document, err)
 	}
-	if err := os.WriteFile(o.document, text, 0o644); err != nil { //nolint:gosec // Everybody may read it.
+	if err := os.WriteFile(o.document, text, 0o644); err != nil { //nolint:gosec // Documentation is world-readable.
 		return fmt.Errorf("cannot write the document: %w", err)
 	}
 	return writeAll(strings.TrimSuffix(o.document, filepath.Ext(o.document)), report)
 }
 
-// writeAll writes the data and the picture.
+// writeAll writes base.json and base.svg.
 func writeAll(base string, report *bench.Report) error {
 	return errors.Join(
 		write(base+".json", func(w io.Writer) error { return bench.JSON(w, report) }),
@@ -168,7 +166,7 @@ func selectGoals(all []bench.Goal, only string) ([]bench.Goal, error) {
 	for id := range strings.SplitSeq(only, ",") {
 		i := slices.IndexFunc(all, func(g bench.Goal) bool { return g.ID == strings.TrimSpace(id) })
 		if i < 0 {
-			return nil, fmt.Errorf("there is no goal %q; there are %s", id, strings.Join(ids(all), ", "))
+			return nil, fmt.Errorf("unknown goal %q; valid goals are %s", id, strings.Join(ids(all), ", "))
 		}
 		selected = append(selected, all[i])
 	}
@@ -177,9 +175,9 @@ func selectGoals(all []bench.Goal, only string) ([]bench.Goal, error) {
 
 func write(path string, content func(io.Writer) error) (err error) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o750); err != nil {
-		return fmt.Errorf("cannot make the report's folder: %w", err)
+		return fmt.Errorf("cannot create the report directory: %w", err)
 	}
-	file, err := os.Create(path) //nolint:gosec // The path is the caller's own choice.
+	file, err := os.Create(path) //nolint:gosec // The user chooses the path.
 	if err != nil {
 		return fmt.Errorf("cannot write the report: %w", err)
 	}

@@ -13,9 +13,9 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench"
 )
 
-// TestEveryGoalIsMeasured measures everything at a size that takes no time. How
-// fast something is says nothing then, and nobody looks: it is about the product
-// and what it is measured on, which have to fit together.
+// TestEveryGoalIsMeasured runs every benchmark at a tiny scale to check that it
+// still works with the provider. Targets are meaningless at this scale and are
+// ignored.
 func TestEveryGoalIsMeasured(t *testing.T) {
 	log.SetLogger(logr.Discard())
 	dsn := pgtest.Admin(t).ConnString()
@@ -29,7 +29,7 @@ func TestEveryGoalIsMeasured(t *testing.T) {
 	all := goals()
 	results := bench.Run(t.Context(), &bench.Env{PostgresDSN: dsn, Scale: 0.001, Progress: t.Output()}, all, time.Now)
 	if len(results) != len(all) {
-		t.Fatalf("%d goals have %d results", len(all), len(results))
+		t.Fatalf("%d goals returned %d results", len(all), len(results))
 	}
 	for _, r := range results {
 		if r.Err != "" {
@@ -37,7 +37,7 @@ func TestEveryGoalIsMeasured(t *testing.T) {
 			continue
 		}
 		if math.IsNaN(r.Ratio) || math.IsInf(r.Ratio, 0) || r.Measurement.Baseline <= 0 || r.Measurement.Unit == "" {
-			t.Errorf("%s is no figure: %+v", r.ID, r.Measurement)
+			t.Errorf("%s has an invalid measurement: %+v", r.ID, r.Measurement)
 		}
 	}
 }

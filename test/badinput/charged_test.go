@@ -19,8 +19,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// charge charges a Subscription with some usage sources for an hour in which
-// one core was used under each of the names, and returns what of it was charged.
+// charge bills a Subscription for an hour in which each named Deployment used one
+// core, and returns the billed quantity.
 func charge(names []string, sources ...v1alpha1.UsageSource) action {
 	return func(t *testing.T, f *fixture, _ string) string {
 		t.Helper()
@@ -28,12 +28,12 @@ func charge(names []string, sources ...v1alpha1.UsageSource) action {
 		seedAllocations(t, db, cluster, names)
 		activated := metav1.NewTime(pinned)
 		sub := &v1alpha1.Subscription{
-			ObjectMeta: metav1.ObjectMeta{Namespace: "crowd", Name: "member", UID: "00000000-0000-4000-8000-000000000001", ResourceVersion: "1", Finalizers: []string{v1alpha1.SubscriptionFinalizer}},
-			Spec:       v1alpha1.SubscriptionSpec{OfferingRef: v1alpha1.ObjectReference{Namespace: "crowd", Name: "metered"}, UsageSources: sources},
+			ObjectMeta: metav1.ObjectMeta{Namespace: "bench", Name: "member", UID: "00000000-0000-4000-8000-000000000001", ResourceVersion: "1", Finalizers: []string{v1alpha1.SubscriptionFinalizer}},
+			Spec:       v1alpha1.SubscriptionSpec{OfferingRef: v1alpha1.ObjectReference{Namespace: "bench", Name: "metered"}, UsageSources: sources},
 			Status:     v1alpha1.SubscriptionStatus{ActivatedAt: &activated},
 		}
 		metered := &v1alpha1.Offering{
-			ObjectMeta: metav1.ObjectMeta{Namespace: "crowd", Name: "metered", UID: "00000000-0000-4000-8000-000000000002"},
+			ObjectMeta: metav1.ObjectMeta{Namespace: "bench", Name: "metered", UID: "00000000-0000-4000-8000-000000000002"},
 			Spec:       v1alpha1.OfferingSpec{Pricing: v1alpha1.Pricing{ResourcePricing: []v1alpha1.Meter{{Name: v1alpha1.MeterCPUHour}}}},
 		}
 		kube := fake.NewClientBuilder().WithScheme(apitest.Scheme()).WithStatusSubresource(sub).WithObjects(sub, metered).Build()
@@ -65,14 +65,14 @@ func charge(names []string, sources ...v1alpha1.UsageSource) action {
 	}
 }
 
-// seedAllocations stores an hour in which a Deployment of each name used one core.
+// seedAllocations stores an hour in which each named Deployment used one core.
 func seedAllocations(t *testing.T, db pgtest.DB, cluster string, names []string) {
 	t.Helper()
 	if _, err := postgres.EnsureMonths(t.Context(), db.Pool, pinned, pinned); err != nil {
 		t.Fatal(err)
 	}
 	_, err := db.Pool.Exec(t.Context(), `INSERT INTO pricebooks (cluster_id, namespace, name, uid, generation, currency, content_hash, cpu_hour_micros)
-		VALUES ($1, 'finops', 'tariff', gen_random_uuid(), 1, 'EUR', 'planted', 1000000)`, cluster)
+		VALUES ($1, 'finops', 'tariff', gen_random_uuid(), 1, 'EUR', 'seeded', 1000000)`, cluster)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -87,7 +87,8 @@ func seedAllocations(t *testing.T, db pgtest.DB, cluster string, names []string)
 	}
 }
 
-// sources are n that name nothing, and one.
+// sources returns n usage sources that match nothing, followed by one with the
+// given name.
 func sources(n int, one string) []v1alpha1.UsageSource {
 	all := make([]v1alpha1.UsageSource, n+1)
 	for i := range all {

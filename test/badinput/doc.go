@@ -1,8 +1,7 @@
-// Package badinput holds one table of what users, operators and OpenCost get
-// wrong, and what the product answers: the whole of it, on a real API server
-// with the shipped webhooks and controllers, a real PostgreSQL, and the
-// collectors. Each row wants the exact text, and that nothing came of it.
+// Package badinput tests how the provider handles invalid manifests, settings and
+// OpenCost responses. It runs the webhooks, controllers and collectors against a
+// real API server and PostgreSQL. Each case checks the exact message and that
+// rejected input stores nothing.
 //
-// It is a test and nothing else. Grammars are tried more thoroughly beside
-// their parsers; here a reader can compare what is promised with what happens.
+// The package contains only tests. Each parser has more thorough tests of its own.
 package badinput

@@ -29,14 +29,14 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// accepted is the outcome of what is no mistake after all.
+// accepted is the outcome of valid input.
 const accepted = "accepted"
 
-// A action is a way into the product. It returns what came out: the text that the
-// user sees, or what became of the input. want is what it may wait for.
+// An action submits input and returns the outcome, usually the message a user
+// sees. Asynchronous actions poll until the outcome equals want.
 type action func(t *testing.T, f *fixture, want string) string
 
-// parseManifest reads manifests into a namespace. The word NAMESPACE in them is its name.
+// parseManifest decodes a manifest, substituting and defaulting its NAMESPACE.
 func parseManifest(t *testing.T, namespace, manifest string) *unstructured.Unstructured {
 	t.Helper()
 	u := &unstructured.Unstructured{}
@@ -58,7 +58,7 @@ func (f *fixture) create(t *testing.T, namespace string, manifests ...string) {
 	}
 }
 
-// apply creates an object. What is refused must not be there.
+// apply creates an object and checks that it exists only if it was accepted.
 func apply(manifest string) action {
 	return func(t *testing.T, f *fixture, _ string) string {
 		t.Helper()
@@ -67,7 +67,7 @@ func apply(manifest string) action {
 		err := f.Create(t.Context(), u)
 		exists := f.Get(t.Context(), client.ObjectKeyFromObject(u), u) == nil
 		if exists != (err == nil) {
-			t.Errorf("created: %v, there: %t", err, exists)
+			t.Errorf("Create() = %v, but object exists = %t", err, exists)
 		}
 		if err == nil {
 			if err := f.Delete(t.Context(), u); err != nil {
@@ -79,8 +79,7 @@ func apply(manifest string) action {
 	}
 }
 
-// reconcile creates objects and returns what the last one's condition Ready says
-// once it has settled.
+// reconcile creates objects and returns the Ready condition of the last one.
 func reconcile(manifests ...string) action {
 	return func(t *testing.T, f *fixture, want string) string {
 		t.Helper()
@@ -90,8 +89,8 @@ func reconcile(manifests ...string) action {
 	}
 }
 
-// waitForReady waits until an object's condition Ready says what is wanted, and
-// returns what it says in the end.
+// waitForReady polls until the Ready condition equals want, and returns its last
+// value.
 func (f *fixture) waitForReady(t *testing.T, u *unstructured.Unstructured, want string) string {
 	t.Helper()
 	ns, got := u.GetNamespace(), ""
@@ -105,7 +104,7 @@ func (f *fixture) waitForReady(t *testing.T, u *unstructured.Unstructured, want 
 	return strings.ReplaceAll(got, ns, "NAMESPACE")
 }
 
-// poll looks until it sees what is wanted, or for some time.
+// poll calls get until it returns want, for at most a minute.
 func (*fixture) poll(t *testing.T, want string, get func(context.Context) string) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -129,11 +128,11 @@ func condition(u *unstructured.Unstructured, kind string) string {
 			return fmt.Sprintf("%s: %s", c["reason"], c["message"])
 		}
 	}
-	return "nothing was said"
+	return "condition not set"
 }
 
-// schedule creates a CostJob and returns the schedule it runs on, and the note
-// that says so if it is another than was asked for.
+// schedule creates a CostJob and returns its CronJob's schedule and its
+// effective-schedule annotation.
 func schedule(interval string) action {
 	return func(t *testing.T, f *fixture, want string) string {
 		t.Helper()
@@ -148,15 +147,16 @@ func schedule(interval string) action {
 			if err := f.Get(ctx, client.ObjectKey{Namespace: ns, Name: "hourly"}, job); err != nil {
 				return err.Error()
 			}
-			got = cron.Spec.Schedule + ", noted: " + job.Annotations[v1alpha1.AnnotationEffectiveSchedule]
+			got = cron.Spec.Schedule + ", annotation: " + job.Annotations[v1alpha1.AnnotationEffectiveSchedule]
 			return got
 		})
 		return got
 	}
 }
 
-// elect creates books, each with another value of the annotation, and returns
-// which is active. There is one election, so they go again.
+// elect creates a PriceBook for each value of the active annotation and returns
+// the value that wins. It deletes them afterwards, because the election is
+// cluster-wide.
 func elect(annotations ...string) action {
 	return func(t *testing.T, f *fixture, want string) string {
 		t.Helper()
@@ -193,7 +193,7 @@ func elect(annotations ...string) action {
 	}
 }
 
-// configure makes the settings of a collector from its environment.
+// configure parses a collector's environment with one variable overridden.
 func configure[S any](from func(func(string) string) (S, error), name, value string) action {
 	return func(*testing.T, *fixture, string) string {
 		environment := map[string]string{
@@ -207,8 +207,8 @@ func configure[S any](from func(func(string) string) (S, error), name, value str
 	}
 }
 
-// connect opens the database. SERVER in the string is the test server's host
-// and port, NAME a database of it.
+// connect opens a database. In dsn, SERVER, USER and NAME stand for the test
+// server's address, user and database, and FOLDER for a temporary directory.
 func connect(dsn string) action {
 	return func(t *testing.T, _ *fixture, _ string) string {
 		t.Helper()
@@ -218,7 +218,7 @@ func connect(dsn string) action {
 			"SERVER", fmt.Sprintf("%s:%d", server.Host, server.Port), "NAME", database[strings.LastIndexByte(database, '/')+1:], "USER", server.User, "FOLDER", t.TempDir(),
 		}
 		mask := []string{expand[1], "SERVER", expand[3], "NAME", "user=" + server.User, "user=USER", expand[7], "FOLDER"}
-		for _, message := range []string{"cannot assign requested address", "address family not supported by protocol"} { // A machine without IPv6.
+		for _, message := range []string{"cannot assign requested address", "address family not supported by protocol"} { // Hosts without IPv6.
 			mask = append(mask, message, "connection refused")
 		}
 		dsn := strings.NewReplacer(expand...).Replace(dsn)
@@ -233,7 +233,7 @@ func connect(dsn string) action {
 	}
 }
 
-// queryOpenCost makes a client of OpenCost and returns what it would ask for.
+// queryOpenCost returns the credentials and path that a client for url requests.
 func queryOpenCost(url string) action {
 	return func(t *testing.T, _ *fixture, _ string) string {
 		t.Helper()
@@ -249,7 +249,7 @@ func queryOpenCost(url string) action {
 			return strings.ReplaceAll(err.Error(), address, "SERVER")
 		}
 		for range c.Allocations(t.Context(), opencost.Query{Start: pinned, End: pinned.Add(time.Hour), Aggregate: "namespace,pod,container", Step: "1h"}) {
-			break // An empty answer is broken; what was asked is known by now.
+			break // Only the request matters, not the invalid empty response.
 		}
 		return requested
 	}
@@ -257,22 +257,21 @@ func queryOpenCost(url string) action {
 
 var pinned = time.Date(2026, time.April, 1, 10, 0, 0, 0, time.UTC)
 
-// item is one of OpenCost, sound as it is.
+// item is a valid OpenCost allocation.
 const item = `"default/api-1/main":{"name":"default/api-1/main","properties":{"cluster":"one","node":"n","container":"main","controller":"api","controllerKind":"deployment","namespace":"default","pod":"api-1"},` +
 	`"window":{"start":"2026-04-01T10:00:00Z","end":"2026-04-01T11:00:00Z"},"start":"2026-04-01T10:00:00Z","end":"2026-04-01T11:00:00Z","minutes":60,` +
 	`"cpuCores":0.5,"cpuCoreRequestAverage":0.5,"cpuCoreUsageAverage":0.25,"cpuCoreHours":0.5,"cpuCost":0.01,"gpuCount":0,"gpuHours":0,"ramByteUsageAverage":1048576,"ramByteHours":1048576,"pvByteHours":0,` +
 	`"networkTransferBytes":10,"networkReceiveBytes":20,"totalCost":0.01}`
 
-// collectItem has OpenCost answer with the item, changed, and collects the hour. It
-// returns the error or, if there is none, what was stored. After an error
-// nothing may be.
+// collectItem collects an hour that contains item, edited by old/new string pairs.
 func collectItem(changes ...string) action { return collectAt(pinned, changes...) }
 
 func collectAt(scheduled time.Time, changes ...string) action {
 	return collectResponse(scheduled, http.StatusOK, `{"code":200,"data":[{`+strings.NewReplacer(changes...).Replace(item)+`}]}`)
 }
 
-// collectResponse has OpenCost answer with a body and collects the hour.
+// collectResponse collects an hour from the given response and returns the error
+// or the stored rows. A failed run must store no rows.
 func collectResponse(scheduled time.Time, code int, body string) action {
 	return func(t *testing.T, f *fixture, _ string) string {
 		t.Helper()
@@ -304,9 +303,9 @@ func collectResponse(scheduled time.Time, code int, body string) action {
 		stored := rows(t, f.db.Pool, cluster)
 		if err != nil {
 			if len(stored) > 0 {
-				t.Errorf("a part of the hour was stored: %q", stored)
+				t.Errorf("the failed run stored rows: %q", stored)
 			}
-			text, _, _ := strings.Cut(err.Error(), "; it begins ") // It quotes what came.
+			text, _, _ := strings.Cut(err.Error(), "; it begins ") // Drop the quoted response body.
 			return strings.ReplaceAll(text, strings.TrimPrefix(server.URL, "http://"), "SERVER")
 		}
 		if len(stored) == 0 {
@@ -316,7 +315,7 @@ func collectResponse(scheduled time.Time, code int, body string) action {
 	}
 }
 
-// collectorKube is an API server with what an allocation run reads.
+// collectorKube returns a fake client with the objects that the collector reads.
 func collectorKube() client.Client {
 	job := &v1alpha1.CostJob{ObjectMeta: metav1.ObjectMeta{Namespace: "finops", Name: "hourly"}}
 	book := &v1alpha1.PriceBook{
@@ -327,7 +326,7 @@ func collectorKube() client.Client {
 	return fake.NewClientBuilder().WithScheme(apitest.Scheme()).WithStatusSubresource(job, book).WithObjects(job, book).Build()
 }
 
-// rows are what was stored: each name with its usage of CPU, and for how long.
+// rows returns the name, CPU usage and duration of each stored allocation.
 func rows(t *testing.T, pool *pgxpool.Pool, cluster string) []string {
 	t.Helper()
 	found, err := pool.Query(t.Context(), `SELECT name || ': ' || cpu_core_usage_avg || ' for ' || (alloc_end - alloc_start)
@@ -342,7 +341,7 @@ func rows(t *testing.T, pool *pgxpool.Pool, cluster string) []string {
 	return names
 }
 
-// state is what is recorded of the hour.
+// state returns the recorded state of the pinned hour.
 func state(t *testing.T, pool *pgxpool.Pool, cluster string) string {
 	t.Helper()
 	var s string
@@ -352,7 +351,7 @@ func state(t *testing.T, pool *pgxpool.Pool, cluster string) string {
 	return s
 }
 
-// padding is what nobody wants to read in full.
+// padding matches the filler in oversized values.
 var padding = regexp.MustCompile("x{100,}")
 
 func abbreviate(text string) string { return padding.ReplaceAllString(text, "x…") }

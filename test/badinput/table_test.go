@@ -15,7 +15,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// The manifests that the rows spoil.
+// Manifest templates.
 const (
 	priceBook = `
 apiVersion: finops.stakater.com/v1alpha1
@@ -64,7 +64,7 @@ spec: {%s}
 `
 )
 
-// What is said again and again.
+// Messages that several cases expect.
 const (
 	notARate = `spec.rates.cpuHour: Invalid value: "%s": spec.rates.cpuHour in body should match '^([0-9]+(\.[0-9]+)?)?$'
 spec.rates.cpuHour: Invalid value: "string": must be a plain decimal such as "0.031"`
@@ -104,20 +104,18 @@ func many(n int, format string) string {
 
 var plain = fmt.Sprintf(offering, "plain")
 
-// TestBadInput is the table. The rows are in the order of the list of what a
-// careless or hostile hand may write.
 func TestBadInput(t *testing.T) {
 	f := newFixture(t)
 	apps := []string{"api", "a%", "a_i", "'; DROP TABLE subscription_charges; --"}
 
 	rows := []struct {
-		what string
+		name string
 		try  action
 		want string
 	}{
 		// Rates.
 		{"rate: empty", apply(book("EUR", "")), accepted},
-		{"rate: empty, in force", reconcile(book("EUR", "")), "ValidationSucceeded: the rates can be read"},
+		{"rate: empty, reconciled", reconcile(book("EUR", "")), "ValidationSucceeded: the rates can be read"},
 		{"rate: abc", apply(book("EUR", "abc")), fmt.Sprintf(notARate, "abc")},
 		{"rate: -1", apply(book("EUR", "-1")), fmt.Sprintf(notARate, "-1")},
 		{"rate: 1e309", apply(book("EUR", "1e309")), fmt.Sprintf(notARate, "1e309")},
@@ -146,8 +144,8 @@ func TestBadInput(t *testing.T) {
 		{"period: 0h", apply(fmt.Sprintf(feeOffering, "ActivatedAt", "0h", "")), notAPeriod},
 		{"period: -1h", apply(fmt.Sprintf(feeOffering, "ActivatedAt", "-1h", "")), notAPeriod},
 		{"period: 1.5d", apply(fmt.Sprintf(feeOffering, "DayBoundary", "1.5d", "")), notAPeriod},
-		{"period: 1mo from activation", apply(fmt.Sprintf(feeOffering, "ActivatedAt", "1mo", "")), notAPeriod},
-		{"period: 1mo of months", apply(fmt.Sprintf(feeOffering, "MonthBoundary", "1mo", "")), accepted},
+		{"period: 1mo with ActivatedAt", apply(fmt.Sprintf(feeOffering, "ActivatedAt", "1mo", "")), notAPeriod},
+		{"period: 1mo with MonthBoundary", apply(fmt.Sprintf(feeOffering, "MonthBoundary", "1mo", "")), accepted},
 		{"period: of another alignment", apply(fmt.Sprintf(feeOffering, "MonthBoundary", "24h", "")), notAPeriod},
 		{"minPeriods: -1", apply(fmt.Sprintf(feeOffering, "ActivatedAt", "1h", ", minPeriods: -1")), "spec.pricing.subscriptionFee.minPeriods: Invalid value: -1: spec.pricing.subscriptionFee.minPeriods in body should be greater than or equal to 1"},
 		{"minPeriods: 2^31", apply(fmt.Sprintf(feeOffering, "ActivatedAt", "1h", ", minPeriods: 2147483648")), `spec.pricing.subscriptionFee.minPeriods: Invalid value: 2147483648: spec.pricing.subscriptionFee.minPeriods in body should be less than or equal to 2147483647`},
@@ -159,9 +157,9 @@ func TestBadInput(t *testing.T) {
 
 		// Parents.
 		{"parent: itself", apply(child("blue", "blue")), `admission webhook "vsubscription-v1alpha1.kb.io" denied the request: CircularDependencyDetected: subscription NAMESPACE/blue names itself as its parent`},
-		{"parent: missing", reconcile(plain, child("blue", "nobody")), "ParentSubscriptionNotFound: parent subscription NAMESPACE/nobody does not exist"},
+		{"parent: missing", reconcile(plain, child("blue", "absent")), "ParentSubscriptionNotFound: parent subscription NAMESPACE/absent does not exist"},
 		{"parent: in another namespace, missing", reconcile(plain, subscribe("blue", "plain")+"  parent: {subscriptionRef: {name: up, namespace: elsewhere}}\n"), "ParentSubscriptionNotFound: parent subscription elsewhere/up does not exist"},
-		{"parent: in no namespace", apply(subscribe("blue", "plain") + "  parent: {subscriptionRef: {name: up}}\n"), "spec.parent.subscriptionRef.namespace: Required value\n<nil>: Invalid value: null: some validation rules were not checked because the object was invalid; correct the existing errors to complete validation"},
+		{"parent: without a namespace", apply(subscribe("blue", "plain") + "  parent: {subscriptionRef: {name: up}}\n"), "spec.parent.subscriptionRef.namespace: Required value\n<nil>: Invalid value: null: some validation rules were not checked because the object was invalid; correct the existing errors to complete validation"},
 		{"parent: terminating", afterDeletion("up", plain, subscribe("up", "plain"))(child("blue", "up")), "ParentSubscriptionDeactivated: parent subscription NAMESPACE/up has been deactivated, which never clears"},
 		{"parent: in a cycle", reconcile(plain, child("blue", "green"), child("green", "blue")), "ParentSubscriptionNotReady: parent subscription NAMESPACE/blue is not ready; parent cycle: NAMESPACE/green -> NAMESPACE/blue -> NAMESPACE/green"},
 		{"parent: in a cycle of three", reconcile(plain, child("a", "b"), child("b", "c"), child("c", "a")), "ParentSubscriptionNotReady: parent subscription NAMESPACE/a is not ready; parent cycle: NAMESPACE/c -> NAMESPACE/a -> NAMESPACE/b -> NAMESPACE/c"},
@@ -173,16 +171,16 @@ func TestBadInput(t *testing.T) {
 		{"offeringRef: not ready", reconcile(requiring("waits", "{name: nothing, namespace: NAMESPACE}"), subscribe("blue", "waits")), "OfferingNotReady: offering NAMESPACE/waits is not ready"},
 
 		// Required Offerings.
-		{"requiredOfferings: the same twice", reconcile(plain, requiring("sold", "{name: plain, namespace: NAMESPACE}", "{name: plain, namespace: NAMESPACE}")), "ValidationSucceeded: the Offering can be subscribed to"},
+		{"requiredOfferings: duplicate", reconcile(plain, requiring("sold", "{name: plain, namespace: NAMESPACE}", "{name: plain, namespace: NAMESPACE}")), "ValidationSucceeded: the Offering can be subscribed to"},
 		{"requiredOfferings: itself", apply(requiring("sold", "{name: sold, namespace: NAMESPACE}")), `admission webhook "voffering-v1alpha1.kb.io" denied the request: CircularDependencyDetected: circular dependency: NAMESPACE/sold -> NAMESPACE/sold`},
 		{"requiredOfferings: a thousand", reconcile(requiring("sold", many(1000, "{name: n%d, namespace: NAMESPACE}"))), "RequiredOfferingNotFound: required offering NAMESPACE/n0 does not exist"},
 		{"requiredOfferings: empty", reconcile(requiring("sold")), "ValidationSucceeded: the Offering can be subscribed to"},
 
 		// Usage sources.
 		{"usageSources: an empty entry", apply(using("{}")), "spec.usageSources[0]: Invalid value: at least one of resourceType, name, or namespace must be set"},
-		{"usageSources: an entry of empty texts", apply(using(`{name: "", namespace: ""}`)), "spec.usageSources[0]: Invalid value: at least one of resourceType, name, or namespace must be set"},
+		{"usageSources: empty strings", apply(using(`{name: "", namespace: ""}`)), "spec.usageSources[0]: Invalid value: at least one of resourceType, name, or namespace must be set"},
 		{"usageSources: ten thousand", apply(using(many(10_000, "{name: n%d}"))), accepted},
-		{"usageSources: ten thousand, one of which is met", charge(apps, sources(10_000, "api")...), "1 hours of CPU"},
+		{"usageSources: ten thousand, one matching", charge(apps, sources(10_000, "api")...), "1 hours of CPU"},
 		{"usageSources: wildcard", charge(apps, v1alpha1.UsageSource{Name: "*"}), "nothing charged"},
 		{"usageSources: quote", charge(apps, v1alpha1.UsageSource{Name: "'; DROP TABLE subscription_charges; --"}), "1 hours of CPU"},
 		{"usageSources: percent", charge(apps, v1alpha1.UsageSource{Name: "a%"}), "1 hours of CPU"},
@@ -204,10 +202,10 @@ func TestBadInput(t *testing.T) {
 		{"annotation: true, True and 1", elect("True", "true", "1"), `"true"`},
 
 		// CostJobs.
-		{"interval: 7m", schedule("7m"), "0 0 * * *, noted: 0 0 * * *"},
-		{"interval: 0", schedule("0"), "0 0 * * *, noted: 0 0 * * *"},
-		{"interval: 1s", schedule("1s"), "0 0 * * *, noted: 0 0 * * *"},
-		{"interval: -1h", schedule("-1h"), "0 0 * * *, noted: 0 0 * * *"},
+		{"interval: 7m", schedule("7m"), "0 0 * * *, annotation: 0 0 * * *"},
+		{"interval: 0", schedule("0"), "0 0 * * *, annotation: 0 0 * * *"},
+		{"interval: 1s", schedule("1s"), "0 0 * * *, annotation: 0 0 * * *"},
+		{"interval: -1h", schedule("-1h"), "0 0 * * *, annotation: 0 0 * * *"},
 		{"interval: 1d", apply(fmt.Sprintf(costJob, `interval: "1d"`)), `spec.interval: Invalid value: "string": type conversion error from 'string' to 'google.protobuf.Duration' evaluating rule: must be a Go duration such as 90s, 1h or 24h`},
 		{"type: unknown", apply(fmt.Sprintf(costJob, "type: Everything")), "spec.type: Unsupported value: \"Everything\": supported values: \"ResourceCostCollection\", \"SubscriptionChargeCollection\"\n<nil>: Invalid value: null: some validation rules were not checked because the object was invalid; correct the existing errors to complete validation"},
 
@@ -230,7 +228,7 @@ func TestBadInput(t *testing.T) {
 		{"OpenCost: user info", queryOpenCost("http://me:secret@SERVER"), "me:secret@/allocation/compute"},
 		{"OpenCost: empty", configure(allocation.FromEnvironment, "OPENCOST_CONNECTION_STRING", ""), "environment variable OPENCOST_CONNECTION_STRING must be set"},
 
-		// Names that OpenCost tells.
+		// Names in OpenCost responses.
 		{"item: NUL in its name", collectItem("api-1", `api\u0000-1`), collectErrorPrefix + "the answer holds an item that cannot be used (at byte 646): item \"default/api\\x00-1/main\": name holds a NUL"},
 		{"item: invalid UTF-8 in its name", collectItem("api-1", "api\xff-1"), collectErrorPrefix + `the answer is not one whole JSON document (at byte 21): invalid UTF-8`},
 		{"item: name of 10 kB", collectItem("api-1", strings.Repeat("x", 10_000)), collectErrorPrefix + `the answer holds an item that cannot be used (at byte 30613): item "default/x……": name is 10013 bytes long, more than 1024`},
@@ -240,7 +238,7 @@ func TestBadInput(t *testing.T) {
 		{"item: __unallocated__", collectItem("default/api-1/main", "__unallocated__/api-1/main", `"namespace":"default"`, `"namespace":"__unallocated__"`), "stored __unallocated__/api-1/main: 0.25 for 01:00:00"},
 		{"item: the same key twice", collectItem(item, item+","+item), collectErrorPrefix + `the answer is not one whole JSON document (at byte 1236): it has item "default/api-1/main" twice`},
 
-		// Figures that OpenCost tells.
+		// Numbers in OpenCost responses.
 		{"usage: negative", collectItem(`"cpuCoreUsageAverage":0.25`, `"cpuCoreUsageAverage":-0.25`), "stored default/api-1/main: 0 for 01:00:00"},
 		{"usage: null", collectItem(`"cpuCoreUsageAverage":0.25`, `"cpuCoreUsageAverage":null`), "stored default/api-1/main: 0 for 01:00:00"},
 		{"usage: 1e300", collectItem(`"cpuCoreUsageAverage":0.25`, `"cpuCoreUsageAverage":1e300`), collectErrorPrefix + `the answer holds an item that cannot be used (at byte 629): item "default/api-1/main": cpuCoreUsageAverage: cannot read quantity "1e300": out of range`},
@@ -253,20 +251,20 @@ func TestBadInput(t *testing.T) {
 		{"minutes: negative", collectItem(`"minutes":60`, `"minutes":-2.45`), "stored default/api-1/main: 0.25 for 01:00:00"},
 		{"usage: negative, of __idle__", collectItem("default/api-1/main", "__idle__", `"namespace":"default",`, "", `"cpuCoreUsageAverage":0.25`, `"cpuCoreUsageAverage":-1.2`), "stored __idle__: 0 for 01:00:00"},
 
-		// Whole answers.
-		{"answer: empty", collectResponse(pinned, http.StatusOK, ""), collectErrorPrefix + `the answer is not one whole JSON document: it is empty`},
-		{"answer: no sets", collectResponse(pinned, http.StatusOK, `{"code":200,"data":[]}`), "nothing stored, the hour is open"},
-		{"answer: an empty set", collectResponse(pinned, http.StatusOK, `{"code":200,"data":[{}]}`), "nothing stored, the hour is open"},
-		{"answer: null", collectResponse(pinned, http.StatusOK, `{"code":200,"data":null}`), "nothing stored, the hour is open"},
-		{"answer: a failure inside of a success", collectResponse(pinned, http.StatusOK, `{"code":500,"data":null}`), collectErrorPrefix + `the answer reports an error (at byte 11): code 500`},
-		{"answer: a proxy's page", collectResponse(pinned, http.StatusGatewayTimeout, "<html><body>504 Gateway Time-out</body></html>"), collectErrorPrefix + `the request was refused: 504 Gateway Timeout`},
+		// Whole responses.
+		{"response: empty", collectResponse(pinned, http.StatusOK, ""), collectErrorPrefix + `the answer is not one whole JSON document: it is empty`},
+		{"response: no sets", collectResponse(pinned, http.StatusOK, `{"code":200,"data":[]}`), "nothing stored, the hour is open"},
+		{"response: an empty set", collectResponse(pinned, http.StatusOK, `{"code":200,"data":[{}]}`), "nothing stored, the hour is open"},
+		{"response: null", collectResponse(pinned, http.StatusOK, `{"code":200,"data":null}`), "nothing stored, the hour is open"},
+		{"response: error code with HTTP 200", collectResponse(pinned, http.StatusOK, `{"code":500,"data":null}`), collectErrorPrefix + `the answer reports an error (at byte 11): code 500`},
+		{"response: proxy error page", collectResponse(pinned, http.StatusGatewayTimeout, "<html><body>504 Gateway Time-out</body></html>"), collectErrorPrefix + `the request was refused: 504 Gateway Timeout`},
 
 		// Time.
 		{"window: its end before its start", collectItem(`"end":"2026-04-01T11:00:00Z"},"start"`, `"end":"2026-04-01T09:00:00Z"},"start"`), collectErrorPrefix + `the answer is for another window (at byte 628): item "default/api-1/main": its window is "2026-04-01T10:00:00Z" to "2026-04-01T09:00:00Z"`},
 		{"item: ends before it starts", collectItem(`"start":"2026-04-01T10:00:00Z","end":"2026-04-01T11:00:00Z","minutes"`, `"start":"2026-04-01T10:50:00Z","end":"2026-04-01T10:10:00Z","minutes"`), "stored default/api-1/main: 0.25 for 00:00:00"},
-		{"hour: not a whole one", collectAt(pinned.Add(17 * time.Minute)), "stored default/api-1/main: 0.25 for 01:00:00"},
+		{"hour: not aligned", collectAt(pinned.Add(17 * time.Minute)), "stored default/api-1/main: 0.25 for 01:00:00"},
 		{"hour: in the future", collectAt(pinned.Add(2 * time.Hour)), `cannot work on hour "2026-04-01T12:00:00Z" by the schedule at "2026-04-01T10:00:30Z": the hour has not begun`},
-		{"hour: of another answer", collectAt(pinned.Add(-time.Hour)), `cannot collect 1 of 1 hours, the first of them "2026-04-01T09:00:00Z": cannot read the allocations of window "2026-04-01T09:00:00Z,2026-04-01T10:00:00Z" from OpenCost at "SERVER": the answer is for another window (at byte 628): item "default/api-1/main": its window is "2026-04-01T10:00:00Z" to "2026-04-01T11:00:00Z"`},
+		{"hour: differs from the response", collectAt(pinned.Add(-time.Hour)), `cannot collect 1 of 1 hours, the first of them "2026-04-01T09:00:00Z": cannot read the allocations of window "2026-04-01T09:00:00Z,2026-04-01T10:00:00Z" from OpenCost at "SERVER": the answer is for another window (at byte 628): item "default/api-1/main": its window is "2026-04-01T10:00:00Z" to "2026-04-01T11:00:00Z"`},
 
 		// Clusters.
 		{"cluster: empty", configure(chargerun.FromEnvironment, "CLUSTER_ID", ""), accepted},
@@ -274,7 +272,7 @@ func TestBadInput(t *testing.T) {
 		{"cluster: 10 kB", configure(chargerun.FromEnvironment, "CLUSTER_ID", strings.Repeat("x", 10_000)), `environment variable CLUSTER_ID must be text of at most 253 bytes, not 10000 bytes that begin with "xxxxxxxxxxxxxxxxxxxx"`},
 	}
 	for _, row := range rows {
-		t.Run(row.what, func(t *testing.T) {
+		t.Run(row.name, func(t *testing.T) {
 			got := abbreviate(row.try(t, f, row.want))
 			if diff := cmp.Diff(row.want, got); diff != "" {
 				t.Errorf("-want, +got:\n%s", diff)
@@ -283,8 +281,8 @@ func TestBadInput(t *testing.T) {
 	}
 }
 
-// afterDeletion creates objects and has one of them deleted, which its finalizer
-// holds, before the next is judged.
+// afterDeletion creates objects and deletes one Subscription, which its finalizer
+// keeps terminating. It then reconciles the last manifest.
 func afterDeletion(deleted string, manifests ...string) func(string) action {
 	return func(last string) action {
 		return func(t *testing.T, f *fixture, want string) string {

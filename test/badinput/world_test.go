@@ -33,23 +33,22 @@ func TestMain(m *testing.M) {
 	os.Exit(apitest.Main(m))
 }
 
-// A fixture is an API server with the webhooks and all controllers, which may do
-// whatever they need but see StatefulSets.
+// fixture is an API server with the webhooks and all controllers. The controllers
+// have no RBAC permissions for StatefulSets.
 type fixture struct {
 	client.Client
 
 	t        *testing.T
-	db       pgtest.DB // In which every row of the table has a cluster of its own.
+	db       pgtest.DB // Shared; each test case uses its own cluster ID.
 	clusters int
 }
 
-// newClusterID names one of which nothing is stored.
+// newClusterID returns an unused cluster ID.
 func (f *fixture) newClusterID() string {
 	f.clusters++
 	return fmt.Sprintf("cluster-%d", f.clusters)
 }
 
-// newFixture starts it.
 func newFixture(t *testing.T) *fixture {
 	t.Helper()
 	f := &fixture{Client: apitest.Client(t), t: t, db: pgtest.Database(t)}
@@ -62,7 +61,7 @@ func newFixture(t *testing.T) *fixture {
 
 const controllerName = "controller"
 
-// grantRBAC gives the controllers' user its rights.
+// grantRBAC binds a ClusterRole to the controllers' user.
 func (f *fixture) grantRBAC() {
 	f.t.Helper()
 	all := []string{"*"}
@@ -99,22 +98,23 @@ func (f *fixture) startManager(endpoint apitest.Door) {
 	apitest.Run(f.t, mgr)
 }
 
-// installWebhooks has the API server ask at the door.
+// installWebhooks registers the webhooks and waits until the API server calls
+// them.
 func (f *fixture) installWebhooks(endpoint apitest.Door) {
 	f.t.Helper()
 	endpoint.Install(f.t, f)
 	probe := fmt.Sprintf(subscription, "probe", "any") + "  parent: {subscriptionRef: {name: probe, namespace: default}}\n"
-	apitest.Eventually(f.t, "an API server that asks the webhooks", func(ctx context.Context) error {
+	apitest.Eventually(f.t, "the webhooks to take effect", func(ctx context.Context) error {
 		err := f.Create(ctx, parseManifest(f.t, metav1.NamespaceDefault, probe), client.DryRunAll)
 		if !strings.Contains(fmt.Sprint(err), "names itself as its parent") {
-			return fmt.Errorf("not yet: %w", err)
+			return fmt.Errorf("the webhook did not reject the probe: %w", err)
 		}
 		return nil
 	})
 }
 
-// rejectionMessage is what a user gets to see, shortened to what the server says about
-// fields if it does.
+// rejectionMessage returns the field errors of a validation failure, or else the
+// whole message.
 func rejectionMessage(err error) string {
 	var status kerrors.APIStatus
 	if !errors.As(err, &status) {

@@ -1,9 +1,8 @@
-// Package bench measures the product against limits that are measured beside
-// it, in the same run on the same machine: machines are noisy, ratios are not.
+// Package bench runs benchmarks and reports their results.
 //
-// A goal names what is measured, what it is compared with, and how good the
-// ratio has to be. Goals live in one package per area below this one; cmd/bench
-// runs them and prints the report.
+// Absolute timings vary between machines, so each goal is a ratio: a measured
+// value divided by a fixed budget or by a baseline from the same run. Subpackages
+// define the goals, and cmd/bench runs them.
 package bench
 
 import (
@@ -14,37 +13,37 @@ import (
 	"time"
 )
 
-// A Goal is one claim about the product.
+// A Goal is a benchmark with a target.
 type Goal struct {
-	ID    string // As the performance page names it, such as "P1".
+	ID    string // As in docs/performance.md, such as "P1".
 	Title string
 
-	// Ratio says what Measure divides by what, in words.
+	// Ratio describes the numerator and the denominator.
 	Ratio string
 
-	// Target is the bound of the ratio: at least that much, or at most if AtMost.
+	// Target is the minimum ratio, or the maximum if AtMost is set.
 	Target float64
 	AtMost bool
 
-	// Run measures. It reports progress to env.Progress.
+	// Run takes the measurement and logs progress to env.Progress.
 	Run func(ctx context.Context, env *Env) (Measurement, error)
 }
 
-// An Env is what goals measure on.
+// Env is the configuration shared by all goals.
 type Env struct {
-	// PostgresDSN names a server that goals make databases of their own on.
+	// PostgresDSN is the server on which goals create their databases.
 	PostgresDSN string
 
-	// Scale multiplies the default sizes; 1 is what fits ten minutes in all.
+	// Scale multiplies the workload sizes. At 1, all goals take about ten minutes.
 	Scale float64
 
 	Progress io.Writer
 }
 
-// Scaled returns a size at the run's scale, at least one.
+// Scaled returns size multiplied by the scale, and at least 1.
 func (e *Env) Scaled(size int) int { return max(1, int(float64(size)*e.Scale)) }
 
-// Sizes returns growing sizes at the run's scale, each only once.
+// Sizes scales a list of ascending sizes and removes duplicates.
 func (e *Env) Sizes(sizes []int) []int {
 	scaled := make([]int, 0, len(sizes))
 	for _, size := range sizes {
@@ -56,27 +55,27 @@ func (e *Env) Sizes(sizes []int) []int {
 // Logf reports progress.
 func (e *Env) Logf(format string, args ...any) { fmt.Fprintf(e.Progress, "   "+format+"\n", args...) }
 
-// A Measurement is what one goal found.
+// A Measurement is the outcome of running a goal.
 type Measurement struct {
-	Value    float64 `json:"value"` // What the product does.
-	Baseline float64 `json:"limit"` // What the machine does at best, or the bound the value is held against.
+	Value    float64 `json:"value"`
+	Baseline float64 `json:"limit"` // A reference measurement or a fixed budget.
 	Unit     string  `json:"unit"`
 
-	// Notes are further figures, each a line.
+	// Notes are additional lines for the report.
 	Notes []string `json:"notes,omitempty"`
 
-	// Curve is how the value grows, where growth is what is measured.
+	// Curve is set by goals that measure scaling.
 	Curve *Curve `json:"curve,omitempty"`
 }
 
-// Ratio is the value in parts of the limit.
+// Ratio returns the value divided by the baseline.
 func (m Measurement) Ratio() float64 { return m.Value / m.Baseline }
 
-// A Result is a goal with what was measured.
+// A Result is a goal's entry in the report.
 type Result struct {
 	ID          string        `json:"id"`
 	Title       string        `json:"title"`
-	Definition  string        `json:"means"` // What is divided by what.
+	Definition  string        `json:"means"` // Copied from Goal.Ratio.
 	Measurement Measurement   `json:"measure"`
 	Ratio       float64       `json:"ratio"`
 	Target      float64       `json:"must"`
@@ -86,7 +85,7 @@ type Result struct {
 	Err         string        `json:"error,omitempty"`
 }
 
-// Meets reports whether a ratio is good enough for the goal.
+// Meets reports whether ratio meets the target.
 func (g Goal) Meets(ratio float64) bool {
 	if g.AtMost {
 		return ratio <= g.Target
@@ -94,8 +93,8 @@ func (g Goal) Meets(ratio float64) bool {
 	return ratio >= g.Target
 }
 
-// Run measures the goals one after another: two at once would measure each
-// other. A goal that fails to measure is a result that does not pass.
+// Run runs the goals sequentially, so that they do not compete for resources. A
+// goal that returns an error does not pass.
 func Run(ctx context.Context, env *Env, goals []Goal, now func() time.Time) []Result {
 	results := make([]Result, 0, len(goals))
 	for _, g := range goals {
@@ -115,11 +114,11 @@ func Run(ctx context.Context, env *Env, goals []Goal, now func() time.Time) []Re
 	return results
 }
 
-// String is the result on one line.
+// String formats the result on one line.
 func (r *Result) String() string {
 	if r.Err != "" {
 		return fmt.Sprintf("%s: could not be measured: %s", r.ID, r.Err)
 	}
-	return fmt.Sprintf("%s: %s of %s %s = %s (must be %s): %s",
+	return fmt.Sprintf("%s: %s / %s %s = %s (target %s): %s",
 		r.ID, formatNumber(r.Measurement.Value), formatNumber(r.Measurement.Baseline), r.Measurement.Unit, formatNumber(r.Ratio), r.bound(), r.verdict())
 }

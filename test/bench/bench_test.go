@@ -24,15 +24,15 @@ func TestRun(t *testing.T) {
 		goal   Goal
 		want   bool
 	}{
-		"FastEnough":     {"Half of the limit is at least 30 %.", Goal{Target: 0.3, Run: measured(50, 100)}, true},
-		"TooSlow":        {"A fifth of the limit is not.", Goal{Target: 0.3, Run: measured(20, 100)}, false},
-		"SmallEnough":    {"An upper bound is met from below.", Goal{Target: 1, AtMost: true, Run: measured(60, 64)}, true},
-		"TooLarge":       {"An upper bound is broken from above.", Goal{Target: 1, AtMost: true, Run: measured(65, 64)}, false},
-		"CouldNotBeRead": {"A goal that was not measured is not met.", Goal{Target: 1, AtMost: true, Run: func(context.Context, *Env) (Measurement, error) { return Measurement{}, errors.New("no server") }}, false},
+		"FastEnough":  {"A ratio above the minimum passes.", Goal{Target: 0.3, Run: measured(50, 100)}, true},
+		"TooSlow":     {"A ratio below the minimum misses.", Goal{Target: 0.3, Run: measured(20, 100)}, false},
+		"SmallEnough": {"A ratio below the maximum passes.", Goal{Target: 1, AtMost: true, Run: measured(60, 64)}, true},
+		"TooLarge":    {"A ratio above the maximum misses.", Goal{Target: 1, AtMost: true, Run: measured(65, 64)}, false},
+		"Error":       {"A goal that returns an error does not pass.", Goal{Target: 1, AtMost: true, Run: func(context.Context, *Env) (Measurement, error) { return Measurement{}, errors.New("no server") }}, false},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			tc.goal.ID, tc.goal.Ratio = "P0", "what was measured by what is possible"
+			tc.goal.ID, tc.goal.Ratio = "P0", "value / baseline"
 			results := Run(t.Context(), &Env{Progress: io.Discard}, []Goal{tc.goal}, func() time.Time { return time.Time{} })
 			if diff := cmp.Diff(tc.want, results[0].Pass); diff != "" {
 				t.Errorf("%s: -want, +got:\n%s", tc.reason, diff)
@@ -42,7 +42,7 @@ func TestRun(t *testing.T) {
 				t.Fatal(err)
 			}
 			if !strings.Contains(table.String(), "P0") || !strings.Contains(text.String(), `"pass": `) {
-				t.Errorf("the report leaves the goal out:\n%s\n%s", &table, &text)
+				t.Errorf("the report omits the goal:\n%s\n%s", &table, &text)
 			}
 		})
 	}
@@ -61,10 +61,10 @@ func TestGrowth(t *testing.T) {
 		curve            Curve
 		linear, constant float64
 	}{
-		"InProportion": {"Ten times as many take ten times as long.", curve(1, 10, 100), 1, 100},
-		"Square":       {"Where everybody looks at everybody the cost of each grows with the number.", curve(1, 100, 10_000), 10, 10_000},
-		"Flat":         {"What does not depend on the number has the same value everywhere.", curve(4, 4, 4), 0.1, 1},
-		"OnePoint":     {"At a scale at which all sizes are one there is nothing that grows.", curve(7), 1, 1},
+		"Linear":    {"Ten times the size takes ten times as long.", curve(1, 10, 100), 1, 100},
+		"Quadratic": {"With quadratic growth, the cost per item grows with the size.", curve(1, 100, 10_000), 10, 10_000},
+		"Flat":      {"A constant cost is the same at every size.", curve(4, 4, 4), 0.1, 1},
+		"OnePoint":  {"A single point shows no growth.", curve(7), 1, 1},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -89,7 +89,7 @@ func sample() *Report {
 	}
 }
 
-// The picture is XML whatever the names are, and shows every goal and curve.
+// The chart must escape special characters and show every goal and curve.
 func TestChart(t *testing.T) {
 	var out bytes.Buffer
 	if err := Chart(&out, sample()); err != nil {
@@ -102,7 +102,7 @@ func TestChart(t *testing.T) {
 			break
 		}
 		if err != nil {
-			t.Fatalf("the picture is no XML: %v", err)
+			t.Fatalf("the chart is not valid XML: %v", err)
 		}
 		switch e := token.(type) {
 		case xml.StartElement:
@@ -118,12 +118,12 @@ func TestChart(t *testing.T) {
 	want := map[string]int{"P1": 1, "P7": 1, "P9": 1, "could not be measured": 1, "rows & more": 1, "circle": 3}
 	for what, n := range want {
 		if seen[what] != n {
-			t.Errorf("the picture has %d times %q, want %d", seen[what], what, n)
+			t.Errorf("the chart has %d occurrences of %q, want %d", seen[what], what, n)
 		}
 	}
 }
 
-// A report goes through its file, and into a document twice, unchanged.
+// A report survives a JSON round trip, and Rewrite is idempotent.
 func TestDocument(t *testing.T) {
 	var text bytes.Buffer
 	if err := JSON(&text, sample()); err != nil {
@@ -134,7 +134,7 @@ func TestDocument(t *testing.T) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(sample(), read); diff != "" {
-		t.Errorf("the report read back: -want, +got:\n%s", diff)
+		t.Errorf("Read(): -want, +got:\n%s", diff)
 	}
 
 	once, err := Rewrite([]byte("above\n"+beginMark+"\nold figures\n"+endMark+"\nbelow\n"), read)
@@ -146,12 +146,12 @@ func TestDocument(t *testing.T) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(string(once), string(twice)); diff != "" {
-		t.Errorf("a second time changes the document: -want, +got:\n%s", diff)
+		t.Errorf("second Rewrite(): -want, +got:\n%s", diff)
 	}
 	if s := string(once); !strings.HasPrefix(s, "above\n") || !strings.HasSuffix(s, "\nbelow\n") || strings.Contains(s, "old figures") || !strings.Contains(s, "| P1 | rows & more | 50 | 100 | rows/s | 0.5 | >= 0.3 | pass |") {
-		t.Errorf("the document became\n%s", once)
+		t.Errorf("Rewrite() did not replace exactly the text between the markers:\n%s", once)
 	}
 	if _, err := Rewrite([]byte("no marks"), read); err == nil {
-		t.Error("a document without marks is no place for a report")
+		t.Error("Rewrite() without markers succeeded, want an error")
 	}
 }

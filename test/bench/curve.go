@@ -5,22 +5,21 @@ import (
 	"strings"
 )
 
-// A Curve is a value at growing sizes.
+// A Curve is a value measured at ascending sizes.
 type Curve struct {
 	Unit   string  `json:"unit"`
-	Of     string  `json:"of"` // What there are N of.
+	Of     string  `json:"of"` // What N counts, such as "rows".
 	Points []Point `json:"points"`
 }
 
-// A Point of a curve.
+// A Point is the value measured at size N.
 type Point struct {
 	N     int     `json:"n"`
 	Value float64 `json:"value"`
 }
 
-// LinearGrowth compares what each costs at the largest size with what each costs
-// at the size before. A ratio of one is linear growth; what costs every one
-// something for every other gives ten where the sizes are tenfold.
+// LinearGrowth compares the cost per item at the two largest sizes. The ratio is 1
+// for linear growth, and 10 for quadratic growth if the sizes differ tenfold.
 func (c Curve) LinearGrowth() Measurement {
 	last, before := c.lastAnd(len(c.Points) - 2)
 	return Measurement{
@@ -29,19 +28,20 @@ func (c Curve) LinearGrowth() Measurement {
 	}
 }
 
-// ConstantGrowth compares the value at the largest size with that at the
-// smallest, for what should not depend on the size.
+// ConstantGrowth compares the values at the largest and smallest sizes. The ratio
+// is 1 if the cost is independent of the size.
 func (c Curve) ConstantGrowth() Measurement {
 	last, first := c.lastAnd(0)
 	return Measurement{Value: last.Value, Baseline: first.Value, Unit: c.Unit, Notes: []string{c.String()}, Curve: &c}
 }
 
-// lastAnd are the last point and another one. A curve has at least one.
+// lastAnd returns the last point and the one at index other. The curve must not be
+// empty.
 func (c Curve) lastAnd(other int) (last, first Point) {
 	return c.Points[len(c.Points)-1], c.Points[max(other, 0)]
 }
 
-// String is the curve on one line.
+// String formats the curve on one line.
 func (c Curve) String() string {
 	points := make([]string, 0, len(c.Points))
 	for _, p := range c.Points {

@@ -11,7 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// A Machine is what a report was made on.
+// Machine describes the hardware and software of a run.
 type Machine struct {
 	CPUs     int    `json:"cpus"`
 	CPU      string `json:"cpu,omitempty"`
@@ -21,7 +21,7 @@ type Machine struct {
 	Fsync    string `json:"fsync"`
 }
 
-// DetectMachine describes the machine of the run and its PostgreSQL.
+// DetectMachine describes the local host and the PostgreSQL server at dsn.
 func DetectMachine(ctx context.Context, dsn string) (Machine, error) {
 	m := Machine{CPUs: runtime.GOMAXPROCS(0), Go: runtime.Version()}
 	if text, err := os.ReadFile("/proc/cpuinfo"); err == nil {
@@ -38,12 +38,12 @@ func DetectMachine(ctx context.Context, dsn string) (Machine, error) {
 	}
 	err = c.QueryRow(ctx, "SELECT current_setting('server_version'), current_setting('fsync')").Scan(&m.Postgres, &m.Fsync)
 	if err != nil {
-		err = fmt.Errorf("cannot ask PostgreSQL for its version: %w", err)
+		err = fmt.Errorf("cannot read the PostgreSQL version: %w", err)
 	}
 	return m, errors.Join(err, c.Close(ctx))
 }
 
-// String is the machine on one line.
+// String formats the description on one line.
 func (m Machine) String() string {
 	return fmt.Sprintf("%d CPUs (%s), Linux %s, %s, PostgreSQL %s with fsync %s", m.CPUs, m.CPU, m.Kernel, m.Go, m.Postgres, m.Fsync)
 }

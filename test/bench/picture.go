@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// The colours of the picture, legible on white and in print.
+// Colours that are legible on white and in print.
 const (
 	green = "#2a7f4f"
 	red   = "#b3372b"
@@ -18,7 +18,7 @@ const (
 	ink   = "#222222"
 )
 
-// Measures of the picture in pixels.
+// Chart layout. Lengths are in pixels.
 const (
 	chartWidth   = 960
 	margin       = 24
@@ -26,18 +26,18 @@ const (
 	labelWidth   = 400
 	valueWidth   = 190
 	panelHeight  = 210
-	panelsPerRow = 3 // Beside each other.
+	panelsPerRow = 3
 
-	// maxBar is how many times the goal the longest bar shows; what is beyond is
-	// cut and says so.
+	// maxBar is the longest bar, as a multiple of the target. Longer bars are clipped
+	// and labelled.
 	maxBar = 2.0
 )
 
-// Chart draws the report as SVG: a bar for each goal that shows how much of
-// what it may take was taken, and a panel for each curve.
+// Chart renders the report as SVG, with a bar per goal relative to its target and
+// a panel per curve.
 func Chart(w io.Writer, r *Report) error {
 	p := &chart{}
-	p.text(margin, 30, "start", 18, ink, "provider-finops, measured beside the limits of the same run")
+	p.text(margin, 30, "start", 18, ink, "provider-finops benchmark results")
 	p.text(margin, 50, "start", 11, grey, fmt.Sprintf("%s, scale %s: %s", r.Started.UTC().Format("2006-01-02 15:04 UTC"), formatNumber(r.Scale), r.Machine))
 	y := p.bars(r, 84)
 	y = p.curves(r, y+30)
@@ -60,8 +60,8 @@ func (p *chart) line(x1, y1, x2, y2 float64, colour string, width float64) {
 	fmt.Fprintf(&p.out, `<line x1="%.1f" y1="%.1f" x2="%.1f" y2="%.1f" stroke="%s" stroke-width="%.1f"/>`+"\n", x1, y1, x2, y2, colour, width)
 }
 
-// budgetUsed is how much of what a goal allows was taken: one is the goal itself,
-// less is better, whichever way the goal is put.
+// budgetUsed normalizes the ratio so that 1 is the target and lower is better, for
+// both minimum and maximum targets.
 func (r *Result) budgetUsed() float64 {
 	switch {
 	case r.AtMost && r.Target == 0:
@@ -77,12 +77,12 @@ func (r *Result) budgetUsed() float64 {
 	return r.Target / r.Ratio
 }
 
-// bars draws a row for each goal and returns where it ends.
+// bars draws a row per goal and returns the y coordinate below the last.
 func (p *chart) bars(r *Report, top float64) float64 {
 	const left, full = labelWidth, chartWidth - labelWidth - valueWidth - margin
 	goal := float64(left) + full/maxBar
 	bottom := top + float64(len(r.Results)*rowHeight)
-	p.text(goal, top-8, "middle", 11, ink, "goal")
+	p.text(goal, top-8, "middle", 11, ink, "target")
 	p.text(left, top-8, "start", 10, grey, "better")
 	p.text(left+full, top-8, "end", 10, grey, "worse")
 	for i := range r.Results {
@@ -102,7 +102,7 @@ func (p *chart) bars(r *Report, top float64) float64 {
 		used := result.budgetUsed()
 		p.rect(left, y+4, full*min(used, maxBar)/maxBar, rowHeight-8, colour)
 		if used > maxBar {
-			p.text(left+full-4, y+15, "end", 10, "white", "beyond")
+			p.text(left+full-4, y+15, "end", 10, "white", "clipped")
 		}
 		p.text(left+full+8, y+15, "start", 11, colour, fmt.Sprintf("%s (%s) %s", formatNumber(result.Ratio), result.bound(), result.verdict()))
 	}
@@ -110,10 +110,10 @@ func (p *chart) bars(r *Report, top float64) float64 {
 	return bottom
 }
 
-// curves draws a panel for each curve and returns where they end.
+// curves draws a panel per curve and returns the y coordinate below the last.
 func (p *chart) curves(r *Report, top float64) float64 {
 	const width = (chartWidth - 2*margin) / panelsPerRow
-	p.text(margin, top, "start", 11, grey, "Growth, on logarithmic axes. The dashed line is what would cost each one the same.")
+	p.text(margin, top, "start", 11, grey, "Scaling, on logarithmic axes. The dashed line shows linear growth.")
 	top += 16
 	n := 0
 	for i := range r.Results {
@@ -128,8 +128,7 @@ func (p *chart) curves(r *Report, top float64) float64 {
 	return top + float64((n+panelsPerRow-1)/panelsPerRow*panelHeight)
 }
 
-// curve draws one on two logarithmic axes, with the straight line of growth in
-// proportion through its last point.
+// curve draws one log-log panel.
 func (p *chart) curve(r *Result, c *Curve, x, y, width, height float64) {
 	p.text(x, y+12, "start", 12, ink, r.ID+" "+r.Title)
 	p.text(x, y+27, "start", 10, grey, c.Unit+" by number of "+c.Of)
@@ -163,7 +162,7 @@ func (p *chart) curve(r *Result, c *Curve, x, y, width, height float64) {
 	p.text(xAxis.at(float64(last.N)), yAxis.at(last.Value)-7, "end", 10, blue, formatNumber(last.Value)+" "+c.Unit)
 }
 
-// linearReference draws the line of what costs each the same, as far as it is in the
+// linearReference draws linear growth through the last point, clipped to the
 // panel.
 func (p *chart) linearReference(last Point, xAxis, yAxis *axis) {
 	perItem := last.Value / float64(last.N)
@@ -172,15 +171,15 @@ func (p *chart) linearReference(last Point, xAxis, yAxis *axis) {
 		xAxis.at(from), yAxis.at(from*perItem), xAxis.at(float64(last.N)), yAxis.at(last.Value), grey)
 }
 
-// An axis is logarithmic.
+// An axis maps values in [low, high] logarithmically to pixels in [from, to].
 type axis struct{ low, high, from, to float64 }
 
 func (a *axis) include(v float64) {
-	v = max(v, 1e-9) // Zero has no place on it.
+	v = max(v, 1e-9) // The logarithm of zero is undefined.
 	a.low, a.high = min(a.low, v), max(a.high, v)
 }
 
-// widen goes to whole powers of ten.
+// widen rounds the range outwards to powers of ten.
 func (a *axis) widen() {
 	a.low = math.Pow(10, math.Floor(math.Log10(a.low)))
 	a.high = math.Pow(10, math.Ceil(math.Log10(a.high)))

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// A Report is one run with where it was made.
+// A Report holds the results of one run.
 type Report struct {
 	Started time.Time     `json:"began"`
 	Took    time.Duration `json:"tookNanoseconds"`
@@ -18,7 +18,7 @@ type Report struct {
 	Results []Result      `json:"results"`
 }
 
-// Missed are the results that do not pass.
+// Missed returns the number of goals that did not pass.
 func (r *Report) Missed() int {
 	n := 0
 	for _, result := range r.Results {
@@ -29,7 +29,6 @@ func (r *Report) Missed() int {
 	return n
 }
 
-// verdict is the result in a word.
 func (r *Result) verdict() string {
 	switch {
 	case r.Err != "":
@@ -37,10 +36,10 @@ func (r *Result) verdict() string {
 	case r.Pass:
 		return "pass"
 	}
-	return "short"
+	return "miss"
 }
 
-// bound is what the ratio has to be.
+// bound formats the target with its comparison operator.
 func (r *Result) bound() string {
 	if r.AtMost {
 		return "<= " + formatNumber(r.Target)
@@ -48,7 +47,7 @@ func (r *Result) bound() string {
 	return ">= " + formatNumber(r.Target)
 }
 
-// formatNumber writes a number with as many digits as mean something.
+// formatNumber keeps three significant digits, or all integer digits from 1000 up.
 func formatNumber(v float64) string {
 	if v >= 1000 || v <= -1000 {
 		return strconv.FormatFloat(v, 'f', 0, 64)
@@ -56,10 +55,10 @@ func formatNumber(v float64) string {
 	return strconv.FormatFloat(v, 'g', 3, 64)
 }
 
-// Table writes the report as a table for people.
+// Table writes the report as plain text.
 func Table(w io.Writer, r *Report) error {
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(t, "GOAL\tWHAT\tMEASURED\tLIMIT\tUNIT\tRATIO\tMUST\tRESULT\tTOOK")
+	fmt.Fprintln(t, "GOAL\tDESCRIPTION\tMEASURED\tBASELINE\tUNIT\tRATIO\tTARGET\tRESULT\tDURATION")
 	for i := range r.Results {
 		result := &r.Results[i]
 		took := result.Took.Round(100 * time.Millisecond)
@@ -87,7 +86,7 @@ func Table(w io.Writer, r *Report) error {
 	return err
 }
 
-// JSON writes the report for programs.
+// JSON writes the report as indented JSON.
 func JSON(w io.Writer, r *Report) error {
 	e := json.NewEncoder(w)
 	e.SetIndent("", "  ")
@@ -95,7 +94,7 @@ func JSON(w io.Writer, r *Report) error {
 	return e.Encode(r)
 }
 
-// Read reads a report that JSON has written.
+// Read parses a report written by [JSON]. It rejects unknown fields.
 func Read(from io.Reader) (*Report, error) {
 	r := &Report{}
 	d := json.NewDecoder(from)

@@ -10,8 +10,8 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench"
 )
 
-// No figure of the page is typed by hand: the page and its picture are what the
-// data of the run beside it make.
+// TestPerformance checks that the page and its chart were generated from
+// performance.json.
 func TestPerformance(t *testing.T) {
 	report, err := bench.Read(strings.NewReader(read(t, "performance.json")))
 	if err != nil {
@@ -23,13 +23,13 @@ func TestPerformance(t *testing.T) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(string(want), page); diff != "" {
-		t.Errorf("the page is not what its data make, run make bench-docs: -want, +got:\n%s", diff)
+		t.Errorf("performance.md is out of date, run make bench-docs: -want, +got:\n%s", diff)
 	}
-	var picture bytes.Buffer
-	if err := bench.Picture(&picture, report); err != nil {
+	var chart bytes.Buffer
+	if err := bench.Chart(&chart, report); err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(picture.String(), read(t, "performance.svg")); diff != "" {
-		t.Errorf("the picture is not what its data make, run make bench-docs: -want, +got:\n%s", diff)
+	if diff := cmp.Diff(chart.String(), read(t, "performance.svg")); diff != "" {
+		t.Errorf("performance.svg is out of date, run make bench-docs: -want, +got:\n%s", diff)
 	}
 }

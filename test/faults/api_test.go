@@ -37,14 +37,13 @@ func TestMain(m *testing.M) {
 	os.Exit(apitest.Main(m))
 }
 
-// A faultInjector is what lies between the controllers and the API server. It spoils some
-// requests, drawn from a seed.
+// faultInjector fails a seeded random selection of the controllers' API requests.
 type faultInjector struct {
 	mu          sync.Mutex
 	rand        *rand.Rand
-	probability float64 // Of requests that are spoilt,
-	remaining   int     // until so many more were.
-	writes      int     // That the server has carried out.
+	probability float64 // Chance that a request fails.
+	remaining   int     // Faults left to inject.
+	writes      int     // Writes that the API server applied.
 	injected    int
 	watches     map[io.Closer]struct{}
 }
@@ -53,7 +52,7 @@ func newFaultInjector(seed uint64) *faultInjector {
 	return &faultInjector{rand: rand.New(rand.NewPCG(seed, seed)), watches: map[io.Closer]struct{}{}}
 }
 
-// conflict and the rest are what a server says that has its troubles.
+// Bodies of the injected error responses.
 const (
 	conflict = `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"Conflict","code":409,"message":"the object has been modified"}`
 	failure  = `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"InternalError","code":500,"message":"etcdserver: request timed out"}`
@@ -62,11 +61,10 @@ const (
 
 var errReset = errors.New("connection reset by peer")
 
-// wrap puts the line before a transport.
 func (l *faultInjector) wrap(next http.RoundTripper) http.RoundTripper {
 	return transport(func(r *http.Request) (*http.Response, error) {
 		if strings.Contains(r.URL.Path, "/events") {
-			return next.RoundTrip(r) // They are no state.
+			return next.RoundTrip(r) // Events do not affect the outcome.
 		}
 		write := r.Method != http.MethodGet
 		fault := l.fault()
@@ -85,14 +83,14 @@ func (l *faultInjector) wrap(next http.RoundTripper) http.RoundTripper {
 			return nil, err
 		}
 		l.record(r, response, write)
-		if fault == 4 { // It was carried out, and nobody is told.
+		if fault == 4 { // The request was applied, but the response is lost.
 			return nil, errors.Join(errReset, response.Body.Close())
 		}
 		return response, nil
 	})
 }
 
-// fault draws what happens to a request; five and more is nothing.
+// fault picks the fault for a request: 0 to 4, or 5 for none.
 func (l *faultInjector) fault() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -115,7 +113,7 @@ func (l *faultInjector) record(r *http.Request, response *http.Response, write b
 	}
 }
 
-// breakWatches ends every watch, now and then, if anything goes wrong at all.
+// breakWatches closes all watches on one call in 50, while faults remain.
 func (l *faultInjector) breakWatches() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -123,12 +121,12 @@ func (l *faultInjector) breakWatches() {
 		return
 	}
 	for w := range l.watches {
-		_ = w.Close() // It may have ended by itself.
+		_ = w.Close() // The watch may already be closed.
 		delete(l.watches, w)
 	}
 }
 
-// inject has a fifth of the requests go wrong from now on, until so many did.
+// inject fails one request in five until the given number have failed.
 func (l *faultInjector) inject(requests int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -152,8 +150,8 @@ func newResponse(r *http.Request, code int, body string) *http.Response {
 	}
 }
 
-// startControllers runs the controllers behind a line, which is put before their transport,
-// until the test ends.
+// startControllers runs the controllers with a wrapped transport until the test
+// ends.
 func startControllers(t *testing.T, wrap func(http.RoundTripper) http.RoundTripper) {
 	t.Helper()
 	cfg := apitest.Config(t)
@@ -168,45 +166,44 @@ func startControllers(t *testing.T, wrap func(http.RoundTripper) http.RoundTripp
 	apitest.Run(t, mgr)
 }
 
-// seeds is how many bad days are played: one, unless more are asked for.
-var seeds = flag.Uint64("seeds", 1, "bad days to play")
+var seeds = flag.Uint64("seeds", 1, "number of random fault sequences to run")
 
-// quietPolls is for how many looks, fifty in a second, nothing may be written in the
-// end. A try that is put off for longer shows only to who waits for longer.
-var quietPolls = flag.Int("rest", 50, "looks at which nothing may have changed")
+// A larger quietPolls catches retries with a longer backoff.
+var quietPolls = flag.Int("quiet-polls", 50, "final polls, 20 ms apart, during which no object may change")
 
-// faultsPerPhase is how many requests go wrong in each of the two halves of a bad day.
+// faultsPerPhase is the number of faults during activation, and again during
+// deactivation.
 const faultsPerPhase = 15
 
-// TestConvergesDespiteAPIErrors lets a family come to life and lose what it requires. In both a
-// fifth of the requests go wrong for a while, and watches break. It ends as it
-// does on a good day, nobody is activated or ended twice, and then there is rest.
+// TestConvergesDespiteAPIErrors activates a family and deletes a required member
+// while requests fail and watches break. The final state must equal that of a run
+// without faults, with no repeated activation or deactivation and no further
+// writes.
 func TestConvergesDespiteAPIErrors(t *testing.T) {
 	baseline := newFaultInjector(0)
 	var want map[string]string
-	t.Run("GoodDay", func(t *testing.T) { want = runScenario(t, baseline, 0, nil) })
+	t.Run("NoFaults", func(t *testing.T) { want = runScenario(t, baseline, 0, nil) })
 	baselineWrites, _ := baseline.counts()
 
 	for seed := range *seeds {
 		t.Run(fmt.Sprint("Seed", seed), func(t *testing.T) {
 			faulty := newFaultInjector(seed)
 			if diff := cmp.Diff(want, runScenario(t, faulty, faultsPerPhase, want)); diff != "" {
-				t.Errorf("how the family ends: -good day, +bad day:\n%s", diff)
+				t.Errorf("final state: -without faults, +with faults:\n%s", diff)
 			}
 			writes, faults := faulty.counts()
 			if faults < faultsPerPhase {
-				t.Errorf("%d requests were spoilt, so this shows little", faults)
+				t.Errorf("only %d faults were injected", faults)
 			}
 			if writes > 2*baselineWrites {
-				t.Errorf("%d writes, and %d on a good day", writes, baselineWrites)
+				t.Errorf("got %d writes, want at most twice the %d without faults", writes, baselineWrites)
 			}
 		})
 	}
 }
 
-// runScenario runs the life of a family, and returns how its members stand in the end.
-// If it is known how they should, that is waited for: who failed last tries again
-// much later.
+// runScenario returns the final state of each family member. If want is set, it
+// waits for that state, because a failed reconcile may have a long backoff.
 func runScenario(t *testing.T, l *faultInjector, faults int, want map[string]string) map[string]string {
 	t.Helper()
 	c := apitest.Client(t)
@@ -224,7 +221,7 @@ func runScenario(t *testing.T, l *faultInjector, faults int, want map[string]str
 		}
 	}
 	activated := map[string]metav1.Time{}
-	apitest.Eventually(t, "everybody's activation", func(ctx context.Context) error {
+	apitest.Eventually(t, "all Subscriptions to activate", func(ctx context.Context) error {
 		l.breakWatches()
 		return forEach(ctx, c, ns, func(s *v1alpha1.Subscription) error {
 			if s.Status.ActivatedAt == nil {
@@ -238,11 +235,11 @@ func runScenario(t *testing.T, l *faultInjector, faults int, want map[string]str
 	if err := c.Delete(t.Context(), newSubscription(ns, "node", "", "node")); err != nil {
 		t.Fatal(err)
 	}
-	apitest.Eventually(t, "the end of those who need the node", func(ctx context.Context) error {
+	apitest.Eventually(t, "the node's dependents to deactivate", func(ctx context.Context) error {
 		l.breakWatches()
 		return forEach(ctx, c, ns, func(s *v1alpha1.Subscription) error {
 			if s.Name != "root" && !isDeactivated(s) {
-				return fmt.Errorf("%s has not ended: %+v", s.Name, s.Status)
+				return fmt.Errorf("%s is not deactivated: %+v", s.Name, s.Status)
 			}
 			return nil
 		})
@@ -251,10 +248,10 @@ func runScenario(t *testing.T, l *faultInjector, faults int, want map[string]str
 		l.waitForIdle(t)
 	}
 	got := map[string]string{}
-	apitest.Eventually(t, "the end", func(ctx context.Context) error {
+	apitest.Eventually(t, "the final state", func(ctx context.Context) error {
 		got = familyState(ctx, t, c, ns, activated)
 		if diff := cmp.Diff(want, got); want != nil && diff != "" {
-			return fmt.Errorf("how the family stands: -good day, +bad day:\n%s", diff)
+			return fmt.Errorf("state: -without faults, +with faults:\n%s", diff)
 		}
 		return nil
 	})
@@ -263,22 +260,23 @@ func runScenario(t *testing.T, l *faultInjector, faults int, want map[string]str
 	return got
 }
 
-// waitForIdle waits until the controllers have written nothing for a while.
+// waitForIdle waits for 50 consecutive polls without a write.
 func (l *faultInjector) waitForIdle(t *testing.T) {
 	t.Helper()
 	last, quiet := -1, 0
-	apitest.Eventually(t, "rest", func(context.Context) error {
+	apitest.Eventually(t, "the controllers to become idle", func(context.Context) error {
 		if writes, _ := l.counts(); writes != last {
 			last, quiet = writes, 0
 		}
 		if quiet++; quiet < 50 {
-			return errors.New("something was written just now")
+			return errors.New("still writing")
 		}
 		return nil
 	})
 }
 
-// familyState says how everybody stands, and that nobody was activated twice.
+// familyState summarizes each Subscription's status and checks that activatedAt
+// has not changed.
 func familyState(ctx context.Context, t *testing.T, c client.Client, ns string, activated map[string]metav1.Time) map[string]string {
 	t.Helper()
 	got := map[string]string{}
@@ -289,7 +287,7 @@ func familyState(ctx context.Context, t *testing.T, c client.Client, ns string, 
 			got[s.Name] += fmt.Sprintf(" %s=%s/%s", cond.Type, cond.Status, cond.Reason)
 		}
 		if at := activated[s.Name]; s.Status.ActivatedAt == nil || !s.Status.ActivatedAt.Equal(&at) {
-			t.Errorf("%s was activated at %s, and now at %v", s.Name, at, s.Status.ActivatedAt)
+			t.Errorf("%s: activatedAt changed from %s to %v", s.Name, at, s.Status.ActivatedAt)
 		}
 		return nil
 	})

@@ -20,13 +20,12 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// subscriptionCount is how many Subscriptions are looked at all the time.
-var subscriptionCount = flag.Int("crowd", 150, "Subscriptions in a crowd")
+var subscriptionCount = flag.Int("subscriptions", 150, "number of existing Subscriptions in TestActivationUnderLoad")
 
-// TestActivationUnderLoad has the controllers look at a settled crowd as often as
-// they may, and subscribes one more. It does not wait until everybody has been
-// looked at, nobody else is written for it (provider-kubernetes#32), and all of them
-// are mirrored on the few connections of a pool (provider-sql#195).
+// TestActivationUnderLoad creates a Subscription while many others are reconciled
+// continuously. It must activate without starving and without writes to the others
+// (provider-kubernetes#32), and mirroring must reuse a few pooled connections
+// (provider-sql#195).
 func TestActivationUnderLoad(t *testing.T) {
 	server, db := apitest.Own(t), pgtest.Database(t)
 	pool, err := postgres.Open(t.Context(), postgres.Config{DSN: db.DSN})
@@ -57,24 +56,24 @@ func TestActivationUnderLoad(t *testing.T) {
 		t.Fatal(err)
 	}
 	before := map[string]string{}
-	apitest.Eventually(t, "a settled crowd", func(ctx context.Context) (err error) {
+	apitest.Eventually(t, "the existing Subscriptions to sync", func(ctx context.Context) (err error) {
 		before, err = c.syncedVersions(ctx, *subscriptionCount)
 		return err
 	})
 
-	if err := c.Create(t.Context(), newSubscription(c.ns, "newcomer", "", "suite")); err != nil {
+	if err := c.Create(t.Context(), newSubscription(c.ns, "additional", "", "suite")); err != nil {
 		t.Fatal(err)
 	}
-	apitest.Eventually(t, "the newcomer's activation", func(ctx context.Context) error {
+	apitest.Eventually(t, "the new Subscription to activate", func(ctx context.Context) error {
 		all, err := c.syncedVersions(ctx, *subscriptionCount+1)
-		delete(all, "newcomer")
+		delete(all, "additional")
 		if diff := cmp.Diff(before, all); err == nil && diff != "" {
-			t.Errorf("versions of the others: -before, +after the newcomer:\n%s", diff)
+			t.Errorf("resourceVersions of the other Subscriptions: -before, +after:\n%s", diff)
 		}
 		return err
 	})
-	// That it is synced is said along with its activation, a moment before it is stored.
-	apitest.Eventually(t, "the mirror of everybody", func(ctx context.Context) error {
+	// Synced is set with the activation, shortly before the mirror stores it.
+	apitest.Eventually(t, "all Subscriptions to be mirrored", func(ctx context.Context) error {
 		var mirrored int
 		if err := db.Pool.QueryRow(ctx, "SELECT count(DISTINCT uid) FROM subscriptions WHERE activated_at IS NOT NULL").Scan(&mirrored); err != nil {
 			return err
@@ -85,7 +84,7 @@ func TestActivationUnderLoad(t *testing.T) {
 		return nil
 	})
 	if s := pool.Stat(); s.NewConnsCount() > 10 || s.TotalConns() > 4 {
-		t.Errorf("%d connections were made, and there are %d, for %d Subscriptions", s.NewConnsCount(), s.TotalConns(), *subscriptionCount+1)
+		t.Errorf("%d connections opened and %d still open for %d Subscriptions, want at most 10 and 4", s.NewConnsCount(), s.TotalConns(), *subscriptionCount+1)
 	}
 	invariants.Check(t, invariants.World{API: c.Client, DB: db.Pool, Cluster: "default", Aggregation: collection.DefaultAggregation, Rest: 50, Sessions: 4})
 	stop()
@@ -94,8 +93,8 @@ func TestActivationUnderLoad(t *testing.T) {
 	}
 }
 
-// syncedVersions are the versions of so many Subscriptions, all of them active and with
-// everything done that there is to do.
+// syncedVersions returns the resourceVersions by name. It fails unless there are
+// want Subscriptions, all active and synced.
 func (c *cluster) syncedVersions(ctx context.Context, want int) (map[string]string, error) {
 	var all v1alpha1.SubscriptionList
 	if err := c.List(ctx, &all, client.InNamespace(c.ns)); err != nil {
@@ -105,12 +104,12 @@ func (c *cluster) syncedVersions(ctx context.Context, want int) (map[string]stri
 	for i := range all.Items {
 		s := &all.Items[i]
 		if s.Status.ActivatedAt == nil || s.GetCondition(v1alpha1.TypeSynced).Status != "True" {
-			return nil, fmt.Errorf("%s has not settled: %+v", s.Name, s.Status)
+			return nil, fmt.Errorf("%s is not active and synced: %+v", s.Name, s.Status)
 		}
 		versions[s.Name] = s.ResourceVersion
 	}
 	if len(versions) != want {
-		return nil, fmt.Errorf("there are %d", len(versions))
+		return nil, fmt.Errorf("found %d Subscriptions", len(versions))
 	}
 	return versions, nil
 }

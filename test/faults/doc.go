@@ -1,5 +1,4 @@
-// Package faults runs the controllers together on a real API server whose
-// answers go wrong, and compares how things end with a run in which none did.
-// It is a test and nothing else. Which faults are tried where is listed in
-// docs/design/faults.md.
+// Package faults tests that the controllers converge on a real API server despite
+// failed requests, crashes, load and an etcd restore. It also lists the fault
+// tests of all packages, which docs/design/faults.md describes.
 package faults

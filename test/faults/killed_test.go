@@ -19,8 +19,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/invariants"
 )
 
-// A crash comes over a controller when its nth write has been carried out, and
-// before it hears of that: from then on nothing that it does reaches the API server.
+// crash simulates a controller that dies after write number at is applied but
+// before the response arrives. No later request reaches the API server.
 type crash struct {
 	at int
 
@@ -28,12 +28,12 @@ type crash struct {
 	writes int
 }
 
-var errCrashed = errors.New("the controller is dead")
+var errCrashed = errors.New("the controller has crashed")
 
 func (cr *crash) wrap(next http.RoundTripper) http.RoundTripper {
 	return transport(func(r *http.Request) (*http.Response, error) {
 		if strings.Contains(r.URL.Path, "/events") {
-			return next.RoundTrip(r) // They are no state.
+			return next.RoundTrip(r) // Events do not affect the outcome.
 		}
 		alive, last := cr.step(r.Method != http.MethodGet)
 		switch {
@@ -50,7 +50,8 @@ func (cr *crash) wrap(next http.RoundTripper) http.RoundTripper {
 	})
 }
 
-// step says whether a request goes through, and whether it is the last one.
+// step reports whether the controller survives a request, and whether that request
+// triggers the crash.
 func (cr *crash) step(write bool) (alive, last bool) {
 	cr.mu.Lock()
 	defer cr.mu.Unlock()
@@ -70,31 +71,31 @@ func (cr *crash) happened() bool {
 	return cr.writes >= cr.at
 }
 
-// TestConvergesAfterControllerCrash lets a controller die between any two of its writes, while a
-// family comes to life and loses what it requires, and starts another one.
-// The family ends as it does without, and nobody is activated or ended twice.
+// TestConvergesAfterControllerCrash replaces the controller after each write in
+// turn, while a family activates and loses a required member. The final state must
+// equal that of a run without a crash, and no timestamp may change.
 func TestConvergesAfterControllerCrash(t *testing.T) {
 	want, _ := runWithCrash(t, &crash{at: 1 << 30})
 	crashes := 0
 	for at, crashed := 1, true; crashed; at++ {
 		t.Run(fmt.Sprintf("AfterWrite%d", at), func(t *testing.T) {
-			crashed = false // Whatever becomes of this one.
+			crashed = false // Ends the loop if this subtest aborts.
 			var got map[string]string
 			if got, crashed = runWithCrash(t, &crash{at: at}); crashed {
 				crashes++
 			}
 			if diff := cmp.Diff(want, got); diff != "" {
-				t.Errorf("how the family ends: -without a death, +with one:\n%s", diff)
+				t.Errorf("final state: -without a crash, +with a crash:\n%s", diff)
 			}
 		})
 	}
 	if crashes < 12 { // A finalizer and a status for six objects, at least.
-		t.Errorf("there were %d deaths, so this shows little", crashes)
+		t.Errorf("only %d crashes were injected, want at least 12", crashes)
 	}
 }
 
-// runWithCrash plays the life of a small family, and says how it stands in the end and
-// whether the first controller died.
+// runWithCrash returns the family's final state and whether the first controller
+// crashed.
 func runWithCrash(t *testing.T, cr *crash) (state map[string]string, crashed bool) {
 	t.Helper()
 	c := apitest.Client(t)
@@ -118,7 +119,7 @@ func runWithCrash(t *testing.T, cr *crash) (state map[string]string, crashed boo
 	return familyState(t.Context(), t, c, ns, sc.activated), crashed
 }
 
-// A scenario is what was seen of a family's.
+// scenario tracks a family's timestamps across controller restarts.
 type scenario struct {
 	client.Client
 
@@ -126,11 +127,11 @@ type scenario struct {
 	activated, deactivated map[string]metav1.Time
 }
 
-// run waits for everybody's activation, takes the node away, and waits for the end
-// of who needs it; or until there is no use in waiting.
+// run waits for activation, deletes the node and waits for its dependents to
+// deactivate. It stops waiting once aborted returns true.
 func (sc scenario) run(t *testing.T, aborted func() bool) {
 	t.Helper()
-	apitest.Eventually(t, "everybody's activation", func(ctx context.Context) error {
+	apitest.Eventually(t, "all Subscriptions to activate", func(ctx context.Context) error {
 		return sc.check(ctx, t, aborted, func(s *v1alpha1.Subscription) bool { return s.Status.ActivatedAt != nil })
 	})
 	if aborted() && len(sc.activated) < 3 {
@@ -139,24 +140,25 @@ func (sc scenario) run(t *testing.T, aborted func() bool) {
 	if err := sc.Delete(t.Context(), newSubscription(sc.ns, "node", "", "node")); err != nil {
 		t.Fatal(err)
 	}
-	apitest.Eventually(t, "the end of those who need the node", func(ctx context.Context) error {
+	apitest.Eventually(t, "the node's dependents to deactivate", func(ctx context.Context) error {
 		return sc.check(ctx, t, aborted, func(s *v1alpha1.Subscription) bool { return s.Name == "root" || isDeactivated(s) })
 	})
 }
 
-// isDeactivated says whether a Subscription has ended and says so.
+// isDeactivated reports whether both the timestamp and the conditions show a
+// deactivation.
 func isDeactivated(s *v1alpha1.Subscription) bool {
 	isFalse := func(condition string) bool { return meta.IsStatusConditionFalse(s.Status.Conditions, condition) }
 	return s.Status.DeactivatedAt != nil && isFalse(v1alpha1.TypeActive) && (s.DeletionTimestamp == nil || isFalse(v1alpha1.TypeDeleting))
 }
 
-// check looks at everybody. What was decided once must not change, whoever looks, and
-// nothing of the runtime's bookkeeping may be left.
+// check returns an error until done holds for every Subscription. It fails the
+// test if a timestamp changes or crossplane-runtime leaves an annotation.
 func (sc scenario) check(ctx context.Context, t *testing.T, aborted func() bool, done func(*v1alpha1.Subscription) bool) error {
 	missing := ""
 	err := forEach(ctx, sc.Client, sc.ns, func(s *v1alpha1.Subscription) error {
-		assertUnchanged(t, s.Name+" was activated", sc.activated, s.Name, s.Status.ActivatedAt)
-		assertUnchanged(t, s.Name+" has ended", sc.deactivated, s.Name, s.Status.DeactivatedAt)
+		assertUnchanged(t, s.Name+": activatedAt", sc.activated, s.Name, s.Status.ActivatedAt)
+		assertUnchanged(t, s.Name+": deactivatedAt", sc.deactivated, s.Name, s.Status.DeactivatedAt)
 		if len(s.Annotations) > 0 {
 			t.Errorf("%s has annotations %v", s.Name, s.Annotations)
 		}
@@ -176,7 +178,7 @@ func assertUnchanged(t *testing.T, what string, seen map[string]metav1.Time, nam
 	before, known := seen[name]
 	switch {
 	case known && (now == nil || !now.Equal(&before)):
-		t.Errorf("%s at %s, and now at %v", what, before, now)
+		t.Errorf("%s changed from %s to %v", what, before, now)
 	case now != nil:
 		seen[name] = *now
 	}

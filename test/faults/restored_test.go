@@ -32,7 +32,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// cluster is an API server of one's own, a database, and a clock that is set.
+// cluster is a dedicated API server with a database and a fake clock.
 type cluster struct {
 	client.Client
 
@@ -43,18 +43,19 @@ type cluster struct {
 	clock  *clocktesting.FakePassiveClock
 }
 
-// staticPool is always there.
+// staticPool provides a pool that is always available.
 type staticPool struct{ open *pgxpool.Pool }
 
 func (p staticPool) Pool() (*pgxpool.Pool, error) { return p.open, nil }
 
-// startControllers runs the controllers, and returns what ends when they do.
+// startControllers runs the manager. The channel receives its result when it
+// stops.
 func (c *cluster) startControllers(ctx context.Context) <-chan error {
 	c.t.Helper()
 	mgr := c.server.Manager(c.t)
 	m := mirror.New(staticPool{c.db.Pool}, "default", c.clock)
 	o := reconciler.Options{Logger: logging.NewNopLogger(), Clock: c.clock, Poll: 200 * time.Millisecond, MaxConcurrentReconciles: 8, Limiter: ratelimiter.NewGlobal(1000)}
-	err := errors.Join(mgr.Add(m), offering.Setup(mgr, o, m, offering.Settings{}), subscription.Setup(mgr, o, m, subscription.Settings{}), restore.Setup(mgr, 20*time.Millisecond)) //nolint:contextcheck // Indexes are made before anything runs.
+	err := errors.Join(mgr.Add(m), offering.Setup(mgr, o, m, offering.Settings{}), subscription.Setup(mgr, o, m, subscription.Settings{}), restore.Setup(mgr, 20*time.Millisecond)) //nolint:contextcheck // Setup registers indexes before the manager starts.
 	if err != nil {
 		c.t.Fatal(err)
 	}
@@ -63,7 +64,7 @@ func (c *cluster) startControllers(ctx context.Context) <-chan error {
 	return done
 }
 
-// runCharges runs the charge collector for an hour.
+// runCharges starts a charge run for the given hour.
 func (c *cluster) runCharges(at string) error {
 	c.t.Helper()
 	s, err := chargerun.FromEnvironment(func(name string) string {
@@ -75,7 +76,6 @@ func (c *cluster) runCharges(at string) error {
 	return chargerun.Run(c.t.Context(), s, chargerun.Dependencies{Client: c.Client, Clock: c.clock, Log: logr.Discard()})
 }
 
-// setClock sets the clock.
 func (c *cluster) setClock(text string) {
 	c.t.Helper()
 	now, err := time.Parse(time.RFC3339, text)
@@ -85,8 +85,8 @@ func (c *cluster) setClock(text string) {
 	c.clock.SetTime(now)
 }
 
-// waitForPeriods waits until each Subscription stands as it is to. One that is not there
-// is gone.
+// waitForPeriods waits until each Subscription has the wanted active period, or
+// "gone" if it must not exist.
 func (c *cluster) waitForPeriods(what string, want map[string]string) {
 	c.t.Helper()
 	apitest.Eventually(c.t, what, func(ctx context.Context) error {
@@ -109,7 +109,7 @@ func (c *cluster) waitForPeriods(what string, want map[string]string) {
 	})
 }
 
-// activePeriod is from when to when one is billed.
+// activePeriod formats the active period, such as "09:10-10:30".
 func activePeriod(s *v1alpha1.Subscription) string {
 	text := ""
 	if at := s.Status.ActivatedAt; at != nil {
@@ -121,8 +121,8 @@ func activePeriod(s *v1alpha1.Subscription) string {
 	return text
 }
 
-// advanceRevision writes what others write in the course of an hour: more than an API server
-// does when it starts.
+// advanceRevision simulates an hour of unrelated writes. They must outnumber the
+// API server's startup writes, so that a restore lowers the resourceVersion.
 func (c *cluster) advanceRevision() {
 	c.t.Helper()
 	m := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: c.ns, Name: "others"}}
@@ -137,10 +137,10 @@ func (c *cluster) advanceRevision() {
 	}
 }
 
-// TestEtcdRestore restores an API server from a copy of an hour ago, under running
-// controllers (F8). Versions go back, and so do lives: of those who have begun or
-// ended since, the database knows, and what it knows stands. Nobody ends who has
-// not, and nothing is charged twice.
+// TestEtcdRestore restores etcd from a backup while the controllers run.
+// Activations and deactivations since the backup must be recovered from the
+// database. No other Subscription may be deactivated, and nothing may be charged
+// twice.
 func TestEtcdRestore(t *testing.T) {
 	server := apitest.Own(t)
 	c := &cluster{Client: server.Client(t), t: t, server: server, db: pgtest.Database(t), clock: clocktesting.NewFakePassiveClock(time.Time{})}
@@ -176,45 +176,45 @@ func TestEtcdRestore(t *testing.T) {
 	if err := errors.Join(c.Delete(t.Context(), newSubscription(c.ns, "leaver", "", "")), c.Delete(t.Context(), newSubscription(c.ns, "node", "", ""))); err != nil {
 		t.Fatal(err)
 	}
-	c.waitForPeriods("what has happened since", map[string]string{
+	c.waitForPeriods("the changes after the backup", map[string]string{
 		"root": "09:10-", "node": "09:10-10:30", "part": "09:10-10:30", "leaver": "09:10-10:30", "waiting": "10:30-", "late": "10:30-",
 	})
 	c.setClock("2026-04-01T12:05:00Z")
-	apitest.Eventually(t, "a run that lets them go", func(context.Context) error { return c.runCharges("2026-04-01T12:00:00Z") }) //nolint:contextcheck // A cluster runs under its test's context. By then their ends have been mirrored.
-	c.waitForPeriods("the departures", map[string]string{"leaver": "gone", "node": "gone", "part": "09:10-10:30"})
+	apitest.Eventually(t, "a charge run that releases the deleted Subscriptions", func(context.Context) error { return c.runCharges("2026-04-01T12:00:00Z") }) //nolint:contextcheck // runCharges uses the test's context. It succeeds once the deactivations are mirrored.
+	c.waitForPeriods("the releases", map[string]string{"leaver": "gone", "node": "gone", "part": "09:10-10:30"})
 	cfg := invariants.World{API: c.Client, DB: c.db.Pool, Cluster: "default", Aggregation: collection.DefaultAggregation, Sessions: 4}
 	invariants.Check(t, cfg)
 	cfg.Before = invariants.Remember(t, cfg)
 
 	c.advanceRevision()
 	rollBack()
-	select { // Whoever starts them again has them read everything anew.
+	select { // The manager must exit, so that a restart rebuilds its caches.
 	case err := <-stopped:
 		if !errors.Is(err, restore.ErrWentBack) {
-			t.Fatalf("the controllers ended: %v", err)
+			t.Fatalf("manager error = %v, want a detected restore", err)
 		}
 	case <-time.After(2 * time.Minute):
-		t.Fatal("the controllers go on as if nothing had happened")
+		t.Fatal("the manager did not stop after the restore")
 	}
 	c.setClock("2026-04-01T13:05:00Z")
-	// Nobody but the database knows yet of what is lost, and that is said.
+	// Only the database has the lost timestamps so far, which the run must report.
 	if err := c.runCharges("2026-04-01T13:00:00Z"); err == nil {
-		t.Error("a run on lives that the database knows otherwise says that it succeeded")
+		t.Error("the charge run succeeded although statuses and database disagree")
 	}
 	stopped = c.startControllers(ctx)
-	c.waitForPeriods("what has been true before", map[string]string{
+	c.waitForPeriods("the recovered timestamps", map[string]string{
 		"root": "09:10-", "node": "09:10-10:30", "part": "09:10-10:30", "leaver": "09:10-10:30", "waiting": "10:30-", "late": "gone",
 	})
 	if err := c.runCharges("2026-04-01T13:00:00Z"); err != nil {
-		t.Errorf("a run after that: %v", err)
+		t.Errorf("charge run after recovery: %v", err)
 	}
 	cfg.Rest = *quietPolls
 	found, err := cfg.Violations(t)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(found) != 1 || !strings.HasPrefix(found[0], "I7:") {
-		t.Errorf("whoever was created since is gone, and nobody can know whether it has ended. Want that alone, got %q", found)
+	if len(found) != 1 || !strings.HasPrefix(found[0], "FinalBeforeRelease:") {
+		t.Errorf("Violations() = %q, want only the one for the Subscription created after the backup", found)
 	}
 	stop()
 	if err := <-stopped; err != nil {

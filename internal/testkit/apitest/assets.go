@@ -13,7 +13,7 @@ import (
 	"testing"
 )
 
-// assets returns the folder with the binaries of the control plane.
+// assets returns the directory of the control plane binaries.
 var assets = sync.OnceValues(func() (string, error) {
 	if dir := os.Getenv("KUBEBUILDER_ASSETS"); dir != "" {
 		return dir, nil
@@ -24,17 +24,16 @@ var assets = sync.OnceValues(func() (string, error) {
 	}
 
 	cmd := exec.Command("go", "run", "-C", filepath.Join(root, "cluster"), "./cmd/harness", "assets", "--kuttl=false")
-	cmd.Stderr = os.Stderr // It says what it builds: that can take minutes.
+	cmd.Stderr = os.Stderr // Show progress, because this can take minutes.
 	out, err := cmd.Output()
 	if err != nil {
-		return "", fmt.Errorf("cannot get the binaries of the control plane from the harness: %w", err)
+		return "", fmt.Errorf("cannot get the control plane binaries from the harness: %w", err)
 	}
 
 	return strings.TrimSpace(string(out)), nil
 })
 
-// Assets returns the folder with the binaries of the control plane, for what
-// starts servers of its own.
+// Assets returns the directory of the control plane binaries.
 func Assets(t testing.TB) string {
 	t.Helper()
 	dir, err := assets()
@@ -44,12 +43,11 @@ func Assets(t testing.TB) string {
 	return dir
 }
 
-// Root returns the top folder of the project, found upwards from the working
-// directory of the test.
+// Root returns the repository root, searching upwards from the working directory.
 func Root() (string, error) {
 	dir, err := os.Getwd()
 	if err != nil {
-		return "", fmt.Errorf("cannot tell the working directory: %w", err)
+		return "", fmt.Errorf("cannot get the working directory: %w", err)
 	}
 	for {
 		mod, err := os.ReadFile(filepath.Join(dir, "go.mod"))

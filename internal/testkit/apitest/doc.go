@@ -1,12 +1,11 @@
-// Package apitest gives tests a real API server: etcd and kube-apiserver as
-// envtest starts them, with the definitions of package/crds installed.
+// Package apitest runs etcd and kube-apiserver for tests, using envtest, with the
+// CRDs of package/crds installed.
 //
-// A test binary has one server. It starts with the first test that asks for it
-// and is stopped by [Main], which every package that uses apitest calls from its
-// TestMain. Tests keep apart by namespaces of their own ([Namespace]); what a
-// cluster has only one of, such as the election of price books, is tested by one
-// test at a time.
+// The tests of a package share one server. It starts on first use and is stopped
+// by [Main], which the package must call from TestMain. Tests isolate themselves
+// with [Namespace]. Tests of cluster-wide state, such as the PriceBook election,
+// must not run in parallel.
 //
-// The binaries are those of KUBEBUILDER_ASSETS or, if it is not set, those that
-// the cluster harness builds. An ambient kubeconfig is never looked at.
+// The binaries come from KUBEBUILDER_ASSETS or, if that is unset, from the
+// harness. The user's kubeconfig is never read.
 package apitest

@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 )
 
-// The parts of Kubernetes' controller manager that tests may want.
+// Controller names for [ControllerManager].
 const (
 	CronJobs         = "cronjob-controller"
 	Jobs             = "job-controller"
@@ -21,8 +21,8 @@ const (
 	RoleAggregation  = "clusterrole-aggregation-controller"
 )
 
-// ControllerManager runs the named controllers of Kubernetes until the test
-// ends.
+// ControllerManager runs kube-controller-manager with the named controllers until
+// the test ends.
 func ControllerManager(t testing.TB, controllers ...string) {
 	t.Helper()
 	env := start(t)
@@ -61,12 +61,12 @@ func ControllerManager(t testing.TB, controllers ...string) {
 		terminate(t, cmd)
 		_ = log.Close()
 		if text, err := os.ReadFile(log.Name()); err == nil && t.Failed() {
-			t.Logf("the controller manager said:\n%s", text)
+			t.Logf("kube-controller-manager log:\n%s", text)
 		}
 	})
 }
 
-// terminate asks a process to stop, and kills it if it does not.
+// terminate sends SIGTERM, then SIGKILL after a minute.
 func terminate(t testing.TB, cmd *exec.Cmd) {
 	t.Helper()
 	if err := cmd.Process.Signal(syscall.SIGTERM); err != nil {
@@ -74,5 +74,5 @@ func terminate(t testing.TB, cmd *exec.Cmd) {
 	}
 	kill := time.AfterFunc(time.Minute, func() { _ = cmd.Process.Kill() })
 	defer kill.Stop()
-	_ = cmd.Wait() // It was told to stop, so how it ended says nothing.
+	_ = cmd.Wait() // The exit status after a signal is irrelevant.
 }

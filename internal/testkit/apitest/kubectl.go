@@ -12,8 +12,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 )
 
-// Kubectl returns a function that runs kubectl against the server, as an
-// administrator, with a text for its stdin, and returns what it prints.
+// Kubectl returns a function that runs kubectl as an administrator of the shared
+// server and returns its stdout.
 func Kubectl(t testing.TB) func(stdin string, args ...string) (string, error) {
 	t.Helper()
 	file := Kubeconfig(t, "kubectl")
@@ -34,8 +34,8 @@ func Kubectl(t testing.TB) func(stdin string, args ...string) (string, error) {
 	}
 }
 
-// Kubeconfig returns the file by which a process reaches the server, as an
-// administrator of that name.
+// Kubeconfig writes a kubeconfig for an administrator with the given name and
+// returns its path.
 func Kubeconfig(t testing.TB, name string) string {
 	t.Helper()
 	return writeKubeconfig(t, start(t), name)

@@ -22,8 +22,8 @@ type Writes struct {
 	lines []string
 }
 
-// Take returns the writes since the last call, as "METHOD path". Events are not
-// among them: they are no state.
+// Take returns the writes since the last call, as "METHOD path". Events are
+// excluded.
 func (w *Writes) Take() []string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -50,15 +50,15 @@ type transport func(*http.Request) (*http.Response, error)
 
 func (f transport) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
-// Manager returns a manager of the server and what it writes. Register
-// controllers with it, if any, then call [Run].
+// Manager returns a manager for the shared server and a record of its writes.
+// Register controllers with it, then call [Run].
 func Manager(t testing.TB, with ...func(*ctrl.Options)) (ctrl.Manager, *Writes) {
 	t.Helper()
 	return ManagerAs(t, "", with...)
 }
 
-// ManagerAs is Manager for one that may do no more than a user may. The empty
-// user is an administrator.
+// ManagerAs is like [Manager] but impersonates user. An empty user means the
+// administrator.
 func ManagerAs(t testing.TB, user string, with ...func(*ctrl.Options)) (ctrl.Manager, *Writes) {
 	t.Helper()
 	cfg := Config(t)
@@ -66,7 +66,7 @@ func ManagerAs(t testing.TB, user string, with ...func(*ctrl.Options)) (ctrl.Man
 	return ManagerOn(t, cfg, with...)
 }
 
-// ManagerOn is Manager for one that reaches the server in a way of its own.
+// ManagerOn is like [Manager] but connects with cfg.
 func ManagerOn(t testing.TB, cfg *rest.Config, with ...func(*ctrl.Options)) (ctrl.Manager, *Writes) {
 	t.Helper()
 	writes := &Writes{}
@@ -87,14 +87,14 @@ func ManagerOn(t testing.TB, cfg *rest.Config, with ...func(*ctrl.Options)) (ctr
 	}
 	mgr, err := ctrl.NewManager(cfg, options)
 	if err != nil {
-		t.Fatalf("cannot make a manager: %v", err)
+		t.Fatalf("cannot create a manager: %v", err)
 	}
 
 	return mgr, writes
 }
 
-// Run runs the manager until the test ends, and returns when its caches are
-// filled.
+// Run starts the manager and waits for its caches to sync. The manager stops when
+// the test ends.
 func Run(t testing.TB, mgr ctrl.Manager) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
@@ -108,6 +108,6 @@ func Run(t testing.TB, mgr ctrl.Manager) {
 	})
 
 	if !mgr.GetCache().WaitForCacheSync(ctx) {
-		t.Fatal("cannot fill the manager's caches")
+		t.Fatal("cannot sync the manager's caches")
 	}
 }

@@ -6,8 +6,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 )
 
-// Reconciles is the metric that counts how often controllers have looked at
-// anything.
+// Reconciles is the name of controller-runtime's reconcile counter.
 const Reconciles = "controller_runtime_reconcile_total"
 
 // ByController sums a metric of controller-runtime by controller.

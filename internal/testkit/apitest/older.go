@@ -11,9 +11,9 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// RelaxReferences lets references without a namespace in, as the definitions of older
-// releases did, until the returned function is called. At is the way to the
-// reference, below the spec.
+// RelaxReferences makes the namespace of a reference optional, as in the CRDs of
+// older releases, until restore is called. kind is the plural resource name. path
+// locates the reference under spec; "[]" selects the items of a list.
 func RelaxReferences(t testing.TB, c client.Client, kind string, path ...string) (restore func()) {
 	t.Helper()
 	ctx := t.Context()
@@ -52,13 +52,13 @@ func RelaxReferences(t testing.TB, c client.Client, kind string, path ...string)
 	}
 }
 
-// Stored returns an object without what the present definition wants, created as
-// soon as the server lets it in.
+// CreateLegacy creates an object that only a relaxed CRD accepts. It retries until
+// the API server has loaded that CRD.
 func Stored(t testing.TB, c client.Client, o map[string]any) *unstructured.Unstructured {
 	t.Helper()
 	u := &unstructured.Unstructured{Object: o}
 	u.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(u.GetKind()))
-	Eventually(t, "an object of an older release", func(ctx context.Context) error { return c.Create(ctx, u.DeepCopy()) })
+	Eventually(t, "creation of a legacy object", func(ctx context.Context) error { return c.Create(ctx, u.DeepCopy()) })
 	if err := c.Get(t.Context(), client.ObjectKeyFromObject(u), u); err != nil {
 		t.Fatal(err)
 	}

@@ -15,21 +15,21 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 )
 
-// A Server is a control plane that a test has for itself and can take away, in
-// whole or in parts. What is stored stays.
+// A Server is a control plane dedicated to one test. Its components can be killed
+// and restarted without losing data.
 type Server struct {
 	t   testing.TB
 	env *envtest.Environment
 }
 
-// Own starts a control plane for one test.
+// NewServer starts a dedicated control plane, which stops when the test ends.
 func Own(t testing.TB) *Server {
 	t.Helper()
 	env, err := environment()
 	if err != nil {
 		t.Fatal(err)
 	}
-	// Folders that are given are kept when a part stops.
+	// envtest keeps explicitly set directories when a component stops.
 	env.ControlPlane = envtest.ControlPlane{
 		APIServer: &envtest.APIServer{CertDir: t.TempDir()},
 		Etcd:      &envtest.Etcd{DataDir: t.TempDir()},
@@ -37,58 +37,57 @@ func Own(t testing.TB) *Server {
 	s := &Server{t: t, env: env}
 	t.Cleanup(func() {
 		if err := s.env.Stop(); err != nil {
-			t.Errorf("cannot stop the test's own API server: %v", err)
+			t.Errorf("cannot stop the dedicated API server: %v", err)
 		}
 	})
 	if _, err := s.env.Start(); err != nil {
-		t.Fatalf("cannot start an API server for the test alone: %v", err)
+		t.Fatalf("cannot start a dedicated API server: %v", err)
 	}
 	return s
 }
 
-// Client returns an administrator's client that reads from the server itself.
+// Client returns an uncached administrator client.
 func (s *Server) Client(t testing.TB) client.WithWatch {
 	t.Helper()
 	c, err := client.NewWithWatch(s.env.Config, client.Options{Scheme: Scheme()})
 	if err != nil {
-		t.Fatalf("cannot make a client: %v", err)
+		t.Fatalf("cannot create a client: %v", err)
 	}
 	return c
 }
 
-// Manager returns a manager of the server, see [Manager].
+// Manager is like the function [Manager], for this server.
 func (s *Server) Manager(t testing.TB) ctrl.Manager {
 	t.Helper()
 	mgr, _ := ManagerOn(t, s.env.Config)
 	return mgr
 }
 
-// KillAPIServer ends the API server as a crash does.
+// KillAPIServer sends SIGKILL to kube-apiserver.
 func (s *Server) KillAPIServer() { s.kill("kube-apiserver", s.env.ControlPlane.APIServer.CertDir) }
 
-// StartAPIServer gives it back, at the same address.
+// StartAPIServer restarts kube-apiserver at the same address.
 func (s *Server) StartAPIServer() { s.do("start the API server", s.env.ControlPlane.APIServer.Start) }
 
-// KillEtcd ends etcd as a crash does.
+// KillEtcd sends SIGKILL to etcd.
 func (s *Server) KillEtcd() { s.kill("etcd", s.env.ControlPlane.Etcd.DataDir) }
 
-// StartEtcd gives it back, with what is stored.
+// StartEtcd restarts etcd with its existing data.
 func (s *Server) StartEtcd() { s.do("start etcd", s.env.ControlPlane.Etcd.Start) }
 
-// Snapshot copies what is stored, for which etcd rests a moment. What it returns
-// puts the copy back, as somebody does who restores a cluster: versions go back,
-// too.
+// Snapshot briefly stops etcd and backs up its data. restore rolls the cluster
+// back to that backup, including resourceVersions.
 func (s *Server) Snapshot() (restore func()) {
 	s.t.Helper()
 	data, saved := s.env.ControlPlane.Etcd.DataDir, filepath.Join(s.t.TempDir(), "snapshot")
 	s.KillEtcd()
-	s.do("copy what etcd stores", func() error { return os.CopyFS(saved, os.DirFS(data)) })
+	s.do("back up etcd", func() error { return os.CopyFS(saved, os.DirFS(data)) })
 	s.StartEtcd()
 	return func() {
 		s.t.Helper()
 		s.KillAPIServer()
 		s.KillEtcd()
-		s.do("put the copy back", func() error {
+		s.do("restore etcd", func() error {
 			return errors.Join(os.RemoveAll(data), os.CopyFS(data, os.DirFS(saved)), os.Chmod(data, 0o700))
 		})
 		s.StartEtcd()
@@ -103,7 +102,7 @@ func (s *Server) do(what string, do func() error) {
 	}
 }
 
-// kill ends the one process that runs a program on a folder of this server.
+// kill kills the process of program that has dir in its arguments.
 func (s *Server) kill(program, dir string) {
 	s.t.Helper()
 	lines, err := filepath.Glob("/proc/[0-9]*/cmdline")
@@ -113,7 +112,7 @@ func (s *Server) kill(program, dir string) {
 	for _, line := range lines {
 		text, err := os.ReadFile(line)
 		if err != nil {
-			continue // It has ended meanwhile.
+			continue // The process has exited.
 		}
 		command, arguments, _ := strings.Cut(string(text), "\x00")
 		if filepath.Base(command) != program || !strings.Contains(arguments, dir) {
@@ -126,13 +125,13 @@ func (s *Server) kill(program, dir string) {
 		if err := syscall.Kill(pid, syscall.SIGKILL); err != nil {
 			s.t.Fatalf("cannot kill %s: %v", program, err)
 		}
-		Eventually(s.t, "the end of "+program, func(context.Context) error {
+		Eventually(s.t, "the exit of "+program, func(context.Context) error {
 			if err := syscall.Kill(pid, 0); err == nil {
-				return errors.New("it is still there")
+				return errors.New("still running")
 			}
 			return nil
 		})
 		return
 	}
-	s.t.Fatalf("cannot find %s of %s", program, dir)
+	s.t.Fatalf("cannot find the %s process that uses %s", program, dir)
 }

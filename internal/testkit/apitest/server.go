@@ -23,11 +23,10 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// controlPlaneTimeout is how long a control plane may take to start or to stop. Machines
-// that run tests are often busy.
+// controlPlaneTimeout limits startup and shutdown. It allows for busy machines.
 const controlPlaneTimeout = 3 * time.Minute
 
-// server is the one server of this test binary.
+// server is shared by all tests of the package.
 var server struct {
 	mu  sync.Mutex
 	env *envtest.Environment
@@ -44,14 +43,14 @@ func MainWithFlags(m *testing.M, flags map[string]string) int {
 	return Main(m)
 }
 
-// Main runs the tests and then stops what they have started. Call it from
-// TestMain and exit with what it returns.
+// Main runs the tests, stops the shared server and returns the exit code. Call it
+// from TestMain.
 func Main(m *testing.M) int {
 	interrupted := make(chan os.Signal, 1)
 	signal.Notify(interrupted, os.Interrupt, syscall.SIGTERM)
 	go func() {
 		<-interrupted
-		_ = stop() // The server's processes are in groups of their own and would go on.
+		_ = stop() // The servers have their own process groups and do not receive the signal.
 		os.Exit(1)
 	}()
 
@@ -64,39 +63,39 @@ func Main(m *testing.M) int {
 	return code
 }
 
-// Config returns the configuration of an administrator of the server, which is
-// started if it does not run yet.
+// Config returns an administrator's config for the shared server, starting it if
+// necessary.
 func Config(t testing.TB) *rest.Config {
 	t.Helper()
 
 	return rest.CopyConfig(start(t).Config)
 }
 
-// Scheme knows the kinds of the project and of Kubernetes.
+// Scheme returns a scheme with the FinOps, CRD and built-in types.
 func Scheme() *runtime.Scheme {
 	s := runtime.NewScheme()
 	for _, add := range []func(*runtime.Scheme) error{clientgoscheme.AddToScheme, apiextensionsv1.AddToScheme, v1alpha1.AddToScheme} {
 		if err := add(s); err != nil {
-			panic(err) // A kind registered twice: no test can work.
+			panic(err) // A conflicting registration is a programming error.
 		}
 	}
 
 	return s
 }
 
-// Client returns an administrator's client that reads from the server itself.
+// Client returns an uncached administrator client for the shared server.
 func Client(t testing.TB) client.WithWatch {
 	t.Helper()
 	c, err := client.NewWithWatch(Config(t), client.Options{Scheme: Scheme()})
 	if err != nil {
-		t.Fatalf("cannot make a client: %v", err)
+		t.Fatalf("cannot create a client: %v", err)
 	}
 
 	return c
 }
 
-// Namespace returns a namespace for this test alone. It is not removed: nothing
-// in an API server alone would empty it.
+// Namespace creates a namespace with a unique name. It is not deleted, because no
+// namespace controller runs to finalize it.
 func Namespace(t testing.TB, c client.Client) string {
 	t.Helper()
 	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "test-"}}
@@ -140,7 +139,8 @@ func startShared() (*envtest.Environment, error) {
 	return env, nil
 }
 
-// environment is a control plane that knows the kinds and has not started.
+// Environment returns an unstarted envtest environment with the project's CRDs.
+// The caller starts and stops it.
 func environment() (*envtest.Environment, error) {
 	dir, err := assets()
 	if err != nil {
@@ -153,7 +153,7 @@ func environment() (*envtest.Environment, error) {
 
 	never := false
 	return &envtest.Environment{
-		UseExistingCluster:       &never, // Tests elect price books; that is nothing for somebody's cluster.
+		UseExistingCluster:       &never, // Tests would change the active PriceBook of a real cluster.
 		BinaryAssetsDirectory:    dir,
 		CRDDirectoryPaths:        []string{filepath.Join(root, "package", "crds")},
 		ErrorIfCRDPathMissing:    true,

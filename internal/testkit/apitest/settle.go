@@ -10,11 +10,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
-// Settle reconciles an object by hand until check holds and a pass of the
-// reconciler has written nothing.
+// Converge calls the reconciler until check passes and a reconcile writes nothing.
 func Settle(t testing.TB, r reconcile.Reconciler, obj client.Object, w *Writes, check func(ctx context.Context) error) {
 	t.Helper()
-	Eventually(t, "a settled "+client.ObjectKeyFromObject(obj).String(), func(ctx context.Context) error {
+	Eventually(t, "convergence of "+client.ObjectKeyFromObject(obj).String(), func(ctx context.Context) error {
 		w.Take()
 		if _, err := r.Reconcile(ctx, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(obj)}); err != nil {
 			return err
@@ -31,8 +30,8 @@ func Settle(t testing.TB, r reconcile.Reconciler, obj client.Object, w *Writes, 
 	})
 }
 
-// AssertQuiet reconciles a settled object several times and fails if that
-// writes anything.
+// AssertNoWrites reconciles an up-to-date object three times and fails the test on
+// any write.
 func AssertQuiet(t testing.TB, r reconcile.Reconciler, obj client.Object, w *Writes) {
 	t.Helper()
 	w.Take()
@@ -42,6 +41,6 @@ func AssertQuiet(t testing.TB, r reconcile.Reconciler, obj client.Object, w *Wri
 		}
 	}
 	if written := w.Take(); len(written) > 0 {
-		t.Errorf("a settled object was written: %s", strings.Join(written, ", "))
+		t.Errorf("unexpected writes for an up-to-date object: %s", strings.Join(written, ", "))
 	}
 }

@@ -8,11 +8,11 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 )
 
-// eventuallyTimeout is how long a condition may take to come true. It is generous: a test
-// that waits in vain has failed anyway.
+// eventuallyTimeout can be long because only failing tests reach it.
 const eventuallyTimeout = 2 * time.Minute
 
-// Eventually waits until check returns nil, and fails with its last error.
+// Eventually polls until check returns nil. On timeout, it fails the test with the
+// last error.
 func Eventually(t testing.TB, what string, check func(ctx context.Context) error) {
 	t.Helper()
 	var last error
@@ -21,6 +21,6 @@ func Eventually(t testing.TB, what string, check func(ctx context.Context) error
 		return last == nil, nil
 	})
 	if err != nil {
-		t.Fatalf("%s did not come true: %v", what, last)
+		t.Fatalf("timed out waiting for %s: %v", what, last)
 	}
 }

@@ -16,16 +16,16 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// A Door is where webhooks are served on loopback: an address, and a folder with
-// a certificate for it and who vouches for that.
+// A WebhookEndpoint is a loopback address with a serving certificate and its CA.
 type Door struct{ envtest.WebhookInstallOptions }
 
-// NewDoor makes one. Nobody stands at it yet.
+// NewWebhookEndpoint picks an address and generates a certificate. It does not
+// start a server.
 func NewDoor(t testing.TB) Door {
 	t.Helper()
 	e := Door{}
 	if err := e.PrepWithoutInstalling(); err != nil {
-		t.Fatalf("cannot make a certificate for webhooks: %v", err)
+		t.Fatalf("cannot create a certificate for webhooks: %v", err)
 	}
 	t.Cleanup(func() {
 		if err := e.Cleanup(); err != nil {
@@ -35,19 +35,18 @@ func NewDoor(t testing.TB) Door {
 	return e
 }
 
-// Address is that of the door.
+// Address returns the endpoint as host:port.
 func (e Door) Address() string {
 	return net.JoinHostPort(e.LocalServingHost, strconv.Itoa(e.LocalServingPort))
 }
 
-// Serve has a manager serve its webhooks there.
+// Serve configures a manager to serve its webhooks at the endpoint.
 func (e Door) Serve(o *ctrl.Options) {
 	o.WebhookServer = webhook.NewServer(webhook.Options{Host: e.LocalServingHost, Port: e.LocalServingPort, CertDir: e.LocalServingCertDir})
 }
 
-// Install applies the webhook configuration that is shipped until the test ends,
-// but for the Service that fronts the controller in a cluster: the API server asks
-// at the door.
+// Install applies the packaged webhook configuration, with the endpoint in place
+// of the Service. It is removed when the test ends.
 func (e Door) Install(t testing.TB, c client.Client) *admissionregistrationv1.ValidatingWebhookConfiguration {
 	t.Helper()
 	hook := ShippedWebhooks(t)
@@ -67,7 +66,7 @@ func (e Door) Install(t testing.TB, c client.Client) *admissionregistrationv1.Va
 	return hook
 }
 
-// ShippedWebhooks is the webhook configuration of the package.
+// ShippedWebhooks reads the webhook configuration from the Crossplane package.
 func ShippedWebhooks(t testing.TB) *admissionregistrationv1.ValidatingWebhookConfiguration {
 	t.Helper()
 	root, err := Root()

@@ -14,7 +14,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 )
 
-// buckets adds up the rows of every bucket that is shown, source by source.
+// buckets compares each bucket in status.costs with the sum of its charge rows.
 func (cfg World) buckets(ctx context.Context) ([]string, error) {
 	all, err := cfg.subscriptions(ctx)
 	if err != nil {
@@ -23,7 +23,7 @@ func (cfg World) buckets(ctx context.Context) ([]string, error) {
 	var found []string
 	for i := range all {
 		s := &all[i]
-		// One that was computed without the rows says so.
+		// Skip costs that were not computed from the database.
 		if c := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeCostsResolved); c == nil || c.Reason != v1alpha1.ReasonFromDB {
 			continue
 		}
@@ -37,14 +37,15 @@ func (cfg World) buckets(ctx context.Context) ([]string, error) {
 				return found, err
 			}
 			if got := formatBucket(b); got != want {
-				found = append(found, fmt.Sprintf("I3: the %s of %s/%s from %s says %s, its rows %s", b.Granularity, s.Namespace, s.Name, b.Start, got, want))
+				found = append(found, fmt.Sprintf("ConsistentAmounts: the %s bucket of %s/%s starting at %s shows %s, but its rows sum to %s", b.Granularity, s.Namespace, s.Name, b.Start, got, want))
 			}
 		}
 	}
 	return found, nil
 }
 
-// sums are what the rows of a bucket's span add up to: all of it, and by source.
+// sums returns the total and per-source amounts of a bucket's rows, formatted like
+// formatBucket.
 func (cfg World) sums(ctx context.Context, uid string, b v1alpha1.CostBucket) (string, error) {
 	lines, err := cfg.queryStrings(ctx, `
 SELECT coalesce(sum(amount), 0) || coalesce(string_agg(' ' || charge_source || '=' || amount, '' ORDER BY charge_source COLLATE "C"), '')

@@ -1,19 +1,17 @@
-// Package invariants says what holds after whatever has gone wrong. The API
-// server and the database are looked at together, by rules that are written down
-// here once more, in other words than those of the product: no index, no cache,
-// no plan.
+// Package invariants checks the API server and the database after a test. The
+// rules are restated here without the provider's indexes, caches and planning:
 //
-//	I1   one row for a Subscription, an hour and a source, never below zero
-//	I2   what is final does not change
-//	I3   rows, buckets and what is computed again agree, to the micro
-//	I4   nothing is charged outside of a life, and no hour of it is left out
-//	I5   an end is written once, and never before the beginning
-//	I6   who is active is covered, and so is the parent
-//	I7   who has gone is settled
-//	I8   the same run again changes nothing
-//	I9   then there is rest
-//	I10  every run is recorded once, and the records are few
-//	I11  nobody is left in a transaction, connected, or holding a lock
+//   - UniqueCharges: one non-negative row per Subscription, hour and source.
+//   - ImmutableCharges: final rows never change.
+//   - ConsistentAmounts: rows, status.costs and recomputed charges agree to the micro.
+//   - BilledPeriod: every hour of the active period is charged, and no other.
+//   - StableTimestamps: activation and deactivation are set once, in that order.
+//   - Coverage: the parent and requirements of an active Subscription are active.
+//   - FinalBeforeRelease: all charges of a removed Subscription are final.
+//   - IdempotentReplay: repeating a run writes nothing.
+//   - Convergence: the controllers eventually stop writing.
+//   - ExecutionHistory: each run is recorded once, in a bounded history.
+//   - NoLeakedSessions: no transaction, connection or lock is left open.
 package invariants
 
 import (
@@ -28,42 +26,39 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// A World is what is looked at. What a test does not have is left nil, and what
-// is said of it is not checked.
+// Config selects what to check. Checks that need a nil field are skipped.
 type World struct {
-	// API reads from the server itself.
+	// API must be an uncached client.
 	API client.Client
 
-	// DB is the test's own way into the database, which runs do not share.
+	// DB is the test's own pool, which the jobs under test must not share.
 	DB      *pgxpool.Pool
 	Cluster string
 
-	// Aggregation is how the rows of the cluster were measured.
+	// Aggregation is the aggregation of the cluster's allocation rows.
 	Aggregation string
 
-	// Before is what was final at an earlier moment, see [Remember].
+	// Before holds rows that must not have changed. See [Snapshot].
 	Before Past
 
-	// Replay does the last run again (I8).
+	// Replay repeats the last run, for IdempotentReplay.
 	Replay func() error
 
-	// Rest is for how many looks in a row nothing may change (I9), where
-	// controllers are at work.
+	// QuietPolls is the number of consecutive polls without a change that Convergence
+	// requires. Zero skips the check.
 	Rest int
 
-	// Records is how many runs were to be recorded on a CostJob (I10).
+	// Records is the expected number of runs per CostJob, for ExecutionHistory.
 	Records map[types.NamespacedName]int
 
-	// Sessions is how many connections the product may hold now (I11): none when
-	// all runs are over.
+	// Sessions is the number of database sessions that the provider may still hold.
 	Sessions int
 
-	// Patience is how long what has to come true may take, some minutes if it is
-	// not set.
+	// Timeout limits each check that polls. The default is three minutes.
 	Patience time.Duration
 }
 
-// Check fails the test for everything that does not hold.
+// Check fails the test if any invariant is violated.
 func Check(t testing.TB, cfg World) {
 	t.Helper()
 	found, err := cfg.Violations(t)
@@ -71,12 +66,12 @@ func Check(t testing.TB, cfg World) {
 		t.Errorf("cannot check the invariants: %v", err)
 	}
 	if len(found) > 0 {
-		t.Errorf("what has to hold after everything does not:\n%s", strings.Join(found, "\n"))
+		t.Errorf("invariants violated:\n%s", strings.Join(found, "\n"))
 	}
 }
 
-// Violations are all sentences about what does not hold. They begin with the
-// number of the invariant.
+// Violations returns one message per violation, prefixed with the invariant's name
+// and a colon.
 func (cfg World) Violations(t testing.TB) ([]string, error) {
 	t.Helper()
 	checks := []func(context.Context) ([]string, error){}
@@ -110,7 +105,7 @@ func (cfg World) Violations(t testing.TB) ([]string, error) {
 	return all, nil
 }
 
-// queryStrings runs a query of one text column.
+// queryStrings runs a query that returns one text column.
 func (cfg World) queryStrings(ctx context.Context, sql string, args ...any) ([]string, error) {
 	rows, err := cfg.DB.Query(ctx, sql, args...)
 	if err != nil {

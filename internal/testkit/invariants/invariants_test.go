@@ -26,14 +26,14 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// disableTriggers lets history be changed.
+// disableTriggers makes final charges and mirrored versions writable.
 const disableTriggers = `ALTER TABLE subscription_charges DISABLE TRIGGER finalized_charge_is_history;
 	ALTER TABLE subscriptions DISABLE TRIGGER subscription_version_is_history;`
 
-// enableTrigger puts the guards back.
+// enableTrigger protects final charges again.
 const enableTrigger = `;ALTER TABLE subscription_charges ENABLE ALWAYS TRIGGER finalized_charge_is_history;`
 
-// TestViolations breaks each of them, one at a time.
+// TestViolations checks that each kind of corruption is detected.
 func TestViolations(t *testing.T) {
 	cases := map[string]struct {
 		objects
@@ -41,126 +41,126 @@ func TestViolations(t *testing.T) {
 		reason string
 		sql    string
 		after  func(cfg *invariants.World)
-		want   []string // The numbers of what does not hold.
+		want   []string // Names of the violated invariants, sorted.
 	}{
-		"Sound": {reason: "Charges as they have to be, and what is shown of them."},
-		"Unguarded": {
-			reason: "Whoever may, can change what is final now.",
-			sql:    `ALTER TABLE subscription_charges DISABLE TRIGGER finalized_charge_is_history`, want: []string{"I2"},
+		"Valid": {reason: "Correct charges and status violate nothing."},
+		"TriggerDisabled": {
+			reason: "Without the trigger, final rows can be changed.",
+			sql:    `ALTER TABLE subscription_charges DISABLE TRIGGER finalized_charge_is_history`, want: []string{"ImmutableCharges"},
 		},
 		"Changed": {
-			reason: "A final row was written again, with the same figures.",
+			reason: "A final row was rewritten with the same amounts.",
 			after: func(cfg *invariants.World) {
 				for key := range cfg.Before {
 					cfg.Before[key] = strings.Replace(cfg.Before[key], `"updated_at"`, `"updated"`, 1)
 				}
 			},
-			want: []string{"I2"},
+			want: []string{"ImmutableCharges"},
 		},
 		"Amount": {
-			reason: "A micro less, which the bucket and the calculation notice.",
-			sql:    disableTriggers + `UPDATE subscription_charges SET amount_micros = 37437 WHERE charge_source = 'cpuHour'` + enableTrigger, want: []string{"I2", "I3"},
+			reason: "A row is one micro lower than the status and the recomputed amount.",
+			sql:    disableTriggers + `UPDATE subscription_charges SET amount_micros = 37437 WHERE charge_source = 'cpuHour'` + enableTrigger, want: []string{"ConsistentAmounts", "ImmutableCharges"},
 		},
 		"Bucket": {
-			reason:  "What is shown lacks a micro.",
-			objects: objects{sub: func(s *v1alpha1.Subscription) { s.Status.Costs[0].Current-- }}, want: []string{"I3"},
+			reason:  "The status is one micro too low.",
+			objects: objects{sub: func(s *v1alpha1.Subscription) { s.Status.Costs[0].Current-- }}, want: []string{"ConsistentAmounts"},
 		},
 		"Breakdown": {
-			reason: "What is shown has the sum right, and the parts wrong.",
+			reason: "The status has the right total but the wrong breakdown.",
 			objects: objects{sub: func(s *v1alpha1.Subscription) {
 				s.Status.Costs[0].Breakdown[0].Current--
 				s.Status.Costs[0].Breakdown[1].Current++
 			}},
-			want: []string{"I3"},
+			want: []string{"ConsistentAmounts"},
 		},
-		"BeforeItBegan": {
-			reason: "Charged for an hour before the life.",
+		"ChargedBeforeActivation": {
+			reason: "An hour before the activation was charged.",
 			sql: disableTriggers + `UPDATE subscriptions SET activated_at = '2026-04-01T10:15:00Z';
 				UPDATE subscription_charges SET details = '{}' WHERE amount_micros = 1` + enableTrigger,
 			objects: objects{sub: func(s *v1alpha1.Subscription) { s.Status.ActivatedAt = instant("2026-04-01T10:15:00Z") }},
-			want:    []string{"I3", "I4"},
+			want:    []string{"BilledPeriod", "ConsistentAmounts"},
 		},
 		"Gap": {
-			reason: "The watermark vouches for an hour without a row.",
-			sql:    disableTriggers + `DELETE FROM subscription_charges WHERE amount_micros = 30000000` + enableTrigger, want: []string{"I2", "I3", "I4"},
+			reason: "An hour below the watermark has no row.",
+			sql:    disableTriggers + `DELETE FROM subscription_charges WHERE amount_micros = 30000000` + enableTrigger, want: []string{"BilledPeriod", "ConsistentAmounts", "ImmutableCharges"},
 		},
-		"TwoEnds": {
-			reason: "It ended, and then later.",
+		"DeactivatedTwice": {
+			reason: "A later version has a different deactivation time.",
 			sql: disableTriggers + `UPDATE subscriptions SET deactivated_at = '2026-04-01T11:00:00Z';
 				INSERT INTO subscriptions (cluster_id, namespace, name, uid, generation, content_hash, valid_from, activated_at, deactivated_at, offering_namespace, offering_name, offering_uid, spec)
 				SELECT cluster_id, namespace, name, uid, generation, 'b', valid_from + interval '1 hour', activated_at, '2026-04-01T12:00:00Z', offering_namespace, offering_name, offering_uid, spec FROM subscriptions` + enableTrigger,
 			objects: objects{sub: func(s *v1alpha1.Subscription) { s.Status.DeactivatedAt = instant("2026-04-01T12:00:00Z") }},
-			want:    []string{"I5"},
+			want:    []string{"StableTimestamps"},
 		},
 		"Reopened": {
-			reason: "It ended, and the object says that it has not.",
-			sql:    disableTriggers + `UPDATE subscriptions SET deactivated_at = '2026-04-01T11:00:00Z'` + enableTrigger, want: []string{"I5"},
+			reason: "The database has a deactivation time that the object lacks.",
+			sql:    disableTriggers + `UPDATE subscriptions SET deactivated_at = '2026-04-01T11:00:00Z'` + enableTrigger, want: []string{"StableTimestamps"},
 		},
-		"EndBeforeTheBeginning": {
-			reason:  "Time went back.",
-			objects: objects{sub: func(s *v1alpha1.Subscription) { s.Status.DeactivatedAt = instant("2026-04-01T09:00:00Z") }}, want: []string{"I5"},
+		"DeactivatedBeforeActivation": {
+			reason:  "The deactivation precedes the activation.",
+			objects: objects{sub: func(s *v1alpha1.Subscription) { s.Status.DeactivatedAt = instant("2026-04-01T09:00:00Z") }}, want: []string{"StableTimestamps"},
 		},
 		"Uncovered": {
-			reason: "It is active, and what it requires is sold to nobody but those below it.",
+			reason: "Only a descendant subscribes to the required Offering.",
 			objects: objects{
 				offering: func(o *v1alpha1.Offering) {
 					o.Spec.Compatibility = &v1alpha1.Compatibility{RequiredOfferings: []v1alpha1.ObjectReference{{Namespace: "catalogue", Name: "node"}}}
 				},
 				others: []client.Object{member("below", "node", "orders")},
 			},
-			want: []string{"I6"},
+			want: []string{"Coverage"},
 		},
 		"ParentGone": {
-			reason: "It is active, and its parent is not there.",
+			reason: "The parent of an active Subscription does not exist.",
 			objects: objects{sub: func(s *v1alpha1.Subscription) {
-				s.Spec.Parent = &v1alpha1.SubscriptionParent{SubscriptionRef: v1alpha1.ObjectReference{Namespace: "team-a", Name: "nobody"}}
+				s.Spec.Parent = &v1alpha1.SubscriptionParent{SubscriptionRef: v1alpha1.ObjectReference{Namespace: "team-a", Name: "missing"}}
 			}},
-			want: []string{"I6"},
+			want: []string{"Coverage"},
 		},
-		"LetGo": {
-			reason:  "It is gone, and has not even ended.",
-			objects: objects{gone: true}, want: []string{"I7"},
+		"ReleasedWhileActive": {
+			reason:  "The object was removed without being deactivated.",
+			objects: objects{gone: true}, want: []string{"FinalBeforeRelease"},
 		},
-		"LetGoTooEarly": {
-			reason:  "It is gone, and the hour of its end is not settled.",
+		"ReleasedTooEarly": {
+			reason:  "The object was removed before its last hour was final.",
 			sql:     disableTriggers + `UPDATE subscriptions SET deactivated_at = '2026-04-01T11:20:00Z'` + enableTrigger,
-			objects: objects{gone: true}, want: []string{"I7"},
+			objects: objects{gone: true}, want: []string{"FinalBeforeRelease"},
 		},
-		"LetGoInTime": {
-			reason:  "It is gone, and everything of it is final.",
+		"ReleasedWhenFinal": {
+			reason:  "The object was removed after all its charges were final.",
 			sql:     disableTriggers + `UPDATE subscriptions SET deactivated_at = '2026-04-01T11:00:00Z'` + enableTrigger,
 			objects: objects{gone: true},
 		},
-		"WritesAgain": {
-			reason: "The same run writes a row as it was.",
+		"ReplayWrites": {
+			reason: "The replay rewrites a row with the same values.",
 			after: func(cfg *invariants.World) {
 				cfg.Replay = func() error {
 					_, err := cfg.DB.Exec(t.Context(), "UPDATE subscription_watermarks SET updated_at = updated_at")
 					return err
 				}
 			},
-			want: []string{"I8"},
+			want: []string{"IdempotentReplay"},
 		},
-		"FailsAgain": {
-			reason: "The same run fails.",
-			after:  func(cfg *invariants.World) { cfg.Replay = func() error { return errors.New("it does not work") } }, want: []string{"I8"},
+		"ReplayFails": {
+			reason: "The replay returns an error.",
+			after:  func(cfg *invariants.World) { cfg.Replay = func() error { return errors.New("injected failure") } }, want: []string{"IdempotentReplay"},
 		},
 		"Unrecorded": {
-			reason: "One run has left no record.",
+			reason: "One run is missing from the history.",
 			after: func(cfg *invariants.World) {
 				cfg.Records[types.NamespacedName{Namespace: "finops", Name: "hourly"}] = 2
-			}, want: []string{"I10"},
+			}, want: []string{"ExecutionHistory"},
 		},
-		"RecordedNowhere": {
-			reason: "The records of a CostJob are not there, as it is not.",
-			after:  func(cfg *invariants.World) { cfg.Records[types.NamespacedName{Namespace: "finops", Name: "daily"}] = 0 }, want: []string{"I10"},
+		"CostJobMissing": {
+			reason: "An expected CostJob does not exist.",
+			after:  func(cfg *invariants.World) { cfg.Records[types.NamespacedName{Namespace: "finops", Name: "daily"}] = 0 }, want: []string{"ExecutionHistory"},
 		},
-		"RecordedOtherwise": {
-			reason: "The newest record and the status say different things.",
+		"HistoryMismatch": {
+			reason: "The newest history entry disagrees with lastExecutionStatus.",
 			objects: objects{job: func(j *v1alpha1.CostJob) {
 				j.Status.LastExecutionStatus = v1alpha1.ExecutionStatusFailed
 			}},
-			want: []string{"I10"},
+			want: []string{"ExecutionHistory"},
 		},
 	}
 	for name, tc := range cases {
@@ -195,7 +195,8 @@ func TestViolations(t *testing.T) {
 	}
 }
 
-// TestDetectsLeakedSession leaves somebody in a transaction, with a lock.
+// TestDetectsLeakedSession leaves a session in a transaction, holding an advisory
+// lock.
 func TestDetectsLeakedSession(t *testing.T) {
 	db := pgtest.Database(t)
 	db.Run(t, readFixture(t))
@@ -213,8 +214,8 @@ func TestDetectsLeakedSession(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(found) != 3 || !strings.HasPrefix(found[0], "I11: a run holds") || !strings.HasPrefix(found[1], "I11: a run is in a transaction") || !strings.HasPrefix(found[2], "I11: there are 1 sessions") {
-		t.Errorf("a session in a transaction, with a lock: got\n%s", strings.Join(found, "\n"))
+	if len(found) != 3 || !strings.HasPrefix(found[0], "NoLeakedSessions: a run holds") || !strings.HasPrefix(found[1], "NoLeakedSessions: a run is in a transaction") || !strings.HasPrefix(found[2], "NoLeakedSessions: there are 1 sessions") {
+		t.Errorf("want violations for the lock, the transaction and the session, got:\n%s", strings.Join(found, "\n"))
 	}
 	if err := conn.Close(t.Context()); err != nil {
 		t.Fatal(err)
@@ -223,7 +224,7 @@ func TestDetectsLeakedSession(t *testing.T) {
 	invariants.Check(t, cfg)
 }
 
-// TestDetectsContinuousWrites has somebody write between any two looks.
+// TestDetectsContinuousWrites updates an object before every poll.
 func TestDetectsContinuousWrites(t *testing.T) {
 	writes := 0
 	api := interceptor.NewClient(objects{}.client().(client.WithWatch), interceptor.Funcs{
@@ -247,18 +248,18 @@ func TestDetectsContinuousWrites(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(found) != 1 || !strings.HasPrefix(found[0], "I9: no rest") {
-		t.Errorf("somebody writes all the time: got\n%s", strings.Join(found, "\n"))
+	if len(found) != 1 || !strings.HasPrefix(found[0], "Convergence: objects were unchanged for only") {
+		t.Errorf("want one Convergence violation, got:\n%s", strings.Join(found, "\n"))
 	}
 }
 
-// objects are how the API server differs from a sound one.
+// objects describes changes to a valid set of API objects.
 type objects struct {
 	sub      func(*v1alpha1.Subscription)
 	offering func(*v1alpha1.Offering)
 	job      func(*v1alpha1.CostJob)
 	others   []client.Object
-	gone     bool // The Subscription is.
+	gone     bool // Omit the Subscription.
 }
 
 func (o objects) client() client.Client {
@@ -290,7 +291,7 @@ func (o objects) client() client.Client {
 	return fake.NewClientBuilder().WithScheme(apitest.Scheme()).WithStatusSubresource(sub, job).WithObjects(all...).Build()
 }
 
-// member is an active one of a family.
+// member returns an active Subscription in the test family.
 func member(name, offering, parent string) *v1alpha1.Subscription {
 	s := &v1alpha1.Subscription{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "team-a", Name: name, UID: types.UID(uuid.NewString())},
@@ -311,7 +312,7 @@ func instant(text string) *metav1.Time {
 	return &metav1.Time{Time: t}
 }
 
-// readFixture is the world of the audit's tests: two hours of one Subscription.
+// readFixture returns the audit tests' SQL fixture: two hours of one Subscription.
 func readFixture(t *testing.T) string {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join("..", "..", "jobs", "audit", "testdata", "world.sql"))

@@ -8,15 +8,14 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// subscriptions are all there are.
 func (cfg World) subscriptions(ctx context.Context) ([]v1alpha1.Subscription, error) {
 	var l v1alpha1.SubscriptionList
 	err := cfg.API.List(ctx, &l)
 	return l.Items, err
 }
 
-// activePeriods looks at what each Subscription says of itself, and of its life in the
-// database.
+// activePeriods checks that each Subscription's timestamps are in order and match
+// the database.
 func (cfg World) activePeriods(ctx context.Context) ([]string, error) {
 	all, err := cfg.subscriptions(ctx)
 	if err != nil {
@@ -27,7 +26,7 @@ func (cfg World) activePeriods(ctx context.Context) ([]string, error) {
 		s := &all[i]
 		from, to := s.Status.ActivatedAt, s.Status.DeactivatedAt
 		if from != nil && to != nil && to.Before(from) {
-			found = append(found, fmt.Sprintf("I5: %s/%s ended at %s and began at %s", s.Namespace, s.Name, to, from))
+			found = append(found, fmt.Sprintf("StableTimestamps: %s/%s was deactivated at %s, before its activation at %s", s.Namespace, s.Name, to, from))
 		}
 		if cfg.DB == nil {
 			continue
@@ -39,7 +38,7 @@ func (cfg World) activePeriods(ctx context.Context) ([]string, error) {
 			return found, err
 		}
 		if mirroredFrom != nil && (from == nil || !from.Time.Equal(*mirroredFrom)) || mirroredTo != nil && (to == nil || !to.Time.Equal(*mirroredTo)) {
-			found = append(found, fmt.Sprintf("I5: %s/%s lived from %v to %v, the database says from %v to %v", s.Namespace, s.Name, from, to, mirroredFrom, mirroredTo))
+			found = append(found, fmt.Sprintf("StableTimestamps: %s/%s was active from %v to %v, but the database has %v to %v", s.Namespace, s.Name, from, to, mirroredFrom, mirroredTo))
 		}
 	}
 	return found, nil
@@ -50,7 +49,7 @@ func active(s *v1alpha1.Subscription) bool {
 	return s.Status.ActivatedAt != nil && s.Status.DeactivatedAt == nil
 }
 
-// families looks at what everybody's being active rests on.
+// families checks the parent and required Offerings of every active Subscription.
 func (cfg World) families(ctx context.Context) ([]string, error) {
 	all, err := cfg.subscriptions(ctx)
 	if err != nil {
@@ -77,7 +76,7 @@ func (cfg World) families(ctx context.Context) ([]string, error) {
 		}
 		if p := s.Spec.Parent; p != nil && !orphaned(s) {
 			if parent := byName[p.SubscriptionRef]; parent == nil || parent.Status.DeactivatedAt != nil {
-				found = append(found, fmt.Sprintf("I6: %s/%s is active, and its parent is not", s.Namespace, s.Name))
+				found = append(found, fmt.Sprintf("Coverage: %s/%s is active, but its parent is not", s.Namespace, s.Name))
 			}
 		}
 		o := offerings[s.Spec.OfferingRef]
@@ -86,7 +85,7 @@ func (cfg World) families(ctx context.Context) ([]string, error) {
 		}
 		for _, required := range o.Spec.Compatibility.RequiredOfferings {
 			if !covered(s, required, all, byName) {
-				found = append(found, fmt.Sprintf("I6: %s/%s is active, and nobody covers %s/%s", s.Namespace, s.Name, required.Namespace, required.Name))
+				found = append(found, fmt.Sprintf("Coverage: %s/%s is active, but required Offering %s/%s is not covered", s.Namespace, s.Name, required.Namespace, required.Name))
 			}
 		}
 	}
@@ -97,8 +96,8 @@ func orphaned(s *v1alpha1.Subscription) bool {
 	return s.Spec.Lifecycle != nil && s.Spec.Lifecycle.OnParentDeactivate == v1alpha1.ParentDeactivateActionOrphan
 }
 
-// covered reports whether some active member of the family has the Offering that
-// is not below the one who requires it.
+// covered reports whether an active family member, other than s and its
+// descendants, subscribes to the required Offering.
 func covered(s *v1alpha1.Subscription, required v1alpha1.ObjectReference, all []v1alpha1.Subscription, byName map[v1alpha1.ObjectReference]*v1alpha1.Subscription) bool {
 	for i := range all {
 		p := &all[i]
@@ -109,9 +108,8 @@ func covered(s *v1alpha1.Subscription, required v1alpha1.ObjectReference, all []
 	return false
 }
 
-// isSelfOrDescendant reports whether one is another, or among its descendants.
 func isSelfOrDescendant(s, ancestor *v1alpha1.Subscription, byName map[v1alpha1.ObjectReference]*v1alpha1.Subscription) bool {
-	for range len(byName) + 1 { // Parents may go round in a circle.
+	for range len(byName) + 1 { // Bounded, because parents can form a cycle.
 		if s == nil {
 			return false
 		}
@@ -139,8 +137,8 @@ func (cfg World) released(ctx context.Context) ([]string, error) {
 		uids = append(uids, string(all[i].UID))
 	}
 	return cfg.queryStrings(ctx, `
-SELECT concat_ws(' ', 'I7:', v.namespace || '/' || v.name, 'lived from', v.activated_at, 'to', v.deactivated_at,
-       'and is gone, settled through', w.finalized_through)
+SELECT concat_ws(' ', 'FinalBeforeRelease:', v.namespace || '/' || v.name, 'was active from', v.activated_at, 'to', v.deactivated_at,
+       'and no longer exists, but is finalized only through', w.finalized_through)
   FROM (SELECT DISTINCT ON (uid) * FROM subscriptions WHERE cluster_id = $1 ORDER BY uid, id DESC) AS v
   LEFT JOIN subscription_watermarks AS w ON w.cluster_id = $1 AND w.subscription_uid = v.uid
   LEFT JOIN missing_subscriptions AS m ON m.cluster_id = $1 AND m.uid = v.uid

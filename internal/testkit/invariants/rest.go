@@ -15,27 +15,26 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// defaultTimeout is how long what has to come true may take.
 const defaultTimeout = 3 * time.Minute
 
 const pollInterval = 20 * time.Millisecond
 
-// eventually waits until a look finds nothing, and returns what the last one has
-// found.
+// eventually polls until check finds no violation or the timeout expires, and
+// returns the last result.
 func (cfg World) eventually(ctx context.Context, check func(context.Context) ([]string, error)) ([]string, error) {
 	var found []string
 	var failed error
-	err := wait.PollUntilContextTimeout(ctx, pollInterval, cmp.Or(cfg.Patience, defaultTimeout), true, func(context.Context) (bool, error) { // The last look is not cut off.
+	err := wait.PollUntilContextTimeout(ctx, pollInterval, cmp.Or(cfg.Patience, defaultTimeout), true, func(context.Context) (bool, error) { // Use the outer context so that the last check completes.
 		found, failed = check(ctx)
 		return len(found) == 0 && failed == nil, nil
 	})
 	if wait.Interrupted(err) {
-		err = nil // What was found says more.
+		err = nil // The violations are more useful than the timeout.
 	}
 	return found, errors.Join(failed, err)
 }
 
-// converged waits until nothing of ours has changed for so many looks.
+// converged waits until no FinOps object changes for QuietPolls polls.
 func (cfg World) converged(ctx context.Context) ([]string, error) {
 	var last map[string]string
 	quiet := 0
@@ -48,13 +47,13 @@ func (cfg World) converged(ctx context.Context) ([]string, error) {
 			last, quiet = now, 0
 		}
 		if quiet < cfg.Rest {
-			return []string{fmt.Sprintf("I9: no rest for more than %d of %d looks", quiet, cfg.Rest)}, nil
+			return []string{fmt.Sprintf("Convergence: objects were unchanged for only %d of %d polls", quiet, cfg.Rest)}, nil
 		}
 		return nil, nil
 	})
 }
 
-// versions are the resource versions of everything of ours.
+// versions returns the resourceVersions of all FinOps objects by UID.
 func (cfg World) versions(ctx context.Context) (map[string]string, error) {
 	versions := map[string]string{}
 	for _, kind := range []string{"FinOpsProvider", "PriceBook", "CostJob", "Offering", "Subscription"} {
@@ -70,7 +69,8 @@ func (cfg World) versions(ctx context.Context) (map[string]string, error) {
 	return versions, nil
 }
 
-// sessions waits until nobody is left in the database but the test.
+// sessions waits until the provider has no open transaction, excess session or
+// leaked lock.
 func (cfg World) sessions(ctx context.Context) ([]string, error) {
 	return cfg.eventually(ctx, func(ctx context.Context) ([]string, error) {
 		return cfg.queryStrings(ctx, `
@@ -78,19 +78,19 @@ WITH others AS (
     SELECT * FROM pg_stat_activity
      WHERE datname = current_database() AND backend_type = 'client backend' AND application_name <> 'pgtest'
 )
-SELECT concat_ws(' ', 'I11:', application_name, 'is in a transaction since', xact_start, 'and is', state, 'after', query)
+SELECT concat_ws(' ', 'NoLeakedSessions:', application_name, 'is in a transaction since', xact_start, 'and is', state, 'after', query)
   FROM others WHERE xact_start IS NOT NULL
  UNION ALL
-SELECT concat_ws(' ', 'I11: there are', count(*), 'sessions, and may be', $1::int)
+SELECT concat_ws(' ', 'NoLeakedSessions: there are', count(*), 'sessions, want at most', $1::int)
   FROM others HAVING count(*) > $1
  UNION ALL
-SELECT concat_ws(' ', 'I11:', application_name, 'holds the lock', classid, objid)
+SELECT concat_ws(' ', 'NoLeakedSessions:', application_name, 'holds the lock', classid, objid)
   FROM pg_locks JOIN others USING (pid) WHERE locktype = 'advisory' AND $1::int = 0
  ORDER BY 1`, cfg.Sessions)
 	})
 }
 
-// records looks at what was written down of runs.
+// records checks the execution history of every CostJob.
 func (cfg World) records(ctx context.Context) ([]string, error) {
 	var l v1alpha1.CostJobList
 	if err := cfg.API.List(ctx, &l); err != nil {
@@ -103,23 +103,23 @@ func (cfg World) records(ctx context.Context) ([]string, error) {
 		key, history := client.ObjectKeyFromObject(j), j.Status.ExecutionHistory
 		delete(missing, key)
 		if want, known := cfg.Records[key]; known && len(history) != min(want, v1alpha1.MaxExecutionHistory) {
-			found = append(found, fmt.Sprintf("I10: %s has %d records of %d runs", key, len(history), want))
+			found = append(found, fmt.Sprintf("ExecutionHistory: %s has %d records after %d runs", key, len(history), want))
 		}
 		if len(history) > v1alpha1.MaxExecutionHistory {
-			found = append(found, fmt.Sprintf("I10: %s keeps %d records", key, len(history)))
+			found = append(found, fmt.Sprintf("ExecutionHistory: %s keeps %d records", key, len(history)))
 		}
 		for n := 1; n < len(history); n++ {
 			if history[n-1].ExecutionTime.Before(&history[n].ExecutionTime) {
-				found = append(found, fmt.Sprintf("I10: %s has the record of %s before that of %s", key, history[n-1].ExecutionTime, history[n].ExecutionTime))
+				found = append(found, fmt.Sprintf("ExecutionHistory: %s lists the run at %s before the newer run at %s", key, history[n-1].ExecutionTime, history[n].ExecutionTime))
 			}
 		}
 		if len(history) > 0 && (j.Status.LastExecutionTime == nil || !j.Status.LastExecutionTime.Equal(&history[0].ExecutionTime) || j.Status.LastExecutionStatus != history[0].Status) {
-			found = append(found, fmt.Sprintf("I10: %s last ran at %v with %s, its newest record says %s with %s",
+			found = append(found, fmt.Sprintf("ExecutionHistory: %s last ran at %v with status %s, but its newest record is %s with status %s",
 				key, j.Status.LastExecutionTime, j.Status.LastExecutionStatus, history[0].ExecutionTime, history[0].Status))
 		}
 	}
 	for key, runs := range missing {
-		found = append(found, fmt.Sprintf("I10: %s is not there, with the records of %d runs", key, runs))
+		found = append(found, fmt.Sprintf("ExecutionHistory: %s does not exist, want records of %d runs", key, runs))
 	}
 	return found, nil
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// rows looks at what the database alone can tell.
+// rows runs the checks that need only the database.
 func (cfg World) rows(ctx context.Context) ([]string, error) {
 	var all []string
 	for _, sql := range []string{uniqueChargesSQL, triggerEnabledSQL, withinActivePeriodSQL, gapsSQL, stableTimestampsSQL} {
@@ -28,16 +28,16 @@ func (cfg World) rows(ctx context.Context) ([]string, error) {
 
 const (
 	uniqueChargesSQL = `
-SELECT concat_ws(' ', 'I1:', subscription_uid, window_start, charge_source, 'has', count(*), 'rows, the least of', min(amount_micros))
+SELECT concat_ws(' ', 'UniqueCharges:', subscription_uid, window_start, charge_source, 'has', count(*), 'rows with minimum amount', min(amount_micros))
   FROM subscription_charges
  WHERE cluster_id = $1
  GROUP BY subscription_uid, window_start, charge_source
 HAVING count(*) > 1 OR min(amount_micros) < 0
  ORDER BY 1`
 
-	// A trigger that is disabled anywhere lets history be changed there.
+	// The trigger must be enabled on every partition.
 	triggerEnabledSQL = `
-SELECT 'I2: nothing guards the final rows of ' || c.relname
+SELECT 'ImmutableCharges: the trigger is not always enabled on ' || c.relname
   FROM pg_class AS c
  WHERE $1::text <> ''
    AND c.oid IN (SELECT relid FROM pg_partition_tree('subscription_charges'))
@@ -45,10 +45,10 @@ SELECT 'I2: nothing guards the final rows of ' || c.relname
                     WHERE t.tgrelid = c.oid AND t.tgname = 'finalized_charge_is_history' AND t.tgenabled = 'A')
  ORDER BY 1`
 
-	// The closing tick of a fee may lie ahead of the end; how far and how much is
-	// computed again (I3). Usage ends with the life.
+	// Usage charges stop at deactivation. A fee's closing tick may come later;
+	// ConsistentAmounts checks its time and amount.
 	withinActivePeriodSQL = `
-SELECT DISTINCT concat_ws(' ', 'I4:', v.namespace || '/' || v.name, 'lives from', v.activated_at, 'to', v.deactivated_at,
+SELECT DISTINCT concat_ws(' ', 'BilledPeriod:', v.namespace || '/' || v.name, 'is active from', v.activated_at, 'to', v.deactivated_at,
        'and has a row of', c.amount_micros, 'for', c.charge_source, 'at', c.window_start)
   FROM subscription_charges AS c
   JOIN (SELECT DISTINCT ON (uid) * FROM subscriptions WHERE cluster_id = $1 ORDER BY uid, id DESC) AS v ON v.uid = c.subscription_uid
@@ -58,9 +58,10 @@ SELECT DISTINCT concat_ws(' ', 'I4:', v.namespace || '/' || v.name, 'lives from'
         OR c.charge_source <> 'subscription' AND c.window_start >= v.deactivated_at)
  ORDER BY 1`
 
-	// Every hour that the watermark vouches for has its fee, if there is one.
+	// A Subscription with a fee has a final fee row for every hour up to its
+	// watermark.
 	gapsSQL = `
-SELECT concat_ws(' ', 'I4:', v.namespace || '/' || v.name, 'has no final fee for', h)
+SELECT concat_ws(' ', 'BilledPeriod:', v.namespace || '/' || v.name, 'has no final fee for', h)
   FROM subscription_watermarks AS w
   JOIN (SELECT DISTINCT ON (uid) * FROM subscriptions WHERE cluster_id = $1 ORDER BY uid, id DESC) AS v ON v.uid = w.subscription_uid
  CROSS JOIN LATERAL generate_series(date_trunc('hour', v.activated_at, 'UTC'),
@@ -73,9 +74,9 @@ SELECT concat_ws(' ', 'I4:', v.namespace || '/' || v.name, 'has no final fee for
                       AND c.window_start = h AND c.finalized)
  ORDER BY 1`
 
-	// What one version tells of a life, no later one tells otherwise.
+	// Once set, a timestamp is the same in all later versions.
 	stableTimestampsSQL = `
-SELECT DISTINCT concat_ws(' ', 'I5:', later.namespace || '/' || later.name, 'lived from', earlier.activated_at, 'to', earlier.deactivated_at,
+SELECT DISTINCT concat_ws(' ', 'StableTimestamps:', later.namespace || '/' || later.name, 'was active from', earlier.activated_at, 'to', earlier.deactivated_at,
        'and then from', later.activated_at, 'to', later.deactivated_at)
   FROM subscriptions AS earlier
   JOIN subscriptions AS later ON later.cluster_id = $1 AND later.uid = earlier.uid AND later.id >= earlier.id
@@ -86,16 +87,15 @@ SELECT DISTINCT concat_ws(' ', 'I5:', later.namespace || '/' || later.name, 'liv
  ORDER BY 1`
 )
 
-// A Past is what was final at some moment, by what it is about.
+// FinalRows holds final charge rows as JSON, by primary key.
 type Past map[string]string
 
-// Remember notes what is final now, so that a later look can tell whether it has
-// changed (I2).
+// Snapshot returns the current final rows, for [Config.Before].
 func Remember(t testing.TB, cfg World) Past {
 	t.Helper()
 	snapshot, err := cfg.finalRows(t.Context())
 	if err != nil {
-		t.Fatalf("cannot remember what is final: %v", err)
+		t.Fatalf("cannot read the final rows: %v", err)
 	}
 	return snapshot
 }
@@ -131,13 +131,13 @@ func (cfg World) finalRowsUnchanged(ctx context.Context) ([]string, error) {
 	var found []string
 	for key, row := range cfg.Before {
 		if now[key] != row {
-			found = append(found, fmt.Sprintf("I2: the final row %s was %s and is %s", key, row, now[key]))
+			found = append(found, fmt.Sprintf("ImmutableCharges: final row %s changed from %s to %s", key, row, now[key]))
 		}
 	}
 	return found, nil
 }
 
-// recomputed has everything final computed again from what is stored.
+// recomputed runs the verify command and checks that it covered every final row.
 func (cfg World) recomputed(ctx context.Context) ([]string, error) {
 	settings := audit.Settings{ClusterID: cfg.Cluster, Aggregation: cfg.Aggregation}
 	settings.Database.DSN = cfg.DB.Config().ConnString()
@@ -148,7 +148,7 @@ func (cfg World) recomputed(ctx context.Context) ([]string, error) {
 	}
 	var found []string
 	if result.Differences > 0 {
-		found = append(found, fmt.Sprintf("I3: verify finds %d differences in %d rows:\n%s", result.Differences, result.Rows, &out))
+		found = append(found, fmt.Sprintf("ConsistentAmounts: verify finds %d differences in %d rows:\n%s", result.Differences, result.Rows, &out))
 	}
 
 	var rows int64
@@ -160,21 +160,21 @@ func (cfg World) recomputed(ctx context.Context) ([]string, error) {
 	}
 	stored, _ := new(big.Int).SetString(sum, 10)
 	if result.Rows != rows || result.Amount.Cmp(stored) != 0 {
-		found = append(found, fmt.Sprintf("I3: verify speaks of %d rows and %s micros, the table holds %d and %s", result.Rows, result.Amount, rows, sum))
+		found = append(found, fmt.Sprintf("ConsistentAmounts: verify reports %d rows and %s micros, the table holds %d and %s", result.Rows, result.Amount, rows, sum))
 	}
 	return found, nil
 }
 
-// replay does the last run again. The server counts what is written, also what is
-// written as it was.
+// replay repeats the last run. PostgreSQL's tuple counters also reveal writes that
+// change no value.
 func (cfg World) replay(t testing.TB) []string {
 	t.Helper()
 	before := pgtest.Changes(t, cfg.DB)
 	if err := cfg.Replay(); err != nil {
-		return []string{fmt.Sprintf("I8: the last run again: %v", err)}
+		return []string{fmt.Sprintf("IdempotentReplay: the replay failed: %v", err)}
 	}
 	if diff := cmp.Diff(before, pgtest.Changes(t, cfg.DB)); diff != "" {
-		return []string{"I8: rows that the same run has written again: -before, +after:\n" + diff}
+		return []string{"IdempotentReplay: the replay changed the tuple counters: -before, +after:\n" + diff}
 	}
 	return nil
 }

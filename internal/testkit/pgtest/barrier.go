@@ -9,9 +9,9 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// StopAt makes the server wait when it is about to insert a row, NEW, of a table
-// for which a condition holds, and strikes then. What it returns lets the server
-// go on, and waits for the striker.
+// BlockInsert installs a trigger that blocks inserts into table when condition, an
+// SQL expression over NEW, is true. It runs inject concurrently. release waits for
+// inject to return and unblocks the inserts.
 func StopAt(t testing.TB, pool *pgxpool.Pool, table, condition string, inject func()) (release func()) {
 	t.Helper()
 	const barrier = 4711
@@ -38,8 +38,8 @@ func StopAt(t testing.TB, pool *pgxpool.Pool, table, condition string, inject fu
 	}
 }
 
-// Await waits until there is a session, but for the asking one, of which something
-// holds that pg_stat_activity tells.
+// WaitForSession waits until another session of the database matches condition, an
+// SQL expression over pg_stat_activity.
 func Await(t testing.TB, pool *pgxpool.Pool, condition string) {
 	ctx, cancel := context.WithTimeout(context.Background(), sessionTimeout)
 	defer cancel()
@@ -47,7 +47,7 @@ func Await(t testing.TB, pool *pgxpool.Pool, condition string) {
 		err := pool.QueryRow(ctx, `SELECT EXISTS (SELECT FROM pg_stat_activity
 			WHERE datname = current_database() AND pid <> pg_backend_pid() AND `+condition+")").Scan(&found)
 		if err != nil {
-			t.Errorf("cannot wait for a session of which %s: %v", condition, err)
+			t.Errorf("cannot wait for a session where %s: %v", condition, err)
 			return
 		}
 	}

@@ -9,20 +9,18 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// Change is how often rows of a table were written, as the server counts.
+// Change holds the tuple counters of a table.
 type Change struct {
 	Inserted int64
 	Updated  int64
 	Deleted  int64
 }
 
-// Changes returns the server's tuple counters of every table, so that a test
-// can prove that something wrote nothing: equal dumps would not show a row
-// that was replaced by its equal. It counts what was rolled back, too.
+// Changes returns the tuple counters of every table. Unlike a dump, they reveal
+// updates that change no value and writes that were rolled back.
 //
-// The counters arrive when a session reports them, at the latest when it ends;
-// so the sessions of the pool are ended and their reports awaited. Sessions of
-// anybody else have to have been closed by the test.
+// A session may not flush its counters until it ends, so Changes resets the pool
+// and waits for all sessions to end. The test must close any other sessions first.
 func Changes(t testing.TB, pool *pgxpool.Pool) map[string]Change {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), sessionTimeout)
@@ -58,7 +56,7 @@ func Changes(t testing.TB, pool *pgxpool.Pool) map[string]Change {
 	return changes
 }
 
-// sessionTimeout is how long sessions may take to end once they were told to.
+// sessionTimeout limits waits on pg_stat_activity.
 const sessionTimeout = time.Minute
 
 const (

@@ -9,8 +9,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// fillDisk writes until the disk is full: first much at a time, then page by page.
-// What it returns makes room again.
+// fillDisk inserts ever smaller batches until no page fits. empty frees the space.
 func fillDisk(t testing.TB, pool *pgxpool.Pool) (empty func()) {
 	t.Helper()
 	if _, err := pool.Exec(t.Context(), "CREATE TABLE ballast (filler TEXT NOT NULL); ALTER TABLE ballast ALTER COLUMN filler SET STORAGE PLAIN"); err != nil {

@@ -11,20 +11,21 @@ import (
 	"testing"
 )
 
-// A Line lies between a client and the server. It can be cut at the worst moment
-// there is: the server has committed, and nobody is told.
+// A Proxy forwards connections to PostgreSQL. It can drop a connection so that a
+// COMMIT succeeds but the client receives no acknowledgement.
 type Line struct {
-	// DSN leads to the server by this line.
+	// DSN connects through the proxy.
 	DSN string
 
 	server string
 
 	mu     sync.Mutex
-	dropAt int // So many more until the cut; none if it is not above zero.
+	dropAt int // The commit whose acknowledgement is dropped; zero for none.
 	seen   int
 }
 
-// NewLine lays a line to a database.
+// NewProxy starts a proxy for dsn, which must be a URL. It stops when the test
+// ends.
 func NewLine(t testing.TB, dsn string) *Line {
 	t.Helper()
 	u, err := url.Parse(dsn)
@@ -43,7 +44,7 @@ func NewLine(t testing.TB, dsn string) *Line {
 		for {
 			client, err := listener.Accept()
 			if err != nil {
-				return // The test is over.
+				return // The listener was closed.
 			}
 			open.Go(func() { p.forward(client) })
 		}
@@ -55,15 +56,15 @@ func NewLine(t testing.TB, dsn string) *Line {
 	return p
 }
 
-// CutAfter cuts the line once the server has carried out the n-th commit from now
-// on. It counts from one.
+// DropCommitAck drops the acknowledgement of the nth commit from now, counting
+// from 1.
 func (p *Line) CutAfter(n int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.dropAt, p.seen = n, 0
 }
 
-// Commits is how many there were since the line was last told when to be cut.
+// Commits returns the number of commits since the last call of DropCommitAck.
 func (p *Line) Commits() int {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -77,18 +78,18 @@ func (p *Line) countCommit() bool {
 	return p.seen == p.dropAt
 }
 
-// forward carries a connection until either end closes it, or it is cut.
+// forward relays a connection until it is closed or dropped.
 func (p *Line) forward(client net.Conn) {
 	defer func() { _ = client.Close() }()
 	server, err := net.Dial("tcp", p.server)
 	if err != nil {
-		return // To the client it is a connection that ends.
+		return // The client sees a closed connection.
 	}
 
 	copied := make(chan struct{})
 	go func() {
 		defer close(copied)
-		_, _ = io.Copy(client, server) // An error is an end.
+		_, _ = io.Copy(client, server) // Any error ends the connection.
 		_ = client.Close()
 	}()
 	defer func() { <-copied }()
@@ -102,24 +103,23 @@ func (p *Line) forward(client net.Conn) {
 		}
 		drop := !first && isCommit(message) && p.countCommit()
 		if drop {
-			_ = client.Close() // Before the server is asked: whatever it says, nobody hears it.
+			_ = client.Close() // Close first, so that the response cannot reach the client.
 			message = append(message, terminateMessage...)
 		}
 		if _, err := server.Write(message); err != nil {
 			return
 		}
 		if drop {
-			_, _ = io.Copy(io.Discard, server) // It commits, and then closes.
+			_, _ = io.Copy(io.Discard, server) // Wait for the server to commit and disconnect.
 			return
 		}
 	}
 }
 
-// terminateMessage is what a client says that has nothing more to say.
+// terminateMessage is the protocol's Terminate message.
 var terminateMessage = []byte{'X', 0, 0, 0, 4}
 
-// readMessage reads one message: its kind, but for the first of a session, its length
-// and the rest.
+// readMessage reads one frontend message. The first of a session has no type byte.
 func readMessage(in *bufio.Reader, first bool) ([]byte, error) {
 	head := 5
 	if first {
@@ -135,7 +135,7 @@ func readMessage(in *bufio.Reader, first bool) ([]byte, error) {
 	return message, err
 }
 
-// isCommit reports whether a message is a plain query that commits.
+// isCommit reports whether message is a COMMIT in the simple query protocol.
 func isCommit(message []byte) bool {
 	return message[0] == 'Q' && strings.EqualFold(strings.TrimRight(string(message[5:]), "\x00; "), "commit")
 }

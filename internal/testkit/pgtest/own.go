@@ -16,9 +16,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 )
 
-// A Server is one that a test has for itself and can take away.
+// A Server is a PostgreSQL server dedicated to one test, which may stop or crash
+// it.
 type Server struct {
-	// DSN is the superuser's, of a migrated database.
+	// DSN connects to a migrated database as superuser.
 	DSN string
 
 	t      testing.TB
@@ -26,14 +27,14 @@ type Server struct {
 	stdout *bufio.Reader
 }
 
-// Own runs a server for one test, whatever server the others share.
+// NewServer starts a dedicated server, which stops when the test ends.
 func Own(t testing.TB) *Server {
 	t.Helper()
 	root, err := moduleRoot()
 	if err != nil {
 		t.Fatal(err)
 	}
-	harness := exec.Command("go", "run", "-C", filepath.Join(root, "cluster"), "./cmd/harness", "postgres", "--commands", "--fsync") // Durable, so that a crash takes nothing that was committed.
+	harness := exec.Command("go", "run", "-C", filepath.Join(root, "cluster"), "./cmd/harness", "postgres", "--commands", "--fsync") // Commits must survive a crash.
 	harness.SysProcAttr = mountNamespace()
 	harness.Stderr = os.Stderr
 	stdin, err := harness.StdinPipe()
@@ -49,7 +50,7 @@ func Own(t testing.TB) *Server {
 	}
 	s := &Server{t: t, stdin: stdin, stdout: bufio.NewReader(out)}
 	t.Cleanup(func() {
-		_ = stdin.Close() // The server goes with its input.
+		_ = stdin.Close() // The harness exits when its stdin closes.
 		if err := harness.Wait(); err != nil {
 			t.Errorf("cannot stop the server: %v", err)
 		}
@@ -63,31 +64,31 @@ func Own(t testing.TB) *Server {
 	return s
 }
 
-// Halt takes the server away. Its data stays.
+// Halt stops the server and keeps its data.
 func (s *Server) Halt() { s.command("halt") }
 
-// Crash takes it away in the middle of whatever it does. What was committed stays.
+// Crash stops the server abruptly. Committed data survives.
 func (s *Server) Crash() { s.command("crash") }
 
-// Resume gives it back, at the same address.
+// Resume restarts the server at the same address.
 func (s *Server) Resume() { s.command("resume") }
 
 func (s *Server) command(command string) {
 	s.t.Helper()
 	if done := s.request(command); done != command {
-		s.t.Fatalf("told the server to %s, it did %q", command, done)
+		s.t.Fatalf("harness command %s returned %q", command, done)
 	}
 }
 
 func (s *Server) request(command string) string {
 	s.t.Helper()
 	if _, err := fmt.Fprintln(s.stdin, command); err != nil {
-		s.t.Fatalf("cannot tell the server to %s: %v", command, err)
+		s.t.Fatalf("cannot send %s to the harness: %v", command, err)
 	}
 	return s.readLine()
 }
 
-// Database is the server's, and the test's own way into it.
+// Database opens a pool to the server's database.
 func (s *Server) Database() DB {
 	s.t.Helper()
 	pool, err := postgres.NewPool(s.t.Context(), postgres.Config{DSN: s.DSN, Application: "pgtest"})
@@ -98,8 +99,7 @@ func (s *Server) Database() DB {
 	return DB{Pool: pool, DSN: s.DSN}
 }
 
-// OnSmallDisk returns a database that is migrated, on a disk of 64 MiB which is
-// soon full.
+// OnSmallDisk returns a migrated database on a 64 MiB file system.
 func (s *Server) OnSmallDisk() DB {
 	s.t.Helper()
 	admin, err := pgx.ParseConfig(s.DSN)
@@ -111,7 +111,7 @@ func (s *Server) OnSmallDisk() DB {
 		"CREATE DATABASE small TEMPLATE template0 ENCODING 'UTF8' TABLESPACE small",
 	} {
 		if err := execOn(s.t.Context(), admin, sql); err != nil {
-			s.t.Fatalf("cannot make a database on a small disk: %v", err)
+			s.t.Fatalf("cannot create a database on a small disk: %v", err)
 		}
 	}
 	db := DB{DSN: urlOf(admin, "small")}
@@ -122,8 +122,8 @@ func (s *Server) OnSmallDisk() DB {
 	return db
 }
 
-// mountNamespace lets a program mount what nobody else sees. It needs no root where
-// users may make namespaces.
+// mountNamespace gives a process a private mount namespace. Without root, it needs
+// unprivileged user namespaces.
 func mountNamespace() *syscall.SysProcAttr {
 	attr := &syscall.SysProcAttr{Unshareflags: syscall.CLONE_NEWNS}
 	if uid, gid := os.Geteuid(), os.Getegid(); uid != 0 {
@@ -139,7 +139,7 @@ func (s *Server) readLine() string {
 	s.t.Helper()
 	line, err := s.stdout.ReadString('\n')
 	if err != nil {
-		s.t.Fatalf("the server does not answer: %v", err)
+		s.t.Fatalf("cannot read the harness's response: %v", err)
 	}
 	return strings.TrimSpace(line)
 }

@@ -1,7 +1,6 @@
-// Package pgtest gives tests databases on a real PostgreSQL server: the one
-// named by FINOPS_TEST_POSTGRES (the DSN of a superuser), or else one that the
-// harness runs for as long as the test binary lives. A server that cannot be
-// had fails the test; nothing is skipped.
+// Package pgtest creates test databases on a real PostgreSQL server. It uses the
+// superuser DSN in FINOPS_TEST_POSTGRES, or starts a server for the lifetime of
+// the test binary. If no server is available, tests fail rather than skip.
 package pgtest
 
 import (
@@ -23,13 +22,12 @@ import (
 type DB struct {
 	Pool *pgxpool.Pool
 
-	// DSN is what a process under test would get as its
-	// POSTGRES_CONNECTION_STRING.
+	// DSN is the POSTGRES_CONNECTION_STRING for a process under test.
 	DSN string
 }
 
-// Database returns a fresh, migrated database. It is dropped when the test
-// ends, whoever is still connected.
+// Database returns a new, migrated database. It is dropped when the test ends,
+// even if sessions remain.
 func Database(t testing.TB) DB {
 	t.Helper()
 	dsn := Empty(t)
@@ -41,7 +39,7 @@ func Database(t testing.TB) DB {
 	return DB{Pool: pool, DSN: dsn}
 }
 
-// Run runs statements, of which there may be many in the text.
+// Run executes one or more SQL statements and fails the test on error.
 func (db DB) Run(t testing.TB, sql string) {
 	t.Helper()
 	err := db.Pool.AcquireFunc(t.Context(), func(conn *pgxpool.Conn) error {
@@ -53,7 +51,7 @@ func (db DB) Run(t testing.TB, sql string) {
 	}
 }
 
-// Empty returns the DSN of a fresh database in which nothing was migrated.
+// Empty returns the DSN of a new database with no migrations applied.
 func Empty(t testing.TB) string {
 	t.Helper()
 	admin := Admin(t)
@@ -70,8 +68,8 @@ func Empty(t testing.TB) string {
 	return urlOf(admin, name)
 }
 
-// Admin returns the superuser's connection to the server, for tests that
-// change roles, end sessions or look at other databases.
+// Admin returns the superuser's connection config, for tests that alter roles,
+// terminate sessions or inspect other databases.
 func Admin(t testing.TB) *pgx.ConnConfig {
 	t.Helper()
 	dsn, err := server()
@@ -85,7 +83,7 @@ func Admin(t testing.TB) *pgx.ConnConfig {
 	return config
 }
 
-// urlOf writes a connection as a URL to another database of the same server.
+// urlOf returns the URL of another database on the same server.
 func urlOf(config *pgx.ConnConfig, database string) string {
 	u := url.URL{Scheme: "postgres", Path: "/" + database, User: url.User(config.User)}
 	if config.Password != "" {

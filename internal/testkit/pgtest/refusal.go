@@ -9,21 +9,21 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// A Refusal is a way in which a server that is there refuses to work, for a while.
+// A Fault is a temporary condition in which a running server rejects work.
 type Refusal struct {
 	Reason string
-	Says   string // In every error that comes from it.
+	Says   string // A substring of every error that the fault causes.
 
-	// Make returns a database, the DSN that the refused are given, and what begins
-	// the refusal. That returns what ends it.
+	// Setup returns a database and the DSN for the code under test. The fault lasts
+	// from the call of begin to the call of end.
 	Make func(t testing.TB) (db DB, dsn string, begin func() (end func()))
 }
 
-// Refusals are all there are.
+// Faults returns all faults by name.
 func Refusals() map[string]Refusal {
 	return map[string]Refusal{
 		"DiskFull": {
-			Reason: "Nothing can be written any more.", Says: "No space left on device",
+			Reason: "The disk is full.", Says: "No space left on device",
 			Make: func(t testing.TB) (DB, string, func() func()) {
 				t.Helper()
 				db := Own(t).OnSmallDisk()
@@ -31,7 +31,7 @@ func Refusals() map[string]Refusal {
 			},
 		},
 		"ReadOnly": {
-			Reason: "It is a standby, or somebody has frozen it.", Says: "in a read-only transaction",
+			Reason: "The database is a standby or was made read-only.", Says: "in a read-only transaction",
 			Make: func(t testing.TB) (DB, string, func() func()) {
 				t.Helper()
 				db := Database(t)
@@ -42,7 +42,7 @@ func Refusals() map[string]Refusal {
 			},
 		},
 		"TooManyConnections": {
-			Reason: "Others have taken all connections but one.", Says: "too many connections",
+			Reason: "Only one connection is available.", Says: "too many connections",
 			Make: func(t testing.TB) (DB, string, func() func()) {
 				t.Helper()
 				db := Database(t)
@@ -54,7 +54,7 @@ func Refusals() map[string]Refusal {
 			},
 		},
 		"StatementTimeout": {
-			Reason: "Somebody works on the tables for longer than statements may take.", Says: "canceling statement due to statement timeout",
+			Reason: "Another session holds table locks for longer than statement_timeout.", Says: "canceling statement due to statement timeout",
 			Make: func(t testing.TB) (DB, string, func() func()) {
 				t.Helper()
 				db := Database(t)
@@ -77,8 +77,8 @@ func Refusals() map[string]Refusal {
 	}
 }
 
-// Role returns the DSN of a role that may what the database's owner may, and what
-// alters that role and nobody else, as in "CONNECTION LIMIT 17".
+// Role creates a role with the database owner's privileges and returns its DSN.
+// alterRole applies ALTER ROLE options such as "CONNECTION LIMIT 17".
 func Role(t testing.TB, db DB) (dsn string, alterRole func(options string)) {
 	t.Helper()
 	u, err := url.Parse(db.DSN)
@@ -100,8 +100,8 @@ func Role(t testing.TB, db DB) (dsn string, alterRole func(options string)) {
 	}
 }
 
-// alter runs a statement, in which %s is the name of the database, as superuser
-// beside it.
+// alter runs sql as superuser from another database, with %s replaced by db's
+// name.
 func alter(t testing.TB, db DB, sql string) {
 	t.Helper()
 	sql = strings.ReplaceAll(sql, "%s", pgx.Identifier{db.Pool.Config().ConnConfig.Database}.Sanitize())

@@ -15,18 +15,17 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// serverVariable names a server for tests: the DSN of a superuser. A DSN that
-// is set for other purposes is never used, because tests migrate down.
+// serverVariable holds the superuser DSN of a test server. No other variable is
+// read, because tests run down migrations.
 const serverVariable = "FINOPS_TEST_POSTGRES"
 
 var (
-	// server is one per test binary.
+	// server returns the DSN of the server that the package's tests share.
 	server = sync.OnceValues(findServer)
 
-	// harnessStdin is the harness's standard input. It is kept, because a file that
-	// nothing refers to is closed by the garbage collector, and the server
-	// would go in the middle of a test.
-	harnessStdin io.Closer //nolint:unused // Held, not used.
+	// harnessStdin keeps the pipe reachable. Otherwise the garbage collector would
+	// close it and stop the server during a test.
+	harnessStdin io.Closer //nolint:unused // Only keeps the reference.
 )
 
 func findServer() (string, error) {
@@ -36,9 +35,8 @@ func findServer() (string, error) {
 	return startServer()
 }
 
-// startServer has the harness run a throw-away server. The server lives until
-// the harness's standard input closes, so it goes when this process goes,
-// whatever ends it.
+// startServer starts a temporary server. The harness stops it when its stdin
+// closes, so it cannot outlive this process.
 func startServer() (string, error) {
 	root, err := moduleRoot()
 	if err != nil {
@@ -47,24 +45,24 @@ func startServer() (string, error) {
 	harness := exec.Command("go", "run", "-C", filepath.Join(root, "cluster"), "./cmd/harness", "postgres")
 	harness.Stderr = os.Stderr
 	if harnessStdin, err = harness.StdinPipe(); err != nil {
-		return "", fmt.Errorf("cannot hold the harness by its input: %w", err)
+		return "", fmt.Errorf("cannot open the harness's stdin: %w", err)
 	}
 	out, err := harness.StdoutPipe()
 	if err != nil {
-		return "", fmt.Errorf("cannot read what the harness prints: %w", err)
+		return "", fmt.Errorf("cannot open the harness's stdout: %w", err)
 	}
 	if err := harness.Start(); err != nil {
 		return "", fmt.Errorf("cannot start the harness: %w", err)
 	}
 	line, err := bufio.NewReader(out).ReadString('\n')
 	if err != nil {
-		return "", fmt.Errorf("cannot get a PostgreSQL server from the harness (or name one in %s): %w",
+		return "", fmt.Errorf("cannot get a PostgreSQL server from the harness (or set %s): %w",
 			serverVariable, errors.Join(err, harness.Wait()))
 	}
 	return strings.TrimSpace(line), nil
 }
 
-// moduleRoot is the folder of the go.mod above the package under test.
+// moduleRoot returns the nearest parent directory with a go.mod.
 func moduleRoot() (string, error) {
 	dir, err := os.Getwd()
 	if err != nil {
@@ -82,7 +80,7 @@ func moduleRoot() (string, error) {
 	}
 }
 
-// execOn runs one statement on a connection of its own.
+// execOn runs one statement on a new connection.
 func execOn(ctx context.Context, config *pgx.ConnConfig, sql string) (err error) {
 	conn, err := pgx.ConnectConfig(ctx, config)
 	if err != nil {

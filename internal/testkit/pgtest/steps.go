@@ -7,12 +7,11 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Steps are what somebody sends to the database: statements, those of
-// transactions among them, and each COPY. As the tracer of his connections they
-// are counted, and one of them can be struck.
+// FaultTracer is a pgx tracer that counts statements, including BEGIN, COMMIT and
+// COPY, and can inject a fault before one of them.
 type Steps struct {
-	// At is before which of them Strike is called, with the connection that it is
-	// about to be sent by. Zero is none. It counts from one.
+	// At is the statement, counting from 1, before which Inject is called with that
+	// statement's connection. Zero disables injection.
 	At     int
 	Strike func(conn *pgx.Conn)
 
@@ -20,14 +19,14 @@ type Steps struct {
 	done int
 }
 
-// Count is how many there were so far.
+// Count returns the number of statements so far.
 func (s *Steps) Count() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.done
 }
 
-// next holds up whoever comes next until the strike is over: nothing is sent
+// next holds the lock during injection, so that no other statement starts
 // meanwhile.
 func (s *Steps) next(conn *pgx.Conn) {
 	s.mu.Lock()
@@ -43,7 +42,7 @@ func (s *Steps) TraceQueryStart(ctx context.Context, conn *pgx.Conn, _ pgx.Trace
 	return ctx
 }
 
-// TraceQueryEnd is nothing to it.
+// TraceQueryEnd implements pgx.QueryTracer.
 func (*Steps) TraceQueryEnd(context.Context, *pgx.Conn, pgx.TraceQueryEndData) {}
 
 // TraceCopyFromStart counts a COPY.
@@ -52,5 +51,5 @@ func (s *Steps) TraceCopyFromStart(ctx context.Context, conn *pgx.Conn, _ pgx.Tr
 	return ctx
 }
 
-// TraceCopyFromEnd is nothing to it.
+// TraceCopyFromEnd implements pgx.CopyFromTracer.
 func (*Steps) TraceCopyFromEnd(context.Context, *pgx.Conn, pgx.TraceCopyFromEndData) {}

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Meters are the usage meters there are.
+// Meters lists all usage meters.
 var Meters = []string{"cpuHour", "gpuHour", "ramGbHour", "pvGbHour", "networkGb"}
 
 var (
@@ -16,8 +16,8 @@ var (
 	names       = []string{"api", "pg", "sync", "sync-1", "sync-29584140", "sync-29584140-1", "sync-", "-7", "api-x", "api-6d5f7c9b84", "pg 6f1c", "%", "a_i", ""}
 )
 
-// RandomRows draws measured rows of one hour, small enough a world that
-// sources overlap and name things that look alike.
+// RandomRows generates n allocations for one hour. It draws from a few similar
+// names, so that usage sources overlap and nearly match.
 func RandomRows(r *rand.Rand, hour time.Time, books []*Book, n int) []Allocation {
 	rows := make([]Allocation, n)
 	for i := range rows {
@@ -39,7 +39,7 @@ func RandomRows(r *rand.Rand, hour time.Time, books []*Book, n int) []Allocation
 	return rows
 }
 
-// RandomBook draws a book, some rates of which may be unset or zero.
+// RandomPriceBook generates a PriceBook whose rates may be unset or zero.
 func RandomBook(r *rand.Rand) *Book {
 	b := &Book{Rates: map[string]int64{}}
 	for _, m := range Meters {
@@ -54,8 +54,8 @@ func RandomBook(r *rand.Rand) *Book {
 	return b
 }
 
-// RandomSubscription draws a Subscription that is activated within some hours
-// of a time, and in half of all cases ended some hours later.
+// RandomSubscription generates a Subscription activated up to hours after around.
+// Half of them are deactivated up to hours later.
 func RandomSubscription(r *rand.Rand, around time.Time, hours int) Subscription {
 	s := Subscription{Activated: around.Add(time.Duration(r.IntN(hours*3600)) * time.Second)}
 	if r.IntN(5) == 0 {
@@ -104,7 +104,7 @@ func RandomSubscription(r *rand.Rand, around time.Time, hours int) Subscription 
 			src.Name = pick(r, names)
 		}
 		if src == (Source{}) {
-			continue // The API refuses an entry without any field.
+			continue // The CRD rejects an empty entry.
 		}
 		s.Sources = append(s.Sources, src)
 	}
@@ -113,7 +113,7 @@ func RandomSubscription(r *rand.Rand, around time.Time, hours int) Subscription 
 
 func pick(r *rand.Rand, from []string) string { return from[r.IntN(len(from))] }
 
-// decimal draws a quantity with the five digits that OpenCost writes.
+// decimal generates a quantity with five decimal places, like OpenCost's.
 func decimal(r *rand.Rand, below int64) string {
 	if r.IntN(6) == 0 {
 		return "0"

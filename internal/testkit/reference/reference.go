@@ -1,9 +1,9 @@
-// Package reference computes bills a second time, for tests.
+// Package reference is an independent implementation of billing, used as a test
+// oracle.
 //
-// It is written from the billing model alone and shares no code with the
-// product. It walks where the product uses closed forms, looks at every row
-// where the product adds up sets, and keeps everything a fraction until the end.
-// It is meant to be obvious, not quick.
+// It shares no code with the provider and prefers clarity to speed: it iterates
+// instead of using closed forms, visits every row instead of aggregating, and
+// keeps exact fractions until the final rounding.
 package reference
 
 import (
@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// How Offerings and usage sources spell what matters here.
+// Tick alignments and workload kinds.
 const (
 	activatedAt   = "ActivatedAt"
 	hourBoundary  = "HourBoundary"
@@ -24,7 +24,7 @@ const (
 	job = "job"
 )
 
-// A Fee is a fee block as an Offering states it.
+// A Fee is an Offering's subscriptionFee. Price is in micros.
 type Fee struct {
 	Alignment string
 	Period    string
@@ -42,16 +42,16 @@ type Source struct {
 	Kind, Name, Namespace string
 }
 
-// A Subscription is everything a bill depends on.
+// A Subscription holds the terms and the active period to bill.
 type Subscription struct {
 	Fee         *Fee
 	Meters      []Meter
 	Sources     []Source
 	Activated   time.Time
-	Deactivated time.Time // Zero if it goes on.
+	Deactivated time.Time // Zero while active.
 }
 
-// An Allocation is one measured row. Quantities are decimal text.
+// An Allocation is one usage row. Quantities are decimal strings.
 type Allocation struct {
 	Namespace, Controller, Kind, Pod string
 	Start, End                       time.Time
@@ -64,12 +64,12 @@ type Allocation struct {
 	OpenCostNames bool // Name matching version 1.
 }
 
-// A Book is a price book: a rate in micros for the meters that have one.
+// A PriceBook holds rates in micros by meter name.
 type Book struct {
 	Rates map[string]int64
 }
 
-// Boundaries lists the tick boundaries after the activation and up to a time.
+// Boundaries returns the tick boundaries in (activated, until].
 func (f Fee) Boundaries(activated, until time.Time) []time.Time {
 	digits := strings.TrimRight(f.Period, "hmsdo")
 	n, err := strconv.Atoi(digits)
@@ -104,12 +104,12 @@ func (f Fee) Boundaries(activated, until time.Time) []time.Time {
 			all = append(all, b)
 		}
 	default:
-		panic("no alignment " + f.Alignment)
+		panic("unknown alignment " + f.Alignment)
 	}
 	return all
 }
 
-// tickPrice is what the boundary at b1 is worth as the opening one.
+// openingPrice returns the prorated price of the first tick, which ends at b1.
 func (f Fee) openingPrice(activated, b1 time.Time) *big.Int {
 	n, _ := strconv.ParseInt(strings.TrimRight(f.Period, "hmsdo"), 10, 64)
 	full := map[string]int64{hourBoundary: 3600, dayBoundary: 86400, monthBoundary: 2629800}[f.Alignment] * n
@@ -125,7 +125,7 @@ func (f Fee) openingPrice(activated, b1 time.Time) *big.Int {
 	return opening
 }
 
-// Snap is the first boundary that is not before the end.
+// Snap returns the first boundary at or after the deactivation.
 func (f Fee) Snap(activated, deactivated time.Time) time.Time {
 	for reach := deactivated.AddDate(0, 0, 1); ; reach = reach.AddDate(1, 0, 0) {
 		for _, b := range f.Boundaries(activated, reach) {
@@ -136,7 +136,7 @@ func (f Fee) Snap(activated, deactivated time.Time) time.Time {
 	}
 }
 
-// Between is the fee in (start, end].
+// Between returns the fee for (start, end], in micros.
 func (s Subscription) Between(start, end time.Time) *big.Int {
 	total := new(big.Int)
 	if s.Fee == nil {
@@ -160,8 +160,8 @@ func (s Subscription) Between(start, end time.Time) *big.Int {
 	return total
 }
 
-// Hour is what a closed hour costs, by source. A meter without a matching,
-// rated row that lies in the life is absent.
+// Hour returns the charges of a closed hour by source, in micros. It omits meters
+// that have no matching, rated row in the active period.
 func (s Subscription) Hour(hour time.Time, rows []Allocation) map[string]*big.Int {
 	bill := map[string]*big.Int{}
 	if s.Fee != nil {
@@ -236,7 +236,7 @@ func (s Subscription) quantity(meter string, hour time.Time, row Allocation) (*b
 	case "networkGb":
 		return product(number(row.Sent).Add(number(row.Sent), number(row.Received)), gib, share), true
 	}
-	panic("no meter " + meter)
+	panic("unknown meter " + meter)
 }
 
 func (s Subscription) selects(row Allocation) bool {
@@ -248,7 +248,7 @@ func (s Subscription) selects(row Allocation) bool {
 	return false
 }
 
-// Selects says whether an entry of usageSources selects a row.
+// Selects reports whether the usage source matches row.
 func (s Source) Selects(row Allocation) bool {
 	if s.Name == "" && s.Namespace == "" && (s.Kind == "" || s.Kind == pod) {
 		return false
@@ -294,7 +294,7 @@ func number(text string) *big.Rat {
 	}
 	n, ok := new(big.Rat).SetString(text)
 	if !ok {
-		panic("no number " + text)
+		panic("invalid number " + text)
 	}
 	return n
 }

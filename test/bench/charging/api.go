@@ -16,17 +16,18 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// catalogue is where the Offering of all members lies, and crowd where they lie.
+// Names of the generated objects.
 const (
 	catalogue    = "catalogue"
-	tenant       = "crowd"
+	tenant       = "bench"
 	offeringName = "both"
 )
 
-// activatedAt is when all members were activated.
+// activatedAt is the activation time of every Subscription.
 var activatedAt = time.Date(2026, time.March, 5, 0, 0, 0, 0, time.UTC)
 
-// subscription is the n-th Subscription, with what a real one carries around.
+// subscription returns the nth Subscription, with realistic labels and
+// managedFields.
 func subscription(n int) v1alpha1.Subscription {
 	written := metav1.NewTime(activatedAt)
 	fields := `{"f:metadata":{"f:finalizers":{".":{},"v:\"finops.stakater.com/subscription\"":{}}},"f:spec":{".":{},"f:offeringRef":{".":{},"f:name":{},"f:namespace":{}},"f:usageSources":{}}}`
@@ -48,7 +49,7 @@ func subscription(n int) v1alpha1.Subscription {
 	}
 }
 
-// offering is what all members are charged on: a fee and two meters.
+// offering returns the shared Offering, which has a fee and two meters.
 func offering() v1alpha1.Offering {
 	return v1alpha1.Offering{
 		ObjectMeta: metav1.ObjectMeta{Namespace: catalogue, Name: offeringName, UID: "10000000-0000-4000-8000-000000000001", Generation: 1},
@@ -59,8 +60,12 @@ func offering() v1alpha1.Offering {
 	}
 }
 
-// A stubAPI answers what a charge run asks an API server, for any number of
-// members, so that what is measured is the run and not the server.
+// stubAPI is a stateless API server that generates Subscriptions on demand and
+// discards status patches.
+//
+// memapi would distort P4 and G4: it decodes, copies and stores every patch on the
+// CPUs that the timed process uses, while P4's baseline makes no API request. P6
+// measures the cost of status writes on a real API server.
 type stubAPI struct {
 	size    int
 	patched atomic.Int64
@@ -102,7 +107,7 @@ func (a *stubAPI) handler() http.Handler {
 }
 
 func (a *stubAPI) list(w http.ResponseWriter, r *http.Request) {
-	from, _ := strconv.Atoi(r.URL.Query().Get("continue")) // Empty is the beginning.
+	from, _ := strconv.Atoi(r.URL.Query().Get("continue")) // An empty token means the first page.
 	limit, err := strconv.Atoi(r.URL.Query().Get("limit"))
 	if err != nil {
 		limit = a.size
@@ -119,7 +124,7 @@ func (a *stubAPI) list(w http.ResponseWriter, r *http.Request) {
 	reply(w, page)
 }
 
-// patch takes what it is given.
+// patch counts the request and echoes its body.
 func (a *stubAPI) patch(w http.ResponseWriter, r *http.Request) {
 	a.patched.Add(1)
 	body, err := io.ReadAll(r.Body)
@@ -128,7 +133,7 @@ func (a *stubAPI) patch(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	w.Header().Set("Content-Type", "application/json")
-	_, _ = w.Write(body) // A client that has gone needs no answer.
+	_, _ = w.Write(body) // Fails only if the client disconnected.
 }
 
 func reply(w http.ResponseWriter, object any) {
@@ -138,5 +143,5 @@ func reply(w http.ResponseWriter, object any) {
 		return
 	}
 	w.Header().Set("Content-Type", "application/json")
-	_, _ = w.Write(text) // As above.
+	_, _ = w.Write(text) // Fails only if the client disconnected.
 }

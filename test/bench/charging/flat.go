@@ -9,15 +9,14 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench/rig"
 )
 
-// The hours that are compared: one as large as a cluster's, and one of many more
-// rows that belong to the same Subscriptions.
+// Workload of P3F at scale 1.
 const (
 	flatSubscriptions = 1_000
 	flatFactor        = 20
 )
 
-// flat charges the same Subscriptions for an hour, and for one of twenty times
-// the rows.
+// flat compares the memory used to charge one hour with that for flatFactor times
+// as many allocation rows.
 func flat(ctx context.Context, env *bench.Env) (bench.Measurement, error) {
 	r, err := newFixture(ctx, env)
 	if err != nil {
@@ -39,8 +38,8 @@ func flat(ctx context.Context, env *bench.Env) (bench.Measurement, error) {
 	}, nil
 }
 
-// chargeHour charges so many members for a first hour of so many allocation rows, at
-// least one for each.
+// chargeHour charges size Subscriptions for their first hour. items is the number
+// of allocation rows and must be at least size.
 func (r *fixture) chargeHour(ctx context.Context, items, size int) (rig.Stats, error) {
 	pool, drop, err := r.database(ctx, 1, items, size)
 	if err != nil {

@@ -1,6 +1,5 @@
-// Package charging measures the charge run: the product's own binary against one
-// statement that writes the same rows, against the number of its Subscriptions,
-// and against the bare status patches it sends.
+// Package charging benchmarks the charge run: throughput, memory, SQL statement
+// count and status writes.
 package charging
 
 import (
@@ -11,57 +10,57 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench"
 )
 
-// The sizes at scale 1.
+// Workload sizes at scale 1.
 const (
 	subscriptions = 10_000
 	hours         = 24
 	hourItems     = 50_000
 )
 
-// memoryLimit is what a run may have at any moment, its text included.
+// memoryLimit is the budget for peak anonymous memory, in bytes.
 const memoryLimit = 64 << 20
 
-// Goals are P4, P5, P6, and the part of P3 that is about charging.
+// Goals returns P3C, P3F, P4, P5 and P6.
 func Goals() []bench.Goal {
 	m := &measurement{}
 	return []bench.Goal{
 		{
-			ID: "P3C", Title: "memory of the charging process",
-			Ratio: "the most it ever had, its text included, over a first day and over a large hour, by 64 MiB", Target: 1, AtMost: true,
+			ID: "P3C", Title: "charge run memory",
+			Ratio: "peak anonymous memory for a first day or a large hour / 64 MiB", Target: 1, AtMost: true,
 			Run: m.goal(func(f *results) bench.Measurement {
 				peak := max(f.first.Memory, f.replay.Memory, f.large.Memory)
 				return bench.Measurement{
 					Value: mebibytes(peak), Baseline: mebibytes(memoryLimit), Unit: "MiB",
 					Notes: []string{
-						fmt.Sprintf("%d Subscriptions, a first day of %d rows: %.1f MiB; the same again: %.1f MiB", f.subscriptions, f.rows, mebibytes(f.first.Memory), mebibytes(f.replay.Memory)),
-						fmt.Sprintf("%d Subscriptions, an hour of %d allocation rows: %.1f MiB; nobody to charge: %.1f MiB", f.subscriptions, f.items, mebibytes(f.large.Memory), mebibytes(f.idle.Memory)),
+						fmt.Sprintf("%d Subscriptions, first day of %d rows: %.1f MiB; replay: %.1f MiB", f.subscriptions, f.rows, mebibytes(f.first.Memory), mebibytes(f.replay.Memory)),
+						fmt.Sprintf("%d Subscriptions, an hour of %d allocation rows: %.1f MiB; no Subscriptions: %.1f MiB", f.subscriptions, f.items, mebibytes(f.large.Memory), mebibytes(f.idle.Memory)),
 					},
 				}
 			}),
 		},
 		{
-			ID: "P3F", Title: "memory of charging, flat in rows",
-			Ratio: "the most it had with twenty times the allocation rows, by that with the rows of an hour", Target: 1.1, AtMost: true,
+			ID: "P3F", Title: "charge run memory with 20 times the rows",
+			Ratio: "peak anonymous memory with 20 times the allocation rows / peak for a normal hour", Target: 1.1, AtMost: true,
 			Run: flat,
 		},
 		{
-			ID: "P4", Title: "charges of a first day",
-			Ratio: "rows a second of the whole process, status included, by those of one INSERT ... SELECT of the same rows", Target: 0.6,
+			ID: "P4", Title: "charge throughput for a first day",
+			Ratio: "rows/s of the whole run, including status writes / rows/s of one INSERT ... SELECT of the same rows", Target: 0.6,
 			Run: m.goal(func(f *results) bench.Measurement {
 				return bench.Measurement{
 					Value: float64(f.rows) / f.first.Wall.Seconds(), Baseline: float64(f.rows) / f.statement.Seconds(), Unit: "rows/s",
-					Notes: []string{fmt.Sprintf("%d rows in %s, by one statement in %s", f.rows, f.first.Wall.Round(1e6), f.statement.Round(1e6))},
+					Notes: []string{fmt.Sprintf("%d rows in %s; the single statement took %s", f.rows, f.first.Wall.Round(1e6), f.statement.Round(1e6))},
 				}
 			}),
 		},
 		{
-			ID: "P5", Title: "statements of an hourly run",
-			Ratio: "statements for all Subscriptions, by 30 + 5 for each of its two hours; not one more than for ten Subscriptions", Target: 1, AtMost: true,
+			ID: "P5", Title: "SQL statements per hourly run",
+			Ratio: "statements / (30 + 5 for each of the run's two hours); the count must equal that for 10 Subscriptions", Target: 1, AtMost: true,
 			Run: statements,
 		},
 		{
-			ID: "P6", Title: "the hourly run, steady",
-			Ratio: "seconds of the whole process on a real API server, by those of the bare status patches", Target: 1.5, AtMost: true,
+			ID: "P6", Title: "duration of an hourly run",
+			Ratio: "duration of the run on a real API server / duration of the status patches alone", Target: 1.5, AtMost: true,
 			Run: hourly,
 		},
 	}
@@ -69,7 +68,7 @@ func Goals() []bench.Goal {
 
 func mebibytes(bytes int64) float64 { return float64(bytes) / (1 << 20) }
 
-// A measurement is made once, by whichever goal comes first.
+// measurement caches results that several goals share.
 type measurement struct {
 	once sync.Once
 	got  *results

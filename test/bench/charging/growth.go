@@ -6,19 +6,19 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench"
 )
 
-// growthSizes are the numbers of Subscriptions of the curve at scale 1.
+// growthSizes are the Subscription counts at scale 1.
 var growthSizes = []int{10, 100, 1_000, 10_000}
 
-// Growth is the curve of the charge run.
+// Growth returns G4.
 func Growth() []bench.Goal {
 	return []bench.Goal{{
-		ID: "G4", Title: "growth of a charge run",
-		Ratio: "time for each of the most Subscriptions by that for each of the second most, an hour each", Target: 1.5, AtMost: true,
+		ID: "G4", Title: "charge run scaling",
+		Ratio: "time per Subscription for one hour, largest size / second largest", Target: 1.5, AtMost: true,
 		Run: growth,
 	}}
 }
 
-// growth charges ever more Subscriptions for one hour.
+// growth charges one hour at each size.
 func growth(ctx context.Context, env *bench.Env) (bench.Measurement, error) {
 	r, err := newFixture(ctx, env)
 	if err != nil {

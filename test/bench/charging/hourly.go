@@ -20,12 +20,11 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench"
 )
 
-// writers is how many requests are under way at a time when nothing but
-// requests is measured.
+// writers is the concurrency of setup and baseline requests.
 const writers = 16
 
-// hourly measures a run in which everybody's costs have changed, for an hour has
-// passed, on a real API server.
+// hourly measures a run on a real API server after an hour has passed, so that
+// every status changes.
 func hourly(ctx context.Context, env *bench.Env) (_ bench.Measurement, err error) {
 	assets := os.Getenv("KUBEBUILDER_ASSETS")
 	if assets == "" {
@@ -53,12 +52,12 @@ func hourly(ctx context.Context, env *bench.Env) (_ bench.Measurement, err error
 	}
 	scheme := runtime.NewScheme()
 	if err := errors.Join(v1alpha1.AddToScheme(scheme), corev1.AddToScheme(scheme)); err != nil {
-		return bench.Measurement{}, fmt.Errorf("cannot register the API's types: %w", err)
+		return bench.Measurement{}, fmt.Errorf("cannot register the API types: %w", err)
 	}
 	config.QPS = -1
 	kube, err := client.New(config, client.Options{Scheme: scheme})
 	if err != nil {
-		return bench.Measurement{}, fmt.Errorf("cannot make a client: %w", err)
+		return bench.Measurement{}, fmt.Errorf("cannot create a client: %w", err)
 	}
 	return r.hourly(ctx, kube, kubeconfig)
 }
@@ -96,17 +95,17 @@ func (r *fixture) hourly(ctx context.Context, kube client.Client, kubeconfig str
 	if err != nil {
 		return bench.Measurement{}, err
 	}
-	baseline := (before + after) / 2 // The machine is noisy.
+	baseline := (before + after) / 2 // Average out changes in machine load.
 	return bench.Measurement{
 		Value: changed.Wall.Seconds(), Baseline: baseline.Seconds(), Unit: "s",
 		Notes: []string{
-			fmt.Sprintf("%d Subscriptions, all of them changed; bare patches took %s before and %s after", size, before.Round(1e6), after.Round(1e6)),
-			fmt.Sprintf("the same hour again, nobody changed: %s, no request but for the lists; peak %.1f MiB", unchanged.Wall.Round(1e6), mebibytes(changed.Memory)),
+			fmt.Sprintf("%d Subscriptions, all changed; the patches alone took %s before and %s after", size, before.Round(1e6), after.Round(1e6)),
+			fmt.Sprintf("replay with no changes (list requests only): %s; peak memory of the first run: %.1f MiB", unchanged.Wall.Round(1e6), mebibytes(changed.Memory)),
 		},
 	}, nil
 }
 
-// populate creates members as the controller leaves them: active.
+// populate creates size active Subscriptions.
 func populate(ctx context.Context, kube client.Client, size int) error {
 	for _, name := range []string{catalogue, tenant} {
 		if err := kube.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}); err != nil {
@@ -134,8 +133,8 @@ func populate(ctx context.Context, kube client.Client, size int) error {
 	})
 }
 
-// patchAll applies costs of the collector's size to everybody, as the collector
-// does, and nothing else.
+// patchAll times a server-side apply of status.costs to every Subscription. The
+// patches are the same size as the charge run's.
 func patchAll(ctx context.Context, kube client.Client, size int, amount int64) (time.Duration, error) {
 	start := time.Now()
 	err := parallel(ctx, size, func(ctx context.Context, n int) error {

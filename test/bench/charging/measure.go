@@ -12,10 +12,10 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench/rig"
 )
 
-// results are what P3C and P4 share.
+// results are shared by P3C and P4.
 type results struct {
 	subscriptions, items int
-	rows                 int64 // Of the first day.
+	rows                 int64 // Charge rows of the first day.
 
 	idle, first, replay, large rig.Stats
 	statement                  time.Duration
@@ -35,9 +35,9 @@ func measure(ctx context.Context, env *bench.Env) (*results, error) {
 	return f, err
 }
 
-// firstDay charges everybody for a day of which nobody has a row, nor a version
-// in the mirror, and then once more, which writes nothing. The better of two
-// single statements, before and after, is the limit.
+// firstDay charges a day with no existing charges or mirrored versions, then
+// replays it. The baseline is the faster of two oneStatement runs, one before and
+// one after.
 func (r *fixture) firstDay(ctx context.Context, f *results) error {
 	pool, drop, err := r.database(ctx, hours, f.subscriptions, f.subscriptions)
 	if err != nil {
@@ -83,8 +83,8 @@ func (r *fixture) firstDay(ctx context.Context, f *results) error {
 	return err
 }
 
-// oneStatement writes the same rows of the closed hours without any program, and
-// those of the hour in progress, and tells how long that took.
+// oneStatement times a single INSERT ... SELECT that writes the charge rows of the
+// closed hours.
 func (r *fixture) oneStatement(ctx context.Context, size int) (time.Duration, error) {
 	pool, drop, err := r.database(ctx, hours, size, size)
 	if err != nil {
@@ -94,7 +94,7 @@ func (r *fixture) oneStatement(ctx context.Context, size int) (time.Duration, er
 	if err := seedSubscriptions(ctx, pool, size); err != nil {
 		return 0, err
 	}
-	r.Env.Logf("writing the same rows by one statement")
+	r.Env.Logf("writing the same rows with one statement")
 	if err := rig.Checkpoint(ctx, pool); err != nil {
 		return 0, err
 	}
@@ -103,15 +103,15 @@ func (r *fixture) oneStatement(ctx context.Context, size int) (time.Duration, er
 		INSERT INTO subscription_charges AS c (cluster_id, subscription_uid, window_start, window_end, charge_source, amount_micros,
 		       quantity, unit_price_micros, currency, finalized, offering_version_id, subscription_version_id, pricebook_id,
 		       created_at, updated_at)
-		SELECT 'crowd', u.uid, u.hour, u.hour + interval '1 hour', s.source, floor(s.quantity * s.price), s.quantity, s.price, 'EUR',
+		SELECT 'bench', u.uid, u.hour, u.hour + interval '1 hour', s.source, floor(s.quantity * s.price), s.quantity, s.price, 'EUR',
 		       true, (SELECT max(id) FROM offerings), u.id, s.book, u.hour, u.hour
 		  FROM (SELECT m.uid, m.id, a.hour, a.pricebook_id, sum(a.cpu_core_usage_avg) AS cores,
 		               sum(a.ram_bytes_usage_avg) / 1073741824 AS gib
 		          FROM members AS m
 		          JOIN provider_allocations AS a USING (namespace)
-		         WHERE a.cluster_id = 'crowd' AND a.aggregation = $1
+		         WHERE a.cluster_id = 'bench' AND a.aggregation = $1
 		         GROUP BY m.uid, m.id, a.hour, a.pricebook_id) AS u
-		  JOIN pricebooks AS p ON p.cluster_id = 'crowd' AND p.id = u.pricebook_id,
+		  JOIN pricebooks AS p ON p.cluster_id = 'bench' AND p.id = u.pricebook_id,
 		       LATERAL (VALUES ('subscription', 1::numeric, 1000::bigint, NULL::bigint),
 		                       ('cpuHour', u.cores, p.cpu_hour_micros, p.id),
 		                       ('ramGbHour', u.gib, p.ram_gb_hour_micros, p.id)) AS s (source, quantity, price, book)
@@ -120,7 +120,7 @@ func (r *fixture) oneStatement(ctx context.Context, size int) (time.Duration, er
 		 WHERE NOT c.finalized`, collection.DefaultAggregation)
 	took := time.Since(start)
 	if err != nil {
-		return 0, fmt.Errorf("cannot charge by one statement: %w", err)
+		return 0, fmt.Errorf("cannot run the baseline statement: %w", err)
 	}
 	if want := int64(size * hours * 3); tag.RowsAffected() != want {
 		return 0, fmt.Errorf("one statement wrote %d rows, want %d", tag.RowsAffected(), want)
@@ -128,22 +128,22 @@ func (r *fixture) oneStatement(ctx context.Context, size int) (time.Duration, er
 	return took, nil
 }
 
-// seedSubscriptions stores a version of everybody, and a table that says what each may be
-// charged for.
+// seedSubscriptions mirrors the Subscriptions and creates a table that maps each
+// to its usage namespace.
 func seedSubscriptions(ctx context.Context, pool *pgxpool.Pool, size int) error {
 	for _, sql := range []string{
 		`INSERT INTO offerings (cluster_id, namespace, name, uid, generation, content_hash, valid_from, spec)
-		 VALUES ('crowd', 'catalogue', 'both', gen_random_uuid(), 1, 'planted', '2026-03-05T00:00:00Z', '{}')`,
+		 VALUES ('bench', 'catalogue', 'both', gen_random_uuid(), 1, 'seeded', '2026-03-05T00:00:00Z', '{}')`,
 		fmt.Sprintf(`INSERT INTO subscriptions (cluster_id, namespace, name, uid, generation, content_hash, valid_from, offering_namespace,
 		        offering_name, spec)
-		 SELECT 'crowd', 'crowd', 'member-' || n, ('00000000-0000-4000-8000-' || lpad(n::text, 12, '0'))::uuid, 1, 'planted',
+		 SELECT 'bench', 'bench', 'member-' || n, ('00000000-0000-4000-8000-' || lpad(n::text, 12, '0'))::uuid, 1, 'seeded',
 		        '2026-03-05T00:00:00Z', 'catalogue', 'both', '{}'
 		   FROM generate_series(0, %d - 1) AS n`, size),
 		`CREATE TABLE members AS SELECT id, uid, 'ns-' || substring(name FROM 8) AS namespace FROM subscriptions`,
 		`ANALYZE members`,
 	} {
 		if _, err := pool.Exec(ctx, sql); err != nil {
-			return fmt.Errorf("cannot plant the members: %w", err)
+			return fmt.Errorf("cannot seed Subscriptions: %w", err)
 		}
 	}
 	return nil

@@ -14,7 +14,7 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench/rig"
 )
 
-// A fixture is what the binary is run on.
+// fixture runs the provider in charge mode.
 type fixture struct{ *rig.Runner }
 
 func newFixture(ctx context.Context, env *bench.Env) (*fixture, error) {
@@ -22,7 +22,8 @@ func newFixture(ctx context.Context, env *bench.Env) (*fixture, error) {
 	return &fixture{r}, err
 }
 
-// run runs the binary for an hour, by a clock that stands a few seconds after it.
+// run starts a charge run for the pinned hour, with the clock a few seconds past
+// it.
 func (r *fixture) run(ctx context.Context, kubeconfig string, pool *pgxpool.Pool, pinned time.Time) (rig.Stats, error) {
 	if err := rig.Checkpoint(ctx, pool); err != nil {
 		return rig.Stats{}, err
@@ -33,7 +34,7 @@ func (r *fixture) run(ctx context.Context, kubeconfig string, pool *pgxpool.Pool
 		"SCHEDULED_TIMESTAMP="+pinned.Format(time.RFC3339))
 }
 
-// serve is an API server with so many members.
+// serve starts a stub API server with size Subscriptions.
 func (r *fixture) serve(size int) (api *stubAPI, kubeconfig string, stop func(), err error) {
 	api = &stubAPI{size: size}
 	server := httptest.NewServer(api.handler())
@@ -41,8 +42,8 @@ func (r *fixture) serve(size int) (api *stubAPI, kubeconfig string, stop func(),
 	return api, kubeconfig, server.Close, err
 }
 
-// database is a migrated one with measured hours from begin on: so many rows in
-// each, spread over the namespaces of the members.
+// database returns a migrated database with hourCount hours of allocations from
+// activatedAt on. Each hour has items rows spread over size namespaces.
 func (r *fixture) database(ctx context.Context, hourCount, items, size int) (_ *pgxpool.Pool, drop func(), err error) {
 	return database(ctx, r.Env, hourCount, items, size)
 }
@@ -66,19 +67,19 @@ func seedAllocations(ctx context.Context, pool *pgxpool.Pool, hourCount, items, 
 	}
 	_, err := pool.Exec(ctx, `
 		INSERT INTO pricebooks (cluster_id, namespace, name, uid, generation, currency, content_hash, cpu_hour_micros, ram_gb_hour_micros)
-		VALUES ('crowd', 'finops', 'tariff', gen_random_uuid(), 1, 'EUR', 'planted', 20000, 4000)`)
+		VALUES ('bench', 'finops', 'tariff', gen_random_uuid(), 1, 'EUR', 'seeded', 20000, 4000)`)
 	if err != nil {
-		return fmt.Errorf("cannot plant a price book: %w", err)
+		return fmt.Errorf("cannot seed a PriceBook: %w", err)
 	}
 	_, err = pool.Exec(ctx, `
 		INSERT INTO provider_allocations (cluster_id, aggregation, hour, namespace, name, pod, controller, controller_kind, alloc_start,
 		       alloc_end, collected_at, is_finalized, cpu_core_usage_avg, ram_bytes_usage_avg, pricebook_id, currency)
-		SELECT 'crowd', $1, h, 'ns-' || n % $5::int, 'ns-' || n % $5::int || '/api-' || n || '/main', 'api-' || n, 'api', 'deployment',
+		SELECT 'bench', $1, h, 'ns-' || n % $5::int, 'ns-' || n % $5::int || '/api-' || n || '/main', 'api-' || n, 'api', 'deployment',
 		       h, h + interval '1 hour', h, true, (n % 800) / 100.0 + 0.00123, 3221225472 + n, (SELECT id FROM pricebooks), 'EUR'
 		  FROM generate_series($2::timestamptz, $3::timestamptz, interval '1 hour') AS h,
 		       generate_series(0, $4::int - 1) AS n`, collection.DefaultAggregation, activatedAt, last, items, max(size, 1))
 	if err != nil {
-		return fmt.Errorf("cannot plant allocations: %w", err)
+		return fmt.Errorf("cannot seed allocations: %w", err)
 	}
 	if _, err := pool.Exec(ctx, "ANALYZE provider_allocations"); err != nil {
 		return fmt.Errorf("cannot analyze the allocations: %w", err)

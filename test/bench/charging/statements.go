@@ -19,10 +19,11 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench"
 )
 
-// baselineSize is the number of Subscriptions that a large number is compared with.
+// baselineSize is the Subscription count that the large run is compared with.
 const baselineSize = 10
 
-// statements counts what an hourly run sends to the database.
+// statements counts the SQL statements of an hourly run. It fails if the count
+// depends on the number of Subscriptions.
 func statements(ctx context.Context, env *bench.Env) (bench.Measurement, error) {
 	size := env.Scaled(subscriptions)
 	small, err := countStatements(ctx, env, baselineSize)
@@ -72,11 +73,11 @@ func countStatements(ctx context.Context, env *bench.Env, size int) (int64, erro
 	defer server.Close()
 	scheme := runtime.NewScheme()
 	if err := v1alpha1.AddToScheme(scheme); err != nil {
-		return 0, fmt.Errorf("cannot register the API's types: %w", err)
+		return 0, fmt.Errorf("cannot register the API types: %w", err)
 	}
 	kube, err := client.New(&rest.Config{Host: server.URL, QPS: -1}, client.Options{Scheme: scheme})
 	if err != nil {
-		return 0, fmt.Errorf("cannot make a client: %w", err)
+		return 0, fmt.Errorf("cannot create a client: %w", err)
 	}
 
 	counter := &tracer{}

@@ -9,28 +9,28 @@ import (
 
 const memoryLimit = 64 << 20
 
-// results are what was measured.
+// results are shared by the collection goals.
 type results struct {
 	rows   int64
-	closed runStats // Hours that are final.
-	first  runStats // Hours that stay open,
-	replay runStats // and are fetched again.
-	raw    runStats // A bare COPY of the rows of the first.
-	single runStats // One hour alone.
+	closed runStats // Load of final hours.
+	first  runStats // First load of open hours.
+	replay runStats // Second load of the same open hours.
+	raw    runStats // Plain COPY of the final hours' rows.
+	single runStats // Load of one hour.
 
-	updated                 int64 // Tuples that the replay has updated or deleted, of all tables.
-	inserted                int64 // And inserted.
+	updated                 int64 // Tuples updated or deleted by the replay, in all tables.
+	inserted                int64 // Tuples inserted by the replay.
 	tableBytes, heapBytes   int64
 	nameBytes, growth       float64
-	decoded                 time.Duration // The answers of the first run, read and thrown away.
+	decoded                 time.Duration // Time to fetch and decode the responses without storing them.
 	decodedBytes, itemBytes int64
 }
 
-// A runStats is one run over the rows.
+// runStats adds PostgreSQL's resource usage to that of the collector.
 type runStats struct {
 	rig.Stats
 
-	server time.Duration // CPU of the server, for the process.
+	server time.Duration // CPU time of the collector's PostgreSQL backends.
 	wal    int64
 }
 
@@ -41,21 +41,21 @@ func (f *results) speedNotes() []string {
 	rows := float64(f.rows)
 	perRow := func(d time.Duration) float64 { return float64(d.Microseconds()) / rows }
 	return []string{
-		fmt.Sprintf("%d rows of %d hours, %d bytes of JSON each", f.rows, hours, f.itemBytes),
-		fmt.Sprintf("collected in %.1f s, of which the process computed %.1f s (%.1f µs a row); a bare COPY took %.1f s",
+		fmt.Sprintf("%d rows in %d hours, %d bytes of JSON per row", f.rows, hours, f.itemBytes),
+		fmt.Sprintf("collection took %.1f s and %.1f s of collector CPU (%.1f µs per row); a plain COPY took %.1f s",
 			f.closed.Wall.Seconds(), f.closed.CPU.Seconds(), perRow(f.closed.CPU), f.raw.Wall.Seconds()),
 		bottleneck(f.closed.Wall, f.closed.CPU, f.closed.server),
-		fmt.Sprintf("reading the answers alone, decoded and thrown away, took %.1f s (%.1f µs an item, %.0f MB/s)",
+		fmt.Sprintf("fetching and decoding alone took %.1f s (%.1f µs per item, %.0f MB/s)",
 			f.decoded.Seconds(), perRow(f.decoded), float64(f.decodedBytes)/1e6/f.decoded.Seconds()),
 	}
 }
 
 func mib(bytes int64) float64 { return float64(bytes) / (1 << 20) }
 
-// memory is the most that any of the runs had.
+// memory returns the peak over the multi-hour runs.
 func (f *results) memory() int64 { return max(f.closed.Memory, f.first.Memory, f.replay.Memory) }
 
 func (f *results) memoryNotes() []string {
-	return []string{fmt.Sprintf("one hour %.1f MiB, %d hours %.1f MiB, their replay %.1f MiB",
+	return []string{fmt.Sprintf("one hour: %.1f MiB; %d hours: %.1f MiB; replay: %.1f MiB",
 		mib(f.single.Memory), hours, mib(f.closed.Memory), mib(f.replay.Memory))}
 }

@@ -7,19 +7,19 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench"
 )
 
-// counts are the numbers of items in an hour of the curve at scale 1.
+// counts are the numbers of items per hour at scale 1.
 var counts = []int{10, 100, 1_000, 10_000}
 
-// Growth is the curve of a collection.
+// Growth returns G5.
 func Growth() []bench.Goal {
 	return []bench.Goal{{
-		ID: "G5", Title: "growth of a collection",
-		Ratio: "time for each of the most items by that for each of the second most, an hour each", Target: 1.5, AtMost: true,
+		ID: "G5", Title: "collection scaling",
+		Ratio: "time per item for one hour, largest size / second largest", Target: 1.5, AtMost: true,
 		Run: growth,
 	}}
 }
 
-// growth collects ever larger hours.
+// growth collects one hour at each size.
 func growth(ctx context.Context, env *bench.Env) (_ bench.Measurement, err error) {
 	r, err := newFixture(ctx, env)
 	if err != nil {
@@ -40,7 +40,7 @@ func growth(ctx context.Context, env *bench.Env) (_ bench.Measurement, err error
 	return m, nil
 }
 
-// oneHour collects an hour of so many items.
+// oneHour collects an hour of n items.
 func (r *fixture) oneHour(ctx context.Context, n int) (runStats, error) {
 	r.Env.Logf("collecting an hour of %d items", n)
 	stop, err := r.serve(newHour(n))

@@ -20,11 +20,11 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench/rig"
 )
 
-// A fixture is everything around the process that is measured.
+// fixture runs the allocation collector against fake servers.
 type fixture struct {
 	*rig.Runner
 
-	url        string // Of OpenCost and of the API server.
+	url        string // OpenCost's address.
 	kubeconfig string
 	pinned     time.Time
 	hour       *hourResponse
@@ -35,7 +35,7 @@ func newFixture(ctx context.Context, env *bench.Env) (*fixture, error) {
 	return &fixture{Runner: r, pinned: time.Now().UTC().Truncate(time.Hour)}, err
 }
 
-// serve serves OpenCost and the API server, on one address.
+// serve starts the fake OpenCost and API servers.
 func (r *fixture) serve(hour *hourResponse) (stop func(), err error) {
 	mux := http.NewServeMux()
 	mux.Handle("GET /allocation/compute", hour)
@@ -75,8 +75,8 @@ func (r *fixture) measure(ctx context.Context, f *results) error {
 	if err != nil {
 		return err
 	}
-	// A machine that others work on is never the same twice, so that everything
-	// is done twice, in turn, and the better time counts, for the limit as well.
+	// To reduce noise, alternate the runs twice and keep the faster time of each,
+	// including the baseline.
 	for range 2 {
 		if err := r.load(ctx, f); err != nil {
 			return err
@@ -88,7 +88,7 @@ func (r *fixture) measure(ctx context.Context, f *results) error {
 	return nil
 }
 
-// fastest keeps the quicker of two passes, and the most memory of either.
+// fastest returns the timings of the faster run and the peak memory of both.
 func fastest(before, now runStats) runStats {
 	if before.Wall == 0 {
 		return now
@@ -100,7 +100,7 @@ func fastest(before, now runStats) runStats {
 	return now
 }
 
-// load collects hours that are final, and copies the same rows.
+// load collects final hours, then times a plain COPY of the same rows.
 func (r *fixture) load(ctx context.Context, f *results) error {
 	pool, drop, err := r.database(ctx, hours)
 	if err != nil {
@@ -126,7 +126,7 @@ func (r *fixture) load(ctx context.Context, f *results) error {
 	return err
 }
 
-// replay collects hours that stay open, twice.
+// replay collects the same open hours twice.
 func (r *fixture) replay(ctx context.Context, f *results) error {
 	pool, drop, err := r.database(ctx, hours)
 	if err != nil {
@@ -166,12 +166,12 @@ func (r *fixture) replay(ctx context.Context, f *results) error {
 	return nil
 }
 
-// measureSize looks at what the rows take.
+// measureSize records the row count and the table and index sizes.
 func (r *fixture) measureSize(ctx context.Context, pool *pgxpool.Pool, f *results) error {
 	err := pool.QueryRow(ctx, `SELECT (SELECT count(*) FROM provider_allocations), sum(pg_total_relation_size(inhrelid)), sum(pg_relation_size(inhrelid))
 		FROM pg_inherits WHERE inhparent = 'provider_allocations'::regclass AND pg_relation_size(inhrelid) > 0`).Scan(&f.rows, &f.tableBytes, &f.heapBytes)
 	if err != nil {
-		return fmt.Errorf("cannot weigh the table: %w", err)
+		return fmt.Errorf("cannot read the table size: %w", err)
 	}
 	if want := int64(hours * r.Env.Scaled(items)); f.rows != want {
 		return fmt.Errorf("%d rows were collected, want %d", f.rows, want)
@@ -179,14 +179,14 @@ func (r *fixture) measureSize(ctx context.Context, pool *pgxpool.Pool, f *result
 	return nil
 }
 
-// What a run is told: the documented window and the hours before it; and whether
-// hours stay open, so that another run fetches them again.
+// Collector settings: the default lookback plus a backfill. A long SETTLE_DELAY
+// keeps the hours open, so that the next run fetches them again.
 var (
 	finalHoursEnv = []string{"HOURS_LOOKBACK=5", "MAX_BACKFILL_HOURS=" + strconv.Itoa(hours-1)}
 	openHoursEnv  = append([]string{"SETTLE_DELAY=1000h"}, finalHoursEnv...)
 )
 
-// collect runs the product over all hours that are due.
+// collect runs the collector and records PostgreSQL's CPU time and WAL volume.
 func (r *fixture) collect(ctx context.Context, pool *pgxpool.Pool, variables ...string) (runStats, error) {
 	if err := rig.Checkpoint(ctx, pool); err != nil {
 		return runStats{}, err
@@ -219,20 +219,20 @@ func (r *fixture) run(ctx context.Context, pool *pgxpool.Pool, variables ...stri
 	return runStats{Stats: p}, r.waitForDisconnect(ctx, pool)
 }
 
-// waitForDisconnect waits until the server has counted what the process did: a session
-// reports when it ends.
+// waitForDisconnect waits for the collector's sessions to end, which flushes their
+// statistics.
 func (r *fixture) waitForDisconnect(ctx context.Context, pool *pgxpool.Pool) error {
 	for connected := true; connected; {
 		err := pool.QueryRow(ctx, `SELECT EXISTS (SELECT FROM pg_stat_activity
 			WHERE datname = current_database() AND application_name = 'provider-finops allocations')`).Scan(&connected)
 		if err != nil {
-			return fmt.Errorf("cannot wait for the sessions of the process: %w", err)
+			return fmt.Errorf("cannot wait for the collector to disconnect: %w", err)
 		}
 	}
 	return nil
 }
 
-// decode reads all answers as the product does and keeps none.
+// decode fetches and decodes every hour and discards the items.
 func (r *fixture) decode(ctx context.Context) (took time.Duration, read int64, err error) {
 	client, err := opencost.New(r.url, opencost.Options{Timeout: 10 * time.Minute})
 	if err != nil {
@@ -251,11 +251,11 @@ func (r *fixture) decode(ctx context.Context) (took time.Duration, read int64, e
 	return time.Since(start), read, nil
 }
 
-// dumpRows writes the rows down in the order of their key.
+// dumpRows writes the rows to a file in primary key order.
 func (r *fixture) dumpRows(ctx context.Context, from *pgxpool.Pool) (err error) {
 	file, err := os.Create(filepath.Join(r.Dir, "rows"))
 	if err != nil {
-		return fmt.Errorf("cannot keep the rows: %w", err)
+		return fmt.Errorf("cannot dump the rows: %w", err)
 	}
 	defer func() { err = errors.Join(err, file.Close()) }()
 	return from.AcquireFunc(ctx, func(c *pgxpool.Conn) error {
@@ -264,13 +264,13 @@ func (r *fixture) dumpRows(ctx context.Context, from *pgxpool.Pool) (err error) 
 	})
 }
 
-// rawCopy copies the rows that were kept into an equal table elsewhere.
+// rawCopy times a COPY of the dumped rows into a new database.
 func (r *fixture) rawCopy(ctx context.Context) (runStats, error) {
 	file, err := os.Open(filepath.Join(r.Dir, "rows"))
 	if err != nil {
 		return runStats{}, fmt.Errorf("cannot read the rows: %w", err)
 	}
-	defer file.Close() //nolint:errcheck // It was only read.
+	defer file.Close() //nolint:errcheck // Read-only file.
 
 	pool, drop, err := r.database(ctx, 0)
 	if err != nil {
@@ -295,8 +295,8 @@ func (r *fixture) rawCopy(ctx context.Context) (runStats, error) {
 	return runStats{Stats: rig.Stats{Wall: time.Since(start)}}, err
 }
 
-// database is a migrated one. A past above zero is how many hours ago somebody
-// collected for the last time.
+// database returns a migrated database. If backlogHours is positive, it records
+// the last collection as that many hours ago.
 func (r *fixture) database(ctx context.Context, backlogHours int) (_ *pgxpool.Pool, drop func(), err error) {
 	pool, drop, err := rig.Database(ctx, r.Env, "collect")
 	if err != nil {
@@ -309,12 +309,12 @@ func (r *fixture) database(ctx context.Context, backlogHours int) (_ *pgxpool.Po
 	return pool, drop, err
 }
 
-// tuples counts what was inserted, and what was updated or deleted, in all of
-// the product's tables.
+// tuples returns the number of inserted tuples and of updated or deleted tuples in
+// all tables.
 func tuples(ctx context.Context, pool *pgxpool.Pool) (n [2]int64, err error) {
 	err = pool.QueryRow(ctx, "SELECT sum(n_tup_ins)::bigint, sum(n_tup_upd + n_tup_del)::bigint FROM pg_stat_user_tables").Scan(&n[0], &n[1])
 	if err != nil {
-		err = fmt.Errorf("cannot read the server's counters: %w", err)
+		err = fmt.Errorf("cannot read the tuple counters: %w", err)
 	}
 	return n, err
 }
@@ -322,7 +322,7 @@ func tuples(ctx context.Context, pool *pgxpool.Pool) (n [2]int64, err error) {
 func walPosition(ctx context.Context, pool *pgxpool.Pool) (bytes int64, err error) {
 	err = pool.QueryRow(ctx, "SELECT pg_wal_lsn_diff(pg_current_wal_insert_lsn(), '0/0')::bigint").Scan(&bytes)
 	if err != nil {
-		err = fmt.Errorf("cannot read the position in the WAL: %w", err)
+		err = fmt.Errorf("cannot read the WAL position: %w", err)
 	}
 	return bytes, err
 }

@@ -10,16 +10,16 @@ import (
 	"time"
 )
 
-// An hourResponse is an answer of OpenCost, ready but for its instants, so that
-// serving it costs next to nothing of the machine that is measured.
+// hourResponse is an OpenCost response, pre-rendered except for its timestamps so
+// that serving it takes little CPU from the collector.
 type hourResponse struct {
-	pieces    [][]byte // Between instants.
-	ends      []bool   // Whether the instant after a piece is the end of the hour.
+	pieces    [][]byte // The text between timestamps.
+	ends      []bool   // Whether the timestamp after each piece is the window's end.
 	bytes     int64
 	nameBytes float64
 }
 
-// Names as they are met: what a team runs, and how often.
+// Parts of realistic workload names.
 var (
 	teams      = []string{"payments", "shop", "search", "ml-platform", "observability", "identity", "billing-eu", "data"}
 	components = []string{"api", "worker", "checkout-api", "ingest", "postgresql", "web", "feature-store", "cron-runner"}
@@ -31,8 +31,7 @@ const (
 	endMark   = "\x02"
 )
 
-// newHour makes an hour of n items of some 1.65 kB, as real ones are, their keys
-// sorted like a server's.
+// newHour renders n items of about 1.65 kB, the size of real ones.
 func newHour(n int) *hourResponse {
 	var labels strings.Builder
 	for i := range 14 {
@@ -73,7 +72,7 @@ func newHour(n int) *hourResponse {
 	return h
 }
 
-// keys are sorted, as those of a server's answer are.
+// keys returns n allocation names, sorted as in an OpenCost response.
 func keys(n int) []string {
 	all := make([]string, n)
 	for i := range all {
@@ -86,11 +85,11 @@ func keys(n int) []string {
 	return all
 }
 
-// suffix is what Kubernetes puts behind a name: letters that mean nothing.
+// suffix returns a deterministic imitation of a generated name suffix.
 func suffix(n, length int) string {
 	const alphabet = "bcdfghjklmnpqrstvwxz2456789"
 	out := make([]byte, length)
-	x := uint64(n)*2654435761 + 12345 //nolint:gosec // Any number will do.
+	x := uint64(n)*2654435761 + 12345 //nolint:gosec // Overflow is harmless in a hash.
 	for i := range out {
 		x = x*6364136223846793005 + 1442695040888963407
 		out[i] = alphabet[(x>>33)%uint64(len(alphabet))]
@@ -98,7 +97,7 @@ func suffix(n, length int) string {
 	return string(out)
 }
 
-// ServeHTTP answers every hour alike.
+// ServeHTTP returns the same items for every window.
 func (h *hourResponse) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	from, to, _ := strings.Cut(r.URL.Query().Get("window"), ",")
 	if _, err := time.Parse(time.RFC3339, from); err != nil {
@@ -107,7 +106,7 @@ func (h *hourResponse) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	w.Header().Set("Content-Type", "application/json")
 	out := bufio.NewWriterSize(w, 256<<10)
-	defer out.Flush() //nolint:errcheck // A reader that has gone needs no answer.
+	defer out.Flush() //nolint:errcheck // Fails only if the client disconnected.
 	for i, piece := range h.pieces {
 		_, _ = out.Write(piece)
 		switch {

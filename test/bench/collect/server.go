@@ -12,9 +12,8 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// watchPostgresCPU tells how long the server has computed for the collecting process,
-// by looking at the processes of its sessions now and then. The server has to be
-// on this machine, as a measured one is; of another nothing is known.
+// watchPostgresCPU samples the CPU time of the collector's PostgreSQL backends
+// until stopWatch is called. It reads /proc, so the server must be local.
 func watchPostgresCPU(ctx context.Context, pool *pgxpool.Pool) (stopWatch func() time.Duration) {
 	stop, total := make(chan struct{}), make(chan time.Duration, 1)
 	go func() {
@@ -47,11 +46,11 @@ func watchPostgresCPU(ctx context.Context, pool *pgxpool.Pool) (stopWatch func()
 	}
 }
 
-// cpuTime is the processor time of a process; zero of one that has gone.
+// cpuTime returns the CPU time of a process, or zero if it has exited.
 func cpuTime(pid int) time.Duration {
-	const hertz = 100 // The kernel's unit in this file, whatever its own clock.
+	const hertz = 100 // USER_HZ, independent of the kernel's tick rate.
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-	_, after, found := strings.Cut(string(text), ") ") // Behind the name, which may hold anything.
+	_, after, found := strings.Cut(string(text), ") ") // Skip the command name, which may contain spaces.
 	fields := strings.Fields(after)
 	if err != nil || !found || len(fields) < 13 {
 		return 0
@@ -61,13 +60,12 @@ func cpuTime(pid int) time.Duration {
 	return time.Duration(user+system) * time.Second / hertz
 }
 
-// bottleneck says what a pass waits for: whoever computes longest is not made up
-// for by the others.
+// bottleneck returns a note that names the side that used more CPU time.
 func bottleneck(wall, process, server time.Duration) string {
-	slowest := "the server"
+	slowest := "PostgreSQL"
 	if process > server {
-		slowest = "the collecting process"
+		slowest = "the collector"
 	}
-	return fmt.Sprintf("in these %.1f s the server computed for %.1f s and the collecting process for %.1f s: %s is what the rest waits for",
+	return fmt.Sprintf("in %.1f s, PostgreSQL used %.1f s of CPU and the collector %.1f s; the bottleneck is %s",
 		wall.Seconds(), server.Seconds(), process.Seconds(), slowest)
 }

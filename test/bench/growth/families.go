@@ -18,31 +18,31 @@ import (
 
 const (
 	tenant   = "tenant"
-	suite    = "suite" // What the root is bound to, the node, and
+	suite    = "suite" // The root's Offering.
 	node     = "node"
-	part     = "part" // everybody else, which requires the node's.
+	part     = "part" // The members' Offering, which requires node.
 	rootName = "root"
 	nodeName = "node"
 
-	// extraMembers are the root and the node.
+	// extraMembers counts the root and node Subscriptions.
 	extraMembers = 2
 
-	// workers is how many requests the measurement makes at once.
+	// workers is the number of concurrent create requests.
 	workers = 8
 
-	// sampleSize is how many settled members are looked at.
+	// sampleSize is the number of reconciles timed in the steady state.
 	sampleSize = 100
 )
 
-// A familyResult is what one family cost.
+// familyResult holds the measurements for one family.
 type familyResult struct {
 	members int
-	steady  histogram // At settled members, one at a time.
-	memory  float64   // MiB, when all are active.
+	steady  histogram // Sequential reconciles of up-to-date members.
+	memory  float64   // Peak until all members are active.
 
-	cascade           time.Duration // From the end of the first to that of the last.
+	cascade           time.Duration // From the root's deletion to the last deactivation.
 	cascadeReconciles histogram
-	cascadeWrites     int // Writes.
+	cascadeWrites     int
 }
 
 func offering(name string, requires ...string) *v1alpha1.Offering {
@@ -66,7 +66,7 @@ func subscription(name, parent, offering string) *v1alpha1.Subscription {
 
 func name(i int) string { return fmt.Sprintf("s-%05d", i) }
 
-// wide has everybody directly below the root, deep each below the one before.
+// wide and deep return the parent of member i: the root, or the previous member.
 func wide(int) string { return rootName }
 
 func deep(i int) string {
@@ -76,11 +76,12 @@ func deep(i int) string {
 	return name(i - 1)
 }
 
-// measureFamily brings up a family below one root, looks at it, and ends the root.
+// measureFamily activates a family of n members, times reconciles and deletes the
+// root.
 func measureFamily(ctx context.Context, env *bench.Env, dir, binary string, n int, parent func(int) string) (r familyResult, err error) {
-	env.Logf("a family of %d", n)
+	env.Logf("measuring a family of %d", n)
 	if dir, err = os.MkdirTemp(dir, "family-"); err != nil {
-		return r, fmt.Errorf("cannot make a folder: %w", err)
+		return r, fmt.Errorf("cannot create a temporary directory: %w", err)
 	}
 	f, err := newFixture(ctx, env, dir, binary)
 	if err != nil {
@@ -124,13 +125,13 @@ func (f *fixture) populate(ctx context.Context, n int, parent func(int) string) 
 	if err := group.Wait(); err != nil {
 		return fmt.Errorf("cannot create a member: %w", err)
 	}
-	if err := f.wait(ctx, "everybody to be active", func(context.Context) bool { return f.countWithStatus("activatedAt") == n+extraMembers }); err != nil {
+	if err := f.wait(ctx, "all members to activate", func(context.Context) bool { return f.countWithStatus("activatedAt") == n+extraMembers }); err != nil {
 		return err
 	}
 	return f.waitForIdle(ctx)
 }
 
-// countWithStatus counts Subscriptions by a field of their status.
+// countWithStatus counts the Subscriptions that have the status field set.
 func (f *fixture) countWithStatus(field string) int {
 	return f.api.Count("subscriptions", func(o map[string]any) bool {
 		status, _ := o["status"].(map[string]any)
@@ -138,7 +139,8 @@ func (f *fixture) countWithStatus(field string) int {
 	})
 }
 
-// reconcileSample edits members in a way that concerns nobody, one after another.
+// reconcileSample triggers reconciles one at a time by changing an irrelevant
+// annotation.
 func (f *fixture) reconcileSample(ctx context.Context, n int) (histogram, error) {
 	before, err := f.reconciles(ctx)
 	if err != nil {
@@ -155,18 +157,18 @@ func (f *fixture) reconcileSample(ctx context.Context, n int) (histogram, error)
 			now, err := f.reconciles(ctx)
 			return err == nil && now.count > before.count+float64(i)
 		}
-		if err := f.wait(ctx, "a look at what was edited", reconciled); err != nil {
+		if err := f.wait(ctx, "a reconcile of the edited member", reconciled); err != nil {
 			return histogram{}, err
 		}
 	}
 	if more := f.api.Writes("subscriptions") - written - sampleSize; more != 0 {
-		return histogram{}, fmt.Errorf("looking at settled members wrote %d times", more)
+		return histogram{}, fmt.Errorf("reconciling up-to-date members caused %d writes, want 0", more)
 	}
 	after, err := f.reconciles(ctx)
 	return after.since(before), err
 }
 
-// deleteRoot deletes the root, and waits until all have ended.
+// deleteRoot deletes the root and waits until every member is deactivated.
 func (f *fixture) deleteRoot(ctx context.Context, r *familyResult) error {
 	before, err := f.reconciles(ctx)
 	if err != nil {
@@ -177,7 +179,7 @@ func (f *fixture) deleteRoot(ctx context.Context, r *familyResult) error {
 	if err := f.Delete(ctx, subscription(rootName, "", suite)); err != nil {
 		return fmt.Errorf("cannot delete the root: %w", err)
 	}
-	if err := f.wait(ctx, "everybody to end", func(context.Context) bool { return f.countWithStatus("deactivatedAt") == r.members+extraMembers }); err != nil {
+	if err := f.wait(ctx, "all members to deactivate", func(context.Context) bool { return f.countWithStatus("deactivatedAt") == r.members+extraMembers }); err != nil {
 		return err
 	}
 	r.cascade = time.Since(start)
@@ -186,15 +188,15 @@ func (f *fixture) deleteRoot(ctx context.Context, r *familyResult) error {
 	}
 	after, err := f.reconciles(ctx)
 	r.cascadeReconciles = after.since(before)
-	r.cascadeWrites = f.api.Writes("subscriptions") - written - 1 // The deletion itself.
+	r.cascadeWrites = f.api.Writes("subscriptions") - written - 1 // Exclude the deletion.
 	return err
 }
 
-// mean is in milliseconds.
+// mean returns the average duration in milliseconds.
 func (r histogram) mean() float64 { return 1000 * r.seconds / r.count }
 
-// quantile is the time in milliseconds that a share of the looks kept: the next of
-// the bounds that the product counts by.
+// quantile returns the upper bound, in milliseconds, of the bucket that contains
+// quantile q.
 func (r histogram) quantile(q float64) float64 {
 	least := math.Inf(1)
 	for bound, n := range r.buckets {

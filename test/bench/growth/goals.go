@@ -1,7 +1,6 @@
-// Package growth measures how what the product does grows with how much there
-// is: families of ten to ten thousand members, one product each, on an API
-// server in memory, so that what grows is the product's own share. What it does
-// on a real API server is measured beside (lifecycle).
+// Package growth measures how the controller scales with families of 10 to 10,000
+// members. It uses an in-memory API server, because a real one would dominate the
+// timings. Package lifecycle measures against a real one.
 package growth
 
 import (
@@ -14,13 +13,12 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench"
 )
 
-// Sizes of families at scale 1, and the depth of the deep one.
+// sizes are the member counts of the wide families at scale 1.
 var sizes = []int{10, 100, 1_000, 10_000}
 
 const depth = 1_000
 
-// Goals are the curves of reconcile, cascade and memory, and the part of P7 and
-// P9 that is about size.
+// Goals returns G1 to G3 and the size-dependent variants of P7 and P9.
 func Goals() []bench.Goal {
 	m := &measurement{}
 	goal := func(id, title, ratio string, must float64, read func(familyResults, familyResult) bench.Measurement) bench.Goal {
@@ -33,29 +31,29 @@ func Goals() []bench.Goal {
 		}}
 	}
 	return []bench.Goal{
-		goal("P7t", "time of a look in a large family", "within so much were 99 of 100 looks at settled members, one at a time, by 20 ms", 1, func(r familyResults, _ familyResult) bench.Measurement {
+		goal("P7t", "reconcile latency in a large family", "p99 of sequential reconciles of up-to-date members / 20 ms", 1, func(r familyResults, _ familyResult) bench.Measurement {
 			last := r[len(r)-1]
 			return bench.Measurement{Value: last.steady.quantile(0.99), Baseline: 20, Unit: "ms", Notes: []string{
-				fmt.Sprintf("%.0f looks in a family of %d, %.2f ms on average", last.steady.count, last.members, last.steady.mean()),
+				fmt.Sprintf("%.0f reconciles in a family of %d, %.2f ms on average", last.steady.count, last.members, last.steady.mean()),
 			}}
 		}),
-		goal("P9dr", "looks when a deep chain ends from its top", "reconciles by members", 3, func(_ familyResults, d familyResult) bench.Measurement { return d.reconcilesPerMember() }),
-		goal("P9dw", "writes when a deep chain ends from its top", "writes by members", 1.2, func(_ familyResults, d familyResult) bench.Measurement { return d.writesPerMember() }),
-		goal("P9br", "looks when a wide family loses its root", "reconciles by members", 3, func(r familyResults, _ familyResult) bench.Measurement { return r[len(r)-1].reconcilesPerMember() }),
-		goal("P9bw", "writes when a wide family loses its root", "writes by members", 1.2, func(r familyResults, _ familyResult) bench.Measurement { return r[len(r)-1].writesPerMember() }),
-		goal("G1", "growth of a reconcile", "time of a look in the largest family by that in the smallest", 3, func(r familyResults, _ familyResult) bench.Measurement {
+		goal("P9dr", "reconciles in a cascade down a deep chain", "reconciles / members", 3, func(_ familyResults, d familyResult) bench.Measurement { return d.reconcilesPerMember() }),
+		goal("P9dw", "writes in a cascade down a deep chain", "writes / members", 1.2, func(_ familyResults, d familyResult) bench.Measurement { return d.writesPerMember() }),
+		goal("P9br", "reconciles in a cascade across a wide family", "reconciles / members", 3, func(r familyResults, _ familyResult) bench.Measurement { return r[len(r)-1].reconcilesPerMember() }),
+		goal("P9bw", "writes in a cascade across a wide family", "writes / members", 1.2, func(r familyResults, _ familyResult) bench.Measurement { return r[len(r)-1].writesPerMember() }),
+		goal("G1", "reconcile scaling", "mean reconcile time, largest family / smallest", 3, func(r familyResults, _ familyResult) bench.Measurement {
 			return r.curve("ms", func(r familyResult) float64 { return r.steady.mean() }).ConstantGrowth()
 		}),
-		goal("G2", "growth of a cascade", "time for each member of the largest family by that of the second largest", 1.5, func(r familyResults, _ familyResult) bench.Measurement {
+		goal("G2", "cascade scaling", "time per member, largest family / second largest", 1.5, func(r familyResults, _ familyResult) bench.Measurement {
 			return r.curve("s", func(r familyResult) float64 { return r.cascade.Seconds() }).LinearGrowth()
 		}),
-		goal("G3", "growth of memory", "MiB for each Subscription of the most by those of the second most", 1.2, func(r familyResults, _ familyResult) bench.Measurement {
+		goal("G3", "controller memory scaling", "peak anonymous memory per Subscription, largest family / second largest", 1.2, func(r familyResults, _ familyResult) bench.Measurement {
 			return r.curve("MiB", func(r familyResult) float64 { return r.memory }).LinearGrowth()
 		}),
 	}
 }
 
-// A measurement is made once, by whichever goal comes first.
+// measurement caches results that several goals share.
 type measurement struct {
 	once sync.Once
 	wide familyResults
@@ -63,7 +61,7 @@ type measurement struct {
 	err  error
 }
 
-// familyResults are by ascending size.
+// familyResults are ordered by ascending size.
 type familyResults []familyResult
 
 func (r familyResults) curve(unit string, read func(familyResult) float64) bench.Curve {
@@ -87,7 +85,7 @@ func (r familyResult) writesPerMember() bench.Measurement {
 func measure(ctx context.Context, env *bench.Env) (w familyResults, d familyResult, err error) {
 	dir, err := os.MkdirTemp("", "bench-growth-")
 	if err != nil {
-		return nil, familyResult{}, fmt.Errorf("cannot make a folder: %w", err)
+		return nil, familyResult{}, fmt.Errorf("cannot create a temporary directory: %w", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	binary, err := build(ctx, dir)

@@ -29,10 +29,8 @@ import (
 )
 
 const (
-	// waitTimeout bounds each wait of a measurement.
 	waitTimeout = 3 * time.Minute
 
-	// pollInterval is how often a wait looks.
 	pollInterval = 20 * time.Millisecond
 )
 
@@ -74,7 +72,7 @@ func build(ctx context.Context, dir string) (string, error) {
 	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags=-s -w", "-o", binary, "./cmd/provider") //nolint:gosec // A path of our own.
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
 	if out, err := cmd.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("cannot build the product: %w: %s", err, out)
+		return "", fmt.Errorf("cannot build the provider: %w: %s", err, out)
 	}
 	return binary, nil
 }
@@ -88,10 +86,10 @@ func newFixture(ctx context.Context, env *bench.Env, dir, binary string) (f *fix
 	}()
 	scheme := runtime.NewScheme()
 	if err := v1alpha1.AddToScheme(scheme); err != nil {
-		return f, fmt.Errorf("cannot register the API's types: %w", err)
+		return f, fmt.Errorf("cannot register the API types: %w", err)
 	}
 	if f.Client, err = client.New(&rest.Config{Host: f.api.URL(), QPS: -1}, client.Options{Scheme: scheme}); err != nil {
-		return f, fmt.Errorf("cannot make a client: %w", err)
+		return f, fmt.Errorf("cannot create a client: %w", err)
 	}
 	if err := f.administer(ctx, "CREATE DATABASE "+f.database); err != nil {
 		return f, err
@@ -180,11 +178,11 @@ func (f *fixture) wait(ctx context.Context, what string, done func(context.Conte
 	return nil
 }
 
-// waitForIdle waits until the product has done nothing for a while.
+// waitForIdle waits until no reconcile has run for half a second.
 func (f *fixture) waitForIdle(ctx context.Context) error {
 	var last histogram
 	since := time.Now()
-	return f.wait(ctx, "rest", func(ctx context.Context) bool {
+	return f.wait(ctx, "the controller to become idle", func(ctx context.Context) bool {
 		now, err := f.reconciles(ctx)
 		if err != nil || now.count != last.count {
 			last, since = now, time.Now()
@@ -194,10 +192,10 @@ func (f *fixture) waitForIdle(ctx context.Context) error {
 	})
 }
 
-// histogram are the reconciles of Subscriptions so far, by how long they took.
+// histogram holds the durations of Subscription reconciles.
 type histogram struct {
 	count, seconds float64
-	buckets        map[float64]float64 // So many took at most so many seconds.
+	buckets        map[float64]float64 // Cumulative counts by upper bound in seconds.
 }
 
 func (r histogram) since(before histogram) histogram {

@@ -15,11 +15,11 @@ import (
 	"k8s.io/client-go/kubernetes"
 )
 
-// counters are what has been done so far.
+// counters is a snapshot of the controller's activity.
 type counters struct {
-	reconciles    float64 // Of Subscriptions, by the product's own count.
-	writes        float64 // To Subscriptions, by the API server's count, whoever made them.
-	lastStatement float64 // When the product last asked the database something, in seconds.
+	reconciles    float64 // Subscription reconciles, from the controller's metrics.
+	writes        float64 // Subscription writes by any client, from the API server's metrics.
+	lastStatement float64 // Unix time of the controller's last SQL statement.
 }
 
 func (c counters) since(before counters) counters {
@@ -44,8 +44,7 @@ func (f *fixture) reconciles(ctx context.Context) (float64, error) {
 	return sum(text, "controller_runtime_reconcile_total{", `controller="subscription"`), err
 }
 
-// metricStates reads from the product how many are in which state: it has
-// everybody in memory.
+// metricStates reads the Subscription counts from the controller's metrics.
 func (f *fixture) metricStates(ctx context.Context) (states, error) {
 	text, err := f.metrics(ctx)
 	in := func(state string) int { return int(sum(text, "finops_subscriptions{", `state="`+state+`"`)) }
@@ -73,12 +72,11 @@ func (f *fixture) metrics(ctx context.Context) ([]byte, error) {
 	return text, err
 }
 
-// writes are the successful ones: what the server refuses for a conflict changes
-// nothing.
+// writes counts successful writes only, because a conflict changes nothing.
 func (f *fixture) writes(ctx context.Context) (float64, error) {
 	c, err := kubernetes.NewForConfig(f.server.Config)
 	if err != nil {
-		return 0, fmt.Errorf("cannot make a client: %w", err)
+		return 0, fmt.Errorf("cannot create a client: %w", err)
 	}
 	text, err := c.RESTClient().Get().AbsPath("/metrics").DoRaw(ctx)
 	if err != nil {
@@ -91,7 +89,7 @@ func (f *fixture) writes(ctx context.Context) (float64, error) {
 	return n, nil
 }
 
-// sum adds the samples of a metric that carry all labels.
+// sum adds up the samples of a metric that have all the given labels.
 func sum(text []byte, metric string, labels ...string) float64 {
 	var total float64
 	lines := bufio.NewScanner(bytes.NewReader(text))
@@ -112,9 +110,9 @@ func sum(text []byte, metric string, labels ...string) float64 {
 	return total
 }
 
-// lastStatement is when the product last sent a statement, by the database's clock.
-// What it counts is known only seconds later, so it cannot be waited for. The
-// look at the ledger, once a minute, is left out: it concerns no Subscription.
+// lastStatement returns the Unix time of the controller's last SQL statement.
+// PostgreSQL's counters lag by seconds, so they cannot be used instead. The ledger
+// check that runs every minute is excluded: it is not part of a reconcile.
 func (f *fixture) lastStatement(ctx context.Context) (float64, error) {
 	var last float64
 	err := f.query(ctx, func(c *pgx.Conn) error {

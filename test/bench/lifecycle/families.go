@@ -18,17 +18,15 @@ import (
 )
 
 const (
-	// tenant is where everything lies.
+	// tenant is the namespace of all objects.
 	tenant = "tenant"
 
-	// workers is how many requests the measurement makes at once, which the server
-	// takes at about its full rate.
+	// workers is enough concurrent requests to saturate the API server.
 	workers = 16
 
-	// planPrefix begins the names of the Offerings that a crowd subscribes to.
+	// planPrefix is the name prefix of the Offerings of measureBulk.
 	planPrefix = "plan-"
 
-	// pageSize of lists.
 	pageSize = 500
 )
 
@@ -54,17 +52,17 @@ func subscription(name, parent, offering string) *v1alpha1.Subscription {
 	return s
 }
 
-// seed makes what every measurement begins with.
+// seed creates the namespace and Offerings that every measurement needs.
 func (f *fixture) seed(ctx context.Context) error {
 	return f.create(ctx,
 		&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: tenant}},
 		offering("suite"), offering("node"), offering("part", "node"), offering("plain"))
 }
 
-// plan is the name of one of the Offerings that a crowd subscribes to.
+// plan returns the name of an Offering of measureBulk.
 func plan(i int) string { return planPrefix + strconv.Itoa(i) }
 
-// createOfferings makes so many Offerings and waits until they can be sold.
+// createOfferings creates n Offerings and waits until they are ready.
 func (f *fixture) createOfferings(ctx context.Context, n int) error {
 	if err := parallel(ctx, n, func(ctx context.Context, i int) error { return f.Create(ctx, offering(plan(i))) }); err != nil {
 		return err
@@ -97,7 +95,7 @@ func (f *fixture) create(ctx context.Context, objects ...client.Object) error {
 	return nil
 }
 
-// parallel does something n times, as many at once as there are hands.
+// parallel calls do n times, with at most workers calls at once.
 func parallel(ctx context.Context, n int, do func(ctx context.Context, i int) error) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(workers)
@@ -107,7 +105,7 @@ func parallel(ctx context.Context, n int, do func(ctx context.Context, i int) er
 	return group.Wait()
 }
 
-// states counts Subscriptions.
+// states counts Subscriptions by state.
 type states struct{ ready, deactivated, all int }
 
 func (f *fixture) states(ctx context.Context) (states, error) {
@@ -132,8 +130,8 @@ func (f *fixture) states(ctx context.Context) (states, error) {
 	}
 }
 
-// waitForStates waits for a state of all Subscriptions. It looks by the product's own
-// metrics: to list thousands again and again would be measured as well.
+// waitForStates polls the controller's metrics, because repeatedly listing
+// thousands of objects would distort the measurement.
 func (f *fixture) waitForStates(ctx context.Context, what string, done func(states) bool) error {
 	return f.wait(ctx, what, func(ctx context.Context) (bool, error) {
 		s, err := f.metricStates(ctx)
@@ -141,11 +139,11 @@ func (f *fixture) waitForStates(ctx context.Context, what string, done func(stat
 	})
 }
 
-// waitForIdle waits until the product has nothing to do any more.
+// waitForIdle waits until the counters have not changed for a second.
 func (f *fixture) waitForIdle(ctx context.Context) error {
 	var last counters
 	quiet := 0
-	return f.wait(ctx, "rest", func(ctx context.Context) (bool, error) {
+	return f.wait(ctx, "the controller to become idle", func(ctx context.Context) (bool, error) {
 		now, err := f.count(ctx)
 		if err != nil {
 			return false, err
@@ -160,9 +158,8 @@ func (f *fixture) waitForIdle(ctx context.Context) error {
 	})
 }
 
-// rawRate is how many status updates a second the server takes from so many
-// hands. The objects are like those that the product works on, and so is the
-// write: it ends what is active. Nobody watches them.
+// rawRate returns the status updates per second that the API server sustains with
+// no controller running. Each update imitates a deactivation.
 func (f *fixture) rawRate(ctx context.Context, n int) (float64, error) {
 	scratch := make([]*v1alpha1.Subscription, n)
 	err := parallel(ctx, n, func(ctx context.Context, i int) error {
@@ -204,9 +201,8 @@ func (f *fixture) rawRate(ctx context.Context, n int) (float64, error) {
 	return float64(n) / took.Seconds(), err
 }
 
-// rawRateAround measures the raw rate before and after something, without the
-// product: what else the machine does changes within a minute. It returns the
-// rate of both together.
+// rawRateAround returns the harmonic mean of the raw rate before and after do,
+// because machine load can change within a minute.
 func (f *fixture) rawRateAround(ctx context.Context, do func() error) (float64, error) {
 	before, err := f.rawRate(ctx, sampleSize)
 	if err != nil {
@@ -219,6 +215,6 @@ func (f *fixture) rawRateAround(ctx context.Context, do func() error) (float64, 
 		return 0, err
 	}
 	after, err := f.rawRate(ctx, sampleSize)
-	f.env.Logf("%.0f raw status writes a second before, %.0f after", before, after)
+	f.env.Logf("%.0f raw status writes/s before, %.0f after", before, after)
 	return 2 / (1/before + 1/after), err
 }

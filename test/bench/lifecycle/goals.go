@@ -1,6 +1,6 @@
-// Package lifecycle measures what the lives of very many Subscriptions cost:
-// the product as a process of its own, with the defaults of its flags, on a real
-// API server and a real database.
+// Package lifecycle benchmarks the activation and deactivation of many
+// Subscriptions. The controller runs as a separate process with default flags,
+// against a real API server and database.
 package lifecycle
 
 import (
@@ -17,23 +17,20 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench"
 )
 
-// Sizes at scale 1, and the sample for the raw rate.
+// Workload sizes at scale 1. sampleSize, for the raw write rate, is not scaled.
 const (
 	bulkSize   = 2_000
 	familySize = 2_000
 	chainSize  = 200
 	sampleSize = 1_000
 
-	// subscriptionsPerOffering is how many Subscriptions of the crowd share an Offering.
 	subscriptionsPerOffering = 10
 
-	// memoryLimit is for ten thousand Subscriptions, in MiB, whatever the scale.
+	// memoryLimit is the budget for 10,000 Subscriptions, in MiB. It is not scaled.
 	memoryLimit = 130
 )
 
-// Goals are those of the performance page from P7 to P12, and two that others
-// have missed: R4 and R5. Those with one number and several letters are read off
-// one measurement, and so are all that are about a crowd.
+// Goals returns P7 to P12, R4 and R5. They share three measurements.
 func Goals() []bench.Goal {
 	bulk, family, chain := once(measureBulk), once(measureFamily), once(measureChain)
 	goal := func(id, title, ratio string, must float64, results func(context.Context, *bench.Env) (map[string]bench.Measurement, error)) bench.Goal {
@@ -43,23 +40,23 @@ func Goals() []bench.Goal {
 		}}
 	}
 	return []bench.Goal{
-		goal("P12", "new Subscriptions become ready", "time by that of two raw status writes each", 2, bulk),
-		goal("P12w", "writes of a new Subscription", "writes by Subscriptions", 3, bulk),
-		goal("P11", "start with settled Subscriptions", "seconds until all were looked at by 20 s", 1, bulk),
-		goal("P11w", "writes at that start", "writes by Subscriptions", 0, bulk),
-		goal("P10", "memory with Subscriptions", "peak by 130 MiB", 1, bulk),
-		goal("P7", "a look at what is settled", "writes and statements by looks", 0, bulk),
-		goal("R4", "a newcomer among everybody idle is Ready", "seconds from its creation by 5 s", 1, bulk),
-		goal("R5", "connections of a whole pass", "sessions with the database by 10", 1, bulk),
-		goal("P8", "a family loses its only provider", "time by that of as many raw status writes", 2, family),
-		goal("P8r", "looks in that cascade", "reconciles by members", 3, family),
-		goal("P8w", "writes in that cascade", "writes by members", 1.2, family),
-		goal("P9r", "looks when a chain ends from its top", "reconciles by members", 3, chain),
-		goal("P9w", "writes when a chain ends from its top", "writes by members", 1.2, chain),
+		goal("P12", "time to activate new Subscriptions", "duration / duration of two raw status writes per Subscription", 2, bulk),
+		goal("P12w", "writes per new Subscription", "writes / Subscriptions", 3, bulk),
+		goal("P11", "cold start with up-to-date Subscriptions", "time until all are reconciled / 20 s", 1, bulk),
+		goal("P11w", "writes during a cold start", "writes / Subscriptions", 0, bulk),
+		goal("P10", "controller memory", "peak anonymous memory / 130 MiB", 1, bulk),
+		goal("P7", "cost of reconciling up-to-date Subscriptions", "API writes and SQL statements / reconciles", 0, bulk),
+		goal("R4", "activation latency among idle Subscriptions", "time from creation to Ready / 5 s", 1, bulk),
+		goal("R5", "database sessions opened by the controller", "sessions / 10", 1, bulk),
+		goal("P8", "cascade after a family loses its only provider", "duration / duration of one raw status write per member", 2, family),
+		goal("P8r", "reconciles in a family cascade", "reconciles / members", 3, family),
+		goal("P8w", "writes in a family cascade", "writes / members", 1.2, family),
+		goal("P9r", "reconciles in a chain cascade", "reconciles / members", 3, chain),
+		goal("P9w", "writes in a chain cascade", "writes / members", 1.2, chain),
 	}
 }
 
-// once measures at the first asking.
+// once runs measure on first use and caches its results.
 func once(measure func(context.Context, *fixture) (map[string]bench.Measurement, error)) func(context.Context, *bench.Env) (map[string]bench.Measurement, error) {
 	var (
 		first   sync.Once
@@ -81,14 +78,15 @@ func once(measure func(context.Context, *fixture) (map[string]bench.Measurement,
 	}
 }
 
-// measureBulk brings up a crowd, looks at all of it, and starts once more.
+// measureBulk creates many Subscriptions, reconciles them again and restarts the
+// controller.
 func measureBulk(ctx context.Context, f *fixture) (map[string]bench.Measurement, error) {
 	n := f.env.Scaled(bulkSize)
 	rate, err := f.rawRate(ctx, sampleSize)
 	if err != nil {
 		return nil, err
 	}
-	f.env.Logf("%.0f raw status writes a second", rate)
+	f.env.Logf("%.0f raw status writes/s", rate)
 	if err := f.startProvider(ctx); err != nil {
 		return nil, err
 	}
@@ -122,10 +120,10 @@ func measureBulk(ctx context.Context, f *fixture) (map[string]bench.Measurement,
 	delta, size := after.since(before), float64(n)
 	results := map[string]bench.Measurement{
 		"P12": {Value: took.Seconds(), Baseline: 2 * size / rate, Unit: "s", Notes: []string{
-			fmt.Sprintf("%d Subscriptions; applying them took %.1f s of it", n, applied.Seconds()),
-			fmt.Sprintf("the server takes %.0f status writes a second from %d hands", rate, workers),
+			fmt.Sprintf("%d Subscriptions; creating them took %.1f s", n, applied.Seconds()),
+			fmt.Sprintf("the API server sustains %.0f status writes/s from %d workers", rate, workers),
 		}},
-		"P12w": {Value: delta.writes, Baseline: size, Unit: "writes", Notes: []string{fmt.Sprintf("%.2f looks each", delta.reconciles/size)}},
+		"P12w": {Value: delta.writes, Baseline: size, Unit: "writes", Notes: []string{fmt.Sprintf("%.2f reconciles per Subscription", delta.reconciles/size)}},
 	}
 	if results["P7"], err = f.measureResync(ctx, n); err != nil {
 		return nil, err
@@ -142,8 +140,8 @@ func measureBulk(ctx context.Context, f *fixture) (map[string]bench.Measurement,
 	return results, f.measureStart(ctx, n+1, results)
 }
 
-// measureResync makes the product look at everybody, by an edit that concerns
-// nothing it keeps.
+// measureResync triggers a reconcile of every Subscription by changing an
+// irrelevant annotation.
 func (f *fixture) measureResync(ctx context.Context, n int) (bench.Measurement, error) {
 	before, err := f.count(ctx)
 	if err != nil {
@@ -161,17 +159,17 @@ func (f *fixture) measureResync(ctx context.Context, n int) (bench.Measurement, 
 	}
 	after, err := f.count(ctx)
 	delta := after.since(before)
-	writes := delta.writes - float64(n) // Ours.
+	writes := delta.writes - float64(n) // Exclude the patches above.
 	queried := 0.0
-	if delta.lastStatement > 0 { // Less: what was last has gone with its connection.
+	if delta.lastStatement > 0 { // Negative if the connection that ran the last statement has closed.
 		queried = 1
 	}
 	return bench.Measurement{Value: writes + queried, Baseline: delta.reconciles, Unit: "writes and statements", Notes: []string{
-		fmt.Sprintf("%.0f looks, %.0f writes, a statement: %t", delta.reconciles, writes, queried > 0),
+		fmt.Sprintf("%.0f reconciles, %.0f writes, SQL sent: %t", delta.reconciles, writes, queried > 0),
 	}}, err
 }
 
-// measureStart starts the product anew.
+// measureStart measures a cold start with n existing Subscriptions.
 func (f *fixture) measureStart(ctx context.Context, n int, results map[string]bench.Measurement) error {
 	before, err := f.writes(ctx)
 	if err != nil {
@@ -181,7 +179,7 @@ func (f *fixture) measureStart(ctx context.Context, n int, results map[string]be
 	if err := f.startProvider(ctx); err != nil {
 		return err
 	}
-	err = f.wait(ctx, "a look at everybody", func(ctx context.Context) (bool, error) {
+	err = f.wait(ctx, "a reconcile of every Subscription", func(ctx context.Context) (bool, error) {
 		done, err := f.reconciles(ctx)
 		return done >= float64(n), err
 	})
@@ -205,14 +203,15 @@ func (f *fixture) measureStart(ctx context.Context, n int, results map[string]be
 	return err
 }
 
-// measureFamily has a root, the only node, and a crowd that requires one.
+// measureFamily deletes the only Subscription that covers the other members'
+// requirement.
 func measureFamily(ctx context.Context, f *fixture) (map[string]bench.Measurement, error) {
 	n := f.env.Scaled(familySize)
 	return f.measureCascade(ctx, "P8", n, "node-1", []*v1alpha1.Subscription{subscription("root", "", "suite"), subscription("node-1", "root", "node")},
 		func(i int) *v1alpha1.Subscription { return subscription(fmt.Sprintf("s-%d", i), "root", "part") })
 }
 
-// measureChain has each below the one before.
+// measureChain deletes the root of a chain of parents.
 func measureChain(ctx context.Context, f *fixture) (map[string]bench.Measurement, error) {
 	n := f.env.Scaled(chainSize)
 	return f.measureCascade(ctx, "P9", n, "s-0", []*v1alpha1.Subscription{subscription("s-0", "", "plain")},
@@ -221,8 +220,7 @@ func measureChain(ctx context.Context, f *fixture) (map[string]bench.Measurement
 		})
 }
 
-// measureCascade brings up a family, deletes one of those that hold it up, and waits
-// until n have ended for it.
+// measureCascade compares runCascade with the raw write rate.
 func (f *fixture) measureCascade(ctx context.Context, id string, n int, deleted string, first []*v1alpha1.Subscription, other func(i int) *v1alpha1.Subscription) (map[string]bench.Measurement, error) {
 	var took time.Duration
 	var delta counters
@@ -233,14 +231,15 @@ func (f *fixture) measureCascade(ctx context.Context, id string, n int, deleted 
 	size := float64(n)
 	return map[string]bench.Measurement{
 		id: {Value: took.Seconds(), Baseline: size / rate, Unit: "s", Notes: []string{
-			fmt.Sprintf("%d members; the server takes %.0f status writes a second from %d hands", n, rate, workers),
+			fmt.Sprintf("%d members; the API server sustains %.0f status writes/s from %d workers", n, rate, workers),
 		}},
 		id + "r": {Value: delta.reconciles, Baseline: size, Unit: "reconciles", Notes: []string{fmt.Sprintf("%d members, in %.1f s", n, took.Seconds())}},
 		id + "w": {Value: delta.writes, Baseline: size, Unit: "writes"},
 	}, err
 }
 
-// runCascade returns how long the end of the family took, and what was done for it.
+// runCascade activates a family, deletes one member and measures the deactivation
+// of its n dependents.
 func (f *fixture) runCascade(ctx context.Context, n int, deleted string, first []*v1alpha1.Subscription, other func(i int) *v1alpha1.Subscription) (took time.Duration, delta counters, err error) {
 	if err := f.startProvider(ctx); err != nil {
 		return 0, counters{}, err
@@ -268,7 +267,7 @@ func (f *fixture) runCascade(ctx context.Context, n int, deleted string, first [
 	if err := f.Delete(ctx, subscription(deleted, "", "plain")); err != nil {
 		return 0, counters{}, err
 	}
-	if err := f.waitForStates(ctx, "the family to end", func(s states) bool { return s.deactivated >= n }); err != nil {
+	if err := f.waitForStates(ctx, "the family to deactivate", func(s states) bool { return s.deactivated >= n }); err != nil {
 		return 0, counters{}, err
 	}
 	took = f.clock.Since(start)
@@ -281,7 +280,7 @@ func (f *fixture) runCascade(ctx context.Context, n int, deleted string, first [
 	}
 	s, err := f.states(ctx)
 	if err == nil && s.deactivated != n+1 {
-		err = fmt.Errorf("%d have ended, not %d", s.deactivated, n+1)
+		err = fmt.Errorf("%d Subscriptions are deactivated, want %d", s.deactivated, n+1)
 	}
 	return took, after.since(before), err
 }

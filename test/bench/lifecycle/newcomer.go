@@ -15,18 +15,19 @@ import (
 )
 
 const (
-	// activationLimit is how long a newcomer may wait, in seconds, and glance how
-	// often it is looked at.
+	// activationLimit is the budget for one activation, in seconds.
 	activationLimit = 5
 	activationPoll  = 10 * time.Millisecond
 
-	// sessionLimit is how often the product may connect, whatever it has to mirror.
+	// sessionLimit is the budget for database sessions, for any number of
+	// Subscriptions.
 	sessionLimit = 10
 )
 
-// measureActivation has one more Subscription come to n that have nothing to do.
+// measureActivation times the activation of one Subscription while n others are
+// idle.
 func (f *fixture) measureActivation(ctx context.Context, n int, offering string) (bench.Measurement, error) {
-	s := subscription("newcomer", "", offering)
+	s := subscription("additional", "", offering)
 	start := f.clock.Now()
 	if err := f.Create(ctx, s); err != nil {
 		return bench.Measurement{}, fmt.Errorf("cannot create a Subscription: %w", err)
@@ -37,16 +38,16 @@ func (f *fixture) measureActivation(ctx context.Context, n int, offering string)
 	})
 	took := f.clock.Since(start)
 	if err != nil {
-		return bench.Measurement{}, fmt.Errorf("waiting for the newcomer to be Ready: %w", err)
+		return bench.Measurement{}, fmt.Errorf("cannot wait for the new Subscription to be Ready: %w", err)
 	}
 	return bench.Measurement{Value: took.Seconds(), Baseline: activationLimit, Unit: "s", Notes: []string{
-		fmt.Sprintf("among %d Subscriptions, all of them settled", n),
+		fmt.Sprintf("among %d up-to-date Subscriptions", n),
 	}}, f.waitForIdle(ctx)
 }
 
-// measureSessions tells how often the product, which has ended, has connected to
-// its database since that was made, to mirror n Subscriptions. The server has
-// counted a session at the latest when it is gone.
+// measureSessions counts the database sessions that the controller opened to
+// mirror n Subscriptions. The controller must have stopped: PostgreSQL may not
+// count a session until it ends.
 func (f *fixture) measureSessions(ctx context.Context, n int) (bench.Measurement, error) {
 	var sessions, mirrored float64
 	err := f.query(ctx, func(c *pgx.Conn) error {
@@ -64,18 +65,18 @@ func (f *fixture) measureSessions(ctx context.Context, n int) (bench.Measurement
 		return bench.Measurement{}, fmt.Errorf("cannot count the sessions: %w", err)
 	}
 
-	c, err := pgx.Connect(ctx, f.dsn) // Too late to be counted.
+	c, err := pgx.Connect(ctx, f.dsn) // Connect only now, so that this session is not counted.
 	if err != nil {
 		return bench.Measurement{}, errors.New("cannot connect to the database")
 	}
 	err = c.QueryRow(ctx, "SELECT count(DISTINCT uid)::float8 FROM subscriptions").Scan(&mirrored)
 	if err = errors.Join(err, c.Close(ctx)); err != nil {
-		return bench.Measurement{}, fmt.Errorf("cannot count what is mirrored: %w", err)
+		return bench.Measurement{}, fmt.Errorf("cannot count the mirrored Subscriptions: %w", err)
 	}
 	if int(mirrored) != n {
-		return bench.Measurement{}, fmt.Errorf("%.0f Subscriptions are mirrored, not %d", mirrored, n)
+		return bench.Measurement{}, fmt.Errorf("%.0f Subscriptions are mirrored, want %d", mirrored, n)
 	}
 	return bench.Measurement{Value: sessions, Baseline: sessionLimit, Unit: "sessions", Notes: []string{
-		fmt.Sprintf("%d Subscriptions were mirrored, from the upgrade of the schema to the last goodbye", n),
+		fmt.Sprintf("%d Subscriptions mirrored; counted from schema migration to shutdown", n),
 	}}, nil
 }

@@ -18,17 +18,17 @@ import (
 )
 
 const (
-	// statusLimit is what a status may take as JSON, in bytes.
+	// statusLimit is the budget for a status, in bytes of JSON.
 	statusLimit = 4000
 
-	// runs of the charge collector, more than a history keeps.
+	// runs is enough charge runs to overflow the execution history.
 	runs = v1alpha1.MaxExecutionHistory + 2
 )
 
-// StatusSize is P15.
+// StatusSize returns P15.
 func StatusSize() []bench.Goal {
 	return []bench.Goal{{
-		ID: "P15", Title: "status of a Subscription with five meters", Ratio: "bytes of JSON by 4,000; no history is longer than ten", Target: 1, AtMost: true,
+		ID: "P15", Title: "status size of a Subscription with five meters", Ratio: "bytes of JSON / 4,000; the execution history must stop at 10 entries", Target: 1, AtMost: true,
 		Run: func(ctx context.Context, env *bench.Env) (m bench.Measurement, err error) {
 			f, err := newFixture(ctx, env)
 			if err != nil {
@@ -43,8 +43,8 @@ func StatusSize() []bench.Goal {
 	}}
 }
 
-// measureStatus has one Subscription with all there is to say about it: a parent,
-// a requirement, a fee and every meter, charged for hours of every unit.
+// measureStatus builds the largest typical status: a Subscription with a parent, a
+// requirement, a fee and usage on every meter.
 func (f *fixture) measureStatus(ctx context.Context) (bench.Measurement, error) {
 	metered := offering("metered", "node")
 	metered.Spec.Pricing = v1alpha1.Pricing{
@@ -87,7 +87,7 @@ func (f *fixture) measureStatus(ctx context.Context) (bench.Measurement, error) 
 	return f.statusSize(ctx)
 }
 
-// seedUsage plants usage of every kind in the hours of the runs.
+// seedUsage inserts usage for every meter in the hours to be charged.
 func (f *fixture) seedUsage(ctx context.Context, first time.Time) error {
 	cfg, err := pgx.ParseConfig(f.dsn)
 	if err != nil {
@@ -101,7 +101,7 @@ func (f *fixture) seedUsage(ctx context.Context, first time.Time) error {
 		fmt.Sprintf("SELECT finops_ensure_months('%s', '%s')", first.Format(time.RFC3339), first.Add(2*runs*time.Hour).Format(time.RFC3339)),
 		`INSERT INTO pricebooks (cluster_id, namespace, name, uid, generation, currency, content_hash,
 		        cpu_hour_micros, gpu_hour_micros, ram_gb_hour_micros, pv_gb_hour_micros, network_gib_micros)
-		 VALUES ('default', 'tenant', 'tariff', gen_random_uuid(), 1, 'EUR', 'planted', 31000, 2500000, 4000, 100, 90000)`,
+		 VALUES ('default', 'tenant', 'tariff', gen_random_uuid(), 1, 'EUR', 'seeded', 31000, 2500000, 4000, 100, 90000)`,
 		fmt.Sprintf(`INSERT INTO provider_allocations (cluster_id, aggregation, hour, namespace, name, pod, controller, controller_kind,
 		        alloc_start, alloc_end, collected_at, is_finalized, cpu_core_usage_avg, gpu_count, gpu_usage_avg, ram_bytes_usage_avg, pv_byte_hours,
 		        network_transfer_bytes, network_receive_bytes, pricebook_id, currency)
@@ -110,14 +110,15 @@ func (f *fixture) seedUsage(ctx context.Context, first time.Time) error {
 		   FROM generate_series('%s'::timestamptz, '%s'::timestamptz, interval '1 hour') AS h`, first.Format(time.RFC3339), first.Add(runs*time.Hour).Format(time.RFC3339)),
 	} {
 		if _, err = c.Exec(ctx, sql); err != nil {
-			err = fmt.Errorf("cannot plant usage: %w", err)
+			err = fmt.Errorf("cannot seed usage: %w", err)
 			break
 		}
 	}
 	return errors.Join(err, c.Close(ctx))
 }
 
-// charge runs the charge collector for an hour, a minute after it.
+// charge starts a charge run for the pinned hour, with the clock one minute past
+// it.
 func (f *fixture) charge(ctx context.Context, pinned time.Time) error {
 	offset := pinned.Add(time.Minute).Sub(f.clock.Now()).Round(time.Second)
 	cmd := exec.CommandContext(ctx, f.binary, "--mode=collectionjob", "--clock-offset="+offset.String()) //nolint:gosec // A path of our own.
@@ -146,14 +147,14 @@ func (f *fixture) statusSize(ctx context.Context) (bench.Measurement, error) {
 		entries = max(entries, len(c.Breakdown))
 	}
 	if entries != 6 {
-		return bench.Measurement{}, fmt.Errorf("the costs are made of %d parts, want a fee and five meters: %s", entries, text)
+		return bench.Measurement{}, fmt.Errorf("the cost breakdown has %d entries, want a fee and five meters: %s", entries, text)
 	}
 	if n := len(j.Status.ExecutionHistory); n != v1alpha1.MaxExecutionHistory {
 		return bench.Measurement{}, fmt.Errorf("the history has %d entries after %d runs, want %d", n, runs, v1alpha1.MaxExecutionHistory)
 	}
 	history, err := json.Marshal(j.Status)
 	return bench.Measurement{Value: float64(len(text)), Baseline: statusLimit, Unit: "bytes", Notes: []string{
-		fmt.Sprintf("%d summaries of %d parts each, %d conditions", len(s.Status.Costs), entries, len(s.Status.Conditions)),
-		fmt.Sprintf("after %d runs the status of their CostJob has %d entries, %d bytes", runs, len(j.Status.ExecutionHistory), len(history)),
+		fmt.Sprintf("%d cost buckets with %d entries each, %d conditions", len(s.Status.Costs), entries, len(s.Status.Conditions)),
+		fmt.Sprintf("after %d runs, the CostJob status has %d history entries and %d bytes", runs, len(j.Status.ExecutionHistory), len(history)),
 	}}, err
 }

@@ -61,13 +61,13 @@ func newFixture(ctx context.Context, env *bench.Env) (f *fixture, err error) {
 		}
 	}()
 	if f.dir, err = os.MkdirTemp("", "finops-bench-"); err != nil {
-		return f, fmt.Errorf("cannot make a folder: %w", err)
+		return f, fmt.Errorf("cannot create a temporary directory: %w", err)
 	}
 	f.binary = filepath.Join(f.dir, "provider-finops")
 	build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags=-s -w", "-o", f.binary, "./cmd/provider") //nolint:gosec // A path of our own.
 	build.Env = append(os.Environ(), "CGO_ENABLED=0")
 	if out, err := build.CombinedOutput(); err != nil {
-		return f, fmt.Errorf("cannot build the product: %w: %s", err, out)
+		return f, fmt.Errorf("cannot build the provider: %w: %s", err, out)
 	}
 	if err := f.startServer(); err != nil {
 		return f, err
@@ -93,7 +93,7 @@ func (f *fixture) startServer() error {
 	}
 	cfg.QPS, cfg.Burst = clientRate, clientRate
 	if f.Client, err = client.New(cfg, client.Options{Scheme: scheme}); err != nil {
-		return fmt.Errorf("cannot make a client: %w", err)
+		return fmt.Errorf("cannot create a client: %w", err)
 	}
 	user, err := f.server.AddUser(envtest.User{Name: "provider", Groups: []string{"system:masters"}}, nil)
 	if err != nil {

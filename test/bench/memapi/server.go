@@ -17,7 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// A Resource is a kind of objects that the server knows.
+// A Resource is an API resource to serve.
 type Resource struct {
 	Group, Version, Plural, Kind string
 	ClusterScoped                bool
@@ -37,14 +37,14 @@ func (r Resource) apiVersion() string {
 	return r.Group + "/" + r.Version
 }
 
-// A Server serves.
+// A Server is a running in-memory API server.
 type Server struct {
 	http      *httptest.Server
 	store     *store
 	resources []Resource
 }
 
-// Start serves some kinds on loopback.
+// Start serves the resources on a loopback port.
 func Start(resources ...Resource) *Server {
 	s := &Server{store: &store{collections: map[string]*collection{}}, resources: resources}
 	mux := http.NewServeMux()
@@ -56,30 +56,29 @@ func Start(resources ...Resource) *Server {
 	return s
 }
 
-// URL is where it is.
+// URL returns the server's base URL.
 func (s *Server) URL() string { return s.http.URL }
 
-// Close ends it and every watch.
+// Close ends all watches and stops the server.
 func (s *Server) Close() {
 	s.http.CloseClientConnections()
 	s.http.Close()
 }
 
-// Add stores an object without being asked over HTTP.
+// Add stores an object directly, including its status.
 func (s *Server) Add(plural string, o map[string]any) error {
 	_, err := s.store.create(plural, o)
 	return err
 }
 
-// Writes are how often an object of a kind was changed or told to go, creations
-// aside.
+// Writes returns the number of updates, patches and deletions of a resource.
 func (s *Server) Writes(plural string) int {
 	s.store.mu.Lock()
 	defer s.store.mu.Unlock()
 	return s.store.collection(plural).writes
 }
 
-// Count tells how many objects of a kind have something.
+// Count returns the number of matching objects of a resource.
 func (s *Server) Count(plural string, matches func(o map[string]any) bool) int {
 	all, _ := s.store.list(plural, func(o object) bool { return matches(o) })
 	return len(all)
@@ -103,7 +102,7 @@ func (s *Server) discover(mux *http.ServeMux) {
 			Verbs: metav1.Verbs{"get", "list", "watch", "create", "update", "patch", "delete"},
 		})
 	}
-	delete(groups, "") // The core is no group.
+	delete(groups, "") // The core group is served under /api.
 	all := metav1.APIGroupList{TypeMeta: metav1.TypeMeta{Kind: "APIGroupList", APIVersion: "v1"}}
 	for _, name := range slices.Sorted(maps.Keys(groups)) {
 		g := groups[name]
@@ -161,7 +160,7 @@ func (s *Server) create(w http.ResponseWriter, req *http.Request, r Resource) {
 		return
 	}
 	if !strings.Contains(req.Header.Get("Content-Type"), "json") {
-		// Events come as Protobuf. They are no state, and are thrown away.
+		// Only Events are sent as Protobuf. Discard them.
 		writeJSON(w, http.StatusCreated, map[string]any{"apiVersion": r.apiVersion(), "kind": r.Kind, "metadata": map[string]any{}})
 		return
 	}
@@ -175,7 +174,7 @@ func (s *Server) create(w http.ResponseWriter, req *http.Request, r Resource) {
 	writeResult(w, http.StatusCreated, o, err)
 }
 
-// update replaces or patches an object, or its status alone.
+// update handles PUT and PATCH of an object or its status.
 func (s *Server) update(w http.ResponseWriter, req *http.Request, r Resource, subresource string) {
 	text, err := io.ReadAll(req.Body)
 	if err != nil {
@@ -213,7 +212,7 @@ func (s *Server) update(w http.ResponseWriter, req *http.Request, r Resource, su
 	writeResult(w, http.StatusOK, o, err)
 }
 
-// incrementGeneration generation is what the state that is wanted makes, and a deletion.
+// incrementGeneration is called on a spec change and on deletion.
 func incrementGeneration(o object) {
 	generation, _ := o.meta()["generation"].(float64)
 	o.meta()["generation"] = generation + 1
@@ -231,7 +230,7 @@ func (s *Server) list(w http.ResponseWriter, req *http.Request, r Resource) {
 	}
 	all, version := s.store.list(r.Plural, matches)
 	items := make([]object, 0, len(all))
-	from, _ := strconv.Atoi(req.URL.Query().Get("continue")) // Empty is the beginning.
+	from, _ := strconv.Atoi(req.URL.Query().Get("continue")) // An empty token means the first page.
 	limit, err := strconv.Atoi(req.URL.Query().Get("limit"))
 	if err != nil || limit == 0 {
 		limit = len(all)
@@ -252,13 +251,12 @@ func (s *Server) list(w http.ResponseWriter, req *http.Request, r Resource) {
 	writeJSON(w, http.StatusOK, map[string]any{"kind": kind, "apiVersion": apiVersion, "metadata": m, "items": items})
 }
 
-// wantsMetadataOnly tells whether only the metadata of objects is asked for.
 func wantsMetadataOnly(req *http.Request) bool {
 	return strings.Contains(req.Header.Get("Accept"), "PartialObjectMetadata")
 }
 
-// parseSelector reads which objects are asked for. Field selectors are paths with
-// one value each.
+// parseSelector returns a filter for the request's namespace and field selector.
+// Only equality is supported.
 func parseSelector(req *http.Request) (func(object) bool, error) {
 	namespace, fields := req.PathValue("namespace"), map[string]string{}
 	if selector := req.URL.Query().Get("fieldSelector"); selector != "" {
@@ -296,11 +294,11 @@ func fieldValue(o map[string]any, path string) string {
 	return text
 }
 
-// watch tells changes for as long as the client listens.
+// watch streams events until the client disconnects.
 func (s *Server) watch(w http.ResponseWriter, req *http.Request, r Resource, matches func(object) bool) {
 	version, err := strconv.Atoi(req.URL.Query().Get("resourceVersion"))
 	if err != nil || req.URL.Query().Get("sendInitialEvents") != "" {
-		// The client lists then, as with servers that cannot stream a list.
+		// Streaming lists are unsupported; the client falls back to LIST.
 		writeJSON(w, http.StatusUnprocessableEntity, status(http.StatusUnprocessableEntity, metav1.StatusReasonInvalid, "list first"))
 		return
 	}
@@ -359,7 +357,7 @@ func writeError(w http.ResponseWriter, err error) {
 
 func status(code int, reason metav1.StatusReason, message string) metav1.Status {
 	return metav1.Status{
-		TypeMeta: metav1.TypeMeta{Kind: "Status", APIVersion: "v1"}, Status: metav1.StatusFailure, Code: int32(code), Reason: reason, Message: message, //nolint:gosec // A code of three digits.
+		TypeMeta: metav1.TypeMeta{Kind: "Status", APIVersion: "v1"}, Status: metav1.StatusFailure, Code: int32(code), Reason: reason, Message: message, //nolint:gosec // HTTP status codes fit in int32.
 	}
 }
 
@@ -371,5 +369,5 @@ func writeJSON(w http.ResponseWriter, code int, o any) {
 	}
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(code)
-	_, _ = w.Write(text) // A client that has gone needs no answer.
+	_, _ = w.Write(text) // Fails only if the client disconnected.
 }

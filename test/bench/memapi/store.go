@@ -1,8 +1,6 @@
-// Package memapi is an API server in memory, as far as the product needs one: it
-// stores, lists and watches objects, guards resourceVersions and finalizers, and
-// costs next to nothing. What is measured against it grows as the product grows,
-// not as the server does. It checks and defaults nothing: how the product behaves
-// on a real API server is measured elsewhere.
+// Package memapi is a minimal in-memory Kubernetes API server for benchmarks that
+// a real one would dominate. It stores, lists and watches objects, and honours
+// resourceVersions and finalizers. It does no validation or defaulting.
 package memapi
 
 import (
@@ -16,14 +14,13 @@ import (
 	"time"
 )
 
-// What a write is refused for.
 var (
 	errNotFound = errors.New("not found")
 	errExists   = errors.New("already exists")
 	errConflict = errors.New("the object has been modified")
 )
 
-// An object is JSON, as it travels.
+// An object is a decoded JSON object.
 type object map[string]any
 
 func (o object) child(name string) object {
@@ -44,19 +41,19 @@ func (o object) text(field string) string {
 
 func (o object) key() string { return o.meta().text("namespace") + "/" + o.meta().text("name") }
 
-// A event is what a watch tells.
+// An event is a watch event.
 type event struct {
 	Type    string
 	Object  object
 	version int
 }
 
-// A collection holds the objects of one resource. What was stored is never
-// changed: every write stores another object.
+// A collection holds the objects of one resource. Stored objects are immutable:
+// every write stores a copy.
 type collection struct {
 	objects map[string]object
 	events  []event
-	notify  chan struct{} // Closed when there are more changes.
+	notify  chan struct{} // Closed and replaced on every event.
 	writes  int
 }
 
@@ -77,7 +74,8 @@ func (s *store) collection(resource string) *collection {
 	return c
 }
 
-// commit stores an object, or forgets it if it has to go, and tells the watches.
+// commit stores an object and notifies watchers. It removes a deleted object that
+// has no finalizers.
 func (s *store) commit(resource, kind string, o object) object {
 	s.version++
 	m := o.meta()
@@ -111,7 +109,7 @@ func (s *store) create(resource string, o object) (object, error) {
 	return s.commit(resource, "ADDED", o), nil
 }
 
-// mutate replaces an object by what change makes of a copy of it.
+// update applies mutate to a copy of the object and stores the copy.
 func (s *store) update(resource, key string, mutate func(object) error) (object, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -130,7 +128,8 @@ func (s *store) update(resource, key string, mutate func(object) error) (object,
 	return s.commit(resource, "MODIFIED", after), nil
 }
 
-// list returns the objects that are wanted, by name, and the version they are of.
+// list returns the matching objects, sorted by key, and the current
+// resourceVersion.
 func (s *store) list(resource string, matches func(object) bool) ([]object, int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -151,7 +150,8 @@ func (s *store) get(resource, key string) (object, bool) {
 	return o, ok
 }
 
-// since returns what changed after a version, and what to wait for if nothing did.
+// since returns the events after version and a channel that closes on the next
+// event.
 func (s *store) since(resource string, version int) ([]event, <-chan struct{}) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -176,7 +176,7 @@ func decode(text []byte) (object, error) {
 	return o, nil
 }
 
-// merge is a JSON merge patch (RFC 7396).
+// merge applies a JSON merge patch (RFC 7396).
 func merge(into, patch object) {
 	for name, value := range patch {
 		switch v := value.(type) {

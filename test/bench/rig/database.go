@@ -22,7 +22,7 @@ func Database(ctx context.Context, env *bench.Env, name string) (_ *pgxpool.Pool
 	defer admin.Close(ctx) //nolint:errcheck // It served its purpose.
 	name = fmt.Sprintf("bench_%s_%d_%d", name, os.Getpid(), time.Now().UnixNano())
 	if _, err := admin.Exec(ctx, "CREATE DATABASE "+name); err != nil {
-		return nil, nil, fmt.Errorf("cannot make a database: %w", err)
+		return nil, nil, fmt.Errorf("cannot create a database: %w", err)
 	}
 	config := admin.Config().Copy()
 	dsn := fmt.Sprintf("host=%s port=%d user=%s password='%s' dbname=%s sslmode=disable", config.Host, config.Port, config.User, config.Password, name)
@@ -45,7 +45,7 @@ func Database(ctx context.Context, env *bench.Env, name string) (_ *pgxpool.Pool
 	return pool, drop, nil
 }
 
-// Checkpoint has the server write what it owes, so that no run pays for another.
+// Checkpoint flushes dirty buffers, so that a run does not pay for earlier writes.
 func Checkpoint(ctx context.Context, pool *pgxpool.Pool) error {
 	if _, err := pool.Exec(ctx, "CHECKPOINT"); err != nil {
 		return fmt.Errorf("cannot write a checkpoint: %w", err)

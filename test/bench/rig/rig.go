@@ -1,6 +1,4 @@
-// Package rig is what the goals about processes share: the product's binary as it
-// is shipped, a folder and databases to use up, and a look at what a run of it
-// took.
+// Package runner builds the provider, runs it and measures its resource usage.
 package rig
 
 import (
@@ -15,7 +13,7 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench"
 )
 
-// A Runner is the product's binary and a folder to work in.
+// A Runner holds the provider binary and a temporary directory.
 type Runner struct {
 	Env *bench.Env
 	Dir string
@@ -24,32 +22,32 @@ type Runner struct {
 	name   string
 }
 
-// New builds the binary. The name is for what is left behind should the machine
-// fail.
+// New builds the provider from the working directory. name identifies the
+// temporary directory.
 func New(ctx context.Context, env *bench.Env, name string) (*Runner, error) {
 	folder, err := os.MkdirTemp("", "bench-"+name+"-")
 	if err != nil {
-		return nil, fmt.Errorf("cannot make a folder: %w", err)
+		return nil, fmt.Errorf("cannot create a temporary directory: %w", err)
 	}
 	r := &Runner{Env: env, Dir: folder, name: name, binary: filepath.Join(folder, "provider-finops")}
-	build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags=-s -w", "-o", r.binary, "./cmd/provider") //nolint:gosec // Our own.
-	build.Env = append(os.Environ(), "CGO_ENABLED=0")                                                                 // As it is shipped.
+	build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags=-s -w", "-o", r.binary, "./cmd/provider") //nolint:gosec // The arguments are not user input.
+	build.Env = append(os.Environ(), "CGO_ENABLED=0")                                                                 // As in the released image.
 	if out, err := build.CombinedOutput(); err != nil {
 		r.Close()
-		return nil, fmt.Errorf("cannot build the product: %w\n%s", err, out)
+		return nil, fmt.Errorf("cannot build the provider: %w\n%s", err, out)
 	}
 	return r, nil
 }
 
-// Close removes the folder.
+// Close removes the temporary directory.
 func (r *Runner) Close() {
 	if err := os.RemoveAll(r.Dir); err != nil {
 		r.Env.Logf("cannot remove %s: %v", r.Dir, err)
 	}
 }
 
-// Kubeconfig writes how an API server without any authentication is reached, and
-// returns the name of the file.
+// Kubeconfig writes a kubeconfig for an unauthenticated API server and returns its
+// path.
 func (r *Runner) Kubeconfig(url string) (string, error) {
 	file := filepath.Join(r.Dir, "kubeconfig")
 	text := fmt.Sprintf(`{"apiVersion":"v1","kind":"Config","current-context":"bench","contexts":[{"name":"bench","context":{"cluster":"bench","user":"bench"}}],`+
@@ -60,16 +58,16 @@ func (r *Runner) Kubeconfig(url string) (string, error) {
 	return file, nil
 }
 
-// A Stats is one run of the process.
+// Stats is the resource usage of one run.
 type Stats struct {
-	Wall, CPU time.Duration // CPU of the process alone.
-	Memory    int64         // The most it ever had, in bytes.
+	Wall, CPU time.Duration
+	Memory    int64
 }
 
-// Run runs the binary with some arguments, and variables beside those of this
-// process.
+// Run runs the provider to completion. variables (NAME=value) extend the current
+// environment.
 func (r *Runner) Run(ctx context.Context, args []string, variables ...string) (Stats, error) {
-	cmd := exec.CommandContext(ctx, r.binary, args...) //nolint:gosec // Our own.
+	cmd := exec.CommandContext(ctx, r.binary, args...) //nolint:gosec // The binary was built by New.
 	cmd.Env = append(os.Environ(), variables...)
 	var log strings.Builder
 	cmd.Stdout, cmd.Stderr = &log, &log
