@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/test/bench"
-	"github.com/provider-finops/provider-finops/test/bench/rig"
+	"github.com/provider-finops/provider-finops/test/bench/runner"
 )
 
 // Workload of P3F at scale 1.
@@ -40,28 +40,28 @@ func flat(ctx context.Context, env *bench.Env) (bench.Measurement, error) {
 
 // chargeHour charges size Subscriptions for their first hour. items is the number
 // of allocation rows and must be at least size.
-func (r *fixture) chargeHour(ctx context.Context, items, size int) (rig.Stats, error) {
+func (r *fixture) chargeHour(ctx context.Context, items, size int) (runner.Stats, error) {
 	pool, drop, err := r.database(ctx, 1, items, size)
 	if err != nil {
-		return rig.Stats{}, err
+		return runner.Stats{}, err
 	}
 	defer drop()
 	_, kubeconfig, stop, err := r.serve(size)
 	if err != nil {
-		return rig.Stats{}, err
+		return runner.Stats{}, err
 	}
 	defer stop()
 	r.Env.Logf("charging %d Subscriptions for an hour of %d allocation rows", size, items)
 	p, err := r.run(ctx, kubeconfig, pool, activatedAt.Add(time.Hour))
 	if err != nil {
-		return rig.Stats{}, err
+		return runner.Stats{}, err
 	}
 	var rows int
 	if err := pool.QueryRow(ctx, "SELECT count(*) FROM subscription_charges WHERE window_start = $1", activatedAt).Scan(&rows); err != nil {
-		return rig.Stats{}, fmt.Errorf("cannot count the rows: %w", err)
+		return runner.Stats{}, fmt.Errorf("cannot count the rows: %w", err)
 	}
 	if want := 3 * size; rows != want {
-		return rig.Stats{}, fmt.Errorf("%d rows were charged, want %d", rows, want)
+		return runner.Stats{}, fmt.Errorf("%d rows were charged, want %d", rows, want)
 	}
 	return p, nil
 }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/finops/collection"
 	"github.com/provider-finops/provider-finops/test/bench"
-	"github.com/provider-finops/provider-finops/test/bench/rig"
+	"github.com/provider-finops/provider-finops/test/bench/runner"
 )
 
 // results are shared by P3C and P4.
@@ -17,7 +17,7 @@ type results struct {
 	subscriptions, items int
 	rows                 int64 // Charge rows of the first day.
 
-	idle, first, replay, large rig.Stats
+	idle, first, replay, large runner.Stats
 	statement                  time.Duration
 }
 
@@ -95,7 +95,7 @@ func (r *fixture) oneStatement(ctx context.Context, size int) (time.Duration, er
 		return 0, err
 	}
 	r.Env.Logf("writing the same rows with one statement")
-	if err := rig.Checkpoint(ctx, pool); err != nil {
+	if err := runner.Checkpoint(ctx, pool); err != nil {
 		return 0, err
 	}
 	start := time.Now()

@@ -17,12 +17,12 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/opencost"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/test/bench"
-	"github.com/provider-finops/provider-finops/test/bench/rig"
+	"github.com/provider-finops/provider-finops/test/bench/runner"
 )
 
 // fixture runs the allocation collector against fake servers.
 type fixture struct {
-	*rig.Runner
+	*runner.Runner
 
 	url        string // OpenCost's address.
 	kubeconfig string
@@ -31,7 +31,7 @@ type fixture struct {
 }
 
 func newFixture(ctx context.Context, env *bench.Env) (*fixture, error) {
-	r, err := rig.New(ctx, env, "collect")
+	r, err := runner.New(ctx, env, "collect")
 	return &fixture{Runner: r, pinned: time.Now().UTC().Truncate(time.Hour)}, err
 }
 
@@ -188,7 +188,7 @@ var (
 
 // collect runs the collector and records PostgreSQL's CPU time and WAL volume.
 func (r *fixture) collect(ctx context.Context, pool *pgxpool.Pool, variables ...string) (runStats, error) {
-	if err := rig.Checkpoint(ctx, pool); err != nil {
+	if err := runner.Checkpoint(ctx, pool); err != nil {
 		return runStats{}, err
 	}
 	from, err := walPosition(ctx, pool)
@@ -284,7 +284,7 @@ func (r *fixture) rawCopy(ctx context.Context) (runStats, error) {
 		VALUES ('default', 'finops', 'tariff', gen_random_uuid(), 1, 'EUR', 'hash')`); err != nil {
 		return runStats{}, err
 	}
-	if err := rig.Checkpoint(ctx, pool); err != nil {
+	if err := runner.Checkpoint(ctx, pool); err != nil {
 		return runStats{}, err
 	}
 	start := time.Now()
@@ -292,13 +292,13 @@ func (r *fixture) rawCopy(ctx context.Context) (runStats, error) {
 		_, err := c.Conn().PgConn().CopyFrom(ctx, file, "COPY provider_allocations FROM STDIN (FORMAT binary)")
 		return err
 	})
-	return runStats{Stats: rig.Stats{Wall: time.Since(start)}}, err
+	return runStats{Stats: runner.Stats{Wall: time.Since(start)}}, err
 }
 
 // database returns a migrated database. If backlogHours is positive, it records
 // the last collection as that many hours ago.
 func (r *fixture) database(ctx context.Context, backlogHours int) (_ *pgxpool.Pool, drop func(), err error) {
-	pool, drop, err := rig.Database(ctx, r.Env, "collect")
+	pool, drop, err := runner.Database(ctx, r.Env, "collect")
 	if err != nil {
 		return nil, nil, err
 	}

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/provider-finops/provider-finops/test/bench/rig"
+	"github.com/provider-finops/provider-finops/test/bench/runner"
 )
 
 const memoryLimit = 64 << 20
@@ -28,7 +28,7 @@ type results struct {
 
 // runStats adds PostgreSQL's resource usage to that of the collector.
 type runStats struct {
-	rig.Stats
+	runner.Stats
 
 	server time.Duration // CPU time of the collector's PostgreSQL backends.
 	wal    int64

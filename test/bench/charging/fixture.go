@@ -11,22 +11,22 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/finops/collection"
 	"github.com/provider-finops/provider-finops/test/bench"
-	"github.com/provider-finops/provider-finops/test/bench/rig"
+	"github.com/provider-finops/provider-finops/test/bench/runner"
 )
 
 // fixture runs the provider in charge mode.
-type fixture struct{ *rig.Runner }
+type fixture struct{ *runner.Runner }
 
 func newFixture(ctx context.Context, env *bench.Env) (*fixture, error) {
-	r, err := rig.New(ctx, env, "charging")
+	r, err := runner.New(ctx, env, "charging")
 	return &fixture{r}, err
 }
 
 // run starts a charge run for the pinned hour, with the clock a few seconds past
 // it.
-func (r *fixture) run(ctx context.Context, kubeconfig string, pool *pgxpool.Pool, pinned time.Time) (rig.Stats, error) {
-	if err := rig.Checkpoint(ctx, pool); err != nil {
-		return rig.Stats{}, err
+func (r *fixture) run(ctx context.Context, kubeconfig string, pool *pgxpool.Pool, pinned time.Time) (runner.Stats, error) {
+	if err := runner.Checkpoint(ctx, pool); err != nil {
+		return runner.Stats{}, err
 	}
 	offset := time.Until(pinned.Add(7 * time.Second)).Round(time.Second)
 	return r.Run(ctx, []string{"--mode=collectionjob", "--clock-offset=" + offset.String()},
@@ -49,7 +49,7 @@ func (r *fixture) database(ctx context.Context, hourCount, items, size int) (_ *
 }
 
 func database(ctx context.Context, env *bench.Env, hourCount, items, size int) (_ *pgxpool.Pool, drop func(), err error) {
-	pool, drop, err := rig.Database(ctx, env, "charging")
+	pool, drop, err := runner.Database(ctx, env, "charging")
 	if err != nil {
 		return nil, nil, err
 	}

@@ -1,5 +1,5 @@
 // Package runner builds the provider, runs it and measures its resource usage.
-package rig
+package runner
 
 import (
 	"context"

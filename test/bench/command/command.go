@@ -1,0 +1,175 @@
+// Package command implements the command line of cmd/bench.
+package command
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/go-logr/logr"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/provider-finops/provider-finops/test/bench"
+	"github.com/provider-finops/provider-finops/test/bench/charging"
+	"github.com/provider-finops/provider-finops/test/bench/collect"
+	"github.com/provider-finops/provider-finops/test/bench/growth"
+	"github.com/provider-finops/provider-finops/test/bench/lifecycle"
+)
+
+// goals returns all goals in the order they run.
+func goals() []bench.Goal {
+	return slices.Concat[[]bench.Goal](
+		collect.Goals(),
+		charging.Goals(),
+		lifecycle.Goals(),
+		lifecycle.StatusSize(),
+		growth.Goals(),
+		charging.Growth(),
+		collect.Growth(),
+	)
+}
+
+type options struct {
+	list     bool
+	only     string
+	scale    float64
+	out      string
+	document string
+}
+
+func parse(args []string) (options, error) {
+	var o options
+	set := flag.NewFlagSet("bench", flag.ContinueOnError)
+	set.BoolVar(&o.list, "list", false, "list the goals without running them")
+	set.StringVar(&o.only, "only", "", "comma-separated goals to run, such as P1,P3 (default: all)")
+	set.Float64Var(&o.scale, "scale", 1, "workload size multiplier; 1 takes about ten minutes on two cores")
+	set.StringVar(&o.out, "out", "_output", "directory for the report files bench.json and bench.svg")
+	set.StringVar(&o.document, "document", "", "instead of running, insert the last report into this Markdown file and write its chart and data next to it")
+	return o, set.Parse(args)
+}
+
+// Run executes the command. It returns an error if a goal misses its target.
+func Run(ctx context.Context, args []string) error {
+	o, err := parse(args)
+	if err != nil {
+		return err
+	}
+	selected, err := selectGoals(goals(), o.only)
+	if err != nil {
+		return err
+	}
+	switch {
+	case o.list:
+		return list(os.Stdout, selected)
+	case o.document != "":
+		return document(o)
+	}
+	return measure(ctx, o, selected)
+}
+
+func list(w io.Writer, goals []bench.Goal) error {
+	for _, g := range goals {
+		if _, err := fmt.Fprintf(w, "%-5s %s: %s\n", g.ID, g.Title, g.Ratio); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func measure(ctx context.Context, o options, selected []bench.Goal) error {
+	log.SetLogger(logr.Discard()) // controller-runtime warns if no logger is set.
+	dsn := os.Getenv("FINOPS_TEST_POSTGRES")
+	if dsn == "" {
+		return errors.New("FINOPS_TEST_POSTGRES must be set to the DSN of a PostgreSQL server; make bench starts one")
+	}
+	machine, err := bench.DetectMachine(ctx, dsn)
+	if err != nil {
+		return err
+	}
+	report := &bench.Report{Started: time.Now().UTC().Truncate(time.Second), Scale: o.scale, Machine: machine}
+	report.Results = bench.Run(ctx, &bench.Env{PostgresDSN: dsn, Scale: o.scale, Progress: os.Stderr}, selected, time.Now)
+	report.Took = time.Since(report.Started)
+	if err := bench.Table(os.Stdout, report); err != nil {
+		return err
+	}
+	if err := writeAll(filepath.Join(o.out, "bench"), report); err != nil {
+		return err
+	}
+	if n := report.Missed(); n > 0 {
+		return fmt.Errorf("%d of %d goals missed their target", n, len(report.Results))
+	}
+	return nil
+}
+
+// document inserts the last report into a Markdown file.
+func document(o options) error {
+	file, err := os.Open(filepath.Join(o.out, "bench.json"))
+	if err != nil {
+		return fmt.Errorf("cannot read the last report (run make bench first): %w", err)
+	}
+	defer file.Close() //nolint:errcheck // Read-only file.
+	report, err := bench.Read(file)
+	if err != nil {
+		return err
+	}
+	text, err := os.ReadFile(o.document)
+	if err != nil {
+		return fmt.Errorf("cannot read the document: %w", err)
+	}
+	if text, err = bench.Rewrite(text, report); err != nil {
+		return fmt.Errorf("cannot write %s: %w", o.document, err)
+	}
+	if err := os.WriteFile(o.document, text, 0o644); err != nil { //nolint:gosec // Documentation is world-readable.
+		return fmt.Errorf("cannot write the document: %w", err)
+	}
+	return writeAll(strings.TrimSuffix(o.document, filepath.Ext(o.document)), report)
+}
+
+// writeAll writes base.json and base.svg.
+func writeAll(base string, report *bench.Report) error {
+	return errors.Join(
+		write(base+".json", func(w io.Writer) error { return bench.JSON(w, report) }),
+		write(base+".svg", func(w io.Writer) error { return bench.Chart(w, report) }))
+}
+
+func ids(goals []bench.Goal) []string {
+	all := make([]string, 0, len(goals))
+	for _, g := range goals {
+		all = append(all, g.ID)
+	}
+	return all
+}
+
+func selectGoals(all []bench.Goal, only string) ([]bench.Goal, error) {
+	if only == "" {
+		return all, nil
+	}
+	var selected []bench.Goal
+	for id := range strings.SplitSeq(only, ",") {
+		i := slices.IndexFunc(all, func(g bench.Goal) bool { return g.ID == strings.TrimSpace(id) })
+		if i < 0 {
+			return nil, fmt.Errorf("unknown goal %q; valid goals are %s", id, strings.Join(ids(all), ", "))
+		}
+		selected = append(selected, all[i])
+	}
+	return selected, nil
+}
+
+func write(path string, content func(io.Writer) error) (err error) {
+	if err := os.MkdirAll(filepath.Dir(path), 0o750); err != nil {
+		return fmt.Errorf("cannot create the report directory: %w", err)
+	}
+	file, err := os.Create(path) //nolint:gosec // The user chooses the path.
+	if err != nil {
+		return fmt.Errorf("cannot write the report: %w", err)
+	}
+	defer func() { err = errors.Join(err, file.Close()) }()
+	return content(file)
+}
