@@ -10,7 +10,6 @@ import (
 	"os"
 	"os/exec"
 	"runtime/debug"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -27,30 +26,30 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/opencost"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
+	"github.com/provider-finops/provider-finops/internal/testkit/memtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// What a collecting process is told by the test that measures it.
+// Environment variables that TestMemory passes to its child process.
 const (
-	collectFrom = "FINOPS_TEST_COLLECT_FROM" // The URL of an OpenCost, and of an API server.
-	collectInto = "FINOPS_TEST_COLLECT_INTO" // A DSN.
+	collectFrom = "FINOPS_TEST_COLLECT_FROM" // URL of the fake OpenCost and API server.
+	collectInto = "FINOPS_TEST_COLLECT_INTO" // Database DSN.
 )
 
-// TestMain is the process that TestMemory measures, if it is told what to
-// collect: one run, and nothing of a test around it.
+// TestMain runs one collection instead of the tests in TestMemory's child process.
 func TestMain(m *testing.M) {
 	if os.Getenv(collectFrom) == "" {
 		os.Exit(apitest.Main(m))
 	}
-	if err := collectAndMeasure(os.Getenv(collectFrom), os.Getenv(collectInto)); err != nil {
+	if err := collectInChild(os.Getenv(collectFrom), os.Getenv(collectInto)); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
 	os.Exit(0)
 }
 
-// TestMemory runs a process that collects two hours of 50,000 containers, twice,
-// and looks at the most memory it ever had, its program text included.
+// TestMemory limits the peak anonymous memory of a process that collects two hours
+// of 50,000 containers, and of a replay.
 func TestMemory(t *testing.T) {
 	const (
 		containers = 50_000
@@ -67,20 +66,16 @@ func TestMemory(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, pass := range []string{"first run", "replay"} {
+	for _, phase := range []string{"first run", "replay"} {
 		process := exec.CommandContext(t.Context(), executable)
 		process.Env = append(os.Environ(), collectFrom+"="+server.URL, collectInto+"="+database.DSN)
-		output, err := process.CombinedOutput()
+		output, peak, err := memtest.CombinedOutput(process)
 		if err != nil {
-			t.Fatalf("%s: %v\n%s", pass, err, output)
+			t.Fatalf("%s: %v\n%s", phase, err, output)
 		}
-		peak, err := strconv.ParseInt(strings.TrimSpace(string(output)), 10, 64)
-		if err != nil {
-			t.Fatalf("%s: %v", pass, err)
-		}
-		t.Logf("%s: 2 hours of %d containers, at most %.1f MiB", pass, containers, float64(peak)/(1<<20))
-		if peak > bound {
-			t.Errorf("%s: the process had %d bytes, more than %d", pass, peak, bound)
+		t.Logf("%s: peak memory for 2 hours of %d containers: %v", phase, containers, peak)
+		if peak.Anonymous > bound {
+			t.Errorf("%s: peak anonymous memory = %v, want at most %d MiB", phase, peak, bound>>20)
 		}
 	}
 
@@ -90,9 +85,9 @@ func TestMemory(t *testing.T) {
 	}
 }
 
-// collectAndMeasure runs once and prints how much memory that took.
-func collectAndMeasure(from, into string) error {
-	debug.SetMemoryLimit(34 << 20) // As the product's command does for its jobs.
+// collectInChild runs one collection.
+func collectInChild(from, into string) error {
+	debug.SetMemoryLimit(34 << 20) // As cmd/provider does.
 
 	settings := defaults()
 	settings.Limits.LookbackHours = 1
@@ -122,29 +117,13 @@ func collectAndMeasure(from, into string) error {
 			return postgres.Open(ctx, postgres.Config{DSN: into})
 		},
 	}
-	if err := job.Run(context.Background()); err != nil {
-		return err
-	}
-
-	status, err := os.Open("/proc/self/status")
-	if err != nil {
-		return err
-	}
-	defer status.Close() //nolint:errcheck // It was only read.
-	for lines := bufio.NewScanner(status); lines.Scan(); {
-		var kilobytes int64
-		if _, err := fmt.Sscanf(lines.Text(), "VmHWM: %d kB", &kilobytes); err == nil {
-			fmt.Println(kilobytes << 10) //nolint:forbidigo // This is what the process is for.
-			return nil
-		}
-	}
-	return fmt.Errorf("the kernel does not say how much memory the process had")
+	return job.Run(context.Background())
 }
 
-// serveAPI answers the three requests that a run sends to an API server.
+// serveAPI handles the three API server requests of a run.
 func serveAPI(mux *http.ServeMux) {
 	const group = "/apis/finops.stakater.com/v1alpha1"
-	answer := func(object any) http.HandlerFunc {
+	respond := func(object any) http.HandlerFunc {
 		return func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Content-Type", "application/json")
 			_ = json.NewEncoder(w).Encode(object)
@@ -156,13 +135,13 @@ func serveAPI(mux *http.ServeMux) {
 	costJob.SetGroupVersionKind(v1alpha1.CostJobGroupVersionKind)
 	books := &v1alpha1.PriceBookList{Items: []v1alpha1.PriceBook{*priceBook("finops", "tariff", true)}}
 	books.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("PriceBookList"))
-	mux.HandleFunc("GET "+group+"/namespaces/finops/costjobs/hourly", answer(costJob))
-	mux.HandleFunc("PATCH "+group+"/namespaces/finops/costjobs/hourly/status", answer(costJob))
-	mux.HandleFunc("GET "+group+"/pricebooks", answer(books))
+	mux.HandleFunc("GET "+group+"/namespaces/finops/costjobs/hourly", respond(costJob))
+	mux.HandleFunc("PATCH "+group+"/namespaces/finops/costjobs/hourly/status", respond(costJob))
+	mux.HandleFunc("GET "+group+"/pricebooks", respond(books))
 }
 
-// largeHours answers every hour with many containers, some 1.7 kB each as real
-// ones are, and never holds a whole answer.
+// largeHours streams a response with the given number of containers for any
+// window. Each item is about 1.7 kB, like a real one.
 func largeHours(containers int) http.HandlerFunc {
 	var labels strings.Builder
 	for n := range 16 {
@@ -172,7 +151,7 @@ func largeHours(containers int) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		from, to, _ := strings.Cut(r.URL.Query().Get("window"), ",")
 		out := bufio.NewWriterSize(w, 1<<16)
-		defer out.Flush() //nolint:errcheck // The reader notices.
+		defer out.Flush() //nolint:errcheck // The client reports a truncated response.
 
 		_, _ = fmt.Fprint(out, `{"code":200,"status":"success","data":[{`)
 		for n := range containers {

@@ -25,7 +25,7 @@ type Server struct {
 // NewServer starts a dedicated control plane, which stops when the test ends.
 func Own(t testing.TB) *Server {
 	t.Helper()
-	env, err := environment()
+	env, err := Environment()
 	if err != nil {
 		t.Fatal(err)
 	}

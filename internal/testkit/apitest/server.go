@@ -122,7 +122,7 @@ func start(t testing.TB) *envtest.Environment {
 }
 
 func startShared() (*envtest.Environment, error) {
-	env, err := environment()
+	env, err := Environment()
 	if err != nil {
 		return nil, err
 	}
@@ -141,7 +141,7 @@ func startShared() (*envtest.Environment, error) {
 
 // Environment returns an unstarted envtest environment with the project's CRDs.
 // The caller starts and stops it.
-func environment() (*envtest.Environment, error) {
+func Environment() (*envtest.Environment, error) {
 	dir, err := assets()
 	if err != nil {
 		return nil, err

@@ -33,8 +33,11 @@ func flat(ctx context.Context, env *bench.Env) (bench.Measurement, error) {
 		return bench.Measurement{}, err
 	}
 	return bench.Measurement{
-		Value: mebibytes(many.Memory), Baseline: mebibytes(few.Memory), Unit: "MiB",
-		Notes: []string{fmt.Sprintf("%d Subscriptions; %d allocation rows in %s, %d in %s", size, items, few.Wall.Round(1e6), flatFactor*items, many.Wall.Round(1e6))},
+		Value: many.Memory.MiB(), Baseline: few.Memory.MiB(), Unit: "MiB",
+		Notes: []string{
+			fmt.Sprintf("%d Subscriptions; %d allocation rows in %s, %d in %s", size, items, few.Wall.Round(1e6), flatFactor*items, many.Wall.Round(1e6)),
+			fmt.Sprintf("normal hour: %v; large hour: %v", few.Memory, many.Memory),
+		},
 	}, nil
 }
 

@@ -17,8 +17,8 @@ const (
 	hourItems     = 50_000
 )
 
-// memoryLimit is the budget for peak anonymous memory, in bytes.
-const memoryLimit = 64 << 20
+// memoryLimit is the budget for peak anonymous memory, in MiB.
+const memoryLimit = 64
 
 // Goals returns P3C, P3F, P4, P5 and P6.
 func Goals() []bench.Goal {
@@ -28,12 +28,12 @@ func Goals() []bench.Goal {
 			ID: "P3C", Title: "charge run memory",
 			Ratio: "peak anonymous memory for a first day or a large hour / 64 MiB", Target: 1, AtMost: true,
 			Run: m.goal(func(f *results) bench.Measurement {
-				peak := max(f.first.Memory, f.replay.Memory, f.large.Memory)
+				peak := f.first.Memory.Max(f.replay.Memory).Max(f.large.Memory)
 				return bench.Measurement{
-					Value: mebibytes(peak), Baseline: mebibytes(memoryLimit), Unit: "MiB",
+					Value: peak.MiB(), Baseline: memoryLimit, Unit: "MiB",
 					Notes: []string{
-						fmt.Sprintf("%d Subscriptions, first day of %d rows: %.1f MiB; replay: %.1f MiB", f.subscriptions, f.rows, mebibytes(f.first.Memory), mebibytes(f.replay.Memory)),
-						fmt.Sprintf("%d Subscriptions, an hour of %d allocation rows: %.1f MiB; no Subscriptions: %.1f MiB", f.subscriptions, f.items, mebibytes(f.large.Memory), mebibytes(f.idle.Memory)),
+						fmt.Sprintf("%d Subscriptions, first day of %d rows: %v; replay: %v", f.subscriptions, f.rows, f.first.Memory, f.replay.Memory),
+						fmt.Sprintf("%d Subscriptions, an hour of %d allocation rows: %v; no Subscriptions: %v", f.subscriptions, f.items, f.large.Memory, f.idle.Memory),
 					},
 				}
 			}),
@@ -65,8 +65,6 @@ func Goals() []bench.Goal {
 		},
 	}
 }
-
-func mebibytes(bytes int64) float64 { return float64(bytes) / (1 << 20) }
 
 // measurement caches results that several goals share.
 type measurement struct {

@@ -32,7 +32,7 @@ func growth(ctx context.Context, env *bench.Env) (bench.Measurement, error) {
 			return bench.Measurement{}, err
 		}
 		seconds.Points = append(seconds.Points, bench.Point{N: n, Value: p.Wall.Seconds()})
-		memory.Points = append(memory.Points, bench.Point{N: n, Value: mebibytes(p.Memory)})
+		memory.Points = append(memory.Points, bench.Point{N: n, Value: p.Memory.MiB()})
 	}
 	m := seconds.LinearGrowth()
 	m.Notes = append(m.Notes, memory.String())

@@ -4,17 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/test/bench"
@@ -26,40 +22,18 @@ const writers = 16
 // hourly measures a run on a real API server after an hour has passed, so that
 // every status changes.
 func hourly(ctx context.Context, env *bench.Env) (_ bench.Measurement, err error) {
-	assets := os.Getenv("KUBEBUILDER_ASSETS")
-	if assets == "" {
-		return bench.Measurement{}, errors.New("KUBEBUILDER_ASSETS must name an API server to measure on; make bench finds one")
-	}
 	r, err := newFixture(ctx, env)
 	if err != nil {
 		return bench.Measurement{}, err
 	}
 	defer r.Close()
 
-	never := false
-	control := &envtest.Environment{
-		UseExistingCluster: &never, BinaryAssetsDirectory: assets, CRDDirectoryPaths: []string{filepath.Join("package", "crds")}, ErrorIfCRDPathMissing: true,
-		ControlPlaneStartTimeout: 90 * time.Second, ControlPlaneStopTimeout: 90 * time.Second,
-	}
-	config, err := control.Start()
-	defer func() { err = errors.Join(err, control.Stop()) }()
+	api, err := r.StartAPIServer()
 	if err != nil {
-		return bench.Measurement{}, fmt.Errorf("cannot start an API server: %w", err)
+		return bench.Measurement{}, err
 	}
-	kubeconfig := filepath.Join(r.Dir, "kubeconfig")
-	if err := os.WriteFile(kubeconfig, control.KubeConfig, 0o600); err != nil {
-		return bench.Measurement{}, fmt.Errorf("cannot write the kubeconfig: %w", err)
-	}
-	scheme := runtime.NewScheme()
-	if err := errors.Join(v1alpha1.AddToScheme(scheme), corev1.AddToScheme(scheme)); err != nil {
-		return bench.Measurement{}, fmt.Errorf("cannot register the API types: %w", err)
-	}
-	config.QPS = -1
-	kube, err := client.New(config, client.Options{Scheme: scheme})
-	if err != nil {
-		return bench.Measurement{}, fmt.Errorf("cannot create a client: %w", err)
-	}
-	return r.hourly(ctx, kube, kubeconfig)
+	defer func() { err = errors.Join(err, api.Stop()) }()
+	return r.hourly(ctx, api.Client, api.Kubeconfig)
 }
 
 func (r *fixture) hourly(ctx context.Context, kube client.Client, kubeconfig string) (bench.Measurement, error) {
@@ -100,7 +74,7 @@ func (r *fixture) hourly(ctx context.Context, kube client.Client, kubeconfig str
 		Value: changed.Wall.Seconds(), Baseline: baseline.Seconds(), Unit: "s",
 		Notes: []string{
 			fmt.Sprintf("%d Subscriptions, all changed; the patches alone took %s before and %s after", size, before.Round(1e6), after.Round(1e6)),
-			fmt.Sprintf("replay with no changes (list requests only): %s; peak memory of the first run: %.1f MiB", unchanged.Wall.Round(1e6), mebibytes(changed.Memory)),
+			fmt.Sprintf("replay with no changes (list requests only): %s; peak memory of the measured run: %v", unchanged.Wall.Round(1e6), changed.Memory),
 		},
 	}, nil
 }

@@ -55,14 +55,14 @@ func Goals() []bench.Goal {
 			ID: "P3", Title: "collector memory",
 			Ratio: "peak anonymous memory for 20 hours / 64 MiB", Target: 1, AtMost: true,
 			Run: m.goal(func(f *results) bench.Measurement {
-				return bench.Measurement{Value: mib(f.memory()), Baseline: mib(memoryLimit), Unit: "MiB", Notes: f.memoryNotes()}
+				return bench.Measurement{Value: f.memory().MiB(), Baseline: mib(memoryLimit), Unit: "MiB", Notes: f.memoryNotes()}
 			}),
 		},
 		{
 			ID: "P3r", Title: "collector memory with 20 times the rows",
 			Ratio: "peak anonymous memory for 20 hours / peak for one hour", Target: 1.1, AtMost: true,
 			Run: m.goal(func(f *results) bench.Measurement {
-				return bench.Measurement{Value: mib(f.closed.Memory), Baseline: mib(f.single.Memory), Unit: "MiB"}
+				return bench.Measurement{Value: f.closed.Memory.MiB(), Baseline: f.single.Memory.MiB(), Unit: "MiB"}
 			}),
 		},
 		{

@@ -33,7 +33,7 @@ func growth(ctx context.Context, env *bench.Env) (_ bench.Measurement, err error
 			return bench.Measurement{}, err
 		}
 		seconds.Points = append(seconds.Points, bench.Point{N: n, Value: p.Wall.Seconds()})
-		memory.Points = append(memory.Points, bench.Point{N: n, Value: float64(p.Memory) / (1 << 20)})
+		memory.Points = append(memory.Points, bench.Point{N: n, Value: p.Memory.MiB()})
 	}
 	m := seconds.LinearGrowth()
 	m.Notes = append(m.Notes, memory.String())

@@ -37,13 +37,19 @@ func newFixture(ctx context.Context, env *bench.Env) (*fixture, error) {
 
 // serve starts the fake OpenCost and API servers.
 func (r *fixture) serve(hour *hourResponse) (stop func(), err error) {
+	api, err := startAPI()
+	if err != nil {
+		return nil, err
+	}
 	mux := http.NewServeMux()
 	mux.Handle("GET /allocation/compute", hour)
-	serveAPI(mux)
 	server := httptest.NewServer(mux)
 	r.hour, r.url = hour, server.URL
-	r.kubeconfig, err = r.Kubeconfig(server.URL)
-	return server.Close, err
+	r.kubeconfig, err = r.Kubeconfig(api.URL())
+	return func() {
+		server.Close()
+		api.Close()
+	}, err
 }
 
 func measure(ctx context.Context, env *bench.Env) (_ *results, err error) {
@@ -93,7 +99,7 @@ func fastest(before, now runStats) runStats {
 	if before.Wall == 0 {
 		return now
 	}
-	now.Memory = max(now.Memory, before.Memory)
+	now.Memory = now.Memory.Max(before.Memory)
 	if before.Wall < now.Wall {
 		now.Wall, now.CPU, now.server = before.Wall, before.CPU, before.server
 	}

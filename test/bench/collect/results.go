@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/testkit/memtest"
 	"github.com/provider-finops/provider-finops/test/bench/runner"
 )
 
@@ -53,9 +54,11 @@ func (f *results) speedNotes() []string {
 func mib(bytes int64) float64 { return float64(bytes) / (1 << 20) }
 
 // memory returns the peak over the multi-hour runs.
-func (f *results) memory() int64 { return max(f.closed.Memory, f.first.Memory, f.replay.Memory) }
+func (f *results) memory() memtest.Peak {
+	return f.closed.Memory.Max(f.first.Memory).Max(f.replay.Memory)
+}
 
 func (f *results) memoryNotes() []string {
-	return []string{fmt.Sprintf("one hour: %.1f MiB; %d hours: %.1f MiB; replay: %.1f MiB",
-		mib(f.single.Memory), hours, mib(f.closed.Memory), mib(f.replay.Memory))}
+	return []string{fmt.Sprintf("one hour: %v; %d hours: %v; replay: %v",
+		f.single.Memory, hours, f.closed.Memory, f.replay.Memory)}
 }

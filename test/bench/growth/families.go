@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"math"
-	"os"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -13,7 +12,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/test/bench"
+	"github.com/provider-finops/provider-finops/internal/testkit/memtest"
+	"github.com/provider-finops/provider-finops/test/bench/runner"
 )
 
 const (
@@ -37,8 +37,8 @@ const (
 // familyResult holds the measurements for one family.
 type familyResult struct {
 	members int
-	steady  histogram // Sequential reconciles of up-to-date members.
-	memory  float64   // Peak until all members are active.
+	steady  histogram    // Sequential reconciles of up-to-date members.
+	memory  memtest.Peak // Peak until all members are active.
 
 	cascade           time.Duration // From the root's deletion to the last deactivation.
 	cascadeReconciles histogram
@@ -78,17 +78,14 @@ func deep(i int) string {
 
 // measureFamily activates a family of n members, times reconciles and deletes the
 // root.
-func measureFamily(ctx context.Context, env *bench.Env, dir, binary string, n int, parent func(int) string) (r familyResult, err error) {
-	env.Logf("measuring a family of %d", n)
-	if dir, err = os.MkdirTemp(dir, "family-"); err != nil {
-		return r, fmt.Errorf("cannot create a temporary directory: %w", err)
-	}
-	f, err := newFixture(ctx, env, dir, binary)
+func measureFamily(ctx context.Context, provider *runner.Runner, n int, parent func(int) string) (r familyResult, err error) {
+	provider.Env.Logf("measuring a family of %d", n)
+	f, err := newFixture(ctx, provider)
 	if err != nil {
 		return r, err
 	}
 	defer func() {
-		if stopErr := f.stop(ctx); err == nil {
+		if stopErr := f.stop(); err == nil {
 			err = stopErr
 		}
 	}()
@@ -96,7 +93,7 @@ func measureFamily(ctx context.Context, env *bench.Env, dir, binary string, n in
 	if err := f.populate(ctx, n, parent); err != nil {
 		return r, err
 	}
-	if r.memory, err = f.peak(); err != nil {
+	if r.memory, err = f.controller.PeakMemory(); err != nil {
 		return r, err
 	}
 	if r.steady, err = f.reconcileSample(ctx, n); err != nil {

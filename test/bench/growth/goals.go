@@ -5,12 +5,11 @@ package growth
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"os"
 	"sync"
 
 	"github.com/provider-finops/provider-finops/test/bench"
+	"github.com/provider-finops/provider-finops/test/bench/runner"
 )
 
 // sizes are the member counts of the wide families at scale 1.
@@ -48,7 +47,9 @@ func Goals() []bench.Goal {
 			return r.curve("s", func(r familyResult) float64 { return r.cascade.Seconds() }).LinearGrowth()
 		}),
 		goal("G3", "controller memory scaling", "peak anonymous memory per Subscription, largest family / second largest", 1.2, func(r familyResults, _ familyResult) bench.Measurement {
-			return r.curve("MiB", func(r familyResult) float64 { return r.memory }).LinearGrowth()
+			result := r.curve("MiB", func(r familyResult) float64 { return r.memory.MiB() }).LinearGrowth()
+			result.Notes = append(result.Notes, "largest family: "+r[len(r)-1].memory.String())
+			return result
 		}),
 	}
 }
@@ -83,22 +84,18 @@ func (r familyResult) writesPerMember() bench.Measurement {
 }
 
 func measure(ctx context.Context, env *bench.Env) (w familyResults, d familyResult, err error) {
-	dir, err := os.MkdirTemp("", "bench-growth-")
-	if err != nil {
-		return nil, familyResult{}, fmt.Errorf("cannot create a temporary directory: %w", err)
-	}
-	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	binary, err := build(ctx, dir)
+	provider, err := runner.New(ctx, env, "growth")
 	if err != nil {
 		return nil, familyResult{}, err
 	}
+	defer provider.Close()
 	for _, n := range env.Sizes(sizes) {
-		r, err := measureFamily(ctx, env, dir, binary, n, wide)
+		r, err := measureFamily(ctx, provider, n, wide)
 		if err != nil {
 			return nil, familyResult{}, err
 		}
 		w = append(w, r)
 	}
-	d, err = measureFamily(ctx, env, dir, binary, env.Scaled(depth), deep)
+	d, err = measureFamily(ctx, provider, env.Scaled(depth), deep)
 	return w, d, err
 }

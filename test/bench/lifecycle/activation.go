@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/test/bench"
+	"github.com/provider-finops/provider-finops/test/bench/runner"
 )
 
 const (
@@ -50,22 +51,22 @@ func (f *fixture) measureActivation(ctx context.Context, n int, offering string)
 // count a session until it ends.
 func (f *fixture) measureSessions(ctx context.Context, n int) (bench.Measurement, error) {
 	var sessions, mirrored float64
-	err := f.query(ctx, func(c *pgx.Conn) error {
+	err := runner.WithAdmin(ctx, f.env, func(c *pgx.Conn) error {
 		err := f.wait(ctx, "the sessions to end", func(ctx context.Context) (bool, error) {
 			var open int
-			err := c.QueryRow(ctx, "SELECT count(*) FROM pg_stat_activity WHERE datname = $1", f.database).Scan(&open)
+			err := c.QueryRow(ctx, "SELECT count(*) FROM pg_stat_activity WHERE datname = $1", f.db.Name).Scan(&open)
 			return open == 0, err
 		})
 		if err != nil {
 			return err
 		}
-		return c.QueryRow(ctx, "SELECT sessions::float8 FROM pg_stat_database WHERE datname = $1", f.database).Scan(&sessions)
+		return c.QueryRow(ctx, "SELECT sessions::float8 FROM pg_stat_database WHERE datname = $1", f.db.Name).Scan(&sessions)
 	})
 	if err != nil {
 		return bench.Measurement{}, fmt.Errorf("cannot count the sessions: %w", err)
 	}
 
-	c, err := pgx.Connect(ctx, f.dsn) // Connect only now, so that this session is not counted.
+	c, err := pgx.Connect(ctx, f.db.DSN) // Connect only now, so that this session is not counted.
 	if err != nil {
 		return bench.Measurement{}, errors.New("cannot connect to the database")
 	}

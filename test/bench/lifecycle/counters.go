@@ -5,14 +5,13 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"io"
-	"net/http"
-	"os"
 	"strconv"
 	"strings"
 
 	"github.com/jackc/pgx/v5"
 	"k8s.io/client-go/kubernetes"
+
+	"github.com/provider-finops/provider-finops/test/bench/runner"
 )
 
 // counters is a snapshot of the controller's activity.
@@ -40,13 +39,13 @@ func (f *fixture) count(ctx context.Context) (counters, error) {
 }
 
 func (f *fixture) reconciles(ctx context.Context) (float64, error) {
-	text, err := f.metrics(ctx)
+	text, err := f.controller.Metrics(ctx)
 	return sum(text, "controller_runtime_reconcile_total{", `controller="subscription"`), err
 }
 
 // metricStates reads the Subscription counts from the controller's metrics.
 func (f *fixture) metricStates(ctx context.Context) (states, error) {
-	text, err := f.metrics(ctx)
+	text, err := f.controller.Metrics(ctx)
 	in := func(state string) int { return int(sum(text, "finops_subscriptions{", `state="`+state+`"`)) }
 	gateFailures := int(sum(text, "finops_subscription_gate_failures{"))
 	s := states{ready: in("active"), deactivated: in("ended") + in("deleting")}
@@ -54,22 +53,6 @@ func (f *fixture) metricStates(ctx context.Context) (states, error) {
 		s.ready = 0
 	}
 	return s, err
-}
-
-func (f *fixture) metrics(ctx context.Context) ([]byte, error) {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, f.provider.metrics, nil)
-	if err != nil {
-		return nil, err
-	}
-	response, err := http.DefaultClient.Do(request)
-	if err != nil {
-		return nil, fmt.Errorf("cannot read the product's metrics: %w", err)
-	}
-	text, err := io.ReadAll(response.Body)
-	if closeErr := response.Body.Close(); err == nil {
-		err = closeErr
-	}
-	return text, err
 }
 
 // writes counts successful writes only, because a conflict changes nothing.
@@ -115,24 +98,9 @@ func sum(text []byte, metric string, labels ...string) float64 {
 // check that runs every minute is excluded: it is not part of a reconcile.
 func (f *fixture) lastStatement(ctx context.Context) (float64, error) {
 	var last float64
-	err := f.query(ctx, func(c *pgx.Conn) error {
+	err := runner.WithAdmin(ctx, f.env, func(c *pgx.Conn) error {
 		return c.QueryRow(ctx, `SELECT coalesce(extract(epoch FROM max(query_start)), 0)::float8
-			FROM pg_stat_activity WHERE datname = $1 AND application_name LIKE 'provider-finops%' AND query !~ 'allocation_hours|usage_claims'`, f.database).Scan(&last)
+			FROM pg_stat_activity WHERE datname = $1 AND application_name LIKE 'provider-finops%' AND query !~ 'allocation_hours|usage_claims'`, f.db.Name).Scan(&last)
 	})
 	return last, err
-}
-
-// peak is the most memory the product has used so far, in MiB.
-func (f *fixture) peak() (float64, error) {
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", f.provider.cmd.Process.Pid))
-	if err != nil {
-		return 0, fmt.Errorf("cannot read the memory of the product: %w", err)
-	}
-	for line := range strings.Lines(string(text)) {
-		if value, ok := strings.CutPrefix(line, "VmHWM:"); ok {
-			kib, err := strconv.ParseFloat(strings.TrimSuffix(strings.TrimSpace(value), " kB"), 64)
-			return kib / 1024, err
-		}
-	}
-	return 0, fmt.Errorf("the memory of process %d is not told", f.provider.cmd.Process.Pid)
 }

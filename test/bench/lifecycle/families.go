@@ -211,7 +211,7 @@ func (f *fixture) rawRateAround(ctx context.Context, do func() error) (float64, 
 	if err := do(); err != nil {
 		return 0, err
 	}
-	if err := f.stopProvider(); err != nil {
+	if err := f.stopController(); err != nil {
 		return 0, err
 	}
 	after, err := f.rawRate(ctx, sampleSize)

@@ -69,7 +69,7 @@ func once(measure func(context.Context, *fixture) (map[string]bench.Measurement,
 			if f, err = newFixture(ctx, env); err != nil {
 				return
 			}
-			defer func() { err = errors.Join(err, f.stop(ctx)) }()
+			defer func() { err = errors.Join(err, f.stop()) }()
 			if err = f.seed(ctx); err == nil {
 				results, err = measure(ctx, f)
 			}
@@ -87,7 +87,7 @@ func measureBulk(ctx context.Context, f *fixture) (map[string]bench.Measurement,
 		return nil, err
 	}
 	f.env.Logf("%.0f raw status writes/s", rate)
-	if err := f.startProvider(ctx); err != nil {
+	if err := f.startController(ctx); err != nil {
 		return nil, err
 	}
 	plans := max(1, n/subscriptionsPerOffering)
@@ -131,7 +131,7 @@ func measureBulk(ctx context.Context, f *fixture) (map[string]bench.Measurement,
 	if results["R4"], err = f.measureActivation(ctx, n, plan(0)); err != nil {
 		return nil, err
 	}
-	if err := f.stopProvider(); err != nil {
+	if err := f.stopController(); err != nil {
 		return nil, err
 	}
 	if results["R5"], err = f.measureSessions(ctx, n+1); err != nil {
@@ -176,7 +176,7 @@ func (f *fixture) measureStart(ctx context.Context, n int, results map[string]be
 		return err
 	}
 	start := f.clock.Now()
-	if err := f.startProvider(ctx); err != nil {
+	if err := f.startController(ctx); err != nil {
 		return err
 	}
 	err = f.wait(ctx, "a reconcile of every Subscription", func(ctx context.Context) (bool, error) {
@@ -194,11 +194,11 @@ func (f *fixture) measureStart(ctx context.Context, n int, results map[string]be
 	if err != nil {
 		return err
 	}
-	peak, err := f.peak()
+	peak, err := f.controller.PeakMemory()
 	results["P11"] = bench.Measurement{Value: took.Seconds(), Baseline: 20, Unit: "s"}
 	results["P11w"] = bench.Measurement{Value: after - before, Baseline: float64(n), Unit: "writes"}
-	results["P10"] = bench.Measurement{Value: peak, Baseline: memoryLimit, Unit: "MiB", Notes: []string{
-		fmt.Sprintf("%d Subscriptions of %d Offerings; VmHWM, the first list included", n, max(1, n/subscriptionsPerOffering)),
+	results["P10"] = bench.Measurement{Value: peak.MiB(), Baseline: memoryLimit, Unit: "MiB", Notes: []string{
+		fmt.Sprintf("%d Subscriptions of %d Offerings, including the initial list: %v", n, max(1, n/subscriptionsPerOffering), peak),
 	}}
 	return err
 }
@@ -241,7 +241,7 @@ func (f *fixture) measureCascade(ctx context.Context, id string, n int, deleted 
 // runCascade activates a family, deletes one member and measures the deactivation
 // of its n dependents.
 func (f *fixture) runCascade(ctx context.Context, n int, deleted string, first []*v1alpha1.Subscription, other func(i int) *v1alpha1.Subscription) (took time.Duration, delta counters, err error) {
-	if err := f.startProvider(ctx); err != nil {
+	if err := f.startController(ctx); err != nil {
 		return 0, counters{}, err
 	}
 	for _, s := range first {

@@ -5,8 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
-	"os/exec"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -34,7 +32,7 @@ func StatusSize() []bench.Goal {
 			if err != nil {
 				return bench.Measurement{}, err
 			}
-			defer func() { err = errors.Join(err, f.stop(ctx)) }()
+			defer func() { err = errors.Join(err, f.stop()) }()
 			if err := f.seed(ctx); err != nil {
 				return bench.Measurement{}, err
 			}
@@ -66,7 +64,7 @@ func (f *fixture) measureStatus(ctx context.Context) (bench.Measurement, error) 
 	if err != nil {
 		return bench.Measurement{}, err
 	}
-	if err := f.startProvider(ctx); err != nil {
+	if err := f.startController(ctx); err != nil {
 		return bench.Measurement{}, err
 	}
 	if err := f.waitForStates(ctx, "the Subscription to be active", func(s states) bool { return s.ready == 3 }); err != nil {
@@ -89,7 +87,7 @@ func (f *fixture) measureStatus(ctx context.Context) (bench.Measurement, error) 
 
 // seedUsage inserts usage for every meter in the hours to be charged.
 func (f *fixture) seedUsage(ctx context.Context, first time.Time) error {
-	cfg, err := pgx.ParseConfig(f.dsn)
+	cfg, err := pgx.ParseConfig(f.db.DSN)
 	if err != nil {
 		return errors.New("cannot read the DSN of the database")
 	}
@@ -121,13 +119,10 @@ func (f *fixture) seedUsage(ctx context.Context, first time.Time) error {
 // it.
 func (f *fixture) charge(ctx context.Context, pinned time.Time) error {
 	offset := pinned.Add(time.Minute).Sub(f.clock.Now()).Round(time.Second)
-	cmd := exec.CommandContext(ctx, f.binary, "--mode=collectionjob", "--clock-offset="+offset.String()) //nolint:gosec // A path of our own.
-	cmd.Env = append(os.Environ(), "KUBECONFIG="+f.kubeconfig(), "POSTGRES_CONNECTION_STRING="+f.dsn, "COSTJOB_NAMESPACE="+tenant, "COSTJOB_NAME=charges",
+	_, err := f.provider.Run(ctx, []string{"--mode=collectionjob", "--clock-offset=" + offset.String()},
+		"KUBECONFIG="+f.server.Kubeconfig, "POSTGRES_CONNECTION_STRING="+f.db.DSN, "COSTJOB_NAMESPACE="+tenant, "COSTJOB_NAME=charges",
 		"SCHEDULED_TIMESTAMP="+pinned.Format(time.RFC3339))
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("the charge collector failed: %w\n%s", err, out)
-	}
-	return nil
+	return err
 }
 
 func (f *fixture) statusSize(ctx context.Context) (bench.Measurement, error) {

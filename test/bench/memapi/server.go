@@ -66,8 +66,16 @@ func (s *Server) Close() {
 }
 
 // Add stores an object directly, including its status.
-func (s *Server) Add(plural string, o map[string]any) error {
-	_, err := s.store.create(plural, o)
+func (s *Server) Add(plural string, value any) error {
+	text, err := json.Marshal(value)
+	if err != nil {
+		return fmt.Errorf("cannot encode an object: %w", err)
+	}
+	o, err := decode(text)
+	if err != nil {
+		return err
+	}
+	_, err = s.store.create(plural, o)
 	return err
 }
 

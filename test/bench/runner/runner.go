@@ -7,9 +7,9 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/testkit/memtest"
 	"github.com/provider-finops/provider-finops/test/bench"
 )
 
@@ -19,17 +19,16 @@ type Runner struct {
 	Dir string
 
 	binary string
-	name   string
 }
 
 // New builds the provider from the working directory. name identifies the
 // temporary directory.
 func New(ctx context.Context, env *bench.Env, name string) (*Runner, error) {
-	folder, err := os.MkdirTemp("", "bench-"+name+"-")
+	dir, err := os.MkdirTemp("", "bench-"+name+"-")
 	if err != nil {
 		return nil, fmt.Errorf("cannot create a temporary directory: %w", err)
 	}
-	r := &Runner{Env: env, Dir: folder, name: name, binary: filepath.Join(folder, "provider-finops")}
+	r := &Runner{Env: env, Dir: dir, binary: filepath.Join(dir, "provider-finops")}
 	build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags=-s -w", "-o", r.binary, "./cmd/provider") //nolint:gosec // The arguments are not user input.
 	build.Env = append(os.Environ(), "CGO_ENABLED=0")                                                                 // As in the released image.
 	if out, err := build.CombinedOutput(); err != nil {
@@ -61,49 +60,23 @@ func (r *Runner) Kubeconfig(url string) (string, error) {
 // Stats is the resource usage of one run.
 type Stats struct {
 	Wall, CPU time.Duration
-	Memory    int64
+	Memory    memtest.Peak
 }
 
 // Run runs the provider to completion. variables (NAME=value) extend the current
 // environment.
 func (r *Runner) Run(ctx context.Context, args []string, variables ...string) (Stats, error) {
-	cmd := exec.CommandContext(ctx, r.binary, args...) //nolint:gosec // The binary was built by New.
-	cmd.Env = append(os.Environ(), variables...)
-	var log strings.Builder
-	cmd.Stdout, cmd.Stderr = &log, &log
-
+	cmd := r.command(ctx, args, variables)
 	start := time.Now()
-	if err := cmd.Start(); err != nil {
-		return Stats{}, fmt.Errorf("cannot start the process: %w", err)
+	output, peak, err := memtest.CombinedOutput(cmd)
+	if err != nil {
+		return Stats{}, fmt.Errorf("cannot run the provider: %w\n%s", err, output)
 	}
-	peak := watchMemory(cmd.Process.Pid)
-	if err := cmd.Wait(); err != nil {
-		return Stats{}, fmt.Errorf("the process failed: %w\n%s", err, log.String())
-	}
-	wall := time.Since(start)
-	return Stats{Wall: wall, CPU: cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime(), Memory: <-peak}, nil
+	return Stats{Wall: time.Since(start), CPU: cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime(), Memory: peak}, nil
 }
 
-// watchMemory tells the most memory that a process ever had, once it is gone.
-// The kernel keeps that figure for it, so none is missed between two looks; the
-// one it hands to the parent would count what the parent had when it forked.
-func watchMemory(pid int) <-chan int64 {
-	peak := make(chan int64, 1)
-	go func() {
-		var most int64
-		for tick := time.NewTicker(5 * time.Millisecond); ; <-tick.C {
-			status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
-			_, after, found := strings.Cut(string(status), "VmHWM:")
-			if err != nil || !found {
-				peak <- most // It has ended, or is a name that waits to be collected.
-				tick.Stop()
-				return
-			}
-			var kilobytes int64
-			if _, err := fmt.Sscanf(after, "%d kB", &kilobytes); err == nil {
-				most = max(most, kilobytes<<10)
-			}
-		}
-	}()
-	return peak
+func (r *Runner) command(ctx context.Context, args, variables []string) *exec.Cmd {
+	cmd := exec.CommandContext(ctx, r.binary, args...) //nolint:gosec // The binary was built by New.
+	cmd.Env = append(os.Environ(), variables...)
+	return cmd
 }
