@@ -1,5 +1,5 @@
-# Everything is on. A linter that is off says why, and import rules keep the
-# kinds of code apart: core decides, clients speak, shells act.
+# All linters are enabled unless listed with a reason. depguard enforces the
+# direction of imports.
 version: "2"
 
 run:
@@ -8,30 +8,30 @@ run:
 linters:
   default: all
   disable:
-    - cyclop            # Counts what gocognit judges; one measure of complexity is enough.
-    - exhaustruct       # A zero field is an answer here, and naming it is noise.
-    - err113            # A sentinel exists only if a caller branches on it.
-    - funcorder         # Files read from the general to the particular, not by receiver.
-    - funlen            # A long list of fields is not a long thought; gocognit guards thoughts.
-    - gomodguard        # Deprecated by its successor, which is on.
-    - goconst           # Names of columns and sentences for people repeat; a constant would hide them.
+    - cyclop            # Overlaps with gocognit.
+    - exhaustruct       # Zero values are meaningful defaults.
+    - err113            # Sentinel errors exist only where callers check for them.
+    - funcorder         # Files are ordered top-down, not by receiver.
+    - funlen            # Flags long literals; gocognit limits complexity.
+    - gomodguard        # Deprecated; its successor is enabled.
+    - goconst           # Column names and messages are clearer inline.
     - gochecknoglobals  # Tables and embedded SQL are package variables; mutable state is caught in review.
     - godoclint         # Overlaps with revive's and staticcheck's rules on comments.
-    - godot             # A comment that ends in a list or a formula has no full stop.
-    - ireturn           # The runtime's constructors return interfaces.
-    - lll               # Tables of cases and signatures decide for themselves; gofmt does the rest.
-    - mnd               # Dates and calendar numbers of test tables are not magic.
-    - nlreturn          # Blank lines part thoughts, not statements.
-    - noinlineerr       # `if err := …; err != nil` keeps err where it belongs.
-    - nonamedreturns    # A deferred rollback needs the error's name.
-    - paralleltest      # Tests that share a server say themselves whether they run side by side.
-    - perfsprint        # Readability first where nobody measures.
-    - tagliatelle       # The API's JSON names are given.
-    - testpackage       # Core tests look inside on purpose.
+    - godot             # Some comments end in a list or formula.
+    - ireturn           # crossplane-runtime constructors return interfaces.
+    - lll               # Test tables and signatures may be long.
+    - mnd               # Flags dates and calendar constants.
+    - nlreturn          # Blank lines separate logical steps, not statements.
+    - noinlineerr       # Inline checks limit the scope of err.
+    - nonamedreturns    # Deferred cleanup needs a named error.
+    - paralleltest      # Some tests share a server and cannot run in parallel.
+    - perfsprint        # Readability matters more outside hot paths.
+    - tagliatelle       # The API fixes the JSON names.
+    - testpackage       # Unit tests cover unexported code.
     - thelper           # Table functions are not helpers.
     - tparallel         # As paralleltest.
-    - varnamelen        # A letter for what lives three lines.
-    - wrapcheck         # The callee names its arguments already; context is added once.
+    - varnamelen        # Short names suit short scopes.
+    - wrapcheck         # Context is added once, by the callee.
     - wsl               # As nlreturn.
     - wsl_v5            # As nlreturn.
 
@@ -45,33 +45,105 @@ linters:
             - $gostd
             - github.com/provider-finops/provider-finops/internal/finops
           deny:
-            - {pkg: context, desc: "The core decides; it does not wait."}
+            - {pkg: context, desc: "The core must not block."}
             - {pkg: log, desc: "The core does not log."}
-            - {pkg: net, desc: "The core touches no world."}
-            - {pkg: os, desc: "The core touches no world."}
-            - {pkg: database/sql, desc: "The core knows no SQL."}
-            - {pkg: math/rand, desc: "The core has one answer."}
+            - {pkg: net, desc: "The core does no I/O."}
+            - {pkg: os, desc: "The core does no I/O."}
+            - {pkg: database/sql, desc: "The core does not access the database."}
+            - {pkg: math/rand, desc: "The core is deterministic."}
         clients:
           files: ["**/internal/clients/**", "!$test"]
           deny:
-            - {pkg: github.com/provider-finops/provider-finops/apis, desc: "Clients report in the caller's nouns."}
-            - {pkg: github.com/provider-finops/provider-finops/internal/controller, desc: "Imports point one way."}
-            - {pkg: github.com/provider-finops/provider-finops/internal/jobs, desc: "Imports point one way."}
-            - {pkg: github.com/provider-finops/provider-finops/internal/webhook, desc: "Imports point one way."}
-            - {pkg: k8s.io, desc: "Clients of other systems know no Kubernetes."}
-            - {pkg: sigs.k8s.io, desc: "Clients of other systems know no Kubernetes."}
+            - {pkg: github.com/provider-finops/provider-finops/apis, desc: "Clients do not depend on the API types."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/controller, desc: "Do not import a higher layer."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/jobs, desc: "Do not import a higher layer."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/webhook, desc: "Do not import a higher layer."}
+            - {pkg: k8s.io, desc: "Clients do not depend on Kubernetes."}
+            - {pkg: sigs.k8s.io, desc: "Clients do not depend on Kubernetes."}
         shells:
           files: ["**/internal/controller/**", "**/internal/jobs/**", "**/internal/audit/**", "**/internal/convert/**", "**/internal/legacyref/**", "**/internal/webhook/**", "!$test"]
           deny:
-            - {pkg: github.com/provider-finops/provider-finops/cmd, desc: "Imports point one way."}
+            - {pkg: github.com/provider-finops/provider-finops/cmd, desc: "Do not import a higher layer."}
             - {pkg: github.com/provider-finops/provider-finops/internal/testkit, desc: "Test support stays in tests."}
+        # The layers of cluster/, lowest first; see cluster/README.md. A package may
+        # import its own layer and those below. The top layer (run) is unrestricted.
+        cluster-host:
+          files: ["**/cluster/{process,stay,realm,isolation,relay}/*.go", "!$test"]
+          list-mode: lax
+          allow:
+            - github.com/provider-finops/provider-finops/cluster/internal/
+            - github.com/provider-finops/provider-finops/cluster/process$
+            - github.com/provider-finops/provider-finops/cluster/stay$
+            - github.com/provider-finops/provider-finops/cluster/realm$
+            - github.com/provider-finops/provider-finops/cluster/isolation$
+            - github.com/provider-finops/provider-finops/cluster/relay$
+          deny:
+            - {pkg: github.com/provider-finops/provider-finops/cluster/, desc: "Do not import a higher layer."}
+        cluster-build:
+          files: ["**/cluster/{toolbox,image}/*.go", "!$test"]
+          list-mode: lax
+          allow:
+            - github.com/provider-finops/provider-finops/cluster/internal/
+            - github.com/provider-finops/provider-finops/cluster/process$
+            - github.com/provider-finops/provider-finops/cluster/stay$
+            - github.com/provider-finops/provider-finops/cluster/realm$
+            - github.com/provider-finops/provider-finops/cluster/isolation$
+            - github.com/provider-finops/provider-finops/cluster/relay$
+            - github.com/provider-finops/provider-finops/cluster/toolbox$
+            - github.com/provider-finops/provider-finops/cluster/image$
+          deny:
+            - {pkg: github.com/provider-finops/provider-finops/cluster/, desc: "Do not import a higher layer."}
+        cluster-servers:
+          files: ["**/cluster/{testbed,controlplane,postgres,node,replay}/*.go", "!$test"]
+          list-mode: lax
+          allow:
+            - github.com/provider-finops/provider-finops/cluster/internal/
+            - github.com/provider-finops/provider-finops/cluster/process$
+            - github.com/provider-finops/provider-finops/cluster/stay$
+            - github.com/provider-finops/provider-finops/cluster/realm$
+            - github.com/provider-finops/provider-finops/cluster/isolation$
+            - github.com/provider-finops/provider-finops/cluster/relay$
+            - github.com/provider-finops/provider-finops/cluster/toolbox$
+            - github.com/provider-finops/provider-finops/cluster/image$
+            - github.com/provider-finops/provider-finops/cluster/testbed$
+            - github.com/provider-finops/provider-finops/cluster/controlplane$
+            - github.com/provider-finops/provider-finops/cluster/postgres$
+            - github.com/provider-finops/provider-finops/cluster/node$
+            - github.com/provider-finops/provider-finops/cluster/replay$
+          deny:
+            - {pkg: github.com/provider-finops/provider-finops/cluster/, desc: "Do not import a higher layer."}
+        cluster-deploy:
+          files: ["**/cluster/{installation,control,product,deployed,crossplane,rights}/*.go", "!$test"]
+          list-mode: lax
+          allow:
+            - github.com/provider-finops/provider-finops/cluster/internal/
+            - github.com/provider-finops/provider-finops/cluster/process$
+            - github.com/provider-finops/provider-finops/cluster/stay$
+            - github.com/provider-finops/provider-finops/cluster/realm$
+            - github.com/provider-finops/provider-finops/cluster/isolation$
+            - github.com/provider-finops/provider-finops/cluster/relay$
+            - github.com/provider-finops/provider-finops/cluster/toolbox$
+            - github.com/provider-finops/provider-finops/cluster/image$
+            - github.com/provider-finops/provider-finops/cluster/testbed$
+            - github.com/provider-finops/provider-finops/cluster/controlplane$
+            - github.com/provider-finops/provider-finops/cluster/postgres$
+            - github.com/provider-finops/provider-finops/cluster/node$
+            - github.com/provider-finops/provider-finops/cluster/replay$
+            - github.com/provider-finops/provider-finops/cluster/installation$
+            - github.com/provider-finops/provider-finops/cluster/control$
+            - github.com/provider-finops/provider-finops/cluster/product$
+            - github.com/provider-finops/provider-finops/cluster/deployed$
+            - github.com/provider-finops/provider-finops/cluster/crossplane$
+            - github.com/provider-finops/provider-finops/cluster/rights$
+          deny:
+            - {pkg: github.com/provider-finops/provider-finops/cluster/, desc: "Do not import a higher layer."}
         everywhere:
           deny:
             - {pkg: io/ioutil, desc: "Deprecated."}
-            - {pkg: github.com/stretchr/testify, desc: "cmp.Diff says what differs."}
-            - {pkg: github.com/onsi, desc: "Tests are plain Go."}
+            - {pkg: github.com/stretchr/testify, desc: "Use cmp.Diff."}
+            - {pkg: github.com/onsi, desc: "Use the testing package."}
     errcheck:
-      # Reports for people: a terminal that is gone is nobody's loss.
+      # A failed write to the terminal cannot be handled.
       exclude-functions: [fmt.Fprint, fmt.Fprintf, fmt.Fprintln]
     exhaustive:
       default-signifies-exhaustive: false
@@ -79,13 +151,13 @@ linters:
       analyze-types: true
       forbid:
         - pattern: ^time\.(Now|Since|Until)$
-          msg: "Business time comes from the caller or a clock; only cmd reads the machine's."
+          msg: "Take the time or a clock as an argument; only cmd reads the system clock."
         - pattern: ^time\.Sleep$
           msg: "Wait on a condition or step a clock."
         - pattern: ^retry\.(RetryOnConflict|OnError)$
-          msg: "It takes what ran out of time for a success; use convert.RetryOnConflict."
+          msg: "It reports a timeout as success; use convert.RetryOnConflict."
         - pattern: ^(fmt\.Print.*|print|println)$
-          msg: "Write to a writer or a logger that was handed in."
+          msg: "Write to an injected writer or logger."
     gocognit:
       min-complexity: 25
     nestif:
@@ -122,15 +194,15 @@ linters:
       - path: _test\.go$
         linters: [dupl, gosec, gocognit, maintidx, noctx, forcetypeassert, nestif, containedctx, prealloc]
       - path: test/bench/
-        # A stopwatch reads the machine's clock, and a raw limit copies whole tables.
+        # Benchmarks read the system clock, and baselines copy whole tables.
         linters: [forbidigo, unqueryvet]
       - path: internal/testkit/
         linters: [forbidigo, gosec, noctx]
       - path: apis/
-        # Kubernetes' types repeat themselves by design.
+        # API types share boilerplate and register in init.
         linters: [dupl, gochecknoinits]
       - path: internal/controller/reconciler/options\.go
-        # crossplane-runtime's recorder wraps the kind of recorder that controller-runtime retires.
+        # crossplane-runtime's recorder requires the deprecated recorder type.
         text: GetEventRecorderFor is deprecated
         linters: [staticcheck]
 
