@@ -1,4 +1,4 @@
-# Everything a developer or CI runs. `make help` lists it.
+# Development and CI tasks. `make help` lists them.
 
 SHELL       := bash
 .SHELLFLAGS := -euo pipefail -c
@@ -16,7 +16,7 @@ OUTPUT  := _output
 HARNESS := $(OUTPUT)/harness
 LINTER  := $(OUTPUT)/golangci-lint
 
-# The modules with code of our own. Others only pin tools.
+# Modules that contain project code. The others only pin tool versions.
 MODULES := . cluster cluster/function cluster/test/argocd cluster/crossplane/pkgtool
 
 # `make test` skips these and `make conformance` runs them. Only Crossplane cases
@@ -37,9 +37,8 @@ slow_packages = grep -rlE --include='*_test.go' '^func $(SLOW_TESTS)\b' $(1) | x
 # $(call on_node,CASES) runs kuttl test cases on a real node, which needs root.
 on_node = if [ "$$(id -u)" = 0 ]; then $(HARNESS) e2e --on=node --suite=$(1); else echo "not root: skipping the node tests; run 'sudo make e2e-node'"; fi
 
-# The linter's cache remembers findings by a file's content with the path it had
-# then: shared between two clones it reports the other clone's files and cannot
-# read their nolint comments. Every clone keeps its own.
+# The linter caches findings by file content, with the original path. A cache
+# shared between clones reports the other clone's files and misses nolint comments.
 export GOLANGCI_LINT_CACHE := $(CURDIR)/$(OUTPUT)/lint-cache
 
 .PHONY: help
@@ -47,11 +46,11 @@ help: ## List the targets.
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / {printf "  %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 .PHONY: harness
-harness: ## Build the program that starts and stops test clusters.
+harness: ## Build the test cluster harness.
 	@go build -C cluster -o $(CURDIR)/$(HARNESS) ./cmd/harness
 
 .PHONY: build
-build: ## Build the provider into _output, stamped with the commit where git knows it.
+build: ## Build the provider into _output, stamped with the Git commit if available.
 	CGO_ENABLED=0 go build -trimpath -buildvcs=$(if $(shell git rev-parse --verify --quiet HEAD 2>/dev/null),true,false) -ldflags="-s -w" -o $(OUTPUT)/provider-finops ./cmd/provider
 
 .PHONY: image
@@ -59,36 +58,36 @@ image: harness ## Build the container image without Docker (OUT=file, ARCH=arm64
 	@$(HARNESS) image $(if $(OUT),-o $(OUT)) $(if $(ARCH),--arch $(ARCH))
 
 .PHONY: dev
-dev: harness ## Keep a cluster with the product in it, which is built and restarted when files change.
+dev: harness ## Run a development cluster; rebuild and restart the provider when files change.
 	@$(HARNESS) dev
 
 .PHONY: node
-node: harness ## Keep a cluster with a real node and the image on it (as root).
+node: harness ## Run a cluster with a real node and the provider image (needs root).
 	@$(HARNESS) node
 
 .PHONY: package
-package: harness ## Build the Crossplane package with its image in it: _output/provider-finops-ARCH.xpkg (ARCH=arm64).
+package: harness ## Build the Crossplane package with the embedded image: _output/provider-finops-ARCH.xpkg (ARCH=arm64).
 	@$(HARNESS) package $(if $(ARCH),--arch $(ARCH))
 
 .PHONY: crossplane
-crossplane: harness ## Keep a cluster with Crossplane and the package on it.
+crossplane: harness ## Run a cluster with Crossplane and the package installed.
 	@$(HARNESS) crossplane
 
 .PHONY: demo
-demo: harness ## Run the whole product once, from nothing to a bill (KEEP=1 leaves it running).
+demo: harness ## Run an end-to-end demo that produces a bill (KEEP=1 leaves the cluster running).
 	@$(HARNESS) demo $(if $(KEEP),--keep)
 
 .PHONY: generate
-generate: ## Regenerate what is generated: deepcopy and CRDs.
+generate: ## Generate the deepcopy code and CRDs.
 	go generate ./apis
 
 .PHONY: verify
-verify: generate ## Regenerate and fail if anything differs from what is committed; check module files.
+verify: generate ## Check that generated files and Go module files are up to date.
 	@test -z "$$(git status --porcelain -- apis package/crds)" || { git --no-pager diff -- apis package/crds; git status --porcelain -- apis package/crds; echo "generated files are out of date: run 'make generate' and commit"; exit 1; }
 	@for m in $(MODULES); do (cd $$m && go mod tidy -diff && go mod verify >/dev/null); done
 
 .PHONY: lint
-lint: ## Lint all code, with the import rules of the design.
+lint: ## Run the linters, including the import rules.
 	@go build -C cluster/tools/lint -ldflags="-s -w" -o $(CURDIR)/$(LINTER) github.com/golangci/golangci-lint/v2/cmd/golangci-lint
 	@for m in $(MODULES); do (cd $$m && $(CURDIR)/$(LINTER) run --allow-parallel-runners --config $(CURDIR)/.golangci.yml ./...); done
 	@$(LINTER) fmt --diff cluster/tools/cmd # Type-checking kubebox would compile Kubernetes.
@@ -113,43 +112,41 @@ conformance: harness ## Run the slow tests that make test skips (CORPUS=dir of t
 	@$(call on_node,$(SLOW_NODE_CASES))
 
 .PHONY: test-fast
-test-fast: ## Run the tests that need no server, for the inner loop.
+test-fast: ## Run the tests that need no server.
 	go test ./internal/finops/... ./internal/clients/opencost/...
 
 .PHONY: e2e
-e2e: harness ## Run the kuttl stories (SUITE=name, ON=controlplane|node|named, STORIES=folder).
-	@$(HARNESS) e2e $(if $(ON),--on=$(ON)) $(if $(STORIES),--stories=$(STORIES)) $(if $(SUITE),--suite=$(SUITE))
+e2e: harness ## Run the kuttl tests (SUITE=name, ON=controlplane|node|named, TESTS=dir or its alias STORIES=dir).
+	@$(HARNESS) e2e $(if $(ON),--on=$(ON)) $(if $(TESTS)$(STORIES),--stories=$(or $(STORIES),$(TESTS))) $(if $(SUITE),--suite=$(SUITE))
 
 .PHONY: e2e-node
 e2e-node: SUITE ?= $(NODE_CASES),$(SLOW_NODE_CASES)
-e2e-node: harness ## Run the stories of pods on a real node, and some of the others there (as root; SUITE=name).
+e2e-node: harness ## Run kuttl tests on a real node (needs root; SUITE=name).
 	@$(HARNESS) e2e --on=node --suite=$(SUITE)
 
 .PHONY: bench
-bench: harness ## Measure the goals against limits of the same run (ONLY=P1,P3 and SCALE=0.1 choose).
+bench: harness ## Run the benchmarks (ONLY=P1,P3 selects goals, SCALE=0.1 scales the workload).
 	@$(HARNESS) with --assets --postgres --fsync -- go run ./cmd/bench $(if $(ONLY),--only $(ONLY)) $(if $(SCALE),--scale $(SCALE))
 
 .PHONY: bench-docs
-bench-docs: ## Put the last report of make bench into docs/performance.md.
+bench-docs: ## Update docs/performance.md from the last make bench report.
 	go run ./cmd/bench --document docs/performance.md
 
 .PHONY: faults
-faults: harness ## Run the tests of what goes wrong (docs/design/faults.md), with more bad days, crashes and patience than usual.
-	@grep -oE '`(internal|cmd|test)/[a-z/]+: Test[A-Za-z]+`' docs/design/faults.md | tr -d '`' | sort -u | \
-		awk -F': ' '{ t[$$1] = t[$$1] (t[$$1] ? "|" : "") $$2 } END { for (p in t) print "./" p, "-run=^(" t[p] ")$$" (p ~ /faults$$/ ? " -seeds=5 -rest=3000 -crowd=3000" : p ~ /jobs.(allocation|chargerun)$$/ ? " -every=1" : p ~ /provider$$/ ? " -every=3" : "") }' > $(OUTPUT)/faults
-	@$(HARNESS) with --assets --postgres -- bash -c 'while read -r args; do set -f; echo "go test $$args"; go test -count=1 -timeout=30m $$args </dev/null || exit; done < $(OUTPUT)/faults'
+faults: harness ## Run the fault injection tests (docs/design/faults.md) with more crash points and seeds.
+	@$(HARNESS) with --assets --postgres -- go run ./test/faults/cmd/run
 
 .PHONY: mutants
-mutants: harness ## Make the product wrong in many small ways, and have its tests notice each (ONLY=text chooses).
+mutants: harness ## Run the mutation tests (ONLY=text selects mutants).
 	@$(HARNESS) with --assets --postgres -- go run ./test/mutation $(if $(ONLY),--only "$(ONLY)")
 
 FUZZTIME ?= 1m
 
 .PHONY: fuzz
-fuzz: ## Feed the parsers with what nobody thought of (FUZZTIME=5s for each of them).
+fuzz: ## Run every fuzz test (FUZZTIME=5s sets the time per test).
 	@grep -rEo --include='*_test.go' '^func Fuzz[A-Za-z]+' internal | while IFS=: read -r file fuzz; do \
 		go test -run='^$$' -fuzz="^$${fuzz#func }$$" -fuzztime=$(FUZZTIME) "./$$(dirname "$$file")" || exit; done
 
 .PHONY: clean
-clean: ## Remove what was built here (the cache outside the repository stays).
+clean: ## Remove _output. The cache outside the repository is kept.
 	rm -rf $(OUTPUT)

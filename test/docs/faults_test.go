@@ -1,35 +1,83 @@
 package docs_test
 
 import (
-	"os"
+	"io/fs"
 	"path/filepath"
 	"regexp"
+	"slices"
+	"strings"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/provider-finops/provider-finops/test/faults"
 )
 
-var namedTest = regexp.MustCompile("`((?:internal|cmd|test)/[a-z/]+): (Test[A-Za-z]+)`")
-
-// TestFaults wants every test that the table of faults names to be there.
+// TestFaults checks that the page lists exactly the tests of `make faults`.
 func TestFaults(t *testing.T) {
-	named := namedTest.FindAllStringSubmatch(read(t, "design/faults.md"), -1)
-	if len(named) == 0 {
-		t.Fatal("the page names no test")
+	documented := regexp.MustCompile(`[\w/-]+: Test\w+`).FindAllString(read(t, "design/faults.md"), -1)
+	if len(documented) == 0 {
+		t.Fatal("design/faults.md lists no test")
 	}
-	for _, n := range named {
-		files, err := filepath.Glob(filepath.Join("..", n[1], "*_test.go"))
-		if err != nil {
-			t.Fatal(err)
+	slices.Sort(documented)
+	if diff := cmp.Diff(slices.Sorted(slices.Values(faults.Tests)), slices.Compact(documented)); diff != "" {
+		t.Errorf("-test/faults/list.go, +docs/design/faults.md:\n%s", diff)
+	}
+}
+
+// go test -run silently ignores a name that matches no test.
+func TestFaultTestsExist(t *testing.T) {
+	source := testSourceByDir(t)
+	for _, test := range faults.Tests {
+		if dir, name, _ := strings.Cut(test, ": "); !strings.Contains(source[dir], "\nfunc "+name+"(") {
+			t.Errorf("faults.Tests lists %q, which does not exist", test)
 		}
-		found := false
-		for _, f := range files {
-			text, err := os.ReadFile(f)
-			if err != nil {
-				t.Fatal(err)
+	}
+	for dir, flags := range faults.Flags {
+		for _, arg := range flags {
+			name, _, _ := strings.Cut(arg[1:], "=")
+			if !regexp.MustCompile(`flag\.\w+\("` + name + `"`).MatchString(source[dir]) {
+				t.Errorf("faults.Flags passes %s to %s, which does not define it", arg, dir)
 			}
-			found = found || regexp.MustCompile(`(?m)^func `+n[2]+`\(`).Match(text)
-		}
-		if !found {
-			t.Errorf("%s has no %s", n[1], n[2])
 		}
 	}
+}
+
+// A renamed slow test would silently move from `make conformance` to `make test`.
+func TestSlowTestsExist(t *testing.T) {
+	list := regexp.MustCompile(`(?m)^SLOW_TESTS\s*:= Test\((.+)\)$`).FindStringSubmatch(read(t, "../Makefile"))
+	if list == nil {
+		t.Fatal("the Makefile has no line of the form SLOW_TESTS := Test(A|B)")
+	}
+	var all strings.Builder
+	for _, source := range testSourceByDir(t) {
+		all.WriteString(source)
+	}
+	for pattern := range strings.SplitSeq(list[1], "|") {
+		if !regexp.MustCompile(`\nfunc Test` + pattern + `\(`).MatchString(all.String()) {
+			t.Errorf("SLOW_TESTS lists Test%s, which does not exist", pattern)
+		}
+	}
+}
+
+// testSourceByDir returns the concatenated test files of every package, keyed by
+// its directory relative to the repository root.
+func testSourceByDir(t *testing.T) map[string]string {
+	t.Helper()
+	source := map[string]string{}
+	err := filepath.WalkDir("..", func(path string, d fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return err
+		case d.IsDir() && path != ".." && strings.ContainsAny(d.Name()[:1], "._"):
+			return fs.SkipDir
+		case strings.HasSuffix(path, "_test.go"):
+			source[strings.TrimPrefix(filepath.Dir(path), "../")] += read(t, path)
+		}
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return source
 }
