@@ -53,7 +53,7 @@ func TestMain(m *testing.M) {
 func TestMemory(t *testing.T) {
 	const (
 		containers = 50_000
-		bound      = 64 << 20
+		bound      = 32 << 20 // Half the 64 MiB budget, to catch regressions early.
 	)
 	database := pgtest.Database(t)
 	mux := http.NewServeMux()
