@@ -1,9 +1,8 @@
-// Package apis holds the API groups of provider-finops. It has no code of its
-// own: every step that generates code or manifests from the groups stands
-// here, in the order in which the steps have to run.
+// Package apis contains the API groups of provider-finops. This file lists the
+// code and manifest generation steps in execution order.
 package apis
 
-// A kind that was removed must not survive as a stale definition.
+// Remove the old CRDs first, so that a deleted kind leaves no stale file.
 //go:generate rm -rf ../package/crds
 
 //go:generate go tool controller-gen object paths=./...

@@ -36,8 +36,8 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          A CostJob is a schedule for one of the two collectors. It becomes a CronJob
-          of the same namespace, named after it with the suffix -cronjob.
+          A CostJob schedules a collector. The controller creates a CronJob in the same
+          namespace, named after the CostJob with the suffix -cronjob.
         properties:
           apiVersion:
             description: |-
@@ -59,13 +59,14 @@ spec:
           spec:
             default: {}
             description: |-
-              Spec says what is collected and how often. It may be left out: the
-              default is to collect resource costs daily.
+              Spec defines the collector and its schedule. If omitted, resource costs are
+              collected daily.
             properties:
               databaseInitTimeout:
                 default: 2m
-                description: DatabaseInitTimeout bounds connecting to PostgreSQL,
-                  migrations included.
+                description: |-
+                  DatabaseInitTimeout is the timeout for connecting to PostgreSQL, including
+                  migrations.
                 maxLength: 32
                 type: string
                 x-kubernetes-validations:
@@ -74,8 +75,8 @@ spec:
               databaseInsertTimeout:
                 default: 3m
                 description: |-
-                  DatabaseInsertTimeout bounds the finalizing of allocation rows that
-                  earlier runs left open.
+                  DatabaseInsertTimeout is the timeout for finalizing the provisional allocation
+                  rows of earlier runs.
                 maxLength: 32
                 type: string
                 x-kubernetes-validations:
@@ -83,8 +84,8 @@ spec:
                   rule: duration(self) == duration(self)
               databaseViewsRefreshTimeout:
                 description: |-
-                  DatabaseViewsRefreshTimeout is deprecated and has no effect. It can still
-                  be set, so that older manifests apply.
+                  DatabaseViewsRefreshTimeout is deprecated and has no effect. It is accepted for
+                  compatibility with older manifests.
                 maxLength: 32
                 type: string
                 x-kubernetes-validations:
@@ -92,7 +93,8 @@ spec:
                   rule: duration(self) == duration(self)
               httpClientTimeout:
                 default: 90s
-                description: HTTPClientTimeout bounds each single request to OpenCost.
+                description: HTTPClientTimeout is the timeout for each request to
+                  OpenCost.
                 maxLength: 32
                 type: string
                 x-kubernetes-validations:
@@ -101,10 +103,9 @@ spec:
               interval:
                 default: 24h
                 description: |-
-                  Interval is how often to run: 1m, 5m, 1h, 6h, 12h or 24h, however they
-                  are written (60m is 1h). Anything else means daily. All schedules are in
-                  UTC. The unit of work is the whole hour, so 1m and 5m only look at the
-                  current hour more often.
+                  Interval is the time between runs: 1m, 5m, 1h, 6h, 12h or 24h, or an equivalent
+                  duration such as 60m. Any other value runs daily. Schedules use UTC. Collectors
+                  process whole hours, so 1m and 5m only refresh the current hour more often.
                 maxLength: 32
                 type: string
                 x-kubernetes-validations:
@@ -112,8 +113,9 @@ spec:
                   rule: duration(self) == duration(self)
               kubernetesOperationTimeout:
                 default: 1m
-                description: KubernetesOperationTimeout bounds reading the CostJob
-                  back.
+                description: |-
+                  KubernetesOperationTimeout is the timeout for reading the CostJob from the API
+                  server.
                 maxLength: 32
                 type: string
                 x-kubernetes-validations:
@@ -121,8 +123,8 @@ spec:
                   rule: duration(self) == duration(self)
               openCostFetchTimeout:
                 default: 2m
-                description: OpenCostFetchTimeout bounds the fetching and storing
-                  of each hour.
+                description: OpenCostFetchTimeout is the timeout for fetching and
+                  storing one hour.
                 maxLength: 32
                 type: string
                 x-kubernetes-validations:
@@ -130,9 +132,9 @@ spec:
                   rule: duration(self) == duration(self)
               resources:
                 description: |-
-                  Resources of the container that does the work. They replace the default
-                  (requests of 50m CPU and 64Mi, limits of 500m and 256Mi) as a whole: a
-                  value that has requests only leaves the container without limits.
+                  Resources are the compute resources of the collector container. They replace the
+                  whole default (requests of 50m CPU and 64Mi, limits of 500m and 256Mi), so
+                  setting only requests removes the limits.
                 properties:
                   claims:
                     description: |-
@@ -192,21 +194,21 @@ spec:
                 type: object
               sharding:
                 description: |-
-                  Sharding splits the query for each hour by namespace. It is for large
-                  clusters, whose whole hour OpenCost cannot answer at once; what is stored
-                  is the same. Ignored by SubscriptionChargeCollection.
+                  Sharding splits each hourly query by namespace. Use it when the cluster is too
+                  large for a single OpenCost query. It does not affect the stored data. Ignored
+                  by SubscriptionChargeCollection.
                 properties:
                   concurrency:
                     default: 4
-                    description: Concurrency is how many queries run at once.
+                    description: Concurrency is the maximum number of concurrent queries.
                     format: int32
                     maximum: 32
                     minimum: 1
                     type: integer
                   namespacesPerShard:
                     default: 25
-                    description: NamespacesPerShard is how many namespaces one query
-                      asks for.
+                    description: NamespacesPerShard is the number of namespaces per
+                      query.
                     format: int32
                     maximum: 2147483647
                     minimum: 1
@@ -214,7 +216,7 @@ spec:
                 type: object
               statusUpdateTimeout:
                 default: 1m
-                description: StatusUpdateTimeout bounds the writing of the execution
+                description: StatusUpdateTimeout is the timeout for writing the execution
                   record.
                 maxLength: 32
                 type: string
@@ -224,22 +226,22 @@ spec:
               type:
                 default: ResourceCostCollection
                 description: |-
-                  Type is the work to do: ResourceCostCollection fetches from OpenCost what
-                  workloads consumed, SubscriptionChargeCollection computes what
-                  Subscriptions owe and releases those that are deleted and settled.
+                  Type selects the collector. ResourceCostCollection collects workload usage from
+                  OpenCost. SubscriptionChargeCollection computes charges and releases deleted
+                  Subscriptions whose charges are final.
                 enum:
                 - ResourceCostCollection
                 - SubscriptionChargeCollection
                 type: string
             type: object
           status:
-            description: Status tells about the runs.
+            description: Status reports the conditions and recent runs.
             properties:
               conditions:
                 description: |-
-                  Conditions: Ready says whether the CronJob and its Secret stand as the spec
-                  wants them, Synced whether the last attempt to see to that succeeded. What
-                  the runs come to is said by lastExecutionStatus.
+                  Conditions report whether the CronJob and its Secret match the spec (Ready) and
+                  whether the last reconcile succeeded (Synced). For the outcome of a run, see
+                  lastExecutionStatus.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -303,18 +305,18 @@ spec:
                 - message: must be of times from 1970 on
                   rule: self.all(c, c.lastTransitionTime >= timestamp('1970-01-01T00:00:00Z'))
               executionHistory:
-                description: ExecutionHistory are the last runs, at most ten, newest
+                description: ExecutionHistory lists up to ten recent runs, newest
                   first.
                 items:
-                  description: An ExecutionRecord tells about one run.
+                  description: An ExecutionRecord describes one collector run.
                   properties:
                     duration:
                       description: |-
-                        Duration is how long it took, as a Go duration in whole milliseconds, for
-                        example 41.27s.
+                        Duration is the run time as a Go duration in whole milliseconds, for example
+                        41.27s.
                       type: string
                     error:
-                      description: Error says why it failed.
+                      description: Error is the error message of a failed run.
                       type: string
                     executionTime:
                       description: ExecutionTime is when the run started.
@@ -325,7 +327,7 @@ spec:
                         rule: self >= timestamp('1970-01-01T00:00:00Z') && self <
                           timestamp('9999-01-01T00:00:00Z')
                     status:
-                      description: Status is its outcome.
+                      description: Status is the outcome of the run.
                       enum:
                       - Success
                       - Failed
@@ -354,8 +356,8 @@ spec:
                 - message: must be a time from 1970 to 9998
                   rule: self >= timestamp('1970-01-01T00:00:00Z') && self < timestamp('9999-01-01T00:00:00Z')
               lastSuccessfulExecutionTime:
-                description: LastSuccessfulExecutionTime is when the last run that
-                  succeeded started.
+                description: LastSuccessfulExecutionTime is when the last successful
+                  run started.
                 format: date-time
                 type: string
                 x-kubernetes-validations:

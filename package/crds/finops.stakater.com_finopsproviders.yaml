@@ -30,8 +30,9 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          A FinOpsProvider says where the cluster runs. There is one, named default.
-          Deleting it undoes nothing, and neither collection nor billing read it.
+          A FinOpsProvider configures OpenCost for the cluster's hosting environment. It
+          is a singleton named default. Deleting it does not revert the configuration.
+          Collection and billing do not depend on it.
         properties:
           apiVersion:
             description: |-
@@ -51,68 +52,68 @@ spec:
           metadata:
             type: object
           spec:
-            description: Spec says where the cluster runs.
+            description: Spec identifies the hosting environment.
             properties:
               awsoptions:
-                description: 'AWSOptions: the cluster runs on Amazon Web Services.'
+                description: AWSOptions configures a cluster on Amazon Web Services.
                 properties:
                   cloudIntegrationSecret:
                     description: |-
-                      CloudIntegrationSecret is the name of the Secret that OpenCost uses for
-                      its cloud integration. The name is handed to OpenCost as it is; the
-                      Secret itself is never read. While it is empty the block has no effect.
+                      CloudIntegrationSecret is the name of OpenCost's cloud integration Secret. The
+                      provider passes the name to OpenCost and never reads the Secret. If it is empty,
+                      these options have no effect.
                     type: string
                   pricingModelSource:
                     description: |-
-                      PricingModelSource says where OpenCost's prices come from. The exact
-                      value Pricebook switches OpenCost's custom pricing on; any other value,
-                      also an empty one, leaves that switch alone. Price books are written to
-                      OpenCost's pricing document whatever stands here.
+                      PricingModelSource enables OpenCost's custom pricing when set to Pricebook
+                      (case-sensitive). Any other value, including an empty one, leaves that setting
+                      unchanged. The active PriceBook is written to OpenCost's pricing document in
+                      either case.
                     type: string
                 type: object
               azureoptions:
-                description: 'AzureOptions: the cluster runs on Microsoft Azure.'
+                description: AzureOptions configures a cluster on Microsoft Azure.
                 properties:
                   cloudIntegrationSecret:
                     description: |-
-                      CloudIntegrationSecret is the name of the Secret that OpenCost uses for
-                      its cloud integration. The name is handed to OpenCost as it is; the
-                      Secret itself is never read. While it is empty the block has no effect.
+                      CloudIntegrationSecret is the name of OpenCost's cloud integration Secret. The
+                      provider passes the name to OpenCost and never reads the Secret. If it is empty,
+                      these options have no effect.
                     type: string
                   pricingModelSource:
                     description: |-
-                      PricingModelSource says where OpenCost's prices come from. The exact
-                      value Pricebook switches OpenCost's custom pricing on; any other value,
-                      also an empty one, leaves that switch alone. Price books are written to
-                      OpenCost's pricing document whatever stands here.
+                      PricingModelSource enables OpenCost's custom pricing when set to Pricebook
+                      (case-sensitive). Any other value, including an empty one, leaves that setting
+                      unchanged. The active PriceBook is written to OpenCost's pricing document in
+                      either case.
                     type: string
                 type: object
               gcpoptions:
-                description: 'GCPOptions: the cluster runs on Google Cloud.'
+                description: GCPOptions configures a cluster on Google Cloud.
                 properties:
                   cloudIntegrationSecret:
                     description: |-
-                      CloudIntegrationSecret is the name of the Secret that OpenCost uses for
-                      its cloud integration. The name is handed to OpenCost as it is; the
-                      Secret itself is never read. While it is empty the block has no effect.
+                      CloudIntegrationSecret is the name of OpenCost's cloud integration Secret. The
+                      provider passes the name to OpenCost and never reads the Secret. If it is empty,
+                      these options have no effect.
                     type: string
                   pricingModelSource:
                     description: |-
-                      PricingModelSource says where OpenCost's prices come from. The exact
-                      value Pricebook switches OpenCost's custom pricing on; any other value,
-                      also an empty one, leaves that switch alone. Price books are written to
-                      OpenCost's pricing document whatever stands here.
+                      PricingModelSource enables OpenCost's custom pricing when set to Pricebook
+                      (case-sensitive). Any other value, including an empty one, leaves that setting
+                      unchanged. The active PriceBook is written to OpenCost's pricing document in
+                      either case.
                     type: string
                 type: object
               onpremoptions:
                 description: |-
-                  OnPremOptions: the cluster runs on the owner's machines, so OpenCost is
-                  always given custom pricing.
+                  OnPremOptions configures an on-premises cluster. It always enables OpenCost's
+                  custom pricing.
                 properties:
                   pricingModelSource:
                     description: |-
-                      PricingModelSource has no effect here: custom pricing is always switched
-                      on outside the clouds.
+                      PricingModelSource has no effect, because custom pricing is always enabled on
+                      premises.
                     type: string
                 type: object
             type: object
@@ -127,12 +128,13 @@ spec:
                 0) + (has(self.azureoptions) ? 1 : 0) + (has(self.onpremoptions) ?
                 1 : 0) == 1'
           status:
-            description: Status says whether OpenCost is configured accordingly.
+            description: Status reports whether OpenCost's configuration matches the
+              spec.
             properties:
               conditions:
                 description: |-
-                  Conditions: Ready says whether a provider option matched and OpenCost's
-                  resource carries its values, Synced whether the last attempt succeeded.
+                  Conditions report whether the options are valid and applied to the OpenCost
+                  resource (Ready) and whether the last reconcile succeeded (Synced).
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -197,16 +199,15 @@ spec:
                   rule: self.all(c, c.lastTransitionTime >= timestamp('1970-01-01T00:00:00Z'))
               lastSyncTime:
                 description: |-
-                  LastSyncTime is when the values were last applied, or last found in
-                  place after the spec had changed.
+                  LastSyncTime is when the options were last applied, or found to be up to date
+                  after a spec change.
                 format: date-time
                 type: string
                 x-kubernetes-validations:
                 - message: must be a time from 1970 to 9998
                   rule: self >= timestamp('1970-01-01T00:00:00Z') && self < timestamp('9999-01-01T00:00:00Z')
               observedGeneration:
-                description: ObservedGeneration is the generation of the spec that
-                  the status is about.
+                description: ObservedGeneration is the last reconciled generation.
                 format: int64
                 type: integer
             type: object

@@ -30,8 +30,8 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          An Offering is something that can be subscribed to, with its price. Its spec
-          never changes.
+          An Offering is a product that tenants can subscribe to, with its pricing. Its
+          spec is immutable.
         properties:
           apiVersion:
             description: |-
@@ -51,22 +51,21 @@ spec:
           metadata:
             type: object
           spec:
-            description: Spec is what is sold. It never changes.
+            description: Spec defines the terms of the Offering. It is immutable.
             properties:
               compatibility:
-                description: Compatibility says what a Subscription to the Offering
-                  needs beside it.
+                description: Compatibility lists the Offerings that this one depends
+                  on.
                 properties:
                   requiredOfferings:
                     description: |-
-                      RequiredOfferings are the Offerings that other active Subscriptions of the
-                      same family have to be bound to, descendants not counted, for a
-                      Subscription to this Offering to be active and to stay so.
+                      RequiredOfferings must be covered for a Subscription to this Offering to
+                      activate and remain active. An Offering is covered when another active
+                      Subscription in the same family, other than a descendant, subscribes to it.
                     items:
                       description: |-
-                        ObjectReference names one object of a known kind. It is never resolved
-                        against the namespace of the object that carries it, so both parts are
-                        required.
+                        ObjectReference identifies an object of a known kind. Name and namespace are
+                        both required.
                       properties:
                         name:
                           description: Name of the object.
@@ -74,8 +73,8 @@ spec:
                           type: string
                         namespace:
                           description: |-
-                            Namespace of the object. It is never filled in: an object in the
-                            namespace of the referrer is named with its namespace too.
+                            Namespace of the object. It does not default to the namespace of the referring
+                            object.
                           minLength: 1
                           type: string
                       required:
@@ -88,19 +87,19 @@ spec:
                 type: object
               lifecycle:
                 description: |-
-                  Lifecycle says what becomes of a Subscription to the Offering when its
-                  parent ends.
+                  Lifecycle sets the default behavior of a Subscription whose parent is
+                  deactivated.
                 properties:
                   allowOverride:
                     description: |-
-                      AllowOverride says whether a Subscription may choose otherwise. It is
-                      enforced only where the controller is told to (--enforce-allow-override).
+                      AllowOverride controls whether a Subscription may override onParentDeactivate.
+                      It applies only when the controller runs with --enforce-allow-override.
                     type: boolean
                   onParentDeactivate:
                     default: Deactivate
                     description: |-
-                      OnParentDeactivate is what happens to an active Subscription when its
-                      parent ends: Deactivate ends it too, Orphan lets it go on without one.
+                      OnParentDeactivate applies to an active Subscription whose parent is
+                      deactivated. Deactivate deactivates it too; Orphan keeps it active.
                     enum:
                     - Deactivate
                     - Orphan
@@ -108,20 +107,19 @@ spec:
                 type: object
               pricing:
                 description: |-
-                  Pricing is what a Subscription to the Offering is charged. An empty block
-                  charges nothing.
+                  Pricing defines the charges for a Subscription. If it is empty, the Offering is
+                  free.
                 properties:
                   resourcePricing:
                     description: |-
-                      ResourcePricing are the meters by which usage is charged, at the rates of
-                      the price book in force when the usage was measured.
+                      ResourcePricing lists the usage meters. Usage is charged at the rates of the
+                      PriceBook that was active when it was measured.
                     items:
                       description: A Meter charges one kind of usage.
                       properties:
                         margins:
-                          description: |-
-                            Margins adjust the rate of the price book. Without them usage costs what
-                            the book says.
+                          description: Margins adjust the PriceBook rate. If omitted,
+                            the rate applies unchanged.
                           properties:
                             absoluteMicros:
                               description: |-
@@ -131,7 +129,7 @@ spec:
                               type: integer
                             factorMilli:
                               description: 'FactorMilli multiplies the rate, in thousandths:
-                                1250 is a quarter more.'
+                                1250 adds 25%.'
                               format: int64
                               type: integer
                           type: object
@@ -146,8 +144,8 @@ spec:
                             rule: '!has(self.factorMilli) || self.factorMilli >= 0'
                         name:
                           description: |-
-                            Name is what is measured. A meter named subscription charges nothing: fees
-                            are declared as subscriptionFee.
+                            Name identifies the metered resource. A meter named subscription charges
+                            nothing; use subscriptionFee for fees.
                           enum:
                           - subscription
                           - cpuHour
@@ -162,8 +160,8 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   subscriptionFee:
-                    description: SubscriptionFee is charged for every period, whatever
-                      is used.
+                    description: SubscriptionFee is charged every period, regardless
+                      of usage.
                     properties:
                       currency:
                         description: |-
@@ -177,19 +175,19 @@ spec:
                           rule: self.matches('^[A-Z]{3}$')
                       minPeriods:
                         description: |-
-                          MinPeriods is how many periods have to pass since the activation before a
-                          deleted Subscription is let go. It delays the deletion and is not charged:
-                          nothing is billed after the end.
+                          MinPeriods is the number of periods that must elapse after activation before a
+                          deleted Subscription's finalizer is removed. It only delays deletion: the time
+                          after deactivation is not charged.
                         format: int32
                         maximum: 2147483647
                         minimum: 1
                         type: integer
                       period:
                         description: |-
-                          Period is the length of a billing period. Under ActivatedAt it is a number
-                          of hours, minutes or seconds with its unit: 1h, 90m, 3600s. Under the
-                          boundary alignments it is a number of hours, days or months, with or
-                          without its unit: "2" or 2h, "7" or 7d, "3" or 3mo. Zero is refused.
+                          Period is the length of a billing period and must not be zero. With ActivatedAt
+                          it is a number of hours, minutes or seconds with a unit: 1h, 90m, 3600s. With a
+                          boundary alignment it is a number of hours, days or months with an optional
+                          unit: "2" or 2h, "7" or 7d, "3" or 3mo.
                         maxLength: 8
                         type: string
                       priceMicros:
@@ -201,8 +199,8 @@ spec:
                         type: integer
                       tickAlignment:
                         description: |-
-                          TickAlignment is the grid on which the fee falls due: counted from the
-                          activation, or on whole hours, days or months of UTC.
+                          TickAlignment determines when the fee is due: at intervals from the activation
+                          time, or on UTC hour, day or month boundaries.
                         enum:
                         - ActivatedAt
                         - HourBoundary
@@ -229,13 +227,13 @@ spec:
             - message: offering spec is immutable
               rule: self == oldSelf
           status:
-            description: Status says whether the Offering can be subscribed to.
+            description: Status reports readiness and the published prices.
             properties:
               conditions:
                 description: |-
-                  Conditions: Ready says whether the Offering can be subscribed to,
-                  PricingResolved whether its prices are published, Deleting what holds it
-                  after it was deleted, Synced whether the last attempt succeeded.
+                  Conditions report whether the Offering accepts Subscriptions (Ready), whether
+                  its prices are published (PricingResolved), what blocks its deletion (Deleting)
+                  and whether the last reconcile succeeded (Synced).
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -299,17 +297,17 @@ spec:
                 - message: must be of times from 1970 on
                   rule: self.all(c, c.lastTransitionTime >= timestamp('1970-01-01T00:00:00Z'))
               ready:
-                description: Ready repeats the status of the condition Ready.
+                description: Ready is the status of the Ready condition.
                 type: string
               resolvedPricing:
                 description: |-
-                  ResolvedPricing are the prices as they were when the Offering became
-                  ready. They are published once: usage is charged at the rates in force
-                  when it was measured, which may be others.
+                  ResolvedPricing is a snapshot of the prices when the Offering became ready, and
+                  is never updated. Usage is charged at the rates that were active when it was
+                  measured, which may differ.
                 properties:
                   meters:
-                    description: Meters are the prices for usage, one for each meter
-                      of the spec.
+                    description: Meters lists the unit price of each meter in the
+                      spec.
                     items:
                       description: A ResolvedMeter is the price for one kind of usage.
                       properties:
@@ -317,10 +315,10 @@ spec:
                           description: IncludedUsage is reserved; it is never set.
                           properties:
                             unit:
-                              description: Unit is of what.
+                              description: Unit is the unit of the quantity.
                               type: string
                             value:
-                              description: Value is how much.
+                              description: Value is the included quantity.
                               format: int64
                               type: integer
                           required:
@@ -328,7 +326,7 @@ spec:
                           - value
                           type: object
                         name:
-                          description: Name is what is measured.
+                          description: Name identifies the metered resource.
                           enum:
                           - subscription
                           - cpuHour
@@ -358,8 +356,8 @@ spec:
                     - message: must be a time from 1970 to 9998
                       rule: self >= timestamp('1970-01-01T00:00:00Z') && self < timestamp('9999-01-01T00:00:00Z')
                   subscriptionFee:
-                    description: SubscriptionFee is the fee of the spec, its period
-                      with its unit.
+                    description: SubscriptionFee is the fee from the spec, with an
+                      explicit unit in its period.
                     properties:
                       currency:
                         description: |-
@@ -373,19 +371,19 @@ spec:
                           rule: self.matches('^[A-Z]{3}$')
                       minPeriods:
                         description: |-
-                          MinPeriods is how many periods have to pass since the activation before a
-                          deleted Subscription is let go. It delays the deletion and is not charged:
-                          nothing is billed after the end.
+                          MinPeriods is the number of periods that must elapse after activation before a
+                          deleted Subscription's finalizer is removed. It only delays deletion: the time
+                          after deactivation is not charged.
                         format: int32
                         maximum: 2147483647
                         minimum: 1
                         type: integer
                       period:
                         description: |-
-                          Period is the length of a billing period. Under ActivatedAt it is a number
-                          of hours, minutes or seconds with its unit: 1h, 90m, 3600s. Under the
-                          boundary alignments it is a number of hours, days or months, with or
-                          without its unit: "2" or 2h, "7" or 7d, "3" or 3mo. Zero is refused.
+                          Period is the length of a billing period and must not be zero. With ActivatedAt
+                          it is a number of hours, minutes or seconds with a unit: 1h, 90m, 3600s. With a
+                          boundary alignment it is a number of hours, days or months with an optional
+                          unit: "2" or 2h, "7" or 7d, "3" or 3mo.
                         maxLength: 8
                         type: string
                       priceMicros:
@@ -397,8 +395,8 @@ spec:
                         type: integer
                       tickAlignment:
                         description: |-
-                          TickAlignment is the grid on which the fee falls due: counted from the
-                          activation, or on whole hours, days or months of UTC.
+                          TickAlignment determines when the fee is due: at intervals from the activation
+                          time, or on UTC hour, day or month boundaries.
                         enum:
                         - ActivatedAt
                         - HourBoundary

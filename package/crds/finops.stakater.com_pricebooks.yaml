@@ -33,10 +33,10 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          A PriceBook is a price list. The books of all namespaces stand for election,
-          and exactly one of them is in force: those annotated
-          finops.stakater.com/active="true" come first, then the one in force, then any;
-          among several the youngest.
+          A PriceBook lists resource rates. One PriceBook is elected as active across all
+          namespaces. The election prefers those annotated with
+          finops.stakater.com/active="true", then the currently active one, then any
+          other. Among equal candidates the newest wins.
         properties:
           apiVersion:
             description: |-
@@ -60,8 +60,8 @@ spec:
             properties:
               currency:
                 description: |-
-                  Currency is the ISO 4217 code of the currency the rates are in, for
-                  example EUR. It is a label: nothing is ever converted.
+                  Currency is the ISO 4217 code of the rates, for example EUR. Amounts are never
+                  converted between currencies.
                 pattern: ^[A-Z]{3}$
                 type: string
                 x-kubernetes-validations:
@@ -70,19 +70,18 @@ spec:
                   rule: self.matches('^[A-Z]{3}$')
               rates:
                 description: |-
-                  Rates are the prices per unit. In currency mode they have to be given,
-                  else the book is not ready; an empty block prices everything at zero in
-                  OpenCost and bills nothing by usage.
+                  Rates are the unit prices. A PriceBook in currency mode is not ready without
+                  this field. An empty object sets all OpenCost prices to zero and bills no usage.
                 properties:
                   cpuHour:
-                    description: CPUHour is the price of one virtual CPU for an hour.
+                    description: CPUHour is the price per vCPU-hour.
                     pattern: ^([0-9]+(\.[0-9]+)?)?$
                     type: string
                     x-kubernetes-validations:
                     - message: must be a plain decimal such as "0.031"
                       rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
                   gpuHour:
-                    description: GPUHour is the price of one GPU for an hour.
+                    description: GPUHour is the price per GPU-hour.
                     pattern: ^([0-9]+(\.[0-9]+)?)?$
                     type: string
                     x-kubernetes-validations:
@@ -90,24 +89,23 @@ spec:
                       rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
                   networkGiB:
                     description: |-
-                      NetworkGiB is the price of one gibibyte moved over the network, in either
-                      direction and whatever its other end.
+                      NetworkGiB is the price per GiB of network traffic, regardless of direction or
+                      destination.
                     pattern: ^([0-9]+(\.[0-9]+)?)?$
                     type: string
                     x-kubernetes-validations:
                     - message: must be a plain decimal such as "0.031"
                       rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
                   pvGbHour:
-                    description: PVGbHour is the price of one gibibyte of persistent
-                      volume for an hour.
+                    description: PVGbHour is the price per GiB-hour of persistent
+                      volume storage.
                     pattern: ^([0-9]+(\.[0-9]+)?)?$
                     type: string
                     x-kubernetes-validations:
                     - message: must be a plain decimal such as "0.031"
                       rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
                   ramGbHour:
-                    description: RAMGbHour is the price of one gibibyte of memory
-                      for an hour.
+                    description: RAMGbHour is the price per GiB-hour of memory.
                     pattern: ^([0-9]+(\.[0-9]+)?)?$
                     type: string
                     x-kubernetes-validations:
@@ -115,8 +113,8 @@ spec:
                       rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
                   spotCPUHour:
                     description: |-
-                      SpotCPUHour is the price of one virtual CPU for an hour on spot nodes.
-                      OpenCost shows it; charges never use it.
+                      SpotCPUHour is the price per vCPU-hour on spot nodes. It is sent to OpenCost but
+                      not used for charges.
                     pattern: ^([0-9]+(\.[0-9]+)?)?$
                     type: string
                     x-kubernetes-validations:
@@ -124,8 +122,8 @@ spec:
                       rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
                   spotRAMGbHour:
                     description: |-
-                      SpotRAMGbHour is the price of one gibibyte of memory for an hour on spot
-                      nodes. OpenCost shows it; charges never use it.
+                      SpotRAMGbHour is the price per GiB-hour of memory on spot nodes. It is sent to
+                      OpenCost but not used for charges.
                     pattern: ^([0-9]+(\.[0-9]+)?)?$
                     type: string
                     x-kubernetes-validations:
@@ -134,9 +132,9 @@ spec:
                 type: object
               valuationMode:
                 description: |-
-                  ValuationMode says what the rates mean. Only currency, money per unit, is
-                  implemented: a percent book can be elected, but it prices nothing and is
-                  not handed to OpenCost.
+                  ValuationMode determines how the rates are interpreted. Only currency (an amount
+                  per unit) is implemented. A percent PriceBook can become active, but it prices
+                  no usage and is not sent to OpenCost.
                 enum:
                 - currency
                 - percent
@@ -146,23 +144,22 @@ spec:
             - valuationMode
             type: object
           status:
-            description: Status says whether it is sound and in force.
+            description: Status reports whether the PriceBook is valid and active.
             properties:
               active:
-                description: Active says that this book is the one of the cluster
-                  that is in force.
+                description: Active is true for the cluster's active PriceBook.
                 type: boolean
               activePricing:
                 additionalProperties:
                   type: string
                 description: |-
-                  ActivePricing is the pricing document that OpenCost was given. It is
-                  there on the book in force only, and only while that book is ready.
+                  ActivePricing is the pricing document sent to OpenCost. It is set only while the
+                  PriceBook is active and ready.
                 type: object
               conditions:
                 description: |-
-                  Conditions: Ready says whether the book's own rates can be read, Active
-                  whether it was elected, Synced whether the last attempt succeeded.
+                  Conditions report whether the rates are valid (Ready), whether the PriceBook was
+                  elected (Active) and whether the last reconcile succeeded (Synced).
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -226,8 +223,7 @@ spec:
                 - message: must be of times from 1970 on
                   rule: self.all(c, c.lastTransitionTime >= timestamp('1970-01-01T00:00:00Z'))
               observedGeneration:
-                description: ObservedGeneration is the generation of the spec that
-                  the status is about.
+                description: ObservedGeneration is the last reconciled generation.
                 format: int64
                 type: integer
               observedPrices:
@@ -249,9 +245,8 @@ spec:
                 - currency
                 type: object
               ready:
-                description: |-
-                  Ready repeats the status of the condition Ready: this book's own rates
-                  can be read.
+                description: 'Ready is the status of the Ready condition: True if
+                  the rates are valid.'
                 type: string
             type: object
         required:

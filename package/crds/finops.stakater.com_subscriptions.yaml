@@ -38,8 +38,9 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          A Subscription binds somebody to an Offering. It is billed from the moment
-          every gate passes for the first time until it ends, and ends once.
+          A Subscription bills a tenant for an Offering. Billing starts when every
+          activation check (gate) first passes and stops at deactivation, which is
+          permanent.
         properties:
           apiVersion:
             description: |-
@@ -59,32 +60,31 @@ spec:
           metadata:
             type: object
           spec:
-            description: Spec is what is subscribed to, and by which usage it is billed.
+            description: Spec selects the Offering and the workloads to bill.
             properties:
               lifecycle:
                 description: |-
-                  Lifecycle says when the Subscription ends by itself. A block of its own
-                  replaces the Offering's, defaults included.
+                  Lifecycle configures automatic deactivation. If set, it replaces the Offering's
+                  lifecycle settings, even for fields left at their defaults.
                 properties:
                   onParentDeactivate:
                     default: Deactivate
                     description: |-
-                      OnParentDeactivate is what happens when the parent of this active
-                      Subscription ends: Deactivate ends it too, Orphan lets it go on without
-                      one. A lifecycle block that does not say means Deactivate, also where the
-                      Offering says Orphan.
+                      OnParentDeactivate applies when the parent of this active Subscription is
+                      deactivated. Deactivate deactivates it too; Orphan keeps it active. If lifecycle
+                      is set, the default is Deactivate even when the Offering specifies Orphan.
                     enum:
                     - Deactivate
                     - Orphan
                     type: string
                   targetRef:
                     description: |-
-                      TargetRef names what the Subscription pays for: it waits until the target
-                      exists, and ends when it is deleted.
+                      TargetRef refers to the object that the Subscription pays for. The Subscription
+                      activates only once the target exists, and is deactivated when the target is
+                      deleted.
                     properties:
                       apiVersion:
-                        description: 'APIVersion of the target, group and version:
-                          apps/v1.'
+                        description: APIVersion of the target, for example apps/v1.
                         type: string
                       kind:
                         description: Kind of the target.
@@ -94,8 +94,8 @@ spec:
                         type: string
                       namespace:
                         description: |-
-                          Namespace of the target. Leave it out for a cluster-scoped target, and
-                          only then: it is never filled in.
+                          Namespace of the target. It has no default; omit it only for a cluster-scoped
+                          target.
                         type: string
                     required:
                     - apiVersion
@@ -104,8 +104,8 @@ spec:
                     type: object
                 type: object
               offeringRef:
-                description: OfferingRef names the Offering that is subscribed to.
-                  It cannot be changed.
+                description: OfferingRef refers to the Offering to subscribe to. It
+                  is immutable.
                 properties:
                   name:
                     description: Name of the object.
@@ -113,8 +113,8 @@ spec:
                     type: string
                   namespace:
                     description: |-
-                      Namespace of the object. It is never filled in: an object in the
-                      namespace of the referrer is named with its namespace too.
+                      Namespace of the object. It does not default to the namespace of the referring
+                      object.
                     minLength: 1
                     type: string
                 required:
@@ -124,12 +124,11 @@ spec:
                 x-kubernetes-map-type: atomic
               parent:
                 description: |-
-                  Parent makes this Subscription part of another one's family. It can be
-                  neither changed nor added nor removed.
+                  Parent adds this Subscription to the family of another Subscription. It cannot
+                  be added, changed or removed after creation.
                 properties:
                   subscriptionRef:
-                    description: SubscriptionRef names the Subscription above this
-                      one.
+                    description: SubscriptionRef refers to the parent Subscription.
                     properties:
                       name:
                         description: Name of the object.
@@ -137,8 +136,8 @@ spec:
                         type: string
                       namespace:
                         description: |-
-                          Namespace of the object. It is never filled in: an object in the
-                          namespace of the referrer is named with its namespace too.
+                          Namespace of the object. It does not default to the namespace of the referring
+                          object.
                         minLength: 1
                         type: string
                     required:
@@ -151,12 +150,12 @@ spec:
                 type: object
               usageSources:
                 description: |-
-                  UsageSources select the workloads whose consumption is charged. Without
-                  any, no usage is charged.
+                  UsageSources select the workloads whose usage is charged. If empty, no usage is
+                  charged.
                 items:
                   description: |-
-                    A UsageSource selects workloads. What is left out selects everything, so at
-                    least one field has to be set; several narrow each other.
+                    A UsageSource selects the workloads that match all of its fields. An omitted
+                    field matches any value. At least one field must be set.
                   properties:
                     name:
                       description: Name of the workload.
@@ -166,9 +165,9 @@ spec:
                       type: string
                     resourceType:
                       description: |-
-                        ResourceType is the kind of the workload. For Pod the name is that of the
-                        pod, for all others that of the controller. An entry that says nothing but
-                        Pod is ignored, since it would select the whole cluster.
+                        ResourceType is the workload kind. For Pod, name is the pod name; otherwise it
+                        is the controller name. An entry with only resourceType Pod is ignored, because
+                        it would select the whole cluster.
                       enum:
                       - Deployment
                       - StatefulSet
@@ -197,12 +196,12 @@ spec:
               rule: has(self.parent) == has(oldSelf.parent) && (!has(self.parent)
                 || self.parent == oldSelf.parent)
           status:
-            description: Status says how the Subscription stands and what it has cost.
+            description: Status reports the lifecycle state and current costs.
             properties:
               activatedAt:
                 description: |-
-                  ActivatedAt is when every gate passed for the first time. Billing starts
-                  here. It is written once.
+                  ActivatedAt is when every gate first passed and billing started. It is immutable
+                  once set.
                 format: date-time
                 type: string
                 x-kubernetes-validations:
@@ -210,16 +209,15 @@ spec:
                   rule: self >= timestamp('1970-01-01T00:00:00Z') && self < timestamp('9999-01-01T00:00:00Z')
               compatibilityRoot:
                 description: |-
-                  CompatibilityRoot is the uid of the topmost Subscription above this one,
-                  its own if there is none. It names the family and is written once.
+                  CompatibilityRoot identifies the family. It is the UID of the root ancestor, or
+                  of this Subscription if it has no parent. It is immutable once set.
                 type: string
               conditions:
                 description: |-
-                  Conditions: Ready says whether every gate passes, Active whether the
-                  Subscription is billed or why it no longer is, Deleting what it waits for
-                  after it was deleted, CostsResolved where the costs come from,
-                  ChargesParked whether an implausible charge is held back, Synced whether
-                  the last attempt succeeded.
+                  Conditions report whether every gate passes (Ready), whether the Subscription is
+                  billed (Active), what blocks its deletion (Deleting), the source of its costs
+                  (CostsResolved), whether an implausible charge is withheld (ChargesParked) and
+                  whether the last reconcile succeeded (Synced).
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -284,24 +282,24 @@ spec:
                   rule: self.all(c, c.lastTransitionTime >= timestamp('1970-01-01T00:00:00Z'))
               costs:
                 description: |-
-                  Costs are summaries of the current hour, day and month of UTC: none, or
-                  all three in this order.
+                  Costs summarize the current UTC hour, day and month. The list is either empty or
+                  has all three in that order.
                 items:
-                  description: A CostBucket is what accrues in one span of time.
+                  description: A CostBucket summarizes the charges of one period.
                   properties:
                     breakdown:
-                      description: Breakdown is the same by meter.
+                      description: Breakdown lists the amounts by meter.
                       items:
-                        description: A CostMetric is one meter's part of a summary.
+                        description: A CostMetric is one meter's share of a cost bucket.
                         properties:
                           current:
                             description: |-
-                              Current is what has accrued so far, in millionths of the currency. Left
-                              out when zero.
+                              Current is the amount accrued so far, in millionths of the currency. Omitted
+                              when zero.
                             format: int64
                             type: integer
                           name:
-                            description: Name is what was charged.
+                            description: Name identifies the meter.
                             enum:
                             - subscription
                             - cpuHour
@@ -312,8 +310,8 @@ spec:
                             type: string
                           projected:
                             description: |-
-                              Projected is what will have accrued at the end of the span, in millionths
-                              of the currency. Left out when zero.
+                              Projected is the amount expected by the end of the period, in millionths of the
+                              currency. Omitted when zero.
                             format: int64
                             type: integer
                         required:
@@ -323,12 +321,12 @@ spec:
                       x-kubernetes-list-type: atomic
                     current:
                       description: |-
-                        Current is what has accrued so far, in millionths of the currency. Left
-                        out when zero.
+                        Current is the amount accrued so far, in millionths of the currency. Omitted
+                        when zero.
                       format: int64
                       type: integer
                     endExclusive:
-                      description: EndExclusive is the first instant after it.
+                      description: EndExclusive is the exclusive end of the period.
                       format: date-time
                       type: string
                       x-kubernetes-validations:
@@ -336,7 +334,7 @@ spec:
                         rule: self >= timestamp('1970-01-01T00:00:00Z') && self <
                           timestamp('9999-01-01T00:00:00Z')
                     granularity:
-                      description: Granularity is the length of the span.
+                      description: Granularity is the length of the period.
                       enum:
                       - hour
                       - day
@@ -344,12 +342,12 @@ spec:
                       type: string
                     projected:
                       description: |-
-                        Projected is what will have accrued at the end of the span, in millionths
-                        of the currency. Left out when zero.
+                        Projected is the amount expected by the end of the period, in millionths of the
+                        currency. Omitted when zero.
                       format: int64
                       type: integer
                     start:
-                      description: Start is the first instant of the span.
+                      description: Start is the inclusive start of the period.
                       format: date-time
                       type: string
                       x-kubernetes-validations:
@@ -366,8 +364,8 @@ spec:
                 x-kubernetes-list-type: atomic
               deactivatedAt:
                 description: |-
-                  DeactivatedAt is when the Subscription ended. It is written once, and
-                  nothing reopens a Subscription.
+                  DeactivatedAt is when the Subscription was deactivated. It is immutable once
+                  set; a Subscription cannot be reactivated.
                 format: date-time
                 type: string
                 x-kubernetes-validations:
@@ -375,8 +373,8 @@ spec:
                   rule: self >= timestamp('1970-01-01T00:00:00Z') && self < timestamp('9999-01-01T00:00:00Z')
               ready:
                 description: |-
-                  Ready repeats the status of the condition Ready: True once every gate
-                  passes, False otherwise, and also after the end.
+                  Ready is the status of the Ready condition. It is True while every activation
+                  check (gate) passes, and False otherwise or after deactivation.
                 type: string
             type: object
         required:

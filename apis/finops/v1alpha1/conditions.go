@@ -4,35 +4,35 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// The types of condition. Not every kind carries all of them.
+// Condition types. Each kind uses a subset.
 const (
-	// TypeReady says whether an object can be used, or may be billed.
+	// TypeReady indicates that an object is usable, or that a Subscription passes
+	// every gate.
 	TypeReady = "Ready"
 
-	// TypeSynced is crossplane-runtime's: whether the last attempt to make the
-	// world look as the object wants succeeded. It names its own reasons.
+	// TypeSynced indicates whether the last reconcile succeeded. crossplane-runtime
+	// sets it and defines its reasons.
 	TypeSynced = "Synced"
 
-	// TypeActive says on a Subscription whether it is billed (absent: not yet),
-	// on a PriceBook whether it is the one in force.
+	// TypeActive indicates that a Subscription is being billed, or that a PriceBook is
+	// the active one. It is absent until a Subscription activates.
 	TypeActive = "Active"
 
 	// TypeSpecWarning is True while a PriceBook, Offering or Subscription has a
 	// setting that is valid but probably unintended, and absent otherwise.
 	TypeSpecWarning = "SpecWarning"
 
-	// TypePricingResolved says whether an Offering's prices are published.
+	// TypePricingResolved indicates whether an Offering's prices are published.
 	TypePricingResolved = "PricingResolved"
 
-	// TypeDeleting tells about a deleted object: False, it is held; True, it may
-	// go. On a Subscription it is never True.
+	// TypeDeleting is False while deletion is blocked and True once it can proceed. It
+	// is never True on a Subscription.
 	TypeDeleting = "Deleting"
 
-	// TypeCostsResolved says where the costs of a Subscription come from.
+	// TypeCostsResolved reports the source of a Subscription's status.costs.
 	TypeCostsResolved = "CostsResolved"
 
-	// TypeChargesParked says whether an implausible charge of a Subscription is
-	// held back. Somebody has to look at it.
+	// TypeChargesParked is True while an implausible charge is withheld for review.
 	TypeChargesParked = "ChargesParked"
 
 	// TypeUsageUnmatched is True while a Subscription has a usage source that has
@@ -40,166 +40,161 @@ const (
 	TypeUsageUnmatched = "UsageUnmatched"
 )
 
-// Reasons of several kinds.
+// Reasons shared by several kinds.
 const (
-	// ReasonValidationSucceeded on Ready=True: the object is in order. On
-	// Ready=False it stands on every Subscription that has ended, and the message
-	// names the cause.
+	// ReasonValidationSucceeded with Ready=True means that the object is valid. A
+	// deactivated Subscription has it with Ready=False and the cause in the message.
 	ReasonValidationSucceeded = "ValidationSucceeded"
 
-	// ReasonValidationError surfaces when something needed for a decision could
-	// not be read. Nothing is decided, and it is tried again.
+	// ReasonValidationError means that a dependency could not be read. The controller
+	// makes no decision and retries.
 	ReasonValidationError = "ValidationError"
 
-	// ReasonPricebookParseFailed surfaces on a PriceBook with a rate that is not
-	// a number of micros, and on Offerings that need that book, or a rate that is
-	// not set in it. Correct the rate.
+	// ReasonPricebookParseFailed is set on a PriceBook with a rate that cannot be
+	// converted to micros, and on Offerings that need that PriceBook or a rate that it
+	// does not set.
 	ReasonPricebookParseFailed = "PricebookParseFailed"
 
-	// ReasonCircularDependencyDetected surfaces on an Offering that requires
-	// itself, however indirectly, and on a Subscription that is its own parent.
-	// Neither can be repaired; create another one.
+	// ReasonCircularDependencyDetected is set on an Offering that directly or
+	// transitively requires itself, and on a Subscription that is its own parent. Both
+	// fields are immutable, so the object must be recreated.
 	ReasonCircularDependencyDetected = "CircularDependencyDetected"
 )
 
-// Reasons of a FinOpsProvider, on Ready.
+// Reasons for the Ready condition of a FinOpsProvider.
 const (
-	// ReasonSynced: OpenCost is configured as the provider option wants.
+	// ReasonSynced means that OpenCost's configuration matches the spec.
 	ReasonSynced = "Synced"
 
-	// ReasonNoValidProviderOption surfaces when the block that is set has no
-	// effect: a cloud block needs a cloudIntegrationSecret.
+	// ReasonNoValidProviderOption means that the cloud options have no effect because
+	// cloudIntegrationSecret is empty.
 	ReasonNoValidProviderOption = "NoValidProviderOption"
 
-	// ReasonOpenCostResourceNotFound surfaces when the OpenCost resource to
-	// configure, or its whole kind, is missing, or cannot be told from others.
+	// ReasonOpenCostResourceNotFound means that the OpenCost resource or its CRD is
+	// missing, or that several resources match.
 	ReasonOpenCostResourceNotFound = "OpenCostResourceNotFound"
 
-	// ReasonSyncFailed surfaces when OpenCost could not be configured; the
-	// message says why, and it is tried again.
+	// ReasonSyncFailed means that configuring OpenCost failed and will be retried.
 	ReasonSyncFailed = "SyncFailed"
 )
 
-// Reasons of a CostJob, on Ready.
+// Reasons for the Ready condition of a CostJob.
 const (
-	// ReasonScheduled: the CronJob and its Secret stand as the spec wants them.
+	// ReasonScheduled means that the CronJob and its Secret match the spec.
 	ReasonScheduled = "Scheduled"
 
-	// ReasonNotScheduled surfaces when they do not, and the message says why.
+	// ReasonNotScheduled means that the CronJob or its Secret does not match the spec.
+	// The message gives the cause.
 	ReasonNotScheduled = "NotScheduled"
 )
 
-// Reasons of a PriceBook, on Active.
+// Reasons for the Active condition of a PriceBook.
 const (
-	// ReasonActivated: this book is in force.
+	// ReasonActivated means that this PriceBook is active.
 	ReasonActivated = "Activated"
 
-	// ReasonDemoted: another book is.
+	// ReasonDemoted means that another PriceBook is active.
 	ReasonDemoted = "Demoted"
 )
 
-// Reasons of an Offering.
+// Reasons for the conditions of an Offering.
 const (
-	// ReasonPricingResolved: the prices are published.
+	// ReasonPricingResolved means that the prices are published.
 	ReasonPricingResolved = "PricingResolved"
 
-	// ReasonNoActivePricebook surfaces when a metered Offering finds no active
-	// price book, or one that is not in currency mode. It clears when there is
-	// one.
+	// ReasonNoActivePricebook means that a metered Offering is waiting for an active
+	// PriceBook in currency mode.
 	ReasonNoActivePricebook = "NoActivePricebook"
 
-	// ReasonRequiredOfferingNotFound surfaces when a required Offering does not
-	// exist. It clears when it is created.
+	// ReasonRequiredOfferingNotFound means that a required Offering does not exist.
 	ReasonRequiredOfferingNotFound = "RequiredOfferingNotFound"
 
-	// ReasonRequiredOfferingNotReady surfaces when a required Offering is not
-	// ready. It clears with it.
+	// ReasonRequiredOfferingNotReady means that a required Offering is not ready.
 	ReasonRequiredOfferingNotReady = "RequiredOfferingNotReady"
 
-	// ReasonDependentSubscriptionsExist surfaces on a deleted Offering that
-	// Subscriptions are bound to. Delete those first.
+	// ReasonDependentSubscriptionsExist means that deletion is blocked by
+	// Subscriptions to the Offering.
 	ReasonDependentSubscriptionsExist = "DependentSubscriptionsExist"
 
-	// ReasonDependentOfferingsExist surfaces on a deleted Offering that others
-	// require. Delete those first.
+	// ReasonDependentOfferingsExist means that deletion is blocked by Offerings that
+	// require this one.
 	ReasonDependentOfferingsExist = "DependentOfferingsExist"
 
-	// ReasonDeletionAllowed: nothing depends on the deleted Offering any more.
+	// ReasonDeletionAllowed means that the deleted Offering has no dependents.
 	ReasonDeletionAllowed = "DeletionAllowed"
 )
 
-// Reasons of a Subscription.
+// Reasons for the conditions of a Subscription.
 const (
-	// ReasonActivationSucceeded: every gate passes; billing is open.
+	// ReasonActivationSucceeded means that every gate passes and billing has started.
 	ReasonActivationSucceeded = "ActivationSucceeded"
 
-	// ReasonOrphaned: every gate passes, but the parent has ended and the policy
-	// lets the Subscription go on without one.
+	// ReasonOrphaned means that the parent was deactivated and the Orphan policy keeps
+	// this Subscription active.
 	ReasonOrphaned = "Orphaned"
 
-	// ReasonOfferingNotFound surfaces while the Offering does not exist.
+	// ReasonOfferingNotFound means that the Offering does not exist.
 	ReasonOfferingNotFound = "OfferingNotFound"
 
-	// ReasonOfferingNotReady surfaces while the Offering is not ready; look there.
+	// ReasonOfferingNotReady means that the Offering is not ready.
 	ReasonOfferingNotReady = "OfferingNotReady"
 
-	// ReasonParentSubscriptionNotFound surfaces while the parent does not exist.
+	// ReasonParentSubscriptionNotFound means that the parent does not exist.
 	ReasonParentSubscriptionNotFound = "ParentSubscriptionNotFound"
 
-	// ReasonParentSubscriptionNotReady surfaces while the parent is not ready;
-	// look there.
+	// ReasonParentSubscriptionNotReady means that the parent is not ready.
 	ReasonParentSubscriptionNotReady = "ParentSubscriptionNotReady"
 
-	// ReasonParentSubscriptionDeactivated surfaces on a Subscription whose parent
-	// had ended before it could activate. It never clears.
+	// ReasonParentSubscriptionDeactivated means that the parent was deactivated before
+	// this Subscription could activate.
 	ReasonParentSubscriptionDeactivated = "ParentSubscriptionDeactivated"
 
-	// ReasonCompatibilityRequirementNotMet surfaces when an Offering that is
-	// required is bound by no other active member of the family. On Ready it
-	// clears when one activates; on Active it is final.
+	// ReasonCompatibilityRequirementNotMet means that no other active member of the
+	// family subscribes to a required Offering. On Ready it clears when one activates;
+	// on Active it is permanent.
 	ReasonCompatibilityRequirementNotMet = "CompatibilityRequirementNotMet"
 
-	// ReasonTargetNotFound surfaces when the target does not exist. On Ready it
-	// clears when the target appears; on Active it is final.
+	// ReasonTargetNotFound means that the target does not exist. On Ready it clears
+	// when the target is created; on Active it is permanent.
 	ReasonTargetNotFound = "TargetNotFound"
 
-	// ReasonTargetIsSelfReference surfaces when a Subscription is its own target.
-	// Name another one, or none.
+	// ReasonTargetIsSelfReference means that targetRef refers to the Subscription
+	// itself.
 	ReasonTargetIsSelfReference = "TargetIsSelfReference"
 
-	// ReasonParentDeactivated on Active: the parent ended, and this Subscription
-	// with it.
+	// ReasonParentDeactivated on Active means that the Subscription was deactivated
+	// with its parent.
 	ReasonParentDeactivated = "ParentDeactivated"
 
-	// ReasonEndRecorded on Active: the Subscription ended, as the database knows,
-	// and its object was restored from a copy of before.
+	// ReasonEndRecorded on Active means that the object was restored from a backup
+	// that predates the deactivation recorded in the database.
 	ReasonEndRecorded = "EndRecorded"
 
 	// ReasonRestoreIncomplete on Ready: the Subscription was restored from a backup
 	// and is billed, but an object that it depends on is missing or not ready.
 	ReasonRestoreIncomplete = "RestoreIncomplete"
 
-	// ReasonMarkedForDeletion on Active: somebody deleted the Subscription.
+	// ReasonMarkedForDeletion on Active means that the Subscription was deleted.
 	ReasonMarkedForDeletion = "MarkedForDeletion"
 
-	// ReasonWaitingForCollectionJob on Deleting: the charge collector has yet to
-	// settle the last hours. A CostJob of type SubscriptionChargeCollection has
-	// to exist.
+	// ReasonWaitingForCollectionJob on Deleting means that the last charges are not
+	// final yet. Finalizing them requires a CostJob of type
+	// SubscriptionChargeCollection.
 	ReasonWaitingForCollectionJob = "WaitingForCollectionJob"
 
-	// ReasonFromDB on CostsResolved: the costs are what was charged.
+	// ReasonFromDB on CostsResolved means that the costs come from stored charges.
 	ReasonFromDB = "FromDB"
 
-	// ReasonFromCalculator on CostsResolved: the charges could not be read, so
-	// the costs are the fee alone, as it falls due.
+	// ReasonFromCalculator on CostsResolved means that stored charges could not be
+	// read, so the costs contain only the calculated fee.
 	ReasonFromCalculator = "FromCalculator"
 
-	// ReasonImplausibleCharge on ChargesParked: a charge breaks a bound and is
-	// held back; the message names it.
+	// ReasonImplausibleCharge on ChargesParked means that a charge exceeds a
+	// plausibility limit and is withheld. The message identifies it.
 	ReasonImplausibleCharge = "ImplausibleCharge"
 
-	// ReasonChargesPlausible on ChargesParked=False: what was held back has been
-	// settled.
+	// ReasonChargesPlausible on ChargesParked=False means that the parked charges have
+	// been written.
 	ReasonChargesPlausible = "ChargesPlausible"
 
 	// ReasonUsageSourceUnmatched on UsageUnmatched: the sources named in the message
@@ -207,69 +202,71 @@ const (
 	ReasonUsageSourceUnmatched = "UsageSourceUnmatched"
 )
 
-// Ready says that an object can be used, or that nothing stands against its
-// being billed.
+// Ready returns a Ready=True condition.
 func Ready(reason, message string) metav1.Condition {
 	return metav1.Condition{Type: TypeReady, Status: metav1.ConditionTrue, Reason: reason, Message: message}
 }
 
-// NotReady says what stands in the way.
+// NotReady returns a Ready=False condition.
 func NotReady(reason, message string) metav1.Condition {
 	return metav1.Condition{Type: TypeReady, Status: metav1.ConditionFalse, Reason: reason, Message: message}
 }
 
-// Active says that a Subscription is billed.
+// Active returns the Active=True condition of a billed Subscription.
 func Active(reason, message string) metav1.Condition {
 	return metav1.Condition{Type: TypeActive, Status: metav1.ConditionTrue, Reason: reason, Message: message}
 }
 
-// Inactive says why a Subscription is billed no longer.
+// Inactive returns the Active=False condition of a deactivated Subscription.
 func Inactive(reason, message string) metav1.Condition {
 	return metav1.Condition{Type: TypeActive, Status: metav1.ConditionFalse, Reason: reason, Message: message}
 }
 
-// Activated says that a PriceBook is the one in force.
+// Activated returns the Active=True condition of the active PriceBook.
 func Activated(message string) metav1.Condition {
 	return metav1.Condition{Type: TypeActive, Status: metav1.ConditionTrue, Reason: ReasonActivated, Message: message}
 }
 
-// Demoted says that another PriceBook is the one in force.
+// Demoted returns the Active=False condition of an inactive PriceBook.
 func Demoted(message string) metav1.Condition {
 	return metav1.Condition{Type: TypeActive, Status: metav1.ConditionFalse, Reason: ReasonDemoted, Message: message}
 }
 
-// PricingResolved says that the prices of an Offering are published.
+// PricingResolved returns a PricingResolved=True condition.
 func PricingResolved(message string) metav1.Condition {
 	return metav1.Condition{Type: TypePricingResolved, Status: metav1.ConditionTrue, Reason: ReasonPricingResolved, Message: message}
 }
 
-// PricingUnresolved says why they are not. An Offering's Ready carries the same
-// reason.
+// PricingUnresolved returns a PricingResolved=False condition. The Offering's
+// Ready condition uses the same reason.
 func PricingUnresolved(reason, message string) metav1.Condition {
 	return metav1.Condition{Type: TypePricingResolved, Status: metav1.ConditionFalse, Reason: reason, Message: message}
 }
 
-// DeletionHeld says what keeps a deleted object.
+// DeletionHeld returns the Deleting=False condition of an object whose deletion is
+// blocked.
 func DeletionHeld(reason, message string) metav1.Condition {
 	return metav1.Condition{Type: TypeDeleting, Status: metav1.ConditionFalse, Reason: reason, Message: message}
 }
 
-// DeletionAllowed says that nothing keeps a deleted Offering.
+// DeletionAllowed returns the Deleting=True condition of an Offering without
+// dependents.
 func DeletionAllowed(message string) metav1.Condition {
 	return metav1.Condition{Type: TypeDeleting, Status: metav1.ConditionTrue, Reason: ReasonDeletionAllowed, Message: message}
 }
 
-// CostsResolved says where the costs of a Subscription come from.
+// CostsResolved returns a CostsResolved=True condition. The reason identifies the
+// source of the costs.
 func CostsResolved(reason, message string) metav1.Condition {
 	return metav1.Condition{Type: TypeCostsResolved, Status: metav1.ConditionTrue, Reason: reason, Message: message}
 }
 
-// ChargesParked says which charge of a Subscription is held back.
+// ChargesParked returns a ChargesParked=True condition.
 func ChargesParked(message string) metav1.Condition {
 	return metav1.Condition{Type: TypeChargesParked, Status: metav1.ConditionTrue, Reason: ReasonImplausibleCharge, Message: message}
 }
 
-// ChargesPlausible says that none is held back any more.
+// ChargesPlausible returns a ChargesParked=False condition.
 func ChargesPlausible(message string) metav1.Condition {
 	return metav1.Condition{Type: TypeChargesParked, Status: metav1.ConditionFalse, Reason: ReasonChargesPlausible, Message: message}
 }

@@ -6,51 +6,49 @@ import (
 )
 
 const (
-	// AnnotationEffectiveSchedule is set on a CostJob whose interval is none of
-	// the known ones, to the schedule it runs on instead (BETTER-CJ-2).
+	// AnnotationEffectiveSchedule is set on a CostJob with an unsupported interval.
+	// Its value is the schedule used instead.
 	AnnotationEffectiveSchedule = "finops.stakater.com/effective-schedule"
 
-	// AnnotationServiceAccount on a CostJob names the ServiceAccount of its
-	// pods, in the CostJob's namespace (OPEN-CFG-5).
+	// AnnotationServiceAccount on a CostJob names the ServiceAccount of its pods, in
+	// the CostJob's namespace.
 	AnnotationServiceAccount = "finops.stakater.com/service-account"
 
-	// LabelCostJob on whatever is made for a CostJob names it (OPEN-CJ-2).
+	// LabelCostJob holds the CostJob's name on the objects created for it.
 	LabelCostJob = "finops.stakater.com/costjob"
 
-	// LabelCostJobType beside it gives the CostJob's type.
+	// LabelCostJobType holds the CostJob's type on the objects created for it.
 	LabelCostJobType = "finops.stakater.com/costjob-type"
 )
 
 // MaxExecutionHistory is how many execution records a CostJob keeps.
 const MaxExecutionHistory = 10
 
-// A CostJobType is the work a CostJob does.
+// A CostJobType selects the collector that a CostJob runs.
 // +kubebuilder:validation:Enum=ResourceCostCollection;SubscriptionChargeCollection
 type CostJobType string
 
 const (
-	// CostJobTypeResourceCostCollection fetches from OpenCost what workloads
-	// consumed.
+	// CostJobTypeResourceCostCollection collects workload usage from OpenCost.
 	CostJobTypeResourceCostCollection CostJobType = "ResourceCostCollection"
 
-	// CostJobTypeSubscriptionChargeCollection computes what Subscriptions owe
-	// and releases those that are deleted and settled.
+	// CostJobTypeSubscriptionChargeCollection computes charges and releases deleted
+	// Subscriptions whose charges are final.
 	CostJobTypeSubscriptionChargeCollection CostJobType = "SubscriptionChargeCollection"
 )
 
-// CostJobSpec says what is collected and how often.
+// CostJobSpec defines a collector and its schedule.
 type CostJobSpec struct {
-	// Type is the work to do: ResourceCostCollection fetches from OpenCost what
-	// workloads consumed, SubscriptionChargeCollection computes what
-	// Subscriptions owe and releases those that are deleted and settled.
+	// Type selects the collector. ResourceCostCollection collects workload usage from
+	// OpenCost. SubscriptionChargeCollection computes charges and releases deleted
+	// Subscriptions whose charges are final.
 	// +optional
 	// +kubebuilder:default=ResourceCostCollection
 	Type CostJobType `json:"type,omitempty"`
 
-	// Interval is how often to run: 1m, 5m, 1h, 6h, 12h or 24h, however they
-	// are written (60m is 1h). Anything else means daily. All schedules are in
-	// UTC. The unit of work is the whole hour, so 1m and 5m only look at the
-	// current hour more often.
+	// Interval is the time between runs: 1m, 5m, 1h, 6h, 12h or 24h, or an equivalent
+	// duration such as 60m. Any other value runs daily. Schedules use UTC. Collectors
+	// process whole hours, so 1m and 5m only refresh the current hour more often.
 	// +optional
 	// +kubebuilder:default="24h"
 	// +kubebuilder:validation:Type=string
@@ -58,7 +56,8 @@ type CostJobSpec struct {
 	// +kubebuilder:validation:XValidation:rule="duration(self) == duration(self)",message="must be a Go duration such as 90s, 1h or 24h"
 	Interval metav1.Duration `json:"interval,omitzero"`
 
-	// DatabaseInitTimeout bounds connecting to PostgreSQL, migrations included.
+	// DatabaseInitTimeout is the timeout for connecting to PostgreSQL, including
+	// migrations.
 	// +optional
 	// +kubebuilder:default="2m"
 	// +kubebuilder:validation:Type=string
@@ -66,7 +65,8 @@ type CostJobSpec struct {
 	// +kubebuilder:validation:XValidation:rule="duration(self) == duration(self)",message="must be a Go duration such as 90s, 1h or 24h"
 	DatabaseInitTimeout *metav1.Duration `json:"databaseInitTimeout,omitempty"`
 
-	// KubernetesOperationTimeout bounds reading the CostJob back.
+	// KubernetesOperationTimeout is the timeout for reading the CostJob from the API
+	// server.
 	// +optional
 	// +kubebuilder:default="1m"
 	// +kubebuilder:validation:Type=string
@@ -74,7 +74,7 @@ type CostJobSpec struct {
 	// +kubebuilder:validation:XValidation:rule="duration(self) == duration(self)",message="must be a Go duration such as 90s, 1h or 24h"
 	KubernetesOperationTimeout *metav1.Duration `json:"kubernetesOperationTimeout,omitempty"`
 
-	// OpenCostFetchTimeout bounds the fetching and storing of each hour.
+	// OpenCostFetchTimeout is the timeout for fetching and storing one hour.
 	// +optional
 	// +kubebuilder:default="2m"
 	// +kubebuilder:validation:Type=string
@@ -82,8 +82,8 @@ type CostJobSpec struct {
 	// +kubebuilder:validation:XValidation:rule="duration(self) == duration(self)",message="must be a Go duration such as 90s, 1h or 24h"
 	OpenCostFetchTimeout *metav1.Duration `json:"openCostFetchTimeout,omitempty"`
 
-	// DatabaseInsertTimeout bounds the finalizing of allocation rows that
-	// earlier runs left open.
+	// DatabaseInsertTimeout is the timeout for finalizing the provisional allocation
+	// rows of earlier runs.
 	// +optional
 	// +kubebuilder:default="3m"
 	// +kubebuilder:validation:Type=string
@@ -91,15 +91,15 @@ type CostJobSpec struct {
 	// +kubebuilder:validation:XValidation:rule="duration(self) == duration(self)",message="must be a Go duration such as 90s, 1h or 24h"
 	DatabaseInsertTimeout *metav1.Duration `json:"databaseInsertTimeout,omitempty"`
 
-	// DatabaseViewsRefreshTimeout is deprecated and has no effect. It can still
-	// be set, so that older manifests apply.
+	// DatabaseViewsRefreshTimeout is deprecated and has no effect. It is accepted for
+	// compatibility with older manifests.
 	// +optional
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=32
 	// +kubebuilder:validation:XValidation:rule="duration(self) == duration(self)",message="must be a Go duration such as 90s, 1h or 24h"
 	DatabaseViewsRefreshTimeout *metav1.Duration `json:"databaseViewsRefreshTimeout,omitempty"`
 
-	// StatusUpdateTimeout bounds the writing of the execution record.
+	// StatusUpdateTimeout is the timeout for writing the execution record.
 	// +optional
 	// +kubebuilder:default="1m"
 	// +kubebuilder:validation:Type=string
@@ -107,7 +107,7 @@ type CostJobSpec struct {
 	// +kubebuilder:validation:XValidation:rule="duration(self) == duration(self)",message="must be a Go duration such as 90s, 1h or 24h"
 	StatusUpdateTimeout *metav1.Duration `json:"statusUpdateTimeout,omitempty"`
 
-	// HTTPClientTimeout bounds each single request to OpenCost.
+	// HTTPClientTimeout is the timeout for each request to OpenCost.
 	// +optional
 	// +kubebuilder:default="90s"
 	// +kubebuilder:validation:Type=string
@@ -115,29 +115,29 @@ type CostJobSpec struct {
 	// +kubebuilder:validation:XValidation:rule="duration(self) == duration(self)",message="must be a Go duration such as 90s, 1h or 24h"
 	HTTPClientTimeout *metav1.Duration `json:"httpClientTimeout,omitempty"`
 
-	// Resources of the container that does the work. They replace the default
-	// (requests of 50m CPU and 64Mi, limits of 500m and 256Mi) as a whole: a
-	// value that has requests only leaves the container without limits.
+	// Resources are the compute resources of the collector container. They replace the
+	// whole default (requests of 50m CPU and 64Mi, limits of 500m and 256Mi), so
+	// setting only requests removes the limits.
 	// +optional
 	Resources *corev1.ResourceRequirements `json:"resources,omitempty"`
 
-	// Sharding splits the query for each hour by namespace. It is for large
-	// clusters, whose whole hour OpenCost cannot answer at once; what is stored
-	// is the same. Ignored by SubscriptionChargeCollection.
+	// Sharding splits each hourly query by namespace. Use it when the cluster is too
+	// large for a single OpenCost query. It does not affect the stored data. Ignored
+	// by SubscriptionChargeCollection.
 	// +optional
 	Sharding *CostJobSharding `json:"sharding,omitempty"`
 }
 
-// CostJobSharding says how an hour's query is split.
+// CostJobSharding configures how an hourly query is split.
 type CostJobSharding struct {
-	// NamespacesPerShard is how many namespaces one query asks for.
+	// NamespacesPerShard is the number of namespaces per query.
 	// +optional
 	// +kubebuilder:default=25
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=2147483647
 	NamespacesPerShard int32 `json:"namespacesPerShard,omitempty"`
 
-	// Concurrency is how many queries run at once.
+	// Concurrency is the maximum number of concurrent queries.
 	// +optional
 	// +kubebuilder:default=4
 	// +kubebuilder:validation:Minimum=1
@@ -148,7 +148,7 @@ type CostJobSharding struct {
 // An ExecutionStatus is the outcome of a run.
 type ExecutionStatus string
 
-// The outcomes. Only Success and Failed are ever written.
+// Execution statuses. The collectors write only Success and Failed.
 const (
 	ExecutionStatusSuccess ExecutionStatus = "Success"
 	ExecutionStatusFailed  ExecutionStatus = "Failed"
@@ -156,15 +156,15 @@ const (
 	ExecutionStatusPending ExecutionStatus = "Pending"
 )
 
-// CostJobStatus tells about the runs. The runs themselves write it, but for the
-// conditions.
+// CostJobStatus is the observed state of a CostJob. The controller writes the
+// conditions, and the collectors write the other fields.
 type CostJobStatus struct {
 	// LastExecutionTime is when the last run started.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self >= timestamp('1970-01-01T00:00:00Z') && self < timestamp('9999-01-01T00:00:00Z')",message="must be a time from 1970 to 9998"
 	LastExecutionTime *metav1.Time `json:"lastExecutionTime,omitempty"`
 
-	// LastSuccessfulExecutionTime is when the last run that succeeded started.
+	// LastSuccessfulExecutionTime is when the last successful run started.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self >= timestamp('1970-01-01T00:00:00Z') && self < timestamp('9999-01-01T00:00:00Z')",message="must be a time from 1970 to 9998"
 	LastSuccessfulExecutionTime *metav1.Time `json:"lastSuccessfulExecutionTime,omitempty"`
@@ -174,15 +174,15 @@ type CostJobStatus struct {
 	// +kubebuilder:validation:Enum=Success;Failed;Error;Pending
 	LastExecutionStatus ExecutionStatus `json:"lastExecutionStatus,omitempty"`
 
-	// ExecutionHistory are the last runs, at most ten, newest first.
+	// ExecutionHistory lists up to ten recent runs, newest first.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=10
 	ExecutionHistory []ExecutionRecord `json:"executionHistory,omitempty"`
 
-	// Conditions: Ready says whether the CronJob and its Secret stand as the spec
-	// wants them, Synced whether the last attempt to see to that succeeded. What
-	// the runs come to is said by lastExecutionStatus.
+	// Conditions report whether the CronJob and its Secret match the spec (Ready) and
+	// whether the last reconcile succeeded (Synced). For the outcome of a run, see
+	// lastExecutionStatus.
 	// +optional
 	// +listType=map
 	// +listMapKey=type
@@ -191,28 +191,28 @@ type CostJobStatus struct {
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 }
 
-// An ExecutionRecord tells about one run.
+// An ExecutionRecord describes one collector run.
 type ExecutionRecord struct {
 	// ExecutionTime is when the run started.
 	// +kubebuilder:validation:XValidation:rule="self >= timestamp('1970-01-01T00:00:00Z') && self < timestamp('9999-01-01T00:00:00Z')",message="must be a time from 1970 to 9998"
 	ExecutionTime metav1.Time `json:"executionTime"`
 
-	// Status is its outcome.
+	// Status is the outcome of the run.
 	// +kubebuilder:validation:Enum=Success;Failed;Error
 	Status ExecutionStatus `json:"status"`
 
-	// Duration is how long it took, as a Go duration in whole milliseconds, for
-	// example 41.27s.
+	// Duration is the run time as a Go duration in whole milliseconds, for example
+	// 41.27s.
 	// +optional
 	Duration string `json:"duration,omitempty"`
 
-	// Error says why it failed.
+	// Error is the error message of a failed run.
 	// +optional
 	Error string `json:"error,omitempty"`
 }
 
-// A CostJob is a schedule for one of the two collectors. It becomes a CronJob
-// of the same namespace, named after it with the suffix -cronjob.
+// A CostJob schedules a collector. The controller creates a CronJob in the same
+// namespace, named after the CostJob with the suffix -cronjob.
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
 // +kubebuilder:resource:scope=Namespaced,categories={finops}
@@ -225,13 +225,13 @@ type CostJob struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// Spec says what is collected and how often. It may be left out: the
-	// default is to collect resource costs daily.
+	// Spec defines the collector and its schedule. If omitted, resource costs are
+	// collected daily.
 	// +optional
 	// +kubebuilder:default={}
 	Spec CostJobSpec `json:"spec,omitempty"`
 
-	// Status tells about the runs.
+	// Status reports the conditions and recent runs.
 	// +optional
 	Status CostJobStatus `json:"status,omitempty"`
 }

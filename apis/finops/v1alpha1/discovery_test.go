@@ -21,7 +21,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// TestPrintColumns asks the server for the table that kubectl get prints.
+// TestPrintColumns checks the table that kubectl get prints.
 func TestPrintColumns(t *testing.T) {
 	c := apitest.Client(t)
 	ns := apitest.Namespace(t, c)
@@ -83,8 +83,7 @@ func TestPrintColumns(t *testing.T) {
 				t.Fatalf("cannot update status: %v", err)
 			}
 
-			// A kind that has only just been defined may be listed from a cache
-			// that is still being filled.
+			// The watch cache of a new CRD may not have synced yet.
 			var table *metav1.Table
 			if err := wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, time.Minute, true, func(ctx context.Context) (bool, error) {
 				table = getTable(ctx, t, tc.path)
@@ -93,7 +92,7 @@ func TestPrintColumns(t *testing.T) {
 				t.Fatalf("want one row, got %d: %v", len(table.Rows), err)
 			}
 			var columns []string
-			var cells []any // But for the age, which is another every time.
+			var cells []any // Excludes the age, which varies.
 			for i, d := range table.ColumnDefinitions {
 				name := d.Name
 				if d.Priority > 0 {
@@ -144,8 +143,8 @@ func getTable(ctx context.Context, t *testing.T, path string) *metav1.Table {
 	return table
 }
 
-// TestDiscovery holds the served names against part 10: five kinds, their
-// scope, one category, no short names, and a status of their own.
+// TestDiscovery checks each kind's scope, category, status subresource and lack of
+// short names.
 func TestDiscovery(t *testing.T) {
 	d, err := discovery.NewDiscoveryClientForConfig(apitest.Config(t))
 	if err != nil {
@@ -191,8 +190,7 @@ func TestDiscovery(t *testing.T) {
 	}
 }
 
-// TestSelectableFields lists with selectors that only a selectable field makes
-// the server understand.
+// TestSelectableFields checks the field selectors that the CRDs declare.
 func TestSelectableFields(t *testing.T) {
 	c := apitest.Client(t)
 	ns := apitest.Namespace(t, c)

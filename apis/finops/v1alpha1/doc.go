@@ -1,16 +1,13 @@
-// Package v1alpha1 is the FinOps API: what a platform sells (Offering), who is
-// bound to it (Subscription), what resources cost (PriceBook), where they run
-// (FinOpsProvider), and when consumption and charges are collected (CostJob).
+// Package v1alpha1 defines the FinOps API: products (Offering), purchases
+// (Subscription), resource rates (PriceBook), the hosting environment
+// (FinOpsProvider) and collection schedules (CostJob).
 //
-// All five kinds are managed resources of crossplane-runtime: the runtime adds
-// the condition Synced and honours the annotation crossplane.io/paused, and
-// managed.go tells it how little else of a managed resource they have. Their
-// fields stand directly under spec.
+// All five kinds are crossplane-runtime managed resources, so they have a Synced
+// condition and honor the crossplane.io/paused annotation. Their fields are
+// directly under spec rather than spec.forProvider; see managed.go.
 //
-// What an object may look like is decided here and nowhere else, by schema,
-// defaults and CEL rules: they hold without the provider running. What follows
-// from an object is the controllers' and the jobs' business. Every condition,
-// reason and message that a user may meet is declared in conditions.go.
+// Fields are validated by schema and CEL rules, which apply even while the
+// provider is down. Condition types and reasons are in conditions.go.
 //
 // +kubebuilder:object:generate=true
 // +groupName=finops.stakater.com

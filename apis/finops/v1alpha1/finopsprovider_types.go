@@ -8,30 +8,30 @@ const (
 	// FinOpsProviderName is the only name a FinOpsProvider may have.
 	FinOpsProviderName = "default"
 
-	// PricingModelSourcePricebook is the one value of pricingModelSource that
-	// means anything; it is compared letter by letter.
+	// PricingModelSourcePricebook is the only pricingModelSource value that has an
+	// effect. It is case-sensitive.
 	PricingModelSourcePricebook = "Pricebook"
 )
 
-// FinOpsProviderSpec says where the cluster runs: exactly one block is set, and
-// an empty block counts as set.
+// FinOpsProviderSpec identifies the hosting environment. Exactly one field must be
+// set; an empty object counts as set.
 // +kubebuilder:validation:XValidation:rule="has(self.awsoptions) || has(self.gcpoptions) || has(self.azureoptions) || has(self.onpremoptions)",message="At least one provider option (awsoptions, gcpoptions, azureoptions, onpremoptions) must be set"
 // +kubebuilder:validation:XValidation:rule="(has(self.awsoptions) ? 1 : 0) + (has(self.gcpoptions) ? 1 : 0) + (has(self.azureoptions) ? 1 : 0) + (has(self.onpremoptions) ? 1 : 0) == 1",message="Exactly one provider option (awsoptions, gcpoptions, azureoptions, onpremoptions) must be set"
 type FinOpsProviderSpec struct {
-	// AWSOptions: the cluster runs on Amazon Web Services.
+	// AWSOptions configures a cluster on Amazon Web Services.
 	// +optional
 	AWSOptions *AWSOptions `json:"awsoptions,omitempty"`
 
-	// GCPOptions: the cluster runs on Google Cloud.
+	// GCPOptions configures a cluster on Google Cloud.
 	// +optional
 	GCPOptions *GCPOptions `json:"gcpoptions,omitempty"`
 
-	// AzureOptions: the cluster runs on Microsoft Azure.
+	// AzureOptions configures a cluster on Microsoft Azure.
 	// +optional
 	AzureOptions *AzureOptions `json:"azureoptions,omitempty"`
 
-	// OnPremOptions: the cluster runs on the owner's machines, so OpenCost is
-	// always given custom pricing.
+	// OnPremOptions configures an on-premises cluster. It always enables OpenCost's
+	// custom pricing.
 	// +optional
 	OnPremOptions *OnPremOptions `json:"onpremoptions,omitempty"`
 }
@@ -51,38 +51,38 @@ type AzureOptions struct {
 	CloudOptions `json:",inline"`
 }
 
-// CloudOptions are what the three cloud vendors have in common.
+// CloudOptions are the settings common to all cloud providers.
 type CloudOptions struct {
-	// CloudIntegrationSecret is the name of the Secret that OpenCost uses for
-	// its cloud integration. The name is handed to OpenCost as it is; the
-	// Secret itself is never read. While it is empty the block has no effect.
+	// CloudIntegrationSecret is the name of OpenCost's cloud integration Secret. The
+	// provider passes the name to OpenCost and never reads the Secret. If it is empty,
+	// these options have no effect.
 	// +optional
 	CloudIntegrationSecret string `json:"cloudIntegrationSecret,omitempty"`
 
-	// PricingModelSource says where OpenCost's prices come from. The exact
-	// value Pricebook switches OpenCost's custom pricing on; any other value,
-	// also an empty one, leaves that switch alone. Price books are written to
-	// OpenCost's pricing document whatever stands here.
+	// PricingModelSource enables OpenCost's custom pricing when set to Pricebook
+	// (case-sensitive). Any other value, including an empty one, leaves that setting
+	// unchanged. The active PriceBook is written to OpenCost's pricing document in
+	// either case.
 	// +optional
 	PricingModelSource string `json:"pricingModelSource,omitempty"`
 }
 
-// OnPremOptions configure OpenCost for a cluster outside the clouds.
+// OnPremOptions configure OpenCost for an on-premises cluster.
 type OnPremOptions struct {
-	// PricingModelSource has no effect here: custom pricing is always switched
-	// on outside the clouds.
+	// PricingModelSource has no effect, because custom pricing is always enabled on
+	// premises.
 	// +optional
 	PricingModelSource string `json:"pricingModelSource,omitempty"`
 }
 
-// FinOpsProviderStatus says whether OpenCost is configured as the spec wants.
+// FinOpsProviderStatus is the observed state of a FinOpsProvider.
 type FinOpsProviderStatus struct {
-	// ObservedGeneration is the generation of the spec that the status is about.
+	// ObservedGeneration is the last reconciled generation.
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
-	// Conditions: Ready says whether a provider option matched and OpenCost's
-	// resource carries its values, Synced whether the last attempt succeeded.
+	// Conditions report whether the options are valid and applied to the OpenCost
+	// resource (Ready) and whether the last reconcile succeeded (Synced).
 	// +optional
 	// +listType=map
 	// +listMapKey=type
@@ -90,15 +90,16 @@ type FinOpsProviderStatus struct {
 	// +kubebuilder:validation:XValidation:rule="self.all(c, c.lastTransitionTime >= timestamp('1970-01-01T00:00:00Z'))",message="must be of times from 1970 on"
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
-	// LastSyncTime is when the values were last applied, or last found in
-	// place after the spec had changed.
+	// LastSyncTime is when the options were last applied, or found to be up to date
+	// after a spec change.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self >= timestamp('1970-01-01T00:00:00Z') && self < timestamp('9999-01-01T00:00:00Z')",message="must be a time from 1970 to 9998"
 	LastSyncTime *metav1.Time `json:"lastSyncTime,omitempty"`
 }
 
-// A FinOpsProvider says where the cluster runs. There is one, named default.
-// Deleting it undoes nothing, and neither collection nor billing read it.
+// A FinOpsProvider configures OpenCost for the cluster's hosting environment. It
+// is a singleton named default. Deleting it does not revert the configuration.
+// Collection and billing do not depend on it.
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
 // +kubebuilder:resource:scope=Cluster,categories={finops}
@@ -110,10 +111,10 @@ type FinOpsProvider struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// Spec says where the cluster runs.
+	// Spec identifies the hosting environment.
 	Spec FinOpsProviderSpec `json:"spec"`
 
-	// Status says whether OpenCost is configured accordingly.
+	// Status reports whether OpenCost's configuration matches the spec.
 	// +optional
 	Status FinOpsProviderStatus `json:"status,omitempty"`
 }

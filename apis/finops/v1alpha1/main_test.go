@@ -17,7 +17,7 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(apitest.Main(m)) }
 
-// The smallest object of each kind.
+// Minimal valid manifests.
 const (
 	provider = `
 apiVersion: finops.stakater.com/v1alpha1
@@ -64,7 +64,8 @@ type change struct {
 // absent as a value removes the field.
 var absent any
 
-// object returns a manifest with changes, in a namespace if its kind has them.
+// object parses a manifest, applies changes and sets the namespace of namespaced
+// kinds.
 func object(t *testing.T, namespace, manifest string, changes ...change) *unstructured.Unstructured {
 	t.Helper()
 	u := &unstructured.Unstructured{}
@@ -93,48 +94,47 @@ func apply(t *testing.T, u *unstructured.Unstructured, changes ...change) {
 	}
 }
 
-// A refusal is what the server says against one field. The zero refusal means
-// that the object is accepted.
-type refusal struct {
+// A rejection is a validation error for one field. The zero value means accepted.
+type rejection struct {
 	field   string
 	message string
 }
 
-// refusals returns what the server said against an object, field by field.
-func refusals(t *testing.T, err error) []refusal {
+// rejections extracts the field errors from an API error.
+func rejections(t *testing.T, err error) []rejection {
 	t.Helper()
 	if err == nil {
 		return nil
 	}
 	status, ok := err.(kerrors.APIStatus)
 	if !ok || !kerrors.IsInvalid(err) || status.Status().Details == nil {
-		t.Fatalf("want the object to be called invalid, got: %v", err)
+		t.Fatalf("want an Invalid error, got: %v", err)
 	}
-	var all []refusal
+	var all []rejection
 	for _, c := range status.Status().Details.Causes {
-		all = append(all, refusal{field: c.Field, message: c.Message})
+		all = append(all, rejection{field: c.Field, message: c.Message})
 	}
 
 	return all
 }
 
-// assertRefused fails unless the server refused the field with a message that
-// ends in the given one.
-func assertRefused(t *testing.T, reason string, err error, want refusal) {
+// assertRejected checks that the field was rejected with a message ending in the
+// expected text.
+func assertRejected(t *testing.T, reason string, err error, want rejection) {
 	t.Helper()
-	if want == (refusal{}) {
+	if want == (rejection{}) {
 		if err != nil {
-			t.Errorf("\n%s\nthe server refused the object: %v", reason, err)
+			t.Errorf("\n%s\nthe API server rejected the object: %v", reason, err)
 		}
 		return
 	}
-	got := refusals(t, err)
+	got := rejections(t, err)
 	for _, r := range got {
 		if r.field == want.field && strings.HasSuffix(r.message, want.message) {
 			return
 		}
 	}
-	t.Errorf("\n%s\nrefusals: -want, +got:\n%s", reason, cmp.Diff([]refusal{want}, got, cmp.AllowUnexported(refusal{})))
+	t.Errorf("\n%s\nrefusals: -want, +got:\n%s", reason, cmp.Diff([]rejection{want}, got, cmp.AllowUnexported(rejection{})))
 }
 
 func dryRun(t *testing.T, c client.Client, u *unstructured.Unstructured) error {

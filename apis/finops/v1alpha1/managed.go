@@ -5,10 +5,9 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 )
 
-// The kinds of this group are managed resources without the fields that managed
-// resources usually have: no forProvider, no provider configuration, no
-// connection secret, no management policies. These methods say so to the
-// runtime, which then does without. Setters of absent fields do nothing.
+// These managed resources have no forProvider, ProviderConfig reference,
+// connection Secret or management policies. The corresponding getters return nil
+// and the setters are no-ops.
 var (
 	_ resource.ModernManaged = &FinOpsProvider{}
 	_ resource.ModernManaged = &PriceBook{}
@@ -23,30 +22,30 @@ var (
 	_ resource.ManagedList = &SubscriptionList{}
 )
 
-// GetCondition returns the condition of the type, Unknown if there is none.
+// GetCondition returns the condition of type t, with status Unknown if absent.
 func (p *FinOpsProvider) GetCondition(t xpv2.ConditionType) xpv2.Condition {
 	return runtimeCondition(p.Status.Conditions, t)
 }
 
-// SetConditions takes conditions of the runtime; its generic words on Ready are
-// left out. Our own go through Report.
+// SetConditions sets crossplane-runtime conditions, except its generic Ready
+// conditions. Controllers use Report instead.
 func (p *FinOpsProvider) SetConditions(c ...xpv2.Condition) {
 	p.Report(fromRuntime(c)...)
 }
 
-// GetManagementPolicies returns none: everything is managed.
+// GetManagementPolicies returns nil: management policies are not supported.
 func (p *FinOpsProvider) GetManagementPolicies() xpv2.ManagementPolicies { return nil }
 
 // SetManagementPolicies does nothing.
 func (p *FinOpsProvider) SetManagementPolicies(xpv2.ManagementPolicies) {}
 
-// GetProviderConfigReference returns nil: the process is configured, not the object.
+// GetProviderConfigReference returns nil: the provider has no ProviderConfig.
 func (p *FinOpsProvider) GetProviderConfigReference() *xpv2.ProviderConfigReference { return nil }
 
 // SetProviderConfigReference does nothing.
 func (p *FinOpsProvider) SetProviderConfigReference(*xpv2.ProviderConfigReference) {}
 
-// GetWriteConnectionSecretToReference returns nil: there is nothing to connect to.
+// GetWriteConnectionSecretToReference returns nil: there are no connection details.
 func (p *FinOpsProvider) GetWriteConnectionSecretToReference() *xpv2.LocalSecretReference { return nil }
 
 // SetWriteConnectionSecretToReference does nothing.
@@ -62,30 +61,30 @@ func (l *FinOpsProviderList) GetItems() []resource.Managed {
 	return items
 }
 
-// GetCondition returns the condition of the type, Unknown if there is none.
+// GetCondition returns the condition of type t, with status Unknown if absent.
 func (b *PriceBook) GetCondition(t xpv2.ConditionType) xpv2.Condition {
 	return runtimeCondition(b.Status.Conditions, t)
 }
 
-// SetConditions takes conditions of the runtime; its generic words on Ready are
-// left out. Our own go through Report.
+// SetConditions sets crossplane-runtime conditions, except its generic Ready
+// conditions. Controllers use Report instead.
 func (b *PriceBook) SetConditions(c ...xpv2.Condition) {
 	b.Report(fromRuntime(c)...)
 }
 
-// GetManagementPolicies returns none: everything is managed.
+// GetManagementPolicies returns nil: management policies are not supported.
 func (b *PriceBook) GetManagementPolicies() xpv2.ManagementPolicies { return nil }
 
 // SetManagementPolicies does nothing.
 func (b *PriceBook) SetManagementPolicies(xpv2.ManagementPolicies) {}
 
-// GetProviderConfigReference returns nil: the process is configured, not the object.
+// GetProviderConfigReference returns nil: the provider has no ProviderConfig.
 func (b *PriceBook) GetProviderConfigReference() *xpv2.ProviderConfigReference { return nil }
 
 // SetProviderConfigReference does nothing.
 func (b *PriceBook) SetProviderConfigReference(*xpv2.ProviderConfigReference) {}
 
-// GetWriteConnectionSecretToReference returns nil: there is nothing to connect to.
+// GetWriteConnectionSecretToReference returns nil: there are no connection details.
 func (b *PriceBook) GetWriteConnectionSecretToReference() *xpv2.LocalSecretReference { return nil }
 
 // SetWriteConnectionSecretToReference does nothing.
@@ -101,30 +100,30 @@ func (l *PriceBookList) GetItems() []resource.Managed {
 	return items
 }
 
-// GetCondition returns the condition of the type, Unknown if there is none.
+// GetCondition returns the condition of type t, with status Unknown if absent.
 func (j *CostJob) GetCondition(t xpv2.ConditionType) xpv2.Condition {
 	return runtimeCondition(j.Status.Conditions, t)
 }
 
-// SetConditions takes conditions of the runtime; its generic words on Ready are
-// left out. Our own go through Report.
+// SetConditions sets crossplane-runtime conditions, except its generic Ready
+// conditions. Controllers use Report instead.
 func (j *CostJob) SetConditions(c ...xpv2.Condition) {
 	j.Report(fromRuntime(c)...)
 }
 
-// GetManagementPolicies returns none: everything is managed.
+// GetManagementPolicies returns nil: management policies are not supported.
 func (j *CostJob) GetManagementPolicies() xpv2.ManagementPolicies { return nil }
 
 // SetManagementPolicies does nothing.
 func (j *CostJob) SetManagementPolicies(xpv2.ManagementPolicies) {}
 
-// GetProviderConfigReference returns nil: the process is configured, not the object.
+// GetProviderConfigReference returns nil: the provider has no ProviderConfig.
 func (j *CostJob) GetProviderConfigReference() *xpv2.ProviderConfigReference { return nil }
 
 // SetProviderConfigReference does nothing.
 func (j *CostJob) SetProviderConfigReference(*xpv2.ProviderConfigReference) {}
 
-// GetWriteConnectionSecretToReference returns nil: there is nothing to connect to.
+// GetWriteConnectionSecretToReference returns nil: there are no connection details.
 func (j *CostJob) GetWriteConnectionSecretToReference() *xpv2.LocalSecretReference { return nil }
 
 // SetWriteConnectionSecretToReference does nothing.
@@ -140,30 +139,30 @@ func (l *CostJobList) GetItems() []resource.Managed {
 	return items
 }
 
-// GetCondition returns the condition of the type, Unknown if there is none.
+// GetCondition returns the condition of type t, with status Unknown if absent.
 func (o *Offering) GetCondition(t xpv2.ConditionType) xpv2.Condition {
 	return runtimeCondition(o.Status.Conditions, t)
 }
 
-// SetConditions takes conditions of the runtime; its generic words on Ready are
-// left out. Our own go through Report.
+// SetConditions sets crossplane-runtime conditions, except its generic Ready
+// conditions. Controllers use Report instead.
 func (o *Offering) SetConditions(c ...xpv2.Condition) {
 	o.Report(fromRuntime(c)...)
 }
 
-// GetManagementPolicies returns none: everything is managed.
+// GetManagementPolicies returns nil: management policies are not supported.
 func (o *Offering) GetManagementPolicies() xpv2.ManagementPolicies { return nil }
 
 // SetManagementPolicies does nothing.
 func (o *Offering) SetManagementPolicies(xpv2.ManagementPolicies) {}
 
-// GetProviderConfigReference returns nil: the process is configured, not the object.
+// GetProviderConfigReference returns nil: the provider has no ProviderConfig.
 func (o *Offering) GetProviderConfigReference() *xpv2.ProviderConfigReference { return nil }
 
 // SetProviderConfigReference does nothing.
 func (o *Offering) SetProviderConfigReference(*xpv2.ProviderConfigReference) {}
 
-// GetWriteConnectionSecretToReference returns nil: there is nothing to connect to.
+// GetWriteConnectionSecretToReference returns nil: there are no connection details.
 func (o *Offering) GetWriteConnectionSecretToReference() *xpv2.LocalSecretReference { return nil }
 
 // SetWriteConnectionSecretToReference does nothing.
@@ -179,30 +178,30 @@ func (l *OfferingList) GetItems() []resource.Managed {
 	return items
 }
 
-// GetCondition returns the condition of the type, Unknown if there is none.
+// GetCondition returns the condition of type t, with status Unknown if absent.
 func (s *Subscription) GetCondition(t xpv2.ConditionType) xpv2.Condition {
 	return runtimeCondition(s.Status.Conditions, t)
 }
 
-// SetConditions takes conditions of the runtime; its generic words on Ready are
-// left out. Our own go through Report.
+// SetConditions sets crossplane-runtime conditions, except its generic Ready
+// conditions. Controllers use Report instead.
 func (s *Subscription) SetConditions(c ...xpv2.Condition) {
 	s.Report(fromRuntime(c)...)
 }
 
-// GetManagementPolicies returns none: everything is managed.
+// GetManagementPolicies returns nil: management policies are not supported.
 func (s *Subscription) GetManagementPolicies() xpv2.ManagementPolicies { return nil }
 
 // SetManagementPolicies does nothing.
 func (s *Subscription) SetManagementPolicies(xpv2.ManagementPolicies) {}
 
-// GetProviderConfigReference returns nil: the process is configured, not the object.
+// GetProviderConfigReference returns nil: the provider has no ProviderConfig.
 func (s *Subscription) GetProviderConfigReference() *xpv2.ProviderConfigReference { return nil }
 
 // SetProviderConfigReference does nothing.
 func (s *Subscription) SetProviderConfigReference(*xpv2.ProviderConfigReference) {}
 
-// GetWriteConnectionSecretToReference returns nil: there is nothing to connect to.
+// GetWriteConnectionSecretToReference returns nil: there are no connection details.
 func (s *Subscription) GetWriteConnectionSecretToReference() *xpv2.LocalSecretReference { return nil }
 
 // SetWriteConnectionSecretToReference does nothing.

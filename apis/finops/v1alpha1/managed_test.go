@@ -17,9 +17,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// TestManagedReconciler runs crossplane-runtime's own reconciler over each kind
-// on a real server, through a creation, a settled pass and a deletion: the
-// method sets give it all it asks for, it marks Synced, and never Ready.
+// TestManagedReconciler runs crossplane-runtime's reconciler through create, no-op
+// and delete for each kind. It must set Synced and never Ready.
 func TestManagedReconciler(t *testing.T) {
 	mgr, _ := apitest.Manager(t)
 	for _, obj := range []client.Object{
@@ -112,7 +111,7 @@ type textError string
 
 func (e textError) Error() string { return string(e) }
 
-// diff compares conditions but for generation and time.
+// diff compares conditions, ignoring generation and time.
 func diff(want, got xpv2.Condition) error {
 	if want.Equal(got) {
 		return nil

@@ -4,45 +4,45 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// OfferingFinalizer keeps a deleted Offering until nothing depends on it.
+// OfferingFinalizer blocks the deletion of an Offering that has dependents.
 const OfferingFinalizer = "offerings.finops.stakater.com/finalizer"
 
-// AnnotationAllowedNamespaces on an Offering lists, separated by commas, whose
-// Subscriptions may be activated (BETTER-SEC-3).
+// AnnotationAllowedNamespaces on an Offering is a comma-separated list of the
+// namespaces whose Subscriptions may activate.
 const AnnotationAllowedNamespaces = "finops.stakater.com/allowed-namespaces"
 
-// OfferingSpec is what is sold. It is frozen at creation, additions included:
-// to change terms, create another Offering.
+// OfferingSpec defines the terms of an Offering. It is immutable, including unset
+// fields. To change the terms, create another Offering.
 // +kubebuilder:validation:XValidation:rule="self == oldSelf",message="offering spec is immutable"
 type OfferingSpec struct {
-	// Pricing is what a Subscription to the Offering is charged. An empty block
-	// charges nothing.
+	// Pricing defines the charges for a Subscription. If it is empty, the Offering is
+	// free.
 	Pricing Pricing `json:"pricing"`
 
-	// Compatibility says what a Subscription to the Offering needs beside it.
+	// Compatibility lists the Offerings that this one depends on.
 	// +optional
 	Compatibility *Compatibility `json:"compatibility,omitempty"`
 
-	// Lifecycle says what becomes of a Subscription to the Offering when its
-	// parent ends.
+	// Lifecycle sets the default behavior of a Subscription whose parent is
+	// deactivated.
 	// +optional
 	Lifecycle *OfferingLifecycle `json:"lifecycle,omitempty"`
 }
 
-// Pricing is a fee, prices for usage, both or neither.
+// Pricing consists of an optional recurring fee and optional usage meters.
 type Pricing struct {
-	// SubscriptionFee is charged for every period, whatever is used.
+	// SubscriptionFee is charged every period, regardless of usage.
 	// +optional
 	SubscriptionFee *SubscriptionFee `json:"subscriptionFee,omitempty"`
 
-	// ResourcePricing are the meters by which usage is charged, at the rates of
-	// the price book in force when the usage was measured.
+	// ResourcePricing lists the usage meters. Usage is charged at the rates of the
+	// PriceBook that was active when it was measured.
 	// +optional
 	// +listType=atomic
 	ResourcePricing []Meter `json:"resourcePricing,omitempty"`
 }
 
-// A TickAlignment is the grid on which fees fall due.
+// A TickAlignment determines where billing periods start and end.
 // +kubebuilder:validation:Enum=ActivatedAt;HourBoundary;DayBoundary;MonthBoundary
 type TickAlignment string
 
@@ -60,25 +60,24 @@ const (
 	TickAlignmentMonthBoundary TickAlignment = "MonthBoundary"
 )
 
-// A SubscriptionFee falls due at the end of every period. The opening period of
-// the three boundary alignments is charged in proportion to its length, the
-// closing one always in full.
+// A SubscriptionFee is due at the end of every period. With a boundary alignment,
+// the first period is prorated. The last period is always charged in full.
 // +kubebuilder:validation:XValidation:rule="self.tickAlignment == 'ActivatedAt' ? self.period.matches('^0*[1-9][0-9]*[hms]$') : self.tickAlignment == 'HourBoundary' ? self.period.matches('^0*[1-9][0-9]{0,5}h?$') : self.tickAlignment == 'DayBoundary' ? self.period.matches('^0*[1-9][0-9]{0,4}d?$') : self.period.matches('^0*[1-9][0-9]{0,2}(mo)?$')",message="period must be a Go duration (e.g. '1h') for ActivatedAt alignment, or a plain integer for boundary alignments"
 type SubscriptionFee struct {
-	// Period is the length of a billing period. Under ActivatedAt it is a number
-	// of hours, minutes or seconds with its unit: 1h, 90m, 3600s. Under the
-	// boundary alignments it is a number of hours, days or months, with or
-	// without its unit: "2" or 2h, "7" or 7d, "3" or 3mo. Zero is refused.
+	// Period is the length of a billing period and must not be zero. With ActivatedAt
+	// it is a number of hours, minutes or seconds with a unit: 1h, 90m, 3600s. With a
+	// boundary alignment it is a number of hours, days or months with an optional
+	// unit: "2" or 2h, "7" or 7d, "3" or 3mo.
 	// +kubebuilder:validation:MaxLength=8
 	Period string `json:"period"`
 
-	// TickAlignment is the grid on which the fee falls due: counted from the
-	// activation, or on whole hours, days or months of UTC.
+	// TickAlignment determines when the fee is due: at intervals from the activation
+	// time, or on UTC hour, day or month boundaries.
 	TickAlignment TickAlignment `json:"tickAlignment"`
 
-	// MinPeriods is how many periods have to pass since the activation before a
-	// deleted Subscription is let go. It delays the deletion and is not charged:
-	// nothing is billed after the end.
+	// MinPeriods is the number of periods that must elapse after activation before a
+	// deleted Subscription's finalizer is removed. It only delays deletion: the time
+	// after deactivation is not charged.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=2147483647
@@ -99,18 +98,17 @@ type SubscriptionFee struct {
 
 // A Meter charges one kind of usage.
 type Meter struct {
-	// Name is what is measured. A meter named subscription charges nothing: fees
-	// are declared as subscriptionFee.
+	// Name identifies the metered resource. A meter named subscription charges
+	// nothing; use subscriptionFee for fees.
 	Name MeterName `json:"name"`
 
-	// Margins adjust the rate of the price book. Without them usage costs what
-	// the book says.
+	// Margins adjust the PriceBook rate. If omitted, the rate applies unchanged.
 	// +optional
 	Margins *Margins `json:"margins,omitempty"`
 }
 
-// Margins adjust a rate, by a factor or by an amount. An explicit zero counts:
-// a factor of zero makes the usage free, an amount of zero adds nothing.
+// Margins adjust a rate by either a factor or an amount. An explicit zero counts
+// as set: a zero factor makes usage free, and a zero amount adds nothing.
 // +kubebuilder:validation:XValidation:rule="!(has(self.absoluteMicros) && has(self.factorMilli))",message="absoluteMicros and factorMilli are mutually exclusive — set only one"
 // +kubebuilder:validation:XValidation:rule="!has(self.absoluteMicros) || self.absoluteMicros >= 0",message="absoluteMicros must be >= 0"
 // +kubebuilder:validation:XValidation:rule="!has(self.factorMilli) || self.factorMilli >= 0",message="factorMilli must be >= 0"
@@ -120,46 +118,44 @@ type Margins struct {
 	// +optional
 	AbsoluteMicros *int64 `json:"absoluteMicros,omitempty"`
 
-	// FactorMilli multiplies the rate, in thousandths: 1250 is a quarter more.
+	// FactorMilli multiplies the rate, in thousandths: 1250 adds 25%.
 	// +optional
 	FactorMilli *int64 `json:"factorMilli,omitempty"`
 }
 
-// Compatibility says what an Offering needs beside it.
+// Compatibility lists the dependencies of an Offering.
 type Compatibility struct {
-	// RequiredOfferings are the Offerings that other active Subscriptions of the
-	// same family have to be bound to, descendants not counted, for a
-	// Subscription to this Offering to be active and to stay so.
+	// RequiredOfferings must be covered for a Subscription to this Offering to
+	// activate and remain active. An Offering is covered when another active
+	// Subscription in the same family, other than a descendant, subscribes to it.
 	// +optional
 	// +listType=atomic
 	RequiredOfferings []ObjectReference `json:"requiredOfferings,omitempty"`
 }
 
-// OfferingLifecycle is the default for Subscriptions that have no lifecycle
-// block of their own.
+// OfferingLifecycle is the default for Subscriptions that omit spec.lifecycle.
 type OfferingLifecycle struct {
-	// OnParentDeactivate is what happens to an active Subscription when its
-	// parent ends: Deactivate ends it too, Orphan lets it go on without one.
+	// OnParentDeactivate applies to an active Subscription whose parent is
+	// deactivated. Deactivate deactivates it too; Orphan keeps it active.
 	// +optional
 	// +kubebuilder:default=Deactivate
 	OnParentDeactivate ParentDeactivateAction `json:"onParentDeactivate,omitempty"`
 
-	// AllowOverride says whether a Subscription may choose otherwise. It is
-	// enforced only where the controller is told to (--enforce-allow-override).
+	// AllowOverride controls whether a Subscription may override onParentDeactivate.
+	// It applies only when the controller runs with --enforce-allow-override.
 	// +optional
 	AllowOverride *bool `json:"allowOverride,omitempty"`
 }
 
-// OfferingStatus says whether the Offering can be subscribed to, and at which
-// prices it was published.
+// OfferingStatus is the observed state of an Offering.
 type OfferingStatus struct {
-	// Ready repeats the status of the condition Ready.
+	// Ready is the status of the Ready condition.
 	// +optional
 	Ready metav1.ConditionStatus `json:"ready,omitempty"`
 
-	// Conditions: Ready says whether the Offering can be subscribed to,
-	// PricingResolved whether its prices are published, Deleting what holds it
-	// after it was deleted, Synced whether the last attempt succeeded.
+	// Conditions report whether the Offering accepts Subscriptions (Ready), whether
+	// its prices are published (PricingResolved), what blocks its deletion (Deleting)
+	// and whether the last reconcile succeeded (Synced).
 	// +optional
 	// +listType=map
 	// +listMapKey=type
@@ -167,9 +163,9 @@ type OfferingStatus struct {
 	// +kubebuilder:validation:XValidation:rule="self.all(c, c.lastTransitionTime >= timestamp('1970-01-01T00:00:00Z'))",message="must be of times from 1970 on"
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
-	// ResolvedPricing are the prices as they were when the Offering became
-	// ready. They are published once: usage is charged at the rates in force
-	// when it was measured, which may be others.
+	// ResolvedPricing is a snapshot of the prices when the Offering became ready, and
+	// is never updated. Usage is charged at the rates that were active when it was
+	// measured, which may differ.
 	// +optional
 	ResolvedPricing *ResolvedPricing `json:"resolvedPricing,omitempty"`
 }
@@ -180,19 +176,19 @@ type ResolvedPricing struct {
 	// +kubebuilder:validation:XValidation:rule="self >= timestamp('1970-01-01T00:00:00Z') && self < timestamp('9999-01-01T00:00:00Z')",message="must be a time from 1970 to 9998"
 	ResolvedAt metav1.Time `json:"resolvedAt"`
 
-	// Meters are the prices for usage, one for each meter of the spec.
+	// Meters lists the unit price of each meter in the spec.
 	// +listType=map
 	// +listMapKey=name
 	Meters []ResolvedMeter `json:"meters"`
 
-	// SubscriptionFee is the fee of the spec, its period with its unit.
+	// SubscriptionFee is the fee from the spec, with an explicit unit in its period.
 	// +optional
 	SubscriptionFee *SubscriptionFee `json:"subscriptionFee,omitempty"`
 }
 
 // A ResolvedMeter is the price for one kind of usage.
 type ResolvedMeter struct {
-	// Name is what is measured.
+	// Name identifies the metered resource.
 	Name MeterName `json:"name"`
 
 	// UnitPriceMicros is the price of one unit with the margin applied, in
@@ -205,17 +201,17 @@ type ResolvedMeter struct {
 	IncludedUsage *ResolvedIncludedUsage `json:"includedUsage,omitempty"`
 }
 
-// ResolvedIncludedUsage is an amount of usage without charge. Reserved.
+// ResolvedIncludedUsage is a free usage allowance. It is reserved for future use.
 type ResolvedIncludedUsage struct {
-	// Value is how much.
+	// Value is the included quantity.
 	Value int64 `json:"value"`
 
-	// Unit is of what.
+	// Unit is the unit of the quantity.
 	Unit string `json:"unit"`
 }
 
-// An Offering is something that can be subscribed to, with its price. Its spec
-// never changes.
+// An Offering is a product that tenants can subscribe to, with its pricing. Its
+// spec is immutable.
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
 // +kubebuilder:resource:scope=Namespaced,categories={finops}
@@ -227,10 +223,10 @@ type Offering struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// Spec is what is sold. It never changes.
+	// Spec defines the terms of the Offering. It is immutable.
 	Spec OfferingSpec `json:"spec"`
 
-	// Status says whether the Offering can be subscribed to.
+	// Status reports readiness and the published prices.
 	// +optional
 	Status OfferingStatus `json:"status,omitempty"`
 }

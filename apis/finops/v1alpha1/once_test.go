@@ -15,8 +15,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// TestWrittenOnce holds the invariants 1 to 3 of part 40.1 against every hand,
-// kubectl edit --subresource=status included.
+// TestWrittenOnce checks that no client can change activatedAt, deactivatedAt or
+// compatibilityRoot once set.
 func TestWrittenOnce(t *testing.T) {
 	c := apitest.Client(t)
 	const early, late = "2026-04-01T09:00:00Z", "2026-04-01T10:00:00Z"
@@ -35,15 +35,15 @@ func TestWrittenOnce(t *testing.T) {
 		after  map[string]any
 		want   string
 	}{
-		"Stamped":           {reason: "Each is written a first time.", after: stamped},
-		"OneAfterTheOther":  {reason: "What is set later leaves the rest alone.", before: map[string]any{"activatedAt": early}, after: stamped},
-		"CostsBeside":       {reason: "The rest of the status goes on changing.", before: stamped, after: but("ready", "False")},
-		"ActivationMoved":   {reason: "It is what all charges are computed from.", before: stamped, after: but("activatedAt", late), want: "status.activatedAt is written once"},
-		"ActivationCleared": {reason: "It would be billed anew.", before: stamped, after: but("activatedAt", nil), want: "status.activatedAt is written once"},
-		"EndMoved":          {reason: "Charges were settled up to it.", before: stamped, after: but("deactivatedAt", "2026-04-01T11:00:00Z"), want: "status.deactivatedAt is written once"},
-		"EndCleared":        {reason: "Nothing reopens what has ended.", before: stamped, after: but("deactivatedAt", nil), want: "status.deactivatedAt is written once"},
-		"RootMoved":         {reason: "A family is for life.", before: stamped, after: but("compatibilityRoot", "b"), want: "status.compatibilityRoot is written once"},
-		"AllCleared":        {reason: "Not even with the whole status.", before: stamped, after: nil, want: "status.activatedAt is written once"},
+		"Stamped":           {reason: "Unset fields can be set.", after: stamped},
+		"OneAfterTheOther":  {reason: "The fields can be set in separate updates.", before: map[string]any{"activatedAt": early}, after: stamped},
+		"CostsBeside":       {reason: "Other status fields remain mutable.", before: stamped, after: but("ready", "False")},
+		"ActivationMoved":   {reason: "All charges depend on the activation time.", before: stamped, after: but("activatedAt", late), want: "status.activatedAt is written once"},
+		"ActivationCleared": {reason: "Clearing it would restart billing.", before: stamped, after: but("activatedAt", nil), want: "status.activatedAt is written once"},
+		"EndMoved":          {reason: "Final charges depend on the deactivation time.", before: stamped, after: but("deactivatedAt", "2026-04-01T11:00:00Z"), want: "status.deactivatedAt is written once"},
+		"EndCleared":        {reason: "Deactivation is permanent.", before: stamped, after: but("deactivatedAt", nil), want: "status.deactivatedAt is written once"},
+		"RootMoved":         {reason: "The family is immutable.", before: stamped, after: but("compatibilityRoot", "b"), want: "status.compatibilityRoot is written once"},
+		"AllCleared":        {reason: "Removing the whole status is rejected too.", before: stamped, after: nil, want: "status.activatedAt is written once"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -64,23 +64,22 @@ func TestWrittenOnce(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			want := refusal{}
+			want := rejection{}
 			if tc.want != "" {
-				want = refusal{"<nil>", tc.want}
+				want = rejection{"<nil>", tc.want}
 			}
-			assertRefused(t, tc.reason, set(tc.after), want)
+			assertRejected(t, tc.reason, set(tc.after), want)
 		})
 	}
 }
 
-// TestTimesOfALife refuses times that nothing can be charged by. What is written once
-// could never be put right: a time of nothing reads as none, so that every later
-// write of the status would take it away, and one of a year that the database does not
-// have cannot be recorded.
+// TestTimestampValidation checks that unusable timestamps are rejected, since write-once
+// fields cannot be corrected. Go serializes the zero time as null, which would
+// fail later status updates, and PostgreSQL cannot store every year.
 //
-// Worse is one that the format allows and no client reads: whoever lists the kind
-// fails, and that is the controller and every charge run.
-func TestTimesOfALife(t *testing.T) {
+// A timestamp that Go cannot parse would break every List call of the controller
+// and the charge collector.
+func TestTimestampValidation(t *testing.T) {
 	c := apitest.Client(t)
 	const refused = "must be a time from 1970 to 9998"
 	cases := map[string]struct {
@@ -88,13 +87,13 @@ func TestTimesOfALife(t *testing.T) {
 		time   string
 		want   string
 	}{
-		"Now":            {reason: "That is when things begin and end.", time: "2026-04-01T09:00:00Z"},
-		"First":          {reason: "The first is that of computers.", time: "1970-01-01T00:00:00Z"},
-		"Nothing":        {reason: "It is how no time is written.", time: "0001-01-01T00:00:00Z", want: refused},
+		"Now":            {reason: "An ordinary time is accepted.", time: "2026-04-01T09:00:00Z"},
+		"First":          {reason: "The Unix epoch is accepted.", time: "1970-01-01T00:00:00Z"},
+		"Nothing":        {reason: "Go's zero time means unset.", time: "0001-01-01T00:00:00Z", want: refused},
 		"BeforeAllYears": {reason: "There is no year 0.", time: "0000-01-01T00:00:00Z", want: refused},
 		"AfterAllYears":  {reason: "In UTC it is a year of five digits.", time: "9999-12-31T23:00:00-02:00", want: refused},
 		"SmallLetters":   {reason: "RFC 3339 allows them, and Go does not read them.", time: "2026-04-01t09:00:00z", want: refused},
-		"Fraction":       {reason: "The format takes any letter for a point.", time: "2026-04-01T09:00:00x5Z", want: refused},
+		"Fraction":       {reason: "The date-time format accepts any character as the decimal point.", time: "2026-04-01T09:00:00x5Z", want: refused},
 	}
 	for name, tc := range cases {
 		for _, field := range []string{"activatedAt", "deactivatedAt", "conditions"} {
@@ -103,35 +102,35 @@ func TestTimesOfALife(t *testing.T) {
 				if err := c.Create(context.Background(), u); err != nil {
 					t.Fatal(err)
 				}
-				want := refusal{}
+				want := rejection{}
 				if tc.want != "" {
-					want = refusal{"status." + field, tc.want}
+					want = rejection{"status." + field, tc.want}
 				}
 				u.Object["status"] = map[string]any{field: tc.time}
 				if field == "conditions" {
 					if name == "AfterAllYears" {
-						return // It is read, and nothing is computed from it.
+						return // Parseable, and not used for billing.
 					}
 					u.Object["status"] = map[string]any{field: []any{map[string]any{
 						"type": "Ready", "status": "True", "reason": "Tried", "message": "", "lastTransitionTime": tc.time,
 					}}}
 					want.message = strings.Replace(want.message, refused, "must be of times from 1970 on", 1)
 				}
-				assertRefused(t, tc.reason, c.Status().Update(context.Background(), u), want)
+				assertRejected(t, tc.reason, c.Status().Update(context.Background(), u), want)
 			})
 		}
 	}
 }
 
-// TestEveryTimeIsLookedAt finds every time of every kind: a rule has to look at it.
-func TestEveryTimeIsLookedAt(t *testing.T) {
+// TestEveryTimestampHasRule checks that every date-time field has a CEL rule.
+func TestEveryTimestampHasRule(t *testing.T) {
 	root, err := apitest.Root()
 	if err != nil {
 		t.Fatal(err)
 	}
 	files, err := filepath.Glob(filepath.Join(root, "package", "crds", "*.yaml"))
 	if err != nil || len(files) != 5 {
-		t.Fatalf("want the definitions of five kinds, got %v, %v", files, err)
+		t.Fatalf("want five CRDs, got %v, %v", files, err)
 	}
 	times := 0
 	var walk func(at string, s apiextensionsv1.JSONSchemaProps, rules string)
@@ -142,7 +141,7 @@ func TestEveryTimeIsLookedAt(t *testing.T) {
 		if s.Format == "date-time" {
 			times++
 			if len(s.XValidations) == 0 && !strings.Contains(rules, "c."+at[strings.LastIndex(at, ".")+1:]) {
-				t.Errorf("no rule looks at %s", at)
+				t.Errorf("no CEL rule validates %s", at)
 			}
 		}
 		for name, p := range s.Properties {
@@ -164,6 +163,6 @@ func TestEveryTimeIsLookedAt(t *testing.T) {
 		walk(crd.Spec.Names.Kind, *crd.Spec.Versions[0].Schema.OpenAPIV3Schema, "")
 	}
 	if times < 14 {
-		t.Errorf("only %d times were found, so this shows little", times)
+		t.Errorf("found only %d date-time fields", times)
 	}
 }

@@ -4,12 +4,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// AnnotationActive with the exact value "true" puts a PriceBook before all that
-// do not carry it when the active one is elected. A label of that name is not
-// read.
+// AnnotationActive gives a PriceBook priority in the election when its value is
+// exactly "true". A label with this key has no effect.
 const AnnotationActive = "finops.stakater.com/active"
 
-// A ValuationMode is what the numbers of a PriceBook mean.
+// A ValuationMode determines how the rates of a PriceBook are interpreted.
 // +kubebuilder:validation:Enum=currency;percent
 type ValuationMode string
 
@@ -17,99 +16,96 @@ const (
 	// ValuationModeCurrency rates are amounts of money per unit.
 	ValuationModeCurrency ValuationMode = "currency"
 
-	// ValuationModePercent is accepted, and nothing implements it.
+	// ValuationModePercent is accepted but not implemented.
 	ValuationModePercent ValuationMode = "percent"
 )
 
-// PriceBookSpec is a price list. It may be edited; hours that are settled keep
-// the price they were settled with.
+// PriceBookSpec defines a price list. Edits do not affect finalized hours.
 type PriceBookSpec struct {
-	// Currency is the ISO 4217 code of the currency the rates are in, for
-	// example EUR. It is a label: nothing is ever converted.
+	// Currency is the ISO 4217 code of the rates, for example EUR. Amounts are never
+	// converted between currencies.
 	// +kubebuilder:validation:Pattern=`^[A-Z]{3}$`
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[A-Z]{3}$')",message="must be an ISO 4217 code of three capital letters, such as EUR"
 	Currency string `json:"currency"`
 
-	// ValuationMode says what the rates mean. Only currency, money per unit, is
-	// implemented: a percent book can be elected, but it prices nothing and is
-	// not handed to OpenCost.
+	// ValuationMode determines how the rates are interpreted. Only currency (an amount
+	// per unit) is implemented. A percent PriceBook can become active, but it prices
+	// no usage and is not sent to OpenCost.
 	ValuationMode ValuationMode `json:"valuationMode"`
 
-	// Rates are the prices per unit. In currency mode they have to be given,
-	// else the book is not ready; an empty block prices everything at zero in
-	// OpenCost and bills nothing by usage.
+	// Rates are the unit prices. A PriceBook in currency mode is not ready without
+	// this field. An empty object sets all OpenCost prices to zero and bills no usage.
 	// +optional
 	Rates *PriceRates `json:"rates,omitempty"`
 }
 
-// PriceRates are prices per unit as plain decimals, such as "0.025". They are
-// exact to six fraction digits. A rate that is left out or empty is unset:
-// what it would price is not billed at all, while "0" is billed at zero.
+// PriceRates are unit prices as plain decimals, such as "0.025", exact to six
+// decimal places. Usage with an omitted or empty rate is not billed, whereas usage
+// with the rate "0" is billed at zero.
 type PriceRates struct {
-	// CPUHour is the price of one virtual CPU for an hour.
+	// CPUHour is the price per vCPU-hour.
 	// +optional
 	// +kubebuilder:validation:Pattern=`^([0-9]+(\.[0-9]+)?)?$`
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+([.][0-9]+)?)?$')",message=`must be a plain decimal such as "0.031"`
 	CPUHour string `json:"cpuHour,omitempty"`
 
-	// SpotCPUHour is the price of one virtual CPU for an hour on spot nodes.
-	// OpenCost shows it; charges never use it.
+	// SpotCPUHour is the price per vCPU-hour on spot nodes. It is sent to OpenCost but
+	// not used for charges.
 	// +optional
 	// +kubebuilder:validation:Pattern=`^([0-9]+(\.[0-9]+)?)?$`
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+([.][0-9]+)?)?$')",message=`must be a plain decimal such as "0.031"`
 	SpotCPUHour string `json:"spotCPUHour,omitempty"`
 
-	// RAMGbHour is the price of one gibibyte of memory for an hour.
+	// RAMGbHour is the price per GiB-hour of memory.
 	// +optional
 	// +kubebuilder:validation:Pattern=`^([0-9]+(\.[0-9]+)?)?$`
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+([.][0-9]+)?)?$')",message=`must be a plain decimal such as "0.031"`
 	RAMGbHour string `json:"ramGbHour,omitempty"`
 
-	// SpotRAMGbHour is the price of one gibibyte of memory for an hour on spot
-	// nodes. OpenCost shows it; charges never use it.
+	// SpotRAMGbHour is the price per GiB-hour of memory on spot nodes. It is sent to
+	// OpenCost but not used for charges.
 	// +optional
 	// +kubebuilder:validation:Pattern=`^([0-9]+(\.[0-9]+)?)?$`
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+([.][0-9]+)?)?$')",message=`must be a plain decimal such as "0.031"`
 	SpotRAMGbHour string `json:"spotRAMGbHour,omitempty"`
 
-	// PVGbHour is the price of one gibibyte of persistent volume for an hour.
+	// PVGbHour is the price per GiB-hour of persistent volume storage.
 	// +optional
 	// +kubebuilder:validation:Pattern=`^([0-9]+(\.[0-9]+)?)?$`
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+([.][0-9]+)?)?$')",message=`must be a plain decimal such as "0.031"`
 	PVGbHour string `json:"pvGbHour,omitempty"`
 
-	// GPUHour is the price of one GPU for an hour.
+	// GPUHour is the price per GPU-hour.
 	// +optional
 	// +kubebuilder:validation:Pattern=`^([0-9]+(\.[0-9]+)?)?$`
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+([.][0-9]+)?)?$')",message=`must be a plain decimal such as "0.031"`
 	GPUHour string `json:"gpuHour,omitempty"`
 
-	// NetworkGiB is the price of one gibibyte moved over the network, in either
-	// direction and whatever its other end.
+	// NetworkGiB is the price per GiB of network traffic, regardless of direction or
+	// destination.
 	// +optional
 	// +kubebuilder:validation:Pattern=`^([0-9]+(\.[0-9]+)?)?$`
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+([.][0-9]+)?)?$')",message=`must be a plain decimal such as "0.031"`
 	NetworkGiB string `json:"networkGiB,omitempty"`
 }
 
-// PriceBookStatus says whether the book is sound and whether it is the one in
-// force. Both may hold or fail independently.
+// PriceBookStatus is the observed state of a PriceBook. Ready and Active are
+// independent of each other.
 type PriceBookStatus struct {
-	// Active says that this book is the one of the cluster that is in force.
+	// Active is true for the cluster's active PriceBook.
 	// +optional
 	Active bool `json:"active"`
 
-	// Ready repeats the status of the condition Ready: this book's own rates
-	// can be read.
+	// Ready is the status of the Ready condition: True if the rates are valid.
 	// +optional
 	Ready metav1.ConditionStatus `json:"ready,omitempty"`
 
-	// ObservedGeneration is the generation of the spec that the status is about.
+	// ObservedGeneration is the last reconciled generation.
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
-	// Conditions: Ready says whether the book's own rates can be read, Active
-	// whether it was elected, Synced whether the last attempt succeeded.
+	// Conditions report whether the rates are valid (Ready), whether the PriceBook was
+	// elected (Active) and whether the last reconcile succeeded (Synced).
 	// +optional
 	// +listType=map
 	// +listMapKey=type
@@ -117,8 +113,8 @@ type PriceBookStatus struct {
 	// +kubebuilder:validation:XValidation:rule="self.all(c, c.lastTransitionTime >= timestamp('1970-01-01T00:00:00Z'))",message="must be of times from 1970 on"
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
-	// ActivePricing is the pricing document that OpenCost was given. It is
-	// there on the book in force only, and only while that book is ready.
+	// ActivePricing is the pricing document sent to OpenCost. It is set only while the
+	// PriceBook is active and ready.
 	// +optional
 	ActivePricing map[string]string `json:"activePricing,omitempty"`
 
@@ -138,10 +134,10 @@ type ObservedPrices struct {
 	RateMicros map[string]int64 `json:"rateMicros,omitempty"`
 }
 
-// A PriceBook is a price list. The books of all namespaces stand for election,
-// and exactly one of them is in force: those annotated
-// finops.stakater.com/active="true" come first, then the one in force, then any;
-// among several the youngest.
+// A PriceBook lists resource rates. One PriceBook is elected as active across all
+// namespaces. The election prefers those annotated with
+// finops.stakater.com/active="true", then the currently active one, then any
+// other. Among equal candidates the newest wins.
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
 // +kubebuilder:resource:scope=Namespaced,categories={finops}
@@ -156,7 +152,7 @@ type PriceBook struct {
 	// Spec is the price list.
 	Spec PriceBookSpec `json:"spec"`
 
-	// Status says whether it is sound and in force.
+	// Status reports whether the PriceBook is valid and active.
 	// +optional
 	Status PriceBookStatus `json:"status,omitempty"`
 }

@@ -10,12 +10,12 @@ const (
 	// Group is the API group of the billing kinds.
 	Group = "finops.stakater.com"
 
-	// Version is its only version, served and stored.
+	// Version is the only served and stored API version.
 	Version = "v1alpha1"
 )
 
 var (
-	// GroupVersion names group and version of this package.
+	// GroupVersion identifies this API group and version.
 	GroupVersion = schema.GroupVersion{Group: Group, Version: Version}
 
 	// SchemeBuilder collects what AddToScheme registers.
@@ -25,7 +25,7 @@ var (
 	AddToScheme = SchemeBuilder.AddToScheme
 )
 
-// The kinds of the group, as the runtime and owner references want them.
+// GroupVersionKinds of the API types.
 var (
 	FinOpsProviderGroupVersionKind = GroupVersion.WithKind("FinOpsProvider")
 	PriceBookGroupVersionKind      = GroupVersion.WithKind("PriceBook")

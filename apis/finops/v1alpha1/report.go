@@ -10,55 +10,51 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// maxMessage is how many characters the API server accepts as a message.
+// maxMessage is the API server's limit for a condition message, in characters.
 const maxMessage = 32768
 
-// Report sets conditions of the FinOpsProvider as of its present generation.
+// Report sets conditions for the current generation.
 func (p *FinOpsProvider) Report(c ...metav1.Condition) {
 	report(&p.Status.Conditions, p.Generation, c)
 }
 
-// Report sets conditions of the PriceBook as of its present generation, and the
-// mirror of Ready with them.
+// Report sets conditions for the current generation and updates status.ready.
 func (b *PriceBook) Report(c ...metav1.Condition) {
 	report(&b.Status.Conditions, b.Generation, c)
 	b.Status.Ready = readiness(b.Status.Conditions)
 }
 
-// Report sets conditions of the CostJob as of its present generation.
+// Report sets conditions for the current generation.
 func (j *CostJob) Report(c ...metav1.Condition) {
 	report(&j.Status.Conditions, j.Generation, c)
 }
 
-// Report sets conditions of the Offering as of its present generation, and the
-// mirror of Ready with them.
+// Report sets conditions for the current generation and updates status.ready.
 func (o *Offering) Report(c ...metav1.Condition) {
 	report(&o.Status.Conditions, o.Generation, c)
 	o.Status.Ready = readiness(o.Status.Conditions)
 }
 
-// Report sets conditions of the Subscription as of its present generation, and
-// the mirror of Ready with them.
+// Report sets conditions for the current generation and updates status.ready.
 func (s *Subscription) Report(c ...metav1.Condition) {
 	report(&s.Status.Conditions, s.Generation, c)
 	s.Status.Ready = readiness(s.Status.Conditions)
 }
 
-// report stamps and sets conditions. The transition time moves only when the
-// status of a condition changes, and an equal condition changes nothing at all,
-// so that a settled object stays as it is.
+// report sets conditions with the given observedGeneration. It is idempotent:
+// lastTransitionTime changes only when a condition's status does.
 func report(into *[]metav1.Condition, generation int64, conditions []metav1.Condition) {
 	for _, c := range conditions {
 		c.ObservedGeneration = generation
-		c.Message = cut(c.Message)
-		c.LastTransitionTime = metav1.Time{} // Filled in where it is needed.
+		c.Message = truncate(c.Message)
+		c.LastTransitionTime = metav1.Time{} // SetStatusCondition sets it on a transition.
 		meta.SetStatusCondition(into, c)
 	}
 }
 
-// cut shortens a message to what the API server accepts: an error that carries a
-// long answer of somebody else must not make the status unwritable.
-func cut(message string) string {
+// truncate limits a message to maxMessage characters, so that an error quoting a long
+// response cannot make the status update fail.
+func truncate(message string) string {
 	if utf8.RuneCountInString(message) <= maxMessage {
 		return message
 	}
@@ -66,7 +62,7 @@ func cut(message string) string {
 	return string([]rune(message)[:maxMessage-1]) + "…"
 }
 
-// readiness is the status of Ready, empty while nothing is known.
+// readiness returns the status of the Ready condition, or "" if it is absent.
 func readiness(conditions []metav1.Condition) metav1.ConditionStatus {
 	if c := meta.FindStatusCondition(conditions, TypeReady); c != nil {
 		return c.Status
@@ -75,9 +71,8 @@ func readiness(conditions []metav1.Condition) metav1.ConditionStatus {
 	return ""
 }
 
-// fromRuntime translates conditions of crossplane-runtime. It marks every object
-// Ready=False while it creates or deletes something outside; here Ready is what
-// the gates say, so those marks are dropped.
+// fromRuntime converts crossplane-runtime conditions. It drops the runtime's
+// generic Ready conditions, which would overwrite the result of the gates.
 func fromRuntime(conditions []xpv2.Condition) []metav1.Condition {
 	generic := []xpv2.ConditionReason{xpv2.ReasonCreating, xpv2.ReasonDeleting, xpv2.ReasonAvailable, xpv2.ReasonUnavailable}
 

@@ -26,30 +26,30 @@ func TestReport(t *testing.T) {
 		wantMoved bool
 	}{
 		"Same": {
-			reason: "What is known already changes nothing, but for the generation it is known for.",
+			reason: "An equal condition only updates observedGeneration.",
 			report: func(s *Subscription) { s.Report(NotReady(ReasonOfferingNotFound, "gone")) },
 			want:   metav1.Condition{Type: TypeReady, Status: metav1.ConditionFalse, Reason: ReasonOfferingNotFound, Message: "gone", ObservedGeneration: 7}, wantReady: metav1.ConditionFalse,
 		},
 		"OtherReason": {
-			reason: "Another reason for the same status is no transition.",
+			reason: "A new reason alone is not a transition.",
 			report: func(s *Subscription) { s.Report(NotReady(ReasonOfferingNotReady, "soon")) },
 			want:   metav1.Condition{Type: TypeReady, Status: metav1.ConditionFalse, Reason: ReasonOfferingNotReady, Message: "soon", ObservedGeneration: 7}, wantReady: metav1.ConditionFalse,
 		},
 		"OtherStatus": {
-			reason: "Another status is one, and the mirror follows.",
+			reason: "A new status is a transition and updates status.ready.",
 			report: func(s *Subscription) { s.Report(Ready(ReasonActivationSucceeded, "")) },
 			want:   metav1.Condition{Type: TypeReady, Status: metav1.ConditionTrue, Reason: ReasonActivationSucceeded, ObservedGeneration: 7}, wantReady: metav1.ConditionTrue,
 			wantMoved: true,
 		},
 		"RuntimeMarks": {
-			reason: "The runtime's generic words never touch Ready.",
+			reason: "The runtime's generic Ready conditions are ignored.",
 			report: func(s *Subscription) {
 				s.SetConditions(xpv2.Creating(), xpv2.Deleting(), xpv2.Available(), xpv2.Unavailable())
 			},
 			want: before, wantReady: metav1.ConditionFalse,
 		},
 		"RuntimeSynced": {
-			reason: "Synced goes through and leaves Ready alone.",
+			reason: "Synced is set without changing Ready.",
 			report: func(s *Subscription) { s.SetConditions(xpv2.ReconcileSuccess()) },
 			want:   before, wantReady: metav1.ConditionFalse,
 		},
@@ -75,7 +75,7 @@ func TestReport(t *testing.T) {
 	}
 }
 
-// TestReportTwice shows that a settled object stays as it is.
+// TestReportTwice checks that repeating a report changes nothing.
 func TestReportTwice(t *testing.T) {
 	once := &PriceBook{ObjectMeta: metav1.ObjectMeta{Generation: 3}}
 	once.Report(Ready(ReasonValidationSucceeded, ""), Demoted("a/b is active"))
@@ -90,8 +90,8 @@ func TestReportTwice(t *testing.T) {
 	}
 }
 
-// TestReportLongMessage shows that an error of any length leaves the status
-// writable, and that characters are not cut in two.
+// TestReportLongMessage checks that long messages are truncated on a character
+// boundary.
 func TestReportLongMessage(t *testing.T) {
 	j := &CostJob{}
 	j.SetConditions(xpv2.ReconcileError(textError(strings.Repeat("ü", 40000))))
@@ -106,7 +106,7 @@ type textError string
 
 func (e textError) Error() string { return string(e) }
 
-// TestGetCondition asks for a condition that is there and for one that is not.
+// TestGetCondition covers a present and an absent condition.
 func TestGetCondition(t *testing.T) {
 	o := &Offering{ObjectMeta: metav1.ObjectMeta{Generation: 2}}
 	o.Report(NotReady(ReasonNoActivePricebook, "none"))

@@ -17,8 +17,7 @@ const (
 	emptySource     = "at least one of resourceType, name, or namespace must be set"
 )
 
-// TestCreate tries every rule of part 10 that holds for a new object, with an
-// object that is accepted and one that is refused.
+// TestCreate checks each creation rule with valid and invalid objects.
 func TestCreate(t *testing.T) {
 	c := apitest.Client(t)
 	ns := apitest.Namespace(t, c)
@@ -45,120 +44,120 @@ func TestCreate(t *testing.T) {
 		reason   string
 		manifest string
 		changes  []change
-		want     refusal
+		want     rejection
 	}{
 		"ProviderDefault": {reason: "The singleton has its name.", manifest: provider},
 		"ProviderNamedOtherwise": {
 			reason: "There is one provider.", manifest: provider,
 			changes: []change{{"metadata.name", "other"}},
-			want:    refusal{"<nil>", notNamedDefault},
+			want:    rejection{"<nil>", notNamedDefault},
 		},
 		"ProviderEmptyBlocks": {
 			reason: "An empty block counts as set.", manifest: provider,
 			changes: []change{{"spec.onpremoptions", absent}, {"spec.awsoptions", empty}},
 		},
 		"ProviderWithoutSpec": {
-			reason: "Without a spec its rules would never run (OPEN-API-2).", manifest: provider,
+			reason: "Without a spec its rules would never run.", manifest: provider,
 			changes: []change{{"spec", absent}},
-			want:    refusal{"spec", "Required value"},
+			want:    rejection{"spec", "Required value"},
 		},
 		"ProviderNoOption": {
-			reason: "An empty spec says nothing.", manifest: provider,
+			reason: "An empty spec selects no provider.", manifest: provider,
 			changes: []change{{"spec", empty}},
-			want:    refusal{"spec", noOption},
+			want:    rejection{"spec", noOption},
 		},
 		"ProviderNoOptionEither": {
 			reason: "An empty spec fails both rules.", manifest: provider,
 			changes: []change{{"spec", empty}},
-			want:    refusal{"spec", notOneOption},
+			want:    rejection{"spec", notOneOption},
 		},
 		"ProviderTwoOptions": {
 			reason: "A cluster runs in one place.", manifest: provider,
 			changes: []change{{"spec.gcpoptions", empty}},
-			want:    refusal{"spec", notOneOption},
+			want:    rejection{"spec", notOneOption},
 		},
 		"ProviderAllOptions": {
 			reason: "A cluster runs in one place.", manifest: provider,
 			changes: []change{{"spec.awsoptions", empty}, {"spec.gcpoptions", empty}, {"spec.azureoptions", empty}},
-			want:    refusal{"spec", notOneOption},
+			want:    rejection{"spec", notOneOption},
 		},
 
 		"BookMinimal":       {reason: "Rates are optional in the schema.", manifest: priceBook},
 		"BookPercent":       {reason: "The mode is accepted.", manifest: priceBook, changes: []change{{"spec.valuationMode", "percent"}}},
-		"BookOtherMode":     {reason: "There are two modes.", manifest: priceBook, changes: []change{{"spec.valuationMode", "Currency"}}, want: refusal{"spec.valuationMode", `supported values: "currency", "percent"`}},
-		"BookWithoutMode":   {reason: "The mode has no default.", manifest: priceBook, changes: []change{{"spec.valuationMode", absent}}, want: refusal{"spec.valuationMode", "Required value"}},
-		"BookWithoutSpec":   {reason: "A book is its prices.", manifest: priceBook, changes: []change{{"spec", absent}}, want: refusal{"spec", "Required value"}},
-		"CurrencyLowerCase": {reason: "Currency codes are capitals.", manifest: priceBook, changes: []change{{"spec.currency", "eur"}}, want: refusal{"spec.currency", "in body should match '^[A-Z]{3}$'"}},
-		"CurrencyExample":   {reason: "The error shows an example.", manifest: priceBook, changes: []change{{"spec.currency", "eur"}}, want: refusal{"spec.currency", "such as EUR"}},
-		"CurrencyTooLong":   {reason: "Currency codes have three letters.", manifest: priceBook, changes: []change{{"spec.currency", "EURO"}}, want: refusal{"spec.currency", "in body should match '^[A-Z]{3}$'"}},
-		"CurrencyMissing":   {reason: "Amounts without a currency mean nothing.", manifest: priceBook, changes: []change{{"spec.currency", absent}}, want: refusal{"spec.currency", "Required value"}},
+		"BookOtherMode":     {reason: "There are two modes.", manifest: priceBook, changes: []change{{"spec.valuationMode", "Currency"}}, want: rejection{"spec.valuationMode", `supported values: "currency", "percent"`}},
+		"BookWithoutMode":   {reason: "The mode has no default.", manifest: priceBook, changes: []change{{"spec.valuationMode", absent}}, want: rejection{"spec.valuationMode", "Required value"}},
+		"BookWithoutSpec":   {reason: "The spec is required.", manifest: priceBook, changes: []change{{"spec", absent}}, want: rejection{"spec", "Required value"}},
+		"CurrencyLowerCase": {reason: "Currency codes are capitals.", manifest: priceBook, changes: []change{{"spec.currency", "eur"}}, want: rejection{"spec.currency", "in body should match '^[A-Z]{3}$'"}},
+		"CurrencyExample":   {reason: "The error shows an example.", manifest: priceBook, changes: []change{{"spec.currency", "eur"}}, want: rejection{"spec.currency", "such as EUR"}},
+		"CurrencyTooLong":   {reason: "Currency codes have three letters.", manifest: priceBook, changes: []change{{"spec.currency", "EURO"}}, want: rejection{"spec.currency", "in body should match '^[A-Z]{3}$'"}},
+		"CurrencyMissing":   {reason: "Amounts without a currency mean nothing.", manifest: priceBook, changes: []change{{"spec.currency", absent}}, want: rejection{"spec.currency", "Required value"}},
 
 		"JobWithoutSpec":     {reason: "All of the spec has defaults.", manifest: costJob},
 		"JobChargeType":      {reason: "The other collector.", manifest: costJob, changes: []change{{"spec.type", "SubscriptionChargeCollection"}}},
-		"JobOtherType":       {reason: "There are two collectors.", manifest: costJob, changes: []change{{"spec.type", "Everything"}}, want: refusal{"spec.type", `supported values: "ResourceCostCollection", "SubscriptionChargeCollection"`}},
+		"JobOtherType":       {reason: "There are two collectors.", manifest: costJob, changes: []change{{"spec.type", "Everything"}}, want: rejection{"spec.type", `supported values: "ResourceCostCollection", "SubscriptionChargeCollection"`}},
 		"ShardBounds":        {reason: "The bounds themselves are allowed.", manifest: costJob, changes: []change{{"spec.sharding", map[string]any{"namespacesPerShard": int64(1), "concurrency": int64(32)}}}},
-		"ShardOfNone":        {reason: "A query asks for something.", manifest: costJob, changes: []change{{"spec.sharding", map[string]any{"namespacesPerShard": int64(0)}}}, want: refusal{"spec.sharding.namespacesPerShard", "should be greater than or equal to 1"}},
-		"ShardNoConcurrency": {reason: "Somebody has to ask.", manifest: costJob, changes: []change{{"spec.sharding", map[string]any{"concurrency": int64(0)}}}, want: refusal{"spec.sharding.concurrency", "should be greater than or equal to 1"}},
-		"ShardConcurrency33": {reason: "OpenCost is not to be flooded.", manifest: costJob, changes: []change{{"spec.sharding", map[string]any{"concurrency": int64(33)}}}, want: refusal{"spec.sharding.concurrency", "should be less than or equal to 32"}},
+		"ShardOfNone":        {reason: "A shard needs at least one namespace.", manifest: costJob, changes: []change{{"spec.sharding", map[string]any{"namespacesPerShard": int64(0)}}}, want: rejection{"spec.sharding.namespacesPerShard", "should be greater than or equal to 1"}},
+		"ShardNoConcurrency": {reason: "Concurrency must be positive.", manifest: costJob, changes: []change{{"spec.sharding", map[string]any{"concurrency": int64(0)}}}, want: rejection{"spec.sharding.concurrency", "should be greater than or equal to 1"}},
+		"ShardConcurrency33": {reason: "Concurrency is capped to protect OpenCost.", manifest: costJob, changes: []change{{"spec.sharding", map[string]any{"concurrency": int64(33)}}}, want: rejection{"spec.sharding.concurrency", "should be less than or equal to 32"}},
 
 		"OfferingFree":              {reason: "Empty pricing charges nothing and is allowed.", manifest: offering},
-		"OfferingWithoutSpec":       {reason: "An Offering is its terms.", manifest: offering, changes: []change{{"spec", absent}}, want: refusal{"spec", "Required value"}},
-		"OfferingWithoutPricing":    {reason: "Free is said, not left out.", manifest: offering, changes: []change{{"spec", empty}}, want: refusal{"spec.pricing", "Required value"}},
+		"OfferingWithoutSpec":       {reason: "The spec is required.", manifest: offering, changes: []change{{"spec", absent}}, want: rejection{"spec", "Required value"}},
+		"OfferingWithoutPricing":    {reason: "A free Offering needs explicit empty pricing.", manifest: offering, changes: []change{{"spec", empty}}, want: rejection{"spec.pricing", "Required value"}},
 		"FeeByActivation":           {reason: "A number with a unit.", manifest: offering, changes: []change{fee("ActivatedAt", "90m")}},
-		"FeeBadPeriod":              {reason: "One number, one unit.", manifest: offering, changes: []change{fee("ActivatedAt", "1h30m")}, want: refusal{"spec.pricing.subscriptionFee", badPeriod}},
-		"FeePeriodTooLong":          {reason: "Eight characters at most.", manifest: offering, changes: []change{fee("ActivatedAt", "12345678h")}, want: refusal{"spec.pricing.subscriptionFee.period", "may not be more than 8 bytes"}},
-		"FeeWithoutPeriod":          {reason: "A fee falls due.", manifest: offering, changes: []change{feeWithout("period")}, want: refusal{"spec.pricing.subscriptionFee.period", "Required value"}},
-		"FeeWithoutAlignment":       {reason: "The grid has no default.", manifest: offering, changes: []change{feeWithout("tickAlignment")}, want: refusal{"spec.pricing.subscriptionFee.tickAlignment", "Required value"}},
-		"FeeWithoutPrice":           {reason: "A fee has an amount.", manifest: offering, changes: []change{feeWithout("priceMicros")}, want: refusal{"spec.pricing.subscriptionFee.priceMicros", "Required value"}},
-		"FeeOtherAlignment":         {reason: "There are four grids.", manifest: offering, changes: []change{fee("WeekBoundary", "1")}, want: refusal{"spec.pricing.subscriptionFee.tickAlignment", `supported values: "ActivatedAt", "HourBoundary", "DayBoundary", "MonthBoundary"`}},
-		"FeeOfNothing":              {reason: "A free thing has no fee.", manifest: offering, changes: []change{fee("ActivatedAt", "1h"), {"spec.pricing.subscriptionFee.priceMicros", int64(0)}}, want: refusal{"spec.pricing.subscriptionFee.priceMicros", "should be greater than or equal to 1"}},
+		"FeeBadPeriod":              {reason: "One number, one unit.", manifest: offering, changes: []change{fee("ActivatedAt", "1h30m")}, want: rejection{"spec.pricing.subscriptionFee", badPeriod}},
+		"FeePeriodTooLong":          {reason: "Eight characters at most.", manifest: offering, changes: []change{fee("ActivatedAt", "12345678h")}, want: rejection{"spec.pricing.subscriptionFee.period", "may not be more than 8 bytes"}},
+		"FeeWithoutPeriod":          {reason: "The period is required.", manifest: offering, changes: []change{feeWithout("period")}, want: rejection{"spec.pricing.subscriptionFee.period", "Required value"}},
+		"FeeWithoutAlignment":       {reason: "The alignment is required.", manifest: offering, changes: []change{feeWithout("tickAlignment")}, want: rejection{"spec.pricing.subscriptionFee.tickAlignment", "Required value"}},
+		"FeeWithoutPrice":           {reason: "A fee has an amount.", manifest: offering, changes: []change{feeWithout("priceMicros")}, want: rejection{"spec.pricing.subscriptionFee.priceMicros", "Required value"}},
+		"FeeOtherAlignment":         {reason: "Unknown alignments are rejected.", manifest: offering, changes: []change{fee("WeekBoundary", "1")}, want: rejection{"spec.pricing.subscriptionFee.tickAlignment", `supported values: "ActivatedAt", "HourBoundary", "DayBoundary", "MonthBoundary"`}},
+		"FeeOfNothing":              {reason: "A fee must be positive.", manifest: offering, changes: []change{fee("ActivatedAt", "1h"), {"spec.pricing.subscriptionFee.priceMicros", int64(0)}}, want: rejection{"spec.pricing.subscriptionFee.priceMicros", "should be greater than or equal to 1"}},
 		"MinPeriodsOne":             {reason: "One period is the least.", manifest: offering, changes: []change{fee("ActivatedAt", "1h"), {"spec.pricing.subscriptionFee.minPeriods", int64(1)}}},
-		"MinPeriodsNone":            {reason: "None is said by leaving it out.", manifest: offering, changes: []change{fee("ActivatedAt", "1h"), {"spec.pricing.subscriptionFee.minPeriods", int64(0)}}, want: refusal{"spec.pricing.subscriptionFee.minPeriods", "should be greater than or equal to 1"}},
-		"MinPeriodsTooMany":         {reason: "The counter has 32 bits.", manifest: offering, changes: []change{fee("ActivatedAt", "1h"), {"spec.pricing.subscriptionFee.minPeriods", int64(1) << 31}}, want: refusal{"spec.pricing.subscriptionFee.minPeriods", "should be less than or equal to 2147483647"}},
-		"MeterEach":                 {reason: "Meters repeat without being refused.", manifest: offering, changes: []change{{"spec.pricing.resourcePricing", []any{map[string]any{"name": "subscription"}, map[string]any{"name": "cpuHour"}, map[string]any{"name": "gpuHour"}, map[string]any{"name": "ramGbHour"}, map[string]any{"name": "pvGbHour"}, map[string]any{"name": "networkGb"}, map[string]any{"name": "networkGb"}}}}},
-		"MeterUnknown":              {reason: "The old name is gone.", manifest: offering, changes: []change{meter("pvcGbHour", nil)}, want: refusal{"spec.pricing.resourcePricing[0].name", `supported values: "subscription", "cpuHour", "gpuHour", "ramGbHour", "pvGbHour", "networkGb"`}},
-		"MeterUnnamed":              {reason: "A meter is its name.", manifest: offering, changes: []change{{"spec.pricing.resourcePricing", []any{map[string]any{}}}}, want: refusal{"spec.pricing.resourcePricing[0].name", "Required value"}},
-		"MarginAbsoluteZero":        {reason: "Plus nothing is a margin (OPEN-API-6).", manifest: offering, changes: []change{meter("cpuHour", map[string]any{"absoluteMicros": int64(0)})}},
-		"MarginFactorZero":          {reason: "Times zero is a margin (OPEN-API-6).", manifest: offering, changes: []change{meter("cpuHour", map[string]any{"factorMilli": int64(0)})}},
-		"MarginBoth":                {reason: "One adjustment at a time.", manifest: offering, changes: []change{meter("cpuHour", map[string]any{"absoluteMicros": int64(1), "factorMilli": int64(1)})}, want: refusal{"spec.pricing.resourcePricing[0].margins", bothMargins}},
-		"MarginAbsoluteNegative":    {reason: "Margins do not subtract.", manifest: offering, changes: []change{meter("cpuHour", map[string]any{"absoluteMicros": int64(-1)})}, want: refusal{"spec.pricing.resourcePricing[0].margins", "absoluteMicros must be >= 0"}},
-		"MarginFactorNegative":      {reason: "Usage does not earn.", manifest: offering, changes: []change{meter("cpuHour", map[string]any{"factorMilli": int64(-1)})}, want: refusal{"spec.pricing.resourcePricing[0].margins", "factorMilli must be >= 0"}},
+		"MinPeriodsNone":            {reason: "minPeriods must be positive if set.", manifest: offering, changes: []change{fee("ActivatedAt", "1h"), {"spec.pricing.subscriptionFee.minPeriods", int64(0)}}, want: rejection{"spec.pricing.subscriptionFee.minPeriods", "should be greater than or equal to 1"}},
+		"MinPeriodsTooMany":         {reason: "The counter has 32 bits.", manifest: offering, changes: []change{fee("ActivatedAt", "1h"), {"spec.pricing.subscriptionFee.minPeriods", int64(1) << 31}}, want: rejection{"spec.pricing.subscriptionFee.minPeriods", "should be less than or equal to 2147483647"}},
+		"MeterEach":                 {reason: "Duplicate meters are accepted.", manifest: offering, changes: []change{{"spec.pricing.resourcePricing", []any{map[string]any{"name": "subscription"}, map[string]any{"name": "cpuHour"}, map[string]any{"name": "gpuHour"}, map[string]any{"name": "ramGbHour"}, map[string]any{"name": "pvGbHour"}, map[string]any{"name": "networkGb"}, map[string]any{"name": "networkGb"}}}}},
+		"MeterUnknown":              {reason: "The old name is gone.", manifest: offering, changes: []change{meter("pvcGbHour", nil)}, want: rejection{"spec.pricing.resourcePricing[0].name", `supported values: "subscription", "cpuHour", "gpuHour", "ramGbHour", "pvGbHour", "networkGb"`}},
+		"MeterUnnamed":              {reason: "The meter name is required.", manifest: offering, changes: []change{{"spec.pricing.resourcePricing", []any{map[string]any{}}}}, want: rejection{"spec.pricing.resourcePricing[0].name", "Required value"}},
+		"MarginAbsoluteZero":        {reason: "A zero amount is a valid margin.", manifest: offering, changes: []change{meter("cpuHour", map[string]any{"absoluteMicros": int64(0)})}},
+		"MarginFactorZero":          {reason: "A zero factor is a valid margin.", manifest: offering, changes: []change{meter("cpuHour", map[string]any{"factorMilli": int64(0)})}},
+		"MarginBoth":                {reason: "One adjustment at a time.", manifest: offering, changes: []change{meter("cpuHour", map[string]any{"absoluteMicros": int64(1), "factorMilli": int64(1)})}, want: rejection{"spec.pricing.resourcePricing[0].margins", bothMargins}},
+		"MarginAbsoluteNegative":    {reason: "Margins do not subtract.", manifest: offering, changes: []change{meter("cpuHour", map[string]any{"absoluteMicros": int64(-1)})}, want: rejection{"spec.pricing.resourcePricing[0].margins", "absoluteMicros must be >= 0"}},
+		"MarginFactorNegative":      {reason: "A factor must not be negative.", manifest: offering, changes: []change{meter("cpuHour", map[string]any{"factorMilli": int64(-1)})}, want: rejection{"spec.pricing.resourcePricing[0].margins", "factorMilli must be >= 0"}},
 		"RequiresAnother":           {reason: "A full reference.", manifest: offering, changes: []change{{"spec.compatibility.requiredOfferings", []any{map[string]any{"name": "db", "namespace": "catalogue"}}}}},
-		"RequiresNoNamespace":       {reason: "A namespace is never filled in (OPEN-API-1).", manifest: offering, changes: []change{{"spec.compatibility.requiredOfferings", []any{map[string]any{"name": "db"}}}}, want: refusal{"spec.compatibility.requiredOfferings[0].namespace", "Required value"}},
-		"RequiresEmptyNamespace":    {reason: "Nor is an empty one one.", manifest: offering, changes: []change{{"spec.compatibility.requiredOfferings", []any{map[string]any{"name": "db", "namespace": ""}}}}, want: refusal{"spec.compatibility.requiredOfferings[0].namespace", "should be at least 1 chars long"}},
-		"RequiresEmptyName":         {reason: "An empty name can never resolve.", manifest: offering, changes: []change{{"spec.compatibility.requiredOfferings", []any{map[string]any{"name": "", "namespace": "catalogue"}}}}, want: refusal{"spec.compatibility.requiredOfferings[0].name", "should be at least 1 chars long"}},
+		"RequiresNoNamespace":       {reason: "The namespace has no default.", manifest: offering, changes: []change{{"spec.compatibility.requiredOfferings", []any{map[string]any{"name": "db"}}}}, want: rejection{"spec.compatibility.requiredOfferings[0].namespace", "Required value"}},
+		"RequiresEmptyNamespace":    {reason: "The namespace must not be empty.", manifest: offering, changes: []change{{"spec.compatibility.requiredOfferings", []any{map[string]any{"name": "db", "namespace": ""}}}}, want: rejection{"spec.compatibility.requiredOfferings[0].namespace", "should be at least 1 chars long"}},
+		"RequiresEmptyName":         {reason: "An empty name can never resolve.", manifest: offering, changes: []change{{"spec.compatibility.requiredOfferings", []any{map[string]any{"name": "", "namespace": "catalogue"}}}}, want: rejection{"spec.compatibility.requiredOfferings[0].name", "should be at least 1 chars long"}},
 		"OfferingOrphans":           {reason: "The other policy.", manifest: offering, changes: []change{{"spec.lifecycle", map[string]any{"onParentDeactivate": "Orphan", "allowOverride": false}}}},
-		"OfferingOtherPolicy":       {reason: "There are two policies.", manifest: offering, changes: []change{{"spec.lifecycle", map[string]any{"onParentDeactivate": "Ignore"}}}, want: refusal{"spec.lifecycle.onParentDeactivate", `supported values: "Deactivate", "Orphan"`}},
+		"OfferingOtherPolicy":       {reason: "There are two policies.", manifest: offering, changes: []change{{"spec.lifecycle", map[string]any{"onParentDeactivate": "Ignore"}}}, want: rejection{"spec.lifecycle.onParentDeactivate", `supported values: "Deactivate", "Orphan"`}},
 		"SubscriptionMinimal":       {reason: "An Offering is enough.", manifest: subscription},
-		"SubscriptionWithoutSpec":   {reason: "Something is subscribed to.", manifest: subscription, changes: []change{{"spec", absent}}, want: refusal{"spec", "Required value"}},
-		"SubscriptionNoOffering":    {reason: "Something is subscribed to.", manifest: subscription, changes: []change{{"spec", empty}}, want: refusal{"spec.offeringRef", "Required value"}},
-		"OfferingRefNoNamespace":    {reason: "A namespace is never filled in (OPEN-API-1).", manifest: subscription, changes: []change{{"spec.offeringRef.namespace", absent}}, want: refusal{"spec.offeringRef.namespace", "Required value"}},
-		"OfferingRefEmptyNamespace": {reason: "Nor is an empty one one.", manifest: subscription, changes: []change{{"spec.offeringRef.namespace", ""}}, want: refusal{"spec.offeringRef.namespace", "should be at least 1 chars long"}},
-		"OfferingRefEmptyName":      {reason: "An empty name can never resolve.", manifest: subscription, changes: []change{{"spec.offeringRef.name", ""}}, want: refusal{"spec.offeringRef.name", "should be at least 1 chars long"}},
+		"SubscriptionWithoutSpec":   {reason: "The spec is required.", manifest: subscription, changes: []change{{"spec", absent}}, want: rejection{"spec", "Required value"}},
+		"SubscriptionNoOffering":    {reason: "offeringRef is required.", manifest: subscription, changes: []change{{"spec", empty}}, want: rejection{"spec.offeringRef", "Required value"}},
+		"OfferingRefNoNamespace":    {reason: "The namespace has no default.", manifest: subscription, changes: []change{{"spec.offeringRef.namespace", absent}}, want: rejection{"spec.offeringRef.namespace", "Required value"}},
+		"OfferingRefEmptyNamespace": {reason: "The namespace must not be empty.", manifest: subscription, changes: []change{{"spec.offeringRef.namespace", ""}}, want: rejection{"spec.offeringRef.namespace", "should be at least 1 chars long"}},
+		"OfferingRefEmptyName":      {reason: "An empty name can never resolve.", manifest: subscription, changes: []change{{"spec.offeringRef.name", ""}}, want: rejection{"spec.offeringRef.name", "should be at least 1 chars long"}},
 		"Parent":                    {reason: "A full reference.", manifest: subscription, changes: []change{{"spec.parent.subscriptionRef", map[string]any{"name": "up", "namespace": "team"}}}},
-		"ParentEmpty":               {reason: "A parent is named.", manifest: subscription, changes: []change{{"spec.parent", empty}}, want: refusal{"spec.parent.subscriptionRef", "Required value"}},
-		"ParentNoNamespace":         {reason: "A namespace is never filled in (OPEN-API-1).", manifest: subscription, changes: []change{{"spec.parent.subscriptionRef", map[string]any{"name": "up"}}}, want: refusal{"spec.parent.subscriptionRef.namespace", "Required value"}},
+		"ParentEmpty":               {reason: "subscriptionRef is required.", manifest: subscription, changes: []change{{"spec.parent", empty}}, want: rejection{"spec.parent.subscriptionRef", "Required value"}},
+		"ParentNoNamespace":         {reason: "The namespace has no default.", manifest: subscription, changes: []change{{"spec.parent.subscriptionRef", map[string]any{"name": "up"}}}, want: rejection{"spec.parent.subscriptionRef.namespace", "Required value"}},
 
 		"SourceByType":      {reason: "One field is enough.", manifest: subscription, changes: []change{source(map[string]any{"resourceType": "Deployment"})}},
 		"SourceByName":      {reason: "One field is enough.", manifest: subscription, changes: []change{source(map[string]any{"name": "pg"})}},
 		"SourceByNamespace": {reason: "One field is enough.", manifest: subscription, changes: []change{source(map[string]any{"namespace": "blue"})}},
-		"SourceEmpty":       {reason: "It would select the whole cluster.", manifest: subscription, changes: []change{source(empty)}, want: refusal{"spec.usageSources[0]", emptySource}},
-		"SourceEmptyText":   {reason: "Empty text selects as much as none (OPEN-API-9).", manifest: subscription, changes: []change{source(map[string]any{"name": "", "namespace": ""})}, want: refusal{"spec.usageSources[0]", emptySource}},
-		"SourceOtherType":   {reason: "OpenCost knows seven kinds.", manifest: subscription, changes: []change{source(map[string]any{"resourceType": "Node"})}, want: refusal{"spec.usageSources[0].resourceType", `supported values: "Deployment", "StatefulSet", "Pod", "DaemonSet", "Job", "CronJob", "ReplicaSet"`}},
+		"SourceEmpty":       {reason: "It would select the whole cluster.", manifest: subscription, changes: []change{source(empty)}, want: rejection{"spec.usageSources[0]", emptySource}},
+		"SourceEmptyText":   {reason: "An empty string counts as unset.", manifest: subscription, changes: []change{source(map[string]any{"name": "", "namespace": ""})}, want: rejection{"spec.usageSources[0]", emptySource}},
+		"SourceOtherType":   {reason: "Unknown workload kinds are rejected.", manifest: subscription, changes: []change{source(map[string]any{"resourceType": "Node"})}, want: rejection{"spec.usageSources[0].resourceType", `supported values: "Deployment", "StatefulSet", "Pod", "DaemonSet", "Job", "CronJob", "ReplicaSet"`}},
 
 		"Target":             {reason: "A cluster-scoped target has no namespace.", manifest: subscription, changes: []change{{"spec.lifecycle.targetRef", map[string]any{"apiVersion": "v1", "kind": "Namespace", "name": "blue"}}}},
-		"TargetNoVersion":    {reason: "A target has a kind of a version.", manifest: subscription, changes: []change{{"spec.lifecycle.targetRef", map[string]any{"kind": "Namespace", "name": "blue"}}}, want: refusal{"spec.lifecycle.targetRef.apiVersion", "Required value"}},
-		"TargetNoKind":       {reason: "A target has a kind.", manifest: subscription, changes: []change{{"spec.lifecycle.targetRef", map[string]any{"apiVersion": "v1", "name": "blue"}}}, want: refusal{"spec.lifecycle.targetRef.kind", "Required value"}},
-		"TargetNoName":       {reason: "A target has a name.", manifest: subscription, changes: []change{{"spec.lifecycle.targetRef", map[string]any{"apiVersion": "v1", "kind": "Namespace"}}}, want: refusal{"spec.lifecycle.targetRef.name", "Required value"}},
+		"TargetNoVersion":    {reason: "apiVersion is required.", manifest: subscription, changes: []change{{"spec.lifecycle.targetRef", map[string]any{"kind": "Namespace", "name": "blue"}}}, want: rejection{"spec.lifecycle.targetRef.apiVersion", "Required value"}},
+		"TargetNoKind":       {reason: "A target has a kind.", manifest: subscription, changes: []change{{"spec.lifecycle.targetRef", map[string]any{"apiVersion": "v1", "name": "blue"}}}, want: rejection{"spec.lifecycle.targetRef.kind", "Required value"}},
+		"TargetNoName":       {reason: "A target has a name.", manifest: subscription, changes: []change{{"spec.lifecycle.targetRef", map[string]any{"apiVersion": "v1", "kind": "Namespace"}}}, want: rejection{"spec.lifecycle.targetRef.name", "Required value"}},
 		"PolicyOrphan":       {reason: "The other policy.", manifest: subscription, changes: []change{{"spec.lifecycle", map[string]any{"onParentDeactivate": "Orphan"}}}},
-		"PolicyUnknown":      {reason: "There are two policies.", manifest: subscription, changes: []change{{"spec.lifecycle", map[string]any{"onParentDeactivate": "Delete"}}}, want: refusal{"spec.lifecycle.onParentDeactivate", `supported values: "Deactivate", "Orphan"`}},
+		"PolicyUnknown":      {reason: "There are two policies.", manifest: subscription, changes: []change{{"spec.lifecycle", map[string]any{"onParentDeactivate": "Delete"}}}, want: rejection{"spec.lifecycle.onParentDeactivate", `supported values: "Deactivate", "Orphan"`}},
 		"SourcesInHundreds":  {reason: "No limit is documented.", manifest: subscription, changes: []change{{"spec.usageSources", repeat(500, map[string]any{"name": "x"})}}},
 		"RequiresInHundreds": {reason: "No limit is documented.", manifest: offering, changes: []change{{"spec.compatibility.requiredOfferings", repeat(500, map[string]any{"name": "db", "namespace": "catalogue"})}}},
 	}
 
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			assertRefused(t, tc.reason, dryRun(t, c, object(t, ns, tc.manifest, tc.changes...)), tc.want)
+			assertRejected(t, tc.reason, dryRun(t, c, object(t, ns, tc.manifest, tc.changes...)), tc.want)
 		})
 	}
 }
@@ -172,7 +171,7 @@ func repeat(n int, v any) []any {
 	return list
 }
 
-// TestUpdate tries what may change on an object that exists and what may not.
+// TestUpdate checks which fields are mutable.
 func TestUpdate(t *testing.T) {
 	c := apitest.Client(t)
 
@@ -187,26 +186,26 @@ func TestUpdate(t *testing.T) {
 		manifest string
 		before   []change
 		changes  []change
-		want     refusal
+		want     rejection
 	}{
 		"ProviderMoves":          {reason: "The spec is mutable.", manifest: provider, changes: []change{{"spec", map[string]any{"awsoptions": map[string]any{"cloudIntegrationSecret": "s"}}}}},
-		"ProviderSecondOption":   {reason: "The rules hold on update too.", manifest: provider, changes: []change{{"spec.awsoptions", map[string]any{}}}, want: refusal{"spec", notOneOption}},
-		"ProviderLosesOption":    {reason: "The rules hold on update too.", manifest: provider, changes: []change{{"spec.onpremoptions", absent}}, want: refusal{"spec", noOption}},
+		"ProviderSecondOption":   {reason: "The rules hold on update too.", manifest: provider, changes: []change{{"spec.awsoptions", map[string]any{}}}, want: rejection{"spec", notOneOption}},
+		"ProviderLosesOption":    {reason: "The rules hold on update too.", manifest: provider, changes: []change{{"spec.onpremoptions", absent}}, want: rejection{"spec", noOption}},
 		"BookRates":              {reason: "Price books are edited.", manifest: priceBook, changes: []change{{"spec.rates.cpuHour", "1.5"}}},
 		"JobInterval":            {reason: "Schedules are edited.", manifest: costJob, changes: []change{{"spec.interval", "1h"}}},
-		"JobPoison":              {reason: "Durations are checked on update too.", manifest: costJob, changes: []change{{"spec.interval", "1d"}}, want: refusal{"spec.interval", notADuration}},
+		"JobPoison":              {reason: "Durations are checked on update too.", manifest: costJob, changes: []change{{"spec.interval", "1d"}}, want: rejection{"spec.interval", notADuration}},
 		"OfferingLabels":         {reason: "Metadata stays writable.", manifest: offering, changes: []change{{"metadata.labels", map[string]any{"a": "b"}}, {"metadata.finalizers", []any{"example.org/hold"}}}},
-		"OfferingPrice":          {reason: "Terms never change.", manifest: offering, changes: []change{{"spec.pricing.resourcePricing", []any{map[string]any{"name": "cpuHour"}}}}, want: refusal{"spec", offeringFixed}},
-		"OfferingGainsCompat":    {reason: "Immutability covers additions.", manifest: offering, changes: []change{{"spec.compatibility", map[string]any{}}}, want: refusal{"spec", offeringFixed}},
-		"OfferingGainsLifecycle": {reason: "Immutability covers additions.", manifest: offering, changes: []change{{"spec.lifecycle", map[string]any{}}}, want: refusal{"spec", offeringFixed}},
-		"OfferingRefName":        {reason: "What was bought stays bought.", manifest: subscription, changes: []change{{"spec.offeringRef.name", "other"}}, want: refusal{"spec", refFixed}},
-		"OfferingRefNamespace":   {reason: "What was bought stays bought.", manifest: subscription, changes: []change{{"spec.offeringRef.namespace", "other"}}, want: refusal{"spec", refFixed}},
-		"ParentAdded":            {reason: "Families do not change.", manifest: subscription, changes: child, want: refusal{"spec", parentFixed}},
-		"ParentRemoved":          {reason: "Families do not change.", manifest: subscription, before: child, changes: []change{{"spec.parent", absent}}, want: refusal{"spec", parentFixed}},
-		"ParentChanged":          {reason: "Families do not change.", manifest: subscription, before: child, changes: []change{{"spec.parent.subscriptionRef", ref("elsewhere")}}, want: refusal{"spec", parentFixed}},
-		"ParentKept":             {reason: "The rest stays mutable beside a parent.", manifest: subscription, before: child, changes: []change{{"spec.usageSources", []any{map[string]any{"name": "pg"}}}}},
-		"SourcesChanged":         {reason: "What is measured may change.", manifest: subscription, before: []change{{"spec.usageSources", []any{map[string]any{"name": "pg"}}}}, changes: []change{{"spec.usageSources", absent}}},
-		"SourcesEmptied":         {reason: "The rule on sources holds on update too.", manifest: subscription, changes: []change{{"spec.usageSources", []any{map[string]any{}}}}, want: refusal{"spec.usageSources[0]", emptySource}},
+		"OfferingPrice":          {reason: "Terms never change.", manifest: offering, changes: []change{{"spec.pricing.resourcePricing", []any{map[string]any{"name": "cpuHour"}}}}, want: rejection{"spec", offeringFixed}},
+		"OfferingGainsCompat":    {reason: "Immutability covers additions.", manifest: offering, changes: []change{{"spec.compatibility", map[string]any{}}}, want: rejection{"spec", offeringFixed}},
+		"OfferingGainsLifecycle": {reason: "Immutability covers additions.", manifest: offering, changes: []change{{"spec.lifecycle", map[string]any{}}}, want: rejection{"spec", offeringFixed}},
+		"OfferingRefName":        {reason: "offeringRef is immutable.", manifest: subscription, changes: []change{{"spec.offeringRef.name", "other"}}, want: rejection{"spec", refFixed}},
+		"OfferingRefNamespace":   {reason: "offeringRef is immutable.", manifest: subscription, changes: []change{{"spec.offeringRef.namespace", "other"}}, want: rejection{"spec", refFixed}},
+		"ParentAdded":            {reason: "Families do not change.", manifest: subscription, changes: child, want: rejection{"spec", parentFixed}},
+		"ParentRemoved":          {reason: "Families do not change.", manifest: subscription, before: child, changes: []change{{"spec.parent", absent}}, want: rejection{"spec", parentFixed}},
+		"ParentChanged":          {reason: "Families do not change.", manifest: subscription, before: child, changes: []change{{"spec.parent.subscriptionRef", ref("elsewhere")}}, want: rejection{"spec", parentFixed}},
+		"ParentKept":             {reason: "Other fields of a child remain mutable.", manifest: subscription, before: child, changes: []change{{"spec.usageSources", []any{map[string]any{"name": "pg"}}}}},
+		"SourcesChanged":         {reason: "Usage sources are mutable.", manifest: subscription, before: []change{{"spec.usageSources", []any{map[string]any{"name": "pg"}}}}, changes: []change{{"spec.usageSources", absent}}},
+		"SourcesEmptied":         {reason: "The rule on sources holds on update too.", manifest: subscription, changes: []change{{"spec.usageSources", []any{map[string]any{}}}}, want: rejection{"spec.usageSources[0]", emptySource}},
 		"LifecycleChanged":       {reason: "Lifecycle is mutable.", manifest: subscription, changes: []change{{"spec.lifecycle", map[string]any{"onParentDeactivate": "Orphan", "targetRef": map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "name": "x", "namespace": "y"}}}}},
 	}
 
@@ -228,7 +227,7 @@ func TestUpdate(t *testing.T) {
 				changed.SetFinalizers(nil)
 				err = c.Update(context.Background(), changed)
 			}
-			assertRefused(t, tc.reason, err, tc.want)
+			assertRejected(t, tc.reason, err, tc.want)
 		})
 	}
 }

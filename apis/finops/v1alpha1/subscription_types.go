@@ -4,52 +4,52 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// SubscriptionFinalizer keeps a deleted Subscription until its last hour is
-// settled. The charge collector removes it; the controller does for one that was
-// never activated, if that is asked for (--release-never-activated).
+// SubscriptionFinalizer blocks the deletion of a Subscription until its charges
+// are final. The charge collector removes it. With --release-never-activated, the
+// controller removes it from Subscriptions that never activated.
 const SubscriptionFinalizer = "subscriptions.finops.stakater.com/finalizer"
 
-// AnnotationTargetGate on a Subscription says what its target has to be before
-// it is activated: "ready" is more than to exist (BETTER-SUB-10).
+// AnnotationTargetGate with the value "ready" delays a Subscription's activation
+// until its target is ready. By default the target only has to exist.
 const AnnotationTargetGate = "finops.stakater.com/target-gate"
 
-// SubscriptionSpec binds somebody to an Offering.
+// SubscriptionSpec is the desired state of a Subscription.
 // +kubebuilder:validation:XValidation:rule="self.offeringRef == oldSelf.offeringRef",message="offeringRef is immutable; create a new Subscription instead"
 // +kubebuilder:validation:XValidation:rule="has(self.parent) == has(oldSelf.parent) && (!has(self.parent) || self.parent == oldSelf.parent)",message="parent is immutable; create a new Subscription instead"
 type SubscriptionSpec struct {
-	// OfferingRef names the Offering that is subscribed to. It cannot be changed.
+	// OfferingRef refers to the Offering to subscribe to. It is immutable.
 	OfferingRef ObjectReference `json:"offeringRef"`
 
-	// Parent makes this Subscription part of another one's family. It can be
-	// neither changed nor added nor removed.
+	// Parent adds this Subscription to the family of another Subscription. It cannot
+	// be added, changed or removed after creation.
 	// +optional
 	Parent *SubscriptionParent `json:"parent,omitempty"`
 
-	// UsageSources select the workloads whose consumption is charged. Without
-	// any, no usage is charged.
+	// UsageSources select the workloads whose usage is charged. If empty, no usage is
+	// charged.
 	// +optional
 	// +listType=atomic
 	UsageSources []UsageSource `json:"usageSources,omitempty"`
 
-	// Lifecycle says when the Subscription ends by itself. A block of its own
-	// replaces the Offering's, defaults included.
+	// Lifecycle configures automatic deactivation. If set, it replaces the Offering's
+	// lifecycle settings, even for fields left at their defaults.
 	// +optional
 	Lifecycle *SubscriptionLifecycle `json:"lifecycle,omitempty"`
 }
 
-// SubscriptionParent names the parent.
+// SubscriptionParent identifies the parent of a Subscription.
 type SubscriptionParent struct {
-	// SubscriptionRef names the Subscription above this one.
+	// SubscriptionRef refers to the parent Subscription.
 	SubscriptionRef ObjectReference `json:"subscriptionRef"`
 }
 
-// A UsageSource selects workloads. What is left out selects everything, so at
-// least one field has to be set; several narrow each other.
+// A UsageSource selects the workloads that match all of its fields. An omitted
+// field matches any value. At least one field must be set.
 // +kubebuilder:validation:XValidation:rule="(has(self.resourceType) && self.resourceType != \"\") || (has(self.name) && self.name != \"\") || (has(self.namespace) && self.namespace != \"\")",message="at least one of resourceType, name, or namespace must be set"
 type UsageSource struct {
-	// ResourceType is the kind of the workload. For Pod the name is that of the
-	// pod, for all others that of the controller. An entry that says nothing but
-	// Pod is ignored, since it would select the whole cluster.
+	// ResourceType is the workload kind. For Pod, name is the pod name; otherwise it
+	// is the controller name. An entry with only resourceType Pod is ignored, because
+	// it would select the whole cluster.
 	// +optional
 	// +kubebuilder:validation:Enum=Deployment;StatefulSet;Pod;DaemonSet;Job;CronJob;ReplicaSet
 	ResourceType string `json:"resourceType,omitempty"`
@@ -63,25 +63,25 @@ type UsageSource struct {
 	Namespace string `json:"namespace,omitempty"`
 }
 
-// SubscriptionLifecycle says when a Subscription ends by itself.
+// SubscriptionLifecycle configures automatic deactivation.
 type SubscriptionLifecycle struct {
-	// OnParentDeactivate is what happens when the parent of this active
-	// Subscription ends: Deactivate ends it too, Orphan lets it go on without
-	// one. A lifecycle block that does not say means Deactivate, also where the
-	// Offering says Orphan.
+	// OnParentDeactivate applies when the parent of this active Subscription is
+	// deactivated. Deactivate deactivates it too; Orphan keeps it active. If lifecycle
+	// is set, the default is Deactivate even when the Offering specifies Orphan.
 	// +optional
 	// +kubebuilder:default=Deactivate
 	OnParentDeactivate ParentDeactivateAction `json:"onParentDeactivate,omitempty"`
 
-	// TargetRef names what the Subscription pays for: it waits until the target
-	// exists, and ends when it is deleted.
+	// TargetRef refers to the object that the Subscription pays for. The Subscription
+	// activates only once the target exists, and is deactivated when the target is
+	// deleted.
 	// +optional
 	TargetRef *TargetReference `json:"targetRef,omitempty"`
 }
 
-// TargetReference names one object of any kind.
+// TargetReference identifies an object of any kind.
 type TargetReference struct {
-	// APIVersion of the target, group and version: apps/v1.
+	// APIVersion of the target, for example apps/v1.
 	APIVersion string `json:"apiVersion"`
 
 	// Kind of the target.
@@ -90,59 +90,58 @@ type TargetReference struct {
 	// Name of the target.
 	Name string `json:"name"`
 
-	// Namespace of the target. Leave it out for a cluster-scoped target, and
-	// only then: it is never filled in.
+	// Namespace of the target. It has no default; omit it only for a cluster-scoped
+	// target.
 	// +optional
 	Namespace string `json:"namespace,omitempty"`
 }
 
-// A CostGranularity is the span of a summary.
+// A CostGranularity is the length of a cost bucket.
 // +kubebuilder:validation:Enum=hour;day;month
 type CostGranularity string
 
-// The summaries, each of the span that holds the hour of the run.
+// Cost granularities. Each bucket contains the hour of the latest charge run.
 const (
 	CostGranularityHour  CostGranularity = "hour"
 	CostGranularityDay   CostGranularity = "day"
 	CostGranularityMonth CostGranularity = "month"
 )
 
-// SubscriptionStatus says how the Subscription stands and what it has cost.
+// SubscriptionStatus is the observed state of a Subscription.
 type SubscriptionStatus struct {
-	// Ready repeats the status of the condition Ready: True once every gate
-	// passes, False otherwise, and also after the end.
+	// Ready is the status of the Ready condition. It is True while every activation
+	// check (gate) passes, and False otherwise or after deactivation.
 	// +optional
 	Ready metav1.ConditionStatus `json:"ready,omitempty"`
 
-	// ActivatedAt is when every gate passed for the first time. Billing starts
-	// here. It is written once.
+	// ActivatedAt is when every gate first passed and billing started. It is immutable
+	// once set.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self >= timestamp('1970-01-01T00:00:00Z') && self < timestamp('9999-01-01T00:00:00Z')",message="must be a time from 1970 to 9998"
 	ActivatedAt *metav1.Time `json:"activatedAt,omitempty"`
 
-	// DeactivatedAt is when the Subscription ended. It is written once, and
-	// nothing reopens a Subscription.
+	// DeactivatedAt is when the Subscription was deactivated. It is immutable once
+	// set; a Subscription cannot be reactivated.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self >= timestamp('1970-01-01T00:00:00Z') && self < timestamp('9999-01-01T00:00:00Z')",message="must be a time from 1970 to 9998"
 	DeactivatedAt *metav1.Time `json:"deactivatedAt,omitempty"`
 
-	// CompatibilityRoot is the uid of the topmost Subscription above this one,
-	// its own if there is none. It names the family and is written once.
+	// CompatibilityRoot identifies the family. It is the UID of the root ancestor, or
+	// of this Subscription if it has no parent. It is immutable once set.
 	// +optional
 	CompatibilityRoot string `json:"compatibilityRoot,omitempty"`
 
-	// Costs are summaries of the current hour, day and month of UTC: none, or
-	// all three in this order.
+	// Costs summarize the current UTC hour, day and month. The list is either empty or
+	// has all three in that order.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=3
 	Costs []CostBucket `json:"costs,omitempty"`
 
-	// Conditions: Ready says whether every gate passes, Active whether the
-	// Subscription is billed or why it no longer is, Deleting what it waits for
-	// after it was deleted, CostsResolved where the costs come from,
-	// ChargesParked whether an implausible charge is held back, Synced whether
-	// the last attempt succeeded.
+	// Conditions report whether every gate passes (Ready), whether the Subscription is
+	// billed (Active), what blocks its deletion (Deleting), the source of its costs
+	// (CostsResolved), whether an implausible charge is withheld (ChargesParked) and
+	// whether the last reconcile succeeded (Synced).
 	// +optional
 	// +listType=map
 	// +listMapKey=type
@@ -151,53 +150,54 @@ type SubscriptionStatus struct {
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 }
 
-// A CostBucket is what accrues in one span of time.
+// A CostBucket summarizes the charges of one period.
 type CostBucket struct {
-	// Granularity is the length of the span.
+	// Granularity is the length of the period.
 	Granularity CostGranularity `json:"granularity"`
 
-	// Start is the first instant of the span.
+	// Start is the inclusive start of the period.
 	// +kubebuilder:validation:XValidation:rule="self >= timestamp('1970-01-01T00:00:00Z') && self < timestamp('9999-01-01T00:00:00Z')",message="must be a time from 1970 to 9998"
 	Start metav1.Time `json:"start"`
 
-	// EndExclusive is the first instant after it.
+	// EndExclusive is the exclusive end of the period.
 	// +kubebuilder:validation:XValidation:rule="self >= timestamp('1970-01-01T00:00:00Z') && self < timestamp('9999-01-01T00:00:00Z')",message="must be a time from 1970 to 9998"
 	EndExclusive metav1.Time `json:"endExclusive"`
 
-	// Current is what has accrued so far, in millionths of the currency. Left
-	// out when zero.
+	// Current is the amount accrued so far, in millionths of the currency. Omitted
+	// when zero.
 	// +optional
 	Current int64 `json:"current,omitempty"`
 
-	// Projected is what will have accrued at the end of the span, in millionths
-	// of the currency. Left out when zero.
+	// Projected is the amount expected by the end of the period, in millionths of the
+	// currency. Omitted when zero.
 	// +optional
 	Projected int64 `json:"projected,omitempty"`
 
-	// Breakdown is the same by meter.
+	// Breakdown lists the amounts by meter.
 	// +optional
 	// +listType=atomic
 	Breakdown []CostMetric `json:"breakdown,omitempty"`
 }
 
-// A CostMetric is one meter's part of a summary.
+// A CostMetric is one meter's share of a cost bucket.
 type CostMetric struct {
-	// Name is what was charged.
+	// Name identifies the meter.
 	Name MeterName `json:"name"`
 
-	// Current is what has accrued so far, in millionths of the currency. Left
-	// out when zero.
+	// Current is the amount accrued so far, in millionths of the currency. Omitted
+	// when zero.
 	// +optional
 	Current int64 `json:"current,omitempty"`
 
-	// Projected is what will have accrued at the end of the span, in millionths
-	// of the currency. Left out when zero.
+	// Projected is the amount expected by the end of the period, in millionths of the
+	// currency. Omitted when zero.
 	// +optional
 	Projected int64 `json:"projected,omitempty"`
 }
 
-// A Subscription binds somebody to an Offering. It is billed from the moment
-// every gate passes for the first time until it ends, and ends once.
+// A Subscription bills a tenant for an Offering. Billing starts when every
+// activation check (gate) first passes and stops at deactivation, which is
+// permanent.
 // +kubebuilder:validation:XValidation:rule="!has(oldSelf.status) || !has(oldSelf.status.activatedAt) || (has(self.status) && has(self.status.activatedAt) && self.status.activatedAt == oldSelf.status.activatedAt)",message="status.activatedAt is written once"
 // +kubebuilder:validation:XValidation:rule="!has(oldSelf.status) || !has(oldSelf.status.deactivatedAt) || (has(self.status) && has(self.status.deactivatedAt) && self.status.deactivatedAt == oldSelf.status.deactivatedAt)",message="status.deactivatedAt is written once"
 // +kubebuilder:validation:XValidation:rule="!has(oldSelf.status) || !has(oldSelf.status.compatibilityRoot) || (has(self.status) && has(self.status.compatibilityRoot) && self.status.compatibilityRoot == oldSelf.status.compatibilityRoot)",message="status.compatibilityRoot is written once"
@@ -217,10 +217,10 @@ type Subscription struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// Spec is what is subscribed to, and by which usage it is billed.
+	// Spec selects the Offering and the workloads to bill.
 	Spec SubscriptionSpec `json:"spec"`
 
-	// Status says how the Subscription stands and what it has cost.
+	// Status reports the lifecycle state and current costs.
 	// +optional
 	Status SubscriptionStatus `json:"status,omitempty"`
 }

@@ -13,9 +13,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// TestDurations holds the server against Go's parser: whatever the server
-// stores, a typed client has to be able to decode, or it could not list a
-// single CostJob any more (OPEN-API-4).
+// TestDurations checks that Go can parse every accepted duration. One unparseable
+// value would break listing CostJobs.
 func TestDurations(t *testing.T) {
 	c := apitest.Client(t)
 	ns := apitest.Namespace(t, c)
@@ -30,25 +29,25 @@ func TestDurations(t *testing.T) {
 	}
 	for _, text := range texts {
 		t.Run("interval="+text, func(t *testing.T) {
-			want := refusal{}
+			want := rejection{}
 			if _, err := time.ParseDuration(text); err != nil {
-				want = refusal{"spec.interval", notADuration}
+				want = rejection{"spec.interval", notADuration}
 			}
-			assertRefused(t, "The server accepts what Go can decode.", dryRun(t, c, object(t, ns, costJob, change{"spec.interval", text})), want)
+			assertRejected(t, "The server accepts what Go can decode.", dryRun(t, c, object(t, ns, costJob, change{"spec.interval", text})), want)
 		})
 	}
 	for _, field := range fields {
 		t.Run(field, func(t *testing.T) {
 			path := "spec." + field
-			assertRefused(t, "A duration is accepted.", dryRun(t, c, object(t, ns, costJob, change{path, "45s"})), refusal{})
-			assertRefused(t, "Days are not durations.", dryRun(t, c, object(t, ns, costJob, change{path, "1d"})), refusal{path, notADuration})
-			assertRefused(t, "The rule's cost is bounded by the length.",
-				dryRun(t, c, object(t, ns, costJob, change{path, strings.Repeat("0", 32) + "1s"})), refusal{path, "may not be more than 32 bytes"})
+			assertRejected(t, "A duration is accepted.", dryRun(t, c, object(t, ns, costJob, change{path, "45s"})), rejection{})
+			assertRejected(t, "Days are not durations.", dryRun(t, c, object(t, ns, costJob, change{path, "1d"})), rejection{path, notADuration})
+			assertRejected(t, "The rule's cost is bounded by the length.",
+				dryRun(t, c, object(t, ns, costJob, change{path, strings.Repeat("0", 32) + "1s"})), rejection{path, "may not be more than 32 bytes"})
 		})
 	}
 }
 
-// TestPeriods is the list of OPEN-API-8 and the bounds of every alignment.
+// TestPeriods checks the period syntax and limits of each alignment.
 func TestPeriods(t *testing.T) {
 	c := apitest.Client(t)
 	ns := apitest.Namespace(t, c)
@@ -71,18 +70,18 @@ func TestPeriods(t *testing.T) {
 		}
 		for _, period := range tc.accepted {
 			t.Run(alignment+"="+period, func(t *testing.T) {
-				assertRefused(t, "A period of this alignment.", create(t, period), refusal{})
+				assertRejected(t, "A period of this alignment.", create(t, period), rejection{})
 			})
 		}
 		for _, period := range tc.refused {
 			t.Run(alignment+"="+period, func(t *testing.T) {
-				assertRefused(t, "No period of this alignment.", create(t, period), refusal{"spec.pricing.subscriptionFee", badPeriod})
+				assertRejected(t, "No period of this alignment.", create(t, period), rejection{"spec.pricing.subscriptionFee", badPeriod})
 			})
 		}
 	}
 }
 
-// TestRates tries the pattern, the same on all seven rates.
+// TestRates checks the pattern of all seven rates.
 func TestRates(t *testing.T) {
 	c := apitest.Client(t)
 	ns := apitest.Namespace(t, c)
@@ -92,25 +91,24 @@ func TestRates(t *testing.T) {
 		path := "spec.rates." + field
 		for _, rate := range []string{"", "0", "1", "0.025", "1.80", "007", "0.0000004", "99999999999999999999999999"} {
 			t.Run(field+"="+rate, func(t *testing.T) {
-				assertRefused(t, "A plain decimal, or nothing.", dryRun(t, c, object(t, ns, priceBook, change{path, rate})), refusal{})
+				assertRejected(t, "A plain decimal, or nothing.", dryRun(t, c, object(t, ns, priceBook, change{path, rate})), rejection{})
 			})
 		}
 		for _, rate := range []string{"-1", "+1", "1e3", "1,000", "€1", ".5", "5.", " 1", "1 ", "NaN", "abc", "١"} {
 			t.Run(field+"="+rate, func(t *testing.T) {
 				err := dryRun(t, c, object(t, ns, priceBook, change{path, rate}))
-				assertRefused(t, "No plain decimal.", err, refusal{path, pattern})
-				assertRefused(t, "The error shows an example.", err, refusal{path, `such as "0.031"`})
+				assertRejected(t, "No plain decimal.", err, rejection{path, pattern})
+				assertRejected(t, "The error shows an example.", err, rejection{path, `such as "0.031"`})
 			})
 		}
 		t.Run(field+"=number", func(t *testing.T) {
-			assertRefused(t, "A number would have passed through a float.", dryRun(t, c, object(t, ns, priceBook, change{path, 0.5})),
-				refusal{path, `must be of type string: "number"`})
+			assertRejected(t, "A number would have passed through a float.", dryRun(t, c, object(t, ns, priceBook, change{path, 0.5})),
+				rejection{path, `must be of type string: "number"`})
 		})
 	}
 }
 
-// TestDefaults reads back what the server makes of an object: what is filled in,
-// and what is thrown away because no field is of that name.
+// TestDefaults checks defaulting and the pruning of unknown fields.
 func TestDefaults(t *testing.T) {
 	c := apitest.Client(t)
 	ns := apitest.Namespace(t, c)
@@ -139,7 +137,7 @@ func TestDefaults(t *testing.T) {
 			want:    jobDefaults(map[string]any{"sharding": map[string]any{"namespacesPerShard": int64(25), "concurrency": int64(4)}}),
 		},
 		"JobUnknownField": {
-			reason: "The chart's old key is thrown away, so the default stands.", manifest: costJob,
+			reason: "The chart's old key is pruned, so the default applies.", manifest: costJob,
 			changes: []change{{"spec.k8sOperationTimeout", "9m"}},
 			want:    jobDefaults(nil),
 		},
@@ -154,7 +152,7 @@ func TestDefaults(t *testing.T) {
 			want:    map[string]any{"pricing": map[string]any{"resourcePricing": []any{map[string]any{"name": "cpuHour"}}}},
 		},
 		"OfferingLifecycle": {
-			reason: "The policy has a default inside its block, the override none (OPEN-API-7).", manifest: offering,
+			reason: "onParentDeactivate has a default; allowOverride does not.", manifest: offering,
 			changes: []change{{"spec.lifecycle", map[string]any{}}},
 			want:    map[string]any{"pricing": map[string]any{}, "lifecycle": map[string]any{"onParentDeactivate": "Deactivate"}},
 		},
@@ -183,7 +181,7 @@ func TestDefaults(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			u := object(t, ns, tc.manifest, tc.changes...)
 			if err := dryRun(t, c, u); err != nil {
-				t.Fatalf("the server refused the object: %v", err)
+				t.Fatalf("the API server rejected the object: %v", err)
 			}
 			got, _, err := unstructured.NestedMap(u.Object, "spec")
 			if err != nil {
@@ -196,8 +194,8 @@ func TestDefaults(t *testing.T) {
 	}
 }
 
-// TestStatusIsApart shows that status is written through its subresource alone.
-func TestStatusIsApart(t *testing.T) {
+// TestStatusSubresource checks that status is writable only through its subresource.
+func TestStatusSubresource(t *testing.T) {
 	c := apitest.Client(t)
 	ns := apitest.Namespace(t, c)
 
