@@ -1,80 +1,91 @@
-# What can be said about a Subscription, as functions for the asserts of stories:
+# Subscription assertions for kuttl test cases:
 #
 #   apiVersion: kuttl.dev/v1beta1
 #   kind: TestAssert
 #   commands:
-#     - script: . "$ASSERTIONS"; held web OfferingNotReady
+#     - script: . "$ASSERTIONS"; pending web OfferingNotReady
 #
-# They look in the namespace $NAMESPACE, which kuttl sets, and say what they have
-# found when it is something else. They need kubectl and a POSIX shell, nothing of
-# kuttl.
+# They operate in $NAMESPACE, which kuttl sets, and print the actual state on
+# failure. They need only kubectl and a POSIX shell.
 
-# subscription NAME JSONPATH prints a part of one.
+# subscription NAME JSONPATH prints a field of a Subscription.
 subscription() {
   kubectl get subscriptions.finops.stakater.com "$1" -n "$NAMESPACE" -o "jsonpath=$2"
 }
 
-# facts NAME prints the conditions and the two instants, each in one form.
-facts() {
+# status_summary NAME prints the conditions, activatedAt and deactivatedAt as ;KEY=VALUE
+# entries.
+status_summary() {
   subscription "$1" '{range .status.conditions[*]};{.type}={.status}/{.reason}{end};activatedAt={.status.activatedAt};deactivatedAt={.status.deactivatedAt};'
 }
 
-# expect NAME FACT... fails unless each is a fact; with ! before it, unless it is none.
+# expect NAME PREFIX... checks that each PREFIX starts an entry of the status
+# summary. A leading ! negates the check.
 expect() {
-  who=$1
+  object_name=$1
   shift
-  is=$(facts "$who") || return 1
+  actual=$(status_summary "$object_name") || return 1
   for want in "$@"; do
     case $want in
-      !*) case $is in *";${want#!}"*) echo "$who: want no ${want#!}, got $is"; return 1 ;; esac ;;
-      *) case $is in *";$want"*) ;; *) echo "$who: want $want, got $is"; return 1 ;; esac ;;
+      !*) case $actual in *";${want#!}"*) echo "$object_name: want no ${want#!}, got $actual"; return 1 ;; esac ;;
+      *) case $actual in *";$want"*) ;; *) echo "$object_name: want $want, got $actual"; return 1 ;; esac ;;
     esac
   done
 }
 
-# held NAME REASON: a gate objects, and nothing was ever billed.
-held() { expect "$1" "Ready=False/$2;" "activatedAt=;"; }
+# pending NAME REASON: a gate fails, and the Subscription never activated.
+pending() { expect "$1" "Ready=False/$2;" "activatedAt=;"; }
 
-# billed NAME: it has begun and not ended. Whether it is ready does not matter.
+# billed NAME: the Subscription is active, whether or not it is ready.
 billed() { expect "$1" "Active=True/" "!activatedAt=;" "deactivatedAt=;"; }
 
-# ready NAME: it is billed, and no gate objects.
+# ready NAME: the Subscription is active, and every gate passes.
 ready() { billed "$1" && expect "$1" "Ready=True/"; }
 
-# objected NAME REASON: it is billed, though a gate objects.
-objected() { billed "$1" && expect "$1" "Ready=False/$2;"; }
+# active_not_ready NAME REASON: the Subscription is active, but a gate fails.
+active_not_ready() { billed "$1" && expect "$1" "Ready=False/$2;"; }
 
-# orphaned NAME: it is billed, though its parent has ended.
+# orphaned NAME: the Subscription is active, but its parent is not.
 orphaned() { billed "$1" && expect "$1" "Active=True/Orphaned;"; }
 
-# ended NAME REASON: for good.
-ended() { expect "$1" "Active=False/$2;" "!deactivatedAt=;"; }
+# deactivated NAME REASON: the Subscription is permanently deactivated.
+deactivated() { expect "$1" "Active=False/$2;" "!deactivatedAt=;"; }
 
-# settling NAME: it is deleted and waits for a run that charges its last hour.
-settling() { expect "$1" "Deleting=False/WaitingForCollectionJob;"; }
+# awaiting_release NAME: the Subscription is deleted, but its charges are not final yet.
+awaiting_release() { expect "$1" "Deleting=False/WaitingForCollectionJob;"; }
 
-# released NAME: it is settled and gone.
+# released NAME: the Subscription no longer exists.
 released() {
-  if is=$(subscription "$1" '{.metadata.uid}' 2>&1); then
-    echo "$1: it is still there, $(facts "$1")"
+  if actual=$(subscription "$1" '{.metadata.uid}' 2>&1); then
+    echo "$1: still exists: $(status_summary "$1")"
     return 1
   fi
-  case $is in *NotFound*) ;; *) echo "$is"; return 1 ;; esac
+  case $actual in *NotFound*) ;; *) echo "$actual"; return 1 ;; esac
 }
 
-# projects NAME GRANULARITY MICROS: what a bucket (hour, day, month) will come to.
-projects() {
-  is=$(subscription "$1" "{.status.costs[?(@.granularity=='$2')].projected}") || return 1
-  test "$is" = "$3" || { echo "$1: want a $2 of $3 micros, got '$is'"; return 1; }
+# projected_cost NAME GRANULARITY MICROS checks the projected cost of the hour, day or
+# month.
+projected_cost() {
+  actual=$(subscription "$1" "{.status.costs[?(@.granularity=='$2')].projected}") || return 1
+  test "$actual" = "$3" || { echo "$1: want a $2 of $3 micros, got '$actual'"; return 1; }
 }
 
-# refused WORDS COMMAND...: the command fails and says the words.
-refused() {
-  words=$1
+# rejected TEXT COMMAND...: the command fails, and its output contains TEXT.
+rejected() {
+  want_text=$1
   shift
-  if said=$("$@" 2>&1); then
+  if output=$("$@" 2>&1); then
     echo "accepted: $*"
     return 1
   fi
-  case $said in *"$words"*) ;; *) printf 'want: %s\ngot:  %s\n' "$words" "$said"; return 1 ;; esac
+  case $output in *"$want_text"*) ;; *) printf 'want: %s\ngot:  %s\n' "$want_text" "$output"; return 1 ;; esac
 }
+
+# Deprecated aliases.
+held() { pending "$@"; }
+objected() { active_not_ready "$@"; }
+ended() { deactivated "$@"; }
+settling() { awaiting_release "$@"; }
+refused() { rejected "$@"; }
+facts() { status_summary "$@"; }
+projects() { projected_cost "$@"; }

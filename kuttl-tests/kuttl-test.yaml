@@ -1,6 +1,5 @@
-# How the stories are told. "make e2e" gives each a cluster of its own. Whatever a
-# step does or waits for has the same time, more than a busy machine takes: it costs
-# nothing unless something is broken.
+# Shared kuttl settings. "make e2e" runs each test case in its own cluster. The
+# timeout is generous for busy machines; only failing steps reach it.
 apiVersion: kuttl.dev/v1beta1
 kind: TestSuite
 metadata:

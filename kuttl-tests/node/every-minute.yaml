@@ -1,5 +1,4 @@
-# The two collectors, every minute, each with an account that has hardly any
-# rights.
+# Run both collectors every minute with least-privilege ServiceAccounts.
 apiVersion: finops.stakater.com/v1alpha1
 kind: CostJob
 metadata:

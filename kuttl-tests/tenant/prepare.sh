@@ -1,7 +1,6 @@
-# What every story of the suite begins with: prices, the catalogue, the functions
-# and the Tenant's definition.
+# Shared setup for this suite: PriceBook, Offerings, functions and the Tenant XRD.
 set -eu
-cd "$STORY/../../../examples"
+cd "$TEST_DIR/../../../examples"
 kubectl apply -f quickstart/00-namespaces.yaml
 kubectl apply -f quickstart/10-provider.yaml -f quickstart/20-pricebook.yaml -f quickstart/30-offerings.yaml -f quickstart/50-costjobs.yaml -f tenant/catalogue.yaml
 kubectl apply -f tenant/functions.yaml -f tenant/definition.yaml

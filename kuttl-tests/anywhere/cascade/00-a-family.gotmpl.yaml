@@ -1,5 +1,5 @@
-# When a parent ends, its children end, each as its Offering says: some with it,
-# some not at all. When the thing that was paid for is gone, paying ends.
+# Deactivating a parent deactivates or orphans each child, according to its
+# Offering. Deleting a target deactivates its Subscription.
 apiVersion: finops.stakater.com/v1alpha1
 kind: Offering
 metadata: {name: plan, namespace: {{ .Namespace }}}

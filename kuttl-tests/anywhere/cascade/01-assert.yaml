@@ -1,4 +1,5 @@
-# What ended stays to be read: only what was deleted goes, once it is settled.
+# Deactivated Subscriptions remain. Only deleted ones are removed, once their
+# charges are final.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:
@@ -9,7 +10,7 @@ collectors:
   - type: command
     command: tail -n 40 ${LOGS}/controller.log
 commands:
-  - script: . "$ASSERTIONS"; ended plan MarkedForDeletion && settling plan
-  - script: . "$ASSERTIONS"; ended web ParentDeactivated && ended cache ParentDeactivated
+  - script: . "$ASSERTIONS"; deactivated plan MarkedForDeletion && awaiting_release plan
+  - script: . "$ASSERTIONS"; deactivated web ParentDeactivated && deactivated cache ParentDeactivated
   - script: . "$ASSERTIONS"; orphaned support
-  - script: . "$ASSERTIONS"; ended database TargetNotFound
+  - script: . "$ASSERTIONS"; deactivated database TargetNotFound

@@ -8,5 +8,5 @@ collectors:
   - type: command
     command: tail -n 40 ${LOGS}/controller.log
 commands:
-  - script: . "$ASSERTIONS"; held not-sold OfferingNotFound
-  - script: . "$ASSERTIONS"; held not-ready OfferingNotReady
+  - script: . "$ASSERTIONS"; pending not-sold OfferingNotFound
+  - script: . "$ASSERTIONS"; pending not-ready OfferingNotReady

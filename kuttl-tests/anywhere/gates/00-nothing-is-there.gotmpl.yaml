@@ -1,8 +1,7 @@
-# Each gate holds a Subscription and says so, and lets it pass once what was
-# missing is there. In this order: the Offering, the parent, what is required
-# beside it, the target.
+# Each gate blocks activation and reports a reason until its dependency exists.
+# The order is Offering, parent, required Offerings, target.
 #
-# Everything is in the namespace of the story; no prices are needed.
+# All objects are in the test namespace. No PriceBook is needed.
 apiVersion: finops.stakater.com/v1alpha1
 kind: Offering
 metadata: {name: addon, namespace: {{ .Namespace }}}

@@ -9,6 +9,6 @@ collectors:
     command: tail -n 40 ${LOGS}/controller.log
 commands:
   - script: . "$ASSERTIONS"; ready not-sold
-  - script: . "$ASSERTIONS"; held not-ready CompatibilityRequirementNotMet
-  - script: . "$ASSERTIONS"; held no-parent ParentSubscriptionNotFound
-  - script: . "$ASSERTIONS"; held no-target TargetNotFound
+  - script: . "$ASSERTIONS"; pending not-ready CompatibilityRequirementNotMet
+  - script: . "$ASSERTIONS"; pending no-parent ParentSubscriptionNotFound
+  - script: . "$ASSERTIONS"; pending no-target TargetNotFound

@@ -1,4 +1,4 @@
-# The Offering comes, and with it the next gates.
+# Create the Offering, so that the later gates are evaluated.
 apiVersion: finops.stakater.com/v1alpha1
 kind: Offering
 metadata: {name: base, namespace: {{ .Namespace }}}

@@ -1,4 +1,4 @@
-# The one without a parent has nobody who could cover what it requires.
+# A Subscription without a parent has no family to cover its requirement.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:
@@ -10,4 +10,4 @@ collectors:
     command: tail -n 40 ${LOGS}/controller.log
 commands:
   - script: . "$ASSERTIONS"; ready late && ready no-parent && ready covered && ready no-target
-  - script: . "$ASSERTIONS"; held not-ready CompatibilityRequirementNotMet
+  - script: . "$ASSERTIONS"; pending not-ready CompatibilityRequirementNotMet

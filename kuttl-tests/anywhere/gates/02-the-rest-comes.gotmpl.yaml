@@ -1,4 +1,4 @@
-# The parent, and it covers what its child requires; the target.
+# Create the target and the parent, which covers its child's requirement.
 apiVersion: finops.stakater.com/v1alpha1
 kind: Subscription
 metadata: {name: late, namespace: {{ .Namespace }}}

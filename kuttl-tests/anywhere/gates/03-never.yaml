@@ -1,10 +1,10 @@
-# What could never pass is refused at once.
+# Invalid requests are rejected at admission.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:
   - script: |
       . "$ASSERTIONS"
-      refused CircularDependencyDetected kubectl create -f - <<END
+      rejected CircularDependencyDetected kubectl create -f - <<END
       apiVersion: finops.stakater.com/v1alpha1
       kind: Subscription
       metadata: {name: itself, namespace: $NAMESPACE}
@@ -13,4 +13,4 @@ commands:
         parent:
           subscriptionRef: {name: itself, namespace: $NAMESPACE}
       END
-  - script: . "$ASSERTIONS"; refused 'still referenced by subscriptions' kubectl delete offerings.finops.stakater.com base -n "$NAMESPACE" --wait=false
+  - script: . "$ASSERTIONS"; rejected 'still referenced by subscriptions' kubectl delete offerings.finops.stakater.com base -n "$NAMESPACE" --wait=false

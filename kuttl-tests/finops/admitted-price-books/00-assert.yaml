@@ -9,9 +9,9 @@ resourceRefs:
   - {apiVersion: finops.stakater.com/v1alpha1, kind: PriceBook, namespace: tenant, name: free-of-charge, ref: tenant}
 assertAll:
   - celExpr: "!tenant.status.active && tenant.status.ready == 'True'"
-  - celExpr: "tenant.status.conditions.exists(c, c.type == 'Active' && c.status == 'False' && c.message.startsWith('no PriceBook is the active one: books of this namespace take no part in the election'))"
+  - celExpr: "tenant.status.conditions.exists(c, c.type == 'Active' && c.status == 'False' && c.message.startsWith('no PriceBook is the active one: PriceBooks in this namespace are excluded from the election'))"
 commands:
-  # OpenCost may know of an earlier book, but not of this one.
+  # OpenCost must not receive the excluded PriceBook's rates.
   - script: |
       document=$(kubectl get configmap finops-operator-custom-pricing-configs -n opencost --ignore-not-found -o jsonpath='{.data}')
       case $document in *free-of-charge*) echo "OpenCost has $document"; exit 1 ;; esac

@@ -1,6 +1,6 @@
-# Who may write a PriceBook anywhere could set the prices of the cluster. With
-# --pricebook-namespaces only books of the named namespaces take part: a book
-# elsewhere wins nothing, whatever it is annotated with, and says why.
+# --pricebook-namespaces stops users in other namespaces from setting cluster
+# prices. An excluded PriceBook is never elected, even if annotated, and reports
+# why.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

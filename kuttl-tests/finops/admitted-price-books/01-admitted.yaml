@@ -1,4 +1,4 @@
-# A book that may win does, without being annotated.
+# An eligible PriceBook is elected without the annotation.
 apiVersion: finops.stakater.com/v1alpha1
 kind: PriceBook
 metadata: {name: tariff, namespace: prices}

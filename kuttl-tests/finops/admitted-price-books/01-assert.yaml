@@ -12,4 +12,4 @@ resourceRefs:
 assertAll:
   - celExpr: "tariff.status.active && tariff.status.activePricing['CPU'] == '0.031'"
   - celExpr: "document.data['default.json'].contains('Pricebook from: tariff')"
-  - celExpr: "!tenant.status.active && tenant.status.conditions.exists(c, c.type == 'Active' && c.message.startsWith('PriceBook prices/tariff is the active one: books of this namespace take no part'))"
+  - celExpr: "!tenant.status.active && tenant.status.conditions.exists(c, c.type == 'Active' && c.message.startsWith('PriceBook prices/tariff is the active one: PriceBooks in this namespace are excluded'))"

@@ -1,4 +1,4 @@
-# Without the limit the annotation counts.
+# Without the flag, the annotated PriceBook wins.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

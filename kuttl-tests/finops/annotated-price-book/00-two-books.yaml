@@ -1,5 +1,4 @@
-# An annotation brings a book into force, and only an annotation with the exact
-# value: neither a label of that name nor another spelling does.
+# Only the annotation with the exact value "true" activates a PriceBook.
 apiVersion: v1
 kind: Namespace
 metadata: {name: prices}

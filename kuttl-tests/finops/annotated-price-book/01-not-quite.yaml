@@ -1,4 +1,4 @@
-# What looks like it, but is not.
+# A label or a different spelling has no effect.
 apiVersion: finops.stakater.com/v1alpha1
 kind: PriceBook
 metadata:

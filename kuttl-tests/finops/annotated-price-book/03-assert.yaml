@@ -13,4 +13,4 @@ resourceRefs:
 assertAll:
   - celExpr: "labelled.status.active && labelled.status.conditions.exists(c, c.type == 'Active' && c.status == 'True' && c.reason == 'Activated')"
   - celExpr: "!has(labelled.metadata.annotations) || !('finops.stakater.com/active' in labelled.metadata.annotations)"
-  - celExpr: "number.status.conditions.exists(c, c.type == 'Active' && c.message == 'PriceBook prices/labelled is the active one: it holds the slot, and none is annotated as active; annotation finops.stakater.com/active: \"1\" is ignored: the value must be exactly \"true\"')"
+  - celExpr: "number.status.conditions.exists(c, c.type == 'Active' && c.message == 'PriceBook prices/labelled is the active one: it is already active, and no PriceBook is annotated as active; annotation finops.stakater.com/active: \"1\" is ignored: the value must be exactly \"true\"')"

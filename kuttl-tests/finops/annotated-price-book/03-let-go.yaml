@@ -1,4 +1,4 @@
-# The annotation has done its work. Without it the book keeps the slot.
+# The PriceBook stays active after the annotation is removed.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

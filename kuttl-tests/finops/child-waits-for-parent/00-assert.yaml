@@ -9,6 +9,6 @@ resourceRefs:
   - {apiVersion: finops.stakater.com/v1alpha1, kind: Subscription, namespace: acme, name: acme-web, ref: child}
 assertAll:
   - celExpr: "child.status.conditions.exists(c, c.type == 'Ready' && c.status == 'False' && c.reason == 'ParentSubscriptionNotFound')"
-  # Never activated: neither ended nor billed.
+  # Never activated: neither deactivated nor billed.
   - celExpr: "!child.status.conditions.exists(c, c.type == 'Active')"
   - celExpr: "!has(child.status.activatedAt) && !has(child.status.compatibilityRoot)"

@@ -1,5 +1,5 @@
-# Order does not matter: a Subscription that is there before its parent waits,
-# says for what, and activates by itself once the parent has come.
+# A Subscription created before its parent reports the missing parent and
+# activates once it exists.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 apply:

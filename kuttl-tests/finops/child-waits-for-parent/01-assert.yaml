@@ -1,4 +1,4 @@
-# Both are active, and of one family.
+# Both are active and in the same family.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:

@@ -1,5 +1,4 @@
-# When the book in force is deleted another one takes over: the one that is
-# annotated, otherwise the youngest; and when the last is gone, none.
+# Deleting the active PriceBook activates the annotated one, or else the newest.
 apiVersion: v1
 kind: Namespace
 metadata: {name: prices}

@@ -1,4 +1,4 @@
-# Nobody is annotated: the youngest or, of equals, the first by name.
+# Without annotations the newest wins, and the name breaks ties.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:

@@ -1,5 +1,4 @@
-# The loser is annotated, and takes over; then it is deleted, and the other one
-# comes back.
+# Annotate the inactive PriceBook, then delete it. The other becomes active again.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

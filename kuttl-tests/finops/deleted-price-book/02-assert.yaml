@@ -1,5 +1,4 @@
-# No book is left. OpenCost keeps the last document: no prices at all would be
-# worse than old ones.
+# With no PriceBook left, OpenCost keeps the last pricing document.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:

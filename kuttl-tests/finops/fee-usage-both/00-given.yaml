@@ -1,9 +1,8 @@
-# The same workload sold in three ways: for a fee, by its usage, and for both.
-# Between two hours its price doubles, and in the last hour two CostJobs charge
-# at once. What is billed is the fee, the usage, and their sum, and each hour of
-# usage costs what was in force when it was measured.
+# Bill one workload by fee, by usage and by both. The rate doubles midway, and two
+# CostJobs charge the last hour concurrently. Each hour uses the rate that was
+# active when it was measured.
 #
-# This story needs hours to pass: "harness e2e" runs it, and moves the clock.
+# This test case advances the clock, so it needs "harness e2e".
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 apply:

@@ -1,4 +1,4 @@
-# At 11:00 two ticks have passed, 15 will have by midnight.
+# Two ticks are due at 11:00, and 15 by midnight.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:

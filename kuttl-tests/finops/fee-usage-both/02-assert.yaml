@@ -22,7 +22,7 @@ commands:
          ORDER BY window_start" | tr '\n' ';')
       want='09|35650;10|35650;12|71300;'
       test "$got" = "$want" || { printf 'want %s\ngot  %s\n' "$want" "$got"; exit 1; }
-  # Every figure is what its rows add up to.
+  # Each status amount equals the sum of its rows.
   - script: |
       for name in fee usage both; do
         shown=$(kubectl get subscriptions.finops.stakater.com $name -n acme -o jsonpath='{.status.costs[2].current}')
@@ -31,15 +31,15 @@ commands:
            WHERE subscription_uid = (SELECT uid FROM subscriptions WHERE name = '$name' ORDER BY id DESC LIMIT 1)")
         test "$shown" = "$stored" || { echo "$name: status shows $shown, rows add up to $stored"; exit 1; }
       done
-  # Every final row is what it is computed as once more.
+  # Recomputing the final charges gives the stored amounts.
   - script: |
       export POSTGRES_CONNECTION_STRING="$DSN"
       "$PROVIDER" verify
       "$PROVIDER" verify | grep -q ': 0 differences$'
   - script: |
       export POSTGRES_CONNECTION_STRING="$DSN"
-      said=$("$PROVIDER" explain acme/both 2031-03-03T10 cpuHour)
-      echo "$said"
-      echo "$said" | grep -q '^cpuHour: 34288 micros'
-      echo "$said" | grep -q 'Quantity    0.9618$'
-      echo "$said" | grep -q 'Amount      34288 micros, as recorded$'
+      output=$("$PROVIDER" explain acme/both 2031-03-03T10 cpuHour)
+      echo "$output"
+      echo "$output" | grep -q '^cpuHour: 34288 micros'
+      echo "$output" | grep -q 'Quantity    0.9618$'
+      echo "$output" | grep -q 'Amount      34288 micros, as recorded$'

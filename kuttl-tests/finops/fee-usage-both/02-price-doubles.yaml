@@ -1,5 +1,5 @@
-# In the middle of 11 the CPU gets twice as dear. Two hours later both CostJobs
-# charge at the same moment.
+# The CPU rate doubles during hour 11. Two hours later both CostJobs run
+# concurrently.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

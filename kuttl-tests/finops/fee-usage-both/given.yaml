@@ -37,7 +37,7 @@ spec:
   offeringRef: {name: usage, namespace: catalogue}
   usageSources:
     - {resourceType: Deployment, name: web, namespace: shop}
-    # The same pods once more: they count once.
+    # Overlapping usage sources count each pod once.
     - {namespace: shop, name: web}
 ---
 apiVersion: finops.stakater.com/v1alpha1

@@ -1,4 +1,4 @@
-# Everything gets ready by itself, in whatever order it was applied.
+# All objects become ready regardless of apply order.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:
@@ -16,13 +16,13 @@ assertAll:
   - celExpr: "provider.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True' && c.reason == 'Synced')"
   - celExpr: "book.status.active && book.status.activePricing['CPU'] == '0.031'"
   - celExpr: "offering.status.conditions.exists(c, c.type == 'PricingResolved' && c.status == 'True')"
-  # 0.031 with a margin of 15 %, 0.0042 and 0.0002 more.
+  # 0.031 plus 15%, and 0.0042 plus 0.0002.
   - celExpr: "offering.status.resolvedPricing.meters.exists(m, m.name == 'cpuHour' && m.unitPriceMicros == 35650)"
   - celExpr: "offering.status.resolvedPricing.meters.exists(m, m.name == 'ramGbHour' && m.unitPriceMicros == 4400)"
   - celExpr: "parent.status.conditions.exists(c, c.type == 'Active' && c.status == 'True' && c.reason == 'ActivationSucceeded')"
   - celExpr: "child.status.conditions.exists(c, c.type == 'Active' && c.status == 'True' && c.reason == 'ActivationSucceeded')"
   - celExpr: "child.status.activatedAt.startsWith('2031-03-03T08:2')"
-  # The family is known by its root.
+  # The root's UID identifies the family.
   - celExpr: "parent.status.compatibilityRoot == parent.metadata.uid"
   - celExpr: "child.status.compatibilityRoot == parent.metadata.uid"
 ---

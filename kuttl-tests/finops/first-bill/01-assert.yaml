@@ -1,5 +1,5 @@
-# Three ticks of the fee have passed at 12:00 (at 09:20, 10:20 and 11:20), 15
-# will have by midnight, 687 by the end of March. Usage is there as well.
+# Three ticks are due at 12:00 (09:20, 10:20 and 11:20), 15 by midnight and 687 by
+# the end of March. Usage is charged too.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:
@@ -29,9 +29,8 @@ assertAll:
   # In the hour in progress no fee is due, but usage is.
   - celExpr: "!child.status.costs[0].breakdown.exists(m, m.name == 'subscription' && has(m.current))"
 commands:
-  # One figure, from what OpenCost measured for Deployment shop/web in the
-  # recorded hour that tells about 10:00: (0.28801 + 0.1442 + 0.34965 + 0.17994)
-  # core hours at 35650 micros are 34288.17.
+  # Recorded usage of Deployment shop/web for 10:00: (0.28801 + 0.1442 + 0.34965 +
+  # 0.17994) core-hours at 35650 micros = 34288.17.
   - script: |
       got=$("$PSQL" "$DSN" -XAtq -c "
         SELECT amount_micros || ' ' || finalized

@@ -1,4 +1,4 @@
-# It has ended, and stays until its last hour is settled. Its parent goes on.
+# The Subscription is deactivated and awaits release. Its parent remains active.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:

@@ -1,6 +1,5 @@
-# … and what it owes remains: five ticks, of which the last, from 12:20 to
-# 13:20, is charged in full and in advance; and five hours of usage, the fifth
-# up to the deletion. All of it is final.
+# The final charges are five ticks, the last (12:20 to 13:20) in full and in
+# advance, and five hours of usage, the last up to the deletion.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 commands:
@@ -14,7 +13,7 @@ commands:
          GROUP BY charge_source ORDER BY charge_source" | tr '\n' ';')
       want='cpuHour 5 t 12:00 ;networkGb 5 t 12:00 ;ramGbHour 5 t 12:00 ;subscription 5 t 13:00 1250000;'
       test "$got" = "$want" || { printf 'want %s\ngot  %s\n' "$want" "$got"; exit 1; }
-  # Every final row is what it is computed as once more.
+  # Recomputing the final charges gives the stored amounts.
   - script: |
       export POSTGRES_CONNECTION_STRING="$DSN"
       "$PROVIDER" verify

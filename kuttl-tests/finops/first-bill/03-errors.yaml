@@ -1,4 +1,4 @@
-# The object is gone …
+# The Subscription is released.
 apiVersion: finops.stakater.com/v1alpha1
 kind: Subscription
 metadata:

@@ -18,8 +18,8 @@ assertAll:
   - celExpr: "'finops.stakater.com/restartedAt' in opencost.spec.template.metadata.annotations && opencost.spec.template.metadata.annotations['finops.stakater.com/restartedAt'].startsWith('2031-03-03T')"
   - celExpr: "!has(document.metadata.annotations) || !('finops.stakater.com/restart-pending' in document.metadata.annotations)"
 ---
-# Every value is text, unset is "0", the network has three prices, and the rates
-# stand as they are written.
+# Rates are copied verbatim as strings, unset rates are "0", and the network rate
+# fills three keys.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -1,5 +1,5 @@
-# The first price book of a cluster is in force without being asked for: OpenCost
-# gets its prices, to the letter, and is restarted. A second one changes nothing.
+# The first PriceBook becomes active automatically. OpenCost receives its rates
+# and is restarted. A second PriceBook changes nothing.
 apiVersion: v1
 kind: Namespace
 metadata: {name: prices}

@@ -1,4 +1,4 @@
-# A younger one, in another namespace.
+# Create a newer PriceBook in another namespace.
 apiVersion: v1
 kind: Namespace
 metadata: {name: others}

@@ -1,4 +1,4 @@
-# It requires another one that is missing, so it is not ready.
+# The Offering is not ready, because a required Offering is missing.
 apiVersion: finops.stakater.com/v1alpha1
 kind: Offering
 metadata: {name: web, namespace: acme}

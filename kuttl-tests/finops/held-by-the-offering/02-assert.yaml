@@ -1,4 +1,4 @@
-# A Subscription that stands alone can never be covered, and is told so.
+# A Subscription without a family reports that its requirement is not covered.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:

@@ -1,4 +1,4 @@
-# Under a Subscription of what the Offering requires everything is in place.
+# Create the required Offering.
 apiVersion: finops.stakater.com/v1alpha1
 kind: Offering
 metadata: {name: base, namespace: acme}

@@ -1,6 +1,6 @@
-# A child waits until its parent is ready, ends with it, and can begin again
-# under another of the same name. Two that name each other wait for ever, and are
-# told why.
+# A child waits for its parent and is deactivated with it. A pending child can
+# activate under a recreated parent. A parent cycle blocks activation and is
+# reported.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 apply:

@@ -1,5 +1,4 @@
-# The parent stays until it is settled, but it has ended. Whoever comes now is
-# too late.
+# The deleted parent awaits release. A child created now cannot activate.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 apply:

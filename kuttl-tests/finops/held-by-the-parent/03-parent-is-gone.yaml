@@ -1,4 +1,4 @@
-# An administrator gives the last hour up.
+# Remove the parent without waiting for a charge run.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

@@ -1,4 +1,4 @@
-# It has the name, and is another.
+# Recreate the parent with the same name and a new UID.
 apiVersion: finops.stakater.com/v1alpha1
 kind: Subscription
 metadata: {name: platform, namespace: acme}

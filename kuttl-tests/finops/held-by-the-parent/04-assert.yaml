@@ -1,4 +1,4 @@
-# Who waited goes on. Who has ended has ended.
+# The pending child activates. The deactivated child stays deactivated.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:

@@ -1,6 +1,5 @@
-# What an Offering requires has to be subscribed to beside it, for as long as it
-# is sold. A suite has a node and a backup of it; without the node the backup
-# ends, for good; the suite goes on.
+# Required Offerings must stay covered. Deleting the node Subscription permanently
+# deactivates the backup that requires it. Their parent remains active.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 apply:

@@ -1,9 +1,8 @@
-# A bill across the end of a month. Two tenants buy in the middle of March: one
-# pays by the month, one by the hour and by its usage. March closes, and what is
-# shown of it starts anew with April. One leaves on the first, the other in the
-# middle of April. At last every figure is computed again from what is stored.
+# Bill across a month boundary. Two tenants subscribe in March: one monthly, one
+# hourly with usage. Monthly costs reset in April. One cancels on April 1 and the
+# other in mid-April. Finally, all charges are verified against stored data.
 #
-# This story needs weeks to pass: "harness e2e" runs it, and moves the clock.
+# This test case advances the clock, so it needs "harness e2e".
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 apply:

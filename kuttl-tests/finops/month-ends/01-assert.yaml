@@ -1,5 +1,5 @@
-# Of 687 hourly ticks in March 686 have passed, of 24 of the day 23. The month has
-# no boundary before its end; its opening tick is the part of it that was left.
+# 686 of March's 687 hourly ticks are due, and 23 of the day's 24. The first
+# monthly tick is prorated and not due until the month ends.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:

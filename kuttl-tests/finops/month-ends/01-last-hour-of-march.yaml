@@ -1,4 +1,4 @@
-# Nobody has charged for four weeks. The run of the last hour writes them all.
+# One run catches up on four weeks of charges.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

@@ -1,5 +1,5 @@
-# What is shown is April, with 720 hourly ticks and a whole month ahead. March is
-# closed: its boundaries, midnight included, lie in its last hour.
+# The status projects April: 720 hourly ticks and one full month. The tick at
+# midnight belongs to the last hour of March.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:

@@ -1,4 +1,4 @@
-# One tick of April has passed at 01:00. At half past the hourly one leaves.
+# One April tick is due at 01:00. Delete the hourly Subscription at 01:30.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

@@ -1,6 +1,5 @@
-# … and what they owe for April remains: three hourly ticks, of which the last
-# closes at 02:20, and a whole month, charged in advance for its last hour. Every
-# figure is what it is computed as once more, and one is shown down to its second.
+# April's charges are three hourly ticks, the last ending at 02:20, and a full
+# month charged in advance to its last hour. Verify all charges and explain one.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 commands:
@@ -20,14 +19,14 @@ commands:
       "$PROVIDER" verify | grep -q ': 0 differences$'
   - script: |
       export POSTGRES_CONNECTION_STRING="$DSN"
-      said=$("$PROVIDER" explain acme/monthly 2031-03-31T23 subscription)
-      echo "$said"
-      echo "$said" | grep -q '2031-04-01T00:00:00Z  the 1st since activation'
-      echo "$said" | grep -q 'micros, as recorded$'
-  # The hour tells of what was recorded for 10:00: 0.96180 core hours at 35650 micros.
+      output=$("$PROVIDER" explain acme/monthly 2031-03-31T23 subscription)
+      echo "$output"
+      echo "$output" | grep -q '2031-04-01T00:00:00Z  the 1st since activation'
+      echo "$output" | grep -q 'micros, as recorded$'
+  # This hour replays the 10:00 recording: 0.96180 core-hours at 35650 micros.
   - script: |
       export POSTGRES_CONNECTION_STRING="$DSN"
-      said=$("$PROVIDER" explain acme/hourly 2031-03-31T22 cpuHour)
-      echo "$said"
-      echo "$said" | grep -q '^cpuHour: 34288 micros'
-      echo "$said" | grep -q 'Amount      34288 micros, as recorded$'
+      output=$("$PROVIDER" explain acme/hourly 2031-03-31T22 cpuHour)
+      echo "$output"
+      echo "$output" | grep -q '^cpuHour: 34288 micros'
+      echo "$output" | grep -q 'Amount      34288 micros, as recorded$'

@@ -1,4 +1,4 @@
-# Both are gone …
+# Both Subscriptions are released.
 apiVersion: finops.stakater.com/v1alpha1
 kind: Subscription
 metadata: {namespace: acme}

@@ -1,4 +1,4 @@
-# The monthly one leaves in the middle of the month.
+# Delete the monthly Subscription in mid-April.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

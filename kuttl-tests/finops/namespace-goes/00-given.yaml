@@ -1,8 +1,7 @@
-# A tenant's namespace is deleted with all that is in it. It stays until the
-# last hour of its Subscriptions is settled, and goes by itself then; what was
-# charged remains.
+# A deleted namespace stays Terminating until its Subscriptions are released.
+# Their charges remain in the database.
 #
-# This story needs an hour to pass: "harness e2e" runs it, and moves the clock.
+# This test case advances the clock, so it needs "harness e2e".
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 apply:

@@ -1,8 +1,8 @@
-# Nobody charges in this cluster, so nobody would ever let a deleted Subscription
-# go. With --builtin-release-after the controller does so by itself, after it has
-# charged what is owed: to the same micro, and nobody else.
+# With --builtin-release-after and no charge collector, the controller charges and
+# releases deleted Subscriptions. The amounts match a collector's, and other
+# Subscriptions are not charged.
 #
-# This story needs an hour to pass: "harness e2e" runs it, and moves the clock.
+# This test case advances the clock, so it needs "harness e2e".
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 apply:

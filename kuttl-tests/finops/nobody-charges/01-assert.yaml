@@ -1,4 +1,4 @@
-# It says what it waits for, and until when.
+# The condition reports the missing collector and the release deadline.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:

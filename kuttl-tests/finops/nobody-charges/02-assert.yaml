@@ -1,5 +1,5 @@
-# One tick, from 08:20 to 09:20, is all that it owes beside its use, and all of it
-# is final. Its parent lives on, and waits for a collector.
+# One tick (08:20 to 09:20) and the usage are final. The parent remains active and
+# uncharged.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 commands:
@@ -11,7 +11,7 @@ commands:
          GROUP BY s.name ORDER BY s.name" | tr '\n' ';')
       want='acme-web 250000 t t;'
       test "$got" = "$want" || { printf 'want %s\ngot  %s\n' "$want" "$got"; exit 1; }
-  # Every final row is what it is computed as once more.
+  # Recomputing the final charges gives the stored amounts.
   - script: |
       export POSTGRES_CONNECTION_STRING="$DSN"
       "$PROVIDER" verify

@@ -1,8 +1,8 @@
-# An Offering stays for as long as somebody depends on it: a Subscription in
-# whatever state, until its last hour is settled, or another Offering. Then it
-# can be deleted, and a namespace full of Offerings as well.
+# An Offering cannot be deleted while another Offering or an unreleased
+# Subscription refers to it. Afterwards it can be deleted, alone or with its
+# namespace.
 #
-# This story needs an hour to pass: "harness e2e" runs it, and moves the clock.
+# This test case advances the clock, so it needs "harness e2e".
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 apply:

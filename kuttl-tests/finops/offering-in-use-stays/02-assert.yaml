@@ -1,4 +1,4 @@
-# Both have ended, and still hold what they were sold: it has to be charged.
+# Deactivated Subscriptions still need their Offerings for the last charges.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:
@@ -12,5 +12,5 @@ assertAll:
   - celExpr: "parent.status.conditions.exists(c, c.type == 'Deleting' && c.reason == 'WaitingForCollectionJob')"
 commands:
   - script: |
-      if said=$(kubectl delete offerings.finops.stakater.com managed-web -n catalogue --wait=false 2>&1); then echo accepted; exit 1; fi
-      case "$said" in *'still referenced by subscriptions acme/acme-web'*) ;; *) echo "$said"; exit 1 ;; esac
+      if output=$(kubectl delete offerings.finops.stakater.com managed-web -n catalogue --wait=false 2>&1); then echo accepted; exit 1; fi
+      case "$output" in *'still referenced by subscriptions acme/acme-web'*) ;; *) echo "$output"; exit 1 ;; esac

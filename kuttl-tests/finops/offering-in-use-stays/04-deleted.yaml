@@ -1,4 +1,4 @@
-# Nobody is left, so it goes.
+# Deletion succeeds once there are no dependents.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

@@ -1,5 +1,4 @@
-# One of the Offerings in it is kept by another, which comes after it; with
-# their namespace both go, and it with them.
+# Namespace deletion completes even if an Offering sorts before its dependent.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

@@ -1,4 +1,4 @@
-# In the order of their names each of these comes before the one that keeps it.
+# Each Offering sorts by name before the one that requires it.
 apiVersion: finops.stakater.com/v1alpha1
 kind: Offering
 metadata: {name: addon-base, namespace: catalogue}

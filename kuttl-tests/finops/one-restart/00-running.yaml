@@ -1,6 +1,5 @@
-# OpenCost is restarted when its prices changed, and then once: not for what leaves
-# the document as it is, not for each of many edits, and not in vain when a restart
-# has failed half-way.
+# OpenCost is restarted only when its pricing document changes. Rapid edits are
+# coalesced, and a failed restart is retried.
 apiVersion: v1
 kind: Namespace
 metadata: {name: prices}

@@ -1,5 +1,4 @@
-# A label, another currency, the document in another form: none of them restarts
-# OpenCost.
+# Changing a label, the currency or the document's formatting causes no restart.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

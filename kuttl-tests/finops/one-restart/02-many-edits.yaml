@@ -1,5 +1,4 @@
-# Twenty edits as fast as they can be made, and every value that the Deployment
-# carries meanwhile.
+# Make twenty rapid edits while watching the Deployment for restarts.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:
@@ -21,7 +20,7 @@ commands:
       kubectl patch pricebook tariff -n prices --type=merge -p '{"spec":{"rates":{"cpuHour":"0.777"}}}'
       kubectl wait pricebook tariff -n prices --for=jsonpath='{.status.activePricing.CPU}'=0.777 --timeout=240s
       took=$((($(date +%s%N) - began) / 1000000))
-      # The first line is the value from before. A restart every other second is the most there can be.
+      # The first line is the initial value. Allow one restart per two seconds.
       seen=$(($(sort -u "$LOGS/restarts" | wc -l) - 1))
       most=$((2 + took / 1000))
       echo "21 edits in $took ms, $seen restarts"

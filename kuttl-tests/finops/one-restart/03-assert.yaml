@@ -14,7 +14,7 @@ assertAll:
   - celExpr: "b.status.active && b.status.conditions.exists(c, c.type == 'Active' && c.status == 'True' && c.reason == 'Activated')"
   - celExpr: "b.status.conditions.exists(c, c.type == 'Synced' && c.status == 'False' && c.message.contains('cannot restart OpenCost'))"
   - celExpr: "b.status.activePricing['CPU'] == '0.777'"
-  - celExpr: "b.status.conditions.exists(c, c.type == 'Active' && c.message.contains('yet to be restarted'))"
+  - celExpr: "b.status.conditions.exists(c, c.type == 'Active' && c.message.contains('restart to load its prices is pending'))"
   - celExpr: "document.data['default.json'].contains('0.888') && 'finops.stakater.com/restart-pending' in document.metadata.annotations"
 ---
 apiVersion: v1

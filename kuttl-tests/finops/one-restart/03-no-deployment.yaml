@@ -1,5 +1,5 @@
-# The Deployment is away: the document is written, the restart is not forgotten,
-# and the book says what is wrong.
+# With the Deployment missing, the document is written and the PriceBook reports a
+# pending restart.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

@@ -1,5 +1,5 @@
-# A Subscription may outlive its parent, if it or its Offering says so. That
-# frees it from its parent's end only: what it requires has still to be there.
+# The Orphan policy, on a Subscription or its Offering, keeps a child active
+# without its parent. Its required Offerings must still be covered.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 apply:

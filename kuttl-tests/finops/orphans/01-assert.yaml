@@ -1,5 +1,5 @@
-# The lamp needed a hall. There is another one by now that covers it, which is
-# no child of the lamp: it goes on, too.
+# "lamp" stays active, because another "hall" that is not its descendant covers
+# it.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:
@@ -30,11 +30,11 @@ assertAll:
   - celExpr: "lamp.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True' && c.reason == 'Orphaned')"
   - celExpr: "lamp.status.conditions.exists(c, c.type == 'Active' && c.status == 'True' && c.reason == 'Orphaned')"
   - celExpr: "!has(lamp.status.deactivatedAt)"
-  # Nobody but its parent covered the seat.
+  # Only its parent covered "seat".
   - celExpr: "seat.status.conditions.exists(c, c.type == 'Ready' && c.status == 'False' && c.reason == 'ValidationSucceeded')"
   - celExpr: "seat.status.conditions.exists(c, c.type == 'Active' && c.status == 'False' && c.reason == 'CompatibilityRequirementNotMet')"
   - celExpr: "has(seat.status.deactivatedAt)"
-  # A block that names nothing but a target sets the policy as well: to its default.
+  # A lifecycle with only targetRef defaults the policy to Deactivate.
   - celExpr: "overridden.status.conditions.exists(c, c.type == 'Ready' && c.status == 'False' && c.reason == 'ValidationSucceeded')"
   - celExpr: "overridden.status.conditions.exists(c, c.type == 'Active' && c.status == 'False' && c.reason == 'ParentDeactivated')"
   - celExpr: "has(overridden.status.deactivatedAt)"

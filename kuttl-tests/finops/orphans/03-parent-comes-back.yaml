@@ -1,8 +1,8 @@
-# Another parent of that name is a parent again, in name.
+# The parent reference resolves to a recreated parent of the same name.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:
   - script: |
       kubectl patch subscriptions.finops.stakater.com hall -n acme --type=merge -p '{"metadata":{"finalizers":[]}}'
       kubectl wait --for=delete subscriptions.finops.stakater.com/hall -n acme --timeout=240s
-      kubectl apply -f "$STORY/hall.yaml"
+      kubectl apply -f "$TEST_DIR/hall.yaml"

@@ -32,7 +32,7 @@ spec:
 ---
 apiVersion: finops.stakater.com/v1alpha1
 kind: Offering
-metadata: {name: desk, namespace: acme}
+metadata: {name: table, namespace: acme}
 spec:
   pricing: {}
   lifecycle: {onParentDeactivate: Orphan}
@@ -75,7 +75,7 @@ apiVersion: finops.stakater.com/v1alpha1
 kind: Subscription
 metadata: {name: by-offering, namespace: acme}
 spec:
-  offeringRef: {name: desk, namespace: acme}
+  offeringRef: {name: table, namespace: acme}
   parent:
     subscriptionRef: {name: hall, namespace: acme}
 ---
@@ -125,7 +125,7 @@ apiVersion: finops.stakater.com/v1alpha1
 kind: Subscription
 metadata: {name: overridden, namespace: acme}
 spec:
-  offeringRef: {name: desk, namespace: acme}
+  offeringRef: {name: table, namespace: acme}
   parent:
     subscriptionRef: {name: hall, namespace: acme}
   lifecycle:

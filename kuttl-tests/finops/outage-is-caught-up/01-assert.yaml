@@ -1,5 +1,5 @@
-# The first run has the documented five hours and the one in progress. What the
-# controller was told about all of its pods stands in the CronJob.
+# The first run collects five past hours and the current one. The CronJob inherits
+# the controller's collector settings.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:

@@ -1,4 +1,4 @@
-# What the controller has of these settings its pods get too.
+# The controller passes these settings to collector pods.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

@@ -1,5 +1,5 @@
-# The CostJob says what happened, the ledger which hours are missing. Nothing
-# that was stored is lost or made final.
+# The CostJob reports the failure, and the ledger lists the missing hours. No
+# stored row is lost or finalized.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:

@@ -1,4 +1,4 @@
-# OpenCost takes longer than it is given, and the run of twelve o'clock fails.
+# OpenCost times out, so the 12:00 run fails.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

@@ -1,4 +1,4 @@
-# Thirteen hours were caught up with, one by one, and no gap is left.
+# Thirteen hours are backfilled, leaving no gap.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:
@@ -12,6 +12,6 @@ commands:
   - script: |
       got=$("$PSQL" "$DSN" -XAtq -c "SELECT count(*) FILTER (WHERE state = 'final'), count(*) FILTER (WHERE state = 'open'), count(*), bool_and(row_count > 0) FROM allocation_hours")
       test "$got" = "18|1|19|t" || { echo "got $got"; exit 1; }
-      # The view has a day with all of its hours.
+      # The daily view includes every hour.
       got=$("$PSQL" "$DSN" -XAtq -c "SELECT sum(row_count) = (SELECT count(*) FROM provider_allocations) FROM mv_provider_allocations_summary")
       test "$got" = "t" || { echo "the summary lacks rows"; exit 1; }

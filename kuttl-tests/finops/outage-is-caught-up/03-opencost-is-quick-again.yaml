@@ -1,4 +1,4 @@
-# At ten in the evening it is in time again.
+# OpenCost responds in time again at 22:00.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

@@ -1,5 +1,5 @@
-# Hour 22 is told by the recording that hour 16 was told by, which was fetched
-# undivided: the same rows.
+# Hours 22 (sharded) and 16 (unsharded) replay the same recording, so their rows
+# match.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:

@@ -1,7 +1,6 @@
-# The next hour is asked for by two namespaces at a time, by a Job that somebody
-# makes by hand from the CronJob. Its pod is run as it stands, with its own
-# variables: nothing tells it an hour, so it takes the one in progress. It is made
-# suspended, and the harness starts it: a node would at once, at its own time.
+# Collect the current hour with two namespaces per shard, in a Job created
+# manually from the CronJob. The Job is suspended until the harness starts it;
+# otherwise a node would run it immediately with wall-clock time.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:
@@ -16,5 +15,5 @@ commands:
       "$HARNESS" job finops-operator-system/allocations-now
       kubectl wait --for=condition=Complete job/allocations-now -n finops-operator-system --timeout=240s
       grep '"pinnedBy":"clock"' ${LOGS}/allocations-now.log
-      # This OpenCost knows the filter: each shard is answered with its own namespaces.
+      # The replay server applies each shard's namespace filter.
       if grep 'OpenCost ignores the filter' ${LOGS}/allocations-now.log; then exit 1; fi

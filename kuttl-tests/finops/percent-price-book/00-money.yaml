@@ -1,5 +1,5 @@
-# A book in percent can win, and prices nothing: OpenCost keeps the document of
-# the book before, and an Offering with meters waits for a book that is money.
+# A percent PriceBook can be elected but prices nothing. OpenCost keeps the
+# previous document, and metered Offerings wait for a currency PriceBook.
 apiVersion: v1
 kind: Namespace
 metadata: {name: prices}

@@ -10,7 +10,7 @@ commands:
       metadata: {namespace: prices, name: weights, annotations: {finops.stakater.com/active: "true"}}
       spec: {currency: EUR, valuationMode: percent, rates: {cpuHour: "70"}}
       EOF
-      # While the other book is still in force the Offering would take its price, for good.
+      # Wait for the election, or the Offering would permanently publish the old rate.
       kubectl wait pricebook/weights -n prices --for=condition=Active --timeout=240s
       kubectl create -f - <<EOF
       apiVersion: finops.stakater.com/v1alpha1

@@ -15,4 +15,4 @@ assertAll:
   - celExpr: "m.status.active && m.status.conditions.exists(c, c.type == 'Active' && c.status == 'True' && c.reason == 'Activated')"
   - celExpr: "!z.status.active && !has(z.status.activePricing) && z.status.conditions.exists(c, c.type == 'Active' && c.status == 'False' && c.reason == 'Demoted' && c.message.startsWith('PriceBook tie-a/m is the active one: '))"
   - celExpr: "!other.status.active && !has(other.status.activePricing) && other.status.conditions.exists(c, c.type == 'Active' && c.status == 'False' && c.reason == 'Demoted' && c.message.startsWith('PriceBook tie-a/m is the active one: '))"
-  - celExpr: "z.status.conditions.exists(c, c.message.endsWith('both are annotated as active and equally old, and its name comes first'))"
+  - celExpr: "z.status.conditions.exists(c, c.message.endsWith('both are annotated as active and have the same creation time, and its name sorts first'))"

@@ -1,5 +1,5 @@
-# Creation timestamps have whole seconds. Of books that are equally old the
-# namespace decides, then the name, so that there is one answer.
+# Creation timestamps have one-second resolution. Ties are broken by namespace,
+# then name.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

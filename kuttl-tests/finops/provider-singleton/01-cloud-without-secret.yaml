@@ -1,4 +1,4 @@
-# A cloud block without its Secret has no effect, and the object says so.
+# Cloud options without a Secret have no effect, which the status reports.
 apiVersion: finops.stakater.com/v1alpha1
 kind: FinOpsProvider
 metadata: {name: default}

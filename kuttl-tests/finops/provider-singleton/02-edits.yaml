@@ -1,4 +1,4 @@
-# The rules hold for edits; a valid one takes effect.
+# Updates are validated too, and a valid update takes effect.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

@@ -1,6 +1,5 @@
-# What can never become valid is refused when it is written: terms that change,
-# a Subscription under itself, an Offering that requires itself, and the
-# deletion of an Offering that somebody is bound to.
+# Admission rejects changes to immutable fields, self-references, requirement
+# cycles and the deletion of an Offering in use.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 apply:

@@ -1,4 +1,4 @@
-# Nothing of it has left a trace.
+# The rejected requests changed nothing.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 resourceRefs:

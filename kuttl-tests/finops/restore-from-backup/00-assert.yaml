@@ -4,6 +4,6 @@ kind: TestAssert
 commands:
   - script: |
       set -eu
-      . "$STORY/backup.sh"
+      . "$TEST_DIR/backup.sh"
       ready acme-web
       kubectl get cronjob allocations-hourly-cronjob charges-hourly-cronjob -n finops-operator-system

@@ -4,6 +4,6 @@ kind: TestAssert
 commands:
   - script: |
       set -eu
-      . "$STORY/backup.sh"
-      objected acme-web RestoreIncomplete
+      . "$TEST_DIR/backup.sh"
+      active_not_ready acme-web RestoreIncomplete
       kubectl get events -n acme --field-selector reason=Restored,involvedObject.name=acme-web | grep 'billing continues'

@@ -4,7 +4,7 @@ kind: TestStep
 commands:
   - script: |
       set -eu
-      . "$STORY/backup.sh"
+      . "$TEST_DIR/backup.sh"
       collect 10
       web_fee_is 250000
       lose_all

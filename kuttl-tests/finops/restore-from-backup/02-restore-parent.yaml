@@ -4,7 +4,7 @@ kind: TestStep
 commands:
   - script: |
       set -eu
-      . "$STORY/backup.sh"
+      . "$TEST_DIR/backup.sh"
       "$HARNESS" controller
       restore acme-platform
       unpause

@@ -4,7 +4,7 @@ kind: TestAssert
 commands:
   - script: |
       set -eu
-      . "$STORY/backup.sh"
+      . "$TEST_DIR/backup.sh"
       ready acme-web
       expect acme-web "Synced=True/"
       export POSTGRES_CONNECTION_STRING="$DSN"

@@ -5,7 +5,7 @@ kind: TestStep
 commands:
   - script: |
       set -eu
-      . "$STORY/backup.sh"
+      . "$TEST_DIR/backup.sh"
       collect 13
       web_fee_is 1000000
       lose_all

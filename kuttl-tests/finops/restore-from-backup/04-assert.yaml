@@ -4,5 +4,5 @@ kind: TestAssert
 commands:
   - script: |
       set -eu
-      . "$STORY/backup.sh"
-      ended acme-web EndRecorded
+      . "$TEST_DIR/backup.sh"
+      deactivated acme-web EndRecorded

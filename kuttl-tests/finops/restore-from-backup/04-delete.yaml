@@ -5,7 +5,7 @@ kind: TestStep
 commands:
   - script: |
       set -eu
-      . "$STORY/backup.sh"
+      . "$TEST_DIR/backup.sh"
       kubectl delete subscriptions.finops.stakater.com acme-web -n acme --wait=false
       kubectl wait subscriptions.finops.stakater.com/acme-web -n acme --for=condition=Active=False --timeout=120s
       collect 18

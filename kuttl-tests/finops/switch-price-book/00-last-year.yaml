@@ -1,6 +1,6 @@
-# The way to change over: the new book is annotated, then the annotation is taken
-# off the old one. What an Offering has published stays; the next one is sold at
-# the new price; the user is told of both annotations.
+# Switch PriceBooks by annotating the new one, then removing the old annotation.
+# Published prices stay, new Offerings use the new rates, and the duplicate
+# annotation is reported.
 apiVersion: v1
 kind: Namespace
 metadata: {name: prices}

@@ -15,7 +15,7 @@ resourceRefs:
 assertAll:
   - celExpr: "new.status.active && new.status.conditions.exists(c, c.type == 'Active' && c.status == 'True' && c.reason == 'Activated')"
   - celExpr: "!old.status.active && !has(old.status.activePricing) && old.status.conditions.exists(c, c.type == 'Active' && c.status == 'False' && c.reason == 'Demoted' && c.message.startsWith('PriceBook prices/year-2031 is the active one: '))"
-  - celExpr: "old.status.conditions.exists(c, c.message.contains('both are annotated as active, and it is the younger one'))"
+  - celExpr: "old.status.conditions.exists(c, c.message.contains('both are annotated as active, and it is newer'))"
   - celExpr: "document.data['default.json'].contains('Pricebook from: year-2031')"
   - celExpr: "new.status.activePricing['CPU'] == '0.031'"
   - celExpr: "sold.status.resolvedPricing.meters[0].unitPriceMicros == 30000"

@@ -1,4 +1,4 @@
-# The younger one of two that are annotated wins, so it has to be younger.
+# The newer annotated PriceBook wins, so the creation timestamps must differ.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

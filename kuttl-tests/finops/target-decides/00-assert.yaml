@@ -1,4 +1,4 @@
-# Missing, of a kind that is missing, and named in part.
+# A missing target, an unknown kind and an incomplete reference.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:

@@ -1,5 +1,5 @@
-# One is told the whole name now. The other is edited to pay for itself: nobody
-# is asked about edits, so the gate objects; it goes on being billed.
+# Complete one reference and make the other a self-reference. Admission allows
+# updates, so the gate reports the error while billing continues.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 apply:

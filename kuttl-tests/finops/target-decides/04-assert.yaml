@@ -1,4 +1,4 @@
-# Long before anybody would look by the clock.
+# The watch detects the deletions well before the next poll.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 timeout: 120

@@ -1,4 +1,4 @@
-# A new one of that name changes nothing for who has ended.
+# Recreating the target does not reactivate the Subscription.
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: db, namespace: acme}

@@ -1,6 +1,5 @@
-# Where the multi-tenant operator runs OpenCost, its resource is patched: what the
-# provider option wants, nothing else, and OpenCost is restarted only if that
-# changed something.
+# The provider patches only the configured fields of the multi-tenant operator's
+# OpenCost resource, and restarts OpenCost only if they changed.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 apply:

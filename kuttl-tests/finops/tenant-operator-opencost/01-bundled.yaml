@@ -1,4 +1,4 @@
-# No OpenCost is there yet.
+# The OpenCost resource does not exist yet.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

@@ -1,4 +1,5 @@
-# Only the exact word switches custom pricing on, and who wrote another is told.
+# Only the exact value Pricebook enables custom pricing. Other values are
+# reported.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:

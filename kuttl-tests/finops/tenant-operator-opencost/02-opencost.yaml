@@ -9,5 +9,5 @@ commands:
       metadata: {namespace: opencost, name: opencost}
       spec: {opencost: {prometheus: {external: true}, cloudCost: {refreshRateHours: 6}}}
       EOF
-      # The next look is minutes away; any change of the spec brings it about.
+      # Change the spec to trigger a reconcile before the next poll.
       kubectl patch finopsprovider default --type=merge -p '{"spec":{"awsoptions":{"pricingModelSource":"pricebook"}}}'

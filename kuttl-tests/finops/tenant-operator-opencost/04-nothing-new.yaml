@@ -1,5 +1,5 @@
-# Outside the clouds there is nothing new to switch on, so nothing restarts; what
-# was switched on for the cloud stays, and is mentioned.
+# Switching to on-premises needs no patch or restart. The remaining cloud settings
+# are reported.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

@@ -1,14 +1,13 @@
-# Three are deleted: one that is active, one that has ended, one that never
-# began. Each stays until a charge run has settled it, and the one that was sold
-# for two periods until they have passed.
+# Delete an active, a deactivated and a pending Subscription. Each remains until a
+# charge run releases it, and one also waits for minPeriods of 2.
 #
-# This story needs hours to pass: "harness e2e" runs it, and moves the clock.
+# This test case advances the clock, so it needs "harness e2e".
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:
-  # The right to read targets comes first, as it does where targets are sold.
+  # Grant read access to the targets first.
   - script: |
-      kubectl apply -f "$STORY/../../fixtures/targets.yaml"
+      kubectl apply -f "$TEST_DIR/../../fixtures/targets.yaml"
       until kubectl auth can-i list configmaps -A --as=system:serviceaccount:finops-operator-system:finops-operator-controller-manager; do :; done
 apply:
   - ../../../examples/quickstart

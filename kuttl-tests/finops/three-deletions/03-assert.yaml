@@ -1,4 +1,4 @@
-# Its two periods end at twenty past ten.
+# minPeriods blocks release until 10:20.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:
@@ -10,5 +10,5 @@ resourceRefs:
   - {apiVersion: finops.stakater.com/v1alpha1, kind: Subscription, namespace: acme, name: ended, ref: ended}
 assertAll:
   - celExpr: "ended.status.conditions.exists(c, c.type == 'Deleting' && c.status == 'False' && c.reason == 'WaitingForCollectionJob')"
-  # It ended in its first hour, so it owes that one tick, which has not come yet.
+  # Deactivation in the first hour charges one tick in advance.
   - celExpr: "ended.status.costs[1].projected == 1000 && !has(ended.status.costs[1].current)"

@@ -1,4 +1,4 @@
-# … and owes one tick: the two that it had to stay for cost it nothing more.
+# Only one tick is charged: minPeriods adds no charges.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 commands:
@@ -11,7 +11,7 @@ commands:
          GROUP BY s.name" | tr '\n' ';')
       want='ended|1000|t;'
       test "$got" = "$want" || { printf 'want %s\ngot  %s\n' "$want" "$got"; exit 1; }
-  # Every final row is what it is computed as once more.
+  # Recomputing the final charges gives the stored amounts.
   - script: |
       export POSTGRES_CONNECTION_STRING="$DSN"
       "$PROVIDER" verify

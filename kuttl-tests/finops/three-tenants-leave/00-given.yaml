@@ -1,10 +1,8 @@
-# Three tenants buy in the middle of a month and leave. One has promised to stay
-# for four ticks, so its Subscription waits for them, and is not charged for the
-# time it waits. One pays by the month, goes at once, and its whole last month is
-# charged in advance. One pays by usage and waits for the measurements of its
-# last hour.
+# Delete three Subscriptions mid-month. One waits for minPeriods of 4 at no extra
+# charge. The monthly one is charged in advance and released immediately. The
+# metered one waits for its last hour to be collected.
 #
-# This story needs hours to pass: "harness e2e" runs it, and moves the clock.
+# This test case advances the clock, so it needs "harness e2e".
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 apply:

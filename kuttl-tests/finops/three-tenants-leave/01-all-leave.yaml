@@ -1,5 +1,4 @@
-# At half past nine all are deleted. At ten the charges come before the
-# measurements.
+# Delete all three at 09:30. At 10:00 the charge run precedes usage collection.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

@@ -1,5 +1,5 @@
-# Two are held: by their promise, and by an hour nobody has measured. Two ticks
-# are all that the first one owes, however long it waits.
+# minPeriods blocks one release, and missing usage blocks another. The first
+# Subscription is charged only two ticks.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:

@@ -1,4 +1,4 @@
-# Now the hour is measured.
+# Collect the last hour's usage.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

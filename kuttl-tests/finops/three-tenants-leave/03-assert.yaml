@@ -1,5 +1,5 @@
-# … and what they owe remains. The month is the part of March that was left, by
-# the fixed length of a month.
+# The charges remain. The monthly fee is prorated over the rest of March, using
+# the fixed month length.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 commands:
@@ -15,7 +15,7 @@ commands:
          GROUP BY s.name, c.charge_source ORDER BY s.name" | tr '\n' ';')
       want='monthly|subscription||t|31 23|t;promised|subscription|2000000|t|03 10|;usage|cpuHour||t|03 09|;'
       test "$got" = "$want" || { printf 'want %s\ngot  %s\n' "$want" "$got"; exit 1; }
-  # Every final row is what it is computed as once more.
+  # Recomputing the final charges gives the stored amounts.
   - script: |
       export POSTGRES_CONNECTION_STRING="$DSN"
       "$PROVIDER" verify

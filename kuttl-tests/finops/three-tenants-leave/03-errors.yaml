@@ -1,4 +1,4 @@
-# All are gone …
+# All Subscriptions are released.
 apiVersion: finops.stakater.com/v1alpha1
 kind: Subscription
 metadata: {namespace: acme}

@@ -1,6 +1,6 @@
-# Three suites of the same shape lose their first node. In one a node further
-# down covers the backup and outlives its parent; in one that node ends with its
-# parent, and the backup with it; in one a spare node covers them all.
+# Delete node-1 in three families. In the first, node-2 is orphaned and covers the
+# backup. In the second, node-2 is deactivated with its parent, so the backup is
+# too. In the third, a spare node covers every requirement.
 #
 #     suite-1
 #     ├── node-1
@@ -16,6 +16,6 @@ apply:
 commands:
   - script: |
       set -eu
-      for ns in outlived fallen spared; do sed "s/TENANT/$ns/" "$STORY/tree.yaml" | kubectl apply --field-manager=kubectl-kuttl -f -; done
-      kubectl apply -f "$STORY/spare.yaml"
+      for ns in outlived fallen spared; do sed "s/TENANT/$ns/" "$TEST_DIR/tree.yaml" | kubectl apply --field-manager=kubectl-kuttl -f -; done
+      kubectl apply -f "$TEST_DIR/spare.yaml"
       kubectl patch subscriptions.finops.stakater.com node-2 -n fallen --type=merge -p '{"spec":{"lifecycle":{"onParentDeactivate":"Deactivate"}}}'

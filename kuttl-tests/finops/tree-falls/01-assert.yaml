@@ -1,5 +1,4 @@
-# Which of two reasons a Subscription ends for depends on which it learns first;
-# that it ends does not.
+# The deactivation reason depends on reconcile order, but the outcome does not.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:
@@ -28,7 +27,7 @@ resourceRefs:
   - {apiVersion: finops.stakater.com/v1alpha1, kind: Subscription, namespace: spared, name: node-2, ref: snode2}
   - {apiVersion: finops.stakater.com/v1alpha1, kind: Subscription, namespace: spared, name: node-3, ref: snode3}
 assertAll:
-  # In the first suite the second node goes on, and covers the backup.
+  # First family: node-2 stays active and covers the backup.
   - celExpr: "onode1.status.conditions.exists(c, c.type == 'Ready' && c.status == 'False' && c.reason == 'ValidationSucceeded')"
   - celExpr: "onode1.status.conditions.exists(c, c.type == 'Active' && c.status == 'False' && c.reason == 'MarkedForDeletion')"
   - celExpr: "has(onode1.status.deactivatedAt)"
@@ -45,7 +44,7 @@ assertAll:
   - celExpr: "osuite1.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True' && c.reason == 'ActivationSucceeded')"
   - celExpr: "osuite1.status.conditions.exists(c, c.type == 'Active' && c.status == 'True' && c.reason == 'ActivationSucceeded')"
   - celExpr: "!has(osuite1.status.deactivatedAt)"
-  # In the second it ends with its parent.
+  # Second family: node-2 is deactivated with its parent.
   - celExpr: "faudit1.status.conditions.exists(c, c.type == 'Ready' && c.status == 'False' && c.reason == 'ValidationSucceeded')"
   - celExpr: "faudit1.status.conditions.exists(c, c.type == 'Active' && c.status == 'False' && c.reason == 'CompatibilityRequirementNotMet')"
   - celExpr: "has(faudit1.status.deactivatedAt)"
@@ -59,7 +58,7 @@ assertAll:
   - celExpr: "fsuite1.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True' && c.reason == 'ActivationSucceeded')"
   - celExpr: "fsuite1.status.conditions.exists(c, c.type == 'Active' && c.status == 'True' && c.reason == 'ActivationSucceeded')"
   - celExpr: "!has(fsuite1.status.deactivatedAt)"
-  # In the third nothing else ends.
+  # Third family: all other Subscriptions stay active.
   - celExpr: "snode1.status.conditions.exists(c, c.type == 'Ready' && c.status == 'False' && c.reason == 'ValidationSucceeded')"
   - celExpr: "snode1.status.conditions.exists(c, c.type == 'Active' && c.status == 'False' && c.reason == 'MarkedForDeletion')"
   - celExpr: "has(snode1.status.deactivatedAt)"

@@ -1,4 +1,4 @@
-# Now it goes as in the first.
+# Without the spare, the third family behaves like the first.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:

@@ -1,6 +1,6 @@
-# A rate that is no amount is refused at admission where a pattern can tell. One
-# that is too large makes the book unready: it stays in force, OpenCost keeps its
-# last good document, and the book says so, until the rate is mended.
+# Admission rejects malformed rates. A rate that is too large makes the PriceBook
+# not ready until fixed. It stays active, and OpenCost keeps the last valid
+# document.
 apiVersion: v1
 kind: Namespace
 metadata: {name: prices}

@@ -8,5 +8,5 @@ commands:
           echo "rate $rate was accepted"
           exit 1
         fi
-        case $out in *spec.rates.cpuHour*) ;; *) echo "rate $rate was refused for another reason: $out"; exit 1 ;; esac
+        case $out in *spec.rates.cpuHour*) ;; *) echo "rate $rate rejected for an unexpected reason: $out"; exit 1 ;; esac
       done

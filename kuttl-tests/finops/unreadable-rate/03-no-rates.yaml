@@ -1,4 +1,4 @@
-# No rates at all are wrong as well; an empty block is a choice.
+# Omitting rates is an error, whereas an empty object is valid.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

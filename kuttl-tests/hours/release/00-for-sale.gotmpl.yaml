@@ -1,9 +1,8 @@
-# A Subscription is cancelled, and let go once the hour of its end is over and a run
-# has charged it.
+# A deleted Subscription is released once its last hour has ended and been
+# charged.
 #
-# The hour passes at once, for everybody in the cluster: whatever else is subscribed
-# to there is charged for it too. On a cluster whose bills matter wait for the hour
-# instead.
+# This test advances the hour for the whole cluster, so other Subscriptions are
+# charged too. On a cluster with real billing, wait for the hour instead.
 apiVersion: finops.stakater.com/v1alpha1
 kind: Offering
 metadata: {name: seat, namespace: {{ .Namespace }}}
@@ -17,7 +16,7 @@ metadata: {name: seat, namespace: {{ .Namespace }}}
 spec:
   offeringRef: {name: seat, namespace: {{ .Namespace }}}
 ---
-# Somebody has to charge. In a cluster in which somebody does, this is one more.
+# Release needs a charge collector. This one runs alongside any existing ones.
 apiVersion: finops.stakater.com/v1alpha1
 kind: CostJob
 metadata: {name: stories-charges, namespace: finops-operator-system}

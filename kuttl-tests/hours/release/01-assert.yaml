@@ -1,4 +1,4 @@
-# A run of the hour in progress does not settle it.
+# A run during the last hour does not finalize it.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:
@@ -7,4 +7,4 @@ collectors:
   - type: command
     command: tail -n 60 ${LOGS}/controller.log
 commands:
-  - script: . "$ASSERTIONS"; ended seat MarkedForDeletion && settling seat
+  - script: . "$ASSERTIONS"; deactivated seat MarkedForDeletion && awaiting_release seat

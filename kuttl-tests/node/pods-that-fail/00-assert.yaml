@@ -1,4 +1,4 @@
-# No pod starts, and the runs cannot say so themselves.
+# No pod starts, so the collectors cannot report the failure themselves.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:

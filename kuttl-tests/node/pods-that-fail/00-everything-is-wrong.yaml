@@ -1,9 +1,8 @@
-# Pods fail in three ways: there is no image, OpenCost is down, the database's
-# address is wrong. Each shows where a user looks, on the CostJob, and what failed
-# recovers by itself once it can.
+# Collector pods fail on a missing image, an OpenCost outage and a wrong database
+# address. The CostJob reports each failure and recovers once it is fixed.
 #
-# The controller's clock is ten minutes ahead, so that it need not wait to find a run
-# silent.
+# The controller's clock is ten minutes ahead, so it detects overdue runs
+# immediately.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

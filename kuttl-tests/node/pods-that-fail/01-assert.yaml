@@ -1,5 +1,4 @@
-# They run, and say what is wrong. No message shows a password or a whole address
-# of the database.
+# The pods report their errors without exposing a password or connection string.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:

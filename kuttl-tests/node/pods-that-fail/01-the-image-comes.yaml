@@ -1,4 +1,4 @@
-# The same pods start, without anybody's help.
+# The pending pods start once the image is available.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

@@ -1,4 +1,4 @@
-# The controller makes the Secret anew, and hands on the right address of OpenCost.
+# The controller recreates the Secret and propagates the correct OpenCost address.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

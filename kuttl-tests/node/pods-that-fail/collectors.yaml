@@ -1,4 +1,4 @@
-# They give up soon.
+# Short timeouts make the collectors fail quickly.
 apiVersion: finops.stakater.com/v1alpha1
 kind: CostJob
 metadata:

@@ -1,9 +1,8 @@
-# Nobody helps: CronJobs fire, pods collect and charge, and what a tenant has
-# deleted is settled and let go by a scheduled run.
+# Scheduled CronJobs collect usage, charge it and release a deleted Subscription
+# without help from the harness.
 #
-# An hour has to be over before it is settled. So business time is an hour back until
-# the tenant has left: what is activated and ended now lies in an hour that is over
-# when time is the machine's again.
+# Only a completed hour can be finalized, so the clock runs an hour behind until
+# the Subscription is deleted.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

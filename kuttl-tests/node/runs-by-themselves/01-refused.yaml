@@ -1,12 +1,12 @@
-# Meanwhile: the API server reaches the webhooks in the controller's pod, and
-# metrics are for those who may read them.
+# The API server reaches the webhooks in the controller pod, and metrics require
+# authorization.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:
   - script: |
       set -eu
-      if said=$(kubectl delete offerings.finops.stakater.com managed-web -n catalogue --wait=false 2>&1); then echo "accepted"; exit 1; fi
-      case "$said" in *DependentSubscriptionsExist*) ;; *) echo "$said"; exit 1 ;; esac
+      if output=$(kubectl delete offerings.finops.stakater.com managed-web -n catalogue --wait=false 2>&1); then echo "accepted"; exit 1; fi
+      case "$output" in *DependentSubscriptionsExist*) ;; *) echo "$output"; exit 1 ;; esac
       kubectl create serviceaccount prometheus -n acme
       pod=$(kubectl get pods -n finops-operator-system -l control-plane=controller-manager -o jsonpath='{.items[0].status.podIP}')
       answers() {
@@ -19,6 +19,6 @@ commands:
       token=$(kubectl create token prometheus -n acme)
       answers 403 --token="$token"
       kubectl create clusterrolebinding prometheus --clusterrole=finops-operator-metrics-reader --serviceaccount=acme:prometheus
-      token=$(kubectl create token prometheus -n acme) # What was said of the other token is remembered for a while.
+      token=$(kubectl create token prometheus -n acme) # The result for the previous token is cached.
       answers 200 --token="$token"
       "$HARNESS" get --token="$token" "https://$pod:8443/metrics" | grep -q '^finops_subscriptions{state="active"} 2'

@@ -1,4 +1,4 @@
-# It has ended in the hour that will be over.
+# The deactivation time is in the previous wall-clock hour.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:

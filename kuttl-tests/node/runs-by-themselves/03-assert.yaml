@@ -1,4 +1,4 @@
-# At full minutes the pods have run, by themselves, in both modes.
+# Both collectors have run on schedule.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:
@@ -19,7 +19,7 @@ assertAll:
   - celExpr: "charging.status.lastExecutionStatus == 'Success'"
   - celExpr: "parent.status.conditions.exists(c, c.type == 'CostsResolved' && c.status == 'True')"
 ---
-# Each as the account that its CostJob names, with no more than that.
+# Each pod uses the ServiceAccount named by its CostJob.
 apiVersion: v1
 kind: Pod
 metadata:

@@ -1,4 +1,4 @@
-# Time is the machine's from here on, and nothing else is done.
+# Remove the clock offset and wait for scheduled runs.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

@@ -1,4 +1,4 @@
-# … and what it owes remains, and is final.
+# The released Subscription's charges remain and are final.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:

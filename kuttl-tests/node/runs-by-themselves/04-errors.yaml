@@ -1,4 +1,4 @@
-# A run has let it go …
+# A scheduled run has released the Subscription.
 apiVersion: finops.stakater.com/v1alpha1
 kind: Subscription
 metadata: {name: acme-web, namespace: acme}

@@ -12,9 +12,9 @@ commands:
       echo "$pod"
       [ "$pod" = "provider-finops True" ]
       [ "$(kubectl get pods -n crossplane-system -l pkg.crossplane.io/provider=provider-finops -o 'jsonpath={.items[*].spec.imagePullSecrets[*].name}')" = registry ]
-      # It holds the lease, in Crossplane's namespace.
+      # The controller holds the Lease in Crossplane's namespace.
       kubectl get leases -n crossplane-system provider-finops.finops.stakater.com
-      # The webhooks answer with the certificate that Crossplane made.
+      # The webhooks serve the certificate issued by Crossplane.
       kubectl create --dry-run=server -f - <<Y 2>&1 | grep -q CircularDependencyDetected
       apiVersion: finops.stakater.com/v1alpha1
       kind: Subscription

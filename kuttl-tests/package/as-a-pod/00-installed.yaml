@@ -1,16 +1,15 @@
-# Crossplane starts the package as a pod, with the account, the rights and the
-# Secrets of examples/crossplane, and nothing else. Only where a node runs pods:
-# make e2e-node SUITE=as-a-pod.
+# Crossplane runs the package as a pod with only the ServiceAccount, RBAC and
+# Secrets of examples/crossplane. Needs a node: make e2e-node SUITE=as-a-pod.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:
   - script: |
       set -e
-      cd "$STORY/../../../examples/crossplane"
+      cd "$TEST_DIR/../../../examples/crossplane"
       here() { sed -e "s#registry.example.org/.*:v0.1.0#$PACKAGE#" -e "s#postgres://[^ ]*#\"$DSN\"#" -e "s#http://opencost.opencost:9003#$OPENCOST#" "$@"; }
       here credentials.yaml | kubectl apply -f -
       kubectl apply -k access
-      # As with a registry that asks who is there; this one does not.
+      # Configure a pull Secret, although the test registry needs none.
       kubectl create secret docker-registry registry -n crossplane-system --docker-server=127.0.0.1:5000 --docker-username=someone --docker-password=something
       here runtime.yaml provider.yaml | sed -e 's/^apiVersion: pkg/---\n&/' -e 's/^  package: .*/&\n  packagePullSecrets: [{name: registry}]/' \
         -e "s/value: \"\[\]\"/value: '[{\"name\":\"registry\"}]'/" | kubectl apply -f -

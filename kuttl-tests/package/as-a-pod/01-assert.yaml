@@ -8,7 +8,7 @@ collectors:
 commands:
   - script: |
       set -e
-      # The collectors' pods are the package's image too.
+      # Collector pods also use the package image.
       [ "$(kubectl get cronjobs -n finops-operator-system allocations-hourly-cronjob -o 'jsonpath={.spec.jobTemplate.spec.template.spec.imagePullSecrets[*].name}')" = registry ]
       [ "$(kubectl get costjobs.finops.stakater.com -n finops-operator-system allocations-hourly -o 'jsonpath={.status.lastExecutionStatus}')" = Success ]
       [ "$("$PSQL" "$DSN" -Atc "SELECT count(*) > 0 FROM provider_allocations")" = t ]

@@ -15,17 +15,17 @@ commands:
       now=$(kubectl get providers.pkg.crossplane.io provider-finops -o 'jsonpath={.status.currentRevision}')
       is "old revision" Inactive "$(kubectl get providerrevisions.pkg.crossplane.io "$(cat "$LOGS/revision")" -o 'jsonpath={.spec.desiredState}')"
       is "controller's pods" "$now True" "$(kubectl get pods -n crossplane-system -l pkg.crossplane.io/provider=provider-finops -o 'jsonpath={.items[*].metadata.labels.pkg\.crossplane\.io/revision} {.items[*].status.conditions[?(@.type=="Ready")].status}')"
-      # Nothing was bound anew, nor ended.
+      # No Subscription was activated again or deactivated.
       kubectl get subscriptions.finops.stakater.com -A -o 'jsonpath={range .items[*]}{.metadata.uid} {.status.activatedAt}{"\n"}{end}' | sort | diff "$LOGS/before" -
       for condition in Ready Active Synced; do
         kubectl wait --for=condition=$condition subscriptions.finops.stakater.com --all -A --timeout=1s
       done
-      # The run that was under way has stored its hour, all of it.
+      # The in-flight run stored its complete hour.
       is "hours" t "$("$PSQL" "$DSN" -Atc "SELECT count(DISTINCT hour) >= 2 FROM provider_allocations")"
       for job in allocations-hourly charges-hourly; do
         is $job Success "$(kubectl get costjobs.finops.stakater.com -n finops-operator-system $job -o 'jsonpath={.status.lastExecutionStatus}')"
       done
-      # The webhooks are the new pod's.
+      # The new pod serves the webhooks.
       kubectl create --dry-run=server -f - <<Y 2>&1 | grep -q CircularDependencyDetected
       apiVersion: finops.stakater.com/v1alpha1
       kind: Subscription

@@ -1,17 +1,16 @@
-# The package is upgraded while objects live and a collector's pod is at work.
-# Before, the schema is already the next release's. A trigger has the collector wait
-# at its first row until the new controller is there.
+# Upgrade the package during a collector run, with the schema already migrated. A
+# trigger blocks the collector at its first row until the new controller is up.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:
   - script: |
       set -e
-      cd "$STORY/../../../examples/crossplane"
+      cd "$TEST_DIR/../../../examples/crossplane"
       sql() { "$PSQL" "$DSN" -XAtqv ON_ERROR_STOP=1 "$@"; }
       next=${PACKAGE%:*}:v0.2.0
       kubectl get subscriptions.finops.stakater.com -A -o 'jsonpath={range .items[*]}{.metadata.uid} {.status.activatedAt}{"\n"}{end}' | sort > "$LOGS/before"
-      was=$(kubectl get providers.pkg.crossplane.io provider-finops -o 'jsonpath={.status.currentRevision}')
-      echo "$was" > "$LOGS/revision"
+      previous=$(kubectl get providers.pkg.crossplane.io provider-finops -o 'jsonpath={.status.currentRevision}')
+      echo "$previous" > "$LOGS/revision"
 
       sql <<S
       UPDATE finops_schema_migrations SET version = version + 1;
@@ -25,7 +24,7 @@ commands:
       CREATE TRIGGER wait_here BEFORE INSERT ON provider_allocations FOR EACH ROW EXECUTE FUNCTION wait_here();
       S
       mkfifo "$LOGS/holder"
-      sql < "$LOGS/holder" > "$LOGS/held" & # It ends, and the lock with it, when nobody has its input open.
+      sql < "$LOGS/holder" > "$LOGS/held" & # Closing its input ends the session and frees the lock.
       exec 3> "$LOGS/holder"
       echo "SELECT 'held' FROM pg_advisory_lock(708);" >&3
       until grep -q held "$LOGS/held"; do :; done
@@ -38,22 +37,22 @@ commands:
       running() { kubectl get pods -n finops-operator-system --field-selector=status.phase=Running -o 'jsonpath={.items[*].spec.containers[0].image}'; }
       [ "$(running)" = "$PACKAGE" ]
 
-      # The new revision knows the schema. (It is this release again, for which the
-      # version goes back; the columns stay.)
+      # The new revision is the same binary, so reset the schema version. The added
+      # columns remain.
       sql -c "UPDATE finops_schema_migrations SET version = version - 1"
       sed -e "s#registry.example.org/.*:v0.1.0#$next#" runtime.yaml provider.yaml | sed 's/^apiVersion: pkg/---\n&/' | kubectl apply -f -
-      until now=$(kubectl get providers.pkg.crossplane.io provider-finops -o 'jsonpath={.status.currentRevision}'); [ "$now" != "$was" ]; do :; done
+      until now=$(kubectl get providers.pkg.crossplane.io provider-finops -o 'jsonpath={.status.currentRevision}'); [ "$now" != "$previous" ]; do :; done
       kubectl wait --for=create "deployment/$now" -n crossplane-system --timeout=120s
       kubectl rollout status "deployment/$now" -n crossplane-system --timeout=180s
       kubectl wait --for=condition=Healthy providers.pkg.crossplane.io/provider-finops --timeout=120s
       kubectl wait --for=jsonpath='{.spec.jobTemplate.spec.template.spec.containers[0].image}'="$next" cronjobs/allocations-hourly-cronjob -n finops-operator-system --timeout=120s
 
-      # The old collector is still at it, and comes to its end.
+      # The old collector is still running and completes.
       [ "$(running)" = "$PACKAGE" ]
-      echo "SELECT pg_advisory_unlock(708); DROP TRIGGER wait_here ON provider_allocations;" >&3 # That waits for the run.
+      echo "SELECT pg_advisory_unlock(708); DROP TRIGGER wait_here ON provider_allocations;" >&3 # Blocks until the run commits.
       exec 3>&-
       wait $run || { cat "$LOGS/old-run"; exit 1; }
       wait
-      # The next one is the new image's.
+      # The next run uses the new image.
       "$HARNESS" costjob finops-operator-system/charges-hourly
     timeout: 600

@@ -1,6 +1,5 @@
-# The package's certificate is replaced while the controller runs, as when its
-# Secret is gone: the controller serves the new one without a restart, and
-# Crossplane tells the API server to trust it when it next looks at the revision.
+# The controller serves a replaced certificate without a restart. Crossplane
+# updates the caBundle when it next reconciles the revision.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

@@ -7,7 +7,7 @@ commands:
   - script: |
       set -e
       [ "$(kubectl get validatingwebhookconfigurations crossplane-provider-provider-finops -o 'jsonpath={.webhooks[0].clientConfig.caBundle}')" != "$(cat "$LOGS/trusted")" ]
-      said=$(kubectl create --dry-run=server -f - <<Y 2>&1 || true
+      output=$(kubectl create --dry-run=server -f - <<Y 2>&1 || true
       apiVersion: finops.stakater.com/v1alpha1
       kind: Subscription
       metadata: {namespace: default, name: itself}
@@ -16,6 +16,6 @@ commands:
         parent: {subscriptionRef: {namespace: default, name: itself}}
       Y
       )
-      echo "$said"
-      case $said in *CircularDependencyDetected*) ;; *) exit 1 ;; esac
+      echo "$output"
+      case $output in *CircularDependencyDetected*) ;; *) exit 1 ;; esac
       [ "$(grep -c '"starting manager"' "$LOGS/controller.log")" = "$(cat "$LOGS/starts")" ]

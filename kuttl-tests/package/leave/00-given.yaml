@@ -1,10 +1,10 @@
-# Contracts end first, then the package goes: nothing is stranded.
+# Deleting Subscriptions before uninstalling the package leaves no stuck objects.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:
   - script: |
       set -e
-      cd "$STORY/../../../examples/quickstart"
+      cd "$TEST_DIR/../../../examples/quickstart"
       kubectl apply -f 00-namespaces.yaml -f 10-provider.yaml -f 20-pricebook.yaml
       kubectl apply -f 30-offerings.yaml -f 40-subscriptions.yaml -f 50-costjobs.yaml
       kubectl wait --for=condition=Ready subscriptions.finops.stakater.com --all -A --timeout=240s

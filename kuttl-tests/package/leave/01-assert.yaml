@@ -8,5 +8,5 @@ commands:
       set -e
       [ -z "$(kubectl get crd,validatingwebhookconfigurations,managedresourcedefinitions -o name | grep finops)" ]
       [ -z "$(kubectl get cronjobs -A -o name)" ]
-      # Both contracts have an end, and both last hours are charged.
+      # Both Subscriptions are deactivated, and their last hours are charged.
       [ "$("$PSQL" "$DSN" -Atc "SELECT count(DISTINCT subscription_uid) FROM subscription_charges WHERE finalized")" = 2 ]

@@ -1,5 +1,5 @@
-# The package is installed and healthy while none of its kinds is there. Each part
-# of the controller starts when its kinds are activated, whatever the others do.
+# The package is healthy before any of its CRDs exist. Each controller starts
+# independently when its kinds are activated.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

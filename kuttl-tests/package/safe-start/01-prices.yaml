@@ -1,4 +1,4 @@
-# Prices work without anything to sell.
+# PriceBooks work without the Offering and Subscription CRDs.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

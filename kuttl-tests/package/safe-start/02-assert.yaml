@@ -17,5 +17,5 @@ commands:
         offeringRef: {namespace: prices, name: small}
         parent: {subscriptionRef: {namespace: prices, name: itself}}
       Y
-      # It is one process that has waited: it was never started again.
+      # The provider process did not restart.
       [ $(grep -c '"msg":"starting manager"' "$LOGS/controller.log") = 1 ]

@@ -1,5 +1,4 @@
-# The rest is activated while the controller runs: it sells, and the webhooks
-# answer.
+# Activating the remaining kinds starts their controllers and webhooks.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:
@@ -16,7 +15,7 @@ commands:
         kubectl wait --for=condition=Established crd/$kind.finops.stakater.com --timeout=240s
       done
   - script: |
-      # Until the controllers are set up, the webhooks refuse what they cannot judge.
+      # The webhooks reject requests until the controllers are set up.
       for i in $(seq 1000); do
         kubectl apply -f - <<Y && exit 0
       apiVersion: finops.stakater.com/v1alpha1

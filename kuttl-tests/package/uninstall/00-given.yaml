@@ -1,12 +1,11 @@
-# The package is removed while objects live: Crossplane deletes its kinds, and
-# with them every object. What was billed stays; who is bound waits to be settled,
-# and is, once the package is back.
+# Uninstalling the package deletes its CRDs and all their objects. Stored charges
+# remain, and Subscriptions keep their finalizers until it is reinstalled.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:
   - script: |
       set -e
-      cd "$STORY/../../../examples/quickstart"
+      cd "$TEST_DIR/../../../examples/quickstart"
       kubectl apply -f 00-namespaces.yaml -f 10-provider.yaml -f 20-pricebook.yaml
       kubectl apply -f 30-offerings.yaml -f 40-subscriptions.yaml -f 50-costjobs.yaml
       kubectl wait --for=condition=Ready subscriptions.finops.stakater.com --all -A --timeout=240s

@@ -10,11 +10,11 @@ collectors:
 commands:
   - script: |
       set -e
-      # All are settled and gone, and their kinds are there anew.
+      # All Subscriptions are released, and the CRDs are recreated.
       [ -z "$(kubectl get subscriptions.finops.stakater.com,offerings.finops.stakater.com -A -o name)" ]
       [ -z "$(kubectl get crd -o 'jsonpath={range .items[*]}{.metadata.deletionTimestamp}{end}')" ]
       [ "$(kubectl get crd -o name | grep -c finops)" = 5 ]
-      # What was billed before is as it was, and more was.
+      # Earlier charges are unchanged, and new ones were added.
       "$PSQL" "$DSN" -Atc "SELECT subscription_uid, window_start, charge_source, amount_micros FROM subscription_charges WHERE finalized ORDER BY 1, 2, 3" > "$LOGS/after"
       [ -z "$(comm -23 "$LOGS/charges" "$LOGS/after")" ]
       [ "$(wc -l < "$LOGS/after")" -gt "$(wc -l < "$LOGS/charges")" ]

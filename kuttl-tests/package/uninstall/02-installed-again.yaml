@@ -14,7 +14,7 @@ commands:
         kubectl wait --for=create crd/$kind.finops.stakater.com --timeout=240s
         kubectl wait --for=condition=Established crd/$kind.finops.stakater.com --timeout=240s
       done
-      cd "$STORY/../../../examples/quickstart"
+      cd "$TEST_DIR/../../../examples/quickstart"
       kubectl apply -f 20-pricebook.yaml -f 50-costjobs.yaml
       kubectl wait --for=jsonpath='{.status.deactivatedAt}' subscriptions.finops.stakater.com --all -A --timeout=240s
       "$HARNESS" next-hour

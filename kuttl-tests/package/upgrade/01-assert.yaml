@@ -11,6 +11,6 @@ commands:
         echo "$job: $status"
         case $status in "2031-03-03T10:00:"*" Success") ;; *) exit 1 ;; esac
       done
-      # The controller of this release touches nothing meanwhile, and says why.
-      grep -q "and this release knows" "$LOGS/controller.log"
+      # The old controller changes nothing and reports the newer schema.
+      grep -q "and this release supports up to" "$LOGS/controller.log"
       [ "$("$PSQL" "$DSN" -Atc "SELECT count(DISTINCT window_start) FROM subscription_charges WHERE finalized")" -ge 1 ]

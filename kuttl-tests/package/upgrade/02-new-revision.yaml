@@ -1,5 +1,5 @@
-# The new revision's controller knows that schema. (It is this release's again,
-# for which the version goes back; the columns stay.)
+# The new revision is the same binary, so reset the schema version. The added
+# columns remain.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

@@ -8,16 +8,17 @@ collectors:
     command: kubectl get tenants.platform.example.org -A -o yaml
 commands:
   - script: |
-      . "$STORY/../tenant.sh"
+      . "$TEST_DIR/../tenant.sh"
       set -e
       for team in one two three four five six; do
         at "$team"
-        # Nobody is there to release them; who had not ended goes on to be owed.
+        # Without the provider, nothing is released and active Subscriptions remain
+        # billable.
         for one in acme-standard acme-standard-backup; do
           is "$team, $one" subscriptions.finops.stakater.com/finalizer "$(subscription "$one" '{.metadata.finalizers[*]}')"
           case $team in
             one | two) expect "$one" "!deactivatedAt=;" ;;
-            six) ;; # Whoever was faster.
+            six) ;; # Depends on which deletion won the race.
             *) is "$team, $one" "" "$(subscription "$one" '{.status.deactivatedAt}')" ;;
           esac
         done

@@ -3,7 +3,7 @@ kind: TestStep
 commands:
   - script: |
       set -eu
-      . "$STORY/../tenant.sh"
+      . "$TEST_DIR/../tenant.sh"
       kubectl get $SUBSCRIPTIONS -A -o 'jsonpath={range .items[*]}{.metadata.uid}{"\n"}{end}' | sort > "$LOGS/uids"
       # One: Tenant, package, namespace. Two: namespace, package.
       kubectl delete $TENANTS acme -n one --wait=false
@@ -11,7 +11,7 @@ commands:
       for team in one two; do
         kubectl wait --for=jsonpath='{.status.deactivatedAt}' $SUBSCRIPTIONS --all -n "$team" --timeout=120s
       done
-      # Six: everything in one go.
+      # Six: all three concurrently.
       kubectl delete $TENANTS/acme namespace/six providers.pkg.crossplane.io/provider-finops -n six --wait=false
       kubectl wait --for=delete providers.pkg.crossplane.io/provider-finops --timeout=120s
       kubectl wait --for=jsonpath='{.metadata.deletionTimestamp}' $SUBSCRIPTIONS --all -A --timeout=120s

@@ -3,7 +3,7 @@ kind: TestStep
 commands:
   - script: |
       set -eu
-      . "$STORY/../tenant.sh"
+      . "$TEST_DIR/../tenant.sh"
       kubectl apply -f - <<Y
       apiVersion: pkg.crossplane.io/v1
       kind: Provider
@@ -15,23 +15,23 @@ commands:
         kubectl wait --for=create crd/$kind.finops.stakater.com --timeout=120s
         kubectl wait --for=condition=Established crd/$kind.finops.stakater.com --timeout=120s
       done
-      cd "$STORY/../../../examples/quickstart"
+      cd "$TEST_DIR/../../../examples/quickstart"
       kubectl apply -f 20-pricebook.yaml -f 50-costjobs.yaml
       kubectl wait --for=jsonpath='{.status.deactivatedAt}' $SUBSCRIPTIONS --all -A --timeout=120s
       settle
-      # Five's Tenant orders again. If its Offerings are still on their way out, these new
-      # contracts hold on to them: they go when it does.
+      # Tenant five recreates its Subscriptions. They block the deletion of any
+      # terminating Offerings until that Tenant is deleted.
       at five
       for one in acme-standard acme-standard-backup; do
         until now=$(subscription $one '{.metadata.uid}' 2>/dev/null) && [ -n "$now" ] && ! grep -q "$now" "$LOGS/uids"; do :; done
         kubectl wait --for=jsonpath='{.status.ready}' $SUBSCRIPTIONS/$one -n five --timeout=120s
       done
       kubectl delete $TENANTS acme -n five --timeout=120s
-      for one in acme-standard acme-standard-backup; do # It has an end, or was never billed and goes at once.
+      for one in acme-standard acme-standard-backup; do # Each is deactivated, or removed if it never activated.
         until now=$(subscription $one '{.metadata.uid} {.status.deactivatedAt}' 2>&1) && [ "${now#* }" != "" ] || [ "${now%NotFound*}" != "$now" ]; do :; done
       done
       settle
-      # Then their kinds are there anew, and what is sold can be applied again.
+      # Reapply the Offerings once the CRDs are recreated.
       for team in one two three four six; do
         kubectl wait --for=delete "namespace/$team" --timeout=120s
       done

@@ -7,8 +7,8 @@ commands:
       kubectl delete tenants.platform.example.org acme -n four
       kubectl wait --for=jsonpath='{.metadata.deletionTimestamp}' subscriptions.finops.stakater.com --all -n four --timeout=90s
       printf '{"apiVersion":"platform.example.org/v1","kind":"Tenant","metadata":{"name":"acme","namespace":"four"},"spec":{"team":"four","plan":"standard","addOns":{"backup":true}}}' | kubectl apply -f -
-      # The garbage collector has just shown that it knows Subscriptions. One that does not know
-      # them yet, because their definition is new, lets go of a Tenant without waiting for any.
+      # The garbage collector has now discovered the Subscription CRD. Before that,
+      # foreground deletion would not wait for Subscriptions.
       kubectl delete tenants.platform.example.org acme -n one --wait=false
       kubectl delete tenants.platform.example.org acme -n two --cascade=foreground --wait=false
       kubectl delete namespace three --wait=false

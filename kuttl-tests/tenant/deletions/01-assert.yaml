@@ -8,7 +8,7 @@ collectors:
     command: tail -n 60 ${LOGS}/controller.log
 commands:
   - script: |
-      . "$STORY/../tenant.sh"
+      . "$TEST_DIR/../tenant.sh"
       set -e
       for team in one two three four; do
         at "$team"
@@ -16,11 +16,10 @@ commands:
           expect "$one" "Active=False/MarkedForDeletion;" "Deleting=False/WaitingForCollectionJob;" "!deactivatedAt=;"
         done
       done
-      # Who was made anew waits.
+      # The recreated Tenant waits for the old Subscriptions to be released.
       unready acme
       shows acme plan Active=False/MarkedForDeletion
-      # The Tenant itself is gone where nobody has asked it to wait, and where it has been
-      # asked to it waits.
+      # Only foreground deletion keeps the Tenant until then.
       at one
       gone $TENANTS acme
       at two

@@ -8,20 +8,20 @@ collectors:
     command: tail -n 60 ${LOGS}/controller.log
 commands:
   - script: |
-      . "$STORY/../tenant.sh"
+      . "$TEST_DIR/../tenant.sh"
       set -e
       for team in one two; do
         at "$team"
         gone $TENANTS acme
         composed acme
       done
-      # A new contract, for what the new one orders.
+      # The recreated Tenant has a new Subscription.
       at four
       ready acme
       composed acme acme-standard acme-standard-backup
       kubectl get $SUBSCRIPTIONS -n four -o 'jsonpath={range .items[*]}{.metadata.uid}{"\n"}{end}' | grep -Fxf "$LOGS/old" && exit 1
       is "namespace three" "" "$(kubectl get namespace three --ignore-not-found -o name)"
-      # What they owe remains: a plan and a backup and an audit trail each.
+      # Each Tenant's plan, backup and audit charges remain.
       is charges "four 3;one 3;three 3;two 3;" "$("$PSQL" "$DSN" -XAtq -F' ' -c "
         SELECT s.namespace, count(DISTINCT s.name) FROM subscription_charges c
           JOIN subscriptions s ON s.cluster_id = c.cluster_id AND s.id = c.subscription_version_id

@@ -1,14 +1,13 @@
-# What goes wrong around a Tenant: a function is down, the one without which
-# everything would be everybody's; the provider is restarted while things are
-# made, a new revision takes over, its plan is withdrawn.
+# Tenants are billed correctly through a filter function outage, a provider
+# restart, a new revision and the removal of a plan.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:
   - script: |
-      . "$STORY/../prepare.sh"
+      . "$TEST_DIR/../prepare.sh"
       kubectl apply -f tenant/tenant.yaml
       kubectl wait tenants.platform.example.org/acme -n shop --for=condition=Ready --timeout=60s
       "$HARNESS" function function-cel-filter down
-      . "$STORY/../tenant.sh"; at shop
+      . "$TEST_DIR/../tenant.sh"; at shop
       order acme "{addOns: {backup: true, web: true}}"
     timeout: 180

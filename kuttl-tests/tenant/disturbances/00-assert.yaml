@@ -8,9 +8,9 @@ collectors:
     command: tail -n 60 ${LOGS}/controller.log
 commands:
   - script: |
-      . "$STORY/../tenant.sh"
+      . "$TEST_DIR/../tenant.sh"
       set -e
       at shop
-      # Nothing new is composed; what is there is billed.
+      # Nothing new is composed, and existing Subscriptions are still billed.
       composed acme acme-standard
       billed acme-standard

@@ -8,8 +8,8 @@ collectors:
     command: tail -n 60 ${LOGS}/controller.log
 commands:
   - script: |
-      . "$STORY/../tenant.sh"
+      . "$TEST_DIR/../tenant.sh"
       set -e
       at shop
       billed acme-standard-backup
-      held acme-standard-web TargetNotFound
+      pending acme-standard-web TargetNotFound

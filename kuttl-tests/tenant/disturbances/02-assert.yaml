@@ -8,7 +8,7 @@ collectors:
     command: tail -n 60 ${LOGS}/controller.log
 commands:
   - script: |
-      . "$STORY/../tenant.sh"
+      . "$TEST_DIR/../tenant.sh"
       set -e
       for n in 1 2 3 4 5 6; do
         at "team-$n"
@@ -19,5 +19,5 @@ commands:
           is annotations "" "$(subscription "$one" '{.metadata.annotations.crossplane\.io/external-create-pending}')"
         done
       done
-      # One version of each was recorded, so nothing was made twice.
+      # Each Subscription has one recorded version, so none was created twice.
       is recorded 18 "$("$PSQL" "$DSN" -XAtq -c "SELECT count(DISTINCT uid) FROM subscriptions WHERE namespace LIKE 'team-%'")"

@@ -2,6 +2,6 @@ apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:
   - script: |
-      # By whoever owns the Composition: all that were on the plan lose it.
+      # Removing a plan from the Composition affects every Tenant on it.
       kubectl patch compositions.apiextensions.crossplane.io tenant --type=json -p '[{"op":"remove","path":"/spec/pipeline/0/input/resources/0"}]'
     timeout: 60

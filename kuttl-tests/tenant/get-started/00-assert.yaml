@@ -1,4 +1,4 @@
-# What the page says that its reader sees.
+# Check the output that the guide shows.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:
@@ -14,12 +14,12 @@ commands:
       seen '^acme +platform-standard +ActivationSucceeded +True +True +tenant +'
       seen '^acme-standard +True +True '
       seen '^acme +platform-standard +ActivationSucceeded +ActivationSucceeded +ActivationSucceeded +True +True +tenant '
-      # Two hours of the clock, the first of them in part: 0.05 and 0.02 each, and the plan.
+      # Two clock hours, the first prorated: 0.05 and 0.02 each, plus the plan.
       seen '^[0-9]{6,} [0-9]{5,} [0-9]{5,}$'
       seen '^[0-9]+\.[0-9]{6} EUR$'
       seen '^acme-standard +False +MarkedForDeletion$'
       seen '^[0-9]+ final rows of 3 Subscriptions, [0-9]{7} micros in all: 0 differences$'
-      . "$STORY/../tenant.sh"
+      . "$TEST_DIR/../tenant.sh"
       at shop
       composed acme
       gone $TENANTS acme

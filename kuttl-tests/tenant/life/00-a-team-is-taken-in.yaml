@@ -1,11 +1,11 @@
-# A team is taken in, buys more, and changes its plan; what it pays follows, and
-# its Tenant says so.
+# A Tenant is created, orders add-ons and changes its plan. Its charges and status
+# follow each change.
 #
-# This story needs hours to pass: "harness e2e" runs it, and moves the clock.
+# This test case advances the clock, so it needs "harness e2e".
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:
   - script: |
-      . "$STORY/../prepare.sh"
+      . "$TEST_DIR/../prepare.sh"
       kubectl apply -f tenant/tenant.yaml
     timeout: 180

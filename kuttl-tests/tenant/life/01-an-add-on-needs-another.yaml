@@ -3,7 +3,7 @@ kind: TestStep
 commands:
   - script: |
       set -eu
-      . "$STORY/../tenant.sh"; at shop
-      # The audit trail is sold beside a backup only.
+      . "$TEST_DIR/../tenant.sh"; at shop
+      # The audit add-on requires the backup add-on.
       order acme "{addOns: {audit: true}}"
     timeout: 60

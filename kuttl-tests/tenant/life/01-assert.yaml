@@ -8,16 +8,16 @@ collectors:
     command: tail -n 60 ${LOGS}/controller.log
 commands:
   - script: |
-      . "$STORY/../tenant.sh"
+      . "$TEST_DIR/../tenant.sh"
       set -e
       at shop
       composed acme acme-standard acme-standard-audit
-      held acme-standard-audit CompatibilityRequirementNotMet
+      pending acme-standard-audit CompatibilityRequirementNotMet
       unready acme
       shows acme addOns.audit Ready=False/CompatibilityRequirementNotMet
-      # What is paid already goes on.
+      # Existing Subscriptions remain active.
       billed acme-standard
-      # Crossplane's own view of it, as people see it in a terminal.
+      # Check the Crossplane CLI's output.
       trace=$("$CROSSPLANE" resource trace tenants.platform.example.org acme -n shop)
       echo "$trace" > "$LOGS/trace.txt"
       row() { echo "$trace" | grep -Eq "$1" || { echo "want a row $1 in"; echo "$trace"; return 1; }; }

@@ -8,10 +8,10 @@ collectors:
     command: tail -n 60 ${LOGS}/controller.log
 commands:
   - script: |
-      . "$STORY/../tenant.sh"
+      . "$TEST_DIR/../tenant.sh"
       set -e
       at shop
-      # The month's cost of each is on the Tenant, to the micro.
+      # The Tenant's status has the exact monthly cost of each Subscription.
       for part in plan:acme-standard addOns.backup:acme-standard-backup addOns.audit:acme-standard-audit; do
         costs=$(subscription "${part#*:}" '{.status.costs[2].current} {.status.costs[2].projected}')
         test "${costs% *}" -gt 0

@@ -3,6 +3,6 @@ kind: TestStep
 commands:
   - script: |
       set -eu
-      . "$STORY/../tenant.sh"
+      . "$TEST_DIR/../tenant.sh"
       for hour in 09 10 11; do settle; done
     timeout: 120

@@ -8,7 +8,7 @@ collectors:
     command: tail -n 60 ${LOGS}/controller.log
 commands:
   - script: |
-      . "$STORY/../tenant.sh"
+      . "$TEST_DIR/../tenant.sh"
       set -e
       at shop
       is workloads '[{"namespace":"payments"},{"name":"cart","namespace":"shop","resourceType":"Deployment"}]' "$(subscription acme-standard '{.spec.usageSources}')"
@@ -16,7 +16,7 @@ commands:
       is composition tenant "$(tenant acme '{.spec.crossplane.compositionRef.name}')"
       is team storefront "$(subscription acme-standard '{.metadata.labels.platform\.example\.org/team}')"
       expect acme-standard-backup "Active=False/MarkedForDeletion;" "Deleting=False/WaitingForCollectionJob;"
-      # The trail has lost what it lies in, for good.
+      # Losing the backup permanently deactivates the audit Subscription.
       expect acme-standard-audit "Active=False/CompatibilityRequirementNotMet;"
       unready acme
       shows acme addOns.backup Active=False/MarkedForDeletion

@@ -8,12 +8,12 @@ collectors:
     command: tail -n 60 ${LOGS}/controller.log
 commands:
   - script: |
-      . "$STORY/../tenant.sh"
+      . "$TEST_DIR/../tenant.sh"
       set -e
       at shop
-      # A new contract takes the place of what was deleted, because the plan has it …
+      # Crossplane recreates the deleted Subscription.
       billed acme-standard-backup
       test "$(subscription acme-standard-backup '{.metadata.uid}')" != "$(cat "$LOGS/backup.uid")"
-      # … and what has ended stays ended.
+      # The deactivated Subscription is not reactivated.
       expect acme-standard-audit "Active=False/CompatibilityRequirementNotMet;"
       unready acme

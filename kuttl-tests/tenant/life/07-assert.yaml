@@ -8,18 +8,18 @@ collectors:
     command: tail -n 60 ${LOGS}/controller.log
 commands:
   - script: |
-      . "$STORY/../tenant.sh"
+      . "$TEST_DIR/../tenant.sh"
       set -e
       at shop
-      # What is still ordered goes on …
+      # Unchanged Subscriptions remain active.
       for one in standard standard-backup; do
         billed "acme-$one"
         is "$one" "$(cat "$LOGS/$one.uid")" "$(subscription "acme-$one" '{.metadata.uid}')"
       done
-      # … what is not ends …
+      # Removed add-ons are deactivated.
       expect acme-standard-audit "Active=False/MarkedForDeletion;" "Deleting=False/WaitingForCollectionJob;"
       is audit "" "$(tenant acme '{.status.addOns.audit}')"
-      # … and what is new waits for what it is about.
-      held acme-standard-web TargetNotFound
+      # The new add-on waits for its target.
+      pending acme-standard-web TargetNotFound
       unready acme
       shows acme addOns.web Ready=False/TargetNotFound

@@ -3,7 +3,7 @@ kind: TestStep
 commands:
   - script: |
       set -eu
-      . "$STORY/../tenant.sh"; at shop
+      . "$TEST_DIR/../tenant.sh"; at shop
       subscription acme-standard '{.metadata.uid}' > "$LOGS/standard.uid"
       subscription acme-standard-backup '{.metadata.uid}' > "$LOGS/standard-backup.uid"
       order acme "{addOns: {audit: false, web: true}}"

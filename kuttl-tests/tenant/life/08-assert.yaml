@@ -8,10 +8,10 @@ collectors:
     command: tail -n 60 ${LOGS}/controller.log
 commands:
   - script: |
-      . "$STORY/../tenant.sh"
+      . "$TEST_DIR/../tenant.sh"
       set -e
       at shop
       billed acme-standard-web
       ready acme
-      # What was taken out is settled, gone, and stays gone.
+      # Removed add-ons are released and not recreated.
       composed acme acme-standard acme-standard-backup acme-standard-web

@@ -3,7 +3,7 @@ kind: TestStep
 commands:
   - script: |
       set -eu
-      . "$STORY/../tenant.sh"
+      . "$TEST_DIR/../tenant.sh"
       kubectl create deployment web --image=nginx -n shop
       settle
     timeout: 60

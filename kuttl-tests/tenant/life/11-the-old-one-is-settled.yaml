@@ -2,5 +2,5 @@ apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:
   - script: |
-      . "$STORY/../tenant.sh"; settle
+      . "$TEST_DIR/../tenant.sh"; settle
     timeout: 60

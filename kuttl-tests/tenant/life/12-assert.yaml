@@ -2,7 +2,7 @@ apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 commands:
   - script: |
-      . "$STORY/../tenant.sh"
+      . "$TEST_DIR/../tenant.sh"
       set -e
       at shop
       is plan platform-business "$(tenant acme '{.status.plan.offering}')"
