@@ -1,6 +1,5 @@
-// Command function serves the composition function of package compose. The
-// tests install it under the names of the three functions that it stands for, and
-// render Compositions with it.
+// Command function serves package compose over gRPC. Tests install it under the
+// names of the three upstream functions that it replaces.
 package main
 
 import (
@@ -16,14 +15,14 @@ import (
 func main() {
 	address := flag.String("address", "127.0.0.1:9443", "listen on this `address`")
 	certificates := flag.String("tls-certs-dir", os.Getenv("TLS_SERVER_CERTS_DIR"), "take tls.crt, tls.key and ca.crt from this `folder`, and speak only to who shows a certificate of that authority")
-	insecure := flag.Bool("insecure", false, "speak to everybody, without TLS; for rendering offline")
+	insecure := flag.Bool("insecure", false, "serve without TLS or client authentication, for offline rendering")
 	flag.Parse()
 
 	err := function.Serve(compose.Function{},
 		function.Listen("tcp", *address),
 		function.MTLSCertificates(*certificates),
 		function.Insecure(*insecure),
-		function.WithMetricsServer("")) // It would listen on every address otherwise.
+		function.WithMetricsServer("")) // The default listens on all interfaces.
 	fmt.Fprintf(os.Stderr, "function: %v\n", err)
 	os.Exit(1)
 }

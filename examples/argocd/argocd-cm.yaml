@@ -1,5 +1,5 @@
-# How Argo CD tells how things stand. Without it everything is called healthy as
-# soon as it is applied.
+# Argo CD health checks. Without them, Argo CD considers these resources healthy
+# as soon as they are applied.
 #
 #   kubectl patch configmap argocd-cm -n argocd --patch-file examples/argocd/argocd-cm.yaml
 apiVersion: v1
@@ -8,13 +8,13 @@ metadata:
   name: argocd-cm
   namespace: argocd
 data:
-  # By a label, Argo CD would take for its own, and prune, whatever carries a copy
-  # of it: claims copy labels to what they make, and a Composition may.
+  # With label tracking, Argo CD would prune resources that inherit the label from a
+  # claim or Composition.
   application.resourceTrackingMethod: annotation
 
   resource.customizations.health.finops.stakater.com_Subscription: &health |
-    -- Whether the last attempt succeeded comes before anything that an earlier one
-    -- has found out; what is over comes before what it lacks.
+    -- A failed reconcile takes precedence over older conditions, and deactivation
+    -- takes precedence over readiness.
     local conditions = {}
     if obj.status ~= nil and obj.status.conditions ~= nil then
       for _, c in ipairs(obj.status.conditions) do
@@ -37,7 +37,7 @@ data:
       return {status = status, message = message}
     end
 
-    -- Reasons that stay until somebody changes something.
+    -- Reasons that require user action.
     local lasting = {
       CircularDependencyDetected = true,
       NoValidProviderOption = true,
@@ -63,10 +63,10 @@ data:
       return answer("Degraded", conditions["ChargesParked"])
     end
     if ready == nil then
-      return answer("Progressing", nil, "not looked at yet")
+      return answer("Progressing", nil, "not reconciled yet")
     end
     if ready.observedGeneration ~= nil and obj.metadata.generation ~= nil and ready.observedGeneration < obj.metadata.generation then
-      return answer("Progressing", nil, "the newest change has not been looked at yet")
+      return answer("Progressing", nil, "the latest generation has not been reconciled yet")
     end
     if ready.status ~= "True" then
       if lasting[ready.reason] then
@@ -75,7 +75,7 @@ data:
       return answer("Progressing", ready)
     end
     if synced == nil then
-      return answer("Progressing", nil, "not looked at yet")
+      return answer("Progressing", nil, "not reconciled yet")
     end
     if obj.kind == "CostJob" and (obj.status.lastExecutionStatus == "Failed" or obj.status.lastExecutionStatus == "Error") then
       return {status = "Degraded", message = "the last run failed"}
@@ -86,5 +86,5 @@ data:
   resource.customizations.health.finops.stakater.com_CostJob: *health
   resource.customizations.health.finops.stakater.com_FinOpsProvider: *health
 
-  # The example's; put your composite resources here.
+  # The example Tenant. Add your own composite resources here.
   resource.customizations.health.platform.example.org_Tenant: *health

@@ -1,5 +1,5 @@
-# Every hour, collect what was consumed, and charge it: each by an account with
-# hardly any rights, which cluster/install brings.
+# Collect usage and compute charges hourly, with the least-privilege
+# ServiceAccounts from cluster/install.
 apiVersion: finops.stakater.com/v1alpha1
 kind: CostJob
 metadata:

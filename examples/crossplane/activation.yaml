@@ -1,5 +1,5 @@
-# Which kinds are there. Crossplane's own default activates everything; where it
-# is switched off, this activates ours.
+# Activates the provider's kinds. Needed only if Crossplane's default activation
+# policy is disabled.
 apiVersion: apiextensions.crossplane.io/v1alpha1
 kind: ManagedResourceActivationPolicy
 metadata:

@@ -1,4 +1,4 @@
-# Where the database and OpenCost are. Keep the real ones out of Git.
+# PostgreSQL and OpenCost connection settings. Keep real values out of Git.
 apiVersion: v1
 kind: Secret
 metadata:

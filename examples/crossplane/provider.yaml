@@ -1,4 +1,4 @@
-# The package, started as runtime.yaml says.
+# The provider package, configured by runtime.yaml.
 apiVersion: pkg.crossplane.io/v1
 kind: Provider
 metadata:

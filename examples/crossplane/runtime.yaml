@@ -1,5 +1,5 @@
-# How Crossplane starts the provider. The account is the one that the bindings of
-# access name; the Secrets are yours (credentials.yaml shows their form).
+# Runtime settings for the provider. The ServiceAccount must match the bindings in
+# access/. Create the Secrets as shown in credentials.yaml.
 apiVersion: pkg.crossplane.io/v1beta1
 kind: DeploymentRuntimeConfig
 metadata:
@@ -10,7 +10,7 @@ spec:
       name: provider-finops
   deploymentTemplate:
     spec:
-      replicas: 1 # More stand by: one holds the lease, all answer the webhooks.
+      replicas: 1 # With more replicas, the leader reconciles and all serve webhooks.
       selector: {}
       template:
         spec:
@@ -34,7 +34,7 @@ spec:
                   value: opencost
                 - name: OPENCOST_DEPLOYMENT_NAMESPACE
                   value: opencost
-                - name: OPERATOR_IMAGE # The collectors' pods: the package is an image too.
+                - name: OPERATOR_IMAGE # Collector image; the package is a runnable image.
                   value: registry.example.org/provider-finops/provider-finops:v0.1.0
                 - name: IMAGE_PULL_SECRETS
                   value: "[]"
@@ -49,7 +49,7 @@ spec:
                   port: probes
                 initialDelaySeconds: 15
                 periodSeconds: 20
-                timeoutSeconds: 10 # On a busy node it answers late, and a restart would make that worse.
+                timeoutSeconds: 10 # Avoid restarts caused by slow responses on a busy node.
               readinessProbe:
                 httpGet:
                   path: /readyz

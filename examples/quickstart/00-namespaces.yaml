@@ -1,4 +1,4 @@
-# Three parties: the platform team's own objects, what it sells, and a tenant.
+# Namespaces for the platform team, its Offerings and one tenant.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -14,5 +14,5 @@ kind: Namespace
 metadata:
   name: acme
   labels:
-    # Charges roll up by this label, as it stood when they were made.
+    # Charges are grouped by this label's value at the time of the charge.
     stakater.com/tenant: acme

@@ -1,4 +1,4 @@
-# Where the cluster runs. There is one, and it is called default.
+# The hosting environment. This singleton must be named default.
 apiVersion: finops.stakater.com/v1alpha1
 kind: FinOpsProvider
 metadata:

@@ -1,5 +1,5 @@
-# What a unit of consumption costs. The annotation makes it the active book of
-# the cluster; OpenCost gets the same rates.
+# Resource rates. The annotation makes this the cluster's active PriceBook, whose
+# rates are also sent to OpenCost.
 apiVersion: finops.stakater.com/v1alpha1
 kind: PriceBook
 metadata:

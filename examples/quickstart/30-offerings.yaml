@@ -1,4 +1,4 @@
-# What is sold. An Offering never changes: new terms are a new Offering.
+# Offerings are immutable. To change the terms, create a new one.
 apiVersion: finops.stakater.com/v1alpha1
 kind: Offering
 metadata:
@@ -6,13 +6,12 @@ metadata:
   namespace: catalogue
 spec:
   pricing:
-    # 0.40 for each full hour of the clock; the hour of activation is charged
-    # by the second.
+    # 0.40 per clock hour. The first hour is prorated by the second.
     subscriptionFee:
       tickAlignment: HourBoundary
       period: "1"
       priceMicros: 400000
-    # Consumption at the price book's rates.
+    # Usage at the PriceBook's rates.
     resourcePricing:
       - name: cpuHour
       - name: ramGbHour
@@ -26,12 +25,12 @@ metadata:
   namespace: catalogue
 spec:
   pricing:
-    # 0.25 an hour, counted from the activation on.
+    # 0.25 per hour, counted from activation.
     subscriptionFee:
       tickAlignment: ActivatedAt
       period: 1h
       priceMicros: 250000
-    # Consumption with a margin: 15 % on CPU, 0.0002 on each gigabyte hour.
+    # Usage with margins: 15% on CPU and 0.0002 per GiB-hour.
     resourcePricing:
       - name: cpuHour
         margins:
@@ -40,7 +39,7 @@ spec:
         margins:
           absoluteMicros: 200
       - name: networkGb
-  # Sold only on top of the platform, and for as long as that is subscribed to.
+  # Requires an active platform Subscription in the same family.
   compatibility:
     requiredOfferings:
       - name: platform-standard

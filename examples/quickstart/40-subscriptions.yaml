@@ -1,5 +1,5 @@
-# The tenant's platform: everything in payments, the shop's cart, and
-# everything in batch, which includes short-lived pods.
+# The platform Subscription bills the payments and batch namespaces, including
+# short-lived pods, and the shop's cart.
 apiVersion: finops.stakater.com/v1alpha1
 kind: Subscription
 metadata:
@@ -16,7 +16,7 @@ spec:
       namespace: shop
     - namespace: batch
 ---
-# Its child, the managed web shop.
+# A child Subscription for the managed web shop.
 apiVersion: finops.stakater.com/v1alpha1
 kind: Subscription
 metadata:

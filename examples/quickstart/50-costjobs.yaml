@@ -1,4 +1,4 @@
-# Two schedules: every hour, collect what was consumed, and charge it.
+# Collect usage and compute charges hourly.
 apiVersion: finops.stakater.com/v1alpha1
 kind: CostJob
 metadata:

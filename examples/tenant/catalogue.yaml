@@ -1,5 +1,5 @@
-# What the platform team sells to tenants, beside the Offerings of the quickstart
-# (platform-standard, and managed-web on top of it).
+# Offerings for Tenants, in addition to the quickstart's platform-standard and
+# managed-web.
 apiVersion: finops.stakater.com/v1alpha1
 kind: Offering
 metadata:
@@ -7,7 +7,7 @@ metadata:
   namespace: catalogue
 spec:
   pricing:
-    # 1.20 for each full hour of the clock, and consumption at the book's rates.
+    # 1.20 per clock hour, plus usage at the PriceBook's rates.
     subscriptionFee: {tickAlignment: HourBoundary, period: "1", priceMicros: 1200000}
     resourcePricing:
       - name: cpuHour
@@ -34,8 +34,8 @@ spec:
   pricing:
     # 0.02 an hour.
     subscriptionFee: {tickAlignment: HourBoundary, period: "1", priceMicros: 20000}
-  # The trail lies in the backup: it is sold beside one, for as long as that is
-  # subscribed to.
+  # The audit trail is stored in the backup, so it requires an active backup
+  # Subscription.
   compatibility:
     requiredOfferings:
       - {name: backup, namespace: catalogue}

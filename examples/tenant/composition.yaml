@@ -1,6 +1,6 @@
-# What a Tenant's fields come to. Two steps: all that is sold is written down, then
-# what this Tenant has not ordered is left out. What is left out of it Crossplane
-# deletes, so it ends, and is not begun again.
+# Composes a Tenant's Subscriptions. One step renders every plan and add-on, and
+# the next filters out those not ordered. Crossplane deletes filtered resources,
+# which permanently deactivates them.
 apiVersion: apiextensions.crossplane.io/v1
 kind: Composition
 metadata:
@@ -21,8 +21,8 @@ spec:
           - name: team
             patches:
               - {fromFieldPath: spec.team, toFieldPath: 'metadata.labels[platform.example.org/team]'}
-          # An add-on hangs below the plan, and ends with it. The parent of a Subscription
-          # and its Offering never change, so nothing has a name that another plan uses.
+          # Add-ons are children of the plan and are deactivated with it. parent and
+          # offeringRef are immutable, so each plan uses different Subscription names.
           - name: below-standard
             patches:
               - {fromFieldPath: metadata.name, toFieldPath: spec.parent.subscriptionRef.name, transforms: [{type: string, string: {type: Format, fmt: '%s-standard'}}]}
@@ -31,7 +31,7 @@ spec:
             patches:
               - {fromFieldPath: metadata.name, toFieldPath: spec.parent.subscriptionRef.name, transforms: [{type: string, string: {type: Format, fmt: '%s-business'}}]}
               - {fromFieldPath: metadata.namespace, toFieldPath: spec.parent.subscriptionRef.namespace}
-          # What the Tenant says of each: a copy.
+          # Copy each Subscription's status to the Tenant.
           - name: plan-status
             patches:
               - {type: ToCompositeFieldPath, fromFieldPath: metadata.name, toFieldPath: status.plan.subscription}
@@ -72,10 +72,10 @@ spec:
               - {type: ToCompositeFieldPath, fromFieldPath: status.conditions, toFieldPath: status.addOns.web.conditions}
               - {type: ToCompositeFieldPath, fromFieldPath: 'status.costs[2].current', toFieldPath: status.addOns.web.monthMicros}
               - {type: ToCompositeFieldPath, fromFieldPath: 'status.costs[2].projected', toFieldPath: status.addOns.web.monthProjectedMicros}
-        # All have usage sources, if none: what is written here is put back when somebody
-        # edits it, and what is not would be theirs.
+        # Always set usageSources, even if empty: Crossplane reverts manual edits only to
+        # fields that it manages.
         resources:
-          # The standard plan: the platform by the hour, and what the workloads consume.
+          # The standard plan: an hourly fee plus workload usage.
           - name: standard
             base:
               apiVersion: finops.stakater.com/v1alpha1
@@ -185,7 +185,7 @@ spec:
               - {fromFieldPath: metadata.namespace, toFieldPath: spec.lifecycle.targetRef.namespace}
               - {fromFieldPath: metadata.namespace, toFieldPath: 'spec.usageSources[0].namespace'}
               - {type: PatchSet, patchSetName: web-status}
-    # One filter for each resource above: without, it would be everybody's.
+    # Every resource above needs a filter, or it is composed for all Tenants.
     - step: what-is-ordered
       functionRef:
         name: function-cel-filter

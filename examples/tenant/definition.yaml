@@ -1,4 +1,4 @@
-# What a team asks the platform for. What its fields come to is in composition.yaml.
+# The Tenant XRD. composition.yaml maps its fields to Subscriptions.
 apiVersion: apiextensions.crossplane.io/v2
 kind: CompositeResourceDefinition
 metadata:
@@ -12,7 +12,7 @@ spec:
     plural: tenants
     singular: tenant
     categories: [platform]
-  # Whoever may change a Tenant chooses what it orders, not what is made of that.
+  # Prevent Tenant editors from selecting another Composition.
   enforcedCompositionRef:
     name: tenant
   versions:
@@ -22,14 +22,14 @@ spec:
       additionalPrinterColumns:
         - {name: PLAN, type: string, jsonPath: .status.plan.offering}
         - {name: REASON, type: string, jsonPath: '.status.plan.conditions[?(@.type=="Ready")].reason'}
-        - {name: MONTH, type: integer, jsonPath: .status.plan.monthMicros, description: Of the plan alone. In millionths of the currency.}
+        - {name: MONTH, type: integer, jsonPath: .status.plan.monthMicros, description: 'Monthly cost of the plan without add-ons, in millionths of the currency.'}
         - {name: BACKUP, type: string, priority: 1, jsonPath: '.status.addOns.backup.conditions[?(@.type=="Ready")].reason'}
         - {name: AUDIT, type: string, priority: 1, jsonPath: '.status.addOns.audit.conditions[?(@.type=="Ready")].reason'}
         - {name: WEB, type: string, priority: 1, jsonPath: '.status.addOns.web.conditions[?(@.type=="Ready")].reason'}
       schema:
         openAPIV3Schema:
           type: object
-          description: A Tenant is a team with a plan, and those of its workloads that are billed.
+          description: A Tenant defines a team's plan, add-ons and billed workloads.
           required: [spec]
           properties:
             spec:
@@ -38,24 +38,24 @@ spec:
               properties:
                 team:
                   type: string
-                  description: Who answers for the tenant. It stands as a label on everything that is billed.
+                  description: The owning team. It is set as a label on every Subscription.
                   maxLength: 63
                   pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?$'
                 plan:
                   type: string
-                  description: What the platform is to be for it. Changing it ends all of the old one, add-ons included, and begins all of the new one.
+                  description: The platform plan. Changing it replaces all Subscriptions, including those of add-ons.
                   enum: [standard, business]
                 addOns:
                   type: object
-                  description: What is bought beside the plan. True begins a contract, and false, or taking the field out, ends it.
+                  description: Optional add-ons. Setting one to true creates a Subscription; setting it to false or removing it deletes the Subscription.
                   default: {}
                   properties:
                     backup: {type: boolean, default: false}
-                    audit: {type: boolean, default: false, description: The trail lies in the backup. It is held until there is one and ends with it.}
-                    web: {type: boolean, default: false, description: 'Care for the Deployment called web, in the namespace of the Tenant, for as long as it is there.'}
+                    audit: {type: boolean, default: false, description: 'Audit trail. It waits for the backup add-on and is deactivated with it.'}
+                    web: {type: boolean, default: false, description: 'Management of the Deployment named web in the same namespace. Billed until the Deployment is deleted.'}
                 workloads:
                   type: array
-                  description: Workloads of which the plan bills the consumption. What is left out of an entry selects everything.
+                  description: Workloads whose usage is billed to the plan. An omitted field matches any value.
                   maxItems: 64
                   items:
                     type: object
@@ -71,16 +71,16 @@ spec:
                   type: object
                   description: The Subscription to the plan.
                   properties: &subscription
-                    subscription: {type: string, description: Its name.}
-                    offering: {type: string, description: What it is bound to.}
-                    ready: {type: string, description: 'True while nothing stands against it, False otherwise.'}
-                    activatedAt: {type: string, format: date-time, description: Billed from here on.}
-                    deactivatedAt: {type: string, format: date-time, description: Billed up to here.}
-                    monthMicros: {type: integer, format: int64, description: 'What has accrued in this month of UTC, in millionths of the currency. Left out while nothing has.'}
-                    monthProjectedMicros: {type: integer, format: int64, description: 'What its fee will have come to at the end of the month.'}
+                    subscription: {type: string, description: 'Name of the Subscription.'}
+                    offering: {type: string, description: 'Name of the Offering.'}
+                    ready: {type: string, description: 'Status of the Ready condition.'}
+                    activatedAt: {type: string, format: date-time, description: 'When billing started.'}
+                    deactivatedAt: {type: string, format: date-time, description: 'When billing stopped.'}
+                    monthMicros: {type: integer, format: int64, description: 'Amount accrued in the current UTC month, in millionths of the currency. Omitted when zero.'}
+                    monthProjectedMicros: {type: integer, format: int64, description: 'Projected fee for the whole month, in millionths of the currency.'}
                     conditions:
                       type: array
-                      description: 'Its conditions, as they are. The reason of Ready says what it waits for, that of Active why it has ended.'
+                      description: Conditions of the Subscription. Ready reports what blocks activation, and Active reports why it was deactivated.
                       items:
                         type: object
                         properties:
@@ -92,7 +92,7 @@ spec:
                           observedGeneration: {type: integer, format: int64}
                 addOns:
                   type: object
-                  description: The Subscriptions to what is bought beside it.
+                  description: The Subscriptions to the add-ons.
                   properties:
                     backup: {type: object, properties: *subscription}
                     audit: {type: object, properties: *subscription}

@@ -1,4 +1,4 @@
-# What the Composition is carried out by.
+# Functions used by the Composition.
 apiVersion: pkg.crossplane.io/v1
 kind: Function
 metadata:

@@ -1,10 +1,10 @@
-# A team that sells things on the web.
+# An example team that runs a web shop.
 apiVersion: v1
 kind: Namespace
 metadata:
   name: shop
   labels:
-    # Charges roll up by this label, as it stood when they were made.
+    # Charges are grouped by this label's value at the time of the charge.
     stakater.com/tenant: acme
 ---
 apiVersion: platform.example.org/v1
@@ -15,7 +15,7 @@ metadata:
 spec:
   team: storefront
   plan: standard
-  # All that runs in payments, and the cart of the shop.
+  # The whole payments namespace, and the shop's cart.
   workloads:
     - namespace: payments
     - {namespace: shop, resourceType: Deployment, name: cart}

@@ -12,30 +12,29 @@ import (
 	"time"
 )
 
-// clockSkew is how far behind ours the clock of whoever checks a certificate may be.
+// clockSkew backdates certificates for clients whose clocks are behind.
 const clockSkew = time.Hour
 
-// A Certificate is one with its key, in PEM.
+// A Certificate is a PEM-encoded certificate and private key.
 type Certificate struct{ Cert, Key []byte }
 
-// SelfSigned makes a certificate for a server of these names. It is its own
-// authority: who trusts it trusts this server and, since nobody but the server
-// has the key, nobody else.
-func SelfSigned(names []string, now time.Time, life time.Duration) (Certificate, error) {
+// SelfSigned generates a serving certificate for the given DNS names. The
+// certificate is its own CA, so it also serves as the webhook's caBundle.
+func SelfSigned(names []string, now time.Time, validity time.Duration) (Certificate, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
-		return Certificate{}, fmt.Errorf("cannot make a key: %w", err)
+		return Certificate{}, fmt.Errorf("cannot generate a key: %w", err)
 	}
 	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 120))
 	if err != nil {
-		return Certificate{}, fmt.Errorf("cannot draw a serial number: %w", err)
+		return Certificate{}, fmt.Errorf("cannot generate a serial number: %w", err)
 	}
 	template := &x509.Certificate{
 		SerialNumber:          serial,
 		Subject:               pkix.Name{CommonName: "provider-finops webhooks"},
 		DNSNames:              names,
 		NotBefore:             now.Add(-clockSkew),
-		NotAfter:              now.Add(life),
+		NotAfter:              now.Add(validity),
 		KeyUsage:              x509.KeyUsageDigitalSignature | x509.KeyUsageCertSign,
 		ExtKeyUsage:           []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
 		IsCA:                  true,

@@ -10,12 +10,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 )
 
-// TestDoor: until the controllers are set up nothing is admitted, and the
-// replica counts as ready, because nobody can create what is not served; then it
-// is ready once its caches are filled.
-func TestDoor(t *testing.T) {
-	d := &door{}
-	h := d.before(admission.HandlerFunc(func(context.Context, admission.Request) admission.Response { return admission.Allowed("") }))
+// TestStartupGuard checks that a replica is ready but admits nothing before the
+// controllers are set up. Afterwards, readiness waits for the caches.
+func TestStartupGuard(t *testing.T) {
+	d := &startupGuard{}
+	h := d.wrap(admission.HandlerFunc(func(context.Context, admission.Request) admission.Response { return admission.Allowed("") }))
 	cases := []struct {
 		reason  string
 		before  func()
@@ -23,17 +22,17 @@ func TestDoor(t *testing.T) {
 		ready   bool
 	}{
 		{reason: "Nothing is set up.", before: func() {}, ready: true},
-		{reason: "The caches are being filled.", before: func() { d.open.Store(true) }, allowed: true},
-		{reason: "They are.", before: func() { d.filled.done.Store(true) }, allowed: true, ready: true},
+		{reason: "The caches are syncing.", before: func() { d.open.Store(true) }, allowed: true},
+		{reason: "The caches have synced.", before: func() { d.cacheSync.done.Store(true) }, allowed: true, ready: true},
 	}
 	for _, tc := range cases {
 		tc.before()
-		answer := h.Handle(t.Context(), admission.Request{})
-		if diff := cmp.Diff(tc.allowed, answer.Allowed); diff != "" {
+		response := h.Handle(t.Context(), admission.Request{})
+		if diff := cmp.Diff(tc.allowed, response.Allowed); diff != "" {
 			t.Errorf("%s\nadmitted: -want, +got:\n%s", tc.reason, diff)
 		}
-		if !answer.Allowed && (answer.Result.Code != http.StatusServiceUnavailable || !strings.Contains(answer.Result.Message, "try again")) {
-			t.Errorf("%s\nrefused with %+v", tc.reason, answer.Result)
+		if !response.Allowed && (response.Result.Code != http.StatusServiceUnavailable || !strings.Contains(response.Result.Message, "try again")) {
+			t.Errorf("%s\nrefused with %+v", tc.reason, response.Result)
 		}
 		if diff := cmp.Diff(tc.ready, d.check(nil) == nil); diff != "" {
 			t.Errorf("%s\nready: -want, +got:\n%s", tc.reason, diff)

@@ -18,31 +18,29 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// patience is how long an answer may take. It is shorter than what the
-// configuration allows, so that a user gets to read why there was none.
-const patience = 8 * time.Second
+// checkTimeout is shorter than the webhook's timeoutSeconds, so that users see the
+// cause of a timeout instead of a generic API server error.
+const checkTimeout = 8 * time.Second
 
-// An objection is why a request is refused. The zero objection admits it.
-type objection struct{ reason, message string }
+// A denial is the reason for rejecting a request. The zero value admits it.
+type denial struct{ reason, message string }
 
-// A check decides about one request. An error means that it could not be
-// decided.
-type check func(context.Context, admission.Request) (objection, error)
+// A check validates a request. An error means that validation could not complete.
+type check func(context.Context, admission.Request) (denial, error)
 
-// A handler answers for one resource. What it has no check for it admits at
-// once, whatever the API server was told to ask about: that keeps updates
-// independent of everything (OPEN-CFG-4).
+// A handler validates one resource. It admits operations that have no check,
+// regardless of the webhook configuration, so updates never depend on a read.
 type handler struct {
 	resource string
 	checks   map[admissionv1.Operation]check
 }
 
-// Handle answers one request. A dry run gets the same answer as any other, for
-// nothing is changed by asking.
+// Handle validates a request. It has no side effects, so dry runs need no special
+// handling.
 func (h *handler) Handle(ctx context.Context, req admission.Request) admission.Response {
 	if req.Resource.Group != v1alpha1.GroupVersion.Group || req.Resource.Resource != h.resource {
-		return refuse(http.StatusBadRequest, objection{string(metav1.StatusReasonBadRequest), fmt.Sprintf(
-			"this webhook judges %s.%s only, not %s.%s: correct the webhook configuration",
+		return deny(http.StatusBadRequest, denial{string(metav1.StatusReasonBadRequest), fmt.Sprintf(
+			"this webhook validates %s.%s only, not %s.%s: correct the webhook configuration",
 			h.resource, v1alpha1.GroupVersion.Group, req.Resource.Resource, req.Resource.Group)})
 	}
 	check := h.checks[req.Operation]
@@ -50,22 +48,22 @@ func (h *handler) Handle(ctx context.Context, req admission.Request) admission.R
 		return admission.Allowed("")
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
 	found, err := check(ctx, req)
 	switch {
 	case err != nil:
-		ctrl.LoggerFrom(ctx).Info("cannot judge a request, so it is refused", "operation", req.Operation, "error", err.Error())
-		return refuse(http.StatusInternalServerError, objection{v1alpha1.ReasonValidationError, err.Error()})
-	case found != objection{}:
-		return refuse(http.StatusForbidden, found)
+		ctrl.LoggerFrom(ctx).Info("cannot validate request, rejecting it", "operation", req.Operation, "error", err.Error())
+		return deny(http.StatusInternalServerError, denial{v1alpha1.ReasonValidationError, err.Error()})
+	case found != denial{}:
+		return deny(http.StatusForbidden, found)
 	}
 	return admitWithWarnings(ctx, req)
 }
 
-// refuse carries the reason twice: the text that a user sees is made of the
-// message alone.
-func refuse(code int32, o objection) admission.Response {
+// deny builds a rejection. The message repeats the reason because clients
+// display only the message.
+func deny(code int32, o denial) admission.Response {
 	return admission.Response{AdmissionResponse: admissionv1.AdmissionResponse{Result: &metav1.Status{
 		Status:  metav1.StatusFailure,
 		Code:    code,
@@ -74,8 +72,8 @@ func refuse(code int32, o objection) admission.Response {
 	}}}
 }
 
-// decode reads the object of a request. Its name and namespace are the
-// object's own: a request for a whole collection names none.
+// decode unmarshals the request's object. The object's name and namespace take
+// precedence, because a DeleteCollection request has no name.
 func decode(raw runtime.RawExtension, req admission.Request, into client.Object) error {
 	if err := json.Unmarshal(raw.Raw, into); err != nil {
 		return errors.Wrap(err, "cannot read the object of the request")
@@ -87,7 +85,7 @@ func decode(raw runtime.RawExtension, req admission.Request, into client.Object)
 		into.SetName(req.Name)
 	}
 	if into.GetNamespace() == "" || into.GetName() == "" {
-		return errors.New("cannot tell which object the request is about")
+		return errors.New("cannot determine the name and namespace of the object")
 	}
 	return nil
 }

@@ -23,22 +23,22 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/offer"
 )
 
-// reads is a reader made of functions. Where there is none, nothing exists.
-type reads struct {
+// fakeReader is a client.Reader backed by functions.
+type fakeReader struct {
 	client.Reader
 
 	get  func(context.Context, client.ObjectKey, client.Object) error
 	list func(context.Context, client.ObjectList) error
 
-	// old is set for a server that cannot select by our fields.
+	// old simulates an API server without CRD field selectors.
 	old bool
 }
 
-func (r reads) Get(ctx context.Context, k client.ObjectKey, o client.Object, _ ...client.GetOption) error {
+func (r fakeReader) Get(ctx context.Context, k client.ObjectKey, o client.Object, _ ...client.GetOption) error {
 	return r.get(ctx, k, o)
 }
 
-func (r reads) List(ctx context.Context, l client.ObjectList, options ...client.ListOption) error {
+func (r fakeReader) List(ctx context.Context, l client.ObjectList, options ...client.ListOption) error {
 	if asked := (&client.ListOptions{}).ApplyOptions(options); r.old && asked.FieldSelector != nil {
 		return kerrors.NewBadRequest("field label not supported")
 	}
@@ -59,7 +59,7 @@ func request(operation admissionv1.Operation, object string) admission.Request {
 	return r
 }
 
-// refused is a refusal as the API server gets it.
+// refused is the status of a denied admission response.
 type refused struct {
 	Code            int32
 	Reason, Message string
@@ -74,15 +74,15 @@ func refusal(r admission.Response) refused {
 
 var errTimeout = errors.New("the server did not answer")
 
-// TestHandle covers what cannot be had from a real API server: reads that fail,
-// and requests that it would not make.
+// TestHandle covers read failures and malformed requests, which a real API server
+// does not produce.
 func TestHandle(t *testing.T) {
-	down := reads{
+	down := fakeReader{
 		get:  func(context.Context, client.ObjectKey, client.Object) error { return errTimeout },
 		list: func(context.Context, client.ObjectList) error { return errTimeout },
 	}
-	empty := reads{list: func(context.Context, client.ObjectList) error { return nil }}
-	bound := reads{list: func(_ context.Context, l client.ObjectList) error {
+	empty := fakeReader{list: func(context.Context, client.ObjectList) error { return nil }}
+	bound := fakeReader{list: func(_ context.Context, l client.ObjectList) error {
 		if s, ok := l.(*v1alpha1.SubscriptionList); ok {
 			s.Items = []v1alpha1.Subscription{{
 				ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "s"},
@@ -91,18 +91,18 @@ func TestHandle(t *testing.T) {
 		}
 		return nil
 	}}
-	hangs := reads{get: func(ctx context.Context, _ client.ObjectKey, _ client.Object) error {
+	hangs := fakeReader{get: func(ctx context.Context, _ client.ObjectKey, _ client.Object) error {
 		<-ctx.Done()
 		return ctx.Err()
 	}}
-	ending := func(from reads) reads {
+	ending := func(from fakeReader) fakeReader {
 		from.get = func(_ context.Context, _ client.ObjectKey, o client.Object) error {
 			o.(*corev1.Namespace).DeletionTimestamp = &metav1.Time{Time: time.Unix(1, 0)}
 			return nil
 		}
 		return from
 	}
-	legacy := reads{get: func(_ context.Context, k client.ObjectKey, o client.Object) error {
+	legacy := fakeReader{get: func(_ context.Context, k client.ObjectKey, o client.Object) error {
 		o.(*v1alpha1.Offering).Spec.Compatibility = &v1alpha1.Compatibility{RequiredOfferings: []v1alpha1.ObjectReference{{Name: "old"}, {Namespace: "ns", Name: "a"}}}
 		o.SetNamespace(k.Namespace)
 		o.SetName(k.Name)
@@ -118,116 +118,116 @@ func TestHandle(t *testing.T) {
 
 	cases := map[string]struct {
 		reason  string
-		cache   reads
-		live    reads
+		cache   fakeReader
+		live    fakeReader
 		guard   offer.Guard
 		request admission.Request
 		want    refused
 	}{
 		"Update": {
-			reason:  "Whatever somebody registers, an update is admitted, unread (OPEN-CFG-4).",
+			reason:  "Updates are admitted without any read.",
 			request: request(admissionv1.Update, `{"metadata":`),
 		},
 		"Connect": {
-			reason:  "So is what there is no check for.",
+			reason:  "Operations without a check are admitted.",
 			request: request(admissionv1.Connect, ""),
 		},
 		"Subresource": {
-			reason:  "So is a write of a subresource.",
+			reason:  "Subresource writes are admitted.",
 			request: func() admission.Request { r := request(admissionv1.Create, ""); r.SubResource = "status"; return r }(),
 		},
 		"OtherKind": {
-			reason: "What the wrong path is asked about is refused, or it would be admitted unjudged.",
+			reason: "A request for the wrong resource is rejected.",
 			request: func() admission.Request {
 				r := request(admissionv1.Create, plain)
 				r.Resource.Resource = "subscriptions"
 				return r
 			}(),
-			want: refused{http.StatusBadRequest, "BadRequest", "BadRequest: this webhook judges offerings.finops.stakater.com only, not subscriptions.finops.stakater.com: correct the webhook configuration"},
+			want: refused{http.StatusBadRequest, "BadRequest", "BadRequest: this webhook validates offerings.finops.stakater.com only, not subscriptions.finops.stakater.com: correct the webhook configuration"},
 		},
 		"NoObject": {
-			reason:  "A request without an object is refused, not guessed at.",
+			reason:  "A request without an object is rejected.",
 			request: request(admissionv1.Delete, ""),
 			want:    refused{http.StatusInternalServerError, "ValidationError", "ValidationError: cannot read the object of the request: unexpected end of JSON input"},
 		},
 		"NoNames": {
-			reason:  "So is one that names nothing.",
+			reason:  "An object without a name is rejected.",
 			request: func() admission.Request { r := request(admissionv1.Delete, "{}"); r.Name = ""; return r }(),
-			want:    refused{http.StatusInternalServerError, "ValidationError", "ValidationError: cannot tell which object the request is about"},
+			want:    refused{http.StatusInternalServerError, "ValidationError", "ValidationError: cannot determine the name and namespace of the object"},
 		},
 		"CreateUnread": {
-			reason:  "Not to know is no permission.",
+			reason:  "A failed read rejects the request.",
 			cache:   down,
 			request: request(admissionv1.Create, requiring),
 			want:    refused{http.StatusInternalServerError, "ValidationError", "ValidationError: cannot look up required offering ns/b: the server did not answer"},
 		},
 		"CreateHangs": {
-			reason:  "An answer does not take forever.",
+			reason:  "A slow read times out.",
 			cache:   hangs,
 			request: request(admissionv1.Create, requiring),
 			want:    refused{http.StatusInternalServerError, "ValidationError", "ValidationError: cannot look up required offering ns/b: context deadline exceeded"},
 		},
 		"CreateLegacy": {
-			reason:  "An old entry without a namespace closes no cycle, and does not hide one.",
+			reason:  "A legacy reference without a namespace neither forms nor hides a cycle.",
 			cache:   legacy,
 			request: request(admissionv1.Create, requiring),
 			want:    refused{http.StatusForbidden, "CircularDependencyDetected", "CircularDependencyDetected: circular dependency: ns/a -> ns/b -> ns/a"},
 		},
 		"DeleteUnread": {
-			reason:  "Nobody knows who depends on it, so it stays.",
+			reason:  "Deletion is rejected if dependents cannot be listed.",
 			cache:   empty,
 			live:    down,
 			request: request(admissionv1.Delete, plain),
 			want:    refused{http.StatusInternalServerError, "ValidationError", "ValidationError: cannot list subscriptions: the server did not answer"},
 		},
 		"DeleteStaleCache": {
-			reason:  "A cache that has not seen the Subscription yet lets nothing go: the server is asked.",
+			reason:  "An uncached read finds a Subscription that the cache lacks.",
 			cache:   empty,
 			live:    bound,
 			request: request(admissionv1.Delete, plain),
 			want:    inUse,
 		},
 		"DeleteOldServer": {
-			reason:  "A server that cannot select lists everybody.",
+			reason:  "Without field selectors, all Subscriptions are listed.",
 			cache:   empty,
-			live:    reads{list: bound.list, old: true},
+			live:    fakeReader{list: bound.list, old: true},
 			request: request(admissionv1.Delete, plain),
 			want:    inUse,
 		},
 		"DeleteReadyGuard": {
-			reason:  "Who asks for it lets an Offering go when nobody that is ready is left (BETTER-OFF-4).",
+			reason:  "The optional guard ignores dependents that are not ready.",
 			cache:   bound,
 			live:    bound,
 			guard:   offer.GuardReady,
 			request: request(admissionv1.Delete, plain),
 		},
 		"DeleteOdd": {
-			reason:  "Whatever its spec holds, an Offering can be judged by its name.",
+			reason:  "An invalid spec does not affect deletion.",
 			cache:   empty,
 			live:    empty,
 			request: request(admissionv1.Delete, `{"metadata":{"namespace":"ns","name":"a"},"spec":{"compatibility":{"requiredOfferings":"none"}}}`),
 		},
 		"DeleteTwice": {
-			reason:  "One that is being deleted already is held by its finalizer.",
+			reason:  "An Offering already being deleted is protected by its finalizer.",
 			cache:   down,
 			live:    down,
 			request: request(admissionv1.Delete, `{"metadata":{"namespace":"ns","name":"a","deletionTimestamp":"2026-01-01T00:00:00Z"}}`),
 		},
 		"DeleteInEndingNamespace": {
-			reason:  "One that the controller holds may go with its namespace.",
+			reason:  "An Offering with a finalizer can be deleted with its namespace.",
 			cache:   bound,
 			live:    ending(bound),
 			request: request(admissionv1.Delete, held),
 		},
 		"DeleteUnheldInEndingNamespace": {
-			reason:  "One that it does not hold would be gone at once.",
+			reason:  "An Offering without a finalizer is still checked.",
 			cache:   bound,
 			live:    ending(bound),
 			request: request(admissionv1.Delete, plain),
 			want:    inUse,
 		},
 		"DeleteNamespaceUnread": {
-			reason:  "A namespace that cannot be read is none that ends.",
+			reason:  "An unreadable namespace does not count as terminating.",
 			cache:   bound,
 			live:    down,
 			request: request(admissionv1.Delete, held),
@@ -237,7 +237,7 @@ func TestHandle(t *testing.T) {
 
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) { // However long the deadline is, it takes no time.
+			synctest.Test(t, func(t *testing.T) { // Timeouts use the fake clock.
 				o := &offerings{cache: tc.cache, live: tc.live, guard: tc.guard}
 				ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 				defer cancel()
@@ -250,8 +250,8 @@ func TestHandle(t *testing.T) {
 	}
 }
 
-// FuzzHandle asks about anything at all. Nothing may panic, what is refused says
-// why, and what no cycle can be ruled out for is not admitted.
+// FuzzHandle checks that the handler never panics, gives a reason for every
+// rejection and rejects undecodable objects.
 func FuzzHandle(f *testing.F) {
 	f.Add("CREATE", "", []byte(`{"metadata":{"namespace":"ns","name":"a"},"spec":{"compatibility":{"requiredOfferings":[{"namespace":"ns","name":"a"}]}}}`))
 	f.Add("CREATE", "", []byte(`{"spec":{"parent":{"subscriptionRef":{"namespace":"ns","name":"a"}},"lifecycle":{"targetRef":{}}}}`))
@@ -259,7 +259,7 @@ func FuzzHandle(f *testing.F) {
 	f.Add("UPDATE", "status", []byte("null"))
 	f.Add("CREATE", "", []byte(`{"metadata":null,"spec":null}`))
 
-	none := reads{
+	none := fakeReader{
 		get:  func(context.Context, client.ObjectKey, client.Object) error { return errTimeout },
 		list: func(context.Context, client.ObjectList) error { return nil },
 	}
@@ -274,7 +274,7 @@ func FuzzHandle(f *testing.F) {
 				t.Errorf("a refusal without reason: %+v", got)
 			}
 			if got.Allowed && h.checks[r.Operation] != nil && subresource == "" && !json.Valid(object) {
-				t.Errorf("%s of what is no object was admitted: %q", operation, object)
+				t.Errorf("%s of an invalid object was admitted: %q", operation, object)
 			}
 		}
 	})

@@ -20,12 +20,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/webhook"
 )
 
-// TestNamespacesEnd deletes two namespaces whose Offerings keep one another:
-// each is required by one that comes after it in the other namespace. Deleted as
-// collections, which end at the first refusal, neither would ever be reached.
-// An Offering stays for as long as a Subscription has to be settled on it, and
-// no longer.
-func TestNamespacesEnd(t *testing.T) {
+// TestNamespaceDeletion deletes two namespaces whose Offerings require each other's.
+// DeleteCollection stops at the first rejection, so rejecting would deadlock them.
+// An Offering must remain only until its Subscriptions are released.
+func TestNamespaceDeletion(t *testing.T) {
 	w := serve(t, apitest.NewDoor(t), webhook.Settings{})
 	one, two := w.ns, apitest.Namespace(t, w)
 	inOne, inTwo := newOffering(one, "a"), newOffering(two, "a")
@@ -34,7 +32,7 @@ func TestNamespacesEnd(t *testing.T) {
 	require(fromOne, two, "a")
 	s := newSubscription(one, "s", "a")
 	w.create(t, inOne, inTwo, fromTwo, fromOne, s)
-	w.known(t, inOne, inTwo, fromTwo, fromOne, s)
+	w.waitForFinalizers(t, inOne, inTwo, fromTwo, fromOne, s)
 
 	apitest.ControllerManager(t, apitest.Namespaces)
 	for _, name := range []string{one, two} {
@@ -61,7 +59,7 @@ func TestNamespacesEnd(t *testing.T) {
 			return err
 		}
 		if s.DeletionTimestamp == nil {
-			return errors.New("it is not")
+			return errors.New("condition not met yet")
 		}
 		return nil
 	})
@@ -69,22 +67,22 @@ func TestNamespacesEnd(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.gone(t, inOne, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: one}}, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: two}})
-	w.holds(t)
+	w.checkInvariants(t)
 }
 
-// TestNamespaceInOutage deletes a namespace while nobody answers. It says why it
-// stays, and goes by itself as soon as somebody does.
+// TestNamespaceInOutage checks that namespace deletion reports a webhook outage
+// and completes after it.
 func TestNamespaceInOutage(t *testing.T) {
 	c := apitest.Client(t)
 	name := apitest.Namespace(t, c)
 	if err := c.Create(t.Context(), newOffering(name, "vm")); err != nil {
 		t.Fatal(err)
 	}
-	door := apitest.NewDoor(t)
-	w := install(t, door)
-	eventually(t.Context(), t, "an API server that asks", func() error {
+	endpoint := apitest.NewDoor(t)
+	w := install(t, endpoint)
+	eventually(t.Context(), t, "the API server to call the webhook", func() error {
 		if err := w.Create(t.Context(), newOffering(name, "probe"), client.DryRunAll); err == nil {
-			return errors.New("it does not")
+			return errors.New("condition not met yet")
 		}
 		return nil
 	})
@@ -94,7 +92,7 @@ func TestNamespaceInOutage(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	apitest.Eventually(t, "a namespace that says why it stays", func(ctx context.Context) error {
+	apitest.Eventually(t, "the namespace to report the outage", func(ctx context.Context) error {
 		if err := w.Get(ctx, client.ObjectKeyFromObject(ns), ns); err != nil {
 			return err
 		}
@@ -105,13 +103,13 @@ func TestNamespaceInOutage(t *testing.T) {
 		}
 		return fmt.Errorf("its conditions are %v", ns.Status.Conditions)
 	})
-	run(t, door, webhook.Settings{})
+	run(t, endpoint, webhook.Settings{})
 	w.gone(t, ns)
-	w.holds(t)
+	w.checkInvariants(t)
 }
 
-// TestUnguarded checks that only an Offering that the controller holds is let go
-// with its namespace: one without a finalizer would be gone at once.
+// TestUnguarded checks that a terminating namespace does not bypass the check for
+// an Offering without a finalizer.
 func TestUnguarded(t *testing.T) {
 	w := serve(t, apitest.NewDoor(t), webhook.Settings{})
 	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: w.ns}}
@@ -120,8 +118,8 @@ func TestUnguarded(t *testing.T) {
 	requiring := newOffering(apitest.Namespace(t, w), "requiring")
 	require(requiring, w.ns, "paused")
 	w.create(t, paused, requiring)
-	w.known(t, requiring)
-	if err := w.Delete(t.Context(), ns); err != nil { // Nobody empties it here.
+	w.waitForFinalizers(t, requiring)
+	if err := w.Delete(t.Context(), ns); err != nil { // No namespace controller runs here.
 		t.Fatal(err)
 	}
 

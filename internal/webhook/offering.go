@@ -16,8 +16,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// offerings refuses Offerings that require themselves, however indirectly, and
-// the deletion of those that something depends on.
+// offerings rejects requirement cycles and the deletion of Offerings that have
+// dependents.
 type offerings struct {
 	cache client.Reader
 	live  client.Reader
@@ -31,19 +31,19 @@ func (v *offerings) handler() *handler {
 	}
 }
 
-// create refuses a cycle that the new Offering would close. The cache is good
-// enough: what it does not hold yet the controller finds.
-func (v *offerings) create(ctx context.Context, req admission.Request) (objection, error) {
+// create rejects an Offering that would complete a cycle. A stale cache is
+// acceptable, because the controller detects any cycle missed here.
+func (v *offerings) create(ctx context.Context, req admission.Request) (denial, error) {
 	o := &v1alpha1.Offering{}
 	if err := decode(req.Object, req, o); err != nil {
-		return objection{}, err
+		return denial{}, err
 	}
 	verdict, err := offer.Acyclic(offering.Seen(o), v.required(ctx))
-	return objection{string(verdict.Reason), verdict.Message}, err
+	return denial{string(verdict.Reason), verdict.Message}, err
 }
 
-// required finds Offerings until time is up. An entry of an older release that
-// names no namespace names nothing that could close a cycle.
+// required returns a lookup that fails once ctx is done. It skips legacy
+// references without a namespace.
 func (v *offerings) required(ctx context.Context) offer.Lookup {
 	find := offering.Lookup(ctx, v.cache)
 	return func(k ref.Key) (*offer.Offering, error) {
@@ -57,27 +57,25 @@ func (v *offerings) required(ctx context.Context) offer.Lookup {
 	}
 }
 
-// delete refuses while anything depends on the Offering. Only metadata is read
-// of it, so whatever its spec holds it can be deleted.
-func (v *offerings) delete(ctx context.Context, req admission.Request) (objection, error) {
+// delete rejects the request while the Offering has dependents. It decodes only
+// metadata, so an invalid spec cannot block deletion.
+func (v *offerings) delete(ctx context.Context, req admission.Request) (denial, error) {
 	o := &metav1.PartialObjectMetadata{}
 	if err := decode(req.OldObject, req, o); err != nil {
-		return objection{}, err
+		return denial{}, err
 	}
-	if o.DeletionTimestamp != nil || v.doomed(ctx, o) {
-		return objection{}, nil
+	if o.DeletionTimestamp != nil || v.deletedWithNamespace(ctx, o) {
+		return denial{}, nil
 	}
 	verdict, err := offering.Deletable(ctx, v.cache, v.live, ref.Key{Namespace: o.Namespace, Name: o.Name}, v.guard)
-	return objection{string(verdict.Reason), verdict.Message}, err
+	return denial{string(verdict.Reason), verdict.Message}, err
 }
 
-// doomed tells whether the namespace of an Offering is being deleted while the
-// controller holds the Offering by its finalizer. Such a one is deleted in any
-// case and then kept for as long as something depends on it. To refuse would
-// help nobody, and the namespace would never go: the collection of its
-// Offerings is deleted in one request, which ends at the first refusal, so that
-// one Offering could be kept by another that is never reached.
-func (v *offerings) doomed(ctx context.Context, o *metav1.PartialObjectMetadata) bool {
+// deletedWithNamespace reports whether the Offering's namespace is terminating and its finalizer
+// still protects it. Such deletions must be admitted: the namespace controller's
+// DeleteCollection request stops at the first rejection, so it might never reach
+// the dependent Offering and the namespace would be stuck.
+func (v *offerings) deletedWithNamespace(ctx context.Context, o *metav1.PartialObjectMetadata) bool {
 	if !slices.Contains(o.Finalizers, v1alpha1.OfferingFinalizer) {
 		return false
 	}

@@ -14,10 +14,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// TestNobodyAnswers checks what an outage of the controller costs: nothing of
-// what exists depends on it, but for the deletion of Offerings; what is new has
-// to wait, and the user is told why.
-func TestNobodyAnswers(t *testing.T) {
+// TestWebhookOutage checks that an outage blocks only creation and the deletion of
+// Offerings, with an explanatory error.
+func TestWebhookOutage(t *testing.T) {
 	c := apitest.Client(t)
 	ns := apitest.Namespace(t, c)
 	offering, subscription := newOffering(ns, "vm"), newSubscription(ns, "s", "vm")
@@ -27,10 +26,10 @@ func TestNobodyAnswers(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	w := install(t, apitest.NewDoor(t)) // Nobody listens there.
-	eventually(t.Context(), t, "an API server that asks", func() error {
+	w := install(t, apitest.NewDoor(t)) // No server listens on this endpoint.
+	eventually(t.Context(), t, "the API server to call the webhook", func() error {
 		if err := w.Create(t.Context(), newSubscription(ns, "probe", "vm"), client.DryRunAll); err == nil {
-			return errors.New("it does not ask yet")
+			return errors.New("webhook is not called yet")
 		}
 		return nil
 	})
@@ -42,11 +41,11 @@ func TestNobodyAnswers(t *testing.T) {
 	steps := []struct {
 		reason string
 		do     func() error
-		want   string // In the message; empty: it works.
+		want   string // Error substring, or empty for success.
 	}{
-		{"A new Offering is refused, and the message names the webhook.", func() error { return w.Create(t.Context(), newOffering(ns, "disk")) }, down + `offering-v1alpha1.kb.io": failed to call webhook`},
-		{"So is a new Subscription.", func() error { return w.Create(t.Context(), newSubscription(ns, "t", "vm")) }, down + `subscription-v1alpha1.kb.io": failed to call webhook`},
-		{"An Offering is not deleted, because nobody knows who depends on it.", func() error { return w.Delete(t.Context(), offering) }, down + `offering-v1alpha1.kb.io": failed to call webhook`},
+		{"A new Offering is rejected, and the message names the webhook.", func() error { return w.Create(t.Context(), newOffering(ns, "disk")) }, down + `offering-v1alpha1.kb.io": failed to call webhook`},
+		{"A new Subscription is rejected.", func() error { return w.Create(t.Context(), newSubscription(ns, "t", "vm")) }, down + `subscription-v1alpha1.kb.io": failed to call webhook`},
+		{"An Offering is not deleted, because its dependents cannot be checked.", func() error { return w.Delete(t.Context(), offering) }, down + `offering-v1alpha1.kb.io": failed to call webhook`},
 		{"Labels of an Offering change.", patch(offering, `{"metadata":{"labels":{"a":"b"}}}`), ""},
 		{"Finalizers of an Offering change.", patch(offering, `{"metadata":{"finalizers":["example.org/held"]}}`), ""},
 		{"The status of an Offering is written.", func() error {
@@ -58,16 +57,16 @@ func TestNobodyAnswers(t *testing.T) {
 			subscription.Status.Ready = metav1.ConditionFalse
 			return w.Status().Update(t.Context(), subscription)
 		}, ""},
-		{"A Subscription is deleted, which starts its end.", func() error { return w.Delete(t.Context(), subscription) }, ""},
+		{"A Subscription is deleted.", func() error { return w.Delete(t.Context(), subscription) }, ""},
 		{"The collector releases it.", patch(subscription, `{"metadata":{"finalizers":null}}`), ""},
-		{"Other kinds of ours are created and deleted.", func() error {
+		{"Other FinOps kinds are created and deleted.", func() error {
 			b := &v1alpha1.PriceBook{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "b"}, Spec: v1alpha1.PriceBookSpec{Currency: "EUR", ValuationMode: "currency"}}
 			if err := w.Create(t.Context(), b); err != nil {
 				return err
 			}
 			return w.Delete(t.Context(), b)
 		}, ""},
-		{"Objects that are none of ours are not affected.", func() error {
+		{"Other API groups are not affected.", func() error {
 			return w.Create(t.Context(), &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "m"}})
 		}, ""},
 	}
@@ -81,6 +80,6 @@ func TestNobodyAnswers(t *testing.T) {
 		}
 	}
 	if err := w.Get(t.Context(), client.ObjectKeyFromObject(subscription), subscription); !kerrors.IsNotFound(err) {
-		t.Errorf("A released Subscription goes though nobody answers: %v", err)
+		t.Errorf("released Subscription was not removed during the outage: %v", err)
 	}
 }

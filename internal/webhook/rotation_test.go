@@ -19,52 +19,50 @@ import (
 	"github.com/provider-finops/provider-finops/internal/webhook"
 )
 
-// TestRotation gives the running server a certificate of another authority, as
-// the kubelet does with a mounted Secret, while good and bad requests go on. In
-// the documented order (trust both, change the certificate, trust the new one)
-// no good one fails. In any order no bad one is ever admitted.
+// TestRotation replaces the serving certificate and CA under load. No valid
+// request fails in the documented order (trust both CAs, swap the certificate,
+// trust only the new CA). No invalid request is admitted in any order.
 func TestRotation(t *testing.T) {
 	local, next, stranger := apitest.NewDoor(t), apitest.NewDoor(t), apitest.NewDoor(t)
 	served := local
 	mounted := mount(t, local.LocalServingCertDir)
 	served.LocalServingCertDir = mounted.dir
 	w := serve(t, served, webhook.Settings{})
-	shots := w.shoot(t)
+	traffic := w.startTraffic(t)
 
 	both := slices.Concat(local.LocalServingCAData, next.LocalServingCAData)
 	w.trust(t, both)
-	shots.more(t)
+	traffic.more(t)
 	mounted.swap(t, next.LocalServingCertDir)
 	presents(t, served, next.LocalServingCAData)
-	shots.more(t)
+	traffic.more(t)
 	w.trust(t, next.LocalServingCAData)
-	shots.more(t)
-	if n := shots.failed.Load(); n > 0 {
-		t.Errorf("%d good requests failed in an orderly rotation, the last with: %v", n, *shots.last.Load())
+	traffic.more(t)
+	if n := traffic.failed.Load(); n > 0 {
+		t.Errorf("%d good requests failed in an orderly rotation, the last with: %v", n, *traffic.last.Load())
 	}
 
-	// A certificate that nobody vouches for: connections that stand go on, new
-	// ones are refused, and with them what they would have asked about.
+	// With an untrusted certificate, existing connections work and new ones fail.
 	mounted.swap(t, stranger.LocalServingCertDir)
 	presents(t, served, stranger.LocalServingCAData)
-	w.trust(t, slices.Concat(next.LocalServingCAData, local.LocalServingCAData)) // The same, but the API server connects anew.
+	w.trust(t, slices.Concat(next.LocalServingCAData, local.LocalServingCAData)) // Reordering the bundle forces a reconnect.
 	eventually(t.Context(), t, "an API server that does not trust the server", func() error {
 		err := w.Create(t.Context(), newOffering(w.ns, "good"), client.DryRunAll)
 		if err == nil || !strings.Contains(err.Error(), "certificate signed by unknown authority") {
-			return errors.Join(errors.New("it does"), err)
+			return errors.Join(errors.New("condition not met yet"), err)
 		}
 		return nil
 	})
-	shots.more(t)
+	traffic.more(t)
 
 	mounted.swap(t, next.LocalServingCertDir)
-	w.isAsked(t, true)
-	shots.more(t)
-	t.Logf("%d requests, %d of them failed", shots.made.Load(), shots.failed.Load())
+	w.waitForWebhook(t, true)
+	traffic.more(t)
+	t.Logf("%d requests, %d of them failed", traffic.made.Load(), traffic.failed.Load())
 }
 
-// A secret is a folder in which a Secret is mounted: its files are links into
-// another folder, behind a link that is renamed into place.
+// A secret simulates a Secret volume, which the kubelet updates by swapping a
+// symlink.
 type secret struct{ dir string }
 
 func mount(t *testing.T, certs string) secret {
@@ -79,11 +77,11 @@ func mount(t *testing.T, certs string) secret {
 	return s
 }
 
-// swap puts other files in place, all at once, and then removes the former.
+// swap atomically replaces the files and removes the old ones.
 func (s secret) swap(t *testing.T, certs string) {
 	t.Helper()
 	data := filepath.Join(s.dir, "..data")
-	former, _ := os.Readlink(data) // There is none at first.
+	former, _ := os.Readlink(data) // Absent on the first call.
 	folder := t.TempDir()
 	if err := os.CopyFS(folder, os.DirFS(certs)); err != nil {
 		t.Fatal(err)
@@ -98,7 +96,7 @@ func (s secret) swap(t *testing.T, certs string) {
 	}
 }
 
-// presents waits until the server has a certificate of the authority.
+// presents waits until the server presents a certificate signed by the CA.
 func presents(t *testing.T, served apitest.Door, authority []byte) {
 	t.Helper()
 	roots := x509.NewCertPool()
@@ -112,8 +110,8 @@ func presents(t *testing.T, served apitest.Door, authority []byte) {
 	})
 }
 
-// trust tells the API server whose certificates to believe.
-func (w *world) trust(t *testing.T, authority []byte) {
+// trust sets the webhook's caBundle.
+func (w *fixture) trust(t *testing.T, authority []byte) {
 	t.Helper()
 	for i := range w.hook.Webhooks {
 		w.hook.Webhooks[i].ClientConfig.CABundle = authority
@@ -123,16 +121,16 @@ func (w *world) trust(t *testing.T, authority []byte) {
 	}
 }
 
-// shots are requests that go on until the test ends: good ones, which may fail,
-// and bad ones, which must not be admitted.
-type shots struct {
+// traffic tracks background requests: valid ones, which may fail, and invalid ones,
+// which must never be admitted.
+type traffic struct {
 	made, failed atomic.Int64
-	last         atomic.Pointer[error] // Of the last good one that failed.
+	last         atomic.Pointer[error] // Latest error from a valid request.
 }
 
-func (w *world) shoot(t *testing.T) *shots {
+func (w *fixture) startTraffic(t *testing.T) *traffic {
 	t.Helper()
-	s := &shots{}
+	s := &traffic{}
 	ctx, stop := context.WithCancel(t.Context())
 	var running errgroup.Group
 	for range 2 {
@@ -160,7 +158,7 @@ func (w *world) shoot(t *testing.T) *shots {
 }
 
 // more waits for a number of further requests.
-func (s *shots) more(t *testing.T) {
+func (s *traffic) more(t *testing.T) {
 	t.Helper()
 	until := s.made.Load() + 60
 	apitest.Eventually(t, "more requests", func(context.Context) error {

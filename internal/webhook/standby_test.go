@@ -19,8 +19,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/webhook"
 )
 
-// TestStandby checks that a replica that is not the leader is ready and answers:
-// the Service sends requests to all of them.
+// TestStandby checks that a non-leader replica is ready and serves webhooks,
+// because the Service routes to all replicas.
 func TestStandby(t *testing.T) {
 	c := apitest.Client(t)
 	ns := apitest.Namespace(t, c)
@@ -34,8 +34,8 @@ func TestStandby(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	door, probes := apitest.NewDoor(t), apitest.NewDoor(t).Address()
-	mgr, _ := apitest.Manager(t, door.Serve, func(o *ctrl.Options) {
+	endpoint, probes := apitest.NewDoor(t), apitest.NewDoor(t).Address()
+	mgr, _ := apitest.Manager(t, endpoint.Serve, func(o *ctrl.Options) {
 		o.HealthProbeBindAddress = probes
 		o.LeaderElection, o.LeaderElectionID, o.LeaderElectionNamespace = true, "lease", ns
 	})
@@ -58,13 +58,13 @@ func TestStandby(t *testing.T) {
 		}
 		text, err := io.ReadAll(response.Body)
 		if response.StatusCode != http.StatusOK {
-			err = errors.Join(fmt.Errorf("it answers %s: %s", response.Status, text), err)
+			err = errors.Join(fmt.Errorf("got status %s: %s", response.Status, text), err)
 		}
 		return errors.Join(err, response.Body.Close())
 	})
 
-	w := install(t, door)
-	w.isAsked(t, true)
+	w := install(t, endpoint)
+	w.waitForWebhook(t, true)
 	w.create(t, newOffering(w.ns, "vm"), newSubscription(w.ns, "s", "vm"))
 	err := w.Delete(t.Context(), newOffering(w.ns, "vm"))
 	if diff := cmp.Diff("DependentSubscriptionsExist", refusalOf(err).Reason); diff != "" {

@@ -15,7 +15,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// subscriptions refuses Subscriptions that name themselves.
+// subscriptions rejects Subscriptions that refer to themselves.
 type subscriptions struct {
 	cache              client.Reader
 	detectParentCycles bool
@@ -25,37 +25,36 @@ func (v *subscriptions) handler() *handler {
 	return &handler{resource: "subscriptions", checks: map[admissionv1.Operation]check{admissionv1.Create: v.create}}
 }
 
-// create refuses a Subscription that is its own parent or its own target. A
-// target that is edited later to be the Subscription itself is held by its gate.
-func (v *subscriptions) create(ctx context.Context, req admission.Request) (objection, error) {
+// create rejects a Subscription that is its own parent or target. The target gate
+// catches self-references introduced by later updates.
+func (v *subscriptions) create(ctx context.Context, req admission.Request) (denial, error) {
 	s := &v1alpha1.Subscription{}
 	if err := decode(req.Object, req, s); err != nil {
-		return objection{}, err
+		return denial{}, err
 	}
 	self := member(s)
 
 	if s.Spec.Parent != nil {
 		if verdict := gate.SelfParent(self.Key, &self.Parent); !verdict.Passes() {
-			return objection{string(verdict.Reason), verdict.Message}, nil
+			return denial{string(verdict.Reason), verdict.Message}, nil
 		}
 	}
 	// Other spellings of the kind were always admitted and must remain restorable
 	// from a backup. They get a warning, and the target gate blocks activation.
 	if l := s.Spec.Lifecycle; l != nil && l.TargetRef != nil && l.TargetRef.Kind == v1alpha1.SubscriptionGroupVersionKind.Kind {
 		if verdict := gate.SelfTarget(self.Key, subscription.Target(l.TargetRef)); !verdict.Passes() {
-			return objection{string(verdict.Reason), verdict.Message}, nil
+			return denial{string(verdict.Reason), verdict.Message}, nil
 		}
 	}
 	if v.detectParentCycles {
 		if loop := family.Loop(self, v.parentOf(ctx, self)); slices.Contains(loop, self.Key) {
-			return objection{v1alpha1.ReasonCircularDependencyDetected, (&family.LoopError{Path: loop}).Error()}, nil
+			return denial{v1alpha1.ReasonCircularDependencyDetected, (&family.LoopError{Path: loop}).Error()}, nil
 		}
 	}
-	return objection{}, nil
+	return denial{}, nil
 }
 
-// parentOf finds parents by name, and the new one among them, which is nowhere
-// yet.
+// parentOf returns a parent lookup that includes self, which is not stored yet.
 func (v *subscriptions) parentOf(ctx context.Context, self family.Member) family.ParentOf {
 	return func(child family.Member) (*family.Member, error) {
 		if child.Parent == self.Key {
@@ -71,7 +70,7 @@ func (v *subscriptions) parentOf(ctx context.Context, self family.Member) family
 	}
 }
 
-// member is as much of a Subscription as a walk along its parents needs.
+// member extracts the fields needed to traverse a Subscription's ancestors.
 func member(s *v1alpha1.Subscription) family.Member {
 	m := family.Member{Key: ref.Key{Namespace: s.Namespace, Name: s.Name}}
 	if p := s.Spec.Parent; p != nil {

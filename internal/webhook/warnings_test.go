@@ -34,7 +34,7 @@ func TestAdmissionWarnings(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w, ctx := &world{Client: c, ns: served.ns}, t.Context()
+	w, ctx := &fixture{Client: c, ns: served.ns}, t.Context()
 	expect := func(step string, err error, want ...string) {
 		t.Helper()
 		if err != nil || !slices.Equal(log.reasons, want) {

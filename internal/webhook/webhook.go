@@ -1,10 +1,9 @@
-// Package webhook answers the API server's questions at admission: it refuses
-// what could never become valid, and the deletion of what others depend on.
+// Package webhook implements the validating admission webhooks. They reject
+// objects that can never become valid and the deletion of objects with dependents.
 //
-// Every check here is made again by a controller, on every pass: admission only
-// tells the user earlier, and may be switched off. What can become valid later,
-// such as a reference to something that does not exist yet, is admitted on
-// purpose, so that a set of objects can be applied in any order.
+// The controllers repeat every check on each reconcile, so the webhooks only give
+// earlier feedback and can be disabled. References to missing objects are
+// admitted, so that manifests can be applied in any order.
 //
 // Only the creation of Offerings and Subscriptions and the deletion of Offerings
 // can be rejected, and a failed read rejects them. Updates, status writes and
@@ -25,26 +24,25 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/offer"
 )
 
-// Where each webhook is served. The installed configuration names the same.
+// Webhook paths. They must match the ValidatingWebhookConfiguration.
 const (
 	OfferingPath     = "/validate-finops-stakater-com-v1alpha1-offering"
 	SubscriptionPath = "/validate-finops-stakater-com-v1alpha1-subscription"
 	WarningsPath     = "/warn-finops-stakater-com-v1alpha1"
 )
 
-// Settings choose what is checked beyond the documented.
+// Settings configure the optional checks.
 type Settings struct {
-	// DetectParentCycles refuses a Subscription whose parents lead back to it
-	// (BETTER-SUB-3).
+	// DetectParentCycles rejects a Subscription that would be its own ancestor.
 	DetectParentCycles bool
 
-	// Guard says who keeps an Offering from being deleted (BETTER-OFF-4).
+	// Guard selects which dependents block the deletion of an Offering.
 	Guard offer.Guard
 }
 
-// Setup registers the webhooks with the manager's server, and lets the manager
-// be ready only once they can answer. The controllers of Offerings and
-// Subscriptions have to be set up as well: their indexes are used.
+// Setup registers the webhooks and their readiness checks. The Offering and
+// Subscription controllers must also be set up, because the webhooks use their
+// indexes.
 func Setup(mgr ctrl.Manager, s Settings) error {
 	open, err := SetupClosed(mgr, s)
 	if err != nil {
@@ -54,17 +52,17 @@ func Setup(mgr ctrl.Manager, s Settings) error {
 	return open()
 }
 
-// SetupClosed is Setup before those controllers are set up, which may be long
-// after the manager has started. Until open is called every request is refused;
-// the manager is ready meanwhile, because nobody can create what is not served.
+// SetupClosed is like Setup, for controllers that are set up after the manager
+// starts. Validation requests are rejected until open is called. The manager
+// reports ready in the meantime, because the CRDs are not served yet.
 func SetupClosed(mgr ctrl.Manager, s Settings) (open func() error, err error) {
 	offerings := &offerings{cache: mgr.GetClient(), live: mgr.GetAPIReader(), guard: s.Guard}
 	subscriptions := &subscriptions{cache: mgr.GetClient(), detectParentCycles: s.DetectParentCycles}
-	d := &door{}
+	d := &startupGuard{}
 
 	server := mgr.GetWebhookServer()
-	server.Register(OfferingPath, &admission.Webhook{Handler: d.before(offerings.handler())})
-	server.Register(SubscriptionPath, &admission.Webhook{Handler: d.before(subscriptions.handler())})
+	server.Register(OfferingPath, &admission.Webhook{Handler: d.wrap(offerings.handler())})
+	server.Register(SubscriptionPath, &admission.Webhook{Handler: d.wrap(subscriptions.handler())})
 	// A recovered panic would reject the request, whereas a failed call is ignored.
 	server.Register(WarningsPath, &admission.Webhook{Handler: admission.HandlerFunc(admitWithWarnings), RecoverPanic: new(bool)})
 	for name, ready := range map[string]func(*http.Request) error{"webhooks": server.StartedChecker(), "webhook-caches": d.check} {
@@ -75,17 +73,17 @@ func SetupClosed(mgr ctrl.Manager, s Settings) (open func() error, err error) {
 
 	return func() error {
 		d.open.Store(true)
-		return errors.Wrap(mgr.Add(&d.filled), "cannot tell when the webhooks can answer")
+		return errors.Wrap(mgr.Add(&d.cacheSync), "cannot add the webhook cache sync check")
 	}, nil
 }
 
-// A door is closed until there is somebody to answer.
-type door struct {
-	open   atomic.Bool
-	filled filled
+// A startupGuard rejects requests until the controllers are set up.
+type startupGuard struct {
+	open      atomic.Bool
+	cacheSync cacheSync
 }
 
-func (d *door) before(next admission.Handler) admission.Handler {
+func (d *startupGuard) wrap(next admission.Handler) admission.Handler {
 	return admission.HandlerFunc(func(ctx context.Context, req admission.Request) admission.Response {
 		if !d.open.Load() {
 			return admission.Errored(http.StatusServiceUnavailable,
@@ -95,31 +93,31 @@ func (d *door) before(next admission.Handler) admission.Handler {
 	})
 }
 
-func (d *door) check(r *http.Request) error {
+func (d *startupGuard) check(r *http.Request) error {
 	if !d.open.Load() {
 		return nil
 	}
-	return d.filled.check(r)
+	return d.cacheSync.check(r)
 }
 
-// filled knows whether the caches are: the server starts before they do, and
-// without them it can only refuse.
-type filled struct{ done atomic.Bool }
+// cacheSync records whether the caches have synced. The webhook server starts earlier
+// and cannot validate requests without them.
+type cacheSync struct{ done atomic.Bool }
 
-var _ manager.LeaderElectionRunnable = &filled{}
+var _ manager.LeaderElectionRunnable = &cacheSync{}
 
-// Start is called by the manager once the caches are filled.
-func (f *filled) Start(context.Context) error {
+// Start is called by the manager once the caches have synced.
+func (f *cacheSync) Start(context.Context) error {
 	f.done.Store(true)
 	return nil
 }
 
-// NeedLeaderElection is false, because replicas that stand by answer as well.
-func (f *filled) NeedLeaderElection() bool { return false }
+// NeedLeaderElection returns false, because standby replicas also serve webhooks.
+func (f *cacheSync) NeedLeaderElection() bool { return false }
 
-func (f *filled) check(*http.Request) error {
+func (f *cacheSync) check(*http.Request) error {
 	if !f.done.Load() {
-		return errors.New("the caches are being filled")
+		return errors.New("the caches have not synced yet")
 	}
 	return nil
 }

@@ -16,15 +16,14 @@ import (
 	"github.com/provider-finops/provider-finops/internal/webhook"
 )
 
-// The refusals begin with what the API server says.
+// Prefixes that the API server adds to rejections.
 const (
 	byOffering     = `admission webhook "voffering-v1alpha1.kb.io" denied the request: `
 	bySubscription = `admission webhook "vsubscription-v1alpha1.kb.io" denied the request: `
 )
 
-// TestAdmission makes every request of the table of part 80.8 that is refused,
-// and for each one that is not, on a real API server. A dry run is answered as
-// the request itself would be.
+// TestAdmission checks each admission rule with rejected and accepted requests,
+// including dry runs, on a real API server.
 func TestAdmission(t *testing.T) {
 	w := serve(t, apitest.NewDoor(t), webhook.Settings{})
 	ns := w.ns
@@ -62,31 +61,31 @@ func TestAdmission(t *testing.T) {
 		do     func() error
 		want   refusal
 	}{
-		{"What does not exist yet may be required: sets are applied in any order.", create(vm), refusal{}},
-		{"An Offering that requires itself is refused.", create(newOffering(ns, "self", "self")), circular("ns/self -> ns/self")},
-		{"So is one that closes a cycle, with the path.", func() error { w.known(t, vm); return create(newOffering(ns, "disk", "x", "vm"))() }, circular("ns/disk -> ns/vm -> ns/disk")},
-		{"A dry run of it gets the same answer.", tryCreate(newOffering(ns, "disk", "x", "vm")), circular("ns/disk -> ns/vm -> ns/disk")},
+		{"A missing required Offering is admitted.", create(vm), refusal{}},
+		{"An Offering that requires itself is rejected.", create(newOffering(ns, "self", "self")), circular("ns/self -> ns/self")},
+		{"A cycle is rejected with its path.", func() error { w.waitForFinalizers(t, vm); return create(newOffering(ns, "disk", "x", "vm"))() }, circular("ns/disk -> ns/vm -> ns/disk")},
+		{"A dry run of it is rejected too.", tryCreate(newOffering(ns, "disk", "x", "vm")), circular("ns/disk -> ns/vm -> ns/disk")},
 		{"A dry run of a good one is admitted.", tryCreate(newOffering(ns, "disk")), refusal{}},
 		{"An update is never refused here.", func() error { return w.merge(t, vm, `{"metadata":{"labels":{"a":"b"}}}`) }, refusal{}},
 
-		{"A Subscription to what does not exist is admitted, and so is a parent that does not.", create(childOf(newSubscription(ns, "early", "missing"), ns, "missing")), refusal{}},
-		{"A Subscription that is its own parent is refused.", create(selfParent(ns, "s")), ownParent},
-		{"A namesake elsewhere may be the parent.", tryCreate(childOf(newSubscription(ns, "s", "vm"), "elsewhere", "s")), refusal{}},
-		{"A Subscription that is its own target is refused.", create(targeting(newSubscription(ns, "s", "vm"), api, "s")), ownTarget},
-		{"In whatever version it spells itself.", create(targeting(newSubscription(ns, "s", "vm"), "finops.stakater.com/v2", "s")), ownTarget},
+		{"A missing Offering or parent is admitted.", create(childOf(newSubscription(ns, "early", "missing"), ns, "missing")), refusal{}},
+		{"A Subscription that is its own parent is rejected.", create(selfParent(ns, "s")), ownParent},
+		{"The parent may have the same name in another namespace.", tryCreate(childOf(newSubscription(ns, "s", "vm"), "elsewhere", "s")), refusal{}},
+		{"A Subscription that is its own target is rejected.", create(targeting(newSubscription(ns, "s", "vm"), api, "s")), ownTarget},
+		{"A self-target is rejected in any API version.", create(targeting(newSubscription(ns, "s", "vm"), "finops.stakater.com/v2", "s")), ownTarget},
 		{"The parent comes first if both are wrong.", create(targeting(selfParent(ns, "s"), api, "s")), ownParent},
 		{"Another Subscription may be the target.", tryCreate(targeting(newSubscription(ns, "s", "vm"), api, "early")), refusal{}},
-		{"Somebody else's Subscription of that name as well.", tryCreate(targeting(newSubscription(ns, "s", "vm"), "messaging.knative.dev/v1", "s")), refusal{}},
-		{"A name that the server makes up is nobody's own.", tryCreate(generated(selfParent(ns, "s"))), refusal{}},
+		{"The target may have the same kind and name in another group.", tryCreate(targeting(newSubscription(ns, "s", "vm"), "messaging.knative.dev/v1", "s")), refusal{}},
+		{"A generated name is not a self-reference.", tryCreate(generated(selfParent(ns, "s"))), refusal{}},
 
 		{"An Offering that is subscribed to is not deleted.", func() error { return errors.Join(create(s)(), remove("vm")()) }, subscribed},
-		{"A dry run gets the same answer.", remove("vm", client.DryRunAll), subscribed},
-		{"Nor is one that is required.", func() error { return errors.Join(create(base)(), create(top)(), remove("base")()) }, required},
-		{"Nor is either with the rest of a collection.", func() error { return w.DeleteAllOf(t.Context(), &v1alpha1.Offering{}, client.InNamespace(ns)) }, required},
-		{"What nobody depends on is deleted.", remove("top"), refusal{}},
-		{"What is being deleted holds nobody.", remove("base"), refusal{}},
-		{"A Subscription is always deleted: that starts its end.", func() error { w.known(t, s); return w.Delete(t.Context(), s) }, refusal{}},
-		{"While it ends it still holds its Offering.", remove("vm"), subscribed},
+		{"A dry run is rejected too.", remove("vm", client.DryRunAll), subscribed},
+		{"A required Offering is not deleted.", func() error { return errors.Join(create(base)(), create(top)(), remove("base")()) }, required},
+		{"DeleteCollection is rejected too.", func() error { return w.DeleteAllOf(t.Context(), &v1alpha1.Offering{}, client.InNamespace(ns)) }, required},
+		{"An Offering without dependents is deleted.", remove("top"), refusal{}},
+		{"A deleted Offering does not block its requirements.", remove("base"), refusal{}},
+		{"A Subscription can always be deleted.", func() error { w.waitForFinalizers(t, s); return w.Delete(t.Context(), s) }, refusal{}},
+		{"An unreleased Subscription still blocks its Offering.", remove("vm"), subscribed},
 	}
 
 	for _, step := range steps {
@@ -97,27 +96,26 @@ func TestAdmission(t *testing.T) {
 	}
 	w.gone(t, top, base)
 
-	// The collector releases it …
+	// Simulate the collector releasing the Subscription.
 	if err := w.merge(t, s, `{"metadata":{"finalizers":null}}`); err != nil {
 		t.Fatal(err)
 	}
 	w.gone(t, s)
-	// … and then nothing holds the Offering. The guard's cache may be a moment behind.
+	// The Offering can be deleted once the cache catches up.
 	eventually(t.Context(), t, "the deletion of vm", remove("vm"))
 	w.gone(t, vm)
 }
 
-// TestParentCycles checks the walk along existing parents, which is done only if
-// it is asked for (BETTER-SUB-3).
+// TestParentCycles checks the optional detection of parent cycles.
 func TestParentCycles(t *testing.T) {
 	cases := map[string]struct {
 		reason   string
 		settings webhook.Settings
 		want     string
 	}{
-		"Documented": {reason: "Two that name each other are admitted, and wait.", settings: webhook.Settings{}},
+		"Documented": {reason: "By default a parent cycle is admitted.", settings: webhook.Settings{}},
 		"Detected": {
-			reason:   "With the flag the second of them is refused.",
+			reason:   "With the flag, the Subscription that completes the cycle is rejected.",
 			settings: webhook.Settings{DetectParentCycles: true},
 			want:     bySubscription + "CircularDependencyDetected: parent cycle: ns/c -> ns/b -> ns/a -> ns/c",
 		},
@@ -127,18 +125,18 @@ func TestParentCycles(t *testing.T) {
 			w := serve(t, apitest.NewDoor(t), tc.settings)
 			a, b := childOf(newSubscription(w.ns, "a", "any"), w.ns, "c"), childOf(newSubscription(w.ns, "b", "any"), w.ns, "a")
 			w.create(t, a, b)
-			w.known(t, a, b)
+			w.waitForFinalizers(t, a, b)
 			err := w.Create(t.Context(), childOf(newSubscription(w.ns, "c", "any"), w.ns, "b"))
 			if diff := cmp.Diff(tc.want, strings.ReplaceAll(refusalOf(err).Message, w.ns+"/", "ns/")); diff != "" {
 				t.Errorf("%s\n-want +got:\n%s", tc.reason, diff)
 			}
-			w.holds(t)
+			w.checkInvariants(t)
 		})
 	}
 }
 
-// TestShippedConfiguration holds the configuration against the contract: what it
-// asks about, and that only the warnings fail open.
+// TestShippedConfiguration checks the webhook rules, and that only the warnings
+// webhook fails open.
 func TestShippedConfiguration(t *testing.T) {
 	hook := apitest.ShippedWebhooks(t)
 	if diff := cmp.Diff("finops-operator-validating-webhook-configuration", hook.Name); diff != "" {

@@ -34,8 +34,8 @@ func TestMain(m *testing.M) {
 	os.Exit(apitest.Main(m))
 }
 
-// A world is an API server that asks our webhooks.
-type world struct {
+// A fixture is an API server configured to call the webhooks.
+type fixture struct {
 	client.Client
 
 	ns   string
@@ -44,18 +44,18 @@ type world struct {
 
 // serve runs the webhooks, and the controllers whose indexes they use, and
 // installs the configuration that is shipped.
-func serve(t *testing.T, door apitest.Door, s webhook.Settings) *world {
+func serve(t *testing.T, endpoint apitest.Door, s webhook.Settings) *fixture {
 	t.Helper()
-	run(t, door, s)
-	w := install(t, door)
-	w.isAsked(t, true)
+	run(t, endpoint, s)
+	w := install(t, endpoint)
+	w.waitForWebhook(t, true)
 	return w
 }
 
 // run runs the webhooks until the test ends.
-func run(t *testing.T, door apitest.Door, s webhook.Settings) {
+func run(t *testing.T, endpoint apitest.Door, s webhook.Settings) {
 	t.Helper()
-	mgr, _ := apitest.Manager(t, door.Serve)
+	mgr, _ := apitest.Manager(t, endpoint.Serve)
 	o := reconciler.Options{Logger: logging.NewNopLogger(), Clock: clock.RealClock{}, MaxConcurrentReconciles: 2, Limiter: ratelimiter.NewGlobal(500)}
 	for _, setup := range []func() error{
 		func() error { return offering.Setup(mgr, o, nil, offering.Settings{}) },
@@ -69,20 +69,20 @@ func run(t *testing.T, door apitest.Door, s webhook.Settings) {
 	apitest.Run(t, mgr)
 }
 
-// install has the API server ask at the door.
-func install(t *testing.T, door apitest.Door) *world {
+// install points the webhook configuration at the endpoint.
+func install(t *testing.T, endpoint apitest.Door) *fixture {
 	t.Helper()
-	w := &world{Client: apitest.Client(t)}
-	t.Cleanup(func() { w.isAsked(t, false) }) // After the configuration is gone.
-	w.ns, w.hook = apitest.Namespace(t, w), door.Install(t, w)
+	w := &fixture{Client: apitest.Client(t)}
+	t.Cleanup(func() { w.waitForWebhook(t, false) }) // After the configuration is gone.
+	w.ns, w.hook = apitest.Namespace(t, w), endpoint.Install(t, w)
 	return w
 }
 
-// isAsked waits until the API server asks, or has ceased to.
-func (w *world) isAsked(t *testing.T, want bool) {
+// waitForWebhook waits until the API server starts or stops calling the webhooks.
+func (w *fixture) waitForWebhook(t *testing.T, want bool) {
 	t.Helper()
 	ctx := context.WithoutCancel(t.Context())
-	what := map[bool]string{true: "an API server that asks", false: "an API server that does not ask"}[want]
+	what := map[bool]string{true: "the API server to call the webhook", false: "an API server that does not ask"}[want]
 	eventually(ctx, t, what, func() error {
 		for _, o := range []client.Object{selfParent(metav1.NamespaceDefault, "probe"), newOffering(metav1.NamespaceDefault, "probe", "probe")} {
 			err := w.Create(ctx, o, client.DryRunAll)
@@ -94,25 +94,25 @@ func (w *world) isAsked(t *testing.T, want bool) {
 	})
 }
 
-// patience is how long something may take: the namespace controller looks again
-// after many seconds only.
-const patience = 3 * time.Minute
+// waitTimeout allows for the namespace controller's long requeue delay.
+const waitTimeout = 3 * time.Minute
 
-// eventually is apitest's, also for what happens after a test.
+// eventually polls until check succeeds. It takes a context so that it works
+// during cleanup.
 func eventually(ctx context.Context, t *testing.T, what string, check func() error) {
 	t.Helper()
 	var last error
-	err := wait.PollUntilContextTimeout(ctx, 20*time.Millisecond, patience, true, func(context.Context) (bool, error) {
+	err := wait.PollUntilContextTimeout(ctx, 20*time.Millisecond, waitTimeout, true, func(context.Context) (bool, error) {
 		last = check()
 		return last == nil, nil
 	})
 	if err != nil {
-		t.Errorf("%s did not come true: %v", what, last)
+		t.Errorf("timed out waiting for %s: %v", what, last)
 	}
 }
 
-// known waits until the controllers hold the objects, and so their cache does.
-func (w *world) known(t *testing.T, objects ...client.Object) {
+// waitForFinalizers waits for the objects' finalizers, which implies that they are cached.
+func (w *fixture) waitForFinalizers(t *testing.T, objects ...client.Object) {
 	t.Helper()
 	for _, o := range objects {
 		apitest.Eventually(t, "a finalizer on "+o.GetName(), func(ctx context.Context) error {
@@ -120,15 +120,15 @@ func (w *world) known(t *testing.T, objects ...client.Object) {
 				return err
 			}
 			if len(o.GetFinalizers()) == 0 {
-				return errors.New("there is none")
+				return errors.New("no finalizer")
 			}
 			return nil
 		})
 	}
 }
 
-// create creates what has to be admitted.
-func (w *world) create(t *testing.T, objects ...client.Object) {
+// create creates objects and fails the test on rejection.
+func (w *fixture) create(t *testing.T, objects ...client.Object) {
 	t.Helper()
 	for _, o := range objects {
 		if err := w.Create(t.Context(), o); err != nil {
@@ -138,26 +138,26 @@ func (w *world) create(t *testing.T, objects ...client.Object) {
 }
 
 // merge patches an object.
-func (w *world) merge(t *testing.T, o client.Object, patch string) error {
+func (w *fixture) merge(t *testing.T, o client.Object, patch string) error {
 	t.Helper()
 	return w.Patch(t.Context(), o, client.RawPatch(types.MergePatchType, []byte(patch)))
 }
 
 // gone waits until the objects do not exist.
-func (w *world) gone(t *testing.T, objects ...client.Object) {
+func (w *fixture) gone(t *testing.T, objects ...client.Object) {
 	t.Helper()
 	for _, o := range objects {
-		eventually(t.Context(), t, "the end of "+o.GetName(), func() error {
+		eventually(t.Context(), t, "the removal of "+o.GetName(), func() error {
 			if err := w.Get(t.Context(), client.ObjectKeyFromObject(o), o); !kerrors.IsNotFound(err) {
-				return errors.Join(fmt.Errorf("it is still there: %+v", o), err)
+				return errors.Join(fmt.Errorf("object still exists: %+v", o), err)
 			}
 			return nil
 		})
 	}
 }
 
-// holds checks what has to hold after a fault, rest among it.
-func (w *world) holds(t *testing.T) {
+// checkInvariants checks the invariants, including convergence, after a fault.
+func (w *fixture) checkInvariants(t *testing.T) {
 	t.Helper()
 	invariants.Check(t, invariants.World{API: w, Rest: 25})
 }
@@ -200,7 +200,7 @@ func targeting(s *v1alpha1.Subscription, apiVersion, name string) *v1alpha1.Subs
 	return s
 }
 
-// refusal is what a user gets to see.
+// refusal is the rejection as a client sees it.
 type refusal struct{ Reason, Message string }
 
 func refusalOf(err error) refusal {
@@ -209,7 +209,7 @@ func refusalOf(err error) refusal {
 	case err == nil:
 		return refusal{}
 	case !errors.As(err, &status):
-		return refusal{Message: err.Error()} // Nobody was refused, and nothing was admitted.
+		return refusal{Message: err.Error()} // Not an admission response.
 	}
 	return refusal{string(status.Status().Reason), status.Status().Message}
 }

@@ -1,6 +1,6 @@
-# What the controller may read as targets of Subscriptions. Bind the first role
-# to its ServiceAccount; it grants whatever roles with the label grant, of which
-# the second is one. Another kind of target is another labelled role.
+# Read access to Subscription targets. Bind the first ClusterRole to the
+# controller's ServiceAccount. It aggregates labeled roles such as the second; add
+# one for each further target kind.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

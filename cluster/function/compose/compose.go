@@ -13,13 +13,13 @@ import (
 	k8sjson "k8s.io/apimachinery/pkg/util/json"
 )
 
-// Function serves all three steps.
+// Function implements the patch, filter and auto-ready pipeline steps.
 type Function struct {
 	fnv1.UnimplementedFunctionRunnerServiceServer
 }
 
-// RunFunction runs one step of a pipeline. What goes wrong is a result of
-// severity fatal, and never an error: those are for the transport.
+// RunFunction runs one pipeline step. Failures are reported as fatal results; the
+// error is reserved for transport problems.
 func (Function) RunFunction(_ context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 	rsp := response.To(req, response.DefaultTTL)
 	step := patchAndTransform
@@ -35,11 +35,11 @@ func (Function) RunFunction(_ context.Context, req *fnv1.RunFunctionRequest) (*f
 	return rsp, nil
 }
 
-// A step is what patching and transforming works on.
+// A step holds the state of one patch-and-transform call.
 type step struct {
 	rsp      *fnv1.RunFunctionResponse
-	xr       content // As it is.
-	desired  content // Of the composite, as it is to be.
+	xr       content // Observed composite resource.
+	desired  content // Desired composite resource.
 	observed map[resource.Name]resource.ObservedComposed
 }
 
@@ -76,12 +76,12 @@ func patchAndTransform(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionRespon
 		}
 	}
 	if err := response.SetDesiredCompositeResource(rsp, dxr); err != nil {
-		return fmt.Errorf("cannot answer with the desired composite resource: %w", err)
+		return fmt.Errorf("cannot stepResult with the desired composite resource: %w", err)
 	}
 	return response.SetDesiredComposedResources(rsp, desired)
 }
 
-// render makes one composed resource, or nil if it has to wait for a field.
+// render returns a composed resource, or nil if a required field is missing.
 func (s step) render(t Template) (*resource.DesiredComposed, error) {
 	made := &resource.DesiredComposed{Resource: composed.New()}
 	if err := k8sjson.Unmarshal(t.Base, &made.Resource.Object); err != nil {
@@ -107,7 +107,7 @@ func (s step) render(t Template) (*resource.DesiredComposed, error) {
 			return nil, fmt.Errorf("cannot render composed resource %q %q patch at index %d: %w", t.Name, p.kind(), i, err)
 		case p.required() && p.toComposed() && !exists:
 			response.Warning(s.rsp, fmt.Errorf("not adding new composed resource %q to desired state because %q patch at index %d has 'policy.fromFieldPath: Required': %w", t.Name, p.kind(), i, err))
-			return nil, nil //nolint:nilnil // Not made, and nothing is wrong.
+			return nil, nil //nolint:nilnil // Skipping the resource is not an error.
 		case p.required():
 			response.Warning(s.rsp, fmt.Errorf("cannot render composed resource %q %q patch at index %d: ignoring 'policy.fromFieldPath: Required' because 'to' resource already exists: %w", t.Name, p.kind(), i, err))
 		}
@@ -115,8 +115,8 @@ func (s step) render(t Template) (*resource.DesiredComposed, error) {
 	return made, nil
 }
 
-// patch carries out one patch between the composite and a composed resource.
-// Those to the composite wait until the resource exists.
+// patch applies one patch. Patches to the composite are skipped until the composed
+// resource exists.
 func (s step) patch(p Patch, observed resource.ObservedComposed, made *resource.DesiredComposed) error {
 	switch {
 	case p.toComposed():
@@ -127,8 +127,8 @@ func (s step) patch(p Patch, observed resource.ObservedComposed, made *resource.
 	return nil
 }
 
-// autoReady marks what is desired, exists, and says Ready=True of itself. What an
-// earlier step had to say about readiness stands.
+// autoReady marks desired resources as ready if they are observed with Ready=True.
+// It keeps readiness set by an earlier step.
 func autoReady(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionResponse) error {
 	observed, err := request.GetObservedComposedResources(req)
 	if err != nil {

@@ -14,24 +14,24 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 )
 
-// filters is the version of the input.
+// filters is the apiVersion of the filter input.
 const filters = "cel.fn.crossplane.io/v1beta1"
 
-// Filters is the input of a step that leaves composed resources out.
+// Filters is the input of the filter step.
 type Filters struct {
 	APIVersion string   `json:"apiVersion"`
 	Kind       string   `json:"kind"`
 	Filters    []Filter `json:"filters"`
 }
 
-// A Filter keeps the resources that it names if its expression holds.
+// A Filter keeps matching resources only if its expression is true.
 type Filter struct {
-	Name       string `json:"name"` // A regular expression for all of the name.
+	Name       string `json:"name"` // Regular expression that must match the whole name.
 	Expression string `json:"expression"`
 }
 
-// filter leaves out what a filter that names it does not hold for. An expression
-// that cannot be judged is an error, so that nothing ends for want of a field.
+// filter removes the resources whose filter is false. An evaluation failure is an
+// error, so that a missing field cannot delete a resource.
 func filter(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionResponse) error {
 	in, err := decodeFilters(req.GetInput())
 	if err != nil {
@@ -47,7 +47,7 @@ func filter(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionResponse) error {
 		return fmt.Errorf("cannot prepare for expressions: %w", err)
 	}
 	var leaves []*regexp.Regexp
-	for i, f := range in.Filters { // All of them are about what there is now.
+	for i, f := range in.Filters { // Every filter sees the unfiltered request.
 		names, err := regexp.Compile("^" + f.Name + "$")
 		if err != nil {
 			return fmt.Errorf("cannot read the name of filter %d: %w", i, err)
@@ -66,15 +66,15 @@ func filter(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionResponse) error {
 	return nil
 }
 
-// evaluate wants an expression that is known to be a boolean before it is
-// evaluated: one field alone, whose type nobody knows, is not.
+// evaluate runs a CEL expression, which must type-check as bool. A bare field has
+// type dyn and is rejected.
 func evaluate(env *cel.Env, expression string, req *fnv1.RunFunctionRequest) (bool, error) {
 	checked, issues := env.Compile(expression)
 	if issues.Err() != nil {
 		return false, issues.Err()
 	}
 	if !checked.OutputType().IsExactType(cel.BoolType) {
-		return false, fmt.Errorf("it is a %s, not a bool", checked.OutputType())
+		return false, fmt.Errorf("expression has type %s, want bool", checked.OutputType())
 	}
 	program, err := env.Program(checked)
 	if err != nil {
@@ -86,12 +86,12 @@ func evaluate(env *cel.Env, expression string, req *fnv1.RunFunctionRequest) (bo
 	}
 	holds, ok := result.Value().(bool)
 	if !ok {
-		return false, fmt.Errorf("it came to a %T, not a bool", result.Value())
+		return false, fmt.Errorf("expression returned %T, want bool", result.Value())
 	}
 	return holds, nil
 }
 
-// decodeFilters reads the input of a step, and refuses fields it does not know.
+// decodeFilters decodes the step input and rejects unknown fields.
 func decodeFilters(input *structpb.Struct) (*Filters, error) {
 	text, err := protojson.Marshal(input)
 	if err != nil {

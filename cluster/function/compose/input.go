@@ -9,7 +9,7 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 )
 
-// The types of patch.
+// Patch types.
 const (
 	fromComposite        = "FromCompositeFieldPath"
 	toComposite          = "ToCompositeFieldPath"
@@ -18,7 +18,7 @@ const (
 	patchSet             = "PatchSet"
 )
 
-// required is the policy of a patch whose resource waits for the field.
+// required is the policy that delays a resource until the source field exists.
 const required = "Required"
 
 // Resources is the input of a step that patches and transforms.
@@ -35,7 +35,7 @@ type PatchSet struct {
 	Patches []Patch `json:"patches"`
 }
 
-// A Template makes one composed resource.
+// A Template defines one composed resource.
 type Template struct {
 	Name            string           `json:"name"`
 	Base            json.RawMessage  `json:"base"`
@@ -43,7 +43,7 @@ type Template struct {
 	ReadinessChecks []ReadinessCheck `json:"readinessChecks"`
 }
 
-// A Patch takes a value from one object to another.
+// A Patch copies a value from one object to another.
 type Patch struct {
 	Type          string      `json:"type"`
 	FromFieldPath string      `json:"fromFieldPath"`
@@ -54,12 +54,12 @@ type Patch struct {
 	Policy        *Policy     `json:"policy"`
 }
 
-// A Policy says what a missing field means.
+// A Policy controls how a missing source field is handled.
 type Policy struct {
 	FromFieldPath string `json:"fromFieldPath"`
 }
 
-// A Combine makes one value of several.
+// A Combine formats several values into one.
 type Combine struct {
 	Strategy  string     `json:"strategy"`
 	Variables []Variable `json:"variables"`
@@ -91,12 +91,12 @@ func (p Patch) to() string {
 
 func (p Patch) required() bool { return p.Policy != nil && p.Policy.FromFieldPath == required }
 
-// toComposed says that the patch writes to the composed resource.
+// toComposed reports whether the patch writes to the composed resource.
 func (p Patch) toComposed() bool {
 	return p.kind() == fromComposite || p.kind() == combineFromComposite
 }
 
-// decode reads the input of a step, and refuses fields it does not know.
+// decode parses the step input and rejects unknown fields.
 func decode(input *structpb.Struct) (*Resources, error) {
 	text, err := protojson.Marshal(input)
 	if err != nil {
@@ -114,17 +114,16 @@ func decode(input *structpb.Struct) (*Resources, error) {
 	return in, in.expand()
 }
 
-// expand puts the patches of the sets into the templates, and refuses what
-// cannot be carried out.
+// expand inlines patch sets into the templates and validates the patches.
 func (in *Resources) expand() error {
 	sets := map[string][]Patch{}
 	for _, s := range in.PatchSets {
 		for i, p := range s.Patches {
 			if p.kind() == patchSet {
-				return fmt.Errorf("patch %d of set %q: a patch set cannot hold another one", i, s.Name)
+				return fmt.Errorf("patch %d of set %q: patch sets cannot be nested", i, s.Name)
 			}
 			if err := p.validate(); err != nil {
-				return fmt.Errorf("patch %d of set %q: a patch set cannot hold it: %w", i, s.Name, err)
+				return fmt.Errorf("patch %d of set %q: %w", i, s.Name, err)
 			}
 		}
 		sets[s.Name] = s.Patches
@@ -175,7 +174,7 @@ func (p Patch) validate() error {
 			return fmt.Errorf("patchSetName is required for %s", p.kind())
 		}
 	default:
-		return fmt.Errorf("cannot carry out patches of type %q", p.Type)
+		return fmt.Errorf("cannot apply patches of type %q", p.Type)
 	}
 	if p.Policy != nil && p.Policy.FromFieldPath != required && p.Policy.FromFieldPath != "Optional" {
 		return fmt.Errorf("policy.fromFieldPath is %q, want Required or Optional", p.Policy.FromFieldPath)

@@ -9,10 +9,10 @@ import (
 	k8sjson "k8s.io/apimachinery/pkg/util/json"
 )
 
-// content is the content of an object.
+// content is an unstructured object.
 type content = map[string]any
 
-// apply carries out one patch. The error of a field that is missing is one of
+// apply applies one patch. If the source field is missing, the error satisfies
 // fieldpath.IsNotFound.
 func apply(p Patch, from, to content) error {
 	value, err := p.value(fieldpath.Pave(from))
@@ -24,13 +24,13 @@ func apply(p Patch, from, to content) error {
 			return fmt.Errorf("transform at index %d: %w", i, err)
 		}
 	}
-	if value, err = normal(value); err != nil {
+	if value, err = normalize(value); err != nil {
 		return err
 	}
 	return write(to, p.to(), value)
 }
 
-// value reads what the patch takes.
+// value returns the patch's source value.
 func (p Patch) value(from *fieldpath.Paved) (any, error) {
 	if p.Combine == nil {
 		return from.GetValue(p.FromFieldPath)
@@ -66,9 +66,9 @@ func write(to content, path string, value any) error {
 	return nil
 }
 
-// normal gives a value the types that Kubernetes' decoder gives it: what
-// arrives over the wire are floats, also where whole numbers are meant.
-func normal(value any) (any, error) {
+// normalize converts a value to the types of the Kubernetes JSON decoder, because
+// protobuf structs encode integers as floats.
+func normalize(value any) (any, error) {
 	text, err := json.Marshal(value)
 	if err != nil {
 		return nil, fmt.Errorf("cannot encode the value: %w", err)

@@ -8,7 +8,7 @@ import (
 	"github.com/crossplane/function-sdk-go/resource/composed"
 )
 
-// A ReadinessCheck says when a composed resource is ready.
+// A ReadinessCheck is a condition for a composed resource to be ready.
 type ReadinessCheck struct {
 	Type           string  `json:"type"`
 	FieldPath      string  `json:"fieldPath"`
@@ -20,7 +20,8 @@ type ReadinessCheck struct {
 	} `json:"matchCondition"`
 }
 
-// ready says whether all checks pass; without any, whether it says so itself.
+// ready reports whether all checks pass. Without checks it uses the Ready
+// condition.
 func ready(observed *composed.Unstructured, checks []ReadinessCheck) (bool, error) {
 	if len(checks) == 0 {
 		return conditionIs(observed, string(xpv2.TypeReady), "True"), nil
@@ -41,7 +42,7 @@ func conditionIs(o *composed.Unstructured, t, status string) bool {
 	return string(o.GetCondition(xpv2.ConditionType(t)).Status) == status
 }
 
-// pass carries out one check. A field that is missing does not pass.
+// pass evaluates the check. A missing field fails it.
 func (c ReadinessCheck) pass(o *composed.Unstructured) (bool, error) {
 	if c.Type == "None" {
 		return true, nil
@@ -50,7 +51,7 @@ func (c ReadinessCheck) pass(o *composed.Unstructured) (bool, error) {
 		return conditionIs(o, c.MatchCondition.Type, c.MatchCondition.Status), nil
 	}
 	if c.FieldPath == "" {
-		return false, fmt.Errorf("cannot carry out a check of type %q that is configured like this", c.Type)
+		return false, fmt.Errorf("cannot apply a check of type %q that is configured like this", c.Type)
 	}
 	value, err := fieldpath.Pave(o.Object).GetValue(c.FieldPath)
 	if fieldpath.IsNotFound(err) {
@@ -59,7 +60,7 @@ func (c ReadinessCheck) pass(o *composed.Unstructured) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	if value, err = normal(value); err != nil {
+	if value, err = normalize(value); err != nil {
 		return false, err
 	}
 	switch {
@@ -74,10 +75,10 @@ func (c ReadinessCheck) pass(o *composed.Unstructured) (bool, error) {
 	case c.Type == "MatchFalse":
 		return typed(value, c.FieldPath, false)
 	}
-	return false, fmt.Errorf("cannot carry out a check of type %q that is configured like this", c.Type)
+	return false, fmt.Errorf("cannot apply a check of type %q that is configured like this", c.Type)
 }
 
-// typed compares, and refuses a field of another type.
+// typed compares value with want and returns an error if their types differ.
 func typed[T comparable](value any, path string, want T) (bool, error) {
 	got, ok := value.(T)
 	if !ok {

@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// A Transform changes a value on its way.
+// A Transform modifies a value before a patch writes it.
 type Transform struct {
 	Type    string                     `json:"type"`
 	Map     map[string]json.RawMessage `json:"map"`
@@ -17,7 +17,7 @@ type Transform struct {
 	Convert *Convert                   `json:"convert"`
 }
 
-// A Match gives the result of the first pattern that fits.
+// A Match returns the result of the first matching pattern.
 type Match struct {
 	Patterns      []Pattern       `json:"patterns"`
 	FallbackValue json.RawMessage `json:"fallbackValue"`
@@ -32,7 +32,7 @@ type Pattern struct {
 	Result  json.RawMessage `json:"result"`
 }
 
-// A String makes a text.
+// A String is a transform that produces a string.
 type String struct {
 	Type    string  `json:"type"`
 	Format  *string `json:"fmt"`
@@ -44,7 +44,7 @@ type String struct {
 	} `json:"regexp"`
 }
 
-// A Convert makes a value of another type.
+// A Convert is a type conversion.
 type Convert struct {
 	ToType string `json:"toType"`
 }
@@ -60,7 +60,7 @@ func (t Transform) resolve(in any) (any, error) {
 	case t.Type == "convert" && t.Convert != nil:
 		return t.Convert.resolve(in)
 	}
-	return nil, fmt.Errorf("cannot carry out a transform of type %q that is configured like this", t.Type)
+	return nil, fmt.Errorf("cannot apply a transform of type %q that is configured like this", t.Type)
 }
 
 func lookUp(pairs map[string]json.RawMessage, in any) (any, error) {
@@ -77,7 +77,7 @@ func lookUp(pairs map[string]json.RawMessage, in any) (any, error) {
 
 func (m Match) resolve(in any) (any, error) {
 	for i, p := range m.Patterns {
-		fits, err := p.fits(in)
+		fits, err := p.matches(in)
 		if err != nil {
 			return nil, fmt.Errorf("pattern at index %d: %w", i, err)
 		}
@@ -91,7 +91,7 @@ func (m Match) resolve(in any) (any, error) {
 	return parse(m.FallbackValue)
 }
 
-func (p Pattern) fits(in any) (bool, error) {
+func (p Pattern) matches(in any) (bool, error) {
 	text, ok := in.(string)
 	if !ok {
 		return false, fmt.Errorf("a pattern takes a string, got %T", in)
@@ -109,7 +109,7 @@ func (p Pattern) fits(in any) (bool, error) {
 	return false, fmt.Errorf("cannot match by a pattern of type %q that is configured like this", p.Type)
 }
 
-// parse reads a result. None is nil, as in the original.
+// parse decodes a result. An absent result is nil, as upstream.
 func parse(result json.RawMessage) (any, error) {
 	if len(result) == 0 {
 		return nil, nil //nolint:nilnil // Null is a value here.
@@ -144,7 +144,7 @@ func (s String) resolve(in any) (any, error) {
 		}
 		return groups[s.Regexp.Group], nil
 	}
-	return nil, fmt.Errorf("cannot carry out a string transform of type %q that is configured like this", s.Type)
+	return nil, fmt.Errorf("cannot apply a string transform of type %q that is configured like this", s.Type)
 }
 
 func (c Convert) resolve(in any) (any, error) {

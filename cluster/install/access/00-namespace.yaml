@@ -3,6 +3,6 @@ kind: Namespace
 metadata:
   name: finops-operator-system
   labels:
-    # Controller and collectors ask for nothing that this forbids.
+    # The controller and collectors comply with this Pod Security level.
     pod-security.kubernetes.io/enforce: restricted
     pod-security.kubernetes.io/enforce-version: latest

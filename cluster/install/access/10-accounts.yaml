@@ -1,12 +1,12 @@
-# The controller. A CostJob that names nobody else runs its pods as this one too.
+# The controller's ServiceAccount, and the default for collector pods.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: finops-operator-controller-manager
   namespace: finops-operator-system
 ---
-# The collectors, with hardly any rights. The annotation
-# finops.stakater.com/service-account of a CostJob names one of them.
+# Least-privilege ServiceAccounts for the collectors. Select one with the
+# finops.stakater.com/service-account annotation on a CostJob.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

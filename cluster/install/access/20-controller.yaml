@@ -16,7 +16,7 @@ rules:
     resources: [finopsproviders/status, pricebooks/status, costjobs/status, offerings/status, subscriptions/status]
     verbs: [update]
   - apiGroups: [finops.stakater.com]
-    resources: [costjobs/finalizers] # to own CronJobs and Secrets, where the server checks that
+    resources: [costjobs/finalizers] # required by OwnerReferencesPermissionEnforcement
     verbs: [update]
   - apiGroups: [batch]
     resources: [cronjobs]
@@ -44,8 +44,8 @@ subjects:
     name: finops-operator-controller-manager
     namespace: finops-operator-system
 ---
-# The targets of Subscriptions: whatever roles with the label
-# finops.stakater.com/aggregate-to-target-reader grant.
+# Read access to Subscription targets, aggregated from ClusterRoles labeled
+# finops.stakater.com/aggregate-to-target-reader.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
@@ -59,7 +59,7 @@ subjects:
     name: finops-operator-controller-manager
     namespace: finops-operator-system
 ---
-# Which replica works (--leader-elect).
+# Leader election (--leader-elect).
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

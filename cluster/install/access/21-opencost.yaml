@@ -1,6 +1,6 @@
-# In the namespace of OpenCost, which has to be there: prices and restarts. Where
-# OpenCost is elsewhere, change the namespace of both, and the controller's
-# OPENCOST_DEPLOYMENT_NAMESPACE.
+# Lets the controller update OpenCost's prices and restart it. The namespace must
+# exist. If OpenCost runs elsewhere, change the namespace of both objects and the
+# controller's OPENCOST_DEPLOYMENT_NAMESPACE.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

@@ -37,9 +37,9 @@ rules:
     resources: [events]
     verbs: [create]
 ---
-# The controller's account is among them for CostJobs that name none, and because
-# it does their work where there are none (--builtin-release-after). It gains next
-# to nothing by that: what the collectors patch it may update.
+# The controller's ServiceAccount is included because it is the default for
+# collector pods and because of --builtin-release-after. It can already update the
+# resources that the collectors patch.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:

@@ -1,4 +1,4 @@
-# The controller asks the API server who scrapes, and whether they may.
+# Lets the controller authenticate and authorize metrics requests.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -24,7 +24,7 @@ subjects:
     name: finops-operator-controller-manager
     namespace: finops-operator-system
 ---
-# Bind this one to the account of your Prometheus.
+# Bind this role to your Prometheus ServiceAccount.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -1,4 +1,4 @@
-# For people; bound to nobody.
+# User-facing roles. They have no bindings by default.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

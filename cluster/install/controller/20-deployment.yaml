@@ -7,7 +7,7 @@ metadata:
     control-plane: controller-manager
     app.kubernetes.io/name: finops-operator
 spec:
-  replicas: 1 # More stand by: one holds the lease, all answer the webhooks.
+  replicas: 1 # With more replicas, the leader reconciles and all serve webhooks.
   selector:
     matchLabels:
       control-plane: controller-manager
@@ -52,7 +52,7 @@ spec:
               value: opencost
             - name: OPENCOST_DEPLOYMENT_NAMESPACE
               value: opencost
-            - name: OPERATOR_IMAGE # The collectors' pods: the image above.
+            - name: OPERATOR_IMAGE # Collector image; same as above.
               value: ghcr.io/provider-finops/provider-finops:v0.1.0
             - name: IMAGE_PULL_SECRETS
               value: "[]"
@@ -76,7 +76,7 @@ spec:
               port: probes
             initialDelaySeconds: 15
             periodSeconds: 20
-            timeoutSeconds: 10 # On a busy node it answers late, and a restart would make that worse.
+            timeoutSeconds: 10 # Avoid restarts caused by slow responses on a busy node.
           readinessProbe:
             httpGet:
               path: /readyz

@@ -1,6 +1,5 @@
-# Who the pods speak to. The ports are those of the documentation's examples: an
-# API server on another one than 443 or 6443, PostgreSQL elsewhere than on 5432 or
-# OpenCost elsewhere than on 9003 (or 9090, behind its own proxy) has to be added.
+# These policies assume the default ports: 443 or 6443 for the API server, 5432
+# for PostgreSQL, and 9003 or 9090 (proxy) for OpenCost. Add yours if they differ.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -13,11 +12,11 @@ spec:
       app.kubernetes.io/name: finops-operator
   policyTypes: [Ingress, Egress]
   ingress:
-    - ports: # the API server, which no selector can name, and scrapers, who need a token
+    - ports: # webhooks (no selector matches the API server) and authenticated metrics
         - {port: 9443, protocol: TCP}
         - {port: 8443, protocol: TCP}
   egress:
-    - ports: # names
+    - ports: # DNS
         - {port: 53, protocol: UDP}
         - {port: 53, protocol: TCP}
     - ports: # the API server
@@ -26,7 +25,7 @@ spec:
     - ports: # PostgreSQL
         - {port: 5432, protocol: TCP}
 ---
-# The collectors' pods: nobody speaks to them.
+# Collector pods accept no ingress.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -38,7 +37,7 @@ spec:
       app.kubernetes.io/managed-by: finops-operator
   policyTypes: [Ingress, Egress]
   egress:
-    - ports: # names
+    - ports: # DNS
         - {port: 53, protocol: UDP}
         - {port: 53, protocol: TCP}
     - ports: # the API server

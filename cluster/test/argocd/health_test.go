@@ -1,5 +1,5 @@
-// Package argocd tests the rules by which Argo CD tells how things stand
-// (examples/argocd) in the interpreter that Argo CD runs them in.
+// Package argocd tests the health checks in examples/argocd with the Lua
+// interpreter that Argo CD uses.
 package argocd
 
 import (
@@ -14,7 +14,7 @@ import (
 
 const manifest = "../../../examples/argocd/argocd-cm.yaml"
 
-// scripts reads them by group_Kind.
+// scripts returns the health checks, keyed by group_Kind.
 func scripts(t *testing.T) map[string]string {
 	t.Helper()
 	text, err := os.ReadFile(manifest)
@@ -42,8 +42,8 @@ func script(t *testing.T, kind string) string {
 	return ""
 }
 
-// verdict runs a rule as Argo CD does: the object is the global obj, and only the
-// libraries that can do no harm are there.
+// verdict runs a health check as Argo CD does, with the global obj and only the
+// safe Lua libraries.
 func verdict(t *testing.T, text string, object map[string]any) (status, message string) {
 	t.Helper()
 	l := lua.NewState(lua.Options{SkipOpenLibs: true})
@@ -88,7 +88,7 @@ func value(l *lua.LState, v any) lua.LValue {
 	return lua.LNil
 }
 
-// object is one with these conditions: type, status, reason.
+// object builds an object from conditions given as type, status and reason.
 func object(kind string, conditions ...[3]string) map[string]any {
 	list := make([]any, len(conditions))
 	for i, c := range conditions {
@@ -97,9 +97,9 @@ func object(kind string, conditions ...[3]string) map[string]any {
 	return map[string]any{"kind": kind, "metadata": map[string]any{"generation": 1}, "status": map[string]any{"conditions": list}}
 }
 
-// Every combination of the conditions of a Subscription, against the rule in
-// words: not synced is degraded, or suspended if it was paused; over is
-// suspended; held back is degraded; not ready is on its way; all else is healthy.
+// In order of precedence, a Subscription is Degraded if not synced (Suspended if
+// paused), Suspended if deactivated, Degraded if its charges are parked,
+// Progressing if not ready, and otherwise Healthy.
 func TestEveryCombination(t *testing.T) {
 	text := script(t, "Subscription")
 	states := []string{"", "True", "False", "Unknown"}
@@ -151,8 +151,8 @@ func TestEveryCombination(t *testing.T) {
 	}
 }
 
-// Every reason of Ready=False, as of docs/reference/conditions.md: what lasts
-// until somebody acts is degraded, what passes is on its way.
+// Each Ready=False reason in docs/reference/conditions.md is Degraded if it
+// requires user action, and Progressing if it is transient.
 func TestEveryReason(t *testing.T) {
 	cases := map[string]map[string][]string{
 		"Subscription": {
@@ -199,11 +199,11 @@ func TestCornerCases(t *testing.T) {
 	}{
 		"NoStatus":      {reason: "Just applied.", object: map[string]any{"kind": "Subscription", "metadata": map[string]any{}}, want: "Progressing"},
 		"NoConditions":  {reason: "A collector may write before the controller.", object: map[string]any{"kind": "CostJob", "metadata": map[string]any{}, "status": map[string]any{"lastExecutionStatus": "Success"}}, want: "Progressing"},
-		"OlderVerdict":  {reason: "A verdict on an older generation says nothing about this one.", object: newer, want: "Progressing"},
-		"FailedRun":     {reason: "A run that failed is to be looked at.", object: failed, want: "Degraded"},
-		"SucceededRun":  {reason: "One that did not is not.", object: succeeded, want: "Healthy"},
-		"DemotedBook":   {reason: "A book that is not in force is in order all the same.", object: object("PriceBook", ready, synced, [3]string{"Active", "False", "Demoted"}), want: "Healthy"},
-		"EndedNotReady": {reason: "An ended Subscription is not ready, for ever, and waits for nothing.", object: object("Subscription", [3]string{"Ready", "False", "ValidationSucceeded"}, synced, [3]string{"Active", "False", "ParentDeactivated"}), want: "Suspended"},
+		"OlderVerdict":  {reason: "Conditions of an older generation are ignored.", object: newer, want: "Progressing"},
+		"FailedRun":     {reason: "A failed run needs attention.", object: failed, want: "Degraded"},
+		"SucceededRun":  {reason: "A successful run is healthy.", object: succeeded, want: "Healthy"},
+		"DemotedBook":   {reason: "An inactive PriceBook is healthy.", object: object("PriceBook", ready, synced, [3]string{"Active", "False", "Demoted"}), want: "Healthy"},
+		"EndedNotReady": {reason: "A deactivated Subscription is not progressing.", object: object("Subscription", [3]string{"Ready", "False", "ValidationSucceeded"}, synced, [3]string{"Active", "False", "ParentDeactivated"}), want: "Suspended"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -1,4 +1,3 @@
-// Package tenant tests what examples/tenant composes: rendered offline by
-// Crossplane's own command line, without a cluster. What becomes of it in one is
-// told by kuttl-tests/tenant.
+// Package tenant renders examples/tenant offline with the Crossplane CLI.
+// kuttl-tests/tenant tests it in a cluster.
 package tenant

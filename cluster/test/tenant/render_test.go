@@ -21,10 +21,10 @@ import (
 
 var update = flag.Bool("update", false, "write what is rendered to testdata")
 
-// A renderer runs Crossplane's command line against a function of our own.
+// A renderer runs the Crossplane CLI against the stand-in function.
 type renderer struct {
 	root, cli, core, kubectl string
-	functions                string // Manifest that says where the function listens.
+	functions                string // Function manifest with the stand-in's address.
 }
 
 var render renderer
@@ -52,7 +52,7 @@ func run(m *testing.M) int {
 	return m.Run()
 }
 
-// start builds what is missing and starts the function.
+// start builds any missing binaries and starts the function.
 func (r *renderer) start(ctx context.Context, dir string) (stop func(), err error) {
 	if r.root, err = toolbox.ProjectRoot("."); err != nil {
 		return nil, err
@@ -98,7 +98,7 @@ func (r *renderer) start(ctx context.Context, dir string) (stop func(), err erro
 	return stop, os.WriteFile(r.functions, []byte(functions(address)), 0o600)
 }
 
-// functions are those that the Composition names, all served by ours.
+// functions returns Function manifests that all point to address.
 func functions(address string) string {
 	var text strings.Builder
 	for _, name := range []string{"function-patch-and-transform", "function-cel-filter", "function-auto-ready"} {
@@ -117,15 +117,15 @@ spec:
 	return text.String()
 }
 
-// file is one of the example's, from the project's root.
+// file resolves a path relative to the repository root.
 func (r *renderer) file(names ...string) string {
 	return filepath.Join(append([]string{r.root}, names...)...)
 }
 
-// composition is what a Tenant's fields come to.
+// composition returns the path of the example Composition.
 func (r *renderer) composition() string { return r.file("examples", "tenant", "composition.yaml") }
 
-// withdrawn is the Composition from which the standard plan itself was taken out.
+// withdrawn returns a Composition without the standard plan.
 func (r *renderer) withdrawn(t *testing.T) string {
 	t.Helper()
 	out, err := exec.Command(r.kubectl, "patch", "--local", "-f", r.composition(), "--type=json",
@@ -136,8 +136,8 @@ func (r *renderer) withdrawn(t *testing.T) string {
 	return write(t, "composition.yaml", string(out))
 }
 
-// run renders a Tenant. The answer holds the Tenant's status, then what is
-// composed, then what the functions warned of.
+// run renders a Tenant and returns its status, the composed resources and the
+// function warnings.
 func (r *renderer) run(t *testing.T, tenant, composition, observed string) string {
 	t.Helper()
 	args := []string{
@@ -157,7 +157,7 @@ func (r *renderer) run(t *testing.T, tenant, composition, observed string) strin
 	return warnings(string(out))
 }
 
-// warnings leaves out what goes without saying: in which order it comes is chance.
+// warnings drops informational results, whose order is not deterministic.
 func warnings(answer string) string {
 	documents := slices.DeleteFunc(strings.SplitAfter(answer, "\n---\n"), func(document string) bool {
 		return strings.Contains(document, "kind: Result\n") && strings.Contains(document, "severity: Normal\n")

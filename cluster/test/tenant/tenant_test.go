@@ -17,11 +17,11 @@ func acme(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, tenant, _ := strings.Cut(string(text), "\n---\n") // What comes before is its namespace.
+	_, tenant, _ := strings.Cut(string(text), "\n---\n") // Skip the Namespace.
 	return tenant
 }
 
-// ordering is that Tenant with another plan and add-ons.
+// ordering returns the example Tenant with a different plan and add-ons.
 func ordering(t *testing.T, order string) string {
 	t.Helper()
 	tenant := strings.Replace(acme(t), "  plan: standard\n", "  "+order+"\n", 1)
@@ -31,13 +31,13 @@ func ordering(t *testing.T, order string) string {
 	return tenant
 }
 
-// A subscription is one that exists, as Crossplane observes it.
+// A subscription describes an observed composed Subscription.
 type subscription struct {
-	resource   string // In the Composition.
+	resource   string // Resource name in the Composition.
 	name       string
 	offering   string
 	conditions string
-	status     string // Beside the conditions.
+	status     string // Status fields other than conditions.
 }
 
 const stamped = "lastTransitionTime: '2031-03-03T08:20:00Z', observedGeneration: 1"
@@ -99,23 +99,23 @@ func TestRender(t *testing.T) {
 	cases := map[string]struct {
 		reason      string
 		order       string
-		composition string // If it is not the example's.
+		composition string // Defaults to the example Composition.
 		observed    string
 	}{
 		"new":           {reason: "A new Tenant gets its plan, with its workloads, and nothing that it has not ordered.", order: nothing},
 		"costs":         {reason: "The Tenant is ready with its plan, and shows what the month has cost.", order: nothing, observed: existing(plan)},
-		"audited":       {reason: "Add-ons hang below the plan.", order: audited},
-		"audited-waits": {reason: "One that waits keeps the Tenant from being ready, and says for what.", order: audited, observed: existing(plan, backup, uncovered)},
+		"audited":       {reason: "Add-ons are children of the plan.", order: audited},
+		"audited-waits": {reason: "A pending add-on makes the Tenant not ready and reports why.", order: audited, observed: existing(plan, backup, uncovered)},
 		"audited-ready": {reason: "A Tenant is ready when all that is composed is.", order: audited, observed: existing(plan, backup, audit)},
-		"web":           {reason: "What is paid for is the Deployment in the Tenant's namespace.", order: "plan: standard\n  addOns: {backup: true, web: true}", observed: existing(plan, backup, web)},
+		"web":           {reason: "The target is the Deployment in the Tenant's namespace.", order: "plan: standard\n  addOns: {backup: true, web: true}", observed: existing(plan, backup, web)},
 		"add-on-cancelled": {
-			reason: "An add-on that is false is not desired any more; the rest stays as it is. The Tenant shows it until it is looked at again.",
+			reason: "A disabled add-on is no longer desired, but stays in the status until the next reconcile.",
 			order:  "plan: standard\n  addOns: {backup: true, audit: false}", observed: existing(plan, backup, audit),
 		},
-		"add-on-taken-out": {reason: "Taking the field out is the same.", order: nothing, observed: existing(plan, backup)},
+		"add-on-taken-out": {reason: "Removing the field also disables the add-on.", order: nothing, observed: existing(plan, backup)},
 		"business":         {reason: "Another plan shares nothing with the old one.", order: "plan: business\n  addOns: {backup: true}", observed: existing(plan, backup)},
 		"plan-withdrawn": {
-			reason: "Without its plan what hung below it has ended, and the Tenant is not ready again.", order: audited, composition: render.withdrawn(t),
+			reason: "Removing the plan deactivates its children and leaves the Tenant not ready.", order: audited, composition: render.withdrawn(t),
 			observed: existing(standard("standard-backup", "backup", ended, fell), standard("standard-audit", "audit", ended, fell)),
 		},
 	}
@@ -126,8 +126,8 @@ func TestRender(t *testing.T) {
 	}
 }
 
-// What no filter names is everybody's, and a filter of which the name is wrong
-// filters nothing. So each resource has a filter, and each filter its resource.
+// Resources and filters must correspond one to one, because an unfiltered resource
+// is composed for every Tenant.
 func TestFilters(t *testing.T) {
 	text, err := os.ReadFile(render.composition())
 	if err != nil {
@@ -148,8 +148,7 @@ func TestFilters(t *testing.T) {
 	}
 }
 
-// Whatever a Subscription says of itself, the Tenant says too: it is ready if
-// and only if the Subscription is.
+// A Tenant copies its Subscription's conditions and readiness.
 func TestReasons(t *testing.T) {
 	waits := func(reason, message string) string { return condition("Ready", "False", reason, message) + synced }
 	trouble := func(reason, message string) string {
