@@ -30,30 +30,30 @@ func TestAllocationMode(t *testing.T) {
 
 	cases := map[string]struct {
 		reason  string
-		answer  http.HandlerFunc
+		handler http.HandlerFunc
 		without string // A variable.
 		locked  bool
-		twin    bool // Another cluster has used the id before.
+		idTaken bool // Another cluster has used the id before.
 		drained bool // Once OpenCost has been asked.
 		code    int
-		said    string
+		output  string
 		record  string // Status and beginning of the error of the one record.
 	}{
 		"Success": {
-			reason: "A run that could ask for every hour is a success, empty ones included.",
-			answer: empty,
-			record: "Success ",
+			reason:  "A run that could ask for every hour is a success, empty ones included.",
+			handler: empty,
+			record:  "Success ",
 		},
 		"HourFails": {
-			reason: "An hour that failed fails the run, so that its Job shows it.",
-			answer: func(w http.ResponseWriter, _ *http.Request) { http.Error(w, "no", http.StatusServiceUnavailable) },
-			code:   1,
-			said:   "cannot collect 6 of 6 hours",
-			record: "Failed cannot collect 6 of 6 hours",
+			reason:  "An hour that failed fails the run, so that its Job shows it.",
+			handler: func(w http.ResponseWriter, _ *http.Request) { http.Error(w, "no", http.StatusServiceUnavailable) },
+			code:    1,
+			output:  "cannot collect 6 of 6 hours",
+			record:  "Failed cannot collect 6 of 6 hours",
 		},
 		"Interrupted": {
 			reason: "A node that is drained sends SIGTERM: the run ends at once, and is recorded all the same.",
-			answer: func(_ http.ResponseWriter, r *http.Request) {
+			handler: func(_ http.ResponseWriter, r *http.Request) {
 				select {
 				case p := <-launched:
 					if err := p.Process.Signal(syscall.SIGTERM); err != nil {
@@ -65,28 +65,28 @@ func TestAllocationMode(t *testing.T) {
 			},
 			drained: true,
 			code:    1,
-			said:    "the run was interrupted",
+			output:  "the run was interrupted",
 			record:  "Failed the run was interrupted",
 		},
 		"AnotherIsRunning": {
-			reason: "A run that leaves the work to another has not failed, and has nothing to tell.",
-			answer: empty,
-			locked: true,
+			reason:  "A run that leaves the work to another has not failed, and has nothing to tell.",
+			handler: empty,
+			locked:  true,
 		},
 		"AnotherCluster": {
-			reason: "The rows of its cluster id are another cluster's: it touches none, and says why (opencost#3823).",
-			answer: empty,
-			twin:   true,
-			code:   1,
-			said:   `cannot use cluster id "default": it is another cluster's`,
-			record: `Failed cannot use cluster id "default": it is another cluster's`,
+			reason:  "The rows of its cluster id are another cluster's: it touches none, and says why (opencost#3823).",
+			handler: empty,
+			idTaken: true,
+			code:    1,
+			output:  `cannot use cluster id "default": it is another cluster's`,
+			record:  `Failed cannot use cluster id "default": it is another cluster's`,
 		},
 		"NoOpenCost": {
 			reason:  "Without a variable it cannot start, and says which.",
-			answer:  empty,
+			handler: empty,
 			without: "OPENCOST_CONNECTION_STRING",
 			code:    2,
-			said:    "OPENCOST_CONNECTION_STRING",
+			output:  "OPENCOST_CONNECTION_STRING",
 		},
 	}
 
@@ -98,16 +98,16 @@ func TestAllocationMode(t *testing.T) {
 			if err := kube.Create(t.Context(), costJob); err != nil {
 				t.Fatal(err)
 			}
-			opencost := httptest.NewServer(tc.answer)
+			opencost := httptest.NewServer(tc.handler)
 			t.Cleanup(opencost.Close)
 			env := []string{
-				asItself + "=yes", "KUBECONFIG=" + config, "COSTJOB_NAMESPACE=" + costJob.Namespace, "COSTJOB_NAME=" + costJob.Name,
+				runMainEnv + "=yes", "KUBECONFIG=" + config, "COSTJOB_NAMESPACE=" + costJob.Namespace, "COSTJOB_NAME=" + costJob.Name,
 				"POSTGRES_CONNECTION_STRING=" + database.DSN, "OPENCOST_CONNECTION_STRING=" + opencost.URL,
 				"HOURS_LOOKBACK=5", "TMPDIR=" + t.TempDir(),
 			}
 			env = slices.DeleteFunc(env, func(v string) bool { return tc.without != "" && strings.HasPrefix(v, tc.without+"=") })
 
-			if tc.twin {
+			if tc.idTaken {
 				env = append(env, "CLUSTER_IDENTITY=the second")
 				if err := postgres.ClaimCluster(t.Context(), database.Pool, postgres.Owner{ClusterID: "default", Identity: "the first"}); err != nil {
 					t.Fatal(err)
@@ -121,7 +121,7 @@ func TestAllocationMode(t *testing.T) {
 				if tc.drained {
 					launched <- p
 				}
-				code = p.ends()
+				code = p.exitCode()
 				return nil
 			}
 			if tc.locked {
@@ -134,10 +134,10 @@ func TestAllocationMode(t *testing.T) {
 				_ = collect(t.Context())
 			}
 
-			if diff := cmp.Diff(tc.code, code); diff != "" || !strings.Contains(p.said.String(), tc.said) {
-				t.Errorf("%s\nexit code: -want, +got:\n%s%s", tc.reason, diff, &p.said)
+			if diff := cmp.Diff(tc.code, code); diff != "" || !strings.Contains(p.output.String(), tc.output) {
+				t.Errorf("%s\nexit code: -want, +got:\n%s%s", tc.reason, diff, &p.output)
 			}
-			if tc.drained && p.hadNoTime() {
+			if tc.drained && p.recordFailed() {
 				tc.record = ""
 			}
 			if err := kube.Get(t.Context(), client.ObjectKeyFromObject(costJob), costJob); err != nil {

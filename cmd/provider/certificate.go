@@ -47,31 +47,31 @@ func makeCertificate(_ context.Context, args []string, _ func(string) string, st
 	namespace := set.String("namespace", "finops-operator-system", "where the controller is installed")
 	days := set.Int("days", 3650, "how long the certificate is valid")
 	also := set.String("also-trust", "", "`file` of a certificate in PEM that the API server is to trust as well: the one in use, until the controller has the new one")
-	if code, done := parsed(set, args, 1, 1, stdout, stderr); done {
+	if code, done := parseCommand(set, args, 1, 1, stdout, stderr); done {
 		return code
 	}
 	if *days < 1 || *days > maxDays {
-		return refuse(stderr, fmt.Errorf("--days must be from 1 to %d, not %d", maxDays, *days))
+		return exitUsage(stderr, fmt.Errorf("--days must be from 1 to %d, not %d", maxDays, *days))
 	}
 	trusted, err := readTrusted(*also)
 	if err != nil {
-		return refuse(stderr, err)
+		return exitUsage(stderr, err)
 	}
 
 	service := webhookService + "." + *namespace + ".svc"
 	c, err := webhook.SelfSigned([]string{service, service + ".cluster.local"}, time.Now(), time.Duration(*days)*24*time.Hour)
 	if err != nil {
-		return failed(stderr, err)
+		return exitFailure(stderr, err)
 	}
-	folder := set.Arg(0)
-	if err := writeCertificate(folder, *namespace, c, append(c.Cert, trusted...)); err != nil {
-		return failed(stderr, err)
+	dir := set.Arg(0)
+	if err := writeCertificate(dir, *namespace, c, append(c.Cert, trusted...)); err != nil {
+		return exitFailure(stderr, err)
 	}
 	_, err = fmt.Fprintf(stdout, `kubectl patch validatingwebhookconfigurations %s --patch-file=%s &&
   kubectl apply --server-side --field-manager=finops-certificate -f %s
-`, webhookConfiguration, filepath.Join(folder, trustFile), filepath.Join(folder, secretFile))
+`, webhookConfiguration, filepath.Join(dir, trustFile), filepath.Join(dir, secretFile))
 	if err != nil {
-		return failed(stderr, err)
+		return exitFailure(stderr, err)
 	}
 	return 0
 }
@@ -94,7 +94,7 @@ func readTrusted(file string) ([]byte, error) {
 // writeCertificate writes the two files. What is trusted is a patch: kubectl's
 // apply, in either manner, hands fields from one manager to another, so whoever
 // applies a part of an object applies it once and is refused from then on.
-func writeCertificate(folder, namespace string, c webhook.Certificate, trusted []byte) error {
+func writeCertificate(dir, namespace string, c webhook.Certificate, trusted []byte) error {
 	type object = map[string]any
 	secret := object{
 		"apiVersion": "v1", "kind": "Secret",
@@ -106,7 +106,7 @@ func writeCertificate(folder, namespace string, c webhook.Certificate, trusted [
 	for _, name := range []string{"voffering-v1alpha1.kb.io", "vsubscription-v1alpha1.kb.io", "warnings.finops.stakater.com"} {
 		webhooks = append(webhooks, object{"name": name, "clientConfig": object{"caBundle": trusted}})
 	}
-	if err := os.MkdirAll(folder, 0o700); err != nil {
+	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return fmt.Errorf("cannot make a folder for the certificate: %w", err)
 	}
 	for name, o := range map[string]object{trustFile: {"webhooks": webhooks}, secretFile: secret} {
@@ -114,7 +114,7 @@ func writeCertificate(folder, namespace string, c webhook.Certificate, trusted [
 		if err != nil {
 			return fmt.Errorf("cannot encode %s: %w", name, err)
 		}
-		if err := os.WriteFile(filepath.Join(folder, name), text, 0o600); err != nil {
+		if err := os.WriteFile(filepath.Join(dir, name), text, 0o600); err != nil {
 			return fmt.Errorf("cannot write the certificate: %w", err)
 		}
 	}

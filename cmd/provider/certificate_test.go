@@ -15,12 +15,12 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// made runs the command and reads what it writes.
-func made(t *testing.T, args ...string) (corev1.Secret, admissionv1.ValidatingWebhookConfiguration) {
+// runCertificate runs the command and reads what it writes.
+func runCertificate(t *testing.T, args ...string) (corev1.Secret, admissionv1.ValidatingWebhookConfiguration) {
 	t.Helper()
 	var stdout, stderr bytes.Buffer
-	folder := filepath.Join(t.TempDir(), "certificate")
-	if code := run(t.Context(), append(append([]string{"certificate"}, args...), folder), os.Getenv, &stdout, &stderr); code != 0 {
+	dir := filepath.Join(t.TempDir(), "certificate")
+	if code := run(t.Context(), append(append([]string{"certificate"}, args...), dir), os.Getenv, &stdout, &stderr); code != 0 {
 		t.Fatalf("certificate %q: exit code %d, %s", args, code, &stderr)
 	}
 	var (
@@ -28,7 +28,7 @@ func made(t *testing.T, args ...string) (corev1.Secret, admissionv1.ValidatingWe
 		configuration admissionv1.ValidatingWebhookConfiguration
 	)
 	for name, into := range map[string]any{"trust.yaml": &configuration, "secret.yaml": &secret} {
-		file := filepath.Join(folder, name)
+		file := filepath.Join(dir, name)
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
@@ -51,7 +51,7 @@ func made(t *testing.T, args ...string) (corev1.Secret, admissionv1.ValidatingWe
 
 // TestCertificate shakes hands as the API server would.
 func TestCertificate(t *testing.T) {
-	secret, configuration := made(t, "--namespace=billing", "--days=7")
+	secret, configuration := runCertificate(t, "--namespace=billing", "--days=7")
 	if diff := cmp.Diff("billing/webhook-server-cert", secret.Namespace+"/"+secret.Name); diff != "" {
 		t.Errorf("Secret: -want, +got:\n%s", diff)
 	}
@@ -80,12 +80,12 @@ func TestCertificate(t *testing.T) {
 // TestAlsoTrust shows that a certificate can be replaced without a moment in
 // which neither the old nor the new one is trusted.
 func TestAlsoTrust(t *testing.T) {
-	before, _ := made(t)
+	before, _ := runCertificate(t)
 	file := filepath.Join(t.TempDir(), "old.crt")
 	if err := os.WriteFile(file, before.Data["tls.crt"], 0o600); err != nil {
 		t.Fatal(err)
 	}
-	after, configuration := made(t, "--also-trust="+file)
+	after, configuration := runCertificate(t, "--also-trust="+file)
 	want := string(after.Data["tls.crt"]) + string(before.Data["tls.crt"])
 	if diff := cmp.Diff(want, string(configuration.Webhooks[0].ClientConfig.CABundle)); diff != "" {
 		t.Errorf("caBundle: -want, +got:\n%s", diff)
@@ -94,14 +94,14 @@ func TestAlsoTrust(t *testing.T) {
 
 func TestCertificateRefusals(t *testing.T) {
 	key := filepath.Join(t.TempDir(), "tls.key")
-	before, _ := made(t)
+	before, _ := runCertificate(t)
 	if err := os.WriteFile(key, before.Data["tls.key"], 0o600); err != nil {
 		t.Fatal(err)
 	}
 	cases := map[string]struct {
 		reason string
 		arg    string
-		said   string
+		stderr string
 	}{
 		"NoDays":      {"A certificate that is never valid serves nobody.", "--days=0", "--days must be from 1 to 36500, not 0"},
 		"TooManyDays": {"One that is valid until before it was made neither.", "--days=200000", "--days must be from 1 to 36500, not 200000"},
@@ -112,8 +112,8 @@ func TestCertificateRefusals(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var stdout, stderr bytes.Buffer
 			code := run(t.Context(), []string{"certificate", tc.arg, filepath.Join(t.TempDir(), "none")}, os.Getenv, &stdout, &stderr)
-			if code != 2 || stdout.Len() > 0 || !strings.Contains(stderr.String(), tc.said) {
-				t.Errorf("%s\nwant exit code 2 and %q, got %d, %s%s", tc.reason, tc.said, code, &stdout, &stderr)
+			if code != 2 || stdout.Len() > 0 || !strings.Contains(stderr.String(), tc.stderr) {
+				t.Errorf("%s\nwant exit code 2 and %q, got %d, %s%s", tc.reason, tc.stderr, code, &stdout, &stderr)
 			}
 		})
 	}

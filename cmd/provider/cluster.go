@@ -14,15 +14,15 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 )
 
-// askTimeout is how long the API server may take to say which cluster it is. Nobody
+// clusterIdentityTimeout is how long the API server may take to say which cluster it is. Nobody
 // would notice a controller that waits for that for ever.
-const askTimeout = 30 * time.Second
+const clusterIdentityTimeout = 30 * time.Second
 
 // clusterOwner asks the API server which cluster it is: the namespace kube-system
 // is there from a cluster's first moment to its last, and is restored with it.
 // Whoever may not read it, or has an API server without one, does not know.
 func clusterOwner(ctx context.Context, log logr.Logger, live client.Reader, clusterID string) (postgres.Owner, error) {
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	ctx, cancel := context.WithTimeout(ctx, clusterIdentityTimeout)
 	defer cancel()
 	var system corev1.Namespace
 	err := live.Get(ctx, client.ObjectKey{Name: metav1.NamespaceSystem}, &system)

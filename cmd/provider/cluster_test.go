@@ -73,7 +73,7 @@ func TestClusterIDIsAnothers(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := &replicas{WithWatch: c, t: t, ns: apitest.Namespace(t, c)}
-	r.environment = append(os.Environ(), asItself+"=yes", "KUBECONFIG="+apitest.Kubeconfig(t, "twin"), "POD_NAMESPACE="+r.ns,
+	r.environment = append(os.Environ(), runMainEnv+"=yes", "KUBECONFIG="+apitest.Kubeconfig(t, "twin"), "POD_NAMESPACE="+r.ns,
 		"POSTGRES_CONNECTION_STRING="+db.DSN, "ENABLE_WEBHOOKS=false", "OPENCOST_CONNECTION_STRING=http://127.0.0.1:1",
 		"OPENCOST_DEPLOYMENT_NAME=opencost", "OPENCOST_DEPLOYMENT_NAMESPACE="+r.ns)
 	r.start()
@@ -88,14 +88,14 @@ func TestClusterIDIsAnothers(t *testing.T) {
 		}
 		return n
 	}
-	synced := func(want metav1.ConditionStatus, says string) {
+	synced := func(want metav1.ConditionStatus, message string) {
 		t.Helper()
 		apitest.Eventually(t, "an Offering whose Synced is "+string(want), func(ctx context.Context) error {
 			if err := c.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
 				return err
 			}
 			condition := meta.FindStatusCondition(o.Status.Conditions, v1alpha1.TypeSynced)
-			if condition == nil || condition.Status != want || !strings.Contains(condition.Message, says) {
+			if condition == nil || condition.Status != want || !strings.Contains(condition.Message, message) {
 				return errors.Join(errors.New("it is not"), fmt.Errorf("%v", condition))
 			}
 			return nil

@@ -40,31 +40,31 @@ func verify(ctx context.Context, args []string, getenv func(string) string, stdo
 	to := set.String("to", "", "hour to end before, in the same forms; empty: all")
 	uid := set.String("subscription", "", "uid of the one Subscription to verify; empty: all")
 	strict := set.Bool("strict", false, "also exit with 1 if billing is incomplete")
-	if code, done := parsed(set, args, 0, 0, stdout, stderr); done {
+	if code, done := parseCommand(set, args, 0, 0, stdout, stderr); done {
 		return code
 	}
 	q := audit.Request{UID: *uid}
 	var err error
-	if q.From, err = begin(*from); err == nil {
-		q.To, err = begin(*to)
+	if q.From, err = parseBound(*from); err == nil {
+		q.To, err = parseBound(*to)
 	}
 	if err == nil && !q.To.IsZero() && !q.From.Before(q.To) {
 		err = fmt.Errorf("cannot verify from %q to %q: there is no hour between", *from, *to)
 	}
 	if err != nil {
-		return refuse(stderr, err)
+		return exitUsage(stderr, err)
 	}
 	settings, err := audit.FromEnvironment(getenv)
 	if err != nil {
-		return refuse(stderr, err)
+		return exitUsage(stderr, err)
 	}
 	if err := locateAudit(ctx, &settings, stderr); err != nil {
-		return failed(stderr, err)
+		return exitFailure(stderr, err)
 	}
 
 	result, err := audit.Verify(ctx, settings, q, stdout)
 	if err != nil {
-		return failed(stderr, err)
+		return exitFailure(stderr, err)
 	}
 	// Without --to, the check ends at the last run, so that a backup also passes.
 	var now time.Time
@@ -76,7 +76,7 @@ func verify(ctx context.Context, args []string, getenv func(string) string, stdo
 		err = audit.WriteFindings(stdout, findings)
 	}
 	if err != nil {
-		return failed(stderr, err)
+		return exitFailure(stderr, err)
 	}
 	if span := result.Available; result.Rows == 0 && !span.First.IsZero() {
 		fmt.Fprintf(stdout, "No final rows are selected. The cluster has final rows from %s to %s.\n", span.First.Format(time.RFC3339), span.End.Format(time.RFC3339))
@@ -84,7 +84,7 @@ func verify(ctx context.Context, args []string, getenv func(string) string, stdo
 	_, err = fmt.Fprintf(stdout, "%d final rows of %d Subscriptions, %s micros in all: %d differences\n",
 		result.Rows, result.Subscriptions, result.Amount, result.Differences)
 	if err != nil {
-		return failed(stderr, err)
+		return exitFailure(stderr, err)
 	}
 	if result.Differences > 0 || *strict && len(findings) > 0 {
 		return 1
@@ -106,28 +106,28 @@ Reads the same variables as verify.
 
 func explain(ctx context.Context, args []string, getenv func(string) string, stdout, stderr io.Writer) int {
 	set := commandFlags("explain", explainUsage)
-	if code, done := parsed(set, args, 2, 3, stdout, stderr); done {
+	if code, done := parseCommand(set, args, 2, 3, stdout, stderr); done {
 		return code
 	}
 	source, err := audit.ParseSource(set.Arg(2))
 	if err != nil {
-		return refuse(stderr, err)
+		return exitUsage(stderr, err)
 	}
 	period, err := audit.ParsePeriod(set.Arg(1))
 	if err != nil {
-		return refuse(stderr, err)
+		return exitUsage(stderr, err)
 	}
 	settings, err := audit.FromEnvironment(getenv)
 	if err != nil {
-		return refuse(stderr, err)
+		return exitUsage(stderr, err)
 	}
 	if err := locateAudit(ctx, &settings, stderr); err != nil {
-		return failed(stderr, err)
+		return exitFailure(stderr, err)
 	}
 
-	q := audit.Question{Subscription: set.Arg(0), Period: period, Source: source}
+	q := audit.ExplainRequest{Subscription: set.Arg(0), Period: period, Source: source}
 	if err := audit.Explain(ctx, settings, q, stdout); err != nil {
-		return failed(stderr, err)
+		return exitFailure(stderr, err)
 	}
 	return 0
 }
@@ -142,9 +142,9 @@ func commandFlags(name, text string) *flag.FlagSet {
 	return set
 }
 
-// parsed reads the arguments. It reports true if the command is over, with its
+// parseCommand reads the arguments. It reports true if the command is over, with its
 // exit code.
-func parsed(set *flag.FlagSet, args []string, least, most int, stdout, stderr io.Writer) (int, bool) {
+func parseCommand(set *flag.FlagSet, args []string, least, most int, stdout, stderr io.Writer) (int, bool) {
 	err := set.Parse(args)
 	if err == nil && (set.NArg() < least || set.NArg() > most) {
 		want := fmt.Sprintf("%d", least)
@@ -159,7 +159,7 @@ func parsed(set *flag.FlagSet, args []string, least, most int, stdout, stderr io
 		set.Usage()
 		return 0, true
 	case err != nil:
-		return refuse(stderr, err), true
+		return exitUsage(stderr, err), true
 	}
 	return 0, false
 }
@@ -174,18 +174,18 @@ func synopsis(set *flag.FlagSet) string {
 	return first
 }
 
-func failed(stderr io.Writer, err error) int {
+func exitFailure(stderr io.Writer, err error) int {
 	_, _ = fmt.Fprintf(stderr, "provider-finops: %v\n", err)
 	return 1
 }
 
-func refuse(stderr io.Writer, err error) int {
+func exitUsage(stderr io.Writer, err error) int {
 	_, _ = fmt.Fprintf(stderr, "provider-finops: %v\nSee --help.\n", err)
 	return 2
 }
 
-// begin reads where a span begins or ends; empty is the zero time.
-func begin(text string) (time.Time, error) {
+// parseBound reads where a span begins or ends; empty is the zero time.
+func parseBound(text string) (time.Time, error) {
 	if text == "" {
 		return time.Time{}, nil
 	}

@@ -15,7 +15,7 @@ func TestCommands(t *testing.T) {
 		args   []string
 		env    map[string]string
 		code   int
-		said   string
+		output string
 	}{
 		"VerifyHelp":      {"Help is no failure.", []string{"verify", "--help"}, nil, 0, "Computes every final charge again"},
 		"ExplainHelp":     {"Help is no failure.", []string{"explain", "--help"}, nil, 0, "Shows where a figure comes from"},
@@ -32,8 +32,8 @@ func TestCommands(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var stdout, stderr bytes.Buffer
 			code := run(t.Context(), tc.args, func(name string) string { return tc.env[name] }, &stdout, &stderr)
-			if code != tc.code || !strings.Contains(stdout.String()+stderr.String(), tc.said) {
-				t.Errorf("%s\nrun(%q): want exit code %d and %q, got %d, %s%s", tc.reason, tc.args, tc.code, tc.said, code, &stdout, &stderr)
+			if code != tc.code || !strings.Contains(stdout.String()+stderr.String(), tc.output) {
+				t.Errorf("%s\nrun(%q): want exit code %d and %q, got %d, %s%s", tc.reason, tc.args, tc.code, tc.output, code, &stdout, &stderr)
 			}
 		})
 	}

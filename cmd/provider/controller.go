@@ -57,9 +57,9 @@ const (
 	// while single writes wait for it.
 	concurrentReconciles = 64
 
-	// partingTimeout is how long the controllers may take to end when they are told
+	// shutdownTimeout is how long the controllers may take to end when they are told
 	// to. The pod is given longer, because the lease is given back after that.
-	partingTimeout = 8 * time.Second
+	shutdownTimeout = 8 * time.Second
 
 	// controllerGCPercent is how much garbage the controllers may pile up on
 	// what they hold, which is every Subscription. Go's own 100 would make that
@@ -78,7 +78,7 @@ func runController(ctx context.Context, f *flags, getenv func(string) string) er
 	log := newLogger(f)
 	ctrl.SetLogger(log)
 	now := businessClock(f.clockOffset)
-	warnOfMovedTime(log, f)
+	logClockOffset(log, f)
 
 	webhooks, err := newWebhookServer(log, f, env)
 	if err != nil {
@@ -148,13 +148,13 @@ func runController(ctx context.Context, f *flags, getenv func(string) string) er
 			Namespace:        ownNamespace(getenv),
 		},
 	}
-	var answer func() error
+	var openWebhooks func() error
 	if webhooks != nil {
-		if answer, err = webhook.SetupClosed(mgr, webhook.Settings{DetectParentCycles: f.detectParentCycles, Guard: f.guard()}); err != nil {
+		if openWebhooks, err = webhook.SetupClosed(mgr, webhook.Settings{DetectParentCycles: f.detectParentCycles, Guard: f.guard()}); err != nil {
 			return err
 		}
 	}
-	if err := controller.SetupAsServed(ctx, mgr, options, settings, answer); err != nil {
+	if err := controller.SetupAsServed(ctx, mgr, options, settings, openWebhooks); err != nil {
 		return err
 	}
 
@@ -173,9 +173,9 @@ func newLogger(f *flags) logr.Logger {
 	return zap.New(options...)
 }
 
-// warnOfMovedTime is loud, because moved time ends contracts and bills hours
+// logClockOffset is loud, because moved time ends contracts and bills hours
 // that have not come.
-func warnOfMovedTime(log logr.Logger, f *flags) {
+func logClockOffset(log logr.Logger, f *flags) {
 	if f.clockOffset != 0 {
 		log.Info("BUSINESS TIME IS MOVED: this is for tests only", "clock-offset", f.clockOffset.String())
 	}
@@ -244,7 +244,7 @@ func newManager(f *flags, getenv func(string) string, webhooks ctrlwebhook.Serve
 		LeaderElectionID:              leaseName,
 		LeaderElectionNamespace:       ownNamespace(getenv),
 		LeaderElectionReleaseOnCancel: true,
-		GracefulShutdownTimeout:       new(partingTimeout),
+		GracefulShutdownTimeout:       new(shutdownTimeout),
 		Cache: cache.Options{
 			SyncPeriod:       &f.sync,
 			DefaultTransform: transform,

@@ -54,25 +54,25 @@ func readEnvironment(getenv func(string) string) (environment, error) {
 		e.podVariables[name] = getenv(name)
 	}
 
-	var wrong []error
+	var errs []error
 	// What the pods are handed is read as they will read it.
 	pods := jobs.Of(podEnvironment(getenv))
 	e.clusterID, e.limits = pods.ClusterID(), pods.Limits()
 	_ = pods.DataSource()                     // Only validated here.
 	pods.Duration("VANISHED_GRACE_PERIOD", 0) // Only validated here: a bad value would fail every charge run.
 	if err := pods.Err(); err != nil {
-		wrong = append(wrong, err)
+		errs = append(errs, err)
 	}
 	for _, required := range []string{"POSTGRES_CONNECTION_STRING", "OPENCOST_CONNECTION_STRING", "OPENCOST_DEPLOYMENT_NAME", "OPENCOST_DEPLOYMENT_NAMESPACE"} {
 		if getenv(required) == "" {
-			wrong = append(wrong, fmt.Errorf("environment variable %s must be set", required))
+			errs = append(errs, fmt.Errorf("environment variable %s must be set", required))
 		}
 	}
 	if u, err := url.Parse(e.openCostURL); e.openCostURL != "" && (err != nil || u.Host == "" || (u.Scheme != "http" && u.Scheme != "https")) {
-		wrong = append(wrong, errors.New("environment variable OPENCOST_CONNECTION_STRING must be a URL such as http://opencost.opencost:9003"))
+		errs = append(errs, errors.New("environment variable OPENCOST_CONNECTION_STRING must be a URL such as http://opencost.opencost:9003"))
 	}
-	if len(wrong) > 0 {
-		return environment{}, &settingError{errors.Join(wrong...)}
+	if len(errs) > 0 {
+		return environment{}, &settingError{errors.Join(errs...)}
 	}
 	return e, nil
 }

@@ -29,8 +29,8 @@ const (
 	guardReady = "ready"
 )
 
-// aKind is an apiVersion, with or without a group, and a kind.
-var aKind = regexp.MustCompile(`^([a-z0-9]([a-z0-9.-]*[a-z0-9])?/)?v[0-9a-z]+/[A-Z][A-Za-z0-9]*$`)
+// kindPattern is an apiVersion, with or without a group, and a kind.
+var kindPattern = regexp.MustCompile(`^([a-z0-9]([a-z0-9.-]*[a-z0-9])?/)?v[0-9a-z]+/[A-Z][A-Za-z0-9]*$`)
 
 var modes = []string{modeController, modeAllocation, modeCharge}
 
@@ -154,30 +154,30 @@ func (f *flags) guard() offer.Guard {
 }
 
 func (f *flags) check(set *flag.FlagSet) []error {
-	var wrong []error
+	var errs []error
 	if set.NArg() > 0 {
-		wrong = append(wrong, fmt.Errorf("unexpected argument %q", set.Arg(0)))
+		errs = append(errs, fmt.Errorf("unexpected argument %q", set.Arg(0)))
 	}
 	if !slices.Contains(modes, f.mode) {
-		wrong = append(wrong, fmt.Errorf("--mode must be one of %s, not %q", strings.Join(modes, ", "), f.mode))
+		errs = append(errs, fmt.Errorf("--mode must be one of %s, not %q", strings.Join(modes, ", "), f.mode))
 	}
 	if f.maxReconcileRate < 1 {
-		wrong = append(wrong, fmt.Errorf("--max-reconcile-rate must be at least 1, not %d", f.maxReconcileRate))
+		errs = append(errs, fmt.Errorf("--max-reconcile-rate must be at least 1, not %d", f.maxReconcileRate))
 	}
 	if _, _, err := splitAddress(f.webhookAddress); err != nil {
-		wrong = append(wrong, fmt.Errorf("--webhook-bind-address must be an address such as :9443: %w", err))
+		errs = append(errs, fmt.Errorf("--webhook-bind-address must be an address such as :9443: %w", err))
 	}
 	for _, ns := range splitNames(f.priceBookNamespaces) {
 		if len(validation.IsDNS1123Label(ns)) > 0 {
-			wrong = append(wrong, fmt.Errorf("--pricebook-namespaces must be names of namespaces, separated by commas: %q is none", ns))
+			errs = append(errs, fmt.Errorf("--pricebook-namespaces must be names of namespaces, separated by commas: %q is none", ns))
 		}
 	}
 	if f.offeringGuard != guardAll && f.offeringGuard != guardReady {
-		wrong = append(wrong, fmt.Errorf("--offering-guard must be %s or %s, not %q", guardAll, guardReady, f.offeringGuard))
+		errs = append(errs, fmt.Errorf("--offering-guard must be %s or %s, not %q", guardAll, guardReady, f.offeringGuard))
 	}
 	for _, kind := range splitNames(f.targetKinds) {
-		if !aKind.MatchString(kind) {
-			wrong = append(wrong, fmt.Errorf("--target-kinds must be kinds such as v1/ConfigMap or apps/v1/Deployment, separated by commas: %q is none", kind))
+		if !kindPattern.MatchString(kind) {
+			errs = append(errs, fmt.Errorf("--target-kinds must be kinds such as v1/ConfigMap or apps/v1/Deployment, separated by commas: %q is none", kind))
 		}
 	}
 	for _, d := range []struct {
@@ -185,15 +185,15 @@ func (f *flags) check(set *flag.FlagSet) []error {
 		value time.Duration
 	}{{"--opencost-restart-min-interval", f.openCostRestartMinInterval}, {"--builtin-release-after", f.builtinReleaseAfter}} {
 		if d.value < 0 {
-			wrong = append(wrong, fmt.Errorf("%s must not be negative, but is %s", d.name, d.value))
+			errs = append(errs, fmt.Errorf("%s must not be negative, but is %s", d.name, d.value))
 		}
 	}
 	for name, d := range map[string]time.Duration{"--sync": f.sync, "--poll": f.poll} {
 		if d <= 0 {
-			wrong = append(wrong, fmt.Errorf("%s must be a positive duration, not %s", name, d))
+			errs = append(errs, fmt.Errorf("%s must be a positive duration, not %s", name, d))
 		}
 	}
-	return wrong
+	return errs
 }
 
 // splitNames returns the names of a comma-separated list. An empty name is

@@ -96,8 +96,8 @@ func TestInstalledVariables(t *testing.T) {
 // TestInstalledWhole shows that kustomize and "kubectl apply -f" are given the
 // same files, and definitions are not forgotten.
 func TestInstalledWhole(t *testing.T) {
-	for _, folder := range []string{install + "/access", install + "/controller", "../../package"} {
-		text, err := os.ReadFile(filepath.Join(folder, "Kustomization"))
+	for _, dir := range []string{install + "/access", install + "/controller", "../../package"} {
+		text, err := os.ReadFile(filepath.Join(dir, "Kustomization"))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -106,17 +106,17 @@ func TestInstalledWhole(t *testing.T) {
 			t.Fatal(err)
 		}
 		patterns := []string{"*.yaml"}
-		if folder == "../../package" {
+		if dir == "../../package" {
 			patterns = []string{"crds/*.yaml", "rbac/target-reader.yaml", "webhookconfigurations/*.yaml"}
 		}
 		var files []string
 		for _, pattern := range patterns {
-			found, err := filepath.Glob(filepath.Join(folder, pattern))
+			found, err := filepath.Glob(filepath.Join(dir, pattern))
 			if err != nil {
 				t.Fatal(err)
 			}
 			for _, file := range found {
-				name, err := filepath.Rel(folder, file)
+				name, err := filepath.Rel(dir, file)
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -126,7 +126,7 @@ func TestInstalledWhole(t *testing.T) {
 		slices.Sort(files)
 		slices.Sort(k.Resources)
 		if diff := cmp.Diff(files, k.Resources); diff != "" {
-			t.Errorf("%s: -files, +listed:\n%s", folder, diff)
+			t.Errorf("%s: -files, +listed:\n%s", dir, diff)
 		}
 	}
 }

@@ -44,7 +44,7 @@ func runAllocation(ctx context.Context, f *flags, getenv func(string) string) er
 		return &settingError{fmt.Errorf("cannot use OPENCOST_CONNECTION_STRING: %w", err)}
 	}
 	log := newLogger(f)
-	warnOfMovedTime(log, f)
+	logClockOffset(log, f)
 	kube, err := jobClient(f, getenv, log, allocationMemory)
 	if err != nil {
 		return err
@@ -76,12 +76,12 @@ func runAllocation(ctx context.Context, f *flags, getenv func(string) string) er
 
 func runCharge(ctx context.Context, f *flags, getenv func(string) string) error {
 	settings, err := chargerun.FromEnvironment(getenv)
-	keep, unreadable := retention.FromEnvironment(getenv)
-	if err := errors.Join(err, unreadable); err != nil {
+	keep, retentionErr := retention.FromEnvironment(getenv)
+	if err := errors.Join(err, retentionErr); err != nil {
 		return &settingError{err}
 	}
 	log := newLogger(f)
-	warnOfMovedTime(log, f)
+	logClockOffset(log, f)
 	kube, err := jobClient(f, getenv, log, chargeMemory)
 	if err != nil {
 		return err
@@ -104,9 +104,9 @@ func runCharge(ctx context.Context, f *flags, getenv func(string) string) error 
 	if !keep.Wanted() || ctx.Err() != nil {
 		return err
 	}
-	pool, unopened := postgres.Open(ctx, settings.Database)
-	if unopened != nil {
-		return errors.Join(err, unopened)
+	pool, openErr := postgres.Open(ctx, settings.Database)
+	if openErr != nil {
+		return errors.Join(err, openErr)
 	}
 	defer postgres.Close(ctx, pool)
 	return errors.Join(err, retention.Run(ctx, keep, settled, businessClock(f.clockOffset), log, pool))

@@ -37,7 +37,7 @@ func TestPaddedVariables(t *testing.T) {
 	t.Cleanup(opencost.Close)
 
 	server := pgtest.Admin(t)
-	r.environment = []string{asItself + "=yes", "PGHOST=" + server.Host, fmt.Sprint("PGPORT=", server.Port)}
+	r.environment = []string{runMainEnv + "=yes", "PGHOST=" + server.Host, fmt.Sprint("PGPORT=", server.Port)}
 	for name, value := range map[string]string{
 		"POSTGRES_CONNECTION_STRING": db.DSN, "FINOPS_DB_SCHEMA": "public", "CLUSTER_ID": "prod", "HOURS_LOOKBACK": "1",
 		"OPENCOST_CONNECTION_STRING": opencost.URL, "OPENCOST_AGGREGATE": "namespace,pod,container", "ENABLE_WEBHOOKS": "false",

@@ -26,7 +26,7 @@ const gracePeriod = 9 * time.Second
 func main() {
 	trimEnvironment()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	context.AfterFunc(ctx, func() { time.AfterFunc(gracePeriod, cutOff) })
+	context.AfterFunc(ctx, func() { time.AfterFunc(gracePeriod, forceExit) })
 	code := run(ctx, os.Args[1:], os.Getenv, os.Stdout, os.Stderr)
 	stop()
 	os.Exit(code)
@@ -41,8 +41,8 @@ func trimEnvironment() {
 	}
 }
 
-// cutOff ends the process, whatever it waits for.
-func cutOff() {
+// forceExit ends the process, whatever it waits for.
+func forceExit() {
 	_, _ = fmt.Fprintf(os.Stderr, "provider-finops: cannot end within %s of being told to: somebody does not answer; what was not committed is undone, and the next run does it\n", gracePeriod)
 	os.Exit(1)
 }
@@ -60,7 +60,7 @@ func run(ctx context.Context, args []string, getenv func(string) string, stdout,
 	case errors.Is(err, flag.ErrHelp):
 		return 0
 	case err != nil:
-		return refuse(stderr, err)
+		return exitUsage(stderr, err)
 	case f.version:
 		_, _ = fmt.Fprintln(stdout, "provider-finops", version())
 		return 0

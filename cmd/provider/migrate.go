@@ -23,17 +23,17 @@ Reads POSTGRES_CONNECTION_STRING, FINOPS_DB_SCHEMA, CLUSTER_ID and FINOPS_MIGRAT
 func migrateSchema(ctx context.Context, args []string, getenv func(string) string, stdout, stderr io.Writer) int {
 	set := commandFlags("migrate", migrateUsage)
 	timeout := set.Duration("timeout", 0, "time limit, including the wait for a migration in another process; 0: none")
-	if code, done := parsed(set, args, 0, 0, stdout, stderr); done {
+	if code, done := parseCommand(set, args, 0, 0, stdout, stderr); done {
 		return code
 	}
 	if *timeout < 0 {
-		return refuse(stderr, fmt.Errorf("--timeout must not be negative, but is %s", *timeout))
+		return exitUsage(stderr, fmt.Errorf("--timeout must not be negative, but is %s", *timeout))
 	}
 	variables := jobs.Of(getenv)
 	config := variables.Database("provider-finops migrate")
 	config.Owner = variables.Owner()
 	if err := variables.Err(); err != nil {
-		return refuse(stderr, err)
+		return exitUsage(stderr, err)
 	}
 	if *timeout > 0 {
 		var cancel context.CancelFunc
@@ -46,21 +46,21 @@ func migrateSchema(ctx context.Context, args []string, getenv func(string) strin
 		result = fmt.Sprintf("upgraded the schema from version %d to %d", from, to)
 	}
 	if err := config.Validate(); err != nil {
-		return refuse(stderr, fmt.Errorf("invalid POSTGRES_CONNECTION_STRING or FINOPS_DB_SCHEMA: %w", err))
+		return exitUsage(stderr, fmt.Errorf("invalid POSTGRES_CONNECTION_STRING or FINOPS_DB_SCHEMA: %w", err))
 	}
 	location, _, err := postgres.Locate(ctx, config)
 	if err != nil {
-		return failed(stderr, errors.Join(err, context.Cause(ctx)))
+		return exitFailure(stderr, errors.Join(err, context.Cause(ctx)))
 	}
 	config.Schema = location.Schema
 	// Unlike postgres.Open, this does not claim a cluster ID.
 	pool, err := postgres.NewPool(ctx, config)
 	if err != nil {
-		return failed(stderr, err)
+		return exitFailure(stderr, err)
 	}
 	defer postgres.Close(ctx, pool)
 	if err := postgres.Migrate(ctx, pool, config); err != nil {
-		return failed(stderr, err)
+		return exitFailure(stderr, err)
 	}
 	fmt.Fprintln(stdout, result)
 	return 0

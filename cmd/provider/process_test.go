@@ -34,8 +34,8 @@ const (
 	soonAfter = "2026-04-01T12:00:30Z"
 )
 
-// A ground is all that the product as a process has around it.
-type ground struct {
+// A fixture is all that the product as a process has around it.
+type fixture struct {
 	client.Client
 
 	t        *testing.T
@@ -44,17 +44,17 @@ type ground struct {
 	opencost string // Its URL.
 }
 
-// newGround has an OpenCost that says of every hour that one thing ran for all of it.
-func newGround(t *testing.T) *ground {
+// newFixture has an OpenCost that says of every hour that one thing ran for all of it.
+func newFixture(t *testing.T) *fixture {
 	t.Helper()
 	db := pgtest.Database(t)
-	opencost := httptest.NewServer(http.HandlerFunc(oneThingRan))
+	opencost := httptest.NewServer(http.HandlerFunc(serveOneAllocation))
 	t.Cleanup(opencost.Close)
-	return &ground{Client: apitest.Client(t), t: t, db: db, dsn: db.DSN, opencost: opencost.URL}
+	return &fixture{Client: apitest.Client(t), t: t, db: db, dsn: db.DSN, opencost: opencost.URL}
 }
 
 // run runs a part of the test, to which everything belongs that is made in it.
-func (g *ground) run(name string, part func(t *testing.T)) {
+func (g *fixture) run(name string, part func(t *testing.T)) {
 	outer := g.t
 	defer func() { g.t = outer }()
 	outer.Run(name, func(t *testing.T) {
@@ -63,21 +63,21 @@ func (g *ground) run(name string, part func(t *testing.T)) {
 	})
 }
 
-func oneThingRan(w http.ResponseWriter, r *http.Request) {
+func serveOneAllocation(w http.ResponseWriter, r *http.Request) {
 	from, to, _ := strings.Cut(r.URL.Query().Get("window"), ",")
 	_, _ = fmt.Fprintf(w, `{"code":200,"data":[{"shop/web-1/app":{"name":"shop/web-1/app","properties":{"controller":"web","controllerKind":"deployment"},`+
 		`"window":{"start":%[1]q,"end":%[2]q},"start":%[1]q,"end":%[2]q,"minutes":60,"cpuCoreUsageAverage":0.25}}]}`, from, to)
 }
 
 // costJob creates one, whose runs are recorded on it.
-func (g *ground) costJob() *v1alpha1.CostJob {
+func (g *fixture) costJob() *v1alpha1.CostJob {
 	g.t.Helper()
 	j := &v1alpha1.CostJob{ObjectMeta: metav1.ObjectMeta{Namespace: apitest.Namespace(g.t, g), Name: "hourly"}}
 	g.create(j)
 	return j
 }
 
-func (g *ground) create(objects ...client.Object) {
+func (g *fixture) create(objects ...client.Object) {
 	g.t.Helper()
 	for _, o := range objects {
 		if err := g.Create(g.t.Context(), o); err != nil {
@@ -88,7 +88,7 @@ func (g *ground) create(objects ...client.Object) {
 
 // subscribe creates a Subscription that is gone with the test: charge runs look at
 // everybody.
-func (g *ground) subscribe(s *v1alpha1.Subscription) {
+func (g *fixture) subscribe(s *v1alpha1.Subscription) {
 	g.t.Helper()
 	g.create(s)
 	t := g.t
@@ -103,7 +103,7 @@ func (g *ground) subscribe(s *v1alpha1.Subscription) {
 }
 
 // records are those of a CostJob, the newest first, in words.
-func (g *ground) records(j *v1alpha1.CostJob) []string {
+func (g *fixture) records(j *v1alpha1.CostJob) []string {
 	g.t.Helper()
 	if err := g.Get(g.t.Context(), client.ObjectKeyFromObject(j), j); err != nil {
 		g.t.Fatal(err)
@@ -116,7 +116,7 @@ func (g *ground) records(j *v1alpha1.CostJob) []string {
 }
 
 // lines is a query of one text column.
-func (g *ground) lines(sql string, args ...any) []string {
+func (g *fixture) lines(sql string, args ...any) []string {
 	g.t.Helper()
 	rows, err := g.db.Pool.Query(g.t.Context(), sql, args...)
 	if err != nil {
@@ -129,26 +129,26 @@ func (g *ground) lines(sql string, args ...any) []string {
 	return lines
 }
 
-// world is what the invariants look at: the rows of one cluster id.
-func (g *ground) world(cluster string) invariants.World {
+// invariantConfig is what the invariants look at: the rows of one cluster id.
+func (g *fixture) invariantConfig(cluster string) invariants.World {
 	return invariants.World{API: g, DB: g.db.Pool, Cluster: cluster, Aggregation: collection.DefaultAggregation}
 }
 
 // environment is what a process finds its way with, through the wires of a tap.
-func (g *ground) environment(p *tap, cluster string, j *v1alpha1.CostJob) []string {
+func (g *fixture) environment(p *faultProxy, cluster string, j *v1alpha1.CostJob) []string {
 	g.t.Helper()
 	dsn, err := url.Parse(g.dsn)
 	if err != nil {
 		g.t.Fatal(err)
 	}
-	dsn.Host = p.wire(g.t, dsn.Host)
+	dsn.Host = p.listen(g.t, dsn.Host)
 	config := apitest.Kubeconfig(g.t, "process")
 	text, err := os.ReadFile(config)
 	if err != nil {
 		g.t.Fatal(err)
 	}
 	server := strings.Trim(strings.TrimPrefix(apitest.Config(g.t).Host, "https:"), "/")
-	_, port, err := net.SplitHostPort(p.wire(g.t, server))
+	_, port, err := net.SplitHostPort(p.listen(g.t, server))
 	if err != nil {
 		g.t.Fatal(err)
 	}
@@ -160,7 +160,7 @@ func (g *ground) environment(p *tap, cluster string, j *v1alpha1.CostJob) []stri
 		g.t.Fatal(err)
 	}
 	env := []string{
-		asItself + "=yes", "KUBECONFIG=" + config, "POSTGRES_CONNECTION_STRING=" + dsn.String(), "CLUSTER_ID=" + cluster,
+		runMainEnv + "=yes", "KUBECONFIG=" + config, "POSTGRES_CONNECTION_STRING=" + dsn.String(), "CLUSTER_ID=" + cluster,
 		"OPENCOST_CONNECTION_STRING=" + g.opencost, "OPENCOST_DEPLOYMENT_NAME=opencost", "OPENCOST_DEPLOYMENT_NAMESPACE=opencost",
 		"ENABLE_WEBHOOKS=false", "POD_NAMESPACE=default", "SCHEDULED_TIMESTAMP=" + pinned, "TMPDIR=" + g.t.TempDir(),
 	}
@@ -170,8 +170,8 @@ func (g *ground) environment(p *tap, cluster string, j *v1alpha1.CostJob) []stri
 	return env
 }
 
-// moved is the flag by which a process thinks that it is some moment now.
-func moved(t *testing.T, to string) string {
+// clockOffsetFlag is the flag by which a process thinks that it is some moment now.
+func clockOffsetFlag(t *testing.T, to string) string {
 	t.Helper()
 	moment, err := time.Parse(time.RFC3339, to)
 	if err != nil {
@@ -184,14 +184,14 @@ func moved(t *testing.T, to string) string {
 type process struct {
 	*exec.Cmd
 
-	t    *testing.T
-	said bytes.Buffer
+	t      *testing.T
+	output bytes.Buffer
 }
 
 func launch(t *testing.T, env []string, args ...string) *process {
 	t.Helper()
 	p := &process{Cmd: exec.CommandContext(context.Background(), os.Args[0], args...), t: t}
-	p.Env, p.Stdout, p.Stderr = env, &p.said, &p.said
+	p.Env, p.Stdout, p.Stderr = env, &p.output, &p.output
 	p.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if err := p.Start(); err != nil {
 		t.Fatal(err)
@@ -200,12 +200,14 @@ func launch(t *testing.T, env []string, args ...string) *process {
 	return p
 }
 
-// hadNoTime reports whether a run says that it could not write its record: one that
+// recordFailed reports whether a run says that it could not write its record: one that
 // was told to stop has some seconds for that, which a busy machine may not give it.
-func (p *process) hadNoTime() bool { return strings.Contains(p.said.String(), "cannot record the run") }
+func (p *process) recordFailed() bool {
+	return strings.Contains(p.output.String(), "cannot record the run")
+}
 
-// ends waits for its exit code. It is given up after some minutes.
-func (p *process) ends() int {
+// exitCode waits for its exit code. It is given up after some minutes.
+func (p *process) exitCode() int {
 	p.t.Helper()
 	late := time.AfterFunc(5*time.Minute, func() {
 		p.t.Error("it does not end")

@@ -12,7 +12,7 @@ import (
 // objects, all at once. At one a second it soon tells somebody to wait, and at
 // the default, which is for families of ten thousand, nobody of as many.
 func TestReconcileRate(t *testing.T) {
-	const crowd = 10_000
+	const objects = 10_000
 	cases := map[string]struct {
 		reason string
 		args   []string
@@ -35,7 +35,7 @@ func TestReconcileRate(t *testing.T) {
 			}
 			limiter := controllerOptions(f, logr.Discard(), clock.RealClock{}).Limiter
 			waits := false
-			for range crowd {
+			for range objects {
 				waits = waits || limiter.When("subscription/red/blue") > 0
 			}
 			if waits != tc.want {

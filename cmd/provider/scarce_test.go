@@ -45,31 +45,31 @@ func throttle(t *testing.T, p *process) {
 // which it keeps three for itself, with work_mem at 1 MB (F20). They take longer,
 // and that is all.
 func TestScarce(t *testing.T) {
-	g := newGround(t)
+	g := newFixture(t)
 	dsn, alterRole := pgtest.Role(t, g.db)
 	alterRole("CONNECTION LIMIT 17")
 	alterRole("SET work_mem = '1MB'")
 	g.dsn = dsn
 	scarce := func(cluster string, j *v1alpha1.CostJob, args ...string) *process {
 		t.Helper()
-		p := launch(t, append(g.environment(&tap{}, cluster, j), "GOMEMLIMIT=64MiB"), args...)
+		p := launch(t, append(g.environment(&faultProxy{}, cluster, j), "GOMEMLIMIT=64MiB"), args...)
 		throttle(t, p)
 		return p
 	}
 
-	j := g.plantCharge()
-	controller := scarce("scarce", nil, "--health-probe-bind-address=0", moved(t, soonAfter))
+	j := g.setupCharge()
+	controller := scarce("scarce", nil, "--health-probe-bind-address=0", clockOffsetFlag(t, soonAfter))
 	for n := range 20 {
 		g.subscribe(&v1alpha1.Subscription{
 			ObjectMeta: metav1.ObjectMeta{Namespace: j.Namespace, Name: fmt.Sprintf("new-%d", n)},
 			Spec:       v1alpha1.SubscriptionSpec{OfferingRef: v1alpha1.ObjectReference{Namespace: j.Namespace, Name: "basic"}},
 		})
 	}
-	allocations, charges := g.costJob(), scarce("scarce", j, "--mode="+modeCharge, moved(t, soonAfter))
-	measurements := scarce("scarce", allocations, "--mode="+modeAllocation, moved(t, soonAfter))
+	allocations, charges := g.costJob(), scarce("scarce", j, "--mode="+modeCharge, clockOffsetFlag(t, soonAfter))
+	measurements := scarce("scarce", allocations, "--mode="+modeAllocation, clockOffsetFlag(t, soonAfter))
 	for what, p := range map[string]*process{"charge": charges, "allocation": measurements} {
-		if code := p.ends(); code != 0 {
-			t.Errorf("the %s run ends with %d:\n%s", what, code, &p.said)
+		if code := p.exitCode(); code != 0 {
+			t.Errorf("the %s run ends with %d:\n%s", what, code, &p.output)
 		}
 	}
 	apitest.Eventually(t, "the activation of everybody", func(ctx context.Context) error {
@@ -84,20 +84,20 @@ func TestScarce(t *testing.T) {
 		}
 		return nil
 	})
-	again := scarce("scarce", j, "--mode="+modeCharge, moved(t, "2026-04-01T13:00:30Z"))
-	if code := again.ends(); code != 0 {
-		t.Errorf("the charge run of all ends with %d:\n%s", code, &again.said)
+	again := scarce("scarce", j, "--mode="+modeCharge, clockOffsetFlag(t, "2026-04-01T13:00:30Z"))
+	if code := again.exitCode(); code != 0 {
+		t.Errorf("the charge run of all ends with %d:\n%s", code, &again.output)
 	}
 	if err := controller.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
-	if code := controller.ends(); code != 0 && code != 1 { // With so little it may not part from everybody in the time that it has.
-		t.Errorf("the controller ends with %d:\n%s", code, &controller.said)
+	if code := controller.exitCode(); code != 0 && code != 1 { // With so little it may not part from everybody in the time that it has.
+		t.Errorf("the controller ends with %d:\n%s", code, &controller.output)
 	}
 
 	got := g.lines(`SELECT (SELECT count(DISTINCT subscription_uid) FROM subscription_charges) || ' charged, ' || (SELECT count(*) FROM provider_allocations) || ' measured'`)
 	if diff := cmp.Diff([]string{"22 charged, 3 measured"}, got); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
-	invariants.Check(t, g.world("scarce"))
+	invariants.Check(t, g.invariantConfig("scarce"))
 }

@@ -27,7 +27,7 @@ const settleWait = 30 * time.Second
 // settler settles single Subscriptions with the means of the charge run.
 type settler struct {
 	settings chargerun.Settings
-	means    chargerun.Dependencies
+	deps     chargerun.Dependencies
 }
 
 // newSettler returns what --builtin-release-after settles with, nil if it is not
@@ -72,10 +72,10 @@ func podEnvironment(getenv func(string) string) func(string) string {
 
 // Settle settles a Subscription and lets it go.
 func (s *settler) Settle(ctx context.Context, key types.NamespacedName, uid types.UID) (finops.Hold, error) {
-	return chargerun.Release(ctx, s.settings, s.means, chargerun.One{Key: key, UID: uid})
+	return chargerun.Release(ctx, s.settings, s.deps, chargerun.One{Key: key, UID: uid})
 }
 
 // SettleMissing settles the Subscriptions that disappeared before their release.
 func (s *settler) SettleMissing(ctx context.Context) error {
-	return chargerun.SettleMissing(ctx, s.settings, s.means)
+	return chargerun.SettleMissing(ctx, s.settings, s.deps)
 }

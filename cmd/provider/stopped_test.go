@@ -29,27 +29,27 @@ var every = flag.Int("every", 30, "stop a process at each so-many-th thing it sa
 // and says that it was interrupted if anybody listens; the next run leaves what
 // an undisturbed one leaves.
 func TestStoppedAtAnyTime(t *testing.T) {
-	g := newGround(t)
+	g := newFixture(t)
 	kinds := map[string]struct {
 		mode    string
-		plant   func() *v1alpha1.CostJob
+		setup   func() *v1alpha1.CostJob
 		outcome func(cluster string, j *v1alpha1.CostJob) []string
 	}{
-		"Allocation": {modeAllocation, g.costJob, g.measured},
-		"Charge":     {modeCharge, g.plantCharge, g.charged},
+		"Allocation": {modeAllocation, g.costJob, g.allocationSnapshot},
+		"Charge":     {modeCharge, g.setupCharge, g.chargeSnapshot},
 	}
 	for name, kind := range kinds {
 		g.run(name, func(t *testing.T) {
-			args := []string{"--mode=" + kind.mode, moved(t, soonAfter)}
-			j, whole := kind.plant(), &tap{}
-			if p := launch(t, g.environment(whole, name+"-undisturbed", j), args...); p.ends() != 0 {
-				t.Fatalf("an undisturbed run fails:\n%s", &p.said)
+			args := []string{"--mode=" + kind.mode, clockOffsetFlag(t, soonAfter)}
+			j, whole := kind.setup(), &faultProxy{}
+			if p := launch(t, g.environment(whole, name+"-undisturbed", j), args...); p.exitCode() != 0 {
+				t.Fatalf("an undisturbed run fails:\n%s", &p.output)
 			}
 			want := kind.outcome(name+"-undisturbed", j)
 			if len(want) == 0 {
 				t.Fatal("an undisturbed run does nothing")
 			}
-			told := map[bool]int{}
+			interruptions := map[bool]int{}
 			for _, silent := range []bool{false, true} {
 				step := *every
 				if silent {
@@ -57,25 +57,25 @@ func TestStoppedAtAnyTime(t *testing.T) {
 				}
 				for n := 1 + step/3; n <= whole.total(); n += step {
 					g.run(fmt.Sprintf("At%dOf%dSilent%t", n, whole.total(), silent), func(t *testing.T) {
-						cluster, j := t.Name(), kind.plant()
-						records, said := g.stopped(cluster, j, n, silent, args)
-						if said {
-							told[silent]++
+						cluster, j := t.Name(), kind.setup()
+						records, interrupted := g.interruptRun(cluster, j, n, silent, args)
+						if interrupted {
+							interruptions[silent]++
 						}
-						p := launch(t, g.environment(&tap{}, cluster, j), args...)
-						if code := p.ends(); code != 0 {
-							t.Errorf("the next run ends with %d:\n%s", code, &p.said)
+						p := launch(t, g.environment(&faultProxy{}, cluster, j), args...)
+						if code := p.exitCode(); code != 0 {
+							t.Errorf("the next run ends with %d:\n%s", code, &p.output)
 						}
 						if diff := cmp.Diff(want, kind.outcome(cluster, j)); diff != "" {
 							t.Errorf("-undisturbed, +stopped and run again:\n%s", diff)
 						}
-						w := g.world(cluster)
+						w := g.invariantConfig(cluster)
 						w.Records = map[types.NamespacedName]int{client.ObjectKeyFromObject(j): records + 1}
 						invariants.Check(t, w)
 					})
 				}
 			}
-			if told[false] == 0 {
+			if interruptions[false] == 0 {
 				t.Error("somebody listened all the time, and was never told that a run was interrupted")
 			}
 		})
@@ -85,9 +85,9 @@ func TestStoppedAtAnyTime(t *testing.T) {
 		for silent, moments := range map[bool][]int{false: {1, 12, 60}, true: {12, 60}} {
 			for _, n := range moments {
 				g.run(fmt.Sprintf("At%dSilent%t", n, silent), func(t *testing.T) {
-					p, struck := launchStopped(t, func(p *tap) []string { return g.environment(p, t.Name(), nil) }, n, silent, "--leader-elect", "--health-probe-bind-address=0")
-					if code := p.ends(); code != 0 && code != 1 || !struck.struck() {
-						t.Errorf("it ends with %d, told to: %t:\n%s", code, struck.struck(), &p.said)
+					p, proxy := launchStopped(t, func(p *faultProxy) []string { return g.environment(p, t.Name(), nil) }, n, silent, "--leader-elect", "--health-probe-bind-address=0")
+					if code := p.exitCode(); code != 0 && code != 1 || !proxy.injected() {
+						t.Errorf("it ends with %d, told to: %t:\n%s", code, proxy.injected(), &p.output)
 					}
 				})
 			}
@@ -96,29 +96,29 @@ func TestStoppedAtAnyTime(t *testing.T) {
 }
 
 // launchStopped starts a process that is told to stop when it says the n-th thing.
-func launchStopped(t *testing.T, environment func(*tap) []string, n int, silent bool, args ...string) (p *process, struck *tap) {
+func launchStopped(t *testing.T, environment func(*faultProxy) []string, n int, silent bool, args ...string) (p *process, proxy *faultProxy) {
 	t.Helper()
-	struck = &tap{at: n, silent: silent}
+	proxy = &faultProxy{at: n, blackhole: silent}
 	started := make(chan *process, 1)
-	struck.strike = func() {
+	proxy.inject = func() {
 		p := <-started
 		if err := p.Process.Signal(syscall.SIGTERM); err != nil && !errors.Is(err, os.ErrProcessDone) { // It was its last word.
 			t.Errorf("cannot tell it to stop: %v", err)
 		}
 	}
-	p = launch(t, environment(struck), args...)
+	p = launch(t, environment(proxy), args...)
 	started <- p
-	return p, struck
+	return p, proxy
 }
 
-// stopped stops a run, looks at how it ends, and returns how many records there
+// interruptRun stops a run, looks at how it ends, and returns how many records there
 // are of it, and whether that is one of an interruption.
-func (g *ground) stopped(cluster string, j *v1alpha1.CostJob, n int, silent bool, args []string) (records int, interrupted bool) {
+func (g *fixture) interruptRun(cluster string, j *v1alpha1.CostJob, n int, silent bool, args []string) (records int, interrupted bool) {
 	g.t.Helper()
-	p, struck := launchStopped(g.t, func(p *tap) []string { return g.environment(p, cluster, j) }, n, silent, args...)
-	code := p.ends()
-	if !struck.struck() && code != 0 {
-		g.t.Errorf("it ends before it is told to, with %d:\n%s", code, &p.said)
+	p, proxy := launchStopped(g.t, func(p *faultProxy) []string { return g.environment(p, cluster, j) }, n, silent, args...)
+	code := p.exitCode()
+	if !proxy.injected() && code != 0 {
+		g.t.Errorf("it ends before it is told to, with %d:\n%s", code, &p.output)
 	}
 
 	written := g.records(j)
@@ -128,23 +128,23 @@ func (g *ground) stopped(cluster string, j *v1alpha1.CostJob, n int, silent bool
 	case interrupted:
 	case code == 0 && last == "Success": // It had done everything.
 	case code == 1 && silent && last == "": // Nobody listened,
-	case code == 1 && last == "" && p.hadNoTime(): // or not soon enough.
+	case code == 1 && last == "" && p.recordFailed(): // or not soon enough.
 	default:
-		g.t.Errorf("it ends with %d, and its records say %q:\n%s", code, last, &p.said)
+		g.t.Errorf("it ends with %d, and its records say %q:\n%s", code, last, &p.output)
 	}
 	return len(written), interrupted
 }
 
-// measured is what an allocation run leaves behind.
-func (g *ground) measured(cluster string, _ *v1alpha1.CostJob) []string {
+// allocationSnapshot is what an allocation run leaves behind.
+func (g *fixture) allocationSnapshot(cluster string, _ *v1alpha1.CostJob) []string {
 	g.t.Helper()
 	return append(
 		g.lines(`SELECT concat_ws(' ', hour, name, cpu_core_usage_avg, is_finalized) FROM provider_allocations WHERE cluster_id = $1 ORDER BY hour, name`, cluster),
 		g.lines(`SELECT concat_ws(' ', hour, state, row_count) FROM allocation_hours WHERE cluster_id = $1 ORDER BY hour`, cluster)...)
 }
 
-// charged is what a charge run leaves behind.
-func (g *ground) charged(cluster string, j *v1alpha1.CostJob) []string {
+// chargeSnapshot is what a charge run leaves behind.
+func (g *fixture) chargeSnapshot(cluster string, j *v1alpha1.CostJob) []string {
 	g.t.Helper()
 	rows := g.lines(`
 SELECT concat_ws(' ', v.name, c.window_start, c.charge_source, c.amount_micros, c.currency, c.finalized, w.finalized_through, v.deleted_at IS NOT NULL)
@@ -162,8 +162,8 @@ SELECT concat_ws(' ', v.name, c.window_start, c.charge_source, c.amount_micros, 
 	return rows
 }
 
-// plantCharge subscribes two, of whom one has ended and is to be let go.
-func (g *ground) plantCharge() *v1alpha1.CostJob {
+// setupCharge subscribes two, of whom one has ended and is to be let go.
+func (g *fixture) setupCharge() *v1alpha1.CostJob {
 	g.t.Helper()
 	j := g.costJob()
 	ns := j.Namespace
@@ -173,13 +173,13 @@ func (g *ground) plantCharge() *v1alpha1.CostJob {
 			TickAlignment: v1alpha1.TickAlignmentHourBoundary, Period: "1", PriceMicros: 40_000_000,
 		}}},
 	})
-	for name, ended := range map[string]*metav1.Time{"leaves": new(moment(g.t, "2026-04-01T10:30:00Z")), "stays": nil} {
+	for name, ended := range map[string]*metav1.Time{"leaves": new(parseTime(g.t, "2026-04-01T10:30:00Z")), "stays": nil} {
 		s := &v1alpha1.Subscription{
 			ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name, Finalizers: []string{v1alpha1.SubscriptionFinalizer}},
 			Spec:       v1alpha1.SubscriptionSpec{OfferingRef: v1alpha1.ObjectReference{Namespace: ns, Name: "basic"}},
 		}
 		g.subscribe(s)
-		s.Status.ActivatedAt, s.Status.DeactivatedAt = new(moment(g.t, "2026-04-01T08:20:00Z")), ended
+		s.Status.ActivatedAt, s.Status.DeactivatedAt = new(parseTime(g.t, "2026-04-01T08:20:00Z")), ended
 		if err := g.Status().Update(g.t.Context(), s); err != nil {
 			g.t.Fatal(err)
 		}
@@ -192,7 +192,7 @@ func (g *ground) plantCharge() *v1alpha1.CostJob {
 	return j
 }
 
-func moment(t *testing.T, text string) metav1.Time {
+func parseTime(t *testing.T, text string) metav1.Time {
 	t.Helper()
 	at, err := time.Parse(time.RFC3339, text)
 	if err != nil {

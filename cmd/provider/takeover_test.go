@@ -72,8 +72,8 @@ func (r *replicas) holder(ctx context.Context) (string, error) {
 	return *lease.Spec.HolderIdentity, nil
 }
 
-// leads waits until somebody else than before holds the lease.
-func (r *replicas) leads(before string) (holder string) {
+// waitForNewLeader waits until somebody else than before holds the lease.
+func (r *replicas) waitForNewLeader(before string) (holder string) {
 	r.t.Helper()
 	apitest.Eventually(r.t, "another leader", func(ctx context.Context) (err error) {
 		if holder, err = r.holder(ctx); err == nil && (holder == "" || holder == before) {
@@ -91,8 +91,8 @@ func (r *replicas) signal(p *replica, s os.Signal) {
 	}
 }
 
-// family subscribes a root, its only vm, and so many that require one.
-func (r *replicas) family(name string, size int) {
+// createFamily subscribes a root, its only vm, and so many that require one.
+func (r *replicas) createFamily(name string, size int) {
 	r.t.Helper()
 	subscribe := func(name, parent, offering string) {
 		s := &v1alpha1.Subscription{
@@ -113,8 +113,8 @@ func (r *replicas) family(name string, size int) {
 	}
 }
 
-// come waits until all Subscriptions but the roots have come to a state.
-func (r *replicas) come(what, prefix string, holds func(*v1alpha1.Subscription) bool) (versions map[string]string) {
+// waitForFamily waits until all Subscriptions but the roots have come to a state.
+func (r *replicas) waitForFamily(what, prefix string, holds func(*v1alpha1.Subscription) bool) (versions map[string]string) {
 	r.t.Helper()
 	apitest.Eventually(r.t, what, func(ctx context.Context) error {
 		versions = map[string]string{}
@@ -141,15 +141,15 @@ func (r *replicas) come(what, prefix string, holds func(*v1alpha1.Subscription) 
 	return versions
 }
 
-func billed(s *v1alpha1.Subscription) bool {
+func isActive(s *v1alpha1.Subscription) bool {
 	return s.Status.Ready == metav1.ConditionTrue && s.Status.ActivatedAt != nil && s.Status.DeactivatedAt == nil
 }
 
-func over(s *v1alpha1.Subscription) bool { return s.Status.DeactivatedAt != nil }
+func isDeactivated(s *v1alpha1.Subscription) bool { return s.Status.DeactivatedAt != nil }
 
-// writtenOnce watches until the test ends that nothing that is written once is
+// watchWriteOnceFields watches until the test ends that nothing that is written once is
 // written twice.
-func (r *replicas) writtenOnce() {
+func (r *replicas) watchWriteOnceFields() {
 	w, err := r.Watch(r.t.Context(), &v1alpha1.SubscriptionList{}, client.InNamespace(r.ns), apitest.FromWatchCache())
 	if err != nil {
 		r.t.Fatal(err)
@@ -182,7 +182,7 @@ func (r *replicas) writtenOnce() {
 func TestTakeover(t *testing.T) {
 	c := apitest.Client(t)
 	r := &replicas{WithWatch: c, t: t, ns: apitest.Namespace(t, c)}
-	r.environment = append(os.Environ(), asItself+"=yes", "KUBECONFIG="+apitest.Kubeconfig(t, "replica"), "POD_NAMESPACE="+r.ns,
+	r.environment = append(os.Environ(), runMainEnv+"=yes", "KUBECONFIG="+apitest.Kubeconfig(t, "replica"), "POD_NAMESPACE="+r.ns,
 		"POSTGRES_CONNECTION_STRING="+pgtest.Database(t).DSN, "ENABLE_WEBHOOKS=false", "OPENCOST_CONNECTION_STRING=http://127.0.0.1:1",
 		"OPENCOST_DEPLOYMENT_NAME=opencost", "OPENCOST_DEPLOYMENT_NAMESPACE="+r.ns)
 	for name, requires := range map[string]*v1alpha1.Compatibility{
@@ -192,7 +192,7 @@ func TestTakeover(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	r.writtenOnce()
+	r.watchWriteOnceFields()
 	remove := func(name string) {
 		t.Helper()
 		if err := r.Delete(t.Context(), &v1alpha1.Subscription{ObjectMeta: metav1.ObjectMeta{Namespace: r.ns, Name: name}}); err != nil {
@@ -201,31 +201,31 @@ func TestTakeover(t *testing.T) {
 	}
 
 	first := r.start()
-	holder := r.leads("")
+	holder := r.waitForNewLeader("")
 	second := r.start()
-	r.family("a", 40)
-	r.come("a billed family", "a", billed)
+	r.createFamily("a", 40)
+	r.waitForFamily("a billed family", "a", isActive)
 
 	remove("a-vm")
 	apitest.Eventually(t, "the cascade's beginning", func(ctx context.Context) error {
 		s := &v1alpha1.Subscription{}
-		if err := r.Get(ctx, client.ObjectKey{Namespace: r.ns, Name: "a-vm"}, s); err != nil || !over(s) {
+		if err := r.Get(ctx, client.ObjectKey{Namespace: r.ns, Name: "a-vm"}, s); err != nil || !isDeactivated(s) {
 			return errors.Join(err, errors.New("the vm has not ended"))
 		}
 		return nil
 	})
 	r.signal(first, syscall.SIGKILL)
-	holder = r.leads(holder)
-	r.come("the end of the cascade", "a", over)
+	holder = r.waitForNewLeader(holder)
+	r.waitForFamily("the end of the cascade", "a", isDeactivated)
 
-	r.family("b", 10)
-	r.come("a billed family under the second leader", "b", billed)
+	r.createFamily("b", 10)
+	r.waitForFamily("a billed family under the second leader", "b", isActive)
 	third := r.start()
 	r.signal(second, syscall.SIGSTOP)
 	remove("b-vm")
-	r.leads(holder)
-	r.come("the end under the third leader", "b", over)
-	before := r.come("rest", "b", func(s *v1alpha1.Subscription) bool {
+	r.waitForNewLeader(holder)
+	r.waitForFamily("the end under the third leader", "b", isDeactivated)
+	before := r.waitForFamily("rest", "b", func(s *v1alpha1.Subscription) bool {
 		for _, condition := range s.Status.Conditions {
 			if condition.Type == v1alpha1.TypeSynced {
 				return condition.Status == metav1.ConditionTrue
@@ -244,7 +244,7 @@ func TestTakeover(t *testing.T) {
 	case <-time.After(5 * time.Minute):
 		t.Fatal("who has lost the lease goes on")
 	}
-	after := r.come("the same", "b", over)
+	after := r.waitForFamily("the same", "b", isDeactivated)
 	if diff := cmp.Diff(before, after); diff != "" {
 		t.Errorf("somebody wrote: -before +after:\n%s", diff)
 	}

@@ -21,11 +21,11 @@ import (
 	"github.com/provider-finops/provider-finops/internal/webhook"
 )
 
-// asItself in its environment makes the test's own program the product's.
-const asItself = "FINOPS_TEST_AS_ITSELF"
+// runMainEnv in its environment makes the test's own program the product's.
+const runMainEnv = "FINOPS_TEST_AS_ITSELF"
 
 func TestMain(m *testing.M) {
-	if os.Getenv(asItself) != "" {
+	if os.Getenv(runMainEnv) != "" {
 		main()
 	}
 	os.Exit(apitest.Main(m))
@@ -125,7 +125,7 @@ func TestControllerServesWebhooks(t *testing.T) {
 	}()
 
 	apitest.Eventually(t, "a controller that is ready", func(context.Context) error {
-		text, err := ask(http.DefaultClient, http.MethodGet, "http://"+probes+"/readyz?verbose", "")
+		text, err := httpRequest(http.DefaultClient, http.MethodGet, "http://"+probes+"/readyz?verbose", "")
 		for _, check := range []string{"[+]webhooks ok", "[+]webhook-caches ok"} {
 			if err == nil && !strings.Contains(text, check) {
 				err = fmt.Errorf("it is ready without %s: %s", check, text)
@@ -136,7 +136,7 @@ func TestControllerServesWebhooks(t *testing.T) {
 
 	client := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
 	defer client.CloseIdleConnections()
-	got, err := ask(client, http.MethodPost, "https://"+webhooks.Address()+webhook.SubscriptionPath, `{"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview","request":{
+	got, err := httpRequest(client, http.MethodPost, "https://"+webhooks.Address()+webhook.SubscriptionPath, `{"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview","request":{
 		"uid":"u","operation":"CREATE","namespace":"ns","name":"s","resource":{"group":"finops.stakater.com","version":"v1alpha1","resource":"subscriptions"},
 		"object":{"metadata":{"namespace":"ns","name":"s"},"spec":{"parent":{"subscriptionRef":{"namespace":"ns","name":"s"}}}}}}`)
 	if err != nil {
@@ -148,7 +148,7 @@ func TestControllerServesWebhooks(t *testing.T) {
 	}
 }
 
-func ask(c *http.Client, method, url, body string) (string, error) {
+func httpRequest(c *http.Client, method, url, body string) (string, error) {
 	request, err := http.NewRequest(method, url, strings.NewReader(body))
 	if err != nil {
 		return "", err

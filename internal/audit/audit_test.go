@@ -26,8 +26,8 @@ var update = flag.Bool("update", false, "write testdata anew")
 
 const orders = "30000000-0000-4000-8000-000000000001"
 
-// world is a database with the rows of testdata/world.sql.
-func world(t *testing.T) (pgtest.DB, audit.Settings) {
+// newFixture is a database with the rows of testdata/world.sql.
+func newFixture(t *testing.T) (pgtest.DB, audit.Settings) {
 	t.Helper()
 	db := pgtest.Database(t)
 	text, err := os.ReadFile("testdata/world.sql")
@@ -45,7 +45,7 @@ func TestVerify(t *testing.T) {
 	const unguarded = `ALTER TABLE subscription_charges DISABLE TRIGGER finalized_charge_is_history;`
 	cases := map[string]struct {
 		reason  string
-		plant   string
+		change  string
 		request audit.Request
 		want    []string
 		rows    int64
@@ -57,19 +57,19 @@ func TestVerify(t *testing.T) {
 		},
 		"Amount": {
 			reason: "Rounding each row down would give a micro less.",
-			plant:  unguarded + `UPDATE subscription_charges SET amount_micros = 37437 WHERE charge_source = 'cpuHour'`,
+			change: unguarded + `UPDATE subscription_charges SET amount_micros = 37437 WHERE charge_source = 'cpuHour'`,
 			want:   []string{"2026-04-01T10:00:00Z cpuHour: amount is 37437, should be 37438"},
 			rows:   3, amount: "70037438",
 		},
 		"Missing": {
 			reason: "The watermark says that the hour is final, so its fee has to be there, too.",
-			plant:  unguarded + `DELETE FROM subscription_charges WHERE charge_source = 'subscription' AND amount_micros = 40000000`,
+			change: unguarded + `DELETE FROM subscription_charges WHERE charge_source = 'subscription' AND amount_micros = 40000000`,
 			want:   []string{"2026-04-01T10:00:00Z subscription: has no final row, should be 40000000 micros"},
 			rows:   2, amount: "70037438",
 		},
 		"LastHours": {
 			reason: "The last hours of everybody are gone, as after a restore. The watermarks say that there were some.",
-			plant:  unguarded + `DELETE FROM subscription_charges WHERE window_start = '2026-04-01T10:00:00Z'`,
+			change: unguarded + `DELETE FROM subscription_charges WHERE window_start = '2026-04-01T10:00:00Z'`,
 			want: []string{
 				"2026-04-01T10:00:00Z subscription: has no final row, should be 40000000 micros",
 				"2026-04-01T10:00:00Z cpuHour: has no final row, should be 37438 micros",
@@ -78,7 +78,7 @@ func TestVerify(t *testing.T) {
 		},
 		"TooMany": {
 			reason: "Nobody sells that meter.",
-			plant: `INSERT INTO subscription_charges (cluster_id, subscription_uid, window_start, window_end, charge_source, amount_micros,
+			change: `INSERT INTO subscription_charges (cluster_id, subscription_uid, window_start, window_end, charge_source, amount_micros,
 			          quantity, currency, finalized, offering_version_id, subscription_version_id, created_at, updated_at)
 			        SELECT cluster_id, subscription_uid, window_start, window_end, 'gpuHour', 7, 1, currency, true, offering_version_id,
 			               subscription_version_id, created_at, updated_at
@@ -88,7 +88,7 @@ func TestVerify(t *testing.T) {
 		},
 		"BeyondTheWatermark": {
 			reason: "A final row of usage cannot be written ahead.",
-			plant: `INSERT INTO subscription_charges (cluster_id, subscription_uid, window_start, window_end, charge_source, amount_micros,
+			change: `INSERT INTO subscription_charges (cluster_id, subscription_uid, window_start, window_end, charge_source, amount_micros,
 			          quantity, currency, finalized, offering_version_id, subscription_version_id, created_at, updated_at)
 			        SELECT cluster_id, subscription_uid, window_start + interval '3 days', window_end + interval '3 days', charge_source, 7, 1,
 			               currency, true, offering_version_id, subscription_version_id, created_at, updated_at
@@ -98,7 +98,7 @@ func TestVerify(t *testing.T) {
 		},
 		"Nobodys": {
 			reason: "A row of a uid that was never recorded is named, and does not keep the others from being compared.",
-			plant: unguarded + `
+			change: unguarded + `
 			        INSERT INTO subscription_charges (cluster_id, subscription_uid, window_start, window_end, charge_source, amount_micros,
 			          quantity, currency, finalized, offering_version_id, subscription_version_id, created_at, updated_at)
 			        SELECT cluster_id, '2fffffff-0000-4000-8000-000000000001', window_start, window_end, charge_source, 7, 1, currency, true,
@@ -113,7 +113,7 @@ func TestVerify(t *testing.T) {
 		},
 		"NobodysAlone": {
 			reason: "Asked for, it is still a mistake and not an unknown uid.",
-			plant: `INSERT INTO subscription_charges (cluster_id, subscription_uid, window_start, window_end, charge_source, amount_micros,
+			change: `INSERT INTO subscription_charges (cluster_id, subscription_uid, window_start, window_end, charge_source, amount_micros,
 			          quantity, currency, finalized, offering_version_id, subscription_version_id, created_at, updated_at)
 			        SELECT cluster_id, '2fffffff-0000-4000-8000-000000000001', window_start, window_end, charge_source, 7, 1, currency, true,
 			               offering_version_id, subscription_version_id, created_at, updated_at
@@ -126,7 +126,7 @@ func TestVerify(t *testing.T) {
 		},
 		"Measurement": {
 			reason: "Somebody has changed what was measured, after it was charged.",
-			plant:  `UPDATE provider_allocations SET cpu_core_usage_avg = 2 WHERE pod = 'orders-1' AND namespace = 'team-a'`,
+			change: `UPDATE provider_allocations SET cpu_core_usage_avg = 2 WHERE pod = 'orders-1' AND namespace = 'team-a'`,
 			want: []string{
 				"2026-04-01T10:00:00Z cpuHour: amount is 37438, should be 62992",
 				"2026-04-01T10:00:00Z cpuHour: quantity is 1, should be 1.666666666666",
@@ -139,7 +139,7 @@ func TestVerify(t *testing.T) {
 		},
 		"ClosedOut": {
 			reason: "An ended life has its last tick ahead of the watermark.",
-			plant: `INSERT INTO subscriptions (cluster_id, namespace, name, uid, generation, content_hash, valid_from, activated_at, deactivated_at,
+			change: `INSERT INTO subscriptions (cluster_id, namespace, name, uid, generation, content_hash, valid_from, activated_at, deactivated_at,
 			          offering_namespace, offering_name, offering_uid, spec)
 			        SELECT cluster_id, namespace, name, uid, 2, 'b', valid_from + interval '2 hours', activated_at, '2026-04-01T11:20:00Z',
 			               offering_namespace, offering_name, offering_uid, spec FROM subscriptions;
@@ -152,21 +152,21 @@ func TestVerify(t *testing.T) {
 		},
 		"Elsewhere": {
 			reason:  "What is not asked for is not looked at.",
-			plant:   unguarded + `UPDATE subscription_charges SET amount_micros = 1 WHERE charge_source = 'cpuHour'`,
+			change:  unguarded + `UPDATE subscription_charges SET amount_micros = 1 WHERE charge_source = 'cpuHour'`,
 			request: audit.Request{To: period(t, "2026-04-01T10").Start},
 			rows:    1, amount: "30000000",
 		},
 		"Nobody": {
 			reason: "Where nothing was charged there is nothing to verify.",
-			plant:  unguarded + `DELETE FROM subscription_charges; DELETE FROM subscription_watermarks`,
+			change: unguarded + `DELETE FROM subscription_charges; DELETE FROM subscription_watermarks`,
 			amount: "0",
 		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			db, settings := world(t)
-			if tc.plant != "" {
-				db.Run(t, tc.plant)
+			db, settings := newFixture(t)
+			if tc.change != "" {
+				db.Run(t, tc.change)
 			}
 			var out bytes.Buffer
 			got, err := audit.Verify(t.Context(), settings, tc.request, &out)
@@ -191,7 +191,7 @@ func TestVerify(t *testing.T) {
 // fifty years ahead: its row is compared, and nobody walks through all the hours
 // between.
 func TestVerifyFarAhead(t *testing.T) {
-	db, settings := world(t)
+	db, settings := newFixture(t)
 	db.Run(t, `
 		SELECT finops_ensure_months('2076-04-01', '2076-04-01');
 		INSERT INTO subscription_charges (cluster_id, subscription_uid, window_start, window_end, charge_source, amount_micros,
@@ -214,21 +214,21 @@ func TestVerifyFarAhead(t *testing.T) {
 	}
 }
 
-// meanwhile does something once usage is asked for, which is after everything that
+// usageQueryHook does something once usage is asked for, which is after everything that
 // is read first.
-type meanwhile struct {
+type usageQueryHook struct {
 	once sync.Once
 	do   func()
 }
 
-func (m *meanwhile) TraceQueryStart(ctx context.Context, _ *pgx.Conn, q pgx.TraceQueryStartData) context.Context {
+func (m *usageQueryHook) TraceQueryStart(ctx context.Context, _ *pgx.Conn, q pgx.TraceQueryStartData) context.Context {
 	if strings.Contains(q.SQL, "CREATE TEMPORARY TABLE usage_sources") {
 		m.once.Do(m.do)
 	}
 	return ctx
 }
 
-func (*meanwhile) TraceQueryEnd(context.Context, *pgx.Conn, pgx.TraceQueryEndData) {}
+func (*usageQueryHook) TraceQueryEnd(context.Context, *pgx.Conn, pgx.TraceQueryEndData) {}
 
 // TestVerifyDuringARun has a charge run that catches up, for somebody who is
 // behind others and for somebody who is new, while the final rows are compared.
@@ -245,7 +245,7 @@ func TestVerifyDuringARun(t *testing.T) {
 		       created_at, updated_at FROM subscription_charges WHERE subscription_uid = '` + orders + `' AND charge_source = 'subscription';
 		INSERT INTO subscription_watermarks (cluster_id, subscription_uid, finalized_through, updated_at)
 		VALUES ('test', '30000000-0000-4000-8000-00000000000%[2]d', '2026-04-01T10:00:00Z', '2026-04-01T12:00:00Z');`
-	db, settings := world(t)
+	db, settings := newFixture(t)
 	db.Run(t, fmt.Sprintf(fees, "other", 2)+`
 		ALTER TABLE subscription_charges DISABLE TRIGGER finalized_charge_is_history;
 		UPDATE subscription_charges SET finalized = false WHERE subscription_uid = '`+orders+`' AND window_start = '2026-04-01T10:00:00Z';
@@ -264,7 +264,7 @@ func TestVerifyDuringARun(t *testing.T) {
 	}
 
 	ran := settings
-	ran.Database.Tracer = &meanwhile{do: func() {
+	ran.Database.Tracer = &usageQueryHook{do: func() {
 		db.Run(t, fmt.Sprintf(fees, "new", 0)+`
 			UPDATE subscription_charges SET finalized = true;
 			UPDATE subscription_watermarks SET finalized_through = '2026-04-01T10:00:00Z'`)
@@ -280,7 +280,7 @@ func TestVerifyDuringARun(t *testing.T) {
 // TestVerifyNobody asks for a uid that nobody has, which is a mistake and not an
 // audit without differences.
 func TestVerifyNobody(t *testing.T) {
-	_, settings := world(t)
+	_, settings := newFixture(t)
 	for _, uid := range []string{"30000000-0000-4000-8000-00000000000f", "orders"} {
 		_, err := audit.Verify(t.Context(), settings, audit.Request{UID: uid}, &bytes.Buffer{})
 		if want := fmt.Sprintf("cannot find subscription uid %q", uid); err == nil || !strings.Contains(err.Error(), want) {
@@ -292,7 +292,7 @@ func TestVerifyNobody(t *testing.T) {
 // TestVerifyElsewhere asks for a cluster that the database does not know, as one does
 // who has left out CLUSTER_ID.
 func TestVerifyElsewhere(t *testing.T) {
-	db, settings := world(t)
+	db, settings := newFixture(t)
 	if err := postgres.ClaimCluster(t.Context(), db.Pool, postgres.Owner{ClusterID: "blue", Identity: "a"}); err != nil {
 		t.Fatal(err)
 	}
@@ -310,7 +310,7 @@ func TestVerifyElsewhere(t *testing.T) {
 
 // TestExplain compares what is said with the files that the guide shows.
 func TestExplain(t *testing.T) {
-	_, settings := world(t)
+	_, settings := newFixture(t)
 	cases := map[string]struct {
 		subscription, period string
 		source               pricing.Meter
@@ -323,7 +323,7 @@ func TestExplain(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			var out bytes.Buffer
-			q := audit.Question{Subscription: tc.subscription, Period: period(t, tc.period), Source: tc.source}
+			q := audit.ExplainRequest{Subscription: tc.subscription, Period: period(t, tc.period), Source: tc.source}
 			if err := audit.Explain(t.Context(), settings, q, &out); err != nil {
 				t.Fatal(err)
 			}
@@ -345,8 +345,8 @@ func TestExplain(t *testing.T) {
 }
 
 func TestExplainNobody(t *testing.T) {
-	_, settings := world(t)
-	err := audit.Explain(t.Context(), settings, audit.Question{Subscription: "team-a/none", Period: period(t, "2026-04")}, &bytes.Buffer{})
+	_, settings := newFixture(t)
+	err := audit.Explain(t.Context(), settings, audit.ExplainRequest{Subscription: "team-a/none", Period: period(t, "2026-04")}, &bytes.Buffer{})
 	if err == nil || !strings.Contains(err.Error(), `cannot find subscription "team-a/none"`) {
 		t.Errorf("A name that nobody has held is said to be so, got %v", err)
 	}

@@ -18,38 +18,38 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 )
 
-// charges are rows on their way in, in the order of uid and hour.
-type charges struct {
+// chargeCursor are rows on their way in, in the order of uid and hour.
+type chargeCursor struct {
 	next func() (postgres.RecordedCharge, error, bool)
 	stop func()
 
-	ahead postgres.RecordedCharge
-	ended bool
-	err   error
+	current postgres.RecordedCharge
+	ended   bool
+	err     error
 }
 
-func openCharges(ctx context.Context, db postgres.DB, q postgres.ChargeQuery) *charges {
-	c := &charges{}
+func openCharges(ctx context.Context, db postgres.DB, q postgres.ChargeQuery) *chargeCursor {
+	c := &chargeCursor{}
 	c.next, c.stop = iter.Pull2(postgres.RecordedCharges(ctx, db, q))
 	c.advance()
 	return c
 }
 
-func (c *charges) advance() {
+func (c *chargeCursor) advance() {
 	row, err, more := c.next()
-	c.ahead, c.err, c.ended = row, err, !more || err != nil
+	c.current, c.err, c.ended = row, err, !more || err != nil
 }
 
 // take returns the rows of one hour of a Subscription. Tenures cover all hours of
 // everybody who had rows when they were read; those of others have come since, and
 // are passed over.
-func (c *charges) take(uid string, window time.Time) []postgres.RecordedCharge {
+func (c *chargeCursor) take(uid string, window time.Time) []postgres.RecordedCharge {
 	var taken []postgres.RecordedCharge
-	for !c.ended && (c.ahead.UID < uid || c.ahead.UID == uid && c.ahead.Window.Before(window)) {
+	for !c.ended && (c.current.UID < uid || c.current.UID == uid && c.current.Window.Before(window)) {
 		c.advance()
 	}
-	for !c.ended && c.ahead.UID == uid && c.ahead.Window.Equal(window) {
-		taken = append(taken, c.ahead)
+	for !c.ended && c.current.UID == uid && c.current.Window.Equal(window) {
+		taken = append(taken, c.current)
 		c.advance()
 	}
 	return taken
@@ -102,10 +102,10 @@ func recordedQuantity(row charge.Row) *big.Rat {
 	if row.Source == pricing.MeterSubscription {
 		return row.Quantity
 	}
-	return cutOff(row.Quantity)
+	return truncateQuantity(row.Quantity)
 }
 
-func cutOff(q *big.Rat) *big.Rat {
+func truncateQuantity(q *big.Rat) *big.Rat {
 	scale := new(big.Int).Exp(big.NewInt(10), big.NewInt(charge.QuantityDigits), nil)
 	return new(big.Rat).SetFrac(charge.DecimalQuantity(q), scale)
 }
@@ -117,18 +117,18 @@ func price[T ~int64](p *T) string {
 	return strconv.FormatInt(int64(*p), 10)
 }
 
-// look compares one hour of a tenure, if there is anything to compare. Rows are
+// checkHour compares one hour of a tenure, if there is anything to compare. Rows are
 // expected in the hours that are settled.
-func (v *verification) look(ctx context.Context, t *tenure, window time.Time, settled charge.Windows, usage *convert.UsageStream, rows []postgres.RecordedCharge) error {
+func (v *verification) checkHour(ctx context.Context, t *versionSpan, window time.Time, finalized charge.Windows, usage *convert.UsageStream, rows []postgres.RecordedCharge) error {
 	if t.versionID == 0 {
-		v.unexplained(t, window, rows)
+		v.reportUnrecorded(t, window, rows)
 		return nil
 	}
-	expected := !window.Before(settled.First) && window.Before(settled.End)
+	expected := !window.Before(finalized.First) && window.Before(finalized.End)
 	if len(rows) == 0 && !expected {
 		return nil
 	}
-	if overtaken, err := v.overtaken(ctx, t, window, rows); err != nil || overtaken {
+	if skip, err := v.finalizedDuringCheck(ctx, t, window, rows); err != nil || skip {
 		return err
 	}
 	var measured []charge.Usage
@@ -141,11 +141,11 @@ func (v *verification) look(ctx context.Context, t *tenure, window time.Time, se
 // compare holds the rows of one hour of one Subscription against what they should
 // be. Beyond the settled hours that is the fee alone, and only where there is a
 // row: what has been closed out.
-func (v *verification) compare(t *tenure, window time.Time, expected bool, usage []charge.Usage, stored []postgres.RecordedCharge) error {
+func (v *verification) compare(t *versionSpan, window time.Time, expected bool, usage []charge.Usage, stored []postgres.RecordedCharge) error {
 	run := charge.Run{Hour: window.Add(hour.Length), SettledBefore: window.Add(hour.Length)}
 	computed, err := t.bill.Closed(run, window, usage, v.books, "")
 	if err != nil {
-		v.differ(t, window, "", fmt.Sprintf("cannot be computed again: %v", err))
+		v.reportDifference(t, window, "", fmt.Sprintf("cannot be computed again: %v", err))
 		return nil
 	}
 
@@ -157,12 +157,12 @@ func (v *verification) compare(t *tenure, window time.Time, expected bool, usage
 		if !expected && want.Source != pricing.MeterSubscription {
 			continue
 		}
-		got, there := bySource[want.Source]
+		got, found := bySource[want.Source]
 		delete(bySource, want.Source)
-		if !there {
+		if !found {
 			if expected {
 				v.result.Amount.Add(v.result.Amount, big.NewInt(int64(want.Amount)))
-				v.differ(t, window, string(want.Source), fmt.Sprintf("has no final row, should be %d micros", want.Amount))
+				v.reportDifference(t, window, string(want.Source), fmt.Sprintf("has no final row, should be %d micros", want.Amount))
 			}
 			continue
 		}
@@ -173,28 +173,28 @@ func (v *verification) compare(t *tenure, window time.Time, expected bool, usage
 			return err
 		}
 		for _, d := range different {
-			v.differ(t, window, got.Source, d)
+			v.reportDifference(t, window, got.Source, d)
 		}
 	}
 	for _, source := range charge.Sources() {
 		if row, left := bySource[source]; left {
 			v.result.Rows++
-			v.differ(t, window, row.Source, fmt.Sprintf("has a row of %d micros, should have none", row.AmountMicros))
+			v.reportDifference(t, window, row.Source, fmt.Sprintf("has a row of %d micros, should have none", row.AmountMicros))
 		}
 	}
 	return nil
 }
 
-// unexplained reports the rows of one hour of somebody who was never recorded:
+// reportUnrecorded reports the rows of one hour of somebody who was never recorded:
 // there is nothing to compute them from.
-func (v *verification) unexplained(t *tenure, window time.Time, stored []postgres.RecordedCharge) {
+func (v *verification) reportUnrecorded(t *versionSpan, window time.Time, stored []postgres.RecordedCharge) {
 	for _, row := range stored {
 		v.result.Rows++
-		v.differ(t, window, row.Source, fmt.Sprintf("has a row of %d micros, and no version of such a Subscription is recorded", row.AmountMicros))
+		v.reportDifference(t, window, row.Source, fmt.Sprintf("has a row of %d micros, and no version of such a Subscription is recorded", row.AmountMicros))
 	}
 }
 
-func (v *verification) differ(t *tenure, window time.Time, source, what string) {
+func (v *verification) reportDifference(t *versionSpan, window time.Time, source, what string) {
 	v.result.Differences++
 	if v.result.Differences > maxShown {
 		return

@@ -64,7 +64,7 @@ func TestCompleteness(t *testing.T) {
 	type findings = []audit.Finding
 	type query = audit.CompletenessQuery
 
-	db, settings := world(t)
+	db, settings := newFixture(t)
 	db.Run(t, collected(6, 10, "final")+collected(11, 11, "open"))
 	for name, tc := range map[string]struct {
 		change string

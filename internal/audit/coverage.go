@@ -21,15 +21,15 @@ func loadCoverage(ctx context.Context, db postgres.DB, clusterID, uid string, ho
 	if err != nil {
 		return nil, err
 	}
-	versions := make([]*tenure, len(records))
+	versions := make([]*versionSpan, len(records))
 	for i, r := range records {
-		versions[i] = &tenure{versionID: r.VersionID, offeringVersionID: r.OfferingVersionID}
-		versions[i].life.ActivatedAt = r.ActivatedAt.UTC()
+		versions[i] = &versionSpan{versionID: r.VersionID, offeringVersionID: r.OfferingVersionID}
+		versions[i].active.ActivatedAt = r.ActivatedAt.UTC()
 		if r.DeactivatedAt != nil {
-			versions[i].life.DeactivatedAt = r.DeactivatedAt.UTC()
+			versions[i].active.DeactivatedAt = r.DeactivatedAt.UTC()
 		}
 	}
-	if err := bind(ctx, db, clusterID, versions); err != nil {
+	if err := loadBills(ctx, db, clusterID, versions); err != nil {
 		return nil, err
 	}
 	all := make([]coverage, len(records))

@@ -19,8 +19,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 )
 
-// A Question names the charges that are to be explained.
-type Question struct {
+// A ExplainRequest names the charges that are to be explained.
+type ExplainRequest struct {
 	Subscription string // NAMESPACE/NAME, or a uid.
 	Period       Period
 	Source       pricing.Meter // Empty for all.
@@ -29,26 +29,26 @@ type Question struct {
 // Explain writes for people where a figure comes from: of a month or a day, the
 // hours that it is the sum of; of an hour, how each row was computed, down to the
 // allocation rows.
-func Explain(ctx context.Context, s Settings, q Question, out io.Writer) error {
+func Explain(ctx context.Context, s Settings, q ExplainRequest, out io.Writer) error {
 	pool, err := open(ctx, s)
 	if err != nil {
 		return err
 	}
 	defer pool.Close()
 
-	who, namesakes, err := find(ctx, pool, s.ClusterID, q.Subscription)
+	sub, earlier, err := find(ctx, pool, s.ClusterID, q.Subscription)
 	if err != nil {
 		return err
 	}
-	rows, err := chargesOf(ctx, pool, s.ClusterID, who.UID, q)
+	rows, err := chargesOf(ctx, pool, s.ClusterID, sub.UID, q)
 	if err != nil {
 		return err
 	}
 
 	p := &printer{out: out}
-	p.heading(who, namesakes, q)
+	p.heading(sub, earlier, q)
 	e := explanation{Settings: s, pool: pool, printer: p}
-	if err := e.unmatchedSources(ctx, who, q); err != nil {
+	if err := e.unmatchedSources(ctx, sub, q); err != nil {
 		return err
 	}
 	if len(rows) == 0 {
@@ -90,7 +90,7 @@ func find(ctx context.Context, db postgres.DB, clusterID, text string) (postgres
 	return found[0], found[1:], nil
 }
 
-func chargesOf(ctx context.Context, db postgres.DB, clusterID, uid string, q Question) ([]postgres.RecordedCharge, error) {
+func chargesOf(ctx context.Context, db postgres.DB, clusterID, uid string, q ExplainRequest) ([]postgres.RecordedCharge, error) {
 	var rows []postgres.RecordedCharge
 	query := postgres.ChargeQuery{ClusterID: clusterID, UID: uid, Hours: postgres.Hours{First: q.Period.Start, End: q.Period.End}}
 	for row, err := range postgres.RecordedCharges(ctx, db, query) {
@@ -126,15 +126,15 @@ func (e explanation) row(ctx context.Context, row postgres.RecordedCharge) error
 		return err
 	}
 	if len(subjects) == 0 { // Nothing of it is final yet, so nobody audits it.
-		if subjects, err = recorded(ctx, e.pool, e.ClusterID, row.UID); err != nil {
+		if subjects, err = recordedSubject(ctx, e.pool, e.ClusterID, row.UID); err != nil {
 			return err
 		}
 	}
 	named := []postgres.VersionChange{{
 		UID: row.UID, FirstWindow: row.Window, SubscriptionVersionID: row.SubscriptionVersionID, OfferingVersionID: row.OfferingVersionID,
 	}}
-	parts := tenuresOf(subjects[0], named, postgres.Hours{First: row.Window, End: row.Window.Add(hour.Length)})
-	if err := bind(ctx, e.pool, e.ClusterID, parts); err != nil {
+	parts := splitByVersion(subjects[0], named, postgres.Hours{First: row.Window, End: row.Window.Add(hour.Length)})
+	if err := loadBills(ctx, e.pool, e.ClusterID, parts); err != nil {
 		return err
 	}
 	offerings, err := postgres.OfferingVersions(ctx, e.pool, e.ClusterID, []int64{row.OfferingVersionID})
@@ -153,8 +153,8 @@ func (e explanation) row(ctx context.Context, row postgres.RecordedCharge) error
 	return e.usageRow(ctx, parts[0], row)
 }
 
-// recorded is a Subscription of which nothing is final.
-func recorded(ctx context.Context, db postgres.DB, clusterID, uid string) ([]postgres.AuditSubject, error) {
+// recordedSubject is a Subscription of which nothing is final.
+func recordedSubject(ctx context.Context, db postgres.DB, clusterID, uid string) ([]postgres.AuditSubject, error) {
 	named, err := postgres.NamedSubscriptions(ctx, db, clusterID, "", "", uid)
 	if err != nil || len(named) == 0 {
 		return nil, errOr(err, fmt.Errorf("cannot find subscription uid %q", uid))
@@ -172,9 +172,9 @@ func errOr(err, otherwise error) error {
 	return otherwise
 }
 
-func (e explanation) feeRow(t *tenure, row postgres.RecordedCharge, details charge.Details) error {
-	terms, fee, some := t.bill.Fee()
-	if !some {
+func (e explanation) feeRow(t *versionSpan, row postgres.RecordedCharge, details charge.Details) error {
+	terms, fee, ok := t.bill.Fee()
+	if !ok {
 		e.linef("  The Offering has no fee, so there should be no such row.")
 		return e.err
 	}
@@ -182,7 +182,7 @@ func (e explanation) feeRow(t *tenure, row postgres.RecordedCharge, details char
 	end := row.Window.Add(hour.Length)
 	before := fee.Ticks(row.Window)
 	if snap, ended := fee.Snap(); ended {
-		e.linef("  Ended       %s, charged up to the boundary %s", instant(t.life.DeactivatedAt), instant(snap))
+		e.linef("  Ended       %s, charged up to the boundary %s", instant(t.active.DeactivatedAt), instant(snap))
 		end = earliest(end, snap)
 	}
 	if !row.Finalized && row.AmountMicros == 0 && fee.Ticks(end) > before {
@@ -196,7 +196,7 @@ func (e explanation) feeRow(t *tenure, row postgres.RecordedCharge, details char
 		e.linef("              %s  the %s since activation", instant(fee.Boundary(n)), ordinal(n))
 	}
 	if details.ProratedSeconds > 0 {
-		e.linef("  Opening     the first one counts for the %d seconds since activation at %s, rounded down", details.ProratedSeconds, instant(t.life.ActivatedAt))
+		e.linef("  Opening     the first one counts for the %d seconds since activation at %s, rounded down", details.ProratedSeconds, instant(t.active.ActivatedAt))
 	}
 	if details.CloseOut {
 		e.linef("  Closed out  the row was written ahead, when the Subscription was let go")
@@ -212,9 +212,9 @@ func (e explanation) feeRow(t *tenure, row postgres.RecordedCharge, details char
 // maxLines is how many allocation rows are written out; all are counted.
 const maxLines = 200
 
-func (e explanation) usageRow(ctx context.Context, t *tenure, row postgres.RecordedCharge) error {
-	meter, some := t.bill.Meter(pricing.Meter(row.Source))
-	if !some {
+func (e explanation) usageRow(ctx context.Context, t *versionSpan, row postgres.RecordedCharge) error {
+	meter, ok := t.bill.Meter(pricing.Meter(row.Source))
+	if !ok {
 		e.linef("  Neither terms nor sources ask for this meter, so there should be no such row.")
 		return e.err
 	}

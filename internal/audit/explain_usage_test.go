@@ -19,7 +19,7 @@ func TestExplainUsage(t *testing.T) {
 			       '{"usageSources": [{"namespace": "team-b"}, {"namespace": "shopp"}]}' FROM subscriptions;`
 		unmatched = `Usage source {namespace: "shopp"} matched no workload in this day.`
 	)
-	cases := map[string]struct{ plant, period, want, not string }{
+	cases := map[string]struct{ change, period, want, not string }{
 		"UnmatchedSource":         {typo, day, unmatched, "team-b"},
 		"UnmatchedWithoutCharges": {typo + unguarded + "DELETE FROM subscription_charges", day, unmatched + "\n\nNo charges.", "StatefulSet"},
 		"BeforeTheEdit":           {typo, day + "T10", "37438 micros, as recorded", "shopp"},
@@ -51,10 +51,10 @@ func TestExplainUsage(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			db, settings := world(t)
-			db.Run(t, tc.plant)
+			db, settings := newFixture(t)
+			db.Run(t, tc.change)
 			var out strings.Builder
-			if err := audit.Explain(t.Context(), settings, audit.Question{Subscription: orders, Period: period(t, tc.period)}, &out); err != nil {
+			if err := audit.Explain(t.Context(), settings, audit.ExplainRequest{Subscription: orders, Period: period(t, tc.period)}, &out); err != nil {
 				t.Fatal(err)
 			}
 			if got := out.String(); !strings.Contains(got, tc.want) || strings.Contains(got, tc.not) {

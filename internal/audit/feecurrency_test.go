@@ -10,7 +10,7 @@ import (
 func TestVerifyChecksPinnedFeeCurrency(t *testing.T) {
 	// The fixture has two final fee rows in EUR.
 	for currency, want := range map[string]int{"EUR": 0, "USD": 2} {
-		db, settings := world(t)
+		db, settings := newFixture(t)
 		db.Run(t, "ALTER TABLE offerings DISABLE TRIGGER USER")
 		db.Run(t, "UPDATE offerings SET spec = jsonb_set(spec, '{pricing,subscriptionFee,currency}', to_jsonb('"+currency+"'::text))")
 		var out strings.Builder

@@ -27,16 +27,16 @@ func (p *printer) linef(format string, args ...any) {
 	}
 }
 
-func (p *printer) heading(who postgres.NamedSubscription, namesakes []postgres.NamedSubscription, q Question) {
-	p.linef("Subscription %s/%s, uid %s", who.Namespace, who.Name, who.UID)
-	if who.ActivatedAt != nil {
-		life := "activated " + instant(*who.ActivatedAt)
-		if who.DeactivatedAt != nil {
-			life += ", ended " + instant(*who.DeactivatedAt)
+func (p *printer) heading(sub postgres.NamedSubscription, earlier []postgres.NamedSubscription, q ExplainRequest) {
+	p.linef("Subscription %s/%s, uid %s", sub.Namespace, sub.Name, sub.UID)
+	if sub.ActivatedAt != nil {
+		line := "activated " + instant(*sub.ActivatedAt)
+		if sub.DeactivatedAt != nil {
+			line += ", ended " + instant(*sub.DeactivatedAt)
 		}
-		p.linef("%s", life)
+		p.linef("%s", line)
 	}
-	for _, n := range namesakes {
+	for _, n := range earlier {
 		p.linef("Another one has held the name: uid %s", n.UID)
 	}
 	p.linef("Charges of the %s from %s to %s\n", q.Period.Granularity, instant(q.Period.Start), instant(q.Period.End))
@@ -60,7 +60,7 @@ func (p *printer) sums(rows []postgres.RecordedCharge, period Period) {
 		sums[k].Add(sums[k], amount)
 		total.Add(total, amount)
 		if row.AmountMicros != 0 {
-			p.linef("  %s  %-12s %20d micros  %s%s", instant(row.Window), row.Source, row.AmountMicros, row.Currency, standing(row))
+			p.linef("  %s  %-12s %20d micros  %s%s", instant(row.Window), row.Source, row.AmountMicros, row.Currency, provisionalSuffix(row))
 		}
 	}
 
@@ -104,8 +104,8 @@ func mixesCurrencies(rows []postgres.RecordedCharge) bool {
 	return len(currencies) > 1
 }
 
-// standing marks a row that may still change.
-func standing(row postgres.RecordedCharge) string {
+// provisionalSuffix marks a row that may still change.
+func provisionalSuffix(row postgres.RecordedCharge) string {
 	if row.Finalized {
 		return ""
 	}
@@ -113,7 +113,7 @@ func standing(row postgres.RecordedCharge) string {
 }
 
 func (p *printer) rowHeading(row postgres.RecordedCharge, offerings []postgres.RecordedOffering) {
-	p.linef("%s: %d micros = %s%s", row.Source, row.AmountMicros, p.micros(row.AmountMicros, row.Currency), standing(row))
+	p.linef("%s: %d micros = %s%s", row.Source, row.AmountMicros, p.micros(row.AmountMicros, row.Currency), provisionalSuffix(row))
 	for _, o := range offerings {
 		p.linef("  Offering    %s/%s, version %d", o.Namespace, o.Name, o.ID)
 	}
@@ -176,7 +176,7 @@ func decimal(q *big.Rat) string {
 	if exact && digits <= charge.QuantityDigits {
 		return q.FloatString(digits)
 	}
-	return cutOff(q).FloatString(charge.QuantityDigits) + "..."
+	return truncateQuantity(q).FloatString(charge.QuantityDigits) + "..."
 }
 
 func instant(t time.Time) string { return t.UTC().Format(time.RFC3339) }

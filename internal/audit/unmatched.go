@@ -14,7 +14,7 @@ import (
 // unmatchedSources prints each usage source that matched no allocation in the
 // active hours of the period. It prints nothing if those hours have no
 // allocations at all, as after retention.
-func (e explanation) unmatchedSources(ctx context.Context, sub postgres.NamedSubscription, q Question) error {
+func (e explanation) unmatchedSources(ctx context.Context, sub postgres.NamedSubscription, q ExplainRequest) error {
 	if sub.ActivatedAt == nil || q.Source == pricing.MeterSubscription {
 		return nil
 	}

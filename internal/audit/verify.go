@@ -51,7 +51,7 @@ type verification struct {
 	pool         *pgxpool.Pool
 	reader, rows *pgxpool.Conn
 	books        charge.Books
-	tenures      []*tenure
+	spans        []*versionSpan
 	out          *printer
 	result       Result
 }
@@ -70,12 +70,12 @@ func Verify(ctx context.Context, s Settings, q Request, out io.Writer) (Result, 
 	if q.UID, err = postgres.OriginalUID(ctx, pool, s.ClusterID, q.UID); err != nil {
 		return Result{}, err
 	}
-	if err := known(ctx, pool, s.ClusterID, q.UID); err != nil {
+	if err := requireKnown(ctx, pool, s.ClusterID, q.UID); err != nil {
 		return Result{}, err
 	}
 	v := &verification{Settings: s, pool: pool, out: &printer{out: out}, result: Result{Amount: new(big.Int)}}
-	hours, some, err := v.span(ctx, pool, q)
-	if err != nil || !some {
+	hours, ok, err := v.hourRange(ctx, pool, q)
+	if err != nil || !ok {
 		return v.result, err
 	}
 	recorded, err := postgres.RecordedBooks(ctx, pool, s.ClusterID)
@@ -83,7 +83,7 @@ func Verify(ctx context.Context, s Settings, q Request, out io.Writer) (Result, 
 		return v.result, err
 	}
 	v.books = convert.Books(recorded)
-	if v.tenures, err = tenures(ctx, pool, s.ClusterID, q.UID, hours); err != nil {
+	if v.spans, err = loadSpans(ctx, pool, s.ClusterID, q.UID, hours); err != nil {
 		return v.result, err
 	}
 	v.count()
@@ -101,7 +101,7 @@ func Verify(ctx context.Context, s Settings, q Request, out io.Writer) (Result, 
 	}
 
 	for first := hours.First; first.Before(hours.End); first = first.Add(batchHours * hour.Length) {
-		if first, err = v.skip(ctx, q.UID, first); err != nil || first.IsZero() || !first.Before(hours.End) {
+		if first, err = v.nextHour(ctx, q.UID, first); err != nil || first.IsZero() || !first.Before(hours.End) {
 			break
 		}
 		if err = v.batch(ctx, q.UID, postgres.Hours{First: first, End: earliest(first.Add(batchHours*hour.Length), hours.End)}); err != nil {
@@ -114,14 +114,14 @@ func Verify(ctx context.Context, s Settings, q Request, out io.Writer) (Result, 
 	return v.result, v.out.err
 }
 
-// known fails for a cluster that nobody has heard of, and for a uid that neither a
+// requireKnown fails for a cluster that nobody has heard of, and for a uid that neither a
 // version nor a final row has: to find no difference in nobody's charges would say
 // that all is well.
-func known(ctx context.Context, db postgres.DB, clusterID, uid string) error {
+func requireKnown(ctx context.Context, db postgres.DB, clusterID, uid string) error {
 	if uid == "" {
 		return postgres.KnownCluster(ctx, db, clusterID)
 	}
-	_, unknown := recorded(ctx, db, clusterID, uid)
+	_, unknown := recordedSubject(ctx, db, clusterID, uid)
 	if unknown == nil || uuid.Validate(uid) != nil {
 		return unknown
 	}
@@ -138,10 +138,10 @@ func open(ctx context.Context, s Settings) (*pgxpool.Pool, error) {
 	return postgres.NewPool(ctx, s.Database)
 }
 
-// span is what is asked for, cut to the hours that hold a final row.
-func (v *verification) span(ctx context.Context, db postgres.DB, q Request) (postgres.Hours, bool, error) {
-	span, some, err := postgres.FinalSpan(ctx, db, v.ClusterID)
-	if !some || err != nil {
+// hourRange is what is asked for, cut to the hours that hold a final row.
+func (v *verification) hourRange(ctx context.Context, db postgres.DB, q Request) (postgres.Hours, bool, error) {
+	span, ok, err := postgres.FinalSpan(ctx, db, v.ClusterID)
+	if !ok || err != nil {
 		return span, false, err
 	}
 	v.result.Available = span
@@ -154,12 +154,12 @@ func (v *verification) span(ctx context.Context, db postgres.DB, q Request) (pos
 	return span, span.First.Before(span.End), nil
 }
 
-// skip returns the next hour in which there is something to compare, the zero
+// nextHour returns the next hour in which there is something to compare, the zero
 // time if there is none. No watermark vouches for the hours after all of them,
 // and the few rows that were closed out there may lie centuries ahead.
-func (v *verification) skip(ctx context.Context, uid string, from time.Time) (time.Time, error) {
-	for _, t := range v.tenures {
-		if from.Before(t.settled) {
+func (v *verification) nextHour(ctx context.Context, uid string, from time.Time) (time.Time, error) {
+	for _, t := range v.spans {
+		if from.Before(t.finalEnd) {
 			return from, nil
 		}
 	}
@@ -169,7 +169,7 @@ func (v *verification) skip(ctx context.Context, uid string, from time.Time) (ti
 
 func (v *verification) count() {
 	last := ""
-	for _, t := range v.tenures {
+	for _, t := range v.spans {
 		if t.uid != last {
 			v.result.Subscriptions++
 			last = t.uid
@@ -179,12 +179,12 @@ func (v *verification) count() {
 
 func (v *verification) usageSubjects() iter.Seq[postgres.UsageSubject] {
 	return func(yield func(postgres.UsageSubject) bool) {
-		for _, t := range v.tenures {
+		for _, t := range v.spans {
 			if t.usage < 0 {
 				continue
 			}
 			u := postgres.UsageSubject{
-				VersionID: t.versionID, ActiveFrom: t.life.ActivatedAt, ActiveTo: t.life.DeactivatedAt, FirstWindow: t.first, EndWindow: t.end,
+				VersionID: t.versionID, ActiveFrom: t.active.ActivatedAt, ActiveTo: t.active.DeactivatedAt, FirstWindow: t.first, EndWindow: t.end,
 			}
 			if !yield(u) {
 				return
@@ -203,10 +203,10 @@ func (v *verification) batch(ctx context.Context, uid string, hours postgres.Hou
 	stored := openCharges(ctx, v.rows, postgres.ChargeQuery{ClusterID: v.ClusterID, UID: uid, Hours: hours, OnlyFinal: true})
 	defer stored.stop()
 
-	for _, t := range v.tenures {
+	for _, t := range v.spans {
 		windows := t.windows(hours)
 		for window := latest(t.first, hours.First); window.Before(earliest(t.end, hours.End)); window = window.Add(hour.Length) {
-			if err := v.look(ctx, t, window, windows, usage, stored.take(t.uid, window)); err != nil {
+			if err := v.checkHour(ctx, t, window, windows, usage, stored.take(t.uid, window)); err != nil {
 				return err
 			}
 		}

@@ -14,10 +14,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// resolveBook finds the book that rows are priced with (part 20.10) and stores
+// resolvePriceBook finds the book that rows are priced with (part 20.10) and stores
 // its rates. It returns nil if there is none: rows are kept without a price, and
 // priced by a later run if a book appears before they are final (BETTER-PB-6).
-func (j *Job) resolveBook(ctx context.Context, db postgres.DB, costJob *v1alpha1.CostJob, at time.Time) (*postgres.PriceBookRow, error) {
+func (j *Job) resolvePriceBook(ctx context.Context, db postgres.DB, costJob *v1alpha1.CostJob, at time.Time) (*postgres.PriceBookRow, error) {
 	found, err := j.priceBooks(ctx)
 	if err != nil {
 		return nil, err
@@ -29,11 +29,11 @@ func (j *Job) resolveBook(ctx context.Context, db postgres.DB, costJob *v1alpha1
 
 	for _, candidate := range collection.Books(books, costJob.Namespace, j.Settings.ActiveBookFirst) {
 		object := &found[slices.IndexFunc(books, func(b pricing.Book) bool { return b.Key == candidate.Key })]
-		row, sound, err := j.storeBook(ctx, db, object, candidate, at)
+		row, valid, err := j.storePriceBook(ctx, db, object, candidate, at)
 		if err != nil {
 			return nil, err
 		}
-		if !sound {
+		if !valid {
 			continue
 		}
 		if !candidate.Active {
@@ -46,9 +46,9 @@ func (j *Job) resolveBook(ctx context.Context, db postgres.DB, costJob *v1alpha1
 	return nil, nil //nolint:nilnil // No book is an answer.
 }
 
-// storeBook stores the rates of a book, or finds the last good ones of a book
+// storePriceBook stores the rates of a book, or finds the last good ones of a book
 // that is unready. It returns false for a book that was never sound.
-func (j *Job) storeBook(ctx context.Context, db postgres.DB, object *v1alpha1.PriceBook, b pricing.Book, at time.Time) (postgres.PriceBookRow, bool, error) {
+func (j *Job) storePriceBook(ctx context.Context, db postgres.DB, object *v1alpha1.PriceBook, b pricing.Book, at time.Time) (postgres.PriceBookRow, bool, error) {
 	if _, err := b.Validate(); err != nil {
 		j.Log.Info("A PriceBook is unready; looking for its last good rates", "priceBook", b.Key.String(), "reason", err.Error())
 		return postgres.LastPriceBook(ctx, db, j.Settings.ClusterID, string(object.UID))
@@ -66,12 +66,12 @@ func (j *Job) storeBook(ctx context.Context, db postgres.DB, object *v1alpha1.Pr
 }
 
 func (j *Job) warnInactive(ctx context.Context, costJob *v1alpha1.CostJob, used ref.Key, books []pricing.Book) {
-	inForce := "none"
+	active := "none"
 	if i := slices.IndexFunc(books, func(b pricing.Book) bool { return b.Active }); i >= 0 {
-		inForce = books[i].Key.String()
+		active = books[i].Key.String()
 	}
-	j.Log.Info("Allocations are priced with a PriceBook that is not the active one", "priceBook", used.String(), "active", inForce)
-	j.warn(ctx, costJob, ReasonPriceBookNotActive, fmt.Sprintf("allocations are priced with PriceBook %s; the active one is %s", used, inForce))
+	j.Log.Info("Allocations are priced with a PriceBook that is not the active one", "priceBook", used.String(), "active", active)
+	j.warn(ctx, costJob, ReasonPriceBookNotActive, fmt.Sprintf("allocations are priced with PriceBook %s; the active one is %s", used, active))
 }
 
 func (j *Job) priceBooks(ctx context.Context) ([]v1alpha1.PriceBook, error) {

@@ -17,11 +17,11 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// before brings the world to where the runs of these tests begin: some hours are
+// reset brings the world to where the runs of these tests begin: some hours are
 // stored, and some of them will be answered otherwise from now on.
-func (w *world) before() {
+func (w *fixture) reset() {
 	w.t.Helper()
-	w.opencost.answer(10, nil)
+	w.opencost.respond(10, nil)
 	if _, err := w.database.Pool.Exec(w.t.Context(), `DELETE FROM provider_allocations; DELETE FROM allocation_hours; DELETE FROM allocation_days;
 		DELETE FROM current_pricebooks; DELETE FROM pricebooks; ALTER TABLE pricebooks ALTER COLUMN id RESTART; REFRESH MATERIALIZED VIEW mv_provider_allocations_summary`); err != nil {
 		w.t.Fatal(err)
@@ -32,30 +32,33 @@ func (w *world) before() {
 		w.t.Fatal(err)
 	}
 	w.collect(10)
-	w.opencost.answer(10, items(at(10), "shop/web-1/app web 10.5", "shop/web-2/app web 0.00011"))
+	w.opencost.respond(10, items(at(10), "shop/web-1/app web 10.5", "shop/web-2/app web 0.00011"))
 }
 
-// newStory is a world in which the next run, of hour 13, has something of every
+// newFaultFixture is a world in which the next run, of hour 13, has something of every
 // kind to do: catch up with two hours, one of them stored already, store a
 // window of two, one of which fails, settle and refresh.
-func newStory(t *testing.T) *world { t.Helper(); return newStoryOn(t, pgtest.Database(t)) }
-
-func newStoryOn(t *testing.T, db pgtest.DB) *world {
+func newFaultFixture(t *testing.T) *fixture {
 	t.Helper()
-	w := newWorldOn(t, db)
+	return newFaultFixtureOn(t, pgtest.Database(t))
+}
+
+func newFaultFixtureOn(t *testing.T, db pgtest.DB) *fixture {
+	t.Helper()
+	w := newFixtureOn(t, db)
 	w.settings.Limits.LookbackHours = 1
-	w.opencost.answer(12, cutOff(at(12)))
-	w.before()
+	w.opencost.respond(12, truncated(at(12)))
+	w.reset()
 	return w
 }
 
-// undisturbed is what the story's database holds after runs that nobody cuts
+// baseline is what the story's database holds after runs that nobody cuts
 // off. The last run finds the failed hour answered.
-func undisturbed(t *testing.T) []string {
+func baseline(t *testing.T) []string {
 	t.Helper()
-	w := newStory(t)
+	w := newFaultFixture(t)
 	w.fail(13)
-	w.opencost.answer(12, nil)
+	w.opencost.respond(12, nil)
 	w.collect(13)
 	return withoutAttempts(w.dump())
 }
@@ -78,22 +81,22 @@ func withoutAttempts(dump []string) []string {
 // TestCutOffAtEveryStatement stops a run before each of its statements, in two
 // ways, and runs it again: what is stored then is what an undisturbed run stores.
 func TestCutOffAtEveryStatement(t *testing.T) {
-	want := undisturbed(t)
+	want := baseline(t)
 
-	for name, how := range map[string]func(w *world, cancel context.CancelFunc, conn *pgx.Conn){
-		"Stopped": func(_ *world, cancel context.CancelFunc, _ *pgx.Conn) { cancel() },
-		"ConnectionTerminated": func(w *world, _ context.CancelFunc, conn *pgx.Conn) {
+	for name, how := range map[string]func(w *fixture, cancel context.CancelFunc, conn *pgx.Conn){
+		"Stopped": func(_ *fixture, cancel context.CancelFunc, _ *pgx.Conn) { cancel() },
+		"ConnectionTerminated": func(w *fixture, _ context.CancelFunc, conn *pgx.Conn) {
 			w.terminate(fmt.Sprintf("pid = %d", conn.PgConn().PID()))
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := newStory(t)
+			w := newFaultFixture(t)
 			w.quiet()
 
 			statements := 1
 			for ; ; statements++ {
-				w.before()
-				w.opencost.answer(12, cutOff(at(12)))
+				w.reset()
+				w.opencost.respond(12, truncated(at(12)))
 
 				ctx, cancel := context.WithCancel(t.Context())
 				steps := &pgtest.Steps{At: statements, Strike: func(conn *pgx.Conn) { how(w, cancel, conn) }}
@@ -103,12 +106,12 @@ func TestCutOffAtEveryStatement(t *testing.T) {
 					t.Fatalf("statement %d: the run says that it succeeded", statements)
 				}
 
-				w.opencost.answer(12, nil)
+				w.opencost.respond(12, nil)
 				w.collect(13)
 				if diff := cmp.Diff(want, withoutAttempts(w.dump())); diff != "" {
 					t.Fatalf("cut off before statement %d: -undisturbed, +run again:\n%s", statements, diff)
 				}
-				w.holds(13)
+				w.checkInvariants(13)
 				if steps.Count() < statements {
 					break // The run has fewer statements than this.
 				}
@@ -124,23 +127,23 @@ func TestCutOffAtEveryStatement(t *testing.T) {
 // TestCutOffInsideOfACopy strikes while the rows of an hour are being written,
 // after each tenth of them. The server waits there until the strike has hit.
 func TestCutOffInsideOfACopy(t *testing.T) {
-	want := undisturbed(t)
+	want := baseline(t)
 
 	const writing = "state = 'active' AND wait_event_type = 'Lock'"
-	for name, how := range map[string]func(w *world, cancel context.CancelFunc){
-		"Stopped":              func(w *world, cancel context.CancelFunc) { pgtest.Await(w.t, w.database.Pool, writing); cancel() },
-		"ConnectionTerminated": func(w *world, _ context.CancelFunc) { w.terminate(writing) },
+	for name, how := range map[string]func(w *fixture, cancel context.CancelFunc){
+		"Stopped":              func(w *fixture, cancel context.CancelFunc) { pgtest.Await(w.t, w.database.Pool, writing); cancel() },
+		"ConnectionTerminated": func(w *fixture, _ context.CancelFunc) { w.terminate(writing) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := newStory(t)
+			w := newFaultFixture(t)
 			w.quiet()
 			for _, hour := range []int{10, 13} { // Compared with what is stored; copied into the table itself.
 				for n := range 10 {
-					w.before()
-					w.opencost.answer(12, cutOff(at(12)))
-					w.opencost.answer(hour, manyItems(at(hour)))
+					w.reset()
+					w.opencost.respond(12, truncated(at(12)))
+					w.opencost.respond(hour, manyItems(at(hour)))
 					ctx, cancel := context.WithCancel(t.Context())
-					release := pgtest.StopAt(t, w.database.Pool, "provider_allocations", fmt.Sprintf("NEW.name = 'shop/pod-%05d/app'", n*items10/10), func() { how(w, cancel) })
+					release := pgtest.StopAt(t, w.database.Pool, "provider_allocations", fmt.Sprintf("NEW.name = 'shop/pod-%05d/app'", n*largeHourItems/10), func() { how(w, cancel) })
 					err := w.run(ctx, 13, nil)
 					cancel()
 					release()
@@ -148,28 +151,28 @@ func TestCutOffInsideOfACopy(t *testing.T) {
 						t.Fatalf("hour %d, step %d: the run was not cut off: %v", hour, n, err)
 					}
 
-					w.opencost.answer(hour, nil)
+					w.opencost.respond(hour, nil)
 					if hour == 10 {
-						w.opencost.answer(10, items(at(10), "shop/web-1/app web 10.5", "shop/web-2/app web 0.00011"))
+						w.opencost.respond(10, items(at(10), "shop/web-1/app web 10.5", "shop/web-2/app web 0.00011"))
 					}
-					w.opencost.answer(12, nil)
+					w.opencost.respond(12, nil)
 					w.collect(13)
 					if diff := cmp.Diff(want, withoutAttempts(w.dump())); diff != "" {
 						t.Fatalf("hour %d, cut off after step %d: -undisturbed, +run again:\n%s", hour, n, diff)
 					}
-					w.holds(13)
+					w.checkInvariants(13)
 				}
 			}
 		})
 	}
 }
 
-// items10 is how many items an hour has that is cut off inside.
-const items10 = 2000
+// largeHourItems is how many items an hour has that is cut off inside.
+const largeHourItems = 2000
 
 func manyItems(h time.Time) http.HandlerFunc {
-	workloads := make([]string, 0, items10)
-	for n := range items10 {
+	workloads := make([]string, 0, largeHourItems)
+	for n := range largeHourItems {
 		workloads = append(workloads, fmt.Sprintf("shop/pod-%05d/app web 1", n))
 	}
 	return items(h, workloads...)
@@ -177,7 +180,7 @@ func manyItems(h time.Time) http.HandlerFunc {
 
 // terminate ends the server's side of a connection to the database of the test.
 // It waits until there is such a connection, and returns once it is gone.
-func (w *world) terminate(which string) {
+func (w *fixture) terminate(which string) {
 	w.t.Helper()
 	pgtest.Await(w.t, w.database.Pool, which)
 	_, err := w.database.Pool.Exec(context.Background(), `SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity
@@ -190,10 +193,10 @@ func (w *world) terminate(which string) {
 // TestTwoAtOnce lets two runs for the same hour start together, as two pods of
 // one Job may: both succeed, and what is stored is what one of them stores.
 func TestTwoAtOnce(t *testing.T) {
-	want := newWorld(t)
+	want := newFixture(t)
 	want.collect(10, 11)
 
-	w := newWorld(t)
+	w := newFixture(t)
 	w.collect(10)
 	var running sync.WaitGroup
 	for range 3 {
@@ -207,17 +210,17 @@ func TestTwoAtOnce(t *testing.T) {
 	if diff := cmp.Diff(want.dump(), w.dump()); diff != "" {
 		t.Errorf("-one run, +three at once:\n%s", diff)
 	}
-	w.holds(11)
+	w.checkInvariants(11)
 }
 
 // TestAnotherIsRunning has somebody else hold the lock for longer than a run
 // waits: it leaves without an error, without a record and without a trace.
 func TestAnotherIsRunning(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	w.collect(10)
 	records, written := len(w.costJob().Status.ExecutionHistory), pgtest.Changes(t, w.database.Pool)
 
-	w.settings.Timeouts.DatabaseInit, w.patient = 100*time.Millisecond, true
+	w.settings.Timeouts.DatabaseInit, w.noConnectTimeout = 100*time.Millisecond, true
 	key := postgres.LockKey{Work: "allocation-collection", Scope: "default"}
 	err := postgres.WithLock(t.Context(), w.database.Pool, key, 0, func(ctx context.Context) error {
 		return w.run(ctx, 11, nil)
@@ -236,12 +239,12 @@ func TestAnotherIsRunning(t *testing.T) {
 // TestInterrupted stops a run while it waits for OpenCost. The record is written
 // all the same, and what was committed before is kept.
 func TestInterrupted(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	w.settings.Limits.LookbackHours = 1
 	w.collect(5)
 
 	ctx, stop := context.WithCancel(t.Context())
-	w.opencost.answer(9, func(_ http.ResponseWriter, r *http.Request) {
+	w.opencost.respond(9, func(_ http.ResponseWriter, r *http.Request) {
 		for len(w.hours()) < 5 && t.Context().Err() == nil { //nolint:contextcheck // It is asked for while earlier hours are being stored.
 		}
 		stop()
@@ -259,18 +262,18 @@ func TestInterrupted(t *testing.T) {
 	if diff := cmp.Diff(want, w.hours()); diff != "" {
 		t.Errorf("hours: -want, +got:\n%s", diff)
 	}
-	w.opencost.answer(9, nil)
+	w.opencost.respond(9, nil)
 	w.collect(10)
-	w.holds(10)
+	w.checkInvariants(10)
 }
 
 // TestHangingOpenCost bounds an hour that is never answered: it fails, the
 // others do not.
 func TestHangingOpenCost(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	w.settings.Limits.LookbackHours = 2
-	w.settings.Timeouts.OpenCostFetch, w.hasty = 2*time.Second, at(9)
-	w.opencost.answer(9, func(rw http.ResponseWriter, r *http.Request) {
+	w.settings.Timeouts.OpenCostFetch, w.timeoutHour = 2*time.Second, at(9)
+	w.opencost.respond(9, func(rw http.ResponseWriter, r *http.Request) {
 		_, _ = fmt.Fprint(rw, document(at(9), usual(at(9))...)[:700])
 		_ = http.NewResponseController(rw).Flush()
 		<-r.Context().Done()
@@ -286,25 +289,25 @@ func TestHangingOpenCost(t *testing.T) {
 func TestFailsBeforeItBegins(t *testing.T) {
 	cases := map[string]struct {
 		reason string
-		spoil  func(w *world)
+		setup  func(w *fixture)
 		want   string
 	}{
 		"NoDatabase": {
 			reason: "Nobody is at the address.",
-			spoil:  func(w *world) { w.database.DSN = "postgres://someone:hunter2@127.0.0.1:1/finops?sslmode=disable" },
+			setup:  func(w *fixture) { w.database.DSN = "postgres://someone:hunter2@127.0.0.1:1/finops?sslmode=disable" },
 			want:   "connect",
 		},
 		"Ahead": {
 			reason: "An hour that has not begun is refused (design R14).",
-			spoil:  func(w *world) { w.ahead = time.Hour },
+			setup:  func(w *fixture) { w.ahead = time.Hour },
 			want:   "the hour has not begun",
 		},
 	}
 
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld(t)
-			tc.spoil(w)
+			w := newFixture(t)
+			tc.setup(w)
 			w.fail(10)
 			last := w.costJob().Status.ExecutionHistory[0]
 			if last.Status != v1alpha1.ExecutionStatusFailed || !strings.Contains(last.Error, tc.want) || strings.Contains(last.Error, "hunter2") {

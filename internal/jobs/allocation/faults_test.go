@@ -25,14 +25,14 @@ func TestFaults(t *testing.T) {
 	const memory = 256 << 20 // The heap grows by arenas of 64 MiB.
 
 	cases := map[string]struct {
-		reason string
-		answer func(http.ResponseWriter, *http.Request)
-		hangs  bool // Only the bound of a request ends it.
-		want   string
+		reason  string
+		handler func(http.ResponseWriter, *http.Request)
+		hangs   bool // Only the bound of a request ends it.
+		want    string
 	}{
 		"ResetInTheBody": {
 			reason: "The connection is reset when half of the body was sent.",
-			answer: func(w http.ResponseWriter, _ *http.Request) {
+			handler: func(w http.ResponseWriter, _ *http.Request) {
 				w.Header().Set("Content-Length", fmt.Sprint(len(whole)))
 				_, _ = w.Write([]byte(whole[:len(whole)/2]))
 				_ = http.NewResponseController(w).Flush()
@@ -47,7 +47,7 @@ func TestFaults(t *testing.T) {
 		},
 		"CompressionCutOff": {
 			reason: "A proxy compresses, and ends before its stream does.",
-			answer: func(w http.ResponseWriter, _ *http.Request) {
+			handler: func(w http.ResponseWriter, _ *http.Request) {
 				body := compressed(whole, 1)
 				w.Header().Set("Content-Encoding", "gzip")
 				_, _ = w.Write(body[:len(body)-12])
@@ -56,7 +56,7 @@ func TestFaults(t *testing.T) {
 		},
 		"HangsAfterTheHeaders": {
 			reason: "Nothing follows the headers.",
-			answer: func(w http.ResponseWriter, r *http.Request) {
+			handler: func(w http.ResponseWriter, r *http.Request) {
 				_ = http.NewResponseController(w).Flush()
 				<-r.Context().Done()
 			},
@@ -64,7 +64,7 @@ func TestFaults(t *testing.T) {
 		},
 		"DripByDrip": {
 			reason: "Something always comes, and never the end.",
-			answer: func(w http.ResponseWriter, r *http.Request) {
+			handler: func(w http.ResponseWriter, r *http.Request) {
 				tick := time.NewTicker(50 * time.Millisecond)
 				defer tick.Stop()
 				for n := 0; ; n++ {
@@ -81,7 +81,7 @@ func TestFaults(t *testing.T) {
 		},
 		"TwoGigabytes": {
 			reason: "Two gigabytes of a document that is well so far, in a few megabytes on the wire.",
-			answer: func(w http.ResponseWriter, _ *http.Request) {
+			handler: func(w http.ResponseWriter, _ *http.Request) {
 				w.Header().Set("Content-Encoding", "gzip")
 				_, _ = w.Write(compressed(whole[:len(whole)-2]+strings.Repeat(" ", 1<<20), 1))
 				for range 2 << 10 {
@@ -94,7 +94,7 @@ func TestFaults(t *testing.T) {
 		},
 		"OneEndlessName": {
 			reason: "A text that does not end is not held in memory.",
-			answer: func(w http.ResponseWriter, _ *http.Request) {
+			handler: func(w http.ResponseWriter, _ *http.Request) {
 				_, _ = fmt.Fprint(w, `{"code":200,"data":[{"`)
 				for range 1 << 10 {
 					if _, err := w.Write(bytes.Repeat([]byte("x"), 1<<20)); err != nil {
@@ -108,19 +108,19 @@ func TestFaults(t *testing.T) {
 
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld(t)
+			w := newFixture(t)
 			w.settings.Limits.LookbackHours = 2
 			w.settings.Timeouts.HTTPClient, w.settings.Timeouts.OpenCostFetch = 10*time.Minute, 10*time.Minute // A huge answer is read up to its limit.
 			if tc.hangs {
-				w.settings.Timeouts.HTTPClient, w.hasty = 2*time.Second, at(9)
+				w.settings.Timeouts.HTTPClient, w.timeoutHour = 2*time.Second, at(9)
 			}
 			var waiting atomic.Int64
-			w.opencost.answer(9, func(rw http.ResponseWriter, r *http.Request) {
+			w.opencost.respond(9, func(rw http.ResponseWriter, r *http.Request) {
 				for _, state := range w.list("SELECT state || ' ' || query FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid() AND xact_start IS NOT NULL AND backend_type = 'client backend'") { //nolint:contextcheck // A request that hangs up must not end the look.
 					waiting.Add(1)
 					t.Logf("while OpenCost is asked: %s", state)
 				}
-				tc.answer(rw, r)
+				tc.handler(rw, r)
 			})
 
 			var before, after runtime.MemStats
@@ -142,17 +142,17 @@ func TestFaults(t *testing.T) {
 				t.Errorf("%s\na transaction was open while OpenCost was being asked", tc.reason)
 			}
 
-			w.opencost.answer(9, nil)
-			w.hasty = time.Time{}
+			w.opencost.respond(9, nil)
+			w.timeoutHour = time.Time{}
 			w.settings.Timeouts.HTTPClient = 10 * time.Minute
 			w.collect(10)
-			undisturbed := newWorld(t)
+			undisturbed := newFixture(t)
 			undisturbed.settings.Limits.LookbackHours = 2
 			undisturbed.collect(10)
 			if diff := cmp.Diff(withoutAttempts(undisturbed.dump()), withoutAttempts(w.dump())); diff != "" {
 				t.Errorf("%s\n-undisturbed, +after the next run:\n%s", tc.reason, diff)
 			}
-			w.holds(10)
+			w.checkInvariants(10)
 		})
 	}
 }
@@ -174,7 +174,7 @@ func compressed(text string, level int) []byte {
 // TestTwoClusters lets two clusters share a database. Whatever one of them runs,
 // the other's hours stay as they were, open ones and failed ones included.
 func TestTwoClusters(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	as := func(cluster string) { w.settings.ClusterID = cluster }
 	of := func(cluster string) []string {
 		return slices.DeleteFunc(w.dump(), func(line string) bool { return !strings.Contains(line, `"cluster_id": "`+cluster+`"`) })
@@ -182,18 +182,18 @@ func TestTwoClusters(t *testing.T) {
 
 	as("blue")
 	w.settings.Limits.LookbackHours, w.settings.Limits.BackfillHours = 2, 4
-	w.opencost.answer(8, items(at(8)))
-	w.opencost.answer(9, refused)
+	w.opencost.respond(8, items(at(8)))
+	w.opencost.respond(9, serverError)
 	w.fail(10)
 	blue := of("blue")
 
 	// Green knows nothing of it: its first run looks at its lookback and no more,
 	// and a day later what it settles and gives up is its own.
 	as("green")
-	w.opencost.takeAsked()
-	w.opencost.answer(9, nil)
+	w.opencost.takeRequested()
+	w.opencost.respond(9, nil)
 	w.collect(12)
-	if diff := cmp.Diff([]int{10, 11, 12}, w.opencost.takeAsked()); diff != "" {
+	if diff := cmp.Diff([]int{10, 11, 12}, w.opencost.takeRequested()); diff != "" {
 		t.Errorf("green's first run asked for: -want, +got:\n%s", diff)
 	}
 	w.collect(36)

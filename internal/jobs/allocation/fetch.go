@@ -12,13 +12,13 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/hour"
 )
 
-// ahead is how many hours may wait on disk while another is being stored: as many
+// prefetchHours is how many hours may wait on disk while another is being stored: as many
 // as the window has by default, so that it follows a catch-up without a pause.
-const ahead = 6
+const prefetchHours = 6
 
-// A fetched hour is a whole answer that waits to be stored, or the reason why
+// A fetchedHour hour is a whole answer that waits to be stored, or the reason why
 // there is none.
-type fetched struct {
+type fetchedHour struct {
 	batch       postgres.Batch
 	parts       []*spool // In the order of the rows' key.
 	idleShards  []idleShard
@@ -27,7 +27,7 @@ type fetched struct {
 }
 
 // rows are all there are, as they will be copied.
-func (f *fetched) rows() postgres.AllocationRows {
+func (f *fetchedHour) rows() postgres.AllocationRows {
 	rows := postgres.AllocationRows{From: func() io.Reader {
 		readers := make([]io.Reader, 0, len(f.parts))
 		for _, part := range f.parts {
@@ -41,7 +41,7 @@ func (f *fetched) rows() postgres.AllocationRows {
 	return rows
 }
 
-func (f *fetched) close() {
+func (f *fetchedHour) close() {
 	for _, part := range f.parts {
 		part.close()
 	}
@@ -52,22 +52,22 @@ func (f *fetched) close() {
 // for holds a transaction open: OpenCost may take minutes, and the rows that a
 // transaction keeps from being cleaned up are those of the whole database.
 type fetcher struct {
-	hours chan *fetched
+	hours chan *fetchedHour
 	stop  context.CancelFunc
 }
 
 // fetch begins to ask for hours, one after the other.
 func (r *run) fetch(ctx context.Context, hours []time.Time) *fetcher {
 	ctx, stop := context.WithCancel(ctx)
-	f := &fetcher{hours: make(chan *fetched, ahead), stop: stop}
+	f := &fetcher{hours: make(chan *fetchedHour, prefetchHours), stop: stop}
 	go func() {
 		defer close(f.hours)
 		for _, h := range hours {
-			answer := r.fetchHour(ctx, h)
+			result := r.fetchHour(ctx, h)
 			select {
-			case f.hours <- answer:
+			case f.hours <- result:
 			case <-ctx.Done():
-				answer.close()
+				result.close()
 				return
 			}
 		}
@@ -76,11 +76,11 @@ func (r *run) fetch(ctx context.Context, hours []time.Time) *fetcher {
 }
 
 // next waits for the next hour.
-func (f *fetcher) next(ctx context.Context) (*fetched, error) {
+func (f *fetcher) next(ctx context.Context) (*fetchedHour, error) {
 	select {
-	case answer, more := <-f.hours:
+	case result, more := <-f.hours:
 		if more {
-			return answer, nil
+			return result, nil
 		}
 		return nil, context.Cause(ctx)
 	case <-ctx.Done():
@@ -91,15 +91,15 @@ func (f *fetcher) next(ctx context.Context) (*fetched, error) {
 // close ends the asking and lets go of what nobody has taken.
 func (f *fetcher) close() {
 	f.stop()
-	for answer := range f.hours {
-		answer.close()
+	for result := range f.hours {
+		result.close()
 	}
 }
 
 // fetchHour asks for one hour, within the time that an hour may take.
-func (r *run) fetchHour(ctx context.Context, h time.Time) *fetched {
+func (r *run) fetchHour(ctx context.Context, h time.Time) *fetchedHour {
 	before := r.ledger.At(h)
-	f := &fetched{batch: postgres.Batch{
+	f := &fetchedHour{batch: postgres.Batch{
 		Scope:       r.scope,
 		Hour:        h,
 		Fresh:       !before.HasOpen && !before.HasFinal,
@@ -124,7 +124,7 @@ func (r *run) fetchHour(ctx context.Context, h time.Time) *fetched {
 	return f
 }
 
-func (r *run) fetchWhole(ctx context.Context, f *fetched) error {
+func (r *run) fetchWhole(ctx context.Context, f *fetchedHour) error {
 	part, corrections, err := r.spool(ctx, f.batch, r.query(f.batch.Hour))
 	if err != nil {
 		return err
@@ -160,7 +160,7 @@ func (r *run) spool(ctx context.Context, b postgres.Batch, q opencost.Query) (_ 
 			return nil, corrected, err
 		}
 	}
-	return s, corrected, s.complete()
+	return s, corrected, s.flush()
 }
 
 // query asks for all of an hour.

@@ -95,7 +95,7 @@ func (j *Job) collect(ctx context.Context, started time.Time) error {
 		if s := costJob.Spec.Sharding; s != nil {
 			j.Log.Info("Asking OpenCost by namespaces", "namespacesPerShard", s.NamespacesPerShard, "concurrency", s.Concurrency)
 		}
-		book, err := j.resolveBook(ctx, pool, costJob, started)
+		book, err := j.resolvePriceBook(ctx, pool, costJob, started)
 		if err != nil {
 			return err
 		}

@@ -19,112 +19,112 @@ import (
 // its rows and how many of them are final.
 func TestHours(t *testing.T) {
 	cases := map[string]struct {
-		reason string
-		play   func(w *world)
-		asked  []int // By the last run.
-		hours  []string
-		failed string // The error of the last run.
+		reason    string
+		run       func(w *fixture)
+		requested []int // By the last run.
+		hours     []string
+		failed    string // The error of the last run.
 	}{
 		"FirstRun": {
-			reason: "The lookback and the hour in progress.",
-			play:   func(w *world) { w.collect(10) },
-			asked:  []int{5, 6, 7, 8, 9, 10},
-			hours:  []string{"5 final 3 3", "6 final 3 3", "7 final 3 3", "8 final 3 3", "9 final 3 3", "10 open 3 0"},
+			reason:    "The lookback and the hour in progress.",
+			run:       func(w *fixture) { w.collect(10) },
+			requested: []int{5, 6, 7, 8, 9, 10},
+			hours:     []string{"5 final 3 3", "6 final 3 3", "7 final 3 3", "8 final 3 3", "9 final 3 3", "10 open 3 0"},
 		},
 		"Hourly": {
-			reason: "The hour that has just closed is fetched once more and is final then.",
-			play:   func(w *world) { w.collect(10, 11); w.opencost.takeAsked(); w.collect(12) },
-			asked:  []int{11, 12},
-			hours:  []string{"5 final 3 3", "6 final 3 3", "7 final 3 3", "8 final 3 3", "9 final 3 3", "10 final 3 3", "11 final 3 3", "12 open 3 0"},
+			reason:    "The hour that has just closed is fetched once more and is final then.",
+			run:       func(w *fixture) { w.collect(10, 11); w.opencost.takeRequested(); w.collect(12) },
+			requested: []int{11, 12},
+			hours:     []string{"5 final 3 3", "6 final 3 3", "7 final 3 3", "8 final 3 3", "9 final 3 3", "10 final 3 3", "11 final 3 3", "12 open 3 0"},
 		},
 		"FailedHourInTheMiddle": {
 			reason: "One hour that cannot be fetched takes nothing from the others and leaves nothing of itself.",
-			play: func(w *world) {
-				w.opencost.answer(7, cutOff(at(7)))
+			run: func(w *fixture) {
+				w.opencost.respond(7, truncated(at(7)))
 				w.fail(10)
 			},
-			asked:  []int{5, 6, 7, 8, 9, 10},
-			hours:  []string{"5 final 3 3", "6 final 3 3", "7 failed 0 0", "8 final 3 3", "9 final 3 3", "10 open 3 0"},
-			failed: `cannot collect 1 of 6 hours, the first of them "2026-04-01T07:00:00Z"`,
+			requested: []int{5, 6, 7, 8, 9, 10},
+			hours:     []string{"5 final 3 3", "6 final 3 3", "7 failed 0 0", "8 final 3 3", "9 final 3 3", "10 open 3 0"},
+			failed:    `cannot collect 1 of 6 hours, the first of them "2026-04-01T07:00:00Z"`,
 		},
 		"FailedHourHeals": {
 			reason: "The next run fetches it again.",
-			play: func(w *world) {
-				w.opencost.answer(7, refused)
+			run: func(w *fixture) {
+				w.opencost.respond(7, serverError)
 				w.fail(10)
-				w.opencost.answer(7, nil)
-				w.opencost.takeAsked()
+				w.opencost.respond(7, nil)
+				w.opencost.takeRequested()
 				w.collect(10)
 			},
-			asked: []int{7, 10},
-			hours: []string{"5 final 3 3", "6 final 3 3", "7 final 3 3", "8 final 3 3", "9 final 3 3", "10 open 3 0"},
+			requested: []int{7, 10},
+			hours:     []string{"5 final 3 3", "6 final 3 3", "7 final 3 3", "8 final 3 3", "9 final 3 3", "10 open 3 0"},
 		},
 		"FailureOfAnHourThatIsStored": {
 			reason: "What was measured while the hour was in progress stays, is not finalized as a straggler, and is fetched again.",
-			play: func(w *world) {
+			run: func(w *fixture) {
 				w.collect(10)
-				w.opencost.answer(10, refused)
-				w.opencost.takeAsked()
+				w.opencost.respond(10, serverError)
+				w.opencost.takeRequested()
 				w.fail(11)
 			},
-			asked:  []int{10, 11},
-			hours:  []string{"5 final 3 3", "6 final 3 3", "7 final 3 3", "8 final 3 3", "9 final 3 3", "10 failed 3 0", "11 open 3 0"},
-			failed: `cannot collect 1 of 2 hours, the first of them "2026-04-01T10:00:00Z"`,
+			requested: []int{10, 11},
+			hours:     []string{"5 final 3 3", "6 final 3 3", "7 final 3 3", "8 final 3 3", "9 final 3 3", "10 failed 3 0", "11 open 3 0"},
+			failed:    `cannot collect 1 of 2 hours, the first of them "2026-04-01T10:00:00Z"`,
 		},
 		"EmptyHour": {
 			reason: "An hour without any item is doubted for three hours, then it counts as measured zero (OPEN-CJ-25).",
-			play: func(w *world) {
+			run: func(w *fixture) {
 				for _, n := range []int{5, 6, 7} {
-					w.opencost.answer(n, items(at(n)))
+					w.opencost.respond(n, items(at(n)))
 				}
 				w.collect(10)
 			},
-			asked: []int{5, 6, 7, 8, 9, 10},
-			hours: []string{"5 empty 0 0", "6 empty 0 0", "7 open 0 0", "8 final 3 3", "9 final 3 3", "10 open 3 0"},
+			requested: []int{5, 6, 7, 8, 9, 10},
+			hours:     []string{"5 empty 0 0", "6 empty 0 0", "7 open 0 0", "8 final 3 3", "9 final 3 3", "10 open 3 0"},
 		},
 		"EmptyHourOutsideTheLookback": {
 			reason: "A doubted hour is fetched again, however old, until it is believed.",
-			play: func(w *world) {
+			run: func(w *fixture) {
 				w.settings.Limits.LookbackHours = 1
-				w.opencost.answer(9, items(at(9)))
+				w.opencost.respond(9, items(at(9)))
 				w.collect(10, 11, 12)
-				w.opencost.takeAsked()
+				w.opencost.takeRequested()
 				w.collect(13)
 			},
-			asked: []int{9, 12, 13},
-			hours: []string{"9 empty 0 0", "10 final 3 3", "11 final 3 3", "12 final 3 3", "13 open 3 0"},
+			requested: []int{9, 12, 13},
+			hours:     []string{"9 empty 0 0", "10 final 3 3", "11 final 3 3", "12 final 3 3", "13 open 3 0"},
 		},
 		"OpenCostForgets": {
 			reason: "An empty response deletes nothing, and the stored rows stay provisional.",
-			play: func(w *world) {
+			run: func(w *fixture) {
 				w.collect(10)
-				w.opencost.answer(10, items(at(10)))
-				w.opencost.takeAsked()
+				w.opencost.respond(10, items(at(10)))
+				w.opencost.takeRequested()
 				w.collect(11)
 			},
-			asked: []int{10, 11},
-			hours: []string{"5 final 3 3", "6 final 3 3", "7 final 3 3", "8 final 3 3", "9 final 3 3", "10 open 3 0", "11 open 3 0"},
+			requested: []int{10, 11},
+			hours:     []string{"5 final 3 3", "6 final 3 3", "7 final 3 3", "8 final 3 3", "9 final 3 3", "10 open 3 0", "11 open 3 0"},
 		},
 		"Vanished": {
 			reason: "A workload that the second fetch does not know any more goes.",
-			play: func(w *world) {
+			run: func(w *fixture) {
 				w.collect(10)
-				w.opencost.answer(10, items(at(10), "shop/web-1/app web 1"))
-				w.opencost.takeAsked()
+				w.opencost.respond(10, items(at(10), "shop/web-1/app web 1"))
+				w.opencost.takeRequested()
 				w.collect(11)
 			},
-			asked: []int{10, 11},
-			hours: []string{"5 final 3 3", "6 final 3 3", "7 final 3 3", "8 final 3 3", "9 final 3 3", "10 final 1 1", "11 open 3 0"},
+			requested: []int{10, 11},
+			hours:     []string{"5 final 3 3", "6 final 3 3", "7 final 3 3", "8 final 3 3", "9 final 3 3", "10 final 1 1", "11 open 3 0"},
 		},
 		"DailyInterval": {
 			reason: "With the default interval of 24h no hour is lost (L2): 19 of them were.",
-			play: func(w *world) {
+			run: func(w *fixture) {
 				w.settings.Limits.LookbackHours = 2
 				w.collect(0)
-				w.opencost.takeAsked()
+				w.opencost.takeRequested()
 				w.collect(24)
 			},
-			asked: []int{0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24},
+			requested: []int{0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24},
 			hours: func() []string {
 				lines := []string{}
 				for n := -2; n < 24; n++ {
@@ -135,43 +135,43 @@ func TestHours(t *testing.T) {
 		},
 		"SettleDelay": {
 			reason: "With a settle delay the hour that has just closed stays open, and is no straggler (OPEN-CJ-8).",
-			play: func(w *world) {
+			run: func(w *fixture) {
 				w.settings.Limits.SettleDelay = 10 * time.Minute
 				w.settings.Limits.LookbackHours = 2
 				w.collect(10)
 			},
-			asked: []int{8, 9, 10},
-			hours: []string{"8 final 3 3", "9 open 3 0", "10 open 3 0"},
+			requested: []int{8, 9, 10},
+			hours:     []string{"8 final 3 3", "9 open 3 0", "10 open 3 0"},
 		},
 		"LateRetry": {
 			reason: "A retry of an earlier hour finds its work done and touches nothing of the later hours.",
-			play: func(w *world) {
+			run: func(w *fixture) {
 				w.collect(10, 11)
-				w.opencost.takeAsked()
+				w.opencost.takeRequested()
 				w.collect(10)
 			},
 			hours: []string{"5 final 3 3", "6 final 3 3", "7 final 3 3", "8 final 3 3", "9 final 3 3", "10 final 3 3", "11 open 3 0"},
 		},
 		"RefusedByTheDatabase": {
 			reason: "What the database refuses concerns the hour it is in, and no other.",
-			play: func(w *world) {
+			run: func(w *fixture) {
 				w.settings.Limits.LookbackHours = 2
 				if _, err := w.database.Pool.Exec(w.t.Context(), "ALTER TABLE provider_allocations ADD CONSTRAINT nobody_has_nine_cores CHECK (trunc(cpu_core_usage_avg) <> 9)"); err != nil {
 					w.t.Fatal(err)
 				}
 				w.fail(10)
 			},
-			asked:  []int{8, 9, 10},
-			hours:  []string{"8 final 3 3", "9 failed 0 0", "10 open 3 0"},
-			failed: `cannot collect 1 of 3 hours, the first of them "2026-04-01T09:00:00Z"`,
+			requested: []int{8, 9, 10},
+			hours:     []string{"8 final 3 3", "9 failed 0 0", "10 open 3 0"},
+			failed:    `cannot collect 1 of 3 hours, the first of them "2026-04-01T09:00:00Z"`,
 		},
 	}
 
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld(t)
-			tc.play(w)
-			if diff := cmp.Diff(tc.asked, w.opencost.takeAsked(), cmpopts.EquateEmpty()); diff != "" {
+			w := newFixture(t)
+			tc.run(w)
+			if diff := cmp.Diff(tc.requested, w.opencost.takeRequested(), cmpopts.EquateEmpty()); diff != "" {
 				t.Errorf("%s\nasked OpenCost: -want, +got:\n%s", tc.reason, diff)
 			}
 			if diff := cmp.Diff(tc.hours, w.hours()); diff != "" {
@@ -190,8 +190,8 @@ func TestHours(t *testing.T) {
 // TestTwice is the promise that a second run changes no row: equal dumps, and
 // the server's own counters stand still.
 func TestTwice(t *testing.T) {
-	w := newWorld(t)
-	w.opencost.answer(8, items(at(8)))
+	w := newFixture(t)
+	w.opencost.respond(8, items(at(8)))
 	w.collect(10, 11)
 
 	dump, written := w.dump(), pgtest.Changes(t, w.database.Pool)
@@ -208,10 +208,10 @@ func TestTwice(t *testing.T) {
 // TestAbandonedHour lets an hour fail for longer than it is fetched: it is given
 // up once, with an event.
 func TestAbandonedHour(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	w.settings.Limits.LookbackHours, w.settings.Limits.BackfillHours = 1, 4
-	w.opencost.answer(9, refused)
-	w.opencost.answer(8, items(at(8)))
+	w.opencost.respond(9, serverError)
+	w.opencost.respond(8, items(at(8)))
 	w.fail(9)
 	w.fail(10)
 	w.collect(20, 21)
@@ -224,7 +224,7 @@ func TestAbandonedHour(t *testing.T) {
 	if diff := cmp.Diff([]string{"8 empty 0 0", "9 failed 0 0", "10 final 3 3"}, w.hours()[:3]); diff != "" {
 		t.Errorf("hours: -want, +got:\n%s", diff)
 	}
-	w.holds(21)
+	w.checkInvariants(21)
 }
 
 func TestBookOfARun(t *testing.T) {
@@ -273,7 +273,7 @@ func TestBookOfARun(t *testing.T) {
 
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld(t, tc.objects...)
+			w := newFixture(t, tc.objects...)
 			w.settings.ActiveBookFirst = tc.active
 			w.settings.Limits.LookbackHours = 0
 			w.collect(10)
@@ -294,7 +294,7 @@ func TestBookOfARun(t *testing.T) {
 // anew by the next run, final ones keep what they have, and a book that breaks
 // keeps its last good rates.
 func TestBookChanges(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	w.settings.Limits.LookbackHours = 1
 	update := func(change func(*v1alpha1.PriceBook)) {
 		t.Helper()
@@ -324,15 +324,15 @@ func TestBookChanges(t *testing.T) {
 
 // TestRecord looks at what a CostJob tells about its runs.
 func TestRecord(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	w.settings.Limits.LookbackHours = 0
 
 	for n := range 9 {
 		w.collect(n)
 	}
-	w.opencost.answer(9, refused)
+	w.opencost.respond(9, serverError)
 	w.fail(9)
-	w.opencost.answer(10, refused)
+	w.opencost.respond(10, serverError)
 	w.fail(10)
 
 	status := w.costJob().Status
@@ -365,7 +365,7 @@ func TestRecord(t *testing.T) {
 }
 
 // fail runs the job for an hour and wants it to fail.
-func (w *world) fail(n int) {
+func (w *fixture) fail(n int) {
 	w.t.Helper()
 	if err := w.run(w.t.Context(), n, nil); err == nil {
 		w.t.Fatalf("the run of hour %d succeeded", n)

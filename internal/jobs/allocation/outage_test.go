@@ -29,7 +29,7 @@ func edited(n int, from, to string) http.HandlerFunc {
 
 // wantHour compares "state doubt rows final-rows" of an hour, and the sorted
 // reasons of all events so far.
-func (w *world) wantHour(n int, want string, reasons ...string) {
+func (w *fixture) wantHour(n int, want string, reasons ...string) {
 	w.t.Helper()
 	got := w.list(`SELECT concat_ws(' ', state, doubt, row_count,
 		(SELECT count(*) FROM provider_allocations AS a WHERE a.hour = l.hour AND is_finalized))
@@ -59,20 +59,20 @@ func TestMonitoringOutage(t *testing.T) {
 		"EmptyKeepsRows":   {10, items(at(10)), "open no_items 3 0", "final no_items 3 3"},
 	}
 	for name, tc := range cases {
-		begin := func(t *testing.T) *world {
-			w := newWorld(t)
+		begin := func(t *testing.T) *fixture {
+			w := newFixture(t)
 			w.quiet()
 			w.settings.Limits.LookbackHours = 1
 			w.collect(tc.lastRun)
-			w.opencost.answer(10, tc.response)
+			w.opencost.respond(10, tc.response)
 			w.collect(11)
 			w.wantHour(10, tc.waiting, "UsageMissing")
 			return w
 		}
 		t.Run(name+"/LateData", func(t *testing.T) {
 			w := begin(t)
-			w.holds(11)
-			w.opencost.answer(10, items(at(10), "shop/a/app web 1", "shop/b/app web 2"))
+			w.checkInvariants(11)
+			w.opencost.respond(10, items(at(10), "shop/a/app web 1", "shop/b/app web 2"))
 			w.collect(14)
 			w.wantHour(10, "final 2 2", "UsageMissing")
 		})
@@ -81,7 +81,7 @@ func TestMonitoringOutage(t *testing.T) {
 			w.collect(13)
 			w.wantHour(10, tc.waiting, "UsageMissing")
 			w.collect(14)
-			w.holds(14)
+			w.checkInvariants(14)
 			w.wantHour(10, tc.confirmed, "HourIncomplete", "UsageMissing")
 		})
 	}
@@ -89,8 +89,8 @@ func TestMonitoringOutage(t *testing.T) {
 
 func TestRecordedOutageStaysProvisional(t *testing.T) {
 	n := int(time.Date(2026, 11, 29, 3, 0, 0, 0, time.UTC).Sub(at(0)) / time.Hour)
-	w := newWorld(t)
-	w.opencost.answer(n, func(rw http.ResponseWriter, r *http.Request) {
+	w := newFixture(t)
+	w.opencost.respond(n, func(rw http.ResponseWriter, r *http.Request) {
 		http.ServeFile(rw, r, filepath.Join(recorded, "hour03-outage.json"))
 	})
 	w.collect(n + 1)
@@ -98,30 +98,30 @@ func TestRecordedOutageStaysProvisional(t *testing.T) {
 }
 
 func TestHourInProgressKeepsUsageWithoutWarning(t *testing.T) {
-	w := newWorld(t)
-	w.opencost.answer(10, noUsage(10))
+	w := newFixture(t)
+	w.opencost.respond(10, noUsage(10))
 	w.collect(10)
 	w.wantHour(10, "open 1 0")
-	w.opencost.answer(10, nil)
+	w.opencost.respond(10, nil)
 	w.collect(10)
-	w.opencost.answer(10, noUsage(10))
+	w.opencost.respond(10, noUsage(10))
 	w.collect(10)
 	w.wantHour(10, "open 3 0")
 }
 
 func TestEmptyHoursOfTheFirstRun(t *testing.T) {
-	w := newWorld(t)
-	w.opencost.answer(5, items(at(5)))
-	w.opencost.answer(9, items(at(9)))
+	w := newFixture(t)
+	w.opencost.respond(5, items(at(5)))
+	w.opencost.respond(9, items(at(9)))
 	w.collect(10, 10)
 	w.wantHour(5, "empty 0 0", "UsageMissing")
 	w.wantHour(9, "open no_items 0 0", "UsageMissing")
 }
 
 func TestOneLateEmptyResponseDoesNotFinalizeRows(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	w.collect(0)
-	w.opencost.answer(0, items(at(0)))
+	w.opencost.respond(0, items(at(0)))
 	w.collect(6, 6)
 	w.wantHour(0, "open no_items 3 0", "UsageMissing")
 	w.collect(12)
@@ -131,7 +131,7 @@ func TestOneLateEmptyResponseDoesNotFinalizeRows(t *testing.T) {
 func TestOutageDuringOneShard(t *testing.T) {
 	for name, response := range map[string]http.HandlerFunc{"Empty": items(at(9)), "NoUsage": noUsage(9)} {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld(t)
+			w := newFixture(t)
 			w.settings.Limits.LookbackHours = 1
 			j := w.costJob()
 			j.Spec.Sharding = &v1alpha1.CostJobSharding{NamespacesPerShard: 1, Concurrency: 1}
@@ -139,22 +139,22 @@ func TestOutageDuringOneShard(t *testing.T) {
 				t.Fatal(err)
 			}
 			healthy := &namespaced{workloads: usual(at(9))}
-			w.opencost.answer(10, healthy.answer(at(10)))
-			w.opencost.answer(9, func(rw http.ResponseWriter, r *http.Request) {
+			w.opencost.respond(10, healthy.handler(at(10)))
+			w.opencost.respond(9, func(rw http.ResponseWriter, r *http.Request) {
 				if strings.Contains(r.URL.RawQuery, "shop") {
 					response(rw, r)
 					return
 				}
-				healthy.answer(at(9))(rw, r)
+				healthy.handler(at(9))(rw, r)
 			})
 			w.fail(10)
 			w.wantHour(9, "failed 0 0")
 
-			w.opencost.answer(9, noUsage(9)) // Now for all requests.
+			w.opencost.respond(9, noUsage(9)) // Now for all requests.
 			w.collect(10)
 			w.wantHour(9, "open no_usage 1 0", "UsageMissing")
 
-			w.opencost.answer(9, healthy.answer(at(9)))
+			w.opencost.respond(9, healthy.handler(at(9)))
 			w.collect(10)
 			w.wantHour(9, "final 3 3", "UsageMissing")
 		})
@@ -162,7 +162,7 @@ func TestOutageDuringOneShard(t *testing.T) {
 }
 
 func TestGivenUpHoursStayMarked(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	w.settings.Limits.LookbackHours, w.settings.Limits.BackfillHours = 1, 2
 	w.collect(0, 4)
 	w.wantHour(0, "final missed 3 3", "HourGivenUp")
@@ -185,8 +185,8 @@ func TestUnbilledGPUs(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld(t)
-			w.opencost.answer(9, edited(9, `"minutes"`, tc.fields+`,"minutes"`))
+			w := newFixture(t)
+			w.opencost.respond(9, edited(9, `"minutes"`, tc.fields+`,"minutes"`))
 			w.collect(9, 10, 10)
 			w.wantHour(9, "final 1 1", tc.reasons...)
 			if got := w.list("SELECT sum(idle_gpu_rows) || ' ' || sum(dropped_gpu_rows) FROM allocation_hours")[0]; got != tc.counts {
@@ -202,7 +202,7 @@ func TestUnbilledGPUs(t *testing.T) {
 }
 
 func TestCoarseAggregationWarns(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	w.settings.Aggregation = "namespace,controller"
 	w.collect(10, 10)
 	w.wantHour(9, "final 3 3", "AggregationTooCoarse")

@@ -28,9 +28,9 @@ func TestRecordedHour(t *testing.T) {
 	began := time.Date(2026, 11, 29, 10, 0, 0, 0, time.UTC)
 	pinned := int(began.Sub(at(0))/time.Hour) + 1
 
-	w := newWorld(t)
+	w := newFixture(t)
 	w.settings.Limits.LookbackHours = 1
-	w.opencost.answer(pinned-1, func(rw http.ResponseWriter, _ *http.Request) { _, _ = rw.Write(text) })
+	w.opencost.respond(pinned-1, func(rw http.ResponseWriter, _ *http.Request) { _, _ = rw.Write(text) })
 	w.collect(pinned)
 
 	got := w.list(`SELECT concat_ws(' ', name, namespace, to_char(alloc_start AT TIME ZONE 'UTC', 'HH24:MI'), to_char(alloc_end AT TIME ZONE 'UTC', 'HH24:MI'),

@@ -28,7 +28,7 @@ func TestHourRecordsItsRules(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld(t)
+			w := newFixture(t)
 			w.settings.DataSource, w.settings.Aggregation, w.settings.Limits.LookbackHours = tc.source, tc.aggregation, 1
 			w.collect(10)
 			if diff := cmp.Diff([]string{tc.want, tc.want}, w.list(hourRulesSQL)); diff != "" {
@@ -39,23 +39,23 @@ func TestHourRecordsItsRules(t *testing.T) {
 }
 
 func TestRulesChangeOnlyWithRefetchedRows(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	w.settings.Limits.LookbackHours = 1
 	w.collect(10)
 	w.list("UPDATE allocation_hours SET cpu_average = DEFAULT, name_matching = DEFAULT RETURNING state")
 
-	w.opencost.answer(10, items(at(10)))
+	w.opencost.respond(10, items(at(10)))
 	w.collect(10)
 	if diff := cmp.Diff([]string{"lifetime 0", "lifetime 0"}, w.list(hourRulesSQL)); diff != "" {
 		t.Errorf("after an empty response: -want, +got:\n%s", diff)
 	}
 
-	w.opencost.answer(10, nil)
+	w.opencost.respond(10, nil)
 	w.collect(10)
 	if diff := cmp.Diff([]string{"lifetime 0", "window 1"}, w.list(hourRulesSQL)); diff != "" {
 		t.Errorf("only the provisional hour takes the new rules: -want, +got:\n%s", diff)
 	}
-	w.holds(10)
+	w.checkInvariants(10)
 }
 
 // halfHourPod responds with a pod that ran for the first half of the hour on four
@@ -81,9 +81,9 @@ func TestDailyUsageByDataSource(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld(t)
+			w := newFixture(t)
 			w.settings.DataSource, w.settings.Limits.LookbackHours = tc.source, 1
-			w.opencost.answer(10, halfHourPod(at(10)))
+			w.opencost.respond(10, halfHourPod(at(10)))
 			w.collect(tc.runs...)
 			scope := postgres.Scope{ClusterID: w.settings.ClusterID, Aggregation: w.settings.Aggregation}
 			if _, err := postgres.FinalizeStragglers(t.Context(), w.database.Pool, scope, postgres.Settlement{Pinned: at(100), Oldest: at(28)}, at(100)); err != nil {

@@ -32,13 +32,13 @@ type run struct {
 	now     time.Time // When the run began; the one reading of the clock.
 
 	ledger collection.Ledger
-	done   tally
+	stats  runStats
 
 	filterIgnored sync.Once // Said in the log.
 }
 
-// A tally is what a run did, in numbers.
-type tally struct {
+// A runStats is what a run did, in numbers.
+type runStats struct {
 	hours, rows, added, removed, finalized, late int64
 	corrections                                  collection.Corrections
 	failed                                       []failedHour
@@ -54,7 +54,7 @@ type failedHour struct {
 // do collects the hours that are due, oldest first, and settles what is left
 // over. An error ends the run; an hour that fails does not.
 func (r *run) do(ctx context.Context) error {
-	plan, err := r.gather(ctx)
+	plan, err := r.plan(ctx)
 	if err != nil {
 		return err
 	}
@@ -70,7 +70,7 @@ func (r *run) do(ctx context.Context) error {
 			return err
 		}
 		if n++; n%progressEvery == 0 {
-			r.Log.Info("Catching up", "hours", n, "of", len(plan.CatchUp), "rows", r.done.rows, "failed", len(r.done.failed))
+			r.Log.Info("Catching up", "hours", n, "of", len(plan.CatchUp), "rows", r.stats.rows, "failed", len(r.stats.failed))
 		}
 	}
 	// The documented window is one transaction with a savepoint per hour.
@@ -78,15 +78,15 @@ func (r *run) do(ctx context.Context) error {
 		return err
 	}
 
-	if err := r.settle(ctx); err != nil {
+	if err := r.finalize(ctx); err != nil {
 		return err
 	}
 	r.report()
-	return r.done.err()
+	return r.stats.err()
 }
 
-// gather reads the ledger and makes sure that the months of the run exist.
-func (r *run) gather(ctx context.Context) (collection.Plan, error) {
+// plan reads the ledger and makes sure that the months of the run exist.
+func (r *run) plan(ctx context.Context) (collection.Plan, error) {
 	oldest := r.Settings.Limits.Oldest(r.pinned)
 	if _, err := postgres.EnsureMonths(ctx, r.pool, oldest, r.pinned); err != nil {
 		return collection.Plan{}, err
@@ -105,7 +105,7 @@ func (r *run) gather(ctx context.Context) (collection.Plan, error) {
 // collect stores the next hours in one transaction, which begins when all of
 // them are there.
 func (r *run) collect(ctx context.Context, from *fetcher, count int) error {
-	hours := make([]*fetched, 0, count)
+	hours := make([]*fetchedHour, 0, count)
 	defer func() {
 		for _, f := range hours {
 			f.close()
@@ -122,15 +122,15 @@ func (r *run) collect(ctx context.Context, from *fetcher, count int) error {
 }
 
 // transact stores hours in one transaction.
-func (r *run) transact(ctx context.Context, hours []*fetched) error {
+func (r *run) transact(ctx context.Context, hours []*fetchedHour) error {
 	if len(hours) == 0 {
 		return nil
 	}
 
-	done := r.done
+	stats := r.stats
 	err := pgx.BeginFunc(ctx, r.pool, func(tx pgx.Tx) error {
 		for _, f := range hours {
-			if err := r.keepHour(ctx, tx, f, &done); err != nil {
+			if err := r.recordHour(ctx, tx, f, &stats); err != nil {
 				return err
 			}
 		}
@@ -140,14 +140,14 @@ func (r *run) transact(ctx context.Context, hours []*fetched) error {
 		return fmt.Errorf("cannot collect the hours from %q to %q: %w",
 			hours[0].batch.Hour.Format(time.RFC3339), hours[len(hours)-1].batch.Hour.Format(time.RFC3339), err)
 	}
-	r.done = done
+	r.stats = stats
 	return nil
 }
 
-// keepHour stores one hour, and writes down what became of it. An hour that
+// recordHour stores one hour, and writes down what became of it. An hour that
 // fails leaves nothing behind but that note. It returns an error only if the
 // transaction cannot go on.
-func (r *run) keepHour(ctx context.Context, tx pgx.Tx, f *fetched, done *tally) error {
+func (r *run) recordHour(ctx context.Context, tx pgx.Tx, f *fetchedHour, stats *runStats) error {
 	limits, h := r.Settings.Limits, f.batch.Hour
 
 	var stored postgres.Stored
@@ -163,18 +163,18 @@ func (r *run) keepHour(ctx context.Context, tx pgx.Tx, f *fetched, done *tally) 
 	}
 
 	before := r.ledger.At(h)
-	answer := collection.Answer{
+	result := collection.Answer{
 		Failed: err != nil, Began: r.now, NoUsage: f.batch.NoUsage,
-		MayBeEmpty: done.rows == 0 && limits.PredatesCollection(h, r.ledger),
+		MayBeEmpty: stats.rows == 0 && limits.PredatesCollection(h, r.ledger),
 	}
 	if err == nil {
-		answer.Items = f.rows().Count
+		result.Items = f.rows().Count
 	}
-	late := collection.Late(before, answer, stored.Late)
+	late := collection.Late(before, result, stored.Late)
 	record := postgres.HourRecord{
 		Hour: h, Late: late, Err: err,
-		State: limits.Conclude(before, answer, r.pinned, r.now),
-		Doubt: collection.DoubtAfter(before, answer, r.pinned, r.now),
+		State: limits.Conclude(before, result, r.pinned, r.now),
+		Doubt: collection.DoubtAfter(before, result, r.pinned, r.now),
 	}
 	if record.State == collection.Final && stored.Rows > 0 {
 		record.Corrections = f.corrections
@@ -187,29 +187,29 @@ func (r *run) keepHour(ctx context.Context, tx pgx.Tx, f *fetched, done *tally) 
 		return err
 	}
 
-	done.hours++
+	stats.hours++
 	if err != nil {
 		r.Log.Error(err, "An hour could not be collected; the next run fetches it again", "hour", h.Format(time.RFC3339))
-		done.failed = append(done.failed, failedHour{h, err})
+		stats.failed = append(stats.failed, failedHour{h, err})
 		return nil
 	}
-	done.rows += stored.Rows
-	done.added += stored.Added
-	done.removed += stored.Removed
-	if done.late += late; late > 0 {
+	stats.rows += stored.Rows
+	stats.added += stored.Added
+	stats.removed += stored.Removed
+	if stats.late += late; late > 0 {
 		r.Log.Info("OpenCost tells a final hour otherwise; what is final stays as it is", "hour", h.Format(time.RFC3339), "rows", late)
 	}
-	done.corrections.Add(f.corrections)
-	done.warnings.add(before, record)
+	stats.corrections.Add(f.corrections)
+	stats.warnings.add(before, record)
 	if record.State == collection.Open {
-		done.open = append(done.open, h)
+		stats.open = append(stats.open, h)
 	}
 	return nil
 }
 
 // storeHour writes an hour in a savepoint. The bound is a wide one: cutting off
 // a statement costs the whole transaction.
-func (r *run) storeHour(ctx context.Context, tx pgx.Tx, f *fetched) (stored postgres.Stored, err error) {
+func (r *run) storeHour(ctx context.Context, tx pgx.Tx, f *fetchedHour) (stored postgres.Stored, err error) {
 	ctx, cancel := context.WithTimeout(ctx, r.Settings.Timeouts.OpenCostFetch+r.Settings.Timeouts.DatabaseInsert)
 	defer cancel()
 
@@ -220,14 +220,14 @@ func (r *run) storeHour(ctx context.Context, tx pgx.Tx, f *fetched) (stored post
 	return stored, err
 }
 
-// settle finalizes what earlier runs have left open, gives up what is too old,
+// finalize finalizes what earlier runs have left open, gives up what is too old,
 // and brings the summary up to date.
-func (r *run) settle(ctx context.Context) error {
+func (r *run) finalize(ctx context.Context) error {
 	oldest := r.Settings.Limits.Oldest(r.pinned)
-	settlement := postgres.Settlement{Pinned: r.pinned, Oldest: oldest, Spared: r.Settings.Limits.Spared(r.pinned, r.now)}
-	settlement.Spared = append(settlement.Spared, r.done.open...)
-	for _, f := range r.done.failed {
-		settlement.Spared = append(settlement.Spared, f.hour)
+	bounds := postgres.Settlement{Pinned: r.pinned, Oldest: oldest, Spared: r.Settings.Limits.Spared(r.pinned, r.now)}
+	bounds.Spared = append(bounds.Spared, r.stats.open...)
+	for _, f := range r.stats.failed {
+		bounds.Spared = append(bounds.Spared, f.hour)
 	}
 
 	bounded, cancel := context.WithTimeout(ctx, r.Settings.Timeouts.DatabaseInsert)
@@ -242,11 +242,11 @@ func (r *run) settle(ctx context.Context) error {
 		r.warn(ctx, r.costJob, e.Reason, e.Message)
 	}
 
-	finalized, err := postgres.FinalizeStragglers(bounded, r.pool, r.scope, settlement, r.now)
+	finalized, err := postgres.FinalizeStragglers(bounded, r.pool, r.scope, bounds, r.now)
 	if err != nil {
 		return err
 	}
-	r.done.finalized = finalized
+	r.stats.finalized = finalized
 
 	return r.refresh(ctx)
 }
@@ -254,9 +254,9 @@ func (r *run) settle(ctx context.Context) error {
 // refresh updates the summary if the run wrote rows, or if an earlier one that
 // was cut off did.
 func (r *run) refresh(ctx context.Context) error {
-	if r.done.added+r.done.removed+r.done.finalized == 0 {
-		behind, err := postgres.SummaryIsBehind(ctx, r.pool, r.scope, r.Settings.Limits.Oldest(r.pinned), r.pinned)
-		if err != nil || !behind {
+	if r.stats.added+r.stats.removed+r.stats.finalized == 0 {
+		stale, err := postgres.SummaryIsBehind(ctx, r.pool, r.scope, r.Settings.Limits.Oldest(r.pinned), r.pinned)
+		if err != nil || !stale {
 			return err
 		}
 	}
@@ -264,14 +264,14 @@ func (r *run) refresh(ctx context.Context) error {
 }
 
 func (r *run) report() {
-	c := r.done.corrections
-	r.Log.Info("Collected allocations", "hours", r.done.hours, "failed", len(r.done.failed), "rows", r.done.rows,
-		"added", r.done.added, "removed", r.done.removed, "stragglers", r.done.finalized, "late", r.done.late,
+	c := r.stats.corrections
+	r.Log.Info("Collected allocations", "hours", r.stats.hours, "failed", len(r.stats.failed), "rows", r.stats.rows,
+		"added", r.stats.added, "removed", r.stats.removed, "stragglers", r.stats.finalized, "late", r.stats.late,
 		"negativeQuantities", c.Negative, "clippedIntervals", c.Clipped, "unusedGPUs", c.IdleGPUs)
 }
 
 // err says which hours failed, and why the first one did.
-func (t tally) err() error {
+func (t runStats) err() error {
 	if len(t.failed) == 0 {
 		return nil
 	}

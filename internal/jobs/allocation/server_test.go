@@ -19,7 +19,7 @@ import (
 // not have: the record has to pass the schema, beside a condition of somebody
 // else, and the warning has to be an event it accepts.
 func TestOnARealServer(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	w.kube = apitest.Client(t)
 	w.settings.CostJob = types.NamespacedName{Namespace: apitest.Namespace(t, w.kube), Name: "hourly"}
 	w.settings.Limits.LookbackHours = 1
@@ -39,7 +39,7 @@ func TestOnARealServer(t *testing.T) {
 	}
 
 	w.collect(10)
-	w.opencost.answer(11, cutOff(at(11)))
+	w.opencost.respond(11, truncated(at(11)))
 	w.fail(11)
 
 	status := w.costJob().Status

@@ -27,7 +27,7 @@ const maxRounds = 5
 // would hold it. So the question is asked again until its answer holds nothing
 // new: the rows are those of one query for the whole hour. Only the last answer
 // can miss what appears after it, as that one query would.
-func (r *run) fetchSharded(ctx context.Context, f *fetched, size, concurrency int) error {
+func (r *run) fetchSharded(ctx context.Context, f *fetchedHour, size, concurrency int) error {
 	known, usage := map[string]bool{}, map[string]bool{}
 	for range maxRounds {
 		discovered, err := r.discover(ctx, f.batch.Hour, usage)
@@ -39,7 +39,7 @@ func (r *run) fetchSharded(ctx context.Context, f *fetched, size, concurrency in
 			return checkIdleShards(f.idleShards, usage)
 		}
 
-		strays, err := r.fetchShards(ctx, f, collection.Shards(missing, size), concurrency)
+		extra, err := r.fetchShards(ctx, f, collection.Shards(missing, size), concurrency)
 		if err != nil {
 			return err
 		}
@@ -48,12 +48,12 @@ func (r *run) fetchSharded(ctx context.Context, f *fetched, size, concurrency in
 		}
 		// What a server that knows no filter has told about another namespace is
 		// looked for in the next round, should the discovery keep it back.
-		strays = slices.DeleteFunc(strays, func(n string) bool { return known[n] })
-		if len(strays) > 0 {
-			if _, err := r.fetchShards(ctx, f, collection.Shards(strays, size), concurrency); err != nil {
+		extra = slices.DeleteFunc(extra, func(n string) bool { return known[n] })
+		if len(extra) > 0 {
+			if _, err := r.fetchShards(ctx, f, collection.Shards(extra, size), concurrency); err != nil {
 				return err
 			}
-			for _, n := range strays {
+			for _, n := range extra {
 				known[n] = true
 			}
 		}
@@ -102,21 +102,21 @@ func (r *run) discover(ctx context.Context, h time.Time, usage map[string]bool) 
 
 // fetchShards asks for groups of namespaces, and keeps the answers only if all
 // of them are whole. It returns the namespaces that came unasked.
-func (r *run) fetchShards(ctx context.Context, f *fetched, groups [][]string, concurrency int) ([]string, error) {
+func (r *run) fetchShards(ctx context.Context, f *fetchedHour, groups [][]string, concurrency int) ([]string, error) {
 	type shard struct {
 		*spool
 
 		corrections collection.Corrections
 	}
 	shards := make([]shard, len(groups))
-	var unasked strays
+	var unrequested namespaceSet
 
 	all, ctx := errgroup.WithContext(ctx)
 	all.SetLimit(max(concurrency, 1))
 	for n, namespaces := range groups {
 		all.Go(func() error {
 			query := r.query(f.batch.Hour)
-			query.Namespaces, query.Foreign = namespaces, unasked.note
+			query.Namespaces, query.Foreign = namespaces, unrequested.add
 			part, corrections, err := r.spool(ctx, f.batch, query)
 			if err != nil {
 				return fmt.Errorf("shard %d of %d, namespaces %q to %q: %w", n+1, len(groups), namespaces[0], namespaces[len(namespaces)-1], err)
@@ -139,7 +139,7 @@ func (r *run) fetchShards(ctx context.Context, f *fetched, groups [][]string, co
 	if err != nil {
 		return nil, err
 	}
-	namespaces := unasked.list()
+	namespaces := unrequested.list()
 	if len(namespaces) > 0 {
 		r.filterIgnored.Do(func() {
 			r.Log.Info("OpenCost ignores the filter, so each shard is answered with the whole hour; without sharding it would be asked once")
@@ -148,13 +148,13 @@ func (r *run) fetchShards(ctx context.Context, f *fetched, groups [][]string, co
 	return namespaces, nil
 }
 
-// strays are the namespaces of items that came unasked, to any shard.
-type strays struct {
+// namespaceSet are the namespaces of items that came unasked, to any shard.
+type namespaceSet struct {
 	mu         sync.Mutex
 	namespaces map[string]struct{}
 }
 
-func (s *strays) note(namespace string) {
+func (s *namespaceSet) add(namespace string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.namespaces == nil {
@@ -163,6 +163,6 @@ func (s *strays) note(namespace string) {
 	s.namespaces[namespace] = struct{}{}
 }
 
-func (s *strays) list() []string {
+func (s *namespaceSet) list() []string {
 	return slices.Concat(collection.Shards(slices.Collect(maps.Keys(s.namespaces)), 1)...)
 }

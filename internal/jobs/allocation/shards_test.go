@@ -19,31 +19,31 @@ import (
 type namespaced struct {
 	workloads     []string
 	ignoresFilter bool
-	newcomer      string                                 // There from the second query on, the discovery being the first.
-	spoil         func(http.ResponseWriter, string) bool // Answers queries with some filters itself.
+	lateWorkload  string                                 // There from the second query on, the discovery being the first.
+	intercept     func(http.ResponseWriter, string) bool // Answers queries with some filters itself.
 
-	mu      sync.Mutex
-	queries []string // "aggregate filter" of each.
-	at      int      // How many are being answered, and at most were.
-	most    int
+	mu          sync.Mutex
+	queries     []string // "aggregate filter" of each.
+	inFlight    int      // How many are being answered, and at most were.
+	maxInFlight int
 }
 
-// answer is for one hour.
-func (o *namespaced) answer(h time.Time) http.HandlerFunc {
+// handler is for one hour.
+func (o *namespaced) handler(h time.Time) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		aggregate, filter := r.URL.Query().Get("aggregate"), r.URL.Query().Get("filter")
 		o.mu.Lock()
 		o.queries = append(o.queries, strings.TrimSpace(aggregate+" "+filter))
-		o.at++
-		o.most = max(o.most, o.at)
+		o.inFlight++
+		o.maxInFlight = max(o.maxInFlight, o.inFlight)
 		workloads := slices.Clone(o.workloads)
-		if o.newcomer != "" && len(o.queries) > 1 {
-			workloads = append(workloads, o.newcomer)
+		if o.lateWorkload != "" && len(o.queries) > 1 {
+			workloads = append(workloads, o.lateWorkload)
 		}
 		o.mu.Unlock()
-		defer func() { o.mu.Lock(); defer o.mu.Unlock(); o.at-- }()
+		defer func() { o.mu.Lock(); defer o.mu.Unlock(); o.inFlight-- }()
 
-		if o.spoil != nil && o.spoil(w, filter) {
+		if o.intercept != nil && o.intercept(w, filter) {
 			return
 		}
 		if filter != "" && !o.ignoresFilter {
@@ -116,19 +116,19 @@ func TestSharded(t *testing.T) {
 		},
 		"NewNamespace": {
 			reason:   "One that appears after the discovery is found by the next one.",
-			opencost: &namespaced{newcomer: "late/web-1/app web 5"},
+			opencost: &namespaced{lateWorkload: "late/web-1/app web 5"},
 			shards:   100,
 		},
 		"NewNamespaceUnfiltered": {
 			reason:   "Or by what an old server tells unasked.",
-			opencost: &namespaced{newcomer: "late/web-1/app web 5", ignoresFilter: true},
+			opencost: &namespaced{lateWorkload: "late/web-1/app web 5", ignoresFilter: true},
 			shards:   3,
 		},
 		"OneShardFails": {
 			reason: "All or nothing: the hour fails as a whole.",
-			opencost: &namespaced{spoil: func(w http.ResponseWriter, filter string) bool {
+			opencost: &namespaced{intercept: func(w http.ResponseWriter, filter string) bool {
 				if strings.Contains(filter, "team-5") {
-					refused(w, nil)
+					serverError(w, nil)
 					return true
 				}
 				return false
@@ -138,9 +138,9 @@ func TestSharded(t *testing.T) {
 		},
 		"DiscoveryFails": {
 			reason: "Nobody knows what to ask for.",
-			opencost: &namespaced{spoil: func(w http.ResponseWriter, filter string) bool {
+			opencost: &namespaced{intercept: func(w http.ResponseWriter, filter string) bool {
 				if filter == "" {
-					refused(w, nil)
+					serverError(w, nil)
 				}
 				return filter == ""
 			}},
@@ -149,7 +149,7 @@ func TestSharded(t *testing.T) {
 		},
 		"SomethingElseUnderACut": {
 			reason: "Half an answer to one shard is no answer, though the others were whole.",
-			opencost: &namespaced{spoil: func(w http.ResponseWriter, filter string) bool {
+			opencost: &namespaced{intercept: func(w http.ResponseWriter, filter string) bool {
 				if !strings.Contains(filter, "team-8") {
 					return false
 				}
@@ -164,9 +164,9 @@ func TestSharded(t *testing.T) {
 
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			undivided := newWorld(t)
-			undivided.settings.Limits.LookbackHours = 2
-			sharded := newWorld(t)
+			unsharded := newFixture(t)
+			unsharded.settings.Limits.LookbackHours = 2
+			sharded := newFixture(t)
 			sharded.settings.Limits.LookbackHours = 2
 			sharded.shard(tc.shards, 3)
 			if tc.opencost == nil {
@@ -174,41 +174,41 @@ func TestSharded(t *testing.T) {
 			}
 			tc.opencost.workloads = manyNamespaces()
 			all := tc.opencost.workloads
-			if tc.opencost.newcomer != "" {
-				all = append(slices.Clone(all), tc.opencost.newcomer)
+			if tc.opencost.lateWorkload != "" {
+				all = append(slices.Clone(all), tc.opencost.lateWorkload)
 			}
 			for n := 8; n <= 10; n++ {
-				undivided.opencost.answer(n, items(at(n), all...))
-				sharded.opencost.answer(n, items(at(n), all...))
+				unsharded.opencost.respond(n, items(at(n), all...))
+				sharded.opencost.respond(n, items(at(n), all...))
 			}
 			// Hours 8 and 9 are answered by servers of their own.
 			others := []*namespaced{{workloads: all}, {workloads: all, ignoresFilter: true}}
 			for n, o := range others {
-				sharded.opencost.answer(8+n, o.answer(at(8+n)))
+				sharded.opencost.respond(8+n, o.handler(at(8+n)))
 			}
-			sharded.opencost.answer(10, tc.opencost.answer(at(10)))
+			sharded.opencost.respond(10, tc.opencost.handler(at(10)))
 
 			if tc.failed != "" {
-				undivided.opencost.answer(10, refused)
-				undivided.fail(10)
+				unsharded.opencost.respond(10, serverError)
+				unsharded.fail(10)
 				sharded.fail(10)
 				last := sharded.costJob().Status.ExecutionHistory[0].Error
 				if !strings.Contains(last, tc.failed) {
 					t.Errorf("%s\nthe run ended with %q, want %q in it", tc.reason, last, tc.failed)
 				}
 			} else {
-				undivided.collect(10)
+				unsharded.collect(10)
 				sharded.collect(10)
 			}
-			if diff := cmp.Diff(withoutErrors(undivided.dump()), withoutErrors(sharded.dump())); diff != "" {
+			if diff := cmp.Diff(withoutErrors(unsharded.dump()), withoutErrors(sharded.dump())); diff != "" {
 				t.Errorf("%s\n-undivided, +sharded:\n%s", tc.reason, diff)
 			}
 			slices.Sort(tc.opencost.queries)
 			if diff := cmp.Diff(tc.queries, tc.opencost.queries); tc.queries != nil && diff != "" {
 				t.Errorf("%s\nqueries: -want, +got:\n%s", tc.reason, diff)
 			}
-			if tc.opencost.most > 3 {
-				t.Errorf("%s\n%d queries at once, more than 3", tc.reason, tc.opencost.most)
+			if tc.opencost.maxInFlight > 3 {
+				t.Errorf("%s\n%d queries at once, more than 3", tc.reason, tc.opencost.maxInFlight)
 			}
 
 			if tc.failed != "" {
@@ -236,12 +236,12 @@ func withoutErrors(dump []string) []string {
 // TestNamespacesKeepAppearing bounds the rounds: an hour that never comes to
 // rest fails, and says so.
 func TestNamespacesKeepAppearing(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	w.settings.Limits.LookbackHours = 0
 	w.shard(25, 4)
 	var mu sync.Mutex
 	queries := 0
-	w.opencost.answer(10, func(rw http.ResponseWriter, r *http.Request) {
+	w.opencost.respond(10, func(rw http.ResponseWriter, r *http.Request) {
 		mu.Lock()
 		queries++
 		newest := queries
@@ -258,7 +258,7 @@ func TestNamespacesKeepAppearing(t *testing.T) {
 }
 
 // shard makes the CostJob ask by groups of namespaces.
-func (w *world) shard(namespaces, concurrency int32) {
+func (w *fixture) shard(namespaces, concurrency int32) {
 	w.t.Helper()
 	costJob := w.costJob()
 	costJob.Spec.Sharding = &v1alpha1.CostJobSharding{NamespacesPerShard: namespaces, Concurrency: concurrency}

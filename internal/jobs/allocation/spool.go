@@ -38,8 +38,8 @@ func (s *spool) add(row []byte) error {
 	return nil
 }
 
-// complete says that no row follows.
-func (s *spool) complete() error {
+// flush says that no row follows.
+func (s *spool) flush() error {
 	if err := s.out.Flush(); err != nil {
 		return fmt.Errorf("cannot keep an hour in the temporary folder: %w", err)
 	}

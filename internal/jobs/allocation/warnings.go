@@ -40,7 +40,7 @@ func (r *run) emitWarnings(ctx context.Context) {
 		r.warn(ctx, r.costJob, reason, message)
 	}
 
-	w := r.done.warnings
+	w := r.stats.warnings
 	if len(w.doubtful) > 0 {
 		warnf(ReasonUsageMissing, "OpenCost reports no CPU or RAM usage for %s; check its metrics source. Late data is billed if it arrives within EMPTY_CONFIRM_AFTER (%s)",
 			collection.DescribeHours(w.doubtful), r.Settings.Limits.ConfirmAfter)

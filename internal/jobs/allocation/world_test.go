@@ -40,42 +40,42 @@ func at(n int) time.Time {
 	return time.Date(2026, 4, 1, 0, 0, 0, 0, time.UTC).Add(time.Duration(n) * time.Hour)
 }
 
-// A world is everything around a run: a real database, an OpenCost over HTTP, and
+// A fixture is everything around a run: a real database, an OpenCost over HTTP, and
 // a fake API server with a CostJob and a PriceBook.
-type world struct {
-	t        *testing.T
-	database pgtest.DB
-	through  string // The DSN that runs are given, if it is not the database's.
-	kube     client.Client
-	clock    *clocktesting.FakePassiveClock
-	opencost *openCost
-	settings Settings
-	log      logr.Logger
-	ahead    time.Duration // Of the schedule to the clock.
-	hasty    time.Time     // The only hour that OpenCost has as long for as the settings say, if it is not zero.
-	patient  bool          // Connecting may take as long as it takes.
+type fixture struct {
+	t                *testing.T
+	database         pgtest.DB
+	dsnOverride      string // The DSN that runs are given, if it is not the database's.
+	kube             client.Client
+	clock            *clocktesting.FakePassiveClock
+	opencost         *openCost
+	settings         Settings
+	log              logr.Logger
+	ahead            time.Duration // Of the schedule to the clock.
+	timeoutHour      time.Time     // The only hour that OpenCost has as long for as the settings say, if it is not zero.
+	noConnectTimeout bool          // Connecting may take as long as it takes.
 }
 
-// A haste waits for the answer to one hour as long as it is told to, and for all
+// A timeoutSource waits for the answer to one hour as long as it is told to, and for all
 // others as long as it takes: how busy the machine is must not decide about those.
-type haste struct {
+type timeoutSource struct {
 	hour           time.Time
 	short, endless *opencost.Client
 }
 
-func (h haste) Allocations(ctx context.Context, q opencost.Query) iter.Seq2[opencost.Allocation, error] {
+func (h timeoutSource) Allocations(ctx context.Context, q opencost.Query) iter.Seq2[opencost.Allocation, error] {
 	if q.Start.Equal(h.hour) {
 		return h.short.Allocations(ctx, q)
 	}
 	return h.endless.Allocations(context.WithoutCancel(ctx), q)
 }
 
-func newWorld(t *testing.T, objects ...client.Object) *world {
+func newFixture(t *testing.T, objects ...client.Object) *fixture {
 	t.Helper()
-	return newWorldOn(t, pgtest.Database(t), objects...)
+	return newFixtureOn(t, pgtest.Database(t), objects...)
 }
 
-func newWorldOn(t *testing.T, db pgtest.DB, objects ...client.Object) *world {
+func newFixtureOn(t *testing.T, db pgtest.DB, objects ...client.Object) *fixture {
 	t.Helper()
 
 	scheme, err := newScheme()
@@ -86,7 +86,7 @@ func newWorldOn(t *testing.T, db pgtest.DB, objects ...client.Object) *world {
 		objects = []client.Object{priceBook("finops", "tariff", true)}
 	}
 
-	return &world{
+	return &fixture{
 		t:        t,
 		database: db,
 		kube: fake.NewClientBuilder().WithScheme(scheme).WithStatusSubresource(&v1alpha1.CostJob{}, &v1alpha1.PriceBook{}).
@@ -124,7 +124,7 @@ func newCostJob() *v1alpha1.CostJob {
 }
 
 // run runs the job for an hour, seconds after it was due.
-func (w *world) run(ctx context.Context, n int, tracer pgx.QueryTracer) error {
+func (w *fixture) run(ctx context.Context, n int, tracer pgx.QueryTracer) error {
 	w.t.Helper()
 	w.clock.SetTime(at(n).Add(2 * time.Second))
 
@@ -133,29 +133,29 @@ func (w *world) run(ctx context.Context, n int, tracer pgx.QueryTracer) error {
 		w.t.Fatal(err)
 	}
 	var source Source = short
-	if !w.hasty.IsZero() {
+	if !w.timeoutHour.IsZero() {
 		endless, err := opencost.New(w.opencost.URL, opencost.Options{Timeout: time.Hour})
 		if err != nil {
 			w.t.Fatal(err)
 		}
-		source = haste{hour: w.hasty, short: short, endless: endless}
+		source = timeoutSource{hour: w.timeoutHour, short: short, endless: endless}
 	}
 	settings := w.settings
 	settings.Hint = hour.Hint{Scheduled: at(n).Add(w.ahead).Format(time.RFC3339)}
 	job := &Job{
 		Settings: settings, Clock: w.clock, Log: w.log, Source: source, Kube: w.kube,
 		Connect: func(ctx context.Context) (*pgxpool.Pool, error) {
-			if w.patient {
+			if w.noConnectTimeout {
 				ctx = context.WithoutCancel(ctx)
 			}
-			return postgres.Open(ctx, postgres.Config{DSN: cmp.Or(w.through, w.database.DSN), Tracer: tracer})
+			return postgres.Open(ctx, postgres.Config{DSN: cmp.Or(w.dsnOverride, w.database.DSN), Tracer: tracer})
 		},
 	}
 	return job.Run(ctx)
 }
 
 // collect runs the job for each of the hours and wants it to succeed.
-func (w *world) collect(hours ...int) {
+func (w *fixture) collect(hours ...int) {
 	w.t.Helper()
 	for _, n := range hours {
 		if err := w.run(w.t.Context(), n, nil); err != nil {
@@ -164,9 +164,9 @@ func (w *world) collect(hours ...int) {
 	}
 }
 
-// holds checks everything that has to hold after a fault. Then the run of hour n
+// checkInvariants checks everything that has to hold after a fault. Then the run of hour n
 // is done again.
-func (w *world) holds(n int) {
+func (w *fixture) checkInvariants(n int) {
 	w.t.Helper()
 	invariants.Check(w.t, invariants.World{
 		API: w.kube, DB: w.database.Pool, Cluster: w.settings.ClusterID, Aggregation: w.settings.Aggregation,
@@ -175,7 +175,7 @@ func (w *world) holds(n int) {
 }
 
 // dump returns everything that is stored, but for when it was written.
-func (w *world) dump() []string {
+func (w *fixture) dump() []string {
 	w.t.Helper()
 	return slices.Concat(
 		w.list("SELECT 'row ' || (to_jsonb(a) - 'collected_at')::text FROM provider_allocations AS a ORDER BY 1"),
@@ -188,10 +188,10 @@ func (w *world) dump() []string {
 }
 
 // quiet is for tests of so many runs that nobody would read their logs.
-func (w *world) quiet() { w.log = logr.Discard() }
+func (w *fixture) quiet() { w.log = logr.Discard() }
 
 // list runs a query of one text column.
-func (w *world) list(sql string) []string {
+func (w *fixture) list(sql string) []string {
 	w.t.Helper()
 	rows, err := w.database.Pool.Query(w.t.Context(), sql)
 	if err != nil {
@@ -206,13 +206,13 @@ func (w *world) list(sql string) []string {
 
 // hours lists the ledger: the hour of the day, its state and its rows, and how
 // many of the stored rows are final.
-func (w *world) hours() []string {
+func (w *fixture) hours() []string {
 	w.t.Helper()
 	return w.list(`SELECT extract(epoch FROM l.hour - '2026-04-01T00:00:00Z')::bigint / 3600 || ' ' || l.state || ' ' || l.row_count || ' '
 		|| (SELECT count(*) FROM provider_allocations AS a WHERE a.hour = l.hour AND a.is_finalized) FROM allocation_hours AS l ORDER BY l.hour`)
 }
 
-func (w *world) costJob() *v1alpha1.CostJob {
+func (w *fixture) costJob() *v1alpha1.CostJob {
 	w.t.Helper()
 	costJob := &v1alpha1.CostJob{}
 	if err := w.kube.Get(w.t.Context(), w.settings.CostJob, costJob); err != nil {
@@ -222,7 +222,7 @@ func (w *world) costJob() *v1alpha1.CostJob {
 }
 
 // events lists reason and message of every event.
-func (w *world) events() []string {
+func (w *fixture) events() []string {
 	w.t.Helper()
 	list := &corev1.EventList{}
 	if err := w.kube.List(w.t.Context(), list); err != nil {
@@ -252,13 +252,13 @@ func priceBook(namespace, name string, active bool) *v1alpha1.PriceBook {
 type openCost struct {
 	*httptest.Server
 
-	mu      sync.Mutex
-	answers map[time.Time]func(http.ResponseWriter, *http.Request) // Instead of the usual one.
-	asked   []time.Time
+	mu        sync.Mutex
+	handlers  map[time.Time]func(http.ResponseWriter, *http.Request) // Instead of the usual one.
+	requested []time.Time
 }
 
 func newOpenCost(t *testing.T) *openCost {
-	o := &openCost{answers: map[time.Time]func(http.ResponseWriter, *http.Request){}}
+	o := &openCost{handlers: map[time.Time]func(http.ResponseWriter, *http.Request){}}
 	o.Server = httptest.NewServer(http.HandlerFunc(o.serve))
 	t.Cleanup(o.Close)
 	return o
@@ -273,8 +273,8 @@ func (o *openCost) serve(w http.ResponseWriter, r *http.Request) {
 	}
 
 	o.mu.Lock()
-	o.asked = append(o.asked, h)
-	answer, other := o.answers[h]
+	o.requested = append(o.requested, h)
+	answer, other := o.handlers[h]
 	o.mu.Unlock()
 
 	if other {
@@ -284,26 +284,26 @@ func (o *openCost) serve(w http.ResponseWriter, r *http.Request) {
 	items(h, usual(h)...)(w, r)
 }
 
-// answer makes the hour n be answered otherwise, or as usual by nil.
-func (o *openCost) answer(n int, how func(http.ResponseWriter, *http.Request)) {
+// respond makes the hour n be answered otherwise, or as usual by nil.
+func (o *openCost) respond(n int, how func(http.ResponseWriter, *http.Request)) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if how == nil {
-		delete(o.answers, at(n))
+		delete(o.handlers, at(n))
 		return
 	}
-	o.answers[at(n)] = how
+	o.handlers[at(n)] = how
 }
 
-// takeAsked returns the hours that were asked for since the last call.
-func (o *openCost) takeAsked() []int {
+// takeRequested returns the hours that were asked for since the last call.
+func (o *openCost) takeRequested() []int {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	hours := make([]int, 0, len(o.asked))
-	for _, h := range o.asked {
+	hours := make([]int, 0, len(o.requested))
+	for _, h := range o.requested {
 		hours = append(hours, int(h.Sub(at(0))/time.Hour))
 	}
-	o.asked = nil
+	o.requested = nil
 	return hours
 }
 
@@ -337,14 +337,14 @@ func document(h time.Time, workloads ...string) string {
 
 func stamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
-// refused answers like a server whose database is away.
-func refused(w http.ResponseWriter, _ *http.Request) {
+// serverError answers like a server whose database is away.
+func serverError(w http.ResponseWriter, _ *http.Request) {
 	w.WriteHeader(http.StatusInternalServerError)
 	_, _ = fmt.Fprint(w, `{"code":500,"data":null,"message":"Error: no metrics"}`)
 }
 
-// cutOff answers half of an ordinary hour.
-func cutOff(h time.Time) http.HandlerFunc {
+// truncated answers half of an ordinary hour.
+func truncated(h time.Time) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		whole := document(h, usual(h)...)
 		_, _ = fmt.Fprint(w, whole[:len(whole)*2/3])
