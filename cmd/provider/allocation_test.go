@@ -21,26 +21,25 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestAllocationMode runs the collector as its pod does, in a process of its own,
-// against a real API server and a real database: what the exit code is, and what
-// the CostJob says of the run (OPEN-CJ-26).
+// TestAllocationMode runs the collector as a process against a real API server and
+// database, and checks its exit code and execution record.
 func TestAllocationMode(t *testing.T) {
 	empty := func(w http.ResponseWriter, _ *http.Request) { _, _ = fmt.Fprint(w, `{"code":200,"data":[{}]}`) }
-	launched := make(chan *process, 1) // Who is to be drained.
+	launched := make(chan *process, 1) // The process to terminate.
 
 	cases := map[string]struct {
 		reason  string
 		handler http.HandlerFunc
-		without string // A variable.
+		without string // A variable to unset.
 		locked  bool
-		idTaken bool // Another cluster has used the id before.
-		drained bool // Once OpenCost has been asked.
+		idTaken bool // Another cluster has claimed the cluster ID.
+		drained bool // Send SIGTERM at the first OpenCost request.
 		code    int
 		output  string
 		record  string // Status and beginning of the error of the one record.
 	}{
 		"Success": {
-			reason:  "A run that could ask for every hour is a success, empty ones included.",
+			reason:  "A run succeeds if every hour was fetched, even if it is empty.",
 			handler: empty,
 			record:  "Success ",
 		},
@@ -52,7 +51,7 @@ func TestAllocationMode(t *testing.T) {
 			record:  "Failed cannot collect 6 of 6 hours",
 		},
 		"Interrupted": {
-			reason: "A node that is drained sends SIGTERM: the run ends at once, and is recorded all the same.",
+			reason: "SIGTERM stops the run, which still writes its execution record.",
 			handler: func(_ http.ResponseWriter, r *http.Request) {
 				select {
 				case p := <-launched:
@@ -69,20 +68,20 @@ func TestAllocationMode(t *testing.T) {
 			record:  "Failed the run was interrupted",
 		},
 		"AnotherIsRunning": {
-			reason:  "A run that leaves the work to another has not failed, and has nothing to tell.",
+			reason:  "A run that cannot get the lock succeeds without an execution record.",
 			handler: empty,
 			locked:  true,
 		},
 		"AnotherCluster": {
-			reason:  "The rows of its cluster id are another cluster's: it touches none, and says why (opencost#3823).",
+			reason:  "A run fails if another cluster owns its cluster ID (opencost#3823).",
 			handler: empty,
 			idTaken: true,
 			code:    1,
-			output:  `cannot use cluster id "default": it is another cluster's`,
-			record:  `Failed cannot use cluster id "default": it is another cluster's`,
+			output:  `cannot use cluster id "default": it belongs to another cluster`,
+			record:  `Failed cannot use cluster id "default": it belongs to another cluster`,
 		},
 		"NoOpenCost": {
-			reason:  "Without a variable it cannot start, and says which.",
+			reason:  "The error names the missing variable.",
 			handler: empty,
 			without: "OPENCOST_CONNECTION_STRING",
 			code:    2,
@@ -117,7 +116,7 @@ func TestAllocationMode(t *testing.T) {
 			var code int
 			var p *process
 			collect := func(context.Context) error {
-				p = launch(t, env, "--mode="+modeAllocation) //nolint:contextcheck // It is told to stop by a signal.
+				p = launch(t, env, "--mode="+modeAllocation) //nolint:contextcheck // A signal stops the process.
 				if tc.drained {
 					launched <- p
 				}
@@ -125,7 +124,7 @@ func TestAllocationMode(t *testing.T) {
 				return nil
 			}
 			if tc.locked {
-				env = append(env, "DATABASE_INIT_TIMEOUT=15s") // It also has to connect in that time.
+				env = append(env, "DATABASE_INIT_TIMEOUT=15s") // Also limits the time to connect.
 				key := postgres.LockKey{Work: "allocation-collection", Scope: "default"}
 				if err := postgres.WithLock(t.Context(), database.Pool, key, time.Minute, collect); err != nil {
 					t.Fatal(err)
@@ -148,7 +147,7 @@ func TestAllocationMode(t *testing.T) {
 				record = string(history[0].Status) + " " + history[0].Error
 			}
 			if !strings.HasPrefix(record, tc.record) || (tc.record == "") != (len(costJob.Status.ExecutionHistory) == 0) {
-				t.Errorf("%s\nthe CostJob says %+v, want %q", tc.reason, costJob.Status.ExecutionHistory, tc.record)
+				t.Errorf("%s\nexecution history = %+v, want %q", tc.reason, costJob.Status.ExecutionHistory, tc.record)
 			}
 		})
 	}

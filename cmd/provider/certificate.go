@@ -14,29 +14,28 @@ import (
 	"github.com/provider-finops/provider-finops/internal/webhook"
 )
 
-const certificateUsage = `provider-finops certificate [--namespace NAME] [--days N] [--also-trust FILE] FOLDER
+const certificateUsage = `provider-finops certificate [--namespace NAME] [--days N] [--also-trust FILE] DIR
 
-Makes a certificate for the webhooks and writes two files into the folder: whom
-the API server has to trust, and the Secret that the controller serves from. It
-prints how they are applied. The ValidatingWebhookConfiguration has to be there;
-no other field of it is touched.
+Generates a self-signed webhook certificate and writes two files to DIR:
+  trust.yaml   caBundle patch for the existing ValidatingWebhookConfiguration
+  secret.yaml  TLS Secret for the controller, with the only copy of the key
 
-Nothing is read from a cluster, and the key is nowhere but in the Secret's file.
+Prints the kubectl commands that apply them. Does not connect to a cluster.
 
 `
 
-// Names that the installation's manifests use too.
+// These names must match the install manifests.
 const (
 	webhookService       = "finops-operator-webhook-service"
-	webhookSecret        = "webhook-server-cert" //nolint:gosec // A name.
+	webhookSecret        = "webhook-server-cert" //nolint:gosec // A Secret name, not a credential.
 	webhookConfiguration = "finops-operator-validating-webhook-configuration"
 )
 
-// maxDays is a hundred years. Three times as many do not fit a duration, and would
-// make a certificate that ends before it begins.
+// maxDays keeps the validity well below the 292 years at which time.Duration
+// overflows.
 const maxDays = 100 * 365
 
-// What the command writes.
+// Output files.
 const (
 	trustFile  = "trust.yaml"
 	secretFile = "secret.yaml"
@@ -44,9 +43,9 @@ const (
 
 func makeCertificate(_ context.Context, args []string, _ func(string) string, stdout, stderr io.Writer) int {
 	set := commandFlags("certificate", certificateUsage)
-	namespace := set.String("namespace", "finops-operator-system", "where the controller is installed")
-	days := set.Int("days", 3650, "how long the certificate is valid")
-	also := set.String("also-trust", "", "`file` of a certificate in PEM that the API server is to trust as well: the one in use, until the controller has the new one")
+	namespace := set.String("namespace", "finops-operator-system", "namespace of the controller")
+	days := set.Int("days", 3650, "validity of the certificate in days")
+	also := set.String("also-trust", "", "PEM certificate `file` to add to the caBundle; pass the current certificate to rotate without downtime")
 	if code, done := parseCommand(set, args, 1, 1, stdout, stderr); done {
 		return code
 	}
@@ -76,24 +75,24 @@ func makeCertificate(_ context.Context, args []string, _ func(string) string, st
 	return 0
 }
 
-// readTrusted reads certificates and refuses what is none; no file has none.
+// readTrusted reads a PEM certificate file. It returns nil for an empty path.
 func readTrusted(file string) ([]byte, error) {
 	if file == "" {
 		return nil, nil
 	}
-	text, err := os.ReadFile(file) //nolint:gosec // The user names it.
+	text, err := os.ReadFile(file) //nolint:gosec // The path is a command-line argument.
 	if err != nil {
 		return nil, fmt.Errorf("cannot read --also-trust: %w", err)
 	}
 	if block, _ := pem.Decode(text); block == nil || block.Type != "CERTIFICATE" {
-		return nil, fmt.Errorf("cannot use --also-trust: %q holds no certificate in PEM", file)
+		return nil, fmt.Errorf("cannot use --also-trust: %q is not a PEM certificate", file)
 	}
 	return text, nil
 }
 
-// writeCertificate writes the two files. What is trusted is a patch: kubectl's
-// apply, in either manner, hands fields from one manager to another, so whoever
-// applies a part of an object applies it once and is refused from then on.
+// writeCertificate writes the Secret and the caBundle patch. It is a patch because
+// applying a partial object transfers field ownership, so later applies would
+// conflict.
 func writeCertificate(dir, namespace string, c webhook.Certificate, trusted []byte) error {
 	type object = map[string]any
 	secret := object{
@@ -107,7 +106,7 @@ func writeCertificate(dir, namespace string, c webhook.Certificate, trusted []by
 		webhooks = append(webhooks, object{"name": name, "clientConfig": object{"caBundle": trusted}})
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return fmt.Errorf("cannot make a folder for the certificate: %w", err)
+		return fmt.Errorf("cannot create the certificate directory: %w", err)
 	}
 	for name, o := range map[string]object{trustFile: {"webhooks": webhooks}, secretFile: secret} {
 		text, err := yaml.Marshal(o)

@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// runCertificate runs the command and reads what it writes.
+// runCertificate runs the certificate command and decodes its output files.
 func runCertificate(t *testing.T, args ...string) (corev1.Secret, admissionv1.ValidatingWebhookConfiguration) {
 	t.Helper()
 	var stdout, stderr bytes.Buffer
@@ -37,10 +37,10 @@ func runCertificate(t *testing.T, args ...string) (corev1.Secret, admissionv1.Va
 			t.Fatal(err)
 		}
 		if !strings.Contains(stdout.String(), file) {
-			t.Errorf("it does not say what to do with %s: %s", file, &stdout)
+			t.Errorf("output does not mention %s: %s", file, &stdout)
 		}
 		if info, err := os.Stat(file); err != nil || info.Mode().Perm() != 0o600 {
-			t.Errorf("%s is to be read by nobody else, got %v, %v", name, info.Mode(), err)
+			t.Errorf("mode of %s = %v, %v, want 0600", name, info.Mode(), err)
 		}
 	}
 	if len(configuration.Webhooks) != 3 {
@@ -49,7 +49,8 @@ func runCertificate(t *testing.T, args ...string) (corev1.Secret, admissionv1.Va
 	return secret, configuration
 }
 
-// TestCertificate shakes hands as the API server would.
+// TestCertificate verifies the certificate against each caBundle, as the API server
+// does.
 func TestCertificate(t *testing.T) {
 	secret, configuration := runCertificate(t, "--namespace=billing", "--days=7")
 	if diff := cmp.Diff("billing/webhook-server-cert", secret.Namespace+"/"+secret.Name); diff != "" {
@@ -62,7 +63,7 @@ func TestCertificate(t *testing.T) {
 	for _, w := range configuration.Webhooks {
 		roots := x509.NewCertPool()
 		if !roots.AppendCertsFromPEM(w.ClientConfig.CABundle) {
-			t.Fatalf("webhook %s trusts nobody", w.Name)
+			t.Fatalf("caBundle of webhook %s contains no certificate", w.Name)
 		}
 		for name, want := range map[string]bool{
 			"finops-operator-webhook-service.billing.svc":               true,
@@ -77,8 +78,7 @@ func TestCertificate(t *testing.T) {
 	}
 }
 
-// TestAlsoTrust shows that a certificate can be replaced without a moment in
-// which neither the old nor the new one is trusted.
+// TestAlsoTrust checks that the caBundle contains both certificates during a rotation.
 func TestAlsoTrust(t *testing.T) {
 	before, _ := runCertificate(t)
 	file := filepath.Join(t.TempDir(), "old.crt")
@@ -103,10 +103,10 @@ func TestCertificateRefusals(t *testing.T) {
 		arg    string
 		stderr string
 	}{
-		"NoDays":      {"A certificate that is never valid serves nobody.", "--days=0", "--days must be from 1 to 36500, not 0"},
-		"TooManyDays": {"One that is valid until before it was made neither.", "--days=200000", "--days must be from 1 to 36500, not 200000"},
-		"Missing":     {"A file that is not there trusts nobody, which is not what was asked.", "--also-trust=" + key + ".none", "cannot read --also-trust"},
-		"Key":         {"A key is not to be published.", "--also-trust=" + key, "holds no certificate in PEM"},
+		"NoDays":      {"The validity must be positive.", "--days=0", "--days must be from 1 to 36500, not 0"},
+		"TooManyDays": {"The validity must not overflow.", "--days=200000", "--days must be from 1 to 36500, not 200000"},
+		"Missing":     {"A missing file is an error.", "--also-trust=" + key + ".none", "cannot read --also-trust"},
+		"Key":         {"A private key must not reach the caBundle.", "--also-trust=" + key, "is not a PEM certificate"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -6,14 +6,14 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// offsetClock is business time at a distance from the machine's.
+// offsetClock adds --clock-offset to the system time.
 type offsetClock struct {
 	clock.PassiveClock
 
 	offset time.Duration
 }
 
-// businessClock returns the one clock a process takes business time from.
+// businessClock returns the clock for all billing and lifecycle decisions.
 func businessClock(offset time.Duration) clock.PassiveClock {
 	if offset == 0 {
 		return clock.RealClock{}
@@ -21,8 +21,8 @@ func businessClock(offset time.Duration) clock.PassiveClock {
 	return offsetClock{PassiveClock: clock.RealClock{}, offset: offset}
 }
 
-// Now is the machine's time, moved.
+// Now returns the system time plus the offset.
 func (c offsetClock) Now() time.Time { return c.PassiveClock.Now().Add(c.offset) }
 
-// Since is the moved time that has passed since t.
+// Since returns the time from t to Now.
 func (c offsetClock) Since(t time.Time) time.Duration { return c.Now().Sub(t) }

@@ -14,13 +14,12 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 )
 
-// clusterIdentityTimeout is how long the API server may take to say which cluster it is. Nobody
-// would notice a controller that waits for that for ever.
+// clusterIdentityTimeout keeps an unresponsive API server from blocking startup.
 const clusterIdentityTimeout = 30 * time.Second
 
-// clusterOwner asks the API server which cluster it is: the namespace kube-system
-// is there from a cluster's first moment to its last, and is restored with it.
-// Whoever may not read it, or has an API server without one, does not know.
+// clusterOwner identifies the cluster by the UID of kube-system, which never changes
+// and survives an etcd restore. The identity is empty if the namespace is missing or
+// RBAC denies access to it.
 func clusterOwner(ctx context.Context, log logr.Logger, live client.Reader, clusterID string) (postgres.Owner, error) {
 	ctx, cancel := context.WithTimeout(ctx, clusterIdentityTimeout)
 	defer cancel()
@@ -28,9 +27,9 @@ func clusterOwner(ctx context.Context, log logr.Logger, live client.Reader, clus
 	err := live.Get(ctx, client.ObjectKey{Name: metav1.NamespaceSystem}, &system)
 	switch {
 	case kerrors.IsForbidden(err) || kerrors.IsNotFound(err):
-		log.Info("nothing keeps another cluster from using the same CLUSTER_ID, because this one cannot be told from it", "reason", err.Error())
+		log.Info("cannot identify the cluster; another cluster using the same CLUSTER_ID will not be detected", "reason", err.Error())
 	case err != nil:
-		return postgres.Owner{}, fmt.Errorf("cannot tell which cluster this is: %w", err)
+		return postgres.Owner{}, fmt.Errorf("cannot identify the cluster: %w", err)
 	}
 	return postgres.Owner{ClusterID: clusterID, Identity: string(system.UID)}, nil
 }

@@ -23,7 +23,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestClusterOwner asks as somebody who may know, and as somebody who may not.
+// TestClusterOwner reads the identity with and without permission to get kube-system.
 func TestClusterOwner(t *testing.T) {
 	var system corev1.Namespace
 	if err := apitest.Client(t).Get(t.Context(), client.ObjectKey{Name: metav1.NamespaceSystem}, &system); err != nil {
@@ -41,14 +41,13 @@ func TestClusterOwner(t *testing.T) {
 		}
 		got, err := clusterOwner(t.Context(), logr.Discard(), live, "default")
 		if diff := cmp.Diff(want, got); diff != "" || err != nil {
-			t.Errorf("asked by %q: -want, +got:\n%s%v", user, diff, err)
+			t.Errorf("clusterOwner() as %q: -want, +got:\n%s%v", user, diff, err)
 		}
 	}
 }
 
-// TestClusterOwnerIsNotTold asks a server that does not answer: the controller ends,
-// so that it is started again, and does not go on as one that cannot be told from
-// others.
+// TestClusterOwnerIsNotTold checks that a timeout is an error, so the controller
+// restarts instead of running without an identity.
 func TestClusterOwnerIsNotTold(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		silent := interceptor.NewClient(nil, interceptor.Funcs{
@@ -58,15 +57,14 @@ func TestClusterOwnerIsNotTold(t *testing.T) {
 			},
 		})
 		_, err := clusterOwner(t.Context(), logr.Discard(), silent, "default")
-		if !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), "cannot tell which cluster this is") {
-			t.Errorf("want to be told that nobody has answered, got %v", err)
+		if !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), "cannot identify the cluster") {
+			t.Errorf("clusterOwner() = %v, want a timeout", err)
 		}
 	})
 }
 
-// TestClusterIDIsAnothers runs the controller on a database in which its id is
-// that of another cluster, as it is when both were left at the default. It says
-// so on every object, stores nothing, and goes to work once it is given the id.
+// TestClusterIDIsAnothers checks that the controller reports the conflict in Synced
+// and stores nothing until the other cluster's claim is deleted.
 func TestClusterIDIsAnothers(t *testing.T) {
 	c, db := apitest.Client(t), pgtest.Database(t)
 	if err := postgres.ClaimCluster(t.Context(), db.Pool, postgres.Owner{ClusterID: "default", Identity: "another"}); err != nil {
@@ -96,15 +94,15 @@ func TestClusterIDIsAnothers(t *testing.T) {
 			}
 			condition := meta.FindStatusCondition(o.Status.Conditions, v1alpha1.TypeSynced)
 			if condition == nil || condition.Status != want || !strings.Contains(condition.Message, message) {
-				return errors.Join(errors.New("it is not"), fmt.Errorf("%v", condition))
+				return errors.Join(errors.New("unexpected condition"), fmt.Errorf("%v", condition))
 			}
 			return nil
 		})
 	}
 
-	synced(metav1.ConditionFalse, `cannot use cluster id "default": it is another cluster's`)
+	synced(metav1.ConditionFalse, `cannot use cluster id "default": it belongs to another cluster`)
 	if n := versions(); n != 0 {
-		t.Errorf("%d versions were stored among those of another cluster", n)
+		t.Errorf("%d versions were stored under another cluster's ID, want 0", n)
 	}
 	if _, err := db.Pool.Exec(t.Context(), "DELETE FROM cluster_ids"); err != nil {
 		t.Fatal(err)

@@ -22,9 +22,9 @@ var commands = map[string]func(ctx context.Context, args []string, getenv func(s
 
 const verifyUsage = `provider-finops verify [--from HOUR] [--to HOUR] [--subscription UID] [--strict]
 
-Computes every final charge again, from the recorded versions, price books and
-allocation rows, and writes each difference. It also reports missing hours,
-unsettled or overlapping Subscriptions and stale provisional rows.
+Recomputes every final charge from the recorded versions, PriceBooks and
+allocations, and prints each difference. Also reports missing hours, hours charged
+twice, unsettled Subscriptions and stale provisional rows.
 
 Exit code 0: no differences; 1: differences, completeness findings with --strict,
 or the check failed; 2: invalid arguments.
@@ -36,9 +36,9 @@ SETTLE_DELAY and EMPTY_CONFIRM_AFTER, as the collectors do.
 
 func verify(ctx context.Context, args []string, getenv func(string) string, stdout, stderr io.Writer) int {
 	set := commandFlags("verify", verifyUsage)
-	from := set.String("from", "", "first hour, such as 2026-04-01T00 or 2026-04-01 or 2026-04; empty: the first there is")
-	to := set.String("to", "", "hour to end before, in the same forms; empty: all")
-	uid := set.String("subscription", "", "uid of the one Subscription to verify; empty: all")
+	from := set.String("from", "", "first hour, such as 2026-04-01T00, 2026-04-01 or 2026-04 (default: the oldest)")
+	to := set.String("to", "", "end hour, exclusive, in the format of --from (default: no limit)")
+	uid := set.String("subscription", "", "UID of the Subscription to verify (default: all)")
 	strict := set.Bool("strict", false, "also exit with 1 if billing is incomplete")
 	if code, done := parseCommand(set, args, 0, 0, stdout, stderr); done {
 		return code
@@ -49,7 +49,7 @@ func verify(ctx context.Context, args []string, getenv func(string) string, stdo
 		q.To, err = parseBound(*to)
 	}
 	if err == nil && !q.To.IsZero() && !q.From.Before(q.To) {
-		err = fmt.Errorf("cannot verify from %q to %q: there is no hour between", *from, *to)
+		err = fmt.Errorf("cannot verify from %q to %q: --from must be before --to", *from, *to)
 	}
 	if err != nil {
 		return exitUsage(stderr, err)
@@ -94,10 +94,10 @@ func verify(ctx context.Context, args []string, getenv func(string) string, stdo
 
 const explainUsage = `provider-finops explain NAMESPACE/NAME|UID PERIOD [SOURCE]
 
-Shows where a figure comes from. PERIOD is a month (2026-04), a day (2026-04-01)
-or an hour (2026-04-01T10), in UTC. Of a month or a day it lists the hours that
-the figure is the sum of; of an hour how each row was computed: boundaries of
-the fee, or quantity, rate, price book and margin of every allocation row.
+Shows how a charge was computed. PERIOD is a month (2026-04), a day (2026-04-01)
+or an hour (2026-04-01T10), in UTC. For a month or day, lists the hourly charges
+and their totals. For an hour, shows the fee's tick boundaries and the quantity,
+rate, PriceBook and margin of each allocation.
 SOURCE is subscription, cpuHour, gpuHour, ramGbHour, pvGbHour or networkGb.
 
 Reads the same variables as verify.
@@ -134,7 +134,7 @@ func explain(ctx context.Context, args []string, getenv func(string) string, std
 
 func commandFlags(name, text string) *flag.FlagSet {
 	set := flag.NewFlagSet(name, flag.ContinueOnError)
-	set.SetOutput(io.Discard) // It would write the whole help below every mistake.
+	set.SetOutput(io.Discard) // Do not print the usage after every error.
 	set.Usage = func() {
 		_, _ = fmt.Fprint(set.Output(), text)
 		set.PrintDefaults()
@@ -142,8 +142,8 @@ func commandFlags(name, text string) *flag.FlagSet {
 	return set
 }
 
-// parseCommand reads the arguments. It reports true if the command is over, with its
-// exit code.
+// parseCommand parses a subcommand's arguments. After --help or a usage error it
+// returns the exit code and true.
 func parseCommand(set *flag.FlagSet, args []string, least, most int, stdout, stderr io.Writer) (int, bool) {
 	err := set.Parse(args)
 	if err == nil && (set.NArg() < least || set.NArg() > most) {
@@ -164,7 +164,7 @@ func parseCommand(set *flag.FlagSet, args []string, least, most int, stdout, std
 	return 0, false
 }
 
-// synopsis is how a command is called, the first line of its help.
+// synopsis returns the first line of a command's help.
 func synopsis(set *flag.FlagSet) string {
 	var help strings.Builder
 	set.SetOutput(&help)
@@ -184,7 +184,7 @@ func exitUsage(stderr io.Writer, err error) int {
 	return 2
 }
 
-// parseBound reads where a span begins or ends; empty is the zero time.
+// parseBound returns the start of a period, or the zero time for an empty string.
 func parseBound(text string) (time.Time, error) {
 	if text == "" {
 		return time.Time{}, nil

@@ -6,10 +6,9 @@ import (
 	"testing"
 )
 
-// TestCommands looks at what is refused before anything is connected to, and at
-// what the exit code is.
+// TestCommands checks argument validation and exit codes without a database.
 func TestCommands(t *testing.T) {
-	database := map[string]string{"POSTGRES_CONNECTION_STRING": "postgres://nobody@127.0.0.1:1/none?connect_timeout=1"}
+	database := map[string]string{"POSTGRES_CONNECTION_STRING": "postgres://user@127.0.0.1:1/none?connect_timeout=1"}
 	cases := map[string]struct {
 		reason string
 		args   []string
@@ -17,16 +16,16 @@ func TestCommands(t *testing.T) {
 		code   int
 		output string
 	}{
-		"VerifyHelp":      {"Help is no failure.", []string{"verify", "--help"}, nil, 0, "Computes every final charge again"},
-		"ExplainHelp":     {"Help is no failure.", []string{"explain", "--help"}, nil, 0, "Shows where a figure comes from"},
-		"NoDatabase":      {"The variable that is missing is named.", []string{"verify"}, nil, 2, "POSTGRES_CONNECTION_STRING must be set"},
-		"WrongHour":       {"An hour that cannot be read is not the first there is.", []string{"verify", "--from", "yesterday"}, database, 2, `cannot read "yesterday"`},
-		"NoHour":          {"To find no difference in no hour would say that all is well.", []string{"verify", "--from", "2026-05", "--to", "2026-04"}, database, 2, `cannot verify from "2026-05" to "2026-04"`},
-		"TooMany":         {"Nothing is passed over.", []string{"verify", "2026-04"}, database, 2, "verify takes 0 arguments besides flags, which come first, not 1"},
-		"NothingToShow":   {"Somebody has to be named.", []string{"explain", "acme/web"}, database, 2, "explain takes 2 to 3 arguments besides flags, which come first, not 1: provider-finops explain NAMESPACE/NAME|UID PERIOD [SOURCE]\n"},
-		"WrongSource":     {"There is no such meter.", []string{"explain", "acme/web", "2026-04", "egress"}, database, 2, `cannot explain "egress"`},
-		"CannotLook":      {"Nothing was verified, which is not the same as no difference.", []string{"verify"}, database, 1, "cannot"},
-		"CannotLookThere": {"Nothing was found.", []string{"explain", "acme/web", "2026-04"}, database, 1, "cannot"},
+		"VerifyHelp":         {"--help succeeds.", []string{"verify", "--help"}, nil, 0, "Recomputes every final charge"},
+		"ExplainHelp":        {"--help succeeds.", []string{"explain", "--help"}, nil, 0, "Shows how a charge was computed"},
+		"NoDatabase":         {"The error names the missing variable.", []string{"verify"}, nil, 2, "POSTGRES_CONNECTION_STRING must be set"},
+		"WrongHour":          {"An invalid hour does not fall back to the default.", []string{"verify", "--from", "yesterday"}, database, 2, `cannot read "yesterday"`},
+		"NoHour":             {"An empty range must not pass verification.", []string{"verify", "--from", "2026-05", "--to", "2026-04"}, database, 2, `cannot verify from "2026-05" to "2026-04"`},
+		"TooMany":            {"Extra arguments are rejected.", []string{"verify", "2026-04"}, database, 2, "verify takes 0 arguments besides flags, which come first, not 1"},
+		"MissingPeriod":      {"The period is required.", []string{"explain", "acme/web"}, database, 2, "explain takes 2 to 3 arguments besides flags, which come first, not 1: provider-finops explain NAMESPACE/NAME|UID PERIOD [SOURCE]\n"},
+		"WrongSource":        {"There is no such meter.", []string{"explain", "acme/web", "2026-04", "egress"}, database, 2, `cannot explain "egress"`},
+		"VerifyUnreachable":  {"A connection error must not pass verification.", []string{"verify"}, database, 1, "cannot"},
+		"ExplainUnreachable": {"A connection error fails the command.", []string{"explain", "acme/web", "2026-04"}, database, 1, "cannot"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -17,7 +17,7 @@ import (
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
-	_ "k8s.io/client-go/plugin/pkg/client/auth" // Whatever a kubeconfig asks for.
+	_ "k8s.io/client-go/plugin/pkg/client/auth" // Registers the kubeconfig auth plugins.
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -42,28 +42,26 @@ import (
 )
 
 const (
-	// leaseName is our own: another operator for the same API must not share it
-	// (OPEN-CFG-1).
+	// leaseName must differ from the lease of any other operator for this API group.
 	leaseName = "provider-finops.finops.stakater.com"
 
-	// defaultReconcileRate lets a family of ten thousand settle as fast as the
-	// API server takes the writes; a limit below that would be the bottleneck.
+	// defaultReconcileRate is high enough that the API server, not the limiter, bounds how
+	// fast a family of 10,000 Subscriptions converges.
 	defaultReconcileRate = 2000
 
-	// requestsPerReconcile and burst bound what the client sends.
+	// requestsPerReconcile scales the reconcile rate to the client's QPS and burst.
 	requestsPerReconcile = 5
 
-	// concurrentReconciles of each kind: enough to keep the API server busy
-	// while single writes wait for it.
+	// concurrentReconciles is the number of workers per kind. They mostly wait for API
+	// writes.
 	concurrentReconciles = 64
 
-	// shutdownTimeout is how long the controllers may take to end when they are told
-	// to. The pod is given longer, because the lease is given back after that.
+	// shutdownTimeout limits the graceful shutdown of the controllers. It is below
+	// gracePeriod to leave time to release the lease.
 	shutdownTimeout = 8 * time.Second
 
-	// controllerGCPercent is how much garbage the controllers may pile up on
-	// what they hold, which is every Subscription. Go's own 100 would make that
-	// the half of what they are given.
+	// controllerGCPercent is the default GOGC. The cache holds every Subscription, and
+	// Go's default of 100 would double that memory.
 	controllerGCPercent = 40
 )
 
@@ -173,11 +171,11 @@ func newLogger(f *flags) logr.Logger {
 	return zap.New(options...)
 }
 
-// logClockOffset is loud, because moved time ends contracts and bills hours
-// that have not come.
+// logClockOffset warns about an offset, which can deactivate Subscriptions and charge
+// future hours.
 func logClockOffset(log logr.Logger, f *flags) {
 	if f.clockOffset != 0 {
-		log.Info("BUSINESS TIME IS MOVED: this is for tests only", "clock-offset", f.clockOffset.String())
+		log.Info("WARNING: the billing clock is offset; use this only in tests", "clock-offset", f.clockOffset.String())
 	}
 }
 
@@ -190,7 +188,7 @@ func newScheme() (*runtime.Scheme, error) {
 	)
 }
 
-// controllerOptions are those of every kind. One limiter serves all of them.
+// controllerOptions returns the options and rate limiter that all controllers share.
 func controllerOptions(f *flags, log logr.Logger, now clock.PassiveClock) reconciler.Options {
 	return reconciler.Options{
 		Logger:                  logging.NewLogrLogger(log),
@@ -201,8 +199,8 @@ func controllerOptions(f *flags, log logr.Logger, now clock.PassiveClock) reconc
 	}
 }
 
-// newRESTConfig finds the API server: the cluster the process runs in, or the
-// kubeconfig that KUBECONFIG names.
+// newRESTConfig loads the in-cluster configuration or KUBECONFIG. rate is in
+// reconciles per second.
 func newRESTConfig(rate int) (*rest.Config, error) {
 	cfg, err := ctrl.GetConfig()
 	if err != nil {
@@ -213,8 +211,8 @@ func newRESTConfig(rate int) (*rest.Config, error) {
 	return cfg, nil
 }
 
-// readsLegacyReferences tells whether references without a namespace are read.
-// The pods of the collectors are told by a variable.
+// readsLegacyReferences reports whether references may omit the namespace. Collector
+// pods receive the setting as an environment variable.
 func readsLegacyReferences(f *flags, getenv func(string) string) bool {
 	return f.legacyReferences || getenv(costjob.LegacyReferences) == "true"
 }
@@ -222,14 +220,14 @@ func readsLegacyReferences(f *flags, getenv func(string) string) bool {
 func newManager(f *flags, getenv func(string) string, webhooks ctrlwebhook.Server, legacyReferences bool) (ctrl.Manager, error) {
 	scheme, err := newScheme()
 	if err != nil {
-		return nil, fmt.Errorf("cannot register the API's types: %w", err)
+		return nil, fmt.Errorf("cannot register the API types: %w", err)
 	}
 	cfg, err := newRESTConfig(f.maxReconcileRate)
 	if err != nil {
 		return nil, err
 	}
 
-	// Nothing here reads who wrote a field, and it is half of an object.
+	// managedFields are unused and take about half of a cached object.
 	transform := cache.TransformStripManagedFields()
 	if legacyReferences {
 		transform = legacyref.Transform(transform)
@@ -250,8 +248,7 @@ func newManager(f *flags, getenv func(string) string, webhooks ctrlwebhook.Serve
 			DefaultTransform: transform,
 			ByObject:         map[client.Object]cache.ByObject{&apiextensionsv1.CustomResourceDefinition{}: {Transform: controller.Definition}},
 		},
-		// Secrets and ConfigMaps are read one by one: a cache would hold every
-		// one of the cluster.
+		// Caching these kinds would load every Secret and ConfigMap in the cluster.
 		Client: client.Options{Cache: &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}, &corev1.ConfigMap{}}}},
 	})
 	if err != nil {
@@ -281,8 +278,7 @@ func metricsOptions(f *flags) metricsserver.Options {
 	return o
 }
 
-// ownNamespace is where the process is installed, empty if it runs outside of a
-// cluster and nobody says.
+// ownNamespace returns POD_NAMESPACE, else the ServiceAccount's namespace, else "".
 func ownNamespace(getenv func(string) string) string {
 	if ns := getenv("POD_NAMESPACE"); ns != "" {
 		return ns

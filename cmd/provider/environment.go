@@ -11,11 +11,11 @@ import (
 	jobs "github.com/provider-finops/provider-finops/internal/jobs/environment"
 )
 
-// podLookback is what the template of the pods says where the controller says
-// nothing. Of everything else they take their own fallbacks.
+// podLookback is the default HOURS_LOOKBACK in the CronJob template. It is the only
+// template default that differs from the collectors' built-in one.
 const podLookback = "5"
 
-// environment is what the manager takes from its variables (part 80.5).
+// environment holds the controller's environment variables.
 type environment struct {
 	postgresDSN         string
 	databaseSchema      string
@@ -28,13 +28,13 @@ type environment struct {
 	imagePullSecrets    string
 	multiTenantOperator bool
 	webhooks            bool
-	webhookCertificates string // Folder that Crossplane's package runtime mounts.
+	webhookCertificates string // Directory mounted by the Crossplane package runtime.
 	podVariables        map[string]string
-	limits              collection.Limits // How far back the pods look.
+	limits              collection.Limits // As the collector pods will read them.
 }
 
-// readEnvironment reads the manager's variables. The error names every one
-// that is missing or wrong, and never shows a value that may hold a password.
+// readEnvironment reads and validates the variables. The error lists every missing or
+// invalid one and omits values that may contain a password.
 func readEnvironment(getenv func(string) string) (environment, error) {
 	e := environment{
 		postgresDSN:         getenv("POSTGRES_CONNECTION_STRING"),
@@ -55,7 +55,7 @@ func readEnvironment(getenv func(string) string) (environment, error) {
 	}
 
 	var errs []error
-	// What the pods are handed is read as they will read it.
+	// Validate the variables passed to collector pods with the collectors' parser.
 	pods := jobs.Of(podEnvironment(getenv))
 	e.clusterID, e.limits = pods.ClusterID(), pods.Limits()
 	_ = pods.DataSource()                     // Only validated here.

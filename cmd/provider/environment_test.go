@@ -10,9 +10,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/collection"
 )
 
-// TestHandedOn checks that what the controller hands on to the pods means the
-// same to it as to them, and that what they would refuse it refuses: else it runs,
-// and each of their runs fails.
+// TestHandedOn checks that the controller parses these variables as the collectors do.
+// Otherwise it would start with values that fail every run.
 func TestHandedOn(t *testing.T) {
 	required := map[string]string{
 		"POSTGRES_CONNECTION_STRING": "postgres://db", "OPENCOST_CONNECTION_STRING": "http://opencost:9003",
@@ -25,21 +24,21 @@ func TestHandedOn(t *testing.T) {
 		err    string
 	}{
 		"Nothing": {
-			reason: "The lookback is the template's, the rest the pods' own.",
+			reason: "The lookback comes from the template, the other defaults from the collectors.",
 			want:   collection.Limits{LookbackHours: 5, BackfillHours: 72, ConfirmAfter: 3 * time.Hour},
 		},
 		"Everything": {
-			reason: "All of it is read.",
+			reason: "Every variable overrides its default.",
 			env:    map[string]string{"HOURS_LOOKBACK": "8", "MAX_BACKFILL_HOURS": "240", "SETTLE_DELAY": "10m", "EMPTY_CONFIRM_AFTER": "6h"},
 			want:   collection.Limits{LookbackHours: 8, BackfillHours: 240, SettleDelay: 10 * time.Minute, ConfirmAfter: 6 * time.Hour},
 		},
 		"TooFarBack": {
-			reason: "The pods refuse it.",
+			reason: "A value out of range is rejected.",
 			env:    map[string]string{"MAX_BACKFILL_HOURS": "100000"},
 			err:    `environment variable MAX_BACKFILL_HOURS must be a number of hours from 0 to 8784, not "100000"`,
 		},
 		"NoDuration": {
-			reason: "The pods refuse it.",
+			reason: "An invalid duration is rejected.",
 			env:    map[string]string{"SETTLE_DELAY": "ten minutes"},
 			err:    `environment variable SETTLE_DELAY must be a duration such as 10m, not "ten minutes"`,
 		},

@@ -16,26 +16,26 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/offer"
 )
 
-// The modes of the binary (part 0.4).
+// Values of --mode.
 const (
 	modeController = "controller"
 	modeAllocation = "cronjob"
 	modeCharge     = "collectionjob"
 )
 
-// The values of --offering-guard (BETTER-OFF-4).
+// Values of --offering-guard.
 const (
 	guardAll   = "all"
 	guardReady = "ready"
 )
 
-// kindPattern is an apiVersion, with or without a group, and a kind.
+// kindPattern matches [group/]version/Kind.
 var kindPattern = regexp.MustCompile(`^([a-z0-9]([a-z0-9.-]*[a-z0-9])?/)?v[0-9a-z]+/[A-Z][A-Za-z0-9]*$`)
 
 var modes = []string{modeController, modeAllocation, modeCharge}
 
-// flags are the manager's flags. They are registered in every mode, because
-// people pass one set of arguments to all of them (part 80.4).
+// flags holds the command-line flags. Every mode accepts all of them, so that
+// manifests can share one argument list.
 type flags struct {
 	mode             string
 	skipDBConnection bool
@@ -77,54 +77,54 @@ type flags struct {
 	zap zap.Options
 }
 
-// parse reads the flags and refuses what no mode can run with. Help, if it is
-// asked for, is written to output; then the error is flag.ErrHelp.
+// parse parses and validates the flags. For --help it writes the usage to output and
+// returns flag.ErrHelp.
 func parse(args []string, output io.Writer) (*flags, error) {
 	f := &flags{}
 	set := flag.NewFlagSet("provider-finops", flag.ContinueOnError)
-	set.SetOutput(io.Discard) // It would write the whole help below every mistake.
+	set.SetOutput(io.Discard) // Do not print the usage after every error.
 	set.Usage = func() { usage(set) }
 
-	set.StringVar(&f.mode, "mode", modeController, "what to run: "+strings.Join(modes, ", "))
-	set.BoolVar(&f.skipDBConnection, "skipDBConnection", false, "run the controllers without a database: no migrations, nothing is mirrored")
+	set.StringVar(&f.mode, "mode", modeController, "controller, cronjob (collect allocations) or collectionjob (charge Subscriptions)")
+	set.BoolVar(&f.skipDBConnection, "skipDBConnection", false, "run the controllers without PostgreSQL; disables migrations and mirroring")
 
-	set.StringVar(&f.metricsAddress, "metrics-bind-address", "0", "address to serve /metrics on, such as :8443; 0 turns it off")
-	set.BoolVar(&f.metricsSecure, "metrics-secure", true, "serve metrics over TLS, to those who may get /metrics")
-	set.StringVar(&f.metricsCertPath, "metrics-cert-path", "", "folder of the metrics server's certificate; empty: a self-signed one")
-	set.StringVar(&f.metricsCertName, "metrics-cert-name", "tls.crt", "name of the certificate file in that folder")
-	set.StringVar(&f.metricsCertKey, "metrics-cert-key", "tls.key", "name of the key file in that folder")
+	set.StringVar(&f.metricsAddress, "metrics-bind-address", "0", "address of the metrics endpoint, such as :8443; 0 disables it")
+	set.BoolVar(&f.metricsSecure, "metrics-secure", true, "serve metrics over HTTPS and require RBAC permission to get /metrics")
+	set.StringVar(&f.metricsCertPath, "metrics-cert-path", "", "directory of the metrics server certificate (default: a self-signed certificate)")
+	set.StringVar(&f.metricsCertName, "metrics-cert-name", "tls.crt", "certificate file name in --metrics-cert-path")
+	set.StringVar(&f.metricsCertKey, "metrics-cert-key", "tls.key", "key file name in --metrics-cert-path")
 
-	set.StringVar(&f.webhookAddress, "webhook-bind-address", ":9443", "address to serve the webhooks on")
-	set.StringVar(&f.webhookCertPath, "webhook-cert-path", "", "folder of the webhook server's certificate; empty: that of TLS_SERVER_CERTS_DIR, and without it no webhooks are served")
-	set.StringVar(&f.webhookCertPath, "certs-dir", "", "the same as --webhook-cert-path")
-	set.StringVar(&f.webhookCertName, "webhook-cert-name", "tls.crt", "name of the certificate file in that folder")
-	set.StringVar(&f.webhookCertKey, "webhook-cert-key", "tls.key", "name of the key file in that folder")
+	set.StringVar(&f.webhookAddress, "webhook-bind-address", ":9443", "address of the webhook server")
+	set.StringVar(&f.webhookCertPath, "webhook-cert-path", "", "directory of the webhook certificate (default: TLS_SERVER_CERTS_DIR); webhooks are disabled if neither is set")
+	set.StringVar(&f.webhookCertPath, "certs-dir", "", "alias for --webhook-cert-path")
+	set.StringVar(&f.webhookCertName, "webhook-cert-name", "tls.crt", "certificate file name in --webhook-cert-path")
+	set.StringVar(&f.webhookCertKey, "webhook-cert-key", "tls.key", "key file name in --webhook-cert-path")
 
-	set.StringVar(&f.probeAddress, "health-probe-bind-address", ":8081", "address to serve /healthz and /readyz on; 0 turns it off")
-	set.BoolVar(&f.leaderElection, "leader-elect", false, "run only while holding the lease, so that replicas stand by")
-	set.BoolVar(&f.leaderElection, "leader-election", false, "the same as --leader-elect")
+	set.StringVar(&f.probeAddress, "health-probe-bind-address", ":8081", "address of the /healthz and /readyz endpoints; 0 disables them")
+	set.BoolVar(&f.leaderElection, "leader-elect", false, "enable leader election, so that only one replica reconciles")
+	set.BoolVar(&f.leaderElection, "leader-election", false, "alias for --leader-elect")
 
-	set.BoolVar(&f.debug, "debug", false, "log what every reconcile does")
-	set.DurationVar(&f.sync, "sync", time.Hour, "how often all objects are read anew from the cache")
-	set.DurationVar(&f.poll, "poll", 10*time.Minute, "how often a settled object is checked without an event")
-	set.IntVar(&f.maxReconcileRate, "max-reconcile-rate", defaultReconcileRate, "reconciles a second, over all kinds")
+	set.BoolVar(&f.debug, "debug", false, "enable debug logging")
+	set.DurationVar(&f.sync, "sync", time.Hour, "resync period of the informer cache")
+	set.DurationVar(&f.poll, "poll", 10*time.Minute, "requeue interval for objects that are up to date")
+	set.IntVar(&f.maxReconcileRate, "max-reconcile-rate", defaultReconcileRate, "maximum reconciles per second across all controllers")
 
-	set.StringVar(&f.priceBookNamespaces, "pricebook-namespaces", "", "comma-separated namespaces whose price books take part in the election; empty: all")
-	set.DurationVar(&f.openCostRestartMinInterval, "opencost-restart-min-interval", 0, "least time between two restarts of OpenCost; below a second it is a second")
+	set.StringVar(&f.priceBookNamespaces, "pricebook-namespaces", "", "comma-separated namespaces whose PriceBooks can become active (default: all)")
+	set.DurationVar(&f.openCostRestartMinInterval, "opencost-restart-min-interval", 0, "minimum interval between OpenCost restarts; values below 1s mean 1s")
 
-	set.BoolVar(&f.enforceAllowOverride, "enforce-allow-override", false, "an Offering with allowOverride: false decides what becomes of its Subscriptions when their parent ends")
-	set.BoolVar(&f.detectParentCycles, "detect-parent-cycles", false, "refuse Subscriptions that are their own ancestors, and hold those that got through as CircularDependencyDetected")
-	set.StringVar(&f.offeringGuard, "offering-guard", guardAll, "who keeps an Offering from being deleted: all dependents, or ready ones")
-	set.BoolVar(&f.releaseNeverActivated, "release-never-activated", false, "let a deleted Subscription that was never activated go at once, without a charge run")
-	set.DurationVar(&f.builtinReleaseAfter, "builtin-release-after", 0, "where no charge collector exists, settle a deleted Subscription and let it go after it has waited for one so long; 0: never")
-	set.StringVar(&f.targetKinds, "target-kinds", "", "comma-separated kinds that may be targets, as apiVersion/Kind, such as apps/v1/Deployment; empty: all")
-	set.BoolVar(&f.targetSameNamespaceOnly, "target-same-namespace-only", false, "permit targets in the namespace of the Subscription only")
+	set.BoolVar(&f.enforceAllowOverride, "enforce-allow-override", false, "ignore a Subscription's onParentDeactivate if its Offering sets allowOverride: false")
+	set.BoolVar(&f.detectParentCycles, "detect-parent-cycles", false, "reject Subscriptions whose parents form a cycle, and block existing ones with CircularDependencyDetected")
+	set.StringVar(&f.offeringGuard, "offering-guard", guardAll, "which dependents block the deletion of an Offering: all or ready")
+	set.BoolVar(&f.releaseNeverActivated, "release-never-activated", false, "remove the finalizer of a deleted Subscription that never activated, without waiting for a charge run")
+	set.DurationVar(&f.builtinReleaseAfter, "builtin-release-after", 0, "how long a deleted Subscription waits for a charge collector to exist before the controller charges and releases it; 0 disables this")
+	set.StringVar(&f.targetKinds, "target-kinds", "", "comma-separated apiVersion/Kind values allowed as targets, such as apps/v1/Deployment (default: all)")
+	set.BoolVar(&f.targetSameNamespaceOnly, "target-same-namespace-only", false, "allow only targets in the Subscription's namespace")
 
-	set.BoolVar(&f.legacyReferences, "legacy-reference-namespaces", false, "while migrating: read a stored reference without a namespace as one in the namespace of its object")
+	set.BoolVar(&f.legacyReferences, "legacy-reference-namespaces", false, "resolve stored references without a namespace to the referring object's namespace; for migration")
 
-	set.DurationVar(&f.clockOffset, "clock-offset", 0, "moves business time, for tests only: it ends contracts and bills at the moved hour")
+	set.DurationVar(&f.clockOffset, "clock-offset", 0, "offset added to the billing clock; for tests only, as it shifts deactivations and charges")
 
-	set.BoolVar(&f.version, "version", false, "print the version and end")
+	set.BoolVar(&f.version, "version", false, "print the version and exit")
 
 	f.zap.BindFlags(set)
 
@@ -136,8 +136,7 @@ func parse(args []string, output io.Writer) (*flags, error) {
 		return nil, err
 	}
 	if f.zap.StacktraceLevel == nil && !f.debug && !f.zap.Development {
-		// Where an error was reported is for those who develop; who runs this is
-		// told in a line what failed.
+		// Log errors without a stack trace unless debugging.
 		if err := set.Set("zap-stacktrace-level", "panic"); err != nil {
 			return nil, err
 		}
@@ -145,7 +144,7 @@ func parse(args []string, output io.Writer) (*flags, error) {
 	return f, errors.Join(f.check(set)...)
 }
 
-// guard is who keeps an Offering from being deleted.
+// guard returns the policy selected by --offering-guard.
 func (f *flags) guard() offer.Guard {
 	if f.offeringGuard == guardReady {
 		return offer.GuardReady
@@ -169,7 +168,7 @@ func (f *flags) check(set *flag.FlagSet) []error {
 	}
 	for _, ns := range splitNames(f.priceBookNamespaces) {
 		if len(validation.IsDNS1123Label(ns)) > 0 {
-			errs = append(errs, fmt.Errorf("--pricebook-namespaces must be names of namespaces, separated by commas: %q is none", ns))
+			errs = append(errs, fmt.Errorf("--pricebook-namespaces must be comma-separated namespace names: %q is invalid", ns))
 		}
 	}
 	if f.offeringGuard != guardAll && f.offeringGuard != guardReady {
@@ -177,7 +176,7 @@ func (f *flags) check(set *flag.FlagSet) []error {
 	}
 	for _, kind := range splitNames(f.targetKinds) {
 		if !kindPattern.MatchString(kind) {
-			errs = append(errs, fmt.Errorf("--target-kinds must be kinds such as v1/ConfigMap or apps/v1/Deployment, separated by commas: %q is none", kind))
+			errs = append(errs, fmt.Errorf("--target-kinds must be comma-separated kinds such as v1/ConfigMap or apps/v1/Deployment: %q is invalid", kind))
 		}
 	}
 	for _, d := range []struct {
@@ -196,9 +195,8 @@ func (f *flags) check(set *flag.FlagSet) []error {
 	return errs
 }
 
-// splitNames returns the names of a comma-separated list. An empty name is
-// handed on, so that it is refused: a list that names nobody by mistake must not
-// mean everybody.
+// splitNames splits a comma-separated list. It keeps empty items so that validation
+// rejects them: a blank list must not mean "all".
 func splitNames(list string) []string {
 	if list == "" {
 		return nil
@@ -213,20 +211,26 @@ func splitNames(list string) []string {
 func usage(set *flag.FlagSet) {
 	_, _ = fmt.Fprint(set.Output(), `provider-finops bills Kubernetes tenants.
 
-It runs in one of three modes:
-  controller     reconciles FinOpsProviders, PriceBooks, CostJobs, Offerings and Subscriptions
-  cronjob        collects allocations from OpenCost, once (a ResourceCostCollection CostJob runs it)
-  collectionjob  charges Subscriptions, once (a SubscriptionChargeCollection CostJob runs it)
+Usage:
+  provider-finops [--mode MODE] [flags]
+  provider-finops COMMAND [flags] [arguments]
 
-It also answers questions about what was charged, from the database alone:
-  verify         computes every final charge again and reports differences
-  explain        shows where a figure comes from
+Modes:
+  controller     Reconcile FinOpsProviders, PriceBooks, CostJobs, Offerings and
+                 Subscriptions. This is the default.
+  cronjob        Collect allocations from OpenCost into PostgreSQL, then exit.
+                 Does not charge. Run by a ResourceCostCollection CostJob.
+  collectionjob  Charge Subscriptions for fees and collected usage, then exit.
+                 Does not query OpenCost. Run by a SubscriptionChargeCollection CostJob.
 
-And it helps to install it:
-  certificate    makes a certificate for the webhooks
-  migrate        upgrades the database schema and exits
+Commands (no cluster access needed):
+  verify         Recompute final charges and report differences and gaps
+  explain        Show how a charge was computed
+  certificate    Generate a self-signed webhook certificate
+  migrate        Upgrade the database schema
 
-What a mode needs from its environment is listed in docs/reference/configuration.md.
+Run "provider-finops COMMAND --help" for details of a command.
+Environment variables are listed in docs/reference/configuration.md.
 
 Flags:
 `)

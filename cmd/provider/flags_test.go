@@ -13,7 +13,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/offer"
 )
 
-// TestPriceFlags reads the flags of the price books.
 func TestPriceFlags(t *testing.T) {
 	type want struct {
 		Namespaces []string
@@ -26,25 +25,25 @@ func TestPriceFlags(t *testing.T) {
 		want   want
 	}{
 		"Defaults": {
-			reason: "All namespaces take part, and nobody wishes restarts to be rarer.",
+			reason: "By default all namespaces are eligible and no restart interval is set.",
 		},
 		"Set": {
-			reason: "Blanks around a name are no part of it.",
+			reason: "Spaces around names are trimmed.",
 			args:   []string{"--pricebook-namespaces=finops-operator-system, prices", "--opencost-restart-min-interval=5m"},
 			want:   want{Namespaces: []string{"finops-operator-system", "prices"}, Interval: 5 * time.Minute},
 		},
 		"EmptyName": {
-			reason: "A list that names nobody must not admit everybody.",
+			reason: "A blank list must not select all namespaces.",
 			args:   []string{"--pricebook-namespaces= "},
-			want:   want{Wrong: `--pricebook-namespaces must be names of namespaces, separated by commas: "" is none`},
+			want:   want{Wrong: `--pricebook-namespaces must be comma-separated namespace names: "" is invalid`},
 		},
 		"NoName": {
-			reason: "A pattern is no name; it would admit nobody without a word.",
+			reason: "A glob would silently match no namespace.",
 			args:   []string{"--pricebook-namespaces=finops-*"},
-			want:   want{Wrong: `--pricebook-namespaces must be names of namespaces, separated by commas: "finops-*" is none`},
+			want:   want{Wrong: `--pricebook-namespaces must be comma-separated namespace names: "finops-*" is invalid`},
 		},
 		"Negative": {
-			reason: "A typing error is not taken for the default.",
+			reason: "An invalid value does not fall back to the default.",
 			args:   []string{"--opencost-restart-min-interval=-5m"},
 			want:   want{Wrong: "--opencost-restart-min-interval must not be negative, but is -5m0s"},
 		},
@@ -64,7 +63,6 @@ func TestPriceFlags(t *testing.T) {
 	}
 }
 
-// TestChoiceFlags reads the flags that depart from the documented behaviour.
 func TestChoiceFlags(t *testing.T) {
 	type want struct {
 		Guard   offer.Guard
@@ -77,26 +75,26 @@ func TestChoiceFlags(t *testing.T) {
 		args   []string
 		want   want
 	}{
-		"Defaults": {reason: "Nothing departs by itself."},
+		"Defaults": {reason: "Optional behaviour is off by default."},
 		"Set": {
-			reason: "Kinds of the core have no group.",
+			reason: "Core kinds have no API group.",
 			args:   []string{"--offering-guard=ready", "--target-kinds=v1/ConfigMap, apps/v1/Deployment", "--builtin-release-after=24h"},
 			want:   want{Guard: offer.GuardReady, Kinds: []string{"v1/ConfigMap", "apps/v1/Deployment"}, Release: 24 * time.Hour},
 		},
 		"NoGuard": {
-			reason: "A typing error is not taken for the default.",
+			reason: "An invalid value does not fall back to the default.",
 			args:   []string{"--offering-guard=none"},
 			want:   want{Wrong: `--offering-guard must be all or ready, not "none"`},
 		},
 		"NegativeRelease": {
-			reason: "It is not taken for at once, nor for never.",
+			reason: "A negative duration is rejected.",
 			args:   []string{"--builtin-release-after=-1h"},
 			want:   want{Wrong: "--builtin-release-after must not be negative, but is -1h0m0s"},
 		},
 		"NoKind": {
-			reason: "A kind without a version would permit nothing, without a word.",
+			reason: "A kind without a version would silently match no target.",
 			args:   []string{"--target-kinds=ConfigMap"},
-			want:   want{Wrong: `--target-kinds must be kinds such as v1/ConfigMap or apps/v1/Deployment, separated by commas: "ConfigMap" is none`},
+			want:   want{Wrong: `--target-kinds must be comma-separated kinds such as v1/ConfigMap or apps/v1/Deployment: "ConfigMap" is invalid`},
 		},
 	}
 	for name, tc := range cases {
@@ -114,16 +112,15 @@ func TestChoiceFlags(t *testing.T) {
 	}
 }
 
-// TestErrorIsALine logs an error as a mode does.
 func TestErrorIsALine(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		args   []string
 		traced bool
 	}{
-		"Default": {"Where in the program it was reported tells a user nothing.", nil, false},
-		"Asked":   {"A developer asks for it.", []string{"--zap-stacktrace-level=error"}, true},
-		"Devel":   {"The mode of developers has it.", []string{"--zap-devel", "--zap-encoder=json"}, true},
+		"Default":   {"Stack traces are off by default.", nil, false},
+		"Requested": {"The flag enables stack traces.", []string{"--zap-stacktrace-level=error"}, true},
+		"Devel":     {"Development mode enables stack traces.", []string{"--zap-devel", "--zap-encoder=json"}, true},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -133,7 +130,7 @@ func TestErrorIsALine(t *testing.T) {
 			}
 			var out bytes.Buffer
 			f.zap.DestWriter = &out
-			newLogger(f).Error(errors.New("no such thing"), "cannot settle a Subscription") //nolint:err113 // Any will do.
+			newLogger(f).Error(errors.New("no such thing"), "cannot settle a Subscription") //nolint:err113 // The error is only logged.
 			if traced := strings.Contains(out.String(), "TestErrorIsALine"); traced != tc.traced || strings.Count(out.String(), "\n") != 1 {
 				t.Errorf("%s Got:\n%s", tc.reason, &out)
 			}

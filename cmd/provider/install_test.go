@@ -15,10 +15,10 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// The plain manifests, seen from here.
+// install is the directory of the install manifests.
 const install = "../../cluster/install"
 
-// manager is the controller's container of the plain manifests.
+// manager returns the pod spec and container of the controller Deployment.
 func manager(t *testing.T) (corev1.PodSpec, corev1.Container) {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join(install, "controller", "20-deployment.yaml"))
@@ -36,8 +36,8 @@ func manager(t *testing.T) (corev1.PodSpec, corev1.Container) {
 	return pod, pod.Containers[0]
 }
 
-// TestInstalledFlags gives the binary what the manifests give it: flags that it
-// knows, with values it takes, and ports that the probes and Services mean.
+// TestInstalledFlags checks that the Deployment's arguments parse and match its ports
+// and volumes.
 func TestInstalledFlags(t *testing.T) {
 	pod, c := manager(t)
 	f, err := parse(c.Args, io.Discard)
@@ -64,8 +64,8 @@ func TestInstalledFlags(t *testing.T) {
 	}
 }
 
-// TestInstalledVariables gives the binary the variables of the manifests, and
-// finds each of them explained.
+// TestInstalledVariables checks that the Deployment's variables are valid and
+// documented.
 func TestInstalledVariables(t *testing.T) {
 	_, c := manager(t)
 	page, err := os.ReadFile("../../docs/reference/configuration.md")
@@ -79,22 +79,22 @@ func TestInstalledVariables(t *testing.T) {
 			t.Errorf("%s comes from key %s of its Secret", v.Name, v.ValueFrom.SecretKeyRef.Key)
 		}
 		if !strings.Contains(string(page), "`"+v.Name+"`") {
-			t.Errorf("%s is not explained", v.Name)
+			t.Errorf("%s is not documented", v.Name)
 		}
 	}
-	values["POSTGRES_CONNECTION_STRING"] = "postgres://finops@db/finops" // The two that come from Secrets.
+	values["POSTGRES_CONNECTION_STRING"] = "postgres://finops@db/finops" // These two come from Secrets.
 	values["OPENCOST_CONNECTION_STRING"] = "http://opencost.opencost:9003"
 	env, err := readEnvironment(func(name string) string { return values[name] })
 	if err != nil {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(c.Image, env.operatorImage); diff != "" {
-		t.Errorf("image of the collectors: -controller's, +theirs:\n%s", diff)
+		t.Errorf("collector image: -want, +got:\n%s", diff)
 	}
 }
 
-// TestInstalledWhole shows that kustomize and "kubectl apply -f" are given the
-// same files, and definitions are not forgotten.
+// TestInstalledWhole checks that kustomize and "kubectl apply -f" install the same
+// files, including all CRDs.
 func TestInstalledWhole(t *testing.T) {
 	for _, dir := range []string{install + "/access", install + "/controller", "../../package"} {
 		text, err := os.ReadFile(filepath.Join(dir, "Kustomization"))

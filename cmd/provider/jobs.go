@@ -21,16 +21,14 @@ import (
 	"github.com/provider-finops/provider-finops/internal/legacyref"
 )
 
-// Where a job's garbage collector starts to work harder, unless GOMEMLIMIT says
-// otherwise. The jobs stream, so what lies above it is garbage. The text of the
-// program comes on top: of its 50 MiB a job uses some 25.
+// Default GOMEMLIMIT of each job, in bytes. The jobs stream their data, so the live
+// heap stays below it. The mapped binary is not counted.
 const (
 	allocationMemory = 34 << 20
 	chargeMemory     = 28 << 20
 
-	// jobGCPercent is how much garbage a job may pile up on what it holds. It
-	// holds little, so collecting often costs a few percent of its time and saves
-	// some 7 MiB of 64.
+	// jobGCPercent is the default GOGC. With a small live heap, frequent collection costs
+	// a few percent of run time and saves about 7 MiB.
 	jobGCPercent = 30
 )
 
@@ -112,7 +110,7 @@ func runCharge(ctx context.Context, f *flags, getenv func(string) string) error 
 	return errors.Join(err, retention.Run(ctx, keep, settled, businessClock(f.clockOffset), log, pool))
 }
 
-// jobClient reads from the API server itself: a job lives for one run.
+// jobClient tunes the garbage collector for a job and returns an uncached client.
 func jobClient(f *flags, getenv func(string) string, log logr.Logger, memory int64) (client.Client, error) {
 	if getenv("GOMEMLIMIT") == "" {
 		debug.SetMemoryLimit(memory)
@@ -123,11 +121,10 @@ func jobClient(f *flags, getenv func(string) string, log logr.Logger, memory int
 	if err := giveBackText(); err != nil {
 		log.V(1).Info("the text of the program stays in memory", "error", err.Error())
 	}
-	// Of Kubernetes' own kinds a job writes events; all of them would cost some
-	// megabytes.
+	// Jobs need only core Events. The full client-go scheme costs several MiB.
 	scheme := runtime.NewScheme()
 	if err := errors.Join(corev1.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)); err != nil {
-		return nil, fmt.Errorf("cannot register the API's types: %w", err)
+		return nil, fmt.Errorf("cannot register the API types: %w", err)
 	}
 	cfg, err := newRESTConfig(f.maxReconcileRate)
 	if err != nil {
@@ -135,7 +132,7 @@ func jobClient(f *flags, getenv func(string) string, log logr.Logger, memory int
 	}
 	kube, err := client.New(cfg, client.Options{Scheme: scheme})
 	if err != nil {
-		return nil, fmt.Errorf("cannot set up the client of the API server: %w", err)
+		return nil, fmt.Errorf("cannot create the Kubernetes client: %w", err)
 	}
 	return kube, nil
 }

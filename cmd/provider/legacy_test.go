@@ -7,8 +7,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/finops/costjob"
 )
 
-// TestReadsLegacyReferences is on by the flag, or by the variable that pods are
-// told by, and by nothing less than "true".
 func TestReadsLegacyReferences(t *testing.T) {
 	cases := map[string]struct {
 		reason   string
@@ -16,11 +14,11 @@ func TestReadsLegacyReferences(t *testing.T) {
 		variable string
 		want     bool
 	}{
-		"Default":  {reason: "References are read as they stand."},
-		"Flag":     {reason: "The controller's switch.", args: []string{"--legacy-reference-namespaces"}, want: true},
-		"Variable": {reason: "What the controller hands to the pods.", variable: "true", want: true},
-		"Other":    {reason: "A wish that is not understood changes nothing.", variable: "yes"},
-		"FlagOff":  {reason: "It can be said that it is off.", args: []string{"--legacy-reference-namespaces=false"}},
+		"Default":  {reason: "It is disabled by default."},
+		"Flag":     {reason: "The flag enables it.", args: []string{"--legacy-reference-namespaces"}, want: true},
+		"Variable": {reason: "The variable enables it in collector pods.", variable: "true", want: true},
+		"Other":    {reason: "Only the value true enables it.", variable: "yes"},
+		"FlagOff":  {reason: "The flag accepts false.", args: []string{"--legacy-reference-namespaces=false"}},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {

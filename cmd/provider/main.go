@@ -1,6 +1,6 @@
-// Command provider is the one binary of provider-finops: the controllers of all
-// kinds, or one run of a collector. It turns flags and environment into
-// dependencies and starts one mode; it decides nothing.
+// Command provider is the provider-finops binary. It runs the controllers, one
+// collector run or a subcommand. It only wires up dependencies from flags and
+// environment variables.
 package main
 
 import (
@@ -18,9 +18,8 @@ import (
 	jobs "github.com/provider-finops/provider-finops/internal/jobs/environment"
 )
 
-// gracePeriod is how long a process may take to end once it was told to. What
-// waits even then waits for somebody who does not answer, and being cut off there
-// is no worse than being killed, which is safe at any moment.
+// gracePeriod limits the shutdown after SIGINT or SIGTERM, in case a server is
+// unresponsive. Exiting at any point is safe.
 const gracePeriod = 9 * time.Second
 
 func main() {
@@ -41,14 +40,14 @@ func trimEnvironment() {
 	}
 }
 
-// forceExit ends the process, whatever it waits for.
+// forceExit exits without waiting for pending requests.
 func forceExit() {
-	_, _ = fmt.Fprintf(os.Stderr, "provider-finops: cannot end within %s of being told to: somebody does not answer; what was not committed is undone, and the next run does it\n", gracePeriod)
+	_, _ = fmt.Fprintf(os.Stderr, "provider-finops: graceful shutdown timed out after %s; uncommitted work is rolled back and retried by the next run\n", gracePeriod)
 	os.Exit(1)
 }
 
-// run returns the exit code: 0 for success, 1 for a mode that failed, 2 for
-// flags or variables it cannot start with.
+// run returns the exit code: 0 for success, 1 for failure, 2 for invalid flags or
+// environment variables.
 func run(ctx context.Context, args []string, getenv func(string) string, stdout, stderr io.Writer) int {
 	getenv = jobs.Trimmed(getenv)
 	if len(args) > 0 && commands[args[0]] != nil {
@@ -85,7 +84,7 @@ func run(ctx context.Context, args []string, getenv func(string) string, stdout,
 	return 0
 }
 
-// A settingError is a variable that a mode cannot start with.
+// A settingError is an invalid configuration. It results in exit code 2.
 type settingError struct{ err error }
 
 func (e *settingError) Error() string { return e.err.Error() }

@@ -15,11 +15,11 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/mirror"
 )
 
-// newMirror connects the controllers to the database, or to none if that was
-// asked for, and watches what is in it.
+// newMirror adds the database connection, watcher and mirror to the manager. It
+// returns nil for both results with --skipDBConnection.
 func newMirror(ctx context.Context, mgr ctrl.Manager, f *flags, env environment, db postgres.Config, now clock.PassiveClock) (*mirror.Mirror, *database.Watcher, error) {
 	if f.skipDBConnection {
-		return nil, nil, nil // A nil mirror is one that stores nothing, and a nil watcher tells nothing.
+		return nil, nil, nil // A nil Mirror and a nil Watcher are no-ops.
 	}
 	log := mgr.GetLogger().WithName("database")
 	db.OnMigrated = func(from, to uint) { log.Info("upgraded the schema", "from", from, "to", to) }

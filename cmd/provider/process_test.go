@@ -27,24 +27,24 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// pinned is the hour that processes of the product work on here, and soonAfter
-// when they do.
+// pinned is the scheduled hour of test runs, and soonAfter is their start time.
 const (
 	pinned    = "2026-04-01T12:00:00Z"
 	soonAfter = "2026-04-01T12:00:30Z"
 )
 
-// A fixture is all that the product as a process has around it.
+// A fixture is the API server, database and fake OpenCost for a provider process.
 type fixture struct {
 	client.Client
 
 	t        *testing.T
 	db       pgtest.DB
-	dsn      string // The database's, unless processes are given another one.
-	opencost string // Its URL.
+	dsn      string // Passed to processes; defaults to db.DSN.
+	opencost string // Base URL.
 }
 
-// newFixture has an OpenCost that says of every hour that one thing ran for all of it.
+// newFixture starts a fake OpenCost that returns one full-hour allocation for any
+// hour.
 func newFixture(t *testing.T) *fixture {
 	t.Helper()
 	db := pgtest.Database(t)
@@ -53,7 +53,7 @@ func newFixture(t *testing.T) *fixture {
 	return &fixture{Client: apitest.Client(t), t: t, db: db, dsn: db.DSN, opencost: opencost.URL}
 }
 
-// run runs a part of the test, to which everything belongs that is made in it.
+// run runs a subtest, which owns the resources created during it.
 func (g *fixture) run(name string, part func(t *testing.T)) {
 	outer := g.t
 	defer func() { g.t = outer }()
@@ -69,7 +69,7 @@ func serveOneAllocation(w http.ResponseWriter, r *http.Request) {
 		`"window":{"start":%[1]q,"end":%[2]q},"start":%[1]q,"end":%[2]q,"minutes":60,"cpuCoreUsageAverage":0.25}}]}`, from, to)
 }
 
-// costJob creates one, whose runs are recorded on it.
+// costJob creates a CostJob in a new namespace.
 func (g *fixture) costJob() *v1alpha1.CostJob {
 	g.t.Helper()
 	j := &v1alpha1.CostJob{ObjectMeta: metav1.ObjectMeta{Namespace: apitest.Namespace(g.t, g), Name: "hourly"}}
@@ -86,8 +86,8 @@ func (g *fixture) create(objects ...client.Object) {
 	}
 }
 
-// subscribe creates a Subscription that is gone with the test: charge runs look at
-// everybody.
+// subscribe creates a Subscription and deletes it on cleanup, because charge runs list
+// all namespaces.
 func (g *fixture) subscribe(s *v1alpha1.Subscription) {
 	g.t.Helper()
 	g.create(s)
@@ -102,7 +102,7 @@ func (g *fixture) subscribe(s *v1alpha1.Subscription) {
 	})
 }
 
-// records are those of a CostJob, the newest first, in words.
+// records returns the status and error of each execution record, newest first.
 func (g *fixture) records(j *v1alpha1.CostJob) []string {
 	g.t.Helper()
 	if err := g.Get(g.t.Context(), client.ObjectKeyFromObject(j), j); err != nil {
@@ -115,7 +115,7 @@ func (g *fixture) records(j *v1alpha1.CostJob) []string {
 	return words
 }
 
-// lines is a query of one text column.
+// lines runs a query that returns one text column.
 func (g *fixture) lines(sql string, args ...any) []string {
 	g.t.Helper()
 	rows, err := g.db.Pool.Query(g.t.Context(), sql, args...)
@@ -129,12 +129,12 @@ func (g *fixture) lines(sql string, args ...any) []string {
 	return lines
 }
 
-// invariantConfig is what the invariants look at: the rows of one cluster id.
+// invariantConfig selects the rows of one cluster ID for invariants.Check.
 func (g *fixture) invariantConfig(cluster string) invariants.World {
 	return invariants.World{API: g, DB: g.db.Pool, Cluster: cluster, Aggregation: collection.DefaultAggregation}
 }
 
-// environment is what a process finds its way with, through the wires of a tap.
+// environment returns variables that route database and API server traffic through p.
 func (g *fixture) environment(p *faultProxy, cluster string, j *v1alpha1.CostJob) []string {
 	g.t.Helper()
 	dsn, err := url.Parse(g.dsn)
@@ -170,7 +170,7 @@ func (g *fixture) environment(p *faultProxy, cluster string, j *v1alpha1.CostJob
 	return env
 }
 
-// clockOffsetFlag is the flag by which a process thinks that it is some moment now.
+// clockOffsetFlag returns the flag that sets a process's clock to an RFC 3339 time.
 func clockOffsetFlag(t *testing.T, to string) string {
 	t.Helper()
 	moment, err := time.Parse(time.RFC3339, to)
@@ -180,7 +180,7 @@ func clockOffsetFlag(t *testing.T, to string) string {
 	return "--clock-offset=" + time.Until(moment).Round(time.Second).String()
 }
 
-// A process is the product as one.
+// A process is a provider subprocess and its combined output.
 type process struct {
 	*exec.Cmd
 
@@ -196,24 +196,24 @@ func launch(t *testing.T, env []string, args ...string) *process {
 	if err := p.Start(); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = p.Process.Kill() }) // It has ended, as a rule.
+	t.Cleanup(func() { _ = p.Process.Kill() }) // It has usually exited already.
 	return p
 }
 
-// recordFailed reports whether a run says that it could not write its record: one that
-// was told to stop has some seconds for that, which a busy machine may not give it.
+// recordFailed reports whether the run could not write its execution record. After
+// SIGTERM it has only a few seconds, which a loaded machine may exceed.
 func (p *process) recordFailed() bool {
 	return strings.Contains(p.output.String(), "cannot record the run")
 }
 
-// exitCode waits for its exit code. It is given up after some minutes.
+// exitCode waits up to five minutes for the process to exit.
 func (p *process) exitCode() int {
 	p.t.Helper()
 	late := time.AfterFunc(5*time.Minute, func() {
-		p.t.Error("it does not end")
-		_ = p.Process.Signal(syscall.SIGQUIT) // It says where it is.
+		p.t.Error("timed out waiting for the process to exit")
+		_ = p.Process.Signal(syscall.SIGQUIT) // Dump the goroutines.
 	})
 	defer late.Stop()
-	_ = p.Wait() // The code says it all.
+	_ = p.Wait() // The caller checks the exit code.
 	return p.ProcessState.ExitCode()
 }

@@ -8,9 +8,7 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// TestReconcileRate has the limiter of the controllers asked by more and more
-// objects, all at once. At one a second it soon tells somebody to wait, and at
-// the default, which is for families of ten thousand, nobody of as many.
+// TestReconcileRate sends a burst of 10,000 reconciles through the shared limiter.
 func TestReconcileRate(t *testing.T) {
 	const objects = 10_000
 	cases := map[string]struct {
@@ -19,10 +17,10 @@ func TestReconcileRate(t *testing.T) {
 		want   bool
 	}{
 		"Default": {
-			reason: "The default lets a large family through as fast as the server takes it.",
+			reason: "The default does not throttle a large family.",
 		},
 		"One": {
-			reason: "What the flag says is what all controllers are held to.",
+			reason: "The flag limits all controllers.",
 			args:   []string{"--max-reconcile-rate=1"},
 			want:   true,
 		},
@@ -39,7 +37,7 @@ func TestReconcileRate(t *testing.T) {
 				waits = waits || limiter.When("subscription/red/blue") > 0
 			}
 			if waits != tc.want {
-				t.Errorf("%s: somebody waits: want %t, got %t", tc.reason, tc.want, waits)
+				t.Errorf("%s: throttled: want %t, got %t", tc.reason, tc.want, waits)
 			}
 		})
 	}

@@ -17,7 +17,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// throttle leaves a process a tenth of a CPU, until it ends.
+// throttle suspends a process for 90% of the time until it exits.
 func throttle(t *testing.T, p *process) {
 	t.Helper()
 	turns, over := time.NewTicker(10*time.Millisecond), make(chan struct{})
@@ -29,7 +29,7 @@ func throttle(t *testing.T, p *process) {
 				turn = syscall.SIGCONT
 			}
 			if p.Process.Signal(turn) != nil {
-				return // It has ended.
+				return // The process exited.
 			}
 			select {
 			case <-turns.C:
@@ -40,10 +40,9 @@ func throttle(t *testing.T, p *process) {
 	}()
 }
 
-// TestScarce gives the controller and both collectors, all at once, 64 MiB and a
-// tenth of a CPU each, and a server that has 20 connections for all of them, of
-// which it keeps three for itself, with work_mem at 1 MB (F20). They take longer,
-// and that is all.
+// TestScarce runs the controller and both collectors concurrently, each with
+// GOMEMLIMIT=64MiB and 10% of the CPU time. They share 17 connections (20 minus 3
+// reserved) with work_mem at 1 MB, and must still produce correct results.
 func TestScarce(t *testing.T) {
 	g := newFixture(t)
 	dsn, alterRole := pgtest.Role(t, g.db)
@@ -69,10 +68,10 @@ func TestScarce(t *testing.T) {
 	measurements := scarce("scarce", allocations, "--mode="+modeAllocation, clockOffsetFlag(t, soonAfter))
 	for what, p := range map[string]*process{"charge": charges, "allocation": measurements} {
 		if code := p.exitCode(); code != 0 {
-			t.Errorf("the %s run ends with %d:\n%s", what, code, &p.output)
+			t.Errorf("%s run: exit code %d, want 0:\n%s", what, code, &p.output)
 		}
 	}
-	apitest.Eventually(t, "the activation of everybody", func(ctx context.Context) error {
+	apitest.Eventually(t, "activation of all Subscriptions", func(ctx context.Context) error {
 		var list v1alpha1.SubscriptionList
 		if err := g.List(ctx, &list, client.InNamespace(j.Namespace)); err != nil {
 			return err
@@ -86,13 +85,13 @@ func TestScarce(t *testing.T) {
 	})
 	again := scarce("scarce", j, "--mode="+modeCharge, clockOffsetFlag(t, "2026-04-01T13:00:30Z"))
 	if code := again.exitCode(); code != 0 {
-		t.Errorf("the charge run of all ends with %d:\n%s", code, &again.output)
+		t.Errorf("second charge run: exit code %d, want 0:\n%s", code, &again.output)
 	}
 	if err := controller.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
-	if code := controller.exitCode(); code != 0 && code != 1 { // With so little it may not part from everybody in the time that it has.
-		t.Errorf("the controller ends with %d:\n%s", code, &controller.output)
+	if code := controller.exitCode(); code != 0 && code != 1 { // A throttled shutdown may time out.
+		t.Errorf("controller: exit code %d, want 0 or 1:\n%s", code, &controller.output)
 	}
 
 	got := g.lines(`SELECT (SELECT count(DISTINCT subscription_uid) FROM subscription_charges) || ' charged, ' || (SELECT count(*) FROM provider_allocations) || ' measured'`)

@@ -20,23 +20,21 @@ import (
 	"github.com/provider-finops/provider-finops/internal/legacyref"
 )
 
-// settleWait is how long the controller waits for the database, and for a run that
-// is under way, before it tries again later.
+// settleWait limits the wait for the database and the charge lock before a retry.
 const settleWait = 30 * time.Second
 
-// settler settles single Subscriptions with the means of the charge run.
+// settler runs the charge job inside the controller, for individual Subscriptions.
 type settler struct {
 	settings chargerun.Settings
 	deps     chargerun.Dependencies
 }
 
-// newSettler returns what --builtin-release-after settles with, nil if it is not
-// asked for, or if there is no database to settle anything in. It is told what the
-// controller tells the pods of the collectors, and it reads from the API server
-// itself, as they do.
+// newSettler returns the Settler for --builtin-release-after, or nil if that flag or
+// the database is disabled. It uses the settings of a collector pod and an uncached
+// client.
 func newSettler(mgr ctrl.Manager, f *flags, getenv func(string) string, db postgres.Config, now clock.PassiveClock, log logr.Logger) (subscription.Settler, error) {
 	if f.builtinReleaseAfter == 0 || f.skipDBConnection {
-		return nil, nil //nolint:nilnil // Nothing is settled then.
+		return nil, nil //nolint:nilnil // A nil Settler disables the feature.
 	}
 	settings, err := chargerun.FromEnvironment(podEnvironment(getenv))
 	if err != nil {
@@ -55,8 +53,7 @@ func newSettler(mgr ctrl.Manager, f *flags, getenv func(string) string, db postg
 	return &settler{settings, chargerun.Dependencies{Client: kube, Clock: now, Log: log.WithName("settle")}}, nil
 }
 
-// podEnvironment is what the pods of a collector would find of the controller's
-// environment.
+// podEnvironment restricts getenv to the variables that collector pods receive.
 func podEnvironment(getenv func(string) string) func(string) string {
 	database := []string{"POSTGRES_CONNECTION_STRING", "FINOPS_DB_SCHEMA", "FINOPS_MIGRATION_DIR", "CLUSTER_ID"}
 	return func(name string) string {
@@ -70,7 +67,7 @@ func podEnvironment(getenv func(string) string) func(string) string {
 	}
 }
 
-// Settle settles a Subscription and lets it go.
+// Settle writes the final charges of a Subscription and removes its finalizer.
 func (s *settler) Settle(ctx context.Context, key types.NamespacedName, uid types.UID) (finops.Hold, error) {
 	return chargerun.Release(ctx, s.settings, s.deps, chargerun.One{Key: key, UID: uid})
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/jobs/chargerun"
 )
 
-// TestPodEnvironment shows that the controller settles by what it tells the pods of
-// the collectors, and by nothing else that is said to itself.
+// TestPodEnvironment checks that the settler ignores variables that are not passed to
+// collector pods.
 func TestPodEnvironment(t *testing.T) {
 	given := map[string]string{
 		"POSTGRES_CONNECTION_STRING": "postgres://finops@db/finops", "FINOPS_DB_SCHEMA": "finops", "CLUSTER_ID": "blue",

@@ -19,15 +19,11 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/invariants"
 )
 
-// every is at which of the things that a process says it is stopped: at each
-// thirtieth, unless more are asked for.
-var every = flag.Int("every", 30, "stop a process at each so-many-th thing it says")
+var every = flag.Int("every", 30, "send SIGTERM at every n-th request of a process")
 
-// TestStoppedAtAnyTime sends SIGTERM to a process of the product at one moment
-// after the other, while its database and its API server go on, and while both
-// have just fallen silent (F21). It ends by itself, has left nothing half done,
-// and says that it was interrupted if anybody listens; the next run leaves what
-// an undisturbed one leaves.
+// TestStoppedAtAnyTime sends SIGTERM at successive points of a run, with responsive
+// and with unresponsive servers. The process must exit and record the interruption if
+// it can. The next run must produce the result of an uninterrupted one.
 func TestStoppedAtAnyTime(t *testing.T) {
 	g := newFixture(t)
 	kinds := map[string]struct {
@@ -42,18 +38,18 @@ func TestStoppedAtAnyTime(t *testing.T) {
 		g.run(name, func(t *testing.T) {
 			args := []string{"--mode=" + kind.mode, clockOffsetFlag(t, soonAfter)}
 			j, whole := kind.setup(), &faultProxy{}
-			if p := launch(t, g.environment(whole, name+"-undisturbed", j), args...); p.exitCode() != 0 {
-				t.Fatalf("an undisturbed run fails:\n%s", &p.output)
+			if p := launch(t, g.environment(whole, name+"-baseline", j), args...); p.exitCode() != 0 {
+				t.Fatalf("baseline run failed:\n%s", &p.output)
 			}
-			want := kind.outcome(name+"-undisturbed", j)
+			want := kind.outcome(name+"-baseline", j)
 			if len(want) == 0 {
-				t.Fatal("an undisturbed run does nothing")
+				t.Fatal("baseline run stored nothing")
 			}
 			interruptions := map[bool]int{}
 			for _, silent := range []bool{false, true} {
 				step := *every
 				if silent {
-					step *= 3 // It takes some seconds to part from who does not answer.
+					step *= 3 // Each shutdown waits several seconds for a timeout.
 				}
 				for n := 1 + step/3; n <= whole.total(); n += step {
 					g.run(fmt.Sprintf("At%dOf%dSilent%t", n, whole.total(), silent), func(t *testing.T) {
@@ -64,10 +60,10 @@ func TestStoppedAtAnyTime(t *testing.T) {
 						}
 						p := launch(t, g.environment(&faultProxy{}, cluster, j), args...)
 						if code := p.exitCode(); code != 0 {
-							t.Errorf("the next run ends with %d:\n%s", code, &p.output)
+							t.Errorf("next run: exit code %d, want 0:\n%s", code, &p.output)
 						}
 						if diff := cmp.Diff(want, kind.outcome(cluster, j)); diff != "" {
-							t.Errorf("-undisturbed, +stopped and run again:\n%s", diff)
+							t.Errorf("-baseline, +after retry:\n%s", diff)
 						}
 						w := g.invariantConfig(cluster)
 						w.Records = map[types.NamespacedName]int{client.ObjectKeyFromObject(j): records + 1}
@@ -76,7 +72,7 @@ func TestStoppedAtAnyTime(t *testing.T) {
 				}
 			}
 			if interruptions[false] == 0 {
-				t.Error("somebody listened all the time, and was never told that a run was interrupted")
+				t.Error("no run recorded an interruption although the API server was available")
 			}
 		})
 	}
@@ -87,7 +83,7 @@ func TestStoppedAtAnyTime(t *testing.T) {
 				g.run(fmt.Sprintf("At%dSilent%t", n, silent), func(t *testing.T) {
 					p, proxy := launchStopped(t, func(p *faultProxy) []string { return g.environment(p, t.Name(), nil) }, n, silent, "--leader-elect", "--health-probe-bind-address=0")
 					if code := p.exitCode(); code != 0 && code != 1 || !proxy.injected() {
-						t.Errorf("it ends with %d, told to: %t:\n%s", code, proxy.injected(), &p.output)
+						t.Errorf("exit code %d, SIGTERM sent: %t:\n%s", code, proxy.injected(), &p.output)
 					}
 				})
 			}
@@ -95,15 +91,15 @@ func TestStoppedAtAnyTime(t *testing.T) {
 	})
 }
 
-// launchStopped starts a process that is told to stop when it says the n-th thing.
+// launchStopped starts a process and sends it SIGTERM at its n-th request.
 func launchStopped(t *testing.T, environment func(*faultProxy) []string, n int, silent bool, args ...string) (p *process, proxy *faultProxy) {
 	t.Helper()
 	proxy = &faultProxy{at: n, blackhole: silent}
 	started := make(chan *process, 1)
 	proxy.inject = func() {
 		p := <-started
-		if err := p.Process.Signal(syscall.SIGTERM); err != nil && !errors.Is(err, os.ErrProcessDone) { // It was its last word.
-			t.Errorf("cannot tell it to stop: %v", err)
+		if err := p.Process.Signal(syscall.SIGTERM); err != nil && !errors.Is(err, os.ErrProcessDone) { // It may exit after its last request.
+			t.Errorf("cannot send SIGTERM: %v", err)
 		}
 	}
 	p = launch(t, environment(proxy), args...)
@@ -111,14 +107,14 @@ func launchStopped(t *testing.T, environment func(*faultProxy) []string, n int, 
 	return p, proxy
 }
 
-// interruptRun stops a run, looks at how it ends, and returns how many records there
-// are of it, and whether that is one of an interruption.
+// interruptRun terminates a run and checks its exit code. It returns the number of
+// execution records and whether the interruption was recorded.
 func (g *fixture) interruptRun(cluster string, j *v1alpha1.CostJob, n int, silent bool, args []string) (records int, interrupted bool) {
 	g.t.Helper()
 	p, proxy := launchStopped(g.t, func(p *faultProxy) []string { return g.environment(p, cluster, j) }, n, silent, args...)
 	code := p.exitCode()
 	if !proxy.injected() && code != 0 {
-		g.t.Errorf("it ends before it is told to, with %d:\n%s", code, &p.output)
+		g.t.Errorf("exit code %d before SIGTERM:\n%s", code, &p.output)
 	}
 
 	written := g.records(j)
@@ -126,16 +122,16 @@ func (g *fixture) interruptRun(cluster string, j *v1alpha1.CostJob, n int, silen
 	interrupted = code == 1 && strings.HasPrefix(last, "Failed the run was interrupted: ") && len(written) == 1
 	switch {
 	case interrupted:
-	case code == 0 && last == "Success": // It had done everything.
-	case code == 1 && silent && last == "": // Nobody listened,
-	case code == 1 && last == "" && p.recordFailed(): // or not soon enough.
+	case code == 0 && last == "Success": // The run had already finished.
+	case code == 1 && silent && last == "": // The API server was unresponsive.
+	case code == 1 && last == "" && p.recordFailed(): // Writing the record timed out.
 	default:
-		g.t.Errorf("it ends with %d, and its records say %q:\n%s", code, last, &p.output)
+		g.t.Errorf("unexpected exit code %d with records %q:\n%s", code, last, &p.output)
 	}
 	return len(written), interrupted
 }
 
-// allocationSnapshot is what an allocation run leaves behind.
+// allocationSnapshot returns the stored allocations and ledger entries.
 func (g *fixture) allocationSnapshot(cluster string, _ *v1alpha1.CostJob) []string {
 	g.t.Helper()
 	return append(
@@ -143,7 +139,7 @@ func (g *fixture) allocationSnapshot(cluster string, _ *v1alpha1.CostJob) []stri
 		g.lines(`SELECT concat_ws(' ', hour, state, row_count) FROM allocation_hours WHERE cluster_id = $1 ORDER BY hour`, cluster)...)
 }
 
-// chargeSnapshot is what a charge run leaves behind.
+// chargeSnapshot returns the stored charges and the status.costs of each Subscription.
 func (g *fixture) chargeSnapshot(cluster string, j *v1alpha1.CostJob) []string {
 	g.t.Helper()
 	rows := g.lines(`
@@ -162,7 +158,7 @@ SELECT concat_ws(' ', v.name, c.window_start, c.charge_source, c.amount_micros, 
 	return rows
 }
 
-// setupCharge subscribes two, of whom one has ended and is to be let go.
+// setupCharge creates an active Subscription and a deleted one that awaits release.
 func (g *fixture) setupCharge() *v1alpha1.CostJob {
 	g.t.Helper()
 	j := g.costJob()

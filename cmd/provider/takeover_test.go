@@ -23,13 +23,13 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// A replica is the product as a process of its own, which competes for the lease.
+// A replica is a controller process with leader election enabled.
 type replica struct {
 	cmd  *exec.Cmd
 	done chan error
 }
 
-// replicas run side by side on one API server and one database.
+// replicas manages controllers that share an API server and a database.
 type replicas struct {
 	client.WithWatch
 
@@ -54,15 +54,15 @@ func (r *replicas) start() *replica {
 	p := &replica{cmd: cmd, done: make(chan error, 1)}
 	go func() { p.done <- errors.Join(cmd.Wait(), log.Close()) }()
 	r.t.Cleanup(func() {
-		_ = p.cmd.Process.Kill() // Or it has ended, which is as good.
+		_ = p.cmd.Process.Kill() // It may have exited already.
 		if text, err := os.ReadFile(log.Name()); err == nil && r.t.Failed() {
-			r.t.Logf("process %d said:\n%s", p.cmd.Process.Pid, text)
+			r.t.Logf("output of process %d:\n%s", p.cmd.Process.Pid, text)
 		}
 	})
 	return p
 }
 
-// holder is who holds the lease, empty if nobody does.
+// holder returns the holder identity of the lease, or "" if there is none.
 func (r *replicas) holder(ctx context.Context) (string, error) {
 	lease := &coordinationv1.Lease{}
 	err := r.Get(ctx, client.ObjectKey{Namespace: r.ns, Name: leaseName}, lease)
@@ -72,7 +72,7 @@ func (r *replicas) holder(ctx context.Context) (string, error) {
 	return *lease.Spec.HolderIdentity, nil
 }
 
-// waitForNewLeader waits until somebody else than before holds the lease.
+// waitForNewLeader waits until the lease has a holder other than before.
 func (r *replicas) waitForNewLeader(before string) (holder string) {
 	r.t.Helper()
 	apitest.Eventually(r.t, "another leader", func(ctx context.Context) (err error) {
@@ -91,7 +91,8 @@ func (r *replicas) signal(p *replica, s os.Signal) {
 	}
 }
 
-// createFamily subscribes a root, its only vm, and so many that require one.
+// createFamily creates a root Subscription, one vm, and size disks that require the
+// vm.
 func (r *replicas) createFamily(name string, size int) {
 	r.t.Helper()
 	subscribe := func(name, parent, offering string) {
@@ -113,7 +114,8 @@ func (r *replicas) createFamily(name string, size int) {
 	}
 }
 
-// waitForFamily waits until all Subscriptions but the roots have come to a state.
+// waitForFamily waits until all children in a family satisfy holds. It returns the
+// resourceVersion of every Subscription by name.
 func (r *replicas) waitForFamily(what, prefix string, holds func(*v1alpha1.Subscription) bool) (versions map[string]string) {
 	r.t.Helper()
 	apitest.Eventually(r.t, what, func(ctx context.Context) error {
@@ -134,7 +136,7 @@ func (r *replicas) waitForFamily(what, prefix string, holds func(*v1alpha1.Subsc
 			}
 		}
 		if members == 0 {
-			return errors.New("there is nobody")
+			return errors.New("the family has no children")
 		}
 		return nil
 	})
@@ -147,8 +149,7 @@ func isActive(s *v1alpha1.Subscription) bool {
 
 func isDeactivated(s *v1alpha1.Subscription) bool { return s.Status.DeactivatedAt != nil }
 
-// watchWriteOnceFields watches until the test ends that nothing that is written once is
-// written twice.
+// watchWriteOnceFields fails the test if a write-once status field changes.
 func (r *replicas) watchWriteOnceFields() {
 	w, err := r.Watch(r.t.Context(), &v1alpha1.SubscriptionList{}, client.InNamespace(r.ns), apitest.FromWatchCache())
 	if err != nil {
@@ -175,10 +176,9 @@ func (r *replicas) watchWriteOnceFields() {
 	r.t.Cleanup(func() { w.Stop(); <-done })
 }
 
-// TestTakeover kills the leader in the middle of a cascade, and suspends the next
-// one for longer than its lease. Who stands by takes over within the lease and
-// finishes the work, nothing that is written once is written twice, and whoever
-// wakes up without the lease writes nothing and goes.
+// TestTakeover kills the leader during a deactivation cascade, then suspends the next
+// leader until its lease expires. A standby must finish the work each time, and the
+// resumed process must exit without writing.
 func TestTakeover(t *testing.T) {
 	c := apitest.Client(t)
 	r := &replicas{WithWatch: c, t: t, ns: apitest.Namespace(t, c)}
@@ -210,7 +210,7 @@ func TestTakeover(t *testing.T) {
 	apitest.Eventually(t, "the cascade's beginning", func(ctx context.Context) error {
 		s := &v1alpha1.Subscription{}
 		if err := r.Get(ctx, client.ObjectKey{Namespace: r.ns, Name: "a-vm"}, s); err != nil || !isDeactivated(s) {
-			return errors.Join(err, errors.New("the vm has not ended"))
+			return errors.Join(err, errors.New("the vm is not deactivated"))
 		}
 		return nil
 	})
@@ -239,18 +239,18 @@ func TestTakeover(t *testing.T) {
 	case err := <-second.done:
 		var exit *exec.ExitError
 		if !errors.As(err, &exit) || exit.ExitCode() == 0 {
-			t.Errorf("Who has lost the lease ends, and not as if all were well; got %v", err)
+			t.Errorf("exit after losing the lease = %v, want a non-zero code", err)
 		}
 	case <-time.After(5 * time.Minute):
-		t.Fatal("who has lost the lease goes on")
+		t.Fatal("the process kept running after losing the lease")
 	}
 	after := r.waitForFamily("the same", "b", isDeactivated)
 	if diff := cmp.Diff(before, after); diff != "" {
-		t.Errorf("somebody wrote: -before +after:\n%s", diff)
+		t.Errorf("resourceVersions changed: -before +after:\n%s", diff)
 	}
 	r.signal(third, syscall.SIGTERM)
 	if err := <-third.done; err != nil {
-		t.Errorf("the last one did not end as it was told: %v", err)
+		t.Errorf("exit after SIGTERM = %v, want success", err)
 	}
 	list := &v1alpha1.SubscriptionList{}
 	if err := r.List(t.Context(), list, client.InNamespace(r.ns)); err != nil {

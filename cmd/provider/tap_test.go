@@ -6,11 +6,11 @@ import (
 	"testing"
 )
 
-// A faultProxy lies on the wires of a process, counts what it says, and strikes when it
-// says the n-th thing. It can fall silent then: nothing gets through any more,
-// and no wire is cut.
+// A faultProxy is a TCP proxy that calls inject at the n-th request, counting each
+// read from a client as one. With blackhole set, it then drops all traffic but keeps
+// the connections open.
 type faultProxy struct {
-	at        int // None if it is zero.
+	at        int // The request that triggers inject; zero for none.
 	blackhole bool
 	inject    func()
 
@@ -21,8 +21,7 @@ type faultProxy struct {
 	closed   bool
 }
 
-// listen lays a wire to an address, and returns where it begins. It lies until the
-// test ends.
+// listen proxies to an address until the test ends, and returns the local address.
 func (p *faultProxy) listen(t *testing.T, to string) string {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -34,7 +33,7 @@ func (p *faultProxy) listen(t *testing.T, to string) string {
 		for {
 			client, err := listener.Accept()
 			if err != nil {
-				return // The test is over.
+				return // The listener was closed.
 			}
 			server, err := net.Dial("tcp", to)
 			if err != nil || !p.track(client, server) {
@@ -58,7 +57,7 @@ func (p *faultProxy) listen(t *testing.T, to string) string {
 	return listener.Addr().String()
 }
 
-// track remembers connections, so that they end with the test.
+// track registers connections for cleanup. It returns false if the proxy is closed.
 func (p *faultProxy) track(connections ...net.Conn) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -66,7 +65,7 @@ func (p *faultProxy) track(connections ...net.Conn) bool {
 	return !p.closed
 }
 
-// forward carries what one end says to the other, until either closes.
+// forward copies data in one direction until either side closes.
 func (p *faultProxy) forward(to, from net.Conn, counted bool) {
 	defer func() { _ = to.Close() }()
 	defer func() { _ = from.Close() }()
@@ -85,8 +84,8 @@ func (p *faultProxy) forward(to, from net.Conn, counted bool) {
 	}
 }
 
-// shouldForward counts what the process says, strikes when its time has come, and tells
-// whether it gets through.
+// shouldForward counts a request, injects the fault when due, and reports whether to
+// forward the data.
 func (p *faultProxy) shouldForward(counted bool) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -100,14 +99,14 @@ func (p *faultProxy) shouldForward(counted bool) bool {
 	return !p.stopped || !p.blackhole
 }
 
-// injected is whether it has come to that.
+// injected reports whether inject has been called.
 func (p *faultProxy) injected() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.stopped
 }
 
-// total is how much the process has said.
+// total returns the number of requests so far.
 func (p *faultProxy) total() int {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -7,8 +7,7 @@ import (
 
 const unversioned = "dev"
 
-// version is what the binary was built from: the module's version or, in a
-// build from a working tree that was stamped, the commit.
+// version returns the module version, else the VCS revision, else "dev".
 func version() string {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {

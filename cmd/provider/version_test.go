@@ -18,10 +18,10 @@ func TestVersionOf(t *testing.T) {
 		info   debug.BuildInfo
 		want   string
 	}{
-		"Release":  {reason: "A module that was fetched has a version.", info: debug.BuildInfo{Main: debug.Module{Version: "v1.2.3"}}, want: "v1.2.3"},
-		"Commit":   {reason: "A build that was stamped names its commit.", info: debug.BuildInfo{Main: debug.Module{Version: "(devel)"}, Settings: stamp("9f2c", "false")}, want: "9f2c"},
-		"Modified": {reason: "What is in no commit is said.", info: debug.BuildInfo{Settings: stamp("9f2c", "true")}, want: "9f2c (modified)"},
-		"Nothing":  {reason: "Without a stamp it is somebody's own build.", want: "dev"},
+		"Release":  {reason: "A released module reports its version.", info: debug.BuildInfo{Main: debug.Module{Version: "v1.2.3"}}, want: "v1.2.3"},
+		"Commit":   {reason: "A build with VCS information reports its commit.", info: debug.BuildInfo{Main: debug.Module{Version: "(devel)"}, Settings: stamp("9f2c", "false")}, want: "9f2c"},
+		"Modified": {reason: "Uncommitted changes are marked.", info: debug.BuildInfo{Settings: stamp("9f2c", "true")}, want: "9f2c (modified)"},
+		"Nothing":  {reason: "A build without version information is dev.", want: "dev"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -32,22 +32,22 @@ func TestVersionOf(t *testing.T) {
 	}
 }
 
-// What the command line says: help and version on stdout, one mistake in one
-// line on stderr.
+// TestCommandLine checks that help and version go to stdout and short errors to
+// stderr.
 func TestCommandLine(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		args   []string
 		code   int
-		stdout string // How it begins.
+		stdout string // Expected prefix.
 		stderr string
 	}{
-		"Help":        {reason: "Who asks for help can page through it.", args: []string{"--help"}, stdout: "provider-finops bills Kubernetes tenants."},
+		"Help":        {reason: "Help goes to stdout, so it can be piped.", args: []string{"--help"}, stdout: "provider-finops bills Kubernetes tenants."},
 		"Version":     {reason: "The version is one line.", args: []string{"--version"}, stdout: "provider-finops " + version() + "\n"},
-		"UnknownFlag": {reason: "A mistake is not buried under the help.", args: []string{"--bogus"}, code: 2, stderr: "provider-finops: flag provided but not defined: -bogus\nSee --help.\n"},
-		"BadMode":     {reason: "A value is named with what it may be.", args: []string{"--mode=bogus"}, code: 2, stderr: "provider-finops: --mode must be one of controller, cronjob, collectionjob, not \"bogus\"\nSee --help.\n"},
-		"CommandFlag": {reason: "So it is with the commands.", args: []string{"verify", "--bogus"}, code: 2, stderr: "provider-finops: flag provided but not defined: -bogus\nSee --help.\n"},
-		"CommandHelp": {reason: "Each of them explains itself.", args: []string{"verify", "--help"}, stdout: "provider-finops verify"},
+		"UnknownFlag": {reason: "An error is printed without the usage.", args: []string{"--bogus"}, code: 2, stderr: "provider-finops: flag provided but not defined: -bogus\nSee --help.\n"},
+		"BadMode":     {reason: "The error lists the valid values.", args: []string{"--mode=bogus"}, code: 2, stderr: "provider-finops: --mode must be one of controller, cronjob, collectionjob, not \"bogus\"\nSee --help.\n"},
+		"CommandFlag": {reason: "Subcommands also omit the usage after an error.", args: []string{"verify", "--bogus"}, code: 2, stderr: "provider-finops: flag provided but not defined: -bogus\nSee --help.\n"},
+		"CommandHelp": {reason: "Subcommands have their own help.", args: []string{"verify", "--help"}, stdout: "provider-finops verify"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

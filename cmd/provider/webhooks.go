@@ -11,26 +11,25 @@ import (
 	ctrlwebhook "sigs.k8s.io/controller-runtime/pkg/webhook"
 )
 
-// newWebhookServer returns what serves admission, or nil if that is switched
-// off or has no certificate: an API server asks over TLS only. The files are
-// read again when they change.
+// newWebhookServer returns the admission server, or nil if webhooks are disabled or no
+// certificate is configured. The server reloads the certificate when it changes.
 func newWebhookServer(log logr.Logger, f *flags, env environment) (ctrlwebhook.Server, error) {
 	if !env.webhooks {
-		log.Info("webhooks are switched off by ENABLE_WEBHOOKS=false; remove the ValidatingWebhookConfiguration too, or it refuses what nobody answers for")
-		return nil, nil //nolint:nilnil // A nil server is one that is not wanted.
+		log.Info("webhooks are disabled by ENABLE_WEBHOOKS=false; also remove the ValidatingWebhookConfiguration, or the API server rejects matching requests")
+		return nil, nil //nolint:nilnil // A nil server disables the webhooks.
 	}
 	dir := f.webhookCertPath
 	if dir == "" {
 		dir = env.webhookCertificates
 	}
 	if dir == "" {
-		log.Info("webhooks are not served, because --webhook-cert-path is not set; the controllers hold what they would refuse")
+		log.Info("webhooks are not served because --webhook-cert-path is not set; the controllers block invalid objects instead")
 		return nil, nil //nolint:nilnil // As above.
 	}
 
 	cert, key := filepath.Join(dir, f.webhookCertName), filepath.Join(dir, f.webhookCertKey)
 	if _, err := tls.LoadX509KeyPair(cert, key); err != nil {
-		return nil, &settingError{fmt.Errorf("cannot use the certificate of the webhooks: %w", err)}
+		return nil, &settingError{fmt.Errorf("cannot load the webhook certificate: %w", err)}
 	}
 	host, port, err := splitAddress(f.webhookAddress)
 	if err != nil {
@@ -43,8 +42,7 @@ func newWebhookServer(log logr.Logger, f *flags, env environment) (ctrlwebhook.S
 	}), nil
 }
 
-// withoutHTTP2 is how both servers speak: HTTP/2's rapid resets are not worth
-// it.
+// withoutHTTP2 disables HTTP/2 to rule out Rapid Reset attacks.
 func withoutHTTP2(c *tls.Config) { c.NextProtos = []string{"http/1.1"} }
 
 func splitAddress(address string) (string, int, error) {

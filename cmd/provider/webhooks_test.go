@@ -21,8 +21,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/webhook"
 )
 
-// runMainEnv in its environment makes the test's own program the product's.
-const runMainEnv = "FINOPS_TEST_AS_ITSELF"
+// runMainEnv is the variable that makes the test binary run main instead of the tests.
+const runMainEnv = "FINOPS_TEST_RUN_MAIN"
 
 func TestMain(m *testing.M) {
 	if os.Getenv(runMainEnv) != "" {
@@ -31,10 +31,10 @@ func TestMain(m *testing.M) {
 	os.Exit(apitest.Main(m))
 }
 
-// environmentOf is what every controller needs, and more.
+// environmentOf returns a getenv with the controller's required variables and more.
 func environmentOf(more map[string]string) func(string) string {
 	variables := map[string]string{
-		"POSTGRES_CONNECTION_STRING":    "postgres://nobody@127.0.0.1:1/none",
+		"POSTGRES_CONNECTION_STRING":    "postgres://user@127.0.0.1:1/none",
 		"OPENCOST_CONNECTION_STRING":    "http://127.0.0.1:1",
 		"OPENCOST_DEPLOYMENT_NAME":      "opencost",
 		"OPENCOST_DEPLOYMENT_NAMESPACE": "opencost",
@@ -59,14 +59,14 @@ func TestWebhookServer(t *testing.T) {
 		served bool
 		err    string
 	}{
-		"Certificate":   {reason: "A certificate is all it takes.", args: []string{"--webhook-cert-path=" + good}, served: true},
-		"NoCertificate": {reason: "Without one nobody could ask, so nothing is served, and the controller runs."},
-		"Off":           {reason: "Switched off is off, certificate or not.", args: []string{"--webhook-cert-path=" + good}, enable: "false"},
-		"OffUnread":     {reason: "What is off needs no files.", args: []string{"--webhook-cert-path=" + broken}, enable: "false"},
-		"OnlyFalse":     {reason: "Exactly false switches them off.", args: []string{"--webhook-cert-path=" + good}, enable: "False", served: true},
-		"Missing":       {reason: "A folder that is named has to hold them.", args: []string{"--webhook-cert-path=" + t.TempDir()}, err: "tls.crt: no such file or directory"},
-		"OtherName":     {reason: "The names of the files are settings.", args: []string{"--webhook-cert-path=" + good, "--webhook-cert-key=other.key"}, err: "other.key: no such file or directory"},
-		"Broken":        {reason: "A pair that cannot be read is named at once, not at the first request.", args: []string{"--webhook-cert-path=" + broken}, err: "failed to find any PEM data"},
+		"Certificate":   {reason: "A certificate enables the webhooks.", args: []string{"--webhook-cert-path=" + good}, served: true},
+		"NoCertificate": {reason: "Without a certificate the controller runs without webhooks."},
+		"Off":           {reason: "ENABLE_WEBHOOKS=false takes precedence over a certificate.", args: []string{"--webhook-cert-path=" + good}, enable: "false"},
+		"OffUnread":     {reason: "Disabled webhooks do not load the certificate.", args: []string{"--webhook-cert-path=" + broken}, enable: "false"},
+		"OnlyFalse":     {reason: "Only lowercase false disables the webhooks.", args: []string{"--webhook-cert-path=" + good}, enable: "False", served: true},
+		"Missing":       {reason: "The directory must contain the key pair.", args: []string{"--webhook-cert-path=" + t.TempDir()}, err: "tls.crt: no such file or directory"},
+		"OtherName":     {reason: "The file names are configurable.", args: []string{"--webhook-cert-path=" + good, "--webhook-cert-key=other.key"}, err: "other.key: no such file or directory"},
+		"Broken":        {reason: "An invalid key pair fails at startup.", args: []string{"--webhook-cert-path=" + broken}, err: "failed to find any PEM data"},
 	}
 
 	for name, tc := range cases {
@@ -88,7 +88,7 @@ func TestWebhookServer(t *testing.T) {
 			case tc.err == "" && err != nil:
 				t.Errorf("%s\ngot error %v", tc.reason, err)
 			case tc.err != "" && (!errors.As(err, &setting) || !strings.Contains(err.Error(), tc.err)):
-				t.Errorf("%s\ngot error %v, want a wrong setting: %q", tc.reason, err, tc.err)
+				t.Errorf("%s\ngot error %v, want a settingError with %q", tc.reason, err, tc.err)
 			}
 		})
 	}
@@ -103,8 +103,8 @@ func TestWebhookAddress(t *testing.T) {
 	}
 }
 
-// TestControllerServesWebhooks runs the whole controller, without a database:
-// it is ready when the webhooks can answer, they answer, and it ends when told.
+// TestControllerServesWebhooks runs the controller without a database and checks
+// readiness, an admission request and a clean shutdown.
 func TestControllerServesWebhooks(t *testing.T) {
 	t.Setenv("KUBECONFIG", apitest.Kubeconfig(t, "controller"))
 	probes, webhooks := apitest.NewDoor(t).Address(), apitest.NewDoor(t)
@@ -128,7 +128,7 @@ func TestControllerServesWebhooks(t *testing.T) {
 		text, err := httpRequest(http.DefaultClient, http.MethodGet, "http://"+probes+"/readyz?verbose", "")
 		for _, check := range []string{"[+]webhooks ok", "[+]webhook-caches ok"} {
 			if err == nil && !strings.Contains(text, check) {
-				err = fmt.Errorf("it is ready without %s: %s", check, text)
+				err = fmt.Errorf("readyz lacks %s: %s", check, text)
 			}
 		}
 		return err

@@ -21,12 +21,12 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// update writes what is said now into testdata. The guide shows the same files.
-var update = flag.Bool("update", false, "write testdata anew")
+// The docs quote the golden files, so update both together.
+var update = flag.Bool("update", false, "update the golden files")
 
 const orders = "30000000-0000-4000-8000-000000000001"
 
-// newFixture is a database with the rows of testdata/world.sql.
+// newFixture returns a database loaded with testdata/world.sql.
 func newFixture(t *testing.T) (pgtest.DB, audit.Settings) {
 	t.Helper()
 	db := pgtest.Database(t)
@@ -40,7 +40,7 @@ func newFixture(t *testing.T) (pgtest.DB, audit.Settings) {
 	}
 }
 
-// TestVerify plants a mistake into charges that were right.
+// TestVerify corrupts correct charges and checks the reported differences.
 func TestVerify(t *testing.T) {
 	const unguarded = `ALTER TABLE subscription_charges DISABLE TRIGGER finalized_charge_is_history;`
 	cases := map[string]struct {
@@ -52,7 +52,7 @@ func TestVerify(t *testing.T) {
 		amount  string
 	}{
 		"AsCharged": {
-			reason: "The worked figures of 60.4, 60.7 and 60.9.",
+			reason: "The unmodified fixture has no differences.",
 			rows:   3, amount: "70037438",
 		},
 		"Amount": {
@@ -62,13 +62,13 @@ func TestVerify(t *testing.T) {
 			rows:   3, amount: "70037438",
 		},
 		"Missing": {
-			reason: "The watermark says that the hour is final, so its fee has to be there, too.",
+			reason: "An hour covered by the watermark must have its fee row.",
 			change: unguarded + `DELETE FROM subscription_charges WHERE charge_source = 'subscription' AND amount_micros = 40000000`,
 			want:   []string{"2026-04-01T10:00:00Z subscription: has no final row, should be 40000000 micros"},
 			rows:   2, amount: "70037438",
 		},
 		"LastHours": {
-			reason: "The last hours of everybody are gone, as after a restore. The watermarks say that there were some.",
+			reason: "The watermark reveals that the latest rows are missing, as after a restore.",
 			change: unguarded + `DELETE FROM subscription_charges WHERE window_start = '2026-04-01T10:00:00Z'`,
 			want: []string{
 				"2026-04-01T10:00:00Z subscription: has no final row, should be 40000000 micros",
@@ -77,7 +77,7 @@ func TestVerify(t *testing.T) {
 			rows: 1, amount: "70037438",
 		},
 		"TooMany": {
-			reason: "Nobody sells that meter.",
+			reason: "The Offering does not price this meter.",
 			change: `INSERT INTO subscription_charges (cluster_id, subscription_uid, window_start, window_end, charge_source, amount_micros,
 			          quantity, currency, finalized, offering_version_id, subscription_version_id, created_at, updated_at)
 			        SELECT cluster_id, subscription_uid, window_start, window_end, 'gpuHour', 7, 1, currency, true, offering_version_id,
@@ -87,7 +87,7 @@ func TestVerify(t *testing.T) {
 			rows: 4, amount: "70037438",
 		},
 		"BeyondTheWatermark": {
-			reason: "A final row of usage cannot be written ahead.",
+			reason: "A final usage row cannot be later than the watermark.",
 			change: `INSERT INTO subscription_charges (cluster_id, subscription_uid, window_start, window_end, charge_source, amount_micros,
 			          quantity, currency, finalized, offering_version_id, subscription_version_id, created_at, updated_at)
 			        SELECT cluster_id, subscription_uid, window_start + interval '3 days', window_end + interval '3 days', charge_source, 7, 1,
@@ -96,8 +96,8 @@ func TestVerify(t *testing.T) {
 			want: []string{"2026-04-04T10:00:00Z cpuHour: has a row of 7 micros, should have none"},
 			rows: 4, amount: "70037438",
 		},
-		"Nobodys": {
-			reason: "A row of a uid that was never recorded is named, and does not keep the others from being compared.",
+		"UnrecordedUID": {
+			reason: "A row with an unrecorded UID is reported, and the others are still compared.",
 			change: unguarded + `
 			        INSERT INTO subscription_charges (cluster_id, subscription_uid, window_start, window_end, charge_source, amount_micros,
 			          quantity, currency, finalized, offering_version_id, subscription_version_id, created_at, updated_at)
@@ -111,8 +111,8 @@ func TestVerify(t *testing.T) {
 			},
 			rows: 4, amount: "70037438",
 		},
-		"NobodysAlone": {
-			reason: "Asked for, it is still a mistake and not an unknown uid.",
+		"UnrecordedUIDSelected": {
+			reason: "Selecting an unrecorded UID that has charges reports them as differences.",
 			change: `INSERT INTO subscription_charges (cluster_id, subscription_uid, window_start, window_end, charge_source, amount_micros,
 			          quantity, currency, finalized, offering_version_id, subscription_version_id, created_at, updated_at)
 			        SELECT cluster_id, '2fffffff-0000-4000-8000-000000000001', window_start, window_end, charge_source, 7, 1, currency, true,
@@ -125,7 +125,7 @@ func TestVerify(t *testing.T) {
 			rows: 1, amount: "0",
 		},
 		"Measurement": {
-			reason: "Somebody has changed what was measured, after it was charged.",
+			reason: "An allocation was modified after it was charged.",
 			change: `UPDATE provider_allocations SET cpu_core_usage_avg = 2 WHERE pod = 'orders-1' AND namespace = 'team-a'`,
 			want: []string{
 				"2026-04-01T10:00:00Z cpuHour: amount is 37438, should be 62992",
@@ -138,7 +138,7 @@ func TestVerify(t *testing.T) {
 			rows: 3, amount: "70062992",
 		},
 		"ClosedOut": {
-			reason: "An ended life has its last tick ahead of the watermark.",
+			reason: "The closing tick of a deactivated Subscription may be later than the watermark.",
 			change: `INSERT INTO subscriptions (cluster_id, namespace, name, uid, generation, content_hash, valid_from, activated_at, deactivated_at,
 			          offering_namespace, offering_name, offering_uid, spec)
 			        SELECT cluster_id, namespace, name, uid, 2, 'b', valid_from + interval '2 hours', activated_at, '2026-04-01T11:20:00Z',
@@ -150,14 +150,14 @@ func TestVerify(t *testing.T) {
 			          FROM subscription_charges WHERE amount_micros = 40000000`,
 			rows: 4, amount: "110037438",
 		},
-		"Elsewhere": {
-			reason:  "What is not asked for is not looked at.",
+		"OutsideRange": {
+			reason:  "Rows outside the requested range are ignored.",
 			change:  unguarded + `UPDATE subscription_charges SET amount_micros = 1 WHERE charge_source = 'cpuHour'`,
 			request: audit.Request{To: period(t, "2026-04-01T10").Start},
 			rows:    1, amount: "30000000",
 		},
-		"Nobody": {
-			reason: "Where nothing was charged there is nothing to verify.",
+		"NoCharges": {
+			reason: "A database without charges has no differences.",
 			change: unguarded + `DELETE FROM subscription_charges; DELETE FROM subscription_watermarks`,
 			amount: "0",
 		},
@@ -187,9 +187,8 @@ func TestVerify(t *testing.T) {
 	}
 }
 
-// TestVerifyFarAhead has the last tick of a very long period, which was closed out
-// fifty years ahead: its row is compared, and nobody walks through all the hours
-// between.
+// TestVerifyFarAhead checks that a closing tick fifty years ahead is compared without
+// scanning the hours in between.
 func TestVerifyFarAhead(t *testing.T) {
 	db, settings := newFixture(t)
 	db.Run(t, `
@@ -207,15 +206,15 @@ func TestVerifyFarAhead(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got.Rows != 4 || !strings.Contains(out.String(), "2076-04-01T11:00:00Z subscription: amount is 39999999, should be 40000000") {
-		t.Errorf("The row far ahead is compared, got %+v:\n%s", got, &out)
+		t.Errorf("Verify() = %+v, want a difference in 2076:\n%s", got, &out)
 	}
 	if n := sent.Count(); n == 0 || n > 40 {
 		t.Errorf("Verify sent %d statements for two days with rows", n)
 	}
 }
 
-// usageQueryHook does something once usage is asked for, which is after everything that
-// is read first.
+// usageQueryHook calls do once when Verify stages usage, after it has read the
+// versions and watermarks.
 type usageQueryHook struct {
 	once sync.Once
 	do   func()
@@ -230,9 +229,8 @@ func (m *usageQueryHook) TraceQueryStart(ctx context.Context, _ *pgx.Conn, q pgx
 
 func (*usageQueryHook) TraceQueryEnd(context.Context, *pgx.Conn, pgx.TraceQueryEndData) {}
 
-// TestVerifyDuringARun has a charge run that catches up, for somebody who is
-// behind others and for somebody who is new, while the final rows are compared.
-// What it writes is no difference, and is compared the next time.
+// TestVerifyDuringARun finalizes rows of a lagging and a new Subscription while Verify
+// runs. It must skip those rows, and the next Verify must include them.
 func TestVerifyDuringARun(t *testing.T) {
 	const fees = `INSERT INTO subscriptions (cluster_id, namespace, name, uid, generation, content_hash, valid_from, activated_at,
 		       offering_namespace, offering_name, offering_uid, spec)
@@ -258,7 +256,7 @@ func TestVerifyDuringARun(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got.Differences != 0 {
-			t.Errorf("There is none, got:\n%s", &out)
+			t.Errorf("unexpected differences:\n%s", &out)
 		}
 		return got
 	}
@@ -277,8 +275,7 @@ func TestVerifyDuringARun(t *testing.T) {
 	}
 }
 
-// TestVerifyNobody asks for a uid that nobody has, which is a mistake and not an
-// audit without differences.
+// TestVerifyNobody checks that an unknown UID is an error, not an empty success.
 func TestVerifyNobody(t *testing.T) {
 	_, settings := newFixture(t)
 	for _, uid := range []string{"30000000-0000-4000-8000-00000000000f", "orders"} {
@@ -289,8 +286,7 @@ func TestVerifyNobody(t *testing.T) {
 	}
 }
 
-// TestVerifyElsewhere asks for a cluster that the database does not know, as one does
-// who has left out CLUSTER_ID.
+// TestVerifyElsewhere covers a wrong or missing CLUSTER_ID.
 func TestVerifyElsewhere(t *testing.T) {
 	db, settings := newFixture(t)
 	if err := postgres.ClaimCluster(t.Context(), db.Pool, postgres.Owner{ClusterID: "blue", Identity: "a"}); err != nil {
@@ -304,11 +300,11 @@ func TestVerifyElsewhere(t *testing.T) {
 
 	settings.ClusterID = "blue"
 	if got, err := audit.Verify(t.Context(), settings, audit.Request{}, &bytes.Buffer{}); err != nil || got.Rows != 0 {
-		t.Errorf("Verify: want nothing to be wrong where nobody has subscribed yet, got %+v, %v", got, err)
+		t.Errorf("Verify() of a cluster without Subscriptions = %+v, %v, want no rows and no error", got, err)
 	}
 }
 
-// TestExplain compares what is said with the files that the guide shows.
+// TestExplain compares the output with the golden files.
 func TestExplain(t *testing.T) {
 	_, settings := newFixture(t)
 	cases := map[string]struct {
@@ -348,7 +344,7 @@ func TestExplainNobody(t *testing.T) {
 	_, settings := newFixture(t)
 	err := audit.Explain(t.Context(), settings, audit.ExplainRequest{Subscription: "team-a/none", Period: period(t, "2026-04")}, &bytes.Buffer{})
 	if err == nil || !strings.Contains(err.Error(), `cannot find subscription "team-a/none"`) {
-		t.Errorf("A name that nobody has held is said to be so, got %v", err)
+		t.Errorf("Explain() = %v, want a not-found error", err)
 	}
 }
 
@@ -357,16 +353,16 @@ func TestParsePeriod(t *testing.T) {
 		reason, text, start, end string
 	}{
 		"Month":      {"A leap year's February has 29 days.", "2028-02", "2028-02-01T00:00:00Z", "2028-03-01T00:00:00Z"},
-		"Day":        {"A day ends with the month.", "2026-04-30", "2026-04-30T00:00:00Z", "2026-05-01T00:00:00Z"},
-		"Hour":       {"As people type it.", "2026-04-01T10", "2026-04-01T10:00:00Z", "2026-04-01T11:00:00Z"},
-		"Instant":    {"As a status shows it.", "2026-04-01T10:00:00Z", "2026-04-01T10:00:00Z", "2026-04-01T11:00:00Z"},
-		"OtherZone":  {"Another zone's hour is still an hour.", "2026-04-01T12:00:00+02:00", "2026-04-01T10:00:00Z", "2026-04-01T11:00:00Z"},
+		"Day":        {"The last day of a month.", "2026-04-30", "2026-04-30T00:00:00Z", "2026-05-01T00:00:00Z"},
+		"Hour":       {"The short form.", "2026-04-01T10", "2026-04-01T10:00:00Z", "2026-04-01T11:00:00Z"},
+		"Instant":    {"RFC 3339, as in a status.", "2026-04-01T10:00:00Z", "2026-04-01T10:00:00Z", "2026-04-01T11:00:00Z"},
+		"OtherZone":  {"An offset is converted to UTC.", "2026-04-01T12:00:00+02:00", "2026-04-01T10:00:00Z", "2026-04-01T11:00:00Z"},
 		"Psql":       {"As psql prints it.", "2027-01-10 10:00:00+00", "2027-01-10T10:00:00Z", "2027-01-10T11:00:00Z"},
 		"PsqlIndia":  {"An offset with minutes.", "2027-01-10 15:30:00+05:30", "2027-01-10T10:00:00Z", "2027-01-10T11:00:00Z"},
 		"NoOffset":   {"UTC is assumed.", "2027-01-10T10:00", "2027-01-10T10:00:00Z", "2027-01-10T11:00:00Z"},
 		"Go":         {"As Go prints it.", "2027-01-10 10:00:00 +0000 UTC", "2027-01-10T10:00:00Z", "2027-01-10T11:00:00Z"},
-		"HalfAnHour": {"No row begins there.", "2026-04-01T10:30:00Z", "", ""},
-		"Year":       {"There is no bucket of a year.", "2026", "", ""},
+		"HalfAnHour": {"The time must be a whole hour.", "2026-04-01T10:30:00Z", "", ""},
+		"Year":       {"A year is not a supported period.", "2026", "", ""},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -388,9 +384,9 @@ func TestFromEnvironment(t *testing.T) {
 		env    map[string]string
 		want   string
 	}{
-		"Complete":  {"The database is enough.", map[string]string{"POSTGRES_CONNECTION_STRING": "postgres://x"}, ""},
-		"Missing":   {"Without a database there is nothing to look at.", nil, "environment variable POSTGRES_CONNECTION_STRING must be set"},
-		"Aggregate": {"The variable that cannot be read is named.", map[string]string{"POSTGRES_CONNECTION_STRING": "x", "OPENCOST_AGGREGATE": "no such"}, "environment variable OPENCOST_AGGREGATE"},
+		"Complete":  {"Only the connection string is required.", map[string]string{"POSTGRES_CONNECTION_STRING": "postgres://x"}, ""},
+		"Missing":   {"The error names the missing variable.", nil, "environment variable POSTGRES_CONNECTION_STRING must be set"},
+		"Aggregate": {"The error names the invalid variable.", map[string]string{"POSTGRES_CONNECTION_STRING": "x", "OPENCOST_AGGREGATE": "no such"}, "environment variable OPENCOST_AGGREGATE"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -18,7 +18,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 )
 
-// chargeCursor are rows on their way in, in the order of uid and hour.
+// A chargeCursor streams stored charges, ordered by UID and hour.
 type chargeCursor struct {
 	next func() (postgres.RecordedCharge, error, bool)
 	stop func()
@@ -40,9 +40,8 @@ func (c *chargeCursor) advance() {
 	c.current, c.err, c.ended = row, err, !more || err != nil
 }
 
-// take returns the rows of one hour of a Subscription. Tenures cover all hours of
-// everybody who had rows when they were read; those of others have come since, and
-// are passed over.
+// take returns the rows of one Subscription and hour. It skips earlier rows, which
+// belong to Subscriptions first charged after the spans were loaded.
 func (c *chargeCursor) take(uid string, window time.Time) []postgres.RecordedCharge {
 	var taken []postgres.RecordedCharge
 	for !c.ended && (c.current.UID < uid || c.current.UID == uid && c.current.Window.Before(window)) {
@@ -55,7 +54,8 @@ func (c *chargeCursor) take(uid string, window time.Time) []postgres.RecordedCha
 	return taken
 }
 
-// differences says what of a row is not what it should be.
+// differences describes each field in which a stored row differs from the recomputed
+// one.
 func differences(want charge.Row, got postgres.RecordedCharge) ([]string, error) {
 	var different []string
 	differ := func(what, want, got string) {
@@ -75,7 +75,7 @@ func differences(want charge.Row, got postgres.RecordedCharge) ([]string, error)
 	if err != nil {
 		return nil, err
 	}
-	want.Details.CloseOut = details.CloseOut // It says when the row was written, and nothing about the amount.
+	want.Details.CloseOut = details.CloseOut // CloseOut depends on when the row was written and does not affect the amount.
 	if !reflect.DeepEqual(want.Details, details) {
 		wanted, err := json.Marshal(want.Details)
 		if err != nil {
@@ -97,7 +97,7 @@ func detailsOf(row postgres.RecordedCharge) (charge.Details, error) {
 	return details, nil
 }
 
-// recordedQuantity is a quantity as precise as it is recorded.
+// recordedQuantity returns the quantity at the precision of the database column.
 func recordedQuantity(row charge.Row) *big.Rat {
 	if row.Source == pricing.MeterSubscription {
 		return row.Quantity
@@ -117,8 +117,7 @@ func price[T ~int64](p *T) string {
 	return strconv.FormatInt(int64(*p), 10)
 }
 
-// checkHour compares one hour of a tenure, if there is anything to compare. Rows are
-// expected in the hours that are settled.
+// checkHour verifies one hour of a span. Rows are required only in finalized hours.
 func (v *verification) checkHour(ctx context.Context, t *versionSpan, window time.Time, finalized charge.Windows, usage *convert.UsageStream, rows []postgres.RecordedCharge) error {
 	if t.versionID == 0 {
 		v.reportUnrecorded(t, window, rows)
@@ -138,14 +137,13 @@ func (v *verification) checkHour(ctx context.Context, t *versionSpan, window tim
 	return v.compare(t, window, expected, measured, rows)
 }
 
-// compare holds the rows of one hour of one Subscription against what they should
-// be. Beyond the settled hours that is the fee alone, and only where there is a
-// row: what has been closed out.
+// compare recomputes one hour and reports differences. If expected is false, the hour
+// is outside the finalized range and only a close-out fee row is allowed.
 func (v *verification) compare(t *versionSpan, window time.Time, expected bool, usage []charge.Usage, stored []postgres.RecordedCharge) error {
 	run := charge.Run{Hour: window.Add(hour.Length), SettledBefore: window.Add(hour.Length)}
 	computed, err := t.bill.Closed(run, window, usage, v.books, "")
 	if err != nil {
-		v.reportDifference(t, window, "", fmt.Sprintf("cannot be computed again: %v", err))
+		v.reportDifference(t, window, "", fmt.Sprintf("cannot be recomputed: %v", err))
 		return nil
 	}
 
@@ -185,8 +183,8 @@ func (v *verification) compare(t *versionSpan, window time.Time, expected bool, 
 	return nil
 }
 
-// reportUnrecorded reports the rows of one hour of somebody who was never recorded:
-// there is nothing to compute them from.
+// reportUnrecorded reports rows that cannot be recomputed because their Subscription
+// has no recorded version.
 func (v *verification) reportUnrecorded(t *versionSpan, window time.Time, stored []postgres.RecordedCharge) {
 	for _, row := range stored {
 		v.result.Rows++

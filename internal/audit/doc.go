@@ -1,11 +1,9 @@
-// Package audit checks and explains what was charged. It reads the database
-// alone and changes nothing.
+// Package audit verifies and explains charges. It needs only the database and does not
+// modify it.
 //
-// Verify computes every final row again from what is stored: the life and the
-// sources of the Subscription's version that the row names, the terms of the
-// Offering's version, the allocation rows, the recorded rates. Explain does the
-// same for one row and shows its working. How a row is computed is decided by
-// package finops/charge, as for the collector.
+// Verify recomputes every final charge from the stored Subscription and Offering
+// versions, allocations and rates. Explain prints the steps of that computation. Both
+// use package finops/charge, as the charge run does.
 //
 // Completeness reports what was never charged, was charged twice or is overdue.
 //

@@ -19,16 +19,15 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 )
 
-// A ExplainRequest names the charges that are to be explained.
+// An ExplainRequest selects the charges to explain.
 type ExplainRequest struct {
-	Subscription string // NAMESPACE/NAME, or a uid.
+	Subscription string // NAMESPACE/NAME or a UID.
 	Period       Period
 	Source       pricing.Meter // Empty for all.
 }
 
-// Explain writes for people where a figure comes from: of a month or a day, the
-// hours that it is the sum of; of an hour, how each row was computed, down to the
-// allocation rows.
+// Explain prints a breakdown of charges. For a month or day it lists the hourly
+// amounts. For an hour it shows how each row was computed, down to the allocations.
 func Explain(ctx context.Context, s Settings, q ExplainRequest, out io.Writer) error {
 	pool, err := open(ctx, s)
 	if err != nil {
@@ -67,8 +66,8 @@ func Explain(ctx context.Context, s Settings, q ExplainRequest, out io.Writer) e
 	return p.err
 }
 
-// find looks for a Subscription, living or not. Of several that have held the
-// name it takes the one that came last.
+// find looks up a Subscription by name or UID, including deleted ones. If the name was
+// reused, it returns the most recently recorded one and then the others.
 func find(ctx context.Context, db postgres.DB, clusterID, text string) (postgres.NamedSubscription, []postgres.NamedSubscription, error) {
 	namespace, name, named := strings.Cut(text, "/")
 	uid := ""
@@ -84,7 +83,7 @@ func find(ctx context.Context, db postgres.DB, clusterID, text string) (postgres
 		return postgres.NamedSubscription{}, nil, err
 	}
 	if len(found) == 0 {
-		return postgres.NamedSubscription{}, nil, fmt.Errorf("cannot find subscription %q in cluster %q: neither NAMESPACE/NAME nor a uid that is recorded", text, clusterID)
+		return postgres.NamedSubscription{}, nil, fmt.Errorf("cannot find subscription %q in cluster %q: expected a recorded NAMESPACE/NAME or UID", text, clusterID)
 	}
 	slices.SortFunc(found, func(a, b postgres.NamedSubscription) int { return cmp.Compare(b.ID, a.ID) })
 	return found[0], found[1:], nil
@@ -111,7 +110,7 @@ func chargesOf(ctx context.Context, db postgres.DB, clusterID, uid string, q Exp
 	return rows, nil
 }
 
-// An explanation is of the rows of one hour.
+// An explanation holds the state of one Explain call.
 type explanation struct {
 	*printer
 	Settings
@@ -119,13 +118,13 @@ type explanation struct {
 	pool *pgxpool.Pool
 }
 
-// row explains one row from the versions that it names.
+// row explains a charge using the versions that it references.
 func (e explanation) row(ctx context.Context, row postgres.RecordedCharge) error {
 	subjects, err := postgres.AuditSubjects(ctx, e.pool, e.ClusterID, row.UID)
 	if err != nil {
 		return err
 	}
-	if len(subjects) == 0 { // Nothing of it is final yet, so nobody audits it.
+	if len(subjects) == 0 { // AuditSubjects omits Subscriptions without final charges.
 		if subjects, err = recordedSubject(ctx, e.pool, e.ClusterID, row.UID); err != nil {
 			return err
 		}
@@ -153,7 +152,7 @@ func (e explanation) row(ctx context.Context, row postgres.RecordedCharge) error
 	return e.usageRow(ctx, parts[0], row)
 }
 
-// recordedSubject is a Subscription of which nothing is final.
+// recordedSubject builds an AuditSubject from the latest version of a Subscription.
 func recordedSubject(ctx context.Context, db postgres.DB, clusterID, uid string) ([]postgres.AuditSubject, error) {
 	named, err := postgres.NamedSubscriptions(ctx, db, clusterID, "", "", uid)
 	if err != nil || len(named) == 0 {
@@ -175,14 +174,14 @@ func errOr(err, otherwise error) error {
 func (e explanation) feeRow(t *versionSpan, row postgres.RecordedCharge, details charge.Details) error {
 	terms, fee, ok := t.bill.Fee()
 	if !ok {
-		e.linef("  The Offering has no fee, so there should be no such row.")
+		e.linef("  Unexpected row: the Offering has no fee.")
 		return e.err
 	}
 	e.linef("  Price       %s a tick, period %s, aligned to %s", e.micros(int64(terms.PriceMicros), row.Currency), terms.Period, terms.Period.Alignment())
 	end := row.Window.Add(hour.Length)
 	before := fee.Ticks(row.Window)
 	if snap, ended := fee.Snap(); ended {
-		e.linef("  Ended       %s, charged up to the boundary %s", instant(t.active.DeactivatedAt), instant(snap))
+		e.linef("  Deactivated %s, charged up to the boundary %s", instant(t.active.DeactivatedAt), instant(snap))
 		end = earliest(end, snap)
 	}
 	if !row.Finalized && row.AmountMicros == 0 && fee.Ticks(end) > before {
@@ -196,10 +195,10 @@ func (e explanation) feeRow(t *versionSpan, row postgres.RecordedCharge, details
 		e.linef("              %s  the %s since activation", instant(fee.Boundary(n)), ordinal(n))
 	}
 	if details.ProratedSeconds > 0 {
-		e.linef("  Opening     the first one counts for the %d seconds since activation at %s, rounded down", details.ProratedSeconds, instant(t.active.ActivatedAt))
+		e.linef("  Opening     the first tick is prorated to the %d seconds since activation at %s, rounded down", details.ProratedSeconds, instant(t.active.ActivatedAt))
 	}
 	if details.CloseOut {
-		e.linef("  Closed out  the row was written ahead, when the Subscription was let go")
+		e.linef("  Closed out  written in advance when the Subscription was released")
 	}
 	due, err := fee.Due(row.Window, row.Window.Add(hour.Length))
 	if err != nil {
@@ -209,13 +208,13 @@ func (e explanation) feeRow(t *versionSpan, row postgres.RecordedCharge, details
 	return e.err
 }
 
-// maxLines is how many allocation rows are written out; all are counted.
+// maxLines limits the printed allocations. The totals include all of them.
 const maxLines = 200
 
 func (e explanation) usageRow(ctx context.Context, t *versionSpan, row postgres.RecordedCharge) error {
 	meter, ok := t.bill.Meter(pricing.Meter(row.Source))
 	if !ok {
-		e.linef("  Neither terms nor sources ask for this meter, so there should be no such row.")
+		e.linef("  Unexpected row: the Subscription is not billed for this meter.")
 		return e.err
 	}
 	stored, err := postgres.RecordedBooks(ctx, e.pool, e.ClusterID)
@@ -272,8 +271,8 @@ func (e explanation) usageRow(ctx context.Context, t *versionSpan, row postgres.
 	return e.err
 }
 
-// claims says how much of the meter's usage, in all of the cluster, is billed to
-// nobody in the hour of a row.
+// claims prints the cluster's measured and unbilled usage for the row's meter and
+// hour.
 func (e explanation) claims(ctx context.Context, scope postgres.Scope, row postgres.RecordedCharge) error {
 	claims, err := postgres.UsageClaims(ctx, e.pool, scope, row.Window)
 	if err != nil {
@@ -281,7 +280,7 @@ func (e explanation) claims(ctx context.Context, scope postgres.Scope, row postg
 	}
 	for _, c := range claims {
 		if c.Meter == row.Source {
-			e.linef("  Cluster     %s measured in the hour, of which nobody claims %s; %s are claimed and have no rate",
+			e.linef("  Cluster     %s measured in the hour, %s unclaimed, %s claimed without a rate",
 				decimal(c.Measured), decimal(c.Unclaimed), decimal(c.Unrated))
 		}
 	}

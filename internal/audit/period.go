@@ -11,7 +11,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 )
 
-// A Period is a month, a day or an hour, in UTC, end not included.
+// A Period is a UTC month, day or hour. End is exclusive.
 type Period struct {
 	Granularity charge.Granularity
 	Start, End  time.Time
@@ -54,10 +54,10 @@ func ParsePeriod(text string) (Period, error) {
 	return Period{}, fmt.Errorf("cannot read %q as a month (2026-04), a day (2026-04-01) or an hour (2026-04-01T10)", text)
 }
 
-// ParseSource reads what a row can be for; an empty text is all of it.
+// ParseSource validates a charge source. The empty string selects all sources.
 func ParseSource(text string) (pricing.Meter, error) {
 	if text != "" && !slices.Contains(charge.Sources(), pricing.Meter(text)) {
-		return "", fmt.Errorf("cannot explain %q: a row is for one of %v", text, charge.Sources())
+		return "", fmt.Errorf("cannot explain %q: SOURCE must be one of %v", text, charge.Sources())
 	}
 	return pricing.Meter(text), nil
 }

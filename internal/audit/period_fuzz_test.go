@@ -7,8 +7,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/audit"
 )
 
-// FuzzParsePeriod reads what people ask about: whatever is read is a span of
-// whole hours in UTC, and its start, written as an hour, is within it.
+// FuzzParsePeriod checks that every parsed period consists of whole UTC hours and that
+// its start round-trips through RFC 3339.
 func FuzzParsePeriod(f *testing.F) {
 	for _, text := range []string{
 		"2026-04", "2026-04-01", "2026-04-01T10", "2026-04-01T10:00Z", "2026-04-01T10:00:00Z", "2026-04-01T15:30:00+05:30", "2026-02-30", "2026-13",

@@ -15,7 +15,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 )
 
-// A printer writes lines for a terminal and remembers the first error.
+// A printer writes lines and keeps the first write error.
 type printer struct {
 	out io.Writer
 	err error
@@ -32,18 +32,17 @@ func (p *printer) heading(sub postgres.NamedSubscription, earlier []postgres.Nam
 	if sub.ActivatedAt != nil {
 		line := "activated " + instant(*sub.ActivatedAt)
 		if sub.DeactivatedAt != nil {
-			line += ", ended " + instant(*sub.DeactivatedAt)
+			line += ", deactivated " + instant(*sub.DeactivatedAt)
 		}
 		p.linef("%s", line)
 	}
 	for _, n := range earlier {
-		p.linef("Another one has held the name: uid %s", n.UID)
+		p.linef("Another Subscription had this name: uid %s", n.UID)
 	}
 	p.linef("Charges of the %s from %s to %s\n", q.Period.Granularity, instant(q.Period.Start), instant(q.Period.End))
 }
 
-// sums writes what a bucket is the sum of: every hour that is not free, and the
-// sum of each source.
+// sums prints the non-zero hourly charges and the totals by source and currency.
 func (p *printer) sums(rows []postgres.RecordedCharge, period Period) {
 	type key struct {
 		source   string
@@ -84,7 +83,7 @@ func (p *printer) sums(rows []postgres.RecordedCharge, period Period) {
 	} else {
 		p.linef("  %-34s %20s micros", "sum of the "+string(period.Granularity), total)
 	}
-	p.linef("\nName an hour for how it was computed, such as %s.", rows[0].Window.UTC().Format("2006-01-02T15"))
+	p.linef("\nFor details, pass an hour such as %s.", rows[0].Window.UTC().Format("2006-01-02T15"))
 }
 
 // mixesCurrencies reports whether the non-zero amounts are in several currencies.
@@ -104,7 +103,7 @@ func mixesCurrencies(rows []postgres.RecordedCharge) bool {
 	return len(currencies) > 1
 }
 
-// provisionalSuffix marks a row that may still change.
+// provisionalSuffix marks a row that is not final.
 func provisionalSuffix(row postgres.RecordedCharge) string {
 	if row.Finalized {
 		return ""
@@ -119,7 +118,7 @@ func (p *printer) rowHeading(row postgres.RecordedCharge, offerings []postgres.R
 	}
 }
 
-// measured writes what one allocation row adds.
+// measured prints the contribution of one allocation.
 func (p *printer) measured(name string, meter pricing.Meter, l charge.Line, currency string) {
 	p.linef("  Measured    %s in %s, %s to %s, %d of %d seconds billable", name, l.Namespace, instant(l.Start), instant(l.End), l.SpanSeconds, l.WholeSeconds)
 	if meter == pricing.MeterCPUHour && l.CPUOverWindow && l.End.Sub(l.Start) < time.Hour {
@@ -137,7 +136,7 @@ func (p *printer) measured(name string, meter pricing.Meter, l charge.Line, curr
 		decimal(l.Quantity), p.micros(int64(l.Price), currency), decimal(l.Amount), l.BookID, l.Rate, l.Price)
 }
 
-// verdict says whether the row is what it was computed again as.
+// verdict prints the recomputed amount and whether it matches the stored one.
 func (p *printer) verdict(row postgres.RecordedCharge, micros int64) {
 	if row.AmountMicros == micros {
 		p.linef("  Amount      %d micros, as recorded\n", micros)
@@ -150,7 +149,7 @@ func (p *printer) verdict(row postgres.RecordedCharge, micros int64) {
 	p.linef("  Amount      %d micros, but %d are recorded: DIFFERENT\n", micros, row.AmountMicros)
 }
 
-// micros writes an amount of money as people read it.
+// micros formats an amount in currency units with at least two decimals.
 func (*printer) micros(amount int64, currency string) string {
 	text := strings.TrimRight(big.NewRat(amount, 1_000_000).FloatString(6), "0")
 	whole, part, _ := strings.Cut(text, ".")
@@ -167,10 +166,10 @@ func margin(m money.Margin) string {
 	case m.FactorMilli != nil:
 		return fmt.Sprintf("the rate times %d / 1000, rounded down", *m.FactorMilli)
 	}
-	return "none, the rate as it is"
+	return "none"
 }
 
-// decimal writes an exact number, cut off after twelve digits behind the point.
+// decimal formats q. Beyond twelve decimals it truncates and appends "...".
 func decimal(q *big.Rat) string {
 	digits, exact := q.FloatPrec()
 	if exact && digits <= charge.QuantityDigits {

@@ -7,21 +7,21 @@ import (
 	"github.com/provider-finops/provider-finops/internal/jobs/environment"
 )
 
-// application is how an audit shows among the sessions of the database.
+// application is the application_name shown in pg_stat_activity.
 const application = "provider-finops audit"
 
-// Settings say which charges are looked at.
+// Settings selects the database and cluster to audit.
 type Settings struct {
 	Database    postgres.Config
 	ClusterID   string
 	Aggregation string
 
-	// Grace is that of a CompletenessQuery.
+	// Grace is passed to CompletenessQuery.Grace.
 	Grace time.Duration
 }
 
-// FromEnvironment reads the variables that the collector's pod has, too (50.3).
-// The error names every one that is missing or cannot be used.
+// FromEnvironment reads the same variables as the collectors. The error lists every
+// missing or invalid one.
 func FromEnvironment(getenv func(string) string) (Settings, error) {
 	v := environment.Of(getenv)
 	s := Settings{Database: v.Database(application), ClusterID: v.ClusterID(), Aggregation: v.Aggregation()}

@@ -15,29 +15,28 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// A versionSpan is a part of a Subscription's life in which its charges name the same
-// versions, so that they come from the same sources and terms.
+// A versionSpan is a range of hours in which a Subscription's charges reference the
+// same Subscription and Offering versions.
 type versionSpan struct {
 	uid, name  string
-	first, end time.Time // The hours it speaks for, end not included.
+	first, end time.Time // end is exclusive.
 
 	versionID, offeringVersionID int64 // Zero if there is none.
 
 	active tick.Life
 	bill   charge.Bill
-	usage  int // Its place among the metered ones, or negative.
+	usage  int // Index among the metered spans, or -1.
 
-	// finalEnd is the end of the hours that the watermark vouches for. Final rows
-	// beyond it were closed out: a fee, and nothing else.
+	// finalEnd is the first hour after the watermark. From then on, only close-out fee
+	// rows can be final.
 	finalEnd time.Time
 
-	// watermarkAdvanced says, once it was asked for, whether the watermark has advanced
-	// since.
+	// Cached result of rereading the watermark.
 	watermarkChecked, watermarkAdvanced bool
 }
 
-// loadSpans are read in the order of uid and hour. There are a few of them for
-// every Subscription, however long it was charged.
+// loadSpans returns the spans ordered by UID and hour. Their number grows with version
+// changes, not with charged hours.
 func loadSpans(ctx context.Context, db postgres.DB, clusterID, uid string, hours postgres.Hours) ([]*versionSpan, error) {
 	subjects, err := postgres.AuditSubjects(ctx, db, clusterID, uid)
 	if err != nil {
@@ -63,11 +62,9 @@ func loadSpans(ctx context.Context, db postgres.DB, clusterID, uid string, hours
 	return all, loadBills(ctx, db, clusterID, all)
 }
 
-// splitByVersion cuts the life of a Subscription at the hours from which on its
-// charges name other versions. Hours without any row belong to the rows before
-// them, those before the first row to that, and without any row at all what was
-// recorded last is assumed. One that was never recorded has a single tenure, in
-// which nothing is expected.
+// splitByVersion splits hours at each version change. Hours without rows belong to the
+// preceding span, or to the first one. Without any rows, the latest versions apply. An
+// unrecorded Subscription gets one span that expects no charges.
 func splitByVersion(s postgres.AuditSubject, changes []postgres.VersionChange, hours postgres.Hours) []*versionSpan {
 	if s.VersionID == 0 {
 		return []*versionSpan{{uid: s.UID, name: "unrecorded", first: hours.First, end: hours.End, usage: -1}}
@@ -102,9 +99,8 @@ func splitByVersion(s postgres.AuditSubject, changes []postgres.VersionChange, h
 	return parts
 }
 
-// loadBills gives every tenure the terms of its versions. Whether they have any source is
-// all that is kept of those: a cluster may have millions, and the usage is selected
-// where they are recorded.
+// loadBills sets the bill of each span. It keeps only whether a version has usage
+// sources: a cluster may have millions, and PostgreSQL does the matching.
 func loadBills(ctx context.Context, db postgres.DB, clusterID string, all []*versionSpan) error {
 	subscriptions, offerings := make([]int64, 0, len(all)), make([]int64, 0, len(all))
 	for _, t := range all {
@@ -140,8 +136,7 @@ func loadBills(ctx context.Context, db postgres.DB, clusterID string, all []*ver
 	return nil
 }
 
-// eachSources calls each with the usage sources of every version asked for, one
-// after another.
+// eachSources streams the usage sources of the given Subscription versions.
 func eachSources(ctx context.Context, db postgres.DB, clusterID string, versions []int64, each func(id int64, sources []charge.Source)) error {
 	return postgres.SubscriptionSources(ctx, db, clusterID, versions, func(id int64, text []byte) error {
 		var given []v1alpha1.UsageSource
@@ -153,7 +148,7 @@ func eachSources(ctx context.Context, db postgres.DB, clusterID string, versions
 	})
 }
 
-// windows are the hours of a batch that have to hold the rows the bill asks for.
+// windows returns the part of hours in which the span must have final rows.
 func (t *versionSpan) windows(hours postgres.Hours) charge.Windows {
 	if t.active.ActivatedAt.IsZero() {
 		return charge.Windows{}
@@ -162,9 +157,9 @@ func (t *versionSpan) windows(hours postgres.Hours) charge.Windows {
 		Within(t.first, t.end).Within(hours.First, hours.End)
 }
 
-// finalizedDuringCheck reports whether the rows of an hour were made final while others were
-// compared, so that what is known of the Subscription may be older than they are.
-// They lie beyond its watermark as it was, and were not closed out.
+// finalizedDuringCheck reports whether a concurrent charge run finalized rows, which
+// may then be newer than the loaded span. That is the case if they are beyond the
+// loaded watermark, are not close-out rows, and the watermark has advanced.
 func (v *verification) finalizedDuringCheck(ctx context.Context, t *versionSpan, window time.Time, rows []postgres.RecordedCharge) (bool, error) {
 	if window.Before(t.finalEnd) {
 		return false, nil

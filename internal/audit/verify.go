@@ -17,20 +17,19 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/hour"
 )
 
-// batchHours is how many hours are computed again at a time.
+// batchHours is the number of hours recomputed per query.
 const batchHours = 24
 
-// maxShown is how many differences are written out; all are counted.
+// maxShown limits the printed differences. All are counted.
 const maxShown = 100
 
-// A Result is what was verified.
+// A Result summarizes a verification.
 type Result struct {
 	Subscriptions int
 	Rows          int64 // Final rows that were compared.
 	Differences   int64
 
-	// Amount is the sum of the rows as they were computed again, in micros of
-	// whatever currencies.
+	// Amount is the sum of the recomputed rows in micros, regardless of currency.
 	Amount *big.Int
 
 	// Available is the range of the cluster's final rows, regardless of the request.
@@ -38,13 +37,13 @@ type Result struct {
 	Available postgres.Hours
 }
 
-// A Request says which final charges are verified.
+// A Request selects the final charges to verify.
 type Request struct {
-	From, To time.Time // To is not included. Zero means the first, or all.
-	UID      string    // Of one Subscription; empty means everybody.
+	From, To time.Time // To is exclusive. Zero means unbounded.
+	UID      string    // Empty selects all Subscriptions.
 }
 
-// verification is one comparison of what is stored with what is computed.
+// verification holds the state of one Verify call.
 type verification struct {
 	Settings
 
@@ -56,10 +55,9 @@ type verification struct {
 	result       Result
 }
 
-// Verify computes final charges again and writes every difference, one a line. The
-// error says that it could not look, not that something differs. What a charge run
-// makes final in the meantime is passed over: no snapshot is held, which would
-// keep the tables from being cared for.
+// Verify recomputes final charges and prints one line per difference. Differences are
+// counted in the Result and are not errors. It holds no snapshot, which would block
+// VACUUM, and skips rows that are finalized while it runs.
 func Verify(ctx context.Context, s Settings, q Request, out io.Writer) (Result, error) {
 	pool, err := open(ctx, s)
 	if err != nil {
@@ -114,9 +112,8 @@ func Verify(ctx context.Context, s Settings, q Request, out io.Writer) (Result, 
 	return v.result, v.out.err
 }
 
-// requireKnown fails for a cluster that nobody has heard of, and for a uid that neither a
-// version nor a final row has: to find no difference in nobody's charges would say
-// that all is well.
+// requireKnown returns an error for an unknown cluster ID, or a UID without versions
+// or final charges. Otherwise a typo would pass with zero differences.
 func requireKnown(ctx context.Context, db postgres.DB, clusterID, uid string) error {
 	if uid == "" {
 		return postgres.KnownCluster(ctx, db, clusterID)
@@ -132,13 +129,14 @@ func requireKnown(ctx context.Context, db postgres.DB, clusterID, uid string) er
 	return err
 }
 
-// open connects without touching the schema: an audit is no upgrade.
+// open connects without running migrations.
 func open(ctx context.Context, s Settings) (*pgxpool.Pool, error) {
-	s.Database.AtLeastConns = 3 // Two streams, and a question now and then.
+	s.Database.AtLeastConns = 3 // Two streams and occasional lookups.
 	return postgres.NewPool(ctx, s.Database)
 }
 
-// hourRange is what is asked for, cut to the hours that hold a final row.
+// hourRange intersects the request with the range of final rows. It returns false if
+// the result is empty.
 func (v *verification) hourRange(ctx context.Context, db postgres.DB, q Request) (postgres.Hours, bool, error) {
 	span, ok, err := postgres.FinalSpan(ctx, db, v.ClusterID)
 	if !ok || err != nil {
@@ -154,9 +152,9 @@ func (v *verification) hourRange(ctx context.Context, db postgres.DB, q Request)
 	return span, span.First.Before(span.End), nil
 }
 
-// nextHour returns the next hour in which there is something to compare, the zero
-// time if there is none. No watermark vouches for the hours after all of them,
-// and the few rows that were closed out there may lie centuries ahead.
+// nextHour returns the next hour to compare, or the zero time. After the latest
+// watermark it jumps to the next final row, because close-out rows can be centuries
+// ahead.
 func (v *verification) nextHour(ctx context.Context, uid string, from time.Time) (time.Time, error) {
 	for _, t := range v.spans {
 		if from.Before(t.finalEnd) {
@@ -193,8 +191,8 @@ func (v *verification) usageSubjects() iter.Seq[postgres.UsageSubject] {
 	}
 }
 
-// batch compares some hours of everybody. Rows and usage arrive in the order in
-// which they are asked for, so that hardly any of them are held.
+// batch verifies a range of hours for all spans. Charges and usage stream in span
+// order, so few rows are in memory at once.
 func (v *verification) batch(ctx context.Context, uid string, hours postgres.Hours) error {
 	usage := convert.OpenUsage(ctx, v.reader, postgres.UsageQuery{
 		ClusterID: v.ClusterID, Aggregation: v.Aggregation, First: hours.First, End: hours.End,

@@ -1,5 +1,5 @@
--- A Subscription with a fee and a meter, activated at a quarter past nine. Its rows are the worked figures of the
--- billing model: an opening tick of three quarters, a full one, and two measured rows under two price books.
+-- A Subscription with a fee and a CPU meter, activated at 09:15. It has three final charges: a prorated first tick
+-- (45 minutes), a full tick, and the usage of two allocations priced with different PriceBook versions.
 SELECT finops_ensure_months('2026-04-01', '2026-05-01');
 
 INSERT INTO pricebooks (cluster_id, namespace, name, uid, generation, currency, content_hash, cpu_hour_micros) VALUES

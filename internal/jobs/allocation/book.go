@@ -14,9 +14,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// resolvePriceBook finds the book that rows are priced with (part 20.10) and stores
-// its rates. It returns nil if there is none: rows are kept without a price, and
-// priced by a later run if a book appears before they are final (BETTER-PB-6).
+// resolvePriceBook selects the run's PriceBook and stores its rates. It returns nil if
+// none is usable. Rows are then stored unpriced, and a later run prices those that are
+// still provisional.
 func (j *Job) resolvePriceBook(ctx context.Context, db postgres.DB, costJob *v1alpha1.CostJob, at time.Time) (*postgres.PriceBookRow, error) {
 	found, err := j.priceBooks(ctx)
 	if err != nil {
@@ -43,14 +43,14 @@ func (j *Job) resolvePriceBook(ctx context.Context, db postgres.DB, costJob *v1a
 	}
 
 	j.Log.Info("No PriceBook can be used; allocations are stored without a price", "namespace", costJob.Namespace)
-	return nil, nil //nolint:nilnil // No book is an answer.
+	return nil, nil //nolint:nilnil // Having no PriceBook is not an error.
 }
 
-// storePriceBook stores the rates of a book, or finds the last good ones of a book
-// that is unready. It returns false for a book that was never sound.
+// storePriceBook stores the rates of a valid PriceBook, or loads the last valid rates
+// of an invalid one. It returns false if there are none.
 func (j *Job) storePriceBook(ctx context.Context, db postgres.DB, object *v1alpha1.PriceBook, b pricing.Book, at time.Time) (postgres.PriceBookRow, bool, error) {
 	if _, err := b.Validate(); err != nil {
-		j.Log.Info("A PriceBook is unready; looking for its last good rates", "priceBook", b.Key.String(), "reason", err.Error())
+		j.Log.Info("PriceBook is invalid; falling back to its last valid rates", "priceBook", b.Key.String(), "reason", err.Error())
 		return postgres.LastPriceBook(ctx, db, j.Settings.ClusterID, string(object.UID))
 	}
 

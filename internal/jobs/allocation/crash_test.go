@@ -12,13 +12,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// every is at which steps of a run the server crashes: at each fifteenth, unless
-// more are asked for.
-var every = flag.Int("every", 15, "crash the server at each so-many-th step")
+var every = flag.Int("every", 15, "crash PostgreSQL at every n-th statement")
 
-// TestServerCrashes has the database's server crash and come back in the middle
-// of a run, at one statement after the other and inside of a COPY. The next run
-// leaves what an undisturbed one leaves (F3).
+// TestServerCrashes crashes PostgreSQL at successive statements and during COPY. The
+// next run must produce the baseline result.
 func TestServerCrashes(t *testing.T) {
 	want := baseline(t)
 	server := pgtest.Own(t)
@@ -41,10 +38,10 @@ func TestServerCrashes(t *testing.T) {
 		w.assertRecovers(fmt.Sprintf("a crash before statement %d", statements), err, want)
 	}
 	if statements < 40 {
-		t.Errorf("a run has %d statements; they are not all seen", statements)
+		t.Errorf("traced only %d statements, want at least 40", statements)
 	}
 
-	for _, hour := range []int{10, 13} { // Compared with what is stored; copied into the table itself.
+	for _, hour := range []int{10, 13} { // Hour 10 is merged with stored rows; hour 13 is copied directly.
 		w.reset()
 		w.opencost.respond(12, truncated(at(12)))
 		w.opencost.respond(hour, manyItems(at(hour)))
@@ -62,24 +59,23 @@ func TestServerCrashes(t *testing.T) {
 	}
 }
 
-// assertRecovers collects hour 13 once more after a run of it that has failed, and
-// wants what an undisturbed run stores.
+// assertRecovers checks that a run of hour 13 failed and that a retry stores want.
 func (w *fixture) assertRecovers(after string, err error, want []string) {
 	w.t.Helper()
-	w.database.Pool.Reset() // The test's own connections may be gone, too.
+	w.database.Pool.Reset() // The fault may have closed the test's connections.
 	if err == nil {
-		w.t.Fatalf("after %s: the run says that it succeeded", after)
+		w.t.Fatalf("after %s: Run() = nil, want an error", after)
 	}
 	w.opencost.respond(12, nil)
 	w.collect(13)
 	if diff := cmp.Diff(want, withoutAttempts(w.dump())); diff != "" {
-		w.t.Fatalf("after %s: -undisturbed, +run again:\n%s", after, diff)
+		w.t.Fatalf("after %s: -baseline, +retry:\n%s", after, diff)
 	}
 	w.checkInvariants(13)
 }
 
-// TestNobodyHeardTheCommit loses the answer to one commit after the other: the
-// server has done it, the run cannot know, and the next one finds it done (F3).
+// TestNobodyHeardTheCommit drops the acknowledgement of each commit in turn. The run
+// fails although its data is committed, so the retry must be idempotent.
 func TestNobodyHeardTheCommit(t *testing.T) {
 	want := baseline(t)
 	w := newFaultFixture(t)
@@ -92,18 +88,18 @@ func TestNobodyHeardTheCommit(t *testing.T) {
 		w.dsnOverride = proxy.DSN
 		err := w.run(t.Context(), 13, nil)
 		w.dsnOverride = ""
-		if proxy.Commits() < n { // There are no more.
+		if proxy.Commits() < n { // All commits are covered.
 			if n < 4 {
-				t.Errorf("a run has %d commits; the line does not see them all", n-1)
+				t.Errorf("the proxy saw only %d commits, want at least 3", n-1)
 			}
 			break
 		}
-		w.assertRecovers(fmt.Sprintf("the loss of the answer to commit %d", n), err, want)
+		w.assertRecovers(fmt.Sprintf("losing the acknowledgement of commit %d", n), err, want)
 	}
 }
 
-// TestServerRefuses lets a server that is there refuse to work. The run says why
-// and leaves nothing half done; afterwards the next one does it all (F4).
+// TestServerRefuses makes a running PostgreSQL reject requests. The run must report
+// the cause and store nothing, and the next run must recover.
 func TestServerRefuses(t *testing.T) {
 	want := baseline(t)
 	for name, fault := range pgtest.Refusals() {
@@ -112,7 +108,7 @@ func TestServerRefuses(t *testing.T) {
 			w := newFaultFixtureOn(t, db)
 			w.quiet()
 			w.dsnOverride = dsn
-			w.opencost.respond(13, manyItems(at(13))) // More than there is room for.
+			w.opencost.respond(13, manyItems(at(13))) // Exceeds the available space.
 			before := w.stored()
 			end := begin()
 			err := w.run(t.Context(), 13, nil)
@@ -129,7 +125,7 @@ func TestServerRefuses(t *testing.T) {
 	}
 }
 
-// stored are the rows of all hours that were not there before the story's run.
+// stored returns the rows of the hours after those that reset collects.
 func (w *fixture) stored() []string {
 	w.t.Helper()
 	return w.list("SELECT hour || ' ' || name FROM provider_allocations WHERE hour > '2026-04-01T10:00:00Z' ORDER BY 1")

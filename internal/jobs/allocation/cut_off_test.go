@@ -17,8 +17,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// reset brings the world to where the runs of these tests begin: some hours are
-// stored, and some of them will be answered otherwise from now on.
+// reset empties the database, runs hour 10, and changes OpenCost's response for that
+// hour so that the next run must update it.
 func (w *fixture) reset() {
 	w.t.Helper()
 	w.opencost.respond(10, nil)
@@ -26,7 +26,7 @@ func (w *fixture) reset() {
 		DELETE FROM current_pricebooks; DELETE FROM pricebooks; ALTER TABLE pricebooks ALTER COLUMN id RESTART; REFRESH MATERIALIZED VIEW mv_provider_allocations_summary`); err != nil {
 		w.t.Fatal(err)
 	}
-	costJob := w.costJob() // Its history goes, too.
+	costJob := w.costJob() // Clear the execution history too.
 	costJob.Status = v1alpha1.CostJobStatus{}
 	if err := w.kube.Status().Update(w.t.Context(), costJob); err != nil {
 		w.t.Fatal(err)
@@ -35,9 +35,9 @@ func (w *fixture) reset() {
 	w.opencost.respond(10, items(at(10), "shop/web-1/app web 10.5", "shop/web-2/app web 0.00011"))
 }
 
-// newFaultFixture is a world in which the next run, of hour 13, has something of every
-// kind to do: catch up with two hours, one of them stored already, store a
-// window of two, one of which fails, settle and refresh.
+// newFaultFixture prepares a run of hour 13 that covers every step: two catch-up hours
+// (one already stored), a window of two hours (one failing), finalization and the
+// summary refresh.
 func newFaultFixture(t *testing.T) *fixture {
 	t.Helper()
 	return newFaultFixtureOn(t, pgtest.Database(t))
@@ -52,8 +52,8 @@ func newFaultFixtureOn(t *testing.T, db pgtest.DB) *fixture {
 	return w
 }
 
-// baseline is what the story's database holds after runs that nobody cuts
-// off. The last run finds the failed hour answered.
+// baseline returns the database contents after an uninterrupted run and a successful
+// retry of its failed hour.
 func baseline(t *testing.T) []string {
 	t.Helper()
 	w := newFaultFixture(t)
@@ -63,8 +63,7 @@ func baseline(t *testing.T) []string {
 	return withoutAttempts(w.dump())
 }
 
-// withoutAttempts leaves out how often an hour has failed: a run that is cut
-// off after it has written that down has counted, too.
+// withoutAttempts removes the attempt counter, which an interrupted run may increment.
 func withoutAttempts(dump []string) []string {
 	all := make([]string, 0, len(dump))
 	for _, line := range dump {
@@ -78,8 +77,8 @@ func withoutAttempts(dump []string) []string {
 	return all
 }
 
-// TestCutOffAtEveryStatement stops a run before each of its statements, in two
-// ways, and runs it again: what is stored then is what an undisturbed run stores.
+// TestCutOffAtEveryStatement cancels or disconnects a run before each statement. A
+// retry must produce the baseline result.
 func TestCutOffAtEveryStatement(t *testing.T) {
 	want := baseline(t)
 
@@ -103,29 +102,29 @@ func TestCutOffAtEveryStatement(t *testing.T) {
 				err := w.run(ctx, 13, steps)
 				cancel()
 				if err == nil {
-					t.Fatalf("statement %d: the run says that it succeeded", statements)
+					t.Fatalf("statement %d: Run() = nil, want an error", statements)
 				}
 
 				w.opencost.respond(12, nil)
 				w.collect(13)
 				if diff := cmp.Diff(want, withoutAttempts(w.dump())); diff != "" {
-					t.Fatalf("cut off before statement %d: -undisturbed, +run again:\n%s", statements, diff)
+					t.Fatalf("interrupted before statement %d: -baseline, +retry:\n%s", statements, diff)
 				}
 				w.checkInvariants(13)
 				if steps.Count() < statements {
 					break // The run has fewer statements than this.
 				}
 			}
-			t.Logf("cut off before each of %d statements", statements-1)
+			t.Logf("interrupted before each of %d statements", statements-1)
 			if statements < 40 {
-				t.Errorf("a run has %d statements; they are not all seen", statements)
+				t.Errorf("traced only %d statements, want at least 40", statements)
 			}
 		})
 	}
 }
 
-// TestCutOffInsideOfACopy strikes while the rows of an hour are being written,
-// after each tenth of them. The server waits there until the strike has hit.
+// TestCutOffInsideOfACopy blocks the insert at each tenth of an hour's rows and
+// interrupts the run there.
 func TestCutOffInsideOfACopy(t *testing.T) {
 	want := baseline(t)
 
@@ -137,7 +136,7 @@ func TestCutOffInsideOfACopy(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := newFaultFixture(t)
 			w.quiet()
-			for _, hour := range []int{10, 13} { // Compared with what is stored; copied into the table itself.
+			for _, hour := range []int{10, 13} { // Hour 10 is merged with stored rows; hour 13 is copied directly.
 				for n := range 10 {
 					w.reset()
 					w.opencost.respond(12, truncated(at(12)))
@@ -148,7 +147,7 @@ func TestCutOffInsideOfACopy(t *testing.T) {
 					cancel()
 					release()
 					if err == nil || strings.HasPrefix(err.Error(), "cannot collect 1 of") {
-						t.Fatalf("hour %d, step %d: the run was not cut off: %v", hour, n, err)
+						t.Fatalf("hour %d, step %d: Run() = %v, want an interruption", hour, n, err)
 					}
 
 					w.opencost.respond(hour, nil)
@@ -158,7 +157,7 @@ func TestCutOffInsideOfACopy(t *testing.T) {
 					w.opencost.respond(12, nil)
 					w.collect(13)
 					if diff := cmp.Diff(want, withoutAttempts(w.dump())); diff != "" {
-						t.Fatalf("hour %d, cut off after step %d: -undisturbed, +run again:\n%s", hour, n, diff)
+						t.Fatalf("hour %d, interrupted after step %d: -baseline, +retry:\n%s", hour, n, diff)
 					}
 					w.checkInvariants(13)
 				}
@@ -167,7 +166,7 @@ func TestCutOffInsideOfACopy(t *testing.T) {
 	}
 }
 
-// largeHourItems is how many items an hour has that is cut off inside.
+// largeHourItems is the number of allocations that manyItems returns.
 const largeHourItems = 2000
 
 func manyItems(h time.Time) http.HandlerFunc {
@@ -178,8 +177,7 @@ func manyItems(h time.Time) http.HandlerFunc {
 	return items(h, workloads...)
 }
 
-// terminate ends the server's side of a connection to the database of the test.
-// It waits until there is such a connection, and returns once it is gone.
+// terminate waits for a backend that matches an SQL condition and terminates it.
 func (w *fixture) terminate(which string) {
 	w.t.Helper()
 	pgtest.Await(w.t, w.database.Pool, which)
@@ -190,8 +188,8 @@ func (w *fixture) terminate(which string) {
 	}
 }
 
-// TestTwoAtOnce lets two runs for the same hour start together, as two pods of
-// one Job may: both succeed, and what is stored is what one of them stores.
+// TestTwoAtOnce starts three runs for the same hour, as a Job may start duplicate
+// pods. All must succeed with the result of a single run.
 func TestTwoAtOnce(t *testing.T) {
 	want := newFixture(t)
 	want.collect(10, 11)
@@ -213,8 +211,8 @@ func TestTwoAtOnce(t *testing.T) {
 	w.checkInvariants(11)
 }
 
-// TestAnotherIsRunning has somebody else hold the lock for longer than a run
-// waits: it leaves without an error, without a record and without a trace.
+// TestAnotherIsRunning checks that a run that times out on the lock succeeds and
+// writes nothing.
 func TestAnotherIsRunning(t *testing.T) {
 	w := newFixture(t)
 	w.collect(10)
@@ -236,8 +234,8 @@ func TestAnotherIsRunning(t *testing.T) {
 	}
 }
 
-// TestInterrupted stops a run while it waits for OpenCost. The record is written
-// all the same, and what was committed before is kept.
+// TestInterrupted cancels a run during an OpenCost request. It must keep the committed
+// hours and write its execution record.
 func TestInterrupted(t *testing.T) {
 	w := newFixture(t)
 	w.settings.Limits.LookbackHours = 1
@@ -245,18 +243,18 @@ func TestInterrupted(t *testing.T) {
 
 	ctx, stop := context.WithCancel(t.Context())
 	w.opencost.respond(9, func(_ http.ResponseWriter, r *http.Request) {
-		for len(w.hours()) < 5 && t.Context().Err() == nil { //nolint:contextcheck // It is asked for while earlier hours are being stored.
+		for len(w.hours()) < 5 && t.Context().Err() == nil { //nolint:contextcheck // Wait until the earlier hours are stored.
 		}
 		stop()
 		<-r.Context().Done()
 	})
 	if err := w.run(ctx, 10, nil); err == nil {
-		t.Fatal("a run that was stopped says that it succeeded")
+		t.Fatal("Run() = nil after cancellation, want an error")
 	}
 
 	last := w.costJob().Status.ExecutionHistory[0]
 	if last.Status != v1alpha1.ExecutionStatusFailed || !strings.HasPrefix(last.Error, "the run was interrupted: ") {
-		t.Errorf("the record says %q, %q", last.Status, last.Error)
+		t.Errorf("execution record = %q, %q, want an interruption", last.Status, last.Error)
 	}
 	want := []string{"4 final 3 3", "5 final 3 3", "6 final 3 3", "7 final 3 3", "8 final 3 3"}
 	if diff := cmp.Diff(want, w.hours()); diff != "" {
@@ -267,8 +265,7 @@ func TestInterrupted(t *testing.T) {
 	w.checkInvariants(10)
 }
 
-// TestHangingOpenCost bounds an hour that is never answered: it fails, the
-// others do not.
+// TestHangingOpenCost checks that a fetch timeout fails only the affected hour.
 func TestHangingOpenCost(t *testing.T) {
 	w := newFixture(t)
 	w.settings.Limits.LookbackHours = 2
@@ -284,8 +281,7 @@ func TestHangingOpenCost(t *testing.T) {
 	}
 }
 
-// TestFailsBeforeItBegins looks at runs that cannot even start: the record says
-// why.
+// TestFailsBeforeItBegins checks that the execution record contains the cause.
 func TestFailsBeforeItBegins(t *testing.T) {
 	cases := map[string]struct {
 		reason string
@@ -293,12 +289,12 @@ func TestFailsBeforeItBegins(t *testing.T) {
 		want   string
 	}{
 		"NoDatabase": {
-			reason: "Nobody is at the address.",
-			setup:  func(w *fixture) { w.database.DSN = "postgres://someone:hunter2@127.0.0.1:1/finops?sslmode=disable" },
+			reason: "The database is unreachable.",
+			setup:  func(w *fixture) { w.database.DSN = "postgres://user:hunter2@127.0.0.1:1/finops?sslmode=disable" },
 			want:   "connect",
 		},
 		"Ahead": {
-			reason: "An hour that has not begun is refused (design R14).",
+			reason: "A future hour is rejected.",
 			setup:  func(w *fixture) { w.ahead = time.Hour },
 			want:   "the hour has not begun",
 		},
@@ -311,7 +307,7 @@ func TestFailsBeforeItBegins(t *testing.T) {
 			w.fail(10)
 			last := w.costJob().Status.ExecutionHistory[0]
 			if last.Status != v1alpha1.ExecutionStatusFailed || !strings.Contains(last.Error, tc.want) || strings.Contains(last.Error, "hunter2") {
-				t.Errorf("%s\nthe record says %q, %q, want %q in it", tc.reason, last.Status, last.Error, tc.want)
+				t.Errorf("%s\nexecution record = %q, %q, want it to contain %q", tc.reason, last.Status, last.Error, tc.want)
 			}
 		})
 	}

@@ -7,11 +7,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/jobs/execution"
 )
 
-// Reasons of the events a run leaves on its CostJob.
+// Reasons of the events that a run emits for its CostJob.
 const (
-	// ReasonPriceBookNotActive surfaces when allocations are priced with another
-	// book than the active one. Collect in the namespace of the active book, or
-	// set PRICEBOOK_RESOLUTION to active.
+	// ReasonPriceBookNotActive reports allocations priced with an inactive PriceBook. Move
+	// the CostJob to the active PriceBook's namespace, or set PRICEBOOK_RESOLUTION=active.
 	ReasonPriceBookNotActive = "PriceBookNotActive"
 
 	// ReasonUsageMissing reports closed hours without CPU and RAM usage. They

@@ -16,10 +16,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// TestFaults lets OpenCost fail in the ways that a network and a proxy add to
-// its own: the hour fails within its bounds of patience and memory, the others do
-// not, nothing of it is stored, no transaction waits meanwhile, and the next run
-// heals it.
+// TestFaults injects network and proxy faults into one hour's response. Only that hour
+// must fail, with bounded time and memory, no stored rows and no open transaction. The
+// next run must recover it.
 func TestFaults(t *testing.T) {
 	whole := document(at(9), usual(at(9))...)
 	const memory = 256 << 20 // The heap grows by arenas of 64 MiB.
@@ -27,7 +26,7 @@ func TestFaults(t *testing.T) {
 	cases := map[string]struct {
 		reason  string
 		handler func(http.ResponseWriter, *http.Request)
-		hangs   bool // Only the bound of a request ends it.
+		hangs   bool // Only the request timeout ends the response.
 		want    string
 	}{
 		"ResetInTheBody": {
@@ -43,16 +42,16 @@ func TestFaults(t *testing.T) {
 				_ = conn.(*net.TCPConn).SetLinger(0)
 				_ = conn.Close()
 			},
-			want: "the answer is not one whole JSON document",
+			want: "the response is not valid JSON",
 		},
 		"CompressionCutOff": {
-			reason: "A proxy compresses, and ends before its stream does.",
+			reason: "The gzip stream is truncated.",
 			handler: func(w http.ResponseWriter, _ *http.Request) {
 				body := compressed(whole, 1)
 				w.Header().Set("Content-Encoding", "gzip")
 				_, _ = w.Write(body[:len(body)-12])
 			},
-			want: "it is cut off",
+			want: "it is truncated",
 		},
 		"HangsAfterTheHeaders": {
 			reason: "Nothing follows the headers.",
@@ -62,8 +61,8 @@ func TestFaults(t *testing.T) {
 			},
 			hangs: true, want: "(Client.Timeout ",
 		},
-		"DripByDrip": {
-			reason: "Something always comes, and never the end.",
+		"SlowBody": {
+			reason: "The body trickles in and never ends.",
 			handler: func(w http.ResponseWriter, r *http.Request) {
 				tick := time.NewTicker(50 * time.Millisecond)
 				defer tick.Stop()
@@ -80,7 +79,7 @@ func TestFaults(t *testing.T) {
 			hangs: true, want: "(Client.Timeout ",
 		},
 		"TwoGigabytes": {
-			reason: "Two gigabytes of a document that is well so far, in a few megabytes on the wire.",
+			reason: "A few megabytes decompress to two gigabytes of a valid JSON prefix.",
 			handler: func(w http.ResponseWriter, _ *http.Request) {
 				w.Header().Set("Content-Encoding", "gzip")
 				_, _ = w.Write(compressed(whole[:len(whole)-2]+strings.Repeat(" ", 1<<20), 1))
@@ -90,10 +89,10 @@ func TestFaults(t *testing.T) {
 					}
 				}
 			},
-			want: "the answer is too large",
+			want: "the response is too large",
 		},
 		"OneEndlessName": {
-			reason: "A text that does not end is not held in memory.",
+			reason: "An unterminated string is not buffered.",
 			handler: func(w http.ResponseWriter, _ *http.Request) {
 				_, _ = fmt.Fprint(w, `{"code":200,"data":[{"`)
 				for range 1 << 10 {
@@ -102,7 +101,7 @@ func TestFaults(t *testing.T) {
 					}
 				}
 			},
-			want: "the answer is too large",
+			want: "the response is too large",
 		},
 	}
 
@@ -116,9 +115,9 @@ func TestFaults(t *testing.T) {
 			}
 			var waiting atomic.Int64
 			w.opencost.respond(9, func(rw http.ResponseWriter, r *http.Request) {
-				for _, state := range w.list("SELECT state || ' ' || query FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid() AND xact_start IS NOT NULL AND backend_type = 'client backend'") { //nolint:contextcheck // A request that hangs up must not end the look.
+				for _, state := range w.list("SELECT state || ' ' || query FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid() AND xact_start IS NOT NULL AND backend_type = 'client backend'") { //nolint:contextcheck // The query must outlive a canceled request.
 					waiting.Add(1)
-					t.Logf("while OpenCost is asked: %s", state)
+					t.Logf("open transaction during the fetch: %s", state)
 				}
 				tc.handler(rw, r)
 			})
@@ -139,7 +138,7 @@ func TestFaults(t *testing.T) {
 				t.Errorf("%s\nthe heap grew by %d bytes, more than %d", tc.reason, grown, memory)
 			}
 			if waiting.Load() > 0 {
-				t.Errorf("%s\na transaction was open while OpenCost was being asked", tc.reason)
+				t.Errorf("%s\na transaction was open during the fetch", tc.reason)
 			}
 
 			w.opencost.respond(9, nil)
@@ -150,14 +149,14 @@ func TestFaults(t *testing.T) {
 			undisturbed.settings.Limits.LookbackHours = 2
 			undisturbed.collect(10)
 			if diff := cmp.Diff(withoutAttempts(undisturbed.dump()), withoutAttempts(w.dump())); diff != "" {
-				t.Errorf("%s\n-undisturbed, +after the next run:\n%s", tc.reason, diff)
+				t.Errorf("%s\n-baseline, +after the next run:\n%s", tc.reason, diff)
 			}
 			w.checkInvariants(10)
 		})
 	}
 }
 
-// megabyte is a member of a compressed stream: 2^20 spaces, in about a kilobyte.
+// megabyte is a gzip member of about 1 KiB that expands to 1 MiB of spaces.
 var megabyte = compressed(strings.Repeat(" ", 1<<20), 9)
 
 func compressed(text string, level int) []byte {
@@ -171,8 +170,8 @@ func compressed(text string, level int) []byte {
 	return b.Bytes()
 }
 
-// TestTwoClusters lets two clusters share a database. Whatever one of them runs,
-// the other's hours stay as they were, open ones and failed ones included.
+// TestTwoClusters checks that clusters sharing a database do not change each other's
+// hours, including open and failed ones.
 func TestTwoClusters(t *testing.T) {
 	w := newFixture(t)
 	as := func(cluster string) { w.settings.ClusterID = cluster }
@@ -187,14 +186,14 @@ func TestTwoClusters(t *testing.T) {
 	w.fail(10)
 	blue := of("blue")
 
-	// Green knows nothing of it: its first run looks at its lookback and no more,
-	// and a day later what it settles and gives up is its own.
+	// Green's first run fetches only its lookback. A day later it must finalize and give
+	// up only its own hours.
 	as("green")
 	w.opencost.takeRequested()
 	w.opencost.respond(9, nil)
 	w.collect(12)
 	if diff := cmp.Diff([]int{10, 11, 12}, w.opencost.takeRequested()); diff != "" {
-		t.Errorf("green's first run asked for: -want, +got:\n%s", diff)
+		t.Errorf("hours requested by green's first run: -want, +got:\n%s", diff)
 	}
 	w.collect(36)
 	if diff := cmp.Diff(blue, of("blue")); diff != "" {
@@ -208,6 +207,6 @@ func TestTwoClusters(t *testing.T) {
 		t.Errorf("green, after a run of blue: -before, +after:\n%s", diff)
 	}
 	if same := slices.Equal(blue, of("blue")); same {
-		t.Error("the run of blue has changed nothing, so this test shows nothing")
+		t.Error("blue's run changed nothing, want new rows")
 	}
 }

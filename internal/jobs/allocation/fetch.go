@@ -12,21 +12,20 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/hour"
 )
 
-// prefetchHours is how many hours may wait on disk while another is being stored: as many
-// as the window has by default, so that it follows a catch-up without a pause.
+// prefetchHours is how many fetched hours may queue on disk. It equals the default
+// window, so the window is ready when a catch-up finishes.
 const prefetchHours = 6
 
-// A fetchedHour hour is a whole answer that waits to be stored, or the reason why
-// there is none.
+// A fetchedHour holds the spooled rows of a complete hour, or the fetch error.
 type fetchedHour struct {
 	batch       postgres.Batch
-	parts       []*spool // In the order of the rows' key.
+	parts       []*spool // In key order.
 	idleShards  []idleShard
 	corrections collection.Corrections
 	err         error
 }
 
-// rows are all there are, as they will be copied.
+// rows returns all parts as one COPY stream.
 func (f *fetchedHour) rows() postgres.AllocationRows {
 	rows := postgres.AllocationRows{From: func() io.Reader {
 		readers := make([]io.Reader, 0, len(f.parts))
@@ -48,15 +47,15 @@ func (f *fetchedHour) close() {
 	f.parts = nil
 }
 
-// A fetcher asks for hours while earlier ones are being stored. Nothing it waits
-// for holds a transaction open: OpenCost may take minutes, and the rows that a
-// transaction keeps from being cleaned up are those of the whole database.
+// A fetcher fetches hours in the background while earlier ones are stored. No
+// transaction waits for it: OpenCost may take minutes, and an open transaction holds
+// back VACUUM in the whole database.
 type fetcher struct {
 	hours chan *fetchedHour
 	stop  context.CancelFunc
 }
 
-// fetch begins to ask for hours, one after the other.
+// fetch starts fetching hours sequentially. The caller must close the fetcher.
 func (r *run) fetch(ctx context.Context, hours []time.Time) *fetcher {
 	ctx, stop := context.WithCancel(ctx)
 	f := &fetcher{hours: make(chan *fetchedHour, prefetchHours), stop: stop}
@@ -88,7 +87,7 @@ func (f *fetcher) next(ctx context.Context) (*fetchedHour, error) {
 	}
 }
 
-// close ends the asking and lets go of what nobody has taken.
+// close stops fetching and discards the unread hours.
 func (f *fetcher) close() {
 	f.stop()
 	for result := range f.hours {
@@ -96,7 +95,7 @@ func (f *fetcher) close() {
 	}
 }
 
-// fetchHour asks for one hour, within the time that an hour may take.
+// fetchHour fetches one hour within the OpenCostFetch timeout.
 func (r *run) fetchHour(ctx context.Context, h time.Time) *fetchedHour {
 	before := r.ledger.At(h)
 	f := &fetchedHour{batch: postgres.Batch{
@@ -118,7 +117,7 @@ func (r *run) fetchHour(ctx context.Context, h time.Time) *fetchedHour {
 		f.err = r.fetchWhole(ctx, f)
 	}
 	if f.err != nil {
-		f.close() // Nobody gets to see half an hour.
+		f.close() // Never store a partial hour.
 	}
 	f.batch.NoUsage = !slices.ContainsFunc(f.parts, func(s *spool) bool { return s.hasUsage })
 	return f
@@ -133,7 +132,8 @@ func (r *run) fetchWhole(ctx context.Context, f *fetchedHour) error {
 	return nil
 }
 
-// spool keeps the answer to one query, if it is a whole one.
+// spool writes the rows of one response to a temporary file. On error it discards
+// them.
 func (r *run) spool(ctx context.Context, b postgres.Batch, q opencost.Query) (_ *spool, corrected collection.Corrections, err error) {
 	s, err := newSpool()
 	if err != nil {
@@ -163,7 +163,7 @@ func (r *run) spool(ctx context.Context, b postgres.Batch, q opencost.Query) (_ 
 	return s, corrected, s.flush()
 }
 
-// query asks for all of an hour.
+// query returns the unfiltered query for an hour.
 func (r *run) query(h time.Time) opencost.Query {
 	return opencost.Query{
 		Start:      h,

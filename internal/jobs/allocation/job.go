@@ -1,10 +1,9 @@
-// Package allocation is the collector of measurements (--mode=cronjob): it
-// fetches hours from OpenCost and stores them.
+// Package allocation implements --mode=cronjob, which fetches hourly allocations from
+// OpenCost and stores them in PostgreSQL.
 //
-// A run works on one pinned hour and the hours before it that are not settled.
-// Which those are, and what becomes of each, is decided by the package
-// collection; this one asks OpenCost, writes to the database, and tells the
-// CostJob how it went. Runs may be cut off at any moment and repeated at will.
+// A run covers its scheduled (pinned) hour and earlier hours that are not final.
+// Package collection selects the hours and their next state; this package does the
+// I/O. Runs are idempotent and safe to interrupt.
 package allocation
 
 import (
@@ -26,37 +25,37 @@ import (
 	"github.com/provider-finops/provider-finops/internal/jobs/execution"
 )
 
-// lockWork names the advisory lock that keeps two runs for one cluster apart.
+// lockWork names the advisory lock that serializes the runs of a cluster.
 const lockWork = "allocation-collection"
 
-// A Source is where measurements come from.
+// A Source streams allocations. It is implemented by opencost.Client.
 type Source interface {
 	Allocations(ctx context.Context, q opencost.Query) iter.Seq2[opencost.Allocation, error]
 }
 
-// A Job is everything a run needs.
+// A Job holds the settings and dependencies of a run.
 type Job struct {
 	Settings Settings
 	Clock    clock.PassiveClock
 	Log      logr.Logger
 	Source   Source
 
-	// Kube reads from the API server itself, not from a cache.
+	// Kube must be an uncached client.
 	Kube client.Client
 
 	// Connect opens the database and upgrades its schema. The run closes it.
 	Connect func(ctx context.Context) (*pgxpool.Pool, error)
 }
 
-// Run collects once. The error says what failed, in one line; what was
-// collected before it is kept. However the run ends, the CostJob carries a
-// record of it, unless another run was at work and this one had nothing to do.
+// Run collects once and adds an execution record to the CostJob. Hours committed
+// before an error are kept. If another run holds the lock for too long, Run returns
+// nil without a record.
 func (j *Job) Run(ctx context.Context) error {
 	started := j.Clock.Now()
 
 	err := j.collect(ctx, started)
 	if errors.Is(err, postgres.ErrLockTaken) {
-		j.Log.Info("Another run is collecting for this cluster; leaving it to that one", "cluster", j.Settings.ClusterID)
+		j.Log.Info("Skipping this run because another one holds the collection lock", "cluster", j.Settings.ClusterID)
 		return nil
 	}
 	err = execution.Outcome(ctx, err)
@@ -65,7 +64,7 @@ func (j *Job) Run(ctx context.Context) error {
 	return errors.Join(err, execution.Write(ctx, j.Kube, j.Settings.CostJob, record, j.Settings.Timeouts.StatusUpdate))
 }
 
-// collect gathers what the run has to know, holds the lock, and collects.
+// collect determines the pinned hour and runs the collection under the advisory lock.
 func (j *Job) collect(ctx context.Context, started time.Time) error {
 	for _, note := range j.Settings.Notes {
 		j.Log.Info(note)
@@ -76,7 +75,7 @@ func (j *Job) collect(ctx context.Context, started time.Time) error {
 		return err
 	}
 	if text := j.Settings.Hint.Unread(); text != "" {
-		j.Log.Info("Ignoring SCHEDULED_TIMESTAMP, which is no time", "value", text, "pinnedBy", source)
+		j.Log.Info("Ignoring invalid SCHEDULED_TIMESTAMP", "value", text, "pinnedBy", source)
 	}
 	j.Log.Info("Collecting allocations", "hour", pinned.Format(time.RFC3339), "pinnedBy", source, "cluster", j.Settings.ClusterID)
 
@@ -93,7 +92,7 @@ func (j *Job) collect(ctx context.Context, started time.Time) error {
 			return err
 		}
 		if s := costJob.Spec.Sharding; s != nil {
-			j.Log.Info("Asking OpenCost by namespaces", "namespacesPerShard", s.NamespacesPerShard, "concurrency", s.Concurrency)
+			j.Log.Info("Sharding OpenCost queries by namespace", "namespacesPerShard", s.NamespacesPerShard, "concurrency", s.Concurrency)
 		}
 		book, err := j.resolvePriceBook(ctx, pool, costJob, started)
 		if err != nil {

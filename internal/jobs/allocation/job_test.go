@@ -14,9 +14,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestHours plays runs one after the other and looks at the ledger, the rows and
-// what OpenCost was asked for. Each line of the ledger is the hour, its state,
-// its rows and how many of them are final.
+// TestHours checks the ledger and the OpenCost requests after a sequence of runs. A
+// ledger line is "hour state rows final-rows".
 func TestHours(t *testing.T) {
 	cases := map[string]struct {
 		reason    string
@@ -26,19 +25,19 @@ func TestHours(t *testing.T) {
 		failed    string // The error of the last run.
 	}{
 		"FirstRun": {
-			reason:    "The lookback and the hour in progress.",
+			reason:    "The first run fetches the lookback and the current hour.",
 			run:       func(w *fixture) { w.collect(10) },
 			requested: []int{5, 6, 7, 8, 9, 10},
 			hours:     []string{"5 final 3 3", "6 final 3 3", "7 final 3 3", "8 final 3 3", "9 final 3 3", "10 open 3 0"},
 		},
 		"Hourly": {
-			reason:    "The hour that has just closed is fetched once more and is final then.",
+			reason:    "The previous hour is fetched again and finalized.",
 			run:       func(w *fixture) { w.collect(10, 11); w.opencost.takeRequested(); w.collect(12) },
 			requested: []int{11, 12},
 			hours:     []string{"5 final 3 3", "6 final 3 3", "7 final 3 3", "8 final 3 3", "9 final 3 3", "10 final 3 3", "11 final 3 3", "12 open 3 0"},
 		},
 		"FailedHourInTheMiddle": {
-			reason: "One hour that cannot be fetched takes nothing from the others and leaves nothing of itself.",
+			reason: "A failed hour stores no rows and does not affect other hours.",
 			run: func(w *fixture) {
 				w.opencost.respond(7, truncated(at(7)))
 				w.fail(10)
@@ -47,7 +46,7 @@ func TestHours(t *testing.T) {
 			hours:     []string{"5 final 3 3", "6 final 3 3", "7 failed 0 0", "8 final 3 3", "9 final 3 3", "10 open 3 0"},
 			failed:    `cannot collect 1 of 6 hours, the first of them "2026-04-01T07:00:00Z"`,
 		},
-		"FailedHourHeals": {
+		"FailedHourRetried": {
 			reason: "The next run fetches it again.",
 			run: func(w *fixture) {
 				w.opencost.respond(7, serverError)
@@ -60,7 +59,7 @@ func TestHours(t *testing.T) {
 			hours:     []string{"5 final 3 3", "6 final 3 3", "7 final 3 3", "8 final 3 3", "9 final 3 3", "10 open 3 0"},
 		},
 		"FailureOfAnHourThatIsStored": {
-			reason: "What was measured while the hour was in progress stays, is not finalized as a straggler, and is fetched again.",
+			reason: "The stored rows of an hour stay provisional if fetching it again fails.",
 			run: func(w *fixture) {
 				w.collect(10)
 				w.opencost.respond(10, serverError)
@@ -72,7 +71,7 @@ func TestHours(t *testing.T) {
 			failed:    `cannot collect 1 of 2 hours, the first of them "2026-04-01T10:00:00Z"`,
 		},
 		"EmptyHour": {
-			reason: "An hour without any item is doubted for three hours, then it counts as measured zero (OPEN-CJ-25).",
+			reason: "An empty hour stays open for three hours and is then confirmed as empty.",
 			run: func(w *fixture) {
 				for _, n := range []int{5, 6, 7} {
 					w.opencost.respond(n, items(at(n)))
@@ -83,7 +82,7 @@ func TestHours(t *testing.T) {
 			hours:     []string{"5 empty 0 0", "6 empty 0 0", "7 open 0 0", "8 final 3 3", "9 final 3 3", "10 open 3 0"},
 		},
 		"EmptyHourOutsideTheLookback": {
-			reason: "A doubted hour is fetched again, however old, until it is believed.",
+			reason: "An unconfirmed empty hour is fetched again, even outside the lookback.",
 			run: func(w *fixture) {
 				w.settings.Limits.LookbackHours = 1
 				w.opencost.respond(9, items(at(9)))
@@ -94,7 +93,7 @@ func TestHours(t *testing.T) {
 			requested: []int{9, 12, 13},
 			hours:     []string{"9 empty 0 0", "10 final 3 3", "11 final 3 3", "12 final 3 3", "13 open 3 0"},
 		},
-		"OpenCostForgets": {
+		"EmptyRefetch": {
 			reason: "An empty response deletes nothing, and the stored rows stay provisional.",
 			run: func(w *fixture) {
 				w.collect(10)
@@ -106,7 +105,7 @@ func TestHours(t *testing.T) {
 			hours:     []string{"5 final 3 3", "6 final 3 3", "7 final 3 3", "8 final 3 3", "9 final 3 3", "10 open 3 0", "11 open 3 0"},
 		},
 		"Vanished": {
-			reason: "A workload that the second fetch does not know any more goes.",
+			reason: "A workload that is missing from the second response is deleted.",
 			run: func(w *fixture) {
 				w.collect(10)
 				w.opencost.respond(10, items(at(10), "shop/web-1/app web 1"))
@@ -117,7 +116,7 @@ func TestHours(t *testing.T) {
 			hours:     []string{"5 final 3 3", "6 final 3 3", "7 final 3 3", "8 final 3 3", "9 final 3 3", "10 final 1 1", "11 open 3 0"},
 		},
 		"DailyInterval": {
-			reason: "With the default interval of 24h no hour is lost (L2): 19 of them were.",
+			reason: "The default interval of 24h loses no hour.",
 			run: func(w *fixture) {
 				w.settings.Limits.LookbackHours = 2
 				w.collect(0)
@@ -134,7 +133,7 @@ func TestHours(t *testing.T) {
 			}(),
 		},
 		"SettleDelay": {
-			reason: "With a settle delay the hour that has just closed stays open, and is no straggler (OPEN-CJ-8).",
+			reason: "The previous hour stays open during the settle delay.",
 			run: func(w *fixture) {
 				w.settings.Limits.SettleDelay = 10 * time.Minute
 				w.settings.Limits.LookbackHours = 2
@@ -144,7 +143,7 @@ func TestHours(t *testing.T) {
 			hours:     []string{"8 final 3 3", "9 open 3 0", "10 open 3 0"},
 		},
 		"LateRetry": {
-			reason: "A retry of an earlier hour finds its work done and touches nothing of the later hours.",
+			reason: "Retrying an earlier hour fetches and changes nothing.",
 			run: func(w *fixture) {
 				w.collect(10, 11)
 				w.opencost.takeRequested()
@@ -152,11 +151,11 @@ func TestHours(t *testing.T) {
 			},
 			hours: []string{"5 final 3 3", "6 final 3 3", "7 final 3 3", "8 final 3 3", "9 final 3 3", "10 final 3 3", "11 open 3 0"},
 		},
-		"RefusedByTheDatabase": {
-			reason: "What the database refuses concerns the hour it is in, and no other.",
+		"ConstraintViolation": {
+			reason: "A constraint violation fails only the affected hour.",
 			run: func(w *fixture) {
 				w.settings.Limits.LookbackHours = 2
-				if _, err := w.database.Pool.Exec(w.t.Context(), "ALTER TABLE provider_allocations ADD CONSTRAINT nobody_has_nine_cores CHECK (trunc(cpu_core_usage_avg) <> 9)"); err != nil {
+				if _, err := w.database.Pool.Exec(w.t.Context(), "ALTER TABLE provider_allocations ADD CONSTRAINT reject_nine_cores CHECK (trunc(cpu_core_usage_avg) <> 9)"); err != nil {
 					w.t.Fatal(err)
 				}
 				w.fail(10)
@@ -172,7 +171,7 @@ func TestHours(t *testing.T) {
 			w := newFixture(t)
 			tc.run(w)
 			if diff := cmp.Diff(tc.requested, w.opencost.takeRequested(), cmpopts.EquateEmpty()); diff != "" {
-				t.Errorf("%s\nasked OpenCost: -want, +got:\n%s", tc.reason, diff)
+				t.Errorf("%s\nrequested hours: -want, +got:\n%s", tc.reason, diff)
 			}
 			if diff := cmp.Diff(tc.hours, w.hours()); diff != "" {
 				t.Errorf("%s\nhours: -want, +got:\n%s", tc.reason, diff)
@@ -187,8 +186,8 @@ func TestHours(t *testing.T) {
 	}
 }
 
-// TestTwice is the promise that a second run changes no row: equal dumps, and
-// the server's own counters stand still.
+// TestTwice checks that a second run changes neither the data nor PostgreSQL's write
+// counters.
 func TestTwice(t *testing.T) {
 	w := newFixture(t)
 	w.opencost.respond(8, items(at(8)))
@@ -205,8 +204,8 @@ func TestTwice(t *testing.T) {
 	}
 }
 
-// TestAbandonedHour lets an hour fail for longer than it is fetched: it is given
-// up once, with an event.
+// TestAbandonedHour checks that hours older than the backfill limit are given up with
+// a single event.
 func TestAbandonedHour(t *testing.T) {
 	w := newFixture(t)
 	w.settings.Limits.LookbackHours, w.settings.Limits.BackfillHours = 1, 4
@@ -238,12 +237,12 @@ func TestBookOfARun(t *testing.T) {
 		events  []string
 	}{
 		"OwnAndActive": {
-			reason:  "The recommended setup: nothing to say.",
+			reason:  "An active PriceBook in the CostJob's namespace causes no warning.",
 			objects: []client.Object{priceBook("finops", "tariff", true)},
 			want:    []string{"finops/tariff EUR"},
 		},
 		"OwnButNotActive": {
-			reason:  "The documented lookup holds, with a warning that names both.",
+			reason:  "The namespace's PriceBook is used, with a warning that names both.",
 			objects: []client.Object{priceBook("finops", "tariff", false), priceBook("other", "best", true)},
 			want:    []string{"finops/tariff EUR"},
 			events:  []string{"PriceBookNotActive: allocations are priced with PriceBook finops/tariff; the active one is other/best"},
@@ -255,17 +254,17 @@ func TestBookOfARun(t *testing.T) {
 			want:    []string{"other/best EUR"},
 		},
 		"NoneOfItsOwn": {
-			reason:  "A namespace without a book uses the active one (BETTER-PB-6).",
+			reason:  "A namespace without a PriceBook uses the active one.",
 			objects: []client.Object{priceBook("other", "best", true), priceBook("other", "worst", false)},
 			want:    []string{"other/best EUR"},
 		},
-		"NeverSound": {
-			reason:  "A book without rates that never had any is as good as none.",
+		"NeverValid": {
+			reason:  "A PriceBook that never had valid rates is skipped.",
 			objects: []client.Object{unready(priceBook("finops", "tariff", false)), priceBook("other", "best", true)},
 			want:    []string{"other/best EUR"},
 		},
 		"None": {
-			reason:  "Measurements are kept without a price.",
+			reason:  "Allocations are stored without a price.",
 			objects: []client.Object{unready(priceBook("finops", "tariff", true))},
 			want:    []string{"none"},
 		},
@@ -290,9 +289,8 @@ func TestBookOfARun(t *testing.T) {
 	}
 }
 
-// TestBookChanges follows the book of hours that are not final: they are priced
-// anew by the next run, final ones keep what they have, and a book that breaks
-// keeps its last good rates.
+// TestBookChanges checks that a rate change reprices only provisional hours, and that
+// an invalid PriceBook keeps its last valid rates.
 func TestBookChanges(t *testing.T) {
 	w := newFixture(t)
 	w.settings.Limits.LookbackHours = 1
@@ -322,7 +320,6 @@ func TestBookChanges(t *testing.T) {
 	}
 }
 
-// TestRecord looks at what a CostJob tells about its runs.
 func TestRecord(t *testing.T) {
 	w := newFixture(t)
 	w.settings.Limits.LookbackHours = 0
@@ -364,7 +361,7 @@ func TestRecord(t *testing.T) {
 	}
 }
 
-// fail runs the job for an hour and wants it to fail.
+// fail runs the job for hour n and expects an error.
 func (w *fixture) fail(n int) {
 	w.t.Helper()
 	if err := w.run(w.t.Context(), n, nil); err == nil {

@@ -9,9 +9,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestLateChange lets OpenCost tell an hour otherwise once it is final (F6).
-// What is final stands. A run sees the change only where it has to ask again: in
-// an hour that is final in part, and in one that was confirmed to be empty.
+// TestLateChange changes OpenCost's data for a finalized hour. Final rows must not
+// change. The difference is detected only in hours that are fetched again: partly
+// final and confirmed empty ones.
 func TestLateChange(t *testing.T) {
 	late := func(w *fixture) []string {
 		return w.list("SELECT extract(hour FROM hour AT TIME ZONE 'UTC') || ' ' || late_changes FROM allocation_hours WHERE late_changes > 0 ORDER BY hour")
@@ -29,13 +29,13 @@ func TestLateChange(t *testing.T) {
 		w.opencost.respond(8, items(at(8), "shop/other/app web 9"))
 		w.collect(10)
 		if asked := w.opencost.takeRequested(); slices.Contains(asked, 8) {
-			t.Errorf("a final hour was asked for again: %v", asked)
+			t.Errorf("a final hour was requested again: %v", asked)
 		}
 		if diff := cmp.Diff(before, final(w, "08")); diff != "" {
 			t.Errorf("the final hour: -before, +after:\n%s", diff)
 		}
 		if got := late(w); len(got) > 0 {
-			t.Errorf("what nobody has seen was counted: %v", got)
+			t.Errorf("late changes = %v, want none", got)
 		}
 	})
 
@@ -54,7 +54,7 @@ func TestLateChange(t *testing.T) {
 		}
 		got := final(w, "08")
 		if len(got) != 2 || !slices.Contains(got, before[0]) {
-			t.Errorf("want the final row as it was and the other as it is told now, got %v", got)
+			t.Errorf("rows = %v, want the final row unchanged and the other updated", got)
 		}
 		wantNoChange(t, w, 9)
 	})
@@ -73,13 +73,13 @@ func TestLateChange(t *testing.T) {
 			t.Errorf("hours and late changes: -want, +got:\n%s", diff)
 		}
 		if got := final(w, "00"); len(got) != 3 {
-			t.Errorf("what was measured after all is kept, got %v", got)
+			t.Errorf("rows = %v, want the 3 late rows", got)
 		}
 		wantNoChange(t, w, 5)
 	})
 }
 
-// wantNoChange runs an hour again and wants no row to be written.
+// wantNoChange repeats the run of hour n and expects no writes.
 func wantNoChange(t *testing.T, w *fixture, n int) {
 	t.Helper()
 	before := pgtest.Changes(t, w.database.Pool)

@@ -14,12 +14,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// recorded are answers of a real OpenCost.
+// recorded is the directory of responses recorded from a real OpenCost.
 const recorded = "../../clients/opencost/testdata"
 
-// TestRecordedHour collects an hour that a real OpenCost has answered and
-// compares every stored quantity with the answer, which is read in another way:
-// as a whole, by the standard library, into rationals.
+// TestRecordedHour compares every stored quantity with a recorded response, decoded
+// independently with encoding/json and big.Rat.
 func TestRecordedHour(t *testing.T) {
 	text, err := os.ReadFile(filepath.Join(recorded, "hour10-ns-pod-container.json"))
 	if err != nil {
@@ -41,8 +40,7 @@ func TestRecordedHour(t *testing.T) {
 	}
 }
 
-// expected is what is to be stored of a recorded answer, by the mapping of part
-// 50.6 and nothing else.
+// expected returns the rows that a response should produce.
 func expected(t *testing.T, text []byte) []string {
 	t.Helper()
 
@@ -69,7 +67,7 @@ func expected(t *testing.T, text []byte) []string {
 	exact := func(n json.Number) *big.Rat {
 		r, ok := new(big.Rat).SetString(n.String())
 		if !ok {
-			t.Fatalf("%q is no number", n)
+			t.Fatalf("%q is not a number", n)
 		}
 		return r
 	}

@@ -16,28 +16,27 @@ import (
 	"github.com/provider-finops/provider-finops/internal/jobs/execution"
 )
 
-// progressEvery is after how many hours of a long catch-up the log says how far
-// it has come.
+// progressEvery is the number of catch-up hours between progress logs.
 const progressEvery = 12
 
-// A run is one pass over the hours that are due. It holds the lock.
+// A run holds the state of one collection, which executes under the advisory lock.
 type run struct {
 	*Job
 
 	pool    *pgxpool.Pool
 	scope   postgres.Scope
 	costJob *v1alpha1.CostJob
-	book    *postgres.PriceBookRow // Nil while no book is known: rows are priced later.
+	book    *postgres.PriceBookRow // Nil if no PriceBook is usable.
 	pinned  time.Time
-	now     time.Time // When the run began; the one reading of the clock.
+	now     time.Time // The start time, used for all decisions.
 
 	ledger collection.Ledger
 	stats  runStats
 
-	filterIgnored sync.Once // Said in the log.
+	filterIgnored sync.Once // Logs once that OpenCost ignores the namespace filter.
 }
 
-// A runStats is what a run did, in numbers.
+// runStats accumulates the results of committed transactions.
 type runStats struct {
 	hours, rows, added, removed, finalized, late int64
 	corrections                                  collection.Corrections
@@ -51,8 +50,8 @@ type failedHour struct {
 	err  error
 }
 
-// do collects the hours that are due, oldest first, and settles what is left
-// over. An error ends the run; an hour that fails does not.
+// do collects the due hours, oldest first, then finalizes older ones. A failed hour
+// does not stop the run, but is returned as an error at the end.
 func (r *run) do(ctx context.Context) error {
 	plan, err := r.plan(ctx)
 	if err != nil {
@@ -63,8 +62,7 @@ func (r *run) do(ctx context.Context) error {
 	defer fetcher.close()
 	defer r.emitWarnings(ctx)
 
-	// Catch-up hours are committed one by one, so that a long catch-up that is
-	// cut off keeps what it has (BETTER-CJ-8).
+	// Commit each catch-up hour separately, so an interrupted run keeps its progress.
 	for n := range plan.CatchUp {
 		if err := r.collect(ctx, fetcher, 1); err != nil {
 			return err
@@ -73,7 +71,7 @@ func (r *run) do(ctx context.Context) error {
 			r.Log.Info("Catching up", "hours", n, "of", len(plan.CatchUp), "rows", r.stats.rows, "failed", len(r.stats.failed))
 		}
 	}
-	// The documented window is one transaction with a savepoint per hour.
+	// The lookback window is one transaction with a savepoint per hour.
 	if err := r.collect(ctx, fetcher, len(plan.Window)); err != nil {
 		return err
 	}
@@ -85,7 +83,7 @@ func (r *run) do(ctx context.Context) error {
 	return r.stats.err()
 }
 
-// plan reads the ledger and makes sure that the months of the run exist.
+// plan creates missing monthly partitions, loads the ledger and selects the due hours.
 func (r *run) plan(ctx context.Context) (collection.Plan, error) {
 	oldest := r.Settings.Limits.Oldest(r.pinned)
 	if _, err := postgres.EnsureMonths(ctx, r.pool, oldest, r.pinned); err != nil {
@@ -102,8 +100,7 @@ func (r *run) plan(ctx context.Context) (collection.Plan, error) {
 	return plan, nil
 }
 
-// collect stores the next hours in one transaction, which begins when all of
-// them are there.
+// collect waits for the next count hours and then stores them in one transaction.
 func (r *run) collect(ctx context.Context, from *fetcher, count int) error {
 	hours := make([]*fetchedHour, 0, count)
 	defer func() {
@@ -144,9 +141,8 @@ func (r *run) transact(ctx context.Context, hours []*fetchedHour) error {
 	return nil
 }
 
-// recordHour stores one hour, and writes down what became of it. An hour that
-// fails leaves nothing behind but that note. It returns an error only if the
-// transaction cannot go on.
+// recordHour stores an hour and updates its ledger entry. A failed hour gets only the
+// entry. An error means that the transaction must be aborted.
 func (r *run) recordHour(ctx context.Context, tx pgx.Tx, f *fetchedHour, stats *runStats) error {
 	limits, h := r.Settings.Limits, f.batch.Hour
 
@@ -159,7 +155,7 @@ func (r *run) recordHour(ctx context.Context, tx pgx.Tx, f *fetchedHour, stats *
 		}
 	}
 	if ctx.Err() != nil {
-		return context.Cause(ctx) // The fetch was cut off, and failed for no other reason.
+		return context.Cause(ctx) // Do not record a cancellation as a failed hour.
 	}
 
 	before := r.ledger.At(h)
@@ -189,7 +185,7 @@ func (r *run) recordHour(ctx context.Context, tx pgx.Tx, f *fetchedHour, stats *
 
 	stats.hours++
 	if err != nil {
-		r.Log.Error(err, "An hour could not be collected; the next run fetches it again", "hour", h.Format(time.RFC3339))
+		r.Log.Error(err, "Cannot collect hour; the next run retries it", "hour", h.Format(time.RFC3339))
 		stats.failed = append(stats.failed, failedHour{h, err})
 		return nil
 	}
@@ -197,7 +193,7 @@ func (r *run) recordHour(ctx context.Context, tx pgx.Tx, f *fetchedHour, stats *
 	stats.added += stored.Added
 	stats.removed += stored.Removed
 	if stats.late += late; late > 0 {
-		r.Log.Info("OpenCost tells a final hour otherwise; what is final stays as it is", "hour", h.Format(time.RFC3339), "rows", late)
+		r.Log.Info("OpenCost data changed for a final hour; keeping the final rows", "hour", h.Format(time.RFC3339), "rows", late)
 	}
 	stats.corrections.Add(f.corrections)
 	stats.warnings.add(before, record)
@@ -207,8 +203,8 @@ func (r *run) recordHour(ctx context.Context, tx pgx.Tx, f *fetchedHour, stats *
 	return nil
 }
 
-// storeHour writes an hour in a savepoint. The bound is a wide one: cutting off
-// a statement costs the whole transaction.
+// storeHour writes an hour in a savepoint. The timeout is generous because canceling a
+// statement aborts the whole transaction.
 func (r *run) storeHour(ctx context.Context, tx pgx.Tx, f *fetchedHour) (stored postgres.Stored, err error) {
 	ctx, cancel := context.WithTimeout(ctx, r.Settings.Timeouts.OpenCostFetch+r.Settings.Timeouts.DatabaseInsert)
 	defer cancel()
@@ -220,8 +216,8 @@ func (r *run) storeHour(ctx context.Context, tx pgx.Tx, f *fetchedHour) (stored 
 	return stored, err
 }
 
-// finalize finalizes what earlier runs have left open, gives up what is too old,
-// and brings the summary up to date.
+// finalize gives up hours beyond the backfill limit, finalizes rows that earlier runs
+// left provisional, and refreshes the summary.
 func (r *run) finalize(ctx context.Context) error {
 	oldest := r.Settings.Limits.Oldest(r.pinned)
 	bounds := postgres.Settlement{Pinned: r.pinned, Oldest: oldest, Spared: r.Settings.Limits.Spared(r.pinned, r.now)}
@@ -251,8 +247,7 @@ func (r *run) finalize(ctx context.Context) error {
 	return r.refresh(ctx)
 }
 
-// refresh updates the summary if the run wrote rows, or if an earlier one that
-// was cut off did.
+// refresh updates the summary view if this run or an interrupted one changed rows.
 func (r *run) refresh(ctx context.Context) error {
 	if r.stats.added+r.stats.removed+r.stats.finalized == 0 {
 		stale, err := postgres.SummaryIsBehind(ctx, r.pool, r.scope, r.Settings.Limits.Oldest(r.pinned), r.pinned)
@@ -270,7 +265,7 @@ func (r *run) report() {
 		"negativeQuantities", c.Negative, "clippedIntervals", c.Clipped, "unusedGPUs", c.IdleGPUs)
 }
 
-// err says which hours failed, and why the first one did.
+// err returns the number of failed hours and the first cause, or nil.
 func (t runStats) err() error {
 	if len(t.failed) == 0 {
 		return nil

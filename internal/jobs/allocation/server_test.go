@@ -15,9 +15,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// TestOnARealServer runs against a real API server, whose rules a fake one does
-// not have: the record has to pass the schema, beside a condition of somebody
-// else, and the warning has to be an event it accepts.
+// TestOnARealServer checks that the execution record and event pass API server
+// validation, and that existing conditions are preserved.
 func TestOnARealServer(t *testing.T) {
 	w := newFixture(t)
 	w.kube = apitest.Client(t)
@@ -51,7 +50,7 @@ func TestOnARealServer(t *testing.T) {
 		t.Errorf("history: -want, +got:\n%s", diff)
 	}
 	if !strings.HasPrefix(status.ExecutionHistory[0].Error, `cannot collect 1 of 2 hours, the first of them "2026-04-01T11:00:00Z"`) {
-		t.Errorf("the record says %q", status.ExecutionHistory[0].Error)
+		t.Errorf("unexpected error in the execution record: %q", status.ExecutionHistory[0].Error)
 	}
 	if status.LastExecutionStatus != v1alpha1.ExecutionStatusFailed || len(status.Conditions) != 1 {
 		t.Errorf("status: %+v", status)

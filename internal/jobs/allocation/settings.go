@@ -12,24 +12,24 @@ import (
 )
 
 const (
-	// defaultResolution is asked of OpenCost if the pod says nothing (50.3).
+	// defaultResolution is the default of OPENCOST_RESOLUTION.
 	defaultResolution = "1m"
 
-	// step is the one width of a set there is: the unit of work is the hour.
+	// step is the only supported OpenCost step, because charges are hourly.
 	step = "1h"
 )
 
-// Timeouts bound the parts of a run (part 50.5).
+// Timeouts limit the steps of a run.
 type Timeouts struct {
-	DatabaseInit   time.Duration // Connecting, migrations included; and waiting for another run.
+	DatabaseInit   time.Duration // Connecting and migrating; also the wait for the lock.
 	Kubernetes     time.Duration // Reading the CostJob and the PriceBooks.
-	OpenCostFetch  time.Duration // Each hour's fetch-and-stream.
-	HTTPClient     time.Duration // Each single request, inside of OpenCostFetch (BETTER-CJ-4).
-	DatabaseInsert time.Duration // Finalizing the stragglers.
-	StatusUpdate   time.Duration // The execution record.
+	OpenCostFetch  time.Duration // Fetching one hour.
+	HTTPClient     time.Duration // One HTTP request, within OpenCostFetch.
+	DatabaseInsert time.Duration // Finalizing the rows of earlier runs.
+	StatusUpdate   time.Duration // Writing the execution record.
 }
 
-// Settings are what a run takes from the environment of its pod.
+// Settings is the configuration of a run.
 type Settings struct {
 	CostJob types.NamespacedName
 
@@ -39,7 +39,7 @@ type Settings struct {
 	OpenCostURL    string // May hold a password.
 
 	ClusterID       string
-	ClusterIdentity string // What tells it from every other cluster, if it is known.
+	ClusterIdentity string // The UID of kube-system; empty if unknown.
 	Aggregation     string
 	DataSource      collection.DataSource
 	Resolution      string
@@ -48,14 +48,12 @@ type Settings struct {
 	ActiveBookFirst bool
 	Timeouts        Timeouts
 
-	// Notes are what the settings have to say for the log: values that could not
-	// be read, in whose place the default stands.
+	// Notes are log messages about invalid values that were replaced by defaults.
 	Notes []string
 }
 
-// FromEnvironment reads the variables of part 50.3 and our own of part 80.5. The
-// error names every variable that is missing or wrong, and shows no value that
-// may hold a password.
+// FromEnvironment reads the settings from environment variables. The error lists every
+// missing or invalid one and omits values that may contain a password.
 func FromEnvironment(getenv func(string) string) (Settings, error) {
 	v := environment.Of(getenv)
 	job, database, owner := v.RequiredCostJob(), v.Database(""), v.Owner()
@@ -81,11 +79,10 @@ func FromEnvironment(getenv func(string) string) (Settings, error) {
 			StatusUpdate:   v.StatusUpdateTimeout(),
 		},
 
-		// OpenCost takes its own default for a resolution that it cannot read, and
-		// says nothing.
+		// OpenCost silently replaces an invalid resolution with its default.
 		Resolution: v.Within("OPENCOST_RESOLUTION", defaultResolution, "a duration of up to an hour such as 1m", time.Nanosecond, hour.Length),
 	}
-	// The width of a set is asked for and never used: hours are the unit of charging.
+	// OPENCOST_STEP is only validated.
 	_ = v.Within("OPENCOST_STEP", step, "an hour, which is the unit of charging", hour.Length, hour.Length)
 
 	s.Notes = v.Notes()

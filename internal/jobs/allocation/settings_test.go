@@ -49,11 +49,11 @@ func TestFromEnvironment(t *testing.T) {
 		want   want
 	}{
 		"Fallbacks": {
-			reason: "The compiled-in fallbacks of part 50.3 and 50.5.",
+			reason: "Unset variables use the built-in defaults.",
 			want:   want{settings: fallbacks},
 		},
 		"Template": {
-			reason: "What the template of the CronJob sets.",
+			reason: "The variables of the CronJob template are accepted.",
 			set: map[string]string{
 				"CLUSTER_ID": "eu-1", "HOURS_LOOKBACK": "5", "OPENCOST_AGGREGATE": "namespace,pod,container", "OPENCOST_STEP": "1h",
 				"OPENCOST_RESOLUTION": "1m", "SCHEDULED_TIMESTAMP": "2026-04-01T13:00:00Z", "JOB_NAME": "hourly-cronjob-29584140",
@@ -64,8 +64,8 @@ func TestFromEnvironment(t *testing.T) {
 				s.Hint.Scheduled, s.Hint.Job = "2026-04-01T13:00:00Z", "hourly-cronjob-29584140"
 			})},
 		},
-		"Ours": {
-			reason: "The variables of part 80.5 that are ours.",
+		"Optional": {
+			reason: "Optional variables override the defaults.",
 			set: map[string]string{
 				"FINOPS_DB_SCHEMA": "billing", "FINOPS_MIGRATION_DIR": "/m", "MAX_BACKFILL_HOURS": "24", "SETTLE_DELAY": "10m",
 				"EMPTY_CONFIRM_AFTER": "1h", "PRICEBOOK_RESOLUTION": "active",
@@ -76,7 +76,7 @@ func TestFromEnvironment(t *testing.T) {
 			})},
 		},
 		"Timeouts": {
-			reason: "A timeout that does not parse, or is none, is passed over and named; it does not fail the run.",
+			reason: "An invalid timeout is logged and replaced by its default.",
 			set: map[string]string{
 				"DATABASE_INIT_TIMEOUT": "5s", "K8S_OPERATION_TIMEOUT": "soon", "OPENCOST_FETCH_TIMEOUT": "-1h",
 				"DATABASE_INSERT_TIMEOUT": "0", "STATUS_UPDATE_TIMEOUT": "10s", "HTTP_CLIENT_TIMEOUT": "1h",
@@ -91,12 +91,12 @@ func TestFromEnvironment(t *testing.T) {
 			})},
 		},
 		"OtherOrder": {
-			reason: "One aggregation has one key, however it is written.",
+			reason: "The aggregation is normalized.",
 			set:    map[string]string{"OPENCOST_AGGREGATE": "pod,namespace, container", "OPENCOST_STEP": "60m"},
 			want:   want{settings: fallbacks},
 		},
 		"Missing": {
-			reason: "Every required variable that is missing is named at once.",
+			reason: "The error lists all missing variables.",
 			set: map[string]string{
 				"COSTJOB_NAME": "", "COSTJOB_NAMESPACE": "", "POSTGRES_CONNECTION_STRING": "", "OPENCOST_CONNECTION_STRING": "",
 			},
@@ -106,13 +106,13 @@ func TestFromEnvironment(t *testing.T) {
 			}},
 		},
 		"Wrong": {
-			reason: "What would be misread in silence is refused.",
+			reason: "The error lists all invalid values.",
 			set: map[string]string{
 				"HOURS_LOOKBACK": "-1", "MAX_BACKFILL_HOURS": "3 days", "SETTLE_DELAY": "10", "OPENCOST_STEP": "30m",
 				"OPENCOST_RESOLUTION": "1d", "OPENCOST_AGGREGATE": "namespace,bogus", "PRICEBOOK_RESOLUTION": "newest",
 			},
 			want: want{errs: []string{
-				`environment variable OPENCOST_AGGREGATE is of no use: cannot aggregate by "bogus": OpenCost knows no such dimension`,
+				`environment variable OPENCOST_AGGREGATE is of no use: cannot aggregate by "bogus": unknown OpenCost dimension`,
 				`environment variable PRICEBOOK_RESOLUTION must be "namespace" or "active", not "newest"`,
 				`environment variable HOURS_LOOKBACK must be a number of hours from 0 to 8784, not "-1"`,
 				`environment variable MAX_BACKFILL_HOURS must be a number of hours from 0 to 8784, not "3 days"`,

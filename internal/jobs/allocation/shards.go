@@ -14,19 +14,15 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/collection"
 )
 
-// maxRounds bounds how often an hour is looked over for further namespaces.
-// Those of an hour that has closed do not change any more, and in the hour in
-// progress not this fast.
+// maxRounds limits namespace discovery for one hour. Only the current hour can gain
+// namespaces, and rarely in consecutive rounds.
 const maxRounds = 5
 
-// fetchSharded asks for an hour by groups of namespaces, several at once. Which
-// namespaces there are OpenCost says, because it knows those that were deleted
-// meanwhile and those that are none (OPEN-CJ-9).
+// fetchSharded fetches an hour in concurrent groups of namespaces. The list comes from
+// OpenCost, because it includes deleted namespaces and placeholders such as __idle__.
 //
-// A namespace may appear between that question and the others, and no group
-// would hold it. So the question is asked again until its answer holds nothing
-// new: the rows are those of one query for the whole hour. Only the last answer
-// can miss what appears after it, as that one query would.
+// A namespace can appear after the discovery, so discovery repeats until it finds no
+// new ones. The result is then as complete as a single unsharded query.
 func (r *run) fetchSharded(ctx context.Context, f *fetchedHour, size, concurrency int) error {
 	known, usage := map[string]bool{}, map[string]bool{}
 	for range maxRounds {
@@ -46,8 +42,8 @@ func (r *run) fetchSharded(ctx context.Context, f *fetchedHour, size, concurrenc
 		for _, n := range missing {
 			known[n] = true
 		}
-		// What a server that knows no filter has told about another namespace is
-		// looked for in the next round, should the discovery keep it back.
+		// An OpenCost that ignores filters may return namespaces that the discovery missed.
+		// Fetch those too.
 		extra = slices.DeleteFunc(extra, func(n string) bool { return known[n] })
 		if len(extra) > 0 {
 			if _, err := r.fetchShards(ctx, f, collection.Shards(extra, size), concurrency); err != nil {
@@ -100,8 +96,8 @@ func (r *run) discover(ctx context.Context, h time.Time, usage map[string]bool) 
 	return slices.Concat(collection.Shards(namespaces, 1)...), nil
 }
 
-// fetchShards asks for groups of namespaces, and keeps the answers only if all
-// of them are whole. It returns the namespaces that came unasked.
+// fetchShards fetches groups of namespaces into f and fails if any group fails. It
+// returns the namespaces that OpenCost included despite the filter.
 func (r *run) fetchShards(ctx context.Context, f *fetchedHour, groups [][]string, concurrency int) ([]string, error) {
 	type shard struct {
 		*spool
@@ -142,13 +138,13 @@ func (r *run) fetchShards(ctx context.Context, f *fetchedHour, groups [][]string
 	namespaces := unrequested.list()
 	if len(namespaces) > 0 {
 		r.filterIgnored.Do(func() {
-			r.Log.Info("OpenCost ignores the filter, so each shard is answered with the whole hour; without sharding it would be asked once")
+			r.Log.Info("OpenCost ignores the namespace filter and returns the whole hour for each shard; disable sharding to fetch it once")
 		})
 	}
 	return namespaces, nil
 }
 
-// namespaceSet are the namespaces of items that came unasked, to any shard.
+// namespaceSet collects namespaces from concurrent shards.
 type namespaceSet struct {
 	mu         sync.Mutex
 	namespaces map[string]struct{}

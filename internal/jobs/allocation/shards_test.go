@@ -14,21 +14,20 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// A namespaced OpenCost answers by namespaces: it lists them, and filters by
-// them if it is recent enough.
+// namespaced is a fake OpenCost that can aggregate and filter by namespace.
 type namespaced struct {
 	workloads     []string
 	ignoresFilter bool
-	lateWorkload  string                                 // There from the second query on, the discovery being the first.
-	intercept     func(http.ResponseWriter, string) bool // Answers queries with some filters itself.
+	lateWorkload  string                                 // Appears after the first discovery.
+	intercept     func(http.ResponseWriter, string) bool // Returns true if it handled the request.
 
 	mu          sync.Mutex
 	queries     []string // "aggregate filter" of each.
-	inFlight    int      // How many are being answered, and at most were.
+	inFlight    int
 	maxInFlight int
 }
 
-// handler is for one hour.
+// handler serves hour h.
 func (o *namespaced) handler(h time.Time) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		aggregate, filter := r.URL.Query().Get("aggregate"), r.URL.Query().Get("filter")
@@ -65,7 +64,7 @@ func namespaceOf(workload string) string {
 	return namespace
 }
 
-// manyNamespaces are workloads of eleven namespaces, OpenCost's own among them.
+// manyNamespaces returns workloads in nine namespaces and two OpenCost placeholders.
 func manyNamespaces() []string {
 	all := []string{"__unmounted__/__unmounted__/__unmounted__ none 0.00007", "__idle__ none 3"}
 	for n := range 9 {
@@ -76,18 +75,18 @@ func manyNamespaces() []string {
 	return all
 }
 
-// TestSharded collects three hours by shards, and wants the rows of an
-// undivided run, whatever the server does with a filter.
+// TestSharded checks that sharded and unsharded runs store the same rows, whether or
+// not OpenCost applies the filter.
 func TestSharded(t *testing.T) {
 	cases := map[string]struct {
 		reason   string
 		opencost *namespaced
 		shards   int32
 		queries  []string // Of the last hour, sorted.
-		failed   string   // How the run ends, if it does not succeed.
+		failed   string   // Expected error, if any.
 	}{
 		"Filters": {
-			reason: "Each namespace is asked for once, by sorted groups, and the discovery is repeated.",
+			reason: "Each namespace is requested once, in sorted groups, and discovery is repeated.",
 			shards: 4,
 			queries: []string{
 				"namespace", "namespace",
@@ -97,7 +96,7 @@ func TestSharded(t *testing.T) {
 			},
 		},
 		"IgnoresFilter": {
-			reason:   "A server that answers every shard with the whole hour multiplies nothing.",
+			reason:   "An ignored filter does not duplicate rows.",
 			opencost: &namespaced{ignoresFilter: true},
 			shards:   6,
 			queries: []string{
@@ -106,7 +105,7 @@ func TestSharded(t *testing.T) {
 				`namespace,pod,container namespace:"team-4","team-5","team-6","team-7","team-8"`,
 			},
 		},
-		"OneForAll": {
+		"SingleShard": {
 			reason: "A shard may hold every namespace.",
 			shards: 100,
 			queries: []string{
@@ -115,17 +114,17 @@ func TestSharded(t *testing.T) {
 			},
 		},
 		"NewNamespace": {
-			reason:   "One that appears after the discovery is found by the next one.",
+			reason:   "The second discovery finds a new namespace.",
 			opencost: &namespaced{lateWorkload: "late/web-1/app web 5"},
 			shards:   100,
 		},
 		"NewNamespaceUnfiltered": {
-			reason:   "Or by what an old server tells unasked.",
+			reason:   "An unfiltered response reveals a new namespace.",
 			opencost: &namespaced{lateWorkload: "late/web-1/app web 5", ignoresFilter: true},
 			shards:   3,
 		},
 		"OneShardFails": {
-			reason: "All or nothing: the hour fails as a whole.",
+			reason: "One failed shard fails the hour.",
 			opencost: &namespaced{intercept: func(w http.ResponseWriter, filter string) bool {
 				if strings.Contains(filter, "team-5") {
 					serverError(w, nil)
@@ -137,7 +136,7 @@ func TestSharded(t *testing.T) {
 			failed: `shard 4 of 6, namespaces "team-4" to "team-5": cannot read the allocations`,
 		},
 		"DiscoveryFails": {
-			reason: "Nobody knows what to ask for.",
+			reason: "A failed discovery fails the hour.",
 			opencost: &namespaced{intercept: func(w http.ResponseWriter, filter string) bool {
 				if filter == "" {
 					serverError(w, nil)
@@ -147,8 +146,8 @@ func TestSharded(t *testing.T) {
 			shards: 2,
 			failed: `cannot discover the namespaces: cannot read the allocations`,
 		},
-		"SomethingElseUnderACut": {
-			reason: "Half an answer to one shard is no answer, though the others were whole.",
+		"TruncatedShard": {
+			reason: "One truncated shard fails the hour.",
 			opencost: &namespaced{intercept: func(w http.ResponseWriter, filter string) bool {
 				if !strings.Contains(filter, "team-8") {
 					return false
@@ -158,7 +157,7 @@ func TestSharded(t *testing.T) {
 				return true
 			}},
 			shards: 3,
-			failed: "it is cut off",
+			failed: "it is truncated",
 		},
 	}
 
@@ -181,7 +180,7 @@ func TestSharded(t *testing.T) {
 				unsharded.opencost.respond(n, items(at(n), all...))
 				sharded.opencost.respond(n, items(at(n), all...))
 			}
-			// Hours 8 and 9 are answered by servers of their own.
+			// Hours 8 and 9 use separate fakes.
 			others := []*namespaced{{workloads: all}, {workloads: all, ignoresFilter: true}}
 			for n, o := range others {
 				sharded.opencost.respond(8+n, o.handler(at(8+n)))
@@ -201,7 +200,7 @@ func TestSharded(t *testing.T) {
 				sharded.collect(10)
 			}
 			if diff := cmp.Diff(withoutErrors(unsharded.dump()), withoutErrors(sharded.dump())); diff != "" {
-				t.Errorf("%s\n-undivided, +sharded:\n%s", tc.reason, diff)
+				t.Errorf("%s\n-unsharded, +sharded:\n%s", tc.reason, diff)
 			}
 			slices.Sort(tc.opencost.queries)
 			if diff := cmp.Diff(tc.queries, tc.opencost.queries); tc.queries != nil && diff != "" {
@@ -223,7 +222,7 @@ func TestSharded(t *testing.T) {
 	}
 }
 
-// withoutErrors leaves out what the ledger says about a failure.
+// withoutErrors truncates each ledger line at last_error.
 func withoutErrors(dump []string) []string {
 	all := make([]string, 0, len(dump))
 	for _, line := range dump {
@@ -233,8 +232,7 @@ func withoutErrors(dump []string) []string {
 	return all
 }
 
-// TestNamespacesKeepAppearing bounds the rounds: an hour that never comes to
-// rest fails, and says so.
+// TestNamespacesKeepAppearing checks that the hour fails after maxRounds discoveries.
 func TestNamespacesKeepAppearing(t *testing.T) {
 	w := newFixture(t)
 	w.settings.Limits.LookbackHours = 0
@@ -257,7 +255,7 @@ func TestNamespacesKeepAppearing(t *testing.T) {
 	}
 }
 
-// shard makes the CostJob ask by groups of namespaces.
+// shard enables sharding on the CostJob.
 func (w *fixture) shard(namespaces, concurrency int32) {
 	w.t.Helper()
 	costJob := w.costJob()

@@ -7,9 +7,9 @@ import (
 	"os"
 )
 
-// A spool holds rows until the whole of an answer has come. It is a file without
-// a name, so that nothing is left of it however the process ends; rows in memory
-// would cost hundreds of megabytes for an hour of a large cluster.
+// A spool buffers rows on disk until a response is complete, because one hour of a
+// large cluster takes hundreds of megabytes. The file is unlinked, so a crash leaves
+// nothing behind.
 type spool struct {
 	file  *os.File
 	out   *bufio.Writer
@@ -21,33 +21,33 @@ type spool struct {
 func newSpool() (*spool, error) {
 	file, err := os.CreateTemp("", "provider-finops-hour-*")
 	if err != nil {
-		return nil, fmt.Errorf("cannot make room for an hour in the temporary folder, which TMPDIR names: %w", err)
+		return nil, fmt.Errorf("cannot create a temporary file in TMPDIR: %w", err)
 	}
 	if err := os.Remove(file.Name()); err != nil {
 		_ = file.Close()
-		return nil, fmt.Errorf("cannot make room for an hour in the temporary folder: %w", err)
+		return nil, fmt.Errorf("cannot unlink the temporary file: %w", err)
 	}
 	return &spool{file: file, out: bufio.NewWriterSize(file, 1<<16)}, nil
 }
 
 func (s *spool) add(row []byte) error {
 	if _, err := s.out.Write(row); err != nil {
-		return fmt.Errorf("cannot keep row %d of an hour in the temporary folder: %w", s.count+1, err)
+		return fmt.Errorf("cannot write row %d to the temporary file: %w", s.count+1, err)
 	}
 	s.count++
 	return nil
 }
 
-// flush says that no row follows.
+// flush finishes writing. No rows can be added afterwards.
 func (s *spool) flush() error {
 	if err := s.out.Flush(); err != nil {
-		return fmt.Errorf("cannot keep an hour in the temporary folder: %w", err)
+		return fmt.Errorf("cannot flush the temporary file: %w", err)
 	}
-	s.out = nil // Nor does its buffer wait with the file.
+	s.out = nil // Free the buffer while the hour is queued.
 	return nil
 }
 
-// rows reads from the beginning.
+// rows returns a new reader over all rows.
 func (s *spool) rows() io.Reader { return io.NewSectionReader(s.file, 0, 1<<62) }
 
 func (s *spool) close() { _ = s.file.Close() }

@@ -35,29 +35,29 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// at returns the n-th hour of the day that most tests play on.
+// at returns the time n hours after 2026-04-01T00:00Z.
 func at(n int) time.Time {
 	return time.Date(2026, 4, 1, 0, 0, 0, 0, time.UTC).Add(time.Duration(n) * time.Hour)
 }
 
-// A fixture is everything around a run: a real database, an OpenCost over HTTP, and
-// a fake API server with a CostJob and a PriceBook.
+// A fixture is a real database, a fake OpenCost, and a fake Kubernetes client with a
+// CostJob and a PriceBook.
 type fixture struct {
 	t                *testing.T
 	database         pgtest.DB
-	dsnOverride      string // The DSN that runs are given, if it is not the database's.
+	dsnOverride      string // If set, runs use it instead of database.DSN.
 	kube             client.Client
 	clock            *clocktesting.FakePassiveClock
 	opencost         *openCost
 	settings         Settings
 	log              logr.Logger
-	ahead            time.Duration // Of the schedule to the clock.
-	timeoutHour      time.Time     // The only hour that OpenCost has as long for as the settings say, if it is not zero.
-	noConnectTimeout bool          // Connecting may take as long as it takes.
+	ahead            time.Duration // How far the scheduled time is ahead of the clock.
+	timeoutHour      time.Time     // If set, fetch timeouts apply only to this hour.
+	noConnectTimeout bool
 }
 
-// A timeoutSource waits for the answer to one hour as long as it is told to, and for all
-// others as long as it takes: how busy the machine is must not decide about those.
+// A timeoutSource applies the timeouts to one hour only, so that a loaded machine
+// cannot fail the others.
 type timeoutSource struct {
 	hour           time.Time
 	short, endless *opencost.Client
@@ -98,8 +98,7 @@ func newFixtureOn(t *testing.T, db pgtest.DB, objects ...client.Object) *fixture
 	}
 }
 
-// defaults are settings as most pods have them, but for those of the
-// connections.
+// defaults returns typical settings, without connection strings.
 func defaults() Settings {
 	return Settings{
 		CostJob:     types.NamespacedName{Namespace: "finops", Name: "hourly"},
@@ -123,7 +122,7 @@ func newCostJob() *v1alpha1.CostJob {
 	return &v1alpha1.CostJob{ObjectMeta: metav1.ObjectMeta{Namespace: "finops", Name: "hourly", UID: "00000000-0000-4000-8000-0000000000c0"}}
 }
 
-// run runs the job for an hour, seconds after it was due.
+// run runs the job two seconds after the start of hour n.
 func (w *fixture) run(ctx context.Context, n int, tracer pgx.QueryTracer) error {
 	w.t.Helper()
 	w.clock.SetTime(at(n).Add(2 * time.Second))
@@ -154,7 +153,7 @@ func (w *fixture) run(ctx context.Context, n int, tracer pgx.QueryTracer) error 
 	return job.Run(ctx)
 }
 
-// collect runs the job for each of the hours and wants it to succeed.
+// collect runs the job for each hour and expects success.
 func (w *fixture) collect(hours ...int) {
 	w.t.Helper()
 	for _, n := range hours {
@@ -164,8 +163,7 @@ func (w *fixture) collect(hours ...int) {
 	}
 }
 
-// checkInvariants checks everything that has to hold after a fault. Then the run of hour n
-// is done again.
+// checkInvariants runs invariants.Check, with hour n as the replay.
 func (w *fixture) checkInvariants(n int) {
 	w.t.Helper()
 	invariants.Check(w.t, invariants.World{
@@ -174,7 +172,7 @@ func (w *fixture) checkInvariants(n int) {
 	})
 }
 
-// dump returns everything that is stored, but for when it was written.
+// dump returns all stored rows without their write timestamps.
 func (w *fixture) dump() []string {
 	w.t.Helper()
 	return slices.Concat(
@@ -187,10 +185,10 @@ func (w *fixture) dump() []string {
 	)
 }
 
-// quiet is for tests of so many runs that nobody would read their logs.
+// quiet discards the logs, for tests with many runs.
 func (w *fixture) quiet() { w.log = logr.Discard() }
 
-// list runs a query of one text column.
+// list runs a query that returns one text column.
 func (w *fixture) list(sql string) []string {
 	w.t.Helper()
 	rows, err := w.database.Pool.Query(w.t.Context(), sql)
@@ -204,8 +202,7 @@ func (w *fixture) list(sql string) []string {
 	return texts
 }
 
-// hours lists the ledger: the hour of the day, its state and its rows, and how
-// many of the stored rows are final.
+// hours returns "hour state rows final-rows" for each ledger entry.
 func (w *fixture) hours() []string {
 	w.t.Helper()
 	return w.list(`SELECT extract(epoch FROM l.hour - '2026-04-01T00:00:00Z')::bigint / 3600 || ' ' || l.state || ' ' || l.row_count || ' '
@@ -236,7 +233,7 @@ func (w *fixture) events() []string {
 }
 
 func priceBook(namespace, name string, active bool) *v1alpha1.PriceBook {
-	// A uid of its own for every name.
+	// Derive the UID from the name.
 	uid := fmt.Sprintf("00000000-0000-4000-8000-%012x", []byte(namespace + name)[len(namespace+name)-3:])
 	return &v1alpha1.PriceBook{
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, UID: types.UID(uid), Generation: 1},
@@ -247,13 +244,12 @@ func priceBook(namespace, name string, active bool) *v1alpha1.PriceBook {
 	}
 }
 
-// An openCost answers over HTTP. Unless a test says otherwise every hour has
-// the same workloads, whose consumption depends on the hour.
+// openCost is a fake OpenCost server. By default it returns the usual workloads.
 type openCost struct {
 	*httptest.Server
 
 	mu        sync.Mutex
-	handlers  map[time.Time]func(http.ResponseWriter, *http.Request) // Instead of the usual one.
+	handlers  map[time.Time]func(http.ResponseWriter, *http.Request) // Overrides by hour.
 	requested []time.Time
 }
 
@@ -284,7 +280,7 @@ func (o *openCost) serve(w http.ResponseWriter, r *http.Request) {
 	items(h, usual(h)...)(w, r)
 }
 
-// respond makes the hour n be answered otherwise, or as usual by nil.
+// respond overrides the handler for hour n. Nil restores the default.
 func (o *openCost) respond(n int, how func(http.ResponseWriter, *http.Request)) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -295,7 +291,7 @@ func (o *openCost) respond(n int, how func(http.ResponseWriter, *http.Request)) 
 	o.handlers[at(n)] = how
 }
 
-// takeRequested returns the hours that were asked for since the last call.
+// takeRequested returns the hours requested since the last call.
 func (o *openCost) takeRequested() []int {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -307,7 +303,7 @@ func (o *openCost) takeRequested() []int {
 	return hours
 }
 
-// usual are the workloads of an ordinary hour.
+// usual returns three workloads whose CPU usage depends on the hour.
 func usual(h time.Time) []string {
 	n := h.Hour()
 	return []string{
@@ -317,7 +313,7 @@ func usual(h time.Time) []string {
 	}
 }
 
-// items answers with workloads, written as "name controller cores".
+// items responds with workloads given as "name controller cores".
 func items(h time.Time, workloads ...string) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		_, _ = fmt.Fprint(w, document(h, workloads...))
@@ -337,13 +333,13 @@ func document(h time.Time, workloads ...string) string {
 
 func stamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
-// serverError answers like a server whose database is away.
+// serverError responds like an OpenCost whose metrics source is unavailable.
 func serverError(w http.ResponseWriter, _ *http.Request) {
 	w.WriteHeader(http.StatusInternalServerError)
 	_, _ = fmt.Fprint(w, `{"code":500,"data":null,"message":"Error: no metrics"}`)
 }
 
-// truncated answers half of an ordinary hour.
+// truncated responds with the first two thirds of the default body.
 func truncated(h time.Time) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		whole := document(h, usual(h)...)
