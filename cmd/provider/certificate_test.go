@@ -92,7 +92,7 @@ func TestAlsoTrust(t *testing.T) {
 	}
 }
 
-func TestCertificateRefusals(t *testing.T) {
+func TestCertificateRejectsInvalidFlags(t *testing.T) {
 	key := filepath.Join(t.TempDir(), "tls.key")
 	before, _ := runCertificate(t)
 	if err := os.WriteFile(key, before.Data["tls.key"], 0o600); err != nil {

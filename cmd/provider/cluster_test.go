@@ -46,9 +46,9 @@ func TestClusterOwner(t *testing.T) {
 	}
 }
 
-// TestClusterOwnerIsNotTold checks that a timeout is an error, so the controller
+// TestClusterOwnerTimeout checks that a timeout is an error, so the controller
 // restarts instead of running without an identity.
-func TestClusterOwnerIsNotTold(t *testing.T) {
+func TestClusterOwnerTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		silent := interceptor.NewClient(nil, interceptor.Funcs{
 			Get: func(ctx context.Context, _ client.WithWatch, _ client.ObjectKey, _ client.Object, _ ...client.GetOption) error {
@@ -63,9 +63,9 @@ func TestClusterOwnerIsNotTold(t *testing.T) {
 	})
 }
 
-// TestClusterIDIsAnothers checks that the controller reports the conflict in Synced
+// TestClusterIDConflict checks that the controller reports the conflict in Synced
 // and stores nothing until the other cluster's claim is deleted.
-func TestClusterIDIsAnothers(t *testing.T) {
+func TestClusterIDConflict(t *testing.T) {
 	c, db := apitest.Client(t), pgtest.Database(t)
 	if err := postgres.ClaimCluster(t.Context(), db.Pool, postgres.Owner{ClusterID: "default", Identity: "another"}); err != nil {
 		t.Fatal(err)

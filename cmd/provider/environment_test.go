@@ -10,9 +10,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/collection"
 )
 
-// TestHandedOn checks that the controller parses these variables as the collectors do.
+// TestValidatesCollectorVariables checks that the controller parses these variables as the collectors do.
 // Otherwise it would start with values that fail every run.
-func TestHandedOn(t *testing.T) {
+func TestValidatesCollectorVariables(t *testing.T) {
 	required := map[string]string{
 		"POSTGRES_CONNECTION_STRING": "postgres://db", "OPENCOST_CONNECTION_STRING": "http://opencost:9003",
 		"OPENCOST_DEPLOYMENT_NAME": "opencost", "OPENCOST_DEPLOYMENT_NAMESPACE": "opencost",

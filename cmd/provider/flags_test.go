@@ -63,7 +63,7 @@ func TestPriceFlags(t *testing.T) {
 	}
 }
 
-func TestChoiceFlags(t *testing.T) {
+func TestPolicyFlags(t *testing.T) {
 	type want struct {
 		Guard   offer.Guard
 		Kinds   []string
@@ -112,7 +112,7 @@ func TestChoiceFlags(t *testing.T) {
 	}
 }
 
-func TestErrorIsALine(t *testing.T) {
+func TestErrorLogStackTraces(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		args   []string
@@ -131,7 +131,7 @@ func TestErrorIsALine(t *testing.T) {
 			var out bytes.Buffer
 			f.zap.DestWriter = &out
 			newLogger(f).Error(errors.New("no such thing"), "cannot settle a Subscription") //nolint:err113 // The error is only logged.
-			if traced := strings.Contains(out.String(), "TestErrorIsALine"); traced != tc.traced || strings.Count(out.String(), "\n") != 1 {
+			if traced := strings.Contains(out.String(), "TestErrorLogStackTraces"); traced != tc.traced || strings.Count(out.String(), "\n") != 1 {
 				t.Errorf("%s Got:\n%s", tc.reason, &out)
 			}
 		})

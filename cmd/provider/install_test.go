@@ -93,9 +93,9 @@ func TestInstalledVariables(t *testing.T) {
 	}
 }
 
-// TestInstalledWhole checks that kustomize and "kubectl apply -f" install the same
+// TestKustomizationsListAllManifests checks that kustomize and "kubectl apply -f" install the same
 // files, including all CRDs.
-func TestInstalledWhole(t *testing.T) {
+func TestKustomizationsListAllManifests(t *testing.T) {
 	for _, dir := range []string{install + "/access", install + "/controller", "../../package"} {
 		text, err := os.ReadFile(filepath.Join(dir, "Kustomization"))
 		if err != nil {

@@ -275,8 +275,8 @@ func TestVerifyDuringARun(t *testing.T) {
 	}
 }
 
-// TestVerifyNobody checks that an unknown UID is an error, not an empty success.
-func TestVerifyNobody(t *testing.T) {
+// TestVerifyUnknownUID checks that an unknown UID is an error, not an empty success.
+func TestVerifyUnknownUID(t *testing.T) {
 	_, settings := newFixture(t)
 	for _, uid := range []string{"30000000-0000-4000-8000-00000000000f", "orders"} {
 		_, err := audit.Verify(t.Context(), settings, audit.Request{UID: uid}, &bytes.Buffer{})
@@ -286,8 +286,8 @@ func TestVerifyNobody(t *testing.T) {
 	}
 }
 
-// TestVerifyElsewhere covers a wrong or missing CLUSTER_ID.
-func TestVerifyElsewhere(t *testing.T) {
+// TestVerifyUnknownCluster covers a wrong or missing CLUSTER_ID.
+func TestVerifyUnknownCluster(t *testing.T) {
 	db, settings := newFixture(t)
 	if err := postgres.ClaimCluster(t.Context(), db.Pool, postgres.Owner{ClusterID: "blue", Identity: "a"}); err != nil {
 		t.Fatal(err)
@@ -340,7 +340,7 @@ func TestExplain(t *testing.T) {
 	}
 }
 
-func TestExplainNobody(t *testing.T) {
+func TestExplainUnknownName(t *testing.T) {
 	_, settings := newFixture(t)
 	err := audit.Explain(t.Context(), settings, audit.ExplainRequest{Subscription: "team-a/none", Period: period(t, "2026-04")}, &bytes.Buffer{})
 	if err == nil || !strings.Contains(err.Error(), `cannot find subscription "team-a/none"`) {

@@ -74,9 +74,9 @@ func (w *fixture) assertRecovers(after string, err error, want []string) {
 	w.checkInvariants(13)
 }
 
-// TestNobodyHeardTheCommit drops the acknowledgement of each commit in turn. The run
+// TestRetryAfterLostCommitAck drops the acknowledgement of each commit in turn. The run
 // fails although its data is committed, so the retry must be idempotent.
-func TestNobodyHeardTheCommit(t *testing.T) {
+func TestRetryAfterLostCommitAck(t *testing.T) {
 	want := baseline(t)
 	w := newFaultFixture(t)
 	w.quiet()
@@ -98,9 +98,9 @@ func TestNobodyHeardTheCommit(t *testing.T) {
 	}
 }
 
-// TestServerRefuses makes a running PostgreSQL reject requests. The run must report
+// TestRecoversFromDatabaseErrors makes a running PostgreSQL reject requests. The run must report
 // the cause and store nothing, and the next run must recover.
-func TestServerRefuses(t *testing.T) {
+func TestRecoversFromDatabaseErrors(t *testing.T) {
 	want := baseline(t)
 	for name, fault := range pgtest.Refusals() {
 		t.Run(name, func(t *testing.T) {

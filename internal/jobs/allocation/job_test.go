@@ -186,9 +186,9 @@ func TestHours(t *testing.T) {
 	}
 }
 
-// TestTwice checks that a second run changes neither the data nor PostgreSQL's write
+// TestRunIsIdempotent checks that a second run changes neither the data nor PostgreSQL's write
 // counters.
-func TestTwice(t *testing.T) {
+func TestRunIsIdempotent(t *testing.T) {
 	w := newFixture(t)
 	w.opencost.respond(8, items(at(8)))
 	w.collect(10, 11)
@@ -226,7 +226,7 @@ func TestAbandonedHour(t *testing.T) {
 	w.checkInvariants(21)
 }
 
-func TestBookOfARun(t *testing.T) {
+func TestPriceBookResolution(t *testing.T) {
 	unready := func(b *v1alpha1.PriceBook) *v1alpha1.PriceBook { b.Spec.Rates = nil; return b }
 
 	cases := map[string]struct {
@@ -289,9 +289,9 @@ func TestBookOfARun(t *testing.T) {
 	}
 }
 
-// TestBookChanges checks that a rate change reprices only provisional hours, and that
+// TestPriceBookChanges checks that a rate change reprices only provisional hours, and that
 // an invalid PriceBook keeps its last valid rates.
-func TestBookChanges(t *testing.T) {
+func TestPriceBookChanges(t *testing.T) {
 	w := newFixture(t)
 	w.settings.Limits.LookbackHours = 1
 	update := func(change func(*v1alpha1.PriceBook)) {
@@ -320,7 +320,7 @@ func TestBookChanges(t *testing.T) {
 	}
 }
 
-func TestRecord(t *testing.T) {
+func TestExecutionHistory(t *testing.T) {
 	w := newFixture(t)
 	w.settings.Limits.LookbackHours = 0
 

@@ -77,9 +77,9 @@ func withoutAttempts(dump []string) []string {
 	return all
 }
 
-// TestCutOffAtEveryStatement cancels or disconnects a run before each statement. A
+// TestInterruptedAtEveryStatement cancels or disconnects a run before each statement. A
 // retry must produce the baseline result.
-func TestCutOffAtEveryStatement(t *testing.T) {
+func TestInterruptedAtEveryStatement(t *testing.T) {
 	want := baseline(t)
 
 	for name, how := range map[string]func(w *fixture, cancel context.CancelFunc, conn *pgx.Conn){
@@ -123,9 +123,9 @@ func TestCutOffAtEveryStatement(t *testing.T) {
 	}
 }
 
-// TestCutOffInsideOfACopy blocks the insert at each tenth of an hour's rows and
+// TestInterruptedDuringCopy blocks the insert at each tenth of an hour's rows and
 // interrupts the run there.
-func TestCutOffInsideOfACopy(t *testing.T) {
+func TestInterruptedDuringCopy(t *testing.T) {
 	want := baseline(t)
 
 	const writing = "state = 'active' AND wait_event_type = 'Lock'"
@@ -188,9 +188,9 @@ func (w *fixture) terminate(which string) {
 	}
 }
 
-// TestTwoAtOnce starts three runs for the same hour, as a Job may start duplicate
+// TestConcurrentRuns starts three runs for the same hour, as a Job may start duplicate
 // pods. All must succeed with the result of a single run.
-func TestTwoAtOnce(t *testing.T) {
+func TestConcurrentRuns(t *testing.T) {
 	want := newFixture(t)
 	want.collect(10, 11)
 
@@ -211,9 +211,9 @@ func TestTwoAtOnce(t *testing.T) {
 	w.checkInvariants(11)
 }
 
-// TestAnotherIsRunning checks that a run that times out on the lock succeeds and
+// TestSkipsRunWhenLocked checks that a run that times out on the lock succeeds and
 // writes nothing.
-func TestAnotherIsRunning(t *testing.T) {
+func TestSkipsRunWhenLocked(t *testing.T) {
 	w := newFixture(t)
 	w.collect(10)
 	records, written := len(w.costJob().Status.ExecutionHistory), pgtest.Changes(t, w.database.Pool)
@@ -281,8 +281,8 @@ func TestHangingOpenCost(t *testing.T) {
 	}
 }
 
-// TestFailsBeforeItBegins checks that the execution record contains the cause.
-func TestFailsBeforeItBegins(t *testing.T) {
+// TestRecordsStartupFailure checks that the execution record contains the cause.
+func TestRecordsStartupFailure(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		setup  func(w *fixture)
