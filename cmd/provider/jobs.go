@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"runtime/debug"
 
-	"github.com/go-logr/logr"
 	"github.com/jackc/pgx/v5/pgxpool"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -43,7 +42,7 @@ func runAllocation(ctx context.Context, f *flags, getenv func(string) string) er
 	}
 	log := newLogger(f)
 	logClockOffset(log, f)
-	kube, err := jobClient(f, getenv, log, allocationMemory)
+	kube, err := jobClient(f, getenv, allocationMemory)
 	if err != nil {
 		return err
 	}
@@ -80,7 +79,7 @@ func runCharge(ctx context.Context, f *flags, getenv func(string) string) error 
 	}
 	log := newLogger(f)
 	logClockOffset(log, f)
-	kube, err := jobClient(f, getenv, log, chargeMemory)
+	kube, err := jobClient(f, getenv, chargeMemory)
 	if err != nil {
 		return err
 	}
@@ -111,15 +110,12 @@ func runCharge(ctx context.Context, f *flags, getenv func(string) string) error 
 }
 
 // jobClient tunes the garbage collector for a job and returns an uncached client.
-func jobClient(f *flags, getenv func(string) string, log logr.Logger, memory int64) (client.Client, error) {
+func jobClient(f *flags, getenv func(string) string, memory int64) (client.Client, error) {
 	if getenv("GOMEMLIMIT") == "" {
 		debug.SetMemoryLimit(memory)
 	}
 	if getenv("GOGC") == "" {
 		debug.SetGCPercent(jobGCPercent)
-	}
-	if err := giveBackText(); err != nil {
-		log.V(1).Info("the text of the program stays in memory", "error", err.Error())
 	}
 	// Jobs need only core Events. The full client-go scheme costs several MiB.
 	scheme := runtime.NewScheme()
