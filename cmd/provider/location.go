@@ -44,7 +44,7 @@ func locateAudit(ctx context.Context, s *audit.Settings, stderr io.Writer) error
 	for _, other := range unused {
 		fmt.Fprintln(stderr, "provider-finops:", duplicateWarning(use, other))
 	}
-	s.Database.Schema, s.ClusterID = use.Schema, use.ClusterID
+	s.Database.Schema, s.ClusterID, s.OtherLedgers = use.Schema, use.ClusterID, unused
 	return nil
 }
 

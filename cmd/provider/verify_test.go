@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
@@ -42,4 +43,41 @@ func TestVerifyReportsCompleteness(t *testing.T) {
 			t.Errorf("%s: want exit code %d and %q first, got %d:\n%s%s", args, tc.code, tc.first, code, out, &stderr)
 		}
 	}
+}
+
+func TestVerifyReportsDuplicateLedger(t *testing.T) {
+	// "prod " has final charges at 09:00 and 10:00. "prod" has them at 10:00 and
+	// 11:00, and a provisional one at 09:00.
+	db := chargedDatabase(t, "prod ")
+	db.Run(t, `INSERT INTO offerings (cluster_id, namespace, name, uid, generation, content_hash, valid_from, spec)
+		SELECT 'prod', namespace, name, uid, generation, content_hash, valid_from, spec FROM offerings;
+		INSERT INTO subscriptions (cluster_id, namespace, name, uid, generation, content_hash, valid_from, offering_namespace, offering_name, spec)
+		SELECT 'prod', namespace, name, uid, generation, content_hash, valid_from, offering_namespace, offering_name, spec FROM subscriptions;
+		INSERT INTO subscription_charges (cluster_id, subscription_uid, window_start, window_end, charge_source, amount_micros,
+			finalized, offering_version_id, subscription_version_id, created_at, updated_at)
+		SELECT 'prod', uid, h, h + interval '1 hour', 'subscription', 1, h > '2026-04-01 09:00Z', 2, 2, h, h
+		FROM subscriptions, generate_series('2026-04-01 09:00Z'::timestamptz, '2026-04-01 11:00Z', '1 hour') AS h WHERE id = 2`)
+	for _, id := range []string{"prod ", "prod"} {
+		if err := postgres.ClaimCluster(t.Context(), db.Pool, postgres.Owner{ClusterID: id, Identity: "same"}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	env := map[string]string{"POSTGRES_CONNECTION_STRING": db.DSN, "CLUSTER_ID": "prod "}
+	check := func(args string, wantCode int, wantPrefix string) {
+		t.Helper()
+		var stdout, stderr strings.Builder
+		code := run(t.Context(), strings.Fields(args), func(name string) string { return env[name] }, &stdout, &stderr)
+		if code != wantCode || !strings.HasPrefix(stdout.String(), wantPrefix) {
+			t.Errorf("%s: want exit code %d and %q first, got %d:\n%s%s", args, wantCode, wantPrefix, code, &stdout, &stderr)
+		}
+	}
+
+	const finding = "hours charged in two ledgers: 2026-04-01T10:00:00Z to 2026-04-01T11:00:00Z (1 h), also under cluster ID \"prod\"\n"
+	check("verify", 0, finding)
+	check("verify --strict", 1, finding)
+	check("verify --strict --subscription 30000000-0000-4000-8000-000000000001", 1, finding)
+	check("verify --strict --from 2026-04-01T11", 0, "No final rows")
+
+	db.Run(t, "UPDATE cluster_ids SET identity = 'another cluster' WHERE cluster_id = 'prod'")
+	check("verify --strict", 0, "3 final rows")
 }

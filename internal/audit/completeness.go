@@ -38,7 +38,8 @@ type CompletenessQuery struct {
 	RequireFinal bool
 }
 
-// CheckCompleteness connects and runs Completeness on one snapshot.
+// CheckCompleteness connects and runs Completeness on one snapshot. It also reports
+// the hours that are charged again in one of s.OtherLedgers.
 func CheckCompleteness(ctx context.Context, s Settings, q Request, now time.Time) ([]Finding, error) {
 	pool, err := open(ctx, s)
 	if err != nil {
@@ -54,18 +55,19 @@ func CheckCompleteness(ctx context.Context, s Settings, q Request, now time.Time
 	if err != nil {
 		return nil, fmt.Errorf("cannot check completeness: %w", err)
 	}
-	return findings, nil
+	duplicates, err := checkDuplicateLedgers(ctx, s, q)
+	if err != nil {
+		return nil, err
+	}
+	return append(duplicates, findings...), nil
 }
 
 // Completeness returns the hours that are unbilled, billed twice or overdue, grouped
 // by kind. It only reads and creates no temporary table. Pass a repeatable-read
 // transaction if collectors may be running.
 func Completeness(ctx context.Context, db postgres.DB, q CompletenessQuery) ([]Finding, error) {
-	c := &completeness{CompletenessQuery: q, hours: postgres.Hours{First: hour.Of(q.Request.From), End: endOfTime}}
+	c := &completeness{CompletenessQuery: q, hours: q.Request.hours()}
 	c.Grace = cmp.Or(q.Grace, defaultGrace)
-	if !q.Request.To.IsZero() {
-		c.hours.End = ceilHour(q.Request.To)
-	}
 
 	scope := postgres.Scope{ClusterID: q.ClusterID, Aggregation: q.Aggregation}
 	var err error

@@ -10,13 +10,14 @@ import (
 // A Kind is a way in which billing is incomplete.
 type Kind string
 
-// Kinds that concern the usage of the whole cluster.
+// Kinds that concern the whole cluster.
 const (
 	HourNotCollected Kind = "missing hours, not collected"
 	HourGivenUp      Kind = "missing hours, given up"
 	HourWithoutUsage Kind = "hours finalized without usage"
 	HourPartial      Kind = "hours finalized with partial usage"
 	StaleAllocations Kind = "stale provisional allocations"
+	DuplicateLedger  Kind = "hours charged in two ledgers"
 )
 
 // Kinds that concern one Subscription.
@@ -33,6 +34,7 @@ var remedies = map[Kind]string{
 	HourWithoutUsage: "Check whether monitoring was down. If workloads ran, invoice their usage separately.",
 	HourPartial:      "Compare these hours with OpenCost and invoice the rest separately.",
 	StaleAllocations: "Check the events of the ResourceCostCollection CostJob, and that OpenCost has data for these hours.",
+	DuplicateLedger:  "CLUSTER_ID or FINOPS_DB_SCHEMA was used with different surrounding whitespace. Invoice each hour from only one ledger.",
 	ChargesMissing:   "No run will write these rows. Restore them from a database backup, or invoice them separately.",
 	Unsettled:        "Check the SubscriptionChargeCollection CostJob and the Subscription's conditions. If the object is gone, restore it or let a charge run settle it.",
 	Overlap:          "Both records were charged, usually after a restore. Compare them with explain and credit one.",
@@ -52,11 +54,16 @@ type Finding struct {
 
 	// OtherUID is the second Subscription of an Overlap.
 	OtherUID string
+
+	// OtherLedger is the second ledger of a DuplicateLedger.
+	OtherLedger postgres.Location
 }
 
 func (f Finding) String() string {
 	text := fmt.Sprintf("%s: %s to %s (%d h)", f.Kind, instant(f.Hours.First), instant(f.Hours.End), (f.Hours.End.Unix()-f.Hours.First.Unix())/3600)
 	switch {
+	case f.Kind == DuplicateLedger:
+		text += ", also under " + f.OtherLedger.String()
 	case f.OtherUID != "":
 		text += fmt.Sprintf(", %s (%s and %s)", f.Name, f.UID, f.OtherUID)
 	case f.UID != "":

@@ -16,6 +16,9 @@ type Settings struct {
 	ClusterID   string
 	Aggregation string
 
+	// OtherLedgers are the cluster's unused locations, as returned by postgres.Locate.
+	OtherLedgers []postgres.Location
+
 	// Grace is passed to CompletenessQuery.Grace.
 	Grace time.Duration
 }

@@ -43,6 +43,15 @@ type Request struct {
 	UID      string    // Empty selects all Subscriptions.
 }
 
+// hours returns the requested range, rounded outward to whole hours.
+func (q Request) hours() postgres.Hours {
+	hours := postgres.Hours{First: hour.Of(q.From), End: endOfTime}
+	if !q.To.IsZero() {
+		hours.End = ceilHour(q.To)
+	}
+	return hours
+}
+
 // verification holds the state of one Verify call.
 type verification struct {
 	Settings
