@@ -65,7 +65,7 @@ func TestFiguresOfTheFee(t *testing.T) {
 // TestExplanationsAreShown compares the guide with what the tests of the command
 // want it to say.
 func TestExplanationsAreShown(t *testing.T) {
-	guide := read(t, "guides/follow-a-figure.md")
+	guide := read(t, "guides/verify-charges.md")
 	for _, name := range []string{"month", "usage-hour", "fee-hour"} {
 		said, err := os.ReadFile("../internal/audit/testdata/explain-" + name + ".txt")
 		if err != nil {
