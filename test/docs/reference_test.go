@@ -170,7 +170,7 @@ func TestMetrics(t *testing.T) {
 // TestAdditions looks for what other pages mark as ours.
 func TestAdditions(t *testing.T) {
 	page := read(t, "reference/additions.md")
-	marked := regexp.MustCompile("`([^`]+)`(?: †)? \\*ours\\*")
+	marked := regexp.MustCompile("`([^`]+)`(?: †)? \\*ext\\*")
 	var ours []string
 	for _, other := range []string{"reference/conditions.md", "reference/configuration.md"} {
 		for _, m := range marked.FindAllStringSubmatch(read(t, other), -1) {

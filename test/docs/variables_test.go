@@ -36,7 +36,7 @@ var readers = map[string]reads{
 // and what stands in the place of one that is not set.
 func TestVariablesOfTheCollectors(t *testing.T) {
 	page := read(t, "reference/configuration.md")
-	_, table, found := strings.Cut(page, "\n## Variables of the collectors\n")
+	_, table, found := strings.Cut(page, "\n## Collector variables\n")
 	if !found {
 		t.Fatal("the page has no table of the collectors' variables")
 	}
