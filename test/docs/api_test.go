@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-var update = flag.Bool("update", false, "write the pages that are made from the code")
+var update = flag.Bool("update", false, "regenerate the API reference")
 
 const (
 	apiPage    = "reference/api.md"
@@ -24,12 +24,12 @@ const (
 	conditions = "conditions"
 )
 
-// TestAPI compares the page with the definitions, or writes it.
+// TestAPI checks the API reference against the CRDs. With -update it rewrites the page.
 func TestAPI(t *testing.T) {
 	page := read(t, apiPage)
 	intro, _, found := strings.Cut(page, generated)
 	if !found {
-		t.Fatalf("%s does not say where the tables begin: want a line %q", apiPage, generated)
+		t.Fatalf("%s lacks the marker %q", apiPage, generated)
 	}
 	want := intro + generated + tables(t)
 	if *update {
@@ -43,7 +43,7 @@ func TestAPI(t *testing.T) {
 	}
 }
 
-// tables are the kinds in the order in which one meets them.
+// renderCRDs renders all kinds, in the order in which a user creates them.
 func tables(t *testing.T) string {
 	t.Helper()
 	var out bytes.Buffer
@@ -102,7 +102,7 @@ func fields(out *bytes.Buffer, path string, s extv1.JSONSchemaProps) {
 		}
 		fmt.Fprintf(out, "| `%s` | %s | %s |\n", full, typeOf(field), meaning)
 		if name == "resources" {
-			continue // Kubernetes' own, and long.
+			continue // Kubernetes documents ResourceRequirements.
 		}
 		if field.Items != nil {
 			full += "[]"
@@ -111,7 +111,8 @@ func fields(out *bytes.Buffer, path string, s extv1.JSONSchemaProps) {
 	}
 }
 
-// notes are the rules that one can read off the schema.
+// constraints describes a field's default and validation rules. For a list,
+// element is the item schema; otherwise it equals field.
 func notes(field, element extv1.JSONSchemaProps, required bool) string {
 	var all []string
 	add := func(format string, args ...any) { all = append(all, fmt.Sprintf(format, args...)) }
@@ -173,7 +174,7 @@ func typeOf(s extv1.JSONSchemaProps) string {
 	return s.Type
 }
 
-// line is a text as a cell of a table.
+// tableCell collapses whitespace and escapes pipes for a Markdown table.
 func line(text string) string {
 	return strings.ReplaceAll(strings.Join(strings.Fields(text), " "), "|", `\|`)
 }

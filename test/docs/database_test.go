@@ -29,7 +29,7 @@ func TestDatabasePageIsComplete(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(columns) < 80 {
-		t.Fatalf("only %d columns", len(columns))
+		t.Fatalf("found only %d columns", len(columns))
 	}
 	lacking := map[string]bool{}
 	for _, c := range columns {
@@ -39,11 +39,11 @@ func TestDatabasePageIsComplete(t *testing.T) {
 		}
 	}
 	if diff := cmp.Diff(map[string]bool{}, lacking); diff != "" {
-		t.Errorf("tables and columns that are not explained: -want, +got:\n%s", diff)
+		t.Errorf("undocumented tables and columns: -want, +got:\n%s", diff)
 	}
 }
 
-// TestQueriesRun runs every query of the documentation.
+// TestQueriesRun executes every SQL block against the current schema.
 func TestQueriesRun(t *testing.T) {
 	db := pgtest.Database(t)
 	role := "finops_runner"
@@ -63,14 +63,14 @@ func TestQueriesRun(t *testing.T) {
 		}
 	}
 	if ran < 8 {
-		t.Errorf("only %d queries", ran)
+		t.Errorf("found only %d queries", ran)
 	}
 }
 
 var droppedMonth = regexp.MustCompile(`DROP TABLE (\w+?)_(\d{4})_(\d{2})$`)
 
-// run runs a query in a transaction of its own, in which what it presupposes
-// exists, and takes everything back.
+// dryRunQuery creates the role or partition that query needs, executes it and
+// rolls back.
 func run(t *testing.T, db pgtest.DB, query, role string) error {
 	t.Helper()
 	tx, err := db.Pool.Begin(t.Context())

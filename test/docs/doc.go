@@ -1,5 +1,3 @@
-// Package docs holds the user documentation. Its tests keep it true: links lead
-// somewhere, the API's tables are those of the definitions, every reason, flag,
-// variable and metric of the code is explained, queries run, and manifests are
-// accepted.
+// Package docs tests the manual against the code: links, reference tables,
+// billing examples, SQL queries and manifests.
 package docs

@@ -23,7 +23,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// parse reads the objects of a manifest.
+// parseManifest decodes a multi-document manifest, skipping empty documents.
 func parse(t *testing.T, manifest string) []*unstructured.Unstructured {
 	t.Helper()
 	var objects []*unstructured.Unstructured
@@ -42,7 +42,7 @@ func parse(t *testing.T, manifest string) []*unstructured.Unstructured {
 	}
 }
 
-// names is what each object is called.
+// objectKeys returns the set of "Kind namespace/name" keys.
 func names(objects []*unstructured.Unstructured) map[string]bool {
 	found := map[string]bool{}
 	for _, o := range objects {
@@ -51,12 +51,11 @@ func names(objects []*unstructured.Unstructured) map[string]bool {
 	return found
 }
 
-// TestInstall shows the plain manifests to a real API server, strictly, in each
-// of the ways in which the guide applies them.
+// TestInstall checks each installation method of the guide against a real API server.
 func TestInstall(t *testing.T) {
 	kubectl := apitest.Kubectl(t)
 	c := apitest.Client(t)
-	for _, name := range []string{"finops-operator-system", "opencost"} { // A dry run makes none.
+	for _, name := range []string{"finops-operator-system", "opencost"} { // A dry run does not create namespaces.
 		o := &unstructured.Unstructured{}
 		o.SetAPIVersion("v1")
 		o.SetKind("ConfigMap")
@@ -105,15 +104,15 @@ func TestInstall(t *testing.T) {
 		for _, o := range objects {
 			if o.GetKind() == "ValidatingWebhookConfiguration" {
 				if diff := cmp.Diff("finops-operator-system/finops-operator-serving-cert", o.GetAnnotations()["cert-manager.io/inject-ca-from"]); diff != "" {
-					t.Errorf("the Certificate that is to be trusted: -want, +got:\n%s", diff)
+					t.Errorf("inject-ca-from annotation: -want, +got:\n%s", diff)
 				}
 			}
 		}
 	})
 	t.Run("NetworkPolicies", func(t *testing.T) { reachable(t, kubectl) })
 	t.Run("Aggregated", func(t *testing.T) {
-		// A role that others fill: whoever sets its rules empties it at every
-		// "kubectl apply", or is refused by the server.
+		// Applying an aggregated ClusterRole with a rules field clears the
+		// aggregated rules or causes a field conflict.
 		for _, o := range parse(t, plain) {
 			_, aggregated := o.Object["aggregationRule"]
 			_, own := o.Object["rules"]
@@ -126,8 +125,8 @@ func TestInstall(t *testing.T) {
 	t.Run("Certificate", func(t *testing.T) { trusted(t, kubectl) })
 }
 
-// reachable shows that the guide's patches of the two policies fit the manifests:
-// ports are added, and it is PostgreSQL that is at one address only.
+// checkNetworkPolicyPatches checks that the guide's patches add ports and
+// restrict the address of PostgreSQL only.
 func reachable(t *testing.T, kubectl func(string, ...string) (string, error)) {
 	t.Helper()
 	folder := t.TempDir()
@@ -175,8 +174,8 @@ func reachable(t *testing.T, kubectl func(string, ...string) (string, error)) {
 	}
 }
 
-// restricted shows that the API server takes the controller's pod in a namespace
-// where it enforces the profile of that name.
+// checkPodSecurity checks that the restricted Pod Security profile admits the
+// controller's pod.
 func restricted(t *testing.T, c client.Client, manifest string) {
 	t.Helper()
 	namespace := &corev1.Namespace{}
@@ -209,16 +208,16 @@ func restricted(t *testing.T, c client.Client, manifest string) {
 	}
 	pod.Spec.Containers[0].SecurityContext = nil
 	if err := c.Create(t.Context(), pod, client.DryRunAll); err == nil || !strings.Contains(err.Error(), "PodSecurity") {
-		t.Errorf("want a pod without a security context to be refused, got %v", err)
+		t.Errorf("Create(pod without a security context) = %v, want a PodSecurity error", err)
 	}
 }
 
-// trusted shows that the API server can be told as often as somebody wants whom
-// to trust, and that this outlasts another "kubectl apply", in either manner.
+// checkCABundleRotation checks that the caBundle can be patched repeatedly and
+// survives client-side and server-side apply.
 func trusted(t *testing.T, kubectl func(string, ...string) (string, error)) {
 	t.Helper()
 	const configuration = "validatingwebhookconfigurations/finops-operator-validating-webhook-configuration"
-	t.Cleanup(func() { // Nobody serves these webhooks.
+	t.Cleanup(func() { // No server backs these webhooks, so they would fail later tests.
 		if _, err := kubectl("", "delete", configuration, "--ignore-not-found"); err != nil {
 			t.Error(err)
 		}
@@ -238,7 +237,7 @@ func trusted(t *testing.T, kubectl func(string, ...string) (string, error)) {
 		if out, err := exec.Command("go", "run", "../cmd/provider", "certificate", folder).CombinedOutput(); err != nil {
 			t.Fatalf("%v\n%s", err, out)
 		}
-		told := bundle("tell", "patch", configuration, "--patch-file="+folder+"/trust.yaml")
+		told := bundle("rotate", "patch", configuration, "--patch-file="+folder+"/trust.yaml")
 		if fields := strings.Fields(told); len(fields) != 6 || fields[0] != fields[1] || fields[0] != fields[2] || strings.Join(fields[3:], " ") != "Fail Fail Ignore" {
 			t.Fatalf("want three bundles and three policies, got %q", told)
 		}
@@ -254,9 +253,9 @@ func trusted(t *testing.T, kubectl func(string, ...string) (string, error)) {
 	} {
 		told := tell()
 		if told == before {
-			t.Errorf("before %q: another certificate has changed nothing", args)
+			t.Errorf("before %q: caBundle is unchanged after rotation", args)
 		}
-		if diff := cmp.Diff(told, bundle("again", args...)); diff != "" {
+		if diff := cmp.Diff(told, bundle("reapply", args...)); diff != "" {
 			t.Errorf("%q: -before, +after:\n%s", args, diff)
 		}
 		before = told

@@ -20,7 +20,7 @@ func TestMain(m *testing.M) {
 	os.Exit(apitest.Main(m))
 }
 
-// pages are all files of documentation, seen from this folder.
+// pages returns the paths of all pages, relative to docs/.
 func pages(t *testing.T) []string {
 	t.Helper()
 	found := []string{"../README.md", "../CONTRIBUTING.md"}
@@ -45,7 +45,7 @@ func read(t *testing.T, path string) string {
 	return string(text)
 }
 
-// blocks are the fenced blocks of a language on a page.
+// codeBlocks returns a page's unindented fenced blocks in the given language.
 func blocks(t *testing.T, path, language string) []string {
 	t.Helper()
 	var found []string
@@ -74,7 +74,7 @@ var (
 	notSlug = regexp.MustCompile(`[^a-z0-9 _-]`)
 )
 
-// anchors are what the headings of a page are linked by.
+// anchors returns the URL fragments of a page's headings.
 func anchors(text string) map[string]bool {
 	found := map[string]bool{}
 	for _, h := range heading.FindAllStringSubmatch(text, -1) {

@@ -15,8 +15,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// TestManifests sends every manifest of the documentation to a real API
-// server, strictly: a field that it does not know is an error.
+// TestManifests validates every yaml block on a real API server, rejecting
+// unknown fields.
 func TestManifests(t *testing.T) {
 	c := apitest.Client(t)
 	sent := 0
@@ -41,7 +41,7 @@ func TestManifests(t *testing.T) {
 		}
 	}
 	if sent < 5 {
-		t.Errorf("only %d manifests", sent)
+		t.Errorf("found only %d manifests", sent)
 	}
 }
 
@@ -53,7 +53,7 @@ func accept(t *testing.T, c client.Client, o *unstructured.Unstructured) error {
 		ns.SetKind("Namespace")
 		ns.SetName(name)
 		if err := c.Create(t.Context(), ns); err != nil && !kerrors.IsAlreadyExists(err) {
-			return fmt.Errorf("cannot make namespace %q: %w", name, err)
+			return fmt.Errorf("cannot create namespace %q: %w", name, err)
 		}
 	}
 	return c.Create(t.Context(), o, client.DryRunAll, client.FieldValidation("Strict"))

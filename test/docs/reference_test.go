@@ -16,7 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// sources are the Go files of the product below some folders, tests excluded.
+// parseSources parses the Go files under dirs, except tests and test helpers.
 func sources(t *testing.T, folders ...string) map[string]*ast.File {
 	t.Helper()
 	files := map[string]*ast.File{}
@@ -36,7 +36,7 @@ func sources(t *testing.T, folders ...string) map[string]*ast.File {
 	return files
 }
 
-// words are the string literals of files that match, without duplicates.
+// stringLiterals returns the distinct literals that match pattern, sorted.
 func words(files map[string]*ast.File, form *regexp.Regexp) []string {
 	found := map[string]bool{}
 	for _, file := range files {
@@ -52,7 +52,7 @@ func words(files map[string]*ast.File, form *regexp.Regexp) []string {
 	return slices.Sorted(maps.Keys(found))
 }
 
-// constants are the values of string constants whose name begins with a prefix.
+// constants returns the values of the string constants whose names start with prefix.
 func constants(files map[string]*ast.File, prefix string) []string {
 	found := map[string]bool{}
 	for _, file := range files {
@@ -77,7 +77,7 @@ func constants(files map[string]*ast.File, prefix string) []string {
 	return slices.Sorted(maps.Keys(found))
 }
 
-// missing are the words that a page does not hold in code style.
+// undocumented returns the words that page does not mention as inline code.
 func missing(page string, words []string) []string {
 	var lacking []string
 	for _, w := range words {
@@ -94,19 +94,19 @@ func TestConditions(t *testing.T) {
 	for _, prefix := range []string{"Reason", "Type"} {
 		all := constants(api, prefix)
 		if len(all) < 5 {
-			t.Fatalf("only %d constants begin with %s", len(all), prefix)
+			t.Fatalf("found only %d constants begin with %s", len(all), prefix)
 		}
 		if diff := cmp.Diff([]string(nil), missing(page, all)); diff != "" {
-			t.Errorf("%s words that are not explained: -want, +got:\n%s", prefix, diff)
+			t.Errorf("undocumented %s constants: -want, +got:\n%s", prefix, diff)
 		}
 	}
 	shells := sources(t, "../internal/controller", "../internal/jobs", "../internal/audit", "../internal/legacyref")
 	events := append(constants(shells, "reason"), constants(shells, "Reason")...)
 	if len(events) < 10 {
-		t.Fatalf("only %d events", len(events))
+		t.Fatalf("found only %d events", len(events))
 	}
 	if diff := cmp.Diff([]string(nil), missing(page, events)); diff != "" {
-		t.Errorf("events that are not explained: -want, +got:\n%s", diff)
+		t.Errorf("undocumented events: -want, +got:\n%s", diff)
 	}
 }
 
@@ -130,14 +130,14 @@ func TestFlags(t *testing.T) {
 		})
 	}
 	if len(flags) < 10 {
-		t.Fatalf("only %d flags", len(flags))
+		t.Fatalf("found only %d flags", len(flags))
 	}
 	if diff := cmp.Diff([]string(nil), missing(page, flags)); diff != "" {
-		t.Errorf("flags that are not explained: -want, +got:\n%s", diff)
+		t.Errorf("undocumented flags: -want, +got:\n%s", diff)
 	}
 	for _, name := range regexp.MustCompile("`(--[a-zA-Z-]+)`").FindAllStringSubmatch(page, -1) {
 		if !slices.Contains(flags, name[1]) && !strings.HasPrefix(name[1], "--zap-") {
-			t.Errorf("flag %s is explained and does not exist", name[1])
+			t.Errorf("flag %s is documented but does not exist", name[1])
 		}
 	}
 }
@@ -147,10 +147,10 @@ func TestVariables(t *testing.T) {
 	form := regexp.MustCompile(`^[A-Z][A-Z0-9]*(_[A-Z0-9]+)+$`)
 	used := words(sources(t, "../cmd/provider", "../internal/jobs", "../internal/audit", "../internal/legacyref"), form)
 	if len(used) < 20 {
-		t.Fatalf("only %d variables", len(used))
+		t.Fatalf("found only %d variables", len(used))
 	}
 	if diff := cmp.Diff([]string(nil), missing(page, used)); diff != "" {
-		t.Errorf("variables that are not explained: -want, +got:\n%s", diff)
+		t.Errorf("undocumented variables: -want, +got:\n%s", diff)
 	}
 }
 
@@ -158,16 +158,16 @@ func TestMetrics(t *testing.T) {
 	page := read(t, "reference/metrics.md")
 	files := sources(t, "../internal/controller", "../cmd/provider")
 	exist := words(files, regexp.MustCompile(`^finops_[a-z_]+$`))
-	explained := map[string]bool{}
+	documented := map[string]bool{}
 	for _, name := range regexp.MustCompile("`(finops_[a-z_]+)`").FindAllStringSubmatch(page, -1) {
-		explained[name[1]] = true
+		documented[name[1]] = true
 	}
-	if diff := cmp.Diff(exist, slices.Sorted(maps.Keys(explained))); diff != "" {
-		t.Errorf("metrics: -existing, +explained:\n%s", diff)
+	if diff := cmp.Diff(exist, slices.Sorted(maps.Keys(documented))); diff != "" {
+		t.Errorf("metrics: -existing, +documented:\n%s", diff)
 	}
 }
 
-// TestAdditions looks for what other pages mark as ours.
+// TestAdditions checks that the extensions page lists every name marked *ext*.
 func TestAdditions(t *testing.T) {
 	page := read(t, "reference/additions.md")
 	marked := regexp.MustCompile("`([^`]+)`(?: †)? \\*ext\\*")
@@ -183,7 +183,7 @@ func TestAdditions(t *testing.T) {
 		}
 	}
 	if len(ours) < 20 {
-		t.Fatalf("only %d words are marked", len(ours))
+		t.Fatalf("found only %d words are marked", len(ours))
 	}
 	if diff := cmp.Diff([]string(nil), missing(page, ours)); diff != "" {
 		t.Errorf("additions that are not listed: -want, +got:\n%s", diff)

@@ -8,7 +8,8 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// TestSnippets reads what is meant for other programs than an API server.
+// TestSnippets checks the syntax of yml blocks. Pages use that tag for YAML
+// that the test API server cannot validate, such as CI and kuttl files.
 func TestSnippets(t *testing.T) {
 	read := 0
 	for _, page := range pages(t) {
@@ -23,7 +24,7 @@ func TestSnippets(t *testing.T) {
 		}
 	}
 	if read < 4 {
-		t.Errorf("only %d snippets", read)
+		t.Errorf("found only %d snippets", read)
 	}
 }
 
@@ -33,7 +34,7 @@ var (
 	target = regexp.MustCompile(`(?m)^([a-z][a-z0-9-]*):`)
 )
 
-// TestMakeTargets shows that what pages tell to make is made.
+// TestMakeTargets checks that every documented make target exists.
 func TestMakeTargets(t *testing.T) {
 	targets := map[string]bool{}
 	for _, m := range target.FindAllStringSubmatch(read(t, "../Makefile"), -1) {

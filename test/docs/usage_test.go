@@ -13,7 +13,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// TestFiguresOfUsage computes the table of usage that the page on billing shows.
+// TestUsageExamples recomputes the usage table on the billing page.
 func TestFiguresOfUsage(t *testing.T) {
 	page := read(t, "concepts/billing.md")
 	hour := time.Date(2026, time.April, 1, 10, 0, 0, 0, time.UTC)
@@ -92,13 +92,13 @@ func TestFiguresOfUsage(t *testing.T) {
 			digits, _ := l.Quantity.FloatPrec()
 			want := fmt.Sprintf("%s %s | %d | %d", tc.line, l.Quantity.FloatString(digits), l.Price, amount)
 			if !strings.Contains(page, want+" |") && !strings.Contains(page, want+" (of ") {
-				t.Errorf("The page has to show %q", want)
+				t.Errorf("the page lacks %q", want)
 			}
 		})
 	}
 }
 
-// TestFiguresOfTheEnd computes what the guide says that somebody is charged last.
+// TestClosingTickExamples recomputes the last charges in the deletion guide.
 func TestFiguresOfTheEnd(t *testing.T) {
 	guide := read(t, "guides/end-a-subscription.md")
 	at := func(text string) time.Time {
@@ -142,10 +142,10 @@ func TestFiguresOfTheEnd(t *testing.T) {
 				t.Fatal(err)
 			}
 			if fmt.Sprint(all) != tc.all || fmt.Sprint(last) != tc.last {
-				t.Errorf("All of it is %d and the last hour %d, the table says %s and %s", all, last, tc.all, tc.last)
+				t.Errorf("total, closing tick = %d, %d, want %s, %s", all, last, tc.all, tc.last)
 			}
 			if !strings.Contains(tc.figure, fmt.Sprint(all)) || !strings.Contains(guide, tc.figure) {
-				t.Errorf("The guide has to show %q", tc.figure)
+				t.Errorf("the guide lacks %q", tc.figure)
 			}
 		})
 	}

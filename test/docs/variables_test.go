@@ -15,10 +15,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/jobs/retention"
 )
 
-// reads is what the settings of a job are by an environment, in words.
+// settingsReader parses env and formats the settings and error for comparison.
 type reads func(env map[string]string) string
 
-// The jobs, as the table names them.
+// readers is keyed by the values of the table's "Read by" column.
 var readers = map[string]reads{
 	"allocation": func(env map[string]string) string {
 		s, err := allocation.FromEnvironment(func(name string) string { return env[name] })
@@ -32,8 +32,8 @@ var readers = map[string]reads{
 	},
 }
 
-// TestVariablesOfTheCollectors holds the table against what reads them: who does,
-// and what stands in the place of one that is not set.
+// TestCollectorVariables checks the "Read by" and "Default" columns against
+// each collector's parser.
 func TestVariablesOfTheCollectors(t *testing.T) {
 	page := read(t, "reference/configuration.md")
 	_, table, found := strings.Cut(page, "\n## Collector variables\n")
@@ -65,7 +65,7 @@ func TestVariablesOfTheCollectors(t *testing.T) {
 		for _, m := range code.FindAllStringSubmatch(cells[1], -1) {
 			name := m[1]
 			if slices.Contains([]string{"TMPDIR", "GOMEMLIMIT", "LEGACY_REFERENCE_NAMESPACES"}, name) {
-				continue // Go's own, and what decides which client a job is given.
+				continue // Read by Go or by cmd/provider, not by the parsers.
 			}
 			read++
 			var readBy []string
@@ -74,7 +74,7 @@ func TestVariablesOfTheCollectors(t *testing.T) {
 					readBy = append(readBy, job)
 				}
 				if fallback != nil && readers[job](with(name, fallback[1])) != readers[job](least) {
-					t.Errorf("%s: the %s run does not take %q if it is not set", name, job, fallback[1])
+					t.Errorf("%s: the %s run does not default to %q", name, job, fallback[1])
 				}
 			}
 			got := strings.Join(readBy, " ")
@@ -82,11 +82,11 @@ func TestVariablesOfTheCollectors(t *testing.T) {
 				got = "both"
 			}
 			if diff := cmp.Diff(by, got); diff != "" {
-				t.Errorf("%s: -said to be read by, +read by:\n%s", name, diff)
+				t.Errorf("%s: readers: -documented, +actual:\n%s", name, diff)
 			}
 		}
 	}
 	if read < 24 {
-		t.Errorf("only %d variables", read)
+		t.Errorf("found only %d variables", read)
 	}
 }
