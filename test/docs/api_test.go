@@ -31,7 +31,7 @@ func TestAPI(t *testing.T) {
 	if !found {
 		t.Fatalf("%s lacks the marker %q", apiPage, generated)
 	}
-	want := intro + generated + tables(t)
+	want := intro + generated + renderCRDs(t)
 	if *update {
 		if err := os.WriteFile(apiPage, []byte(want), 0o600); err != nil {
 			t.Fatal(err)
@@ -44,7 +44,7 @@ func TestAPI(t *testing.T) {
 }
 
 // renderCRDs renders all kinds, in the order in which a user creates them.
-func tables(t *testing.T) string {
+func renderCRDs(t *testing.T) string {
 	t.Helper()
 	var out bytes.Buffer
 	for _, plural := range []string{"finopsproviders", "pricebooks", "costjobs", "offerings", "subscriptions"} {
@@ -53,21 +53,21 @@ func tables(t *testing.T) string {
 		if err := yaml.UnmarshalStrict([]byte(text), &crd); err != nil {
 			t.Fatal(err)
 		}
-		kind(&out, crd)
+		renderKind(&out, crd)
 	}
 	return out.String()
 }
 
-func kind(out *bytes.Buffer, crd extv1.CustomResourceDefinition) {
+func renderKind(out *bytes.Buffer, crd extv1.CustomResourceDefinition) {
 	name, version := crd.Spec.Names.Kind, crd.Spec.Versions[0]
 	schema := version.Schema.OpenAPIV3Schema
-	fmt.Fprintf(out, "\n## %s\n\n`%s`, %s.\n\n%s\n", name, crd.Name, strings.ToLower(string(crd.Spec.Scope)), line(schema.Description))
-	refusals(out, *schema)
+	fmt.Fprintf(out, "\n## %s\n\n`%s`, %s.\n\n%s\n", name, crd.Name, strings.ToLower(string(crd.Spec.Scope)), tableCell(schema.Description))
+	renderValidations(out, *schema)
 	for _, part := range []string{"spec", "status"} {
 		fmt.Fprintf(out, "\n### %s %s\n", name, part)
-		refusals(out, schema.Properties[part])
+		renderValidations(out, schema.Properties[part])
 		fmt.Fprint(out, "\n| Field | Type | Meaning |\n| --- | --- | --- |\n")
-		fields(out, "", schema.Properties[part])
+		renderFields(out, "", schema.Properties[part])
 	}
 	if len(version.SelectableFields) > 0 {
 		fmt.Fprint(out, "\nField selectors:")
@@ -78,13 +78,13 @@ func kind(out *bytes.Buffer, crd extv1.CustomResourceDefinition) {
 	}
 }
 
-func refusals(out *bytes.Buffer, s extv1.JSONSchemaProps) {
+func renderValidations(out *bytes.Buffer, s extv1.JSONSchemaProps) {
 	for _, rule := range s.XValidations {
-		fmt.Fprintf(out, "\nRefused otherwise: “%s”\n", line(rule.Message))
+		fmt.Fprintf(out, "\nRefused otherwise: “%s”\n", tableCell(rule.Message))
 	}
 }
 
-func fields(out *bytes.Buffer, path string, s extv1.JSONSchemaProps) {
+func renderFields(out *bytes.Buffer, path string, s extv1.JSONSchemaProps) {
 	for _, name := range slices.Sorted(maps.Keys(s.Properties)) {
 		field := s.Properties[name]
 		full := path + name
@@ -92,12 +92,12 @@ func fields(out *bytes.Buffer, path string, s extv1.JSONSchemaProps) {
 			fmt.Fprintf(out, "| `%s` | list | see [Conditions](conditions.md) |\n", full)
 			continue
 		}
-		meaning := line(field.Description)
+		meaning := tableCell(field.Description)
 		element := field
 		if field.Items != nil {
 			element = *field.Items.Schema
 		}
-		if notes := notes(field, element, slices.Contains(s.Required, name)); notes != "" {
+		if notes := constraints(field, element, slices.Contains(s.Required, name)); notes != "" {
 			meaning += " *" + notes + "*"
 		}
 		fmt.Fprintf(out, "| `%s` | %s | %s |\n", full, typeOf(field), meaning)
@@ -107,13 +107,13 @@ func fields(out *bytes.Buffer, path string, s extv1.JSONSchemaProps) {
 		if field.Items != nil {
 			full += "[]"
 		}
-		fields(out, full+".", element)
+		renderFields(out, full+".", element)
 	}
 }
 
 // constraints describes a field's default and validation rules. For a list,
 // element is the item schema; otherwise it equals field.
-func notes(field, element extv1.JSONSchemaProps, required bool) string {
+func constraints(field, element extv1.JSONSchemaProps, required bool) string {
 	var all []string
 	add := func(format string, args ...any) { all = append(all, fmt.Sprintf(format, args...)) }
 	if required {
@@ -148,7 +148,7 @@ func notes(field, element extv1.JSONSchemaProps, required bool) string {
 		add("at most %d entries", *field.MaxItems)
 	}
 	for _, rule := range slices.Concat(field.XValidations, elementRules(field, element)) {
-		add("refused otherwise: “%s”", line(rule.Message))
+		add("refused otherwise: “%s”", tableCell(rule.Message))
 	}
 	return strings.Join(all, "; ")
 }
@@ -175,6 +175,6 @@ func typeOf(s extv1.JSONSchemaProps) string {
 }
 
 // tableCell collapses whitespace and escapes pipes for a Markdown table.
-func line(text string) string {
+func tableCell(text string) string {
 	return strings.ReplaceAll(strings.Join(strings.Fields(text), " "), "|", `\|`)
 }

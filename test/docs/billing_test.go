@@ -12,7 +12,7 @@ import (
 )
 
 // TestFeeExamples recomputes the fee amounts on the billing page.
-func TestFiguresOfTheFee(t *testing.T) {
+func TestFeeExamples(t *testing.T) {
 	page := read(t, "concepts/billing.md")
 	cases := map[string]struct {
 		reason    string
@@ -63,15 +63,15 @@ func TestFiguresOfTheFee(t *testing.T) {
 }
 
 // TestExplainExamples checks that the guide quotes the golden files of explain.
-func TestExplanationsAreShown(t *testing.T) {
+func TestExplainExamples(t *testing.T) {
 	guide := read(t, "guides/verify-charges.md")
 	for _, name := range []string{"month", "usage-hour", "fee-hour"} {
-		said, err := os.ReadFile("../internal/audit/testdata/explain-" + name + ".txt")
+		golden, err := os.ReadFile("../internal/audit/testdata/explain-" + name + ".txt")
 		if err != nil {
 			t.Fatal(err)
 		}
-		if !strings.Contains(guide, strings.TrimSpace(string(said))) {
-			t.Errorf("the guide lacks the %s output of explain:\n%s", name, said)
+		if !strings.Contains(guide, strings.TrimSpace(string(golden))) {
+			t.Errorf("the guide lacks the %s output of explain:\n%s", name, golden)
 		}
 	}
 }

@@ -31,14 +31,14 @@ func TestDatabasePageIsComplete(t *testing.T) {
 	if len(columns) < 80 {
 		t.Fatalf("found only %d columns", len(columns))
 	}
-	lacking := map[string]bool{}
+	absent := map[string]bool{}
 	for _, c := range columns {
 		table, column, _ := strings.Cut(c, ".")
-		for _, word := range missing(page, []string{table, column}) {
-			lacking[word] = true
+		for _, word := range undocumented(page, []string{table, column}) {
+			absent[word] = true
 		}
 	}
-	if diff := cmp.Diff(map[string]bool{}, lacking); diff != "" {
+	if diff := cmp.Diff(map[string]bool{}, absent); diff != "" {
 		t.Errorf("undocumented tables and columns: -want, +got:\n%s", diff)
 	}
 }
@@ -49,14 +49,14 @@ func TestQueriesRun(t *testing.T) {
 	role := "finops_runner"
 	ran := 0
 	for _, page := range pages(t) {
-		for _, block := range blocks(t, page, "sql") {
+		for _, block := range codeBlocks(t, page, "sql") {
 			for query := range strings.SplitSeq(block, ";") {
 				query = strings.TrimSpace(query)
 				if query == "" {
 					continue
 				}
 				ran++
-				if err := run(t, db, query, role); err != nil {
+				if err := dryRunQuery(t, db, query, role); err != nil {
 					t.Errorf("%s:\n%s\n%v", page, query, err)
 				}
 			}
@@ -71,7 +71,7 @@ var droppedMonth = regexp.MustCompile(`DROP TABLE (\w+?)_(\d{4})_(\d{2})$`)
 
 // dryRunQuery creates the role or partition that query needs, executes it and
 // rolls back.
-func run(t *testing.T, db pgtest.DB, query, role string) error {
+func dryRunQuery(t *testing.T, db pgtest.DB, query, role string) error {
 	t.Helper()
 	tx, err := db.Pool.Begin(t.Context())
 	if err != nil {

@@ -24,7 +24,7 @@ import (
 )
 
 // parseManifest decodes a multi-document manifest, skipping empty documents.
-func parse(t *testing.T, manifest string) []*unstructured.Unstructured {
+func parseManifest(t *testing.T, manifest string) []*unstructured.Unstructured {
 	t.Helper()
 	var objects []*unstructured.Unstructured
 	decoder := kyaml.NewYAMLOrJSONDecoder(bytes.NewBufferString(manifest), 4096)
@@ -43,7 +43,7 @@ func parse(t *testing.T, manifest string) []*unstructured.Unstructured {
 }
 
 // objectKeys returns the set of "Kind namespace/name" keys.
-func names(objects []*unstructured.Unstructured) map[string]bool {
+func objectKeys(objects []*unstructured.Unstructured) map[string]bool {
 	found := map[string]bool{}
 	for _, o := range objects {
 		found[fmt.Sprintf("%s %s/%s", o.GetKind(), o.GetNamespace(), o.GetName())] = true
@@ -61,7 +61,7 @@ func TestInstall(t *testing.T) {
 		o.SetKind("ConfigMap")
 		o.SetNamespace(name)
 		o.SetName("any")
-		if err := accept(t, c, o); err != nil {
+		if err := dryRunCreate(t, c, o); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -85,7 +85,7 @@ func TestInstall(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%v\n%s", err, out)
 		}
-		if diff := cmp.Diff(len(parse(t, plain)), strings.Count(out, "\n")); diff != "" {
+		if diff := cmp.Diff(len(parseManifest(t, plain)), strings.Count(out, "\n")); diff != "" {
 			t.Errorf("objects: -by kustomize, +by files:\n%s", diff)
 		}
 	})
@@ -94,11 +94,11 @@ func TestInstall(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		want := names(parse(t, plain))
+		want := objectKeys(parseManifest(t, plain))
 		want["Issuer finops-operator-system/finops-operator-selfsigned-issuer"] = true
 		want["Certificate finops-operator-system/finops-operator-serving-cert"] = true
-		objects := parse(t, rendered)
-		if diff := cmp.Diff(want, names(objects)); diff != "" {
+		objects := parseManifest(t, rendered)
+		if diff := cmp.Diff(want, objectKeys(objects)); diff != "" {
 			t.Errorf("-want, +got:\n%s", diff)
 		}
 		for _, o := range objects {
@@ -109,44 +109,44 @@ func TestInstall(t *testing.T) {
 			}
 		}
 	})
-	t.Run("NetworkPolicies", func(t *testing.T) { reachable(t, kubectl) })
+	t.Run("NetworkPolicies", func(t *testing.T) { checkNetworkPolicyPatches(t, kubectl) })
 	t.Run("Aggregated", func(t *testing.T) {
 		// Applying an aggregated ClusterRole with a rules field clears the
 		// aggregated rules or causes a field conflict.
-		for _, o := range parse(t, plain) {
+		for _, o := range parseManifest(t, plain) {
 			_, aggregated := o.Object["aggregationRule"]
-			_, own := o.Object["rules"]
-			if aggregated && own {
+			_, hasRules := o.Object["rules"]
+			if aggregated && hasRules {
 				t.Errorf("%s sets rules", o.GetName())
 			}
 		}
 	})
-	t.Run("Restricted", func(t *testing.T) { restricted(t, c, plain) })
-	t.Run("Certificate", func(t *testing.T) { trusted(t, kubectl) })
+	t.Run("Restricted", func(t *testing.T) { checkPodSecurity(t, c, plain) })
+	t.Run("Certificate", func(t *testing.T) { checkCABundleRotation(t, kubectl) })
 }
 
 // checkNetworkPolicyPatches checks that the guide's patches add ports and
 // restrict the address of PostgreSQL only.
-func reachable(t *testing.T, kubectl func(string, ...string) (string, error)) {
+func checkNetworkPolicyPatches(t *testing.T, kubectl func(string, ...string) (string, error)) {
 	t.Helper()
-	folder := t.TempDir()
+	dir := t.TempDir()
 	install, err := filepath.Abs("../cluster/install")
 	if err == nil {
-		install, err = filepath.Rel(folder, install)
+		install, err = filepath.Rel(dir, install)
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
-	snippet := blocks(t, "guides/install.md", "yml")[0]
-	if err := os.WriteFile(filepath.Join(folder, "kustomization.yaml"), []byte("resources: ["+install+"]\n"+snippet), 0o600); err != nil {
+	snippet := codeBlocks(t, "guides/install.md", "yml")[0]
+	if err := os.WriteFile(filepath.Join(dir, "kustomization.yaml"), []byte("resources: ["+install+"]\n"+snippet), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	rendered, err := kubectl("", "kustomize", folder)
+	rendered, err := kubectl("", "kustomize", dir)
 	if err != nil {
 		t.Fatalf("%v\n%s", err, rendered)
 	}
 	got := map[string][]string{}
-	for _, o := range parse(t, rendered) {
+	for _, o := range parseManifest(t, rendered) {
 		policy := &networkingv1.NetworkPolicy{}
 		if o.GetKind() != "NetworkPolicy" {
 			continue
@@ -176,12 +176,12 @@ func reachable(t *testing.T, kubectl func(string, ...string) (string, error)) {
 
 // checkPodSecurity checks that the restricted Pod Security profile admits the
 // controller's pod.
-func restricted(t *testing.T, c client.Client, manifest string) {
+func checkPodSecurity(t *testing.T, c client.Client, manifest string) {
 	t.Helper()
 	namespace := &corev1.Namespace{}
 	namespace.GenerateName = "restricted-"
 	var pod *corev1.Pod
-	for _, o := range parse(t, manifest) {
+	for _, o := range parseManifest(t, manifest) {
 		switch o.GetKind() {
 		case "Namespace":
 			namespace.Labels = o.GetLabels()
@@ -214,7 +214,7 @@ func restricted(t *testing.T, c client.Client, manifest string) {
 
 // checkCABundleRotation checks that the caBundle can be patched repeatedly and
 // survives client-side and server-side apply.
-func trusted(t *testing.T, kubectl func(string, ...string) (string, error)) {
+func checkCABundleRotation(t *testing.T, kubectl func(string, ...string) (string, error)) {
 	t.Helper()
 	const configuration = "validatingwebhookconfigurations/finops-operator-validating-webhook-configuration"
 	t.Cleanup(func() { // No server backs these webhooks, so they would fail later tests.
@@ -232,33 +232,33 @@ func trusted(t *testing.T, kubectl func(string, ...string) (string, error)) {
 		}
 		return text
 	}
-	tell := func() string {
-		folder := t.TempDir()
-		if out, err := exec.Command("go", "run", "../cmd/provider", "certificate", folder).CombinedOutput(); err != nil {
+	rotate := func() string {
+		dir := t.TempDir()
+		if out, err := exec.Command("go", "run", "../cmd/provider", "certificate", dir).CombinedOutput(); err != nil {
 			t.Fatalf("%v\n%s", err, out)
 		}
-		told := bundle("rotate", "patch", configuration, "--patch-file="+folder+"/trust.yaml")
-		if fields := strings.Fields(told); len(fields) != 6 || fields[0] != fields[1] || fields[0] != fields[2] || strings.Join(fields[3:], " ") != "Fail Fail Ignore" {
-			t.Fatalf("want three bundles and three policies, got %q", told)
+		rotated := bundle("rotate", "patch", configuration, "--patch-file="+dir+"/trust.yaml")
+		if fields := strings.Fields(rotated); len(fields) != 6 || fields[0] != fields[1] || fields[0] != fields[2] || strings.Join(fields[3:], " ") != "Fail Fail Ignore" {
+			t.Fatalf("want three bundles and three policies, got %q", rotated)
 		}
-		return told
+		return rotated
 	}
 	bundle("install", "apply", "-f", "../package/webhookconfigurations")
-	before := tell()
+	before := rotate()
 	for _, args := range [][]string{
 		{"apply", "-f", "../package/webhookconfigurations"},
 		{"apply", "--server-side", "--force-conflicts", "-f", "../package/webhookconfigurations"},
 		{"apply", "--server-side", "--force-conflicts", "--field-manager=other", "-f", "../package/webhookconfigurations"},
 		{"apply", "-f", "../package/webhookconfigurations"},
 	} {
-		told := tell()
-		if told == before {
+		rotated := rotate()
+		if rotated == before {
 			t.Errorf("before %q: caBundle is unchanged after rotation", args)
 		}
-		if diff := cmp.Diff(told, bundle("reapply", args...)); diff != "" {
+		if diff := cmp.Diff(rotated, bundle("reapply", args...)); diff != "" {
 			t.Errorf("%q: -before, +after:\n%s", args, diff)
 		}
-		before = told
+		before = rotated
 	}
-	tell()
+	rotate()
 }

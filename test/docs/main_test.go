@@ -46,7 +46,7 @@ func read(t *testing.T, path string) string {
 }
 
 // codeBlocks returns a page's unindented fenced blocks in the given language.
-func blocks(t *testing.T, path, language string) []string {
+func codeBlocks(t *testing.T, path, language string) []string {
 	t.Helper()
 	var found []string
 	var block *strings.Builder

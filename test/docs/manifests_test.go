@@ -21,7 +21,7 @@ func TestManifests(t *testing.T) {
 	c := apitest.Client(t)
 	sent := 0
 	for _, page := range pages(t) {
-		for _, block := range blocks(t, page, "yaml") {
+		for _, block := range codeBlocks(t, page, "yaml") {
 			decoder := kyaml.NewYAMLOrJSONDecoder(bytes.NewBufferString(block), 4096)
 			for {
 				o := &unstructured.Unstructured{}
@@ -34,7 +34,7 @@ func TestManifests(t *testing.T) {
 					break
 				}
 				sent++
-				if err := accept(t, c, o); err != nil {
+				if err := dryRunCreate(t, c, o); err != nil {
 					t.Errorf("%s: %v\n%s", page, err, block)
 				}
 			}
@@ -45,7 +45,7 @@ func TestManifests(t *testing.T) {
 	}
 }
 
-func accept(t *testing.T, c client.Client, o *unstructured.Unstructured) error {
+func dryRunCreate(t *testing.T, c client.Client, o *unstructured.Unstructured) error {
 	t.Helper()
 	if name := o.GetNamespace(); name != "" {
 		ns := &unstructured.Unstructured{}

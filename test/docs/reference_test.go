@@ -17,11 +17,11 @@ import (
 )
 
 // parseSources parses the Go files under dirs, except tests and test helpers.
-func sources(t *testing.T, folders ...string) map[string]*ast.File {
+func parseSources(t *testing.T, dirs ...string) map[string]*ast.File {
 	t.Helper()
 	files := map[string]*ast.File{}
-	for _, folder := range folders {
-		err := filepath.WalkDir(folder, func(path string, _ fs.DirEntry, err error) error {
+	for _, dir := range dirs {
+		err := filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
 			if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") || strings.Contains(path, "testkit") {
 				return err
 			}
@@ -37,12 +37,12 @@ func sources(t *testing.T, folders ...string) map[string]*ast.File {
 }
 
 // stringLiterals returns the distinct literals that match pattern, sorted.
-func words(files map[string]*ast.File, form *regexp.Regexp) []string {
+func stringLiterals(files map[string]*ast.File, pattern *regexp.Regexp) []string {
 	found := map[string]bool{}
 	for _, file := range files {
 		ast.Inspect(file, func(n ast.Node) bool {
 			if lit, ok := n.(*ast.BasicLit); ok && lit.Kind == token.STRING {
-				if text, err := strconv.Unquote(lit.Value); err == nil && form.MatchString(text) {
+				if text, err := strconv.Unquote(lit.Value); err == nil && pattern.MatchString(text) {
 					found[text] = true
 				}
 			}
@@ -78,34 +78,34 @@ func constants(files map[string]*ast.File, prefix string) []string {
 }
 
 // undocumented returns the words that page does not mention as inline code.
-func missing(page string, words []string) []string {
-	var lacking []string
+func undocumented(page string, words []string) []string {
+	var absent []string
 	for _, w := range words {
 		if !strings.Contains(page, "`"+w+"`") && !strings.Contains(page, "`"+w+"=") && !strings.Contains(page, "="+w+"`") {
-			lacking = append(lacking, w)
+			absent = append(absent, w)
 		}
 	}
-	return lacking
+	return absent
 }
 
 func TestConditions(t *testing.T) {
 	page := read(t, "reference/conditions.md")
-	api := sources(t, "../apis")
+	api := parseSources(t, "../apis")
 	for _, prefix := range []string{"Reason", "Type"} {
 		all := constants(api, prefix)
 		if len(all) < 5 {
 			t.Fatalf("found only %d constants begin with %s", len(all), prefix)
 		}
-		if diff := cmp.Diff([]string(nil), missing(page, all)); diff != "" {
+		if diff := cmp.Diff([]string(nil), undocumented(page, all)); diff != "" {
 			t.Errorf("undocumented %s constants: -want, +got:\n%s", prefix, diff)
 		}
 	}
-	shells := sources(t, "../internal/controller", "../internal/jobs", "../internal/audit", "../internal/legacyref")
-	events := append(constants(shells, "reason"), constants(shells, "Reason")...)
+	emitters := parseSources(t, "../internal/controller", "../internal/jobs", "../internal/audit", "../internal/legacyref")
+	events := append(constants(emitters, "reason"), constants(emitters, "Reason")...)
 	if len(events) < 10 {
 		t.Fatalf("found only %d events", len(events))
 	}
-	if diff := cmp.Diff([]string(nil), missing(page, events)); diff != "" {
+	if diff := cmp.Diff([]string(nil), undocumented(page, events)); diff != "" {
 		t.Errorf("undocumented events: -want, +got:\n%s", diff)
 	}
 }
@@ -113,7 +113,7 @@ func TestConditions(t *testing.T) {
 func TestFlags(t *testing.T) {
 	page := read(t, "reference/configuration.md")
 	var flags []string
-	for _, file := range sources(t, "../cmd/provider") {
+	for _, file := range parseSources(t, "../cmd/provider") {
 		ast.Inspect(file, func(n ast.Node) bool {
 			call, ok := n.(*ast.CallExpr)
 			if !ok || len(call.Args) != 4 {
@@ -132,7 +132,7 @@ func TestFlags(t *testing.T) {
 	if len(flags) < 10 {
 		t.Fatalf("found only %d flags", len(flags))
 	}
-	if diff := cmp.Diff([]string(nil), missing(page, flags)); diff != "" {
+	if diff := cmp.Diff([]string(nil), undocumented(page, flags)); diff != "" {
 		t.Errorf("undocumented flags: -want, +got:\n%s", diff)
 	}
 	for _, name := range regexp.MustCompile("`(--[a-zA-Z-]+)`").FindAllStringSubmatch(page, -1) {
@@ -144,20 +144,20 @@ func TestFlags(t *testing.T) {
 
 func TestVariables(t *testing.T) {
 	page := read(t, "reference/configuration.md")
-	form := regexp.MustCompile(`^[A-Z][A-Z0-9]*(_[A-Z0-9]+)+$`)
-	used := words(sources(t, "../cmd/provider", "../internal/jobs", "../internal/audit", "../internal/legacyref"), form)
+	pattern := regexp.MustCompile(`^[A-Z][A-Z0-9]*(_[A-Z0-9]+)+$`)
+	used := stringLiterals(parseSources(t, "../cmd/provider", "../internal/jobs", "../internal/audit", "../internal/legacyref"), pattern)
 	if len(used) < 20 {
 		t.Fatalf("found only %d variables", len(used))
 	}
-	if diff := cmp.Diff([]string(nil), missing(page, used)); diff != "" {
+	if diff := cmp.Diff([]string(nil), undocumented(page, used)); diff != "" {
 		t.Errorf("undocumented variables: -want, +got:\n%s", diff)
 	}
 }
 
 func TestMetrics(t *testing.T) {
 	page := read(t, "reference/metrics.md")
-	files := sources(t, "../internal/controller", "../cmd/provider")
-	exist := words(files, regexp.MustCompile(`^finops_[a-z_]+$`))
+	files := parseSources(t, "../internal/controller", "../cmd/provider")
+	exist := stringLiterals(files, regexp.MustCompile(`^finops_[a-z_]+$`))
 	documented := map[string]bool{}
 	for _, name := range regexp.MustCompile("`(finops_[a-z_]+)`").FindAllStringSubmatch(page, -1) {
 		documented[name[1]] = true
@@ -171,21 +171,21 @@ func TestMetrics(t *testing.T) {
 func TestAdditions(t *testing.T) {
 	page := read(t, "reference/additions.md")
 	marked := regexp.MustCompile("`([^`]+)`(?: †)? \\*ext\\*")
-	var ours []string
+	var extensions []string
 	for _, other := range []string{"reference/conditions.md", "reference/configuration.md"} {
 		for _, m := range marked.FindAllStringSubmatch(read(t, other), -1) {
 			_, condition, found := strings.Cut(m[1], "=")
 			if !found {
-				ours = append(ours, m[1])
+				extensions = append(extensions, m[1])
 				continue
 			}
-			ours = append(ours, strings.TrimSuffix(m[1], "="+condition))
+			extensions = append(extensions, strings.TrimSuffix(m[1], "="+condition))
 		}
 	}
-	if len(ours) < 20 {
-		t.Fatalf("found only %d words are marked", len(ours))
+	if len(extensions) < 20 {
+		t.Fatalf("found only %d words are marked", len(extensions))
 	}
-	if diff := cmp.Diff([]string(nil), missing(page, ours)); diff != "" {
+	if diff := cmp.Diff([]string(nil), undocumented(page, extensions)); diff != "" {
 		t.Errorf("additions that are not listed: -want, +got:\n%s", diff)
 	}
 }

@@ -14,7 +14,7 @@ import (
 )
 
 // TestUsageExamples recomputes the usage table on the billing page.
-func TestFiguresOfUsage(t *testing.T) {
+func TestUsageExamples(t *testing.T) {
 	page := read(t, "concepts/billing.md")
 	hour := time.Date(2026, time.April, 1, 10, 0, 0, 0, time.UTC)
 	minute := func(n int) time.Time { return hour.Add(time.Duration(n) * time.Minute) }
@@ -25,7 +25,7 @@ func TestFiguresOfUsage(t *testing.T) {
 		meter    pricing.Meter
 		rate     money.Micros
 		margin   money.Margin
-		life     tick.Life
+		period   tick.Life
 		measured charge.Measurement
 		line     string
 	}{
@@ -81,7 +81,7 @@ func TestFiguresOfUsage(t *testing.T) {
 				}
 			}
 			books := charge.Books{1: {ID: 1, Rates: pricing.Tariff{field: tc.rate}}}
-			l, err := charge.NewBill(terms, tc.life, true).Line(m, hour, meter, books)
+			l, err := charge.NewBill(terms, tc.period, true).Line(m, hour, meter, books)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -99,7 +99,7 @@ func TestFiguresOfUsage(t *testing.T) {
 }
 
 // TestClosingTickExamples recomputes the last charges in the deletion guide.
-func TestFiguresOfTheEnd(t *testing.T) {
+func TestClosingTickExamples(t *testing.T) {
 	guide := read(t, "guides/end-a-subscription.md")
 	at := func(text string) time.Time {
 		when, err := time.Parse(time.RFC3339, text)
@@ -115,7 +115,7 @@ func TestFiguresOfTheEnd(t *testing.T) {
 		activated, ended string
 		figure           string
 		closing          string // The hour of the closing tick.
-		all, last        string
+		total, last      string
 	}{
 		"Hourly": {
 			tick.ActivatedAt, "1h", 250000, "2031-03-03T08:20:00Z", "2031-03-03T12:30:00Z",
@@ -133,7 +133,7 @@ func TestFiguresOfTheEnd(t *testing.T) {
 				t.Fatal(err)
 			}
 			fee := terms.Over(tick.Life{ActivatedAt: at(tc.activated), DeactivatedAt: at(tc.ended)})
-			all, err := fee.Amount(at(tc.activated), at(tc.activated).AddDate(1, 0, 0))
+			total, err := fee.Amount(at(tc.activated), at(tc.activated).AddDate(1, 0, 0))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -141,10 +141,10 @@ func TestFiguresOfTheEnd(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if fmt.Sprint(all) != tc.all || fmt.Sprint(last) != tc.last {
-				t.Errorf("total, closing tick = %d, %d, want %s, %s", all, last, tc.all, tc.last)
+			if fmt.Sprint(total) != tc.total || fmt.Sprint(last) != tc.last {
+				t.Errorf("total, closing tick = %d, %d, want %s, %s", total, last, tc.total, tc.last)
 			}
-			if !strings.Contains(tc.figure, fmt.Sprint(all)) || !strings.Contains(guide, tc.figure) {
+			if !strings.Contains(tc.figure, fmt.Sprint(total)) || !strings.Contains(guide, tc.figure) {
 				t.Errorf("the guide lacks %q", tc.figure)
 			}
 		})

@@ -16,10 +16,10 @@ import (
 )
 
 // settingsReader parses env and formats the settings and error for comparison.
-type reads func(env map[string]string) string
+type settingsReader func(env map[string]string) string
 
 // readers is keyed by the values of the table's "Read by" column.
-var readers = map[string]reads{
+var readers = map[string]settingsReader{
 	"allocation": func(env map[string]string) string {
 		s, err := allocation.FromEnvironment(func(name string) string { return env[name] })
 		return fmt.Sprintf("%+v %v", s, err)
@@ -34,19 +34,19 @@ var readers = map[string]reads{
 
 // TestCollectorVariables checks the "Read by" and "Default" columns against
 // each collector's parser.
-func TestVariablesOfTheCollectors(t *testing.T) {
+func TestCollectorVariables(t *testing.T) {
 	page := read(t, "reference/configuration.md")
 	_, table, found := strings.Cut(page, "\n## Collector variables\n")
 	if !found {
 		t.Fatal("the page has no table of the collectors' variables")
 	}
 	table, _, _ = strings.Cut(table, "\n## ")
-	least := map[string]string{
+	required := map[string]string{
 		"POSTGRES_CONNECTION_STRING": "host=db", "OPENCOST_CONNECTION_STRING": "http://opencost:9003", "COSTJOB_NAME": "n", "COSTJOB_NAMESPACE": "ns",
 	}
 	with := func(name, value string) map[string]string {
 		env := map[string]string{name: value}
-		for n, v := range least {
+		for n, v := range required {
 			if n != name {
 				env[n] = v
 			}
@@ -55,7 +55,7 @@ func TestVariablesOfTheCollectors(t *testing.T) {
 	}
 
 	code := regexp.MustCompile("`([^`]+)`")
-	read := 0
+	checked := 0
 	for line := range strings.Lines(table) {
 		cells := strings.Split(line, "|")
 		if len(cells) != 6 || !strings.HasPrefix(strings.TrimSpace(cells[1]), "`") {
@@ -67,13 +67,13 @@ func TestVariablesOfTheCollectors(t *testing.T) {
 			if slices.Contains([]string{"TMPDIR", "GOMEMLIMIT", "LEGACY_REFERENCE_NAMESPACES"}, name) {
 				continue // Read by Go or by cmd/provider, not by the parsers.
 			}
-			read++
+			checked++
 			var readBy []string
 			for _, job := range []string{"allocation", "charge"} {
-				if readers[job](with(name, "no-such-value")) != readers[job](least) {
+				if readers[job](with(name, "no-such-value")) != readers[job](required) {
 					readBy = append(readBy, job)
 				}
-				if fallback != nil && readers[job](with(name, fallback[1])) != readers[job](least) {
+				if fallback != nil && readers[job](with(name, fallback[1])) != readers[job](required) {
 					t.Errorf("%s: the %s run does not default to %q", name, job, fallback[1])
 				}
 			}
@@ -86,7 +86,7 @@ func TestVariablesOfTheCollectors(t *testing.T) {
 			}
 		}
 	}
-	if read < 24 {
-		t.Errorf("found only %d variables", read)
+	if checked < 24 {
+		t.Errorf("found only %d variables", checked)
 	}
 }

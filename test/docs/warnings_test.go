@@ -3,11 +3,11 @@ package docs_test
 import "testing"
 
 func TestWarningsAreDocumented(t *testing.T) {
-	reasons := constants(sources(t, "../internal/finops/warning"), "Reason")
+	reasons := constants(parseSources(t, "../internal/finops/warning"), "Reason")
 	if len(reasons) == 0 {
 		t.Fatal("found no reasons")
 	}
-	if absent := missing(read(t, "reference/warnings.md"), reasons); len(absent) > 0 {
+	if absent := undocumented(read(t, "reference/warnings.md"), reasons); len(absent) > 0 {
 		t.Errorf("reference/warnings.md omits %q", absent)
 	}
 }
