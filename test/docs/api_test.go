@@ -20,7 +20,7 @@ var update = flag.Bool("update", false, "regenerate the API reference")
 
 const (
 	apiPage    = "reference/api.md"
-	generated  = "<!-- What follows is made from the definitions: go test ./test/docs -run TestAPI -update -->\n"
+	generated  = "<!-- Generated from the CRDs: go test ./test/docs -run TestAPI -update -->\n"
 	conditions = "conditions"
 )
 
@@ -80,7 +80,7 @@ func renderKind(out *bytes.Buffer, crd extv1.CustomResourceDefinition) {
 
 func renderValidations(out *bytes.Buffer, s extv1.JSONSchemaProps) {
 	for _, rule := range s.XValidations {
-		fmt.Fprintf(out, "\nRefused otherwise: “%s”\n", tableCell(rule.Message))
+		fmt.Fprintf(out, "\nValidation: “%s”\n", tableCell(rule.Message))
 	}
 }
 
@@ -148,7 +148,7 @@ func constraints(field, element extv1.JSONSchemaProps, required bool) string {
 		add("at most %d entries", *field.MaxItems)
 	}
 	for _, rule := range slices.Concat(field.XValidations, elementRules(field, element)) {
-		add("refused otherwise: “%s”", tableCell(rule.Message))
+		add("validation: “%s”", tableCell(rule.Message))
 	}
 	return strings.Join(all, "; ")
 }
