@@ -13,19 +13,19 @@ import (
 // is, nobody else settles them.
 func TestCollectsCharges(t *testing.T) {
 	cases := map[string]struct {
-		reason  string
-		kind    v1alpha1.CostJobType
-		leaving bool
-		want    bool
+		reason   string
+		kind     v1alpha1.CostJobType
+		deleting bool
+		want     bool
 	}{
 		"Charges":     {reason: "It lets them go.", kind: v1alpha1.CostJobTypeSubscriptionChargeCollection, want: true},
-		"Leaving":     {reason: "It runs no more.", kind: v1alpha1.CostJobTypeSubscriptionChargeCollection, leaving: true},
+		"Deleting":    {reason: "It runs no more.", kind: v1alpha1.CostJobTypeSubscriptionChargeCollection, deleting: true},
 		"Allocations": {reason: "It only measures.", kind: v1alpha1.CostJobTypeResourceCostCollection},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			j := &v1alpha1.CostJob{Spec: v1alpha1.CostJobSpec{Type: tc.kind}}
-			if tc.leaving {
+			if tc.deleting {
 				j.DeletionTimestamp = &metav1.Time{}
 			}
 			if diff := cmp.Diff(tc.want, CollectsCharges(j)); diff != "" {

@@ -16,9 +16,9 @@ type UsageStream struct {
 	stop  func()
 	count func(window time.Time, u charge.Usage, claimed bool)
 
-	ahead postgres.Usage // The first that nobody has asked for.
-	ended bool
-	err   error
+	pending postgres.Usage // The first that nobody has asked for.
+	done    bool
+	err     error
 }
 
 // OpenUsage asks for the usage of the subjects that were staged on the
@@ -32,7 +32,7 @@ func OpenUsage(ctx context.Context, db postgres.DB, q postgres.UsageQuery, count
 }
 
 // NoUsage is a stream without anything.
-func NoUsage() *UsageStream { return &UsageStream{ended: true, stop: func() {}} }
+func NoUsage() *UsageStream { return &UsageStream{done: true, stop: func() {}} }
 
 // Close ends the stream.
 func (u *UsageStream) Close() { u.stop() }
@@ -43,8 +43,8 @@ func (u *UsageStream) Err() error { return u.err }
 func (u *UsageStream) advance() {
 	for {
 		usage, err, more := u.next()
-		u.ahead, u.err, u.ended = usage, err, !more || err != nil
-		if u.ended || usage.Subject >= 0 {
+		u.pending, u.err, u.done = usage, err, !more || err != nil
+		if u.done || usage.Subject >= 0 {
 			return
 		}
 		u.count(usage.Hour, usageOf(usage), usage.Subject == postgres.Claimed)
@@ -65,14 +65,14 @@ func usageOf(u postgres.Usage) charge.Usage {
 
 // Take returns the usage of one subject in one hour, and passes over what
 // nobody asked for. A negative place is that of nobody.
-func (u *UsageStream) Take(place int, window time.Time) []charge.Usage {
+func (u *UsageStream) Take(index int, window time.Time) []charge.Usage {
 	var taken []charge.Usage
-	for !u.ended && place >= 0 {
-		a := u.ahead
-		if a.Subject > place || a.Subject == place && a.Hour.After(window) {
+	for !u.done && index >= 0 {
+		a := u.pending
+		if a.Subject > index || a.Subject == index && a.Hour.After(window) {
 			break
 		}
-		if a.Subject == place && a.Hour.Equal(window) {
+		if a.Subject == index && a.Hour.Equal(window) {
 			taken = append(taken, usageOf(a))
 		}
 		u.advance()

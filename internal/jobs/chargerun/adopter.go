@@ -27,14 +27,14 @@ type adopter struct {
 
 // consider notes an object as possibly restored, unless its own uid is billed.
 func (a *adopter) consider(o *v1alpha1.Subscription) {
-	if _, billed := a.unsettled[string(o.UID)]; billed {
+	if _, activated := a.unsettled[string(o.UID)]; activated {
 		return
 	}
-	life := lifeOf(o)
+	period := periodFromStatus(o)
 	c := postgres.RestoreCandidate{
 		UID: string(o.UID), Namespace: o.Namespace, Name: o.Name,
 		OfferingNamespace: o.Spec.OfferingRef.Namespace, OfferingName: o.Spec.OfferingRef.Name,
-		ActivatedAt: life.ActivatedAt, DeactivatedAt: life.DeactivatedAt,
+		ActivatedAt: period.ActivatedAt, DeactivatedAt: period.DeactivatedAt,
 	}
 	if p := o.Spec.Parent; p != nil {
 		c.ParentNamespace, c.ParentName = p.SubscriptionRef.Namespace, p.SubscriptionRef.Name
@@ -43,12 +43,12 @@ func (a *adopter) consider(o *v1alpha1.Subscription) {
 }
 
 // adopt makes the restored subjects continue their records.
-func (a *adopter) adopt(ctx context.Context, subjects []*subject) error {
+func (a *adopter) adopt(ctx context.Context, subs []*subscriptionState) error {
 	records, err := postgres.AdoptSubscriptions(ctx, a.pool, a.clusterID, a.now, a.candidates)
 	if err != nil {
 		return err
 	}
-	for _, s := range subjects {
+	for _, s := range subs {
 		if record, restored := records[string(s.objectUID)]; restored {
 			s.continueRecord(record)
 		}
@@ -58,16 +58,16 @@ func (a *adopter) adopt(ctx context.Context, subjects []*subject) error {
 
 // continueRecord bills a restored object by the recorded times, which its status
 // lacks until the controller has copied them.
-func (s *subject) continueRecord(record postgres.LatestSubscription) {
+func (s *subscriptionState) continueRecord(record postgres.LatestSubscription) {
 	if record.DeletedAt != nil {
 		// The charges are final. Without an activation the object is not billed,
 		// and is released as soon as it is deleted.
-		s.life = tick.Life{DeactivatedAt: cmp.Or(record.DeactivatedAt, record.DeletedAt).UTC()}
+		s.period = tick.Life{DeactivatedAt: cmp.Or(record.DeactivatedAt, record.DeletedAt).UTC()}
 		return
 	}
 	s.uid, s.recordedRoot = record.UID, record.CompatibilityRoot
-	s.life.ActivatedAt = record.ActivatedAt.UTC()
+	s.period.ActivatedAt = record.ActivatedAt.UTC()
 	if record.DeactivatedAt != nil {
-		s.life.DeactivatedAt = record.DeactivatedAt.UTC()
+		s.period.DeactivatedAt = record.DeactivatedAt.UTC()
 	}
 }

@@ -17,11 +17,11 @@ func TestAdoptionBillsEachHourOnce(t *testing.T) {
 		"WithStatus": "2026-04-01T09:20:00Z", "WithoutStatus": "", "ActivatedAgain": "2026-04-01T14:45:00Z",
 	} {
 		t.Run(name, func(t *testing.T) {
-			s, original := hourlyStage(t)
-			s.subscription("twin", "hourly", "2026-04-01T09:20:00Z")
+			s, original := newHourlyScenario(t)
+			s.createSubscription("twin", "hourly", "2026-04-01T09:20:00Z")
 			s.vanish("sub")
 			s.mustRun("2026-04-01T13:00:00Z")
-			restored := s.subscription("sub", "hourly", activated)
+			restored := s.createSubscription("sub", "hourly", activated)
 
 			s.mustRun("2026-04-01T18:00:00Z")
 			s.wantSameAsTwin("sub")
@@ -30,25 +30,25 @@ func TestAdoptionBillsEachHourOnce(t *testing.T) {
 				t.Errorf("Costs of the day: want 80 micros, got %+v", costs)
 			}
 
-			s.remove("sub", "2026-04-01T18:30:00Z")
+			s.deleteAndDeactivate("sub", "2026-04-01T18:30:00Z")
 			s.mustRun("2026-04-01T19:00:00Z")
 			s.wantFinalTotal(original, 100) // 10:20 to 19:20.
 			s.wantFinalTotal(restored, 0)
 			if !s.gone("sub") {
 				t.Error("The restored object was not released")
 			}
-			s.holds(nil, "2026-04-01T19:00:00Z")
+			s.checkInvariants(nil, "2026-04-01T19:00:00Z")
 		})
 	}
 }
 
 func TestAdoptionOfReleasedRecordBillsNothing(t *testing.T) {
-	s, original := hourlyStage(t)
-	s.remove("sub", "2026-04-01T12:30:00Z")
+	s, original := newHourlyScenario(t)
+	s.deleteAndDeactivate("sub", "2026-04-01T12:30:00Z")
 	s.mustRun("2026-04-01T13:00:00Z")
-	restored := s.subscription("sub", "hourly", "2026-04-01T09:20:00Z")
+	restored := s.createSubscription("sub", "hourly", "2026-04-01T09:20:00Z")
 	s.mustRun("2026-04-01T18:00:00Z")
-	s.remove("sub", "2026-04-01T18:30:00Z")
+	s.deleteAndDeactivate("sub", "2026-04-01T18:30:00Z")
 	s.mustRun("2026-04-01T19:00:00Z")
 	s.wantFinalTotal(original, 40)
 	s.wantFinalTotal(restored, 0)
@@ -57,11 +57,11 @@ func TestAdoptionOfReleasedRecordBillsNothing(t *testing.T) {
 	}
 }
 
-func TestAdoptionByBuiltinRelease(t *testing.T) {
-	s, original := hourlyStage(t)
+func TestAdoptionByFallbackRelease(t *testing.T) {
+	s, original := newHourlyScenario(t)
 	s.vanish("sub")
-	restored := s.subscription("sub", "hourly", "2026-04-01T09:20:00Z")
-	s.remove("sub", "2026-04-01T13:30:00Z")
+	restored := s.createSubscription("sub", "hourly", "2026-04-01T09:20:00Z")
+	s.deleteAndDeactivate("sub", "2026-04-01T13:30:00Z")
 	d := chargerun.Dependencies{Client: s.api, Clock: clocktesting.NewFakePassiveClock(at("2026-04-01T14:10:00Z")), Log: s.logger()}
 	hold, err := chargerun.Release(t.Context(), s.settings, d, chargerun.One{Key: client.ObjectKeyFromObject(restored), UID: restored.UID})
 	if err != nil || !s.gone("sub") {
@@ -72,7 +72,7 @@ func TestAdoptionByBuiltinRelease(t *testing.T) {
 }
 
 func TestAdoptionExcludesSettlement(t *testing.T) {
-	s, original := hourlyStage(t)
+	s, original := newHourlyScenario(t)
 	s.settings.VanishedGracePeriod = 0
 	s.vanish("sub")
 	now := at("2026-04-01T13:00:00Z")
@@ -82,7 +82,7 @@ func TestAdoptionExcludesSettlement(t *testing.T) {
 	}
 
 	s.afterList(func() {
-		restored := s.subscription("sub", "hourly", "2026-04-01T09:20:00Z")
+		restored := s.createSubscription("sub", "hourly", "2026-04-01T09:20:00Z")
 		_, err := postgres.AdoptSubscriptions(t.Context(), s.db.Pool, s.cluster, now, []postgres.RestoreCandidate{{
 			UID: string(restored.UID), Namespace: s.namespace, Name: "sub", OfferingNamespace: s.namespace, OfferingName: "hourly",
 		}})
@@ -96,7 +96,7 @@ func TestAdoptionExcludesSettlement(t *testing.T) {
 
 	s.mustRun("2026-04-01T15:00:00Z")
 	s.wantFinalTotal(original, 50)
-	s.holds(nil, "2026-04-01T15:00:00Z")
+	s.checkInvariants(nil, "2026-04-01T15:00:00Z")
 
 	s.vanish("sub") // A restored object can vanish too.
 	s.mustRun("2026-04-01T18:00:00Z")
@@ -105,13 +105,13 @@ func TestAdoptionExcludesSettlement(t *testing.T) {
 }
 
 func TestSecondLossGetsFullGracePeriod(t *testing.T) {
-	s, _ := hourlyStage(t)
+	s, _ := newHourlyScenario(t)
 	s.settings.VanishedGracePeriod = 2 * time.Hour
 	s.vanish("sub")
 	s.mustRun("2026-04-01T13:00:00Z")
 
 	// Only the controller sees the restored object.
-	restored := s.subscription("sub", "hourly", "2026-04-01T09:20:00Z")
+	restored := s.createSubscription("sub", "hourly", "2026-04-01T09:20:00Z")
 	_, err := postgres.AdoptSubscriptions(t.Context(), s.db.Pool, s.cluster, at("2026-04-01T14:00:00Z"), []postgres.RestoreCandidate{{
 		UID: string(restored.UID), Namespace: s.namespace, Name: "sub", OfferingNamespace: s.namespace, OfferingName: "hourly",
 	}})

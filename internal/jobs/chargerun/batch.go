@@ -15,9 +15,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 )
 
-// batchHours is how many closed hours one transaction holds at most. It is below
+// maxBatchHours is how many closed hours one transaction holds at most. It is below
 // the 168 of OPEN-CJ-18, so that a run that is cut off keeps most of its work.
-const batchHours = 24
+const maxBatchHours = 24
 
 // charge writes the closed hours, oldest first, and then the hour in progress.
 // What goes wrong with a batch is recorded against everybody in it; the others
@@ -29,9 +29,9 @@ func (r *run) charge(ctx context.Context) error {
 	}
 	defer desk.close(ctx)
 
-	for _, p := range append(r.closedPasses(), r.current()) {
-		if err := desk.settle(ctx, p); err != nil {
-			r.fail(p, err)
+	for _, b := range append(r.closedPasses(), r.current()) {
+		if err := desk.write(ctx, b); err != nil {
+			r.fail(b, err)
 		}
 		if ctx.Err() != nil {
 			return fmt.Errorf("cannot go on charging: %w", context.Cause(ctx))
@@ -43,23 +43,23 @@ func (r *run) charge(ctx context.Context) error {
 
 // closedPasses cuts the closed hours into batches, leaving out those in which
 // nobody has any.
-func (r *run) closedPasses() []pass {
+func (r *run) closedPasses() []batch {
 	first := r.pinned.Hour
-	for _, s := range r.world.subjects {
-		if s.served() && s.windows.Count() > 0 && s.windows.First.Before(first) {
+	for _, s := range r.world.subs {
+		if s.chargeable() && s.windows.Count() > 0 && s.windows.First.Before(first) {
 			first = s.windows.First
 		}
 	}
-	var passes []pass
-	for ; first.Before(r.pinned.Hour); first = first.Add(batchHours * hour.Length) {
-		end := first.Add(batchHours * hour.Length)
+	var passes []batch
+	for ; first.Before(r.pinned.Hour); first = first.Add(maxBatchHours * hour.Length) {
+		end := first.Add(maxBatchHours * hour.Length)
 		if end.After(r.pinned.Hour) {
 			end = r.pinned.Hour
 		}
-		p := r.closed(postgres.Hours{First: first, End: end})
-		for _, s := range r.world.subjects {
-			if s.served() && p.windows(s).Count() > 0 {
-				passes = append(passes, p)
+		b := r.closed(postgres.Hours{First: first, End: end})
+		for _, s := range r.world.subs {
+			if s.chargeable() && b.windows(s).Count() > 0 {
+				passes = append(passes, b)
 				break
 			}
 		}
@@ -68,68 +68,68 @@ func (r *run) closedPasses() []pass {
 }
 
 // fail records an error of a batch against everybody who has an hour in it.
-func (r *run) fail(p pass, err error) {
-	for _, s := range r.world.subjects {
-		if s.served() && p.windows(s).Count() > 0 {
+func (r *run) fail(b batch, err error) {
+	for _, s := range r.world.subs {
+		if s.chargeable() && b.windows(s).Count() > 0 {
 			s.fail(err)
 		}
 	}
 }
 
-// settle writes one batch, in one transaction. Hours that nobody has a row in
+// write writes one batch, in one transaction. Hours that nobody has a row in
 // take the short way into the table; the lock of the run keeps them so.
-func (d *desk) settle(ctx context.Context, p pass) error {
+func (d *batchWriter) write(ctx context.Context, b batch) error {
 	var written, deleted int64
 	d.tally.hours = map[time.Time]charge.Claims{}
-	err := pgx.BeginFunc(ctx, d.writer, func(tx pgx.Tx) error {
-		known, err := postgres.HasCharges(ctx, tx, d.ClusterID, p.hours)
+	err := pgx.BeginFunc(ctx, d.writeConn, func(tx pgx.Tx) error {
+		hasRows, err := postgres.HasCharges(ctx, tx, d.ClusterID, b.hours)
 		if err != nil {
 			return err
 		}
-		if known {
-			written, deleted, err = d.merge(ctx, tx, p)
+		if hasRows {
+			written, deleted, err = d.merge(ctx, tx, b)
 		} else {
-			written, err = postgres.AddCharges(ctx, tx, d.ClusterID, d.now, d.charges(ctx, p))
+			written, err = postgres.AddCharges(ctx, tx, d.ClusterID, d.now, d.charges(ctx, b))
 		}
-		if err != nil || !p.final {
+		if err != nil || !b.closed {
 			return err
 		}
 		if err := d.storeTally(ctx, tx); err != nil {
 			return err
 		}
-		return d.advance(ctx, tx, p, known)
+		return d.advanceWatermarks(ctx, tx, b, hasRows)
 	})
 	if err != nil {
-		return fmt.Errorf("cannot settle the hours from %s to %s: %w", p.hours.First.Format(time.RFC3339), p.hours.End.Format(time.RFC3339), err)
+		return fmt.Errorf("cannot settle the hours from %s to %s: %w", b.hours.First.Format(time.RFC3339), b.hours.End.Format(time.RFC3339), err)
 	}
 	d.written += written
 	d.deleted += deleted
-	d.tally.close()
+	d.tally.commitBatch()
 	return nil
 }
 
 // merge brings the batch together with the rows that stand.
-func (d *desk) merge(ctx context.Context, tx pgx.Tx, p pass) (written, deleted int64, err error) {
-	if _, err = postgres.StageCharges(ctx, tx, d.charges(ctx, p)); err != nil {
+func (d *batchWriter) merge(ctx context.Context, tx pgx.Tx, b batch) (written, deleted int64, err error) {
+	if _, err = postgres.StageCharges(ctx, tx, d.charges(ctx, b)); err != nil {
 		return 0, 0, err
 	}
-	if err = postgres.StageWindows(ctx, tx, d.charged(p)); err != nil {
+	if err = postgres.StageWindows(ctx, tx, d.chargedWindows(b)); err != nil {
 		return 0, 0, err
 	}
 	if err = postgres.ExpectMany(ctx, tx); err != nil {
 		return 0, 0, err
 	}
-	if deleted, err = postgres.DeleteVanishedCharges(ctx, tx, d.ClusterID, p.hours); err != nil {
+	if deleted, err = postgres.DeleteVanishedCharges(ctx, tx, d.ClusterID, b.hours); err != nil {
 		return 0, 0, err
 	}
-	written, err = postgres.MergeCharges(ctx, tx, d.ClusterID, p.hours, d.now)
+	written, err = postgres.MergeCharges(ctx, tx, d.ClusterID, b.hours, d.now)
 	return written, deleted, err
 }
 
-// advance raises the watermarks to what the batch has made final.
-func (d *desk) advance(ctx context.Context, tx pgx.Tx, p pass, staged bool) error {
+// advanceWatermarks raises the watermarks to what the batch has made final.
+func (d *batchWriter) advanceWatermarks(ctx context.Context, tx pgx.Tx, b batch, staged bool) error {
 	if !staged {
-		if err := postgres.StageWindows(ctx, tx, d.charged(p)); err != nil {
+		if err := postgres.StageWindows(ctx, tx, d.chargedWindows(b)); err != nil {
 			return err
 		}
 	}
@@ -139,32 +139,32 @@ func (d *desk) advance(ctx context.Context, tx pgx.Tx, p pass, staged bool) erro
 // charges computes the rows of a batch, Subscription by Subscription, while the
 // usage they need arrives in the same order. A Subscription with a row that
 // cannot be computed, or is not believed, has none in the batch.
-func (d *desk) charges(ctx context.Context, p pass) iter.Seq2[postgres.Charge, error] {
+func (d *batchWriter) charges(ctx context.Context, b batch) iter.Seq2[postgres.Charge, error] {
 	return func(yield func(postgres.Charge, error) bool) {
-		usage := d.usage(ctx, p)
+		usage := d.openUsage(ctx, b)
 		defer usage.Close()
 
-		meter := 0 // The place of the Subscription among the metered ones.
-		for _, s := range d.world.subjects {
-			place := -1
-			if meter < len(d.metered) && d.metered[meter] == s {
-				place = meter
-				meter++
+		nextMetered := 0 // The place of the Subscription among the metered ones.
+		for _, s := range d.world.subs {
+			index := -1
+			if nextMetered < len(d.metered) && d.metered[nextMetered] == s {
+				index = nextMetered
+				nextMetered++
 			}
-			if !s.served() {
+			if !s.chargeable() {
 				continue
 			}
-			rows, err := d.rowsOf(s, p, func(window time.Time) []charge.Usage { return usage.Take(place, window) })
+			rows, err := d.computeRows(s, b, func(window time.Time) []charge.Usage { return usage.Take(index, window) })
 			if err := usage.Err(); err != nil {
 				yield(postgres.Charge{}, err)
 				return
 			}
 			if err != nil {
-				s.refuse(err)
+				s.parkOrFail(err)
 				continue
 			}
 			for _, row := range rows {
-				c, err := s.charge(row)
+				c, err := s.toRecord(row)
 				if !yield(c, err) || err != nil {
 					return
 				}
@@ -173,47 +173,47 @@ func (d *desk) charges(ctx context.Context, p pass) iter.Seq2[postgres.Charge, e
 	}
 }
 
-// rowsOf computes the rows of one Subscription in a batch. They are good until it
+// computeRows computes the rows of one Subscription in a batch. They are good until it
 // is asked for the next one's.
-func (d *desk) rowsOf(s *subject, p pass, usage func(time.Time) []charge.Usage) ([]charge.Row, error) {
+func (d *batchWriter) computeRows(s *subscriptionState, b batch, usage func(time.Time) []charge.Usage) ([]charge.Row, error) {
 	all := d.rows[:0]
-	var failed error
-	windows := p.windows(s)
+	var rowErr error
+	windows := b.windows(s)
 	windows.Each(func(window time.Time) bool {
 		measured := usage(window)
-		d.noteUnrated(s, p, window, measured)
-		rows, err := p.rows(s, window, measured)
-		all, failed = append(all, rows...), err
+		d.countUnrated(s, b, window, measured)
+		rows, err := b.rows(s, window, measured)
+		all, rowErr = append(all, rows...), err
 		return err == nil
 	})
 	d.rows = all
-	if failed != nil {
-		return nil, failed
+	if rowErr != nil {
+		return nil, rowErr
 	}
 	return all, s.bill.Plausible(all, windows.Count(), d.MaxAmount)
 }
 
-// charged says what the batch speaks for: the hours of everybody who was not
+// chargedWindows says what the batch speaks for: the hours of everybody who was not
 // left out, and how far they are final now.
-func (d *desk) charged(p pass) iter.Seq[postgres.ChargedWindow] {
+func (d *batchWriter) chargedWindows(b batch) iter.Seq[postgres.ChargedWindow] {
 	return func(yield func(postgres.ChargedWindow) bool) {
-		for _, s := range d.world.subjects {
-			if !s.served() || !s.windows.First.Before(p.hours.End) {
+		for _, s := range d.world.subs {
+			if !s.chargeable() || !s.windows.First.Before(b.hours.End) {
 				continue
 			}
-			w := postgres.ChargedWindow{SubscriptionUID: s.uid, First: s.windows.First}
-			if through, some := s.bill.FinalThrough(d.pinned, p.windows(s)); some {
-				w.FinalizedThrough = through
+			window := postgres.ChargedWindow{SubscriptionUID: s.uid, First: s.windows.First}
+			if through, ok := s.bill.FinalThrough(d.pinned, b.windows(s)); ok {
+				window.FinalizedThrough = through
 			}
-			if !yield(w) {
+			if !yield(window) {
 				return
 			}
 		}
 	}
 }
 
-// charge is a row as the database stores it.
-func (s *subject) charge(row charge.Row) (postgres.Charge, error) {
+// toRecord is a row as the database stores it.
+func (s *subscriptionState) toRecord(row charge.Row) (postgres.Charge, error) {
 	c := postgres.Charge{
 		SubscriptionUID:       s.uid,
 		WindowStart:           row.Window,

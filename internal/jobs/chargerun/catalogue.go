@@ -18,25 +18,25 @@ type catalogue struct {
 	current map[ref.Key]*offering
 	byUID   map[string]*offering
 	byName  map[ref.Key]*offering // What was recorded last under a name that is gone.
-	log     func(s *subject, message string)
+	log     func(s *subscriptionState, message string)
 }
 
-// catalogue puts together the Offerings as they are and the recorded ones that
+// loadCatalogue puts together the Offerings as they are and the recorded ones that
 // somebody needs: those that are gone, and those whose name another one took. A
 // current Offering without a row in the mirror gets one.
-func (r *run) catalogue(ctx context.Context, w world, billed []*subject, recorded map[string]record) (catalogue, error) {
+func (r *run) loadCatalogue(ctx context.Context, snap snapshot, activated []*subscriptionState, recorded map[string]latestVersion) (catalogue, error) {
 	c := catalogue{
-		current: make(map[ref.Key]*offering, len(w.offerings)),
+		current: make(map[ref.Key]*offering, len(snap.offerings)),
 		byUID:   map[string]*offering{},
 		byName:  map[ref.Key]*offering{},
-		log: func(s *subject, message string) {
+		log: func(s *subscriptionState, message string) {
 			r.log.Info(message, "subscription", s.key, "offering", s.offering.String())
 		},
 	}
 	wanted := map[postgres.OfferingKey]bool{}
-	for _, s := range billed {
-		was := recorded[s.uid].offeringUID
-		if o, exists := w.offerings[s.offering]; exists {
+	for _, s := range activated {
+		recordedUID := recorded[s.uid].offeringUID
+		if o, exists := snap.offerings[s.offering]; exists {
 			wanted[postgres.OfferingKey{UID: string(o.UID)}] = true
 			if c.current[s.offering] == nil {
 				c.current[s.offering] = newOffering(string(o.UID), o.Spec)
@@ -44,9 +44,9 @@ func (r *run) catalogue(ctx context.Context, w world, billed []*subject, recorde
 			}
 		}
 		switch {
-		case was != "":
-			wanted[postgres.OfferingKey{UID: was}] = true
-		case w.offerings[s.offering] == nil:
+		case recordedUID != "":
+			wanted[postgres.OfferingKey{UID: recordedUID}] = true
+		case snap.offerings[s.offering] == nil:
 			wanted[postgres.OfferingKey{Namespace: s.offering.Namespace, Name: s.offering.Name}] = true
 		}
 	}
@@ -63,7 +63,7 @@ func (r *run) catalogue(ctx context.Context, w world, billed []*subject, recorde
 		c.byUID[row.UID] = o
 		c.byName[ref.Key{Namespace: row.Namespace, Name: row.Name}] = o
 	}
-	return c, r.mirrorOfferings(ctx, w, c)
+	return c, r.mirrorOfferings(ctx, snap, c)
 }
 
 // recordedOffering reads an Offering from the mirror.
@@ -79,14 +79,14 @@ func recordedOffering(row postgres.RecordedOffering) *offering {
 
 // mirrorOfferings gives every current Offering the id of its newest mirror row,
 // whatever that says, and a row to those that have none.
-func (r *run) mirrorOfferings(ctx context.Context, w world, c catalogue) error {
+func (r *run) mirrorOfferings(ctx context.Context, snap snapshot, c catalogue) error {
 	var missing []postgres.Offering
 	for key, o := range c.current {
 		if row := c.byUID[o.uid]; row != nil {
 			o.versionID = row.versionID
 			continue
 		}
-		object := w.offerings[key]
+		object := snap.offerings[key]
 		spec, err := json.Marshal(object.Spec)
 		if err != nil {
 			return fmt.Errorf("cannot encode offering %q: %w", key, err)
@@ -122,7 +122,7 @@ func (r *run) mirrorOfferings(ctx context.Context, w world, c catalogue) error {
 // Offering as it is, unless another one with other terms has taken the name
 // (BETTER-OFF-5). Of an Offering that is gone the record stands (BETTER-SUB-5).
 // Nil means that there is neither.
-func (c catalogue) termsFor(s *subject, newest record) *offering {
+func (c catalogue) termsFor(s *subscriptionState, newest latestVersion) *offering {
 	current, recorded := c.current[s.offering], c.byUID[newest.offeringUID]
 	switch {
 	case current == nil && recorded == nil && newest.offeringUID == "":
@@ -135,7 +135,7 @@ func (c catalogue) termsFor(s *subject, newest record) *offering {
 		return recorded
 	case recorded == nil || recorded.uid == current.uid || equality.Semantic.DeepEqual(recorded.spec, current.spec):
 		return current
-	case gate.OvertakenBySale(newest.active, current.created, s.soldAt):
+	case gate.OvertakenBySale(newest.active, current.created, s.activeSince):
 		return current
 	default:
 		c.log(s, "offering was replaced; recorded terms apply")

@@ -20,15 +20,15 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestManyAtOnce starts runs of one hour and of overlapping ones together: each
+// TestConcurrentRuns starts runs of one hour and of overlapping ones together: each
 // succeeds, and what is left is what one after the other would leave (F10).
-func TestManyAtOnce(t *testing.T) {
+func TestConcurrentRuns(t *testing.T) {
 	db := pgtest.Database(t)
-	alone := faultyStage(t, db, "alone")
-	alone.mustRun("2026-04-30T11:00:00Z")
-	want := alone.outcome()
+	baseline := newFaultScenario(t, db, "alone")
+	baseline.mustRun("2026-04-30T11:00:00Z")
+	want := baseline.outcome()
 
-	s := faultyStage(t, db, "crowded")
+	s := newFaultScenario(t, db, "crowded")
 	var group errgroup.Group
 	for range 6 {
 		group.Go(func() error { return s.run("2026-04-30T11:00:00Z") })
@@ -39,21 +39,21 @@ func TestManyAtOnce(t *testing.T) {
 	if diff := cmp.Diff(want, s.outcome()); diff != "" {
 		t.Errorf("Six runs at once: -one, +got:\n%s", diff)
 	}
-	s.holds(nil, "2026-04-30T11:00:00Z")
+	s.checkInvariants(nil, "2026-04-30T11:00:00Z")
 }
 
 // TestLockTaken leaves the work to whoever has it (BETTER-CJ-10).
 func TestLockTaken(t *testing.T) {
-	s := newStage(t)
-	s.offering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000))
-	s.subscription("sub", "hourly", "2026-04-01T09:00:00Z")
-	s.collector("charges", v1alpha1.CostJobTypeSubscriptionChargeCollection)
+	s := newScenario(t)
+	s.createOffering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000))
+	s.createSubscription("sub", "hourly", "2026-04-01T09:00:00Z")
+	s.createCostJob("charges", v1alpha1.CostJobTypeSubscriptionChargeCollection)
 	s.settings.CostJob = types.NamespacedName{Namespace: s.namespace, Name: "charges"}
 	s.settings.DatabaseInitTimeout = 15 * time.Second // It also has to connect in that time.
 
 	key := postgres.LockKey{Work: "charge-collection", Scope: s.cluster}
 	s.must(postgres.WithLock(t.Context(), s.db.Pool, key, time.Minute, func(context.Context) error {
-		return s.run("2026-04-01T10:00:00Z") //nolint:contextcheck // A stage runs under its test's context.
+		return s.run("2026-04-01T10:00:00Z") //nolint:contextcheck // A scenario runs under its test's context.
 	}))
 	if rows := s.charges(); len(rows) != 0 || !strings.Contains(s.log.String(), "leaving the work to it") {
 		t.Errorf("A run that finds another one at work does nothing and says so, got rows %v", rows)
@@ -63,17 +63,17 @@ func TestLockTaken(t *testing.T) {
 	}
 }
 
-// TestRecord checks the execution record of runs that succeed, fail and refuse
+// TestExecutionHistory checks the execution record of runs that succeed, fail and refuse
 // (BETTER-CJ-1).
-func TestRecord(t *testing.T) {
-	s := newStage(t)
-	s.offering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000))
-	s.subscription("sub", "hourly", "2026-04-01T09:00:00Z")
-	s.collector("charges", v1alpha1.CostJobTypeSubscriptionChargeCollection)
+func TestExecutionHistory(t *testing.T) {
+	s := newScenario(t)
+	s.createOffering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000))
+	s.createSubscription("sub", "hourly", "2026-04-01T09:00:00Z")
+	s.createCostJob("charges", v1alpha1.CostJobTypeSubscriptionChargeCollection)
 	s.settings.CostJob = types.NamespacedName{Namespace: s.namespace, Name: "charges"}
 
 	s.mustRun("2026-04-01T10:00:00Z")
-	lost := s.subscription("lost", "never-existed", "2026-04-01T09:00:00Z")
+	lost := s.createSubscription("lost", "never-existed", "2026-04-01T09:00:00Z")
 	if err := s.run("2026-04-01T11:00:00Z"); err == nil {
 		t.Error("A Subscription without terms fails the run, it succeeded")
 	}
@@ -87,10 +87,10 @@ func TestRecord(t *testing.T) {
 		t.Errorf("An hour that has not begun: want %v, got %v", hour.ErrAhead, err)
 	}
 
-	nowhere := s.settings
-	nowhere.Database.DSN = "postgres://nobody:secret-word@127.0.0.1:1/none"
-	nowhere.DatabaseInitTimeout = time.Second
-	if err := s.runWith(nowhere, "2026-04-01T12:00:00Z"); err == nil || strings.Contains(err.Error(), "secret-word") {
+	unreachable := s.settings
+	unreachable.Database.DSN = "postgres://user:secret-word@127.0.0.1:1/none"
+	unreachable.DatabaseInitTimeout = time.Second
+	if err := s.runWith(unreachable, "2026-04-01T12:00:00Z"); err == nil || strings.Contains(err.Error(), "secret-word") {
 		t.Errorf("Without a database: want an error that shows no password, got %v", err)
 	}
 
@@ -115,7 +115,7 @@ func TestRecord(t *testing.T) {
 	}
 }
 
-func (s *stage) costJob(name string) *v1alpha1.CostJob {
+func (s *scenario) costJob(name string) *v1alpha1.CostJob {
 	s.Helper()
 	job := &v1alpha1.CostJob{}
 	s.must(s.api.Get(s.Context(), types.NamespacedName{Namespace: s.namespace, Name: name}, job))
@@ -123,7 +123,7 @@ func (s *stage) costJob(name string) *v1alpha1.CostJob {
 }
 
 // history are the records of a CostJob, newest first.
-func (s *stage) history(name string) []string {
+func (s *scenario) history(name string) []string {
 	s.Helper()
 	lines := make([]string, 0, v1alpha1.MaxExecutionHistory)
 	for _, r := range s.costJob(name).Status.ExecutionHistory {
@@ -133,7 +133,7 @@ func (s *stage) history(name string) []string {
 }
 
 // clearFinalizer lets a Subscription go without any collector.
-func (s *stage) clearFinalizer(name string) {
+func (s *scenario) clearFinalizer(name string) {
 	s.Helper()
 	sub := s.get(name)
 	sub.Finalizers = nil

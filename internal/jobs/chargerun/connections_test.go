@@ -18,23 +18,23 @@ const runName = "charges under test"
 // what an undisturbed one leaves (F3).
 func TestConnectionsLost(t *testing.T) {
 	db := pgtest.Database(t)
-	want, steps := undisturbed(t, db)
+	want, steps := baselineRun(t, db)
 	for n := 2; n <= steps; n += 3 {
 		t.Run(fmt.Sprintf("Step%d", n), func(t *testing.T) {
-			s := faultyStage(t, db, fmt.Sprintf("severed-at-%d", n))
+			s := newFaultScenario(t, db, fmt.Sprintf("severed-at-%d", n))
 			settings := s.settings
 			settings.Database.Application = runName
 			var ended []string
 			settings.Database.Tracer = &pgtest.Steps{At: n, Strike: func(*pgx.Conn) {
-				ended = s.lines(`
+				ended = s.queryStrings(`
 					SELECT pg_terminate_backend(pid)::text FROM pg_stat_activity
 					 WHERE datname = current_database() AND application_name = $1`, runName)
 			}}
-			err := s.runWith(settings, pinned)
+			err := s.runWith(settings, faultHour)
 			if len(ended) == 0 {
 				t.Errorf("Before step %d of %d the run had no session that could be ended", n, steps)
 			}
-			s.recovers(err, want)
+			s.checkRecovery(err, want)
 		})
 	}
 }

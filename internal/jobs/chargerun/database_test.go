@@ -13,38 +13,38 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/invariants"
 )
 
-// A spoiler lets the statements fail that hold some text, as often as it is
+// A statementFailer lets the statements fail that hold some text, as often as it is
 // told to.
-type spoiler struct {
+type statementFailer struct {
 	text  string
 	times int
 }
 
-func (s *spoiler) TraceQueryStart(ctx context.Context, _ *pgx.Conn, data pgx.TraceQueryStartData) context.Context {
+func (s *statementFailer) TraceQueryStart(ctx context.Context, _ *pgx.Conn, data pgx.TraceQueryStartData) context.Context {
 	if s.times == 0 || !strings.Contains(data.SQL, s.text) {
 		return ctx
 	}
 	s.times--
-	spoiled, cancel := context.WithCancel(ctx)
+	canceled, cancel := context.WithCancel(ctx)
 	cancel()
-	return spoiled
+	return canceled
 }
 
-func (*spoiler) TraceQueryEnd(context.Context, *pgx.Conn, pgx.TraceQueryEndData) {}
+func (*statementFailer) TraceQueryEnd(context.Context, *pgx.Conn, pgx.TraceQueryEndData) {}
 
 // TestFailedBatch loses the first batch of hours. Everybody in it is kept and
 // continued by the next run, which must find no gap; whoever has no hour in it
 // is charged.
 func TestFailedBatch(t *testing.T) {
-	s := newStage(t)
-	s.offering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "12h", 40000000))
-	s.subscription("old", "hourly", "2026-03-30T09:00:00Z")
-	s.subscription("young", "hourly", "2026-04-01T08:00:00Z")
-	s.remove("old", "2026-04-01T08:30:00Z")
-	s.remove("young", "2026-04-01T08:30:00Z")
+	s := newScenario(t)
+	s.createOffering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "12h", 40000000))
+	s.createSubscription("old", "hourly", "2026-03-30T09:00:00Z")
+	s.createSubscription("young", "hourly", "2026-04-01T08:00:00Z")
+	s.deleteAndDeactivate("old", "2026-04-01T08:30:00Z")
+	s.deleteAndDeactivate("young", "2026-04-01T08:30:00Z")
 
 	broken := s.settings
-	broken.Database.Tracer = &spoiler{text: "SELECT EXISTS", times: 1}
+	broken.Database.Tracer = &statementFailer{text: "SELECT EXISTS", times: 1}
 	err := s.runWith(broken, "2026-04-01T10:00:00Z")
 	if err == nil || !strings.Contains(err.Error(), "old") || !strings.Contains(err.Error(), "1 of 2") {
 		t.Errorf("The run fails for the old one alone, got %v", err)
@@ -59,9 +59,9 @@ func TestFailedBatch(t *testing.T) {
 		t.Errorf("Who was not charged is kept, the other goes: gone are old %t, young %t", s.gone("old"), s.gone("young"))
 	}
 
-	before := invariants.Remember(t, s.world())
+	before := invariants.Remember(t, s.invariantTarget())
 	s.mustRun("2026-04-01T10:00:00Z")
-	hours := s.lines(`
+	hours := s.queryStrings(`
 		SELECT count(*)::text || ' ' || sum(amount_micros)::text FROM subscription_charges AS c
 		  JOIN subscriptions AS v ON v.uid = c.subscription_uid WHERE v.name = 'old' AND c.finalized`)
 	// Two days, with ticks at 21:00, 09:00, 21:00 and, the closing one, 09:00.
@@ -71,21 +71,21 @@ func TestFailedBatch(t *testing.T) {
 	if !s.gone("old") {
 		t.Error("The next run settles the old one; it is still there")
 	}
-	s.holds(before, "2026-04-01T10:00:00Z")
+	s.checkInvariants(before, "2026-04-01T10:00:00Z")
 }
 
 // TestSumsUnavailable publishes from the calculator when the recorded charges
 // cannot be read (60.8), and says so.
 func TestSumsUnavailable(t *testing.T) {
-	s := newStage(t)
-	s.activeBook()
-	book := s.tariff("EUR", 20000)
-	s.offering("both", withMeters(fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000), v1alpha1.MeterCPUHour))
-	s.subscription("sub", "both", "2026-04-01T09:00:00Z", v1alpha1.UsageSource{Namespace: "app"})
-	s.measure("2026-04-01T12:00:00Z", "api-1", "2", book, true)
+	s := newScenario(t)
+	s.createActivePriceBook()
+	priceBook := s.storeRates("EUR", 20000)
+	s.createOffering("both", withMeters(fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000), v1alpha1.MeterCPUHour))
+	s.createSubscription("sub", "both", "2026-04-01T09:00:00Z", v1alpha1.UsageSource{Namespace: "app"})
+	s.storeAllocation("2026-04-01T12:00:00Z", "api-1", "2", priceBook, true)
 
 	broken := s.settings
-	broken.Database.Tracer = &spoiler{text: "All three buckets", times: 1}
+	broken.Database.Tracer = &statementFailer{text: "All three buckets", times: 1}
 	if err := s.runWith(broken, "2026-04-01T13:00:00Z"); err == nil {
 		t.Error("The run fails, for something could not be read; it succeeded")
 	}
@@ -112,5 +112,5 @@ func TestSumsUnavailable(t *testing.T) {
 	if got := c.LastTransitionTime; !got.Time.Equal(at("2026-04-01T13:00:07Z")) {
 		t.Errorf("The status of the condition did not change, so neither did its time, got %s", got)
 	}
-	s.holds(nil, "2026-04-01T13:00:00Z")
+	s.checkInvariants(nil, "2026-04-01T13:00:00Z")
 }

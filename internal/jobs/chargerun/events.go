@@ -20,8 +20,8 @@ func subscriptionReleased(alone bool) execution.Event {
 }
 
 // chargeParked says which charge is held back.
-func chargeParked(why error) execution.Event {
-	return execution.Warning(v1alpha1.ReasonImplausibleCharge, why.Error())
+func chargeParked(cause error) execution.Event {
+	return execution.Warning(v1alpha1.ReasonImplausibleCharge, cause.Error())
 }
 
 // reportUnrated says what was used and cannot be billed, in the log and, for those
@@ -38,6 +38,6 @@ func (r *run) reportUnrated(ctx context.Context) {
 }
 
 // reference identifies the Subscription in an event.
-func (s *subject) reference() corev1.ObjectReference {
+func (s *subscriptionState) reference() corev1.ObjectReference {
 	return execution.Reference("Subscription", s.key, s.objectUID)
 }

@@ -48,9 +48,9 @@ func (k *killer) TraceQueryStart(ctx context.Context, _ *pgx.Conn, _ pgx.TraceQu
 	if !k.step() {
 		return ctx
 	}
-	dead, cancel := context.WithCancelCause(ctx)
+	canceled, cancel := context.WithCancelCause(ctx)
 	cancel(errKilled)
-	return dead
+	return canceled
 }
 
 func (*killer) TraceQueryEnd(context.Context, *pgx.Conn, pgx.TraceQueryEndData) {}
@@ -63,7 +63,7 @@ func (k *killer) TraceCopyFromStart(ctx context.Context, _ *pgx.Conn, _ pgx.Trac
 func (*killer) TraceCopyFromEnd(context.Context, *pgx.Conn, pgx.TraceCopyFromEndData) {}
 
 // runWithKiller runs an hour that ends at the killer's step.
-func (s *stage) runWithKiller(k *killer, hourText string) error {
+func (s *scenario) runWithKiller(k *killer, hourText string) error {
 	s.Helper()
 	ctx, cancel := context.WithCancelCause(s.Context())
 	defer cancel(nil)
@@ -72,14 +72,14 @@ func (s *stage) runWithKiller(k *killer, hourText string) error {
 	settings := s.settings
 	settings.Hint = hour.Hint{Scheduled: hourText}
 	settings.Database.Tracer = k
-	s.writes.fail = func(*http.Request) error {
+	s.requests.onWrite = func(*http.Request) error {
 		if k.step() {
 			return errKilled
 		}
 		return nil
 	}
-	defer func() { s.writes.fail = nil }()
-	api, err := client.New(s.writes.config, client.Options{Scheme: apitest.Scheme()})
+	defer func() { s.requests.onWrite = nil }()
+	api, err := client.New(s.requests.config, client.Options{Scheme: apitest.Scheme()})
 	s.must(err)
 	return chargerun.Run(ctx, settings, chargerun.Dependencies{
 		Client: api, Clock: clocktesting.NewFakePassiveClock(at(hourText)), Log: s.logger(),
@@ -88,7 +88,7 @@ func (s *stage) runWithKiller(k *killer, hourText string) error {
 
 // outcome is what a run leaves behind, without what the database numbers by
 // itself.
-func (s *stage) outcome() []string {
+func (s *scenario) outcome() []string {
 	s.Helper()
 	var costs []string
 	for _, name := range []string{"metered", "plain", "leaving", "never-activated"} {
@@ -99,46 +99,46 @@ func (s *stage) outcome() []string {
 		costs = append(costs, fmt.Sprintf("%s %v", name, s.get(name).Status.Costs))
 	}
 	rows := s.charges()
-	slices.Sort(rows) // Uids differ from stage to stage.
-	marks := s.lines(`SELECT concat_ws(' ', v.name, w.finalized_through, v.deleted_at IS NOT NULL)
+	slices.Sort(rows) // Uids differ from scenario to scenario.
+	marks := s.queryStrings(`SELECT concat_ws(' ', v.name, w.finalized_through, v.deleted_at IS NOT NULL)
 		  FROM (SELECT DISTINCT ON (uid) * FROM subscriptions WHERE cluster_id = $1 ORDER BY uid, id DESC) AS v
 		  LEFT JOIN subscription_watermarks AS w ON w.subscription_uid = v.uid
 		 ORDER BY v.name`, s.cluster)
 	return slices.Concat(rows, marks, costs)
 }
 
-// faultyStage has one Subscription of every kind that matters: metered, plain,
+// newFaultScenario has one Subscription of every kind that matters: metered, plain,
 // one to be let go with its closing tick ahead, one that was never activated.
-func faultyStage(t *testing.T, db pgtest.DB, cluster string) *stage {
+func newFaultScenario(t *testing.T, db pgtest.DB, cluster string) *scenario {
 	t.Helper()
-	s := newStageOn(t, db, cluster)
-	s.activeBook()
-	book := s.tariff("EUR", 20000)
-	s.collector("allocations", v1alpha1.CostJobTypeResourceCostCollection)
-	s.offering("both", withMeters(fee(v1alpha1.TickAlignmentHourBoundary, "1", 40000000), v1alpha1.MeterCPUHour))
-	s.offering("monthly", fee(v1alpha1.TickAlignmentMonthBoundary, "1", 500000000))
-	s.subscription("metered", "both", "2026-04-29T20:20:00Z", v1alpha1.UsageSource{Namespace: "app"})
-	s.subscription("plain", "both", "2026-04-28T09:20:00Z")
-	s.subscription("leaving", "monthly", "2026-04-30T09:20:00Z")
-	s.subscription("never-activated", "both", "")
-	s.remove("leaving", "2026-04-30T10:30:00Z")
-	s.remove("never-activated", "2026-04-30T10:30:00Z")
+	s := newScenarioOn(t, db, cluster)
+	s.createActivePriceBook()
+	priceBook := s.storeRates("EUR", 20000)
+	s.createCostJob("allocations", v1alpha1.CostJobTypeResourceCostCollection)
+	s.createOffering("both", withMeters(fee(v1alpha1.TickAlignmentHourBoundary, "1", 40000000), v1alpha1.MeterCPUHour))
+	s.createOffering("monthly", fee(v1alpha1.TickAlignmentMonthBoundary, "1", 500000000))
+	s.createSubscription("metered", "both", "2026-04-29T20:20:00Z", v1alpha1.UsageSource{Namespace: "app"})
+	s.createSubscription("plain", "both", "2026-04-28T09:20:00Z")
+	s.createSubscription("leaving", "monthly", "2026-04-30T09:20:00Z")
+	s.createSubscription("never-activated", "both", "")
+	s.deleteAndDeactivate("leaving", "2026-04-30T10:30:00Z")
+	s.deleteAndDeactivate("never-activated", "2026-04-30T10:30:00Z")
 	for h := range 14 {
-		s.measure(at("2026-04-29T20:00:00Z").Add(time.Duration(h)*hour.Length).Format(time.RFC3339), "api-1", "1.5", book, h < 13)
+		s.storeAllocation(at("2026-04-29T20:00:00Z").Add(time.Duration(h)*hour.Length).Format(time.RFC3339), "api-1", "1.5", priceBook, h < 13)
 	}
 	return s
 }
 
-// TestKilledAnywhere ends the run at each of its steps, as a crash would, and
+// TestKilledAtEveryStep ends the run at each of its steps, as a crash would, and
 // runs it again: what is left is what an undisturbed run leaves (F2, I7, I8).
-func TestKilledAnywhere(t *testing.T) {
+func TestKilledAtEveryStep(t *testing.T) {
 	db := pgtest.Database(t)
-	alone := faultyStage(t, db, "undisturbed")
+	baseline := newFaultScenario(t, db, "undisturbed")
 	counter := &killer{}
-	if err := alone.runWithKiller(counter, pinned); err != nil {
+	if err := baseline.runWithKiller(counter, faultHour); err != nil {
 		t.Fatal(err)
 	}
-	want := alone.outcome()
+	want := baseline.outcome()
 	if !slices.Contains(want, "leaving is gone") || !slices.ContainsFunc(want, func(l string) bool { return strings.Contains(l, "closeOut") }) {
 		t.Fatalf("The run has to do everything there is to do, got %v", want)
 	}
@@ -149,8 +149,8 @@ func TestKilledAnywhere(t *testing.T) {
 	}
 	for n := int64(1); n <= steps; n++ {
 		t.Run(fmt.Sprintf("Step%d", n), func(t *testing.T) {
-			s := faultyStage(t, db, fmt.Sprintf("killed-at-%d", n))
-			if err := s.runWithKiller(&killer{at: n}, pinned); err == nil {
+			s := newFaultScenario(t, db, fmt.Sprintf("killed-at-%d", n))
+			if err := s.runWithKiller(&killer{at: n}, faultHour); err == nil {
 				if diff := cmp.Diff(want, s.outcome()); diff != "" {
 					t.Errorf("Killed at step %d of %d, the run says that it succeeded: -undisturbed, +got:\n%s", n, steps, diff)
 				}
@@ -158,12 +158,12 @@ func TestKilledAnywhere(t *testing.T) {
 			if leaving := s.gone("leaving"); leaving && !slices.ContainsFunc(s.charges(), func(l string) bool { return strings.Contains(l, "closeOut") }) {
 				t.Error("A Subscription went before its last charge was there (I7)")
 			}
-			before := invariants.Remember(t, s.world())
-			s.mustRun(pinned)
+			before := invariants.Remember(t, s.invariantTarget())
+			s.mustRun(faultHour)
 			if diff := cmp.Diff(want, s.outcome()); diff != "" {
 				t.Errorf("After step %d of %d and another run: -undisturbed, +got:\n%s", n, steps, diff)
 			}
-			s.holds(before, pinned)
+			s.checkInvariants(before, faultHour)
 		})
 	}
 }

@@ -11,13 +11,13 @@ import (
 )
 
 func TestPinnedFeeCurrency(t *testing.T) {
-	s := newStage(t)
-	s.activeBook() // In EUR.
+	s := newScenario(t)
+	s.createActivePriceBook() // In EUR.
 	for name, currency := range map[string]string{"pinned": "USD", "unpinned": ""} {
 		spec := fee(v1alpha1.TickAlignmentActivatedAt, "3h", 40000000)
 		spec.Pricing.SubscriptionFee.Currency = currency
-		s.offering(name, spec)
-		s.subscription(name, name, "2026-04-01T09:00:00Z")
+		s.createOffering(name, spec)
+		s.createSubscription(name, name, "2026-04-01T09:00:00Z")
 	}
 	s.mustRun("2026-04-01T13:00:00Z")
 	for name, want := range map[string]string{"pinned": "currency=USD", "unpinned": "currency=EUR"} {
@@ -27,9 +27,9 @@ func TestPinnedFeeCurrency(t *testing.T) {
 	}
 
 	// The closing tick is charged in the pinned currency too.
-	s.remove("pinned", "2026-04-01T13:10:00Z")
+	s.deleteAndDeactivate("pinned", "2026-04-01T13:10:00Z")
 	s.mustRun("2026-04-01T14:00:00Z")
-	got := s.lines("SELECT concat(currency, ' ', sum(amount_micros)) FROM subscription_charges GROUP BY currency ORDER BY 1")
+	got := s.queryStrings("SELECT concat(currency, ' ', sum(amount_micros)) FROM subscription_charges GROUP BY currency ORDER BY 1")
 	if diff := cmp.Diff([]string{"EUR 40000000", "USD 80000000"}, got); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}

@@ -10,19 +10,19 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/hour"
 )
 
-// TestIdleIsNobodys charges a day in which some hours report what the cluster had
+// TestIdleIsNotBilled charges a day in which some hours report what the cluster had
 // idle, and others do not, as OpenCost does with short windows (kubecost#2190). A
 // day is what its hours are, and none of them is dearer for what stood idle in it.
-func TestIdleIsNobodys(t *testing.T) {
-	s := newStage(t)
-	book := s.tariff("EUR", 20000)
-	s.collector("allocations", v1alpha1.CostJobTypeResourceCostCollection)
-	s.offering("usage", withMeters(v1alpha1.OfferingSpec{}, v1alpha1.MeterCPUHour))
-	s.subscription("by-namespace", "usage", "2026-04-01T00:00:00Z", v1alpha1.UsageSource{Namespace: "app"})
-	s.subscription("by-name", "usage", "2026-04-01T00:00:00Z", v1alpha1.UsageSource{Name: "api"}) // In whatever namespace.
+func TestIdleIsNotBilled(t *testing.T) {
+	s := newScenario(t)
+	priceBook := s.storeRates("EUR", 20000)
+	s.createCostJob("allocations", v1alpha1.CostJobTypeResourceCostCollection)
+	s.createOffering("usage", withMeters(v1alpha1.OfferingSpec{}, v1alpha1.MeterCPUHour))
+	s.createSubscription("by-namespace", "usage", "2026-04-01T00:00:00Z", v1alpha1.UsageSource{Namespace: "app"})
+	s.createSubscription("by-name", "usage", "2026-04-01T00:00:00Z", v1alpha1.UsageSource{Name: "api"}) // In whatever namespace.
 	for n := range 24 {
 		at := at("2026-04-01T00:00:00Z").Add(time.Duration(n) * hour.Length).Format(time.RFC3339)
-		s.measure(at, "api-1", "1.5", book, true)
+		s.storeAllocation(at, "api-1", "1.5", priceBook, true)
 		if n%3 == 0 {
 			continue
 		}
@@ -35,13 +35,13 @@ func TestIdleIsNobodys(t *testing.T) {
 	}
 	s.mustRun("2026-04-02T00:00:00Z")
 
-	hourly := s.lines(`
+	hourly := s.queryStrings(`
 		SELECT DISTINCT concat_ws(' ', v.name, c.amount_micros, c.finalized)
 		  FROM subscription_charges AS c JOIN subscriptions AS v ON v.uid = c.subscription_uid WHERE c.cluster_id = $1 ORDER BY 1`, s.cluster)
 	if diff := cmp.Diff([]string{"by-name 30000 t", "by-namespace 30000 t"}, hourly); diff != "" {
 		t.Errorf("One and a half cores an hour, in every hour alike: -want, +got:\n%s", diff)
 	}
-	claims := s.lines(`SELECT DISTINCT concat_ws(' ', meter, trim_scale(measured), trim_scale(unclaimed)) FROM usage_claims WHERE cluster_id = $1 AND measured > 0`, s.cluster)
+	claims := s.queryStrings(`SELECT DISTINCT concat_ws(' ', meter, trim_scale(measured), trim_scale(unclaimed)) FROM usage_claims WHERE cluster_id = $1 AND measured > 0`, s.cluster)
 	if diff := cmp.Diff([]string{"cpuHour 1.5 0"}, claims); diff != "" {
 		t.Errorf("Nor does what stood idle count as usage that nobody is billed for: -want, +got:\n%s", diff)
 	}
@@ -52,5 +52,5 @@ func TestIdleIsNobodys(t *testing.T) {
 			}
 		}
 	}
-	s.holds(nil, "2026-04-02T00:00:00Z")
+	s.checkInvariants(nil, "2026-04-02T00:00:00Z")
 }

@@ -29,7 +29,7 @@ func SettleMissing(ctx context.Context, s Settings, d Dependencies) error {
 	s.CostJob, s.Hint, d.Settled = types.NamespacedName{}, hour.Hint{}, nil
 	r := newRun(s, d)
 	r.coverage = coverMissing
-	if err := r.locked(ctx); !errors.Is(err, errCollected) {
+	if err := r.locked(ctx); !errors.Is(err, errCollectorExists) {
 		return err
 	}
 	return nil
@@ -41,42 +41,42 @@ type loader struct {
 	missing  *missingSettler
 
 	// gather reads the API server and calls visit for each Subscription.
-	gather func(ctx context.Context, visit func(*v1alpha1.Subscription)) (world, error)
+	gather func(ctx context.Context, visit func(*v1alpha1.Subscription)) (snapshot, error)
 }
 
 // load returns the world with its subjects ordered by record uid.
-func (l loader) load(ctx context.Context) (world, error) {
+func (l loader) load(ctx context.Context) (snapshot, error) {
 	restored := adopter{pool: l.missing.pool, clusterID: l.missing.clusterID, now: l.missing.now}
 	if l.coverage != coverOne {
 		var err error
 		if restored.unsettled, err = postgres.UnsettledRecords(ctx, restored.pool, restored.clusterID); err != nil {
-			return world{}, err
+			return snapshot{}, err
 		}
 	}
 	w, err := l.gather(ctx, restored.consider)
 	if err != nil {
-		return world{}, err
+		return snapshot{}, err
 	}
-	if l.coverage == coverMissing && w.charging {
-		return world{}, errCollected
+	if l.coverage == coverMissing && w.hasChargeJob {
+		return snapshot{}, errCollectorExists
 	}
-	if err := restored.adopt(ctx, w.subjects); err != nil {
-		return world{}, err
+	if err := restored.adopt(ctx, w.subs); err != nil {
+		return snapshot{}, err
 	}
 	l.missing.reporter.costJob = w.costJob
-	missing, err := l.missing.find(ctx, restored.unsettled, w.subjects)
+	missing, err := l.missing.find(ctx, restored.unsettled, w.subs)
 	if err != nil {
-		return world{}, err
+		return snapshot{}, err
 	}
 
-	w.subjects = slices.DeleteFunc(w.subjects, func(s *subject) bool { return !s.billed() && !s.deleting })
+	w.subs = slices.DeleteFunc(w.subs, func(s *subscriptionState) bool { return !s.activated() && !s.awaitingRelease })
 	if l.coverage == coverMissing {
-		if err := l.missing.markSeen(ctx, w.subjects); err != nil {
-			return world{}, err
+		if err := l.missing.markSeen(ctx, w.subs); err != nil {
+			return snapshot{}, err
 		}
-		w.subjects = nil
+		w.subs = nil
 	}
-	w.subjects = append(w.subjects, missing...)
-	slices.SortFunc(w.subjects, func(a, b *subject) int { return strings.Compare(a.uid, b.uid) })
+	w.subs = append(w.subs, missing...)
+	slices.SortFunc(w.subs, func(a, b *subscriptionState) int { return strings.Compare(a.uid, b.uid) })
 	return w, nil
 }

@@ -10,7 +10,7 @@ import (
 
 func TestMain(m *testing.M) {
 	if dsn := os.Getenv(collectorVariable); dsn != "" {
-		if err := collect(dsn); err != nil {
+		if err := subprocessMain(dsn); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(1)
 		}

@@ -25,40 +25,40 @@ const (
 	sizeVariable      = "FINOPS_TEST_COLLECTOR_SIZE"
 	sourcesVariable   = "FINOPS_TEST_COLLECTOR_SOURCES"
 
-	// crowdHour is when the crowd is charged, a day after it was activated.
-	crowdHour = "2026-03-06T00:00:00Z"
+	// syntheticHour is when the crowd is charged, a day after it was activated.
+	syntheticHour = "2026-03-06T00:00:00Z"
 )
 
-// crowdOf is the crowd that is measured: everybody with a fee and two meters, and
+// newMeteredAPI is the crowd that is measured: everybody with a fee and two meters, and
 // with so many sources besides the one that selects something.
-func crowdOf(size, more int) *crowd {
-	c := &crowd{size: size, make: func(n int) v1alpha1.Subscription {
+func newMeteredAPI(size, extraSources int) *syntheticAPI {
+	c := &syntheticAPI{size: size, generate: func(n int) v1alpha1.Subscription {
 		sources := []v1alpha1.UsageSource{{Namespace: fmt.Sprintf("ns-%d", n)}}
-		for i := range more {
+		for i := range extraSources {
 			name := fmt.Sprintf("%s-%d-%d", strings.Repeat("x", 100), n, i)
 			sources = append(sources, v1alpha1.UsageSource{ResourceType: "Deployment", Name: name, Namespace: name})
 		}
-		return member(n, "both", at("2026-03-05T00:00:00Z"), sources...)
+		return syntheticSubscription(n, "both", at("2026-03-05T00:00:00Z"), sources...)
 	}}
-	c.offering("both", withMeters(fee(v1alpha1.TickAlignmentHourBoundary, "1", 1000), v1alpha1.MeterCPUHour, v1alpha1.MeterRAMGbHour))
+	c.addOffering("both", withMeters(fee(v1alpha1.TickAlignmentHourBoundary, "1", 1000), v1alpha1.MeterCPUHour, v1alpha1.MeterRAMGbHour))
 	return c
 }
 
-// collect is one run in a process of its own. It prints its peak memory in KiB.
-func collect(dsn string) error {
+// subprocessMain is one run in a process of its own. It prints its peak memory in KiB.
+func subprocessMain(dsn string) error {
 	size, err := strconv.Atoi(os.Getenv(sizeVariable))
 	if err != nil {
 		return err
 	}
-	more, err := strconv.Atoi(os.Getenv(sourcesVariable))
+	extraSources, err := strconv.Atoi(os.Getenv(sourcesVariable))
 	if err != nil {
 		return err
 	}
-	settings := crowdSettings(dsn)
-	settings.Hint.Scheduled = crowdHour
+	settings := syntheticSettings(dsn)
+	settings.Hint.Scheduled = syntheticHour
 	debug.SetGCPercent(30) // As the program has it for its jobs.
 	err = chargerun.Run(context.Background(), settings, chargerun.Dependencies{
-		Client: crowdOf(size, more).client(), Clock: clocktesting.NewFakePassiveClock(at(settings.Hint.Scheduled)), Log: logr.Discard(),
+		Client: newMeteredAPI(size, extraSources).client(), Clock: clocktesting.NewFakePassiveClock(at(settings.Hint.Scheduled)), Log: logr.Discard(),
 	})
 	if err != nil {
 		return err
@@ -75,11 +75,11 @@ func collect(dsn string) error {
 	return err
 }
 
-// collectApart runs the collector as a process and returns its peak memory in KiB.
-func collectApart(t testing.TB, dsn string, size, more int) (peak int64) {
+// runSubprocess runs the collector as a process and returns its peak memory in KiB.
+func runSubprocess(t testing.TB, dsn string, size, extraSources int) (peak int64) {
 	t.Helper()
 	cmd := exec.Command(os.Args[0])
-	cmd.Env = append(os.Environ(), collectorVariable+"="+dsn, sizeVariable+"="+strconv.Itoa(size), sourcesVariable+"="+strconv.Itoa(more))
+	cmd.Env = append(os.Environ(), collectorVariable+"="+dsn, sizeVariable+"="+strconv.Itoa(size), sourcesVariable+"="+strconv.Itoa(extraSources))
 	cmd.Stderr = os.Stderr
 	out, err := cmd.Output()
 	if err != nil {
@@ -95,16 +95,16 @@ func collectApart(t testing.TB, dsn string, size, more int) (peak int64) {
 // adds to an idle process is bounded, whether all rows are new or none is.
 func TestMemory(t *testing.T) {
 	const (
-		size = 3_000
-		most = 24 << 10
+		size   = 3_000
+		maxKiB = 24 << 10
 	)
 	db := pgtest.Database(t)
-	plantCrowd(t, db, size, at("2026-03-05T00:00:00Z"), 24)
-	plantMirror(t, db, size)
+	seedAllocations(t, db, size, at("2026-03-05T00:00:00Z"), 24)
+	seedMirror(t, db, size)
 
-	idle := collectApart(t, db.DSN, 0, 0)
-	first := collectApart(t, db.DSN, size, 0)
-	again := collectApart(t, db.DSN, size, 0)
+	idle := runSubprocess(t, db.DSN, 0, 0)
+	first := runSubprocess(t, db.DSN, size, 0)
+	again := runSubprocess(t, db.DSN, size, 0)
 	var rows int
 	if err := db.Pool.QueryRow(t.Context(), "SELECT count(*) FROM subscription_charges").Scan(&rows); err != nil {
 		t.Fatal(err)
@@ -113,8 +113,8 @@ func TestMemory(t *testing.T) {
 	if want := size * (25 + 2*24); rows != want {
 		t.Errorf("A fee for 25 hours and two meters for 24: want %d rows, got %d", want, rows)
 	}
-	if first-idle > most || again-idle > most {
-		t.Errorf("Peak memory above that of an idle run, %d KiB: want at most %d KiB more, got %d and %d", idle, most, first-idle, again-idle)
+	if first-idle > maxKiB || again-idle > maxKiB {
+		t.Errorf("Peak memory above that of an idle run, %d KiB: want at most %d KiB more, got %d and %d", idle, maxKiB, first-idle, again-idle)
 	}
 }
 
@@ -123,16 +123,16 @@ func TestMemory(t *testing.T) {
 // at a time.
 func TestMemoryOfSources(t *testing.T) {
 	const (
-		size, more = 500, 300
-		most       = 20 << 10
+		size, extraSources = 500, 300
+		maxKiB             = 20 << 10
 	)
 	db := pgtest.Database(t)
-	plantCrowd(t, db, size, at("2026-03-05T00:00:00Z"), 1)
+	seedAllocations(t, db, size, at("2026-03-05T00:00:00Z"), 1)
 
-	few := collectApart(t, db.DSN, size, 0)
-	many := collectApart(t, db.DSN, size, more) // Edited: everybody gets a new version.
-	again := collectApart(t, db.DSN, size, more)
-	t.Logf("%d sources each: peak %d KiB, again %d KiB; with one %d KiB", 1+more, many, again, few)
+	few := runSubprocess(t, db.DSN, size, 0)
+	many := runSubprocess(t, db.DSN, size, extraSources) // Edited: everybody gets a new version.
+	again := runSubprocess(t, db.DSN, size, extraSources)
+	t.Logf("%d sources each: peak %d KiB, again %d KiB; with one %d KiB", 1+extraSources, many, again, few)
 	var versions, rows int
 	if err := db.Pool.QueryRow(t.Context(), "SELECT (SELECT count(*) FROM subscriptions), (SELECT count(*) FROM subscription_charges)").Scan(&versions, &rows); err != nil {
 		t.Fatal(err)
@@ -140,19 +140,19 @@ func TestMemoryOfSources(t *testing.T) {
 	if wantVersions, want := 2*size, size*(25+2); versions != wantVersions || rows != want {
 		t.Errorf("Two versions each, a fee for 25 hours and two meters for one: want %d and %d, got %d and %d", wantVersions, want, versions, rows)
 	}
-	if many-few > most || again-few > most {
-		t.Errorf("Peak memory above that with one source each, %d KiB: want at most %d KiB more, got %d and %d", few, most, many-few, again-few)
+	if many-few > maxKiB || again-few > maxKiB {
+		t.Errorf("Peak memory above that with one source each, %d KiB: want at most %d KiB more, got %d and %d", few, maxKiB, many-few, again-few)
 	}
 }
 
-// plantMirror has the crowd mirrored, as the controller does before anybody is
+// seedMirror has the crowd mirrored, as the controller does before anybody is
 // charged.
-func plantMirror(t testing.TB, db pgtest.DB, size int) {
+func seedMirror(t testing.TB, db pgtest.DB, size int) {
 	t.Helper()
 	_, err := db.Pool.Exec(t.Context(), `
 		INSERT INTO subscriptions (cluster_id, namespace, name, uid, generation, content_hash, valid_from, offering_namespace,
 		       offering_name, spec)
-		SELECT 'crowd', 'crowd', 'member-' || n, ('00000000-0000-4000-8000-' || lpad(n::text, 12, '0'))::uuid, 1, 'planted',
+		SELECT 'synthetic', 'synthetic', 'member-' || n, ('00000000-0000-4000-8000-' || lpad(n::text, 12, '0'))::uuid, 1, 'planted',
 		       '2026-03-05T00:00:00Z', 'catalogue', 'both', '{}'
 		  FROM generate_series(0, $1::int - 1) AS n`, size)
 	if err != nil {

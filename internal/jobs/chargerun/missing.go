@@ -26,14 +26,14 @@ type missingSettler struct {
 	clusterID string
 	now       time.Time
 	grace     time.Duration // How long a record without a deactivation waits for a restore.
-	reporter  missingReporter
+	reporter  eventReporter
 }
 
 // find compares the unsettled records with the listed objects and returns a
 // subject for each missing one that can be charged. The records must have been
 // read before the list, or a Subscription created in between would look missing.
 // It removes the listed ones from unsettled.
-func (m missingSettler) find(ctx context.Context, unsettled map[string]postgres.UnsettledRecord, listed []*subject) ([]*subject, error) {
+func (m missingSettler) find(ctx context.Context, unsettled map[string]postgres.UnsettledRecord, listed []*subscriptionState) ([]*subscriptionState, error) {
 	var returned []string
 	for _, s := range listed {
 		if unsettled[s.uid].Missing {
@@ -56,13 +56,13 @@ func (m missingSettler) find(ctx context.Context, unsettled map[string]postgres.
 		return nil, err
 	}
 
-	var subjects []*subject
+	var subs []*subscriptionState
 	for i := range records {
 		if records[i].DeactivatedAt != nil {
-			subjects = append(subjects, newMissingSubject(&records[i]))
+			subs = append(subs, newMissingState(&records[i]))
 		}
 	}
-	return subjects, nil
+	return subs, nil
 }
 
 // load reads the records, except those that were released, or adopted by an object
@@ -99,7 +99,7 @@ func (m missingSettler) markNew(ctx context.Context, records []postgres.MissingR
 	if err := postgres.MarkMissing(ctx, m.pool, m.clusterID, m.now, uids); err != nil {
 		return err
 	}
-	m.reporter.report(ctx, notices)
+	m.reporter.reportMissing(ctx, notices)
 	return nil
 }
 
@@ -122,10 +122,10 @@ func (m missingSettler) deactivateExpired(ctx context.Context, records []postgre
 }
 
 // markSeen records that the subjects exist, for a run that writes no charges for them.
-func (m missingSettler) markSeen(ctx context.Context, subjects []*subject) error {
+func (m missingSettler) markSeen(ctx context.Context, subs []*subscriptionState) error {
 	var uids []string
-	for _, s := range subjects {
-		if !s.life.Ended() {
+	for _, s := range subs {
+		if !s.period.Ended() {
 			uids = append(uids, s.uid)
 		}
 	}
@@ -133,7 +133,7 @@ func (m missingSettler) markSeen(ctx context.Context, subjects []*subject) error
 }
 
 // release marks the missing ones of the closed-out subjects as released.
-func (m missingSettler) release(ctx context.Context, closedOut []*subject) error {
+func (m missingSettler) release(ctx context.Context, closedOut []*subscriptionState) error {
 	var uids []string
 	var notices []missingNotice
 	successors := map[string]string{}
@@ -152,39 +152,39 @@ func (m missingSettler) release(ctx context.Context, closedOut []*subject) error
 	if _, err := postgres.MarkSubscriptionsDeleted(ctx, m.pool, m.clusterID, m.now, uids...); err != nil {
 		return err
 	}
-	m.reporter.report(ctx, notices)
+	m.reporter.reportMissing(ctx, notices)
 	return nil
 }
 
-// newMissingSubject returns the subject of a deactivated record.
-func newMissingSubject(r *postgres.MissingRecord) *subject {
-	life := tick.Life{ActivatedAt: r.ActivatedAt.UTC(), DeactivatedAt: r.DeactivatedAt.UTC()}
-	s := &subject{
-		uid:       r.UID,
-		objectUID: types.UID(r.ObjectUID),
-		key:       types.NamespacedName{Namespace: r.Namespace, Name: r.Name},
-		offering:  ref.Key{Namespace: r.OfferingNamespace, Name: r.OfferingName},
-		life:      life,
-		told:      life,
-		deleting:  true,
-		missing:   r,
+// newMissingState returns the subject of a deactivated record.
+func newMissingState(r *postgres.MissingRecord) *subscriptionState {
+	period := tick.Life{ActivatedAt: r.ActivatedAt.UTC(), DeactivatedAt: r.DeactivatedAt.UTC()}
+	s := &subscriptionState{
+		uid:             r.UID,
+		objectUID:       types.UID(r.ObjectUID),
+		key:             types.NamespacedName{Namespace: r.Namespace, Name: r.Name},
+		offering:        ref.Key{Namespace: r.OfferingNamespace, Name: r.OfferingName},
+		period:          period,
+		statusPeriod:    period,
+		awaitingRelease: true,
+		missing:         r,
 	}
 	var sources []v1alpha1.UsageSource
 	if err := json.Unmarshal(r.UsageSources, &sources); err != nil {
 		s.fail(fmt.Errorf("cannot read the recorded usage sources: %w", err))
 	}
-	s.sources = selectionOf(sources)
+	s.sources = digestSources(sources)
 	return s
 }
 
 // superseded reports whether a restored copy is billed, as a separate record, for
 // time that the remaining charges of this one would cover.
-func (s *subject) superseded() bool {
+func (s *subscriptionState) superseded() bool {
 	return s.missing != nil && s.missing.SuccessorActivatedAt != nil && s.bill != nil && !s.bill.Over(*s.missing.SuccessorActivatedAt)
 }
 
-// hold returns what blocks the release of a deleted or missing Subscription.
-func (s *subject) hold(run charge.Run) charge.Hold {
+// releaseBlocker returns what blocks the release of a deleted or missing Subscription.
+func (s *subscriptionState) releaseBlocker(run charge.Run) charge.Hold {
 	gates := charge.Departing
 	switch {
 	case s.superseded():
@@ -192,5 +192,5 @@ func (s *subject) hold(run charge.Run) charge.Hold {
 	case s.missing != nil:
 		gates = charge.Missing
 	}
-	return gates.Hold(s.departure(run))
+	return gates.Hold(s.releaseInput(run))
 }

@@ -22,7 +22,7 @@ import (
 )
 
 // storeVersion records a fee-only Subscription under its own uid, as the controller does.
-func (s *stage) storeVersion(name, now string) {
+func (s *scenario) storeVersion(name, now string) {
 	s.Helper()
 	o := s.get(name)
 	v := postgres.Subscription{
@@ -37,14 +37,14 @@ func (s *stage) storeVersion(name, now string) {
 }
 
 // vanish deletes a Subscription without a deactivation.
-func (s *stage) vanish(name string) {
+func (s *scenario) vanish(name string) {
 	s.Helper()
 	s.must(s.api.Delete(s.Context(), s.get(name)))
 	s.clearFinalizer(name)
 }
 
 // chargesOf returns the rows of the Subscriptions with a name, without the name.
-func (s *stage) chargesOf(name string) []string {
+func (s *scenario) chargesOf(name string) []string {
 	s.Helper()
 	var rows []string
 	for _, line := range s.charges() {
@@ -55,14 +55,14 @@ func (s *stage) chargesOf(name string) []string {
 	return rows
 }
 
-func (s *stage) wantSameAsTwin(name string) {
+func (s *scenario) wantSameAsTwin(name string) {
 	s.Helper()
 	if diff := cmp.Diff(s.chargesOf("twin"), s.chargesOf(name)); diff != "" {
 		s.Errorf("Charges: -twin, +%s:\n%s", name, diff)
 	}
 }
 
-func (s *stage) wantFinalTotal(o *v1alpha1.Subscription, want int64) {
+func (s *scenario) wantFinalTotal(o *v1alpha1.Subscription, want int64) {
 	s.Helper()
 	var got int64
 	s.must(s.db.Pool.QueryRow(s.Context(),
@@ -72,7 +72,7 @@ func (s *stage) wantFinalTotal(o *v1alpha1.Subscription, want int64) {
 	}
 }
 
-func (s *stage) wantMissing(want postgres.MissingCounts) {
+func (s *scenario) wantMissing(want postgres.MissingCounts) {
 	s.Helper()
 	got, err := postgres.CountMissing(s.Context(), s.db.Pool, s.cluster)
 	s.must(err)
@@ -81,7 +81,7 @@ func (s *stage) wantMissing(want postgres.MissingCounts) {
 	}
 }
 
-func (s *stage) wantEventReasons(want ...string) {
+func (s *scenario) wantEventReasons(want ...string) {
 	s.Helper()
 	if diff := cmp.Diff(strings.Join(want, ", "), strings.Join(s.events(), ", ")); diff != "" {
 		s.Errorf("Events: -want, +got:\n%s", diff)
@@ -92,23 +92,23 @@ func TestMissingIsSettledLikeTwin(t *testing.T) {
 	for _, minPeriods := range []int32{0, 12} {
 		for _, deactivated := range []bool{true, false} {
 			t.Run(fmt.Sprintf("MinPeriods=%d,Deactivated=%t", minPeriods, deactivated), func(t *testing.T) {
-				s := newStage(t)
+				s := newScenario(t)
 				s.settings.VanishedGracePeriod = 0
-				s.activeBook()
+				s.createActivePriceBook()
 				spec := fee(v1alpha1.TickAlignmentMonthBoundary, "1", 500000000)
 				if minPeriods > 0 {
 					spec.Pricing.SubscriptionFee.MinPeriods = &minPeriods
 				}
-				s.offering("monthly", spec)
-				s.subscription("twin", "monthly", "2027-01-15T13:01:00Z")
-				forced := s.subscription("forced", "monthly", "2027-01-15T13:01:00Z")
+				s.createOffering("monthly", spec)
+				s.createSubscription("twin", "monthly", "2027-01-15T13:01:00Z")
+				forced := s.createSubscription("forced", "monthly", "2027-01-15T13:01:00Z")
 				s.mustRun("2027-01-15T14:00:00Z")
 
-				s.remove("twin", "2027-01-15T14:30:00Z")
+				s.deleteAndDeactivate("twin", "2027-01-15T14:30:00Z")
 				reason := "forced SubscriptionVanished"
 				if deactivated {
 					reason = "forced FinalizerRemoved"
-					s.end("forced", "2027-01-15T14:30:00Z")
+					s.deactivate("forced", "2027-01-15T14:30:00Z")
 					s.storeVersion("forced", "2027-01-15T14:30:00Z")
 				}
 				s.vanish("forced")
@@ -121,25 +121,25 @@ func TestMissingIsSettledLikeTwin(t *testing.T) {
 				if events := s.events(); !slices.Contains(events, reason) || !slices.Contains(events, "forced SettledFromDatabase") {
 					t.Errorf("Events: want %s and SettledFromDatabase, got %v", reason, events)
 				}
-				s.holds(nil, "2027-02-01T00:00:00Z")
+				s.checkInvariants(nil, "2027-02-01T00:00:00Z")
 			})
 		}
 	}
 }
 
 func TestMissingWithoutOfferingAndNamespace(t *testing.T) {
-	s := newStage(t)
-	s.collector("charges", v1alpha1.CostJobTypeSubscriptionChargeCollection)
-	s.collector("allocations", v1alpha1.CostJobTypeResourceCostCollection)
+	s := newScenario(t)
+	s.createCostJob("charges", v1alpha1.CostJobTypeSubscriptionChargeCollection)
+	s.createCostJob("allocations", v1alpha1.CostJobTypeResourceCostCollection)
 	s.settings.CostJob = types.NamespacedName{Namespace: s.namespace, Name: "charges"}
-	book := s.tariff("EUR", 20000)
+	priceBook := s.storeRates("EUR", 20000)
 	tenant := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "tenant-"}}
 	s.must(s.api.Create(s.Context(), tenant))
 	s.namespace = tenant.Name
-	offering := s.offering("daily", withMeters(fee(v1alpha1.TickAlignmentDayBoundary, "1", 24000000), v1alpha1.MeterCPUHour))
-	sub := s.subscription("sub", "daily", "2026-04-01T12:00:00Z", v1alpha1.UsageSource{Namespace: "app"})
-	s.measure("2026-04-01T12:00:00Z", "api-1", "1", book, false)
-	s.remove("sub", "2026-04-01T12:30:00Z")
+	offering := s.createOffering("daily", withMeters(fee(v1alpha1.TickAlignmentDayBoundary, "1", 24000000), v1alpha1.MeterCPUHour))
+	sub := s.createSubscription("sub", "daily", "2026-04-01T12:00:00Z", v1alpha1.UsageSource{Namespace: "app"})
+	s.storeAllocation("2026-04-01T12:00:00Z", "api-1", "1", priceBook, false)
+	s.deleteAndDeactivate("sub", "2026-04-01T12:30:00Z")
 	s.mustRun("2026-04-01T12:00:00Z")
 	s.clearFinalizer("sub")
 	s.must(s.api.Delete(s.Context(), offering))
@@ -150,32 +150,32 @@ func TestMissingWithoutOfferingAndNamespace(t *testing.T) {
 	s.wantFinalTotal(sub, 0) // The usage is still provisional.
 	s.wantMissing(postgres.MissingCounts{Settling: 1})
 
-	s.measure("2026-04-01T12:00:00Z", "api-1", "2", book, true)
+	s.storeAllocation("2026-04-01T12:00:00Z", "api-1", "2", priceBook, true)
 	s.mustRun("2026-04-01T14:00:00Z")
 	s.wantFinalTotal(sub, 12000000+20000) // Half a day, and two cores for half an hour.
 	got := slices.DeleteFunc(s.events(), func(e string) bool { return !strings.Contains(e, "Finalizer") && !strings.Contains(e, "Settled") })
 	if diff := cmp.Diff([]string{"charges FinalizerRemoved", "charges SettledFromDatabase"}, got); diff != "" {
 		t.Errorf("Events of the CostJob: -want, +got:\n%s", diff)
 	}
-	s.holds(nil, "2026-04-01T14:00:00Z")
+	s.checkInvariants(nil, "2026-04-01T14:00:00Z")
 }
 
-// hourlyStage has a Subscription "sub" at 10 micros an hour from 09:20, charged at 12:00.
-func hourlyStage(t *testing.T) (*stage, *v1alpha1.Subscription) {
+// newHourlyScenario has a Subscription "sub" at 10 micros an hour from 09:20, charged at 12:00.
+func newHourlyScenario(t *testing.T) (*scenario, *v1alpha1.Subscription) {
 	t.Helper()
-	s := newStage(t)
-	s.activeBook()
+	s := newScenario(t)
+	s.createActivePriceBook()
 	s.settings.VanishedGracePeriod = 3 * time.Hour
-	s.offering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 10))
-	sub := s.subscription("sub", "hourly", "2026-04-01T09:20:00Z")
+	s.createOffering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 10))
+	sub := s.createSubscription("sub", "hourly", "2026-04-01T09:20:00Z")
 	s.mustRun("2026-04-01T12:00:00Z")
 	return s, sub
 }
 
 func TestMissingWaitsForGracePeriod(t *testing.T) {
-	s, sub := hourlyStage(t)
+	s, sub := newHourlyScenario(t)
 	s.vanish("sub")
-	rows, final := s.dump(), invariants.Remember(t, s.world())
+	rows, final := s.dump(), invariants.Remember(t, s.invariantTarget())
 
 	s.mustRun("2026-04-01T18:00:00Z") // The grace period starts when a run notices.
 	changes := pgtest.Changes(t, s.db.Pool)
@@ -187,16 +187,16 @@ func TestMissingWaitsForGracePeriod(t *testing.T) {
 	s.wantEventReasons("sub SubscriptionVanished")
 
 	s.mustRun("2026-04-01T21:00:00Z")
-	ended := s.lines("SELECT to_char(max(deactivated_at) AT TIME ZONE 'UTC', 'HH24:MI:SS') FROM subscriptions")
+	ended := s.queryStrings("SELECT to_char(max(deactivated_at) AT TIME ZONE 'UTC', 'HH24:MI:SS') FROM subscriptions")
 	if ended[0] != "12:00:07" {
 		t.Errorf("Deactivation: want the start of the last run that listed it, got %s", ended[0])
 	}
 	s.wantFinalTotal(sub, 30) // 10:20, 11:20 and the closing tick.
-	s.holds(final, "2026-04-01T21:00:00Z")
+	s.checkInvariants(final, "2026-04-01T21:00:00Z")
 }
 
 func TestMissingParkedChargeIsReported(t *testing.T) {
-	s, sub := hourlyStage(t)
+	s, sub := newHourlyScenario(t)
 	s.vanish("sub")
 	s.settings.VanishedGracePeriod, s.settings.MaxAmount = 0, 1
 	s.mustRun("2026-04-01T13:00:00Z")
@@ -209,9 +209,9 @@ func TestMissingParkedChargeIsReported(t *testing.T) {
 }
 
 // afterList calls do once, after the next run has listed the Subscriptions.
-func (s *stage) afterList(do func()) {
+func (s *scenario) afterList(do func()) {
 	done := false
-	s.writes.look = func(r *http.Request) error {
+	s.requests.onRead = func(r *http.Request) error {
 		if !done && strings.HasSuffix(r.URL.Path, "/offerings") {
 			done = true
 			do()
@@ -221,10 +221,10 @@ func (s *stage) afterList(do func()) {
 }
 
 func TestMissingIgnoresCreationAfterList(t *testing.T) {
-	s, _ := hourlyStage(t)
+	s, _ := newHourlyScenario(t)
 	s.settings.VanishedGracePeriod = 0
 	s.afterList(func() {
-		s.subscription("late", "hourly", "2026-04-01T13:00:00Z")
+		s.createSubscription("late", "hourly", "2026-04-01T13:00:00Z")
 		s.storeVersion("late", "2026-04-01T13:00:00Z")
 	})
 	s.mustRun("2026-04-01T13:00:00Z")
@@ -234,8 +234,8 @@ func TestMissingIgnoresCreationAfterList(t *testing.T) {
 }
 
 func TestMissingNeverReopensReleased(t *testing.T) {
-	s, sub := hourlyStage(t)
-	s.remove("sub", "2026-04-01T12:30:00Z")
+	s, sub := newHourlyScenario(t)
+	s.deleteAndDeactivate("sub", "2026-04-01T12:30:00Z")
 	s.mustRun("2026-04-01T13:00:00Z")
 	// The controller stored a version concurrently with the release.
 	s.exec(`INSERT INTO subscriptions (cluster_id, uid, namespace, name, generation, content_hash, spec, offering_namespace,
@@ -246,7 +246,7 @@ func TestMissingNeverReopensReleased(t *testing.T) {
 	s.mustRun("2026-04-01T18:00:00Z")
 	s.wantFinalTotal(sub, 40)
 	s.wantEventReasons("sub Released")
-	if left := s.lines("SELECT uid::text FROM unsettled_subscriptions"); len(left) != 0 {
+	if left := s.queryStrings("SELECT uid::text FROM unsettled_subscriptions"); len(left) != 0 {
 		t.Errorf("Unsettled records: want none, got %v", left)
 	}
 }
@@ -264,24 +264,24 @@ func TestMissingAddsNothingToDoubleBill(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			s, original := hourlyStage(t)
+			s, original := newHourlyScenario(t)
 			s.vanish("sub")
-			s.subscription("sub", "hourly", tc.copyActivated)
+			s.createSubscription("sub", "hourly", tc.copyActivated)
 			s.storeVersion("sub", "2026-04-01T12:40:00Z")
-			final := invariants.Remember(t, s.world())
+			final := invariants.Remember(t, s.invariantTarget())
 			s.mustRun("2026-04-01T13:00:00Z")
 			s.mustRun("2026-04-01T16:00:00Z")
 			s.wantFinalTotal(original, tc.total)
 			s.wantEventReasons(tc.event, "sub SubscriptionVanished")
 			s.wantMissing(postgres.MissingCounts{Settled: 1})
-			s.holds(final, "2026-04-01T16:00:00Z")
+			s.checkInvariants(final, "2026-04-01T16:00:00Z")
 		})
 	}
 }
 
 func TestMissingWithoutCollector(t *testing.T) {
-	s, sub := hourlyStage(t)
-	other := s.subscription("other", "hourly", "2026-04-01T09:20:00Z")
+	s, sub := newHourlyScenario(t)
+	other := s.createSubscription("other", "hourly", "2026-04-01T09:20:00Z")
 	settle := func(now string) {
 		t.Helper()
 		s.must(chargerun.SettleMissing(t.Context(), s.settings, chargerun.Dependencies{
@@ -298,7 +298,7 @@ func TestMissingWithoutCollector(t *testing.T) {
 
 	s.storeVersion("other", "2026-04-01T19:30:00Z")
 	s.vanish("other")
-	s.collector("charges", v1alpha1.CostJobTypeSubscriptionChargeCollection)
+	s.createCostJob("charges", v1alpha1.CostJobTypeSubscriptionChargeCollection)
 	settle("2026-04-01T20:30:00Z")
 	s.wantMissing(postgres.MissingCounts{Settled: 1})
 }
@@ -306,11 +306,11 @@ func TestMissingWithoutCollector(t *testing.T) {
 func TestMissingSurvivesInterruption(t *testing.T) {
 	for _, statement := range []string{"INSERT INTO missing_subscriptions", "'vanished'", "INSERT INTO subscription_watermarks", "SET deleted_at"} {
 		t.Run(statement, func(t *testing.T) {
-			s, sub := hourlyStage(t)
+			s, sub := newHourlyScenario(t)
 			s.settings.VanishedGracePeriod = 0
 			s.vanish("sub")
 			broken := s.settings
-			broken.Database.Tracer = &spoiler{text: statement, times: 1}
+			broken.Database.Tracer = &statementFailer{text: statement, times: 1}
 			if err := s.runWith(broken, "2026-04-01T13:00:00Z"); err == nil {
 				t.Fatal("The run did not fail")
 			}

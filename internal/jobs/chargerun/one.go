@@ -16,8 +16,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// errCollected says that there is somebody whose work it is.
-var errCollected = errors.New("a SubscriptionChargeCollection CostJob exists, which settles everybody")
+// errCollectorExists says that there is somebody whose work it is.
+var errCollectorExists = errors.New("a SubscriptionChargeCollection CostJob exists, which settles everybody")
 
 // One names a deleted Subscription.
 type One struct {
@@ -40,60 +40,60 @@ func Release(ctx context.Context, s Settings, d Dependencies, one One) (charge.H
 	r.log = r.log.WithValues("only", one.Key)
 
 	err := r.locked(ctx)
-	if len(r.world.subjects) == 0 || r.released > 0 {
+	if len(r.world.subs) == 0 || r.released > 0 {
 		return charge.Hold{}, err
 	}
-	only := r.world.subjects[0]
-	departure := only.departure(r.pinned)
+	only := r.world.subs[0]
+	departure := only.releaseInput(r.pinned)
 	switch {
 	case departure.Failure != "":
 		return charge.Hold{Gate: charge.GateError, Reason: departure.Failure}, nil
 	case err != nil:
 		return charge.Hold{}, err
-	case only.changed:
-		return charge.Hold{Gate: charge.GateError, Reason: changedMeanwhile}, nil
+	case only.changedAfterCharge:
+		return charge.Hold{Gate: charge.GateError, Reason: messageChanged}, nil
 	}
 	return charge.Departing.Hold(departure), nil
 }
 
-// gatherOne reads what decides about one Subscription, and nothing of others but
+// readOne reads what decides about one Subscription, and nothing of others but
 // what is true for all.
-func (r *run) gatherOne(ctx context.Context, visit func(*v1alpha1.Subscription)) (world, error) {
-	w := world{offerings: map[ref.Key]*v1alpha1.Offering{}}
-	if err := r.gatherCostJobs(ctx, &w); err != nil {
-		return world{}, err
+func (r *run) readOne(ctx context.Context, visit func(*v1alpha1.Subscription)) (snapshot, error) {
+	snap := snapshot{offerings: map[ref.Key]*v1alpha1.Offering{}}
+	if err := r.readCostJobs(ctx, &snap); err != nil {
+		return snapshot{}, err
 	}
-	if w.charging {
-		return world{}, errCollected
+	if snap.hasChargeJob {
+		return snapshot{}, errCollectorExists
 	}
 	for o, err := range r.subscriptions(ctx) {
 		if err != nil {
-			return world{}, err
+			return snapshot{}, err
 		}
-		if s := newSubject(o); s.deleting {
+		if s := newSubscriptionState(o); s.awaitingRelease {
 			visit(o)
-			w.subjects = append(w.subjects, s)
+			snap.subs = append(snap.subs, s)
 		}
 	}
-	if len(w.subjects) == 0 {
-		return w, nil
+	if len(snap.subs) == 0 {
+		return snap, nil
 	}
 
 	o := &v1alpha1.Offering{}
-	of := w.subjects[0].offering
-	switch found, err := r.get(ctx, types.NamespacedName{Namespace: of.Namespace, Name: of.Name}, o); {
+	key := snap.subs[0].offering
+	switch found, err := r.get(ctx, types.NamespacedName{Namespace: key.Namespace, Name: key.Name}, o); {
 	case err != nil:
-		return world{}, fmt.Errorf("cannot read Offering %q: %w", of, err)
+		return snapshot{}, fmt.Errorf("cannot read Offering %q: %w", key, err)
 	case found:
-		w.offerings[of] = o
+		snap.offerings[key] = o
 	}
-	return w, r.gatherPriceBooks(ctx, &w)
+	return snap, r.readPriceBooks(ctx, &snap)
 }
 
 // subscriptions are those that the run is about.
 func (r *run) subscriptions(ctx context.Context) iter.Seq2[*v1alpha1.Subscription, error] {
 	if r.one == nil {
-		return items(ctx, r, func(l *v1alpha1.SubscriptionList) []v1alpha1.Subscription { return l.Items })
+		return listAll(ctx, r, func(l *v1alpha1.SubscriptionList) []v1alpha1.Subscription { return l.Items })
 	}
 	return func(yield func(*v1alpha1.Subscription, error) bool) {
 		s := &v1alpha1.Subscription{}

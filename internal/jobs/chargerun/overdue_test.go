@@ -26,7 +26,7 @@ import (
 // An outageFixture runs both collectors for a pod that uses one core, at 1000
 // micros an hour. Hours are counted from the activation; the backfill limit is 6.
 type outageFixture struct {
-	*stage
+	*scenario
 
 	now, failing, unmonitored time.Time
 }
@@ -36,18 +36,18 @@ func outageHour(n int) time.Time {
 }
 
 func newOutageFixture(t *testing.T) *outageFixture {
-	s := newStage(t)
+	s := newScenario(t)
 	s.must(s.api.Create(t.Context(), &v1alpha1.PriceBook{
 		ObjectMeta: metav1.ObjectMeta{Namespace: s.namespace, Name: "tariff"},
 		Spec:       v1alpha1.PriceBookSpec{Currency: "EUR", ValuationMode: v1alpha1.ValuationModeCurrency, Rates: &v1alpha1.PriceRates{CPUHour: "0.001"}},
 	}))
-	s.collector("allocations", v1alpha1.CostJobTypeResourceCostCollection)
-	s.collector("charges", v1alpha1.CostJobTypeSubscriptionChargeCollection)
-	s.offering("usage", withMeters(v1alpha1.OfferingSpec{}, v1alpha1.MeterCPUHour))
-	s.subscription("sub", "usage", outageHour(0).Format(time.RFC3339), v1alpha1.UsageSource{Namespace: "app"})
+	s.createCostJob("allocations", v1alpha1.CostJobTypeResourceCostCollection)
+	s.createCostJob("charges", v1alpha1.CostJobTypeSubscriptionChargeCollection)
+	s.createOffering("usage", withMeters(v1alpha1.OfferingSpec{}, v1alpha1.MeterCPUHour))
+	s.createSubscription("sub", "usage", outageHour(0).Format(time.RFC3339), v1alpha1.UsageSource{Namespace: "app"})
 	s.settings.CostJob = types.NamespacedName{Namespace: s.namespace, Name: "charges"}
 	s.settings.Limits.BackfillHours = 6
-	return &outageFixture{stage: s}
+	return &outageFixture{scenario: s}
 }
 
 // Allocations returns nothing for an hour that has only just begun.
@@ -87,8 +87,8 @@ func (f *outageFixture) chargeAt(n, micros, doubtful int, events ...string) {
 	f.Helper()
 	f.mustRun(outageHour(n).Format(time.RFC3339))
 	got := slices.Concat(
-		f.lines("SELECT coalesce(sum(amount_micros), 0)::text FROM subscription_charges WHERE finalized"),
-		f.lines("SELECT count(doubt)::text FROM allocation_hours"),
+		f.queryStrings("SELECT coalesce(sum(amount_micros), 0)::text FROM subscription_charges WHERE finalized"),
+		f.queryStrings("SELECT count(doubt)::text FROM allocation_hours"),
 		slices.DeleteFunc(f.events(), func(e string) bool { return !strings.Contains(e, " Hour") }),
 	)
 	if diff := cmp.Diff(append([]string{strconv.Itoa(micros), strconv.Itoa(doubtful)}, events...), got); diff != "" {

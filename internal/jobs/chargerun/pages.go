@@ -29,12 +29,12 @@ func (p *page) weighed(bytes uint64) {
 	p.limit = int64(min(max(fits, 1), largestPage))
 }
 
-// items lists a kind in all namespaces, a page at a time, and hands out the
+// listAll lists a kind in all namespaces, a page at a time, and hands out the
 // objects. The last may come with an error, and is then none.
-func items[I, T any, L interface {
+func listAll[I, T any, L interface {
 	*T
 	client.ObjectList
-}](ctx context.Context, r *run, of func(L) []I) iter.Seq2[*I, error] {
+}](ctx context.Context, r *run, items func(L) []I) iter.Seq2[*I, error] {
 	return func(yield func(*I, error) bool) {
 		next := page{limit: firstPage}
 		for token := ""; ; {
@@ -45,7 +45,7 @@ func items[I, T any, L interface {
 				return
 			}
 			next.weighed(allocated() - before)
-			found := of(list)
+			found := items(list)
 			for i := range found {
 				if !yield(&found[i], nil) {
 					return

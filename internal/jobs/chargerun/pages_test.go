@@ -2,8 +2,8 @@ package chargerun
 
 import "testing"
 
-// TestPageIsWeighed sizes the next page by what the last one has allocated.
-func TestPageIsWeighed(t *testing.T) {
+// TestNextPageLimit sizes the next page by what the last one has allocated.
+func TestNextPageLimit(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		limit  int64

@@ -18,8 +18,8 @@ const maxCatchUpYears = 50
 // they lie in.
 func (r *run) plan(ctx context.Context) error {
 	var uids []string
-	for _, s := range r.world.subjects {
-		if s.served() {
+	for _, s := range r.world.subs {
+		if s.chargeable() {
 			uids = append(uids, s.uid)
 		}
 	}
@@ -30,15 +30,15 @@ func (r *run) plan(ctx context.Context) error {
 
 	oldest := r.pinned.Hour
 	limit := oldest.AddDate(-maxCatchUpYears, 0, 0)
-	for _, s := range r.world.subjects {
-		if !s.served() {
+	for _, s := range r.world.subs {
+		if !s.chargeable() {
 			continue
 		}
 		s.windows = s.bill.Windows(r.pinned, watermarks[s.uid])
 		if s.superseded() {
 			s.windows = s.windows.Before(*s.missing.SuccessorActivatedAt)
 		}
-		s.departing = s.deleting && s.hold(r.pinned) == charge.Hold{}
+		s.releasable = s.awaitingRelease && s.releaseBlocker(r.pinned) == charge.Hold{}
 		if s.windows.Count() > 0 && s.windows.First.Before(limit) {
 			s.fail(fmt.Errorf("cannot catch up with hour %s: that is more than %d years", s.windows.First.Format(time.RFC3339), maxCatchUpYears))
 			continue
@@ -51,25 +51,25 @@ func (r *run) plan(ctx context.Context) error {
 	return err
 }
 
-// A pass is what a batch of hours writes.
-type pass struct {
-	hours postgres.Hours
-	final bool // It may make hours final.
+// A batch is what a batch of hours writes.
+type batch struct {
+	hours  postgres.Hours
+	closed bool // It may make hours final.
 
 	// windows are the hours of a Subscription that the pass writes.
-	windows func(*subject) charge.Windows
+	windows func(*subscriptionState) charge.Windows
 
 	// rows computes one of them.
-	rows func(*subject, time.Time, []charge.Usage) ([]charge.Row, error)
+	rows func(*subscriptionState, time.Time, []charge.Usage) ([]charge.Row, error)
 }
 
 // closed is a pass over closed hours.
-func (r *run) closed(hours postgres.Hours) pass {
-	return pass{
+func (r *run) closed(hours postgres.Hours) batch {
+	return batch{
 		hours:   hours,
-		final:   true,
-		windows: func(s *subject) charge.Windows { return s.windows.Within(hours.First, hours.End) },
-		rows: func(s *subject, window time.Time, usage []charge.Usage) ([]charge.Row, error) {
+		closed:  true,
+		windows: func(s *subscriptionState) charge.Windows { return s.windows.Within(hours.First, hours.End) },
+		rows: func(s *subscriptionState, window time.Time, usage []charge.Usage) ([]charge.Row, error) {
 			return s.bill.Closed(r.pinned, window, usage, r.books, r.world.feeCurrency)
 		},
 	}
@@ -77,17 +77,17 @@ func (r *run) closed(hours postgres.Hours) pass {
 
 // current is the pass over the hour in progress. One that the run lets go has
 // ended before it, and nobody would be there to finish its row.
-func (r *run) current() pass {
+func (r *run) current() batch {
 	hours := postgres.Hours{First: r.pinned.Hour, End: r.pinned.Hour.Add(hour.Length)}
-	return pass{
+	return batch{
 		hours: hours,
-		windows: func(s *subject) charge.Windows {
-			if !s.windows.Current || s.departing {
+		windows: func(s *subscriptionState) charge.Windows {
+			if !s.windows.Current || s.releasable {
 				return charge.Windows{First: hours.End, End: hours.End}
 			}
 			return charge.Windows{First: hours.First, End: hours.End}
 		},
-		rows: func(s *subject, _ time.Time, usage []charge.Usage) ([]charge.Row, error) {
+		rows: func(s *subscriptionState, _ time.Time, usage []charge.Usage) ([]charge.Row, error) {
 			return s.bill.Current(r.pinned, usage, r.books, r.world.feeCurrency)
 		},
 	}

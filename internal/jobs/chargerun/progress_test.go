@@ -10,12 +10,12 @@ import (
 
 // A deactivation that the run's list misses must already see the run's hour.
 func TestRunRecordsItsHourBeforeListing(t *testing.T) {
-	s := newStage(t)
+	s := newScenario(t)
 	var got []string
 	listed := false
-	s.writes.look = func(r *http.Request) error {
+	s.requests.onRead = func(r *http.Request) error {
 		if !listed && strings.HasSuffix(r.URL.Path, "/subscriptions") {
-			listed, got = true, s.lines(`SELECT to_char(hour AT TIME ZONE 'UTC', 'YYYY-MM-DD HH24') FROM charge_runs`)
+			listed, got = true, s.queryStrings(`SELECT to_char(hour AT TIME ZONE 'UTC', 'YYYY-MM-DD HH24') FROM charge_runs`)
 		}
 		return nil
 	}

@@ -23,40 +23,40 @@ import (
 func TestAgreesWithReference(t *testing.T) {
 	r := rand.New(rand.NewPCG(21, 22))
 	db := pgtest.Database(t)
-	s := &stage{T: t, db: db, cluster: "crowd"}
+	s := &scenario{T: t, db: db, cluster: "synthetic"}
 	begin := at("2026-02-28T20:00:00Z")
 	const hours, size = 12, 300
 
 	books := []*reference.Book{reference.RandomBook(r), reference.RandomBook(r), reference.RandomBook(r)}
 	ids := map[*reference.Book]int64{}
 	for _, b := range books {
-		ids[b] = s.referenceBook(b)
+		ids[b] = s.storeReferenceRates(b)
 	}
 	measured := map[time.Time][]reference.Allocation{}
 	for h := range hours {
 		window := begin.Add(time.Duration(h) * time.Hour)
 		measured[window] = reference.RandomRows(r, window, books, 60)
-		s.referenceRows(window, measured[window], ids)
+		s.storeReferenceRows(window, measured[window], ids)
 	}
 
-	members := make([]reference.Subscription, size)
-	c := &crowd{size: size}
-	for n := range members {
-		members[n] = reference.RandomSubscription(r, begin, 8)
-		c.offering(fmt.Sprintf("offering-%d", n), specOf(members[n]))
+	subs := make([]reference.Subscription, size)
+	c := &syntheticAPI{size: size}
+	for n := range subs {
+		subs[n] = reference.RandomSubscription(r, begin, 8)
+		c.addOffering(fmt.Sprintf("offering-%d", n), specOf(subs[n]))
 	}
-	c.make = func(n int) v1alpha1.Subscription {
-		sub := member(n, fmt.Sprintf("offering-%d", n), members[n].Activated)
-		if !members[n].Deactivated.IsZero() {
-			sub.Status.DeactivatedAt = new(metav1.NewTime(members[n].Deactivated))
+	c.generate = func(n int) v1alpha1.Subscription {
+		sub := syntheticSubscription(n, fmt.Sprintf("offering-%d", n), subs[n].Activated)
+		if !subs[n].Deactivated.IsZero() {
+			sub.Status.DeactivatedAt = new(metav1.NewTime(subs[n].Deactivated))
 		}
-		for _, src := range members[n].Sources {
+		for _, src := range subs[n].Sources {
 			sub.Spec.UsageSources = append(sub.Spec.UsageSources, v1alpha1.UsageSource{ResourceType: src.Kind, Name: src.Name, Namespace: src.Namespace})
 		}
 		return sub
 	}
 
-	settings := crowdSettings(db.DSN)
+	settings := syntheticSettings(db.DSN)
 	for h := 3; h <= hours; h += 1 + r.IntN(4) {
 		settings.Hint.Scheduled = begin.Add(time.Duration(h) * time.Hour).Format(time.RFC3339)
 		s.must(s.runOn(c.client(), settings, at(settings.Hint.Scheduled)))
@@ -66,7 +66,7 @@ func TestAgreesWithReference(t *testing.T) {
 	s.must(s.runOn(c.client(), settings, last))
 
 	var want []string
-	for n, sub := range members {
+	for n, sub := range subs {
 		for window := sub.Activated.Truncate(time.Hour); window.Before(last); window = window.Add(time.Hour) {
 			if end := endOf(sub); !end.IsZero() && !window.Before(end) {
 				break
@@ -76,7 +76,7 @@ func TestAgreesWithReference(t *testing.T) {
 			}
 		}
 	}
-	got := s.lines(`
+	got := s.queryStrings(`
 		SELECT concat_ws(' ', right(subscription_uid::text, 12)::bigint, to_char(window_start AT TIME ZONE 'UTC', 'DD HH24'), charge_source, amount_micros)
 		  FROM subscription_charges WHERE finalized`)
 	slices.Sort(want)
@@ -87,7 +87,7 @@ func TestAgreesWithReference(t *testing.T) {
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("Rows: -reference, +got:\n%s", diff)
 	}
-	verified(t, db, "crowd")
+	checkDatabaseInvariants(t, db, "synthetic")
 }
 
 // endOf is the instant after which nothing is charged; zero if there is none.
@@ -113,7 +113,7 @@ func specOf(sub reference.Subscription) v1alpha1.OfferingSpec {
 	return spec
 }
 
-func (s *stage) referenceBook(b *reference.Book) int64 {
+func (s *scenario) storeReferenceRates(b *reference.Book) int64 {
 	s.Helper()
 	rate := func(meter string) *int64 {
 		if micros, ok := b.Rates[meter]; ok {
@@ -131,16 +131,16 @@ func (s *stage) referenceBook(b *reference.Book) int64 {
 	return id
 }
 
-func (s *stage) referenceRows(window time.Time, rows []reference.Allocation, ids map[*reference.Book]int64) {
+func (s *scenario) storeReferenceRows(window time.Time, rows []reference.Allocation, ids map[*reference.Book]int64) {
 	s.Helper()
 	_, err := postgres.EnsureMonths(s.Context(), s.db.Pool, window, window)
 	s.must(err)
 	for i, r := range rows {
-		var book *int64
+		var priceBook *int64
 		var currency *string
 		if r.Book != nil {
 			id, code := ids[r.Book], "EUR"
-			book, currency = &id, &code
+			priceBook, currency = &id, &code
 		}
 		s.exec(`
 			INSERT INTO provider_allocations (cluster_id, aggregation, hour, namespace, name, pod, controller, controller_kind,
@@ -149,6 +149,6 @@ func (s *stage) referenceRows(window time.Time, rows []reference.Allocation, ids
 			VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $3, true, $11::text::numeric, $12::text::numeric,
 			       $13::text::numeric, $14::text::numeric, $15::text::numeric, $16::text::numeric, $17, $18)`,
 			s.cluster, aggregation, window, r.Namespace, fmt.Sprintf("row-%d", i), r.Pod, r.Controller, r.Kind, r.Start, r.End,
-			r.CPU, r.RAM, r.GPU, r.PVByteHours, r.Sent, r.Received, book, currency)
+			r.CPU, r.RAM, r.GPU, r.PVByteHours, r.Sent, r.Received, priceBook, currency)
 	}
 }

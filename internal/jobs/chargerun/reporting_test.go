@@ -15,9 +15,9 @@ import (
 )
 
 func TestParkedSurvivesFailedBatch(t *testing.T) {
-	s := newStage(t)
-	s.offering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000))
-	s.subscription("sub", "hourly", "2026-04-01T09:00:00Z")
+	s := newScenario(t)
+	s.createOffering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000))
+	s.createSubscription("sub", "hourly", "2026-04-01T09:00:00Z")
 	parked := func() *metav1.Condition {
 		return meta.FindStatusCondition(s.get("sub").Status.Conditions, v1alpha1.TypeChargesParked)
 	}
@@ -30,7 +30,7 @@ func TestParkedSurvivesFailedBatch(t *testing.T) {
 		t.Fatalf("ChargesParked: want True, got %v", before)
 	}
 
-	strict.Database.Tracer = &spoiler{text: "SELECT EXISTS", times: 1}
+	strict.Database.Tracer = &statementFailer{text: "SELECT EXISTS", times: 1}
 	if err := s.runWith(strict, "2026-04-01T11:00:00Z"); err == nil {
 		t.Fatal("The batch did not fail")
 	}
@@ -45,33 +45,33 @@ func TestParkedSurvivesFailedBatch(t *testing.T) {
 }
 
 func TestCostsKeepEveryDigit(t *testing.T) {
-	s := newStage(t)
-	s.offering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 999999999999999))
-	s.subscription("sub", "hourly", "2026-04-01T00:00:00Z")
+	s := newScenario(t)
+	s.createOffering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 999999999999999))
+	s.createSubscription("sub", "hourly", "2026-04-01T00:00:00Z")
 	s.mustRun("2026-04-01T11:00:00Z")
 
 	const want = 10999999999999989 // Eleven ticks; float64 cannot represent it.
 	if day := s.get("sub").Status.Costs[1]; day.Current != want || day.Breakdown[0].Current != want {
 		t.Errorf("Costs of the day: want %d, got %+v", int64(want), day)
 	}
-	s.writes.take()
+	s.requests.takeWrites()
 	s.mustRun("2026-04-01T11:00:00Z")
-	if writes := s.writes.take(); len(writes) != 0 {
+	if writes := s.requests.takeWrites(); len(writes) != 0 {
 		t.Errorf("Writes of a replay: want none, got %v", writes)
 	}
 }
 
 func TestUnratedEventCountsSubscriptionsOnce(t *testing.T) {
-	s := newStage(t)
-	book := s.tariff("EUR", 20000)
-	s.collector("charges", v1alpha1.CostJobTypeSubscriptionChargeCollection)
+	s := newScenario(t)
+	priceBook := s.storeRates("EUR", 20000)
+	s.createCostJob("charges", v1alpha1.CostJobTypeSubscriptionChargeCollection)
 	s.settings.CostJob = types.NamespacedName{Namespace: s.namespace, Name: "charges"}
-	s.offering("usage", withMeters(v1alpha1.OfferingSpec{}, v1alpha1.MeterCPUHour))
+	s.createOffering("usage", withMeters(v1alpha1.OfferingSpec{}, v1alpha1.MeterCPUHour))
 	for _, name := range []string{"one", "two"} {
-		s.subscription(name, "usage", "2026-04-01T12:00:00Z", v1alpha1.UsageSource{Namespace: "app"})
+		s.createSubscription(name, "usage", "2026-04-01T12:00:00Z", v1alpha1.UsageSource{Namespace: "app"})
 	}
 	for _, h := range []string{"2026-04-01T12:00:00Z", "2026-04-02T13:00:00Z"} { // In two batches.
-		s.measure(h, "api-1", "1", book, false)
+		s.storeAllocation(h, "api-1", "1", priceBook, false)
 	}
 	s.exec("UPDATE provider_allocations SET pricebook_id = NULL, currency = NULL, is_finalized = true")
 	s.exec("UPDATE allocation_hours SET state = 'final'")

@@ -53,11 +53,11 @@ type run struct {
 	now    time.Time  // Business time at the start.
 	pinned charge.Run // What everything is computed for.
 	books  charge.Books
-	world  world
+	world  snapshot
 
 	counted          postgres.Hours // Of which usage is to be counted.
-	tally            tally
-	unrated          unrated
+	tally            usageTally
+	unrated          unratedUsage
 	written, deleted int64
 	patched          int64
 	released         int64
@@ -65,7 +65,7 @@ type run struct {
 
 func newRun(s Settings, d Dependencies) *run {
 	events := execution.EventWriter{Client: d.Client, Clock: d.Clock, Log: d.Log, Component: FieldManager, Timeout: s.KubernetesOperationTimeout}
-	return &run{Settings: s, client: d.Client, log: d.Log, events: events, settled: d.Settled, now: d.Clock.Now().UTC(), tally: tally{sum: charge.Claims{}}}
+	return &run{Settings: s, client: d.Client, log: d.Log, events: events, settled: d.Settled, now: d.Clock.Now().UTC(), tally: usageTally{sum: charge.Claims{}}}
 }
 
 // Run does the work of one hour: it writes the charges of all Subscriptions,
@@ -88,7 +88,7 @@ func Run(ctx context.Context, s Settings, d Dependencies) error {
 	}
 	err = execution.Outcome(ctx, err)
 
-	if s.recorded() {
+	if s.hasCostJob() {
 		record := execution.Record{Start: r.now, Duration: d.Clock.Since(r.now), Err: err}
 		err = errors.Join(err, execution.Write(ctx, client.WithFieldOwner(r.client, FieldManager), r.CostJob, record, r.StatusUpdateTimeout))
 	}
@@ -119,7 +119,7 @@ func (r *run) open(ctx context.Context) (*pgxpool.Pool, error) {
 	ctx, cancel := context.WithTimeout(ctx, r.DatabaseInitTimeout)
 	defer cancel()
 	database := r.Database
-	database.AtLeastConns = deskConns
+	database.AtLeastConns = batchWriterConns
 	return postgres.Open(ctx, database)
 }
 
@@ -131,10 +131,10 @@ func (r *run) work(ctx context.Context) error {
 	}
 	missing := &missingSettler{
 		pool: r.pool, clusterID: r.ClusterID, now: r.now, grace: r.VanishedGracePeriod,
-		reporter: missingReporter{events: r.events, log: r.log},
+		reporter: eventReporter{events: r.events, log: r.log},
 	}
 	var err error
-	if r.world, err = (loader{coverage: r.coverage, missing: missing, gather: r.gather}).load(ctx); err != nil {
+	if r.world, err = (loader{coverage: r.coverage, missing: missing, gather: r.read}).load(ctx); err != nil {
 		return err
 	}
 	if err := r.settleBounds(ctx); err != nil {
@@ -153,17 +153,17 @@ func (r *run) work(ctx context.Context) error {
 	}
 	r.reportClaims()
 	r.reportUnrated(ctx)
-	leaving := r.closeOut(ctx)
-	summed := r.summarize(ctx)
+	releasable := r.closeOut(ctx)
+	haveSums := r.summarize(ctx)
 	if ctx.Err() == nil { // Told to stop, or without the lock: what is published is for another run.
-		r.publish(ctx, summed == nil)
-		missing.reporter.reportParked(ctx, r.world.subjects)
-		err = missing.release(ctx, leaving)
-		r.release(ctx, leaving)
+		r.publish(ctx, haveSums == nil)
+		missing.reporter.reportMissingParked(ctx, r.world.subs)
+		err = missing.release(ctx, releasable)
+		r.release(ctx, releasable)
 	}
 
-	err = errors.Join(err, summed, r.verdict(ctx))
-	if err == nil && r.settled != nil && !slices.ContainsFunc(r.world.subjects, (*subject).behind) {
+	err = errors.Join(err, haveSums, r.verdict(ctx))
+	if err == nil && r.settled != nil && !slices.ContainsFunc(r.world.subs, (*subscriptionState).incomplete) {
 		r.settled()
 	}
 	return err
@@ -176,7 +176,7 @@ func (r *run) settleBounds(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	evidence.Collecting = r.world.collecting
+	evidence.Collecting = r.world.hasAllocationJob
 	r.pinned.SettledBefore = r.Limits.Boundary(r.pinned.Hour, evidence).Cap(r.pinned.Hour)
 	if err := r.checkOverdueHours(ctx, evidence); err != nil {
 		return err
@@ -196,19 +196,19 @@ func (r *run) scope() postgres.Scope {
 	return postgres.Scope{ClusterID: r.ClusterID, Aggregation: r.Aggregation}
 }
 
-// maxNamed is how many Subscriptions of a kind the log names; a database that is
+// maxReported is how many Subscriptions of a kind the log names; a database that is
 // away fails all of them alike.
-const maxNamed = 100
+const maxReported = 100
 
 // verdict counts what was done and says whether the run failed.
 func (r *run) verdict(ctx context.Context) error {
 	var failed, parked, overtaken int
 	var first error
-	for _, s := range r.world.subjects {
+	for _, s := range r.world.subs {
 		switch {
 		case s.failure != nil:
 			failed++
-			if failed <= maxNamed {
+			if failed <= maxReported {
 				r.log.Error(s.failure, "cannot settle a Subscription", "subscription", s.key)
 			}
 			if first == nil {
@@ -216,16 +216,16 @@ func (r *run) verdict(ctx context.Context) error {
 			}
 		case s.parked != nil:
 			parked++
-			if parked > maxNamed {
+			if parked > maxReported {
 				continue
 			}
 			r.log.Info("a charge is held back", "subscription", s.key, "reason", s.parked.Error())
-		case s.overtaken:
+		case s.changedDuringLoad:
 			overtaken++
 		}
 	}
 	r.log.Info("collected charges", "hour", r.pinned.Hour.Format(time.RFC3339),
-		"settledBefore", r.pinned.SettledBefore.Format(time.RFC3339), "subscriptions", len(r.world.subjects),
+		"settledBefore", r.pinned.SettledBefore.Format(time.RFC3339), "subscriptions", len(r.world.subs),
 		"rowsWritten", r.written, "rowsDeleted", r.deleted, "statusesWritten", r.patched, "released", r.released,
 		"failed", failed, "parked", parked, "overtaken", overtaken)
 
@@ -233,7 +233,7 @@ func (r *run) verdict(ctx context.Context) error {
 		return fmt.Errorf("cannot finish the run: %w", context.Cause(ctx))
 	}
 	if failed > 0 {
-		return fmt.Errorf("cannot settle %d of %d Subscriptions, the first is %w", failed, len(r.world.subjects), first)
+		return fmt.Errorf("cannot settle %d of %d Subscriptions, the first is %w", failed, len(r.world.subs), first)
 	}
 	return nil
 }

@@ -8,13 +8,13 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// TestWorkedRun is the worked run of the specification, 50.9, its deletion
+// TestHourlyFeeLifecycle is the worked run of the specification, 50.9, its deletion
 // included.
-func TestWorkedRun(t *testing.T) {
-	s := newStage(t)
-	s.activeBook()
-	s.offering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000))
-	s.subscription("sub", "hourly", "2026-04-01T09:00:00Z")
+func TestHourlyFeeLifecycle(t *testing.T) {
+	s := newScenario(t)
+	s.createActivePriceBook()
+	s.createOffering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000))
+	s.createSubscription("sub", "hourly", "2026-04-01T09:00:00Z")
 
 	steps := []struct {
 		reason    string
@@ -44,7 +44,7 @@ func TestWorkedRun(t *testing.T) {
 		{
 			reason: "Deleted in the hour 13, it is settled when that has closed, and let go.",
 			hour:   "2026-04-01T14:00:00Z", watermark: "01 13",
-			before: func() { s.remove("sub", "2026-04-01T13:42:07Z") },
+			before: func() { s.deleteAndDeactivate("sub", "2026-04-01T13:42:07Z") },
 			rows: []string{
 				"sub 01 09 subscription 40000000 EUR", "sub 01 10 subscription 40000000 EUR", "sub 01 11 subscription 40000000 EUR",
 				"sub 01 12 subscription 40000000 EUR", "sub 01 13 subscription 40000000 EUR",
@@ -69,7 +69,7 @@ func TestWorkedRun(t *testing.T) {
 	if diff := cmp.Diff([]string{"sub Released"}, s.events()); diff != "" {
 		t.Errorf("Events: -want, +got:\n%s", diff)
 	}
-	if deleted := s.lines("SELECT name FROM subscriptions WHERE deleted_at IS NOT NULL"); len(deleted) != 1 {
+	if deleted := s.queryStrings("SELECT name FROM subscriptions WHERE deleted_at IS NOT NULL"); len(deleted) != 1 {
 		t.Errorf("The mirror knows that the object is gone: want one row, got %v", deleted)
 	}
 }

@@ -65,7 +65,7 @@ func FromEnvironment(getenv func(string) string) (Settings, error) {
 		Hint:                       v.Hint(job),
 		Aggregation:                v.Aggregation(),
 		Limits:                     v.Limits(),
-		MaxAmount:                  money.Micros(v.Whole("MAX_CHARGE_MICROS", "micros", 1, int64(charge.DefaultMaxAmount))),
+		MaxAmount:                  money.Micros(v.Int("MAX_CHARGE_MICROS", "micros", 1, int64(charge.DefaultMaxAmount))),
 		VanishedGracePeriod:        v.Duration("VANISHED_GRACE_PERIOD", DefaultVanishedGracePeriod),
 		DatabaseInitTimeout:        v.DatabaseInitTimeout(),
 		KubernetesOperationTimeout: v.KubernetesTimeout(),
@@ -76,5 +76,5 @@ func FromEnvironment(getenv func(string) string) (Settings, error) {
 	return s, v.Err()
 }
 
-// recorded reports whether the run belongs to a CostJob.
-func (s Settings) recorded() bool { return s.CostJob.Name != "" && s.CostJob.Namespace != "" }
+// hasCostJob reports whether the run belongs to a CostJob.
+func (s Settings) hasCostJob() bool { return s.CostJob.Name != "" && s.CostJob.Namespace != "" }

@@ -122,7 +122,7 @@ func TestCurrency(t *testing.T) {
 	const mixed = ", currency=mixed"
 	type source struct {
 		first, last string
-		some        bool
+		someUnset   bool
 	}
 	cases := map[string]struct {
 		reason  string
@@ -143,7 +143,7 @@ func TestCurrency(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var c currency
 			for _, s := range tc.sources {
-				c = c.with(s.first, s.last, s.some)
+				c = c.with(s.first, s.last, s.someUnset)
 			}
 			if got := c.String(); got != tc.want {
 				t.Errorf("%s\nwant %q, got %q", tc.reason, tc.want, got)

@@ -20,22 +20,22 @@ const (
 	messagePlausible      = "what was held back has been settled"
 )
 
-// A report is what the collector says on a Subscription: the costs and its
+// A collectorStatus is what the collector says on a Subscription: the costs and its
 // conditions, and nothing of anybody else's.
-type report struct {
+type collectorStatus struct {
 	Costs     []v1alpha1.CostBucket `json:"costs"`
 	Resolved  *metav1.Condition     `json:"resolved"`
 	Parked    *metav1.Condition     `json:"parked"`
 	Unmatched *metav1.Condition     `json:"unmatched"`
 }
 
-// published is how the report stands on the object: enough to tell whether
+// observedStatus is how the report stands on the object: enough to tell whether
 // another one differs, and since when the conditions have had their status.
-type published struct {
-	digest   [sha256.Size]byte
-	empty    time.Time // Where the month begins, if no bucket holds any figure.
-	resolved transition
-	parked   transition
+type observedStatus struct {
+	digest     [sha256.Size]byte
+	emptyMonth time.Time // Where the month begins, if no bucket holds any figure.
+	resolved   transition
+	parked     transition
 
 	parkedCondition *metav1.Condition // Nil if the object has none.
 	unmatched       *metav1.Condition // Likewise.
@@ -47,15 +47,15 @@ type transition struct {
 	at     metav1.Time
 }
 
-func publishedOn(s *v1alpha1.Subscription) published {
-	r := report{
+func observeStatus(s *v1alpha1.Subscription) observedStatus {
+	r := collectorStatus{
 		Costs:     s.Status.Costs,
 		Resolved:  meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeCostsResolved),
 		Parked:    meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeChargesParked),
 		Unmatched: meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeUsageUnmatched),
 	}
-	return published{
-		digest: r.digest(), empty: emptyMonth(s.Status.Costs), unmatched: r.Unmatched.DeepCopy(),
+	return observedStatus{
+		digest: r.digest(), emptyMonth: emptyMonth(s.Status.Costs), unmatched: r.Unmatched.DeepCopy(),
 		resolved: transitionOf(r.Resolved), parked: transitionOf(r.Parked), parkedCondition: r.Parked.DeepCopy(),
 	}
 }
@@ -75,11 +75,11 @@ func emptyMonth(costs []v1alpha1.CostBucket) time.Time {
 	return month
 }
 
-// rests reports whether everything has been said of a Subscription: it has ended,
+// statusIsFinal reports whether everything has been said of a Subscription: it has ended,
 // and buckets that lie past its end are published without a figure. Others would
 // say the same of other hours.
-func (s *subject) rests() bool {
-	return s.served() && !s.published.empty.IsZero() && s.bill.Over(s.published.empty) && s.published.parked.status != metav1.ConditionTrue
+func (s *subscriptionState) statusIsFinal() bool {
+	return s.chargeable() && !s.observed.emptyMonth.IsZero() && s.bill.Over(s.observed.emptyMonth) && s.observed.parked.status != metav1.ConditionTrue
 }
 
 func transitionOf(c *metav1.Condition) transition {
@@ -89,8 +89,8 @@ func transitionOf(c *metav1.Condition) transition {
 	return transition{status: c.Status, at: c.LastTransitionTime}
 }
 
-// since gives a condition the time at which it took on its status.
-func (t transition) since(c metav1.Condition, now time.Time) *metav1.Condition {
+// withTime gives a condition the time at which it took on its status.
+func (t transition) withTime(c metav1.Condition, now time.Time) *metav1.Condition {
 	c.LastTransitionTime = metav1.NewTime(now.Truncate(time.Second))
 	if c.Status == t.status {
 		c.LastTransitionTime = t.at
@@ -99,7 +99,7 @@ func (t transition) since(c metav1.Condition, now time.Time) *metav1.Condition {
 }
 
 // digest tells reports apart.
-func (r report) digest() [sha256.Size]byte {
+func (r collectorStatus) digest() [sha256.Size]byte {
 	text, err := json.Marshal(r)
 	if err != nil {
 		panic(err) // Plain values: it cannot fail.
@@ -107,10 +107,10 @@ func (r report) digest() [sha256.Size]byte {
 	return sha256.Sum256(text)
 }
 
-// apply is the report as a server-side apply of the collector's own fields. The
+// applyConfiguration is the report as a server-side apply of the collector's own fields. The
 // resource version makes sure that it reaches the object it was made for: the
 // name may have gone to another one.
-func (r report) apply(s *subject) (*unstructured.Unstructured, error) {
+func (r collectorStatus) applyConfiguration(s *subscriptionState) (*unstructured.Unstructured, error) {
 	var conditions []metav1.Condition
 	for _, c := range []*metav1.Condition{r.Resolved, r.Parked, r.Unmatched} {
 		if c != nil {
@@ -134,17 +134,17 @@ func (r report) apply(s *subject) (*unstructured.Unstructured, error) {
 	return object, nil
 }
 
-// report decides what is to be said about a Subscription after a run. It reports
+// desiredStatus decides what is to be said about a Subscription after a run. It reports
 // false if nothing can be said anew.
-func (r *run) report(s *subject, summed bool) (report, bool) {
+func (r *run) desiredStatus(s *subscriptionState, haveSums bool) (collectorStatus, bool) {
 	if s.bill == nil {
-		return report{}, false
+		return collectorStatus{}, false
 	}
 	var buckets []charge.Bucket
 	var err error
 	reason, message := v1alpha1.ReasonFromDB, messageFromDB
 	switch {
-	case !summed:
+	case !haveSums:
 		reason, message = v1alpha1.ReasonFromCalculator, messageFromCalculator
 		buckets, err = s.bill.FromCalculator(r.pinned)
 	case s.sums == nil:
@@ -156,28 +156,28 @@ func (r *run) report(s *subject, summed bool) (report, bool) {
 		buckets, err = s.bill.FromRecorded(r.pinned, s.sums.recorded())
 	}
 	if err != nil {
-		s.refuse(err)
+		s.parkOrFail(err)
 	}
 
-	out := report{Unmatched: s.unmatchedCondition(r.now)}
+	status := collectorStatus{Unmatched: s.unmatchedCondition(r.now)}
 	switch {
 	case s.parked != nil:
-		out.Parked = s.published.parked.since(s.stamped(v1alpha1.ChargesParked(s.parked.Error())), r.now)
+		status.Parked = s.observed.parked.withTime(s.withGeneration(v1alpha1.ChargesParked(s.parked.Error())), r.now)
 	case s.failure != nil: // Only a successful charge clears the condition.
-		out.Parked = s.published.parkedCondition
-	case s.published.parked.status != "":
-		out.Parked = s.published.parked.since(s.stamped(v1alpha1.ChargesPlausible(messagePlausible)), r.now)
+		status.Parked = s.observed.parkedCondition
+	case s.observed.parked.status != "":
+		status.Parked = s.observed.parked.withTime(s.withGeneration(v1alpha1.ChargesPlausible(messagePlausible)), r.now)
 	}
 	if err != nil {
-		return out, s.parked != nil // Figures that do not fit are not shown.
+		return status, s.parked != nil // Figures that do not fit are not shown.
 	}
-	out.Costs = costsOf(buckets)
-	out.Resolved = s.published.resolved.since(s.stamped(v1alpha1.CostsResolved(reason, message)), r.now)
-	return out, true
+	status.Costs = costsOf(buckets)
+	status.Resolved = s.observed.resolved.withTime(s.withGeneration(v1alpha1.CostsResolved(reason, message)), r.now)
+	return status, true
 }
 
-// stamped is a condition as of the generation that was charged.
-func (s *subject) stamped(c metav1.Condition) metav1.Condition {
+// withGeneration is a condition as of the generation that was charged.
+func (s *subscriptionState) withGeneration(c metav1.Condition) metav1.Condition {
 	c.ObservedGeneration = s.generation
 	return c
 }

@@ -25,19 +25,19 @@ var sameInstant = cmp.Comparer(func(a, b metav1.Time) bool { return a.Equal(&b) 
 // TestPublishedCosts holds worked buckets (a) of the specification, 60.8, and
 // what else is published.
 func TestPublishedCosts(t *testing.T) {
-	s := newStage(t)
-	s.activeBook()
-	book := s.tariff("EUR", 20000)
-	s.offering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000))
-	s.offering("usage", withMeters(v1alpha1.OfferingSpec{}, v1alpha1.MeterCPUHour))
-	s.offering("free", v1alpha1.OfferingSpec{})
-	s.subscription("hourly", "hourly", "2026-04-01T09:00:00Z")
-	s.subscription("usage", "usage", "2026-04-01T11:30:00Z", v1alpha1.UsageSource{Namespace: "app"})
-	s.subscription("free", "free", "2026-04-01T09:00:00Z")
-	s.subscription("waiting", "hourly", "")
-	s.measure("2026-04-01T11:00:00Z", "api-1", "1.5", book, true)
-	s.measure("2026-04-01T12:00:00Z", "api-1", "2", book, true)
-	s.measure("2026-04-01T13:00:00Z", "api-1", "0.5", book, false)
+	s := newScenario(t)
+	s.createActivePriceBook()
+	priceBook := s.storeRates("EUR", 20000)
+	s.createOffering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000))
+	s.createOffering("usage", withMeters(v1alpha1.OfferingSpec{}, v1alpha1.MeterCPUHour))
+	s.createOffering("free", v1alpha1.OfferingSpec{})
+	s.createSubscription("hourly", "hourly", "2026-04-01T09:00:00Z")
+	s.createSubscription("usage", "usage", "2026-04-01T11:30:00Z", v1alpha1.UsageSource{Namespace: "app"})
+	s.createSubscription("free", "free", "2026-04-01T09:00:00Z")
+	s.createSubscription("waiting", "hourly", "")
+	s.storeAllocation("2026-04-01T11:00:00Z", "api-1", "1.5", priceBook, true)
+	s.storeAllocation("2026-04-01T12:00:00Z", "api-1", "2", priceBook, true)
+	s.storeAllocation("2026-04-01T13:00:00Z", "api-1", "0.5", priceBook, false)
 	s.mustRun("2026-04-01T13:00:00Z")
 
 	empty := []v1alpha1.CostBucket{
@@ -123,17 +123,17 @@ func ownedBy(t *testing.T, sub *v1alpha1.Subscription, manager string) string {
 // TestSecondRunWritesNothing repeats runs of one hour: no row and no tuple is
 // touched, and nothing is sent to the API server.
 func TestSecondRunWritesNothing(t *testing.T) {
-	s := newStage(t)
-	s.activeBook()
-	book := s.tariff("EUR", 20000)
-	s.offering("both", withMeters(fee(v1alpha1.TickAlignmentHourBoundary, "1", 40000000), v1alpha1.MeterCPUHour))
-	s.subscription("metered", "both", "2026-04-01T09:20:00Z", v1alpha1.UsageSource{Namespace: "app"})
-	s.subscription("plain", "both", "2026-04-01T09:20:00Z")
-	s.collector("allocations", v1alpha1.CostJobTypeResourceCostCollection)
-	s.measure("2026-04-01T10:00:00Z", "api-1", "1.5", book, true)
-	s.measure("2026-04-01T11:00:00Z", "api-1", "2", book, false)
+	s := newScenario(t)
+	s.createActivePriceBook()
+	priceBook := s.storeRates("EUR", 20000)
+	s.createOffering("both", withMeters(fee(v1alpha1.TickAlignmentHourBoundary, "1", 40000000), v1alpha1.MeterCPUHour))
+	s.createSubscription("metered", "both", "2026-04-01T09:20:00Z", v1alpha1.UsageSource{Namespace: "app"})
+	s.createSubscription("plain", "both", "2026-04-01T09:20:00Z")
+	s.createCostJob("allocations", v1alpha1.CostJobTypeResourceCostCollection)
+	s.storeAllocation("2026-04-01T10:00:00Z", "api-1", "1.5", priceBook, true)
+	s.storeAllocation("2026-04-01T11:00:00Z", "api-1", "2", priceBook, false)
 	s.mustRun("2026-04-01T12:00:00Z")
-	s.writes.take()
+	s.requests.takeWrites()
 
 	dump, changes := s.dump(), pgtest.Changes(t, s.db.Pool)
 	for range 2 {
@@ -145,19 +145,19 @@ func TestSecondRunWritesNothing(t *testing.T) {
 	if diff := cmp.Diff(changes, pgtest.Changes(t, s.db.Pool)); diff != "" {
 		t.Errorf("Tuples written by another run: -want, +got:\n%s", diff)
 	}
-	if writes := s.writes.take(); len(writes) != 0 {
+	if writes := s.requests.takeWrites(); len(writes) != 0 {
 		t.Errorf("Requests of another run: want none, got %v", writes)
 	}
 }
 
-// TestCurrencies holds BETTER-BILL-2 for what is in more than one.
-func TestCurrencies(t *testing.T) {
-	s := newStage(t)
-	s.activeBook()
-	book := s.tariff("USD", 20000)
-	s.offering("both", withMeters(fee(v1alpha1.TickAlignmentHourBoundary, "1", 40000000), v1alpha1.MeterCPUHour))
-	s.subscription("metered", "both", "2026-04-01T10:20:00Z", v1alpha1.UsageSource{Namespace: "app"})
-	s.measure("2026-04-01T10:00:00Z", "api-1", "1.5", book, true)
+// TestMixedCurrencies holds BETTER-BILL-2 for what is in more than one.
+func TestMixedCurrencies(t *testing.T) {
+	s := newScenario(t)
+	s.createActivePriceBook()
+	priceBook := s.storeRates("USD", 20000)
+	s.createOffering("both", withMeters(fee(v1alpha1.TickAlignmentHourBoundary, "1", 40000000), v1alpha1.MeterCPUHour))
+	s.createSubscription("metered", "both", "2026-04-01T10:20:00Z", v1alpha1.UsageSource{Namespace: "app"})
+	s.storeAllocation("2026-04-01T10:00:00Z", "api-1", "1.5", priceBook, true)
 	s.mustRun("2026-04-01T11:00:00Z")
 
 	c := meta.FindStatusCondition(s.get("metered").Status.Conditions, v1alpha1.TypeCostsResolved)

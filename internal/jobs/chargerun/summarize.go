@@ -34,19 +34,19 @@ func (s *sums) recorded() charge.Recorded {
 // A currency is what the rows of a month are in: a code, mixed, or unknown if
 // none of them says.
 type currency struct {
-	code  string
-	mixed bool
-	none  bool // Some rows have none.
+	code      string
+	mixed     bool
+	someUnset bool // Some rows have none.
 }
 
 // with adds rows whose currencies lie between first and last in the order of
 // codes, some of them perhaps without any.
-func (c currency) with(first, last string, some bool) currency {
-	sum := currency{code: c.code, none: c.none || some}
+func (c currency) with(first, last string, someUnset bool) currency {
+	sum := currency{code: c.code, someUnset: c.someUnset || someUnset}
 	if sum.code == "" {
 		sum.code = first
 	}
-	sum.mixed = c.mixed || first != last || first != "" && first != sum.code || sum.none && sum.code != ""
+	sum.mixed = c.mixed || first != last || first != "" && first != sum.code || sum.someUnset && sum.code != ""
 	return sum
 }
 
@@ -68,8 +68,8 @@ func (c currency) String() string {
 // summarize reads the sums of the Subscriptions. An error is one of the run; who
 // has no sums is then published from the calculator.
 func (r *run) summarize(ctx context.Context) error {
-	byUID := make(map[string]*subject, len(r.world.subjects))
-	for _, s := range r.world.subjects {
+	byUID := make(map[string]*subscriptionState, len(r.world.subs))
+	for _, s := range r.world.subs {
 		byUID[s.uid] = s
 	}
 	span := func(g charge.Granularity) postgres.Hours {
@@ -79,24 +79,24 @@ func (r *run) summarize(ctx context.Context) error {
 	q := postgres.SummaryQuery{ClusterID: r.ClusterID, Hour: span(charge.Hour), Day: span(charge.Day), Month: span(charge.Month)}
 
 	if r.coverage != coverAll {
-		if r.coverage == coverMissing || len(r.world.subjects) == 0 {
+		if r.coverage == coverMissing || len(r.world.subs) == 0 {
 			return nil // There is no status to publish.
 		}
-		q.SubscriptionUID = r.world.subjects[0].uid
+		q.SubscriptionUID = r.world.subs[0].uid
 	}
 	for row, err := range postgres.Summaries(ctx, r.pool, q) {
 		if err != nil {
 			return err
 		}
 		if s := byUID[row.UID]; s != nil {
-			s.add(row)
+			s.addSummary(row)
 		}
 	}
 	return nil
 }
 
-// add takes in the sums of one source.
-func (s *subject) add(row postgres.Summary) {
+// addSummary takes in the sums of one source.
+func (s *subscriptionState) addSummary(row postgres.Summary) {
 	if s.sums == nil {
 		s.sums = &sums{}
 	}

@@ -38,64 +38,64 @@ func newOffering(uid string, spec v1alpha1.OfferingSpec) *offering {
 // resolve finds the terms and the versions of everybody who is billed. Whose
 // terms cannot be told has that recorded against it, and is neither charged nor
 // let go.
-func (r *run) resolve(ctx context.Context, w world) error {
-	var billed []*subject
-	for _, s := range w.subjects {
-		if s.billed() {
-			billed = append(billed, s)
+func (r *run) resolve(ctx context.Context, snap snapshot) error {
+	var activated []*subscriptionState
+	for _, s := range snap.subs {
+		if s.activated() {
+			activated = append(activated, s)
 		}
 	}
-	recorded, err := r.records(ctx, w.subjects)
+	recorded, err := r.loadVersions(ctx, snap.subs)
 	if err != nil {
 		return err
 	}
 	// Who was let go, and is kept by somebody else's finalizer, is settled. Rows of
 	// hours that go on would be left open when it goes at last.
-	billed = slices.DeleteFunc(billed, func(s *subject) bool { return s.leaving && recorded[s.uid].gone })
-	catalogue, err := r.catalogue(ctx, w, billed, recorded)
+	activated = slices.DeleteFunc(activated, func(s *subscriptionState) bool { return s.finalizerRemoved && recorded[s.uid].released })
+	catalogue, err := r.loadCatalogue(ctx, snap, activated, recorded)
 	if err != nil {
 		return err
 	}
-	for _, s := range billed {
+	for _, s := range activated {
 		r.bind(s, catalogue.termsFor(s, recorded[s.uid]))
 	}
-	for _, s := range w.subjects {
-		if !s.billed() && recorded[s.uid].active {
-			billed = append(billed, s) // To be looked at once more.
+	for _, s := range snap.subs {
+		if !s.activated() && recorded[s.uid].active {
+			activated = append(activated, s) // To be looked at once more.
 		}
 	}
-	return r.versions(ctx, billed, recorded)
+	return r.ensureVersions(ctx, activated, recorded)
 }
 
-// A record is what a run has to know of the newest mirror row of a Subscription.
-type record struct {
+// A latestVersion is what a run has to know of the newest mirror row of a Subscription.
+type latestVersion struct {
 	versionID   int64
 	offeringUID string // Empty if it was recorded before its Offering was known.
 	active      bool   // It was recorded after it had been activated.
-	current     bool   // It says what the Subscription is charged by.
-	gone        bool   // It was settled and let go.
+	upToDate    bool   // It says what the Subscription is charged by.
+	released    bool   // It was settled and let go.
 
-	// differs is what it tells of a life, and the object does not: that was restored
+	// missingTime is what it tells of a life, and the object does not: that was restored
 	// from an earlier copy.
-	differs string
+	missingTime string
 }
 
-// records reads the newest mirror rows, by uid. Who has none is not in it.
-func (r *run) records(ctx context.Context, subjects []*subject) (map[string]record, error) {
-	uids := make([]string, len(subjects))
-	byUID := make(map[string]*subject, len(subjects))
-	for i, s := range subjects {
+// loadVersions reads the newest mirror rows, by uid. Who has none is not in it.
+func (r *run) loadVersions(ctx context.Context, subs []*subscriptionState) (map[string]latestVersion, error) {
+	uids := make([]string, len(subs))
+	byUID := make(map[string]*subscriptionState, len(subs))
+	for i, s := range subs {
 		uids[i], byUID[s.uid] = s.uid, s
 	}
-	recorded := make(map[string]record, len(subjects))
+	recorded := make(map[string]latestVersion, len(subs))
 	err := postgres.NewestSubscriptions(ctx, r.pool, r.ClusterID, uids, func(newest postgres.RecordedSubscription) {
 		if s := byUID[newest.UID]; s != nil {
-			if s.recall(newest) {
+			if s.preferRecordedTimes(newest) {
 				r.log.Info("a Subscription tells another life than is recorded, which stands", "subscription", s.key)
 			}
-			recorded[s.uid] = record{
-				versionID: newest.ID, offeringUID: newest.OfferingUID, active: newest.ActivatedAt != nil, current: s.isRecorded(newest),
-				gone: newest.Gone, differs: s.knownOtherwise(newest),
+			recorded[s.uid] = latestVersion{
+				versionID: newest.ID, offeringUID: newest.OfferingUID, active: newest.ActivatedAt != nil, upToDate: s.matchesRecord(newest),
+				released: newest.Gone, missingTime: s.describeMissingTime(newest),
 			}
 		}
 	})
@@ -103,54 +103,54 @@ func (r *run) records(ctx context.Context, subjects []*subject) (map[string]reco
 }
 
 // bind applies terms to a Subscription.
-func (r *run) bind(s *subject, o *offering) {
+func (r *run) bind(s *subscriptionState, o *offering) {
 	switch {
 	case o == nil:
 		s.fail(fmt.Errorf("cannot find offering %q, nor a record of it", s.offering))
 	case o.err != nil:
 		s.fail(fmt.Errorf("cannot use the terms of offering %q: %w", s.offering, o.err))
 	default:
-		bill := charge.NewBill(o.terms, s.life, s.sources.some())
+		bill := charge.NewBill(o.terms, s.period, s.sources.nonEmpty())
 		s.bill, s.offeringUID, s.offeringVersionID = &bill, o.uid, o.versionID
 	}
 }
 
-// versions finds the mirror row that the charges of each Subscription name. One
+// ensureVersions finds the mirror row that the charges of each Subscription name. One
 // without any row gets one here, and so does one that is charged by what its
 // newest row does not say: the controller may not have come to it yet, and an
 // audit reads nothing else. All of them in one statement (design R7); what else
 // makes a version the controller knows better.
-func (r *run) versions(ctx context.Context, billed []*subject, recorded map[string]record) error {
-	behind := map[string]*subject{}
-	for _, s := range billed {
+func (r *run) ensureVersions(ctx context.Context, activated []*subscriptionState, recorded map[string]latestVersion) error {
+	outdated := map[string]*subscriptionState{}
+	for _, s := range activated {
 		newest := recorded[s.uid]
-		if s.versionID = newest.versionID; !newest.current {
-			behind[s.uid] = s
+		if s.versionID = newest.versionID; !newest.upToDate {
+			outdated[s.uid] = s
 		}
 	}
-	if len(behind) == 0 {
+	if len(outdated) == 0 {
 		return nil
 	}
 
-	if err := r.record(ctx, behind, recorded); err != nil {
+	if err := r.storeVersions(ctx, outdated, recorded); err != nil {
 		return err
 	}
-	for _, s := range behind {
+	for _, s := range outdated {
 		if s.versionID == 0 {
-			s.overtaken = true // It is gone by now.
+			s.changedDuringLoad = true // It is gone by now.
 		}
 	}
 	return nil
 }
 
-// record adds the rows of Subscriptions in one statement. What the database refuses
+// storeVersions adds the rows of Subscriptions in one statement. What the database refuses
 // of one of them would keep everybody from being charged, so their halves are tried
 // then: nobody is left out but whose fault it is.
-func (r *run) record(ctx context.Context, behind map[string]*subject, recorded map[string]record) error {
+func (r *run) storeVersions(ctx context.Context, outdated map[string]*subscriptionState, recorded map[string]latestVersion) error {
 	err := pgx.BeginFunc(ctx, r.pool, func(tx pgx.Tx) error {
-		versions := r.versionsOf(ctx, behind, recorded)
+		versions := r.readVersions(ctx, outdated, recorded)
 		return postgres.AddMissingSubscriptions(ctx, tx, r.ClusterID, r.now, versions, func(uid string, id int64) {
-			if s := behind[uid]; s != nil {
+			if s := outdated[uid]; s != nil {
 				s.versionID = id
 			}
 		})
@@ -158,28 +158,28 @@ func (r *run) record(ctx context.Context, behind map[string]*subject, recorded m
 	if !postgres.IsRefusedData(err) {
 		return err
 	}
-	if len(behind) == 1 {
-		for _, s := range behind {
+	if len(outdated) == 1 {
+		for _, s := range outdated {
 			s.fail(err)
 		}
 		return nil
 	}
-	for uids := range slices.Chunk(slices.Sorted(maps.Keys(behind)), (len(behind)+1)/2) {
-		half := make(map[string]*subject, len(uids))
+	for uids := range slices.Chunk(slices.Sorted(maps.Keys(outdated)), (len(outdated)+1)/2) {
+		half := make(map[string]*subscriptionState, len(uids))
 		for _, uid := range uids {
-			half[uid] = behind[uid]
+			half[uid] = outdated[uid]
 		}
-		if err := r.record(ctx, half, recorded); err != nil {
+		if err := r.storeVersions(ctx, half, recorded); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// versionsOf reads the objects once more, a page at a time.
-func (r *run) versionsOf(ctx context.Context, wanted map[string]*subject, recorded map[string]record) iter.Seq2[postgres.Subscription, error] {
+// readVersions reads the objects once more, a page at a time.
+func (r *run) readVersions(ctx context.Context, wanted map[string]*subscriptionState, recorded map[string]latestVersion) iter.Seq2[postgres.Subscription, error] {
 	return func(yield func(postgres.Subscription, error) bool) {
-		byObject := make(map[types.UID]*subject, len(wanted))
+		byObject := make(map[types.UID]*subscriptionState, len(wanted))
 		for _, s := range wanted {
 			byObject[s.objectUID] = s
 		}
@@ -192,12 +192,12 @@ func (r *run) versionsOf(ctx context.Context, wanted map[string]*subject, record
 			if s == nil {
 				continue
 			}
-			if !s.isChargedAs(o) {
-				s.overtaken = true
+			if !s.matchesObject(o) {
+				s.changedDuringLoad = true
 				continue
 			}
-			if known := recorded[s.uid].differs; known != "" {
-				s.fail(fmt.Errorf("subscription %q was restored from an earlier copy: %s, as the database knows; the controller will say so on the object", s.key, known))
+			if missingTime := recorded[s.uid].missingTime; missingTime != "" {
+				s.fail(fmt.Errorf("subscription %q was restored from an earlier copy: %s, as the database knows; the controller will say so on the object", s.key, missingTime))
 				continue
 			}
 			spec, err := json.Marshal(o.Spec)
@@ -205,7 +205,7 @@ func (r *run) versionsOf(ctx context.Context, wanted map[string]*subject, record
 				yield(postgres.Subscription{}, fmt.Errorf("cannot encode subscription \"%s/%s\": %w", o.Namespace, o.Name, err))
 				return
 			}
-			if !yield(version(o, spec, s), nil) {
+			if !yield(newVersion(o, spec, s), nil) {
 				return
 			}
 		}

@@ -18,18 +18,18 @@ import (
 // one that is being deleted: both are charged on the recorded terms
 // (BETTER-SUB-5), minPeriods included (OPEN-CJ-24).
 func TestOfferingGone(t *testing.T) {
-	s := newStage(t)
-	s.activeBook()
+	s := newScenario(t)
+	s.createActivePriceBook()
 	terms := fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000)
 	periods := int32(3)
 	terms.Pricing.SubscriptionFee.MinPeriods = &periods
-	offering := s.offering("hourly", terms)
-	s.subscription("active", "hourly", "2026-04-01T09:00:00Z")
-	s.subscription("ended", "hourly", "2026-04-01T09:00:00Z")
+	offering := s.createOffering("hourly", terms)
+	s.createSubscription("active", "hourly", "2026-04-01T09:00:00Z")
+	s.createSubscription("ended", "hourly", "2026-04-01T09:00:00Z")
 	s.mustRun("2026-04-01T10:00:00Z")
 
 	s.must(s.api.Delete(s.Context(), offering))
-	s.remove("ended", "2026-04-01T10:30:00Z")
+	s.deleteAndDeactivate("ended", "2026-04-01T10:30:00Z")
 	s.mustRun("2026-04-01T11:00:00Z")
 	if s.gone("ended") {
 		t.Error("Two of three periods have passed by the recorded terms; the Subscription is gone")
@@ -58,17 +58,17 @@ func TestOfferingGone(t *testing.T) {
 // TestOfferingUnknown has an Offering that nobody ever recorded: the
 // Subscription is neither charged nor let go, and the others are.
 func TestOfferingUnknown(t *testing.T) {
-	s := newStage(t)
-	s.offering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000))
-	s.subscription("lost", "never-existed", "2026-04-01T09:00:00Z")
-	s.subscription("found", "hourly", "2026-04-01T09:00:00Z")
-	s.remove("lost", "2026-04-01T09:30:00Z")
+	s := newScenario(t)
+	s.createOffering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000))
+	s.createSubscription("lost", "never-existed", "2026-04-01T09:00:00Z")
+	s.createSubscription("found", "hourly", "2026-04-01T09:00:00Z")
+	s.deleteAndDeactivate("lost", "2026-04-01T09:30:00Z")
 
 	err := s.run("2026-04-01T10:00:00Z")
 	if err == nil || !strings.Contains(err.Error(), "never-existed") {
 		t.Errorf("The run fails and names the Offering, got %v", err)
 	}
-	if s.settled {
+	if s.allCharged {
 		t.Error("The run says that everybody is settled; one of them is not even charged")
 	}
 	if s.gone("lost") || len(s.get("lost").Status.Costs) != 0 {
@@ -84,10 +84,10 @@ func TestOfferingUnknown(t *testing.T) {
 // same to everybody (BETTER-OFF-5).
 func TestOfferingReplaced(t *testing.T) {
 	cases := map[string]struct {
-		reason string
-		price  int64
-		want   []string
-		fresh  bool
+		reason  string
+		price   int64
+		want    []string
+		adopted bool
 	}{
 		"OtherTerms": {
 			reason: "What was sold goes on.",
@@ -95,43 +95,43 @@ func TestOfferingReplaced(t *testing.T) {
 			want:   []string{"sub 01 09 subscription 40000000", "sub 01 10 subscription 40000000", "sub 01 11 subscription 0 ~"},
 		},
 		"EqualTerms": {
-			reason: "Equal terms are adopted.",
-			price:  40000000,
-			want:   []string{"sub 01 09 subscription 40000000", "sub 01 10 subscription 40000000", "sub 01 11 subscription 0 ~"},
-			fresh:  true,
+			reason:  "Equal terms are adopted.",
+			price:   40000000,
+			want:    []string{"sub 01 09 subscription 40000000", "sub 01 10 subscription 40000000", "sub 01 11 subscription 0 ~"},
+			adopted: true,
 		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			s := newStage(t)
-			old := s.offering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000))
-			s.subscription("sub", "hourly", "2026-04-01T09:00:00Z")
+			s := newScenario(t)
+			old := s.createOffering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000))
+			s.createSubscription("sub", "hourly", "2026-04-01T09:00:00Z")
 			s.mustRun("2026-04-01T10:00:00Z")
 			s.must(s.api.Delete(s.Context(), old))
-			s.offering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", tc.price))
+			s.createOffering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", tc.price))
 			s.mustRun("2026-04-01T11:00:00Z")
 
 			if diff := cmp.Diff(tc.want, s.charges()); diff != "" {
 				t.Errorf("%s\n-want, +got:\n%s", tc.reason, diff)
 			}
-			versions := s.lines(`
+			versions := s.queryStrings(`
 				SELECT o.uid::text FROM subscription_charges AS c
 				  JOIN offerings AS o ON o.cluster_id = c.cluster_id AND o.id = c.offering_version_id
 				 ORDER BY c.window_start DESC LIMIT 1`)
-			if adopted := versions[0] != string(old.UID); adopted != tc.fresh {
-				t.Errorf("%s\nThe newest row names the new Offering: want %t, got %t", tc.reason, tc.fresh, adopted)
+			if adopted := versions[0] != string(old.UID); adopted != tc.adopted {
+				t.Errorf("%s\nThe newest row names the new Offering: want %t, got %t", tc.reason, tc.adopted, adopted)
 			}
 		})
 	}
 }
 
-// TestOfferingReplacedBeforeTheSale has a Subscription wait while another Offering
+// TestOfferingReplacedBeforeActivation has a Subscription wait while another Offering
 // takes the name of the one that was recorded with it. It is activated on the
 // terms of that other one, and the controller could not record it yet.
-func TestOfferingReplacedBeforeTheSale(t *testing.T) {
-	s := newStage(t)
-	old := s.offering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000))
-	waiting := s.subscription("sub", "hourly", "")
+func TestOfferingReplacedBeforeActivation(t *testing.T) {
+	s := newScenario(t)
+	old := s.createOffering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000))
+	waiting := s.createSubscription("sub", "hourly", "")
 	spec := func(of any) []byte {
 		text, err := json.Marshal(of)
 		s.must(err)
@@ -149,7 +149,7 @@ func TestOfferingReplacedBeforeTheSale(t *testing.T) {
 	s.must(err)
 
 	s.must(s.api.Delete(s.Context(), old))
-	sold := s.offering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 99000000))
+	replacement := s.createOffering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 99000000))
 	waiting.Status.ActivatedAt = new(metav1.NewTime(at("2026-04-01T09:00:00Z")))
 	waiting.Report(v1alpha1.Active(v1alpha1.ReasonActivationSucceeded, ""))
 	s.must(s.api.Status().Update(s.Context(), waiting))
@@ -158,11 +158,11 @@ func TestOfferingReplacedBeforeTheSale(t *testing.T) {
 	if diff := cmp.Diff([]string{"sub 01 09 subscription 99000000", "sub 01 10 subscription 0 ~"}, s.charges()); diff != "" {
 		t.Errorf("It is charged what it was sold: -want, +got:\n%s", diff)
 	}
-	recorded := s.lines(`SELECT offering_uid::text FROM subscriptions ORDER BY id DESC LIMIT 1`)
-	if diff := cmp.Diff([]string{string(sold.UID)}, recorded); diff != "" {
+	recorded := s.queryStrings(`SELECT offering_uid::text FROM subscriptions ORDER BY id DESC LIMIT 1`)
+	if diff := cmp.Diff([]string{string(replacement.UID)}, recorded); diff != "" {
 		t.Errorf("The record names what it was sold: -want, +got:\n%s", diff)
 	}
-	s.holds(nil, "2026-04-01T10:00:00Z")
+	s.checkInvariants(nil, "2026-04-01T10:00:00Z")
 }
 
 // TestParked holds back what is more likely a mistake than a bill (design R5):
@@ -170,37 +170,37 @@ func TestOfferingReplacedBeforeTheSale(t *testing.T) {
 // when the bound is raised everything is caught up.
 func TestParked(t *testing.T) {
 	cases := map[string]struct {
-		reason string
-		rate   int64
-		cores  string
-		says   string
+		reason  string
+		rate    int64
+		cores   string
+		message string
 	}{
 		"Implausible": {
 			reason: "An amount above the bound.",
 			rate:   2_000_000_000_000_000, cores: "1",
-			says: "cpuHour of hour 2026-04-01T09:00:00Z is 1966666666666666 micros, more than 1000000000000000",
+			message: "cpuHour of hour 2026-04-01T09:00:00Z is 1966666666666666 micros, more than 1000000000000000",
 		},
 		"Overflow": {
 			reason: "An amount that does not fit at all.",
 			rate:   9_000_000_000_000_000_000, cores: "64",
-			says: "amount does not fit",
+			message: "amount does not fit",
 		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			s := newStage(t)
-			book := s.tariff("EUR", tc.rate)
-			s.offering("both", withMeters(fee(v1alpha1.TickAlignmentActivatedAt, "1h", 1), v1alpha1.MeterCPUHour))
-			s.offering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000))
-			s.subscription("large", "both", "2026-04-01T09:00:00Z", v1alpha1.UsageSource{Namespace: "app"})
-			s.subscription("small", "hourly", "2026-04-01T09:00:00Z")
-			s.measure("2026-04-01T09:00:00Z", "api-1", tc.cores, book, true)
-			s.remove("large", "2026-04-01T09:59:00Z")
+			s := newScenario(t)
+			priceBook := s.storeRates("EUR", tc.rate)
+			s.createOffering("both", withMeters(fee(v1alpha1.TickAlignmentActivatedAt, "1h", 1), v1alpha1.MeterCPUHour))
+			s.createOffering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000))
+			s.createSubscription("large", "both", "2026-04-01T09:00:00Z", v1alpha1.UsageSource{Namespace: "app"})
+			s.createSubscription("small", "hourly", "2026-04-01T09:00:00Z")
+			s.storeAllocation("2026-04-01T09:00:00Z", "api-1", tc.cores, priceBook, true)
+			s.deleteAndDeactivate("large", "2026-04-01T09:59:00Z")
 			s.mustRun("2026-04-01T10:00:00Z")
 
 			parked := meta.FindStatusCondition(s.get("large").Status.Conditions, v1alpha1.TypeChargesParked)
-			if parked == nil || parked.Status != metav1.ConditionTrue || parked.Reason != v1alpha1.ReasonImplausibleCharge || !strings.Contains(parked.Message, tc.says) {
-				t.Errorf("%s\nChargesParked: want True with %q, got %v", tc.reason, tc.says, parked)
+			if parked == nil || parked.Status != metav1.ConditionTrue || parked.Reason != v1alpha1.ReasonImplausibleCharge || !strings.Contains(parked.Message, tc.message) {
+				t.Errorf("%s\nChargesParked: want True with %q, got %v", tc.reason, tc.message, parked)
 			}
 			if got := s.events(); len(got) != 1 || got[0] != "large ImplausibleCharge" {
 				t.Errorf("%s\nEvents: want one on the Subscription, got %v", tc.reason, got)
@@ -208,17 +208,17 @@ func TestParked(t *testing.T) {
 			if c := meta.FindStatusCondition(s.get("small").Status.Conditions, v1alpha1.TypeChargesParked); c != nil {
 				t.Errorf("%s\nNobody else is affected, got %v", tc.reason, c)
 			}
-			if rows := s.lines("SELECT count(*)::text FROM subscription_charges AS c JOIN subscriptions AS v ON v.uid = c.subscription_uid WHERE v.name = 'large'"); rows[0] != "0" {
+			if rows := s.queryStrings("SELECT count(*)::text FROM subscription_charges AS c JOIN subscriptions AS v ON v.uid = c.subscription_uid WHERE v.name = 'large'"); rows[0] != "0" {
 				t.Errorf("%s\nRows of what is held back: want none, got %s", tc.reason, rows[0])
 			}
 
 			before := pgtest.Changes(t, s.db.Pool)
-			s.writes.take()
+			s.requests.takeWrites()
 			s.mustRun("2026-04-01T10:00:00Z")
-			if diff := cmp.Diff(before, pgtest.Changes(t, s.db.Pool)); diff != "" || len(s.writes.take()) != 0 {
+			if diff := cmp.Diff(before, pgtest.Changes(t, s.db.Pool)); diff != "" || len(s.requests.takeWrites()) != 0 {
 				t.Errorf("%s\nStill parked, nothing is written again: %s", tc.reason, diff)
 			}
-			if s.settled {
+			if s.allCharged {
 				t.Errorf("%s\nThe run says that everybody is settled; the bill of one is held back", tc.reason)
 			}
 			if name == "Overflow" {
@@ -227,7 +227,7 @@ func TestParked(t *testing.T) {
 
 			s.settings.MaxAmount = 9_000_000_000_000_000_000
 			s.mustRun("2026-04-01T11:00:00Z")
-			if !s.settled {
+			if !s.allCharged {
 				t.Errorf("%s\nWith the bound raised nobody is left behind; the run does not say so", tc.reason)
 			}
 			if !s.gone("large") {
@@ -237,13 +237,13 @@ func TestParked(t *testing.T) {
 	}
 }
 
-// TestProjectionDoesNotFit charges what fits, and says that the month's
+// TestProjectionOverflow charges what fits, and says that the month's
 // projection does not, instead of showing some other number.
-func TestProjectionDoesNotFit(t *testing.T) {
-	s := newStage(t)
+func TestProjectionOverflow(t *testing.T) {
+	s := newScenario(t)
 	s.settings.MaxAmount = 9_000_000_000_000_000_000
-	s.offering("large", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 100_000_000_000_000_000))
-	s.subscription("sub", "large", "2026-04-01T09:00:00Z")
+	s.createOffering("large", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 100_000_000_000_000_000))
+	s.createSubscription("sub", "large", "2026-04-01T09:00:00Z")
 	s.mustRun("2026-04-01T10:00:00Z")
 
 	if diff := cmp.Diff([]string{"sub 01 09 subscription 100000000000000000", "sub 01 10 subscription 0 ~"}, s.charges()); diff != "" {
@@ -256,16 +256,16 @@ func TestProjectionDoesNotFit(t *testing.T) {
 	}
 }
 
-// TestSumDoesNotFit has rows that fit and a sum that does not: it is neither cut
+// TestSumOverflow has rows that fit and a sum that does not: it is neither cut
 // nor left out, but said.
-func TestSumDoesNotFit(t *testing.T) {
-	s := newStage(t)
+func TestSumOverflow(t *testing.T) {
+	s := newScenario(t)
 	s.settings.MaxAmount = 9_000_000_000_000_000_000
-	book := s.tariff("EUR", 9_000_000_000_000_000_000)
-	s.offering("usage", withMeters(v1alpha1.OfferingSpec{}, v1alpha1.MeterCPUHour))
-	s.subscription("sub", "usage", "2026-04-01T09:00:00Z", v1alpha1.UsageSource{Namespace: "app"})
-	s.measure("2026-04-01T09:00:00Z", "api-1", "1", book, true)
-	s.measure("2026-04-01T10:00:00Z", "api-1", "1", book, true)
+	priceBook := s.storeRates("EUR", 9_000_000_000_000_000_000)
+	s.createOffering("usage", withMeters(v1alpha1.OfferingSpec{}, v1alpha1.MeterCPUHour))
+	s.createSubscription("sub", "usage", "2026-04-01T09:00:00Z", v1alpha1.UsageSource{Namespace: "app"})
+	s.storeAllocation("2026-04-01T09:00:00Z", "api-1", "1", priceBook, true)
+	s.storeAllocation("2026-04-01T10:00:00Z", "api-1", "1", priceBook, true)
 	s.mustRun("2026-04-01T11:00:00Z")
 
 	if rows := s.charges(); len(rows) != 2 {

@@ -20,17 +20,17 @@ const unmatchedAfterHours = 24
 // checkSources finds usage sources that have never matched a workload. It must be
 // the last use of the reader. A failure leaves the conditions as they are and
 // does not block billing.
-func (d *desk) checkSources(ctx context.Context) {
+func (d *batchWriter) checkSources(ctx context.Context) {
 	if d.one != nil || len(d.metered) == 0 {
 		return
 	}
-	found, err := postgres.CheckSources(ctx, d.reader, d.scope(), d.pinned.Hour.Add(hour.Length), unmatchedAfterHours)
+	found, err := postgres.CheckSources(ctx, d.readConn, d.scope(), d.pinned.Hour.Add(hour.Length), unmatchedAfterHours)
 	if err != nil {
 		d.log.Error(err, "cannot check for unmatched usage sources")
 		return
 	}
 	for _, s := range d.metered {
-		s.sourcesChecked = !s.life.Ended() // Hours after deactivation are not searched.
+		s.sourcesChecked = !s.period.Ended() // Hours after deactivation are not searched.
 	}
 	for i, u := range found {
 		d.metered[u.Subject].unmatched = &found[i]
@@ -38,16 +38,16 @@ func (d *desk) checkSources(ctx context.Context) {
 }
 
 // unmatchedCondition returns the UsageUnmatched condition, or nil for none.
-func (s *subject) unmatchedCondition(now time.Time) *metav1.Condition {
+func (s *subscriptionState) unmatchedCondition(now time.Time) *metav1.Condition {
 	switch {
 	case !s.bill.Metered():
 		return nil
 	case !s.sourcesChecked:
-		return s.published.unmatched
+		return s.observed.unmatched
 	case s.unmatched == nil:
 		return nil
 	}
-	return transitionOf(s.published.unmatched).since(s.stamped(metav1.Condition{
+	return transitionOf(s.observed.unmatched).withTime(s.withGeneration(metav1.Condition{
 		Type: v1alpha1.TypeUsageUnmatched, Status: metav1.ConditionTrue,
 		Reason: v1alpha1.ReasonUsageSourceUnmatched, Message: unmatchedMessage(*s.unmatched),
 	}), now)
@@ -67,8 +67,8 @@ func unmatchedMessage(u postgres.UnmatchedSources) string {
 }
 
 // warnUnmatched emits an event if the condition just written is new or its message changed.
-func (r *run) warnUnmatched(ctx context.Context, s *subject, c *metav1.Condition) {
-	if before := s.published.unmatched; c != nil && (before == nil || before.Message != c.Message) {
+func (r *run) warnUnmatched(ctx context.Context, s *subscriptionState, c *metav1.Condition) {
+	if before := s.observed.unmatched; c != nil && (before == nil || before.Message != c.Message) {
 		r.events.Emit(ctx, s.reference(), execution.Warning(c.Reason, c.Message))
 	}
 }

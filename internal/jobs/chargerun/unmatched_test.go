@@ -13,21 +13,21 @@ import (
 )
 
 func TestUnmatchedSourceWarnsOnce(t *testing.T) {
-	s := newStage(t)
-	book := s.tariff("EUR", 20000)
-	s.offering("usage", withMeters(v1alpha1.OfferingSpec{}, v1alpha1.MeterCPUHour))
+	s := newScenario(t)
+	priceBook := s.storeRates("EUR", 20000)
+	s.createOffering("usage", withMeters(v1alpha1.OfferingSpec{}, v1alpha1.MeterCPUHour))
 	hour := func(n int) string {
 		return at("2026-04-01T00:00:00Z").Add(time.Duration(n) * time.Hour).Format(time.RFC3339)
 	}
 	pod := func(name string) v1alpha1.UsageSource {
 		return v1alpha1.UsageSource{ResourceType: "Pod", Name: name, Namespace: "app"}
 	}
-	s.subscription("typo", "usage", hour(0), pod("api-1"), v1alpha1.UsageSource{Namespace: "appp"})
-	s.subscription("once", "usage", hour(0), pod("first-hour"), pod("first-hour"))
-	s.subscription("daily", "usage", hour(0), pod("last-hour"))
-	s.subscription("weekly", "usage", hour(0), pod("later"))
-	s.subscription("ended", "usage", hour(0), pod("never"))
-	s.end("ended", hour(2))
+	s.createSubscription("typo", "usage", hour(0), pod("api-1"), v1alpha1.UsageSource{Namespace: "appp"})
+	s.createSubscription("once", "usage", hour(0), pod("first-hour"), pod("first-hour"))
+	s.createSubscription("daily", "usage", hour(0), pod("last-hour"))
+	s.createSubscription("weekly", "usage", hour(0), pod("later"))
+	s.createSubscription("ended", "usage", hour(0), pod("never"))
+	s.deactivate("ended", hour(2))
 
 	expect := func(n int, want ...string) {
 		t.Helper()
@@ -44,19 +44,19 @@ func TestUnmatchedSourceWarnsOnce(t *testing.T) {
 		}
 	}
 
-	s.measure(hour(0), "first-hour", "1", book, true)
+	s.storeAllocation(hour(0), "first-hour", "1", priceBook, true)
 	for n := range 23 {
-		s.measure(hour(n), "api-1", "1", book, true)
+		s.storeAllocation(hour(n), "api-1", "1", priceBook, true)
 	}
 	expect(30) // Only 23 of these hours were collected.
 
-	s.measure(hour(30), "last-hour", "1", book, true)
+	s.storeAllocation(hour(30), "last-hour", "1", priceBook, true)
 	both := []string{"typo spec.usageSources[1]", "weekly spec.usageSources[0]"}
 	expect(31, both...)
 	const versions = "SELECT xmin::text || ctid::text FROM usage_source_matches ORDER BY ctid"
-	before := s.lines(versions)
+	before := s.queryStrings(versions)
 	expect(32, both...)
-	if diff := cmp.Diff(before, s.lines(versions)); diff != "" {
+	if diff := cmp.Diff(before, s.queryStrings(versions)); diff != "" {
 		t.Errorf("a run without a new match wrote rows: -before, +after:\n%s", diff)
 	}
 
@@ -65,7 +65,7 @@ func TestUnmatchedSourceWarnsOnce(t *testing.T) {
 	s.exec("ALTER TABLE unavailable RENAME TO usage_source_matches")
 
 	// A match clears the condition, and so does an edit. Moved entries keep their history.
-	s.measure(hour(33), "later", "1", book, true)
+	s.storeAllocation(hour(33), "later", "1", priceBook, true)
 	edited := s.get("typo")
 	edited.Spec.UsageSources = []v1alpha1.UsageSource{pod("not-started-yet"), pod("api-1")}
 	s.must(s.api.Update(t.Context(), edited))

@@ -7,13 +7,13 @@ import (
 	"github.com/provider-finops/provider-finops/internal/convert"
 )
 
-// usage opens the stream of a batch. Without anybody metered in it there is
+// openUsage opens the stream of a batch. Without anybody metered in it there is
 // nothing to ask the database for.
-func (d *desk) usage(ctx context.Context, p pass) *convert.UsageStream {
+func (d *batchWriter) openUsage(ctx context.Context, b batch) *convert.UsageStream {
 	for _, s := range d.metered {
-		if s.served() && p.windows(s).Count() > 0 {
-			return convert.OpenUsage(ctx, d.reader, postgres.UsageQuery{
-				ClusterID: d.ClusterID, Aggregation: d.Aggregation, First: p.hours.First, End: p.hours.End, Count: d.counted,
+		if s.chargeable() && b.windows(s).Count() > 0 {
+			return convert.OpenUsage(ctx, d.readConn, postgres.UsageQuery{
+				ClusterID: d.ClusterID, Aggregation: d.Aggregation, First: b.hours.First, End: b.hours.End, Count: d.counted,
 			}, d.countUsage)
 		}
 	}

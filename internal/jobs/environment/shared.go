@@ -37,7 +37,7 @@ const MaxClusterID = 253
 func (v *Variables) ClusterID() string {
 	id := v.Text("CLUSTER_ID", postgres.DefaultClusterID)
 	if len(postgres.TrimSetting(id)) > MaxClusterID || !utf8.ValidString(id) {
-		v.refusef("CLUSTER_ID", "must be text of at most %d bytes, not %d bytes that begin with %.20q", MaxClusterID, len(id), id)
+		v.errorf("CLUSTER_ID", "must be text of at most %d bytes, not %d bytes that begin with %.20q", MaxClusterID, len(id), id)
 	}
 	return id
 }
@@ -53,7 +53,7 @@ func (v *Variables) Aggregation() string {
 	const name = "OPENCOST_AGGREGATE"
 	list, err := collection.Aggregation(v.Text(name, collection.DefaultAggregation))
 	if err != nil {
-		v.refusef(name, "is of no use: %w", err)
+		v.errorf(name, "is of no use: %w", err)
 	}
 	return list
 }

@@ -16,7 +16,7 @@ import (
 // Variables are the environment of a process.
 type Variables struct {
 	getenv func(string) string
-	wrong  []error
+	errs   []error
 	notes  []string
 }
 
@@ -24,21 +24,21 @@ type Variables struct {
 func Of(getenv func(string) string) *Variables { return &Variables{getenv: Trimmed(getenv)} }
 
 // Err is everything that is wrong with what was asked for so far, a line each.
-func (v *Variables) Err() error { return errors.Join(v.wrong...) }
+func (v *Variables) Err() error { return errors.Join(v.errs...) }
 
 // Notes are for the log: values that were passed over, and what stands in their
 // place.
 func (v *Variables) Notes() []string { return v.notes }
 
-func (v *Variables) refusef(name, format string, args ...any) {
-	v.wrong = append(v.wrong, fmt.Errorf("environment variable %s "+format, append([]any{name}, args...)...))
+func (v *Variables) errorf(name, format string, args ...any) {
+	v.errs = append(v.errs, fmt.Errorf("environment variable %s "+format, append([]any{name}, args...)...))
 }
 
 // Required is a text without which nothing can be done. It may be a secret.
 func (v *Variables) Required(name string) string {
 	value := v.getenv(name)
 	if value == "" {
-		v.refusef(name, "must be set")
+		v.errorf(name, "must be set")
 	}
 	return value
 }
@@ -55,20 +55,20 @@ func (v *Variables) Text(name, fallback string) string {
 func (v *Variables) Choice(name, fallback, other string) string {
 	value := v.Text(name, fallback)
 	if value != fallback && value != other {
-		v.refusef(name, "must be %q or %q, not %q", fallback, other, value)
+		v.errorf(name, "must be %q or %q, not %q", fallback, other, value)
 	}
 	return value
 }
 
-// Whole is a number of something, at least so many.
-func (v *Variables) Whole(name, of string, least, fallback int64) int64 {
+// Int is a number of something, at least so many.
+func (v *Variables) Int(name, unit string, minimum, fallback int64) int64 {
 	value := v.getenv(name)
 	if value == "" {
 		return fallback
 	}
 	n, err := strconv.ParseInt(value, 10, 64)
-	if err != nil || n < least {
-		v.refusef(name, "must be a number of %s of at least %d, not %q", of, least, value)
+	if err != nil || n < minimum {
+		v.errorf(name, "must be a number of %s of at least %d, not %q", unit, minimum, value)
 		return fallback
 	}
 	return n
@@ -76,11 +76,11 @@ func (v *Variables) Whole(name, of string, least, fallback int64) int64 {
 
 // hours is a number of hours to look back.
 func (v *Variables) hours(name string, fallback int) int {
-	const most = 24 * 366 // A year back is as far as anybody's measurements go.
+	const maximum = 24 * 366 // A year back is as far as anybody's measurements go.
 	value := v.Text(name, strconv.Itoa(fallback))
 	n, err := strconv.Atoi(value)
-	if err != nil || n < 0 || n > most {
-		v.refusef(name, "must be a number of hours from 0 to %d, not %q", most, value)
+	if err != nil || n < 0 || n > maximum {
+		v.errorf(name, "must be a number of hours from 0 to %d, not %q", maximum, value)
 		return fallback
 	}
 	return n
@@ -91,17 +91,17 @@ func (v *Variables) Duration(name string, fallback time.Duration) time.Duration 
 	value := v.Text(name, fallback.String())
 	d, err := time.ParseDuration(value)
 	if err != nil || d < 0 {
-		v.refusef(name, "must be a duration such as 10m, not %q", value)
+		v.errorf(name, "must be a duration such as 10m, not %q", value)
 		return fallback
 	}
 	return d
 }
 
 // Within is the text of a duration that is some time, but no more than most.
-func (v *Variables) Within(name, fallback, words string, least, most time.Duration) string {
+func (v *Variables) Within(name, fallback, expected string, minimum, maximum time.Duration) string {
 	value := v.Text(name, fallback)
-	if d, err := time.ParseDuration(value); err != nil || d < least || d > most {
-		v.refusef(name, "must be %s, not %q", words, value)
+	if d, err := time.ParseDuration(value); err != nil || d < minimum || d > maximum {
+		v.errorf(name, "must be %s, not %q", expected, value)
 		return fallback
 	}
 	return value

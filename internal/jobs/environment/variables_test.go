@@ -8,9 +8,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// TestRefusals reads what cannot be used. Every complaint names the variable and
+// TestInvalidValues reads what cannot be used. Every complaint names the variable and
 // its value, but for one that may be a secret.
-func TestRefusals(t *testing.T) {
+func TestInvalidValues(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		value  string
@@ -29,17 +29,17 @@ func TestRefusals(t *testing.T) {
 		},
 		"Fraction": {
 			"Not a whole number.", "1e3",
-			func(v *Variables) { v.Whole("A_NAME", "days", 31, 0) },
+			func(v *Variables) { v.Int("A_NAME", "days", 31, 0) },
 			`environment variable A_NAME must be a number of days of at least 31, not "1e3"`,
 		},
 		"TooFew": {
 			"The bound itself is enough.", "30",
-			func(v *Variables) { v.Whole("A_NAME", "days", 31, 0) },
+			func(v *Variables) { v.Int("A_NAME", "days", 31, 0) },
 			`environment variable A_NAME must be a number of days of at least 31, not "30"`,
 		},
 		"TooLarge": {
 			"It does not fit.", "9223372036854775808",
-			func(v *Variables) { v.Whole("A_NAME", "micros", 1, 0) },
+			func(v *Variables) { v.Int("A_NAME", "micros", 1, 0) },
 			`environment variable A_NAME must be a number of micros of at least 1, not "9223372036854775808"`,
 		},
 		"NoUnit": {
@@ -69,12 +69,12 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// TestAccepted reads what can be used, and what is passed over.
-func TestAccepted(t *testing.T) {
+// TestValidValues reads what can be used, and what is passed over.
+func TestValidValues(t *testing.T) {
 	env := map[string]string{"DAYS": "31", "WAIT": "soon", "PATIENCE": "90s", "DELAY": "0", "STEP": "60m", "WORD": "active", "EMPTY": ""}
 	v := Of(func(name string) string { return env[name] })
 	got := []any{
-		v.Whole("DAYS", "days", 31, 0), v.Whole("EMPTY", "days", 31, 0), v.Timeout("WAIT", time.Minute), v.Timeout("PATIENCE", time.Minute),
+		v.Int("DAYS", "days", 31, 0), v.Int("EMPTY", "days", 31, 0), v.Timeout("WAIT", time.Minute), v.Timeout("PATIENCE", time.Minute),
 		v.Timeout("EMPTY", time.Minute), v.Duration("DELAY", time.Hour), v.Duration("EMPTY", time.Hour), v.Within("STEP", "1h", "an hour", time.Hour, time.Hour),
 		v.Choice("WORD", "namespace", "active"), v.Choice("EMPTY", "namespace", "active"), v.Text("EMPTY", "fallback"),
 	}
@@ -87,14 +87,14 @@ func TestAccepted(t *testing.T) {
 	if err := v.Err(); err != nil {
 		t.Errorf("Nothing of that is wrong: %v", err)
 	}
-	said := []string{`WAIT is "soon", which is no duration to wait for; using 1m0s`}
-	if diff := cmp.Diff(said, v.Notes()); diff != "" {
+	wantNotes := []string{`WAIT is "soon", which is no duration to wait for; using 1m0s`}
+	if diff := cmp.Diff(wantNotes, v.Notes()); diff != "" {
 		t.Errorf("A timeout that is none is said and fails nothing: -want, +got:\n%s", diff)
 	}
 }
 
-// TestSecrets makes everything wrong at once: no complaint shows a password.
-func TestSecrets(t *testing.T) {
+// TestErrorsOmitSecrets makes everything wrong at once: no complaint shows a password.
+func TestErrorsOmitSecrets(t *testing.T) {
 	v := Of(func(name string) string {
 		if name == "POSTGRES_CONNECTION_STRING" || name == "COSTJOB_NAME" {
 			return "postgres://me:hunter2@db"

@@ -26,9 +26,9 @@ const (
 	maxEarlierError = 150
 )
 
-// lastWords is how long a run that was told to stop may still take to write its
+// shutdownGracePeriod is how long a run that was told to stop may still take to write its
 // record: some seconds later it is killed.
-const lastWords = 3 * time.Second
+const shutdownGracePeriod = 3 * time.Second
 
 // A Record tells about one run.
 type Record struct {
@@ -52,8 +52,8 @@ func Outcome(ctx context.Context, err error) error {
 //
 // It may take so long, and is done even if the run was stopped: that is when
 // somebody wants to know. But then there are a few seconds left.
-func Write(ctx context.Context, c client.Client, job types.NamespacedName, r Record, within time.Duration) error {
-	ctx, cancel := outliving(ctx, within)
+func Write(ctx context.Context, c client.Client, job types.NamespacedName, r Record, timeout time.Duration) error {
+	ctx, cancel := withGracePeriod(ctx, timeout)
 	defer cancel()
 	err := convert.RetryOnConflict(func() error {
 		var costJob v1alpha1.CostJob
@@ -70,17 +70,17 @@ func Write(ctx context.Context, c client.Client, job types.NamespacedName, r Rec
 	return nil
 }
 
-// outliving ends after so long, or a moment after ctx.
-func outliving(ctx context.Context, within time.Duration) (context.Context, context.CancelFunc) {
-	outlived, cancel := context.WithTimeout(context.WithoutCancel(ctx), within)
-	forget := context.AfterFunc(ctx, func() {
+// withGracePeriod ends after so long, or a moment after ctx.
+func withGracePeriod(ctx context.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
+	detached, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
+	stop := context.AfterFunc(ctx, func() {
 		select {
-		case <-time.After(lastWords):
+		case <-time.After(shutdownGracePeriod):
 			cancel()
-		case <-outlived.Done():
+		case <-detached.Done():
 		}
 	})
-	return outlived, func() { forget(); cancel() }
+	return detached, func() { stop(); cancel() }
 }
 
 func (r Record) addTo(status *v1alpha1.CostJobStatus) {
@@ -106,30 +106,30 @@ func (r Record) addTo(status *v1alpha1.CostJobStatus) {
 		if i == 0 {
 			limit = maxNewestError
 		}
-		history[i].Error = shortened(history[i].Error, limit)
+		history[i].Error = truncate(history[i].Error, limit)
 	}
 	status.ExecutionHistory = history
 }
 
-// shortened cuts a text between characters, so that its JSON keeps within a limit
+// truncate cuts a text between characters, so that its JSON keeps within a limit
 // of bytes.
-func shortened(text string, limit int) string {
-	const mark = "…"
-	if quoted(text) <= limit {
+func truncate(text string, limit int) string {
+	const ellipsis = "…"
+	if jsonLen(text) <= limit {
 		return text
 	}
-	text = strings.TrimSuffix(text, mark)
-	used := len(mark)
+	text = strings.TrimSuffix(text, ellipsis)
+	used := len(ellipsis)
 	for at, c := range text {
-		if used += quoted(string(c)); used > limit {
-			return text[:at] + mark
+		if used += jsonLen(string(c)); used > limit {
+			return text[:at] + ellipsis
 		}
 	}
-	return text + mark
+	return text + ellipsis
 }
 
-// quoted is the length of a text in JSON, without its quotes.
-func quoted(text string) int {
+// jsonLen is the length of a text in JSON, without its quotes.
+func jsonLen(text string) int {
 	out, err := json.Marshal(text)
 	if err != nil {
 		return len(text)

@@ -67,24 +67,24 @@ func TestAddTo(t *testing.T) {
 	}
 }
 
-func TestShortened(t *testing.T) {
-	if got := shortened("short", 100); got != "short" {
+func TestTruncate(t *testing.T) {
+	if got := truncate("short", 100); got != "short" {
 		t.Errorf("What is short stays as it is, got %q", got)
 	}
 	for _, long := range []string{strings.Repeat("x", 300), strings.Repeat("ä", 100), "x" + strings.Repeat("ä", 100), strings.Repeat(`"`, 200), strings.Repeat("<", 99), strings.Repeat("…", 99)} {
-		got := shortened(long, 100)
-		if quoted(got) > 100 || !utf8.ValidString(got) || !strings.HasSuffix(got, "…") || strings.HasSuffix(got, "……") != strings.HasSuffix(long, "……") {
+		got := truncate(long, 100)
+		if jsonLen(got) > 100 || !utf8.ValidString(got) || !strings.HasSuffix(got, "…") || strings.HasSuffix(got, "……") != strings.HasSuffix(long, "……") {
 			t.Errorf("What is long is cut between characters, got %q", got)
 		}
-		if again := shortened(got, 100); again != got {
+		if again := truncate(got, 100); again != got {
 			t.Errorf("What was cut stays as it is, got %q of %q", again, got)
 		}
 	}
 }
 
-// TestTenFailures holds the size of a status (P15): ten failures with texts as
+// TestStatusSizeWithFullHistory holds the size of a status (P15): ten failures with texts as
 // long and as full of quotes as they come.
-func TestTenFailures(t *testing.T) {
+func TestStatusSizeWithFullHistory(t *testing.T) {
 	status := v1alpha1.CostJobStatus{Conditions: []metav1.Condition{{
 		Type: "Synced", Status: metav1.ConditionTrue, Reason: "ReconcileSuccess", ObservedGeneration: 12, LastTransitionTime: metav1.Now(),
 	}}}

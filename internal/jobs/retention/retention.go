@@ -19,8 +19,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/jobs/environment"
 )
 
-// leastDays keeps what is summed up for the current month.
-const leastDays = 31
+// minDays keeps what is summed up for the current month.
+const minDays = 31
 
 // Settings say for how many days what is kept; zero is for ever.
 type Settings struct {
@@ -35,8 +35,8 @@ func FromEnvironment(getenv func(string) string) (Settings, error) {
 	v := environment.Of(getenv)
 	s := Settings{
 		ClusterID:      v.ClusterID(),
-		AllocationDays: int(v.Whole("ALLOCATION_RETENTION_DAYS", "days", leastDays, 0)),
-		ChargeDays:     int(v.Whole("CHARGE_RETENTION_DAYS", "days", leastDays, 0)),
+		AllocationDays: int(v.Int("ALLOCATION_RETENTION_DAYS", "days", minDays, 0)),
+		ChargeDays:     int(v.Int("CHARGE_RETENTION_DAYS", "days", minDays, 0)),
 	}
 	return s, v.Err()
 }
@@ -48,29 +48,29 @@ func (s Settings) Wanted() bool { return s.AllocationDays > 0 || s.ChargeDays > 
 // They go only if the charge run before has settled everybody: whose charges are
 // held back, or could not be computed, may have no row yet that would keep the
 // month they are to be computed from.
-func Run(ctx context.Context, s Settings, settled bool, c clock.PassiveClock, log logr.Logger, pool *pgxpool.Pool) error {
+func Run(ctx context.Context, s Settings, allCharged bool, c clock.PassiveClock, log logr.Logger, pool *pgxpool.Pool) error {
 	now := c.Now().UTC()
-	if !settled && s.AllocationDays > 0 {
+	if !allCharged && s.AllocationDays > 0 {
 		log.Info("Keeping all months of allocations: the run has not settled everybody, and what is left is charged from them")
 		s.AllocationDays = 0
 	}
-	for _, kept := range []struct {
+	for _, policy := range []struct {
 		table postgres.MonthlyTable
 		days  int
 	}{
 		{postgres.AllocationMonths, s.AllocationDays},
 		{postgres.ChargeMonths, s.ChargeDays},
 	} {
-		if kept.days == 0 {
+		if policy.days == 0 {
 			continue
 		}
-		dropped, err := postgres.DropMonths(ctx, pool, kept.table, s.ClusterID, kept.days, now)
+		dropped, err := postgres.DropMonths(ctx, pool, policy.table, s.ClusterID, policy.days, now)
 		if err != nil {
 			return err
 		}
 		if len(dropped) > 0 {
-			log.Info("Dropped months that nobody keeps", "table", string(kept.table), "months", strings.Join(dropped, " "),
-				"olderThan", now.Add(-time.Duration(kept.days)*24*time.Hour).Format(time.DateOnly))
+			log.Info("Dropped months that nobody keeps", "table", string(policy.table), "months", strings.Join(dropped, " "),
+				"olderThan", now.Add(-time.Duration(policy.days)*24*time.Hour).Format(time.DateOnly))
 		}
 	}
 	return nil

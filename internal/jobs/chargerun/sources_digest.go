@@ -10,17 +10,17 @@ import (
 	"github.com/provider-finops/provider-finops/internal/convert"
 )
 
-// A selection tells the usage sources of one object or mirror row from those of
+// A sourcesDigest tells the usage sources of one object or mirror row from those of
 // another, the zero one that there are none. The sources themselves are not kept,
 // for an object may have any number of them: the usage is selected by those of the
 // mirror row that the charges name, once it is known that it has the same.
-type selection [sha256.Size]byte
+type sourcesDigest [sha256.Size]byte
 
-// selectionOf identifies sources as the mirror stores them.
-func selectionOf(given []v1alpha1.UsageSource) selection {
-	sources := convert.Sources(given)
+// digestSources identifies sources as the mirror stores them.
+func digestSources(specSources []v1alpha1.UsageSource) sourcesDigest {
+	sources := convert.Sources(specSources)
 	if len(sources) == 0 {
-		return selection{}
+		return sourcesDigest{}
 	}
 	hash := sha256.New()
 	for _, s := range sources {
@@ -31,8 +31,8 @@ func selectionOf(given []v1alpha1.UsageSource) selection {
 			_, _ = io.WriteString(hash, field)
 		}
 	}
-	return selection(hash.Sum(nil))
+	return sourcesDigest(hash.Sum(nil))
 }
 
-// some reports whether there is any source.
-func (s selection) some() bool { return s != selection{} }
+// nonEmpty reports whether there is any source.
+func (s sourcesDigest) nonEmpty() bool { return s != sourcesDigest{} }

@@ -18,14 +18,14 @@ import (
 // told first: the other way round, a run that is cut off in between would leave
 // a row of something that no later run can see. A finalizer that stays after all
 // is removed by the next run.
-func (r *run) release(ctx context.Context, leaving []*subject) {
-	leaving = slices.DeleteFunc(leaving, func(s *subject) bool { return s.behind() || s.changed || s.missing != nil })
-	uids := make([]string, len(leaving))
-	for i, s := range leaving {
+func (r *run) release(ctx context.Context, releasable []*subscriptionState) {
+	releasable = slices.DeleteFunc(releasable, func(s *subscriptionState) bool { return s.incomplete() || s.changedAfterCharge || s.missing != nil })
+	uids := make([]string, len(releasable))
+	for i, s := range releasable {
 		uids[i] = s.uid
 	}
 	if _, err := postgres.MarkSubscriptionsDeleted(ctx, r.pool, r.ClusterID, r.now, uids...); err != nil {
-		for _, s := range leaving {
+		for _, s := range releasable {
 			s.fail(err)
 		}
 		return
@@ -33,16 +33,16 @@ func (r *run) release(ctx context.Context, leaving []*subject) {
 
 	var released atomic.Int64
 	var group errgroup.Group
-	group.SetLimit(writers)
-	for _, s := range leaving {
+	group.SetLimit(maxConcurrentWrites)
+	for _, s := range releasable {
 		group.Go(func() error {
 			ctx, cancel := context.WithTimeout(ctx, r.KubernetesOperationTimeout)
 			defer cancel()
-			gone, err := r.letGo(ctx, s)
+			removed, err := r.removeFinalizer(ctx, s)
 			if err != nil {
 				s.fail(fmt.Errorf("cannot remove the finalizer of Subscription %q: %w", s.key, err))
 			}
-			if gone {
+			if removed {
 				released.Add(1)
 				r.log.Info("Removed finalizer for deleted subscription", "subscription", s.key)
 				r.events.Emit(ctx, s.reference(), subscriptionReleased(r.one != nil))
@@ -54,34 +54,34 @@ func (r *run) release(ctx context.Context, leaving []*subject) {
 	r.released = released.Load()
 }
 
-// letGo removes the finalizer. Before it does, the object is read once more from
+// removeFinalizer removes the finalizer. Before it does, the object is read once more from
 // the server and compared with what was charged, and the write names the version
 // that was read: whatever has changed is for the next run to settle.
-func (r *run) letGo(ctx context.Context, s *subject) (bool, error) {
-	var now v1alpha1.Subscription
-	err := r.client.Get(ctx, s.key, &now)
+func (r *run) removeFinalizer(ctx context.Context, s *subscriptionState) (bool, error) {
+	var live v1alpha1.Subscription
+	err := r.client.Get(ctx, s.key, &live)
 	if apierrors.IsNotFound(err) {
 		return false, nil
 	}
 	if err != nil {
 		return false, err
 	}
-	if now.UID != s.objectUID {
+	if live.UID != s.objectUID {
 		return false, nil
 	}
-	if !s.isStill(&now) {
-		s.changed = true
+	if !s.unchanged(&live) {
+		s.changedAfterCharge = true
 		r.log.Info("the Subscription has changed since it was charged, keeping finalizer", "subscription", s.key)
 		return false, nil
 	}
 
-	before := now.DeepCopy()
-	now.Finalizers = slices.DeleteFunc(now.Finalizers, func(f string) bool { return f == v1alpha1.SubscriptionFinalizer })
+	before := live.DeepCopy()
+	live.Finalizers = slices.DeleteFunc(live.Finalizers, func(f string) bool { return f == v1alpha1.SubscriptionFinalizer })
 	patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
-	err = r.client.Patch(ctx, &now, patch, client.FieldOwner(FieldManager))
+	err = r.client.Patch(ctx, &live, patch, client.FieldOwner(FieldManager))
 	switch {
 	case apierrors.IsConflict(err):
-		s.changed = true
+		s.changedAfterCharge = true
 		return false, nil
 	case apierrors.IsNotFound(err):
 		return false, nil
@@ -89,7 +89,7 @@ func (r *run) letGo(ctx context.Context, s *subject) (bool, error) {
 	return err == nil, err
 }
 
-// isStill reports whether an object is what was charged.
-func (s *subject) isStill(now *v1alpha1.Subscription) bool {
-	return s.isChargedAs(now) && s.deleting == (now.DeletionTimestamp != nil && slices.Contains(now.Finalizers, v1alpha1.SubscriptionFinalizer))
+// unchanged reports whether an object is what was charged.
+func (s *subscriptionState) unchanged(live *v1alpha1.Subscription) bool {
+	return s.matchesObject(live) && s.awaitingRelease == (live.DeletionTimestamp != nil && slices.Contains(live.Finalizers, v1alpha1.SubscriptionFinalizer))
 }

@@ -39,25 +39,25 @@ func detectedNotice(r *postgres.MissingRecord, graceEnd time.Time) missingNotice
 		graceEnd.Format(time.RFC3339), r.LastSeenAt.UTC().Format(time.RFC3339)))}
 }
 
-func settledNotice(s *subject) missingNotice {
+func settledNotice(s *subscriptionState) missingNotice {
 	if s.superseded() {
 		return missingNotice{s.reference(), execution.Warning(reasonSuperseded, fmt.Sprintf(
 			"record %s was closed without its closing tick, because a restored copy is billed as record %s from %s; compare their charges",
 			s.uid, s.missing.SuccessorUID, s.missing.SuccessorActivatedAt.UTC().Format(time.RFC3339)))}
 	}
 	return missingNotice{s.reference(), execution.Normal(reasonSettledFromDatabase,
-		"all charges are final; the Subscription was deactivated at "+s.life.DeactivatedAt.Format(time.RFC3339))}
+		"all charges are final; the Subscription was deactivated at "+s.period.DeactivatedAt.Format(time.RFC3339))}
 }
 
-// A missingReporter emits the events about missing Subscriptions. Their namespace
+// A eventReporter emits the events about missing Subscriptions. Their namespace
 // may be gone too, so the CostJob gets a summary for each reason.
-type missingReporter struct {
+type eventReporter struct {
 	events  execution.EventWriter
 	log     logr.Logger
 	costJob *corev1.ObjectReference // Nil if the run has none.
 }
 
-func (m missingReporter) report(ctx context.Context, notices []missingNotice) {
+func (m eventReporter) reportMissing(ctx context.Context, notices []missingNotice) {
 	var examples []missingNotice
 	counts := map[string]int{}
 	for _, n := range notices {
@@ -66,7 +66,7 @@ func (m missingReporter) report(ctx context.Context, notices []missingNotice) {
 			examples = append(examples, n)
 		}
 		m.log.Info(n.event.Message, "subscription", n.about.Namespace+"/"+n.about.Name, "reason", reason)
-		if counts[reason] > maxNamed {
+		if counts[reason] > maxReported {
 			continue
 		}
 		if err := m.events.Create(ctx, n.about, n.event); err != nil {
@@ -86,14 +86,14 @@ func (m missingReporter) report(ctx context.Context, notices []missingNotice) {
 	}
 }
 
-// reportParked reports the missing Subscriptions with a parked charge, which have
+// reportMissingParked reports the missing Subscriptions with a parked charge, which have
 // no status to carry the condition.
-func (m missingReporter) reportParked(ctx context.Context, subjects []*subject) {
+func (m eventReporter) reportMissingParked(ctx context.Context, subs []*subscriptionState) {
 	var notices []missingNotice
-	for _, s := range subjects {
+	for _, s := range subs {
 		if s.missing != nil && s.parked != nil {
 			notices = append(notices, missingNotice{s.reference(), chargeParked(s.parked)})
 		}
 	}
-	m.report(ctx, notices)
+	m.reportMissing(ctx, notices)
 }

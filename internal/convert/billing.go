@@ -60,9 +60,9 @@ func RecordedTerms(row postgres.RecordedOffering) (charge.Terms, error) {
 }
 
 // Sources are the usage sources that select something.
-func Sources(given []v1alpha1.UsageSource) []charge.Source {
+func Sources(specSources []v1alpha1.UsageSource) []charge.Source {
 	var sources []charge.Source
-	for _, u := range given {
+	for _, u := range specSources {
 		source := charge.Source{Kind: u.ResourceType, Name: u.Name, Namespace: u.Namespace}
 		if !source.Ignored() {
 			sources = append(sources, source)

@@ -11,10 +11,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/hour"
 )
 
-// A tally says of hours that have become final, and that no run has counted
+// A usageTally says of hours that have become final, and that no run has counted
 // before, how much of their usage somebody is billed for. Nobody guesses whose the
 // rest may be; it is reported.
-type tally struct {
+type usageTally struct {
 	hours map[time.Time]charge.Claims // Of the batch at hand.
 	sum   charge.Claims               // Of the run.
 	count int                         // Of hours.
@@ -38,7 +38,7 @@ func (r *run) uncounted(ctx context.Context) (postgres.Hours, error) {
 }
 
 // countUsage takes in the usage of one hour.
-func (d *desk) countUsage(window time.Time, u charge.Usage, claimed bool) {
+func (d *batchWriter) countUsage(window time.Time, u charge.Usage, claimed bool) {
 	window = window.UTC()
 	if d.tally.hours[window] == nil {
 		d.tally.hours[window] = charge.Claims{}
@@ -47,7 +47,7 @@ func (d *desk) countUsage(window time.Time, u charge.Usage, claimed bool) {
 }
 
 // storeTally writes what was counted in a batch, along with its charges.
-func (d *desk) storeTally(ctx context.Context, tx postgres.DB) error {
+func (d *batchWriter) storeTally(ctx context.Context, tx postgres.DB) error {
 	var claims []postgres.UsageClaim
 	for window, counted := range d.tally.hours {
 		for meter, c := range counted {
@@ -62,8 +62,8 @@ func (d *desk) storeTally(ctx context.Context, tx postgres.DB) error {
 	return postgres.AddUsageClaims(ctx, tx, d.scope(), d.now, claims)
 }
 
-// close adds the batch to the run.
-func (t *tally) close() {
+// commitBatch adds the batch to the run.
+func (t *usageTally) commitBatch() {
 	for _, counted := range t.hours {
 		t.sum.Merge(counted)
 		t.count++
@@ -76,18 +76,18 @@ func (r *run) reportClaims() {
 	if r.tally.count == 0 {
 		return
 	}
-	figures := []any{"hours", r.tally.count}
+	fields := []any{"hours", r.tally.count}
 	for _, m := range charge.Sources() {
 		if c := r.tally.sum[m]; c != nil && c.Measured.Sign() > 0 {
-			figures = append(figures, string(m), fmt.Sprintf("%s measured, %s unclaimed, %s without a rate",
-				c.Measured.FloatString(5), share(c.Unclaimed, c.Measured), share(c.Unrated, c.Measured)))
+			fields = append(fields, string(m), fmt.Sprintf("%s measured, %s unclaimed, %s without a rate",
+				c.Measured.FloatString(5), formatPercent(c.Unclaimed, c.Measured), formatPercent(c.Unrated, c.Measured)))
 		}
 	}
-	r.log.Info("usage of hours that are final now", figures...)
+	r.log.Info("usage of hours that are final now", fields...)
 }
 
-// share is a part in percent, for people.
-func share(part, whole *big.Rat) string {
+// formatPercent is a part in percent, for people.
+func formatPercent(part, whole *big.Rat) string {
 	percent := new(big.Rat).Quo(part, whole)
 	return percent.Mul(percent, big.NewRat(100, 1)).FloatString(1) + " %"
 }

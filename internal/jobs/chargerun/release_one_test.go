@@ -26,8 +26,8 @@ import (
 )
 
 // release settles one Subscription, as the controller does where nobody collects.
-func (s *stage) release(ctx context.Context, settings chargerun.Settings, sub *v1alpha1.Subscription, now string) (finops.Hold, error) {
-	api, err := client.New(s.writes.config, client.Options{Scheme: apitest.Scheme()})
+func (s *scenario) release(ctx context.Context, settings chargerun.Settings, sub *v1alpha1.Subscription, now string) (finops.Hold, error) {
+	api, err := client.New(s.requests.config, client.Options{Scheme: apitest.Scheme()})
 	if err != nil {
 		return finops.Hold{}, err
 	}
@@ -36,38 +36,38 @@ func (s *stage) release(ctx context.Context, settings chargerun.Settings, sub *v
 	}, chargerun.One{Key: client.ObjectKeyFromObject(sub), UID: sub.UID})
 }
 
-// lonelyStage has three Subscriptions of one Offering in a cluster where nobody
+// newReleaseScenario has three Subscriptions of one Offering in a cluster where nobody
 // charges: two were deleted, of which "sub" is to be settled.
-func lonelyStage(t *testing.T) *stage {
+func newReleaseScenario(t *testing.T) *scenario {
 	t.Helper()
-	s := newStage(t)
-	s.activeBook()
-	book := s.tariff("EUR", 20000)
-	s.collector("allocations", v1alpha1.CostJobTypeResourceCostCollection)
-	s.offering("both", withMeters(fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000), v1alpha1.MeterCPUHour))
-	for _, name := range []string{"sub", "neighbour", "living"} {
-		s.subscription(name, "both", "2026-04-01T12:00:00Z", v1alpha1.UsageSource{Namespace: "app"})
+	s := newScenario(t)
+	s.createActivePriceBook()
+	priceBook := s.storeRates("EUR", 20000)
+	s.createCostJob("allocations", v1alpha1.CostJobTypeResourceCostCollection)
+	s.createOffering("both", withMeters(fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000), v1alpha1.MeterCPUHour))
+	for _, name := range []string{"sub", "neighbour", "active"} {
+		s.createSubscription(name, "both", "2026-04-01T12:00:00Z", v1alpha1.UsageSource{Namespace: "app"})
 	}
 	for _, h := range []string{"2026-04-01T12:00:00Z", "2026-04-01T13:00:00Z", "2026-04-01T14:00:00Z"} {
-		s.measure(h, "api-1", "1", book, h != "2026-04-01T14:00:00Z")
+		s.storeAllocation(h, "api-1", "1", priceBook, h != "2026-04-01T14:00:00Z")
 	}
-	s.remove("sub", "2026-04-01T13:30:00Z")
-	s.remove("neighbour", "2026-04-01T13:30:00Z")
-	s.writes.take()
+	s.deleteAndDeactivate("sub", "2026-04-01T13:30:00Z")
+	s.deleteAndDeactivate("neighbour", "2026-04-01T13:30:00Z")
+	s.requests.takeWrites()
 	return s
 }
 
-// settledAlone are the charges of two hours, the second to its end and its use to
+// releasedCharges are the charges of two hours, the second to its end and its use to
 // the second in which it ended.
-func settledAlone() []string {
+func releasedCharges() []string {
 	return []string{
 		"sub 01 12 cpuHour 20000 EUR", "sub 01 12 subscription 40000000 EUR",
 		"sub 01 13 cpuHour 10000 EUR", "sub 01 13 subscription 40000000 EUR",
 	}
 }
 
-// of are the charges of one Subscription.
-func of(name string, charges []string) []string {
+// filterByName are the charges of one Subscription.
+func filterByName(name string, charges []string) []string {
 	return slices.DeleteFunc(charges, func(l string) bool { return !strings.HasPrefix(l, name+" ") })
 }
 
@@ -76,76 +76,76 @@ func of(name string, charges []string) []string {
 // left to a run for all, which then finds everything as one for all would have left
 // it.
 func TestReleaseOne(t *testing.T) {
-	s := lonelyStage(t)
+	s := newReleaseScenario(t)
 	sub := s.get("sub")
 	if hold, err := s.release(t.Context(), s.settings, sub, "2026-04-01T14:00:05Z"); err != nil || hold != (finops.Hold{}) {
 		t.Fatalf("Nothing holds it, got %+v, %v", hold, err)
 	}
-	if !s.gone("sub") || s.gone("neighbour") || s.gone("living") {
-		t.Errorf("It is gone, and it alone: sub %t, neighbour %t, living %t", s.gone("sub"), s.gone("neighbour"), s.gone("living"))
+	if !s.gone("sub") || s.gone("neighbour") || s.gone("active") {
+		t.Errorf("It is gone, and it alone: sub %t, neighbour %t, active %t", s.gone("sub"), s.gone("neighbour"), s.gone("active"))
 	}
-	if diff := cmp.Diff(settledAlone(), s.charges()); diff != "" {
+	if diff := cmp.Diff(releasedCharges(), s.charges()); diff != "" {
 		t.Errorf("charges: -want, +got:\n%s", diff)
 	}
 	if diff := cmp.Diff([]string{"01 13"}, s.watermarks()); diff != "" {
 		t.Errorf("watermarks: -want, +got:\n%s", diff)
 	}
 	path := "/apis/finops.stakater.com/v1alpha1/namespaces/" + s.namespace + "/subscriptions/sub"
-	if diff := cmp.Diff([]string{"PATCH " + path + "/status", "PATCH " + path}, s.writes.take()); diff != "" {
+	if diff := cmp.Diff([]string{"PATCH " + path + "/status", "PATCH " + path}, s.requests.takeWrites()); diff != "" {
 		t.Errorf("writes: -want, +got:\n%s", diff)
 	}
 	if diff := cmp.Diff([]string{"sub Released"}, s.events()); diff != "" {
 		t.Errorf("events: -want, +got:\n%s", diff)
 	}
 	mirrored := `SELECT concat_ws(' ', name, deleted_at IS NOT NULL) FROM subscriptions ORDER BY name`
-	if diff := cmp.Diff([]string{"sub t"}, s.lines(mirrored)); diff != "" {
+	if diff := cmp.Diff([]string{"sub t"}, s.queryStrings(mirrored)); diff != "" {
 		t.Errorf("mirror: -want, +got:\n%s", diff)
 	}
-	if claims := s.lines(`SELECT concat_ws(' ', hour, meter) FROM usage_claims`); len(claims) != 0 {
+	if claims := s.queryStrings(`SELECT concat_ws(' ', hour, meter) FROM usage_claims`); len(claims) != 0 {
 		t.Errorf("Who looks at one cannot say what nobody claims, got %v", claims)
 	}
-	if hold, err := s.release(t.Context(), s.settings, sub, "2026-04-01T14:10:05Z"); err != nil || hold != (finops.Hold{}) || len(s.writes.take()) > 0 {
+	if hold, err := s.release(t.Context(), s.settings, sub, "2026-04-01T14:10:05Z"); err != nil || hold != (finops.Hold{}) || len(s.requests.takeWrites()) > 0 {
 		t.Errorf("Of somebody who is gone there is nothing to say or write, got %+v, %v", hold, err)
 	}
 
 	s.mustRun("2026-04-01T14:00:00Z")
 	charges := s.charges()
 	for _, name := range []string{"sub", "neighbour"} {
-		got := of(name, slices.Clone(charges))
+		got := filterByName(name, slices.Clone(charges))
 		for i := range got {
 			got[i] = "sub" + strings.TrimPrefix(got[i], name)
 		}
-		if diff := cmp.Diff(settledAlone(), got); diff != "" {
+		if diff := cmp.Diff(releasedCharges(), got); diff != "" {
 			t.Errorf("After a run for all, charges of %s: -want, +got:\n%s", name, diff)
 		}
 	}
-	if len(s.lines(`SELECT hour::text FROM usage_claims`)) == 0 || !s.gone("neighbour") {
+	if len(s.queryStrings(`SELECT hour::text FROM usage_claims`)) == 0 || !s.gone("neighbour") {
 		t.Error("The run for all counts, and lets the other go")
 	}
-	s.holds(nil, "2026-04-01T14:00:00Z")
+	s.checkInvariants(nil, "2026-04-01T14:00:00Z")
 }
 
-// TestReleaseNamesake does nothing to somebody else who has taken the name.
-func TestReleaseNamesake(t *testing.T) {
-	s := lonelyStage(t)
+// TestReleaseIgnoresReusedName does nothing to somebody else who has taken the name.
+func TestReleaseIgnoresReusedName(t *testing.T) {
+	s := newReleaseScenario(t)
 	before := s.get("sub")
 	s.clearFinalizer("sub")
-	s.subscription("sub", "both", "2026-04-01T12:00:00Z")
-	s.remove("sub", "2026-04-01T13:30:00Z")
-	s.writes.take()
+	s.createSubscription("sub", "both", "2026-04-01T12:00:00Z")
+	s.deleteAndDeactivate("sub", "2026-04-01T13:30:00Z")
+	s.requests.takeWrites()
 	if hold, err := s.release(t.Context(), s.settings, before, "2026-04-01T14:00:05Z"); err != nil || hold != (finops.Hold{}) {
 		t.Errorf("Nothing holds who is gone, got %+v, %v", hold, err)
 	}
-	if rows, writes := s.charges(), s.writes.take(); s.gone("sub") || len(rows)+len(writes) > 0 {
+	if rows, writes := s.charges(), s.requests.takeWrites(); s.gone("sub") || len(rows)+len(writes) > 0 {
 		t.Errorf("His namesake is left alone, got %v, %v", rows, writes)
 	}
 }
 
-// TestReleaseOneOfMany settles one Subscription several times at once, as replicas
+// TestReleaseConcurrently settles one Subscription several times at once, as replicas
 // would that both believe to lead, among runs for all of a collector that has just
 // gone: it is charged once, and nobody fails.
-func TestReleaseOneOfMany(t *testing.T) {
-	s := lonelyStage(t)
+func TestReleaseConcurrently(t *testing.T) {
+	s := newReleaseScenario(t)
 	sub := s.get("sub")
 	var group errgroup.Group
 	for i := range 6 {
@@ -166,27 +166,27 @@ func TestReleaseOneOfMany(t *testing.T) {
 	if !s.gone("sub") {
 		t.Error("It is still there")
 	}
-	if diff := cmp.Diff(settledAlone(), of("sub", s.charges())); diff != "" {
+	if diff := cmp.Diff(releasedCharges(), filterByName("sub", s.charges())); diff != "" {
 		t.Errorf("charges: -want, +got:\n%s", diff)
 	}
-	s.holds(nil, "2026-04-01T14:00:00Z")
+	s.checkInvariants(nil, "2026-04-01T14:00:00Z")
 }
 
-// TestReleaseCutOff has the API server refuse the last write: the Subscription
+// TestReleaseInterrupted has the API server refuse the last write: the Subscription
 // stays, with all it owes on record, and the next attempt adds nothing to that. One
 // that the database keeps from settling is not let go either.
-func TestReleaseCutOff(t *testing.T) {
-	s := lonelyStage(t)
+func TestReleaseInterrupted(t *testing.T) {
+	s := newReleaseScenario(t)
 	sub := s.get("sub")
 
-	nowhere := s.settings
-	nowhere.Database.DSN = "postgres://nobody:secret-word@127.0.0.1:1/none"
-	nowhere.DatabaseInitTimeout = time.Second
-	if _, err := s.release(t.Context(), nowhere, sub, "2026-04-01T14:00:05Z"); err == nil || strings.Contains(err.Error(), "secret-word") || s.gone("sub") {
+	unreachable := s.settings
+	unreachable.Database.DSN = "postgres://user:secret-word@127.0.0.1:1/none"
+	unreachable.DatabaseInitTimeout = time.Second
+	if _, err := s.release(t.Context(), unreachable, sub, "2026-04-01T14:00:05Z"); err == nil || strings.Contains(err.Error(), "secret-word") || s.gone("sub") {
 		t.Errorf("Without a database: want an error that shows no password, got %v; gone: %t", err, s.gone("sub"))
 	}
 
-	s.writes.fail = func(r *http.Request) error {
+	s.requests.onWrite = func(r *http.Request) error {
 		if strings.HasSuffix(r.URL.Path, "/sub") {
 			return errKilled
 		}
@@ -196,10 +196,10 @@ func TestReleaseCutOff(t *testing.T) {
 	if err != nil || hold.Gate != finops.GateError || !strings.Contains(hold.Reason, errKilled.Error()) {
 		t.Errorf("It is held by the error, got %+v, %v", hold, err)
 	}
-	if diff := cmp.Diff(settledAlone(), s.charges()); diff != "" || s.gone("sub") {
+	if diff := cmp.Diff(releasedCharges(), s.charges()); diff != "" || s.gone("sub") {
 		t.Errorf("gone: %t; charges: -want, +got:\n%s", s.gone("sub"), diff)
 	}
-	s.writes.fail = nil
+	s.requests.onWrite = nil
 	before := s.dump()
 	if hold, err := s.release(t.Context(), s.settings, sub, "2026-04-01T14:10:05Z"); err != nil || hold != (finops.Hold{}) || !s.gone("sub") {
 		t.Errorf("Nothing holds it any more, got %+v, %v; gone: %t", hold, err, s.gone("sub"))
@@ -209,10 +209,10 @@ func TestReleaseCutOff(t *testing.T) {
 	}
 }
 
-// TestReleaseOneRights settles one Subscription with the rights that the plain
+// TestReleaseWithControllerRBAC settles one Subscription with the rights that the plain
 // manifests give the controller, and no others.
-func TestReleaseOneRights(t *testing.T) {
-	s := lonelyStage(t)
+func TestReleaseWithControllerRBAC(t *testing.T) {
+	s := newReleaseScenario(t)
 	root, err := apitest.Root()
 	s.must(err)
 	granted := 0
@@ -234,7 +234,7 @@ func TestReleaseOneRights(t *testing.T) {
 		t.Fatalf("only %d roles and bindings", granted)
 	}
 
-	config := rest.CopyConfig(s.writes.config)
+	config := rest.CopyConfig(s.requests.config)
 	config.Impersonate.UserName = "system:serviceaccount:finops-operator-system:finops-operator-controller-manager"
 	api, err := client.New(config, client.Options{Scheme: apitest.Scheme()})
 	s.must(err)
@@ -248,7 +248,7 @@ func TestReleaseOneRights(t *testing.T) {
 		}
 		return err
 	})
-	if !s.gone("sub") || len(of("sub", s.charges())) != 4 || !slices.Contains(s.events(), "sub Released") {
+	if !s.gone("sub") || len(filterByName("sub", s.charges())) != 4 || !slices.Contains(s.events(), "sub Released") {
 		t.Errorf("It is settled, let go, and said to be: gone %t, %v, %v", s.gone("sub"), s.charges(), s.events())
 	}
 }

@@ -26,16 +26,16 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// A crowd is an API server with any number of Subscriptions, made up page by
+// A syntheticAPI is an API server with any number of Subscriptions, made up page by
 // page when they are listed, for tests that are about numbers.
-type crowd struct {
+type syntheticAPI struct {
 	size      int
-	make      func(n int) v1alpha1.Subscription
+	generate  func(n int) v1alpha1.Subscription
 	offerings []v1alpha1.Offering
 	applied   atomic.Int64
 }
 
-func (c *crowd) client() client.Client {
+func (c *syntheticAPI) client() client.Client {
 	base := fake.NewClientBuilder().WithScheme(apitest.Scheme()).Build()
 	return interceptor.NewClient(base, interceptor.Funcs{
 		List: func(_ context.Context, _ client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
@@ -45,7 +45,7 @@ func (c *crowd) client() client.Client {
 				from, _ := strconv.Atoi(options.Continue)
 				to := min(from+int(options.Limit), c.size)
 				for n := from; n < to; n++ {
-					l.Items = append(l.Items, c.make(n))
+					l.Items = append(l.Items, c.generate(n))
 				}
 				if to < c.size {
 					l.Continue = strconv.Itoa(to)
@@ -62,17 +62,17 @@ func (c *crowd) client() client.Client {
 	})
 }
 
-func (c *crowd) offering(name string, spec v1alpha1.OfferingSpec) {
+func (c *syntheticAPI) addOffering(name string, spec v1alpha1.OfferingSpec) {
 	c.offerings = append(c.offerings, v1alpha1.Offering{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "catalogue", Name: name, UID: types.UID(uuid.NewString())}, Spec: spec,
 	})
 }
 
-// member is the n-th Subscription of a crowd. Its uid depends on n alone.
-func member(n int, offering string, activated time.Time, sources ...v1alpha1.UsageSource) v1alpha1.Subscription {
+// syntheticSubscription is the n-th Subscription of a crowd. Its uid depends on n alone.
+func syntheticSubscription(n int, offering string, activated time.Time, sources ...v1alpha1.UsageSource) v1alpha1.Subscription {
 	return v1alpha1.Subscription{
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: "crowd", Name: fmt.Sprintf("member-%d", n), UID: types.UID(fmt.Sprintf("00000000-0000-4000-8000-%012d", n)),
+			Namespace: "synthetic", Name: fmt.Sprintf("member-%d", n), UID: types.UID(fmt.Sprintf("00000000-0000-4000-8000-%012d", n)),
 			ResourceVersion: "1", Generation: 1, Finalizers: []string{v1alpha1.SubscriptionFinalizer},
 		},
 		Spec: v1alpha1.SubscriptionSpec{
@@ -83,10 +83,10 @@ func member(n int, offering string, activated time.Time, sources ...v1alpha1.Usa
 	}
 }
 
-func crowdSettings(dsn string) chargerun.Settings {
+func syntheticSettings(dsn string) chargerun.Settings {
 	return chargerun.Settings{
 		Database:                   postgres.Config{DSN: dsn},
-		ClusterID:                  "crowd",
+		ClusterID:                  "synthetic",
 		Aggregation:                aggregation,
 		Limits:                     collection.Limits{LookbackHours: 2, BackfillHours: 72, ConfirmAfter: 3 * time.Hour},
 		MaxAmount:                  1_000_000_000_000_000,
@@ -102,16 +102,16 @@ func TestStatementsDoNotGrow(t *testing.T) {
 	counts := map[int][2]int{}
 	for _, size := range []int{10, 1000} {
 		db := pgtest.Database(t)
-		c := &crowd{size: size, make: func(n int) v1alpha1.Subscription {
-			return member(n, "both", at("2026-03-05T00:10:00Z"), v1alpha1.UsageSource{Namespace: fmt.Sprintf("ns-%d", n)})
+		c := &syntheticAPI{size: size, generate: func(n int) v1alpha1.Subscription {
+			return syntheticSubscription(n, "both", at("2026-03-05T00:10:00Z"), v1alpha1.UsageSource{Namespace: fmt.Sprintf("ns-%d", n)})
 		}}
-		c.offering("both", withMeters(fee(v1alpha1.TickAlignmentHourBoundary, "1", 1000), v1alpha1.MeterCPUHour, v1alpha1.MeterRAMGbHour))
-		plantCrowd(t, db, size, at("2026-03-05T00:00:00Z"), 25)
+		c.addOffering("both", withMeters(fee(v1alpha1.TickAlignmentHourBoundary, "1", 1000), v1alpha1.MeterCPUHour, v1alpha1.MeterRAMGbHour))
+		seedAllocations(t, db, size, at("2026-03-05T00:00:00Z"), 25)
 
-		settings := crowdSettings(db.DSN)
+		settings := syntheticSettings(db.DSN)
 		counter := &pgtest.Steps{}
 		settings.Database.Tracer = counter
-		s := &stage{T: t}
+		s := &scenario{T: t}
 		var got [2]int
 		for i, hourText := range []string{"2026-03-06T00:00:00Z", "2026-03-06T01:00:00Z"} {
 			settings.Hint.Scheduled = hourText
@@ -140,8 +140,8 @@ func TestStatementsDoNotGrow(t *testing.T) {
 	}
 }
 
-// plantCrowd measures one pod in the namespace of each member, hour by hour.
-func plantCrowd(t testing.TB, db pgtest.DB, size int, first time.Time, hours int) {
+// seedAllocations measures one pod in the namespace of each member, hour by hour.
+func seedAllocations(t testing.TB, db pgtest.DB, size int, first time.Time, hours int) {
 	t.Helper()
 	must := func(err error) {
 		if err != nil {
@@ -153,12 +153,12 @@ func plantCrowd(t testing.TB, db pgtest.DB, size int, first time.Time, hours int
 	must(err)
 	_, err = db.Pool.Exec(t.Context(), `
 		INSERT INTO pricebooks (cluster_id, namespace, name, uid, generation, currency, content_hash, cpu_hour_micros, ram_gb_hour_micros)
-		VALUES ('crowd', 'finops', 'tariff', gen_random_uuid(), 1, 'EUR', 'planted', 20000, 4000)`)
+		VALUES ('synthetic', 'finops', 'tariff', gen_random_uuid(), 1, 'EUR', 'planted', 20000, 4000)`)
 	must(err)
 	_, err = db.Pool.Exec(t.Context(), `
 		INSERT INTO provider_allocations (cluster_id, aggregation, hour, namespace, name, pod, controller, controller_kind, alloc_start,
 		       alloc_end, collected_at, is_finalized, cpu_core_usage_avg, ram_bytes_usage_avg, pricebook_id, currency)
-		SELECT 'crowd', $1, h, 'ns-' || n, 'ns-' || n || '/api/main', 'api', 'api', 'deployment', h, h + interval '1 hour', h, true,
+		SELECT 'synthetic', $1, h, 'ns-' || n, 'ns-' || n || '/api/main', 'api', 'api', 'deployment', h, h + interval '1 hour', h, true,
 		       (n % 800) / 100.0 + 0.00123, 3221225472 + n, (SELECT id FROM pricebooks), 'EUR'
 		  FROM generate_series($2::timestamptz, $3::timestamptz, interval '1 hour') AS h,
 		       generate_series(0, $4::int - 1) AS n`, aggregation, first, last, size)

@@ -13,18 +13,18 @@ import (
 	"github.com/provider-finops/provider-finops/internal/jobs/chargerun"
 )
 
-// TestReleaseOneHeld has a single Subscription held by what would hold it in a run
+// TestReleaseOneBlocked has a single Subscription held by what would hold it in a run
 // for all, and by whose work it is.
-func TestReleaseOneHeld(t *testing.T) {
+func TestReleaseOneBlocked(t *testing.T) {
 	type want struct {
-		Gate finops.Gate
-		Says string // Of the hold, or of the error.
-		Err  bool
+		Gate    finops.Gate
+		Message string // Of the hold, or of the error.
+		Err     bool
 	}
-	settled := want{Gate: finops.GateSettled, Says: "Charges not finalized through deactivation hour, keeping finalizer"}
+	settled := want{Gate: finops.GateSettled, Message: "Charges not finalized through deactivation hour, keeping finalizer"}
 	cases := map[string]struct {
 		reason string
-		plant  func(*stage, *chargerun.Settings)
+		setup  func(*scenario, *chargerun.Settings)
 		now    string
 		name   string // Sub if it is empty.
 		want   want
@@ -35,55 +35,55 @@ func TestReleaseOneHeld(t *testing.T) {
 		},
 		"NotMeasured": {
 			reason: "What it used in its last hour may yet be measured.",
-			plant: func(s *stage, _ *chargerun.Settings) {
+			setup: func(s *scenario, _ *chargerun.Settings) {
 				s.exec(`UPDATE provider_allocations SET is_finalized = false WHERE hour = '2026-04-01T13:00:00Z'`)
 			},
 			want: settled,
 		},
 		"MinPeriods": {
 			reason: "It has to stay for three periods, of which two have passed.",
-			plant: func(s *stage, _ *chargerun.Settings) {
-				terms, least := fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000), int32(3)
-				terms.Pricing.SubscriptionFee.MinPeriods = &least
-				s.offering("bound", terms)
-				s.subscription("bound", "bound", "2026-04-01T12:00:00Z")
-				s.remove("bound", "2026-04-01T13:30:00Z")
+			setup: func(s *scenario, _ *chargerun.Settings) {
+				terms, minPeriods := fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000), int32(3)
+				terms.Pricing.SubscriptionFee.MinPeriods = &minPeriods
+				s.createOffering("bound", terms)
+				s.createSubscription("bound", "bound", "2026-04-01T12:00:00Z")
+				s.deleteAndDeactivate("bound", "2026-04-01T13:30:00Z")
 			},
 			name: "bound",
-			want: want{Gate: finops.GateMinPeriods, Says: "MinPeriods not yet satisfied, keeping finalizer"},
+			want: want{Gate: finops.GateMinPeriods, Message: "MinPeriods not yet satisfied, keeping finalizer"},
 		},
 		"NoTerms": {
 			reason: "Nobody knows what it costs.",
-			plant: func(s *stage, _ *chargerun.Settings) {
-				s.subscription("lost", "never-existed", "2026-04-01T12:00:00Z")
-				s.remove("lost", "2026-04-01T13:30:00Z")
+			setup: func(s *scenario, _ *chargerun.Settings) {
+				s.createSubscription("lost", "never-existed", "2026-04-01T12:00:00Z")
+				s.deleteAndDeactivate("lost", "2026-04-01T13:30:00Z")
 			},
 			name: "lost",
-			want: want{Gate: finops.GateError, Says: "cannot find offering"},
+			want: want{Gate: finops.GateError, Message: "cannot find offering"},
 		},
 		"Implausible": {
 			reason: "Its bill is held back, and it says so.",
-			plant:  func(_ *stage, settings *chargerun.Settings) { settings.MaxAmount = 1 },
-			want:   want{Gate: finops.GateError, Says: "more than 1: implausible charge"},
+			setup:  func(_ *scenario, settings *chargerun.Settings) { settings.MaxAmount = 1 },
+			want:   want{Gate: finops.GateError, Message: "more than 1: implausible charge"},
 		},
 		"Collector": {
 			reason: "There is somebody whose work it is.",
-			plant: func(s *stage, _ *chargerun.Settings) {
-				s.collector("charges", v1alpha1.CostJobTypeSubscriptionChargeCollection)
+			setup: func(s *scenario, _ *chargerun.Settings) {
+				s.createCostJob("charges", v1alpha1.CostJobTypeSubscriptionChargeCollection)
 			},
-			want: want{Err: true, Says: "a SubscriptionChargeCollection CostJob exists"},
+			want: want{Err: true, Message: "a SubscriptionChargeCollection CostJob exists"},
 		},
 		"NotDeleted": {
 			reason: "Who is alive is not charged from here.",
-			name:   "living",
+			name:   "active",
 		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			s := lonelyStage(t)
+			s := newReleaseScenario(t)
 			settings := s.settings
-			if tc.plant != nil {
-				tc.plant(s, &settings)
+			if tc.setup != nil {
+				tc.setup(s, &settings)
 			}
 			if tc.now == "" {
 				tc.now = "2026-04-01T14:00:05Z"
@@ -92,12 +92,12 @@ func TestReleaseOneHeld(t *testing.T) {
 				tc.name = "sub"
 			}
 			hold, err := s.release(t.Context(), settings, s.get(tc.name), tc.now)
-			got := want{Gate: hold.Gate, Says: hold.Reason, Err: err != nil}
+			got := want{Gate: hold.Gate, Message: hold.Reason, Err: err != nil}
 			if err != nil {
-				got.Says = err.Error()
+				got.Message = err.Error()
 			}
-			if strings.Contains(got.Says, tc.want.Says) && tc.want.Says != "" {
-				got.Says = tc.want.Says
+			if strings.Contains(got.Message, tc.want.Message) && tc.want.Message != "" {
+				got.Message = tc.want.Message
 			}
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("%s\n-want, +got:\n%s", tc.reason, diff)
@@ -108,7 +108,7 @@ func TestReleaseOneHeld(t *testing.T) {
 			if parked := meta.IsStatusConditionTrue(s.get(tc.name).Status.Conditions, v1alpha1.TypeChargesParked); parked != (name == "Implausible") {
 				t.Errorf("%s Parked: %t", tc.reason, parked)
 			}
-			if rows := of("living", s.charges()); len(rows) > 0 {
+			if rows := filterByName("active", s.charges()); len(rows) > 0 {
 				t.Errorf("%s Somebody else was charged: %v", tc.reason, rows)
 			}
 		})
@@ -118,10 +118,10 @@ func TestReleaseOneHeld(t *testing.T) {
 // TestReleaseOneChanged changes a Subscription when all about it is written and its
 // finalizer is about to go. It stays, and it is said why.
 func TestReleaseOneChanged(t *testing.T) {
-	s := lonelyStage(t)
+	s := newReleaseScenario(t)
 	changed := false
-	s.writes.look = func(r *http.Request) error {
-		if changed || !strings.HasSuffix(r.URL.Path, "/subscriptions/sub") || len(of("sub", s.charges())) == 0 {
+	s.requests.onRead = func(r *http.Request) error {
+		if changed || !strings.HasSuffix(r.URL.Path, "/subscriptions/sub") || len(filterByName("sub", s.charges())) == 0 {
 			return nil
 		}
 		changed = true

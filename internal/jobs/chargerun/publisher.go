@@ -13,39 +13,39 @@ import (
 )
 
 const (
-	// writers is how many objects are written at a time. More gain nothing from
+	// maxConcurrentWrites is how many objects are written at a time. More gain nothing from
 	// one API server.
-	writers = 16
+	maxConcurrentWrites = 16
 
-	// attempts is how often a report is tried on an object that somebody else
+	// maxApplyAttempts is how often a report is tried on an object that somebody else
 	// keeps writing to.
-	attempts = 5
+	maxApplyAttempts = 5
 )
 
 // publish writes the costs of everybody whose report has changed. A settled
 // Subscription costs no request at all, nor does one that ended long ago.
-func (r *run) publish(ctx context.Context, summed bool) {
+func (r *run) publish(ctx context.Context, haveSums bool) {
 	var patched atomic.Int64
 	var group errgroup.Group
-	group.SetLimit(writers)
-	for _, s := range r.world.subjects {
-		if s.missing != nil || s.rests() || s.overtaken {
+	group.SetLimit(maxConcurrentWrites)
+	for _, s := range r.world.subs {
+		if s.missing != nil || s.statusIsFinal() || s.changedDuringLoad {
 			continue
 		}
-		out, known := r.report(s, summed)
-		if !known || out.digest() == s.published.digest {
+		status, ok := r.desiredStatus(s, haveSums)
+		if !ok || status.digest() == s.observed.digest {
 			continue
 		}
-		newlyParked := s.parked != nil && s.published.parked.status != "True"
+		newlyParked := s.parked != nil && s.observed.parked.status != "True"
 		group.Go(func() error {
 			ctx, cancel := context.WithTimeout(ctx, r.KubernetesOperationTimeout)
 			defer cancel()
-			if err := r.apply(ctx, s, out); err != nil {
+			if err := r.apply(ctx, s, status); err != nil {
 				s.fail(fmt.Errorf("cannot write the status of Subscription %q: %w", s.key, err))
 				return nil
 			}
 			patched.Add(1)
-			r.warnUnmatched(ctx, s, out.Unmatched)
+			r.warnUnmatched(ctx, s, status.Unmatched)
 			if newlyParked {
 				r.events.Emit(ctx, s.reference(), chargeParked(s.parked))
 			}
@@ -59,9 +59,9 @@ func (r *run) publish(ctx context.Context, summed bool) {
 // apply writes a report. When the object has changed in the meantime it is
 // looked at again: the report goes to the same object only, and one that is no
 // longer what was charged is not let go in this run.
-func (r *run) apply(ctx context.Context, s *subject, out report) error {
+func (r *run) apply(ctx context.Context, s *subscriptionState, status collectorStatus) error {
 	for attempt := 1; ; attempt++ {
-		object, err := out.apply(s)
+		object, err := status.applyConfiguration(s)
 		if err != nil {
 			return err
 		}
@@ -72,31 +72,31 @@ func (r *run) apply(ctx context.Context, s *subject, out report) error {
 			return nil
 		}
 		if apierrors.IsNotFound(err) {
-			s.changed = true // Gone, so there is nothing to say any more.
+			s.changedAfterCharge = true // Gone, so there is nothing to say any more.
 			return nil
 		}
-		if !apierrors.IsConflict(err) || attempt == attempts {
+		if !apierrors.IsConflict(err) || attempt == maxApplyAttempts {
 			return err
 		}
-		if again, err := r.look(ctx, s); err != nil || !again {
+		if exists, err := r.refresh(ctx, s); err != nil || !exists {
 			return err
 		}
 	}
 }
 
-// look reads a Subscription once more. It reports false if it is gone, or if its
+// refresh reads a Subscription once more. It reports false if it is gone, or if its
 // name has gone to another one.
-func (r *run) look(ctx context.Context, s *subject) (bool, error) {
-	var now v1alpha1.Subscription
-	err := r.client.Get(ctx, s.key, &now)
-	if apierrors.IsNotFound(err) || err == nil && now.UID != s.objectUID {
-		s.changed = true
+func (r *run) refresh(ctx context.Context, s *subscriptionState) (bool, error) {
+	var live v1alpha1.Subscription
+	err := r.client.Get(ctx, s.key, &live)
+	if apierrors.IsNotFound(err) || err == nil && live.UID != s.objectUID {
+		s.changedAfterCharge = true
 		return false, nil
 	}
 	if err != nil {
 		return false, err
 	}
-	s.changed = s.changed || !s.isStill(&now)
-	s.resourceVersion = now.ResourceVersion
+	s.changedAfterCharge = s.changedAfterCharge || !s.unchanged(&live)
+	s.resourceVersion = live.ResourceVersion
 	return true, nil
 }

@@ -17,18 +17,18 @@ import (
 // run needs two at once and must not wait for itself.
 func TestOneConnection(t *testing.T) {
 	db := pgtest.Database(t)
-	plantCrowd(t, db, 3, at("2026-03-05T00:00:00Z"), 24)
-	settings := crowdSettings(db.DSN)
+	seedAllocations(t, db, 3, at("2026-03-05T00:00:00Z"), 24)
+	settings := syntheticSettings(db.DSN)
 	settings.Database.DSN += map[bool]string{true: "&", false: "?"}[strings.Contains(db.DSN, "?")] + "pool_max_conns=1"
-	settings.Hint.Scheduled = crowdHour
+	settings.Hint.Scheduled = syntheticHour
 
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	err := chargerun.Run(ctx, settings, chargerun.Dependencies{
-		Client: crowdOf(3, 0).client(), Clock: clocktesting.NewFakePassiveClock(at(crowdHour)), Log: logr.Discard(),
+		Client: newMeteredAPI(3, 0).client(), Clock: clocktesting.NewFakePassiveClock(at(syntheticHour)), Log: logr.Discard(),
 	})
 	if err != nil {
 		t.Errorf("A run on pool_max_conns=1: %v", err)
 	}
-	verified(t, db, "crowd")
+	checkDatabaseInvariants(t, db, "synthetic")
 }

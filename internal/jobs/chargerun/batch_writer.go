@@ -14,25 +14,25 @@ import (
 )
 
 const (
-	// deskConns is how many connections a desk needs at once.
-	deskConns = 2
+	// batchWriterConns is how many connections a desk needs at once.
+	batchWriterConns = 2
 
-	// closing is how long the server may take to say goodbye.
-	closing = 5 * time.Second
+	// closeTimeout is how long the server may take to say goodbye.
+	closeTimeout = 5 * time.Second
 )
 
-// A desk is the two connections a run charges with: usage streams in on one
+// A batchWriter is the two connections a run charges with: usage streams in on one
 // while the rows it becomes stream out on the other.
-type desk struct {
+type batchWriter struct {
 	*run
 
-	reader, writer *pgxpool.Conn
-	metered        []*subject // In the order in which the reader knows them.
+	readConn, writeConn *pgxpool.Conn
+	metered             []*subscriptionState // In the order in which the reader knows them.
 
 	rows []charge.Row // Of one Subscription after another.
 }
 
-func (r *run) openDesk(ctx context.Context) (*desk, error) {
+func (r *run) openDesk(ctx context.Context) (*batchWriter, error) {
 	reader, err := r.pool.Acquire(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("cannot connect to read usage: %w", err)
@@ -43,9 +43,9 @@ func (r *run) openDesk(ctx context.Context) (*desk, error) {
 		return nil, fmt.Errorf("cannot connect to write charges: %w", err)
 	}
 
-	d := &desk{run: r, reader: reader, writer: writer}
-	for _, s := range r.world.subjects {
-		if s.served() && s.bill.Metered() {
+	d := &batchWriter{run: r, readConn: reader, writeConn: writer}
+	for _, s := range r.world.subs {
+		if s.chargeable() && s.bill.Metered() {
 			d.metered = append(d.metered, s)
 		}
 	}
@@ -62,21 +62,21 @@ func (r *run) openDesk(ctx context.Context) (*desk, error) {
 	return d, nil
 }
 
-func (d *desk) close(ctx context.Context) {
-	d.writer.Release()
+func (d *batchWriter) close(ctx context.Context) {
+	d.writeConn.Release()
 	// The session of the reader is set up for usage and good for nothing else.
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), closing)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), closeTimeout)
 	defer cancel()
-	_ = d.reader.Hijack().Close(ctx) // It has served.
+	_ = d.readConn.Hijack().Close(ctx) // It has served.
 }
 
-func (d *desk) usageSubjects() iter.Seq[postgres.UsageSubject] {
+func (d *batchWriter) usageSubjects() iter.Seq[postgres.UsageSubject] {
 	return func(yield func(postgres.UsageSubject) bool) {
 		for _, s := range d.metered {
 			u := postgres.UsageSubject{
 				VersionID:   s.versionID,
-				ActiveFrom:  s.life.ActivatedAt,
-				ActiveTo:    s.life.DeactivatedAt,
+				ActiveFrom:  s.period.ActivatedAt,
+				ActiveTo:    s.period.DeactivatedAt,
 				FirstWindow: s.windows.First,
 				EndWindow:   s.windows.End,
 			}

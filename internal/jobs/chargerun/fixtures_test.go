@@ -27,15 +27,15 @@ func withMeters(spec v1alpha1.OfferingSpec, names ...v1alpha1.MeterName) v1alpha
 	return spec
 }
 
-func (s *stage) offering(name string, spec v1alpha1.OfferingSpec) *v1alpha1.Offering {
+func (s *scenario) createOffering(name string, spec v1alpha1.OfferingSpec) *v1alpha1.Offering {
 	s.Helper()
 	o := &v1alpha1.Offering{ObjectMeta: metav1.ObjectMeta{Namespace: s.namespace, Name: name}, Spec: spec}
 	s.must(s.api.Create(s.Context(), o))
 	return o
 }
 
-// subscription creates one that the controller has activated.
-func (s *stage) subscription(name, offering, activated string, sources ...v1alpha1.UsageSource) *v1alpha1.Subscription {
+// createSubscription creates one that the controller has activated.
+func (s *scenario) createSubscription(name, offering, activated string, sources ...v1alpha1.UsageSource) *v1alpha1.Subscription {
 	s.Helper()
 	sub := &v1alpha1.Subscription{
 		ObjectMeta: metav1.ObjectMeta{Namespace: s.namespace, Name: name, Finalizers: []string{v1alpha1.SubscriptionFinalizer}},
@@ -53,8 +53,8 @@ func (s *stage) subscription(name, offering, activated string, sources ...v1alph
 	return sub
 }
 
-// end ends a Subscription as the controller does, without deleting it.
-func (s *stage) end(name, deactivated string) {
+// deactivate ends a Subscription as the controller does, without deleting it.
+func (s *scenario) deactivate(name, deactivated string) {
 	s.Helper()
 	sub := s.get(name)
 	sub.Status.DeactivatedAt = new(metav1.NewTime(at(deactivated)))
@@ -62,14 +62,14 @@ func (s *stage) end(name, deactivated string) {
 	s.must(s.api.Status().Update(s.Context(), sub, client.FieldOwner("finops-controller")))
 }
 
-// remove deletes a Subscription and ends it.
-func (s *stage) remove(name, deactivated string) {
+// deleteAndDeactivate deletes a Subscription and ends it.
+func (s *scenario) deleteAndDeactivate(name, deactivated string) {
 	s.Helper()
 	s.must(s.api.Delete(s.Context(), s.get(name)))
-	s.end(name, deactivated)
+	s.deactivate(name, deactivated)
 }
 
-func (s *stage) get(name string) *v1alpha1.Subscription {
+func (s *scenario) get(name string) *v1alpha1.Subscription {
 	s.Helper()
 	sub := &v1alpha1.Subscription{}
 	s.must(s.api.Get(s.Context(), types.NamespacedName{Namespace: s.namespace, Name: name}, sub))
@@ -77,15 +77,15 @@ func (s *stage) get(name string) *v1alpha1.Subscription {
 }
 
 // gone reports whether a Subscription has been released.
-func (s *stage) gone(name string) bool {
+func (s *scenario) gone(name string) bool {
 	s.Helper()
 	err := s.api.Get(s.Context(), types.NamespacedName{Namespace: s.namespace, Name: name}, &v1alpha1.Subscription{})
 	s.must(client.IgnoreNotFound(err))
 	return err != nil
 }
 
-// collector creates the CostJob of a collector.
-func (s *stage) collector(name string, kind v1alpha1.CostJobType) {
+// createCostJob creates the CostJob of a collector.
+func (s *scenario) createCostJob(name string, kind v1alpha1.CostJobType) {
 	s.Helper()
 	s.must(s.api.Create(s.Context(), &v1alpha1.CostJob{
 		ObjectMeta: metav1.ObjectMeta{Namespace: s.namespace, Name: name},
@@ -93,8 +93,8 @@ func (s *stage) collector(name string, kind v1alpha1.CostJobType) {
 	}))
 }
 
-// activeBook creates the price book that the fee takes its currency from, EUR.
-func (s *stage) activeBook() {
+// createActivePriceBook creates the price book that the fee takes its currency from, EUR.
+func (s *scenario) createActivePriceBook() {
 	s.Helper()
 	b := &v1alpha1.PriceBook{
 		ObjectMeta: metav1.ObjectMeta{Namespace: s.namespace, Name: "tariff"},
@@ -105,8 +105,8 @@ func (s *stage) activeBook() {
 	s.must(s.api.Status().Update(s.Context(), b))
 }
 
-// tariff stores the rates that rows are measured under.
-func (s *stage) tariff(currency string, cpuMicros int64) int64 {
+// storeRates stores the rates that rows are measured under.
+func (s *scenario) storeRates(currency string, cpuMicros int64) int64 {
 	s.Helper()
 	var id int64
 	s.must(s.db.Pool.QueryRow(s.Context(), `
@@ -116,9 +116,9 @@ func (s *stage) tariff(currency string, cpuMicros int64) int64 {
 	return id
 }
 
-// measure stores a row of an hour of the namespace "app": so many cores on
+// storeAllocation stores a row of an hour of the namespace "app": so many cores on
 // average over the whole hour.
-func (s *stage) measure(hourText, pod, cores string, book int64, final bool) {
+func (s *scenario) storeAllocation(hourText, pod, cores string, priceBook int64, final bool) {
 	s.Helper()
 	h := at(hourText)
 	_, err := postgres.EnsureMonths(s.Context(), s.db.Pool, h, h)
@@ -130,7 +130,7 @@ func (s *stage) measure(hourText, pod, cores string, book int64, final bool) {
 		  FROM pricebooks WHERE id = $7
 		ON CONFLICT (cluster_id, aggregation, hour, namespace, name) DO UPDATE
 		   SET is_finalized = excluded.is_finalized, cpu_core_usage_avg = excluded.cpu_core_usage_avg`,
-		s.cluster, aggregation, h, pod, final, cores, book)
+		s.cluster, aggregation, h, pod, final, cores, priceBook)
 	state := "open"
 	if final {
 		state = "final"
@@ -141,7 +141,7 @@ func (s *stage) measure(hourText, pod, cores string, book int64, final bool) {
 		s.cluster, aggregation, h, state)
 }
 
-func (s *stage) exec(sql string, args ...any) {
+func (s *scenario) exec(sql string, args ...any) {
 	s.Helper()
 	_, err := s.db.Pool.Exec(s.Context(), sql, args...)
 	s.must(err)

@@ -28,35 +28,35 @@ import (
 
 const aggregation = "namespace,pod,container"
 
-// A stage is an API server without anything of ours, a fresh database, and what
+// A scenario is an API server without anything of ours, a fresh database, and what
 // a run needs to work on them. A run looks at the whole cluster, so the tests of
 // this package share one server one after the other.
-type stage struct {
+type scenario struct {
 	*testing.T
 
-	db        pgtest.DB
-	cluster   string
-	api       client.Client
-	namespace string
-	settings  chargerun.Settings
-	writes    *writes
-	settled   bool // The last run has left nobody behind.
+	db         pgtest.DB
+	cluster    string
+	api        client.Client
+	namespace  string
+	settings   chargerun.Settings
+	requests   *requestRecorder
+	allCharged bool // The last run has left nobody behind.
 
-	logging sync.Mutex
-	log     strings.Builder
+	logMu sync.Mutex
+	log   strings.Builder
 }
 
-func newStage(t *testing.T) *stage {
+func newScenario(t *testing.T) *scenario {
 	t.Helper()
-	return newStageOn(t, pgtest.Database(t), "test")
+	return newScenarioOn(t, pgtest.Database(t), "test")
 }
 
-// newStageOn is a stage on a database that others have used, for a cluster of
+// newScenarioOn is a scenario on a database that others have used, for a cluster of
 // its own.
-func newStageOn(t *testing.T, db pgtest.DB, cluster string) *stage {
+func newScenarioOn(t *testing.T, db pgtest.DB, cluster string) *scenario {
 	t.Helper()
 	config := apitest.Config(t)
-	s := &stage{T: t, db: db, cluster: cluster, api: apitest.Client(t), writes: &writes{}}
+	s := &scenario{T: t, db: db, cluster: cluster, api: apitest.Client(t), requests: &requestRecorder{}}
 	s.clear()
 	s.namespace = apitest.Namespace(t, s.api)
 	s.settings = chargerun.Settings{
@@ -70,8 +70,8 @@ func newStageOn(t *testing.T, db pgtest.DB, cluster string) *stage {
 		KubernetesOperationTimeout: 2 * time.Minute,
 		StatusUpdateTimeout:        2 * time.Minute,
 	}
-	config.Wrap(s.writes.wrap)
-	s.writes.config = config
+	config.Wrap(s.requests.wrap)
+	s.requests.config = config
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Logf("the runs said:\n%s", s.log.String())
@@ -81,7 +81,7 @@ func newStageOn(t *testing.T, db pgtest.DB, cluster string) *stage {
 }
 
 // clear removes what earlier tests left on the server.
-func (s *stage) clear() {
+func (s *scenario) clear() {
 	s.Helper()
 	var subscriptions v1alpha1.SubscriptionList
 	s.must(s.api.List(s.Context(), &subscriptions))
@@ -110,7 +110,7 @@ func (s *stage) clear() {
 	}
 }
 
-func (s *stage) must(err error) {
+func (s *scenario) must(err error) {
 	s.Helper()
 	if err != nil {
 		s.Fatal(err)
@@ -118,46 +118,46 @@ func (s *stage) must(err error) {
 }
 
 // run runs the collector for an hour, a few seconds after it began.
-func (s *stage) run(hourText string) error {
+func (s *scenario) run(hourText string) error {
 	s.Helper()
 	return s.runWith(s.settings, hourText)
 }
 
-func (s *stage) runWith(settings chargerun.Settings, hourText string) error {
+func (s *scenario) runWith(settings chargerun.Settings, hourText string) error {
 	s.Helper()
 	settings.Hint = hour.Hint{Scheduled: hourText}
-	api, err := client.New(s.writes.config, client.Options{Scheme: apitest.Scheme()})
+	api, err := client.New(s.requests.config, client.Options{Scheme: apitest.Scheme()})
 	s.must(err)
 	return s.runOn(api, settings, at(hourText).Add(7*time.Second))
 }
 
-func (s *stage) runOn(api client.Client, settings chargerun.Settings, now time.Time) error {
+func (s *scenario) runOn(api client.Client, settings chargerun.Settings, now time.Time) error {
 	s.Helper()
-	s.settled = false
+	s.allCharged = false
 	return chargerun.Run(s.Context(), settings, chargerun.Dependencies{
 		Client:  api,
 		Clock:   clocktesting.NewFakePassiveClock(now),
 		Log:     s.logger(),
-		Settled: func() { s.settled = true },
+		Settled: func() { s.allCharged = true },
 	})
 }
 
-func (s *stage) logger() logr.Logger {
+func (s *scenario) logger() logr.Logger {
 	return funcr.New(func(_, args string) {
-		s.logging.Lock()
-		defer s.logging.Unlock()
+		s.logMu.Lock()
+		defer s.logMu.Unlock()
 		fmt.Fprintln(&s.log, args)
 	}, funcr.Options{})
 }
 
-func (s *stage) mustRun(hourText string) {
+func (s *scenario) mustRun(hourText string) {
 	s.Helper()
 	if err := s.run(hourText); err != nil {
 		s.Fatalf("run of %s: %v", hourText, err)
 	}
 }
 
-func (s *stage) lines(sql string, args ...any) []string {
+func (s *scenario) queryStrings(sql string, args ...any) []string {
 	s.Helper()
 	rows, err := s.db.Pool.Query(s.Context(), sql, args...)
 	s.must(err)
@@ -168,9 +168,9 @@ func (s *stage) lines(sql string, args ...any) []string {
 
 // charges are the rows of the table in words: which Subscription, day and hour,
 // what for and how much; a ~ marks a row that is not final.
-func (s *stage) charges() []string {
+func (s *scenario) charges() []string {
 	s.Helper()
-	return s.lines(`
+	return s.queryStrings(`
 		SELECT DISTINCT ON (c.subscription_uid, c.window_start, c.charge_source)
 		       concat_ws(' ', v.name, to_char(c.window_start AT TIME ZONE 'UTC', 'DD HH24'), c.charge_source, c.amount_micros, c.currency, c.details)
 		       || CASE WHEN c.finalized THEN '' ELSE ' ~' END
@@ -181,25 +181,25 @@ func (s *stage) charges() []string {
 }
 
 // dump is everything the charge run writes, but for what says when.
-func (s *stage) dump() []string {
+func (s *scenario) dump() []string {
 	s.Helper()
 	return slices.Concat(
-		s.lines(`
+		s.queryStrings(`
 			SELECT (to_jsonb(c) - 'created_at' - 'updated_at')::text FROM subscription_charges AS c
 			 ORDER BY cluster_id, subscription_uid, window_start, charge_source`),
-		s.lines(`SELECT (to_jsonb(w) - 'updated_at')::text FROM subscription_watermarks AS w ORDER BY cluster_id, subscription_uid`),
-		s.lines(`SELECT (to_jsonb(v) - 'valid_from')::text FROM offerings AS v ORDER BY cluster_id, id`),
-		s.lines(`SELECT (to_jsonb(v) - 'valid_from')::text FROM subscriptions AS v ORDER BY cluster_id, id`),
+		s.queryStrings(`SELECT (to_jsonb(w) - 'updated_at')::text FROM subscription_watermarks AS w ORDER BY cluster_id, subscription_uid`),
+		s.queryStrings(`SELECT (to_jsonb(v) - 'valid_from')::text FROM offerings AS v ORDER BY cluster_id, id`),
+		s.queryStrings(`SELECT (to_jsonb(v) - 'valid_from')::text FROM subscriptions AS v ORDER BY cluster_id, id`),
 	)
 }
 
 // watermark is how far a Subscription is settled.
-func (s *stage) watermarks() []string {
+func (s *scenario) watermarks() []string {
 	s.Helper()
-	return s.lines(`SELECT to_char(finalized_through AT TIME ZONE 'UTC', 'DD HH24') FROM subscription_watermarks ORDER BY subscription_uid`)
+	return s.queryStrings(`SELECT to_char(finalized_through AT TIME ZONE 'UTC', 'DD HH24') FROM subscription_watermarks ORDER BY subscription_uid`)
 }
 
-func (s *stage) events() []string {
+func (s *scenario) events() []string {
 	s.Helper()
 	var list corev1.EventList
 	s.must(s.api.List(s.Context(), &list, client.InNamespace(s.namespace)))
@@ -211,43 +211,43 @@ func (s *stage) events() []string {
 	return reasons
 }
 
-// writes counts what the runs of a stage write to the API server, events left
+// requestRecorder counts what the runs of a scenario write to the API server, events left
 // out: they are no state.
-type writes struct {
+type requestRecorder struct {
 	config *rest.Config
 
-	mu    sync.Mutex
-	lines []string
-	fail  func(*http.Request) error
-	look  func(*http.Request) error // Is told of what is read.
+	mu      sync.Mutex
+	writes  []string
+	onWrite func(*http.Request) error
+	onRead  func(*http.Request) error // Is told of what is read.
 }
 
-func (w *writes) wrap(next http.RoundTripper) http.RoundTripper {
+func (w *requestRecorder) wrap(next http.RoundTripper) http.RoundTripper {
 	return roundTrip(func(r *http.Request) (*http.Response, error) {
-		if r.Method == http.MethodGet && w.look != nil {
-			if err := w.look(r); err != nil {
+		if r.Method == http.MethodGet && w.onRead != nil {
+			if err := w.onRead(r); err != nil {
 				return nil, err
 			}
 		}
 		if r.Method != http.MethodGet && !strings.Contains(r.URL.Path, "/events") {
-			if w.fail != nil {
-				if err := w.fail(r); err != nil {
+			if w.onWrite != nil {
+				if err := w.onWrite(r); err != nil {
 					return nil, err
 				}
 			}
 			w.mu.Lock()
-			w.lines = append(w.lines, r.Method+" "+r.URL.Path)
+			w.writes = append(w.writes, r.Method+" "+r.URL.Path)
 			w.mu.Unlock()
 		}
 		return next.RoundTrip(r)
 	})
 }
 
-func (w *writes) take() []string {
+func (w *requestRecorder) takeWrites() []string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	lines := w.lines
-	w.lines = nil
+	lines := w.writes
+	w.writes = nil
 	return lines
 }
 
