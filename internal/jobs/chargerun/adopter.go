@@ -3,9 +3,6 @@ package chargerun
 import (
 	"cmp"
 	"context"
-	"time"
-
-	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
@@ -15,9 +12,7 @@ import (
 // An adopter links objects that were restored under a new uid to their original
 // records. The controller does the same, but a run may see the object first.
 type adopter struct {
-	pool      *pgxpool.Pool
-	clusterID string
-	now       time.Time
+	db database
 
 	// unsettled are the records that were open before the objects were listed.
 	unsettled map[string]postgres.UnsettledRecord
@@ -27,7 +22,7 @@ type adopter struct {
 
 // consider notes an object as possibly restored, unless its own uid is billed.
 func (a *adopter) consider(o *v1alpha1.Subscription) {
-	if _, activated := a.unsettled[string(o.UID)]; activated {
+	if _, billed := a.unsettled[string(o.UID)]; billed {
 		return
 	}
 	period := periodFromStatus(o)
@@ -42,9 +37,9 @@ func (a *adopter) consider(o *v1alpha1.Subscription) {
 	a.candidates = append(a.candidates, c)
 }
 
-// adopt makes the restored subjects continue their records.
+// adopt switches the restored Subscriptions to their original records.
 func (a *adopter) adopt(ctx context.Context, subs []*subscriptionState) error {
-	records, err := postgres.AdoptSubscriptions(ctx, a.pool, a.clusterID, a.now, a.candidates)
+	records, err := postgres.AdoptSubscriptions(ctx, a.db.pool, a.db.clusterID, a.db.now, a.candidates)
 	if err != nil {
 		return err
 	}

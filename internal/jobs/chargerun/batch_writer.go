@@ -6,84 +6,214 @@ import (
 	"iter"
 	"time"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/finops/charge"
-	"github.com/provider-finops/provider-finops/internal/finops/hour"
+	"github.com/provider-finops/provider-finops/internal/finops/money"
 )
 
 const (
-	// batchWriterConns is how many connections a desk needs at once.
+	// batchWriterConns is the number of connections that a batchWriter holds at once.
 	batchWriterConns = 2
 
-	// closeTimeout is how long the server may take to say goodbye.
+	// closeTimeout limits closing the read connection.
 	closeTimeout = 5 * time.Second
 )
 
-// A batchWriter is the two connections a run charges with: usage streams in on one
-// while the rows it becomes stream out on the other.
+// A batchWriter computes and stores the batches of a plan. It streams usage from
+// one connection while it copies the resulting charges to another.
 type batchWriter struct {
-	*run
+	db        database
+	plan      plan
+	maxAmount money.Micros
 
 	readConn, writeConn *pgxpool.Conn
-	metered             []*subscriptionState // In the order in which the reader knows them.
+	metered             []*subscriptionState // In the order staged on readConn.
+	rows                []charge.Row         // Buffer reused by computeRows.
 
-	rows []charge.Row // Of one Subscription after another.
+	totals batchTotals
 }
 
-func (r *run) openDesk(ctx context.Context) (*batchWriter, error) {
-	reader, err := r.pool.Acquire(ctx)
+// batchTotals accumulate over the batches of a run.
+type batchTotals struct {
+	counts  rowCounts
+	tally   usageTally
+	unrated unratedUsage
+}
+
+// openBatchWriter acquires and prepares both connections. The caller must call close.
+func openBatchWriter(ctx context.Context, db database, p plan, maxAmount money.Micros) (*batchWriter, error) {
+	readConn, err := db.pool.Acquire(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("cannot connect to read usage: %w", err)
 	}
-	writer, err := r.pool.Acquire(ctx)
+	writeConn, err := db.pool.Acquire(ctx)
 	if err != nil {
-		reader.Release()
+		readConn.Release()
 		return nil, fmt.Errorf("cannot connect to write charges: %w", err)
 	}
 
-	d := &batchWriter{run: r, readConn: reader, writeConn: writer}
-	for _, s := range r.world.subs {
+	w := &batchWriter{db: db, plan: p, maxAmount: maxAmount, readConn: readConn, writeConn: writeConn}
+	w.totals.tally.sum = charge.Claims{}
+	for _, s := range p.subs {
 		if s.chargeable() && s.bill.Metered() {
-			d.metered = append(d.metered, s)
+			w.metered = append(w.metered, s)
 		}
 	}
-	if len(d.metered) > 0 {
-		err = postgres.StageUsage(ctx, reader, d.ClusterID, d.usageSubjects())
+	if len(w.metered) > 0 {
+		err = postgres.StageUsage(ctx, readConn, db.clusterID, w.usageSubjects())
 	}
 	if err == nil {
-		err = postgres.PrepareCharges(ctx, writer)
+		err = postgres.PrepareCharges(ctx, writeConn)
 	}
 	if err != nil {
-		d.close(ctx)
+		w.close(ctx)
 		return nil, err
 	}
-	return d, nil
+	return w, nil
 }
 
-func (d *batchWriter) close(ctx context.Context) {
-	d.writeConn.Release()
-	// The session of the reader is set up for usage and good for nothing else.
+func (w *batchWriter) close(ctx context.Context) {
+	w.writeConn.Release()
+	// The read session is configured for usage queries, so it must not return to the pool.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), closeTimeout)
 	defer cancel()
-	_ = d.readConn.Hijack().Close(ctx) // It has served.
+	_ = w.readConn.Hijack().Close(ctx)
 }
 
-func (d *batchWriter) usageSubjects() iter.Seq[postgres.UsageSubject] {
-	return func(yield func(postgres.UsageSubject) bool) {
-		for _, s := range d.metered {
-			u := postgres.UsageSubject{
-				VersionID:   s.versionID,
-				ActiveFrom:  s.period.ActivatedAt,
-				ActiveTo:    s.period.DeactivatedAt,
-				FirstWindow: s.windows.First,
-				EndWindow:   s.windows.End,
+// write stores a batch in one transaction. If its hours have no charges yet, it
+// copies directly into the table; the run's lock excludes other writers.
+func (w *batchWriter) write(ctx context.Context, b batch) error {
+	var written, deleted int64
+	w.totals.tally.hours = map[time.Time]charge.Claims{}
+	err := pgx.BeginFunc(ctx, w.writeConn, func(tx pgx.Tx) error {
+		hasRows, err := postgres.HasCharges(ctx, tx, w.db.clusterID, b.hours)
+		if err != nil {
+			return err
+		}
+		if hasRows {
+			written, deleted, err = w.merge(ctx, tx, b)
+		} else {
+			written, err = postgres.AddCharges(ctx, tx, w.db.clusterID, w.db.now, w.charges(ctx, b))
+		}
+		if err != nil || !b.closed {
+			return err
+		}
+		if err := w.storeTally(ctx, tx); err != nil {
+			return err
+		}
+		return w.advanceWatermarks(ctx, tx, b, hasRows)
+	})
+	if err != nil {
+		return fmt.Errorf("cannot charge the hours from %s to %s: %w", b.hours.First.Format(time.RFC3339), b.hours.End.Format(time.RFC3339), err)
+	}
+	w.totals.counts.written += written
+	w.totals.counts.deleted += deleted
+	w.totals.tally.commitBatch()
+	return nil
+}
+
+// merge stages the batch, deletes the provisional rows that it no longer contains
+// and upserts the rest.
+func (w *batchWriter) merge(ctx context.Context, tx pgx.Tx, b batch) (written, deleted int64, err error) {
+	if _, err = postgres.StageCharges(ctx, tx, w.charges(ctx, b)); err != nil {
+		return 0, 0, err
+	}
+	if err = postgres.StageWindows(ctx, tx, w.chargedWindows(b)); err != nil {
+		return 0, 0, err
+	}
+	if err = postgres.ExpectMany(ctx, tx); err != nil {
+		return 0, 0, err
+	}
+	if deleted, err = postgres.DeleteVanishedCharges(ctx, tx, w.db.clusterID, b.hours); err != nil {
+		return 0, 0, err
+	}
+	written, err = postgres.MergeCharges(ctx, tx, w.db.clusterID, b.hours, w.db.now)
+	return written, deleted, err
+}
+
+// advanceWatermarks moves each watermark to the last hour that the batch finalized.
+func (w *batchWriter) advanceWatermarks(ctx context.Context, tx pgx.Tx, b batch, staged bool) error {
+	if !staged {
+		if err := postgres.StageWindows(ctx, tx, w.chargedWindows(b)); err != nil {
+			return err
+		}
+	}
+	return postgres.AdvanceWatermarks(ctx, tx, w.db.clusterID, w.db.now)
+}
+
+// charges yields the rows of a batch by Subscription, consuming the usage stream
+// in the same order. If any row of a Subscription fails or is implausible, all of
+// its rows in the batch are omitted.
+func (w *batchWriter) charges(ctx context.Context, b batch) iter.Seq2[postgres.Charge, error] {
+	return func(yield func(postgres.Charge, error) bool) {
+		usage := w.openUsage(ctx, b)
+		defer usage.Close()
+
+		nextMetered := 0 // Index into w.metered.
+		for _, s := range w.plan.subs {
+			index := -1
+			if nextMetered < len(w.metered) && w.metered[nextMetered] == s {
+				index = nextMetered
+				nextMetered++
 			}
-			if s.windows.Current {
-				u.EndWindow = d.pinned.Hour.Add(hour.Length)
+			if !s.chargeable() {
+				continue
 			}
-			if !yield(u) {
+			rows, err := w.computeRows(s, b, func(window time.Time) []charge.Usage { return usage.Take(index, window) })
+			if err := usage.Err(); err != nil {
+				yield(postgres.Charge{}, err)
+				return
+			}
+			if err != nil {
+				s.parkOrFail(err)
+				continue
+			}
+			for _, row := range rows {
+				c, err := s.toRecord(row)
+				if !yield(c, err) || err != nil {
+					return
+				}
+			}
+		}
+	}
+}
+
+// computeRows returns the rows of one Subscription in a batch. The slice is valid
+// until the next call.
+func (w *batchWriter) computeRows(s *subscriptionState, b batch, usage func(time.Time) []charge.Usage) ([]charge.Row, error) {
+	all := w.rows[:0]
+	var rowErr error
+	windows := b.windows(s)
+	windows.Each(func(window time.Time) bool {
+		measured := usage(window)
+		w.countUnrated(s, b, window, measured)
+		rows, err := b.rows(s, window, measured)
+		all, rowErr = append(all, rows...), err
+		return err == nil
+	})
+	w.rows = all
+	if rowErr != nil {
+		return nil, rowErr
+	}
+	return all, s.bill.Plausible(all, windows.Count(), w.maxAmount)
+}
+
+// chargedWindows yields, for each Subscription that the batch charged, its first
+// hour and the last hour that is now final.
+func (w *batchWriter) chargedWindows(b batch) iter.Seq[postgres.ChargedWindow] {
+	return func(yield func(postgres.ChargedWindow) bool) {
+		for _, s := range w.plan.subs {
+			if !s.chargeable() || !s.windows.First.Before(b.hours.End) {
+				continue
+			}
+			window := postgres.ChargedWindow{SubscriptionUID: s.uid, First: s.windows.First}
+			if through, ok := s.bill.FinalThrough(w.plan.pinned, b.windows(s)); ok {
+				window.FinalizedThrough = through
+			}
+			if !yield(window) {
 				return
 			}
 		}

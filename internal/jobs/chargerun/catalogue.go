@@ -13,18 +13,17 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// A catalogue holds every Offering that may be charged on.
+// A catalogue indexes the Offerings whose terms may apply in a run.
 type catalogue struct {
-	current map[ref.Key]*offering
-	byUID   map[string]*offering
-	byName  map[ref.Key]*offering // What was recorded last under a name that is gone.
+	current map[ref.Key]*offering // From the API server.
+	byUID   map[string]*offering  // From the mirror.
+	byName  map[ref.Key]*offering // The latest mirror row for each name.
 	log     func(s *subscriptionState, message string)
 }
 
-// loadCatalogue puts together the Offerings as they are and the recorded ones that
-// somebody needs: those that are gone, and those whose name another one took. A
-// current Offering without a row in the mirror gets one.
-func (r *run) loadCatalogue(ctx context.Context, snap snapshot, activated []*subscriptionState, recorded map[string]latestVersion) (catalogue, error) {
+// loadCatalogue collects the current Offerings of the Subscriptions and the recorded
+// ones that were deleted or replaced. It mirrors current Offerings that have no row.
+func (r termsResolver) loadCatalogue(ctx context.Context, snap snapshot, activated []*subscriptionState, recorded map[string]latestVersion) (catalogue, error) {
 	c := catalogue{
 		current: make(map[ref.Key]*offering, len(snap.offerings)),
 		byUID:   map[string]*offering{},
@@ -54,11 +53,11 @@ func (r *run) loadCatalogue(ctx context.Context, snap snapshot, activated []*sub
 	for k := range wanted {
 		keys = append(keys, k)
 	}
-	rows, err := postgres.RecordedOfferings(ctx, r.pool, r.ClusterID, keys...)
+	rows, err := postgres.RecordedOfferings(ctx, r.db.pool, r.db.clusterID, keys...)
 	if err != nil {
 		return catalogue{}, err
 	}
-	for _, row := range rows { // In the order of ids, so the newest under a name stays.
+	for _, row := range rows { // Ordered by id, so the latest row for a name wins.
 		o := recordedOffering(row)
 		c.byUID[row.UID] = o
 		c.byName[ref.Key{Namespace: row.Namespace, Name: row.Name}] = o
@@ -66,7 +65,7 @@ func (r *run) loadCatalogue(ctx context.Context, snap snapshot, activated []*sub
 	return c, r.mirrorOfferings(ctx, snap, c)
 }
 
-// recordedOffering reads an Offering from the mirror.
+// recordedOffering parses a mirror row.
 func recordedOffering(row postgres.RecordedOffering) *offering {
 	spec, err := convert.RecordedSpec(row)
 	if err != nil {
@@ -77,9 +76,9 @@ func recordedOffering(row postgres.RecordedOffering) *offering {
 	return o
 }
 
-// mirrorOfferings gives every current Offering the id of its newest mirror row,
-// whatever that says, and a row to those that have none.
-func (r *run) mirrorOfferings(ctx context.Context, snap snapshot, c catalogue) error {
+// mirrorOfferings sets the versionID of each current Offering to its latest mirror
+// row, even an outdated one, and inserts a row if there is none.
+func (r termsResolver) mirrorOfferings(ctx context.Context, snap snapshot, c catalogue) error {
 	var missing []postgres.Offering
 	for key, o := range c.current {
 		if row := c.byUID[o.uid]; row != nil {
@@ -102,7 +101,7 @@ func (r *run) mirrorOfferings(ctx context.Context, snap snapshot, c catalogue) e
 		}
 		missing = append(missing, v)
 	}
-	stored, err := postgres.StoreMissingOfferings(ctx, r.pool, r.ClusterID, r.now, missing...)
+	stored, err := postgres.StoreMissingOfferings(ctx, r.db.pool, r.db.clusterID, r.db.now, missing...)
 	if err != nil {
 		return err
 	}
@@ -118,10 +117,9 @@ func (r *run) mirrorOfferings(ctx context.Context, snap snapshot, c catalogue) e
 	return nil
 }
 
-// termsFor gives the terms a Subscription is charged on. They are those of its
-// Offering as it is, unless another one with other terms has taken the name
-// (BETTER-OFF-5). Of an Offering that is gone the record stands (BETTER-SUB-5).
-// Nil means that there is neither.
+// termsFor returns the Offering to bill a Subscription by, or nil if none is known.
+// The recorded terms apply if the Offering was deleted, or was replaced after the
+// activation by one with different terms. Otherwise the current Offering applies.
 func (c catalogue) termsFor(s *subscriptionState, newest latestVersion) *offering {
 	current, recorded := c.current[s.offering], c.byUID[newest.offeringUID]
 	switch {

@@ -14,24 +14,24 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/hour"
 )
 
-// closeOut finds the deleted Subscriptions that may go, writes what nobody will
-// be there to write once they are gone, and returns them. Everybody else is
-// held, which is no error: the next run asks again.
-func (r *run) closeOut(ctx context.Context) []*subscriptionState {
+// closeOut writes the closing charges of the deleted Subscriptions that pass all
+// release gates, and returns those Subscriptions. A blocked release is not an
+// error; the next run checks again.
+func (w writer) closeOut(ctx context.Context, p plan, counts *rowCounts) []*subscriptionState {
 	var releasable []*subscriptionState
 	rows := map[*subscriptionState][]charge.Row{}
-	for _, s := range r.world.subs {
+	for _, s := range p.subs {
 		if !s.awaitingRelease {
 			continue
 		}
-		if hold := s.releaseBlocker(r.pinned); hold != (charge.Hold{}) {
-			r.log.Info(hold.Reason, "subscription", s.key, "gate", hold.Gate)
+		if hold := s.releaseBlocker(p.pinned); hold != (charge.Hold{}) {
+			w.log.Info(hold.Reason, "subscription", s.key, "gate", hold.Gate)
 			continue
 		}
 		if s.bill != nil && !s.superseded() {
-			closing, err := s.bill.CloseOut(r.pinned, r.world.feeCurrency)
+			closing, err := s.bill.CloseOut(p.pinned, p.feeCurrency)
 			if err == nil {
-				err = s.bill.Plausible(closing, len(closing), r.MaxAmount)
+				err = s.bill.Plausible(closing, len(closing), w.maxAmount)
 			}
 			if err != nil {
 				s.parkOrFail(err)
@@ -42,7 +42,7 @@ func (r *run) closeOut(ctx context.Context) []*subscriptionState {
 		releasable = append(releasable, s)
 	}
 
-	if err := r.writeCloseOut(ctx, releasable, rows); err != nil {
+	if err := w.writeCloseOut(ctx, releasable, rows, counts); err != nil {
 		for _, s := range releasable {
 			s.fail(fmt.Errorf("cannot close out: %w", err))
 		}
@@ -51,24 +51,24 @@ func (r *run) closeOut(ctx context.Context) []*subscriptionState {
 	return releasable
 }
 
-// endOfTime is when no hour has begun yet.
+// endOfTime is the upper bound of an open-ended range of hours.
 var endOfTime = time.Date(9999, time.January, 1, 0, 0, 0, 0, time.UTC)
 
-// writeCloseOut stores the last rows of all who leave, in one transaction, and
-// clears away what is open after their ends: a row of an hour that was in progress
-// when an earlier run could not let them go yet.
-func (r *run) writeCloseOut(ctx context.Context, releasable []*subscriptionState, rows map[*subscriptionState][]charge.Row) error {
+// writeCloseOut stores the closing charges in one transaction and adds to counts.
+// It also deletes provisional rows from the deactivation hour on, which an earlier
+// run wrote for its current hour while the release was blocked.
+func (w writer) writeCloseOut(ctx context.Context, releasable []*subscriptionState, rows map[*subscriptionState][]charge.Row, counts *rowCounts) error {
 	if len(rows) == 0 {
-		return nil // Nobody of them was ever billed.
+		return nil
 	}
 	hours, months := spanOf(rows)
-	for _, month := range months { // They may lie years apart, and ahead.
-		if _, err := postgres.EnsureMonths(ctx, r.pool, month, month); err != nil {
+	for _, month := range months { // One at a time: they may be years apart, or in the future.
+		if _, err := postgres.EnsureMonths(ctx, w.db.pool, month, month); err != nil {
 			return err
 		}
 	}
 
-	conn, err := r.pool.Acquire(ctx)
+	conn, err := w.db.pool.Acquire(ctx)
 	if err != nil {
 		return fmt.Errorf("cannot connect to write charges: %w", err)
 	}
@@ -84,18 +84,19 @@ func (r *run) writeCloseOut(ctx context.Context, releasable []*subscriptionState
 		if err := postgres.StageWindows(ctx, tx, windowsFromDeactivation(releasable)); err != nil {
 			return err
 		}
-		deleted, err := postgres.DeleteVanishedCharges(ctx, tx, r.ClusterID, postgres.Hours{First: earliestDeactivationHour(releasable), End: endOfTime})
+		deleted, err := postgres.DeleteVanishedCharges(ctx, tx, w.db.clusterID, postgres.Hours{First: earliestDeactivationHour(releasable), End: endOfTime})
 		if err != nil {
 			return err
 		}
-		written, err := postgres.MergeCharges(ctx, tx, r.ClusterID, hours, r.now)
-		r.written += written
-		r.deleted += deleted
+		written, err := postgres.MergeCharges(ctx, tx, w.db.clusterID, hours, w.db.now)
+		counts.written += written
+		counts.deleted += deleted
 		return err
 	})
 }
 
-// windowsFromDeactivation say that nothing is open from the ends of lives on.
+// windowsFromDeactivation yields, for each billed Subscription, the hours in which
+// no provisional row may remain.
 func windowsFromDeactivation(releasable []*subscriptionState) iter.Seq[postgres.ChargedWindow] {
 	return func(yield func(postgres.ChargedWindow) bool) {
 		for _, s := range releasable {
@@ -132,7 +133,7 @@ func closingCharges(releasable []*subscriptionState, rows map[*subscriptionState
 	}
 }
 
-// spanOf is the span of hours of some rows, and the months they lie in.
+// spanOf returns the range of hours that the rows cover, and their sorted months.
 func spanOf(rows map[*subscriptionState][]charge.Row) (postgres.Hours, []time.Time) {
 	var hours postgres.Hours
 	var months []time.Time

@@ -55,7 +55,7 @@ func TestLockTaken(t *testing.T) {
 	s.must(postgres.WithLock(t.Context(), s.db.Pool, key, time.Minute, func(context.Context) error {
 		return s.run("2026-04-01T10:00:00Z") //nolint:contextcheck // A scenario runs under its test's context.
 	}))
-	if rows := s.charges(); len(rows) != 0 || !strings.Contains(s.log.String(), "leaving the work to it") {
+	if rows := s.charges(); len(rows) != 0 || !strings.Contains(s.log.String(), "skipping this run") {
 		t.Errorf("A run that finds another one at work does nothing and says so, got rows %v", rows)
 	}
 	if history := s.history("charges"); len(history) != 0 {

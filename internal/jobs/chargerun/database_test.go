@@ -85,7 +85,7 @@ func TestSumsUnavailable(t *testing.T) {
 	s.storeAllocation("2026-04-01T12:00:00Z", "api-1", "2", priceBook, true)
 
 	broken := s.settings
-	broken.Database.Tracer = &statementFailer{text: "All three buckets", times: 1}
+	broken.Database.Tracer = &statementFailer{text: "AS some_without_currency", times: 1}
 	if err := s.runWith(broken, "2026-04-01T13:00:00Z"); err == nil {
 		t.Error("The run fails, for something could not be read; it succeeded")
 	}

@@ -1,22 +1,25 @@
-// Package chargerun is the collector that computes what Subscriptions owe.
+// Package chargerun is the collector that charges Subscriptions. The billing and
+// release rules are in package finops/charge; this package does the I/O.
 //
-// A run is pinned to an hour and goes through six steps, in this order: it
-// gathers all Subscriptions with their terms; it writes the rows of the closed
-// hours, batch by batch; it writes those of the hour in progress; it closes out
-// the Subscriptions that may go; it publishes the costs; it lets go. What is to
-// be written, and who may go, is decided by package finops/charge; this package
-// only reads, asks and writes.
+// A run is pinned to an hour, holds a per-cluster database lock and has four steps:
 //
-// The unit of work in the database is a batch of hours of all Subscriptions, in
-// one transaction: usage is read as a stream, priced, and copied in, so neither
-// the number of statements nor the memory grows with the Subscriptions. One that
-// cannot be charged is left out of its batch and kept; the others go on.
+//  1. The loader reads the Subscriptions and their terms and plans the hours to charge.
+//  2. The writer stores the charges of the closed hours and the current hour, then
+//     the closing charges of the deleted Subscriptions that can be released.
+//  3. The publisher writes costs and conditions to each Subscription's status.
+//  4. The releaser removes the finalizer from the closed-out Subscriptions.
+//
+// Each transaction covers a batch of hours for all Subscriptions. Usage is
+// streamed, priced and copied in, so neither the statement count nor the memory
+// of a batch grows with the number of Subscriptions. A Subscription that cannot
+// be charged is skipped and keeps its finalizer; the others are unaffected.
 //
 // An object restored under a new uid is charged under its original record. A
 // Subscription that disappeared before its release is charged from its record.
 //
-// [Release] is the same for a single Subscription, where nobody collects.
+// Runs are idempotent. Charges and watermarks are committed together, so a
+// repeated run writes nothing and an interrupted run is continued by the next.
 //
-// A run that is repeated writes nothing, and one that is cut off is continued by
-// the next: rows and watermark stand in one transaction.
+// [Release] and [SettleMissing] run the same steps with a narrower scope, for
+// installations without a charge collector.
 package chargerun

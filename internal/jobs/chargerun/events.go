@@ -3,38 +3,50 @@ package chargerun
 import (
 	"context"
 
+	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/jobs/execution"
 )
 
-// subscriptionReleased says that nothing holds a deleted Subscription any more,
-// and, if it was not a collector that let it go, why not.
-func subscriptionReleased(alone bool) execution.Event {
-	message := "all charges are settled"
-	if alone {
-		message += "; the controller has done it, since no SubscriptionChargeCollection CostJob exists"
+// An eventReporter logs and emits the events of a run.
+type eventReporter struct {
+	events  execution.EventWriter
+	log     logr.Logger
+	costJob *corev1.ObjectReference // Nil if the run has none.
+}
+
+// reportOnCostJob logs an event and emits it on the run's CostJob, if there is one.
+func (r eventReporter) reportOnCostJob(ctx context.Context, e execution.Event) {
+	r.log.Info(e.Message, "reason", e.Reason)
+	if r.costJob != nil {
+		r.events.Emit(ctx, *r.costJob, e)
+	}
+}
+
+// emit emits an event on a Subscription.
+func (r eventReporter) emit(ctx context.Context, s *subscriptionState, e execution.Event) {
+	r.events.Emit(ctx, s.reference(), e)
+}
+
+// subscriptionReleased returns the event for a removed finalizer.
+func subscriptionReleased(sc scope) execution.Event {
+	message := "all charges are final"
+	if sc.kind == scopeOne {
+		message += "; released by the controller because no SubscriptionChargeCollection CostJob exists"
 	}
 	return execution.Normal("Released", message)
 }
 
-// chargeParked says which charge is held back.
+// chargeParked returns the event for an implausible charge.
 func chargeParked(cause error) execution.Event {
 	return execution.Warning(v1alpha1.ReasonImplausibleCharge, cause.Error())
 }
 
-// reportUnrated says what was used and cannot be billed, in the log and, for those
-// who do not read it, on the CostJob.
-func (r *run) reportUnrated(ctx context.Context) {
-	if len(r.unrated.hours) == 0 {
-		return
-	}
-	message := r.unrated.String()
-	r.log.Info(message)
-	if r.world.costJob != nil {
-		r.events.Emit(ctx, *r.world.costJob, execution.Warning("UsageWithoutRate", message))
-	}
+// usageWithoutRate returns the event for usage that cannot be billed.
+func usageWithoutRate(u unratedUsage) execution.Event {
+	return execution.Warning("UsageWithoutRate", u.String())
 }
 
 // reference identifies the Subscription in an event.

@@ -72,7 +72,7 @@ func TestInvalidSubscriptionIsIsolated(t *testing.T) {
 					s.createSubscription(fmt.Sprint("other-", n), "both", "2026-04-01T08:00:00Z")
 				}
 			},
-			wantErr: "cannot settle 1 of 6 Subscriptions",
+			wantErr: "cannot process 1 of 6 Subscriptions",
 		},
 		"DuplicateMeter": {
 			reason: "Two meters of one name would write one and the same row (OPEN-OFF-2).",

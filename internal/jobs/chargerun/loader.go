@@ -2,81 +2,113 @@ package chargerun
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"strings"
+	"time"
 
-	"k8s.io/apimachinery/pkg/types"
+	"github.com/go-logr/logr"
 
-	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/convert"
+	"github.com/provider-finops/provider-finops/internal/finops/charge"
+	"github.com/provider-finops/provider-finops/internal/finops/collection"
 	"github.com/provider-finops/provider-finops/internal/finops/hour"
+	"github.com/provider-finops/provider-finops/internal/jobs/execution"
 )
 
-// A coverage selects the Subscriptions that a run charges.
-type coverage int
-
-const (
-	coverAll     coverage = iota // The objects and the missing Subscriptions.
-	coverOne                     // One deleted object.
-	coverMissing                 // The missing Subscriptions.
-)
-
-// SettleMissing reports and settles the Subscriptions that disappeared before
-// their release, and charges no others. It is the counterpart of [Release] for
-// installations without a charge collector, and does nothing if one exists.
-func SettleMissing(ctx context.Context, s Settings, d Dependencies) error {
-	s.CostJob, s.Hint, d.Settled = types.NamespacedName{}, hour.Hint{}, nil
-	r := newRun(s, d)
-	r.coverage = coverMissing
-	if err := r.locked(ctx); !errors.Is(err, errCollectorExists) {
-		return err
-	}
-	return nil
-}
-
-// A loader determines the subjects of a run from the objects and the records.
+// A loader is the first step of a run. It builds the plan from the API objects
+// and the database, and stores the versions and partitions that the charges need.
 type loader struct {
-	coverage coverage
-	missing  *missingSettler
-
-	// gather reads the API server and calls visit for each Subscription.
-	gather func(ctx context.Context, visit func(*v1alpha1.Subscription)) (snapshot, error)
+	db          database
+	api         apiReader
+	scope       scope
+	limits      collection.Limits
+	gracePeriod time.Duration // See Settings.VanishedGracePeriod.
+	events      execution.EventWriter
+	log         logr.Logger
 }
 
-// load returns the world with its subjects ordered by record uid.
-func (l loader) load(ctx context.Context) (snapshot, error) {
-	restored := adopter{pool: l.missing.pool, clusterID: l.missing.clusterID, now: l.missing.now}
-	if l.coverage != coverOne {
+// load returns the plan for an hour. On error, the plan holds what was loaded so far.
+func (l loader) load(ctx context.Context, runHour time.Time) (plan, error) {
+	snap, err := l.loadSnapshot(ctx)
+	if err != nil {
+		return plan{}, err
+	}
+	p := plan{pinned: charge.Run{Hour: runHour}, subs: snap.subs, feeCurrency: snap.feeCurrency, costJob: snap.costJob}
+
+	if p.pinned.SettledBefore, err = l.allocationBoundary(ctx, runHour, snap); err != nil {
+		return p, err
+	}
+	priceBooks, err := postgres.RecordedBooks(ctx, l.db.pool, l.db.clusterID)
+	if err != nil {
+		return p, err
+	}
+	p.priceBooks = convert.Books(priceBooks)
+	if p.uncounted, err = l.uncountedHours(ctx, p.pinned.SettledBefore); err != nil {
+		return p, err
+	}
+	resolver := termsResolver{db: l.db, api: l.api, log: l.log}
+	if err := resolver.resolve(ctx, snap); err != nil {
+		return p, err
+	}
+	return p, l.planWindows(ctx, p)
+}
+
+// loadSnapshot reads the objects, links restored ones to their records and adds
+// the missing Subscriptions. The result is sorted by record uid.
+func (l loader) loadSnapshot(ctx context.Context) (snapshot, error) {
+	restored := adopter{db: l.db}
+	if l.scope.kind != scopeOne {
 		var err error
-		if restored.unsettled, err = postgres.UnsettledRecords(ctx, restored.pool, restored.clusterID); err != nil {
+		if restored.unsettled, err = postgres.UnsettledRecords(ctx, l.db.pool, l.db.clusterID); err != nil {
 			return snapshot{}, err
 		}
 	}
-	w, err := l.gather(ctx, restored.consider)
+	snap, err := l.api.read(ctx, restored.consider)
 	if err != nil {
 		return snapshot{}, err
 	}
-	if l.coverage == coverMissing && w.hasChargeJob {
+	if l.scope.kind == scopeMissing && snap.hasChargeJob {
 		return snapshot{}, errCollectorExists
 	}
-	if err := restored.adopt(ctx, w.subs); err != nil {
+	if err := restored.adopt(ctx, snap.subs); err != nil {
 		return snapshot{}, err
 	}
-	l.missing.reporter.costJob = w.costJob
-	missing, err := l.missing.find(ctx, restored.unsettled, w.subs)
+	finder := missingFinder{db: l.db, grace: l.gracePeriod, reporter: l.reporter(snap)}
+	missing, err := finder.find(ctx, restored.unsettled, snap.subs)
 	if err != nil {
 		return snapshot{}, err
 	}
 
-	w.subs = slices.DeleteFunc(w.subs, func(s *subscriptionState) bool { return !s.activated() && !s.awaitingRelease })
-	if l.coverage == coverMissing {
-		if err := l.missing.markSeen(ctx, w.subs); err != nil {
+	snap.subs = slices.DeleteFunc(snap.subs, func(s *subscriptionState) bool { return !s.activated() && !s.awaitingRelease })
+	if l.scope.kind == scopeMissing {
+		if err := finder.markSeen(ctx, snap.subs); err != nil {
 			return snapshot{}, err
 		}
-		w.subs = nil
+		snap.subs = nil
 	}
-	w.subs = append(w.subs, missing...)
-	slices.SortFunc(w.subs, func(a, b *subscriptionState) int { return strings.Compare(a.uid, b.uid) })
-	return w, nil
+	snap.subs = append(snap.subs, missing...)
+	slices.SortFunc(snap.subs, func(a, b *subscriptionState) int { return strings.Compare(a.uid, b.uid) })
+	return snap, nil
+}
+
+// uncountedHours returns the hours before the allocation boundary whose unclaimed
+// usage no run has counted. Only a run over all Subscriptions can count it.
+func (l loader) uncountedHours(ctx context.Context, boundary time.Time) (postgres.Hours, error) {
+	if l.scope.kind != scopeAll {
+		return postgres.Hours{}, nil
+	}
+	last, err := postgres.CountedThrough(ctx, l.db.pool, l.db.allocationScope())
+	if err != nil {
+		return postgres.Hours{}, err
+	}
+	hours := postgres.Hours{End: boundary}
+	if !last.IsZero() {
+		hours.First = last.Add(hour.Length)
+	}
+	return hours, nil
+}
+
+func (l loader) reporter(snap snapshot) eventReporter {
+	return eventReporter{events: l.events, log: l.log, costJob: snap.costJob}
 }

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/jackc/pgx/v5/pgxpool"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
@@ -18,22 +17,20 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// A missingSettler settles the Subscriptions whose object disappeared before it
-// was released. It turns their records into subjects, so that they are charged by
+// A missingFinder finds the Subscriptions whose object disappeared before it was
+// released. It builds their state from their records, so that they are charged by
 // the same code as a Subscription that was deleted normally.
-type missingSettler struct {
-	pool      *pgxpool.Pool
-	clusterID string
-	now       time.Time
-	grace     time.Duration // How long a record without a deactivation waits for a restore.
-	reporter  eventReporter
+type missingFinder struct {
+	db       database
+	grace    time.Duration // How long a record without a deactivation waits for a restore.
+	reporter eventReporter
 }
 
-// find compares the unsettled records with the listed objects and returns a
-// subject for each missing one that can be charged. The records must have been
+// find compares the unsettled records with the listed objects and returns the
+// state of each missing one that can be charged. The records must have been
 // read before the list, or a Subscription created in between would look missing.
 // It removes the listed ones from unsettled.
-func (m missingSettler) find(ctx context.Context, unsettled map[string]postgres.UnsettledRecord, listed []*subscriptionState) ([]*subscriptionState, error) {
+func (m missingFinder) find(ctx context.Context, unsettled map[string]postgres.UnsettledRecord, listed []*subscriptionState) ([]*subscriptionState, error) {
 	var returned []string
 	for _, s := range listed {
 		if unsettled[s.uid].Missing {
@@ -41,7 +38,7 @@ func (m missingSettler) find(ctx context.Context, unsettled map[string]postgres.
 		}
 		delete(unsettled, s.uid)
 	}
-	if err := postgres.UnmarkMissing(ctx, m.pool, m.clusterID, returned); err != nil {
+	if err := postgres.UnmarkMissing(ctx, m.db.pool, m.db.clusterID, returned); err != nil {
 		return nil, err
 	}
 
@@ -67,8 +64,8 @@ func (m missingSettler) find(ctx context.Context, unsettled map[string]postgres.
 
 // load reads the records, except those that were released, or adopted by an object
 // that was restored after the list.
-func (m missingSettler) load(ctx context.Context, unlisted map[string]postgres.UnsettledRecord) ([]postgres.MissingRecord, error) {
-	records, err := postgres.MissingRecords(ctx, m.pool, m.clusterID, slices.Collect(maps.Keys(unlisted)))
+func (m missingFinder) load(ctx context.Context, unlisted map[string]postgres.UnsettledRecord) ([]postgres.MissingRecord, error) {
+	records, err := postgres.MissingRecords(ctx, m.db.pool, m.db.clusterID, slices.Collect(maps.Keys(unlisted)))
 	if err != nil {
 		return nil, err
 	}
@@ -78,7 +75,7 @@ func (m missingSettler) load(ctx context.Context, unlisted map[string]postgres.U
 			released = append(released, records[i].UID)
 		}
 	}
-	if _, err := postgres.MarkSubscriptionsDeleted(ctx, m.pool, m.clusterID, m.now, released...); err != nil {
+	if _, err := postgres.MarkSubscriptionsDeleted(ctx, m.db.pool, m.db.clusterID, m.db.now, released...); err != nil {
 		return nil, err
 	}
 	return slices.DeleteFunc(records, func(r postgres.MissingRecord) bool {
@@ -87,16 +84,16 @@ func (m missingSettler) load(ctx context.Context, unlisted map[string]postgres.U
 }
 
 // markNew stores and reports the records that no earlier run found missing.
-func (m missingSettler) markNew(ctx context.Context, records []postgres.MissingRecord) error {
+func (m missingFinder) markNew(ctx context.Context, records []postgres.MissingRecord) error {
 	var uids []string
 	var notices []missingNotice
 	for i := range records {
 		if r := &records[i]; r.MissingSince == nil {
-			r.MissingSince = &m.now
-			uids, notices = append(uids, r.UID), append(notices, detectedNotice(r, m.now.Add(m.grace)))
+			r.MissingSince = &m.db.now
+			uids, notices = append(uids, r.UID), append(notices, detectedNotice(r, m.db.now.Add(m.grace)))
 		}
 	}
-	if err := postgres.MarkMissing(ctx, m.pool, m.clusterID, m.now, uids); err != nil {
+	if err := postgres.MarkMissing(ctx, m.db.pool, m.db.clusterID, m.db.now, uids); err != nil {
 		return err
 	}
 	m.reporter.reportMissing(ctx, notices)
@@ -104,11 +101,11 @@ func (m missingSettler) markNew(ctx context.Context, records []postgres.MissingR
 }
 
 // deactivateExpired deactivates the records whose grace period is over.
-func (m missingSettler) deactivateExpired(ctx context.Context, records []postgres.MissingRecord) error {
+func (m missingFinder) deactivateExpired(ctx context.Context, records []postgres.MissingRecord) error {
 	expired := slices.DeleteFunc(slices.Clone(records), func(r postgres.MissingRecord) bool {
-		return r.DeactivatedAt != nil || m.now.Before(r.MissingSince.Add(m.grace))
+		return r.DeactivatedAt != nil || m.db.now.Before(r.MissingSince.Add(m.grace))
 	})
-	deactivated, err := postgres.DeactivateMissing(ctx, m.pool, m.clusterID, m.now, expired)
+	deactivated, err := postgres.DeactivateMissing(ctx, m.db.pool, m.db.clusterID, m.db.now, expired)
 	if err != nil {
 		return err
 	}
@@ -121,42 +118,18 @@ func (m missingSettler) deactivateExpired(ctx context.Context, records []postgre
 	return nil
 }
 
-// markSeen records that the subjects exist, for a run that writes no charges for them.
-func (m missingSettler) markSeen(ctx context.Context, subs []*subscriptionState) error {
+// markSeen records that the Subscriptions exist, for a run that writes no charges for them.
+func (m missingFinder) markSeen(ctx context.Context, subs []*subscriptionState) error {
 	var uids []string
 	for _, s := range subs {
 		if !s.period.Ended() {
 			uids = append(uids, s.uid)
 		}
 	}
-	return postgres.MarkSeen(ctx, m.pool, m.clusterID, m.now, uids)
+	return postgres.MarkSeen(ctx, m.db.pool, m.db.clusterID, m.db.now, uids)
 }
 
-// release marks the missing ones of the closed-out subjects as released.
-func (m missingSettler) release(ctx context.Context, closedOut []*subscriptionState) error {
-	var uids []string
-	var notices []missingNotice
-	successors := map[string]string{}
-	for _, s := range closedOut {
-		if s.missing == nil {
-			continue
-		}
-		uids, notices = append(uids, s.uid), append(notices, settledNotice(s))
-		if s.superseded() {
-			successors[s.uid] = s.missing.SuccessorUID
-		}
-	}
-	if err := postgres.MarkSuperseded(ctx, m.pool, m.clusterID, successors); err != nil {
-		return err
-	}
-	if _, err := postgres.MarkSubscriptionsDeleted(ctx, m.pool, m.clusterID, m.now, uids...); err != nil {
-		return err
-	}
-	m.reporter.reportMissing(ctx, notices)
-	return nil
-}
-
-// newMissingState returns the subject of a deactivated record.
+// newMissingState returns the state of a deactivated record.
 func newMissingState(r *postgres.MissingRecord) *subscriptionState {
 	period := tick.Life{ActivatedAt: r.ActivatedAt.UTC(), DeactivatedAt: r.DeactivatedAt.UTC()}
 	s := &subscriptionState{

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -49,15 +48,9 @@ func settledNotice(s *subscriptionState) missingNotice {
 		"all charges are final; the Subscription was deactivated at "+s.period.DeactivatedAt.Format(time.RFC3339))}
 }
 
-// A eventReporter emits the events about missing Subscriptions. Their namespace
-// may be gone too, so the CostJob gets a summary for each reason.
-type eventReporter struct {
-	events  execution.EventWriter
-	log     logr.Logger
-	costJob *corev1.ObjectReference // Nil if the run has none.
-}
-
-func (m eventReporter) reportMissing(ctx context.Context, notices []missingNotice) {
+// reportMissing emits the events about missing Subscriptions. Their namespace may
+// be gone too, so the CostJob gets a summary for each reason.
+func (r eventReporter) reportMissing(ctx context.Context, notices []missingNotice) {
 	var examples []missingNotice
 	counts := map[string]int{}
 	for _, n := range notices {
@@ -65,15 +58,15 @@ func (m eventReporter) reportMissing(ctx context.Context, notices []missingNotic
 		if counts[reason]++; counts[reason] == 1 {
 			examples = append(examples, n)
 		}
-		m.log.Info(n.event.Message, "subscription", n.about.Namespace+"/"+n.about.Name, "reason", reason)
+		r.log.Info(n.event.Message, "subscription", n.about.Namespace+"/"+n.about.Name, "reason", reason)
 		if counts[reason] > maxReported {
 			continue
 		}
-		if err := m.events.Create(ctx, n.about, n.event); err != nil {
-			m.log.Info("cannot emit an event; the namespace may be gone", "reason", reason, "error", err.Error())
+		if err := r.events.Create(ctx, n.about, n.event); err != nil {
+			r.log.Info("cannot emit an event; the namespace may be gone", "reason", reason, "error", err.Error())
 		}
 	}
-	if m.costJob == nil {
+	if r.costJob == nil {
 		return
 	}
 	for _, n := range examples {
@@ -82,18 +75,18 @@ func (m eventReporter) reportMissing(ctx context.Context, notices []missingNotic
 		if more := counts[summary.Reason] - 1; more > 0 {
 			summary.Message += fmt.Sprintf(" (and %d more, see the log of the run)", more)
 		}
-		m.events.Emit(ctx, *m.costJob, summary)
+		r.events.Emit(ctx, *r.costJob, summary)
 	}
 }
 
 // reportMissingParked reports the missing Subscriptions with a parked charge, which have
 // no status to carry the condition.
-func (m eventReporter) reportMissingParked(ctx context.Context, subs []*subscriptionState) {
+func (r eventReporter) reportMissingParked(ctx context.Context, subs []*subscriptionState) {
 	var notices []missingNotice
 	for _, s := range subs {
 		if s.missing != nil && s.parked != nil {
 			notices = append(notices, missingNotice{s.reference(), chargeParked(s.parked)})
 		}
 	}
-	m.reportMissing(ctx, notices)
+	r.reportMissing(ctx, notices)
 }

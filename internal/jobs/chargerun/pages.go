@@ -34,7 +34,7 @@ func (p *page) weighed(bytes uint64) {
 func listAll[I, T any, L interface {
 	*T
 	client.ObjectList
-}](ctx context.Context, r *run, items func(L) []I) iter.Seq2[*I, error] {
+}](ctx context.Context, r apiReader, items func(L) []I) iter.Seq2[*I, error] {
 	return func(yield func(*I, error) bool) {
 		next := page{limit: firstPage}
 		for token := ""; ; {
@@ -58,8 +58,8 @@ func listAll[I, T any, L interface {
 	}
 }
 
-func (r *run) list(ctx context.Context, page client.ObjectList, limit int64, token string) error {
-	ctx, cancel := context.WithTimeout(ctx, r.KubernetesOperationTimeout)
+func (r apiReader) list(ctx context.Context, page client.ObjectList, limit int64, token string) error {
+	ctx, cancel := context.WithTimeout(ctx, r.timeout)
 	defer cancel()
 	return r.client.List(ctx, page, client.Limit(limit), client.Continue(token))
 }

@@ -5,7 +5,9 @@ import (
 	"fmt"
 	"slices"
 	"sync/atomic"
+	"time"
 
+	"github.com/go-logr/logr"
 	"golang.org/x/sync/errgroup"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -14,21 +16,62 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 )
 
-// release lets those go that have been closed out and published. The mirror is
-// told first: the other way round, a run that is cut off in between would leave
-// a row of something that no later run can see. A finalizer that stays after all
-// is removed by the next run.
-func (r *run) release(ctx context.Context, releasable []*subscriptionState) {
+// A releaser is the last step of a run. It marks closed-out Subscriptions as
+// deleted in the mirror and removes their finalizer.
+type releaser struct {
+	db       database
+	client   client.Client
+	timeout  time.Duration // Per Subscription.
+	scope    scope
+	reporter eventReporter
+	log      logr.Logger
+}
+
+// release returns the number of finalizers removed. The error concerns the missing
+// Subscriptions; other failures are recorded per Subscription. It modifies closedOut.
+func (r releaser) release(ctx context.Context, closedOut []*subscriptionState) (int64, error) {
+	err := r.releaseMissing(ctx, closedOut)
+	return r.releaseObjects(ctx, closedOut), err
+}
+
+// releaseMissing marks the records of the missing Subscriptions in closedOut as released.
+func (r releaser) releaseMissing(ctx context.Context, closedOut []*subscriptionState) error {
+	var uids []string
+	var notices []missingNotice
+	successors := map[string]string{}
+	for _, s := range closedOut {
+		if s.missing == nil {
+			continue
+		}
+		uids, notices = append(uids, s.uid), append(notices, settledNotice(s))
+		if s.superseded() {
+			successors[s.uid] = s.missing.SuccessorUID
+		}
+	}
+	if err := postgres.MarkSuperseded(ctx, r.db.pool, r.db.clusterID, successors); err != nil {
+		return err
+	}
+	if _, err := postgres.MarkSubscriptionsDeleted(ctx, r.db.pool, r.db.clusterID, r.db.now, uids...); err != nil {
+		return err
+	}
+	r.reporter.reportMissing(ctx, notices)
+	return nil
+}
+
+// releaseObjects updates the mirror before it removes the finalizers. In the
+// opposite order, an interrupted run would leave an open record without an
+// object, whereas a leftover finalizer is simply removed by the next run.
+func (r releaser) releaseObjects(ctx context.Context, releasable []*subscriptionState) int64 {
 	releasable = slices.DeleteFunc(releasable, func(s *subscriptionState) bool { return s.incomplete() || s.changedAfterCharge || s.missing != nil })
 	uids := make([]string, len(releasable))
 	for i, s := range releasable {
 		uids[i] = s.uid
 	}
-	if _, err := postgres.MarkSubscriptionsDeleted(ctx, r.pool, r.ClusterID, r.now, uids...); err != nil {
+	if _, err := postgres.MarkSubscriptionsDeleted(ctx, r.db.pool, r.db.clusterID, r.db.now, uids...); err != nil {
 		for _, s := range releasable {
 			s.fail(err)
 		}
-		return
+		return 0
 	}
 
 	var released atomic.Int64
@@ -36,7 +79,7 @@ func (r *run) release(ctx context.Context, releasable []*subscriptionState) {
 	group.SetLimit(maxConcurrentWrites)
 	for _, s := range releasable {
 		group.Go(func() error {
-			ctx, cancel := context.WithTimeout(ctx, r.KubernetesOperationTimeout)
+			ctx, cancel := context.WithTimeout(ctx, r.timeout)
 			defer cancel()
 			removed, err := r.removeFinalizer(ctx, s)
 			if err != nil {
@@ -45,19 +88,19 @@ func (r *run) release(ctx context.Context, releasable []*subscriptionState) {
 			if removed {
 				released.Add(1)
 				r.log.Info("Removed finalizer for deleted subscription", "subscription", s.key)
-				r.events.Emit(ctx, s.reference(), subscriptionReleased(r.one != nil))
+				r.reporter.emit(ctx, s, subscriptionReleased(r.scope))
 			}
 			return nil
 		})
 	}
-	_ = group.Wait() // What fails is recorded against whom it concerns.
-	r.released = released.Load()
+	_ = group.Wait() // Errors are recorded per Subscription.
+	return released.Load()
 }
 
-// removeFinalizer removes the finalizer. Before it does, the object is read once more from
-// the server and compared with what was charged, and the write names the version
-// that was read: whatever has changed is for the next run to settle.
-func (r *run) removeFinalizer(ctx context.Context, s *subscriptionState) (bool, error) {
+// removeFinalizer reports whether it removed the finalizer. It rereads the object
+// and patches with an optimistic lock, so a Subscription that changed after it was
+// charged is left for the next run.
+func (r releaser) removeFinalizer(ctx context.Context, s *subscriptionState) (bool, error) {
 	var live v1alpha1.Subscription
 	err := r.client.Get(ctx, s.key, &live)
 	if apierrors.IsNotFound(err) {
@@ -89,7 +132,8 @@ func (r *run) removeFinalizer(ctx context.Context, s *subscriptionState) (bool, 
 	return err == nil, err
 }
 
-// unchanged reports whether an object is what was charged.
+// unchanged reports whether the live object has the billing inputs and deletion
+// state that the run loaded.
 func (s *subscriptionState) unchanged(live *v1alpha1.Subscription) bool {
 	return s.matchesObject(live) && s.awaitingRelease == (live.DeletionTimestamp != nil && slices.Contains(live.Finalizers, v1alpha1.SubscriptionFinalizer))
 }

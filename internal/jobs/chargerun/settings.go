@@ -13,30 +13,30 @@ import (
 	"github.com/provider-finops/provider-finops/internal/jobs/environment"
 )
 
-// application is how a run shows among the sessions of the database.
+// application is the application_name of a run's database sessions.
 const application = "provider-finops charges"
 
 // DefaultVanishedGracePeriod leaves time to restore a cluster that was lost over a weekend.
 const DefaultVanishedGracePeriod = 72 * time.Hour
 
-// Settings are what a run is told by its pod.
+// Settings configure a run.
 type Settings struct {
 	Database  postgres.Config
 	ClusterID string
 
-	// CostJob is the one this run belongs to; empty for a run by hand.
+	// CostJob owns the run. It is empty for a manual run.
 	CostJob types.NamespacedName
 
-	// Hint says why the run was started, which pins its hour.
+	// Hint determines the hour that the run is pinned to.
 	Hint hour.Hint
 
-	// Aggregation is that of the allocation rows that are charged (OPEN-DB-5).
+	// Aggregation selects the allocation rows to charge.
 	Aggregation string
 
-	// Limits are those of the allocation run, which the boundary depends on.
+	// Limits must match the allocation collector's; they determine the allocation boundary.
 	Limits collection.Limits
 
-	// MaxAmount is the largest amount of a row that is believed.
+	// MaxAmount is the largest plausible amount of one row. Larger charges are parked.
 	MaxAmount money.Micros
 
 	// VanishedGracePeriod is how long a Subscription that disappeared without a
@@ -47,14 +47,12 @@ type Settings struct {
 	KubernetesOperationTimeout time.Duration
 	StatusUpdateTimeout        time.Duration
 
-	// Notes are what the settings have to say for the log: values that could not
-	// be read, in whose place the default stands.
+	// Notes are log messages about invalid values that were replaced by defaults.
 	Notes []string
 }
 
-// FromEnvironment reads the variables of the pod (50.3). The error names every
-// variable that is missing or cannot be used. A timeout that cannot be read does
-// not fail the run.
+// FromEnvironment reads the settings from environment variables. The error names
+// every missing or invalid variable. An invalid timeout falls back to its default.
 func FromEnvironment(getenv func(string) string) (Settings, error) {
 	v := environment.Of(getenv)
 	job, owner := v.CostJob(), v.Owner()

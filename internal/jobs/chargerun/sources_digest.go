@@ -10,13 +10,12 @@ import (
 	"github.com/provider-finops/provider-finops/internal/convert"
 )
 
-// A sourcesDigest tells the usage sources of one object or mirror row from those of
-// another, the zero one that there are none. The sources themselves are not kept,
-// for an object may have any number of them: the usage is selected by those of the
-// mirror row that the charges name, once it is known that it has the same.
+// A sourcesDigest identifies a list of usage sources; zero means none. The list is
+// unbounded, so a run does not retain it. The usage query reads the sources from
+// the mirror row, after the digests have shown that they match the object's.
 type sourcesDigest [sha256.Size]byte
 
-// digestSources identifies sources as the mirror stores them.
+// digestSources hashes the sources in the form that the mirror stores.
 func digestSources(specSources []v1alpha1.UsageSource) sourcesDigest {
 	sources := convert.Sources(specSources)
 	if len(sources) == 0 {
@@ -27,7 +26,7 @@ func digestSources(specSources []v1alpha1.UsageSource) sourcesDigest {
 		for _, field := range []string{s.Kind, s.Name, s.Namespace} {
 			field = postgres.Storable(field)
 			length := binary.BigEndian.AppendUint64(nil, uint64(len(field)))
-			_, _ = hash.Write(length) // It never fails.
+			_, _ = hash.Write(length) // A hash never returns an error.
 			_, _ = io.WriteString(hash, field)
 		}
 	}

@@ -17,11 +17,10 @@ import (
 const (
 	messageFromDB         = "Status.Costs resolved from DBCostSummary"
 	messageFromCalculator = "Status.Costs resolved from calculator"
-	messagePlausible      = "what was held back has been settled"
+	messagePlausible      = "the parked charges have been written"
 )
 
-// A collectorStatus is what the collector says on a Subscription: the costs and its
-// conditions, and nothing of anybody else's.
+// A collectorStatus holds the status fields that the collector owns.
 type collectorStatus struct {
 	Costs     []v1alpha1.CostBucket `json:"costs"`
 	Resolved  *metav1.Condition     `json:"resolved"`
@@ -29,39 +28,39 @@ type collectorStatus struct {
 	Unmatched *metav1.Condition     `json:"unmatched"`
 }
 
-// observedStatus is how the report stands on the object: enough to tell whether
-// another one differs, and since when the conditions have had their status.
+// An observedStatus is a compact form of the collectorStatus on the object. It is
+// enough to detect a change and to preserve transition times.
 type observedStatus struct {
 	digest     [sha256.Size]byte
-	emptyMonth time.Time // Where the month begins, if no bucket holds any figure.
+	emptyMonth time.Time // The start of the month bucket, if all buckets are empty.
 	resolved   transition
 	parked     transition
 
 	parkedCondition *metav1.Condition // Nil if the object has none.
-	unmatched       *metav1.Condition // Likewise.
+	unmatched       *metav1.Condition // Nil if the object has none.
 }
 
-// A transition is when a condition took on its status.
+// A transition is the status and lastTransitionTime of a condition.
 type transition struct {
 	status metav1.ConditionStatus // Empty if there is no such condition.
 	at     metav1.Time
 }
 
 func observeStatus(s *v1alpha1.Subscription) observedStatus {
-	r := collectorStatus{
+	cs := collectorStatus{
 		Costs:     s.Status.Costs,
 		Resolved:  meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeCostsResolved),
 		Parked:    meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeChargesParked),
 		Unmatched: meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeUsageUnmatched),
 	}
 	return observedStatus{
-		digest: r.digest(), emptyMonth: emptyMonth(s.Status.Costs), unmatched: r.Unmatched.DeepCopy(),
-		resolved: transitionOf(r.Resolved), parked: transitionOf(r.Parked), parkedCondition: r.Parked.DeepCopy(),
+		digest: cs.digest(), emptyMonth: emptyMonth(s.Status.Costs), unmatched: cs.Unmatched.DeepCopy(),
+		resolved: transitionOf(cs.Resolved), parked: transitionOf(cs.Parked), parkedCondition: cs.Parked.DeepCopy(),
 	}
 }
 
-// emptyMonth is where the month of three buckets without any figure begins, the
-// zero time if there are no such buckets.
+// emptyMonth returns the start of the month bucket if all buckets are empty, and
+// the zero time otherwise.
 func emptyMonth(costs []v1alpha1.CostBucket) time.Time {
 	var month time.Time
 	for _, b := range costs {
@@ -75,9 +74,8 @@ func emptyMonth(costs []v1alpha1.CostBucket) time.Time {
 	return month
 }
 
-// statusIsFinal reports whether everything has been said of a Subscription: it has ended,
-// and buckets that lie past its end are published without a figure. Others would
-// say the same of other hours.
+// statusIsFinal reports whether the status already shows empty buckets for a month
+// after billing ended. Further writes would only move the buckets' dates.
 func (s *subscriptionState) statusIsFinal() bool {
 	return s.chargeable() && !s.observed.emptyMonth.IsZero() && s.bill.Over(s.observed.emptyMonth) && s.observed.parked.status != metav1.ConditionTrue
 }
@@ -89,7 +87,7 @@ func transitionOf(c *metav1.Condition) transition {
 	return transition{status: c.Status, at: c.LastTransitionTime}
 }
 
-// withTime gives a condition the time at which it took on its status.
+// withTime sets the lastTransitionTime of c, keeping the old one if the status is unchanged.
 func (t transition) withTime(c metav1.Condition, now time.Time) *metav1.Condition {
 	c.LastTransitionTime = metav1.NewTime(now.Truncate(time.Second))
 	if c.Status == t.status {
@@ -98,21 +96,19 @@ func (t transition) withTime(c metav1.Condition, now time.Time) *metav1.Conditio
 	return &c
 }
 
-// digest tells reports apart.
-func (r collectorStatus) digest() [sha256.Size]byte {
-	text, err := json.Marshal(r)
+func (cs collectorStatus) digest() [sha256.Size]byte {
+	text, err := json.Marshal(cs)
 	if err != nil {
-		panic(err) // Plain values: it cannot fail.
+		panic(err) // These types always marshal.
 	}
 	return sha256.Sum256(text)
 }
 
-// applyConfiguration is the report as a server-side apply of the collector's own fields. The
-// resource version makes sure that it reaches the object it was made for: the
-// name may have gone to another one.
-func (r collectorStatus) applyConfiguration(s *subscriptionState) (*unstructured.Unstructured, error) {
+// applyConfiguration returns the server-side apply request for the status. The
+// resourceVersion keeps it from reaching a new object with the same name.
+func (cs collectorStatus) applyConfiguration(s *subscriptionState) (*unstructured.Unstructured, error) {
 	var conditions []metav1.Condition
-	for _, c := range []*metav1.Condition{r.Resolved, r.Parked, r.Unmatched} {
+	for _, c := range []*metav1.Condition{cs.Resolved, cs.Parked, cs.Unmatched} {
 		if c != nil {
 			conditions = append(conditions, *c)
 		}
@@ -121,7 +117,7 @@ func (r collectorStatus) applyConfiguration(s *subscriptionState) (*unstructured
 	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&struct {
 		Costs      []v1alpha1.CostBucket `json:"costs,omitempty"`
 		Conditions []metav1.Condition    `json:"conditions,omitempty"`
-	}{r.Costs, conditions})
+	}{cs.Costs, conditions})
 	if err != nil {
 		return nil, err
 	}
@@ -134,9 +130,8 @@ func (r collectorStatus) applyConfiguration(s *subscriptionState) (*unstructured
 	return object, nil
 }
 
-// desiredStatus decides what is to be said about a Subscription after a run. It reports
-// false if nothing can be said anew.
-func (r *run) desiredStatus(s *subscriptionState, haveSums bool) (collectorStatus, bool) {
+// desiredStatus returns the status to publish, or false to keep the existing one.
+func (p publisher) desiredStatus(s *subscriptionState, haveSums bool) (collectorStatus, bool) {
 	if s.bill == nil {
 		return collectorStatus{}, false
 	}
@@ -146,37 +141,37 @@ func (r *run) desiredStatus(s *subscriptionState, haveSums bool) (collectorStatu
 	switch {
 	case !haveSums:
 		reason, message = v1alpha1.ReasonFromCalculator, messageFromCalculator
-		buckets, err = s.bill.FromCalculator(r.pinned)
+		buckets, err = s.bill.FromCalculator(p.pinned)
 	case s.sums == nil:
-		buckets, err = s.bill.FromRecorded(r.pinned, nil)
+		buckets, err = s.bill.FromRecorded(p.pinned, nil)
 	case s.sums.err != nil:
 		err = s.sums.err
 	default:
 		message += s.sums.currency.String()
-		buckets, err = s.bill.FromRecorded(r.pinned, s.sums.recorded())
+		buckets, err = s.bill.FromRecorded(p.pinned, s.sums.recorded())
 	}
 	if err != nil {
 		s.parkOrFail(err)
 	}
 
-	status := collectorStatus{Unmatched: s.unmatchedCondition(r.now)}
+	status := collectorStatus{Unmatched: s.unmatchedCondition(p.db.now)}
 	switch {
 	case s.parked != nil:
-		status.Parked = s.observed.parked.withTime(s.withGeneration(v1alpha1.ChargesParked(s.parked.Error())), r.now)
+		status.Parked = s.observed.parked.withTime(s.withGeneration(v1alpha1.ChargesParked(s.parked.Error())), p.db.now)
 	case s.failure != nil: // Only a successful charge clears the condition.
 		status.Parked = s.observed.parkedCondition
 	case s.observed.parked.status != "":
-		status.Parked = s.observed.parked.withTime(s.withGeneration(v1alpha1.ChargesPlausible(messagePlausible)), r.now)
+		status.Parked = s.observed.parked.withTime(s.withGeneration(v1alpha1.ChargesPlausible(messagePlausible)), p.db.now)
 	}
 	if err != nil {
-		return status, s.parked != nil // Figures that do not fit are not shown.
+		return status, s.parked != nil // Omit costs that could not be computed.
 	}
 	status.Costs = costsOf(buckets)
-	status.Resolved = s.observed.resolved.withTime(s.withGeneration(v1alpha1.CostsResolved(reason, message)), r.now)
+	status.Resolved = s.observed.resolved.withTime(s.withGeneration(v1alpha1.CostsResolved(reason, message)), p.db.now)
 	return status, true
 }
 
-// withGeneration is a condition as of the generation that was charged.
+// withGeneration sets the observedGeneration of c to the generation that was charged.
 func (s *subscriptionState) withGeneration(c metav1.Condition) metav1.Condition {
 	c.ObservedGeneration = s.generation
 	return c

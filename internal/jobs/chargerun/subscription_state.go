@@ -3,6 +3,7 @@ package chargerun
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"slices"
 	"time"
 
@@ -12,58 +13,55 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/convert"
 	"github.com/provider-finops/provider-finops/internal/finops/charge"
+	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// A subscriptionState is a Subscription as a run knows it: what its bill depends on, how
-// far it is settled, and what came of it. There may be many thousands, so it
-// holds no more than that of the object.
+// A subscriptionState holds the billing inputs of a Subscription and its progress
+// through a run. A run holds many thousands, so it does not retain the object.
 type subscriptionState struct {
-	uid              string    // Of the record, which keys the charges.
+	uid              string    // The record's uid, which keys the charges.
 	objectUID        types.UID // Differs from uid after a restore.
 	key              types.NamespacedName
 	resourceVersion  string
 	generation       int64
 	offering         ref.Key
-	activeSince      time.Time // See convert.SoldAt.
-	period           tick.Life // What it is charged by.
-	statusPeriod     tick.Life // What the object says.
+	activeSince      time.Time // See convert.ActiveSince.
+	period           tick.Life // The period to bill.
+	statusPeriod     tick.Life // The period in the status, which may differ after a restore.
 	sources          sourcesDigest
-	awaitingRelease  bool
-	finalizerRemoved bool // It was deleted, and no run holds it any more.
+	awaitingRelease  bool // Deleted, and still has our finalizer.
+	finalizerRemoved bool // Deleted, and has only other finalizers.
 	observed         observedStatus
 
 	recordedRoot string                  // The compatibility root of a restored object's record.
 	missing      *postgres.MissingRecord // Nil if the object exists.
 
-	bill              *charge.Bill // Nil until the terms are known.
-	offeringUID       string       // Whose terms they are.
+	// Set by the loader.
+	bill              *charge.Bill // Nil if no terms were resolved.
+	offeringUID       string       // The Offering whose terms apply.
 	offeringVersionID int64
 	versionID         int64
-	windows           charge.Windows
+	windows           charge.Windows // The hours left to charge.
+	releasable        bool           // This run releases it, unless it fails or changes.
 
-	// releasable says that the run lets it go unless something comes between, so
-	// that the hour in progress has nothing for it.
-	releasable bool
-
+	// Set by the writer.
 	sourcesChecked bool
 	unmatched      *postgres.UnmatchedSources // Nil if the check found none.
 
-	sums *sums // Nil if it has no rows in the month.
+	// Set by the publisher.
+	sums *sums // Nil if there are no charges this month.
 
-	failure            error // What was recorded against it. The first failure stands.
-	parked             error // Which charge is held back.
-	changedAfterCharge bool  // The object is no longer what was charged.
-
-	// changedDuringLoad says that it has changed since the run began to read, so that it is
-	// left to the next one.
-	changedDuringLoad bool
+	// Each of these blocks the release in this run.
+	failure            error // The first error.
+	parked             error // The first implausible charge.
+	changedDuringLoad  bool  // Charging is deferred to the next run.
+	changedAfterCharge bool  // The object no longer matches what was charged.
 }
 
-// newSubscriptionState takes from an object what a run needs of it.
 func newSubscriptionState(s *v1alpha1.Subscription) *subscriptionState {
-	sub := &subscriptionState{
+	return &subscriptionState{
 		uid:              string(s.UID),
 		objectUID:        s.UID,
 		key:              types.NamespacedName{Namespace: s.Namespace, Name: s.Name},
@@ -78,7 +76,6 @@ func newSubscriptionState(s *v1alpha1.Subscription) *subscriptionState {
 		finalizerRemoved: s.DeletionTimestamp != nil && !slices.Contains(s.Finalizers, v1alpha1.SubscriptionFinalizer),
 		observed:         observeStatus(s),
 	}
-	return sub
 }
 
 func periodFromStatus(s *v1alpha1.Subscription) tick.Life {
@@ -92,11 +89,11 @@ func periodFromStatus(s *v1alpha1.Subscription) tick.Life {
 	return period
 }
 
-// activated reports whether there is anything to charge, ever.
+// activated reports whether the Subscription was ever activated.
 func (s *subscriptionState) activated() bool { return !s.period.ActivatedAt.IsZero() }
 
-// chargeable reports whether the run writes charges for it. Once something went
-// wrong it does not any more: a later hour must not pass an earlier one.
+// chargeable reports whether the run writes further charges. It turns false at the
+// first problem, so that the watermark never skips an hour.
 func (s *subscriptionState) chargeable() bool {
 	return s.bill != nil && !s.incomplete()
 }
@@ -112,8 +109,8 @@ func (s *subscriptionState) fail(err error) {
 	}
 }
 
-// parkOrFail records why a charge could not be computed: an implausible one is
-// parked, for somebody to look at, and fails nothing else.
+// parkOrFail records a computation error. An implausible charge is parked for an
+// administrator to review and does not fail the run.
 func (s *subscriptionState) parkOrFail(err error) {
 	if charge.Parked(err) {
 		if s.parked == nil {
@@ -126,7 +123,7 @@ func (s *subscriptionState) parkOrFail(err error) {
 
 const messageChanged = "The Subscription has changed since the run began, keeping finalizer"
 
-// releaseInput is what decides whether it may go.
+// releaseInput returns the input of the release gates.
 func (s *subscriptionState) releaseInput(run charge.Run) charge.Departure {
 	d := charge.Departure{Run: run, Life: s.period, Bill: s.bill}
 	switch {
@@ -140,8 +137,8 @@ func (s *subscriptionState) releaseInput(run charge.Run) charge.Departure {
 	return d
 }
 
-// newVersion is the Subscription as the mirror stores it, for one that has no row
-// there. The labels of its namespace are the controller's to add.
+// newVersion builds a mirror row for a Subscription. The controller adds the
+// namespace labels.
 func newVersion(s *v1alpha1.Subscription, spec []byte, charged *subscriptionState) postgres.Subscription {
 	v := postgres.Subscription{
 		Object: postgres.Object{
@@ -161,13 +158,14 @@ func newVersion(s *v1alpha1.Subscription, spec []byte, charged *subscriptionStat
 	return v
 }
 
-// matchesObject reports whether an object is charged by what the run has read.
+// matchesObject reports whether the live object has the active period and usage
+// sources that the run loaded.
 func (s *subscriptionState) matchesObject(live *v1alpha1.Subscription) bool {
 	return equalPeriods(periodFromStatus(live), s.statusPeriod) && digestSources(live.Spec.UsageSources) == s.sources
 }
 
-// matchesRecord reports whether a mirror row says what the Subscription is charged
-// by.
+// matchesRecord reports whether a mirror row has the active period and usage
+// sources that the run bills.
 func (s *subscriptionState) matchesRecord(row postgres.RecordedSubscription) bool {
 	var period tick.Life
 	if row.ActivatedAt != nil {
@@ -183,10 +181,10 @@ func (s *subscriptionState) matchesRecord(row postgres.RecordedSubscription) boo
 	return equalPeriods(period, s.period) && digestSources(specSources) == s.sources
 }
 
-// preferRecordedTimes has it charged by the life that is recorded, where the object tells
-// another: it was restored from an earlier copy, and has begun or ended anew before
-// the database could be asked. What is written once cannot be put right there. It
-// reports whether there is any difference.
+// preferRecordedTimes replaces the times from the status with those in the mirror
+// and reports whether they differ. They do if an object restored from a backup was
+// activated or deactivated again before the database was reachable. The status
+// times are immutable, so the controller cannot correct them.
 func (s *subscriptionState) preferRecordedTimes(row postgres.RecordedSubscription) bool {
 	if row.ActivatedAt != nil && !s.statusPeriod.ActivatedAt.IsZero() {
 		s.period.ActivatedAt = row.ActivatedAt.UTC()
@@ -197,18 +195,51 @@ func (s *subscriptionState) preferRecordedTimes(row postgres.RecordedSubscriptio
 	return !equalPeriods(s.period, s.statusPeriod)
 }
 
-// describeMissingTime says what a mirror row tells of a life and the object does not yet,
-// nothing if they agree as far as the row goes. What was recorded stays true.
+// describeMissingTime describes a time that the mirror row has and the billed
+// period lacks. It returns "" if there is none.
 func (s *subscriptionState) describeMissingTime(row postgres.RecordedSubscription) string {
 	switch {
 	case row.ActivatedAt != nil && !row.ActivatedAt.Equal(s.period.ActivatedAt):
-		return "it was activated at " + row.ActivatedAt.UTC().Format(time.RFC3339)
+		return "activation time " + row.ActivatedAt.UTC().Format(time.RFC3339)
 	case row.DeactivatedAt != nil && !row.DeactivatedAt.Equal(s.period.DeactivatedAt):
-		return "it ended at " + row.DeactivatedAt.UTC().Format(time.RFC3339)
+		return "deactivation time " + row.DeactivatedAt.UTC().Format(time.RFC3339)
 	}
 	return ""
 }
 
 func equalPeriods(a, b tick.Life) bool {
 	return a.ActivatedAt.Equal(b.ActivatedAt) && a.DeactivatedAt.Equal(b.DeactivatedAt)
+}
+
+// toRecord converts a computed row to its database form.
+func (s *subscriptionState) toRecord(row charge.Row) (postgres.Charge, error) {
+	c := postgres.Charge{
+		SubscriptionUID:       s.uid,
+		WindowStart:           row.Window,
+		Source:                string(row.Source),
+		AmountMicros:          int64(row.Amount),
+		QuantityCoefficient:   charge.DecimalQuantity(row.Quantity),
+		QuantityDigits:        charge.QuantityDigits,
+		Currency:              row.Currency,
+		Finalized:             row.Finalized,
+		OfferingVersionID:     s.offeringVersionID,
+		SubscriptionVersionID: s.versionID,
+		PricebookID:           row.BookID,
+	}
+	if row.Source == pricing.MeterSubscription {
+		c.QuantityCoefficient, c.QuantityDigits = row.Quantity.Num(), 0 // A tick count is an integer.
+	}
+	if row.UnitPrice != nil {
+		price := int64(*row.UnitPrice)
+		c.UnitPriceMicros = &price
+	}
+	if row.Details.IsZero() {
+		return c, nil
+	}
+	details, err := json.Marshal(row.Details)
+	if err != nil {
+		return postgres.Charge{}, fmt.Errorf("cannot encode the details of a charge: %w", err)
+	}
+	c.Details = details
+	return c, nil
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/go-logr/logr"
 	"github.com/jackc/pgx/v5"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -18,15 +19,14 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/charge"
 )
 
-// An offering is terms that Subscriptions are charged on, from the object or
-// from what was recorded of it.
+// An offering holds the parsed terms of an Offering object or mirror row.
 type offering struct {
 	uid       string
 	created   time.Time
 	versionID int64 // Zero while no mirror row is known.
 	spec      v1alpha1.OfferingSpec
 	terms     charge.Terms
-	err       error // The terms cannot be used.
+	err       error // Set if the terms are invalid.
 }
 
 func newOffering(uid string, spec v1alpha1.OfferingSpec) *offering {
@@ -35,10 +35,17 @@ func newOffering(uid string, spec v1alpha1.OfferingSpec) *offering {
 	return o
 }
 
-// resolve finds the terms and the versions of everybody who is billed. Whose
-// terms cannot be told has that recorded against it, and is neither charged nor
-// let go.
-func (r *run) resolve(ctx context.Context, snap snapshot) error {
+// A termsResolver determines the terms of each Subscription and the mirror
+// versions that its charges reference.
+type termsResolver struct {
+	db  database
+	api apiReader
+	log logr.Logger
+}
+
+// resolve sets the bill and versions of each activated Subscription. One without
+// valid terms is marked as failed, so it is neither charged nor released.
+func (r termsResolver) resolve(ctx context.Context, snap snapshot) error {
 	var activated []*subscriptionState
 	for _, s := range snap.subs {
 		if s.activated() {
@@ -49,49 +56,49 @@ func (r *run) resolve(ctx context.Context, snap snapshot) error {
 	if err != nil {
 		return err
 	}
-	// Who was let go, and is kept by somebody else's finalizer, is settled. Rows of
-	// hours that go on would be left open when it goes at last.
+	// Skip released Subscriptions that another finalizer still holds. Their charges
+	// are final, and new rows would stay provisional once the object is gone.
 	activated = slices.DeleteFunc(activated, func(s *subscriptionState) bool { return s.finalizerRemoved && recorded[s.uid].released })
 	catalogue, err := r.loadCatalogue(ctx, snap, activated, recorded)
 	if err != nil {
 		return err
 	}
 	for _, s := range activated {
-		r.bind(s, catalogue.termsFor(s, recorded[s.uid]))
+		s.setTerms(catalogue.termsFor(s, recorded[s.uid]))
 	}
 	for _, s := range snap.subs {
 		if !s.activated() && recorded[s.uid].active {
-			activated = append(activated, s) // To be looked at once more.
+			activated = append(activated, s) // Only the mirror has an activation, so reread the object.
 		}
 	}
 	return r.ensureVersions(ctx, activated, recorded)
 }
 
-// A latestVersion is what a run has to know of the newest mirror row of a Subscription.
+// A latestVersion summarizes the latest mirror row of a Subscription.
 type latestVersion struct {
 	versionID   int64
 	offeringUID string // Empty if it was recorded before its Offering was known.
-	active      bool   // It was recorded after it had been activated.
-	upToDate    bool   // It says what the Subscription is charged by.
-	released    bool   // It was settled and let go.
+	active      bool   // The row has an activation time.
+	upToDate    bool   // The row has the period and usage sources that the run bills.
+	released    bool
 
-	// missingTime is what it tells of a life, and the object does not: that was restored
-	// from an earlier copy.
+	// missingTime describes a recorded time that the status lacks because the object
+	// was restored from a backup.
 	missingTime string
 }
 
-// loadVersions reads the newest mirror rows, by uid. Who has none is not in it.
-func (r *run) loadVersions(ctx context.Context, subs []*subscriptionState) (map[string]latestVersion, error) {
+// loadVersions returns the latest version of each mirrored Subscription, by uid.
+func (r termsResolver) loadVersions(ctx context.Context, subs []*subscriptionState) (map[string]latestVersion, error) {
 	uids := make([]string, len(subs))
 	byUID := make(map[string]*subscriptionState, len(subs))
 	for i, s := range subs {
 		uids[i], byUID[s.uid] = s.uid, s
 	}
 	recorded := make(map[string]latestVersion, len(subs))
-	err := postgres.NewestSubscriptions(ctx, r.pool, r.ClusterID, uids, func(newest postgres.RecordedSubscription) {
+	err := postgres.NewestSubscriptions(ctx, r.db.pool, r.db.clusterID, uids, func(newest postgres.RecordedSubscription) {
 		if s := byUID[newest.UID]; s != nil {
 			if s.preferRecordedTimes(newest) {
-				r.log.Info("a Subscription tells another life than is recorded, which stands", "subscription", s.key)
+				r.log.Info("status and database differ in activation or deactivation time; using the database", "subscription", s.key)
 			}
 			recorded[s.uid] = latestVersion{
 				versionID: newest.ID, offeringUID: newest.OfferingUID, active: newest.ActivatedAt != nil, upToDate: s.matchesRecord(newest),
@@ -102,11 +109,11 @@ func (r *run) loadVersions(ctx context.Context, subs []*subscriptionState) (map[
 	return recorded, err
 }
 
-// bind applies terms to a Subscription.
-func (r *run) bind(s *subscriptionState, o *offering) {
+// setTerms creates the bill, or fails the Subscription if o is nil or invalid.
+func (s *subscriptionState) setTerms(o *offering) {
 	switch {
 	case o == nil:
-		s.fail(fmt.Errorf("cannot find offering %q, nor a record of it", s.offering))
+		s.fail(fmt.Errorf("cannot find offering %q in the cluster or the database", s.offering))
 	case o.err != nil:
 		s.fail(fmt.Errorf("cannot use the terms of offering %q: %w", s.offering, o.err))
 	default:
@@ -115,12 +122,11 @@ func (r *run) bind(s *subscriptionState, o *offering) {
 	}
 }
 
-// ensureVersions finds the mirror row that the charges of each Subscription name. One
-// without any row gets one here, and so does one that is charged by what its
-// newest row does not say: the controller may not have come to it yet, and an
-// audit reads nothing else. All of them in one statement (design R7); what else
-// makes a version the controller knows better.
-func (r *run) ensureVersions(ctx context.Context, activated []*subscriptionState, recorded map[string]latestVersion) error {
+// ensureVersions sets the mirror row that each Subscription's charges reference.
+// It inserts a row if the latest is absent or has different billing inputs, because
+// the controller may lag and an audit reads only the mirror. Other changes are left
+// to the controller.
+func (r termsResolver) ensureVersions(ctx context.Context, activated []*subscriptionState, recorded map[string]latestVersion) error {
 	outdated := map[string]*subscriptionState{}
 	for _, s := range activated {
 		newest := recorded[s.uid]
@@ -137,19 +143,18 @@ func (r *run) ensureVersions(ctx context.Context, activated []*subscriptionState
 	}
 	for _, s := range outdated {
 		if s.versionID == 0 {
-			s.changedDuringLoad = true // It is gone by now.
+			s.changedDuringLoad = true // Deleted since the first list.
 		}
 	}
 	return nil
 }
 
-// storeVersions adds the rows of Subscriptions in one statement. What the database refuses
-// of one of them would keep everybody from being charged, so their halves are tried
-// then: nobody is left out but whose fault it is.
-func (r *run) storeVersions(ctx context.Context, outdated map[string]*subscriptionState, recorded map[string]latestVersion) error {
-	err := pgx.BeginFunc(ctx, r.pool, func(tx pgx.Tx) error {
+// storeVersions inserts the rows in one statement. If the database rejects the data,
+// it bisects the set, so that only the offending Subscriptions fail.
+func (r termsResolver) storeVersions(ctx context.Context, outdated map[string]*subscriptionState, recorded map[string]latestVersion) error {
+	err := pgx.BeginFunc(ctx, r.db.pool, func(tx pgx.Tx) error {
 		versions := r.readVersions(ctx, outdated, recorded)
-		return postgres.AddMissingSubscriptions(ctx, tx, r.ClusterID, r.now, versions, func(uid string, id int64) {
+		return postgres.AddMissingSubscriptions(ctx, tx, r.db.clusterID, r.db.now, versions, func(uid string, id int64) {
 			if s := outdated[uid]; s != nil {
 				s.versionID = id
 			}
@@ -176,14 +181,15 @@ func (r *run) storeVersions(ctx context.Context, outdated map[string]*subscripti
 	return nil
 }
 
-// readVersions reads the objects once more, a page at a time.
-func (r *run) readVersions(ctx context.Context, wanted map[string]*subscriptionState, recorded map[string]latestVersion) iter.Seq2[postgres.Subscription, error] {
+// readVersions rereads the objects, which the run does not retain, and yields a
+// mirror row for each wanted one that has not changed.
+func (r termsResolver) readVersions(ctx context.Context, wanted map[string]*subscriptionState, recorded map[string]latestVersion) iter.Seq2[postgres.Subscription, error] {
 	return func(yield func(postgres.Subscription, error) bool) {
 		byObject := make(map[types.UID]*subscriptionState, len(wanted))
 		for _, s := range wanted {
 			byObject[s.objectUID] = s
 		}
-		for o, err := range r.subscriptions(ctx) {
+		for o, err := range r.api.subscriptions(ctx) {
 			if err != nil {
 				yield(postgres.Subscription{}, fmt.Errorf("cannot list Subscriptions: %w", err))
 				return
@@ -197,7 +203,7 @@ func (r *run) readVersions(ctx context.Context, wanted map[string]*subscriptionS
 				continue
 			}
 			if missingTime := recorded[s.uid].missingTime; missingTime != "" {
-				s.fail(fmt.Errorf("subscription %q was restored from an earlier copy: %s, as the database knows; the controller will say so on the object", s.key, missingTime))
+				s.fail(fmt.Errorf("subscription %q was restored from a backup and its status lacks the recorded %s; the controller will restore it", s.key, missingTime))
 				continue
 			}
 			spec, err := json.Marshal(o.Spec)

@@ -273,7 +273,7 @@ func TestSumOverflow(t *testing.T) {
 	}
 	status := s.get("sub").Status
 	parked := meta.FindStatusCondition(status.Conditions, v1alpha1.TypeChargesParked)
-	if len(status.Costs) != 0 || parked == nil || !strings.Contains(parked.Message, "cannot sum up the day for cpuHour: 18000000000000000000 micros") {
+	if len(status.Costs) != 0 || parked == nil || !strings.Contains(parked.Message, "cannot compute the day total for cpuHour: 18000000000000000000 micros") {
 		t.Errorf("No figures, and the sum that does not fit: got %v, %v", status.Costs, parked)
 	}
 }

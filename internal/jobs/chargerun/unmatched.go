@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/go-logr/logr"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
@@ -18,22 +19,22 @@ import (
 const unmatchedAfterHours = 24
 
 // checkSources finds usage sources that have never matched a workload. It must be
-// the last use of the reader. A failure leaves the conditions as they are and
+// the last use of readConn. A failure leaves the conditions as they are and
 // does not block billing.
-func (d *batchWriter) checkSources(ctx context.Context) {
-	if d.one != nil || len(d.metered) == 0 {
+func (w *batchWriter) checkSources(ctx context.Context, log logr.Logger) {
+	if len(w.metered) == 0 {
 		return
 	}
-	found, err := postgres.CheckSources(ctx, d.readConn, d.scope(), d.pinned.Hour.Add(hour.Length), unmatchedAfterHours)
+	found, err := postgres.CheckSources(ctx, w.readConn, w.db.allocationScope(), w.plan.pinned.Hour.Add(hour.Length), unmatchedAfterHours)
 	if err != nil {
-		d.log.Error(err, "cannot check for unmatched usage sources")
+		log.Error(err, "cannot check for unmatched usage sources")
 		return
 	}
-	for _, s := range d.metered {
+	for _, s := range w.metered {
 		s.sourcesChecked = !s.period.Ended() // Hours after deactivation are not searched.
 	}
 	for i, u := range found {
-		d.metered[u.Subject].unmatched = &found[i]
+		w.metered[u.Subject].unmatched = &found[i]
 	}
 }
 
@@ -67,8 +68,8 @@ func unmatchedMessage(u postgres.UnmatchedSources) string {
 }
 
 // warnUnmatched emits an event if the condition just written is new or its message changed.
-func (r *run) warnUnmatched(ctx context.Context, s *subscriptionState, c *metav1.Condition) {
+func (p publisher) warnUnmatched(ctx context.Context, s *subscriptionState, c *metav1.Condition) {
 	if before := s.observed.unmatched; c != nil && (before == nil || before.Message != c.Message) {
-		r.events.Emit(ctx, s.reference(), execution.Warning(c.Reason, c.Message))
+		p.reporter.emit(ctx, s, execution.Warning(c.Reason, c.Message))
 	}
 }

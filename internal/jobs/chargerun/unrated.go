@@ -9,30 +9,29 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 )
 
-// unratedUsage counts what was used and has no rate, in hours that have become final:
-// it will never be billed.
+// unratedUsage counts usage without a rate in finalized hours. It is never billed.
 type unratedUsage struct {
-	hours         map[pricing.Meter]int // Hours of Subscriptions, by meter.
+	hours         map[pricing.Meter]int // Subscription-hours by meter.
 	subscriptions map[*subscriptionState]bool
 	example       string
 }
 
-func (d *batchWriter) countUnrated(s *subscriptionState, b batch, window time.Time, measured []charge.Usage) {
-	if !b.closed || !s.bill.Final(d.pinned, window) {
-		return // It may still get a rate; a later run will tell.
+func (w *batchWriter) countUnrated(s *subscriptionState, b batch, window time.Time, measured []charge.Usage) {
+	if !b.closed || !s.bill.Final(w.plan.pinned, window) {
+		return // A provisional hour may still get a rate.
 	}
-	for _, m := range s.bill.Unrated(measured, d.books) {
-		if d.unrated.hours == nil {
-			d.unrated.hours = map[pricing.Meter]int{}
-			d.unrated.subscriptions = map[*subscriptionState]bool{}
-			d.unrated.example = fmt.Sprintf("%s of %s in hour %s", m, s.key, window.Format(time.RFC3339))
+	for _, m := range s.bill.Unrated(measured, w.plan.priceBooks) {
+		if w.totals.unrated.hours == nil {
+			w.totals.unrated.hours = map[pricing.Meter]int{}
+			w.totals.unrated.subscriptions = map[*subscriptionState]bool{}
+			w.totals.unrated.example = fmt.Sprintf("%s of %s in hour %s", m, s.key, window.Format(time.RFC3339))
 		}
-		d.unrated.hours[m]++
-		d.unrated.subscriptions[s] = true
+		w.totals.unrated.hours[m]++
+		w.totals.unrated.subscriptions[s] = true
 	}
 }
 
-// String says what is missing, and where to begin to look.
+// String returns the message of the UsageWithoutRate event.
 func (u unratedUsage) String() string {
 	parts := make([]string, 0, len(u.hours))
 	for _, m := range charge.Sources() {

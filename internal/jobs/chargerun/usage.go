@@ -2,20 +2,43 @@ package chargerun
 
 import (
 	"context"
+	"iter"
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/convert"
+	"github.com/provider-finops/provider-finops/internal/finops/hour"
 )
 
-// openUsage opens the stream of a batch. Without anybody metered in it there is
-// nothing to ask the database for.
-func (d *batchWriter) openUsage(ctx context.Context, b batch) *convert.UsageStream {
-	for _, s := range d.metered {
+// openUsage opens the usage stream of a batch. It skips the query if the batch has
+// no metered Subscription.
+func (w *batchWriter) openUsage(ctx context.Context, b batch) *convert.UsageStream {
+	for _, s := range w.metered {
 		if s.chargeable() && b.windows(s).Count() > 0 {
-			return convert.OpenUsage(ctx, d.readConn, postgres.UsageQuery{
-				ClusterID: d.ClusterID, Aggregation: d.Aggregation, First: b.hours.First, End: b.hours.End, Count: d.counted,
-			}, d.countUsage)
+			return convert.OpenUsage(ctx, w.readConn, postgres.UsageQuery{
+				ClusterID: w.db.clusterID, Aggregation: w.db.aggregation, First: b.hours.First, End: b.hours.End, Count: w.plan.uncounted,
+			}, w.countUsage)
 		}
 	}
 	return convert.NoUsage()
+}
+
+// usageSubjects yields the version, active period and hours of each metered Subscription.
+func (w *batchWriter) usageSubjects() iter.Seq[postgres.UsageSubject] {
+	return func(yield func(postgres.UsageSubject) bool) {
+		for _, s := range w.metered {
+			u := postgres.UsageSubject{
+				VersionID:   s.versionID,
+				ActiveFrom:  s.period.ActivatedAt,
+				ActiveTo:    s.period.DeactivatedAt,
+				FirstWindow: s.windows.First,
+				EndWindow:   s.windows.End,
+			}
+			if s.windows.Current {
+				u.EndWindow = w.plan.pinned.Hour.Add(hour.Length)
+			}
+			if !yield(u) {
+				return
+			}
+		}
+	}
 }

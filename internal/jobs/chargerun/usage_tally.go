@@ -6,50 +6,33 @@ import (
 	"math/big"
 	"time"
 
+	"github.com/go-logr/logr"
+
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/finops/charge"
-	"github.com/provider-finops/provider-finops/internal/finops/hour"
 )
 
-// A usageTally says of hours that have become final, and that no run has counted
-// before, how much of their usage somebody is billed for. Nobody guesses whose the
-// rest may be; it is reported.
+// A usageTally counts measured, unclaimed and unrated usage in newly finalized
+// hours. Unclaimed usage is only reported, never attributed to a Subscription.
 type usageTally struct {
-	hours map[time.Time]charge.Claims // Of the batch at hand.
-	sum   charge.Claims               // Of the run.
-	count int                         // Of hours.
+	hours map[time.Time]charge.Claims // The current batch.
+	sum   charge.Claims               // All committed batches.
+	count int                         // The number of hours in sum.
 }
 
-// uncounted are the hours that are final now and were not counted yet. Who looks
-// at one Subscription cannot say what nobody claims.
-func (r *run) uncounted(ctx context.Context) (postgres.Hours, error) {
-	if r.coverage != coverAll {
-		return postgres.Hours{}, nil
-	}
-	last, err := postgres.CountedThrough(ctx, r.pool, r.scope())
-	if err != nil {
-		return postgres.Hours{}, err
-	}
-	hours := postgres.Hours{End: r.pinned.SettledBefore}
-	if !last.IsZero() {
-		hours.First = last.Add(hour.Length)
-	}
-	return hours, nil
-}
-
-// countUsage takes in the usage of one hour.
-func (d *batchWriter) countUsage(window time.Time, u charge.Usage, claimed bool) {
+// countUsage adds the usage of one hour to the current batch's tally.
+func (w *batchWriter) countUsage(window time.Time, u charge.Usage, claimed bool) {
 	window = window.UTC()
-	if d.tally.hours[window] == nil {
-		d.tally.hours[window] = charge.Claims{}
+	if w.totals.tally.hours[window] == nil {
+		w.totals.tally.hours[window] = charge.Claims{}
 	}
-	d.tally.hours[window].Add(u, claimed, d.books)
+	w.totals.tally.hours[window].Add(u, claimed, w.plan.priceBooks)
 }
 
-// storeTally writes what was counted in a batch, along with its charges.
-func (d *batchWriter) storeTally(ctx context.Context, tx postgres.DB) error {
+// storeTally writes the current batch's tally in the transaction of its charges.
+func (w *batchWriter) storeTally(ctx context.Context, tx postgres.DB) error {
 	var claims []postgres.UsageClaim
-	for window, counted := range d.tally.hours {
+	for window, counted := range w.totals.tally.hours {
 		for meter, c := range counted {
 			claims = append(claims, postgres.UsageClaim{
 				Hour: window, Meter: string(meter), Measured: c.Measured, Unclaimed: c.Unclaimed, Unrated: c.Unrated,
@@ -59,10 +42,10 @@ func (d *batchWriter) storeTally(ctx context.Context, tx postgres.DB) error {
 	if len(claims) == 0 {
 		return nil
 	}
-	return postgres.AddUsageClaims(ctx, tx, d.scope(), d.now, claims)
+	return postgres.AddUsageClaims(ctx, tx, w.db.allocationScope(), w.db.now, claims)
 }
 
-// commitBatch adds the batch to the run.
+// commitBatch adds the current batch to the totals.
 func (t *usageTally) commitBatch() {
 	for _, counted := range t.hours {
 		t.sum.Merge(counted)
@@ -71,22 +54,22 @@ func (t *usageTally) commitBatch() {
 	t.hours = nil
 }
 
-// reportClaims says how much of the usage that was counted is billed to nobody.
-func (r *run) reportClaims() {
-	if r.tally.count == 0 {
+// logTotals logs the unclaimed and unrated share of each meter.
+func (t *usageTally) logTotals(log logr.Logger) {
+	if t.count == 0 {
 		return
 	}
-	fields := []any{"hours", r.tally.count}
+	fields := []any{"hours", t.count}
 	for _, m := range charge.Sources() {
-		if c := r.tally.sum[m]; c != nil && c.Measured.Sign() > 0 {
+		if c := t.sum[m]; c != nil && c.Measured.Sign() > 0 {
 			fields = append(fields, string(m), fmt.Sprintf("%s measured, %s unclaimed, %s without a rate",
 				c.Measured.FloatString(5), formatPercent(c.Unclaimed, c.Measured), formatPercent(c.Unrated, c.Measured)))
 		}
 	}
-	r.log.Info("usage of hours that are final now", fields...)
+	log.Info("usage in newly finalized hours", fields...)
 }
 
-// formatPercent is a part in percent, for people.
+// formatPercent formats part/whole as a percentage with one decimal.
 func formatPercent(part, whole *big.Rat) string {
 	percent := new(big.Rat).Quo(part, whole)
 	return percent.Mul(percent, big.NewRat(100, 1)).FloatString(1) + " %"

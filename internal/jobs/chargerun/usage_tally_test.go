@@ -44,7 +44,7 @@ func TestUnclaimedIsReported(t *testing.T) {
 	if diff := cmp.Diff(want, counted()); diff != "" {
 		t.Errorf("Half is nobody's, and the other half was measured without a book: -want, +got:\n%s", diff)
 	}
-	if n := strings.Count(s.log.String(), "usage of hours that are final now"); n != 2 {
+	if n := strings.Count(s.log.String(), "usage in newly finalized hours"); n != 2 {
 		t.Errorf("Four runs have to report two hours once each, reported %d", n)
 	}
 }

@@ -12,12 +12,12 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 )
 
-// sums are what is recorded of one Subscription, in the order of
-// charge.Sources and charge.Granularities.
+// sums are the stored totals of one Subscription, indexed like charge.Sources and
+// charge.Granularities.
 type sums struct {
 	amounts  [6][3]money.Micros
 	currency currency
-	err      error // A sum that cannot be shown, so that none is.
+	err      error // Set if any total is invalid; then none is published.
 }
 
 func (s *sums) recorded() charge.Recorded {
@@ -31,16 +31,16 @@ func (s *sums) recorded() charge.Recorded {
 	return recorded
 }
 
-// A currency is what the rows of a month are in: a code, mixed, or unknown if
-// none of them says.
+// A currency summarizes the currencies of a month's rows. The code is empty if no
+// row has one.
 type currency struct {
 	code      string
 	mixed     bool
-	someUnset bool // Some rows have none.
+	someUnset bool // Some rows have no currency.
 }
 
-// with adds rows whose currencies lie between first and last in the order of
-// codes, some of them perhaps without any.
+// with adds a group of rows, given its lowest and highest currency code and
+// whether any row has none.
 func (c currency) with(first, last string, someUnset bool) currency {
 	sum := currency{code: c.code, someUnset: c.someUnset || someUnset}
 	if sum.code == "" {
@@ -50,11 +50,10 @@ func (c currency) with(first, last string, someUnset bool) currency {
 	return sum
 }
 
-// mixedCurrency is said of rows in more than one currency, or of which some have
-// none.
+// mixedCurrency is reported if the rows differ in currency, or only some have one.
 const mixedCurrency = "mixed"
 
-// String is the end of the CostsResolved message (BETTER-BILL-2).
+// String returns the suffix of the CostsResolved message.
 func (c currency) String() string {
 	switch {
 	case c.mixed:
@@ -65,26 +64,26 @@ func (c currency) String() string {
 	return ""
 }
 
-// summarize reads the sums of the Subscriptions. An error is one of the run; who
-// has no sums is then published from the calculator.
-func (r *run) summarize(ctx context.Context) error {
-	byUID := make(map[string]*subscriptionState, len(r.world.subs))
-	for _, s := range r.world.subs {
+// loadSums reads the hour, day and month totals into subs. An error fails the run,
+// but costs are still published, calculated from the fee alone.
+func (p publisher) loadSums(ctx context.Context, subs []*subscriptionState) error {
+	byUID := make(map[string]*subscriptionState, len(subs))
+	for _, s := range subs {
 		byUID[s.uid] = s
 	}
 	span := func(g charge.Granularity) postgres.Hours {
-		start, end := g.Span(r.pinned.Hour)
+		start, end := g.Span(p.pinned.Hour)
 		return postgres.Hours{First: start, End: end}
 	}
-	q := postgres.SummaryQuery{ClusterID: r.ClusterID, Hour: span(charge.Hour), Day: span(charge.Day), Month: span(charge.Month)}
+	q := postgres.SummaryQuery{ClusterID: p.db.clusterID, Hour: span(charge.Hour), Day: span(charge.Day), Month: span(charge.Month)}
 
-	if r.coverage != coverAll {
-		if r.coverage == coverMissing || len(r.world.subs) == 0 {
+	if p.scope.kind != scopeAll {
+		if p.scope.kind == scopeMissing || len(subs) == 0 {
 			return nil // There is no status to publish.
 		}
-		q.SubscriptionUID = r.world.subs[0].uid
+		q.SubscriptionUID = subs[0].uid
 	}
-	for row, err := range postgres.Summaries(ctx, r.pool, q) {
+	for row, err := range postgres.Summaries(ctx, p.db.pool, q) {
 		if err != nil {
 			return err
 		}
@@ -95,20 +94,20 @@ func (r *run) summarize(ctx context.Context) error {
 	return nil
 }
 
-// addSummary takes in the sums of one source.
+// addSummary records the totals of one charge source.
 func (s *subscriptionState) addSummary(row postgres.Summary) {
 	if s.sums == nil {
 		s.sums = &sums{}
 	}
 	source := slices.Index(charge.Sources(), pricing.Meter(row.Source))
 	if source < 0 {
-		s.sums.err = fmt.Errorf("cannot sum up charges for %q: there is no such source", row.Source)
+		s.sums.err = fmt.Errorf("cannot sum charges: unknown source %q", row.Source)
 		return
 	}
 	for g, sum := range []*big.Int{row.Hour, row.Day, row.Month} {
 		amount, err := money.FromInt(sum)
 		if err != nil {
-			s.sums.err = fmt.Errorf("cannot sum up the %s for %s: %w", charge.Granularities()[g], row.Source, err)
+			s.sums.err = fmt.Errorf("cannot compute the %s total for %s: %w", charge.Granularities()[g], row.Source, err)
 			return
 		}
 		s.sums.amounts[source][g] = amount

@@ -1,0 +1,73 @@
+package chargerun
+
+import (
+	"context"
+	"errors"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/provider-finops/provider-finops/internal/finops/charge"
+	"github.com/provider-finops/provider-finops/internal/finops/hour"
+)
+
+// A scope selects the Subscriptions that a run charges.
+type scope struct {
+	kind   scopeKind
+	target One // Set for scopeOne only.
+}
+
+type scopeKind int
+
+const (
+	scopeAll     scopeKind = iota // All objects and the missing Subscriptions.
+	scopeOne                      // One deleted object.
+	scopeMissing                  // Only the missing Subscriptions.
+)
+
+// errCollectorExists stops a narrower run when a collector is responsible for the work.
+var errCollectorExists = errors.New("a SubscriptionChargeCollection CostJob exists and charges all Subscriptions")
+
+// A Target identifies the deleted Subscription to release.
+type One struct {
+	Key types.NamespacedName
+	UID types.UID
+}
+
+// Release finalizes the charges of one deleted Subscription and removes its
+// finalizer, using the same lock and gates as [Run] for the current hour. It
+// returns what blocks the release, or the zero Hold if the Subscription was
+// released, no longer exists or is not being deleted.
+//
+// Release touches no other Subscription, counts no unclaimed usage and writes no
+// execution record. It returns an error if a CostJob that collects charges exists.
+func Release(ctx context.Context, s Settings, d Dependencies, target One) (charge.Hold, error) {
+	s.CostJob, s.Hint = types.NamespacedName{}, hour.Hint{}
+	d.Log = d.Log.WithValues("only", target.Key)
+
+	res, err := newRun(s, d, scope{kind: scopeOne, target: target}).execute(ctx)
+	if len(res.subs) == 0 || res.released > 0 {
+		return charge.Hold{}, err
+	}
+	sub := res.subs[0]
+	input := sub.releaseInput(res.pinned)
+	switch {
+	case input.Failure != "":
+		return charge.Hold{Gate: charge.GateError, Reason: input.Failure}, nil
+	case err != nil:
+		return charge.Hold{}, err
+	case sub.changedAfterCharge:
+		return charge.Hold{Gate: charge.GateError, Reason: messageChanged}, nil
+	}
+	return charge.Departing.Hold(input), nil
+}
+
+// SettleMissing reports and finalizes the Subscriptions that disappeared before
+// their release, and charges no others. It is the counterpart of [Release] for
+// installations without a charge collector, and does nothing if one exists.
+func SettleMissing(ctx context.Context, s Settings, d Dependencies) error {
+	s.CostJob, s.Hint, d.Settled = types.NamespacedName{}, hour.Hint{}, nil
+	if _, err := newRun(s, d, scope{kind: scopeMissing}).execute(ctx); !errors.Is(err, errCollectorExists) {
+		return err
+	}
+	return nil
+}
