@@ -2,55 +2,69 @@ package chargerun
 
 import (
 	"context"
+	"encoding/json"
 	"iter"
-	"runtime/metrics"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
 const (
-	// firstPage is how many objects are read at a time before anybody knows how
-	// heavy they are, and largestPage how many at most.
-	firstPage   = 50
-	largestPage = 200
+	// firstPageLimit is the limit of the first page, before object sizes are known.
+	firstPageLimit = 50
+	maxPageLimit   = 200
 
-	// pageWeight is how many bytes the reading of one page should allocate.
-	pageWeight = 8 << 20
+	// targetPageBytes is the desired encoded size of a page. Decoding it allocates
+	// several times as much.
+	targetPageBytes = 1 << 20
 )
 
-// A page is how many objects are read at a time. Only one page of whole objects
-// is ever held, so there are the fewer in it the heavier they are: somebody may
-// have thousands of usage sources.
-type page struct{ limit int64 }
-
-// weighed sizes the next page by what the reading of this one has allocated.
-func (p *page) weighed(bytes uint64) {
-	fits := float64(p.limit) * pageWeight / float64(max(bytes, 1))
-	p.limit = int64(min(max(fits, 1), largestPage))
+// nextPageLimit scales the limit of a page of the given size towards targetPageBytes.
+// A fixed limit would not bound memory, because a Subscription can have thousands
+// of usage sources.
+func nextPageLimit(limit, pageBytes int64) int64 {
+	return min(max(limit*targetPageBytes/max(pageBytes, 1), 1), maxPageLimit)
 }
 
-// listAll lists a kind in all namespaces, a page at a time, and hands out the
-// objects. The last may come with an error, and is then none.
+// encodedSize estimates the size of an object in bytes. For Subscriptions, which
+// are numerous, it encodes only the spec and assumes a typical status.
+func encodedSize(object any) int64 {
+	const typicalStatusBytes = 2 << 10
+	size := 0
+	if s, ok := object.(*v1alpha1.Subscription); ok {
+		size, object = s.ObjectMeta.Size()+typicalStatusBytes, &s.Spec
+	}
+	encoded, err := json.Marshal(object)
+	if err != nil {
+		return targetPageBytes
+	}
+	return int64(size + len(encoded))
+}
+
+// listAll yields the objects of a kind in all namespaces, one page at a time. If a
+// request fails, it yields the error and stops.
 func listAll[I, T any, L interface {
 	*T
 	client.ObjectList
 }](ctx context.Context, r apiReader, items func(L) []I) iter.Seq2[*I, error] {
 	return func(yield func(*I, error) bool) {
-		next := page{limit: firstPage}
+		limit := int64(firstPageLimit)
 		for token := ""; ; {
 			list := L(new(T))
-			before := allocated()
-			if err := r.list(ctx, list, next.limit, token); err != nil {
+			if err := r.list(ctx, list, limit, token); err != nil {
 				yield(nil, err)
 				return
 			}
-			next.weighed(allocated() - before)
-			found := items(list)
-			for i := range found {
-				if !yield(&found[i], nil) {
+			var pageBytes int64
+			page := items(list)
+			for i := range page {
+				pageBytes += encodedSize(&page[i])
+				if !yield(&page[i], nil) {
 					return
 				}
 			}
+			limit = nextPageLimit(limit, pageBytes)
 			if token = list.GetContinue(); token == "" {
 				return
 			}
@@ -62,11 +76,4 @@ func (r apiReader) list(ctx context.Context, page client.ObjectList, limit int64
 	ctx, cancel := context.WithTimeout(ctx, r.timeout)
 	defer cancel()
 	return r.client.List(ctx, page, client.Limit(limit), client.Continue(token))
-}
-
-// allocated is how many bytes the process has allocated so far.
-func allocated() uint64 {
-	sample := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}}
-	metrics.Read(sample)
-	return sample[0].Value.Uint64()
 }

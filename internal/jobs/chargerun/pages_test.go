@@ -1,28 +1,47 @@
 package chargerun
 
-import "testing"
+import (
+	"strings"
+	"testing"
 
-// TestNextPageLimit sizes the next page by what the last one has allocated.
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+)
+
 func TestNextPageLimit(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		limit  int64
-		bytes  uint64
+		bytes  int64
 		want   int64
 	}{
-		"Light":      {reason: "Light objects come as many at a time as ever.", limit: firstPage, bytes: 50 << 10, want: largestPage},
-		"Weightless": {reason: "An empty list says nothing of what is heavy.", limit: firstPage, bytes: 0, want: largestPage},
-		"AsWished":   {reason: "A page of the right weight is followed by one of the same size.", limit: 100, bytes: pageWeight, want: 100},
-		"Heavy":      {reason: "Objects that are four times as heavy come a quarter at a time.", limit: 100, bytes: 4 * pageWeight, want: 25},
-		"Heaviest":   {reason: "One object is read however heavy it is.", limit: 2, bytes: 1000 * pageWeight, want: 1},
-		"LightAgain": {reason: "After one that was heavy the light ones come faster again.", limit: 1, bytes: pageWeight / 50, want: 50},
+		"Small":      {reason: "Small objects get the maximum limit.", limit: firstPageLimit, bytes: 50 << 10, want: maxPageLimit},
+		"Empty":      {reason: "An empty page does not lower the limit.", limit: firstPageLimit, bytes: 0, want: maxPageLimit},
+		"OnTarget":   {reason: "A page of the target size keeps the limit.", limit: 100, bytes: targetPageBytes, want: 100},
+		"Large":      {reason: "A page of four times the target quarters the limit.", limit: 100, bytes: 4 * targetPageBytes, want: 25},
+		"Huge":       {reason: "The limit is at least one.", limit: 2, bytes: 1000 * targetPageBytes, want: 1},
+		"SmallAgain": {reason: "The limit recovers after a large object.", limit: 1, bytes: targetPageBytes / 50, want: 50},
 	}
-	for name, c := range cases {
+	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			p := page{limit: c.limit}
-			if p.weighed(c.bytes); p.limit != c.want {
-				t.Errorf("%s: want %d, got %d", c.reason, c.want, p.limit)
+			if got := nextPageLimit(tc.limit, tc.bytes); got != tc.want {
+				t.Errorf("%s\nnextPageLimit() = %d, want %d", tc.reason, got, tc.want)
 			}
 		})
+	}
+}
+
+func TestEncodedSize(t *testing.T) {
+	large := strings.Repeat("x", 100_000)
+	annotated := metav1.ObjectMeta{Annotations: map[string]string{"note": large}}
+	for name, object := range map[string]any{
+		"UsageSources": &v1alpha1.Subscription{Spec: v1alpha1.SubscriptionSpec{UsageSources: []v1alpha1.UsageSource{{Name: large}}}},
+		"Annotations":  &v1alpha1.Subscription{ObjectMeta: annotated},
+		"Offering":     &v1alpha1.Offering{ObjectMeta: annotated},
+	} {
+		if got := encodedSize(object); got < 100_000 || got > 105_000 {
+			t.Errorf("%s: encodedSize() = %d, want 100000 to 105000", name, got)
+		}
 	}
 }
