@@ -12,7 +12,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// Terms translates the pricing of an Offering.
+// Terms converts an Offering's pricing. It returns an error for an invalid fee or
+// meter.
 func Terms(p v1alpha1.Pricing) (charge.Terms, error) {
 	var fee *tick.Terms
 	if f := p.SubscriptionFee; f != nil {
@@ -41,7 +42,7 @@ func Terms(p v1alpha1.Pricing) (charge.Terms, error) {
 	return terms, err
 }
 
-// RecordedSpec reads the specification of an Offering from the mirror.
+// RecordedSpec decodes the spec of a mirrored Offering.
 func RecordedSpec(row postgres.RecordedOffering) (v1alpha1.OfferingSpec, error) {
 	var spec v1alpha1.OfferingSpec
 	if err := json.Unmarshal(row.Spec, &spec); err != nil {
@@ -50,7 +51,7 @@ func RecordedSpec(row postgres.RecordedOffering) (v1alpha1.OfferingSpec, error) 
 	return spec, nil
 }
 
-// RecordedTerms are the terms of an Offering in the mirror.
+// RecordedTerms returns the terms of a mirrored Offering.
 func RecordedTerms(row postgres.RecordedOffering) (charge.Terms, error) {
 	spec, err := RecordedSpec(row)
 	if err != nil {
@@ -59,7 +60,7 @@ func RecordedTerms(row postgres.RecordedOffering) (charge.Terms, error) {
 	return Terms(spec.Pricing)
 }
 
-// Sources are the usage sources that select something.
+// Sources converts usage sources, omitting those that billing ignores.
 func Sources(specSources []v1alpha1.UsageSource) []charge.Source {
 	var sources []charge.Source
 	for _, u := range specSources {
@@ -71,7 +72,7 @@ func Sources(specSources []v1alpha1.UsageSource) []charge.Source {
 	return sources
 }
 
-// Books translates recorded rates.
+// PriceBooks converts stored PriceBook versions and indexes them by id.
 func Books(rows []postgres.RecordedBook) charge.Books {
 	books := make(charge.Books, len(rows))
 	for _, row := range rows {
@@ -92,7 +93,7 @@ func Books(rows []postgres.RecordedBook) charge.Books {
 	return books
 }
 
-// Measurement translates an allocation row.
+// Measurement converts an allocation row.
 func Measurement(m postgres.Measurement) charge.Measurement {
 	return charge.Measurement{
 		Workload: charge.Workload{Namespace: m.Namespace, Controller: m.Controller, ControllerKind: m.ControllerKind, Pod: m.Pod, Matching: m.Rules.Matching},

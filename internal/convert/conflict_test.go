@@ -16,28 +16,28 @@ func TestRetryOnConflict(t *testing.T) {
 	canceled := fmt.Errorf("cannot write: %w", context.Canceled)
 	rejected := errors.New("refused")
 	cases := map[string]struct {
-		reason   string
-		attempts []error // The last one goes on.
-		want     error
-		tried    int
+		reason    string
+		attempts  []error // The last result repeats.
+		want      error
+		wantCalls int
 	}{
-		"AtOnce":   {reason: "Most changes succeed.", attempts: []error{nil}, tried: 1},
-		"Later":    {reason: "Somebody else was faster, once.", attempts: []error{conflict, nil}, tried: 2},
-		"Never":    {reason: "Somebody else is faster all the time.", attempts: []error{conflict}, want: conflict, tried: 5},
-		"Refused":  {reason: "What is refused is refused again.", attempts: []error{rejected}, want: rejected, tried: 1},
-		"TooLate":  {reason: "What ran out of time has not succeeded.", attempts: []error{timedOut}, want: timedOut, tried: 1},
-		"Stopped":  {reason: "Nor has what was cancelled.", attempts: []error{canceled}, want: canceled, tried: 1},
-		"LateThen": {reason: "Not even after a conflict.", attempts: []error{conflict, timedOut}, want: timedOut, tried: 2},
+		"Success":             {reason: "A success is not retried.", attempts: []error{nil}, wantCalls: 1},
+		"OneConflict":         {reason: "A conflict is retried.", attempts: []error{conflict, nil}, wantCalls: 2},
+		"PersistentConflict":  {reason: "Retries stop after five attempts.", attempts: []error{conflict}, want: conflict, wantCalls: 5},
+		"OtherError":          {reason: "Other errors are not retried.", attempts: []error{rejected}, want: rejected, wantCalls: 1},
+		"Timeout":             {reason: "A timeout is returned as an error.", attempts: []error{timedOut}, want: timedOut, wantCalls: 1},
+		"Canceled":            {reason: "A cancellation is returned as an error.", attempts: []error{canceled}, want: canceled, wantCalls: 1},
+		"ConflictThenTimeout": {reason: "The last error is returned, not the conflict.", attempts: []error{conflict, timedOut}, want: timedOut, wantCalls: 2},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			tried := 0
+			calls := 0
 			err := RetryOnConflict(func() error {
-				tried++
-				return tc.attempts[min(tried, len(tc.attempts))-1]
+				calls++
+				return tc.attempts[min(calls, len(tc.attempts))-1]
 			})
-			if !errors.Is(err, tc.want) || (err == nil) != (tc.want == nil) || tried != tc.tried {
-				t.Errorf("%s\nwant %v after %d attempts, got %v after %d", tc.reason, tc.want, tc.tried, err, tried)
+			if !errors.Is(err, tc.want) || (err == nil) != (tc.want == nil) || calls != tc.wantCalls {
+				t.Errorf("%s\nwant %v after %d attempts, got %v after %d", tc.reason, tc.want, tc.wantCalls, err, calls)
 			}
 		})
 	}

@@ -9,8 +9,6 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// TestCollectsCharges says who is there for deleted Subscriptions: while somebody
-// is, nobody else settles them.
 func TestCollectsCharges(t *testing.T) {
 	cases := map[string]struct {
 		reason   string
@@ -18,9 +16,9 @@ func TestCollectsCharges(t *testing.T) {
 		deleting bool
 		want     bool
 	}{
-		"Charges":     {reason: "It lets them go.", kind: v1alpha1.CostJobTypeSubscriptionChargeCollection, want: true},
-		"Deleting":    {reason: "It runs no more.", kind: v1alpha1.CostJobTypeSubscriptionChargeCollection, deleting: true},
-		"Allocations": {reason: "It only measures.", kind: v1alpha1.CostJobTypeResourceCostCollection},
+		"Charges":     {reason: "A charge CostJob collects charges.", kind: v1alpha1.CostJobTypeSubscriptionChargeCollection, want: true},
+		"Deleting":    {reason: "A deleted CostJob starts no more runs.", kind: v1alpha1.CostJobTypeSubscriptionChargeCollection, deleting: true},
+		"Allocations": {reason: "An allocation CostJob only collects usage.", kind: v1alpha1.CostJobTypeResourceCostCollection},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -1,5 +1,5 @@
-// Package convert says what objects of the API are to the core, for all shells
-// alike.
+// Package convert translates API objects and database rows into the types of the
+// billing packages under internal/finops.
 package convert
 
 import (
@@ -8,8 +8,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// Book is a PriceBook as pricing sees it. A book without rates stays one without:
-// that is not the same as rates of which none is set.
+// PriceBook converts a PriceBook object. It preserves the difference between nil rates
+// and an empty rates block.
 func Book(b *v1alpha1.PriceBook) pricing.Book {
 	book := pricing.Book{
 		Key:        ref.Key{Namespace: b.Namespace, Name: b.Name},

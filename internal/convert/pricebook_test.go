@@ -12,8 +12,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// TestBook gives every rate of the API a value of its own, so that one that is
-// forgotten, or taken for another, is found.
+// TestBook gives each rate a distinct value to detect omitted or swapped fields.
 func TestBook(t *testing.T) {
 	given := &v1alpha1.PriceBook{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "finops", Name: "tariff", Generation: 3},
@@ -22,13 +21,13 @@ func TestBook(t *testing.T) {
 	}
 	want := pricing.Book{Key: ref.Key{Namespace: "finops", Name: "tariff"}, Generation: 3, Active: true, Mode: "currency"}
 	if diff := cmp.Diff(want, Book(given)); diff != "" {
-		t.Errorf("A book without rates: -want, +got:\n%s", diff)
+		t.Errorf("PriceBook without rates: -want, +got:\n%s", diff)
 	}
 
 	given.Spec.Rates = &v1alpha1.PriceRates{}
 	want.Rates = &pricing.Rates{}
 	if diff := cmp.Diff(want, Book(given)); diff != "" {
-		t.Errorf("One with an empty block: -want, +got:\n%s", diff)
+		t.Errorf("PriceBook with empty rates: -want, +got:\n%s", diff)
 	}
 
 	rates := reflect.ValueOf(given.Spec.Rates).Elem()
@@ -38,9 +37,9 @@ func TestBook(t *testing.T) {
 		reflect.ValueOf(want.Rates).Elem().FieldByName(name).SetString(name)
 	}
 	if rates.NumField() != reflect.TypeFor[pricing.Rates]().NumField() {
-		t.Errorf("The API has %d rates, pricing %d", rates.NumField(), reflect.TypeFor[pricing.Rates]().NumField())
+		t.Errorf("PriceRates has %d fields and pricing.Rates has %d, want equal counts", rates.NumField(), reflect.TypeFor[pricing.Rates]().NumField())
 	}
 	if diff := cmp.Diff(want, Book(given)); diff != "" {
-		t.Errorf("One with all rates: -want, +got:\n%s", diff)
+		t.Errorf("PriceBook with all rates: -want, +got:\n%s", diff)
 	}
 }

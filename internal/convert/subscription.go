@@ -9,9 +9,9 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// SoldAt is when a Subscription that is active became so, by the clock that also
-// stamps the creation of objects: business time need not follow that one. It is
-// zero for all others.
+// ActiveSince returns when the Active condition became True, or the zero time if it is
+// not True. This is wall-clock time rather than business time, so it can be compared
+// with creation timestamps.
 func SoldAt(s *v1alpha1.Subscription) time.Time {
 	c := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeActive)
 	if c == nil || c.Status != metav1.ConditionTrue {
@@ -20,7 +20,8 @@ func SoldAt(s *v1alpha1.Subscription) time.Time {
 	return c.LastTransitionTime.Time
 }
 
-// ChargedTo is the hour in progress of the last charge run, nil if there was none.
+// LastChargeRunHour returns the hour of the last charge run that published costs on
+// the Subscription, or nil if none has.
 func ChargedTo(s *v1alpha1.Subscription) *time.Time {
 	for i := range s.Status.Costs {
 		if b := &s.Status.Costs[i]; b.Granularity == v1alpha1.CostGranularityHour {

@@ -9,21 +9,21 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/charge"
 )
 
-// A UsageStream hands out what arrives in the order of subject and hour to
-// somebody who asks in the same order.
+// A UsageStream reads usage ordered by Subscription index and hour. Calls to Take must
+// follow the same order.
 type UsageStream struct {
 	next  func() (postgres.Usage, error, bool)
 	stop  func()
 	count func(window time.Time, u charge.Usage, claimed bool)
 
-	pending postgres.Usage // The first that nobody has asked for.
+	pending postgres.Usage // The next unconsumed row.
 	done    bool
 	err     error
 }
 
-// OpenUsage asks for the usage of the subjects that were staged on the
-// connection, which is busy until the stream is closed. What is claimed and what
-// is not, in the hours that are to be counted, is handed to count at once.
+// OpenUsage queries the usage of the Subscriptions staged on db, which stays busy
+// until Close. Before it returns, it passes the claimed and unclaimed totals of the
+// hours in q.Count to count.
 func OpenUsage(ctx context.Context, db postgres.DB, q postgres.UsageQuery, count func(window time.Time, u charge.Usage, claimed bool)) *UsageStream {
 	u := &UsageStream{count: count}
 	u.next, u.stop = iter.Pull2(postgres.ReadUsage(ctx, db, q))
@@ -31,13 +31,13 @@ func OpenUsage(ctx context.Context, db postgres.DB, q postgres.UsageQuery, count
 	return u
 }
 
-// NoUsage is a stream without anything.
+// NoUsage returns an empty stream.
 func NoUsage() *UsageStream { return &UsageStream{done: true, stop: func() {}} }
 
-// Close ends the stream.
+// Close ends the query and frees the connection.
 func (u *UsageStream) Close() { u.stop() }
 
-// Err is what the stream was broken off by.
+// Err returns the error that ended the stream, if any.
 func (u *UsageStream) Err() error { return u.err }
 
 func (u *UsageStream) advance() {
@@ -63,8 +63,8 @@ func usageOf(u postgres.Usage) charge.Usage {
 	}
 }
 
-// Take returns the usage of one subject in one hour, and passes over what
-// nobody asked for. A negative place is that of nobody.
+// Take returns one hour's usage of the Subscription staged at index and discards
+// earlier rows. It returns nil for a negative index.
 func (u *UsageStream) Take(index int, window time.Time) []charge.Usage {
 	var taken []charge.Usage
 	for !u.done && index >= 0 {

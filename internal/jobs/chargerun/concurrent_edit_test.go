@@ -10,9 +10,9 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// TestConcurrentEditDefersCharges has Subscriptions change while a run reads. In a large cluster
-// there is always somebody who does, so that is no failure: they are left to the
-// next run, the one that is being deleted with its finalizer.
+// TestConcurrentEditDefersCharges edits Subscriptions between the two lists of a run.
+// That is routine in a large cluster, so the run succeeds and leaves charging and
+// releasing them to the next.
 func TestConcurrentEditDefersCharges(t *testing.T) {
 	s := newScenario(t)
 	s.createOffering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000))
@@ -43,13 +43,13 @@ func TestConcurrentEditDefersCharges(t *testing.T) {
 			  FROM subscription_charges AS c JOIN subscriptions AS v ON v.cluster_id = c.cluster_id AND v.uid = c.subscription_uid ORDER BY 1`)
 	}
 	if diff := cmp.Diff([]string{"same 09 40000000", "same 10 0 ~"}, charged()); diff != "" {
-		t.Errorf("charged by the run that they have overtaken: -want, +got:\n%s", diff)
+		t.Errorf("charges after the first run: -want, +got:\n%s", diff)
 	}
 	if s.gone("removed") {
-		t.Error("It is let go, and was not charged")
+		t.Error("Subscription was released before it was charged")
 	}
 	if s.allCharged {
-		t.Error("The run says that it has left nobody behind")
+		t.Error("OnAllCharged was called despite deferred Subscriptions")
 	}
 
 	s.requests.onRead = nil
@@ -58,10 +58,10 @@ func TestConcurrentEditDefersCharges(t *testing.T) {
 		"edited 09 40000000", "edited 10 0 ~", "ended 09 40000000", "removed 09 40000000", "same 09 40000000", "same 10 0 ~",
 	}
 	if diff := cmp.Diff(want, charged()); diff != "" {
-		t.Errorf("charged by the next: -want, +got:\n%s", diff)
+		t.Errorf("charges after the second run: -want, +got:\n%s", diff)
 	}
 	if !s.gone("removed") {
-		t.Error("It is settled, and not let go")
+		t.Error("the second run did not release the Subscription")
 	}
 	s.checkInvariants(nil, "2026-04-01T10:00:00Z")
 }

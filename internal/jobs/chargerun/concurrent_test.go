@@ -20,51 +20,50 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestConcurrentRuns starts runs of one hour and of overlapping ones together: each
-// succeeds, and what is left is what one after the other would leave (F10).
+// TestConcurrentRuns checks that simultaneous runs all succeed and produce the result
+// of a single run.
 func TestConcurrentRuns(t *testing.T) {
 	db := pgtest.Database(t)
-	baseline := newFaultScenario(t, db, "alone")
+	baseline := newFaultScenario(t, db, "baseline")
 	baseline.mustRun("2026-04-30T11:00:00Z")
 	want := baseline.outcome()
 
-	s := newFaultScenario(t, db, "crowded")
+	s := newFaultScenario(t, db, "concurrent")
 	var group errgroup.Group
 	for range 6 {
 		group.Go(func() error { return s.run("2026-04-30T11:00:00Z") })
 	}
 	if err := group.Wait(); err != nil {
-		t.Errorf("A run among others: %v", err)
+		t.Errorf("concurrent Run(): %v", err)
 	}
 	if diff := cmp.Diff(want, s.outcome()); diff != "" {
-		t.Errorf("Six runs at once: -one, +got:\n%s", diff)
+		t.Errorf("outcome of six concurrent runs: -want, +got:\n%s", diff)
 	}
 	s.checkInvariants(nil, "2026-04-30T11:00:00Z")
 }
 
-// TestLockTaken leaves the work to whoever has it (BETTER-CJ-10).
+// TestLockTaken checks that a run is skipped while another one holds the lock.
 func TestLockTaken(t *testing.T) {
 	s := newScenario(t)
 	s.createOffering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000))
 	s.createSubscription("sub", "hourly", "2026-04-01T09:00:00Z")
 	s.createCostJob("charges", v1alpha1.CostJobTypeSubscriptionChargeCollection)
 	s.settings.CostJob = types.NamespacedName{Namespace: s.namespace, Name: "charges"}
-	s.settings.DatabaseInitTimeout = 15 * time.Second // It also has to connect in that time.
+	s.settings.DatabaseInitTimeout = 15 * time.Second // Also limits connecting.
 
 	key := postgres.LockKey{Work: "charge-collection", Scope: s.cluster}
 	s.must(postgres.WithLock(t.Context(), s.db.Pool, key, time.Minute, func(context.Context) error {
-		return s.run("2026-04-01T10:00:00Z") //nolint:contextcheck // A scenario runs under its test's context.
+		return s.run("2026-04-01T10:00:00Z") //nolint:contextcheck // The scenario uses the test's context.
 	}))
 	if rows := s.charges(); len(rows) != 0 || !strings.Contains(s.log.String(), "skipping this run") {
-		t.Errorf("A run that finds another one at work does nothing and says so, got rows %v", rows)
+		t.Errorf("charges = %v, want none and a log message about the skipped run", rows)
 	}
 	if history := s.history("charges"); len(history) != 0 {
-		t.Errorf("A run that did nothing leaves no record, got %v", history)
+		t.Errorf("execution history = %v, want empty", history)
 	}
 }
 
-// TestExecutionHistory checks the execution record of runs that succeed, fail and refuse
-// (BETTER-CJ-1).
+// TestExecutionHistory checks the records of successful, failed and premature runs.
 func TestExecutionHistory(t *testing.T) {
 	s := newScenario(t)
 	s.createOffering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000))
@@ -75,7 +74,7 @@ func TestExecutionHistory(t *testing.T) {
 	s.mustRun("2026-04-01T10:00:00Z")
 	lost := s.createSubscription("lost", "never-existed", "2026-04-01T09:00:00Z")
 	if err := s.run("2026-04-01T11:00:00Z"); err == nil {
-		t.Error("A Subscription without terms fails the run, it succeeded")
+		t.Error("Run() = nil, want an error for the unknown Offering")
 	}
 
 	ahead := s.settings
@@ -84,14 +83,14 @@ func TestExecutionHistory(t *testing.T) {
 		Client: s.api, Clock: clocktesting.NewFakePassiveClock(at("2026-04-01T11:50:00Z")), Log: s.logger(),
 	})
 	if !errors.Is(err, hour.ErrAhead) {
-		t.Errorf("An hour that has not begun: want %v, got %v", hour.ErrAhead, err)
+		t.Errorf("Run() for a future hour: want %v, got %v", hour.ErrAhead, err)
 	}
 
 	unreachable := s.settings
 	unreachable.Database.DSN = "postgres://user:secret-word@127.0.0.1:1/none"
 	unreachable.DatabaseInitTimeout = time.Second
 	if err := s.runWith(unreachable, "2026-04-01T12:00:00Z"); err == nil || strings.Contains(err.Error(), "secret-word") {
-		t.Errorf("Without a database: want an error that shows no password, got %v", err)
+		t.Errorf("Run() without a database = %v, want an error without the password", err)
 	}
 
 	s.clearFinalizer("lost")
@@ -101,17 +100,17 @@ func TestExecutionHistory(t *testing.T) {
 	}
 	history := s.history("charges")
 	if len(history) != v1alpha1.MaxExecutionHistory {
-		t.Errorf("The history keeps ten records, got %d", len(history))
+		t.Errorf("len(history) = %d, want 10", len(history))
 	}
 	got := s.costJob("charges").Status
 	if got.LastExecutionStatus != v1alpha1.ExecutionStatusSuccess || !got.LastSuccessfulExecutionTime.Time.Equal(at("2026-04-01T21:00:07Z")) {
-		t.Errorf("The last run succeeded at 21:00:07, got %+v", got)
+		t.Errorf("CostJob status = %+v, want a success at 21:00:07", got)
 	}
 	if first := history[0]; !strings.HasPrefix(first, "21:00:07 Success") {
-		t.Errorf("The newest record comes first, got %v", history)
+		t.Errorf("history = %v, want the latest run first", history)
 	}
 	if last := history[9]; !strings.HasPrefix(last, "12:00:07 Failed") {
-		t.Errorf("A failure is recorded with its text, got %v", history)
+		t.Errorf("history = %v, want the failure at 12:00:07 last", history)
 	}
 }
 
@@ -122,7 +121,7 @@ func (s *scenario) costJob(name string) *v1alpha1.CostJob {
 	return job
 }
 
-// history are the records of a CostJob, newest first.
+// history returns the execution records of a CostJob, newest first.
 func (s *scenario) history(name string) []string {
 	s.Helper()
 	lines := make([]string, 0, v1alpha1.MaxExecutionHistory)
@@ -132,7 +131,7 @@ func (s *scenario) history(name string) []string {
 	return lines
 }
 
-// clearFinalizer lets a Subscription go without any collector.
+// clearFinalizer forcibly removes the finalizers of a Subscription.
 func (s *scenario) clearFinalizer(name string) {
 	s.Helper()
 	sub := s.get(name)

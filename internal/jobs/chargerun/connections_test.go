@@ -9,13 +9,11 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// runName is how the runs of these tests show among the server's sessions.
+// runName is the application_name that identifies the sessions to terminate.
 const runName = "charges under test"
 
-// TestConnectionsLost ends the sessions of a run before one step after the other, as
-// a server does that restarts. What is to be sent then goes into a connection that is
-// dead or about to be. The run ends too, or goes on by itself, and the next one leaves
-// what an undisturbed one leaves (F3).
+// TestConnectionsLost terminates a run's database sessions at successive steps, as a
+// server restart would. The next run must reach the baseline outcome.
 func TestConnectionsLost(t *testing.T) {
 	db := pgtest.Database(t)
 	want, steps := baselineRun(t, db)
@@ -32,7 +30,7 @@ func TestConnectionsLost(t *testing.T) {
 			}}
 			err := s.runWith(settings, faultHour)
 			if len(ended) == 0 {
-				t.Errorf("Before step %d of %d the run had no session that could be ended", n, steps)
+				t.Errorf("no session to terminate at step %d of %d", n, steps)
 			}
 			s.checkRecovery(err, want)
 		})

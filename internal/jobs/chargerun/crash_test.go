@@ -13,29 +13,26 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// every is at which steps of a run the server crashes: at each fifteenth, unless
-// more are asked for.
-var every = flag.Int("every", 15, "crash the server at each so-many-th step")
+var every = flag.Int("every", 15, "crash PostgreSQL at every nth step of a run")
 
-// baselineRun is what a run leaves behind that nothing happens to, and how many
-// steps it takes.
+// baselineRun returns the outcome of a run without faults and its number of database
+// steps (statements and COPYs).
 func baselineRun(t *testing.T, db pgtest.DB) (outcome []string, steps int) {
 	t.Helper()
-	s := newFaultScenario(t, db, "undisturbed")
+	s := newFaultScenario(t, db, "baseline")
 	counted := &pgtest.Steps{}
 	settings := s.settings
 	settings.Database.Tracer = counted
 	s.must(s.runWith(settings, faultHour))
 	if steps = counted.Count(); steps < 30 {
-		t.Fatalf("a run takes %d steps; they are not all seen", steps)
+		t.Fatalf("traced %d steps, want at least 30", steps)
 	}
 	return s.outcome(), steps
 }
 
-// TestServerCrashes has the database's server crash and come back in the middle
-// of a run, before one statement or COPY after the other: what is not committed is
-// gone, and so are the connections. The run ends, or goes on by itself, and the next
-// one leaves what an undisturbed one leaves (F3).
+// TestServerCrashes crashes and restarts PostgreSQL at successive steps of a run,
+// which loses its connections and uncommitted work. The next run must reach the
+// baseline outcome.
 func TestServerCrashes(t *testing.T) {
 	server := pgtest.Own(t)
 	db := server.Database()
@@ -52,48 +49,48 @@ func TestServerCrashes(t *testing.T) {
 			}}
 			err := s.runWith(settings, faultHour)
 			if !crashed {
-				t.Errorf("There was no step %d of %d", n, steps)
+				t.Errorf("step %d of %d was not reached", n, steps)
 			}
-			db.Pool.Reset() // The test's own connections are gone, too.
+			db.Pool.Reset() // The crash also broke the test's connections.
 			s.checkRecovery(err, want)
 		})
 	}
 }
 
-// faultHour is the hour of the run that everything happens to.
+// faultHour is the hour of the runs that faults are injected into.
 const faultHour = "2026-04-30T11:00:00Z"
 
-// checkRecovery runs once more what ended with an error, or without, and wants the
-// outcome of an undisturbed run.
+// checkRecovery takes the error of a run with an injected fault. The outcome must
+// equal want after another run, and already before it if err is nil.
 func (s *scenario) checkRecovery(err error, want []string) {
 	s.Helper()
 	if diff := cmp.Diff(want, s.outcome()); err == nil && diff != "" {
-		s.Errorf("The run says that it succeeded: -undisturbed, +got:\n%s", diff)
+		s.Errorf("outcome of a run that reported success: -want, +got:\n%s", diff)
 	}
 	before := invariants.Remember(s.T, s.invariantTarget())
 	s.mustRun(faultHour)
 	if diff := cmp.Diff(want, s.outcome()); diff != "" {
-		s.Errorf("After %v, and another run: -undisturbed, +got:\n%s", err, diff)
+		s.Errorf("outcome of the retry after %v: -want, +got:\n%s", err, diff)
 	}
 	s.checkInvariants(before, faultHour)
 }
 
-// TestRetryAfterLostCommitAck loses the answer to one commit after the other: the
-// server has done it, the run cannot know, and the next one finds it done (F3).
+// TestRetryAfterLostCommitAck drops the acknowledgement of each commit in turn. The
+// next run must not repeat the committed work.
 func TestRetryAfterLostCommitAck(t *testing.T) {
 	db := pgtest.Database(t)
 	want, _ := baselineRun(t, db)
 	proxy := pgtest.NewLine(t, db.DSN)
 	for n := 1; ; n++ {
-		s := newFaultScenario(t, db, fmt.Sprintf("unheard-%d", n))
+		s := newFaultScenario(t, db, fmt.Sprintf("lost-ack-%d", n))
 		settings := s.settings
 		settings.Database.DSN = proxy.DSN
 		proxy.CutAfter(n)
 		err := s.runWith(settings, faultHour)
-		if proxy.Commits() < n { // There are no more.
+		if proxy.Commits() < n { // Every commit has been covered.
 			s.must(err)
 			if n < 4 {
-				t.Errorf("a run has %d commits; the line does not see them all", n-1)
+				t.Errorf("the proxy saw %d commits, want at least 3", n-1)
 			}
 			break
 		}
@@ -101,8 +98,7 @@ func TestRetryAfterLostCommitAck(t *testing.T) {
 	}
 }
 
-// TestCrashDuringCopy has the server crash while the rows of an hour are being
-// written, new ones and such as are compared with what is there (F3).
+// TestCrashDuringCopy crashes PostgreSQL partway through writing the rows of a batch.
 func TestCrashDuringCopy(t *testing.T) {
 	server := pgtest.Own(t)
 	db := server.Database()
@@ -117,13 +113,13 @@ func TestCrashDuringCopy(t *testing.T) {
 	release()
 	db.Pool.Reset()
 	if err == nil {
-		t.Error("The run was cut off, and says that it succeeded")
+		t.Error("Run() = nil after a crash, want an error")
 	}
 	s.checkRecovery(err, want)
 }
 
-// TestDatabaseRejectsWork lets a server that is there refuse to work. The run says why,
-// nobody is let go, and afterwards the next one does it all (F4).
+// TestDatabaseRejectsWork uses a reachable database that rejects the run's work. The
+// run must report the cause and release nothing, and the next run must recover.
 func TestDatabaseRejectsWork(t *testing.T) {
 	for name, refusal := range pgtest.Refusals() {
 		t.Run(name, func(t *testing.T) {
@@ -137,8 +133,8 @@ func TestDatabaseRejectsWork(t *testing.T) {
 			if err == nil || !strings.Contains(err.Error(), refusal.Says) {
 				t.Errorf("%s\nwant an error with %q, got %v", refusal.Reason, refusal.Says, err)
 			}
-			if s.gone("leaving") || len(s.get("metered").Status.Costs) > 0 {
-				t.Errorf("%s\nsomebody was let go, or figures were published that are not stored", refusal.Reason)
+			if s.gone("deleted") || len(s.get("metered").Status.Costs) > 0 {
+				t.Errorf("%s\nthe failed run released a Subscription or published costs", refusal.Reason)
 			}
 			end()
 			s.checkRecovery(err, want)

@@ -13,8 +13,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/invariants"
 )
 
-// A statementFailer lets the statements fail that hold some text, as often as it is
-// told to.
+// A statementFailer fails statements that contain text, the given number of times.
 type statementFailer struct {
 	text  string
 	times int
@@ -32,9 +31,8 @@ func (s *statementFailer) TraceQueryStart(ctx context.Context, _ *pgx.Conn, data
 
 func (*statementFailer) TraceQueryEnd(context.Context, *pgx.Conn, pgx.TraceQueryEndData) {}
 
-// TestFailedBatch loses the first batch of hours. Everybody in it is kept and
-// continued by the next run, which must find no gap; whoever has no hour in it
-// is charged.
+// TestFailedBatch fails the first batch. Subscriptions with hours in it keep their
+// finalizer and the next run charges them without a gap. Others are unaffected.
 func TestFailedBatch(t *testing.T) {
 	s := newScenario(t)
 	s.createOffering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "12h", 40000000))
@@ -47,7 +45,7 @@ func TestFailedBatch(t *testing.T) {
 	broken.Database.Tracer = &statementFailer{text: "SELECT EXISTS", times: 1}
 	err := s.runWith(broken, "2026-04-01T10:00:00Z")
 	if err == nil || !strings.Contains(err.Error(), "old") || !strings.Contains(err.Error(), "1 of 2") {
-		t.Errorf("The run fails for the old one alone, got %v", err)
+		t.Errorf("Run() = %v, want an error for Subscription old only", err)
 	}
 	want := []string{
 		"young 01 08 subscription 0", "young 01 09 subscription 0", `young 01 19 subscription 40000000 {"closeOut": true}`,
@@ -56,7 +54,7 @@ func TestFailedBatch(t *testing.T) {
 		t.Errorf("Rows after the failure: -want, +got:\n%s", diff)
 	}
 	if s.gone("old") || !s.gone("young") {
-		t.Errorf("Who was not charged is kept, the other goes: gone are old %t, young %t", s.gone("old"), s.gone("young"))
+		t.Errorf("released: old %t, young %t, want only young", s.gone("old"), s.gone("young"))
 	}
 
 	before := invariants.Remember(t, s.invariantTarget())
@@ -66,16 +64,16 @@ func TestFailedBatch(t *testing.T) {
 		  JOIN subscriptions AS v ON v.uid = c.subscription_uid WHERE v.name = 'old' AND c.finalized`)
 	// Two days, with ticks at 21:00, 09:00, 21:00 and, the closing one, 09:00.
 	if diff := cmp.Diff([]string{"48 160000000"}, hours); diff != "" {
-		t.Errorf("Rows and fee of the old one: -want, +got:\n%s", diff)
+		t.Errorf("row count and total of Subscription old: -want, +got:\n%s", diff)
 	}
 	if !s.gone("old") {
-		t.Error("The next run settles the old one; it is still there")
+		t.Error("the second run did not release Subscription old")
 	}
 	s.checkInvariants(before, "2026-04-01T10:00:00Z")
 }
 
-// TestSumsUnavailable publishes from the calculator when the recorded charges
-// cannot be read (60.8), and says so.
+// TestSumsUnavailable checks the fallback to calculated costs when the stored totals
+// cannot be read.
 func TestSumsUnavailable(t *testing.T) {
 	s := newScenario(t)
 	s.createActivePriceBook()
@@ -87,7 +85,7 @@ func TestSumsUnavailable(t *testing.T) {
 	broken := s.settings
 	broken.Database.Tracer = &statementFailer{text: "AS some_without_currency", times: 1}
 	if err := s.runWith(broken, "2026-04-01T13:00:00Z"); err == nil {
-		t.Error("The run fails, for something could not be read; it succeeded")
+		t.Error("Run() = nil, want an error for the failed query")
 	}
 	status := s.get("sub").Status
 	want := []v1alpha1.CostBucket{
@@ -96,21 +94,21 @@ func TestSumsUnavailable(t *testing.T) {
 		bucket("month", "2026-04-01T00:00:00Z", "2026-05-01T00:00:00Z", 160000000, 28440000000, v1alpha1.CostMetric{Name: "subscription", Current: 160000000, Projected: 28440000000}),
 	}
 	if diff := cmp.Diff(want, status.Costs, sameInstant); diff != "" {
-		t.Errorf("The fee, and no usage: -want, +got:\n%s", diff)
+		t.Errorf("calculated costs, which exclude usage: -want, +got:\n%s", diff)
 	}
 	c := meta.FindStatusCondition(status.Conditions, v1alpha1.TypeCostsResolved)
 	if c == nil || c.Reason != v1alpha1.ReasonFromCalculator || c.Message != "Status.Costs resolved from calculator" {
-		t.Errorf("CostsResolved says where the figures come from, got %v", c)
+		t.Errorf("CostsResolved = %v, want reason FromCalculator", c)
 	}
 
 	s.mustRun("2026-04-01T13:00:00Z")
 	status = s.get("sub").Status
 	c = meta.FindStatusCondition(status.Conditions, v1alpha1.TypeCostsResolved)
 	if c.Reason != v1alpha1.ReasonFromDB || status.Costs[1].Current != 160040000 {
-		t.Errorf("The next run shows what is recorded, usage included, got %v, %v", c, status.Costs[1])
+		t.Errorf("CostsResolved = %v, day = %v, want reason FromDB and 160040000 micros", c, status.Costs[1])
 	}
 	if got := c.LastTransitionTime; !got.Time.Equal(at("2026-04-01T13:00:07Z")) {
-		t.Errorf("The status of the condition did not change, so neither did its time, got %s", got)
+		t.Errorf("lastTransitionTime = %s, want it unchanged", got)
 	}
 	s.checkInvariants(nil, "2026-04-01T13:00:00Z")
 }

@@ -13,9 +13,8 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// TestEveryRequestHasDeadline looks at what a run asks of the API server, from the
-// lists at its beginning to events and the release. None may wait for ever: while
-// a run waits its CronJob makes no other.
+// TestEveryRequestHasDeadline covers all API requests of a run. One that hangs would
+// keep the CronJob from starting further runs.
 func TestEveryRequestHasDeadline(t *testing.T) {
 	s := newScenario(t)
 	priceBook := s.storeRates("EUR", 20000)
@@ -28,7 +27,7 @@ func TestEveryRequestHasDeadline(t *testing.T) {
 	s.exec("UPDATE provider_allocations SET pricebook_id = NULL, currency = NULL")
 	s.settings.CostJob = types.NamespacedName{Namespace: s.namespace, Name: "charges"}
 
-	discovery := []string{"api", "apis", "v1", "v1alpha1"} // Its client has a bound of its own.
+	discovery := []string{"api", "apis", "v1", "v1alpha1"} // The discovery client has its own timeout.
 	var mu sync.Mutex
 	seen, unbounded := map[string]bool{}, []string{}
 	s.requests.config.Wrap(func(next http.RoundTripper) http.RoundTripper {
@@ -50,11 +49,11 @@ func TestEveryRequestHasDeadline(t *testing.T) {
 	s.mustRun("2026-04-01T13:00:00Z")
 
 	if diff := cmp.Diff([]string{}, unbounded); diff != "" {
-		t.Errorf("requests without an end: -want, +got:\n%s", diff)
+		t.Errorf("requests without a deadline: -want, +got:\n%s", diff)
 	}
 	for _, request := range []string{"GET subscriptions", "POST events", "PATCH status", "PATCH deleted"} {
 		if !seen[request] {
-			t.Errorf("The run never asked to %s, only %v", request, seen)
+			t.Errorf("request %s is missing from %v", request, seen)
 		}
 	}
 }

@@ -11,9 +11,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// TestEarlyRunKeepsHourProvisional is about a run that the schedule's clock
-// starts minutes before the pod's clock reaches the hour. What it made final
-// could not be taken back when the Subscription ends before the hour does.
+// TestEarlyRunKeepsHourProvisional starts a run before the pod's clock reaches the
+// scheduled hour. The Subscription can still be deactivated in the remaining minutes,
+// so the hour must not be finalized.
 func TestEarlyRunKeepsHourProvisional(t *testing.T) {
 	s := newScenario(t)
 	s.createActivePriceBook()
@@ -26,16 +26,16 @@ func TestEarlyRunKeepsHourProvisional(t *testing.T) {
 	s.must(err)
 	s.must(s.runOn(api, settings, at("2026-04-01T04:55:20Z")))
 	if diff := cmp.Diff([]string{"sub 01 04 subscription 0 EUR ~"}, s.charges()); diff != "" {
-		t.Errorf("The hour 04 goes on, so its row stays open: -want, +got:\n%s", diff)
+		t.Errorf("charges before the end of hour 04: -want, +got:\n%s", diff)
 	}
 
 	s.deleteAndDeactivate("sub", "2026-04-01T04:55:31Z")
 	s.mustRun("2026-04-01T05:00:00Z")
 	if diff := cmp.Diff([]string{"sub 01 04 subscription 6000 EUR"}, s.charges()); diff != "" {
-		t.Errorf("Six ticks, the last of which falls on the snap at 04:55:55: -want, +got:\n%s", diff)
+		t.Errorf("charges for six ticks, the closing one at 04:55:55: -want, +got:\n%s", diff)
 	}
 	if !s.gone("sub") {
-		t.Error("Everything is settled; the Subscription is still there")
+		t.Error("Subscription was not released")
 	}
 	s.checkInvariants(nil, "2026-04-01T05:00:00Z")
 }

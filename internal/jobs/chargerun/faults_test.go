@@ -24,13 +24,13 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// errKilled is what ends a run in the middle.
+// errKilled is the injected error that interrupts a run.
 var errKilled = errors.New("killed by the test")
 
-// A killer ends a run at its n-th step. A step is a statement, a COPY or a write
-// to the API server; nothing of the run happens from that step on.
+// A killer cancels a run at its nth step and fails all later ones. A step is a
+// statement, a COPY or an API write.
 type killer struct {
-	at    int64 // Zero kills nobody.
+	at    int64 // Zero only counts the steps.
 	steps atomic.Int64
 	kill  context.CancelCauseFunc
 }
@@ -43,7 +43,7 @@ func (k *killer) step() bool {
 	return false
 }
 
-// TraceQueryStart lets the statement fail before it is sent.
+// TraceQueryStart fails a statement before it is sent.
 func (k *killer) TraceQueryStart(ctx context.Context, _ *pgx.Conn, _ pgx.TraceQueryStartData) context.Context {
 	if !k.step() {
 		return ctx
@@ -55,14 +55,14 @@ func (k *killer) TraceQueryStart(ctx context.Context, _ *pgx.Conn, _ pgx.TraceQu
 
 func (*killer) TraceQueryEnd(context.Context, *pgx.Conn, pgx.TraceQueryEndData) {}
 
-// TraceCopyFromStart does the same for a COPY.
+// TraceCopyFromStart fails a COPY before it is sent.
 func (k *killer) TraceCopyFromStart(ctx context.Context, _ *pgx.Conn, _ pgx.TraceCopyFromStartData) context.Context {
 	return k.TraceQueryStart(ctx, nil, pgx.TraceQueryStartData{})
 }
 
 func (*killer) TraceCopyFromEnd(context.Context, *pgx.Conn, pgx.TraceCopyFromEndData) {}
 
-// runWithKiller runs an hour that ends at the killer's step.
+// runWithKiller runs the collector until k cancels it.
 func (s *scenario) runWithKiller(k *killer, hourText string) error {
 	s.Helper()
 	ctx, cancel := context.WithCancelCause(s.Context())
@@ -86,12 +86,12 @@ func (s *scenario) runWithKiller(k *killer, hourText string) error {
 	})
 }
 
-// outcome is what a run leaves behind, without what the database numbers by
-// itself.
+// outcome returns the charges, watermarks and costs of a fault scenario. It omits
+// generated ids, so that scenarios can be compared.
 func (s *scenario) outcome() []string {
 	s.Helper()
 	var costs []string
-	for _, name := range []string{"metered", "plain", "leaving", "never-activated"} {
+	for _, name := range []string{"metered", "plain", "deleted", "never-activated"} {
 		if s.gone(name) {
 			costs = append(costs, name+" is gone")
 			continue
@@ -99,7 +99,7 @@ func (s *scenario) outcome() []string {
 		costs = append(costs, fmt.Sprintf("%s %v", name, s.get(name).Status.Costs))
 	}
 	rows := s.charges()
-	slices.Sort(rows) // Uids differ from scenario to scenario.
+	slices.Sort(rows) // The uid order differs between scenarios.
 	marks := s.queryStrings(`SELECT concat_ws(' ', v.name, w.finalized_through, v.deleted_at IS NOT NULL)
 		  FROM (SELECT DISTINCT ON (uid) * FROM subscriptions WHERE cluster_id = $1 ORDER BY uid, id DESC) AS v
 		  LEFT JOIN subscription_watermarks AS w ON w.subscription_uid = v.uid
@@ -107,8 +107,8 @@ func (s *scenario) outcome() []string {
 	return slices.Concat(rows, marks, costs)
 }
 
-// newFaultScenario has one Subscription of every kind that matters: metered, plain,
-// one to be let go with its closing tick ahead, one that was never activated.
+// newFaultScenario has four Subscriptions: metered, fee-only, deleted with a future
+// closing tick, and deleted without ever being activated.
 func newFaultScenario(t *testing.T, db pgtest.DB, cluster string) *scenario {
 	t.Helper()
 	s := newScenarioOn(t, db, cluster)
@@ -119,9 +119,9 @@ func newFaultScenario(t *testing.T, db pgtest.DB, cluster string) *scenario {
 	s.createOffering("monthly", fee(v1alpha1.TickAlignmentMonthBoundary, "1", 500000000))
 	s.createSubscription("metered", "both", "2026-04-29T20:20:00Z", v1alpha1.UsageSource{Namespace: "app"})
 	s.createSubscription("plain", "both", "2026-04-28T09:20:00Z")
-	s.createSubscription("leaving", "monthly", "2026-04-30T09:20:00Z")
+	s.createSubscription("deleted", "monthly", "2026-04-30T09:20:00Z")
 	s.createSubscription("never-activated", "both", "")
-	s.deleteAndDeactivate("leaving", "2026-04-30T10:30:00Z")
+	s.deleteAndDeactivate("deleted", "2026-04-30T10:30:00Z")
 	s.deleteAndDeactivate("never-activated", "2026-04-30T10:30:00Z")
 	for h := range 14 {
 		s.storeAllocation(at("2026-04-29T20:00:00Z").Add(time.Duration(h)*hour.Length).Format(time.RFC3339), "api-1", "1.5", priceBook, h < 13)
@@ -129,39 +129,39 @@ func newFaultScenario(t *testing.T, db pgtest.DB, cluster string) *scenario {
 	return s
 }
 
-// TestKilledAtEveryStep ends the run at each of its steps, as a crash would, and
-// runs it again: what is left is what an undisturbed run leaves (F2, I7, I8).
+// TestKilledAtEveryStep interrupts a run at each step in turn. The next run must reach
+// the baseline outcome.
 func TestKilledAtEveryStep(t *testing.T) {
 	db := pgtest.Database(t)
-	baseline := newFaultScenario(t, db, "undisturbed")
+	baseline := newFaultScenario(t, db, "baseline")
 	counter := &killer{}
 	if err := baseline.runWithKiller(counter, faultHour); err != nil {
 		t.Fatal(err)
 	}
 	want := baseline.outcome()
-	if !slices.Contains(want, "leaving is gone") || !slices.ContainsFunc(want, func(l string) bool { return strings.Contains(l, "closeOut") }) {
-		t.Fatalf("The run has to do everything there is to do, got %v", want)
+	if !slices.Contains(want, "deleted is gone") || !slices.ContainsFunc(want, func(l string) bool { return strings.Contains(l, "closeOut") }) {
+		t.Fatalf("baseline outcome = %v, want a release and a closing charge", want)
 	}
 
 	steps := counter.steps.Load()
 	if steps < 30 {
-		t.Errorf("A run takes %d steps; they are not all seen", steps)
+		t.Errorf("traced %d steps, want at least 30", steps)
 	}
 	for n := int64(1); n <= steps; n++ {
 		t.Run(fmt.Sprintf("Step%d", n), func(t *testing.T) {
 			s := newFaultScenario(t, db, fmt.Sprintf("killed-at-%d", n))
 			if err := s.runWithKiller(&killer{at: n}, faultHour); err == nil {
 				if diff := cmp.Diff(want, s.outcome()); diff != "" {
-					t.Errorf("Killed at step %d of %d, the run says that it succeeded: -undisturbed, +got:\n%s", n, steps, diff)
+					t.Errorf("outcome of a run that was killed at step %d of %d but reported success: -want, +got:\n%s", n, steps, diff)
 				}
 			}
-			if leaving := s.gone("leaving"); leaving && !slices.ContainsFunc(s.charges(), func(l string) bool { return strings.Contains(l, "closeOut") }) {
-				t.Error("A Subscription went before its last charge was there (I7)")
+			if released := s.gone("deleted"); released && !slices.ContainsFunc(s.charges(), func(l string) bool { return strings.Contains(l, "closeOut") }) {
+				t.Error("Subscription was released before its closing charge was stored")
 			}
 			before := invariants.Remember(t, s.invariantTarget())
 			s.mustRun(faultHour)
 			if diff := cmp.Diff(want, s.outcome()); diff != "" {
-				t.Errorf("After step %d of %d and another run: -undisturbed, +got:\n%s", n, steps, diff)
+				t.Errorf("outcome of the retry after step %d of %d: -want, +got:\n%s", n, steps, diff)
 			}
 			s.checkInvariants(before, faultHour)
 		})

@@ -12,14 +12,14 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 )
 
-// fee is an Offering of a fee alone.
+// fee returns an Offering spec with only a subscription fee.
 func fee(alignment v1alpha1.TickAlignment, period string, price int64) v1alpha1.OfferingSpec {
 	return v1alpha1.OfferingSpec{Pricing: v1alpha1.Pricing{
 		SubscriptionFee: &v1alpha1.SubscriptionFee{TickAlignment: alignment, Period: period, PriceMicros: price},
 	}}
 }
 
-// withMeters adds meters at the rates of the book.
+// withMeters adds meters without margins.
 func withMeters(spec v1alpha1.OfferingSpec, names ...v1alpha1.MeterName) v1alpha1.OfferingSpec {
 	for _, n := range names {
 		spec.Pricing.ResourcePricing = append(spec.Pricing.ResourcePricing, v1alpha1.Meter{Name: n})
@@ -34,7 +34,8 @@ func (s *scenario) createOffering(name string, spec v1alpha1.OfferingSpec) *v1al
 	return o
 }
 
-// createSubscription creates one that the controller has activated.
+// createSubscription creates a Subscription and, unless activated is empty, activates
+// it as the controller would.
 func (s *scenario) createSubscription(name, offering, activated string, sources ...v1alpha1.UsageSource) *v1alpha1.Subscription {
 	s.Helper()
 	sub := &v1alpha1.Subscription{
@@ -53,7 +54,7 @@ func (s *scenario) createSubscription(name, offering, activated string, sources 
 	return sub
 }
 
-// deactivate ends a Subscription as the controller does, without deleting it.
+// deactivate sets the deactivation time as the controller would.
 func (s *scenario) deactivate(name, deactivated string) {
 	s.Helper()
 	sub := s.get(name)
@@ -62,7 +63,6 @@ func (s *scenario) deactivate(name, deactivated string) {
 	s.must(s.api.Status().Update(s.Context(), sub, client.FieldOwner("finops-controller")))
 }
 
-// deleteAndDeactivate deletes a Subscription and ends it.
 func (s *scenario) deleteAndDeactivate(name, deactivated string) {
 	s.Helper()
 	s.must(s.api.Delete(s.Context(), s.get(name)))
@@ -76,7 +76,7 @@ func (s *scenario) get(name string) *v1alpha1.Subscription {
 	return sub
 }
 
-// gone reports whether a Subscription has been released.
+// gone reports whether a Subscription no longer exists.
 func (s *scenario) gone(name string) bool {
 	s.Helper()
 	err := s.api.Get(s.Context(), types.NamespacedName{Namespace: s.namespace, Name: name}, &v1alpha1.Subscription{})
@@ -84,7 +84,6 @@ func (s *scenario) gone(name string) bool {
 	return err != nil
 }
 
-// createCostJob creates the CostJob of a collector.
 func (s *scenario) createCostJob(name string, kind v1alpha1.CostJobType) {
 	s.Helper()
 	s.must(s.api.Create(s.Context(), &v1alpha1.CostJob{
@@ -93,7 +92,7 @@ func (s *scenario) createCostJob(name string, kind v1alpha1.CostJobType) {
 	}))
 }
 
-// createActivePriceBook creates the price book that the fee takes its currency from, EUR.
+// createActivePriceBook creates an active PriceBook, which makes EUR the fee currency.
 func (s *scenario) createActivePriceBook() {
 	s.Helper()
 	b := &v1alpha1.PriceBook{
@@ -105,7 +104,7 @@ func (s *scenario) createActivePriceBook() {
 	s.must(s.api.Status().Update(s.Context(), b))
 }
 
-// storeRates stores the rates that rows are measured under.
+// storeRates stores a PriceBook version with a CPU rate and returns its id.
 func (s *scenario) storeRates(currency string, cpuMicros int64) int64 {
 	s.Helper()
 	var id int64
@@ -116,8 +115,8 @@ func (s *scenario) storeRates(currency string, cpuMicros int64) int64 {
 	return id
 }
 
-// storeAllocation stores a row of an hour of the namespace "app": so many cores on
-// average over the whole hour.
+// storeAllocation stores a full hour's allocation for a pod in namespace "app", given
+// its average number of cores.
 func (s *scenario) storeAllocation(hourText, pod, cores string, priceBook int64, final bool) {
 	s.Helper()
 	h := at(hourText)

@@ -15,34 +15,34 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// TestInvalidSubscriptionIsIsolated has Subscriptions that cannot be right beside one that is: whatever
-// somebody has written into his own object, the others are charged.
+// TestInvalidSubscriptionIsIsolated checks that one user's invalid object does not
+// prevent other Subscriptions from being charged.
 func TestInvalidSubscriptionIsIsolated(t *testing.T) {
 	cases := map[string]struct {
 		reason  string
 		setup   func(*scenario)
-		wantErr string // Empty if the run succeeds all the same.
+		wantErr string // Empty if the run succeeds.
 	}{
 		"NULInASource": {
-			reason: "A name that the database cannot hold selects nothing.",
+			reason: "A name that PostgreSQL cannot store matches nothing.",
 			setup: func(s *scenario) {
 				s.createSubscription("invalid", "both", "2026-04-01T08:00:00Z", v1alpha1.UsageSource{Name: "a\x00b", Namespace: "app"})
 			},
 		},
-		"EndBeforeTheBeginning": {
-			reason: "A life that ends before it begins is charged its opening tick, and no more.",
+		"DeactivatedBeforeActivation": {
+			reason: "A negative active period is charged only its opening tick.",
 			setup: func(s *scenario) {
 				s.createSubscription("invalid", "both", "2026-04-01T08:00:00Z")
 				s.deactivate("invalid", "2026-04-01T07:00:00Z")
 			},
 		},
-		"BeforeTheFlood": {
-			reason:  "Nobody was activated when computers filled rooms.",
+		"ActivationTooOld": {
+			reason:  "An activation more than 50 years ago is rejected.",
 			setup:   func(s *scenario) { s.createSubscription("invalid", "both", "1970-04-01T08:00:00Z") },
 			wantErr: "more than 50 years",
 		},
 		"ParentWithoutNamespace": {
-			reason: "An older release has let such references in.",
+			reason: "An older release accepted such references.",
 			setup: func(s *scenario) {
 				defer apitest.RelaxReferences(s, s.api, "subscriptions", "parent", "subscriptionRef")()
 				apitest.Stored(s, s.api, map[string]any{
@@ -54,7 +54,7 @@ func TestInvalidSubscriptionIsIsolated(t *testing.T) {
 					},
 				})
 				invalid := s.get("invalid")
-				s.Cleanup(func() { // It cannot be updated as others are.
+				s.Cleanup(func() { // Validation would reject the Update in clear.
 					ctx := context.Background()
 					s.must(s.api.Patch(ctx, invalid, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`))))
 					s.must(s.api.Delete(ctx, invalid))
@@ -63,8 +63,8 @@ func TestInvalidSubscriptionIsIsolated(t *testing.T) {
 				s.must(s.api.Status().Update(s.Context(), invalid))
 			},
 		},
-		"Refused": {
-			reason: "What the database refuses of one is not the others' fault.",
+		"RejectedByDatabase": {
+			reason: "A rejected mirror row fails only its own Subscription.",
 			setup: func(s *scenario) {
 				s.exec("ALTER TABLE subscriptions ADD CONSTRAINT no_invalid CHECK (name <> 'invalid')")
 				s.createSubscription("invalid", "both", "2026-04-01T08:00:00Z")
@@ -75,7 +75,7 @@ func TestInvalidSubscriptionIsIsolated(t *testing.T) {
 			wantErr: "cannot process 1 of 6 Subscriptions",
 		},
 		"DuplicateMeter": {
-			reason: "Two meters of one name would write one and the same row (OPEN-OFF-2).",
+			reason: "Two meters with the same name would write the same row.",
 			setup: func(s *scenario) {
 				s.createOffering("twice", withMeters(v1alpha1.OfferingSpec{}, v1alpha1.MeterCPUHour, v1alpha1.MeterCPUHour))
 				s.createSubscription("invalid", "twice", "2026-04-01T08:00:00Z", v1alpha1.UsageSource{Namespace: "app"})
@@ -104,10 +104,10 @@ func TestInvalidSubscriptionIsIsolated(t *testing.T) {
 			}
 			want := []string{"valid 01 09 cpuHour 20000 EUR", "valid 01 09 subscription 40000000", "valid 01 10 subscription 0 ~"}
 			if diff := cmp.Diff(want, valid); diff != "" {
-				t.Errorf("%s\nThe other is charged: -want, +got:\n%s", tc.reason, diff)
+				t.Errorf("%s\ncharges of the valid Subscription: -want, +got:\n%s", tc.reason, diff)
 			}
 			if len(s.get("valid").Status.Costs) != 3 {
-				t.Errorf("%s\nThe other is published, got %v", tc.reason, s.get("valid").Status.Costs)
+				t.Errorf("%s\ncosts of the valid Subscription = %v, want three buckets", tc.reason, s.get("valid").Status.Costs)
 			}
 		})
 	}

@@ -18,19 +18,19 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// collectorVariable turns the test binary into a collector of a crowd, so that
-// its memory is that of a run and not of the tests. It names the database.
+// If collectorVariable is set to a DSN, the test binary performs one run instead of
+// the tests, so that the run's memory can be measured in isolation.
 const (
 	collectorVariable = "FINOPS_TEST_COLLECTOR_DSN"
 	sizeVariable      = "FINOPS_TEST_COLLECTOR_SIZE"
 	sourcesVariable   = "FINOPS_TEST_COLLECTOR_SOURCES"
 
-	// syntheticHour is when the crowd is charged, a day after it was activated.
+	// syntheticHour is one day after the activation of the synthetic Subscriptions.
 	syntheticHour = "2026-03-06T00:00:00Z"
 )
 
-// newMeteredAPI is the crowd that is measured: everybody with a fee and two meters, and
-// with so many sources besides the one that selects something.
+// newMeteredAPI serves Subscriptions with a fee, two meters, one matching usage source
+// and extraSources that match nothing.
 func newMeteredAPI(size, extraSources int) *syntheticAPI {
 	c := &syntheticAPI{size: size, generate: func(n int) v1alpha1.Subscription {
 		sources := []v1alpha1.UsageSource{{Namespace: fmt.Sprintf("ns-%d", n)}}
@@ -44,7 +44,7 @@ func newMeteredAPI(size, extraSources int) *syntheticAPI {
 	return c
 }
 
-// subprocessMain is one run in a process of its own. It prints its peak memory in KiB.
+// subprocessMain performs one run and prints the peak RSS in KiB.
 func subprocessMain(dsn string) error {
 	size, err := strconv.Atoi(os.Getenv(sizeVariable))
 	if err != nil {
@@ -56,7 +56,7 @@ func subprocessMain(dsn string) error {
 	}
 	settings := syntheticSettings(dsn)
 	settings.Hint.Scheduled = syntheticHour
-	debug.SetGCPercent(30) // As the program has it for its jobs.
+	debug.SetGCPercent(30) // Same as the provider binary uses for jobs.
 	err = chargerun.Run(context.Background(), settings, chargerun.Dependencies{
 		Client: newMeteredAPI(size, extraSources).client(), Clock: clocktesting.NewFakePassiveClock(at(settings.Hint.Scheduled)), Log: logr.Discard(),
 	})
@@ -75,7 +75,7 @@ func subprocessMain(dsn string) error {
 	return err
 }
 
-// runSubprocess runs the collector as a process and returns its peak memory in KiB.
+// runSubprocess runs subprocessMain in a new process and returns its peak RSS in KiB.
 func runSubprocess(t testing.TB, dsn string, size, extraSources int) (peak int64) {
 	t.Helper()
 	cmd := exec.Command(os.Args[0])
@@ -86,13 +86,13 @@ func runSubprocess(t testing.TB, dsn string, size, extraSources int) (peak int64
 		t.Fatalf("cannot run a collector: %v", err)
 	}
 	if _, err := fmt.Sscan(string(out), &peak); err != nil {
-		t.Fatalf("cannot read what the collector printed, %q: %v", out, err)
+		t.Fatalf("cannot parse collector output %q: %v", out, err)
 	}
 	return peak
 }
 
-// TestMemory charges 3,000 Subscriptions with three sources for a day. What that
-// adds to an idle process is bounded, whether all rows are new or none is.
+// TestMemory bounds the memory needed to charge 3,000 Subscriptions for a day, in both
+// the first run and a replay.
 func TestMemory(t *testing.T) {
 	const (
 		size   = 3_000
@@ -111,16 +111,15 @@ func TestMemory(t *testing.T) {
 	}
 	t.Logf("%d rows: peak %d KiB, again %d KiB; without Subscriptions %d KiB", rows, first, again, idle)
 	if want := size * (25 + 2*24); rows != want {
-		t.Errorf("A fee for 25 hours and two meters for 24: want %d rows, got %d", want, rows)
+		t.Errorf("rows for 25 hours of fee and 24 hours of two meters: want %d, got %d", want, rows)
 	}
 	if first-idle > maxKiB || again-idle > maxKiB {
-		t.Errorf("Peak memory above that of an idle run, %d KiB: want at most %d KiB more, got %d and %d", idle, maxKiB, first-idle, again-idle)
+		t.Errorf("peak RSS above an idle run (%d KiB): want at most %d KiB, got %d (first run) and %d (replay)", idle, maxKiB, first-idle, again-idle)
 	}
 }
 
-// TestMemoryOfSources charges 500 Subscriptions with 300 usage sources of 200
-// bytes each, 30 MB of text. A run holds no more of it than the objects it reads
-// at a time.
+// TestMemoryOfSources checks that a run holds only one page of usage sources. It
+// charges 500 Subscriptions with 300 sources of 200 bytes each, 30 MB in total.
 func TestMemoryOfSources(t *testing.T) {
 	const (
 		size, extraSources = 500, 300
@@ -130,7 +129,7 @@ func TestMemoryOfSources(t *testing.T) {
 	seedAllocations(t, db, size, at("2026-03-05T00:00:00Z"), 1)
 
 	few := runSubprocess(t, db.DSN, size, 0)
-	many := runSubprocess(t, db.DSN, size, extraSources) // Edited: everybody gets a new version.
+	many := runSubprocess(t, db.DSN, size, extraSources) // The new sources add a version to each Subscription.
 	again := runSubprocess(t, db.DSN, size, extraSources)
 	t.Logf("%d sources each: peak %d KiB, again %d KiB; with one %d KiB", 1+extraSources, many, again, few)
 	var versions, rows int
@@ -138,21 +137,20 @@ func TestMemoryOfSources(t *testing.T) {
 		t.Fatal(err)
 	}
 	if wantVersions, want := 2*size, size*(25+2); versions != wantVersions || rows != want {
-		t.Errorf("Two versions each, a fee for 25 hours and two meters for one: want %d and %d, got %d and %d", wantVersions, want, versions, rows)
+		t.Errorf("versions and charge rows: want %d and %d, got %d and %d", wantVersions, want, versions, rows)
 	}
 	if many-few > maxKiB || again-few > maxKiB {
-		t.Errorf("Peak memory above that with one source each, %d KiB: want at most %d KiB more, got %d and %d", few, maxKiB, many-few, again-few)
+		t.Errorf("peak RSS above a run with one source each (%d KiB): want at most %d KiB, got %d (first run) and %d (replay)", few, maxKiB, many-few, again-few)
 	}
 }
 
-// seedMirror has the crowd mirrored, as the controller does before anybody is
-// charged.
+// seedMirror stores a version of each synthetic Subscription, as the controller would.
 func seedMirror(t testing.TB, db pgtest.DB, size int) {
 	t.Helper()
 	_, err := db.Pool.Exec(t.Context(), `
 		INSERT INTO subscriptions (cluster_id, namespace, name, uid, generation, content_hash, valid_from, offering_namespace,
 		       offering_name, spec)
-		SELECT 'synthetic', 'synthetic', 'member-' || n, ('00000000-0000-4000-8000-' || lpad(n::text, 12, '0'))::uuid, 1, 'planted',
+		SELECT 'synthetic', 'synthetic', 'sub-' || n, ('00000000-0000-4000-8000-' || lpad(n::text, 12, '0'))::uuid, 1, 'seeded',
 		       '2026-03-05T00:00:00Z', 'catalogue', 'both', '{}'
 		  FROM generate_series(0, $1::int - 1) AS n`, size)
 	if err != nil {

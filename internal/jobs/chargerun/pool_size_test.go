@@ -13,8 +13,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestOneConnection runs on a connection string that allows one connection. The
-// run needs two at once and must not wait for itself.
+// TestOneConnection checks that pool_max_conns=1 does not deadlock a run, which needs
+// two connections at once.
 func TestOneConnection(t *testing.T) {
 	db := pgtest.Database(t)
 	seedAllocations(t, db, 3, at("2026-03-05T00:00:00Z"), 24)
@@ -28,7 +28,7 @@ func TestOneConnection(t *testing.T) {
 		Client: newMeteredAPI(3, 0).client(), Clock: clocktesting.NewFakePassiveClock(at(syntheticHour)), Log: logr.Discard(),
 	})
 	if err != nil {
-		t.Errorf("A run on pool_max_conns=1: %v", err)
+		t.Errorf("Run() with pool_max_conns=1: %v", err)
 	}
 	checkDatabaseInvariants(t, db, "synthetic")
 }

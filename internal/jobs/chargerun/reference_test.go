@@ -17,9 +17,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/reference"
 )
 
-// TestAgreesWithReference charges random Subscriptions on random rows through
-// the database, in runs at random hours, and compares every row, to the micro,
-// with the reference calculator.
+// TestAgreesWithReference charges random Subscriptions and allocations at random
+// intervals and compares every final row with the reference calculator.
 func TestAgreesWithReference(t *testing.T) {
 	r := rand.New(rand.NewPCG(21, 22))
 	db := pgtest.Database(t)
@@ -82,7 +81,7 @@ func TestAgreesWithReference(t *testing.T) {
 	slices.Sort(want)
 	slices.Sort(got)
 	if len(want) < 2000 {
-		t.Errorf("Only %d rows: the random world is too empty to say anything", len(want))
+		t.Errorf("the random input produced %d rows, want at least 2000", len(want))
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("Rows: -reference, +got:\n%s", diff)
@@ -90,7 +89,7 @@ func TestAgreesWithReference(t *testing.T) {
 	checkDatabaseInvariants(t, db, "synthetic")
 }
 
-// endOf is the instant after which nothing is charged; zero if there is none.
+// endOf returns the end of billing, or the zero time for an active Subscription.
 func endOf(sub reference.Subscription) time.Time {
 	if sub.Deactivated.IsZero() || sub.Fee == nil {
 		return sub.Deactivated

@@ -10,15 +10,15 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// TestChangedBeforeFinalizerRemoval changes a Subscription when all about it is written
-// and its finalizer is about to go: what it uses now was not charged.
+// TestChangedBeforeFinalizerRemoval edits the usage sources after charges and status
+// are written. The release must wait for the next run.
 func TestChangedBeforeFinalizerRemoval(t *testing.T) {
 	s := newScenario(t)
 	s.createOffering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000))
 	s.createSubscription("sub", "hourly", "2026-04-01T09:00:00Z")
 	s.deleteAndDeactivate("sub", "2026-04-01T10:30:00Z")
 
-	// It is read once more before the finalizer goes.
+	// Edit just before the releaser rereads the object.
 	changed := false
 	s.requests.onRead = func(r *http.Request) error {
 		if changed || !strings.HasSuffix(r.URL.Path, "/subscriptions/sub") {
@@ -31,21 +31,21 @@ func TestChangedBeforeFinalizerRemoval(t *testing.T) {
 	}
 	s.mustRun("2026-04-01T11:00:00Z")
 	if !changed {
-		t.Fatal("It was not read once more, so this test shows nothing")
+		t.Fatal("the run did not reread the Subscription")
 	}
 	if s.gone("sub") {
-		t.Fatal("The Subscription has changed since it was charged; it is gone")
+		t.Fatal("Subscription was released although it changed after it was charged")
 	}
 	s.mustRun("2026-04-01T11:00:00Z")
 	if !s.gone("sub") {
-		t.Error("Nothing holds the Subscription now; it is still there")
+		t.Error("the second run did not release the Subscription")
 	}
 	s.checkInvariants(nil, "2026-04-01T11:00:00Z")
 }
 
-// TestReleasedWithForeignFinalizer lets a Subscription go that somebody else's finalizer keeps, in the
-// middle of a long period. It is settled: no run adds to that, and when it goes at
-// last nothing of it is open.
+// TestReleasedWithForeignFinalizer releases a Subscription mid-period while another
+// finalizer keeps the object. Later runs must write nothing for it, so that no
+// provisional row remains when it disappears.
 func TestReleasedWithForeignFinalizer(t *testing.T) {
 	const others = "example.org/other"
 	s := newScenario(t)
@@ -56,7 +56,7 @@ func TestReleasedWithForeignFinalizer(t *testing.T) {
 	s.deleteAndDeactivate("sub", "2026-04-01T10:30:00Z")
 	s.mustRun("2026-04-01T11:00:00Z")
 	if diff := cmp.Diff([]string{others}, s.get("sub").Finalizers); diff != "" {
-		t.Fatalf("It is let go, and kept by somebody else. Finalizers: -want, +got:\n%s", diff)
+		t.Fatalf("finalizers after the release: -want, +got:\n%s", diff)
 	}
 
 	before := s.dump()
@@ -64,10 +64,10 @@ func TestReleasedWithForeignFinalizer(t *testing.T) {
 	s.mustRun("2026-04-01T11:00:00Z")
 	s.mustRun("2026-04-01T13:00:00Z")
 	if diff := cmp.Diff(before, s.dump()); diff != "" {
-		t.Errorf("Runs have added to what is settled: -before, +after:\n%s", diff)
+		t.Errorf("database changed after the release: -before, +after:\n%s", diff)
 	}
 	if w := s.requests.takeWrites(); len(w) > 0 {
-		t.Errorf("Runs have written what nobody needs any more: %v", w)
+		t.Errorf("API writes after the release = %v, want none", w)
 	}
 	s.clearFinalizer("sub")
 	s.checkInvariants(nil, "2026-04-01T13:00:00Z")

@@ -13,12 +13,12 @@ import (
 	"github.com/provider-finops/provider-finops/internal/jobs/chargerun"
 )
 
-// TestReleaseOneBlocked has a single Subscription held by what would hold it in a run
-// for all, and by whose work it is.
+// TestReleaseOneBlocked checks that Release applies the gates of a full run and defers
+// to an existing collector.
 func TestReleaseOneBlocked(t *testing.T) {
 	type want struct {
 		Gate    finops.Gate
-		Message string // Of the hold, or of the error.
+		Message string // A substring of the hold's reason or of the error.
 		Err     bool
 	}
 	settled := want{Gate: finops.GateSettled, Message: "Charges not finalized through deactivation hour, keeping finalizer"}
@@ -26,22 +26,22 @@ func TestReleaseOneBlocked(t *testing.T) {
 		reason string
 		setup  func(*scenario, *chargerun.Settings)
 		now    string
-		name   string // Sub if it is empty.
+		name   string // Defaults to "sub".
 		want   want
 	}{
 		"HourOpen": {
-			reason: "The hour in which it ended is not over.",
+			reason: "The deactivation hour has not closed.",
 			now:    "2026-04-01T13:59:59Z", want: settled,
 		},
-		"NotMeasured": {
-			reason: "What it used in its last hour may yet be measured.",
+		"UsageProvisional": {
+			reason: "The usage of the last hour is not final.",
 			setup: func(s *scenario, _ *chargerun.Settings) {
 				s.exec(`UPDATE provider_allocations SET is_finalized = false WHERE hour = '2026-04-01T13:00:00Z'`)
 			},
 			want: settled,
 		},
 		"MinPeriods": {
-			reason: "It has to stay for three periods, of which two have passed.",
+			reason: "Only two of three minimum periods have passed.",
 			setup: func(s *scenario, _ *chargerun.Settings) {
 				terms, minPeriods := fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000), int32(3)
 				terms.Pricing.SubscriptionFee.MinPeriods = &minPeriods
@@ -53,7 +53,7 @@ func TestReleaseOneBlocked(t *testing.T) {
 			want: want{Gate: finops.GateMinPeriods, Message: "MinPeriods not yet satisfied, keeping finalizer"},
 		},
 		"NoTerms": {
-			reason: "Nobody knows what it costs.",
+			reason: "The Offering is unknown.",
 			setup: func(s *scenario, _ *chargerun.Settings) {
 				s.createSubscription("lost", "never-existed", "2026-04-01T12:00:00Z")
 				s.deleteAndDeactivate("lost", "2026-04-01T13:30:00Z")
@@ -62,19 +62,19 @@ func TestReleaseOneBlocked(t *testing.T) {
 			want: want{Gate: finops.GateError, Message: "cannot find offering"},
 		},
 		"Implausible": {
-			reason: "Its bill is held back, and it says so.",
+			reason: "A parked charge blocks the release and sets ChargesParked.",
 			setup:  func(_ *scenario, settings *chargerun.Settings) { settings.MaxAmount = 1 },
 			want:   want{Gate: finops.GateError, Message: "more than 1: implausible charge"},
 		},
 		"Collector": {
-			reason: "There is somebody whose work it is.",
+			reason: "An existing charge collector is responsible for the release.",
 			setup: func(s *scenario, _ *chargerun.Settings) {
 				s.createCostJob("charges", v1alpha1.CostJobTypeSubscriptionChargeCollection)
 			},
 			want: want{Err: true, Message: "a SubscriptionChargeCollection CostJob exists"},
 		},
 		"NotDeleted": {
-			reason: "Who is alive is not charged from here.",
+			reason: "A Subscription that is not deleted is ignored.",
 			name:   "active",
 		},
 	}
@@ -103,20 +103,20 @@ func TestReleaseOneBlocked(t *testing.T) {
 				t.Errorf("%s\n-want, +got:\n%s", tc.reason, diff)
 			}
 			if s.gone(tc.name) {
-				t.Errorf("%s It is gone.", tc.reason)
+				t.Errorf("%s\nSubscription was released", tc.reason)
 			}
 			if parked := meta.IsStatusConditionTrue(s.get(tc.name).Status.Conditions, v1alpha1.TypeChargesParked); parked != (name == "Implausible") {
-				t.Errorf("%s Parked: %t", tc.reason, parked)
+				t.Errorf("%s\nunexpected ChargesParked = %t", tc.reason, parked)
 			}
 			if rows := filterByName("active", s.charges()); len(rows) > 0 {
-				t.Errorf("%s Somebody else was charged: %v", tc.reason, rows)
+				t.Errorf("%s\ncharges of the active Subscription = %v, want none", tc.reason, rows)
 			}
 		})
 	}
 }
 
-// TestReleaseOneChanged changes a Subscription when all about it is written and its
-// finalizer is about to go. It stays, and it is said why.
+// TestReleaseOneChanged edits a Subscription just before its finalizer is removed.
+// Release must keep the finalizer and return the reason.
 func TestReleaseOneChanged(t *testing.T) {
 	s := newReleaseScenario(t)
 	changed := false
@@ -131,13 +131,13 @@ func TestReleaseOneChanged(t *testing.T) {
 	}
 	hold, err := s.release(t.Context(), s.settings, s.get("sub"), "2026-04-01T14:00:05Z")
 	if !changed {
-		t.Fatal("It was not read once more, so this test shows nothing")
+		t.Fatal("Release() did not reread the Subscription")
 	}
 	want := finops.Hold{Gate: finops.GateError, Reason: "The Subscription has changed since the run began, keeping finalizer"}
 	if diff := cmp.Diff(want, hold); diff != "" || err != nil {
-		t.Errorf("what holds it: -want, +got:\n%s%v", diff, err)
+		t.Errorf("Release(): -want, +got:\n%s%v", diff, err)
 	}
 	if s.gone("sub") {
-		t.Error("it is gone, and what it uses now was not charged")
+		t.Error("Subscription was released although its usage sources changed")
 	}
 }

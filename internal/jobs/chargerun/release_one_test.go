@@ -25,7 +25,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// release settles one Subscription, as the controller does where nobody collects.
+// release calls Release, as the controller does when there is no charge collector.
 func (s *scenario) release(ctx context.Context, settings chargerun.Settings, sub *v1alpha1.Subscription, now string) (finops.Hold, error) {
 	api, err := client.New(s.requests.config, client.Options{Scheme: apitest.Scheme()})
 	if err != nil {
@@ -36,8 +36,8 @@ func (s *scenario) release(ctx context.Context, settings chargerun.Settings, sub
 	}, chargerun.One{Key: client.ObjectKeyFromObject(sub), UID: sub.UID})
 }
 
-// newReleaseScenario has three Subscriptions of one Offering in a cluster where nobody
-// charges: two were deleted, of which "sub" is to be settled.
+// newReleaseScenario has no charge collector and three Subscriptions: "sub" and
+// "neighbour" are deleted, "active" is not.
 func newReleaseScenario(t *testing.T) *scenario {
 	t.Helper()
 	s := newScenario(t)
@@ -57,8 +57,8 @@ func newReleaseScenario(t *testing.T) *scenario {
 	return s
 }
 
-// releasedCharges are the charges of two hours, the second to its end and its use to
-// the second in which it ended.
+// releasedCharges returns the final charges of "sub". Its second hour has the full fee
+// but only the usage before the deactivation.
 func releasedCharges() []string {
 	return []string{
 		"sub 01 12 cpuHour 20000 EUR", "sub 01 12 subscription 40000000 EUR",
@@ -66,23 +66,21 @@ func releasedCharges() []string {
 	}
 }
 
-// filterByName are the charges of one Subscription.
+// filterByName keeps the charges of one Subscription. It modifies charges.
 func filterByName(name string, charges []string) []string {
 	return slices.DeleteFunc(charges, func(l string) bool { return !strings.HasPrefix(l, name+" ") })
 }
 
-// TestReleaseOne charges one Subscription to the micro and lets it go. Nobody else
-// is charged, written to or recorded as settled, and what is said of whole hours is
-// left to a run for all, which then finds everything as one for all would have left
-// it.
+// TestReleaseOne checks that Release touches only its target, counts no unclaimed
+// usage and writes the same charges as a full run.
 func TestReleaseOne(t *testing.T) {
 	s := newReleaseScenario(t)
 	sub := s.get("sub")
 	if hold, err := s.release(t.Context(), s.settings, sub, "2026-04-01T14:00:05Z"); err != nil || hold != (finops.Hold{}) {
-		t.Fatalf("Nothing holds it, got %+v, %v", hold, err)
+		t.Fatalf("Release() = %+v, %v, want no hold and no error", hold, err)
 	}
 	if !s.gone("sub") || s.gone("neighbour") || s.gone("active") {
-		t.Errorf("It is gone, and it alone: sub %t, neighbour %t, active %t", s.gone("sub"), s.gone("neighbour"), s.gone("active"))
+		t.Errorf("released: sub %t, neighbour %t, active %t, want only sub", s.gone("sub"), s.gone("neighbour"), s.gone("active"))
 	}
 	if diff := cmp.Diff(releasedCharges(), s.charges()); diff != "" {
 		t.Errorf("charges: -want, +got:\n%s", diff)
@@ -102,10 +100,10 @@ func TestReleaseOne(t *testing.T) {
 		t.Errorf("mirror: -want, +got:\n%s", diff)
 	}
 	if claims := s.queryStrings(`SELECT concat_ws(' ', hour, meter) FROM usage_claims`); len(claims) != 0 {
-		t.Errorf("Who looks at one cannot say what nobody claims, got %v", claims)
+		t.Errorf("usage claims = %v, want none", claims)
 	}
 	if hold, err := s.release(t.Context(), s.settings, sub, "2026-04-01T14:10:05Z"); err != nil || hold != (finops.Hold{}) || len(s.requests.takeWrites()) > 0 {
-		t.Errorf("Of somebody who is gone there is nothing to say or write, got %+v, %v", hold, err)
+		t.Errorf("second Release() = %+v, %v, want no hold, error or write", hold, err)
 	}
 
 	s.mustRun("2026-04-01T14:00:00Z")
@@ -116,16 +114,15 @@ func TestReleaseOne(t *testing.T) {
 			got[i] = "sub" + strings.TrimPrefix(got[i], name)
 		}
 		if diff := cmp.Diff(releasedCharges(), got); diff != "" {
-			t.Errorf("After a run for all, charges of %s: -want, +got:\n%s", name, diff)
+			t.Errorf("charges of %s after a full run: -want, +got:\n%s", name, diff)
 		}
 	}
 	if len(s.queryStrings(`SELECT hour::text FROM usage_claims`)) == 0 || !s.gone("neighbour") {
-		t.Error("The run for all counts, and lets the other go")
+		t.Error("the full run must count usage and release neighbour")
 	}
 	s.checkInvariants(nil, "2026-04-01T14:00:00Z")
 }
 
-// TestReleaseIgnoresReusedName does nothing to somebody else who has taken the name.
 func TestReleaseIgnoresReusedName(t *testing.T) {
 	s := newReleaseScenario(t)
 	before := s.get("sub")
@@ -134,16 +131,15 @@ func TestReleaseIgnoresReusedName(t *testing.T) {
 	s.deleteAndDeactivate("sub", "2026-04-01T13:30:00Z")
 	s.requests.takeWrites()
 	if hold, err := s.release(t.Context(), s.settings, before, "2026-04-01T14:00:05Z"); err != nil || hold != (finops.Hold{}) {
-		t.Errorf("Nothing holds who is gone, got %+v, %v", hold, err)
+		t.Errorf("Release() of the old uid = %+v, %v, want no hold and no error", hold, err)
 	}
 	if rows, writes := s.charges(), s.requests.takeWrites(); s.gone("sub") || len(rows)+len(writes) > 0 {
-		t.Errorf("His namesake is left alone, got %v, %v", rows, writes)
+		t.Errorf("charges = %v, writes = %v, want the new object untouched", rows, writes)
 	}
 }
 
-// TestReleaseConcurrently settles one Subscription several times at once, as replicas
-// would that both believe to lead, among runs for all of a collector that has just
-// gone: it is charged once, and nobody fails.
+// TestReleaseConcurrently mixes releases by several replicas that act as leader with
+// the last runs of a deleted collector. All must succeed and charge only once.
 func TestReleaseConcurrently(t *testing.T) {
 	s := newReleaseScenario(t)
 	sub := s.get("sub")
@@ -155,7 +151,7 @@ func TestReleaseConcurrently(t *testing.T) {
 			}
 			hold, err := s.release(t.Context(), s.settings, sub, "2026-04-01T14:00:05Z")
 			if err == nil && hold != (finops.Hold{}) {
-				return fmt.Errorf("it is held: %+v", hold)
+				return fmt.Errorf("release is blocked: %+v", hold)
 			}
 			return err
 		})
@@ -164,7 +160,7 @@ func TestReleaseConcurrently(t *testing.T) {
 		t.Error(err)
 	}
 	if !s.gone("sub") {
-		t.Error("It is still there")
+		t.Error("Subscription was not released")
 	}
 	if diff := cmp.Diff(releasedCharges(), filterByName("sub", s.charges())); diff != "" {
 		t.Errorf("charges: -want, +got:\n%s", diff)
@@ -172,9 +168,8 @@ func TestReleaseConcurrently(t *testing.T) {
 	s.checkInvariants(nil, "2026-04-01T14:00:00Z")
 }
 
-// TestReleaseInterrupted has the API server refuse the last write: the Subscription
-// stays, with all it owes on record, and the next attempt adds nothing to that. One
-// that the database keeps from settling is not let go either.
+// TestReleaseInterrupted checks that the finalizer stays if the database is
+// unavailable or the final patch fails, and that a retry adds no charges.
 func TestReleaseInterrupted(t *testing.T) {
 	s := newReleaseScenario(t)
 	sub := s.get("sub")
@@ -183,7 +178,7 @@ func TestReleaseInterrupted(t *testing.T) {
 	unreachable.Database.DSN = "postgres://user:secret-word@127.0.0.1:1/none"
 	unreachable.DatabaseInitTimeout = time.Second
 	if _, err := s.release(t.Context(), unreachable, sub, "2026-04-01T14:00:05Z"); err == nil || strings.Contains(err.Error(), "secret-word") || s.gone("sub") {
-		t.Errorf("Without a database: want an error that shows no password, got %v; gone: %t", err, s.gone("sub"))
+		t.Errorf("Release() without a database = %v, released %t, want an error without the password and no release", err, s.gone("sub"))
 	}
 
 	s.requests.onWrite = func(r *http.Request) error {
@@ -194,7 +189,7 @@ func TestReleaseInterrupted(t *testing.T) {
 	}
 	hold, err := s.release(t.Context(), s.settings, sub, "2026-04-01T14:00:05Z")
 	if err != nil || hold.Gate != finops.GateError || !strings.Contains(hold.Reason, errKilled.Error()) {
-		t.Errorf("It is held by the error, got %+v, %v", hold, err)
+		t.Errorf("Release() = %+v, %v, want a hold with the patch error", hold, err)
 	}
 	if diff := cmp.Diff(releasedCharges(), s.charges()); diff != "" || s.gone("sub") {
 		t.Errorf("gone: %t; charges: -want, +got:\n%s", s.gone("sub"), diff)
@@ -202,15 +197,15 @@ func TestReleaseInterrupted(t *testing.T) {
 	s.requests.onWrite = nil
 	before := s.dump()
 	if hold, err := s.release(t.Context(), s.settings, sub, "2026-04-01T14:10:05Z"); err != nil || hold != (finops.Hold{}) || !s.gone("sub") {
-		t.Errorf("Nothing holds it any more, got %+v, %v; gone: %t", hold, err, s.gone("sub"))
+		t.Errorf("retried Release() = %+v, %v, released %t, want a release", hold, err, s.gone("sub"))
 	}
 	if diff := cmp.Diff(before, s.dump()); diff != "" {
-		t.Errorf("The second attempt has written to the database: -before, +after:\n%s", diff)
+		t.Errorf("the retry changed the database: -before, +after:\n%s", diff)
 	}
 }
 
-// TestReleaseWithControllerRBAC settles one Subscription with the rights that the plain
-// manifests give the controller, and no others.
+// TestReleaseWithControllerRBAC runs Release with only the permissions that the
+// install manifests grant the controller.
 func TestReleaseWithControllerRBAC(t *testing.T) {
 	s := newReleaseScenario(t)
 	root, err := apitest.Root()
@@ -223,7 +218,7 @@ func TestReleaseWithControllerRBAC(t *testing.T) {
 			u := &unstructured.Unstructured{}
 			s.must(yaml.Unmarshal([]byte(document), &u.Object))
 			if !strings.HasPrefix(u.GetKind(), "Cluster") {
-				continue // What holds in the controller's own namespace is of no use here.
+				continue // Roles in the controller's namespace do not apply here.
 			}
 			s.must(s.api.Create(t.Context(), u))
 			t.Cleanup(func() { s.must(s.api.Delete(context.Background(), u)) })
@@ -231,7 +226,7 @@ func TestReleaseWithControllerRBAC(t *testing.T) {
 		}
 	}
 	if granted < 6 {
-		t.Fatalf("only %d roles and bindings", granted)
+		t.Fatalf("created %d roles and bindings, want at least 6", granted)
 	}
 
 	config := rest.CopyConfig(s.requests.config)
@@ -239,16 +234,16 @@ func TestReleaseWithControllerRBAC(t *testing.T) {
 	api, err := client.New(config, client.Options{Scheme: apitest.Scheme()})
 	s.must(err)
 	sub := s.get("sub")
-	apitest.Eventually(t, "the release", func(ctx context.Context) error { // Roles are known to the server a moment later.
+	apitest.Eventually(t, "the release", func(ctx context.Context) error { // RBAC changes take effect asynchronously.
 		hold, err := chargerun.Release(ctx, s.settings, chargerun.Dependencies{
 			Client: api, Clock: clocktesting.NewFakePassiveClock(at("2026-04-01T14:00:05Z")), Log: s.logger(),
 		}, chargerun.One{Key: client.ObjectKeyFromObject(sub), UID: sub.UID})
 		if err == nil && hold != (finops.Hold{}) {
-			return fmt.Errorf("it is held: %+v", hold)
+			return fmt.Errorf("release is blocked: %+v", hold)
 		}
 		return err
 	})
 	if !s.gone("sub") || len(filterByName("sub", s.charges())) != 4 || !slices.Contains(s.events(), "sub Released") {
-		t.Errorf("It is settled, let go, and said to be: gone %t, %v, %v", s.gone("sub"), s.charges(), s.events())
+		t.Errorf("released %t, charges %v, events %v, want a release, four charges and a Released event", s.gone("sub"), s.charges(), s.events())
 	}
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// TestMeteredWaitsForMeasurements is the end of the worked run of the
-// specification, 50.9: the same with usage and the boundary at 13:00.
+// TestMeteredWaitsForMeasurements checks that a metered Subscription is released only
+// after the allocations of its deactivation hour are final.
 func TestMeteredWaitsForMeasurements(t *testing.T) {
 	s := newScenario(t)
 	s.createActivePriceBook()
@@ -30,10 +30,10 @@ func TestMeteredWaitsForMeasurements(t *testing.T) {
 		"sub 01 13 cpuHour 10000 EUR ~", "sub 01 13 subscription 40000000 EUR ~",
 	}
 	if diff := cmp.Diff(want, s.charges()); diff != "" {
-		t.Errorf("The hour 13 is charged but open: -want, +got:\n%s", diff)
+		t.Errorf("charges while hour 13 is provisional: -want, +got:\n%s", diff)
 	}
 	if s.gone("sub") {
-		t.Error("The hour of the end is not final, so the Subscription stays; it is gone")
+		t.Error("Subscription was released before its deactivation hour was final")
 	}
 
 	s.storeAllocation("2026-04-01T13:00:00Z", "api-1", "2", priceBook, true)
@@ -43,15 +43,15 @@ func TestMeteredWaitsForMeasurements(t *testing.T) {
 		"sub 01 13 cpuHour 20000 EUR", "sub 01 13 subscription 40000000 EUR",
 	}
 	if diff := cmp.Diff(want, s.charges()); diff != "" {
-		t.Errorf("The hour 13 is computed again and final: -want, +got:\n%s", diff)
+		t.Errorf("charges after hour 13 became final: -want, +got:\n%s", diff)
 	}
 	if !s.gone("sub") {
-		t.Error("Everything is final, so nothing holds the Subscription; it is still there")
+		t.Error("Subscription was not released")
 	}
 }
 
-// TestVanishedUsage checks that an open usage row goes when nothing was measured
-// after all, and that absent is not zero (OPEN-CJ-15).
+// TestVanishedUsage checks that a provisional usage charge is deleted, not set to
+// zero, when its allocations disappear.
 func TestVanishedUsage(t *testing.T) {
 	s := newScenario(t)
 	priceBook := s.storeRates("EUR", 20000)
@@ -68,16 +68,16 @@ func TestVanishedUsage(t *testing.T) {
 	s.exec("UPDATE provider_allocations SET namespace = 'elsewhere'")
 	s.mustRun("2026-04-01T13:00:00Z")
 	if rows := s.charges(); len(rows) != 0 {
-		t.Errorf("Nothing was measured: want no row, got %v", rows)
+		t.Errorf("charges = %v, want none", rows)
 	}
 	if diff := cmp.Diff([]string{"01 12"}, s.watermarks()); diff != "" {
-		t.Errorf("An hour without a row is settled all the same (OPEN-CJ-14): -want, +got:\n%s", diff)
+		t.Errorf("watermark after an hour without charges: -want, +got:\n%s", diff)
 	}
 	s.checkInvariants(nil, "2026-04-01T13:00:00Z")
 }
 
-// TestCloseOut lets a Subscription go whose closing tick lies weeks ahead
-// (OPEN-CJ-23), with every hour behind it final.
+// TestCloseOut releases a Subscription whose closing tick is weeks in the future. That
+// tick is charged in advance.
 func TestCloseOut(t *testing.T) {
 	s := newScenario(t)
 	s.createActivePriceBook()
@@ -88,7 +88,7 @@ func TestCloseOut(t *testing.T) {
 	s.mustRun("2026-04-15T14:00:00Z")
 
 	if !s.gone("sub") {
-		t.Error("The hour of the end has closed, so nothing holds the Subscription; it is still there")
+		t.Error("Subscription was not released after its deactivation hour closed")
 	}
 	want := []string{
 		"sub 15 12 subscription 0 EUR",
@@ -96,13 +96,13 @@ func TestCloseOut(t *testing.T) {
 		`sub 30 23 subscription 254620123 EUR {"closeOut": true, "proratedSeconds": 1339200}`,
 	}
 	if diff := cmp.Diff(want, s.charges()); diff != "" {
-		t.Errorf("The closing tick is written in advance: -want, +got:\n%s", diff)
+		t.Errorf("charges: -want, +got:\n%s", diff)
 	}
 }
 
-// TestCloseOutDeletesProvisionalRows lets a Subscription go in the same hour in which an earlier
-// run could not yet: the row of the hour in progress that one left has nobody to
-// finish it.
+// TestCloseOutDeletesProvisionalRows releases a Subscription in the second run of an
+// hour. The first run's row for the current hour must be deleted, because no later run
+// would finalize it.
 func TestCloseOutDeletesProvisionalRows(t *testing.T) {
 	s := newScenario(t)
 	s.createActivePriceBook()
@@ -116,7 +116,7 @@ func TestCloseOutDeletesProvisionalRows(t *testing.T) {
 	s.mustRun("2026-04-01T13:00:00Z")
 	want := []string{"sub 01 12 cpuHour 10000 EUR ~", "sub 01 12 subscription 0 EUR ~", "sub 01 13 subscription 0 EUR ~"}
 	if diff := cmp.Diff(want, s.charges()); diff != "" {
-		t.Errorf("The hour of the end is not measured for good, so everything is open: -want, +got:\n%s", diff)
+		t.Errorf("charges while the deactivation hour is provisional: -want, +got:\n%s", diff)
 	}
 
 	s.storeAllocation("2026-04-01T12:00:00Z", "api-1", "1", priceBook, true)
@@ -126,16 +126,16 @@ func TestCloseOutDeletesProvisionalRows(t *testing.T) {
 		`sub 01 23 subscription 12000000 EUR {"closeOut": true, "proratedSeconds": 43200}`,
 	}
 	if diff := cmp.Diff(want, s.charges()); diff != "" {
-		t.Errorf("Nothing is left open: -want, +got:\n%s", diff)
+		t.Errorf("charges after the release: -want, +got:\n%s", diff)
 	}
 	if !s.gone("sub") {
-		t.Error("The hour of the end is final, so nothing holds the Subscription; it is still there")
+		t.Error("Subscription was not released after its deactivation hour became final")
 	}
 	s.checkInvariants(nil, "2026-04-01T13:00:00Z")
 }
 
-// TestGatesBlockRelease checks that what is not settled is kept, and that what was never
-// activated is not (OPEN-SUB-11).
+// TestGatesBlockRelease checks when each release gate opens. A Subscription that was
+// never activated is released immediately.
 func TestGatesBlockRelease(t *testing.T) {
 	minimum := fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000)
 	periods := int32(24)
@@ -163,32 +163,32 @@ func TestGatesBlockRelease(t *testing.T) {
 		{"2026-04-02T09:00:00Z", map[string]bool{"in-progress": true, "too-early": true, "never-activated": true, "not-ended": false}},
 	}
 	for _, step := range steps {
-		s.mustRun(step.hour) // Holding is no error.
+		s.mustRun(step.hour) // A blocked release is not an error.
 		got := map[string]bool{}
 		for name := range step.gone {
 			got[name] = s.gone(name)
 		}
 		if diff := cmp.Diff(step.gone, got); diff != "" {
-			t.Errorf("Gone after the run of %s: -want, +got:\n%s", step.hour, diff)
+			t.Errorf("released after the run of %s: -want, +got:\n%s", step.hour, diff)
 		}
 	}
 	if rows := s.queryStrings("SELECT count(*)::text FROM subscription_charges AS c JOIN subscriptions AS v ON v.uid = c.subscription_uid WHERE v.name = 'never-activated'"); rows[0] != "0" {
-		t.Errorf("Rows of what was never activated: want none, got %s", rows[0])
+		t.Errorf("rows of never-activated = %s, want 0", rows[0])
 	}
 	if !strings.Contains(s.log.String(), "MinPeriods not yet satisfied, keeping finalizer") {
-		t.Error("The log names the gate that holds")
+		t.Error("log does not name the blocking gate")
 	}
 }
 
-// TestChangedIsNotReleased changes a Subscription after it was listed: it must
-// not be let go on what was read before.
+// TestChangedIsNotReleased checks that a Subscription edited after the list is not
+// released based on stale data.
 func TestChangedIsNotReleased(t *testing.T) {
 	s := newScenario(t)
 	s.createOffering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000))
 	s.createSubscription("sub", "hourly", "2026-04-01T09:00:00Z")
 	s.deleteAndDeactivate("sub", "2026-04-01T10:30:00Z")
 
-	// The status write of the run is the moment at which somebody else writes.
+	// Edit just before the run writes the status, causing a conflict.
 	once := true
 	s.requests.onWrite = func(r *http.Request) error {
 		if once && strings.HasSuffix(r.URL.Path, "/sub/status") {
@@ -201,20 +201,20 @@ func TestChangedIsNotReleased(t *testing.T) {
 	}
 	s.mustRun("2026-04-01T11:00:00Z")
 	if s.gone("sub") {
-		t.Fatal("The Subscription changed while it was charged, so the next run looks again; it is gone")
+		t.Fatal("Subscription was released although it changed during the run")
 	}
 	if costs := s.get("sub").Status.Costs; len(costs) != 3 {
-		t.Errorf("Its costs are written all the same, got %v", costs)
+		t.Errorf("costs = %v, want three buckets despite the conflict", costs)
 	}
 	s.mustRun("2026-04-01T11:00:00Z")
 	if !s.gone("sub") {
-		t.Error("Nothing holds the Subscription now; it is still there")
+		t.Error("the second run did not release the Subscription")
 	}
 	s.checkInvariants(nil, "2026-04-01T11:00:00Z")
 }
 
-// TestAPIErrorBlocksOneSubscription lets the API server refuse what is written for one
-// Subscription: it is kept and reported, the other goes.
+// TestAPIErrorBlocksOneSubscription fails the API writes for one Subscription. It
+// keeps its finalizer and is reported, while the other is released.
 func TestAPIErrorBlocksOneSubscription(t *testing.T) {
 	for _, broken := range []string{"PATCH /bad/status", "PATCH /bad"} {
 		t.Run(broken, func(t *testing.T) {
@@ -227,28 +227,28 @@ func TestAPIErrorBlocksOneSubscription(t *testing.T) {
 			method, path, _ := strings.Cut(broken, " ")
 			s.requests.onWrite = func(r *http.Request) error {
 				if r.Method == method && strings.HasSuffix(r.URL.Path, path) {
-					return fmt.Errorf("refused by the test")
+					return fmt.Errorf("injected API error")
 				}
 				return nil
 			}
 			err := s.run("2026-04-01T11:00:00Z")
-			if err == nil || !strings.Contains(err.Error(), "refused by the test") || !strings.Contains(err.Error(), "bad") {
-				t.Errorf("The run fails and names the Subscription, got %v", err)
+			if err == nil || !strings.Contains(err.Error(), "injected API error") || !strings.Contains(err.Error(), "bad") {
+				t.Errorf("Run() = %v, want the injected error and the Subscription's name", err)
 			}
 			if s.gone("bad") || !s.gone("good") {
-				t.Errorf("bad is kept and good goes: gone are bad %t, good %t", s.gone("bad"), s.gone("good"))
+				t.Errorf("released: bad %t, good %t, want only good", s.gone("bad"), s.gone("good"))
 			}
 			s.requests.onWrite = nil
 			s.mustRun("2026-04-01T11:00:00Z")
 			if !s.gone("bad") {
-				t.Error("The next run settles it; it is still there")
+				t.Error("the second run did not release the Subscription")
 			}
 		})
 	}
 }
 
-// TestStatusWritesStopAfterDeactivation ends a Subscription that nobody deletes. Its costs become nothing as
-// time passes, and then it is not touched any more.
+// TestStatusWritesStopAfterDeactivation keeps a deactivated Subscription. Its status
+// is no longer written once it shows a month without costs.
 func TestStatusWritesStopAfterDeactivation(t *testing.T) {
 	s := newScenario(t)
 	s.createOffering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000))

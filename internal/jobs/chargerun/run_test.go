@@ -8,8 +8,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// TestHourlyFeeLifecycle is the worked run of the specification, 50.9, its deletion
-// included.
+// TestHourlyFeeLifecycle follows a Subscription from its first charge to its release.
 func TestHourlyFeeLifecycle(t *testing.T) {
 	s := newScenario(t)
 	s.createActivePriceBook()
@@ -24,17 +23,17 @@ func TestHourlyFeeLifecycle(t *testing.T) {
 		watermark string
 	}{
 		{
-			reason: "The first closed hour, and the one in progress.",
+			reason: "The first run charges the closed hour and the current hour.",
 			hour:   "2026-04-01T10:00:00Z", watermark: "01 09",
 			rows: []string{"sub 01 09 subscription 40000000 EUR", "sub 01 10 subscription 0 EUR ~"},
 		},
 		{
-			reason: "The hour that was in progress is made final.",
+			reason: "The next run finalizes the provisional hour.",
 			hour:   "2026-04-01T11:00:00Z", watermark: "01 10",
 			rows: []string{"sub 01 09 subscription 40000000 EUR", "sub 01 10 subscription 40000000 EUR", "sub 01 11 subscription 0 EUR ~"},
 		},
 		{
-			reason: "The run of 12:00 never came; that of 13:00 does two hours.",
+			reason: "After a missed run, the next one charges both hours.",
 			hour:   "2026-04-01T13:00:00Z", watermark: "01 12",
 			rows: []string{
 				"sub 01 09 subscription 40000000 EUR", "sub 01 10 subscription 40000000 EUR", "sub 01 11 subscription 40000000 EUR",
@@ -42,7 +41,7 @@ func TestHourlyFeeLifecycle(t *testing.T) {
 			},
 		},
 		{
-			reason: "Deleted in the hour 13, it is settled when that has closed, and let go.",
+			reason: "A deleted Subscription is finalized once its deactivation hour has closed.",
 			hour:   "2026-04-01T14:00:00Z", watermark: "01 13",
 			before: func() { s.deleteAndDeactivate("sub", "2026-04-01T13:42:07Z") },
 			rows: []string{
@@ -64,12 +63,12 @@ func TestHourlyFeeLifecycle(t *testing.T) {
 		}
 	}
 	if !s.gone("sub") {
-		t.Error("Five ticks are charged, so nothing holds the Subscription; it is still there")
+		t.Error("Subscription was not released after its last tick")
 	}
 	if diff := cmp.Diff([]string{"sub Released"}, s.events()); diff != "" {
 		t.Errorf("Events: -want, +got:\n%s", diff)
 	}
 	if deleted := s.queryStrings("SELECT name FROM subscriptions WHERE deleted_at IS NOT NULL"); len(deleted) != 1 {
-		t.Errorf("The mirror knows that the object is gone: want one row, got %v", deleted)
+		t.Errorf("mirror rows marked deleted = %v, want one", deleted)
 	}
 }

@@ -28,9 +28,9 @@ import (
 
 const aggregation = "namespace,pod,container"
 
-// A scenario is an API server without anything of ours, a fresh database, and what
-// a run needs to work on them. A run looks at the whole cluster, so the tests of
-// this package share one server one after the other.
+// A scenario is an API server without finops objects, a database and the settings for
+// runs against them. Tests share the API server and a run lists all namespaces, so
+// they must not run in parallel.
 type scenario struct {
 	*testing.T
 
@@ -40,7 +40,7 @@ type scenario struct {
 	namespace  string
 	settings   chargerun.Settings
 	requests   *requestRecorder
-	allCharged bool // The last run has left nobody behind.
+	allCharged bool // The last run called OnAllCharged.
 
 	logMu sync.Mutex
 	log   strings.Builder
@@ -51,8 +51,7 @@ func newScenario(t *testing.T) *scenario {
 	return newScenarioOn(t, pgtest.Database(t), "test")
 }
 
-// newScenarioOn is a scenario on a database that others have used, for a cluster of
-// its own.
+// newScenarioOn returns a scenario with its own cluster id in a shared database.
 func newScenarioOn(t *testing.T, db pgtest.DB, cluster string) *scenario {
 	t.Helper()
 	config := apitest.Config(t)
@@ -66,7 +65,7 @@ func newScenarioOn(t *testing.T, db pgtest.DB, cluster string) *scenario {
 		Limits:                     collection.Limits{LookbackHours: 2, BackfillHours: 72, ConfirmAfter: 3 * time.Hour},
 		MaxAmount:                  1_000_000_000_000_000,
 		VanishedGracePeriod:        72 * time.Hour,
-		DatabaseInitTimeout:        2 * time.Minute, // Runs wait for one another.
+		DatabaseInitTimeout:        2 * time.Minute, // Includes waiting for the lock.
 		KubernetesOperationTimeout: 2 * time.Minute,
 		StatusUpdateTimeout:        2 * time.Minute,
 	}
@@ -74,13 +73,13 @@ func newScenarioOn(t *testing.T, db pgtest.DB, cluster string) *scenario {
 	s.requests.config = config
 	t.Cleanup(func() {
 		if t.Failed() {
-			t.Logf("the runs said:\n%s", s.log.String())
+			t.Logf("collector log:\n%s", s.log.String())
 		}
 	})
 	return s
 }
 
-// clear removes what earlier tests left on the server.
+// clear deletes the objects of earlier tests.
 func (s *scenario) clear() {
 	s.Helper()
 	var subscriptions v1alpha1.SubscriptionList
@@ -117,7 +116,7 @@ func (s *scenario) must(err error) {
 	}
 }
 
-// run runs the collector for an hour, a few seconds after it began.
+// run runs the collector seven seconds after the start of an hour.
 func (s *scenario) run(hourText string) error {
 	s.Helper()
 	return s.runWith(s.settings, hourText)
@@ -166,8 +165,8 @@ func (s *scenario) queryStrings(sql string, args ...any) []string {
 	return lines
 }
 
-// charges are the rows of the table in words: which Subscription, day and hour,
-// what for and how much; a ~ marks a row that is not final.
+// charges returns one line per charge: Subscription name, day, hour, source, micros,
+// currency and details. A trailing ~ marks a provisional row.
 func (s *scenario) charges() []string {
 	s.Helper()
 	return s.queryStrings(`
@@ -180,7 +179,7 @@ func (s *scenario) charges() []string {
 		 ORDER BY c.subscription_uid, c.window_start, c.charge_source`, s.cluster)
 }
 
-// dump is everything the charge run writes, but for what says when.
+// dump returns the charges, watermarks and mirror rows without their write times.
 func (s *scenario) dump() []string {
 	s.Helper()
 	return slices.Concat(
@@ -193,7 +192,7 @@ func (s *scenario) dump() []string {
 	)
 }
 
-// watermark is how far a Subscription is settled.
+// watermarks returns the day and hour through which each Subscription is finalized.
 func (s *scenario) watermarks() []string {
 	s.Helper()
 	return s.queryStrings(`SELECT to_char(finalized_through AT TIME ZONE 'UTC', 'DD HH24') FROM subscription_watermarks ORDER BY subscription_uid`)
@@ -211,15 +210,15 @@ func (s *scenario) events() []string {
 	return reasons
 }
 
-// requestRecorder counts what the runs of a scenario write to the API server, events left
-// out: they are no state.
+// A requestRecorder records the API writes of runs, except events. Its hooks are
+// called before a request and fail it by returning an error.
 type requestRecorder struct {
 	config *rest.Config
 
 	mu      sync.Mutex
 	writes  []string
 	onWrite func(*http.Request) error
-	onRead  func(*http.Request) error // Is told of what is read.
+	onRead  func(*http.Request) error
 }
 
 func (w *requestRecorder) wrap(next http.RoundTripper) http.RoundTripper {

@@ -14,8 +14,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/hour"
 )
 
-// TestFromEnvironment holds the variables of the specification, 50.3, and their
-// compiled-in fallbacks.
 func TestFromEnvironment(t *testing.T) {
 	defaults := func(change func(*Settings)) Settings {
 		s := Settings{
@@ -38,13 +36,13 @@ func TestFromEnvironment(t *testing.T) {
 		want   Settings
 		err    string
 	}{
-		"Least": {
-			reason: "The connection string is all that is required.",
+		"Defaults": {
+			reason: "Only the connection string is required.",
 			env:    map[string]string{"POSTGRES_CONNECTION_STRING": "postgres://db"},
 			want:   defaults(func(*Settings) {}),
 		},
-		"Everything": {
-			reason: "A pod of a CronJob says all of it.",
+		"AllVariables": {
+			reason: "Each variable overrides its default.",
 			env: map[string]string{
 				"POSTGRES_CONNECTION_STRING": "postgres://db", "FINOPS_DB_SCHEMA": "finops", "FINOPS_MIGRATION_DIR": "/m", "CLUSTER_ID": "east",
 				"COSTJOB_NAME": "charges", "COSTJOB_NAMESPACE": "finops", "SCHEDULED_TIMESTAMP": "2026-04-01T13:00:00Z",
@@ -66,20 +64,20 @@ func TestFromEnvironment(t *testing.T) {
 				StatusUpdateTimeout:        5 * time.Second,
 			},
 		},
-		"UnreadableTimeout": {
-			reason: "A timeout that cannot be read is noted and does not fail the run.",
+		"InvalidTimeout": {
+			reason: "An invalid timeout falls back to the default with a note.",
 			env:    map[string]string{"POSTGRES_CONNECTION_STRING": "postgres://db", "DATABASE_INIT_TIMEOUT": "soon"},
 			want: defaults(func(s *Settings) {
-				s.Notes = []string{`DATABASE_INIT_TIMEOUT is "soon", which is no duration to wait for; using 2m0s`}
+				s.Notes = []string{`DATABASE_INIT_TIMEOUT is "soon", which is not a positive duration; using 2m0s`}
 			}),
 		},
 		"NoDatabase": {
-			reason: "Without a database there is nothing to do.",
+			reason: "The connection string is required.",
 			env:    map[string]string{},
 			err:    "environment variable POSTGRES_CONNECTION_STRING must be set",
 		},
-		"Wrong": {
-			reason: "What cannot be used is named, and all of it at once.",
+		"InvalidValues": {
+			reason: "One error names all invalid variables.",
 			env: map[string]string{
 				"POSTGRES_CONNECTION_STRING": "postgres://user:secret-word@db", "HOURS_LOOKBACK": "-1", "SETTLE_DELAY": "x",
 				"OPENCOST_AGGREGATE": "planet", "MAX_CHARGE_MICROS": "1e15", "VANISHED_GRACE_PERIOD": "3d",
@@ -129,15 +127,15 @@ func TestCurrency(t *testing.T) {
 		sources []source
 		want    string
 	}{
-		"NoRows":      {reason: "Without rows there is nothing to say."},
-		"One":         {reason: "All rows share one.", sources: []source{{"EUR", "EUR", false}, {"EUR", "EUR", false}}, want: ", currency=EUR"},
-		"NoneAtAll":   {reason: "Rows without a currency have none to name.", sources: []source{{"", "", true}}},
-		"TwoInOne":    {reason: "A book was changed.", sources: []source{{"EUR", "USD", false}}, want: mixed},
-		"TwoSources":  {reason: "The fee is in one, usage in another.", sources: []source{{"EUR", "EUR", false}, {"USD", "USD", false}}, want: mixed},
-		"SomeWithout": {reason: "Some rows have none.", sources: []source{{"EUR", "EUR", true}}, want: mixed},
-		"NoneThenOne": {reason: "The fee has none, usage has.", sources: []source{{"", "", true}, {"EUR", "EUR", false}}, want: mixed},
-		"OneThenNone": {reason: "And the other way round.", sources: []source{{"EUR", "EUR", false}, {"", "", true}}, want: mixed},
-		"MixedStays":  {reason: "What is mixed once stays so.", sources: []source{{"EUR", "USD", false}, {"USD", "USD", false}}, want: mixed},
+		"NoRows":      {reason: "Without rows there is no suffix."},
+		"One":         {reason: "All rows have the same currency.", sources: []source{{"EUR", "EUR", false}, {"EUR", "EUR", false}}, want: ", currency=EUR"},
+		"NoneAtAll":   {reason: "No row has a currency.", sources: []source{{"", "", true}}},
+		"TwoInOne":    {reason: "The PriceBook currency changed during the month.", sources: []source{{"EUR", "USD", false}}, want: mixed},
+		"TwoSources":  {reason: "Fee and usage have different currencies.", sources: []source{{"EUR", "EUR", false}, {"USD", "USD", false}}, want: mixed},
+		"SomeWithout": {reason: "Only some rows have a currency.", sources: []source{{"EUR", "EUR", true}}, want: mixed},
+		"NoneThenOne": {reason: "A source without a currency precedes one with a currency.", sources: []source{{"", "", true}, {"EUR", "EUR", false}}, want: mixed},
+		"OneThenNone": {reason: "A source with a currency precedes one without.", sources: []source{{"EUR", "EUR", false}, {"", "", true}}, want: mixed},
+		"MixedStays":  {reason: "A later source does not reset a mixed result.", sources: []source{{"EUR", "USD", false}, {"USD", "USD", false}}, want: mixed},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

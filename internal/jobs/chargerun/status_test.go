@@ -22,8 +22,8 @@ func bucket(granularity v1alpha1.CostGranularity, start, end string, current, pr
 
 var sameInstant = cmp.Comparer(func(a, b metav1.Time) bool { return a.Equal(&b) })
 
-// TestPublishedCosts holds worked buckets (a) of the specification, 60.8, and
-// what else is published.
+// TestPublishedCosts checks the cost buckets, conditions and field ownership after a
+// run.
 func TestPublishedCosts(t *testing.T) {
 	s := newScenario(t)
 	s.createActivePriceBook()
@@ -60,7 +60,7 @@ func TestPublishedCosts(t *testing.T) {
 			message: "Status.Costs resolved from DBCostSummary, currency=EUR",
 		},
 		"usage": {
-			reason: "Half an hour of 1.5 cores, an hour of 2 and, so far, 0.5 core-hours of the one in progress (BETTER-BILL-1).",
+			reason: "Usage is 1.5 cores for half an hour, 2 cores for an hour and 0.5 core-hours in the current hour.",
 			costs: []v1alpha1.CostBucket{
 				bucket("hour", "2026-04-01T13:00:00Z", "2026-04-01T14:00:00Z", 10000, 0, v1alpha1.CostMetric{Name: "cpuHour", Current: 10000}),
 				bucket("day", "2026-04-01T00:00:00Z", "2026-04-02T00:00:00Z", 65000, 0, v1alpha1.CostMetric{Name: "cpuHour", Current: 65000}),
@@ -69,7 +69,7 @@ func TestPublishedCosts(t *testing.T) {
 			message: "Status.Costs resolved from DBCostSummary, currency=EUR",
 		},
 		"free": {
-			reason:  "What charges nothing has three empty buckets, and no currency.",
+			reason:  "A free Offering has three empty buckets and no currency.",
 			costs:   empty,
 			message: "Status.Costs resolved from DBCostSummary",
 		},
@@ -87,19 +87,19 @@ func TestPublishedCosts(t *testing.T) {
 				t.Errorf("%s\nCostsResolved: -want, +got:\n%s", tc.reason, diff)
 			}
 			if c := meta.FindStatusCondition(sub.Status.Conditions, v1alpha1.TypeActive); c == nil || c.Status != metav1.ConditionTrue {
-				t.Errorf("The controller's conditions stay as they are, got %v", sub.Status.Conditions)
+				t.Errorf("conditions = %v, want the controller's Active=True preserved", sub.Status.Conditions)
 			}
 			if owned := ownedBy(t, sub, "finops-charge-collector"); owned != `{"f:status":{"f:conditions":{"k:{\"type\":\"CostsResolved\"}":{".":{},"f:lastTransitionTime":{},"f:message":{},"f:observedGeneration":{},"f:reason":{},"f:status":{},"f:type":{}}},"f:costs":{}}}` {
-				t.Errorf("The collector owns its own fields alone (R5), got %s", owned)
+				t.Errorf("fields owned by the collector = %s, want only costs and CostsResolved", owned)
 			}
 		})
 	}
 	if sub := s.get("waiting"); len(sub.Status.Costs) != 0 {
-		t.Errorf("Who was never activated has no costs, got %v", sub.Status.Costs)
+		t.Errorf("costs of a pending Subscription = %v, want none", sub.Status.Costs)
 	}
 }
 
-// ownedBy are the fields of an object that a manager owns.
+// ownedBy returns the managed fields of a field manager as JSON.
 func ownedBy(t *testing.T, sub *v1alpha1.Subscription, manager string) string {
 	t.Helper()
 	var all []string
@@ -120,8 +120,8 @@ func ownedBy(t *testing.T, sub *v1alpha1.Subscription, manager string) string {
 	return strings.Join(all, " ")
 }
 
-// TestSecondRunWritesNothing repeats runs of one hour: no row and no tuple is
-// touched, and nothing is sent to the API server.
+// TestSecondRunWritesNothing checks that a replay writes neither to the database nor
+// to the API server.
 func TestSecondRunWritesNothing(t *testing.T) {
 	s := newScenario(t)
 	s.createActivePriceBook()
@@ -150,7 +150,6 @@ func TestSecondRunWritesNothing(t *testing.T) {
 	}
 }
 
-// TestMixedCurrencies holds BETTER-BILL-2 for what is in more than one.
 func TestMixedCurrencies(t *testing.T) {
 	s := newScenario(t)
 	s.createActivePriceBook()
@@ -162,6 +161,6 @@ func TestMixedCurrencies(t *testing.T) {
 
 	c := meta.FindStatusCondition(s.get("metered").Status.Conditions, v1alpha1.TypeCostsResolved)
 	if want := "Status.Costs resolved from DBCostSummary, currency=mixed"; c == nil || c.Message != want {
-		t.Errorf("A fee in EUR and usage in USD: want %q, got %v", want, c)
+		t.Errorf("CostsResolved for a fee in EUR and usage in USD: want %q, got %v", want, c)
 	}
 }

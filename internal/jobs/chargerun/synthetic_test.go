@@ -26,8 +26,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// A syntheticAPI is an API server with any number of Subscriptions, made up page by
-// page when they are listed, for tests that are about numbers.
+// A syntheticAPI is a fake API client for scale tests. It generates each page of
+// Subscriptions on demand.
 type syntheticAPI struct {
 	size      int
 	generate  func(n int) v1alpha1.Subscription
@@ -68,11 +68,11 @@ func (c *syntheticAPI) addOffering(name string, spec v1alpha1.OfferingSpec) {
 	})
 }
 
-// syntheticSubscription is the n-th Subscription of a crowd. Its uid depends on n alone.
+// syntheticSubscription returns a Subscription whose name and uid derive from n.
 func syntheticSubscription(n int, offering string, activated time.Time, sources ...v1alpha1.UsageSource) v1alpha1.Subscription {
 	return v1alpha1.Subscription{
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: "synthetic", Name: fmt.Sprintf("member-%d", n), UID: types.UID(fmt.Sprintf("00000000-0000-4000-8000-%012d", n)),
+			Namespace: "synthetic", Name: fmt.Sprintf("sub-%d", n), UID: types.UID(fmt.Sprintf("00000000-0000-4000-8000-%012d", n)),
 			ResourceVersion: "1", Generation: 1, Finalizers: []string{v1alpha1.SubscriptionFinalizer},
 		},
 		Spec: v1alpha1.SubscriptionSpec{
@@ -96,8 +96,8 @@ func syntheticSettings(dsn string) chargerun.Settings {
 	}
 }
 
-// TestStatementsDoNotGrow counts the statements of a first run over a day and of
-// the hourly one after it, with 10 Subscriptions and with 1000 (design R7, P5).
+// TestStatementsDoNotGrow checks that 10 and 1000 Subscriptions take the same number
+// of statements, both to catch up a day and for an hourly run.
 func TestStatementsDoNotGrow(t *testing.T) {
 	counts := map[int][2]int{}
 	for _, size := range []int{10, 1000} {
@@ -124,28 +124,28 @@ func TestStatementsDoNotGrow(t *testing.T) {
 		var rows int
 		s.must(db.Pool.QueryRow(t.Context(), "SELECT count(*) FROM subscription_charges").Scan(&rows))
 		if want := size * (26 + 2*25); rows != want {
-			t.Errorf("A fee for 26 hours and two meters for the 25 that were measured, %d times: want %d rows, got %d", size, want, rows)
+			t.Errorf("rows of %d Subscriptions with 26 hours of fee and 25 of two meters: want %d, got %d", size, want, rows)
 		}
 		if c.applied.Load() != int64(2*size) {
-			t.Errorf("Statuses of %d Subscriptions in two runs: got %d writes", size, c.applied.Load())
+			t.Errorf("status writes for %d Subscriptions = %d, want two each", size, c.applied.Load())
 		}
 	}
 	t.Logf("statements of the first and the hourly run: %v", counts)
 	if diff := cmp.Diff(counts[10], counts[1000]); diff != "" {
-		t.Errorf("The number of statements does not depend on that of Subscriptions: -10, +1000:\n%s", diff)
+		t.Errorf("statement counts: -10 Subscriptions, +1000:\n%s", diff)
 	}
-	const allowed = 30 + 5*2 // The hour that has closed and the one in progress.
+	const allowed = 30 + 5*2 // Five each for the closed and the current hour.
 	if hourly := counts[1000][1]; hourly > allowed {
-		t.Errorf("An hourly run takes at most %d statements, got %d", allowed, hourly)
+		t.Errorf("statements of an hourly run: want at most %d, got %d", allowed, hourly)
 	}
 }
 
-// seedAllocations measures one pod in the namespace of each member, hour by hour.
+// seedAllocations stores hourly allocations of one pod per synthetic Subscription.
 func seedAllocations(t testing.TB, db pgtest.DB, size int, first time.Time, hours int) {
 	t.Helper()
 	must := func(err error) {
 		if err != nil {
-			t.Fatalf("cannot plant a crowd: %v", err)
+			t.Fatalf("cannot seed allocations: %v", err)
 		}
 	}
 	last := first.Add(time.Duration(hours-1) * time.Hour)
@@ -153,7 +153,7 @@ func seedAllocations(t testing.TB, db pgtest.DB, size int, first time.Time, hour
 	must(err)
 	_, err = db.Pool.Exec(t.Context(), `
 		INSERT INTO pricebooks (cluster_id, namespace, name, uid, generation, currency, content_hash, cpu_hour_micros, ram_gb_hour_micros)
-		VALUES ('synthetic', 'finops', 'tariff', gen_random_uuid(), 1, 'EUR', 'planted', 20000, 4000)`)
+		VALUES ('synthetic', 'finops', 'tariff', gen_random_uuid(), 1, 'EUR', 'seeded', 20000, 4000)`)
 	must(err)
 	_, err = db.Pool.Exec(t.Context(), `
 		INSERT INTO provider_allocations (cluster_id, aggregation, hour, namespace, name, pod, controller, controller_kind, alloc_start,

@@ -14,9 +14,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestOfferingGone removes the Offering of a Subscription that runs on and of
-// one that is being deleted: both are charged on the recorded terms
-// (BETTER-SUB-5), minPeriods included (OPEN-CJ-24).
+// TestOfferingGone checks that the recorded terms, including minPeriods, apply to
+// active and deleted Subscriptions after their Offering is deleted.
 func TestOfferingGone(t *testing.T) {
 	s := newScenario(t)
 	s.createActivePriceBook()
@@ -32,11 +31,11 @@ func TestOfferingGone(t *testing.T) {
 	s.deleteAndDeactivate("ended", "2026-04-01T10:30:00Z")
 	s.mustRun("2026-04-01T11:00:00Z")
 	if s.gone("ended") {
-		t.Error("Two of three periods have passed by the recorded terms; the Subscription is gone")
+		t.Error("Subscription was released after two of three minimum periods")
 	}
 	s.mustRun("2026-04-01T12:00:00Z")
 	if !s.gone("ended") {
-		t.Error("Three of three periods have passed by the recorded terms; the Subscription is still there")
+		t.Error("Subscription was not released after three minimum periods")
 	}
 	want := []string{
 		"active 01 09 subscription 40000000 EUR", "active 01 10 subscription 40000000 EUR", "active 01 11 subscription 40000000 EUR",
@@ -44,19 +43,19 @@ func TestOfferingGone(t *testing.T) {
 		"ended 01 09 subscription 40000000 EUR", "ended 01 10 subscription 40000000 EUR",
 	}
 	got := s.charges()
-	if strings.HasPrefix(got[0], "ended") { // They come in the order of uids.
+	if strings.HasPrefix(got[0], "ended") { // Rows are ordered by uid, which is random.
 		got = append(got[2:], got[:2]...)
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("Charged on the recorded terms: -want, +got:\n%s", diff)
+		t.Errorf("charges: -want, +got:\n%s", diff)
 	}
 	if !strings.Contains(s.log.String(), "using recorded offering terms") {
-		t.Error("The log says which terms are used")
+		t.Error("log does not mention the recorded terms")
 	}
 }
 
-// TestOfferingUnknown has an Offering that nobody ever recorded: the
-// Subscription is neither charged nor let go, and the others are.
+// TestOfferingUnknown checks that a Subscription whose Offering was never recorded is
+// neither charged nor released, and does not affect others.
 func TestOfferingUnknown(t *testing.T) {
 	s := newScenario(t)
 	s.createOffering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000))
@@ -66,22 +65,21 @@ func TestOfferingUnknown(t *testing.T) {
 
 	err := s.run("2026-04-01T10:00:00Z")
 	if err == nil || !strings.Contains(err.Error(), "never-existed") {
-		t.Errorf("The run fails and names the Offering, got %v", err)
+		t.Errorf("Run() = %v, want an error naming the Offering", err)
 	}
 	if s.allCharged {
-		t.Error("The run says that everybody is settled; one of them is not even charged")
+		t.Error("OnAllCharged was called despite a failed Subscription")
 	}
 	if s.gone("lost") || len(s.get("lost").Status.Costs) != 0 {
-		t.Error("Without terms nothing is settled: it is kept, without costs")
+		t.Error("the Subscription without terms was released or has costs")
 	}
 	if diff := cmp.Diff([]string{"found 01 09 subscription 40000000", "found 01 10 subscription 0 ~"}, s.charges()); diff != "" {
-		t.Errorf("The other is charged: -want, +got:\n%s", diff)
+		t.Errorf("charges: -want, +got:\n%s", diff)
 	}
 }
 
-// TestOfferingReplaced lets another Offering take the name: with other terms it
-// changes nothing for those who were there before, with equal ones it is the
-// same to everybody (BETTER-OFF-5).
+// TestOfferingReplaced recreates an Offering under the same name. Active Subscriptions
+// switch to it only if its terms are equal.
 func TestOfferingReplaced(t *testing.T) {
 	cases := map[string]struct {
 		reason  string
@@ -90,7 +88,7 @@ func TestOfferingReplaced(t *testing.T) {
 		adopted bool
 	}{
 		"OtherTerms": {
-			reason: "What was sold goes on.",
+			reason: "The terms at activation still apply.",
 			price:  99000000,
 			want:   []string{"sub 01 09 subscription 40000000", "sub 01 10 subscription 40000000", "sub 01 11 subscription 0 ~"},
 		},
@@ -119,15 +117,15 @@ func TestOfferingReplaced(t *testing.T) {
 				  JOIN offerings AS o ON o.cluster_id = c.cluster_id AND o.id = c.offering_version_id
 				 ORDER BY c.window_start DESC LIMIT 1`)
 			if adopted := versions[0] != string(old.UID); adopted != tc.adopted {
-				t.Errorf("%s\nThe newest row names the new Offering: want %t, got %t", tc.reason, tc.adopted, adopted)
+				t.Errorf("%s\nlatest charge references the new Offering: want %t, got %t", tc.reason, tc.adopted, adopted)
 			}
 		})
 	}
 }
 
-// TestOfferingReplacedBeforeActivation has a Subscription wait while another Offering
-// takes the name of the one that was recorded with it. It is activated on the
-// terms of that other one, and the controller could not record it yet.
+// TestOfferingReplacedBeforeActivation replaces the Offering of a pending
+// Subscription. The new terms apply even if the controller has not yet mirrored the
+// activation.
 func TestOfferingReplacedBeforeActivation(t *testing.T) {
 	s := newScenario(t)
 	old := s.createOffering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000))
@@ -156,18 +154,17 @@ func TestOfferingReplacedBeforeActivation(t *testing.T) {
 	s.mustRun("2026-04-01T10:00:00Z")
 
 	if diff := cmp.Diff([]string{"sub 01 09 subscription 99000000", "sub 01 10 subscription 0 ~"}, s.charges()); diff != "" {
-		t.Errorf("It is charged what it was sold: -want, +got:\n%s", diff)
+		t.Errorf("charges: -want, +got:\n%s", diff)
 	}
 	recorded := s.queryStrings(`SELECT offering_uid::text FROM subscriptions ORDER BY id DESC LIMIT 1`)
 	if diff := cmp.Diff([]string{string(replacement.UID)}, recorded); diff != "" {
-		t.Errorf("The record names what it was sold: -want, +got:\n%s", diff)
+		t.Errorf("Offering uid of the latest version: -want, +got:\n%s", diff)
 	}
 	s.checkInvariants(nil, "2026-04-01T10:00:00Z")
 }
 
-// TestParked holds back what is more likely a mistake than a bill (design R5):
-// the condition says so, the run does not fail, nobody else is affected, and
-// when the bound is raised everything is caught up.
+// TestParked checks that an implausible charge sets ChargesParked without failing the
+// run or affecting other Subscriptions, and is written once the limit is raised.
 func TestParked(t *testing.T) {
 	cases := map[string]struct {
 		reason  string
@@ -176,12 +173,12 @@ func TestParked(t *testing.T) {
 		message string
 	}{
 		"Implausible": {
-			reason: "An amount above the bound.",
+			reason: "The amount exceeds MaxAmount.",
 			rate:   2_000_000_000_000_000, cores: "1",
 			message: "cpuHour of hour 2026-04-01T09:00:00Z is 1966666666666666 micros, more than 1000000000000000",
 		},
 		"Overflow": {
-			reason: "An amount that does not fit at all.",
+			reason: "The amount overflows int64.",
 			rate:   9_000_000_000_000_000_000, cores: "64",
 			message: "amount does not fit",
 		},
@@ -206,20 +203,20 @@ func TestParked(t *testing.T) {
 				t.Errorf("%s\nEvents: want one on the Subscription, got %v", tc.reason, got)
 			}
 			if c := meta.FindStatusCondition(s.get("small").Status.Conditions, v1alpha1.TypeChargesParked); c != nil {
-				t.Errorf("%s\nNobody else is affected, got %v", tc.reason, c)
+				t.Errorf("%s\nChargesParked of the other Subscription = %v, want none", tc.reason, c)
 			}
 			if rows := s.queryStrings("SELECT count(*)::text FROM subscription_charges AS c JOIN subscriptions AS v ON v.uid = c.subscription_uid WHERE v.name = 'large'"); rows[0] != "0" {
-				t.Errorf("%s\nRows of what is held back: want none, got %s", tc.reason, rows[0])
+				t.Errorf("%s\nrows of the parked Subscription = %s, want 0", tc.reason, rows[0])
 			}
 
 			before := pgtest.Changes(t, s.db.Pool)
 			s.requests.takeWrites()
 			s.mustRun("2026-04-01T10:00:00Z")
 			if diff := cmp.Diff(before, pgtest.Changes(t, s.db.Pool)); diff != "" || len(s.requests.takeWrites()) != 0 {
-				t.Errorf("%s\nStill parked, nothing is written again: %s", tc.reason, diff)
+				t.Errorf("%s\na replay wrote to the database or API server: %s", tc.reason, diff)
 			}
 			if s.allCharged {
-				t.Errorf("%s\nThe run says that everybody is settled; the bill of one is held back", tc.reason)
+				t.Errorf("%s\nOnAllCharged was called despite a parked charge", tc.reason)
 			}
 			if name == "Overflow" {
 				return
@@ -228,17 +225,17 @@ func TestParked(t *testing.T) {
 			s.settings.MaxAmount = 9_000_000_000_000_000_000
 			s.mustRun("2026-04-01T11:00:00Z")
 			if !s.allCharged {
-				t.Errorf("%s\nWith the bound raised nobody is left behind; the run does not say so", tc.reason)
+				t.Errorf("%s\nOnAllCharged was not called after the limit was raised", tc.reason)
 			}
 			if !s.gone("large") {
-				t.Errorf("%s\nWith the bound raised it is settled and let go; it is still there", tc.reason)
+				t.Errorf("%s\nSubscription was not released after the limit was raised", tc.reason)
 			}
 		})
 	}
 }
 
-// TestProjectionOverflow charges what fits, and says that the month's
-// projection does not, instead of showing some other number.
+// TestProjectionOverflow checks that charges are written, but costs are replaced by
+// ChargesParked, if the monthly projection overflows int64.
 func TestProjectionOverflow(t *testing.T) {
 	s := newScenario(t)
 	s.settings.MaxAmount = 9_000_000_000_000_000_000
@@ -252,12 +249,11 @@ func TestProjectionOverflow(t *testing.T) {
 	status := s.get("sub").Status
 	parked := meta.FindStatusCondition(status.Conditions, v1alpha1.TypeChargesParked)
 	if len(status.Costs) != 0 || parked == nil || !strings.Contains(parked.Message, "amount does not fit") {
-		t.Errorf("No figures, and the reason: got %v, %v", status.Costs, parked)
+		t.Errorf("costs = %v, ChargesParked = %v, want no costs and an overflow message", status.Costs, parked)
 	}
 }
 
-// TestSumOverflow has rows that fit and a sum that does not: it is neither cut
-// nor left out, but said.
+// TestSumOverflow checks that a total that overflows int64 is reported, not truncated.
 func TestSumOverflow(t *testing.T) {
 	s := newScenario(t)
 	s.settings.MaxAmount = 9_000_000_000_000_000_000
@@ -274,6 +270,6 @@ func TestSumOverflow(t *testing.T) {
 	status := s.get("sub").Status
 	parked := meta.FindStatusCondition(status.Conditions, v1alpha1.TypeChargesParked)
 	if len(status.Costs) != 0 || parked == nil || !strings.Contains(parked.Message, "cannot compute the day total for cpuHour: 18000000000000000000 micros") {
-		t.Errorf("No figures, and the sum that does not fit: got %v, %v", status.Costs, parked)
+		t.Errorf("costs = %v, ChargesParked = %v, want no costs and a message with the total", status.Costs, parked)
 	}
 }

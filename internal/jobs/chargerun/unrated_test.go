@@ -11,8 +11,8 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// TestUnratedIsReported measures an hour while no price book is known. It is
-// never billed, and somebody has to know: once, when it can no longer change.
+// TestUnratedIsReported checks that usage collected without a PriceBook is not billed
+// and is reported once, when its hour becomes final.
 func TestUnratedIsReported(t *testing.T) {
 	s := newScenario(t)
 	priceBook := s.storeRates("EUR", 20000)
@@ -27,20 +27,20 @@ func TestUnratedIsReported(t *testing.T) {
 	const wantLog = "usage of 1 Subscriptions has no rate and is not billed: cpuHour in 1 hours"
 	s.mustRun("2026-04-01T13:00:00Z")
 	if strings.Contains(s.log.String(), wantLog) {
-		t.Error("The hour is open, so it may still get a rate: nothing is to be said yet")
+		t.Error("unrated usage was reported for a provisional hour")
 	}
 	s.exec("UPDATE provider_allocations SET is_finalized = true")
 	s.exec("UPDATE allocation_hours SET state = 'final'")
 	s.mustRun("2026-04-01T14:00:00Z")
 	s.mustRun("2026-04-01T15:00:00Z")
 	if n := strings.Count(s.log.String(), wantLog); n != 1 {
-		t.Errorf("Three runs have to say once that the hour has no rate, said it %d times", n)
+		t.Errorf("unrated usage was logged %d times, want 1", n)
 	}
 	events := slices.DeleteFunc(s.events(), func(e string) bool { return !strings.HasPrefix(e, "charges ") })
 	if diff := cmp.Diff([]string{"charges UsageWithoutRate"}, events); diff != "" {
 		t.Errorf("Events of the CostJob: -want, +got:\n%s", diff)
 	}
 	if rows := s.charges(); len(rows) != 0 {
-		t.Errorf("Nothing is billed at the bare margin: want no row, got %v", rows)
+		t.Errorf("charges = %v, want none without a rate", rows)
 	}
 }

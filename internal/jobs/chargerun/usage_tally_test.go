@@ -9,8 +9,8 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// TestUnclaimedIsReported measures two pods of which one belongs to somebody. The
-// hour is counted once, by the first run that finds it final.
+// TestUnclaimedIsReported has two pods, of which a Subscription selects one. Each hour
+// is counted once, by the first run after it becomes final.
 func TestUnclaimedIsReported(t *testing.T) {
 	s := newScenario(t)
 	priceBook := s.storeRates("EUR", 20000)
@@ -28,10 +28,10 @@ func TestUnclaimedIsReported(t *testing.T) {
 	s.mustRun("2026-04-01T13:00:00Z")
 	want := []string{"01 12 cpuHour 2 0.5 0"}
 	if diff := cmp.Diff(want, counted()); diff != "" {
-		t.Errorf("A row is claimed if any of it is; the hour in progress is not counted: -want, +got:\n%s", diff)
+		t.Errorf("usage claims (a partly billed row is claimed; the current hour is not counted): -want, +got:\n%s", diff)
 	}
 	if wantLog := `"cpuHour"="2.00000 measured, 25.0 % unclaimed, 0.0 % without a rate"`; !strings.Contains(s.log.String(), wantLog) {
-		t.Errorf("The run has to say %s", wantLog)
+		t.Errorf("log does not contain %s", wantLog)
 	}
 
 	s.storeAllocation("2026-04-01T13:00:00Z", "api-2", "1", priceBook, false)
@@ -42,9 +42,9 @@ func TestUnclaimedIsReported(t *testing.T) {
 	s.mustRun("2026-04-01T15:00:00Z")
 	want = append(want, "01 13 cpuHour 2 1 1")
 	if diff := cmp.Diff(want, counted()); diff != "" {
-		t.Errorf("Half is nobody's, and the other half was measured without a book: -want, +got:\n%s", diff)
+		t.Errorf("usage claims with half unclaimed and half unrated: -want, +got:\n%s", diff)
 	}
 	if n := strings.Count(s.log.String(), "usage in newly finalized hours"); n != 2 {
-		t.Errorf("Four runs have to report two hours once each, reported %d", n)
+		t.Errorf("usage was logged %d times, want once for each of two hours", n)
 	}
 }

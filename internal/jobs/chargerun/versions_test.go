@@ -9,15 +9,14 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// TestRunStoresMissingVersions changes what Subscriptions are charged by while nobody
-// mirrors it: the controller is late, away or told to pause. The run records it
-// itself, once, before the charges name it. Otherwise an audit would compute final
-// charges from what was true before, and find them wrong for ever.
+// TestRunStoresMissingVersions changes billing inputs while no controller mirrors
+// them. The run must store each change once. Otherwise an audit would recompute the
+// final charges from outdated versions and always report a mismatch.
 func TestRunStoresMissingVersions(t *testing.T) {
 	s := newScenario(t)
 	priceBook := s.storeRates("EUR", 20000)
 	s.createOffering("both", withMeters(fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000), v1alpha1.MeterCPUHour))
-	nul := v1alpha1.UsageSource{Name: "a\x00b"} // It is recorded otherwise, and no other for that.
+	nul := v1alpha1.UsageSource{Name: "a\x00b"} // The mirror stores NUL differently, which must not count as a change.
 	for _, name := range []string{"edited", "ended", "released", "same"} {
 		s.createSubscription(name, "both", "2026-04-01T09:00:00Z", v1alpha1.UsageSource{Namespace: "app"}, nul)
 	}
@@ -32,7 +31,7 @@ func TestRunStoresMissingVersions(t *testing.T) {
 	s.deleteAndDeactivate("released", "2026-04-01T10:30:00Z")
 	s.mustRun("2026-04-01T11:00:00Z")
 	if !s.gone("released") {
-		t.Error("The one that is deleted is settled, and still there")
+		t.Error("the deleted Subscription was not released")
 	}
 
 	want := []string{
@@ -48,13 +47,13 @@ func TestRunStoresMissingVersions(t *testing.T) {
 		                 CASE WHEN deleted_at IS NOT NULL THEN 'deleted' END)
 		  FROM subscriptions ORDER BY name, id`)
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("Versions: each change once, and none where nothing has changed. -want, +got:\n%s", diff)
+		t.Errorf("mirror versions: -want, +got:\n%s", diff)
 	}
 	s.checkInvariants(nil, "2026-04-01T11:00:00Z")
 }
 
-// TestNewVersionKeepsControllerFields records a change of the usage sources of one whose
-// newest row says more than a run can see: that is taken over.
+// TestNewVersionKeepsControllerFields checks that a version stored by a run inherits
+// the fields that only the controller can determine.
 func TestNewVersionKeepsControllerFields(t *testing.T) {
 	s := newScenario(t)
 	offering := s.createOffering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000))
@@ -66,7 +65,7 @@ func TestNewVersionKeepsControllerFields(t *testing.T) {
 	               offering_uid, uid, activated_at, '{"stakater.com/tenant": "acme"}', valid_from + interval '1 hour'
 	          FROM subscriptions`)
 	s.must(s.api.Delete(s.Context(), offering))
-	s.createOffering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 99000000)) // It has taken the name.
+	s.createOffering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 99000000)) // Same name, different terms.
 	sub := s.get("sub")
 	sub.Spec.UsageSources = []v1alpha1.UsageSource{{Namespace: "app"}}
 	s.must(s.api.Update(s.Context(), sub))
@@ -81,10 +80,9 @@ func TestNewVersionKeepsControllerFields(t *testing.T) {
 	s.checkInvariants(nil, "2026-04-01T11:00:00Z")
 }
 
-// TestRecordedTimesOverrideStatus charges Subscriptions whose objects tell another life than is
-// recorded, and cannot be put right: the API server was restored, and they began or
-// ended anew before the database could be asked. What is recorded stands. They are
-// charged by it, once, and let go.
+// TestRecordedTimesOverrideStatus covers restored objects that were activated or
+// deactivated again before the database was reachable. They are billed once, by the
+// recorded times, and released.
 func TestRecordedTimesOverrideStatus(t *testing.T) {
 	s := newScenario(t)
 	s.createOffering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000))
@@ -95,27 +93,27 @@ func TestRecordedTimesOverrideStatus(t *testing.T) {
 		        VALUES ($1, $2::text::uuid, $3, $4::text, 1, $4 || $6::text, '{}', $3, 'hourly', $5::text::timestamptz, nullif($6::text, '')::timestamptz, now())`,
 			s.cluster, string(s.get(name).UID), s.namespace, name, from, to)
 	}
-	for _, name := range []string{"begun", "over"} {
+	for _, name := range []string{"earlier-activation", "earlier-deactivation"} {
 		s.createSubscription(name, "hourly", "2026-04-01T10:10:00Z")
 	}
-	storePeriod("begun", "2026-04-01T09:00:00Z", "")
-	s.deleteAndDeactivate("over", "2026-04-01T10:40:00Z")
-	storePeriod("over", "2026-04-01T10:10:00Z", "2026-04-01T10:20:00Z")
+	storePeriod("earlier-activation", "2026-04-01T09:00:00Z", "")
+	s.deleteAndDeactivate("earlier-deactivation", "2026-04-01T10:40:00Z")
+	storePeriod("earlier-deactivation", "2026-04-01T10:10:00Z", "2026-04-01T10:20:00Z")
 	s.mustRun("2026-04-01T11:00:00Z")
-	s.deleteAndDeactivate("begun", "2026-04-01T11:30:00Z") // Nobody has mirrored that.
+	s.deleteAndDeactivate("earlier-activation", "2026-04-01T11:30:00Z") // Not mirrored.
 	s.mustRun("2026-04-01T12:00:00Z")
 
 	charges := s.charges()
 	slices.Sort(charges)
 	want := []string{
-		"begun 01 09 subscription 40000000", "begun 01 10 subscription 40000000", "begun 01 11 subscription 40000000",
-		"over 01 10 subscription 0", "over 01 11 subscription 40000000 {\"closeOut\": true}",
+		"earlier-activation 01 09 subscription 40000000", "earlier-activation 01 10 subscription 40000000", "earlier-activation 01 11 subscription 40000000",
+		"earlier-deactivation 01 10 subscription 0", "earlier-deactivation 01 11 subscription 40000000 {\"closeOut\": true}",
 	}
 	if diff := cmp.Diff(want, charges); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
-	if !s.gone("begun") || !s.gone("over") {
-		t.Errorf("gone: begun %t, over %t", s.gone("begun"), s.gone("over"))
+	if !s.gone("earlier-activation") || !s.gone("earlier-deactivation") {
+		t.Errorf("released: earlier-activation %t, earlier-deactivation %t, want both", s.gone("earlier-activation"), s.gone("earlier-deactivation"))
 	}
 	s.checkInvariants(nil, "2026-04-01T12:00:00Z")
 }

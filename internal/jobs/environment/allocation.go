@@ -6,7 +6,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/collection"
 )
 
-// DataSource is where OpenCost gets its metrics.
+// DataSource returns the source of OpenCost's metrics.
 func (v *Variables) DataSource() collection.DataSource {
 	return collection.DataSource(v.Choice("OPENCOST_DATA_SOURCE", string(collection.SourcePrometheus), string(collection.SourceCollector)))
 }

@@ -11,15 +11,14 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/hour"
 )
 
-// The compiled-in fallbacks (50.3), for a variable that is absent from the pod.
+// Defaults for unset variables.
 const (
 	defaultLookbackHours = 2
 	defaultBackfillHours = 72
 	defaultConfirmAfter  = 3 * time.Hour
 )
 
-// Database is where everything durable is. Application is how the process shows
-// among the sessions.
+// Database returns the PostgreSQL configuration with the given application_name.
 func (v *Variables) Database(application string) postgres.Config {
 	return postgres.Config{
 		DSN:          v.Required("POSTGRES_CONNECTION_STRING"),
@@ -29,11 +28,11 @@ func (v *Variables) Database(application string) postgres.Config {
 	}
 }
 
-// MaxClusterID is how long a cluster's id may be, in bytes. It is part of every
-// key, and the entry of an index is bounded.
+// MaxClusterID is the maximum length of a cluster id in bytes. The id is part of every
+// key, and PostgreSQL limits the size of index entries.
 const MaxClusterID = 253
 
-// ClusterID scopes all rows. It is not trimmed yet: see postgres.Locate.
+// ClusterID returns the id that scopes all rows. It is untrimmed; see postgres.Locate.
 func (v *Variables) ClusterID() string {
 	id := v.Text("CLUSTER_ID", postgres.DefaultClusterID)
 	if len(postgres.TrimSetting(id)) > MaxClusterID || !utf8.ValidString(id) {
@@ -42,24 +41,25 @@ func (v *Variables) ClusterID() string {
 	return id
 }
 
-// Owner is the cluster whose rows a run writes. A run by hand need not know more
-// of it than the id.
+// Owner identifies the cluster that a run writes for. A manual run may omit
+// CLUSTER_IDENTITY.
 func (v *Variables) Owner() postgres.Owner {
 	return postgres.Owner{ClusterID: v.ClusterID(), Identity: v.getenv("CLUSTER_IDENTITY")}
 }
 
-// Aggregation is what a measured row is, in the one form in which rows are keyed.
+// Aggregation returns the OpenCost aggregation in the canonical form that keys
+// allocation rows.
 func (v *Variables) Aggregation() string {
 	const name = "OPENCOST_AGGREGATE"
 	list, err := collection.Aggregation(v.Text(name, collection.DefaultAggregation))
 	if err != nil {
-		v.errorf(name, "is of no use: %w", err)
+		v.errorf(name, "is invalid: %w", err)
 	}
 	return list
 }
 
-// Limits say how far back runs look. Collecting and charging have to agree on
-// them.
+// Limits returns the lookback and finalization limits. Both collectors must use the
+// same values.
 func (v *Variables) Limits() collection.Limits {
 	return collection.Limits{
 		LookbackHours: v.hours("HOURS_LOOKBACK", defaultLookbackHours),
@@ -69,18 +69,18 @@ func (v *Variables) Limits() collection.Limits {
 	}
 }
 
-// CostJob is whose run this is; a part that is not set is empty.
+// CostJob returns the CostJob that owns the run. Unset parts are empty.
 func (v *Variables) CostJob() types.NamespacedName {
 	return types.NamespacedName{Namespace: v.getenv("COSTJOB_NAMESPACE"), Name: v.getenv("COSTJOB_NAME")}
 }
 
-// RequiredCostJob is the same for a job that cannot do without.
+// RequiredCostJob is like CostJob, but records an error for each unset part.
 func (v *Variables) RequiredCostJob() types.NamespacedName {
 	return types.NamespacedName{Namespace: v.Required("COSTJOB_NAMESPACE"), Name: v.Required("COSTJOB_NAME")}
 }
 
-// Hint says why the run of a CostJob was started, which pins its hour. The name
-// of its CronJob is that of 50.2.
+// Hint returns the inputs for pinning the hour of a run. The CronJob name must match
+// the one that the CostJob controller creates.
 func (v *Variables) Hint(job types.NamespacedName) hour.Hint {
 	h := hour.Hint{Scheduled: v.getenv("SCHEDULED_TIMESTAMP"), Job: v.getenv("JOB_NAME")}
 	if job.Name != "" {
@@ -95,12 +95,12 @@ func (v *Variables) DatabaseInitTimeout() time.Duration {
 	return v.Timeout("DATABASE_INIT_TIMEOUT", 2*time.Minute)
 }
 
-// KubernetesTimeout bounds each read of objects.
+// KubernetesTimeout bounds each Kubernetes API operation.
 func (v *Variables) KubernetesTimeout() time.Duration {
 	return v.Timeout("K8S_OPERATION_TIMEOUT", time.Minute)
 }
 
-// StatusUpdateTimeout bounds the execution record.
+// StatusUpdateTimeout bounds writing the execution record.
 func (v *Variables) StatusUpdateTimeout() time.Duration {
 	return v.Timeout("STATUS_UPDATE_TIMEOUT", time.Minute)
 }

@@ -1,9 +1,8 @@
-// Package environment reads the variables that jobs are told everything by. One
-// variable has one name, one fallback and one check, whichever job asks for it.
+// Package environment reads the environment variables that configure the jobs, so that
+// all jobs share the same names, defaults and validation.
 //
-// What is wrong is collected, because whoever has to mend it wants to do so once.
-// An error names the variable and its value; of one that may hold a password it
-// shows nothing.
+// Errors are accumulated, so users can fix them all at once. An error names the
+// variable and its value, unless the value may contain a password.
 package environment
 
 import (
@@ -13,28 +12,29 @@ import (
 	"time"
 )
 
-// Variables are the environment of a process.
+// Variables reads environment variables and accumulates validation errors. An empty
+// variable counts as unset.
 type Variables struct {
 	getenv func(string) string
 	errs   []error
 	notes  []string
 }
 
-// Of returns the variables that a function looks up.
+// New returns Variables that read through getenv, trimmed by [Trimmed].
 func Of(getenv func(string) string) *Variables { return &Variables{getenv: Trimmed(getenv)} }
 
-// Err is everything that is wrong with what was asked for so far, a line each.
+// Err returns the errors of all variables read so far, one per line.
 func (v *Variables) Err() error { return errors.Join(v.errs...) }
 
-// Notes are for the log: values that were passed over, and what stands in their
-// place.
+// Notes returns log messages about invalid values that were replaced by defaults.
 func (v *Variables) Notes() []string { return v.notes }
 
 func (v *Variables) errorf(name, format string, args ...any) {
 	v.errs = append(v.errs, fmt.Errorf("environment variable %s "+format, append([]any{name}, args...)...))
 }
 
-// Required is a text without which nothing can be done. It may be a secret.
+// Required returns a value and records an error if it is unset. It is safe for
+// secrets.
 func (v *Variables) Required(name string) string {
 	value := v.getenv(name)
 	if value == "" {
@@ -43,7 +43,7 @@ func (v *Variables) Required(name string) string {
 	return value
 }
 
-// Text is any text. One that is empty is not set.
+// Text returns a value, or fallback if it is unset.
 func (v *Variables) Text(name, fallback string) string {
 	if value := v.getenv(name); value != "" {
 		return value
@@ -51,7 +51,7 @@ func (v *Variables) Text(name, fallback string) string {
 	return fallback
 }
 
-// Choice is one of two words, of which the first is the fallback.
+// Choice returns a value that must be fallback or other.
 func (v *Variables) Choice(name, fallback, other string) string {
 	value := v.Text(name, fallback)
 	if value != fallback && value != other {
@@ -60,7 +60,7 @@ func (v *Variables) Choice(name, fallback, other string) string {
 	return value
 }
 
-// Int is a number of something, at least so many.
+// Int returns an integer of at least minimum. The unit appears in the error.
 func (v *Variables) Int(name, unit string, minimum, fallback int64) int64 {
 	value := v.getenv(name)
 	if value == "" {
@@ -74,9 +74,9 @@ func (v *Variables) Int(name, unit string, minimum, fallback int64) int64 {
 	return n
 }
 
-// hours is a number of hours to look back.
+// hours returns a lookback in hours.
 func (v *Variables) hours(name string, fallback int) int {
-	const maximum = 24 * 366 // A year back is as far as anybody's measurements go.
+	const maximum = 24 * 366 // One year, which exceeds usual metrics retention.
 	value := v.Text(name, strconv.Itoa(fallback))
 	n, err := strconv.Atoi(value)
 	if err != nil || n < 0 || n > maximum {
@@ -86,7 +86,7 @@ func (v *Variables) hours(name string, fallback int) int {
 	return n
 }
 
-// Duration is a time that may be none.
+// Duration returns a non-negative duration.
 func (v *Variables) Duration(name string, fallback time.Duration) time.Duration {
 	value := v.Text(name, fallback.String())
 	d, err := time.ParseDuration(value)
@@ -97,7 +97,8 @@ func (v *Variables) Duration(name string, fallback time.Duration) time.Duration 
 	return d
 }
 
-// Within is the text of a duration that is some time, but no more than most.
+// DurationInRange returns the text of a duration from minimum to maximum. The error
+// describes that range with expected.
 func (v *Variables) Within(name, fallback, expected string, minimum, maximum time.Duration) string {
 	value := v.Text(name, fallback)
 	if d, err := time.ParseDuration(value); err != nil || d < minimum || d > maximum {
@@ -107,8 +108,8 @@ func (v *Variables) Within(name, fallback, expected string, minimum, maximum tim
 	return value
 }
 
-// Timeout is how long to wait. It is lenient, as documented (50.3): what is no
-// duration to wait for is passed over, and said in the log.
+// Timeout returns a positive duration. An invalid value is not an error: it adds a
+// note and returns fallback.
 func (v *Variables) Timeout(name string, fallback time.Duration) time.Duration {
 	value := v.getenv(name)
 	if value == "" {
@@ -116,7 +117,7 @@ func (v *Variables) Timeout(name string, fallback time.Duration) time.Duration {
 	}
 	d, err := time.ParseDuration(value)
 	if err != nil || d <= 0 {
-		v.notes = append(v.notes, fmt.Sprintf("%s is %q, which is no duration to wait for; using %s", name, value, fallback))
+		v.notes = append(v.notes, fmt.Sprintf("%s is %q, which is not a positive duration; using %s", name, value, fallback))
 		return fallback
 	}
 	return d

@@ -17,28 +17,27 @@ import (
 	"github.com/provider-finops/provider-finops/internal/convert"
 )
 
-// How many bytes of an error a record keeps, as they are written in JSON. People
-// read the newest; of those before it they want to know whether it is the same.
-// A status with ten failures stays below four kilobytes (P15). The whole text is
-// in the log of the run.
+// Limits on the error text of a record, in bytes of JSON. Earlier errors only need to
+// be recognizable. The limits keep a status with ten failures below 4 KiB; the full
+// text is in the run's log.
 const (
 	maxNewestError  = 900
 	maxEarlierError = 150
 )
 
-// shutdownGracePeriod is how long a run that was told to stop may still take to write its
-// record: some seconds later it is killed.
+// shutdownGracePeriod is how long a canceled run may take to write its record. The
+// process is killed a few seconds later.
 const shutdownGracePeriod = 3 * time.Second
 
-// A Record tells about one run.
+// A Record describes one collector run.
 type Record struct {
 	Start    time.Time
 	Duration time.Duration
-	Err      error // Why it failed; nil if it succeeded.
+	Err      error // Nil if the run succeeded.
 }
 
-// Outcome is the error of a run as people are told it: one that was told to stop
-// has failed for that and nothing else.
+// WrapInterrupted marks a non-nil err as an interruption if ctx is done, so that users
+// do not mistake a shutdown for another fault.
 func Outcome(ctx context.Context, err error) error {
 	if err != nil && ctx.Err() != nil {
 		return fmt.Errorf("the run was interrupted: %w", err)
@@ -46,12 +45,11 @@ func Outcome(ctx context.Context, err error) error {
 	return err
 }
 
-// Write puts the record in front of the history of a CostJob, of which the
-// latest ten are kept. The moment of the last success moves only with a success
-// (50.6).
+// Write prepends the record to the CostJob's execution history, which keeps ten
+// entries. Only a success updates lastSuccessfulExecutionTime.
 //
-// It may take so long, and is done even if the run was stopped: that is when
-// somebody wants to know. But then there are a few seconds left.
+// Write continues for a few seconds after ctx is canceled, so that interrupted runs
+// are recorded too. It never takes longer than timeout.
 func Write(ctx context.Context, c client.Client, job types.NamespacedName, r Record, timeout time.Duration) error {
 	ctx, cancel := withGracePeriod(ctx, timeout)
 	defer cancel()
@@ -70,7 +68,8 @@ func Write(ctx context.Context, c client.Client, job types.NamespacedName, r Rec
 	return nil
 }
 
-// withGracePeriod ends after so long, or a moment after ctx.
+// withGracePeriod returns a context that is canceled after timeout, or
+// shutdownGracePeriod after ctx, whichever comes first.
 func withGracePeriod(ctx context.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
 	detached, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
 	stop := context.AfterFunc(ctx, func() {
@@ -111,8 +110,7 @@ func (r Record) addTo(status *v1alpha1.CostJobStatus) {
 	status.ExecutionHistory = history
 }
 
-// truncate cuts a text between characters, so that its JSON keeps within a limit
-// of bytes.
+// truncate cuts text at a rune boundary so that it takes at most limit bytes in JSON.
 func truncate(text string, limit int) string {
 	const ellipsis = "…"
 	if jsonLen(text) <= limit {
@@ -128,7 +126,7 @@ func truncate(text string, limit int) string {
 	return text + ellipsis
 }
 
-// jsonLen is the length of a text in JSON, without its quotes.
+// jsonLen returns the length of text as a JSON string, excluding the quotes.
 func jsonLen(text string) int {
 	out, err := json.Marshal(text)
 	if err != nil {

@@ -27,7 +27,7 @@ func TestAddTo(t *testing.T) {
 		want   v1alpha1.CostJobStatus
 	}{
 		"Success": {
-			reason: "The newest comes first, and all three moments move.",
+			reason: "A success is prepended and updates both timestamps.",
 			record: Record{Start: start, Duration: 41270 * time.Millisecond},
 			before: v1alpha1.CostJobStatus{ExecutionHistory: []v1alpha1.ExecutionRecord{old}},
 			want: v1alpha1.CostJobStatus{
@@ -36,7 +36,7 @@ func TestAddTo(t *testing.T) {
 			},
 		},
 		"Failure": {
-			reason: "The last success stays where it was.",
+			reason: "A failure keeps the time of the last success.",
 			record: Record{Start: start, Duration: time.Second, Err: errors.New("cannot connect")},
 			before: v1alpha1.CostJobStatus{LastSuccessfulExecutionTime: &earlier},
 			want: v1alpha1.CostJobStatus{
@@ -44,8 +44,8 @@ func TestAddTo(t *testing.T) {
 				ExecutionHistory: []v1alpha1.ExecutionRecord{{ExecutionTime: began, Status: v1alpha1.ExecutionStatusFailed, Duration: "1s", Error: "cannot connect"}},
 			},
 		},
-		"Eleventh": {
-			reason: "Ten are kept.",
+		"HistoryFull": {
+			reason: "The oldest of eleven records is dropped.",
 			record: Record{Start: start},
 			before: v1alpha1.CostJobStatus{ExecutionHistory: []v1alpha1.ExecutionRecord{old, old, old, old, old, old, old, old, old, {Duration: "2s"}}},
 			want: v1alpha1.CostJobStatus{
@@ -69,21 +69,21 @@ func TestAddTo(t *testing.T) {
 
 func TestTruncate(t *testing.T) {
 	if got := truncate("short", 100); got != "short" {
-		t.Errorf("What is short stays as it is, got %q", got)
+		t.Errorf("truncate() = %q, want the short text unchanged", got)
 	}
 	for _, long := range []string{strings.Repeat("x", 300), strings.Repeat("ä", 100), "x" + strings.Repeat("ä", 100), strings.Repeat(`"`, 200), strings.Repeat("<", 99), strings.Repeat("…", 99)} {
 		got := truncate(long, 100)
 		if jsonLen(got) > 100 || !utf8.ValidString(got) || !strings.HasSuffix(got, "…") || strings.HasSuffix(got, "……") != strings.HasSuffix(long, "……") {
-			t.Errorf("What is long is cut between characters, got %q", got)
+			t.Errorf("truncate() = %q, want valid UTF-8 of at most 100 JSON bytes, ending in an ellipsis", got)
 		}
 		if again := truncate(got, 100); again != got {
-			t.Errorf("What was cut stays as it is, got %q of %q", again, got)
+			t.Errorf("second truncate() = %q, want %q", again, got)
 		}
 	}
 }
 
-// TestStatusSizeWithFullHistory holds the size of a status (P15): ten failures with texts as
-// long and as full of quotes as they come.
+// TestStatusSizeWithFullHistory checks the size of a status with ten long errors that
+// need JSON escaping.
 func TestStatusSizeWithFullHistory(t *testing.T) {
 	status := v1alpha1.CostJobStatus{Conditions: []metav1.Condition{{
 		Type: "Synced", Status: metav1.ConditionTrue, Reason: "ReconcileSuccess", ObservedGeneration: 12, LastTransitionTime: metav1.Now(),
@@ -102,6 +102,6 @@ func TestStatusSizeWithFullHistory(t *testing.T) {
 		t.Errorf("a status with %d failures has %d bytes, want 10 and at most 4096", len(status.ExecutionHistory), len(out))
 	}
 	if newest, earlier := status.ExecutionHistory[0].Error, status.ExecutionHistory[1].Error; len(newest) < 500 || len(earlier) < 80 || !strings.HasPrefix(newest, earlier[:80]) {
-		t.Errorf("the texts say too little: %q, %q", newest, earlier)
+		t.Errorf("errors = %q, %q, want at least 500 and 80 bytes of the same text", newest, earlier)
 	}
 }

@@ -1,9 +1,8 @@
-// Package retention drops what is older than an installation wants to keep
-// (BETTER-DB-2). It is off unless it is asked for: nothing is ever dropped by
-// default. It follows a charge run, and knows nothing of it.
+// Package retention drops old allocations and charges after a charge run. It is
+// disabled by default.
 //
-// Only whole months go, and only what nobody can need any more; which those are
-// is decided in the database, in the statement that drops them.
+// It drops only whole monthly partitions that billing no longer needs. The statement
+// that drops them also decides which ones qualify.
 package retention
 
 import (
@@ -19,18 +18,18 @@ import (
 	"github.com/provider-finops/provider-finops/internal/jobs/environment"
 )
 
-// minDays keeps what is summed up for the current month.
+// minDays protects the rows behind the current month's totals.
 const minDays = 31
 
-// Settings say for how many days what is kept; zero is for ever.
+// Settings hold the retention periods in days. Zero keeps data indefinitely.
 type Settings struct {
 	ClusterID      string
 	AllocationDays int // ALLOCATION_RETENTION_DAYS.
 	ChargeDays     int // CHARGE_RETENTION_DAYS.
 }
 
-// FromEnvironment reads the variables of a charge pod. The error names every one
-// that cannot be used.
+// FromEnvironment reads the settings from the charge collector's environment. The
+// error names every invalid variable.
 func FromEnvironment(getenv func(string) string) (Settings, error) {
 	v := environment.Of(getenv)
 	s := Settings{
@@ -41,17 +40,17 @@ func FromEnvironment(getenv func(string) string) (Settings, error) {
 	return s, v.Err()
 }
 
-// Wanted says whether anything is ever dropped.
+// Enabled reports whether any retention period is set.
 func (s Settings) Wanted() bool { return s.AllocationDays > 0 || s.ChargeDays > 0 }
 
-// Run drops what is too old. Allocations go first: charges refer to their hours.
-// They go only if the charge run before has settled everybody: whose charges are
-// held back, or could not be computed, may have no row yet that would keep the
-// month they are to be computed from.
+// Run drops expired partitions, allocations first because charges refer to their
+// hours. It keeps all allocations unless allCharged is true: a failed or parked
+// Subscription still needs them, and may have no charge row yet that protects their
+// month.
 func Run(ctx context.Context, s Settings, allCharged bool, c clock.PassiveClock, log logr.Logger, pool *pgxpool.Pool) error {
 	now := c.Now().UTC()
 	if !allCharged && s.AllocationDays > 0 {
-		log.Info("Keeping all months of allocations: the run has not settled everybody, and what is left is charged from them")
+		log.Info("Skipping allocation retention: some Subscriptions are not fully charged")
 		s.AllocationDays = 0
 	}
 	for _, policy := range []struct {
@@ -69,7 +68,7 @@ func Run(ctx context.Context, s Settings, allCharged bool, c clock.PassiveClock,
 			return err
 		}
 		if len(dropped) > 0 {
-			log.Info("Dropped months that nobody keeps", "table", string(policy.table), "months", strings.Join(dropped, " "),
+			log.Info("Dropped expired partitions", "table", string(policy.table), "months", strings.Join(dropped, " "),
 				"olderThan", now.Add(-time.Duration(policy.days)*24*time.Hour).Format(time.DateOnly))
 		}
 	}
