@@ -179,6 +179,9 @@ func TestMissingWaitsForGracePeriod(t *testing.T) {
 
 	s.mustRun("2026-04-01T18:00:00Z") // The grace period starts when a run notices.
 	changes := pgtest.Changes(t, s.db.Pool)
+	runs := changes["charge_runs"]
+	runs.Updated++ // Each run in a new hour records that hour.
+	changes["charge_runs"] = runs
 	s.mustRun("2026-04-01T20:00:00Z")
 	if diff := cmp.Diff(rows, s.dump()) + cmp.Diff(changes, pgtest.Changes(t, s.db.Pool)); diff != "" {
 		t.Errorf("Writes in the grace period: -before, +after:\n%s", diff)
