@@ -60,6 +60,12 @@ func (s *subscriptionState) continueRecord(record postgres.LatestSubscription) {
 		s.period = tick.Life{DeactivatedAt: cmp.Or(record.DeactivatedAt, record.DeletedAt).UTC()}
 		return
 	}
+	if end := s.period.DeactivatedAt; !end.IsZero() && end.Before(*record.ActivatedAt) {
+		// The status belongs to an earlier Subscription with this name. The object is
+		// not billed, and the record is treated as missing.
+		s.period = tick.Life{DeactivatedAt: end}
+		return
+	}
 	s.uid, s.recordedRoot = record.UID, record.CompatibilityRoot
 	s.period.ActivatedAt = record.ActivatedAt.UTC()
 	if record.DeactivatedAt != nil {

@@ -124,3 +124,30 @@ func TestSecondLossGetsFullGracePeriod(t *testing.T) {
 	s.mustRun("2026-04-01T22:00:00Z")
 	s.wantMissing(postgres.MissingCounts{Settled: 1})
 }
+
+// A restore creates the object before its status. By the time the status turns out
+// to be that of an earlier Subscription, the object may be linked to the open record.
+func TestAdoptionIgnoresStatusOfEarlierSubscription(t *testing.T) {
+	s, original := newHourlyScenario(t)
+	s.vanish("sub")
+	restored := s.createSubscription("sub", "hourly", "2026-04-01T06:00:00Z")
+	_, err := postgres.AdoptSubscriptions(t.Context(), s.db.Pool, s.cluster, at("2026-04-01T12:10:00Z"), []postgres.RestoreCandidate{{
+		UID: string(restored.UID), Namespace: s.namespace, Name: "sub", OfferingNamespace: s.namespace, OfferingName: "hourly",
+	}})
+	s.must(err)
+	s.deactivate("sub", "2026-04-01T07:30:00Z")
+
+	s.mustRun("2026-04-01T13:00:00Z")
+	if got := s.queryStrings("SELECT deactivated_at::text FROM subscriptions WHERE deactivated_at IS NOT NULL"); len(got) != 0 {
+		t.Errorf("recorded deactivations = %v, want none", got)
+	}
+	s.wantMissing(postgres.MissingCounts{Vanished: 1})
+
+	s.deleteAndDeactivate("sub", "2026-04-01T07:30:00Z")
+	s.mustRun("2026-04-01T16:00:00Z")
+	s.wantFinalTotal(original, 30) // 10:20, 11:20 and the closing tick.
+	s.wantFinalTotal(restored, 0)
+	if !s.gone("sub") {
+		t.Error("The restored object was not released")
+	}
+}
