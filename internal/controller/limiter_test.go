@@ -25,28 +25,28 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// A closedLimiter has everybody wait for longer than any test takes, and
+// A blockingLimiter has everybody wait for longer than any test takes, and
 // remembers who asked.
-type closedLimiter struct {
-	mu    sync.Mutex
-	asked map[string]bool
+type blockingLimiter struct {
+	mu   sync.Mutex
+	seen map[string]bool
 }
 
-func (l *closedLimiter) When(item string) time.Duration {
+func (l *blockingLimiter) When(item string) time.Duration {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.asked[item] = true
+	l.seen[item] = true
 	return time.Hour
 }
 
-func (*closedLimiter) Forget(string) {}
+func (*blockingLimiter) Forget(string) {}
 
-func (*closedLimiter) NumRequeues(string) int { return 0 }
+func (*blockingLimiter) NumRequeues(string) int { return 0 }
 
-func (l *closedLimiter) items() []string {
+func (l *blockingLimiter) items() []string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return slices.Sorted(maps.Keys(l.asked))
+	return slices.Sorted(maps.Keys(l.seen))
 }
 
 // TestLimiter has every controller ask the limiter of the options, which is what
@@ -56,9 +56,9 @@ func TestLimiter(t *testing.T) {
 	c := apitest.Client(t)
 	ns := apitest.Namespace(t, c)
 	mgr, _ := apitest.Manager(t)
-	limiter := &closedLimiter{asked: map[string]bool{}}
+	limiter := &blockingLimiter{seen: map[string]bool{}}
 	o := reconciler.Options{Logger: logging.NewNopLogger(), Clock: clock.RealClock{}, Poll: time.Hour, MaxConcurrentReconciles: 4, Limiter: limiter}
-	err := Setup(mgr, o, installed(ns))
+	err := Setup(mgr, o, testSettings(ns))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -92,9 +92,9 @@ func TestLimiter(t *testing.T) {
 	}
 	for name := range objects {
 		apitest.Eventually(t, name+" to ask", func(context.Context) error {
-			asked := limiter.items()
-			if !slices.ContainsFunc(asked, func(item string) bool { return strings.HasPrefix(item, name) }) {
-				return fmt.Errorf("only these have asked: %q", asked)
+			items := limiter.items()
+			if !slices.ContainsFunc(items, func(item string) bool { return strings.HasPrefix(item, name) }) {
+				return fmt.Errorf("only these have asked: %q", items)
 			}
 			return nil
 		})

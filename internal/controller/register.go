@@ -44,7 +44,7 @@ type Settings struct {
 
 // Setup adds all controllers to the manager. All kinds have to be served.
 func Setup(mgr ctrl.Manager, o reconciler.Options, s Settings) error {
-	for _, p := range parts(mgr, o, s, nil) {
+	for _, p := range controllerGroups(mgr, o, s, nil) {
 		if err := p.setup(); err != nil {
 			return err
 		}
@@ -53,23 +53,23 @@ func Setup(mgr ctrl.Manager, o reconciler.Options, s Settings) error {
 	return nil
 }
 
-// A part is what is set up at once: controllers, and the kinds that all have to
+// A controllerGroup is what is set up at once: controllers, and the kinds that all have to
 // be served before, because a cache of one that is not ends the process.
-type part struct {
+type controllerGroup struct {
 	kinds []schema.GroupVersionKind
 	setup func() error
 }
 
-// parts lists them. Who sells needs both kinds, because each watches the other,
+// controllerGroups lists them. Who sells needs both kinds, because each watches the other,
 // the books that prices come from and the CostJobs that charge and release; then
 // is called when those controllers are set up.
-func parts(mgr ctrl.Manager, o reconciler.Options, s Settings, then func() error) []part {
+func controllerGroups(mgr ctrl.Manager, o reconciler.Options, s Settings, afterSetup func() error) []controllerGroup {
 	s.CostJob.OpenCost = s.OpenCost
 	named := func(name string, setup func() error) func() error {
 		return func() error { return errors.Wrapf(setup(), "cannot set up %s", name) }
 	}
-	if then == nil {
-		then = func() error { return nil }
+	if afterSetup == nil {
+		afterSetup = func() error { return nil }
 	}
 	inOrder := func(steps ...func() error) func() error {
 		return func() error {
@@ -82,7 +82,7 @@ func parts(mgr ctrl.Manager, o reconciler.Options, s Settings, then func() error
 		}
 	}
 
-	return []part{
+	return []controllerGroup{
 		{
 			kinds: []schema.GroupVersionKind{v1alpha1.FinOpsProviderGroupVersionKind},
 			setup: named(finopsprovider.Name, func() error { return finopsprovider.Setup(mgr, o, s.OpenCost, s.Bundled) }),
@@ -105,8 +105,8 @@ func parts(mgr ctrl.Manager, o reconciler.Options, s Settings, then func() error
 			setup: inOrder(
 				named(offering.Name, func() error { return offering.Setup(mgr, o, s.Mirror, s.Offering) }),
 				named(subscription.Name, func() error { return subscription.Setup(mgr, o, s.Mirror, s.Subscription) }),
-				func() error { return restore.Setup(mgr, restore.LookEvery) },
-				then,
+				func() error { return restore.Setup(mgr, restore.PollInterval) },
+				afterSetup,
 			),
 		},
 	}

@@ -38,11 +38,11 @@ func TestSetup(t *testing.T) {
 	ns := apitest.Namespace(t, c)
 	mgr, writes := apitest.Manager(t)
 	o := reconciler.Options{Logger: logging.NewNopLogger(), Clock: clock.RealClock{}, Poll: time.Hour, MaxConcurrentReconciles: 4, Limiter: ratelimiter.NewGlobal(1000)}
-	err := Setup(mgr, o, installed(ns))
+	err := Setup(mgr, o, testSettings(ns))
 	if err != nil {
 		t.Fatal(err)
 	}
-	left := work(t)
+	baseline := queueMetrics(t)
 	apitest.Run(t, mgr)
 
 	provider := &v1alpha1.FinOpsProvider{
@@ -59,16 +59,16 @@ func TestSetup(t *testing.T) {
 		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "charges"},
 		Spec:       v1alpha1.CostJobSpec{Type: v1alpha1.CostJobTypeSubscriptionChargeCollection, Interval: metav1.Duration{Duration: time.Hour}},
 	}
-	sold := &v1alpha1.Offering{
+	offer := &v1alpha1.Offering{
 		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "small"},
 		Spec:       v1alpha1.OfferingSpec{Pricing: v1alpha1.Pricing{ResourcePricing: []v1alpha1.Meter{{Name: v1alpha1.MeterCPUHour}}}},
 	}
-	bound := &v1alpha1.Subscription{
+	sub := &v1alpha1.Subscription{
 		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "blue"},
 		Spec:       v1alpha1.SubscriptionSpec{OfferingRef: v1alpha1.ObjectReference{Namespace: ns, Name: "small"}},
 	}
 	objects := map[string]resource.Managed{
-		subscription.Name: bound, offering.Name: sold, costjob.Name: job, pricebook.Name: book, finopsprovider.Name: provider,
+		subscription.Name: sub, offering.Name: offer, costjob.Name: job, pricebook.Name: book, finopsprovider.Name: provider,
 	}
 	for name, obj := range objects { // In any order: what is missing is waited for.
 		if err := c.Create(t.Context(), obj); err != nil {
@@ -101,20 +101,20 @@ func TestSetup(t *testing.T) {
 	}
 	for name, obj := range objects {
 		// Such a note would block a creation that was cut off, and ours can be repeated.
-		for note := range obj.GetAnnotations() {
-			if strings.HasPrefix(note, "crossplane.io/external-create") {
-				t.Errorf("the object of %s carries annotation %q", name, note)
+		for key := range obj.GetAnnotations() {
+			if strings.HasPrefix(key, "crossplane.io/external-create") {
+				t.Errorf("the object of %s carries annotation %q", name, key)
 			}
 		}
 	}
 	if !book.Status.Active {
 		t.Error("the only price book is not the active one")
 	}
-	if bound.Status.ActivatedAt == nil {
+	if sub.Status.ActivatedAt == nil {
 		t.Error("the Subscription is ready and was not activated")
 	}
 
-	apitest.Eventually(t, "rest", atRest(t, objects, left))
+	apitest.Eventually(t, "rest", isIdle(t, objects, baseline))
 	before := apitest.ByController(t, apitest.Reconciles)
 	writes.Take()
 	for name, obj := range objects {
@@ -130,7 +130,7 @@ func TestSetup(t *testing.T) {
 				return fmt.Errorf("%s has not reconciled", name)
 			}
 		}
-		return atRest(t, objects, left)(ctx)
+		return isIdle(t, objects, baseline)(ctx)
 	})
 	if got := writes.Take(); len(got) > 0 {
 		t.Errorf("settled objects were written: %v", got)
@@ -151,17 +151,17 @@ func deployment(ns string) *appsv1.Deployment {
 	}
 }
 
-// installed are the settings of an installation with OpenCost in a namespace.
-func installed(ns string) Settings {
+// testSettings are the settings of an installation with OpenCost in a namespace.
+func testSettings(ns string) Settings {
 	return Settings{
 		OpenCost: opencost.Installation{Namespace: ns, Deployment: "opencost"},
 		CostJob:  costjob.Settings{Image: "provider-finops:v1", PostgresDSN: "postgres://db", OpenCostURL: "http://opencost:9003", ClusterID: "default"},
 	}
 }
 
-// work is what controllers do and have waiting, by metric and name. The metrics are
+// queueMetrics is what controllers do and have waiting, by metric and name. The metrics are
 // those of the whole process: what one that was stopped had left to do stays in them.
-func work(t *testing.T) map[string]map[string]float64 {
+func queueMetrics(t *testing.T) map[string]map[string]float64 {
 	t.Helper()
 	all := map[string]map[string]float64{}
 	for _, metric := range []string{"workqueue_depth", "controller_runtime_active_workers"} {
@@ -170,15 +170,15 @@ func work(t *testing.T) map[string]map[string]float64 {
 	return all
 }
 
-// atRest checks that no controller works or has work waiting, but for what earlier
+// isIdle checks that no controller works or has work waiting, but for what earlier
 // ones have left.
-func atRest(t *testing.T, objects map[string]resource.Managed, left map[string]map[string]float64) func(context.Context) error {
+func isIdle(t *testing.T, objects map[string]resource.Managed, baseline map[string]map[string]float64) func(context.Context) error {
 	t.Helper()
 	return func(context.Context) error {
-		for metric, values := range work(t) {
+		for metric, values := range queueMetrics(t) {
 			for name := range objects {
-				if value, ok := values[name]; !ok || value != left[metric][name] {
-					return fmt.Errorf("%s of %s is %v, known: %t, earlier controllers left %v", metric, name, value, ok, left[metric][name])
+				if value, ok := values[name]; !ok || value != baseline[metric][name] {
+					return fmt.Errorf("%s of %s is %v, known: %t, earlier controllers left %v", metric, name, value, ok, baseline[metric][name])
 				}
 			}
 		}

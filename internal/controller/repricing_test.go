@@ -34,10 +34,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// A shop is everything that a price passes: all controllers on an API server, a
+// A pricingEnv is everything that a price passes: all controllers on an API server, a
 // database, an OpenCost in which one pod uses two cores all the time, and one
 // clock for all of them.
-type shop struct {
+type pricingEnv struct {
 	*testing.T
 
 	api      client.Client
@@ -47,9 +47,9 @@ type shop struct {
 	clock    *clocktesting.FakePassiveClock
 }
 
-func openShop(t *testing.T, opens time.Time) *shop {
+func newPricingEnv(t *testing.T, start time.Time) *pricingEnv {
 	t.Helper()
-	s := &shop{T: t, api: apitest.Client(t), db: pgtest.Database(t), clock: clocktesting.NewFakePassiveClock(opens)}
+	s := &pricingEnv{T: t, api: apitest.Client(t), db: pgtest.Database(t), clock: clocktesting.NewFakePassiveClock(start)}
 	s.clear()
 	t.Cleanup(s.clear)
 	s.ns = apitest.Namespace(t, s.api)
@@ -73,7 +73,7 @@ func openShop(t *testing.T, opens time.Time) *shop {
 
 // clear removes what other tests have left on the server: there is one election,
 // and a charge run looks at all Subscriptions.
-func (s *shop) clear() {
+func (s *pricingEnv) clear() {
 	s.Helper()
 	ctx := context.Background() // Also when the test is over.
 	for _, kind := range []client.ObjectList{&v1alpha1.SubscriptionList{}, &v1alpha1.OfferingList{}, &v1alpha1.PriceBookList{}} {
@@ -85,8 +85,8 @@ func (s *shop) clear() {
 			if !ok {
 				return fmt.Errorf("cannot delete %T", o)
 			}
-			free := client.RawPatch("application/merge-patch+json", []byte(`{"metadata":{"finalizers":null}}`))
-			return errors.Join(s.api.Patch(ctx, obj, free), client.IgnoreNotFound(s.api.Delete(ctx, obj)))
+			clearFinalizers := client.RawPatch("application/merge-patch+json", []byte(`{"metadata":{"finalizers":null}}`))
+			return errors.Join(s.api.Patch(ctx, obj, clearFinalizers), client.IgnoreNotFound(s.api.Delete(ctx, obj)))
 		})
 		if err != nil {
 			s.Fatal(err)
@@ -101,15 +101,15 @@ func twoCores(w http.ResponseWriter, r *http.Request) {
 		`"minutes":60,"cpuCoreUsageAverage":2,"ramByteUsageAverage":1}}]}`, from, to)
 }
 
-func (s *shop) create(obj client.Object) {
+func (s *pricingEnv) create(obj client.Object) {
 	s.Helper()
 	if err := s.api.Create(s.Context(), obj); err != nil {
 		s.Fatal(err)
 	}
 }
 
-// sell creates an Offering: usage of CPU, for 5000 micros more than the book.
-func (s *shop) sell(name string) *v1alpha1.Offering {
+// createOffering creates an Offering: usage of CPU, for 5000 micros more than the book.
+func (s *pricingEnv) createOffering(name string) *v1alpha1.Offering {
 	s.Helper()
 	o := &v1alpha1.Offering{
 		ObjectMeta: metav1.ObjectMeta{Namespace: s.ns, Name: name},
@@ -122,8 +122,8 @@ func (s *shop) sell(name string) *v1alpha1.Offering {
 	return o
 }
 
-// publishes waits until an Offering publishes this unit price, with these words.
-func (s *shop) publishes(o *v1alpha1.Offering, micros int64, message string) {
+// waitForPrice waits until an Offering publishes this unit price, with these words.
+func (s *pricingEnv) waitForPrice(o *v1alpha1.Offering, micros int64, message string) {
 	s.Helper()
 	apitest.Eventually(s.T, "the price of "+o.Name, func(ctx context.Context) error {
 		if err := s.api.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
@@ -144,7 +144,7 @@ func (s *shop) publishes(o *v1alpha1.Offering, micros int64, message string) {
 }
 
 // collect runs both collectors for an hour, as their schedules do.
-func (s *shop) collect(at time.Time) {
+func (s *pricingEnv) collect(at time.Time) {
 	s.Helper()
 	s.clock.SetTime(at.Add(5 * time.Second))
 	getenv := func(name string) string {
@@ -153,16 +153,16 @@ func (s *shop) collect(at time.Time) {
 			"COSTJOB_NAMESPACE": s.ns, "COSTJOB_NAME": "hourly", "SCHEDULED_TIMESTAMP": at.Format(time.RFC3339), "HOURS_LOOKBACK": "1",
 		}[name]
 	}
-	measuring, err := allocation.FromEnvironment(getenv)
+	allocationSettings, err := allocation.FromEnvironment(getenv)
 	if err != nil {
 		s.Fatal(err)
 	}
-	source, err := openCostClient.New(measuring.OpenCostURL, openCostClient.Options{Timeout: measuring.Timeouts.HTTPClient})
+	source, err := openCostClient.New(allocationSettings.OpenCostURL, openCostClient.Options{Timeout: allocationSettings.Timeouts.HTTPClient})
 	if err != nil {
 		s.Fatal(err)
 	}
 	job := &allocation.Job{
-		Settings: measuring, Clock: s.clock, Log: testr.New(s.T), Source: source, Kube: s.api,
+		Settings: allocationSettings, Clock: s.clock, Log: testr.New(s.T), Source: source, Kube: s.api,
 		Connect: func(ctx context.Context) (*pgxpool.Pool, error) {
 			return postgres.Open(ctx, postgres.Config{DSN: s.db.DSN, Application: "pgtest"})
 		},
@@ -171,17 +171,17 @@ func (s *shop) collect(at time.Time) {
 		s.Fatalf("measuring at %s: %v", at, err)
 	}
 
-	charging, err := chargerun.FromEnvironment(getenv)
+	chargeSettings, err := chargerun.FromEnvironment(getenv)
 	if err != nil {
 		s.Fatal(err)
 	}
-	if err := chargerun.Run(s.Context(), charging, chargerun.Dependencies{Client: s.api, Clock: s.clock, Log: testr.New(s.T)}); err != nil {
+	if err := chargerun.Run(s.Context(), chargeSettings, chargerun.Dependencies{Client: s.api, Clock: s.clock, Log: testr.New(s.T)}); err != nil {
 		s.Fatalf("charging at %s: %v", at, err)
 	}
 }
 
 // charges are what is owed, hour by hour; a ~ marks what is not final.
-func (s *shop) charges() []string {
+func (s *pricingEnv) charges() []string {
 	s.Helper()
 	rows, err := s.db.Pool.Query(s.Context(), `
 		SELECT to_char(window_start AT TIME ZONE 'UTC', 'HH24:MI') || ' ' || amount_micros || CASE WHEN finalized THEN '' ELSE ' ~' END
@@ -204,7 +204,7 @@ func (s *shop) charges() []string {
 // that it is no longer what is charged (BETTER-OFF-3).
 func TestRepricing(t *testing.T) {
 	eight := time.Date(2026, 4, 1, 8, 0, 0, 0, time.UTC)
-	s := openShop(t, eight)
+	s := newPricingEnv(t, eight)
 	book := &v1alpha1.PriceBook{
 		ObjectMeta: metav1.ObjectMeta{Namespace: s.ns, Name: "tariff"},
 		Spec: v1alpha1.PriceBookSpec{
@@ -217,21 +217,21 @@ func TestRepricing(t *testing.T) {
 		Spec:       v1alpha1.CostJobSpec{Type: v1alpha1.CostJobTypeResourceCostCollection, Interval: metav1.Duration{Duration: time.Hour}},
 	})
 	resolved := "resolved from pricebook " + s.ns + "/tariff generation "
-	sold := s.sell("sold-before")
-	s.publishes(sold, 35000, resolved+"1")
-	bound := &v1alpha1.Subscription{
+	offer := s.createOffering("sold-before")
+	s.waitForPrice(offer, 35000, resolved+"1")
+	sub := &v1alpha1.Subscription{
 		ObjectMeta: metav1.ObjectMeta{Namespace: s.ns, Name: "blue"},
 		Spec: v1alpha1.SubscriptionSpec{
-			OfferingRef:  v1alpha1.ObjectReference{Namespace: s.ns, Name: sold.Name},
+			OfferingRef:  v1alpha1.ObjectReference{Namespace: s.ns, Name: offer.Name},
 			UsageSources: []v1alpha1.UsageSource{{Namespace: "app", ResourceType: "Deployment", Name: "web"}},
 		},
 	}
-	s.create(bound)
+	s.create(sub)
 	apitest.Eventually(t, "the activation", func(ctx context.Context) error {
-		if err := s.api.Get(ctx, client.ObjectKeyFromObject(bound), bound); err != nil {
+		if err := s.api.Get(ctx, client.ObjectKeyFromObject(sub), sub); err != nil {
 			return err
 		}
-		if bound.Status.ActivatedAt == nil {
+		if sub.Status.ActivatedAt == nil {
 			return fmt.Errorf("not yet")
 		}
 		return nil
@@ -247,8 +247,8 @@ func TestRepricing(t *testing.T) {
 	if err := s.api.Patch(t.Context(), book, edit); err != nil {
 		t.Fatal(err)
 	}
-	s.publishes(sold, 35000, resolved+"1 (charges now use newer rates)")
-	s.publishes(s.sell("sold-after"), 45000, resolved+"2")
+	s.waitForPrice(offer, 35000, resolved+"1 (charges now use newer rates)")
+	s.waitForPrice(s.createOffering("sold-after"), 45000, resolved+"2")
 
 	s.collect(eight.Add(2 * time.Hour))
 	if diff := cmp.Diff([]string{"08:00 70000", "09:00 90000", "10:00 90000 ~"}, s.charges()); diff != "" {
@@ -265,5 +265,5 @@ func TestRepricing(t *testing.T) {
 	if err := s.api.Patch(t.Context(), book, edit); err != nil {
 		t.Fatal(err)
 	}
-	s.publishes(sold, 35000, resolved+"1")
+	s.waitForPrice(offer, 35000, resolved+"1")
 }

@@ -49,11 +49,11 @@ func newFamily(t *testing.T, c client.Client, size int) *family {
 		create(&v1alpha1.Offering{ObjectMeta: metav1.ObjectMeta{Namespace: f.ns, Name: name}, Spec: v1alpha1.OfferingSpec{Compatibility: requires}})
 	}
 	create(&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: f.ns, Name: "workload"}})
-	subscribe := func(name, parent, of string, lifecycle *v1alpha1.SubscriptionLifecycle) {
+	subscribe := func(name, parent, offeringName string, lifecycle *v1alpha1.SubscriptionLifecycle) {
 		t.Helper()
 		s := &v1alpha1.Subscription{
 			ObjectMeta: metav1.ObjectMeta{Namespace: f.ns, Name: name},
-			Spec:       v1alpha1.SubscriptionSpec{OfferingRef: ref(of), Lifecycle: lifecycle},
+			Spec:       v1alpha1.SubscriptionSpec{OfferingRef: ref(offeringName), Lifecycle: lifecycle},
 		}
 		if parent != "" {
 			s.Spec.Parent = &v1alpha1.SubscriptionParent{SubscriptionRef: ref(parent)}
@@ -72,8 +72,8 @@ func newFamily(t *testing.T, c client.Client, size int) *family {
 	return f
 }
 
-// all waits until every Subscription of the family passes a test.
-func (f *family) all(what string, holds func(*v1alpha1.Subscription) bool) map[string]v1alpha1.Subscription {
+// waitForAll waits until every Subscription of the family passes a test.
+func (f *family) waitForAll(what string, check func(*v1alpha1.Subscription) bool) map[string]v1alpha1.Subscription {
 	f.t.Helper()
 	found := map[string]v1alpha1.Subscription{}
 	apitest.Eventually(f.t, what, func(ctx context.Context) error {
@@ -85,7 +85,7 @@ func (f *family) all(what string, holds func(*v1alpha1.Subscription) bool) map[s
 			return fmt.Errorf("%d of %d are there", len(list.Items), len(f.names))
 		}
 		for _, s := range list.Items {
-			if !holds(&s) {
+			if !check(&s) {
 				return fmt.Errorf("%s: %v", s.Name, s.Status.Conditions)
 			}
 			found[s.Name] = s
@@ -114,17 +114,17 @@ func TestServerRestarts(t *testing.T) {
 	}
 	apitest.Run(t, mgr)
 	f := newFamily(t, server.Client(t), 10)
-	before := f.all("a family that is billed", isBilled)
+	before := f.waitForAll("a family that is billed", isBilled)
 
 	for _, outage := range []struct {
-		name string
-		take func()
+		name    string
+		restart func()
 	}{
 		{"etcd alone", func() { server.KillEtcd(); server.StartEtcd() }},
 		{"the API server alone", func() { server.KillAPIServer(); server.StartAPIServer() }},
 		{"both", func() { server.KillEtcd(); server.KillAPIServer(); server.StartEtcd(); server.StartAPIServer() }},
 	} {
-		outage.take()
+		outage.restart()
 		// Whoever is looked at again has been written to: the controllers are back.
 		for _, name := range f.names {
 			s := before[name]
@@ -132,7 +132,7 @@ func TestServerRestarts(t *testing.T) {
 			s.Spec.UsageSources = append(s.Spec.UsageSources, v1alpha1.UsageSource{Namespace: f.ns, Name: fmt.Sprintf("after-%d", len(s.Spec.UsageSources))})
 			apitest.Eventually(t, "an edit after "+outage.name, func(ctx context.Context) error { return f.Patch(ctx, s.DeepCopy(), patch) })
 		}
-		now := f.all("a look at everybody after "+outage.name, func(s *v1alpha1.Subscription) bool {
+		now := f.waitForAll("a look at everybody after "+outage.name, func(s *v1alpha1.Subscription) bool {
 			for _, c := range s.Status.Conditions {
 				if c.Type == v1alpha1.TypeReady && c.ObservedGeneration == s.Generation {
 					return isBilled(s)
@@ -153,7 +153,7 @@ func TestServerRestarts(t *testing.T) {
 	if err := f.Delete(t.Context(), &vm); err != nil {
 		t.Fatal(err)
 	}
-	f.all("the end of who required it", func(s *v1alpha1.Subscription) bool {
+	f.waitForAll("the end of who required it", func(s *v1alpha1.Subscription) bool {
 		if s.Name == "root" || s.Name == "targeted" {
 			return isBilled(s)
 		}

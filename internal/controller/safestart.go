@@ -26,13 +26,13 @@ import (
 
 const (
 	// A right to watch definitions is waited for so long, and asked about so often.
-	grantPatience = 30 * time.Second
-	askAgain      = time.Second
+	rbacTimeout      = 30 * time.Second
+	rbacPollInterval = time.Second
 
 	// An established kind is waited for so long until the API server tells of it,
 	// and asked about so often.
-	toldPatience = time.Minute
-	askSoon      = 100 * time.Millisecond
+	discoveryTimeout      = time.Minute
+	discoveryPollInterval = 100 * time.Millisecond
 )
 
 // SetupAsServed adds the controllers whose kinds are served to the manager, and
@@ -42,10 +42,10 @@ const (
 //
 // Then is called when the controllers of Offerings and Subscriptions are set up,
 // which may be long after the manager has started.
-func SetupAsServed(ctx context.Context, mgr ctrl.Manager, o reconciler.Options, s Settings, then func() error) error {
-	var waiting []part
+func SetupAsServed(ctx context.Context, mgr ctrl.Manager, o reconciler.Options, s Settings, afterSetup func() error) error {
+	var waiting []controllerGroup
 	missing := map[schema.GroupVersionKind]bool{}
-	for _, p := range parts(mgr, o, s, then) { //nolint:contextcheck // What is set up outlives the call.
+	for _, p := range controllerGroups(mgr, o, s, afterSetup) { //nolint:contextcheck // What is set up outlives the call.
 		absent, err := unserved(mgr.GetRESTMapper(), p.kinds)
 		if err != nil {
 			return err
@@ -89,40 +89,40 @@ func unserved(mapper meta.RESTMapper, kinds []schema.GroupVersionKind) ([]schema
 
 // setupLater sets up each part when a definition of each of its kinds has been
 // established.
-func setupLater(ctx context.Context, mgr ctrl.Manager, o reconciler.Options, waiting []part) error {
-	if err := mayWatchDefinitions(ctx, mgr); err != nil {
+func setupLater(ctx context.Context, mgr ctrl.Manager, o reconciler.Options, waiting []controllerGroup) error {
+	if err := waitForCRDAccess(ctx, mgr); err != nil {
 		return err
 	}
-	failures := &failures{told: make(chan error, len(waiting))}
+	failures := &setupErrors{errs: make(chan error, len(waiting))}
 	if err := mgr.Add(failures); err != nil {
 		return errors.Wrap(err, "cannot watch over what is set up later")
 	}
-	open := new(gate.Gate[schema.GroupVersionKind])
+	crdGate := new(gate.Gate[schema.GroupVersionKind])
 	for _, p := range waiting {
-		open.Register(func() {
-			err := told(ctx, mgr.GetRESTMapper(), p.kinds)
+		crdGate.Register(func() {
+			err := waitForDiscovery(ctx, mgr.GetRESTMapper(), p.kinds)
 			if err == nil {
 				o.Logger.Info("the kinds are served: their controllers start", "kinds", kindNames(p.kinds))
 				err = p.setup()
 			}
 			if err != nil {
-				failures.told <- err
+				failures.errs <- err
 			}
 		}, p.kinds...)
 	}
 
-	return errors.Wrap(customresourcesgate.Setup(everywhere{mgr}, xpcontroller.Options{
-		Logger: o.Logger, Gate: &untilGone{Gate: open, mapper: mgr.GetRESTMapper()},
+	return errors.Wrap(customresourcesgate.Setup(unelectedManager{mgr}, xpcontroller.Options{
+		Logger: o.Logger, Gate: &servedGate{Gate: crdGate, mapper: mgr.GetRESTMapper()},
 	}), "cannot watch for definitions")
 }
 
-// told waits until the API server tells of kinds whose definitions have been
+// waitForDiscovery waits until the API server tells of kinds whose definitions have been
 // established. It does so a moment later, and whoever sets up a controller
 // meanwhile is told that there is no such kind.
-func told(ctx context.Context, mapper meta.RESTMapper, kinds []schema.GroupVersionKind) error {
+func waitForDiscovery(ctx context.Context, mapper meta.RESTMapper, kinds []schema.GroupVersionKind) error {
 	var absent []schema.GroupVersionKind
 	var failed error
-	err := wait.PollUntilContextTimeout(ctx, askSoon, toldPatience, true, func(context.Context) (bool, error) {
+	err := wait.PollUntilContextTimeout(ctx, discoveryPollInterval, discoveryTimeout, true, func(context.Context) (bool, error) {
 		absent, failed = unserved(mapper, kinds)
 		return failed == nil && len(absent) == 0, nil // A server that is busy is asked again.
 	})
@@ -136,16 +136,16 @@ func told(ctx context.Context, mapper meta.RESTMapper, kinds []schema.GroupVersi
 	return errors.Wrapf(err, "the API server does not tell of %s, whose definitions are established", strings.Join(kindNames(absent), ", "))
 }
 
-// untilGone is a gate for which a definition that is being deleted counts as
+// servedGate is a gate for which a definition that is being deleted counts as
 // long as it is served. It waits for its last object, and that for us.
-type untilGone struct {
+type servedGate struct {
 	xpcontroller.Gate
 
 	mapper meta.RESTMapper
 }
 
 // Set implements controller.Gate.
-func (g *untilGone) Set(kind schema.GroupVersionKind, ready bool) bool {
+func (g *servedGate) Set(kind schema.GroupVersionKind, ready bool) bool {
 	if !ready && kind.Group == v1alpha1.GroupVersion.Group {
 		absent, err := unserved(g.mapper, []schema.GroupVersionKind{kind})
 		ready = err == nil && len(absent) == 0
@@ -162,25 +162,25 @@ func kindNames(kinds []schema.GroupVersionKind) []string {
 	return names
 }
 
-// mayWatchDefinitions asks before a watch that is forbidden waits forever:
+// waitForCRDAccess asks before a watch that is forbidden waits forever:
 // Crossplane grants it with safe-start, a moment after it has started the
 // process; the plain manifests do not.
-func mayWatchDefinitions(ctx context.Context, mgr ctrl.Manager) error {
-	refused := ""
-	err := wait.PollUntilContextTimeout(ctx, askAgain, grantPatience, true, func(ctx context.Context) (done bool, err error) {
-		refused, err = refusedVerb(ctx, mgr.GetClient())
-		return refused == "", err
+func waitForCRDAccess(ctx context.Context, mgr ctrl.Manager) error {
+	denied := ""
+	err := wait.PollUntilContextTimeout(ctx, rbacPollInterval, rbacTimeout, true, func(ctx context.Context) (done bool, err error) {
+		denied, err = deniedVerb(ctx, mgr.GetClient())
+		return denied == "", err
 	})
-	if wait.Interrupted(err) && refused != "" {
+	if wait.Interrupted(err) && denied != "" {
 		return errors.Errorf("not every kind of %s is served, and the controller may not %s customresourcedefinitions to wait for them: apply the definitions first",
-			v1alpha1.GroupVersion.Group, refused)
+			v1alpha1.GroupVersion.Group, denied)
 	}
 
 	return errors.Wrap(err, "cannot ask whether definitions may be watched")
 }
 
-// refusedVerb is one that a watch of definitions needs and has not; empty: none.
-func refusedVerb(ctx context.Context, c client.Client) (string, error) {
+// deniedVerb is one that a watch of definitions needs and has not; empty: none.
+func deniedVerb(ctx context.Context, c client.Client) (string, error) {
 	for _, verb := range []string{"get", "list", "watch"} {
 		review := &authorizationv1.SelfSubjectAccessReview{Spec: authorizationv1.SelfSubjectAccessReviewSpec{
 			ResourceAttributes: &authorizationv1.ResourceAttributes{Group: apiextensionsv1.GroupName, Resource: "customresourcedefinitions", Verb: verb},
@@ -220,16 +220,16 @@ func Definition(obj any) (any, error) {
 	return kept, nil
 }
 
-// failures ends the manager when something could not be set up while it ran: a
+// setupErrors ends the manager when something could not be set up while it ran: a
 // process that works in part would look healthy.
-type failures struct{ told chan error }
+type setupErrors struct{ errs chan error }
 
-var _ manager.LeaderElectionRunnable = &failures{}
+var _ manager.LeaderElectionRunnable = &setupErrors{}
 
 // Start is called by the manager.
-func (f *failures) Start(ctx context.Context) error {
+func (f *setupErrors) Start(ctx context.Context) error {
 	select {
-	case err := <-f.told:
+	case err := <-f.errs:
 		return err
 	case <-ctx.Done():
 		return nil
@@ -237,14 +237,14 @@ func (f *failures) Start(ctx context.Context) error {
 }
 
 // NeedLeaderElection is false, because replicas that stand by set up the same.
-func (f *failures) NeedLeaderElection() bool { return false }
+func (f *setupErrors) NeedLeaderElection() bool { return false }
 
-// everywhere is a manager whose controllers run in replicas that stand by too:
+// unelectedManager is a manager whose controllers run in replicas that stand by too:
 // these answer webhooks, for which the caches have to be set up.
-type everywhere struct{ ctrl.Manager }
+type unelectedManager struct{ ctrl.Manager }
 
 // GetControllerOptions implements manager.Manager.
-func (m everywhere) GetControllerOptions() config.Controller {
+func (m unelectedManager) GetControllerOptions() config.Controller {
 	o := m.Manager.GetControllerOptions()
 	no := false
 	o.NeedLeaderElection = &no

@@ -21,10 +21,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// TestParts holds who waits for whom: a kind that is not served stops nobody but
+// TestControllerGroups holds who waits for whom: a kind that is not served stops nobody but
 // those that work with it, and together the parts are all kinds.
-func TestParts(t *testing.T) {
-	all := parts(nil, reconciler.Options{}, Settings{}, nil)
+func TestControllerGroups(t *testing.T) {
+	all := controllerGroups(nil, reconciler.Options{}, Settings{}, nil)
 	cases := map[string]struct {
 		reason string
 		absent string
@@ -64,9 +64,9 @@ func TestParts(t *testing.T) {
 	}
 }
 
-// TestUntilGone: a definition that is being deleted waits for its objects, and
+// TestServedGate: a definition that is being deleted waits for its objects, and
 // they for their controllers.
-func TestUntilGone(t *testing.T) {
+func TestServedGate(t *testing.T) {
 	served := meta.NewDefaultRESTMapper(nil)
 	served.Add(v1alpha1.SubscriptionGroupVersionKind, meta.RESTScopeNamespace)
 	cases := map[string]struct {
@@ -83,7 +83,7 @@ func TestUntilGone(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			opened := make(chan struct{})
 			inner := new(gate.Gate[schema.GroupVersionKind])
-			g := &untilGone{Gate: inner, mapper: served}
+			g := &servedGate{Gate: inner, mapper: served}
 			g.Set(tc.kind, tc.ready)
 			inner.Register(func() { close(opened) }, tc.kind)
 			if tc.want {
@@ -106,14 +106,14 @@ func TestUntilGone(t *testing.T) {
 type slowMapper struct {
 	meta.RESTMapper
 
-	asked, tells int
-	busy         error // What it says until then, if not that there is no such kind.
+	calls, failures int
+	busy            error // What it says until then, if not that there is no such kind.
 }
 
 func (m *slowMapper) RESTMapping(kind schema.GroupKind, versions ...string) (*meta.RESTMapping, error) {
-	m.asked++
+	m.calls++
 	switch {
-	case m.asked > m.tells:
+	case m.calls > m.failures:
 		return m.RESTMapper.RESTMapping(kind, versions...)
 	case m.busy != nil:
 		return nil, m.busy
@@ -121,30 +121,30 @@ func (m *slowMapper) RESTMapping(kind schema.GroupKind, versions ...string) (*me
 	return nil, &meta.NoKindMatchError{GroupKind: kind, SearchedVersions: versions}
 }
 
-// TestTold: a definition is established a moment before the API server tells of
+// TestWaitForDiscovery: a definition is established a moment before the API server tells of
 // its kind, and nobody gives up meanwhile.
-func TestTold(t *testing.T) {
+func TestWaitForDiscovery(t *testing.T) {
 	served := meta.NewDefaultRESTMapper(nil)
 	served.Add(v1alpha1.SubscriptionGroupVersionKind, meta.RESTScopeNamespace)
 	busy := errors.New("the server is currently unable to handle the request")
 	cases := map[string]struct {
-		reason string
-		kind   schema.GroupVersionKind
-		tells  int
-		busy   error
-		want   string // Of the error; empty: none.
+		reason   string
+		kind     schema.GroupVersionKind
+		failures int
+		busy     error
+		want     string // Of the error; empty: none.
 	}{
 		"AtOnce":     {reason: "It may already be told.", kind: v1alpha1.SubscriptionGroupVersionKind},
-		"Later":      {reason: "It is asked again.", kind: v1alpha1.SubscriptionGroupVersionKind, tells: 3},
-		"Busy":       {reason: "A server that is busy says nothing about the kind.", kind: v1alpha1.SubscriptionGroupVersionKind, tells: 3, busy: busy},
+		"Later":      {reason: "It is asked again.", kind: v1alpha1.SubscriptionGroupVersionKind, failures: 3},
+		"Busy":       {reason: "A server that is busy says nothing about the kind.", kind: v1alpha1.SubscriptionGroupVersionKind, failures: 3, busy: busy},
 		"Never":      {reason: "Somebody has to hear of it.", kind: v1alpha1.OfferingGroupVersionKind, want: "the API server does not tell of Offering"},
-		"AlwaysBusy": {reason: "The server's own words say more.", kind: v1alpha1.SubscriptionGroupVersionKind, tells: math.MaxInt, busy: busy, want: busy.Error()},
+		"AlwaysBusy": {reason: "The server's own words say more.", kind: v1alpha1.SubscriptionGroupVersionKind, failures: math.MaxInt, busy: busy, want: busy.Error()},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { // A minute takes no time.
-				mapper := &slowMapper{RESTMapper: served, tells: tc.tells, busy: tc.busy}
-				err := told(t.Context(), mapper, []schema.GroupVersionKind{tc.kind})
+				mapper := &slowMapper{RESTMapper: served, failures: tc.failures, busy: tc.busy}
+				err := waitForDiscovery(t.Context(), mapper, []schema.GroupVersionKind{tc.kind})
 				if tc.want == "" && err != nil || tc.want != "" && (err == nil || !strings.Contains(err.Error(), tc.want)) {
 					t.Errorf("%s\ngot error %v, want it to say %q", tc.reason, err, tc.want)
 				}
@@ -153,8 +153,8 @@ func TestTold(t *testing.T) {
 	}
 }
 
-// TestDefinition: what the cache keeps of a definition is what gates look at.
-func TestDefinition(t *testing.T) {
+// TestTrimCRD: what the cache keeps of a definition is what gates look at.
+func TestTrimCRD(t *testing.T) {
 	now := metav1.Now()
 	full := &apiextensionsv1.CustomResourceDefinition{
 		ObjectMeta: metav1.ObjectMeta{

@@ -75,10 +75,10 @@ func complete(r *v1alpha1.ObjectReference, referrer string) {
 // Note says which references of an object were completed, empty if none was. It
 // belongs on Ready.
 func Note(o runtime.Object) string {
-	var read []string
+	var inferred []string
 	add := func(field string, r v1alpha1.ObjectReference) {
 		if r.Inferred {
-			read = append(read, field+" as "+r.String())
+			inferred = append(inferred, field+" as "+r.String())
 		}
 	}
 	switch o := o.(type) {
@@ -95,10 +95,10 @@ func Note(o runtime.Object) string {
 			add("requiredOfferings["+strconv.Itoa(i)+"]", r)
 		}
 	}
-	if len(read) == 0 {
+	if len(inferred) == 0 {
 		return ""
 	}
-	return "references without a namespace are read in the object's own: " + strings.Join(read, ", ")
+	return "references without a namespace are read in the object's own: " + strings.Join(inferred, ", ")
 }
 
 // Noted returns a message with the note about the object behind it.
@@ -138,29 +138,29 @@ func (m manager) GetAPIReader() client.Reader { return m.live }
 
 // Client returns a client that completes what it reads, and what the server
 // returns of a write.
-func Client(c client.Client) client.Client { return completing{Client: c, reads: reader{c}} }
+func Client(c client.Client) client.Client { return completingClient{Client: c, reads: reader{c}} }
 
-type completing struct {
+type completingClient struct {
 	client.Client
 
 	reads reader
 }
 
-func (c completing) Get(ctx context.Context, key client.ObjectKey, o client.Object, opts ...client.GetOption) error {
+func (c completingClient) Get(ctx context.Context, key client.ObjectKey, o client.Object, opts ...client.GetOption) error {
 	return c.reads.Get(ctx, key, o, opts...)
 }
 
-func (c completing) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
+func (c completingClient) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
 	return c.reads.List(ctx, list, opts...)
 }
 
-func (c completing) Patch(ctx context.Context, o client.Object, patch client.Patch, opts ...client.PatchOption) error {
+func (c completingClient) Patch(ctx context.Context, o client.Object, patch client.Patch, opts ...client.PatchOption) error {
 	err := c.Client.Patch(ctx, o, patch, opts...)
 	Complete(o)
 	return err
 }
 
-func (c completing) Status() client.SubResourceWriter { return status{c.Client.Status()} }
+func (c completingClient) Status() client.SubResourceWriter { return status{c.Client.Status()} }
 
 type status struct{ client.SubResourceWriter }
 
@@ -187,9 +187,9 @@ func (r reader) Get(ctx context.Context, key client.ObjectKey, o client.Object, 
 // List refuses to select by what is completed here, as a server does that does
 // not select by it at all: who asks lists everybody then.
 func (r reader) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
-	asked := client.ListOptions{}
-	asked.ApplyOptions(opts)
-	if selects(asked.FieldSelector) {
+	listOpts := client.ListOptions{}
+	listOpts.ApplyOptions(opts)
+	if selects(listOpts.FieldSelector) {
 		return kerrors.NewBadRequest("references without a namespace are not selected by it")
 	}
 	err := r.Reader.List(ctx, list, opts...)

@@ -30,7 +30,7 @@ func TestMain(m *testing.M) {
 func TestComplete(t *testing.T) {
 	given := v1alpha1.ObjectReference{Namespace: "elsewhere", Name: "basic"}
 	without := v1alpha1.ObjectReference{Name: "basic"}
-	read := v1alpha1.ObjectReference{Namespace: "tenant", Name: "basic", Inferred: true}
+	inferred := v1alpha1.ObjectReference{Namespace: "tenant", Name: "basic", Inferred: true}
 	meta := metav1.ObjectMeta{Namespace: "tenant", Name: "s"}
 
 	cases := map[string]struct {
@@ -45,7 +45,7 @@ func TestComplete(t *testing.T) {
 				OfferingRef: without, Parent: &v1alpha1.SubscriptionParent{SubscriptionRef: without},
 			}},
 			want: &v1alpha1.Subscription{ObjectMeta: meta, Spec: v1alpha1.SubscriptionSpec{
-				OfferingRef: read, Parent: &v1alpha1.SubscriptionParent{SubscriptionRef: read},
+				OfferingRef: inferred, Parent: &v1alpha1.SubscriptionParent{SubscriptionRef: inferred},
 			}},
 			note: "references without a namespace are read in the object's own: offeringRef as tenant/basic, parent as tenant/basic",
 		},
@@ -69,7 +69,7 @@ func TestComplete(t *testing.T) {
 				Compatibility: &v1alpha1.Compatibility{RequiredOfferings: []v1alpha1.ObjectReference{given, without}},
 			}},
 			want: &v1alpha1.Offering{ObjectMeta: meta, Spec: v1alpha1.OfferingSpec{
-				Compatibility: &v1alpha1.Compatibility{RequiredOfferings: []v1alpha1.ObjectReference{given, read}},
+				Compatibility: &v1alpha1.Compatibility{RequiredOfferings: []v1alpha1.ObjectReference{given, inferred}},
 			}},
 			note: "references without a namespace are read in the object's own: requiredOfferings[1] as tenant/basic",
 		},
@@ -101,9 +101,9 @@ func TestWritesNothingBack(t *testing.T) {
 	})
 	restore()
 
-	asked := &v1alpha1.Subscription{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "new"}, Spec: v1alpha1.SubscriptionSpec{OfferingRef: v1alpha1.ObjectReference{Name: "basic"}}}
+	probe := &v1alpha1.Subscription{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "new"}, Spec: v1alpha1.SubscriptionSpec{OfferingRef: v1alpha1.ObjectReference{Name: "basic"}}}
 	apitest.Eventually(t, "the present definition", func(ctx context.Context) error {
-		if err := server.Create(ctx, asked.DeepCopy(), client.DryRunAll); !kerrors.IsInvalid(err) {
+		if err := server.Create(ctx, probe.DeepCopy(), client.DryRunAll); !kerrors.IsInvalid(err) {
 			return errNotYet
 		}
 		return nil
@@ -111,10 +111,10 @@ func TestWritesNothingBack(t *testing.T) {
 
 	c := legacyref.Client(server)
 	want := v1alpha1.ObjectReference{Namespace: ns, Name: "basic", Inferred: true}
-	see := func(side string, s *v1alpha1.Subscription) {
+	check := func(operation string, s *v1alpha1.Subscription) {
 		t.Helper()
 		if diff := cmp.Diff(want, s.Spec.OfferingRef); diff != "" {
-			t.Errorf("%s: -want +got:\n%s", side, diff)
+			t.Errorf("%s: -want +got:\n%s", operation, diff)
 		}
 	}
 
@@ -122,12 +122,12 @@ func TestWritesNothingBack(t *testing.T) {
 	if err := c.Get(t.Context(), client.ObjectKeyFromObject(u), s); err != nil {
 		t.Fatal(err)
 	}
-	see("got", s)
+	check("got", s)
 	list := &v1alpha1.SubscriptionList{}
 	if err := c.List(t.Context(), list, client.InNamespace(ns)); err != nil || len(list.Items) != 1 {
 		t.Fatalf("want one, got %d, %v", len(list.Items), err)
 	}
-	see("listed", &list.Items[0])
+	check("listed", &list.Items[0])
 	if err := c.List(t.Context(), list, client.MatchingFields{"spec.offeringRef.namespace": ns}); !kerrors.IsBadRequest(err) {
 		t.Errorf("the server would miss those that are completed here, so it must not be asked to select; got %v", err)
 	}
@@ -137,16 +137,16 @@ func TestWritesNothingBack(t *testing.T) {
 	if err := c.Patch(t.Context(), s, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})); err != nil {
 		t.Fatalf("its finalizer cannot be written: %v", err)
 	}
-	see("patched", s)
+	check("patched", s)
 	s.Report(v1alpha1.NotReady("OfferingNotFound", "x"))
 	if err := c.Status().Update(t.Context(), s); err != nil {
 		t.Fatalf("its status cannot be written: %v", err)
 	}
-	see("status updated", s)
+	check("status updated", s)
 	if err := c.Status().Patch(t.Context(), s, client.RawPatch(types.MergePatchType, []byte(`{"status":{"ready":"False"}}`))); err != nil {
 		t.Fatal(err)
 	}
-	see("status patched", s)
+	check("status patched", s)
 
 	if err := server.Get(t.Context(), client.ObjectKeyFromObject(u), u); err != nil {
 		t.Fatal(err)

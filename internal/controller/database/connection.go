@@ -20,20 +20,20 @@ import (
 )
 
 const (
-	// retryAtMost bounds how long a database that is back goes unnoticed.
-	retryAtMost = 30 * time.Second
+	// maxRetryInterval bounds how long a database that is back goes unnoticed.
+	maxRetryInterval = 30 * time.Second
 
 	// upgradeTimeout bounds one attempt to upgrade the schema.
 	upgradeTimeout = 2 * time.Minute
 
-	// startPatience is how long a question waits for the first attempt, so that
+	// startupTimeout is how long a question waits for the first attempt, so that
 	// nobody is told of a database that is away while it is only being set up.
-	startPatience = 5 * time.Second
+	startupTimeout = 5 * time.Second
 
-	// monthsEvery is how often the months ahead are made, and monthsAhead how
+	// partitionInterval is how often the months ahead are made, and monthsAhead how
 	// many there are to be beside the current one (design R11).
-	monthsEvery = 24 * time.Hour
-	monthsAhead = 2
+	partitionInterval = 24 * time.Hour
+	monthsAhead       = 2
 )
 
 // errStarting stands until the first attempt has ended.
@@ -61,7 +61,7 @@ func New(ctx context.Context, cfg postgres.Config, c clock.PassiveClock, log log
 	if err != nil {
 		return nil, err
 	}
-	starting, started := context.WithTimeout(ctx, startPatience)
+	starting, started := context.WithTimeout(ctx, startupTimeout)
 	return &Connection{
 		pool: pool, config: cfg, clock: c, log: log, starting: starting, started: started,
 		err: errStarting, ready: make(chan struct{}),
@@ -94,7 +94,7 @@ func (c *Connection) Start(ctx context.Context) error {
 		}
 		return nil // The context has ended, which is how this is stopped.
 	}
-	wait.UntilWithContext(ctx, c.makeMonths, monthsEvery)
+	wait.UntilWithContext(ctx, c.ensurePartitions, partitionInterval)
 	return nil
 }
 
@@ -103,15 +103,15 @@ func (c *Connection) Start(ctx context.Context) error {
 func (c *Connection) NeedLeaderElection() bool { return false }
 
 func (c *Connection) upgrade(ctx context.Context) error {
-	backoff := wait.Backoff{Duration: time.Second, Factor: 2, Cap: retryAtMost, Steps: 10}
+	backoff := wait.Backoff{Duration: time.Second, Factor: 2, Cap: maxRetryInterval, Steps: 10}
 	return backoff.DelayFunc().Until(ctx, true, false, func(ctx context.Context) (bool, error) {
 		attempt, cancel := context.WithTimeout(ctx, upgradeTimeout)
 		defer cancel()
 		err := postgres.Prepare(attempt, c.pool, c.config)
 		if err == nil {
-			c.warnOfFormerIDs(attempt)
+			c.logClusterIDChange(attempt)
 		}
-		c.set(err)
+		c.setResult(err)
 		c.started()
 		if errors.Is(err, postgres.ErrWrongLocation) {
 			return false, err
@@ -120,9 +120,9 @@ func (c *Connection) upgrade(ctx context.Context) error {
 	})
 }
 
-// warnOfFormerIDs says that the id of the cluster was changed. That may be meant, and
+// logClusterIDChange says that the id of the cluster was changed. That may be meant, and
 // bills everybody anew.
-func (c *Connection) warnOfFormerIDs(ctx context.Context) {
+func (c *Connection) logClusterIDChange(ctx context.Context) {
 	former, err := postgres.FormerIDs(ctx, c.pool, c.config.Owner)
 	switch {
 	case err != nil:
@@ -133,7 +133,7 @@ func (c *Connection) warnOfFormerIDs(ctx context.Context) {
 	}
 }
 
-func (c *Connection) set(err error) {
+func (c *Connection) setResult(err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if err != nil {
@@ -149,16 +149,16 @@ func (c *Connection) set(err error) {
 	close(c.ready)
 }
 
-// makeMonths is harmless to miss for weeks, so a failure only waits for the
+// ensurePartitions is harmless to miss for weeks, so a failure only waits for the
 // next day or, for the jobs, for the run that needs the month.
-func (c *Connection) makeMonths(ctx context.Context) {
+func (c *Connection) ensurePartitions(ctx context.Context) {
 	now := c.clock.Now()
-	made, err := postgres.EnsureMonths(ctx, c.pool, now, now.AddDate(0, monthsAhead, 0))
+	created, err := postgres.EnsureMonths(ctx, c.pool, now, now.AddDate(0, monthsAhead, 0))
 	if err != nil {
 		c.log.Info("cannot make the months ahead", "error", err.Error())
 		return
 	}
-	if made > 0 {
-		c.log.Info("made partitions for the months ahead", "made", made)
+	if created > 0 {
+		c.log.Info("made partitions for the months ahead", "made", created)
 	}
 }

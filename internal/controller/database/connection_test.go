@@ -16,9 +16,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestChangedID starts a controller under several ids. Who changes the id of a
+// TestLogsClusterIDChange starts a controller under several ids. Who changes the id of a
 // cluster bills everybody anew, and is told so.
-func TestChangedID(t *testing.T) {
+func TestLogsClusterIDChange(t *testing.T) {
 	dsn := pgtest.Empty(t)
 	starts := []struct {
 		reason string

@@ -23,7 +23,7 @@ var (
 // collectDoubts exports every series even at zero, so that alerts see the first increase.
 //
 //nolint:promlinter // Hours are counted items here, not a duration.
-func (f figures) collectDoubts(out chan<- prometheus.Metric) {
+func (f snapshot) collectDoubts(out chan<- prometheus.Metric) {
 	out <- prometheus.MustNewConstMetric(doubtful, prometheus.GaugeValue, float64(f.totals.Doubtful))
 	out <- prometheus.MustNewConstMetric(overdue, prometheus.GaugeValue, float64(f.overdue))
 	for _, reason := range []collection.Doubt{collection.NoItems, collection.NoUsage, collection.Missed, collection.ArrivedLate} {

@@ -19,10 +19,10 @@ import (
 )
 
 const (
-	// watchEvery is how often the ledger is looked at, and watchTimeout how long
+	// refreshInterval is how often the ledger is looked at, and watchTimeout how long
 	// a look may take.
-	watchEvery   = time.Minute
-	watchTimeout = 20 * time.Second
+	refreshInterval = time.Minute
+	refreshTimeout  = 20 * time.Second
 )
 
 var (
@@ -54,13 +54,13 @@ type Watcher struct {
 	clock      clock.PassiveClock
 	log        logging.Logger
 
-	mu    sync.Mutex
-	lives func(context.Context) (map[string]tick.Life, bool) // Nil until somebody tells.
-	known bool
-	now   figures
+	mu            sync.Mutex
+	activePeriods func(context.Context) (map[string]tick.Life, bool) // Nil until somebody tells.
+	valid         bool
+	latest        snapshot
 }
 
-type figures struct {
+type snapshot struct {
 	missing  postgres.MissingCounts
 	boundary time.Time // Zero while nothing is measured for good.
 	gap      int
@@ -81,8 +81,8 @@ func NewWatcher(c *Connection, clusterID string, l collection.Limits, now clock.
 // process the first one tells.
 func (w *Watcher) Register(registry prometheus.Registerer) error {
 	err := registry.Register(w)
-	var again prometheus.AlreadyRegisteredError
-	if err != nil && !errors.As(err, &again) {
+	var registered prometheus.AlreadyRegisteredError
+	if err != nil && !errors.As(err, &registered) {
 		return errors.Wrap(err, "cannot register the metrics of the collection")
 	}
 	return nil
@@ -97,56 +97,56 @@ func (w *Watcher) Start(ctx context.Context) error {
 	case <-w.connection.Ready():
 	}
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
-		if err := w.look(ctx); err != nil {
+		if err := w.refresh(ctx); err != nil {
 			w.log.Info("cannot read how far the collection has come", "error", err.Error())
 		}
-	}, watchEvery)
+	}, refreshInterval)
 	return nil
 }
 
 // NeedLeaderElection is true: one replica that asks is enough.
 func (w *Watcher) NeedLeaderElection() bool { return true }
 
-func (w *Watcher) look(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, watchTimeout)
+func (w *Watcher) refresh(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, refreshTimeout)
 	defer cancel()
 	f, err := w.read(ctx)
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.known, w.now = err == nil, f
+	w.valid, w.latest = err == nil, f
 	return err
 }
 
-func (w *Watcher) read(ctx context.Context) (figures, error) {
+func (w *Watcher) read(ctx context.Context) (snapshot, error) {
 	pool, err := w.connection.Pool()
 	if err != nil {
-		return figures{}, err
+		return snapshot{}, err
 	}
 	now := w.clock.Now()
 	present := hour.Of(now)
 	evidence, err := postgres.CollectionEvidence(ctx, pool, w.scope, w.limits.Oldest(present), present)
 	if err != nil {
-		return figures{}, err
+		return snapshot{}, err
 	}
 
 	evidence.Collecting = true // Whoever reads this wants to know whether it is so.
-	f := figures{gap: w.limits.Gap(present, evidence.Ledger)}
+	f := snapshot{gap: w.limits.Gap(present, evidence.Ledger)}
 	if at := w.limits.Boundary(present, evidence).Cap(present); !at.IsZero() {
 		f.boundary = at
 	}
 	if f.lag, err = w.lag(ctx, pool, now); err != nil {
-		return figures{}, err
+		return snapshot{}, err
 	}
 	uncollected, err := postgres.OverdueHours(ctx, pool, w.scope, w.limits.Oldest(present))
 	if err != nil {
-		return figures{}, err
+		return snapshot{}, err
 	}
 	f.overdue = len(uncollected)
 	if f.totals, err = postgres.SumLedger(ctx, pool, w.scope); err != nil {
-		return figures{}, err
+		return snapshot{}, err
 	}
 	if f.missing, err = postgres.CountMissing(ctx, pool, w.scope.ClusterID); err != nil {
-		return figures{}, err
+		return snapshot{}, err
 	}
 	f.claims, err = postgres.UsageClaims(ctx, pool, w.scope, time.Time{})
 	return f, err
@@ -172,20 +172,20 @@ func (w *Watcher) Describe(out chan<- *prometheus.Desc) {
 func (w *Watcher) Collect(out chan<- prometheus.Metric) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if !w.known {
+	if !w.valid {
 		return
 	}
-	if !w.now.boundary.IsZero() {
-		out <- prometheus.MustNewConstMetric(boundary, prometheus.GaugeValue, float64(w.now.boundary.Unix()))
+	if !w.latest.boundary.IsZero() {
+		out <- prometheus.MustNewConstMetric(boundary, prometheus.GaugeValue, float64(w.latest.boundary.Unix()))
 	}
-	out <- prometheus.MustNewConstMetric(gap, prometheus.GaugeValue, float64(w.now.gap)) //nolint:promlinter // Hours are what is counted; the name is documented.
-	if w.now.lag != nil {
-		out <- prometheus.MustNewConstMetric(lag, prometheus.GaugeValue, w.now.lag.Seconds())
+	out <- prometheus.MustNewConstMetric(gap, prometheus.GaugeValue, float64(w.latest.gap)) //nolint:promlinter // Hours are what is counted; the name is documented.
+	if w.latest.lag != nil {
+		out <- prometheus.MustNewConstMetric(lag, prometheus.GaugeValue, w.latest.lag.Seconds())
 	}
-	out <- prometheus.MustNewConstMetric(late, prometheus.CounterValue, float64(w.now.totals.LateChanges))
-	w.now.collectDoubts(out)
-	collectMissing(out, w.now.missing)
-	for _, c := range w.now.claims {
+	out <- prometheus.MustNewConstMetric(late, prometheus.CounterValue, float64(w.latest.totals.LateChanges))
+	w.latest.collectDoubts(out)
+	collectMissing(out, w.latest.missing)
+	for _, c := range w.latest.claims {
 		if c.Measured.Sign() > 0 { // Nothing is no part of nothing.
 			out <- ratio(unclaimed, c.Meter, c.Unclaimed, c.Measured)
 			out <- ratio(unrated, c.Meter, c.Unrated, c.Measured)
@@ -193,7 +193,7 @@ func (w *Watcher) Collect(out chan<- prometheus.Metric) {
 	}
 }
 
-func ratio(of *prometheus.Desc, meter string, part, whole *big.Rat) prometheus.Metric {
+func ratio(desc *prometheus.Desc, meter string, part, whole *big.Rat) prometheus.Metric {
 	share, _ := new(big.Rat).Quo(part, whole).Float64()
-	return prometheus.MustNewConstMetric(of, prometheus.GaugeValue, share, meter)
+	return prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, share, meter)
 }

@@ -23,7 +23,7 @@ func TestWatcher(t *testing.T) {
 		reason  string
 		missing postgres.MissingCounts
 		sql     string
-		lives   map[string]tick.Life // Not known if it is nil.
+		periods map[string]tick.Life // Not known if it is nil.
 		want    string
 		doubts  doubts
 	}{
@@ -66,7 +66,7 @@ finops_usage_unrated_ratio{meter="cpuHour"} 0.125
 		"Charges": {
 			reason: "Of two that are charged one was settled through eight o'clock, the other never; who has never been activated owes nothing.",
 			sql:    ledger("8 final", "9 final", "10 open") + watermark("blue", "1", 8) + watermark("green", "2", 9),
-			lives: map[string]tick.Life{
+			periods: map[string]tick.Life{
 				uid("1"): {ActivatedAt: time.Date(2026, 3, 1, 0, 0, 0, 0, time.UTC)},
 				uid("2"): {ActivatedAt: time.Date(2026, 4, 1, 8, 5, 0, 0, time.UTC)},
 				uid("3"): {},
@@ -111,11 +111,11 @@ finops_charge_watermark_lag_seconds 7200
 			}
 			defer connection.pool.Close()
 			w := NewWatcher(connection, "blue", collection.Limits{LookbackHours: 5, BackfillHours: 72}, at, logging.NewNopLogger())
-			if err := w.look(t.Context()); err == nil || testutil.CollectAndCount(w) != 0 {
+			if err := w.refresh(t.Context()); err == nil || testutil.CollectAndCount(w) != 0 {
 				t.Errorf("while there is no connection nothing is told: %v", err)
 			}
-			connection.set(nil)
-			w.Follow(func(context.Context) (map[string]tick.Life, bool) { return tc.lives, tc.lives != nil })
+			connection.setResult(nil)
+			w.Follow(func(context.Context) (map[string]tick.Life, bool) { return tc.periods, tc.periods != nil })
 
 			if _, err := postgres.EnsureMonths(t.Context(), db.Pool, at.Now(), at.Now()); err != nil {
 				t.Fatal(err)
@@ -123,7 +123,7 @@ finops_charge_watermark_lag_seconds 7200
 			if _, err := db.Pool.Exec(t.Context(), tc.sql); err != nil {
 				t.Fatal(err)
 			}
-			if err := w.look(t.Context()); err != nil {
+			if err := w.refresh(t.Context()); err != nil {
 				t.Fatal(err)
 			}
 			if err := testutil.CollectAndCompare(w, strings.NewReader(missingMetrics(tc.missing)+tc.want+tc.doubts.text())); err != nil {
@@ -153,9 +153,9 @@ func ledger(hours ...string) string {
 func uid(n string) string { return "00000000-0000-0000-0000-00000000000" + n }
 
 // watermark stores how far a Subscription of a cluster is settled.
-func watermark(cluster, of string, hour int) string {
+func watermark(cluster, id string, hour int) string {
 	return fmt.Sprintf(`INSERT INTO subscription_watermarks (cluster_id, subscription_uid, finalized_through, updated_at)
-		VALUES ('%s', '%s', '2026-04-01T%02d:00:00Z', now());`, cluster, uid(of), hour)
+		VALUES ('%s', '%s', '2026-04-01T%02d:00:00Z', now());`, cluster, uid(id), hour)
 }
 
 // claim stores how much of an hour's usage is claimed.

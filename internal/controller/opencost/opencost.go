@@ -51,12 +51,12 @@ type Installation struct {
 	MinInterval time.Duration
 }
 
-// leastInterval keeps two restarts apart even if nobody wishes for it. The first
+// minRestartInterval keeps two restarts apart even if nobody wishes for it. The first
 // of many edits in a second restarts OpenCost at once, and one restart after
 // them covers all others: it takes OpenCost longer than that to start. It also
 // means that no two restarts carry the same value, of which the second would be
 // none.
-const leastInterval = time.Second
+const minRestartInterval = time.Second
 
 // retryInterval is when to look again at a Deployment that has just changed.
 const retryInterval = 100 * time.Millisecond
@@ -117,5 +117,5 @@ func untilNext(last string, now time.Time, interval time.Duration) time.Duration
 		return 0
 	}
 
-	return max(0, at.Add(time.Second+max(interval, leastInterval)).Sub(now))
+	return max(0, at.Add(time.Second+max(interval, minRestartInterval)).Sub(now))
 }

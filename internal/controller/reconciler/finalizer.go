@@ -56,19 +56,19 @@ func removeFinalizer(c client.Client, finalizer string) func(context.Context, re
 // withFinalizers keeps the runtime from adding a finalizer of its own, and
 // leaves the removal to whom the kind says.
 func withFinalizers(c client.Client, k Kind) managed.ReconcilerOption {
-	none := func(context.Context, resource.Object) error { return nil }
-	remove := none
+	noop := func(context.Context, resource.Object) error { return nil }
+	remove := noop
 	if k.Finalizer != "" {
 		remove = removeFinalizer(c, k.Finalizer)
 	}
 	if k.Release != nil {
-		always := remove
+		removeNow := remove
 		remove = func(ctx context.Context, o resource.Object) error {
 			if released, err := k.Release(ctx, o); err != nil || !released {
 				return err
 			}
-			return always(ctx, o)
+			return removeNow(ctx, o)
 		}
 	}
-	return managed.WithFinalizer(resource.FinalizerFns{AddFinalizerFn: none, RemoveFinalizerFn: remove})
+	return managed.WithFinalizer(resource.FinalizerFns{AddFinalizerFn: noop, RemoveFinalizerFn: remove})
 }

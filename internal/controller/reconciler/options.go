@@ -45,21 +45,21 @@ func (o Options) ForControllerRuntime() controller.Options {
 	}
 }
 
-// onlyWarnings is the runtime's recorder. What succeeds it says of every row
+// warningRecorder is the runtime's recorder. What succeeds it says of every row
 // that is stored, which tells users nothing and costs the API server as much as
 // the status does; what happened to an object its kind says itself.
-type onlyWarnings struct{ event.Recorder }
+type warningRecorder struct{ event.Recorder }
 
 // Event records warnings.
-func (r onlyWarnings) Event(o runtime.Object, e event.Event) {
+func (r warningRecorder) Event(o runtime.Object, e event.Event) {
 	if e.Type == event.TypeWarning {
 		r.Recorder.Event(o, e)
 	}
 }
 
 // WithAnnotations returns such a recorder with annotations.
-func (r onlyWarnings) WithAnnotations(keysAndValues ...string) event.Recorder {
-	return onlyWarnings{r.Recorder.WithAnnotations(keysAndValues...)}
+func (r warningRecorder) WithAnnotations(keysAndValues ...string) event.Recorder {
+	return warningRecorder{r.Recorder.WithAnnotations(keysAndValues...)}
 }
 
 // Recorder returns the recorder of the named controller's events.

@@ -18,9 +18,9 @@ import (
 type queue struct {
 	priorityqueue.PriorityQueue[reconcile.Request]
 
-	mu      sync.Mutex
-	waiting int // Workers who wait for an object.
-	ended   bool
+	mu           sync.Mutex
+	waiting      int // Workers who wait for an object.
+	shuttingDown bool
 }
 
 func newQueue(controller string, limiter workqueue.TypedRateLimiter[reconcile.Request]) workqueue.TypedRateLimitingInterface[reconcile.Request] {
@@ -29,58 +29,58 @@ func newQueue(controller string, limiter workqueue.TypedRateLimiter[reconcile.Re
 
 // GetWithPriority waits for an object, or for the end.
 func (q *queue) GetWithPriority() (reconcile.Request, int, bool) {
-	if q.come() {
+	if q.addWaiter() {
 		return reconcile.Request{}, 0, true
 	}
 	request, priority, _ := q.PriorityQueue.GetWithPriority()
 
-	return request, priority, q.leave()
+	return request, priority, q.removeWaiter()
 }
 
 // Get is the same for who does not care about the priority.
 func (q *queue) Get() (reconcile.Request, bool) {
-	request, _, ended := q.GetWithPriority()
-	return request, ended
+	request, _, shutdown := q.GetWithPriority()
+	return request, shutdown
 }
 
-// come counts a worker who is about to wait, and tells whether he is too late.
-func (q *queue) come() (ended bool) {
+// addWaiter counts a worker who is about to wait, and tells whether he is too late.
+func (q *queue) addWaiter() (shutdown bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if !q.ended {
+	if !q.shuttingDown {
 		q.waiting++
 	}
-	return q.ended
+	return q.shuttingDown
 }
 
-// leave counts him out, and tells whether he has to go home.
-func (q *queue) leave() (ended bool) {
+// removeWaiter counts him out, and tells whether he has to go home.
+func (q *queue) removeWaiter() (shutdown bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.waiting--
-	if q.ended && q.waiting == 0 {
+	if q.shuttingDown && q.waiting == 0 {
 		q.PriorityQueue.ShutDown()
 	}
-	return q.ended
+	return q.shuttingDown
 }
 
 // ShutDown ends the queue.
 func (q *queue) ShutDown() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.ended {
+	if q.shuttingDown {
 		return
 	}
-	q.ended = true
+	q.shuttingDown = true
 	if q.waiting == 0 {
 		q.PriorityQueue.ShutDown()
 		return
 	}
-	first := math.MaxInt
+	priority := math.MaxInt
 	for n := range q.waiting {
-		home := reconcile.Request{}
-		home.Name = fmt.Sprintf("go home %d", n) // No object can be called that.
-		q.AddWithOpts(priorityqueue.AddOpts{Priority: &first}, home)
+		sentinel := reconcile.Request{}
+		sentinel.Name = fmt.Sprintf("go home %d", n) // No object can be called that.
+		q.AddWithOpts(priorityqueue.AddOpts{Priority: &priority}, sentinel)
 	}
 }
 
@@ -91,5 +91,5 @@ func (q *queue) ShutDownWithDrain() { q.ShutDown() }
 func (q *queue) ShuttingDown() bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return q.ended
+	return q.shuttingDown
 }

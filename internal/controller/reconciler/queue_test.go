@@ -11,9 +11,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
-// TestQueueEnds ends queues in the middle of their work, over and over: all
+// TestQueueShutDownWhileBusy ends queues in the middle of their work, over and over: all
 // workers go home. One of controller-runtime's hangs within the first dozen.
-func TestQueueEnds(t *testing.T) {
+func TestQueueShutDownWhileBusy(t *testing.T) {
 	const rounds, workers = 300, 20
 	for round := range rounds {
 		limiter := workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](time.Millisecond, time.Second)
@@ -30,8 +30,8 @@ func TestQueueEnds(t *testing.T) {
 					request := reconcile.Request{}
 					request.Name = fmt.Sprintf("%d-%d", worker, n)
 					q.AddWithOpts(priorityqueue.AddOpts{Priority: &priority}, request)
-					request, _, ended := q.GetWithPriority()
-					if ended {
+					request, _, shutdown := q.GetWithPriority()
+					if shutdown {
 						return
 					}
 					q.Done(request)
@@ -43,29 +43,29 @@ func TestQueueEnds(t *testing.T) {
 		}
 		<-worked
 		q.ShutDown()
-		home := make(chan struct{})
+		stopped := make(chan struct{})
 		go func() {
 			working.Wait()
-			close(home)
+			close(stopped)
 		}()
 		select {
-		case <-home:
+		case <-stopped:
 		case <-time.After(time.Minute):
 			t.Fatalf("the queue of round %d has ended, and not all workers have gone home", round)
 		}
-		if _, ended := q.Get(); !ended || !q.ShuttingDown() {
+		if _, shutdown := q.Get(); !shutdown || !q.ShuttingDown() {
 			t.Errorf("the queue of round %d does not say that it has ended", round)
 		}
 	}
 }
 
-// TestQueueWakes ends a queue in which everybody waits and nothing is to be done.
-func TestQueueWakes(t *testing.T) {
+// TestQueueShutDownWhileIdle ends a queue in which everybody waits and nothing is to be done.
+func TestQueueShutDownWhileIdle(t *testing.T) {
 	q := newQueue("wakes", workqueue.DefaultTypedControllerRateLimiter[reconcile.Request]()).(*queue)
 	var working sync.WaitGroup
 	for range 10 {
 		working.Go(func() {
-			if request, ended := q.Get(); !ended {
+			if request, shutdown := q.Get(); !shutdown {
 				t.Errorf("there was nothing to do, and somebody got %v", request)
 			}
 		})

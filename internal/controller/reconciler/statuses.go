@@ -14,9 +14,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// rememberedStatuses bounds what Statuses remembers of its own writes. It only
+// recentWritesSize bounds what Statuses remembers of its own writes. It only
 // has to last until the cache has caught up.
-const rememberedStatuses = 4096
+const recentWritesSize = 4096
 
 // Statuses writes the status of objects, and only where it differs from what
 // the server holds at the object's resourceVersion: a write that changes
@@ -35,19 +35,19 @@ type stored struct {
 // NewStatuses returns the writer of one kind's statuses. The client reads from
 // the cache.
 func NewStatuses(c client.Client) *Statuses {
-	return &Statuses{client: c, recent: lru.New(rememberedStatuses)}
+	return &Statuses{client: c, recent: lru.New(recentWritesSize)}
 }
 
 // Keep stores the object's status now if it is not stored already. The object's
 // resourceVersion is the precondition: a conflict means that the decision was
 // made on an older object, and the caller has to look again.
 func (s *Statuses) Keep(ctx context.Context, obj client.Object, opts ...client.SubResourceUpdateOption) error {
-	if s.isBehind(obj) {
+	if s.isStale(obj) {
 		// What was decided may be what an older status said, and the server holds
 		// another by now.
 		return kerrors.NewConflict(schema.GroupResource{Resource: "status"}, obj.GetName(), errors.New("the cache has not seen the last write yet"))
 	}
-	if s.holds(ctx, obj) {
+	if s.isStored(ctx, obj) {
 		return nil
 	}
 	if err := s.client.Status().Update(ctx, obj, append(opts, client.FieldOwner(FieldManager))...); err != nil {
@@ -57,8 +57,8 @@ func (s *Statuses) Keep(ctx context.Context, obj client.Object, opts ...client.S
 	return nil
 }
 
-// isBehind tells whether the object is older than our own last write to it.
-func (s *Statuses) isBehind(obj client.Object) bool {
+// isStale tells whether the object is older than our own last write to it.
+func (s *Statuses) isStale(obj client.Object) bool {
 	last, ok := s.recent.Get(obj.GetUID())
 	if !ok {
 		return false
@@ -72,9 +72,9 @@ func (s *Statuses) isBehind(obj client.Object) bool {
 	return err == nil && of == nil && is < wrote
 }
 
-// holds tells whether the server is known to hold the object's status already:
+// isStored tells whether the server is known to hold the object's status already:
 // from our own last write, or from the cache if it has the same version.
-func (s *Statuses) holds(ctx context.Context, obj client.Object) bool {
+func (s *Statuses) isStored(ctx context.Context, obj client.Object) bool {
 	if last, ok := s.recent.Get(obj.GetUID()); ok {
 		if l, ok := last.(stored); ok && l.resourceVersion == obj.GetResourceVersion() {
 			return equality.Semantic.DeepEqual(l.status, statusOf(obj))

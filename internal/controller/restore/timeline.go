@@ -22,31 +22,31 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// LookEvery is how long it goes unnoticed. A look is the list of one object.
-const LookEvery = 5 * time.Second
+// PollInterval is how long it goes unnoticed. A look is the list of one object.
+const PollInterval = 5 * time.Second
 
 // ErrWentBack says that the API server has been restored.
 var ErrWentBack = errors.New("the API server has gone back in time: it was restored from an earlier copy, and everything has to be read anew")
 
 // Setup has the manager end when the API server goes back in time. It looks every
 // so often.
-func Setup(mgr ctrl.Manager, every time.Duration) error {
-	return mgr.Add(&watch{live: mgr.GetAPIReader(), every: every})
+func Setup(mgr ctrl.Manager, interval time.Duration) error {
+	return mgr.Add(&detector{live: mgr.GetAPIReader(), interval: interval})
 }
 
-type watch struct {
-	live  client.Reader
-	every time.Duration
+type detector struct {
+	live     client.Reader
+	interval time.Duration
 }
 
 // NeedLeaderElection is false: a replica that stands by has a cache, too.
-func (*watch) NeedLeaderElection() bool { return false }
+func (*detector) NeedLeaderElection() bool { return false }
 
 // Start looks until its context ends, or time goes back.
-func (w *watch) Start(ctx context.Context) error {
+func (w *detector) Start(ctx context.Context) error {
 	latest := uint64(0)
-	err := wait.PollUntilContextCancel(ctx, w.every, true, func(ctx context.Context) (bool, error) {
-		now, err := w.version(ctx)
+	err := wait.PollUntilContextCancel(ctx, w.interval, true, func(ctx context.Context) (bool, error) {
+		now, err := w.resourceVersion(ctx)
 		if err != nil {
 			return false, nil //nolint:nilerr // A server that is away says nothing about its time.
 		}
@@ -62,8 +62,8 @@ func (w *watch) Start(ctx context.Context) error {
 	return nil
 }
 
-// version is that of the whole store, which only grows.
-func (w *watch) version(ctx context.Context) (uint64, error) {
+// resourceVersion is that of the whole store, which only grows.
+func (w *detector) resourceVersion(ctx context.Context) (uint64, error) {
 	l := &metav1.PartialObjectMetadataList{}
 	l.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("SubscriptionList"))
 	if err := w.live.List(ctx, l, client.Limit(1)); err != nil {

@@ -50,13 +50,13 @@ spec: {policyName: NAMESPACE}
 // TestMutatingAdmission shows that a CronJob which the API server stores other
 // than it was sent settles all the same, and that hand edits still do not last.
 func TestMutatingAdmission(t *testing.T) {
-	b := newBench(t)
+	env := newTestEnv(t)
 	for _, manifest := range []string{mutating, mutatingBinding} {
 		u := &unstructured.Unstructured{}
-		if err := yaml.Unmarshal([]byte(strings.ReplaceAll(manifest, "NAMESPACE", b.ns)), &u.Object); err != nil {
+		if err := yaml.Unmarshal([]byte(strings.ReplaceAll(manifest, "NAMESPACE", env.ns)), &u.Object); err != nil {
 			t.Fatal(err)
 		}
-		if err := b.c.Create(t.Context(), u); err != nil {
+		if err := env.c.Create(t.Context(), u); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -65,8 +65,8 @@ func TestMutatingAdmission(t *testing.T) {
 		if err := yaml.Unmarshal([]byte(golden(t, "allocation")), probe); err != nil {
 			return err
 		}
-		probe.Namespace = b.ns
-		if err := b.c.Create(ctx, probe, client.DryRunAll); err != nil {
+		probe.Namespace = env.ns
+		if err := env.c.Create(ctx, probe, client.DryRunAll); err != nil {
 			return err
 		}
 		if _, ok := probe.Labels["example.org/mutated"]; !ok {
@@ -75,24 +75,24 @@ func TestMutatingAdmission(t *testing.T) {
 		return nil
 	})
 
-	r := b.make(settings())
-	j := b.create(t, &v1alpha1.CostJob{})
-	apitest.Settle(t, r, j, b.writes, b.synced(j, metav1.ConditionTrue, ""))
-	if got := b.cronJob(t.Context(), t, j).Spec.JobTemplate.Spec.Template.Spec.PriorityClassName; got != "low" {
+	r := env.newReconciler(settings())
+	j := env.create(t, &v1alpha1.CostJob{})
+	apitest.Settle(t, r, j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
+	if got := env.cronJob(t.Context(), t, j).Spec.JobTemplate.Spec.Template.Spec.PriorityClassName; got != "low" {
 		t.Fatalf("the policy did nothing: %q", got)
 	}
-	apitest.AssertQuiet(t, b.make(settings()), j, b.writes)
+	apitest.AssertQuiet(t, env.newReconciler(settings()), j, env.writes)
 
-	c := b.cronJob(t.Context(), t, j)
+	c := env.cronJob(t.Context(), t, j)
 	c.Spec.Schedule = "1 2 3 * *"
-	if err := b.c.Update(t.Context(), c); err != nil {
+	if err := env.c.Update(t.Context(), c); err != nil {
 		t.Fatal(err)
 	}
-	apitest.Settle(t, r, j, b.writes, func(ctx context.Context) error {
-		if got := b.cronJob(ctx, t, j).Spec.Schedule; got != "0 0 * * *" {
+	apitest.Settle(t, r, j, env.writes, func(ctx context.Context) error {
+		if got := env.cronJob(ctx, t, j).Spec.Schedule; got != "0 0 * * *" {
 			return fmt.Errorf("schedule is still %q", got)
 		}
 		return nil
 	})
-	apitest.AssertQuiet(t, r, j, b.writes)
+	apitest.AssertQuiet(t, r, j, env.writes)
 }

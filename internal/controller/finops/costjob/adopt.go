@@ -24,7 +24,7 @@ func adoptable(o metav1.Object, j *v1alpha1.CostJob) bool {
 		return r.Name != j.Name || schema.FromAPIVersionAndKind(r.APIVersion, r.Kind).GroupKind() != v1alpha1.CostJobGroupVersionKind.GroupKind()
 	})
 
-	return !foreign && carries(o.GetLabels(), map[string]string{labelManagedBy: managedBy, v1alpha1.LabelCostJob: j.Name})
+	return !foreign && hasLabels(o.GetLabels(), map[string]string{labelManagedBy: managedBy, v1alpha1.LabelCostJob: j.Name})
 }
 
 // explainAdoption adds the fix to a rejected adoption. Under the admission plugin

@@ -26,23 +26,23 @@ func TestAdoption(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			b := newBench(t)
-			j := b.create(t, &v1alpha1.CostJob{})
-			apitest.Settle(t, b.make(settings()), j, b.writes, b.synced(j, metav1.ConditionTrue, ""))
-			database := b.secret(t, "hourly-costjob-secret")
+			env := newTestEnv(t)
+			j := env.create(t, &v1alpha1.CostJob{})
+			apitest.Settle(t, env.newReconciler(settings()), j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
+			database := env.secret(t, "hourly-costjob-secret")
 			database.Data["POSTGRES_CONNECTION_STRING"] = []byte("postgres://former")
-			restored := []client.Object{b.cronJob(t.Context(), t, j), database, b.secret(t, "hourly-costjob-opencost")}
+			restored := []client.Object{env.cronJob(t.Context(), t, j), database, env.secret(t, "hourly-costjob-opencost")}
 			for _, o := range restored {
 				o.SetOwnerReferences(tc.owners)
-				if err := b.c.Update(t.Context(), o); err != nil {
+				if err := env.c.Update(t.Context(), o); err != nil {
 					t.Fatal(err)
 				}
 			}
 
-			apitest.Settle(t, b.make(settings()), j, b.writes, b.synced(j, tc.synced, ""))
+			apitest.Settle(t, env.newReconciler(settings()), j, env.writes, env.synced(j, tc.synced, ""))
 			adopted := tc.synced == metav1.ConditionTrue
 			for _, o := range restored {
-				if err := b.c.Get(t.Context(), client.ObjectKeyFromObject(o), o); err != nil {
+				if err := env.c.Get(t.Context(), client.ObjectKeyFromObject(o), o); err != nil {
 					t.Fatal(err)
 				}
 				if metav1.IsControlledBy(o, j) != adopted || len(o.GetOwnerReferences()) != 1 {
@@ -59,29 +59,29 @@ func TestAdoption(t *testing.T) {
 // TestUserSecretIsNotAdopted also checks that the pods get the OpenCost URL,
 // which a user's database Secret does not contain.
 func TestUserSecretIsNotAdopted(t *testing.T) {
-	b := newBench(t)
+	env := newTestEnv(t)
 	supplied := &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: b.ns, Name: "hourly-costjob-secret"},
+		ObjectMeta: metav1.ObjectMeta{Namespace: env.ns, Name: "hourly-costjob-secret"},
 		StringData: map[string]string{"POSTGRES_CONNECTION_STRING": "postgres://restricted"},
 	}
-	if err := b.c.Create(t.Context(), supplied); err != nil {
+	if err := env.c.Create(t.Context(), supplied); err != nil {
 		t.Fatal(err)
 	}
-	j := b.create(t, &v1alpha1.CostJob{})
-	apitest.Settle(t, b.make(settings()), j, b.writes, b.synced(j, metav1.ConditionTrue, ""))
+	j := env.create(t, &v1alpha1.CostJob{})
+	apitest.Settle(t, env.newReconciler(settings()), j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
 
-	if got := b.secret(t, supplied.Name); got.ResourceVersion != supplied.ResourceVersion {
+	if got := env.secret(t, supplied.Name); got.ResourceVersion != supplied.ResourceVersion {
 		t.Error("the user's Secret was written")
 	}
-	if got := string(b.secret(t, "hourly-costjob-opencost").Data["OPENCOST_CONNECTION_STRING"]); got != "http://me:hunter2@opencost.opencost:9003" {
+	if got := string(env.secret(t, "hourly-costjob-opencost").Data["OPENCOST_CONNECTION_STRING"]); got != "http://me:hunter2@opencost.opencost:9003" {
 		t.Errorf("OpenCost URL = %q", got)
 	}
 }
 
-func (b *bench) secret(t *testing.T, name string) *corev1.Secret {
+func (env *testEnv) secret(t *testing.T, name string) *corev1.Secret {
 	t.Helper()
 	s := &corev1.Secret{}
-	if err := b.c.Get(t.Context(), client.ObjectKey{Namespace: b.ns, Name: name}, s); err != nil {
+	if err := env.c.Get(t.Context(), client.ObjectKey{Namespace: env.ns, Name: name}, s); err != nil {
 		t.Fatal(err)
 	}
 

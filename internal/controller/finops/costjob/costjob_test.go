@@ -50,45 +50,45 @@ func settings() Settings {
 	}
 }
 
-// A bench is a manager without running controllers: tests reconcile by hand, so
+// A testEnv is a manager without running controllers: tests reconcile by hand, so
 // that they know which pass wrote what.
-type bench struct {
-	c      client.WithWatch
-	ns     string
-	make   func(Settings) reconcile.Reconciler
-	writes *apitest.Writes
+type testEnv struct {
+	c             client.WithWatch
+	ns            string
+	newReconciler func(Settings) reconcile.Reconciler
+	writes        *apitest.Writes
 }
 
-func newBench(t *testing.T) *bench {
+func newTestEnv(t *testing.T) *testEnv {
 	t.Helper()
 	mgr, writes := apitest.Manager(t)
 	apitest.Run(t, mgr)
 	c := apitest.Client(t)
 
-	return &bench{c: c, ns: apitest.Namespace(t, c), writes: writes, make: func(s Settings) reconcile.Reconciler {
+	return &testEnv{c: c, ns: apitest.Namespace(t, c), writes: writes, newReconciler: func(s Settings) reconcile.Reconciler {
 		return newReconciler(mgr, reconciler.Options{
 			Logger: logging.NewNopLogger(), Clock: clock.RealClock{}, Poll: time.Minute, MaxConcurrentReconciles: 1, Limiter: ratelimiter.NewGlobal(1000),
 		}, s)
 	}}
 }
 
-func (b *bench) create(t *testing.T, j *v1alpha1.CostJob) *v1alpha1.CostJob {
+func (env *testEnv) create(t *testing.T, j *v1alpha1.CostJob) *v1alpha1.CostJob {
 	t.Helper()
-	j.Namespace = b.ns
+	j.Namespace = env.ns
 	if j.Name == "" {
 		j.Name = "hourly"
 	}
-	if err := b.c.Create(t.Context(), j); err != nil {
+	if err := env.c.Create(t.Context(), j); err != nil {
 		t.Fatalf("cannot create the CostJob: %v", err)
 	}
 
 	return j
 }
 
-func (b *bench) cronJob(ctx context.Context, t *testing.T, j *v1alpha1.CostJob) *batchv1.CronJob {
+func (env *testEnv) cronJob(ctx context.Context, t *testing.T, j *v1alpha1.CostJob) *batchv1.CronJob {
 	t.Helper()
 	c := &batchv1.CronJob{}
-	if err := b.c.Get(ctx, client.ObjectKey{Namespace: j.Namespace, Name: j.Name + "-cronjob"}, c); err != nil {
+	if err := env.c.Get(ctx, client.ObjectKey{Namespace: j.Namespace, Name: j.Name + "-cronjob"}, c); err != nil {
 		t.Fatalf("cannot read the CronJob: %v", err)
 	}
 
@@ -96,9 +96,9 @@ func (b *bench) cronJob(ctx context.Context, t *testing.T, j *v1alpha1.CostJob) 
 }
 
 // synced returns a check of the condition Synced, as of the newest generation.
-func (b *bench) synced(j *v1alpha1.CostJob, want metav1.ConditionStatus, message string) func(ctx context.Context) error {
+func (env *testEnv) synced(j *v1alpha1.CostJob, want metav1.ConditionStatus, message string) func(ctx context.Context) error {
 	return func(ctx context.Context) error {
-		if err := b.c.Get(ctx, client.ObjectKeyFromObject(j), j); err != nil {
+		if err := env.c.Get(ctx, client.ObjectKeyFromObject(j), j); err != nil {
 			return err
 		}
 		c := meta.FindStatusCondition(j.Status.Conditions, v1alpha1.TypeSynced)
@@ -109,12 +109,12 @@ func (b *bench) synced(j *v1alpha1.CostJob, want metav1.ConditionStatus, message
 	}
 }
 
-// event waits for an event of the CostJob.
-func (b *bench) event(t *testing.T, j *v1alpha1.CostJob, reason string) {
+// waitForEvent waits for an event of the CostJob.
+func (env *testEnv) waitForEvent(t *testing.T, j *v1alpha1.CostJob, reason string) {
 	t.Helper()
 	apitest.Eventually(t, "event "+reason, func(ctx context.Context) error {
 		events := &corev1.EventList{}
-		if err := b.c.List(ctx, events, client.InNamespace(b.ns)); err != nil {
+		if err := env.c.List(ctx, events, client.InNamespace(env.ns)); err != nil {
 			return err
 		}
 		for _, e := range events.Items {
@@ -162,33 +162,33 @@ func TestCronJob(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			b := newBench(t)
+			env := newTestEnv(t)
 			s := settings()
 			if tc.settings != nil {
 				tc.settings(&s)
 			}
-			j := b.create(t, tc.job)
-			apitest.Settle(t, b.make(s), j, b.writes, b.synced(j, metav1.ConditionTrue, ""))
+			j := env.create(t, tc.job)
+			apitest.Settle(t, env.newReconciler(s), j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
 
-			got := b.cronJob(t.Context(), t, j)
+			got := env.cronJob(t.Context(), t, j)
 			if !metav1.IsControlledBy(got, j) {
 				t.Errorf("the CostJob does not own its CronJob: %v", got.OwnerReferences)
 			}
 			if *update {
-				if err := os.WriteFile(filepath.Join("testdata", name+".yaml"), []byte(text(t, got, b.ns)), 0o600); err != nil {
+				if err := os.WriteFile(filepath.Join("testdata", name+".yaml"), []byte(normalizedYAML(t, got, env.ns)), 0o600); err != nil {
 					t.Fatal(err)
 				}
 			}
-			if diff := cmp.Diff(golden(t, name), text(t, got, b.ns)); diff != "" {
+			if diff := cmp.Diff(golden(t, name), normalizedYAML(t, got, env.ns)); diff != "" {
 				t.Errorf("\n%s\nCronJob: -want, +got:\n%s", tc.reason, diff)
 			}
-			apitest.AssertQuiet(t, b.make(s), j, b.writes)
+			apitest.AssertQuiet(t, env.newReconciler(s), j, env.writes)
 		})
 	}
 }
 
-// text is a CronJob without what differs from test to test.
-func text(t *testing.T, c *batchv1.CronJob, ns string) string {
+// normalizedYAML is a CronJob without what differs from test to test.
+func normalizedYAML(t *testing.T, c *batchv1.CronJob, ns string) string {
 	t.Helper()
 	c = c.DeepCopy()
 	c.ObjectMeta = metav1.ObjectMeta{Name: c.Name, Namespace: c.Namespace, Labels: c.Labels}
@@ -210,8 +210,8 @@ func golden(t *testing.T, name string) string {
 	return string(want)
 }
 
-// TestHandEdits shows that whatever somebody does to a CronJob does not last.
-func TestHandEdits(t *testing.T) {
+// TestRevertsManualEdits shows that whatever somebody does to a CronJob does not last.
+func TestRevertsManualEdits(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		edit   func(*batchv1.CronJob)
@@ -224,26 +224,26 @@ func TestHandEdits(t *testing.T) {
 		"NodeChoice": {"A field that nobody sets.", func(c *batchv1.CronJob) { c.Spec.JobTemplate.Spec.Template.Spec.NodeName = "n" }},
 		"TimeZone":   {"A field that we set is taken away.", func(c *batchv1.CronJob) { c.Spec.TimeZone = nil }},
 	}
-	b := newBench(t)
-	r := b.make(settings())
-	j := b.create(t, &v1alpha1.CostJob{})
-	apitest.Settle(t, r, j, b.writes, b.synced(j, metav1.ConditionTrue, ""))
-	before := b.cronJob(t.Context(), t, j)
+	env := newTestEnv(t)
+	r := env.newReconciler(settings())
+	j := env.create(t, &v1alpha1.CostJob{})
+	apitest.Settle(t, r, j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
+	before := env.cronJob(t.Context(), t, j)
 
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			c := b.cronJob(t.Context(), t, j)
+			c := env.cronJob(t.Context(), t, j)
 			tc.edit(c)
-			if err := b.c.Update(t.Context(), c); err != nil {
+			if err := env.c.Update(t.Context(), c); err != nil {
 				t.Fatal(err)
 			}
-			apitest.Settle(t, r, j, b.writes, func(ctx context.Context) error {
-				if diff := cmp.Diff(text(t, before, b.ns), text(t, b.cronJob(ctx, t, j), b.ns)); diff != "" {
+			apitest.Settle(t, r, j, env.writes, func(ctx context.Context) error {
+				if diff := cmp.Diff(normalizedYAML(t, before, env.ns), normalizedYAML(t, env.cronJob(ctx, t, j), env.ns)); diff != "" {
 					return fmt.Errorf("\n%s\nCronJob: -want, +got:\n%s", tc.reason, diff)
 				}
 				return nil
 			})
-			apitest.AssertQuiet(t, r, j, b.writes)
+			apitest.AssertQuiet(t, r, j, env.writes)
 		})
 	}
 }
@@ -252,47 +252,47 @@ func addVariable(p *corev1.PodSpec) {
 	p.Containers[0].Env = append(p.Containers[0].Env, corev1.EnvVar{Name: "MINE", Value: "1"})
 }
 
-// TestForeignMarks shows that what others put beside ours, and Kubernetes'
+// TestIgnoresForeignMetadata shows that what others put beside ours, and Kubernetes'
 // own status, cost no write.
-func TestForeignMarks(t *testing.T) {
-	b := newBench(t)
-	r := b.make(settings())
-	j := b.create(t, &v1alpha1.CostJob{})
-	apitest.Settle(t, r, j, b.writes, b.synced(j, metav1.ConditionTrue, ""))
+func TestIgnoresForeignMetadata(t *testing.T) {
+	env := newTestEnv(t)
+	r := env.newReconciler(settings())
+	j := env.create(t, &v1alpha1.CostJob{})
+	apitest.Settle(t, r, j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
 
-	c := b.cronJob(t.Context(), t, j)
+	c := env.cronJob(t.Context(), t, j)
 	c.Labels["example.org/tracked"] = ""
 	c.Annotations["example.org/tracked"] = ""
-	if err := b.c.Update(t.Context(), c); err != nil {
+	if err := env.c.Update(t.Context(), c); err != nil {
 		t.Fatal(err)
 	}
 	c.Status.LastScheduleTime = new(metav1.Now())
-	if err := b.c.Status().Update(t.Context(), c); err != nil {
+	if err := env.c.Status().Update(t.Context(), c); err != nil {
 		t.Fatal(err)
 	}
-	apitest.AssertQuiet(t, r, j, b.writes)
+	apitest.AssertQuiet(t, r, j, env.writes)
 }
 
 // TestInterval follows a CostJob through an interval that has no schedule.
 func TestInterval(t *testing.T) {
-	b := newBench(t)
-	r := b.make(settings())
-	j := b.create(t, &v1alpha1.CostJob{Spec: v1alpha1.CostJobSpec{Interval: metav1.Duration{Duration: 2 * time.Hour}}})
-	apitest.Settle(t, r, j, b.writes, b.synced(j, metav1.ConditionTrue, ""))
-	if got := b.cronJob(t.Context(), t, j).Spec.Schedule; got != "0 0 * * *" {
+	env := newTestEnv(t)
+	r := env.newReconciler(settings())
+	j := env.create(t, &v1alpha1.CostJob{Spec: v1alpha1.CostJobSpec{Interval: metav1.Duration{Duration: 2 * time.Hour}}})
+	apitest.Settle(t, r, j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
+	if got := env.cronJob(t.Context(), t, j).Spec.Schedule; got != "0 0 * * *" {
 		t.Errorf("want the daily schedule, got %q", got)
 	}
 	if got := j.Annotations["finops.stakater.com/effective-schedule"]; got != "0 0 * * *" {
 		t.Errorf("want the daily schedule to be shown, got %q", got)
 	}
-	b.event(t, j, "IntervalNotRecognised")
+	env.waitForEvent(t, j, "IntervalNotRecognised")
 
 	j.Spec.Interval.Duration = 60 * time.Minute
-	if err := b.c.Update(t.Context(), j); err != nil {
+	if err := env.c.Update(t.Context(), j); err != nil {
 		t.Fatal(err)
 	}
-	apitest.Settle(t, r, j, b.writes, b.synced(j, metav1.ConditionTrue, ""))
-	if got := b.cronJob(t.Context(), t, j).Spec.Schedule; got != "0 * * * *" {
+	apitest.Settle(t, r, j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
+	if got := env.cronJob(t.Context(), t, j).Spec.Schedule; got != "0 * * * *" {
 		t.Errorf("want the hourly schedule, got %q", got)
 	}
 	if got, ok := j.Annotations["finops.stakater.com/effective-schedule"]; ok {
@@ -300,8 +300,8 @@ func TestInterval(t *testing.T) {
 	}
 }
 
-// TestRefusals shows when no CronJob is made, and that the user is told.
-func TestRefusals(t *testing.T) {
+// TestInvalidConfiguration shows when no CronJob is made, and that the user is told.
+func TestInvalidConfiguration(t *testing.T) {
 	cases := map[string]struct {
 		reason   string
 		name     string
@@ -329,17 +329,17 @@ func TestRefusals(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			b := newBench(t)
+			env := newTestEnv(t)
 			s := settings()
 			if tc.settings != nil {
 				tc.settings(&s)
 			}
-			j := b.create(t, &v1alpha1.CostJob{ObjectMeta: metav1.ObjectMeta{Name: tc.name}})
-			apitest.Settle(t, b.make(s), j, b.writes, b.synced(j, metav1.ConditionFalse, tc.message))
-			b.event(t, j, tc.event)
+			j := env.create(t, &v1alpha1.CostJob{ObjectMeta: metav1.ObjectMeta{Name: tc.name}})
+			apitest.Settle(t, env.newReconciler(s), j, env.writes, env.synced(j, metav1.ConditionFalse, tc.message))
+			env.waitForEvent(t, j, tc.event)
 
 			list := &batchv1.CronJobList{}
-			if err := b.c.List(t.Context(), list, client.InNamespace(b.ns)); err != nil {
+			if err := env.c.List(t.Context(), list, client.InNamespace(env.ns)); err != nil {
 				t.Fatal(err)
 			}
 			if len(list.Items) > 0 {
@@ -352,46 +352,46 @@ func TestRefusals(t *testing.T) {
 // TestLongestName shows that the longest name that fits gets its CronJob, and
 // that its labels are accepted.
 func TestLongestName(t *testing.T) {
-	b := newBench(t)
-	j := b.create(t, &v1alpha1.CostJob{ObjectMeta: metav1.ObjectMeta{Name: strings.Repeat("n", 44)}})
-	apitest.Settle(t, b.make(settings()), j, b.writes, b.synced(j, metav1.ConditionTrue, ""))
-	b.cronJob(t.Context(), t, j)
+	env := newTestEnv(t)
+	j := env.create(t, &v1alpha1.CostJob{ObjectMeta: metav1.ObjectMeta{Name: strings.Repeat("n", 44)}})
+	apitest.Settle(t, env.newReconciler(settings()), j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
+	env.cronJob(t.Context(), t, j)
 }
 
 // TestNameConflict shows that a CronJob of somebody else is left alone.
 func TestNameConflict(t *testing.T) {
-	b := newBench(t)
-	theirs := &batchv1.CronJob{}
-	if err := yaml.Unmarshal([]byte(golden(t, "allocation")), theirs); err != nil {
+	env := newTestEnv(t)
+	foreign := &batchv1.CronJob{}
+	if err := yaml.Unmarshal([]byte(golden(t, "allocation")), foreign); err != nil {
 		t.Fatal(err)
 	}
-	theirs.ObjectMeta = metav1.ObjectMeta{Namespace: b.ns, Name: "hourly-cronjob"}
-	theirs.Spec.Schedule = "7 7 7 7 *"
-	if err := b.c.Create(t.Context(), theirs); err != nil {
+	foreign.ObjectMeta = metav1.ObjectMeta{Namespace: env.ns, Name: "hourly-cronjob"}
+	foreign.Spec.Schedule = "7 7 7 7 *"
+	if err := env.c.Create(t.Context(), foreign); err != nil {
 		t.Fatal(err)
 	}
 
-	j := b.create(t, &v1alpha1.CostJob{})
-	apitest.Settle(t, b.make(settings()), j, b.writes, b.synced(j, metav1.ConditionFalse, `CronJob "hourly-cronjob" belongs to somebody else`))
-	b.event(t, j, "NameConflict")
-	if got := b.cronJob(t.Context(), t, j); got.ResourceVersion != theirs.ResourceVersion {
+	j := env.create(t, &v1alpha1.CostJob{})
+	apitest.Settle(t, env.newReconciler(settings()), j, env.writes, env.synced(j, metav1.ConditionFalse, `CronJob "hourly-cronjob" belongs to somebody else`))
+	env.waitForEvent(t, j, "NameConflict")
+	if got := env.cronJob(t.Context(), t, j); got.ResourceVersion != foreign.ResourceVersion {
 		t.Errorf("the CronJob of somebody else was written: %v", got.ManagedFields)
 	}
 }
 
 // TestSecret follows the Secret of a CostJob.
 func TestSecret(t *testing.T) {
-	b := newBench(t)
-	j := b.create(t, &v1alpha1.CostJob{})
+	env := newTestEnv(t)
+	j := env.create(t, &v1alpha1.CostJob{})
 	secret := func() *corev1.Secret {
 		s := &corev1.Secret{}
-		if err := b.c.Get(t.Context(), client.ObjectKey{Namespace: b.ns, Name: "hourly-costjob-secret"}, s); err != nil {
+		if err := env.c.Get(t.Context(), client.ObjectKey{Namespace: env.ns, Name: "hourly-costjob-secret"}, s); err != nil {
 			t.Fatal(err)
 		}
 		return s
 	}
 
-	apitest.Settle(t, b.make(settings()), j, b.writes, b.synced(j, metav1.ConditionTrue, ""))
+	apitest.Settle(t, env.newReconciler(settings()), j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
 	if !metav1.IsControlledBy(secret(), j) {
 		t.Error("the CostJob does not own its Secret")
 	}
@@ -402,43 +402,43 @@ func TestSecret(t *testing.T) {
 
 	moved := settings()
 	moved.PostgresDSN = "postgres://elsewhere"
-	apitest.Settle(t, b.make(moved), j, b.writes, b.synced(j, metav1.ConditionTrue, ""))
+	apitest.Settle(t, env.newReconciler(moved), j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
 	if got := string(secret().Data["POSTGRES_CONNECTION_STRING"]); got != "postgres://elsewhere" {
 		t.Errorf("want the Secret to follow the controller, got %q", got)
 	}
 
-	theirs := secret()
-	theirs.OwnerReferences = nil
-	theirs.Data = map[string][]byte{"POSTGRES_CONNECTION_STRING": []byte("postgres://restricted")}
-	if err := b.c.Update(t.Context(), theirs); err != nil {
+	foreign := secret()
+	foreign.OwnerReferences = nil
+	foreign.Data = map[string][]byte{"POSTGRES_CONNECTION_STRING": []byte("postgres://restricted")}
+	if err := env.c.Update(t.Context(), foreign); err != nil {
 		t.Fatal(err)
 	}
-	apitest.AssertQuiet(t, b.make(settings()), j, b.writes)
+	apitest.AssertQuiet(t, env.newReconciler(settings()), j, env.writes)
 	if got := string(secret().Data["POSTGRES_CONNECTION_STRING"]); got != "postgres://restricted" {
 		t.Errorf("a Secret of somebody else was written (BETTER-SEC-5): %q", got)
 	}
 }
 
-// TestRunsKeepTheirStatus shows that the controller leaves alone what the runs
+// TestPreservesExecutionStatus shows that the controller leaves alone what the runs
 // have written.
-func TestRunsKeepTheirStatus(t *testing.T) {
-	b := newBench(t)
-	r := b.make(settings())
-	j := b.create(t, &v1alpha1.CostJob{})
-	apitest.Settle(t, r, j, b.writes, b.synced(j, metav1.ConditionTrue, ""))
+func TestPreservesExecutionStatus(t *testing.T) {
+	env := newTestEnv(t)
+	r := env.newReconciler(settings())
+	j := env.create(t, &v1alpha1.CostJob{})
+	apitest.Settle(t, r, j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
 
 	at := metav1.Date(2026, 4, 1, 9, 0, 0, 0, time.UTC)
 	j.Status.LastExecutionTime, j.Status.LastExecutionStatus = &at, v1alpha1.ExecutionStatusFailed
 	j.Status.ExecutionHistory = []v1alpha1.ExecutionRecord{{ExecutionTime: at, Status: v1alpha1.ExecutionStatusFailed, Error: "no"}}
-	if err := b.c.Status().Update(t.Context(), j); err != nil {
+	if err := env.c.Status().Update(t.Context(), j); err != nil {
 		t.Fatal(err)
 	}
 	want := j.Status.DeepCopy()
 	j.Spec.Interval.Duration = time.Hour
-	if err := b.c.Update(t.Context(), j); err != nil {
+	if err := env.c.Update(t.Context(), j); err != nil {
 		t.Fatal(err)
 	}
-	apitest.Settle(t, r, j, b.writes, b.synced(j, metav1.ConditionTrue, ""))
+	apitest.Settle(t, r, j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
 
 	got := j.Status.DeepCopy()
 	got.Conditions, want.Conditions = nil, nil
@@ -449,18 +449,18 @@ func TestRunsKeepTheirStatus(t *testing.T) {
 
 // TestPaused shows that the annotation of the runtime holds everything.
 func TestPaused(t *testing.T) {
-	b := newBench(t)
-	j := b.create(t, &v1alpha1.CostJob{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{"crossplane.io/paused": "true"}}})
+	env := newTestEnv(t)
+	j := env.create(t, &v1alpha1.CostJob{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{"crossplane.io/paused": "true"}}})
 	apitest.Eventually(t, "the pause", func(ctx context.Context) error {
-		if _, err := b.make(settings()).Reconcile(ctx, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(j)}); err != nil {
+		if _, err := env.newReconciler(settings()).Reconcile(ctx, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(j)}); err != nil {
 			return err
 		}
-		return b.synced(j, metav1.ConditionFalse, "")(ctx)
+		return env.synced(j, metav1.ConditionFalse, "")(ctx)
 	})
 	if c := meta.FindStatusCondition(j.Status.Conditions, "Synced"); c.Reason != "ReconcilePaused" {
 		t.Errorf("want ReconcilePaused, got %s", c.Reason)
 	}
-	err := b.c.Get(t.Context(), client.ObjectKey{Namespace: b.ns, Name: "hourly-cronjob"}, &batchv1.CronJob{})
+	err := env.c.Get(t.Context(), client.ObjectKey{Namespace: env.ns, Name: "hourly-cronjob"}, &batchv1.CronJob{})
 	if !kerrors.IsNotFound(err) {
 		t.Errorf("want no CronJob, got %v", err)
 	}
@@ -477,34 +477,34 @@ func TestController(t *testing.T) {
 		t.Fatal(err)
 	}
 	apitest.Run(t, mgr)
-	b := &bench{c: apitest.Client(t)}
-	b.ns = apitest.Namespace(t, b.c)
-	j := b.create(t, &v1alpha1.CostJob{})
-	cron := &batchv1.CronJob{ObjectMeta: metav1.ObjectMeta{Namespace: b.ns, Name: "hourly-cronjob"}}
-	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: b.ns, Name: "hourly-costjob-secret"}}
+	env := &testEnv{c: apitest.Client(t)}
+	env.ns = apitest.Namespace(t, env.c)
+	j := env.create(t, &v1alpha1.CostJob{})
+	cron := &batchv1.CronJob{ObjectMeta: metav1.ObjectMeta{Namespace: env.ns, Name: "hourly-cronjob"}}
+	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: env.ns, Name: "hourly-costjob-secret"}}
 
-	exists := func(ctx context.Context) error { return b.c.Get(ctx, client.ObjectKeyFromObject(cron), cron) }
+	exists := func(ctx context.Context) error { return env.c.Get(ctx, client.ObjectKeyFromObject(cron), cron) }
 	apitest.Eventually(t, "the CronJob", exists)
-	if err := b.c.Delete(t.Context(), cron); err != nil {
+	if err := env.c.Delete(t.Context(), cron); err != nil {
 		t.Fatal(err)
 	}
 	apitest.Eventually(t, "the CronJob once more", exists)
 
-	if err := b.c.Delete(t.Context(), j); err != nil {
+	if err := env.c.Delete(t.Context(), j); err != nil {
 		t.Fatal(err)
 	}
 	apitest.Eventually(t, "the collection of what it owned", func(ctx context.Context) error {
 		if err := exists(ctx); !kerrors.IsNotFound(err) {
-			return fmt.Errorf("CronJob: %w", errStill(err))
+			return fmt.Errorf("CronJob: %w", errNotDeleted(err))
 		}
-		if err := b.c.Get(ctx, client.ObjectKeyFromObject(secret), secret); !kerrors.IsNotFound(err) {
-			return fmt.Errorf("Secret: %w", errStill(err))
+		if err := env.c.Get(ctx, client.ObjectKeyFromObject(secret), secret); !kerrors.IsNotFound(err) {
+			return fmt.Errorf("Secret: %w", errNotDeleted(err))
 		}
 		return nil
 	})
 }
 
-func errStill(err error) error {
+func errNotDeleted(err error) error {
 	if err == nil {
 		return fmt.Errorf("still there")
 	}

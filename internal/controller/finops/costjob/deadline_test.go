@@ -45,30 +45,30 @@ func TestDeadline(t *testing.T) {
 // TestStuckJobIsReplaced runs the CronJob controller of Kubernetes against a Job
 // that was created without a deadline.
 func TestStuckJobIsReplaced(t *testing.T) {
-	b := newBench(t)
-	r := b.make(settings())
-	j := b.create(t, &v1alpha1.CostJob{Spec: v1alpha1.CostJobSpec{Interval: metav1.Duration{Duration: time.Minute}}})
-	apitest.Settle(t, r, j, b.writes, b.synced(j, metav1.ConditionTrue, ""))
+	env := newTestEnv(t)
+	r := env.newReconciler(settings())
+	j := env.create(t, &v1alpha1.CostJob{Spec: v1alpha1.CostJobSpec{Interval: metav1.Duration{Duration: time.Minute}}})
+	apitest.Settle(t, r, j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
 
-	c := b.cronJob(t.Context(), t, j)
+	c := env.cronJob(t.Context(), t, j)
 	stuck := &batchv1.Job{Spec: *c.Spec.JobTemplate.Spec.DeepCopy(), ObjectMeta: metav1.ObjectMeta{
-		Namespace: b.ns, Name: "stuck",
+		Namespace: env.ns, Name: "stuck",
 		OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(c, batchv1.SchemeGroupVersion.WithKind("CronJob"))},
 	}}
 	stuck.Spec.ActiveDeadlineSeconds = nil
-	if err := b.c.Create(t.Context(), stuck); err != nil {
+	if err := env.c.Create(t.Context(), stuck); err != nil {
 		t.Fatal(err)
 	}
 	activeFor := func(d time.Duration) {
-		c.Status.Active = []corev1.ObjectReference{{Namespace: b.ns, Name: stuck.Name, UID: stuck.UID}}
+		c.Status.Active = []corev1.ObjectReference{{Namespace: env.ns, Name: stuck.Name, UID: stuck.UID}}
 		c.Status.LastScheduleTime = new(metav1.NewTime(time.Now().Add(-d))) //nolint:forbidigo // Kubernetes schedules by the real clock.
-		if err := b.c.Status().Update(t.Context(), c); err != nil {
+		if err := env.c.Status().Update(t.Context(), c); err != nil {
 			t.Fatal(err)
 		}
 	}
 	wantPolicy := func(want batchv1.ConcurrencyPolicy) {
-		apitest.Settle(t, r, j, b.writes, func(ctx context.Context) error {
-			if got := b.cronJob(ctx, t, j).Spec.ConcurrencyPolicy; got != want {
+		apitest.Settle(t, r, j, env.writes, func(ctx context.Context) error {
+			if got := env.cronJob(ctx, t, j).Spec.ConcurrencyPolicy; got != want {
 				return fmt.Errorf("concurrencyPolicy = %s, want %s", got, want)
 			}
 			return nil
@@ -82,8 +82,8 @@ func TestStuckJobIsReplaced(t *testing.T) {
 
 	apitest.ControllerManager(t, apitest.CronJobs)
 	apitest.Eventually(t, "the deletion of the stuck Job", func(ctx context.Context) error {
-		if err := b.c.Get(ctx, client.ObjectKeyFromObject(stuck), stuck); !kerrors.IsNotFound(err) {
-			return errStill(err)
+		if err := env.c.Get(ctx, client.ObjectKeyFromObject(stuck), stuck); !kerrors.IsNotFound(err) {
+			return errNotDeleted(err)
 		}
 		return nil
 	})

@@ -22,19 +22,19 @@ const (
 	reasonRunSilent             event.Reason = "RunSilent"
 )
 
-// A refusal is why no CronJob is made for a CostJob. Somebody has to change
+// A configError is why no CronJob is made for a CostJob. Somebody has to change
 // something.
-type refusal struct {
+type configError struct {
 	reason  event.Reason
 	message string
 }
 
-func (r *refusal) Error() string { return "cannot make a CronJob: " + r.message }
+func (r *configError) Error() string { return "cannot make a CronJob: " + r.message }
 
-// refused says so on Ready, and in an event, once. An error of any other kind
+// reportConfigError says so on Ready, and in an event, once. An error of any other kind
 // means that we could not look, which is no verdict.
-func (e *external) refused(j *v1alpha1.CostJob, err error) {
-	var r *refusal
+func (e *external) reportConfigError(j *v1alpha1.CostJob, err error) {
+	var r *configError
 	if !errors.As(err, &r) {
 		return
 	}

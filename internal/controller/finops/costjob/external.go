@@ -55,19 +55,19 @@ func (e *external) Observe(ctx context.Context, j *v1alpha1.CostJob) (managed.Ex
 
 	var err error
 	if e.next, err = e.gather(ctx, j); err != nil {
-		e.refused(j, err)
+		e.reportConfigError(j, err)
 		return managed.ExternalObservation{}, err
 	}
 
-	settled := e.next.settled(j)
-	if settled {
+	upToDate := e.next.upToDate(j)
+	if upToDate {
 		j.Report(e.scheduled())
 	}
-	if silent, is := silentRun(j, e.next.cronJob, e.clock.Now()); is {
+	if silent, ok := silentRun(j, e.next.cronJob, e.clock.Now()); ok {
 		e.record.Event(j, silent)
 	}
 
-	return managed.ExternalObservation{ResourceExists: e.next.cronJob != nil, ResourceUpToDate: settled}, nil
+	return managed.ExternalObservation{ResourceExists: e.next.cronJob != nil, ResourceUpToDate: upToDate}, nil
 }
 
 // Create writes the Secret and the CronJob.
@@ -75,7 +75,7 @@ func (e *external) Create(ctx context.Context, j *v1alpha1.CostJob) (managed.Ext
 	if err := e.apply(ctx, j); err != nil {
 		return managed.ExternalCreation{}, err
 	}
-	if e.foreignAccount(j) {
+	if e.lacksServiceAccount(j) {
 		e.record.Event(j, accountElsewhere(j, e.settings.Namespace))
 	}
 
@@ -117,7 +117,7 @@ func (e *external) write(ctx context.Context, j *v1alpha1.CostJob) error {
 		return err
 	}
 
-	return e.showSchedule(ctx, j)
+	return e.annotateSchedule(ctx, j)
 }
 
 // applyCronJob creates the CronJob, or writes it over. Kubernetes writes its
@@ -132,15 +132,15 @@ func (e *external) applyCronJob(ctx context.Context) error {
 
 	c := e.next.cronJob.DeepCopy()
 	err := convert.RetryOnConflict(func() error {
-		if e.next.fits(c) {
+		if e.next.matches(c) {
 			return nil
 		}
 		err := e.overwrite(ctx, c)
 		if !kerrors.IsConflict(err) {
 			return err
 		}
-		if unread := e.live.Get(ctx, client.ObjectKeyFromObject(c), c); unread != nil {
-			return unread
+		if readErr := e.live.Get(ctx, client.ObjectKeyFromObject(c), c); readErr != nil {
+			return readErr
 		}
 
 		return err
@@ -174,23 +174,23 @@ func (e *external) overwrite(ctx context.Context, current *batchv1.CronJob) erro
 	return errors.New("the API server changes the CronJob with every write of the same")
 }
 
-// showSchedule notes on the CostJob which schedule it runs on, if that is not
+// annotateSchedule notes on the CostJob which schedule it runs on, if that is not
 // the one it asks for (BETTER-CJ-2).
-func (e *external) showSchedule(ctx context.Context, j *v1alpha1.CostJob) error {
+func (e *external) annotateSchedule(ctx context.Context, j *v1alpha1.CostJob) error {
 	if j.Annotations[v1alpha1.AnnotationEffectiveSchedule] == e.next.effective {
 		return nil
 	}
-	noted := j.DeepCopy()
+	annotated := j.DeepCopy()
 	if e.next.effective == "" {
-		meta.RemoveAnnotations(noted, v1alpha1.AnnotationEffectiveSchedule)
+		meta.RemoveAnnotations(annotated, v1alpha1.AnnotationEffectiveSchedule)
 	} else {
-		meta.AddAnnotations(noted, map[string]string{v1alpha1.AnnotationEffectiveSchedule: e.next.effective})
+		meta.AddAnnotations(annotated, map[string]string{v1alpha1.AnnotationEffectiveSchedule: e.next.effective})
 	}
-	if err := e.client.Patch(ctx, noted, client.MergeFrom(j), client.FieldOwner(reconciler.FieldManager)); err != nil {
+	if err := e.client.Patch(ctx, annotated, client.MergeFrom(j), client.FieldOwner(reconciler.FieldManager)); err != nil {
 		return errors.Wrap(err, "cannot note the schedule on the CostJob")
 	}
-	j.SetAnnotations(noted.GetAnnotations())
-	j.SetResourceVersion(noted.GetResourceVersion())
+	j.SetAnnotations(annotated.GetAnnotations())
+	j.SetResourceVersion(annotated.GetResourceVersion())
 	if e.next.effective != "" {
 		e.record.Event(j, intervalNotRecognised(j, e.next.effective))
 	}
@@ -198,8 +198,8 @@ func (e *external) showSchedule(ctx context.Context, j *v1alpha1.CostJob) error 
 	return nil
 }
 
-// foreignAccount says that the pods' default account is known to live in another
+// lacksServiceAccount says that the pods' default account is known to live in another
 // namespace, so that no pod can be made.
-func (e *external) foreignAccount(j *v1alpha1.CostJob) bool {
+func (e *external) lacksServiceAccount(j *v1alpha1.CostJob) bool {
 	return j.Annotations[v1alpha1.AnnotationServiceAccount] == "" && e.settings.Namespace != "" && e.settings.Namespace != j.Namespace
 }

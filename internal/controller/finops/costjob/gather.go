@@ -45,11 +45,11 @@ type plan struct {
 // gather reads what stands and computes what is wanted.
 func (e *external) gather(ctx context.Context, j *v1alpha1.CostJob) (plan, error) {
 	if len(cronJobName(j)) > maxCronJobName {
-		return plan{}, &refusal{reasonNameTooLong, "a CronJob name has at most " + strconv.Itoa(maxCronJobName) + " characters, and " +
+		return plan{}, &configError{reasonNameTooLong, "a CronJob name has at most " + strconv.Itoa(maxCronJobName) + " characters, and " +
 			strconv.Quote(cronJobName(j)) + " has " + strconv.Itoa(len(cronJobName(j)))}
 	}
 	if e.settings.Image == "" {
-		return plan{}, &refusal{reasonImageMissing, "the controller does not know the image of the pods: set OPERATOR_IMAGE"}
+		return plan{}, &configError{reasonImageMissing, "the controller does not know the image of the pods: set OPERATOR_IMAGE"}
 	}
 
 	p := plan{}
@@ -93,7 +93,7 @@ func (e *external) readCronJob(ctx context.Context, j *v1alpha1.CostJob) (*batch
 	case err != nil:
 		return nil, errors.Wrapf(err, "cannot read CronJob %q", key.String())
 	case !metav1.IsControlledBy(c, j) && !adoptable(c, j):
-		return nil, &refusal{reasonNameConflict, "CronJob " + strconv.Quote(c.Name) + " belongs to somebody else"}
+		return nil, &configError{reasonNameConflict, "CronJob " + strconv.Quote(c.Name) + " belongs to somebody else"}
 	}
 
 	return c, nil
@@ -109,20 +109,20 @@ func (p plan) owns(c *batchv1.CronJob) bool {
 	return owner != nil && owner.UID == metav1.GetControllerOfNoCopy(p.wanted).UID
 }
 
-// fits says that a CronJob stands as it was written, and that nothing else is
+// matches says that a CronJob stands as it was written, and that nothing else is
 // wanted.
-func (p plan) fits(c *batchv1.CronJob) bool {
-	return p.owns(c) && c.Annotations[annotationApplied] == applied(c.Generation, p.hash) && carries(c.Labels, p.wanted.Labels)
+func (p plan) matches(c *batchv1.CronJob) bool {
+	return p.owns(c) && c.Annotations[annotationApplied] == applied(c.Generation, p.hash) && hasLabels(c.Labels, p.wanted.Labels)
 }
 
-// settled says that nothing has to be written.
-func (p plan) settled(j *v1alpha1.CostJob) bool {
-	return p.fits(p.cronJob) && len(p.secrets) == 0 && j.Annotations[v1alpha1.AnnotationEffectiveSchedule] == p.effective
+// upToDate says that nothing has to be written.
+func (p plan) upToDate(j *v1alpha1.CostJob) bool {
+	return p.matches(p.cronJob) && len(p.secrets) == 0 && j.Annotations[v1alpha1.AnnotationEffectiveSchedule] == p.effective
 }
 
-// carries says whether an object has all the labels wanted. Others may be there
+// hasLabels says whether an object has all the labels wanted. Others may be there
 // too: they are dropped when there is something to write.
-func carries(labels, wanted map[string]string) bool {
+func hasLabels(labels, wanted map[string]string) bool {
 	for k, v := range wanted {
 		if have, ok := labels[k]; !ok || have != v {
 			return false

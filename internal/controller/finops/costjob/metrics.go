@@ -39,12 +39,12 @@ func (c collector) Collect(out chan<- prometheus.Metric) {
 		if t := j.Status.LastSuccessfulExecutionTime; t != nil {
 			out <- prometheus.MustNewConstMetric(lastSuccess, prometheus.GaugeValue, float64(t.Unix()), labels...)
 		}
-		out <- prometheus.MustNewConstMetric(failures, prometheus.GaugeValue, float64(failedInARow(j)), labels...)
+		out <- prometheus.MustNewConstMetric(failures, prometheus.GaugeValue, float64(consecutiveFailures(j)), labels...)
 	}
 }
 
-// failedInARow counts from the newest record to the last success.
-func failedInARow(j *v1alpha1.CostJob) int {
+// consecutiveFailures counts from the newest record to the last success.
+func consecutiveFailures(j *v1alpha1.CostJob) int {
 	n := 0
 	for _, r := range j.Status.ExecutionHistory {
 		if r.Status == v1alpha1.ExecutionStatusSuccess {

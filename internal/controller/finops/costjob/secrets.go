@@ -83,7 +83,7 @@ func (e *external) outdatedSecrets(ctx context.Context, j *v1alpha1.CostJob, own
 func needsUpdate(current, wanted *corev1.Secret, j *v1alpha1.CostJob, ownsCronJob bool) bool {
 	sameData := equality.Semantic.DeepEqual(current.Data, wanted.Data)
 	if metav1.IsControlledBy(current, j) {
-		return !sameData || !carries(current.Labels, wanted.Labels)
+		return !sameData || !hasLabels(current.Labels, wanted.Labels)
 	}
 	detached := ownsCronJob && len(current.OwnerReferences) == 0 && !sameData
 

@@ -21,8 +21,8 @@ const Name = "costjob-controller"
 // Setup adds the controller of CostJobs to the manager.
 func Setup(mgr ctrl.Manager, o reconciler.Options, s Settings) error {
 	err := metrics.Registry.Register(collector{reader: mgr.GetClient()})
-	var again prometheus.AlreadyRegisteredError // By another manager of this process; one tells enough.
-	if err != nil && !errors.As(err, &again) {
+	var registered prometheus.AlreadyRegisteredError // By another manager of this process; one tells enough.
+	if err != nil && !errors.As(err, &registered) {
 		return errors.Wrap(err, "cannot register the metrics of CostJobs")
 	}
 

@@ -10,10 +10,10 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// patience is how long after it was due a run may say nothing. One that takes
+// silentRunThreshold is how long after it was due a run may say nothing. One that takes
 // longer has begun long ago, or its pod does not start: whoever cannot start
 // cannot say so itself.
-const patience = 5 * time.Minute
+const silentRunThreshold = 5 * time.Minute
 
 // silentRun is the event that the newest run of a CronJob is silent, if it is. A
 // run speaks by its record, whatever became of it. What ails its pod is not ours
@@ -23,7 +23,7 @@ func silentRun(j *v1alpha1.CostJob, c *batchv1.CronJob, now time.Time) (event.Ev
 		return event.Event{}, false
 	}
 	due := c.Status.LastScheduleTime.Time
-	if now.Sub(due) < patience {
+	if now.Sub(due) < silentRunThreshold {
 		return event.Event{}, false
 	}
 	for _, record := range j.Status.ExecutionHistory {

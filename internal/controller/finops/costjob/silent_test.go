@@ -31,11 +31,11 @@ func TestSilentRun(t *testing.T) {
 	}{
 		"None":     {"Without a CronJob nothing was due.", nil, nil, due.Add(time.Hour), false},
 		"NeverDue": {"Nor before its first hour.", &batchv1.CronJob{}, nil, due.Add(time.Hour), false},
-		"Patience": {"A run may take some minutes.", cronJob(due, active), nil, due.Add(patience - time.Second), false},
+		"Patience": {"A run may take some minutes.", cronJob(due, active), nil, due.Add(silentRunThreshold - time.Second), false},
 		"Ended":    {"A Job that has ended is silent for good, and has a status of its own.", cronJob(due, nil), nil, due.Add(time.Hour), false},
-		"Silent":   {"Nobody has heard of it, and nobody will.", cronJob(due, active), nil, due.Add(patience), true},
-		"Before":   {"What an earlier run has said is no sign of this one.", cronJob(due, active), []time.Time{due.Add(-time.Hour)}, due.Add(patience), true},
-		"Failed":   {"A run that has failed once has spoken; it is tried again.", cronJob(due, active), []time.Time{due, due.Add(-time.Hour)}, due.Add(patience), false},
+		"Silent":   {"Nobody has heard of it, and nobody will.", cronJob(due, active), nil, due.Add(silentRunThreshold), true},
+		"Before":   {"What an earlier run has said is no sign of this one.", cronJob(due, active), []time.Time{due.Add(-time.Hour)}, due.Add(silentRunThreshold), true},
+		"Failed":   {"A run that has failed once has spoken; it is tried again.", cronJob(due, active), []time.Time{due, due.Add(-time.Hour)}, due.Add(silentRunThreshold), false},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -18,51 +18,51 @@ import (
 )
 
 func TestDataSource(t *testing.T) {
-	b := newBench(t)
-	j := b.create(t, &v1alpha1.CostJob{})
+	env := newTestEnv(t)
+	j := env.create(t, &v1alpha1.CostJob{})
 	s := settings()
-	s.OpenCost = opencost.Installation{Namespace: b.ns, Deployment: "opencost"}
+	s.OpenCost = opencost.Installation{Namespace: env.ns, Deployment: "opencost"}
 	check := func(set, want, wantReason string) {
 		t.Helper()
-		r := b.make(s.withVariable("OPENCOST_DATA_SOURCE", set))
-		apitest.Settle(t, r, j, b.writes, b.synced(j, metav1.ConditionTrue, ""))
+		r := env.newReconciler(s.withVariable("OPENCOST_DATA_SOURCE", set))
+		apitest.Settle(t, r, j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
 		var reason string
 		if c := meta.FindStatusCondition(j.Status.Conditions, "DataSourceVerified"); c != nil {
 			reason = c.Reason
-			b.event(t, j, reason)
+			env.waitForEvent(t, j, reason)
 		}
-		if got := variable(b.cronJob(t.Context(), t, j), "OPENCOST_DATA_SOURCE"); got != want || reason != wantReason {
+		if got := variable(env.cronJob(t.Context(), t, j), "OPENCOST_DATA_SOURCE"); got != want || reason != wantReason {
 			t.Errorf("got %q with reason %q, want %q with reason %q", got, reason, want, wantReason)
 		}
-		apitest.AssertQuiet(t, r, j, b.writes)
+		apitest.AssertQuiet(t, r, j, env.writes)
 	}
 	check("", "", "DataSourceUnknown")
 
 	labels := map[string]string{"app": "opencost"}
-	d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: b.ns, Name: "opencost"}}
+	d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: env.ns, Name: "opencost"}}
 	d.Spec.Selector, d.Spec.Template.Labels = &metav1.LabelSelector{MatchLabels: labels}, labels
 	d.Spec.Template.Spec.Containers = []corev1.Container{{
 		Name: "opencost", Image: "opencost", Env: []corev1.EnvVar{{Name: "COLLECTOR_DATA_SOURCE_ENABLED", Value: "true"}},
 	}}
-	if err := b.c.Create(t.Context(), d); err != nil {
+	if err := env.c.Create(t.Context(), d); err != nil {
 		t.Fatal(err)
 	}
 	check("prometheus", "prometheus", "DataSourceMismatch")
 	check("", "collector", "")
 
-	unavailable := &external{connector: &connector{settings: s, live: interceptor.NewClient(b.c, interceptor.Funcs{
+	unavailable := &external{connector: &connector{settings: s, live: interceptor.NewClient(env.c, interceptor.Funcs{
 		Get: func(context.Context, client.WithWatch, client.ObjectKey, client.Object, ...client.GetOption) error {
 			return kerrors.NewServiceUnavailable("restarting")
 		},
 	})}}
-	if got, err := unavailable.dataSource(t.Context(), j, b.cronJob(t.Context(), t, j)); got != "collector" || err != nil {
+	if got, err := unavailable.dataSource(t.Context(), j, env.cronJob(t.Context(), t, j)); got != "collector" || err != nil {
 		t.Errorf("failed read: got %q, %v; want the CronJob's value", got, err)
 	}
 	if got, err := unavailable.dataSource(t.Context(), j, nil); err == nil {
 		t.Errorf("failed read without a CronJob: got %q, want an error", got)
 	}
 
-	if err := b.c.Delete(t.Context(), d); err != nil {
+	if err := env.c.Delete(t.Context(), d); err != nil {
 		t.Fatal(err)
 	}
 	check("", "collector", "DataSourceUnknown")

@@ -55,10 +55,10 @@ func TestMergeEnv(t *testing.T) {
 	}
 }
 
-// TestEveryStartHasTime: a start that Kubernetes looks at late is not missed,
+// TestSchedulingSettings: a start that Kubernetes looks at late is not missed,
 // whatever the interval, as it was with a deadline of seconds (kubernetes#86647); and
 // schedules are those of UTC (OPEN-CJ-3). Nobody can ask for less.
-func TestEveryStartHasTime(t *testing.T) {
+func TestSchedulingSettings(t *testing.T) {
 	type times struct {
 		Schedule, Zone           string
 		Deadline                 int64
@@ -87,9 +87,9 @@ func TestEveryStartHasTime(t *testing.T) {
 	}
 }
 
-// TestOneClock: an installation whose time is moved has pods that agree with it
+// TestClockOffsetReachesPods: an installation whose time is moved has pods that agree with it
 // about what hour it is, and others are not told of the flag at all.
-func TestOneClock(t *testing.T) {
+func TestClockOffsetReachesPods(t *testing.T) {
 	for offset, want := range map[time.Duration][]string{
 		0:          {"--mode=collectionjob"},
 		-time.Hour: {"--mode=collectionjob", "--clock-offset=-1h0m0s"},

@@ -36,8 +36,8 @@ var start = time.Date(2026, 4, 1, 9, 0, 0, 0, time.UTC)
 
 const group = "dependencies.tenantoperator.stakater.com"
 
-// A bench is the one FinOpsProvider and a namespace for OpenCost.
-type bench struct {
+// A testEnv is the one FinOpsProvider and a namespace for OpenCost.
+type testEnv struct {
 	c        client.WithWatch
 	r        reconcile.Reconciler
 	opencost opencost.Installation
@@ -48,36 +48,36 @@ type bench struct {
 	log []string // All lines, those of debugging included.
 }
 
-func newBench(t *testing.T, bundled bool, spec v1alpha1.FinOpsProviderSpec) *bench {
+func newTestEnv(t *testing.T, bundled bool, spec v1alpha1.FinOpsProviderSpec) *testEnv {
 	t.Helper()
 	mgr, writes := apitest.Manager(t)
 	apitest.Run(t, mgr)
 	c := apitest.Client(t)
-	b := &bench{
+	env := &testEnv{
 		c: c, writes: writes,
 		opencost: opencost.Installation{Namespace: apitest.Namespace(t, c), Deployment: "opencost"},
 		clock:    clocktesting.NewFakePassiveClock(start),
 	}
-	log := funcr.New(func(prefix, args string) { b.log = append(b.log, prefix+" "+args) }, funcr.Options{Verbosity: 10})
-	b.r = newReconciler(mgr, reconciler.Options{
-		Logger: logging.NewLogrLogger(log), Clock: b.clock, Poll: time.Hour, MaxConcurrentReconciles: 1, Limiter: ratelimiter.NewGlobal(1000),
-	}, b.opencost, bundled)
+	log := funcr.New(func(prefix, args string) { env.log = append(env.log, prefix+" "+args) }, funcr.Options{Verbosity: 10})
+	env.r = newReconciler(mgr, reconciler.Options{
+		Logger: logging.NewLogrLogger(log), Clock: env.clock, Poll: time.Hour, MaxConcurrentReconciles: 1, Limiter: ratelimiter.NewGlobal(1000),
+	}, env.opencost, bundled)
 
-	b.p = &v1alpha1.FinOpsProvider{ObjectMeta: metav1.ObjectMeta{Name: "default"}, Spec: spec}
-	if err := c.Create(t.Context(), b.p); err != nil {
+	env.p = &v1alpha1.FinOpsProvider{ObjectMeta: metav1.ObjectMeta{Name: "default"}, Spec: spec}
+	if err := c.Create(t.Context(), env.p); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		if err := c.Delete(context.Background(), b.p); err != nil {
+		if err := c.Delete(context.Background(), env.p); err != nil {
 			t.Errorf("cannot delete the provider: %v", err)
 		}
 	})
 
-	return b
+	return env
 }
 
-// A standing is what a user sees of the provider.
-type standing struct {
+// A statusSummary is what a user sees of the provider.
+type statusSummary struct {
 	Ready   metav1.ConditionStatus
 	Reason  string
 	Message string
@@ -85,23 +85,23 @@ type standing struct {
 	Time    string
 }
 
-func (b *bench) stands(want standing) func(ctx context.Context) error {
+func (env *testEnv) hasStatus(want statusSummary) func(ctx context.Context) error {
 	return func(ctx context.Context) error {
-		if err := b.c.Get(ctx, client.ObjectKeyFromObject(b.p), b.p); err != nil {
+		if err := env.c.Get(ctx, client.ObjectKeyFromObject(env.p), env.p); err != nil {
 			return err
 		}
-		got := standing{}
-		if c := meta.FindStatusCondition(b.p.Status.Conditions, v1alpha1.TypeReady); c != nil {
-			got.Ready, got.Reason, got.Message = c.Status, c.Reason, strings.ReplaceAll(c.Message, b.opencost.Namespace, "NAMESPACE")
+		got := statusSummary{}
+		if c := meta.FindStatusCondition(env.p.Status.Conditions, v1alpha1.TypeReady); c != nil {
+			got.Ready, got.Reason, got.Message = c.Status, c.Reason, strings.ReplaceAll(c.Message, env.opencost.Namespace, "NAMESPACE")
 		}
-		if c := meta.FindStatusCondition(b.p.Status.Conditions, v1alpha1.TypeSynced); c != nil {
+		if c := meta.FindStatusCondition(env.p.Status.Conditions, v1alpha1.TypeSynced); c != nil {
 			got.Synced = c.Status
 		}
-		if at := b.p.Status.LastSyncTime; at != nil {
+		if at := env.p.Status.LastSyncTime; at != nil {
 			got.Time = at.UTC().Format(time.TimeOnly)
 		}
-		if b.p.Status.ObservedGeneration != b.p.Generation {
-			return fmt.Errorf("generation %d is not observed yet", b.p.Generation)
+		if env.p.Status.ObservedGeneration != env.p.Generation {
+			return fmt.Errorf("generation %d is not observed yet", env.p.Generation)
 		}
 		if got != want {
 			return fmt.Errorf("-want, +got:\n%s", cmp.Diff(want, got))
@@ -110,16 +110,16 @@ func (b *bench) stands(want standing) func(ctx context.Context) error {
 	}
 }
 
-func (b *bench) settle(t *testing.T, want standing) {
+func (env *testEnv) converge(t *testing.T, want statusSummary) {
 	t.Helper()
-	apitest.Settle(t, b.r, b.p, b.writes, b.stands(want))
-	apitest.AssertQuiet(t, b.r, b.p, b.writes)
+	apitest.Settle(t, env.r, env.p, env.writes, env.hasStatus(want))
+	apitest.AssertQuiet(t, env.r, env.p, env.writes)
 }
 
-func (b *bench) edit(t *testing.T, spec v1alpha1.FinOpsProviderSpec) {
+func (env *testEnv) edit(t *testing.T, spec v1alpha1.FinOpsProviderSpec) {
 	t.Helper()
-	b.p.Spec = spec
-	if err := b.c.Update(t.Context(), b.p); err != nil {
+	env.p.Spec = spec
+	if err := env.c.Update(t.Context(), env.p); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -134,27 +134,27 @@ func aws(secret, source string) v1alpha1.FinOpsProviderSpec {
 	}}
 }
 
-// install adds the definition of OpenCost's resource to the server.
-func install(t *testing.T) {
+// installCRD adds the definition of OpenCost's resource to the server.
+func installCRD(t *testing.T) {
 	t.Helper()
 	if _, err := envtest.InstallCRDs(apitest.Config(t), envtest.CRDInstallOptions{Paths: []string{"testdata/opencosts.yaml"}}); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// uninstall removes it, so that other tests begin as on any cluster.
-func uninstall(t *testing.T, c client.Client) {
+// uninstallCRD removes it, so that other tests begin as on any cluster.
+func uninstallCRD(t *testing.T, c client.Client) {
 	t.Helper()
 	crd := &apiextensionsv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: "opencosts." + group}}
 	if err := c.Delete(context.Background(), crd); err != nil {
 		t.Errorf("cannot remove the definition: %v", err)
 	}
 	apitest.Eventually(t, "the end of the definition", func(ctx context.Context) error {
-		return gone(c.Get(ctx, client.ObjectKeyFromObject(crd), crd))
+		return expectNotFound(c.Get(ctx, client.ObjectKeyFromObject(crd), crd))
 	})
 }
 
-func gone(err error) error {
+func expectNotFound(err error) error {
 	if kerrors.IsNotFound(err) {
 		return nil
 	}
@@ -162,23 +162,23 @@ func gone(err error) error {
 	return fmt.Errorf("it is still there: %w", err)
 }
 
-func (b *bench) resource(t *testing.T, name string, spec map[string]any) *unstructured.Unstructured {
+func (env *testEnv) createOpenCost(t *testing.T, name string, spec map[string]any) *unstructured.Unstructured {
 	t.Helper()
 	u := &unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"opencost": spec}}}
 	u.SetAPIVersion(group + "/v1alpha1")
 	u.SetKind("OpenCost")
-	u.SetNamespace(b.opencost.Namespace)
+	u.SetNamespace(env.opencost.Namespace)
 	u.SetName(name)
-	if err := b.c.Create(t.Context(), u); err != nil {
+	if err := env.c.Create(t.Context(), u); err != nil {
 		t.Fatal(err)
 	}
 
 	return u
 }
 
-func (b *bench) spec(t *testing.T, u *unstructured.Unstructured) map[string]any {
+func (env *testEnv) spec(t *testing.T, u *unstructured.Unstructured) map[string]any {
 	t.Helper()
-	if err := b.c.Get(t.Context(), client.ObjectKeyFromObject(u), u); err != nil {
+	if err := env.c.Get(t.Context(), client.ObjectKeyFromObject(u), u); err != nil {
 		t.Fatal(err)
 	}
 	spec, _, err := unstructured.NestedMap(u.Object, "spec")
@@ -189,11 +189,11 @@ func (b *bench) spec(t *testing.T, u *unstructured.Unstructured) map[string]any 
 	return spec
 }
 
-func (b *bench) deployment(t *testing.T) {
+func (env *testEnv) createDeployment(t *testing.T) {
 	t.Helper()
 	labels := map[string]string{"app": "opencost"}
 	d := &appsv1.Deployment{
-		ObjectMeta: metav1.ObjectMeta{Namespace: b.opencost.Namespace, Name: b.opencost.Deployment},
+		ObjectMeta: metav1.ObjectMeta{Namespace: env.opencost.Namespace, Name: env.opencost.Deployment},
 		Spec: appsv1.DeploymentSpec{
 			Selector: &metav1.LabelSelector{MatchLabels: labels},
 			Template: corev1.PodTemplateSpec{
@@ -202,15 +202,15 @@ func (b *bench) deployment(t *testing.T) {
 			},
 		},
 	}
-	if err := b.c.Create(t.Context(), d); err != nil {
+	if err := env.c.Create(t.Context(), d); err != nil {
 		t.Fatal(err)
 	}
 }
 
-func (b *bench) restartedAt(t *testing.T) string {
+func (env *testEnv) restartedAt(t *testing.T) string {
 	t.Helper()
 	d := &appsv1.Deployment{}
-	if err := b.c.Get(t.Context(), client.ObjectKey{Namespace: b.opencost.Namespace, Name: b.opencost.Deployment}, d); err != nil {
+	if err := env.c.Get(t.Context(), client.ObjectKey{Namespace: env.opencost.Namespace, Name: env.opencost.Deployment}, d); err != nil {
 		t.Fatal(err)
 	}
 

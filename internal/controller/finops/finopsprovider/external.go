@@ -40,7 +40,7 @@ type connector struct {
 	opencost opencost.Installation
 	bundled  bool // The multi-tenant operator runs OpenCost.
 	clock    clock.PassiveClock
-	again    *reconciler.Again
+	requeue  *reconciler.Again
 	log      logging.Logger
 }
 
@@ -102,7 +102,7 @@ func (e *external) Observe(ctx context.Context, p *v1alpha1.FinOpsProvider) (man
 	if e.next.write || e.next.restart {
 		return managed.ExternalObservation{ResourceExists: true}, nil
 	}
-	reportSynced(p, messageSynced(leftovers(found, s)), e.clock.Now(), false)
+	reportSynced(p, messageSynced(hasStaleCloudSettings(found, s)), e.clock.Now(), false)
 
 	return upToDate, nil
 }
@@ -126,20 +126,20 @@ func (e *external) Create(context.Context, *v1alpha1.FinOpsProvider) (managed.Ex
 // restart is due is stored with the patch and removed only after the restart, so
 // whatever fails in between is made up for by the next reconcile.
 func (e *external) Update(ctx context.Context, p *v1alpha1.FinOpsProvider) (managed.ExternalUpdate, error) {
-	wait, err := e.carryOut(ctx, p)
+	wait, err := e.apply(ctx, p)
 	switch {
-	case kerrors.IsConflict(err), errors.Is(err, errOvertaken):
-		e.again.In(p, retryInterval) // Somebody else has written the resource. What we want of it is decided anew.
+	case kerrors.IsConflict(err), errors.Is(err, errStale):
+		e.requeue.In(p, retryInterval) // Somebody else has written the resource. What we want of it is decided anew.
 		return managed.ExternalUpdate{}, nil
 	case err != nil:
 		return managed.ExternalUpdate{}, e.failed(p, err)
 	case wait > 0:
-		e.again.In(p, wait)
+		e.requeue.In(p, wait)
 		reportSynced(p, messageRestartDue, e.clock.Now(), e.next.write)
 		return managed.ExternalUpdate{}, nil
 	}
 	s, _ := options(p).Select()
-	reportSynced(p, messageSynced(leftovers(e.next.wanted, s)), e.clock.Now(), true)
+	reportSynced(p, messageSynced(hasStaleCloudSettings(e.next.wanted, s)), e.clock.Now(), true)
 
 	return managed.ExternalUpdate{}, nil
 }
@@ -147,19 +147,19 @@ func (e *external) Update(ctx context.Context, p *v1alpha1.FinOpsProvider) (mana
 // retryInterval is when to look again at what has changed under a decision.
 const retryInterval = 50 * time.Millisecond
 
-// errOvertaken says that the spec is another one by now.
-var errOvertaken = errors.New("the FinOpsProvider has changed in the meantime")
+// errStale says that the spec is another one by now.
+var errStale = errors.New("the FinOpsProvider has changed in the meantime")
 
 // confirm asks the server whether the spec still is what OpenCost is to be
 // configured by. A controller that has been suspended may see an older one. The
 // resource has been read before, so if a newer spec's patch comes between, the one
 // of this spec fails on its version.
 func (e *external) confirm(ctx context.Context, p *v1alpha1.FinOpsProvider) error {
-	now := &v1alpha1.FinOpsProvider{}
-	err := e.live.Get(ctx, client.ObjectKeyFromObject(p), now)
+	current := &v1alpha1.FinOpsProvider{}
+	err := e.live.Get(ctx, client.ObjectKeyFromObject(p), current)
 	switch {
-	case kerrors.IsNotFound(err), err == nil && (now.UID != p.UID || now.Generation != p.Generation):
-		return errOvertaken
+	case kerrors.IsNotFound(err), err == nil && (current.UID != p.UID || current.Generation != p.Generation):
+		return errStale
 	case err != nil:
 		return errors.Wrapf(err, "cannot read FinOpsProvider %q", p.Name)
 	}
@@ -167,9 +167,9 @@ func (e *external) confirm(ctx context.Context, p *v1alpha1.FinOpsProvider) erro
 	return nil
 }
 
-// carryOut does what is missing, or returns after how long OpenCost may be
+// apply does what is missing, or returns after how long OpenCost may be
 // restarted again.
-func (e *external) carryOut(ctx context.Context, p *v1alpha1.FinOpsProvider) (wait time.Duration, err error) {
+func (e *external) apply(ctx context.Context, p *v1alpha1.FinOpsProvider) (wait time.Duration, err error) {
 	if err := e.confirm(ctx, p); err != nil {
 		return 0, err
 	}
@@ -209,15 +209,15 @@ func (e *external) patch(ctx context.Context, u, before *unstructured.Unstructur
 
 // failed reports an error on the object and hands it on, to events and the log.
 func (e *external) failed(p *v1alpha1.FinOpsProvider, err error) error {
-	err = discreet(err, p)
+	err = redactSecretName(err, p)
 	reportFailed(p, err)
 
 	return err
 }
 
-// discreet takes the name of the Secret out of an error: a server that refuses a
+// redactSecretName takes the name of the Secret out of an error: a server that refuses a
 // value repeats it.
-func discreet(err error, p *v1alpha1.FinOpsProvider) error {
+func redactSecretName(err error, p *v1alpha1.FinOpsProvider) error {
 	s, _ := options(p).Select()
 	if s.IntegrationSecret == "" || !strings.Contains(err.Error(), s.IntegrationSecret) {
 		return err

@@ -106,9 +106,9 @@ var (
 	pathCustomPricing = strings.Split("spec.opencost.customPricing.enabled", ".")
 )
 
-// leftovers says whether the resource still carries settings of a cloud that the
+// hasStaleCloudSettings says whether the resource still carries settings of a cloud that the
 // spec does not name any more (OPEN-PROV-2).
-func leftovers(found *unstructured.Unstructured, s cloud.Settings) bool {
+func hasStaleCloudSettings(found *unstructured.Unstructured, s cloud.Settings) bool {
 	if s.IntegrationSecret != "" {
 		return false
 	}

@@ -25,8 +25,8 @@ func Setup(mgr ctrl.Manager, o reconciler.Options, i opencost.Installation, bund
 }
 
 func newReconciler(mgr ctrl.Manager, o reconciler.Options, i opencost.Installation, bundled bool) reconcile.Reconciler {
-	again := &reconciler.Again{}
-	kind := reconciler.Kind{Name: Name, GVK: v1alpha1.FinOpsProviderGroupVersionKind, Again: again}
+	requeue := &reconciler.Again{}
+	kind := reconciler.Kind{Name: Name, GVK: v1alpha1.FinOpsProviderGroupVersionKind, Again: requeue}
 
 	return reconciler.NewReconciler[*v1alpha1.FinOpsProvider](mgr, o, kind, reconciler.NewStatuses(mgr.GetClient()), &connector{
 		client:   mgr.GetClient(),
@@ -35,7 +35,7 @@ func newReconciler(mgr ctrl.Manager, o reconciler.Options, i opencost.Installati
 		opencost: i,
 		bundled:  bundled,
 		clock:    o.Clock,
-		again:    again,
+		requeue:  requeue,
 		log:      o.Logger.WithValues("controller", Name),
 	})
 }

@@ -23,15 +23,15 @@ const (
 // The cache's own indexer keeps every value twice, for both sorts of lists. Most
 // values are those of one Subscription, so their sets are most of what an index
 // weighs: of ten thousand Subscriptions' that half is a fifth of the heap.
-func Cluster(c cache.Cache) client.FieldIndexer { return cluster{c} }
+func Cluster(c cache.Cache) client.FieldIndexer { return clusterIndexer{c} }
 
-type cluster struct{ cache.Cache }
+type clusterIndexer struct{ cache.Cache }
 
 // IndexField adds an index to the informer of the object's kind.
-func (c cluster) IndexField(ctx context.Context, of client.Object, field string, values client.IndexerFunc) error {
-	informer, err := c.GetInformer(ctx, of, cache.BlockUntilSynced(false))
+func (c clusterIndexer) IndexField(ctx context.Context, obj client.Object, field string, values client.IndexerFunc) error {
+	informer, err := c.GetInformer(ctx, obj, cache.BlockUntilSynced(false))
 	if err != nil {
-		return errors.Wrapf(err, "cannot watch %T", of)
+		return errors.Wrapf(err, "cannot watch %T", obj)
 	}
 
 	return errors.Wrapf(informer.AddIndexers(toolscache.Indexers{indexPrefix + field: func(o any) ([]string, error) {

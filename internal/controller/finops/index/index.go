@@ -47,8 +47,8 @@ func binding(s *v1alpha1.Subscription) []string {
 }
 
 // AddSubscriptions indexes Subscriptions.
-func AddSubscriptions(ctx context.Context, into client.FieldIndexer) error {
-	for field, of := range map[string]func(*v1alpha1.Subscription) []string{
+func AddSubscriptions(ctx context.Context, indexer client.FieldIndexer) error {
+	for field, extract := range map[string]func(*v1alpha1.Subscription) []string{
 		SubscriptionsByRoot: func(s *v1alpha1.Subscription) []string {
 			if s.Status.CompatibilityRoot == "" {
 				return nil
@@ -75,9 +75,9 @@ func AddSubscriptions(ctx context.Context, into client.FieldIndexer) error {
 			if !ok {
 				return nil
 			}
-			return of(s)
+			return extract(s)
 		}
-		if err := into.IndexField(ctx, &v1alpha1.Subscription{}, field, values); err != nil {
+		if err := indexer.IndexField(ctx, &v1alpha1.Subscription{}, field, values); err != nil {
 			return errors.Wrapf(err, "cannot index Subscriptions by %q", field)
 		}
 	}
@@ -85,7 +85,7 @@ func AddSubscriptions(ctx context.Context, into client.FieldIndexer) error {
 }
 
 // AddOfferings indexes Offerings.
-func AddOfferings(ctx context.Context, into client.FieldIndexer) error {
+func AddOfferings(ctx context.Context, indexer client.FieldIndexer) error {
 	values := func(o client.Object) []string {
 		offering, ok := o.(*v1alpha1.Offering)
 		if !ok || offering.Spec.Compatibility == nil {
@@ -97,6 +97,6 @@ func AddOfferings(ctx context.Context, into client.FieldIndexer) error {
 		}
 		return required
 	}
-	return errors.Wrapf(into.IndexField(ctx, &v1alpha1.Offering{}, OfferingsByRequired, values),
+	return errors.Wrapf(indexer.IndexField(ctx, &v1alpha1.Offering{}, OfferingsByRequired, values),
 		"cannot index Offerings by %q", OfferingsByRequired)
 }

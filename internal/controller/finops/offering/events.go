@@ -26,29 +26,29 @@ func deletionBlocked(message string) event.Event {
 	return event.Warning(reasonDeletionBlocked, errors.New(message))
 }
 
-// announce says what has just become different, once it is stored.
-func (e *external) announce(before, after *v1alpha1.Offering) {
+// recordEvents says what has just become different, once it is stored.
+func (e *external) recordEvents(before, after *v1alpha1.Offering) {
 	if before.Status.ResolvedPricing == nil && after.Status.ResolvedPricing != nil {
 		e.record.Event(after, pricingResolved(messageOf(after, v1alpha1.TypePricingResolved)))
 	}
-	if c := newly(before, after, v1alpha1.TypeReady); c != nil {
+	if c := newlyFalse(before, after, v1alpha1.TypeReady); c != nil {
 		e.record.Event(after, validationFailed(c.Message))
 	}
-	if c := newly(before, after, v1alpha1.TypeDeleting); c != nil {
+	if c := newlyFalse(before, after, v1alpha1.TypeDeleting); c != nil {
 		e.record.Event(after, deletionBlocked(c.Message))
 	}
 }
 
-// newly returns a condition that is False, and was not for the same reason
+// newlyFalse returns a condition that is False, and was not for the same reason
 // before.
-func newly(before, after *v1alpha1.Offering, condition string) *metav1.Condition {
-	is := meta.FindStatusCondition(after.Status.Conditions, condition)
-	if is == nil || is.Status != metav1.ConditionFalse {
+func newlyFalse(before, after *v1alpha1.Offering, condition string) *metav1.Condition {
+	current := meta.FindStatusCondition(after.Status.Conditions, condition)
+	if current == nil || current.Status != metav1.ConditionFalse {
 		return nil
 	}
-	was := meta.FindStatusCondition(before.Status.Conditions, condition)
-	if was != nil && was.Status == is.Status && was.Reason == is.Reason {
+	previous := meta.FindStatusCondition(before.Status.Conditions, condition)
+	if previous != nil && previous.Status == current.Status && previous.Reason == current.Reason {
 		return nil
 	}
-	return is
+	return current
 }

@@ -45,8 +45,8 @@ func (c *connector) Connect(context.Context, *v1alpha1.Offering) (managed.TypedE
 type external struct {
 	*connector
 
-	// objection is what stands against the deletion.
-	objection offer.Verdict
+	// deletion is what stands against the deletion.
+	deletion offer.Verdict
 }
 
 // Observe decides about the Offering, stores what was decided, and compares its
@@ -69,7 +69,7 @@ func (e *external) Observe(ctx context.Context, o *v1alpha1.Offering) (managed.E
 	if err := e.statuses.Keep(ctx, o); err != nil {
 		return managed.ExternalObservation{}, errors.Wrap(err, "cannot store what was decided about the Offering")
 	}
-	e.announce(before, o)
+	e.recordEvents(before, o)
 	warnings.Record(e.record, o, added)
 	if d.Retry != nil {
 		return managed.ExternalObservation{}, errors.Wrap(d.Retry, "cannot read what decides about the Offering")
@@ -80,22 +80,22 @@ func (e *external) Observe(ctx context.Context, o *v1alpha1.Offering) (managed.E
 // observeDeletion tests whether the Offering may go. It exists, for the
 // runtime, until nothing depends on it and its row is closed.
 func (e *external) observeDeletion(ctx context.Context, o *v1alpha1.Offering) (managed.ExternalObservation, error) {
-	objection, err := Deletable(ctx, e.cache, e.live, ref.Key{Namespace: o.Namespace, Name: o.Name}, e.guard)
+	verdict, err := Deletable(ctx, e.cache, e.live, ref.Key{Namespace: o.Namespace, Name: o.Name}, e.guard)
 	if err != nil {
-		objection = offer.Verdict{Reason: offer.ValidationError, Message: err.Error()}
+		verdict = offer.Verdict{Reason: offer.ValidationError, Message: err.Error()}
 	}
-	e.objection = objection
+	e.deletion = verdict
 
 	before := o.DeepCopy()
-	reportDeletion(o, objection)
+	reportDeletion(o, verdict)
 	if err := e.statuses.Keep(ctx, o); err != nil {
 		return managed.ExternalObservation{}, errors.Wrap(err, "cannot store what was decided about the deleted Offering")
 	}
-	e.announce(before, o)
+	e.recordEvents(before, o)
 	if err != nil {
 		return managed.ExternalObservation{}, errors.Wrap(err, "cannot read what depends on the Offering")
 	}
-	if !objection.Passes() {
+	if !verdict.Passes() {
 		return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: true}, nil
 	}
 	return e.compare(ctx, o)
@@ -135,8 +135,8 @@ func (e *external) Update(ctx context.Context, o *v1alpha1.Offering) (managed.Ex
 // Delete closes the row, unless something depends on the Offering: that is an
 // error, so that the runtime says so and comes back.
 func (e *external) Delete(ctx context.Context, o *v1alpha1.Offering) (managed.ExternalDelete, error) {
-	if !e.objection.Passes() {
-		return managed.ExternalDelete{}, errors.New(e.objection.Message)
+	if !e.deletion.Passes() {
+		return managed.ExternalDelete{}, errors.New(e.deletion.Message)
 	}
 	if err := e.mirror.CloseOffering(ctx, string(o.GetUID())); err != nil {
 		mirrorErrors.Inc()

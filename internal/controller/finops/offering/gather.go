@@ -21,34 +21,34 @@ import (
 const pageSize = 500
 
 // gather reads what decides about an Offering.
-func gather(ctx context.Context, from client.Reader, o *v1alpha1.Offering) offer.Input {
-	in := offer.Input{Self: Seen(o), Terms: terms(o), Lookup: Lookup(ctx, from)}
+func gather(ctx context.Context, reader client.Reader, o *v1alpha1.Offering) offer.Input {
+	in := offer.Input{Self: Seen(o), Terms: terms(o), Lookup: Lookup(ctx, reader)}
 	if p := o.Status.ResolvedPricing; p != nil {
 		in.Published = &offer.Published{Units: published(p), Message: messageOf(o, v1alpha1.TypePricingResolved)}
 	}
 	if len(o.Spec.Pricing.ResourcePricing) > 0 {
-		in.Books, in.BooksErr = books(ctx, from)
+		in.Books, in.BooksErr = listPriceBooks(ctx, reader)
 	}
 	return in
 }
 
 // Seen is an Offering as others see it.
 func Seen(o *v1alpha1.Offering) offer.Offering {
-	seen := offer.Offering{
+	view := offer.Offering{
 		Key:      ref.Key{Namespace: o.Namespace, Name: o.Name},
 		Ready:    o.Status.Ready == "True",
 		Deleting: o.DeletionTimestamp != nil,
 	}
 	if o.Spec.Compatibility != nil {
 		for _, r := range o.Spec.Compatibility.RequiredOfferings {
-			seen.Requires = append(seen.Requires, ref.Key{Namespace: r.Namespace, Name: r.Name})
+			view.Requires = append(view.Requires, ref.Key{Namespace: r.Namespace, Name: r.Name})
 		}
 	}
-	return seen
+	return view
 }
 
 // Lookup finds Offerings by name.
-func Lookup(ctx context.Context, from client.Reader) offer.Lookup {
+func Lookup(ctx context.Context, reader client.Reader) offer.Lookup {
 	return func(k ref.Key) (*offer.Offering, error) {
 		if k.Namespace == "" {
 			// Objects of older releases may lack it. It is never filled in
@@ -56,15 +56,15 @@ func Lookup(ctx context.Context, from client.Reader) offer.Lookup {
 			return nil, errors.Errorf("requiredOfferings entry %q has no namespace", k.Name)
 		}
 		o := &v1alpha1.Offering{}
-		err := from.Get(ctx, client.ObjectKey{Namespace: k.Namespace, Name: k.Name}, o)
+		err := reader.Get(ctx, client.ObjectKey{Namespace: k.Namespace, Name: k.Name}, o)
 		if kerrors.IsNotFound(err) {
 			return nil, nil
 		}
 		if err != nil {
 			return nil, err
 		}
-		seen := Seen(o)
-		return &seen, nil
+		view := Seen(o)
+		return &view, nil
 	}
 }
 
@@ -92,10 +92,10 @@ func published(p *v1alpha1.ResolvedPricing) []pricing.UnitPrice {
 	return units
 }
 
-// books are all PriceBooks of the cluster.
-func books(ctx context.Context, from client.Reader) ([]pricing.Book, error) {
+// listPriceBooks are all PriceBooks of the cluster.
+func listPriceBooks(ctx context.Context, reader client.Reader) ([]pricing.Book, error) {
 	list := &v1alpha1.PriceBookList{}
-	if err := from.List(ctx, list); err != nil {
+	if err := reader.List(ctx, list); err != nil {
 		return nil, errors.Wrap(err, "cannot list price books")
 	}
 	all := make([]pricing.Book, 0, len(list.Items))
@@ -116,14 +116,14 @@ func Deletable(ctx context.Context, cache, live client.Reader, self ref.Key, gua
 	if err := cache.List(ctx, requiring, client.MatchingFields{index.OfferingsByRequired: self.String()}); err != nil {
 		return offer.Verdict{}, errors.Wrap(err, "cannot list offerings")
 	}
-	if v := guard.Deletable(self, subscribers(bound), others(requiring)); !v.Passes() {
+	if v := guard.Deletable(self, subscribers(bound), views(requiring)); !v.Passes() {
 		return v, nil
 	}
-	return confirmed(ctx, live, self, guard)
+	return confirmDeletable(ctx, live, self, guard)
 }
 
-// confirmed asks the server itself.
-func confirmed(ctx context.Context, live client.Reader, self ref.Key, guard offer.Guard) (offer.Verdict, error) {
+// confirmDeletable asks the server itself.
+func confirmDeletable(ctx context.Context, live client.Reader, self ref.Key, guard offer.Guard) (offer.Verdict, error) {
 	bound, err := liveSubscribers(ctx, live, self)
 	if err != nil {
 		return offer.Verdict{}, err
@@ -134,7 +134,7 @@ func confirmed(ctx context.Context, live client.Reader, self ref.Key, guard offe
 		if err := live.List(ctx, offerings, client.Limit(pageSize), client.Continue(page)); err != nil {
 			return offer.Verdict{}, errors.Wrap(err, "cannot list offerings")
 		}
-		requiring = append(requiring, others(offerings)...)
+		requiring = append(requiring, views(offerings)...)
 		if page = offerings.Continue; page == "" {
 			break
 		}
@@ -154,11 +154,11 @@ func liveSubscribers(ctx context.Context, live client.Reader, self ref.Key) ([]o
 	return bound, err
 }
 
-func subscriberPages(ctx context.Context, live client.Reader, which ...client.ListOption) ([]offer.Subscriber, error) {
+func subscriberPages(ctx context.Context, live client.Reader, opts ...client.ListOption) ([]offer.Subscriber, error) {
 	var bound []offer.Subscriber
 	for page := ""; ; {
 		list := &v1alpha1.SubscriptionList{}
-		if err := live.List(ctx, list, append(which, client.Limit(pageSize), client.Continue(page))...); err != nil {
+		if err := live.List(ctx, list, append(opts, client.Limit(pageSize), client.Continue(page))...); err != nil {
 			return nil, errors.Wrap(err, "cannot list subscriptions")
 		}
 		bound = append(bound, subscribers(list)...)
@@ -181,7 +181,7 @@ func subscribers(list *v1alpha1.SubscriptionList) []offer.Subscriber {
 	return all
 }
 
-func others(list *v1alpha1.OfferingList) []offer.Offering {
+func views(list *v1alpha1.OfferingList) []offer.Offering {
 	all := make([]offer.Offering, 0, len(list.Items))
 	for i := range list.Items {
 		all = append(all, Seen(&list.Items[i]))

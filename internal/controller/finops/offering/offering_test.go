@@ -44,8 +44,8 @@ type source struct{ pool *pgxpool.Pool }
 
 func (s source) Pool() (*pgxpool.Pool, error) { return s.pool, nil }
 
-// rig is an API server with the controller of Offerings and a database.
-type rig struct {
+// testEnv is an API server with the controller of Offerings and a database.
+type testEnv struct {
 	client.Client
 
 	t      *testing.T
@@ -55,7 +55,7 @@ type rig struct {
 	writes *apitest.Writes
 }
 
-func start(t *testing.T) *rig {
+func newTestEnv(t *testing.T) *testEnv {
 	t.Helper()
 	mgr, writes := apitest.Manager(t)
 	if err := index.AddSubscriptions(t.Context(), index.Cluster(mgr.GetCache())); err != nil {
@@ -77,37 +77,37 @@ func start(t *testing.T) *rig {
 	apitest.Run(t, mgr)
 
 	c := apitest.Client(t)
-	return &rig{Client: c, t: t, ns: apitest.Namespace(t, c), pool: pool, count: count, writes: writes}
+	return &testEnv{Client: c, t: t, ns: apitest.Namespace(t, c), pool: pool, count: count, writes: writes}
 }
 
-func (r *rig) create(name string, spec v1alpha1.OfferingSpec) *v1alpha1.Offering {
-	r.t.Helper()
-	o := &v1alpha1.Offering{ObjectMeta: metav1.ObjectMeta{Namespace: r.ns, Name: name}, Spec: spec}
-	if err := r.Create(r.t.Context(), o); err != nil {
-		r.t.Fatal(err)
+func (env *testEnv) create(name string, spec v1alpha1.OfferingSpec) *v1alpha1.Offering {
+	env.t.Helper()
+	o := &v1alpha1.Offering{ObjectMeta: metav1.ObjectMeta{Namespace: env.ns, Name: name}, Spec: spec}
+	if err := env.Create(env.t.Context(), o); err != nil {
+		env.t.Fatal(err)
 	}
 	return o
 }
 
 // activeBook is a PriceBook that holds the slot. It leaves it when the test
 // ends: a cluster has only one.
-func (r *rig) activeBook(cpu string) *v1alpha1.PriceBook {
-	r.t.Helper()
+func (env *testEnv) activeBook(cpu string) *v1alpha1.PriceBook {
+	env.t.Helper()
 	b := &v1alpha1.PriceBook{
-		ObjectMeta: metav1.ObjectMeta{Namespace: r.ns, Name: "tariff"},
+		ObjectMeta: metav1.ObjectMeta{Namespace: env.ns, Name: "tariff"},
 		Spec:       v1alpha1.PriceBookSpec{Currency: "EUR", ValuationMode: "currency", Rates: &v1alpha1.PriceRates{CPUHour: cpu}},
 	}
-	if err := r.Create(r.t.Context(), b); err != nil {
-		r.t.Fatal(err)
+	if err := env.Create(env.t.Context(), b); err != nil {
+		env.t.Fatal(err)
 	}
-	r.t.Cleanup(func() {
-		if err := r.Delete(context.Background(), b); err != nil {
-			r.t.Error(err)
+	env.t.Cleanup(func() {
+		if err := env.Delete(context.Background(), b); err != nil {
+			env.t.Error(err)
 		}
 	})
 	b.Status.Active = true
-	if err := r.Status().Update(r.t.Context(), b); err != nil {
-		r.t.Fatal(err)
+	if err := env.Status().Update(env.t.Context(), b); err != nil {
+		env.t.Fatal(err)
 	}
 	return b
 }
@@ -123,11 +123,11 @@ func conditions(o *v1alpha1.Offering) map[string]condition {
 	return got
 }
 
-// becomes waits until the conditions named in want are as wanted.
-func (r *rig) becomes(o *v1alpha1.Offering, want map[string]condition) {
-	r.t.Helper()
-	apitest.Eventually(r.t, "the wanted conditions of "+o.Name, func(ctx context.Context) error {
-		if err := r.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
+// waitForConditions waits until the conditions named in want are as wanted.
+func (env *testEnv) waitForConditions(o *v1alpha1.Offering, want map[string]condition) {
+	env.t.Helper()
+	apitest.Eventually(env.t, "the wanted conditions of "+o.Name, func(ctx context.Context) error {
+		if err := env.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
 			return err
 		}
 		got := conditions(o)
@@ -154,14 +154,14 @@ var ready = map[string]condition{
 	"Synced":          {"True", "ReconcileSuccess", ""},
 }
 
-func both(reason, message string) map[string]condition {
+func notReady(reason, message string) map[string]condition {
 	return map[string]condition{"Ready": {"False", reason, message}, "PricingResolved": {"False", reason, message}}
 }
 
-func requires(r *rig, names ...string) v1alpha1.OfferingSpec {
+func requires(env *testEnv, names ...string) v1alpha1.OfferingSpec {
 	c := &v1alpha1.Compatibility{}
 	for _, n := range names {
-		c.RequiredOfferings = append(c.RequiredOfferings, v1alpha1.ObjectReference{Namespace: r.ns, Name: n})
+		c.RequiredOfferings = append(c.RequiredOfferings, v1alpha1.ObjectReference{Namespace: env.ns, Name: n})
 	}
 	return v1alpha1.OfferingSpec{Compatibility: c}
 }
@@ -173,19 +173,19 @@ type row struct {
 	Priced  bool
 }
 
-func (r *rig) rows(ctx context.Context, o *v1alpha1.Offering) []row {
-	r.t.Helper()
-	rows, err := r.pool.Query(ctx, `SELECT uid::text, content_hash, deleted_at IS NOT NULL, resolved_pricing IS NOT NULL
+func (env *testEnv) rows(ctx context.Context, o *v1alpha1.Offering) []row {
+	env.t.Helper()
+	rows, err := env.pool.Query(ctx, `SELECT uid::text, content_hash, deleted_at IS NOT NULL, resolved_pricing IS NOT NULL
 		FROM offerings WHERE uid = $1::text::uuid ORDER BY id`, string(o.UID))
 	if err != nil {
-		r.t.Fatal(err)
+		env.t.Fatal(err)
 	}
 	defer rows.Close()
 	var all []row
 	for rows.Next() {
 		var one row
 		if err := rows.Scan(&one.UID, &one.Hash, &one.Deleted, &one.Priced); err != nil {
-			r.t.Fatal(err)
+			env.t.Fatal(err)
 		}
 		all = append(all, one)
 	}
@@ -195,12 +195,12 @@ func (r *rig) rows(ctx context.Context, o *v1alpha1.Offering) []row {
 // TestFeeOnly follows an Offering from its creation: it costs three writes and
 // one row, and nothing any more once it is settled.
 func TestFeeOnly(t *testing.T) {
-	r := start(t)
+	env := newTestEnv(t)
 	two := int32(2)
-	o := r.create("small-db", v1alpha1.OfferingSpec{Pricing: v1alpha1.Pricing{SubscriptionFee: &v1alpha1.SubscriptionFee{
+	o := env.create("small-db", v1alpha1.OfferingSpec{Pricing: v1alpha1.Pricing{SubscriptionFee: &v1alpha1.SubscriptionFee{
 		TickAlignment: v1alpha1.TickAlignmentMonthBoundary, Period: "01", PriceMicros: 19000000, MinPeriods: &two,
 	}}})
-	r.becomes(o, ready)
+	env.waitForConditions(o, ready)
 
 	want := &v1alpha1.ResolvedPricing{
 		ResolvedAt: metav1.NewTime(noon),
@@ -218,50 +218,50 @@ func TestFeeOnly(t *testing.T) {
 	if o.Status.Ready != metav1.ConditionTrue || len(o.Annotations) > 0 {
 		t.Errorf("status.ready is %q, annotations are %v", o.Status.Ready, o.Annotations)
 	}
-	if rows := r.rows(t.Context(), o); len(rows) != 1 || !rows[0].Priced {
+	if rows := env.rows(t.Context(), o); len(rows) != 1 || !rows[0].Priced {
 		t.Errorf("There is one version, with its price, got %v", rows)
 	}
 
-	path := "/apis/finops.stakater.com/v1alpha1/namespaces/" + r.ns + "/offerings/small-db"
-	if diff := cmp.Diff([]string{"PATCH " + path, "PUT " + path + "/status", "PUT " + path + "/status"}, r.writes.Take()); diff != "" {
+	path := "/apis/finops.stakater.com/v1alpha1/namespaces/" + env.ns + "/offerings/small-db"
+	if diff := cmp.Diff([]string{"PATCH " + path, "PUT " + path + "/status", "PUT " + path + "/status"}, env.writes.Take()); diff != "" {
 		t.Errorf("Finalizer, decision, Synced.\n-want +got:\n%s", diff)
 	}
 
 	// Several resyncs later.
-	before := r.count.Count()
-	passes := apitest.ByController(t, apitest.Reconciles)[offering.Name]
+	before := env.count.Count()
+	reconciles := apitest.ByController(t, apitest.Reconciles)[offering.Name]
 	apitest.Eventually(t, "five more reconciles", func(context.Context) error {
-		if n := apitest.ByController(t, apitest.Reconciles)[offering.Name] - passes; n < 5 {
+		if n := apitest.ByController(t, apitest.Reconciles)[offering.Name] - reconciles; n < 5 {
 			return fmt.Errorf("%v so far", n)
 		}
 		return nil
 	})
-	if w := r.writes.Take(); len(w) > 0 {
+	if w := env.writes.Take(); len(w) > 0 {
 		t.Errorf("A settled Offering is written: %v", w)
 	}
-	if n := r.count.Count() - before; n > 0 {
+	if n := env.count.Count() - before; n > 0 {
 		t.Errorf("A settled Offering costs %d statements", n)
 	}
 }
 
 func TestMetered(t *testing.T) {
-	r := start(t)
-	more := int64(1250)
-	o := r.create("metered", v1alpha1.OfferingSpec{Pricing: v1alpha1.Pricing{ResourcePricing: []v1alpha1.Meter{
-		{Name: v1alpha1.MeterCPUHour, Margins: &v1alpha1.Margins{FactorMilli: &more}},
+	env := newTestEnv(t)
+	factor := int64(1250)
+	o := env.create("metered", v1alpha1.OfferingSpec{Pricing: v1alpha1.Pricing{ResourcePricing: []v1alpha1.Meter{
+		{Name: v1alpha1.MeterCPUHour, Margins: &v1alpha1.Margins{FactorMilli: &factor}},
 	}}})
-	r.becomes(o, both("NoActivePricebook", fmt.Sprintf("offering %s/metered: no active pricebook to resolve metered pricing", r.ns)))
+	env.waitForConditions(o, notReady("NoActivePricebook", fmt.Sprintf("offering %s/metered: no active pricebook to resolve metered pricing", env.ns)))
 	apitest.Eventually(t, "a version without a price", func(ctx context.Context) error {
-		if rows := r.rows(ctx, o); len(rows) != 1 || rows[0].Priced {
+		if rows := env.rows(ctx, o); len(rows) != 1 || rows[0].Priced {
 			return fmt.Errorf("got %v", rows)
 		}
 		return nil
 	})
 
 	// The event of the book is enough (BETTER-OFF-1).
-	book := r.activeBook("0.025")
-	origin := fmt.Sprintf("resolved from pricebook %s/tariff generation 1", r.ns)
-	r.becomes(o, map[string]condition{
+	book := env.activeBook("0.025")
+	origin := fmt.Sprintf("resolved from pricebook %s/tariff generation 1", env.ns)
+	env.waitForConditions(o, map[string]condition{
 		"Ready":           {"True", "ValidationSucceeded", isReady},
 		"PricingResolved": {"True", "PricingResolved", origin},
 	})
@@ -272,15 +272,15 @@ func TestMetered(t *testing.T) {
 
 	// A price is published once; that the book has moved on is only said.
 	book.Spec.Rates.CPUHour = "0.03"
-	if err := r.Update(t.Context(), book); err != nil {
+	if err := env.Update(t.Context(), book); err != nil {
 		t.Fatal(err)
 	}
-	r.becomes(o, map[string]condition{"PricingResolved": {"True", "PricingResolved", origin + " (charges now use newer rates)"}})
+	env.waitForConditions(o, map[string]condition{"PricingResolved": {"True", "PricingResolved", origin + " (charges now use newer rates)"}})
 	if diff := cmp.Diff(want, o.Status.ResolvedPricing.Meters); diff != "" {
 		t.Errorf("A published price moved.\n-want +got:\n%s", diff)
 	}
 	apitest.Eventually(t, "a second version", func(ctx context.Context) error {
-		if rows := r.rows(ctx, o); len(rows) != 2 || !rows[1].Priced {
+		if rows := env.rows(ctx, o); len(rows) != 2 || !rows[1].Priced {
 			return fmt.Errorf("got %v", rows)
 		}
 		return nil
@@ -288,67 +288,67 @@ func TestMetered(t *testing.T) {
 }
 
 func TestRequirements(t *testing.T) {
-	r := start(t)
-	disk := r.create("disk", requires(r, "vm"))
-	r.becomes(disk, both("RequiredOfferingNotFound", fmt.Sprintf("required offering %s/vm does not exist", r.ns)))
+	env := newTestEnv(t)
+	disk := env.create("disk", requires(env, "vm"))
+	env.waitForConditions(disk, notReady("RequiredOfferingNotFound", fmt.Sprintf("required offering %s/vm does not exist", env.ns)))
 
 	// Whatever order a set is applied in, it becomes ready.
-	vm := r.create("vm", requires(r, "host"))
-	r.becomes(disk, both("RequiredOfferingNotReady", fmt.Sprintf("required offering %s/vm is not ready", r.ns)))
-	host := r.create("host", v1alpha1.OfferingSpec{})
+	vm := env.create("vm", requires(env, "host"))
+	env.waitForConditions(disk, notReady("RequiredOfferingNotReady", fmt.Sprintf("required offering %s/vm is not ready", env.ns)))
+	host := env.create("host", v1alpha1.OfferingSpec{})
 	for _, o := range []*v1alpha1.Offering{host, vm, disk} {
-		r.becomes(o, ready)
+		env.waitForConditions(o, ready)
 	}
 
 	// A cycle is the cause on each of its members.
-	a, b := r.create("a", requires(r, "b")), r.create("b", requires(r, "a"))
-	r.becomes(a, both("CircularDependencyDetected", fmt.Sprintf("circular dependency: %[1]s/a -> %[1]s/b -> %[1]s/a", r.ns)))
-	r.becomes(b, both("CircularDependencyDetected", fmt.Sprintf("circular dependency: %[1]s/b -> %[1]s/a -> %[1]s/b", r.ns)))
+	a, b := env.create("a", requires(env, "b")), env.create("b", requires(env, "a"))
+	env.waitForConditions(a, notReady("CircularDependencyDetected", fmt.Sprintf("circular dependency: %[1]s/a -> %[1]s/b -> %[1]s/a", env.ns)))
+	env.waitForConditions(b, notReady("CircularDependencyDetected", fmt.Sprintf("circular dependency: %[1]s/b -> %[1]s/a -> %[1]s/b", env.ns)))
 }
 
 func TestDeletion(t *testing.T) {
-	r := start(t)
-	vm := r.create("vm", v1alpha1.OfferingSpec{})
-	disk := r.create("disk", requires(r, "vm"))
-	r.becomes(vm, ready)
-	r.becomes(disk, ready)
+	env := newTestEnv(t)
+	vm := env.create("vm", v1alpha1.OfferingSpec{})
+	disk := env.create("disk", requires(env, "vm"))
+	env.waitForConditions(vm, ready)
+	env.waitForConditions(disk, ready)
 	sub := &v1alpha1.Subscription{
-		ObjectMeta: metav1.ObjectMeta{Namespace: r.ns, Name: "sub"},
-		Spec:       v1alpha1.SubscriptionSpec{OfferingRef: v1alpha1.ObjectReference{Namespace: r.ns, Name: "vm"}},
+		ObjectMeta: metav1.ObjectMeta{Namespace: env.ns, Name: "sub"},
+		Spec:       v1alpha1.SubscriptionSpec{OfferingRef: v1alpha1.ObjectReference{Namespace: env.ns, Name: "vm"}},
 	}
-	if err := r.Create(t.Context(), sub); err != nil {
+	if err := env.Create(t.Context(), sub); err != nil {
 		t.Fatal(err)
 	}
 
 	// Both kinds of dependents hold it, Subscriptions first.
-	if err := r.Delete(t.Context(), vm); err != nil {
+	if err := env.Delete(t.Context(), vm); err != nil {
 		t.Fatal(err)
 	}
-	bySubscription := fmt.Sprintf("offering %[1]s/vm is still referenced by subscriptions %[1]s/sub", r.ns)
-	r.becomes(vm, map[string]condition{
+	bySubscription := fmt.Sprintf("offering %[1]s/vm is still referenced by subscriptions %[1]s/sub", env.ns)
+	env.waitForConditions(vm, map[string]condition{
 		"Deleting": {"False", "DependentSubscriptionsExist", bySubscription},
 		"Synced":   {"False", "ReconcileError", "delete failed: " + bySubscription},
 	})
-	if err := r.Delete(t.Context(), sub); err != nil {
+	if err := env.Delete(t.Context(), sub); err != nil {
 		t.Fatal(err)
 	}
-	r.becomes(vm, map[string]condition{
-		"Deleting": {"False", "DependentOfferingsExist", fmt.Sprintf("offering %[1]s/vm is still required by dependent resources %[1]s/disk", r.ns)},
+	env.waitForConditions(vm, map[string]condition{
+		"Deleting": {"False", "DependentOfferingsExist", fmt.Sprintf("offering %[1]s/vm is still required by dependent resources %[1]s/disk", env.ns)},
 	})
 
 	// One that is itself being deleted holds nobody.
-	if err := r.Delete(t.Context(), disk); err != nil {
+	if err := env.Delete(t.Context(), disk); err != nil {
 		t.Fatal(err)
 	}
 	for _, o := range []*v1alpha1.Offering{disk, vm} {
 		apitest.Eventually(t, "the end of "+o.Name, func(ctx context.Context) error {
-			err := r.Get(ctx, client.ObjectKeyFromObject(o), &v1alpha1.Offering{})
+			err := env.Get(ctx, client.ObjectKeyFromObject(o), &v1alpha1.Offering{})
 			if !kerrors.IsNotFound(err) {
 				return errors.Join(errors.New("it is still there"), err)
 			}
 			return nil
 		})
-		if rows := r.rows(t.Context(), o); len(rows) == 0 || !rows[len(rows)-1].Deleted {
+		if rows := env.rows(t.Context(), o); len(rows) == 0 || !rows[len(rows)-1].Deleted {
 			t.Errorf("The newest row of %s says that it is gone, got %v", o.Name, rows)
 		}
 	}
@@ -358,17 +358,17 @@ func TestDeletion(t *testing.T) {
 // although the runtime calls nothing but Observe while somebody else's
 // finalizer is there.
 func TestForeignFinalizer(t *testing.T) {
-	r := start(t)
-	o := r.create("vm", v1alpha1.OfferingSpec{})
-	r.becomes(o, ready)
+	env := newTestEnv(t)
+	o := env.create("vm", v1alpha1.OfferingSpec{})
+	env.waitForConditions(o, ready)
 	o.Finalizers = append(o.Finalizers, "example.org/held")
-	if err := r.Update(t.Context(), o); err != nil {
+	if err := env.Update(t.Context(), o); err != nil {
 		t.Fatal(err)
 	}
-	if err := r.Delete(t.Context(), o); err != nil {
+	if err := env.Delete(t.Context(), o); err != nil {
 		t.Fatal(err)
 	}
-	r.becomes(o, map[string]condition{"Deleting": {"True", "DeletionAllowed", "nothing depends on the Offering any more"}})
+	env.waitForConditions(o, map[string]condition{"Deleting": {"True", "DeletionAllowed", "nothing depends on the Offering any more"}})
 	if !strings.Contains(strings.Join(o.Finalizers, " "), v1alpha1.OfferingFinalizer) {
 		t.Errorf("Our finalizer went before the other: %v", o.Finalizers)
 	}

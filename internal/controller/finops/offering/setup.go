@@ -24,9 +24,9 @@ import (
 // Name of the controller.
 const Name = "offering"
 
-// pollHeld is how long an Offering that is held waits at most: what it waits
+// notReadyPollInterval is how long an Offering that is held waits at most: what it waits
 // for is watched, but nothing is sold meanwhile.
-const pollHeld = time.Minute
+const notReadyPollInterval = time.Minute
 
 // Settings choose what differs from the documented behaviour. The zero Settings
 // are that.
@@ -47,10 +47,10 @@ func Setup(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, s Settings)
 		Named(Name).
 		WithOptions(o.ForControllerRuntime()).
 		For(&v1alpha1.Offering{}, builder.WithPredicates(resource.DesiredStateChanged())).
-		Watches(&v1alpha1.Offering{}, handler.EnqueueRequestsFromMapFunc(related(c)), builder.WithPredicates(sellableChanged())).
-		Watches(&v1alpha1.PriceBook{}, handler.EnqueueRequestsFromMapFunc(metered(c)), builder.WithPredicates(bookChanged())).
+		Watches(&v1alpha1.Offering{}, handler.EnqueueRequestsFromMapFunc(relatedOfferings(c)), builder.WithPredicates(availabilityChanged())).
+		Watches(&v1alpha1.PriceBook{}, handler.EnqueueRequestsFromMapFunc(meteredOfferings(c)), builder.WithPredicates(priceBookChanged())).
 		Watches(&v1alpha1.Subscription{}, handler.EnqueueRequestsFromMapFunc(offeringOf), builder.WithPredicates(onlyDeletions())).
-		WatchesRawSource(m.Returned(everybody(c))).
+		WatchesRawSource(m.Returned(allOfferings(c))).
 		Complete(newReconciler(mgr, o, m, s))
 }
 
@@ -76,14 +76,14 @@ func newReconciler(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, s S
 
 func poll(mg resource.Managed, common time.Duration) time.Duration {
 	if o, ok := mg.(*v1alpha1.Offering); ok && !meta.IsStatusConditionTrue(o.Status.Conditions, v1alpha1.TypeReady) {
-		return min(common, pollHeld)
+		return min(common, notReadyPollInterval)
 	}
 	return common
 }
 
-// related maps an Offering to those whose readiness, or deletion, may hang on
+// relatedOfferings maps an Offering to those whose readiness, or deletion, may hang on
 // it: the ones that require it, and the ones it requires (BETTER-OFF-1).
-func related(c client.Reader) handler.MapFunc {
+func relatedOfferings(c client.Reader) handler.MapFunc {
 	return func(ctx context.Context, obj client.Object) []reconcile.Request {
 		o, ok := obj.(*v1alpha1.Offering)
 		if !ok {
@@ -106,10 +106,10 @@ func related(c client.Reader) handler.MapFunc {
 	}
 }
 
-// metered maps a PriceBook to the Offerings that are priced by books: those
+// meteredOfferings maps a PriceBook to the Offerings that are priced by books: those
 // without a price may get one now, and the others say whether charges have moved
 // away from theirs (BETTER-OFF-3).
-func metered(c client.Reader) handler.MapFunc {
+func meteredOfferings(c client.Reader) handler.MapFunc {
 	return func(ctx context.Context, _ client.Object) []reconcile.Request {
 		offerings := &v1alpha1.OfferingList{}
 		if err := c.List(ctx, offerings); err != nil { // The cache does not fail once it is filled.
@@ -125,9 +125,9 @@ func metered(c client.Reader) handler.MapFunc {
 	}
 }
 
-// everybody maps the return of the database to all Offerings: what they could
+// allOfferings maps the return of the database to all Offerings: what they could
 // not record is recorded now.
-func everybody(c client.Reader) func(context.Context) []reconcile.Request {
+func allOfferings(c client.Reader) func(context.Context) []reconcile.Request {
 	return func(ctx context.Context) []reconcile.Request {
 		offerings := &v1alpha1.OfferingList{}
 		if err := c.List(ctx, offerings, client.UnsafeDisableDeepCopy); err != nil { // The cache does not fail once it is filled.
@@ -151,9 +151,9 @@ func offeringOf(_ context.Context, obj client.Object) []reconcile.Request {
 	return []reconcile.Request{{NamespacedName: client.ObjectKey{Namespace: r.Namespace, Name: r.Name}}}
 }
 
-// sellableChanged lets those events of an Offering through that others can
+// availabilityChanged lets those events of an Offering through that others can
 // depend on.
-func sellableChanged() predicate.Predicate {
+func availabilityChanged() predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		before, ok := e.ObjectOld.(*v1alpha1.Offering)
 		after, same := e.ObjectNew.(*v1alpha1.Offering)
@@ -161,9 +161,9 @@ func sellableChanged() predicate.Predicate {
 	}}
 }
 
-// bookChanged lets those events of a PriceBook through that a price can depend
+// priceBookChanged lets those events of a PriceBook through that a price can depend
 // on.
-func bookChanged() predicate.Predicate {
+func priceBookChanged() predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		before, ok := e.ObjectOld.(*v1alpha1.PriceBook)
 		after, same := e.ObjectNew.(*v1alpha1.PriceBook)

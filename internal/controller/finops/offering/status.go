@@ -34,9 +34,9 @@ func report(o *v1alpha1.Offering, d offer.Decision, now time.Time) {
 }
 
 // reportDeletion says on a deleted Offering what keeps it.
-func reportDeletion(o *v1alpha1.Offering, objection offer.Verdict) {
-	if !objection.Passes() {
-		o.Report(v1alpha1.DeletionHeld(reason(objection.Reason), objection.Message))
+func reportDeletion(o *v1alpha1.Offering, verdict offer.Verdict) {
+	if !verdict.Passes() {
+		o.Report(v1alpha1.DeletionHeld(reason(verdict.Reason), verdict.Message))
 		return
 	}
 	o.Report(v1alpha1.DeletionAllowed(messageAllowed))

@@ -17,84 +17,84 @@ import (
 // TestNamespaces admits the books of one namespace only (BETTER-SEC-2). A book
 // elsewhere wins nothing, loses what it has from before the limit, and says why.
 func TestNamespaces(t *testing.T) {
-	b := newBench(t)
-	b.deployment(t)
-	r := b.byHand(t)
-	outside := b.book(t, b.b, "outside", annotate("true"))
-	apitest.Settle(t, r, outside, b.writes, b.stands(outside, winner))
+	env := newTestEnv(t)
+	env.createDeployment(t)
+	r := env.manualReconciler(t)
+	outside := env.createBook(t, env.nsB, "outside", annotate("true"))
+	apitest.Settle(t, r, outside, env.writes, env.hasStatus(outside, winner))
 
-	b.namespaces = []string{b.a}
-	b.pass(time.Minute)
-	limited := newReconciler(b.mgr, options(b.clock), b.settings(), func(context.Context, *v1alpha1.PriceBook) {})
-	nobody := standing{
+	env.namespaces = []string{env.nsA}
+	env.advanceClock(time.Minute)
+	limited := newReconciler(env.mgr, options(env.clock), env.settings(), func(context.Context, *v1alpha1.PriceBook) {})
+	noWinner := statusSummary{
 		ActiveReason:  "Demoted",
 		ActiveMessage: "no PriceBook is the active one: books of this namespace take no part in the election" + messageOwnNamespace,
 		Ready:         "True", ReadyReason: "ValidationSucceeded", Synced: "True",
 	}
-	apitest.Settle(t, limited, outside, b.writes, b.stands(outside, nobody))
+	apitest.Settle(t, limited, outside, env.writes, env.hasStatus(outside, noWinner))
 
-	inside := b.book(t, b.a, "inside", nil)
-	apitest.Settle(t, limited, inside, b.writes, b.stands(inside, winner))
-	apitest.Settle(t, limited, outside, b.writes, b.stands(outside, b.lost(outside, inside, "books of this namespace take no part in the election")))
-	if got := b.configMap(t).Data[documentKey]; got == "" || inside.Status.ActivePricing["description"] != "Pricebook from: inside" {
+	inside := env.createBook(t, env.nsA, "inside", nil)
+	apitest.Settle(t, limited, inside, env.writes, env.hasStatus(inside, winner))
+	apitest.Settle(t, limited, outside, env.writes, env.hasStatus(outside, env.lost(outside, inside, "books of this namespace take no part in the election")))
+	if got := env.configMap(t).Data[documentKey]; got == "" || inside.Status.ActivePricing["description"] != "Pricebook from: inside" {
 		t.Errorf("want the document of the book that was admitted, got %s", got)
 	}
-	apitest.AssertQuiet(t, limited, outside, b.writes)
-	apitest.AssertQuiet(t, limited, inside, b.writes)
+	apitest.AssertQuiet(t, limited, outside, env.writes)
+	apitest.AssertQuiet(t, limited, inside, env.writes)
 }
 
 // TestSeveralAnnotated warns the owner of a book that was annotated in vain: the
 // slot does not move, so nothing else would tell.
 func TestSeveralAnnotated(t *testing.T) {
-	b := newBench(t)
-	b.deployment(t)
-	b.running(t)
+	env := newTestEnv(t)
+	env.createDeployment(t)
+	env.startController(t)
 	// In the first namespace it wins even if both are created within a second.
-	old := b.book(t, b.b, "old", nil)
-	b.await(t, old, winner)
-	fresh := b.book(t, b.a, "new", annotate("true"))
-	b.await(t, fresh, winner)
+	old := env.createBook(t, env.nsB, "old", nil)
+	env.await(t, old, winner)
+	fresh := env.createBook(t, env.nsA, "new", annotate("true"))
+	env.await(t, fresh, winner)
 
-	b.edit(t, old, annotate("true"))
-	b.await(t, old, b.lost(old, fresh, older(old, fresh)))
-	b.event(t, old, "SeveralAnnotated")
-	b.await(t, fresh, winner)
+	env.edit(t, old, annotate("true"))
+	env.await(t, old, env.lost(old, fresh, annotatedLossReason(old, fresh)))
+	env.waitForEvent(t, old, "SeveralAnnotated")
+	env.await(t, fresh, winner)
 }
 
 // TestPausedAndDryRun shows what touches nothing of OpenCost: an edit of an
 // active book that is paused, and one that the server was only asked about.
 func TestPausedAndDryRun(t *testing.T) {
-	b := newBench(t)
-	b.deployment(t)
-	r := b.byHand(t)
-	book := b.book(t, b.a, "tariff-a", nil)
-	apitest.Settle(t, r, book, b.writes, b.stands(book, winner))
-	before, rollout := b.configMap(t), b.rollout(t)
-	b.pass(time.Minute)
+	env := newTestEnv(t)
+	env.createDeployment(t)
+	r := env.manualReconciler(t)
+	book := env.createBook(t, env.nsA, "tariff-a", nil)
+	apitest.Settle(t, r, book, env.writes, env.hasStatus(book, winner))
+	before, rollout := env.configMap(t), env.podAnnotations(t)
+	env.advanceClock(time.Minute)
 	untouched := func() {
 		t.Helper()
-		if after := b.configMap(t); after.ResourceVersion != before.ResourceVersion {
+		if after := env.configMap(t); after.ResourceVersion != before.ResourceVersion {
 			t.Errorf("the document was written: %v", after)
 		}
-		if diff := cmp.Diff(rollout, b.rollout(t)); diff != "" {
+		if diff := cmp.Diff(rollout, env.podAnnotations(t)); diff != "" {
 			t.Errorf("OpenCost was restarted: -want, +got:\n%s", diff)
 		}
 	}
 
 	tried := book.DeepCopy()
 	tried.Spec.Rates.CPUHour = "9"
-	if err := b.c.Update(t.Context(), tried, client.DryRunAll); err != nil {
+	if err := env.c.Update(t.Context(), tried, client.DryRunAll); err != nil {
 		t.Fatal(err)
 	}
-	apitest.AssertQuiet(t, r, book, b.writes)
+	apitest.AssertQuiet(t, r, book, env.writes)
 	untouched()
 
-	b.edit(t, book, func(p *v1alpha1.PriceBook) {
+	env.edit(t, book, func(p *v1alpha1.PriceBook) {
 		p.Annotations = map[string]string{"crossplane.io/paused": "true"}
 		p.Spec.Rates.CPUHour = "1.80"
 	})
-	apitest.Settle(t, r, book, b.writes, func(ctx context.Context) error {
-		if err := b.c.Get(ctx, client.ObjectKeyFromObject(book), book); err != nil {
+	apitest.Settle(t, r, book, env.writes, func(ctx context.Context) error {
+		if err := env.c.Get(ctx, client.ObjectKeyFromObject(book), book); err != nil {
 			return err
 		}
 		if c := meta.FindStatusCondition(book.Status.Conditions, v1alpha1.TypeSynced); c == nil || c.Reason != "ReconcilePaused" {
@@ -107,8 +107,8 @@ func TestPausedAndDryRun(t *testing.T) {
 		t.Errorf("want the paused book to stay as it was, got %+v", book.Status)
 	}
 
-	b.edit(t, book, func(p *v1alpha1.PriceBook) { p.Annotations = nil })
-	apitest.Settle(t, r, book, b.writes, b.stands(book, winner))
+	env.edit(t, book, func(p *v1alpha1.PriceBook) { p.Annotations = nil })
+	apitest.Settle(t, r, book, env.writes, env.hasStatus(book, winner))
 	if got := book.Status.ActivePricing["CPU"]; got != "1.80" {
 		t.Errorf("want the edit to arrive when the pause is over, got %s", got)
 	}
@@ -152,20 +152,20 @@ func TestLastGoodDocument(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			b := newBench(t)
-			b.deployment(t)
-			r := b.byHand(t)
-			good := b.book(t, b.a, "tariff-a", nil)
-			apitest.Settle(t, r, good, b.writes, b.stands(good, winner))
-			before, rollout := b.configMap(t), b.rollout(t)
-			b.pass(time.Minute)
+			env := newTestEnv(t)
+			env.createDeployment(t)
+			r := env.manualReconciler(t)
+			good := env.createBook(t, env.nsA, "tariff-a", nil)
+			apitest.Settle(t, r, good, env.writes, env.hasStatus(good, winner))
+			before, rollout := env.configMap(t), env.podAnnotations(t)
+			env.advanceClock(time.Minute)
 
-			bad := b.book(t, b.b, "bad", func(p *v1alpha1.PriceBook) {
+			bad := env.createBook(t, env.nsB, "bad", func(p *v1alpha1.PriceBook) {
 				annotate("true")(p)
 				tc.change(p)
 			})
-			apitest.Settle(t, r, bad, b.writes, func(ctx context.Context) error {
-				if err := b.c.Get(ctx, client.ObjectKeyFromObject(bad), bad); err != nil {
+			apitest.Settle(t, r, bad, env.writes, func(ctx context.Context) error {
+				if err := env.c.Get(ctx, client.ObjectKeyFromObject(bad), bad); err != nil {
 					return err
 				}
 				got := []string{message(bad, v1alpha1.TypeReady), message(bad, v1alpha1.TypeActive)}
@@ -177,13 +177,13 @@ func TestLastGoodDocument(t *testing.T) {
 			if !bad.Status.Active || len(bad.Status.ActivePricing) > 0 {
 				t.Errorf("\n%s\nwant it to be active and to show no pricing, got %+v", tc.reason, bad.Status)
 			}
-			if after := b.configMap(t); after.ResourceVersion != before.ResourceVersion {
+			if after := env.configMap(t); after.ResourceVersion != before.ResourceVersion {
 				t.Errorf("\n%s\nthe document was written: %v", tc.reason, after.Data)
 			}
-			if diff := cmp.Diff(rollout, b.rollout(t)); diff != "" {
+			if diff := cmp.Diff(rollout, env.podAnnotations(t)); diff != "" {
 				t.Errorf("\n%s\nOpenCost was restarted: -want, +got:\n%s", tc.reason, diff)
 			}
-			apitest.AssertQuiet(t, r, bad, b.writes)
+			apitest.AssertQuiet(t, r, bad, env.writes)
 		})
 	}
 }

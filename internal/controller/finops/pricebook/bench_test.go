@@ -34,29 +34,29 @@ var now = time.Date(2026, 4, 1, 9, 0, 0, 500_000_000, time.FixedZone("", 2*60*60
 // restartedAt is the same as OpenCost's Deployment carries it.
 const restartedAt = "2026-04-01T07:00:00Z"
 
-// A bench is a cluster for one test: namespaces a and b for books, one for
+// A testEnv is a cluster for one test: namespaces a and b for books, one for
 // OpenCost, and no book of another test, because there is one election.
-type bench struct {
+type testEnv struct {
 	c        client.WithWatch
-	a, b     string
+	nsA, nsB string
 	opencost opencost.Installation
 	mgr      ctrl.Manager
 	writes   *apitest.Writes
-	woken    chan string
+	enqueued chan string
 	clock    *clocktesting.FakePassiveClock
 
 	// namespaces take part in the election; none means all.
 	namespaces []string
 }
 
-// newBench returns a bench whose manager does not run yet.
-func newBench(t *testing.T) *bench {
+// newTestEnv returns a bench whose manager does not run yet.
+func newTestEnv(t *testing.T) *testEnv {
 	t.Helper()
 	c := apitest.Client(t)
-	b := &bench{c: c, woken: make(chan string, 100), clock: clocktesting.NewFakePassiveClock(now)}
+	b := &testEnv{c: c, enqueued: make(chan string, 100), clock: clocktesting.NewFakePassiveClock(now)}
 	names := []string{apitest.Namespace(t, c), apitest.Namespace(t, c)}
 	slices.Sort(names)
-	b.a, b.b = names[0], names[1]
+	b.nsA, b.nsB = names[0], names[1]
 	b.opencost = opencost.Installation{Namespace: apitest.Namespace(t, c), Deployment: "opencost"}
 	b.mgr, b.writes = apitest.Manager(t)
 
@@ -87,39 +87,41 @@ func options(c clock.PassiveClock) reconciler.Options {
 	}
 }
 
-// leaping is a clock that is never too early for another restart.
-type leaping struct {
+// steppingClock is a clock that is never too early for another restart.
+type steppingClock struct {
 	clock.PassiveClock
 
 	calls atomic.Int64
 }
 
-func (l *leaping) Now() time.Time { return now.Add(time.Duration(l.calls.Add(1)) * time.Minute) }
+func (l *steppingClock) Now() time.Time { return now.Add(time.Duration(l.calls.Add(1)) * time.Minute) }
 
-func (b *bench) settings() Settings { return Settings{OpenCost: b.opencost, Namespaces: b.namespaces} }
+func (b *testEnv) settings() Settings {
+	return Settings{OpenCost: b.opencost, Namespaces: b.namespaces}
+}
 
-// byHand runs the manager without controllers and returns a reconciler.
-func (b *bench) byHand(t *testing.T) reconcile.Reconciler {
+// manualReconciler runs the manager without controllers and returns a reconciler.
+func (b *testEnv) manualReconciler(t *testing.T) reconcile.Reconciler {
 	t.Helper()
 	apitest.Run(t, b.mgr)
 
-	return newReconciler(b.mgr, options(b.clock), b.settings(), func(_ context.Context, w *v1alpha1.PriceBook) { b.woken <- w.Name })
+	return newReconciler(b.mgr, options(b.clock), b.settings(), func(_ context.Context, w *v1alpha1.PriceBook) { b.enqueued <- w.Name })
 }
 
-// running runs the controller.
-func (b *bench) running(t *testing.T) {
+// startController runs the controller.
+func (b *testEnv) startController(t *testing.T) {
 	t.Helper()
-	if err := Setup(b.mgr, options(&leaping{}), b.settings()); err != nil {
+	if err := Setup(b.mgr, options(&steppingClock{}), b.settings()); err != nil {
 		t.Fatal(err)
 	}
 	apitest.Run(t, b.mgr)
 }
 
-// pass lets business time pass.
-func (b *bench) pass(d time.Duration) { b.clock.SetTime(b.clock.Now().Add(d)) }
+// advanceClock lets business time pass.
+func (b *testEnv) advanceClock(d time.Duration) { b.clock.SetTime(b.clock.Now().Add(d)) }
 
-// book creates a book; change may be nil.
-func (b *bench) book(t *testing.T, namespace, name string, change func(*v1alpha1.PriceBook)) *v1alpha1.PriceBook {
+// createBook creates a book; change may be nil.
+func (b *testEnv) createBook(t *testing.T, namespace, name string, change func(*v1alpha1.PriceBook)) *v1alpha1.PriceBook {
 	t.Helper()
 	book := &v1alpha1.PriceBook{
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name},
@@ -138,9 +140,9 @@ func (b *bench) book(t *testing.T, namespace, name string, change func(*v1alpha1
 	return book
 }
 
-// younger waits until a book created now would be younger than this one:
+// waitForNextSecond waits until a book created now would be younger than this one:
 // creation timestamps have whole seconds.
-func (b *bench) younger(t *testing.T, than *v1alpha1.PriceBook) {
+func (b *testEnv) waitForNextSecond(t *testing.T, than *v1alpha1.PriceBook) {
 	t.Helper()
 	apitest.Eventually(t, "the next second", func(ctx context.Context) error {
 		probe := &v1alpha1.PriceBook{ObjectMeta: metav1.ObjectMeta{Namespace: than.Namespace, GenerateName: "probe-"}, Spec: than.Spec}
@@ -155,7 +157,7 @@ func (b *bench) younger(t *testing.T, than *v1alpha1.PriceBook) {
 }
 
 // edit changes a book as a user does.
-func (b *bench) edit(t *testing.T, book *v1alpha1.PriceBook, change func(*v1alpha1.PriceBook)) {
+func (b *testEnv) edit(t *testing.T, book *v1alpha1.PriceBook, change func(*v1alpha1.PriceBook)) {
 	t.Helper()
 	apitest.Eventually(t, "an edit", func(ctx context.Context) error {
 		if err := b.c.Get(ctx, client.ObjectKeyFromObject(book), book); err != nil {
@@ -167,7 +169,7 @@ func (b *bench) edit(t *testing.T, book *v1alpha1.PriceBook, change func(*v1alph
 }
 
 // remove deletes a book.
-func (b *bench) remove(t *testing.T, book *v1alpha1.PriceBook) {
+func (b *testEnv) remove(t *testing.T, book *v1alpha1.PriceBook) {
 	t.Helper()
 	if err := b.c.Delete(t.Context(), book); err != nil {
 		t.Fatal(err)
@@ -184,8 +186,8 @@ func annotate(value string) func(*v1alpha1.PriceBook) {
 	}
 }
 
-// deployment creates OpenCost's Deployment.
-func (b *bench) deployment(t *testing.T) {
+// createDeployment creates OpenCost's Deployment.
+func (b *testEnv) createDeployment(t *testing.T) {
 	t.Helper()
 	labels := map[string]string{"app": "opencost"}
 	d := &appsv1.Deployment{
@@ -203,8 +205,8 @@ func (b *bench) deployment(t *testing.T) {
 	}
 }
 
-// rollout returns the annotations of the pods of OpenCost's Deployment.
-func (b *bench) rollout(t *testing.T) map[string]string {
+// podAnnotations returns the annotations of the pods of OpenCost's Deployment.
+func (b *testEnv) podAnnotations(t *testing.T) map[string]string {
 	t.Helper()
 	d := &appsv1.Deployment{}
 	if err := b.c.Get(t.Context(), client.ObjectKey{Namespace: b.opencost.Namespace, Name: b.opencost.Deployment}, d); err != nil {
@@ -214,7 +216,7 @@ func (b *bench) rollout(t *testing.T) map[string]string {
 	return d.Spec.Template.Annotations
 }
 
-func (b *bench) configMap(t *testing.T) *corev1.ConfigMap {
+func (b *testEnv) configMap(t *testing.T) *corev1.ConfigMap {
 	t.Helper()
 	cm := &corev1.ConfigMap{}
 	if err := b.c.Get(t.Context(), client.ObjectKey{Namespace: b.opencost.Namespace, Name: "finops-operator-custom-pricing-configs"}, cm); err != nil {

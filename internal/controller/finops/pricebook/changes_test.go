@@ -13,20 +13,20 @@ import (
 
 func TestPriceChangeWarnings(t *testing.T) {
 	yen := func(p *v1alpha1.PriceBook) { p.Spec.Currency, p.Spec.Rates.CPUHour = "JPY", "4" }
-	type change func(*testing.T, *bench, *v1alpha1.PriceBook) *v1alpha1.PriceBook
-	edit := func(t *testing.T, b *bench, first *v1alpha1.PriceBook) *v1alpha1.PriceBook {
+	type change func(*testing.T, *testEnv, *v1alpha1.PriceBook) *v1alpha1.PriceBook
+	edit := func(t *testing.T, b *testEnv, first *v1alpha1.PriceBook) *v1alpha1.PriceBook {
 		b.edit(t, first, yen)
 		return first
 	}
-	elect := func(t *testing.T, b *bench, _ *v1alpha1.PriceBook) *v1alpha1.PriceBook {
-		return b.book(t, b.b, "second", func(p *v1alpha1.PriceBook) {
+	elect := func(t *testing.T, b *testEnv, _ *v1alpha1.PriceBook) *v1alpha1.PriceBook {
+		return b.createBook(t, b.nsB, "second", func(p *v1alpha1.PriceBook) {
 			yen(p)
 			annotate("true")(p)
 		})
 	}
-	replace := func(t *testing.T, b *bench, first *v1alpha1.PriceBook) *v1alpha1.PriceBook {
+	replace := func(t *testing.T, b *testEnv, first *v1alpha1.PriceBook) *v1alpha1.PriceBook {
 		b.remove(t, first)
-		return b.book(t, b.b, "second", yen)
+		return b.createBook(t, b.nsB, "second", yen)
 	}
 	for name, tc := range map[string]struct {
 		change  change
@@ -36,11 +36,11 @@ func TestPriceChangeWarnings(t *testing.T) {
 		"EditWhileDown": {edit, true}, "ElectionWhileDown": {elect, true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			b := newBench(t)
-			b.deployment(t)
-			first := b.book(t, b.a, "first", nil)
+			b := newTestEnv(t)
+			b.createDeployment(t)
+			first := b.createBook(t, b.nsA, "first", nil)
 			activate := func(t *testing.T) {
-				b.running(t)
+				b.startController(t)
 				apitest.Eventually(t, "observed prices", func(ctx context.Context) error {
 					if err := b.c.Get(ctx, client.ObjectKeyFromObject(first), first); err != nil {
 						return err
@@ -59,10 +59,10 @@ func TestPriceChangeWarnings(t *testing.T) {
 			active := tc.change(t, b, first)
 			if tc.restart {
 				b.mgr, b.writes = apitest.Manager(t)
-				b.running(t)
+				b.startController(t)
 			}
-			b.event(t, active, "CurrencyChanged")
-			b.event(t, active, "LargeRateChange")
+			b.waitForEvent(t, active, "CurrencyChanged")
+			b.waitForEvent(t, active, "LargeRateChange")
 		})
 	}
 }

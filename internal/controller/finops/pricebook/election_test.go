@@ -14,21 +14,21 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// TestWorkedElection walks through the table "Worked election" of part 20.3
+// TestElectionSequence walks through the table "Worked election" of part 20.3
 // with the controller running, and watches all the while that no two books are
 // active at once.
-func TestWorkedElection(t *testing.T) {
-	b := newBench(t)
-	b.deployment(t)
-	stop := b.neverTwo(t)
-	b.running(t)
+func TestElectionSequence(t *testing.T) {
+	env := newTestEnv(t)
+	env.createDeployment(t)
+	stop := env.watchSingleActive(t)
+	env.startController(t)
 
-	old := b.book(t, b.a, "old", nil)
-	b.await(t, old, winner)
-	b.younger(t, old)
-	fresh := b.book(t, b.b, "new", nil)
-	b.await(t, fresh, b.lost(fresh, old, neverAnnotated))
-	b.await(t, old, winner)
+	old := env.createBook(t, env.nsA, "old", nil)
+	env.await(t, old, winner)
+	env.waitForNextSecond(t, old)
+	fresh := env.createBook(t, env.nsB, "new", nil)
+	env.await(t, fresh, env.lost(fresh, old, neverAnnotated))
+	env.await(t, old, winner)
 
 	steps := []struct {
 		what   string
@@ -37,39 +37,39 @@ func TestWorkedElection(t *testing.T) {
 		loser  *v1alpha1.PriceBook
 		why    string
 	}{
-		{"a/old annotated", func() { b.edit(t, old, annotate("true")) }, old, fresh, notAnnotated},
-		{"b/new annotated as well", func() { b.edit(t, fresh, annotate("true")) }, fresh, old, younger},
-		{"the annotation removed from b/new", func() { b.edit(t, fresh, annotate("")) }, old, fresh, notAnnotated},
-		{"removed from a/old as well", func() { b.edit(t, old, annotate("")) }, old, fresh, neverAnnotated},
+		{"a/old annotated", func() { env.edit(t, old, annotate("true")) }, old, fresh, notAnnotated},
+		{"b/new annotated as well", func() { env.edit(t, fresh, annotate("true")) }, fresh, old, younger},
+		{"the annotation removed from b/new", func() { env.edit(t, fresh, annotate("")) }, old, fresh, notAnnotated},
+		{"removed from a/old as well", func() { env.edit(t, old, annotate("")) }, old, fresh, neverAnnotated},
 	}
 	for _, s := range steps {
 		t.Log(s.what)
 		s.do()
-		b.await(t, s.winner, winner)
-		b.await(t, s.loser, b.lost(s.loser, s.winner, s.why))
+		env.await(t, s.winner, winner)
+		env.await(t, s.loser, env.lost(s.loser, s.winner, s.why))
 	}
 
-	b.edit(t, fresh, annotate("True"))
-	ignored := b.lost(fresh, old, neverAnnotated)
+	env.edit(t, fresh, annotate("True"))
+	ignored := env.lost(fresh, old, neverAnnotated)
 	ignored.ActiveMessage += `; annotation finops.stakater.com/active: "True" is ignored: the value must be exactly "true"`
-	b.await(t, fresh, ignored)
-	b.await(t, old, winner)
+	env.await(t, fresh, ignored)
+	env.await(t, old, winner)
 
-	if err := b.c.Delete(t.Context(), old); err != nil {
+	if err := env.c.Delete(t.Context(), old); err != nil {
 		t.Fatal(err)
 	}
-	b.await(t, fresh, winner)
-	b.event(t, fresh, "Activated")
-	b.event(t, fresh, "Demoted")
-	b.event(t, fresh, "SeveralAnnotated")
+	env.await(t, fresh, winner)
+	env.waitForEvent(t, fresh, "Activated")
+	env.waitForEvent(t, fresh, "Demoted")
+	env.waitForEvent(t, fresh, "SeveralAnnotated")
 	stop()
 }
 
-// neverTwo watches all books and fails if two are active at any time. The
+// watchSingleActive watches all books and fails if two are active at any time. The
 // returned function ends the watch and tells how often the slot was seen moving.
-func (b *bench) neverTwo(t *testing.T) (stop func()) {
+func (env *testEnv) watchSingleActive(t *testing.T) (stop func()) {
 	t.Helper()
-	w, err := b.c.Watch(t.Context(), &v1alpha1.PriceBookList{}, apitest.FromWatchCache())
+	w, err := env.c.Watch(t.Context(), &v1alpha1.PriceBookList{}, apitest.FromWatchCache())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -109,102 +109,102 @@ func (b *bench) neverTwo(t *testing.T) (stop func()) {
 
 // TestHandover moves the slot pass by pass.
 func TestHandover(t *testing.T) {
-	b := newBench(t)
-	b.deployment(t)
-	r := b.byHand(t)
-	old := b.book(t, b.a, "old", nil)
-	apitest.Settle(t, r, old, b.writes, b.stands(old, winner))
-	fresh := b.book(t, b.b, "new", annotate("true"))
+	env := newTestEnv(t)
+	env.createDeployment(t)
+	r := env.manualReconciler(t)
+	old := env.createBook(t, env.nsA, "old", nil)
+	apitest.Settle(t, r, old, env.writes, env.hasStatus(old, winner))
+	fresh := env.createBook(t, env.nsB, "new", annotate("true"))
 
 	// The reconcile of the loser moves the slot too, and wakes the winner.
-	apitest.Settle(t, r, old, b.writes, b.stands(old, b.lost(old, fresh, notAnnotated)))
-	if err := b.c.Get(t.Context(), client.ObjectKeyFromObject(fresh), fresh); err != nil {
+	apitest.Settle(t, r, old, env.writes, env.hasStatus(old, env.lost(old, fresh, notAnnotated)))
+	if err := env.c.Get(t.Context(), client.ObjectKeyFromObject(fresh), fresh); err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(standing{Active: true, ActiveReason: "Activated", ActiveMessage: messageActive}, standingOf(fresh)); diff != "" {
+	if diff := cmp.Diff(statusSummary{Active: true, ActiveReason: "Activated", ActiveMessage: messageActive}, summarize(fresh)); diff != "" {
 		t.Errorf("the winner before its own reconcile: -want, +got:\n%s", diff)
 	}
 	select {
-	case name := <-b.woken:
+	case name := <-env.enqueued:
 		if name != "new" {
 			t.Errorf("want the winner to be woken, got %q", name)
 		}
 	default:
 		t.Error("nobody was woken (BETTER-PB-2)")
 	}
-	b.pass(time.Minute)
-	apitest.Settle(t, r, fresh, b.writes, b.stands(fresh, winner))
+	env.advanceClock(time.Minute)
+	apitest.Settle(t, r, fresh, env.writes, env.hasStatus(fresh, winner))
 
 	for _, book := range []*v1alpha1.PriceBook{old, fresh} {
-		apitest.AssertQuiet(t, r, book, b.writes)
+		apitest.AssertQuiet(t, r, book, env.writes)
 	}
 }
 
-// TestStaleStanding shows that the slot is repaired when somebody has moved it
+// TestRepairsActiveStatus shows that the slot is repaired when somebody has moved it
 // by hand: to two books, or to none.
-func TestStaleStanding(t *testing.T) {
-	b := newBench(t)
-	b.deployment(t)
-	b.running(t)
-	old := b.book(t, b.a, "old", annotate("true"))
-	b.await(t, old, winner)
-	other := b.book(t, b.b, "other", nil)
-	b.await(t, other, b.lost(other, old, notAnnotated))
+func TestRepairsActiveStatus(t *testing.T) {
+	env := newTestEnv(t)
+	env.createDeployment(t)
+	env.startController(t)
+	old := env.createBook(t, env.nsA, "old", annotate("true"))
+	env.await(t, old, winner)
+	other := env.createBook(t, env.nsB, "other", nil)
+	env.await(t, other, env.lost(other, old, notAnnotated))
 
 	force := func(book *v1alpha1.PriceBook, active bool) {
 		apitest.Eventually(t, "a write of status", func(ctx context.Context) error {
-			if err := b.c.Get(ctx, client.ObjectKeyFromObject(book), book); err != nil {
+			if err := env.c.Get(ctx, client.ObjectKeyFromObject(book), book); err != nil {
 				return err
 			}
 			book.Status.Active = active
-			return b.c.Status().Update(ctx, book)
+			return env.c.Status().Update(ctx, book)
 		})
 	}
 	force(other, true)
-	b.await(t, other, b.lost(other, old, notAnnotated))
+	env.await(t, other, env.lost(other, old, notAnnotated))
 	force(old, false)
-	b.await(t, old, winner)
+	env.await(t, old, winner)
 }
 
 // TestDeletingIncumbent shows that a book which somebody's finalizer holds is
 // no candidate (OPEN-PB-1), and that it gives up the slot.
 func TestDeletingIncumbent(t *testing.T) {
-	b := newBench(t)
-	b.deployment(t)
-	b.running(t)
-	held := b.book(t, b.a, "held", func(p *v1alpha1.PriceBook) { p.Finalizers = []string{"example.org/hold"} })
-	b.await(t, held, winner)
-	heir := b.book(t, b.b, "heir", nil)
-	b.await(t, heir, b.lost(heir, held, neverAnnotated))
+	env := newTestEnv(t)
+	env.createDeployment(t)
+	env.startController(t)
+	terminating := env.createBook(t, env.nsA, "held", func(p *v1alpha1.PriceBook) { p.Finalizers = []string{"example.org/hold"} })
+	env.await(t, terminating, winner)
+	successor := env.createBook(t, env.nsB, "heir", nil)
+	env.await(t, successor, env.lost(successor, terminating, neverAnnotated))
 
-	if err := b.c.Delete(t.Context(), held); err != nil {
+	if err := env.c.Delete(t.Context(), terminating); err != nil {
 		t.Fatal(err)
 	}
-	b.await(t, heir, winner)
-	if err := b.c.Get(t.Context(), client.ObjectKeyFromObject(held), held); err != nil {
+	env.await(t, successor, winner)
+	if err := env.c.Get(t.Context(), client.ObjectKeyFromObject(terminating), terminating); err != nil {
 		t.Fatal(err)
 	}
-	if held.Status.Active {
+	if terminating.Status.Active {
 		t.Error("a book that is being deleted still holds the slot")
 	}
 }
 
-// TestLastOneDeleting shows that the last book gives up the slot too, with nobody
+// TestDeletingLastPriceBook shows that the last book gives up the slot too, with nobody
 // there to take it.
-func TestLastOneDeleting(t *testing.T) {
-	b := newBench(t)
-	b.deployment(t)
-	b.running(t)
-	held := b.book(t, b.a, "held", func(p *v1alpha1.PriceBook) { p.Finalizers = []string{"example.org/hold"} })
-	b.await(t, held, winner)
-	b.remove(t, held)
+func TestDeletingLastPriceBook(t *testing.T) {
+	env := newTestEnv(t)
+	env.createDeployment(t)
+	env.startController(t)
+	terminating := env.createBook(t, env.nsA, "held", func(p *v1alpha1.PriceBook) { p.Finalizers = []string{"example.org/hold"} })
+	env.await(t, terminating, winner)
+	env.remove(t, terminating)
 	apitest.Eventually(t, "the demotion", func(ctx context.Context) error {
-		if err := b.c.Get(ctx, client.ObjectKeyFromObject(held), held); err != nil {
+		if err := env.c.Get(ctx, client.ObjectKeyFromObject(terminating), terminating); err != nil {
 			return err
 		}
-		if got := message(held, v1alpha1.TypeActive); held.Status.Active || held.Status.ActivePricing != nil ||
+		if got := message(terminating, v1alpha1.TypeActive); terminating.Status.Active || terminating.Status.ActivePricing != nil ||
 			got != "no PriceBook is the active one: this one is being deleted"+messageOwnNamespace {
-			return fmt.Errorf("active %t: %s", held.Status.Active, got)
+			return fmt.Errorf("active %t: %s", terminating.Status.Active, got)
 		}
 		return nil
 	})
@@ -213,17 +213,17 @@ func TestLastOneDeleting(t *testing.T) {
 // TestPausedIncumbent shows that a book whose reconciliation is paused loses the
 // slot to one that asks for it: the election is the cluster's, not the book's.
 func TestPausedIncumbent(t *testing.T) {
-	b := newBench(t)
-	b.deployment(t)
-	b.running(t)
-	paused := b.book(t, b.a, "paused", nil)
-	b.await(t, paused, winner)
-	b.edit(t, paused, func(p *v1alpha1.PriceBook) { p.Annotations = map[string]string{"crossplane.io/paused": "true"} })
+	env := newTestEnv(t)
+	env.createDeployment(t)
+	env.startController(t)
+	paused := env.createBook(t, env.nsA, "paused", nil)
+	env.await(t, paused, winner)
+	env.edit(t, paused, func(p *v1alpha1.PriceBook) { p.Annotations = map[string]string{"crossplane.io/paused": "true"} })
 
-	heir := b.book(t, b.b, "heir", annotate("true"))
-	b.await(t, heir, winner)
+	successor := env.createBook(t, env.nsB, "heir", annotate("true"))
+	env.await(t, successor, winner)
 	apitest.Eventually(t, "the demotion", func(ctx context.Context) error {
-		if err := b.c.Get(ctx, client.ObjectKeyFromObject(paused), paused); err != nil {
+		if err := env.c.Get(ctx, client.ObjectKeyFromObject(paused), paused); err != nil {
 			return err
 		}
 		if paused.Status.Active {
@@ -235,21 +235,21 @@ func TestPausedIncumbent(t *testing.T) {
 
 // TestManyBooks lets books come and go under the eye of the watch: what remains is one active book, the youngest annotated one.
 func TestManyBooks(t *testing.T) {
-	b := newBench(t)
-	b.deployment(t)
-	stop := b.neverTwo(t)
-	b.running(t)
+	env := newTestEnv(t)
+	env.createDeployment(t)
+	stop := env.watchSingleActive(t)
+	env.startController(t)
 
 	elected := func() {
 		apitest.Eventually(t, "one active book, as elected", func(ctx context.Context) error {
-			o, err := electFrom(ctx, b.c, nil)
+			o, err := electFrom(ctx, env.c, nil)
 			switch {
 			case err != nil:
 				return err
-			case !o.settled():
+			case !o.upToDate():
 				return fmt.Errorf("%d to demote, promote %t", len(o.demote), o.promote)
 			}
-			return b.stands(o.winner, winner)(ctx)
+			return env.hasStatus(o.winner, winner)(ctx)
 		})
 	}
 
@@ -260,9 +260,9 @@ func TestManyBooks(t *testing.T) {
 			value = "1"
 		}
 		// Within one second the name decides, so each annotated book wins.
-		book := b.book(t, b.a, fmt.Sprintf("book-%02d", 99-i), annotate(value))
+		book := env.createBook(t, env.nsA, fmt.Sprintf("book-%02d", 99-i), annotate(value))
 		if i%4 == 1 && last != nil {
-			if err := b.c.Delete(t.Context(), last); err != nil {
+			if err := env.c.Delete(t.Context(), last); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -37,11 +37,11 @@ type connector struct {
 	settings Settings
 	clock    clock.PassiveClock
 	record   event.Recorder
-	again    *reconciler.Again
+	requeue  *reconciler.Again
 	prices   priceTracker
 
-	// wake makes a book reconcile now.
-	wake func(ctx context.Context, b *v1alpha1.PriceBook)
+	// enqueue makes a book reconcile now.
+	enqueue func(ctx context.Context, b *v1alpha1.PriceBook)
 }
 
 // Connect returns a client for one reconcile of one book.
@@ -70,7 +70,7 @@ func (e *external) Observe(ctx context.Context, b *v1alpha1.PriceBook) (managed.
 	if meta.WasDeleted(b) {
 		// Somebody else's finalizer holds it. It is no candidate any more, and
 		// there is nothing of ours to delete.
-		return managed.ExternalObservation{}, e.resign(ctx, b)
+		return managed.ExternalObservation{}, e.demoteDeleted(ctx, b)
 	}
 	ready := e.validate(b)
 	o, err := e.elect(ctx)
@@ -88,11 +88,11 @@ func (e *external) Observe(ctx context.Context, b *v1alpha1.PriceBook) (managed.
 			return managed.ExternalObservation{}, err
 		}
 	}
-	e.reportSlot(b)
+	e.reportActive(b)
 
 	return managed.ExternalObservation{
 		ResourceExists:   true,
-		ResourceUpToDate: e.next.settled() && e.next.push.settled(),
+		ResourceUpToDate: e.next.upToDate() && e.next.push.upToDate(),
 	}, nil
 }
 
@@ -107,26 +107,26 @@ const retryInterval = 50 * time.Millisecond
 
 // Update moves the slot, and then tells OpenCost.
 func (e *external) Update(ctx context.Context, b *v1alpha1.PriceBook) (managed.ExternalUpdate, error) {
-	err := e.move(ctx, b)
-	if err == nil && e.next.won(b) && !e.next.push.settled() {
+	err := e.switchActive(ctx, b)
+	if err == nil && e.next.won(b) && !e.next.push.upToDate() {
 		err = e.confirm(ctx, b)
 	}
-	if stale(err) {
+	if isStale(err) {
 		// The election was held on an older state of the books. Look again, and
 		// do not trouble the user with it.
-		e.again.In(b, retryInterval)
+		e.requeue.In(b, retryInterval)
 		return managed.ExternalUpdate{}, nil
 	}
 	if err != nil {
 		return managed.ExternalUpdate{}, err
 	}
 
-	wait, err := e.carryOut(ctx, b, e.next.push)
+	wait, err := e.applyPush(ctx, b, e.next.push)
 	if kerrors.IsConflict(err) || kerrors.IsAlreadyExists(err) {
 		wait, err = retryInterval, nil // Somebody else has written the document.
 	}
 	if wait > 0 {
-		e.again.In(b, wait)
+		e.requeue.In(b, wait)
 	}
 	if err == nil && wait == 0 {
 		e.next.push = e.next.push.done()

@@ -30,8 +30,8 @@ type outcome struct {
 	candidates map[types.UID]election.Book
 }
 
-// settled says that the slot is where it belongs.
-func (o outcome) settled() bool { return len(o.demote) == 0 && !o.promote }
+// upToDate says that the slot is where it belongs.
+func (o outcome) upToDate() bool { return len(o.demote) == 0 && !o.promote }
 
 // won says whether the book is the winner.
 func (o outcome) won(b *v1alpha1.PriceBook) bool { return o.winner != nil && o.winner.UID == b.UID }
@@ -39,7 +39,7 @@ func (o outcome) won(b *v1alpha1.PriceBook) bool { return o.winner != nil && o.w
 // elect holds the election over all books of the cluster.
 func (e *external) elect(ctx context.Context) (outcome, error) {
 	o, err := e.electFrom(ctx, e.cache)
-	if err != nil || o.settled() {
+	if err != nil || o.upToDate() {
 		return o, err
 	}
 
@@ -49,13 +49,13 @@ func (e *external) elect(ctx context.Context) (outcome, error) {
 	return e.electFrom(ctx, e.live)
 }
 
-func (e *external) electFrom(ctx context.Context, from client.Reader) (outcome, error) {
-	return electFrom(ctx, from, e.settings.Namespaces)
+func (e *external) electFrom(ctx context.Context, reader client.Reader) (outcome, error) {
+	return electFrom(ctx, reader, e.settings.Namespaces)
 }
 
-func electFrom(ctx context.Context, from client.Reader, namespaces []string) (outcome, error) {
+func electFrom(ctx context.Context, reader client.Reader, namespaces []string) (outcome, error) {
 	books := &v1alpha1.PriceBookList{}
-	if err := from.List(ctx, books); err != nil {
+	if err := reader.List(ctx, books); err != nil {
 		return outcome{}, errors.Wrap(err, "cannot list price books")
 	}
 

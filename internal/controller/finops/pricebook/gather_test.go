@@ -12,15 +12,15 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// books is a reader that lists these books, or fails.
-type books struct {
+// fakeReader is a reader that lists these books, or fails.
+type fakeReader struct {
 	client.Reader
 
 	list []v1alpha1.PriceBook
 	err  error
 }
 
-func (b books) List(_ context.Context, list client.ObjectList, _ ...client.ListOption) error {
+func (b fakeReader) List(_ context.Context, list client.ObjectList, _ ...client.ListOption) error {
 	l, ok := list.(*v1alpha1.PriceBookList)
 	if !ok {
 		return errors.Errorf("cannot list %T", list)
@@ -44,40 +44,40 @@ func TestElect(t *testing.T) {
 		Promote bool
 		Failed  bool
 	}
-	unread := books{err: errors.New("not to be read")}
+	readFailure := fakeReader{err: errors.New("not to be read")}
 
 	cases := map[string]struct {
 		reason string
-		cache  books
-		live   books
+		cache  fakeReader
+		live   fakeReader
 		want   want
 	}{
 		"Settled": {
 			reason: "What the cache calls settled costs no read of the server.",
-			cache:  books{list: []v1alpha1.PriceBook{book("a", true, ""), book("b", false, "")}},
-			live:   unread,
+			cache:  fakeReader{list: []v1alpha1.PriceBook{book("a", true, ""), book("b", false, "")}},
+			live:   readFailure,
 			want:   want{Winner: "a"},
 		},
 		"Empty": {
 			reason: "Without books there is no winner, and nothing to do.",
-			live:   unread,
+			live:   readFailure,
 		},
 		"StaleIncumbents": {
 			reason: "Once annotated, b took the slot; now that its annotation is gone it keeps it, whatever an older view of a says.",
-			cache:  books{list: []v1alpha1.PriceBook{book("a", true, ""), book("b", true, "")}},
-			live:   books{list: []v1alpha1.PriceBook{book("a", false, ""), book("b", true, "")}},
+			cache:  fakeReader{list: []v1alpha1.PriceBook{book("a", true, ""), book("b", true, "")}},
+			live:   fakeReader{list: []v1alpha1.PriceBook{book("a", false, ""), book("b", true, "")}},
 			want:   want{Winner: "b"},
 		},
 		"Challenger": {
 			reason: "The one that asks for the slot takes it from the one that holds it.",
-			cache:  books{list: []v1alpha1.PriceBook{book("a", true, ""), book("b", false, "true")}},
-			live:   books{list: []v1alpha1.PriceBook{book("a", true, ""), book("b", false, "true")}},
+			cache:  fakeReader{list: []v1alpha1.PriceBook{book("a", true, ""), book("b", false, "true")}},
+			live:   fakeReader{list: []v1alpha1.PriceBook{book("a", true, ""), book("b", false, "true")}},
 			want:   want{Winner: "b", Demote: []string{"a"}, Promote: true},
 		},
 		"ServerUnread": {
 			reason: "What the server does not confirm is not decided.",
-			cache:  books{list: []v1alpha1.PriceBook{book("a", false, "")}},
-			live:   unread,
+			cache:  fakeReader{list: []v1alpha1.PriceBook{book("a", false, "")}},
+			live:   readFailure,
 			want:   want{Failed: true},
 		},
 	}

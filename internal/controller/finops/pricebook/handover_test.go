@@ -35,16 +35,16 @@ func TestLateWrites(t *testing.T) {
 }
 
 func lateWrite(t *testing.T, at int) (reached bool) {
-	b := newBench(t)
-	b.deployment(t)
-	successor := b.byHand(t)
+	env := newTestEnv(t)
+	env.createDeployment(t)
+	successor := env.manualReconciler(t)
 
 	// The first controller's writes are counted, and the one before which it is
 	// suspended waits.
 	suspended, resume := make(chan struct{}), make(chan struct{})
 	writes := 0
 	mgr, _ := apitest.Manager(t)
-	late := lateManager{Manager: mgr, before: func() error {
+	hooked := hookManager{Manager: mgr, before: func() error {
 		if writes++; writes == at {
 			close(suspended)
 			<-resume
@@ -52,20 +52,20 @@ func lateWrite(t *testing.T, at int) (reached bool) {
 		return nil
 	}}
 	apitest.Run(t, mgr)
-	predecessor := newReconciler(late, options(b.clock), b.settings(), func(context.Context, *v1alpha1.PriceBook) {})
+	predecessor := newReconciler(hooked, options(env.clock), env.settings(), func(context.Context, *v1alpha1.PriceBook) {})
 
-	x := b.book(t, b.a, "x", nil)
-	apitest.Settle(t, successor, x, b.writes, b.stands(x, winner))
-	y := b.book(t, b.b, "y", annotate("true"))
-	z := b.book(t, b.a, "z", nil) // The younger one or, within a second, the first by name.
-	stop := b.neverTwo(t)
-	b.pass(time.Minute)
+	x := env.createBook(t, env.nsA, "x", nil)
+	apitest.Settle(t, successor, x, env.writes, env.hasStatus(x, winner))
+	y := env.createBook(t, env.nsB, "y", annotate("true"))
+	z := env.createBook(t, env.nsA, "z", nil) // The younger one or, within a second, the first by name.
+	stop := env.watchSingleActive(t)
+	env.advanceClock(time.Minute)
 
 	done := make(chan error)
 	go func() {
 		var err error
 		for range 50 { // Passes that find their cache behind the server come to nothing.
-			if _, err = predecessor.Reconcile(context.Background(), requestFor(y)); err != nil || writes >= at || b.stands(y, winner)(context.Background()) == nil {
+			if _, err = predecessor.Reconcile(context.Background(), requestFor(y)); err != nil || writes >= at || env.hasStatus(y, winner)(context.Background()) == nil {
 				break
 			}
 		}
@@ -76,7 +76,7 @@ func lateWrite(t *testing.T, at int) (reached bool) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := b.stands(y, winner)(t.Context()); err != nil {
+		if err := env.hasStatus(y, winner)(t.Context()); err != nil {
 			t.Fatalf("the takeover has not come to an end: %v", err)
 		}
 		return false
@@ -85,27 +85,27 @@ func lateWrite(t *testing.T, at int) (reached bool) {
 
 	// Nobody touches y, so its version alone gives a late promotion away to
 	// nobody.
-	b.edit(t, z, annotate("true"))
-	b.pass(time.Minute)
-	apitest.Settle(t, successor, z, b.writes, b.stands(z, winner))
-	before, rollout := b.configMap(t), b.rollout(t)
+	env.edit(t, z, annotate("true"))
+	env.advanceClock(time.Minute)
+	apitest.Settle(t, successor, z, env.writes, env.hasStatus(z, winner))
+	before, rollout := env.configMap(t), env.podAnnotations(t)
 
 	close(resume)
 	if err := <-done; err != nil {
 		t.Errorf("the first controller failed: %v", err)
 	}
 	stop()
-	if err := b.stands(z, winner)(t.Context()); err != nil {
+	if err := env.hasStatus(z, winner)(t.Context()); err != nil {
 		t.Errorf("the late write undid what the successor has done: %v", err)
 	}
-	if after := b.configMap(t); after.Data[documentKey] != before.Data[documentKey] {
+	if after := env.configMap(t); after.Data[documentKey] != before.Data[documentKey] {
 		t.Errorf("a late document came on top: %s", after.Data[documentKey])
 	}
-	if after := b.rollout(t); after[restartedAtKey] != rollout[restartedAtKey] {
+	if after := env.podAnnotations(t); after[restartedAtKey] != rollout[restartedAtKey] {
 		t.Errorf("a late restart came on top, at %s", after[restartedAtKey])
 	}
-	apitest.Settle(t, successor, x, b.writes, b.stands(x, b.lost(x, z, notAnnotated)))
-	apitest.Settle(t, successor, y, b.writes, b.stands(y, b.lost(y, z, older(y, z))))
+	apitest.Settle(t, successor, x, env.writes, env.hasStatus(x, env.lost(x, z, notAnnotated)))
+	apitest.Settle(t, successor, y, env.writes, env.hasStatus(y, env.lost(y, z, annotatedLossReason(y, z))))
 
 	return true
 }
@@ -118,50 +118,50 @@ const restartedAtKey = "finops.stakater.com/restartedAt"
 func TestStaleCache(t *testing.T) {
 	cases := map[string]struct {
 		reason string
-		change func(t *testing.T, b *bench, x, z *v1alpha1.PriceBook)
+		change func(t *testing.T, env *testEnv, x, z *v1alpha1.PriceBook)
 	}{
 		"SlotMoved": {
 			reason: "The document of a book that has lost the slot must not come back.",
-			change: func(t *testing.T, b *bench, _, z *v1alpha1.PriceBook) { b.edit(t, z, annotate("true")) },
+			change: func(t *testing.T, env *testEnv, _, z *v1alpha1.PriceBook) { env.edit(t, z, annotate("true")) },
 		},
 		"RateEdited": {
 			reason: "Neither must an older rate of the same book.",
-			change: func(t *testing.T, b *bench, x, _ *v1alpha1.PriceBook) {
-				b.edit(t, x, func(p *v1alpha1.PriceBook) { p.Spec.Rates.CPUHour = "7" })
+			change: func(t *testing.T, env *testEnv, x, _ *v1alpha1.PriceBook) {
+				env.edit(t, x, func(p *v1alpha1.PriceBook) { p.Spec.Rates.CPUHour = "7" })
 			},
 		},
 		"Deleted": {
 			reason: "Nor one that is gone.",
-			change: func(t *testing.T, b *bench, x, _ *v1alpha1.PriceBook) { b.remove(t, x) },
+			change: func(t *testing.T, env *testEnv, x, _ *v1alpha1.PriceBook) { env.remove(t, x) },
 		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			b := newBench(t)
-			b.deployment(t)
-			successor := b.byHand(t)
-			x := b.book(t, b.a, "x", nil)
-			apitest.Settle(t, successor, x, b.writes, b.stands(x, winner))
-			z := b.book(t, b.b, "z", nil)
-			apitest.Settle(t, successor, z, b.writes, b.stands(z, b.lost(z, x, neverAnnotated)))
-			then := &v1alpha1.PriceBookList{}
-			if err := b.c.List(t.Context(), then); err != nil {
+			env := newTestEnv(t)
+			env.createDeployment(t)
+			successor := env.manualReconciler(t)
+			x := env.createBook(t, env.nsA, "x", nil)
+			apitest.Settle(t, successor, x, env.writes, env.hasStatus(x, winner))
+			z := env.createBook(t, env.nsB, "z", nil)
+			apitest.Settle(t, successor, z, env.writes, env.hasStatus(z, env.lost(z, x, neverAnnotated)))
+			snapshot := &v1alpha1.PriceBookList{}
+			if err := env.c.List(t.Context(), snapshot); err != nil {
 				t.Fatal(err)
 			}
 
-			b.pass(time.Minute)
-			tc.change(t, b, x, z)
-			o, err := electFrom(t.Context(), b.c, nil)
+			env.advanceClock(time.Minute)
+			tc.change(t, env, x, z)
+			o, err := electFrom(t.Context(), env.c, nil)
 			if err != nil {
 				t.Fatal(err)
 			}
-			apitest.Settle(t, successor, o.winner, b.writes, b.stands(o.winner, winner))
-			before, rollout := b.configMap(t), b.rollout(t)
+			apitest.Settle(t, successor, o.winner, env.writes, env.hasStatus(o.winner, winner))
+			before, rollout := env.configMap(t), env.podAnnotations(t)
 
-			b.pass(time.Minute)
+			env.advanceClock(time.Minute)
 			mgr, writes := apitest.Manager(t)
 			apitest.Run(t, mgr)
-			predecessor := newReconciler(frozenManager{Manager: mgr, books: then.Items}, options(b.clock), b.settings(), func(context.Context, *v1alpha1.PriceBook) {})
+			predecessor := newReconciler(frozenManager{Manager: mgr, books: snapshot.Items}, options(env.clock), env.settings(), func(context.Context, *v1alpha1.PriceBook) {})
 			for range 3 {
 				if _, err := predecessor.Reconcile(t.Context(), requestFor(x)); err != nil {
 					t.Errorf("\n%s\nwhat is overtaken is no error: %v", tc.reason, err)
@@ -170,10 +170,10 @@ func TestStaleCache(t *testing.T) {
 			if got := writes.Take(); len(got) > 0 {
 				t.Errorf("\n%s\nit wrote %v", tc.reason, got)
 			}
-			if after := b.configMap(t); after.ResourceVersion != before.ResourceVersion {
+			if after := env.configMap(t); after.ResourceVersion != before.ResourceVersion {
 				t.Errorf("\n%s\nthe document was written: %v", tc.reason, after.Data)
 			}
-			if diff := cmp.Diff(rollout, b.rollout(t)); diff != "" {
+			if diff := cmp.Diff(rollout, env.podAnnotations(t)); diff != "" {
 				t.Errorf("\n%s\nOpenCost was restarted: -want, +got:\n%s", tc.reason, diff)
 			}
 		})

@@ -9,54 +9,54 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// A lateClient holds every write back until before returns, and does not make it
+// A hookClient holds every write back until before returns, and does not make it
 // if that is an error.
-type lateClient struct {
+type hookClient struct {
 	client.Client
 
 	before func() error
 }
 
-func (c lateClient) Create(ctx context.Context, obj client.Object, opts ...client.CreateOption) error {
+func (c hookClient) Create(ctx context.Context, obj client.Object, opts ...client.CreateOption) error {
 	if err := c.before(); err != nil {
 		return err
 	}
 	return c.Client.Create(ctx, obj, opts...)
 }
 
-func (c lateClient) Patch(ctx context.Context, obj client.Object, patch client.Patch, opts ...client.PatchOption) error {
+func (c hookClient) Patch(ctx context.Context, obj client.Object, patch client.Patch, opts ...client.PatchOption) error {
 	if err := c.before(); err != nil {
 		return err
 	}
 	return c.Client.Patch(ctx, obj, patch, opts...)
 }
 
-func (c lateClient) Status() client.SubResourceWriter {
-	return lateStatus{SubResourceWriter: c.Client.Status(), before: c.before}
+func (c hookClient) Status() client.SubResourceWriter {
+	return hookStatusWriter{SubResourceWriter: c.Client.Status(), before: c.before}
 }
 
-type lateStatus struct {
+type hookStatusWriter struct {
 	client.SubResourceWriter
 
 	before func() error
 }
 
-func (w lateStatus) Update(ctx context.Context, obj client.Object, opts ...client.SubResourceUpdateOption) error {
+func (w hookStatusWriter) Update(ctx context.Context, obj client.Object, opts ...client.SubResourceUpdateOption) error {
 	if err := w.before(); err != nil {
 		return err
 	}
 	return w.SubResourceWriter.Update(ctx, obj, opts...)
 }
 
-// lateManager hands out a client whose writes are late.
-type lateManager struct {
+// hookManager hands out a client whose writes are late.
+type hookManager struct {
 	ctrl.Manager
 
 	before func() error
 }
 
-func (m lateManager) GetClient() client.Client {
-	return lateClient{Client: m.Manager.GetClient(), before: m.before}
+func (m hookManager) GetClient() client.Client {
+	return hookClient{Client: m.Manager.GetClient(), before: m.before}
 }
 
 // A frozenClient reads price books as they were.

@@ -37,25 +37,25 @@ finops_pricebook_active{currency="EUR",name="b",namespace="ns"} 1
 
 // TestCounters counts a switch, a restart that succeeds and one that fails.
 func TestCounters(t *testing.T) {
-	b := newBench(t)
-	r := b.byHand(t)
+	env := newTestEnv(t)
+	r := env.manualReconciler(t)
 	before := counters(t)
-	book := b.book(t, b.a, "tariff-a", nil)
+	book := env.createBook(t, env.nsA, "tariff-a", nil)
 	failed := winner
 	failed.Synced, failed.Priced, failed.ActiveMessage = "False", false, messageRestartDue
 	apitest.Eventually(t, "the failure", func(ctx context.Context) error {
 		if _, err := r.Reconcile(ctx, requestFor(book)); err != nil {
 			return err
 		}
-		return b.stands(book, failed)(ctx)
+		return env.hasStatus(book, failed)(ctx)
 	})
 	afterFailure := counters(t)
 	if afterFailure["failure"] == before["failure"] || afterFailure["success"] != before["success"] {
 		t.Errorf("want a restart that failed to be counted: %v, then %v", before, afterFailure)
 	}
 
-	b.deployment(t)
-	apitest.Settle(t, r, book, b.writes, b.stands(book, winner))
+	env.createDeployment(t)
+	apitest.Settle(t, r, book, env.writes, env.hasStatus(book, winner))
 	after := counters(t)
 	want := map[string]float64{"switches": 1, "success": 1, "failure": afterFailure["failure"] - before["failure"]}
 	got := map[string]float64{}

@@ -39,8 +39,8 @@ type push struct {
 	restart bool // OpenCost has not been restarted on the stored one.
 }
 
-// settled says that OpenCost runs on the document, or is told nothing.
-func (p push) settled() bool { return !p.write && !p.restart }
+// upToDate says that OpenCost runs on the document, or is told nothing.
+func (p push) upToDate() bool { return !p.write && !p.restart }
 
 // compare renders a book and holds it against what is stored.
 func (e *external) compare(ctx context.Context, b *v1alpha1.PriceBook) (push, error) {
@@ -63,12 +63,12 @@ func (e *external) compare(ctx context.Context, b *v1alpha1.PriceBook) (push, er
 // which this book was the active one. The document has been read before, so if
 // another book's comes between, the write of this one fails on its version.
 func (e *external) confirm(ctx context.Context, b *v1alpha1.PriceBook) error {
-	now := &v1alpha1.PriceBook{}
-	if err := e.live.Get(ctx, client.ObjectKeyFromObject(b), now); err != nil {
+	current := &v1alpha1.PriceBook{}
+	if err := e.live.Get(ctx, client.ObjectKeyFromObject(b), current); err != nil {
 		return errors.Wrapf(err, "cannot read price book %q", key(b))
 	}
-	if now.UID != b.UID || now.Generation != b.Generation || !now.Status.Active {
-		return errOvertaken
+	if current.UID != b.UID || current.Generation != b.Generation || !current.Status.Active {
+		return errStale
 	}
 
 	return nil
@@ -77,12 +77,12 @@ func (e *external) confirm(ctx context.Context, b *v1alpha1.PriceBook) error {
 // done is the push after all of it has happened.
 func (p push) done() push { return push{document: p.document, stored: p.stored} }
 
-// carryOut stores the document and restarts OpenCost, or returns after how long
+// applyPush stores the document and restarts OpenCost, or returns after how long
 // OpenCost may be restarted again. The mark that a restart is due is stored with
 // the document and removed only after the restart, so whatever fails in between
 // is made up for by the next reconcile (BETTER-PB-3).
-func (e *external) carryOut(ctx context.Context, b *v1alpha1.PriceBook, p push) (wait time.Duration, err error) {
-	if p.settled() {
+func (e *external) applyPush(ctx context.Context, b *v1alpha1.PriceBook, p push) (wait time.Duration, err error) {
+	if p.upToDate() {
 		return 0, nil
 	}
 	cm := p.stored
@@ -93,7 +93,7 @@ func (e *external) carryOut(ctx context.Context, b *v1alpha1.PriceBook, p push) 
 	}
 	switch wait, err := e.settings.OpenCost.Restart(ctx, e.client, e.live, e.clock.Now()); {
 	case err != nil:
-		if !told(b, err) {
+		if !alreadyReported(b, err) {
 			e.record.Event(b, restartFailed(err))
 		}
 		return 0, err
@@ -102,21 +102,21 @@ func (e *external) carryOut(ctx context.Context, b *v1alpha1.PriceBook, p push) 
 	}
 	e.record.Event(b, restarted(e.settings.OpenCost))
 
-	return 0, errors.Wrapf(e.note(ctx, cm), "cannot note the restart of OpenCost on ConfigMap %q", client.ObjectKeyFromObject(cm).String())
+	return 0, errors.Wrapf(e.clearRestartPending(ctx, cm), "cannot note the restart of OpenCost on ConfigMap %q", client.ObjectKeyFromObject(cm).String())
 }
 
-// told says whether the book carries the error already: it is tried again and
+// alreadyReported says whether the book carries the error already: it is tried again and
 // again, and one event is enough.
-func told(b *v1alpha1.PriceBook, err error) bool {
+func alreadyReported(b *v1alpha1.PriceBook, err error) bool {
 	c := apimeta.FindStatusCondition(b.Status.Conditions, v1alpha1.TypeSynced)
 
 	return c != nil && c.Status == metav1.ConditionFalse && strings.HasSuffix(c.Message, err.Error())
 }
 
-// note removes the mark that a restart is due, if it is still about the document
+// clearRestartPending removes the mark that a restart is due, if it is still about the document
 // that OpenCost was restarted on: another may have been written since.
-func (e *external) note(ctx context.Context, cm *corev1.ConfigMap) error {
-	on := cm.Annotations[opencost.AnnotationRestartPending]
+func (e *external) clearRestartPending(ctx context.Context, cm *corev1.ConfigMap) error {
+	restartedHash := cm.Annotations[opencost.AnnotationRestartPending]
 
 	return convert.RetryOnConflict(func() error {
 		before := cm.DeepCopy()
@@ -126,14 +126,14 @@ func (e *external) note(ctx context.Context, cm *corev1.ConfigMap) error {
 		if !kerrors.IsConflict(err) {
 			return client.IgnoreNotFound(err)
 		}
-		now, unread := e.document(ctx)
+		current, readFailure := e.document(ctx)
 		switch {
-		case unread != nil:
-			return unread
-		case now == nil || now.Annotations[opencost.AnnotationRestartPending] != on:
+		case readFailure != nil:
+			return readFailure
+		case current == nil || current.Annotations[opencost.AnnotationRestartPending] != restartedHash:
 			return nil
 		}
-		cm = now
+		cm = current
 
 		return err
 	})

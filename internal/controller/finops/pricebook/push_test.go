@@ -33,20 +33,20 @@ var rolledOut = map[string]string{"kept": "yes", "finops.stakater.com/restartedA
 
 // TestPush follows the prices of a book into OpenCost.
 func TestPush(t *testing.T) {
-	b := newBench(t)
-	b.deployment(t)
-	r := b.byHand(t)
-	book := b.book(t, b.a, "tariff-a", nil)
-	apitest.Settle(t, r, book, b.writes, b.stands(book, winner))
+	env := newTestEnv(t)
+	env.createDeployment(t)
+	r := env.manualReconciler(t)
+	book := env.createBook(t, env.nsA, "tariff-a", nil)
+	apitest.Settle(t, r, book, env.writes, env.hasStatus(book, winner))
 
-	cm := b.configMap(t)
+	cm := env.configMap(t)
 	if diff := cmp.Diff(map[string]string{"default.json": document}, cm.Data); diff != "" {
 		t.Errorf("data: -want, +got:\n%s", diff)
 	}
 	if len(cm.Annotations) > 0 {
 		t.Errorf("want no restart to be pending, got %v", cm.Annotations)
 	}
-	if diff := cmp.Diff(rolledOut, b.rollout(t)); diff != "" {
+	if diff := cmp.Diff(rolledOut, env.podAnnotations(t)); diff != "" {
 		t.Errorf("pod template: -want, +got:\n%s", diff)
 	}
 	want := map[string]string{
@@ -56,19 +56,19 @@ func TestPush(t *testing.T) {
 	if diff := cmp.Diff(want, book.Status.ActivePricing); diff != "" {
 		t.Errorf("activePricing: -want, +got:\n%s", diff)
 	}
-	b.event(t, book, "OpenCostRestarted")
-	apitest.AssertQuiet(t, r, book, b.writes)
+	env.waitForEvent(t, book, "OpenCostRestarted")
+	apitest.AssertQuiet(t, r, book, env.writes)
 
 	// Another rate, beside something that somebody else keeps there.
 	cm.Data["other.json"] = "{}"
 	cm.Labels = map[string]string{"theirs": ""}
-	if err := b.c.Update(t.Context(), cm); err != nil {
+	if err := env.c.Update(t.Context(), cm); err != nil {
 		t.Fatal(err)
 	}
-	b.pass(time.Minute)
-	b.edit(t, book, func(p *v1alpha1.PriceBook) { p.Spec.Rates.CPUHour = "1.80" })
-	apitest.Settle(t, r, book, b.writes, b.stands(book, winner))
-	cm = b.configMap(t)
+	env.advanceClock(time.Minute)
+	env.edit(t, book, func(p *v1alpha1.PriceBook) { p.Spec.Rates.CPUHour = "1.80" })
+	apitest.Settle(t, r, book, env.writes, env.hasStatus(book, winner))
+	cm = env.configMap(t)
 	wantData := map[string]string{"default.json": strings.Replace(document, "0.025", "1.80", 1), "other.json": "{}"}
 	if diff := cmp.Diff(wantData, cm.Data); diff != "" {
 		t.Errorf("data after the edit: -want, +got:\n%s", diff)
@@ -82,26 +82,26 @@ func TestPush(t *testing.T) {
 // costs neither a write nor a restart (OPEN-PB-5), and neither does a Deployment
 // that was recreated.
 func TestSameDocument(t *testing.T) {
-	b := newBench(t)
-	r := b.byHand(t)
-	b.deployment(t)
-	book := b.book(t, b.a, "tariff-a", nil)
-	apitest.Settle(t, r, book, b.writes, b.stands(book, winner))
+	env := newTestEnv(t)
+	r := env.manualReconciler(t)
+	env.createDeployment(t)
+	book := env.createBook(t, env.nsA, "tariff-a", nil)
+	apitest.Settle(t, r, book, env.writes, env.hasStatus(book, winner))
 
-	cm := b.configMap(t)
+	cm := env.configMap(t)
 	cm.Data["default.json"] = strings.ReplaceAll(strings.ReplaceAll(document, "\n", ""), "  ", "")
-	if err := b.c.Update(t.Context(), cm); err != nil {
+	if err := env.c.Update(t.Context(), cm); err != nil {
 		t.Fatal(err)
 	}
-	apitest.AssertQuiet(t, r, book, b.writes)
+	apitest.AssertQuiet(t, r, book, env.writes)
 }
 
 // TestFailedRestart shows that a restart which fails is told and made up for
 // (BETTER-PB-3).
 func TestFailedRestart(t *testing.T) {
-	b := newBench(t)
-	r := b.byHand(t)
-	book := b.book(t, b.a, "tariff-a", nil)
+	env := newTestEnv(t)
+	r := env.manualReconciler(t)
+	book := env.createBook(t, env.nsA, "tariff-a", nil)
 	failed := winner
 	failed.Synced, failed.Priced, failed.ActiveMessage = "False", false, messageRestartDue
 
@@ -109,14 +109,14 @@ func TestFailedRestart(t *testing.T) {
 		if _, err := r.Reconcile(ctx, requestFor(book)); err != nil {
 			return err
 		}
-		return b.stands(book, failed)(ctx)
+		return env.hasStatus(book, failed)(ctx)
 	})
-	wantMessage := fmt.Sprintf(`cannot restart OpenCost, Deployment "%s/opencost": deployments.apps "opencost" not found`, b.opencost.Namespace)
+	wantMessage := fmt.Sprintf(`cannot restart OpenCost, Deployment "%s/opencost": deployments.apps "opencost" not found`, env.opencost.Namespace)
 	if got := message(book, v1alpha1.TypeSynced); !strings.HasSuffix(got, wantMessage) {
 		t.Errorf("want a message that ends in %q, got %q", wantMessage, got)
 	}
-	b.event(t, book, "OpenCostRestartFailed")
-	cm := b.configMap(t)
+	env.waitForEvent(t, book, "OpenCostRestartFailed")
+	cm := env.configMap(t)
 	if cm.Data["default.json"] != document {
 		t.Errorf("want the document to stand, got %q", cm.Data["default.json"])
 	}
@@ -124,27 +124,27 @@ func TestFailedRestart(t *testing.T) {
 		t.Errorf("want the hash of the document to be pending, got %v", cm.Annotations)
 	}
 
-	b.deployment(t)
-	apitest.Settle(t, r, book, b.writes, b.stands(book, winner))
-	if diff := cmp.Diff(rolledOut, b.rollout(t)); diff != "" {
+	env.createDeployment(t)
+	apitest.Settle(t, r, book, env.writes, env.hasStatus(book, winner))
+	if diff := cmp.Diff(rolledOut, env.podAnnotations(t)); diff != "" {
 		t.Errorf("pod template: -want, +got:\n%s", diff)
 	}
-	if cm := b.configMap(t); len(cm.Annotations) > 0 {
+	if cm := env.configMap(t); len(cm.Annotations) > 0 {
 		t.Errorf("want no restart to be pending any more, got %v", cm.Annotations)
 	}
-	apitest.AssertQuiet(t, r, book, b.writes)
+	apitest.AssertQuiet(t, r, book, env.writes)
 }
 
 // TestNotPushed lists the active books that OpenCost is not told of, after one
 // that it was told of: its document stays, and nothing restarts.
 func TestNotPushed(t *testing.T) {
-	unready := standing{Active: true, ActiveReason: "Activated", ActiveMessage: messageUnready, Ready: "False", ReadyReason: "PricebookParseFailed", Synced: "True"}
-	percent := standing{Active: true, ActiveReason: "Activated", ActiveMessage: "valuationMode percent is not rendered", Ready: "True", ReadyReason: "ValidationSucceeded", Synced: "True"}
+	unready := statusSummary{Active: true, ActiveReason: "Activated", ActiveMessage: messageUnready, Ready: "False", ReadyReason: "PricebookParseFailed", Synced: "True"}
+	percent := statusSummary{Active: true, ActiveReason: "Activated", ActiveMessage: "valuationMode percent is not rendered", Ready: "True", ReadyReason: "ValidationSucceeded", Synced: "True"}
 
 	cases := map[string]struct {
 		reason  string
 		edit    func(*v1alpha1.PriceBook)
-		want    standing
+		want    statusSummary
 		message string
 	}{
 		"RateTooLarge": {
@@ -168,61 +168,61 @@ func TestNotPushed(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			b := newBench(t)
-			b.deployment(t)
-			r := b.byHand(t)
-			book := b.book(t, b.a, "tariff-a", nil)
-			apitest.Settle(t, r, book, b.writes, b.stands(book, winner))
-			before := b.configMap(t)
+			env := newTestEnv(t)
+			env.createDeployment(t)
+			r := env.manualReconciler(t)
+			book := env.createBook(t, env.nsA, "tariff-a", nil)
+			apitest.Settle(t, r, book, env.writes, env.hasStatus(book, winner))
+			before := env.configMap(t)
 
-			b.edit(t, book, tc.edit)
-			apitest.Settle(t, r, book, b.writes, b.stands(book, tc.want))
+			env.edit(t, book, tc.edit)
+			apitest.Settle(t, r, book, env.writes, env.hasStatus(book, tc.want))
 			if got := message(book, v1alpha1.TypeReady); got != tc.message {
 				t.Errorf("\n%s\nmessage of Ready: want %q, got %q", tc.reason, tc.message, got)
 			}
-			if after := b.configMap(t); after.ResourceVersion != before.ResourceVersion {
+			if after := env.configMap(t); after.ResourceVersion != before.ResourceVersion {
 				t.Errorf("\n%s\nthe document was written: %v", tc.reason, after.Data)
 			}
 			if tc.want.Ready == "False" {
-				b.event(t, book, "ParseFailed")
+				env.waitForEvent(t, book, "ParseFailed")
 			}
-			apitest.AssertQuiet(t, r, book, b.writes)
+			apitest.AssertQuiet(t, r, book, env.writes)
 		})
 	}
 }
 
 // TestValidation shows what a ready book says of its rates.
 func TestValidation(t *testing.T) {
-	b := newBench(t)
-	b.deployment(t)
-	r := b.byHand(t)
-	book := b.book(t, b.a, "tariff-a", func(p *v1alpha1.PriceBook) { p.Spec.Rates.PVGbHour = "0.0000004" })
-	apitest.Settle(t, r, book, b.writes, b.stands(book, winner))
+	env := newTestEnv(t)
+	env.createDeployment(t)
+	r := env.manualReconciler(t)
+	book := env.createBook(t, env.nsA, "tariff-a", func(p *v1alpha1.PriceBook) { p.Spec.Rates.PVGbHour = "0.0000004" })
+	apitest.Settle(t, r, book, env.writes, env.hasStatus(book, winner))
 	want := `rate "pvGbHour" ("0.0000004") rounded to 0 micros`
 	if got := message(book, v1alpha1.TypeReady); got != want {
 		t.Errorf("OPEN-PB-7: want %q, got %q", want, got)
 	}
 
-	b.pass(time.Minute)
-	b.edit(t, book, func(p *v1alpha1.PriceBook) { p.Spec.Rates = &v1alpha1.PriceRates{} })
-	apitest.Settle(t, r, book, b.writes, b.stands(book, winner))
+	env.advanceClock(time.Minute)
+	env.edit(t, book, func(p *v1alpha1.PriceBook) { p.Spec.Rates = &v1alpha1.PriceRates{} })
+	apitest.Settle(t, r, book, env.writes, env.hasStatus(book, winner))
 	if got := book.Status.ActivePricing["CPU"]; got != "0" {
 		t.Errorf("want an empty block to price everything at zero, got %q", got)
 	}
 }
 
-// TestDocumentComesBack shows that a document which somebody deletes is written
+// TestRestoresPricingDocument shows that a document which somebody deletes is written
 // again without waiting for a resync.
-func TestDocumentComesBack(t *testing.T) {
-	b := newBench(t)
-	b.deployment(t)
-	b.running(t)
-	b.await(t, b.book(t, b.a, "tariff-a", nil), winner)
-	if err := b.c.Delete(t.Context(), b.configMap(t)); err != nil {
+func TestRestoresPricingDocument(t *testing.T) {
+	env := newTestEnv(t)
+	env.createDeployment(t)
+	env.startController(t)
+	env.await(t, env.createBook(t, env.nsA, "tariff-a", nil), winner)
+	if err := env.c.Delete(t.Context(), env.configMap(t)); err != nil {
 		t.Fatal(err)
 	}
 	apitest.Eventually(t, "the document once more", func(ctx context.Context) error {
-		cm := b.configMapOrNil(ctx)
+		cm := env.configMapOrNil(ctx)
 		if cm == nil || cm.Data["default.json"] != document {
 			return fmt.Errorf("not yet")
 		}
@@ -230,15 +230,15 @@ func TestDocumentComesBack(t *testing.T) {
 	})
 
 	apitest.Eventually(t, "an edit", func(ctx context.Context) error {
-		cm := b.configMapOrNil(ctx)
+		cm := env.configMapOrNil(ctx)
 		if cm == nil {
 			return fmt.Errorf("there is none")
 		}
 		cm.Data["default.json"] = "{}"
-		return b.c.Update(ctx, cm)
+		return env.c.Update(ctx, cm)
 	})
 	apitest.Eventually(t, "the document instead of another", func(ctx context.Context) error {
-		if cm := b.configMapOrNil(ctx); cm == nil || cm.Data["default.json"] != document {
+		if cm := env.configMapOrNil(ctx); cm == nil || cm.Data["default.json"] != document {
 			return fmt.Errorf("not yet")
 		}
 		return nil

@@ -19,25 +19,25 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// machine is the clock of the machine, which a storm is about.
-var machine = clock.RealClock{}
+// realClock is the clock of the machine, which a storm is about.
+var realClock = clock.RealClock{}
 
-// TestRestartStorm edits a rate many times as fast as it can, on the clock of the
+// TestCoalescesRestarts edits a rate many times as fast as it can, on the clock of the
 // machine. OpenCost is restarted for all edits of a second together, and ends up on
 // the last of them.
-func TestRestartStorm(t *testing.T) {
-	b := newBench(t)
-	b.deployment(t)
-	if err := Setup(b.mgr, options(machine), b.settings()); err != nil {
+func TestCoalescesRestarts(t *testing.T) {
+	env := newTestEnv(t)
+	env.createDeployment(t)
+	if err := Setup(env.mgr, options(realClock), env.settings()); err != nil {
 		t.Fatal(err)
 	}
-	apitest.Run(t, b.mgr)
-	book := b.book(t, b.a, "tariff-a", nil)
-	b.await(t, book, winner)
-	b.quietFor(t) // So that the first edit finds a restart allowed.
-	before := b.rollout(t)[restartedAtKey]
+	apitest.Run(t, env.mgr)
+	book := env.createBook(t, env.nsA, "tariff-a", nil)
+	env.await(t, book, winner)
+	env.waitForRestartAllowed(t) // So that the first edit finds a restart allowed.
+	before := env.podAnnotations(t)[restartedAtKey]
 
-	w, err := b.c.Watch(t.Context(), &appsv1.DeploymentList{}, client.InNamespace(b.opencost.Namespace), apitest.FromWatchCache())
+	w, err := env.c.Watch(t.Context(), &appsv1.DeploymentList{}, client.InNamespace(env.opencost.Namespace), apitest.FromWatchCache())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -54,28 +54,28 @@ func TestRestartStorm(t *testing.T) {
 		}
 	}()
 
-	b.writes.Take()
+	env.writes.Take()
 	for n := range 30 {
-		b.edit(t, book, func(p *v1alpha1.PriceBook) { p.Spec.Rates.CPUHour = fmt.Sprintf("0.%03d", n+1) })
+		env.edit(t, book, func(p *v1alpha1.PriceBook) { p.Spec.Rates.CPUHour = fmt.Sprintf("0.%03d", n+1) })
 	}
 	last := book.Spec.Rates.CPUHour
-	b.await(t, book, winner)
+	env.await(t, book, winner)
 	if got := book.Status.ActivePricing["CPU"]; got != last {
 		t.Errorf("want OpenCost to run on the last rate, %s, got %s", last, got)
 	}
-	if !strings.Contains(b.configMap(t).Data[documentKey], `"CPU": "`+last+`"`) {
-		t.Errorf("want the document to say %s, got %s", last, b.configMap(t).Data[documentKey])
+	if !strings.Contains(env.configMap(t).Data[documentKey], `"CPU": "`+last+`"`) {
+		t.Errorf("want the document to say %s, got %s", last, env.configMap(t).Data[documentKey])
 	}
 	written := 0
-	for _, line := range b.writes.Take() {
-		if strings.HasSuffix(line, "/deployments/"+b.opencost.Deployment) {
+	for _, line := range env.writes.Take() {
+		if strings.HasSuffix(line, "/deployments/"+env.opencost.Deployment) {
 			written++
 		}
 	}
 
 	// A restart is marked by its second, so two of one second look like one.
 	var seen []string
-	end := b.rollout(t)[restartedAtKey]
+	end := env.podAnnotations(t)[restartedAtKey]
 	if end == before {
 		t.Fatal("want a restart")
 	}
@@ -89,15 +89,15 @@ func TestRestartStorm(t *testing.T) {
 	}
 }
 
-// quietFor waits until the last restart is long enough ago for another.
-func (b *bench) quietFor(t *testing.T) {
+// waitForRestartAllowed waits until the last restart is long enough ago for another.
+func (env *testEnv) waitForRestartAllowed(t *testing.T) {
 	t.Helper()
-	at, err := time.Parse(time.RFC3339, b.rollout(t)[restartedAtKey])
+	at, err := time.Parse(time.RFC3339, env.podAnnotations(t)[restartedAtKey])
 	if err != nil {
 		t.Fatal(err)
 	}
 	apitest.Eventually(t, "time for another restart", func(context.Context) error {
-		if left := at.Add(2 * time.Second).Sub(machine.Now()); left > 0 {
+		if left := at.Add(2 * time.Second).Sub(realClock.Now()); left > 0 {
 			return fmt.Errorf("%s to go", left)
 		}
 		return nil
@@ -108,23 +108,23 @@ func (b *bench) quietFor(t *testing.T) {
 // operator wishes (BETTER-PB-4). The document is written at once, the book says
 // that a restart is due, and shows what OpenCost runs on until then.
 func TestMinInterval(t *testing.T) {
-	b := newBench(t)
-	b.opencost.MinInterval = 5 * time.Minute
-	b.deployment(t)
-	r := b.byHand(t)
-	book := b.book(t, b.a, "tariff-a", nil)
-	apitest.Settle(t, r, book, b.writes, b.stands(book, winner))
-	first := b.rollout(t)
+	env := newTestEnv(t)
+	env.opencost.MinInterval = 5 * time.Minute
+	env.createDeployment(t)
+	r := env.manualReconciler(t)
+	book := env.createBook(t, env.nsA, "tariff-a", nil)
+	apitest.Settle(t, r, book, env.writes, env.hasStatus(book, winner))
+	first := env.podAnnotations(t)
 
-	b.pass(5 * time.Minute) // To the second, which may be less than that by the clock.
-	b.edit(t, book, func(p *v1alpha1.PriceBook) { p.Spec.Rates.CPUHour = "1.80" })
+	env.advanceClock(5 * time.Minute) // To the second, which may be less than that by the clock.
+	env.edit(t, book, func(p *v1alpha1.PriceBook) { p.Spec.Rates.CPUHour = "1.80" })
 	waiting := winner
 	waiting.ActiveMessage = messageRestartDue
-	apitest.Settle(t, r, book, b.writes, b.stands(book, waiting))
-	if !strings.Contains(b.configMap(t).Data[documentKey], `"CPU": "1.80"`) {
+	apitest.Settle(t, r, book, env.writes, env.hasStatus(book, waiting))
+	if !strings.Contains(env.configMap(t).Data[documentKey], `"CPU": "1.80"`) {
 		t.Error("want the document to be written at once")
 	}
-	if diff := cmp.Diff(first, b.rollout(t)); diff != "" {
+	if diff := cmp.Diff(first, env.podAnnotations(t)); diff != "" {
 		t.Errorf("want no restart yet: -want, +got:\n%s", diff)
 	}
 	if got := book.Status.ActivePricing["CPU"]; got != "0.025" {
@@ -139,57 +139,57 @@ func TestMinInterval(t *testing.T) {
 	}
 
 	// A controller that is restarted meanwhile has forgotten nothing.
-	b.pass(time.Second)
-	again := newReconciler(b.mgr, options(b.clock), b.settings(), func(context.Context, *v1alpha1.PriceBook) {})
-	apitest.Settle(t, again, book, b.writes, b.stands(book, winner))
+	env.advanceClock(time.Second)
+	replacement := newReconciler(env.mgr, options(env.clock), env.settings(), func(context.Context, *v1alpha1.PriceBook) {})
+	apitest.Settle(t, replacement, book, env.writes, env.hasStatus(book, winner))
 	if got := book.Status.ActivePricing["CPU"]; got != "1.80" {
 		t.Errorf("want the new price after the restart, got %s", got)
 	}
-	if got := b.rollout(t)[restartedAtKey]; got == first[restartedAtKey] {
+	if got := env.podAnnotations(t)[restartedAtKey]; got == first[restartedAtKey] {
 		t.Error("want a restart")
 	}
-	apitest.AssertQuiet(t, again, book, b.writes)
+	apitest.AssertQuiet(t, replacement, book, env.writes)
 }
 
-// TestCutOff ends a controller before each of its writes in turn. The next one
+// TestResumesInterruptedPush ends a controller before each of its writes in turn. The next one
 // finds out what is missing: in the end OpenCost has been told and restarted.
-func TestCutOff(t *testing.T) {
+func TestResumesInterruptedPush(t *testing.T) {
 	for at := 1; ; at++ {
 		writes := 0
 		t.Run(fmt.Sprintf("BeforeWrite%d", at), func(t *testing.T) {
-			b := newBench(t)
-			b.deployment(t)
+			env := newTestEnv(t)
+			env.createDeployment(t)
 			mgr, _ := apitest.Manager(t)
-			late := lateManager{Manager: mgr, before: func() error {
+			hooked := hookManager{Manager: mgr, before: func() error {
 				if writes++; writes >= at {
 					return errors.New("cut off")
 				}
 				return nil
 			}}
 			apitest.Run(t, mgr)
-			doomed := newReconciler(late, options(b.clock), b.settings(), func(context.Context, *v1alpha1.PriceBook) {})
-			r := b.byHand(t)
-			book := b.book(t, b.a, "tariff-a", nil)
+			interrupted := newReconciler(hooked, options(env.clock), env.settings(), func(context.Context, *v1alpha1.PriceBook) {})
+			r := env.manualReconciler(t)
+			book := env.createBook(t, env.nsA, "tariff-a", nil)
 			apitest.Eventually(t, "the end of the first controller", func(ctx context.Context) error {
-				_, err := doomed.Reconcile(ctx, requestFor(book))
-				if writes < at && b.stands(book, winner)(ctx) != nil {
+				_, err := interrupted.Reconcile(ctx, requestFor(book))
+				if writes < at && env.hasStatus(book, winner)(ctx) != nil {
 					return fmt.Errorf("%d writes, %w", writes, err)
 				}
 				return nil
 			})
 
-			b.pass(time.Minute) // A restart that was done and not noted is done once more.
-			apitest.Settle(t, r, book, b.writes, b.stands(book, winner))
-			if got := b.configMap(t).Data[documentKey]; got != document {
+			env.advanceClock(time.Minute) // A restart that was done and not noted is done once more.
+			apitest.Settle(t, r, book, env.writes, env.hasStatus(book, winner))
+			if got := env.configMap(t).Data[documentKey]; got != document {
 				t.Errorf("document: want %s, got %s", document, got)
 			}
-			if b.rollout(t)[restartedAtKey] == "" {
+			if env.podAnnotations(t)[restartedAtKey] == "" {
 				t.Error("OpenCost was not restarted on the document")
 			}
-			if a := b.configMap(t).Annotations; len(a) > 0 {
+			if a := env.configMap(t).Annotations; len(a) > 0 {
 				t.Errorf("want no restart to be pending, got %v", a)
 			}
-			apitest.AssertQuiet(t, r, book, b.writes)
+			apitest.AssertQuiet(t, r, book, env.writes)
 		})
 		if t.Failed() {
 			return
@@ -206,27 +206,27 @@ func TestCutOff(t *testing.T) {
 // TestConflicts lets the first three tries of every write meet a newer version.
 // That is nobody's trouble: it is looked at again, without a word.
 func TestConflicts(t *testing.T) {
-	b := newBench(t)
-	b.deployment(t)
+	env := newTestEnv(t)
+	env.createDeployment(t)
 	mgr, writes := apitest.Manager(t)
-	refused := 0
-	late := lateManager{Manager: mgr, before: func() error {
-		if refused++; refused%4 != 0 {
+	attempts := 0
+	hooked := hookManager{Manager: mgr, before: func() error {
+		if attempts++; attempts%4 != 0 {
 			return kerrors.NewConflict(schema.GroupResource{Resource: "things"}, "thing", errors.New("newer"))
 		}
 		return nil
 	}}
 	apitest.Run(t, mgr)
-	r := newReconciler(late, options(b.clock), b.settings(), func(context.Context, *v1alpha1.PriceBook) {})
-	book := b.book(t, b.a, "tariff-a", nil)
+	r := newReconciler(hooked, options(env.clock), env.settings(), func(context.Context, *v1alpha1.PriceBook) {})
+	book := env.createBook(t, env.nsA, "tariff-a", nil)
 	apitest.Settle(t, r, book, writes, func(ctx context.Context) error {
-		b.pass(time.Second)
-		if err := b.c.Get(ctx, client.ObjectKeyFromObject(book), book); err != nil {
+		env.advanceClock(time.Second)
+		if err := env.c.Get(ctx, client.ObjectKeyFromObject(book), book); err != nil {
 			return err
 		}
-		if got := standingOf(book); got.Synced == "False" {
+		if got := summarize(book); got.Synced == "False" {
 			t.Fatalf("a conflict has reached the user: %s", message(book, v1alpha1.TypeSynced))
 		}
-		return b.stands(book, winner)(ctx)
+		return env.hasStatus(book, winner)(ctx)
 	})
 }

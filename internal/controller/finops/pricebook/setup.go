@@ -38,8 +38,8 @@ type Settings struct {
 // Setup adds the controller of PriceBooks to the manager.
 func Setup(mgr ctrl.Manager, o reconciler.Options, s Settings) error {
 	err := metrics.Registry.Register(collector{reader: mgr.GetClient()})
-	var again prometheus.AlreadyRegisteredError // By another manager of this process; one tells enough.
-	if err != nil && !errors.As(err, &again) {
+	var registered prometheus.AlreadyRegisteredError // By another manager of this process; one tells enough.
+	if err != nil && !errors.As(err, &registered) {
 		return errors.Wrap(err, "cannot register the metrics of PriceBooks")
 	}
 
@@ -70,10 +70,10 @@ func Setup(mgr ctrl.Manager, o reconciler.Options, s Settings) error {
 		}))
 }
 
-func newReconciler(mgr ctrl.Manager, o reconciler.Options, s Settings, wake func(context.Context, *v1alpha1.PriceBook)) reconcile.Reconciler {
+func newReconciler(mgr ctrl.Manager, o reconciler.Options, s Settings, enqueue func(context.Context, *v1alpha1.PriceBook)) reconcile.Reconciler {
 	statuses := reconciler.NewStatuses(mgr.GetClient())
-	again := &reconciler.Again{}
-	kind := reconciler.Kind{Name: Name, GVK: v1alpha1.PriceBookGroupVersionKind, Again: again}
+	requeue := &reconciler.Again{}
+	kind := reconciler.Kind{Name: Name, GVK: v1alpha1.PriceBookGroupVersionKind, Again: requeue}
 
 	return reconciler.NewReconciler[*v1alpha1.PriceBook](mgr, o, kind, statuses, &connector{
 		client:   mgr.GetClient(),
@@ -82,8 +82,8 @@ func newReconciler(mgr ctrl.Manager, o reconciler.Options, s Settings, wake func
 		settings: s,
 		clock:    o.Clock,
 		record:   reconciler.Recorder(mgr, Name),
-		again:    again,
-		wake:     wake,
+		requeue:  requeue,
+		enqueue:  enqueue,
 	})
 }
 

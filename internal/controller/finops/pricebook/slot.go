@@ -11,16 +11,16 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/finops/warnings"
 )
 
-// errOvertaken says that a decision would come out differently by now.
-var errOvertaken = errors.New("the price books have changed in the meantime")
+// errStale says that a decision would come out differently by now.
+var errStale = errors.New("the price books have changed in the meantime")
 
-// stale says that a write, or the election before it, was about an older state
+// isStale says that a write, or the election before it, was about an older state
 // of the books.
-func stale(err error) bool {
-	return kerrors.IsConflict(err) || kerrors.IsNotFound(err) || errors.Is(err, errOvertaken)
+func isStale(err error) bool {
+	return kerrors.IsConflict(err) || kerrors.IsNotFound(err) || errors.Is(err, errStale)
 }
 
-// move brings the slot to where the election wants it, so that at no moment two
+// switchActive brings the slot to where the election wants it, so that at no moment two
 // books hold it.
 //
 // Demoting the losers first is not enough for that, because somebody else may be
@@ -31,14 +31,14 @@ func stale(err error) bool {
 // then all are read once more, and then whoever else holds the slot or is marked
 // is put down, by a write that makes an outstanding promotion fail. Of two that
 // are at it, the one that reads later finds the mark of the other.
-func (e *external) move(ctx context.Context, b *v1alpha1.PriceBook) error {
-	if e.next.settled() {
+func (e *external) switchActive(ctx context.Context, b *v1alpha1.PriceBook) error {
+	if e.next.upToDate() {
 		return nil
 	}
 	winner := e.next.winner
 	if e.next.promote {
-		winner = own(b, winner)
-		if err := e.mark(ctx, winner); err != nil {
+		winner = writableCopy(b, winner)
+		if err := e.markPending(ctx, winner); err != nil {
 			return err
 		}
 		o, err := e.electFrom(ctx, e.live)
@@ -46,12 +46,12 @@ func (e *external) move(ctx context.Context, b *v1alpha1.PriceBook) error {
 			return err
 		}
 		if !o.promote || o.winner.UID != winner.UID {
-			return errOvertaken
+			return errStale
 		}
 		e.next.outcome = o
 	}
 	for _, loser := range e.next.demote {
-		if err := e.demote(ctx, own(b, loser)); err != nil {
+		if err := e.demote(ctx, writableCopy(b, loser)); err != nil {
 			return err
 		}
 	}
@@ -61,14 +61,14 @@ func (e *external) move(ctx context.Context, b *v1alpha1.PriceBook) error {
 		}
 	}
 	if winner != nil && winner.UID != b.UID {
-		e.wake(ctx, winner) // BETTER-PB-2: not only when its status comes back as an event.
+		e.enqueue(ctx, winner) // BETTER-PB-2: not only when its status comes back as an event.
 	}
 
 	return nil
 }
 
-// mark says on a book that it is about to take the slot.
-func (e *external) mark(ctx context.Context, b *v1alpha1.PriceBook) error {
+// markPending says on a book that it is about to take the slot.
+func (e *external) markPending(ctx context.Context, b *v1alpha1.PriceBook) error {
 	b.Report(v1alpha1.Demoted(messageTakesOver))
 
 	return errors.Wrapf(e.statuses.Keep(ctx, b), "cannot promise the slot to price book %q", key(b))
@@ -76,7 +76,7 @@ func (e *external) mark(ctx context.Context, b *v1alpha1.PriceBook) error {
 
 // demote takes the slot, or the promise of it, from a book.
 func (e *external) demote(ctx context.Context, b *v1alpha1.PriceBook) error {
-	held := b.Status.Active
+	wasActive := b.Status.Active
 	b.Status.Active = false
 	b.Status.ActivePricing = nil
 	e.prices.seed(b)
@@ -85,16 +85,16 @@ func (e *external) demote(ctx context.Context, b *v1alpha1.PriceBook) error {
 	if err := e.statuses.Keep(ctx, b); err != nil {
 		return errors.Wrapf(err, "cannot demote price book %q", key(b))
 	}
-	if held {
+	if wasActive {
 		e.record.Event(b, demoted(e.next.messageDemoted(b)))
 	}
 
 	return nil
 }
 
-// resign takes the slot from a book that is being deleted. Nobody else may be
+// demoteDeleted takes the slot from a book that is being deleted. Nobody else may be
 // there to do it, and a heir reconciles by itself.
-func (e *external) resign(ctx context.Context, b *v1alpha1.PriceBook) error {
+func (e *external) demoteDeleted(ctx context.Context, b *v1alpha1.PriceBook) error {
 	if !b.Status.Active && !takesOver(b) {
 		return nil
 	}
@@ -125,9 +125,9 @@ func (e *external) promote(ctx context.Context, b *v1alpha1.PriceBook) error {
 	return nil
 }
 
-// own returns the object of this reconcile if the listed one is the same, so
+// writableCopy returns the object of this reconcile if the listed one is the same, so
 // that its status in memory follows the one that is stored.
-func own(b, listed *v1alpha1.PriceBook) *v1alpha1.PriceBook {
+func writableCopy(b, listed *v1alpha1.PriceBook) *v1alpha1.PriceBook {
 	if listed.UID == b.UID {
 		return b
 	}

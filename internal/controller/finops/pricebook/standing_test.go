@@ -15,8 +15,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// A standing is what a user sees of a book.
-type standing struct {
+// A statusSummary is what a user sees of a book.
+type statusSummary struct {
 	Active        bool
 	ActiveReason  string
 	ActiveMessage string
@@ -26,8 +26,8 @@ type standing struct {
 	Priced        bool
 }
 
-func standingOf(book *v1alpha1.PriceBook) standing {
-	s := standing{Active: book.Status.Active, Ready: book.Status.Ready, Priced: book.Status.ActivePricing != nil}
+func summarize(book *v1alpha1.PriceBook) statusSummary {
+	s := statusSummary{Active: book.Status.Active, Ready: book.Status.Ready, Priced: book.Status.ActivePricing != nil}
 	for _, c := range book.Status.Conditions {
 		switch c.Type {
 		case v1alpha1.TypeActive:
@@ -48,7 +48,7 @@ func standingOf(book *v1alpha1.PriceBook) standing {
 	return s
 }
 
-var winner = standing{Active: true, ActiveReason: "Activated", ActiveMessage: messageActive, Ready: "True", ReadyReason: "ValidationSucceeded", Synced: "True", Priced: true}
+var winner = statusSummary{Active: true, ActiveReason: "Activated", ActiveMessage: messageActive, Ready: "True", ReadyReason: "ValidationSucceeded", Synced: "True", Priced: true}
 
 // The reasons for a loss that tests meet.
 const (
@@ -58,8 +58,8 @@ const (
 	first          = "both are annotated as active and equally old, and its name comes first"
 )
 
-// older is why one annotated book loses to another, be it by a second or not.
-func older(book, to *v1alpha1.PriceBook) string {
+// annotatedLossReason is why one annotated book loses to another, be it by a second or not.
+func annotatedLossReason(book, to *v1alpha1.PriceBook) string {
 	if book.CreationTimestamp.Equal(&to.CreationTimestamp) {
 		return first
 	}
@@ -68,44 +68,44 @@ func older(book, to *v1alpha1.PriceBook) string {
 }
 
 // lost is what the owner of a book sees that has lost to another.
-func (*bench) lost(book, to *v1alpha1.PriceBook, why string) standing {
+func (*testEnv) lost(book, to *v1alpha1.PriceBook, why string) statusSummary {
 	if book.Namespace != to.Namespace {
 		why += "; what CostJobs of this namespace measure is priced by a book of this namespace"
 	}
 
-	return standing{
+	return statusSummary{
 		ActiveReason: "Demoted", ActiveMessage: "PriceBook " + to.Namespace + "/" + to.Name + " is the active one: " + why,
 		Ready: "True", ReadyReason: "ValidationSucceeded", Synced: "True",
 	}
 }
 
-// stands returns a check of what a user sees of a book, for its newest
+// hasStatus returns a check of what a user sees of a book, for its newest
 // generation.
-func (b *bench) stands(book *v1alpha1.PriceBook, want standing) func(ctx context.Context) error {
+func (env *testEnv) hasStatus(book *v1alpha1.PriceBook, want statusSummary) func(ctx context.Context) error {
 	return func(ctx context.Context) error {
-		if err := b.c.Get(ctx, client.ObjectKeyFromObject(book), book); err != nil {
+		if err := env.c.Get(ctx, client.ObjectKeyFromObject(book), book); err != nil {
 			return err
 		}
 		if book.Status.ObservedGeneration != book.Generation {
 			return fmt.Errorf("%s: generation %d is not observed yet", book.Name, book.Generation)
 		}
-		if got := standingOf(book); got != want {
+		if got := summarize(book); got != want {
 			return fmt.Errorf("%s: want %+v, got %+v", book.Name, want, got)
 		}
 		return nil
 	}
 }
 
-func (b *bench) await(t *testing.T, book *v1alpha1.PriceBook, want standing) {
+func (env *testEnv) await(t *testing.T, book *v1alpha1.PriceBook, want statusSummary) {
 	t.Helper()
-	apitest.Eventually(t, "the standing of "+book.Name, b.stands(book, want))
+	apitest.Eventually(t, "the standing of "+book.Name, env.hasStatus(book, want))
 }
 
-func (b *bench) event(t *testing.T, book *v1alpha1.PriceBook, reason string) {
+func (env *testEnv) waitForEvent(t *testing.T, book *v1alpha1.PriceBook, reason string) {
 	t.Helper()
 	apitest.Eventually(t, "event "+reason, func(ctx context.Context) error {
 		events := &corev1.EventList{}
-		if err := b.c.List(ctx, events, client.InNamespace(book.Namespace)); err != nil {
+		if err := env.c.List(ctx, events, client.InNamespace(book.Namespace)); err != nil {
 			return err
 		}
 		for _, e := range events.Items {
@@ -129,9 +129,9 @@ func requestFor(book *v1alpha1.PriceBook) reconcile.Request {
 	return reconcile.Request{NamespacedName: client.ObjectKeyFromObject(book)}
 }
 
-func (b *bench) configMapOrNil(ctx context.Context) *corev1.ConfigMap {
+func (env *testEnv) configMapOrNil(ctx context.Context) *corev1.ConfigMap {
 	cm := &corev1.ConfigMap{}
-	if err := b.c.Get(ctx, client.ObjectKey{Namespace: b.opencost.Namespace, Name: ConfigMapName}, cm); err != nil {
+	if err := env.c.Get(ctx, client.ObjectKey{Namespace: env.opencost.Namespace, Name: ConfigMapName}, cm); err != nil {
 		return nil
 	}
 

@@ -53,12 +53,12 @@ func rendered(b *v1alpha1.PriceBook) bool {
 	return b.Spec.ValuationMode == pricing.Currency
 }
 
-// reportSlot says on a book how it stands to the slot, as far as that is not
+// reportActive says on a book how it stands to the slot, as far as that is not
 // said when the slot moves.
-func (e *external) reportSlot(b *v1alpha1.PriceBook) {
+func (e *external) reportActive(b *v1alpha1.PriceBook) {
 	o := e.next.outcome
 	switch active := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.TypeActive); {
-	case o.won(b) && b.Status.Active && e.next.push.settled():
+	case o.won(b) && b.Status.Active && e.next.push.upToDate():
 		reportWinner(b, e.next)
 	case o.won(b), b.Status.Active, takesOver(b):
 		return // Update moves the slot or tells OpenCost, and says so.
@@ -84,7 +84,7 @@ func reportWinner(b *v1alpha1.PriceBook, p plan) {
 	case !p.ready:
 		b.Status.ActivePricing = nil
 		b.Report(v1alpha1.Activated(messageUnready))
-	case !p.push.settled():
+	case !p.push.upToDate():
 		b.Report(v1alpha1.Activated(messageRestartDue))
 	default:
 		b.Status.ActivePricing = p.push.document
@@ -110,7 +110,7 @@ func (o outcome) messageDemoted(b *v1alpha1.PriceBook) string {
 	if o.winner != nil {
 		message = fmt.Sprintf("PriceBook %s is the active one: %s", key(o.winner), election.Why(o.candidates[o.winner.UID], loser))
 	}
-	if ousted := o.winner != nil && o.winner.Namespace == b.Namespace && rendered(o.winner); rendered(b) && !ousted {
+	if superseded := o.winner != nil && o.winner.Namespace == b.Namespace && rendered(o.winner); rendered(b) && !superseded {
 		message += messageOwnNamespace
 	}
 	var ignored strings.Builder

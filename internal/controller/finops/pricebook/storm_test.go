@@ -19,21 +19,21 @@ import (
 //
 //	go test ./internal/controller/finops/pricebook -run Storm -v -edits 2000
 var (
-	edits = flag.Int("edits", 120, "how many edits the storm of TestStorm has")
+	edits = flag.Int("edits", 120, "how many edits the storm of TestSingleActiveUnderSplitBrain has")
 	seed  = flag.Uint64("seed", 0, "of that storm; 0 draws one")
 )
 
-// looks counts what a reader sees that never stops looking.
-type looks struct {
+// poller counts what a reader sees that never stops looking.
+type poller struct {
 	mu   sync.Mutex
 	next chan struct{} // Closed by the next look.
 
 	all, none, one, more int
 }
 
-// look lists all books over and over, each time from the server, until the
+// run lists all books over and over, each time from the server, until the
 // context ends.
-func (l *looks) look(ctx context.Context, t *testing.T, c client.Client) {
+func (p *poller) run(ctx context.Context, t *testing.T, c client.Client) {
 	for ctx.Err() == nil {
 		books := &v1alpha1.PriceBookList{}
 		if err := c.List(ctx, books); err != nil {
@@ -48,32 +48,32 @@ func (l *looks) look(ctx context.Context, t *testing.T, c client.Client) {
 				active++
 			}
 		}
-		l.count(active)
+		p.count(active)
 	}
 }
 
-func (l *looks) count(active int) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.all++
+func (p *poller) count(active int) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.all++
 	switch active {
 	case 0:
-		l.none++
+		p.none++
 	case 1:
-		l.one++
+		p.one++
 	default:
-		l.more++
+		p.more++
 	}
-	close(l.next)
-	l.next = make(chan struct{})
+	close(p.next)
+	p.next = make(chan struct{})
 }
 
 // await returns after n more looks.
-func (l *looks) await(ctx context.Context, n int) {
+func (p *poller) await(ctx context.Context, n int) {
 	for range n {
-		l.mu.Lock()
-		next := l.next
-		l.mu.Unlock()
+		p.mu.Lock()
+		next := p.next
+		p.mu.Unlock()
 		select {
 		case <-next:
 		case <-ctx.Done():
@@ -82,15 +82,15 @@ func (l *looks) await(ctx context.Context, n int) {
 	}
 }
 
-// TestStorm hands over between two controllers of which both believe to lead,
+// TestSingleActiveUnderSplitBrain hands over between two controllers of which both believe to lead,
 // each of them late with some of its writes by many looks of a reader, while
 // annotations come and go, books are created and deleted, and somebody's edits of
 // status get between. A reader that never stops looking must never see two active
 // books, nor may the watch, which misses no state.
-func TestStorm(t *testing.T) {
-	b := newBench(t)
-	b.deployment(t)
-	stop := b.neverTwo(t)
+func TestSingleActiveUnderSplitBrain(t *testing.T) {
+	env := newTestEnv(t)
+	env.createDeployment(t)
+	stop := env.watchSingleActive(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 
@@ -98,16 +98,16 @@ func TestStorm(t *testing.T) {
 		*seed = rand.Uint64()
 	}
 	t.Logf("seed %d", *seed)
-	seen := &looks{next: make(chan struct{})}
+	seen := &poller{next: make(chan struct{})}
 	var readers sync.WaitGroup
-	readers.Go(func() { seen.look(ctx, t, b.c) })
+	readers.Go(func() { seen.run(ctx, t, env.c) })
 
-	managers := []ctrl.Manager{b.mgr, nil}
+	managers := []ctrl.Manager{env.mgr, nil}
 	managers[1], _ = apitest.Manager(t)
 	for i, mgr := range managers {
 		var mu sync.Mutex
 		rng := rand.New(rand.NewPCG(*seed, uint64(i)))
-		late := lateManager{Manager: mgr, before: func() error {
+		hooked := hookManager{Manager: mgr, before: func() error {
 			mu.Lock()
 			n := rng.IntN(5)
 			mu.Unlock()
@@ -116,7 +116,7 @@ func TestStorm(t *testing.T) {
 			}
 			return nil
 		}}
-		if err := Setup(late, options(&leaping{}), b.settings()); err != nil {
+		if err := Setup(hooked, options(&steppingClock{}), env.settings()); err != nil {
 			t.Fatal(err)
 		}
 		apitest.Run(t, mgr)
@@ -124,21 +124,21 @@ func TestStorm(t *testing.T) {
 
 	rng := rand.New(rand.NewPCG(*seed, 99))
 	for i := range *edits {
-		b.storm(t, rng, i)
+		env.randomEdit(t, rng, i)
 		seen.await(ctx, rng.IntN(6))
 	}
 
 	apitest.Eventually(t, "one active book, as elected", func(ctx context.Context) error {
-		o, err := electFrom(ctx, b.c, nil)
+		o, err := electFrom(ctx, env.c, nil)
 		switch {
 		case err != nil:
 			return err
 		case o.winner == nil:
 			return fmt.Errorf("there is no book left")
-		case !o.settled():
+		case !o.upToDate():
 			return fmt.Errorf("%d to demote, promote %t", len(o.demote), o.promote)
 		}
-		return b.stands(o.winner, winner)(ctx)
+		return env.hasStatus(o.winner, winner)(ctx)
 	})
 	cancel()
 	readers.Wait()
@@ -149,26 +149,26 @@ func TestStorm(t *testing.T) {
 	}
 }
 
-// storm makes one random edit among eight names.
-func (b *bench) storm(t *testing.T, rng *rand.Rand, i int) {
+// randomEdit makes one random edit among eight names.
+func (env *testEnv) randomEdit(t *testing.T, rng *rand.Rand, i int) {
 	t.Helper()
-	key := client.ObjectKey{Namespace: []string{b.a, b.b}[rng.IntN(2)], Name: fmt.Sprintf("book-%d", rng.IntN(4))}
+	key := client.ObjectKey{Namespace: []string{env.nsA, env.nsB}[rng.IntN(2)], Name: fmt.Sprintf("book-%d", rng.IntN(4))}
 	value := []string{"true", "true", "", "1"}[rng.IntN(4)]
 	destroy := rng.IntN(8) == 0
 
 	book := &v1alpha1.PriceBook{}
-	err := b.c.Get(t.Context(), key, book)
+	err := env.c.Get(t.Context(), key, book)
 	switch {
 	case client.IgnoreNotFound(err) != nil:
 		t.Fatal(err)
 	case err != nil:
-		b.book(t, key.Namespace, key.Name, annotate(value))
+		env.createBook(t, key.Namespace, key.Name, annotate(value))
 	case destroy:
-		if err := b.c.Delete(t.Context(), book); err != nil {
+		if err := env.c.Delete(t.Context(), book); err != nil {
 			t.Fatal(err)
 		}
 	default:
-		b.edit(t, book, func(p *v1alpha1.PriceBook) {
+		env.edit(t, book, func(p *v1alpha1.PriceBook) {
 			annotate(value)(p)
 			p.Labels = map[string]string{"edit": fmt.Sprint(i)}
 		})
