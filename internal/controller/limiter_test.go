@@ -25,8 +25,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// A blockingLimiter has everybody wait for longer than any test takes, and
-// remembers who asked.
+// A blockingLimiter records each item and delays it beyond the end of the test.
 type blockingLimiter struct {
 	mu   sync.Mutex
 	seen map[string]bool
@@ -49,9 +48,9 @@ func (l *blockingLimiter) items() []string {
 	return slices.Sorted(maps.Keys(l.seen))
 }
 
-// TestLimiter has every controller ask the limiter of the options, which is what
-// --max-reconcile-rate sets, before it looks at an object. Who was told to wait
-// comes in at the next event, so what is done then says nothing.
+// TestLimiter checks that every controller consults Options.Limiter
+// (--max-reconcile-rate). It cannot assert that nothing is reconciled, because a
+// delayed item is admitted on its next event.
 func TestLimiter(t *testing.T) {
 	c := apitest.Client(t)
 	ns := apitest.Namespace(t, c)
@@ -84,17 +83,17 @@ func TestLimiter(t *testing.T) {
 		if err := c.Create(t.Context(), obj); err != nil {
 			t.Fatalf("cannot create the object of %s: %v", name, err)
 		}
-		t.Cleanup(func() { // There is one election and one provider; other tests have theirs.
+		t.Cleanup(func() { // The election and the FinOpsProvider are shared with other tests.
 			if err := c.Delete(context.Background(), obj); err != nil {
 				t.Errorf("cannot delete the object of %s: %v", name, err)
 			}
 		})
 	}
 	for name := range objects {
-		apitest.Eventually(t, name+" to ask", func(context.Context) error {
+		apitest.Eventually(t, name+" to call the limiter", func(context.Context) error {
 			items := limiter.items()
 			if !slices.ContainsFunc(items, func(item string) bool { return strings.HasPrefix(item, name) }) {
-				return fmt.Errorf("only these have asked: %q", items)
+				return fmt.Errorf("the limiter saw only %q", items)
 			}
 			return nil
 		})

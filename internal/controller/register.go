@@ -1,4 +1,4 @@
-// Package controller lists the controllers of the provider.
+// Package controller registers the provider's controllers with a manager.
 package controller
 
 import (
@@ -18,31 +18,30 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/restore"
 )
 
-// Settings are what single controllers need beside the options of all.
+// Settings configure the individual controllers.
 type Settings struct {
-	// Mirror is where Offerings and Subscriptions are recorded; nil is none.
+	// Mirror records Offerings and Subscriptions in the database. Nil disables it.
 	Mirror *mirror.Mirror
 
-	// OpenCost is the installation that is told prices and restarted.
+	// OpenCost is the installation to configure and restart.
 	OpenCost opencost.Installation
 
-	// PriceBookNamespaces are those whose books take part in the election; none
-	// means all.
+	// PriceBookNamespaces restricts the PriceBook election. Empty means all
+	// namespaces.
 	PriceBookNamespaces []string
 
-	// Bundled says that the multi-tenant operator runs OpenCost (MTO_ENABLED).
+	// Bundled is true if the multi-tenant operator runs OpenCost (MTO_ENABLED).
 	Bundled bool
 
-	// Offering and Subscription choose what differs from the documented
-	// behaviour.
+	// Offering and Subscription override the defaults of those controllers.
 	Offering     offering.Settings
 	Subscription subscription.Settings
 
-	// CostJob is what the pods of the collectors are given.
+	// CostJob configures the collector pods.
 	CostJob costjob.Settings
 }
 
-// Setup adds all controllers to the manager. All kinds have to be served.
+// Setup adds all controllers to the manager. All CRDs must be installed.
 func Setup(mgr ctrl.Manager, o reconciler.Options, s Settings) error {
 	for _, p := range controllerGroups(mgr, o, s, nil) {
 		if err := p.setup(); err != nil {
@@ -53,16 +52,17 @@ func Setup(mgr ctrl.Manager, o reconciler.Options, s Settings) error {
 	return nil
 }
 
-// A controllerGroup is what is set up at once: controllers, and the kinds that all have to
-// be served before, because a cache of one that is not ends the process.
+// A controllerGroup is a set of controllers that start together. All its kinds
+// must be served first, because an informer for a missing kind stops the manager.
 type controllerGroup struct {
 	kinds []schema.GroupVersionKind
 	setup func() error
 }
 
-// controllerGroups lists them. Who sells needs both kinds, because each watches the other,
-// the books that prices come from and the CostJobs that charge and release; then
-// is called when those controllers are set up.
+// controllerGroups returns all groups. The Offering and Subscription controllers
+// form one, because they watch each other's kinds. They also need PriceBooks for
+// prices and CostJobs for charging and release. The optional afterSetup runs once
+// that group is set up.
 func controllerGroups(mgr ctrl.Manager, o reconciler.Options, s Settings, afterSetup func() error) []controllerGroup {
 	s.CostJob.OpenCost = s.OpenCost
 	named := func(name string, setup func() error) func() error {

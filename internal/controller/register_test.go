@@ -31,8 +31,8 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(apitest.Main(m)) }
 
-// TestSetup runs all controllers together on one object of each kind: they all
-// come to rest, and once they have, looking at the objects again writes nothing.
+// TestSetup runs all controllers with one object of each kind. They must
+// converge, and a further reconcile must write nothing.
 func TestSetup(t *testing.T) {
 	c := apitest.Client(t)
 	ns := apitest.Namespace(t, c)
@@ -70,12 +70,12 @@ func TestSetup(t *testing.T) {
 	objects := map[string]resource.Managed{
 		subscription.Name: sub, offering.Name: offer, costjob.Name: job, pricebook.Name: book, finopsprovider.Name: provider,
 	}
-	for name, obj := range objects { // In any order: what is missing is waited for.
+	for name, obj := range objects { // Creation order must not matter.
 		if err := c.Create(t.Context(), obj); err != nil {
 			t.Fatalf("cannot create the object of %s: %v", name, err)
 		}
 	}
-	t.Cleanup(func() { // There is one election and one provider; other tests have theirs.
+	t.Cleanup(func() { // The election and the FinOpsProvider are shared with other tests.
 		for _, obj := range []client.Object{book, provider} {
 			if err := c.Delete(context.Background(), obj); err != nil {
 				t.Errorf("cannot delete %q: %v", obj.GetName(), err)
@@ -100,7 +100,7 @@ func TestSetup(t *testing.T) {
 		})
 	}
 	for name, obj := range objects {
-		// Such a note would block a creation that was cut off, and ours can be repeated.
+		// These annotations would block the retry of an interrupted Create.
 		for key := range obj.GetAnnotations() {
 			if strings.HasPrefix(key, "crossplane.io/external-create") {
 				t.Errorf("the object of %s carries annotation %q", name, key)
@@ -114,11 +114,11 @@ func TestSetup(t *testing.T) {
 		t.Error("the Subscription is ready and was not activated")
 	}
 
-	apitest.Eventually(t, "rest", isIdle(t, objects, baseline))
+	apitest.Eventually(t, "idle controllers", isIdle(t, objects, baseline))
 	before := apitest.ByController(t, apitest.Reconciles)
 	writes.Take()
 	for name, obj := range objects {
-		patch := client.RawPatch("application/merge-patch+json", []byte(`{"metadata":{"labels":{"looked-at":"again"}}}`))
+		patch := client.RawPatch("application/merge-patch+json", []byte(`{"metadata":{"labels":{"reconcile":"again"}}}`))
 		if err := c.Patch(t.Context(), obj, patch); err != nil {
 			t.Fatalf("cannot touch the object of %s: %v", name, err)
 		}
@@ -133,7 +133,7 @@ func TestSetup(t *testing.T) {
 		return isIdle(t, objects, baseline)(ctx)
 	})
 	if got := writes.Take(); len(got) > 0 {
-		t.Errorf("settled objects were written: %v", got)
+		t.Errorf("writes to up-to-date objects = %v, want none", got)
 	}
 }
 
@@ -151,7 +151,7 @@ func deployment(ns string) *appsv1.Deployment {
 	}
 }
 
-// testSettings are the settings of an installation with OpenCost in a namespace.
+// testSettings returns Settings with OpenCost in the given namespace.
 func testSettings(ns string) Settings {
 	return Settings{
 		OpenCost: opencost.Installation{Namespace: ns, Deployment: "opencost"},
@@ -159,8 +159,8 @@ func testSettings(ns string) Settings {
 	}
 }
 
-// queueMetrics is what controllers do and have waiting, by metric and name. The metrics are
-// those of the whole process: what one that was stopped had left to do stays in them.
+// queueMetrics returns queue depths and active workers, by metric and controller.
+// The metrics are process-wide and include leftovers from earlier tests.
 func queueMetrics(t *testing.T) map[string]map[string]float64 {
 	t.Helper()
 	all := map[string]map[string]float64{}
@@ -170,8 +170,7 @@ func queueMetrics(t *testing.T) map[string]map[string]float64 {
 	return all
 }
 
-// isIdle checks that no controller works or has work waiting, but for what earlier
-// ones have left.
+// isIdle returns a check that the queue metrics are back at the baseline.
 func isIdle(t *testing.T, objects map[string]resource.Managed, baseline map[string]map[string]float64) func(context.Context) error {
 	t.Helper()
 	return func(context.Context) error {

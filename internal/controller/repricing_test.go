@@ -34,9 +34,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// A pricingEnv is everything that a price passes: all controllers on an API server, a
-// database, an OpenCost in which one pod uses two cores all the time, and one
-// clock for all of them.
+// A pricingEnv runs all controllers with an API server, a database, a shared
+// clock and a fake OpenCost that reports one pod using two cores.
 type pricingEnv struct {
 	*testing.T
 
@@ -71,11 +70,11 @@ func newPricingEnv(t *testing.T, start time.Time) *pricingEnv {
 	return s
 }
 
-// clear removes what other tests have left on the server: there is one election,
-// and a charge run looks at all Subscriptions.
+// clear deletes the objects of other tests, because the election and the charge
+// run are cluster-wide.
 func (s *pricingEnv) clear() {
 	s.Helper()
-	ctx := context.Background() // Also when the test is over.
+	ctx := context.Background() // The test context is already canceled during cleanup.
 	for _, kind := range []client.ObjectList{&v1alpha1.SubscriptionList{}, &v1alpha1.OfferingList{}, &v1alpha1.PriceBookList{}} {
 		if err := s.api.List(ctx, kind); err != nil {
 			s.Fatal(err)
@@ -108,7 +107,8 @@ func (s *pricingEnv) create(obj client.Object) {
 	}
 }
 
-// createOffering creates an Offering: usage of CPU, for 5000 micros more than the book.
+// createOffering creates an Offering that meters CPU with a margin of 5000
+// micros.
 func (s *pricingEnv) createOffering(name string) *v1alpha1.Offering {
 	s.Helper()
 	o := &v1alpha1.Offering{
@@ -122,7 +122,7 @@ func (s *pricingEnv) createOffering(name string) *v1alpha1.Offering {
 	return o
 }
 
-// waitForPrice waits until an Offering publishes this unit price, with these words.
+// waitForPrice waits for the unit price and the PricingResolved message.
 func (s *pricingEnv) waitForPrice(o *v1alpha1.Offering, micros int64, message string) {
 	s.Helper()
 	apitest.Eventually(s.T, "the price of "+o.Name, func(ctx context.Context) error {
@@ -131,7 +131,7 @@ func (s *pricingEnv) waitForPrice(o *v1alpha1.Offering, micros int64, message st
 		}
 		c := meta.FindStatusCondition(o.Status.Conditions, v1alpha1.TypePricingResolved)
 		if o.Status.ResolvedPricing == nil || c == nil {
-			return fmt.Errorf("there is none yet: %+v", c)
+			return fmt.Errorf("pricing is not resolved yet: %+v", c)
 		}
 		if got := o.Status.ResolvedPricing.Meters[0].UnitPriceMicros; got != micros {
 			s.Fatalf("%s: want a published price of %d, got %d", o.Name, micros, got)
@@ -143,7 +143,7 @@ func (s *pricingEnv) waitForPrice(o *v1alpha1.Offering, micros int64, message st
 	})
 }
 
-// collect runs both collectors for an hour, as their schedules do.
+// collect runs the allocation and charge collectors for a scheduled time.
 func (s *pricingEnv) collect(at time.Time) {
 	s.Helper()
 	s.clock.SetTime(at.Add(5 * time.Second))
@@ -168,7 +168,7 @@ func (s *pricingEnv) collect(at time.Time) {
 		},
 	}
 	if err := job.Run(s.Context()); err != nil {
-		s.Fatalf("measuring at %s: %v", at, err)
+		s.Fatalf("allocation run at %s: %v", at, err)
 	}
 
 	chargeSettings, err := chargerun.FromEnvironment(getenv)
@@ -176,11 +176,11 @@ func (s *pricingEnv) collect(at time.Time) {
 		s.Fatal(err)
 	}
 	if err := chargerun.Run(s.Context(), chargeSettings, chargerun.Dependencies{Client: s.api, Clock: s.clock, Log: testr.New(s.T)}); err != nil {
-		s.Fatalf("charging at %s: %v", at, err)
+		s.Fatalf("charge run at %s: %v", at, err)
 	}
 }
 
-// charges are what is owed, hour by hour; a ~ marks what is not final.
+// charges returns "HH:MM micros" for each charge, with "~" if it is provisional.
 func (s *pricingEnv) charges() []string {
 	s.Helper()
 	rows, err := s.db.Pool.Query(s.Context(), `
@@ -198,10 +198,9 @@ func (s *pricingEnv) charges() []string {
 	return lines
 }
 
-// TestRepricing follows an edit of a rate through everything that a price passes
-// (part 20.9): the hours that are not final are charged by the new rate, those
-// that are stay as they are, and so does what an Offering has published; it says
-// that it is no longer what is charged (BETTER-OFF-3).
+// TestRepricing checks that a rate change reprices only provisional hours. Final
+// charges and published prices stay, and the Offering reports that charges use
+// newer rates.
 func TestRepricing(t *testing.T) {
 	eight := time.Date(2026, 4, 1, 8, 0, 0, 0, time.UTC)
 	s := newPricingEnv(t, eight)
@@ -254,13 +253,13 @@ func TestRepricing(t *testing.T) {
 	if diff := cmp.Diff([]string{"08:00 70000", "09:00 90000", "10:00 90000 ~"}, s.charges()); diff != "" {
 		t.Errorf("after the edit: -want, +got:\n%s", diff)
 	}
-	s.collect(eight.Add(2 * time.Hour)) // Once more: history stands.
+	s.collect(eight.Add(2 * time.Hour)) // A replay changes nothing.
 	s.collect(eight.Add(3 * time.Hour))
 	if diff := cmp.Diff([]string{"08:00 70000", "09:00 90000", "10:00 90000", "11:00 90000 ~"}, s.charges()); diff != "" {
 		t.Errorf("an hour later: -want, +got:\n%s", diff)
 	}
 
-	// The old rate again: what is published is what is charged.
+	// Restoring the rate removes the note from the condition.
 	edit = client.RawPatch("application/merge-patch+json", []byte(`{"spec":{"rates":{"cpuHour":"0.03"}}}`))
 	if err := s.api.Patch(t.Context(), book, edit); err != nil {
 		t.Fatal(err)

@@ -22,7 +22,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/invariants"
 )
 
-// family is a root, its only vm, and those that require one or watch a target.
+// family is a root Subscription and its children: a vm, disks that require the
+// vm, and one with a targetRef.
 type family struct {
 	client.Client
 
@@ -72,7 +73,7 @@ func newFamily(t *testing.T, c client.Client, size int) *family {
 	return f
 }
 
-// waitForAll waits until every Subscription of the family passes a test.
+// waitForAll waits until check is true for every Subscription in the family.
 func (f *family) waitForAll(what string, check func(*v1alpha1.Subscription) bool) map[string]v1alpha1.Subscription {
 	f.t.Helper()
 	found := map[string]v1alpha1.Subscription{}
@@ -82,7 +83,7 @@ func (f *family) waitForAll(what string, check func(*v1alpha1.Subscription) bool
 			return err
 		}
 		if len(list.Items) != len(f.names) {
-			return fmt.Errorf("%d of %d are there", len(list.Items), len(f.names))
+			return fmt.Errorf("got %d Subscriptions, want %d", len(list.Items), len(f.names))
 		}
 		for _, s := range list.Items {
 			if !check(&s) {
@@ -99,10 +100,9 @@ func isBilled(s *v1alpha1.Subscription) bool {
 	return s.Status.Ready == metav1.ConditionTrue && s.Status.ActivatedAt != nil && s.Status.DeactivatedAt == nil
 }
 
-// TestServerRestarts takes etcd and the API server away from running controllers
-// and gives them back, each alone and both together, while everybody is looked at
-// again and again. Nobody ends for what could not be read meanwhile, and what has
-// to end afterwards does, without a restart of the controllers.
+// TestServerRestarts restarts etcd, the API server and then both, during frequent
+// resyncs. Failed reads must not deactivate any Subscription, and the same
+// controllers must still deactivate Subscriptions correctly afterwards.
 func TestServerRestarts(t *testing.T) {
 	server := apitest.Own(t)
 	mgr := server.Manager(t)
@@ -114,7 +114,7 @@ func TestServerRestarts(t *testing.T) {
 	}
 	apitest.Run(t, mgr)
 	f := newFamily(t, server.Client(t), 10)
-	before := f.waitForAll("a family that is billed", isBilled)
+	before := f.waitForAll("all Subscriptions to activate", isBilled)
 
 	for _, outage := range []struct {
 		name    string
@@ -125,14 +125,15 @@ func TestServerRestarts(t *testing.T) {
 		{"both", func() { server.KillEtcd(); server.KillAPIServer(); server.StartEtcd(); server.StartAPIServer() }},
 	} {
 		outage.restart()
-		// Whoever is looked at again has been written to: the controllers are back.
+		// Edit every spec, so that observedGeneration shows when the controllers
+		// recover.
 		for _, name := range f.names {
 			s := before[name]
 			patch := client.MergeFrom(s.DeepCopy())
 			s.Spec.UsageSources = append(s.Spec.UsageSources, v1alpha1.UsageSource{Namespace: f.ns, Name: fmt.Sprintf("after-%d", len(s.Spec.UsageSources))})
 			apitest.Eventually(t, "an edit after "+outage.name, func(ctx context.Context) error { return f.Patch(ctx, s.DeepCopy(), patch) })
 		}
-		now := f.waitForAll("a look at everybody after "+outage.name, func(s *v1alpha1.Subscription) bool {
+		now := f.waitForAll("a reconcile of every Subscription after "+outage.name, func(s *v1alpha1.Subscription) bool {
 			for _, c := range s.Status.Conditions {
 				if c.Type == v1alpha1.TypeReady && c.ObservedGeneration == s.Generation {
 					return isBilled(s)
@@ -143,7 +144,7 @@ func TestServerRestarts(t *testing.T) {
 		for name, s := range now {
 			was := before[name]
 			if !s.Status.ActivatedAt.Equal(was.Status.ActivatedAt) || s.Status.CompatibilityRoot != was.Status.CompatibilityRoot {
-				t.Errorf("after %s: %s is another contract: %v, was %v", outage.name, name, s.Status, was.Status)
+				t.Errorf("after %s: the activation time or root of %s changed: %v, was %v", outage.name, name, s.Status, was.Status)
 			}
 		}
 		before = now
@@ -153,14 +154,14 @@ func TestServerRestarts(t *testing.T) {
 	if err := f.Delete(t.Context(), &vm); err != nil {
 		t.Fatal(err)
 	}
-	f.waitForAll("the end of who required it", func(s *v1alpha1.Subscription) bool {
+	f.waitForAll("the deactivation of the vm and the disks", func(s *v1alpha1.Subscription) bool {
 		if s.Name == "root" || s.Name == "targeted" {
 			return isBilled(s)
 		}
 		return s.Status.DeactivatedAt != nil
 	})
 	invariants.Check(t, invariants.World{API: f.Client, Rest: 50})
-	for name, s := range before { // What somebody has deleted and nobody may let go.
+	for name, s := range before { // No charge run removes the finalizers in this test.
 		if err := f.Patch(t.Context(), &s, client.RawPatch("application/merge-patch+json", []byte(`{"metadata":{"finalizers":null}}`))); client.IgnoreNotFound(err) != nil {
 			t.Errorf("%s: %v", name, err)
 		}

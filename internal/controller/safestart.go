@@ -25,27 +25,25 @@ import (
 )
 
 const (
-	// A right to watch definitions is waited for so long, and asked about so often.
+	// Polling for the RBAC permission to watch CRDs.
 	rbacTimeout      = 30 * time.Second
 	rbacPollInterval = time.Second
 
-	// An established kind is waited for so long until the API server tells of it,
-	// and asked about so often.
+	// Polling for an established CRD to appear in API discovery.
 	discoveryTimeout      = time.Minute
 	discoveryPollInterval = 100 * time.Millisecond
 )
 
-// SetupAsServed adds the controllers whose kinds are served to the manager, and
-// the others when theirs are: Crossplane makes the definitions of a package
-// with safe-start only once a policy activates them. A kind that is not there
-// stops nobody but those that work with it.
+// SetupAsServed adds each controller to the manager as soon as the kinds it needs
+// are served. With safe-start, Crossplane creates a package's CRDs only when a
+// policy activates them.
 //
-// Then is called when the controllers of Offerings and Subscriptions are set up,
-// which may be long after the manager has started.
+// It calls afterSetup once the Offering and Subscription controllers are set up,
+// which may be long after the manager starts.
 func SetupAsServed(ctx context.Context, mgr ctrl.Manager, o reconciler.Options, s Settings, afterSetup func() error) error {
 	var waiting []controllerGroup
 	missing := map[schema.GroupVersionKind]bool{}
-	for _, p := range controllerGroups(mgr, o, s, afterSetup) { //nolint:contextcheck // What is set up outlives the call.
+	for _, p := range controllerGroups(mgr, o, s, afterSetup) { //nolint:contextcheck // The controllers outlive this call.
 		absent, err := unserved(mgr.GetRESTMapper(), p.kinds)
 		if err != nil {
 			return err
@@ -62,10 +60,10 @@ func SetupAsServed(ctx context.Context, mgr ctrl.Manager, o reconciler.Options, 
 		}
 	}
 	if len(waiting) == 0 {
-		return nil // Definitions never have to be watched.
+		return nil // No need to watch CRDs.
 	}
 	for kind := range missing {
-		o.Logger.Info("a kind is not served yet: who works with it starts when it is", "kind", kind.Kind)
+		o.Logger.Info("a kind is not served yet: its controllers wait for the CRD", "kind", kind.Kind)
 	}
 
 	return setupLater(ctx, mgr, o, waiting)
@@ -80,22 +78,21 @@ func unserved(mapper meta.RESTMapper, kinds []schema.GroupVersionKind) ([]schema
 		case meta.IsNoMatchError(err):
 			absent = append(absent, kind)
 		case err != nil:
-			return nil, errors.Wrapf(err, "cannot ask whether %s is served", kind.Kind)
+			return nil, errors.Wrapf(err, "cannot check whether %s is served", kind.Kind)
 		}
 	}
 
 	return absent, nil
 }
 
-// setupLater sets up each part when a definition of each of its kinds has been
-// established.
+// setupLater sets up each group once all its CRDs are established.
 func setupLater(ctx context.Context, mgr ctrl.Manager, o reconciler.Options, waiting []controllerGroup) error {
 	if err := waitForCRDAccess(ctx, mgr); err != nil {
 		return err
 	}
 	failures := &setupErrors{errs: make(chan error, len(waiting))}
 	if err := mgr.Add(failures); err != nil {
-		return errors.Wrap(err, "cannot watch over what is set up later")
+		return errors.Wrap(err, "cannot add the handler for deferred setup errors")
 	}
 	crdGate := new(gate.Gate[schema.GroupVersionKind])
 	for _, p := range waiting {
@@ -113,18 +110,17 @@ func setupLater(ctx context.Context, mgr ctrl.Manager, o reconciler.Options, wai
 
 	return errors.Wrap(customresourcesgate.Setup(unelectedManager{mgr}, xpcontroller.Options{
 		Logger: o.Logger, Gate: &servedGate{Gate: crdGate, mapper: mgr.GetRESTMapper()},
-	}), "cannot watch for definitions")
+	}), "cannot watch CRDs")
 }
 
-// waitForDiscovery waits until the API server tells of kinds whose definitions have been
-// established. It does so a moment later, and whoever sets up a controller
-// meanwhile is told that there is no such kind.
+// waitForDiscovery waits until API discovery lists the kinds. Discovery lags
+// behind a CRD's Established condition, and controller setup fails in between.
 func waitForDiscovery(ctx context.Context, mapper meta.RESTMapper, kinds []schema.GroupVersionKind) error {
 	var absent []schema.GroupVersionKind
 	var failed error
 	err := wait.PollUntilContextTimeout(ctx, discoveryPollInterval, discoveryTimeout, true, func(context.Context) (bool, error) {
 		absent, failed = unserved(mapper, kinds)
-		return failed == nil && len(absent) == 0, nil // A server that is busy is asked again.
+		return failed == nil && len(absent) == 0, nil // Retry on errors.
 	})
 	switch {
 	case err == nil:
@@ -133,11 +129,11 @@ func waitForDiscovery(ctx context.Context, mapper meta.RESTMapper, kinds []schem
 		return failed
 	}
 
-	return errors.Wrapf(err, "the API server does not tell of %s, whose definitions are established", strings.Join(kindNames(absent), ", "))
+	return errors.Wrapf(err, "API discovery does not list %s although the CRDs are established", strings.Join(kindNames(absent), ", "))
 }
 
-// servedGate is a gate for which a definition that is being deleted counts as
-// long as it is served. It waits for its last object, and that for us.
+// servedGate treats a terminating CRD as ready while it is still served. Its
+// deletion cannot finish until the controllers finalize the remaining objects.
 type servedGate struct {
 	xpcontroller.Gate
 
@@ -162,9 +158,9 @@ func kindNames(kinds []schema.GroupVersionKind) []string {
 	return names
 }
 
-// waitForCRDAccess asks before a watch that is forbidden waits forever:
-// Crossplane grants it with safe-start, a moment after it has started the
-// process; the plain manifests do not.
+// waitForCRDAccess waits for permission to watch CRDs, because a forbidden watch
+// would block forever. Crossplane grants it to safe-start providers shortly after
+// starting them. The plain manifests do not grant it.
 func waitForCRDAccess(ctx context.Context, mgr ctrl.Manager) error {
 	denied := ""
 	err := wait.PollUntilContextTimeout(ctx, rbacPollInterval, rbacTimeout, true, func(ctx context.Context) (done bool, err error) {
@@ -172,14 +168,15 @@ func waitForCRDAccess(ctx context.Context, mgr ctrl.Manager) error {
 		return denied == "", err
 	})
 	if wait.Interrupted(err) && denied != "" {
-		return errors.Errorf("not every kind of %s is served, and the controller may not %s customresourcedefinitions to wait for them: apply the definitions first",
+		return errors.Errorf("not every kind of %s is served, and the controller may not %s customresourcedefinitions to wait for them: apply the CRDs first",
 			v1alpha1.GroupVersion.Group, denied)
 	}
 
-	return errors.Wrap(err, "cannot ask whether definitions may be watched")
+	return errors.Wrap(err, "cannot check the permission to watch CRDs")
 }
 
-// deniedVerb is one that a watch of definitions needs and has not; empty: none.
+// deniedVerb returns the first verb that a CRD watch needs and RBAC denies, or an
+// empty string.
 func deniedVerb(ctx context.Context, c client.Client) (string, error) {
 	for _, verb := range []string{"get", "list", "watch"} {
 		review := &authorizationv1.SelfSubjectAccessReview{Spec: authorizationv1.SelfSubjectAccessReviewSpec{
@@ -196,8 +193,8 @@ func deniedVerb(ctx context.Context, c client.Client) (string, error) {
 	return "", nil
 }
 
-// Definition keeps of a definition what gates look at, for the cache: the
-// schemas of all kinds of a cluster are larger than all else together.
+// TrimCRD is a cache transform that keeps only the CRD fields that the gate
+// reads. The schemas would otherwise dominate the cache's memory.
 func Definition(obj any) (any, error) {
 	crd, ok := obj.(*apiextensionsv1.CustomResourceDefinition)
 	if !ok {
@@ -220,13 +217,13 @@ func Definition(obj any) (any, error) {
 	return kept, nil
 }
 
-// setupErrors ends the manager when something could not be set up while it ran: a
-// process that works in part would look healthy.
+// setupErrors stops the manager if a deferred setup fails. Otherwise the process
+// would appear healthy with controllers missing.
 type setupErrors struct{ errs chan error }
 
 var _ manager.LeaderElectionRunnable = &setupErrors{}
 
-// Start is called by the manager.
+// Start returns the first setup error, or nil when ctx is done.
 func (f *setupErrors) Start(ctx context.Context) error {
 	select {
 	case err := <-f.errs:
@@ -236,11 +233,11 @@ func (f *setupErrors) Start(ctx context.Context) error {
 	}
 }
 
-// NeedLeaderElection is false, because replicas that stand by set up the same.
+// NeedLeaderElection returns false, because standby replicas also run the setup.
 func (f *setupErrors) NeedLeaderElection() bool { return false }
 
-// unelectedManager is a manager whose controllers run in replicas that stand by too:
-// these answer webhooks, for which the caches have to be set up.
+// unelectedManager runs its controllers without leader election. Standby replicas
+// serve webhooks, so they need their caches set up too.
 type unelectedManager struct{ ctrl.Manager }
 
 // GetControllerOptions implements manager.Manager.

@@ -21,21 +21,21 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// TestControllerGroups holds who waits for whom: a kind that is not served stops nobody but
-// those that work with it, and together the parts are all kinds.
+// TestControllerGroups checks that a missing kind blocks only the groups that
+// need it, and that every kind is in a group.
 func TestControllerGroups(t *testing.T) {
 	all := controllerGroups(nil, reconciler.Options{}, Settings{}, nil)
 	cases := map[string]struct {
 		reason string
 		absent string
-		want   int // Parts that start.
+		want   int // Groups that start.
 	}{
-		"FinOpsProvider": {reason: "Nobody else reads it.", absent: "FinOpsProvider", want: len(all) - 1},
-		"PriceBook":      {reason: "Prices come from it, and it has a controller of its own.", absent: "PriceBook", want: len(all) - 2},
-		"CostJob":        {reason: "Subscriptions are released by it, and it has a controller of its own.", absent: "CostJob", want: len(all) - 2},
-		"Offering":       {reason: "It is sold by Subscriptions.", absent: "Offering", want: len(all) - 1},
-		"Subscription":   {reason: "They sell Offerings.", absent: "Subscription", want: len(all) - 1},
-		"Nothing":        {reason: "Whoever has everything starts.", want: len(all)},
+		"FinOpsProvider": {reason: "Only its own controller needs it.", absent: "FinOpsProvider", want: len(all) - 1},
+		"PriceBook":      {reason: "Its own controller and Offering pricing need it.", absent: "PriceBook", want: len(all) - 2},
+		"CostJob":        {reason: "Its own controller and Subscription release need it.", absent: "CostJob", want: len(all) - 2},
+		"Offering":       {reason: "Only the Offering and Subscription group needs it.", absent: "Offering", want: len(all) - 1},
+		"Subscription":   {reason: "Only the Offering and Subscription group needs it.", absent: "Subscription", want: len(all) - 1},
+		"Nothing":        {reason: "All groups start if all kinds are served.", want: len(all)},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -46,26 +46,24 @@ func TestControllerGroups(t *testing.T) {
 				}
 			}
 			if diff := cmp.Diff(tc.want, started); diff != "" {
-				t.Errorf("%s\nparts that start: -want, +got:\n%s", tc.reason, diff)
+				t.Errorf("%s\ngroups that start: -want, +got:\n%s", tc.reason, diff)
 			}
 		})
 	}
 	for kind := range apitest.Scheme().KnownTypes(v1alpha1.GroupVersion) {
 		if !apitest.Scheme().Recognizes(v1alpha1.GroupVersion.WithKind(kind + "List")) {
-			continue // Of the machinery, or a list.
+			continue // A list or an apimachinery type.
 		}
 		known := false
 		for _, p := range all {
 			known = known || strings.Contains(" "+strings.Join(kindNames(p.kinds), " ")+" ", " "+kind+" ")
 		}
 		if !known {
-			t.Errorf("No part has kind %s.", kind)
+			t.Errorf("kind %s is in no controller group", kind)
 		}
 	}
 }
 
-// TestServedGate: a definition that is being deleted waits for its objects, and
-// they for their controllers.
 func TestServedGate(t *testing.T) {
 	served := meta.NewDefaultRESTMapper(nil)
 	served.Add(v1alpha1.SubscriptionGroupVersionKind, meta.RESTScopeNamespace)
@@ -75,9 +73,9 @@ func TestServedGate(t *testing.T) {
 		ready  bool
 		want   bool
 	}{
-		"Established": {reason: "Whoever waits for it starts.", kind: v1alpha1.OfferingGroupVersionKind, ready: true, want: true},
-		"NotYet":      {reason: "It is not served yet.", kind: v1alpha1.OfferingGroupVersionKind},
-		"Leaving":     {reason: "It is being deleted, and served.", kind: v1alpha1.SubscriptionGroupVersionKind, want: true},
+		"Established": {reason: "An established CRD opens the gate.", kind: v1alpha1.OfferingGroupVersionKind, ready: true, want: true},
+		"NotYet":      {reason: "A kind that is not served keeps the gate closed.", kind: v1alpha1.OfferingGroupVersionKind},
+		"Terminating": {reason: "A terminating CRD opens the gate while it is served.", kind: v1alpha1.SubscriptionGroupVersionKind, want: true},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -87,7 +85,7 @@ func TestServedGate(t *testing.T) {
 			g.Set(tc.kind, tc.ready)
 			inner.Register(func() { close(opened) }, tc.kind)
 			if tc.want {
-				<-opened // Or the test runs out of time.
+				<-opened // A closed gate times out the test.
 				return
 			}
 			select {
@@ -102,12 +100,12 @@ func TestServedGate(t *testing.T) {
 	}
 }
 
-// slowMapper tells of a kind only when it has been asked so often.
+// slowMapper fails a fixed number of calls before it delegates.
 type slowMapper struct {
 	meta.RESTMapper
 
 	calls, failures int
-	busy            error // What it says until then, if not that there is no such kind.
+	busy            error // The error to return; nil means NoKindMatchError.
 }
 
 func (m *slowMapper) RESTMapping(kind schema.GroupKind, versions ...string) (*meta.RESTMapping, error) {
@@ -121,8 +119,6 @@ func (m *slowMapper) RESTMapping(kind schema.GroupKind, versions ...string) (*me
 	return nil, &meta.NoKindMatchError{GroupKind: kind, SearchedVersions: versions}
 }
 
-// TestWaitForDiscovery: a definition is established a moment before the API server tells of
-// its kind, and nobody gives up meanwhile.
 func TestWaitForDiscovery(t *testing.T) {
 	served := meta.NewDefaultRESTMapper(nil)
 	served.Add(v1alpha1.SubscriptionGroupVersionKind, meta.RESTScopeNamespace)
@@ -132,28 +128,27 @@ func TestWaitForDiscovery(t *testing.T) {
 		kind     schema.GroupVersionKind
 		failures int
 		busy     error
-		want     string // Of the error; empty: none.
+		want     string // Error substring; empty for success.
 	}{
-		"AtOnce":     {reason: "It may already be told.", kind: v1alpha1.SubscriptionGroupVersionKind},
-		"Later":      {reason: "It is asked again.", kind: v1alpha1.SubscriptionGroupVersionKind, failures: 3},
-		"Busy":       {reason: "A server that is busy says nothing about the kind.", kind: v1alpha1.SubscriptionGroupVersionKind, failures: 3, busy: busy},
-		"Never":      {reason: "Somebody has to hear of it.", kind: v1alpha1.OfferingGroupVersionKind, want: "the API server does not tell of Offering"},
-		"AlwaysBusy": {reason: "The server's own words say more.", kind: v1alpha1.SubscriptionGroupVersionKind, failures: math.MaxInt, busy: busy, want: busy.Error()},
+		"AtOnce":     {reason: "The kind is already listed.", kind: v1alpha1.SubscriptionGroupVersionKind},
+		"Later":      {reason: "A missing kind is retried.", kind: v1alpha1.SubscriptionGroupVersionKind, failures: 3},
+		"Busy":       {reason: "A discovery error is retried.", kind: v1alpha1.SubscriptionGroupVersionKind, failures: 3, busy: busy},
+		"Never":      {reason: "The timeout error names the kind.", kind: v1alpha1.OfferingGroupVersionKind, want: "API discovery does not list Offering"},
+		"AlwaysBusy": {reason: "A persistent discovery error is returned.", kind: v1alpha1.SubscriptionGroupVersionKind, failures: math.MaxInt, busy: busy, want: busy.Error()},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) { // A minute takes no time.
+			synctest.Test(t, func(t *testing.T) { // Fake time skips the one-minute timeout.
 				mapper := &slowMapper{RESTMapper: served, failures: tc.failures, busy: tc.busy}
 				err := waitForDiscovery(t.Context(), mapper, []schema.GroupVersionKind{tc.kind})
 				if tc.want == "" && err != nil || tc.want != "" && (err == nil || !strings.Contains(err.Error(), tc.want)) {
-					t.Errorf("%s\ngot error %v, want it to say %q", tc.reason, err, tc.want)
+					t.Errorf("%s\nwaitForDiscovery() = %v, want error containing %q", tc.reason, err, tc.want)
 				}
 			})
 		})
 	}
 }
 
-// TestTrimCRD: what the cache keeps of a definition is what gates look at.
 func TestTrimCRD(t *testing.T) {
 	now := metav1.Now()
 	full := &apiextensionsv1.CustomResourceDefinition{
@@ -181,8 +176,8 @@ func TestTrimCRD(t *testing.T) {
 	}
 	var other client.Object = &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "other"}}
 	for name, tc := range map[string]struct{ in, want any }{
-		"Definition": {in: full, want: want},
-		"Other":      {in: other, want: other},
+		"CRD":   {in: full, want: want},
+		"Other": {in: other, want: other},
 	} {
 		got, err := Definition(tc.in)
 		if err != nil {

@@ -1,16 +1,13 @@
-// Package legacyref reads references the way releases before v1alpha1's present
-// definitions did: one without a namespace names an object in the namespace of
-// the referrer (--legacy-reference-namespaces, OPEN-API-1). Such references are
-// still stored where those releases ran, and can be corrected by nobody, since
-// they are immutable.
+// Package legacyref implements --legacy-reference-namespaces: a reference without
+// a namespace defaults to the namespace of the referring object. Older CRDs
+// accepted such references, and users cannot fix them because they are immutable.
 //
-// They are completed where objects come in, and nowhere else: from the cache,
-// from the server, and from what a write returns. What is completed is marked
-// ([v1alpha1.ObjectReference].Inferred), so that the object's Ready can say so.
+// References are completed in memory whenever an object arrives from the cache,
+// an API read or a write response. They are marked with
+// [v1alpha1.ObjectReference].Inferred, so that the Ready condition can list them.
 //
-// Nothing of it is written back. No write of ours carries a spec that the server
-// would take: statuses are written through their subresource, finalizers as
-// patches of what has changed.
+// Completed references are never stored, because the provider does not write the
+// spec. It uses the status subresource and patches finalizers.
 package legacyref
 
 import (
@@ -28,11 +25,11 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// selectors are the fields that a server selects references by. It knows
-// nothing of what is completed here.
+// selectors lists the field selectors that would miss completed references,
+// because the API server sees only the stored value.
 var selectors = []string{"spec.offeringRef.namespace", "spec.parent.subscriptionRef.namespace"}
 
-// Complete completes the references of an object, or of all objects of a list.
+// Complete fills in missing reference namespaces in an object or a list.
 func Complete(o runtime.Object) {
 	switch o := o.(type) {
 	case *v1alpha1.Subscription:
@@ -72,8 +69,8 @@ func complete(r *v1alpha1.ObjectReference, referrer string) {
 	}
 }
 
-// Note says which references of an object were completed, empty if none was. It
-// belongs on Ready.
+// Note describes the completed references for the Ready message. It returns an
+// empty string if there are none.
 func Note(o runtime.Object) string {
 	var inferred []string
 	add := func(field string, r v1alpha1.ObjectReference) {
@@ -98,10 +95,10 @@ func Note(o runtime.Object) string {
 	if len(inferred) == 0 {
 		return ""
 	}
-	return "references without a namespace are read in the object's own: " + strings.Join(inferred, ", ")
+	return "references without a namespace default to the object's namespace: " + strings.Join(inferred, ", ")
 }
 
-// Noted returns a message with the note about the object behind it.
+// AppendNote appends the object's [Note], if any, to message.
 func Noted(message string, o runtime.Object) string {
 	if note := Note(o); note != "" {
 		return message + "; " + note
@@ -109,7 +106,7 @@ func Noted(message string, o runtime.Object) string {
 	return message
 }
 
-// Transform completes what a cache takes in, after another transform.
+// Transform returns a cache transform that applies first and then [Complete].
 func Transform(first toolscache.TransformFunc) toolscache.TransformFunc {
 	return func(in any) (any, error) {
 		out, err := first(in)
@@ -120,8 +117,8 @@ func Transform(first toolscache.TransformFunc) toolscache.TransformFunc {
 	}
 }
 
-// Manager returns a manager whose clients complete what they read. Its cache has
-// to be made with [Transform].
+// Manager wraps mgr so that its clients complete references. Its cache must use
+// [Transform].
 func Manager(mgr ctrl.Manager) ctrl.Manager {
 	return manager{Manager: mgr, client: Client(mgr.GetClient()), live: reader{mgr.GetAPIReader()}}
 }
@@ -136,8 +133,7 @@ type manager struct {
 func (m manager) GetClient() client.Client    { return m.client }
 func (m manager) GetAPIReader() client.Reader { return m.live }
 
-// Client returns a client that completes what it reads, and what the server
-// returns of a write.
+// Client wraps c to complete references in read results and write responses.
 func Client(c client.Client) client.Client { return completingClient{Client: c, reads: reader{c}} }
 
 type completingClient struct {
@@ -184,13 +180,13 @@ func (r reader) Get(ctx context.Context, key client.ObjectKey, o client.Object, 
 	return err
 }
 
-// List refuses to select by what is completed here, as a server does that does
-// not select by it at all: who asks lists everybody then.
+// List rejects selectors on reference namespaces with BadRequest, like an API
+// server without selectable fields. Callers then fall back to a full list.
 func (r reader) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
 	listOpts := client.ListOptions{}
 	listOpts.ApplyOptions(opts)
 	if selects(listOpts.FieldSelector) {
-		return kerrors.NewBadRequest("references without a namespace are not selected by it")
+		return kerrors.NewBadRequest("cannot select by reference namespace while legacy references are enabled")
 	}
 	err := r.Reader.List(ctx, list, opts...)
 	Complete(list)

@@ -20,7 +20,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-var errNotYet = errors.New("a reference without a namespace is still let in")
+var errNotYet = errors.New("the CRD still accepts a reference without a namespace")
 
 func TestMain(m *testing.M) {
 	ctrl.SetLogger(logr.Discard())
@@ -40,22 +40,22 @@ func TestComplete(t *testing.T) {
 		note   string
 	}{
 		"Subscription": {
-			reason: "Both of its references are completed, and both are told.",
+			reason: "Both references are completed and listed in the note.",
 			in: &v1alpha1.Subscription{ObjectMeta: meta, Spec: v1alpha1.SubscriptionSpec{
 				OfferingRef: without, Parent: &v1alpha1.SubscriptionParent{SubscriptionRef: without},
 			}},
 			want: &v1alpha1.Subscription{ObjectMeta: meta, Spec: v1alpha1.SubscriptionSpec{
 				OfferingRef: inferred, Parent: &v1alpha1.SubscriptionParent{SubscriptionRef: inferred},
 			}},
-			note: "references without a namespace are read in the object's own: offeringRef as tenant/basic, parent as tenant/basic",
+			note: "references without a namespace default to the object's namespace: offeringRef as tenant/basic, parent as tenant/basic",
 		},
 		"Given": {
-			reason: "What says where it is stays.",
+			reason: "An explicit namespace is kept.",
 			in:     &v1alpha1.Subscription{ObjectMeta: meta, Spec: v1alpha1.SubscriptionSpec{OfferingRef: given}},
 			want:   &v1alpha1.Subscription{ObjectMeta: meta, Spec: v1alpha1.SubscriptionSpec{OfferingRef: given}},
 		},
 		"Target": {
-			reason: "A target without a namespace is one of a cluster-scoped kind, then as now.",
+			reason: "A target without a namespace is cluster-scoped and is not completed.",
 			in: &v1alpha1.Subscription{ObjectMeta: meta, Spec: v1alpha1.SubscriptionSpec{
 				OfferingRef: given, Lifecycle: &v1alpha1.SubscriptionLifecycle{TargetRef: &v1alpha1.TargetReference{APIVersion: "v1", Kind: "Node", Name: "n"}},
 			}},
@@ -64,16 +64,16 @@ func TestComplete(t *testing.T) {
 			}},
 		},
 		"Offering": {
-			reason: "What an Offering requires is completed by its own namespace, entry by entry.",
+			reason: "Each required Offering is completed separately.",
 			in: &v1alpha1.Offering{ObjectMeta: meta, Spec: v1alpha1.OfferingSpec{
 				Compatibility: &v1alpha1.Compatibility{RequiredOfferings: []v1alpha1.ObjectReference{given, without}},
 			}},
 			want: &v1alpha1.Offering{ObjectMeta: meta, Spec: v1alpha1.OfferingSpec{
 				Compatibility: &v1alpha1.Compatibility{RequiredOfferings: []v1alpha1.ObjectReference{given, inferred}},
 			}},
-			note: "references without a namespace are read in the object's own: requiredOfferings[1] as tenant/basic",
+			note: "references without a namespace default to the object's namespace: requiredOfferings[1] as tenant/basic",
 		},
-		"Others": {reason: "Of another kind nothing is touched.", in: &v1alpha1.PriceBook{ObjectMeta: meta}, want: &v1alpha1.PriceBook{ObjectMeta: meta}},
+		"Others": {reason: "Other kinds are unchanged.", in: &v1alpha1.PriceBook{ObjectMeta: meta}, want: &v1alpha1.PriceBook{ObjectMeta: meta}},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -88,9 +88,9 @@ func TestComplete(t *testing.T) {
 	}
 }
 
-// TestWritesNothingBack has objects of an older release on a server with the
-// present definitions. They are read as completed, from every side, and their
-// finalizer and status can be written; what is stored of their spec stays.
+// TestWritesNothingBack uses a legacy object under the current CRD. Every client
+// operation must return completed references, finalizer and status writes must
+// succeed, and the stored spec must not change.
 func TestWritesNothingBack(t *testing.T) {
 	server := apitest.Client(t)
 	ns := apitest.Namespace(t, server)
@@ -102,7 +102,7 @@ func TestWritesNothingBack(t *testing.T) {
 	restore()
 
 	probe := &v1alpha1.Subscription{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "new"}, Spec: v1alpha1.SubscriptionSpec{OfferingRef: v1alpha1.ObjectReference{Name: "basic"}}}
-	apitest.Eventually(t, "the present definition", func(ctx context.Context) error {
+	apitest.Eventually(t, "the current CRD schema", func(ctx context.Context) error {
 		if err := server.Create(ctx, probe.DeepCopy(), client.DryRunAll); !kerrors.IsInvalid(err) {
 			return errNotYet
 		}
@@ -129,18 +129,18 @@ func TestWritesNothingBack(t *testing.T) {
 	}
 	check("listed", &list.Items[0])
 	if err := c.List(t.Context(), list, client.MatchingFields{"spec.offeringRef.namespace": ns}); !kerrors.IsBadRequest(err) {
-		t.Errorf("the server would miss those that are completed here, so it must not be asked to select; got %v", err)
+		t.Errorf("List() by reference namespace = %v, want BadRequest", err)
 	}
 
 	before := s.DeepCopy()
 	s.Finalizers = []string{v1alpha1.SubscriptionFinalizer}
 	if err := c.Patch(t.Context(), s, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})); err != nil {
-		t.Fatalf("its finalizer cannot be written: %v", err)
+		t.Fatalf("cannot patch the finalizers: %v", err)
 	}
 	check("patched", s)
 	s.Report(v1alpha1.NotReady("OfferingNotFound", "x"))
 	if err := c.Status().Update(t.Context(), s); err != nil {
-		t.Fatalf("its status cannot be written: %v", err)
+		t.Fatalf("cannot update the status: %v", err)
 	}
 	check("status updated", s)
 	if err := c.Status().Patch(t.Context(), s, client.RawPatch(types.MergePatchType, []byte(`{"status":{"ready":"False"}}`))); err != nil {
@@ -153,10 +153,10 @@ func TestWritesNothingBack(t *testing.T) {
 	}
 	text, err := json.Marshal(u.Object["spec"])
 	if diff := cmp.Diff(`{"offeringRef":{"name":"basic"}}`, string(text)); diff != "" || err != nil {
-		t.Errorf("what is stored: -want +got:\n%s%v", diff, err)
+		t.Errorf("stored spec: -want +got:\n%s%v", diff, err)
 	}
 	if len(u.GetFinalizers()) != 1 || u.Object["status"] == nil {
-		t.Errorf("nothing was written at all: %v", u.Object)
+		t.Errorf("object = %v, want a finalizer and a status", u.Object)
 	}
 	if err := server.Patch(t.Context(), u, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`))); err != nil {
 		t.Fatal(err)

@@ -1,7 +1,7 @@
-// Package database keeps the controllers' way to PostgreSQL: it upgrades the
-// schema as soon as the server can be reached, makes the months ahead, and says
-// meanwhile why nothing can be stored. Gates and endings go on without it; what
-// the controllers record catches up when it is back.
+// Package database manages the controllers' PostgreSQL connection. It migrates
+// the schema once the database is reachable, creates monthly partitions and
+// exports collection metrics. Subscriptions still activate and deactivate during
+// an outage; the mirror catches up afterwards.
 package database
 
 import (
@@ -20,42 +20,42 @@ import (
 )
 
 const (
-	// maxRetryInterval bounds how long a database that is back goes unnoticed.
+	// maxRetryInterval caps the backoff between connection attempts.
 	maxRetryInterval = 30 * time.Second
 
 	// upgradeTimeout bounds one attempt to upgrade the schema.
 	upgradeTimeout = 2 * time.Minute
 
-	// startupTimeout is how long a question waits for the first attempt, so that
-	// nobody is told of a database that is away while it is only being set up.
+	// startupTimeout is how long Pool waits for the first attempt, so that a normal
+	// startup is not reported as an outage.
 	startupTimeout = 5 * time.Second
 
-	// partitionInterval is how often the months ahead are made, and monthsAhead how
-	// many there are to be beside the current one (design R11).
+	// Every partitionInterval, partitions are created for the current month and the
+	// next monthsAhead months.
 	partitionInterval = 24 * time.Hour
 	monthsAhead       = 2
 )
 
-// errStarting stands until the first attempt has ended.
+// errStarting is returned until the first attempt completes.
 var errStarting = errors.New("cannot use the database yet: the connection is being set up")
 
-// A Connection is a pool whose schema is known to be this binary's.
+// A Connection provides a pool once the schema matches this binary.
 type Connection struct {
 	pool   *pgxpool.Pool
 	config postgres.Config
 	clock  clock.PassiveClock
 	log    logging.Logger
 
-	starting context.Context //nolint:containedctx // Ends with the first attempt, or with the patience.
+	starting context.Context //nolint:containedctx // Done after the first attempt or startupTimeout.
 	started  context.CancelFunc
 
 	mu    sync.RWMutex
-	err   error         // Why the pool cannot be used; nil once it can.
-	ready chan struct{} // Closed when it can.
+	err   error         // Nil once the pool is usable.
+	ready chan struct{} // Closed once the pool is usable.
 }
 
-// New returns a connection that Start brings up. It does not connect, so it
-// fails only for a configuration that can never work.
+// New returns a Connection without connecting; Start does that. It fails only if
+// the configuration is invalid.
 func New(ctx context.Context, cfg postgres.Config, c clock.PassiveClock, log logging.Logger) (*Connection, error) {
 	pool, err := postgres.NewPool(ctx, cfg)
 	if err != nil {
@@ -68,8 +68,8 @@ func New(ctx context.Context, cfg postgres.Config, c clock.PassiveClock, log log
 	}, nil
 }
 
-// Pool returns the pool, or an error that says why it cannot be used. At the
-// start it waits a moment for the first attempt.
+// Pool returns the pool, or the reason it is unusable. During startup it blocks
+// for up to startupTimeout.
 func (c *Connection) Pool() (*pgxpool.Pool, error) {
 	<-c.starting.Done()
 	c.mu.RLock()
@@ -83,23 +83,24 @@ func (c *Connection) Pool() (*pgxpool.Pool, error) {
 // Ready is closed when the pool can be used.
 func (c *Connection) Ready() <-chan struct{} { return c.ready }
 
-// Start upgrades the schema, trying until it succeeds, and then keeps the
-// months ahead. It ends with its context, or with postgres.ErrWrongLocation: the
-// controllers cannot change their cluster ID without a restart.
+// Start migrates the schema, retrying until it succeeds, and then creates
+// partitions daily until ctx is done. Its only error is
+// postgres.ErrWrongLocation: the controllers cannot change their cluster ID
+// without a restart.
 func (c *Connection) Start(ctx context.Context) error {
 	defer postgres.Close(ctx, c.pool)
 	if err := c.upgrade(ctx); err != nil {
 		if errors.Is(err, postgres.ErrWrongLocation) {
 			return err
 		}
-		return nil // The context has ended, which is how this is stopped.
+		return nil // The context is done: a normal shutdown.
 	}
 	wait.UntilWithContext(ctx, c.ensurePartitions, partitionInterval)
 	return nil
 }
 
-// NeedLeaderElection is false: the upgrade has a lock of its own, and a replica
-// that stands by is to find the schema ready.
+// NeedLeaderElection returns false: migrations take their own lock, and standby
+// replicas need the schema too.
 func (c *Connection) NeedLeaderElection() bool { return false }
 
 func (c *Connection) upgrade(ctx context.Context) error {
@@ -120,15 +121,15 @@ func (c *Connection) upgrade(ctx context.Context) error {
 	})
 }
 
-// logClusterIDChange says that the id of the cluster was changed. That may be meant, and
-// bills everybody anew.
+// logClusterIDChange logs if this cluster used another ID before. The change may
+// be intended, but it bills every Subscription again.
 func (c *Connection) logClusterIDChange(ctx context.Context) {
 	former, err := postgres.FormerIDs(ctx, c.pool, c.config.Owner)
 	switch {
 	case err != nil:
-		c.log.Info("cannot tell whether CLUSTER_ID was changed", "error", err.Error())
+		c.log.Info("cannot check whether CLUSTER_ID was changed", "error", err.Error())
 	case len(former) > 0:
-		c.log.Info("CLUSTER_ID was changed: every Subscription is charged under this one too, from its activation on",
+		c.log.Info("CLUSTER_ID was changed: every Subscription is charged again under the new ID, starting at its activation",
 			"clusterID", c.config.Owner.ClusterID, "formerIDs", former)
 	}
 }
@@ -138,8 +139,8 @@ func (c *Connection) setResult(err error) {
 	defer c.mu.Unlock()
 	if err != nil {
 		err = fmt.Errorf("cannot use the database: %w", err)
-		if err.Error() != c.err.Error() { // The same once, not every half minute.
-			c.log.Info("trying the database again", "error", err.Error())
+		if err.Error() != c.err.Error() { // Log a repeated error once.
+			c.log.Info("database is unavailable, retrying", "error", err.Error())
 		}
 		c.err = err
 		return
@@ -149,16 +150,16 @@ func (c *Connection) setResult(err error) {
 	close(c.ready)
 }
 
-// ensurePartitions is harmless to miss for weeks, so a failure only waits for the
-// next day or, for the jobs, for the run that needs the month.
+// ensurePartitions only logs failures. Partitions are created months in advance,
+// and a job that needs a missing one creates it.
 func (c *Connection) ensurePartitions(ctx context.Context) {
 	now := c.clock.Now()
 	created, err := postgres.EnsureMonths(ctx, c.pool, now, now.AddDate(0, monthsAhead, 0))
 	if err != nil {
-		c.log.Info("cannot make the months ahead", "error", err.Error())
+		c.log.Info("cannot create monthly partitions", "error", err.Error())
 		return
 	}
 	if created > 0 {
-		c.log.Info("made partitions for the months ahead", "made", created)
+		c.log.Info("created monthly partitions", "count", created)
 	}
 }

@@ -16,21 +16,21 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestLogsClusterIDChange starts a controller under several ids. Who changes the id of a
-// cluster bills everybody anew, and is told so.
+// TestLogsClusterIDChange starts connections in sequence on one database. A
+// changed ID bills every Subscription again, so it must be logged.
 func TestLogsClusterIDChange(t *testing.T) {
 	dsn := pgtest.Empty(t)
 	starts := []struct {
 		reason string
 		owner  postgres.Owner
-		former string // Empty if nothing is said.
+		former string // Empty if nothing is logged.
 	}{
-		{"The first id is no change.", postgres.Owner{ClusterID: "blue", Identity: "a"}, ""},
-		{"Nor is the same again.", postgres.Owner{ClusterID: "blue", Identity: "a"}, ""},
-		{"Another cluster has another id.", postgres.Owner{ClusterID: "green", Identity: "b"}, ""},
-		{"The first has another one.", postgres.Owner{ClusterID: "red", Identity: "a"}, "[blue]"},
-		{"To go back is a change as well.", postgres.Owner{ClusterID: "blue", Identity: "a"}, "[red]"},
-		{"Who does not know which cluster it is cannot tell.", postgres.Owner{ClusterID: "blue"}, ""},
+		{"The first ID is not a change.", postgres.Owner{ClusterID: "blue", Identity: "a"}, ""},
+		{"A restart with the same ID is not a change.", postgres.Owner{ClusterID: "blue", Identity: "a"}, ""},
+		{"A second cluster with its own ID is not a change.", postgres.Owner{ClusterID: "green", Identity: "b"}, ""},
+		{"The first cluster changes its ID.", postgres.Owner{ClusterID: "red", Identity: "a"}, "[blue]"},
+		{"Reverting the ID is also a change.", postgres.Owner{ClusterID: "blue", Identity: "a"}, "[red]"},
+		{"A change cannot be detected without a cluster identity.", postgres.Owner{ClusterID: "blue"}, ""},
 	}
 	for _, s := range starts {
 		if diff := cmp.Diff(s.former, start(t, postgres.Config{DSN: dsn, Owner: s.owner})); diff != "" {
@@ -39,7 +39,7 @@ func TestLogsClusterIDChange(t *testing.T) {
 	}
 }
 
-// start has a connection become ready and returns the former ids that its log names.
+// start runs a Connection until it is ready and returns the former IDs it logged.
 func start(t *testing.T, cfg postgres.Config) string {
 	t.Helper()
 	ctx, stop := context.WithCancel(t.Context())

@@ -13,10 +13,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// Follow has the watcher tell how far the charges of Subscriptions are behind. It is
-// told their lives, by uid, or false while they are not known: the database also
-// holds missing Subscriptions, which have their own metric.
-// A nil Watcher tells nothing.
+// SetActivePeriods enables the charge lag metric. The callback returns the active
+// period of each Subscription by UID, or false if they are not known yet. The
+// database cannot supply this list, because it also holds missing Subscriptions,
+// which have their own metric. It is a no-op on a nil Watcher.
 func (w *Watcher) Follow(activePeriods func(context.Context) (map[string]tick.Life, bool)) {
 	if w == nil {
 		return
@@ -26,17 +26,18 @@ func (w *Watcher) Follow(activePeriods func(context.Context) (map[string]tick.Li
 	w.activePeriods = activePeriods
 }
 
-// lag is how far the charges are behind, nil while it is not known who is charged.
+// lag returns the age of the oldest charge watermark, or nil if the active
+// periods are unknown.
 func (w *Watcher) lag(ctx context.Context, pool *pgxpool.Pool, now time.Time) (*time.Duration, error) {
 	w.mu.Lock()
 	activePeriods := w.activePeriods
 	w.mu.Unlock()
 	if activePeriods == nil {
-		return nil, nil //nolint:nilnil // What is not known is no figure.
+		return nil, nil //nolint:nilnil // Nil omits the metric.
 	}
 	periods, ok := activePeriods(ctx)
 	if !ok {
-		return nil, nil //nolint:nilnil // As above.
+		return nil, nil //nolint:nilnil // Nil omits the metric.
 	}
 	watermarks, err := postgres.Watermarks(ctx, pool, w.scope.ClusterID, slices.Sorted(maps.Keys(periods)))
 	if err != nil {

@@ -19,34 +19,33 @@ import (
 )
 
 const (
-	// refreshInterval is how often the ledger is looked at, and watchTimeout how long
-	// a look may take.
 	refreshInterval = time.Minute
 	refreshTimeout  = 20 * time.Second
 )
 
 var (
 	boundary = prometheus.NewDesc("finops_allocation_boundary_timestamp_seconds",
-		"The hour up to which usage is measured for good: metered charges before it are final.", nil, nil)
+		"End of the finalized usage. Metered charges before this time are final.", nil, nil)
 
 	gap = prometheus.NewDesc("finops_allocation_gap_hours",
-		"How many hours that have closed are not measured for good, of those that a run may still fetch.", nil, nil)
+		"Closed hours within the backfill limit that are not finalized.", nil, nil)
 
 	lag = prometheus.NewDesc("finops_charge_watermark_lag_seconds",
-		"How far behind now the slowest Subscription is settled, of those that are still charged.", nil, nil)
+		"Age of the oldest charge watermark among the Subscriptions still being charged.", nil, nil)
 
 	late = prometheus.NewDesc("finops_allocation_late_change_total",
-		"How many rows OpenCost told otherwise once they were final. They stand as they were.", nil, nil)
+		"Final rows for which OpenCost later reported different values. The rows are not updated.", nil, nil)
 
 	unclaimed = prometheus.NewDesc("finops_usage_unclaimed_ratio",
-		"How much of what was measured in the last final hour no Subscription claims, by meter.", []string{"meter"}, nil)
+		"Share of the last final hour's usage that no Subscription claims, by meter.", []string{"meter"}, nil)
 
 	unrated = prometheus.NewDesc("finops_usage_unrated_ratio",
-		"How much of what was measured in the last final hour is claimed but has no rate, by meter.", []string{"meter"}, nil)
+		"Share of the last final hour's usage that is claimed but has no rate, by meter.", []string{"meter"}, nil)
 )
 
-// A Watcher reads from the database how far the collection of a cluster has come,
-// and its charges. It tells nothing while it cannot look: an old figure would hide an outage.
+// A Watcher exports a cluster's collection and charge progress from the database.
+// It exports nothing after a failed read, because stale values would hide an
+// outage.
 type Watcher struct {
 	connection *Connection
 	scope      postgres.Scope
@@ -55,41 +54,41 @@ type Watcher struct {
 	log        logging.Logger
 
 	mu            sync.Mutex
-	activePeriods func(context.Context) (map[string]tick.Life, bool) // Nil until somebody tells.
+	activePeriods func(context.Context) (map[string]tick.Life, bool) // Nil until SetActivePeriods is called.
 	valid         bool
 	latest        snapshot
 }
 
 type snapshot struct {
 	missing  postgres.MissingCounts
-	boundary time.Time // Zero while nothing is measured for good.
+	boundary time.Time // Zero if no hour is final.
 	gap      int
-	lag      *time.Duration // Nil while it is not known.
+	lag      *time.Duration // Nil if unknown.
 	overdue  int
 	totals   postgres.LedgerTotals
-	claims   []postgres.UsageClaim // Of the last hour that a charge run has counted.
+	claims   []postgres.UsageClaim // For the last hour that a charge run counted.
 }
 
-// NewWatcher returns a watcher of the rows that the pods of this installation
-// write. Of the limits those count that say how far back a run looks.
+// NewWatcher returns a Watcher for the rows of one cluster. It uses only the
+// lookback and backfill limits of l.
 func NewWatcher(c *Connection, clusterID string, l collection.Limits, now clock.PassiveClock, log logging.Logger) *Watcher {
 	scope := postgres.Scope{ClusterID: clusterID, Aggregation: collection.DefaultAggregation}
 	return &Watcher{connection: c, scope: scope, limits: l, clock: now, log: log}
 }
 
-// Register makes the figures known to a registry. Of several watchers in one
-// process the first one tells.
+// Register adds the Watcher to a registry. If the registry already has one, that
+// one stays.
 func (w *Watcher) Register(registry prometheus.Registerer) error {
 	err := registry.Register(w)
 	var registered prometheus.AlreadyRegisteredError
 	if err != nil && !errors.As(err, &registered) {
-		return errors.Wrap(err, "cannot register the metrics of the collection")
+		return errors.Wrap(err, "cannot register collection metrics")
 	}
 	return nil
 }
 
-// Start looks every minute, as soon as the database can be used. It ends with
-// its context.
+// Start waits for the database and then refreshes the metrics every minute until
+// ctx is done.
 func (w *Watcher) Start(ctx context.Context) error {
 	select {
 	case <-ctx.Done():
@@ -98,13 +97,13 @@ func (w *Watcher) Start(ctx context.Context) error {
 	}
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
 		if err := w.refresh(ctx); err != nil {
-			w.log.Info("cannot read how far the collection has come", "error", err.Error())
+			w.log.Info("cannot read collection progress", "error", err.Error())
 		}
 	}, refreshInterval)
 	return nil
 }
 
-// NeedLeaderElection is true: one replica that asks is enough.
+// NeedLeaderElection returns true, so that only one replica runs the queries.
 func (w *Watcher) NeedLeaderElection() bool { return true }
 
 func (w *Watcher) refresh(ctx context.Context) error {
@@ -129,7 +128,7 @@ func (w *Watcher) read(ctx context.Context) (snapshot, error) {
 		return snapshot{}, err
 	}
 
-	evidence.Collecting = true // Whoever reads this wants to know whether it is so.
+	evidence.Collecting = true // Assume a collector exists, so that a stalled one shows.
 	f := snapshot{gap: w.limits.Gap(present, evidence.Ledger)}
 	if at := w.limits.Boundary(present, evidence).Cap(present); !at.IsZero() {
 		f.boundary = at
@@ -178,7 +177,7 @@ func (w *Watcher) Collect(out chan<- prometheus.Metric) {
 	if !w.latest.boundary.IsZero() {
 		out <- prometheus.MustNewConstMetric(boundary, prometheus.GaugeValue, float64(w.latest.boundary.Unix()))
 	}
-	out <- prometheus.MustNewConstMetric(gap, prometheus.GaugeValue, float64(w.latest.gap)) //nolint:promlinter // Hours are what is counted; the name is documented.
+	out <- prometheus.MustNewConstMetric(gap, prometheus.GaugeValue, float64(w.latest.gap)) //nolint:promlinter // Hours are counted items here, not a duration.
 	if w.latest.lag != nil {
 		out <- prometheus.MustNewConstMetric(lag, prometheus.GaugeValue, w.latest.lag.Seconds())
 	}
@@ -186,7 +185,7 @@ func (w *Watcher) Collect(out chan<- prometheus.Metric) {
 	w.latest.collectDoubts(out)
 	collectMissing(out, w.latest.missing)
 	for _, c := range w.latest.claims {
-		if c.Measured.Sign() > 0 { // Nothing is no part of nothing.
+		if c.Measured.Sign() > 0 { // The ratio is undefined without usage.
 			out <- ratio(unclaimed, c.Meter, c.Unclaimed, c.Measured)
 			out <- ratio(unrated, c.Meter, c.Unrated, c.Measured)
 		}

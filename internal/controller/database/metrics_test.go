@@ -17,61 +17,61 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestWatcher looks at the ledger of a cluster at 10:05 on the first of April.
+// TestWatcher checks the metrics as of 2026-04-01 10:05 UTC.
 func TestWatcher(t *testing.T) {
 	cases := map[string]struct {
 		reason  string
 		missing postgres.MissingCounts
 		sql     string
-		periods map[string]tick.Life // Not known if it is nil.
+		periods map[string]tick.Life // Nil means unknown.
 		want    string
 		doubts  doubts
 	}{
 		"Nothing": {
-			reason: "Nobody has ever collected: there is no boundary, and no gap in what has not begun.",
+			reason: "Before the first collection there is no boundary and no gap.",
 			want:   gauges("", "0"),
 		},
 		"UpToDate": {
-			reason: "Everything that has closed is final; the hour in progress is not.",
+			reason: "All closed hours are final; the current hour is not a gap.",
 			sql:    ledger("8 final", "9 final", "10 open"),
 			want:   gauges("1.7750376e+09", "0"), // 10:00.
 		},
 		"Failed": {
-			reason: "An hour that failed is a gap, and holds the boundary.",
+			reason: "A failed hour is a gap and blocks the boundary.",
 			sql:    ledger("7 final", "8 failed", "9 final", "10 open"),
 			want:   gauges("1.7750304e+09", "1"), // 08:00.
 		},
 		"LateChanges": {
-			reason: "What was told otherwise once it was final is added up.",
+			reason: "Late changes are summed over all hours.",
 			sql:    ledger("7 final", "8 final", "9 final", "10 open") + "UPDATE allocation_hours SET late_changes = 2 WHERE hour < '2026-04-01T09:00:00Z';",
 			want:   gaugesAndLate("1.7750376e+09", "0", "4"),
 		},
-		"CollectorIsDead": {
-			reason: "Hours that no run has looked at are gaps.",
+		"CollectorStopped": {
+			reason: "Uncollected hours are gaps.",
 			sql:    ledger("5 final", "6 final"),
 			want:   gauges("1.7750268e+09", "3"), // 07:00: 7, 8 and 9 are missing.
 		},
 		"Claims": {
-			reason: "Of the last hour that was counted a quarter is nobody's, and an eighth has no rate; no GPU was used.",
+			reason: "Only the last counted hour is reported, and unused meters are omitted.",
 			sql: ledger("8 final", "9 final", "10 open") + claim(8, "cpuHour", 9, 9, 0) + claim(9, "cpuHour", 8, 2, 1) +
 				claim(9, "gpuHour", 0, 0, 0),
-			want: gauges("1.7750376e+09", "0") + `# HELP finops_usage_unclaimed_ratio How much of what was measured in the last final hour no Subscription claims, by meter.
+			want: gauges("1.7750376e+09", "0") + `# HELP finops_usage_unclaimed_ratio Share of the last final hour's usage that no Subscription claims, by meter.
 # TYPE finops_usage_unclaimed_ratio gauge
 finops_usage_unclaimed_ratio{meter="cpuHour"} 0.25
-# HELP finops_usage_unrated_ratio How much of what was measured in the last final hour is claimed but has no rate, by meter.
+# HELP finops_usage_unrated_ratio Share of the last final hour's usage that is claimed but has no rate, by meter.
 # TYPE finops_usage_unrated_ratio gauge
 finops_usage_unrated_ratio{meter="cpuHour"} 0.125
 `,
 		},
 		"Charges": {
-			reason: "Of two that are charged one was settled through eight o'clock, the other never; who has never been activated owes nothing.",
+			reason: "A Subscription without a watermark lags from its activation; one that never activated is ignored.",
 			sql:    ledger("8 final", "9 final", "10 open") + watermark("blue", "1", 8) + watermark("green", "2", 9),
 			periods: map[string]tick.Life{
 				uid("1"): {ActivatedAt: time.Date(2026, 3, 1, 0, 0, 0, 0, time.UTC)},
 				uid("2"): {ActivatedAt: time.Date(2026, 4, 1, 8, 5, 0, 0, time.UTC)},
 				uid("3"): {},
 			},
-			want: gauges("1.7750376e+09", "0") + `# HELP finops_charge_watermark_lag_seconds How far behind now the slowest Subscription is settled, of those that are still charged.
+			want: gauges("1.7750376e+09", "0") + `# HELP finops_charge_watermark_lag_seconds Age of the oldest charge watermark among the Subscriptions still being charged.
 # TYPE finops_charge_watermark_lag_seconds gauge
 finops_charge_watermark_lag_seconds 7200
 `,
@@ -96,7 +96,7 @@ finops_charge_watermark_lag_seconds 7200
 			want:    gauges("", "0"),
 		},
 		"OtherCluster": {
-			reason: "What another cluster lacks is its own business.",
+			reason: "Gaps of other clusters are ignored.",
 			sql:    strings.ReplaceAll(ledger("5 failed"), "'blue'", "'green'"),
 			want:   gauges("", "0"),
 		},
@@ -112,7 +112,7 @@ finops_charge_watermark_lag_seconds 7200
 			defer connection.pool.Close()
 			w := NewWatcher(connection, "blue", collection.Limits{LookbackHours: 5, BackfillHours: 72}, at, logging.NewNopLogger())
 			if err := w.refresh(t.Context()); err == nil || testutil.CollectAndCount(w) != 0 {
-				t.Errorf("while there is no connection nothing is told: %v", err)
+				t.Errorf("refresh() without a connection = %v, want an error and no metrics", err)
 			}
 			connection.setResult(nil)
 			w.Follow(func(context.Context) (map[string]tick.Life, bool) { return tc.periods, tc.periods != nil })
@@ -133,8 +133,8 @@ finops_charge_watermark_lag_seconds 7200
 	}
 }
 
-// ledger stores hours of the day, "hour state", and a row for each that was
-// measured.
+// ledger returns SQL that inserts ledger hours, given as "hour state", and an
+// allocation row for each one that did not fail.
 func ledger(hours ...string) string {
 	var sql strings.Builder
 	for _, h := range hours {
@@ -149,16 +149,16 @@ func ledger(hours ...string) string {
 	return sql.String()
 }
 
-// uid is one of a few.
+// uid returns a UUID that ends in the digit n.
 func uid(n string) string { return "00000000-0000-0000-0000-00000000000" + n }
 
-// watermark stores how far a Subscription of a cluster is settled.
+// watermark returns SQL that inserts a Subscription's watermark.
 func watermark(cluster, id string, hour int) string {
 	return fmt.Sprintf(`INSERT INTO subscription_watermarks (cluster_id, subscription_uid, finalized_through, updated_at)
 		VALUES ('%s', '%s', '2026-04-01T%02d:00:00Z', now());`, cluster, uid(id), hour)
 }
 
-// claim stores how much of an hour's usage is claimed.
+// claim returns SQL that inserts the usage claims of one hour and meter.
 func claim(hour int, meter string, measured, unclaimed, unrated int) string {
 	return fmt.Sprintf(`INSERT INTO usage_claims (hour, counted_at, cluster_id, aggregation, meter, measured, unclaimed, unrated)
 		VALUES ('2026-04-01T%02d:00:00Z', now(), 'blue', 'namespace,pod,container', '%s', %d, %d, %d);`, hour, meter, measured, unclaimed, unrated)
@@ -167,14 +167,14 @@ func claim(hour int, meter string, measured, unclaimed, unrated int) string {
 func gauges(boundary, gap string) string { return gaugesAndLate(boundary, gap, "0") }
 
 func gaugesAndLate(boundary, gap, late string) string {
-	text := `# HELP finops_allocation_gap_hours How many hours that have closed are not measured for good, of those that a run may still fetch.
+	text := `# HELP finops_allocation_gap_hours Closed hours within the backfill limit that are not finalized.
 # TYPE finops_allocation_gap_hours gauge
 finops_allocation_gap_hours ` + gap + `
-# HELP finops_allocation_late_change_total How many rows OpenCost told otherwise once they were final. They stand as they were.
+# HELP finops_allocation_late_change_total Final rows for which OpenCost later reported different values. The rows are not updated.
 # TYPE finops_allocation_late_change_total counter
 finops_allocation_late_change_total ` + late + "\n"
 	if boundary != "" {
-		text = `# HELP finops_allocation_boundary_timestamp_seconds The hour up to which usage is measured for good: metered charges before it are final.
+		text = `# HELP finops_allocation_boundary_timestamp_seconds End of the finalized usage. Metered charges before this time are final.
 # TYPE finops_allocation_boundary_timestamp_seconds gauge
 finops_allocation_boundary_timestamp_seconds ` + boundary + "\n" + text
 	}

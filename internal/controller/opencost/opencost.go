@@ -1,6 +1,6 @@
-// Package opencost is what the controllers do to the OpenCost that runs in the
-// cluster: they restart it, because it reads its configuration at start-up
-// only. What it measures is asked by the collectors, through clients/opencost.
+// Package opencost inspects and restarts the OpenCost Deployment. OpenCost reads
+// its configuration only at startup. The client for its HTTP API is in
+// clients/opencost.
 package opencost
 
 import (
@@ -21,50 +21,45 @@ import (
 )
 
 const (
-	// AnnotationRestartedAt on the pod template of OpenCost's Deployment makes
-	// it roll out anew. Its value is the time in UTC, RFC 3339, whole seconds
-	// (OPEN-PB-6).
+	// AnnotationRestartedAt is set on the pod template to trigger a rollout. Its
+	// value is an RFC 3339 time in UTC, in whole seconds.
 	AnnotationRestartedAt = "finops.stakater.com/restartedAt"
 
-	// AnnotationRestartPending on what configures OpenCost says that it was
-	// changed and OpenCost has not been restarted since. It is written with the
-	// change and removed after the restart, so that a restart that fails is not
-	// forgotten (BETTER-PB-3).
+	// AnnotationRestartPending marks configuration that OpenCost has not loaded yet.
+	// It is written with the change and removed after the restart, so that a failed
+	// restart is retried.
 	AnnotationRestartPending = "finops.stakater.com/restart-pending"
 )
 
 var restarts = promauto.With(metrics.Registry).NewCounterVec(prometheus.CounterOpts{
 	Name: "finops_opencost_restarts_total",
-	Help: "Restarts of OpenCost asked for, by result.",
+	Help: "OpenCost restart attempts, by result.",
 }, []string{"result"})
 
-// An Installation is the OpenCost that is configured.
+// An Installation identifies an OpenCost Deployment.
 type Installation struct {
-	// Namespace of the Deployment, and of the ConfigMap with its prices.
+	// Namespace contains the Deployment and the pricing ConfigMap.
 	Namespace string
 
-	// Deployment is its name.
+	// Deployment is the name of the Deployment.
 	Deployment string
 
-	// MinInterval is how long a restart keeps away from the one before
-	// (BETTER-PB-4). Zero is no wish; see [Installation.Restart].
+	// MinInterval is the minimum time between restarts. Values below one second
+	// count as one second.
 	MinInterval time.Duration
 }
 
-// minRestartInterval keeps two restarts apart even if nobody wishes for it. The first
-// of many edits in a second restarts OpenCost at once, and one restart after
-// them covers all others: it takes OpenCost longer than that to start. It also
-// means that no two restarts carry the same value, of which the second would be
-// none.
+// minRestartInterval coalesces a burst of edits into one immediate and one later
+// restart; OpenCost takes longer than this to start anyway. It also ensures that
+// each restart changes the value of AnnotationRestartedAt.
 const minRestartInterval = time.Second
 
-// retryInterval is when to look again at a Deployment that has just changed.
+// retryInterval is the delay after a conflict on the Deployment.
 const retryInterval = 100 * time.Millisecond
 
-// Restart makes the Deployment roll out anew, unless the last time is not long
-// enough ago: then it does nothing and returns how long to wait. A Deployment
-// that does not exist is an error: somebody expects OpenCost to run on what was
-// written for it.
+// Restart triggers a rollout of the Deployment. If the last restart is too recent
+// or the patch conflicts, it returns how long to wait instead. A missing
+// Deployment is an error, because the configuration would have no effect.
 func (i Installation) Restart(ctx context.Context, c client.Client, live client.Reader, now time.Time) (wait time.Duration, err error) {
 	wait, err = i.restart(ctx, c, live, now)
 	switch {
@@ -87,8 +82,8 @@ func (i Installation) restart(ctx context.Context, c client.Client, live client.
 		return wait, nil
 	}
 
-	// The version is a condition: a restart that was decided long ago, by a
-	// controller that has been replaced since, must not come on top.
+	// The resourceVersion precondition rejects a delayed restart from a former
+	// leader.
 	patch, err := json.Marshal(map[string]any{
 		"metadata": map[string]any{"resourceVersion": d.ResourceVersion},
 		"spec": map[string]any{"template": map[string]any{"metadata": map[string]any{
@@ -108,9 +103,8 @@ func (i Installation) restart(ctx context.Context, c client.Client, live client.
 	return 0, nil
 }
 
-// untilNext returns how long after now the next restart is due. The last one has
-// left whole seconds behind, so it was up to a second later than its value says.
-// A value that is none, or lies ahead, is nobody's restart to wait for.
+// untilNext returns the time until the next restart is allowed. It adds a second
+// because last is truncated to seconds. An invalid or future value is ignored.
 func untilNext(last string, now time.Time, interval time.Duration) time.Duration {
 	at, err := time.Parse(time.RFC3339, last)
 	if err != nil || at.After(now) {

@@ -5,7 +5,6 @@ import (
 	"time"
 )
 
-// TestUntilNext lists when a restart is due after another.
 func TestUntilNext(t *testing.T) {
 	now := time.Date(2026, 4, 1, 7, 0, 0, 500_000_000, time.UTC)
 	cases := map[string]struct {
@@ -15,45 +14,45 @@ func TestUntilNext(t *testing.T) {
 		want     time.Duration
 	}{
 		"Never": {
-			reason: "The first restart waits for nothing.",
+			reason: "The first restart is not delayed.",
 		},
 		"SameSecond": {
-			reason: "The same value again would be no restart at all (OPEN-PB-6).",
+			reason: "Writing the same value again would not trigger a rollout.",
 			last:   "2026-04-01T07:00:00Z",
 			want:   1500 * time.Millisecond,
 		},
 		"SecondBefore": {
-			reason: "It may have been at 06:59:59.999, half a second ago.",
+			reason: "The last restart may have been at 06:59:59.999, half a second ago.",
 			last:   "2026-04-01T06:59:59Z",
 			want:   500 * time.Millisecond,
 		},
 		"LongEnough": {
-			reason: "It was a second ago at least.",
+			reason: "The last restart was at least a second ago.",
 			last:   "2026-04-01T06:59:58Z",
 		},
 		"Interval": {
-			reason:   "The operator's wish is kept in full, not but for the fraction that the value has lost.",
+			reason:   "Truncation of the timestamp must not shorten the interval.",
 			last:     "2026-04-01T06:55:00Z",
 			interval: 5 * time.Minute,
 			want:     500 * time.Millisecond,
 		},
 		"IntervalBelowASecond": {
-			reason:   "Nobody can wish for less than a second.",
+			reason:   "The interval is at least one second.",
 			last:     "2026-04-01T06:59:59Z",
 			interval: time.Millisecond,
 			want:     500 * time.Millisecond,
 		},
 		"OtherZone": {
-			reason: "The value of somebody else's tool is read as the moment it is.",
+			reason: "Other tools may write a time zone offset.",
 			last:   "2026-04-01T09:00:00+02:00",
 			want:   1500 * time.Millisecond,
 		},
 		"Ahead": {
-			reason: "A clock that went wrong must not forbid restarts until it is right.",
+			reason: "A future timestamp must not block restarts.",
 			last:   "2031-01-01T00:00:00Z",
 		},
 		"NoTime": {
-			reason: "Neither must a value that is none.",
+			reason: "An invalid timestamp must not block restarts.",
 			last:   "yesterday",
 		},
 	}

@@ -8,14 +8,14 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// Again lets a pass ask for the next one. The runtime knows only one interval,
-// and what is waited for here is no error that would back off.
+// RequeueHints lets an external client requeue an object after a chosen delay.
+// The managed reconciler itself offers only the poll interval and error backoff.
 type Again struct {
 	mu     sync.Mutex
 	delays map[types.UID]time.Duration
 }
 
-// In asks for a pass over the object after d, counted from the end of this one.
+// After requeues the object d after the current reconcile ends.
 func (a *Again) In(mg resource.Managed, d time.Duration) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -25,7 +25,7 @@ func (a *Again) In(mg resource.Managed, d time.Duration) {
 	a.delays[mg.GetUID()] = d
 }
 
-// take returns what was asked for, once. A nil Again was never asked.
+// take returns and clears the object's hint. The receiver may be nil.
 func (a *Again) take(mg resource.Managed) (time.Duration, bool) {
 	if a == nil {
 		return 0, false

@@ -1,17 +1,12 @@
-// Package reconciler is what the controllers of all FinOps kinds share: the options
-// they are set up with and the managed reconciler they run on.
+// Package reconciler configures crossplane-runtime's managed reconciler for all
+// FinOps kinds. Each kind supplies its rules as an external client.
 //
-// Every kind is a crossplane-runtime managed resource whose external client is
-// its own. The frame decides what the runtime leaves open and money depends on:
+// The package adds three guarantees:
 //
-//   - the finalizer is on the object before anything is decided about it
-//     ([WithFinalizerFirst]), because an activation written on an object without
-//     it could vanish unbilled;
-//   - what cannot be undone is stored when it is decided, with a
-//     resourceVersion precondition ([Statuses.Keep]), because no later write of
-//     the runtime can be relied on to happen;
-//   - a settled object costs no write, although the runtime ends every pass
-//     with a status update ([quietClient]).
-//
-// Which rules apply to a kind is not decided here.
+//   - The finalizer is added before Observe ([WithFinalizerFirst]), so an
+//     activated object cannot be deleted unbilled.
+//   - Irreversible decisions are stored immediately, with a resourceVersion
+//     precondition ([StatusWriter.UpdateIfChanged]). The managed reconciler's own
+//     status update is not guaranteed to happen.
+//   - Reconciling an up-to-date object causes no API writes ([quietClient]).
 package reconciler

@@ -10,10 +10,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// WithFinalizerFirst puts the finalizer on an object before it is observed.
-// The runtime would add it afterwards: then a decision could stand on an object
-// that still vanishes without a trace, and its Update would throw away the
-// status that Observe has set.
+// WithFinalizerFirst adds the finalizer before Observe. By default it is added
+// afterwards, so the object could be deleted unnoticed after a decision, and the
+// update would discard the status that Observe set.
 func WithFinalizerFirst(c client.Client, finalizer string) managed.ReconcilerOption {
 	return managed.WithInitializers(managed.InitializerFn(func(ctx context.Context, mg resource.Managed) error {
 		if finalizer == "" || meta.WasDeleted(mg) || meta.FinalizerExists(mg, finalizer) {
@@ -24,8 +23,7 @@ func WithFinalizerFirst(c client.Client, finalizer string) managed.ReconcilerOpt
 	}))
 }
 
-// patchFinalizers stores what change does to an object's finalizers, and nothing
-// else of it.
+// patchFinalizers calls change and patches only the resulting difference.
 func patchFinalizers(ctx context.Context, c client.Client, o client.Object, change func()) error {
 	before, ok := o.DeepCopyObject().(client.Object)
 	if !ok {
@@ -33,16 +31,15 @@ func patchFinalizers(ctx context.Context, c client.Client, o client.Object, chan
 	}
 	change()
 
-	// A merge patch replaces the whole list, so it must not miss an entry that
-	// somebody else has just added.
+	// A merge patch replaces the whole list. The optimistic lock protects entries
+	// that were added concurrently.
 	patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
 	return c.Patch(ctx, o, patch, client.FieldOwner(FieldManager))
 }
 
-// removeFinalizer takes a finalizer off an object, which may be gone then. The
-// runtime would update the whole object, and with it a spec that the server
-// does not take any more: one from an older release, with references that have
-// no namespace.
+// removeFinalizer returns a function that removes the finalizer with a patch. The
+// default full update would be rejected for objects from older releases, whose
+// references have no namespace.
 func removeFinalizer(c client.Client, finalizer string) func(context.Context, resource.Object) error {
 	return func(ctx context.Context, o resource.Object) error {
 		if !meta.FinalizerExists(o, finalizer) {
@@ -53,8 +50,8 @@ func removeFinalizer(c client.Client, finalizer string) func(context.Context, re
 	}
 }
 
-// withFinalizers keeps the runtime from adding a finalizer of its own, and
-// leaves the removal to whom the kind says.
+// withFinalizers disables crossplane-runtime's default finalizer, and removes the
+// kind's finalizer when Kind.Release allows it.
 func withFinalizers(c client.Client, k Kind) managed.ReconcilerOption {
 	noop := func(context.Context, resource.Object) error { return nil }
 	remove := noop

@@ -12,25 +12,24 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 )
 
-// FieldManager owns what the controllers write.
+// FieldManager is the field manager of all controller writes.
 const FieldManager = "finops-controller"
 
-// Options are common to all controllers. What only one kind needs is an
-// argument of that kind's Setup.
+// Options are common to all controllers. Each Setup function takes the settings
+// specific to its kind separately.
 type Options struct {
 	Logger logging.Logger
 
-	// Clock is business time: it may be moved for tests (--clock-offset).
+	// Clock is the billing clock. Tests shift it with --clock-offset.
 	Clock clock.PassiveClock
 
-	// Poll is how long a settled object waits until it is looked at again
-	// without an event.
+	// Poll is the resync interval of an up-to-date object.
 	Poll time.Duration
 
 	// MaxConcurrentReconciles is per kind.
 	MaxConcurrentReconciles int
 
-	// Limiter bounds the reconciles of all kinds together.
+	// Limiter limits the combined reconcile rate of all kinds.
 	Limiter ratelimiter.RateLimiter
 }
 
@@ -45,24 +44,24 @@ func (o Options) ForControllerRuntime() controller.Options {
 	}
 }
 
-// warningRecorder is the runtime's recorder. What succeeds it says of every row
-// that is stored, which tells users nothing and costs the API server as much as
-// the status does; what happened to an object its kind says itself.
+// warningRecorder drops the managed reconciler's Normal events. They would cost
+// an API write for every stored row, and each controller emits more specific
+// ones.
 type warningRecorder struct{ event.Recorder }
 
-// Event records warnings.
+// Event records e if it is a warning.
 func (r warningRecorder) Event(o runtime.Object, e event.Event) {
 	if e.Type == event.TypeWarning {
 		r.Recorder.Event(o, e)
 	}
 }
 
-// WithAnnotations returns such a recorder with annotations.
+// WithAnnotations implements event.Recorder.
 func (r warningRecorder) WithAnnotations(keysAndValues ...string) event.Recorder {
 	return warningRecorder{r.Recorder.WithAnnotations(keysAndValues...)}
 }
 
-// Recorder returns the recorder of the named controller's events.
+// Recorder returns the event recorder for the named controller.
 func Recorder(mgr ctrl.Manager, name string) event.Recorder {
 	return event.NewAPIRecorder(mgr.GetEventRecorderFor(name))
 }

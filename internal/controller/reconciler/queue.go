@@ -10,16 +10,20 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
-// queue is controller-runtime's, but for how it ends. That one may hand an object
-// to a worker who has just left, and waits for him for ever, with a lock that the
-// other workers need: a controller that is told to stop then does not
-// (controller-runtime#3538). Here every worker who waits is given something that
-// sends him home, and the queue ends when nobody waits any more.
+// queue works around a shutdown deadlock in controller-runtime's priority queue
+// (kubernetes-sigs/controller-runtime#3538). That queue can block sending an item
+// to a worker that has already exited, while holding a lock that the other
+// workers need.
+//
+// ShutDown therefore wakes each blocked worker with a sentinel item, and the
+// inner queue shuts down only after the last one has returned. Sentinels are
+// returned with shutdown set, so they are never reconciled. Remove this type once
+// our controller-runtime version has a fix.
 type queue struct {
 	priorityqueue.PriorityQueue[reconcile.Request]
 
 	mu           sync.Mutex
-	waiting      int // Workers who wait for an object.
+	waiting      int // Workers blocked in GetWithPriority.
 	shuttingDown bool
 }
 
@@ -27,7 +31,7 @@ func newQueue(controller string, limiter workqueue.TypedRateLimiter[reconcile.Re
 	return &queue{PriorityQueue: priorityqueue.New(controller, func(o *priorityqueue.Opts[reconcile.Request]) { o.RateLimiter = limiter })}
 }
 
-// GetWithPriority waits for an object, or for the end.
+// GetWithPriority blocks until an item is available or the queue shuts down.
 func (q *queue) GetWithPriority() (reconcile.Request, int, bool) {
 	if q.addWaiter() {
 		return reconcile.Request{}, 0, true
@@ -37,13 +41,14 @@ func (q *queue) GetWithPriority() (reconcile.Request, int, bool) {
 	return request, priority, q.removeWaiter()
 }
 
-// Get is the same for who does not care about the priority.
+// Get is GetWithPriority without the priority.
 func (q *queue) Get() (reconcile.Request, bool) {
 	request, _, shutdown := q.GetWithPriority()
 	return request, shutdown
 }
 
-// addWaiter counts a worker who is about to wait, and tells whether he is too late.
+// addWaiter reports whether the queue is shutting down, and increments the waiter
+// count if it is not.
 func (q *queue) addWaiter() (shutdown bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -53,7 +58,8 @@ func (q *queue) addWaiter() (shutdown bool) {
 	return q.shuttingDown
 }
 
-// removeWaiter counts him out, and tells whether he has to go home.
+// removeWaiter decrements the waiter count and reports whether the queue is
+// shutting down. If so, the last waiter shuts down the inner queue.
 func (q *queue) removeWaiter() (shutdown bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -64,7 +70,7 @@ func (q *queue) removeWaiter() (shutdown bool) {
 	return q.shuttingDown
 }
 
-// ShutDown ends the queue.
+// ShutDown wakes all blocked workers and stops the queue. It is idempotent.
 func (q *queue) ShutDown() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -79,15 +85,15 @@ func (q *queue) ShutDown() {
 	priority := math.MaxInt
 	for n := range q.waiting {
 		sentinel := reconcile.Request{}
-		sentinel.Name = fmt.Sprintf("go home %d", n) // No object can be called that.
+		sentinel.Name = fmt.Sprintf("shutdown sentinel %d", n) // Not a valid object name.
 		q.AddWithOpts(priorityqueue.AddOpts{Priority: &priority}, sentinel)
 	}
 }
 
-// ShutDownWithDrain is the same, as it is in controller-runtime.
+// ShutDownWithDrain does not drain, like the upstream priority queue.
 func (q *queue) ShutDownWithDrain() { q.ShutDown() }
 
-// ShuttingDown tells whether the queue has ended.
+// ShuttingDown reports whether ShutDown was called.
 func (q *queue) ShuttingDown() bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()

@@ -11,15 +11,15 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
-// TestQueueShutDownWhileBusy ends queues in the middle of their work, over and over: all
-// workers go home. One of controller-runtime's hangs within the first dozen.
+// TestQueueShutDownWhileBusy checks that all workers exit. The upstream queue
+// deadlocks within about a dozen rounds.
 func TestQueueShutDownWhileBusy(t *testing.T) {
 	const rounds, workers = 300, 20
 	for round := range rounds {
 		limiter := workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](time.Millisecond, time.Second)
 		q, ok := newQueue(fmt.Sprint("ends-", round), limiter).(priorityqueue.PriorityQueue[reconcile.Request])
 		if !ok {
-			t.Fatal("the controllers would not order what waits by its priority")
+			t.Fatal("the queue does not implement PriorityQueue")
 		}
 		worked := make(chan struct{}, workers)
 		var working sync.WaitGroup
@@ -51,22 +51,23 @@ func TestQueueShutDownWhileBusy(t *testing.T) {
 		select {
 		case <-stopped:
 		case <-time.After(time.Minute):
-			t.Fatalf("the queue of round %d has ended, and not all workers have gone home", round)
+			t.Fatalf("round %d: workers did not exit after ShutDown()", round)
 		}
 		if _, shutdown := q.Get(); !shutdown || !q.ShuttingDown() {
-			t.Errorf("the queue of round %d does not say that it has ended", round)
+			t.Errorf("round %d: the queue does not report its shutdown", round)
 		}
 	}
 }
 
-// TestQueueShutDownWhileIdle ends a queue in which everybody waits and nothing is to be done.
+// TestQueueShutDownWhileIdle checks that blocked workers exit without processing
+// a sentinel.
 func TestQueueShutDownWhileIdle(t *testing.T) {
 	q := newQueue("wakes", workqueue.DefaultTypedControllerRateLimiter[reconcile.Request]()).(*queue)
 	var working sync.WaitGroup
 	for range 10 {
 		working.Go(func() {
 			if request, shutdown := q.Get(); !shutdown {
-				t.Errorf("there was nothing to do, and somebody got %v", request)
+				t.Errorf("Get() = %v, false, want shutdown", request)
 			}
 		})
 	}
@@ -76,6 +77,6 @@ func TestQueueShutDownWhileIdle(t *testing.T) {
 		q.mu.Unlock()
 	}
 	q.ShutDown()
-	q.ShutDown() // Twice is no more than once.
+	q.ShutDown() // Must be idempotent.
 	working.Wait()
 }

@@ -8,22 +8,21 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// quietManager hands the runtime a client that writes nothing superfluous.
+// quietManager supplies a quietClient to the managed reconciler.
 type quietManager struct {
 	ctrl.Manager
 
 	statuses *Statuses
 }
 
-// GetClient returns the quiet client.
+// GetClient implements manager.Manager.
 func (m quietManager) GetClient() client.Client {
 	return quietClient{Client: m.Manager.GetClient(), statuses: m.statuses}
 }
 
-// quietClient is the runtime's client. The runtime updates the status at the
-// end of every pass, changed or not, and the object itself for nothing but the
-// annotations that record a creation, which we do not need: a creation of ours
-// can be repeated.
+// quietClient suppresses two unnecessary writes of the managed reconciler: the
+// update of an unchanged status after each reconcile, and the external-create
+// annotations, which an idempotent Create does not need.
 type quietClient struct {
 	client.Client
 
@@ -40,7 +39,7 @@ func (quietClient) Update(_ context.Context, obj client.Object, _ ...client.Upda
 	return nil
 }
 
-// Status returns the writer that drops an update which changes nothing.
+// Status returns a writer that skips no-op updates.
 func (c quietClient) Status() client.SubResourceWriter {
 	return quietStatus{SubResourceWriter: c.Client.Status(), statuses: c.statuses}
 }
@@ -51,7 +50,7 @@ type quietStatus struct {
 	statuses *Statuses
 }
 
-// Update stores the status if the server does not hold it already.
+// Update writes the status if it changed.
 func (w quietStatus) Update(ctx context.Context, obj client.Object, opts ...client.SubResourceUpdateOption) error {
 	return w.statuses.Keep(ctx, obj, opts...)
 }

@@ -16,32 +16,31 @@ import (
 // pollJitter spreads the resyncs of objects that were applied together.
 const pollJitter = 0.1
 
-// A Kind is what the frame has to know of one kind.
+// A Kind configures the reconciler for one resource kind.
 type Kind struct {
-	// Name of the controller, as its metrics and events carry it (part 80.3).
+	// Name is the controller name in metrics and events.
 	Name string
 
 	GVK schema.GroupVersionKind
 
-	// Finalizer that the kind documents, empty if it has none.
+	// Finalizer is empty if the kind needs none.
 	Finalizer string
 
-	// Release is asked, when the runtime is done with a deletion, whether the
-	// finalizer may be removed; nil says yes. Where another process releases the
-	// object it says no.
+	// Release reports whether the finalizer may be removed once the external
+	// resource is deleted. It returns false if another process removes the
+	// finalizer. Nil always allows removal.
 	Release func(ctx context.Context, o resource.Object) (bool, error)
 
-	// Poll overrides the common interval if it is set: when can this object
-	// change without an event?
+	// Poll optionally overrides Options.Poll for objects whose state can change
+	// without a watch event.
 	Poll func(mg resource.Managed, common time.Duration) time.Duration
 
-	// Again overrides both for single passes; nil if the kind has no use for it.
+	// Requeue optionally overrides the poll interval for a single reconcile.
 	Again *Again
 }
 
-// NewReconciler returns the managed reconciler of a kind. The connector's
-// client decides everything about the object; statuses is what it keeps
-// decisions with.
+// NewReconciler returns a rate-limited managed reconciler for a kind. An external
+// client that writes status must use the same statuses.
 func NewReconciler[T resource.Managed](mgr ctrl.Manager, o Options, k Kind, statuses *Statuses, c managed.TypedExternalConnector[T], extra ...managed.ReconcilerOption) reconcile.Reconciler {
 	opts := append([]managed.ReconcilerOption{
 		managed.WithLogger(o.Logger.WithValues("controller", k.Name)),
@@ -51,16 +50,15 @@ func NewReconciler[T resource.Managed](mgr ctrl.Manager, o Options, k Kind, stat
 		managed.WithTypedExternalConnector(c),
 		withFinalizers(mgr.GetClient(), k),
 
-		// An external resource here is a row or an object under a name that
-		// follows from ours, so creating it twice is creating it once: nothing
-		// about a creation has to be remembered in annotations or waited for.
+		// External resources have deterministic names, so Create is idempotent and
+		// needs neither annotations nor a grace period.
 		managed.WithDeterministicExternalName(true),
 		managed.WithCreationGracePeriod(0),
 		managed.WithCriticalAnnotationUpdater(managed.CriticalAnnotationUpdateFn(
 			func(context.Context, client.Object) error { return nil })),
 	}, extra...)
 
-	// The initializer comes last, so that nobody replaces it by accident.
+	// Apply this option last, so that extra cannot replace the initializer.
 	opts = append(opts, WithFinalizerFirst(mgr.GetClient(), k.Finalizer))
 
 	r := managed.NewReconciler(quietManager{Manager: mgr, statuses: statuses}, resource.ManagedKind(k.GVK), opts...)
@@ -80,8 +78,8 @@ func pollHook(k Kind) managed.PollIntervalHook {
 	}
 }
 
-// jitter moves an interval by up to a tenth. The amount follows from the
-// object's uid: it has to differ between objects, not between passes.
+// jitter shifts d by up to 10% either way. The shift is derived from the UID,
+// because it only has to differ between objects.
 func jitter(mg resource.Managed, d time.Duration) time.Duration {
 	var h uint32 = 2166136261 // FNV-1a.
 	for _, b := range []byte(mg.GetUID()) {

@@ -14,37 +14,35 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// recentWritesSize bounds what Statuses remembers of its own writes. It only
-// has to last until the cache has caught up.
+// recentWritesSize limits the number of remembered writes. An entry is needed
+// only until the cache catches up.
 const recentWritesSize = 4096
 
-// Statuses writes the status of objects, and only where it differs from what
-// the server holds at the object's resourceVersion: a write that changes
-// nothing costs the API server as much as one that does.
+// StatusWriter updates the status subresource. It skips no-op updates, which
+// still cost an API request.
 type Statuses struct {
 	client client.Client
 	recent *lru.Cache // uid → stored
 }
 
-// stored is a status as the server returned it.
+// stored is the result of a status update.
 type stored struct {
 	resourceVersion string
 	status          any
 }
 
-// NewStatuses returns the writer of one kind's statuses. The client reads from
-// the cache.
+// NewStatusWriter returns a StatusWriter for one kind. The client should read
+// from the cache.
 func NewStatuses(c client.Client) *Statuses {
 	return &Statuses{client: c, recent: lru.New(recentWritesSize)}
 }
 
-// Keep stores the object's status now if it is not stored already. The object's
-// resourceVersion is the precondition: a conflict means that the decision was
-// made on an older object, and the caller has to look again.
+// UpdateIfChanged writes the status if it differs from the stored one. It returns
+// a conflict error if obj is stale; the caller must then requeue.
 func (s *Statuses) Keep(ctx context.Context, obj client.Object, opts ...client.SubResourceUpdateOption) error {
 	if s.isStale(obj) {
-		// What was decided may be what an older status said, and the server holds
-		// another by now.
+		// The status may equal the stale cached one and still differ from the stored
+		// one, so the write cannot be skipped as a no-op.
 		return kerrors.NewConflict(schema.GroupResource{Resource: "status"}, obj.GetName(), errors.New("the cache has not seen the last write yet"))
 	}
 	if s.isStored(ctx, obj) {
@@ -57,7 +55,7 @@ func (s *Statuses) Keep(ctx context.Context, obj client.Object, opts ...client.S
 	return nil
 }
 
-// isStale tells whether the object is older than our own last write to it.
+// isStale reports whether obj predates this writer's last update of it.
 func (s *Statuses) isStale(obj client.Object) bool {
 	last, ok := s.recent.Get(obj.GetUID())
 	if !ok {
@@ -72,8 +70,8 @@ func (s *Statuses) isStale(obj client.Object) bool {
 	return err == nil && of == nil && is < wrote
 }
 
-// isStored tells whether the server is known to hold the object's status already:
-// from our own last write, or from the cache if it has the same version.
+// isStored reports whether the status equals that of the last write or of the
+// cached object, at the same resourceVersion.
 func (s *Statuses) isStored(ctx context.Context, obj client.Object) bool {
 	if last, ok := s.recent.Get(obj.GetUID()); ok {
 		if l, ok := last.(stored); ok && l.resourceVersion == obj.GetResourceVersion() {
@@ -86,7 +84,7 @@ func (s *Statuses) isStored(ctx context.Context, obj client.Object) bool {
 	}
 	key := types.NamespacedName{Namespace: obj.GetNamespace(), Name: obj.GetName()}
 	if err := s.client.Get(ctx, key, cached); err != nil {
-		return false // Whatever is wrong, the write will tell.
+		return false // Attempt the write, which reports any real problem.
 	}
 	return cached.GetUID() == obj.GetUID() &&
 		cached.GetResourceVersion() == obj.GetResourceVersion() &&
@@ -101,7 +99,7 @@ func copyOf(obj client.Object) client.Object {
 	return c
 }
 
-// statusOf returns the Status field that every kind of ours has.
+// statusOf returns the Status field, which every FinOps kind has.
 func statusOf(obj client.Object) any {
 	return reflect.ValueOf(obj).Elem().FieldByName("Status").Interface()
 }

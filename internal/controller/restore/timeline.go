@@ -1,11 +1,9 @@
-// Package restore notices that the API server has gone back in time: somebody has
-// restored its store from an earlier copy. Watches wait for versions then that are
-// long in coming, and what a controller remembers of its own writes is of a world
-// that is no more. Nothing but a new start puts that right, so the manager ends.
+// Package restore stops the manager when etcd is restored from a backup. After a
+// restore, watches wait for resourceVersions that do not exist yet and the
+// controllers' in-memory state is invalid. Only a restart recovers from that.
 //
-// It shows in the version of the whole store, which otherwise only grows. A copy
-// of a moment ago, whose versions an API server has made up for as it started,
-// does not show.
+// A restore is detected by a decreasing list resourceVersion. It goes unnoticed
+// if the backup is so recent that the API server's startup writes close the gap.
 package restore
 
 import (
@@ -22,14 +20,14 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// PollInterval is how long it goes unnoticed. A look is the list of one object.
+// PollInterval is the time between checks. Each check lists at most one object.
 const PollInterval = 5 * time.Second
 
-// ErrWentBack says that the API server has been restored.
-var ErrWentBack = errors.New("the API server has gone back in time: it was restored from an earlier copy, and everything has to be read anew")
+// ErrRestored means that etcd was restored from a backup.
+var ErrWentBack = errors.New("the API server's resourceVersion decreased: etcd was restored from a backup, so the controller must restart to rebuild its caches")
 
-// Setup has the manager end when the API server goes back in time. It looks every
-// so often.
+// Setup adds a runnable that checks at the given interval and stops the manager
+// after a restore.
 func Setup(mgr ctrl.Manager, interval time.Duration) error {
 	return mgr.Add(&detector{live: mgr.GetAPIReader(), interval: interval})
 }
@@ -39,16 +37,16 @@ type detector struct {
 	interval time.Duration
 }
 
-// NeedLeaderElection is false: a replica that stands by has a cache, too.
+// NeedLeaderElection returns false, because standby replicas also have caches.
 func (*detector) NeedLeaderElection() bool { return false }
 
-// Start looks until its context ends, or time goes back.
+// Start polls until ctx is done or it detects a restore.
 func (w *detector) Start(ctx context.Context) error {
 	latest := uint64(0)
 	err := wait.PollUntilContextCancel(ctx, w.interval, true, func(ctx context.Context) (bool, error) {
 		now, err := w.resourceVersion(ctx)
 		if err != nil {
-			return false, nil //nolint:nilerr // A server that is away says nothing about its time.
+			return false, nil //nolint:nilerr // Retry while the API server is unavailable.
 		}
 		if now < latest {
 			return false, ErrWentBack
@@ -62,7 +60,7 @@ func (w *detector) Start(ctx context.Context) error {
 	return nil
 }
 
-// resourceVersion is that of the whole store, which only grows.
+// resourceVersion returns the current list resourceVersion: the etcd revision.
 func (w *detector) resourceVersion(ctx context.Context) (uint64, error) {
 	l := &metav1.PartialObjectMetadataList{}
 	l.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("SubscriptionList"))

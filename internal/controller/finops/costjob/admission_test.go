@@ -16,8 +16,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// Admission that changes every CronJob of a namespace as it is written: a field
-// nobody else sets, and an empty label. Policies of that kind are common.
+// mutating is an admission policy that adds a pod spec field and an empty label
+// to every CronJob in a namespace.
 const mutating = `
 apiVersion: admissionregistration.k8s.io/v1beta1
 kind: MutatingAdmissionPolicy
@@ -47,8 +47,8 @@ metadata: {name: NAMESPACE}
 spec: {policyName: NAMESPACE}
 `
 
-// TestMutatingAdmission shows that a CronJob which the API server stores other
-// than it was sent settles all the same, and that hand edits still do not last.
+// TestMutatingAdmission checks that the controller converges on a mutated CronJob
+// and still reverts manual edits.
 func TestMutatingAdmission(t *testing.T) {
 	env := newTestEnv(t)
 	for _, manifest := range []string{mutating, mutatingBinding} {
@@ -70,7 +70,7 @@ func TestMutatingAdmission(t *testing.T) {
 			return err
 		}
 		if _, ok := probe.Labels["example.org/mutated"]; !ok {
-			return fmt.Errorf("not in force yet")
+			return fmt.Errorf("the policy is not active yet")
 		}
 		return nil
 	})
@@ -79,7 +79,7 @@ func TestMutatingAdmission(t *testing.T) {
 	j := env.create(t, &v1alpha1.CostJob{})
 	apitest.Settle(t, r, j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
 	if got := env.cronJob(t.Context(), t, j).Spec.JobTemplate.Spec.Template.Spec.PriorityClassName; got != "low" {
-		t.Fatalf("the policy did nothing: %q", got)
+		t.Fatalf("priorityClassName = %q, want the value from the policy", got)
 	}
 	apitest.AssertQuiet(t, env.newReconciler(settings()), j, env.writes)
 

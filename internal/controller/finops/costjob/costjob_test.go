@@ -29,7 +29,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// update rewrites the files that CronJobs are held against. Read them then.
+// update regenerates the golden files. Review the diff afterwards.
 var update = flag.Bool("update", false, "rewrite testdata")
 
 func TestMain(m *testing.M) {
@@ -50,8 +50,8 @@ func settings() Settings {
 	}
 }
 
-// A testEnv is a manager without running controllers: tests reconcile by hand, so
-// that they know which pass wrote what.
+// A testEnv has a manager without controllers. Tests call Reconcile directly, so
+// that each write can be attributed to a reconcile.
 type testEnv struct {
 	c             client.WithWatch
 	ns            string
@@ -95,7 +95,7 @@ func (env *testEnv) cronJob(ctx context.Context, t *testing.T, j *v1alpha1.CostJ
 	return c
 }
 
-// synced returns a check of the condition Synced, as of the newest generation.
+// synced returns a check of the Synced condition at the current generation.
 func (env *testEnv) synced(j *v1alpha1.CostJob, want metav1.ConditionStatus, message string) func(ctx context.Context) error {
 	return func(ctx context.Context) error {
 		if err := env.c.Get(ctx, client.ObjectKeyFromObject(j), j); err != nil {
@@ -109,7 +109,7 @@ func (env *testEnv) synced(j *v1alpha1.CostJob, want metav1.ConditionStatus, mes
 	}
 }
 
-// waitForEvent waits for an event of the CostJob.
+// waitForEvent waits for a Warning event on the CostJob.
 func (env *testEnv) waitForEvent(t *testing.T, j *v1alpha1.CostJob, reason string) {
 	t.Helper()
 	apitest.Eventually(t, "event "+reason, func(ctx context.Context) error {
@@ -126,9 +126,8 @@ func (env *testEnv) waitForEvent(t *testing.T, j *v1alpha1.CostJob, reason strin
 	})
 }
 
-// TestCronJob holds a CronJob, as the API server stores it, field by field
-// against a file, and shows that it then costs no write, not even for a
-// controller that has just started.
+// TestCronJob compares the stored CronJob with a golden file, and checks that a
+// restarted controller does not write it again.
 func TestCronJob(t *testing.T) {
 	cases := map[string]struct {
 		reason   string
@@ -136,11 +135,11 @@ func TestCronJob(t *testing.T) {
 		settings func(*Settings)
 	}{
 		"allocation": {
-			reason: "What a CostJob without a spec comes to.",
+			reason: "An empty spec uses the defaults.",
 			job:    &v1alpha1.CostJob{},
 		},
 		"charges": {
-			reason: "Everything that a CostJob and the controller can set.",
+			reason: "All CostJob and controller settings are applied.",
 			job: &v1alpha1.CostJob{
 				ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{v1alpha1.AnnotationServiceAccount: "runner"}},
 				Spec: v1alpha1.CostJobSpec{
@@ -155,7 +154,7 @@ func TestCronJob(t *testing.T) {
 				s.Variables = map[string]string{
 					"HOURS_LOOKBACK": "8", "MAX_BACKFILL_HOURS": "240", "SETTLE_DELAY": "10m", "EMPTY_CONFIRM_AFTER": "6h",
 					"PRICEBOOK_RESOLUTION": "active", "MAX_CHARGE_MICROS": "1000000000", "VANISHED_GRACE_PERIOD": "36h", "ALLOCATION_RETENTION_DAYS": "400",
-					"CHARGE_RETENTION_DAYS": "3650", LegacyReferences: "true", "PATH": "is nobody's business",
+					"CHARGE_RETENTION_DAYS": "3650", LegacyReferences: "true", "PATH": "not inherited",
 				}
 			},
 		},
@@ -187,7 +186,7 @@ func TestCronJob(t *testing.T) {
 	}
 }
 
-// normalizedYAML is a CronJob without what differs from test to test.
+// normalizedYAML encodes a CronJob without the metadata that varies between runs.
 func normalizedYAML(t *testing.T, c *batchv1.CronJob, ns string) string {
 	t.Helper()
 	c = c.DeepCopy()
@@ -210,19 +209,18 @@ func golden(t *testing.T, name string) string {
 	return string(want)
 }
 
-// TestRevertsManualEdits shows that whatever somebody does to a CronJob does not last.
 func TestRevertsManualEdits(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		edit   func(*batchv1.CronJob)
 	}{
-		"Schedule":   {"A field that we set.", func(c *batchv1.CronJob) { c.Spec.Schedule = "1 2 3 * *" }},
+		"Schedule":   {"A field from the desired spec.", func(c *batchv1.CronJob) { c.Spec.Schedule = "1 2 3 * *" }},
 		"Suspend":    {"A field that the API server defaults.", func(c *batchv1.CronJob) { c.Spec.Suspend = new(true) }},
-		"Annotation": {"Our own note.", func(c *batchv1.CronJob) { c.Annotations = nil }},
-		"Label":      {"A label that we set.", func(c *batchv1.CronJob) { delete(c.Labels, v1alpha1.LabelCostJob) }},
+		"Annotation": {"The applied annotation.", func(c *batchv1.CronJob) { c.Annotations = nil }},
+		"Label":      {"A desired label.", func(c *batchv1.CronJob) { delete(c.Labels, v1alpha1.LabelCostJob) }},
 		"Variable":   {"An addition to a list.", func(c *batchv1.CronJob) { addVariable(&c.Spec.JobTemplate.Spec.Template.Spec) }},
-		"NodeChoice": {"A field that nobody sets.", func(c *batchv1.CronJob) { c.Spec.JobTemplate.Spec.Template.Spec.NodeName = "n" }},
-		"TimeZone":   {"A field that we set is taken away.", func(c *batchv1.CronJob) { c.Spec.TimeZone = nil }},
+		"NodeName":   {"A field that is normally unset.", func(c *batchv1.CronJob) { c.Spec.JobTemplate.Spec.Template.Spec.NodeName = "n" }},
+		"TimeZone":   {"A desired field is removed.", func(c *batchv1.CronJob) { c.Spec.TimeZone = nil }},
 	}
 	env := newTestEnv(t)
 	r := env.newReconciler(settings())
@@ -252,8 +250,8 @@ func addVariable(p *corev1.PodSpec) {
 	p.Containers[0].Env = append(p.Containers[0].Env, corev1.EnvVar{Name: "MINE", Value: "1"})
 }
 
-// TestIgnoresForeignMetadata shows that what others put beside ours, and Kubernetes'
-// own status, cost no write.
+// TestIgnoresForeignMetadata checks that extra labels and annotations, and status
+// updates by Kubernetes, cause no write.
 func TestIgnoresForeignMetadata(t *testing.T) {
 	env := newTestEnv(t)
 	r := env.newReconciler(settings())
@@ -273,7 +271,8 @@ func TestIgnoresForeignMetadata(t *testing.T) {
 	apitest.AssertQuiet(t, r, j, env.writes)
 }
 
-// TestInterval follows a CostJob through an interval that has no schedule.
+// TestInterval checks that an unsupported interval falls back to the daily
+// schedule until it is corrected.
 func TestInterval(t *testing.T) {
 	env := newTestEnv(t)
 	r := env.newReconciler(settings())
@@ -283,7 +282,7 @@ func TestInterval(t *testing.T) {
 		t.Errorf("want the daily schedule, got %q", got)
 	}
 	if got := j.Annotations["finops.stakater.com/effective-schedule"]; got != "0 0 * * *" {
-		t.Errorf("want the daily schedule to be shown, got %q", got)
+		t.Errorf("effective-schedule = %q, want the daily schedule", got)
 	}
 	env.waitForEvent(t, j, "IntervalNotRecognised")
 
@@ -296,11 +295,11 @@ func TestInterval(t *testing.T) {
 		t.Errorf("want the hourly schedule, got %q", got)
 	}
 	if got, ok := j.Annotations["finops.stakater.com/effective-schedule"]; ok {
-		t.Errorf("want no schedule to be shown any more, got %q", got)
+		t.Errorf("effective-schedule = %q, want no annotation", got)
 	}
 }
 
-// TestInvalidConfiguration shows when no CronJob is made, and that the user is told.
+// TestInvalidConfiguration expects a condition, an event and no CronJob.
 func TestInvalidConfiguration(t *testing.T) {
 	cases := map[string]struct {
 		reason   string
@@ -310,14 +309,14 @@ func TestInvalidConfiguration(t *testing.T) {
 		event    string
 	}{
 		"NameTooLong": {
-			reason: "44 characters and the suffix are what fits.", name: strings.Repeat("n", 45),
-			message: `cannot make a CronJob: a CronJob name has at most 52 characters, and "` + strings.Repeat("n", 45) + `-cronjob" has 53`,
+			reason: "The name is limited to 44 characters.", name: strings.Repeat("n", 45),
+			message: `cannot create a CronJob: a CronJob name has at most 52 characters, and "` + strings.Repeat("n", 45) + `-cronjob" has 53`,
 			event:   "NameTooLong",
 		},
 		"ImageMissing": {
 			reason: "A CronJob without an image is unusable.", name: "no-image",
 			settings: func(s *Settings) { s.Image = "" },
-			message:  "cannot make a CronJob: the controller does not know the image of the pods: set OPERATOR_IMAGE",
+			message:  "cannot create a CronJob: the collector image is not configured: set OPERATOR_IMAGE",
 			event:    "OperatorImageMissing",
 		},
 		"PullSecretsMalformed": {
@@ -343,14 +342,14 @@ func TestInvalidConfiguration(t *testing.T) {
 				t.Fatal(err)
 			}
 			if len(list.Items) > 0 {
-				t.Errorf("\n%s\na CronJob was made: %s", tc.reason, list.Items[0].Name)
+				t.Errorf("\n%s\nunexpected CronJob %s", tc.reason, list.Items[0].Name)
 			}
 		})
 	}
 }
 
-// TestLongestName shows that the longest name that fits gets its CronJob, and
-// that its labels are accepted.
+// TestLongestName checks that a 44-character name yields a valid CronJob name and
+// labels.
 func TestLongestName(t *testing.T) {
 	env := newTestEnv(t)
 	j := env.create(t, &v1alpha1.CostJob{ObjectMeta: metav1.ObjectMeta{Name: strings.Repeat("n", 44)}})
@@ -358,7 +357,8 @@ func TestLongestName(t *testing.T) {
 	env.cronJob(t.Context(), t, j)
 }
 
-// TestNameConflict shows that a CronJob of somebody else is left alone.
+// TestNameConflict checks that a foreign CronJob of the same name is not
+// modified.
 func TestNameConflict(t *testing.T) {
 	env := newTestEnv(t)
 	foreign := &batchv1.CronJob{}
@@ -372,14 +372,15 @@ func TestNameConflict(t *testing.T) {
 	}
 
 	j := env.create(t, &v1alpha1.CostJob{})
-	apitest.Settle(t, env.newReconciler(settings()), j, env.writes, env.synced(j, metav1.ConditionFalse, `CronJob "hourly-cronjob" belongs to somebody else`))
+	apitest.Settle(t, env.newReconciler(settings()), j, env.writes, env.synced(j, metav1.ConditionFalse, `CronJob "hourly-cronjob" is not owned by this CostJob`))
 	env.waitForEvent(t, j, "NameConflict")
 	if got := env.cronJob(t.Context(), t, j); got.ResourceVersion != foreign.ResourceVersion {
-		t.Errorf("the CronJob of somebody else was written: %v", got.ManagedFields)
+		t.Errorf("the foreign CronJob was modified: %v", got.ManagedFields)
 	}
 }
 
-// TestSecret follows the Secret of a CostJob.
+// TestSecret checks that the Secret follows the controller's settings until a
+// user detaches it.
 func TestSecret(t *testing.T) {
 	env := newTestEnv(t)
 	j := env.create(t, &v1alpha1.CostJob{})
@@ -415,12 +416,12 @@ func TestSecret(t *testing.T) {
 	}
 	apitest.AssertQuiet(t, env.newReconciler(settings()), j, env.writes)
 	if got := string(secret().Data["POSTGRES_CONNECTION_STRING"]); got != "postgres://restricted" {
-		t.Errorf("a Secret of somebody else was written (BETTER-SEC-5): %q", got)
+		t.Errorf("the detached Secret was overwritten with %q", got)
 	}
 }
 
-// TestPreservesExecutionStatus shows that the controller leaves alone what the runs
-// have written.
+// TestPreservesExecutionStatus checks that the controller keeps the status fields
+// that the collector pods write.
 func TestPreservesExecutionStatus(t *testing.T) {
 	env := newTestEnv(t)
 	r := env.newReconciler(settings())
@@ -447,7 +448,7 @@ func TestPreservesExecutionStatus(t *testing.T) {
 	}
 }
 
-// TestPaused shows that the annotation of the runtime holds everything.
+// TestPaused checks that a paused CostJob gets no CronJob.
 func TestPaused(t *testing.T) {
 	env := newTestEnv(t)
 	j := env.create(t, &v1alpha1.CostJob{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{"crossplane.io/paused": "true"}}})
@@ -466,9 +467,8 @@ func TestPaused(t *testing.T) {
 	}
 }
 
-// TestController runs the controller itself: a CostJob gets its CronJob, one
-// that is deleted by hand comes back, and what a deleted CostJob owned is
-// collected.
+// TestController runs the controller with its watches. It must recreate a deleted
+// CronJob, and deleting the CostJob must garbage collect the owned objects.
 func TestController(t *testing.T) {
 	apitest.ControllerManager(t, apitest.GarbageCollector)
 	mgr, _ := apitest.Manager(t)
@@ -488,12 +488,12 @@ func TestController(t *testing.T) {
 	if err := env.c.Delete(t.Context(), cron); err != nil {
 		t.Fatal(err)
 	}
-	apitest.Eventually(t, "the CronJob once more", exists)
+	apitest.Eventually(t, "the recreated CronJob", exists)
 
 	if err := env.c.Delete(t.Context(), j); err != nil {
 		t.Fatal(err)
 	}
-	apitest.Eventually(t, "the collection of what it owned", func(ctx context.Context) error {
+	apitest.Eventually(t, "garbage collection of the owned objects", func(ctx context.Context) error {
 		if err := exists(ctx); !kerrors.IsNotFound(err) {
 			return fmt.Errorf("CronJob: %w", errNotDeleted(err))
 		}

@@ -1,14 +1,13 @@
-# What every CronJob of a CostJob starts from. The controller fills in what
-# depends on the CostJob: names, labels, schedule, mode, image, resources and
-# the variables it computes; those replace variables of the same name here as a
-# whole.
+# Template for the CronJob of a CostJob. The controller sets the names, labels,
+# schedule, mode, image, resources and computed variables. A computed variable
+# replaces the entry of the same name.
 apiVersion: batch/v1
 kind: CronJob
 metadata:
   labels:
     app.kubernetes.io/managed-by: finops-operator
 spec:
-  # Without a zone Kubernetes takes the one of its controller manager.
+  # The default is the time zone of kube-controller-manager.
   timeZone: Etc/UTC
   concurrencyPolicy: Forbid
   startingDeadlineSeconds: 300
@@ -25,7 +24,7 @@ spec:
           labels:
             app.kubernetes.io/managed-by: finops-operator
         spec:
-          # A fresh pod for each attempt keeps the log of each attempt.
+          # Use a new pod for each attempt, to keep its logs.
           restartPolicy: Never
           serviceAccountName: finops-operator-controller-manager
           securityContext:
@@ -33,7 +32,7 @@ spec:
             seccompProfile:
               type: RuntimeDefault
           volumes:
-            # Hours wait here until all of an answer has come.
+            # Buffers OpenCost responses until they are complete.
             - name: tmp
               emptyDir: {}
           containers:
@@ -64,8 +63,8 @@ spec:
                   value: 1h
                 - name: OPENCOST_RESOLUTION
                   value: 1m
-                # Kubernetes sets this annotation on the Job and not on its pods,
-                # so the name of the Job is asked too.
+                # Kubernetes sets this annotation on the Job, not on its pods, so
+                # the collector falls back to the Job name.
                 - name: SCHEDULED_TIMESTAMP
                   valueFrom:
                     fieldRef:
@@ -74,7 +73,7 @@ spec:
                   valueFrom:
                     fieldRef:
                       fieldPath: metadata.labels['batch.kubernetes.io/job-name']
-                # Read by nothing; kept for those who look for them.
+                # Unused; kept for compatibility.
                 - name: OPENCOST_HOSTNAME
                   value: opencost
                 - name: OPENCOST_PORT

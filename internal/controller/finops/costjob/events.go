@@ -11,8 +11,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// The events of a CostJob (part 80.2), and three of ours: without them the user
-// would see a CronJob that never runs a pod, or none at all.
+// Event reasons of a CostJob.
 const (
 	reasonIntervalNotRecognised event.Reason = "IntervalNotRecognised"
 	reasonNameTooLong           event.Reason = "NameTooLong"
@@ -22,17 +21,16 @@ const (
 	reasonRunSilent             event.Reason = "RunSilent"
 )
 
-// A configError is why no CronJob is made for a CostJob. Somebody has to change
-// something.
+// A configError prevents the creation of a CronJob until the user fixes it.
 type configError struct {
 	reason  event.Reason
 	message string
 }
 
-func (r *configError) Error() string { return "cannot make a CronJob: " + r.message }
+func (r *configError) Error() string { return "cannot create a CronJob: " + r.message }
 
-// reportConfigError says so on Ready, and in an event, once. An error of any other kind
-// means that we could not look, which is no verdict.
+// reportConfigError sets Ready to False and records one event for a configError.
+// Other errors, such as failed reads, leave Ready unchanged.
 func (e *external) reportConfigError(j *v1alpha1.CostJob, err error) {
 	var r *configError
 	if !errors.As(err, &r) {
@@ -53,6 +51,6 @@ func intervalNotRecognised(j *v1alpha1.CostJob, schedule string) event.Event {
 
 func accountElsewhere(j *v1alpha1.CostJob, namespace string) event.Event {
 	return event.Warning(reasonAccountElsewhere,
-		fmt.Errorf("the default ServiceAccount of the pods is in namespace %q; name one of namespace %q in annotation %s",
+		fmt.Errorf("the default ServiceAccount of the pods is in namespace %q; specify a ServiceAccount from namespace %q in annotation %s",
 			namespace, j.Namespace, v1alpha1.AnnotationServiceAccount))
 }

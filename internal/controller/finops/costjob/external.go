@@ -1,13 +1,13 @@
-// Package costjob turns CostJobs into CronJobs.
+// Package costjob reconciles each CostJob into a CronJob and two Secrets with
+// connection strings.
 //
-// A CronJob is what the embedded template, the CostJob and the controller's own
-// environment come to (template.go); whatever somebody else writes into it is
-// written over. Two Secrets hold the connection strings. All three belong to the
-// CostJob and are collected with it, so a CostJob needs no finalizer.
+// The CronJob is built from an embedded template, the CostJob and the
+// controller's environment. Manual edits are reverted. All three objects are
+// garbage collected with the CostJob, so it needs no finalizer.
 //
-// What the runs did is for the runs to say: the status of a CostJob is theirs,
-// but for the conditions. Ready is about the schedule, not about
-// the runs: whoever composes CostJobs waits for it.
+// The controller writes only the conditions; the collector pods write the rest of
+// the status. Ready, which Compositions wait for, means that the CronJob is up to
+// date, not that its runs succeed.
 package costjob
 
 import (
@@ -27,10 +27,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/convert"
 )
 
-// connector makes the external client of one reconcile.
+// connector holds the dependencies shared by all reconciles.
 type connector struct {
 	client   client.Client
-	live     client.Reader // Reads from the server.
+	live     client.Reader // Uncached.
 	settings Settings
 	record   event.Recorder
 	clock    clock.PassiveClock
@@ -47,10 +47,10 @@ type external struct {
 	next plan
 }
 
-// Observe compares the CronJob and the Secret with what is wanted.
+// Observe compares the CronJob and the Secrets with the desired state.
 func (e *external) Observe(ctx context.Context, j *v1alpha1.CostJob) (managed.ExternalObservation, error) {
 	if meta.WasDeleted(j) {
-		return managed.ExternalObservation{}, nil // The garbage collector takes what the CostJob owns.
+		return managed.ExternalObservation{}, nil // Owned objects are garbage collected.
 	}
 
 	var err error
@@ -70,7 +70,7 @@ func (e *external) Observe(ctx context.Context, j *v1alpha1.CostJob) (managed.Ex
 	return managed.ExternalObservation{ResourceExists: e.next.cronJob != nil, ResourceUpToDate: upToDate}, nil
 }
 
-// Create writes the Secret and the CronJob.
+// Create writes the Secrets and the CronJob.
 func (e *external) Create(ctx context.Context, j *v1alpha1.CostJob) (managed.ExternalCreation, error) {
 	if err := e.apply(ctx, j); err != nil {
 		return managed.ExternalCreation{}, err
@@ -82,7 +82,7 @@ func (e *external) Create(ctx context.Context, j *v1alpha1.CostJob) (managed.Ext
 	return managed.ExternalCreation{}, nil
 }
 
-// Update writes over the CronJob and the Secret.
+// Update overwrites the Secrets and the CronJob.
 func (e *external) Update(ctx context.Context, j *v1alpha1.CostJob) (managed.ExternalUpdate, error) {
 	return managed.ExternalUpdate{}, e.apply(ctx, j)
 }
@@ -95,7 +95,7 @@ func (e *external) Delete(context.Context, *v1alpha1.CostJob) (managed.ExternalD
 // Disconnect does nothing: the client is shared.
 func (e *external) Disconnect(context.Context) error { return nil }
 
-// apply writes what the plan lacks, and reports what came of it.
+// apply executes the plan and sets the Ready condition.
 func (e *external) apply(ctx context.Context, j *v1alpha1.CostJob) error {
 	if err := e.next.explainAdoption(e.write(ctx, j)); err != nil {
 		j.Report(notScheduled(err))
@@ -120,8 +120,8 @@ func (e *external) write(ctx context.Context, j *v1alpha1.CostJob) error {
 	return e.annotateSchedule(ctx, j)
 }
 
-// applyCronJob creates the CronJob, or writes it over. Kubernetes writes its
-// status while we do, so a conflict is nothing to report: look again.
+// applyCronJob creates or overwrites the CronJob. It retries conflicts, which are
+// expected because Kubernetes updates the status concurrently.
 func (e *external) applyCronJob(ctx context.Context) error {
 	if e.next.cronJob == nil {
 		c := e.next.wanted.DeepCopy()
@@ -149,9 +149,9 @@ func (e *external) applyCronJob(ctx context.Context) error {
 	return errors.Wrapf(err, "cannot update CronJob %q", client.ObjectKeyFromObject(c).String())
 }
 
-// overwrite writes what is wanted over a CronJob, and with it the generation
-// that will come of it. Where the API server sees no change in the spec, the
-// generation stays, and the note is put right by a second write.
+// overwrite writes the desired spec and records the expected generation in
+// annotationApplied. If the spec turns out to be unchanged, the generation does
+// not increase and a second update corrects the annotation.
 func (e *external) overwrite(ctx context.Context, current *batchv1.CronJob) error {
 	current.Spec = *e.next.wanted.Spec.DeepCopy()
 	current.Labels = e.next.wanted.Labels
@@ -171,11 +171,11 @@ func (e *external) overwrite(ctx context.Context, current *batchv1.CronJob) erro
 		}
 	}
 
-	return errors.New("the API server changes the CronJob with every write of the same")
+	return errors.New("the generation changes on every identical update; check mutating admission for CronJobs")
 }
 
-// annotateSchedule notes on the CostJob which schedule it runs on, if that is not
-// the one it asks for (BETTER-CJ-2).
+// annotateSchedule sets the effective-schedule annotation if the interval is
+// unsupported, and removes it otherwise.
 func (e *external) annotateSchedule(ctx context.Context, j *v1alpha1.CostJob) error {
 	if j.Annotations[v1alpha1.AnnotationEffectiveSchedule] == e.next.effective {
 		return nil
@@ -187,7 +187,7 @@ func (e *external) annotateSchedule(ctx context.Context, j *v1alpha1.CostJob) er
 		meta.AddAnnotations(annotated, map[string]string{v1alpha1.AnnotationEffectiveSchedule: e.next.effective})
 	}
 	if err := e.client.Patch(ctx, annotated, client.MergeFrom(j), client.FieldOwner(reconciler.FieldManager)); err != nil {
-		return errors.Wrap(err, "cannot note the schedule on the CostJob")
+		return errors.Wrap(err, "cannot annotate the CostJob with its effective schedule")
 	}
 	j.SetAnnotations(annotated.GetAnnotations())
 	j.SetResourceVersion(annotated.GetResourceVersion())
@@ -198,8 +198,8 @@ func (e *external) annotateSchedule(ctx context.Context, j *v1alpha1.CostJob) er
 	return nil
 }
 
-// lacksServiceAccount says that the pods' default account is known to live in another
-// namespace, so that no pod can be made.
+// lacksServiceAccount reports whether the CostJob uses the default ServiceAccount
+// from outside its namespace, which prevents pod creation.
 func (e *external) lacksServiceAccount(j *v1alpha1.CostJob) bool {
 	return j.Annotations[v1alpha1.AnnotationServiceAccount] == "" && e.settings.Namespace != "" && e.settings.Namespace != j.Namespace
 }

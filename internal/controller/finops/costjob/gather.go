@@ -19,37 +19,35 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/schedule"
 )
 
-// maxCronJobName is what Kubernetes allows, so that the names of Jobs fit.
+// maxCronJobName is the Kubernetes limit, which leaves room for the Job suffix.
 const maxCronJobName = 52
 
-// annotationApplied on a CronJob says what was written last: the generation
-// that came of it and a hash of what was sent. The API server fills in defaults
-// and admission may change more, so what is stored cannot be compared with what
-// was sent. But every change to a spec raises its generation: while both parts
-// fit, nobody has touched it and nothing else is wanted.
+// annotationApplied records the generation and the hash of the last CronJob that
+// the controller wrote. Defaulting and admission make the stored spec differ from
+// the desired one, so the two cannot be compared. Instead, a different generation
+// reveals a manual edit and a different hash a new desired state.
 const annotationApplied = "finops.stakater.com/applied"
 
-// A plan is what the CostJob lacks.
+// A plan holds the desired and current state of a CostJob's objects.
 type plan struct {
 	wanted  *batchv1.CronJob
 	hash    string
-	cronJob *batchv1.CronJob // As it stands, nil if there is none.
+	cronJob *batchv1.CronJob // Current state; nil if not found.
 
-	secrets []*corev1.Secret // To be written.
+	secrets []*corev1.Secret // Missing or outdated.
 
-	// effective is the schedule to show on a CostJob whose interval is none of
-	// the known ones, empty otherwise.
+	// effective is the fallback schedule for an unsupported interval, else empty.
 	effective string
 }
 
-// gather reads what stands and computes what is wanted.
+// gather reads the current state and computes the desired state.
 func (e *external) gather(ctx context.Context, j *v1alpha1.CostJob) (plan, error) {
 	if len(cronJobName(j)) > maxCronJobName {
 		return plan{}, &configError{reasonNameTooLong, "a CronJob name has at most " + strconv.Itoa(maxCronJobName) + " characters, and " +
 			strconv.Quote(cronJobName(j)) + " has " + strconv.Itoa(len(cronJobName(j)))}
 	}
 	if e.settings.Image == "" {
-		return plan{}, &configError{reasonImageMissing, "the controller does not know the image of the pods: set OPERATOR_IMAGE"}
+		return plan{}, &configError{reasonImageMissing, "the collector image is not configured: set OPERATOR_IMAGE"}
 	}
 
 	p := plan{}
@@ -66,7 +64,7 @@ func (e *external) gather(ctx context.Context, j *v1alpha1.CostJob) (plan, error
 	}
 	replaceStuckJob(p.wanted, p.cronJob, e.clock.Now().Add(-e.settings.ClockOffset)) // Kubernetes schedules by the real clock.
 	if err := controllerutil.SetControllerReference(j, p.wanted, e.client.Scheme()); err != nil {
-		return plan{}, errors.Wrap(err, "cannot make the CostJob own its CronJob")
+		return plan{}, errors.Wrap(err, "cannot set the owner of the CronJob")
 	}
 	if p.hash, err = hash(p.wanted); err != nil {
 		return plan{}, err
@@ -82,18 +80,18 @@ func (e *external) gather(ctx context.Context, j *v1alpha1.CostJob) (plan, error
 	return p, nil
 }
 
-// readCronJob reads from the server: one that misses our own last write would
-// make us write again.
+// readCronJob returns the CronJob, or nil if it does not exist. It bypasses the
+// cache, because a stale read would repeat the last write.
 func (e *external) readCronJob(ctx context.Context, j *v1alpha1.CostJob) (*batchv1.CronJob, error) {
 	c := &batchv1.CronJob{}
 	key := client.ObjectKey{Namespace: j.Namespace, Name: cronJobName(j)}
 	switch err := e.live.Get(ctx, key, c); {
 	case kerrors.IsNotFound(err):
-		return nil, nil //nolint:nilnil // No CronJob is an answer.
+		return nil, nil //nolint:nilnil // A missing CronJob is not an error.
 	case err != nil:
 		return nil, errors.Wrapf(err, "cannot read CronJob %q", key.String())
 	case !metav1.IsControlledBy(c, j) && !adoptable(c, j):
-		return nil, &configError{reasonNameConflict, "CronJob " + strconv.Quote(c.Name) + " belongs to somebody else"}
+		return nil, &configError{reasonNameConflict, "CronJob " + strconv.Quote(c.Name) + " is not owned by this CostJob"}
 	}
 
 	return c, nil
@@ -109,19 +107,19 @@ func (p plan) owns(c *batchv1.CronJob) bool {
 	return owner != nil && owner.UID == metav1.GetControllerOfNoCopy(p.wanted).UID
 }
 
-// matches says that a CronJob stands as it was written, and that nothing else is
-// wanted.
+// matches reports whether c is unchanged since the last write and still has the
+// desired state.
 func (p plan) matches(c *batchv1.CronJob) bool {
 	return p.owns(c) && c.Annotations[annotationApplied] == applied(c.Generation, p.hash) && hasLabels(c.Labels, p.wanted.Labels)
 }
 
-// upToDate says that nothing has to be written.
+// upToDate reports whether the plan needs no writes.
 func (p plan) upToDate(j *v1alpha1.CostJob) bool {
 	return p.matches(p.cronJob) && len(p.secrets) == 0 && j.Annotations[v1alpha1.AnnotationEffectiveSchedule] == p.effective
 }
 
-// hasLabels says whether an object has all the labels wanted. Others may be there
-// too: they are dropped when there is something to write.
+// hasLabels reports whether labels includes wanted. Extra labels do not trigger
+// an update, but the next update drops them.
 func hasLabels(labels, wanted map[string]string) bool {
 	for k, v := range wanted {
 		if have, ok := labels[k]; !ok || have != v {
@@ -136,7 +134,7 @@ func applied(generation int64, hash string) string {
 	return strconv.FormatInt(generation, 10) + "-" + hash
 }
 
-// hash tells what is wanted apart from anything else.
+// hash returns a short digest of the CronJob's labels and spec.
 func hash(c *batchv1.CronJob) (string, error) {
 	text, err := json.Marshal(map[string]any{"labels": c.Labels, "spec": c.Spec})
 	if err != nil {

@@ -11,27 +11,27 @@ import (
 
 var (
 	lastSuccess = prometheus.NewDesc("finops_costjob_last_success_timestamp_seconds",
-		"When the last run of a CostJob that succeeded started.", []string{"namespace", "name", "type"}, nil)
+		"Start time of the CostJob's last successful run.", []string{"namespace", "name", "type"}, nil)
 
 	failures = prometheus.NewDesc("finops_costjob_consecutive_failures",
-		"How many of the last runs of a CostJob failed in a row, as far as its history goes.", []string{"namespace", "name", "type"}, nil)
+		"Consecutive failed runs of the CostJob, up to the length of its execution history.", []string{"namespace", "name", "type"}, nil)
 )
 
-// collector reads the metrics off the CostJobs when it is asked for them, so
-// that they are never older than the cache and vanish with their objects.
+// collector computes the metrics from the cache on each scrape, so that a series
+// disappears with its CostJob.
 type collector struct{ reader client.Reader }
 
-// Describe names the metrics.
+// Describe implements prometheus.Collector.
 func (collector) Describe(out chan<- *prometheus.Desc) {
 	out <- lastSuccess
 	out <- failures
 }
 
-// Collect gives their values.
+// Collect implements prometheus.Collector.
 func (c collector) Collect(out chan<- prometheus.Metric) {
 	jobs := &v1alpha1.CostJobList{}
 	if err := c.reader.List(context.Background(), jobs); err != nil {
-		return // The cache is not filled yet; there is nothing to tell.
+		return // The cache has not synced yet.
 	}
 	for i := range jobs.Items {
 		j := &jobs.Items[i]
@@ -43,7 +43,7 @@ func (c collector) Collect(out chan<- prometheus.Metric) {
 	}
 }
 
-// consecutiveFailures counts from the newest record to the last success.
+// consecutiveFailures counts the execution records since the last success.
 func consecutiveFailures(j *v1alpha1.CostJob) int {
 	n := 0
 	for _, r := range j.Status.ExecutionHistory {

@@ -19,8 +19,8 @@ import (
 // A credential is a variable that the pods read from a Secret. Each has its own
 // Secret, so that users can supply one without the other.
 type credential struct {
-	suffix string // Of the Secret's name.
-	key    string // In the Secret, and the name of the variable.
+	suffix string // Appended to the CostJob name to name the Secret.
+	key    string // Secret key and variable name.
 }
 
 var (
@@ -60,7 +60,7 @@ func (e *external) outdatedSecrets(ctx context.Context, j *v1alpha1.CostJob, own
 		openCostURL.secret(j, strings.TrimRight(e.settings.OpenCostURL, "/")),
 	} {
 		if err := controllerutil.SetControllerReference(j, wanted, e.client.Scheme()); err != nil {
-			return nil, errors.Wrap(err, "cannot make the CostJob own its Secret")
+			return nil, errors.Wrap(err, "cannot set the owner of the Secret")
 		}
 		key, current := client.ObjectKeyFromObject(wanted), &corev1.Secret{}
 		switch err := e.live.Get(ctx, key, current); {
@@ -78,8 +78,8 @@ func (e *external) outdatedSecrets(ctx context.Context, j *v1alpha1.CostJob, own
 }
 
 // needsUpdate is false for a Secret that a user supplied to give the pods other
-// credentials. That includes one of ours that was detached and edited while the
-// CronJob kept its owner, which a restore does not do.
+// credentials. That includes a generated Secret that was detached and edited
+// while the CronJob kept its owner, which a restore does not do.
 func needsUpdate(current, wanted *corev1.Secret, j *v1alpha1.CostJob, ownsCronJob bool) bool {
 	sameData := equality.Semantic.DeepEqual(current.Data, wanted.Data)
 	if metav1.IsControlledBy(current, j) {

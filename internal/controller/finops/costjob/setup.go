@@ -18,10 +18,10 @@ import (
 // Name of the controller.
 const Name = "costjob-controller"
 
-// Setup adds the controller of CostJobs to the manager.
+// Setup adds the CostJob controller to the manager.
 func Setup(mgr ctrl.Manager, o reconciler.Options, s Settings) error {
 	err := metrics.Registry.Register(collector{reader: mgr.GetClient()})
-	var registered prometheus.AlreadyRegisteredError // By another manager of this process; one tells enough.
+	var registered prometheus.AlreadyRegisteredError // Managers in one process share the registry.
 	if err != nil && !errors.As(err, &registered) {
 		return errors.Wrap(err, "cannot register the metrics of CostJobs")
 	}

@@ -10,14 +10,13 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// silentRunThreshold is how long after it was due a run may say nothing. One that takes
-// longer has begun long ago, or its pod does not start: whoever cannot start
-// cannot say so itself.
+// silentRunThreshold is how long after its scheduled time a run may lack an
+// execution record. A pod that cannot start cannot report that itself.
 const silentRunThreshold = 5 * time.Minute
 
-// silentRun is the event that the newest run of a CronJob is silent, if it is. A
-// run speaks by its record, whatever became of it. What ails its pod is not ours
-// to read; the event says who tells.
+// silentRun returns a warning if the active Job is past silentRunThreshold
+// without an execution record. The controller does not read pods, so the message
+// gives the kubectl command that does.
 func silentRun(j *v1alpha1.CostJob, c *batchv1.CronJob, now time.Time) (event.Event, bool) {
 	if c == nil || len(c.Status.Active) == 0 || c.Status.LastScheduleTime == nil {
 		return event.Event{}, false
@@ -34,6 +33,6 @@ func silentRun(j *v1alpha1.CostJob, c *batchv1.CronJob, now time.Time) (event.Ev
 	job := c.Status.Active[0].Name
 
 	return event.Warning(reasonRunSilent, fmt.Errorf(
-		"the run of Job %q, due at %s, has not ended, and no other begins before it has; if its pod does not start, \"kubectl describe pods -n %s -l batch.kubernetes.io/job-name=%s\" says why",
+		"the run of Job %q, due at %s, has not finished and blocks later runs; if its pod does not start, \"kubectl describe pods -n %s -l batch.kubernetes.io/job-name=%s\" shows the cause",
 		job, due.UTC().Format(time.RFC3339), c.Namespace, job)), true
 }

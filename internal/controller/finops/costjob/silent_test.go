@@ -29,13 +29,13 @@ func TestSilentRun(t *testing.T) {
 		now     time.Time
 		want    bool
 	}{
-		"None":     {"Without a CronJob nothing was due.", nil, nil, due.Add(time.Hour), false},
-		"NeverDue": {"Nor before its first hour.", &batchv1.CronJob{}, nil, due.Add(time.Hour), false},
-		"Patience": {"A run may take some minutes.", cronJob(due, active), nil, due.Add(silentRunThreshold - time.Second), false},
-		"Ended":    {"A Job that has ended is silent for good, and has a status of its own.", cronJob(due, nil), nil, due.Add(time.Hour), false},
-		"Silent":   {"Nobody has heard of it, and nobody will.", cronJob(due, active), nil, due.Add(silentRunThreshold), true},
-		"Before":   {"What an earlier run has said is no sign of this one.", cronJob(due, active), []time.Time{due.Add(-time.Hour)}, due.Add(silentRunThreshold), true},
-		"Failed":   {"A run that has failed once has spoken; it is tried again.", cronJob(due, active), []time.Time{due, due.Add(-time.Hour)}, due.Add(silentRunThreshold), false},
+		"None":           {"No run is due without a CronJob.", nil, nil, due.Add(time.Hour), false},
+		"NeverDue":       {"No run is due before the first scheduled time.", &batchv1.CronJob{}, nil, due.Add(time.Hour), false},
+		"BelowThreshold": {"A run below the threshold is not reported.", cronJob(due, active), nil, due.Add(silentRunThreshold - time.Second), false},
+		"Ended":          {"A finished Job reports its result in its own status.", cronJob(due, nil), nil, due.Add(time.Hour), false},
+		"Silent":         {"An active Job without a record is reported at the threshold.", cronJob(due, active), nil, due.Add(silentRunThreshold), true},
+		"Before":         {"The record of an earlier run does not count.", cronJob(due, active), []time.Time{due.Add(-time.Hour)}, due.Add(silentRunThreshold), true},
+		"Failed":         {"The record of a failed attempt shows that the pod starts.", cronJob(due, active), []time.Time{due, due.Add(-time.Hour)}, due.Add(silentRunThreshold), false},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

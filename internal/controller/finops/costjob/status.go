@@ -8,12 +8,12 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// scheduled says that the CronJob stands as the spec wants it, and when it runs.
+// scheduled returns the Ready condition for an up-to-date CronJob.
 func (e *external) scheduled() metav1.Condition {
 	return v1alpha1.Ready(v1alpha1.ReasonScheduled, fmt.Sprintf("CronJob %q runs at %q", e.next.wanted.Name, e.next.wanted.Spec.Schedule))
 }
 
-// notScheduled says why it does not.
+// notScheduled returns a False Ready condition with the error as its message.
 func notScheduled(err error) metav1.Condition {
 	return v1alpha1.NotReady(v1alpha1.ReasonNotScheduled, err.Error())
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// ready returns a check of the condition Ready, as of the newest generation.
+// ready returns a check of the Ready condition at the current generation.
 func (env *testEnv) ready(j *v1alpha1.CostJob, want metav1.ConditionStatus, reason, message string) func(ctx context.Context) error {
 	return func(ctx context.Context) error {
 		if err := env.c.Get(ctx, client.ObjectKeyFromObject(j), j); err != nil {
@@ -30,8 +30,7 @@ func (env *testEnv) ready(j *v1alpha1.CostJob, want metav1.ConditionStatus, reas
 	}
 }
 
-// TestReady follows the condition that whoever composes CostJobs waits for: it
-// is about the CronJob, and a settled one costs no write.
+// TestReady checks that Ready tracks whether the CronJob is up to date.
 func TestReady(t *testing.T) {
 	env := newTestEnv(t)
 	j := env.create(t, &v1alpha1.CostJob{})
@@ -41,7 +40,7 @@ func TestReady(t *testing.T) {
 	}
 	const (
 		scheduledMessage = `CronJob "hourly-cronjob" runs at "0 0 * * *"`
-		noImageMessage   = "cannot make a CronJob: the controller does not know the image of the pods: set OPERATOR_IMAGE"
+		noImageMessage   = "cannot create a CronJob: the collector image is not configured: set OPERATOR_IMAGE"
 	)
 	imageless := settings()
 	imageless.Image = ""
@@ -57,19 +56,19 @@ func TestReady(t *testing.T) {
 	}
 	settle(settings(), metav1.ConditionTrue, "Scheduled", `CronJob "hourly-cronjob" runs at "0 * * * *"`)
 	if got := meta.FindStatusCondition(j.Status.Conditions, v1alpha1.TypeReady).LastTransitionTime; !got.Equal(&since) {
-		t.Errorf("an edit that succeeds is no transition: want %s, got %s", since, got)
+		t.Errorf("lastTransitionTime after a successful edit: want %s, got %s", since, got)
 	}
 
-	// A CronJob that cannot be written as wanted is no longer what the spec says.
+	// An existing CronJob that cannot be updated also makes Ready False.
 	settle(imageless, metav1.ConditionFalse, "NotScheduled", noImageMessage)
 	settle(settings(), metav1.ConditionTrue, "Scheduled", `CronJob "hourly-cronjob" runs at "0 * * * *"`)
 }
 
-// TestCronJobRejected shows what the API server's refusal comes to.
+// TestCronJobRejected checks that an API validation error appears in Ready.
 func TestCronJobRejected(t *testing.T) {
 	env := newTestEnv(t)
 	j := env.create(t, &v1alpha1.CostJob{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{v1alpha1.AnnotationServiceAccount: "Not A Name"}}})
-	apitest.Eventually(t, "the verdict", func(ctx context.Context) error {
+	apitest.Eventually(t, "the Ready condition", func(ctx context.Context) error {
 		if _, err := env.newReconciler(settings()).Reconcile(ctx, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(j)}); err != nil {
 			return err
 		}
@@ -77,7 +76,7 @@ func TestCronJobRejected(t *testing.T) {
 			return err
 		}
 		if c := meta.FindStatusCondition(j.Status.Conditions, v1alpha1.TypeReady); c == nil || c.Reason != v1alpha1.ReasonNotScheduled || !strings.Contains(c.Message, "serviceAccountName") {
-			return fmt.Errorf("want Ready=False NotScheduled about the account, got %+v", j.Status.Conditions)
+			return fmt.Errorf("want Ready=False NotScheduled naming serviceAccountName, got %+v", j.Status.Conditions)
 		}
 		return nil
 	})

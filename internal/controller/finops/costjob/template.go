@@ -26,10 +26,10 @@ const (
 	container     = "loader"
 )
 
-// Settings are what the controller's own environment adds to a CronJob.
+// Settings configure the CronJobs from the controller's environment.
 type Settings struct {
-	// Image of the pods (OPERATOR_IMAGE). While it is empty no CronJob is made
-	// (BETTER-CFG-1).
+	// Image is the collector image (OPERATOR_IMAGE). No CronJob is created without
+	// it.
 	Image string
 
 	// ImagePullSecrets is a JSON array of local object references
@@ -46,37 +46,37 @@ type Settings struct {
 	// value disables that.
 	OpenCost opencost.Installation
 
-	// ClusterID is stamped on all rows. The pods get the controller's, so that
-	// their rows join with its own (BETTER-CJ-5).
+	// ClusterID is stored in every row. The pods must use the controller's, so that
+	// their rows join with the mirror.
 	ClusterID string
 
-	// ClusterIdentity tells this cluster from every other, so that the pods of two
-	// that have one id do not work on one another's rows. Empty means not known.
+	// ClusterIdentity uniquely identifies the cluster, so that two clusters with the
+	// same ClusterID cannot modify each other's rows. Empty if unknown.
 	ClusterIdentity string
 
-	// DatabaseSchema is the PostgreSQL schema, empty for the connection's own.
+	// DatabaseSchema is the PostgreSQL schema; empty uses the connection's default.
 	DatabaseSchema string
 
-	// Variables are handed to the pods as they are: what an installation sets
-	// for all of its collectors, and no CostJob has a field for (PodVariables).
+	// Variables holds the values of [PodVariables], which are passed to the pods
+	// unchanged.
 	Variables map[string]string
 
-	// ClockOffset moves the pods' business time, for tests only: all processes of
-	// an installation have one clock.
+	// ClockOffset shifts the pods' billing clock to match the controller's. For
+	// tests only.
 	ClockOffset time.Duration
 
-	// Namespace is where the controller is installed, and with it the default
-	// account of the pods. Empty means not known.
+	// Namespace contains the controller and the pods' default ServiceAccount. Empty
+	// if unknown.
 	Namespace string
 }
 
-// LegacyReferences hands --legacy-reference-namespaces down: the pods read the
-// references that the controller reads.
+// LegacyReferences passes --legacy-reference-namespaces to the pods, which must
+// resolve references as the controller does.
 const LegacyReferences = "LEGACY_REFERENCE_NAMESPACES"
 
-// PodVariables are the variables of the controller's own environment that its
-// pods get too, if they are set there. Each says something about all runs of an
-// installation: two pods that differ in one would undo each other's work.
+// PodVariables lists the environment variables that the pods inherit from the
+// controller. They are not CostJob fields because pods with different values
+// would undo each other's work.
 func PodVariables() []string {
 	return []string{
 		"HOURS_LOOKBACK", "MAX_BACKFILL_HOURS", "SETTLE_DELAY", "EMPTY_CONFIRM_AFTER", "PRICEBOOK_RESOLUTION",
@@ -97,8 +97,7 @@ func (s Settings) cronJob(j *v1alpha1.CostJob) (*batchv1.CronJob, error) {
 
 	c.Namespace, c.Name = j.Namespace, cronJobName(j)
 	for _, m := range []*metav1.ObjectMeta{&c.ObjectMeta, &c.Spec.JobTemplate.ObjectMeta, &c.Spec.JobTemplate.Spec.Template.ObjectMeta} {
-		// A CostJob that gets a CronJob at all has a name of at most 44
-		// characters, which fits a label as it is.
+		// gather limits the name to 44 characters, so it fits in a label value.
 		m.Labels[v1alpha1.LabelCostJob] = j.Name
 		m.Labels[v1alpha1.LabelCostJobType] = string(j.Spec.Type)
 	}
@@ -178,8 +177,8 @@ func (s Settings) env(j *v1alpha1.CostJob) []corev1.EnvVar {
 	return env
 }
 
-// mergeEnv puts computed variables over those of the template, by name. An
-// entry is replaced as a whole: a value and a reference cannot stand together.
+// mergeEnv overrides template variables by name. It replaces whole entries,
+// because value and valueFrom are mutually exclusive.
 func mergeEnv(template, computed []corev1.EnvVar) []corev1.EnvVar {
 	merged := slices.Clone(template)
 	for _, v := range computed {

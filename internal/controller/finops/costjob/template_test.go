@@ -16,7 +16,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// TestMergeEnv is the rule of part 50.3: by name, template first, replaced whole.
 func TestMergeEnv(t *testing.T) {
 	ref := &corev1.EnvVarSource{FieldRef: &corev1.ObjectFieldSelector{FieldPath: "metadata.name"}}
 	cases := map[string]struct {
@@ -25,18 +24,18 @@ func TestMergeEnv(t *testing.T) {
 		want               []corev1.EnvVar
 	}{
 		"TemplateOnly": {
-			reason:   "What only the template names survives.",
+			reason:   "Template variables are kept.",
 			template: []corev1.EnvVar{{Name: "A", Value: "1"}},
 			want:     []corev1.EnvVar{{Name: "A", Value: "1"}},
 		},
 		"Both": {
-			reason:   "A value replaces a reference whole, in its place.",
+			reason:   "A computed variable replaces the whole entry in place.",
 			template: []corev1.EnvVar{{Name: "A", ValueFrom: ref}, {Name: "B", Value: "2"}},
 			computed: []corev1.EnvVar{{Name: "A", Value: "1"}},
 			want:     []corev1.EnvVar{{Name: "A", Value: "1"}, {Name: "B", Value: "2"}},
 		},
 		"ComputedOnly": {
-			reason:   "What only the controller names comes last.",
+			reason:   "New computed variables are appended.",
 			template: []corev1.EnvVar{{Name: "A", Value: "1"}},
 			computed: []corev1.EnvVar{{Name: "B", ValueFrom: ref}},
 			want:     []corev1.EnvVar{{Name: "A", Value: "1"}, {Name: "B", ValueFrom: ref}},
@@ -55,9 +54,9 @@ func TestMergeEnv(t *testing.T) {
 	}
 }
 
-// TestSchedulingSettings: a start that Kubernetes looks at late is not missed,
-// whatever the interval, as it was with a deadline of seconds (kubernetes#86647); and
-// schedules are those of UTC (OPEN-CJ-3). Nobody can ask for less.
+// TestSchedulingSettings checks that every interval uses UTC and a five-minute
+// starting deadline. A deadline of seconds misses runs
+// (kubernetes/kubernetes#86647).
 func TestSchedulingSettings(t *testing.T) {
 	type times struct {
 		Schedule, Zone           string
@@ -87,8 +86,7 @@ func TestSchedulingSettings(t *testing.T) {
 	}
 }
 
-// TestClockOffsetReachesPods: an installation whose time is moved has pods that agree with it
-// about what hour it is, and others are not told of the flag at all.
+// TestClockOffsetReachesPods also checks that a zero offset omits the flag.
 func TestClockOffsetReachesPods(t *testing.T) {
 	for offset, want := range map[time.Duration][]string{
 		0:          {"--mode=collectionjob"},
@@ -103,13 +101,12 @@ func TestClockOffsetReachesPods(t *testing.T) {
 			t.Fatal(err)
 		}
 		if diff := cmp.Diff(want, c.Spec.JobTemplate.Spec.Template.Spec.Containers[0].Args); diff != "" {
-			t.Errorf("moved by %s: -want, +got:\n%s", offset, diff)
+			t.Errorf("offset %s: -want, +got:\n%s", offset, diff)
 		}
 	}
 }
 
-// TestMetrics reads the metrics off a CostJob that has failed twice since its
-// last success.
+// TestMetrics uses a CostJob that failed twice since its last success.
 func TestMetrics(t *testing.T) {
 	at := metav1.Date(2026, 4, 1, 9, 0, 0, 0, time.UTC)
 	record := func(s v1alpha1.ExecutionStatus) v1alpha1.ExecutionRecord {
@@ -127,10 +124,10 @@ func TestMetrics(t *testing.T) {
 		},
 	}
 	want := `
-# HELP finops_costjob_consecutive_failures How many of the last runs of a CostJob failed in a row, as far as its history goes.
+# HELP finops_costjob_consecutive_failures Consecutive failed runs of the CostJob, up to the length of its execution history.
 # TYPE finops_costjob_consecutive_failures gauge
 finops_costjob_consecutive_failures{name="hourly",namespace="ns",type="ResourceCostCollection"} 2
-# HELP finops_costjob_last_success_timestamp_seconds When the last run of a CostJob that succeeded started.
+# HELP finops_costjob_last_success_timestamp_seconds Start time of the CostJob's last successful run.
 # TYPE finops_costjob_last_success_timestamp_seconds gauge
 finops_costjob_last_success_timestamp_seconds{name="hourly",namespace="ns",type="ResourceCostCollection"} 1.775034e+09
 `

@@ -36,7 +36,7 @@ var start = time.Date(2026, 4, 1, 9, 0, 0, 0, time.UTC)
 
 const group = "dependencies.tenantoperator.stakater.com"
 
-// A testEnv is the one FinOpsProvider and a namespace for OpenCost.
+// A testEnv holds the singleton FinOpsProvider and a namespace for OpenCost.
 type testEnv struct {
 	c        client.WithWatch
 	r        reconcile.Reconciler
@@ -45,7 +45,7 @@ type testEnv struct {
 	writes   *apitest.Writes
 	p        *v1alpha1.FinOpsProvider
 
-	log []string // All lines, those of debugging included.
+	log []string // Includes debug output.
 }
 
 func newTestEnv(t *testing.T, bundled bool, spec v1alpha1.FinOpsProviderSpec) *testEnv {
@@ -76,7 +76,7 @@ func newTestEnv(t *testing.T, bundled bool, spec v1alpha1.FinOpsProviderSpec) *t
 	return env
 }
 
-// A statusSummary is what a user sees of the provider.
+// A statusSummary holds the status fields that the tests compare.
 type statusSummary struct {
 	Ready   metav1.ConditionStatus
 	Reason  string
@@ -134,7 +134,7 @@ func aws(secret, source string) v1alpha1.FinOpsProviderSpec {
 	}}
 }
 
-// installCRD adds the definition of OpenCost's resource to the server.
+// installCRD installs the OpenCost CRD.
 func installCRD(t *testing.T) {
 	t.Helper()
 	if _, err := envtest.InstallCRDs(apitest.Config(t), envtest.CRDInstallOptions{Paths: []string{"testdata/opencosts.yaml"}}); err != nil {
@@ -142,14 +142,14 @@ func installCRD(t *testing.T) {
 	}
 }
 
-// uninstallCRD removes it, so that other tests begin as on any cluster.
+// uninstallCRD removes the OpenCost CRD, because the tests share an API server.
 func uninstallCRD(t *testing.T, c client.Client) {
 	t.Helper()
 	crd := &apiextensionsv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: "opencosts." + group}}
 	if err := c.Delete(context.Background(), crd); err != nil {
-		t.Errorf("cannot remove the definition: %v", err)
+		t.Errorf("cannot delete the CRD: %v", err)
 	}
-	apitest.Eventually(t, "the end of the definition", func(ctx context.Context) error {
+	apitest.Eventually(t, "the deletion of the CRD", func(ctx context.Context) error {
 		return expectNotFound(c.Get(ctx, client.ObjectKeyFromObject(crd), crd))
 	})
 }
@@ -159,7 +159,7 @@ func expectNotFound(err error) error {
 		return nil
 	}
 
-	return fmt.Errorf("it is still there: %w", err)
+	return fmt.Errorf("want NotFound, got: %w", err)
 }
 
 func (env *testEnv) createOpenCost(t *testing.T, name string, spec map[string]any) *unstructured.Unstructured {

@@ -1,13 +1,12 @@
-// Package finopsprovider tells OpenCost where the cluster runs.
+// Package finopsprovider configures OpenCost for the cluster's cloud provider.
 //
-// It does so only where the multi-tenant operator runs OpenCost, by patching the
-// resource that OpenCost is run from. An OpenCost that somebody brought along is
-// theirs to configure: there the status says whether the spec makes sense, and
-// nothing is written. Package cloud decides what the spec asks for.
+// If the multi-tenant operator runs OpenCost, the controller patches that
+// operator's OpenCost resource with the settings from package cloud. For a
+// standalone OpenCost it only validates the spec.
 //
-// What is outside, in the sense of the managed reconciler, is that resource: it
-// is observed and updated, never created or deleted. Settings are only switched
-// on; the deletion of a FinOpsProvider undoes nothing.
+// The OpenCost resource is the managed reconciler's external resource. It is
+// never created or deleted. Settings are only enabled, and deleting the
+// FinOpsProvider does not revert them.
 package finopsprovider
 
 import (
@@ -32,10 +31,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/cloud"
 )
 
-// connector makes the external client of one reconcile.
+// connector holds the dependencies shared by all reconciles.
 type connector struct {
 	client   client.Client
-	live     client.Reader // Reads from the server: the resource may not be installed, so it is not cached.
+	live     client.Reader // Uncached, because the OpenCost CRD may not be installed.
 	mapper   apimeta.RESTMapper
 	opencost opencost.Installation
 	bundled  bool // The multi-tenant operator runs OpenCost.
@@ -55,16 +54,16 @@ type external struct {
 	next change
 }
 
-// A change is what OpenCost's resource lacks.
+// A change holds the current and desired OpenCost resource.
 type change struct {
 	found  *unstructured.Unstructured
 	wanted *unstructured.Unstructured
 
-	write   bool // The resource lacks a value.
-	restart bool // It was changed, and OpenCost has not been restarted since.
+	write   bool // The resource needs a patch.
+	restart bool // A restart is pending from an earlier patch.
 }
 
-// Observe compares OpenCost's resource with what the spec asks for.
+// Observe compares the OpenCost resource with the spec.
 func (e *external) Observe(ctx context.Context, p *v1alpha1.FinOpsProvider) (managed.ExternalObservation, error) {
 	if meta.WasDeleted(p) {
 		return managed.ExternalObservation{}, nil
@@ -87,8 +86,7 @@ func (e *external) Observe(ctx context.Context, p *v1alpha1.FinOpsProvider) (man
 	found, err := e.resource(ctx)
 	var missing *notFoundError
 	if errors.As(err, &missing) {
-		// Trying again at once cannot help, so this is no error: the resync
-		// looks again.
+		// An immediate retry cannot help, so wait for the next resync.
 		reportNotFound(p, missing)
 
 		return upToDate, nil
@@ -117,19 +115,19 @@ func compare(found *unstructured.Unstructured, s cloud.Settings) (change, error)
 	return change{found: found, wanted: u, write: !equality.Semantic.DeepEqual(found.Object, u.Object), restart: pending}, nil
 }
 
-// Create does nothing: OpenCost's resource is not ours to make.
+// Create does nothing: the multi-tenant operator creates the resource.
 func (e *external) Create(context.Context, *v1alpha1.FinOpsProvider) (managed.ExternalCreation, error) {
 	return managed.ExternalCreation{}, nil
 }
 
-// Update patches OpenCost's resource and restarts OpenCost. The mark that a
-// restart is due is stored with the patch and removed only after the restart, so
-// whatever fails in between is made up for by the next reconcile.
+// Update patches the OpenCost resource and restarts OpenCost. The patch sets the
+// restart-pending annotation, which is removed after the restart, so the next
+// reconcile resumes after a failure in between.
 func (e *external) Update(ctx context.Context, p *v1alpha1.FinOpsProvider) (managed.ExternalUpdate, error) {
 	wait, err := e.apply(ctx, p)
 	switch {
 	case kerrors.IsConflict(err), errors.Is(err, errStale):
-		e.requeue.In(p, retryInterval) // Somebody else has written the resource. What we want of it is decided anew.
+		e.requeue.In(p, retryInterval) // Retry with fresh objects.
 		return managed.ExternalUpdate{}, nil
 	case err != nil:
 		return managed.ExternalUpdate{}, e.failed(p, err)
@@ -144,16 +142,15 @@ func (e *external) Update(ctx context.Context, p *v1alpha1.FinOpsProvider) (mana
 	return managed.ExternalUpdate{}, nil
 }
 
-// retryInterval is when to look again at what has changed under a decision.
+// retryInterval is the requeue delay after a conflict or a stale read.
 const retryInterval = 50 * time.Millisecond
 
-// errStale says that the spec is another one by now.
-var errStale = errors.New("the FinOpsProvider has changed in the meantime")
+// errStale means that the reconcile used an outdated FinOpsProvider.
+var errStale = errors.New("the FinOpsProvider changed during the reconcile")
 
-// confirm asks the server whether the spec still is what OpenCost is to be
-// configured by. A controller that has been suspended may see an older one. The
-// resource has been read before, so if a newer spec's patch comes between, the one
-// of this spec fails on its version.
+// confirm checks with an uncached read that p is current; a suspended controller
+// may have a stale cache. The OpenCost resource was read earlier, so if a newer
+// spec is applied after this check, our patch conflicts.
 func (e *external) confirm(ctx context.Context, p *v1alpha1.FinOpsProvider) error {
 	current := &v1alpha1.FinOpsProvider{}
 	err := e.live.Get(ctx, client.ObjectKeyFromObject(p), current)
@@ -167,8 +164,8 @@ func (e *external) confirm(ctx context.Context, p *v1alpha1.FinOpsProvider) erro
 	return nil
 }
 
-// apply does what is missing, or returns after how long OpenCost may be
-// restarted again.
+// apply patches the resource and restarts OpenCost. If the restart is rate
+// limited, it returns how long to wait.
 func (e *external) apply(ctx context.Context, p *v1alpha1.FinOpsProvider) (wait time.Duration, err error) {
 	if err := e.confirm(ctx, p); err != nil {
 		return 0, err
@@ -197,9 +194,8 @@ func (e *external) Delete(context.Context, *v1alpha1.FinOpsProvider) (managed.Ex
 // Disconnect does nothing: the client is shared.
 func (e *external) Disconnect(context.Context) error { return nil }
 
-// patch writes what differs between two states of OpenCost's resource, and
-// nothing else of it: it belongs to somebody else. The version is a condition, so
-// that what was decided on an older spec does not come on top of a newer one.
+// patch sends only the changed fields, because another operator owns the
+// resource. The optimistic lock keeps an older spec from overwriting a newer one.
 func (e *external) patch(ctx context.Context, u, before *unstructured.Unstructured) error {
 	patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
 
@@ -207,7 +203,7 @@ func (e *external) patch(ctx context.Context, u, before *unstructured.Unstructur
 		"cannot configure OpenCost resource %q", client.ObjectKeyFromObject(u).String())
 }
 
-// failed reports an error on the object and hands it on, to events and the log.
+// failed sets Ready to False and returns the error, redacted for events and logs.
 func (e *external) failed(p *v1alpha1.FinOpsProvider, err error) error {
 	err = redactSecretName(err, p)
 	reportFailed(p, err)
@@ -215,8 +211,8 @@ func (e *external) failed(p *v1alpha1.FinOpsProvider, err error) error {
 	return err
 }
 
-// redactSecretName takes the name of the Secret out of an error: a server that refuses a
-// value repeats it.
+// redactSecretName removes the Secret name from err. Validation errors from the
+// API server quote the rejected value.
 func redactSecretName(err error, p *v1alpha1.FinOpsProvider) error {
 	s, _ := options(p).Select()
 	if s.IntegrationSecret == "" || !strings.Contains(err.Error(), s.IntegrationSecret) {

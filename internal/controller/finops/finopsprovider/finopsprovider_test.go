@@ -16,15 +16,15 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// TestStandaloneOpenCost shows that an OpenCost which somebody brought along is left
-// alone, and when the time of the sync moves (BETTER-PROV-1).
+// TestStandaloneOpenCost checks that a standalone OpenCost is not modified, and
+// when lastSyncTime advances.
 func TestStandaloneOpenCost(t *testing.T) {
 	env := newTestEnv(t, false, onPremises())
 	synced := statusSummary{Ready: "True", Reason: "Synced", Message: messageOwnOpenCost, Synced: "True", Time: "09:00:00"}
 	env.converge(t, synced)
 
 	env.clock.SetTime(start.Add(time.Hour))
-	env.converge(t, synced) // A resync is no news.
+	env.converge(t, synced) // A resync keeps lastSyncTime.
 
 	env.edit(t, aws("secret", ""))
 	synced.Time = "10:00:00"
@@ -38,16 +38,16 @@ func TestStandaloneOpenCost(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(objects.Items) > 0 {
-		t.Errorf("something was written for OpenCost: %s", objects.Items[0].Name)
+		t.Errorf("unexpected ConfigMap %s", objects.Items[0].Name)
 	}
 }
 
-// TestBundled walks through the mode in which the multi-tenant operator runs
-// OpenCost, from an API server that does not know the resource on.
+// TestBundled covers an OpenCost that the multi-tenant operator runs, starting
+// with a missing CRD.
 func TestBundled(t *testing.T) {
 	env := newTestEnv(t, true, aws("billing", "Pricebook"))
 	missing := statusSummary{Ready: "False", Reason: "OpenCostResourceNotFound", Synced: "True"}
-	missing.Message = "the API server knows no resource opencosts." + group
+	missing.Message = "the API server does not serve opencosts." + group
 	env.converge(t, missing)
 
 	installCRD(t)
@@ -78,7 +78,7 @@ func TestBundled(t *testing.T) {
 	env.clock.SetTime(start.Add(time.Hour))
 	env.converge(t, statusSummary{Ready: "True", Reason: "Synced", Message: messageConfigured, Synced: "True", Time: "10:00:00"})
 	if got := env.restartedAt(t); got != "2026-04-01T10:00:00Z" {
-		t.Errorf("want the restart that failed to be made up for, got %q", got)
+		t.Errorf("restartedAt = %q, want the failed restart to be retried", got)
 	}
 	want := map[string]any{"opencost": map[string]any{
 		"replicas":               int64(2),
@@ -93,8 +93,8 @@ func TestBundled(t *testing.T) {
 		t.Errorf("want no restart to be pending, got %v", a)
 	}
 
-	// Outside the clouds nothing new is switched on, so nothing restarts; what
-	// the cloud option has switched on stays (OPEN-PROV-2).
+	// Switching to on-premises enables nothing new, so there is no restart. The
+	// cloud settings remain.
 	env.clock.SetTime(start.Add(2 * time.Hour))
 	env.edit(t, onPremises())
 	env.converge(t, statusSummary{Ready: "True", Reason: "Synced", Message: messageStaleCloudSettings, Synced: "True", Time: "11:00:00"})
@@ -105,7 +105,7 @@ func TestBundled(t *testing.T) {
 		t.Errorf("OpenCost resource: -want, +got:\n%s", diff)
 	}
 
-	// Among several the one named like the Deployment is taken.
+	// Of several resources, the one with the Deployment's name is used.
 	named := env.createOpenCost(t, "opencost", map[string]any{})
 	env.converge(t, statusSummary{Ready: "True", Reason: "Synced", Message: messageConfigured, Synced: "True", Time: "11:00:00"})
 	if diff := cmp.Diff(map[string]any{"opencost": map[string]any{"customPricing": map[string]any{"enabled": true}}}, env.spec(t, named)); diff != "" {
@@ -116,7 +116,7 @@ func TestBundled(t *testing.T) {
 	}
 }
 
-// TestController runs the controller itself on an object and its edit.
+// TestController checks that create and update events trigger a reconcile.
 func TestController(t *testing.T) {
 	env := newTestEnv(t, false, onPremises())
 	mgr, _ := apitest.Manager(t)

@@ -14,17 +14,16 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/cloud"
 )
 
-// openCosts is the resource that the multi-tenant operator runs OpenCost from.
-// Its version is discovered (OPEN-PROV-1).
+// openCosts is the multi-tenant operator's OpenCost resource. Its version comes
+// from API discovery.
 var openCosts = schema.GroupVersionResource{Group: "dependencies.tenantoperator.stakater.com", Resource: "opencosts"}
 
-// A notFoundError says that there is no OpenCost resource to configure, or that it
-// cannot be told which.
+// A notFoundError means that the OpenCost resource is missing or ambiguous.
 type notFoundError struct{ message string }
 
 func (e *notFoundError) Error() string { return e.message }
 
-// options are the blocks of the spec.
+// options converts the provider options in the spec.
 func options(p *v1alpha1.FinOpsProvider) cloud.Options {
 	o := cloud.Options{OnPremises: p.Spec.OnPremOptions != nil}
 	if b := p.Spec.AWSOptions; b != nil {
@@ -44,15 +43,15 @@ func vendor(b v1alpha1.CloudOptions) *cloud.Vendor {
 	return &cloud.Vendor{IntegrationSecret: b.CloudIntegrationSecret, PricingModelSource: b.PricingModelSource}
 }
 
-// resource finds the OpenCost resource of the installation: the only one of its
-// namespace, or the one named like the Deployment.
+// resource returns the only OpenCost resource in the namespace or, if there are
+// several, the one with the Deployment's name.
 func (e *external) resource(ctx context.Context) (*unstructured.Unstructured, error) {
 	kind, err := e.mapper.KindFor(openCosts)
 	if meta.IsNoMatchError(err) {
-		return nil, &notFoundError{"the API server knows no resource " + openCosts.GroupResource().String()}
+		return nil, &notFoundError{"the API server does not serve " + openCosts.GroupResource().String()}
 	}
 	if err != nil {
-		return nil, errors.Wrapf(err, "cannot find out about resource %q", openCosts.GroupResource().String())
+		return nil, errors.Wrapf(err, "cannot discover resource %q", openCosts.GroupResource().String())
 	}
 
 	list := &unstructured.UnstructuredList{}
@@ -75,7 +74,7 @@ func (e *external) resource(ctx context.Context) (*unstructured.Unstructured, er
 	return nil, &notFoundError{"there are several OpenCost resources in namespace " + e.opencost.Namespace + " and none is named " + e.opencost.Deployment}
 }
 
-// wanted returns the resource as the settings want it. They only switch on.
+// wanted returns a copy of found with the settings enabled. It disables nothing.
 func wanted(found *unstructured.Unstructured, s cloud.Settings) (*unstructured.Unstructured, error) {
 	u := found.DeepCopy()
 	fields := []struct {
@@ -99,15 +98,15 @@ func wanted(found *unstructured.Unstructured, s cloud.Settings) (*unstructured.U
 	return u, nil
 }
 
-// What the operator's controllers of OpenCost read.
+// Field paths in the OpenCost resource.
 var (
 	pathSecret        = strings.Split("spec.opencost.cloudIntegrationSecret", ".")
 	pathCloudCost     = strings.Split("spec.opencost.cloudCost.enabled", ".")
 	pathCustomPricing = strings.Split("spec.opencost.customPricing.enabled", ".")
 )
 
-// hasStaleCloudSettings says whether the resource still carries settings of a cloud that the
-// spec does not name any more (OPEN-PROV-2).
+// hasStaleCloudSettings reports whether the resource has cloud settings that the
+// spec no longer requests.
 func hasStaleCloudSettings(found *unstructured.Unstructured, s cloud.Settings) bool {
 	if s.IntegrationSecret != "" {
 		return false

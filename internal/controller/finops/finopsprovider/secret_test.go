@@ -14,9 +14,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// TestSecretNameIsRedacted lets OpenCost's resource refuse the name of a Secret, which
-// the API server then repeats in its error. Neither the log at its most talkative
-// nor an event may pass it on, before that or once all is well.
+// TestSecretNameIsRedacted uses an invalid Secret name, which the API server
+// quotes in its error, and then a valid one. Neither may appear in debug logs or
+// events.
 func TestSecretNameIsRedacted(t *testing.T) {
 	const rejected, accepted = "Hush_hush", "hush-hush-9"
 	env := newTestEnv(t, true, aws(rejected, "Pricebook"))
@@ -25,7 +25,7 @@ func TestSecretNameIsRedacted(t *testing.T) {
 	env.createOpenCost(t, "opencost", map[string]any{})
 	env.createDeployment(t)
 
-	apitest.Eventually(t, "the refusal", func(ctx context.Context) error {
+	apitest.Eventually(t, "the validation error", func(ctx context.Context) error {
 		if _, err := env.r.Reconcile(ctx, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(env.p)}); err != nil {
 			return err
 		}
@@ -45,10 +45,10 @@ func TestSecretNameIsRedacted(t *testing.T) {
 	})
 
 	if len(env.log) == 0 {
-		t.Error("nothing was logged, so nothing was tested")
+		t.Error("got no log output to check")
 	}
 	lines := env.log
-	apitest.Eventually(t, "events about it", func(ctx context.Context) error {
+	apitest.Eventually(t, "the FinOpsProvider events", func(ctx context.Context) error {
 		events := &corev1.EventList{}
 		if err := env.c.List(ctx, events); err != nil {
 			return err
@@ -69,14 +69,14 @@ func TestSecretNameIsRedacted(t *testing.T) {
 	for _, line := range lines {
 		for _, secret := range []string{rejected, accepted} {
 			if strings.Contains(line, secret) {
-				t.Errorf("the name of the Secret is told: %s", line)
+				t.Errorf("the Secret name was leaked: %s", line)
 			}
 		}
 	}
 }
 
-// TestRestartWaits configures OpenCost within a second of another restart: its
-// resource is patched at once, the restart follows, and until then that is said.
+// TestRestartWaits edits the spec within a second of a restart. The resource is
+// patched immediately, and Ready reports the pending restart.
 func TestRestartWaits(t *testing.T) {
 	env := newTestEnv(t, true, onPremises())
 	installCRD(t)
@@ -95,7 +95,7 @@ func TestRestartWaits(t *testing.T) {
 	}
 	result, err := env.r.Reconcile(t.Context(), reconcile.Request{NamespacedName: client.ObjectKeyFromObject(env.p)})
 	if err != nil || result.RequeueAfter != 2*time.Second {
-		t.Errorf("want to look again after two seconds, got %s, %v", result.RequeueAfter, err)
+		t.Errorf("Reconcile() = %s, %v, want a requeue after 2s", result.RequeueAfter, err)
 	}
 
 	env.clock.SetTime(start.Add(2 * time.Second))
@@ -103,13 +103,13 @@ func TestRestartWaits(t *testing.T) {
 	if got := env.restartedAt(t); got != "2026-04-01T09:00:02Z" {
 		t.Errorf("want the restart, got %q", got)
 	}
-	env.spec(t, one) // Reads it anew.
+	env.spec(t, one) // Refresh the object.
 	if a := one.GetAnnotations(); len(a) > 0 {
 		t.Errorf("want no restart to be pending, got %v", a)
 	}
 }
 
-// TestPaused shows that nothing is configured for a provider that is paused.
+// TestPaused checks that a paused FinOpsProvider does not modify OpenCost.
 func TestPaused(t *testing.T) {
 	env := newTestEnv(t, true, onPremises())
 	installCRD(t)

@@ -14,8 +14,8 @@ import (
 // Name of the controller.
 const Name = "finopsprovider-controller"
 
-// Setup adds the controller of the FinOpsProvider to the manager. Bundled says
-// that the multi-tenant operator runs OpenCost (MTO_ENABLED).
+// Setup adds the FinOpsProvider controller to the manager. Set bundled if the
+// multi-tenant operator runs OpenCost (MTO_ENABLED).
 func Setup(mgr ctrl.Manager, o reconciler.Options, i opencost.Installation, bundled bool) error {
 	return ctrl.NewControllerManagedBy(mgr).
 		Named(Name).

@@ -13,7 +13,7 @@ const (
 	messageOwnOpenCost        = "OpenCost is not run by the multi-tenant operator, so there is nothing to configure"
 	messageConfigured         = "OpenCost is configured"
 	messageStaleCloudSettings = "OpenCost is configured; the cloud settings of an earlier provider option are left in place"
-	messageRestartDue         = "OpenCost is configured, and yet to be restarted"
+	messageRestartDue         = "OpenCost is configured; a restart is pending"
 	messageNoOption           = "no valid provider option"
 )
 
@@ -25,7 +25,7 @@ func messageSynced(staleSettings bool) string {
 	return messageConfigured
 }
 
-// withRemark adds what in the spec has no effect.
+// withRemark appends a note about spec fields that have no effect.
 func withRemark(message string, p *v1alpha1.FinOpsProvider) string {
 	if remark := options(p).Remark(); remark != "" {
 		return message + "; " + remark
@@ -34,9 +34,8 @@ func withRemark(message string, p *v1alpha1.FinOpsProvider) string {
 	return message
 }
 
-// reportSynced says that OpenCost is as the spec wants it. The time of the sync
-// moves if something was applied, or if this is news about the spec: on every
-// resync it would keep the object busy.
+// reportSynced sets Ready to True. It updates lastSyncTime only after a write, a
+// spec change or a transition, so that a resync leaves the status unchanged.
 func reportSynced(p *v1alpha1.FinOpsProvider, message string, now time.Time, applied bool) {
 	changed := p.Status.ObservedGeneration != p.Generation || !meta.IsStatusConditionTrue(p.Status.Conditions, v1alpha1.TypeReady)
 	if applied || changed {

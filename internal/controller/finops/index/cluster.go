@@ -9,20 +9,20 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// What the cache's reader calls an index, and a value of it when the list names
-// no namespace.
+// The prefixes that controller-runtime's cache reader uses for index names and
+// for the keys of all-namespace lists.
 const (
 	indexPrefix = "field:"
 	valuePrefix = "__all_namespaces/"
 )
 
-// Cluster returns an indexer for lists that name no namespace, and ours do not:
-// references cross namespaces. One that names a namespace finds nothing by
-// these indexes.
+// Cluster returns an indexer that supports only all-namespace lists, which the
+// controllers use because references cross namespaces. A namespaced list on these
+// indexes returns nothing.
 //
-// The cache's own indexer keeps every value twice, for both sorts of lists. Most
-// values are those of one Subscription, so their sets are most of what an index
-// weighs: of ten thousand Subscriptions' that half is a fifth of the heap.
+// The default indexer stores every key twice, with and without the namespace.
+// Most keys match a single Subscription, so with 10,000 Subscriptions the
+// namespaced copies take a fifth of the heap.
 func Cluster(c cache.Cache) client.FieldIndexer { return clusterIndexer{c} }
 
 type clusterIndexer struct{ cache.Cache }

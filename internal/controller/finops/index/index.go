@@ -1,6 +1,5 @@
-// Package index names the indexes of the controllers' cache. The controllers
-// work from these alone: selectable fields of the API server are young, and a
-// list there is not what a cache is for.
+// Package index defines the field indexes of the controllers' cache. They avoid
+// list requests and work on API servers without CRD selectable fields.
 package index
 
 import (
@@ -13,30 +12,29 @@ import (
 )
 
 const (
-	// SubscriptionsByRoot finds a family by the uid of its root.
+	// SubscriptionsByRoot indexes Subscriptions by the UID of their family's root.
 	SubscriptionsByRoot = "status.compatibilityRoot"
 
-	// SubscriptionsByBinding finds the members of a family that are bound to an
-	// Offering, by their [Binding].
+	// SubscriptionsByBinding indexes Subscriptions by family and Offering; see
+	// [Binding].
 	SubscriptionsByBinding = "binding"
 
-	// SubscriptionsByProvision finds those of them that are active.
+	// ActiveSubscriptionsByBinding uses the same key for active Subscriptions only.
 	SubscriptionsByProvision = "provision"
 
-	// SubscriptionsByOffering finds who is bound to an Offering, by its
+	// SubscriptionsByOffering indexes Subscriptions by their Offering's
 	// namespace/name.
 	SubscriptionsByOffering = "spec.offeringRef"
 
-	// SubscriptionsByParent finds children, by the parent's namespace/name.
+	// SubscriptionsByParent indexes Subscriptions by their parent's namespace/name.
 	SubscriptionsByParent = "spec.parent"
 
-	// OfferingsByRequired finds the Offerings that require another, by its
-	// namespace/name.
+	// OfferingsByRequired indexes Offerings by the namespace/name of each Offering
+	// they require.
 	OfferingsByRequired = "spec.compatibility.requiredOfferings"
 )
 
-// Binding is the value of an Offering in a family: the uid of the root, and the
-// Offering's namespace/name.
+// Binding returns the index key for a root UID and an Offering's namespace/name.
 func Binding(root, offering string) string { return root + "/" + offering }
 
 func binding(s *v1alpha1.Subscription) []string {

@@ -9,7 +9,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// The events of an Offering (part 80.2).
+// Event reasons of an Offering.
 const (
 	reasonPricingResolved  event.Reason = "PricingResolved"
 	reasonValidationFailed event.Reason = "ValidationFailed"
@@ -26,7 +26,8 @@ func deletionBlocked(message string) event.Event {
 	return event.Warning(reasonDeletionBlocked, errors.New(message))
 }
 
-// recordEvents says what has just become different, once it is stored.
+// recordEvents emits events for status transitions. Call it after the status is
+// stored.
 func (e *external) recordEvents(before, after *v1alpha1.Offering) {
 	if before.Status.ResolvedPricing == nil && after.Status.ResolvedPricing != nil {
 		e.record.Event(after, pricingResolved(messageOf(after, v1alpha1.TypePricingResolved)))
@@ -39,8 +40,8 @@ func (e *external) recordEvents(before, after *v1alpha1.Offering) {
 	}
 }
 
-// newlyFalse returns a condition that is False, and was not for the same reason
-// before.
+// newlyFalse returns the condition if it became False, or stayed False with a
+// different reason. Otherwise it returns nil.
 func newlyFalse(before, after *v1alpha1.Offering, condition string) *metav1.Condition {
 	current := meta.FindStatusCondition(after.Status.Conditions, condition)
 	if current == nil || current.Status != metav1.ConditionFalse {

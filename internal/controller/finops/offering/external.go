@@ -1,11 +1,10 @@
-// Package offering keeps Offerings: it tests what each one requires, publishes
-// its price once, mirrors its versions into the database, and holds a deleted
-// one for as long as something depends on it.
+// Package offering reconciles Offerings. It validates their requirements,
+// publishes each price once, mirrors their versions to the database and blocks
+// deletion while dependents exist. The rules are in package offer.
 //
-// What is outside of an Offering, in the sense of the managed reconciler, is its
-// row in the mirror. Whether it can be sold, at which price, and whether it may
-// go is decided by package offer. Everything decided is stored in Observe, by a
-// write of its own: no later write of the runtime can be relied on.
+// The managed reconciler's external resource is the Offering's row in the mirror.
+// Observe writes the status itself, because the reconciler's own status update is
+// not guaranteed to happen.
 package offering
 
 import (
@@ -26,10 +25,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// connector makes the external client of one reconcile.
+// connector holds the dependencies shared by all reconciles.
 type connector struct {
-	cache    client.Reader // Reads from the cache.
-	live     client.Reader // Reads from the server.
+	cache    client.Reader
+	live     client.Reader // Uncached.
 	guard    offer.Guard
 	statuses *reconciler.Statuses
 	mirror   *mirror.Mirror // Nil without a database.
@@ -45,12 +44,12 @@ func (c *connector) Connect(context.Context, *v1alpha1.Offering) (managed.TypedE
 type external struct {
 	*connector
 
-	// deletion is what stands against the deletion.
+	// deletion is the result of the dependents check, passed from Observe to Delete.
 	deletion offer.Verdict
 }
 
-// Observe decides about the Offering, stores what was decided, and compares its
-// row in the mirror.
+// Observe validates and prices the Offering, updates its status and compares it
+// with the mirror.
 func (e *external) Observe(ctx context.Context, o *v1alpha1.Offering) (managed.ExternalObservation, error) {
 	if meta.WasDeleted(o) {
 		return e.observeDeletion(ctx, o)
@@ -59,7 +58,7 @@ func (e *external) Observe(ctx context.Context, o *v1alpha1.Offering) (managed.E
 	in := gather(ctx, e.cache, o)
 	d := offer.Decide(in)
 	if d.Publish != nil {
-		// A published price stays, so what it is made of is read from the server.
+		// A published price is permanent, so compute it from uncached reads.
 		in = gather(ctx, e.live, o)
 		d = offer.Decide(in)
 	}
@@ -67,18 +66,18 @@ func (e *external) Observe(ctx context.Context, o *v1alpha1.Offering) (managed.E
 	report(o, d, e.clock.Now())
 	added := setWarnings(o, in)
 	if err := e.statuses.Keep(ctx, o); err != nil {
-		return managed.ExternalObservation{}, errors.Wrap(err, "cannot store what was decided about the Offering")
+		return managed.ExternalObservation{}, errors.Wrap(err, "cannot update the Offering status")
 	}
 	e.recordEvents(before, o)
 	warnings.Record(e.record, o, added)
 	if d.Retry != nil {
-		return managed.ExternalObservation{}, errors.Wrap(d.Retry, "cannot read what decides about the Offering")
+		return managed.ExternalObservation{}, errors.Wrap(d.Retry, "cannot read the Offering's dependencies")
 	}
 	return e.compare(ctx, o)
 }
 
-// observeDeletion tests whether the Offering may go. It exists, for the
-// runtime, until nothing depends on it and its row is closed.
+// observeDeletion reports the external resource as existing until the Offering
+// has no dependents and its row is closed.
 func (e *external) observeDeletion(ctx context.Context, o *v1alpha1.Offering) (managed.ExternalObservation, error) {
 	verdict, err := Deletable(ctx, e.cache, e.live, ref.Key{Namespace: o.Namespace, Name: o.Name}, e.guard)
 	if err != nil {
@@ -89,11 +88,11 @@ func (e *external) observeDeletion(ctx context.Context, o *v1alpha1.Offering) (m
 	before := o.DeepCopy()
 	reportDeletion(o, verdict)
 	if err := e.statuses.Keep(ctx, o); err != nil {
-		return managed.ExternalObservation{}, errors.Wrap(err, "cannot store what was decided about the deleted Offering")
+		return managed.ExternalObservation{}, errors.Wrap(err, "cannot update the status of the deleted Offering")
 	}
 	e.recordEvents(before, o)
 	if err != nil {
-		return managed.ExternalObservation{}, errors.Wrap(err, "cannot read what depends on the Offering")
+		return managed.ExternalObservation{}, errors.Wrap(err, "cannot list the Offering's dependents")
 	}
 	if !verdict.Passes() {
 		return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: true}, nil
@@ -101,7 +100,7 @@ func (e *external) observeDeletion(ctx context.Context, o *v1alpha1.Offering) (m
 	return e.compare(ctx, o)
 }
 
-// compare holds the Offering against its row in the mirror, from memory.
+// compare checks the Offering's hash against the mirror's in-memory state.
 func (e *external) compare(ctx context.Context, o *v1alpha1.Offering) (managed.ExternalObservation, error) {
 	if e.mirror == nil {
 		open := !meta.WasDeleted(o)
@@ -117,7 +116,7 @@ func (e *external) compare(ctx context.Context, o *v1alpha1.Offering) (managed.E
 	}
 	stored, ok, err := e.mirror.Offering(ctx, v.UID)
 	if err != nil {
-		return managed.ExternalObservation{}, errors.Wrap(err, "cannot tell what is mirrored of the Offering")
+		return managed.ExternalObservation{}, errors.Wrap(err, "cannot read the Offering from the mirror")
 	}
 	return managed.ExternalObservation{ResourceExists: ok, ResourceUpToDate: stored.Hash == hash}, nil
 }
@@ -127,13 +126,13 @@ func (e *external) Create(ctx context.Context, o *v1alpha1.Offering) (managed.Ex
 	return managed.ExternalCreation{}, e.store(ctx, o)
 }
 
-// Update mirrors a further version.
+// Update mirrors a new version.
 func (e *external) Update(ctx context.Context, o *v1alpha1.Offering) (managed.ExternalUpdate, error) {
 	return managed.ExternalUpdate{}, e.store(ctx, o)
 }
 
-// Delete closes the row, unless something depends on the Offering: that is an
-// error, so that the runtime says so and comes back.
+// Delete closes the row. While dependents exist it returns an error, which the
+// managed reconciler reports before it requeues.
 func (e *external) Delete(ctx context.Context, o *v1alpha1.Offering) (managed.ExternalDelete, error) {
 	if !e.deletion.Passes() {
 		return managed.ExternalDelete{}, errors.New(e.deletion.Message)
@@ -145,7 +144,7 @@ func (e *external) Delete(ctx context.Context, o *v1alpha1.Offering) (managed.Ex
 	return managed.ExternalDelete{}, nil
 }
 
-// Disconnect does nothing: what a reconcile uses is shared.
+// Disconnect does nothing: the clients are shared.
 func (e *external) Disconnect(context.Context) error { return nil }
 
 func (e *external) store(ctx context.Context, o *v1alpha1.Offering) error {

@@ -17,10 +17,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// pageSize bounds one answer of the API server.
+// pageSize limits the items per uncached list request.
 const pageSize = 500
 
-// gather reads what decides about an Offering.
+// gather reads the input for offer.Decide.
 func gather(ctx context.Context, reader client.Reader, o *v1alpha1.Offering) offer.Input {
 	in := offer.Input{Self: Seen(o), Terms: terms(o), Lookup: Lookup(ctx, reader)}
 	if p := o.Status.ResolvedPricing; p != nil {
@@ -32,7 +32,7 @@ func gather(ctx context.Context, reader client.Reader, o *v1alpha1.Offering) off
 	return in
 }
 
-// Seen is an Offering as others see it.
+// View converts an Offering to the form that dependency checks use.
 func Seen(o *v1alpha1.Offering) offer.Offering {
 	view := offer.Offering{
 		Key:      ref.Key{Namespace: o.Namespace, Name: o.Name},
@@ -47,12 +47,13 @@ func Seen(o *v1alpha1.Offering) offer.Offering {
 	return view
 }
 
-// Lookup finds Offerings by name.
+// Lookup returns a function that reads an Offering. Its result is nil if the
+// Offering does not exist.
 func Lookup(ctx context.Context, reader client.Reader) offer.Lookup {
 	return func(k ref.Key) (*offer.Offering, error) {
 		if k.Namespace == "" {
-			// Objects of older releases may lack it. It is never filled in
-			// (OPEN-API-1).
+			// Objects from older releases may omit the namespace. Only package legacyref
+			// defaults it.
 			return nil, errors.Errorf("requiredOfferings entry %q has no namespace", k.Name)
 		}
 		o := &v1alpha1.Offering{}
@@ -68,7 +69,7 @@ func Lookup(ctx context.Context, reader client.Reader) offer.Lookup {
 	}
 }
 
-// terms are what the Offering charges for.
+// terms converts the Offering's fee and meters.
 func terms(o *v1alpha1.Offering) pricing.Terms {
 	t := pricing.Terms{Offering: ref.Key{Namespace: o.Namespace, Name: o.Name}}
 	if fee := o.Spec.Pricing.SubscriptionFee; fee != nil {
@@ -92,7 +93,7 @@ func published(p *v1alpha1.ResolvedPricing) []pricing.UnitPrice {
 	return units
 }
 
-// listPriceBooks are all PriceBooks of the cluster.
+// listPriceBooks returns the PriceBooks of all namespaces.
 func listPriceBooks(ctx context.Context, reader client.Reader) ([]pricing.Book, error) {
 	list := &v1alpha1.PriceBookList{}
 	if err := reader.List(ctx, list); err != nil {
@@ -105,8 +106,8 @@ func listPriceBooks(ctx context.Context, reader client.Reader) ([]pricing.Book, 
 	return all, nil
 }
 
-// Deletable tests whether anything depends on an Offering. What the cache holds
-// is enough to keep it; to let it go, the server itself is asked.
+// Deletable checks whether an Offering has dependents. A cached dependent is
+// enough to block deletion; allowing it requires uncached reads.
 func Deletable(ctx context.Context, cache, live client.Reader, self ref.Key, guard offer.Guard) (offer.Verdict, error) {
 	bound := &v1alpha1.SubscriptionList{}
 	if err := cache.List(ctx, bound, client.MatchingFields{index.SubscriptionsByOffering: self.String()}); err != nil {
@@ -122,7 +123,7 @@ func Deletable(ctx context.Context, cache, live client.Reader, self ref.Key, gua
 	return confirmDeletable(ctx, live, self, guard)
 }
 
-// confirmDeletable asks the server itself.
+// confirmDeletable repeats the check against the API server.
 func confirmDeletable(ctx context.Context, live client.Reader, self ref.Key, guard offer.Guard) (offer.Verdict, error) {
 	bound, err := liveSubscribers(ctx, live, self)
 	if err != nil {
@@ -142,8 +143,8 @@ func confirmDeletable(ctx context.Context, live client.Reader, self ref.Key, gua
 	return guard.Deletable(self, bound, requiring), nil
 }
 
-// liveSubscribers lists who is bound to an Offering from the server, which
-// selects them where it can, or else lists everybody.
+// liveSubscribers lists an Offering's Subscriptions from the API server. If the
+// field selector is unsupported, it returns all Subscriptions.
 func liveSubscribers(ctx context.Context, live client.Reader, self ref.Key) ([]offer.Subscriber, error) {
 	bound, err := subscriberPages(ctx, live, client.MatchingFields{
 		"spec.offeringRef.namespace": self.Namespace, "spec.offeringRef.name": self.Name,

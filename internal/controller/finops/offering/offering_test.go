@@ -39,12 +39,12 @@ func TestMain(m *testing.M) {
 
 var noon = time.Date(2026, time.March, 2, 12, 0, 0, 0, time.UTC)
 
-// source is the database of a test.
+// source supplies the test database to the mirror.
 type source struct{ pool *pgxpool.Pool }
 
 func (s source) Pool() (*pgxpool.Pool, error) { return s.pool, nil }
 
-// testEnv is an API server with the controller of Offerings and a database.
+// testEnv runs the Offering controller against an API server and a database.
 type testEnv struct {
 	client.Client
 
@@ -89,8 +89,8 @@ func (env *testEnv) create(name string, spec v1alpha1.OfferingSpec) *v1alpha1.Of
 	return o
 }
 
-// activeBook is a PriceBook that holds the slot. It leaves it when the test
-// ends: a cluster has only one.
+// activeBook creates an active PriceBook. Cleanup deletes it, because the tests
+// share a cluster.
 func (env *testEnv) activeBook(cpu string) *v1alpha1.PriceBook {
 	env.t.Helper()
 	b := &v1alpha1.PriceBook{
@@ -112,7 +112,7 @@ func (env *testEnv) activeBook(cpu string) *v1alpha1.PriceBook {
 	return b
 }
 
-// condition is the part of a condition that a user reads.
+// condition holds the condition fields that the tests compare.
 type condition struct{ Status, Reason, Message string }
 
 func conditions(o *v1alpha1.Offering) map[string]condition {
@@ -123,7 +123,7 @@ func conditions(o *v1alpha1.Offering) map[string]condition {
 	return got
 }
 
-// waitForConditions waits until the conditions named in want are as wanted.
+// waitForConditions waits for the conditions in want and ignores other types.
 func (env *testEnv) waitForConditions(o *v1alpha1.Offering, want map[string]condition) {
 	env.t.Helper()
 	apitest.Eventually(env.t, "the wanted conditions of "+o.Name, func(ctx context.Context) error {
@@ -192,8 +192,8 @@ func (env *testEnv) rows(ctx context.Context, o *v1alpha1.Offering) []row {
 	return all
 }
 
-// TestFeeOnly follows an Offering from its creation: it costs three writes and
-// one row, and nothing any more once it is settled.
+// TestFeeOnly checks that a new Offering costs three API writes and one row, and
+// that resyncs cost nothing.
 func TestFeeOnly(t *testing.T) {
 	env := newTestEnv(t)
 	two := int32(2)
@@ -210,24 +210,24 @@ func TestFeeOnly(t *testing.T) {
 		},
 	}
 	if diff := cmp.Diff(want, o.Status.ResolvedPricing, cmpopts.EquateApproxTime(0)); diff != "" {
-		t.Errorf("The fee is published with its unit.\n-want +got:\n%s", diff)
+		t.Errorf("resolvedPricing: -want +got:\n%s", diff)
 	}
 	if diff := cmp.Diff([]string{v1alpha1.OfferingFinalizer}, o.Finalizers); diff != "" {
-		t.Errorf("Exactly the documented finalizer.\n-want +got:\n%s", diff)
+		t.Errorf("finalizers: -want +got:\n%s", diff)
 	}
 	if o.Status.Ready != metav1.ConditionTrue || len(o.Annotations) > 0 {
 		t.Errorf("status.ready is %q, annotations are %v", o.Status.Ready, o.Annotations)
 	}
 	if rows := env.rows(t.Context(), o); len(rows) != 1 || !rows[0].Priced {
-		t.Errorf("There is one version, with its price, got %v", rows)
+		t.Errorf("mirror rows = %v, want one with a price", rows)
 	}
 
 	path := "/apis/finops.stakater.com/v1alpha1/namespaces/" + env.ns + "/offerings/small-db"
 	if diff := cmp.Diff([]string{"PATCH " + path, "PUT " + path + "/status", "PUT " + path + "/status"}, env.writes.Take()); diff != "" {
-		t.Errorf("Finalizer, decision, Synced.\n-want +got:\n%s", diff)
+		t.Errorf("writes (finalizer, decision, Synced): -want +got:\n%s", diff)
 	}
 
-	// Several resyncs later.
+	// Resyncs must not write or query.
 	before := env.count.Count()
 	reconciles := apitest.ByController(t, apitest.Reconciles)[offering.Name]
 	apitest.Eventually(t, "five more reconciles", func(context.Context) error {
@@ -237,10 +237,10 @@ func TestFeeOnly(t *testing.T) {
 		return nil
 	})
 	if w := env.writes.Take(); len(w) > 0 {
-		t.Errorf("A settled Offering is written: %v", w)
+		t.Errorf("writes during resync = %v, want none", w)
 	}
 	if n := env.count.Count() - before; n > 0 {
-		t.Errorf("A settled Offering costs %d statements", n)
+		t.Errorf("SQL statements during resync = %d, want 0", n)
 	}
 }
 
@@ -258,7 +258,7 @@ func TestMetered(t *testing.T) {
 		return nil
 	})
 
-	// The event of the book is enough (BETTER-OFF-1).
+	// Activating a PriceBook resolves the price.
 	book := env.activeBook("0.025")
 	origin := fmt.Sprintf("resolved from pricebook %s/tariff generation 1", env.ns)
 	env.waitForConditions(o, map[string]condition{
@@ -267,17 +267,17 @@ func TestMetered(t *testing.T) {
 	})
 	want := []v1alpha1.ResolvedMeter{{Name: v1alpha1.MeterCPUHour, UnitPriceMicros: 31250}}
 	if diff := cmp.Diff(want, o.Status.ResolvedPricing.Meters); diff != "" {
-		t.Errorf("The rate with its margin is published.\n-want +got:\n%s", diff)
+		t.Errorf("meters, including the margin: -want +got:\n%s", diff)
 	}
 
-	// A price is published once; that the book has moved on is only said.
+	// A rate change updates the condition message but not the published price.
 	book.Spec.Rates.CPUHour = "0.03"
 	if err := env.Update(t.Context(), book); err != nil {
 		t.Fatal(err)
 	}
 	env.waitForConditions(o, map[string]condition{"PricingResolved": {"True", "PricingResolved", origin + " (charges now use newer rates)"}})
 	if diff := cmp.Diff(want, o.Status.ResolvedPricing.Meters); diff != "" {
-		t.Errorf("A published price moved.\n-want +got:\n%s", diff)
+		t.Errorf("meters after the rate change: -want +got:\n%s", diff)
 	}
 	apitest.Eventually(t, "a second version", func(ctx context.Context) error {
 		if rows := env.rows(ctx, o); len(rows) != 2 || !rows[1].Priced {
@@ -292,7 +292,7 @@ func TestRequirements(t *testing.T) {
 	disk := env.create("disk", requires(env, "vm"))
 	env.waitForConditions(disk, notReady("RequiredOfferingNotFound", fmt.Sprintf("required offering %s/vm does not exist", env.ns)))
 
-	// Whatever order a set is applied in, it becomes ready.
+	// Offerings become ready regardless of creation order.
 	vm := env.create("vm", requires(env, "host"))
 	env.waitForConditions(disk, notReady("RequiredOfferingNotReady", fmt.Sprintf("required offering %s/vm is not ready", env.ns)))
 	host := env.create("host", v1alpha1.OfferingSpec{})
@@ -300,7 +300,7 @@ func TestRequirements(t *testing.T) {
 		env.waitForConditions(o, ready)
 	}
 
-	// A cycle is the cause on each of its members.
+	// Every member of a cycle reports it.
 	a, b := env.create("a", requires(env, "b")), env.create("b", requires(env, "a"))
 	env.waitForConditions(a, notReady("CircularDependencyDetected", fmt.Sprintf("circular dependency: %[1]s/a -> %[1]s/b -> %[1]s/a", env.ns)))
 	env.waitForConditions(b, notReady("CircularDependencyDetected", fmt.Sprintf("circular dependency: %[1]s/b -> %[1]s/a -> %[1]s/b", env.ns)))
@@ -320,7 +320,8 @@ func TestDeletion(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	// Both kinds of dependents hold it, Subscriptions first.
+	// Subscriptions and Offerings both block deletion. Subscriptions are reported
+	// first.
 	if err := env.Delete(t.Context(), vm); err != nil {
 		t.Fatal(err)
 	}
@@ -336,27 +337,26 @@ func TestDeletion(t *testing.T) {
 		"Deleting": {"False", "DependentOfferingsExist", fmt.Sprintf("offering %[1]s/vm is still required by dependent resources %[1]s/disk", env.ns)},
 	})
 
-	// One that is itself being deleted holds nobody.
+	// A terminating Offering does not block deletion.
 	if err := env.Delete(t.Context(), disk); err != nil {
 		t.Fatal(err)
 	}
 	for _, o := range []*v1alpha1.Offering{disk, vm} {
-		apitest.Eventually(t, "the end of "+o.Name, func(ctx context.Context) error {
+		apitest.Eventually(t, "the deletion of "+o.Name, func(ctx context.Context) error {
 			err := env.Get(ctx, client.ObjectKeyFromObject(o), &v1alpha1.Offering{})
 			if !kerrors.IsNotFound(err) {
-				return errors.Join(errors.New("it is still there"), err)
+				return errors.Join(errors.New("the Offering still exists"), err)
 			}
 			return nil
 		})
 		if rows := env.rows(t.Context(), o); len(rows) == 0 || !rows[len(rows)-1].Deleted {
-			t.Errorf("The newest row of %s says that it is gone, got %v", o.Name, rows)
+			t.Errorf("mirror rows of %s = %v, want the last one marked deleted", o.Name, rows)
 		}
 	}
 }
 
-// TestForeignFinalizer checks that what a deleted Offering has to say is said
-// although the runtime calls nothing but Observe while somebody else's
-// finalizer is there.
+// TestForeignFinalizer checks that the Deleting condition is set even though the
+// managed reconciler calls only Observe while another finalizer is present.
 func TestForeignFinalizer(t *testing.T) {
 	env := newTestEnv(t)
 	o := env.create("vm", v1alpha1.OfferingSpec{})
@@ -370,9 +370,9 @@ func TestForeignFinalizer(t *testing.T) {
 	}
 	env.waitForConditions(o, map[string]condition{"Deleting": {"True", "DeletionAllowed", "nothing depends on the Offering any more"}})
 	if !strings.Contains(strings.Join(o.Finalizers, " "), v1alpha1.OfferingFinalizer) {
-		t.Errorf("Our finalizer went before the other: %v", o.Finalizers)
+		t.Errorf("finalizers = %v, want the Offering finalizer to remain", o.Finalizers)
 	}
 	if meta.IsStatusConditionFalse(o.Status.Conditions, v1alpha1.TypeReady) {
-		t.Errorf("The runtime's mark of a deletion stands on Ready: %v", conditions(o))
+		t.Errorf("conditions = %v, want Ready unaffected by the deletion", conditions(o))
 	}
 }

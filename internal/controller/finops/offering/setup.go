@@ -24,19 +24,20 @@ import (
 // Name of the controller.
 const Name = "offering"
 
-// notReadyPollInterval is how long an Offering that is held waits at most: what it waits
-// for is watched, but nothing is sold meanwhile.
+// notReadyPollInterval caps the resync interval of an Offering that is not ready.
+// Its dependencies are watched, but a missed event would block new Subscriptions.
 const notReadyPollInterval = time.Minute
 
-// Settings choose what differs from the documented behaviour. The zero Settings
-// are that.
+// Settings configure the Offering controller. The zero value is the default
+// behaviour.
 type Settings struct {
-	// Guard says who keeps an Offering from being deleted.
+	// Guard selects which dependents block the deletion of an Offering.
 	Guard offer.Guard
 }
 
-// Setup adds the controller of Offerings to the manager, and the index of
-// Offerings. The index of Subscriptions is added by theirs. A nil mirror is none.
+// Setup adds the Offering controller and its index to the manager. The
+// Subscription controller adds the Subscription indexes. A nil m disables
+// mirroring.
 func Setup(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, s Settings) error {
 	if err := index.AddOfferings(context.Background(), index.Cluster(mgr.GetCache())); err != nil {
 		return err
@@ -81,8 +82,8 @@ func poll(mg resource.Managed, common time.Duration) time.Duration {
 	return common
 }
 
-// relatedOfferings maps an Offering to those whose readiness, or deletion, may hang on
-// it: the ones that require it, and the ones it requires (BETTER-OFF-1).
+// relatedOfferings maps an Offering to the Offerings that require it. During
+// deletion it adds those it requires, whose own deletion it may have blocked.
 func relatedOfferings(c client.Reader) handler.MapFunc {
 	return func(ctx context.Context, obj client.Object) []reconcile.Request {
 		o, ok := obj.(*v1alpha1.Offering)
@@ -92,7 +93,7 @@ func relatedOfferings(c client.Reader) handler.MapFunc {
 		var requests []reconcile.Request
 		requiring := &v1alpha1.OfferingList{}
 		own := o.Namespace + "/" + o.Name
-		if err := c.List(ctx, requiring, client.MatchingFields{index.OfferingsByRequired: own}); err == nil { // The cache does not fail once it is filled.
+		if err := c.List(ctx, requiring, client.MatchingFields{index.OfferingsByRequired: own}); err == nil { // A synced cache does not fail.
 			for i := range requiring.Items {
 				requests = append(requests, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(&requiring.Items[i])})
 			}
@@ -106,13 +107,12 @@ func relatedOfferings(c client.Reader) handler.MapFunc {
 	}
 }
 
-// meteredOfferings maps a PriceBook to the Offerings that are priced by books: those
-// without a price may get one now, and the others say whether charges have moved
-// away from theirs (BETTER-OFF-3).
+// meteredOfferings maps a PriceBook to all metered Offerings. Those without a
+// price may now resolve one; the others report whether the rates have changed.
 func meteredOfferings(c client.Reader) handler.MapFunc {
 	return func(ctx context.Context, _ client.Object) []reconcile.Request {
 		offerings := &v1alpha1.OfferingList{}
-		if err := c.List(ctx, offerings); err != nil { // The cache does not fail once it is filled.
+		if err := c.List(ctx, offerings); err != nil { // A synced cache does not fail.
 			return nil
 		}
 		var requests []reconcile.Request
@@ -125,12 +125,12 @@ func meteredOfferings(c client.Reader) handler.MapFunc {
 	}
 }
 
-// allOfferings maps the return of the database to all Offerings: what they could
-// not record is recorded now.
+// allOfferings enqueues every Offering, so that the mirror catches up after a
+// database outage.
 func allOfferings(c client.Reader) func(context.Context) []reconcile.Request {
 	return func(ctx context.Context) []reconcile.Request {
 		offerings := &v1alpha1.OfferingList{}
-		if err := c.List(ctx, offerings, client.UnsafeDisableDeepCopy); err != nil { // The cache does not fail once it is filled.
+		if err := c.List(ctx, offerings, client.UnsafeDisableDeepCopy); err != nil { // A synced cache does not fail.
 			return nil
 		}
 		requests := make([]reconcile.Request, 0, len(offerings.Items))
@@ -151,8 +151,8 @@ func offeringOf(_ context.Context, obj client.Object) []reconcile.Request {
 	return []reconcile.Request{{NamespacedName: client.ObjectKey{Namespace: r.Namespace, Name: r.Name}}}
 }
 
-// availabilityChanged lets those events of an Offering through that others can
-// depend on.
+// availabilityChanged drops Offering updates unless readiness changed or deletion
+// started.
 func availabilityChanged() predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		before, ok := e.ObjectOld.(*v1alpha1.Offering)
@@ -161,8 +161,7 @@ func availabilityChanged() predicate.Predicate {
 	}}
 }
 
-// priceBookChanged lets those events of a PriceBook through that a price can depend
-// on.
+// priceBookChanged drops PriceBook updates that cannot affect a price.
 func priceBookChanged() predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		before, ok := e.ObjectOld.(*v1alpha1.PriceBook)
@@ -172,7 +171,7 @@ func priceBookChanged() predicate.Predicate {
 	}}
 }
 
-// onlyDeletions lets nothing through but the end of an object.
+// onlyDeletions accepts only delete events.
 func onlyDeletions() predicate.Predicate {
 	return predicate.Funcs{
 		CreateFunc:  func(event.CreateEvent) bool { return false },

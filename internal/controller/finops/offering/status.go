@@ -19,8 +19,8 @@ const (
 	messageAllowed = "nothing depends on the Offering any more"
 )
 
-// report says on the Offering what was decided. The two conditions are always
-// written together and always agree.
+// report applies a decision to the status. Ready and PricingResolved are set
+// together and always agree.
 func report(o *v1alpha1.Offering, d offer.Decision, now time.Time) {
 	if d.Publish != nil {
 		o.Status.ResolvedPricing = resolved(o, *d.Publish, now)
@@ -33,7 +33,7 @@ func report(o *v1alpha1.Offering, d offer.Decision, now time.Time) {
 	o.Report(v1alpha1.Ready(v1alpha1.ReasonValidationSucceeded, legacyref.Noted(messageReady, o)), v1alpha1.PricingResolved(d.Pricing))
 }
 
-// reportDeletion says on a deleted Offering what keeps it.
+// reportDeletion sets the Deleting condition.
 func reportDeletion(o *v1alpha1.Offering, verdict offer.Verdict) {
 	if !verdict.Passes() {
 		o.Report(v1alpha1.DeletionHeld(reason(verdict.Reason), verdict.Message))
@@ -42,7 +42,7 @@ func reportDeletion(o *v1alpha1.Offering, verdict offer.Verdict) {
 	o.Report(v1alpha1.DeletionAllowed(messageAllowed))
 }
 
-// resolved is a price as it is published.
+// resolved converts a price to status.resolvedPricing.
 func resolved(o *v1alpha1.Offering, p pricing.Price, now time.Time) *v1alpha1.ResolvedPricing {
 	r := &v1alpha1.ResolvedPricing{
 		ResolvedAt: metav1.NewTime(now.UTC().Truncate(time.Second)),
@@ -80,7 +80,7 @@ func reason(r offer.Reason) string {
 	return v1alpha1.ReasonValidationError
 }
 
-// version is the Offering as the mirror stores it.
+// version converts the Offering to a mirror row.
 func version(o *v1alpha1.Offering) (postgres.Offering, error) {
 	v := postgres.Offering{Object: postgres.Object{
 		Namespace: o.Namespace, Name: o.Name, UID: string(o.UID), Generation: o.Generation,

@@ -14,8 +14,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// TestNamespaces admits the books of one namespace only (BETTER-SEC-2). A book
-// elsewhere wins nothing, loses what it has from before the limit, and says why.
+// TestNamespaces restricts the election to one namespace. An active PriceBook in
+// another namespace is demoted and reports why.
 func TestNamespaces(t *testing.T) {
 	env := newTestEnv(t)
 	env.createDeployment(t)
@@ -37,19 +37,19 @@ func TestNamespaces(t *testing.T) {
 	apitest.Settle(t, limited, inside, env.writes, env.hasStatus(inside, winner))
 	apitest.Settle(t, limited, outside, env.writes, env.hasStatus(outside, env.lost(outside, inside, "books of this namespace take no part in the election")))
 	if got := env.configMap(t).Data[documentKey]; got == "" || inside.Status.ActivePricing["description"] != "Pricebook from: inside" {
-		t.Errorf("want the document of the book that was admitted, got %s", got)
+		t.Errorf("want the document of the eligible PriceBook, got %s", got)
 	}
 	apitest.AssertQuiet(t, limited, outside, env.writes)
 	apitest.AssertQuiet(t, limited, inside, env.writes)
 }
 
-// TestSeveralAnnotated warns the owner of a book that was annotated in vain: the
-// slot does not move, so nothing else would tell.
+// TestSeveralAnnotated expects a warning on an annotated PriceBook that loses. No
+// switch happens, so there would be no other event.
 func TestSeveralAnnotated(t *testing.T) {
 	env := newTestEnv(t)
 	env.createDeployment(t)
 	env.startController(t)
-	// In the first namespace it wins even if both are created within a second.
+	// The new PriceBook is in nsA, so it also wins if the timestamps are equal.
 	old := env.createBook(t, env.nsB, "old", nil)
 	env.await(t, old, winner)
 	fresh := env.createBook(t, env.nsA, "new", annotate("true"))
@@ -61,8 +61,8 @@ func TestSeveralAnnotated(t *testing.T) {
 	env.await(t, fresh, winner)
 }
 
-// TestPausedAndDryRun shows what touches nothing of OpenCost: an edit of an
-// active book that is paused, and one that the server was only asked about.
+// TestPausedAndDryRun checks that OpenCost is unaffected by a dry-run edit and by
+// an edit of a paused PriceBook.
 func TestPausedAndDryRun(t *testing.T) {
 	env := newTestEnv(t)
 	env.createDeployment(t)
@@ -104,18 +104,18 @@ func TestPausedAndDryRun(t *testing.T) {
 	})
 	untouched()
 	if !book.Status.Active || book.Status.ActivePricing["CPU"] != "0.025" {
-		t.Errorf("want the paused book to stay as it was, got %+v", book.Status)
+		t.Errorf("status = %+v, want it unchanged while paused", book.Status)
 	}
 
 	env.edit(t, book, func(p *v1alpha1.PriceBook) { p.Annotations = nil })
 	apitest.Settle(t, r, book, env.writes, env.hasStatus(book, winner))
 	if got := book.Status.ActivePricing["CPU"]; got != "1.80" {
-		t.Errorf("want the edit to arrive when the pause is over, got %s", got)
+		t.Errorf("CPU price after unpausing = %s, want 1.80", got)
 	}
 }
 
-// TestLastGoodDocument switches to books that OpenCost cannot be told: the
-// document of the book before stays, and nothing restarts.
+// TestLastGoodDocument activates PriceBooks that cannot be pushed. OpenCost must
+// keep the previous document and not restart.
 func TestLastGoodDocument(t *testing.T) {
 	cases := map[string]struct {
 		reason string
@@ -124,27 +124,27 @@ func TestLastGoodDocument(t *testing.T) {
 		active string
 	}{
 		"Percent": {
-			reason: "Weights are not money, and the book can still win (OPEN-PB-9).",
+			reason: "A percent PriceBook can win but is not pushed.",
 			change: func(p *v1alpha1.PriceBook) { p.Spec.ValuationMode = v1alpha1.ValuationModePercent },
-			ready:  "the rates can be read",
+			ready:  "the rates are valid",
 			active: "valuationMode percent is not rendered",
 		},
 		"PercentWithoutRates": {
-			reason: "Only money needs rates.",
+			reason: "Only currency mode requires rates.",
 			change: func(p *v1alpha1.PriceBook) {
 				p.Spec.ValuationMode, p.Spec.Rates = v1alpha1.ValuationModePercent, nil
 			},
-			ready:  "the rates can be read",
+			ready:  "the rates are valid",
 			active: "valuationMode percent is not rendered",
 		},
 		"NoRates": {
-			reason: "An absent block is not an empty one (BETTER-PB-5).",
+			reason: "Missing rates are invalid, unlike empty ones.",
 			change: func(p *v1alpha1.PriceBook) { p.Spec.Rates = nil },
 			ready:  "rates must be set when valuationMode is currency",
 			active: messageUnready,
 		},
 		"TooLarge": {
-			reason: "There is no failover: what wins unready stays active (part 20.8).",
+			reason: "An invalid winner stays active; there is no failover.",
 			change: func(p *v1alpha1.PriceBook) { p.Spec.Rates.SpotCPUHour = "10000000000000" },
 			ready:  `rate "spotCPUHour" ("10000000000000"): larger than 9223372036854.775807`,
 			active: messageUnready,

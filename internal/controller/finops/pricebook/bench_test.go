@@ -28,14 +28,15 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(apitest.Main(m)) }
 
-// now is the clock of all tests, in a zone that is not UTC.
+// now is the initial test time. It is deliberately not in UTC.
 var now = time.Date(2026, 4, 1, 9, 0, 0, 500_000_000, time.FixedZone("", 2*60*60))
 
-// restartedAt is the same as OpenCost's Deployment carries it.
+// restartedAt is now in the format of the restart annotation.
 const restartedAt = "2026-04-01T07:00:00Z"
 
-// A testEnv is a cluster for one test: namespaces a and b for books, one for
-// OpenCost, and no book of another test, because there is one election.
+// A testEnv has two namespaces for PriceBooks, with nsA sorting first, and one
+// for OpenCost. Cleanup deletes all PriceBooks, because the election is
+// cluster-wide.
 type testEnv struct {
 	c        client.WithWatch
 	nsA, nsB string
@@ -45,11 +46,11 @@ type testEnv struct {
 	enqueued chan string
 	clock    *clocktesting.FakePassiveClock
 
-	// namespaces take part in the election; none means all.
+	// namespaces restricts the election. Empty means all.
 	namespaces []string
 }
 
-// newTestEnv returns a bench whose manager does not run yet.
+// newTestEnv returns a testEnv whose manager is not started.
 func newTestEnv(t *testing.T) *testEnv {
 	t.Helper()
 	c := apitest.Client(t)
@@ -69,7 +70,7 @@ func newTestEnv(t *testing.T) *testEnv {
 		for i := range books.Items {
 			book := &books.Items[i]
 			if err := c.Patch(ctx, book, client.RawPatch("application/merge-patch+json", []byte(`{"metadata":{"finalizers":null}}`))); err != nil {
-				t.Errorf("cannot free book: %v", err)
+				t.Errorf("cannot remove finalizers: %v", err)
 			}
 			if err := client.IgnoreNotFound(c.Delete(ctx, book)); err != nil {
 				t.Errorf("cannot delete book: %v", err)
@@ -87,7 +88,8 @@ func options(c clock.PassiveClock) reconciler.Options {
 	}
 }
 
-// steppingClock is a clock that is never too early for another restart.
+// steppingClock advances a minute on each call, so restarts are never rate
+// limited.
 type steppingClock struct {
 	clock.PassiveClock
 
@@ -108,7 +110,7 @@ func (b *testEnv) manualReconciler(t *testing.T) reconcile.Reconciler {
 	return newReconciler(b.mgr, options(b.clock), b.settings(), func(_ context.Context, w *v1alpha1.PriceBook) { b.enqueued <- w.Name })
 }
 
-// startController runs the controller.
+// startController runs the controller with its watches.
 func (b *testEnv) startController(t *testing.T) {
 	t.Helper()
 	if err := Setup(b.mgr, options(&steppingClock{}), b.settings()); err != nil {
@@ -117,10 +119,9 @@ func (b *testEnv) startController(t *testing.T) {
 	apitest.Run(t, b.mgr)
 }
 
-// advanceClock lets business time pass.
 func (b *testEnv) advanceClock(d time.Duration) { b.clock.SetTime(b.clock.Now().Add(d)) }
 
-// createBook creates a book; change may be nil.
+// createBook creates a PriceBook after applying change, which may be nil.
 func (b *testEnv) createBook(t *testing.T, namespace, name string, change func(*v1alpha1.PriceBook)) *v1alpha1.PriceBook {
 	t.Helper()
 	book := &v1alpha1.PriceBook{
@@ -140,8 +141,8 @@ func (b *testEnv) createBook(t *testing.T, namespace, name string, change func(*
 	return book
 }
 
-// waitForNextSecond waits until a book created now would be younger than this one:
-// creation timestamps have whole seconds.
+// waitForNextSecond waits until a new object gets a later creationTimestamp than
+// the given one. Timestamps have a resolution of one second.
 func (b *testEnv) waitForNextSecond(t *testing.T, than *v1alpha1.PriceBook) {
 	t.Helper()
 	apitest.Eventually(t, "the next second", func(ctx context.Context) error {
@@ -156,7 +157,7 @@ func (b *testEnv) waitForNextSecond(t *testing.T, than *v1alpha1.PriceBook) {
 	})
 }
 
-// edit changes a book as a user does.
+// edit applies change to a PriceBook, retrying on errors.
 func (b *testEnv) edit(t *testing.T, book *v1alpha1.PriceBook, change func(*v1alpha1.PriceBook)) {
 	t.Helper()
 	apitest.Eventually(t, "an edit", func(ctx context.Context) error {
@@ -168,7 +169,6 @@ func (b *testEnv) edit(t *testing.T, book *v1alpha1.PriceBook, change func(*v1al
 	})
 }
 
-// remove deletes a book.
 func (b *testEnv) remove(t *testing.T, book *v1alpha1.PriceBook) {
 	t.Helper()
 	if err := b.c.Delete(t.Context(), book); err != nil {
@@ -205,7 +205,7 @@ func (b *testEnv) createDeployment(t *testing.T) {
 	}
 }
 
-// podAnnotations returns the annotations of the pods of OpenCost's Deployment.
+// podAnnotations returns the pod template annotations of the OpenCost Deployment.
 func (b *testEnv) podAnnotations(t *testing.T) map[string]string {
 	t.Helper()
 	d := &appsv1.Deployment{}

@@ -14,9 +14,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// TestElectionSequence walks through the table "Worked election" of part 20.3
-// with the controller running, and watches all the while that no two books are
-// active at once.
+// TestElectionSequence annotates and deletes PriceBooks under a running
+// controller. Two must never be active at once.
 func TestElectionSequence(t *testing.T) {
 	env := newTestEnv(t)
 	env.createDeployment(t)
@@ -65,8 +64,9 @@ func TestElectionSequence(t *testing.T) {
 	stop()
 }
 
-// watchSingleActive watches all books and fails if two are active at any time. The
-// returned function ends the watch and tells how often the slot was seen moving.
+// watchSingleActive fails the test if two PriceBooks are ever active at once. The
+// returned function stops the watch and fails if it saw fewer than two
+// transitions.
 func (env *testEnv) watchSingleActive(t *testing.T) (stop func()) {
 	t.Helper()
 	w, err := env.c.Watch(t.Context(), &v1alpha1.PriceBookList{}, apitest.FromWatchCache())
@@ -102,12 +102,12 @@ func (env *testEnv) watchSingleActive(t *testing.T) (stop func()) {
 		t.Helper()
 		w.Stop()
 		if seen := <-done; seen < 2 {
-			t.Errorf("the watch saw the slot move %d times only", seen)
+			t.Errorf("observed %d transitions of status.active, want at least 2", seen)
 		}
 	}
 }
 
-// TestHandover moves the slot pass by pass.
+// TestHandover switches the active PriceBook one reconcile at a time.
 func TestHandover(t *testing.T) {
 	env := newTestEnv(t)
 	env.createDeployment(t)
@@ -116,7 +116,7 @@ func TestHandover(t *testing.T) {
 	apitest.Settle(t, r, old, env.writes, env.hasStatus(old, winner))
 	fresh := env.createBook(t, env.nsB, "new", annotate("true"))
 
-	// The reconcile of the loser moves the slot too, and wakes the winner.
+	// The loser's reconcile performs the switch and enqueues the winner.
 	apitest.Settle(t, r, old, env.writes, env.hasStatus(old, env.lost(old, fresh, notAnnotated)))
 	if err := env.c.Get(t.Context(), client.ObjectKeyFromObject(fresh), fresh); err != nil {
 		t.Fatal(err)
@@ -127,10 +127,10 @@ func TestHandover(t *testing.T) {
 	select {
 	case name := <-env.enqueued:
 		if name != "new" {
-			t.Errorf("want the winner to be woken, got %q", name)
+			t.Errorf("enqueued %q, want the winner", name)
 		}
 	default:
-		t.Error("nobody was woken (BETTER-PB-2)")
+		t.Error("the winner was not enqueued")
 	}
 	env.advanceClock(time.Minute)
 	apitest.Settle(t, r, fresh, env.writes, env.hasStatus(fresh, winner))
@@ -140,8 +140,8 @@ func TestHandover(t *testing.T) {
 	}
 }
 
-// TestRepairsActiveStatus shows that the slot is repaired when somebody has moved it
-// by hand: to two books, or to none.
+// TestRepairsActiveStatus edits status.active so that two PriceBooks are active,
+// and then none.
 func TestRepairsActiveStatus(t *testing.T) {
 	env := newTestEnv(t)
 	env.createDeployment(t)
@@ -152,7 +152,7 @@ func TestRepairsActiveStatus(t *testing.T) {
 	env.await(t, other, env.lost(other, old, notAnnotated))
 
 	force := func(book *v1alpha1.PriceBook, active bool) {
-		apitest.Eventually(t, "a write of status", func(ctx context.Context) error {
+		apitest.Eventually(t, "a status update", func(ctx context.Context) error {
 			if err := env.c.Get(ctx, client.ObjectKeyFromObject(book), book); err != nil {
 				return err
 			}
@@ -166,15 +166,15 @@ func TestRepairsActiveStatus(t *testing.T) {
 	env.await(t, old, winner)
 }
 
-// TestDeletingIncumbent shows that a book which somebody's finalizer holds is
-// no candidate (OPEN-PB-1), and that it gives up the slot.
+// TestDeletingIncumbent checks that a terminating PriceBook is demoted while a
+// foreign finalizer keeps it.
 func TestDeletingIncumbent(t *testing.T) {
 	env := newTestEnv(t)
 	env.createDeployment(t)
 	env.startController(t)
 	terminating := env.createBook(t, env.nsA, "held", func(p *v1alpha1.PriceBook) { p.Finalizers = []string{"example.org/hold"} })
 	env.await(t, terminating, winner)
-	successor := env.createBook(t, env.nsB, "heir", nil)
+	successor := env.createBook(t, env.nsB, "successor", nil)
 	env.await(t, successor, env.lost(successor, terminating, neverAnnotated))
 
 	if err := env.c.Delete(t.Context(), terminating); err != nil {
@@ -185,12 +185,12 @@ func TestDeletingIncumbent(t *testing.T) {
 		t.Fatal(err)
 	}
 	if terminating.Status.Active {
-		t.Error("a book that is being deleted still holds the slot")
+		t.Error("the terminating PriceBook is still active")
 	}
 }
 
-// TestDeletingLastPriceBook shows that the last book gives up the slot too, with nobody
-// there to take it.
+// TestDeletingLastPriceBook checks that a terminating PriceBook is demoted even
+// without a successor.
 func TestDeletingLastPriceBook(t *testing.T) {
 	env := newTestEnv(t)
 	env.createDeployment(t)
@@ -210,8 +210,8 @@ func TestDeletingLastPriceBook(t *testing.T) {
 	})
 }
 
-// TestPausedIncumbent shows that a book whose reconciliation is paused loses the
-// slot to one that asks for it: the election is the cluster's, not the book's.
+// TestPausedIncumbent checks that pausing a PriceBook does not protect it from
+// demotion, because the election is cluster-wide.
 func TestPausedIncumbent(t *testing.T) {
 	env := newTestEnv(t)
 	env.createDeployment(t)
@@ -220,7 +220,7 @@ func TestPausedIncumbent(t *testing.T) {
 	env.await(t, paused, winner)
 	env.edit(t, paused, func(p *v1alpha1.PriceBook) { p.Annotations = map[string]string{"crossplane.io/paused": "true"} })
 
-	successor := env.createBook(t, env.nsB, "heir", annotate("true"))
+	successor := env.createBook(t, env.nsB, "successor", annotate("true"))
 	env.await(t, successor, winner)
 	apitest.Eventually(t, "the demotion", func(ctx context.Context) error {
 		if err := env.c.Get(ctx, client.ObjectKeyFromObject(paused), paused); err != nil {
@@ -233,7 +233,8 @@ func TestPausedIncumbent(t *testing.T) {
 	})
 }
 
-// TestManyBooks lets books come and go under the eye of the watch: what remains is one active book, the youngest annotated one.
+// TestManyBooks creates and deletes PriceBooks in quick succession. Only the
+// newest annotated one must end up active.
 func TestManyBooks(t *testing.T) {
 	env := newTestEnv(t)
 	env.createDeployment(t)
@@ -259,7 +260,7 @@ func TestManyBooks(t *testing.T) {
 		if i%3 == 0 {
 			value = "1"
 		}
-		// Within one second the name decides, so each annotated book wins.
+		// The name breaks timestamp ties, so each annotated PriceBook wins.
 		book := env.createBook(t, env.nsA, fmt.Sprintf("book-%02d", 99-i), annotate(value))
 		if i%4 == 1 && last != nil {
 			if err := env.c.Delete(t.Context(), last); err != nil {
@@ -267,7 +268,7 @@ func TestManyBooks(t *testing.T) {
 			}
 		}
 		if i%2 == 0 {
-			elected() // The others come while the slot is still moving.
+			elected() // Odd iterations overlap with a switch in progress.
 		}
 		last = book
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/opencost"
 )
 
-// The events of a PriceBook (part 80.2).
+// Event reasons of a PriceBook.
 const (
 	reasonActivated        event.Reason = "Activated"
 	reasonDemoted          event.Reason = "Demoted"
@@ -23,16 +23,16 @@ func activated() event.Event { return event.Normal(reasonActivated, messageActiv
 func demoted(message string) event.Event { return event.Normal(reasonDemoted, message) }
 
 func restarted(i opencost.Installation) event.Event {
-	return event.Normal(reasonRestarted, fmt.Sprintf("restarted Deployment %s/%s on the prices of this PriceBook", i.Namespace, i.Deployment))
+	return event.Normal(reasonRestarted, fmt.Sprintf("restarted Deployment %s/%s to load the prices of this PriceBook", i.Namespace, i.Deployment))
 }
 
 func parseFailed(err error) event.Event { return event.Warning(reasonParseFailed, err) }
 
 func restartFailed(err error) event.Event { return event.Warning(reasonRestartFailed, err) }
 
-// severalAnnotated is said because users expect the book that was annotated
-// last to win.
+// severalAnnotated is a warning because users expect the most recently annotated
+// PriceBook to win.
 func severalAnnotated(n int, winner string) event.Event {
 	return event.Warning(reasonSeveralAnnotated,
-		fmt.Errorf("%d PriceBooks are annotated as active; the youngest of them is, which is %s, whichever was annotated last", n, winner))
+		fmt.Errorf("%d PriceBooks are annotated as active; the most recently created one, %s, wins regardless of annotation order", n, winner))
 }

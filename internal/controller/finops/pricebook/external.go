@@ -1,15 +1,14 @@
-// Package pricebook keeps one PriceBook in force and OpenCost on its prices.
+// Package pricebook elects the active PriceBook and pushes its prices to
+// OpenCost.
 //
-// Every book is validated by itself. Any reconcile of any book holds the
-// election over all of them (package election decides it) and moves the slot
-// where it belongs, in such a way that no two books hold it at once, whoever else
-// is at work (see move). Only the reconcile of the winner goes on to OpenCost, so
-// what OpenCost is told does not depend on which book was looked at last.
+// Each reconcile validates one PriceBook and runs the election over all of them
+// (see package election). At most one is active at any time, even with concurrent
+// controllers (see switchActive). Only the winner's reconcile updates OpenCost,
+// so the result does not depend on reconcile order.
 //
-// What is outside of a book, in the sense of the managed reconciler, is the slot
-// and OpenCost's pricing document: Observe compares, Update moves and writes.
-// Nothing is ever created or deleted. A book that is deleted needs no finalizer:
-// the event of its end makes the next winner reconcile.
+// The managed reconciler's external resource is the election result plus
+// OpenCost's pricing document. Only Observe and Update act on it. PriceBooks need
+// no finalizer, because a delete event enqueues the next winner.
 package pricebook
 
 import (
@@ -29,10 +28,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 )
 
-// connector makes the external client of one reconcile.
+// connector holds the dependencies shared by all reconciles.
 type connector struct {
 	client   client.Client // Writes; reads from the cache.
-	live     client.Reader // Reads from the server.
+	live     client.Reader // Uncached.
 	statuses *reconciler.Statuses
 	settings Settings
 	clock    clock.PassiveClock
@@ -40,11 +39,11 @@ type connector struct {
 	requeue  *reconciler.Again
 	prices   priceTracker
 
-	// enqueue makes a book reconcile now.
+	// enqueue triggers a reconcile of another PriceBook.
 	enqueue func(ctx context.Context, b *v1alpha1.PriceBook)
 }
 
-// Connect returns a client for one reconcile of one book.
+// Connect returns a client for one reconcile of one PriceBook.
 func (c *connector) Connect(context.Context, *v1alpha1.PriceBook) (managed.TypedExternalClient[*v1alpha1.PriceBook], error) {
 	return &external{connector: c, cache: c.client}, nil
 }
@@ -56,20 +55,20 @@ type external struct {
 	next  plan
 }
 
-// A plan is what this reconcile has to do.
+// A plan carries the result of Observe to Update.
 type plan struct {
 	outcome
 
 	push  push
-	ready bool // The book's own rates can be read.
+	ready bool // The reconciled PriceBook has valid rates.
 }
 
-// Observe validates the book, holds the election and compares OpenCost's
+// Observe validates the PriceBook, runs the election and compares OpenCost's
 // pricing document.
 func (e *external) Observe(ctx context.Context, b *v1alpha1.PriceBook) (managed.ExternalObservation, error) {
 	if meta.WasDeleted(b) {
-		// Somebody else's finalizer holds it. It is no candidate any more, and
-		// there is nothing of ours to delete.
+		// A foreign finalizer delays the deletion. The PriceBook is no longer a
+		// candidate, and there is nothing to clean up.
 		return managed.ExternalObservation{}, e.demoteDeleted(ctx, b)
 	}
 	ready := e.validate(b)
@@ -96,24 +95,22 @@ func (e *external) Observe(ctx context.Context, b *v1alpha1.PriceBook) (managed.
 	}, nil
 }
 
-// Create does nothing: the slot and the document are always there to be
-// observed.
+// Create does nothing: Observe always reports that the resource exists.
 func (e *external) Create(context.Context, *v1alpha1.PriceBook) (managed.ExternalCreation, error) {
 	return managed.ExternalCreation{}, nil
 }
 
-// retryInterval is when to look again at what has changed under a decision.
+// retryInterval is the requeue delay after a conflict or a stale read.
 const retryInterval = 50 * time.Millisecond
 
-// Update moves the slot, and then tells OpenCost.
+// Update switches the active PriceBook and then pushes its prices to OpenCost.
 func (e *external) Update(ctx context.Context, b *v1alpha1.PriceBook) (managed.ExternalUpdate, error) {
 	err := e.switchActive(ctx, b)
 	if err == nil && e.next.won(b) && !e.next.push.upToDate() {
 		err = e.confirm(ctx, b)
 	}
 	if isStale(err) {
-		// The election was held on an older state of the books. Look again, and
-		// do not trouble the user with it.
+		// The election used outdated objects. Requeue without reporting an error.
 		e.requeue.In(b, retryInterval)
 		return managed.ExternalUpdate{}, nil
 	}
@@ -123,7 +120,7 @@ func (e *external) Update(ctx context.Context, b *v1alpha1.PriceBook) (managed.E
 
 	wait, err := e.applyPush(ctx, b, e.next.push)
 	if kerrors.IsConflict(err) || kerrors.IsAlreadyExists(err) {
-		wait, err = retryInterval, nil // Somebody else has written the document.
+		wait, err = retryInterval, nil // The ConfigMap was written concurrently.
 	}
 	if wait > 0 {
 		e.requeue.In(b, wait)

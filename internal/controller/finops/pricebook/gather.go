@@ -14,38 +14,36 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/election"
 )
 
-// An outcome is what an election comes to: which books lose the slot, and which
-// one takes it.
+// An outcome is an election result and the status changes that it requires.
 type outcome struct {
 	winner *v1alpha1.PriceBook // Nil if there is no candidate.
 	demote []*v1alpha1.PriceBook
 
-	// promote says that the winner does not hold the slot yet.
+	// promote is true if the winner is not active yet.
 	promote bool
 
-	// annotated is how many candidates ask for the slot.
+	// annotated counts the candidates annotated as active.
 	annotated int
 
-	// candidates is how the election sees each book.
+	// candidates holds the election input for each PriceBook.
 	candidates map[types.UID]election.Book
 }
 
-// upToDate says that the slot is where it belongs.
+// upToDate reports whether no PriceBook needs promotion or demotion.
 func (o outcome) upToDate() bool { return len(o.demote) == 0 && !o.promote }
 
-// won says whether the book is the winner.
+// won reports whether b is the winner.
 func (o outcome) won(b *v1alpha1.PriceBook) bool { return o.winner != nil && o.winner.UID == b.UID }
 
-// elect holds the election over all books of the cluster.
+// elect runs the election over all PriceBooks.
 func (e *external) elect(ctx context.Context) (outcome, error) {
 	o, err := e.electFrom(ctx, e.cache)
 	if err != nil || o.upToDate() {
 		return o, err
 	}
 
-	// Statuses have been written that the cache may not have seen yet: among
-	// incumbents of yesterday the wrong one could win. What is written is
-	// decided on what the server says.
+	// A stale cache may show a former incumbent as active and let it win. Repeat the
+	// election uncached before writing.
 	return e.electFrom(ctx, e.live)
 }
 
@@ -84,8 +82,8 @@ func electFrom(ctx context.Context, reader client.Reader, namespaces []string) (
 	return o, nil
 }
 
-// candidate is a book as the election sees it. Without a list of namespaces all
-// of them take part.
+// candidate converts a PriceBook to election input. If namespaces is empty, all
+// namespaces are eligible.
 func candidate(b *v1alpha1.PriceBook, namespaces []string) election.Book {
 	return election.Book{
 		Namespace:  b.Namespace,
@@ -98,15 +96,14 @@ func candidate(b *v1alpha1.PriceBook, namespaces []string) election.Book {
 	}
 }
 
-// document reads the ConfigMap that OpenCost takes its prices from, nil if
-// there is none. The read is not cached: one that misses our own last write
-// would restart OpenCost a second time.
+// document returns OpenCost's pricing ConfigMap, or nil if it does not exist. It
+// bypasses the cache, because a stale read would restart OpenCost twice.
 func (e *external) document(ctx context.Context) (*corev1.ConfigMap, error) {
 	cm := &corev1.ConfigMap{}
 	key := client.ObjectKey{Namespace: e.settings.OpenCost.Namespace, Name: ConfigMapName}
 	switch err := e.live.Get(ctx, key, cm); {
 	case kerrors.IsNotFound(err):
-		return nil, nil //nolint:nilnil // No ConfigMap is an answer.
+		return nil, nil //nolint:nilnil // A missing ConfigMap is not an error.
 	case err != nil:
 		return nil, errors.Wrapf(err, "cannot read the pricing document, ConfigMap %q", key.String())
 	}

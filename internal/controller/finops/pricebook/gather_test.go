@@ -12,7 +12,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// fakeReader is a reader that lists these books, or fails.
+// fakeReader returns a fixed list of PriceBooks and a fixed error.
 type fakeReader struct {
 	client.Reader
 
@@ -30,7 +30,7 @@ func (b fakeReader) List(_ context.Context, list client.ObjectList, _ ...client.
 	return b.err
 }
 
-// TestElect shows on which evidence the slot moves.
+// TestElect checks when the election needs an uncached read.
 func TestElect(t *testing.T) {
 	book := func(name string, active bool, annotation string) v1alpha1.PriceBook {
 		return v1alpha1.PriceBook{
@@ -44,7 +44,7 @@ func TestElect(t *testing.T) {
 		Promote bool
 		Failed  bool
 	}
-	readFailure := fakeReader{err: errors.New("not to be read")}
+	readFailure := fakeReader{err: errors.New("unexpected read")}
 
 	cases := map[string]struct {
 		reason string
@@ -52,30 +52,30 @@ func TestElect(t *testing.T) {
 		live   fakeReader
 		want   want
 	}{
-		"Settled": {
-			reason: "What the cache calls settled costs no read of the server.",
+		"UpToDate": {
+			reason: "An up-to-date cached result needs no uncached read.",
 			cache:  fakeReader{list: []v1alpha1.PriceBook{book("a", true, ""), book("b", false, "")}},
 			live:   readFailure,
 			want:   want{Winner: "a"},
 		},
 		"Empty": {
-			reason: "Without books there is no winner, and nothing to do.",
+			reason: "There is no winner without PriceBooks.",
 			live:   readFailure,
 		},
 		"StaleIncumbents": {
-			reason: "Once annotated, b took the slot; now that its annotation is gone it keeps it, whatever an older view of a says.",
+			reason: "The incumbent stays active although the stale cache shows its predecessor as active too.",
 			cache:  fakeReader{list: []v1alpha1.PriceBook{book("a", true, ""), book("b", true, "")}},
 			live:   fakeReader{list: []v1alpha1.PriceBook{book("a", false, ""), book("b", true, "")}},
 			want:   want{Winner: "b"},
 		},
 		"Challenger": {
-			reason: "The one that asks for the slot takes it from the one that holds it.",
+			reason: "An annotated PriceBook replaces the incumbent.",
 			cache:  fakeReader{list: []v1alpha1.PriceBook{book("a", true, ""), book("b", false, "true")}},
 			live:   fakeReader{list: []v1alpha1.PriceBook{book("a", true, ""), book("b", false, "true")}},
 			want:   want{Winner: "b", Demote: []string{"a"}, Promote: true},
 		},
-		"ServerUnread": {
-			reason: "What the server does not confirm is not decided.",
+		"LiveReadFails": {
+			reason: "The election fails if the uncached read fails.",
 			cache:  fakeReader{list: []v1alpha1.PriceBook{book("a", false, "")}},
 			live:   readFailure,
 			want:   want{Failed: true},

@@ -12,11 +12,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// TestLateWrites lets a controller give the slot to one book and holds it back
-// before each of its writes in turn, as a machine that is suspended does. In the
-// meantime somebody annotates another book, and the controller that has taken
-// over gives the slot to that one. Whatever the first one writes when it wakes
-// up, at no moment are two books active, and the second one's word stands.
+// TestLateWrites suspends a controller before each write of a switch in turn,
+// while a second controller activates a different PriceBook. After the first
+// resumes, two PriceBooks must never be active and the second's result must
+// remain.
 func TestLateWrites(t *testing.T) {
 	for at := 1; ; at++ {
 		reached := false
@@ -25,9 +24,10 @@ func TestLateWrites(t *testing.T) {
 			return
 		}
 		if !reached {
-			// Promised, demoted, promoted, written, restarted, noted, reported.
+			// Mark, demote, promote, write the document, restart, clear the annotation,
+			// update the status.
 			if at <= 7 {
-				t.Errorf("a takeover has only %d writes; the test is too late for most of them", at-1)
+				t.Errorf("a switch made %d writes, want at least 7", at-1)
 			}
 			return
 		}
@@ -39,8 +39,7 @@ func lateWrite(t *testing.T, at int) (reached bool) {
 	env.createDeployment(t)
 	successor := env.manualReconciler(t)
 
-	// The first controller's writes are counted, and the one before which it is
-	// suspended waits.
+	// Block the first controller just before the chosen write.
 	suspended, resume := make(chan struct{}), make(chan struct{})
 	writes := 0
 	mgr, _ := apitest.Manager(t)
@@ -57,14 +56,14 @@ func lateWrite(t *testing.T, at int) (reached bool) {
 	x := env.createBook(t, env.nsA, "x", nil)
 	apitest.Settle(t, successor, x, env.writes, env.hasStatus(x, winner))
 	y := env.createBook(t, env.nsB, "y", annotate("true"))
-	z := env.createBook(t, env.nsA, "z", nil) // The younger one or, within a second, the first by name.
+	z := env.createBook(t, env.nsA, "z", nil) // Beats y by age or, on a tie, by namespace.
 	stop := env.watchSingleActive(t)
 	env.advanceClock(time.Minute)
 
 	done := make(chan error)
 	go func() {
 		var err error
-		for range 50 { // Passes that find their cache behind the server come to nothing.
+		for range 50 { // A reconcile with a stale cache makes no progress.
 			if _, err = predecessor.Reconcile(context.Background(), requestFor(y)); err != nil || writes >= at || env.hasStatus(y, winner)(context.Background()) == nil {
 				break
 			}
@@ -77,14 +76,14 @@ func lateWrite(t *testing.T, at int) (reached bool) {
 			t.Fatal(err)
 		}
 		if err := env.hasStatus(y, winner)(t.Context()); err != nil {
-			t.Fatalf("the takeover has not come to an end: %v", err)
+			t.Fatalf("the switch did not complete: %v", err)
 		}
 		return false
 	case <-suspended:
 	}
 
-	// Nobody touches y, so its version alone gives a late promotion away to
-	// nobody.
+	// Leave y unedited, so that only the successor's fencing can make the delayed
+	// promotion conflict.
 	env.edit(t, z, annotate("true"))
 	env.advanceClock(time.Minute)
 	apitest.Settle(t, successor, z, env.writes, env.hasStatus(z, winner))
@@ -96,13 +95,13 @@ func lateWrite(t *testing.T, at int) (reached bool) {
 	}
 	stop()
 	if err := env.hasStatus(z, winner)(t.Context()); err != nil {
-		t.Errorf("the late write undid what the successor has done: %v", err)
+		t.Errorf("a delayed write reverted the successor's result: %v", err)
 	}
 	if after := env.configMap(t); after.Data[documentKey] != before.Data[documentKey] {
-		t.Errorf("a late document came on top: %s", after.Data[documentKey])
+		t.Errorf("a delayed write replaced the document: %s", after.Data[documentKey])
 	}
 	if after := env.podAnnotations(t); after[restartedAtKey] != rollout[restartedAtKey] {
-		t.Errorf("a late restart came on top, at %s", after[restartedAtKey])
+		t.Errorf("a delayed write restarted OpenCost at %s", after[restartedAtKey])
 	}
 	apitest.Settle(t, successor, x, env.writes, env.hasStatus(x, env.lost(x, z, notAnnotated)))
 	apitest.Settle(t, successor, y, env.writes, env.hasStatus(y, env.lost(y, z, annotatedLossReason(y, z))))
@@ -112,26 +111,25 @@ func lateWrite(t *testing.T, at int) (reached bool) {
 
 const restartedAtKey = "finops.stakater.com/restartedAt"
 
-// TestStaleCache lets a controller work on the cluster of a while ago, as one does
-// that was suspended and whose watch has not caught up. In it another book is the
-// active one, or its rates are others. None of that reaches the cluster of now.
+// TestStaleCache checks that a controller with an outdated cache, as after a
+// suspension, writes nothing.
 func TestStaleCache(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		change func(t *testing.T, env *testEnv, x, z *v1alpha1.PriceBook)
 	}{
-		"SlotMoved": {
-			reason: "The document of a book that has lost the slot must not come back.",
+		"Demoted": {
+			reason: "The document of a demoted PriceBook must not be restored.",
 			change: func(t *testing.T, env *testEnv, _, z *v1alpha1.PriceBook) { env.edit(t, z, annotate("true")) },
 		},
 		"RateEdited": {
-			reason: "Neither must an older rate of the same book.",
+			reason: "An outdated rate must not be restored.",
 			change: func(t *testing.T, env *testEnv, x, _ *v1alpha1.PriceBook) {
 				env.edit(t, x, func(p *v1alpha1.PriceBook) { p.Spec.Rates.CPUHour = "7" })
 			},
 		},
 		"Deleted": {
-			reason: "Nor one that is gone.",
+			reason: "The document of a deleted PriceBook must not be restored.",
 			change: func(t *testing.T, env *testEnv, x, _ *v1alpha1.PriceBook) { env.remove(t, x) },
 		},
 	}
@@ -164,11 +162,11 @@ func TestStaleCache(t *testing.T) {
 			predecessor := newReconciler(frozenManager{Manager: mgr, books: snapshot.Items}, options(env.clock), env.settings(), func(context.Context, *v1alpha1.PriceBook) {})
 			for range 3 {
 				if _, err := predecessor.Reconcile(t.Context(), requestFor(x)); err != nil {
-					t.Errorf("\n%s\nwhat is overtaken is no error: %v", tc.reason, err)
+					t.Errorf("\n%s\nReconcile() = %v, want no error", tc.reason, err)
 				}
 			}
 			if got := writes.Take(); len(got) > 0 {
-				t.Errorf("\n%s\nit wrote %v", tc.reason, got)
+				t.Errorf("\n%s\nwrites = %v, want none", tc.reason, got)
 			}
 			if after := env.configMap(t); after.ResourceVersion != before.ResourceVersion {
 				t.Errorf("\n%s\nthe document was written: %v", tc.reason, after.Data)

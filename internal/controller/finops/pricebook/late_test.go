@@ -9,8 +9,8 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// A hookClient holds every write back until before returns, and does not make it
-// if that is an error.
+// A hookClient calls before ahead of each write. The hook can delay the write, or
+// cancel it by returning an error.
 type hookClient struct {
 	client.Client
 
@@ -48,7 +48,7 @@ func (w hookStatusWriter) Update(ctx context.Context, obj client.Object, opts ..
 	return w.SubResourceWriter.Update(ctx, obj, opts...)
 }
 
-// hookManager hands out a client whose writes are late.
+// hookManager supplies a hookClient.
 type hookManager struct {
 	ctrl.Manager
 
@@ -59,7 +59,7 @@ func (m hookManager) GetClient() client.Client {
 	return hookClient{Client: m.Manager.GetClient(), before: m.before}
 }
 
-// A frozenClient reads price books as they were.
+// A frozenClient reads PriceBooks from a fixed snapshot.
 type frozenClient struct {
 	client.Client
 
@@ -88,7 +88,7 @@ func (c frozenClient) List(ctx context.Context, list client.ObjectList, opts ...
 	return c.Client.List(ctx, list, opts...)
 }
 
-// frozenManager hands out a client that reads the cluster of a while ago.
+// frozenManager supplies a frozenClient.
 type frozenManager struct {
 	ctrl.Manager
 

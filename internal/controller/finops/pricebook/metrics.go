@@ -13,26 +13,26 @@ import (
 
 var (
 	activeBook = prometheus.NewDesc("finops_pricebook_active",
-		"1 for the price book that is the active one.", []string{"namespace", "name", "currency"}, nil)
+		"1 for the active PriceBook.", []string{"namespace", "name", "currency"}, nil)
 
 	switches = promauto.With(metrics.Registry).NewCounter(prometheus.CounterOpts{
 		Name: "finops_pricebook_switches_total",
-		Help: "How often another price book became the active one.",
+		Help: "Number of times a different PriceBook became active.",
 	})
 )
 
-// collector reads the active book off the books when it is asked for it, so
-// that the metric is never older than the cache and ends with its object.
+// collector finds the active PriceBook in the cache on each scrape, so that the
+// series disappears with the object.
 type collector struct{ reader client.Reader }
 
-// Describe names the metric.
+// Describe implements prometheus.Collector.
 func (collector) Describe(out chan<- *prometheus.Desc) { out <- activeBook }
 
-// Collect gives its value.
+// Collect implements prometheus.Collector.
 func (c collector) Collect(out chan<- prometheus.Metric) {
 	books := &v1alpha1.PriceBookList{}
 	if err := c.reader.List(context.Background(), books); err != nil {
-		return // The cache is not filled yet; there is nothing to tell.
+		return // The cache has not synced yet.
 	}
 	for i := range books.Items {
 		if b := &books.Items[i]; b.Status.Active {

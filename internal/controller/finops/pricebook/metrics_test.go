@@ -15,7 +15,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// TestMetrics reads the active one off two books.
+// TestMetrics checks that only the active PriceBook has a series.
 func TestMetrics(t *testing.T) {
 	book := func(name string, active bool) *v1alpha1.PriceBook {
 		return &v1alpha1.PriceBook{
@@ -25,7 +25,7 @@ func TestMetrics(t *testing.T) {
 		}
 	}
 	want := `
-# HELP finops_pricebook_active 1 for the price book that is the active one.
+# HELP finops_pricebook_active 1 for the active PriceBook.
 # TYPE finops_pricebook_active gauge
 finops_pricebook_active{currency="EUR",name="b",namespace="ns"} 1
 `
@@ -35,7 +35,8 @@ finops_pricebook_active{currency="EUR",name="b",namespace="ns"} 1
 	}
 }
 
-// TestCounters counts a switch, a restart that succeeds and one that fails.
+// TestCounters checks the counters after a switch, a failed restart and a
+// successful one.
 func TestCounters(t *testing.T) {
 	env := newTestEnv(t)
 	r := env.manualReconciler(t)
@@ -51,7 +52,7 @@ func TestCounters(t *testing.T) {
 	})
 	afterFailure := counters(t)
 	if afterFailure["failure"] == before["failure"] || afterFailure["success"] != before["success"] {
-		t.Errorf("want a restart that failed to be counted: %v, then %v", before, afterFailure)
+		t.Errorf("counters went from %v to %v, want only failures to increase", before, afterFailure)
 	}
 
 	env.createDeployment(t)
@@ -67,7 +68,7 @@ func TestCounters(t *testing.T) {
 	}
 }
 
-// counters reads what the endpoint of the metrics would tell.
+// counters returns the switch and restart counters from the global registry.
 func counters(t *testing.T) map[string]float64 {
 	t.Helper()
 	families, err := metrics.Registry.Gather()

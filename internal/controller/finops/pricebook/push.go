@@ -23,26 +23,26 @@ import (
 )
 
 const (
-	// ConfigMapName is where OpenCost takes its prices from.
+	// ConfigMapName is the ConfigMap from which OpenCost reads its prices.
 	ConfigMapName = "finops-operator-custom-pricing-configs"
 
-	// documentKey is the file in it.
+	// documentKey is the key of the pricing document in that ConfigMap.
 	documentKey = "default.json"
 )
 
-// A push is what OpenCost is told and what is missing for that.
+// A push holds the desired pricing document and the steps left to apply it.
 type push struct {
-	document map[string]string // Nil if it is told nothing.
-	stored   *corev1.ConfigMap // Nil if there is none.
+	document map[string]string // Nil if there is nothing to push.
+	stored   *corev1.ConfigMap // Nil if not found.
 
-	write   bool // The stored document is another one.
-	restart bool // OpenCost has not been restarted on the stored one.
+	write   bool // The stored document differs.
+	restart bool // A restart is pending from an earlier write.
 }
 
-// upToDate says that OpenCost runs on the document, or is told nothing.
+// upToDate reports whether neither a write nor a restart is needed.
 func (p push) upToDate() bool { return !p.write && !p.restart }
 
-// compare renders a book and holds it against what is stored.
+// compare renders the pricing document and compares it with the ConfigMap.
 func (e *external) compare(ctx context.Context, b *v1alpha1.PriceBook) (push, error) {
 	cm, err := e.document(ctx)
 	if err != nil {
@@ -58,10 +58,9 @@ func (e *external) compare(ctx context.Context, b *v1alpha1.PriceBook) (push, er
 	return p, nil
 }
 
-// confirm asks the server whether the book still is what OpenCost is to be told
-// of. A controller that has been suspended may see the cluster of a while ago, in
-// which this book was the active one. The document has been read before, so if
-// another book's comes between, the write of this one fails on its version.
+// confirm checks with an uncached read that b is current and still active; a
+// suspended controller may have a stale cache. The ConfigMap was read earlier, so
+// if another document is written after this check, our write conflicts.
 func (e *external) confirm(ctx context.Context, b *v1alpha1.PriceBook) error {
 	current := &v1alpha1.PriceBook{}
 	if err := e.live.Get(ctx, client.ObjectKeyFromObject(b), current); err != nil {
@@ -74,13 +73,13 @@ func (e *external) confirm(ctx context.Context, b *v1alpha1.PriceBook) error {
 	return nil
 }
 
-// done is the push after all of it has happened.
+// done returns the push with no steps left.
 func (p push) done() push { return push{document: p.document, stored: p.stored} }
 
-// applyPush stores the document and restarts OpenCost, or returns after how long
-// OpenCost may be restarted again. The mark that a restart is due is stored with
-// the document and removed only after the restart, so whatever fails in between
-// is made up for by the next reconcile (BETTER-PB-3).
+// applyPush stores the document and restarts OpenCost. If the restart is rate
+// limited, it returns how long to wait. The restart-pending annotation is written
+// with the document and removed after the restart, so the next reconcile resumes
+// after a failure in between.
 func (e *external) applyPush(ctx context.Context, b *v1alpha1.PriceBook, p push) (wait time.Duration, err error) {
 	if p.upToDate() {
 		return 0, nil
@@ -102,19 +101,19 @@ func (e *external) applyPush(ctx context.Context, b *v1alpha1.PriceBook, p push)
 	}
 	e.record.Event(b, restarted(e.settings.OpenCost))
 
-	return 0, errors.Wrapf(e.clearRestartPending(ctx, cm), "cannot note the restart of OpenCost on ConfigMap %q", client.ObjectKeyFromObject(cm).String())
+	return 0, errors.Wrapf(e.clearRestartPending(ctx, cm), "cannot remove the restart-pending annotation from ConfigMap %q", client.ObjectKeyFromObject(cm).String())
 }
 
-// alreadyReported says whether the book carries the error already: it is tried again and
-// again, and one event is enough.
+// alreadyReported reports whether the Synced condition contains err, so that
+// retries do not repeat the event.
 func alreadyReported(b *v1alpha1.PriceBook, err error) bool {
 	c := apimeta.FindStatusCondition(b.Status.Conditions, v1alpha1.TypeSynced)
 
 	return c != nil && c.Status == metav1.ConditionFalse && strings.HasSuffix(c.Message, err.Error())
 }
 
-// clearRestartPending removes the mark that a restart is due, if it is still about the document
-// that OpenCost was restarted on: another may have been written since.
+// clearRestartPending removes the restart-pending annotation, unless it now
+// refers to a newer document.
 func (e *external) clearRestartPending(ctx context.Context, cm *corev1.ConfigMap) error {
 	restartedHash := cm.Annotations[opencost.AnnotationRestartPending]
 
@@ -139,7 +138,7 @@ func (e *external) clearRestartPending(ctx context.Context, cm *corev1.ConfigMap
 	})
 }
 
-// store creates or patches the ConfigMap. Keys of others stay.
+// store creates or patches the ConfigMap, preserving its other keys.
 func (e *external) store(ctx context.Context, p push) (*corev1.ConfigMap, error) {
 	text, err := pricing.EncodeDocument(p.document)
 	if err != nil {
@@ -165,8 +164,7 @@ func (e *external) store(ctx context.Context, p push) (*corev1.ConfigMap, error)
 	}
 	cm.Data[documentKey] = text
 
-	// A document that was rendered long ago, by a controller that has been
-	// replaced since, must not come on top of a newer one.
+	// The optimistic lock keeps a former leader from overwriting a newer document.
 	patch := client.MergeFromWithOptions(p.stored, client.MergeFromWithOptimisticLock{})
 
 	return cm, errors.Wrapf(e.client.Patch(ctx, cm, patch, client.FieldOwner(reconciler.FieldManager)),

@@ -13,7 +13,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// document is the example of part 20.4, byte by byte.
+// document is the exact pricing document for the default test PriceBook.
 const document = `{
   "CPU": "0.025",
   "GPU": "0",
@@ -31,7 +31,7 @@ const document = `{
 
 var rolledOut = map[string]string{"kept": "yes", "finops.stakater.com/restartedAt": restartedAt}
 
-// TestPush follows the prices of a book into OpenCost.
+// TestPush checks the ConfigMap, the restart and the status after a push.
 func TestPush(t *testing.T) {
 	env := newTestEnv(t)
 	env.createDeployment(t)
@@ -59,7 +59,7 @@ func TestPush(t *testing.T) {
 	env.waitForEvent(t, book, "OpenCostRestarted")
 	apitest.AssertQuiet(t, r, book, env.writes)
 
-	// Another rate, beside something that somebody else keeps there.
+	// A rate change must preserve foreign keys and labels in the ConfigMap.
 	cm.Data["other.json"] = "{}"
 	cm.Labels = map[string]string{"theirs": ""}
 	if err := env.c.Update(t.Context(), cm); err != nil {
@@ -74,13 +74,12 @@ func TestPush(t *testing.T) {
 		t.Errorf("data after the edit: -want, +got:\n%s", diff)
 	}
 	if _, ok := cm.Labels["theirs"]; !ok {
-		t.Error("a label of somebody else was dropped")
+		t.Error("the foreign label was removed")
 	}
 }
 
-// TestSameDocument shows that a document which says the same in another form
-// costs neither a write nor a restart (OPEN-PB-5), and neither does a Deployment
-// that was recreated.
+// TestSameDocument checks that a reformatted but equivalent document causes
+// neither a write nor a restart.
 func TestSameDocument(t *testing.T) {
 	env := newTestEnv(t)
 	r := env.manualReconciler(t)
@@ -96,8 +95,7 @@ func TestSameDocument(t *testing.T) {
 	apitest.AssertQuiet(t, r, book, env.writes)
 }
 
-// TestFailedRestart shows that a restart which fails is told and made up for
-// (BETTER-PB-3).
+// TestFailedRestart checks that a failed restart is reported and retried.
 func TestFailedRestart(t *testing.T) {
 	env := newTestEnv(t)
 	r := env.manualReconciler(t)
@@ -118,7 +116,7 @@ func TestFailedRestart(t *testing.T) {
 	env.waitForEvent(t, book, "OpenCostRestartFailed")
 	cm := env.configMap(t)
 	if cm.Data["default.json"] != document {
-		t.Errorf("want the document to stand, got %q", cm.Data["default.json"])
+		t.Errorf("want the document to be stored, got %q", cm.Data["default.json"])
 	}
 	if len(cm.Annotations["finops.stakater.com/restart-pending"]) != 64 {
 		t.Errorf("want the hash of the document to be pending, got %v", cm.Annotations)
@@ -135,8 +133,8 @@ func TestFailedRestart(t *testing.T) {
 	apitest.AssertQuiet(t, r, book, env.writes)
 }
 
-// TestNotPushed lists the active books that OpenCost is not told of, after one
-// that it was told of: its document stays, and nothing restarts.
+// TestNotPushed edits the active PriceBook so that it cannot be pushed. The
+// previous document must remain.
 func TestNotPushed(t *testing.T) {
 	unready := statusSummary{Active: true, ActiveReason: "Activated", ActiveMessage: messageUnready, Ready: "False", ReadyReason: "PricebookParseFailed", Synced: "True"}
 	percent := statusSummary{Active: true, ActiveReason: "Activated", ActiveMessage: "valuationMode percent is not rendered", Ready: "True", ReadyReason: "ValidationSucceeded", Synced: "True"}
@@ -148,22 +146,22 @@ func TestNotPushed(t *testing.T) {
 		message string
 	}{
 		"RateTooLarge": {
-			reason:  "A rate that is no number of micros makes the book unready, and it stays active (part 20.8).",
+			reason:  "A rate that overflows makes the PriceBook not ready, but it stays active.",
 			edit:    func(p *v1alpha1.PriceBook) { p.Spec.Rates.GPUHour = "9223372036854.775808" },
 			want:    unready,
 			message: `rate "gpuHour" ("9223372036854.775808"): larger than 9223372036854.775807`,
 		},
 		"NoRates": {
-			reason:  "An active book without rates is invalid (BETTER-PB-5).",
+			reason:  "Currency mode requires rates.",
 			edit:    func(p *v1alpha1.PriceBook) { p.Spec.Rates = nil },
 			want:    unready,
 			message: "rates must be set when valuationMode is currency",
 		},
 		"Percent": {
-			reason:  "Weights are not money (OPEN-PB-9).",
+			reason:  "Percent weights are not pushed.",
 			edit:    func(p *v1alpha1.PriceBook) { p.Spec.ValuationMode = v1alpha1.ValuationModePercent },
 			want:    percent,
-			message: "the rates can be read",
+			message: "the rates are valid",
 		},
 	}
 	for name, tc := range cases {
@@ -191,7 +189,7 @@ func TestNotPushed(t *testing.T) {
 	}
 }
 
-// TestValidation shows what a ready book says of its rates.
+// TestValidation covers a rate that rounds to zero and an empty rates block.
 func TestValidation(t *testing.T) {
 	env := newTestEnv(t)
 	env.createDeployment(t)
@@ -200,7 +198,7 @@ func TestValidation(t *testing.T) {
 	apitest.Settle(t, r, book, env.writes, env.hasStatus(book, winner))
 	want := `rate "pvGbHour" ("0.0000004") rounded to 0 micros`
 	if got := message(book, v1alpha1.TypeReady); got != want {
-		t.Errorf("OPEN-PB-7: want %q, got %q", want, got)
+		t.Errorf("Ready message: want %q, got %q", want, got)
 	}
 
 	env.advanceClock(time.Minute)
@@ -211,8 +209,8 @@ func TestValidation(t *testing.T) {
 	}
 }
 
-// TestRestoresPricingDocument shows that a document which somebody deletes is written
-// again without waiting for a resync.
+// TestRestoresPricingDocument checks that a deleted or edited ConfigMap is
+// restored without waiting for a resync.
 func TestRestoresPricingDocument(t *testing.T) {
 	env := newTestEnv(t)
 	env.createDeployment(t)
@@ -221,7 +219,7 @@ func TestRestoresPricingDocument(t *testing.T) {
 	if err := env.c.Delete(t.Context(), env.configMap(t)); err != nil {
 		t.Fatal(err)
 	}
-	apitest.Eventually(t, "the document once more", func(ctx context.Context) error {
+	apitest.Eventually(t, "the recreated document", func(ctx context.Context) error {
 		cm := env.configMapOrNil(ctx)
 		if cm == nil || cm.Data["default.json"] != document {
 			return fmt.Errorf("not yet")
@@ -232,12 +230,12 @@ func TestRestoresPricingDocument(t *testing.T) {
 	apitest.Eventually(t, "an edit", func(ctx context.Context) error {
 		cm := env.configMapOrNil(ctx)
 		if cm == nil {
-			return fmt.Errorf("there is none")
+			return fmt.Errorf("the ConfigMap does not exist")
 		}
 		cm.Data["default.json"] = "{}"
 		return env.c.Update(ctx, cm)
 	})
-	apitest.Eventually(t, "the document instead of another", func(ctx context.Context) error {
+	apitest.Eventually(t, "the reverted document", func(ctx context.Context) error {
 		if cm := env.configMapOrNil(ctx); cm == nil || cm.Data["default.json"] != document {
 			return fmt.Errorf("not yet")
 		}

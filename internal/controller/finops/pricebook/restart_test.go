@@ -19,12 +19,11 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// realClock is the clock of the machine, which a storm is about.
+// realClock is for tests of the restart rate limit in real time.
 var realClock = clock.RealClock{}
 
-// TestCoalescesRestarts edits a rate many times as fast as it can, on the clock of the
-// machine. OpenCost is restarted for all edits of a second together, and ends up on
-// the last of them.
+// TestCoalescesRestarts edits a rate in a burst. OpenCost must restart at most
+// once a second and end up with the last rate.
 func TestCoalescesRestarts(t *testing.T) {
 	env := newTestEnv(t)
 	env.createDeployment(t)
@@ -34,7 +33,7 @@ func TestCoalescesRestarts(t *testing.T) {
 	apitest.Run(t, env.mgr)
 	book := env.createBook(t, env.nsA, "tariff-a", nil)
 	env.await(t, book, winner)
-	env.waitForRestartAllowed(t) // So that the first edit finds a restart allowed.
+	env.waitForRestartAllowed(t) // Let the first edit restart immediately.
 	before := env.podAnnotations(t)[restartedAtKey]
 
 	w, err := env.c.Watch(t.Context(), &appsv1.DeploymentList{}, client.InNamespace(env.opencost.Namespace), apitest.FromWatchCache())
@@ -64,7 +63,7 @@ func TestCoalescesRestarts(t *testing.T) {
 		t.Errorf("want OpenCost to run on the last rate, %s, got %s", last, got)
 	}
 	if !strings.Contains(env.configMap(t).Data[documentKey], `"CPU": "`+last+`"`) {
-		t.Errorf("want the document to say %s, got %s", last, env.configMap(t).Data[documentKey])
+		t.Errorf("want the document to contain %s, got %s", last, env.configMap(t).Data[documentKey])
 	}
 	written := 0
 	for _, line := range env.writes.Take() {
@@ -73,7 +72,7 @@ func TestCoalescesRestarts(t *testing.T) {
 		}
 	}
 
-	// A restart is marked by its second, so two of one second look like one.
+	// Two restarts within a second would write the same annotation value.
 	var seen []string
 	end := env.podAnnotations(t)[restartedAtKey]
 	if end == before {
@@ -89,7 +88,7 @@ func TestCoalescesRestarts(t *testing.T) {
 	}
 }
 
-// waitForRestartAllowed waits until the last restart is long enough ago for another.
+// waitForRestartAllowed waits until the rate limit allows another restart.
 func (env *testEnv) waitForRestartAllowed(t *testing.T) {
 	t.Helper()
 	at, err := time.Parse(time.RFC3339, env.podAnnotations(t)[restartedAtKey])
@@ -104,9 +103,9 @@ func (env *testEnv) waitForRestartAllowed(t *testing.T) {
 	})
 }
 
-// TestMinInterval keeps a restart away from the one before for as long as the
-// operator wishes (BETTER-PB-4). The document is written at once, the book says
-// that a restart is due, and shows what OpenCost runs on until then.
+// TestMinInterval checks that the document is written immediately while the
+// restart is delayed. Until then the status shows the pending restart and the
+// previous prices.
 func TestMinInterval(t *testing.T) {
 	env := newTestEnv(t)
 	env.opencost.MinInterval = 5 * time.Minute
@@ -116,7 +115,7 @@ func TestMinInterval(t *testing.T) {
 	apitest.Settle(t, r, book, env.writes, env.hasStatus(book, winner))
 	first := env.podAnnotations(t)
 
-	env.advanceClock(5 * time.Minute) // To the second, which may be less than that by the clock.
+	env.advanceClock(5 * time.Minute) // Too early: the rate limit adds a second for truncation.
 	env.edit(t, book, func(p *v1alpha1.PriceBook) { p.Spec.Rates.CPUHour = "1.80" })
 	waiting := winner
 	waiting.ActiveMessage = messageRestartDue
@@ -128,17 +127,17 @@ func TestMinInterval(t *testing.T) {
 		t.Errorf("want no restart yet: -want, +got:\n%s", diff)
 	}
 	if got := book.Status.ActivePricing["CPU"]; got != "0.025" {
-		t.Errorf("want the book to show what OpenCost runs on, got %s", got)
+		t.Errorf("activePricing CPU = %s, want the previous price", got)
 	}
 	result, err := r.Reconcile(t.Context(), requestFor(book))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if want := time.Second - time.Duration(now.Nanosecond()); result.RequeueAfter != want {
-		t.Errorf("want to be looked at again after %s, got %s", want, result.RequeueAfter)
+		t.Errorf("RequeueAfter: want %s, got %s", want, result.RequeueAfter)
 	}
 
-	// A controller that is restarted meanwhile has forgotten nothing.
+	// The pending restart survives a controller restart.
 	env.advanceClock(time.Second)
 	replacement := newReconciler(env.mgr, options(env.clock), env.settings(), func(context.Context, *v1alpha1.PriceBook) {})
 	apitest.Settle(t, replacement, book, env.writes, env.hasStatus(book, winner))
@@ -151,8 +150,9 @@ func TestMinInterval(t *testing.T) {
 	apitest.AssertQuiet(t, replacement, book, env.writes)
 }
 
-// TestResumesInterruptedPush ends a controller before each of its writes in turn. The next one
-// finds out what is missing: in the end OpenCost has been told and restarted.
+// TestResumesInterruptedPush stops a controller before each of its writes in
+// turn. The next controller must finish writing the document and restart
+// OpenCost.
 func TestResumesInterruptedPush(t *testing.T) {
 	for at := 1; ; at++ {
 		writes := 0
@@ -170,7 +170,7 @@ func TestResumesInterruptedPush(t *testing.T) {
 			interrupted := newReconciler(hooked, options(env.clock), env.settings(), func(context.Context, *v1alpha1.PriceBook) {})
 			r := env.manualReconciler(t)
 			book := env.createBook(t, env.nsA, "tariff-a", nil)
-			apitest.Eventually(t, "the end of the first controller", func(ctx context.Context) error {
+			apitest.Eventually(t, "the first controller to stop", func(ctx context.Context) error {
 				_, err := interrupted.Reconcile(ctx, requestFor(book))
 				if writes < at && env.hasStatus(book, winner)(ctx) != nil {
 					return fmt.Errorf("%d writes, %w", writes, err)
@@ -178,13 +178,13 @@ func TestResumesInterruptedPush(t *testing.T) {
 				return nil
 			})
 
-			env.advanceClock(time.Minute) // A restart that was done and not noted is done once more.
+			env.advanceClock(time.Minute) // A restart is repeated if its annotation was not cleared.
 			apitest.Settle(t, r, book, env.writes, env.hasStatus(book, winner))
 			if got := env.configMap(t).Data[documentKey]; got != document {
 				t.Errorf("document: want %s, got %s", document, got)
 			}
 			if env.podAnnotations(t)[restartedAtKey] == "" {
-				t.Error("OpenCost was not restarted on the document")
+				t.Error("OpenCost was not restarted")
 			}
 			if a := env.configMap(t).Annotations; len(a) > 0 {
 				t.Errorf("want no restart to be pending, got %v", a)
@@ -196,15 +196,15 @@ func TestResumesInterruptedPush(t *testing.T) {
 		}
 		if writes < at {
 			if at <= 6 {
-				t.Errorf("a first push has only %d writes; the test is too late for most of them", writes)
+				t.Errorf("the first push made %d writes, want at least 6", writes)
 			}
 			return
 		}
 	}
 }
 
-// TestConflicts lets the first three tries of every write meet a newer version.
-// That is nobody's trouble: it is looked at again, without a word.
+// TestConflicts fails three of every four writes with a conflict. The controller
+// must converge without reporting an error.
 func TestConflicts(t *testing.T) {
 	env := newTestEnv(t)
 	env.createDeployment(t)
@@ -225,7 +225,7 @@ func TestConflicts(t *testing.T) {
 			return err
 		}
 		if got := summarize(book); got.Synced == "False" {
-			t.Fatalf("a conflict has reached the user: %s", message(book, v1alpha1.TypeSynced))
+			t.Fatalf("a conflict was reported in Synced: %s", message(book, v1alpha1.TypeSynced))
 		}
 		return env.hasStatus(book, winner)(ctx)
 	})

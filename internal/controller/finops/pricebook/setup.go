@@ -25,34 +25,32 @@ import (
 // Name of the controller.
 const Name = "pricebook-controller"
 
-// Settings are what the controller of PriceBooks needs beside the options of all.
+// Settings configure the PriceBook controller.
 type Settings struct {
-	// OpenCost is told the prices.
+	// OpenCost is the installation that receives the prices.
 	OpenCost opencost.Installation
 
-	// Namespaces whose books take part in the election; none means all
-	// (BETTER-SEC-2).
+	// Namespaces restricts the election. Empty means all namespaces.
 	Namespaces []string
 }
 
-// Setup adds the controller of PriceBooks to the manager.
+// Setup adds the PriceBook controller to the manager.
 func Setup(mgr ctrl.Manager, o reconciler.Options, s Settings) error {
 	err := metrics.Registry.Register(collector{reader: mgr.GetClient()})
-	var registered prometheus.AlreadyRegisteredError // By another manager of this process; one tells enough.
+	var registered prometheus.AlreadyRegisteredError // Managers in one process share the registry.
 	if err != nil && !errors.As(err, &registered) {
 		return errors.Wrap(err, "cannot register the metrics of PriceBooks")
 	}
 
-	// A blocked sender would be a reconcile that waits for itself: the source
-	// hands on at once, and one that stands in the buffer is never lost.
+	// The source drains this channel independently of the worker, so a reconcile can
+	// send on it without deadlock or loss.
 	won := make(chan event.TypedGenericEvent[*v1alpha1.PriceBook], 1)
 	documents, err := documentCache(mgr, s.OpenCost)
 	if err != nil {
 		return err
 	}
 
-	// Two reconciles at once would hold the same election and run into each
-	// other's writes.
+	// Concurrent reconciles would run the same election and conflict.
 	o.MaxConcurrentReconciles = 1
 
 	return ctrl.NewControllerManagedBy(mgr).
@@ -87,9 +85,8 @@ func newReconciler(mgr ctrl.Manager, o reconciler.Options, s Settings, enqueue f
 	})
 }
 
-// documentCache holds the one ConfigMap that OpenCost takes its prices from, so
-// that somebody's change to it is an event. The cache of the manager would hold
-// all ConfigMaps of the cluster.
+// documentCache returns a cache that watches only the pricing ConfigMap. The
+// manager's cache would hold every ConfigMap in the cluster.
 func documentCache(mgr ctrl.Manager, i opencost.Installation) (cache.Cache, error) {
 	c, err := cache.New(mgr.GetConfig(), cache.Options{
 		HTTPClient: mgr.GetHTTPClient(),
@@ -100,8 +97,8 @@ func documentCache(mgr ctrl.Manager, i opencost.Installation) (cache.Cache, erro
 		}},
 	})
 	if err != nil {
-		return nil, errors.Wrap(err, "cannot make a cache of the pricing document")
+		return nil, errors.Wrap(err, "cannot create the cache for the pricing ConfigMap")
 	}
 
-	return c, errors.Wrap(mgr.Add(c), "cannot run the cache of the pricing document")
+	return c, errors.Wrap(mgr.Add(c), "cannot add the cache for the pricing ConfigMap")
 }

@@ -11,26 +11,28 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/finops/warnings"
 )
 
-// errStale says that a decision would come out differently by now.
-var errStale = errors.New("the price books have changed in the meantime")
+// errStale means that the election result is outdated.
+var errStale = errors.New("the PriceBooks changed during the reconcile")
 
-// isStale says that a write, or the election before it, was about an older state
-// of the books.
+// isStale reports whether err was caused by outdated PriceBooks.
 func isStale(err error) bool {
 	return kerrors.IsConflict(err) || kerrors.IsNotFound(err) || errors.Is(err, errStale)
 }
 
-// switchActive brings the slot to where the election wants it, so that at no moment two
-// books hold it.
+// switchActive applies the election result so that two PriceBooks are never
+// active at once.
 //
-// Demoting the losers first is not enough for that, because somebody else may be
-// doing the same for another winner: a controller that has lost its lease and
-// does not know it yet, at any point between its reading and its writing. The
-// server can refuse a write for what happened to that book, but not for what
-// happened to another. So a book is first marked as the one that takes over,
-// then all are read once more, and then whoever else holds the slot or is marked
-// is put down, by a write that makes an outstanding promotion fail. Of two that
-// are at it, the one that reads later finds the mark of the other.
+// Demoting the losers first is not enough. A controller that lost its lease may
+// still be promoting a different winner, and a resourceVersion precondition
+// covers only one object. So the switch has four steps:
+//
+//   - Mark the winner as pending.
+//   - List all PriceBooks again, uncached.
+//   - Demote every other active or pending PriceBook. This makes a concurrent
+//     promotion of it conflict.
+//   - Promote the winner.
+//
+// Of two concurrent controllers, the one that lists later sees the other's mark.
 func (e *external) switchActive(ctx context.Context, b *v1alpha1.PriceBook) error {
 	if e.next.upToDate() {
 		return nil
@@ -61,20 +63,20 @@ func (e *external) switchActive(ctx context.Context, b *v1alpha1.PriceBook) erro
 		}
 	}
 	if winner != nil && winner.UID != b.UID {
-		e.enqueue(ctx, winner) // BETTER-PB-2: not only when its status comes back as an event.
+		e.enqueue(ctx, winner) // Do not wait for the watch event.
 	}
 
 	return nil
 }
 
-// markPending says on a book that it is about to take the slot.
+// markPending records in the status that b is about to become active.
 func (e *external) markPending(ctx context.Context, b *v1alpha1.PriceBook) error {
 	b.Report(v1alpha1.Demoted(messageTakesOver))
 
-	return errors.Wrapf(e.statuses.Keep(ctx, b), "cannot promise the slot to price book %q", key(b))
+	return errors.Wrapf(e.statuses.Keep(ctx, b), "cannot mark price book %q for promotion", key(b))
 }
 
-// demote takes the slot, or the promise of it, from a book.
+// demote clears the active or pending state of b.
 func (e *external) demote(ctx context.Context, b *v1alpha1.PriceBook) error {
 	wasActive := b.Status.Active
 	b.Status.Active = false
@@ -92,8 +94,8 @@ func (e *external) demote(ctx context.Context, b *v1alpha1.PriceBook) error {
 	return nil
 }
 
-// demoteDeleted takes the slot from a book that is being deleted. Nobody else may be
-// there to do it, and a heir reconciles by itself.
+// demoteDeleted demotes a terminating PriceBook, because there may be no other
+// PriceBook whose reconcile would. A successor is enqueued separately.
 func (e *external) demoteDeleted(ctx context.Context, b *v1alpha1.PriceBook) error {
 	if !b.Status.Active && !takesOver(b) {
 		return nil
@@ -107,7 +109,7 @@ func (e *external) demoteDeleted(ctx context.Context, b *v1alpha1.PriceBook) err
 	return e.demote(ctx, b)
 }
 
-// promote gives it to a book that is marked. The others have lost it before.
+// promote activates a pending PriceBook. All others must be demoted first.
 func (e *external) promote(ctx context.Context, b *v1alpha1.PriceBook) error {
 	b.Status.Active = true
 	e.prices.observe(b)
@@ -125,8 +127,8 @@ func (e *external) promote(ctx context.Context, b *v1alpha1.PriceBook) error {
 	return nil
 }
 
-// writableCopy returns the object of this reconcile if the listed one is the same, so
-// that its status in memory follows the one that is stored.
+// writableCopy returns b if listed is the same object, so that the reconciled
+// object reflects status writes. Otherwise it returns a copy of listed.
 func writableCopy(b, listed *v1alpha1.PriceBook) *v1alpha1.PriceBook {
 	if listed.UID == b.UID {
 		return b

@@ -15,7 +15,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// A statusSummary is what a user sees of a book.
+// A statusSummary holds the status fields that the tests compare.
 type statusSummary struct {
 	Active        bool
 	ActiveReason  string
@@ -38,7 +38,7 @@ func summarize(book *v1alpha1.PriceBook) statusSummary {
 		case v1alpha1.TypeReady:
 			s.ReadyReason = c.Reason
 			if c.Status != s.Ready {
-				s.ReadyReason = fmt.Sprintf("condition %s and mirror %s differ", c.Status, s.Ready)
+				s.ReadyReason = fmt.Sprintf("condition %s and status.ready %s differ", c.Status, s.Ready)
 			}
 		case v1alpha1.TypeSynced:
 			s.Synced = c.Status
@@ -50,7 +50,7 @@ func summarize(book *v1alpha1.PriceBook) statusSummary {
 
 var winner = statusSummary{Active: true, ActiveReason: "Activated", ActiveMessage: messageActive, Ready: "True", ReadyReason: "ValidationSucceeded", Synced: "True", Priced: true}
 
-// The reasons for a loss that tests meet.
+// Explanations from election.Why.
 const (
 	neverAnnotated = "it holds the slot, and none is annotated as active"
 	notAnnotated   = "it is annotated as active, and this one is not"
@@ -58,7 +58,8 @@ const (
 	first          = "both are annotated as active and equally old, and its name comes first"
 )
 
-// annotatedLossReason is why one annotated book loses to another, be it by a second or not.
+// annotatedLossReason returns why one annotated PriceBook loses to another, which
+// depends on whether their timestamps are equal.
 func annotatedLossReason(book, to *v1alpha1.PriceBook) string {
 	if book.CreationTimestamp.Equal(&to.CreationTimestamp) {
 		return first
@@ -67,10 +68,10 @@ func annotatedLossReason(book, to *v1alpha1.PriceBook) string {
 	return younger
 }
 
-// lost is what the owner of a book sees that has lost to another.
+// lost returns the expected status of a PriceBook that lost the election.
 func (*testEnv) lost(book, to *v1alpha1.PriceBook, why string) statusSummary {
 	if book.Namespace != to.Namespace {
-		why += "; what CostJobs of this namespace measure is priced by a book of this namespace"
+		why += "; CostJobs in this namespace still use a PriceBook from this namespace"
 	}
 
 	return statusSummary{
@@ -79,8 +80,7 @@ func (*testEnv) lost(book, to *v1alpha1.PriceBook, why string) statusSummary {
 	}
 }
 
-// hasStatus returns a check of what a user sees of a book, for its newest
-// generation.
+// hasStatus returns a check of the status at the current generation.
 func (env *testEnv) hasStatus(book *v1alpha1.PriceBook, want statusSummary) func(ctx context.Context) error {
 	return func(ctx context.Context) error {
 		if err := env.c.Get(ctx, client.ObjectKeyFromObject(book), book); err != nil {
@@ -98,7 +98,7 @@ func (env *testEnv) hasStatus(book *v1alpha1.PriceBook, want statusSummary) func
 
 func (env *testEnv) await(t *testing.T, book *v1alpha1.PriceBook, want statusSummary) {
 	t.Helper()
-	apitest.Eventually(t, "the standing of "+book.Name, env.hasStatus(book, want))
+	apitest.Eventually(t, "the status of "+book.Name, env.hasStatus(book, want))
 }
 
 func (env *testEnv) waitForEvent(t *testing.T, book *v1alpha1.PriceBook, reason string) {

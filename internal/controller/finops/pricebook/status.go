@@ -16,17 +16,16 @@ import (
 )
 
 const (
-	messageActive       = "this PriceBook is the active one: it prices OpenCost, Offerings, and what is measured by CostJobs of this namespace and of those without a PriceBook"
-	messageRestartDue   = "this PriceBook is the active one; OpenCost is yet to be restarted on its prices"
-	messageUnready      = "this PriceBook is the active one; OpenCost keeps the prices it was told before, because these cannot be read"
-	messageNotRendered  = "valuationMode percent is not rendered" // OPEN-PB-9.
-	messageOwnNamespace = "; what CostJobs of this namespace measure is priced by a book of this namespace"
+	messageActive       = "this PriceBook is the active one: it prices OpenCost, Offerings, and usage collected by CostJobs in this namespace or in namespaces without a PriceBook"
+	messageRestartDue   = "this PriceBook is the active one; an OpenCost restart to load its prices is pending"
+	messageUnready      = "this PriceBook is the active one; its rates are invalid, so OpenCost keeps the previous prices"
+	messageNotRendered  = "valuationMode percent is not rendered"
+	messageOwnNamespace = "; CostJobs in this namespace still use a PriceBook from this namespace"
 	messageTakesOver    = "this PriceBook is about to become the active one"
-	messageValid        = "the rates can be read"
+	messageValid        = "the rates are valid"
 )
 
-// validate says on the book whether its own rates can be read, and returns the
-// same.
+// validate sets the Ready condition and reports whether the rates are valid.
 func (e *external) validate(b *v1alpha1.PriceBook) bool {
 	b.Status.ObservedGeneration = b.Generation
 	book := convert.Book(b)
@@ -48,23 +47,23 @@ func (e *external) validate(b *v1alpha1.PriceBook) bool {
 	return true
 }
 
-// rendered says whether a book's numbers are money that OpenCost can be told.
+// rendered reports whether the rates are currency amounts. Percent weights are
+// not pushed to OpenCost.
 func rendered(b *v1alpha1.PriceBook) bool {
 	return b.Spec.ValuationMode == pricing.Currency
 }
 
-// reportActive says on a book how it stands to the slot, as far as that is not
-// said when the slot moves.
+// reportActive refreshes the Active condition in the cases that Update does not
+// handle.
 func (e *external) reportActive(b *v1alpha1.PriceBook) {
 	o := e.next.outcome
 	switch active := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.TypeActive); {
 	case o.won(b) && b.Status.Active && e.next.push.upToDate():
 		reportWinner(b, e.next)
 	case o.won(b), b.Status.Active, takesOver(b):
-		return // Update moves the slot or tells OpenCost, and says so.
+		return // Update sets the condition.
 	case active == nil, active.Message != o.messageDemoted(b):
-		// A new book that has lost its first election (OPEN-PB-3), or one that
-		// has lost to another than before, or for another reason.
+		// The PriceBook lost its first election, or the winner or the reason changed.
 		b.Status.ActivePricing = nil
 		b.Report(v1alpha1.Demoted(o.messageDemoted(b)))
 		if c := o.candidates[b.UID]; c.Annotation == election.Elected && !c.Outside && o.annotated > 1 {
@@ -73,9 +72,9 @@ func (e *external) reportActive(b *v1alpha1.PriceBook) {
 	}
 }
 
-// reportWinner says on the book that holds the slot what it prices, and repeats
-// what OpenCost was told of it. While a restart is due OpenCost still runs on
-// what it was told before, and that stays.
+// reportWinner sets the Active condition and status.activePricing of the active
+// PriceBook. While a restart is pending, activePricing keeps the prices that
+// OpenCost still uses.
 func reportWinner(b *v1alpha1.PriceBook, p plan) {
 	switch {
 	case !rendered(b):
@@ -92,7 +91,7 @@ func reportWinner(b *v1alpha1.PriceBook, p plan) {
 	}
 }
 
-// messagePromoted is said before OpenCost has been looked at.
+// messagePromoted returns the Active message to use until the prices are pushed.
 func messagePromoted(b *v1alpha1.PriceBook) string {
 	if !rendered(b) {
 		return messageNotRendered
@@ -101,9 +100,8 @@ func messagePromoted(b *v1alpha1.PriceBook) string {
 	return messageActive
 }
 
-// messageDemoted names the book that is active, says why it is not this one, and
-// what this one may price all the same: a collector looks for a book in its own
-// namespace first (OPEN-PB-10).
+// messageDemoted names the winner and explains why b lost. It also notes when b
+// may still price usage: collectors prefer a PriceBook in their own namespace.
 func (o outcome) messageDemoted(b *v1alpha1.PriceBook) string {
 	loser := o.candidates[b.UID]
 	message := "no PriceBook is the active one: " + election.Why(election.Book{}, loser)
@@ -121,8 +119,8 @@ func (o outcome) messageDemoted(b *v1alpha1.PriceBook) string {
 	return message + ignored.String()
 }
 
-// takesOver says whether a book is marked as the next to hold the slot. No field
-// of the API is for that, so the message of the condition is the mark.
+// takesOver reports whether b is marked as pending. The API has no field for
+// this, so the condition message is the marker and must not be reworded.
 func takesOver(b *v1alpha1.PriceBook) bool {
 	active := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.TypeActive)
 

@@ -15,30 +15,27 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// A longer storm takes a flag of its own:
-//
-//	go test ./internal/controller/finops/pricebook -run Storm -v -edits 2000
+// For a longer run, pass "-run SplitBrain -edits 2000" to go test.
 var (
-	edits = flag.Int("edits", 120, "how many edits the storm of TestSingleActiveUnderSplitBrain has")
-	seed  = flag.Uint64("seed", 0, "of that storm; 0 draws one")
+	edits = flag.Int("edits", 120, "number of random edits in TestSingleActiveUnderSplitBrain")
+	seed  = flag.Uint64("seed", 0, "seed for the random edits; 0 picks one")
 )
 
-// poller counts what a reader sees that never stops looking.
+// poller counts list results by their number of active PriceBooks.
 type poller struct {
 	mu   sync.Mutex
-	next chan struct{} // Closed by the next look.
+	next chan struct{} // Closed after the next list.
 
 	all, none, one, more int
 }
 
-// run lists all books over and over, each time from the server, until the
-// context ends.
+// run lists the PriceBooks from the API server in a loop until ctx is done.
 func (p *poller) run(ctx context.Context, t *testing.T, c client.Client) {
 	for ctx.Err() == nil {
 		books := &v1alpha1.PriceBookList{}
 		if err := c.List(ctx, books); err != nil {
 			if ctx.Err() == nil {
-				t.Errorf("cannot look: %v", err)
+				t.Errorf("cannot list PriceBooks: %v", err)
 			}
 			return
 		}
@@ -68,7 +65,7 @@ func (p *poller) count(active int) {
 	p.next = make(chan struct{})
 }
 
-// await returns after n more looks.
+// await blocks until n more lists have completed.
 func (p *poller) await(ctx context.Context, n int) {
 	for range n {
 		p.mu.Lock()
@@ -82,11 +79,9 @@ func (p *poller) await(ctx context.Context, n int) {
 	}
 }
 
-// TestSingleActiveUnderSplitBrain hands over between two controllers of which both believe to lead,
-// each of them late with some of its writes by many looks of a reader, while
-// annotations come and go, books are created and deleted, and somebody's edits of
-// status get between. A reader that never stops looking must never see two active
-// books, nor may the watch, which misses no state.
+// TestSingleActiveUnderSplitBrain runs two controllers at once, with randomly
+// delayed writes, while PriceBooks are created, annotated and deleted. Neither a
+// poller nor a watch may ever see two active PriceBooks.
 func TestSingleActiveUnderSplitBrain(t *testing.T) {
 	env := newTestEnv(t)
 	env.createDeployment(t)
@@ -112,7 +107,7 @@ func TestSingleActiveUnderSplitBrain(t *testing.T) {
 			n := rng.IntN(5)
 			mu.Unlock()
 			if n == 0 {
-				seen.await(ctx, 60) // As long as the other one takes for a takeover or two.
+				seen.await(ctx, 60) // Long enough for one or two switches by the other controller.
 			}
 			return nil
 		}}
@@ -143,13 +138,13 @@ func TestSingleActiveUnderSplitBrain(t *testing.T) {
 	cancel()
 	readers.Wait()
 	stop()
-	t.Logf("%d edits; %d looks: %d saw one active book, %d none, %d more", *edits, seen.all, seen.one, seen.none, seen.more)
+	t.Logf("%d edits; %d lists: %d with one active PriceBook, %d with none, %d with more", *edits, seen.all, seen.one, seen.none, seen.more)
 	if seen.more > 0 || seen.one == 0 || seen.all < *edits {
-		t.Errorf("want looks at one active book, and none at two")
+		t.Errorf("want at least one list per edit, some with one active PriceBook and none with more")
 	}
 }
 
-// randomEdit makes one random edit among eight names.
+// randomEdit creates, edits or deletes one of eight PriceBooks.
 func (env *testEnv) randomEdit(t *testing.T, rng *rand.Rand, i int) {
 	t.Helper()
 	key := client.ObjectKey{Namespace: []string{env.nsA, env.nsB}[rng.IntN(2)], Name: fmt.Sprintf("book-%d", rng.IntN(4))}

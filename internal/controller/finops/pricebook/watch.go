@@ -16,12 +16,11 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// requests is the queue of the controller.
+// requests is the controller's work queue.
 type requests = workqueue.TypedRateLimitingInterface[reconcile.Request]
 
-// changed lets those events of a book through that an election can depend on.
-// Deletions are among them, annotations too, and the slot, in case somebody has
-// moved it by hand.
+// changed accepts the events that can affect an election, including deletions,
+// annotation changes and manual edits of status.active.
 func changed() predicate.Predicate {
 	return predicate.Or(resource.DesiredStateChanged(), predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		before, ok := e.ObjectOld.(*v1alpha1.PriceBook)
@@ -31,10 +30,10 @@ func changed() predicate.Predicate {
 	}})
 }
 
-// toBooks makes those books reconcile that an event of another one is about. The
-// winner always is: when the active one is deleted, or is held by an annotation
-// that pauses it, its own reconcile cannot hand on the slot. The others are told
-// who has won and why, so they follow if that may be different now.
+// toBooks enqueues the PriceBooks affected by a change to another one. It always
+// enqueues the winner, because a deleted or paused incumbent cannot promote it.
+// If the election input changed it also enqueues the losers, whose conditions
+// name the winner and the reason.
 func toBooks(c client.Reader, namespaces []string) handler.EventHandler {
 	return handler.Funcs{
 		CreateFunc: func(ctx context.Context, _ event.CreateEvent, q requests) { enqueueAll(ctx, c, q) },
@@ -51,8 +50,7 @@ func toBooks(c client.Reader, namespaces []string) handler.EventHandler {
 	}
 }
 
-// toWinner makes the winner reconcile when somebody has changed OpenCost's
-// pricing document.
+// toWinner enqueues the winner when the pricing ConfigMap changes.
 func toWinner(c client.Reader, namespaces []string) handler.TypedEventHandler[*corev1.ConfigMap, reconcile.Request] {
 	return handler.TypedFuncs[*corev1.ConfigMap, reconcile.Request]{
 		CreateFunc: func(ctx context.Context, _ event.TypedCreateEvent[*corev1.ConfigMap], q requests) {
@@ -68,7 +66,7 @@ func toWinner(c client.Reader, namespaces []string) handler.TypedEventHandler[*c
 }
 
 func enqueueWinner(ctx context.Context, c client.Reader, namespaces []string, q requests) {
-	if o, err := electFrom(ctx, c, namespaces); err == nil && o.winner != nil { // The cache does not fail once it is filled.
+	if o, err := electFrom(ctx, c, namespaces); err == nil && o.winner != nil { // A synced cache does not fail.
 		q.Add(reconcile.Request{NamespacedName: types.NamespacedName{Namespace: o.winner.Namespace, Name: o.winner.Name}})
 	}
 }
@@ -76,7 +74,7 @@ func enqueueWinner(ctx context.Context, c client.Reader, namespaces []string, q 
 func enqueueAll(ctx context.Context, c client.Reader, q requests) {
 	books := &v1alpha1.PriceBookList{}
 	if err := c.List(ctx, books); err != nil {
-		return // As above.
+		return // A synced cache does not fail.
 	}
 	for i := range books.Items {
 		q.Add(reconcile.Request{NamespacedName: types.NamespacedName{Namespace: books.Items[i].Namespace, Name: books.Items[i].Name}})

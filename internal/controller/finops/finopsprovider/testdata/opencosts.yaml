@@ -1,5 +1,5 @@
-# As much of the multi-tenant operator's resource as the provider writes to. It
-# is for tests: the operator brings the real definition along.
+# Test stand-in for the multi-tenant operator's CRD, with only the fields that the
+# provider writes.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -25,7 +25,7 @@ spec:
               properties:
                 opencost:
                   type: object
-                  # What else the operator understands stays as it is.
+                  # Preserve the operator's other fields.
                   x-kubernetes-preserve-unknown-fields: true
                   properties:
                     cloudIntegrationSecret:
