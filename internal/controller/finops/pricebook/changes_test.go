@@ -14,19 +14,19 @@ import (
 func TestPriceChangeWarnings(t *testing.T) {
 	yen := func(p *v1alpha1.PriceBook) { p.Spec.Currency, p.Spec.Rates.CPUHour = "JPY", "4" }
 	type change func(*testing.T, *testEnv, *v1alpha1.PriceBook) *v1alpha1.PriceBook
-	edit := func(t *testing.T, b *testEnv, first *v1alpha1.PriceBook) *v1alpha1.PriceBook {
-		b.edit(t, first, yen)
+	edit := func(t *testing.T, env *testEnv, first *v1alpha1.PriceBook) *v1alpha1.PriceBook {
+		env.edit(t, first, yen)
 		return first
 	}
-	elect := func(t *testing.T, b *testEnv, _ *v1alpha1.PriceBook) *v1alpha1.PriceBook {
-		return b.createBook(t, b.nsB, "second", func(p *v1alpha1.PriceBook) {
+	elect := func(t *testing.T, env *testEnv, _ *v1alpha1.PriceBook) *v1alpha1.PriceBook {
+		return env.createBook(t, env.nsB, "second", func(p *v1alpha1.PriceBook) {
 			yen(p)
 			annotate("true")(p)
 		})
 	}
-	replace := func(t *testing.T, b *testEnv, first *v1alpha1.PriceBook) *v1alpha1.PriceBook {
-		b.remove(t, first)
-		return b.createBook(t, b.nsB, "second", yen)
+	replace := func(t *testing.T, env *testEnv, first *v1alpha1.PriceBook) *v1alpha1.PriceBook {
+		env.remove(t, first)
+		return env.createBook(t, env.nsB, "second", yen)
 	}
 	for name, tc := range map[string]struct {
 		change  change
@@ -36,13 +36,13 @@ func TestPriceChangeWarnings(t *testing.T) {
 		"EditWhileDown": {edit, true}, "ElectionWhileDown": {elect, true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			b := newTestEnv(t)
-			b.createDeployment(t)
-			first := b.createBook(t, b.nsA, "first", nil)
+			env := newTestEnv(t)
+			env.createDeployment(t)
+			first := env.createBook(t, env.nsA, "first", nil)
 			activate := func(t *testing.T) {
-				b.startController(t)
+				env.startController(t)
 				apitest.Eventually(t, "observed prices", func(ctx context.Context) error {
-					if err := b.c.Get(ctx, client.ObjectKeyFromObject(first), first); err != nil {
+					if err := env.c.Get(ctx, client.ObjectKeyFromObject(first), first); err != nil {
 						return err
 					}
 					if p := first.Status.ObservedPrices; p == nil || p.RateMicros["cpuHour"] != 25000 {
@@ -56,13 +56,13 @@ func TestPriceChangeWarnings(t *testing.T) {
 			} else {
 				activate(t)
 			}
-			active := tc.change(t, b, first)
+			active := tc.change(t, env, first)
 			if tc.restart {
-				b.mgr, b.writes = apitest.Manager(t)
-				b.startController(t)
+				env.mgr, env.writes = apitest.Manager(t)
+				env.startController(t)
 			}
-			b.waitForEvent(t, active, "CurrencyChanged")
-			b.waitForEvent(t, active, "LargeRateChange")
+			env.waitForEvent(t, active, "CurrencyChanged")
+			env.waitForEvent(t, active, "LargeRateChange")
 		})
 	}
 }

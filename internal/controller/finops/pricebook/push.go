@@ -125,10 +125,10 @@ func (e *external) clearRestartPending(ctx context.Context, cm *corev1.ConfigMap
 		if !kerrors.IsConflict(err) {
 			return client.IgnoreNotFound(err)
 		}
-		current, readFailure := e.document(ctx)
+		current, readErr := e.document(ctx)
 		switch {
-		case readFailure != nil:
-			return readFailure
+		case readErr != nil:
+			return readErr
 		case current == nil || current.Annotations[opencost.AnnotationRestartPending] != restartedHash:
 			return nil
 		}

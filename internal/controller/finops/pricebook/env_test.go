@@ -54,12 +54,12 @@ type testEnv struct {
 func newTestEnv(t *testing.T) *testEnv {
 	t.Helper()
 	c := apitest.Client(t)
-	b := &testEnv{c: c, enqueued: make(chan string, 100), clock: clocktesting.NewFakePassiveClock(now)}
+	env := &testEnv{c: c, enqueued: make(chan string, 100), clock: clocktesting.NewFakePassiveClock(now)}
 	names := []string{apitest.Namespace(t, c), apitest.Namespace(t, c)}
 	slices.Sort(names)
-	b.nsA, b.nsB = names[0], names[1]
-	b.opencost = opencost.Installation{Namespace: apitest.Namespace(t, c), Deployment: "opencost"}
-	b.mgr, b.writes = apitest.Manager(t)
+	env.nsA, env.nsB = names[0], names[1]
+	env.opencost = opencost.Installation{Namespace: apitest.Namespace(t, c), Deployment: "opencost"}
+	env.mgr, env.writes = apitest.Manager(t)
 
 	t.Cleanup(func() {
 		ctx := context.Background()
@@ -78,7 +78,7 @@ func newTestEnv(t *testing.T) *testEnv {
 		}
 	})
 
-	return b
+	return env
 }
 
 func options(c clock.PassiveClock) reconciler.Options {
@@ -96,33 +96,33 @@ type steppingClock struct {
 	calls atomic.Int64
 }
 
-func (l *steppingClock) Now() time.Time { return now.Add(time.Duration(l.calls.Add(1)) * time.Minute) }
+func (c *steppingClock) Now() time.Time { return now.Add(time.Duration(c.calls.Add(1)) * time.Minute) }
 
-func (b *testEnv) settings() Settings {
-	return Settings{OpenCost: b.opencost, Namespaces: b.namespaces}
+func (env *testEnv) settings() Settings {
+	return Settings{OpenCost: env.opencost, Namespaces: env.namespaces}
 }
 
 // manualReconciler runs the manager without controllers and returns a reconciler.
-func (b *testEnv) manualReconciler(t *testing.T) reconcile.Reconciler {
+func (env *testEnv) manualReconciler(t *testing.T) reconcile.Reconciler {
 	t.Helper()
-	apitest.Run(t, b.mgr)
+	apitest.Run(t, env.mgr)
 
-	return newReconciler(b.mgr, options(b.clock), b.settings(), func(_ context.Context, w *v1alpha1.PriceBook) { b.enqueued <- w.Name })
+	return newReconciler(env.mgr, options(env.clock), env.settings(), func(_ context.Context, w *v1alpha1.PriceBook) { env.enqueued <- w.Name })
 }
 
 // startController runs the controller with its watches.
-func (b *testEnv) startController(t *testing.T) {
+func (env *testEnv) startController(t *testing.T) {
 	t.Helper()
-	if err := Setup(b.mgr, options(&steppingClock{}), b.settings()); err != nil {
+	if err := Setup(env.mgr, options(&steppingClock{}), env.settings()); err != nil {
 		t.Fatal(err)
 	}
-	apitest.Run(t, b.mgr)
+	apitest.Run(t, env.mgr)
 }
 
-func (b *testEnv) advanceClock(d time.Duration) { b.clock.SetTime(b.clock.Now().Add(d)) }
+func (env *testEnv) advanceClock(d time.Duration) { env.clock.SetTime(env.clock.Now().Add(d)) }
 
 // createBook creates a PriceBook after applying change, which may be nil.
-func (b *testEnv) createBook(t *testing.T, namespace, name string, change func(*v1alpha1.PriceBook)) *v1alpha1.PriceBook {
+func (env *testEnv) createBook(t *testing.T, namespace, name string, change func(*v1alpha1.PriceBook)) *v1alpha1.PriceBook {
 	t.Helper()
 	book := &v1alpha1.PriceBook{
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name},
@@ -134,7 +134,7 @@ func (b *testEnv) createBook(t *testing.T, namespace, name string, change func(*
 	if change != nil {
 		change(book)
 	}
-	if err := b.c.Create(t.Context(), book); err != nil {
+	if err := env.c.Create(t.Context(), book); err != nil {
 		t.Fatalf("cannot create book: %v", err)
 	}
 
@@ -143,11 +143,11 @@ func (b *testEnv) createBook(t *testing.T, namespace, name string, change func(*
 
 // waitForNextSecond waits until a new object gets a later creationTimestamp than
 // the given one. Timestamps have a resolution of one second.
-func (b *testEnv) waitForNextSecond(t *testing.T, than *v1alpha1.PriceBook) {
+func (env *testEnv) waitForNextSecond(t *testing.T, than *v1alpha1.PriceBook) {
 	t.Helper()
 	apitest.Eventually(t, "the next second", func(ctx context.Context) error {
 		probe := &v1alpha1.PriceBook{ObjectMeta: metav1.ObjectMeta{Namespace: than.Namespace, GenerateName: "probe-"}, Spec: than.Spec}
-		if err := b.c.Create(ctx, probe, client.DryRunAll); err != nil {
+		if err := env.c.Create(ctx, probe, client.DryRunAll); err != nil {
 			return err
 		}
 		if !probe.CreationTimestamp.After(than.CreationTimestamp.Time) {
@@ -158,20 +158,20 @@ func (b *testEnv) waitForNextSecond(t *testing.T, than *v1alpha1.PriceBook) {
 }
 
 // edit applies change to a PriceBook, retrying on errors.
-func (b *testEnv) edit(t *testing.T, book *v1alpha1.PriceBook, change func(*v1alpha1.PriceBook)) {
+func (env *testEnv) edit(t *testing.T, book *v1alpha1.PriceBook, change func(*v1alpha1.PriceBook)) {
 	t.Helper()
 	apitest.Eventually(t, "an edit", func(ctx context.Context) error {
-		if err := b.c.Get(ctx, client.ObjectKeyFromObject(book), book); err != nil {
+		if err := env.c.Get(ctx, client.ObjectKeyFromObject(book), book); err != nil {
 			return err
 		}
 		change(book)
-		return b.c.Update(ctx, book)
+		return env.c.Update(ctx, book)
 	})
 }
 
-func (b *testEnv) remove(t *testing.T, book *v1alpha1.PriceBook) {
+func (env *testEnv) remove(t *testing.T, book *v1alpha1.PriceBook) {
 	t.Helper()
-	if err := b.c.Delete(t.Context(), book); err != nil {
+	if err := env.c.Delete(t.Context(), book); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -187,11 +187,11 @@ func annotate(value string) func(*v1alpha1.PriceBook) {
 }
 
 // createDeployment creates OpenCost's Deployment.
-func (b *testEnv) createDeployment(t *testing.T) {
+func (env *testEnv) createDeployment(t *testing.T) {
 	t.Helper()
 	labels := map[string]string{"app": "opencost"}
 	d := &appsv1.Deployment{
-		ObjectMeta: metav1.ObjectMeta{Namespace: b.opencost.Namespace, Name: b.opencost.Deployment},
+		ObjectMeta: metav1.ObjectMeta{Namespace: env.opencost.Namespace, Name: env.opencost.Deployment},
 		Spec: appsv1.DeploymentSpec{
 			Selector: &metav1.LabelSelector{MatchLabels: labels},
 			Template: corev1.PodTemplateSpec{
@@ -200,26 +200,26 @@ func (b *testEnv) createDeployment(t *testing.T) {
 			},
 		},
 	}
-	if err := b.c.Create(t.Context(), d); err != nil {
+	if err := env.c.Create(t.Context(), d); err != nil {
 		t.Fatal(err)
 	}
 }
 
 // podAnnotations returns the pod template annotations of the OpenCost Deployment.
-func (b *testEnv) podAnnotations(t *testing.T) map[string]string {
+func (env *testEnv) podAnnotations(t *testing.T) map[string]string {
 	t.Helper()
 	d := &appsv1.Deployment{}
-	if err := b.c.Get(t.Context(), client.ObjectKey{Namespace: b.opencost.Namespace, Name: b.opencost.Deployment}, d); err != nil {
+	if err := env.c.Get(t.Context(), client.ObjectKey{Namespace: env.opencost.Namespace, Name: env.opencost.Deployment}, d); err != nil {
 		t.Fatal(err)
 	}
 
 	return d.Spec.Template.Annotations
 }
 
-func (b *testEnv) configMap(t *testing.T) *corev1.ConfigMap {
+func (env *testEnv) configMap(t *testing.T) *corev1.ConfigMap {
 	t.Helper()
 	cm := &corev1.ConfigMap{}
-	if err := b.c.Get(t.Context(), client.ObjectKey{Namespace: b.opencost.Namespace, Name: "finops-operator-custom-pricing-configs"}, cm); err != nil {
+	if err := env.c.Get(t.Context(), client.ObjectKey{Namespace: env.opencost.Namespace, Name: "finops-operator-custom-pricing-configs"}, cm); err != nil {
 		t.Fatal(err)
 	}
 
