@@ -2,6 +2,7 @@ package reconciler
 
 import (
 	"context"
+	"hash/fnv"
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/ratelimiter"
@@ -81,10 +82,8 @@ func pollHook(k Kind) managed.PollIntervalHook {
 // jitter shifts d by up to 10% either way. The shift is derived from the UID,
 // because it only has to differ between objects.
 func jitter(mg resource.Managed, d time.Duration) time.Duration {
-	var h uint32 = 2166136261 // FNV-1a.
-	for _, b := range []byte(mg.GetUID()) {
-		h = (h ^ uint32(b)) * 16777619
-	}
-	share := float64(h)/float64(1<<32)*2 - 1 // In [-1, 1).
+	h := fnv.New32a()
+	_, _ = h.Write([]byte(mg.GetUID()))              // Writing to a hash never fails.
+	share := float64(h.Sum32())/float64(1<<32)*2 - 1 // In [-1, 1).
 	return d + time.Duration(float64(d)*pollJitter*share)
 }

@@ -3,13 +3,13 @@ package reconciler
 import (
 	"context"
 	"reflect"
-	"strconv"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/errors"
 	"k8s.io/apimachinery/pkg/api/equality"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/resourceversion"
 	"k8s.io/utils/lru"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
@@ -65,9 +65,8 @@ func (s *Statuses) isStale(obj client.Object) bool {
 	if !ok {
 		return false
 	}
-	wrote, err := strconv.ParseUint(l.resourceVersion, 10, 64)
-	is, of := strconv.ParseUint(obj.GetResourceVersion(), 10, 64)
-	return err == nil && of == nil && is < wrote
+	order, err := resourceversion.CompareResourceVersion(obj.GetResourceVersion(), l.resourceVersion)
+	return err == nil && order < 0
 }
 
 // isStored reports whether the status equals that of the last write or of the

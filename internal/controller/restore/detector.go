@@ -8,11 +8,11 @@ package restore
 
 import (
 	"context"
-	"strconv"
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/resourceversion"
 	"k8s.io/apimachinery/pkg/util/wait"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -42,16 +42,20 @@ func (*detector) NeedLeaderElection() bool { return false }
 
 // Start polls until ctx is done or it detects a restore.
 func (w *detector) Start(ctx context.Context) error {
-	latest := uint64(0)
+	latest := "1" // The lowest valid resourceVersion.
 	err := wait.PollUntilContextCancel(ctx, w.interval, true, func(ctx context.Context) (bool, error) {
-		now, err := w.resourceVersion(ctx)
+		current, err := w.resourceVersion(ctx)
 		if err != nil {
 			return false, nil //nolint:nilerr // Retry while the API server is unavailable.
 		}
-		if now < latest {
+		order, err := resourceversion.CompareResourceVersion(current, latest)
+		if err != nil {
+			return false, nil //nolint:nilerr // A malformed value is not evidence of a restore.
+		}
+		if order < 0 {
 			return false, ErrWentBack
 		}
-		latest = now
+		latest = current
 		return false, nil
 	})
 	if errors.Is(err, ErrWentBack) {
@@ -61,11 +65,11 @@ func (w *detector) Start(ctx context.Context) error {
 }
 
 // resourceVersion returns the current list resourceVersion: the etcd revision.
-func (w *detector) resourceVersion(ctx context.Context) (uint64, error) {
+func (w *detector) resourceVersion(ctx context.Context) (string, error) {
 	l := &metav1.PartialObjectMetadataList{}
 	l.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("SubscriptionList"))
 	if err := w.live.List(ctx, l, client.Limit(1)); err != nil {
-		return 0, err
+		return "", err
 	}
-	return strconv.ParseUint(l.ResourceVersion, 10, 64)
+	return l.ResourceVersion, nil
 }
