@@ -3,6 +3,7 @@ package reconciler
 import (
 	"context"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/errors"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -29,9 +30,14 @@ type quietClient struct {
 	statuses *Statuses
 }
 
-// Update takes the creation's annotations off the object again instead of
-// sending them.
+// Update discards the update that sets external-create-pending before Create,
+// and removes the external-create annotations from obj. It rejects other updates
+// instead of losing them. The managed reconciler issues only one other, for late
+// initialization, which no kind uses.
 func (quietClient) Update(_ context.Context, obj client.Object, _ ...client.UpdateOption) error {
+	if meta.GetExternalCreatePending(obj).IsZero() {
+		return errors.Errorf("cannot update %T %q: only status updates and patches are supported", obj, obj.GetName())
+	}
 	meta.RemoveAnnotations(obj,
 		meta.AnnotationKeyExternalCreatePending,
 		meta.AnnotationKeyExternalCreateSucceeded,
