@@ -6,7 +6,6 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/ratelimiter"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
@@ -44,24 +43,8 @@ func (o Options) ForControllerRuntime() controller.Options {
 	}
 }
 
-// warningRecorder drops the managed reconciler's Normal events. They would cost
-// an API write for every stored row, and each controller emits more specific
-// ones.
-type warningRecorder struct{ event.Recorder }
-
-// Event records e if it is a warning.
-func (r warningRecorder) Event(o runtime.Object, e event.Event) {
-	if e.Type == event.TypeWarning {
-		r.Recorder.Event(o, e)
-	}
-}
-
-// WithAnnotations implements event.Recorder.
-func (r warningRecorder) WithAnnotations(keysAndValues ...string) event.Recorder {
-	return warningRecorder{r.Recorder.WithAnnotations(keysAndValues...)}
-}
-
-// Recorder returns the event recorder for the named controller.
+// Recorder returns the event recorder for the named controller. It drops
+// warnings caused by shutdown.
 func Recorder(mgr ctrl.Manager, name string) event.Recorder {
-	return event.NewAPIRecorder(mgr.GetEventRecorderFor(name))
+	return withoutCancellations(event.NewAPIRecorder(mgr.GetEventRecorderFor(name)))
 }
