@@ -47,9 +47,9 @@ type fixture struct {
 func serve(t *testing.T, endpoint apitest.Door, s webhook.Settings) *fixture {
 	t.Helper()
 	run(t, endpoint, s)
-	w := install(t, endpoint)
-	w.waitForWebhook(t, true)
-	return w
+	f := install(t, endpoint)
+	f.waitForWebhook(t, true)
+	return f
 }
 
 // run runs the webhooks until the test ends.
@@ -72,21 +72,21 @@ func run(t *testing.T, endpoint apitest.Door, s webhook.Settings) {
 // install points the webhook configuration at the endpoint.
 func install(t *testing.T, endpoint apitest.Door) *fixture {
 	t.Helper()
-	w := &fixture{Client: apitest.Client(t)}
-	t.Cleanup(func() { w.waitForWebhook(t, false) }) // After the configuration is gone.
-	w.ns, w.hook = apitest.Namespace(t, w), endpoint.Install(t, w)
-	return w
+	f := &fixture{Client: apitest.Client(t)}
+	t.Cleanup(func() { f.waitForWebhook(t, false) }) // After the configuration is gone.
+	f.ns, f.hook = apitest.Namespace(t, f), endpoint.Install(t, f)
+	return f
 }
 
 // waitForWebhook waits until the API server starts or stops calling the webhooks.
-func (w *fixture) waitForWebhook(t *testing.T, want bool) {
+func (f *fixture) waitForWebhook(t *testing.T, want bool) {
 	t.Helper()
 	ctx := context.WithoutCancel(t.Context())
 	what := map[bool]string{true: "the API server to call the webhook", false: "an API server that does not ask"}[want]
 	eventually(ctx, t, what, func() error {
 		for _, o := range []client.Object{selfParent(metav1.NamespaceDefault, "probe"), newOffering(metav1.NamespaceDefault, "probe", "probe")} {
-			err := w.Create(ctx, o, client.DryRunAll)
-			if asked := refusalOf(err).Reason == v1alpha1.ReasonCircularDependencyDetected; asked != want || (!want && err != nil) {
+			err := f.Create(ctx, o, client.DryRunAll)
+			if called := rejectionOf(err).Reason == v1alpha1.ReasonCircularDependencyDetected; called != want || (!want && err != nil) {
 				return errors.Join(errors.New("not yet"), err)
 			}
 		}
@@ -112,11 +112,11 @@ func eventually(ctx context.Context, t *testing.T, what string, check func() err
 }
 
 // waitForFinalizers waits for the objects' finalizers, which implies that they are cached.
-func (w *fixture) waitForFinalizers(t *testing.T, objects ...client.Object) {
+func (f *fixture) waitForFinalizers(t *testing.T, objects ...client.Object) {
 	t.Helper()
 	for _, o := range objects {
 		apitest.Eventually(t, "a finalizer on "+o.GetName(), func(ctx context.Context) error {
-			if err := w.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
+			if err := f.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
 				return err
 			}
 			if len(o.GetFinalizers()) == 0 {
@@ -128,27 +128,27 @@ func (w *fixture) waitForFinalizers(t *testing.T, objects ...client.Object) {
 }
 
 // create creates objects and fails the test on rejection.
-func (w *fixture) create(t *testing.T, objects ...client.Object) {
+func (f *fixture) create(t *testing.T, objects ...client.Object) {
 	t.Helper()
 	for _, o := range objects {
-		if err := w.Create(t.Context(), o); err != nil {
+		if err := f.Create(t.Context(), o); err != nil {
 			t.Fatal(err)
 		}
 	}
 }
 
-// merge patches an object.
-func (w *fixture) merge(t *testing.T, o client.Object, patch string) error {
+// mergePatch patches an object.
+func (f *fixture) mergePatch(t *testing.T, o client.Object, patch string) error {
 	t.Helper()
-	return w.Patch(t.Context(), o, client.RawPatch(types.MergePatchType, []byte(patch)))
+	return f.Patch(t.Context(), o, client.RawPatch(types.MergePatchType, []byte(patch)))
 }
 
-// gone waits until the objects do not exist.
-func (w *fixture) gone(t *testing.T, objects ...client.Object) {
+// waitForDeletion waits until the objects do not exist.
+func (f *fixture) waitForDeletion(t *testing.T, objects ...client.Object) {
 	t.Helper()
 	for _, o := range objects {
 		eventually(t.Context(), t, "the removal of "+o.GetName(), func() error {
-			if err := w.Get(t.Context(), client.ObjectKeyFromObject(o), o); !kerrors.IsNotFound(err) {
+			if err := f.Get(t.Context(), client.ObjectKeyFromObject(o), o); !kerrors.IsNotFound(err) {
 				return errors.Join(fmt.Errorf("object still exists: %+v", o), err)
 			}
 			return nil
@@ -157,20 +157,20 @@ func (w *fixture) gone(t *testing.T, objects ...client.Object) {
 }
 
 // checkInvariants checks the invariants, including convergence, after a fault.
-func (w *fixture) checkInvariants(t *testing.T) {
+func (f *fixture) checkInvariants(t *testing.T) {
 	t.Helper()
-	invariants.Check(t, invariants.World{API: w, Rest: 25})
+	invariants.Check(t, invariants.World{API: f, Rest: 25})
 }
 
 func newOffering(ns, name string, requires ...string) *v1alpha1.Offering {
 	o := &v1alpha1.Offering{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name}}
 	for _, r := range requires {
-		require(o, ns, r)
+		addRequirement(o, ns, r)
 	}
 	return o
 }
 
-func require(o *v1alpha1.Offering, ns, name string) {
+func addRequirement(o *v1alpha1.Offering, ns, name string) {
 	if o.Spec.Compatibility == nil {
 		o.Spec.Compatibility = &v1alpha1.Compatibility{}
 	}
@@ -200,16 +200,16 @@ func targeting(s *v1alpha1.Subscription, apiVersion, name string) *v1alpha1.Subs
 	return s
 }
 
-// refusal is the rejection as a client sees it.
-type refusal struct{ Reason, Message string }
+// rejection is the rejection as a client sees it.
+type rejection struct{ Reason, Message string }
 
-func refusalOf(err error) refusal {
+func rejectionOf(err error) rejection {
 	var status kerrors.APIStatus
 	switch {
 	case err == nil:
-		return refusal{}
+		return rejection{}
 	case !errors.As(err, &status):
-		return refusal{Message: err.Error()} // Not an admission response.
+		return rejection{Message: err.Error()} // Not an admission response.
 	}
-	return refusal{string(status.Status().Reason), status.Status().Message}
+	return rejection{string(status.Status().Reason), status.Status().Message}
 }

@@ -30,8 +30,8 @@ type fakeReader struct {
 	get  func(context.Context, client.ObjectKey, client.Object) error
 	list func(context.Context, client.ObjectList) error
 
-	// old simulates an API server without CRD field selectors.
-	old bool
+	// noFieldSelectors simulates an API server without CRD field selectors.
+	noFieldSelectors bool
 }
 
 func (r fakeReader) Get(ctx context.Context, k client.ObjectKey, o client.Object, _ ...client.GetOption) error {
@@ -39,7 +39,7 @@ func (r fakeReader) Get(ctx context.Context, k client.ObjectKey, o client.Object
 }
 
 func (r fakeReader) List(ctx context.Context, l client.ObjectList, options ...client.ListOption) error {
-	if asked := (&client.ListOptions{}).ApplyOptions(options); r.old && asked.FieldSelector != nil {
+	if opts := (&client.ListOptions{}).ApplyOptions(options); r.noFieldSelectors && opts.FieldSelector != nil {
 		return kerrors.NewBadRequest("field label not supported")
 	}
 	return r.list(ctx, l)
@@ -59,17 +59,17 @@ func request(operation admissionv1.Operation, object string) admission.Request {
 	return r
 }
 
-// refused is the status of a denied admission response.
-type refused struct {
+// denial is the status of a denied admission response.
+type denial struct {
 	Code            int32
 	Reason, Message string
 }
 
-func refusal(r admission.Response) refused {
+func denialOf(r admission.Response) denial {
 	if r.Allowed {
-		return refused{}
+		return denial{}
 	}
-	return refused{r.Result.Code, string(r.Result.Reason), r.Result.Message}
+	return denial{r.Result.Code, string(r.Result.Reason), r.Result.Message}
 }
 
 var errTimeout = errors.New("the server did not answer")
@@ -77,12 +77,12 @@ var errTimeout = errors.New("the server did not answer")
 // TestHandle covers read failures and malformed requests, which a real API server
 // does not produce.
 func TestHandle(t *testing.T) {
-	down := fakeReader{
+	failing := fakeReader{
 		get:  func(context.Context, client.ObjectKey, client.Object) error { return errTimeout },
 		list: func(context.Context, client.ObjectList) error { return errTimeout },
 	}
 	empty := fakeReader{list: func(context.Context, client.ObjectList) error { return nil }}
-	bound := fakeReader{list: func(_ context.Context, l client.ObjectList) error {
+	subscribed := fakeReader{list: func(_ context.Context, l client.ObjectList) error {
 		if s, ok := l.(*v1alpha1.SubscriptionList); ok {
 			s.Items = []v1alpha1.Subscription{{
 				ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "s"},
@@ -91,11 +91,11 @@ func TestHandle(t *testing.T) {
 		}
 		return nil
 	}}
-	hangs := fakeReader{get: func(ctx context.Context, _ client.ObjectKey, _ client.Object) error {
+	blocking := fakeReader{get: func(ctx context.Context, _ client.ObjectKey, _ client.Object) error {
 		<-ctx.Done()
 		return ctx.Err()
 	}}
-	ending := func(from fakeReader) fakeReader {
+	terminating := func(from fakeReader) fakeReader {
 		from.get = func(_ context.Context, _ client.ObjectKey, o client.Object) error {
 			o.(*corev1.Namespace).DeletionTimestamp = &metav1.Time{Time: time.Unix(1, 0)}
 			return nil
@@ -110,11 +110,11 @@ func TestHandle(t *testing.T) {
 	}}
 
 	const (
-		plain     = `{"metadata":{"namespace":"ns","name":"a"}}`
-		held      = `{"metadata":{"namespace":"ns","name":"a","finalizers":["offerings.finops.stakater.com/finalizer"]}}`
-		requiring = `{"metadata":{"namespace":"ns","name":"a"},"spec":{"compatibility":{"requiredOfferings":[{"namespace":"ns","name":"b"}]}}}`
+		plain         = `{"metadata":{"namespace":"ns","name":"a"}}`
+		withFinalizer = `{"metadata":{"namespace":"ns","name":"a","finalizers":["offerings.finops.stakater.com/finalizer"]}}`
+		requiring     = `{"metadata":{"namespace":"ns","name":"a"},"spec":{"compatibility":{"requiredOfferings":[{"namespace":"ns","name":"b"}]}}}`
 	)
-	inUse := refused{http.StatusForbidden, "DependentSubscriptionsExist", "DependentSubscriptionsExist: offering ns/a is still referenced by subscriptions ns/s"}
+	inUse := denial{http.StatusForbidden, "DependentSubscriptionsExist", "DependentSubscriptionsExist: offering ns/a is still referenced by subscriptions ns/s"}
 
 	cases := map[string]struct {
 		reason  string
@@ -122,7 +122,7 @@ func TestHandle(t *testing.T) {
 		live    fakeReader
 		guard   offer.Guard
 		request admission.Request
-		want    refused
+		want    denial
 	}{
 		"Update": {
 			reason:  "Updates are admitted without any read.",
@@ -143,65 +143,65 @@ func TestHandle(t *testing.T) {
 				r.Resource.Resource = "subscriptions"
 				return r
 			}(),
-			want: refused{http.StatusBadRequest, "BadRequest", "BadRequest: this webhook validates offerings.finops.stakater.com only, not subscriptions.finops.stakater.com: correct the webhook configuration"},
+			want: denial{http.StatusBadRequest, "BadRequest", "BadRequest: this webhook validates offerings.finops.stakater.com only, not subscriptions.finops.stakater.com: correct the webhook configuration"},
 		},
 		"NoObject": {
 			reason:  "A request without an object is rejected.",
 			request: request(admissionv1.Delete, ""),
-			want:    refused{http.StatusInternalServerError, "ValidationError", "ValidationError: cannot read the object of the request: unexpected end of JSON input"},
+			want:    denial{http.StatusInternalServerError, "ValidationError", "ValidationError: cannot read the object of the request: unexpected end of JSON input"},
 		},
 		"NoNames": {
 			reason:  "An object without a name is rejected.",
 			request: func() admission.Request { r := request(admissionv1.Delete, "{}"); r.Name = ""; return r }(),
-			want:    refused{http.StatusInternalServerError, "ValidationError", "ValidationError: cannot determine the name and namespace of the object"},
+			want:    denial{http.StatusInternalServerError, "ValidationError", "ValidationError: cannot determine the name and namespace of the object"},
 		},
-		"CreateUnread": {
+		"CreateReadError": {
 			reason:  "A failed read rejects the request.",
-			cache:   down,
+			cache:   failing,
 			request: request(admissionv1.Create, requiring),
-			want:    refused{http.StatusInternalServerError, "ValidationError", "ValidationError: cannot look up required offering ns/b: the server did not answer"},
+			want:    denial{http.StatusInternalServerError, "ValidationError", "ValidationError: cannot look up required offering ns/b: the server did not answer"},
 		},
-		"CreateHangs": {
+		"CreateReadTimeout": {
 			reason:  "A slow read times out.",
-			cache:   hangs,
+			cache:   blocking,
 			request: request(admissionv1.Create, requiring),
-			want:    refused{http.StatusInternalServerError, "ValidationError", "ValidationError: cannot look up required offering ns/b: context deadline exceeded"},
+			want:    denial{http.StatusInternalServerError, "ValidationError", "ValidationError: cannot look up required offering ns/b: context deadline exceeded"},
 		},
 		"CreateLegacy": {
 			reason:  "A legacy reference without a namespace neither forms nor hides a cycle.",
 			cache:   legacy,
 			request: request(admissionv1.Create, requiring),
-			want:    refused{http.StatusForbidden, "CircularDependencyDetected", "CircularDependencyDetected: circular dependency: ns/a -> ns/b -> ns/a"},
+			want:    denial{http.StatusForbidden, "CircularDependencyDetected", "CircularDependencyDetected: circular dependency: ns/a -> ns/b -> ns/a"},
 		},
-		"DeleteUnread": {
+		"DeleteListError": {
 			reason:  "Deletion is rejected if dependents cannot be listed.",
 			cache:   empty,
-			live:    down,
+			live:    failing,
 			request: request(admissionv1.Delete, plain),
-			want:    refused{http.StatusInternalServerError, "ValidationError", "ValidationError: cannot list subscriptions: the server did not answer"},
+			want:    denial{http.StatusInternalServerError, "ValidationError", "ValidationError: cannot list subscriptions: the server did not answer"},
 		},
 		"DeleteStaleCache": {
 			reason:  "An uncached read finds a Subscription that the cache lacks.",
 			cache:   empty,
-			live:    bound,
+			live:    subscribed,
 			request: request(admissionv1.Delete, plain),
 			want:    inUse,
 		},
 		"DeleteOldServer": {
 			reason:  "Without field selectors, all Subscriptions are listed.",
 			cache:   empty,
-			live:    fakeReader{list: bound.list, old: true},
+			live:    fakeReader{list: subscribed.list, noFieldSelectors: true},
 			request: request(admissionv1.Delete, plain),
 			want:    inUse,
 		},
 		"DeleteReadyGuard": {
 			reason:  "The optional guard ignores dependents that are not ready.",
-			cache:   bound,
-			live:    bound,
+			cache:   subscribed,
+			live:    subscribed,
 			guard:   offer.GuardReady,
 			request: request(admissionv1.Delete, plain),
 		},
-		"DeleteOdd": {
+		"DeleteInvalidSpec": {
 			reason:  "An invalid spec does not affect deletion.",
 			cache:   empty,
 			live:    empty,
@@ -209,28 +209,28 @@ func TestHandle(t *testing.T) {
 		},
 		"DeleteTwice": {
 			reason:  "An Offering already being deleted is protected by its finalizer.",
-			cache:   down,
-			live:    down,
+			cache:   failing,
+			live:    failing,
 			request: request(admissionv1.Delete, `{"metadata":{"namespace":"ns","name":"a","deletionTimestamp":"2026-01-01T00:00:00Z"}}`),
 		},
-		"DeleteInEndingNamespace": {
+		"DeleteInTerminatingNamespace": {
 			reason:  "An Offering with a finalizer can be deleted with its namespace.",
-			cache:   bound,
-			live:    ending(bound),
-			request: request(admissionv1.Delete, held),
+			cache:   subscribed,
+			live:    terminating(subscribed),
+			request: request(admissionv1.Delete, withFinalizer),
 		},
-		"DeleteUnheldInEndingNamespace": {
+		"DeleteWithoutFinalizerInTerminatingNamespace": {
 			reason:  "An Offering without a finalizer is still checked.",
-			cache:   bound,
-			live:    ending(bound),
+			cache:   subscribed,
+			live:    terminating(subscribed),
 			request: request(admissionv1.Delete, plain),
 			want:    inUse,
 		},
-		"DeleteNamespaceUnread": {
+		"DeleteNamespaceReadError": {
 			reason:  "An unreadable namespace does not count as terminating.",
-			cache:   bound,
-			live:    down,
-			request: request(admissionv1.Delete, held),
+			cache:   subscribed,
+			live:    failing,
+			request: request(admissionv1.Delete, withFinalizer),
 			want:    inUse,
 		},
 	}
@@ -241,7 +241,7 @@ func TestHandle(t *testing.T) {
 				o := &offerings{cache: tc.cache, live: tc.live, guard: tc.guard}
 				ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 				defer cancel()
-				got := refusal(o.handler().Handle(ctx, tc.request))
+				got := denialOf(o.handler().Handle(ctx, tc.request))
 				if diff := cmp.Diff(tc.want, got); diff != "" {
 					t.Errorf("%s\n-want +got:\n%s", tc.reason, diff)
 				}

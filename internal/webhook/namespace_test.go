@@ -24,26 +24,26 @@ import (
 // DeleteCollection stops at the first rejection, so rejecting would deadlock them.
 // An Offering must remain only until its Subscriptions are released.
 func TestNamespaceDeletion(t *testing.T) {
-	w := serve(t, apitest.NewDoor(t), webhook.Settings{})
-	one, two := w.ns, apitest.Namespace(t, w)
+	f := serve(t, apitest.NewDoor(t), webhook.Settings{})
+	one, two := f.ns, apitest.Namespace(t, f)
 	inOne, inTwo := newOffering(one, "a"), newOffering(two, "a")
 	fromTwo, fromOne := newOffering(two, "z"), newOffering(one, "z")
-	require(fromTwo, one, "a")
-	require(fromOne, two, "a")
+	addRequirement(fromTwo, one, "a")
+	addRequirement(fromOne, two, "a")
 	s := newSubscription(one, "s", "a")
-	w.create(t, inOne, inTwo, fromTwo, fromOne, s)
-	w.waitForFinalizers(t, inOne, inTwo, fromTwo, fromOne, s)
+	f.create(t, inOne, inTwo, fromTwo, fromOne, s)
+	f.waitForFinalizers(t, inOne, inTwo, fromTwo, fromOne, s)
 
 	apitest.ControllerManager(t, apitest.Namespaces)
 	for _, name := range []string{one, two} {
-		if err := w.Delete(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}); err != nil {
+		if err := f.Delete(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}); err != nil {
 			t.Fatal(err)
 		}
 	}
 
-	w.gone(t, inTwo, fromTwo, fromOne)
+	f.waitForDeletion(t, inTwo, fromTwo, fromOne)
 	apitest.Eventually(t, "an Offering that waits for its Subscription", func(ctx context.Context) error {
-		if err := w.Get(ctx, client.ObjectKeyFromObject(inOne), inOne); err != nil {
+		if err := f.Get(ctx, client.ObjectKeyFromObject(inOne), inOne); err != nil {
 			return err
 		}
 		c := meta.FindStatusCondition(inOne.Status.Conditions, v1alpha1.TypeDeleting)
@@ -55,7 +55,7 @@ func TestNamespaceDeletion(t *testing.T) {
 
 	// The Subscription is deleted with its namespace, and the collector releases it.
 	apitest.Eventually(t, "a deleted Subscription", func(ctx context.Context) error {
-		if err := w.Get(ctx, client.ObjectKeyFromObject(s), s); err != nil {
+		if err := f.Get(ctx, client.ObjectKeyFromObject(s), s); err != nil {
 			return err
 		}
 		if s.DeletionTimestamp == nil {
@@ -63,11 +63,11 @@ func TestNamespaceDeletion(t *testing.T) {
 		}
 		return nil
 	})
-	if err := w.merge(t, s, `{"metadata":{"finalizers":null}}`); err != nil {
+	if err := f.mergePatch(t, s, `{"metadata":{"finalizers":null}}`); err != nil {
 		t.Fatal(err)
 	}
-	w.gone(t, inOne, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: one}}, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: two}})
-	w.checkInvariants(t)
+	f.waitForDeletion(t, inOne, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: one}}, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: two}})
+	f.checkInvariants(t)
 }
 
 // TestNamespaceInOutage checks that namespace deletion reports a webhook outage
@@ -79,21 +79,21 @@ func TestNamespaceInOutage(t *testing.T) {
 		t.Fatal(err)
 	}
 	endpoint := apitest.NewDoor(t)
-	w := install(t, endpoint)
+	f := install(t, endpoint)
 	eventually(t.Context(), t, "the API server to call the webhook", func() error {
-		if err := w.Create(t.Context(), newOffering(name, "probe"), client.DryRunAll); err == nil {
+		if err := f.Create(t.Context(), newOffering(name, "probe"), client.DryRunAll); err == nil {
 			return errors.New("condition not met yet")
 		}
 		return nil
 	})
 	apitest.ControllerManager(t, apitest.Namespaces)
 	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}
-	if err := w.Delete(t.Context(), ns); err != nil {
+	if err := f.Delete(t.Context(), ns); err != nil {
 		t.Fatal(err)
 	}
 
 	apitest.Eventually(t, "the namespace to report the outage", func(ctx context.Context) error {
-		if err := w.Get(ctx, client.ObjectKeyFromObject(ns), ns); err != nil {
+		if err := f.Get(ctx, client.ObjectKeyFromObject(ns), ns); err != nil {
 			return err
 		}
 		for _, c := range ns.Status.Conditions {
@@ -104,26 +104,26 @@ func TestNamespaceInOutage(t *testing.T) {
 		return fmt.Errorf("its conditions are %v", ns.Status.Conditions)
 	})
 	run(t, endpoint, webhook.Settings{})
-	w.gone(t, ns)
-	w.checkInvariants(t)
+	f.waitForDeletion(t, ns)
+	f.checkInvariants(t)
 }
 
 // TestUnguarded checks that a terminating namespace does not bypass the check for
 // an Offering without a finalizer.
 func TestUnguarded(t *testing.T) {
-	w := serve(t, apitest.NewDoor(t), webhook.Settings{})
-	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: w.ns}}
-	paused := newOffering(w.ns, "paused")
+	f := serve(t, apitest.NewDoor(t), webhook.Settings{})
+	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: f.ns}}
+	paused := newOffering(f.ns, "paused")
 	paused.Annotations = map[string]string{xpmeta.AnnotationKeyReconciliationPaused: "true"}
-	requiring := newOffering(apitest.Namespace(t, w), "requiring")
-	require(requiring, w.ns, "paused")
-	w.create(t, paused, requiring)
-	w.waitForFinalizers(t, requiring)
-	if err := w.Delete(t.Context(), ns); err != nil { // No namespace controller runs here.
+	requiring := newOffering(apitest.Namespace(t, f), "requiring")
+	addRequirement(requiring, f.ns, "paused")
+	f.create(t, paused, requiring)
+	f.waitForFinalizers(t, requiring)
+	if err := f.Delete(t.Context(), ns); err != nil { // No namespace controller runs here.
 		t.Fatal(err)
 	}
 
-	err := w.Delete(t.Context(), paused)
+	err := f.Delete(t.Context(), paused)
 	if diff := cmp.Diff(metav1.StatusReason("DependentOfferingsExist"), kerrors.ReasonForError(err)); diff != "" {
 		t.Errorf("-want +got:\n%s\n%v", diff, err)
 	}

@@ -26,15 +26,15 @@ func TestWebhookOutage(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	w := install(t, apitest.NewDoor(t)) // No server listens on this endpoint.
+	f := install(t, apitest.NewDoor(t)) // No server listens on this endpoint.
 	eventually(t.Context(), t, "the API server to call the webhook", func() error {
-		if err := w.Create(t.Context(), newSubscription(ns, "probe", "vm"), client.DryRunAll); err == nil {
+		if err := f.Create(t.Context(), newSubscription(ns, "probe", "vm"), client.DryRunAll); err == nil {
 			return errors.New("webhook is not called yet")
 		}
 		return nil
 	})
 	patch := func(o client.Object, text string) func() error {
-		return func() error { return w.merge(t, o, text) }
+		return func() error { return f.mergePatch(t, o, text) }
 	}
 	const down = `failed calling webhook "v`
 
@@ -43,31 +43,31 @@ func TestWebhookOutage(t *testing.T) {
 		do     func() error
 		want   string // Error substring, or empty for success.
 	}{
-		{"A new Offering is rejected, and the message names the webhook.", func() error { return w.Create(t.Context(), newOffering(ns, "disk")) }, down + `offering-v1alpha1.kb.io": failed to call webhook`},
-		{"A new Subscription is rejected.", func() error { return w.Create(t.Context(), newSubscription(ns, "t", "vm")) }, down + `subscription-v1alpha1.kb.io": failed to call webhook`},
-		{"An Offering is not deleted, because its dependents cannot be checked.", func() error { return w.Delete(t.Context(), offering) }, down + `offering-v1alpha1.kb.io": failed to call webhook`},
+		{"A new Offering is rejected, and the message names the webhook.", func() error { return f.Create(t.Context(), newOffering(ns, "disk")) }, down + `offering-v1alpha1.kb.io": failed to call webhook`},
+		{"A new Subscription is rejected.", func() error { return f.Create(t.Context(), newSubscription(ns, "t", "vm")) }, down + `subscription-v1alpha1.kb.io": failed to call webhook`},
+		{"An Offering is not deleted, because its dependents cannot be checked.", func() error { return f.Delete(t.Context(), offering) }, down + `offering-v1alpha1.kb.io": failed to call webhook`},
 		{"Labels of an Offering change.", patch(offering, `{"metadata":{"labels":{"a":"b"}}}`), ""},
 		{"Finalizers of an Offering change.", patch(offering, `{"metadata":{"finalizers":["example.org/held"]}}`), ""},
 		{"The status of an Offering is written.", func() error {
 			offering.Status.Ready = metav1.ConditionTrue
-			return w.Status().Update(t.Context(), offering)
+			return f.Status().Update(t.Context(), offering)
 		}, ""},
 		{"A Subscription is changed.", patch(subscription, `{"spec":{"usageSources":[{"namespace":"blue"}]}}`), ""},
 		{"The status of a Subscription is written.", func() error {
 			subscription.Status.Ready = metav1.ConditionFalse
-			return w.Status().Update(t.Context(), subscription)
+			return f.Status().Update(t.Context(), subscription)
 		}, ""},
-		{"A Subscription is deleted.", func() error { return w.Delete(t.Context(), subscription) }, ""},
+		{"A Subscription is deleted.", func() error { return f.Delete(t.Context(), subscription) }, ""},
 		{"The collector releases it.", patch(subscription, `{"metadata":{"finalizers":null}}`), ""},
 		{"Other FinOps kinds are created and deleted.", func() error {
 			b := &v1alpha1.PriceBook{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "b"}, Spec: v1alpha1.PriceBookSpec{Currency: "EUR", ValuationMode: "currency"}}
-			if err := w.Create(t.Context(), b); err != nil {
+			if err := f.Create(t.Context(), b); err != nil {
 				return err
 			}
-			return w.Delete(t.Context(), b)
+			return f.Delete(t.Context(), b)
 		}, ""},
 		{"Other API groups are not affected.", func() error {
-			return w.Create(t.Context(), &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "m"}})
+			return f.Create(t.Context(), &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "m"}})
 		}, ""},
 	}
 	for _, s := range steps {
@@ -79,7 +79,7 @@ func TestWebhookOutage(t *testing.T) {
 			t.Errorf("%s\ngot error %v, want %q", s.reason, err, s.want)
 		}
 	}
-	if err := w.Get(t.Context(), client.ObjectKeyFromObject(subscription), subscription); !kerrors.IsNotFound(err) {
+	if err := f.Get(t.Context(), client.ObjectKeyFromObject(subscription), subscription); !kerrors.IsNotFound(err) {
 		t.Errorf("released Subscription was not removed during the outage: %v", err)
 	}
 }

@@ -23,51 +23,51 @@ import (
 // request fails in the documented order (trust both CAs, swap the certificate,
 // trust only the new CA). No invalid request is admitted in any order.
 func TestRotation(t *testing.T) {
-	local, next, stranger := apitest.NewDoor(t), apitest.NewDoor(t), apitest.NewDoor(t)
-	served := local
-	mounted := mount(t, local.LocalServingCertDir)
+	initial, next, untrusted := apitest.NewDoor(t), apitest.NewDoor(t), apitest.NewDoor(t)
+	served := initial
+	mounted := mount(t, initial.LocalServingCertDir)
 	served.LocalServingCertDir = mounted.dir
-	w := serve(t, served, webhook.Settings{})
-	traffic := w.startTraffic(t)
+	f := serve(t, served, webhook.Settings{})
+	traffic := f.startTraffic(t)
 
-	both := slices.Concat(local.LocalServingCAData, next.LocalServingCAData)
-	w.trust(t, both)
-	traffic.more(t)
+	both := slices.Concat(initial.LocalServingCAData, next.LocalServingCAData)
+	f.trust(t, both)
+	traffic.waitForRequests(t)
 	mounted.swap(t, next.LocalServingCertDir)
-	presents(t, served, next.LocalServingCAData)
-	traffic.more(t)
-	w.trust(t, next.LocalServingCAData)
-	traffic.more(t)
+	waitForCertificate(t, served, next.LocalServingCAData)
+	traffic.waitForRequests(t)
+	f.trust(t, next.LocalServingCAData)
+	traffic.waitForRequests(t)
 	if n := traffic.failed.Load(); n > 0 {
 		t.Errorf("%d good requests failed in an orderly rotation, the last with: %v", n, *traffic.last.Load())
 	}
 
 	// With an untrusted certificate, existing connections work and new ones fail.
-	mounted.swap(t, stranger.LocalServingCertDir)
-	presents(t, served, stranger.LocalServingCAData)
-	w.trust(t, slices.Concat(next.LocalServingCAData, local.LocalServingCAData)) // Reordering the bundle forces a reconnect.
+	mounted.swap(t, untrusted.LocalServingCertDir)
+	waitForCertificate(t, served, untrusted.LocalServingCAData)
+	f.trust(t, slices.Concat(next.LocalServingCAData, initial.LocalServingCAData)) // Reordering the bundle forces a reconnect.
 	eventually(t.Context(), t, "an API server that does not trust the server", func() error {
-		err := w.Create(t.Context(), newOffering(w.ns, "good"), client.DryRunAll)
+		err := f.Create(t.Context(), newOffering(f.ns, "good"), client.DryRunAll)
 		if err == nil || !strings.Contains(err.Error(), "certificate signed by unknown authority") {
 			return errors.Join(errors.New("condition not met yet"), err)
 		}
 		return nil
 	})
-	traffic.more(t)
+	traffic.waitForRequests(t)
 
 	mounted.swap(t, next.LocalServingCertDir)
-	w.waitForWebhook(t, true)
-	traffic.more(t)
-	t.Logf("%d requests, %d of them failed", traffic.made.Load(), traffic.failed.Load())
+	f.waitForWebhook(t, true)
+	traffic.waitForRequests(t)
+	t.Logf("%d requests, %d of them failed", traffic.total.Load(), traffic.failed.Load())
 }
 
-// A secret simulates a Secret volume, which the kubelet updates by swapping a
+// A secretVolume simulates a Secret volume, which the kubelet updates by swapping a
 // symlink.
-type secret struct{ dir string }
+type secretVolume struct{ dir string }
 
-func mount(t *testing.T, certs string) secret {
+func mount(t *testing.T, certs string) secretVolume {
 	t.Helper()
-	s := secret{t.TempDir()}
+	s := secretVolume{t.TempDir()}
 	s.swap(t, certs)
 	for _, file := range []string{"tls.crt", "tls.key"} {
 		if err := os.Symlink(filepath.Join("..data", file), filepath.Join(s.dir, file)); err != nil {
@@ -78,29 +78,29 @@ func mount(t *testing.T, certs string) secret {
 }
 
 // swap atomically replaces the files and removes the old ones.
-func (s secret) swap(t *testing.T, certs string) {
+func (s secretVolume) swap(t *testing.T, certs string) {
 	t.Helper()
 	data := filepath.Join(s.dir, "..data")
-	former, _ := os.Readlink(data) // Absent on the first call.
-	folder := t.TempDir()
-	if err := os.CopyFS(folder, os.DirFS(certs)); err != nil {
+	previous, _ := os.Readlink(data) // Absent on the first call.
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS(certs)); err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(os.Symlink(folder, data+"_tmp"), os.Rename(data+"_tmp", data)); err != nil {
+	if err := errors.Join(os.Symlink(dir, data+"_tmp"), os.Rename(data+"_tmp", data)); err != nil {
 		t.Fatal(err)
 	}
-	if former != "" {
-		if err := os.RemoveAll(former); err != nil {
+	if previous != "" {
+		if err := os.RemoveAll(previous); err != nil {
 			t.Fatal(err)
 		}
 	}
 }
 
-// presents waits until the server presents a certificate signed by the CA.
-func presents(t *testing.T, served apitest.Door, authority []byte) {
+// waitForCertificate waits until the server presents a certificate signed by the CA.
+func waitForCertificate(t *testing.T, served apitest.Door, caBundle []byte) {
 	t.Helper()
 	roots := x509.NewCertPool()
-	roots.AppendCertsFromPEM(authority)
+	roots.AppendCertsFromPEM(caBundle)
 	apitest.Eventually(t, "a server with the new certificate", func(context.Context) error {
 		c, err := tls.Dial("tcp", served.Address(), &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12})
 		if err != nil {
@@ -111,12 +111,12 @@ func presents(t *testing.T, served apitest.Door, authority []byte) {
 }
 
 // trust sets the webhook's caBundle.
-func (w *fixture) trust(t *testing.T, authority []byte) {
+func (f *fixture) trust(t *testing.T, caBundle []byte) {
 	t.Helper()
-	for i := range w.hook.Webhooks {
-		w.hook.Webhooks[i].ClientConfig.CABundle = authority
+	for i := range f.hook.Webhooks {
+		f.hook.Webhooks[i].ClientConfig.CABundle = caBundle
 	}
-	if err := w.Update(t.Context(), w.hook); err != nil {
+	if err := f.Update(t.Context(), f.hook); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -124,11 +124,11 @@ func (w *fixture) trust(t *testing.T, authority []byte) {
 // traffic tracks background requests: valid ones, which may fail, and invalid ones,
 // which must never be admitted.
 type traffic struct {
-	made, failed atomic.Int64
-	last         atomic.Pointer[error] // Latest error from a valid request.
+	total, failed atomic.Int64
+	last          atomic.Pointer[error] // Latest error from a valid request.
 }
 
-func (w *fixture) startTraffic(t *testing.T) *traffic {
+func (f *fixture) startTraffic(t *testing.T) *traffic {
 	t.Helper()
 	s := &traffic{}
 	ctx, stop := context.WithCancel(t.Context())
@@ -136,16 +136,16 @@ func (w *fixture) startTraffic(t *testing.T) *traffic {
 	for range 2 {
 		running.Go(func() error {
 			for ctx.Err() == nil {
-				for _, bad := range []client.Object{selfParent(w.ns, "bad"), newOffering(w.ns, "bad", "bad")} {
-					if err := w.Create(ctx, bad, client.DryRunAll); err == nil {
-						t.Errorf("A bad %T was admitted after %d requests.", bad, s.made.Load())
+				for _, bad := range []client.Object{selfParent(f.ns, "bad"), newOffering(f.ns, "bad", "bad")} {
+					if err := f.Create(ctx, bad, client.DryRunAll); err == nil {
+						t.Errorf("A bad %T was admitted after %d requests.", bad, s.total.Load())
 					}
 				}
-				if err := w.Create(ctx, newOffering(w.ns, "good"), client.DryRunAll); err != nil && ctx.Err() == nil {
+				if err := f.Create(ctx, newOffering(f.ns, "good"), client.DryRunAll); err != nil && ctx.Err() == nil {
 					s.failed.Add(1)
 					s.last.Store(&err)
 				}
-				s.made.Add(3)
+				s.total.Add(3)
 			}
 			return nil
 		})
@@ -157,12 +157,12 @@ func (w *fixture) startTraffic(t *testing.T) *traffic {
 	return s
 }
 
-// more waits for a number of further requests.
-func (s *traffic) more(t *testing.T) {
+// waitForRequests waits for a number of further requests.
+func (s *traffic) waitForRequests(t *testing.T) {
 	t.Helper()
-	until := s.made.Load() + 60
+	until := s.total.Load() + 60
 	apitest.Eventually(t, "more requests", func(context.Context) error {
-		if s.made.Load() < until {
+		if s.total.Load() < until {
 			return errors.New("not yet")
 		}
 		return nil

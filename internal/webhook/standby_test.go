@@ -63,11 +63,11 @@ func TestStandby(t *testing.T) {
 		return errors.Join(err, response.Body.Close())
 	})
 
-	w := install(t, endpoint)
-	w.waitForWebhook(t, true)
-	w.create(t, newOffering(w.ns, "vm"), newSubscription(w.ns, "s", "vm"))
-	err := w.Delete(t.Context(), newOffering(w.ns, "vm"))
-	if diff := cmp.Diff("DependentSubscriptionsExist", refusalOf(err).Reason); diff != "" {
+	f := install(t, endpoint)
+	f.waitForWebhook(t, true)
+	f.create(t, newOffering(f.ns, "vm"), newSubscription(f.ns, "s", "vm"))
+	err := f.Delete(t.Context(), newOffering(f.ns, "vm"))
+	if diff := cmp.Diff("DependentSubscriptionsExist", rejectionOf(err).Reason); diff != "" {
 		t.Errorf("-want +got:\n%s\n%v", diff, err)
 	}
 }

@@ -13,8 +13,8 @@ import (
 // TestStartupGuard checks that a replica is ready but admits nothing before the
 // controllers are set up. Afterwards, readiness waits for the caches.
 func TestStartupGuard(t *testing.T) {
-	d := &startupGuard{}
-	h := d.wrap(admission.HandlerFunc(func(context.Context, admission.Request) admission.Response { return admission.Allowed("") }))
+	guard := &startupGuard{}
+	h := guard.wrap(admission.HandlerFunc(func(context.Context, admission.Request) admission.Response { return admission.Allowed("") }))
 	cases := []struct {
 		reason  string
 		before  func()
@@ -22,8 +22,8 @@ func TestStartupGuard(t *testing.T) {
 		ready   bool
 	}{
 		{reason: "Nothing is set up.", before: func() {}, ready: true},
-		{reason: "The caches are syncing.", before: func() { d.open.Store(true) }, allowed: true},
-		{reason: "The caches have synced.", before: func() { d.cacheSync.done.Store(true) }, allowed: true, ready: true},
+		{reason: "The caches are syncing.", before: func() { guard.open.Store(true) }, allowed: true},
+		{reason: "The caches have synced.", before: func() { guard.cacheSync.done.Store(true) }, allowed: true, ready: true},
 	}
 	for _, tc := range cases {
 		tc.before()
@@ -34,7 +34,7 @@ func TestStartupGuard(t *testing.T) {
 		if !response.Allowed && (response.Result.Code != http.StatusServiceUnavailable || !strings.Contains(response.Result.Message, "try again")) {
 			t.Errorf("%s\nrefused with %+v", tc.reason, response.Result)
 		}
-		if diff := cmp.Diff(tc.ready, d.check(nil) == nil); diff != "" {
+		if diff := cmp.Diff(tc.ready, guard.check(nil) == nil); diff != "" {
 			t.Errorf("%s\nready: -want, +got:\n%s", tc.reason, diff)
 		}
 	}

@@ -34,7 +34,7 @@ func TestAdmissionWarnings(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w, ctx := &fixture{Client: c, ns: served.ns}, t.Context()
+	f, ctx := &fixture{Client: c, ns: served.ns}, t.Context()
 	expect := func(step string, err error, want ...string) {
 		t.Helper()
 		if err != nil || !slices.Equal(log.reasons, want) {
@@ -43,28 +43,28 @@ func TestAdmissionWarnings(t *testing.T) {
 		log.reasons = nil
 	}
 
-	o := newOffering(w.ns, "monthly")
+	o := newOffering(f.ns, "monthly")
 	o.Spec.Pricing.SubscriptionFee = &v1alpha1.SubscriptionFee{TickAlignment: "ActivatedAt", Period: "1m", PriceMicros: 1}
-	expect("new Offering", w.Create(ctx, o, client.DryRunAll), "ShortFeePeriod")
+	expect("new Offering", f.Create(ctx, o, client.DryRunAll), "ShortFeePeriod")
 
-	self := targeting(newSubscription(w.ns, "self", "any"), "finops.stakater.com/v1alpha1", "self")
+	self := targeting(newSubscription(f.ns, "self", "any"), "finops.stakater.com/v1alpha1", "self")
 	self.Spec.Lifecycle.TargetRef.Kind = "subscription"
-	expect("self-reference", w.Create(ctx, self, client.DryRunAll), "TargetIsSelfReference")
+	expect("self-reference", f.Create(ctx, self, client.DryRunAll), "TargetIsSelfReference")
 
-	s := newSubscription(w.ns, "s", "any")
+	s := newSubscription(f.ns, "s", "any")
 	s.Spec.UsageSources = []v1alpha1.UsageSource{{Namespace: "Shop"}}
-	expect("new Subscription", w.Create(ctx, s), "InvalidUsageSource")
-	expect("finalizer removal skips the webhook", w.merge(t, s, `{"metadata":{"finalizers":null,"labels":{"a":"b"}}}`))
-	expect("edit before activation", w.merge(t, s, `{"spec":{"usageSources":[{"name":"web"}]}}`), "UsageSourceAllNamespaces")
-	expect("correction", w.merge(t, s, `{"spec":{"usageSources":[{"namespace":"shop"}]}}`))
+	expect("new Subscription", f.Create(ctx, s), "InvalidUsageSource")
+	expect("finalizer removal skips the webhook", f.mergePatch(t, s, `{"metadata":{"finalizers":null,"labels":{"a":"b"}}}`))
+	expect("edit before activation", f.mergePatch(t, s, `{"spec":{"usageSources":[{"name":"web"}]}}`), "UsageSourceAllNamespaces")
+	expect("correction", f.mergePatch(t, s, `{"spec":{"usageSources":[{"namespace":"shop"}]}}`))
 
 	b := &v1alpha1.PriceBook{Spec: v1alpha1.PriceBookSpec{Currency: "USD", ValuationMode: "currency", Rates: &v1alpha1.PriceRates{CPUHour: "0.0000001"}}}
-	b.Namespace, b.Name, b.Labels = w.ns, "prices", map[string]string{v1alpha1.AnnotationActive: "true"}
-	expect("new PriceBook", w.Create(ctx, b), "RateRoundedToZero", "ActiveMarkerIgnored")
+	b.Namespace, b.Name, b.Labels = f.ns, "prices", map[string]string{v1alpha1.AnnotationActive: "true"}
+	expect("new PriceBook", f.Create(ctx, b), "RateRoundedToZero", "ActiveMarkerIgnored")
 	b.Status.Active = true
-	expect("status write", w.Status().Update(ctx, b))
-	expect("PriceBook edit", w.merge(t, b, `{"spec":{"currency":"JPY","rates":{"cpuHour":"4"}}}`), "CurrencyChanged", "LargeRateChange")
-	expect("deletion", w.Delete(ctx, b))
+	expect("status write", f.Status().Update(ctx, b))
+	expect("PriceBook edit", f.mergePatch(t, b, `{"spec":{"currency":"JPY","rates":{"cpuHour":"4"}}}`), "CurrencyChanged", "LargeRateChange")
+	expect("deletion", f.Delete(ctx, b))
 
 	files, err := filepath.Glob("../../examples/*/*.yaml")
 	if err != nil {
@@ -84,8 +84,8 @@ func TestAdmissionWarnings(t *testing.T) {
 			if err := yaml.Unmarshal([]byte(document), u); err != nil {
 				t.Fatal(err)
 			}
-			u.SetNamespace(w.ns)
-			expect(file, w.Create(ctx, u, client.DryRunAll))
+			u.SetNamespace(f.ns)
+			expect(file, f.Create(ctx, u, client.DryRunAll))
 			checked++
 		}
 	}

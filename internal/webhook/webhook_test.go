@@ -18,39 +18,39 @@ import (
 
 // Prefixes that the API server adds to rejections.
 const (
-	byOffering     = `admission webhook "voffering-v1alpha1.kb.io" denied the request: `
-	bySubscription = `admission webhook "vsubscription-v1alpha1.kb.io" denied the request: `
+	offeringPrefix     = `admission webhook "voffering-v1alpha1.kb.io" denied the request: `
+	subscriptionPrefix = `admission webhook "vsubscription-v1alpha1.kb.io" denied the request: `
 )
 
 // TestAdmission checks each admission rule with rejected and accepted requests,
 // including dry runs, on a real API server.
 func TestAdmission(t *testing.T) {
-	w := serve(t, apitest.NewDoor(t), webhook.Settings{})
-	ns := w.ns
+	f := serve(t, apitest.NewDoor(t), webhook.Settings{})
+	ns := f.ns
 	create := func(o client.Object) func() error {
-		return func() error { return w.Create(t.Context(), o) }
+		return func() error { return f.Create(t.Context(), o) }
 	}
-	tryCreate := func(o client.Object) func() error {
-		return func() error { return w.Create(t.Context(), o, client.DryRunAll) }
+	dryRunCreate := func(o client.Object) func() error {
+		return func() error { return f.Create(t.Context(), o, client.DryRunAll) }
 	}
 	remove := func(name string, options ...client.DeleteOption) func() error {
-		return func() error { return w.Delete(t.Context(), newOffering(ns, name), options...) }
+		return func() error { return f.Delete(t.Context(), newOffering(ns, name), options...) }
 	}
 	generated := func(s *v1alpha1.Subscription) *v1alpha1.Subscription {
 		s.GenerateName, s.Name = s.Name, ""
 		return s
 	}
-	circular := func(message string) refusal {
-		return refusal{"CircularDependencyDetected", byOffering + "CircularDependencyDetected: circular dependency: " + strings.ReplaceAll(message, "ns/", ns+"/")}
+	circular := func(message string) rejection {
+		return rejection{"CircularDependencyDetected", offeringPrefix + "CircularDependencyDetected: circular dependency: " + strings.ReplaceAll(message, "ns/", ns+"/")}
 	}
-	subscribed := refusal{"DependentSubscriptionsExist", fmt.Sprintf(
-		"%sDependentSubscriptionsExist: offering %[2]s/vm is still referenced by subscriptions %[2]s/s", byOffering, ns)}
-	required := refusal{"DependentOfferingsExist", fmt.Sprintf(
-		"%sDependentOfferingsExist: offering %[2]s/base is still required by dependent resources %[2]s/top", byOffering, ns)}
-	ownParent := refusal{"CircularDependencyDetected", fmt.Sprintf(
-		"%sCircularDependencyDetected: subscription %s/s names itself as its parent", bySubscription, ns)}
-	ownTarget := refusal{"TargetIsSelfReference", fmt.Sprintf(
-		"%sTargetIsSelfReference: subscription %s/s names itself as its target", bySubscription, ns)}
+	subscribed := rejection{"DependentSubscriptionsExist", fmt.Sprintf(
+		"%sDependentSubscriptionsExist: offering %[2]s/vm is still referenced by subscriptions %[2]s/s", offeringPrefix, ns)}
+	required := rejection{"DependentOfferingsExist", fmt.Sprintf(
+		"%sDependentOfferingsExist: offering %[2]s/base is still required by dependent resources %[2]s/top", offeringPrefix, ns)}
+	ownParent := rejection{"CircularDependencyDetected", fmt.Sprintf(
+		"%sCircularDependencyDetected: subscription %s/s names itself as its parent", subscriptionPrefix, ns)}
+	ownTarget := rejection{"TargetIsSelfReference", fmt.Sprintf(
+		"%sTargetIsSelfReference: subscription %s/s names itself as its target", subscriptionPrefix, ns)}
 
 	const api = "finops.stakater.com/v1alpha1"
 	vm, base, top := newOffering(ns, "vm", "disk"), newOffering(ns, "base"), newOffering(ns, "top", "base")
@@ -59,51 +59,51 @@ func TestAdmission(t *testing.T) {
 	steps := []struct {
 		reason string
 		do     func() error
-		want   refusal
+		want   rejection
 	}{
-		{"A missing required Offering is admitted.", create(vm), refusal{}},
+		{"A missing required Offering is admitted.", create(vm), rejection{}},
 		{"An Offering that requires itself is rejected.", create(newOffering(ns, "self", "self")), circular("ns/self -> ns/self")},
-		{"A cycle is rejected with its path.", func() error { w.waitForFinalizers(t, vm); return create(newOffering(ns, "disk", "x", "vm"))() }, circular("ns/disk -> ns/vm -> ns/disk")},
-		{"A dry run of it is rejected too.", tryCreate(newOffering(ns, "disk", "x", "vm")), circular("ns/disk -> ns/vm -> ns/disk")},
-		{"A dry run of a good one is admitted.", tryCreate(newOffering(ns, "disk")), refusal{}},
-		{"An update is never refused here.", func() error { return w.merge(t, vm, `{"metadata":{"labels":{"a":"b"}}}`) }, refusal{}},
+		{"A cycle is rejected with its path.", func() error { f.waitForFinalizers(t, vm); return create(newOffering(ns, "disk", "x", "vm"))() }, circular("ns/disk -> ns/vm -> ns/disk")},
+		{"A dry run of it is rejected too.", dryRunCreate(newOffering(ns, "disk", "x", "vm")), circular("ns/disk -> ns/vm -> ns/disk")},
+		{"A dry run of a good one is admitted.", dryRunCreate(newOffering(ns, "disk")), rejection{}},
+		{"An update is never refused here.", func() error { return f.mergePatch(t, vm, `{"metadata":{"labels":{"a":"b"}}}`) }, rejection{}},
 
-		{"A missing Offering or parent is admitted.", create(childOf(newSubscription(ns, "early", "missing"), ns, "missing")), refusal{}},
+		{"A missing Offering or parent is admitted.", create(childOf(newSubscription(ns, "early", "missing"), ns, "missing")), rejection{}},
 		{"A Subscription that is its own parent is rejected.", create(selfParent(ns, "s")), ownParent},
-		{"The parent may have the same name in another namespace.", tryCreate(childOf(newSubscription(ns, "s", "vm"), "elsewhere", "s")), refusal{}},
+		{"The parent may have the same name in another namespace.", dryRunCreate(childOf(newSubscription(ns, "s", "vm"), "elsewhere", "s")), rejection{}},
 		{"A Subscription that is its own target is rejected.", create(targeting(newSubscription(ns, "s", "vm"), api, "s")), ownTarget},
 		{"A self-target is rejected in any API version.", create(targeting(newSubscription(ns, "s", "vm"), "finops.stakater.com/v2", "s")), ownTarget},
 		{"The parent comes first if both are wrong.", create(targeting(selfParent(ns, "s"), api, "s")), ownParent},
-		{"Another Subscription may be the target.", tryCreate(targeting(newSubscription(ns, "s", "vm"), api, "early")), refusal{}},
-		{"The target may have the same kind and name in another group.", tryCreate(targeting(newSubscription(ns, "s", "vm"), "messaging.knative.dev/v1", "s")), refusal{}},
-		{"A generated name is not a self-reference.", tryCreate(generated(selfParent(ns, "s"))), refusal{}},
+		{"Another Subscription may be the target.", dryRunCreate(targeting(newSubscription(ns, "s", "vm"), api, "early")), rejection{}},
+		{"The target may have the same kind and name in another group.", dryRunCreate(targeting(newSubscription(ns, "s", "vm"), "messaging.knative.dev/v1", "s")), rejection{}},
+		{"A generated name is not a self-reference.", dryRunCreate(generated(selfParent(ns, "s"))), rejection{}},
 
 		{"An Offering that is subscribed to is not deleted.", func() error { return errors.Join(create(s)(), remove("vm")()) }, subscribed},
 		{"A dry run is rejected too.", remove("vm", client.DryRunAll), subscribed},
 		{"A required Offering is not deleted.", func() error { return errors.Join(create(base)(), create(top)(), remove("base")()) }, required},
-		{"DeleteCollection is rejected too.", func() error { return w.DeleteAllOf(t.Context(), &v1alpha1.Offering{}, client.InNamespace(ns)) }, required},
-		{"An Offering without dependents is deleted.", remove("top"), refusal{}},
-		{"A deleted Offering does not block its requirements.", remove("base"), refusal{}},
-		{"A Subscription can always be deleted.", func() error { w.waitForFinalizers(t, s); return w.Delete(t.Context(), s) }, refusal{}},
+		{"DeleteCollection is rejected too.", func() error { return f.DeleteAllOf(t.Context(), &v1alpha1.Offering{}, client.InNamespace(ns)) }, required},
+		{"An Offering without dependents is deleted.", remove("top"), rejection{}},
+		{"A deleted Offering does not block its requirements.", remove("base"), rejection{}},
+		{"A Subscription can always be deleted.", func() error { f.waitForFinalizers(t, s); return f.Delete(t.Context(), s) }, rejection{}},
 		{"An unreleased Subscription still blocks its Offering.", remove("vm"), subscribed},
 	}
 
 	for _, step := range steps {
 		err := step.do()
-		if diff := cmp.Diff(step.want, refusalOf(err)); diff != "" {
+		if diff := cmp.Diff(step.want, rejectionOf(err)); diff != "" {
 			t.Errorf("%s\n-want +got:\n%s\n%v", step.reason, diff, err)
 		}
 	}
-	w.gone(t, top, base)
+	f.waitForDeletion(t, top, base)
 
 	// Simulate the collector releasing the Subscription.
-	if err := w.merge(t, s, `{"metadata":{"finalizers":null}}`); err != nil {
+	if err := f.mergePatch(t, s, `{"metadata":{"finalizers":null}}`); err != nil {
 		t.Fatal(err)
 	}
-	w.gone(t, s)
+	f.waitForDeletion(t, s)
 	// The Offering can be deleted once the cache catches up.
 	eventually(t.Context(), t, "the deletion of vm", remove("vm"))
-	w.gone(t, vm)
+	f.waitForDeletion(t, vm)
 }
 
 // TestParentCycles checks the optional detection of parent cycles.
@@ -113,24 +113,24 @@ func TestParentCycles(t *testing.T) {
 		settings webhook.Settings
 		want     string
 	}{
-		"Documented": {reason: "By default a parent cycle is admitted.", settings: webhook.Settings{}},
+		"Default": {reason: "By default a parent cycle is admitted.", settings: webhook.Settings{}},
 		"Detected": {
 			reason:   "With the flag, the Subscription that completes the cycle is rejected.",
 			settings: webhook.Settings{DetectParentCycles: true},
-			want:     bySubscription + "CircularDependencyDetected: parent cycle: ns/c -> ns/b -> ns/a -> ns/c",
+			want:     subscriptionPrefix + "CircularDependencyDetected: parent cycle: ns/c -> ns/b -> ns/a -> ns/c",
 		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			w := serve(t, apitest.NewDoor(t), tc.settings)
-			a, b := childOf(newSubscription(w.ns, "a", "any"), w.ns, "c"), childOf(newSubscription(w.ns, "b", "any"), w.ns, "a")
-			w.create(t, a, b)
-			w.waitForFinalizers(t, a, b)
-			err := w.Create(t.Context(), childOf(newSubscription(w.ns, "c", "any"), w.ns, "b"))
-			if diff := cmp.Diff(tc.want, strings.ReplaceAll(refusalOf(err).Message, w.ns+"/", "ns/")); diff != "" {
+			f := serve(t, apitest.NewDoor(t), tc.settings)
+			a, b := childOf(newSubscription(f.ns, "a", "any"), f.ns, "c"), childOf(newSubscription(f.ns, "b", "any"), f.ns, "a")
+			f.create(t, a, b)
+			f.waitForFinalizers(t, a, b)
+			err := f.Create(t.Context(), childOf(newSubscription(f.ns, "c", "any"), f.ns, "b"))
+			if diff := cmp.Diff(tc.want, strings.ReplaceAll(rejectionOf(err).Message, f.ns+"/", "ns/")); diff != "" {
 				t.Errorf("%s\n-want +got:\n%s", tc.reason, diff)
 			}
-			w.checkInvariants(t)
+			f.checkInvariants(t)
 		})
 	}
 }
@@ -142,12 +142,12 @@ func TestShippedConfiguration(t *testing.T) {
 	if diff := cmp.Diff("finops-operator-validating-webhook-configuration", hook.Name); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
-	type asked struct {
+	type webhookRule struct {
 		Name, Path, Service string
 		Resources           []string
 		Operations          []admissionregistrationv1.OperationType
 	}
-	got := make([]asked, 0, len(hook.Webhooks))
+	got := make([]webhookRule, 0, len(hook.Webhooks))
 	for _, h := range hook.Webhooks {
 		policy := admissionregistrationv1.Fail
 		if *h.ClientConfig.Service.Path == webhook.WarningsPath {
@@ -160,12 +160,12 @@ func TestShippedConfiguration(t *testing.T) {
 			t.Fatalf("%s: rules %v, want one, for our group alone", h.Name, h.Rules)
 		}
 		service := h.ClientConfig.Service
-		got = append(got, asked{
+		got = append(got, webhookRule{
 			h.Name, *service.Path, fmt.Sprintf("%s/%s:%d", service.Namespace, service.Name, *service.Port), h.Rules[0].Resources, h.Rules[0].Operations,
 		})
 	}
 	const service = "finops-operator-system/finops-operator-webhook-service:443"
-	want := []asked{
+	want := []webhookRule{
 		{"voffering-v1alpha1.kb.io", webhook.OfferingPath, service, []string{"offerings"}, []admissionregistrationv1.OperationType{"CREATE", "DELETE"}},
 		{"vsubscription-v1alpha1.kb.io", webhook.SubscriptionPath, service, []string{"subscriptions"}, []admissionregistrationv1.OperationType{"CREATE"}},
 		{"warnings.finops.stakater.com", webhook.WarningsPath, service, []string{"pricebooks", "subscriptions"}, []admissionregistrationv1.OperationType{"CREATE", "UPDATE"}},

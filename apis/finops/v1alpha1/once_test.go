@@ -20,9 +20,9 @@ import (
 func TestWrittenOnce(t *testing.T) {
 	c := apitest.Client(t)
 	const early, late = "2026-04-01T09:00:00Z", "2026-04-01T10:00:00Z"
-	stamped := map[string]any{"activatedAt": early, "deactivatedAt": late, "compatibilityRoot": "a"}
-	but := func(field string, value any) map[string]any {
-		status := maps.Clone(stamped)
+	populated := map[string]any{"activatedAt": early, "deactivatedAt": late, "compatibilityRoot": "a"}
+	withField := func(field string, value any) map[string]any {
+		status := maps.Clone(populated)
 		if status[field] = value; value == nil {
 			delete(status, field)
 		}
@@ -35,15 +35,15 @@ func TestWrittenOnce(t *testing.T) {
 		after  map[string]any
 		want   string
 	}{
-		"Stamped":           {reason: "Unset fields can be set.", after: stamped},
-		"OneAfterTheOther":  {reason: "The fields can be set in separate updates.", before: map[string]any{"activatedAt": early}, after: stamped},
-		"CostsBeside":       {reason: "Other status fields remain mutable.", before: stamped, after: but("ready", "False")},
-		"ActivationMoved":   {reason: "All charges depend on the activation time.", before: stamped, after: but("activatedAt", late), want: "status.activatedAt is written once"},
-		"ActivationCleared": {reason: "Clearing it would restart billing.", before: stamped, after: but("activatedAt", nil), want: "status.activatedAt is written once"},
-		"EndMoved":          {reason: "Final charges depend on the deactivation time.", before: stamped, after: but("deactivatedAt", "2026-04-01T11:00:00Z"), want: "status.deactivatedAt is written once"},
-		"EndCleared":        {reason: "Deactivation is permanent.", before: stamped, after: but("deactivatedAt", nil), want: "status.deactivatedAt is written once"},
-		"RootMoved":         {reason: "The family is immutable.", before: stamped, after: but("compatibilityRoot", "b"), want: "status.compatibilityRoot is written once"},
-		"AllCleared":        {reason: "Removing the whole status is rejected too.", before: stamped, after: nil, want: "status.activatedAt is written once"},
+		"InitialWrite":        {reason: "Unset fields can be set.", after: populated},
+		"SeparateUpdates":     {reason: "The fields can be set in separate updates.", before: map[string]any{"activatedAt": early}, after: populated},
+		"OtherFieldChanged":   {reason: "Other status fields remain mutable.", before: populated, after: withField("ready", "False")},
+		"ActivationChanged":   {reason: "All charges depend on the activation time.", before: populated, after: withField("activatedAt", late), want: "status.activatedAt is written once"},
+		"ActivationCleared":   {reason: "Clearing it would restart billing.", before: populated, after: withField("activatedAt", nil), want: "status.activatedAt is written once"},
+		"DeactivationChanged": {reason: "Final charges depend on the deactivation time.", before: populated, after: withField("deactivatedAt", "2026-04-01T11:00:00Z"), want: "status.deactivatedAt is written once"},
+		"DeactivationCleared": {reason: "Deactivation is permanent.", before: populated, after: withField("deactivatedAt", nil), want: "status.deactivatedAt is written once"},
+		"RootChanged":         {reason: "The family is immutable.", before: populated, after: withField("compatibilityRoot", "b"), want: "status.compatibilityRoot is written once"},
+		"AllCleared":          {reason: "Removing the whole status is rejected too.", before: populated, after: nil, want: "status.activatedAt is written once"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -81,19 +81,19 @@ func TestWrittenOnce(t *testing.T) {
 // and the charge collector.
 func TestTimestampValidation(t *testing.T) {
 	c := apitest.Client(t)
-	const refused = "must be a time from 1970 to 9998"
+	const outOfRange = "must be a time from 1970 to 9998"
 	cases := map[string]struct {
 		reason string
 		time   string
 		want   string
 	}{
-		"Now":            {reason: "An ordinary time is accepted.", time: "2026-04-01T09:00:00Z"},
-		"First":          {reason: "The Unix epoch is accepted.", time: "1970-01-01T00:00:00Z"},
-		"Nothing":        {reason: "Go's zero time means unset.", time: "0001-01-01T00:00:00Z", want: refused},
-		"BeforeAllYears": {reason: "There is no year 0.", time: "0000-01-01T00:00:00Z", want: refused},
-		"AfterAllYears":  {reason: "In UTC it is a year of five digits.", time: "9999-12-31T23:00:00-02:00", want: refused},
-		"SmallLetters":   {reason: "RFC 3339 allows them, and Go does not read them.", time: "2026-04-01t09:00:00z", want: refused},
-		"Fraction":       {reason: "The date-time format accepts any character as the decimal point.", time: "2026-04-01T09:00:00x5Z", want: refused},
+		"Now":           {reason: "An ordinary time is accepted.", time: "2026-04-01T09:00:00Z"},
+		"UnixEpoch":     {reason: "The Unix epoch is accepted.", time: "1970-01-01T00:00:00Z"},
+		"ZeroTime":      {reason: "Go's zero time means unset.", time: "0001-01-01T00:00:00Z", want: outOfRange},
+		"YearZero":      {reason: "There is no year 0.", time: "0000-01-01T00:00:00Z", want: outOfRange},
+		"FiveDigitYear": {reason: "In UTC it is a year of five digits.", time: "9999-12-31T23:00:00-02:00", want: outOfRange},
+		"LowerCase":     {reason: "RFC 3339 allows them, and Go does not read them.", time: "2026-04-01t09:00:00z", want: outOfRange},
+		"Fraction":      {reason: "The date-time format accepts any character as the decimal point.", time: "2026-04-01T09:00:00x5Z", want: outOfRange},
 	}
 	for name, tc := range cases {
 		for _, field := range []string{"activatedAt", "deactivatedAt", "conditions"} {
@@ -108,13 +108,13 @@ func TestTimestampValidation(t *testing.T) {
 				}
 				u.Object["status"] = map[string]any{field: tc.time}
 				if field == "conditions" {
-					if name == "AfterAllYears" {
+					if name == "FiveDigitYear" {
 						return // Parseable, and not used for billing.
 					}
 					u.Object["status"] = map[string]any{field: []any{map[string]any{
 						"type": "Ready", "status": "True", "reason": "Tried", "message": "", "lastTransitionTime": tc.time,
 					}}}
-					want.message = strings.Replace(want.message, refused, "must be of times from 1970 on", 1)
+					want.message = strings.Replace(want.message, outOfRange, "must be of times from 1970 on", 1)
 				}
 				assertRejected(t, tc.reason, c.Status().Update(context.Background(), u), want)
 			})
@@ -133,22 +133,22 @@ func TestEveryTimestampHasRule(t *testing.T) {
 		t.Fatalf("want five CRDs, got %v, %v", files, err)
 	}
 	times := 0
-	var walk func(at string, s apiextensionsv1.JSONSchemaProps, rules string)
-	walk = func(at string, s apiextensionsv1.JSONSchemaProps, rules string) {
+	var walk func(path string, s apiextensionsv1.JSONSchemaProps, rules string)
+	walk = func(path string, s apiextensionsv1.JSONSchemaProps, rules string) {
 		for _, r := range s.XValidations {
 			rules += r.Rule + "\n"
 		}
 		if s.Format == "date-time" {
 			times++
-			if len(s.XValidations) == 0 && !strings.Contains(rules, "c."+at[strings.LastIndex(at, ".")+1:]) {
-				t.Errorf("no CEL rule validates %s", at)
+			if len(s.XValidations) == 0 && !strings.Contains(rules, "c."+path[strings.LastIndex(path, ".")+1:]) {
+				t.Errorf("no CEL rule validates %s", path)
 			}
 		}
 		for name, p := range s.Properties {
-			walk(at+"."+name, p, rules)
+			walk(path+"."+name, p, rules)
 		}
 		if s.Items != nil {
-			walk(at+"[]", *s.Items.Schema, rules)
+			walk(path+"[]", *s.Items.Schema, rules)
 		}
 	}
 	for _, file := range files {

@@ -19,11 +19,11 @@ func TestReport(t *testing.T) {
 	}
 
 	cases := map[string]struct {
-		reason    string
-		report    func(*Subscription)
-		want      metav1.Condition
-		wantReady metav1.ConditionStatus
-		wantMoved bool
+		reason         string
+		report         func(*Subscription)
+		want           metav1.Condition
+		wantReady      metav1.ConditionStatus
+		wantTransition bool
 	}{
 		"Same": {
 			reason: "An equal condition only updates observedGeneration.",
@@ -39,9 +39,9 @@ func TestReport(t *testing.T) {
 			reason: "A new status is a transition and updates status.ready.",
 			report: func(s *Subscription) { s.Report(Ready(ReasonActivationSucceeded, "")) },
 			want:   metav1.Condition{Type: TypeReady, Status: metav1.ConditionTrue, Reason: ReasonActivationSucceeded, ObservedGeneration: 7}, wantReady: metav1.ConditionTrue,
-			wantMoved: true,
+			wantTransition: true,
 		},
-		"RuntimeMarks": {
+		"RuntimeReady": {
 			reason: "The runtime's generic Ready conditions are ignored.",
 			report: func(s *Subscription) {
 				s.SetConditions(xpv2.Creating(), xpv2.Deleting(), xpv2.Available(), xpv2.Unavailable())
@@ -61,8 +61,8 @@ func TestReport(t *testing.T) {
 			tc.report(s)
 
 			got := s.Status.Conditions[0]
-			if moved := !got.LastTransitionTime.Equal(&since); moved != tc.wantMoved {
-				t.Errorf("\n%s\ntransition time moved: want %t, got %t", tc.reason, tc.wantMoved, moved)
+			if transitioned := !got.LastTransitionTime.Equal(&since); transitioned != tc.wantTransition {
+				t.Errorf("\n%s\ntransition time moved: want %t, got %t", tc.reason, tc.wantTransition, transitioned)
 			}
 			got.LastTransitionTime, tc.want.LastTransitionTime = metav1.Time{}, metav1.Time{}
 			if diff := cmp.Diff(tc.want, got); diff != "" {

@@ -47,7 +47,7 @@ func TestCreate(t *testing.T) {
 		want     rejection
 	}{
 		"ProviderDefault": {reason: "The singleton has its name.", manifest: provider},
-		"ProviderNamedOtherwise": {
+		"ProviderWrongName": {
 			reason: "There is one provider.", manifest: provider,
 			changes: []change{{"metadata.name", "other"}},
 			want:    rejection{"<nil>", notNamedDefault},
@@ -66,7 +66,7 @@ func TestCreate(t *testing.T) {
 			changes: []change{{"spec", empty}},
 			want:    rejection{"spec", noOption},
 		},
-		"ProviderNoOptionEither": {
+		"ProviderNotExactlyOneOption": {
 			reason: "An empty spec fails both rules.", manifest: provider,
 			changes: []change{{"spec", empty}},
 			want:    rejection{"spec", notOneOption},
@@ -96,7 +96,7 @@ func TestCreate(t *testing.T) {
 		"JobChargeType":      {reason: "The other collector.", manifest: costJob, changes: []change{{"spec.type", "SubscriptionChargeCollection"}}},
 		"JobOtherType":       {reason: "There are two collectors.", manifest: costJob, changes: []change{{"spec.type", "Everything"}}, want: rejection{"spec.type", `supported values: "ResourceCostCollection", "SubscriptionChargeCollection"`}},
 		"ShardBounds":        {reason: "The bounds themselves are allowed.", manifest: costJob, changes: []change{{"spec.sharding", map[string]any{"namespacesPerShard": int64(1), "concurrency": int64(32)}}}},
-		"ShardOfNone":        {reason: "A shard needs at least one namespace.", manifest: costJob, changes: []change{{"spec.sharding", map[string]any{"namespacesPerShard": int64(0)}}}, want: rejection{"spec.sharding.namespacesPerShard", "should be greater than or equal to 1"}},
+		"ShardSizeZero":      {reason: "A shard needs at least one namespace.", manifest: costJob, changes: []change{{"spec.sharding", map[string]any{"namespacesPerShard": int64(0)}}}, want: rejection{"spec.sharding.namespacesPerShard", "should be greater than or equal to 1"}},
 		"ShardNoConcurrency": {reason: "Concurrency must be positive.", manifest: costJob, changes: []change{{"spec.sharding", map[string]any{"concurrency": int64(0)}}}, want: rejection{"spec.sharding.concurrency", "should be greater than or equal to 1"}},
 		"ShardConcurrency33": {reason: "Concurrency is capped to protect OpenCost.", manifest: costJob, changes: []change{{"spec.sharding", map[string]any{"concurrency": int64(33)}}}, want: rejection{"spec.sharding.concurrency", "should be less than or equal to 32"}},
 
@@ -110,11 +110,11 @@ func TestCreate(t *testing.T) {
 		"FeeWithoutAlignment":       {reason: "The alignment is required.", manifest: offering, changes: []change{feeWithout("tickAlignment")}, want: rejection{"spec.pricing.subscriptionFee.tickAlignment", "Required value"}},
 		"FeeWithoutPrice":           {reason: "A fee has an amount.", manifest: offering, changes: []change{feeWithout("priceMicros")}, want: rejection{"spec.pricing.subscriptionFee.priceMicros", "Required value"}},
 		"FeeOtherAlignment":         {reason: "Unknown alignments are rejected.", manifest: offering, changes: []change{fee("WeekBoundary", "1")}, want: rejection{"spec.pricing.subscriptionFee.tickAlignment", `supported values: "ActivatedAt", "HourBoundary", "DayBoundary", "MonthBoundary"`}},
-		"FeeOfNothing":              {reason: "A fee must be positive.", manifest: offering, changes: []change{fee("ActivatedAt", "1h"), {"spec.pricing.subscriptionFee.priceMicros", int64(0)}}, want: rejection{"spec.pricing.subscriptionFee.priceMicros", "should be greater than or equal to 1"}},
+		"FeeZero":                   {reason: "A fee must be positive.", manifest: offering, changes: []change{fee("ActivatedAt", "1h"), {"spec.pricing.subscriptionFee.priceMicros", int64(0)}}, want: rejection{"spec.pricing.subscriptionFee.priceMicros", "should be greater than or equal to 1"}},
 		"MinPeriodsOne":             {reason: "One period is the least.", manifest: offering, changes: []change{fee("ActivatedAt", "1h"), {"spec.pricing.subscriptionFee.minPeriods", int64(1)}}},
-		"MinPeriodsNone":            {reason: "minPeriods must be positive if set.", manifest: offering, changes: []change{fee("ActivatedAt", "1h"), {"spec.pricing.subscriptionFee.minPeriods", int64(0)}}, want: rejection{"spec.pricing.subscriptionFee.minPeriods", "should be greater than or equal to 1"}},
+		"MinPeriodsZero":            {reason: "minPeriods must be positive if set.", manifest: offering, changes: []change{fee("ActivatedAt", "1h"), {"spec.pricing.subscriptionFee.minPeriods", int64(0)}}, want: rejection{"spec.pricing.subscriptionFee.minPeriods", "should be greater than or equal to 1"}},
 		"MinPeriodsTooMany":         {reason: "The counter has 32 bits.", manifest: offering, changes: []change{fee("ActivatedAt", "1h"), {"spec.pricing.subscriptionFee.minPeriods", int64(1) << 31}}, want: rejection{"spec.pricing.subscriptionFee.minPeriods", "should be less than or equal to 2147483647"}},
-		"MeterEach":                 {reason: "Duplicate meters are accepted.", manifest: offering, changes: []change{{"spec.pricing.resourcePricing", []any{map[string]any{"name": "subscription"}, map[string]any{"name": "cpuHour"}, map[string]any{"name": "gpuHour"}, map[string]any{"name": "ramGbHour"}, map[string]any{"name": "pvGbHour"}, map[string]any{"name": "networkGb"}, map[string]any{"name": "networkGb"}}}}},
+		"AllMeters":                 {reason: "Duplicate meters are accepted.", manifest: offering, changes: []change{{"spec.pricing.resourcePricing", []any{map[string]any{"name": "subscription"}, map[string]any{"name": "cpuHour"}, map[string]any{"name": "gpuHour"}, map[string]any{"name": "ramGbHour"}, map[string]any{"name": "pvGbHour"}, map[string]any{"name": "networkGb"}, map[string]any{"name": "networkGb"}}}}},
 		"MeterUnknown":              {reason: "The old name is gone.", manifest: offering, changes: []change{meter("pvcGbHour", nil)}, want: rejection{"spec.pricing.resourcePricing[0].name", `supported values: "subscription", "cpuHour", "gpuHour", "ramGbHour", "pvGbHour", "networkGb"`}},
 		"MeterUnnamed":              {reason: "The meter name is required.", manifest: offering, changes: []change{{"spec.pricing.resourcePricing", []any{map[string]any{}}}}, want: rejection{"spec.pricing.resourcePricing[0].name", "Required value"}},
 		"MarginAbsoluteZero":        {reason: "A zero amount is a valid margin.", manifest: offering, changes: []change{meter("cpuHour", map[string]any{"absoluteMicros": int64(0)})}},
@@ -145,14 +145,14 @@ func TestCreate(t *testing.T) {
 		"SourceEmptyText":   {reason: "An empty string counts as unset.", manifest: subscription, changes: []change{source(map[string]any{"name": "", "namespace": ""})}, want: rejection{"spec.usageSources[0]", emptySource}},
 		"SourceOtherType":   {reason: "Unknown workload kinds are rejected.", manifest: subscription, changes: []change{source(map[string]any{"resourceType": "Node"})}, want: rejection{"spec.usageSources[0].resourceType", `supported values: "Deployment", "StatefulSet", "Pod", "DaemonSet", "Job", "CronJob", "ReplicaSet"`}},
 
-		"Target":             {reason: "A cluster-scoped target has no namespace.", manifest: subscription, changes: []change{{"spec.lifecycle.targetRef", map[string]any{"apiVersion": "v1", "kind": "Namespace", "name": "blue"}}}},
-		"TargetNoVersion":    {reason: "apiVersion is required.", manifest: subscription, changes: []change{{"spec.lifecycle.targetRef", map[string]any{"kind": "Namespace", "name": "blue"}}}, want: rejection{"spec.lifecycle.targetRef.apiVersion", "Required value"}},
-		"TargetNoKind":       {reason: "A target has a kind.", manifest: subscription, changes: []change{{"spec.lifecycle.targetRef", map[string]any{"apiVersion": "v1", "name": "blue"}}}, want: rejection{"spec.lifecycle.targetRef.kind", "Required value"}},
-		"TargetNoName":       {reason: "A target has a name.", manifest: subscription, changes: []change{{"spec.lifecycle.targetRef", map[string]any{"apiVersion": "v1", "kind": "Namespace"}}}, want: rejection{"spec.lifecycle.targetRef.name", "Required value"}},
-		"PolicyOrphan":       {reason: "The other policy.", manifest: subscription, changes: []change{{"spec.lifecycle", map[string]any{"onParentDeactivate": "Orphan"}}}},
-		"PolicyUnknown":      {reason: "There are two policies.", manifest: subscription, changes: []change{{"spec.lifecycle", map[string]any{"onParentDeactivate": "Delete"}}}, want: rejection{"spec.lifecycle.onParentDeactivate", `supported values: "Deactivate", "Orphan"`}},
-		"SourcesInHundreds":  {reason: "No limit is documented.", manifest: subscription, changes: []change{{"spec.usageSources", repeat(500, map[string]any{"name": "x"})}}},
-		"RequiresInHundreds": {reason: "No limit is documented.", manifest: offering, changes: []change{{"spec.compatibility.requiredOfferings", repeat(500, map[string]any{"name": "db", "namespace": "catalogue"})}}},
+		"Target":           {reason: "A cluster-scoped target has no namespace.", manifest: subscription, changes: []change{{"spec.lifecycle.targetRef", map[string]any{"apiVersion": "v1", "kind": "Namespace", "name": "blue"}}}},
+		"TargetNoVersion":  {reason: "apiVersion is required.", manifest: subscription, changes: []change{{"spec.lifecycle.targetRef", map[string]any{"kind": "Namespace", "name": "blue"}}}, want: rejection{"spec.lifecycle.targetRef.apiVersion", "Required value"}},
+		"TargetNoKind":     {reason: "A target has a kind.", manifest: subscription, changes: []change{{"spec.lifecycle.targetRef", map[string]any{"apiVersion": "v1", "name": "blue"}}}, want: rejection{"spec.lifecycle.targetRef.kind", "Required value"}},
+		"TargetNoName":     {reason: "A target has a name.", manifest: subscription, changes: []change{{"spec.lifecycle.targetRef", map[string]any{"apiVersion": "v1", "kind": "Namespace"}}}, want: rejection{"spec.lifecycle.targetRef.name", "Required value"}},
+		"PolicyOrphan":     {reason: "The other policy.", manifest: subscription, changes: []change{{"spec.lifecycle", map[string]any{"onParentDeactivate": "Orphan"}}}},
+		"PolicyUnknown":    {reason: "There are two policies.", manifest: subscription, changes: []change{{"spec.lifecycle", map[string]any{"onParentDeactivate": "Delete"}}}, want: rejection{"spec.lifecycle.onParentDeactivate", `supported values: "Deactivate", "Orphan"`}},
+		"ManySources":      {reason: "No limit is documented.", manifest: subscription, changes: []change{{"spec.usageSources", repeat(500, map[string]any{"name": "x"})}}},
+		"ManyRequirements": {reason: "No limit is documented.", manifest: offering, changes: []change{{"spec.compatibility.requiredOfferings", repeat(500, map[string]any{"name": "db", "namespace": "catalogue"})}}},
 	}
 
 	for name, tc := range cases {
@@ -175,9 +175,9 @@ func repeat(n int, v any) []any {
 func TestUpdate(t *testing.T) {
 	c := apitest.Client(t)
 
-	const offeringFixed = "offering spec is immutable"
-	const refFixed = "offeringRef is immutable; create a new Subscription instead"
-	const parentFixed = "parent is immutable; create a new Subscription instead"
+	const offeringImmutable = "offering spec is immutable"
+	const refImmutable = "offeringRef is immutable; create a new Subscription instead"
+	const parentImmutable = "parent is immutable; create a new Subscription instead"
 	ref := func(name string) map[string]any { return map[string]any{"name": name, "namespace": "team"} }
 	child := []change{{"spec.parent.subscriptionRef", ref("up")}}
 
@@ -188,21 +188,21 @@ func TestUpdate(t *testing.T) {
 		changes  []change
 		want     rejection
 	}{
-		"ProviderMoves":          {reason: "The spec is mutable.", manifest: provider, changes: []change{{"spec", map[string]any{"awsoptions": map[string]any{"cloudIntegrationSecret": "s"}}}}},
+		"ProviderOptionChanged":  {reason: "The spec is mutable.", manifest: provider, changes: []change{{"spec", map[string]any{"awsoptions": map[string]any{"cloudIntegrationSecret": "s"}}}}},
 		"ProviderSecondOption":   {reason: "The rules hold on update too.", manifest: provider, changes: []change{{"spec.awsoptions", map[string]any{}}}, want: rejection{"spec", notOneOption}},
-		"ProviderLosesOption":    {reason: "The rules hold on update too.", manifest: provider, changes: []change{{"spec.onpremoptions", absent}}, want: rejection{"spec", noOption}},
+		"ProviderOptionRemoved":  {reason: "The rules hold on update too.", manifest: provider, changes: []change{{"spec.onpremoptions", absent}}, want: rejection{"spec", noOption}},
 		"BookRates":              {reason: "Price books are edited.", manifest: priceBook, changes: []change{{"spec.rates.cpuHour", "1.5"}}},
 		"JobInterval":            {reason: "Schedules are edited.", manifest: costJob, changes: []change{{"spec.interval", "1h"}}},
-		"JobPoison":              {reason: "Durations are checked on update too.", manifest: costJob, changes: []change{{"spec.interval", "1d"}}, want: rejection{"spec.interval", notADuration}},
+		"JobInvalidInterval":     {reason: "Durations are checked on update too.", manifest: costJob, changes: []change{{"spec.interval", "1d"}}, want: rejection{"spec.interval", notADuration}},
 		"OfferingLabels":         {reason: "Metadata stays writable.", manifest: offering, changes: []change{{"metadata.labels", map[string]any{"a": "b"}}, {"metadata.finalizers", []any{"example.org/hold"}}}},
-		"OfferingPrice":          {reason: "Terms never change.", manifest: offering, changes: []change{{"spec.pricing.resourcePricing", []any{map[string]any{"name": "cpuHour"}}}}, want: rejection{"spec", offeringFixed}},
-		"OfferingGainsCompat":    {reason: "Immutability covers additions.", manifest: offering, changes: []change{{"spec.compatibility", map[string]any{}}}, want: rejection{"spec", offeringFixed}},
-		"OfferingGainsLifecycle": {reason: "Immutability covers additions.", manifest: offering, changes: []change{{"spec.lifecycle", map[string]any{}}}, want: rejection{"spec", offeringFixed}},
-		"OfferingRefName":        {reason: "offeringRef is immutable.", manifest: subscription, changes: []change{{"spec.offeringRef.name", "other"}}, want: rejection{"spec", refFixed}},
-		"OfferingRefNamespace":   {reason: "offeringRef is immutable.", manifest: subscription, changes: []change{{"spec.offeringRef.namespace", "other"}}, want: rejection{"spec", refFixed}},
-		"ParentAdded":            {reason: "Families do not change.", manifest: subscription, changes: child, want: rejection{"spec", parentFixed}},
-		"ParentRemoved":          {reason: "Families do not change.", manifest: subscription, before: child, changes: []change{{"spec.parent", absent}}, want: rejection{"spec", parentFixed}},
-		"ParentChanged":          {reason: "Families do not change.", manifest: subscription, before: child, changes: []change{{"spec.parent.subscriptionRef", ref("elsewhere")}}, want: rejection{"spec", parentFixed}},
+		"OfferingPrice":          {reason: "Terms never change.", manifest: offering, changes: []change{{"spec.pricing.resourcePricing", []any{map[string]any{"name": "cpuHour"}}}}, want: rejection{"spec", offeringImmutable}},
+		"OfferingCompatAdded":    {reason: "Immutability covers additions.", manifest: offering, changes: []change{{"spec.compatibility", map[string]any{}}}, want: rejection{"spec", offeringImmutable}},
+		"OfferingLifecycleAdded": {reason: "Immutability covers additions.", manifest: offering, changes: []change{{"spec.lifecycle", map[string]any{}}}, want: rejection{"spec", offeringImmutable}},
+		"OfferingRefName":        {reason: "offeringRef is immutable.", manifest: subscription, changes: []change{{"spec.offeringRef.name", "other"}}, want: rejection{"spec", refImmutable}},
+		"OfferingRefNamespace":   {reason: "offeringRef is immutable.", manifest: subscription, changes: []change{{"spec.offeringRef.namespace", "other"}}, want: rejection{"spec", refImmutable}},
+		"ParentAdded":            {reason: "Families do not change.", manifest: subscription, changes: child, want: rejection{"spec", parentImmutable}},
+		"ParentRemoved":          {reason: "Families do not change.", manifest: subscription, before: child, changes: []change{{"spec.parent", absent}}, want: rejection{"spec", parentImmutable}},
+		"ParentChanged":          {reason: "Families do not change.", manifest: subscription, before: child, changes: []change{{"spec.parent.subscriptionRef", ref("elsewhere")}}, want: rejection{"spec", parentImmutable}},
 		"ParentKept":             {reason: "Other fields of a child remain mutable.", manifest: subscription, before: child, changes: []change{{"spec.usageSources", []any{map[string]any{"name": "pg"}}}}},
 		"SourcesChanged":         {reason: "Usage sources are mutable.", manifest: subscription, before: []change{{"spec.usageSources", []any{map[string]any{"name": "pg"}}}}, changes: []change{{"spec.usageSources", absent}}},
 		"SourcesEmptied":         {reason: "The rule on sources holds on update too.", manifest: subscription, changes: []change{{"spec.usageSources", []any{map[string]any{}}}}, want: rejection{"spec.usageSources[0]", emptySource}},

@@ -54,12 +54,12 @@ func TestPeriods(t *testing.T) {
 
 	cases := map[string]struct {
 		accepted []string
-		refused  []string
+		rejected []string
 	}{
-		"ActivatedAt":   {accepted: []string{"1h", "90m", "3600s", "9999999h", "01h"}, refused: []string{"1", "0h", "0", "1h30m", "1d", "1mo", "-1h", "1.5h", "h", "", "1H"}},
-		"HourBoundary":  {accepted: []string{"1", "2h", "999999", "999999h", "007"}, refused: []string{"0", "0h", "1d", "1mo", "1m", "1000000", "-1", "1.5", "", "h"}},
-		"DayBoundary":   {accepted: []string{"1", "7d", "99999d"}, refused: []string{"0", "1h", "1mo", "100000", "100000d", "-1", ""}},
-		"MonthBoundary": {accepted: []string{"1", "3mo", "999mo"}, refused: []string{"0", "0mo", "1m", "1h", "1d", "1000", "1000mo", "-1", ""}},
+		"ActivatedAt":   {accepted: []string{"1h", "90m", "3600s", "9999999h", "01h"}, rejected: []string{"1", "0h", "0", "1h30m", "1d", "1mo", "-1h", "1.5h", "h", "", "1H"}},
+		"HourBoundary":  {accepted: []string{"1", "2h", "999999", "999999h", "007"}, rejected: []string{"0", "0h", "1d", "1mo", "1m", "1000000", "-1", "1.5", "", "h"}},
+		"DayBoundary":   {accepted: []string{"1", "7d", "99999d"}, rejected: []string{"0", "1h", "1mo", "100000", "100000d", "-1", ""}},
+		"MonthBoundary": {accepted: []string{"1", "3mo", "999mo"}, rejected: []string{"0", "0mo", "1m", "1h", "1d", "1000", "1000mo", "-1", ""}},
 	}
 	for alignment, tc := range cases {
 		create := func(t *testing.T, period string) error {
@@ -73,7 +73,7 @@ func TestPeriods(t *testing.T) {
 				assertRejected(t, "A period of this alignment.", create(t, period), rejection{})
 			})
 		}
-		for _, period := range tc.refused {
+		for _, period := range tc.rejected {
 			t.Run(alignment+"="+period, func(t *testing.T) {
 				assertRejected(t, "No period of this alignment.", create(t, period), rejection{"spec.pricing.subscriptionFee", badPeriod})
 			})
@@ -112,12 +112,12 @@ func TestRates(t *testing.T) {
 func TestDefaults(t *testing.T) {
 	c := apitest.Client(t)
 	ns := apitest.Namespace(t, c)
-	jobDefaults := func(more map[string]any) map[string]any {
+	jobDefaults := func(overrides map[string]any) map[string]any {
 		spec := map[string]any{
 			"type": "ResourceCostCollection", "interval": "24h", "databaseInitTimeout": "2m", "kubernetesOperationTimeout": "1m",
 			"openCostFetchTimeout": "2m", "databaseInsertTimeout": "3m", "statusUpdateTimeout": "1m", "httpClientTimeout": "90s",
 		}
-		maps.Copy(spec, more)
+		maps.Copy(spec, overrides)
 		return spec
 	}
 

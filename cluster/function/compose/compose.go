@@ -26,7 +26,7 @@ func (Function) RunFunction(_ context.Context, req *fnv1.RunFunctionRequest) (*f
 	switch input := req.GetInput().GetFields(); {
 	case len(input) == 0:
 		step = autoReady
-	case input["apiVersion"].GetStringValue() == filters && input["kind"].GetStringValue() == "Filters":
+	case input["apiVersion"].GetStringValue() == filterAPIVersion && input["kind"].GetStringValue() == "Filters":
 		step = filter
 	}
 	if err := step(req, rsp); err != nil {
@@ -67,12 +67,12 @@ func patchAndTransform(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionRespon
 		return fmt.Errorf("cannot read the desired composed resources: %w", err)
 	}
 	for _, t := range in.Resources {
-		made, err := s.render(t)
+		rendered, err := s.render(t)
 		if err != nil {
 			return err
 		}
-		if made != nil {
-			desired[resource.Name(t.Name)] = made
+		if rendered != nil {
+			desired[resource.Name(t.Name)] = rendered
 		}
 	}
 	if err := response.SetDesiredCompositeResource(rsp, dxr); err != nil {
@@ -83,24 +83,24 @@ func patchAndTransform(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionRespon
 
 // render returns a composed resource, or nil if a required field is missing.
 func (s step) render(t Template) (*resource.DesiredComposed, error) {
-	made := &resource.DesiredComposed{Resource: composed.New()}
-	if err := k8sjson.Unmarshal(t.Base, &made.Resource.Object); err != nil {
+	rendered := &resource.DesiredComposed{Resource: composed.New()}
+	if err := k8sjson.Unmarshal(t.Base, &rendered.Resource.Object); err != nil {
 		return nil, fmt.Errorf("cannot parse base template of composed resource %q: %w", t.Name, err)
 	}
 	observed, exists := s.observed[resource.Name(t.Name)]
 	if exists {
-		made.Resource.SetNamespace(observed.Resource.GetNamespace())
-		made.Resource.SetName(observed.Resource.GetName())
-		is, err := ready(observed.Resource, t.ReadinessChecks)
+		rendered.Resource.SetNamespace(observed.Resource.GetNamespace())
+		rendered.Resource.SetName(observed.Resource.GetName())
+		isReady, err := ready(observed.Resource, t.ReadinessChecks)
 		if err != nil {
 			response.Warning(s.rsp, fmt.Errorf("cannot check readiness of composed resource %q: %w", t.Name, err))
 		}
-		if is {
-			made.Ready = resource.ReadyTrue
+		if isReady {
+			rendered.Ready = resource.ReadyTrue
 		}
 	}
 	for i, p := range t.Patches {
-		err := s.patch(p, observed, made)
+		err := s.patch(p, observed, rendered)
 		switch {
 		case err == nil:
 		case !fieldpath.IsNotFound(err):
@@ -112,15 +112,15 @@ func (s step) render(t Template) (*resource.DesiredComposed, error) {
 			response.Warning(s.rsp, fmt.Errorf("cannot render composed resource %q %q patch at index %d: ignoring 'policy.fromFieldPath: Required' because 'to' resource already exists: %w", t.Name, p.kind(), i, err))
 		}
 	}
-	return made, nil
+	return rendered, nil
 }
 
 // patch applies one patch. Patches to the composite are skipped until the composed
 // resource exists.
-func (s step) patch(p Patch, observed resource.ObservedComposed, made *resource.DesiredComposed) error {
+func (s step) patch(p Patch, observed resource.ObservedComposed, rendered *resource.DesiredComposed) error {
 	switch {
 	case p.toComposed():
-		return apply(p, s.xr, made.Resource.Object)
+		return apply(p, s.xr, rendered.Resource.Object)
 	case observed.Resource != nil:
 		return apply(p, observed.Resource.Object, s.desired)
 	}

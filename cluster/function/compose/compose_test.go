@@ -72,10 +72,10 @@ var sorted = cmp.Options{cmpopts.EquateEmpty(), cmpopts.SortSlices(func(a, b str
 const tenant = `{apiVersion: example.org/v1, kind: Tenant, metadata: {name: acme}, spec: {team: web, size: 3, list: [{a: 1}, {a: 2}]}}`
 
 func TestPatches(t *testing.T) {
-	made := func(spec map[string]any) map[string]map[string]any {
+	created := func(spec map[string]any) map[string]map[string]any {
 		return map[string]map[string]any{"thing": {"kind": "Thing", "spec": spec}}
 	}
-	kept := func(spec map[string]any) map[string]map[string]any {
+	existing := func(spec map[string]any) map[string]map[string]any {
 		return map[string]map[string]any{"thing": {"kind": "Thing", "spec": spec, "metadata": map[string]any{"name": "acme-1"}}}
 	}
 	cases := map[string]struct {
@@ -88,27 +88,27 @@ func TestPatches(t *testing.T) {
 		"Copy": {
 			reason:  "toFieldPath defaults to fromFieldPath.",
 			patches: "[{fromFieldPath: spec.team}, {type: FromCompositeFieldPath, fromFieldPath: spec.size, toFieldPath: spec.deep.number}]",
-			want:    stepResult{Composed: made(map[string]any{"team": "web", "deep": map[string]any{"number": 3.0}})},
+			want:    stepResult{Composed: created(map[string]any{"team": "web", "deep": map[string]any{"number": 3.0}})},
 		},
 		"CopyList": {
 			reason:  "A list is copied whole.",
 			patches: "[{fromFieldPath: spec.list}]",
-			want:    stepResult{Composed: made(map[string]any{"list": []any{map[string]any{"a": 1.0}, map[string]any{"a": 2.0}}})},
+			want:    stepResult{Composed: created(map[string]any{"list": []any{map[string]any{"a": 1.0}, map[string]any{"a": 2.0}}})},
 		},
 		"Index": {
 			reason:  "One item of a list.",
 			patches: "[{fromFieldPath: 'spec.list[1].a', toFieldPath: 'spec.items[0]'}]",
-			want:    stepResult{Composed: made(map[string]any{"items": []any{2.0}})},
+			want:    stepResult{Composed: created(map[string]any{"items": []any{2.0}})},
 		},
 		"Wildcard": {
 			reason:  "A wildcard writes to every item that has the field already, and to no other.",
 			base:    "{kind: Thing, spec: {ports: [{num: 1, name: ''}, {num: 2}]}}",
 			patches: "[{fromFieldPath: spec.team, toFieldPath: 'spec.ports[*].name'}]",
-			want: stepResult{Composed: made(map[string]any{"ports": []any{
+			want: stepResult{Composed: created(map[string]any{"ports": []any{
 				map[string]any{"num": 1.0, "name": "web"}, map[string]any{"num": 2.0},
 			}})},
 		},
-		"WildcardNowhere": {
+		"WildcardNoMatch": {
 			reason:  "A wildcard that fits nothing is an error.",
 			base:    "{kind: Thing, spec: {ports: []}}",
 			patches: "[{fromFieldPath: spec.team, toFieldPath: 'spec.ports[*].name'}]",
@@ -117,7 +117,7 @@ func TestPatches(t *testing.T) {
 		"OptionalMissing": {
 			reason:  "A missing optional field is skipped without a warning.",
 			patches: "[{fromFieldPath: spec.none}, {fromFieldPath: spec.team}]",
-			want:    stepResult{Composed: made(map[string]any{"team": "web"})},
+			want:    stepResult{Composed: created(map[string]any{"team": "web"})},
 		},
 		"RequiredMissingNew": {
 			reason:  "A missing required field prevents creation.",
@@ -130,31 +130,31 @@ func TestPatches(t *testing.T) {
 			reason:   "A resource that exists stays, without the field, and later patches go on.",
 			patches:  "[{fromFieldPath: spec.none, policy: {fromFieldPath: Required}}, {fromFieldPath: spec.team}]",
 			observed: "{kind: Thing, metadata: {name: acme-1}, spec: {none: old}}",
-			want: stepResult{Composed: kept(map[string]any{"team": "web"}), Warnings: []string{
+			want: stepResult{Composed: existing(map[string]any{"team": "web"}), Warnings: []string{
 				`cannot render composed resource "thing" "FromCompositeFieldPath" patch at index 0: ignoring 'policy.fromFieldPath: Required' because 'to' resource already exists: spec.none: no such field`,
 			}},
 		},
 		"Combine": {
 			reason:  "Several values are combined into a string.",
 			patches: "[{type: CombineFromComposite, toFieldPath: spec.name, combine: {strategy: string, variables: [{fromFieldPath: metadata.name}, {fromFieldPath: spec.team}], string: {fmt: '%s-%s'}}}]",
-			want:    stepResult{Composed: made(map[string]any{"name": "acme-web"})},
+			want:    stepResult{Composed: created(map[string]any{"name": "acme-web"})},
 		},
 		"CombineMissing": {
 			reason:  "A combine with a missing variable is skipped.",
 			patches: "[{type: CombineFromComposite, toFieldPath: spec.name, combine: {strategy: string, variables: [{fromFieldPath: metadata.name}, {fromFieldPath: spec.none}], string: {fmt: '%s-%s'}}}]",
-			want:    stepResult{Composed: made(map[string]any{})},
+			want:    stepResult{Composed: created(map[string]any{})},
 		},
 		"ToCompositeNew": {
 			reason:  "Patches from a nonexistent resource are skipped.",
 			patches: "[{type: ToCompositeFieldPath, fromFieldPath: status.id, policy: {fromFieldPath: Required}}]",
-			want:    stepResult{Composed: made(map[string]any{})},
+			want:    stepResult{Composed: created(map[string]any{})},
 		},
 		"ToComposite": {
 			reason:   "Observed values are copied to the composite's status.",
 			patches:  "[{type: ToCompositeFieldPath, fromFieldPath: status.conditions, toFieldPath: status.thing.conditions}, {type: CombineToComposite, toFieldPath: status.text, combine: {strategy: string, variables: [{fromFieldPath: metadata.name}], string: {fmt: 'it is %s'}}}]",
 			observed: "{kind: Thing, metadata: {name: acme-1}, status: {conditions: [{type: Synced, status: 'True'}]}}",
 			want: stepResult{
-				Composed: kept(map[string]any{}),
+				Composed: existing(map[string]any{}),
 				Composite: map[string]any{"status": map[string]any{
 					"text":  "it is acme-1",
 					"thing": map[string]any{"conditions": []any{map[string]any{"type": "Synced", "status": "True"}}},
@@ -165,7 +165,7 @@ func TestPatches(t *testing.T) {
 			reason:   "A missing required field is skipped with a warning.",
 			patches:  "[{type: ToCompositeFieldPath, fromFieldPath: status.id, policy: {fromFieldPath: Required}}]",
 			observed: "{kind: Thing, metadata: {name: acme-1}}",
-			want: stepResult{Composed: kept(map[string]any{}), Warnings: []string{
+			want: stepResult{Composed: existing(map[string]any{}), Warnings: []string{
 				`cannot render composed resource "thing" "ToCompositeFieldPath" patch at index 0: ignoring 'policy.fromFieldPath: Required' because 'to' resource already exists: status: no such field`,
 			}},
 		},
@@ -182,7 +182,7 @@ func TestPatches(t *testing.T) {
 		"PatchSet": {
 			reason:  "A patch set is expanded in place.",
 			patches: "[{type: PatchSet, patchSetName: team}]",
-			want:    stepResult{Composed: made(map[string]any{"team": "web"})},
+			want:    stepResult{Composed: created(map[string]any{"team": "web"})},
 		},
 		"NamePatched": {
 			reason:   "A name can be patched; Crossplane keeps an existing name.",
@@ -214,11 +214,11 @@ func TestPatches(t *testing.T) {
 
 func TestTransforms(t *testing.T) {
 	cases := map[string]struct {
-		reason string
-		chain  string
-		from   any
-		want   any
-		bad    bool
+		reason  string
+		chain   string
+		from    any
+		want    any
+		wantErr bool
 	}{
 		"Format":        {reason: "A format takes one value.", chain: "[{type: string, string: {type: Format, fmt: '%s-plan'}}]", from: "acme", want: "acme-plan"},
 		"Upper":         {reason: "Converts to upper case.", chain: "[{type: string, string: {type: Convert, convert: ToUpper}}]", from: "acme", want: "ACME"},
@@ -226,23 +226,23 @@ func TestTransforms(t *testing.T) {
 		"TrimPrefix":    {reason: "Removes the prefix.", chain: "[{type: string, string: {type: TrimPrefix, trim: 'PO-'}}]", from: "PO-7", want: "7"},
 		"TrimSuffix":    {reason: "An absent suffix changes nothing.", chain: "[{type: string, string: {type: TrimSuffix, trim: 'x'}}]", from: "PO-7", want: "PO-7"},
 		"Regexp":        {reason: "A group of a match.", chain: "[{type: string, string: {type: Regexp, regexp: {match: '(\\w+)-(\\w+)', group: 2}}}]", from: "acme-web", want: "web"},
-		"RegexpNoMatch": {reason: "No match is an error.", chain: "[{type: string, string: {type: Regexp, regexp: {match: '^\\d+$'}}}]", from: "acme", bad: true},
+		"RegexpNoMatch": {reason: "No match is an error.", chain: "[{type: string, string: {type: Regexp, regexp: {match: '^\\d+$'}}}]", from: "acme", wantErr: true},
 		"Map":           {reason: "A map gives any value.", chain: "[{type: map, map: {gold: 3, none: null}}]", from: "gold", want: 3.0},
-		"MapUnknown":    {reason: "A key that is missing is an error.", chain: "[{type: map, map: {gold: 3}}]", from: "lead", bad: true},
-		"MapNumber":     {reason: "Map keys must be strings.", chain: "[{type: map, map: {'3': x}}]", from: 3.0, bad: true},
+		"MapUnknown":    {reason: "A key that is missing is an error.", chain: "[{type: map, map: {gold: 3}}]", from: "lead", wantErr: true},
+		"MapNumber":     {reason: "Map keys must be strings.", chain: "[{type: map, map: {'3': x}}]", from: 3.0, wantErr: true},
 		"MatchLiteral":  {reason: "The first match wins.", chain: "[{type: match, match: {patterns: [{type: literal, literal: a, result: 1}, {type: regexp, regexp: '^a', result: 2}], fallbackValue: 9}}]", from: "ab", want: 2.0},
 		"MatchFallback": {reason: "Without a match, the fallback value is used.", chain: "[{type: match, match: {patterns: [{type: literal, literal: a, result: 1}], fallbackValue: 9}}]", from: "b", want: 9.0},
 		"MatchInput":    {reason: "The fallback can be the input.", chain: "[{type: match, match: {patterns: [{type: literal, literal: a, result: 1}], fallbackTo: Input}}]", from: "b", want: "b"},
 		"MatchNull":     {reason: "The default fallback is null.", chain: "[{type: match, match: {patterns: [{type: literal, literal: a, result: 1}]}}]", from: "b", want: nil},
-		"MatchUntyped":  {reason: "A pattern without a type is rejected, as upstream.", chain: "[{type: match, match: {patterns: [{literal: a, result: 1}]}}]", from: "a", bad: true},
+		"MatchUntyped":  {reason: "A pattern without a type is rejected, as upstream.", chain: "[{type: match, match: {patterns: [{literal: a, result: 1}]}}]", from: "a", wantErr: true},
 		"ToInt":         {reason: "Parses an integer.", chain: "[{type: convert, convert: {toType: int64}}]", from: "12", want: int64(12)},
-		"NotInt":        {reason: "A fraction is not an integer.", chain: "[{type: convert, convert: {toType: int64}}]", from: "1.5", bad: true},
+		"NotInt":        {reason: "A fraction is not an integer.", chain: "[{type: convert, convert: {toType: int64}}]", from: "1.5", wantErr: true},
 		"ToBool":        {reason: "Parses a boolean.", chain: "[{type: convert, convert: {toType: bool}}]", from: "true", want: true},
 		"FromBool":      {reason: "Formats a boolean.", chain: "[{type: convert, convert: {toType: string}}]", from: true, want: "true"},
 		"FromNumber":    {reason: "A whole number has no point and no exponent, however it arrived.", chain: "[{type: convert, convert: {toType: string}}]", from: 171750000.0, want: "171750000"},
-		"FromList":      {reason: "A list is not converted.", chain: "[{type: convert, convert: {toType: string}}]", from: []any{}, bad: true},
+		"FromList":      {reason: "A list is not converted.", chain: "[{type: convert, convert: {toType: string}}]", from: []any{}, wantErr: true},
 		"Chain":         {reason: "Transforms apply in order.", chain: "[{type: convert, convert: {toType: string}}, {type: string, string: {type: Format, fmt: '%s micros'}}]", from: 5.0, want: "5 micros"},
-		"Unknown":       {reason: "Unsupported transforms are rejected.", chain: "[{type: string, string: {type: Join}}]", from: "a", bad: true},
+		"Unknown":       {reason: "Unsupported transforms are rejected.", chain: "[{type: string, string: {type: Join}}]", from: "a", wantErr: true},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -260,7 +260,7 @@ func TestTransforms(t *testing.T) {
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("%s\n-want, +got:\n%s", tc.reason, diff)
 			}
-			if diff := cmp.Diff(tc.bad, err != nil); diff != "" {
+			if diff := cmp.Diff(tc.wantErr, err != nil); diff != "" {
 				t.Errorf("%s\nrefused (%v): -want, +got:\n%s", tc.reason, err, diff)
 			}
 		})
@@ -269,7 +269,7 @@ func TestTransforms(t *testing.T) {
 
 func TestReadiness(t *testing.T) {
 	const isReady = "{kind: Thing, metadata: {name: a}, spec: {num: 3, lit: true, word: yes-it-is}, status: {conditions: [{type: Synced, status: 'False'}, {type: Ready, status: 'True'}]}}"
-	const isNot = "{kind: Thing, metadata: {name: a}, spec: {num: 3}, status: {conditions: [{type: Synced, status: 'True'}, {type: Ready, status: 'False'}]}}"
+	const notReady = "{kind: Thing, metadata: {name: a}, spec: {num: 3}, status: {conditions: [{type: Synced, status: 'True'}, {type: Ready, status: 'False'}]}}"
 	cases := map[string]struct {
 		reason   string
 		checks   string
@@ -277,23 +277,23 @@ func TestReadiness(t *testing.T) {
 		want     bool
 		warnings int
 	}{
-		"Default":        {reason: "Ready=True passes.", checks: "[]", observed: isReady, want: true},
-		"DefaultNot":     {reason: "Ready=False fails.", checks: "[]", observed: isNot},
-		"DefaultSilent":  {reason: "A missing Ready condition fails.", checks: "[]", observed: "{kind: Thing, metadata: {name: a}}"},
-		"None":           {reason: "Existing is enough.", checks: "[{type: None}]", observed: isNot, want: true},
-		"Condition":      {reason: "Another condition decides.", checks: "[{type: MatchCondition, matchCondition: {type: Synced, status: 'True'}}]", observed: isNot, want: true},
-		"ConditionNot":   {reason: "Another condition decides.", checks: "[{type: MatchCondition, matchCondition: {type: Synced, status: 'True'}}]", observed: isReady},
-		"NonEmpty":       {reason: "A field is there.", checks: "[{type: NonEmpty, fieldPath: spec.word}]", observed: isReady, want: true},
-		"NonEmptyNot":    {reason: "A field is not there.", checks: "[{type: NonEmpty, fieldPath: spec.word}]", observed: isNot},
-		"String":         {reason: "The string matches.", checks: "[{type: MatchString, fieldPath: spec.word, matchString: yes-it-is}]", observed: isReady, want: true},
-		"Integer":        {reason: "A number is this, though it arrives as a float.", checks: "[{type: MatchInteger, fieldPath: spec.num, matchInteger: 3}]", observed: isReady, want: true},
-		"True":           {reason: "MatchTrue accepts true.", checks: "[{type: MatchTrue, fieldPath: spec.lit}]", observed: isReady, want: true},
-		"False":          {reason: "MatchFalse rejects true.", checks: "[{type: MatchFalse, fieldPath: spec.lit}]", observed: isReady},
-		"All":            {reason: "All have to pass.", checks: "[{type: MatchTrue, fieldPath: spec.lit}, {type: MatchInteger, fieldPath: spec.num, matchInteger: 4}]", observed: isReady},
-		"OfAnotherType":  {reason: "A type mismatch fails with a warning.", checks: "[{type: MatchString, fieldPath: spec.num, matchString: '3'}]", observed: isReady, warnings: 1},
-		"OnlyMentioned":  {reason: "Checks replace the default.", checks: "[{type: MatchInteger, fieldPath: spec.num, matchInteger: 3}]", observed: isNot, want: true},
-		"NotThereAtAll":  {reason: "A missing resource is not ready.", checks: "[{type: None}]"},
-		"UnknownOfField": {reason: "An unknown check type causes a warning.", checks: "[{type: MatchFloat, fieldPath: spec.num}]", observed: isReady, warnings: 1},
+		"Default":          {reason: "Ready=True passes.", checks: "[]", observed: isReady, want: true},
+		"DefaultFalse":     {reason: "Ready=False fails.", checks: "[]", observed: notReady},
+		"DefaultMissing":   {reason: "A missing Ready condition fails.", checks: "[]", observed: "{kind: Thing, metadata: {name: a}}"},
+		"None":             {reason: "Existing is enough.", checks: "[{type: None}]", observed: notReady, want: true},
+		"Condition":        {reason: "Another condition decides.", checks: "[{type: MatchCondition, matchCondition: {type: Synced, status: 'True'}}]", observed: notReady, want: true},
+		"ConditionFalse":   {reason: "Another condition decides.", checks: "[{type: MatchCondition, matchCondition: {type: Synced, status: 'True'}}]", observed: isReady},
+		"NonEmpty":         {reason: "A field is there.", checks: "[{type: NonEmpty, fieldPath: spec.word}]", observed: isReady, want: true},
+		"FieldMissing":     {reason: "A field is not there.", checks: "[{type: NonEmpty, fieldPath: spec.word}]", observed: notReady},
+		"String":           {reason: "The string matches.", checks: "[{type: MatchString, fieldPath: spec.word, matchString: yes-it-is}]", observed: isReady, want: true},
+		"Integer":          {reason: "A number is this, though it arrives as a float.", checks: "[{type: MatchInteger, fieldPath: spec.num, matchInteger: 3}]", observed: isReady, want: true},
+		"True":             {reason: "MatchTrue accepts true.", checks: "[{type: MatchTrue, fieldPath: spec.lit}]", observed: isReady, want: true},
+		"False":            {reason: "MatchFalse rejects true.", checks: "[{type: MatchFalse, fieldPath: spec.lit}]", observed: isReady},
+		"All":              {reason: "All have to pass.", checks: "[{type: MatchTrue, fieldPath: spec.lit}, {type: MatchInteger, fieldPath: spec.num, matchInteger: 4}]", observed: isReady},
+		"TypeMismatch":     {reason: "A type mismatch fails with a warning.", checks: "[{type: MatchString, fieldPath: spec.num, matchString: '3'}]", observed: isReady, warnings: 1},
+		"OverridesDefault": {reason: "Checks replace the default.", checks: "[{type: MatchInteger, fieldPath: spec.num, matchInteger: 3}]", observed: notReady, want: true},
+		"NotObserved":      {reason: "A missing resource is not ready.", checks: "[{type: None}]"},
+		"UnknownType":      {reason: "An unknown check type causes a warning.", checks: "[{type: MatchFloat, fieldPath: spec.num}]", observed: isReady, warnings: 1},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -317,14 +317,14 @@ func TestReadiness(t *testing.T) {
 
 // Auto-ready uses the Ready condition unless an earlier step set readiness.
 func TestAutoReady(t *testing.T) {
-	ready, not := "{kind: Thing, status: {conditions: [{type: Ready, status: 'True'}]}}", "{kind: Thing, status: {conditions: [{type: Ready, status: 'Unknown'}]}}"
+	ready, notReady := "{kind: Thing, status: {conditions: [{type: Ready, status: 'True'}]}}", "{kind: Thing, status: {conditions: [{type: Ready, status: 'Unknown'}]}}"
 	thing := func(text string, r fnv1.Ready) *fnv1.Resource {
 		return &fnv1.Resource{Resource: object(t, text), Ready: r}
 	}
 	got := run(t, &fnv1.RunFunctionRequest{
 		Observed: &fnv1.State{
 			Composite: &fnv1.Resource{Resource: object(t, tenant)},
-			Resources: map[string]*fnv1.Resource{"ready": thing(ready, 0), "not": thing(not, 0), "judged": thing(ready, 0), "undesired": thing(ready, 0)},
+			Resources: map[string]*fnv1.Resource{"ready": thing(ready, 0), "not": thing(notReady, 0), "judged": thing(ready, 0), "undesired": thing(ready, 0)},
 		},
 		Desired: &fnv1.State{Resources: map[string]*fnv1.Resource{
 			"ready":  thing("{kind: Thing}", fnv1.Ready_READY_UNSPECIFIED),
@@ -350,22 +350,22 @@ func TestFilter(t *testing.T) {
 		want    []string
 		fatal   string
 	}{
-		"Holds":        {reason: "A true expression keeps the resource.", filters: "[{name: backup, expression: observed.composite.resource.spec.addOns.backup == true}]", want: []string{"plan", "backup", "audit"}},
-		"HoldsNot":     {reason: "A false expression removes only the matching resource.", filters: "[{name: audit, expression: observed.composite.resource.spec.addOns.audit == true}]", want: []string{"plan", "backup"}},
-		"Text":         {reason: "Text is compared too.", filters: "[{name: plan, expression: 'observed.composite.resource.spec.plan == \"large\"'}]", want: []string{"backup", "audit"}},
-		"AllOfTheName": {reason: "The pattern must match the whole name.", filters: "[{name: back, expression: 'false'}]", want: []string{"plan", "backup", "audit"}},
-		"Pattern":      {reason: "A name is a regular expression.", filters: "[{name: '(backup|audit)', expression: 'false'}]", want: []string{"plan"}},
-		"Either":       {reason: "One false filter removes the resource.", filters: "[{name: plan, expression: 'true'}, {name: plan, expression: 'false'}]", want: []string{"backup", "audit"}},
-		"AsItWas": {
+		"True":        {reason: "A true expression keeps the resource.", filters: "[{name: backup, expression: observed.composite.resource.spec.addOns.backup == true}]", want: []string{"plan", "backup", "audit"}},
+		"False":       {reason: "A false expression removes only the matching resource.", filters: "[{name: audit, expression: observed.composite.resource.spec.addOns.audit == true}]", want: []string{"plan", "backup"}},
+		"Text":        {reason: "Text is compared too.", filters: "[{name: plan, expression: 'observed.composite.resource.spec.plan == \"large\"'}]", want: []string{"backup", "audit"}},
+		"PartialName": {reason: "The pattern must match the whole name.", filters: "[{name: back, expression: 'false'}]", want: []string{"plan", "backup", "audit"}},
+		"Pattern":     {reason: "A name is a regular expression.", filters: "[{name: '(backup|audit)', expression: 'false'}]", want: []string{"plan"}},
+		"AnyFalse":    {reason: "One false filter removes the resource.", filters: "[{name: plan, expression: 'true'}, {name: plan, expression: 'false'}]", want: []string{"backup", "audit"}},
+		"UnfilteredState": {
 			reason: "Filters see resources that earlier filters removed.", want: []string{"plan", "backup"},
 			filters: "[{name: audit, expression: 'false'}, {name: plan, expression: '\"audit\" in desired.resources'}]",
 		},
-		"Missing":    {reason: "A missing field is fatal.", filters: "[{name: audit, expression: observed.composite.resource.spec.addOns.web == true}]", fatal: "no such key: web"},
-		"Nothing":    {reason: "A dyn expression is fatal.", filters: "[{name: audit, expression: observed.composite.resource.spec.addOns.audit}]", fatal: "expression has type dyn, want bool"},
-		"Number":     {reason: "An integer expression is fatal.", filters: "[{name: audit, expression: '1'}]", fatal: "expression has type int, want bool"},
-		"Unreadable": {reason: "A syntax error is fatal.", filters: "[{name: audit, expression: '=='}]", fatal: "Syntax error"},
-		"Name":       {reason: "The name must be a valid regular expression.", filters: "[{name: '(', expression: 'true'}]", fatal: "cannot read the name of filter 0"},
-		"More":       {reason: "Unknown fields are rejected.", filters: "[{name: audit, expression: 'true', unless: it}]", fatal: `unknown field "unless"`},
+		"Missing":      {reason: "A missing field is fatal.", filters: "[{name: audit, expression: observed.composite.resource.spec.addOns.web == true}]", fatal: "no such key: web"},
+		"DynamicType":  {reason: "A dyn expression is fatal.", filters: "[{name: audit, expression: observed.composite.resource.spec.addOns.audit}]", fatal: "expression has type dyn, want bool"},
+		"Number":       {reason: "An integer expression is fatal.", filters: "[{name: audit, expression: '1'}]", fatal: "expression has type int, want bool"},
+		"SyntaxError":  {reason: "A syntax error is fatal.", filters: "[{name: audit, expression: '=='}]", fatal: "Syntax error"},
+		"Name":         {reason: "The name must be a valid regular expression.", filters: "[{name: '(', expression: 'true'}]", fatal: "cannot read the name of filter 0"},
+		"UnknownField": {reason: "Unknown fields are rejected.", filters: "[{name: audit, expression: 'true', unless: it}]", fatal: `unknown field "unless"`},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

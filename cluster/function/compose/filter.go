@@ -14,8 +14,8 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 )
 
-// filters is the apiVersion of the filter input.
-const filters = "cel.fn.crossplane.io/v1beta1"
+// filterAPIVersion is the apiVersion of the filter input.
+const filterAPIVersion = "cel.fn.crossplane.io/v1beta1"
 
 // Filters is the input of the filter step.
 type Filters struct {
@@ -46,22 +46,22 @@ func filter(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionResponse) error {
 	if err != nil {
 		return fmt.Errorf("cannot prepare for expressions: %w", err)
 	}
-	var leaves []*regexp.Regexp
+	var excluded []*regexp.Regexp
 	for i, f := range in.Filters { // Every filter sees the unfiltered request.
-		names, err := regexp.Compile("^" + f.Name + "$")
+		pattern, err := regexp.Compile("^" + f.Name + "$")
 		if err != nil {
 			return fmt.Errorf("cannot read the name of filter %d: %w", i, err)
 		}
-		holds, err := evaluate(env, f.Expression, req)
+		keep, err := evaluate(env, f.Expression, req)
 		if err != nil {
 			return fmt.Errorf("cannot evaluate expression %q of filter %d: %w", f.Expression, i, err)
 		}
-		if !holds {
-			leaves = append(leaves, names)
+		if !keep {
+			excluded = append(excluded, pattern)
 		}
 	}
 	maps.DeleteFunc(rsp.GetDesired().GetResources(), func(name string, _ *fnv1.Resource) bool {
-		return slices.ContainsFunc(leaves, func(names *regexp.Regexp) bool { return names.MatchString(name) })
+		return slices.ContainsFunc(excluded, func(pattern *regexp.Regexp) bool { return pattern.MatchString(name) })
 	})
 	return nil
 }
@@ -84,11 +84,11 @@ func evaluate(env *cel.Env, expression string, req *fnv1.RunFunctionRequest) (bo
 	if err != nil {
 		return false, err
 	}
-	holds, ok := result.Value().(bool)
+	keep, ok := result.Value().(bool)
 	if !ok {
 		return false, fmt.Errorf("expression returned %T, want bool", result.Value())
 	}
-	return holds, nil
+	return keep, nil
 }
 
 // decodeFilters decodes the step input and rejects unknown fields.

@@ -27,7 +27,7 @@ func ready(observed *composed.Unstructured, checks []ReadinessCheck) (bool, erro
 		return conditionIs(observed, string(xpv2.TypeReady), "True"), nil
 	}
 	for i, c := range checks {
-		passes, err := c.pass(observed)
+		passes, err := c.evaluate(observed)
 		if err != nil {
 			return false, fmt.Errorf("readiness check at index %d: %w", i, err)
 		}
@@ -42,8 +42,8 @@ func conditionIs(o *composed.Unstructured, t, status string) bool {
 	return string(o.GetCondition(xpv2.ConditionType(t)).Status) == status
 }
 
-// pass evaluates the check. A missing field fails it.
-func (c ReadinessCheck) pass(o *composed.Unstructured) (bool, error) {
+// evaluate evaluates the check. A missing field fails it.
+func (c ReadinessCheck) evaluate(o *composed.Unstructured) (bool, error) {
 	if c.Type == "None" {
 		return true, nil
 	}
@@ -67,19 +67,19 @@ func (c ReadinessCheck) pass(o *composed.Unstructured) (bool, error) {
 	case c.Type == "NonEmpty":
 		return true, nil
 	case c.Type == "MatchString" && c.MatchString != nil:
-		return typed(value, c.FieldPath, *c.MatchString)
+		return equalTyped(value, c.FieldPath, *c.MatchString)
 	case c.Type == "MatchInteger" && c.MatchInteger != nil:
-		return typed(value, c.FieldPath, *c.MatchInteger)
+		return equalTyped(value, c.FieldPath, *c.MatchInteger)
 	case c.Type == "MatchTrue":
-		return typed(value, c.FieldPath, true)
+		return equalTyped(value, c.FieldPath, true)
 	case c.Type == "MatchFalse":
-		return typed(value, c.FieldPath, false)
+		return equalTyped(value, c.FieldPath, false)
 	}
 	return false, fmt.Errorf("cannot apply a check of type %q that is configured like this", c.Type)
 }
 
-// typed compares value with want and returns an error if their types differ.
-func typed[T comparable](value any, path string, want T) (bool, error) {
+// equalTyped compares value with want and returns an error if their types differ.
+func equalTyped[T comparable](value any, path string, want T) (bool, error) {
 	got, ok := value.(T)
 	if !ok {
 		return false, fmt.Errorf("%s is not a %T", path, want)

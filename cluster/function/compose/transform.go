@@ -52,7 +52,7 @@ type Convert struct {
 func (t Transform) resolve(in any) (any, error) {
 	switch {
 	case t.Type == "map" && t.Map != nil:
-		return lookUp(t.Map, in)
+		return resolveMap(t.Map, in)
 	case t.Type == "match" && t.Match != nil:
 		return t.Match.resolve(in)
 	case t.Type == "string" && t.String != nil:
@@ -63,7 +63,7 @@ func (t Transform) resolve(in any) (any, error) {
 	return nil, fmt.Errorf("cannot apply a transform of type %q that is configured like this", t.Type)
 }
 
-func lookUp(pairs map[string]json.RawMessage, in any) (any, error) {
+func resolveMap(pairs map[string]json.RawMessage, in any) (any, error) {
 	key, ok := in.(string)
 	if !ok {
 		return nil, fmt.Errorf("a map takes a string, got %T", in)
@@ -77,11 +77,11 @@ func lookUp(pairs map[string]json.RawMessage, in any) (any, error) {
 
 func (m Match) resolve(in any) (any, error) {
 	for i, p := range m.Patterns {
-		fits, err := p.matches(in)
+		matched, err := p.matches(in)
 		if err != nil {
 			return nil, fmt.Errorf("pattern at index %d: %w", i, err)
 		}
-		if fits {
+		if matched {
 			return parse(p.Result)
 		}
 	}

@@ -42,9 +42,9 @@ func script(t *testing.T, kind string) string {
 	return ""
 }
 
-// verdict runs a health check as Argo CD does, with the global obj and only the
+// evaluateHealth runs a health check as Argo CD does, with the global obj and only the
 // safe Lua libraries.
-func verdict(t *testing.T, text string, object map[string]any) (status, message string) {
+func evaluateHealth(t *testing.T, text string, object map[string]any) (status, message string) {
 	t.Helper()
 	l := lua.NewState(lua.Options{SkipOpenLibs: true})
 	defer l.Close()
@@ -53,7 +53,7 @@ func verdict(t *testing.T, text string, object map[string]any) (status, message 
 			t.Fatal(err)
 		}
 	}
-	l.SetGlobal("obj", value(l, object))
+	l.SetGlobal("obj", toLua(l, object))
 	if err := l.DoString(text); err != nil {
 		t.Fatalf("the rule fails on %v: %v", object, err)
 	}
@@ -64,7 +64,7 @@ func verdict(t *testing.T, text string, object map[string]any) (status, message 
 	return result.RawGetString("status").String(), result.RawGetString("message").String()
 }
 
-func value(l *lua.LState, v any) lua.LValue {
+func toLua(l *lua.LState, v any) lua.LValue {
 	switch v := v.(type) {
 	case string:
 		return lua.LString(v)
@@ -75,13 +75,13 @@ func value(l *lua.LState, v any) lua.LValue {
 	case []any:
 		table := l.NewTable()
 		for _, item := range v {
-			table.Append(value(l, item))
+			table.Append(toLua(l, item))
 		}
 		return table
 	case map[string]any:
 		table := l.NewTable()
 		for key, item := range v {
-			table.RawSetString(key, value(l, item))
+			table.RawSetString(key, toLua(l, item))
 		}
 		return table
 	}
@@ -141,7 +141,7 @@ func TestEveryCombination(t *testing.T) {
 								conditions[i], conditions[j] = conditions[j], conditions[i]
 							}
 						}
-						if got, _ := verdict(t, text, object("Subscription", conditions...)); got != want {
+						if got, _ := evaluateHealth(t, text, object("Subscription", conditions...)); got != want {
 							t.Errorf("Synced=%s Ready=%s Active=%s ChargesParked=%s: want %s, got %s", synced, ready, active, parked, want, got)
 						}
 					}
@@ -172,13 +172,13 @@ func TestEveryReason(t *testing.T) {
 		text := script(t, kind)
 		for want, reasons := range wants {
 			for _, reason := range reasons {
-				got, message := verdict(t, text, object(kind, [3]string{"Synced", "True", "ReconcileSuccess"}, [3]string{"Ready", "False", reason}))
+				got, message := evaluateHealth(t, text, object(kind, [3]string{"Synced", "True", "ReconcileSuccess"}, [3]string{"Ready", "False", reason}))
 				if diff := cmp.Diff([]string{want, reason}, []string{got, message}); diff != "" {
 					t.Errorf("%s, %s: -want, +got:\n%s", kind, reason, diff)
 				}
 			}
 		}
-		if got, _ := verdict(t, text, object(kind, [3]string{"Synced", "True", "ReconcileSuccess"}, [3]string{"Ready", "True", "Some"})); got != "Healthy" {
+		if got, _ := evaluateHealth(t, text, object(kind, [3]string{"Synced", "True", "ReconcileSuccess"}, [3]string{"Ready", "True", "Some"})); got != "Healthy" {
 			t.Errorf("%s, ready: want Healthy, got %s", kind, got)
 		}
 	}
@@ -197,17 +197,17 @@ func TestCornerCases(t *testing.T) {
 		object map[string]any
 		want   string
 	}{
-		"NoStatus":      {reason: "Just applied.", object: map[string]any{"kind": "Subscription", "metadata": map[string]any{}}, want: "Progressing"},
-		"NoConditions":  {reason: "A collector may write before the controller.", object: map[string]any{"kind": "CostJob", "metadata": map[string]any{}, "status": map[string]any{"lastExecutionStatus": "Success"}}, want: "Progressing"},
-		"OlderVerdict":  {reason: "Conditions of an older generation are ignored.", object: newer, want: "Progressing"},
-		"FailedRun":     {reason: "A failed run needs attention.", object: failed, want: "Degraded"},
-		"SucceededRun":  {reason: "A successful run is healthy.", object: succeeded, want: "Healthy"},
-		"DemotedBook":   {reason: "An inactive PriceBook is healthy.", object: object("PriceBook", ready, synced, [3]string{"Active", "False", "Demoted"}), want: "Healthy"},
-		"EndedNotReady": {reason: "A deactivated Subscription is not progressing.", object: object("Subscription", [3]string{"Ready", "False", "ValidationSucceeded"}, synced, [3]string{"Active", "False", "ParentDeactivated"}), want: "Suspended"},
+		"NoStatus":        {reason: "Just applied.", object: map[string]any{"kind": "Subscription", "metadata": map[string]any{}}, want: "Progressing"},
+		"NoConditions":    {reason: "A collector may write before the controller.", object: map[string]any{"kind": "CostJob", "metadata": map[string]any{}, "status": map[string]any{"lastExecutionStatus": "Success"}}, want: "Progressing"},
+		"StaleGeneration": {reason: "Conditions of an older generation are ignored.", object: newer, want: "Progressing"},
+		"FailedRun":       {reason: "A failed run needs attention.", object: failed, want: "Degraded"},
+		"SucceededRun":    {reason: "A successful run is healthy.", object: succeeded, want: "Healthy"},
+		"DemotedBook":     {reason: "An inactive PriceBook is healthy.", object: object("PriceBook", ready, synced, [3]string{"Active", "False", "Demoted"}), want: "Healthy"},
+		"Deactivated":     {reason: "A deactivated Subscription is not progressing.", object: object("Subscription", [3]string{"Ready", "False", "ValidationSucceeded"}, synced, [3]string{"Active", "False", "ParentDeactivated"}), want: "Suspended"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			got, _ := verdict(t, script(t, fmt.Sprint(tc.object["kind"])), tc.object)
+			got, _ := evaluateHealth(t, script(t, fmt.Sprint(tc.object["kind"])), tc.object)
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("%s\n-want, +got:\n%s", tc.reason, diff)
 			}

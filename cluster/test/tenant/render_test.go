@@ -125,8 +125,8 @@ func (r *renderer) file(names ...string) string {
 // composition returns the path of the example Composition.
 func (r *renderer) composition() string { return r.file("examples", "tenant", "composition.yaml") }
 
-// withdrawn returns a Composition without the standard plan.
-func (r *renderer) withdrawn(t *testing.T) string {
+// compositionWithoutPlan returns a Composition without the standard plan.
+func (r *renderer) compositionWithoutPlan(t *testing.T) string {
 	t.Helper()
 	out, err := exec.Command(r.kubectl, "patch", "--local", "-f", r.composition(), "--type=json",
 		"-p", `[{"op":"remove","path":"/spec/pipeline/0/input/resources/0"}]`, "-o", "yaml").Output()
@@ -148,18 +148,18 @@ func (r *renderer) run(t *testing.T, tenant, composition, observed string) strin
 		args = append(args, "--observed-resources="+write(t, "observed.yaml", observed))
 	}
 	cmd := exec.Command(r.cli, args...)
-	var said strings.Builder
-	cmd.Stderr = &said
+	var stderr strings.Builder
+	cmd.Stderr = &stderr
 	out, err := cmd.Output()
 	if err != nil {
-		t.Fatalf("cannot render: %v: %s", err, &said)
+		t.Fatalf("cannot render: %v: %s", err, &stderr)
 	}
-	return warnings(string(out))
+	return dropInfoResults(string(out))
 }
 
-// warnings drops informational results, whose order is not deterministic.
-func warnings(answer string) string {
-	documents := slices.DeleteFunc(strings.SplitAfter(answer, "\n---\n"), func(document string) bool {
+// dropInfoResults drops informational results, whose order is not deterministic.
+func dropInfoResults(output string) string {
+	documents := slices.DeleteFunc(strings.SplitAfter(output, "\n---\n"), func(document string) bool {
 		return strings.Contains(document, "kind: Result\n") && strings.Contains(document, "severity: Normal\n")
 	})
 	return strings.TrimSuffix(strings.Join(documents, ""), "---\n")

@@ -9,16 +9,16 @@ commands:
       case "$output" in *DependentSubscriptionsExist*) ;; *) echo "$output"; exit 1 ;; esac
       kubectl create serviceaccount prometheus -n acme
       pod=$(kubectl get pods -n finops-operator-system -l control-plane=controller-manager -o jsonpath='{.items[0].status.podIP}')
-      answers() {
+      assert_response() {
         want=$1; shift
         got=$("$HARNESS" get "$@" "https://$pod:8443/metrics") || true
         case "$got" in "$want"*) ;; *) echo "want $want, got $got"; exit 1 ;; esac
       }
-      answers 401
-      answers 401 --token=nonsense
+      assert_response 401
+      assert_response 401 --token=nonsense
       token=$(kubectl create token prometheus -n acme)
-      answers 403 --token="$token"
+      assert_response 403 --token="$token"
       kubectl create clusterrolebinding prometheus --clusterrole=finops-operator-metrics-reader --serviceaccount=acme:prometheus
       token=$(kubectl create token prometheus -n acme) # The result for the previous token is cached.
-      answers 200 --token="$token"
+      assert_response 200 --token="$token"
       "$HARNESS" get --token="$token" "https://$pod:8443/metrics" | grep -q '^finops_subscriptions{state="active"} 2'

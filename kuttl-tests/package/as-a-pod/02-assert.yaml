@@ -11,19 +11,19 @@ collectors:
 commands:
   - script: |
       set -e
-      is() { [ "$2" = "$3" ] || { echo "$1: want $2, got $3"; return 1; }; }
-      now=$(kubectl get providers.pkg.crossplane.io provider-finops -o 'jsonpath={.status.currentRevision}')
-      is "old revision" Inactive "$(kubectl get providerrevisions.pkg.crossplane.io "$(cat "$LOGS/revision")" -o 'jsonpath={.spec.desiredState}')"
-      is "controller's pods" "$now True" "$(kubectl get pods -n crossplane-system -l pkg.crossplane.io/provider=provider-finops -o 'jsonpath={.items[*].metadata.labels.pkg\.crossplane\.io/revision} {.items[*].status.conditions[?(@.type=="Ready")].status}')"
+      assert_equal() { [ "$2" = "$3" ] || { echo "$1: want $2, got $3"; return 1; }; }
+      current=$(kubectl get providers.pkg.crossplane.io provider-finops -o 'jsonpath={.status.currentRevision}')
+      assert_equal "old revision" Inactive "$(kubectl get providerrevisions.pkg.crossplane.io "$(cat "$LOGS/revision")" -o 'jsonpath={.spec.desiredState}')"
+      assert_equal "controller's pods" "$current True" "$(kubectl get pods -n crossplane-system -l pkg.crossplane.io/provider=provider-finops -o 'jsonpath={.items[*].metadata.labels.pkg\.crossplane\.io/revision} {.items[*].status.conditions[?(@.type=="Ready")].status}')"
       # No Subscription was activated again or deactivated.
       kubectl get subscriptions.finops.stakater.com -A -o 'jsonpath={range .items[*]}{.metadata.uid} {.status.activatedAt}{"\n"}{end}' | sort | diff "$LOGS/before" -
       for condition in Ready Active Synced; do
         kubectl wait --for=condition=$condition subscriptions.finops.stakater.com --all -A --timeout=1s
       done
       # The in-flight run stored its complete hour.
-      is "hours" t "$("$PSQL" "$DSN" -Atc "SELECT count(DISTINCT hour) >= 2 FROM provider_allocations")"
+      assert_equal "hours" t "$("$PSQL" "$DSN" -Atc "SELECT count(DISTINCT hour) >= 2 FROM provider_allocations")"
       for job in allocations-hourly charges-hourly; do
-        is $job Success "$(kubectl get costjobs.finops.stakater.com -n finops-operator-system $job -o 'jsonpath={.status.lastExecutionStatus}')"
+        assert_equal $job Success "$(kubectl get costjobs.finops.stakater.com -n finops-operator-system $job -o 'jsonpath={.status.lastExecutionStatus}')"
       done
       # The new pod serves the webhooks.
       kubectl create --dry-run=server -f - <<Y 2>&1 | grep -q CircularDependencyDetected

@@ -41,9 +41,9 @@ commands:
       # columns remain.
       sql -c "UPDATE finops_schema_migrations SET version = version - 1"
       sed -e "s#registry.example.org/.*:v0.1.0#$next#" runtime.yaml provider.yaml | sed 's/^apiVersion: pkg/---\n&/' | kubectl apply -f -
-      until now=$(kubectl get providers.pkg.crossplane.io provider-finops -o 'jsonpath={.status.currentRevision}'); [ "$now" != "$previous" ]; do :; done
-      kubectl wait --for=create "deployment/$now" -n crossplane-system --timeout=120s
-      kubectl rollout status "deployment/$now" -n crossplane-system --timeout=180s
+      until current=$(kubectl get providers.pkg.crossplane.io provider-finops -o 'jsonpath={.status.currentRevision}'); [ "$current" != "$previous" ]; do :; done
+      kubectl wait --for=create "deployment/$current" -n crossplane-system --timeout=120s
+      kubectl rollout status "deployment/$current" -n crossplane-system --timeout=180s
       kubectl wait --for=condition=Healthy providers.pkg.crossplane.io/provider-finops --timeout=120s
       kubectl wait --for=jsonpath='{.spec.jobTemplate.spec.template.spec.containers[0].image}'="$next" cronjobs/allocations-hourly-cronjob -n finops-operator-system --timeout=120s
 

@@ -5,7 +5,7 @@ kind: TestStep
 commands:
   - script: |
       set -e
-      asked() {
+      probe_webhook() {
         kubectl create --dry-run=server -f - <<Y 2>&1 | grep CircularDependencyDetected
       apiVersion: finops.stakater.com/v1alpha1
       kind: Subscription
@@ -15,7 +15,7 @@ commands:
         parent: {subscriptionRef: {namespace: default, name: itself}}
       Y
       }
-      asked
+      probe_webhook
       kubectl get validatingwebhookconfigurations crossplane-provider-provider-finops -o 'jsonpath={.webhooks[0].clientConfig.caBundle}' > "$LOGS/trusted"
       grep -c '"starting manager"' "$LOGS/controller.log" > "$LOGS/starts"
       kubectl delete secret -n crossplane-system provider-finops-tls-server

@@ -11,22 +11,22 @@ commands:
       . "$TEST_DIR/../tenant.sh"
       set -e
       for team in one two three four five six; do
-        at "$team"
+        use_namespace "$team"
         # Without the provider, nothing is released and active Subscriptions remain
         # billable.
-        for one in acme-standard acme-standard-backup; do
-          is "$team, $one" subscriptions.finops.stakater.com/finalizer "$(subscription "$one" '{.metadata.finalizers[*]}')"
+        for name in acme-standard acme-standard-backup; do
+          assert_equal "$team, $name" subscriptions.finops.stakater.com/finalizer "$(subscription "$name" '{.metadata.finalizers[*]}')"
           case $team in
-            one | two) expect "$one" "!deactivatedAt=;" ;;
+            one | two) expect "$name" "!deactivatedAt=;" ;;
             six) ;; # Depends on which deletion won the race.
-            *) is "$team, $one" "" "$(subscription "$one" '{.status.deactivatedAt}')" ;;
+            *) assert_equal "$team, $name" "" "$(subscription "$name" '{.status.deactivatedAt}')" ;;
           esac
         done
         case $team in
-          five) is namespace Active "$(kubectl get namespace "$team" -o 'jsonpath={.status.phase}')" ;;
+          five) assert_equal namespace Active "$(kubectl get namespace "$team" -o 'jsonpath={.status.phase}')" ;;
           *)
-            gone $TENANTS acme
-            is namespace Terminating "$(kubectl get namespace "$team" -o 'jsonpath={.status.phase}')"
+            assert_not_found $TENANTS acme
+            assert_equal namespace Terminating "$(kubectl get namespace "$team" -o 'jsonpath={.status.phase}')"
             ;;
         esac
       done

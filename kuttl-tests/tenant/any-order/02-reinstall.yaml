@@ -18,19 +18,19 @@ commands:
       cd "$TEST_DIR/../../../examples/quickstart"
       kubectl apply -f 20-pricebook.yaml -f 50-costjobs.yaml
       kubectl wait --for=jsonpath='{.status.deactivatedAt}' $SUBSCRIPTIONS --all -A --timeout=120s
-      settle
+      next_hour
       # Tenant five recreates its Subscriptions. They block the deletion of any
       # terminating Offerings until that Tenant is deleted.
-      at five
-      for one in acme-standard acme-standard-backup; do
-        until now=$(subscription $one '{.metadata.uid}' 2>/dev/null) && [ -n "$now" ] && ! grep -q "$now" "$LOGS/uids"; do :; done
-        kubectl wait --for=jsonpath='{.status.ready}' $SUBSCRIPTIONS/$one -n five --timeout=120s
+      use_namespace five
+      for name in acme-standard acme-standard-backup; do
+        until current=$(subscription $name '{.metadata.uid}' 2>/dev/null) && [ -n "$current" ] && ! grep -q "$current" "$LOGS/uids"; do :; done
+        kubectl wait --for=jsonpath='{.status.ready}' $SUBSCRIPTIONS/$name -n five --timeout=120s
       done
       kubectl delete $TENANTS acme -n five --timeout=120s
-      for one in acme-standard acme-standard-backup; do # Each is deactivated, or removed if it never activated.
-        until now=$(subscription $one '{.metadata.uid} {.status.deactivatedAt}' 2>&1) && [ "${now#* }" != "" ] || [ "${now%NotFound*}" != "$now" ]; do :; done
+      for name in acme-standard acme-standard-backup; do # Each is deactivated, or removed if it never activated.
+        until current=$(subscription $name '{.metadata.uid} {.status.deactivatedAt}' 2>&1) && [ "${current#* }" != "" ] || [ "${current%NotFound*}" != "$current" ]; do :; done
       done
-      settle
+      next_hour
       # Reapply the Offerings once the CRDs are recreated.
       for team in one two three four six; do
         kubectl wait --for=delete "namespace/$team" --timeout=120s

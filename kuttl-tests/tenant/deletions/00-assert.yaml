@@ -11,7 +11,7 @@ commands:
       . "$TEST_DIR/../tenant.sh"
       set -e
       for team in one two three four; do
-        at "$team"
-        ready acme
-        composed acme acme-standard acme-standard-audit acme-standard-backup
+        use_namespace "$team"
+        tenant_ready acme
+        assert_composed acme acme-standard acme-standard-audit acme-standard-backup
       done

@@ -11,16 +11,16 @@ commands:
       . "$TEST_DIR/../tenant.sh"
       set -e
       for team in one two three four; do
-        at "$team"
-        for one in acme-standard acme-standard-backup acme-standard-audit; do
-          expect "$one" "Active=False/MarkedForDeletion;" "Deleting=False/WaitingForCollectionJob;" "!deactivatedAt=;"
+        use_namespace "$team"
+        for name in acme-standard acme-standard-backup acme-standard-audit; do
+          expect "$name" "Active=False/MarkedForDeletion;" "Deleting=False/WaitingForCollectionJob;" "!deactivatedAt=;"
         done
       done
       # The recreated Tenant waits for the old Subscriptions to be released.
-      unready acme
-      shows acme plan Active=False/MarkedForDeletion
+      tenant_not_ready acme
+      assert_condition acme plan Active=False/MarkedForDeletion
       # Only foreground deletion keeps the Tenant until then.
-      at one
-      gone $TENANTS acme
-      at two
-      is finalizers foregroundDeletion "$(tenant acme '{.metadata.finalizers[*]}')"
+      use_namespace one
+      assert_not_found $TENANTS acme
+      use_namespace two
+      assert_equal finalizers foregroundDeletion "$(tenant acme '{.metadata.finalizers[*]}')"

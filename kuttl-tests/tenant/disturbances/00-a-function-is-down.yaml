@@ -8,6 +8,6 @@ commands:
       kubectl apply -f tenant/tenant.yaml
       kubectl wait tenants.platform.example.org/acme -n shop --for=condition=Ready --timeout=60s
       "$HARNESS" function function-cel-filter down
-      . "$TEST_DIR/../tenant.sh"; at shop
-      order acme "{addOns: {backup: true, web: true}}"
+      . "$TEST_DIR/../tenant.sh"; use_namespace shop
+      patch_tenant acme "{addOns: {backup: true, web: true}}"
     timeout: 180

@@ -10,7 +10,7 @@ commands:
   - script: |
       . "$TEST_DIR/../tenant.sh"
       set -e
-      at shop
+      use_namespace shop
       # Nothing new is composed, and existing Subscriptions are still billed.
-      composed acme acme-standard
+      assert_composed acme acme-standard
       billed acme-standard

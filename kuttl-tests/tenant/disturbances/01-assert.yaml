@@ -10,6 +10,6 @@ commands:
   - script: |
       . "$TEST_DIR/../tenant.sh"
       set -e
-      at shop
+      use_namespace shop
       billed acme-standard-backup
       pending acme-standard-web TargetNotFound

@@ -11,13 +11,13 @@ commands:
       . "$TEST_DIR/../tenant.sh"
       set -e
       for n in 1 2 3 4 5 6; do
-        at "team-$n"
-        composed acme acme-standard acme-standard-audit acme-standard-backup
-        ready acme
-        for one in acme-standard acme-standard-backup acme-standard-audit; do
-          expect "$one" "Synced=True/ReconcileSuccess;"
-          is annotations "" "$(subscription "$one" '{.metadata.annotations.crossplane\.io/external-create-pending}')"
+        use_namespace "team-$n"
+        assert_composed acme acme-standard acme-standard-audit acme-standard-backup
+        tenant_ready acme
+        for name in acme-standard acme-standard-backup acme-standard-audit; do
+          expect "$name" "Synced=True/ReconcileSuccess;"
+          assert_equal annotations "" "$(subscription "$name" '{.metadata.annotations.crossplane\.io/external-create-pending}')"
         done
       done
       # Each Subscription has one recorded version, so none was created twice.
-      is recorded 18 "$("$PSQL" "$DSN" -XAtq -c "SELECT count(DISTINCT uid) FROM subscriptions WHERE namespace LIKE 'team-%'")"
+      assert_equal recorded 18 "$("$PSQL" "$DSN" -XAtq -c "SELECT count(DISTINCT uid) FROM subscriptions WHERE namespace LIKE 'team-%'")"

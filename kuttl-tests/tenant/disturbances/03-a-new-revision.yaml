@@ -3,21 +3,21 @@ kind: TestStep
 commands:
   - script: |
       set -eu
-      . "$TEST_DIR/../tenant.sh"; at shop
+      . "$TEST_DIR/../tenant.sh"; use_namespace shop
       kubectl get $SUBSCRIPTIONS -A -o 'jsonpath={range .items[*]}{.metadata.uid} {.status.activatedAt}{"\n"}{end}' | sort > "$LOGS/before"
       previous=$(kubectl get providers.pkg.crossplane.io provider-finops -o 'jsonpath={.status.currentRevision}')
       package=$(kubectl get providers.pkg.crossplane.io provider-finops -o 'jsonpath={.spec.package}')
-      revision() { # Install version $1 and, if requested, wait for the current revision to change.
+      install_version() { # Install version $1 and, if requested, wait for the current revision to change.
         kubectl patch providers.pkg.crossplane.io provider-finops --type=merge -p "{\"spec\":{\"package\":\"${package%:*}:$1\"}}"
-        until now=$(kubectl get providers.pkg.crossplane.io provider-finops -o 'jsonpath={.status.currentRevision}') && [ "$now" $2 "$previous" ]; do :; done
+        until current=$(kubectl get providers.pkg.crossplane.io provider-finops -o 'jsonpath={.status.currentRevision}') && [ "$current" $2 "$previous" ]; do :; done
         kubectl wait providers.pkg.crossplane.io/provider-finops --for=condition=Healthy --timeout=60s
       }
       # Upgrade, roll back while creating a Tenant, and upgrade again.
-      revision v0.2.0 !=
+      install_version v0.2.0 !=
       kubectl create namespace back
       printf '{"apiVersion":"platform.example.org/v1","kind":"Tenant","metadata":{"name":"acme","namespace":"back"},"spec":{"team":"back","plan":"standard"}}' | kubectl apply -f -
-      revision v0.1.0 =
+      install_version v0.1.0 =
       kubectl wait tenants.platform.example.org/acme -n back --for=condition=Ready --timeout=60s
-      revision v0.2.0 !=
+      install_version v0.2.0 !=
       printf '%s' "$previous" > "$LOGS/revision"
     timeout: 180

@@ -10,8 +10,8 @@ commands:
   - script: |
       . "$TEST_DIR/../tenant.sh"
       set -e
-      at shop
+      use_namespace shop
       test "$(kubectl get providers.pkg.crossplane.io provider-finops -o 'jsonpath={.status.currentRevision}')" != "$(cat "$LOGS/revision")"
       kubectl get $SUBSCRIPTIONS -A -o 'jsonpath={range .items[*]}{.metadata.uid} {.status.activatedAt}{"\n"}{end}' | sort | comm -13 - "$LOGS/before" | { ! grep .; }
-      at team-3
-      ready acme
+      use_namespace team-3
+      tenant_ready acme

@@ -2,5 +2,5 @@ apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:
   - script: |
-      . "$TEST_DIR/../tenant.sh"; at shop; order acme "{addOns: {audit: true, web: false}}"
+      . "$TEST_DIR/../tenant.sh"; use_namespace shop; patch_tenant acme "{addOns: {audit: true, web: false}}"
     timeout: 60

@@ -11,12 +11,12 @@ commands:
       . "$TEST_DIR/../tenant.sh"
       set -e
       for namespace in shop team-1 team-6; do
-        at "$namespace"
+        use_namespace "$namespace"
         expect acme-standard "Active=False/MarkedForDeletion;" "Deleting=False/WaitingForCollectionJob;"
-        for one in acme-standard-backup acme-standard-audit; do
-          expect "$one" "Ready=False/ValidationSucceeded;" "Active=False/" "!deactivatedAt=;"
+        for name in acme-standard-backup acme-standard-audit; do
+          expect "$name" "Ready=False/ValidationSucceeded;" "Active=False/" "!deactivatedAt=;"
         done
-        shows acme addOns.backup Active=False/ParentDeactivated
-        unready acme
-        is plan "" "$(tenant acme '{.status.plan}')"
+        assert_condition acme addOns.backup Active=False/ParentDeactivated
+        tenant_not_ready acme
+        assert_equal plan "" "$(tenant acme '{.status.plan}')"
       done

@@ -10,9 +10,9 @@ commands:
   - script: |
       . "$TEST_DIR/../tenant.sh"
       set -e
-      at shop
-      composed acme acme-standard
+      use_namespace shop
+      assert_composed acme acme-standard
       billed acme-standard
-      ready acme
-      shows acme plan Ready=True/ActivationSucceeded
-      is workloads '[{"namespace":"payments"},{"name":"cart","namespace":"shop","resourceType":"Deployment"}]' "$(subscription acme-standard '{.spec.usageSources}')"
+      tenant_ready acme
+      assert_condition acme plan Ready=True/ActivationSucceeded
+      assert_equal workloads '[{"namespace":"payments"},{"name":"cart","namespace":"shop","resourceType":"Deployment"}]' "$(subscription acme-standard '{.spec.usageSources}')"

@@ -3,7 +3,7 @@ kind: TestStep
 commands:
   - script: |
       set -eu
-      . "$TEST_DIR/../tenant.sh"; at shop
+      . "$TEST_DIR/../tenant.sh"; use_namespace shop
       # The audit add-on requires the backup add-on.
-      order acme "{addOns: {audit: true}}"
+      patch_tenant acme "{addOns: {audit: true}}"
     timeout: 60

@@ -10,8 +10,8 @@ commands:
   - script: |
       . "$TEST_DIR/../tenant.sh"
       set -e
-      at shop
+      use_namespace shop
       billed acme-standard-backup
       billed acme-standard-audit
-      ready acme
-      is family "$(subscription acme-standard '{.metadata.uid}')" "$(subscription acme-standard-audit '{.status.compatibilityRoot}')"
+      tenant_ready acme
+      assert_equal family "$(subscription acme-standard '{.metadata.uid}')" "$(subscription acme-standard-audit '{.status.compatibilityRoot}')"

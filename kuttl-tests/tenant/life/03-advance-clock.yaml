@@ -4,5 +4,5 @@ commands:
   - script: |
       set -eu
       . "$TEST_DIR/../tenant.sh"
-      for hour in 09 10 11; do settle; done
+      for hour in 09 10 11; do next_hour; done
     timeout: 120

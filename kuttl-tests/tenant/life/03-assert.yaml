@@ -10,12 +10,12 @@ commands:
   - script: |
       . "$TEST_DIR/../tenant.sh"
       set -e
-      at shop
+      use_namespace shop
       # The Tenant's status has the exact monthly cost of each Subscription.
       for part in plan:acme-standard addOns.backup:acme-standard-backup addOns.audit:acme-standard-audit; do
         costs=$(subscription "${part#*:}" '{.status.costs[2].current} {.status.costs[2].projected}')
         test "${costs% *}" -gt 0
-        is "$part" "$costs" "$(tenant acme "{.status.${part%:*}.monthMicros} {.status.${part%:*}.monthProjectedMicros}")"
+        assert_equal "$part" "$costs" "$(tenant acme "{.status.${part%:*}.monthMicros} {.status.${part%:*}.monthProjectedMicros}")"
       done
-      is granularity month "$(subscription acme-standard '{.status.costs[2].granularity}')"
-      ready acme
+      assert_equal granularity month "$(subscription acme-standard '{.status.costs[2].granularity}')"
+      tenant_ready acme

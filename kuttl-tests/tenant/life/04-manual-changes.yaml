@@ -3,7 +3,7 @@ kind: TestStep
 commands:
   - script: |
       set -eu
-      . "$TEST_DIR/../tenant.sh"; at shop
+      . "$TEST_DIR/../tenant.sh"; use_namespace shop
       # Crossplane reverts edits to composed fields.
       kubectl patch $SUBSCRIPTIONS acme-standard -n shop --type=merge -p '{"spec":{"usageSources":[{"namespace":"free-of-charge"}]},"metadata":{"labels":{"platform.example.org/team":"others"}}}'
       kubectl patch $SUBSCRIPTIONS acme-standard-audit -n shop --type=merge -p '{"spec":{"usageSources":[{"namespace":"shop"}]}}'

@@ -10,10 +10,10 @@ commands:
   - script: |
       . "$TEST_DIR/../tenant.sh"
       set -e
-      at shop
+      use_namespace shop
       # Crossplane recreates the deleted Subscription.
       billed acme-standard-backup
       test "$(subscription acme-standard-backup '{.metadata.uid}')" != "$(cat "$LOGS/backup.uid")"
       # The deactivated Subscription is not reactivated.
       expect acme-standard-audit "Active=False/CompatibilityRequirementNotMet;"
-      unready acme
+      tenant_not_ready acme

@@ -10,7 +10,7 @@ commands:
   - script: |
       . "$TEST_DIR/../tenant.sh"
       set -e
-      at shop
+      use_namespace shop
       billed acme-standard-audit
       test "$(subscription acme-standard-audit '{.metadata.uid}')" != "$(cat "$LOGS/audit.uid")"
-      ready acme
+      tenant_ready acme

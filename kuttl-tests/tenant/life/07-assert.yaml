@@ -10,16 +10,16 @@ commands:
   - script: |
       . "$TEST_DIR/../tenant.sh"
       set -e
-      at shop
+      use_namespace shop
       # Unchanged Subscriptions remain active.
-      for one in standard standard-backup; do
-        billed "acme-$one"
-        is "$one" "$(cat "$LOGS/$one.uid")" "$(subscription "acme-$one" '{.metadata.uid}')"
+      for name in standard standard-backup; do
+        billed "acme-$name"
+        assert_equal "$name" "$(cat "$LOGS/$name.uid")" "$(subscription "acme-$name" '{.metadata.uid}')"
       done
       # Removed add-ons are deactivated.
       expect acme-standard-audit "Active=False/MarkedForDeletion;" "Deleting=False/WaitingForCollectionJob;"
-      is audit "" "$(tenant acme '{.status.addOns.audit}')"
+      assert_equal audit "" "$(tenant acme '{.status.addOns.audit}')"
       # The new add-on waits for its target.
       pending acme-standard-web TargetNotFound
-      unready acme
-      shows acme addOns.web Ready=False/TargetNotFound
+      tenant_not_ready acme
+      assert_condition acme addOns.web Ready=False/TargetNotFound

@@ -3,8 +3,8 @@ kind: TestStep
 commands:
   - script: |
       set -eu
-      . "$TEST_DIR/../tenant.sh"; at shop
+      . "$TEST_DIR/../tenant.sh"; use_namespace shop
       subscription acme-standard '{.metadata.uid}' > "$LOGS/standard.uid"
       subscription acme-standard-backup '{.metadata.uid}' > "$LOGS/standard-backup.uid"
-      order acme "{addOns: {audit: false, web: true}}"
+      patch_tenant acme "{addOns: {audit: false, web: true}}"
     timeout: 60

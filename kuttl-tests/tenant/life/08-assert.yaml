@@ -10,8 +10,8 @@ commands:
   - script: |
       . "$TEST_DIR/../tenant.sh"
       set -e
-      at shop
+      use_namespace shop
       billed acme-standard-web
-      ready acme
+      tenant_ready acme
       # Removed add-ons are released and not recreated.
-      composed acme acme-standard acme-standard-backup acme-standard-web
+      assert_composed acme acme-standard acme-standard-backup acme-standard-web

@@ -5,5 +5,5 @@ commands:
       set -eu
       . "$TEST_DIR/../tenant.sh"
       kubectl create deployment web --image=nginx -n shop
-      settle
+      next_hour
     timeout: 60

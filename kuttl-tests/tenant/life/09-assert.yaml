@@ -10,7 +10,7 @@ commands:
   - script: |
       . "$TEST_DIR/../tenant.sh"
       set -e
-      at shop
+      use_namespace shop
       expect acme-standard-web "Active=False/TargetNotFound;"
-      unready acme
-      shows acme addOns.web Active=False/TargetNotFound
+      tenant_not_ready acme
+      assert_condition acme addOns.web Active=False/TargetNotFound

@@ -10,11 +10,11 @@ commands:
   - script: |
       . "$TEST_DIR/../tenant.sh"
       set -e
-      at shop
+      use_namespace shop
       billed acme-business
       billed acme-business-backup
-      for one in acme-standard acme-standard-backup acme-standard-web; do
-        expect "$one" "Active=False/MarkedForDeletion;" "Deleting=False/WaitingForCollectionJob;"
+      for name in acme-standard acme-standard-backup acme-standard-web; do
+        expect "$name" "Active=False/MarkedForDeletion;" "Deleting=False/WaitingForCollectionJob;"
       done
-      is plan platform-business "$(tenant acme '{.status.plan.offering}')"
-      ready acme
+      assert_equal plan platform-business "$(tenant acme '{.status.plan.offering}')"
+      tenant_ready acme

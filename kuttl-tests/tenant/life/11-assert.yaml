@@ -10,6 +10,6 @@ commands:
   - script: |
       . "$TEST_DIR/../tenant.sh"
       set -e
-      at shop
-      composed acme acme-business acme-business-backup
-      ready acme
+      use_namespace shop
+      assert_composed acme acme-business acme-business-backup
+      tenant_ready acme

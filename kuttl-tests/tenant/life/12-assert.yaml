@@ -4,7 +4,7 @@ commands:
   - script: |
       . "$TEST_DIR/../tenant.sh"
       set -e
-      at shop
-      is plan platform-business "$(tenant acme '{.status.plan.offering}')"
-      composed acme acme-business acme-business-backup
-      ready acme
+      use_namespace shop
+      assert_equal plan platform-business "$(tenant acme '{.status.plan.offering}')"
+      assert_composed acme acme-business acme-business-backup
+      tenant_ready acme
