@@ -14,7 +14,7 @@ import (
 
 func main() {
 	address := flag.String("address", "127.0.0.1:9443", "listen on this `address`")
-	certificates := flag.String("tls-certs-dir", os.Getenv("TLS_SERVER_CERTS_DIR"), "take tls.crt, tls.key and ca.crt from this `folder`, and speak only to who shows a certificate of that authority")
+	certificates := flag.String("tls-certs-dir", os.Getenv("TLS_SERVER_CERTS_DIR"), "`directory` with tls.crt, tls.key and ca.crt; clients must present a certificate signed by that CA")
 	insecure := flag.Bool("insecure", false, "serve without TLS or client authentication, for offline rendering")
 	flag.Parse()
 

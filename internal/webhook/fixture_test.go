@@ -82,7 +82,7 @@ func install(t *testing.T, endpoint apitest.Door) *fixture {
 func (f *fixture) waitForWebhook(t *testing.T, want bool) {
 	t.Helper()
 	ctx := context.WithoutCancel(t.Context())
-	what := map[bool]string{true: "the API server to call the webhook", false: "an API server that does not ask"}[want]
+	what := map[bool]string{true: "the API server to call the webhook", false: "the API server to stop calling the webhook"}[want]
 	eventually(ctx, t, what, func() error {
 		for _, o := range []client.Object{selfParent(metav1.NamespaceDefault, "probe"), newOffering(metav1.NamespaceDefault, "probe", "probe")} {
 			err := f.Create(ctx, o, client.DryRunAll)

@@ -59,20 +59,20 @@ func request(operation admissionv1.Operation, object string) admission.Request {
 	return r
 }
 
-// denial is the status of a denied admission response.
-type denial struct {
+// denialStatus is the status of a denied admission response.
+type denialStatus struct {
 	Code            int32
 	Reason, Message string
 }
 
-func denialOf(r admission.Response) denial {
+func denialOf(r admission.Response) denialStatus {
 	if r.Allowed {
-		return denial{}
+		return denialStatus{}
 	}
-	return denial{r.Result.Code, string(r.Result.Reason), r.Result.Message}
+	return denialStatus{r.Result.Code, string(r.Result.Reason), r.Result.Message}
 }
 
-var errTimeout = errors.New("the server did not answer")
+var errTimeout = errors.New("request timed out")
 
 // TestHandle covers read failures and malformed requests, which a real API server
 // does not produce.
@@ -114,7 +114,7 @@ func TestHandle(t *testing.T) {
 		withFinalizer = `{"metadata":{"namespace":"ns","name":"a","finalizers":["offerings.finops.stakater.com/finalizer"]}}`
 		requiring     = `{"metadata":{"namespace":"ns","name":"a"},"spec":{"compatibility":{"requiredOfferings":[{"namespace":"ns","name":"b"}]}}}`
 	)
-	inUse := denial{http.StatusForbidden, "DependentSubscriptionsExist", "DependentSubscriptionsExist: offering ns/a is still referenced by subscriptions ns/s"}
+	inUse := denialStatus{http.StatusForbidden, "DependentSubscriptionsExist", "DependentSubscriptionsExist: offering ns/a is still referenced by subscriptions ns/s"}
 
 	cases := map[string]struct {
 		reason  string
@@ -122,7 +122,7 @@ func TestHandle(t *testing.T) {
 		live    fakeReader
 		guard   offer.Guard
 		request admission.Request
-		want    denial
+		want    denialStatus
 	}{
 		"Update": {
 			reason:  "Updates are admitted without any read.",
@@ -143,42 +143,42 @@ func TestHandle(t *testing.T) {
 				r.Resource.Resource = "subscriptions"
 				return r
 			}(),
-			want: denial{http.StatusBadRequest, "BadRequest", "BadRequest: this webhook validates offerings.finops.stakater.com only, not subscriptions.finops.stakater.com: correct the webhook configuration"},
+			want: denialStatus{http.StatusBadRequest, "BadRequest", "BadRequest: this webhook validates offerings.finops.stakater.com only, not subscriptions.finops.stakater.com: correct the webhook configuration"},
 		},
 		"NoObject": {
 			reason:  "A request without an object is rejected.",
 			request: request(admissionv1.Delete, ""),
-			want:    denial{http.StatusInternalServerError, "ValidationError", "ValidationError: cannot read the object of the request: unexpected end of JSON input"},
+			want:    denialStatus{http.StatusInternalServerError, "ValidationError", "ValidationError: cannot read the object of the request: unexpected end of JSON input"},
 		},
 		"NoNames": {
 			reason:  "An object without a name is rejected.",
 			request: func() admission.Request { r := request(admissionv1.Delete, "{}"); r.Name = ""; return r }(),
-			want:    denial{http.StatusInternalServerError, "ValidationError", "ValidationError: cannot determine the name and namespace of the object"},
+			want:    denialStatus{http.StatusInternalServerError, "ValidationError", "ValidationError: cannot determine the name and namespace of the object"},
 		},
 		"CreateReadError": {
 			reason:  "A failed read rejects the request.",
 			cache:   failing,
 			request: request(admissionv1.Create, requiring),
-			want:    denial{http.StatusInternalServerError, "ValidationError", "ValidationError: cannot look up required offering ns/b: the server did not answer"},
+			want:    denialStatus{http.StatusInternalServerError, "ValidationError", "ValidationError: cannot look up required offering ns/b: request timed out"},
 		},
 		"CreateReadTimeout": {
 			reason:  "A slow read times out.",
 			cache:   blocking,
 			request: request(admissionv1.Create, requiring),
-			want:    denial{http.StatusInternalServerError, "ValidationError", "ValidationError: cannot look up required offering ns/b: context deadline exceeded"},
+			want:    denialStatus{http.StatusInternalServerError, "ValidationError", "ValidationError: cannot look up required offering ns/b: context deadline exceeded"},
 		},
 		"CreateLegacy": {
 			reason:  "A legacy reference without a namespace neither forms nor hides a cycle.",
 			cache:   legacy,
 			request: request(admissionv1.Create, requiring),
-			want:    denial{http.StatusForbidden, "CircularDependencyDetected", "CircularDependencyDetected: circular dependency: ns/a -> ns/b -> ns/a"},
+			want:    denialStatus{http.StatusForbidden, "CircularDependencyDetected", "CircularDependencyDetected: circular dependency: ns/a -> ns/b -> ns/a"},
 		},
 		"DeleteListError": {
 			reason:  "Deletion is rejected if dependents cannot be listed.",
 			cache:   empty,
 			live:    failing,
 			request: request(admissionv1.Delete, plain),
-			want:    denial{http.StatusInternalServerError, "ValidationError", "ValidationError: cannot list subscriptions: the server did not answer"},
+			want:    denialStatus{http.StatusInternalServerError, "ValidationError", "ValidationError: cannot list subscriptions: request timed out"},
 		},
 		"DeleteStaleCache": {
 			reason:  "An uncached read finds a Subscription that the cache lacks.",
@@ -271,7 +271,7 @@ func FuzzHandle(f *testing.F) {
 			r.SubResource, r.Resource.Resource = subresource, h.resource
 			got := h.Handle(t.Context(), r)
 			if !got.Allowed && (got.Result == nil || got.Result.Code < 400 || !strings.HasPrefix(got.Result.Message, string(got.Result.Reason)+": ")) {
-				t.Errorf("a refusal without reason: %+v", got)
+				t.Errorf("rejection has no reason: %+v", got)
 			}
 			if got.Allowed && h.checks[r.Operation] != nil && subresource == "" && !json.Valid(object) {
 				t.Errorf("%s of an invalid object was admitted: %q", operation, object)

@@ -39,7 +39,7 @@ func TestRotation(t *testing.T) {
 	f.trust(t, next.LocalServingCAData)
 	traffic.waitForRequests(t)
 	if n := traffic.failed.Load(); n > 0 {
-		t.Errorf("%d good requests failed in an orderly rotation, the last with: %v", n, *traffic.last.Load())
+		t.Errorf("%d valid requests failed during rotation, last error: %v", n, *traffic.last.Load())
 	}
 
 	// With an untrusted certificate, existing connections work and new ones fail.
@@ -138,7 +138,7 @@ func (f *fixture) startTraffic(t *testing.T) *traffic {
 			for ctx.Err() == nil {
 				for _, bad := range []client.Object{selfParent(f.ns, "bad"), newOffering(f.ns, "bad", "bad")} {
 					if err := f.Create(ctx, bad, client.DryRunAll); err == nil {
-						t.Errorf("A bad %T was admitted after %d requests.", bad, s.total.Load())
+						t.Errorf("invalid %T was admitted after %d requests", bad, s.total.Load())
 					}
 				}
 				if err := f.Create(ctx, newOffering(f.ns, "good"), client.DryRunAll); err != nil && ctx.Err() == nil {

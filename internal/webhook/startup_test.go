@@ -32,7 +32,7 @@ func TestStartupGuard(t *testing.T) {
 			t.Errorf("%s\nadmitted: -want, +got:\n%s", tc.reason, diff)
 		}
 		if !response.Allowed && (response.Result.Code != http.StatusServiceUnavailable || !strings.Contains(response.Result.Message, "try again")) {
-			t.Errorf("%s\nrefused with %+v", tc.reason, response.Result)
+			t.Errorf("%s\nrejected with %+v", tc.reason, response.Result)
 		}
 		if diff := cmp.Diff(tc.ready, guard.check(nil) == nil); diff != "" {
 			t.Errorf("%s\nready: -want, +got:\n%s", tc.reason, diff)

@@ -23,11 +23,11 @@ assert_condition() {
   assert_equal "Tenant $1, $2" "$3" "$type=$(tenant "$1" "{.status.$2.conditions[?(@.type==\"$type\")].status}/{.status.$2.conditions[?(@.type==\"$type\")].reason}")"
 }
 
-# assert_composed NAME WANT...: these Subscriptions belong to the Tenant, and no others.
+# assert_composed NAME WANT... checks the exact list of a Tenant's Subscriptions.
 assert_composed() {
   object_name=$1
   shift
-  assert_equal "Tenant $object_name is made of" "$*" "$(kubectl get subscriptions.finops.stakater.com -n "$NAMESPACE" -l "crossplane.io/composite=$object_name" -o 'jsonpath={.items[*].metadata.name}')"
+  assert_equal "Tenant $object_name Subscriptions" "$*" "$(kubectl get subscriptions.finops.stakater.com -n "$NAMESPACE" -l "crossplane.io/composite=$object_name" -o 'jsonpath={.items[*].metadata.name}')"
 }
 
 # assert_not_found KIND NAME checks that the object does not exist.
@@ -36,7 +36,7 @@ assert_not_found() { assert_equal "$1 $2" "" "$(kubectl get "$1" "$2" -n "$NAMES
 SUBSCRIPTIONS=subscriptions.finops.stakater.com
 TENANTS=tenants.platform.example.org
 
-# patch_tenant NAME FIELDS changes what a Tenant orders, such as "{addOns: {backup: true}}".
+# patch_tenant NAME FIELDS merges FIELDS into a Tenant's spec, such as "{addOns: {backup: true}}".
 patch_tenant() { kubectl patch "$TENANTS" "$1" -n "$NAMESPACE" --type=merge -p "spec: $2"; }
 
 # next_hour advances to the next hour and runs the collectors.

@@ -134,7 +134,7 @@ func assertRejected(t *testing.T, reason string, err error, want rejection) {
 			return
 		}
 	}
-	t.Errorf("\n%s\nrefusals: -want, +got:\n%s", reason, cmp.Diff([]rejection{want}, got, cmp.AllowUnexported(rejection{})))
+	t.Errorf("\n%s\nrejections: -want, +got:\n%s", reason, cmp.Diff([]rejection{want}, got, cmp.AllowUnexported(rejection{})))
 }
 
 func dryRun(t *testing.T, c client.Client, u *unstructured.Unstructured) error {

@@ -92,7 +92,7 @@ func TestTimestampValidation(t *testing.T) {
 		"ZeroTime":      {reason: "Go's zero time means unset.", time: "0001-01-01T00:00:00Z", want: outOfRange},
 		"YearZero":      {reason: "There is no year 0.", time: "0000-01-01T00:00:00Z", want: outOfRange},
 		"FiveDigitYear": {reason: "In UTC it is a year of five digits.", time: "9999-12-31T23:00:00-02:00", want: outOfRange},
-		"LowerCase":     {reason: "RFC 3339 allows them, and Go does not read them.", time: "2026-04-01t09:00:00z", want: outOfRange},
+		"LowerCase":     {reason: "RFC 3339 allows lower case, but Go cannot parse it.", time: "2026-04-01t09:00:00z", want: outOfRange},
 		"Fraction":      {reason: "The date-time format accepts any character as the decimal point.", time: "2026-04-01T09:00:00x5Z", want: outOfRange},
 	}
 	for name, tc := range cases {

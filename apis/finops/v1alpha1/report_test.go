@@ -69,7 +69,7 @@ func TestReport(t *testing.T) {
 				t.Errorf("\n%s\nReady: -want, +got:\n%s", tc.reason, diff)
 			}
 			if s.Status.Ready != tc.wantReady {
-				t.Errorf("\n%s\nmirror: want %q, got %q", tc.reason, tc.wantReady, s.Status.Ready)
+				t.Errorf("\n%s\nstatus.ready: want %q, got %q", tc.reason, tc.wantReady, s.Status.Ready)
 			}
 		})
 	}

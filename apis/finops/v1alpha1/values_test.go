@@ -70,12 +70,12 @@ func TestPeriods(t *testing.T) {
 		}
 		for _, period := range tc.accepted {
 			t.Run(alignment+"="+period, func(t *testing.T) {
-				assertRejected(t, "A period of this alignment.", create(t, period), rejection{})
+				assertRejected(t, "A valid period is accepted.", create(t, period), rejection{})
 			})
 		}
 		for _, period := range tc.rejected {
 			t.Run(alignment+"="+period, func(t *testing.T) {
-				assertRejected(t, "No period of this alignment.", create(t, period), rejection{"spec.pricing.subscriptionFee", badPeriod})
+				assertRejected(t, "An invalid period is rejected.", create(t, period), rejection{"spec.pricing.subscriptionFee", badPeriod})
 			})
 		}
 	}
@@ -91,13 +91,13 @@ func TestRates(t *testing.T) {
 		path := "spec.rates." + field
 		for _, rate := range []string{"", "0", "1", "0.025", "1.80", "007", "0.0000004", "99999999999999999999999999"} {
 			t.Run(field+"="+rate, func(t *testing.T) {
-				assertRejected(t, "A plain decimal, or nothing.", dryRun(t, c, object(t, ns, priceBook, change{path, rate})), rejection{})
+				assertRejected(t, "A decimal or empty string is accepted.", dryRun(t, c, object(t, ns, priceBook, change{path, rate})), rejection{})
 			})
 		}
 		for _, rate := range []string{"-1", "+1", "1e3", "1,000", "€1", ".5", "5.", " 1", "1 ", "NaN", "abc", "١"} {
 			t.Run(field+"="+rate, func(t *testing.T) {
 				err := dryRun(t, c, object(t, ns, priceBook, change{path, rate}))
-				assertRejected(t, "No plain decimal.", err, rejection{path, pattern})
+				assertRejected(t, "Other formats are rejected.", err, rejection{path, pattern})
 				assertRejected(t, "The error shows an example.", err, rejection{path, `such as "0.031"`})
 			})
 		}

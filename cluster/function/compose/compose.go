@@ -76,7 +76,7 @@ func patchAndTransform(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionRespon
 		}
 	}
 	if err := response.SetDesiredCompositeResource(rsp, dxr); err != nil {
-		return fmt.Errorf("cannot stepResult with the desired composite resource: %w", err)
+		return fmt.Errorf("cannot set the desired composite resource: %w", err)
 	}
 	return response.SetDesiredComposedResources(rsp, desired)
 }

@@ -109,7 +109,7 @@ func TestPatches(t *testing.T) {
 			}})},
 		},
 		"WildcardNoMatch": {
-			reason:  "A wildcard that fits nothing is an error.",
+			reason:  "A wildcard without matches is an error.",
 			base:    "{kind: Thing, spec: {ports: []}}",
 			patches: "[{fromFieldPath: spec.team, toFieldPath: 'spec.ports[*].name'}]",
 			want:    stepResult{Fatal: `cannot render composed resource "thing" "FromCompositeFieldPath" patch at index 0: cannot expand ToFieldPath spec.ports[*].name`},
@@ -127,7 +127,7 @@ func TestPatches(t *testing.T) {
 			}},
 		},
 		"RequiredMissingExists": {
-			reason:   "A resource that exists stays, without the field, and later patches go on.",
+			reason:   "An existing resource is kept without the field, and later patches apply.",
 			patches:  "[{fromFieldPath: spec.none, policy: {fromFieldPath: Required}}, {fromFieldPath: spec.team}]",
 			observed: "{kind: Thing, metadata: {name: acme-1}, spec: {none: old}}",
 			want: stepResult{Composed: existing(map[string]any{"team": "web"}), Warnings: []string{
@@ -170,7 +170,7 @@ func TestPatches(t *testing.T) {
 			}},
 		},
 		"BadTransform": {
-			reason:  "An error that is not about a missing field stops everything.",
+			reason:  "Errors other than a missing field are fatal.",
 			patches: "[{fromFieldPath: spec.team, transforms: [{type: map, map: {shop: 1}}]}]",
 			want:    stepResult{Fatal: `cannot render composed resource "thing" "FromCompositeFieldPath" patch at index 0: transform at index 0: key web is not found in map`},
 		},
@@ -239,7 +239,7 @@ func TestTransforms(t *testing.T) {
 		"NotInt":        {reason: "A fraction is not an integer.", chain: "[{type: convert, convert: {toType: int64}}]", from: "1.5", wantErr: true},
 		"ToBool":        {reason: "Parses a boolean.", chain: "[{type: convert, convert: {toType: bool}}]", from: "true", want: true},
 		"FromBool":      {reason: "Formats a boolean.", chain: "[{type: convert, convert: {toType: string}}]", from: true, want: "true"},
-		"FromNumber":    {reason: "A whole number has no point and no exponent, however it arrived.", chain: "[{type: convert, convert: {toType: string}}]", from: 171750000.0, want: "171750000"},
+		"FromNumber":    {reason: "An integral float is formatted as an integer.", chain: "[{type: convert, convert: {toType: string}}]", from: 171750000.0, want: "171750000"},
 		"FromList":      {reason: "A list is not converted.", chain: "[{type: convert, convert: {toType: string}}]", from: []any{}, wantErr: true},
 		"Chain":         {reason: "Transforms apply in order.", chain: "[{type: convert, convert: {toType: string}}, {type: string, string: {type: Format, fmt: '%s micros'}}]", from: 5.0, want: "5 micros"},
 		"Unknown":       {reason: "Unsupported transforms are rejected.", chain: "[{type: string, string: {type: Join}}]", from: "a", wantErr: true},
@@ -281,12 +281,12 @@ func TestReadiness(t *testing.T) {
 		"DefaultFalse":     {reason: "Ready=False fails.", checks: "[]", observed: notReady},
 		"DefaultMissing":   {reason: "A missing Ready condition fails.", checks: "[]", observed: "{kind: Thing, metadata: {name: a}}"},
 		"None":             {reason: "Existing is enough.", checks: "[{type: None}]", observed: notReady, want: true},
-		"Condition":        {reason: "Another condition decides.", checks: "[{type: MatchCondition, matchCondition: {type: Synced, status: 'True'}}]", observed: notReady, want: true},
-		"ConditionFalse":   {reason: "Another condition decides.", checks: "[{type: MatchCondition, matchCondition: {type: Synced, status: 'True'}}]", observed: isReady},
-		"NonEmpty":         {reason: "A field is there.", checks: "[{type: NonEmpty, fieldPath: spec.word}]", observed: isReady, want: true},
-		"FieldMissing":     {reason: "A field is not there.", checks: "[{type: NonEmpty, fieldPath: spec.word}]", observed: notReady},
+		"Condition":        {reason: "MatchCondition overrides Ready.", checks: "[{type: MatchCondition, matchCondition: {type: Synced, status: 'True'}}]", observed: notReady, want: true},
+		"ConditionFalse":   {reason: "MatchCondition overrides Ready.", checks: "[{type: MatchCondition, matchCondition: {type: Synced, status: 'True'}}]", observed: isReady},
+		"NonEmpty":         {reason: "An existing field passes.", checks: "[{type: NonEmpty, fieldPath: spec.word}]", observed: isReady, want: true},
+		"FieldMissing":     {reason: "A missing field fails.", checks: "[{type: NonEmpty, fieldPath: spec.word}]", observed: notReady},
 		"String":           {reason: "The string matches.", checks: "[{type: MatchString, fieldPath: spec.word, matchString: yes-it-is}]", observed: isReady, want: true},
-		"Integer":          {reason: "A number is this, though it arrives as a float.", checks: "[{type: MatchInteger, fieldPath: spec.num, matchInteger: 3}]", observed: isReady, want: true},
+		"Integer":          {reason: "An integer encoded as a float matches.", checks: "[{type: MatchInteger, fieldPath: spec.num, matchInteger: 3}]", observed: isReady, want: true},
 		"True":             {reason: "MatchTrue accepts true.", checks: "[{type: MatchTrue, fieldPath: spec.lit}]", observed: isReady, want: true},
 		"False":            {reason: "MatchFalse rejects true.", checks: "[{type: MatchFalse, fieldPath: spec.lit}]", observed: isReady},
 		"All":              {reason: "All have to pass.", checks: "[{type: MatchTrue, fieldPath: spec.lit}, {type: MatchInteger, fieldPath: spec.num, matchInteger: 4}]", observed: isReady},
@@ -324,12 +324,12 @@ func TestAutoReady(t *testing.T) {
 	got := run(t, &fnv1.RunFunctionRequest{
 		Observed: &fnv1.State{
 			Composite: &fnv1.Resource{Resource: object(t, tenant)},
-			Resources: map[string]*fnv1.Resource{"ready": thing(ready, 0), "not": thing(notReady, 0), "judged": thing(ready, 0), "undesired": thing(ready, 0)},
+			Resources: map[string]*fnv1.Resource{"ready": thing(ready, 0), "not": thing(notReady, 0), "preset": thing(ready, 0), "undesired": thing(ready, 0)},
 		},
 		Desired: &fnv1.State{Resources: map[string]*fnv1.Resource{
 			"ready":  thing("{kind: Thing}", fnv1.Ready_READY_UNSPECIFIED),
 			"not":    thing("{kind: Thing}", fnv1.Ready_READY_UNSPECIFIED),
-			"judged": thing("{kind: Thing}", fnv1.Ready_READY_FALSE),
+			"preset": thing("{kind: Thing}", fnv1.Ready_READY_FALSE),
 			"new":    thing("{kind: Thing}", fnv1.Ready_READY_UNSPECIFIED),
 		}},
 	})
@@ -388,11 +388,11 @@ func TestFilter(t *testing.T) {
 func TestInvalidInput(t *testing.T) {
 	cases := map[string]struct{ reason, rest, want string }{
 		"NoResources":  {reason: "At least one resource is required.", want: "resources is required", rest: "resources: []"},
-		"Environment":  {reason: "Outside of the subset.", want: `unknown field "environment"`, rest: "environment: {}\nresources: [{name: a, base: {kind: A}}]"},
+		"Environment":  {reason: "Unsupported features are rejected.", want: `unknown field "environment"`, rest: "environment: {}\nresources: [{name: a, base: {kind: A}}]"},
 		"Condition":    {reason: "Upstream does not support conditions.", want: `unknown field "condition"`, rest: "condition: {expression: 'true'}\nresources: [{name: a, base: {kind: A}}]"},
-		"NoBase":       {reason: "Outside of the subset.", want: "name and base are required", rest: "resources: [{name: a}]"},
-		"MergePolicy":  {reason: "Outside of the subset.", want: `unknown field "toFieldPath"`, rest: "resources: [{name: a, base: {kind: A}, patches: [{fromFieldPath: a, policy: {toFieldPath: MergeObjects}}]}]"},
-		"PatchType":    {reason: "Outside of the subset.", want: `cannot apply patches of type "FromEnvironmentFieldPath"`, rest: "resources: [{name: a, base: {kind: A}, patches: [{type: FromEnvironmentFieldPath, fromFieldPath: a}]}]"},
+		"NoBase":       {reason: "Unsupported features are rejected.", want: "name and base are required", rest: "resources: [{name: a}]"},
+		"MergePolicy":  {reason: "Unsupported features are rejected.", want: `unknown field "toFieldPath"`, rest: "resources: [{name: a, base: {kind: A}, patches: [{fromFieldPath: a, policy: {toFieldPath: MergeObjects}}]}]"},
+		"PatchType":    {reason: "Unsupported features are rejected.", want: `cannot apply patches of type "FromEnvironmentFieldPath"`, rest: "resources: [{name: a, base: {kind: A}, patches: [{type: FromEnvironmentFieldPath, fromFieldPath: a}]}]"},
 		"NoSet":        {reason: "The patch set must exist.", want: `cannot find patch set "b"`, rest: "resources: [{name: a, base: {kind: A}, patches: [{type: PatchSet, patchSetName: b}]}]"},
 		"NoPath":       {reason: "A patch needs a source.", want: "fromFieldPath is required", rest: "resources: [{name: a, base: {kind: A}, patches: [{toFieldPath: a}]}]"},
 		"CombineEmpty": {reason: "A combine patch needs variables.", want: "combine with strategy string", rest: "resources: [{name: a, base: {kind: A}, patches: [{type: CombineFromComposite, toFieldPath: a}]}]"},

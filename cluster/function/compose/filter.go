@@ -44,7 +44,7 @@ func filter(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionResponse) error {
 		cel.Variable("context", cel.ObjectType("google.protobuf.Struct")),
 	)
 	if err != nil {
-		return fmt.Errorf("cannot prepare for expressions: %w", err)
+		return fmt.Errorf("cannot create the CEL environment: %w", err)
 	}
 	var excluded []*regexp.Regexp
 	for i, f := range in.Filters { // Every filter sees the unfiltered request.
@@ -101,7 +101,7 @@ func decodeFilters(input *structpb.Struct) (*Filters, error) {
 	strict := json.NewDecoder(bytes.NewReader(text))
 	strict.DisallowUnknownFields()
 	if err := strict.Decode(in); err != nil {
-		return nil, fmt.Errorf("cannot read the filters, or they go beyond what this function knows: %w", err)
+		return nil, fmt.Errorf("cannot decode invalid or unsupported filters: %w", err)
 	}
 	return in, nil
 }

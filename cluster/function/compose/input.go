@@ -106,7 +106,7 @@ func decode(input *structpb.Struct) (*Resources, error) {
 	strict := json.NewDecoder(bytes.NewReader(text))
 	strict.DisallowUnknownFields()
 	if err := strict.Decode(in); err != nil {
-		return nil, fmt.Errorf("cannot read the input, or it goes beyond the subset that this function knows: %w", err)
+		return nil, fmt.Errorf("cannot decode invalid or unsupported input: %w", err)
 	}
 	if in.APIVersion != "pt.fn.crossplane.io/v1beta1" || in.Kind != "Resources" {
 		return nil, fmt.Errorf("cannot read input of %s %s: want pt.fn.crossplane.io/v1beta1 Resources", in.APIVersion, in.Kind)

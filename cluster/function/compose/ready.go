@@ -51,7 +51,7 @@ func (c ReadinessCheck) evaluate(o *composed.Unstructured) (bool, error) {
 		return conditionIs(o, c.MatchCondition.Type, c.MatchCondition.Status), nil
 	}
 	if c.FieldPath == "" {
-		return false, fmt.Errorf("cannot apply a check of type %q that is configured like this", c.Type)
+		return false, fmt.Errorf("cannot apply a check of type %q: unsupported configuration", c.Type)
 	}
 	value, err := fieldpath.Pave(o.Object).GetValue(c.FieldPath)
 	if fieldpath.IsNotFound(err) {
@@ -75,7 +75,7 @@ func (c ReadinessCheck) evaluate(o *composed.Unstructured) (bool, error) {
 	case c.Type == "MatchFalse":
 		return equalTyped(value, c.FieldPath, false)
 	}
-	return false, fmt.Errorf("cannot apply a check of type %q that is configured like this", c.Type)
+	return false, fmt.Errorf("cannot apply a check of type %q: unsupported configuration", c.Type)
 }
 
 // equalTyped compares value with want and returns an error if their types differ.

@@ -60,7 +60,7 @@ func (t Transform) resolve(in any) (any, error) {
 	case t.Type == "convert" && t.Convert != nil:
 		return t.Convert.resolve(in)
 	}
-	return nil, fmt.Errorf("cannot apply a transform of type %q that is configured like this", t.Type)
+	return nil, fmt.Errorf("cannot apply a transform of type %q: unsupported configuration", t.Type)
 }
 
 func resolveMap(pairs map[string]json.RawMessage, in any) (any, error) {
@@ -106,7 +106,7 @@ func (p Pattern) matches(in any) (bool, error) {
 		}
 		return re.MatchString(text), nil
 	}
-	return false, fmt.Errorf("cannot match by a pattern of type %q that is configured like this", p.Type)
+	return false, fmt.Errorf("cannot match by a pattern of type %q: unsupported configuration", p.Type)
 }
 
 // parse decodes a result. An absent result is nil, as upstream.
@@ -144,7 +144,7 @@ func (s String) resolve(in any) (any, error) {
 		}
 		return groups[s.Regexp.Group], nil
 	}
-	return nil, fmt.Errorf("cannot apply a string transform of type %q that is configured like this", s.Type)
+	return nil, fmt.Errorf("cannot apply a string transform of type %q: unsupported configuration", s.Type)
 }
 
 func (c Convert) resolve(in any) (any, error) {

@@ -19,7 +19,7 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
-var update = flag.Bool("update", false, "write what is rendered to testdata")
+var update = flag.Bool("update", false, "update the golden files")
 
 // A renderer runs the Crossplane CLI against the stand-in function.
 type renderer struct {
@@ -131,7 +131,7 @@ func (r *renderer) compositionWithoutPlan(t *testing.T) string {
 	out, err := exec.Command(r.kubectl, "patch", "--local", "-f", r.composition(), "--type=json",
 		"-p", `[{"op":"remove","path":"/spec/pipeline/0/input/resources/0"}]`, "-o", "yaml").Output()
 	if err != nil {
-		t.Fatalf("cannot take the plan out of the Composition: %v", err)
+		t.Fatalf("cannot remove the plan from the Composition: %v", err)
 	}
 	return write(t, "composition.yaml", string(out))
 }

@@ -102,18 +102,18 @@ func TestRender(t *testing.T) {
 		composition string // Defaults to the example Composition.
 		observed    string
 	}{
-		"new":           {reason: "A new Tenant gets its plan, with its workloads, and nothing that it has not ordered.", spec: planOnly},
-		"costs":         {reason: "The Tenant is ready with its plan, and shows what the month has cost.", spec: planOnly, observed: existing(plan)},
+		"new":           {reason: "A new Tenant composes only the plan, with its usage sources.", spec: planOnly},
+		"costs":         {reason: "The Tenant is ready with its plan, and reports the monthly cost.", spec: planOnly, observed: existing(plan)},
 		"audited":       {reason: "Add-ons are children of the plan.", spec: audited},
 		"audited-waits": {reason: "A pending add-on makes the Tenant not ready and reports why.", spec: audited, observed: existing(plan, backup, uncovered)},
-		"audited-ready": {reason: "A Tenant is ready when all that is composed is.", spec: audited, observed: existing(plan, backup, audit)},
+		"audited-ready": {reason: "A Tenant is ready when all composed resources are ready.", spec: audited, observed: existing(plan, backup, audit)},
 		"web":           {reason: "The target is the Deployment in the Tenant's namespace.", spec: "plan: standard\n  addOns: {backup: true, web: true}", observed: existing(plan, backup, web)},
 		"add-on-cancelled": {
 			reason: "A disabled add-on is no longer desired, but stays in the status until the next reconcile.",
 			spec:   "plan: standard\n  addOns: {backup: true, audit: false}", observed: existing(plan, backup, audit),
 		},
 		"add-on-taken-out": {reason: "Removing the field also disables the add-on.", spec: planOnly, observed: existing(plan, backup)},
-		"business":         {reason: "Another plan shares nothing with the old one.", spec: "plan: business\n  addOns: {backup: true}", observed: existing(plan, backup)},
+		"business":         {reason: "Changing the plan replaces every Subscription.", spec: "plan: business\n  addOns: {backup: true}", observed: existing(plan, backup)},
 		"plan-withdrawn": {
 			reason: "Removing the plan deactivates its children and leaves the Tenant not ready.", spec: audited, composition: render.compositionWithoutPlan(t),
 			observed: existing(newSubscription("standard-backup", "backup", deactivatedStatus, parentDeactivated), newSubscription("standard-audit", "audit", deactivatedStatus, parentDeactivated)),
@@ -194,5 +194,5 @@ func TestReasons(t *testing.T) {
 			t.Errorf("%s: the Tenant is ready: want %v, got %v:\n%s", tc.name, tc.ready, ready, tenant)
 		}
 	}
-	golden(t, "The Tenant's status for everything that a Subscription can say.", "reasons.yaml", all.String())
+	golden(t, "The Tenant's status reflects each Subscription state.", "reasons.yaml", all.String())
 }
