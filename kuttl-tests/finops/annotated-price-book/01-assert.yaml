@@ -10,10 +10,10 @@ collectors:
 resourceRefs:
   - {apiVersion: finops.stakater.com/v1alpha1, kind: PriceBook, namespace: prices, name: current, ref: current}
   - {apiVersion: finops.stakater.com/v1alpha1, kind: PriceBook, namespace: prices, name: labelled, ref: labelled}
-  - {apiVersion: finops.stakater.com/v1alpha1, kind: PriceBook, namespace: prices, name: shouting, ref: shouting}
+  - {apiVersion: finops.stakater.com/v1alpha1, kind: PriceBook, namespace: prices, name: capitalized, ref: capitalized}
   - {apiVersion: finops.stakater.com/v1alpha1, kind: PriceBook, namespace: prices, name: number, ref: number}
 assertAll:
   - celExpr: "current.status.active && current.status.conditions.exists(c, c.type == 'Active' && c.status == 'True' && c.reason == 'Activated')"
   - celExpr: "!labelled.status.active && !has(labelled.status.activePricing) && labelled.status.conditions.exists(c, c.type == 'Active' && c.status == 'False' && c.reason == 'Demoted' && c.message.startsWith('PriceBook prices/current is the active one: '))"
-  - celExpr: "!shouting.status.active && !has(shouting.status.activePricing) && shouting.status.conditions.exists(c, c.type == 'Active' && c.status == 'False' && c.reason == 'Demoted' && c.message.startsWith('PriceBook prices/current is the active one: '))"
+  - celExpr: "!capitalized.status.active && !has(capitalized.status.activePricing) && capitalized.status.conditions.exists(c, c.type == 'Active' && c.status == 'False' && c.reason == 'Demoted' && c.message.startsWith('PriceBook prices/current is the active one: '))"
   - celExpr: "!number.status.active && !has(number.status.activePricing) && number.status.conditions.exists(c, c.type == 'Active' && c.status == 'False' && c.reason == 'Demoted' && c.message.startsWith('PriceBook prices/current is the active one: '))"

@@ -14,7 +14,7 @@ spec:
 apiVersion: finops.stakater.com/v1alpha1
 kind: PriceBook
 metadata:
-  name: shouting
+  name: capitalized
   namespace: prices
   annotations: {finops.stakater.com/active: "True"}
 spec:

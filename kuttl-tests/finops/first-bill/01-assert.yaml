@@ -8,13 +8,13 @@ collectors:
   - type: command
     command: tail -n 60 ${LOGS}/controller.log
 resourceRefs:
-  - {apiVersion: finops.stakater.com/v1alpha1, kind: CostJob, namespace: finops-operator-system, name: allocations-hourly, ref: collecting}
-  - {apiVersion: finops.stakater.com/v1alpha1, kind: CostJob, namespace: finops-operator-system, name: charges-hourly, ref: charging}
+  - {apiVersion: finops.stakater.com/v1alpha1, kind: CostJob, namespace: finops-operator-system, name: allocations-hourly, ref: allocations}
+  - {apiVersion: finops.stakater.com/v1alpha1, kind: CostJob, namespace: finops-operator-system, name: charges-hourly, ref: charges}
   - {apiVersion: finops.stakater.com/v1alpha1, kind: Subscription, namespace: acme, name: acme-platform, ref: parent}
   - {apiVersion: finops.stakater.com/v1alpha1, kind: Subscription, namespace: acme, name: acme-web, ref: child}
 assertAll:
-  - celExpr: "collecting.status.lastExecutionStatus == 'Success' && size(collecting.status.executionHistory) == 4"
-  - celExpr: "charging.status.lastExecutionStatus == 'Success' && size(charging.status.executionHistory) == 4"
+  - celExpr: "allocations.status.lastExecutionStatus == 'Success' && size(allocations.status.executionHistory) == 4"
+  - celExpr: "charges.status.lastExecutionStatus == 'Success' && size(charges.status.executionHistory) == 4"
   - celExpr: "child.status.conditions.exists(c, c.type == 'CostsResolved' && c.status == 'True' && c.reason == 'FromDB' && c.message.endsWith('currency=EUR'))"
   - celExpr: "parent.status.costs.map(b, b.granularity) == ['hour', 'day', 'month']"
   - celExpr: "child.status.costs.map(b, b.granularity) == ['hour', 'day', 'month']"

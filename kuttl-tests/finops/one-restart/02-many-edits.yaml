@@ -9,7 +9,7 @@ commands:
       trap 'kill $watch' EXIT
       until [ -s "$LOGS/restarts" ]; do :; done
       i=0
-      began=$(date +%s%N)
+      start_ns=$(date +%s%N)
       while [ $i -lt 20 ]; do
         i=$((i + 1))
         printf '{"spec":{"rates":{"cpuHour":"0.%03d"}}}' $i > "$LOGS/edit-$i"
@@ -19,10 +19,10 @@ commands:
       wait $edits
       kubectl patch pricebook tariff -n prices --type=merge -p '{"spec":{"rates":{"cpuHour":"0.777"}}}'
       kubectl wait pricebook tariff -n prices --for=jsonpath='{.status.activePricing.CPU}'=0.777 --timeout=240s
-      took=$((($(date +%s%N) - began) / 1000000))
+      elapsed_ms=$((($(date +%s%N) - start_ns) / 1000000))
       # The first line is the initial value. Allow one restart per two seconds.
-      seen=$(($(sort -u "$LOGS/restarts" | wc -l) - 1))
-      most=$((2 + took / 1000))
-      echo "21 edits in $took ms, $seen restarts"
-      test "$seen" -ge 1
-      test "$seen" -le "$most"
+      restarts=$(($(sort -u "$LOGS/restarts" | wc -l) - 1))
+      max_restarts=$((2 + elapsed_ms / 1000))
+      echo "21 edits in $elapsed_ms ms, $restarts restarts"
+      test "$restarts" -ge 1
+      test "$restarts" -le "$max_restarts"

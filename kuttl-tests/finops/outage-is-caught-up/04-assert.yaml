@@ -7,11 +7,11 @@ collectors:
     command: kubectl get finops -A -o yaml
 resourceRefs:
   - {apiVersion: finops.stakater.com/v1alpha1, kind: CostJob, namespace: finops-operator-system, name: allocations-hourly, ref: job}
-  - {apiVersion: batch/v1, kind: Job, namespace: finops-operator-system, name: allocations-now, ref: byhand}
+  - {apiVersion: batch/v1, kind: Job, namespace: finops-operator-system, name: allocations-now, ref: manual}
 assertAll:
   - celExpr: "job.status.lastExecutionStatus == 'Success'"
-  - celExpr: "byhand.spec.template.spec.containers[0].args[0] == '--mode=cronjob' && byhand.metadata.annotations['cronjob.kubernetes.io/instantiate'] == 'manual'"
-  - celExpr: "byhand.spec.template.metadata.labels['finops.stakater.com/costjob'] == 'allocations-hourly'"
+  - celExpr: "manual.spec.template.spec.containers[0].args[0] == '--mode=cronjob' && manual.metadata.annotations['cronjob.kubernetes.io/instantiate'] == 'manual'"
+  - celExpr: "manual.spec.template.metadata.labels['finops.stakater.com/costjob'] == 'allocations-hourly'"
 commands:
   - script: |
       rows() { "$PSQL" "$DSN" -XAtq -c "SELECT name, cpu_core_usage_avg, ram_bytes_usage_avg, pv_byte_hours, minutes FROM provider_allocations WHERE hour = '2031-03-03T$1:00:00Z' AND is_finalized ORDER BY namespace, name"; }

@@ -16,12 +16,12 @@ commands:
         kubectl patch subscriptions.finops.stakater.com acme-web -n acme --type=json -p '[{"op":"remove","path":"/spec/parent"}]'
       rejected 'at least one of resourceType, name, or namespace must be set' \
         kubectl patch subscriptions.finops.stakater.com acme-web -n acme --type=merge -p '{"spec":{"usageSources":[{}]}}'
-      rejected 'CircularDependencyDetected: subscription acme/loop names itself as its parent' kubectl create -f "$TEST_DIR/under-itself.yaml"
-      rejected 'TargetIsSelfReference: subscription acme/loop names itself as its target' kubectl create -f "$TEST_DIR/pays-for-itself.yaml"
+      rejected 'CircularDependencyDetected: subscription acme/loop names itself as its parent' kubectl create -f "$TEST_DIR/self-parent.yaml"
+      rejected 'TargetIsSelfReference: subscription acme/loop names itself as its target' kubectl create -f "$TEST_DIR/self-target.yaml"
       rejected 'CircularDependencyDetected: circular dependency: catalogue/loop -> catalogue/loop' kubectl create -f "$TEST_DIR/requires-itself.yaml"
-      kubectl create -f "$TEST_DIR/requires-the-future.yaml" # A missing requirement is admitted.
+      kubectl create -f "$TEST_DIR/missing-requirement.yaml" # A missing requirement is admitted.
       kubectl wait --for=condition=Ready=False offerings.finops.stakater.com/early -n catalogue --timeout=240s
       rejected 'CircularDependencyDetected: circular dependency: catalogue/loop -> catalogue/early -> catalogue/loop' \
-        kubectl create -f "$TEST_DIR/closes-a-circle.yaml" # Completing a cycle is not.
+        kubectl create -f "$TEST_DIR/requirement-cycle.yaml" # Completing a cycle is not.
       rejected 'still referenced by subscriptions' \
         kubectl delete offerings.finops.stakater.com managed-web -n catalogue --wait=false

@@ -8,12 +8,12 @@ collectors:
     command: tail -n 60 ${LOGS}/controller.log
 resourceRefs:
   - {apiVersion: finops.stakater.com/v1alpha1, kind: Subscription, namespace: acme, name: db, ref: db}
-  - {apiVersion: finops.stakater.com/v1alpha1, kind: Subscription, namespace: acme, name: strange, ref: strange}
-  - {apiVersion: finops.stakater.com/v1alpha1, kind: Subscription, namespace: acme, name: vague, ref: vague}
+  - {apiVersion: finops.stakater.com/v1alpha1, kind: Subscription, namespace: acme, name: custom, ref: custom}
+  - {apiVersion: finops.stakater.com/v1alpha1, kind: Subscription, namespace: acme, name: incomplete, ref: incomplete}
 assertAll:
   - celExpr: "db.status.conditions.exists(c, c.type == 'Ready' && c.status == 'False' && c.reason == 'TargetNotFound')"
   - celExpr: "!has(db.status.activatedAt) && !db.status.conditions.exists(c, c.type == 'Active')"
-  - celExpr: "strange.status.conditions.exists(c, c.type == 'Ready' && c.status == 'False' && c.reason == 'TargetNotFound')"
-  - celExpr: "!has(strange.status.activatedAt) && !strange.status.conditions.exists(c, c.type == 'Active')"
-  - celExpr: "vague.status.conditions.exists(c, c.type == 'Ready' && c.status == 'False' && c.reason == 'ValidationError')"
-  - celExpr: "!has(vague.status.activatedAt) && !vague.status.conditions.exists(c, c.type == 'Active')"
+  - celExpr: "custom.status.conditions.exists(c, c.type == 'Ready' && c.status == 'False' && c.reason == 'TargetNotFound')"
+  - celExpr: "!has(custom.status.activatedAt) && !custom.status.conditions.exists(c, c.type == 'Active')"
+  - celExpr: "incomplete.status.conditions.exists(c, c.type == 'Ready' && c.status == 'False' && c.reason == 'ValidationError')"
+  - celExpr: "!has(incomplete.status.activatedAt) && !incomplete.status.conditions.exists(c, c.type == 'Active')"

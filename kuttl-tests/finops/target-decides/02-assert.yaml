@@ -7,15 +7,15 @@ collectors:
     command: tail -n 60 ${LOGS}/controller.log
 resourceRefs:
   - {apiVersion: finops.stakater.com/v1alpha1, kind: Subscription, namespace: acme, name: db, ref: db}
-  - {apiVersion: finops.stakater.com/v1alpha1, kind: Subscription, namespace: acme, name: vague, ref: vague}
-  - {apiVersion: finops.stakater.com/v1alpha1, kind: Subscription, namespace: acme, name: strange, ref: strange}
+  - {apiVersion: finops.stakater.com/v1alpha1, kind: Subscription, namespace: acme, name: incomplete, ref: incomplete}
+  - {apiVersion: finops.stakater.com/v1alpha1, kind: Subscription, namespace: acme, name: custom, ref: custom}
 assertAll:
   - celExpr: "db.status.conditions.exists(c, c.type == 'Ready' && c.status == 'False' && c.reason == 'TargetIsSelfReference')"
   - celExpr: "db.status.conditions.exists(c, c.type == 'Active' && c.status == 'True' && c.reason == 'ActivationSucceeded')"
   - celExpr: "!has(db.status.deactivatedAt)"
-  - celExpr: "vague.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True' && c.reason == 'ActivationSucceeded')"
-  - celExpr: "vague.status.conditions.exists(c, c.type == 'Active' && c.status == 'True' && c.reason == 'ActivationSucceeded')"
-  - celExpr: "!has(vague.status.deactivatedAt)"
-  - celExpr: "strange.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True' && c.reason == 'ActivationSucceeded')"
-  - celExpr: "strange.status.conditions.exists(c, c.type == 'Active' && c.status == 'True' && c.reason == 'ActivationSucceeded')"
-  - celExpr: "!has(strange.status.deactivatedAt)"
+  - celExpr: "incomplete.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True' && c.reason == 'ActivationSucceeded')"
+  - celExpr: "incomplete.status.conditions.exists(c, c.type == 'Active' && c.status == 'True' && c.reason == 'ActivationSucceeded')"
+  - celExpr: "!has(incomplete.status.deactivatedAt)"
+  - celExpr: "custom.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True' && c.reason == 'ActivationSucceeded')"
+  - celExpr: "custom.status.conditions.exists(c, c.type == 'Active' && c.status == 'True' && c.reason == 'ActivationSucceeded')"
+  - celExpr: "!has(custom.status.deactivatedAt)"

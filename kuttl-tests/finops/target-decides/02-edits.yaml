@@ -7,5 +7,5 @@ apply:
 commands:
   - script: |
       set -eu
-      kubectl patch subscriptions.finops.stakater.com vague -n acme --type=merge -p '{"spec":{"lifecycle":{"targetRef":{"namespace":"acme"}}}}'
+      kubectl patch subscriptions.finops.stakater.com incomplete -n acme --type=merge -p '{"spec":{"lifecycle":{"targetRef":{"namespace":"acme"}}}}'
       kubectl patch subscriptions.finops.stakater.com db -n acme --type=merge -p '{"spec":{"lifecycle":{"targetRef":{"apiVersion":"finops.stakater.com/v1alpha1","kind":"Subscription"}}}}'

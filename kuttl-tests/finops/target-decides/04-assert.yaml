@@ -9,15 +9,15 @@ collectors:
     command: tail -n 60 ${LOGS}/controller.log
 resourceRefs:
   - {apiVersion: finops.stakater.com/v1alpha1, kind: Subscription, namespace: acme, name: db, ref: db}
-  - {apiVersion: finops.stakater.com/v1alpha1, kind: Subscription, namespace: acme, name: vague, ref: vague}
-  - {apiVersion: finops.stakater.com/v1alpha1, kind: Subscription, namespace: acme, name: strange, ref: strange}
+  - {apiVersion: finops.stakater.com/v1alpha1, kind: Subscription, namespace: acme, name: incomplete, ref: incomplete}
+  - {apiVersion: finops.stakater.com/v1alpha1, kind: Subscription, namespace: acme, name: custom, ref: custom}
 assertAll:
   - celExpr: "db.status.conditions.exists(c, c.type == 'Ready' && c.status == 'False' && c.reason == 'ValidationSucceeded')"
   - celExpr: "db.status.conditions.exists(c, c.type == 'Active' && c.status == 'False' && c.reason == 'TargetNotFound')"
   - celExpr: "has(db.status.deactivatedAt)"
-  - celExpr: "vague.status.conditions.exists(c, c.type == 'Ready' && c.status == 'False' && c.reason == 'ValidationSucceeded')"
-  - celExpr: "vague.status.conditions.exists(c, c.type == 'Active' && c.status == 'False' && c.reason == 'TargetNotFound')"
-  - celExpr: "has(vague.status.deactivatedAt)"
-  - celExpr: "strange.status.conditions.exists(c, c.type == 'Ready' && c.status == 'False' && c.reason == 'ValidationSucceeded')"
-  - celExpr: "strange.status.conditions.exists(c, c.type == 'Active' && c.status == 'False' && c.reason == 'TargetNotFound')"
-  - celExpr: "has(strange.status.deactivatedAt)"
+  - celExpr: "incomplete.status.conditions.exists(c, c.type == 'Ready' && c.status == 'False' && c.reason == 'ValidationSucceeded')"
+  - celExpr: "incomplete.status.conditions.exists(c, c.type == 'Active' && c.status == 'False' && c.reason == 'TargetNotFound')"
+  - celExpr: "has(incomplete.status.deactivatedAt)"
+  - celExpr: "custom.status.conditions.exists(c, c.type == 'Ready' && c.status == 'False' && c.reason == 'ValidationSucceeded')"
+  - celExpr: "custom.status.conditions.exists(c, c.type == 'Active' && c.status == 'False' && c.reason == 'TargetNotFound')"
+  - celExpr: "has(custom.status.deactivatedAt)"

@@ -22,7 +22,7 @@ spec:
 ---
 apiVersion: finops.stakater.com/v1alpha1
 kind: Subscription
-metadata: {name: strange, namespace: acme}
+metadata: {name: custom, namespace: acme}
 spec:
   offeringRef: {name: db, namespace: acme}
   lifecycle:
@@ -34,7 +34,7 @@ spec:
 ---
 apiVersion: finops.stakater.com/v1alpha1
 kind: Subscription
-metadata: {name: vague, namespace: acme}
+metadata: {name: incomplete, namespace: acme}
 spec:
   offeringRef: {name: db, namespace: acme}
   lifecycle:
