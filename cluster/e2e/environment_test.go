@@ -137,7 +137,7 @@ func TestGuide(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, table, _ := strings.Cut(string(guide), "| Stories of `finops` |")
+	_, table, _ := strings.Cut(string(guide), "| Test cases of `finops` |")
 	output := map[string]bool{}
 	for line := range strings.Lines(table) {
 		cells := strings.Split(line, "|")

@@ -115,7 +115,7 @@ func TestBadInput(t *testing.T) {
 	}{
 		// Rates.
 		{"rate: empty", apply(book("EUR", "")), accepted},
-		{"rate: empty, reconciled", reconcile(book("EUR", "")), "ValidationSucceeded: the rates can be read"},
+		{"rate: empty, reconciled", reconcile(book("EUR", "")), "ValidationSucceeded: the rates are valid"},
 		{"rate: abc", apply(book("EUR", "abc")), fmt.Sprintf(notARate, "abc")},
 		{"rate: -1", apply(book("EUR", "-1")), fmt.Sprintf(notARate, "-1")},
 		{"rate: 1e309", apply(book("EUR", "1e309")), fmt.Sprintf(notARate, "1e309")},
@@ -129,7 +129,7 @@ func TestBadInput(t *testing.T) {
 		// Currencies.
 		{"currency: empty", apply(book("", "1")), fmt.Sprintf(notACurrency, "")},
 		{"currency: usd", apply(book("usd", "1")), fmt.Sprintf(notACurrency, "usd")},
-		{"currency: XXX", reconcile(book("XXX", "1")), "ValidationSucceeded: the rates can be read"},
+		{"currency: XXX", reconcile(book("XXX", "1")), "ValidationSucceeded: the rates are valid"},
 		{"currency: US", apply(book("US", "1")), fmt.Sprintf(notACurrency, "US")},
 		{"currency: four letters", apply(book("EURO", "1")), fmt.Sprintf(notACurrency, "EURO")},
 
@@ -160,7 +160,7 @@ func TestBadInput(t *testing.T) {
 		{"parent: missing", reconcile(plain, child("blue", "absent")), "ParentSubscriptionNotFound: parent subscription NAMESPACE/absent does not exist"},
 		{"parent: in another namespace, missing", reconcile(plain, subscribe("blue", "plain")+"  parent: {subscriptionRef: {name: up, namespace: elsewhere}}\n"), "ParentSubscriptionNotFound: parent subscription elsewhere/up does not exist"},
 		{"parent: without a namespace", apply(subscribe("blue", "plain") + "  parent: {subscriptionRef: {name: up}}\n"), "spec.parent.subscriptionRef.namespace: Required value\n<nil>: Invalid value: null: some validation rules were not checked because the object was invalid; correct the existing errors to complete validation"},
-		{"parent: terminating", afterDeletion("up", plain, subscribe("up", "plain"))(child("blue", "up")), "ParentSubscriptionDeactivated: parent subscription NAMESPACE/up has been deactivated, which never clears"},
+		{"parent: terminating", afterDeletion("up", plain, subscribe("up", "plain"))(child("blue", "up")), "ParentSubscriptionDeactivated: parent subscription NAMESPACE/up has been deactivated permanently"},
 		{"parent: in a cycle", reconcile(plain, child("blue", "green"), child("green", "blue")), "ParentSubscriptionNotReady: parent subscription NAMESPACE/blue is not ready; parent cycle: NAMESPACE/green -> NAMESPACE/blue -> NAMESPACE/green"},
 		{"parent: in a cycle of three", reconcile(plain, child("a", "b"), child("b", "c"), child("c", "a")), "ParentSubscriptionNotReady: parent subscription NAMESPACE/a is not ready; parent cycle: NAMESPACE/c -> NAMESPACE/a -> NAMESPACE/b -> NAMESPACE/c"},
 
@@ -211,7 +211,7 @@ func TestBadInput(t *testing.T) {
 
 		// Connection strings of PostgreSQL.
 		{"PostgreSQL: %40 in the password", connect("postgres://USER:p%40ss@SERVER/NAME?sslmode=disable"), accepted},
-		{"PostgreSQL: @ in the password", connect("postgres://USER:p@ss@SERVER/NAME?sslmode=disable"), "cannot parse the PostgreSQL connection string: the user name or password holds a character that ends the host part of a URL; write /, ?, # and @ as %2F, %3F, %23 and %40"},
+		{"PostgreSQL: @ in the password", connect("postgres://USER:p@ss@SERVER/NAME?sslmode=disable"), "cannot parse the PostgreSQL connection string: the user name or password contains an unescaped URL delimiter; write /, ?, # and @ as %2F, %3F, %23 and %40"},
 		{"PostgreSQL: IPv6", connect("postgres://USER@[::1]:1/NAME?sslmode=disable"), "cannot read the state of the schema: failed to connect to `user=USER database=NAME`: [::1]:1 (::1): dial error: dial tcp [::1]:1: connect: connection refused"},
 		{"PostgreSQL: socket", connect("host=FOLDER user=USER dbname=NAME"), "cannot read the state of the schema: failed to connect to `user=USER database=NAME`: FOLDER/.s.PGSQL.5432 (FOLDER): dial error: dial unix FOLDER/.s.PGSQL.5432: connect: no such file or directory"},
 		{"PostgreSQL: postgresql://", connect("postgresql://USER@SERVER/NAME?sslmode=disable"), accepted},
@@ -221,29 +221,29 @@ func TestBadInput(t *testing.T) {
 		{"PostgreSQL: empty", configure(chargerun.FromEnvironment, "POSTGRES_CONNECTION_STRING", ""), "environment variable POSTGRES_CONNECTION_STRING must be set"},
 
 		// Addresses of OpenCost.
-		{"OpenCost: no scheme", queryOpenCost("opencost:9003"), `cannot use the URL of OpenCost: scheme "opencost" is neither http nor https`},
+		{"OpenCost: no scheme", queryOpenCost("opencost:9003"), `cannot use the OpenCost URL: scheme "opencost" is neither http nor https`},
 		{"OpenCost: trailing slash", queryOpenCost("http://SERVER/"), "/allocation/compute"},
 		{"OpenCost: path", queryOpenCost("http://SERVER/model"), "/model/allocation/compute"},
-		{"OpenCost: path and query", queryOpenCost("http://SERVER/model?x=1"), `cannot use the URL of OpenCost at "SERVER": it has a query or a fragment`},
+		{"OpenCost: path and query", queryOpenCost("http://SERVER/model?x=1"), `cannot use the OpenCost URL at "SERVER": it has a query or a fragment`},
 		{"OpenCost: user info", queryOpenCost("http://me:secret@SERVER"), "me:secret@/allocation/compute"},
 		{"OpenCost: empty", configure(allocation.FromEnvironment, "OPENCOST_CONNECTION_STRING", ""), "environment variable OPENCOST_CONNECTION_STRING must be set"},
 
 		// Names in OpenCost responses.
-		{"item: NUL in its name", collectItem("api-1", `api\u0000-1`), collectErrorPrefix + "the answer holds an item that cannot be used (at byte 646): item \"default/api\\x00-1/main\": name holds a NUL"},
-		{"item: invalid UTF-8 in its name", collectItem("api-1", "api\xff-1"), collectErrorPrefix + `the answer is not one whole JSON document (at byte 21): invalid UTF-8`},
-		{"item: name of 10 kB", collectItem("api-1", strings.Repeat("x", 10_000)), collectErrorPrefix + `the answer holds an item that cannot be used (at byte 30613): item "default/x……": name is 10013 bytes long, more than 1024`},
+		{"item: NUL in its name", collectItem("api-1", `api\u0000-1`), collectErrorPrefix + "the response contains an invalid item (at byte 646): item \"default/api\\x00-1/main\": name contains a NUL"},
+		{"item: invalid UTF-8 in its name", collectItem("api-1", "api\xff-1"), collectErrorPrefix + `the response is not valid JSON (at byte 21): invalid UTF-8`},
+		{"item: name of 10 kB", collectItem("api-1", strings.Repeat("x", 10_000)), collectErrorPrefix + `the response contains an invalid item (at byte 30613): item "default/x……": name is 10013 bytes long, more than 1024`},
 		{"item: parts of its name missing", collectItem("default/api-1/main", "api-1"), "stored api-1: 0.25 for 01:00:00"},
 		{"item: __idle__", collectItem("default/api-1/main", "__idle__", `"namespace":"default",`, ""), "stored __idle__: 0.25 for 01:00:00"},
 		{"item: __unmounted__", collectItem("default/api-1/main", "default/__unmounted__/__unmounted__", `"pod":"api-1"`, `"pod":"__unmounted__"`), "stored default/__unmounted__/__unmounted__: 0.25 for 01:00:00"},
 		{"item: __unallocated__", collectItem("default/api-1/main", "__unallocated__/api-1/main", `"namespace":"default"`, `"namespace":"__unallocated__"`), "stored __unallocated__/api-1/main: 0.25 for 01:00:00"},
-		{"item: the same key twice", collectItem(item, item+","+item), collectErrorPrefix + `the answer is not one whole JSON document (at byte 1236): it has item "default/api-1/main" twice`},
+		{"item: the same key twice", collectItem(item, item+","+item), collectErrorPrefix + `the response is not valid JSON (at byte 1236): it has item "default/api-1/main" twice`},
 
 		// Numbers in OpenCost responses.
 		{"usage: negative", collectItem(`"cpuCoreUsageAverage":0.25`, `"cpuCoreUsageAverage":-0.25`), "stored default/api-1/main: 0 for 01:00:00"},
 		{"usage: null", collectItem(`"cpuCoreUsageAverage":0.25`, `"cpuCoreUsageAverage":null`), "stored default/api-1/main: 0 for 01:00:00"},
-		{"usage: 1e300", collectItem(`"cpuCoreUsageAverage":0.25`, `"cpuCoreUsageAverage":1e300`), collectErrorPrefix + `the answer holds an item that cannot be used (at byte 629): item "default/api-1/main": cpuCoreUsageAverage: cannot read quantity "1e300": out of range`},
-		{"usage: text", collectItem(`"cpuCoreUsageAverage":0.25`, `"cpuCoreUsageAverage":"1.0"`), collectErrorPrefix + `the answer holds an item that cannot be used (at byte 629): item "default/api-1/main": cpuCoreUsageAverage: "1.0" is not a number`},
-		{"usage: NaN", collectItem(`"cpuCoreUsageAverage":0.25`, `"cpuCoreUsageAverage":NaN`), collectErrorPrefix + `the answer is not one whole JSON document (at byte 41): invalid character 'N' at start of value`},
+		{"usage: 1e300", collectItem(`"cpuCoreUsageAverage":0.25`, `"cpuCoreUsageAverage":1e300`), collectErrorPrefix + `the response contains an invalid item (at byte 629): item "default/api-1/main": cpuCoreUsageAverage: cannot read quantity "1e300": out of range`},
+		{"usage: text", collectItem(`"cpuCoreUsageAverage":0.25`, `"cpuCoreUsageAverage":"1.0"`), collectErrorPrefix + `the response contains an invalid item (at byte 629): item "default/api-1/main": cpuCoreUsageAverage: "1.0" is not a number`},
+		{"usage: NaN", collectItem(`"cpuCoreUsageAverage":0.25`, `"cpuCoreUsageAverage":NaN`), collectErrorPrefix + `the response is not valid JSON (at byte 41): invalid character 'N' at start of value`},
 		{"cost: negative", collectItem(`"totalCost":0.01`, `"totalCost":-1`), "stored default/api-1/main: 0.25 for 01:00:00"},
 		{"cost: null", collectItem(`"totalCost":0.01`, `"totalCost":null`), "stored default/api-1/main: 0.25 for 01:00:00"},
 		{"cost: 1e300", collectItem(`"totalCost":0.01`, `"totalCost":1e300`), "stored default/api-1/main: 0.25 for 01:00:00"},
@@ -252,19 +252,19 @@ func TestBadInput(t *testing.T) {
 		{"usage: negative, of __idle__", collectItem("default/api-1/main", "__idle__", `"namespace":"default",`, "", `"cpuCoreUsageAverage":0.25`, `"cpuCoreUsageAverage":-1.2`), "stored __idle__: 0 for 01:00:00"},
 
 		// Whole responses.
-		{"response: empty", collectResponse(pinned, http.StatusOK, ""), collectErrorPrefix + `the answer is not one whole JSON document: it is empty`},
+		{"response: empty", collectResponse(pinned, http.StatusOK, ""), collectErrorPrefix + `the response is not valid JSON: it is empty`},
 		{"response: no sets", collectResponse(pinned, http.StatusOK, `{"code":200,"data":[]}`), "nothing stored, the hour is open"},
 		{"response: an empty set", collectResponse(pinned, http.StatusOK, `{"code":200,"data":[{}]}`), "nothing stored, the hour is open"},
 		{"response: null", collectResponse(pinned, http.StatusOK, `{"code":200,"data":null}`), "nothing stored, the hour is open"},
-		{"response: error code with HTTP 200", collectResponse(pinned, http.StatusOK, `{"code":500,"data":null}`), collectErrorPrefix + `the answer reports an error (at byte 11): code 500`},
-		{"response: proxy error page", collectResponse(pinned, http.StatusGatewayTimeout, "<html><body>504 Gateway Time-out</body></html>"), collectErrorPrefix + `the request was refused: 504 Gateway Timeout`},
+		{"response: error code with HTTP 200", collectResponse(pinned, http.StatusOK, `{"code":500,"data":null}`), collectErrorPrefix + `the response reports an error (at byte 11): code 500`},
+		{"response: proxy error page", collectResponse(pinned, http.StatusGatewayTimeout, "<html><body>504 Gateway Time-out</body></html>"), collectErrorPrefix + `unexpected HTTP status: 504 Gateway Timeout`},
 
 		// Time.
-		{"window: its end before its start", collectItem(`"end":"2026-04-01T11:00:00Z"},"start"`, `"end":"2026-04-01T09:00:00Z"},"start"`), collectErrorPrefix + `the answer is for another window (at byte 628): item "default/api-1/main": its window is "2026-04-01T10:00:00Z" to "2026-04-01T09:00:00Z"`},
+		{"window: its end before its start", collectItem(`"end":"2026-04-01T11:00:00Z"},"start"`, `"end":"2026-04-01T09:00:00Z"},"start"`), collectErrorPrefix + `the response is for another window (at byte 628): item "default/api-1/main": its window is "2026-04-01T10:00:00Z" to "2026-04-01T09:00:00Z"`},
 		{"item: ends before it starts", collectItem(`"start":"2026-04-01T10:00:00Z","end":"2026-04-01T11:00:00Z","minutes"`, `"start":"2026-04-01T10:50:00Z","end":"2026-04-01T10:10:00Z","minutes"`), "stored default/api-1/main: 0.25 for 00:00:00"},
 		{"hour: not aligned", collectAt(pinned.Add(17 * time.Minute)), "stored default/api-1/main: 0.25 for 01:00:00"},
-		{"hour: in the future", collectAt(pinned.Add(2 * time.Hour)), `cannot work on hour "2026-04-01T12:00:00Z" by the schedule at "2026-04-01T10:00:30Z": the hour has not begun`},
-		{"hour: differs from the response", collectAt(pinned.Add(-time.Hour)), `cannot collect 1 of 1 hours, the first of them "2026-04-01T09:00:00Z": cannot read the allocations of window "2026-04-01T09:00:00Z,2026-04-01T10:00:00Z" from OpenCost at "SERVER": the answer is for another window (at byte 628): item "default/api-1/main": its window is "2026-04-01T10:00:00Z" to "2026-04-01T11:00:00Z"`},
+		{"hour: in the future", collectAt(pinned.Add(2 * time.Hour)), `cannot process hour "2026-04-01T12:00:00Z" from the schedule at "2026-04-01T10:00:30Z": the hour has not begun`},
+		{"hour: differs from the response", collectAt(pinned.Add(-time.Hour)), `cannot collect 1 of 1 hours, the first of them "2026-04-01T09:00:00Z": cannot read the allocations of window "2026-04-01T09:00:00Z,2026-04-01T10:00:00Z" from OpenCost at "SERVER": the response is for another window (at byte 628): item "default/api-1/main": its window is "2026-04-01T10:00:00Z" to "2026-04-01T11:00:00Z"`},
 
 		// Clusters.
 		{"cluster: empty", configure(chargerun.FromEnvironment, "CLUSTER_ID", ""), accepted},

@@ -84,9 +84,9 @@ func TestFromEnvironment(t *testing.T) {
 			want: want{settings: with(func(s *Settings) {
 				s.Timeouts.DatabaseInit, s.Timeouts.StatusUpdate, s.Timeouts.HTTPClient = 5*time.Second, 10*time.Second, time.Hour
 				s.Notes = []string{
-					`K8S_OPERATION_TIMEOUT is "soon", which is no duration to wait for; using 1m0s`,
-					`OPENCOST_FETCH_TIMEOUT is "-1h", which is no duration to wait for; using 2m0s`,
-					`DATABASE_INSERT_TIMEOUT is "0", which is no duration to wait for; using 3m0s`,
+					`K8S_OPERATION_TIMEOUT is "soon", which is not a positive duration; using 1m0s`,
+					`OPENCOST_FETCH_TIMEOUT is "-1h", which is not a positive duration; using 2m0s`,
+					`DATABASE_INSERT_TIMEOUT is "0", which is not a positive duration; using 3m0s`,
 				}
 			})},
 		},
@@ -112,7 +112,7 @@ func TestFromEnvironment(t *testing.T) {
 				"OPENCOST_RESOLUTION": "1d", "OPENCOST_AGGREGATE": "namespace,bogus", "PRICEBOOK_RESOLUTION": "newest",
 			},
 			want: want{errs: []string{
-				`environment variable OPENCOST_AGGREGATE is of no use: cannot aggregate by "bogus": unknown OpenCost dimension`,
+				`environment variable OPENCOST_AGGREGATE is invalid: cannot aggregate by "bogus": unknown OpenCost dimension`,
 				`environment variable PRICEBOOK_RESOLUTION must be "namespace" or "active", not "newest"`,
 				`environment variable HOURS_LOOKBACK must be a number of hours from 0 to 8784, not "-1"`,
 				`environment variable MAX_BACKFILL_HOURS must be a number of hours from 0 to 8784, not "3 days"`,

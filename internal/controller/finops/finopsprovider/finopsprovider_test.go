@@ -31,7 +31,7 @@ func TestStandaloneOpenCost(t *testing.T) {
 	env.converge(t, synced)
 
 	env.edit(t, aws("", "Pricebook"))
-	env.converge(t, statusSummary{Ready: "False", Reason: "NoValidProviderOption", Message: "no valid provider option; awsoptions needs a cloudIntegrationSecret and has no effect without", Synced: "True", Time: "10:00:00"})
+	env.converge(t, statusSummary{Ready: "False", Reason: "NoValidProviderOption", Message: "no valid provider option; awsoptions has no effect without a cloudIntegrationSecret", Synced: "True", Time: "10:00:00"})
 
 	objects := &corev1.ConfigMapList{}
 	if err := env.c.List(t.Context(), objects, client.InNamespace(env.opencost.Namespace)); err != nil {
@@ -129,5 +129,5 @@ func TestController(t *testing.T) {
 	apitest.Eventually(t, "Ready", env.hasStatus(synced))
 	env.edit(t, aws("", ""))
 	apitest.Eventually(t, "NoValidProviderOption",
-		env.hasStatus(statusSummary{Ready: "False", Reason: "NoValidProviderOption", Message: "no valid provider option; awsoptions needs a cloudIntegrationSecret and has no effect without", Synced: "True", Time: "09:00:00"}))
+		env.hasStatus(statusSummary{Ready: "False", Reason: "NoValidProviderOption", Message: "no valid provider option; awsoptions has no effect without a cloudIntegrationSecret", Synced: "True", Time: "09:00:00"}))
 }

@@ -41,7 +41,7 @@ func TestSecretNameIsRedacted(t *testing.T) {
 	env.clock.SetTime(start.Add(time.Hour))
 	env.converge(t, statusSummary{
 		Ready: "True", Reason: "Synced", Synced: "True", Time: "10:00:00",
-		Message: messageConfigured + `; pricingModelSource "pricebook" of awsoptions has no effect; only Pricebook switches custom pricing on`,
+		Message: messageConfigured + `; pricingModelSource "pricebook" of awsoptions has no effect; only Pricebook enables custom pricing`,
 	})
 
 	if len(env.log) == 0 {

@@ -28,14 +28,14 @@ func TestNamespaces(t *testing.T) {
 	limited := newReconciler(env.mgr, options(env.clock), env.settings(), func(context.Context, *v1alpha1.PriceBook) {})
 	noWinner := statusSummary{
 		ActiveReason:  "Demoted",
-		ActiveMessage: "no PriceBook is the active one: books of this namespace take no part in the election" + messageOwnNamespace,
+		ActiveMessage: "no PriceBook is the active one: PriceBooks in this namespace are excluded from the election" + messageOwnNamespace,
 		Ready:         "True", ReadyReason: "ValidationSucceeded", Synced: "True",
 	}
 	apitest.Settle(t, limited, outside, env.writes, env.hasStatus(outside, noWinner))
 
 	inside := env.createBook(t, env.nsA, "inside", nil)
 	apitest.Settle(t, limited, inside, env.writes, env.hasStatus(inside, winner))
-	apitest.Settle(t, limited, outside, env.writes, env.hasStatus(outside, env.lost(outside, inside, "books of this namespace take no part in the election")))
+	apitest.Settle(t, limited, outside, env.writes, env.hasStatus(outside, env.lost(outside, inside, "PriceBooks in this namespace are excluded from the election")))
 	if got := env.configMap(t).Data[documentKey]; got == "" || inside.Status.ActivePricing["description"] != "Pricebook from: inside" {
 		t.Errorf("want the document of the eligible PriceBook, got %s", got)
 	}

@@ -52,10 +52,10 @@ var winner = statusSummary{Active: true, ActiveReason: "Activated", ActiveMessag
 
 // Explanations from election.Why.
 const (
-	neverAnnotated = "it holds the slot, and none is annotated as active"
+	neverAnnotated = "it is already active, and no PriceBook is annotated as active"
 	notAnnotated   = "it is annotated as active, and this one is not"
-	younger        = "both are annotated as active, and it is the younger one"
-	first          = "both are annotated as active and equally old, and its name comes first"
+	younger        = "both are annotated as active, and it is newer"
+	first          = "both are annotated as active and have the same creation time, and its name sorts first"
 )
 
 // annotatedLossReason returns why one annotated PriceBook loses to another, which

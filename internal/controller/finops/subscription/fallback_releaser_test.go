@@ -69,7 +69,7 @@ func TestBuiltinRelease(t *testing.T) {
 	if diff := cmp.Diff([]string{"12 subscription 40000000 final"}, r.charges(plain)); diff != "" {
 		t.Errorf("charges: -want, +got:\n%s", diff)
 	}
-	if got, want := r.awaitEvent(plain, "Released"), "since no SubscriptionChargeCollection CostJob exists"; !strings.Contains(got, want) {
+	if got, want := r.awaitEvent(plain, "Released"), "because no SubscriptionChargeCollection CostJob exists"; !strings.Contains(got, want) {
 		t.Errorf("Released event: want %q in %q", want, got)
 	}
 	if n := r.events(plain)["Released"]; n != 1 {

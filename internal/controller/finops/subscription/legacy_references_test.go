@@ -83,7 +83,7 @@ func TestLegacyReferences(t *testing.T) {
 	for _, s := range []*v1alpha1.Subscription{root, node, part} {
 		r.awaitState(s, billed)
 	}
-	want := fmt.Sprintf("every gate passes; references without a namespace are read in the object's own: offeringRef as %[1]s/disk, parent as %[1]s/root", r.ns)
+	want := fmt.Sprintf("every gate passes; references without a namespace default to the object's namespace: offeringRef as %[1]s/disk, parent as %[1]s/root", r.ns)
 	if got := message(part, v1alpha1.TypeReady); got != want {
 		t.Errorf("want %q, got %q", want, got)
 	}
