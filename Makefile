@@ -21,7 +21,7 @@ MODULES := . cluster cluster/function cluster/test/argocd cluster/crossplane/pkg
 
 # `make test` skips these and `make conformance` runs them. Only Crossplane cases
 # belong in SLOW_CASES: the check for unused RBAC rules needs all the others.
-SLOW_TESTS      := Test(Conformance[A-Za-z0-9_]*|ServerCrashes|StoppedAtAnyTime|Scarce|Memory|MemoryOfSources|RebuildOnChange|NodeKilled)
+SLOW_TESTS      := Test(Conformance[A-Za-z0-9_]*|ServerCrashes|RecoversFromSIGTERM|UnderResourceLimits|Memory|MemoryOfSources|RebuildOnChange|NodeKilled)
 SLOW_PACKAGE    := cluster/test/tenant
 SLOW_CASES      := package/leave,package/safe-start,package/uninstall,tenant/any-order,tenant/deletions,tenant/disturbances,tenant/life
 SLOW_NODE_CASES := anywhere,tenant/deletions

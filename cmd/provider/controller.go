@@ -128,7 +128,7 @@ func runController(ctx context.Context, f *flags, getenv func(string) string) er
 			BuiltinReleaseAfter:     f.builtinReleaseAfter,
 			Settler:                 settler,
 			BusinessTime:            func(t time.Time) time.Time { return t.Add(f.clockOffset) },
-			Follow:                  watcher.Follow,
+			RegisterActivePeriods:   watcher.SetActivePeriods,
 			TargetKinds:             splitNames(f.targetKinds),
 			TargetSameNamespaceOnly: f.targetSameNamespaceOnly,
 		},
@@ -246,7 +246,7 @@ func newManager(f *flags, getenv func(string) string, webhooks ctrlwebhook.Serve
 		Cache: cache.Options{
 			SyncPeriod:       &f.sync,
 			DefaultTransform: transform,
-			ByObject:         map[client.Object]cache.ByObject{&apiextensionsv1.CustomResourceDefinition{}: {Transform: controller.Definition}},
+			ByObject:         map[client.Object]cache.ByObject{&apiextensionsv1.CustomResourceDefinition{}: {Transform: controller.TrimCRD}},
 		},
 		// Caching these kinds would load every Secret and ConfigMap in the cluster.
 		Client: client.Options{Cache: &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}, &corev1.ConfigMap{}}}},

@@ -56,7 +56,7 @@ func readEnvironment(getenv func(string) string) (environment, error) {
 
 	var errs []error
 	// Validate the variables passed to collector pods with the collectors' parser.
-	pods := jobs.Of(podEnvironment(getenv))
+	pods := jobs.New(podEnvironment(getenv))
 	e.clusterID, e.limits = pods.ClusterID(), pods.Limits()
 	_ = pods.DataSource()                     // Only validated here.
 	pods.Duration("VANISHED_GRACE_PERIOD", 0) // Only validated here: a bad value would fail every charge run.

@@ -54,7 +54,7 @@ func runAllocation(ctx context.Context, f *flags, getenv func(string) string) er
 		Owner:        postgres.Owner{ClusterID: settings.ClusterID, Identity: settings.ClusterIdentity},
 		Application:  "provider-finops allocations",
 
-		WorksWithNewer: true,
+		AllowNewerSchema: true,
 	})
 	settings.ClusterID = database.Owner.ClusterID
 
@@ -87,18 +87,18 @@ func runCharge(ctx context.Context, f *flags, getenv func(string) string) error 
 		kube = legacyref.Client(kube)
 	}
 
-	settings.Database.WorksWithNewer = true
+	settings.Database.AllowNewerSchema = true
 	settings.Database = locate(ctx, log, settings.Database)
 	settings.ClusterID = settings.Database.Owner.ClusterID
 	keep.ClusterID = settings.ClusterID
 	settled := false
 	err = chargerun.Run(ctx, settings, chargerun.Dependencies{
-		Client:  kube,
-		Clock:   businessClock(f.clockOffset),
-		Log:     log,
-		Settled: func() { settled = true },
+		Client:       kube,
+		Clock:        businessClock(f.clockOffset),
+		Log:          log,
+		OnAllCharged: func() { settled = true },
 	})
-	if !keep.Wanted() || ctx.Err() != nil {
+	if !keep.Enabled() || ctx.Err() != nil {
 		return err
 	}
 	pool, openErr := postgres.Open(ctx, settings.Database)

@@ -29,7 +29,7 @@ func migrateSchema(ctx context.Context, args []string, getenv func(string) strin
 	if *timeout < 0 {
 		return exitUsage(stderr, fmt.Errorf("--timeout must not be negative, but is %s", *timeout))
 	}
-	variables := jobs.Of(getenv)
+	variables := jobs.New(getenv)
 	config := variables.Database("provider-finops migrate")
 	config.Owner = variables.Owner()
 	if err := variables.Err(); err != nil {

@@ -130,8 +130,8 @@ func (g *fixture) lines(sql string, args ...any) []string {
 }
 
 // invariantConfig selects the rows of one cluster ID for invariants.Check.
-func (g *fixture) invariantConfig(cluster string) invariants.World {
-	return invariants.World{API: g, DB: g.db.Pool, Cluster: cluster, Aggregation: collection.DefaultAggregation}
+func (g *fixture) invariantConfig(cluster string) invariants.Config {
+	return invariants.Config{API: g, DB: g.db.Pool, Cluster: cluster, Aggregation: collection.DefaultAggregation}
 }
 
 // environment returns variables that route database and API server traffic through p.

@@ -68,8 +68,8 @@ func podEnvironment(getenv func(string) string) func(string) string {
 }
 
 // Settle writes the final charges of a Subscription and removes its finalizer.
-func (s *settler) Settle(ctx context.Context, key types.NamespacedName, uid types.UID) (finops.Hold, error) {
-	return chargerun.Release(ctx, s.settings, s.deps, chargerun.One{Key: key, UID: uid})
+func (s *settler) Settle(ctx context.Context, key types.NamespacedName, uid types.UID) (finops.Blocker, error) {
+	return chargerun.Release(ctx, s.settings, s.deps, chargerun.Target{Key: key, UID: uid})
 }
 
 // SettleMissing settles the Subscriptions that disappeared before their release.

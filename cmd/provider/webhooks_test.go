@@ -44,7 +44,7 @@ func environmentOf(more map[string]string) func(string) string {
 }
 
 func TestWebhookServer(t *testing.T) {
-	good := apitest.NewDoor(t).LocalServingCertDir
+	good := apitest.NewWebhookEndpoint(t).LocalServingCertDir
 	broken := t.TempDir()
 	for _, name := range []string{"tls.crt", "tls.key"} {
 		if err := os.WriteFile(filepath.Join(broken, name), []byte("not a certificate"), 0o600); err != nil {
@@ -107,7 +107,7 @@ func TestWebhookAddress(t *testing.T) {
 // readiness, an admission request and a clean shutdown.
 func TestControllerServesWebhooks(t *testing.T) {
 	t.Setenv("KUBECONFIG", apitest.Kubeconfig(t, "controller"))
-	probes, webhooks := apitest.NewDoor(t).Address(), apitest.NewDoor(t)
+	probes, webhooks := apitest.NewWebhookEndpoint(t).Address(), apitest.NewWebhookEndpoint(t)
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan int, 1)
 	var stderr bytes.Buffer

@@ -198,7 +198,7 @@ func TestVerifyFarAhead(t *testing.T) {
 		SELECT cluster_id, subscription_uid, '2076-04-01T11:00:00Z', '2076-04-01T12:00:00Z', charge_source, amount_micros - 1,
 		       quantity, unit_price_micros, currency, true, offering_version_id, subscription_version_id, '{"closeOut": true}', created_at, updated_at
 		  FROM subscription_charges WHERE amount_micros = 40000000`)
-	var sent pgtest.Steps
+	var sent pgtest.FaultTracer
 	settings.Database.Tracer = &sent
 	var out bytes.Buffer
 	got, err := audit.Verify(t.Context(), settings, audit.Request{}, &out)

@@ -140,8 +140,8 @@ func (v *verification) checkHour(ctx context.Context, t *versionSpan, window tim
 // compare recomputes one hour and reports differences. If expected is false, the hour
 // is outside the finalized range and only a close-out fee row is allowed.
 func (v *verification) compare(t *versionSpan, window time.Time, expected bool, usage []charge.Usage, stored []postgres.RecordedCharge) error {
-	run := charge.Run{Hour: window.Add(hour.Length), SettledBefore: window.Add(hour.Length)}
-	computed, err := t.bill.Closed(run, window, usage, v.books, "")
+	run := charge.Run{Hour: window.Add(hour.Length), FinalBefore: window.Add(hour.Length)}
+	computed, err := t.bill.ClosedRows(run, window, usage, v.books, "")
 	if err != nil {
 		v.reportDifference(t, window, "", fmt.Sprintf("cannot be recomputed: %v", err))
 		return nil

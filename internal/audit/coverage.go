@@ -61,14 +61,14 @@ func (s coverage) activeHours() hourSet {
 // fee reports whether an hour has a fee row, and whether its amount is above zero.
 // A fee that overflows counts as owed.
 func (s coverage) fee(window time.Time) (hasRow, owed bool) {
-	rows, err := s.bill.Closed(charge.Run{Hour: endOfTime}, window, nil, nil, "")
+	rows, err := s.bill.ClosedRows(charge.Run{Hour: endOfTime}, window, nil, nil, "")
 	return err != nil || len(rows) > 0, err != nil || len(rows) > 0 && rows[0].Amount > 0
 }
 
 // outstanding returns the billable hours after the watermark. Between deactivation
 // and the closing tick nothing is owed, and a released Subscription has no rows.
 func (s coverage) outstanding(billable charge.Windows) hourSet {
-	if s.Superseded || s.bill.Sources() == 0 && s.OfferingVersionID != 0 {
+	if s.Superseded || s.bill.SourceCount() == 0 && s.OfferingVersionID != 0 {
 		return nil
 	}
 	hours := s.activeHours().before(billable.End)
@@ -120,7 +120,7 @@ func (c *completeness) checkOverlaps(s coverage, following []coverage) {
 			return
 		}
 		end := earliest(earliest(s.activeEnd(), s.finalEnd()), earliest(other.activeEnd(), other.finalEnd()))
-		billed := s.bill.Sources() > 0 && other.bill.Sources() > 0
+		billed := s.bill.SourceCount() > 0 && other.bill.SourceCount() > 0
 		if billed && other.ActivatedAt.Before(end) && (c.selects(s.UID) || c.selects(other.UID)) {
 			c.report(Finding{Kind: Overlap, UID: s.UID, Name: s.Name, OtherUID: other.UID}, between(hour.Of(other.ActivatedAt), ceilHour(end)))
 		}

@@ -217,11 +217,11 @@ func (e explanation) usageRow(ctx context.Context, t *versionSpan, row postgres.
 		e.linef("  Unexpected row: the Subscription is not billed for this meter.")
 		return e.err
 	}
-	stored, err := postgres.RecordedBooks(ctx, e.pool, e.ClusterID)
+	stored, err := postgres.RecordedPriceBooks(ctx, e.pool, e.ClusterID)
 	if err != nil {
 		return err
 	}
-	books := convert.Books(stored)
+	books := convert.PriceBooks(stored)
 	var sources []charge.Source
 	err = eachSources(ctx, e.pool, e.ClusterID, []int64{t.versionID}, func(_ int64, all []charge.Source) { sources = all })
 	if err != nil {

@@ -26,7 +26,7 @@ type Settings struct {
 // FromEnvironment reads the same variables as the collectors. The error lists every
 // missing or invalid one.
 func FromEnvironment(getenv func(string) string) (Settings, error) {
-	v := environment.Of(getenv)
+	v := environment.New(getenv)
 	s := Settings{Database: v.Database(application), ClusterID: v.ClusterID(), Aggregation: v.Aggregation()}
 	limits := v.Limits()
 	s.Grace = limits.SettleDelay + limits.ConfirmAfter + time.Hour

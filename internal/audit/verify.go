@@ -58,7 +58,7 @@ type verification struct {
 
 	pool         *pgxpool.Pool
 	reader, rows *pgxpool.Conn
-	books        charge.Books
+	books        charge.PriceBooks
 	spans        []*versionSpan
 	out          *printer
 	result       Result
@@ -85,11 +85,11 @@ func Verify(ctx context.Context, s Settings, q Request, out io.Writer) (Result, 
 	if err != nil || !ok {
 		return v.result, err
 	}
-	recorded, err := postgres.RecordedBooks(ctx, pool, s.ClusterID)
+	recorded, err := postgres.RecordedPriceBooks(ctx, pool, s.ClusterID)
 	if err != nil {
 		return v.result, err
 	}
-	v.books = convert.Books(recorded)
+	v.books = convert.PriceBooks(recorded)
 	if v.spans, err = loadSpans(ctx, pool, s.ClusterID, q.UID, hours); err != nil {
 		return v.result, err
 	}
@@ -125,7 +125,7 @@ func Verify(ctx context.Context, s Settings, q Request, out io.Writer) (Result, 
 // or final charges. Otherwise a typo would pass with zero differences.
 func requireKnown(ctx context.Context, db postgres.DB, clusterID, uid string) error {
 	if uid == "" {
-		return postgres.KnownCluster(ctx, db, clusterID)
+		return postgres.RequireCluster(ctx, db, clusterID)
 	}
 	_, unknown := recordedSubject(ctx, db, clusterID, uid)
 	if unknown == nil || uuid.Validate(uid) != nil {
@@ -140,7 +140,7 @@ func requireKnown(ctx context.Context, db postgres.DB, clusterID, uid string) er
 
 // open connects without running migrations.
 func open(ctx context.Context, s Settings) (*pgxpool.Pool, error) {
-	s.Database.AtLeastConns = 3 // Two streams and occasional lookups.
+	s.Database.RequiredConns = 3 // Two streams and occasional lookups.
 	return postgres.NewPool(ctx, s.Database)
 }
 

@@ -23,7 +23,7 @@ type versionSpan struct {
 
 	versionID, offeringVersionID int64 // Zero if there is none.
 
-	active tick.Life
+	active tick.ActivePeriod
 	bill   charge.Bill
 	usage  int // Index among the metered spans, or -1.
 
@@ -153,7 +153,7 @@ func (t *versionSpan) windows(hours postgres.Hours) charge.Windows {
 	if t.active.ActivatedAt.IsZero() {
 		return charge.Windows{}
 	}
-	return t.bill.Windows(charge.Run{Hour: t.finalEnd, SettledBefore: t.finalEnd}, time.Time{}).
+	return t.bill.Windows(charge.Run{Hour: t.finalEnd, FinalBefore: t.finalEnd}, time.Time{}).
 		Within(t.first, t.end).Within(hours.First, hours.End)
 }
 

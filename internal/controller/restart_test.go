@@ -104,7 +104,7 @@ func isBilled(s *v1alpha1.Subscription) bool {
 // resyncs. Failed reads must not deactivate any Subscription, and the same
 // controllers must still deactivate Subscriptions correctly afterwards.
 func TestServerRestarts(t *testing.T) {
-	server := apitest.Own(t)
+	server := apitest.NewServer(t)
 	mgr := server.Manager(t)
 	o := reconciler.Options{
 		Logger: logging.NewNopLogger(), Clock: clock.RealClock{}, Poll: 100 * time.Millisecond, MaxConcurrentReconciles: 8, Limiter: ratelimiter.NewGlobal(1000),
@@ -160,7 +160,7 @@ func TestServerRestarts(t *testing.T) {
 		}
 		return s.Status.DeactivatedAt != nil
 	})
-	invariants.Check(t, invariants.World{API: f.Client, Rest: 50})
+	invariants.Check(t, invariants.Config{API: f.Client, QuietPolls: 50})
 	for name, s := range before { // No charge run removes the finalizers in this test.
 		if err := f.Patch(t.Context(), &s, client.RawPatch("application/merge-patch+json", []byte(`{"metadata":{"finalizers":null}}`))); client.IgnoreNotFound(err) != nil {
 			t.Errorf("%s: %v", name, err)

@@ -195,7 +195,7 @@ func deniedVerb(ctx context.Context, c client.Client) (string, error) {
 
 // TrimCRD is a cache transform that keeps only the CRD fields that the gate
 // reads. The schemas would otherwise dominate the cache's memory.
-func Definition(obj any) (any, error) {
+func TrimCRD(obj any) (any, error) {
 	crd, ok := obj.(*apiextensionsv1.CustomResourceDefinition)
 	if !ok {
 		return obj, nil

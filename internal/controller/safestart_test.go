@@ -179,7 +179,7 @@ func TestTrimCRD(t *testing.T) {
 		"CRD":   {in: full, want: want},
 		"Other": {in: other, want: other},
 	} {
-		got, err := Definition(tc.in)
+		got, err := TrimCRD(tc.in)
 		if err != nil {
 			t.Fatal(err)
 		}

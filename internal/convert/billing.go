@@ -73,8 +73,8 @@ func Sources(specSources []v1alpha1.UsageSource) []charge.Source {
 }
 
 // PriceBooks converts stored PriceBook versions and indexes them by id.
-func Books(rows []postgres.RecordedBook) charge.Books {
-	books := make(charge.Books, len(rows))
+func PriceBooks(rows []postgres.RecordedPriceBook) charge.PriceBooks {
+	books := make(charge.PriceBooks, len(rows))
 	for _, row := range rows {
 		rates := pricing.Tariff{}
 		for field, micros := range map[pricing.Field]*int64{
@@ -88,7 +88,7 @@ func Books(rows []postgres.RecordedBook) charge.Books {
 				rates[field] = money.Micros(*micros)
 			}
 		}
-		books[row.ID] = charge.Book{ID: row.ID, Currency: row.Currency, Rates: rates}
+		books[row.ID] = charge.PriceBook{ID: row.ID, Currency: row.Currency, Rates: rates}
 	}
 	return books
 }

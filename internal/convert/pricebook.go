@@ -10,8 +10,8 @@ import (
 
 // PriceBook converts a PriceBook object. It preserves the difference between nil rates
 // and an empty rates block.
-func Book(b *v1alpha1.PriceBook) pricing.Book {
-	book := pricing.Book{
+func PriceBook(b *v1alpha1.PriceBook) pricing.PriceBook {
+	book := pricing.PriceBook{
 		Key:        ref.Key{Namespace: b.Namespace, Name: b.Name},
 		Generation: b.Generation,
 		Active:     b.Status.Active,

@@ -19,14 +19,14 @@ func TestBook(t *testing.T) {
 		Spec:       v1alpha1.PriceBookSpec{ValuationMode: "currency"},
 		Status:     v1alpha1.PriceBookStatus{Active: true},
 	}
-	want := pricing.Book{Key: ref.Key{Namespace: "finops", Name: "tariff"}, Generation: 3, Active: true, Mode: "currency"}
-	if diff := cmp.Diff(want, Book(given)); diff != "" {
+	want := pricing.PriceBook{Key: ref.Key{Namespace: "finops", Name: "tariff"}, Generation: 3, Active: true, Mode: "currency"}
+	if diff := cmp.Diff(want, PriceBook(given)); diff != "" {
 		t.Errorf("PriceBook without rates: -want, +got:\n%s", diff)
 	}
 
 	given.Spec.Rates = &v1alpha1.PriceRates{}
 	want.Rates = &pricing.Rates{}
-	if diff := cmp.Diff(want, Book(given)); diff != "" {
+	if diff := cmp.Diff(want, PriceBook(given)); diff != "" {
 		t.Errorf("PriceBook with empty rates: -want, +got:\n%s", diff)
 	}
 
@@ -39,7 +39,7 @@ func TestBook(t *testing.T) {
 	if rates.NumField() != reflect.TypeFor[pricing.Rates]().NumField() {
 		t.Errorf("PriceRates has %d fields and pricing.Rates has %d, want equal counts", rates.NumField(), reflect.TypeFor[pricing.Rates]().NumField())
 	}
-	if diff := cmp.Diff(want, Book(given)); diff != "" {
+	if diff := cmp.Diff(want, PriceBook(given)); diff != "" {
 		t.Errorf("PriceBook with all rates: -want, +got:\n%s", diff)
 	}
 }

@@ -12,7 +12,7 @@ import (
 // ActiveSince returns when the Active condition became True, or the zero time if it is
 // not True. This is wall-clock time rather than business time, so it can be compared
 // with creation timestamps.
-func SoldAt(s *v1alpha1.Subscription) time.Time {
+func ActiveSince(s *v1alpha1.Subscription) time.Time {
 	c := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeActive)
 	if c == nil || c.Status != metav1.ConditionTrue {
 		return time.Time{}
@@ -22,7 +22,7 @@ func SoldAt(s *v1alpha1.Subscription) time.Time {
 
 // LastChargeRunHour returns the hour of the last charge run that published costs on
 // the Subscription, or nil if none has.
-func ChargedTo(s *v1alpha1.Subscription) *time.Time {
+func LastChargeRunHour(s *v1alpha1.Subscription) *time.Time {
 	for i := range s.Status.Costs {
 		if b := &s.Status.Costs[i]; b.Granularity == v1alpha1.CostGranularityHour {
 			return &b.Start.Time

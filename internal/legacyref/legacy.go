@@ -99,7 +99,7 @@ func Note(o runtime.Object) string {
 }
 
 // AppendNote appends the object's [Note], if any, to message.
-func Noted(message string, o runtime.Object) string {
+func AppendNote(message string, o runtime.Object) string {
 	if note := Note(o); note != "" {
 		return message + "; " + note
 	}

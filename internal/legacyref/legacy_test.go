@@ -95,7 +95,7 @@ func TestWritesNothingBack(t *testing.T) {
 	server := apitest.Client(t)
 	ns := apitest.Namespace(t, server)
 	restore := apitest.RelaxReferences(t, server, "subscriptions", "offeringRef")
-	u := apitest.Stored(t, server, map[string]any{
+	u := apitest.CreateLegacy(t, server, map[string]any{
 		"kind": "Subscription", "metadata": map[string]any{"namespace": ns, "name": "old"},
 		"spec": map[string]any{"offeringRef": map[string]any{"name": "basic"}},
 	})

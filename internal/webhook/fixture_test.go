@@ -44,7 +44,7 @@ type fixture struct {
 
 // serve runs the webhooks, and the controllers whose indexes they use, and
 // installs the configuration that is shipped.
-func serve(t *testing.T, endpoint apitest.Door, s webhook.Settings) *fixture {
+func serve(t *testing.T, endpoint apitest.WebhookEndpoint, s webhook.Settings) *fixture {
 	t.Helper()
 	run(t, endpoint, s)
 	f := install(t, endpoint)
@@ -53,7 +53,7 @@ func serve(t *testing.T, endpoint apitest.Door, s webhook.Settings) *fixture {
 }
 
 // run runs the webhooks until the test ends.
-func run(t *testing.T, endpoint apitest.Door, s webhook.Settings) {
+func run(t *testing.T, endpoint apitest.WebhookEndpoint, s webhook.Settings) {
 	t.Helper()
 	mgr, _ := apitest.Manager(t, endpoint.Serve)
 	o := reconciler.Options{Logger: logging.NewNopLogger(), Clock: clock.RealClock{}, MaxConcurrentReconciles: 2, Limiter: ratelimiter.NewGlobal(500)}
@@ -70,7 +70,7 @@ func run(t *testing.T, endpoint apitest.Door, s webhook.Settings) {
 }
 
 // install points the webhook configuration at the endpoint.
-func install(t *testing.T, endpoint apitest.Door) *fixture {
+func install(t *testing.T, endpoint apitest.WebhookEndpoint) *fixture {
 	t.Helper()
 	f := &fixture{Client: apitest.Client(t)}
 	t.Cleanup(func() { f.waitForWebhook(t, false) }) // After the configuration is gone.
@@ -159,7 +159,7 @@ func (f *fixture) waitForDeletion(t *testing.T, objects ...client.Object) {
 // checkInvariants checks the invariants, including convergence, after a fault.
 func (f *fixture) checkInvariants(t *testing.T) {
 	t.Helper()
-	invariants.Check(t, invariants.World{API: f, Rest: 25})
+	invariants.Check(t, invariants.Config{API: f, QuietPolls: 25})
 }
 
 func newOffering(ns, name string, requires ...string) *v1alpha1.Offering {

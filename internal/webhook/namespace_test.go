@@ -24,7 +24,7 @@ import (
 // DeleteCollection stops at the first rejection, so rejecting would deadlock them.
 // An Offering must remain only until its Subscriptions are released.
 func TestNamespaceDeletion(t *testing.T) {
-	f := serve(t, apitest.NewDoor(t), webhook.Settings{})
+	f := serve(t, apitest.NewWebhookEndpoint(t), webhook.Settings{})
 	one, two := f.ns, apitest.Namespace(t, f)
 	inOne, inTwo := newOffering(one, "a"), newOffering(two, "a")
 	fromTwo, fromOne := newOffering(two, "z"), newOffering(one, "z")
@@ -78,7 +78,7 @@ func TestNamespaceInOutage(t *testing.T) {
 	if err := c.Create(t.Context(), newOffering(name, "vm")); err != nil {
 		t.Fatal(err)
 	}
-	endpoint := apitest.NewDoor(t)
+	endpoint := apitest.NewWebhookEndpoint(t)
 	f := install(t, endpoint)
 	eventually(t.Context(), t, "the API server to call the webhook", func() error {
 		if err := f.Create(t.Context(), newOffering(name, "probe"), client.DryRunAll); err == nil {
@@ -111,7 +111,7 @@ func TestNamespaceInOutage(t *testing.T) {
 // TestUnguarded checks that a terminating namespace does not bypass the check for
 // an Offering without a finalizer.
 func TestUnguarded(t *testing.T) {
-	f := serve(t, apitest.NewDoor(t), webhook.Settings{})
+	f := serve(t, apitest.NewWebhookEndpoint(t), webhook.Settings{})
 	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: f.ns}}
 	paused := newOffering(f.ns, "paused")
 	paused.Annotations = map[string]string{xpmeta.AnnotationKeyReconciliationPaused: "true"}

@@ -38,7 +38,7 @@ func (v *offerings) create(ctx context.Context, req admission.Request) (denial, 
 	if err := decode(req.Object, req, o); err != nil {
 		return denial{}, err
 	}
-	verdict, err := offer.Acyclic(offering.Seen(o), v.required(ctx))
+	verdict, err := offer.Acyclic(offering.View(o), v.required(ctx))
 	return denial{string(verdict.Reason), verdict.Message}, err
 }
 

@@ -26,7 +26,7 @@ func TestWebhookOutage(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	f := install(t, apitest.NewDoor(t)) // No server listens on this endpoint.
+	f := install(t, apitest.NewWebhookEndpoint(t)) // No server listens on this endpoint.
 	eventually(t.Context(), t, "the API server to call the webhook", func() error {
 		if err := f.Create(t.Context(), newSubscription(ns, "probe", "vm"), client.DryRunAll); err == nil {
 			return errors.New("webhook is not called yet")

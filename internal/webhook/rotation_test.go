@@ -23,7 +23,7 @@ import (
 // request fails in the documented order (trust both CAs, swap the certificate,
 // trust only the new CA). No invalid request is admitted in any order.
 func TestRotation(t *testing.T) {
-	initial, next, untrusted := apitest.NewDoor(t), apitest.NewDoor(t), apitest.NewDoor(t)
+	initial, next, untrusted := apitest.NewWebhookEndpoint(t), apitest.NewWebhookEndpoint(t), apitest.NewWebhookEndpoint(t)
 	served := initial
 	mounted := mount(t, initial.LocalServingCertDir)
 	served.LocalServingCertDir = mounted.dir
@@ -97,7 +97,7 @@ func (s secretVolume) swap(t *testing.T, certs string) {
 }
 
 // waitForCertificate waits until the server presents a certificate signed by the CA.
-func waitForCertificate(t *testing.T, served apitest.Door, caBundle []byte) {
+func waitForCertificate(t *testing.T, served apitest.WebhookEndpoint, caBundle []byte) {
 	t.Helper()
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM(caBundle)

@@ -34,7 +34,7 @@ func TestStandby(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	endpoint, probes := apitest.NewDoor(t), apitest.NewDoor(t).Address()
+	endpoint, probes := apitest.NewWebhookEndpoint(t), apitest.NewWebhookEndpoint(t).Address()
 	mgr, _ := apitest.Manager(t, endpoint.Serve, func(o *ctrl.Options) {
 		o.HealthProbeBindAddress = probes
 		o.LeaderElection, o.LeaderElectionID, o.LeaderElectionNamespace = true, "lease", ns

@@ -47,8 +47,8 @@ func (v *subscriptions) create(ctx context.Context, req admission.Request) (deni
 		}
 	}
 	if v.detectParentCycles {
-		if loop := family.Loop(self, v.parentOf(ctx, self)); slices.Contains(loop, self.Key) {
-			return denial{v1alpha1.ReasonCircularDependencyDetected, (&family.LoopError{Path: loop}).Error()}, nil
+		if loop := family.FindCycle(self, v.parentOf(ctx, self)); slices.Contains(loop, self.Key) {
+			return denial{v1alpha1.ReasonCircularDependencyDetected, (&family.CycleError{Path: loop}).Error()}, nil
 		}
 	}
 	return denial{}, nil

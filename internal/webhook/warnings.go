@@ -54,10 +54,10 @@ func subscriptionWarnings(before, after *v1alpha1.Subscription) []warning.Warnin
 }
 
 func priceBookWarnings(before, after *v1alpha1.PriceBook) []warning.Warning {
-	book := convert.Book(after)
+	book := convert.PriceBook(after)
 	found := warning.Rates(book)
 	if before.Status.Active {
-		return append(found, warning.PricesChanged(warning.PricesOf(convert.Book(before)), warning.PricesOf(book))...)
+		return append(found, warning.PricesChanged(warning.PricesOf(convert.PriceBook(before)), warning.PricesOf(book))...)
 	}
 	return append(found, warning.ActiveMarker(v1alpha1.AnnotationActive, after.Annotations, after.Labels)...)
 }

@@ -27,7 +27,7 @@ func (l *warningLog) HandleWarningHeader(_ int, _, text string) {
 }
 
 func TestAdmissionWarnings(t *testing.T) {
-	served := serve(t, apitest.NewDoor(t), webhook.Settings{})
+	served := serve(t, apitest.NewWebhookEndpoint(t), webhook.Settings{})
 	log, config := &warningLog{}, rest.CopyConfig(apitest.Config(t))
 	config.WarningHandler, config.WarningHandlerWithContext = log, nil
 	c, err := client.New(config, client.Options{Scheme: apitest.Scheme()})

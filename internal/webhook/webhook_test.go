@@ -25,7 +25,7 @@ const (
 // TestAdmission checks each admission rule with rejected and accepted requests,
 // including dry runs, on a real API server.
 func TestAdmission(t *testing.T) {
-	f := serve(t, apitest.NewDoor(t), webhook.Settings{})
+	f := serve(t, apitest.NewWebhookEndpoint(t), webhook.Settings{})
 	ns := f.ns
 	create := func(o client.Object) func() error {
 		return func() error { return f.Create(t.Context(), o) }
@@ -122,7 +122,7 @@ func TestParentCycles(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			f := serve(t, apitest.NewDoor(t), tc.settings)
+			f := serve(t, apitest.NewWebhookEndpoint(t), tc.settings)
 			a, b := childOf(newSubscription(f.ns, "a", "any"), f.ns, "c"), childOf(newSubscription(f.ns, "b", "any"), f.ns, "a")
 			f.create(t, a, b)
 			f.waitForFinalizers(t, a, b)

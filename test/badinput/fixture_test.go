@@ -52,7 +52,7 @@ func (f *fixture) newClusterID() string {
 func newFixture(t *testing.T) *fixture {
 	t.Helper()
 	f := &fixture{Client: apitest.Client(t), t: t, db: pgtest.Database(t)}
-	endpoint := apitest.NewDoor(t)
+	endpoint := apitest.NewWebhookEndpoint(t)
 	f.grantRBAC()
 	f.startManager(endpoint)
 	f.installWebhooks(endpoint)
@@ -82,7 +82,7 @@ func (f *fixture) grantRBAC() {
 }
 
 // startManager runs the controllers and the webhooks.
-func (f *fixture) startManager(endpoint apitest.Door) {
+func (f *fixture) startManager(endpoint apitest.WebhookEndpoint) {
 	f.t.Helper()
 	mgr, _ := apitest.ManagerAs(f.t, controllerName, endpoint.Serve)
 	o := reconciler.Options{Logger: logging.NewNopLogger(), Clock: clock.RealClock{}, Poll: time.Hour, MaxConcurrentReconciles: 4, Limiter: ratelimiter.NewGlobal(1000)}
@@ -100,7 +100,7 @@ func (f *fixture) startManager(endpoint apitest.Door) {
 
 // installWebhooks registers the webhooks and waits until the API server calls
 // them.
-func (f *fixture) installWebhooks(endpoint apitest.Door) {
+func (f *fixture) installWebhooks(endpoint apitest.WebhookEndpoint) {
 	f.t.Helper()
 	endpoint.Install(f.t, f)
 	probe := fmt.Sprintf(subscription, "probe", "any") + "  parent: {subscriptionRef: {name: probe, namespace: default}}\n"

@@ -51,7 +51,7 @@ func TestFeeExamples(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			amount, err := terms.Over(tick.Life{ActivatedAt: at(tc.activated), DeactivatedAt: at(tc.ended)}).Amount(at(tc.from), at(tc.to))
+			amount, err := terms.Apply(tick.ActivePeriod{ActivatedAt: at(tc.activated), DeactivatedAt: at(tc.ended)}).Amount(at(tc.from), at(tc.to))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -101,7 +101,7 @@ func TestFirstBoundaries(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			fee := terms.Over(tick.Life{ActivatedAt: activated})
+			fee := terms.Apply(tick.ActivePeriod{ActivatedAt: activated})
 			var shown []string
 			for n, layout := range strings.Split(tc.format, ", ") {
 				shown = append(shown, fee.Boundary(int64(n+1)).Format(layout))

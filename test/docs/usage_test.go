@@ -25,42 +25,42 @@ func TestUsageExamples(t *testing.T) {
 		meter    pricing.Meter
 		rate     money.Micros
 		margin   money.Margin
-		period   tick.Life
+		period   tick.ActivePeriod
 		measured charge.Measurement
 		line     string
 	}{
 		"Opening": {
 			pricing.MeterCPUHour, 31000,
 			money.Margin{FactorMilli: &factor},
-			tick.Life{ActivatedAt: minute(15)},
+			tick.ActivePeriod{ActivatedAt: minute(15)},
 			charge.Measurement{Cores: big.NewRat(5, 2)},
 			"| 2.5 cores for an hour, activated at minute 15; rate 31000, factor 1150 |",
 		},
 		"Memory": {
 			pricing.MeterRAMGbHour, 4000,
 			money.Margin{AbsoluteMicros: &plus},
-			tick.Life{ActivatedAt: minute(0)},
+			tick.ActivePeriod{ActivatedAt: minute(0)},
 			charge.Measurement{Bytes: big.NewRat(3*gib, 1)},
 			"| 3 GiB for an hour; rate 4000, plus 200 |",
 		},
 		"Ending": {
 			pricing.MeterRAMGbHour, 4000,
 			money.Margin{AbsoluteMicros: &plus},
-			tick.Life{ActivatedAt: minute(0), DeactivatedAt: minute(45)},
+			tick.ActivePeriod{ActivatedAt: minute(0), DeactivatedAt: minute(45)},
 			charge.Measurement{Bytes: big.NewRat(3*gib, 1)},
 			"| the same, ended at minute 45 |",
 		},
 		"Volume": {
 			pricing.MeterPVGbHour, 120,
 			money.Margin{},
-			tick.Life{ActivatedAt: minute(0)},
+			tick.ActivePeriod{ActivatedAt: minute(0)},
 			charge.Measurement{PVByteHours: big.NewRat(10*gib, 1)},
 			"| 10 GiB of volume for an hour; rate 120 |",
 		},
 		"Network": {
 			pricing.MeterNetworkGb, 90000,
 			money.Margin{},
-			tick.Life{ActivatedAt: minute(0)},
+			tick.ActivePeriod{ActivatedAt: minute(0)},
 			charge.Measurement{NetworkBytes: big.NewRat(2*gib, 1)},
 			"| 1.5 GiB sent and 0.5 GiB received; rate 90000 |",
 		},
@@ -80,7 +80,7 @@ func TestUsageExamples(t *testing.T) {
 					*quantity = new(big.Rat)
 				}
 			}
-			books := charge.Books{1: {ID: 1, Rates: pricing.Tariff{field: tc.rate}}}
+			books := charge.PriceBooks{1: {ID: 1, Rates: pricing.Tariff{field: tc.rate}}}
 			l, err := charge.NewBill(terms, tc.period, true).Line(m, hour, meter, books)
 			if err != nil {
 				t.Fatal(err)
@@ -132,7 +132,7 @@ func TestClosingTickExamples(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			fee := terms.Over(tick.Life{ActivatedAt: at(tc.activated), DeactivatedAt: at(tc.ended)})
+			fee := terms.Apply(tick.ActivePeriod{ActivatedAt: at(tc.activated), DeactivatedAt: at(tc.ended)})
 			total, err := fee.Amount(at(tc.activated), at(tc.activated).AddDate(1, 0, 0))
 			if err != nil {
 				t.Fatal(err)

@@ -256,7 +256,7 @@ func runScenario(t *testing.T, l *faultInjector, faults int, want map[string]str
 		return nil
 	})
 	l.waitForIdle(t)
-	invariants.Check(t, invariants.World{API: c, Rest: *quietPolls})
+	invariants.Check(t, invariants.Config{API: c, QuietPolls: *quietPolls})
 	return got
 }
 

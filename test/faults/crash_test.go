@@ -114,7 +114,7 @@ func runWithCrash(t *testing.T, cr *crash) (state map[string]string, crashed boo
 	t.Run("Second", func(t *testing.T) {
 		startControllers(t, newFaultInjector(0).wrap)
 		sc.run(t, func() bool { return false })
-		invariants.Check(t, invariants.World{API: c, Rest: 10})
+		invariants.Check(t, invariants.Config{API: c, QuietPolls: 10})
 	})
 	return familyState(t.Context(), t, c, ns, sc.activated), crashed
 }

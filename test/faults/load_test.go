@@ -27,7 +27,7 @@ var subscriptionCount = flag.Int("subscriptions", 150, "number of existing Subsc
 // (provider-kubernetes#32), and mirroring must reuse a few pooled connections
 // (provider-sql#195).
 func TestActivationUnderLoad(t *testing.T) {
-	server, db := apitest.Own(t), pgtest.Database(t)
+	server, db := apitest.NewServer(t), pgtest.Database(t)
 	pool, err := postgres.Open(t.Context(), postgres.Config{DSN: db.DSN})
 	if err != nil {
 		t.Fatal(err)
@@ -86,7 +86,7 @@ func TestActivationUnderLoad(t *testing.T) {
 	if s := pool.Stat(); s.NewConnsCount() > 10 || s.TotalConns() > 4 {
 		t.Errorf("%d connections opened and %d still open for %d Subscriptions, want at most 10 and 4", s.NewConnsCount(), s.TotalConns(), *subscriptionCount+1)
 	}
-	invariants.Check(t, invariants.World{API: c.Client, DB: db.Pool, Cluster: "default", Aggregation: collection.DefaultAggregation, Rest: 50, Sessions: 4})
+	invariants.Check(t, invariants.Config{API: c.Client, DB: db.Pool, Cluster: "default", Aggregation: collection.DefaultAggregation, QuietPolls: 50, Sessions: 4})
 	stop()
 	if err := <-stopped; err != nil {
 		t.Error(err)

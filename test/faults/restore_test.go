@@ -142,7 +142,7 @@ func (c *cluster) advanceRevision() {
 // database. No other Subscription may be deactivated, and nothing may be charged
 // twice.
 func TestEtcdRestore(t *testing.T) {
-	server := apitest.Own(t)
+	server := apitest.NewServer(t)
 	c := &cluster{Client: server.Client(t), t: t, server: server, db: pgtest.Database(t), clock: clocktesting.NewFakePassiveClock(time.Time{})}
 	c.ns = apitest.Namespace(t, c.Client)
 	ctx, stop := context.WithCancel(t.Context())
@@ -182,15 +182,15 @@ func TestEtcdRestore(t *testing.T) {
 	c.setClock("2026-04-01T12:05:00Z")
 	apitest.Eventually(t, "a charge run that releases the deleted Subscriptions", func(context.Context) error { return c.runCharges("2026-04-01T12:00:00Z") }) //nolint:contextcheck // runCharges uses the test's context. It succeeds once the deactivations are mirrored.
 	c.waitForPeriods("the releases", map[string]string{"leaver": "gone", "node": "gone", "part": "09:10-10:30"})
-	cfg := invariants.World{API: c.Client, DB: c.db.Pool, Cluster: "default", Aggregation: collection.DefaultAggregation, Sessions: 4}
+	cfg := invariants.Config{API: c.Client, DB: c.db.Pool, Cluster: "default", Aggregation: collection.DefaultAggregation, Sessions: 4}
 	invariants.Check(t, cfg)
-	cfg.Before = invariants.Remember(t, cfg)
+	cfg.Before = invariants.Snapshot(t, cfg)
 
 	c.advanceRevision()
 	rollBack()
 	select { // The manager must exit, so that a restart rebuilds its caches.
 	case err := <-stopped:
-		if !errors.Is(err, restore.ErrWentBack) {
+		if !errors.Is(err, restore.ErrRestored) {
 			t.Fatalf("manager error = %v, want a detected restore", err)
 		}
 	case <-time.After(2 * time.Minute):
@@ -208,7 +208,7 @@ func TestEtcdRestore(t *testing.T) {
 	if err := c.runCharges("2026-04-01T13:00:00Z"); err != nil {
 		t.Errorf("charge run after recovery: %v", err)
 	}
-	cfg.Rest = *quietPolls
+	cfg.QuietPolls = *quietPolls
 	found, err := cfg.Violations(t)
 	if err != nil {
 		t.Fatal(err)

@@ -83,7 +83,7 @@ func (q *preparedQuery) timeEquals(want time.Time, text []byte) bool {
 // allocation validates the item against its key and the query, and converts it.
 func (i *item) allocation(key string, q *preparedQuery) (Allocation, error) {
 	reject := func(kind error, format string, args ...any) (Allocation, error) {
-		return Allocation{}, &AnswerError{Kind: kind, Detail: fmt.Sprintf("item %q: ", abbreviate(key)) + fmt.Sprintf(format, args...)}
+		return Allocation{}, &ResponseError{Kind: kind, Detail: fmt.Sprintf("item %q: ", abbreviate(key)) + fmt.Sprintf(format, args...)}
 	}
 
 	if !i.hasName {

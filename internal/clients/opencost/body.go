@@ -35,7 +35,7 @@ type body struct {
 // Read implements io.Reader.
 func (b *body) Read(p []byte) (int, error) {
 	if b.consumed != nil && b.read-b.consumed() > maxValueBytes {
-		b.err = &AnswerError{Kind: ErrTooLarge, Detail: fmt.Sprintf("one value is longer than %d bytes", maxValueBytes)}
+		b.err = &ResponseError{Kind: ErrTooLarge, Detail: fmt.Sprintf("one value is longer than %d bytes", maxValueBytes)}
 		return 0, b.err
 	}
 
@@ -45,7 +45,7 @@ func (b *body) Read(p []byte) (int, error) {
 		b.head = append(b.head, p[:min(n, missing)]...)
 	}
 	if b.read > b.limit {
-		b.err = &AnswerError{Kind: ErrTooLarge, Detail: fmt.Sprintf("it is longer than %d bytes", b.limit)}
+		b.err = &ResponseError{Kind: ErrTooLarge, Detail: fmt.Sprintf("it is longer than %d bytes", b.limit)}
 		return 0, b.err
 	}
 	if err != nil && err != io.EOF {

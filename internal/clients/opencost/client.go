@@ -105,7 +105,7 @@ type Query struct {
 
 	// OnFiltered, if set, is called with the namespace of each item that the
 	// client drops because it is not in Namespaces.
-	Foreign func(namespace string)
+	OnFiltered func(namespace string)
 }
 
 // filter formats Namespaces in OpenCost's filter syntax.
@@ -149,7 +149,7 @@ func (c *Client) stream(ctx context.Context, q Query, each func(Allocation) bool
 	b := &body{from: bufio.NewReaderSize(response.Body, readAhead), limit: c.maxBytes}
 	if response.StatusCode != http.StatusOK {
 		_, _ = io.CopyN(io.Discard, b, snippetBytes) // Fills the snippet.
-		return (&AnswerError{Kind: ErrStatus, Detail: response.Status, Snippet: b.snippet()}).redact(c.base.User)
+		return (&ResponseError{Kind: ErrStatus, Detail: response.Status, Snippet: b.snippet()}).redact(c.base.User)
 	}
 
 	if err := decode(b, q, each); err != nil {

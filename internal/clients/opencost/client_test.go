@@ -78,7 +78,7 @@ func TestRecordedErrors(t *testing.T) {
 					t.Fatalf("%d items and %v, want the one item", len(got), err)
 				}
 			case errors.Is(want, errNoResponse):
-				if responseErr := (*AnswerError)(nil); err == nil || errors.As(err, &responseErr) {
+				if responseErr := (*ResponseError)(nil); err == nil || errors.As(err, &responseErr) {
 					t.Fatalf("got %v, want an error about the connection", err)
 				}
 			case !errors.Is(err, want):
@@ -121,27 +121,27 @@ func TestResponseValidation(t *testing.T) {
 		"CodeText":     {reason: "The code must be a number.", body: `{"code":"200","data":[{}]}`, want: ErrCode},
 		"NoCode":       {reason: "The code is required.", body: `{"data":[{}]}`, want: ErrCode},
 		"NoData":       {reason: "The data member is required.", body: `{"code":200}`, want: ErrShape},
-		"Empty":        {reason: "OpenCost sends an empty body if it cannot marshal a number.", body: ``, want: ErrBroken},
-		"Space":        {reason: "A body with only whitespace is rejected.", body: "\n", want: ErrBroken},
-		"HTML":         {reason: "A proxy's error page is rejected.", body: `<html><body>502 Bad Gateway</body></html>`, want: ErrBroken},
-		"Text":         {reason: "Text before the document is rejected.", body: "Invalid 'window'\n" + `{"code":200,"data":[{}]}`, want: ErrBroken},
-		"Trailing":     {reason: "A second document is rejected.", body: `{"code":200,"data":[{}]}{"code":500}`, want: ErrBroken},
-		"TrailingText": {reason: "Text after the document is rejected.", body: `{"code":200,"data":[{}]}x`, want: ErrBroken},
-		"CutAfterItem": {reason: "Truncation after an item must not be mistaken for the end of the set.", body: `{"code":200,"data":[{` + item, want: ErrBroken},
-		"CutAfterSet":  {reason: "Truncation before the last brace is detected.", body: `{"code":200,"data":[{` + item + `}]`, want: ErrBroken},
+		"Empty":        {reason: "OpenCost sends an empty body if it cannot marshal a number.", body: ``, want: ErrMalformed},
+		"Space":        {reason: "A body with only whitespace is rejected.", body: "\n", want: ErrMalformed},
+		"HTML":         {reason: "A proxy's error page is rejected.", body: `<html><body>502 Bad Gateway</body></html>`, want: ErrMalformed},
+		"Text":         {reason: "Text before the document is rejected.", body: "Invalid 'window'\n" + `{"code":200,"data":[{}]}`, want: ErrMalformed},
+		"Trailing":     {reason: "A second document is rejected.", body: `{"code":200,"data":[{}]}{"code":500}`, want: ErrMalformed},
+		"TrailingText": {reason: "Text after the document is rejected.", body: `{"code":200,"data":[{}]}x`, want: ErrMalformed},
+		"CutAfterItem": {reason: "Truncation after an item must not be mistaken for the end of the set.", body: `{"code":200,"data":[{` + item, want: ErrMalformed},
+		"CutAfterSet":  {reason: "Truncation before the last brace is detected.", body: `{"code":200,"data":[{` + item + `}]`, want: ErrMalformed},
 		"TwoSets":      {reason: "Multiple sets indicate a wrong step.", body: `{"code":200,"data":[{},{}]}`, want: ErrShape},
 		"NoArray":      {reason: "The summary endpoint's format is rejected.", body: `{"code":200,"data":{"sets":[]}}`, want: ErrShape},
 		"NoObject":     {reason: "A set must be an object.", body: `{"code":200,"data":["x"]}`, want: ErrShape},
 		"Array":        {reason: "The response must be an object.", body: `[]`, want: ErrShape},
 		"Null":         {reason: "The response must not be null.", body: `null`, want: ErrShape},
 
-		"SameKeyTwice":    {reason: "Duplicate keys make the usage ambiguous.", body: responseWith(item + `,` + item), want: ErrBroken},
-		"SameMemberTwice": {reason: "Duplicate members of an item are rejected.", body: responseReplacing(item, `"minutes":`, `"minutes":1,"minutes":`), want: ErrBroken},
-		"SameLabelTwice":  {reason: "Duplicates are detected in skipped values too.", body: responseReplacing(item, `"labels":{"app":"etl"`, `"labels":{"app":"etl","app":"etl"`), want: ErrBroken},
-		"SameDataTwice":   {reason: "A duplicate data member is rejected.", body: `{"code":200,"data":[{}],"data":[{}]}`, want: ErrBroken},
-		"SameCodeTwice":   {reason: "A duplicate code member is rejected.", body: `{"code":200,"data":[{}],"code":200}`, want: ErrBroken},
-		"InvalidUTF8":     {reason: "Invalid UTF-8 is rejected rather than silently replaced.", body: responseWith(strings.ReplaceAll(item, "etl", "e\xffl")), want: ErrBroken},
-		"LoneSurrogate":   {reason: "An unpaired surrogate is not a character.", body: responseWith(strings.ReplaceAll(item, "etl", `e\ud800l`)), want: ErrBroken},
+		"SameKeyTwice":    {reason: "Duplicate keys make the usage ambiguous.", body: responseWith(item + `,` + item), want: ErrMalformed},
+		"SameMemberTwice": {reason: "Duplicate members of an item are rejected.", body: responseReplacing(item, `"minutes":`, `"minutes":1,"minutes":`), want: ErrMalformed},
+		"SameLabelTwice":  {reason: "Duplicates are detected in skipped values too.", body: responseReplacing(item, `"labels":{"app":"etl"`, `"labels":{"app":"etl","app":"etl"`), want: ErrMalformed},
+		"SameDataTwice":   {reason: "A duplicate data member is rejected.", body: `{"code":200,"data":[{}],"data":[{}]}`, want: ErrMalformed},
+		"SameCodeTwice":   {reason: "A duplicate code member is rejected.", body: `{"code":200,"data":[{}],"code":200}`, want: ErrMalformed},
+		"InvalidUTF8":     {reason: "Invalid UTF-8 is rejected rather than silently replaced.", body: responseWith(strings.ReplaceAll(item, "etl", "e\xffl")), want: ErrMalformed},
+		"LoneSurrogate":   {reason: "An unpaired surrogate is not a character.", body: responseWith(strings.ReplaceAll(item, "etl", `e\ud800l`)), want: ErrMalformed},
 		"NUL":             {reason: "NUL is valid JSON but would abort the COPY.", body: responseWith(strings.ReplaceAll(item, "etl", `e\u0000l`)), want: ErrItem},
 		"NULInController": {reason: "NUL is rejected in every stored field.", body: responseReplacing(item, `"controller":"`, `"controller":"\u0000`), want: ErrItem},
 		"LongName":        {reason: "A name must fit in an index entry.", body: responseWith(strings.ReplaceAll(item, "etl", strings.Repeat("e", 2000))), want: ErrItem},
@@ -151,7 +151,7 @@ func TestResponseValidation(t *testing.T) {
 		"OpenWindow":      {reason: "A window without an end is rejected.", body: responseWith(strings.ReplaceAll(item, `"end":"2026-11-29T11:00:00Z"}`, `"end":"null"}`)), want: ErrWindow},
 		"NoStart":         {reason: "Without its interval an item cannot be billed.", body: responseReplacing(item, `"start":"2026-11-29T10:10:00Z",`, ``), want: ErrItem},
 		"TextForNumber":   {reason: "A quantity must not be a string.", body: responseReplacing(item, `"minutes":5`, `"minutes":"5"`), want: ErrItem},
-		"NaN":             {reason: "NaN is not valid JSON.", body: responseReplacing(item, `"minutes":5`, `"minutes":NaN`), want: ErrBroken},
+		"NaN":             {reason: "NaN is not valid JSON.", body: responseReplacing(item, `"minutes":5`, `"minutes":NaN`), want: ErrMalformed},
 		"HugeNumber":      {reason: "An out-of-range quantity is rejected.", body: responseReplacing(item, `"minutes":5`, `"minutes":1e300`), want: ErrItem},
 		"ItemNotAnObject": {reason: "An item must be an object.", body: responseWith(`"a/b/c":1`), want: ErrItem},
 		"NullItem":        {reason: "An item that is null has no window.", body: responseWith(`"a/b/c":null`), want: ErrItem},
@@ -178,8 +178,8 @@ func TestTruncation(t *testing.T) {
 	for n := range whole {
 		err := decode(&body{from: bytes.NewReader(whole[:n]), limit: DefaultMaxBytes}, hour10, func(Allocation) bool { return true })
 		// A truncated code such as 20 is reported as ErrCode.
-		if !errors.Is(err, ErrBroken) && !errors.Is(err, ErrCode) {
-			t.Fatalf("cut after %d of %d bytes: got %v, want %v", n, len(whole), err, ErrBroken)
+		if !errors.Is(err, ErrMalformed) && !errors.Is(err, ErrCode) {
+			t.Fatalf("cut after %d of %d bytes: got %v, want %v", n, len(whole), err, ErrMalformed)
 		}
 	}
 	if err := decode(&body{from: bytes.NewReader(whole), limit: DefaultMaxBytes}, hour10, func(Allocation) bool { return true }); err != nil {
@@ -199,7 +199,7 @@ func TestBounds(t *testing.T) {
 
 	t.Run("SlowLoris", func(t *testing.T) {
 		_, err := collect(t, drip(whole), hour10, Options{Timeout: 10 * time.Second})
-		if !errors.Is(err, context.DeadlineExceeded) || !errors.Is(err, ErrBroken) {
+		if !errors.Is(err, context.DeadlineExceeded) || !errors.Is(err, ErrMalformed) {
 			t.Errorf("got %v, want ErrMalformed caused by context.DeadlineExceeded", err)
 		}
 	})
@@ -210,8 +210,8 @@ func TestBounds(t *testing.T) {
 			_, _ = w.Write([]byte(whole[:len(whole)/2]))
 			hangUp(w, r)
 		}, hour10, Options{})
-		if !errors.Is(err, ErrBroken) {
-			t.Errorf("got %v, want %v", err, ErrBroken)
+		if !errors.Is(err, ErrMalformed) {
+			t.Errorf("got %v, want %v", err, ErrMalformed)
 		}
 	})
 

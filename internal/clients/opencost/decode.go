@@ -34,7 +34,7 @@ type decoder struct {
 
 // decode calls each for every item. It returns nil only if the response is complete
 // and valid, or if each returned false.
-func decode(b *body, q Query, each func(Allocation) bool) *AnswerError {
+func decode(b *body, q Query, each func(Allocation) bool) *ResponseError {
 	seed := maphash.MakeSeed()
 	d := &decoder{
 		Decoder: jsontext.NewDecoder(b, jsontext.AllowDuplicateNames(true)),
@@ -55,11 +55,11 @@ func decode(b *body, q Query, each func(Allocation) bool) *AnswerError {
 		err = b.err
 	}
 
-	if responseErr := (*AnswerError)(nil); errors.As(err, &responseErr) {
+	if responseErr := (*ResponseError)(nil); errors.As(err, &responseErr) {
 		responseErr.Offset = d.InputOffset()
 		return responseErr
 	}
-	return &AnswerError{Kind: ErrBroken, Detail: syntaxMessage(err), Offset: d.InputOffset(), Cause: b.err}
+	return &ResponseError{Kind: ErrMalformed, Detail: syntaxMessage(err), Offset: d.InputOffset(), Cause: b.err}
 }
 
 // envelope reads the top-level object. Members can come in any order, so missing
@@ -102,9 +102,9 @@ func (d *decoder) envelope() error {
 	case err != io.EOF: //nolint:errorlint // Only io.EOF itself is a clean end.
 		return fmt.Errorf("unexpected data after the document: %w", err)
 	case !hasCode:
-		return &AnswerError{Kind: ErrCode, Detail: "it has no code"}
+		return &ResponseError{Kind: ErrCode, Detail: "it has no code"}
 	case !hasData:
-		return &AnswerError{Kind: ErrShape, Detail: "it has no data"}
+		return &ResponseError{Kind: ErrShape, Detail: "it has no data"}
 	}
 	return nil
 }
@@ -115,7 +115,7 @@ func (d *decoder) code() error {
 		return err
 	}
 	if code := string(value); code != fmt.Sprint(http.StatusOK) {
-		return &AnswerError{Kind: ErrCode, Detail: "code " + abbreviate(code)}
+		return &ResponseError{Kind: ErrCode, Detail: "code " + abbreviate(code)}
 	}
 	return nil
 }
@@ -132,7 +132,7 @@ func (d *decoder) data() error {
 
 	for sets := 0; d.PeekKind() != ']'; sets++ {
 		if sets > 0 && d.PeekKind() != 0 {
-			return &AnswerError{Kind: ErrShape, Detail: "it has more than one set"}
+			return &ResponseError{Kind: ErrShape, Detail: "it has more than one set"}
 		}
 		if err := d.set(); err != nil || d.stopped {
 			return err
@@ -162,8 +162,8 @@ func (d *decoder) set() error {
 			return err
 		}
 		if !d.wants(allocation) {
-			if d.query.Foreign != nil {
-				d.query.Foreign(allocation.Namespace)
+			if d.query.OnFiltered != nil {
+				d.query.OnFiltered(allocation.Namespace)
 			}
 			continue
 		}
@@ -216,7 +216,7 @@ func (d *decoder) item(key string) (Allocation, error) {
 		}
 	}
 	if err != nil {
-		return Allocation{}, &AnswerError{Kind: ErrItem, Detail: fmt.Sprintf("item %q: %s", abbreviate(key), err)}
+		return Allocation{}, &ResponseError{Kind: ErrItem, Detail: fmt.Sprintf("item %q: %s", abbreviate(key), err)}
 	}
 	return i.allocation(key, d.query)
 }
@@ -225,7 +225,7 @@ func (d *decoder) item(key string) (Allocation, error) {
 func (d *decoder) enter(kind jsontext.Kind, what string) error {
 	got := d.PeekKind()
 	if got != kind && got != 0 {
-		return &AnswerError{Kind: ErrShape, Detail: fmt.Sprintf("%s begins with %s", what, got)}
+		return &ResponseError{Kind: ErrShape, Detail: fmt.Sprintf("%s begins with %s", what, got)}
 	}
 
 	_, err := d.ReadToken() // Returns the error if PeekKind failed.

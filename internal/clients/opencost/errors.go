@@ -17,7 +17,7 @@ var (
 	// ErrMalformed means that the body is not exactly one valid JSON document. It
 	// is empty, truncated or HTML, or has trailing data, duplicate names or
 	// invalid UTF-8.
-	ErrBroken = errors.New("the response is not valid JSON")
+	ErrMalformed = errors.New("the response is not valid JSON")
 
 	// ErrShape means that the JSON is not an envelope with one allocation set.
 	ErrShape = errors.New("the response is not a single allocation set")
@@ -33,7 +33,7 @@ var (
 )
 
 // A ResponseError describes a rejected response.
-type AnswerError struct {
+type ResponseError struct {
 	Kind    error  // One of the kinds above.
 	Detail  string // Includes the item and field, if applicable.
 	Offset  int64  // In bytes from the start of the body.
@@ -42,7 +42,7 @@ type AnswerError struct {
 }
 
 // Error implements error.
-func (e *AnswerError) Error() string {
+func (e *ResponseError) Error() string {
 	var s strings.Builder
 	s.WriteString(e.Kind.Error())
 	if e.Offset > 0 {
@@ -58,7 +58,7 @@ func (e *AnswerError) Error() string {
 }
 
 // Unwrap returns Kind and, if set, Cause.
-func (e *AnswerError) Unwrap() []error {
+func (e *ResponseError) Unwrap() []error {
 	if e.Cause == nil {
 		return []error{e.Kind}
 	}

@@ -10,7 +10,7 @@ const redacted = "xxxxx"
 
 // redact removes the credentials of a request from the quoted parts of its
 // response. Some proxies echo the Authorization header in error pages.
-func (e *AnswerError) redact(user *url.Userinfo) *AnswerError {
+func (e *ResponseError) redact(user *url.Userinfo) *ResponseError {
 	if user == nil {
 		return e
 	}

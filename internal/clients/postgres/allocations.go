@@ -51,7 +51,7 @@ type Batch struct {
 	Fresh       bool          // Nothing is stored for the hour.
 	PartlyFinal bool          // Some stored rows are final.
 	Finalized   bool          // Store the rows as final; the hour is not fetched again.
-	Book        *PriceBookRow // Prices the rows; nil if no PriceBook is known yet.
+	PriceBook   *PriceBookRow // Prices the rows; nil if no PriceBook is known yet.
 	CollectedAt time.Time
 	Rules       collection.Rules
 
@@ -62,7 +62,7 @@ type Batch struct {
 }
 
 // StoreResult holds the row counts of a [StoreHour] call.
-type Stored struct {
+type StoreResult struct {
 	Rows    int64 // Rows in the batch.
 	Added   int64
 	Removed int64
@@ -77,25 +77,25 @@ type Stored struct {
 // transaction must end with [UpdateDailyRollup]. StoreHour fails if reading the
 // rows fails or two of them have the same name. The caller must then roll back
 // the transaction or a savepoint.
-func StoreHour(ctx context.Context, tx pgx.Tx, b Batch, rows AllocationRows) (Stored, error) {
+func StoreHour(ctx context.Context, tx pgx.Tx, b Batch, rows AllocationRows) (StoreResult, error) {
 	stored, err := b.store(ctx, tx, rows)
 	if err != nil {
-		return Stored{}, fmt.Errorf("cannot store hour %q: %w", b.Hour.UTC().Format(time.RFC3339), err)
+		return StoreResult{}, fmt.Errorf("cannot store hour %q: %w", b.Hour.UTC().Format(time.RFC3339), err)
 	}
 	return stored, nil
 }
 
-func (b Batch) store(ctx context.Context, tx pgx.Tx, rows AllocationRows) (Stored, error) {
+func (b Batch) store(ctx context.Context, tx pgx.Tx, rows AllocationRows) (StoreResult, error) {
 	if rows.Count == 0 {
-		return Stored{}, nil
+		return StoreResult{}, nil
 	}
 	if b.NoUsage && !b.Fresh {
 		if keep, err := exists(ctx, tx, hourHasUsageSQL, b.key()); err != nil || keep {
-			return Stored{}, err
+			return StoreResult{}, err
 		}
 	}
 	if _, err := tx.Exec(ctx, stageDaysSQL); err != nil {
-		return Stored{}, err
+		return StoreResult{}, err
 	}
 	if b.Fresh && !b.NoUsage {
 		return b.load(ctx, tx, rows)
@@ -104,45 +104,45 @@ func (b Batch) store(ctx context.Context, tx pgx.Tx, rows AllocationRows) (Store
 }
 
 // load copies a new hour directly into the table, without staging or comparing it.
-func (b Batch) load(ctx context.Context, tx pgx.Tx, rows AllocationRows) (Stored, error) {
+func (b Batch) load(ctx context.Context, tx pgx.Tx, rows AllocationRows) (StoreResult, error) {
 	n, err := copyInto(ctx, tx, copyAllocationsSQL, rows)
 	if err != nil {
-		return Stored{}, err
+		return StoreResult{}, err
 	}
 	_, err = tx.Exec(ctx, sumHourSQL, b.rollUpArgs())
-	return Stored{Rows: n, Added: n}, err
+	return StoreResult{Rows: n, Added: n}, err
 }
 
 // replace writes only the rows that differ from the stored ones.
-func (b Batch) replace(ctx context.Context, tx pgx.Tx, rows AllocationRows) (Stored, error) {
+func (b Batch) replace(ctx context.Context, tx pgx.Tx, rows AllocationRows) (StoreResult, error) {
 	// The checksum cannot help when finalizing, which changes every row, or with
 	// final rows, whose differences must be counted.
 	if !b.Finalized && !b.PartlyFinal {
 		if same, err := b.isStored(ctx, tx, rows); err != nil || same {
-			return Stored{Rows: rows.Count}, err
+			return StoreResult{Rows: rows.Count}, err
 		}
 	}
 	if err := resetStagingTable(ctx, tx); err != nil {
-		return Stored{}, err
+		return StoreResult{}, err
 	}
 	n, err := copyInto(ctx, tx, copyStagedAllocationsSQL, rows)
 	if err != nil {
-		return Stored{}, err
+		return StoreResult{}, err
 	}
 	if b.NoUsage && b.Finalized {
 		if _, err := tx.Exec(ctx, "UPDATE pg_temp.staged_allocations SET is_finalized = false"); err != nil {
-			return Stored{}, err
+			return StoreResult{}, err
 		}
 	}
 
-	stored := Stored{Rows: n}
+	stored := StoreResult{Rows: n}
 	if b.PartlyFinal {
 		if stored.Late, err = b.queryCount(ctx, tx, countLateChangesSQL, b.key()); err != nil {
-			return Stored{}, err
+			return StoreResult{}, err
 		}
 	}
 	if stored.Removed, err = b.queryCount(ctx, tx, dropStaleAllocationsSQL, b.key()); err != nil {
-		return Stored{}, err
+		return StoreResult{}, err
 	}
 	stored.Added, err = b.queryCount(ctx, tx, addStagedAllocationsSQL, b.rollUpArgs())
 	return stored, err
@@ -159,7 +159,7 @@ func (Batch) queryCount(ctx context.Context, tx pgx.Tx, sql string, args pgx.Str
 
 // UpdateDailyRollup applies the changes that [StoreHour] made in tx to
 // allocation_days. Call it once, at the end of the transaction.
-func FoldDays(ctx context.Context, tx pgx.Tx) error {
+func UpdateDailyRollup(ctx context.Context, tx pgx.Tx) error {
 	for _, sql := range []string{stageDaysSQL, updateDailyRollupSQL} {
 		if _, err := tx.Exec(ctx, sql); err != nil {
 			return fmt.Errorf("cannot update the daily rollup: %w", err)

@@ -45,8 +45,8 @@ func (s *rowChecksum) add(seed maphash.Seed, columns []byte) {
 func (b Batch) storedChecksum(ctx context.Context, tx pgx.Tx, seed maphash.Seed) (s rowChecksum, err error) {
 	args := b.key()
 	args["pricebook_id"] = (*int64)(nil)
-	if b.Book != nil {
-		args["pricebook_id"] = &b.Book.ID
+	if b.PriceBook != nil {
+		args["pricebook_id"] = &b.PriceBook.ID
 	}
 	rows, err := tx.Query(ctx, storedAllocationsSQL, args)
 	if err != nil {

@@ -54,20 +54,20 @@ func AppendAllocation(to []byte, b *Batch, m *collection.Measurement) []byte {
 	to = appendText(to, m.Name)
 	to = appendTimestamp(to, m.Start)
 	to = appendTimestamp(to, m.End)
-	if b.Book == nil {
+	if b.PriceBook == nil {
 		to = appendNull(to)
 	} else {
-		to = appendInt(to, b.Book.ID)
+		to = appendInt(to, b.PriceBook.ID)
 	}
 	to = appendBool(to, b.Finalized)
 	to = appendText(to, m.Pod)
 	to = appendText(to, m.Container)
 	to = appendText(to, m.Controller)
 	to = appendText(to, m.ControllerKind)
-	if b.Book == nil {
+	if b.PriceBook == nil {
 		to = appendNull(to)
 	} else {
-		to = appendText(to, b.Book.Currency)
+		to = appendText(to, b.PriceBook.Currency)
 	}
 	for _, quantity := range [...]decimal.Decimal{
 		m.Minutes, m.CPUCores, m.RAMBytes, m.GPUs, m.GPUsUsed, m.PVByteHours, m.SentBytes, m.RecvBytes,

@@ -61,7 +61,7 @@ func TestSizeOfHoursWrittenTwice(t *testing.T) {
 			if _, err := inSavepoint(t.Context(), tx, postgres.Batch{Hour: hour, Fresh: true}, sequence(measurements(hour, 5), nil)); err != nil {
 				return err
 			}
-			return postgres.FoldDays(t.Context(), tx)
+			return postgres.UpdateDailyRollup(t.Context(), tx)
 		})
 		if err != nil {
 			t.Fatal(err)

@@ -37,9 +37,9 @@ func TestStoreHour(t *testing.T) {
 	}
 
 	type want struct {
-		stored postgres.Stored // Of the last step.
-		rows   []string        // Name, cores, whether final.
-		days   []string        // Controller, rows, core-seconds.
+		stored postgres.StoreResult // Of the last step.
+		rows   []string             // Name, cores, whether final.
+		days   []string             // Controller, rows, core-seconds.
 	}
 
 	cases := map[string]struct {
@@ -51,7 +51,7 @@ func TestStoreHour(t *testing.T) {
 			reason: "A new hour is inserted and added to the daily rollup.",
 			steps:  []step{{rows: parseMeasurements("web-1 0.5", "web-2 0.25", "db-1 2")}},
 			want: want{
-				stored: postgres.Stored{Rows: 3, Added: 3},
+				stored: postgres.StoreResult{Rows: 3, Added: 3},
 				rows:   []string{"db-1 2 open", "web-1 0.5 open", "web-2 0.25 open"},
 				days:   []string{"db 1 7200", "web 2 2700"},
 			},
@@ -60,7 +60,7 @@ func TestStoreHour(t *testing.T) {
 			reason: "Equal rows are not written again.",
 			steps:  []step{{rows: parseMeasurements("web-1 0.5", "db-1 2")}, {rows: parseMeasurements("web-1 0.5", "db-1 2")}},
 			want: want{
-				stored: postgres.Stored{Rows: 2},
+				stored: postgres.StoreResult{Rows: 2},
 				rows:   []string{"db-1 2 open", "web-1 0.5 open"},
 				days:   []string{"db 1 7200", "web 1 1800"},
 			},
@@ -69,7 +69,7 @@ func TestStoreHour(t *testing.T) {
 			reason: "Unreported rows are deleted, changed rows replaced and new rows added.",
 			steps:  []step{{rows: parseMeasurements("web-1 0.5", "web-2 1", "db-1 2")}, {rows: parseMeasurements("web-1 0.75", "web-2 1", "cache-1 3")}},
 			want: want{
-				stored: postgres.Stored{Rows: 3, Added: 2, Removed: 2},
+				stored: postgres.StoreResult{Rows: 3, Added: 2, Removed: 2},
 				rows:   []string{"cache-1 3 open", "web-1 0.75 open", "web-2 1 open"},
 				days:   []string{"cache 1 10800", "web 2 6300"},
 			},
@@ -78,7 +78,7 @@ func TestStoreHour(t *testing.T) {
 			reason: "Finalizing rewrites unchanged rows too and leaves the rollup unchanged.",
 			steps:  []step{{rows: parseMeasurements("web-1 0.5")}, {rows: parseMeasurements("web-1 0.5"), finalized: true}},
 			want: want{
-				stored: postgres.Stored{Rows: 1, Added: 1, Removed: 1},
+				stored: postgres.StoreResult{Rows: 1, Added: 1, Removed: 1},
 				rows:   []string{"web-1 0.5 final"},
 				days:   []string{"web 1 1800"},
 			},
@@ -87,7 +87,7 @@ func TestStoreHour(t *testing.T) {
 			reason: "Final rows are neither updated nor deleted.",
 			steps:  []step{{rows: parseMeasurements("web-1 0.5", "web-2 1"), finalized: true}, {rows: parseMeasurements("web-1 9")}},
 			want: want{
-				stored: postgres.Stored{Rows: 1},
+				stored: postgres.StoreResult{Rows: 1},
 				rows:   []string{"web-1 0.5 final", "web-2 1 final"},
 				days:   []string{"web 2 5400"},
 			},
@@ -129,7 +129,7 @@ func TestStoreHourWritesEveryColumn(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	_, err = storeHour(t, pool, postgres.Batch{Hour: allocationHour, Fresh: true, Finalized: true, Book: &book}, sequence([]collection.Measurement{{
+	_, err = storeHour(t, pool, postgres.Batch{Hour: allocationHour, Fresh: true, Finalized: true, PriceBook: &book}, sequence([]collection.Measurement{{
 		Workload: collection.Workload{Name: "ml/train-1/train", Namespace: "ml", Pod: "train-1", Container: "train", Controller: "train", ControllerKind: "job"},
 		Start:    allocationHour.Add(5 * time.Minute), End: allocationHour.Add(45 * time.Minute), Minutes: quantity("40"),
 		CPUCores: quantity("1.90126"), RAMBytes: quantity("7417507450.98333"), GPUs: quantity("8"), GPUsUsed: quantity("2.00001"),
@@ -190,7 +190,7 @@ func TestStoreHourRollsBack(t *testing.T) {
 				if _, err := inSavepoint(t.Context(), tx, postgres.Batch{Hour: allocationHour.Add(time.Hour), Fresh: true}, sequence(parseMeasurements("late-1 1"), nil)); err != nil {
 					return err
 				}
-				return postgres.FoldDays(t.Context(), tx)
+				return postgres.UpdateDailyRollup(t.Context(), tx)
 			})
 			if err != nil {
 				t.Fatalf("%s\n%v", tc.reason, err)
@@ -246,7 +246,7 @@ func TestReplayWritesNothing(t *testing.T) {
 // may be replaced.
 func TestStoreHourComparesEveryColumn(t *testing.T) {
 	pool := allocationDatabase(t)
-	store := func(fresh bool, rows []collection.Measurement) postgres.Stored {
+	store := func(fresh bool, rows []collection.Measurement) postgres.StoreResult {
 		t.Helper()
 		stored, err := storeHour(t, pool, postgres.Batch{Hour: allocationHour, Fresh: fresh}, sequence(rows, nil))
 		if err != nil {
@@ -259,11 +259,11 @@ func TestStoreHourComparesEveryColumn(t *testing.T) {
 
 	again := slices.Clone(rows)
 	slices.Reverse(again)
-	if diff := cmp.Diff(postgres.Stored{Rows: 3}, store(false, again)); diff != "" {
+	if diff := cmp.Diff(postgres.StoreResult{Rows: 3}, store(false, again)); diff != "" {
 		t.Errorf("reordered rows: -want, +got:\n%s", diff)
 	}
 
-	one, replaced := quantity("1"), postgres.Stored{Rows: 3, Added: 1, Removed: 1}
+	one, replaced := quantity("1"), postgres.StoreResult{Rows: 3, Added: 1, Removed: 1}
 	for column, change := range map[string]func(*collection.Measurement){
 		"name":            func(m *collection.Measurement) { m.Name = "x" },
 		"namespace":       func(m *collection.Measurement) { m.Namespace = "x" },
@@ -346,7 +346,7 @@ func TestSummary(t *testing.T) {
 	pool := allocationDatabase(t)
 	stale := func() bool {
 		t.Helper()
-		is, err := postgres.SummaryIsBehind(t.Context(), pool, allocationScope, allocationHour, allocationHour)
+		is, err := postgres.SummaryIsStale(t.Context(), pool, allocationScope, allocationHour, allocationHour)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -415,18 +415,18 @@ func allocationDatabase(t *testing.T) *pgxpool.Pool {
 }
 
 // storeHour stores a batch and updates the rollup in one transaction.
-func storeHour(t *testing.T, pool *pgxpool.Pool, b postgres.Batch, rows iter.Seq2[collection.Measurement, error]) (stored postgres.Stored, err error) {
+func storeHour(t *testing.T, pool *pgxpool.Pool, b postgres.Batch, rows iter.Seq2[collection.Measurement, error]) (stored postgres.StoreResult, err error) {
 	t.Helper()
 	err = pgx.BeginFunc(t.Context(), pool, func(tx pgx.Tx) error {
 		if stored, err = inSavepoint(t.Context(), tx, b, rows); err != nil {
 			return err
 		}
-		return postgres.FoldDays(t.Context(), tx)
+		return postgres.UpdateDailyRollup(t.Context(), tx)
 	})
 	return stored, err
 }
 
-func inSavepoint(ctx context.Context, tx pgx.Tx, b postgres.Batch, rows iter.Seq2[collection.Measurement, error]) (stored postgres.Stored, err error) {
+func inSavepoint(ctx context.Context, tx pgx.Tx, b postgres.Batch, rows iter.Seq2[collection.Measurement, error]) (stored postgres.StoreResult, err error) {
 	b.Scope = allocationScope
 	b.CollectedAt = allocationHour.Add(time.Hour)
 	encoded, failure := []byte(nil), io.EOF

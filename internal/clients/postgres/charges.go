@@ -169,7 +169,7 @@ func (c Charge) appendTo(row []any) ([]any, error) {
 
 // DisableNestedLoops discourages nested loop joins until the transaction ends. Use
 // it for large batches, whose row counts the planner may underestimate.
-func ExpectMany(ctx context.Context, db DB) error {
+func DisableNestedLoops(ctx context.Context, db DB) error {
 	if _, err := db.Exec(ctx, disableNestedLoopsLocalSQL); err != nil {
 		return fmt.Errorf("cannot disable nested loop joins: %w", err)
 	}

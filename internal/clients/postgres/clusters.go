@@ -56,13 +56,13 @@ func clusterHolder(ctx context.Context, db DB, clusterID string) (string, error)
 
 // FormerClusterIDs returns the other IDs that the cluster has claimed. Its
 // Subscriptions were also charged under each of them.
-func FormerIDs(ctx context.Context, db DB, o Owner) ([]string, error) {
+func FormerClusterIDs(ctx context.Context, db DB, o Owner) ([]string, error) {
 	return clusterIDs(ctx, db, "SELECT cluster_id FROM cluster_ids WHERE identity = $1 AND cluster_id <> $2 ORDER BY cluster_id", o.Identity, o.ClusterID)
 }
 
 // RequireCluster returns an error that lists the claimed IDs if clusterID has no
 // claim, Subscription, charge or collected hour.
-func KnownCluster(ctx context.Context, db DB, clusterID string) error {
+func RequireCluster(ctx context.Context, db DB, clusterID string) error {
 	found, err := clusterIDs(ctx, db, knownClusterSQL, clusterID)
 	if err != nil || len(found) > 0 {
 		return err

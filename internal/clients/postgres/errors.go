@@ -10,7 +10,7 @@ import (
 // IsDataError reports whether PostgreSQL rejected a statement because of its data:
 // an invalid value, a constraint violation or an exceeded limit. Retrying with the
 // same data fails again, but other data may succeed.
-func IsRefusedData(err error) bool {
+func IsDataError(err error) bool {
 	pgErr := (*pgconn.PgError)(nil)
 	if !errors.As(err, &pgErr) {
 		return false

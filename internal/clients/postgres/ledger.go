@@ -31,18 +31,18 @@ var (
 
 // CollectionEvidence returns the collection state of a scope, with ledger entries
 // for the hours in [first, last]. The caller adds whether a collector is configured.
-func CollectionEvidence(ctx context.Context, db DB, s Scope, first, last time.Time) (collection.Evidence, error) {
+func CollectionEvidence(ctx context.Context, db DB, s Scope, first, last time.Time) (collection.BoundaryInput, error) {
 	ev, err := s.evidence(ctx, db, first, last)
 	if err != nil {
-		return collection.Evidence{}, fmt.Errorf("cannot read the ledger of cluster %q: %w", s.ClusterID, err)
+		return collection.BoundaryInput{}, fmt.Errorf("cannot read the ledger of cluster %q: %w", s.ClusterID, err)
 	}
 	return ev, nil
 }
 
-func (s Scope) evidence(ctx context.Context, db DB, first, last time.Time) (collection.Evidence, error) {
+func (s Scope) evidence(ctx context.Context, db DB, first, last time.Time) (collection.BoundaryInput, error) {
 	rows, err := db.Query(ctx, ledgerSpanSQL, pgx.StrictNamedArgs{"cluster_id": s.ClusterID, "aggregation": s.Aggregation})
 	if err != nil {
-		return collection.Evidence{}, err
+		return collection.BoundaryInput{}, err
 	}
 	span, err := pgx.CollectExactlyOneRow(rows, pgx.RowToStructByName[struct {
 		First         *time.Time
@@ -51,24 +51,24 @@ func (s Scope) evidence(ctx context.Context, db DB, first, last time.Time) (coll
 		Measured      bool
 	}])
 	if err != nil {
-		return collection.Evidence{}, err
+		return collection.BoundaryInput{}, err
 	}
 
 	rows, err = db.Query(ctx, readLedgerSQL, pgx.StrictNamedArgs{
 		"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "first_hour": first, "last_hour": last,
 	})
 	if err != nil {
-		return collection.Evidence{}, err
+		return collection.BoundaryInput{}, err
 	}
 	entries, err := pgx.CollectRows(rows, pgx.RowToStructByName[collection.Entry])
 	if err != nil {
-		return collection.Evidence{}, err
+		return collection.BoundaryInput{}, err
 	}
 	for i := range entries {
 		entries[i].Hour = entries[i].Hour.UTC()
 	}
 
-	return collection.Evidence{
+	return collection.BoundaryInput{
 		Measured:     span.Measured,
 		EarliestOpen: orZero(span.EarliestOpen),
 		Ledger: collection.Ledger{
@@ -142,18 +142,18 @@ func sanitizeMessage(text string) string {
 }
 
 // FinalizeBounds selects the hours to finalize without another fetch.
-type Settlement struct {
-	Pinned time.Time   // Exclusive upper bound for the scope's aggregation.
-	Oldest time.Time   // The oldest hour that is still fetched; the bound for other aggregations.
-	Spared []time.Time // Hours of the scope that stay provisional regardless of age.
+type FinalizeBounds struct {
+	Pinned   time.Time   // Exclusive upper bound for the scope's aggregation.
+	Oldest   time.Time   // The oldest hour that is still fetched; the bound for other aggregations.
+	Excluded []time.Time // Hours of the scope that stay provisional regardless of age.
 }
 
 // FinalizeStragglers finalizes the rows that earlier runs left provisional and
 // returns their number.
-func FinalizeStragglers(ctx context.Context, db DB, s Scope, t Settlement, at time.Time) (int64, error) {
+func FinalizeStragglers(ctx context.Context, db DB, s Scope, t FinalizeBounds, at time.Time) (int64, error) {
 	rows, err := db.Query(ctx, finalizeStragglersSQL, pgx.StrictNamedArgs{
 		"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "pinned": t.Pinned, "oldest": t.Oldest,
-		"spared": append([]time.Time{}, t.Spared...), "updated_at": at,
+		"spared": append([]time.Time{}, t.Excluded...), "updated_at": at,
 	})
 	if err != nil {
 		return 0, fmt.Errorf("cannot finalize provisional allocations before hour %q: %w", t.Pinned.UTC().Format(time.RFC3339), err)
@@ -167,7 +167,7 @@ func FinalizeStragglers(ctx context.Context, db DB, s Scope, t Settlement, at ti
 
 // SummaryIsStale reports whether the summary view differs from the daily rollup on
 // any day in [first, last].
-func SummaryIsBehind(ctx context.Context, db DB, s Scope, first, last time.Time) (bool, error) {
+func SummaryIsStale(ctx context.Context, db DB, s Scope, first, last time.Time) (bool, error) {
 	stale, err := exists(ctx, db, summaryIsStaleSQL, pgx.StrictNamedArgs{
 		"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "first_day": first.UTC(), "last_day": last.UTC(),
 	})

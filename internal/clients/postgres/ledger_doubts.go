@@ -46,7 +46,7 @@ func OverdueHours(ctx context.Context, db DB, s Scope, oldest time.Time) ([]time
 // RecordMissedHours records the overdue hours before oldest as missed. It returns
 // each hour to one caller only. Call it before FinalizeStragglers, which makes a
 // partly collected hour indistinguishable from a complete one.
-func SettleLostHours(ctx context.Context, db DB, s Scope, oldest, at time.Time) ([]time.Time, error) {
+func RecordMissedHours(ctx context.Context, db DB, s Scope, oldest, at time.Time) ([]time.Time, error) {
 	overdue, err := OverdueHours(ctx, db, s, oldest)
 	if err != nil {
 		return nil, err

@@ -100,7 +100,7 @@ func TestRecordHour(t *testing.T) {
 
 func TestCollectionEvidence(t *testing.T) {
 	pool := allocationDatabase(t)
-	read := func() collection.Evidence {
+	read := func() collection.BoundaryInput {
 		t.Helper()
 		got, err := postgres.CollectionEvidence(t.Context(), pool, allocationScope, allocationHour, allocationHour.Add(3*time.Hour))
 		if err != nil {
@@ -112,7 +112,7 @@ func TestCollectionEvidence(t *testing.T) {
 		return collection.Entry{Hour: allocationHour.Add(time.Duration(n) * time.Hour)}
 	}
 
-	want := collection.Evidence{Ledger: collection.Ledger{Entries: []collection.Entry{entry(0), entry(1), entry(2), entry(3)}}}
+	want := collection.BoundaryInput{Ledger: collection.Ledger{Entries: []collection.Entry{entry(0), entry(1), entry(2), entry(3)}}}
 	if diff := cmp.Diff(want, read()); diff != "" {
 		t.Errorf("nothing collected: -want, +got:\n%s", diff)
 	}
@@ -122,7 +122,7 @@ func TestCollectionEvidence(t *testing.T) {
 	seedHour(t, pool, 1, collection.Open, "open")
 	seedHour(t, pool, 3, collection.Failed, "")
 
-	want = collection.Evidence{
+	want = collection.BoundaryInput{
 		Measured:     true,
 		EarliestOpen: allocationHour.Add(time.Hour),
 		Ledger: collection.Ledger{
@@ -155,8 +155,8 @@ func TestFinalizeStragglers(t *testing.T) {
 
 	settle := func() int64 {
 		t.Helper()
-		n, err := postgres.FinalizeStragglers(t.Context(), pool, allocationScope, postgres.Settlement{
-			Pinned: allocationHour.Add(2 * time.Hour), Oldest: allocationHour.Add(-70 * time.Hour), Spared: []time.Time{allocationHour.Add(time.Hour)},
+		n, err := postgres.FinalizeStragglers(t.Context(), pool, allocationScope, postgres.FinalizeBounds{
+			Pinned: allocationHour.Add(2 * time.Hour), Oldest: allocationHour.Add(-70 * time.Hour), Excluded: []time.Time{allocationHour.Add(time.Hour)},
 		}, allocationHour.Add(2*time.Hour))
 		if err != nil {
 			t.Fatal(err)
@@ -193,7 +193,7 @@ func TestRecordMissedHours(t *testing.T) {
 
 	settle := func() []time.Time {
 		t.Helper()
-		missed, err := postgres.SettleLostHours(t.Context(), pool, allocationScope, allocationHour, allocationHour.Add(2*time.Hour))
+		missed, err := postgres.RecordMissedHours(t.Context(), pool, allocationScope, allocationHour, allocationHour.Add(2*time.Hour))
 		if err != nil {
 			t.Fatal(err)
 		}

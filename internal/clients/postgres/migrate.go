@@ -60,7 +60,7 @@ func upgrade(ctx context.Context, pool *pgxpool.Pool, cfg Config) error {
 	if err != nil {
 		return err
 	}
-	if done, err := state.upToDate(latest, cfg.WorksWithNewer); done || err != nil {
+	if done, err := state.upToDate(latest, cfg.AllowNewerSchema); done || err != nil {
 		return err
 	}
 
@@ -71,7 +71,7 @@ func upgrade(ctx context.Context, pool *pgxpool.Pool, cfg Config) error {
 		if err != nil {
 			return err
 		}
-		if done, err := state.upToDate(latest, cfg.WorksWithNewer); done || err != nil {
+		if done, err := state.upToDate(latest, cfg.AllowNewerSchema); done || err != nil {
 			return err
 		}
 		if !state.HasSchema {

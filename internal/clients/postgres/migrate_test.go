@@ -131,7 +131,7 @@ func TestProcessesMigrateConcurrently(t *testing.T) {
 			if err := postgres.ClaimCluster(t.Context(), pool, postgres.Owner{ClusterID: cluster, Identity: "first"}); err != nil {
 				t.Fatal(err) // The audit rejects an unknown cluster.
 			}
-			invariants.Check(t, invariants.World{DB: pool, Cluster: cluster, Aggregation: collection.DefaultAggregation})
+			invariants.Check(t, invariants.Config{DB: pool, Cluster: cluster, Aggregation: collection.DefaultAggregation})
 		})
 	}
 }
@@ -168,7 +168,7 @@ func TestAllowNewerSchema(t *testing.T) {
 		pool.Close()
 		t.Error("Open() accepted a newer schema without AllowNewerSchema")
 	}
-	pool, err := postgres.Open(t.Context(), postgres.Config{DSN: dsn, WorksWithNewer: true, OnMigrated: func(from, to uint) {
+	pool, err := postgres.Open(t.Context(), postgres.Config{DSN: dsn, AllowNewerSchema: true, OnMigrated: func(from, to uint) {
 		t.Errorf("migrated from %d to %d", from, to)
 	}})
 	if err != nil {

@@ -146,16 +146,16 @@ func replaceNULsInJSON(text []byte) ([]byte, error) {
 
 // ReplaceNULs returns text as the mirror stores it: NUL, which PostgreSQL rejects,
 // becomes U+FFFD.
-func Storable(text string) string { return strings.ReplaceAll(text, "\x00", "\uFFFD") }
+func ReplaceNULs(text string) string { return strings.ReplaceAll(text, "\x00", "\uFFFD") }
 
 func withoutNULs(value any) any {
 	switch v := value.(type) {
 	case string:
-		return Storable(v)
+		return ReplaceNULs(v)
 	case map[string]any:
 		clean := make(map[string]any, len(v))
 		for key, member := range v {
-			clean[Storable(key)] = withoutNULs(member)
+			clean[ReplaceNULs(key)] = withoutNULs(member)
 		}
 		return clean
 	case []any:

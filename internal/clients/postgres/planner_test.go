@@ -129,7 +129,7 @@ func TestPlansWithStaleStatistics(t *testing.T) {
 				}
 			}
 		}))
-		must(postgres.ExpectMany(t.Context(), tx))
+		must(postgres.DisableNestedLoops(t.Context(), tx))
 		before := scannedRows(tx, "staged_charges", "staged_windows")
 		deleted, err := postgres.DeleteVanishedCharges(t.Context(), tx, billingCluster, hours)
 		must(err)

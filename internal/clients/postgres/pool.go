@@ -55,7 +55,7 @@ type Config struct {
 
 	// RequiredConns is the number of connections that the caller holds at once.
 	// A lower pool_max_conns would deadlock and is raised to this value.
-	AtLeastConns int32
+	RequiredConns int32
 
 	// Application is the application_name, unless the DSN sets one. It defaults
 	// to provider-finops.
@@ -67,7 +67,7 @@ type Config struct {
 	// AllowNewerSchema accepts a schema migrated by a newer release. Collectors set
 	// it because their pods can outlive a controller upgrade. Migrations are
 	// backward compatible with them.
-	WorksWithNewer bool
+	AllowNewerSchema bool
 
 	// OnMigrated, if set, is called after this process has migrated the schema.
 	// from is 0 for an empty database.
@@ -147,7 +147,7 @@ func parse(cfg Config) (*pgxpool.Config, error) {
 	if err != nil {
 		return nil, err
 	}
-	config.MaxConns = max(config.MaxConns, cfg.AtLeastConns)
+	config.MaxConns = max(config.MaxConns, cfg.RequiredConns)
 	config.MaxConnIdleTime = maxConnIdleTime
 	config.PingTimeout = pingTimeout
 	config.ShouldPing = func(_ context.Context, p pgxpool.ShouldPingParams) bool {

@@ -27,7 +27,7 @@ const (
 var chargeHour = time.Date(2026, 3, 5, 12, 0, 0, 0, time.UTC)
 
 // seedPriceBook stores a PriceBook and returns its ID.
-func seedPriceBook(t *testing.T, pool *pgxpool.Pool, book *reference.Book) int64 {
+func seedPriceBook(t *testing.T, pool *pgxpool.Pool, book *reference.PriceBook) int64 {
 	t.Helper()
 	rate := func(meter string) *int64 {
 		if micros, ok := book.Rates[meter]; ok {
@@ -50,7 +50,7 @@ func seedPriceBook(t *testing.T, pool *pgxpool.Pool, book *reference.Book) int64
 }
 
 // seedAllocations stores the final allocations of one hour.
-func seedAllocations(t *testing.T, pool *pgxpool.Pool, hour time.Time, rows []reference.Allocation, ids map[*reference.Book]int64) {
+func seedAllocations(t *testing.T, pool *pgxpool.Pool, hour time.Time, rows []reference.Allocation, ids map[*reference.PriceBook]int64) {
 	t.Helper()
 	if _, err := postgres.EnsureMonths(t.Context(), pool, hour, hour); err != nil {
 		t.Fatal(err)
@@ -59,8 +59,8 @@ func seedAllocations(t *testing.T, pool *pgxpool.Pool, hour time.Time, rows []re
 	for i, r := range rows {
 		var book *int64
 		var currency *string
-		if r.Book != nil {
-			id, code := ids[r.Book], "EUR"
+		if r.PriceBook != nil {
+			id, code := ids[r.PriceBook], "EUR"
 			book, currency = &id, &code
 		}
 		batch.Queue(`
@@ -157,7 +157,7 @@ func number(t *testing.T, text string) *big.Rat {
 }
 
 // addSubscription adds the billable share of each row that sub's sources select.
-func (l usageTotals) addSubscription(t *testing.T, p usageKey, sub reference.Subscription, rows []reference.Allocation, ids map[*reference.Book]int64) {
+func (l usageTotals) addSubscription(t *testing.T, p usageKey, sub reference.Subscription, rows []reference.Allocation, ids map[*reference.PriceBook]int64) {
 	t.Helper()
 	for _, row := range rows {
 		if !slices.ContainsFunc(sub.Sources, func(s reference.Source) bool { return s.Selects(row) }) {
@@ -170,7 +170,7 @@ func (l usageTotals) addSubscription(t *testing.T, p usageKey, sub reference.Sub
 		if end <= start {
 			continue
 		}
-		p.book = ids[row.Book]
+		p.book = ids[row.PriceBook]
 		span := new(big.Rat).SetInt64(end - start)
 		share := big.NewRat(end-start, row.End.Unix()-row.Start.Unix())
 		times := func(text string, factor *big.Rat) *big.Rat { return new(big.Rat).Mul(number(t, text), factor) }
@@ -184,10 +184,10 @@ func (l usageTotals) addSubscription(t *testing.T, p usageKey, sub reference.Sub
 }
 
 // addClaims adds each row of an hour to the Claimed or Unclaimed total.
-func (l usageTotals) addClaims(t *testing.T, hour time.Time, rows []reference.Allocation, subscriptions []reference.Subscription, subjects []postgres.UsageSubject, ids map[*reference.Book]int64) {
+func (l usageTotals) addClaims(t *testing.T, hour time.Time, rows []reference.Allocation, subscriptions []reference.Subscription, subjects []postgres.UsageSubject, ids map[*reference.PriceBook]int64) {
 	t.Helper()
 	for _, row := range rows {
-		p := usageKey{subject: postgres.Unclaimed, hour: hour, book: ids[row.Book]}
+		p := usageKey{subject: postgres.Unclaimed, hour: hour, book: ids[row.PriceBook]}
 		for n, sub := range subscriptions {
 			inWindow := !hour.Before(subjects[n].FirstWindow) && hour.Before(subjects[n].EndWindow)
 			start, end := max(row.Start.Unix(), sub.Activated.Unix()), row.End.Unix()
@@ -245,8 +245,8 @@ func TestUsageMatchesReference(t *testing.T) {
 	db := pgtest.Database(t)
 	r := rand.New(rand.NewPCG(11, 12))
 
-	books := []*reference.Book{reference.RandomBook(r), reference.RandomBook(r)}
-	ids := map[*reference.Book]int64{books[0]: seedPriceBook(t, db.Pool, books[0]), books[1]: seedPriceBook(t, db.Pool, books[1])}
+	books := []*reference.PriceBook{reference.RandomPriceBook(r), reference.RandomPriceBook(r)}
+	ids := map[*reference.PriceBook]int64{books[0]: seedPriceBook(t, db.Pool, books[0]), books[1]: seedPriceBook(t, db.Pool, books[1])}
 	measured := map[time.Time][]reference.Allocation{}
 	for n := range 4 {
 		hour := chargeHour.Add(time.Duration(n) * time.Hour)

@@ -26,7 +26,7 @@ type RecordedSubscription struct {
 	OfferingUID   string
 	ActivatedAt   *time.Time
 	DeactivatedAt *time.Time
-	Gone          bool            // Its charges are final and it was released.
+	Released      bool            // Its charges are final and it was released.
 	UsageSources  json.RawMessage // spec.usageSources.
 }
 
@@ -39,7 +39,7 @@ func NewestSubscriptions(ctx context.Context, db DB, clusterID string, uids []st
 	}
 	var newest RecordedSubscription
 	_, err = pgx.ForEachRow(rows, []any{
-		&newest.UID, &newest.ID, &newest.OfferingUID, &newest.ActivatedAt, &newest.DeactivatedAt, &newest.Gone, &newest.UsageSources,
+		&newest.UID, &newest.ID, &newest.OfferingUID, &newest.ActivatedAt, &newest.DeactivatedAt, &newest.Released, &newest.UsageSources,
 	}, func() error {
 		each(newest)
 		newest = RecordedSubscription{} // The callback may retain UsageSources, so do not reuse it.
@@ -53,7 +53,7 @@ func NewestSubscriptions(ctx context.Context, db DB, clusterID string, uids []st
 
 // A RecordedPriceBook holds the rates, in micros, that were active when usage was
 // collected. Unset rates are nil.
-type RecordedBook struct {
+type RecordedPriceBook struct {
 	ID               int64
 	Currency         string
 	CPUHourMicros    *int64 `db:"cpu_hour_micros"`
@@ -64,12 +64,12 @@ type RecordedBook struct {
 }
 
 // RecordedPriceBooks returns all of a cluster's PriceBook versions, oldest first.
-func RecordedBooks(ctx context.Context, db DB, clusterID string) ([]RecordedBook, error) {
+func RecordedPriceBooks(ctx context.Context, db DB, clusterID string) ([]RecordedPriceBook, error) {
 	rows, err := db.Query(ctx, recordedPriceBooksSQL, pgx.StrictNamedArgs{"cluster_id": clusterID})
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the recorded price books: %w", err)
 	}
-	books, err := pgx.CollectRows(rows, pgx.RowToStructByName[RecordedBook])
+	books, err := pgx.CollectRows(rows, pgx.RowToStructByName[RecordedPriceBook])
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the recorded price books: %w", err)
 	}

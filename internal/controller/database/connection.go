@@ -124,7 +124,7 @@ func (c *Connection) upgrade(ctx context.Context) error {
 // logClusterIDChange logs if this cluster used another ID before. The change may
 // be intended, but it bills every Subscription again.
 func (c *Connection) logClusterIDChange(ctx context.Context) {
-	former, err := postgres.FormerIDs(ctx, c.pool, c.config.Owner)
+	former, err := postgres.FormerClusterIDs(ctx, c.pool, c.config.Owner)
 	switch {
 	case err != nil:
 		c.log.Info("cannot check whether CLUSTER_ID was changed", "error", err.Error())

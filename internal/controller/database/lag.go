@@ -17,7 +17,7 @@ import (
 // period of each Subscription by UID, or false if they are not known yet. The
 // database cannot supply this list, because it also holds missing Subscriptions,
 // which have their own metric. It is a no-op on a nil Watcher.
-func (w *Watcher) Follow(activePeriods func(context.Context) (map[string]tick.Life, bool)) {
+func (w *Watcher) SetActivePeriods(activePeriods func(context.Context) (map[string]tick.ActivePeriod, bool)) {
 	if w == nil {
 		return
 	}

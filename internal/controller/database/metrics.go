@@ -54,7 +54,7 @@ type Watcher struct {
 	log        logging.Logger
 
 	mu            sync.Mutex
-	activePeriods func(context.Context) (map[string]tick.Life, bool) // Nil until SetActivePeriods is called.
+	activePeriods func(context.Context) (map[string]tick.ActivePeriod, bool) // Nil until SetActivePeriods is called.
 	valid         bool
 	latest        snapshot
 }

@@ -23,7 +23,7 @@ func TestWatcher(t *testing.T) {
 		reason  string
 		missing postgres.MissingCounts
 		sql     string
-		periods map[string]tick.Life // Nil means unknown.
+		periods map[string]tick.ActivePeriod // Nil means unknown.
 		want    string
 		doubts  doubts
 	}{
@@ -66,7 +66,7 @@ finops_usage_unrated_ratio{meter="cpuHour"} 0.125
 		"Charges": {
 			reason: "A Subscription without a watermark lags from its activation; one that never activated is ignored.",
 			sql:    ledger("8 final", "9 final", "10 open") + watermark("blue", "1", 8) + watermark("green", "2", 9),
-			periods: map[string]tick.Life{
+			periods: map[string]tick.ActivePeriod{
 				uid("1"): {ActivatedAt: time.Date(2026, 3, 1, 0, 0, 0, 0, time.UTC)},
 				uid("2"): {ActivatedAt: time.Date(2026, 4, 1, 8, 5, 0, 0, time.UTC)},
 				uid("3"): {},
@@ -115,7 +115,7 @@ finops_charge_watermark_lag_seconds 7200
 				t.Errorf("refresh() without a connection = %v, want an error and no metrics", err)
 			}
 			connection.setResult(nil)
-			w.Follow(func(context.Context) (map[string]tick.Life, bool) { return tc.periods, tc.periods != nil })
+			w.SetActivePeriods(func(context.Context) (map[string]tick.ActivePeriod, bool) { return tc.periods, tc.periods != nil })
 
 			if _, err := postgres.EnsureMonths(t.Context(), db.Pool, at.Now(), at.Now()); err != nil {
 				t.Fatal(err)

@@ -53,7 +53,7 @@ func (b *batch[T]) run(ctx context.Context, all []*entry[T], statement func(cont
 		values = append(values, e.value)
 	}
 	err := statement(ctx, values)
-	if len(all) > 1 && postgres.IsRefusedData(err) {
+	if len(all) > 1 && postgres.IsDataError(err) {
 		for _, e := range all {
 			e.done, e.err = true, statement(ctx, []T{e.value})
 		}

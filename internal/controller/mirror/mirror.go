@@ -252,7 +252,7 @@ func (m *Mirror) execute(ctx context.Context, statement func(*pgxpool.Pool, time
 	case err == nil:
 		updateCache()
 		return nil
-	case postgres.IsRefusedData(err): // The database is healthy, so do not back off.
+	case postgres.IsDataError(err): // The database is healthy, so do not back off.
 		return fmt.Errorf("cannot use the mirror: %w", err)
 	default:
 		m.loaded = false

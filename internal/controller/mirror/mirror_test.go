@@ -37,9 +37,9 @@ type source struct {
 func (s *source) Pool() (*pgxpool.Pool, error) { return s.pool, s.err }
 
 // open returns a pool for a migrated database, and its statement counter.
-func open(t *testing.T) (*pgxpool.Pool, *pgtest.Steps) {
+func open(t *testing.T) (*pgxpool.Pool, *pgtest.FaultTracer) {
 	t.Helper()
-	count := &pgtest.Steps{}
+	count := &pgtest.FaultTracer{}
 	pool, err := postgres.NewPool(t.Context(), postgres.Config{DSN: pgtest.Database(t).DSN, Tracer: count})
 	if err != nil {
 		t.Fatal(err)
@@ -232,7 +232,7 @@ func TestRequeueOnRecovery(t *testing.T) {
 	q := workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[reconcile.Request]())
 	defer q.ShutDown()
 	one := reconcile.Request{NamespacedName: types.NamespacedName{Name: "one"}}
-	if err := m.Returned(func(context.Context) []reconcile.Request { return []reconcile.Request{one} }).Start(t.Context(), q); err != nil {
+	if err := m.RequeueOnRecovery(func(context.Context) []reconcile.Request { return []reconcile.Request{one} }).Start(t.Context(), q); err != nil {
 		t.Fatal(err)
 	}
 	probed := func() int {

@@ -52,7 +52,7 @@ func (m *Mirror) Usable() bool {
 
 // RequeueOnRecovery returns a source that enqueues the result of all whenever the
 // database recovers.
-func (m *Mirror) Returned(all func(context.Context) []reconcile.Request) source.Source {
+func (m *Mirror) RequeueOnRecovery(all func(context.Context) []reconcile.Request) source.Source {
 	return source.Func(func(ctx context.Context, q workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
 		if m == nil {
 			return nil

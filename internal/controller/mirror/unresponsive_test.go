@@ -40,7 +40,7 @@ func TestUnresponsiveDatabase(t *testing.T) {
 			defer close(probed)
 			m.Probe(t.Context())
 		}()
-		pgtest.Await(t, pool, waitsForLock)
+		pgtest.WaitForSession(t, pool, waitsForLock)
 
 		result := make(chan error, 1)
 		go func() {
@@ -72,7 +72,7 @@ func TestUnresponsiveDatabase(t *testing.T) {
 			_, _, err := m.Subscription(t.Context(), subscriptionUID)
 			first <- err
 		}()
-		pgtest.Await(t, pool, waitsForLock)
+		pgtest.WaitForSession(t, pool, waitsForLock)
 
 		canceled, cancel := context.WithCancel(t.Context())
 		cancel()

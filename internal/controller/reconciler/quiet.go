@@ -13,7 +13,7 @@ import (
 type quietManager struct {
 	ctrl.Manager
 
-	statuses *Statuses
+	statuses *StatusWriter
 }
 
 // GetClient implements manager.Manager.
@@ -27,7 +27,7 @@ func (m quietManager) GetClient() client.Client {
 type quietClient struct {
 	client.Client
 
-	statuses *Statuses
+	statuses *StatusWriter
 }
 
 // Update discards the update that sets external-create-pending before Create,
@@ -53,10 +53,10 @@ func (c quietClient) Status() client.SubResourceWriter {
 type quietStatus struct {
 	client.SubResourceWriter
 
-	statuses *Statuses
+	statuses *StatusWriter
 }
 
 // Update writes the status if it changed.
 func (w quietStatus) Update(ctx context.Context, obj client.Object, opts ...client.SubResourceUpdateOption) error {
-	return w.statuses.Keep(ctx, obj, opts...)
+	return w.statuses.UpdateIfChanged(ctx, obj, opts...)
 }

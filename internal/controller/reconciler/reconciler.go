@@ -37,12 +37,12 @@ type Kind struct {
 	Poll func(mg resource.Managed, common time.Duration) time.Duration
 
 	// Requeue optionally overrides the poll interval for a single reconcile.
-	Again *Again
+	Requeue *RequeueHints
 }
 
 // NewReconciler returns a rate-limited managed reconciler for a kind. An external
 // client that writes status must use the same statuses.
-func NewReconciler[T resource.Managed](mgr ctrl.Manager, o Options, k Kind, statuses *Statuses, c managed.TypedExternalConnector[T], extra ...managed.ReconcilerOption) reconcile.Reconciler {
+func NewReconciler[T resource.Managed](mgr ctrl.Manager, o Options, k Kind, statuses *StatusWriter, c managed.TypedExternalConnector[T], extra ...managed.ReconcilerOption) reconcile.Reconciler {
 	opts := append([]managed.ReconcilerOption{
 		managed.WithLogger(o.Logger.WithValues("controller", k.Name)),
 		managed.WithRecorder(onlyWarnings(Recorder(mgr, k.Name))),
@@ -69,7 +69,7 @@ func NewReconciler[T resource.Managed](mgr ctrl.Manager, o Options, k Kind, stat
 
 func pollHook(k Kind) managed.PollIntervalHook {
 	return func(mg resource.Managed, common time.Duration) time.Duration {
-		if d, ok := k.Again.take(mg); ok {
+		if d, ok := k.Requeue.take(mg); ok {
 			return d
 		}
 		if k.Poll != nil {

@@ -10,13 +10,13 @@ import (
 
 // RequeueHints lets an external client requeue an object after a chosen delay.
 // The managed reconciler itself offers only the poll interval and error backoff.
-type Again struct {
+type RequeueHints struct {
 	mu     sync.Mutex
 	delays map[types.UID]time.Duration
 }
 
 // After requeues the object d after the current reconcile ends.
-func (a *Again) In(mg resource.Managed, d time.Duration) {
+func (a *RequeueHints) After(mg resource.Managed, d time.Duration) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.delays == nil {
@@ -26,7 +26,7 @@ func (a *Again) In(mg resource.Managed, d time.Duration) {
 }
 
 // take returns and clears the object's hint. The receiver may be nil.
-func (a *Again) take(mg resource.Managed) (time.Duration, bool) {
+func (a *RequeueHints) take(mg resource.Managed) (time.Duration, bool) {
 	if a == nil {
 		return 0, false
 	}

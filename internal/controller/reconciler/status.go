@@ -20,7 +20,7 @@ const recentWritesSize = 4096
 
 // StatusWriter updates the status subresource. It skips no-op updates, which
 // still cost an API request.
-type Statuses struct {
+type StatusWriter struct {
 	client client.Client
 	recent *lru.Cache // uid → stored
 }
@@ -33,13 +33,13 @@ type stored struct {
 
 // NewStatusWriter returns a StatusWriter for one kind. The client should read
 // from the cache.
-func NewStatuses(c client.Client) *Statuses {
-	return &Statuses{client: c, recent: lru.New(recentWritesSize)}
+func NewStatusWriter(c client.Client) *StatusWriter {
+	return &StatusWriter{client: c, recent: lru.New(recentWritesSize)}
 }
 
 // UpdateIfChanged writes the status if it differs from the stored one. It returns
 // a conflict error if obj is stale; the caller must then requeue.
-func (s *Statuses) Keep(ctx context.Context, obj client.Object, opts ...client.SubResourceUpdateOption) error {
+func (s *StatusWriter) UpdateIfChanged(ctx context.Context, obj client.Object, opts ...client.SubResourceUpdateOption) error {
 	if s.isStale(obj) {
 		// The status may equal the stale cached one and still differ from the stored
 		// one, so the write cannot be skipped as a no-op.
@@ -56,7 +56,7 @@ func (s *Statuses) Keep(ctx context.Context, obj client.Object, opts ...client.S
 }
 
 // isStale reports whether obj predates this writer's last update of it.
-func (s *Statuses) isStale(obj client.Object) bool {
+func (s *StatusWriter) isStale(obj client.Object) bool {
 	last, ok := s.recent.Get(obj.GetUID())
 	if !ok {
 		return false
@@ -71,7 +71,7 @@ func (s *Statuses) isStale(obj client.Object) bool {
 
 // isStored reports whether the status equals that of the last write or of the
 // cached object, at the same resourceVersion.
-func (s *Statuses) isStored(ctx context.Context, obj client.Object) bool {
+func (s *StatusWriter) isStored(ctx context.Context, obj client.Object) bool {
 	if last, ok := s.recent.Get(obj.GetUID()); ok {
 		if l, ok := last.(stored); ok && l.resourceVersion == obj.GetResourceVersion() {
 			return equality.Semantic.DeepEqual(l.status, statusOf(obj))

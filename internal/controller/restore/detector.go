@@ -24,7 +24,7 @@ import (
 const PollInterval = 5 * time.Second
 
 // ErrRestored means that etcd was restored from a backup.
-var ErrWentBack = errors.New("the API server's resourceVersion decreased: etcd was restored from a backup, so the controller must restart to rebuild its caches")
+var ErrRestored = errors.New("the API server's resourceVersion decreased: etcd was restored from a backup, so the controller must restart to rebuild its caches")
 
 // Setup adds a runnable that checks at the given interval and stops the manager
 // after a restore.
@@ -53,12 +53,12 @@ func (w *detector) Start(ctx context.Context) error {
 			return false, nil //nolint:nilerr // A malformed value is not evidence of a restore.
 		}
 		if order < 0 {
-			return false, ErrWentBack
+			return false, ErrRestored
 		}
 		latest = current
 		return false, nil
 	})
-	if errors.Is(err, ErrWentBack) {
+	if errors.Is(err, ErrRestored) {
 		return err
 	}
 	return nil

@@ -40,7 +40,7 @@ func (g Granularity) Span(pinned time.Time) (start, end time.Time) {
 
 // EndedBy reports whether billing, including the closing tick, ended at or before
 // start. No span that begins there has a charge.
-func (b Bill) Over(start time.Time) bool {
+func (b Bill) EndedBy(start time.Time) bool {
 	end, ended := b.end()
 	return ended && !start.Before(end)
 }

@@ -30,7 +30,7 @@ func recordedFee(t *testing.T, bill Bill, r Run) Recorded {
 		start, end := g.Span(r.Hour)
 		recorded[g] = map[pricing.Meter]money.Micros{}
 		bill.Windows(r, time.Time{}).Within(start, end).Each(func(window time.Time) bool {
-			rows, err := bill.Closed(r, window, nil, nil, "")
+			rows, err := bill.ClosedRows(r, window, nil, nil, "")
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -186,7 +186,7 @@ func TestEndedBy(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			if got := tc.bill.Over(at(tc.start)); got != tc.want {
+			if got := tc.bill.EndedBy(at(tc.start)); got != tc.want {
 				t.Errorf("%s\nEndedBy(%s): want %t, got %t", tc.reason, tc.start, tc.want, got)
 			}
 		})

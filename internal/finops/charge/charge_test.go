@@ -30,16 +30,16 @@ func feeWithMinimum(alignment tick.Alignment, period string, price money.Micros,
 	return &terms
 }
 
-func since(activated string) tick.Life { return tick.Life{ActivatedAt: at(activated)} }
+func since(activated string) tick.ActivePeriod { return tick.ActivePeriod{ActivatedAt: at(activated)} }
 
-func between(activated, deactivated string) tick.Life {
-	return tick.Life{ActivatedAt: at(activated), DeactivatedAt: at(deactivated)}
+func between(activated, deactivated string) tick.ActivePeriod {
+	return tick.ActivePeriod{ActivatedAt: at(activated), DeactivatedAt: at(deactivated)}
 }
 
-func run(hour string) Run { return Run{Hour: at(hour), SettledBefore: at(hour)} }
+func run(hour string) Run { return Run{Hour: at(hour), FinalBefore: at(hour)} }
 
 func runWithBoundary(hour, settledBefore string) Run {
-	return Run{Hour: at(hour), SettledBefore: at(settledBefore)}
+	return Run{Hour: at(hour), FinalBefore: at(settledBefore)}
 }
 
 func absolute(micros int64) money.Margin { return money.Margin{AbsoluteMicros: &micros} } //nolint:unparam // Test cases state the margin explicitly.

@@ -20,7 +20,7 @@ type Claim struct {
 }
 
 // Add counts u as either entirely claimed or entirely unclaimed.
-func (c Claims) Add(u Usage, claimed bool, books Books) {
+func (c Claims) Add(u Usage, claimed bool, books PriceBooks) {
 	for _, m := range Sources() {
 		field, metered := m.Field()
 		if !metered {

@@ -11,7 +11,7 @@ import (
 // or zero if there is nothing to charge. A deactivated Subscription counts until
 // its last hour is final. Both maps are keyed by UID; finalThrough holds the
 // start of the latest final hour.
-func Lag(now time.Time, periods map[string]tick.Life, finalThrough map[string]time.Time) time.Duration {
+func Lag(now time.Time, periods map[string]tick.ActivePeriod, finalThrough map[string]time.Time) time.Duration {
 	var lag time.Duration
 	for uid, active := range periods {
 		if active.ActivatedAt.IsZero() {

@@ -56,7 +56,7 @@ type Line struct {
 
 // Line prices one allocation for one meter. The lines of an hour add up to the
 // row that [Bill.ClosedRows] returns.
-func (b Bill) Line(m Measurement, window time.Time, meter Meter, books Books) (Line, error) {
+func (b Bill) Line(m Measurement, window time.Time, meter Meter, books PriceBooks) (Line, error) {
 	l := Line{Measurement: m, Quantity: new(big.Rat), Amount: new(big.Rat)}
 	l.SpanSeconds, l.WholeSeconds = b.Billable(m, window)
 	field, _ := meter.Name.Field()

@@ -9,11 +9,11 @@ import (
 // MissingObjectGates replaces [ReleaseGates] for a Subscription whose object no
 // longer exists. Both lead to the same rows. Once those are final, minPeriods is
 // skipped because there is no object to retain.
-var Missing = Chain{deactivated, minPeriodsPassedOrFullyCharged, chargesFinalized, noFailure}
+var MissingObjectGates = Chain{deactivated, minPeriodsPassedOrFullyCharged, chargesFinalized, noFailure}
 
-func minPeriodsPassedOrFullyCharged(in Departure) Hold {
-	if in.Bill != nil && in.Bill.Over(in.Bill.finalEnd(in.Run)) {
-		return Hold{}
+func minPeriodsPassedOrFullyCharged(in ReleaseInput) Blocker {
+	if in.Bill != nil && in.Bill.EndedBy(in.Bill.finalEnd(in.Run)) {
+		return Blocker{}
 	}
 	return minPeriodsPassed(in)
 }
@@ -26,12 +26,12 @@ func (w Windows) Before(t time.Time) Windows {
 
 // SupersededGates returns the gates of a Subscription that is charged only for
 // the hours in w, because another record is billed for later hours.
-func Superseded(w Windows) Chain {
-	final := func(in Departure) Hold {
+func SupersededGates(w Windows) Chain {
+	final := func(in ReleaseInput) Blocker {
 		if w.Count() == 0 || in.Bill != nil && in.Bill.Final(in.Run, w.End.Add(-hour.Length)) {
-			return Hold{}
+			return Blocker{}
 		}
-		return Hold{GateSettled, "Charges not finalized up to the activation of the restored copy"}
+		return Blocker{GateFinalized, "Charges not finalized up to the activation of the restored copy"}
 	}
 	return Chain{final, noFailure}
 }

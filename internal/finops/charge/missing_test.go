@@ -17,10 +17,10 @@ func TestGatesWithoutObject(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	life := tick.Life{ActivatedAt: clock(0), DeactivatedAt: clock(1)}
+	life := tick.ActivePeriod{ActivatedAt: clock(0), DeactivatedAt: clock(1)}
 	bill := charge.NewBill(charge.Terms{Fee: &fee, Meters: []charge.Meter{{Name: pricing.MeterCPUHour}}}, life, true)
 	supersededAt := func(at time.Time) charge.Chain {
-		return charge.Superseded(charge.Windows{First: clock(0), End: clock(6)}.Before(at))
+		return charge.SupersededGates(charge.Windows{First: clock(0), End: clock(6)}.Before(at))
 	}
 	cases := map[string]struct {
 		gates         charge.Chain
@@ -28,18 +28,18 @@ func TestGatesWithoutObject(t *testing.T) {
 		failure       string
 		want          charge.Gate
 	}{
-		"ClosingTickProvisional":   {charge.Missing, 5, "", charge.GateMinPeriods},
-		"ClosingTickFinal":         {charge.Missing, 6, "", ""},
-		"Failed":                   {charge.Missing, 6, "failed", charge.GateError},
-		"SupersededProvisional":    {supersededAt(clock(3).Add(time.Minute)), 2, "", charge.GateSettled},
+		"ClosingTickProvisional":   {charge.MissingObjectGates, 5, "", charge.GateMinPeriods},
+		"ClosingTickFinal":         {charge.MissingObjectGates, 6, "", ""},
+		"Failed":                   {charge.MissingObjectGates, 6, "failed", charge.GateError},
+		"SupersededProvisional":    {supersededAt(clock(3).Add(time.Minute)), 2, "", charge.GateFinalized},
 		"SupersededFinal":          {supersededAt(clock(3).Add(time.Minute)), 3, "", ""},
 		"SupersededFromActivation": {supersededAt(clock(0)), 0, "", ""},
 		"SupersededFailed":         {supersededAt(clock(0)), 6, "failed", charge.GateError},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			run := charge.Run{Hour: clock(8), SettledBefore: clock(tc.settledBefore)}
-			if got := tc.gates.Hold(charge.Departure{Run: run, Life: life, Bill: &bill, Failure: tc.failure}); got.Gate != tc.want {
+			run := charge.Run{Hour: clock(8), FinalBefore: clock(tc.settledBefore)}
+			if got := tc.gates.Check(charge.ReleaseInput{Run: run, ActivePeriod: life, Bill: &bill, Failure: tc.failure}); got.Gate != tc.want {
 				t.Errorf("Gate: want %q, got %+v", tc.want, got)
 			}
 		})

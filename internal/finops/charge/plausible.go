@@ -18,9 +18,9 @@ const DefaultMaxAmount money.Micros = 1_000_000_000_000_000
 
 // CheckPlausible validates the number and amounts of the rows computed for the
 // given number of hours. The error wraps [ErrImplausible].
-func (b Bill) Plausible(rows []Row, hours int, maxAmount money.Micros) error {
-	if limit := hours * b.Sources(); len(rows) > limit {
-		return fmt.Errorf("%d rows for %d hours of %d sources: %w", len(rows), hours, b.Sources(), ErrImplausible)
+func (b Bill) CheckPlausible(rows []Row, hours int, maxAmount money.Micros) error {
+	if limit := hours * b.SourceCount(); len(rows) > limit {
+		return fmt.Errorf("%d rows for %d hours of %d sources: %w", len(rows), hours, b.SourceCount(), ErrImplausible)
 	}
 	for _, row := range rows {
 		if row.Amount > maxAmount {
@@ -33,6 +33,6 @@ func (b Bill) Plausible(rows []Row, hours int, maxAmount money.Micros) error {
 
 // IsParked reports whether err means that the charge must be parked because it is
 // implausible or overflows.
-func Parked(err error) bool {
+func IsParked(err error) bool {
 	return errors.Is(err, ErrImplausible) || errors.Is(err, money.ErrOverflow)
 }

@@ -48,12 +48,12 @@ func billOf(t *testing.T, s reference.Subscription) Bill {
 	for _, src := range s.Sources {
 		hasSources = hasSources || !Source(src).Ignored()
 	}
-	return NewBill(terms, tick.Life{ActivatedAt: s.Activated, DeactivatedAt: s.Deactivated}, hasSources)
+	return NewBill(terms, tick.ActivePeriod{ActivatedAt: s.Activated, DeactivatedAt: s.Deactivated}, hasSources)
 }
 
 // sumUsage groups allocations like the collector's SQL: by PriceBook and, if only
 // partly billable, by length.
-func sumUsage(s reference.Subscription, rows []reference.Allocation, ids map[*reference.Book]int64) []Usage {
+func sumUsage(s reference.Subscription, rows []reference.Allocation, ids map[*reference.PriceBook]int64) []Usage {
 	type key struct{ book, share int64 }
 	sums := map[key]*Usage{}
 	sources := make([]Source, 0, len(s.Sources))
@@ -62,7 +62,7 @@ func sumUsage(s reference.Subscription, rows []reference.Allocation, ids map[*re
 	}
 	for _, row := range rows {
 		w := Workload{Namespace: row.Namespace, Controller: row.Controller, ControllerKind: row.Kind, Pod: row.Pod}
-		if row.Book == nil || !w.SelectedBy(sources) {
+		if row.PriceBook == nil || !w.SelectedBy(sources) {
 			continue
 		}
 		from, to := max(row.Start.Unix(), s.Activated.Unix()), row.End.Unix()
@@ -73,7 +73,7 @@ func sumUsage(s reference.Subscription, rows []reference.Allocation, ids map[*re
 			continue
 		}
 		span, seconds := to-from, row.End.Unix()-row.Start.Unix()
-		k, weight := key{ids[row.Book], 1}, int64(1)
+		k, weight := key{ids[row.PriceBook], 1}, int64(1)
 		if span != seconds {
 			k.share, weight = seconds, span
 		}
@@ -114,11 +114,11 @@ func TestAgreesWithReference(t *testing.T) {
 		bill := billOf(t, sub)
 		now := run(begin.Add(12 * time.Hour).Format(time.RFC3339))
 
-		refBooks := []*reference.Book{reference.RandomBook(r), reference.RandomBook(r)}
-		ids, books := map[*reference.Book]int64{}, Books{}
+		refBooks := []*reference.PriceBook{reference.RandomPriceBook(r), reference.RandomPriceBook(r)}
+		ids, books := map[*reference.PriceBook]int64{}, PriceBooks{}
 		for i, b := range refBooks {
 			id := int64(i) + 1
-			ids[b], books[id] = id, Book{ID: id, Currency: "EUR", Rates: pricing.Tariff{}}
+			ids[b], books[id] = id, PriceBook{ID: id, Currency: "EUR", Rates: pricing.Tariff{}}
 			for m, rate := range b.Rates {
 				field, _ := pricing.Meter(m).Field()
 				books[id].Rates[field] = money.Micros(rate)
@@ -127,7 +127,7 @@ func TestAgreesWithReference(t *testing.T) {
 
 		bill.Windows(now, time.Time{}).Each(func(window time.Time) bool {
 			rows := reference.RandomRows(r, window, refBooks, r.IntN(4))
-			got, err := bill.Closed(now, window, sumUsage(sub, rows, ids), books, "")
+			got, err := bill.ClosedRows(now, window, sumUsage(sub, rows, ids), books, "")
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -173,7 +173,7 @@ func TestLongActivePeriodsAgreeWithReference(t *testing.T) {
 			if window.After(until) {
 				continue
 			}
-			got, err := bill.Closed(Run{Hour: window.Add(time.Hour)}, window, nil, nil, "")
+			got, err := bill.ClosedRows(Run{Hour: window.Add(time.Hour)}, window, nil, nil, "")
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -204,12 +204,12 @@ func TestTotalFeeAgreesWithReference(t *testing.T) {
 		bill := billOf(t, sub)
 		ended := sub.Deactivated.Truncate(time.Hour)
 		now := Run{Hour: ended.Add(time.Duration(1+r.IntN(60)) * time.Hour)}
-		now.SettledBefore = ended.Add(time.Duration(1+r.IntN(60)) * time.Hour)
-		if now.SettledBefore.After(now.Hour) {
-			now.SettledBefore = now.Hour
+		now.FinalBefore = ended.Add(time.Duration(1+r.IntN(60)) * time.Hour)
+		if now.FinalBefore.After(now.Hour) {
+			now.FinalBefore = now.Hour
 		}
-		input := Departure{Run: now, Life: tick.Life{ActivatedAt: sub.Activated, DeactivatedAt: sub.Deactivated}, Bill: &bill}
-		if blocker := Departing.Hold(input); blocker != (Hold{}) {
+		input := ReleaseInput{Run: now, ActivePeriod: tick.ActivePeriod{ActivatedAt: sub.Activated, DeactivatedAt: sub.Deactivated}, Bill: &bill}
+		if blocker := ReleaseGates.Check(input); blocker != (Blocker{}) {
 			t.Fatalf("case %d: %+v", n, blocker)
 		}
 
@@ -225,7 +225,7 @@ func TestTotalFeeAgreesWithReference(t *testing.T) {
 			}
 		}
 		bill.Windows(now, time.Time{}).Each(func(window time.Time) bool {
-			rows, err := bill.Closed(now, window, nil, nil, "")
+			rows, err := bill.ClosedRows(now, window, nil, nil, "")
 			keep(rows, err)
 			return true
 		})

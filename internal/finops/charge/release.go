@@ -11,9 +11,9 @@ import (
 
 // A ReleaseInput is the state that decides whether a deleted Subscription can be
 // released, that is, have its finalizer removed.
-type Departure struct {
-	Run  Run
-	Life tick.Life // ActivatedAt is zero if it was never activated.
+type ReleaseInput struct {
+	Run          Run
+	ActivePeriod tick.ActivePeriod // ActivatedAt is zero if it was never activated.
 
 	// Bill is nil if the terms could not be read or the Subscription was never
 	// activated.
@@ -23,7 +23,7 @@ type Departure struct {
 	Failure string
 }
 
-func (in Departure) activated() bool { return !in.Life.ActivatedAt.IsZero() }
+func (in ReleaseInput) activated() bool { return !in.ActivePeriod.ActivatedAt.IsZero() }
 
 // A Gate names a check that a deleted Subscription must pass to be released.
 type Gate string
@@ -32,69 +32,69 @@ type Gate string
 const (
 	GateDeactivated Gate = "deactivated"
 	GateMinPeriods  Gate = "minPeriods"
-	GateSettled     Gate = "settled"
+	GateFinalized   Gate = "settled"
 	GateError       Gate = "error"
 )
 
 // A Blocker describes the gate that blocks a release. The zero value allows it.
-type Hold struct {
+type Blocker struct {
 	Gate   Gate
 	Reason string // Log message.
 }
 
 // ReleaseGates must all pass in the same run for a Subscription to be released. A
 // blocked release is not an error; the next run checks again.
-var Departing = Chain{deactivated, minPeriodsPassed, chargesFinalized, noFailure}
+var ReleaseGates = Chain{deactivated, minPeriodsPassed, chargesFinalized, noFailure}
 
 // A Chain is an ordered list of gates.
-type Chain []func(Departure) Hold
+type Chain []func(ReleaseInput) Blocker
 
 // Check returns the first blocker, or the zero value if all gates pass.
-func (c Chain) Hold(in Departure) Hold {
+func (c Chain) Check(in ReleaseInput) Blocker {
 	for _, gate := range c {
-		if h := gate(in); h != (Hold{}) {
+		if h := gate(in); h != (Blocker{}) {
 			return h
 		}
 	}
-	return Hold{}
+	return Blocker{}
 }
 
 // deactivated blocks until the deactivation time is known.
-func deactivated(in Departure) Hold {
-	if in.Life.Ended() {
-		return Hold{}
+func deactivated(in ReleaseInput) Blocker {
+	if in.ActivePeriod.Ended() {
+		return Blocker{}
 	}
-	return Hold{GateDeactivated, "Not deactivated yet, keeping finalizer"}
+	return Blocker{GateDeactivated, "Not deactivated yet, keeping finalizer"}
 }
 
 // minPeriodsPassed counts ticks up to the pinned hour, so retries get the same
 // result. Ticks after the deactivation count too, or a Subscription deleted early
 // would never reach the minimum.
-func minPeriodsPassed(in Departure) Hold {
+func minPeriodsPassed(in ReleaseInput) Blocker {
 	if !in.activated() || in.Bill == nil || in.Bill.fee == nil || in.Bill.fee.MinPeriodsPassed(in.Run.Hour) {
-		return Hold{}
+		return Blocker{}
 	}
-	return Hold{GateMinPeriods, "MinPeriods not yet satisfied, keeping finalizer"}
+	return Blocker{GateMinPeriods, "MinPeriods not yet satisfied, keeping finalizer"}
 }
 
 // chargesFinalized blocks until the hour of the deactivation is final.
-func chargesFinalized(in Departure) Hold {
+func chargesFinalized(in ReleaseInput) Blocker {
 	if !in.activated() {
-		return Hold{}
+		return Blocker{}
 	}
-	if in.Bill != nil && in.Bill.Final(in.Run, hour.Of(in.Life.DeactivatedAt)) {
-		return Hold{}
+	if in.Bill != nil && in.Bill.Final(in.Run, hour.Of(in.ActivePeriod.DeactivatedAt)) {
+		return Blocker{}
 	}
-	return Hold{GateSettled, "Charges not finalized through deactivation hour, keeping finalizer"}
+	return Blocker{GateFinalized, "Charges not finalized through deactivation hour, keeping finalizer"}
 }
 
 // noFailure blocks after any error, because the last hours may not have been
 // charged. The next run retries.
-func noFailure(in Departure) Hold {
+func noFailure(in ReleaseInput) Blocker {
 	if in.Failure == "" {
-		return Hold{}
+		return Blocker{}
 	}
-	return Hold{GateError, in.Failure}
+	return Blocker{GateError, in.Failure}
 }
 
 // CloseOut returns the final fee rows to write before a release, since no later

@@ -12,20 +12,20 @@ import (
 
 func TestReleaseGates(t *testing.T) {
 	minimum := Terms{Fee: feeWithMinimum(tick.ActivatedAt, "1h", 40000000, 24)}
-	input := func(terms Terms, metered bool, active tick.Life, r Run) Departure {
+	input := func(terms Terms, metered bool, active tick.ActivePeriod, r Run) ReleaseInput {
 		bill := NewBill(terms, active, metered)
-		return Departure{Run: r, Life: active, Bill: &bill}
+		return ReleaseInput{Run: r, ActivePeriod: active, Bill: &bill}
 	}
 	failed := input(hourly, false, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), run("2026-04-01T14:00:00Z"))
 	failed.Failure = "cannot store"
-	noTerms := Departure{Run: run("2026-04-01T14:00:00Z"), Life: between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), Failure: "cannot read offering"}
-	neverActivated := Departure{Run: run("2026-04-01T13:00:00Z"), Life: tick.Life{DeactivatedAt: at("2026-04-01T13:42:07Z")}}
+	noTerms := ReleaseInput{Run: run("2026-04-01T14:00:00Z"), ActivePeriod: between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), Failure: "cannot read offering"}
+	neverActivated := ReleaseInput{Run: run("2026-04-01T13:00:00Z"), ActivePeriod: tick.ActivePeriod{DeactivatedAt: at("2026-04-01T13:42:07Z")}}
 	neverActivatedAndFailed := neverActivated
 	neverActivatedAndFailed.Failure = "cannot write"
 
 	cases := map[string]struct {
 		reason string
-		input  Departure
+		input  ReleaseInput
 		want   Gate
 	}{
 		"Finalized": {
@@ -35,12 +35,12 @@ func TestReleaseGates(t *testing.T) {
 		"InProgress": {
 			reason: "The deactivation hour is still in progress.",
 			input:  input(hourly, false, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), run("2026-04-01T13:00:00Z")),
-			want:   GateSettled,
+			want:   GateFinalized,
 		},
 		"MeteredOpen": {
 			reason: "The deactivation hour has closed, but its allocations are provisional.",
 			input:  input(both, true, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), runWithBoundary("2026-04-01T14:00:00Z", "2026-04-01T13:00:00Z")),
-			want:   GateSettled,
+			want:   GateFinalized,
 		},
 		"MeteredFinalized": {
 			reason: "The allocations of the deactivation hour are final.",
@@ -68,7 +68,7 @@ func TestReleaseGates(t *testing.T) {
 		"WithoutTerms": {
 			reason: "Charges cannot be finalized without the terms.",
 			input:  noTerms,
-			want:   GateSettled,
+			want:   GateFinalized,
 		},
 		"NeverActivated": {
 			reason: "A Subscription that was never activated has no charges to finalize.",
@@ -81,13 +81,13 @@ func TestReleaseGates(t *testing.T) {
 		},
 		"NeverActivatedOrDeactivated": {
 			reason: "A deactivation time is required even without an activation.",
-			input:  Departure{Run: run("2026-04-01T13:00:00Z")},
+			input:  ReleaseInput{Run: run("2026-04-01T13:00:00Z")},
 			want:   GateDeactivated,
 		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			if got := Departing.Hold(tc.input); got.Gate != tc.want || (got.Reason == "") != (tc.want == "") {
+			if got := ReleaseGates.Check(tc.input); got.Gate != tc.want || (got.Reason == "") != (tc.want == "") {
 				t.Errorf("%s\nCheck(...): want gate %q with a reason, got %+v", tc.reason, tc.want, got)
 			}
 		})

@@ -74,17 +74,17 @@ var quantityScale = new(big.Int).Exp(big.NewInt(10), big.NewInt(QuantityDigits),
 // ClosedRows returns the rows of a closed hour: one for the fee, even if its
 // amount is zero, and one per meter that has rated usage. feeCurrency is the
 // active PriceBook's currency, which applies unless the terms pin one.
-func (b Bill) Closed(run Run, window time.Time, usage []Usage, books Books, feeCurrency string) ([]Row, error) {
+func (b Bill) ClosedRows(run Run, window time.Time, usage []Usage, books PriceBooks, feeCurrency string) ([]Row, error) {
 	return b.rows(window, window.Add(hour.Length), usage, books, feeCurrency, b.Final(run, window))
 }
 
 // CurrentRows returns the provisional rows of the hour in progress. The fee is
 // zero until the hour closes.
-func (b Bill) Current(run Run, usage []Usage, books Books, feeCurrency string) ([]Row, error) {
+func (b Bill) CurrentRows(run Run, usage []Usage, books PriceBooks, feeCurrency string) ([]Row, error) {
 	return b.rows(run.Hour, run.Hour, usage, books, feeCurrency, false)
 }
 
-func (b Bill) rows(window, feeEnd time.Time, usage []Usage, books Books, feeCurrency string, final bool) ([]Row, error) {
+func (b Bill) rows(window, feeEnd time.Time, usage []Usage, books PriceBooks, feeCurrency string, final bool) ([]Row, error) {
 	rows := make([]Row, 0, 1+len(b.terms.Meters))
 	if b.fee != nil {
 		row, err := b.feeRow(window, feeEnd, feeCurrency)
@@ -133,7 +133,7 @@ func (b Bill) feeRow(window, end time.Time, currency string) (Row, error) {
 // row prices one hour of usage. Usage without a PriceBook or a rate is skipped,
 // so the margin alone is never billed. It returns false if no rated usage
 // remains, which is distinct from a row with a zero amount.
-func (m Meter) row(window time.Time, usage []Usage, books Books) (Row, bool, error) {
+func (m Meter) row(window time.Time, usage []Usage, books PriceBooks) (Row, bool, error) {
 	field, _ := m.Name.Field()
 	amount, quantity := new(big.Rat), new(big.Rat)
 	var parts []part
@@ -167,7 +167,7 @@ func (m Meter) row(window time.Time, usage []Usage, books Books) (Row, bool, err
 
 // A part is the usage of a row that one PriceBook priced.
 type part struct {
-	book     Book
+	book     PriceBook
 	price    money.Micros
 	quantity *big.Rat
 }

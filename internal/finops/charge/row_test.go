@@ -22,16 +22,16 @@ var compareRats = cmp.Comparer(func(a, b *big.Rat) bool {
 
 func TestUsageRows(t *testing.T) {
 	micros := func(m money.Micros) *money.Micros { return &m }
-	book := func(id int64, currency string, rates pricing.Tariff) Book {
-		return Book{ID: id, Currency: currency, Rates: rates}
+	book := func(id int64, currency string, rates pricing.Tariff) PriceBook {
+		return PriceBook{ID: id, Currency: currency, Rates: rates}
 	}
-	first := func(rates pricing.Tariff) Books { return Books{1: book(1, "EUR", rates)} }
+	first := func(rates pricing.Tariff) PriceBooks { return PriceBooks{1: book(1, "EUR", rates)} }
 
 	cases := map[string]struct {
 		reason string
 		meter  Meter
 		usage  []Usage
-		books  Books
+		books  PriceBooks
 		want   []Row
 	}{
 		"CPU": {
@@ -90,7 +90,7 @@ func TestUsageRows(t *testing.T) {
 				used(2, 2400, 2400, map[pricing.Meter]string{pricing.MeterCPUHour: "1"}),
 				used(1, 1200, 1200, map[pricing.Meter]string{pricing.MeterCPUHour: "1"}),
 			},
-			books: Books{
+			books: PriceBooks{
 				1: book(1, "EUR", pricing.Tariff{pricing.FieldCPUHour: 31000}),
 				2: book(2, "EUR", pricing.Tariff{pricing.FieldCPUHour: 33333}),
 			},
@@ -106,7 +106,7 @@ func TestUsageRows(t *testing.T) {
 				used(1, 1800, 1800, map[pricing.Meter]string{pricing.MeterCPUHour: "1"}),
 				used(2, 1800, 1800, map[pricing.Meter]string{pricing.MeterCPUHour: "1"}),
 			},
-			books: Books{
+			books: PriceBooks{
 				1: book(1, "EUR", pricing.Tariff{pricing.FieldCPUHour: 1000}),
 				2: book(2, "USD", pricing.Tariff{pricing.FieldCPUHour: 1000}),
 			},
@@ -158,7 +158,7 @@ func TestUsageRows(t *testing.T) {
 			for i := range tc.want {
 				tc.want[i].Window, tc.want[i].Source, tc.want[i].Finalized = window, tc.meter.Name, true
 			}
-			got, err := bill.Closed(run("2026-03-05T11:00:00Z"), window, tc.usage, tc.books, "EUR")
+			got, err := bill.ClosedRows(run("2026-03-05T11:00:00Z"), window, tc.usage, tc.books, "EUR")
 			if err != nil {
 				t.Fatalf("%s\nClosedRows: %v", tc.reason, err)
 			}
@@ -210,9 +210,9 @@ func TestFeeRows(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			r := run("2026-03-07T23:00:00Z")
-			got, err := bill.Closed(r, at(tc.window), nil, nil, "EUR")
+			got, err := bill.ClosedRows(r, at(tc.window), nil, nil, "EUR")
 			if tc.current {
-				got, err = bill.Current(r, nil, nil, "EUR")
+				got, err = bill.CurrentRows(r, nil, nil, "EUR")
 			}
 			if err != nil {
 				t.Fatalf("%s\n%v", tc.reason, err)
@@ -226,7 +226,7 @@ func TestFeeRows(t *testing.T) {
 
 func TestOverflowIsParked(t *testing.T) {
 	window := at("2026-03-05T10:00:00Z")
-	books := Books{1: {ID: 1, Currency: "EUR", Rates: pricing.Tariff{pricing.FieldCPUHour: money.Max}}}
+	books := PriceBooks{1: {ID: 1, Currency: "EUR", Rates: pricing.Tariff{pricing.FieldCPUHour: money.Max}}}
 	cases := map[string]struct {
 		reason string
 		meter  Meter
@@ -238,8 +238,8 @@ func TestOverflowIsParked(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			bill := NewBill(Terms{Meters: []Meter{tc.meter}}, since("2026-03-05T10:00:00Z"), true)
-			_, err := bill.Closed(run("2026-03-05T11:00:00Z"), window, []Usage{used(1, 3600, 3600, map[pricing.Meter]string{pricing.MeterCPUHour: tc.cores})}, books, "")
-			if !errors.Is(err, money.ErrOverflow) || !Parked(err) {
+			_, err := bill.ClosedRows(run("2026-03-05T11:00:00Z"), window, []Usage{used(1, 3600, 3600, map[pricing.Meter]string{pricing.MeterCPUHour: tc.cores})}, books, "")
+			if !errors.Is(err, money.ErrOverflow) || !IsParked(err) {
 				t.Errorf("%s\nClosedRows(): want parked with %v, got %v", tc.reason, money.ErrOverflow, err)
 			}
 		})
@@ -262,7 +262,7 @@ func TestPlausible(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			if err := bill.Plausible(tc.rows, tc.hours, DefaultMaxAmount); Parked(err) != tc.parked {
+			if err := bill.CheckPlausible(tc.rows, tc.hours, DefaultMaxAmount); IsParked(err) != tc.parked {
 				t.Errorf("%s\nCheckPlausible: want parked %t, got %v", tc.reason, tc.parked, err)
 			}
 		})

@@ -75,22 +75,22 @@ type scenario struct {
 	provisional map[time.Time][]reference.Allocation
 	final       map[time.Time][]reference.Allocation
 	delay       time.Duration // Time until a closed hour's allocations are final.
-	ids         map[*reference.Book]int64
-	books       Books
+	ids         map[*reference.PriceBook]int64
+	books       PriceBooks
 }
 
 func randomScenario(r *rand.Rand) *scenario {
 	sc := &scenario{
 		begin: randomHour(r), hours: 6 + r.IntN(30), delay: time.Duration(r.IntN(5)) * time.Hour,
 		provisional: map[time.Time][]reference.Allocation{}, final: map[time.Time][]reference.Allocation{},
-		ids: map[*reference.Book]int64{}, books: Books{},
+		ids: map[*reference.PriceBook]int64{}, books: PriceBooks{},
 	}
 	sc.sub = reference.RandomSubscription(r, sc.begin, max(2, sc.hours/2))
 	sc.deletion = sc.sub.Deactivated
-	drawn := []*reference.Book{reference.RandomBook(r), reference.RandomBook(r)}
+	drawn := []*reference.PriceBook{reference.RandomPriceBook(r), reference.RandomPriceBook(r)}
 	for i, b := range drawn {
 		id := int64(i) + 1
-		sc.ids[b], sc.books[id] = id, Book{ID: id, Currency: "EUR", Rates: pricing.Tariff{}}
+		sc.ids[b], sc.books[id] = id, PriceBook{ID: id, Currency: "EUR", Rates: pricing.Tariff{}}
 		for m, rate := range b.Rates {
 			field, _ := pricing.Meter(m).Field()
 			sc.books[id].Rates[field] = money.Micros(rate)
@@ -125,9 +125,9 @@ func (sc *scenario) steps(t *testing.T, s *fakeStore, pinned, clock time.Time, b
 		return nil
 	}
 	bill := billOf(t, sub)
-	run := Run{Hour: pinned, SettledBefore: hour.Of(clock.Add(-sc.delay))}
-	if run.SettledBefore.After(pinned) {
-		run.SettledBefore = pinned
+	run := Run{Hour: pinned, FinalBefore: hour.Of(clock.Add(-sc.delay))}
+	if run.FinalBefore.After(pinned) {
+		run.FinalBefore = pinned
 	}
 	usage := func(window time.Time) []Usage {
 		if window.Before(hour.Of(clock.Add(-sc.delay))) {
@@ -141,8 +141,8 @@ func (sc *scenario) steps(t *testing.T, s *fakeStore, pinned, clock time.Time, b
 		}
 		return rows
 	}
-	input := Departure{Run: run, Life: tick.Life{ActivatedAt: sub.Activated, DeactivatedAt: sub.Deactivated}, Bill: &bill}
-	releasable := !sub.Deactivated.IsZero() && Departing.Hold(input) == Hold{}
+	input := ReleaseInput{Run: run, ActivePeriod: tick.ActivePeriod{ActivatedAt: sub.Activated, DeactivatedAt: sub.Deactivated}, Bill: &bill}
+	releasable := !sub.Deactivated.IsZero() && ReleaseGates.Check(input) == Blocker{}
 
 	windows := bill.Windows(run, s.watermark)
 	var steps []step
@@ -151,7 +151,7 @@ func (sc *scenario) steps(t *testing.T, s *fakeStore, pinned, clock time.Time, b
 		steps = append(steps, func() {
 			var rows []Row
 			part.Each(func(window time.Time) bool {
-				rows = append(rows, must(bill.Closed(run, window, usage(window), sc.books, ""))...)
+				rows = append(rows, must(bill.ClosedRows(run, window, usage(window), sc.books, ""))...)
 				return true
 			})
 			through, _ := bill.FinalThrough(run, part)
@@ -160,7 +160,7 @@ func (sc *scenario) steps(t *testing.T, s *fakeStore, pinned, clock time.Time, b
 	}
 	if windows.Current && !releasable {
 		steps = append(steps, func() {
-			s.commit(must(bill.Current(run, usage(pinned), sc.books, "")), pinned, pinned.Add(hour.Length), time.Time{})
+			s.commit(must(bill.CurrentRows(run, usage(pinned), sc.books, "")), pinned, pinned.Add(hour.Length), time.Time{})
 		})
 	}
 	if releasable {

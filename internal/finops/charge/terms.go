@@ -50,7 +50,7 @@ func NewTerms(fee *tick.Terms, meters []Meter) (Terms, error) {
 // A Bill applies terms to the active period of one Subscription.
 type Bill struct {
 	terms   Terms
-	active  tick.Life
+	active  tick.ActivePeriod
 	fee     *tick.Fee
 	metered bool
 }
@@ -58,10 +58,10 @@ type Bill struct {
 // NewBill returns the bill for an active period. Usage is charged only if the
 // terms have meters and hasSources is true, meaning that the Subscription has a
 // usage source that is not ignored.
-func NewBill(terms Terms, active tick.Life, hasSources bool) Bill {
+func NewBill(terms Terms, active tick.ActivePeriod, hasSources bool) Bill {
 	b := Bill{terms: terms, active: active, metered: hasSources && len(terms.Meters) > 0}
 	if terms.Fee != nil {
-		fee := terms.Fee.Over(active)
+		fee := terms.Fee.Apply(active)
 		b.fee = &fee
 	}
 	return b
@@ -72,7 +72,7 @@ func NewBill(terms Terms, active tick.Life, hasSources bool) Bill {
 func (b Bill) Metered() bool { return b.metered }
 
 // SourceCount returns the maximum number of rows per hour.
-func (b Bill) Sources() int {
+func (b Bill) SourceCount() int {
 	n := 0
 	if b.fee != nil {
 		n++

@@ -59,7 +59,7 @@ func (u Usage) quantity(m pricing.Meter) *big.Rat {
 
 // Unrated returns the bill's meters that have usage without a rate. That usage is
 // not billed, so callers should report it.
-func (b Bill) Unrated(usage []Usage, books Books) []pricing.Meter {
+func (b Bill) Unrated(usage []Usage, books PriceBooks) []pricing.Meter {
 	if !b.metered {
 		return nil
 	}
@@ -78,11 +78,11 @@ func (b Bill) Unrated(usage []Usage, books Books) []pricing.Meter {
 
 // A PriceBook is a snapshot of the rates that applied when an allocation was
 // collected.
-type Book struct {
+type PriceBook struct {
 	ID       int64
 	Currency string
 	Rates    pricing.Tariff
 }
 
 // PriceBooks maps database IDs to snapshots.
-type Books map[int64]Book
+type PriceBooks map[int64]PriceBook

@@ -13,7 +13,7 @@ type Run struct {
 
 	// FinalBefore is the end of the hours whose allocations are final: the earlier of
 	// the allocation boundary and Hour. If zero, none are final.
-	SettledBefore time.Time
+	FinalBefore time.Time
 }
 
 // Windows are the hours that a run must write for one Subscription.
@@ -78,8 +78,8 @@ func (b Bill) Final(run Run, window time.Time) bool {
 
 // finalEnd returns the end of the hours that the run can finalize.
 func (b Bill) finalEnd(run Run) time.Time {
-	if b.metered && run.SettledBefore.Before(run.Hour) {
-		return run.SettledBefore
+	if b.metered && run.FinalBefore.Before(run.Hour) {
+		return run.FinalBefore
 	}
 	return run.Hour
 }

@@ -71,7 +71,7 @@ func (o Options) Select() (Settings, bool) {
 
 // Warning describes the first option that is set but has no effect, or returns
 // "". It never includes the name of a Secret.
-func (o Options) Remark() string {
+func (o Options) Warning() string {
 	for _, v := range o.vendors() {
 		switch {
 		case v.vendor == nil:

@@ -95,7 +95,7 @@ func TestWarning(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			if diff := cmp.Diff(tc.want, tc.options.Remark()); diff != "" {
+			if diff := cmp.Diff(tc.want, tc.options.Warning()); diff != "" {
 				t.Errorf("\n%s\nWarning(): -want, +got:\n%s", tc.reason, diff)
 			}
 		})

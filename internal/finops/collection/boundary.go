@@ -22,21 +22,21 @@ func Unbounded() Boundary { return Boundary{unbounded: true} }
 func Below(at time.Time) Boundary { return Boundary{at: at.UTC()} }
 
 // IsFinal reports whether the allocations of hour h are final.
-func (b Boundary) Settles(h time.Time) bool {
+func (b Boundary) IsFinal(h time.Time) bool {
 	return b.unbounded || h.Before(b.at)
 }
 
 // Cap returns the earlier of the boundary and h. A charge run pinned to h can
 // finalize metered charges up to that time.
 func (b Boundary) Cap(h time.Time) time.Time {
-	if b.Settles(h) {
+	if b.IsFinal(h) {
 		return h
 	}
 	return b.at
 }
 
 // BoundaryInput is the state from which a Boundary is computed.
-type Evidence struct {
+type BoundaryInput struct {
 	// Collecting is true if a ResourceCostCollection CostJob exists.
 	Collecting bool
 
@@ -56,7 +56,7 @@ type Evidence struct {
 // Nothing is final until a row exists, and the boundary stops after the last
 // collected hour. It also stops at any hour within the backfill limit that
 // failed, is empty but unconfirmed, or was never fetched.
-func (l Limits) Boundary(pinned time.Time, in Evidence) Boundary {
+func (l Limits) Boundary(pinned time.Time, in BoundaryInput) Boundary {
 	b := Unbounded()
 	if !in.EarliestOpen.IsZero() {
 		b = Below(in.EarliestOpen)

@@ -11,62 +11,62 @@ import (
 func TestBoundary(t *testing.T) {
 	cases := map[string]struct {
 		reason string
-		input  Evidence
+		input  BoundaryInput
 		want   Boundary
 	}{
 		"NoCostJob": {
 			reason: "Without a CostJob or provisional rows, every hour is final.",
-			input:  Evidence{},
+			input:  BoundaryInput{},
 			want:   Unbounded(),
 		},
 		"CostJobDeleted": {
 			reason: "Without a CostJob, the boundary is the earliest provisional hour.",
-			input:  Evidence{Measured: true, EarliestOpen: at(90), Ledger: ledger(final(80, 89), open(90), failed(91))},
+			input:  BoundaryInput{Measured: true, EarliestOpen: at(90), Ledger: ledger(final(80, 89), open(90), failed(91))},
 			want:   Below(at(90)),
 		},
 		"NothingMeasuredYet": {
 			reason: "No hour is final before the first allocation row exists.",
-			input:  Evidence{Collecting: true},
+			input:  BoundaryInput{Collecting: true},
 			want:   Boundary{},
 		},
 		"AllHoursEmpty": {
 			reason: "A cluster with only empty hours probably has a broken collector.",
-			input:  Evidence{Collecting: true, Ledger: ledger(empty(80, 99))},
+			input:  BoundaryInput{Collecting: true, Ledger: ledger(empty(80, 99))},
 			want:   Boundary{},
 		},
 		"Hourly": {
 			reason: "The hour in progress has provisional rows.",
-			input:  Evidence{Collecting: true, Measured: true, EarliestOpen: at(100), Ledger: ledger(final(80, 99), open(100))},
+			input:  BoundaryInput{Collecting: true, Measured: true, EarliestOpen: at(100), Ledger: ledger(final(80, 99), open(100))},
 			want:   Below(at(100)),
 		},
 		"CollectorStopped": {
 			reason: "The boundary stops after the last collected hour.",
-			input:  Evidence{Collecting: true, Measured: true, Ledger: ledger(final(80, 90))},
+			input:  BoundaryInput{Collecting: true, Measured: true, Ledger: ledger(final(80, 90))},
 			want:   Below(at(91)),
 		},
 		"FailedHour": {
 			reason: "A failed hour blocks the boundary, so a later fetch can still be charged.",
-			input:  Evidence{Collecting: true, Measured: true, EarliestOpen: at(100), Ledger: ledger(final(80, 89), failed(90), final(91, 99), open(100))},
+			input:  BoundaryInput{Collecting: true, Measured: true, EarliestOpen: at(100), Ledger: ledger(final(80, 89), failed(90), final(91, 99), open(100))},
 			want:   Below(at(90)),
 		},
 		"UnconfirmedHour": {
 			reason: "An unconfirmed empty hour blocks the boundary.",
-			input:  Evidence{Collecting: true, Measured: true, EarliestOpen: at(100), Ledger: ledger(final(80, 96), unconfirmed(97), final(98, 99), open(100))},
+			input:  BoundaryInput{Collecting: true, Measured: true, EarliestOpen: at(100), Ledger: ledger(final(80, 96), unconfirmed(97), final(98, 99), open(100))},
 			want:   Below(at(97)),
 		},
 		"ConfirmedHour": {
 			reason: "A confirmed empty hour counts as zero usage.",
-			input:  Evidence{Collecting: true, Measured: true, EarliestOpen: at(100), Ledger: ledger(final(80, 94), empty(95, 96), final(97, 99), open(100))},
+			input:  BoundaryInput{Collecting: true, Measured: true, EarliestOpen: at(100), Ledger: ledger(final(80, 94), empty(95, 96), final(97, 99), open(100))},
 			want:   Below(at(100)),
 		},
 		"Gap": {
 			reason: "Hours that were never fetched block the boundary.",
-			input:  Evidence{Collecting: true, Measured: true, EarliestOpen: at(100), Ledger: ledger(final(80, 89), final(92, 99), open(100))},
+			input:  BoundaryInput{Collecting: true, Measured: true, EarliestOpen: at(100), Ledger: ledger(final(80, 89), final(92, 99), open(100))},
 			want:   Below(at(90)),
 		},
 		"FailedHourBeyondBackfill": {
 			reason: "An hour beyond the backfill limit does not block the boundary.",
-			input:  Evidence{Collecting: true, Measured: true, EarliestOpen: at(100), Ledger: ledger(failed(27), final(28, 99), open(100))},
+			input:  BoundaryInput{Collecting: true, Measured: true, EarliestOpen: at(100), Ledger: ledger(failed(27), final(28, 99), open(100))},
 			want:   Below(at(100)),
 		},
 	}
@@ -101,7 +101,7 @@ func TestBoundaryIsFinal(t *testing.T) {
 
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			got := want{final: tc.boundary.Settles(at(10)), end: tc.boundary.Cap(at(10))}
+			got := want{final: tc.boundary.IsFinal(at(10)), end: tc.boundary.Cap(at(10))}
 			if diff := cmp.Diff(tc.want, got, cmp.AllowUnexported(want{})); diff != "" {
 				t.Errorf("%s\n-want, +got:\n%s", tc.reason, diff)
 			}
@@ -116,7 +116,7 @@ func TestBoundaryNeverPassesAPlannedHour(t *testing.T) {
 
 	for range 20_000 {
 		known := ledger(randomEntries(random))
-		in := Evidence{Collecting: true, Ledger: known}
+		in := BoundaryInput{Collecting: true, Ledger: known}
 		for _, e := range known.Entries {
 			in.Measured = in.Measured || e.stored()
 			if e.HasOpen && in.EarliestOpen.IsZero() {
@@ -126,7 +126,7 @@ func TestBoundaryNeverPassesAPlannedHour(t *testing.T) {
 
 		boundary := limits.Boundary(at(100), in)
 		for _, h := range limits.Plan(at(100), known).CatchUp {
-			if boundary.Settles(h) {
+			if boundary.IsFinal(h) {
 				t.Fatalf("hour %s is final but planned for backfill: ledger %+v", h, known)
 			}
 		}

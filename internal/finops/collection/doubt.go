@@ -23,7 +23,7 @@ const (
 
 // DoubtAfter returns the doubt about an hour after a response. Running containers
 // always use memory, so a closed hour without usage indicates a monitoring outage.
-func DoubtAfter(before Entry, result Answer, pinned, now time.Time) Doubt {
+func DoubtAfter(before Entry, result FetchResult, pinned, now time.Time) Doubt {
 	closed := before.Hour.Before(pinned) && !now.Before(before.Hour.Add(hour.Length))
 	released := before.Doubt == Missed || before.Doubt == ArrivedLate || before.State == Empty && before.Doubt != ""
 	switch {
@@ -58,17 +58,17 @@ func (l Limits) PredatesCollection(h time.Time, known Ledger) bool {
 // Provisional rows prove that workloads ran, so one response is not enough for
 // such an hour, even if the collector runs only once a day. A retry within the
 // same clock hour does not count as a second response.
-func (l Limits) confirms(before Entry, result Answer) bool {
+func (l Limits) confirms(before Entry, result FetchResult) bool {
 	due := before.Hour.Add(hour.Length + l.ConfirmAfter)
 	switch {
 	case before.State == Empty || before.State == Final:
 		return true
-	case result.Began.Before(due):
+	case result.StartedAt.Before(due):
 		return false
 	case !before.HasOpen || l.ConfirmAfter == 0:
 		return true
 	default:
-		return before.DoubtedAt != nil && (before.DoubtedAt.Before(due) || before.DoubtedAt.Before(hour.Of(result.Began)))
+		return before.DoubtedAt != nil && (before.DoubtedAt.Before(due) || before.DoubtedAt.Before(hour.Of(result.StartedAt)))
 	}
 }
 

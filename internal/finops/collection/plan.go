@@ -45,7 +45,7 @@ func (l Limits) Finalizes(h, pinned, now time.Time) bool {
 
 // HoursInSettleDelay returns the hours before the pinned one that cannot be
 // finalized yet because they closed less than SettleDelay ago.
-func (l Limits) Spared(pinned, now time.Time) []time.Time {
+func (l Limits) HoursInSettleDelay(pinned, now time.Time) []time.Time {
 	var hours []time.Time
 	for h := l.Oldest(pinned); h.Before(pinned); h = h.Add(hour.Length) {
 		if !l.Finalizes(h, pinned, now) {
@@ -56,21 +56,21 @@ func (l Limits) Spared(pinned, now time.Time) []time.Time {
 }
 
 // A FetchResult is the outcome of fetching one hour.
-type Answer struct {
-	Failed bool  // No complete response was received.
-	Items  int64 // Number of allocations in the response.
-	Began  time.Time
+type FetchResult struct {
+	Failed    bool  // No complete response was received.
+	Items     int64 // Number of allocations in the response.
+	StartedAt time.Time
 
 	NoUsage    bool // No item has CPU or RAM usage.
 	MayBeEmpty bool // An empty response is plausible; see PredatesCollection.
 }
 
-func (result Answer) measured() bool { return result.Items > 0 && !result.NoUsage }
+func (result FetchResult) measured() bool { return result.Items > 0 && !result.NoUsage }
 
 // NextState returns the state of an hour after a fetch. An hour without usage
 // stays open until that is confirmed, and is then finalized with the rows it has.
 // A failed fetch does not reopen an hour that was confirmed empty.
-func (l Limits) Conclude(before Entry, result Answer, pinned, now time.Time) State {
+func (l Limits) NextState(before Entry, result FetchResult, pinned, now time.Time) State {
 	switch {
 	case result.Failed && before.State == Empty:
 		return Empty
@@ -90,7 +90,7 @@ func (l Limits) Conclude(before Entry, result Answer, pinned, now time.Time) Sta
 // LateRows returns the number of fetched rows that may have arrived after their
 // charges were finalized. That is every row if the hour was confirmed empty, and
 // otherwise changedFinal, the number that differ from stored final rows.
-func Late(before Entry, result Answer, changedFinal int64) int64 {
+func LateRows(before Entry, result FetchResult, changedFinal int64) int64 {
 	if before.State == Empty && !before.stored() {
 		return result.Items
 	}

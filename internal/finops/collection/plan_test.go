@@ -142,7 +142,7 @@ func TestFinalizes(t *testing.T) {
 		})
 	}
 
-	got := settling.Spared(at(100), at(100).Add(time.Minute))
+	got := settling.HoursInSettleDelay(at(100), at(100).Add(time.Minute))
 	if diff := cmp.Diff(span(99, 99), got); diff != "" {
 		t.Errorf("HoursInSettleDelay(...): -want, +got:\n%s", diff)
 	}
@@ -152,58 +152,58 @@ func TestNextState(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		before Entry
-		result Answer
+		result FetchResult
 		want   State
 	}{
 		"Measured": {
 			reason: "A closed hour with rows is final.",
-			before: Entry{Hour: at(99)}, result: Answer{Items: 3, Began: at(100)}, want: Final,
+			before: Entry{Hour: at(99)}, result: FetchResult{Items: 3, StartedAt: at(100)}, want: Final,
 		},
 		"InProgress": {
 			reason: "The hour in progress is open.",
-			before: Entry{Hour: at(100)}, result: Answer{Items: 3, Began: at(100)}, want: Open,
+			before: Entry{Hour: at(100)}, result: FetchResult{Items: 3, StartedAt: at(100)}, want: Open,
 		},
 		"InProgressAndEmpty": {
 			reason: "An empty hour in progress stays open.",
-			before: Entry{Hour: at(100)}, result: Answer{Began: at(100)}, want: Open,
+			before: Entry{Hour: at(100)}, result: FetchResult{StartedAt: at(100)}, want: Open,
 		},
 		"EmptyTooSoon": {
 			reason: "An outage looks like an idle cluster, so an empty hour stays open for three hours.",
-			before: Entry{Hour: at(97)}, result: Answer{Began: at(101).Add(-time.Second)}, want: Open,
+			before: Entry{Hour: at(97)}, result: FetchResult{StartedAt: at(101).Add(-time.Second)}, want: Open,
 		},
 		"EmptyLongEnough": {
 			reason: "A fetch that began three hours after the end of the hour confirms it.",
-			before: Entry{Hour: at(96), State: Open}, result: Answer{Began: at(100)}, want: Empty,
+			before: Entry{Hour: at(96), State: Open}, result: FetchResult{StartedAt: at(100)}, want: Empty,
 		},
 		"EmptyButMeasuredBefore": {
 			reason: "The stored rows cover part of the hour, so it waits for a complete response.",
-			before: Entry{Hour: at(99), State: Open, HasOpen: true}, result: Answer{Began: at(100)}, want: Open,
+			before: Entry{Hour: at(99), State: Open, HasOpen: true}, result: FetchResult{StartedAt: at(100)}, want: Open,
 		},
 		"Failed": {
 			reason: "Rows stored earlier stay, and the hour is fetched again.",
-			before: Entry{Hour: at(99), State: Open, HasOpen: true}, result: Answer{Failed: true, Began: at(100)}, want: Failed,
+			before: Entry{Hour: at(99), State: Open, HasOpen: true}, result: FetchResult{Failed: true, StartedAt: at(100)}, want: Failed,
 		},
 		"FailedAfterConfirmation": {
 			reason: "An OpenCost outage does not reopen a confirmed hour.",
-			before: Entry{Hour: at(96), State: Empty}, result: Answer{Failed: true, Began: at(100)}, want: Empty,
+			before: Entry{Hour: at(96), State: Empty}, result: FetchResult{Failed: true, StartedAt: at(100)}, want: Empty,
 		},
 		"DataAfterConfirmation": {
 			reason: "Late data is still stored.",
-			before: Entry{Hour: at(96), State: Empty}, result: Answer{Items: 1, Began: at(100)}, want: Final,
+			before: Entry{Hour: at(96), State: Empty}, result: FetchResult{Items: 1, StartedAt: at(100)}, want: Final,
 		},
 		"EmptyAgainByAnEarlierClock": {
 			reason: "An earlier clock does not revert a confirmation.",
-			before: Entry{Hour: at(96), State: Empty}, result: Answer{Began: at(97)}, want: Empty,
+			before: Entry{Hour: at(96), State: Empty}, result: FetchResult{StartedAt: at(97)}, want: Empty,
 		},
 		"SuccessAfterFailure": {
 			reason: "A successful retry finalizes a failed hour.",
-			before: Entry{Hour: at(98), State: Failed}, result: Answer{Items: 1, Began: at(100)}, want: Final,
+			before: Entry{Hour: at(98), State: Failed}, result: FetchResult{Items: 1, StartedAt: at(100)}, want: Final,
 		},
 	}
 
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			got := limits.Conclude(tc.before, tc.result, at(100), at(100))
+			got := limits.NextState(tc.before, tc.result, at(100), at(100))
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("%s\nNextState(...): -want, +got:\n%s", tc.reason, diff)
 			}

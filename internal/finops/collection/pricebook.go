@@ -14,8 +14,8 @@ import (
 // by name. An active PriceBook in another namespace comes last, or first with
 // activeFirst (PRICEBOOK_RESOLUTION=active). Callers skip a candidate that is not
 // ready and has never had valid rates.
-func Books(all []pricing.Book, namespace string, activeFirst bool) []pricing.Book {
-	tier := func(b pricing.Book) int {
+func CandidatePriceBooks(all []pricing.PriceBook, namespace string, activeFirst bool) []pricing.PriceBook {
+	tier := func(b pricing.PriceBook) int {
 		switch own := b.Key.Namespace == namespace; {
 		case b.Active && (own || activeFirst):
 			return 0
@@ -26,10 +26,10 @@ func Books(all []pricing.Book, namespace string, activeFirst bool) []pricing.Boo
 		}
 	}
 
-	books := slices.DeleteFunc(slices.Clone(all), func(b pricing.Book) bool {
+	books := slices.DeleteFunc(slices.Clone(all), func(b pricing.PriceBook) bool {
 		return b.Mode != pricing.Currency || b.Key.Namespace != namespace && !b.Active
 	})
-	slices.SortFunc(books, func(a, b pricing.Book) int {
+	slices.SortFunc(books, func(a, b pricing.PriceBook) int {
 		return cmp.Or(
 			cmp.Compare(tier(a), tier(b)),
 			cmp.Compare(a.Key.Namespace, b.Key.Namespace),

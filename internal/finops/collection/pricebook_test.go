@@ -10,42 +10,42 @@ import (
 )
 
 func TestCandidatePriceBooks(t *testing.T) {
-	book := func(namespace, name string) pricing.Book {
-		return pricing.Book{Key: ref.Key{Namespace: namespace, Name: name}, Mode: pricing.Currency}
+	book := func(namespace, name string) pricing.PriceBook {
+		return pricing.PriceBook{Key: ref.Key{Namespace: namespace, Name: name}, Mode: pricing.Currency}
 	}
-	active := func(b pricing.Book) pricing.Book { b.Active = true; return b }
-	percent := func(b pricing.Book) pricing.Book { b.Mode = "percent"; return b }
+	active := func(b pricing.PriceBook) pricing.PriceBook { b.Active = true; return b }
+	percent := func(b pricing.PriceBook) pricing.PriceBook { b.Mode = "percent"; return b }
 
 	cases := map[string]struct {
 		reason      string
-		all         []pricing.Book
+		all         []pricing.PriceBook
 		activeFirst bool
 		want        []string
 	}{
 		"FirstByName": {
 			reason: "PriceBooks in the namespace are sorted by name and precede an active one elsewhere.",
-			all:    []pricing.Book{book("own", "b"), active(book("other", "a")), book("own", "a")},
+			all:    []pricing.PriceBook{book("own", "b"), active(book("other", "a")), book("own", "a")},
 			want:   []string{"own/a", "own/b", "other/a"},
 		},
 		"ActiveInTheNamespace": {
 			reason: "Within the namespace, the active PriceBook comes first.",
-			all:    []pricing.Book{book("own", "a"), active(book("own", "b"))},
+			all:    []pricing.PriceBook{book("own", "a"), active(book("own", "b"))},
 			want:   []string{"own/b", "own/a"},
 		},
 		"NoneInTheNamespace": {
 			reason: "From other namespaces, only the active PriceBook is a candidate.",
-			all:    []pricing.Book{book("other", "a"), active(book("other", "b"))},
+			all:    []pricing.PriceBook{book("other", "a"), active(book("other", "b"))},
 			want:   []string{"other/b"},
 		},
 		"ActiveFirst": {
 			reason:      "PRICEBOOK_RESOLUTION=active.",
-			all:         []pricing.Book{book("own", "a"), active(book("other", "z"))},
+			all:         []pricing.PriceBook{book("own", "a"), active(book("other", "z"))},
 			activeFirst: true,
 			want:        []string{"other/z", "own/a"},
 		},
 		"Percent": {
 			reason: "Percent-mode PriceBooks are excluded, even if active.",
-			all:    []pricing.Book{percent(book("own", "a")), percent(active(book("other", "b")))},
+			all:    []pricing.PriceBook{percent(book("own", "a")), percent(active(book("other", "b")))},
 		},
 		"None": {reason: "There may be no candidates; rows are then priced later."},
 	}
@@ -53,7 +53,7 @@ func TestCandidatePriceBooks(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			var got []string
-			for _, b := range Books(tc.all, "own", tc.activeFirst) {
+			for _, b := range CandidatePriceBooks(tc.all, "own", tc.activeFirst) {
 				got = append(got, b.Key.Namespace+"/"+b.Key.Name)
 			}
 			if diff := cmp.Diff(tc.want, got); diff != "" {

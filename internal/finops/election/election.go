@@ -15,10 +15,10 @@ import (
 // ActiveAnnotationValue is the only value of the finops.stakater.com/active
 // annotation that requests activation. Others, such as "True" and "1", are
 // ignored.
-const Elected = "true"
+const ActiveAnnotationValue = "true"
 
 // A PriceBook holds the fields that affect the election.
-type Book struct {
+type PriceBook struct {
 	Namespace string
 	Name      string
 
@@ -36,10 +36,10 @@ type Book struct {
 	Deleting bool
 
 	// Excluded is true if the PriceBook's namespace is excluded from the election.
-	Outside bool
+	Excluded bool
 }
 
-func (b Book) candidate() bool { return !b.Deleting && !b.Outside }
+func (b PriceBook) candidate() bool { return !b.Deleting && !b.Excluded }
 
 // Candidate tiers, in order of precedence.
 const (
@@ -48,9 +48,9 @@ const (
 	tierBootstrap
 )
 
-func (b Book) tier() int {
+func (b PriceBook) tier() int {
 	switch {
-	case b.Annotation == Elected:
+	case b.Annotation == ActiveAnnotationValue:
 		return tierAnnotated
 	case b.Incumbent:
 		return tierIncumbent
@@ -61,7 +61,7 @@ func (b Book) tier() int {
 
 // Compare orders PriceBooks by precedence, highest first. The order is total for
 // distinct objects.
-func Compare(a, b Book) int {
+func Compare(a, b PriceBook) int {
 	return cmp.Or(
 		cmp.Compare(a.tier(), b.tier()),
 		b.CreatedAt.Compare(a.CreatedAt),      // Newest first.
@@ -72,10 +72,10 @@ func Compare(a, b Book) int {
 
 // Winner returns the PriceBook that should be active, or false if there is no
 // candidate. It does not modify books.
-func Winner(books []Book) (Book, bool) {
-	candidates := slices.DeleteFunc(slices.Clone(books), func(b Book) bool { return !b.candidate() })
+func Winner(books []PriceBook) (PriceBook, bool) {
+	candidates := slices.DeleteFunc(slices.Clone(books), func(b PriceBook) bool { return !b.candidate() })
 	if len(candidates) == 0 {
-		return Book{}, false
+		return PriceBook{}, false
 	}
 	return slices.MinFunc(candidates, Compare), true
 }

@@ -11,21 +11,21 @@ var (
 	ten    = time.Date(2026, time.March, 2, 10, 0, 0, 0, time.UTC)
 	twelve = time.Date(2026, time.March, 2, 12, 0, 0, 0, time.UTC)
 
-	older = Book{Namespace: "a", Name: "old", CreatedAt: ten}
-	newer = Book{Namespace: "b", Name: "new", CreatedAt: twelve}
+	older = PriceBook{Namespace: "a", Name: "old", CreatedAt: ten}
+	newer = PriceBook{Namespace: "b", Name: "new", CreatedAt: twelve}
 )
 
-func annotated(b Book) Book { b.Annotation = "true"; return b }
-func incumbent(b Book) Book { b.Incumbent = true; return b }
-func deleting(b Book) Book  { b.Deleting = true; return b }
-func excluded(b Book) Book  { b.Outside = true; return b }
+func annotated(b PriceBook) PriceBook { b.Annotation = "true"; return b }
+func incumbent(b PriceBook) PriceBook { b.Incumbent = true; return b }
+func deleting(b PriceBook) PriceBook  { b.Deleting = true; return b }
+func excluded(b PriceBook) PriceBook  { b.Excluded = true; return b }
 
-func withAnnotation(b Book, value string) Book { b.Annotation = value; return b }
+func withAnnotation(b PriceBook, value string) PriceBook { b.Annotation = value; return b }
 
 func TestWinner(t *testing.T) {
 	cases := map[string]struct {
 		reason string
-		books  []Book
+		books  []PriceBook
 		want   string
 	}{
 		"Empty": {
@@ -33,80 +33,80 @@ func TestWinner(t *testing.T) {
 		},
 		"Bootstrap": {
 			reason: "Without an annotation and an incumbent the newest PriceBook wins.",
-			books:  []Book{older, newer},
+			books:  []PriceBook{older, newer},
 			want:   "b/new",
 		},
 		"IncumbentStays": {
 			reason: "A new PriceBook does not displace the incumbent without an annotation.",
-			books:  []Book{incumbent(older), newer},
+			books:  []PriceBook{incumbent(older), newer},
 			want:   "a/old",
 		},
 		"OldAnnotated": {
 			reason: "An annotated PriceBook beats a newer one without the annotation.",
-			books:  []Book{annotated(incumbent(older)), newer},
+			books:  []PriceBook{annotated(incumbent(older)), newer},
 			want:   "a/old",
 		},
 		"AnnotationDisplacesIncumbent": {
 			reason: "An annotation displaces an incumbent.",
-			books:  []Book{incumbent(newer), annotated(older)},
+			books:  []PriceBook{incumbent(newer), annotated(older)},
 			want:   "a/old",
 		},
 		"BothAnnotated": {
 			reason: "The newest annotated PriceBook wins, regardless of when it was annotated.",
-			books:  []Book{annotated(incumbent(older)), annotated(newer)},
+			books:  []PriceBook{annotated(incumbent(older)), annotated(newer)},
 			want:   "b/new",
 		},
 		"AnnotationRemovedFromNew": {
 			reason: "The only remaining annotated PriceBook wins.",
-			books:  []Book{annotated(older), incumbent(newer)},
+			books:  []PriceBook{annotated(older), incumbent(newer)},
 			want:   "a/old",
 		},
 		"AnnotationRemovedFromOldAsWell": {
 			reason: "Without annotations, the incumbent stays active.",
-			books:  []Book{incumbent(older), newer},
+			books:  []PriceBook{incumbent(older), newer},
 			want:   "a/old",
 		},
 		"OldDeleted": {
 			reason: "When the incumbent is gone the newest remaining PriceBook takes over.",
-			books:  []Book{newer},
+			books:  []PriceBook{newer},
 			want:   "b/new",
 		},
 		"Deleting": {
 			reason: "A PriceBook that is being deleted is not a candidate, even if annotated.",
-			books:  []Book{older, deleting(annotated(incumbent(newer)))},
+			books:  []PriceBook{older, deleting(annotated(incumbent(newer)))},
 			want:   "a/old",
 		},
 		"Excluded": {
 			reason: "A PriceBook in an excluded namespace is not a candidate, even if annotated.",
-			books:  []Book{older, excluded(annotated(incumbent(newer)))},
+			books:  []PriceBook{older, excluded(annotated(incumbent(newer)))},
 			want:   "a/old",
 		},
 		"OnlyExcluded": {
 			reason: "There is no winner if all PriceBooks are excluded.",
-			books:  []Book{excluded(older), excluded(annotated(newer))},
+			books:  []PriceBook{excluded(older), excluded(annotated(newer))},
 		},
 		"OnlyDeleting": {
 			reason: "There is no winner if all PriceBooks are being deleted.",
-			books:  []Book{deleting(older), deleting(newer)},
+			books:  []PriceBook{deleting(older), deleting(newer)},
 		},
 		"OtherAnnotationValues": {
 			reason: "Only the exact value true requests activation.",
-			books:  []Book{incumbent(older), withAnnotation(newer, "True"), withAnnotation(Book{Namespace: "c", Name: "one", CreatedAt: twelve}, "1")},
+			books:  []PriceBook{incumbent(older), withAnnotation(newer, "True"), withAnnotation(PriceBook{Namespace: "c", Name: "one", CreatedAt: twelve}, "1")},
 			want:   "a/old",
 		},
 		"TieByNamespace": {
 			reason: "The namespace breaks a tie in creation time.",
-			books:  []Book{{Namespace: "b", Name: "a", CreatedAt: ten}, {Namespace: "a", Name: "b", CreatedAt: ten}},
+			books:  []PriceBook{{Namespace: "b", Name: "a", CreatedAt: ten}, {Namespace: "a", Name: "b", CreatedAt: ten}},
 			want:   "a/b",
 		},
 		"TieByName": {
 			reason: "The name breaks a tie within a namespace.",
-			books:  []Book{{Namespace: "a", Name: "b", CreatedAt: ten}, {Namespace: "a", Name: "a", CreatedAt: ten}},
+			books:  []PriceBook{{Namespace: "a", Name: "b", CreatedAt: ten}, {Namespace: "a", Name: "a", CreatedAt: ten}},
 			want:   "a/a",
 		},
 		"TwoIncumbents": {
 			reason: "The newer of two incumbents wins.",
-			books:  []Book{incumbent(older), incumbent(newer)},
+			books:  []PriceBook{incumbent(older), incumbent(newer)},
 			want:   "b/new",
 		},
 	}

@@ -3,12 +3,12 @@ package election
 // Explain returns a clause for the loser's Active condition that states why the
 // winner is active. It treats the winner as the incumbent, so the message is the
 // same before and after the result is recorded.
-func Why(winner, loser Book) string {
+func Explain(winner, loser PriceBook) string {
 	winner.Incumbent, loser.Incumbent = true, false
 	switch {
 	case loser.Deleting:
 		return "this one is being deleted"
-	case loser.Outside:
+	case loser.Excluded:
 		return "PriceBooks in this namespace are excluded from the election"
 	case loser.tier() == tierBootstrap && winner.tier() == tierAnnotated:
 		return "it is annotated as active, and this one is not"

@@ -9,8 +9,8 @@ import (
 func TestExplain(t *testing.T) {
 	cases := map[string]struct {
 		reason string
-		winner Book
-		loser  Book
+		winner PriceBook
+		loser  PriceBook
 		want   string
 	}{
 		"Incumbent": {
@@ -40,8 +40,8 @@ func TestExplain(t *testing.T) {
 		},
 		"Tie": {
 			reason: "The name breaks a tie in creation time.",
-			winner: annotated(Book{Namespace: "a", Name: "a", CreatedAt: ten}),
-			loser:  annotated(Book{Namespace: "a", Name: "b", CreatedAt: ten}),
+			winner: annotated(PriceBook{Namespace: "a", Name: "a", CreatedAt: ten}),
+			loser:  annotated(PriceBook{Namespace: "a", Name: "b", CreatedAt: ten}),
 			want:   "both are annotated as active and have the same creation time, and its name sorts first",
 		},
 		"Deleting": {
@@ -57,7 +57,7 @@ func TestExplain(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			if diff := cmp.Diff(tc.want, Why(tc.winner, tc.loser)); diff != "" {
+			if diff := cmp.Diff(tc.want, Explain(tc.winner, tc.loser)); diff != "" {
 				t.Errorf("\n%s\nExplain(...): -want, +got:\n%s", tc.reason, diff)
 			}
 		})

@@ -43,7 +43,7 @@ func TestWinnerProperties(t *testing.T) {
 }
 
 // checkProperties returns an error for the first violated property.
-func checkProperties(rng *rand.Rand, books []Book) error {
+func checkProperties(rng *rand.Rand, books []PriceBook) error {
 	given := slices.Clone(books)
 	want, ok := Winner(books)
 	if !slices.Equal(given, books) {
@@ -66,7 +66,7 @@ func checkProperties(rng *rand.Rand, books []Book) error {
 		return fmt.Errorf("winner depends on list order: %v, then %v", want, got)
 	}
 
-	subset := slices.DeleteFunc(slices.Clone(books), func(b Book) bool { return b != want && rng.IntN(2) == 0 })
+	subset := slices.DeleteFunc(slices.Clone(books), func(b PriceBook) bool { return b != want && rng.IntN(2) == 0 })
 	if got, _ := Winner(subset); got != want {
 		return fmt.Errorf("winner after removing losers = %v, want %v", got, want)
 	}
@@ -74,7 +74,7 @@ func checkProperties(rng *rand.Rand, books []Book) error {
 	recorded := slices.Clone(books)
 	for i := range recorded {
 		recorded[i].Incumbent = recorded[i] == want
-		if recorded[i] != want && Why(want, recorded[i]) == "" {
+		if recorded[i] != want && Explain(want, recorded[i]) == "" {
 			return fmt.Errorf("no explanation for loser %v", recorded[i])
 		}
 	}
@@ -83,7 +83,7 @@ func checkProperties(rng *rand.Rand, books []Book) error {
 	}
 
 	// A new PriceBook without a valid annotation must not displace the incumbent.
-	added := Book{Namespace: "0", Name: "added", CreatedAt: ten.Add(time.Duration(rng.IntN(9)) * time.Hour), Annotation: "True"}
+	added := PriceBook{Namespace: "0", Name: "added", CreatedAt: ten.Add(time.Duration(rng.IntN(9)) * time.Hour), Annotation: "True"}
 	if got, _ := Winner(append(recorded, added)); got.Name != want.Name {
 		return fmt.Errorf("%v displaced %v without being annotated", got, want)
 	}
@@ -92,41 +92,43 @@ func checkProperties(rng *rand.Rand, books []Book) error {
 }
 
 // referenceWinners applies the election rules as successive filters.
-func referenceWinners(books []Book) []Book {
-	left := filter(books, func(b Book) bool { return !b.Deleting && !b.Outside })
-	if annotated := filter(left, func(b Book) bool { return b.Annotation == "true" }); len(annotated) > 0 {
+func referenceWinners(books []PriceBook) []PriceBook {
+	left := filter(books, func(b PriceBook) bool { return !b.Deleting && !b.Excluded })
+	if annotated := filter(left, func(b PriceBook) bool { return b.Annotation == "true" }); len(annotated) > 0 {
 		left = annotated
-	} else if incumbents := filter(left, func(b Book) bool { return b.Incumbent }); len(incumbents) > 0 {
+	} else if incumbents := filter(left, func(b PriceBook) bool { return b.Incumbent }); len(incumbents) > 0 {
 		left = incumbents
 	}
-	for _, beats := range []func(a, b Book) bool{
-		func(a, b Book) bool { return a.CreatedAt.After(b.CreatedAt) },
-		func(a, b Book) bool { return a.Namespace < b.Namespace },
-		func(a, b Book) bool { return a.Name < b.Name },
+	for _, beats := range []func(a, b PriceBook) bool{
+		func(a, b PriceBook) bool { return a.CreatedAt.After(b.CreatedAt) },
+		func(a, b PriceBook) bool { return a.Namespace < b.Namespace },
+		func(a, b PriceBook) bool { return a.Name < b.Name },
 	} {
 		among := left
-		left = filter(among, func(b Book) bool { return !slices.ContainsFunc(among, func(a Book) bool { return beats(a, b) }) })
+		left = filter(among, func(b PriceBook) bool {
+			return !slices.ContainsFunc(among, func(a PriceBook) bool { return beats(a, b) })
+		})
 	}
 
 	return left
 }
 
-func filter(books []Book, which func(Book) bool) []Book {
-	return slices.DeleteFunc(slices.Clone(books), func(b Book) bool { return !which(b) })
+func filter(books []PriceBook, which func(PriceBook) bool) []PriceBook {
+	return slices.DeleteFunc(slices.Clone(books), func(b PriceBook) bool { return !which(b) })
 }
 
 // randomBooks uses few distinct values, so that ties are common.
-func randomBooks(rng *rand.Rand) []Book {
-	books := make([]Book, rng.IntN(7))
+func randomBooks(rng *rand.Rand) []PriceBook {
+	books := make([]PriceBook, rng.IntN(7))
 	for i, name := range rng.Perm(len(books)) {
-		books[i] = Book{
+		books[i] = PriceBook{
 			Namespace:  string(rune('a' + rng.IntN(3))),
 			Name:       fmt.Sprintf("book-%d", name),
 			CreatedAt:  ten.Add(time.Duration(rng.IntN(3)) * time.Hour),
 			Annotation: []string{"", "", "", "true", "false", "True", "1"}[rng.IntN(7)],
 			Incumbent:  rng.IntN(4) == 0,
 			Deleting:   rng.IntN(6) == 0,
-			Outside:    rng.IntN(6) == 0,
+			Excluded:   rng.IntN(6) == 0,
 		}
 	}
 

@@ -49,9 +49,9 @@ func (e *BrokenChainError) Error() string {
 
 // A CycleError reports a cycle of parent references. Path starts and ends with
 // the same Subscription.
-type LoopError struct{ Path []ref.Key }
+type CycleError struct{ Path []ref.Key }
 
-func (e *LoopError) Error() string { return "parent cycle: " + ref.Path(e.Path) }
+func (e *CycleError) Error() string { return "parent cycle: " + ref.Path(e.Path) }
 
 // Root returns the UID of the topmost ancestor. Recorded roots are immutable, so
 // the walk stops at the first member that has one. The error is a
@@ -72,9 +72,9 @@ func Root(m Member, parentOf ParentOf) (string, error) {
 
 // FindCycle returns the cycle that m's parent references lead into, or nil. It is
 // best effort and also returns nil if a lookup fails or the chain is too long.
-func Loop(m Member, parentOf ParentOf) []ref.Key {
+func FindCycle(m Member, parentOf ParentOf) []ref.Key {
 	err := walk(m, parentOf, maxCycleSearch, func(Member) bool { return false })
-	var cycle *LoopError
+	var cycle *CycleError
 	if errors.As(err, &cycle) {
 		return cycle.Path
 	}
@@ -88,7 +88,7 @@ func walk(m Member, parentOf ParentOf, limit int, stop func(Member) bool) error 
 
 	for range limit {
 		if first, seen := at[m.Key]; seen {
-			return &LoopError{Path: append(path[first:], m.Key)}
+			return &CycleError{Path: append(path[first:], m.Key)}
 		}
 		at[m.Key] = len(path)
 		path = append(path, m.Key)

@@ -159,7 +159,7 @@ func TestFindCycle(t *testing.T) {
 
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			if diff := cmp.Diff(tc.want, Loop(tc.of, tc.parentOf)); diff != "" {
+			if diff := cmp.Diff(tc.want, FindCycle(tc.of, tc.parentOf)); diff != "" {
 				t.Errorf("%s\nFindCycle(...): -want +got:\n%s", tc.reason, diff)
 			}
 		})

@@ -10,7 +10,7 @@ var (
 
 	// Deactivation lists the gates whose failure permanently deactivates an active
 	// Subscription. A missing or unready Offering never does.
-	Endings = Chain{parentEnded, requirementsCovered, targetGone}
+	Deactivation = Chain{parentEnded, requirementsCovered, targetGone}
 )
 
 // A Gate checks one precondition. It returns the zero Verdict if the check

@@ -13,21 +13,21 @@ type Kind int
 const (
 	// Blocked means that a gate failed. An active Subscription stays active and is
 	// still billed.
-	Held Kind = iota
+	Blocked Kind = iota
 
 	// Billed means that all gates passed.
 	Billed
 
 	// Deactivated means that this decision deactivates the Subscription.
-	Ended
+	Deactivated
 
 	// AlreadyDeactivated means that an earlier decision did. Gates are no longer
 	// evaluated.
-	Resting
+	AlreadyDeactivated
 
 	// Terminating means that the Subscription is deleted and waits for its final
 	// charges.
-	WindingDown
+	Terminating
 )
 
 // NoCollector is appended to the deletion message if no charge CostJob exists. It
@@ -71,10 +71,10 @@ type Decision struct {
 	Replaced bool
 
 	// Cycle is the cycle of parent references that prevents activation, if any.
-	Loop []ref.Key
+	Cycle []ref.Key
 
 	// RootErr is set if the root of an active Subscription cannot be resolved.
-	Rootless error
+	RootErr error
 
 	// Retry is set if a failed read could have changed the decision.
 	Retry error
@@ -84,8 +84,8 @@ type Decision struct {
 // state of other objects. Callers must confirm it with uncached reads before
 // persisting it. A deletion needs no confirmation, because it is read from the
 // Subscription itself and cannot be undone.
-func (d Decision) Final() bool {
-	return d.Kind == Ended || d.ActivatedAt != nil || d.Root != ""
+func (d Decision) Irreversible() bool {
+	return d.Kind == Deactivated || d.ActivatedAt != nil || d.Root != ""
 }
 
 // Decide returns the next lifecycle state of a Subscription.
@@ -95,7 +95,7 @@ func Decide(in Input) Decision {
 	case in.Self.Deleting:
 		return decideDeleted(in, now)
 	case in.Self.DeactivatedAt != nil:
-		return Decision{Kind: Resting}
+		return Decision{Kind: AlreadyDeactivated}
 	case in.Self.Active():
 		return decideActive(in, now)
 	default:
@@ -108,8 +108,8 @@ func decidePending(in Input, now time.Time) Decision {
 	verdict, err := Activation.First(in)
 	d := Decision{Root: rootToRecord(in), OfferingUID: in.offeringUID()}
 	if !verdict.Passes() {
-		d.Kind, d.Reason, d.Message, d.Retry = Held, verdict.Reason, verdict.Message, err
-		d.Loop = parentCycle(in, verdict)
+		d.Kind, d.Reason, d.Message, d.Retry = Blocked, verdict.Reason, verdict.Message, err
+		d.Cycle = parentCycle(in, verdict)
 		return d
 	}
 	d.Kind, d.Reason, d.ActivatedAt = Billed, ActivationSucceeded, in.Self.startAt(now)
@@ -125,21 +125,21 @@ func decidePending(in Input, now time.Time) Decision {
 func decideActive(in Input, now time.Time) Decision {
 	d := Decision{Root: rootToRecord(in), OfferingUID: in.offeringUID(), Replaced: offeringReplaced(in)}
 
-	end, readErr := Endings.Any(in)
+	end, readErr := Deactivation.Any(in)
 	if !end.Passes() && !in.deferredByRestore(end) {
-		d.Kind, d.Reason, d.Message, d.DeactivatedAt = Ended, end.Reason, end.Message, in.Self.endAt(now)
+		d.Kind, d.Reason, d.Message, d.DeactivatedAt = Deactivated, end.Reason, end.Message, in.Self.endAt(now)
 		return d
 	}
 	d.Retry = readErr
 	if _, err := in.root(); err != nil {
-		d.Rootless, d.Retry = err, err
+		d.RootErr, d.Retry = err, err
 	}
 
 	verdict, err := Activation.First(in)
 	if !verdict.Passes() {
 		verdict = in.duringRestore(verdict)
-		d.Kind, d.Reason, d.Message = Held, verdict.Reason, verdict.Message
-		d.Loop = parentCycle(in, verdict)
+		d.Kind, d.Reason, d.Message = Blocked, verdict.Reason, verdict.Message
+		d.Cycle = parentCycle(in, verdict)
 		if err != nil {
 			d.Retry = err
 		}
@@ -162,9 +162,9 @@ func decideActive(in Input, now time.Time) Decision {
 // decideDeleted sets the deactivation time if there is none. It does so even for
 // a Subscription that was never activated, because the release requires it.
 func decideDeleted(in Input, now time.Time) Decision {
-	d := Decision{Kind: WindingDown, Reason: MarkedForDeletion, Message: deletedMessage, Waiting: deletionBlockedMessage}
-	if in.Unserved != nil {
-		d.Waiting += in.Unserved.String()
+	d := Decision{Kind: Terminating, Reason: MarkedForDeletion, Message: deletedMessage, Waiting: deletionBlockedMessage}
+	if in.FallbackRelease != nil {
+		d.Waiting += in.FallbackRelease.String()
 	}
 	if in.NoCollector {
 		d.Waiting += NoCollector
@@ -205,5 +205,5 @@ func parentCycle(in Input, verdict Verdict) []ref.Key {
 	if verdict.Reason != ParentSubscriptionNotReady && verdict.Reason != CircularDependencyDetected {
 		return nil
 	}
-	return in.ParentLoop
+	return in.ParentCycle
 }

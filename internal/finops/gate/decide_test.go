@@ -27,18 +27,18 @@ func TestDeactivation(t *testing.T) {
 	}{
 		"Order": {
 			reason: "The first cause in gate order is reported.",
-			in:     active(requires, parentIs(Gone[Parent]()), targetIs(Gone[Existing]())),
-			want:   Decision{Kind: Ended, Reason: ParentDeactivated, Message: "parent subscription team/vm has ended", DeactivatedAt: &second},
+			in:     active(requires, parentIs(Gone[Parent]()), targetIs(Gone[TargetState]())),
+			want:   Decision{Kind: Deactivated, Reason: ParentDeactivated, Message: "parent subscription team/vm has ended", DeactivatedAt: &second},
 		},
 		"WithReadErroryOffering": {
 			reason: "An unready Offering does not mask lost coverage.",
 			in:     active(unreadyRequires),
-			want:   Decision{Kind: Ended, Reason: CompatibilityRequirementNotMet, Message: uncovered, DeactivatedAt: &second},
+			want:   Decision{Kind: Deactivated, Reason: CompatibilityRequirementNotMet, Message: uncovered, DeactivatedAt: &second},
 		},
 		"WithParentReadError": {
 			reason: "A confirmed cause applies even if another cannot be evaluated.",
-			in:     active(parentIs(Failed[Parent](errTimeout)), targetIs(Gone[Existing]())),
-			want:   Decision{Kind: Ended, Reason: TargetNotFound, Message: "target StatefulSet data/pg does not exist", DeactivatedAt: &second},
+			in:     active(parentIs(Failed[Parent](errTimeout)), targetIs(Gone[TargetState]())),
+			want:   Decision{Kind: Deactivated, Reason: TargetNotFound, Message: "target StatefulSet data/pg does not exist", DeactivatedAt: &second},
 		},
 		"OfferingMissing": {
 			reason: "Coverage is not evaluated from recorded terms alone.",
@@ -54,8 +54,8 @@ func TestDeactivation(t *testing.T) {
 		},
 		"TargetAndOfferingMissing": {
 			reason: "The target is checked even without the Offering.",
-			in:     active(offeringIs(Gone[Offering]()), targetIs(Gone[Existing]())),
-			want:   Decision{Kind: Ended, Reason: TargetNotFound, Message: "target StatefulSet data/pg does not exist", DeactivatedAt: &second},
+			in:     active(offeringIs(Gone[Offering]()), targetIs(Gone[TargetState]())),
+			want:   Decision{Kind: Deactivated, Reason: TargetNotFound, Message: "target StatefulSet data/pg does not exist", DeactivatedAt: &second},
 		},
 		"FamilyReadError": {
 			reason: "A failed list does not deactivate.",
@@ -66,19 +66,19 @@ func TestDeactivation(t *testing.T) {
 		},
 		"NotRead": {
 			reason: "An object that was not read is not treated as missing.",
-			in:     active(parentIs(Read[Parent]{}), targetIs(Read[Existing]{})),
+			in:     active(parentIs(Read[Parent]{}), targetIs(Read[TargetState]{})),
 			want:   Decision{Reason: ValidationError, Message: "not read", Retry: errNotRead},
 		},
 		"UnknownKind": {
 			reason: "An unknown kind may be a discovery failure, so it does not deactivate.",
-			in:     active(targetIs(Failed[Existing](&UnknownKindError{workload}))),
+			in:     active(targetIs(Failed[TargetState](&UnknownKindError{workload}))),
 			want: Decision{
 				Reason: ValidationError, Message: "the cluster has no kind StatefulSet in apps/v1", Retry: &UnknownKindError{workload},
 			},
 		},
 		"UnknownKindWhilePending": {
 			reason: "Before activation, an unknown kind is reported as a missing target.",
-			in:     pending(targetIs(Failed[Existing](&UnknownKindError{workload}))),
+			in:     pending(targetIs(Failed[TargetState](&UnknownKindError{workload}))),
 			want: Decision{
 				Reason: TargetNotFound, Message: "target StatefulSet data/pg does not exist: the cluster has no kind StatefulSet in apps/v1", Root: root,
 			},
@@ -97,35 +97,35 @@ func TestDeactivation(t *testing.T) {
 		},
 		"ClockSetBack": {
 			reason: "The deactivation is never before the activation.",
-			in:     active(targetIs(Gone[Existing]()), func(in *Input) { in.Now = activation.Add(-time.Hour) }),
-			want:   Decision{Kind: Ended, Reason: TargetNotFound, Message: "target StatefulSet data/pg does not exist", DeactivatedAt: &activation},
+			in:     active(targetIs(Gone[TargetState]()), func(in *Input) { in.Now = activation.Add(-time.Hour) }),
+			want:   Decision{Kind: Deactivated, Reason: TargetNotFound, Message: "target StatefulSet data/pg does not exist", DeactivatedAt: &activation},
 		},
 		"ClockBehindTheChargeRuns": {
 			reason: "The deactivation is never inside a final hour.",
-			in:     active(targetIs(Gone[Existing]()), func(in *Input) { in.Self.ChargedTo = &charged }),
-			want:   Decision{Kind: Ended, Reason: TargetNotFound, Message: "target StatefulSet data/pg does not exist", DeactivatedAt: &charged},
+			in:     active(targetIs(Gone[TargetState]()), func(in *Input) { in.Self.ChargedTo = &charged }),
+			want:   Decision{Kind: Deactivated, Reason: TargetNotFound, Message: "target StatefulSet data/pg does not exist", DeactivatedAt: &charged},
 		},
 		"ChargedBefore": {
 			reason: "The current time is used if it is after the last charge run.",
-			in:     active(targetIs(Gone[Existing]()), func(in *Input) { in.Self.ChargedTo = &activation }),
-			want:   Decision{Kind: Ended, Reason: TargetNotFound, Message: "target StatefulSet data/pg does not exist", DeactivatedAt: &second},
+			in:     active(targetIs(Gone[TargetState]()), func(in *Input) { in.Self.ChargedTo = &activation }),
+			want:   Decision{Kind: Deactivated, Reason: TargetNotFound, Message: "target StatefulSet data/pg does not exist", DeactivatedAt: &second},
 		},
 		"ChargedFarAhead": {
 			reason: "A run time more than a day ahead is ignored, because it would extend billing.",
-			in:     active(targetIs(Gone[Existing]()), func(in *Input) { in.Self.ChargedTo = &farAhead }),
-			want:   Decision{Kind: Ended, Reason: TargetNotFound, Message: "target StatefulSet data/pg does not exist", DeactivatedAt: &second},
+			in:     active(targetIs(Gone[TargetState]()), func(in *Input) { in.Self.ChargedTo = &farAhead }),
+			want:   Decision{Kind: Deactivated, Reason: TargetNotFound, Message: "target StatefulSet data/pg does not exist", DeactivatedAt: &second},
 		},
 		"DeletedBehindTheChargeRuns": {
 			reason: "The same lower bound applies to deletions.",
 			in:     active(func(in *Input) { in.Self.Deleting = true; in.Self.ChargedTo = &charged }),
 			want: Decision{
-				Kind: WindingDown, Reason: MarkedForDeletion, Message: deletedMessage, Waiting: deletionBlockedMessage, DeactivatedAt: &charged,
+				Kind: Terminating, Reason: MarkedForDeletion, Message: deletedMessage, Waiting: deletionBlockedMessage, DeactivatedAt: &charged,
 			},
 		},
 		"AlreadyDeactivated": {
 			reason: "Gates are not evaluated after the deactivation.",
 			in:     active(parentIs(Gone[Parent]()), func(in *Input) { in.Self.DeactivatedAt = &earlier }),
-			want:   Decision{Kind: Resting},
+			want:   Decision{Kind: AlreadyDeactivated},
 		},
 		"RecreatedParent": {
 			reason: "A recreated parent is matched by name.",
@@ -145,7 +145,7 @@ func TestDeactivation(t *testing.T) {
 			}),
 			want: Decision{
 				Kind: Billed, Reason: ActivationSucceeded,
-				Rootless: &family.BrokenChainError{Missing: parent}, Retry: &family.BrokenChainError{Missing: parent},
+				RootErr: &family.BrokenChainError{Missing: parent}, Retry: &family.BrokenChainError{Missing: parent},
 			},
 		},
 		"RootRecordedLate": {
@@ -158,10 +158,10 @@ func TestDeactivation(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			got := Decide(tc.in)
-			if tc.want.Rootless != nil || tc.want.Retry != nil {
+			if tc.want.RootErr != nil || tc.want.Retry != nil {
 				assertErrorSuffix(t, tc.want.Retry, got.Retry)
-				assertErrorSuffix(t, tc.want.Rootless, got.Rootless)
-				tc.want.Rootless, tc.want.Retry, got.Rootless, got.Retry = nil, nil, nil, nil
+				assertErrorSuffix(t, tc.want.RootErr, got.RootErr)
+				tc.want.RootErr, tc.want.Retry, got.RootErr, got.Retry = nil, nil, nil, nil
 			}
 			if diff := compare(tc.want, got); diff != "" {
 				t.Errorf("%s\nDecide(...): -want +got:\n%s", tc.reason, diff)
@@ -190,7 +190,7 @@ func assertErrorSuffix(t *testing.T, want, got error) {
 // Subscription.
 func TestPolicy(t *testing.T) {
 	recordedOrphan := func(in *Input) {
-		in.Recorded = Found(Recorded{OfferingUID: "uid-offering", SpecHash: "a", Terms: Terms{OnParentEnd: new(Orphan)}})
+		in.Recorded = Found(Recorded{OfferingUID: "uid-offering", SpecHash: "a", Terms: Terms{OnParentDeactivate: new(Orphan)}})
 	}
 
 	cases := map[string]struct {
@@ -198,16 +198,16 @@ func TestPolicy(t *testing.T) {
 		with   []func(*Input)
 		want   Kind
 	}{
-		"Default":                {reason: "The default policy is Deactivate.", want: Ended},
-		"OfferingOrphan":         {reason: "The Offering's policy applies if the Subscription has none.", with: []func(*Input){offers(Terms{OnParentEnd: new(Orphan)})}, want: Billed},
-		"OwnOrphan":              {reason: "The Subscription's policy takes precedence.", with: []func(*Input){offers(Terms{OnParentEnd: new(Deactivate)}), policyIs(Orphan)}, want: Billed},
-		"OwnDeactivate":          {reason: "A lifecycle block defaulted to Deactivate overrides the Offering's Orphan.", with: []func(*Input){offers(Terms{OnParentEnd: new(Orphan)}), policyIs(Deactivate)}, want: Ended},
-		"OwnBlockWithoutPolicy":  {reason: "A lifecycle block without a policy means Deactivate.", with: []func(*Input){offers(Terms{OnParentEnd: new(Orphan)}), policyIs("")}, want: Ended},
-		"OfferingGoneRecorded":   {reason: "The recorded policy applies if the Offering is missing.", with: []func(*Input){offeringIs(Gone[Offering]()), recordedOrphan}, want: Held},
-		"OfferingGoneDeactivate": {reason: "The recorded policy applies if the Offering is missing.", with: []func(*Input){offeringIs(Gone[Offering]()), func(in *Input) { in.Recorded = Found(Recorded{}) }}, want: Ended},
-		"OfferingGoneOwnPolicy":  {reason: "The Subscription's policy applies without the Offering.", with: []func(*Input){offeringIs(Gone[Offering]()), policyIs(Deactivate)}, want: Ended},
-		"PolicyUnknown":          {reason: "An unknown policy does not deactivate.", with: []func(*Input){offeringIs(Gone[Offering]())}, want: Held},
-		"PolicyReadError":        {reason: "An unreadable policy does not deactivate.", with: []func(*Input){offeringIs(Failed[Offering](errTimeout)), func(in *Input) { in.Recorded = Failed[Recorded](errTimeout) }}, want: Held},
+		"Default":                {reason: "The default policy is Deactivate.", want: Deactivated},
+		"OfferingOrphan":         {reason: "The Offering's policy applies if the Subscription has none.", with: []func(*Input){offers(Terms{OnParentDeactivate: new(Orphan)})}, want: Billed},
+		"OwnOrphan":              {reason: "The Subscription's policy takes precedence.", with: []func(*Input){offers(Terms{OnParentDeactivate: new(Deactivate)}), policyIs(Orphan)}, want: Billed},
+		"OwnDeactivate":          {reason: "A lifecycle block defaulted to Deactivate overrides the Offering's Orphan.", with: []func(*Input){offers(Terms{OnParentDeactivate: new(Orphan)}), policyIs(Deactivate)}, want: Deactivated},
+		"OwnBlockWithoutPolicy":  {reason: "A lifecycle block without a policy means Deactivate.", with: []func(*Input){offers(Terms{OnParentDeactivate: new(Orphan)}), policyIs("")}, want: Deactivated},
+		"OfferingGoneRecorded":   {reason: "The recorded policy applies if the Offering is missing.", with: []func(*Input){offeringIs(Gone[Offering]()), recordedOrphan}, want: Blocked},
+		"OfferingGoneDeactivate": {reason: "The recorded policy applies if the Offering is missing.", with: []func(*Input){offeringIs(Gone[Offering]()), func(in *Input) { in.Recorded = Found(Recorded{}) }}, want: Deactivated},
+		"OfferingGoneOwnPolicy":  {reason: "The Subscription's policy applies without the Offering.", with: []func(*Input){offeringIs(Gone[Offering]()), policyIs(Deactivate)}, want: Deactivated},
+		"PolicyUnknown":          {reason: "An unknown policy does not deactivate.", with: []func(*Input){offeringIs(Gone[Offering]())}, want: Blocked},
+		"PolicyReadError":        {reason: "An unreadable policy does not deactivate.", with: []func(*Input){offeringIs(Failed[Offering](errTimeout)), func(in *Input) { in.Recorded = Failed[Recorded](errTimeout) }}, want: Blocked},
 	}
 
 	for name, tc := range cases {
@@ -234,7 +234,7 @@ func TestPolicyReadErrorIsRetried(t *testing.T) {
 func TestReplacedOffering(t *testing.T) {
 	demanding := Terms{Requires: []ref.Key{needed}}
 	original := Recorded{OfferingUID: "uid-original", SpecHash: "original", Active: true}
-	originalOrphan := Recorded{OfferingUID: "uid-original", SpecHash: "original", Active: true, Terms: Terms{OnParentEnd: new(Orphan)}}
+	originalOrphan := Recorded{OfferingUID: "uid-original", SpecHash: "original", Active: true, Terms: Terms{OnParentDeactivate: new(Orphan)}}
 	whilePending := Recorded{OfferingUID: "uid-original", SpecHash: "original", Terms: demanding}
 	current := func(hash string, created time.Time, t Terms) func(*Input) {
 		return offeringIs(Found(Offering{UID: "uid-other", SpecHash: hash, CreatedAt: created, Ready: true, Terms: t}))
@@ -291,14 +291,14 @@ func TestReplacedOffering(t *testing.T) {
 			reason: "An Offering older than the activation is not a replacement, so the record is not needed.",
 			in:     active(current("other", before, demanding), recorded(Failed[Recorded](errTimeout))),
 			want: Decision{
-				Kind: Ended, Reason: CompatibilityRequirementNotMet, DeactivatedAt: &second,
+				Kind: Deactivated, Reason: CompatibilityRequirementNotMet, DeactivatedAt: &second,
 				Message: "required offering catalogue/vm-standard not covered by an active subscription in the family",
 			},
 		},
 		"RecordReadErrorAndActivationUnknown": {
 			reason: "Without the activation time, a replacement cannot be ruled out.",
 			in: active(current("other", before, demanding), recorded(Failed[Recorded](errTimeout)), func(in *Input) {
-				in.Self.SoldAt = time.Time{}
+				in.Self.WallActivatedAt = time.Time{}
 			}),
 			want: Decision{
 				Reason: ValidationError, Retry: errTimeout,
@@ -366,7 +366,7 @@ func TestIrreversible(t *testing.T) {
 	}{
 		"Activation":   {reason: "activatedAt is immutable.", in: pending(), want: true},
 		"Root":         {reason: "The root is immutable.", in: pending(requires), want: true},
-		"Deactivation": {reason: "deactivatedAt is immutable.", in: active(targetIs(Gone[Existing]())), want: true},
+		"Deactivation": {reason: "deactivatedAt is immutable.", in: active(targetIs(Gone[TargetState]())), want: true},
 		"Blocked":      {reason: "A failed gate can recover.", in: pending(unready)},
 		"Billed":       {reason: "Nothing new is written.", in: active()},
 		"Deletion":     {reason: "A deletion does not depend on other objects.", in: active(deleted)},
@@ -374,7 +374,7 @@ func TestIrreversible(t *testing.T) {
 
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			if diff := cmp.Diff(tc.want, Decide(tc.in).Final()); diff != "" {
+			if diff := cmp.Diff(tc.want, Decide(tc.in).Irreversible()); diff != "" {
 				t.Errorf("%s\nIrreversible(): -want +got:\n%s", tc.reason, diff)
 			}
 		})

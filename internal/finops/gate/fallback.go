@@ -7,26 +7,26 @@ import (
 
 // FallbackRelease describes when the controller will charge and release a deleted
 // Subscription itself because no charge CostJob exists.
-type Unserved struct {
+type FallbackRelease struct {
 	// Since is the later of the deletion and the start of the CostJob's absence.
 	Since time.Time
 
 	// NotBefore is the earliest time of the release.
-	From time.Time
+	NotBefore time.Time
 
 	// BlockedBy is why the last attempt did not succeed, or empty before the first.
-	Held string
+	BlockedBy string
 }
 
 const noCollectorSince = "; without one since "
 
 // String returns a suffix for the deletion message. [ParseNoCollectorSince] reads
 // it back, so the text up to the comma must not change.
-func (f Unserved) String() string {
+func (f FallbackRelease) String() string {
 	text := noCollectorSince + f.Since.UTC().Format(time.RFC3339) +
-		", the controller settles them itself from " + f.From.UTC().Format(time.RFC3339) + " on"
-	if f.Held != "" {
-		text += " (" + f.Held + ")"
+		", the controller settles them itself from " + f.NotBefore.UTC().Format(time.RFC3339) + " on"
+	if f.BlockedBy != "" {
+		text += " (" + f.BlockedBy + ")"
 	}
 	return text
 }
@@ -34,7 +34,7 @@ func (f Unserved) String() string {
 // ParseNoCollectorSince extracts [FallbackRelease.Since] from a deletion message,
 // or returns false. The message is the only place where the timer is persisted
 // across restarts.
-func UnservedSince(message string) (time.Time, bool) {
+func ParseNoCollectorSince(message string) (time.Time, bool) {
 	_, after, found := strings.Cut(message, noCollectorSince)
 	text, _, _ := strings.Cut(after, ",")
 	since, err := time.Parse(time.RFC3339, text)

@@ -13,7 +13,7 @@ func TestFallbackReleaseMessage(t *testing.T) {
 	since := time.Date(2026, time.March, 2, 12, 30, 0, 0, time.UTC)
 	in := active(deleted)
 	in.NoCollector = true
-	in.Unserved = &Unserved{Since: since, From: since.Add(time.Hour), Held: "read failed; without one since yesterday, retrying"}
+	in.FallbackRelease = &FallbackRelease{Since: since, NotBefore: since.Add(time.Hour), BlockedBy: "read failed; without one since yesterday, retrying"}
 
 	message := Decide(in).Waiting
 	want := "DeletionBlocked: waiting for a SubscriptionChargeCollection run to settle the charges; without one since 2026-03-02T12:30:00Z, " +
@@ -22,12 +22,12 @@ func TestFallbackReleaseMessage(t *testing.T) {
 	if diff := cmp.Diff(want, message); diff != "" {
 		t.Errorf("Waiting: -want, +got:\n%s", diff)
 	}
-	if got, ok := UnservedSince(message); !ok || !got.Equal(since) {
+	if got, ok := ParseNoCollectorSince(message); !ok || !got.Equal(since) {
 		t.Errorf("ParseNoCollectorSince(%q) = %s, %t", message, got, ok)
 	}
-	in.Unserved = nil
+	in.FallbackRelease = nil
 	for _, other := range []string{"", Decide(in).Waiting, "; without one since yesterday, the controller settles them itself"} {
-		if got, ok := UnservedSince(other); ok {
+		if got, ok := ParseNoCollectorSince(other); ok {
 			t.Errorf("ParseNoCollectorSince(%q) = %s, want no match", other, got)
 		}
 	}

@@ -19,7 +19,7 @@ func offeringReady(in Input) (Verdict, error) {
 		return Verdict{OfferingNotFound, fmt.Sprintf("offering %s does not exist", in.Self.Offering)}, nil
 	case !offering.Ready:
 		return Verdict{OfferingNotReady, fmt.Sprintf("offering %s is not ready", in.Self.Offering)}, nil
-	case !in.Self.Active() && offering.SoldTo != nil && !slices.Contains(offering.SoldTo, in.Self.Key.Namespace):
+	case !in.Self.Active() && offering.AllowedNamespaces != nil && !slices.Contains(offering.AllowedNamespaces, in.Self.Key.Namespace):
 		return Verdict{OfferingNotReady, fmt.Sprintf("offering %s does not allow subscriptions from namespace %s", in.Self.Offering, in.Self.Key.Namespace)}, nil
 	}
 	return Verdict{}, nil
@@ -45,12 +45,12 @@ func parentReady(in Input) (Verdict, error) {
 		return lost, nil
 	}
 	if parent, _ := in.Parent.Get(); !parent.Ready {
-		if len(in.ParentLoop) > 0 && in.Rules.DetectParentCycles {
-			return Verdict{CircularDependencyDetected, "parent cycle: " + ref.Path(in.ParentLoop)}, nil
+		if len(in.ParentCycle) > 0 && in.Rules.DetectParentCycles {
+			return Verdict{CircularDependencyDetected, "parent cycle: " + ref.Path(in.ParentCycle)}, nil
 		}
 		message := fmt.Sprintf("parent subscription %s is not ready", in.Self.Parent)
-		if len(in.ParentLoop) > 0 {
-			message += "; parent cycle: " + ref.Path(in.ParentLoop)
+		if len(in.ParentCycle) > 0 {
+			message += "; parent cycle: " + ref.Path(in.ParentCycle)
 		}
 		return Verdict{ParentSubscriptionNotReady, message}, nil
 	}

@@ -29,7 +29,7 @@ type Input struct {
 
 	// ParentCycle is the cycle that the parent references lead into, if any. It
 	// affects only the reported reason and message.
-	ParentLoop []ref.Key
+	ParentCycle []ref.Key
 
 	// Root is the UID of the root ancestor, or [Failed] if it cannot be resolved. It
 	// is ignored once Self.Root is set.
@@ -47,14 +47,14 @@ type Input struct {
 	Restoring bool
 
 	// Target is ignored if Self has no target.
-	Target Read[Existing]
+	Target Read[TargetState]
 
 	// NoCollector is true if the cluster is confirmed to have no CostJob that
 	// releases deleted Subscriptions.
 	NoCollector bool
 
 	// FallbackRelease is set if the controller will release the Subscription instead.
-	Unserved *Unserved
+	FallbackRelease *FallbackRelease
 }
 
 // Rules are optional behaviours. All are disabled in the zero value.
@@ -73,7 +73,7 @@ type Rules struct {
 }
 
 // TargetState describes a target that exists.
-type Existing struct {
+type TargetState struct {
 	// Unready is true if readiness was requested and the target is not ready.
 	Unready bool
 }
@@ -97,7 +97,7 @@ type Subscription struct {
 
 	// OnParentDeactivate is nil without a lifecycle block. A block that omits the
 	// policy means Deactivate.
-	OnParentEnd *Policy
+	OnParentDeactivate *Policy
 
 	// Target is nil without a target reference.
 	Target *Target
@@ -122,7 +122,7 @@ type Subscription struct {
 
 	// WallActivatedAt is the activation in wall-clock time, or zero if unknown.
 	// Unlike business time, it is comparable with creation timestamps.
-	SoldAt time.Time
+	WallActivatedAt time.Time
 }
 
 // Active reports whether the Subscription is being billed, regardless of
@@ -143,7 +143,7 @@ type Terms struct {
 	Requires []ref.Key
 
 	// OnParentDeactivate is nil if the Offering sets no policy.
-	OnParentEnd *Policy
+	OnParentDeactivate *Policy
 
 	// ForbidsOverride is true if Subscriptions must not override the policy. It
 	// applies only with [Rules.EnforceAllowOverride].
@@ -157,7 +157,7 @@ type Offering struct {
 	Ready     bool
 
 	// AllowedNamespaces lists the namespaces that may subscribe. Nil allows all.
-	SoldTo []string
+	AllowedNamespaces []string
 
 	// Metered is true if the Offering charges for usage.
 	Metered bool

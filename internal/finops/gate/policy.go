@@ -34,7 +34,7 @@ func (in Input) replaced(current Offering) (*Recorded, error) {
 	}
 	recorded, err := in.Recorded.Get()
 	if err != nil {
-		if in.Self.SoldAt.IsZero() || current.CreatedAt.After(in.Self.SoldAt) {
+		if in.Self.WallActivatedAt.IsZero() || current.CreatedAt.After(in.Self.WallActivatedAt) {
 			return nil, fmt.Errorf("%w: %w", errTermsUnknown, err)
 		}
 		return nil, nil //nolint:nilnil // The Offering predates the activation.
@@ -42,7 +42,7 @@ func (in Input) replaced(current Offering) (*Recorded, error) {
 	if recorded == nil || recorded.OfferingUID == current.UID || recorded.SpecHash == current.SpecHash {
 		return nil, nil //nolint:nilnil // There is no record, or it matches.
 	}
-	if OvertakenBySale(recorded.Active, current.CreatedAt, in.Self.SoldAt) {
+	if ReplacedBeforeActivation(recorded.Active, current.CreatedAt, in.Self.WallActivatedAt) {
 		return nil, nil //nolint:nilnil // The record is stale.
 	}
 	return recorded, nil
@@ -51,7 +51,7 @@ func (in Input) replaced(current Offering) (*Recorded, error) {
 // ReplacedBeforeActivation reports whether a recorded Offering is stale: it was
 // recorded while the Subscription was pending, and the current Offering already
 // existed at the activation. This happens if recording the activation failed.
-func OvertakenBySale(recordedActive bool, created, activatedAt time.Time) bool {
+func ReplacedBeforeActivation(recordedActive bool, created, activatedAt time.Time) bool {
 	return !recordedActive && !activatedAt.IsZero() && !created.After(activatedAt)
 }
 
@@ -96,7 +96,7 @@ func (in Input) terms() (Terms, error) {
 // precedence, even if it only sets a target, unless overrides are denied. If the
 // Offering cannot be read, its recorded terms are used.
 func (in Input) policy() (Policy, error) {
-	own := in.Self.OnParentEnd
+	own := in.Self.OnParentDeactivate
 	if own != nil && !in.Rules.EnforceAllowOverride {
 		return orDeactivate(own), nil
 	}
@@ -114,14 +114,14 @@ func (in Input) policy() (Policy, error) {
 	if own != nil && !terms.ForbidsOverride {
 		return orDeactivate(own), nil
 	}
-	return orDeactivate(terms.OnParentEnd), nil
+	return orDeactivate(terms.OnParentDeactivate), nil
 }
 
 // Overrides reports whether the Offering has policy p and the Subscription's
 // lifecycle block replaces it with another.
 func (in Input) Overrides(p Policy) bool {
 	terms, err := in.terms()
-	if err != nil || in.Self.OnParentEnd == nil || terms.OnParentEnd == nil || *terms.OnParentEnd != p {
+	if err != nil || in.Self.OnParentDeactivate == nil || terms.OnParentDeactivate == nil || *terms.OnParentDeactivate != p {
 		return false
 	}
 	applies, err := in.policy()
@@ -131,7 +131,7 @@ func (in Input) Overrides(p Policy) bool {
 // overrideDenied reports whether the Subscription sets a policy that is ignored
 // because the Offering forbids overrides.
 func (in Input) overrideDenied() bool {
-	if in.Self.OnParentEnd == nil || !in.Rules.EnforceAllowOverride {
+	if in.Self.OnParentDeactivate == nil || !in.Rules.EnforceAllowOverride {
 		return false
 	}
 	terms, err := in.terms()

@@ -11,22 +11,22 @@ import (
 func TestOptionalRules(t *testing.T) {
 	deactivate, orphan := Deactivate, Orphan
 	forbids := func(in *Input) {
-		in.Self.OnParentEnd = &deactivate
-		in.Offering = Found(Offering{UID: "uid-offering", SpecHash: "a", Ready: true, Terms: Terms{OnParentEnd: &orphan, ForbidsOverride: true}})
+		in.Self.OnParentDeactivate = &deactivate
+		in.Offering = Found(Offering{UID: "uid-offering", SpecHash: "a", Ready: true, Terms: Terms{OnParentDeactivate: &orphan, ForbidsOverride: true}})
 	}
 	cycle := func(in *Input) {
 		in.Parent = Found(Parent{})
-		in.ParentLoop = []ref.Key{{Namespace: "a", Name: "x"}, {Namespace: "b", Name: "y"}, {Namespace: "a", Name: "x"}}
+		in.ParentCycle = []ref.Key{{Namespace: "a", Name: "x"}, {Namespace: "b", Name: "y"}, {Namespace: "a", Name: "x"}}
 	}
 	rule := func(r Rules) func(*Input) { return func(in *Input) { in.Rules = r } }
 	allowed := func(namespaces ...string) func(*Input) {
 		return func(in *Input) {
-			in.Offering = Found(Offering{UID: "uid-offering", SpecHash: "a", Ready: true, SoldTo: namespaces})
+			in.Offering = Found(Offering{UID: "uid-offering", SpecHash: "a", Ready: true, AllowedNamespaces: namespaces})
 		}
 	}
 	unready := func(in *Input) {
 		in.Self.TargetGate = TargetReady
-		targetIs(Found(Existing{Unready: true}))(in)
+		targetIs(Found(TargetState{Unready: true}))(in)
 	}
 
 	type want struct {
@@ -41,39 +41,39 @@ func TestOptionalRules(t *testing.T) {
 		"OverrideAllowed": {
 			reason: "By default the Subscription's policy applies, even if the Offering forbids overrides.",
 			in:     active(forbids, parentIs(Gone[Parent]())),
-			want:   want{Ended, ParentDeactivated},
+			want:   want{Deactivated, ParentDeactivated},
 		},
 		"OverrideForbidden": {
 			reason: "With EnforceAllowOverride, the Offering's policy applies.",
 			in:     active(forbids, parentIs(Gone[Parent]()), rule(Rules{EnforceAllowOverride: true})),
 			want:   want{Billed, Orphaned},
 		},
-		"Cycle":                          {reason: "By default a cycle appears only in the message.", in: pending(cycle), want: want{Held, ParentSubscriptionNotReady}},
-		"CycleDetected":                  {reason: "With DetectParentCycles, a cycle has its own reason.", in: pending(cycle, rule(Rules{DetectParentCycles: true})), want: want{Held, CircularDependencyDetected}},
-		"NamespaceNotAllowed":            {reason: "A Subscription outside the allowed namespaces is blocked.", in: pending(allowed("other")), want: want{Held, OfferingNotReady}},
+		"Cycle":                          {reason: "By default a cycle appears only in the message.", in: pending(cycle), want: want{Blocked, ParentSubscriptionNotReady}},
+		"CycleDetected":                  {reason: "With DetectParentCycles, a cycle has its own reason.", in: pending(cycle, rule(Rules{DetectParentCycles: true})), want: want{Blocked, CircularDependencyDetected}},
+		"NamespaceNotAllowed":            {reason: "A Subscription outside the allowed namespaces is blocked.", in: pending(allowed("other")), want: want{Blocked, OfferingNotReady}},
 		"NamespaceAllowed":               {reason: "A Subscription in an allowed namespace is activated.", in: pending(allowed("other", "team")), want: want{Billed, ActivationSucceeded}},
 		"NamespaceNotAllowedWhileActive": {reason: "Allowed namespaces do not affect an active Subscription.", in: active(allowed("other")), want: want{Billed, ActivationSucceeded}},
-		"ReadErrory":                     {reason: "With TargetReady, an unready target blocks activation.", in: pending(unready), want: want{Held, TargetNotFound}},
+		"ReadErrory":                     {reason: "With TargetReady, an unready target blocks activation.", in: pending(unready), want: want{Blocked, TargetNotFound}},
 		"ReadErroryLater":                {reason: "Target readiness is checked only before activation.", in: active(unready), want: want{Billed, ActivationSucceeded}},
 		"KindPermitted": {
 			reason: "A target of a permitted kind passes.",
-			in:     pending(targetIs(Found(Existing{})), rule(Rules{TargetKinds: []string{"apps/v1/StatefulSet"}})),
+			in:     pending(targetIs(Found(TargetState{})), rule(Rules{TargetKinds: []string{"apps/v1/StatefulSet"}})),
 			want:   want{Billed, ActivationSucceeded},
 		},
 		"KindForbidden": {
 			reason: "A forbidden kind blocks activation without disclosing whether the target exists.",
-			in:     pending(targetIs(Gone[Existing]()), rule(Rules{TargetKinds: []string{"v1/ConfigMap"}})),
-			want:   want{Held, ValidationError},
+			in:     pending(targetIs(Gone[TargetState]()), rule(Rules{TargetKinds: []string{"v1/ConfigMap"}})),
+			want:   want{Blocked, ValidationError},
 		},
 		"KindForbiddenLater": {
 			reason: "A forbidden target is not read, so it cannot cause a deactivation.",
-			in:     active(targetIs(Gone[Existing]()), rule(Rules{TargetKinds: []string{"v1/ConfigMap"}})),
-			want:   want{Held, ValidationError},
+			in:     active(targetIs(Gone[TargetState]()), rule(Rules{TargetKinds: []string{"v1/ConfigMap"}})),
+			want:   want{Blocked, ValidationError},
 		},
 		"NamespaceForbidden": {
 			reason: "The existence of a target in another namespace is not disclosed.",
-			in:     pending(targetIs(Gone[Existing]()), rule(Rules{TargetSameNamespaceOnly: true})),
-			want:   want{Held, ValidationError},
+			in:     pending(targetIs(Gone[TargetState]()), rule(Rules{TargetSameNamespaceOnly: true})),
+			want:   want{Blocked, ValidationError},
 		},
 	}
 	for name, tc := range cases {

@@ -96,7 +96,7 @@ func (c *fakeCluster) reconcile(name string) bool {
 	if d.Root != "" {
 		s.Root = d.Root
 	}
-	if d.Kind != Resting {
+	if d.Kind != AlreadyDeactivated {
 		s.Ready, s.Reason = d.Kind == Billed, d.Reason
 	}
 	return before.Ready != s.Ready || before.Reason != s.Reason || before.Root != s.Root
@@ -168,7 +168,7 @@ func suite(t *testing.T) *fakeCluster {
 		"backup": {Requires: []ref.Key{key("node-std")}},
 		"audit":  {Requires: []ref.Key{key("node-std"), key("suite")}},
 		"seal":   {Requires: []ref.Key{key("node-std")}},
-		"orphan": {OnParentEnd: new(Orphan)},
+		"orphan": {OnParentDeactivate: new(Orphan)},
 	})
 	c.apply("suite-1", "", "suite")
 	c.apply("node-1", "suite-1", "node-std")
@@ -192,7 +192,7 @@ func TestCascadeIsOrderIndependent(t *testing.T) {
 	rng := rand.New(rand.NewPCG(40, 12))
 	for range 200 {
 		c := suite(t)
-		c.subs["node-2"].OnParentEnd = new(Orphan)
+		c.subs["node-2"].OnParentDeactivate = new(Orphan)
 		c.remove("node-1")
 
 		order := c.names()
@@ -318,7 +318,7 @@ func randomCluster(t *testing.T, seed uint64) *fakeCluster {
 			}
 		}
 		if rng.IntN(2) == 0 {
-			o.OnParentEnd = new([]Policy{Orphan, Deactivate}[rng.IntN(2)])
+			o.OnParentDeactivate = new([]Policy{Orphan, Deactivate}[rng.IntN(2)])
 		}
 		terms[fmt.Sprintf("offering-%d", i)] = o
 	}

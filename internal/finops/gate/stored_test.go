@@ -15,10 +15,10 @@ func TestStoredMessagesAreUnchanged(t *testing.T) {
 
 	const timer = "; without one since 2026-03-02T12:30:00Z,"
 	since := time.Date(2026, 3, 2, 12, 30, 0, 0, time.UTC)
-	if got, ok := UnservedSince("waiting" + timer + " and more"); !ok || !got.Equal(since) {
+	if got, ok := ParseNoCollectorSince("waiting" + timer + " and more"); !ok || !got.Equal(since) {
 		t.Errorf("ParseNoCollectorSince() = %s, %t, want %s", got, ok, since)
 	}
-	if got := (Unserved{Since: since}).String(); !strings.HasPrefix(got, timer) {
+	if got := (FallbackRelease{Since: since}).String(); !strings.HasPrefix(got, timer) {
 		t.Errorf("String() = %q, want prefix %q", got, timer)
 	}
 }

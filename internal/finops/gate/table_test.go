@@ -40,7 +40,7 @@ func pending(with ...func(*Input)) Input {
 		Parent:   Found(Parent{Ready: true}),
 		Root:     Found(root),
 		Family:   Found(family.New(root, nil, nil)),
-		Target:   Found(Existing{}),
+		Target:   Found(TargetState{}),
 	}
 	for _, f := range with {
 		f(&in)
@@ -52,14 +52,14 @@ func pending(with ...func(*Input)) Input {
 func active(with ...func(*Input)) Input {
 	return pending(append([]func(*Input){func(in *Input) {
 		in.Self.ActivatedAt = &activation
-		in.Self.SoldAt = activation
+		in.Self.WallActivatedAt = activation
 		in.Self.Root = root
 	}}, with...)...)
 }
 
-func offeringIs(r Read[Offering]) func(*Input) { return func(in *Input) { in.Offering = r } }
-func parentIs(r Read[Parent]) func(*Input)     { return func(in *Input) { in.Parent = r } }
-func targetIs(r Read[Existing]) func(*Input)   { return func(in *Input) { in.Target = r } }
+func offeringIs(r Read[Offering]) func(*Input)  { return func(in *Input) { in.Offering = r } }
+func parentIs(r Read[Parent]) func(*Input)      { return func(in *Input) { in.Parent = r } }
+func targetIs(r Read[TargetState]) func(*Input) { return func(in *Input) { in.Target = r } }
 
 func unready(in *Input) { in.Offering = Found(Offering{UID: "uid-offering", SpecHash: "a"}) }
 func deleted(in *Input) { in.Self.Deleting = true }
@@ -67,7 +67,7 @@ func ownTarget(in *Input) {
 	in.Self.Target = &Target{APIVersion: "finops.stakater.com/v1alpha1", Kind: "Subscription", Namespace: self.Namespace, Name: self.Name}
 }
 
-func policyIs(p Policy) func(*Input) { return func(in *Input) { in.Self.OnParentEnd = &p } }
+func policyIs(p Policy) func(*Input) { return func(in *Input) { in.Self.OnParentDeactivate = &p } }
 
 func offers(t Terms) func(*Input) {
 	return offeringIs(Found(Offering{UID: "uid-offering", Ready: true, SpecHash: "a", Terms: t}))
@@ -126,11 +126,11 @@ func TestStateTable(t *testing.T) {
 		},
 		"ParentCycle": {
 			reason: "The message names the cycle; the reason is unchanged.",
-			in:     pending(parentIs(Found(Parent{})), func(in *Input) { in.ParentLoop = []ref.Key{self, parent, self} }),
+			in:     pending(parentIs(Found(Parent{})), func(in *Input) { in.ParentCycle = []ref.Key{self, parent, self} }),
 			want: Decision{
 				Reason:  ParentSubscriptionNotReady,
 				Message: "parent subscription team/vm is not ready; parent cycle: team/disk -> team/vm -> team/disk",
-				Loop:    []ref.Key{self, parent, self},
+				Cycle:   []ref.Key{self, parent, self},
 			},
 		},
 		"NeverCovered": {
@@ -144,7 +144,7 @@ func TestStateTable(t *testing.T) {
 		},
 		"TargetMissing": {
 			reason: "A missing target blocks activation.",
-			in:     pending(targetIs(Gone[Existing]())),
+			in:     pending(targetIs(Gone[TargetState]())),
 			want:   Decision{Reason: TargetNotFound, Message: "target StatefulSet data/pg does not exist", Root: root},
 		},
 		"OwnTarget": {
@@ -154,7 +154,7 @@ func TestStateTable(t *testing.T) {
 		},
 		"OwnTargetWhileActive": {
 			reason: "A self-reference does not deactivate.",
-			in:     active(ownTarget, targetIs(Gone[Existing]())),
+			in:     active(ownTarget, targetIs(Gone[TargetState]())),
 			want:   Decision{Reason: TargetIsSelfReference, Message: "subscription team/disk names itself as its target"},
 		},
 		"OfferingReadError": {
@@ -183,7 +183,7 @@ func TestStateTable(t *testing.T) {
 		},
 		"TargetReadError": {
 			reason: "A failed read blocks activation and is retried.",
-			in:     pending(targetIs(Failed[Existing](errTimeout))),
+			in:     pending(targetIs(Failed[TargetState](errTimeout))),
 			want:   Decision{Reason: ValidationError, Message: "request timed out", Root: root, Retry: errTimeout},
 		},
 		"AllPass": {
@@ -200,7 +200,7 @@ func TestStateTable(t *testing.T) {
 			reason: "Gates without a parent, requirement or target pass.",
 			in: pending(func(in *Input) {
 				in.Self.Parent, in.Self.Target = nil, nil
-				in.Parent, in.Target = Read[Parent]{}, Read[Existing]{}
+				in.Parent, in.Target = Read[Parent]{}, Read[TargetState]{}
 			}),
 			want: Decision{Kind: Billed, Reason: ActivationSucceeded, ActivatedAt: &second, Root: root},
 		},
@@ -222,12 +222,12 @@ func TestStateTable(t *testing.T) {
 		"ParentGone": {
 			reason: "By default, a missing parent deactivates the child.",
 			in:     active(parentIs(Gone[Parent]())),
-			want:   Decision{Kind: Ended, Reason: ParentDeactivated, Message: "parent subscription team/vm has ended", DeactivatedAt: &second},
+			want:   Decision{Kind: Deactivated, Reason: ParentDeactivated, Message: "parent subscription team/vm has ended", DeactivatedAt: &second},
 		},
 		"ParentDeactivated": {
 			reason: "A deactivated parent deactivates the child, even if still ready.",
 			in:     active(parentIs(Found(Parent{Deactivated: true, Ready: true}))),
-			want:   Decision{Kind: Ended, Reason: ParentDeactivated, Message: "parent subscription team/vm has ended", DeactivatedAt: &second},
+			want:   Decision{Kind: Deactivated, Reason: ParentDeactivated, Message: "parent subscription team/vm has ended", DeactivatedAt: &second},
 		},
 		"Orphan": {
 			reason: "A covered orphan stays active.",
@@ -240,7 +240,7 @@ func TestStateTable(t *testing.T) {
 			reason: "An orphan still needs coverage.",
 			in:     active(requires, policyIs(Orphan), parentIs(Gone[Parent]())),
 			want: Decision{
-				Kind: Ended, Reason: CompatibilityRequirementNotMet, DeactivatedAt: &second,
+				Kind: Deactivated, Reason: CompatibilityRequirementNotMet, DeactivatedAt: &second,
 				Message: "required offering catalogue/vm-standard not covered by an active subscription in the family",
 			},
 		},
@@ -248,25 +248,25 @@ func TestStateTable(t *testing.T) {
 			reason: "Losing coverage deactivates the Subscription.",
 			in:     active(requires),
 			want: Decision{
-				Kind: Ended, Reason: CompatibilityRequirementNotMet, DeactivatedAt: &second,
+				Kind: Deactivated, Reason: CompatibilityRequirementNotMet, DeactivatedAt: &second,
 				Message: "required offering catalogue/vm-standard not covered by an active subscription in the family",
 			},
 		},
 		"TargetDeleted": {
 			reason: "Deleting the target deactivates the Subscription.",
-			in:     active(targetIs(Gone[Existing]())),
-			want:   Decision{Kind: Ended, Reason: TargetNotFound, Message: "target StatefulSet data/pg does not exist", DeactivatedAt: &second},
+			in:     active(targetIs(Gone[TargetState]())),
+			want:   Decision{Kind: Deactivated, Reason: TargetNotFound, Message: "target StatefulSet data/pg does not exist", DeactivatedAt: &second},
 		},
 		"TargetReadErrorWhileActive": {
 			reason: "A failed read does not deactivate.",
-			in:     active(targetIs(Failed[Existing](errTimeout))),
+			in:     active(targetIs(Failed[TargetState](errTimeout))),
 			want:   Decision{Reason: ValidationError, Message: "request timed out", Retry: errTimeout},
 		},
 		"DeletedWhileActive": {
 			reason: "A deleted Subscription is deactivated and waits for its final charges.",
 			in:     active(deleted),
 			want: Decision{
-				Kind: WindingDown, Reason: MarkedForDeletion, Message: deletedMessage, DeactivatedAt: &second,
+				Kind: Terminating, Reason: MarkedForDeletion, Message: deletedMessage, DeactivatedAt: &second,
 				Waiting: "DeletionBlocked: waiting for a SubscriptionChargeCollection run to settle the charges",
 			},
 		},
@@ -274,7 +274,7 @@ func TestStateTable(t *testing.T) {
 			reason: "The deactivation time is kept and the reason is updated.",
 			in:     active(deleted, func(in *Input) { in.Self.DeactivatedAt = &earlier }),
 			want: Decision{
-				Kind: WindingDown, Reason: MarkedForDeletion, Message: deletedMessage,
+				Kind: Terminating, Reason: MarkedForDeletion, Message: deletedMessage,
 				Waiting: "DeletionBlocked: waiting for a SubscriptionChargeCollection run to settle the charges",
 			},
 		},
@@ -282,7 +282,7 @@ func TestStateTable(t *testing.T) {
 			reason: "Gates are skipped and a deactivation time is set, because the release requires it.",
 			in:     pending(deleted, offeringIs(Gone[Offering]()), func(in *Input) { in.NoCollector = true }),
 			want: Decision{
-				Kind: WindingDown, Reason: MarkedForDeletion, Message: deletedMessage, DeactivatedAt: &second,
+				Kind: Terminating, Reason: MarkedForDeletion, Message: deletedMessage, DeactivatedAt: &second,
 				Waiting: "DeletionBlocked: waiting for a SubscriptionChargeCollection run to settle the charges; no SubscriptionChargeCollection CostJob exists",
 			},
 		},

@@ -27,7 +27,7 @@ func FuzzPin(f *testing.F) {
 		hint := Hint{Scheduled: scheduled, Job: job, CronJob: cronJob}
 		pinned, source, err := Pin(hint, now)
 		if err != nil {
-			if !errors.Is(err, ErrAhead) || !pinned.IsZero() {
+			if !errors.Is(err, ErrFutureHour) || !pinned.IsZero() {
 				t.Fatalf("Pin(%+v) = %s, %v", hint, pinned, err)
 			}
 			return
@@ -37,8 +37,8 @@ func FuzzPin(f *testing.F) {
 		}
 
 		at, err := time.Parse(time.RFC3339, scheduled)
-		if (err == nil) != (source == FromSchedule) || (hint.Unread() == "") != (err == nil || scheduled == "") {
-			t.Fatalf("Pin(%+v) used source %s with InvalidSchedule() = %q; parse error: %v", hint, source, hint.Unread(), err)
+		if (err == nil) != (source == FromSchedule) || (hint.InvalidSchedule() == "") != (err == nil || scheduled == "") {
+			t.Fatalf("Pin(%+v) used source %s with InvalidSchedule() = %q; parse error: %v", hint, source, hint.InvalidSchedule(), err)
 		}
 		if source != FromSchedule {
 			if source == FromClock && !pinned.Equal(Of(now)) || now.Sub(pinned) > maxJobAge+Length {

@@ -26,7 +26,7 @@ const (
 )
 
 // ErrFutureHour is returned if the pinned hour has not started.
-var ErrAhead = errors.New("the hour has not begun")
+var ErrFutureHour = errors.New("the hour has not begun")
 
 // A Source is the origin of a pinned hour.
 type Source string
@@ -47,7 +47,7 @@ type Hint struct {
 
 // InvalidSchedule returns Scheduled if it cannot be parsed, and "" otherwise.
 // [Pin] ignores an invalid value, so callers should warn about it.
-func (h Hint) Unread() string {
+func (h Hint) InvalidSchedule() string {
 	if _, err := time.Parse(time.RFC3339, h.Scheduled); err != nil {
 		return h.Scheduled
 	}
@@ -68,7 +68,7 @@ func Pin(hint Hint, now time.Time) (time.Time, Source, error) {
 	pinned := Of(at)
 	if pinned.After(now.Add(maxLead)) {
 		return time.Time{}, source, fmt.Errorf("cannot process hour %q from the %s at %q: %w",
-			pinned.Format(time.RFC3339), source, now.UTC().Format(time.RFC3339), ErrAhead)
+			pinned.Format(time.RFC3339), source, now.UTC().Format(time.RFC3339), ErrFutureHour)
 	}
 
 	return pinned, source, nil
@@ -77,7 +77,7 @@ func Pin(hint Hint, now time.Time) (time.Time, Source, error) {
 // ClampToNow returns the earlier of pinned and the current hour. Clock skew can
 // pin a run slightly ahead, and finalizing an hour that has not ended cannot be
 // undone.
-func Begun(pinned, now time.Time) time.Time {
+func ClampToNow(pinned, now time.Time) time.Time {
 	if current := Of(now); pinned.After(current) {
 		return current
 	}

@@ -97,7 +97,7 @@ func TestPin(t *testing.T) {
 			reason: "An hour more than five minutes ahead is rejected.",
 			hint:   Hint{Scheduled: "2026-04-01T14:00:00Z"},
 			now:    at("2026-04-01T13:54:59Z"),
-			want:   want{source: FromSchedule, err: ErrAhead},
+			want:   want{source: FromSchedule, err: ErrFutureHour},
 		},
 	}
 
@@ -136,7 +136,7 @@ func TestInvalidSchedule(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			if diff := cmp.Diff(tc.want, tc.hint.Unread()); diff != "" {
+			if diff := cmp.Diff(tc.want, tc.hint.InvalidSchedule()); diff != "" {
 				t.Errorf("%s\n-want, +got:\n%s", tc.reason, diff)
 			}
 		})
@@ -162,7 +162,7 @@ func TestClampToNow(t *testing.T) {
 				}
 				return at
 			}
-			if diff := cmp.Diff(parse(tc.want), Begun(parse(tc.pinned), parse(tc.now))); diff != "" {
+			if diff := cmp.Diff(parse(tc.want), ClampToNow(parse(tc.pinned), parse(tc.now))); diff != "" {
 				t.Errorf("%s\nClampToNow(...): -want, +got:\n%s", tc.reason, diff)
 			}
 		})

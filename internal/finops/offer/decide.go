@@ -14,7 +14,7 @@ type Input struct {
 	Published *Published
 
 	// Books lists all PriceBooks. It is ignored if BooksErr is set.
-	Books    []pricing.Book
+	Books    []pricing.PriceBook
 	BooksErr error
 }
 
@@ -30,7 +30,7 @@ type Published struct {
 // A Decision is the result of evaluating an Offering.
 type Decision struct {
 	// Blocked is why the Offering is not ready, or zero if it is.
-	Held Verdict
+	Blocked Verdict
 
 	// Pricing is the pricing condition's message. It is also set when blocked.
 	Pricing string
@@ -55,26 +55,26 @@ func Decide(in Input) Decision {
 	}
 
 	if in.Published != nil {
-		changed := in.BooksErr == nil && pricing.Moved(in.Published.Units, in.Terms, in.Books)
-		return Decision{Pricing: pricing.Published(in.origin(), changed), Retry: in.BooksErr}
+		changed := in.BooksErr == nil && pricing.PriceChanged(in.Published.Units, in.Terms, in.Books)
+		return Decision{Pricing: pricing.PublishedMessage(in.origin(), changed), Retry: in.BooksErr}
 	}
 	if in.BooksErr != nil {
 		return in.blocked(Verdict{ValidationError, in.BooksErr.Error()}, in.BooksErr)
 	}
 	price, failure := pricing.Resolve(in.Terms, in.Books)
-	if failure != (pricing.Refusal{}) {
+	if failure != (pricing.Failure{}) {
 		return in.blocked(Verdict{Reason(failure.Reason), failure.Message}, nil)
 	}
-	return Decision{Pricing: pricing.Published(price.Origin, false), Publish: &price}
+	return Decision{Pricing: pricing.PublishedMessage(price.Origin, false), Publish: &price}
 }
 
 func (in Input) blocked(v Verdict, retry error) Decision {
-	return Decision{Held: v, Pricing: pricing.StillPublished(v.Message, in.origin()), Retry: retry}
+	return Decision{Blocked: v, Pricing: pricing.BlockedMessage(v.Message, in.origin()), Retry: retry}
 }
 
 func (in Input) origin() string {
 	if in.Published == nil {
 		return ""
 	}
-	return pricing.OriginIn(in.Published.Message)
+	return pricing.ParseOrigin(in.Published.Message)
 }

@@ -211,8 +211,8 @@ func reachesACycle(graph []Offering) bool {
 }
 
 func TestDecide(t *testing.T) {
-	book := func(cpu string) []pricing.Book {
-		return []pricing.Book{{
+	book := func(cpu string) []pricing.PriceBook {
+		return []pricing.PriceBook{{
 			Key: ref.Key{Namespace: "finance", Name: "tariff"}, Generation: 2, Active: true, Mode: pricing.Currency, Rates: &pricing.Rates{CPUHour: cpu},
 		}}
 	}
@@ -234,18 +234,18 @@ func TestDecide(t *testing.T) {
 		"NoBook": {
 			reason: "A pricing failure is reported on both conditions.",
 			in:     Input{Self: offering("a"), Terms: metered},
-			want:   Decision{Held: Verdict{NoActivePricebook, noBook}, Pricing: noBook},
+			want:   Decision{Blocked: Verdict{NoActivePricebook, noBook}, Pricing: noBook},
 		},
 		"BooksReadError": {
 			reason: "A failed list is not reported as a missing PriceBook.",
 			in:     Input{Self: offering("a"), Terms: metered, BooksErr: errTimeout},
-			want:   Decision{Held: Verdict{ValidationError, "request timed out"}, Pricing: "request timed out", Retry: errTimeout},
+			want:   Decision{Blocked: Verdict{ValidationError, "request timed out"}, Pricing: "request timed out", Retry: errTimeout},
 		},
 		"RequirementsBeforePrice": {
 			reason: "The requirement graph is tested before the price.",
 			in:     Input{Self: offering("a", "b"), Terms: metered},
 			want: Decision{
-				Held: Verdict{RequiredOfferingNotFound, "required offering ns/b does not exist"}, Pricing: "required offering ns/b does not exist",
+				Blocked: Verdict{RequiredOfferingNotFound, "required offering ns/b does not exist"}, Pricing: "required offering ns/b does not exist",
 			},
 		},
 		"StaysPublishedWithoutBook": {
@@ -267,7 +267,7 @@ func TestDecide(t *testing.T) {
 			reason: "A missing requirement blocks the Offering, and the message keeps the origin.",
 			in:     Input{Self: offering("a", "b"), Terms: metered, Published: &Published{Units: units, Message: from}},
 			want: Decision{
-				Held:    Verdict{RequiredOfferingNotFound, "required offering ns/b does not exist"},
+				Blocked: Verdict{RequiredOfferingNotFound, "required offering ns/b does not exist"},
 				Pricing: "required offering ns/b does not exist; the published price was " + from,
 			},
 		},

@@ -17,17 +17,17 @@ const (
 // which PriceBook a price came from, so this text must not change.
 var originText = regexp.MustCompile(`resolved from pricebook \S+/\S+ generation [0-9]+|` + originNone)
 
-func origin(b Book) string {
+func origin(b PriceBook) string {
 	return fmt.Sprintf("resolved from pricebook %s generation %d", b.Key, b.Generation)
 }
 
 // ParseOrigin extracts the origin of a published price from a condition message,
 // or returns "".
-func OriginIn(message string) string { return originText.FindString(message) }
+func ParseOrigin(message string) string { return originText.FindString(message) }
 
 // PublishedMessage returns the condition message for a published price, with a
 // note if the rates have changed since.
-func Published(origin string, changed bool) string {
+func PublishedMessage(origin string, changed bool) string {
 	if changed {
 		return origin + newerRates
 	}
@@ -36,7 +36,7 @@ func Published(origin string, changed bool) string {
 
 // BlockedMessage appends the origin of a published price to the message of a
 // blocked Offering, so that the origin is not lost.
-func StillPublished(message, origin string) string {
+func BlockedMessage(message, origin string) string {
 	if origin == "" {
 		return message
 	}

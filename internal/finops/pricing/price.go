@@ -24,7 +24,7 @@ const (
 )
 
 // A Failure describes why a price cannot be resolved. The zero value is success.
-type Refusal struct {
+type Failure struct {
 	Reason  Reason
 	Message string
 }
@@ -71,21 +71,21 @@ type Price struct {
 
 // Duplicate fails if a meter is declared twice, because both entries would write
 // the same charge row.
-func (t Terms) Duplicate() Refusal {
+func (t Terms) Duplicate() Failure {
 	seen := map[Meter]bool{}
 	for _, item := range t.Items {
 		if seen[item.Meter] {
-			return Refusal{ValidationError, fmt.Sprintf("duplicate meter %q in resourcePricing", item.Meter)}
+			return Failure{ValidationError, fmt.Sprintf("duplicate meter %q in resourcePricing", item.Meter)}
 		}
 		seen[item.Meter] = true
 	}
-	return Refusal{}
+	return Failure{}
 }
 
 // Resolve returns an Offering's price, given all PriceBooks. A missing rate is a
 // failure: treating it as zero would publish the margin alone as the price.
-func Resolve(t Terms, books []Book) (Price, Refusal) {
-	if r := t.Duplicate(); r != (Refusal{}) {
+func Resolve(t Terms, books []PriceBook) (Price, Failure) {
+	if r := t.Duplicate(); r != (Failure{}) {
 		return Price{}, r
 	}
 
@@ -94,54 +94,54 @@ func Resolve(t Terms, books []Book) (Price, Refusal) {
 		price.FeePeriod = CanonicalPeriod(t.Fee.Alignment, t.Fee.Period)
 	}
 	if len(t.Items) == 0 {
-		return price, Refusal{}
+		return price, Failure{}
 	}
 
-	book, ok := ActiveBook(books)
+	book, ok := ActivePriceBook(books)
 	if !ok {
-		return Price{}, Refusal{NoActivePricebook, fmt.Sprintf("offering %s: no active pricebook to resolve metered pricing", t.Offering)}
+		return Price{}, Failure{NoActivePricebook, fmt.Sprintf("offering %s: no active pricebook to resolve metered pricing", t.Offering)}
 	}
-	if r := checkUsedRates(t, book); r != (Refusal{}) {
+	if r := checkUsedRates(t, book); r != (Failure{}) {
 		return Price{}, r
 	}
 	tariff, _, err := book.tariff()
 	if err != nil {
-		return Price{}, Refusal{PricebookParseFailed, fmt.Sprintf("pricebook %s: %s", book.Key, err)}
+		return Price{}, Failure{PricebookParseFailed, fmt.Sprintf("pricebook %s: %s", book.Key, err)}
 	}
 
 	for _, item := range t.Items {
 		unit, failure := unitPrice(t, item, book, tariff)
-		if failure != (Refusal{}) {
+		if failure != (Failure{}) {
 			return Price{}, failure
 		}
 		price.Units = append(price.Units, unit)
 	}
 	price.Origin = origin(book)
-	return price, Refusal{}
+	return price, Failure{}
 }
 
 // PriceChanged reports whether the current PriceBooks resolve to unit prices
 // other than the published ones. It returns false if they do not resolve.
-func Moved(published []UnitPrice, t Terms, books []Book) bool {
+func PriceChanged(published []UnitPrice, t Terms, books []PriceBook) bool {
 	now, failure := Resolve(t, books)
-	return failure == (Refusal{}) && !slices.Equal(now.Units, published)
+	return failure == (Failure{}) && !slices.Equal(now.Units, published)
 }
 
 // ActivePriceBook returns the active currency-mode PriceBook. It returns false if
 // there is none, or if several are briefly marked active during an election.
-func ActiveBook(books []Book) (Book, bool) {
-	active := slices.DeleteFunc(slices.Clone(books), func(b Book) bool { return !b.Active || b.Mode != Currency })
+func ActivePriceBook(books []PriceBook) (PriceBook, bool) {
+	active := slices.DeleteFunc(slices.Clone(books), func(b PriceBook) bool { return !b.Active || b.Mode != Currency })
 	if len(active) != 1 {
-		return Book{}, false
+		return PriceBook{}, false
 	}
 	return active[0], true
 }
 
 // checkUsedRates validates only the rates that the Offering uses, so that the
 // message can name the affected meter.
-func checkUsedRates(t Terms, book Book) Refusal {
+func checkUsedRates(t Terms, book PriceBook) Failure {
 	if book.Rates == nil {
-		return Refusal{}
+		return Failure{}
 	}
 	for _, item := range t.Items {
 		field, ok := item.Meter.Field()
@@ -151,32 +151,32 @@ func checkUsedRates(t Terms, book Book) Refusal {
 		text := book.Rates.Of(field)
 		if _, err := ParseRate(text); err != nil {
 			bad := &RateError{Field: field, Value: text, Detail: err.Error()}
-			return Refusal{PricebookParseFailed, fmt.Sprintf("meter %q: pricebook %s: %s", item.Meter, book.Key, bad)}
+			return Failure{PricebookParseFailed, fmt.Sprintf("meter %q: pricebook %s: %s", item.Meter, book.Key, bad)}
 		}
 	}
-	return Refusal{}
+	return Failure{}
 }
 
-func unitPrice(t Terms, item Item, book Book, tariff Tariff) (UnitPrice, Refusal) {
+func unitPrice(t Terms, item Item, book PriceBook, tariff Tariff) (UnitPrice, Failure) {
 	if item.Meter == MeterSubscription {
 		// This meter mirrors the fee. It adds no charge and its margin is ignored.
 		unit := UnitPrice{Meter: item.Meter}
 		if t.Fee != nil {
 			unit.Micros = t.Fee.PriceMicros
 		}
-		return unit, Refusal{}
+		return unit, Failure{}
 	}
 	field, ok := item.Meter.Field()
 	if !ok {
-		return UnitPrice{}, Refusal{ValidationError, fmt.Sprintf("meter %q is unknown", item.Meter)}
+		return UnitPrice{}, Failure{ValidationError, fmt.Sprintf("meter %q is unknown", item.Meter)}
 	}
 	rate := tariff.Micros(field)
 	if rate == nil {
-		return UnitPrice{}, Refusal{PricebookParseFailed, fmt.Sprintf("rate %q is unset on pricebook %s", field, book.Key)}
+		return UnitPrice{}, Failure{PricebookParseFailed, fmt.Sprintf("rate %q is unset on pricebook %s", field, book.Key)}
 	}
 	micros, err := item.Margin.Apply(*rate)
 	if err != nil {
-		return UnitPrice{}, Refusal{ValidationError, fmt.Sprintf("meter %q: %s", item.Meter, err)}
+		return UnitPrice{}, Failure{ValidationError, fmt.Sprintf("meter %q: %s", item.Meter, err)}
 	}
-	return UnitPrice{Meter: item.Meter, Micros: micros}, Refusal{}
+	return UnitPrice{Meter: item.Meter, Micros: micros}, Failure{}
 }

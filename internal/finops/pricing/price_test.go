@@ -23,13 +23,13 @@ func items(meters ...Meter) []Item {
 func TestResolve(t *testing.T) {
 	type want struct {
 		Price   Price
-		Refusal Refusal
+		Refusal Failure
 	}
 
 	offering := ref.Key{Namespace: "catalogue", Name: "gpu-bench-v1"}
 	tariff := ref.Key{Namespace: "finance", Name: "tariff-a"}
-	active := func(r Rates) []Book {
-		return []Book{{Key: tariff, Generation: 3, Active: true, Mode: Currency, Rates: &r}}
+	active := func(r Rates) []PriceBook {
+		return []PriceBook{{Key: tariff, Generation: 3, Active: true, Mode: Currency, Rates: &r}}
 	}
 	const from = "resolved from pricebook finance/tariff-a generation 3"
 	const none = "offering catalogue/gpu-bench-v1: no active pricebook to resolve metered pricing"
@@ -37,7 +37,7 @@ func TestResolve(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		terms  Terms
-		books  []Book
+		books  []PriceBook
 		want   want
 	}{
 		"FeeAndMeters": {
@@ -71,31 +71,31 @@ func TestResolve(t *testing.T) {
 		"NoBook": {
 			reason: "Meters require an active PriceBook.",
 			terms:  Terms{Items: items(MeterCPUHour)},
-			want:   want{Refusal: Refusal{NoActivePricebook, none}},
+			want:   want{Refusal: Failure{NoActivePricebook, none}},
 		},
 		"InactiveBook": {
 			reason: "Inactive PriceBooks are ignored.",
 			terms:  Terms{Items: items(MeterCPUHour)},
-			books:  []Book{{Key: tariff, Mode: Currency, Rates: &Rates{CPUHour: "1"}}},
-			want:   want{Refusal: Refusal{NoActivePricebook, none}},
+			books:  []PriceBook{{Key: tariff, Mode: Currency, Rates: &Rates{CPUHour: "1"}}},
+			want:   want{Refusal: Failure{NoActivePricebook, none}},
 		},
 		"ActivePercentBook": {
 			reason: "Percent-mode PriceBooks are ignored.",
 			terms:  Terms{Items: items(MeterCPUHour)},
-			books:  []Book{{Key: tariff, Active: true, Mode: "percent", Rates: &Rates{CPUHour: "1"}}},
-			want:   want{Refusal: Refusal{NoActivePricebook, none}},
+			books:  []PriceBook{{Key: tariff, Active: true, Mode: "percent", Rates: &Rates{CPUHour: "1"}}},
+			want:   want{Refusal: Failure{NoActivePricebook, none}},
 		},
 		"TwoActiveBooks": {
 			reason: "Neither of two active PriceBooks is used.",
 			terms:  Terms{Items: items(MeterCPUHour)},
-			books:  append(active(Rates{CPUHour: "1"}), Book{Active: true, Mode: Currency, Rates: &Rates{CPUHour: "2"}}),
-			want:   want{Refusal: Refusal{NoActivePricebook, none}},
+			books:  append(active(Rates{CPUHour: "1"}), PriceBook{Active: true, Mode: Currency, Rates: &Rates{CPUHour: "2"}}),
+			want:   want{Refusal: Failure{NoActivePricebook, none}},
 		},
 		"NeededRateDoesNotParse": {
 			reason: "The message names the meter and the value.",
 			terms:  Terms{Items: items(MeterNetworkGb)},
 			books:  active(Rates{NetworkGiB: "9223372036855"}),
-			want: want{Refusal: Refusal{
+			want: want{Refusal: Failure{
 				PricebookParseFailed,
 				`meter "networkGb": pricebook finance/tariff-a: rate "networkGiB" ("9223372036855"): larger than 9223372036854.775807`,
 			}},
@@ -104,19 +104,19 @@ func TestResolve(t *testing.T) {
 			reason: "An invalid rate fails resolution even if no meter uses it.",
 			terms:  Terms{Items: items(MeterCPUHour)},
 			books:  active(Rates{CPUHour: "1", SpotCPUHour: "x"}),
-			want:   want{Refusal: Refusal{PricebookParseFailed, `pricebook finance/tariff-a: rate "spotCPUHour" ("x"): not a decimal number`}},
+			want:   want{Refusal: Failure{PricebookParseFailed, `pricebook finance/tariff-a: rate "spotCPUHour" ("x"): not a decimal number`}},
 		},
 		"NoRates": {
 			reason: "A PriceBook without a rates block is invalid.",
 			terms:  Terms{Items: items(MeterCPUHour)},
-			books:  []Book{{Key: tariff, Active: true, Mode: Currency}},
-			want:   want{Refusal: Refusal{PricebookParseFailed, "pricebook finance/tariff-a: rates must be set when valuationMode is currency"}},
+			books:  []PriceBook{{Key: tariff, Active: true, Mode: Currency}},
+			want:   want{Refusal: Failure{PricebookParseFailed, "pricebook finance/tariff-a: rates must be set when valuationMode is currency"}},
 		},
 		"UnsetRate": {
 			reason: "A rate that is not set would publish the bare margin.",
 			terms:  Terms{Items: []Item{{MeterGPUHour, plus(200)}}},
 			books:  active(Rates{CPUHour: "1"}),
-			want:   want{Refusal: Refusal{PricebookParseFailed, `rate "gpuHour" is unset on pricebook finance/tariff-a`}},
+			want:   want{Refusal: Failure{PricebookParseFailed, `rate "gpuHour" is unset on pricebook finance/tariff-a`}},
 		},
 		"ZeroRate": {
 			reason: "An explicit zero resolves normally.",
@@ -143,13 +143,13 @@ func TestResolve(t *testing.T) {
 			reason: "Two entries of one meter would write one charge row.",
 			terms:  Terms{Items: items(MeterCPUHour, MeterGPUHour, MeterCPUHour)},
 			books:  active(Rates{CPUHour: "1", GPUHour: "1"}),
-			want:   want{Refusal: Refusal{ValidationError, `duplicate meter "cpuHour" in resourcePricing`}},
+			want:   want{Refusal: Failure{ValidationError, `duplicate meter "cpuHour" in resourcePricing`}},
 		},
 		"PriceTooLarge": {
 			reason: "An overflow fails resolution.",
 			terms:  Terms{Items: []Item{{MeterCPUHour, factor(1001)}}},
 			books:  active(Rates{CPUHour: "9223372036854.775807"}),
-			want: want{Refusal: Refusal{
+			want: want{Refusal: Failure{
 				ValidationError,
 				`meter "cpuHour": 9232595408891630582 micros: amount does not fit 64 bits of micros`,
 			}},
@@ -171,13 +171,13 @@ func TestResolve(t *testing.T) {
 func TestPriceChanged(t *testing.T) {
 	terms := Terms{Items: items(MeterCPUHour)}
 	published := []UnitPrice{{MeterCPUHour, 25000}}
-	book := func(cpu string) []Book {
-		return []Book{{Active: true, Mode: Currency, Rates: &Rates{CPUHour: cpu}}}
+	book := func(cpu string) []PriceBook {
+		return []PriceBook{{Active: true, Mode: Currency, Rates: &Rates{CPUHour: cpu}}}
 	}
 
 	cases := map[string]struct {
 		reason string
-		books  []Book
+		books  []PriceBook
 		want   bool
 	}{
 		"Same":       {reason: "The rates still give the published price.", books: book("0.0250")},
@@ -188,7 +188,7 @@ func TestPriceChanged(t *testing.T) {
 
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			if diff := cmp.Diff(tc.want, Moved(published, terms, tc.books)); diff != "" {
+			if diff := cmp.Diff(tc.want, PriceChanged(published, terms, tc.books)); diff != "" {
 				t.Errorf("%s\nPriceChanged(...): -want +got:\n%s", tc.reason, diff)
 			}
 		})
@@ -204,17 +204,17 @@ func TestOrigin(t *testing.T) {
 		message string
 		want    string
 	}{
-		"Published":               {reason: "The plain message is the origin.", message: Published(from, false), want: from},
-		"RatesChanged":            {reason: "The note about newer rates is not part of the origin.", message: Published(from, true), want: from},
-		"Blocked":                 {reason: "The message of a blocked Offering keeps the origin.", message: StillPublished("required offering a/b not found", from), want: from},
-		"BlockedBeforePublishing": {reason: "There is no origin before a price is published.", message: StillPublished("required offering a/b not found", "")},
-		"NoBook":                  {reason: "A fee has an origin too.", message: Published("resolved without a pricebook", false), want: "resolved without a pricebook"},
+		"Published":               {reason: "The plain message is the origin.", message: PublishedMessage(from, false), want: from},
+		"RatesChanged":            {reason: "The note about newer rates is not part of the origin.", message: PublishedMessage(from, true), want: from},
+		"Blocked":                 {reason: "The message of a blocked Offering keeps the origin.", message: BlockedMessage("required offering a/b not found", from), want: from},
+		"BlockedBeforePublishing": {reason: "There is no origin before a price is published.", message: BlockedMessage("required offering a/b not found", "")},
+		"NoBook":                  {reason: "A fee has an origin too.", message: PublishedMessage("resolved without a pricebook", false), want: "resolved without a pricebook"},
 		"Unknown":                 {reason: "Unrelated text has no origin.", message: "resolved"},
 	}
 
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			if diff := cmp.Diff(tc.want, OriginIn(tc.message)); diff != "" {
+			if diff := cmp.Diff(tc.want, ParseOrigin(tc.message)); diff != "" {
 				t.Errorf("%s\nParseOrigin(%q): -want +got:\n%s", tc.reason, tc.message, diff)
 			}
 		})

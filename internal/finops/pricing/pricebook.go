@@ -47,7 +47,7 @@ func (r Rates) Of(f Field) string {
 }
 
 // A PriceBook holds the fields that affect pricing.
-type Book struct {
+type PriceBook struct {
 	Key        ref.Key
 	Generation int64
 	Active     bool
@@ -97,7 +97,7 @@ func Parse(r Rates) (t Tariff, notes []string, err error) {
 // Validate checks the rates of a currency-mode PriceBook; other modes always
 // pass. The error is the Ready message for reason PricebookParseFailed. The note
 // lists rounded rates, if any.
-func (b Book) Validate() (note string, err error) {
+func (b PriceBook) Validate() (note string, err error) {
 	if b.Mode != Currency {
 		return "", nil
 	}
@@ -106,7 +106,7 @@ func (b Book) Validate() (note string, err error) {
 }
 
 // tariff parses the rates of a currency-mode PriceBook.
-func (b Book) tariff() (Tariff, []string, error) {
+func (b PriceBook) tariff() (Tariff, []string, error) {
 	if b.Rates == nil {
 		return nil, nil, errNoRates
 	}

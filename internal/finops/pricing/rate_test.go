@@ -126,48 +126,48 @@ func TestValidate(t *testing.T) {
 	long := strings.Repeat("9", 1000)
 	cases := map[string]struct {
 		reason string
-		book   Book
+		book   PriceBook
 		want   want
 	}{
 		"Valid": {
 			reason: "Valid rates produce no note.",
-			book:   Book{Mode: Currency, Rates: &Rates{CPUHour: "0.025", GPUHour: "1.80"}},
+			book:   PriceBook{Mode: Currency, Rates: &Rates{CPUHour: "0.025", GPUHour: "1.80"}},
 		},
 		"EmptyBlock": {
 			reason: "An empty rates block is valid.",
-			book:   Book{Mode: Currency, Rates: &Rates{}},
+			book:   PriceBook{Mode: Currency, Rates: &Rates{}},
 		},
 		"NoBlock": {
 			reason: "The rates block is required in currency mode.",
-			book:   Book{Mode: Currency},
+			book:   PriceBook{Mode: Currency},
 			want:   want{Err: "rates must be set when valuationMode is currency"},
 		},
 		"PercentWithoutBlock": {
 			reason: "The rates block is optional in percent mode.",
-			book:   Book{Mode: "percent"},
+			book:   PriceBook{Mode: "percent"},
 		},
 		"PercentWithInvalidRate": {
 			reason: "Rates are not parsed in percent mode.",
-			book:   Book{Mode: "percent", Rates: &Rates{CPUHour: strings.Repeat("9", 30)}},
+			book:   PriceBook{Mode: "percent", Rates: &Rates{CPUHour: strings.Repeat("9", 30)}},
 		},
 		"TooLarge": {
 			reason: "The error names the field and the value.",
-			book:   Book{Mode: Currency, Rates: &Rates{PVGbHour: "9223372036855"}},
+			book:   PriceBook{Mode: Currency, Rates: &Rates{PVGbHour: "9223372036855"}},
 			want:   want{Err: `rate "pvGbHour" ("9223372036855"): larger than 9223372036854.775807`},
 		},
 		"FirstFailureWins": {
 			reason: "ramGbHour is checked before gpuHour.",
-			book:   Book{Mode: Currency, Rates: &Rates{GPUHour: "x", RAMGbHour: "y"}},
+			book:   PriceBook{Mode: Currency, Rates: &Rates{GPUHour: "x", RAMGbHour: "y"}},
 			want:   want{Err: `rate "ramGbHour" ("y"): not a decimal number`},
 		},
 		"Rounded": {
 			reason: "Rounded rates are listed in field order.",
-			book:   Book{Mode: Currency, Rates: &Rates{NetworkGiB: "0.0000019", PVGbHour: "0.0000004"}},
+			book:   PriceBook{Mode: Currency, Rates: &Rates{NetworkGiB: "0.0000019", PVGbHour: "0.0000004"}},
 			want:   want{Note: `rate "pvGbHour" ("0.0000004") rounded to 0 micros; rate "networkGiB" ("0.0000019") rounded to 2 micros`},
 		},
 		"LongValue": {
 			reason: "A long value is truncated to fit in a condition.",
-			book:   Book{Mode: Currency, Rates: &Rates{CPUHour: long}},
+			book:   PriceBook{Mode: Currency, Rates: &Rates{CPUHour: long}},
 			want:   want{Err: fmt.Sprintf("rate \"cpuHour\" (\"%s…\"): larger than 9223372036854.775807", long[:64])},
 		},
 	}

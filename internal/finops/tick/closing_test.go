@@ -88,7 +88,7 @@ func TestClosingTick(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			fee := terms(t, tc.alignment, tc.period, tc.price).Over(Life{ActivatedAt: at(t, tc.activated), DeactivatedAt: at(t, tc.deactivated)})
+			fee := terms(t, tc.alignment, tc.period, tc.price).Apply(ActivePeriod{ActivatedAt: at(t, tc.activated), DeactivatedAt: at(t, tc.deactivated)})
 			snap, ended := fee.Snap()
 			if !ended || !snap.Equal(at(t, tc.snap)) {
 				t.Errorf("%s\nSnap(): want %s, got %s, %t", tc.reason, tc.snap, snap, ended)

@@ -32,13 +32,13 @@ func ParseTerms(alignment Alignment, period string, price money.Micros, minPerio
 
 // An ActivePeriod is the time from a Subscription's activation to its
 // deactivation.
-type Life struct {
+type ActivePeriod struct {
 	ActivatedAt   time.Time
 	DeactivatedAt time.Time // Zero while active. Not rounded to a tick boundary.
 }
 
 // Ended reports whether the Subscription is deactivated.
-func (p Life) Ended() bool { return !p.DeactivatedAt.IsZero() }
+func (p ActivePeriod) Ended() bool { return !p.DeactivatedAt.IsZero() }
 
 // A Fee computes the fee of one Subscription for any span of time.
 type Fee struct {
@@ -49,7 +49,7 @@ type Fee struct {
 }
 
 // Apply returns the Fee for an active period.
-func (t Terms) Over(active Life) Fee {
+func (t Terms) Apply(active ActivePeriod) Fee {
 	f := Fee{terms: t, grid: grid{period: t.Period, activated: active.ActivatedAt.Unix()}, ended: active.Ended()}
 	if f.ended {
 		f.snap = f.grid.snap(active.DeactivatedAt.Unix())

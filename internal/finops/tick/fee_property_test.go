@@ -14,7 +14,7 @@ import (
 
 // referenceFee returns the fee and tick count by iterating over the boundaries
 // with package time.
-func referenceFee(alignment Alignment, count int, suffix string, price int64, active Life, start, end time.Time) (*big.Int, int64) {
+func referenceFee(alignment Alignment, count int, suffix string, price int64, active ActivePeriod, start, end time.Time) (*big.Int, int64) {
 	activated := active.ActivatedAt.UTC()
 	var next func(time.Time) time.Time
 	var first time.Time
@@ -70,7 +70,7 @@ func referenceFee(alignment Alignment, count int, suffix string, price int64, ac
 }
 
 // randomFee returns random terms and a random active period.
-func randomFee(r *rand.Rand) (Alignment, int, string, int64, Life) {
+func randomFee(r *rand.Rand) (Alignment, int, string, int64, ActivePeriod) {
 	alignment := []Alignment{ActivatedAt, HourBoundary, DayBoundary, MonthBoundary}[r.IntN(4)]
 	suffix := map[Alignment]string{HourBoundary: "h", DayBoundary: "d", MonthBoundary: "mo"}[alignment]
 	count := 1 + r.IntN(40)
@@ -84,7 +84,7 @@ func randomFee(r *rand.Rand) (Alignment, int, string, int64, Life) {
 	if r.IntN(4) == 0 {
 		activated = activated.Truncate([]time.Duration{time.Hour, 24 * time.Hour}[r.IntN(2)])
 	}
-	active := Life{ActivatedAt: activated}
+	active := ActivePeriod{ActivatedAt: activated}
 	if r.IntN(2) == 0 {
 		active.DeactivatedAt = activated.Add(time.Duration(r.Int64N(60*86400)) * time.Second)
 		if r.IntN(3) == 0 {
@@ -102,7 +102,7 @@ func TestDueAgreesWithReference(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	for n := range 3000 {
 		alignment, count, suffix, price, active := randomFee(r)
-		fee := terms(t, alignment, strconv.Itoa(count)+suffix, money.Micros(price)).Over(active)
+		fee := terms(t, alignment, strconv.Itoa(count)+suffix, money.Micros(price)).Apply(active)
 		start := active.ActivatedAt.Add(time.Duration(r.Int64N(40*86400)-5*86400) * time.Second)
 		end := start.Add(time.Duration(r.Int64N(40*86400)) * time.Second)
 
@@ -121,7 +121,7 @@ func TestSplitsAddUp(t *testing.T) {
 	r := rand.New(rand.NewPCG(3, 4))
 	for n := range 2000 {
 		alignment, count, suffix, price, active := randomFee(r)
-		fee := terms(t, alignment, strconv.Itoa(count)+suffix, money.Micros(price)).Over(active)
+		fee := terms(t, alignment, strconv.Itoa(count)+suffix, money.Micros(price)).Apply(active)
 
 		cuts := make([]time.Time, 2+r.IntN(30))
 		for i := range cuts {
@@ -163,11 +163,11 @@ func FuzzAmount(f *testing.F) {
 		}
 		const century = 100 * 365 * 86400
 		activated, duration, start = activated%century, duration%century, start%century
-		active := Life{ActivatedAt: time.Unix(activated, 0)}
+		active := ActivePeriod{ActivatedAt: time.Unix(activated, 0)}
 		if duration > 0 {
 			active.DeactivatedAt = time.Unix(activated+duration, 0)
 		}
-		fee := parsed.Over(active)
+		fee := parsed.Apply(active)
 
 		from, to := time.Unix(start, 0), time.Unix(start+int64(length), 0)
 		middle := time.Unix(start+int64(min(cut, length)), 0)

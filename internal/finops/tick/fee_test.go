@@ -104,7 +104,7 @@ func TestBoundaries(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			fee := terms(t, tc.alignment, tc.period, 1).Over(Life{ActivatedAt: at(t, tc.activated)})
+			fee := terms(t, tc.alignment, tc.period, 1).Apply(ActivePeriod{ActivatedAt: at(t, tc.activated)})
 			got := make([]string, 0, len(tc.want))
 			for n := range tc.want {
 				b := fee.Boundary(int64(n) + 1)
@@ -146,7 +146,7 @@ func TestOpeningTick(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			fee := terms(t, tc.alignment, tc.period, tc.price).Over(Life{ActivatedAt: at(t, tc.activated)})
+			fee := terms(t, tc.alignment, tc.period, tc.price).Apply(ActivePeriod{ActivatedAt: at(t, tc.activated)})
 			got, err := fee.Due(at(t, tc.activated), fee.Boundary(1))
 			if err != nil {
 				t.Fatalf("%s\nDue: %v", tc.reason, err)
@@ -176,7 +176,7 @@ func TestMinPeriods(t *testing.T) {
 			}
 			activated := at(t, "2026-03-05T09:15:00Z")
 			// Ticks after an early deactivation must still count.
-			fee := parsed.Over(Life{ActivatedAt: activated, DeactivatedAt: activated.Add(time.Minute)})
+			fee := parsed.Apply(ActivePeriod{ActivatedAt: activated, DeactivatedAt: activated.Add(time.Minute)})
 			for hour := activated.Truncate(time.Hour); !hour.After(activated.AddDate(0, 0, 3)); hour = hour.Add(time.Hour) {
 				if got, want := fee.MinPeriodsPassed(hour), !hour.Before(at(t, tc.first)); got != want {
 					t.Errorf("%s\nMinPeriodsPassed(%s): want %t, got %t (%d ticks)", tc.reason, hour, want, got, fee.Ticks(hour))
@@ -189,7 +189,7 @@ func TestMinPeriods(t *testing.T) {
 // TestWideWindow checks that only the opening tick is prorated in a window with
 // several ticks.
 func TestWideWindow(t *testing.T) {
-	fee := terms(t, DayBoundary, "1", 24000000).Over(Life{ActivatedAt: at(t, "2026-03-05T10:20:30Z")})
+	fee := terms(t, DayBoundary, "1", 24000000).Apply(ActivePeriod{ActivatedAt: at(t, "2026-03-05T10:20:30Z")})
 	got, err := fee.Due(at(t, "2026-03-01T00:00:00Z"), at(t, "2026-03-09T00:00:00Z"))
 	if err != nil {
 		t.Fatal(err)
@@ -201,7 +201,7 @@ func TestWideWindow(t *testing.T) {
 }
 
 func TestOverflow(t *testing.T) {
-	fee := terms(t, ActivatedAt, "1s", money.Max).Over(Life{ActivatedAt: at(t, "2026-03-05T10:00:00Z")})
+	fee := terms(t, ActivatedAt, "1s", money.Max).Apply(ActivePeriod{ActivatedAt: at(t, "2026-03-05T10:00:00Z")})
 	if _, err := fee.Amount(at(t, "2026-03-05T10:00:00Z"), at(t, "2026-03-05T10:00:02Z")); !errors.Is(err, money.ErrOverflow) {
 		t.Errorf("Two ticks of the largest price: want %v, got %v", money.ErrOverflow, err)
 	}

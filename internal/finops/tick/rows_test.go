@@ -64,11 +64,11 @@ func TestHourlyRows(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			active := Life{ActivatedAt: at(t, tc.activated)}
+			active := ActivePeriod{ActivatedAt: at(t, tc.activated)}
 			if tc.deactivated != "" {
 				active.DeactivatedAt = at(t, tc.deactivated)
 			}
-			fee := terms(t, tc.alignment, tc.period, tc.price).Over(active)
+			fee := terms(t, tc.alignment, tc.period, tc.price).Apply(active)
 			got := rows{}
 			// Start early to check that hours before the activation are free.
 			for hour := active.ActivatedAt.Truncate(time.Hour).Add(-48 * time.Hour); hour.Before(at(t, tc.until)); hour = hour.Add(time.Hour) {

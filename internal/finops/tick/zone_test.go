@@ -21,12 +21,12 @@ func TestFeeIgnoresTimeZone(t *testing.T) {
 		"Months": terms(t, MonthBoundary, "1", 730_500_001), "FromActivation": terms(t, ActivatedAt, "90m", 999_999),
 	} {
 		t.Run(name, func(t *testing.T) {
-			want, err := terms.Over(Life{ActivatedAt: begin}).Amount(begin, begin.AddDate(1, 0, 0))
+			want, err := terms.Apply(ActivePeriod{ActivatedAt: begin}).Amount(begin, begin.AddDate(1, 0, 0))
 			if err != nil {
 				t.Fatal(err)
 			}
 			for where, location := range zones {
-				fee := terms.Over(Life{ActivatedAt: begin.In(location)})
+				fee := terms.Apply(ActivePeriod{ActivatedAt: begin.In(location)})
 				var days []money.Micros
 				for day := begin; day.Before(begin.AddDate(1, 0, 0)); day = day.Add(24 * time.Hour) {
 					amount, err := fee.Amount(day.In(location), day.Add(24*time.Hour).In(location))
@@ -42,7 +42,7 @@ func TestFeeIgnoresTimeZone(t *testing.T) {
 				if diff := cmp.Diff(want, sum); diff != "" {
 					t.Errorf("sum of days in zone %s: -want, +got:\n%s", where, diff)
 				}
-				if diff := cmp.Diff(terms.Over(Life{ActivatedAt: begin}).Boundary(1), fee.Boundary(1)); diff != "" {
+				if diff := cmp.Diff(terms.Apply(ActivePeriod{ActivatedAt: begin}).Boundary(1), fee.Boundary(1)); diff != "" {
 					t.Errorf("first boundary in zone %s: -want, +got:\n%s", where, diff)
 				}
 			}

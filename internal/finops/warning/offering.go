@@ -20,9 +20,9 @@ const (
 // Offering warns about likely unit mistakes and, if one of the PriceBooks is
 // active, about unit prices that are distorted by rounding or differ from the
 // fee in currency.
-func Offering(t pricing.Terms, books []pricing.Book) []Warning {
+func Offering(t pricing.Terms, books []pricing.PriceBook) []Warning {
 	found := feePeriod(t.Fee)
-	book, active := pricing.ActiveBook(books)
+	book, active := pricing.ActivePriceBook(books)
 	rates := PricesOf(book).Rates
 	metered := false
 	for _, item := range t.Items {

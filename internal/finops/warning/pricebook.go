@@ -8,7 +8,7 @@ import (
 )
 
 // Rates warns about nonzero rates that are charged as zero.
-func Rates(b pricing.Book) []Warning {
+func Rates(b pricing.PriceBook) []Warning {
 	if b.Mode != pricing.Currency || b.Rates == nil {
 		return nil
 	}
@@ -32,7 +32,7 @@ type Prices struct {
 }
 
 // PricesOf parses the prices of a PriceBook.
-func PricesOf(b pricing.Book) Prices {
+func PricesOf(b pricing.PriceBook) Prices {
 	p := Prices{Currency: b.Currency}
 	if b.Mode == pricing.Currency && b.Rates != nil {
 		p.Rates, _, _ = pricing.Parse(*b.Rates) // The Ready condition reports the error.
@@ -72,7 +72,7 @@ func PricesChanged(before, after Prices) []Warning {
 // ActiveMarker warns about an annotation or label with the given key that the
 // election ignores. The value "false" is taken as deliberate.
 func ActiveMarker(key string, annotations, labels map[string]string) []Warning {
-	if annotations[key] == election.Elected {
+	if annotations[key] == election.ActiveAnnotationValue {
 		return nil
 	}
 	var found []Warning

@@ -91,19 +91,19 @@ func TestEdits(t *testing.T) {
 	})
 }
 
-func book(rate string) pricing.Book {
-	return pricing.Book{Active: true, Mode: pricing.Currency, Currency: "EUR", Rates: &pricing.Rates{PVGbHour: rate}}
+func book(rate string) pricing.PriceBook {
+	return pricing.PriceBook{Active: true, Mode: pricing.Currency, Currency: "EUR", Rates: &pricing.Rates{PVGbHour: rate}}
 }
 
 func TestOffering(t *testing.T) {
 	fee := func(alignment, period, currency string, items ...pricing.Item) []Warning {
 		f := &pricing.Fee{Alignment: alignment, Period: period, PriceMicros: 500_000_000, Currency: currency}
-		return Offering(pricing.Terms{Fee: f, Items: items}, []pricing.Book{book("1")})
+		return Offering(pricing.Terms{Fee: f, Items: items}, []pricing.PriceBook{book("1")})
 	}
 	storage := pricing.Item{Meter: pricing.MeterPVGbHour}
 	factor := func(f int64, rate string) []Warning {
 		item := pricing.Item{Meter: storage.Meter, Margin: money.Margin{FactorMilli: &f}}
-		return Offering(pricing.Terms{Items: []pricing.Item{item}}, []pricing.Book{book(rate)})
+		return Offering(pricing.Terms{Items: []pricing.Item{item}}, []pricing.PriceBook{book(rate)})
 	}
 	run(t, map[string]testCase{
 		"Minute":        {fee("ActivatedAt", "1m", ""), ReasonShortFeePeriod, "500.00 costs 720000.00 per day"},

@@ -18,7 +18,7 @@ var every = flag.Int("every", 15, "crash PostgreSQL at every n-th statement")
 // next run must produce the baseline result.
 func TestServerCrashes(t *testing.T) {
 	want := baseline(t)
-	server := pgtest.Own(t)
+	server := pgtest.NewServer(t)
 	w := newFaultFixtureOn(t, server.Database())
 	w.quiet()
 	crash := func() {
@@ -30,7 +30,7 @@ func TestServerCrashes(t *testing.T) {
 	for ; ; statements += *every {
 		w.reset()
 		w.opencost.respond(12, truncated(at(12)))
-		steps := &pgtest.Steps{At: statements, Strike: func(*pgx.Conn) { crash() }}
+		steps := &pgtest.FaultTracer{At: statements, Inject: func(*pgx.Conn) { crash() }}
 		err := w.run(t.Context(), 13, steps)
 		if steps.Count() < statements {
 			break // The run has fewer statements than this.
@@ -45,8 +45,8 @@ func TestServerCrashes(t *testing.T) {
 		w.reset()
 		w.opencost.respond(12, truncated(at(12)))
 		w.opencost.respond(hour, manyItems(at(hour)))
-		release := pgtest.StopAt(t, w.database.Pool, "provider_allocations", "NEW.name = 'shop/pod-01000/app'", func() {
-			pgtest.Await(t, w.database.Pool, "state = 'active' AND wait_event_type = 'Lock'")
+		release := pgtest.BlockInsert(t, w.database.Pool, "provider_allocations", "NEW.name = 'shop/pod-01000/app'", func() {
+			pgtest.WaitForSession(t, w.database.Pool, "state = 'active' AND wait_event_type = 'Lock'")
 			crash()
 		})
 		err := w.run(t.Context(), 13, nil)
@@ -80,11 +80,11 @@ func TestRetryAfterLostCommitAck(t *testing.T) {
 	want := baseline(t)
 	w := newFaultFixture(t)
 	w.quiet()
-	proxy := pgtest.NewLine(t, w.database.DSN)
+	proxy := pgtest.NewProxy(t, w.database.DSN)
 	for n := 1; ; n++ {
 		w.reset()
 		w.opencost.respond(12, truncated(at(12)))
-		proxy.CutAfter(n)
+		proxy.DropCommitAck(n)
 		w.dsnOverride = proxy.DSN
 		err := w.run(t.Context(), 13, nil)
 		w.dsnOverride = ""
@@ -102,9 +102,9 @@ func TestRetryAfterLostCommitAck(t *testing.T) {
 // the cause and store nothing, and the next run must recover.
 func TestRecoversFromDatabaseErrors(t *testing.T) {
 	want := baseline(t)
-	for name, fault := range pgtest.Refusals() {
+	for name, fault := range pgtest.Faults() {
 		t.Run(name, func(t *testing.T) {
-			db, dsn, begin := fault.Make(t)
+			db, dsn, begin := fault.Setup(t)
 			w := newFaultFixtureOn(t, db)
 			w.quiet()
 			w.dsnOverride = dsn
@@ -112,8 +112,8 @@ func TestRecoversFromDatabaseErrors(t *testing.T) {
 			before := w.stored()
 			end := begin()
 			err := w.run(t.Context(), 13, nil)
-			if err == nil || !strings.Contains(err.Error(), fault.Says) {
-				t.Errorf("%s\nwant an error with %q, got %v", fault.Reason, fault.Says, err)
+			if err == nil || !strings.Contains(err.Error(), fault.Message) {
+				t.Errorf("%s\nwant an error with %q, got %v", fault.Reason, fault.Message, err)
 			}
 			end()
 			if diff := cmp.Diff(before, w.stored()); diff != "" {

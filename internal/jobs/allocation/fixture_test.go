@@ -166,7 +166,7 @@ func (w *fixture) collect(hours ...int) {
 // checkInvariants runs invariants.Check, with hour n as the replay.
 func (w *fixture) checkInvariants(n int) {
 	w.t.Helper()
-	invariants.Check(w.t, invariants.World{
+	invariants.Check(w.t, invariants.Config{
 		API: w.kube, DB: w.database.Pool, Cluster: w.settings.ClusterID, Aggregation: w.settings.Aggregation,
 		Replay: func() error { return w.run(w.t.Context(), n, nil) },
 	})

@@ -98,7 +98,7 @@ func TestInterruptedAtEveryStatement(t *testing.T) {
 				w.opencost.respond(12, truncated(at(12)))
 
 				ctx, cancel := context.WithCancel(t.Context())
-				steps := &pgtest.Steps{At: statements, Strike: func(conn *pgx.Conn) { how(w, cancel, conn) }}
+				steps := &pgtest.FaultTracer{At: statements, Inject: func(conn *pgx.Conn) { how(w, cancel, conn) }}
 				err := w.run(ctx, 13, steps)
 				cancel()
 				if err == nil {
@@ -130,7 +130,10 @@ func TestInterruptedDuringCopy(t *testing.T) {
 
 	const writing = "state = 'active' AND wait_event_type = 'Lock'"
 	for name, how := range map[string]func(w *fixture, cancel context.CancelFunc){
-		"Stopped":              func(w *fixture, cancel context.CancelFunc) { pgtest.Await(w.t, w.database.Pool, writing); cancel() },
+		"Stopped": func(w *fixture, cancel context.CancelFunc) {
+			pgtest.WaitForSession(w.t, w.database.Pool, writing)
+			cancel()
+		},
 		"ConnectionTerminated": func(w *fixture, _ context.CancelFunc) { w.terminate(writing) },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -142,7 +145,7 @@ func TestInterruptedDuringCopy(t *testing.T) {
 					w.opencost.respond(12, truncated(at(12)))
 					w.opencost.respond(hour, manyItems(at(hour)))
 					ctx, cancel := context.WithCancel(t.Context())
-					release := pgtest.StopAt(t, w.database.Pool, "provider_allocations", fmt.Sprintf("NEW.name = 'shop/pod-%05d/app'", n*largeHourItems/10), func() { how(w, cancel) })
+					release := pgtest.BlockInsert(t, w.database.Pool, "provider_allocations", fmt.Sprintf("NEW.name = 'shop/pod-%05d/app'", n*largeHourItems/10), func() { how(w, cancel) })
 					err := w.run(ctx, 13, nil)
 					cancel()
 					release()
@@ -180,7 +183,7 @@ func manyItems(h time.Time) http.HandlerFunc {
 // terminate waits for a backend that matches an SQL condition and terminates it.
 func (w *fixture) terminate(which string) {
 	w.t.Helper()
-	pgtest.Await(w.t, w.database.Pool, which)
+	pgtest.WaitForSession(w.t, w.database.Pool, which)
 	_, err := w.database.Pool.Exec(context.Background(), `SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity
 		WHERE datname = current_database() AND pid <> pg_backend_pid() AND `+which)
 	if err != nil {

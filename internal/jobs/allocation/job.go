@@ -58,7 +58,7 @@ func (j *Job) Run(ctx context.Context) error {
 		j.Log.Info("Skipping this run because another one holds the collection lock", "cluster", j.Settings.ClusterID)
 		return nil
 	}
-	err = execution.Outcome(ctx, err)
+	err = execution.WrapInterrupted(ctx, err)
 
 	record := execution.Record{Start: started, Duration: j.Clock.Since(started), Err: err}
 	return errors.Join(err, execution.Write(ctx, j.Kube, j.Settings.CostJob, record, j.Settings.Timeouts.StatusUpdate))
@@ -74,7 +74,7 @@ func (j *Job) collect(ctx context.Context, started time.Time) error {
 	if err != nil {
 		return err
 	}
-	if text := j.Settings.Hint.Unread(); text != "" {
+	if text := j.Settings.Hint.InvalidSchedule(); text != "" {
 		j.Log.Info("Ignoring invalid SCHEDULED_TIMESTAMP", "value", text, "pinnedBy", source)
 	}
 	j.Log.Info("Collecting allocations", "hour", pinned.Format(time.RFC3339), "pinnedBy", source, "cluster", j.Settings.ClusterID)

@@ -22,13 +22,13 @@ func (j *Job) resolvePriceBook(ctx context.Context, db postgres.DB, costJob *v1a
 	if err != nil {
 		return nil, err
 	}
-	books := make([]pricing.Book, len(found))
+	books := make([]pricing.PriceBook, len(found))
 	for i := range found {
-		books[i] = convert.Book(&found[i])
+		books[i] = convert.PriceBook(&found[i])
 	}
 
-	for _, candidate := range collection.Books(books, costJob.Namespace, j.Settings.ActiveBookFirst) {
-		object := &found[slices.IndexFunc(books, func(b pricing.Book) bool { return b.Key == candidate.Key })]
+	for _, candidate := range collection.CandidatePriceBooks(books, costJob.Namespace, j.Settings.ActiveBookFirst) {
+		object := &found[slices.IndexFunc(books, func(b pricing.PriceBook) bool { return b.Key == candidate.Key })]
 		row, valid, err := j.storePriceBook(ctx, db, object, candidate, at)
 		if err != nil {
 			return nil, err
@@ -48,7 +48,7 @@ func (j *Job) resolvePriceBook(ctx context.Context, db postgres.DB, costJob *v1a
 
 // storePriceBook stores the rates of a valid PriceBook, or loads the last valid rates
 // of an invalid one. It returns false if there are none.
-func (j *Job) storePriceBook(ctx context.Context, db postgres.DB, object *v1alpha1.PriceBook, b pricing.Book, at time.Time) (postgres.PriceBookRow, bool, error) {
+func (j *Job) storePriceBook(ctx context.Context, db postgres.DB, object *v1alpha1.PriceBook, b pricing.PriceBook, at time.Time) (postgres.PriceBookRow, bool, error) {
 	if _, err := b.Validate(); err != nil {
 		j.Log.Info("PriceBook is invalid; falling back to its last valid rates", "priceBook", b.Key.String(), "reason", err.Error())
 		return postgres.LastPriceBook(ctx, db, j.Settings.ClusterID, string(object.UID))
@@ -65,9 +65,9 @@ func (j *Job) storePriceBook(ctx context.Context, db postgres.DB, object *v1alph
 	return row, err == nil, err
 }
 
-func (j *Job) warnInactive(ctx context.Context, costJob *v1alpha1.CostJob, used ref.Key, books []pricing.Book) {
+func (j *Job) warnInactive(ctx context.Context, costJob *v1alpha1.CostJob, used ref.Key, books []pricing.PriceBook) {
 	active := "none"
-	if i := slices.IndexFunc(books, func(b pricing.Book) bool { return b.Active }); i >= 0 {
+	if i := slices.IndexFunc(books, func(b pricing.PriceBook) bool { return b.Active }); i >= 0 {
 		active = books[i].Key.String()
 	}
 	j.Log.Info("Allocations are priced with a PriceBook that is not the active one", "priceBook", used.String(), "active", active)

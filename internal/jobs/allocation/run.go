@@ -131,7 +131,7 @@ func (r *run) transact(ctx context.Context, hours []*fetchedHour) error {
 				return err
 			}
 		}
-		return postgres.FoldDays(ctx, tx)
+		return postgres.UpdateDailyRollup(ctx, tx)
 	})
 	if err != nil {
 		return fmt.Errorf("cannot collect the hours from %q to %q: %w",
@@ -146,11 +146,11 @@ func (r *run) transact(ctx context.Context, hours []*fetchedHour) error {
 func (r *run) recordHour(ctx context.Context, tx pgx.Tx, f *fetchedHour, stats *runStats) error {
 	limits, h := r.Settings.Limits, f.batch.Hour
 
-	var stored postgres.Stored
+	var stored postgres.StoreResult
 	err := f.err
 	if err == nil {
 		stored, err = r.storeHour(ctx, tx, f)
-		if err != nil && !postgres.IsRefusedData(err) {
+		if err != nil && !postgres.IsDataError(err) {
 			return err
 		}
 	}
@@ -159,17 +159,17 @@ func (r *run) recordHour(ctx context.Context, tx pgx.Tx, f *fetchedHour, stats *
 	}
 
 	before := r.ledger.At(h)
-	result := collection.Answer{
-		Failed: err != nil, Began: r.now, NoUsage: f.batch.NoUsage,
+	result := collection.FetchResult{
+		Failed: err != nil, StartedAt: r.now, NoUsage: f.batch.NoUsage,
 		MayBeEmpty: stats.rows == 0 && limits.PredatesCollection(h, r.ledger),
 	}
 	if err == nil {
 		result.Items = f.rows().Count
 	}
-	late := collection.Late(before, result, stored.Late)
+	late := collection.LateRows(before, result, stored.Late)
 	record := postgres.HourRecord{
 		Hour: h, Late: late, Err: err,
-		State: limits.Conclude(before, result, r.pinned, r.now),
+		State: limits.NextState(before, result, r.pinned, r.now),
 		Doubt: collection.DoubtAfter(before, result, r.pinned, r.now),
 	}
 	if record.State == collection.Final && stored.Rows > 0 {
@@ -205,7 +205,7 @@ func (r *run) recordHour(ctx context.Context, tx pgx.Tx, f *fetchedHour, stats *
 
 // storeHour writes an hour in a savepoint. The timeout is generous because canceling a
 // statement aborts the whole transaction.
-func (r *run) storeHour(ctx context.Context, tx pgx.Tx, f *fetchedHour) (stored postgres.Stored, err error) {
+func (r *run) storeHour(ctx context.Context, tx pgx.Tx, f *fetchedHour) (stored postgres.StoreResult, err error) {
 	ctx, cancel := context.WithTimeout(ctx, r.Settings.Timeouts.OpenCostFetch+r.Settings.Timeouts.DatabaseInsert)
 	defer cancel()
 
@@ -220,15 +220,15 @@ func (r *run) storeHour(ctx context.Context, tx pgx.Tx, f *fetchedHour) (stored 
 // left provisional, and refreshes the summary.
 func (r *run) finalize(ctx context.Context) error {
 	oldest := r.Settings.Limits.Oldest(r.pinned)
-	bounds := postgres.Settlement{Pinned: r.pinned, Oldest: oldest, Spared: r.Settings.Limits.Spared(r.pinned, r.now)}
-	bounds.Spared = append(bounds.Spared, r.stats.open...)
+	bounds := postgres.FinalizeBounds{Pinned: r.pinned, Oldest: oldest, Excluded: r.Settings.Limits.HoursInSettleDelay(r.pinned, r.now)}
+	bounds.Excluded = append(bounds.Excluded, r.stats.open...)
 	for _, f := range r.stats.failed {
-		bounds.Spared = append(bounds.Spared, f.hour)
+		bounds.Excluded = append(bounds.Excluded, f.hour)
 	}
 
 	bounded, cancel := context.WithTimeout(ctx, r.Settings.Timeouts.DatabaseInsert)
 	defer cancel()
-	lost, err := postgres.SettleLostHours(bounded, r.pool, r.scope, oldest, r.now)
+	lost, err := postgres.RecordMissedHours(bounded, r.pool, r.scope, oldest, r.now)
 	if err != nil {
 		return err
 	}
@@ -250,7 +250,7 @@ func (r *run) finalize(ctx context.Context) error {
 // refresh updates the summary view if this run or an interrupted one changed rows.
 func (r *run) refresh(ctx context.Context) error {
 	if r.stats.added+r.stats.removed+r.stats.finalized == 0 {
-		stale, err := postgres.SummaryIsBehind(ctx, r.pool, r.scope, r.Settings.Limits.Oldest(r.pinned), r.pinned)
+		stale, err := postgres.SummaryIsStale(ctx, r.pool, r.scope, r.Settings.Limits.Oldest(r.pinned), r.pinned)
 		if err != nil || !stale {
 			return err
 		}

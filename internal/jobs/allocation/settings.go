@@ -55,7 +55,7 @@ type Settings struct {
 // FromEnvironment reads the settings from environment variables. The error lists every
 // missing or invalid one and omits values that may contain a password.
 func FromEnvironment(getenv func(string) string) (Settings, error) {
-	v := environment.Of(getenv)
+	v := environment.New(getenv)
 	job, database, owner := v.RequiredCostJob(), v.Database(""), v.Owner()
 	s := Settings{
 		CostJob:         job,
@@ -80,10 +80,10 @@ func FromEnvironment(getenv func(string) string) (Settings, error) {
 		},
 
 		// OpenCost silently replaces an invalid resolution with its default.
-		Resolution: v.Within("OPENCOST_RESOLUTION", defaultResolution, "a duration of up to an hour such as 1m", time.Nanosecond, hour.Length),
+		Resolution: v.DurationInRange("OPENCOST_RESOLUTION", defaultResolution, "a duration of up to an hour such as 1m", time.Nanosecond, hour.Length),
 	}
 	// OPENCOST_STEP is only validated.
-	_ = v.Within("OPENCOST_STEP", step, "an hour, which is the unit of charging", hour.Length, hour.Length)
+	_ = v.DurationInRange("OPENCOST_STEP", step, "an hour, which is the unit of charging", hour.Length, hour.Length)
 
 	s.Notes = v.Notes()
 	if err := v.Err(); err != nil {

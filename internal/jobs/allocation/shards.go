@@ -112,7 +112,7 @@ func (r *run) fetchShards(ctx context.Context, f *fetchedHour, groups [][]string
 	for n, namespaces := range groups {
 		all.Go(func() error {
 			query := r.query(f.batch.Hour)
-			query.Namespaces, query.Foreign = namespaces, unrequested.add
+			query.Namespaces, query.OnFiltered = namespaces, unrequested.add
 			part, corrections, err := r.spool(ctx, f.batch, query)
 			if err != nil {
 				return fmt.Errorf("shard %d of %d, namespaces %q to %q: %w", n+1, len(groups), namespaces[0], namespaces[len(namespaces)-1], err)

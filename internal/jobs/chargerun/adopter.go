@@ -57,13 +57,13 @@ func (s *subscriptionState) continueRecord(record postgres.LatestSubscription) {
 	if record.DeletedAt != nil {
 		// The charges are final. Without an activation the object is not billed,
 		// and is released as soon as it is deleted.
-		s.period = tick.Life{DeactivatedAt: cmp.Or(record.DeactivatedAt, record.DeletedAt).UTC()}
+		s.period = tick.ActivePeriod{DeactivatedAt: cmp.Or(record.DeactivatedAt, record.DeletedAt).UTC()}
 		return
 	}
 	if end := s.period.DeactivatedAt; !end.IsZero() && end.Before(*record.ActivatedAt) {
 		// The status belongs to an earlier Subscription with this name. The object is
 		// not billed, and the record is treated as missing.
-		s.period = tick.Life{DeactivatedAt: end}
+		s.period = tick.ActivePeriod{DeactivatedAt: end}
 		return
 	}
 	s.uid, s.recordedRoot = record.UID, record.CompatibilityRoot

@@ -63,7 +63,7 @@ func TestAdoptionByFallbackRelease(t *testing.T) {
 	restored := s.createSubscription("sub", "hourly", "2026-04-01T09:20:00Z")
 	s.deleteAndDeactivate("sub", "2026-04-01T13:30:00Z")
 	d := chargerun.Dependencies{Client: s.api, Clock: clocktesting.NewFakePassiveClock(at("2026-04-01T14:10:00Z")), Log: s.logger()}
-	hold, err := chargerun.Release(t.Context(), s.settings, d, chargerun.One{Key: client.ObjectKeyFromObject(restored), UID: restored.UID})
+	hold, err := chargerun.Release(t.Context(), s.settings, d, chargerun.Target{Key: client.ObjectKeyFromObject(restored), UID: restored.UID})
 	if err != nil || !s.gone("sub") {
 		t.Fatalf("Release: %v, %v", hold, err)
 	}

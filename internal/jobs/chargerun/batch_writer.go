@@ -124,7 +124,7 @@ func (w *batchWriter) merge(ctx context.Context, tx pgx.Tx, b batch) (written, d
 	if err = postgres.StageWindows(ctx, tx, w.chargedWindows(b)); err != nil {
 		return 0, 0, err
 	}
-	if err = postgres.ExpectMany(ctx, tx); err != nil {
+	if err = postgres.DisableNestedLoops(ctx, tx); err != nil {
 		return 0, 0, err
 	}
 	if deleted, err = postgres.DeleteVanishedCharges(ctx, tx, w.db.clusterID, b.hours); err != nil {
@@ -198,7 +198,7 @@ func (w *batchWriter) computeRows(s *subscriptionState, b batch, usage func(time
 	if rowErr != nil {
 		return nil, rowErr
 	}
-	return all, s.bill.Plausible(all, windows.Count(), w.maxAmount)
+	return all, s.bill.CheckPlausible(all, windows.Count(), w.maxAmount)
 }
 
 // chargedWindows yields, for each Subscription that the batch charged, its first

@@ -46,7 +46,7 @@ func (l loader) allocationBoundary(ctx context.Context, runHour time.Time, snap 
 
 	passed, _ := slices.BinarySearchFunc(overdue, boundary, time.Time.Compare)
 	if passed > 0 {
-		lost, err := postgres.SettleLostHours(ctx, l.db.pool, l.db.allocationScope(), overdue[passed-1].Add(hour.Length), l.db.now)
+		lost, err := postgres.RecordMissedHours(ctx, l.db.pool, l.db.allocationScope(), overdue[passed-1].Add(hour.Length), l.db.now)
 		if err != nil {
 			return time.Time{}, err
 		}

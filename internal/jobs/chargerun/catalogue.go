@@ -133,7 +133,7 @@ func (c catalogue) termsFor(s *subscriptionState, newest latestVersion) *offerin
 		return recorded
 	case recorded == nil || recorded.uid == current.uid || equality.Semantic.DeepEqual(recorded.spec, current.spec):
 		return current
-	case gate.OvertakenBySale(newest.active, current.created, s.activeSince):
+	case gate.ReplacedBeforeActivation(newest.active, current.created, s.activeSince):
 		return current
 	default:
 		c.log(s, "offering was replaced; recorded terms apply")

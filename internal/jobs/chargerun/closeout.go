@@ -24,14 +24,14 @@ func (w writer) closeOut(ctx context.Context, p plan, counts *rowCounts) []*subs
 		if !s.awaitingRelease {
 			continue
 		}
-		if hold := s.releaseBlocker(p.pinned); hold != (charge.Hold{}) {
+		if hold := s.releaseBlocker(p.pinned); hold != (charge.Blocker{}) {
 			w.log.Info(hold.Reason, "subscription", s.key, "gate", hold.Gate)
 			continue
 		}
 		if s.bill != nil && !s.superseded() {
 			closing, err := s.bill.CloseOut(p.pinned, p.feeCurrency)
 			if err == nil {
-				err = s.bill.Plausible(closing, len(closing), w.maxAmount)
+				err = s.bill.CheckPlausible(closing, len(closing), w.maxAmount)
 			}
 			if err != nil {
 				s.parkOrFail(err)

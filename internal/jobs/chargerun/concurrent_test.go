@@ -82,8 +82,8 @@ func TestExecutionHistory(t *testing.T) {
 	err := chargerun.Run(t.Context(), ahead, chargerun.Dependencies{
 		Client: s.api, Clock: clocktesting.NewFakePassiveClock(at("2026-04-01T11:50:00Z")), Log: s.logger(),
 	})
-	if !errors.Is(err, hour.ErrAhead) {
-		t.Errorf("Run() for a future hour: want %v, got %v", hour.ErrAhead, err)
+	if !errors.Is(err, hour.ErrFutureHour) {
+		t.Errorf("Run() for a future hour: want %v, got %v", hour.ErrFutureHour, err)
 	}
 
 	unreachable := s.settings

@@ -23,7 +23,7 @@ func TestConnectionsLost(t *testing.T) {
 			settings := s.settings
 			settings.Database.Application = runName
 			var ended []string
-			settings.Database.Tracer = &pgtest.Steps{At: n, Strike: func(*pgx.Conn) {
+			settings.Database.Tracer = &pgtest.FaultTracer{At: n, Inject: func(*pgx.Conn) {
 				ended = s.queryStrings(`
 					SELECT pg_terminate_backend(pid)::text FROM pg_stat_activity
 					 WHERE datname = current_database() AND application_name = $1`, runName)

@@ -20,7 +20,7 @@ var every = flag.Int("every", 15, "crash PostgreSQL at every nth step of a run")
 func baselineRun(t *testing.T, db pgtest.DB) (outcome []string, steps int) {
 	t.Helper()
 	s := newFaultScenario(t, db, "baseline")
-	counted := &pgtest.Steps{}
+	counted := &pgtest.FaultTracer{}
 	settings := s.settings
 	settings.Database.Tracer = counted
 	s.must(s.runWith(settings, faultHour))
@@ -34,7 +34,7 @@ func baselineRun(t *testing.T, db pgtest.DB) (outcome []string, steps int) {
 // which loses its connections and uncommitted work. The next run must reach the
 // baseline outcome.
 func TestServerCrashes(t *testing.T) {
-	server := pgtest.Own(t)
+	server := pgtest.NewServer(t)
 	db := server.Database()
 	want, steps := baselineRun(t, db)
 	for n := 1; n <= steps; n += *every {
@@ -42,7 +42,7 @@ func TestServerCrashes(t *testing.T) {
 			s := newFaultScenario(t, db, fmt.Sprintf("crashed-at-%d", n))
 			settings := s.settings
 			crashed := false
-			settings.Database.Tracer = &pgtest.Steps{At: n, Strike: func(*pgx.Conn) {
+			settings.Database.Tracer = &pgtest.FaultTracer{At: n, Inject: func(*pgx.Conn) {
 				server.Crash()
 				server.Resume()
 				crashed = true
@@ -67,7 +67,7 @@ func (s *scenario) checkRecovery(err error, want []string) {
 	if diff := cmp.Diff(want, s.outcome()); err == nil && diff != "" {
 		s.Errorf("outcome of a run that reported success: -want, +got:\n%s", diff)
 	}
-	before := invariants.Remember(s.T, s.invariantTarget())
+	before := invariants.Snapshot(s.T, s.invariantTarget())
 	s.mustRun(faultHour)
 	if diff := cmp.Diff(want, s.outcome()); diff != "" {
 		s.Errorf("outcome of the retry after %v: -want, +got:\n%s", err, diff)
@@ -80,12 +80,12 @@ func (s *scenario) checkRecovery(err error, want []string) {
 func TestRetryAfterLostCommitAck(t *testing.T) {
 	db := pgtest.Database(t)
 	want, _ := baselineRun(t, db)
-	proxy := pgtest.NewLine(t, db.DSN)
+	proxy := pgtest.NewProxy(t, db.DSN)
 	for n := 1; ; n++ {
 		s := newFaultScenario(t, db, fmt.Sprintf("lost-ack-%d", n))
 		settings := s.settings
 		settings.Database.DSN = proxy.DSN
-		proxy.CutAfter(n)
+		proxy.DropCommitAck(n)
 		err := s.runWith(settings, faultHour)
 		if proxy.Commits() < n { // Every commit has been covered.
 			s.must(err)
@@ -100,12 +100,12 @@ func TestRetryAfterLostCommitAck(t *testing.T) {
 
 // TestCrashDuringCopy crashes PostgreSQL partway through writing the rows of a batch.
 func TestCrashDuringCopy(t *testing.T) {
-	server := pgtest.Own(t)
+	server := pgtest.NewServer(t)
 	db := server.Database()
 	want, _ := baselineRun(t, db)
 	s := newFaultScenario(t, db, "crashed")
-	release := pgtest.StopAt(t, db.Pool, "subscription_charges", "NEW.cluster_id = 'crashed' AND NEW.window_start = '2026-04-30T05:00:00Z'", func() {
-		pgtest.Await(t, db.Pool, "state = 'active' AND wait_event_type = 'Lock'")
+	release := pgtest.BlockInsert(t, db.Pool, "subscription_charges", "NEW.cluster_id = 'crashed' AND NEW.window_start = '2026-04-30T05:00:00Z'", func() {
+		pgtest.WaitForSession(t, db.Pool, "state = 'active' AND wait_event_type = 'Lock'")
 		server.Crash()
 		server.Resume()
 	})
@@ -121,17 +121,17 @@ func TestCrashDuringCopy(t *testing.T) {
 // TestDatabaseRejectsWork uses a reachable database that rejects the run's work. The
 // run must report the cause and release nothing, and the next run must recover.
 func TestDatabaseRejectsWork(t *testing.T) {
-	for name, refusal := range pgtest.Refusals() {
+	for name, refusal := range pgtest.Faults() {
 		t.Run(name, func(t *testing.T) {
-			db, dsn, begin := refusal.Make(t)
+			db, dsn, begin := refusal.Setup(t)
 			want, _ := baselineRun(t, db)
 			s := newFaultScenario(t, db, "refused")
 			settings := s.settings
 			settings.Database.DSN = dsn
 			end := begin()
 			err := s.runWith(settings, faultHour)
-			if err == nil || !strings.Contains(err.Error(), refusal.Says) {
-				t.Errorf("%s\nwant an error with %q, got %v", refusal.Reason, refusal.Says, err)
+			if err == nil || !strings.Contains(err.Error(), refusal.Message) {
+				t.Errorf("%s\nwant an error with %q, got %v", refusal.Reason, refusal.Message, err)
 			}
 			if s.gone("deleted") || len(s.get("metered").Status.Costs) > 0 {
 				t.Errorf("%s\nthe failed run released a Subscription or published costs", refusal.Reason)

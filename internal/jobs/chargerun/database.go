@@ -21,7 +21,7 @@ func openDatabase(ctx context.Context, s Settings, now time.Time) (database, err
 	ctx, cancel := context.WithTimeout(ctx, s.DatabaseInitTimeout)
 	defer cancel()
 	config := s.Database
-	config.AtLeastConns = batchWriterConns
+	config.RequiredConns = batchWriterConns
 	pool, err := postgres.Open(ctx, config)
 	if err != nil {
 		return database{}, err

@@ -57,7 +57,7 @@ func TestFailedBatch(t *testing.T) {
 		t.Errorf("released: old %t, young %t, want only young", s.gone("old"), s.gone("young"))
 	}
 
-	before := invariants.Remember(t, s.invariantTarget())
+	before := invariants.Snapshot(t, s.invariantTarget())
 	s.mustRun("2026-04-01T10:00:00Z")
 	hours := s.queryStrings(`
 		SELECT count(*)::text || ' ' || sum(amount_micros)::text FROM subscription_charges AS c

@@ -158,7 +158,7 @@ func TestKilledAtEveryStep(t *testing.T) {
 			if released := s.gone("deleted"); released && !slices.ContainsFunc(s.charges(), func(l string) bool { return strings.Contains(l, "closeOut") }) {
 				t.Error("Subscription was released before its closing charge was stored")
 			}
-			before := invariants.Remember(t, s.invariantTarget())
+			before := invariants.Snapshot(t, s.invariantTarget())
 			s.mustRun(faultHour)
 			if diff := cmp.Diff(want, s.outcome()); diff != "" {
 				t.Errorf("outcome of the retry after step %d of %d: -want, +got:\n%s", n, steps, diff)

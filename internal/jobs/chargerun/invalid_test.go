@@ -45,7 +45,7 @@ func TestInvalidSubscriptionIsIsolated(t *testing.T) {
 			reason: "An older release accepted such references.",
 			setup: func(s *scenario) {
 				defer apitest.RelaxReferences(s, s.api, "subscriptions", "parent", "subscriptionRef")()
-				apitest.Stored(s, s.api, map[string]any{
+				apitest.CreateLegacy(s, s.api, map[string]any{
 					"kind":     "Subscription",
 					"metadata": map[string]any{"namespace": s.namespace, "name": "invalid", "finalizers": []any{v1alpha1.SubscriptionFinalizer}},
 					"spec": map[string]any{

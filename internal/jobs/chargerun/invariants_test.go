@@ -7,13 +7,13 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-func (s *scenario) invariantTarget() invariants.World {
-	return invariants.World{API: s.api, DB: s.db.Pool, Cluster: s.cluster, Aggregation: aggregation}
+func (s *scenario) invariantTarget() invariants.Config {
+	return invariants.Config{API: s.api, DB: s.db.Pool, Cluster: s.cluster, Aggregation: aggregation}
 }
 
 // checkInvariants checks all invariants, including that the rows that were final in
 // before are unchanged and that replaying the hour changes nothing.
-func (s *scenario) checkInvariants(before invariants.Past, hourText string) {
+func (s *scenario) checkInvariants(before invariants.FinalRows, hourText string) {
 	s.Helper()
 	w := s.invariantTarget()
 	w.Before = before
@@ -24,5 +24,5 @@ func (s *scenario) checkInvariants(before invariants.Past, hourText string) {
 // checkDatabaseInvariants checks the invariants that need no API server.
 func checkDatabaseInvariants(t *testing.T, db pgtest.DB, cluster string) {
 	t.Helper()
-	invariants.Check(t, invariants.World{DB: db.Pool, Cluster: cluster, Aggregation: aggregation})
+	invariants.Check(t, invariants.Config{DB: db.Pool, Cluster: cluster, Aggregation: aggregation})
 }

@@ -36,15 +36,15 @@ func (l loader) load(ctx context.Context, runHour time.Time) (plan, error) {
 	}
 	p := plan{pinned: charge.Run{Hour: runHour}, subs: snap.subs, feeCurrency: snap.feeCurrency, costJob: snap.costJob}
 
-	if p.pinned.SettledBefore, err = l.allocationBoundary(ctx, runHour, snap); err != nil {
+	if p.pinned.FinalBefore, err = l.allocationBoundary(ctx, runHour, snap); err != nil {
 		return p, err
 	}
-	priceBooks, err := postgres.RecordedBooks(ctx, l.db.pool, l.db.clusterID)
+	priceBooks, err := postgres.RecordedPriceBooks(ctx, l.db.pool, l.db.clusterID)
 	if err != nil {
 		return p, err
 	}
-	p.priceBooks = convert.Books(priceBooks)
-	if p.uncounted, err = l.uncountedHours(ctx, p.pinned.SettledBefore); err != nil {
+	p.priceBooks = convert.PriceBooks(priceBooks)
+	if p.uncounted, err = l.uncountedHours(ctx, p.pinned.FinalBefore); err != nil {
 		return p, err
 	}
 	resolver := termsResolver{db: l.db, api: l.api, log: l.log}

@@ -131,7 +131,7 @@ func (m missingFinder) markSeen(ctx context.Context, subs []*subscriptionState) 
 
 // newMissingState returns the state of a deactivated record.
 func newMissingState(r *postgres.MissingRecord) *subscriptionState {
-	period := tick.Life{ActivatedAt: r.ActivatedAt.UTC(), DeactivatedAt: r.DeactivatedAt.UTC()}
+	period := tick.ActivePeriod{ActivatedAt: r.ActivatedAt.UTC(), DeactivatedAt: r.DeactivatedAt.UTC()}
 	s := &subscriptionState{
 		uid:             r.UID,
 		objectUID:       types.UID(r.ObjectUID),
@@ -153,17 +153,17 @@ func newMissingState(r *postgres.MissingRecord) *subscriptionState {
 // superseded reports whether a restored copy is billed, as a separate record, for
 // time that the remaining charges of this one would cover.
 func (s *subscriptionState) superseded() bool {
-	return s.missing != nil && s.missing.SuccessorActivatedAt != nil && s.bill != nil && !s.bill.Over(*s.missing.SuccessorActivatedAt)
+	return s.missing != nil && s.missing.SuccessorActivatedAt != nil && s.bill != nil && !s.bill.EndedBy(*s.missing.SuccessorActivatedAt)
 }
 
 // releaseBlocker returns what blocks the release of a deleted or missing Subscription.
-func (s *subscriptionState) releaseBlocker(run charge.Run) charge.Hold {
-	gates := charge.Departing
+func (s *subscriptionState) releaseBlocker(run charge.Run) charge.Blocker {
+	gates := charge.ReleaseGates
 	switch {
 	case s.superseded():
-		gates = charge.Superseded(s.windows)
+		gates = charge.SupersededGates(s.windows)
 	case s.missing != nil:
-		gates = charge.Missing
+		gates = charge.MissingObjectGates
 	}
-	return gates.Hold(s.releaseInput(run))
+	return gates.Check(s.releaseInput(run))
 }

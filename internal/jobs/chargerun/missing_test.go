@@ -175,7 +175,7 @@ func newHourlyScenario(t *testing.T) (*scenario, *v1alpha1.Subscription) {
 func TestMissingWaitsForGracePeriod(t *testing.T) {
 	s, sub := newHourlyScenario(t)
 	s.vanish("sub")
-	rows, final := s.dump(), invariants.Remember(t, s.invariantTarget())
+	rows, final := s.dump(), invariants.Snapshot(t, s.invariantTarget())
 
 	s.mustRun("2026-04-01T18:00:00Z") // The grace period starts when a run notices.
 	changes := pgtest.Changes(t, s.db.Pool)
@@ -271,7 +271,7 @@ func TestMissingAddsNothingToDoubleBill(t *testing.T) {
 			s.vanish("sub")
 			s.createSubscription("sub", "hourly", tc.copyActivated)
 			s.storeVersion("sub", "2026-04-01T12:40:00Z")
-			final := invariants.Remember(t, s.invariantTarget())
+			final := invariants.Snapshot(t, s.invariantTarget())
 			s.mustRun("2026-04-01T13:00:00Z")
 			s.mustRun("2026-04-01T16:00:00Z")
 			s.wantFinalTotal(original, tc.total)

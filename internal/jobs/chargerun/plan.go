@@ -20,7 +20,7 @@ const maxCatchUpYears = 50
 type plan struct {
 	pinned      charge.Run           // The hour of the run and the allocation boundary.
 	subs        []*subscriptionState // Sorted by uid, like the database keys.
-	priceBooks  charge.Books
+	priceBooks  charge.PriceBooks
 	feeCurrency string                  // Empty if no PriceBook is active.
 	uncounted   postgres.Hours          // The hours for which to count unclaimed usage.
 	costJob     *corev1.ObjectReference // Nil for a manual run.
@@ -50,7 +50,7 @@ func (l loader) planWindows(ctx context.Context, p plan) error {
 		if s.superseded() {
 			s.windows = s.windows.Before(*s.missing.SuccessorActivatedAt)
 		}
-		s.releasable = s.awaitingRelease && s.releaseBlocker(p.pinned) == charge.Hold{}
+		s.releasable = s.awaitingRelease && s.releaseBlocker(p.pinned) == charge.Blocker{}
 		if s.windows.Count() > 0 && s.windows.First.Before(limit) {
 			s.fail(fmt.Errorf("cannot charge from hour %s: it is more than %d years ago", s.windows.First.Format(time.RFC3339), maxCatchUpYears))
 			continue

@@ -26,8 +26,8 @@ func TestAgreesWithReference(t *testing.T) {
 	begin := at("2026-02-28T20:00:00Z")
 	const hours, size = 12, 300
 
-	books := []*reference.Book{reference.RandomBook(r), reference.RandomBook(r), reference.RandomBook(r)}
-	ids := map[*reference.Book]int64{}
+	books := []*reference.PriceBook{reference.RandomPriceBook(r), reference.RandomPriceBook(r), reference.RandomPriceBook(r)}
+	ids := map[*reference.PriceBook]int64{}
 	for _, b := range books {
 		ids[b] = s.storeReferenceRates(b)
 	}
@@ -112,7 +112,7 @@ func specOf(sub reference.Subscription) v1alpha1.OfferingSpec {
 	return spec
 }
 
-func (s *scenario) storeReferenceRates(b *reference.Book) int64 {
+func (s *scenario) storeReferenceRates(b *reference.PriceBook) int64 {
 	s.Helper()
 	rate := func(meter string) *int64 {
 		if micros, ok := b.Rates[meter]; ok {
@@ -130,15 +130,15 @@ func (s *scenario) storeReferenceRates(b *reference.Book) int64 {
 	return id
 }
 
-func (s *scenario) storeReferenceRows(window time.Time, rows []reference.Allocation, ids map[*reference.Book]int64) {
+func (s *scenario) storeReferenceRows(window time.Time, rows []reference.Allocation, ids map[*reference.PriceBook]int64) {
 	s.Helper()
 	_, err := postgres.EnsureMonths(s.Context(), s.db.Pool, window, window)
 	s.must(err)
 	for i, r := range rows {
 		var priceBook *int64
 		var currency *string
-		if r.Book != nil {
-			id, code := ids[r.Book], "EUR"
+		if r.PriceBook != nil {
+			id, code := ids[r.PriceBook], "EUR"
 			priceBook, currency = &id, &code
 		}
 		s.exec(`

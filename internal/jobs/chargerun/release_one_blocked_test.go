@@ -21,7 +21,7 @@ func TestReleaseOneBlocked(t *testing.T) {
 		Message string // A substring of the hold's reason or of the error.
 		Err     bool
 	}
-	settled := want{Gate: finops.GateSettled, Message: "Charges not finalized through deactivation hour, keeping finalizer"}
+	settled := want{Gate: finops.GateFinalized, Message: "Charges not finalized through deactivation hour, keeping finalizer"}
 	cases := map[string]struct {
 		reason string
 		setup  func(*scenario, *chargerun.Settings)
@@ -133,7 +133,7 @@ func TestReleaseOneChanged(t *testing.T) {
 	if !changed {
 		t.Fatal("Release() did not reread the Subscription")
 	}
-	want := finops.Hold{Gate: finops.GateError, Reason: "The Subscription has changed since the run began, keeping finalizer"}
+	want := finops.Blocker{Gate: finops.GateError, Reason: "The Subscription has changed since the run began, keeping finalizer"}
 	if diff := cmp.Diff(want, hold); diff != "" || err != nil {
 		t.Errorf("Release(): -want, +got:\n%s%v", diff, err)
 	}

@@ -26,14 +26,14 @@ import (
 )
 
 // release calls Release, as the controller does when there is no charge collector.
-func (s *scenario) release(ctx context.Context, settings chargerun.Settings, sub *v1alpha1.Subscription, now string) (finops.Hold, error) {
+func (s *scenario) release(ctx context.Context, settings chargerun.Settings, sub *v1alpha1.Subscription, now string) (finops.Blocker, error) {
 	api, err := client.New(s.requests.config, client.Options{Scheme: apitest.Scheme()})
 	if err != nil {
-		return finops.Hold{}, err
+		return finops.Blocker{}, err
 	}
 	return chargerun.Release(ctx, settings, chargerun.Dependencies{
 		Client: api, Clock: clocktesting.NewFakePassiveClock(at(now)), Log: s.logger(),
-	}, chargerun.One{Key: client.ObjectKeyFromObject(sub), UID: sub.UID})
+	}, chargerun.Target{Key: client.ObjectKeyFromObject(sub), UID: sub.UID})
 }
 
 // newReleaseScenario has no charge collector and three Subscriptions: "sub" and
@@ -76,7 +76,7 @@ func filterByName(name string, charges []string) []string {
 func TestReleaseOne(t *testing.T) {
 	s := newReleaseScenario(t)
 	sub := s.get("sub")
-	if hold, err := s.release(t.Context(), s.settings, sub, "2026-04-01T14:00:05Z"); err != nil || hold != (finops.Hold{}) {
+	if hold, err := s.release(t.Context(), s.settings, sub, "2026-04-01T14:00:05Z"); err != nil || hold != (finops.Blocker{}) {
 		t.Fatalf("Release() = %+v, %v, want no hold and no error", hold, err)
 	}
 	if !s.gone("sub") || s.gone("neighbour") || s.gone("active") {
@@ -102,7 +102,7 @@ func TestReleaseOne(t *testing.T) {
 	if claims := s.queryStrings(`SELECT concat_ws(' ', hour, meter) FROM usage_claims`); len(claims) != 0 {
 		t.Errorf("usage claims = %v, want none", claims)
 	}
-	if hold, err := s.release(t.Context(), s.settings, sub, "2026-04-01T14:10:05Z"); err != nil || hold != (finops.Hold{}) || len(s.requests.takeWrites()) > 0 {
+	if hold, err := s.release(t.Context(), s.settings, sub, "2026-04-01T14:10:05Z"); err != nil || hold != (finops.Blocker{}) || len(s.requests.takeWrites()) > 0 {
 		t.Errorf("second Release() = %+v, %v, want no hold, error or write", hold, err)
 	}
 
@@ -130,7 +130,7 @@ func TestReleaseIgnoresReusedName(t *testing.T) {
 	s.createSubscription("sub", "both", "2026-04-01T12:00:00Z")
 	s.deleteAndDeactivate("sub", "2026-04-01T13:30:00Z")
 	s.requests.takeWrites()
-	if hold, err := s.release(t.Context(), s.settings, before, "2026-04-01T14:00:05Z"); err != nil || hold != (finops.Hold{}) {
+	if hold, err := s.release(t.Context(), s.settings, before, "2026-04-01T14:00:05Z"); err != nil || hold != (finops.Blocker{}) {
 		t.Errorf("Release() of the old uid = %+v, %v, want no hold and no error", hold, err)
 	}
 	if rows, writes := s.charges(), s.requests.takeWrites(); s.gone("sub") || len(rows)+len(writes) > 0 {
@@ -150,7 +150,7 @@ func TestReleaseConcurrently(t *testing.T) {
 				return s.run("2026-04-01T14:00:00Z")
 			}
 			hold, err := s.release(t.Context(), s.settings, sub, "2026-04-01T14:00:05Z")
-			if err == nil && hold != (finops.Hold{}) {
+			if err == nil && hold != (finops.Blocker{}) {
 				return fmt.Errorf("release is blocked: %+v", hold)
 			}
 			return err
@@ -196,7 +196,7 @@ func TestReleaseInterrupted(t *testing.T) {
 	}
 	s.requests.onWrite = nil
 	before := s.dump()
-	if hold, err := s.release(t.Context(), s.settings, sub, "2026-04-01T14:10:05Z"); err != nil || hold != (finops.Hold{}) || !s.gone("sub") {
+	if hold, err := s.release(t.Context(), s.settings, sub, "2026-04-01T14:10:05Z"); err != nil || hold != (finops.Blocker{}) || !s.gone("sub") {
 		t.Errorf("retried Release() = %+v, %v, released %t, want a release", hold, err, s.gone("sub"))
 	}
 	if diff := cmp.Diff(before, s.dump()); diff != "" {
@@ -237,8 +237,8 @@ func TestReleaseWithControllerRBAC(t *testing.T) {
 	apitest.Eventually(t, "the release", func(ctx context.Context) error { // RBAC changes take effect asynchronously.
 		hold, err := chargerun.Release(ctx, s.settings, chargerun.Dependencies{
 			Client: api, Clock: clocktesting.NewFakePassiveClock(at("2026-04-01T14:00:05Z")), Log: s.logger(),
-		}, chargerun.One{Key: client.ObjectKeyFromObject(sub), UID: sub.UID})
-		if err == nil && hold != (finops.Hold{}) {
+		}, chargerun.Target{Key: client.ObjectKeyFromObject(sub), UID: sub.UID})
+		if err == nil && hold != (finops.Blocker{}) {
 			return fmt.Errorf("release is blocked: %+v", hold)
 		}
 		return err

@@ -47,7 +47,7 @@ func (r result) report(ctx context.Context, log logr.Logger) error {
 		}
 	}
 	log.Info("collected charges", "hour", r.pinned.Hour.Format(time.RFC3339),
-		"settledBefore", r.pinned.SettledBefore.Format(time.RFC3339), "subscriptions", len(r.subs),
+		"settledBefore", r.pinned.FinalBefore.Format(time.RFC3339), "subscriptions", len(r.subs),
 		"rowsWritten", r.rows.written, "rowsDeleted", r.rows.deleted, "statusesWritten", r.statusesWritten, "released", r.released,
 		"failed", failed, "parked", parked, "deferred", deferred)
 

@@ -30,7 +30,7 @@ type Dependencies struct {
 
 	// OnAllCharged, if set, is called after a run in which no Subscription failed,
 	// was parked or was deferred to the next run.
-	Settled func()
+	OnAllCharged func()
 }
 
 // Run charges all Subscriptions, publishes their costs and releases the deleted
@@ -50,7 +50,7 @@ func Run(ctx context.Context, s Settings, d Dependencies) error {
 		d.Log.Info("another charge collection is running; skipping this run", "cluster", s.ClusterID)
 		return nil
 	}
-	err = execution.Outcome(ctx, err)
+	err = execution.WrapInterrupted(ctx, err)
 
 	if s.hasCostJob() {
 		record := execution.Record{Start: r.now, Duration: d.Clock.Since(r.now), Err: err}
@@ -79,8 +79,8 @@ func (r run) execute(ctx context.Context) (result, error) {
 	if err != nil {
 		return result{}, err
 	}
-	runHour := hour.Begun(pinned, r.now)
-	if text := s.Hint.Unread(); text != "" {
+	runHour := hour.ClampToNow(pinned, r.now)
+	if text := s.Hint.InvalidSchedule(); text != "" {
 		log.Info("ignoring invalid SCHEDULED_TIMESTAMP", "value", text, "pinnedBy", source)
 	}
 	log.Info("collecting charges", "hour", runHour.Format(time.RFC3339), "pinnedBy", source, "cluster", s.ClusterID)
@@ -136,8 +136,8 @@ func (r run) runSteps(ctx context.Context, db database, runHour time.Time) (resu
 	}
 
 	err = errors.Join(err, sumsErr, res.report(ctx, log))
-	if err == nil && r.deps.Settled != nil && !slices.ContainsFunc(p.subs, (*subscriptionState).incomplete) {
-		r.deps.Settled()
+	if err == nil && r.deps.OnAllCharged != nil && !slices.ContainsFunc(p.subs, (*subscriptionState).incomplete) {
+		r.deps.OnAllCharged()
 	}
 	return res, err
 }

@@ -134,10 +134,10 @@ func (s *scenario) runOn(api client.Client, settings chargerun.Settings, now tim
 	s.Helper()
 	s.allCharged = false
 	return chargerun.Run(s.Context(), settings, chargerun.Dependencies{
-		Client:  api,
-		Clock:   clocktesting.NewFakePassiveClock(now),
-		Log:     s.logger(),
-		Settled: func() { s.allCharged = true },
+		Client:       api,
+		Clock:        clocktesting.NewFakePassiveClock(now),
+		Log:          s.logger(),
+		OnAllCharged: func() { s.allCharged = true },
 	})
 }
 

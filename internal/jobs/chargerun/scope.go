@@ -13,7 +13,7 @@ import (
 // A scope selects the Subscriptions that a run charges.
 type scope struct {
 	kind   scopeKind
-	target One // Set for scopeOne only.
+	target Target // Set for scopeOne only.
 }
 
 type scopeKind int
@@ -28,7 +28,7 @@ const (
 var errCollectorExists = errors.New("a SubscriptionChargeCollection CostJob exists and charges all Subscriptions")
 
 // A Target identifies the deleted Subscription to release.
-type One struct {
+type Target struct {
 	Key types.NamespacedName
 	UID types.UID
 }
@@ -40,32 +40,32 @@ type One struct {
 //
 // Release touches no other Subscription, counts no unclaimed usage and writes no
 // execution record. It returns an error if a CostJob that collects charges exists.
-func Release(ctx context.Context, s Settings, d Dependencies, target One) (charge.Hold, error) {
+func Release(ctx context.Context, s Settings, d Dependencies, target Target) (charge.Blocker, error) {
 	s.CostJob, s.Hint = types.NamespacedName{}, hour.Hint{}
 	d.Log = d.Log.WithValues("only", target.Key)
 
 	res, err := newRun(s, d, scope{kind: scopeOne, target: target}).execute(ctx)
 	if len(res.subs) == 0 || res.released > 0 {
-		return charge.Hold{}, err
+		return charge.Blocker{}, err
 	}
 	sub := res.subs[0]
 	input := sub.releaseInput(res.pinned)
 	switch {
 	case input.Failure != "":
-		return charge.Hold{Gate: charge.GateError, Reason: input.Failure}, nil
+		return charge.Blocker{Gate: charge.GateError, Reason: input.Failure}, nil
 	case err != nil:
-		return charge.Hold{}, err
+		return charge.Blocker{}, err
 	case sub.changedAfterCharge:
-		return charge.Hold{Gate: charge.GateError, Reason: messageChanged}, nil
+		return charge.Blocker{Gate: charge.GateError, Reason: messageChanged}, nil
 	}
-	return charge.Departing.Hold(input), nil
+	return charge.ReleaseGates.Check(input), nil
 }
 
 // SettleMissing reports and finalizes the Subscriptions that disappeared before
 // their release, and charges no others. It is the counterpart of [Release] for
 // installations without a charge collector, and does nothing if one exists.
 func SettleMissing(ctx context.Context, s Settings, d Dependencies) error {
-	s.CostJob, s.Hint, d.Settled = types.NamespacedName{}, hour.Hint{}, nil
+	s.CostJob, s.Hint, d.OnAllCharged = types.NamespacedName{}, hour.Hint{}, nil
 	if _, err := newRun(s, d, scope{kind: scopeMissing}).execute(ctx); !errors.Is(err, errCollectorExists) {
 		return err
 	}

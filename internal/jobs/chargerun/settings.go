@@ -54,7 +54,7 @@ type Settings struct {
 // FromEnvironment reads the settings from environment variables. The error names
 // every missing or invalid variable. An invalid timeout falls back to its default.
 func FromEnvironment(getenv func(string) string) (Settings, error) {
-	v := environment.Of(getenv)
+	v := environment.New(getenv)
 	job, owner := v.CostJob(), v.Owner()
 	s := Settings{
 		Database:                   v.Database(application),

@@ -24,7 +24,7 @@ func digestSources(specSources []v1alpha1.UsageSource) sourcesDigest {
 	hash := sha256.New()
 	for _, s := range sources {
 		for _, field := range []string{s.Kind, s.Name, s.Namespace} {
-			field = postgres.Storable(field)
+			field = postgres.ReplaceNULs(field)
 			length := binary.BigEndian.AppendUint64(nil, uint64(len(field)))
 			_, _ = hash.Write(length) // A hash never returns an error.
 			_, _ = io.WriteString(hash, field)

@@ -77,7 +77,7 @@ func emptyMonth(costs []v1alpha1.CostBucket) time.Time {
 // statusIsFinal reports whether the status already shows empty buckets for a month
 // after billing ended. Further writes would only move the buckets' dates.
 func (s *subscriptionState) statusIsFinal() bool {
-	return s.chargeable() && !s.observed.emptyMonth.IsZero() && s.bill.Over(s.observed.emptyMonth) && s.observed.parked.status != metav1.ConditionTrue
+	return s.chargeable() && !s.observed.emptyMonth.IsZero() && s.bill.EndedBy(s.observed.emptyMonth) && s.observed.parked.status != metav1.ConditionTrue
 }
 
 func transitionOf(c *metav1.Condition) transition {

@@ -27,9 +27,9 @@ type subscriptionState struct {
 	resourceVersion  string
 	generation       int64
 	offering         ref.Key
-	activeSince      time.Time // See convert.ActiveSince.
-	period           tick.Life // The period to bill.
-	statusPeriod     tick.Life // The period in the status, which may differ after a restore.
+	activeSince      time.Time         // See convert.ActiveSince.
+	period           tick.ActivePeriod // The period to bill.
+	statusPeriod     tick.ActivePeriod // The period in the status, which may differ after a restore.
 	sources          sourcesDigest
 	awaitingRelease  bool // Deleted, and still has our finalizer.
 	finalizerRemoved bool // Deleted, and has only other finalizers.
@@ -68,7 +68,7 @@ func newSubscriptionState(s *v1alpha1.Subscription) *subscriptionState {
 		resourceVersion:  s.ResourceVersion,
 		generation:       s.Generation,
 		offering:         ref.Key{Namespace: s.Spec.OfferingRef.Namespace, Name: s.Spec.OfferingRef.Name},
-		activeSince:      convert.SoldAt(s),
+		activeSince:      convert.ActiveSince(s),
 		period:           periodFromStatus(s),
 		statusPeriod:     periodFromStatus(s),
 		sources:          digestSources(s.Spec.UsageSources),
@@ -78,8 +78,8 @@ func newSubscriptionState(s *v1alpha1.Subscription) *subscriptionState {
 	}
 }
 
-func periodFromStatus(s *v1alpha1.Subscription) tick.Life {
-	var period tick.Life
+func periodFromStatus(s *v1alpha1.Subscription) tick.ActivePeriod {
+	var period tick.ActivePeriod
 	if t := s.Status.ActivatedAt; t != nil {
 		period.ActivatedAt = t.UTC()
 	}
@@ -112,7 +112,7 @@ func (s *subscriptionState) fail(err error) {
 // parkOrFail records a computation error. An implausible charge is parked for an
 // administrator to review and does not fail the run.
 func (s *subscriptionState) parkOrFail(err error) {
-	if charge.Parked(err) {
+	if charge.IsParked(err) {
 		if s.parked == nil {
 			s.parked = err
 		}
@@ -124,8 +124,8 @@ func (s *subscriptionState) parkOrFail(err error) {
 const messageChanged = "The Subscription has changed since the run began, keeping finalizer"
 
 // releaseInput returns the input of the release gates.
-func (s *subscriptionState) releaseInput(run charge.Run) charge.Departure {
-	d := charge.Departure{Run: run, Life: s.period, Bill: s.bill}
+func (s *subscriptionState) releaseInput(run charge.Run) charge.ReleaseInput {
+	d := charge.ReleaseInput{Run: run, ActivePeriod: s.period, Bill: s.bill}
 	switch {
 	case s.failure != nil:
 		d.Failure = s.failure.Error()
@@ -167,7 +167,7 @@ func (s *subscriptionState) matchesObject(live *v1alpha1.Subscription) bool {
 // matchesRecord reports whether a mirror row has the active period and usage
 // sources that the run bills.
 func (s *subscriptionState) matchesRecord(row postgres.RecordedSubscription) bool {
-	var period tick.Life
+	var period tick.ActivePeriod
 	if row.ActivatedAt != nil {
 		period.ActivatedAt = *row.ActivatedAt
 	}
@@ -207,7 +207,7 @@ func (s *subscriptionState) describeMissingTime(row postgres.RecordedSubscriptio
 	return ""
 }
 
-func equalPeriods(a, b tick.Life) bool {
+func equalPeriods(a, b tick.ActivePeriod) bool {
 	return a.ActivatedAt.Equal(b.ActivatedAt) && a.DeactivatedAt.Equal(b.DeactivatedAt)
 }
 

@@ -109,7 +109,7 @@ func TestStatementsDoNotGrow(t *testing.T) {
 		seedAllocations(t, db, size, at("2026-03-05T00:00:00Z"), 25)
 
 		settings := syntheticSettings(db.DSN)
-		counter := &pgtest.Steps{}
+		counter := &pgtest.FaultTracer{}
 		settings.Database.Tracer = counter
 		s := &scenario{T: t}
 		var got [2]int

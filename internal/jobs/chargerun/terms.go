@@ -102,7 +102,7 @@ func (r termsResolver) loadVersions(ctx context.Context, subs []*subscriptionSta
 			}
 			recorded[s.uid] = latestVersion{
 				versionID: newest.ID, offeringUID: newest.OfferingUID, active: newest.ActivatedAt != nil, upToDate: s.matchesRecord(newest),
-				released: newest.Gone, missingTime: s.describeMissingTime(newest),
+				released: newest.Released, missingTime: s.describeMissingTime(newest),
 			}
 		}
 	})
@@ -160,7 +160,7 @@ func (r termsResolver) storeVersions(ctx context.Context, outdated map[string]*s
 			}
 		})
 	})
-	if !postgres.IsRefusedData(err) {
+	if !postgres.IsDataError(err) {
 		return err
 	}
 	if len(outdated) == 1 {

@@ -21,7 +21,7 @@ type Variables struct {
 }
 
 // New returns Variables that read through getenv, trimmed by [Trimmed].
-func Of(getenv func(string) string) *Variables { return &Variables{getenv: Trimmed(getenv)} }
+func New(getenv func(string) string) *Variables { return &Variables{getenv: Trimmed(getenv)} }
 
 // Err returns the errors of all variables read so far, one per line.
 func (v *Variables) Err() error { return errors.Join(v.errs...) }
@@ -99,7 +99,7 @@ func (v *Variables) Duration(name string, fallback time.Duration) time.Duration 
 
 // DurationInRange returns the text of a duration from minimum to maximum. The error
 // describes that range with expected.
-func (v *Variables) Within(name, fallback, expected string, minimum, maximum time.Duration) string {
+func (v *Variables) DurationInRange(name, fallback, expected string, minimum, maximum time.Duration) string {
 	value := v.Text(name, fallback)
 	if d, err := time.ParseDuration(value); err != nil || d < minimum || d > maximum {
 		v.errorf(name, "must be %s, not %q", expected, value)

@@ -53,13 +53,13 @@ func TestInvalidValues(t *testing.T) {
 		},
 		"TooLong": {
 			"The duration exceeds the maximum.", "61m",
-			func(v *Variables) { v.Within("A_NAME", "1m", "at most an hour", time.Second, time.Hour) },
+			func(v *Variables) { v.DurationInRange("A_NAME", "1m", "at most an hour", time.Second, time.Hour) },
 			`environment variable A_NAME must be at most an hour, not "61m"`,
 		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			v := Of(func(string) string { return tc.value })
+			v := New(func(string) string { return tc.value })
 			tc.read(v)
 			if err := v.Err(); err == nil || err.Error() != tc.want {
 				t.Errorf("%s\nwant %s, got %v", tc.reason, tc.want, err)
@@ -71,10 +71,10 @@ func TestInvalidValues(t *testing.T) {
 // TestValidValues covers valid values, defaults and an ignored invalid timeout.
 func TestValidValues(t *testing.T) {
 	env := map[string]string{"DAYS": "31", "WAIT": "soon", "TIMEOUT": "90s", "DELAY": "0", "STEP": "60m", "WORD": "active", "EMPTY": ""}
-	v := Of(func(name string) string { return env[name] })
+	v := New(func(name string) string { return env[name] })
 	got := []any{
 		v.Int("DAYS", "days", 31, 0), v.Int("EMPTY", "days", 31, 0), v.Timeout("WAIT", time.Minute), v.Timeout("TIMEOUT", time.Minute),
-		v.Timeout("EMPTY", time.Minute), v.Duration("DELAY", time.Hour), v.Duration("EMPTY", time.Hour), v.Within("STEP", "1h", "an hour", time.Hour, time.Hour),
+		v.Timeout("EMPTY", time.Minute), v.Duration("DELAY", time.Hour), v.Duration("EMPTY", time.Hour), v.DurationInRange("STEP", "1h", "an hour", time.Hour, time.Hour),
 		v.Choice("WORD", "namespace", "active"), v.Choice("EMPTY", "namespace", "active"), v.Text("EMPTY", "fallback"),
 	}
 	want := []any{
@@ -93,7 +93,7 @@ func TestValidValues(t *testing.T) {
 }
 
 func TestErrorsOmitSecrets(t *testing.T) {
-	v := Of(func(name string) string {
+	v := New(func(name string) string {
 		if name == "POSTGRES_CONNECTION_STRING" || name == "COSTJOB_NAME" {
 			return "postgres://me:hunter2@db"
 		}

@@ -38,7 +38,7 @@ type Record struct {
 
 // WrapInterrupted marks a non-nil err as an interruption if ctx is done, so that users
 // do not mistake a shutdown for another fault.
-func Outcome(ctx context.Context, err error) error {
+func WrapInterrupted(ctx context.Context, err error) error {
 	if err != nil && ctx.Err() != nil {
 		return fmt.Errorf("the run was interrupted: %w", err)
 	}

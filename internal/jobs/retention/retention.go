@@ -31,7 +31,7 @@ type Settings struct {
 // FromEnvironment reads the settings from the charge collector's environment. The
 // error names every invalid variable.
 func FromEnvironment(getenv func(string) string) (Settings, error) {
-	v := environment.Of(getenv)
+	v := environment.New(getenv)
 	s := Settings{
 		ClusterID:      v.ClusterID(),
 		AllocationDays: int(v.Int("ALLOCATION_RETENTION_DAYS", "days", minDays, 0)),
@@ -41,7 +41,7 @@ func FromEnvironment(getenv func(string) string) (Settings, error) {
 }
 
 // Enabled reports whether any retention period is set.
-func (s Settings) Wanted() bool { return s.AllocationDays > 0 || s.ChargeDays > 0 }
+func (s Settings) Enabled() bool { return s.AllocationDays > 0 || s.ChargeDays > 0 }
 
 // Run drops expired partitions, allocations first because charges refer to their
 // hours. It keeps all allocations unless allCharged is true: a failed or parked

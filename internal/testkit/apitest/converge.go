@@ -11,7 +11,7 @@ import (
 )
 
 // Converge calls the reconciler until check passes and a reconcile writes nothing.
-func Settle(t testing.TB, r reconcile.Reconciler, obj client.Object, w *Writes, check func(ctx context.Context) error) {
+func Converge(t testing.TB, r reconcile.Reconciler, obj client.Object, w *Writes, check func(ctx context.Context) error) {
 	t.Helper()
 	Eventually(t, "convergence of "+client.ObjectKeyFromObject(obj).String(), func(ctx context.Context) error {
 		w.Take()
@@ -32,7 +32,7 @@ func Settle(t testing.TB, r reconcile.Reconciler, obj client.Object, w *Writes, 
 
 // AssertNoWrites reconciles an up-to-date object three times and fails the test on
 // any write.
-func AssertQuiet(t testing.TB, r reconcile.Reconciler, obj client.Object, w *Writes) {
+func AssertNoWrites(t testing.TB, r reconcile.Reconciler, obj client.Object, w *Writes) {
 	t.Helper()
 	w.Take()
 	for range 3 {

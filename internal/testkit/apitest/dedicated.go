@@ -23,7 +23,7 @@ type Server struct {
 }
 
 // NewServer starts a dedicated control plane, which stops when the test ends.
-func Own(t testing.TB) *Server {
+func NewServer(t testing.TB) *Server {
 	t.Helper()
 	env, err := Environment()
 	if err != nil {

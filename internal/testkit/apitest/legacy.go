@@ -54,7 +54,7 @@ func RelaxReferences(t testing.TB, c client.Client, kind string, path ...string)
 
 // CreateLegacy creates an object that only a relaxed CRD accepts. It retries until
 // the API server has loaded that CRD.
-func Stored(t testing.TB, c client.Client, o map[string]any) *unstructured.Unstructured {
+func CreateLegacy(t testing.TB, c client.Client, o map[string]any) *unstructured.Unstructured {
 	t.Helper()
 	u := &unstructured.Unstructured{Object: o}
 	u.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(u.GetKind()))

@@ -17,13 +17,13 @@ import (
 )
 
 // A WebhookEndpoint is a loopback address with a serving certificate and its CA.
-type Door struct{ envtest.WebhookInstallOptions }
+type WebhookEndpoint struct{ envtest.WebhookInstallOptions }
 
 // NewWebhookEndpoint picks an address and generates a certificate. It does not
 // start a server.
-func NewDoor(t testing.TB) Door {
+func NewWebhookEndpoint(t testing.TB) WebhookEndpoint {
 	t.Helper()
-	e := Door{}
+	e := WebhookEndpoint{}
 	if err := e.PrepWithoutInstalling(); err != nil {
 		t.Fatalf("cannot create a certificate for webhooks: %v", err)
 	}
@@ -36,18 +36,18 @@ func NewDoor(t testing.TB) Door {
 }
 
 // Address returns the endpoint as host:port.
-func (e Door) Address() string {
+func (e WebhookEndpoint) Address() string {
 	return net.JoinHostPort(e.LocalServingHost, strconv.Itoa(e.LocalServingPort))
 }
 
 // Serve configures a manager to serve its webhooks at the endpoint.
-func (e Door) Serve(o *ctrl.Options) {
+func (e WebhookEndpoint) Serve(o *ctrl.Options) {
 	o.WebhookServer = webhook.NewServer(webhook.Options{Host: e.LocalServingHost, Port: e.LocalServingPort, CertDir: e.LocalServingCertDir})
 }
 
 // Install applies the packaged webhook configuration, with the endpoint in place
 // of the Service. It is removed when the test ends.
-func (e Door) Install(t testing.TB, c client.Client) *admissionregistrationv1.ValidatingWebhookConfiguration {
+func (e WebhookEndpoint) Install(t testing.TB, c client.Client) *admissionregistrationv1.ValidatingWebhookConfiguration {
 	t.Helper()
 	hook := ShippedWebhooks(t)
 	for i := range hook.Webhooks {

@@ -15,7 +15,7 @@ import (
 )
 
 // buckets compares each bucket in status.costs with the sum of its charge rows.
-func (cfg World) buckets(ctx context.Context) ([]string, error) {
+func (cfg Config) buckets(ctx context.Context) ([]string, error) {
 	all, err := cfg.subscriptions(ctx)
 	if err != nil {
 		return nil, err
@@ -46,7 +46,7 @@ func (cfg World) buckets(ctx context.Context) ([]string, error) {
 
 // sums returns the total and per-source amounts of a bucket's rows, formatted like
 // formatBucket.
-func (cfg World) sums(ctx context.Context, uid string, b v1alpha1.CostBucket) (string, error) {
+func (cfg Config) sums(ctx context.Context, uid string, b v1alpha1.CostBucket) (string, error) {
 	lines, err := cfg.queryStrings(ctx, `
 SELECT coalesce(sum(amount), 0) || coalesce(string_agg(' ' || charge_source || '=' || amount, '' ORDER BY charge_source COLLATE "C"), '')
   FROM (SELECT charge_source, sum(amount_micros) AS amount

@@ -21,10 +21,10 @@ const pollInterval = 20 * time.Millisecond
 
 // eventually polls until check finds no violation or the timeout expires, and
 // returns the last result.
-func (cfg World) eventually(ctx context.Context, check func(context.Context) ([]string, error)) ([]string, error) {
+func (cfg Config) eventually(ctx context.Context, check func(context.Context) ([]string, error)) ([]string, error) {
 	var found []string
 	var failed error
-	err := wait.PollUntilContextTimeout(ctx, pollInterval, cmp.Or(cfg.Patience, defaultTimeout), true, func(context.Context) (bool, error) { // Use the outer context so that the last check completes.
+	err := wait.PollUntilContextTimeout(ctx, pollInterval, cmp.Or(cfg.Timeout, defaultTimeout), true, func(context.Context) (bool, error) { // Use the outer context so that the last check completes.
 		found, failed = check(ctx)
 		return len(found) == 0 && failed == nil, nil
 	})
@@ -35,7 +35,7 @@ func (cfg World) eventually(ctx context.Context, check func(context.Context) ([]
 }
 
 // converged waits until no FinOps object changes for QuietPolls polls.
-func (cfg World) converged(ctx context.Context) ([]string, error) {
+func (cfg Config) converged(ctx context.Context) ([]string, error) {
 	var last map[string]string
 	quiet := 0
 	return cfg.eventually(ctx, func(ctx context.Context) ([]string, error) {
@@ -46,15 +46,15 @@ func (cfg World) converged(ctx context.Context) ([]string, error) {
 		if quiet++; !maps.Equal(last, now) {
 			last, quiet = now, 0
 		}
-		if quiet < cfg.Rest {
-			return []string{fmt.Sprintf("Convergence: objects were unchanged for only %d of %d polls", quiet, cfg.Rest)}, nil
+		if quiet < cfg.QuietPolls {
+			return []string{fmt.Sprintf("Convergence: objects were unchanged for only %d of %d polls", quiet, cfg.QuietPolls)}, nil
 		}
 		return nil, nil
 	})
 }
 
 // versions returns the resourceVersions of all FinOps objects by UID.
-func (cfg World) versions(ctx context.Context) (map[string]string, error) {
+func (cfg Config) versions(ctx context.Context) (map[string]string, error) {
 	versions := map[string]string{}
 	for _, kind := range []string{"FinOpsProvider", "PriceBook", "CostJob", "Offering", "Subscription"} {
 		l := &metav1.PartialObjectMetadataList{}
@@ -71,7 +71,7 @@ func (cfg World) versions(ctx context.Context) (map[string]string, error) {
 
 // sessions waits until the provider has no open transaction, excess session or
 // leaked lock.
-func (cfg World) sessions(ctx context.Context) ([]string, error) {
+func (cfg Config) sessions(ctx context.Context) ([]string, error) {
 	return cfg.eventually(ctx, func(ctx context.Context) ([]string, error) {
 		return cfg.queryStrings(ctx, `
 WITH others AS (
@@ -91,7 +91,7 @@ SELECT concat_ws(' ', 'NoLeakedSessions:', application_name, 'holds the lock', c
 }
 
 // records checks the execution history of every CostJob.
-func (cfg World) records(ctx context.Context) ([]string, error) {
+func (cfg Config) records(ctx context.Context) ([]string, error) {
 	var l v1alpha1.CostJobList
 	if err := cfg.API.List(ctx, &l); err != nil {
 		return nil, err

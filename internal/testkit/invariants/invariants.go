@@ -27,7 +27,7 @@ import (
 )
 
 // Config selects what to check. Checks that need a nil field are skipped.
-type World struct {
+type Config struct {
 	// API must be an uncached client.
 	API client.Client
 
@@ -39,14 +39,14 @@ type World struct {
 	Aggregation string
 
 	// Before holds rows that must not have changed. See [Snapshot].
-	Before Past
+	Before FinalRows
 
 	// Replay repeats the last run, for IdempotentReplay.
 	Replay func() error
 
 	// QuietPolls is the number of consecutive polls without a change that Convergence
 	// requires. Zero skips the check.
-	Rest int
+	QuietPolls int
 
 	// Records is the expected number of runs per CostJob, for ExecutionHistory.
 	Records map[types.NamespacedName]int
@@ -55,11 +55,11 @@ type World struct {
 	Sessions int
 
 	// Timeout limits each check that polls. The default is three minutes.
-	Patience time.Duration
+	Timeout time.Duration
 }
 
 // Check fails the test if any invariant is violated.
-func Check(t testing.TB, cfg World) {
+func Check(t testing.TB, cfg Config) {
 	t.Helper()
 	found, err := cfg.Violations(t)
 	if err != nil {
@@ -72,7 +72,7 @@ func Check(t testing.TB, cfg World) {
 
 // Violations returns one message per violation, prefixed with the invariant's name
 // and a colon.
-func (cfg World) Violations(t testing.TB) ([]string, error) {
+func (cfg Config) Violations(t testing.TB) ([]string, error) {
 	t.Helper()
 	checks := []func(context.Context) ([]string, error){}
 	if cfg.DB != nil {
@@ -84,7 +84,7 @@ func (cfg World) Violations(t testing.TB) ([]string, error) {
 	if cfg.API != nil && cfg.DB != nil {
 		checks = append(checks, cfg.buckets, cfg.released)
 	}
-	if cfg.API != nil && cfg.Rest > 0 {
+	if cfg.API != nil && cfg.QuietPolls > 0 {
 		checks = append(checks, cfg.converged)
 	}
 	if cfg.DB != nil {
@@ -106,7 +106,7 @@ func (cfg World) Violations(t testing.TB) ([]string, error) {
 }
 
 // queryStrings runs a query that returns one text column.
-func (cfg World) queryStrings(ctx context.Context, sql string, args ...any) ([]string, error) {
+func (cfg Config) queryStrings(ctx context.Context, sql string, args ...any) ([]string, error) {
 	rows, err := cfg.DB.Query(ctx, sql, args...)
 	if err != nil {
 		return nil, err

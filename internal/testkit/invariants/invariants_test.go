@@ -40,7 +40,7 @@ func TestViolations(t *testing.T) {
 
 		reason string
 		sql    string
-		after  func(cfg *invariants.World)
+		after  func(cfg *invariants.Config)
 		want   []string // Names of the violated invariants, sorted.
 	}{
 		"Valid": {reason: "Correct charges and status violate nothing."},
@@ -50,7 +50,7 @@ func TestViolations(t *testing.T) {
 		},
 		"Changed": {
 			reason: "A final row was rewritten with the same amounts.",
-			after: func(cfg *invariants.World) {
+			after: func(cfg *invariants.Config) {
 				for key := range cfg.Before {
 					cfg.Before[key] = strings.Replace(cfg.Before[key], `"updated_at"`, `"updated"`, 1)
 				}
@@ -133,7 +133,7 @@ func TestViolations(t *testing.T) {
 		},
 		"ReplayWrites": {
 			reason: "The replay rewrites a row with the same values.",
-			after: func(cfg *invariants.World) {
+			after: func(cfg *invariants.Config) {
 				cfg.Replay = func() error {
 					_, err := cfg.DB.Exec(t.Context(), "UPDATE subscription_watermarks SET updated_at = updated_at")
 					return err
@@ -143,17 +143,19 @@ func TestViolations(t *testing.T) {
 		},
 		"ReplayFails": {
 			reason: "The replay returns an error.",
-			after:  func(cfg *invariants.World) { cfg.Replay = func() error { return errors.New("injected failure") } }, want: []string{"IdempotentReplay"},
+			after:  func(cfg *invariants.Config) { cfg.Replay = func() error { return errors.New("injected failure") } }, want: []string{"IdempotentReplay"},
 		},
 		"Unrecorded": {
 			reason: "One run is missing from the history.",
-			after: func(cfg *invariants.World) {
+			after: func(cfg *invariants.Config) {
 				cfg.Records[types.NamespacedName{Namespace: "finops", Name: "hourly"}] = 2
 			}, want: []string{"ExecutionHistory"},
 		},
 		"CostJobMissing": {
 			reason: "An expected CostJob does not exist.",
-			after:  func(cfg *invariants.World) { cfg.Records[types.NamespacedName{Namespace: "finops", Name: "daily"}] = 0 }, want: []string{"ExecutionHistory"},
+			after: func(cfg *invariants.Config) {
+				cfg.Records[types.NamespacedName{Namespace: "finops", Name: "daily"}] = 0
+			}, want: []string{"ExecutionHistory"},
 		},
 		"HistoryMismatch": {
 			reason: "The newest history entry disagrees with lastExecutionStatus.",
@@ -167,11 +169,11 @@ func TestViolations(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			db := pgtest.Database(t)
 			db.Run(t, readFixture(t))
-			cfg := invariants.World{
-				API: tc.client(), DB: db.Pool, Cluster: "test", Aggregation: "namespace,pod,container", Replay: func() error { return nil }, Rest: 3,
+			cfg := invariants.Config{
+				API: tc.client(), DB: db.Pool, Cluster: "test", Aggregation: "namespace,pod,container", Replay: func() error { return nil }, QuietPolls: 3,
 				Records: map[types.NamespacedName]int{{Namespace: "finops", Name: "hourly"}: 1},
 			}
-			cfg.Before = invariants.Remember(t, cfg)
+			cfg.Before = invariants.Snapshot(t, cfg)
 			if tc.sql != "" {
 				db.Run(t, tc.sql)
 			}
@@ -209,7 +211,7 @@ func TestDetectsLeakedSession(t *testing.T) {
 	if _, err := conn.Exec(t.Context(), "SELECT pg_advisory_lock(1); BEGIN"); err != nil {
 		t.Fatal(err)
 	}
-	cfg := invariants.World{DB: db.Pool, Cluster: "test", Aggregation: "namespace,pod,container", Patience: time.Second}
+	cfg := invariants.Config{DB: db.Pool, Cluster: "test", Aggregation: "namespace,pod,container", Timeout: time.Second}
 	found, err := cfg.Violations(t)
 	if err != nil {
 		t.Fatal(err)
@@ -220,7 +222,7 @@ func TestDetectsLeakedSession(t *testing.T) {
 	if err := conn.Close(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	cfg.Patience = 0
+	cfg.Timeout = 0
 	invariants.Check(t, cfg)
 }
 
@@ -243,7 +245,7 @@ func TestDetectsContinuousWrites(t *testing.T) {
 			return c.List(ctx, l, opts...)
 		},
 	})
-	cfg := invariants.World{API: api, Rest: 3, Patience: time.Second}
+	cfg := invariants.Config{API: api, QuietPolls: 3, Timeout: time.Second}
 	found, err := cfg.Violations(t)
 	if err != nil {
 		t.Fatal(err)

@@ -14,7 +14,7 @@ import (
 )
 
 // rows runs the checks that need only the database.
-func (cfg World) rows(ctx context.Context) ([]string, error) {
+func (cfg Config) rows(ctx context.Context) ([]string, error) {
 	var all []string
 	for _, sql := range []string{uniqueChargesSQL, triggerEnabledSQL, withinActivePeriodSQL, gapsSQL, stableTimestampsSQL} {
 		found, err := cfg.queryStrings(ctx, sql, cfg.Cluster)
@@ -88,10 +88,10 @@ SELECT DISTINCT concat_ws(' ', 'StableTimestamps:', later.namespace || '/' || la
 )
 
 // FinalRows holds final charge rows as JSON, by primary key.
-type Past map[string]string
+type FinalRows map[string]string
 
 // Snapshot returns the current final rows, for [Config.Before].
-func Remember(t testing.TB, cfg World) Past {
+func Snapshot(t testing.TB, cfg Config) FinalRows {
 	t.Helper()
 	snapshot, err := cfg.finalRows(t.Context())
 	if err != nil {
@@ -100,7 +100,7 @@ func Remember(t testing.TB, cfg World) Past {
 	return snapshot
 }
 
-func (cfg World) finalRows(ctx context.Context) (Past, error) {
+func (cfg Config) finalRows(ctx context.Context) (FinalRows, error) {
 	rows, err := cfg.DB.Query(ctx, `
 SELECT concat_ws(' ', subscription_uid, window_start, charge_source), to_jsonb(c)::text
   FROM subscription_charges AS c
@@ -109,7 +109,7 @@ SELECT concat_ws(' ', subscription_uid, window_start, charge_source), to_jsonb(c
 		return nil, err
 	}
 	defer rows.Close()
-	snapshot := Past{}
+	snapshot := FinalRows{}
 	for rows.Next() {
 		var key, row string
 		if err := rows.Scan(&key, &row); err != nil {
@@ -120,7 +120,7 @@ SELECT concat_ws(' ', subscription_uid, window_start, charge_source), to_jsonb(c
 	return snapshot, rows.Err()
 }
 
-func (cfg World) finalRowsUnchanged(ctx context.Context) ([]string, error) {
+func (cfg Config) finalRowsUnchanged(ctx context.Context) ([]string, error) {
 	if len(cfg.Before) == 0 {
 		return nil, nil
 	}
@@ -138,7 +138,7 @@ func (cfg World) finalRowsUnchanged(ctx context.Context) ([]string, error) {
 }
 
 // recomputed runs the verify command and checks that it covered every final row.
-func (cfg World) recomputed(ctx context.Context) ([]string, error) {
+func (cfg Config) recomputed(ctx context.Context) ([]string, error) {
 	settings := audit.Settings{ClusterID: cfg.Cluster, Aggregation: cfg.Aggregation}
 	settings.Database.DSN = cfg.DB.Config().ConnString()
 	var out strings.Builder
@@ -167,7 +167,7 @@ func (cfg World) recomputed(ctx context.Context) ([]string, error) {
 
 // replay repeats the last run. PostgreSQL's tuple counters also reveal writes that
 // change no value.
-func (cfg World) replay(t testing.TB) []string {
+func (cfg Config) replay(t testing.TB) []string {
 	t.Helper()
 	before := pgtest.Changes(t, cfg.DB)
 	if err := cfg.Replay(); err != nil {

@@ -8,7 +8,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-func (cfg World) subscriptions(ctx context.Context) ([]v1alpha1.Subscription, error) {
+func (cfg Config) subscriptions(ctx context.Context) ([]v1alpha1.Subscription, error) {
 	var l v1alpha1.SubscriptionList
 	err := cfg.API.List(ctx, &l)
 	return l.Items, err
@@ -16,7 +16,7 @@ func (cfg World) subscriptions(ctx context.Context) ([]v1alpha1.Subscription, er
 
 // activePeriods checks that each Subscription's timestamps are in order and match
 // the database.
-func (cfg World) activePeriods(ctx context.Context) ([]string, error) {
+func (cfg Config) activePeriods(ctx context.Context) ([]string, error) {
 	all, err := cfg.subscriptions(ctx)
 	if err != nil {
 		return nil, err
@@ -50,7 +50,7 @@ func active(s *v1alpha1.Subscription) bool {
 }
 
 // families checks the parent and required Offerings of every active Subscription.
-func (cfg World) families(ctx context.Context) ([]string, error) {
+func (cfg Config) families(ctx context.Context) ([]string, error) {
 	all, err := cfg.subscriptions(ctx)
 	if err != nil {
 		return nil, err
@@ -127,7 +127,7 @@ func isSelfOrDescendant(s, ancestor *v1alpha1.Subscription, byName map[v1alpha1.
 // released checks that every hour of a record without an object is final. A
 // restored object counts for its original record. The last hours of a superseded
 // record are billed to its successor.
-func (cfg World) released(ctx context.Context) ([]string, error) {
+func (cfg Config) released(ctx context.Context) ([]string, error) {
 	all, err := cfg.subscriptions(ctx)
 	if err != nil {
 		return nil, err

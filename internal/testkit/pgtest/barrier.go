@@ -12,7 +12,7 @@ import (
 // BlockInsert installs a trigger that blocks inserts into table when condition, an
 // SQL expression over NEW, is true. It runs inject concurrently. release waits for
 // inject to return and unblocks the inserts.
-func StopAt(t testing.TB, pool *pgxpool.Pool, table, condition string, inject func()) (release func()) {
+func BlockInsert(t testing.TB, pool *pgxpool.Pool, table, condition string, inject func()) (release func()) {
 	t.Helper()
 	const barrier = 4711
 	holder, err := pgx.ConnectConfig(t.Context(), pool.Config().ConnConfig)
@@ -40,7 +40,7 @@ func StopAt(t testing.TB, pool *pgxpool.Pool, table, condition string, inject fu
 
 // WaitForSession waits until another session of the database matches condition, an
 // SQL expression over pg_stat_activity.
-func Await(t testing.TB, pool *pgxpool.Pool, condition string) {
+func WaitForSession(t testing.TB, pool *pgxpool.Pool, condition string) {
 	ctx, cancel := context.WithTimeout(context.Background(), sessionTimeout)
 	defer cancel()
 	for found := false; !found; {

@@ -28,7 +28,7 @@ type Server struct {
 }
 
 // NewServer starts a dedicated server, which stops when the test ends.
-func Own(t testing.TB) *Server {
+func NewServer(t testing.TB) *Server {
 	t.Helper()
 	root, err := moduleRoot()
 	if err != nil {

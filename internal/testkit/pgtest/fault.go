@@ -10,29 +10,29 @@ import (
 )
 
 // A Fault is a temporary condition in which a running server rejects work.
-type Refusal struct {
-	Reason string
-	Says   string // A substring of every error that the fault causes.
+type Fault struct {
+	Reason  string
+	Message string // A substring of every error that the fault causes.
 
 	// Setup returns a database and the DSN for the code under test. The fault lasts
 	// from the call of begin to the call of end.
-	Make func(t testing.TB) (db DB, dsn string, begin func() (end func()))
+	Setup func(t testing.TB) (db DB, dsn string, begin func() (end func()))
 }
 
 // Faults returns all faults by name.
-func Refusals() map[string]Refusal {
-	return map[string]Refusal{
+func Faults() map[string]Fault {
+	return map[string]Fault{
 		"DiskFull": {
-			Reason: "The disk is full.", Says: "No space left on device",
-			Make: func(t testing.TB) (DB, string, func() func()) {
+			Reason: "The disk is full.", Message: "No space left on device",
+			Setup: func(t testing.TB) (DB, string, func() func()) {
 				t.Helper()
-				db := Own(t).OnSmallDisk()
+				db := NewServer(t).OnSmallDisk()
 				return db, db.DSN, func() func() { return fillDisk(t, db.Pool) }
 			},
 		},
 		"ReadOnly": {
-			Reason: "The database is a standby or was made read-only.", Says: "in a read-only transaction",
-			Make: func(t testing.TB) (DB, string, func() func()) {
+			Reason: "The database is a standby or was made read-only.", Message: "in a read-only transaction",
+			Setup: func(t testing.TB) (DB, string, func() func()) {
 				t.Helper()
 				db := Database(t)
 				return db, db.DSN, func() func() {
@@ -42,8 +42,8 @@ func Refusals() map[string]Refusal {
 			},
 		},
 		"TooManyConnections": {
-			Reason: "Only one connection is available.", Says: "too many connections",
-			Make: func(t testing.TB) (DB, string, func() func()) {
+			Reason: "Only one connection is available.", Message: "too many connections",
+			Setup: func(t testing.TB) (DB, string, func() func()) {
 				t.Helper()
 				db := Database(t)
 				dsn, alterRole := Role(t, db)
@@ -54,8 +54,8 @@ func Refusals() map[string]Refusal {
 			},
 		},
 		"StatementTimeout": {
-			Reason: "Another session holds table locks for longer than statement_timeout.", Says: "canceling statement due to statement timeout",
-			Make: func(t testing.TB) (DB, string, func() func()) {
+			Reason: "Another session holds table locks for longer than statement_timeout.", Message: "canceling statement due to statement timeout",
+			Setup: func(t testing.TB) (DB, string, func() func()) {
 				t.Helper()
 				db := Database(t)
 				return db, db.DSN, func() func() {

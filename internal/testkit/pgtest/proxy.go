@@ -13,7 +13,7 @@ import (
 
 // A Proxy forwards connections to PostgreSQL. It can drop a connection so that a
 // COMMIT succeeds but the client receives no acknowledgement.
-type Line struct {
+type Proxy struct {
 	// DSN connects through the proxy.
 	DSN string
 
@@ -26,7 +26,7 @@ type Line struct {
 
 // NewProxy starts a proxy for dsn, which must be a URL. It stops when the test
 // ends.
-func NewLine(t testing.TB, dsn string) *Line {
+func NewProxy(t testing.TB, dsn string) *Proxy {
 	t.Helper()
 	u, err := url.Parse(dsn)
 	if err != nil {
@@ -36,7 +36,7 @@ func NewLine(t testing.TB, dsn string) *Line {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := &Line{server: u.Host}
+	p := &Proxy{server: u.Host}
 	u.Host = listener.Addr().String()
 	p.DSN = u.String()
 	var open sync.WaitGroup
@@ -58,20 +58,20 @@ func NewLine(t testing.TB, dsn string) *Line {
 
 // DropCommitAck drops the acknowledgement of the nth commit from now, counting
 // from 1.
-func (p *Line) CutAfter(n int) {
+func (p *Proxy) DropCommitAck(n int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.dropAt, p.seen = n, 0
 }
 
 // Commits returns the number of commits since the last call of DropCommitAck.
-func (p *Line) Commits() int {
+func (p *Proxy) Commits() int {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.seen
 }
 
-func (p *Line) countCommit() bool {
+func (p *Proxy) countCommit() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.seen++
@@ -79,7 +79,7 @@ func (p *Line) countCommit() bool {
 }
 
 // forward relays a connection until it is closed or dropped.
-func (p *Line) forward(client net.Conn) {
+func (p *Proxy) forward(client net.Conn) {
 	defer func() { _ = client.Close() }()
 	server, err := net.Dial("tcp", p.server)
 	if err != nil {

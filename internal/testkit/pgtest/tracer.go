@@ -9,18 +9,18 @@ import (
 
 // FaultTracer is a pgx tracer that counts statements, including BEGIN, COMMIT and
 // COPY, and can inject a fault before one of them.
-type Steps struct {
+type FaultTracer struct {
 	// At is the statement, counting from 1, before which Inject is called with that
 	// statement's connection. Zero disables injection.
 	At     int
-	Strike func(conn *pgx.Conn)
+	Inject func(conn *pgx.Conn)
 
 	mu   sync.Mutex
 	done int
 }
 
 // Count returns the number of statements so far.
-func (s *Steps) Count() int {
+func (s *FaultTracer) Count() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.done
@@ -28,28 +28,28 @@ func (s *Steps) Count() int {
 
 // next holds the lock during injection, so that no other statement starts
 // meanwhile.
-func (s *Steps) next(conn *pgx.Conn) {
+func (s *FaultTracer) next(conn *pgx.Conn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.done++; s.done == s.At {
-		s.Strike(conn)
+		s.Inject(conn)
 	}
 }
 
 // TraceQueryStart counts a statement.
-func (s *Steps) TraceQueryStart(ctx context.Context, conn *pgx.Conn, _ pgx.TraceQueryStartData) context.Context {
+func (s *FaultTracer) TraceQueryStart(ctx context.Context, conn *pgx.Conn, _ pgx.TraceQueryStartData) context.Context {
 	s.next(conn)
 	return ctx
 }
 
 // TraceQueryEnd implements pgx.QueryTracer.
-func (*Steps) TraceQueryEnd(context.Context, *pgx.Conn, pgx.TraceQueryEndData) {}
+func (*FaultTracer) TraceQueryEnd(context.Context, *pgx.Conn, pgx.TraceQueryEndData) {}
 
 // TraceCopyFromStart counts a COPY.
-func (s *Steps) TraceCopyFromStart(ctx context.Context, conn *pgx.Conn, _ pgx.TraceCopyFromStartData) context.Context {
+func (s *FaultTracer) TraceCopyFromStart(ctx context.Context, conn *pgx.Conn, _ pgx.TraceCopyFromStartData) context.Context {
 	s.next(conn)
 	return ctx
 }
 
 // TraceCopyFromEnd implements pgx.CopyFromTracer.
-func (*Steps) TraceCopyFromEnd(context.Context, *pgx.Conn, pgx.TraceCopyFromEndData) {}
+func (*FaultTracer) TraceCopyFromEnd(context.Context, *pgx.Conn, pgx.TraceCopyFromEndData) {}

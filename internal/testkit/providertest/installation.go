@@ -46,7 +46,7 @@ type Installation struct {
 func Install(t testing.TB, binary string, openCost http.Handler, openCostEnv ...corev1.EnvVar) *Installation {
 	t.Helper()
 	ctrllog.SetLogger(logr.Discard()) // Without a logger, envtest prints a stack trace.
-	api := apitest.Own(t)
+	api := apitest.NewServer(t)
 	server := httptest.NewServer(openCost)
 	t.Cleanup(server.Close)
 	dsn := pgtest.Empty(t)

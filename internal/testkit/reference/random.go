@@ -18,7 +18,7 @@ var (
 
 // RandomRows generates n allocations for one hour. It draws from a few similar
 // names, so that usage sources overlap and nearly match.
-func RandomRows(r *rand.Rand, hour time.Time, books []*Book, n int) []Allocation {
+func RandomRows(r *rand.Rand, hour time.Time, books []*PriceBook, n int) []Allocation {
 	rows := make([]Allocation, n)
 	for i := range rows {
 		start, end := hour, hour.Add(time.Hour)
@@ -33,15 +33,15 @@ func RandomRows(r *rand.Rand, hour time.Time, books []*Book, n int) []Allocation
 			PVByteHours: decimal(r, 500<<30), Sent: decimal(r, 20<<30), Received: decimal(r, 20<<30),
 		}
 		if len(books) > 0 && r.IntN(12) != 0 {
-			rows[i].Book = books[r.IntN(len(books))]
+			rows[i].PriceBook = books[r.IntN(len(books))]
 		}
 	}
 	return rows
 }
 
 // RandomPriceBook generates a PriceBook whose rates may be unset or zero.
-func RandomBook(r *rand.Rand) *Book {
-	b := &Book{Rates: map[string]int64{}}
+func RandomPriceBook(r *rand.Rand) *PriceBook {
+	b := &PriceBook{Rates: map[string]int64{}}
 	for _, m := range Meters {
 		switch r.IntN(6) {
 		case 0:

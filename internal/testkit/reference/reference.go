@@ -57,7 +57,7 @@ type Allocation struct {
 	Start, End                       time.Time
 	CPU, RAM, GPU                    string // Averages: cores, bytes, devices.
 	PVByteHours, Sent, Received      string
-	Book                             *Book
+	PriceBook                        *PriceBook
 
 	// The rules of the row's hour. Both are false if its collector recorded none.
 	CPUOverWindow bool // CPU is averaged over the whole hour.
@@ -65,7 +65,7 @@ type Allocation struct {
 }
 
 // A PriceBook holds rates in micros by meter name.
-type Book struct {
+type PriceBook struct {
 	Rates map[string]int64
 }
 
@@ -173,10 +173,10 @@ func (s Subscription) Hour(hour time.Time, rows []Allocation) map[string]*big.In
 		}
 		total, used := new(big.Rat), false
 		for _, row := range rows {
-			if !s.selects(row) || row.Book == nil {
+			if !s.selects(row) || row.PriceBook == nil {
 				continue
 			}
-			rate, rated := row.Book.Rates[m.Name]
+			rate, rated := row.PriceBook.Rates[m.Name]
 			if !rated {
 				continue
 			}

@@ -77,22 +77,22 @@ func TestMutatingAdmission(t *testing.T) {
 
 	r := env.newReconciler(settings())
 	j := env.create(t, &v1alpha1.CostJob{})
-	apitest.Settle(t, r, j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
+	apitest.Converge(t, r, j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
 	if got := env.cronJob(t.Context(), t, j).Spec.JobTemplate.Spec.Template.Spec.PriorityClassName; got != "low" {
 		t.Fatalf("priorityClassName = %q, want the value from the policy", got)
 	}
-	apitest.AssertQuiet(t, env.newReconciler(settings()), j, env.writes)
+	apitest.AssertNoWrites(t, env.newReconciler(settings()), j, env.writes)
 
 	c := env.cronJob(t.Context(), t, j)
 	c.Spec.Schedule = "1 2 3 * *"
 	if err := env.c.Update(t.Context(), c); err != nil {
 		t.Fatal(err)
 	}
-	apitest.Settle(t, r, j, env.writes, func(ctx context.Context) error {
+	apitest.Converge(t, r, j, env.writes, func(ctx context.Context) error {
 		if got := env.cronJob(ctx, t, j).Spec.Schedule; got != "0 0 * * *" {
 			return fmt.Errorf("schedule is still %q", got)
 		}
 		return nil
 	})
-	apitest.AssertQuiet(t, r, j, env.writes)
+	apitest.AssertNoWrites(t, r, j, env.writes)
 }

@@ -28,7 +28,7 @@ func TestAdoption(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			env := newTestEnv(t)
 			j := env.create(t, &v1alpha1.CostJob{})
-			apitest.Settle(t, env.newReconciler(settings()), j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
+			apitest.Converge(t, env.newReconciler(settings()), j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
 			database := env.secret(t, "hourly-costjob-secret")
 			database.Data["POSTGRES_CONNECTION_STRING"] = []byte("postgres://former")
 			restored := []client.Object{env.cronJob(t.Context(), t, j), database, env.secret(t, "hourly-costjob-opencost")}
@@ -39,7 +39,7 @@ func TestAdoption(t *testing.T) {
 				}
 			}
 
-			apitest.Settle(t, env.newReconciler(settings()), j, env.writes, env.synced(j, tc.synced, ""))
+			apitest.Converge(t, env.newReconciler(settings()), j, env.writes, env.synced(j, tc.synced, ""))
 			adopted := tc.synced == metav1.ConditionTrue
 			for _, o := range restored {
 				if err := env.c.Get(t.Context(), client.ObjectKeyFromObject(o), o); err != nil {
@@ -68,7 +68,7 @@ func TestUserSecretIsNotAdopted(t *testing.T) {
 		t.Fatal(err)
 	}
 	j := env.create(t, &v1alpha1.CostJob{})
-	apitest.Settle(t, env.newReconciler(settings()), j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
+	apitest.Converge(t, env.newReconciler(settings()), j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
 
 	if got := env.secret(t, supplied.Name); got.ResourceVersion != supplied.ResourceVersion {
 		t.Error("the user's Secret was written")

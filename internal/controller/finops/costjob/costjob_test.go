@@ -167,7 +167,7 @@ func TestCronJob(t *testing.T) {
 				tc.settings(&s)
 			}
 			j := env.create(t, tc.job)
-			apitest.Settle(t, env.newReconciler(s), j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
+			apitest.Converge(t, env.newReconciler(s), j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
 
 			got := env.cronJob(t.Context(), t, j)
 			if !metav1.IsControlledBy(got, j) {
@@ -181,7 +181,7 @@ func TestCronJob(t *testing.T) {
 			if diff := cmp.Diff(golden(t, name), normalizedYAML(t, got, env.ns)); diff != "" {
 				t.Errorf("\n%s\nCronJob: -want, +got:\n%s", tc.reason, diff)
 			}
-			apitest.AssertQuiet(t, env.newReconciler(s), j, env.writes)
+			apitest.AssertNoWrites(t, env.newReconciler(s), j, env.writes)
 		})
 	}
 }
@@ -225,7 +225,7 @@ func TestRevertsManualEdits(t *testing.T) {
 	env := newTestEnv(t)
 	r := env.newReconciler(settings())
 	j := env.create(t, &v1alpha1.CostJob{})
-	apitest.Settle(t, r, j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
+	apitest.Converge(t, r, j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
 	before := env.cronJob(t.Context(), t, j)
 
 	for name, tc := range cases {
@@ -235,13 +235,13 @@ func TestRevertsManualEdits(t *testing.T) {
 			if err := env.c.Update(t.Context(), c); err != nil {
 				t.Fatal(err)
 			}
-			apitest.Settle(t, r, j, env.writes, func(ctx context.Context) error {
+			apitest.Converge(t, r, j, env.writes, func(ctx context.Context) error {
 				if diff := cmp.Diff(normalizedYAML(t, before, env.ns), normalizedYAML(t, env.cronJob(ctx, t, j), env.ns)); diff != "" {
 					return fmt.Errorf("\n%s\nCronJob: -want, +got:\n%s", tc.reason, diff)
 				}
 				return nil
 			})
-			apitest.AssertQuiet(t, r, j, env.writes)
+			apitest.AssertNoWrites(t, r, j, env.writes)
 		})
 	}
 }
@@ -256,7 +256,7 @@ func TestIgnoresForeignMetadata(t *testing.T) {
 	env := newTestEnv(t)
 	r := env.newReconciler(settings())
 	j := env.create(t, &v1alpha1.CostJob{})
-	apitest.Settle(t, r, j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
+	apitest.Converge(t, r, j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
 
 	c := env.cronJob(t.Context(), t, j)
 	c.Labels["example.org/tracked"] = ""
@@ -268,7 +268,7 @@ func TestIgnoresForeignMetadata(t *testing.T) {
 	if err := env.c.Status().Update(t.Context(), c); err != nil {
 		t.Fatal(err)
 	}
-	apitest.AssertQuiet(t, r, j, env.writes)
+	apitest.AssertNoWrites(t, r, j, env.writes)
 }
 
 // TestInterval checks that an unsupported interval falls back to the daily
@@ -277,7 +277,7 @@ func TestInterval(t *testing.T) {
 	env := newTestEnv(t)
 	r := env.newReconciler(settings())
 	j := env.create(t, &v1alpha1.CostJob{Spec: v1alpha1.CostJobSpec{Interval: metav1.Duration{Duration: 2 * time.Hour}}})
-	apitest.Settle(t, r, j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
+	apitest.Converge(t, r, j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
 	if got := env.cronJob(t.Context(), t, j).Spec.Schedule; got != "0 0 * * *" {
 		t.Errorf("want the daily schedule, got %q", got)
 	}
@@ -290,7 +290,7 @@ func TestInterval(t *testing.T) {
 	if err := env.c.Update(t.Context(), j); err != nil {
 		t.Fatal(err)
 	}
-	apitest.Settle(t, r, j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
+	apitest.Converge(t, r, j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
 	if got := env.cronJob(t.Context(), t, j).Spec.Schedule; got != "0 * * * *" {
 		t.Errorf("want the hourly schedule, got %q", got)
 	}
@@ -334,7 +334,7 @@ func TestInvalidConfiguration(t *testing.T) {
 				tc.settings(&s)
 			}
 			j := env.create(t, &v1alpha1.CostJob{ObjectMeta: metav1.ObjectMeta{Name: tc.name}})
-			apitest.Settle(t, env.newReconciler(s), j, env.writes, env.synced(j, metav1.ConditionFalse, tc.message))
+			apitest.Converge(t, env.newReconciler(s), j, env.writes, env.synced(j, metav1.ConditionFalse, tc.message))
 			env.waitForEvent(t, j, tc.event)
 
 			list := &batchv1.CronJobList{}
@@ -353,7 +353,7 @@ func TestInvalidConfiguration(t *testing.T) {
 func TestLongestName(t *testing.T) {
 	env := newTestEnv(t)
 	j := env.create(t, &v1alpha1.CostJob{ObjectMeta: metav1.ObjectMeta{Name: strings.Repeat("n", 44)}})
-	apitest.Settle(t, env.newReconciler(settings()), j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
+	apitest.Converge(t, env.newReconciler(settings()), j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
 	env.cronJob(t.Context(), t, j)
 }
 
@@ -372,7 +372,7 @@ func TestNameConflict(t *testing.T) {
 	}
 
 	j := env.create(t, &v1alpha1.CostJob{})
-	apitest.Settle(t, env.newReconciler(settings()), j, env.writes, env.synced(j, metav1.ConditionFalse, `CronJob "hourly-cronjob" is not owned by this CostJob`))
+	apitest.Converge(t, env.newReconciler(settings()), j, env.writes, env.synced(j, metav1.ConditionFalse, `CronJob "hourly-cronjob" is not owned by this CostJob`))
 	env.waitForEvent(t, j, "NameConflict")
 	if got := env.cronJob(t.Context(), t, j); got.ResourceVersion != foreign.ResourceVersion {
 		t.Errorf("the foreign CronJob was modified: %v", got.ManagedFields)
@@ -392,7 +392,7 @@ func TestSecret(t *testing.T) {
 		return s
 	}
 
-	apitest.Settle(t, env.newReconciler(settings()), j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
+	apitest.Converge(t, env.newReconciler(settings()), j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
 	if !metav1.IsControlledBy(secret(), j) {
 		t.Error("the CostJob does not own its Secret")
 	}
@@ -403,7 +403,7 @@ func TestSecret(t *testing.T) {
 
 	moved := settings()
 	moved.PostgresDSN = "postgres://elsewhere"
-	apitest.Settle(t, env.newReconciler(moved), j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
+	apitest.Converge(t, env.newReconciler(moved), j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
 	if got := string(secret().Data["POSTGRES_CONNECTION_STRING"]); got != "postgres://elsewhere" {
 		t.Errorf("want the Secret to follow the controller, got %q", got)
 	}
@@ -414,7 +414,7 @@ func TestSecret(t *testing.T) {
 	if err := env.c.Update(t.Context(), foreign); err != nil {
 		t.Fatal(err)
 	}
-	apitest.AssertQuiet(t, env.newReconciler(settings()), j, env.writes)
+	apitest.AssertNoWrites(t, env.newReconciler(settings()), j, env.writes)
 	if got := string(secret().Data["POSTGRES_CONNECTION_STRING"]); got != "postgres://restricted" {
 		t.Errorf("the detached Secret was overwritten with %q", got)
 	}
@@ -426,7 +426,7 @@ func TestPreservesExecutionStatus(t *testing.T) {
 	env := newTestEnv(t)
 	r := env.newReconciler(settings())
 	j := env.create(t, &v1alpha1.CostJob{})
-	apitest.Settle(t, r, j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
+	apitest.Converge(t, r, j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
 
 	at := metav1.Date(2026, 4, 1, 9, 0, 0, 0, time.UTC)
 	j.Status.LastExecutionTime, j.Status.LastExecutionStatus = &at, v1alpha1.ExecutionStatusFailed
@@ -439,7 +439,7 @@ func TestPreservesExecutionStatus(t *testing.T) {
 	if err := env.c.Update(t.Context(), j); err != nil {
 		t.Fatal(err)
 	}
-	apitest.Settle(t, r, j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
+	apitest.Converge(t, r, j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
 
 	got := j.Status.DeepCopy()
 	got.Conditions, want.Conditions = nil, nil

@@ -21,7 +21,7 @@ const startAllowance = 5 * time.Minute
 // the hours it delays can still be fetched. Both collectors commit as they go:
 // the next run continues a catch-up that was cut off.
 func deadlineSeconds(c *batchv1.CronJob) int64 {
-	v := environment.Of(func(name string) string { return variable(c, name) })
+	v := environment.New(func(name string) string { return variable(c, name) })
 	limits := v.Limits()
 	fetch, insert := v.OpenCostFetchTimeout().Seconds(), v.DatabaseInsertTimeout().Seconds()
 

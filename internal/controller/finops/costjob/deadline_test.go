@@ -48,7 +48,7 @@ func TestStuckJobIsReplaced(t *testing.T) {
 	env := newTestEnv(t)
 	r := env.newReconciler(settings())
 	j := env.create(t, &v1alpha1.CostJob{Spec: v1alpha1.CostJobSpec{Interval: metav1.Duration{Duration: time.Minute}}})
-	apitest.Settle(t, r, j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
+	apitest.Converge(t, r, j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
 
 	c := env.cronJob(t.Context(), t, j)
 	stuck := &batchv1.Job{Spec: *c.Spec.JobTemplate.Spec.DeepCopy(), ObjectMeta: metav1.ObjectMeta{
@@ -67,7 +67,7 @@ func TestStuckJobIsReplaced(t *testing.T) {
 		}
 	}
 	wantPolicy := func(want batchv1.ConcurrencyPolicy) {
-		apitest.Settle(t, r, j, env.writes, func(ctx context.Context) error {
+		apitest.Converge(t, r, j, env.writes, func(ctx context.Context) error {
 			if got := env.cronJob(ctx, t, j).Spec.ConcurrencyPolicy; got != want {
 				return fmt.Errorf("concurrencyPolicy = %s, want %s", got, want)
 			}

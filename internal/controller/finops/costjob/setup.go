@@ -37,7 +37,7 @@ func Setup(mgr ctrl.Manager, o reconciler.Options, s Settings) error {
 func newReconciler(mgr ctrl.Manager, o reconciler.Options, s Settings) reconcile.Reconciler {
 	kind := reconciler.Kind{Name: Name, GVK: v1alpha1.CostJobGroupVersionKind}
 
-	return reconciler.NewReconciler[*v1alpha1.CostJob](mgr, o, kind, reconciler.NewStatuses(mgr.GetClient()), &connector{
+	return reconciler.NewReconciler[*v1alpha1.CostJob](mgr, o, kind, reconciler.NewStatusWriter(mgr.GetClient()), &connector{
 		client:   mgr.GetClient(),
 		live:     mgr.GetAPIReader(),
 		settings: s,

@@ -25,7 +25,7 @@ func TestDataSource(t *testing.T) {
 	check := func(set, want, wantReason string) {
 		t.Helper()
 		r := env.newReconciler(s.withVariable("OPENCOST_DATA_SOURCE", set))
-		apitest.Settle(t, r, j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
+		apitest.Converge(t, r, j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
 		var reason string
 		if c := meta.FindStatusCondition(j.Status.Conditions, "DataSourceVerified"); c != nil {
 			reason = c.Reason
@@ -34,7 +34,7 @@ func TestDataSource(t *testing.T) {
 		if got := variable(env.cronJob(t.Context(), t, j), "OPENCOST_DATA_SOURCE"); got != want || reason != wantReason {
 			t.Errorf("got %q with reason %q, want %q with reason %q", got, reason, want, wantReason)
 		}
-		apitest.AssertQuiet(t, r, j, env.writes)
+		apitest.AssertNoWrites(t, r, j, env.writes)
 	}
 	check("", "", "DataSourceUnknown")
 

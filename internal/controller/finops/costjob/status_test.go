@@ -36,7 +36,7 @@ func TestReady(t *testing.T) {
 	j := env.create(t, &v1alpha1.CostJob{})
 	settle := func(s Settings, want metav1.ConditionStatus, reason, message string) {
 		t.Helper()
-		apitest.Settle(t, env.newReconciler(s), j, env.writes, env.ready(j, want, reason, message))
+		apitest.Converge(t, env.newReconciler(s), j, env.writes, env.ready(j, want, reason, message))
 	}
 	const (
 		scheduledMessage = `CronJob "hourly-cronjob" runs at "0 0 * * *"`
@@ -47,7 +47,7 @@ func TestReady(t *testing.T) {
 
 	settle(imageless, metav1.ConditionFalse, "NotScheduled", noImageMessage)
 	settle(settings(), metav1.ConditionTrue, "Scheduled", scheduledMessage)
-	apitest.AssertQuiet(t, env.newReconciler(settings()), j, env.writes)
+	apitest.AssertNoWrites(t, env.newReconciler(settings()), j, env.writes)
 
 	since := meta.FindStatusCondition(j.Status.Conditions, v1alpha1.TypeReady).LastTransitionTime
 	j.Spec.Interval.Duration = time.Hour

@@ -112,8 +112,8 @@ func (env *testEnv) hasStatus(want statusSummary) func(ctx context.Context) erro
 
 func (env *testEnv) converge(t *testing.T, want statusSummary) {
 	t.Helper()
-	apitest.Settle(t, env.r, env.p, env.writes, env.hasStatus(want))
-	apitest.AssertQuiet(t, env.r, env.p, env.writes)
+	apitest.Converge(t, env.r, env.p, env.writes, env.hasStatus(want))
+	apitest.AssertNoWrites(t, env.r, env.p, env.writes)
 }
 
 func (env *testEnv) edit(t *testing.T, spec v1alpha1.FinOpsProviderSpec) {

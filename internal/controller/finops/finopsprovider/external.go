@@ -39,7 +39,7 @@ type connector struct {
 	opencost opencost.Installation
 	bundled  bool // The multi-tenant operator runs OpenCost.
 	clock    clock.PassiveClock
-	requeue  *reconciler.Again
+	requeue  *reconciler.RequeueHints
 	log      logging.Logger
 }
 
@@ -127,12 +127,12 @@ func (e *external) Update(ctx context.Context, p *v1alpha1.FinOpsProvider) (mana
 	wait, err := e.apply(ctx, p)
 	switch {
 	case kerrors.IsConflict(err), errors.Is(err, errStale):
-		e.requeue.In(p, retryInterval) // Retry with fresh objects.
+		e.requeue.After(p, retryInterval) // Retry with fresh objects.
 		return managed.ExternalUpdate{}, nil
 	case err != nil:
 		return managed.ExternalUpdate{}, e.failed(p, err)
 	case wait > 0:
-		e.requeue.In(p, wait)
+		e.requeue.After(p, wait)
 		reportSynced(p, messageRestartDue, e.clock.Now(), e.next.write)
 		return managed.ExternalUpdate{}, nil
 	}

@@ -53,7 +53,7 @@ func TestBundled(t *testing.T) {
 	installCRD(t)
 	defer uninstallCRD(t, env.c)
 	missing.Message = "there is no OpenCost resource in namespace NAMESPACE"
-	apitest.Settle(t, env.r, env.p, env.writes, env.hasStatus(missing))
+	apitest.Converge(t, env.r, env.p, env.writes, env.hasStatus(missing))
 
 	one := env.createOpenCost(t, "one", map[string]any{"replicas": int64(2)})
 	two := env.createOpenCost(t, "two", map[string]any{})

@@ -119,7 +119,7 @@ func TestPaused(t *testing.T) {
 	env.p.Annotations = map[string]string{"crossplane.io/paused": "true"}
 	env.edit(t, env.p.Spec)
 
-	apitest.Settle(t, env.r, env.p, env.writes, func(ctx context.Context) error {
+	apitest.Converge(t, env.r, env.p, env.writes, func(ctx context.Context) error {
 		if err := env.c.Get(ctx, client.ObjectKeyFromObject(env.p), env.p); err != nil {
 			return err
 		}

@@ -25,10 +25,10 @@ func Setup(mgr ctrl.Manager, o reconciler.Options, i opencost.Installation, bund
 }
 
 func newReconciler(mgr ctrl.Manager, o reconciler.Options, i opencost.Installation, bundled bool) reconcile.Reconciler {
-	requeue := &reconciler.Again{}
-	kind := reconciler.Kind{Name: Name, GVK: v1alpha1.FinOpsProviderGroupVersionKind, Again: requeue}
+	requeue := &reconciler.RequeueHints{}
+	kind := reconciler.Kind{Name: Name, GVK: v1alpha1.FinOpsProviderGroupVersionKind, Requeue: requeue}
 
-	return reconciler.NewReconciler[*v1alpha1.FinOpsProvider](mgr, o, kind, reconciler.NewStatuses(mgr.GetClient()), &connector{
+	return reconciler.NewReconciler[*v1alpha1.FinOpsProvider](mgr, o, kind, reconciler.NewStatusWriter(mgr.GetClient()), &connector{
 		client:   mgr.GetClient(),
 		live:     mgr.GetAPIReader(),
 		mapper:   mgr.GetRESTMapper(),

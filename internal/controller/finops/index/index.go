@@ -20,7 +20,7 @@ const (
 	SubscriptionsByBinding = "binding"
 
 	// ActiveSubscriptionsByBinding uses the same key for active Subscriptions only.
-	SubscriptionsByProvision = "provision"
+	ActiveSubscriptionsByBinding = "provision"
 
 	// SubscriptionsByOffering indexes Subscriptions by their Offering's
 	// namespace/name.
@@ -54,7 +54,7 @@ func AddSubscriptions(ctx context.Context, indexer client.FieldIndexer) error {
 			return []string{s.Status.CompatibilityRoot}
 		},
 		SubscriptionsByBinding: binding,
-		SubscriptionsByProvision: func(s *v1alpha1.Subscription) []string {
+		ActiveSubscriptionsByBinding: func(s *v1alpha1.Subscription) []string {
 			if s.Status.ActivatedAt == nil || s.Status.DeactivatedAt != nil {
 				return nil
 			}

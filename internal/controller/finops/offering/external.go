@@ -30,7 +30,7 @@ type connector struct {
 	cache    client.Reader
 	live     client.Reader // Uncached.
 	guard    offer.Guard
-	statuses *reconciler.Statuses
+	statuses *reconciler.StatusWriter
 	mirror   *mirror.Mirror // Nil without a database.
 	clock    clock.PassiveClock
 	record   event.Recorder
@@ -65,7 +65,7 @@ func (e *external) Observe(ctx context.Context, o *v1alpha1.Offering) (managed.E
 	before := o.DeepCopy()
 	report(o, d, e.clock.Now())
 	added := setWarnings(o, in)
-	if err := e.statuses.Keep(ctx, o); err != nil {
+	if err := e.statuses.UpdateIfChanged(ctx, o); err != nil {
 		return managed.ExternalObservation{}, errors.Wrap(err, "cannot update the Offering status")
 	}
 	e.recordEvents(before, o)
@@ -87,7 +87,7 @@ func (e *external) observeDeletion(ctx context.Context, o *v1alpha1.Offering) (m
 
 	before := o.DeepCopy()
 	reportDeletion(o, verdict)
-	if err := e.statuses.Keep(ctx, o); err != nil {
+	if err := e.statuses.UpdateIfChanged(ctx, o); err != nil {
 		return managed.ExternalObservation{}, errors.Wrap(err, "cannot update the status of the deleted Offering")
 	}
 	e.recordEvents(before, o)

@@ -22,7 +22,7 @@ const pageSize = 500
 
 // gather reads the input for offer.Decide.
 func gather(ctx context.Context, reader client.Reader, o *v1alpha1.Offering) offer.Input {
-	in := offer.Input{Self: Seen(o), Terms: terms(o), Lookup: Lookup(ctx, reader)}
+	in := offer.Input{Self: View(o), Terms: terms(o), Lookup: Lookup(ctx, reader)}
 	if p := o.Status.ResolvedPricing; p != nil {
 		in.Published = &offer.Published{Units: published(p), Message: messageOf(o, v1alpha1.TypePricingResolved)}
 	}
@@ -33,7 +33,7 @@ func gather(ctx context.Context, reader client.Reader, o *v1alpha1.Offering) off
 }
 
 // View converts an Offering to the form that dependency checks use.
-func Seen(o *v1alpha1.Offering) offer.Offering {
+func View(o *v1alpha1.Offering) offer.Offering {
 	view := offer.Offering{
 		Key:      ref.Key{Namespace: o.Namespace, Name: o.Name},
 		Ready:    o.Status.Ready == "True",
@@ -64,7 +64,7 @@ func Lookup(ctx context.Context, reader client.Reader) offer.Lookup {
 		if err != nil {
 			return nil, err
 		}
-		view := Seen(o)
+		view := View(o)
 		return &view, nil
 	}
 }
@@ -94,14 +94,14 @@ func published(p *v1alpha1.ResolvedPricing) []pricing.UnitPrice {
 }
 
 // listPriceBooks returns the PriceBooks of all namespaces.
-func listPriceBooks(ctx context.Context, reader client.Reader) ([]pricing.Book, error) {
+func listPriceBooks(ctx context.Context, reader client.Reader) ([]pricing.PriceBook, error) {
 	list := &v1alpha1.PriceBookList{}
 	if err := reader.List(ctx, list); err != nil {
 		return nil, errors.Wrap(err, "cannot list price books")
 	}
-	all := make([]pricing.Book, 0, len(list.Items))
+	all := make([]pricing.PriceBook, 0, len(list.Items))
 	for i := range list.Items {
-		all = append(all, convert.Book(&list.Items[i]))
+		all = append(all, convert.PriceBook(&list.Items[i]))
 	}
 	return all, nil
 }
@@ -185,7 +185,7 @@ func subscribers(list *v1alpha1.SubscriptionList) []offer.Subscriber {
 func views(list *v1alpha1.OfferingList) []offer.Offering {
 	all := make([]offer.Offering, 0, len(list.Items))
 	for i := range list.Items {
-		all = append(all, Seen(&list.Items[i]))
+		all = append(all, View(&list.Items[i]))
 	}
 	return all
 }

@@ -51,7 +51,7 @@ type testEnv struct {
 	t      *testing.T
 	ns     string
 	pool   *pgxpool.Pool
-	count  *pgtest.Steps
+	count  *pgtest.FaultTracer
 	writes *apitest.Writes
 }
 
@@ -61,7 +61,7 @@ func newTestEnv(t *testing.T) *testEnv {
 	if err := index.AddSubscriptions(t.Context(), index.Cluster(mgr.GetCache())); err != nil {
 		t.Fatal(err)
 	}
-	count := &pgtest.Steps{}
+	count := &pgtest.FaultTracer{}
 	pool, err := postgres.NewPool(t.Context(), postgres.Config{DSN: pgtest.Database(t).DSN, Tracer: count})
 	if err != nil {
 		t.Fatal(err)

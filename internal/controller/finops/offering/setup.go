@@ -51,12 +51,12 @@ func Setup(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, s Settings)
 		Watches(&v1alpha1.Offering{}, handler.EnqueueRequestsFromMapFunc(relatedOfferings(c)), builder.WithPredicates(availabilityChanged())).
 		Watches(&v1alpha1.PriceBook{}, handler.EnqueueRequestsFromMapFunc(meteredOfferings(c)), builder.WithPredicates(priceBookChanged())).
 		Watches(&v1alpha1.Subscription{}, handler.EnqueueRequestsFromMapFunc(offeringOf), builder.WithPredicates(onlyDeletions())).
-		WatchesRawSource(m.Returned(allOfferings(c))).
+		WatchesRawSource(m.RequeueOnRecovery(allOfferings(c))).
 		Complete(newReconciler(mgr, o, m, s))
 }
 
 func newReconciler(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, s Settings) reconcile.Reconciler {
-	statuses := reconciler.NewStatuses(mgr.GetClient())
+	statuses := reconciler.NewStatusWriter(mgr.GetClient())
 	kind := reconciler.Kind{
 		Name:      Name,
 		GVK:       v1alpha1.OfferingGroupVersionKind,

@@ -25,12 +25,12 @@ func report(o *v1alpha1.Offering, d offer.Decision, now time.Time) {
 	if d.Publish != nil {
 		o.Status.ResolvedPricing = resolved(o, *d.Publish, now)
 	}
-	if !d.Held.Passes() {
-		r := reason(d.Held.Reason)
-		o.Report(v1alpha1.NotReady(r, legacyref.Noted(d.Held.Message, o)), v1alpha1.PricingUnresolved(r, d.Pricing))
+	if !d.Blocked.Passes() {
+		r := reason(d.Blocked.Reason)
+		o.Report(v1alpha1.NotReady(r, legacyref.AppendNote(d.Blocked.Message, o)), v1alpha1.PricingUnresolved(r, d.Pricing))
 		return
 	}
-	o.Report(v1alpha1.Ready(v1alpha1.ReasonValidationSucceeded, legacyref.Noted(messageReady, o)), v1alpha1.PricingResolved(d.Pricing))
+	o.Report(v1alpha1.Ready(v1alpha1.ReasonValidationSucceeded, legacyref.AppendNote(messageReady, o)), v1alpha1.PricingResolved(d.Pricing))
 }
 
 // reportDeletion sets the Deleting condition.

@@ -29,7 +29,7 @@ func (t *priceTracker) observe(b *v1alpha1.PriceBook) {
 	if observed == nil {
 		observed = &v1alpha1.ObservedPrices{}
 	}
-	now := warning.PricesOf(convert.Book(b))
+	now := warning.PricesOf(convert.PriceBook(b))
 	observed.Currency = now.Currency
 	if now.Rates != nil {
 		observed.RateMicros = make(map[string]int64, len(now.Rates))

@@ -113,11 +113,11 @@ func TestHandover(t *testing.T) {
 	env.createDeployment(t)
 	r := env.manualReconciler(t)
 	old := env.createBook(t, env.nsA, "old", nil)
-	apitest.Settle(t, r, old, env.writes, env.hasStatus(old, winner))
+	apitest.Converge(t, r, old, env.writes, env.hasStatus(old, winner))
 	fresh := env.createBook(t, env.nsB, "new", annotate("true"))
 
 	// The loser's reconcile performs the switch and enqueues the winner.
-	apitest.Settle(t, r, old, env.writes, env.hasStatus(old, env.lost(old, fresh, notAnnotated)))
+	apitest.Converge(t, r, old, env.writes, env.hasStatus(old, env.lost(old, fresh, notAnnotated)))
 	if err := env.c.Get(t.Context(), client.ObjectKeyFromObject(fresh), fresh); err != nil {
 		t.Fatal(err)
 	}
@@ -133,10 +133,10 @@ func TestHandover(t *testing.T) {
 		t.Error("the winner was not enqueued")
 	}
 	env.advanceClock(time.Minute)
-	apitest.Settle(t, r, fresh, env.writes, env.hasStatus(fresh, winner))
+	apitest.Converge(t, r, fresh, env.writes, env.hasStatus(fresh, winner))
 
 	for _, book := range []*v1alpha1.PriceBook{old, fresh} {
-		apitest.AssertQuiet(t, r, book, env.writes)
+		apitest.AssertNoWrites(t, r, book, env.writes)
 	}
 }
 

@@ -21,7 +21,7 @@ func TestNamespaces(t *testing.T) {
 	env.createDeployment(t)
 	r := env.manualReconciler(t)
 	outside := env.createBook(t, env.nsB, "outside", annotate("true"))
-	apitest.Settle(t, r, outside, env.writes, env.hasStatus(outside, winner))
+	apitest.Converge(t, r, outside, env.writes, env.hasStatus(outside, winner))
 
 	env.namespaces = []string{env.nsA}
 	env.advanceClock(time.Minute)
@@ -31,16 +31,16 @@ func TestNamespaces(t *testing.T) {
 		ActiveMessage: "no PriceBook is the active one: PriceBooks in this namespace are excluded from the election" + messageOwnNamespace,
 		Ready:         "True", ReadyReason: "ValidationSucceeded", Synced: "True",
 	}
-	apitest.Settle(t, limited, outside, env.writes, env.hasStatus(outside, noWinner))
+	apitest.Converge(t, limited, outside, env.writes, env.hasStatus(outside, noWinner))
 
 	inside := env.createBook(t, env.nsA, "inside", nil)
-	apitest.Settle(t, limited, inside, env.writes, env.hasStatus(inside, winner))
-	apitest.Settle(t, limited, outside, env.writes, env.hasStatus(outside, env.lost(outside, inside, "PriceBooks in this namespace are excluded from the election")))
+	apitest.Converge(t, limited, inside, env.writes, env.hasStatus(inside, winner))
+	apitest.Converge(t, limited, outside, env.writes, env.hasStatus(outside, env.lost(outside, inside, "PriceBooks in this namespace are excluded from the election")))
 	if got := env.configMap(t).Data[documentKey]; got == "" || inside.Status.ActivePricing["description"] != "Pricebook from: inside" {
 		t.Errorf("want the document of the eligible PriceBook, got %s", got)
 	}
-	apitest.AssertQuiet(t, limited, outside, env.writes)
-	apitest.AssertQuiet(t, limited, inside, env.writes)
+	apitest.AssertNoWrites(t, limited, outside, env.writes)
+	apitest.AssertNoWrites(t, limited, inside, env.writes)
 }
 
 // TestSeveralAnnotated expects a warning on an annotated PriceBook that loses. No
@@ -68,7 +68,7 @@ func TestPausedAndDryRun(t *testing.T) {
 	env.createDeployment(t)
 	r := env.manualReconciler(t)
 	book := env.createBook(t, env.nsA, "tariff-a", nil)
-	apitest.Settle(t, r, book, env.writes, env.hasStatus(book, winner))
+	apitest.Converge(t, r, book, env.writes, env.hasStatus(book, winner))
 	before, rollout := env.configMap(t), env.podAnnotations(t)
 	env.advanceClock(time.Minute)
 	untouched := func() {
@@ -86,14 +86,14 @@ func TestPausedAndDryRun(t *testing.T) {
 	if err := env.c.Update(t.Context(), tried, client.DryRunAll); err != nil {
 		t.Fatal(err)
 	}
-	apitest.AssertQuiet(t, r, book, env.writes)
+	apitest.AssertNoWrites(t, r, book, env.writes)
 	untouched()
 
 	env.edit(t, book, func(p *v1alpha1.PriceBook) {
 		p.Annotations = map[string]string{"crossplane.io/paused": "true"}
 		p.Spec.Rates.CPUHour = "1.80"
 	})
-	apitest.Settle(t, r, book, env.writes, func(ctx context.Context) error {
+	apitest.Converge(t, r, book, env.writes, func(ctx context.Context) error {
 		if err := env.c.Get(ctx, client.ObjectKeyFromObject(book), book); err != nil {
 			return err
 		}
@@ -108,7 +108,7 @@ func TestPausedAndDryRun(t *testing.T) {
 	}
 
 	env.edit(t, book, func(p *v1alpha1.PriceBook) { p.Annotations = nil })
-	apitest.Settle(t, r, book, env.writes, env.hasStatus(book, winner))
+	apitest.Converge(t, r, book, env.writes, env.hasStatus(book, winner))
 	if got := book.Status.ActivePricing["CPU"]; got != "1.80" {
 		t.Errorf("CPU price after unpausing = %s, want 1.80", got)
 	}
@@ -156,7 +156,7 @@ func TestLastGoodDocument(t *testing.T) {
 			env.createDeployment(t)
 			r := env.manualReconciler(t)
 			good := env.createBook(t, env.nsA, "tariff-a", nil)
-			apitest.Settle(t, r, good, env.writes, env.hasStatus(good, winner))
+			apitest.Converge(t, r, good, env.writes, env.hasStatus(good, winner))
 			before, rollout := env.configMap(t), env.podAnnotations(t)
 			env.advanceClock(time.Minute)
 
@@ -164,7 +164,7 @@ func TestLastGoodDocument(t *testing.T) {
 				annotate("true")(p)
 				tc.change(p)
 			})
-			apitest.Settle(t, r, bad, env.writes, func(ctx context.Context) error {
+			apitest.Converge(t, r, bad, env.writes, func(ctx context.Context) error {
 				if err := env.c.Get(ctx, client.ObjectKeyFromObject(bad), bad); err != nil {
 					return err
 				}
@@ -183,7 +183,7 @@ func TestLastGoodDocument(t *testing.T) {
 			if diff := cmp.Diff(rollout, env.podAnnotations(t)); diff != "" {
 				t.Errorf("\n%s\nOpenCost was restarted: -want, +got:\n%s", tc.reason, diff)
 			}
-			apitest.AssertQuiet(t, r, bad, env.writes)
+			apitest.AssertNoWrites(t, r, bad, env.writes)
 		})
 	}
 }

@@ -32,11 +32,11 @@ import (
 type connector struct {
 	client   client.Client // Writes; reads from the cache.
 	live     client.Reader // Uncached.
-	statuses *reconciler.Statuses
+	statuses *reconciler.StatusWriter
 	settings Settings
 	clock    clock.PassiveClock
 	record   event.Recorder
-	requeue  *reconciler.Again
+	requeue  *reconciler.RequeueHints
 	prices   priceTracker
 
 	// enqueue triggers a reconcile of another PriceBook.
@@ -111,7 +111,7 @@ func (e *external) Update(ctx context.Context, b *v1alpha1.PriceBook) (managed.E
 	}
 	if isStale(err) {
 		// The election used outdated objects. Requeue without reporting an error.
-		e.requeue.In(b, retryInterval)
+		e.requeue.After(b, retryInterval)
 		return managed.ExternalUpdate{}, nil
 	}
 	if err != nil {
@@ -123,7 +123,7 @@ func (e *external) Update(ctx context.Context, b *v1alpha1.PriceBook) (managed.E
 		wait, err = retryInterval, nil // The ConfigMap was written concurrently.
 	}
 	if wait > 0 {
-		e.requeue.In(b, wait)
+		e.requeue.After(b, wait)
 	}
 	if err == nil && wait == 0 {
 		e.next.push = e.next.push.done()

@@ -26,7 +26,7 @@ type outcome struct {
 	annotated int
 
 	// candidates holds the election input for each PriceBook.
-	candidates map[types.UID]election.Book
+	candidates map[types.UID]election.PriceBook
 }
 
 // upToDate reports whether no PriceBook needs promotion or demotion.
@@ -57,13 +57,13 @@ func electFrom(ctx context.Context, reader client.Reader, namespaces []string) (
 		return outcome{}, errors.Wrap(err, "cannot list price books")
 	}
 
-	o := outcome{candidates: map[types.UID]election.Book{}}
-	candidates := make([]election.Book, 0, len(books.Items))
+	o := outcome{candidates: map[types.UID]election.PriceBook{}}
+	candidates := make([]election.PriceBook, 0, len(books.Items))
 	for i := range books.Items {
 		c := candidate(&books.Items[i], namespaces)
 		candidates = append(candidates, c)
 		o.candidates[books.Items[i].UID] = c
-		if c.Annotation == election.Elected && !c.Deleting && !c.Outside {
+		if c.Annotation == election.ActiveAnnotationValue && !c.Deleting && !c.Excluded {
 			o.annotated++
 		}
 	}
@@ -84,15 +84,15 @@ func electFrom(ctx context.Context, reader client.Reader, namespaces []string) (
 
 // candidate converts a PriceBook to election input. If namespaces is empty, all
 // namespaces are eligible.
-func candidate(b *v1alpha1.PriceBook, namespaces []string) election.Book {
-	return election.Book{
+func candidate(b *v1alpha1.PriceBook, namespaces []string) election.PriceBook {
+	return election.PriceBook{
 		Namespace:  b.Namespace,
 		Name:       b.Name,
 		CreatedAt:  b.CreationTimestamp.Time,
 		Annotation: b.Annotations[v1alpha1.AnnotationActive],
 		Incumbent:  b.Status.Active,
 		Deleting:   b.DeletionTimestamp != nil,
-		Outside:    len(namespaces) > 0 && !slices.Contains(namespaces, b.Namespace),
+		Excluded:   len(namespaces) > 0 && !slices.Contains(namespaces, b.Namespace),
 	}
 }
 

@@ -54,7 +54,7 @@ func lateWrite(t *testing.T, at int) (reached bool) {
 	predecessor := newReconciler(hooked, options(env.clock), env.settings(), func(context.Context, *v1alpha1.PriceBook) {})
 
 	x := env.createBook(t, env.nsA, "x", nil)
-	apitest.Settle(t, successor, x, env.writes, env.hasStatus(x, winner))
+	apitest.Converge(t, successor, x, env.writes, env.hasStatus(x, winner))
 	y := env.createBook(t, env.nsB, "y", annotate("true"))
 	z := env.createBook(t, env.nsA, "z", nil) // Beats y by age or, on a tie, by namespace.
 	stop := env.watchSingleActive(t)
@@ -86,7 +86,7 @@ func lateWrite(t *testing.T, at int) (reached bool) {
 	// promotion conflict.
 	env.edit(t, z, annotate("true"))
 	env.advanceClock(time.Minute)
-	apitest.Settle(t, successor, z, env.writes, env.hasStatus(z, winner))
+	apitest.Converge(t, successor, z, env.writes, env.hasStatus(z, winner))
 	before, rollout := env.configMap(t), env.podAnnotations(t)
 
 	close(resume)
@@ -103,8 +103,8 @@ func lateWrite(t *testing.T, at int) (reached bool) {
 	if after := env.podAnnotations(t); after[restartedAtKey] != rollout[restartedAtKey] {
 		t.Errorf("a delayed write restarted OpenCost at %s", after[restartedAtKey])
 	}
-	apitest.Settle(t, successor, x, env.writes, env.hasStatus(x, env.lost(x, z, notAnnotated)))
-	apitest.Settle(t, successor, y, env.writes, env.hasStatus(y, env.lost(y, z, annotatedLossReason(y, z))))
+	apitest.Converge(t, successor, x, env.writes, env.hasStatus(x, env.lost(x, z, notAnnotated)))
+	apitest.Converge(t, successor, y, env.writes, env.hasStatus(y, env.lost(y, z, annotatedLossReason(y, z))))
 
 	return true
 }
@@ -139,9 +139,9 @@ func TestStaleCache(t *testing.T) {
 			env.createDeployment(t)
 			successor := env.manualReconciler(t)
 			x := env.createBook(t, env.nsA, "x", nil)
-			apitest.Settle(t, successor, x, env.writes, env.hasStatus(x, winner))
+			apitest.Converge(t, successor, x, env.writes, env.hasStatus(x, winner))
 			z := env.createBook(t, env.nsB, "z", nil)
-			apitest.Settle(t, successor, z, env.writes, env.hasStatus(z, env.lost(z, x, neverAnnotated)))
+			apitest.Converge(t, successor, z, env.writes, env.hasStatus(z, env.lost(z, x, neverAnnotated)))
 			snapshot := &v1alpha1.PriceBookList{}
 			if err := env.c.List(t.Context(), snapshot); err != nil {
 				t.Fatal(err)
@@ -153,7 +153,7 @@ func TestStaleCache(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			apitest.Settle(t, successor, o.winner, env.writes, env.hasStatus(o.winner, winner))
+			apitest.Converge(t, successor, o.winner, env.writes, env.hasStatus(o.winner, winner))
 			before, rollout := env.configMap(t), env.podAnnotations(t)
 
 			env.advanceClock(time.Minute)

@@ -56,7 +56,7 @@ func TestCounters(t *testing.T) {
 	}
 
 	env.createDeployment(t)
-	apitest.Settle(t, r, book, env.writes, env.hasStatus(book, winner))
+	apitest.Converge(t, r, book, env.writes, env.hasStatus(book, winner))
 	after := counters(t)
 	want := map[string]float64{"switches": 1, "success": 1, "failure": afterFailure["failure"] - before["failure"]}
 	got := map[string]float64{}

@@ -49,7 +49,7 @@ func (e *external) compare(ctx context.Context, b *v1alpha1.PriceBook) (push, er
 		return push{}, err
 	}
 
-	p := push{document: pricing.Document(b.Name, *convert.Book(b).Rates), stored: cm}
+	p := push{document: pricing.Document(b.Name, *convert.PriceBook(b).Rates), stored: cm}
 	p.write = cm == nil || !pricing.SameDocument(cm.Data[documentKey], p.document)
 	if cm != nil {
 		_, p.restart = cm.Annotations[opencost.AnnotationRestartPending]

@@ -37,7 +37,7 @@ func TestPush(t *testing.T) {
 	env.createDeployment(t)
 	r := env.manualReconciler(t)
 	book := env.createBook(t, env.nsA, "tariff-a", nil)
-	apitest.Settle(t, r, book, env.writes, env.hasStatus(book, winner))
+	apitest.Converge(t, r, book, env.writes, env.hasStatus(book, winner))
 
 	cm := env.configMap(t)
 	if diff := cmp.Diff(map[string]string{"default.json": document}, cm.Data); diff != "" {
@@ -57,7 +57,7 @@ func TestPush(t *testing.T) {
 		t.Errorf("activePricing: -want, +got:\n%s", diff)
 	}
 	env.waitForEvent(t, book, "OpenCostRestarted")
-	apitest.AssertQuiet(t, r, book, env.writes)
+	apitest.AssertNoWrites(t, r, book, env.writes)
 
 	// A rate change must preserve foreign keys and labels in the ConfigMap.
 	cm.Data["other.json"] = "{}"
@@ -67,7 +67,7 @@ func TestPush(t *testing.T) {
 	}
 	env.advanceClock(time.Minute)
 	env.edit(t, book, func(p *v1alpha1.PriceBook) { p.Spec.Rates.CPUHour = "1.80" })
-	apitest.Settle(t, r, book, env.writes, env.hasStatus(book, winner))
+	apitest.Converge(t, r, book, env.writes, env.hasStatus(book, winner))
 	cm = env.configMap(t)
 	wantData := map[string]string{"default.json": strings.Replace(document, "0.025", "1.80", 1), "other.json": "{}"}
 	if diff := cmp.Diff(wantData, cm.Data); diff != "" {
@@ -85,14 +85,14 @@ func TestSameDocument(t *testing.T) {
 	r := env.manualReconciler(t)
 	env.createDeployment(t)
 	book := env.createBook(t, env.nsA, "tariff-a", nil)
-	apitest.Settle(t, r, book, env.writes, env.hasStatus(book, winner))
+	apitest.Converge(t, r, book, env.writes, env.hasStatus(book, winner))
 
 	cm := env.configMap(t)
 	cm.Data["default.json"] = strings.ReplaceAll(strings.ReplaceAll(document, "\n", ""), "  ", "")
 	if err := env.c.Update(t.Context(), cm); err != nil {
 		t.Fatal(err)
 	}
-	apitest.AssertQuiet(t, r, book, env.writes)
+	apitest.AssertNoWrites(t, r, book, env.writes)
 }
 
 // TestFailedRestart checks that a failed restart is reported and retried.
@@ -123,14 +123,14 @@ func TestFailedRestart(t *testing.T) {
 	}
 
 	env.createDeployment(t)
-	apitest.Settle(t, r, book, env.writes, env.hasStatus(book, winner))
+	apitest.Converge(t, r, book, env.writes, env.hasStatus(book, winner))
 	if diff := cmp.Diff(rolledOut, env.podAnnotations(t)); diff != "" {
 		t.Errorf("pod template: -want, +got:\n%s", diff)
 	}
 	if cm := env.configMap(t); len(cm.Annotations) > 0 {
 		t.Errorf("want no restart to be pending any more, got %v", cm.Annotations)
 	}
-	apitest.AssertQuiet(t, r, book, env.writes)
+	apitest.AssertNoWrites(t, r, book, env.writes)
 }
 
 // TestNotPushed edits the active PriceBook so that it cannot be pushed. The
@@ -170,11 +170,11 @@ func TestNotPushed(t *testing.T) {
 			env.createDeployment(t)
 			r := env.manualReconciler(t)
 			book := env.createBook(t, env.nsA, "tariff-a", nil)
-			apitest.Settle(t, r, book, env.writes, env.hasStatus(book, winner))
+			apitest.Converge(t, r, book, env.writes, env.hasStatus(book, winner))
 			before := env.configMap(t)
 
 			env.edit(t, book, tc.edit)
-			apitest.Settle(t, r, book, env.writes, env.hasStatus(book, tc.want))
+			apitest.Converge(t, r, book, env.writes, env.hasStatus(book, tc.want))
 			if got := message(book, v1alpha1.TypeReady); got != tc.message {
 				t.Errorf("\n%s\nmessage of Ready: want %q, got %q", tc.reason, tc.message, got)
 			}
@@ -184,7 +184,7 @@ func TestNotPushed(t *testing.T) {
 			if tc.want.Ready == "False" {
 				env.waitForEvent(t, book, "ParseFailed")
 			}
-			apitest.AssertQuiet(t, r, book, env.writes)
+			apitest.AssertNoWrites(t, r, book, env.writes)
 		})
 	}
 }
@@ -195,7 +195,7 @@ func TestValidation(t *testing.T) {
 	env.createDeployment(t)
 	r := env.manualReconciler(t)
 	book := env.createBook(t, env.nsA, "tariff-a", func(p *v1alpha1.PriceBook) { p.Spec.Rates.PVGbHour = "0.0000004" })
-	apitest.Settle(t, r, book, env.writes, env.hasStatus(book, winner))
+	apitest.Converge(t, r, book, env.writes, env.hasStatus(book, winner))
 	want := `rate "pvGbHour" ("0.0000004") rounded to 0 micros`
 	if got := message(book, v1alpha1.TypeReady); got != want {
 		t.Errorf("Ready message: want %q, got %q", want, got)
@@ -203,7 +203,7 @@ func TestValidation(t *testing.T) {
 
 	env.advanceClock(time.Minute)
 	env.edit(t, book, func(p *v1alpha1.PriceBook) { p.Spec.Rates = &v1alpha1.PriceRates{} })
-	apitest.Settle(t, r, book, env.writes, env.hasStatus(book, winner))
+	apitest.Converge(t, r, book, env.writes, env.hasStatus(book, winner))
 	if got := book.Status.ActivePricing["CPU"]; got != "0" {
 		t.Errorf("want an empty block to price everything at zero, got %q", got)
 	}

@@ -112,14 +112,14 @@ func TestMinInterval(t *testing.T) {
 	env.createDeployment(t)
 	r := env.manualReconciler(t)
 	book := env.createBook(t, env.nsA, "tariff-a", nil)
-	apitest.Settle(t, r, book, env.writes, env.hasStatus(book, winner))
+	apitest.Converge(t, r, book, env.writes, env.hasStatus(book, winner))
 	first := env.podAnnotations(t)
 
 	env.advanceClock(5 * time.Minute) // Too early: the rate limit adds a second for truncation.
 	env.edit(t, book, func(p *v1alpha1.PriceBook) { p.Spec.Rates.CPUHour = "1.80" })
 	waiting := winner
 	waiting.ActiveMessage = messageRestartDue
-	apitest.Settle(t, r, book, env.writes, env.hasStatus(book, waiting))
+	apitest.Converge(t, r, book, env.writes, env.hasStatus(book, waiting))
 	if !strings.Contains(env.configMap(t).Data[documentKey], `"CPU": "1.80"`) {
 		t.Error("want the document to be written at once")
 	}
@@ -140,14 +140,14 @@ func TestMinInterval(t *testing.T) {
 	// The pending restart survives a controller restart.
 	env.advanceClock(time.Second)
 	replacement := newReconciler(env.mgr, options(env.clock), env.settings(), func(context.Context, *v1alpha1.PriceBook) {})
-	apitest.Settle(t, replacement, book, env.writes, env.hasStatus(book, winner))
+	apitest.Converge(t, replacement, book, env.writes, env.hasStatus(book, winner))
 	if got := book.Status.ActivePricing["CPU"]; got != "1.80" {
 		t.Errorf("want the new price after the restart, got %s", got)
 	}
 	if got := env.podAnnotations(t)[restartedAtKey]; got == first[restartedAtKey] {
 		t.Error("want a restart")
 	}
-	apitest.AssertQuiet(t, replacement, book, env.writes)
+	apitest.AssertNoWrites(t, replacement, book, env.writes)
 }
 
 // TestResumesInterruptedPush stops a controller before each of its writes in
@@ -179,7 +179,7 @@ func TestResumesInterruptedPush(t *testing.T) {
 			})
 
 			env.advanceClock(time.Minute) // A restart is repeated if its annotation was not cleared.
-			apitest.Settle(t, r, book, env.writes, env.hasStatus(book, winner))
+			apitest.Converge(t, r, book, env.writes, env.hasStatus(book, winner))
 			if got := env.configMap(t).Data[documentKey]; got != document {
 				t.Errorf("document: want %s, got %s", document, got)
 			}
@@ -189,7 +189,7 @@ func TestResumesInterruptedPush(t *testing.T) {
 			if a := env.configMap(t).Annotations; len(a) > 0 {
 				t.Errorf("want no restart to be pending, got %v", a)
 			}
-			apitest.AssertQuiet(t, r, book, env.writes)
+			apitest.AssertNoWrites(t, r, book, env.writes)
 		})
 		if t.Failed() {
 			return
@@ -219,7 +219,7 @@ func TestConflicts(t *testing.T) {
 	apitest.Run(t, mgr)
 	r := newReconciler(hooked, options(env.clock), env.settings(), func(context.Context, *v1alpha1.PriceBook) {})
 	book := env.createBook(t, env.nsA, "tariff-a", nil)
-	apitest.Settle(t, r, book, writes, func(ctx context.Context) error {
+	apitest.Converge(t, r, book, writes, func(ctx context.Context) error {
 		env.advanceClock(time.Second)
 		if err := env.c.Get(ctx, client.ObjectKeyFromObject(book), book); err != nil {
 			return err

@@ -28,7 +28,7 @@ const (
 // validate sets the Ready condition and reports whether the rates are valid.
 func (e *external) validate(b *v1alpha1.PriceBook) bool {
 	b.Status.ObservedGeneration = b.Generation
-	book := convert.Book(b)
+	book := convert.PriceBook(b)
 	warnings.Record(e.record, b, warnings.SetCondition(&b.Status.Conditions, b.Generation, warning.Rates(book)))
 	note, err := book.Validate()
 	if err != nil {
@@ -66,7 +66,7 @@ func (e *external) reportActive(b *v1alpha1.PriceBook) {
 		// The PriceBook lost its first election, or the winner or the reason changed.
 		b.Status.ActivePricing = nil
 		b.Report(v1alpha1.Demoted(o.messageDemoted(b)))
-		if c := o.candidates[b.UID]; c.Annotation == election.Elected && !c.Outside && o.annotated > 1 {
+		if c := o.candidates[b.UID]; c.Annotation == election.ActiveAnnotationValue && !c.Excluded && o.annotated > 1 {
 			e.record.Event(b, severalAnnotated(o.annotated, key(o.winner)))
 		}
 	}
@@ -104,9 +104,9 @@ func messagePromoted(b *v1alpha1.PriceBook) string {
 // may still price usage: collectors prefer a PriceBook in their own namespace.
 func (o outcome) messageDemoted(b *v1alpha1.PriceBook) string {
 	loser := o.candidates[b.UID]
-	message := "no PriceBook is the active one: " + election.Why(election.Book{}, loser)
+	message := "no PriceBook is the active one: " + election.Explain(election.PriceBook{}, loser)
 	if o.winner != nil {
-		message = fmt.Sprintf("PriceBook %s is the active one: %s", key(o.winner), election.Why(o.candidates[o.winner.UID], loser))
+		message = fmt.Sprintf("PriceBook %s is the active one: %s", key(o.winner), election.Explain(o.candidates[o.winner.UID], loser))
 	}
 	if superseded := o.winner != nil && o.winner.Namespace == b.Namespace && rendered(o.winner); rendered(b) && !superseded {
 		message += messageOwnNamespace

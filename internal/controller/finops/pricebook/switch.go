@@ -73,7 +73,7 @@ func (e *external) switchActive(ctx context.Context, b *v1alpha1.PriceBook) erro
 func (e *external) markPending(ctx context.Context, b *v1alpha1.PriceBook) error {
 	b.Report(v1alpha1.Demoted(messageTakesOver))
 
-	return errors.Wrapf(e.statuses.Keep(ctx, b), "cannot mark price book %q for promotion", key(b))
+	return errors.Wrapf(e.statuses.UpdateIfChanged(ctx, b), "cannot mark price book %q for promotion", key(b))
 }
 
 // demote clears the active or pending state of b.
@@ -84,7 +84,7 @@ func (e *external) demote(ctx context.Context, b *v1alpha1.PriceBook) error {
 	e.prices.seed(b)
 	b.Status.ObservedPrices = nil
 	b.Report(v1alpha1.Demoted(e.next.messageDemoted(b)))
-	if err := e.statuses.Keep(ctx, b); err != nil {
+	if err := e.statuses.UpdateIfChanged(ctx, b); err != nil {
 		return errors.Wrapf(err, "cannot demote price book %q", key(b))
 	}
 	if wasActive {
@@ -114,7 +114,7 @@ func (e *external) promote(ctx context.Context, b *v1alpha1.PriceBook) error {
 	b.Status.Active = true
 	e.prices.observe(b)
 	b.Report(v1alpha1.Activated(messagePromoted(b)))
-	if err := e.statuses.Keep(ctx, b); err != nil {
+	if err := e.statuses.UpdateIfChanged(ctx, b); err != nil {
 		return errors.Wrapf(err, "cannot promote price book %q", key(b))
 	}
 	switches.Inc()

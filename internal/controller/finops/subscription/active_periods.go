@@ -10,18 +10,18 @@ import (
 // activePeriods returns a function that lists the active periods of all activated
 // Subscriptions by original uid. That function returns false until the informer has
 // synced.
-func activePeriods(subscriptions informerStore, originalUID func(string) string) func(context.Context) (map[string]tick.Life, bool) {
-	return func(context.Context) (map[string]tick.Life, bool) {
+func activePeriods(subscriptions informerStore, originalUID func(string) string) func(context.Context) (map[string]tick.ActivePeriod, bool) {
+	return func(context.Context) (map[string]tick.ActivePeriod, bool) {
 		if !subscriptions.HasSynced() {
 			return nil, false
 		}
-		all := map[string]tick.Life{}
+		all := map[string]tick.ActivePeriod{}
 		for _, o := range subscriptions.GetStore().List() {
 			s, ok := o.(*v1alpha1.Subscription) // Shared with the cache; do not modify.
 			if !ok || s.Status.ActivatedAt == nil {
 				continue
 			}
-			period := tick.Life{ActivatedAt: s.Status.ActivatedAt.Time}
+			period := tick.ActivePeriod{ActivatedAt: s.Status.ActivatedAt.Time}
 			if at := s.Status.DeactivatedAt; at != nil {
 				period.DeactivatedAt = at.Time
 			}

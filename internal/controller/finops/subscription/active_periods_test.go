@@ -23,7 +23,7 @@ func TestActivePeriods(t *testing.T) {
 		t.Errorf("got %v before the informer synced", known)
 	}
 	informer.synced = true
-	want := map[string]tick.Life{"original-uid-active": {ActivatedAt: earlier.Time}, "original-uid-ended": {ActivatedAt: earlier.Time, DeactivatedAt: noon.Time}}
+	want := map[string]tick.ActivePeriod{"original-uid-active": {ActivatedAt: earlier.Time}, "original-uid-ended": {ActivatedAt: earlier.Time, DeactivatedAt: noon.Time}}
 	if known, ok := periods(t.Context()); !ok || cmp.Diff(want, known) != "" {
 		t.Errorf("-want, +got:\n%s", cmp.Diff(want, known))
 	}

@@ -31,7 +31,7 @@ func parentCycleOf(ctx context.Context, from client.Reader, in gate.Input) []ref
 	if parent, err := in.Parent.Get(); err != nil || parent == nil || parent.Ready || in.Self.Active() {
 		return nil
 	}
-	return family.Loop(in.Self.Member(), parentOf(ctx, from))
+	return family.FindCycle(in.Self.Member(), parentOf(ctx, from))
 }
 
 // readRoot resolves the family root of a Subscription without

@@ -99,11 +99,11 @@ func usageSourceIgnored(i int) event.Event {
 
 // recordTransitionEvents emits events for the status changes from before to after,
 // and one-time warnings. Call it after the status is stored.
-func (e *external) recordTransitionEvents(ctx context.Context, before, after *v1alpha1.Subscription, d gate.Decision, unserved *gate.Unserved) {
+func (e *external) recordTransitionEvents(ctx context.Context, before, after *v1alpha1.Subscription, d gate.Decision, unserved *gate.FallbackRelease) {
 	if before.Status.ActivatedAt == nil && after.Status.ActivatedAt != nil && !e.restored() {
 		e.record.Event(after, activated(string(d.Reason)))
 	}
-	if before.Status.DeactivatedAt == nil && after.Status.DeactivatedAt != nil && (d.Kind != gate.Resting || !e.restored()) {
+	if before.Status.DeactivatedAt == nil && after.Status.DeactivatedAt != nil && (d.Kind != gate.AlreadyDeactivated || !e.restored()) {
 		e.record.Event(after, deactivated(d))
 	}
 	e.recordGateEvents(before, after, d)
@@ -112,8 +112,8 @@ func (e *external) recordTransitionEvents(ctx context.Context, before, after *v1
 	if d.Replaced && e.deduper.first(after.UID, reasonOfferingReplaced, 0) {
 		e.record.Event(after, offeringReplaced(key(after.Spec.OfferingRef)))
 	}
-	if d.Rootless != nil && e.deduper.first(after.UID, reasonRootUnresolvable, 0) {
-		e.record.Event(after, rootUnresolvable(d.Rootless))
+	if d.RootErr != nil && e.deduper.first(after.UID, reasonRootUnresolvable, 0) {
+		e.record.Event(after, rootUnresolvable(d.RootErr))
 	}
 	for i, u := range after.Spec.UsageSources {
 		if u == (v1alpha1.UsageSource{ResourceType: "Pod"}) && e.deduper.first(after.UID, reasonUsageSourceIgnored, i) {
@@ -141,19 +141,19 @@ func (e *external) recordTermsEvents(before, after *v1alpha1.Subscription, in ga
 }
 
 func (e *external) recordGateEvents(before, after *v1alpha1.Subscription, d gate.Decision) {
-	if d.Kind != gate.Held {
+	if d.Kind != gate.Blocked {
 		return
 	}
 	previous := meta.FindStatusCondition(before.Status.Conditions, v1alpha1.TypeReady)
 	if previous == nil || previous.Reason != string(d.Reason) {
 		e.record.Event(after, gateFailed(string(d.Reason), d.Message, after.Status.ActivatedAt != nil))
 	}
-	if len(d.Loop) > 0 && e.deduper.first(after.UID, reasonParentCycle, 0) {
-		e.record.Event(after, parentCycle(d.Loop))
+	if len(d.Cycle) > 0 && e.deduper.first(after.UID, reasonParentCycle, 0) {
+		e.record.Event(after, parentCycle(d.Cycle))
 	}
 }
 
-func (e *external) recordDeletionEvents(ctx context.Context, before, after *v1alpha1.Subscription, unserved *gate.Unserved) {
+func (e *external) recordDeletionEvents(ctx context.Context, before, after *v1alpha1.Subscription, unserved *gate.FallbackRelease) {
 	current := meta.FindStatusCondition(after.Status.Conditions, v1alpha1.TypeDeleting)
 	if current == nil {
 		return
@@ -170,7 +170,7 @@ func (e *external) recordDeletionEvents(ctx context.Context, before, after *v1al
 	if collectorMissing && (previous == nil || !strings.HasSuffix(previous.Message, gate.NoCollector)) {
 		var from time.Time
 		if unserved != nil {
-			from = unserved.From
+			from = unserved.NotBefore
 		}
 		e.record.Event(after, noChargeCollector(from))
 	}

@@ -43,7 +43,7 @@ type connector struct {
 	familyLists *familyListCache
 	terms       *recordedTerms
 	rules       gate.Rules
-	statuses    *reconciler.Statuses
+	statuses    *reconciler.StatusWriter
 	mirror      *mirror.Mirror // Nil without a database.
 	clock       clock.PassiveClock
 	record      event.Recorder
@@ -96,7 +96,7 @@ func (e *external) Observe(ctx context.Context, s *v1alpha1.Subscription) (manag
 // reads, so decide also returns the input that it finally used.
 func (e *external) decide(ctx context.Context, s *v1alpha1.Subscription, in gate.Input) (gate.Input, gate.Decision) {
 	d := gate.Decide(in)
-	if d.Final() {
+	if d.Irreversible() {
 		in = e.gather(ctx, s, e.live)
 		d = gate.Decide(in)
 	}
@@ -116,14 +116,14 @@ func (e *external) persist(ctx context.Context, before, s *v1alpha1.Subscription
 		// crossplane-runtime corrects it if the reconcile fails.
 		s.SetConditions(xpv2.ReconcileSuccess())
 	}
-	if err := e.statuses.Keep(ctx, s); err != nil {
+	if err := e.statuses.UpdateIfChanged(ctx, s); err != nil {
 		return errors.Wrap(err, "cannot update the status of the Subscription")
 	}
 
 	if err := e.advanceRestore(ctx, before, s, d); err != nil {
 		e.retry = err
 	}
-	e.recordTransitionEvents(ctx, before, s, d, in.Unserved)
+	e.recordTransitionEvents(ctx, before, s, d, in.FallbackRelease)
 	e.warnOfClockSkew(s, d, in.Now)
 	e.recordTermsEvents(before, s, in)
 	e.checker.recordEvents(ctx, s, warnings)
@@ -152,7 +152,7 @@ func (e *external) clearSyncError(ctx context.Context, s *v1alpha1.Subscription)
 		return nil
 	}
 	s.SetConditions(xpv2.ReconcileSuccess())
-	return errors.Wrap(e.statuses.Keep(ctx, s), "cannot update the Synced condition of the Subscription")
+	return errors.Wrap(e.statuses.UpdateIfChanged(ctx, s), "cannot update the Synced condition of the Subscription")
 }
 
 // compareVersion checks, without a query, whether the mirror holds the current version. A

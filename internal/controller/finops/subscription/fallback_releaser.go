@@ -37,7 +37,7 @@ const (
 // charge run does.
 type Settler interface {
 	// Settle returns what blocks the release, or the zero Hold if nothing does.
-	Settle(ctx context.Context, key types.NamespacedName, uid types.UID) (charge.Hold, error)
+	Settle(ctx context.Context, key types.NamespacedName, uid types.UID) (charge.Blocker, error)
 
 	// SettleMissing settles the Subscriptions that disappeared before their release.
 	SettleMissing(ctx context.Context) error
@@ -119,7 +119,7 @@ func (r *fallbackReleaser) process(ctx context.Context, key types.NamespacedName
 		r.forget(key)
 		return 0
 	}
-	due := u.From
+	due := u.NotBefore
 	if last := r.lastAttempt(s); last.next.After(due) {
 		due = last.next
 	}
@@ -141,18 +141,18 @@ func (r *fallbackReleaser) process(ctx context.Context, key types.NamespacedName
 
 // schedule returns when the controller will settle a deleted Subscription. It
 // returns nil if the releaser is disabled or a collector exists.
-func (r *fallbackReleaser) schedule(ctx context.Context, s *v1alpha1.Subscription, noCollector bool) *gate.Unserved {
+func (r *fallbackReleaser) schedule(ctx context.Context, s *v1alpha1.Subscription, noCollector bool) *gate.FallbackRelease {
 	if r == nil || !noCollector {
 		return nil
 	}
 	now := r.clock.Now().UTC().Truncate(time.Second)
-	u := &gate.Unserved{Since: now, Held: r.lastAttempt(s).blockedBy}
+	u := &gate.FallbackRelease{Since: now, BlockedBy: r.lastAttempt(s).blockedBy}
 	if deleting := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeDeleting); deleting != nil {
-		if since, ok := gate.UnservedSince(deleting.Message); ok {
+		if since, ok := gate.ParseNoCollectorSince(deleting.Message); ok {
 			u.Since = since
 		}
 	}
-	u.From = u.Since.Add(r.after)
+	u.NotBefore = u.Since.Add(r.after)
 	if s.Status.ActivatedAt == nil {
 		return u
 	}
@@ -163,11 +163,11 @@ func (r *fallbackReleaser) schedule(ctx context.Context, s *v1alpha1.Subscriptio
 	if at := s.Status.DeactivatedAt; at != nil {
 		ended = at.Time
 	}
-	if closed := hour.Of(ended).Add(hour.Length); closed.After(u.From) {
-		u.From = closed
+	if closed := hour.Of(ended).Add(hour.Length); closed.After(u.NotBefore) {
+		u.NotBefore = closed
 	}
-	if earliest, ok := minPeriodsEnd(ctx, r.cache, s); ok && earliest.After(u.From) {
-		u.From = earliest
+	if earliest, ok := minPeriodsEnd(ctx, r.cache, s); ok && earliest.After(u.NotBefore) {
+		u.NotBefore = earliest
 	}
 	return u
 }

@@ -104,15 +104,15 @@ func TestBuiltinReleaseRetriesWhenBlocked(t *testing.T) {
 	r.awaitDeletingMessage(sub, fallbackMessage("12:00", "13:00", ""))
 
 	const open = "Charges not finalized through deactivation hour, keeping finalizer"
-	s.setResult(finops.Hold{Gate: finops.GateSettled, Reason: open}, nil)
+	s.setResult(finops.Blocker{Gate: finops.GateFinalized, Reason: open}, nil)
 	r.clock.SetTime(noon.Add(time.Hour))
 	r.awaitDeletingMessage(sub, fallbackMessage("12:00", "13:00", " ("+open+")"))
 	r.clock.SetTime(noon.Add(69 * time.Minute))
 	r.awaitReconciles(20)
-	s.setResult(finops.Hold{}, errUnavailable)
+	s.setResult(finops.Blocker{}, errUnavailable)
 	r.clock.SetTime(noon.Add(70 * time.Minute))
 	r.awaitDeletingMessage(sub, fallbackMessage("12:00", "13:00", " (the last attempt failed: the database is unavailable)"))
-	s.setResult(finops.Hold{}, nil)
+	s.setResult(finops.Blocker{}, nil)
 	r.clock.SetTime(noon.Add(80 * time.Minute))
 	r.awaitRemoval(sub)
 	if diff := cmp.Diff([]string{"held 02 13:00", "held 02 13:10", "held 02 13:20"}, s.callsFor("held")); diff != "" {

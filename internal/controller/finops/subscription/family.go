@@ -67,7 +67,7 @@ func newFamily(root string, known map[ref.Key]family.Member, removedParents map[
 // addProviders adds providers of an Offering and their ancestors to known, until one
 // covers the member. With a live view it rereads each provider from the API server.
 func (e *external) addProviders(ctx context.Context, from view, known map[ref.Key]family.Member, of family.Member, root string, offering ref.Key, removedParents map[ref.Key]ref.Key) error {
-	candidates, err := listMembers(ctx, e.cached, client.MatchingFields{index.SubscriptionsByProvision: index.Binding(root, offering.String())})
+	candidates, err := listMembers(ctx, e.cached, client.MatchingFields{index.ActiveSubscriptionsByBinding: index.Binding(root, offering.String())})
 	if err != nil {
 		return err
 	}

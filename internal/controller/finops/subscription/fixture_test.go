@@ -69,7 +69,7 @@ type fixture struct {
 	t      *testing.T
 	ns     string
 	pool   *pgxpool.Pool
-	count  *pgtest.Steps
+	count  *pgtest.FaultTracer
 	source *source
 	mirror *mirror.Mirror
 	clock  *clocktesting.FakePassiveClock
@@ -93,7 +93,7 @@ func startOn(t *testing.T, mgr ctrl.Manager, writes *apitest.Writes, settings su
 // startWithDatabase is like startOn, with an existing database.
 func startWithDatabase(t *testing.T, mgr ctrl.Manager, writes *apitest.Writes, settings subscription.Settings, dsn string) *fixture {
 	t.Helper()
-	count := &pgtest.Steps{}
+	count := &pgtest.FaultTracer{}
 	pool, err := postgres.NewPool(t.Context(), postgres.Config{DSN: dsn, Tracer: count})
 	if err != nil {
 		t.Fatal(err)
@@ -158,8 +158,8 @@ func (r *fixture) checkInvariants(dsn string) {
 		r.t.Fatal(err)
 	}
 	defer pool.Close()
-	invariants.Check(r.t, invariants.World{
-		API: r.Client, DB: pool, Cluster: "default", Aggregation: collection.DefaultAggregation, Rest: 50, Sessions: int(pool.Config().MaxConns),
+	invariants.Check(r.t, invariants.Config{
+		API: r.Client, DB: pool, Cluster: "default", Aggregation: collection.DefaultAggregation, QuietPolls: 50, Sessions: int(pool.Config().MaxConns),
 	})
 }
 

@@ -32,7 +32,7 @@ func (e *external) read(ctx context.Context, s *v1alpha1.Subscription, from view
 	}
 	if in.Self.Deleting {
 		in.NoCollector = noCollector(ctx, from)
-		in.Unserved = e.releaser.schedule(ctx, s, in.NoCollector)
+		in.FallbackRelease = e.releaser.schedule(ctx, s, in.NoCollector)
 		return in
 	}
 	if in.Self.DeactivatedAt != nil {
@@ -42,7 +42,7 @@ func (e *external) read(ctx context.Context, s *v1alpha1.Subscription, from view
 	in.Offering = readOffering(ctx, from, s.Spec.OfferingRef)
 	in.Recorded = e.readRecordedTerms(ctx, s, in.Offering)
 	in.Parent = readParent(ctx, from, in.Self)
-	in.ParentLoop = parentCycleOf(ctx, from, in)
+	in.ParentCycle = parentCycleOf(ctx, from, in)
 	if in.Self.Root == "" {
 		in.Root = e.readRoot(ctx, from, in.Self)
 	}
@@ -69,7 +69,7 @@ func gateSubscription(s *v1alpha1.Subscription) gate.Subscription {
 	}
 	if l := s.Spec.Lifecycle; l != nil {
 		policy := gate.Policy(l.OnParentDeactivate)
-		g.OnParentEnd = &policy
+		g.OnParentDeactivate = &policy
 		g.Target = Target(l.TargetRef)
 	}
 	g.TargetGate = gate.TargetGate(s.Annotations[v1alpha1.AnnotationTargetGate])
@@ -79,8 +79,8 @@ func gateSubscription(s *v1alpha1.Subscription) gate.Subscription {
 	if at := s.Status.DeactivatedAt; at != nil {
 		g.DeactivatedAt = &at.Time
 	}
-	g.ChargedTo = convert.ChargedTo(s)
-	g.SoldAt = convert.SoldAt(s)
+	g.ChargedTo = convert.LastChargeRunHour(s)
+	g.WallActivatedAt = convert.ActiveSince(s)
 	return g
 }
 

@@ -30,7 +30,7 @@ func createLegacyFamily(r *fixture) (root, node, part *v1alpha1.Subscription) {
 		apitest.RelaxReferences(r.t, r, "offerings", "compatibility", "requiredOfferings", "[]"),
 	}
 	named := func(kind, name string, spec map[string]any) *unstructured.Unstructured {
-		return apitest.Stored(r.t, r, map[string]any{"kind": kind, "metadata": map[string]any{"namespace": r.ns, "name": name}, "spec": spec})
+		return apitest.CreateLegacy(r.t, r, map[string]any{"kind": kind, "metadata": map[string]any{"namespace": r.ns, "name": name}, "spec": spec})
 	}
 	of := func(name string) map[string]any { return map[string]any{"name": name} }
 	pricing := map[string]any{"subscriptionFee": map[string]any{"priceMicros": int64(1), "period": "1h", "tickAlignment": "ActivatedAt"}}

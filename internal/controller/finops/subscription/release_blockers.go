@@ -18,7 +18,7 @@ import (
 // collector's release gates, and one for a missing collector.
 const (
 	blockerMinPeriods = string(charge.GateMinPeriods)
-	blockerSettled    = string(charge.GateSettled)
+	blockerSettled    = string(charge.GateFinalized)
 	blockerError      = string(charge.GateError)
 	blockerCollector  = "collector"
 )
@@ -98,7 +98,7 @@ func minPeriodsEnd(ctx context.Context, from client.Reader, s *v1alpha1.Subscrip
 	if err != nil || terms.MinPeriods < 1 {
 		return time.Time{}, false
 	}
-	boundary := terms.Over(tick.Life{ActivatedAt: s.Status.ActivatedAt.Time}).Boundary(terms.MinPeriods)
+	boundary := terms.Apply(tick.ActivePeriod{ActivatedAt: s.Status.ActivatedAt.Time}).Boundary(terms.MinPeriods)
 	end := hour.Of(boundary)
 	if end.Before(boundary) {
 		end = end.Add(hour.Length)

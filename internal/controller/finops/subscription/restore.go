@@ -104,7 +104,7 @@ func (e *external) restoring(s *v1alpha1.Subscription) bool {
 	if e.adoptErr == nil || objectAge(s) >= gate.RestoreGracePeriod {
 		return false
 	}
-	activeSince := convert.SoldAt(s)
+	activeSince := convert.ActiveSince(s)
 	statusPredatesObject := !activeSince.IsZero() && activeSince.Before(s.CreationTimestamp.Time)
 	ready := kmeta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeReady)
 	return restoredByVelero(s) || statusPredatesObject || ready != nil && ready.Reason == v1alpha1.ReasonRestoreIncomplete
@@ -125,7 +125,7 @@ func (e *external) advanceRestore(ctx context.Context, before, s *v1alpha1.Subsc
 	if !e.restored() || e.restore.Completed {
 		return nil
 	}
-	if d.Kind == gate.Resting && before.Status.DeactivatedAt == nil {
+	if d.Kind == gate.AlreadyDeactivated && before.Status.DeactivatedAt == nil {
 		e.record.Event(s, event.Warning(reasonRestoredAfterEnd, errors.Errorf(
 			"restored from subscription %s, which ended at %s; it is not billed again: delete it and create a new subscription to resume billing",
 			e.restore.OriginalUID, s.Status.DeactivatedAt.UTC().Format(time.RFC3339))))

@@ -34,7 +34,7 @@ type Settings struct {
 
 	// RegisterActivePeriods, if set, is called during setup with a function that lists
 	// the active periods of all Subscriptions.
-	Follow func(func(context.Context) (map[string]tick.Life, bool))
+	RegisterActivePeriods func(func(context.Context) (map[string]tick.ActivePeriod, bool))
 
 	// TargetKinds lists the allowed target kinds as apiVersion/Kind. Empty allows all.
 	TargetKinds []string

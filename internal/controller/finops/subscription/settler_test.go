@@ -30,29 +30,29 @@ type recordingSettler struct {
 
 	mu    sync.Mutex
 	calls []string
-	hold  finops.Hold // If hold or fail is set, Settle only returns them.
+	hold  finops.Blocker // If hold or fail is set, Settle only returns them.
 	fail  error
 }
 
-func (s *recordingSettler) Settle(ctx context.Context, key types.NamespacedName, uid types.UID) (finops.Hold, error) {
+func (s *recordingSettler) Settle(ctx context.Context, key types.NamespacedName, uid types.UID) (finops.Blocker, error) {
 	now := s.clock()
 	s.mu.Lock()
 	s.calls = append(s.calls, key.Name+" "+now.Now().Format("02 15:04"))
 	hold, fail := s.hold, s.fail
 	s.mu.Unlock()
-	if fail != nil || hold != (finops.Hold{}) {
+	if fail != nil || hold != (finops.Blocker{}) {
 		return hold, fail
 	}
 	settings, err := chargerun.FromEnvironment(func(name string) string { return map[string]string{"POSTGRES_CONNECTION_STRING": s.dsn}[name] })
 	if err != nil {
-		return finops.Hold{}, err
+		return finops.Blocker{}, err
 	}
-	return chargerun.Release(ctx, settings, chargerun.Dependencies{Client: s.api, Clock: now, Log: logr.Discard()}, chargerun.One{Key: key, UID: uid})
+	return chargerun.Release(ctx, settings, chargerun.Dependencies{Client: s.api, Clock: now, Log: logr.Discard()}, chargerun.Target{Key: key, UID: uid})
 }
 
 // setResult makes Settle return a fixed result. Zero values restore the real
 // behaviour.
-func (s *recordingSettler) setResult(hold finops.Hold, fail error) {
+func (s *recordingSettler) setResult(hold finops.Blocker, fail error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.hold, s.fail = hold, fail

@@ -55,8 +55,8 @@ func Setup(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, s Settings)
 		return err
 	}
 	stateMetrics.setSources(subscriptions, mgr.GetClient(), o.Clock)
-	if s.Follow != nil {
-		s.Follow(activePeriods(subscriptions, m.OriginalUID))
+	if s.RegisterActivePeriods != nil {
+		s.RegisterActivePeriods(activePeriods(subscriptions, m.OriginalUID))
 	}
 
 	return ctrl.NewControllerManagedBy(mgr).
@@ -71,13 +71,13 @@ func Setup(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, s Settings)
 		Watches(&corev1.Namespace{}, handler.EnqueueRequestsFromMapFunc(f.forNamespace), builder.OnlyMetadata,
 			builder.WithPredicates(predicate.And(notCreated(), predicate.LabelChangedPredicate{}))).
 		WatchesRawSource(watches).
-		WatchesRawSource(m.Returned(f.all)).
+		WatchesRawSource(m.RequeueOnRecovery(f.all)).
 		WatchesRawSource(releaser.source()).
 		Complete(awaitRestoredStatus(mgr.GetClient(), newReconciler(mgr, o, m, f, s, releaser)))
 }
 
 func newReconciler(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, f fanout, s Settings, releaser *fallbackReleaser) reconcile.Reconciler {
-	statuses := reconciler.NewStatuses(mgr.GetClient())
+	statuses := reconciler.NewStatusWriter(mgr.GetClient())
 	kind := reconciler.Kind{
 		Name:      Name,
 		GVK:       v1alpha1.SubscriptionGroupVersionKind,

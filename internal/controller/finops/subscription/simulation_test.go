@@ -259,7 +259,7 @@ func (sim *simulation) reconcile(r reconcile.Request) {
 	s := cached.DeepCopy()
 	e := &external{connector: sim.controller}
 	d := gate.Decide(e.gather(sim.t.Context(), s, e.cached))
-	if d.Final() {
+	if d.Irreversible() {
 		d = gate.Decide(e.gather(sim.t.Context(), s, e.live))
 	}
 	applyDecision(s, d)

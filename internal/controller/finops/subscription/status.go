@@ -33,19 +33,19 @@ func applyDecision(s *v1alpha1.Subscription, d gate.Decision) {
 
 	r := reason(d.Reason)
 	switch d.Kind {
-	case gate.Held:
-		s.Report(v1alpha1.NotReady(r, legacyref.Noted(d.Message, s))) // The Active condition is unchanged.
+	case gate.Blocked:
+		s.Report(v1alpha1.NotReady(r, legacyref.AppendNote(d.Message, s))) // The Active condition is unchanged.
 	case gate.Billed:
 		message := d.Message
 		if message == "" {
 			message = messagePasses
 		}
-		s.Report(v1alpha1.Ready(r, legacyref.Noted(message, s)), v1alpha1.Active(r, message))
-	case gate.Ended:
+		s.Report(v1alpha1.Ready(r, legacyref.AppendNote(message, s)), v1alpha1.Active(r, message))
+	case gate.Deactivated:
 		s.Report(deactivatedCondition(r), v1alpha1.Inactive(r, d.Message))
-	case gate.Resting:
+	case gate.AlreadyDeactivated:
 		// Keep the conditions that were set at deactivation.
-	case gate.WindingDown:
+	case gate.Terminating:
 		s.Report(deactivatedCondition(r), v1alpha1.Inactive(r, d.Message), v1alpha1.DeletionHeld(v1alpha1.ReasonWaitingForCollectionJob, d.Waiting))
 	}
 }

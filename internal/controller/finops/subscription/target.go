@@ -27,24 +27,24 @@ type targets struct {
 }
 
 // read fetches the target of a Subscription and starts watching its kind.
-func (t targets) read(ctx context.Context, s *v1alpha1.Subscription, self gate.Subscription) gate.Read[gate.Existing] {
+func (t targets) read(ctx context.Context, s *v1alpha1.Subscription, self gate.Subscription) gate.Read[gate.TargetState] {
 	target := *self.Target
 	ready, err := t.get(ctx, s, self)
 	switch {
 	case err == nil:
 		t.watches.recordRead(s.UID, true)
-		return gate.Found(gate.Existing{Unready: !ready})
+		return gate.Found(gate.TargetState{Unready: !ready})
 	case isGone(err):
 		t.watches.recordRead(s.UID, false)
-		return gate.Gone[gate.Existing]()
+		return gate.Gone[gate.TargetState]()
 	case meta.IsNoMatchError(err), isUnserved(err):
-		return gate.Failed[gate.Existing](&gate.UnknownKindError{Target: target})
+		return gate.Failed[gate.TargetState](&gate.UnknownKindError{Target: target})
 	case kerrors.IsForbidden(err):
 		// The wrapped error names the resource and the ServiceAccount.
-		return gate.Failed[gate.Existing](errors.Wrapf(err,
+		return gate.Failed[gate.TargetState](errors.Wrapf(err,
 			"cannot read target %s: get, list and watch have to be granted by a ClusterRole with the label %s: \"true\"", target, readerLabel))
 	}
-	return gate.Failed[gate.Existing](errors.Wrapf(err, "cannot read target %s", target))
+	return gate.Failed[gate.TargetState](errors.Wrapf(err, "cannot read target %s", target))
 }
 
 // get reads the target and reports whether it is ready. If readiness is not

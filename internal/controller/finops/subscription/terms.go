@@ -28,13 +28,13 @@ func readOffering(ctx context.Context, from client.Reader, r v1alpha1.ObjectRefe
 		return gate.Failed[gate.Offering](errors.Wrapf(err, "cannot encode the spec of offering %s", key(r)))
 	}
 	return gate.Found(gate.Offering{
-		UID:       string(o.UID),
-		CreatedAt: o.CreationTimestamp.Time,
-		Ready:     o.Status.Ready == "True",
-		SoldTo:    allowedNamespaces(o),
-		Metered:   len(o.Spec.Pricing.ResourcePricing) > 0,
-		SpecHash:  string(text),
-		Terms:     terms(o.Spec),
+		UID:               string(o.UID),
+		CreatedAt:         o.CreationTimestamp.Time,
+		Ready:             o.Status.Ready == "True",
+		AllowedNamespaces: allowedNamespaces(o),
+		Metered:           len(o.Spec.Pricing.ResourcePricing) > 0,
+		SpecHash:          string(text),
+		Terms:             terms(o.Spec),
 	})
 }
 
@@ -62,7 +62,7 @@ func terms(spec v1alpha1.OfferingSpec) gate.Terms {
 	}
 	if spec.Lifecycle != nil {
 		policy := gate.Policy(spec.Lifecycle.OnParentDeactivate)
-		t.OnParentEnd = &policy
+		t.OnParentDeactivate = &policy
 		t.ForbidsOverride = spec.Lifecycle.AllowOverride != nil && !*spec.Lifecycle.AllowOverride
 	}
 	return t
