@@ -1,9 +1,8 @@
-// Command mutants makes small wrong changes to the product, one at a time, and
-// runs the tests that have to notice. One that nobody notices is a missing test.
+// Command mutation injects bugs (mutants) one at a time and checks that the tests
+// fail. A surviving mutant indicates a missing test.
 //
-// Nothing is copied or changed on disk: the compiler is given another text for
-// one file (-overlay). `make mutants` runs it with a PostgreSQL and the parts of
-// an API server.
+// Mutants are applied with go test -overlay, so the source tree is not modified.
+// Use `make mutants`, which provides PostgreSQL and the API server binaries.
 package main
 
 import (
@@ -32,52 +31,52 @@ func main() {
 }
 
 func run(ctx context.Context, args []string, out io.Writer) error {
-	set := flag.NewFlagSet("mutants", flag.ContinueOnError)
-	only := set.String("only", "", "run those whose name or file contains this text")
-	list := set.Bool("list", false, "print the mutants and run none")
-	if err := set.Parse(args); err != nil {
+	flags := flag.NewFlagSet("mutants", flag.ContinueOnError)
+	only := flags.String("only", "", "run only mutants whose name or file contains this text")
+	list := flags.Bool("list", false, "list the mutants without running them")
+	if err := flags.Parse(args); err != nil {
 		return err
 	}
-	chosen := slices.DeleteFunc(mutants(), func(m mutant) bool { return !strings.Contains(m.name+" "+m.file, *only) })
-	if len(chosen) == 0 {
+	selected := slices.DeleteFunc(allMutants(), func(m mutant) bool { return !strings.Contains(m.name+" "+m.file, *only) })
+	if len(selected) == 0 {
 		return fmt.Errorf("no mutant has %q in its name or file; --list shows all of them", *only)
 	}
 	if *list {
-		for _, m := range chosen {
+		for _, m := range selected {
 			fmt.Fprintf(out, "%s\n    %s: %s -> %s\n", m.name, m.file, oneLine(m.old), oneLine(m.new))
 		}
 		return nil
 	}
 
-	if err := sound(ctx, chosen); err != nil {
+	if err := checkBaseline(ctx, selected); err != nil {
 		return err
 	}
-	var missed []string
+	var undetected []string
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "MUTANT\tFILE\tCAUGHT BY\tTOOK")
-	for i, m := range chosen {
-		began := time.Now()
-		by, err := try(ctx, m)
+	fmt.Fprintln(table, "MUTANT\tFILE\tDETECTED BY\tDURATION")
+	for i, m := range selected {
+		start := time.Now()
+		result, err := runMutant(ctx, m)
 		switch {
 		case err != nil && ctx.Err() != nil:
 			return err
-		case err != nil: // The others are still worth trying.
-			by = err.Error()
-			missed = append(missed, m.name)
-		case by == "":
-			by = "NOBODY"
-			missed = append(missed, m.name)
+		case err != nil: // Continue with the remaining mutants.
+			result = err.Error()
+			undetected = append(undetected, m.name)
+		case result == "":
+			result = "SURVIVED"
+			undetected = append(undetected, m.name)
 		}
-		took := time.Since(began).Round(100 * time.Millisecond)
-		fmt.Fprintf(os.Stderr, "%d of %d: %s: %s (%s)\n", i+1, len(chosen), m.name, by, took)
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", m.name, m.file, by, took)
+		elapsed := time.Since(start).Round(100 * time.Millisecond)
+		fmt.Fprintf(os.Stderr, "%d of %d: %s: %s (%s)\n", i+1, len(selected), m.name, result, elapsed)
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", m.name, m.file, result, elapsed)
 	}
 	if err := table.Flush(); err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "\n%d of %d were caught.\n", len(chosen)-len(missed), len(chosen))
-	if len(missed) > 0 {
-		return fmt.Errorf("no test noticed: %s", strings.Join(missed, "; "))
+	fmt.Fprintf(out, "\n%d of %d mutants detected.\n", len(selected)-len(undetected), len(selected))
+	if len(undetected) > 0 {
+		return fmt.Errorf("undetected mutants: %s", strings.Join(undetected, "; "))
 	}
 	return nil
 }

@@ -8,41 +8,40 @@ import (
 	"testing"
 )
 
-// least is how many mutants there have to be.
-const least = 40
+const minMutants = 40
 
-// TestMutants keeps the table from rotting: what is to be changed stands in the
-// code, and the change is one.
+// TestMutants checks that every mutant applies to the current source and selects
+// at least one test. It does not compile or run the mutants.
 func TestMutants(t *testing.T) {
 	root := filepath.Join("..", "..")
-	all := mutants()
-	if len(all) < least {
-		t.Errorf("there are %d mutants, want %d at least", len(all), least)
+	all := allMutants()
+	if len(all) < minMutants {
+		t.Errorf("got %d mutants, want at least %d", len(all), minMutants)
 	}
-	names := map[string]bool{}
+	seen := map[string]bool{}
 	for _, m := range all {
-		if names[m.name+m.file] {
-			t.Errorf("%q is there twice", m.name)
+		if seen[m.name+m.file] {
+			t.Errorf("duplicate mutant %q", m.name)
 		}
-		names[m.name+m.file] = true
+		seen[m.name+m.file] = true
 		if m.old == m.new {
-			t.Errorf("%q changes nothing", m.name)
+			t.Errorf("%q: old and new are equal", m.name)
 		}
-		if _, err := m.changed(root); err != nil {
+		if _, err := m.apply(root); err != nil {
 			t.Errorf("%q: %v", m.name, err)
 		}
-		if names := testsOf(t, filepath.Join(root, m.test)); !slices.ContainsFunc(names, regexp.MustCompile(m.run).MatchString) {
-			t.Errorf("%q has no tests: none of %q in %s matches %q", m.name, names, m.test, m.run)
+		if names := testNames(t, filepath.Join(root, m.pkg)); !slices.ContainsFunc(names, regexp.MustCompile(m.run).MatchString) {
+			t.Errorf("%q has no tests: none of %q in %s matches %q", m.name, names, m.pkg, m.run)
 		}
 	}
 }
 
-var declared = regexp.MustCompile(`(?m)^func (Test\w+)\(`)
+var testFuncPattern = regexp.MustCompile(`(?m)^func (Test\w+)\(`)
 
-// testsOf are the names of a package's tests.
-func testsOf(t *testing.T, folder string) []string {
+// testNames returns the names of the test functions in dir.
+func testNames(t *testing.T, dir string) []string {
 	t.Helper()
-	files, err := filepath.Glob(filepath.Join(folder, "*_test.go"))
+	files, err := filepath.Glob(filepath.Join(dir, "*_test.go"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -52,7 +51,7 @@ func testsOf(t *testing.T, folder string) []string {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, m := range declared.FindAllStringSubmatch(string(text), -1) {
+		for _, m := range testFuncPattern.FindAllStringSubmatch(string(text), -1) {
 			names = append(names, m[1])
 		}
 	}
