@@ -45,8 +45,14 @@ func inside() error {
 			return err
 		}
 	}
-	if c, err := net.Dial("tcp", "192.0.2.1:80"); err == nil {
-		return fmt.Errorf("unexpected egress to %s", c.RemoteAddr())
+	links, err := net.Interfaces()
+	if err != nil {
+		return err
+	}
+	for _, l := range links {
+		if l.Flags&net.FlagUp != 0 && l.Flags&net.FlagLoopback == 0 {
+			return fmt.Errorf("interface %s allows egress", l.Name)
+		}
 	}
 	fmt.Println("isolated")
 	return nil

@@ -100,8 +100,10 @@ func describeNamespaces() error {
 	if Group() == "/" {
 		return errors.New("it has no cgroups")
 	}
-	if connection, err := net.Dial("tcp", "192.0.2.1:80"); err == nil {
-		return fmt.Errorf("unexpected egress to %s", connection.RemoteAddr())
+	for _, l := range links {
+		if l.Flags&net.FlagUp != 0 && l.Flags&net.FlagLoopback == 0 {
+			return fmt.Errorf("interface %s allows egress", l.Name)
+		}
 	}
 	return nil
 }
