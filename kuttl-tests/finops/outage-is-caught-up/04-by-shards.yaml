@@ -16,4 +16,4 @@ commands:
       kubectl wait --for=condition=Complete job/allocations-now -n finops-operator-system --timeout=240s
       grep '"pinnedBy":"clock"' ${LOGS}/allocations-now.log
       # The replay server applies each shard's namespace filter.
-      if grep 'OpenCost ignores the filter' ${LOGS}/allocations-now.log; then exit 1; fi
+      if grep 'OpenCost ignores the namespace filter' ${LOGS}/allocations-now.log; then exit 1; fi
