@@ -79,12 +79,12 @@ func TestChoose(t *testing.T) {
 		t.Errorf("choose() = %v, want an error for a case that needs a node", testCases)
 	}
 	const ours = "finops/first-bill"
-	if testCases, err := (&run{Options: Options{Root: root, On: OnNamed, Selected: ours}}).choose(); err == nil || !strings.Contains(err.Error(), ours+": it knows") {
+	if testCases, err := (&run{Options: Options{Root: root, On: OnNamed, Selected: ours}}).choose(); err == nil || !strings.Contains(err.Error(), ours+": requires recorded OpenCost data") {
 		t.Errorf("choose() = %v, %v, want the reason why %s needs a dedicated cluster", testCases, err, ours)
 	}
 	var output strings.Builder
 	testCases, err = (&run{Options: Options{Root: root, On: OnNamed, Selected: "finops", Out: &output}}).choose()
-	if err != nil || len(testCases) == 0 || !strings.Contains(output.String(), ours+": it knows") {
+	if err != nil || len(testCases) == 0 || !strings.Contains(output.String(), ours+": requires recorded OpenCost data") {
 		t.Errorf("got %v, %v and %q, want the suite without %s", testCases, err, &output, ours)
 	}
 	if _, err := (&run{Options: Options{Root: root, On: "elsewhere"}}).choose(); err == nil {

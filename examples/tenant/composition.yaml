@@ -112,7 +112,7 @@ spec:
               - {fromFieldPath: metadata.name, toFieldPath: metadata.name, transforms: [{type: string, string: {type: Format, fmt: '%s-standard-audit'}}]}
               - {type: PatchSet, patchSetName: below-standard}
               - {type: PatchSet, patchSetName: audit-status}
-          # Waits until the Deployment exists, and ends when it is deleted.
+          # Activates when the Deployment exists and deactivates when it is deleted.
           - name: standard-web
             base:
               apiVersion: finops.stakater.com/v1alpha1
@@ -167,7 +167,7 @@ spec:
               - {fromFieldPath: metadata.name, toFieldPath: metadata.name, transforms: [{type: string, string: {type: Format, fmt: '%s-business-audit'}}]}
               - {type: PatchSet, patchSetName: below-business}
               - {type: PatchSet, patchSetName: audit-status}
-          # Waits until the Deployment exists, and ends when it is deleted.
+          # Activates when the Deployment exists and deactivates when it is deleted.
           - name: business-web
             base:
               apiVersion: finops.stakater.com/v1alpha1
