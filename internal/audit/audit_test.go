@@ -294,7 +294,7 @@ func TestVerifyUnknownCluster(t *testing.T) {
 	}
 	settings.ClusterID = "elsewhere"
 	_, err := audit.Verify(t.Context(), settings, audit.Request{}, &bytes.Buffer{})
-	if want := `cannot find cluster "elsewhere": the clusters of this database are ["blue"]`; err == nil || err.Error() != want {
+	if want := `cluster "elsewhere" not found; known clusters: ["blue"]`; err == nil || err.Error() != want {
 		t.Errorf("Verify: want the error %s, got %v", want, err)
 	}
 

@@ -39,7 +39,7 @@ func loadCoverage(ctx context.Context, db postgres.DB, clusterID, uid string, ho
 	return all, nil
 }
 
-// finalEnd is the first hour that the watermark does not cover.
+// finalEnd is the first hour after the watermark, the Subscription's latest final hour.
 func (s coverage) finalEnd() time.Time {
 	if s.FinalizedThrough == nil {
 		return hour.Of(s.ActivatedAt)

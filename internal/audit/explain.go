@@ -185,7 +185,7 @@ func (e explanation) feeRow(t *versionSpan, row postgres.RecordedCharge, details
 		end = earliest(end, snap)
 	}
 	if !row.Finalized && row.AmountMicros == 0 && fee.Ticks(end) > before {
-		e.linef("  Boundaries  the hour has not closed, so none counts yet")
+		e.linef("  Boundaries  none yet: the hour is still open")
 		return e.err
 	}
 	count := max(0, fee.Ticks(end)-before)

@@ -23,7 +23,7 @@ func TestExplainUsage(t *testing.T) {
 		"UnmatchedSource":         {typo, day, unmatched, "team-b"},
 		"UnmatchedWithoutCharges": {typo + unguarded + "DELETE FROM subscription_charges", day, unmatched + "\n\nNo charges.", "StatefulSet"},
 		"BeforeTheEdit":           {typo, day + "T10", "37438 micros, as recorded", "shopp"},
-		"AfterRetention":          {typo + "DELETE FROM provider_allocations", day, "sum of the day", "Usage source"},
+		"AfterRetention":          {typo + "DELETE FROM provider_allocations", day, "day total", "Usage source"},
 		// One core-hour at 35650 and one at 38332, however long the pods ran.
 		"WindowAverage": {windowHour, day + "T10", "Exact       73982 micros", "Usage source"},
 		"SchemaWithoutRules": {
@@ -38,11 +38,11 @@ func TestExplainUsage(t *testing.T) {
 		},
 		"TwoCurrencies": {
 			unguarded + "UPDATE subscription_charges SET currency = 'JPY' WHERE amount_micros = 40000000",
-			day, "40000000 micros  JPY\n", "sum of the day",
+			day, "40000000 micros  JPY\n", "day total",
 		},
 		"TwoCurrenciesInOneRow": {
 			unguarded + `DELETE FROM subscription_charges WHERE charge_source <> 'cpuHour'; UPDATE subscription_charges SET currency = NULL`,
-			day, "No total", "sum of the day",
+			day, "No total", "day total",
 		},
 		"FeeWithoutPriceBook": {
 			unguarded + "UPDATE subscription_charges SET currency = NULL WHERE amount_micros = 40000000",

@@ -39,7 +39,7 @@ func (p *printer) heading(sub postgres.NamedSubscription, earlier []postgres.Nam
 	for _, n := range earlier {
 		p.linef("Another Subscription had this name: uid %s", n.UID)
 	}
-	p.linef("Charges of the %s from %s to %s\n", q.Period.Granularity, instant(q.Period.Start), instant(q.Period.End))
+	p.linef("Charges for the %s from %s to %s\n", q.Period.Granularity, instant(q.Period.Start), instant(q.Period.End))
 }
 
 // sums prints the non-zero hourly charges and the totals by source and currency.
@@ -81,7 +81,7 @@ func (p *printer) sums(rows []postgres.RecordedCharge, period Period) {
 	if mixesCurrencies(rows) {
 		p.linef("  No total: the charges are in more than one currency.")
 	} else {
-		p.linef("  %-34s %20s micros", "sum of the "+string(period.Granularity), total)
+		p.linef("  %-34s %20s micros", string(period.Granularity)+" total", total)
 	}
 	p.linef("\nFor details, pass an hour such as %s.", rows[0].Window.UTC().Format("2006-01-02T15"))
 }

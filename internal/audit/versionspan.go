@@ -27,8 +27,8 @@ type versionSpan struct {
 	bill   charge.Bill
 	usage  int // Index among the metered spans, or -1.
 
-	// finalEnd is the first hour after the watermark. From then on, only close-out fee
-	// rows can be final.
+	// finalEnd is the first hour after the watermark (the latest final hour). From then
+	// on, only the closing fee rows of a deleted Subscription can be final.
 	finalEnd time.Time
 
 	// Cached result of rereading the watermark.

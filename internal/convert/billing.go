@@ -42,7 +42,7 @@ func Terms(p v1alpha1.Pricing) (charge.Terms, error) {
 	return terms, err
 }
 
-// RecordedSpec decodes the spec of a mirrored Offering.
+// RecordedSpec decodes the spec of an Offering stored in the database.
 func RecordedSpec(row postgres.RecordedOffering) (v1alpha1.OfferingSpec, error) {
 	var spec v1alpha1.OfferingSpec
 	if err := json.Unmarshal(row.Spec, &spec); err != nil {
@@ -51,7 +51,7 @@ func RecordedSpec(row postgres.RecordedOffering) (v1alpha1.OfferingSpec, error) 
 	return spec, nil
 }
 
-// RecordedTerms returns the terms of a mirrored Offering.
+// RecordedTerms returns the billing terms of an Offering stored in the database.
 func RecordedTerms(row postgres.RecordedOffering) (charge.Terms, error) {
 	spec, err := RecordedSpec(row)
 	if err != nil {

@@ -23,7 +23,7 @@ type UsageStream struct {
 
 // OpenUsage queries the usage of the Subscriptions staged on db, which stays busy
 // until Close. Before it returns, it passes the claimed and unclaimed totals of the
-// hours in q.Count to count.
+// hours in q.TotalsFor to count.
 func OpenUsage(ctx context.Context, db postgres.DB, q postgres.UsageQuery, count func(window time.Time, u charge.Usage, claimed bool)) *UsageStream {
 	u := &UsageStream{count: count}
 	u.next, u.stop = iter.Pull2(postgres.ReadUsage(ctx, db, q))

@@ -236,7 +236,7 @@ func TestBadInput(t *testing.T) {
 		{"item: __idle__", collectItem("default/api-1/main", "__idle__", `"namespace":"default",`, ""), "stored __idle__: 0.25 for 01:00:00"},
 		{"item: __unmounted__", collectItem("default/api-1/main", "default/__unmounted__/__unmounted__", `"pod":"api-1"`, `"pod":"__unmounted__"`), "stored default/__unmounted__/__unmounted__: 0.25 for 01:00:00"},
 		{"item: __unallocated__", collectItem("default/api-1/main", "__unallocated__/api-1/main", `"namespace":"default"`, `"namespace":"__unallocated__"`), "stored __unallocated__/api-1/main: 0.25 for 01:00:00"},
-		{"item: the same key twice", collectItem(item, item+","+item), collectErrorPrefix + `the response is not valid JSON (at byte 1236): it has item "default/api-1/main" twice`},
+		{"item: the same key twice", collectItem(item, item+","+item), collectErrorPrefix + `the response is not valid JSON (at byte 1236): duplicate item "default/api-1/main"`},
 
 		// Numbers in OpenCost responses.
 		{"usage: negative", collectItem(`"cpuCoreUsageAverage":0.25`, `"cpuCoreUsageAverage":-0.25`), "stored default/api-1/main: 0 for 01:00:00"},

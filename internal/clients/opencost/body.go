@@ -45,7 +45,7 @@ func (b *body) Read(p []byte) (int, error) {
 		b.head = append(b.head, p[:min(n, missing)]...)
 	}
 	if b.read > b.limit {
-		b.err = &ResponseError{Kind: ErrTooLarge, Detail: fmt.Sprintf("it is longer than %d bytes", b.limit)}
+		b.err = &ResponseError{Kind: ErrTooLarge, Detail: fmt.Sprintf("body exceeds %d bytes", b.limit)}
 		return 0, b.err
 	}
 	if err != nil && err != io.EOF {

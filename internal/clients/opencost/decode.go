@@ -102,9 +102,9 @@ func (d *decoder) envelope() error {
 	case err != io.EOF: //nolint:errorlint // Only io.EOF itself is a clean end.
 		return fmt.Errorf("unexpected data after the document: %w", err)
 	case !hasCode:
-		return &ResponseError{Kind: ErrCode, Detail: "it has no code"}
+		return &ResponseError{Kind: ErrCode, Detail: "missing field code"}
 	case !hasData:
-		return &ResponseError{Kind: ErrShape, Detail: "it has no data"}
+		return &ResponseError{Kind: ErrShape, Detail: "missing field data"}
 	}
 	return nil
 }
@@ -132,7 +132,7 @@ func (d *decoder) data() error {
 
 	for sets := 0; d.PeekKind() != ']'; sets++ {
 		if sets > 0 && d.PeekKind() != 0 {
-			return &ResponseError{Kind: ErrShape, Detail: "it has more than one set"}
+			return &ResponseError{Kind: ErrShape, Detail: "multiple allocation sets"}
 		}
 		if err := d.set(); err != nil || d.stopped {
 			return err
@@ -168,7 +168,7 @@ func (d *decoder) set() error {
 			continue
 		}
 		if !d.markSeen(name) {
-			return fmt.Errorf("it has item %q twice", abbreviate(name))
+			return fmt.Errorf("duplicate item %q", abbreviate(name))
 		}
 		if !d.each(allocation) {
 			d.stopped = true

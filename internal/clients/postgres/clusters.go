@@ -71,7 +71,7 @@ func RequireCluster(ctx context.Context, db DB, clusterID string) error {
 	if err != nil {
 		return err
 	}
-	return fmt.Errorf("cannot find cluster %q: the clusters of this database are %q", clusterID, others)
+	return fmt.Errorf("cluster %q not found; known clusters: %q", clusterID, others)
 }
 
 func clusterIDs(ctx context.Context, db DB, sql string, args ...any) ([]string, error) {

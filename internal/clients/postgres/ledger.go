@@ -29,8 +29,9 @@ var (
 	summaryIsStaleSQL string
 )
 
-// CollectionEvidence returns the collection state of a scope, with ledger entries
-// for the hours in [first, last]. The caller adds whether a collector is configured.
+// ReadBoundaryInput returns the state that determines which hours of usage are final.
+// It includes the ledger, which records the outcome of collecting each hour, for
+// [first, last]. The caller adds whether a collector is configured.
 func CollectionEvidence(ctx context.Context, db DB, s Scope, first, last time.Time) (collection.BoundaryInput, error) {
 	ev, err := s.evidence(ctx, db, first, last)
 	if err != nil {
@@ -148,7 +149,7 @@ type FinalizeBounds struct {
 	Excluded []time.Time // Hours of the scope that stay provisional regardless of age.
 }
 
-// FinalizeStragglers finalizes the rows that earlier runs left provisional and
+// FinalizeRemaining finalizes the rows that earlier runs left provisional and
 // returns their number.
 func FinalizeStragglers(ctx context.Context, db DB, s Scope, t FinalizeBounds, at time.Time) (int64, error) {
 	rows, err := db.Query(ctx, finalizeStragglersSQL, pgx.StrictNamedArgs{

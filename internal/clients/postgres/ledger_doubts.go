@@ -44,7 +44,7 @@ func OverdueHours(ctx context.Context, db DB, s Scope, oldest time.Time) ([]time
 }
 
 // RecordMissedHours records the overdue hours before oldest as missed. It returns
-// each hour to one caller only. Call it before FinalizeStragglers, which makes a
+// each hour to one caller only. Call it before FinalizeRemaining, which makes a
 // partly collected hour indistinguishable from a complete one.
 func RecordMissedHours(ctx context.Context, db DB, s Scope, oldest, at time.Time) ([]time.Time, error) {
 	overdue, err := OverdueHours(ctx, db, s, oldest)
@@ -64,7 +64,8 @@ func RecordMissedHours(ctx context.Context, db DB, s Scope, oldest, at time.Time
 	return missed, nil
 }
 
-// LedgerTotals are sums over all hours of a scope.
+// LedgerTotals are sums over a scope's ledger, which records the outcome of collecting
+// each hour.
 type LedgerTotals struct {
 	Doubtful   int64                      // Hours that wait for late data.
 	Incomplete map[collection.Doubt]int64 // Hours that no longer wait.

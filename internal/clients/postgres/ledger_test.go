@@ -165,7 +165,7 @@ func TestFinalizeStragglers(t *testing.T) {
 	}
 
 	if n := settle(); n != 3 {
-		t.Errorf("FinalizeStragglers() = %d, want 3: hours -80 and 0, and the old hour of the other aggregation", n)
+		t.Errorf("FinalizeRemaining() = %d, want 3: hours -80 and 0, and the old hour of the other aggregation", n)
 	}
 	want := []string{
 		"namespace 2026-03-25 12:00:00+00", "namespace,pod,container 2026-03-29 04:00:00+00", "namespace,pod,container 2026-04-01 12:00:00+00",

@@ -24,7 +24,8 @@ var (
 	markSubscriptionsDeletedSQL string
 )
 
-// A Version identifies an object's latest mirror row, which new charges reference.
+// A Version identifies an object's latest row in the mirror, the database's versioned
+// copy of Offerings and Subscriptions. New charges reference it.
 type Version struct {
 	UID         string
 	ID          int64

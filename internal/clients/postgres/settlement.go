@@ -37,6 +37,7 @@ var (
 )
 
 // An UnsettledRecord is a Subscription that was activated and is not released yet.
+// A release finalizes its last charges and removes its finalizer.
 type UnsettledRecord struct {
 	Missing  bool  // An earlier run did not find its object.
 	Restores int32 // How many restored objects have continued it.

@@ -40,17 +40,17 @@ const (
 	disableNestedLoopsSQL = "SET enable_nestloop = off;"
 )
 
-// A UsageSubject is a Subscription to read usage for. Results refer to it by its
+// A MeteredSubscription is a Subscription to read usage for. Results refer to it by its
 // index in the staged sequence.
 type UsageSubject struct {
-	VersionID   int64 // The mirror row that supplies the usage sources.
+	VersionID   int64 // The stored Subscription version that supplies the usage sources.
 	ActiveFrom  time.Time
 	ActiveTo    time.Time // Zero while the Subscription is active.
 	FirstWindow time.Time // The first hour to read.
 	EndWindow   time.Time // Exclusive.
 }
 
-// StageUsage stores the subjects for [ReadUsage] in temporary tables. It changes the
+// StageUsage stores Subscriptions for [ReadUsage] in temporary tables. It changes the
 // session's planner settings, so close the connection after use. Usage sources are
 // expanded inside PostgreSQL because their number is unbounded.
 func StageUsage(ctx context.Context, db DB, clusterID string, subjects iter.Seq[UsageSubject]) error {
@@ -88,14 +88,14 @@ func activePeriodRows(subjects iter.Seq[UsageSubject]) iter.Seq2[[]any, error] {
 	}
 }
 
-// A Usage is an exact sum of allocations for one subject, hour and PriceBook.
-// Subject is a staged index, [Claimed] or [Unclaimed]. PricebookID is zero for rows
-// without a PriceBook.
+// A Usage is an exact sum of allocations for one Subscription, hour and PriceBook.
+// SubscriptionIndex is a position in the input of [StageUsage], or [Claimed] or
+// [Unclaimed]. PricebookID is zero for rows without a PriceBook.
 //
 // CoreSeconds, GPUSeconds and ByteSeconds cover only the billable time. The caller
-// must divide PVByteHours and NetworkBytes by ShareSeconds. For partly billable
-// rows they are multiplied by the billable seconds, and ShareSeconds is the
-// duration of the row. For fully billable rows both factors are 1.
+// must divide PVByteHours and NetworkBytes by ShareSeconds, which keeps proration
+// exact: value x billable seconds / row duration. Fully billable rows are not
+// scaled, and their ShareSeconds is 1.
 type Usage struct {
 	Subject      int
 	Hour         time.Time
@@ -109,14 +109,14 @@ type Usage struct {
 	NetworkBytes *big.Rat
 }
 
-// Pseudo-subjects for cluster totals. Claimed sums the rows that are at least partly
-// billable to a subject, and Unclaimed sums the rest.
+// Values of SubscriptionIndex for cluster totals. Claimed sums the rows that are at
+// least partly billable to a Subscription, and Unclaimed sums the rest.
 const (
 	Unclaimed = -2
 	Claimed   = -1
 )
 
-// A UsageQuery selects the hours in [First, End). Those that are also in Count get
+// A UsageQuery selects the hours in [First, End). Those that are also in TotalsFor get
 // [Claimed] and [Unclaimed] totals.
 type UsageQuery struct {
 	ClusterID   string
@@ -137,8 +137,8 @@ type usageRow struct {
 	NetworkBytes pgtype.Numeric
 }
 
-// ReadUsage streams the usage of all staged subjects from one statement, ordered by
-// subject and hour, with the pseudo-subjects first. The connection is busy until
+// ReadUsage streams the usage of all staged Subscriptions from one statement, ordered
+// by index and hour, with the cluster totals first. The connection is busy until
 // the iteration ends.
 func ReadUsage(ctx context.Context, db DB, q UsageQuery) iter.Seq2[Usage, error] {
 	return func(yield func(Usage, error) bool) {

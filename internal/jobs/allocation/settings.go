@@ -48,7 +48,7 @@ type Settings struct {
 	ActiveBookFirst bool
 	Timeouts        Timeouts
 
-	// Notes are log messages about invalid values that were replaced by defaults.
+	// Warnings are log messages about invalid values that were replaced by defaults.
 	Notes []string
 }
 
@@ -83,7 +83,7 @@ func FromEnvironment(getenv func(string) string) (Settings, error) {
 		Resolution: v.DurationInRange("OPENCOST_RESOLUTION", defaultResolution, "a duration of up to an hour such as 1m", time.Nanosecond, hour.Length),
 	}
 	// OPENCOST_STEP is only validated.
-	_ = v.DurationInRange("OPENCOST_STEP", step, "an hour, which is the unit of charging", hour.Length, hour.Length)
+	_ = v.DurationInRange("OPENCOST_STEP", step, "1h", hour.Length, hour.Length)
 
 	s.Notes = v.Notes()
 	if err := v.Err(); err != nil {

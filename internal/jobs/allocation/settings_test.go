@@ -118,7 +118,7 @@ func TestFromEnvironment(t *testing.T) {
 				`environment variable MAX_BACKFILL_HOURS must be a number of hours from 0 to 8784, not "3 days"`,
 				`environment variable SETTLE_DELAY must be a duration such as 10m, not "10"`,
 				`environment variable OPENCOST_RESOLUTION must be a duration of up to an hour such as 1m, not "1d"`,
-				`environment variable OPENCOST_STEP must be an hour, which is the unit of charging, not "30m"`,
+				`environment variable OPENCOST_STEP must be 1h, not "30m"`,
 			}},
 		},
 	}

@@ -9,8 +9,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/collection"
 )
 
-// warnings accumulates unbilled and doubtful usage, so that a run emits one event
-// per reason. Only changes to the ledger count: a replay emits nothing.
+// warnings accumulates unbilled and possibly incomplete usage, so that a run emits one
+// event per reason. Only changes to an hour's stored state count: a replay emits nothing.
 type warnings struct {
 	doubtful, incomplete []time.Time
 

@@ -14,9 +14,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/hour"
 )
 
-// closeOut writes the closing charges of the deleted Subscriptions that pass all
-// release gates, and returns those Subscriptions. A blocked release is not an
-// error; the next run checks again.
+// closeOut writes the last charges of the deleted Subscriptions that are ready for
+// release (finalizer removal), and returns those Subscriptions. A blocked release
+// is not an error; the next run checks again.
 func (w writer) closeOut(ctx context.Context, p plan, counts *rowCounts) []*subscriptionState {
 	var releasable []*subscriptionState
 	rows := map[*subscriptionState][]charge.Row{}

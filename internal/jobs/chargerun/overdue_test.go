@@ -81,8 +81,8 @@ func (f *outageFixture) collectAt(n int) error {
 	return job.Run(f.Context())
 }
 
-// chargeAt runs the charge collector, then checks the final total, the number of
-// doubtful hours and the events about hours.
+// chargeAt runs the charge collector at hour n, then checks the finalized total, the
+// number of hours flagged as possibly incomplete and the events about hours.
 func (f *outageFixture) chargeAt(n, micros, doubtful int, events ...string) {
 	f.Helper()
 	f.mustRun(outageHour(n).Format(time.RFC3339))
@@ -100,13 +100,13 @@ func TestCollectionOutage(t *testing.T) {
 	t.Run("AllocationRunFirst", func(t *testing.T) {
 		f := newOutageFixture(t)
 		f.must(f.collectAt(2))
-		f.must(f.collectAt(12))
+		f.must(f.collectAt(12)) // Hours 2 to 5 are beyond the backfill limit; the other 8 are billed.
 		f.chargeAt(12, 8000, 4, "allocations HourGivenUp")
 	})
 	t.Run("ChargeRunFirst", func(t *testing.T) {
 		f := newOutageFixture(t)
 		f.must(f.collectAt(2))
-		f.chargeAt(12, 2000, 0, "charges HoursOverdue")
+		f.chargeAt(12, 2000, 0, "charges HoursOverdue") // Only hours 0 and 1 were collected.
 		f.must(f.collectAt(12))
 		f.chargeAt(12, 8000, 4, "allocations HourGivenUp", "charges HoursOverdue")
 	})
@@ -122,14 +122,14 @@ func TestCollectionOutage(t *testing.T) {
 		f.settings.Limits.BackfillHours = 6
 		f.chargeAt(13, 13000, 0, "charges HoursOverdue")
 	})
-	t.Run("ChargeRunPassesFailedHour", func(t *testing.T) {
+	t.Run("ChargeRunSkipsFailedHour", func(t *testing.T) {
 		f := newOutageFixture(t)
 		f.failing = outageHour(0)
 		if f.collectAt(2) == nil {
 			t.Fatal("want hour 0 to fail")
 		}
-		f.chargeAt(6, 0, 0)
-		f.chargeAt(7, 1000, 1, "charges HourGivenUp")
+		f.chargeAt(6, 0, 0)                           // Hour 0 can still be retried, so nothing is final.
+		f.chargeAt(7, 1000, 1, "charges HourGivenUp") // Hour 0 is skipped and hour 1 is billed.
 		f.must(f.collectAt(7))
 		f.chargeAt(7, 6000, 1, "charges HourGivenUp")
 	})
@@ -137,7 +137,7 @@ func TestCollectionOutage(t *testing.T) {
 		f := newOutageFixture(t)
 		f.unmonitored = outageHour(1)
 		f.must(f.collectAt(2))
-		f.chargeAt(2, 1000, 1)
+		f.chargeAt(2, 1000, 1) // Hour 0 is billed; hour 1 has no usage yet.
 		f.unmonitored = time.Time{}
 		f.must(f.collectAt(3))
 		f.chargeAt(3, 3000, 0)

@@ -16,8 +16,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 )
 
-// A releaser is the last step of a run. It marks closed-out Subscriptions as
-// deleted in the mirror and removes their finalizer.
+// A releaser is the last step of a run. It removes the finalizer from Subscriptions
+// whose last charges are stored (closed out), and marks them as deleted in the
+// mirror, the database's copy of the objects.
 type releaser struct {
 	db       database
 	client   client.Client

@@ -27,16 +27,16 @@ type Settings struct {
 	// CostJob owns the run. It is empty for a manual run.
 	CostJob types.NamespacedName
 
-	// Hint determines the hour that the run is pinned to.
+	// Schedule determines which hour the run treats as the current one.
 	Hint hour.Hint
 
 	// Aggregation selects the allocation rows to charge.
 	Aggregation string
 
-	// Limits must match the allocation collector's; they determine the allocation boundary.
+	// Limits must match the allocation collector's; they determine which hours of usage are final.
 	Limits collection.Limits
 
-	// MaxAmount is the largest plausible amount of one row. Larger charges are parked.
+	// MaxAmount is the largest plausible amount of one row. Larger charges are withheld (parked).
 	MaxAmount money.Micros
 
 	// VanishedGracePeriod is how long a Subscription that disappeared without a
@@ -47,7 +47,7 @@ type Settings struct {
 	KubernetesOperationTimeout time.Duration
 	StatusUpdateTimeout        time.Duration
 
-	// Notes are log messages about invalid values that were replaced by defaults.
+	// Warnings are log messages about invalid values that were replaced by defaults.
 	Notes []string
 }
 

@@ -19,7 +19,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/charge"
 )
 
-// An offering holds the parsed terms of an Offering object or mirror row.
+// An offering holds the parsed billing terms of an Offering, read from the object or
+// from the mirror, the database's versioned copy of the objects.
 type offering struct {
 	uid       string
 	created   time.Time

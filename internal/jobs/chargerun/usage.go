@@ -22,7 +22,7 @@ func (w *batchWriter) openUsage(ctx context.Context, b batch) *convert.UsageStre
 	return convert.NoUsage()
 }
 
-// usageSubjects yields the version, active period and hours of each metered Subscription.
+// meteredSubscriptions yields the version, active period and hours of each metered Subscription.
 func (w *batchWriter) usageSubjects() iter.Seq[postgres.UsageSubject] {
 	return func(yield func(postgres.UsageSubject) bool) {
 		for _, s := range w.metered {

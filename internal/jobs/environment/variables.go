@@ -26,7 +26,7 @@ func New(getenv func(string) string) *Variables { return &Variables{getenv: Trim
 // Err returns the errors of all variables read so far, one per line.
 func (v *Variables) Err() error { return errors.Join(v.errs...) }
 
-// Notes returns log messages about invalid values that were replaced by defaults.
+// Warnings returns log messages about invalid values that were replaced by defaults.
 func (v *Variables) Notes() []string { return v.notes }
 
 func (v *Variables) errorf(name, format string, args ...any) {

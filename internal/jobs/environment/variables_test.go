@@ -88,7 +88,7 @@ func TestValidValues(t *testing.T) {
 	}
 	wantNotes := []string{`WAIT is "soon", which is not a positive duration; using 1m0s`}
 	if diff := cmp.Diff(wantNotes, v.Notes()); diff != "" {
-		t.Errorf("Notes(): -want, +got:\n%s", diff)
+		t.Errorf("Warnings(): -want, +got:\n%s", diff)
 	}
 }
 
