@@ -78,6 +78,7 @@ func (e *external) Observe(ctx context.Context, b *v1alpha1.PriceBook) (managed.
 	}
 	e.next = plan{outcome: o, ready: ready}
 	if o.won(b) && b.Status.Active {
+		// Warn if the active currency or rates changed sharply.
 		e.prices.observe(b)
 		warnings.Record(e.record, b, e.prices.commit(b))
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/election"
 )
 
-// An outcome is an election result and the status changes that it requires.
+// An electionResult holds the winner and the status changes that it requires.
 type outcome struct {
 	winner *v1alpha1.PriceBook // Nil if there is no candidate.
 	demote []*v1alpha1.PriceBook

@@ -30,7 +30,7 @@ const (
 	documentKey = "default.json"
 )
 
-// A push holds the desired pricing document and the steps left to apply it.
+// A pricingUpdate holds the desired pricing document and the steps left to apply it.
 type push struct {
 	document map[string]string // Nil if there is nothing to push.
 	stored   *corev1.ConfigMap // Nil if not found.
@@ -58,7 +58,7 @@ func (e *external) compare(ctx context.Context, b *v1alpha1.PriceBook) (push, er
 	return p, nil
 }
 
-// confirm checks with an uncached read that b is current and still active; a
+// confirmStillActive checks with an uncached read that b is current and still active; a
 // suspended controller may have a stale cache. The ConfigMap was read earlier, so
 // if another document is written after this check, our write conflicts.
 func (e *external) confirm(ctx context.Context, b *v1alpha1.PriceBook) error {
@@ -73,10 +73,10 @@ func (e *external) confirm(ctx context.Context, b *v1alpha1.PriceBook) error {
 	return nil
 }
 
-// done returns the push with no steps left.
+// done returns the update with no steps left.
 func (p push) done() push { return push{document: p.document, stored: p.stored} }
 
-// applyPush stores the document and restarts OpenCost. If the restart is rate
+// applyPricingUpdate stores the document and restarts OpenCost. If the restart is rate
 // limited, it returns how long to wait. The restart-pending annotation is written
 // with the document and removed after the restart, so the next reconcile resumes
 // after a failure in between.

@@ -47,7 +47,7 @@ func (e *external) validate(b *v1alpha1.PriceBook) bool {
 	return true
 }
 
-// rendered reports whether the rates are currency amounts. Percent weights are
+// hasCurrencyRates reports whether the rates are currency amounts. Percent weights are
 // not pushed to OpenCost.
 func rendered(b *v1alpha1.PriceBook) bool {
 	return b.Spec.ValuationMode == pricing.Currency
