@@ -99,7 +99,7 @@ func setupLater(ctx context.Context, mgr ctrl.Manager, o reconciler.Options, wai
 		crdGate.Register(func() {
 			err := waitForDiscovery(ctx, mgr.GetRESTMapper(), p.kinds)
 			if err == nil {
-				o.Logger.Info("the kinds are served: their controllers start", "kinds", kindNames(p.kinds))
+				o.Logger.Info("CRDs established, starting controllers", "kinds", kindNames(p.kinds))
 				err = p.setup()
 			}
 			if err != nil {

@@ -368,7 +368,7 @@ func TestForeignFinalizer(t *testing.T) {
 	if err := env.Delete(t.Context(), o); err != nil {
 		t.Fatal(err)
 	}
-	env.waitForConditions(o, map[string]condition{"Deleting": {"True", "DeletionAllowed", "nothing depends on the Offering any more"}})
+	env.waitForConditions(o, map[string]condition{"Deleting": {"True", "DeletionAllowed", "the Offering has no dependents"}})
 	if !strings.Contains(strings.Join(o.Finalizers, " "), v1alpha1.OfferingFinalizer) {
 		t.Errorf("finalizers = %v, want the Offering finalizer to remain", o.Finalizers)
 	}

@@ -16,7 +16,7 @@ import (
 
 const (
 	messageReady   = "the Offering can be subscribed to"
-	messageAllowed = "nothing depends on the Offering any more"
+	messageAllowed = "the Offering has no dependents"
 )
 
 // report applies a decision to the status. Ready and PricingResolved are set

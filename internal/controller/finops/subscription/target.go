@@ -42,7 +42,7 @@ func (t targets) read(ctx context.Context, s *v1alpha1.Subscription, self gate.S
 	case kerrors.IsForbidden(err):
 		// The wrapped error names the resource and the ServiceAccount.
 		return gate.Failed[gate.TargetState](errors.Wrapf(err,
-			"cannot read target %s: get, list and watch have to be granted by a ClusterRole with the label %s: \"true\"", target, readerLabel))
+			"cannot read target %s: grant get, list and watch in a ClusterRole labelled %s: \"true\"", target, readerLabel))
 	}
 	return gate.Failed[gate.TargetState](errors.Wrapf(err, "cannot read target %s", target))
 }
