@@ -45,7 +45,7 @@ func (d *demo) subscribe(ctx context.Context) error {
 	return nil
 }
 
-// passHours runs both collectors at the beginning of each hour.
+// advanceHours runs both collectors at the beginning of each hour.
 func (d *demo) passHours(ctx context.Context) error {
 	d.printf("Every hour both collectors run, with the arguments and variables of their CronJobs:")
 	for i := 1; i <= runs; i++ {

@@ -23,7 +23,7 @@ const (
 
 // RunCostJob creates a Job as if the CostJob's CronJob were scheduled at hour, and
 // waits for it. As with "kubectl create job --from", the CronJob owns the Job and
-// counts it in its history. The returned Usage is always zero.
+// counts it in its history. It does not measure CPU or memory: Usage is zero.
 func (p *Product) RunCostJob(ctx context.Context, namespace, name string, hour time.Time) (product.Usage, error) {
 	ctx, cancel := context.WithTimeout(ctx, runTimeout)
 	defer cancel()
@@ -50,8 +50,8 @@ func (p *Product) RunCostJob(ctx context.Context, namespace, name string, hour t
 }
 
 // RunJob recreates a Job with the current clock offset and waits for it. Create
-// the Job suspended, or it first runs by the wall clock. The returned Usage is
-// always zero.
+// the Job suspended, or it first runs by the wall clock. It does not measure CPU
+// or memory: Usage is zero.
 func (p *Product) RunJob(ctx context.Context, namespace, name string) (product.Usage, error) {
 	ctx, cancel := context.WithTimeout(ctx, runTimeout)
 	defer cancel()
@@ -75,7 +75,7 @@ func (p *Product) RunJob(ctx context.Context, namespace, name string) (product.U
 	return product.Usage{}, p.finish(ctx, namespace, name, name+".log")
 }
 
-// finish waits for the Job and saves its log.
+// waitAndSaveLog waits for the Job and saves its log, even if the Job failed.
 func (p *Product) finish(ctx context.Context, namespace, job, log string) error {
 	failed := p.wait(ctx, namespace, job)
 	file, err := p.saveLog(ctx, namespace, job, log)

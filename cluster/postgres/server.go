@@ -90,7 +90,7 @@ func (s *Server) DSN() string {
 	return fmt.Sprintf("postgres://postgres@%s/postgres?sslmode=disable", net.JoinHostPort(s.host, strconv.Itoa(s.Port)))
 }
 
-// Done is closed when the server has ended.
+// Done is closed when the server exits.
 func (s *Server) Done() <-chan struct{} { return s.process.Done() }
 
 // Ended waits for Done and returns an error that describes the unexpected exit.
@@ -182,7 +182,6 @@ func (s *Server) serve(ctx context.Context) error {
 	return s.run(ctx)
 }
 
-// run runs the server on its port.
 func (s *Server) run(ctx context.Context) (err error) {
 	s.process, err = process.Start(process.Spec{
 		Name: serverProgram, Path: s.Binaries.Path(serverProgram), Args: s.arguments(s.fsync),

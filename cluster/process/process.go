@@ -69,13 +69,13 @@ func Start(spec Spec) (*Process, error) {
 	return p, nil
 }
 
-// PID is the process id.
+// PID returns the process ID.
 func (p *Process) PID() int { return p.cmd.Process.Pid }
 
 // Log returns the path of the log file.
 func (p *Process) Log() string { return p.log }
 
-// Done is closed when the program has ended.
+// Done is closed when the process exits.
 func (p *Process) Done() <-chan struct{} { return p.done }
 
 // Ended waits for the process to exit and returns an error with the tail of its log.

@@ -11,7 +11,7 @@ import (
 
 var timeRange = regexp.MustCompile(`(\d{4}-\S+Z)(?: to (\d{4}-\S+Z))?`)
 
-// reports are the hours and Subscriptions that an operator was told about.
+// reports are the hours and Subscriptions that were reported.
 type reports struct {
 	eventHours  map[int]bool
 	verifyHours map[int]bool

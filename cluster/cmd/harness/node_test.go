@@ -58,7 +58,6 @@ func TestNodeKilled(t *testing.T) {
 	}
 }
 
-// A nodeRun is a harness that runs a node.
 type nodeRun struct {
 	cmd   *exec.Cmd
 	stdin io.WriteCloser

@@ -162,7 +162,7 @@ type Offering struct {
 	// Metered is true if the Offering charges for usage.
 	Metered bool
 
-	// SpecHash is equal for Offerings with equal specs.
+	// SpecJSON is the Offering's serialized spec. It is equal for equal specs.
 	SpecHash string
 
 	Terms Terms

@@ -38,7 +38,7 @@ const (
 	FromClock    Source = "clock"    // The current time, for manual runs.
 )
 
-// A Hint describes how a run was scheduled. All fields are optional.
+// A Schedule describes how a run was scheduled. All fields are optional.
 type Hint struct {
 	Scheduled string // SCHEDULED_TIMESTAMP: RFC 3339, in any time zone.
 	Job       string // The name of the run's Job.

@@ -62,7 +62,7 @@ type PriceBook struct {
 // errNoRates appears in a condition, so it uses API field names.
 var errNoRates = errors.New("rates must be set when valuationMode is currency")
 
-// A Tariff holds a PriceBook's rates in micros. Unset rates have no entry; zero
+// ParsedRates holds a PriceBook's rates in micros. Unset rates have no entry; zero
 // is an explicit rate.
 type Tariff map[Field]money.Micros
 
