@@ -80,7 +80,7 @@ func (p *Product) finish(ctx context.Context, namespace, job, log string) error 
 	failed := p.wait(ctx, namespace, job)
 	file, err := p.saveLog(ctx, namespace, job, log)
 	if failed != nil {
-		return fmt.Errorf("its Job %q failed: %w; its log %s ends with:\n%s", job, errors.Join(failed, err), file, process.Tail(file, 15))
+		return fmt.Errorf("job %q failed: %w; its log %s ends with:\n%s", job, errors.Join(failed, err), file, process.Tail(file, 15))
 	}
 	return err
 }
@@ -161,7 +161,7 @@ var jobLabels = []string{"batch.kubernetes.io/controller-uid", "batch.kubernetes
 func loaderWithOffset(job object, offset time.Duration) (object, error) {
 	_, loader := findByName(nestedObject(job, "spec", "template", "spec")["containers"], container)
 	if loader == nil {
-		return nil, fmt.Errorf("it has no container %q", container)
+		return nil, fmt.Errorf("container %q not found", container)
 	}
 	// The offset written by the controller may be stale.
 	args, _ := loader["args"].([]any)

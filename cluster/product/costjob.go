@@ -84,7 +84,7 @@ func (s podSpec) loader() (container, error) {
 			return c, nil
 		}
 	}
-	return container{}, fmt.Errorf("it has no container %q", containerName)
+	return container{}, fmt.Errorf("container %q not found", containerName)
 }
 
 // fields returns the downward API values of a pod scheduled at hour. Real pods

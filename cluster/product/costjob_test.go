@@ -113,7 +113,7 @@ func TestRunCostJobFails(t *testing.T) {
 		"NoLoader": {
 			reason:  "The loader container is required.",
 			cronJob: strings.ReplaceAll(cronJobText, `"loader"`, `"other"`), name: "charges",
-			want: []string{`it has no container "loader"`},
+			want: []string{`container "loader" not found`},
 		},
 		"UnknownSource": {
 			reason:  "An unsupported source is an error, not an empty value.",

@@ -68,7 +68,7 @@ func TestRunJob(t *testing.T) {
 		"NoLoader": {
 			reason: "The loader container is required.",
 			pods:   strings.ReplaceAll(podText, `"loader"`, `"other"`),
-			err:    `it has no container "loader"`,
+			err:    `container "loader" not found`,
 		},
 		"Command": {
 			reason: "Overriding the entrypoint is rejected.",

@@ -23,7 +23,7 @@ func BuildStatic(ctx context.Context, root, dir, architecture string, progress i
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("cannot build provider-finops for an image: %w\n%s", err, out)
 	}
-	_, _ = fmt.Fprintf(progress, "provider-finops built for an image after %s\n", time.Since(began).Round(100*time.Millisecond))
+	_, _ = fmt.Fprintf(progress, "built static provider binary in %s\n", time.Since(began).Round(100*time.Millisecond))
 	return binary, nil
 }
 

@@ -31,7 +31,7 @@ func lock(ctx context.Context, path string, progress io.Writer) (unlock func(), 
 			return nil, fmt.Errorf("cannot lock %q: %w", path, err)
 		}
 		if !reported {
-			_, _ = fmt.Fprintln(progress, "waiting for another harness that is building the cluster's programs")
+			_, _ = fmt.Fprintln(progress, "waiting for another harness process to build the cluster binaries")
 		}
 		select {
 		case <-ctx.Done():

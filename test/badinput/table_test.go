@@ -263,7 +263,7 @@ func TestBadInput(t *testing.T) {
 		{"window: its end before its start", collectItem(`"end":"2026-04-01T11:00:00Z"},"start"`, `"end":"2026-04-01T09:00:00Z"},"start"`), collectErrorPrefix + `the response is for another window (at byte 628): item "default/api-1/main": its window is "2026-04-01T10:00:00Z" to "2026-04-01T09:00:00Z"`},
 		{"item: ends before it starts", collectItem(`"start":"2026-04-01T10:00:00Z","end":"2026-04-01T11:00:00Z","minutes"`, `"start":"2026-04-01T10:50:00Z","end":"2026-04-01T10:10:00Z","minutes"`), "stored default/api-1/main: 0.25 for 00:00:00"},
 		{"hour: not aligned", collectAt(pinned.Add(17 * time.Minute)), "stored default/api-1/main: 0.25 for 01:00:00"},
-		{"hour: in the future", collectAt(pinned.Add(2 * time.Hour)), `cannot process hour "2026-04-01T12:00:00Z" from the schedule at "2026-04-01T10:00:30Z": the hour has not begun`},
+		{"hour: in the future", collectAt(pinned.Add(2 * time.Hour)), `cannot process hour "2026-04-01T12:00:00Z" from the schedule at "2026-04-01T10:00:30Z": the hour is in the future`},
 		{"hour: differs from the response", collectAt(pinned.Add(-time.Hour)), `cannot collect 1 of 1 hours, the first of them "2026-04-01T09:00:00Z": cannot read the allocations of window "2026-04-01T09:00:00Z,2026-04-01T10:00:00Z" from OpenCost at "SERVER": the response is for another window (at byte 628): item "default/api-1/main": its window is "2026-04-01T10:00:00Z" to "2026-04-01T11:00:00Z"`},
 
 		// Clusters.

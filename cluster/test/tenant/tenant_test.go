@@ -173,11 +173,11 @@ func TestReasons(t *testing.T) {
 		{name: "not covered", status: pendingStatus, conditions: pending("CompatibilityRequirementNotMet", "required offering catalogue/backup not covered by an active subscription in the family")},
 		{name: "target missing", status: pendingStatus, conditions: pending("TargetNotFound", "")},
 		{name: "its own target", status: pendingStatus, conditions: pending("TargetIsSelfReference", "")},
-		{name: "cannot tell", status: pendingStatus, conditions: pending("ValidationError", "")},
+		{name: "validation error", status: pendingStatus, conditions: pending("ValidationError", "")},
 		{name: "active", status: activeStatus, conditions: active, ready: true},
 		{name: "orphan", status: activeStatus, conditions: condition("Ready", "True", "Orphaned", "") + condition("Active", "True", "Orphaned", "") + synced, ready: true},
 		{name: "active, offering missing", status: notReadyStatus, conditions: activeNotReady("OfferingNotFound", "")},
-		{name: "active, cannot tell", status: notReadyStatus, conditions: activeNotReady("ValidationError", "")},
+		{name: "active, validation error", status: notReadyStatus, conditions: activeNotReady("ValidationError", "")},
 		{name: "active, not synced", status: activeStatus, ready: true, conditions: condition("Ready", "True", "ActivationSucceeded", "") + condition("Active", "True", "ActivationSucceeded", "") +
 			condition("Synced", "False", "ReconcileError", "the database does not answer")},
 		{name: "ended with its parent", status: deactivatedStatus, conditions: deactivated("ParentDeactivated")},

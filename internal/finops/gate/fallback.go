@@ -24,7 +24,7 @@ const noCollectorSince = "; without one since "
 // it back, so the text up to the comma must not change.
 func (f FallbackRelease) String() string {
 	text := noCollectorSince + f.Since.UTC().Format(time.RFC3339) +
-		", the controller settles them itself from " + f.NotBefore.UTC().Format(time.RFC3339) + " on"
+		", the controller will finalize them after " + f.NotBefore.UTC().Format(time.RFC3339)
 	if f.BlockedBy != "" {
 		text += " (" + f.BlockedBy + ")"
 	}

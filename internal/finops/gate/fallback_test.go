@@ -17,7 +17,7 @@ func TestFallbackReleaseMessage(t *testing.T) {
 
 	message := Decide(in).Waiting
 	want := "DeletionBlocked: waiting for a SubscriptionChargeCollection run to settle the charges; without one since 2026-03-02T12:30:00Z, " +
-		"the controller settles them itself from 2026-03-02T13:30:00Z on (read failed; without one since yesterday, retrying); " +
+		"the controller will finalize them after 2026-03-02T13:30:00Z (read failed; without one since yesterday, retrying); " +
 		"no SubscriptionChargeCollection CostJob exists"
 	if diff := cmp.Diff(want, message); diff != "" {
 		t.Errorf("Waiting: -want, +got:\n%s", diff)
@@ -26,7 +26,7 @@ func TestFallbackReleaseMessage(t *testing.T) {
 		t.Errorf("ParseNoCollectorSince(%q) = %s, %t", message, got, ok)
 	}
 	in.FallbackRelease = nil
-	for _, other := range []string{"", Decide(in).Waiting, "; without one since yesterday, the controller settles them itself"} {
+	for _, other := range []string{"", Decide(in).Waiting, "; without one since yesterday, the controller will finalize them"} {
 		if got, ok := ParseNoCollectorSince(other); ok {
 			t.Errorf("ParseNoCollectorSince(%q) = %s, want no match", other, got)
 		}

@@ -117,7 +117,7 @@ func (in Input) root() (string, error) {
 	}
 	root, err := in.Root.Get()
 	if err == nil && root == nil {
-		err = errors.New("there is no root")
+		err = errors.New("family root not found")
 	}
 	if err != nil {
 		return "", fmt.Errorf("cannot find the root of subscription %s: %w", in.Self.Key, err)
@@ -139,7 +139,7 @@ func requirementsCovered(in Input) (Verdict, error) {
 	}
 	members, err := in.Family.Get()
 	if err == nil && members == nil {
-		err = errors.New("there is no family")
+		err = errors.New("family not found")
 	}
 	if err != nil {
 		return Verdict{}, fmt.Errorf("cannot list the family of subscription %s: %w", in.Self.Key, err)
@@ -183,7 +183,7 @@ func TargetPermitted(in Input) Verdict {
 		return v
 	}
 	if in.Rules.TargetSameNamespaceOnly && t.Namespace != in.Self.Key.Namespace {
-		return Verdict{ValidationError, fmt.Sprintf("target %s is not in the namespace of the subscription, and no other is permitted", t)}
+		return Verdict{ValidationError, fmt.Sprintf("target %s must be in the subscription's namespace", t)}
 	}
 	if kinds := in.Rules.TargetKinds; len(kinds) > 0 && !slices.Contains(kinds, t.APIVersion+"/"+t.Kind) {
 		return Verdict{ValidationError, fmt.Sprintf("targets of kind %s/%s are not permitted", t.APIVersion, t.Kind)}

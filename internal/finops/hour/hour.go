@@ -26,7 +26,7 @@ const (
 )
 
 // ErrFutureHour is returned if the pinned hour has not started.
-var ErrFutureHour = errors.New("the hour has not begun")
+var ErrFutureHour = errors.New("the hour is in the future")
 
 // A Source is the origin of a pinned hour.
 type Source string

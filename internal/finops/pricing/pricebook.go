@@ -105,7 +105,7 @@ func (b PriceBook) Validate() (note string, err error) {
 	return strings.Join(notes, "; "), err
 }
 
-// tariff parses the rates of a currency-mode PriceBook.
+// parsedRates parses the rates of a currency-mode PriceBook.
 func (b PriceBook) tariff() (Tariff, []string, error) {
 	if b.Rates == nil {
 		return nil, nil, errNoRates

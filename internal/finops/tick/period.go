@@ -64,29 +64,29 @@ var rules = map[Alignment]rule{
 func ParsePeriod(alignment Alignment, text string) (Period, error) {
 	r, known := rules[alignment]
 	if !known {
-		return Period{}, fmt.Errorf("cannot read period %q: unknown tickAlignment %q", text, alignment)
+		return Period{}, fmt.Errorf("invalid period %q: unknown tickAlignment %q", text, alignment)
 	}
 	if len(text) > maxPeriodLength {
-		return Period{}, fmt.Errorf("cannot read period %q: longer than %d characters", text, maxPeriodLength)
+		return Period{}, fmt.Errorf("invalid period %q: longer than %d characters", text, maxPeriodLength)
 	}
 
 	digits := strings.TrimRight(text, "abcdefghijklmnopqrstuvwxyz")
 	u, ok := r.unit(text[len(digits):])
 	if !ok {
-		return Period{}, fmt.Errorf("cannot read period %q under tickAlignment %s: the unit must be one of %s", text, alignment, r)
+		return Period{}, fmt.Errorf("invalid period %q for tickAlignment %s: the unit must be one of %s", text, alignment, r)
 	}
 
 	count := strings.TrimLeft(digits, "0")
 	if strings.Trim(digits, "0123456789") != "" || count == "" {
-		return Period{}, fmt.Errorf("cannot read period %q under tickAlignment %s: want a whole number greater than zero", text, alignment)
+		return Period{}, fmt.Errorf("invalid period %q for tickAlignment %s: want a whole number greater than zero", text, alignment)
 	}
 	if len(count) > r.maxDigits {
-		return Period{}, fmt.Errorf("cannot read period %q under tickAlignment %s: more than %d digits", text, alignment, r.maxDigits)
+		return Period{}, fmt.Errorf("invalid period %q for tickAlignment %s: more than %d digits", text, alignment, r.maxDigits)
 	}
 
 	n, err := strconv.ParseInt(count, 10, 64)
 	if err != nil {
-		return Period{}, fmt.Errorf("cannot read period %q under tickAlignment %s: %w", text, alignment, err)
+		return Period{}, fmt.Errorf("invalid period %q for tickAlignment %s: %w", text, alignment, err)
 	}
 	return Period{alignment: alignment, count: n, suffix: u.suffix, seconds: n * u.seconds}, nil
 }

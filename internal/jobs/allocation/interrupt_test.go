@@ -299,7 +299,7 @@ func TestRecordsStartupFailure(t *testing.T) {
 		"Ahead": {
 			reason: "A future hour is rejected.",
 			setup:  func(w *fixture) { w.ahead = time.Hour },
-			want:   "the hour has not begun",
+			want:   "the hour is in the future",
 		},
 	}
 

@@ -10,4 +10,4 @@ resourceRefs:
   - {apiVersion: finops.stakater.com/v1alpha1, kind: Subscription, namespace: acme, name: acme-web, ref: web}
 assertAll:
   - celExpr: "web.status.conditions.exists(c, c.type == 'Active' && c.status == 'False' && c.reason == 'MarkedForDeletion')"
-  - celExpr: "web.status.conditions.exists(c, c.type == 'Deleting' && c.reason == 'WaitingForCollectionJob' && c.message.contains('the controller settles them itself from 2031-03-03T09:2'))"
+  - celExpr: "web.status.conditions.exists(c, c.type == 'Deleting' && c.reason == 'WaitingForCollectionJob' && c.message.contains('the controller will finalize them after 2031-03-03T09:2'))"

@@ -433,7 +433,7 @@ status:
     offering: platform-standard
     ready: "False"
     subscription: acme-standard
---- # cannot tell
+--- # validation error
 apiVersion: platform.example.org/v1
 kind: Tenant
 metadata:
@@ -628,7 +628,7 @@ status:
     offering: platform-standard
     ready: "False"
     subscription: acme-standard
---- # active, cannot tell
+--- # active, validation error
 apiVersion: platform.example.org/v1
 kind: Tenant
 metadata:

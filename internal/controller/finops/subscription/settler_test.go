@@ -107,5 +107,5 @@ func (r *fixture) charges(s *v1alpha1.Subscription) []string {
 // fallbackMessage returns the expected Deleting message when no collector exists.
 func fallbackMessage(since, from, held string) string {
 	return "DeletionBlocked: waiting for a SubscriptionChargeCollection run to settle the charges; without one since 2026-03-02T" + since +
-		":00Z, the controller settles them itself from 2026-03-02T" + from + ":00Z on" + held + "; no SubscriptionChargeCollection CostJob exists"
+		":00Z, the controller will finalize them after 2026-03-02T" + from + ":00Z" + held + "; no SubscriptionChargeCollection CostJob exists"
 }
