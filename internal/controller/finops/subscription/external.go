@@ -120,7 +120,7 @@ func (e *external) persist(ctx context.Context, before, s *v1alpha1.Subscription
 		return errors.Wrap(err, "cannot update the status of the Subscription")
 	}
 
-	if err := e.advanceRestore(ctx, before, s, d); err != nil {
+	if err := e.advanceRestore(ctx, before, s, in, d); err != nil {
 		e.retry = err
 	}
 	e.recordTransitionEvents(ctx, before, s, d, in.FallbackRelease)

@@ -27,6 +27,10 @@ const (
 	// statusRestoreWait is how long after creating an object Velero may take to
 	// restore its status.
 	statusRestoreWait = 10 * time.Second
+
+	// clockSkewTolerance is how much older than its object a status may appear
+	// without having been restored.
+	clockSkewTolerance = time.Minute
 )
 
 // awaitRestoredStatus delays the first reconcile of an object that Velero has just
@@ -96,18 +100,32 @@ func (e *external) warnOfEarlierStatus(s *v1alpha1.Subscription) {
 }
 
 // restoring reports whether objects that the Subscription depends on may still be
-// waiting to be restored. Without the database it judges by the object alone.
+// waiting to be restored. Without a matching record, as with an empty or unavailable
+// database, only the object shows a restore, and the grace period does not end early.
 func (e *external) restoring(s *v1alpha1.Subscription) bool {
 	if e.restored() {
 		return !e.restore.Completed && e.clock.Since(e.restore.At) < gate.RestoreGracePeriod
 	}
-	if e.adoptErr == nil || objectAge(s) >= gate.RestoreGracePeriod {
+	if objectAge(s) >= gate.RestoreGracePeriod {
 		return false
 	}
-	activeSince := convert.ActiveSince(s)
-	statusPredatesObject := !activeSince.IsZero() && activeSince.Before(s.CreationTimestamp.Time)
 	ready := kmeta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeReady)
-	return restoredByVelero(s) || statusPredatesObject || ready != nil && ready.Reason == v1alpha1.ReasonRestoreIncomplete
+	return restoredByVelero(s) || e.statusPredatesObject(s) || ready != nil && ready.Reason == v1alpha1.ReasonRestoreIncomplete
+}
+
+// statusPredatesObject reports whether the Subscription became active before the object
+// was created. It uses the Active condition, whose time --clock-offset does not shift.
+func (e *external) statusPredatesObject(s *v1alpha1.Subscription) bool {
+	since, created := convert.ActiveSince(s), s.CreationTimestamp.Time
+	if since.IsZero() || s.Status.ActivatedAt == nil {
+		return false
+	}
+	if e.adoptErr != nil {
+		return since.Before(created)
+	}
+	// A slow controller clock backdates the condition, but never activatedAt.
+	activatedHere := e.businessTime != nil && !s.Status.ActivatedAt.Time.Before(e.businessTime(created))
+	return created.Sub(since) > clockSkewTolerance && !activatedHere
 }
 
 // resumeStatus fills in the family and the Active condition of an object that was
@@ -121,7 +139,7 @@ func resumeStatus(s *v1alpha1.Subscription, stored mirror.Recorded) {
 
 // advanceRestore emits the events of a restore, and ends its grace period once every
 // gate passes. Call it after the status is stored.
-func (e *external) advanceRestore(ctx context.Context, before, s *v1alpha1.Subscription, d gate.Decision) error {
+func (e *external) advanceRestore(ctx context.Context, before, s *v1alpha1.Subscription, in gate.Input, d gate.Decision) error {
 	if !e.restored() || e.restore.Completed {
 		return nil
 	}
@@ -134,10 +152,15 @@ func (e *external) advanceRestore(ctx context.Context, before, s *v1alpha1.Subsc
 		e.record.Event(s, event.Normal(reasonRestored, fmt.Sprintf(
 			"billing continues under the original uid %s, on the same ticks and terms", e.restore.OriginalUID)))
 	}
-	if allGatesPassed(d) {
+	if dependenciesRestored(in, d) {
 		return errors.Wrap(e.mirror.CompleteRestore(ctx, string(s.UID)), "cannot record that the restore is complete")
 	}
 	return nil
 }
 
-func allGatesPassed(d gate.Decision) bool { return d.Kind == gate.Billed && d.Retry == nil }
+// dependenciesRestored reports whether every gate passed and no parent is missing.
+// Under the Orphan policy the gates pass before the parent is restored.
+func dependenciesRestored(in gate.Input, d gate.Decision) bool {
+	parent, _ := in.Parent.Get()
+	return d.Kind == gate.Billed && d.Retry == nil && (in.Self.Parent == nil || parent != nil)
+}

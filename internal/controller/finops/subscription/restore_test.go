@@ -364,3 +364,51 @@ func TestRestoreOfEarlierStatusKeepsRecordOpen(t *testing.T) {
 		})
 	}
 }
+
+func TestRestoreWithoutRecord(t *testing.T) {
+	unlabelled := func(*v1alpha1.Subscription) {}
+	cases := map[string]struct {
+		label     func(*v1alpha1.Subscription)
+		statusAge time.Duration
+		want      state
+	}{
+		"VeleroLabel": {byVelero, 0, restoreIncomplete},
+		"OldStatus":   {unlabelled, time.Hour, restoreIncomplete},
+		"ClockSkew":   {unlabelled, 10 * time.Second, deactivated("ParentDeactivated")},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			r := start(t)
+			r.createOffering("basic")
+			child := r.subscribe("child", "root", "basic", tc.label)
+			active := v1alpha1.Active(v1alpha1.ReasonActivationSucceeded, "")
+			active.LastTransitionTime.Time = child.CreationTimestamp.Add(-tc.statusAge)
+			r.restoreStatus(child, &v1alpha1.Subscription{Status: v1alpha1.SubscriptionStatus{
+				ActivatedAt:       &metav1.Time{Time: noon.Add(-time.Hour)},
+				CompatibilityRoot: "00000000-0000-4000-8000-000000000001",
+				Conditions:        []metav1.Condition{active},
+			}})
+			r.awaitState(child, tc.want)
+			if !tc.want.Deactivated {
+				r.awaitReconciles(5) // The child now has a record under its own uid.
+				r.subscribe("root", "", "basic")
+				r.awaitState(child, billed)
+			}
+		})
+	}
+}
+
+func TestRestoreOfOrphanWaitsForParent(t *testing.T) {
+	r := start(t)
+	r.createOffering("basic")
+	plan := r.createOffering("plan")
+	backup := r.lose(r.subscribe("child", "root", "basic", orphan), r.subscribe("root", "", "plan"))
+	r.forceDelete(plan)
+
+	child := r.restore(backup["child"])
+	r.awaitState(child, state{Ready: "True/Orphaned", Active: "True/Orphaned", Activated: true, Synced: synced})
+	r.restore(backup["root"])
+	r.awaitState(child, state{Ready: restoreIncomplete.Ready, Active: "True/Orphaned", Activated: true, Synced: synced})
+	r.createOffering("plan")
+	r.wantContinued(child, backup["child"])
+}
