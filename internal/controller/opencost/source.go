@@ -1,6 +1,7 @@
 package opencost
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strconv"
@@ -19,25 +20,34 @@ import (
 // collectorEnabled makes OpenCost scrape metrics itself instead of querying Prometheus.
 const collectorEnabled = "COLLECTOR_DATA_SOURCE_ENABLED"
 
-// ErrUnresolved means that the Deployment sets the data source in a way that
+// ErrUnresolved means that the Deployment may set the data source in a way that
 // the controller does not follow, such as a Secret key.
-var ErrUnresolved = errors.New(collectorEnabled + " is neither a literal nor a ConfigMap key")
+var ErrUnresolved = errors.New(collectorEnabled + " may be set by a Secret or another reference that the controller does not follow")
 
 // DataSource derives the data source from the environment of the Deployment.
-// It follows references to ConfigMaps and never reads OpenCost's Secrets.
+// It follows references to ConfigMaps and never reads OpenCost's Secrets. If a
+// Secret may override a ConfigMap that enables the collector, it returns both that
+// data source and [ErrUnresolved].
 func (i Installation) DataSource(ctx context.Context, live client.Reader) (collection.DataSource, error) {
 	key, d := client.ObjectKey{Namespace: i.Namespace, Name: i.Deployment}, &appsv1.Deployment{}
 	if err := live.Get(ctx, key, d); err != nil {
 		return "", errors.Wrapf(err, "cannot read Deployment %q", key.String())
 	}
+	var unresolved error
 	for _, c := range d.Spec.Template.Spec.Containers {
 		value, err := i.collectorSetting(ctx, live, c)
-		if err != nil {
-			return "", errors.Wrapf(err, "cannot read the environment of Deployment %q", key.String())
+		err = errors.Wrapf(err, "cannot read the environment of Deployment %q", key.String())
+		switch enabled, _ := strconv.ParseBool(value); {
+		case enabled:
+			return collection.SourceCollector, err
+		case errors.Is(err, ErrUnresolved):
+			unresolved = err // This may be a sidecar, so check the other containers.
+		case err != nil:
+			return "", err
 		}
-		if enabled, _ := strconv.ParseBool(value); enabled {
-			return collection.SourceCollector, nil
-		}
+	}
+	if unresolved != nil {
+		return "", unresolved
 	}
 
 	return collection.SourcePrometheus, nil
@@ -60,17 +70,27 @@ func (i Installation) collectorSetting(ctx context.Context, live client.Reader, 
 			}
 		}
 	}
-	for _, from := range slices.Backward(c.EnvFrom) {
-		key, ok := strings.CutPrefix(collectorEnabled, from.Prefix)
-		if !ok || from.ConfigMapRef == nil {
-			continue
-		}
-		if value, found, err := i.configMapValue(ctx, live, from.ConfigMapRef.Name, key, from.ConfigMapRef.Optional); found || err != nil {
-			return value, err
+
+	return i.envFromSetting(ctx, live, c.EnvFrom)
+}
+
+// envFromSetting returns the value from the last ConfigMap that has one, with
+// ErrUnresolved if a Secret could take precedence.
+func (i Installation) envFromSetting(ctx context.Context, live client.Reader, sources []corev1.EnvFromSource) (string, error) {
+	var unresolved error
+	for _, from := range slices.Backward(sources) {
+		switch key, ok := strings.CutPrefix(collectorEnabled, from.Prefix); {
+		case !ok:
+		case from.ConfigMapRef == nil:
+			unresolved = ErrUnresolved
+		default:
+			if value, found, err := i.configMapValue(ctx, live, from.ConfigMapRef.Name, key, from.ConfigMapRef.Optional); found || err != nil {
+				return value, cmp.Or(err, unresolved)
+			}
 		}
 	}
 
-	return "", nil
+	return "", unresolved
 }
 
 func (i Installation) configMapValue(ctx context.Context, live client.Reader, name, key string, optional *bool) (value string, found bool, err error) {

@@ -22,6 +22,9 @@ func TestDataSource(t *testing.T) {
 		"Expansion":         {env + `value: "$(OTHER)"}]`, ""},
 		"EnvFrom":           {`envFrom: [{configMapRef: {name: env}, prefix: COLLECTOR_DATA_SOURCE_}]`, "collector"},
 		"EnvOverEnvFrom":    {env + "value: \"false\"}]\nenvFrom: [{configMapRef: {name: env}, prefix: COLLECTOR_DATA_SOURCE_}]", "prometheus"},
+		"EnvFromSecret":     {`envFrom: [{secretRef: {name: env}}]`, ""},
+		"UnrelatedPrefix":   {`envFrom: [{secretRef: {name: env}, prefix: AWS_}]`, "prometheus"},
+		"OverriddenSecret":  {`envFrom: [{secretRef: {name: env}}, {configMapRef: {name: env}, prefix: COLLECTOR_DATA_SOURCE_}]`, "collector"},
 		"OptionalConfigMap": {`envFrom: [{configMapRef: {name: absent, optional: true}}]`, "prometheus"},
 		"MissingConfigMap":  {`envFrom: [{configMapRef: {name: absent}}]`, ""},
 	}

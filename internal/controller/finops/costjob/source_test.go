@@ -67,4 +67,22 @@ func TestDataSource(t *testing.T) {
 	}
 	check("", "collector", "DataSourceUnknown")
 	check("collector", "collector", "")
+
+	secret := corev1.EnvFromSource{SecretRef: &corev1.SecretEnvSource{LocalObjectReference: corev1.LocalObjectReference{Name: "env"}}}
+	configMap := corev1.EnvFromSource{ConfigMapRef: &corev1.ConfigMapEnvSource{LocalObjectReference: corev1.LocalObjectReference{Name: "env"}, Optional: new(true)}}
+	d.ResourceVersion = ""
+	d.Spec.Template.Spec.Containers = []corev1.Container{{Name: "opencost", Image: "opencost", EnvFrom: []corev1.EnvFromSource{configMap, secret}}}
+	if err := env.c.Create(t.Context(), d); err != nil {
+		t.Fatal(err)
+	}
+	check("collector", "collector", "")
+	check("prometheus", "prometheus", "")
+	check("", "prometheus", "DataSourceUnknown")
+
+	// The ConfigMap's value is used although the Secret could override it.
+	m := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: env.ns, Name: "env"}, Data: map[string]string{"COLLECTOR_DATA_SOURCE_ENABLED": "true"}}
+	if err := env.c.Create(t.Context(), m); err != nil {
+		t.Fatal(err)
+	}
+	check("", "collector", "DataSourceUnknown")
 }
