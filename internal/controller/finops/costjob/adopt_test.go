@@ -30,7 +30,9 @@ func TestAdoption(t *testing.T) {
 			j := env.create(t, &v1alpha1.CostJob{})
 			apitest.Converge(t, env.newReconciler(settings()), j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
 			database := env.secret(t, "hourly-costjob-secret")
-			database.Data["POSTGRES_CONNECTION_STRING"] = []byte("postgres://former")
+			if tc.owners != nil { // See TestDetachedSecretIsKept for the ownerless case.
+				database.Data["POSTGRES_CONNECTION_STRING"] = []byte("postgres://former")
+			}
 			restored := []client.Object{env.cronJob(t.Context(), t, j), database, env.secret(t, "hourly-costjob-opencost")}
 			for _, o := range restored {
 				o.SetOwnerReferences(tc.owners)
@@ -52,6 +54,36 @@ func TestAdoption(t *testing.T) {
 			if got := string(database.Data["POSTGRES_CONNECTION_STRING"]); (got == settings().PostgresDSN) != adopted {
 				t.Errorf("connection string %q, want updated = %t", got, adopted)
 			}
+		})
+	}
+}
+
+func TestDetachedSecretIsKept(t *testing.T) {
+	for name, deleted := range map[string]bool{"CronJobDeleted": true, "CronJobRestored": false} {
+		t.Run(name, func(t *testing.T) {
+			env := newTestEnv(t)
+			j, r := env.create(t, &v1alpha1.CostJob{}), env.newReconciler(settings())
+			apitest.Converge(t, r, j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
+			cronJob, detached := env.cronJob(t.Context(), t, j), env.secret(t, "hourly-costjob-secret")
+			detached.Data["POSTGRES_CONNECTION_STRING"] = []byte("postgres://restricted")
+			for _, o := range []client.Object{cronJob, detached} {
+				o.SetOwnerReferences(nil)
+				if err := env.c.Update(t.Context(), o); err != nil {
+					t.Fatal(err)
+				}
+			}
+			if deleted {
+				if err := env.c.Delete(t.Context(), cronJob); err != nil {
+					t.Fatal(err)
+				}
+			}
+
+			apitest.Converge(t, r, j, env.writes, env.synced(j, metav1.ConditionTrue, ""))
+			if got := env.secret(t, detached.Name); got.ResourceVersion != detached.ResourceVersion {
+				t.Fatal("the detached Secret was written")
+			}
+			env.waitForEvent(t, j, "SecretNotAdopted")
+			apitest.AssertNoWrites(t, r, j, env.writes)
 		})
 	}
 }

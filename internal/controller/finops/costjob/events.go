@@ -19,6 +19,7 @@ const (
 	reasonImageMissing          event.Reason = "OperatorImageMissing"
 	reasonAccountElsewhere      event.Reason = "ServiceAccountElsewhere"
 	reasonRunSilent             event.Reason = "RunSilent"
+	reasonSecretNotAdopted      event.Reason = "SecretNotAdopted"
 )
 
 // A configError prevents the creation of a CronJob until the user fixes it.
@@ -53,4 +54,10 @@ func accountElsewhere(j *v1alpha1.CostJob, namespace string) event.Event {
 	return event.Warning(reasonAccountElsewhere,
 		fmt.Errorf("the default ServiceAccount of the pods is in namespace %q; specify a ServiceAccount from namespace %q in annotation %s",
 			namespace, j.Namespace, v1alpha1.AnnotationServiceAccount))
+}
+
+func secretNotAdopted(name string) event.Event {
+	return event.Warning(reasonSecretNotAdopted,
+		fmt.Errorf("keeping Secret %q, which has no owner and differs from the controller's connection string; "+
+			"delete it to use the controller's, or remove its label %s if the difference is intended", name, labelManagedBy))
 }

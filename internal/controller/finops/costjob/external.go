@@ -116,6 +116,9 @@ func (e *external) write(ctx context.Context, j *v1alpha1.CostJob) error {
 	if err := e.applyCronJob(ctx); err != nil {
 		return err
 	}
+	for _, name := range e.next.keptSecrets {
+		e.record.Event(j, secretNotAdopted(name))
+	}
 
 	return e.annotateSchedule(ctx, j)
 }

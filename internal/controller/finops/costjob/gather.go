@@ -36,6 +36,10 @@ type plan struct {
 
 	secrets []*corev1.Secret // Missing or outdated.
 
+	// keptSecrets names the labelled Secrets that are not adopted because their data
+	// differs. It is set only when the CronJob is created or adopted.
+	keptSecrets []string
+
 	// effective is the fallback schedule for an unsupported interval, else empty.
 	effective string
 }
@@ -73,7 +77,7 @@ func (e *external) gather(ctx context.Context, j *v1alpha1.CostJob) (plan, error
 		p.effective = spec
 	}
 
-	if p.secrets, err = e.outdatedSecrets(ctx, j, p.owns(p.cronJob)); err != nil {
+	if err := e.planSecrets(ctx, j, &p); err != nil {
 		return plan{}, err
 	}
 

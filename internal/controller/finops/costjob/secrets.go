@@ -50,42 +50,43 @@ func (c credential) secret(j *v1alpha1.CostJob, value string) *corev1.Secret {
 	}
 }
 
-// outdatedSecrets returns the Secrets to write; those that exist carry their
+// planSecrets sets p.secrets and p.keptSecrets. Secrets that exist carry their
 // resourceVersion. It bypasses the cache, which would hold every Secret of the
 // cluster.
-func (e *external) outdatedSecrets(ctx context.Context, j *v1alpha1.CostJob, ownsCronJob bool) ([]*corev1.Secret, error) {
-	var outdated []*corev1.Secret
+func (e *external) planSecrets(ctx context.Context, j *v1alpha1.CostJob, p *plan) error {
 	for _, wanted := range []*corev1.Secret{
 		databaseURL.secret(j, e.settings.PostgresDSN),
 		openCostURL.secret(j, strings.TrimRight(e.settings.OpenCostURL, "/")),
 	} {
 		if err := controllerutil.SetControllerReference(j, wanted, e.client.Scheme()); err != nil {
-			return nil, errors.Wrap(err, "cannot set the owner of the Secret")
+			return errors.Wrap(err, "cannot set the owner of the Secret")
 		}
 		key, current := client.ObjectKeyFromObject(wanted), &corev1.Secret{}
 		switch err := e.live.Get(ctx, key, current); {
 		case kerrors.IsNotFound(err):
-			outdated = append(outdated, wanted)
+			p.secrets = append(p.secrets, wanted)
 		case err != nil:
-			return nil, errors.Wrapf(err, "cannot read Secret %q", key.String())
-		case needsUpdate(current, wanted, j, ownsCronJob):
+			return errors.Wrapf(err, "cannot read Secret %q", key.String())
+		case needsUpdate(current, wanted, j):
 			wanted.ResourceVersion = current.ResourceVersion
-			outdated = append(outdated, wanted)
+			p.secrets = append(p.secrets, wanted)
+		case !p.owns(p.cronJob) && len(current.OwnerReferences) == 0 && adoptable(current, j):
+			p.keptSecrets = append(p.keptSecrets, current.Name)
 		}
 	}
 
-	return outdated, nil
+	return nil
 }
 
 // needsUpdate is false for a Secret that a user supplied to give the pods other
-// credentials. That includes a generated Secret that was detached and edited
-// while the CronJob kept its owner, which a restore does not do.
-func needsUpdate(current, wanted *corev1.Secret, j *v1alpha1.CostJob, ownsCronJob bool) bool {
+// credentials. That includes any ownerless Secret with other data: a restored
+// Secret cannot be told from one that was detached and edited.
+func needsUpdate(current, wanted *corev1.Secret, j *v1alpha1.CostJob) bool {
 	sameData := equality.Semantic.DeepEqual(current.Data, wanted.Data)
 	if metav1.IsControlledBy(current, j) {
 		return !sameData || !hasLabels(current.Labels, wanted.Labels)
 	}
-	detached := ownsCronJob && len(current.OwnerReferences) == 0 && !sameData
+	detached := len(current.OwnerReferences) == 0 && !sameData
 
 	return adoptable(current, j) && !detached
 }
