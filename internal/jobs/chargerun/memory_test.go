@@ -15,6 +15,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/jobs/chargerun"
+	"github.com/provider-finops/provider-finops/internal/testkit/memtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
@@ -44,7 +45,7 @@ func newMeteredAPI(size, extraSources int) *syntheticAPI {
 	return c
 }
 
-// subprocessMain performs one run and prints the peak RSS in KiB.
+// subprocessMain performs one run.
 func subprocessMain(dsn string) error {
 	size, err := strconv.Atoi(os.Getenv(sizeVariable))
 	if err != nil {
@@ -57,38 +58,21 @@ func subprocessMain(dsn string) error {
 	settings := syntheticSettings(dsn)
 	settings.Hint.Scheduled = syntheticHour
 	debug.SetGCPercent(30) // Same as the provider binary uses for jobs.
-	err = chargerun.Run(context.Background(), settings, chargerun.Dependencies{
+	return chargerun.Run(context.Background(), settings, chargerun.Dependencies{
 		Client: newMeteredAPI(size, extraSources).client(), Clock: clocktesting.NewFakePassiveClock(at(settings.Hint.Scheduled)), Log: logr.Discard(),
 	})
-	if err != nil {
-		return err
-	}
-	status, err := os.ReadFile("/proc/self/status")
-	if err != nil {
-		return err
-	}
-	for line := range strings.Lines(string(status)) {
-		if strings.HasPrefix(line, "VmHWM:") {
-			_, err = fmt.Fprintln(os.Stdout, strings.Fields(line)[1])
-		}
-	}
-	return err
 }
 
-// runSubprocess runs subprocessMain in a new process and returns its peak RSS in KiB.
-func runSubprocess(t testing.TB, dsn string, size, extraSources int) (peak int64) {
+// runSubprocess runs subprocessMain in a new process and returns its peak anonymous memory in KiB.
+func runSubprocess(t testing.TB, dsn string, size, extraSources int) int64 {
 	t.Helper()
 	cmd := exec.Command(os.Args[0])
 	cmd.Env = append(os.Environ(), collectorVariable+"="+dsn, sizeVariable+"="+strconv.Itoa(size), sourcesVariable+"="+strconv.Itoa(extraSources))
-	cmd.Stderr = os.Stderr
-	out, err := cmd.Output()
+	out, peak, err := memtest.CombinedOutput(cmd)
 	if err != nil {
-		t.Fatalf("cannot run a collector: %v", err)
+		t.Fatalf("cannot run a collector: %v\n%s", err, out)
 	}
-	if _, err := fmt.Sscan(string(out), &peak); err != nil {
-		t.Fatalf("cannot parse collector output %q: %v", out, err)
-	}
-	return peak
+	return peak.Anonymous >> 10
 }
 
 // TestMemory bounds the memory needed to charge 3,000 Subscriptions for a day, in both
@@ -114,7 +98,7 @@ func TestMemory(t *testing.T) {
 		t.Errorf("rows for 25 hours of fee and 24 hours of two meters: want %d, got %d", want, rows)
 	}
 	if first-idle > maxKiB || again-idle > maxKiB {
-		t.Errorf("peak RSS above an idle run (%d KiB): want at most %d KiB, got %d (first run) and %d (replay)", idle, maxKiB, first-idle, again-idle)
+		t.Errorf("peak anonymous memory above an idle run (%d KiB): want at most %d KiB, got %d (first run) and %d (replay)", idle, maxKiB, first-idle, again-idle)
 	}
 }
 
@@ -140,7 +124,7 @@ func TestMemoryOfSources(t *testing.T) {
 		t.Errorf("versions and charge rows: want %d and %d, got %d and %d", wantVersions, want, versions, rows)
 	}
 	if many-few > maxKiB || again-few > maxKiB {
-		t.Errorf("peak RSS above a run with one source each (%d KiB): want at most %d KiB, got %d (first run) and %d (replay)", few, maxKiB, many-few, again-few)
+		t.Errorf("peak anonymous memory above a run with one source each (%d KiB): want at most %d KiB, got %d (first run) and %d (replay)", few, maxKiB, many-few, again-few)
 	}
 }
 
