@@ -13,6 +13,9 @@ var (
 	//go:embed sql/drop_matched_sources.sql
 	dropMatchedSourcesSQL string
 
+	//go:embed sql/extend_source_windows.sql
+	extendSourceWindowsSQL string
+
 	//go:embed sql/record_matched_sources.sql
 	recordMatchedSourcesSQL string
 
@@ -52,6 +55,15 @@ func CheckSources(ctx context.Context, db DB, s Scope, end time.Time, hours int)
 		return nil, fmt.Errorf("cannot list unmatched usage sources: %w", err)
 	}
 	return unmatched, nil
+}
+
+// ExtendSourceWindows makes the next [CheckSources] on the connection search each
+// subject's unmatched sources from the first hour at the same index.
+func ExtendSourceWindows(ctx context.Context, db DB, subjects []int, firstHours []time.Time) error {
+	if _, err := db.Exec(ctx, extendSourceWindowsSQL, pgx.StrictNamedArgs{"subjects": subjects, "first_hours": firstHours}); err != nil {
+		return fmt.Errorf("cannot extend the search for usage sources: %w", err)
+	}
+	return nil
 }
 
 // recordMatches searches backwards from end. Most sources match in the last

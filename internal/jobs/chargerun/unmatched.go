@@ -8,6 +8,7 @@ import (
 
 	"github.com/go-logr/logr"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/clock"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
@@ -18,6 +19,12 @@ import (
 // unmatchedAfterHours is a full day, so that a daily CronJob draws no warning.
 const unmatchedAfterHours = 24
 
+// Bounds of the search of earlier allocations. The period covers a monthly CronJob.
+const (
+	earlierMatchPeriod  = 35 * 24 * time.Hour
+	earlierMatchTimeout = 30 * time.Second
+)
+
 // checkSources finds usage sources that have never matched a workload. It must be
 // the last use of readConn. A failure leaves the conditions as they are and
 // does not block billing.
@@ -25,10 +32,17 @@ func (w *batchWriter) checkSources(ctx context.Context, log logr.Logger) {
 	if len(w.metered) == 0 {
 		return
 	}
-	found, err := postgres.CheckSources(ctx, w.readConn, w.db.allocationScope(), w.plan.pinned.Hour.Add(hour.Length), unmatchedAfterHours)
+	end := w.plan.pinned.Hour.Add(hour.Length)
+	found, err := postgres.CheckSources(ctx, w.readConn, w.db.allocationScope(), end, unmatchedAfterHours)
 	if err != nil {
 		log.Error(err, "cannot check for unmatched usage sources")
 		return
+	}
+	if confirmed, err := w.dropEarlierMatches(ctx, found, end); err != nil {
+		// Warn anyway, or every run would repeat a search that times out.
+		log.Error(err, "cannot search earlier allocations for unmatched usage sources")
+	} else {
+		found = confirmed
 	}
 	for _, s := range w.metered {
 		s.sourcesChecked = !s.period.Ended() // Hours after deactivation are not searched.
@@ -36,6 +50,38 @@ func (w *batchWriter) checkSources(ctx context.Context, log logr.Logger) {
 	for i, u := range found {
 		w.metered[u.Subject].unmatched = &found[i]
 	}
+}
+
+// dropEarlierMatches removes the sources that matched before their first check, such as
+// under a release that did not record matches. It runs no statement unless a new
+// warning is due.
+func (w *batchWriter) dropEarlierMatches(ctx context.Context, found []postgres.UnmatchedSources, end time.Time) ([]postgres.UnmatchedSources, error) {
+	var subjects []int
+	var firstHours []time.Time
+	for _, u := range found {
+		s := w.metered[u.Subject]
+		first := end.Add(-min(earlierMatchPeriod, end.Sub(s.period.ActivatedAt))).Truncate(hour.Length)
+		if first.Before(u.Since) && !s.period.Ended() && !s.warnedUnmatched(unmatchedMessage(u)) {
+			subjects, firstHours = append(subjects, u.Subject), append(firstHours, first)
+		}
+	}
+	if len(subjects) == 0 {
+		return found, nil
+	}
+	timeout := earlierMatchTimeout
+	if deadline, ok := ctx.Deadline(); ok {
+		timeout = min(timeout, deadline.Sub(clock.RealClock{}.Now())/2) // Leave time to finish the run.
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	if err := postgres.ExtendSourceWindows(ctx, w.readConn, subjects, firstHours); err != nil {
+		return nil, err
+	}
+	return postgres.CheckSources(ctx, w.readConn, w.db.allocationScope(), end, unmatchedAfterHours)
+}
+
+func (s *subscriptionState) warnedUnmatched(message string) bool {
+	return s.observed.unmatched != nil && s.observed.unmatched.Message == message
 }
 
 // unmatchedCondition returns the UsageUnmatched condition, or nil for none.
@@ -69,7 +115,7 @@ func unmatchedMessage(u postgres.UnmatchedSources) string {
 
 // warnUnmatched emits an event if the condition just written is new or its message changed.
 func (p publisher) warnUnmatched(ctx context.Context, s *subscriptionState, c *metav1.Condition) {
-	if before := s.observed.unmatched; c != nil && (before == nil || before.Message != c.Message) {
+	if c != nil && !s.warnedUnmatched(c.Message) {
 		p.reporter.emit(ctx, s, execution.Warning(c.Reason, c.Message))
 	}
 }

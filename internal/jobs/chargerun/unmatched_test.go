@@ -77,3 +77,37 @@ func TestUnmatchedSourceWarnsOnce(t *testing.T) {
 		t.Errorf("events: -want, +got:\n%s", diff)
 	}
 }
+
+func TestSourceMatchedBeforeUpgradeDoesNotWarn(t *testing.T) {
+	s := newScenario(t)
+	priceBook := s.storeRates("EUR", 20000)
+	s.createOffering("usage", withMeters(v1alpha1.OfferingSpec{}, v1alpha1.MeterCPUHour))
+	hour := func(n int) string {
+		return at("2026-04-01T00:00:00Z").Add(time.Duration(n) * time.Hour).Format(time.RFC3339)
+	}
+	unmatched := map[string]bool{"weekly": false, "typo": true, "before-activation": true}
+	for name := range unmatched {
+		s.createSubscription(name, "usage", hour(1), v1alpha1.UsageSource{ResourceType: "Pod", Name: name, Namespace: "app"})
+	}
+	s.storeAllocation(hour(0), "before-activation", "1", priceBook, true)
+	s.storeAllocation(hour(1), "weekly", "1", priceBook, true)
+	collected := 0
+	run := func(n int) {
+		for ; collected < n; collected++ {
+			s.storeAllocation(hour(collected), "api-1", "1", priceBook, true)
+		}
+		s.mustRun(hour(n))
+	}
+	run(12)
+	s.exec("TRUNCATE usage_source_matches") // As after the migration.
+
+	for _, n := range []int{40, 41} {
+		run(n)
+		for name, want := range unmatched {
+			if got := meta.IsStatusConditionTrue(s.get(name).Status.Conditions, v1alpha1.TypeUsageUnmatched); got != want {
+				t.Errorf("UsageUnmatched of %s at hour %d: want %t, got %t", name, n, want, got)
+			}
+		}
+		s.storeAllocation(hour(n-38), "typo", "1", priceBook, true) // A repeated search would find this row.
+	}
+}
