@@ -48,7 +48,7 @@ func TestPaddedVariables(t *testing.T) {
 	}
 	for _, step := range []struct{ args, want string }{
 		{"migrate", "up to date"},
-		{"verify", "70037438 micros in total: 0 differences"},
+		{"verify", "70037438 micros in all: 0 differences"},
 		{"explain team-a/orders 2026-04", "70037438"},
 		{"--mode=cronjob", `"cluster":"prod\n"`},
 		{"--mode=collectionjob", `"cluster":"prod\n"`},

@@ -39,7 +39,7 @@ func TestVerifyReportsCompleteness(t *testing.T) {
 	} {
 		var stdout, stderr strings.Builder
 		code := run(t.Context(), strings.Fields(args), func(name string) string { return env[name] }, &stdout, &stderr)
-		if out := stdout.String(); code != tc.code || !strings.HasPrefix(out, tc.first) || !strings.HasSuffix(out, " micros in total: 0 differences\n") {
+		if out := stdout.String(); code != tc.code || !strings.HasPrefix(out, tc.first) || !strings.HasSuffix(out, " micros in all: 0 differences\n") {
 			t.Errorf("%s: want exit code %d and %q first, got %d:\n%s%s", args, tc.code, tc.first, code, out, &stderr)
 		}
 	}

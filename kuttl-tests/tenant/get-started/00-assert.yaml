@@ -18,7 +18,7 @@ commands:
       assert_output '^[0-9]{6,} [0-9]{5,} [0-9]{5,}$'
       assert_output '^[0-9]+\.[0-9]{6} EUR$'
       assert_output '^acme-standard +False +MarkedForDeletion$'
-      assert_output '^[0-9]+ final rows of 3 Subscriptions, [0-9]{7} micros in total: 0 differences$'
+      assert_output '^[0-9]+ final rows of 3 Subscriptions, [0-9]{7} micros in all: 0 differences$'
       . "$TEST_DIR/../tenant.sh"
       use_namespace shop
       assert_composed acme
