@@ -104,7 +104,7 @@ func (d *demo) runSteps(ctx context.Context) error {
 		{"Start a test cluster", d.startCluster},
 		{"Install the provider", d.install},
 		{"Subscribe a tenant", d.subscribe},
-		{fmt.Sprintf("Collect and charge %d hours", runs), d.passHours},
+		{fmt.Sprintf("Collect and charge %d hours", runs), d.advanceHours},
 		{"Rerun the last hour to check idempotency", d.repeat},
 		{"Inspect status and charges", d.showStatus},
 		{"Verify the charges", d.check},

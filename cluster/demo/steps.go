@@ -46,7 +46,7 @@ func (d *demo) subscribe(ctx context.Context) error {
 }
 
 // advanceHours runs both collectors at the beginning of each hour.
-func (d *demo) passHours(ctx context.Context) error {
+func (d *demo) advanceHours(ctx context.Context) error {
 	d.printf("Every hour both collectors run, with the arguments and variables of their CronJobs:")
 	for i := 1; i <= runs; i++ {
 		if err := d.collectAndCharge(ctx, d.first.Add(time.Duration(i)*time.Hour)); err != nil {

@@ -16,9 +16,9 @@ import (
 )
 
 const (
-	runTimeout = 5 * time.Minute
-	container  = "loader"
-	scheduled  = "SCHEDULED_TIMESTAMP"
+	runTimeout            = 5 * time.Minute
+	collectorContainer    = "loader"
+	scheduledTimestampEnv = "SCHEDULED_TIMESTAMP"
 )
 
 // RunCostJob creates a Job as if the CostJob's CronJob were scheduled at hour, and
@@ -43,7 +43,7 @@ func (p *Product) RunCostJob(ctx context.Context, namespace, name string, hour t
 	if err != nil {
 		return product.Usage{}, err
 	}
-	if err := p.finish(ctx, namespace, run, fmt.Sprintf("%s-%s.log", name, hour.UTC().Format("2006-01-02T15"))); err != nil {
+	if err := p.waitAndSaveLog(ctx, namespace, run, fmt.Sprintf("%s-%s.log", name, hour.UTC().Format("2006-01-02T15"))); err != nil {
 		return product.Usage{}, fmt.Errorf("cannot run CostJob %q: %w", name, err)
 	}
 	return product.Usage{}, nil
@@ -72,11 +72,11 @@ func (p *Product) RunJob(ctx context.Context, namespace, name string) (product.U
 			return product.Usage{}, err
 		}
 	}
-	return product.Usage{}, p.finish(ctx, namespace, name, name+".log")
+	return product.Usage{}, p.waitAndSaveLog(ctx, namespace, name, name+".log")
 }
 
 // waitAndSaveLog waits for the Job and saves its log, even if the Job failed.
-func (p *Product) finish(ctx context.Context, namespace, job, log string) error {
+func (p *Product) waitAndSaveLog(ctx context.Context, namespace, job, log string) error {
 	failed := p.wait(ctx, namespace, job)
 	file, err := p.saveLog(ctx, namespace, job, log)
 	if failed != nil {
@@ -119,8 +119,8 @@ func newJob(cronJob object, prefix string, hour time.Time, offset time.Duration)
 		return nil, err
 	}
 	env, _ := loader["env"].([]any)
-	env = slices.DeleteFunc(env, func(v any) bool { return name(v) == scheduled })
-	loader["env"] = append(env, object{"name": scheduled, "value": hour.UTC().Format(time.RFC3339)})
+	env = slices.DeleteFunc(env, func(v any) bool { return name(v) == scheduledTimestampEnv })
+	loader["env"] = append(env, object{"name": scheduledTimestampEnv, "value": hour.UTC().Format(time.RFC3339)})
 
 	owner, metadata := nestedObject(cronJob, "metadata"), nestedObject(template, "metadata")
 	metadata["generateName"], metadata["namespace"] = prefix, owner["namespace"]
@@ -159,9 +159,9 @@ var jobLabels = []string{"batch.kubernetes.io/controller-uid", "batch.kubernetes
 // loaderWithOffset sets the clock offset on the loader container of a Job or Job
 // template and returns the container.
 func loaderWithOffset(job object, offset time.Duration) (object, error) {
-	_, loader := findByName(nestedObject(job, "spec", "template", "spec")["containers"], container)
+	_, loader := findByName(nestedObject(job, "spec", "template", "spec")["containers"], collectorContainer)
 	if loader == nil {
-		return nil, fmt.Errorf("container %q not found", container)
+		return nil, fmt.Errorf("container %q not found", collectorContainer)
 	}
 	// The offset written by the controller may be stale.
 	args, _ := loader["args"].([]any)

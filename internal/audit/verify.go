@@ -103,7 +103,7 @@ func Verify(ctx context.Context, s Settings, q Request, out io.Writer) (Result, 
 		return v.result, fmt.Errorf("cannot connect to read charges: %w", err)
 	}
 	defer v.rows.Release()
-	if err := postgres.StageUsage(ctx, v.reader, v.ClusterID, v.usageSubjects()); err != nil {
+	if err := postgres.StageUsage(ctx, v.reader, v.ClusterID, v.meteredSubscriptions()); err != nil {
 		return v.result, err
 	}
 
@@ -184,13 +184,13 @@ func (v *verification) count() {
 	}
 }
 
-func (v *verification) usageSubjects() iter.Seq[postgres.UsageSubject] {
-	return func(yield func(postgres.UsageSubject) bool) {
+func (v *verification) meteredSubscriptions() iter.Seq[postgres.MeteredSubscription] {
+	return func(yield func(postgres.MeteredSubscription) bool) {
 		for _, t := range v.spans {
 			if t.usage < 0 {
 				continue
 			}
-			u := postgres.UsageSubject{
+			u := postgres.MeteredSubscription{
 				VersionID: t.versionID, ActiveFrom: t.active.ActivatedAt, ActiveTo: t.active.DeactivatedAt, FirstWindow: t.first, EndWindow: t.end,
 			}
 			if !yield(u) {

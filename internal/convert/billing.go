@@ -76,7 +76,7 @@ func Sources(specSources []v1alpha1.UsageSource) []charge.Source {
 func PriceBooks(rows []postgres.RecordedPriceBook) charge.PriceBooks {
 	books := make(charge.PriceBooks, len(rows))
 	for _, row := range rows {
-		rates := pricing.Tariff{}
+		rates := pricing.ParsedRates{}
 		for field, micros := range map[pricing.Field]*int64{
 			pricing.FieldCPUHour:    row.CPUHourMicros,
 			pricing.FieldGPUHour:    row.GPUHourMicros,

@@ -44,10 +44,10 @@ func (u *UsageStream) advance() {
 	for {
 		usage, err, more := u.next()
 		u.pending, u.err, u.done = usage, err, !more || err != nil
-		if u.done || usage.Subject >= 0 {
+		if u.done || usage.SubscriptionIndex >= 0 {
 			return
 		}
-		u.count(usage.Hour, usageOf(usage), usage.Subject == postgres.Claimed)
+		u.count(usage.Hour, usageOf(usage), usage.SubscriptionIndex == postgres.Claimed)
 	}
 }
 
@@ -69,10 +69,10 @@ func (u *UsageStream) Take(index int, window time.Time) []charge.Usage {
 	var taken []charge.Usage
 	for !u.done && index >= 0 {
 		a := u.pending
-		if a.Subject > index || a.Subject == index && a.Hour.After(window) {
+		if a.SubscriptionIndex > index || a.SubscriptionIndex == index && a.Hour.After(window) {
 			break
 		}
-		if a.Subject == index && a.Hour.Equal(window) {
+		if a.SubscriptionIndex == index && a.Hour.Equal(window) {
 			taken = append(taken, usageOf(a))
 		}
 		u.advance()

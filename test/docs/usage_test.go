@@ -80,7 +80,7 @@ func TestUsageExamples(t *testing.T) {
 					*quantity = new(big.Rat)
 				}
 			}
-			books := charge.PriceBooks{1: {ID: 1, Rates: pricing.Tariff{field: tc.rate}}}
+			books := charge.PriceBooks{1: {ID: 1, Rates: pricing.ParsedRates{field: tc.rate}}}
 			l, err := charge.NewBill(terms, tc.period, true).Line(m, hour, meter, books)
 			if err != nil {
 				t.Fatal(err)

@@ -32,15 +32,15 @@ var (
 // ReadBoundaryInput returns the state that determines which hours of usage are final.
 // It includes the ledger, which records the outcome of collecting each hour, for
 // [first, last]. The caller adds whether a collector is configured.
-func CollectionEvidence(ctx context.Context, db DB, s Scope, first, last time.Time) (collection.BoundaryInput, error) {
-	ev, err := s.evidence(ctx, db, first, last)
+func ReadBoundaryInput(ctx context.Context, db DB, s Scope, first, last time.Time) (collection.BoundaryInput, error) {
+	input, err := s.readBoundaryInput(ctx, db, first, last)
 	if err != nil {
 		return collection.BoundaryInput{}, fmt.Errorf("cannot read the ledger of cluster %q: %w", s.ClusterID, err)
 	}
-	return ev, nil
+	return input, nil
 }
 
-func (s Scope) evidence(ctx context.Context, db DB, first, last time.Time) (collection.BoundaryInput, error) {
+func (s Scope) readBoundaryInput(ctx context.Context, db DB, first, last time.Time) (collection.BoundaryInput, error) {
 	rows, err := db.Query(ctx, ledgerSpanSQL, pgx.StrictNamedArgs{"cluster_id": s.ClusterID, "aggregation": s.Aggregation})
 	if err != nil {
 		return collection.BoundaryInput{}, err
@@ -151,7 +151,7 @@ type FinalizeBounds struct {
 
 // FinalizeRemaining finalizes the rows that earlier runs left provisional and
 // returns their number.
-func FinalizeStragglers(ctx context.Context, db DB, s Scope, t FinalizeBounds, at time.Time) (int64, error) {
+func FinalizeRemaining(ctx context.Context, db DB, s Scope, t FinalizeBounds, at time.Time) (int64, error) {
 	rows, err := db.Query(ctx, finalizeStragglersSQL, pgx.StrictNamedArgs{
 		"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "pinned": t.Pinned, "oldest": t.Oldest,
 		"spared": append([]time.Time{}, t.Excluded...), "updated_at": at,

@@ -102,7 +102,7 @@ func TestCollectionEvidence(t *testing.T) {
 	pool := allocationDatabase(t)
 	read := func() collection.BoundaryInput {
 		t.Helper()
-		got, err := postgres.CollectionEvidence(t.Context(), pool, allocationScope, allocationHour, allocationHour.Add(3*time.Hour))
+		got, err := postgres.ReadBoundaryInput(t.Context(), pool, allocationScope, allocationHour, allocationHour.Add(3*time.Hour))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -155,7 +155,7 @@ func TestFinalizeStragglers(t *testing.T) {
 
 	settle := func() int64 {
 		t.Helper()
-		n, err := postgres.FinalizeStragglers(t.Context(), pool, allocationScope, postgres.FinalizeBounds{
+		n, err := postgres.FinalizeRemaining(t.Context(), pool, allocationScope, postgres.FinalizeBounds{
 			Pinned: allocationHour.Add(2 * time.Hour), Oldest: allocationHour.Add(-70 * time.Hour), Excluded: []time.Time{allocationHour.Add(time.Hour)},
 		}, allocationHour.Add(2*time.Hour))
 		if err != nil {

@@ -80,9 +80,9 @@ func TestPlansWithStaleStatistics(t *testing.T) {
 		return n
 	}
 
-	subjects := func(yield func(postgres.UsageSubject) bool) {
+	subjects := func(yield func(postgres.MeteredSubscription) bool) {
 		for _, version := range versions {
-			if !yield(postgres.UsageSubject{VersionID: version, ActiveFrom: chargeHour, FirstWindow: hours.First, EndWindow: hours.End}) {
+			if !yield(postgres.MeteredSubscription{VersionID: version, ActiveFrom: chargeHour, FirstWindow: hours.First, EndWindow: hours.End}) {
 				return
 			}
 		}
@@ -105,10 +105,10 @@ func TestPlansWithStaleStatistics(t *testing.T) {
 		}
 
 		found := 0
-		query := postgres.UsageQuery{ClusterID: billingCluster, Aggregation: aggregation, First: hours.First, End: hours.End, Count: hours}
+		query := postgres.UsageQuery{ClusterID: billingCluster, Aggregation: aggregation, First: hours.First, End: hours.End, TotalsFor: hours}
 		for u, err := range postgres.ReadUsage(t.Context(), tx, query) {
 			must(err)
-			if u.Subject >= 0 {
+			if u.SubscriptionIndex >= 0 {
 				found++
 			}
 		}

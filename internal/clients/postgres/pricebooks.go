@@ -36,7 +36,7 @@ type PriceBook struct {
 	UID        string
 	Generation int64
 	Currency   string
-	Tariff     pricing.Tariff
+	Tariff     pricing.ParsedRates
 }
 
 // A PriceBookRow identifies a stored PriceBook version. ID is always positive.

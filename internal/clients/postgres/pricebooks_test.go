@@ -14,7 +14,7 @@ import (
 
 func TestStorePriceBook(t *testing.T) {
 	pool := pgtest.Database(t).Pool
-	book := func(currency string, tariff pricing.Tariff) postgres.PriceBook {
+	book := func(currency string, tariff pricing.ParsedRates) postgres.PriceBook {
 		return postgres.PriceBook{Namespace: "finops", Name: "tariff", UID: uidA, Generation: 1, Currency: currency, Tariff: tariff}
 	}
 
@@ -23,12 +23,12 @@ func TestStorePriceBook(t *testing.T) {
 		book   postgres.PriceBook
 		want   int64
 	}{
-		{"A new PriceBook adds a row.", book("EUR", pricing.Tariff{pricing.FieldCPUHour: 31000}), 1},
-		{"An unchanged PriceBook reuses its row.", book("EUR", pricing.Tariff{pricing.FieldCPUHour: 31000}), 1},
-		{"Changed rates add a row.", book("EUR", pricing.Tariff{pricing.FieldCPUHour: 32000}), 2},
-		{"An explicit zero differs from an unset rate.", book("EUR", pricing.Tariff{pricing.FieldCPUHour: 32000, pricing.FieldPVGbHour: 0}), 3},
-		{"A changed currency adds a row.", book("USD", pricing.Tariff{pricing.FieldCPUHour: 31000}), 4},
-		{"Reverted rates reuse the earlier row.", book("EUR", pricing.Tariff{pricing.FieldCPUHour: 31000}), 1},
+		{"A new PriceBook adds a row.", book("EUR", pricing.ParsedRates{pricing.FieldCPUHour: 31000}), 1},
+		{"An unchanged PriceBook reuses its row.", book("EUR", pricing.ParsedRates{pricing.FieldCPUHour: 31000}), 1},
+		{"Changed rates add a row.", book("EUR", pricing.ParsedRates{pricing.FieldCPUHour: 32000}), 2},
+		{"An explicit zero differs from an unset rate.", book("EUR", pricing.ParsedRates{pricing.FieldCPUHour: 32000, pricing.FieldPVGbHour: 0}), 3},
+		{"A changed currency adds a row.", book("USD", pricing.ParsedRates{pricing.FieldCPUHour: 31000}), 4},
+		{"Reverted rates reuse the earlier row.", book("EUR", pricing.ParsedRates{pricing.FieldCPUHour: 31000}), 1},
 	} {
 		got, err := postgres.StorePriceBook(t.Context(), pool, cluster, step.book, allocationHour.Add(time.Minute))
 		if err != nil {
@@ -53,14 +53,14 @@ func TestLastPriceBook(t *testing.T) {
 	}
 
 	for _, cpu := range []money.Micros{1, 2} {
-		b := postgres.PriceBook{Namespace: "finops", Name: "tariff", UID: uidA, Currency: "EUR", Tariff: pricing.Tariff{}}
+		b := postgres.PriceBook{Namespace: "finops", Name: "tariff", UID: uidA, Currency: "EUR", Tariff: pricing.ParsedRates{}}
 		b.Tariff[pricing.FieldCPUHour] = cpu
 		if _, err := postgres.StorePriceBook(t.Context(), pool, cluster, b, allocationHour); err != nil {
 			t.Fatal(err)
 		}
 	}
 	// Reverting the rates makes the first row current again.
-	first := postgres.PriceBook{Namespace: "finops", Name: "tariff", UID: uidA, Currency: "EUR", Tariff: pricing.Tariff{pricing.FieldCPUHour: 1}}
+	first := postgres.PriceBook{Namespace: "finops", Name: "tariff", UID: uidA, Currency: "EUR", Tariff: pricing.ParsedRates{pricing.FieldCPUHour: 1}}
 	for range 2 {
 		if _, err := postgres.StorePriceBook(t.Context(), pool, cluster, first, allocationHour); err != nil {
 			t.Fatal(err)
@@ -70,7 +70,7 @@ func TestLastPriceBook(t *testing.T) {
 			t.Errorf("reverted rates: known = %t, %v; -want, +got:\n%s", known, err, diff)
 		}
 	}
-	other := postgres.PriceBook{Namespace: "finops", Name: "tariff", UID: uidA, Currency: "EUR", Tariff: pricing.Tariff{pricing.FieldCPUHour: 2}}
+	other := postgres.PriceBook{Namespace: "finops", Name: "tariff", UID: uidA, Currency: "EUR", Tariff: pricing.ParsedRates{pricing.FieldCPUHour: 2}}
 	if _, err := postgres.StorePriceBook(t.Context(), pool, cluster, other, allocationHour); err != nil {
 		t.Fatal(err)
 	}

@@ -42,7 +42,7 @@ const (
 
 // A MeteredSubscription is a Subscription to read usage for. Results refer to it by its
 // index in the staged sequence.
-type UsageSubject struct {
+type MeteredSubscription struct {
 	VersionID   int64 // The stored Subscription version that supplies the usage sources.
 	ActiveFrom  time.Time
 	ActiveTo    time.Time // Zero while the Subscription is active.
@@ -53,13 +53,13 @@ type UsageSubject struct {
 // StageUsage stores Subscriptions for [ReadUsage] in temporary tables. It changes the
 // session's planner settings, so close the connection after use. Usage sources are
 // expanded inside PostgreSQL because their number is unbounded.
-func StageUsage(ctx context.Context, db DB, clusterID string, subjects iter.Seq[UsageSubject]) error {
+func StageUsage(ctx context.Context, db DB, clusterID string, subscriptions iter.Seq[MeteredSubscription]) error {
 	if _, err := db.Exec(ctx, createUsageSourcesSQL+createUsagePeriodsSQL+disableJITSQL); err != nil {
 		return fmt.Errorf("cannot create the staging tables for usage sources: %w", err)
 	}
 
 	columns := []string{"subscription", "version_id", "active_from", "active_to", "first_window", "end_window"}
-	if _, err := copyRows(ctx, db, "usage_periods", columns, activePeriodRows(subjects)); err != nil {
+	if _, err := copyRows(ctx, db, "usage_periods", columns, activePeriodRows(subscriptions)); err != nil {
 		return fmt.Errorf("cannot stage the active periods of metered subscriptions: %w", err)
 	}
 	if _, err := db.Exec(ctx, addUsageSourcesSQL, pgx.StrictNamedArgs{"cluster_id": clusterID}); err != nil {
@@ -72,10 +72,10 @@ func StageUsage(ctx context.Context, db DB, clusterID string, subjects iter.Seq[
 	return nil
 }
 
-func activePeriodRows(subjects iter.Seq[UsageSubject]) iter.Seq2[[]any, error] {
+func activePeriodRows(subscriptions iter.Seq[MeteredSubscription]) iter.Seq2[[]any, error] {
 	return func(yield func([]any, error) bool) {
 		n := int32(0)
-		for s := range subjects {
+		for s := range subscriptions {
 			end := int64(math.MaxInt64)
 			if !s.ActiveTo.IsZero() {
 				end = s.ActiveTo.Unix()
@@ -97,10 +97,10 @@ func activePeriodRows(subjects iter.Seq[UsageSubject]) iter.Seq2[[]any, error] {
 // exact: value x billable seconds / row duration. Fully billable rows are not
 // scaled, and their ShareSeconds is 1.
 type Usage struct {
-	Subject      int
-	Hour         time.Time
-	PricebookID  int64
-	ShareSeconds int64
+	SubscriptionIndex int
+	Hour              time.Time
+	PricebookID       int64
+	ShareSeconds      int64
 
 	CoreSeconds  *big.Rat
 	GPUSeconds   *big.Rat
@@ -122,7 +122,7 @@ type UsageQuery struct {
 	ClusterID   string
 	Aggregation string
 	First, End  time.Time
-	Count       Hours
+	TotalsFor   Hours
 }
 
 type usageRow struct {
@@ -144,7 +144,7 @@ func ReadUsage(ctx context.Context, db DB, q UsageQuery) iter.Seq2[Usage, error]
 	return func(yield func(Usage, error) bool) {
 		rows, err := db.Query(ctx, usageMatchesSQL+usageSQL, pgx.StrictNamedArgs{
 			"cluster_id": q.ClusterID, "aggregation": q.Aggregation, "first_hour": q.First, "end_hour": q.End,
-			"count_first": q.Count.First, "count_end": q.Count.End,
+			"count_first": q.TotalsFor.First, "count_end": q.TotalsFor.End,
 		})
 		if err != nil {
 			yield(Usage{}, fmt.Errorf("cannot read usage: %w", err))
@@ -174,15 +174,15 @@ func (r usageRow) usage() Usage {
 		coreSeconds.Quo(coreSeconds, new(big.Rat).SetInt64(r.ShareSeconds))
 	}
 	return Usage{
-		Subject:      int(r.Subscription),
-		Hour:         r.Hour,
-		PricebookID:  r.PricebookID,
-		ShareSeconds: r.ShareSeconds,
-		CoreSeconds:  coreSeconds,
-		GPUSeconds:   numericToRat(r.GPUSeconds),
-		ByteSeconds:  numericToRat(r.ByteSeconds),
-		PVByteHours:  numericToRat(r.PVByteHours),
-		NetworkBytes: numericToRat(r.NetworkBytes),
+		SubscriptionIndex: int(r.Subscription),
+		Hour:              r.Hour,
+		PricebookID:       r.PricebookID,
+		ShareSeconds:      r.ShareSeconds,
+		CoreSeconds:       coreSeconds,
+		GPUSeconds:        numericToRat(r.GPUSeconds),
+		ByteSeconds:       numericToRat(r.ByteSeconds),
+		PVByteHours:       numericToRat(r.PVByteHours),
+		NetworkBytes:      numericToRat(r.NetworkBytes),
 	}
 }
 

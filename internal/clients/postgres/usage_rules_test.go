@@ -61,14 +61,14 @@ func TestUsageNameMatching(t *testing.T) {
 		db, end := pgtest.Database(t), chargeHour.Add(time.Hour)
 		rows := make([]reference.Allocation, len(cases))
 		sources := make([]reference.Source, len(cases))
-		subjects := make([]postgres.UsageSubject, len(cases))
+		subjects := make([]postgres.MeteredSubscription, len(cases))
 		for i, tc := range cases {
 			rows[i] = reference.Allocation{
 				Namespace: tc.id, Kind: tc.kind, Controller: tc.controller, Pod: tc.pod, Start: chargeHour, End: end,
 				CPU: "1", RAM: "0", GPU: "0", PVByteHours: "0", Sent: "0", Received: "0",
 			}
 			sources[i] = reference.Source{Kind: tc.resourceType, Name: tc.name, Namespace: tc.id}
-			subjects[i] = postgres.UsageSubject{VersionID: seedSources(t, db.Pool, sources[i:i+1]), ActiveFrom: chargeHour, FirstWindow: chargeHour, EndWindow: end}
+			subjects[i] = postgres.MeteredSubscription{VersionID: seedSources(t, db.Pool, sources[i:i+1]), ActiveFrom: chargeHour, FirstWindow: chargeHour, EndWindow: end}
 		}
 		seedAllocations(t, db.Pool, chargeHour, rows, nil)
 		recordRules(t, db.Pool, chargeHour, rows, collection.Rules{Matching: matching})
@@ -87,7 +87,7 @@ func TestUsageNameMatching(t *testing.T) {
 	}
 }
 
-func subjectsWithUsage(t *testing.T, pool *pgxpool.Pool, subjects []postgres.UsageSubject) map[int]bool {
+func subjectsWithUsage(t *testing.T, pool *pgxpool.Pool, subjects []postgres.MeteredSubscription) map[int]bool {
 	t.Helper()
 	conn, err := pool.Acquire(t.Context())
 	if err != nil {
@@ -102,7 +102,7 @@ func subjectsWithUsage(t *testing.T, pool *pgxpool.Pool, subjects []postgres.Usa
 		if err != nil {
 			t.Fatal(err)
 		}
-		found[u.Subject] = true
+		found[u.SubscriptionIndex] = true
 	}
 	return found
 }

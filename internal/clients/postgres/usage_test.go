@@ -184,7 +184,7 @@ func (l usageTotals) addSubscription(t *testing.T, p usageKey, sub reference.Sub
 }
 
 // addClaims adds each row of an hour to the Claimed or Unclaimed total.
-func (l usageTotals) addClaims(t *testing.T, hour time.Time, rows []reference.Allocation, subscriptions []reference.Subscription, subjects []postgres.UsageSubject, ids map[*reference.PriceBook]int64) {
+func (l usageTotals) addClaims(t *testing.T, hour time.Time, rows []reference.Allocation, subscriptions []reference.Subscription, subjects []postgres.MeteredSubscription, ids map[*reference.PriceBook]int64) {
 	t.Helper()
 	for _, row := range rows {
 		p := usageKey{subject: postgres.Unclaimed, hour: hour, book: ids[row.PriceBook]}
@@ -257,12 +257,12 @@ func TestUsageMatchesReference(t *testing.T) {
 		}
 	}
 
-	subjects := make([]postgres.UsageSubject, 0, 400)
+	subjects := make([]postgres.MeteredSubscription, 0, 400)
 	var subscriptions []reference.Subscription
 	want := usageTotals{}
 	for range 400 {
 		sub := reference.RandomSubscription(r, chargeHour, 3)
-		subject := postgres.UsageSubject{ActiveFrom: sub.Activated, ActiveTo: sub.Deactivated, FirstWindow: chargeHour, EndWindow: chargeHour.Add(4 * time.Hour)}
+		subject := postgres.MeteredSubscription{ActiveFrom: sub.Activated, ActiveTo: sub.Deactivated, FirstWindow: chargeHour, EndWindow: chargeHour.Add(4 * time.Hour)}
 		if r.IntN(4) == 0 {
 			subject.FirstWindow = chargeHour.Add(time.Hour) // The first hour is final already.
 		}
@@ -283,10 +283,10 @@ func TestUsageMatchesReference(t *testing.T) {
 
 	query := postgres.UsageQuery{
 		ClusterID: billingCluster, Aggregation: aggregation, First: chargeHour, End: chargeHour.Add(4 * time.Hour),
-		Count: postgres.Hours{First: chargeHour.Add(2 * time.Hour), End: chargeHour.Add(9 * time.Hour)},
+		TotalsFor: postgres.Hours{First: chargeHour.Add(2 * time.Hour), End: chargeHour.Add(9 * time.Hour)},
 	}
 	for hour, rows := range measured {
-		if !hour.Before(query.Count.First) {
+		if !hour.Before(query.TotalsFor.First) {
 			want.addClaims(t, hour, rows, subscriptions, subjects, ids)
 		}
 	}
@@ -305,7 +305,7 @@ func TestUsageMatchesReference(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		p := usageKey{u.Subject, u.Hour, u.PricebookID}
+		p := usageKey{u.SubscriptionIndex, u.Hour, u.PricebookID}
 		if p.subject < last.subject || p.subject == last.subject && p.hour.Before(last.hour) {
 			t.Fatalf("%v follows %v, want results ordered by subject and hour", p, last)
 		}

@@ -123,14 +123,14 @@ func (w *Watcher) read(ctx context.Context) (snapshot, error) {
 	}
 	now := w.clock.Now()
 	present := hour.Of(now)
-	evidence, err := postgres.CollectionEvidence(ctx, pool, w.scope, w.limits.Oldest(present), present)
+	input, err := postgres.ReadBoundaryInput(ctx, pool, w.scope, w.limits.Oldest(present), present)
 	if err != nil {
 		return snapshot{}, err
 	}
 
-	evidence.Collecting = true // Assume a collector exists, so that a stalled one shows.
-	f := snapshot{gap: w.limits.Gap(present, evidence.Ledger)}
-	if at := w.limits.Boundary(present, evidence).Cap(present); !at.IsZero() {
+	input.Collecting = true // Assume a collector exists, so that a stalled one shows.
+	f := snapshot{gap: w.limits.Gap(present, input.Ledger)}
+	if at := w.limits.Boundary(present, input).Cap(present); !at.IsZero() {
 		f.boundary = at
 	}
 	if f.lag, err = w.lag(ctx, pool, now); err != nil {

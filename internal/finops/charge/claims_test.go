@@ -12,7 +12,7 @@ import (
 // TestClaims merges two hours of CPU usage. The first also has network usage
 // without a rate.
 func TestClaims(t *testing.T) {
-	books := PriceBooks{7: {ID: 7, Rates: pricing.Tariff{pricing.FieldCPUHour: 31000}}}
+	books := PriceBooks{7: {ID: 7, Rates: pricing.ParsedRates{pricing.FieldCPUHour: 31000}}}
 	used := func(book, coreSeconds, networkBytes int64) Usage {
 		return Usage{
 			BookID: book, ShareSeconds: 1, CoreSeconds: big.NewRat(coreSeconds, 1), NetworkBytes: big.NewRat(networkBytes, 1),

@@ -17,8 +17,8 @@ func TestGatesWithoutObject(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	life := tick.ActivePeriod{ActivatedAt: clock(0), DeactivatedAt: clock(1)}
-	bill := charge.NewBill(charge.Terms{Fee: &fee, Meters: []charge.Meter{{Name: pricing.MeterCPUHour}}}, life, true)
+	period := tick.ActivePeriod{ActivatedAt: clock(0), DeactivatedAt: clock(1)}
+	bill := charge.NewBill(charge.Terms{Fee: &fee, Meters: []charge.Meter{{Name: pricing.MeterCPUHour}}}, period, true)
 	supersededAt := func(at time.Time) charge.Chain {
 		return charge.SupersededGates(charge.Windows{First: clock(0), End: clock(6)}.Before(at))
 	}
@@ -39,7 +39,7 @@ func TestGatesWithoutObject(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			run := charge.Run{Hour: clock(8), FinalBefore: clock(tc.settledBefore)}
-			if got := tc.gates.Check(charge.ReleaseInput{Run: run, ActivePeriod: life, Bill: &bill, Failure: tc.failure}); got.Gate != tc.want {
+			if got := tc.gates.Check(charge.ReleaseInput{Run: run, ActivePeriod: period, Bill: &bill, Failure: tc.failure}); got.Gate != tc.want {
 				t.Errorf("Gate: want %q, got %+v", tc.want, got)
 			}
 		})

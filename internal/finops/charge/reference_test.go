@@ -118,7 +118,7 @@ func TestAgreesWithReference(t *testing.T) {
 		ids, books := map[*reference.PriceBook]int64{}, PriceBooks{}
 		for i, b := range refBooks {
 			id := int64(i) + 1
-			ids[b], books[id] = id, PriceBook{ID: id, Currency: "EUR", Rates: pricing.Tariff{}}
+			ids[b], books[id] = id, PriceBook{ID: id, Currency: "EUR", Rates: pricing.ParsedRates{}}
 			for m, rate := range b.Rates {
 				field, _ := pricing.Meter(m).Field()
 				books[id].Rates[field] = money.Micros(rate)

@@ -22,10 +22,10 @@ var compareRats = cmp.Comparer(func(a, b *big.Rat) bool {
 
 func TestUsageRows(t *testing.T) {
 	micros := func(m money.Micros) *money.Micros { return &m }
-	book := func(id int64, currency string, rates pricing.Tariff) PriceBook {
+	book := func(id int64, currency string, rates pricing.ParsedRates) PriceBook {
 		return PriceBook{ID: id, Currency: currency, Rates: rates}
 	}
-	first := func(rates pricing.Tariff) PriceBooks { return PriceBooks{1: book(1, "EUR", rates)} }
+	first := func(rates pricing.ParsedRates) PriceBooks { return PriceBooks{1: book(1, "EUR", rates)} }
 
 	cases := map[string]struct {
 		reason string
@@ -38,49 +38,49 @@ func TestUsageRows(t *testing.T) {
 			reason: "2.5 cores for the last 45 minutes of a full row, rounded down once.",
 			meter:  Meter{pricing.MeterCPUHour, factor(1150)},
 			usage:  []Usage{used(1, 2700, 3600, map[pricing.Meter]string{pricing.MeterCPUHour: "2.5"})},
-			books:  first(pricing.Tariff{pricing.FieldCPUHour: 31000}),
+			books:  first(pricing.ParsedRates{pricing.FieldCPUHour: 31000}),
 			want:   []Row{{Amount: 66843, Quantity: rat("1.875"), UnitPrice: micros(35650), BookID: 1, Currency: "EUR"}},
 		},
 		"RAM": {
 			reason: "Three GiB for an hour.",
 			meter:  Meter{pricing.MeterRAMGbHour, absolute(200)},
 			usage:  []Usage{used(1, 3600, 3600, map[pricing.Meter]string{pricing.MeterRAMGbHour: "3221225472"})},
-			books:  first(pricing.Tariff{pricing.FieldRAMGbHour: 4000}),
+			books:  first(pricing.ParsedRates{pricing.FieldRAMGbHour: 4000}),
 			want:   []Row{{Amount: 12600, Quantity: rat("3"), UnitPrice: micros(4200), BookID: 1, Currency: "EUR"}},
 		},
 		"RAMFor45Minutes": {
 			reason: "An average is integrated over the active time.",
 			meter:  Meter{pricing.MeterRAMGbHour, absolute(200)},
 			usage:  []Usage{used(1, 2700, 3600, map[pricing.Meter]string{pricing.MeterRAMGbHour: "3221225472"})},
-			books:  first(pricing.Tariff{pricing.FieldRAMGbHour: 4000}),
+			books:  first(pricing.ParsedRates{pricing.FieldRAMGbHour: 4000}),
 			want:   []Row{{Amount: 9450, Quantity: rat("2.25"), UnitPrice: micros(4200), BookID: 1, Currency: "EUR"}},
 		},
 		"PV": {
 			reason: "Byte-hours are a total already.",
 			meter:  Meter{Name: pricing.MeterPVGbHour},
 			usage:  []Usage{used(1, 3600, 3600, map[pricing.Meter]string{pricing.MeterPVGbHour: "10737418240"})},
-			books:  first(pricing.Tariff{pricing.FieldPVGbHour: 120}),
+			books:  first(pricing.ParsedRates{pricing.FieldPVGbHour: 120}),
 			want:   []Row{{Amount: 1200, Quantity: rat("10"), UnitPrice: micros(120), BookID: 1, Currency: "EUR"}},
 		},
 		"GPU": {
 			reason: "GPU usage is billed, not the reservation.",
 			meter:  Meter{pricing.MeterGPUHour, factor(1200)},
 			usage:  []Usage{used(1, 3600, 3600, map[pricing.Meter]string{pricing.MeterGPUHour: "2"})},
-			books:  first(pricing.Tariff{pricing.FieldGPUHour: 1800000}),
+			books:  first(pricing.ParsedRates{pricing.FieldGPUHour: 1800000}),
 			want:   []Row{{Amount: 4320000, Quantity: rat("2"), UnitPrice: micros(2160000), BookID: 1, Currency: "EUR"}},
 		},
 		"Network": {
 			reason: "Network bytes are a total, priced with the networkGiB rate.",
 			meter:  Meter{Name: pricing.MeterNetworkGb},
 			usage:  []Usage{used(1, 3600, 3600, map[pricing.Meter]string{pricing.MeterNetworkGb: "2147483648"})},
-			books:  first(pricing.Tariff{pricing.FieldNetworkGiB: 90000}),
+			books:  first(pricing.ParsedRates{pricing.FieldNetworkGiB: 90000}),
 			want:   []Row{{Amount: 180000, Quantity: rat("2"), UnitPrice: micros(90000), BookID: 1, Currency: "EUR"}},
 		},
 		"NetworkFor45Minutes": {
 			reason: "Totals are prorated in a partly billable hour.",
 			meter:  Meter{Name: pricing.MeterNetworkGb},
 			usage:  []Usage{used(1, 2700, 3600, map[pricing.Meter]string{pricing.MeterNetworkGb: "2147483648"})},
-			books:  first(pricing.Tariff{pricing.FieldNetworkGiB: 90000}),
+			books:  first(pricing.ParsedRates{pricing.FieldNetworkGiB: 90000}),
 			want:   []Row{{Amount: 135000, Quantity: rat("1.5"), UnitPrice: micros(90000), BookID: 1, Currency: "EUR"}},
 		},
 		"TwoBooks": {
@@ -91,8 +91,8 @@ func TestUsageRows(t *testing.T) {
 				used(1, 1200, 1200, map[pricing.Meter]string{pricing.MeterCPUHour: "1"}),
 			},
 			books: PriceBooks{
-				1: book(1, "EUR", pricing.Tariff{pricing.FieldCPUHour: 31000}),
-				2: book(2, "EUR", pricing.Tariff{pricing.FieldCPUHour: 33333}),
+				1: book(1, "EUR", pricing.ParsedRates{pricing.FieldCPUHour: 31000}),
+				2: book(2, "EUR", pricing.ParsedRates{pricing.FieldCPUHour: 33333}),
 			},
 			want: []Row{{Amount: 37438, Quantity: rat("1"), Currency: "EUR", Details: Details{Books: []BookShare{
 				{BookID: 1, Currency: "EUR", UnitPriceMicros: 35650, Quantity: "0.333333333333"},
@@ -107,8 +107,8 @@ func TestUsageRows(t *testing.T) {
 				used(2, 1800, 1800, map[pricing.Meter]string{pricing.MeterCPUHour: "1"}),
 			},
 			books: PriceBooks{
-				1: book(1, "EUR", pricing.Tariff{pricing.FieldCPUHour: 1000}),
-				2: book(2, "USD", pricing.Tariff{pricing.FieldCPUHour: 1000}),
+				1: book(1, "EUR", pricing.ParsedRates{pricing.FieldCPUHour: 1000}),
+				2: book(2, "USD", pricing.ParsedRates{pricing.FieldCPUHour: 1000}),
 			},
 			want: []Row{{Amount: 1000, Quantity: rat("1"), UnitPrice: micros(1000), Details: Details{Books: []BookShare{
 				{BookID: 1, Currency: "EUR", UnitPriceMicros: 1000, Quantity: "0.5"},
@@ -122,32 +122,32 @@ func TestUsageRows(t *testing.T) {
 				used(1, 30, 60, map[pricing.Meter]string{pricing.MeterNetworkGb: "1073741824"}),
 				used(1, 1, 1, map[pricing.Meter]string{pricing.MeterNetworkGb: "1073741824"}),
 			},
-			books: first(pricing.Tariff{pricing.FieldNetworkGiB: 1001}),
+			books: first(pricing.ParsedRates{pricing.FieldNetworkGiB: 1001}),
 			want:  []Row{{Amount: 1501, Quantity: rat("1.5"), UnitPrice: micros(1001), BookID: 1, Currency: "EUR"}},
 		},
 		"UnsetRate": {
 			reason: "Usage without a rate is not billed, even with a margin.",
 			meter:  Meter{pricing.MeterCPUHour, absolute(200)},
 			usage:  []Usage{used(1, 3600, 3600, map[pricing.Meter]string{pricing.MeterCPUHour: "1"})},
-			books:  first(pricing.Tariff{pricing.FieldRAMGbHour: 4000}),
+			books:  first(pricing.ParsedRates{pricing.FieldRAMGbHour: 4000}),
 		},
 		"ZeroRate": {
 			reason: "An explicit zero is billed at zero plus margin.",
 			meter:  Meter{pricing.MeterCPUHour, absolute(200)},
 			usage:  []Usage{used(1, 3600, 3600, map[pricing.Meter]string{pricing.MeterCPUHour: "1"})},
-			books:  first(pricing.Tariff{pricing.FieldCPUHour: 0}),
+			books:  first(pricing.ParsedRates{pricing.FieldCPUHour: 0}),
 			want:   []Row{{Amount: 200, Quantity: rat("1"), UnitPrice: micros(200), BookID: 1, Currency: "EUR"}},
 		},
 		"NoUsage": {
 			reason: "An hour without allocations has no usage row.",
 			meter:  Meter{Name: pricing.MeterCPUHour},
-			books:  first(pricing.Tariff{pricing.FieldCPUHour: 31000}),
+			books:  first(pricing.ParsedRates{pricing.FieldCPUHour: 31000}),
 		},
 		"Idle": {
 			reason: "An allocation with zero usage produces a zero row.",
 			meter:  Meter{Name: pricing.MeterCPUHour},
 			usage:  []Usage{used(1, 3600, 3600, nil)},
-			books:  first(pricing.Tariff{pricing.FieldCPUHour: 31000}),
+			books:  first(pricing.ParsedRates{pricing.FieldCPUHour: 31000}),
 			want:   []Row{{Amount: 0, Quantity: rat("0"), UnitPrice: micros(31000), BookID: 1, Currency: "EUR"}},
 		},
 	}
@@ -226,7 +226,7 @@ func TestFeeRows(t *testing.T) {
 
 func TestOverflowIsParked(t *testing.T) {
 	window := at("2026-03-05T10:00:00Z")
-	books := PriceBooks{1: {ID: 1, Currency: "EUR", Rates: pricing.Tariff{pricing.FieldCPUHour: money.Max}}}
+	books := PriceBooks{1: {ID: 1, Currency: "EUR", Rates: pricing.ParsedRates{pricing.FieldCPUHour: money.Max}}}
 	cases := map[string]struct {
 		reason string
 		meter  Meter

@@ -90,7 +90,7 @@ func randomScenario(r *rand.Rand) *scenario {
 	drawn := []*reference.PriceBook{reference.RandomPriceBook(r), reference.RandomPriceBook(r)}
 	for i, b := range drawn {
 		id := int64(i) + 1
-		sc.ids[b], sc.books[id] = id, PriceBook{ID: id, Currency: "EUR", Rates: pricing.Tariff{}}
+		sc.ids[b], sc.books[id] = id, PriceBook{ID: id, Currency: "EUR", Rates: pricing.ParsedRates{}}
 		for m, rate := range b.Rates {
 			field, _ := pricing.Meter(m).Field()
 			sc.books[id].Rates[field] = money.Micros(rate)

@@ -10,7 +10,7 @@ import (
 )
 
 func TestUnrated(t *testing.T) {
-	books := PriceBooks{1: {ID: 1, Currency: "EUR", Rates: pricing.Tariff{pricing.FieldCPUHour: 0}}}
+	books := PriceBooks{1: {ID: 1, Currency: "EUR", Rates: pricing.ParsedRates{pricing.FieldCPUHour: 0}}}
 	cores := map[pricing.Meter]string{pricing.MeterCPUHour: "1"}
 	memory := map[pricing.Meter]string{pricing.MeterRAMGbHour: "1"}
 	bill := NewBill(Terms{Meters: []Meter{{Name: pricing.MeterCPUHour}, {Name: pricing.MeterRAMGbHour, Margin: money.Margin{}}}}, since("2026-04-01T09:00:00Z"), true)

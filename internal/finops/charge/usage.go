@@ -81,7 +81,7 @@ func (b Bill) Unrated(usage []Usage, books PriceBooks) []pricing.Meter {
 type PriceBook struct {
 	ID       int64
 	Currency string
-	Rates    pricing.Tariff
+	Rates    pricing.ParsedRates
 }
 
 // PriceBooks maps database IDs to snapshots.

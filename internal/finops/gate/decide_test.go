@@ -17,7 +17,7 @@ func TestDeactivation(t *testing.T) {
 	const uncovered = "required offering catalogue/vm-standard not covered by an active subscription in the family"
 	charged, farAhead := second.Add(time.Hour), second.Add(25*time.Hour)
 	unreadyRequires := func(in *Input) {
-		in.Offering = Found(Offering{UID: "uid-offering", SpecHash: "a", Terms: Terms{Requires: []ref.Key{needed}}})
+		in.Offering = Found(Offering{UID: "uid-offering", SpecJSON: "a", Terms: Terms{Requires: []ref.Key{needed}}})
 	}
 
 	cases := map[string]struct {
@@ -190,7 +190,7 @@ func assertErrorSuffix(t *testing.T, want, got error) {
 // Subscription.
 func TestPolicy(t *testing.T) {
 	recordedOrphan := func(in *Input) {
-		in.Recorded = Found(Recorded{OfferingUID: "uid-offering", SpecHash: "a", Terms: Terms{OnParentDeactivate: new(Orphan)}})
+		in.Recorded = Found(Recorded{OfferingUID: "uid-offering", SpecJSON: "a", Terms: Terms{OnParentDeactivate: new(Orphan)}})
 	}
 
 	cases := map[string]struct {
@@ -233,11 +233,11 @@ func TestPolicyReadErrorIsRetried(t *testing.T) {
 
 func TestReplacedOffering(t *testing.T) {
 	demanding := Terms{Requires: []ref.Key{needed}}
-	original := Recorded{OfferingUID: "uid-original", SpecHash: "original", Active: true}
-	originalOrphan := Recorded{OfferingUID: "uid-original", SpecHash: "original", Active: true, Terms: Terms{OnParentDeactivate: new(Orphan)}}
-	whilePending := Recorded{OfferingUID: "uid-original", SpecHash: "original", Terms: demanding}
-	current := func(hash string, created time.Time, t Terms) func(*Input) {
-		return offeringIs(Found(Offering{UID: "uid-other", SpecHash: hash, CreatedAt: created, Ready: true, Terms: t}))
+	original := Recorded{OfferingUID: "uid-original", SpecJSON: "original", Active: true}
+	originalOrphan := Recorded{OfferingUID: "uid-original", SpecJSON: "original", Active: true, Terms: Terms{OnParentDeactivate: new(Orphan)}}
+	whilePending := Recorded{OfferingUID: "uid-original", SpecJSON: "original", Terms: demanding}
+	current := func(specJSON string, created time.Time, t Terms) func(*Input) {
+		return offeringIs(Found(Offering{UID: "uid-other", SpecJSON: specJSON, CreatedAt: created, Ready: true, Terms: t}))
 	}
 	recorded := func(r Read[Recorded]) func(*Input) { return func(in *Input) { in.Recorded = r } }
 	before, after := activation.Add(-time.Hour), activation.Add(time.Hour)
@@ -269,7 +269,7 @@ func TestReplacedOffering(t *testing.T) {
 		},
 		"NotReady": {
 			reason: "Readiness is taken from the current Offering.",
-			in:     active(offeringIs(Found(Offering{UID: "uid-other", SpecHash: "other"})), recorded(Found(original))),
+			in:     active(offeringIs(Found(Offering{UID: "uid-other", SpecJSON: "other"})), recorded(Found(original))),
 			want:   Decision{Reason: OfferingNotReady, Message: "offering catalogue/vm-disk is not ready", Replaced: true},
 		},
 		"EqualTerms": {
@@ -330,7 +330,7 @@ func TestReplacedOffering(t *testing.T) {
 // terms are known to apply.
 func TestRecordedOffering(t *testing.T) {
 	recorded := func(r Read[Recorded]) func(*Input) { return func(in *Input) { in.Recorded = r } }
-	other := Recorded{OfferingUID: "uid-original", SpecHash: "original", Active: true}
+	other := Recorded{OfferingUID: "uid-original", SpecJSON: "original", Active: true}
 
 	cases := map[string]struct {
 		reason string
@@ -342,7 +342,7 @@ func TestRecordedOffering(t *testing.T) {
 		"Active":            {reason: "The current Offering matches the record.", in: active(recorded(Found(Recorded{OfferingUID: "uid-offering"}))), want: "uid-offering"},
 		"NothingRecorded":   {reason: "A missing record is created after the activation.", in: active(), want: "uid-offering"},
 		"Replaced":          {reason: "The existing record is kept.", in: active(recorded(Found(other)))},
-		"EqualTerms":        {reason: "A recreated Offering with the same spec is adopted.", in: active(recorded(Found(Recorded{OfferingUID: "uid-original", SpecHash: "a"}))), want: "uid-offering"},
+		"EqualTerms":        {reason: "A recreated Offering with the same spec is adopted.", in: active(recorded(Found(Recorded{OfferingUID: "uid-original", SpecJSON: "a"}))), want: "uid-offering"},
 		"ReadError":         {reason: "An unreadable record is not overwritten.", in: active(recorded(Failed[Recorded](errTimeout)))},
 		"Missing":           {reason: "The existing record is kept.", in: active(offeringIs(Gone[Offering]()), recorded(Found(other)))},
 		"OfferingReadError": {reason: "The existing record is kept.", in: active(offeringIs(Failed[Offering](errTimeout)))},

@@ -163,7 +163,7 @@ type Offering struct {
 	Metered bool
 
 	// SpecJSON is the Offering's serialized spec. It is equal for equal specs.
-	SpecHash string
+	SpecJSON string
 
 	Terms Terms
 }
@@ -171,7 +171,7 @@ type Offering struct {
 // Recorded is the snapshot of the Offering that is stored with the Subscription.
 type Recorded struct {
 	OfferingUID string
-	SpecHash    string
+	SpecJSON    string
 	Terms       Terms
 
 	// Active is true if the Subscription was recorded as active. An earlier snapshot

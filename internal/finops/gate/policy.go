@@ -39,7 +39,7 @@ func (in Input) replaced(current Offering) (*Recorded, error) {
 		}
 		return nil, nil //nolint:nilnil // The Offering predates the activation.
 	}
-	if recorded == nil || recorded.OfferingUID == current.UID || recorded.SpecHash == current.SpecHash {
+	if recorded == nil || recorded.OfferingUID == current.UID || recorded.SpecJSON == current.SpecJSON {
 		return nil, nil //nolint:nilnil // There is no record, or it matches.
 	}
 	if ReplacedBeforeActivation(recorded.Active, current.CreatedAt, in.Self.WallActivatedAt) {

@@ -12,7 +12,7 @@ func TestOptionalRules(t *testing.T) {
 	deactivate, orphan := Deactivate, Orphan
 	forbids := func(in *Input) {
 		in.Self.OnParentDeactivate = &deactivate
-		in.Offering = Found(Offering{UID: "uid-offering", SpecHash: "a", Ready: true, Terms: Terms{OnParentDeactivate: &orphan, ForbidsOverride: true}})
+		in.Offering = Found(Offering{UID: "uid-offering", SpecJSON: "a", Ready: true, Terms: Terms{OnParentDeactivate: &orphan, ForbidsOverride: true}})
 	}
 	cycle := func(in *Input) {
 		in.Parent = Found(Parent{})
@@ -21,7 +21,7 @@ func TestOptionalRules(t *testing.T) {
 	rule := func(r Rules) func(*Input) { return func(in *Input) { in.Rules = r } }
 	allowed := func(namespaces ...string) func(*Input) {
 		return func(in *Input) {
-			in.Offering = Found(Offering{UID: "uid-offering", SpecHash: "a", Ready: true, AllowedNamespaces: namespaces})
+			in.Offering = Found(Offering{UID: "uid-offering", SpecJSON: "a", Ready: true, AllowedNamespaces: namespaces})
 		}
 	}
 	unready := func(in *Input) {

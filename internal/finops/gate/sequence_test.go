@@ -35,7 +35,7 @@ func key(name string) ref.Key { return ref.Key{Namespace: "ns", Name: name} }
 func newFakeCluster(offerings map[string]Terms) *fakeCluster {
 	c := &fakeCluster{now: activation, subs: map[string]*fakeSubscription{}, offerings: map[string]Offering{}, removed: map[ref.Key]ref.Key{}}
 	for name, terms := range offerings {
-		c.offerings[name] = Offering{UID: "uid-" + name, Ready: true, SpecHash: name, Terms: terms}
+		c.offerings[name] = Offering{UID: "uid-" + name, Ready: true, SpecJSON: name, Terms: terms}
 	}
 	return c
 }

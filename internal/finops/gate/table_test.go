@@ -35,7 +35,7 @@ func pending(with ...func(*Input)) Input {
 	in := Input{
 		Now:      now,
 		Self:     Subscription{UID: "uid-disk", Key: self, Offering: offering, Parent: &parent, Target: &workload},
-		Offering: Found(Offering{UID: "uid-offering", Ready: true, SpecHash: "a"}),
+		Offering: Found(Offering{UID: "uid-offering", Ready: true, SpecJSON: "a"}),
 		Recorded: Gone[Recorded](),
 		Parent:   Found(Parent{Ready: true}),
 		Root:     Found(root),
@@ -61,7 +61,7 @@ func offeringIs(r Read[Offering]) func(*Input)  { return func(in *Input) { in.Of
 func parentIs(r Read[Parent]) func(*Input)      { return func(in *Input) { in.Parent = r } }
 func targetIs(r Read[TargetState]) func(*Input) { return func(in *Input) { in.Target = r } }
 
-func unready(in *Input) { in.Offering = Found(Offering{UID: "uid-offering", SpecHash: "a"}) }
+func unready(in *Input) { in.Offering = Found(Offering{UID: "uid-offering", SpecJSON: "a"}) }
 func deleted(in *Input) { in.Self.Deleting = true }
 func ownTarget(in *Input) {
 	in.Self.Target = &Target{APIVersion: "finops.stakater.com/v1alpha1", Kind: "Subscription", Namespace: self.Namespace, Name: self.Name}
@@ -70,7 +70,7 @@ func ownTarget(in *Input) {
 func policyIs(p Policy) func(*Input) { return func(in *Input) { in.Self.OnParentDeactivate = &p } }
 
 func offers(t Terms) func(*Input) {
-	return offeringIs(Found(Offering{UID: "uid-offering", Ready: true, SpecHash: "a", Terms: t}))
+	return offeringIs(Found(Offering{UID: "uid-offering", Ready: true, SpecJSON: "a", Terms: t}))
 }
 
 // requires adds a requirement that the covered option satisfies.

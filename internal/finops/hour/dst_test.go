@@ -18,7 +18,7 @@ func TestPinAcrossDSTChanges(t *testing.T) {
 			first := at(texts[0])
 			var got, want []time.Time
 			for n, text := range texts {
-				pinned, _, err := Pin(Hint{Scheduled: text}, at(text))
+				pinned, _, err := Pin(Schedule{Scheduled: text}, at(text))
 				if err != nil {
 					t.Fatal(err)
 				}

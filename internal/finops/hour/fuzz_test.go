@@ -24,7 +24,7 @@ func FuzzPin(f *testing.F) {
 		f.Add(seed[0], seed[1], seed[2])
 	}
 	f.Fuzz(func(t *testing.T, scheduled, job, cronJob string) {
-		hint := Hint{Scheduled: scheduled, Job: job, CronJob: cronJob}
+		hint := Schedule{Scheduled: scheduled, Job: job, CronJob: cronJob}
 		pinned, source, err := Pin(hint, now)
 		if err != nil {
 			if !errors.Is(err, ErrFutureHour) || !pinned.IsZero() {

@@ -39,7 +39,7 @@ const (
 )
 
 // A Schedule describes how a run was scheduled. All fields are optional.
-type Hint struct {
+type Schedule struct {
 	Scheduled string // SCHEDULED_TIMESTAMP: RFC 3339, in any time zone.
 	Job       string // The name of the run's Job.
 	CronJob   string // The name of the CronJob that creates scheduled Jobs.
@@ -47,7 +47,7 @@ type Hint struct {
 
 // InvalidSchedule returns Scheduled if it cannot be parsed, and "" otherwise.
 // [Pin] ignores an invalid value, so callers should warn about it.
-func (h Hint) InvalidSchedule() string {
+func (h Schedule) InvalidSchedule() string {
 	if _, err := time.Parse(time.RFC3339, h.Scheduled); err != nil {
 		return h.Scheduled
 	}
@@ -62,8 +62,8 @@ func Of(t time.Time) time.Time {
 // Pin returns the hour that a run processes. It uses the scheduled timestamp,
 // then the Job's name (Kubernetes does not set that timestamp on pods), then now.
 // It returns [ErrFutureHour] if the hour starts more than five minutes after now.
-func Pin(hint Hint, now time.Time) (time.Time, Source, error) {
-	at, source := scheduledTime(hint, now)
+func Pin(schedule Schedule, now time.Time) (time.Time, Source, error) {
+	at, source := scheduledTime(schedule, now)
 
 	pinned := Of(at)
 	if pinned.After(now.Add(maxLead)) {
@@ -84,11 +84,11 @@ func ClampToNow(pinned, now time.Time) time.Time {
 	return pinned
 }
 
-func scheduledTime(hint Hint, now time.Time) (time.Time, Source) {
-	if at, err := time.Parse(time.RFC3339, hint.Scheduled); err == nil {
+func scheduledTime(schedule Schedule, now time.Time) (time.Time, Source) {
+	if at, err := time.Parse(time.RFC3339, schedule.Scheduled); err == nil {
 		return at, FromSchedule
 	}
-	if at, ok := timeFromJobName(hint.Job, hint.CronJob, now); ok {
+	if at, ok := timeFromJobName(schedule.Job, schedule.CronJob, now); ok {
 		return at, FromJobName
 	}
 	return now, FromClock

@@ -19,68 +19,68 @@ func TestPin(t *testing.T) {
 
 	cases := map[string]struct {
 		reason string
-		hint   Hint
+		hint   Schedule
 		now    time.Time
 		want   want
 	}{
 		"Scheduled": {
 			reason: "The scheduled hour is used even if the run starts late.",
-			hint:   Hint{Scheduled: "2026-03-30T07:59:59Z"},
+			hint:   Schedule{Scheduled: "2026-03-30T07:59:59Z"},
 			want:   want{hour: at("2026-03-30T07:00:00Z"), source: FromSchedule},
 		},
 		"ScheduledWestOfGreenwich": {
 			reason: "A timestamp in the CronJob's time zone is converted to UTC.",
-			hint:   Hint{Scheduled: "2026-04-01T05:00:00-07:00"},
+			hint:   Schedule{Scheduled: "2026-04-01T05:00:00-07:00"},
 			want:   want{hour: at("2026-04-01T12:00:00Z"), source: FromSchedule},
 		},
 		"ScheduledInAHalfHourZone": {
 			reason: "The time is converted to UTC before it is truncated.",
-			hint:   Hint{Scheduled: "2026-04-01T13:00:00+05:30"},
+			hint:   Schedule{Scheduled: "2026-04-01T13:00:00+05:30"},
 			want:   want{hour: at("2026-04-01T07:00:00Z"), source: FromSchedule},
 		},
 		"ScheduledInRepeatedDSTHour": {
 			reason: "The offset disambiguates a repeated local hour.",
-			hint:   Hint{Scheduled: "2025-10-26T02:00:00+02:00"},
+			hint:   Schedule{Scheduled: "2025-10-26T02:00:00+02:00"},
 			want:   want{hour: at("2025-10-26T00:00:00Z"), source: FromSchedule},
 		},
 		"ScheduledBeforeJob": {
 			reason: "SCHEDULED_TIMESTAMP takes precedence over the Job name.",
-			hint:   Hint{Scheduled: "2026-04-01T11:00:00Z", Job: "hourly-cronjob-29584140", CronJob: "hourly-cronjob"},
+			hint:   Schedule{Scheduled: "2026-04-01T11:00:00Z", Job: "hourly-cronjob-29584140", CronJob: "hourly-cronjob"},
 			want:   want{hour: at("2026-04-01T11:00:00Z"), source: FromSchedule},
 		},
 		"JobName": {
 			reason: "The Job name's suffix is minutes since the Unix epoch.",
-			hint:   Hint{Job: "hourly-cronjob-29584140", CronJob: "hourly-cronjob"},
+			hint:   Schedule{Job: "hourly-cronjob-29584140", CronJob: "hourly-cronjob"},
 			want:   want{hour: at("2026-04-01T13:00:00Z"), source: FromJobName},
 		},
 		"JobNameAfterInvalidSchedule": {
 			reason: "An invalid timestamp is ignored.",
-			hint:   Hint{Scheduled: "13 o'clock", Job: "hourly-cronjob-29584085", CronJob: "hourly-cronjob"},
+			hint:   Schedule{Scheduled: "13 o'clock", Job: "hourly-cronjob-29584085", CronJob: "hourly-cronjob"},
 			want:   want{hour: at("2026-04-01T12:00:00Z"), source: FromJobName},
 		},
 		"JobOfOtherCronJob": {
 			reason: "A Job of a CronJob with the same name prefix is ignored.",
-			hint:   Hint{Job: "hourly-cronjob-b-29584080", CronJob: "hourly-cronjob"},
+			hint:   Schedule{Job: "hourly-cronjob-b-29584080", CronJob: "hourly-cronjob"},
 			want:   want{hour: at("2026-04-01T13:00:00Z"), source: FromClock},
 		},
 		"ManualJob": {
 			reason: "A manually created Job has no timestamp suffix.",
-			hint:   Hint{Job: "hourly-cronjob-manual", CronJob: "hourly-cronjob"},
+			hint:   Schedule{Job: "hourly-cronjob-manual", CronJob: "hourly-cronjob"},
 			want:   want{hour: at("2026-04-01T13:00:00Z"), source: FromClock},
 		},
 		"JobTooOld": {
 			reason: "A suffix more than seven days old is ignored.",
-			hint:   Hint{Job: "hourly-cronjob-29574059", CronJob: "hourly-cronjob"},
+			hint:   Schedule{Job: "hourly-cronjob-29574059", CronJob: "hourly-cronjob"},
 			want:   want{hour: at("2026-04-01T13:00:00Z"), source: FromClock},
 		},
 		"JobInTheFuture": {
 			reason: "A suffix in the future is ignored.",
-			hint:   Hint{Job: "hourly-cronjob-29584240", CronJob: "hourly-cronjob"},
+			hint:   Schedule{Job: "hourly-cronjob-29584240", CronJob: "hourly-cronjob"},
 			want:   want{hour: at("2026-04-01T13:00:00Z"), source: FromClock},
 		},
 		"JobWithoutCronJob": {
 			reason: "The Job name is ignored without the CronJob's name.",
-			hint:   Hint{Job: "-29584140"},
+			hint:   Schedule{Job: "-29584140"},
 			want:   want{hour: at("2026-04-01T13:00:00Z"), source: FromClock},
 		},
 		"NoHint": {
@@ -89,13 +89,13 @@ func TestPin(t *testing.T) {
 		},
 		"WithinClockSkew": {
 			reason: "Five minutes of clock skew are tolerated.",
-			hint:   Hint{Scheduled: "2026-04-01T14:00:00Z"},
+			hint:   Schedule{Scheduled: "2026-04-01T14:00:00Z"},
 			now:    at("2026-04-01T13:55:00Z"),
 			want:   want{hour: at("2026-04-01T14:00:00Z"), source: FromSchedule},
 		},
 		"TooFarAhead": {
 			reason: "An hour more than five minutes ahead is rejected.",
-			hint:   Hint{Scheduled: "2026-04-01T14:00:00Z"},
+			hint:   Schedule{Scheduled: "2026-04-01T14:00:00Z"},
 			now:    at("2026-04-01T13:54:59Z"),
 			want:   want{source: FromSchedule, err: ErrFutureHour},
 		},
@@ -126,13 +126,13 @@ func at(s string) time.Time {
 func TestInvalidSchedule(t *testing.T) {
 	cases := map[string]struct {
 		reason string
-		hint   Hint
+		hint   Schedule
 		want   string
 	}{
 		"Absent":  {reason: "An empty value is normal on a pod."},
-		"Valid":   {reason: "A valid timestamp is not reported.", hint: Hint{Scheduled: "2026-04-01T05:00:00-07:00"}},
-		"Invalid": {reason: "An invalid timestamp is reported.", hint: Hint{Scheduled: "yesterday"}, want: "yesterday"},
-		"NoZone":  {reason: "The time zone is required.", hint: Hint{Scheduled: "2026-04-01T05:00:00"}, want: "2026-04-01T05:00:00"},
+		"Valid":   {reason: "A valid timestamp is not reported.", hint: Schedule{Scheduled: "2026-04-01T05:00:00-07:00"}},
+		"Invalid": {reason: "An invalid timestamp is reported.", hint: Schedule{Scheduled: "yesterday"}, want: "yesterday"},
+		"NoZone":  {reason: "The time zone is required.", hint: Schedule{Scheduled: "2026-04-01T05:00:00"}, want: "2026-04-01T05:00:00"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -104,13 +104,13 @@ func Resolve(t Terms, books []PriceBook) (Price, Failure) {
 	if r := checkUsedRates(t, book); r != (Failure{}) {
 		return Price{}, r
 	}
-	tariff, _, err := book.tariff()
+	parsed, _, err := book.parsedRates()
 	if err != nil {
 		return Price{}, Failure{PricebookParseFailed, fmt.Sprintf("pricebook %s: %s", book.Key, err)}
 	}
 
 	for _, item := range t.Items {
-		unit, failure := unitPrice(t, item, book, tariff)
+		unit, failure := unitPrice(t, item, book, parsed)
 		if failure != (Failure{}) {
 			return Price{}, failure
 		}
@@ -157,7 +157,7 @@ func checkUsedRates(t Terms, book PriceBook) Failure {
 	return Failure{}
 }
 
-func unitPrice(t Terms, item Item, book PriceBook, tariff Tariff) (UnitPrice, Failure) {
+func unitPrice(t Terms, item Item, book PriceBook, parsed ParsedRates) (UnitPrice, Failure) {
 	if item.Meter == MeterSubscription {
 		// This meter mirrors the fee. It adds no charge and its margin is ignored.
 		unit := UnitPrice{Meter: item.Meter}
@@ -170,7 +170,7 @@ func unitPrice(t Terms, item Item, book PriceBook, tariff Tariff) (UnitPrice, Fa
 	if !ok {
 		return UnitPrice{}, Failure{ValidationError, fmt.Sprintf("meter %q is unknown", item.Meter)}
 	}
-	rate := tariff.Micros(field)
+	rate := parsed.Micros(field)
 	if rate == nil {
 		return UnitPrice{}, Failure{PricebookParseFailed, fmt.Sprintf("rate %q is unset on pricebook %s", field, book.Key)}
 	}

@@ -64,10 +64,10 @@ var errNoRates = errors.New("rates must be set when valuationMode is currency")
 
 // ParsedRates holds a PriceBook's rates in micros. Unset rates have no entry; zero
 // is an explicit rate.
-type Tariff map[Field]money.Micros
+type ParsedRates map[Field]money.Micros
 
 // Micros returns the rate, or nil if it is unset.
-func (t Tariff) Micros(f Field) *money.Micros {
+func (t ParsedRates) Micros(f Field) *money.Micros {
 	if m, ok := t[f]; ok {
 		return &m
 	}
@@ -76,8 +76,8 @@ func (t Tariff) Micros(f Field) *money.Micros {
 
 // Parse parses rates in the order of [Fields] and returns a [*RateError] for the
 // first invalid one. The notes describe rates that were rounded.
-func Parse(r Rates) (t Tariff, notes []string, err error) {
-	t = Tariff{}
+func Parse(r Rates) (t ParsedRates, notes []string, err error) {
+	t = ParsedRates{}
 	for _, f := range Fields() {
 		rate, err := ParseRate(r.Of(f))
 		if err != nil {
@@ -101,12 +101,12 @@ func (b PriceBook) Validate() (note string, err error) {
 	if b.Mode != Currency {
 		return "", nil
 	}
-	_, notes, err := b.tariff()
+	_, notes, err := b.parsedRates()
 	return strings.Join(notes, "; "), err
 }
 
 // parsedRates parses the rates of a currency-mode PriceBook.
-func (b PriceBook) tariff() (Tariff, []string, error) {
+func (b PriceBook) parsedRates() (ParsedRates, []string, error) {
 	if b.Rates == nil {
 		return nil, nil, errNoRates
 	}

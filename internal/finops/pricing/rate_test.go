@@ -191,7 +191,7 @@ func TestParseKeepsUnsetApartFromZero(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := Tariff{FieldCPUHour: 0, FieldRAMGbHour: 3500}
+	want := ParsedRates{FieldCPUHour: 0, FieldRAMGbHour: 3500}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("Parse(...): -want +got:\n%s", diff)
 	}

@@ -28,7 +28,7 @@ func Rates(b pricing.PriceBook) []Warning {
 // Prices are the currency and rates of a PriceBook.
 type Prices struct {
 	Currency string
-	Rates    pricing.Tariff // Nil if the PriceBook has no usable rates.
+	Rates    pricing.ParsedRates // Nil if the PriceBook has no usable rates.
 }
 
 // PricesOf parses the prices of a PriceBook.

@@ -140,7 +140,7 @@ func (w *fixture) run(ctx context.Context, n int, tracer pgx.QueryTracer) error 
 		source = timeoutSource{hour: w.timeoutHour, short: short, endless: endless}
 	}
 	settings := w.settings
-	settings.Hint = hour.Hint{Scheduled: at(n).Add(w.ahead).Format(time.RFC3339)}
+	settings.Schedule = hour.Schedule{Scheduled: at(n).Add(w.ahead).Format(time.RFC3339)}
 	job := &Job{
 		Settings: settings, Clock: w.clock, Log: w.log, Source: source, Kube: w.kube,
 		Connect: func(ctx context.Context) (*pgxpool.Pool, error) {
@@ -270,11 +270,11 @@ func (o *openCost) serve(w http.ResponseWriter, r *http.Request) {
 
 	o.mu.Lock()
 	o.requested = append(o.requested, h)
-	answer, other := o.handlers[h]
+	handler, ok := o.handlers[h]
 	o.mu.Unlock()
 
-	if other {
-		answer(w, r)
+	if ok {
+		handler(w, r)
 		return
 	}
 	items(h, usual(h)...)(w, r)

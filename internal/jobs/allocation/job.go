@@ -66,15 +66,15 @@ func (j *Job) Run(ctx context.Context) error {
 
 // collect determines the pinned hour and runs the collection under the advisory lock.
 func (j *Job) collect(ctx context.Context, started time.Time) error {
-	for _, note := range j.Settings.Notes {
+	for _, note := range j.Settings.Warnings {
 		j.Log.Info(note)
 	}
 
-	pinned, source, err := hour.Pin(j.Settings.Hint, started)
+	pinned, source, err := hour.Pin(j.Settings.Schedule, started)
 	if err != nil {
 		return err
 	}
-	if text := j.Settings.Hint.InvalidSchedule(); text != "" {
+	if text := j.Settings.Schedule.InvalidSchedule(); text != "" {
 		j.Log.Info("Ignoring invalid SCHEDULED_TIMESTAMP", "value", text, "pinnedBy", source)
 	}
 	j.Log.Info("Collecting allocations", "hour", pinned.Format(time.RFC3339), "pinnedBy", source, "cluster", j.Settings.ClusterID)

@@ -91,7 +91,7 @@ func collectInChild(from, into string) error {
 
 	settings := defaults()
 	settings.Limits.LookbackHours = 1
-	settings.Hint.Scheduled = at(10).Format(time.RFC3339)
+	settings.Schedule.Scheduled = at(10).Format(time.RFC3339)
 	settings.Timeouts.OpenCostFetch, settings.Timeouts.HTTPClient = 10*time.Minute, 10*time.Minute
 
 	source, err := opencost.New(from, opencost.Options{Timeout: settings.Timeouts.HTTPClient})

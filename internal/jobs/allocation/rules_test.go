@@ -86,7 +86,7 @@ func TestDailyUsageByDataSource(t *testing.T) {
 			w.opencost.respond(10, halfHourPod(at(10)))
 			w.collect(tc.runs...)
 			scope := postgres.Scope{ClusterID: w.settings.ClusterID, Aggregation: w.settings.Aggregation}
-			if _, err := postgres.FinalizeStragglers(t.Context(), w.database.Pool, scope, postgres.FinalizeBounds{Pinned: at(100), Oldest: at(28)}, at(100)); err != nil {
+			if _, err := postgres.FinalizeRemaining(t.Context(), w.database.Pool, scope, postgres.FinalizeBounds{Pinned: at(100), Oldest: at(28)}, at(100)); err != nil {
 				t.Fatal(err)
 			}
 			got := w.list("SELECT cpu_core_seconds || ' ' || gpu_seconds FROM allocation_days WHERE namespace = 'batch'")

@@ -89,12 +89,12 @@ func (r *run) plan(ctx context.Context) (collection.Plan, error) {
 	if _, err := postgres.EnsureMonths(ctx, r.pool, oldest, r.pinned); err != nil {
 		return collection.Plan{}, err
 	}
-	evidence, err := postgres.CollectionEvidence(ctx, r.pool, r.scope, oldest, r.pinned)
+	input, err := postgres.ReadBoundaryInput(ctx, r.pool, r.scope, oldest, r.pinned)
 	if err != nil {
 		return collection.Plan{}, err
 	}
 
-	r.ledger = evidence.Ledger
+	r.ledger = input.Ledger
 	plan := r.Settings.Limits.Plan(r.pinned, r.ledger)
 	r.Log.Info("Fetching the hours that are due", "catchUp", len(plan.CatchUp), "window", len(plan.Window))
 	return plan, nil
@@ -238,7 +238,7 @@ func (r *run) finalize(ctx context.Context) error {
 		r.warn(ctx, r.costJob, e.Reason, e.Message)
 	}
 
-	finalized, err := postgres.FinalizeStragglers(bounded, r.pool, r.scope, bounds, r.now)
+	finalized, err := postgres.FinalizeRemaining(bounded, r.pool, r.scope, bounds, r.now)
 	if err != nil {
 		return err
 	}

@@ -44,12 +44,12 @@ type Settings struct {
 	DataSource      collection.DataSource
 	Resolution      string
 	Limits          collection.Limits
-	Hint            hour.Hint
+	Schedule        hour.Schedule
 	ActiveBookFirst bool
 	Timeouts        Timeouts
 
 	// Warnings are log messages about invalid values that were replaced by defaults.
-	Notes []string
+	Warnings []string
 }
 
 // FromEnvironment reads the settings from environment variables. The error lists every
@@ -69,7 +69,7 @@ func FromEnvironment(getenv func(string) string) (Settings, error) {
 		DataSource:      v.DataSource(),
 		ActiveBookFirst: v.Choice("PRICEBOOK_RESOLUTION", "namespace", "active") == "active",
 		Limits:          v.Limits(),
-		Hint:            v.Hint(job),
+		Schedule:        v.Schedule(job),
 		Timeouts: Timeouts{
 			DatabaseInit:   v.DatabaseInitTimeout(),
 			Kubernetes:     v.KubernetesTimeout(),
@@ -85,7 +85,7 @@ func FromEnvironment(getenv func(string) string) (Settings, error) {
 	// OPENCOST_STEP is only validated.
 	_ = v.DurationInRange("OPENCOST_STEP", step, "1h", hour.Length, hour.Length)
 
-	s.Notes = v.Notes()
+	s.Warnings = v.Warnings()
 	if err := v.Err(); err != nil {
 		return Settings{}, err
 	}

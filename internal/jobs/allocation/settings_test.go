@@ -25,8 +25,8 @@ func TestFromEnvironment(t *testing.T) {
 		PostgresDSN: "postgres://me:hunter2@db/finops",
 		OpenCostURL: "http://me:hunter2@opencost:9003",
 		ClusterID:   "default", Aggregation: "namespace,pod,container", Resolution: "1m", DataSource: "prometheus",
-		Limits: collection.Limits{LookbackHours: 2, BackfillHours: 72, ConfirmAfter: 3 * time.Hour},
-		Hint:   hour.Hint{CronJob: "hourly-cronjob"},
+		Limits:   collection.Limits{LookbackHours: 2, BackfillHours: 72, ConfirmAfter: 3 * time.Hour},
+		Schedule: hour.Schedule{CronJob: "hourly-cronjob"},
 		Timeouts: Timeouts{
 			DatabaseInit: 2 * time.Minute, Kubernetes: time.Minute, OpenCostFetch: 2 * time.Minute, HTTPClient: 90 * time.Second,
 			DatabaseInsert: 3 * time.Minute, StatusUpdate: time.Minute,
@@ -61,7 +61,7 @@ func TestFromEnvironment(t *testing.T) {
 			},
 			want: want{settings: with(func(s *Settings) {
 				s.ClusterID, s.Limits.LookbackHours = "eu-1", 5
-				s.Hint.Scheduled, s.Hint.Job = "2026-04-01T13:00:00Z", "hourly-cronjob-29584140"
+				s.Schedule.Scheduled, s.Schedule.Job = "2026-04-01T13:00:00Z", "hourly-cronjob-29584140"
 			})},
 		},
 		"Optional": {
@@ -83,7 +83,7 @@ func TestFromEnvironment(t *testing.T) {
 			},
 			want: want{settings: with(func(s *Settings) {
 				s.Timeouts.DatabaseInit, s.Timeouts.StatusUpdate, s.Timeouts.HTTPClient = 5*time.Second, 10*time.Second, time.Hour
-				s.Notes = []string{
+				s.Warnings = []string{
 					`K8S_OPERATION_TIMEOUT is "soon", which is not a positive duration; using 1m0s`,
 					`OPENCOST_FETCH_TIMEOUT is "-1h", which is not a positive duration; using 2m0s`,
 					`DATABASE_INSERT_TIMEOUT is "0", which is not a positive duration; using 3m0s`,

@@ -63,7 +63,7 @@ func openBatchWriter(ctx context.Context, db database, p plan, maxAmount money.M
 		}
 	}
 	if len(w.metered) > 0 {
-		err = postgres.StageUsage(ctx, readConn, db.clusterID, w.usageSubjects())
+		err = postgres.StageUsage(ctx, readConn, db.clusterID, w.meteredSubscriptions())
 	}
 	if err == nil {
 		err = postgres.PrepareCharges(ctx, writeConn)

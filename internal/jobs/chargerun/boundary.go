@@ -22,15 +22,15 @@ const reasonHoursOverdue = "HoursOverdue"
 // The others can still be billed, and it warns about them.
 func (l loader) allocationBoundary(ctx context.Context, runHour time.Time, snap snapshot) (time.Time, error) {
 	oldest := l.limits.Oldest(runHour)
-	evidence, err := postgres.CollectionEvidence(ctx, l.db.pool, l.db.allocationScope(), oldest, runHour)
+	input, err := postgres.ReadBoundaryInput(ctx, l.db.pool, l.db.allocationScope(), oldest, runHour)
 	if err != nil {
 		return time.Time{}, err
 	}
-	evidence.Collecting = snap.hasAllocationJob
-	boundary := l.limits.Boundary(runHour, evidence).Cap(runHour)
+	input.Collecting = snap.hasAllocationJob
+	boundary := l.limits.Boundary(runHour, input).Cap(runHour)
 
-	ledger := evidence.Ledger
-	if !evidence.Collecting || ledger.First.IsZero() || !ledger.First.Before(oldest) {
+	ledger := input.Ledger
+	if !input.Collecting || ledger.First.IsZero() || !ledger.First.Before(oldest) {
 		return boundary, nil
 	}
 	overdue, err := postgres.OverdueHours(ctx, l.db.pool, l.db.allocationScope(), oldest)

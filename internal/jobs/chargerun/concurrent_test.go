@@ -78,7 +78,7 @@ func TestExecutionHistory(t *testing.T) {
 	}
 
 	ahead := s.settings
-	ahead.Hint = hour.Hint{Scheduled: "2026-04-01T12:00:00Z"}
+	ahead.Schedule = hour.Schedule{Scheduled: "2026-04-01T12:00:00Z"}
 	err := chargerun.Run(t.Context(), ahead, chargerun.Dependencies{
 		Client: s.api, Clock: clocktesting.NewFakePassiveClock(at("2026-04-01T11:50:00Z")), Log: s.logger(),
 	})

@@ -121,20 +121,20 @@ func TestCrashDuringCopy(t *testing.T) {
 // TestDatabaseRejectsWork uses a reachable database that rejects the run's work. The
 // run must report the cause and release nothing, and the next run must recover.
 func TestDatabaseRejectsWork(t *testing.T) {
-	for name, refusal := range pgtest.Faults() {
+	for name, fault := range pgtest.Faults() {
 		t.Run(name, func(t *testing.T) {
-			db, dsn, begin := refusal.Setup(t)
+			db, dsn, begin := fault.Setup(t)
 			want, _ := baselineRun(t, db)
 			s := newFaultScenario(t, db, "refused")
 			settings := s.settings
 			settings.Database.DSN = dsn
 			end := begin()
 			err := s.runWith(settings, faultHour)
-			if err == nil || !strings.Contains(err.Error(), refusal.Message) {
-				t.Errorf("%s\nwant an error with %q, got %v", refusal.Reason, refusal.Message, err)
+			if err == nil || !strings.Contains(err.Error(), fault.Message) {
+				t.Errorf("%s\nwant an error with %q, got %v", fault.Reason, fault.Message, err)
 			}
 			if s.gone("deleted") || len(s.get("metered").Status.Costs) > 0 {
-				t.Errorf("%s\nthe failed run released a Subscription or published costs", refusal.Reason)
+				t.Errorf("%s\nthe failed run released a Subscription or published costs", fault.Reason)
 			}
 			end()
 			s.checkRecovery(err, want)

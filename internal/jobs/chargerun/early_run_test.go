@@ -21,7 +21,7 @@ func TestEarlyRunKeepsHourProvisional(t *testing.T) {
 	s.createSubscription("sub", "minutely", "2026-04-01T04:49:55Z")
 
 	settings := s.settings
-	settings.Hint = hour.Hint{Scheduled: "2026-04-01T05:00:00Z"}
+	settings.Schedule = hour.Schedule{Scheduled: "2026-04-01T05:00:00Z"}
 	api, err := client.New(s.requests.config, client.Options{Scheme: apitest.Scheme()})
 	s.must(err)
 	s.must(s.runOn(api, settings, at("2026-04-01T04:55:20Z")))

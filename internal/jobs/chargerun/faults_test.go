@@ -70,7 +70,7 @@ func (s *scenario) runWithKiller(k *killer, hourText string) error {
 	k.kill = cancel
 
 	settings := s.settings
-	settings.Hint = hour.Hint{Scheduled: hourText}
+	settings.Schedule = hour.Schedule{Scheduled: hourText}
 	settings.Database.Tracer = k
 	s.requests.onWrite = func(*http.Request) error {
 		if k.step() {

@@ -56,10 +56,10 @@ func subprocessMain(dsn string) error {
 		return err
 	}
 	settings := syntheticSettings(dsn)
-	settings.Hint.Scheduled = syntheticHour
+	settings.Schedule.Scheduled = syntheticHour
 	debug.SetGCPercent(30) // Same as the provider binary uses for jobs.
 	return chargerun.Run(context.Background(), settings, chargerun.Dependencies{
-		Client: newMeteredAPI(size, extraSources).client(), Clock: clocktesting.NewFakePassiveClock(at(settings.Hint.Scheduled)), Log: logr.Discard(),
+		Client: newMeteredAPI(size, extraSources).client(), Clock: clocktesting.NewFakePassiveClock(at(settings.Schedule.Scheduled)), Log: logr.Discard(),
 	})
 }
 

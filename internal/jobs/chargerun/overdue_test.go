@@ -83,7 +83,7 @@ func (f *outageFixture) collectAt(n int) error {
 
 // chargeAt runs the charge collector at hour n, then checks the finalized total, the
 // number of hours flagged as possibly incomplete and the events about hours.
-func (f *outageFixture) chargeAt(n, micros, doubtful int, events ...string) {
+func (f *outageFixture) chargeAt(n, wantMicros, wantIncompleteHours int, events ...string) {
 	f.Helper()
 	f.mustRun(outageHour(n).Format(time.RFC3339))
 	got := slices.Concat(
@@ -91,7 +91,7 @@ func (f *outageFixture) chargeAt(n, micros, doubtful int, events ...string) {
 		f.queryStrings("SELECT count(doubt)::text FROM allocation_hours"),
 		slices.DeleteFunc(f.events(), func(e string) bool { return !strings.Contains(e, " Hour") }),
 	)
-	if diff := cmp.Diff(append([]string{strconv.Itoa(micros), strconv.Itoa(doubtful)}, events...), got); diff != "" {
+	if diff := cmp.Diff(append([]string{strconv.Itoa(wantMicros), strconv.Itoa(wantIncompleteHours)}, events...), got); diff != "" {
 		f.Errorf("after the charge run of hour %d: -want, +got:\n%s", n, diff)
 	}
 }

@@ -20,7 +20,7 @@ func TestOneConnection(t *testing.T) {
 	seedAllocations(t, db, 3, at("2026-03-05T00:00:00Z"), 24)
 	settings := syntheticSettings(db.DSN)
 	settings.Database.DSN += map[bool]string{true: "&", false: "?"}[strings.Contains(db.DSN, "?")] + "pool_max_conns=1"
-	settings.Hint.Scheduled = syntheticHour
+	settings.Schedule.Scheduled = syntheticHour
 
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()

@@ -57,11 +57,11 @@ func TestAgreesWithReference(t *testing.T) {
 
 	settings := syntheticSettings(db.DSN)
 	for h := 3; h <= hours; h += 1 + r.IntN(4) {
-		settings.Hint.Scheduled = begin.Add(time.Duration(h) * time.Hour).Format(time.RFC3339)
-		s.must(s.runOn(c.client(), settings, at(settings.Hint.Scheduled)))
+		settings.Schedule.Scheduled = begin.Add(time.Duration(h) * time.Hour).Format(time.RFC3339)
+		s.must(s.runOn(c.client(), settings, at(settings.Schedule.Scheduled)))
 	}
 	last := begin.Add(hours * time.Hour)
-	settings.Hint.Scheduled = last.Format(time.RFC3339)
+	settings.Schedule.Scheduled = last.Format(time.RFC3339)
 	s.must(s.runOn(c.client(), settings, last))
 
 	var want []string

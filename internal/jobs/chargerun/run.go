@@ -41,7 +41,7 @@ type Dependencies struct {
 // nil without charging or recording anything.
 func Run(ctx context.Context, s Settings, d Dependencies) error {
 	r := newRun(s, d, scope{kind: scopeAll})
-	for _, note := range s.Notes {
+	for _, note := range s.Warnings {
 		d.Log.Info(note)
 	}
 
@@ -75,12 +75,12 @@ func newRun(s Settings, d Dependencies, sc scope) run {
 // describes the work done so far.
 func (r run) execute(ctx context.Context) (result, error) {
 	s, log := r.settings, r.deps.Log
-	pinned, source, err := hour.Pin(s.Hint, r.now)
+	pinned, source, err := hour.Pin(s.Schedule, r.now)
 	if err != nil {
 		return result{}, err
 	}
 	runHour := hour.ClampToNow(pinned, r.now)
-	if text := s.Hint.InvalidSchedule(); text != "" {
+	if text := s.Schedule.InvalidSchedule(); text != "" {
 		log.Info("ignoring invalid SCHEDULED_TIMESTAMP", "value", text, "pinnedBy", source)
 	}
 	log.Info("collecting charges", "hour", runHour.Format(time.RFC3339), "pinnedBy", source, "cluster", s.ClusterID)

@@ -124,7 +124,7 @@ func (s *scenario) run(hourText string) error {
 
 func (s *scenario) runWith(settings chargerun.Settings, hourText string) error {
 	s.Helper()
-	settings.Hint = hour.Hint{Scheduled: hourText}
+	settings.Schedule = hour.Schedule{Scheduled: hourText}
 	api, err := client.New(s.requests.config, client.Options{Scheme: apitest.Scheme()})
 	s.must(err)
 	return s.runOn(api, settings, at(hourText).Add(7*time.Second))

@@ -28,7 +28,7 @@ type Settings struct {
 	CostJob types.NamespacedName
 
 	// Schedule determines which hour the run treats as the current one.
-	Hint hour.Hint
+	Schedule hour.Schedule
 
 	// Aggregation selects the allocation rows to charge.
 	Aggregation string
@@ -48,7 +48,7 @@ type Settings struct {
 	StatusUpdateTimeout        time.Duration
 
 	// Warnings are log messages about invalid values that were replaced by defaults.
-	Notes []string
+	Warnings []string
 }
 
 // FromEnvironment reads the settings from environment variables. The error names
@@ -60,7 +60,7 @@ func FromEnvironment(getenv func(string) string) (Settings, error) {
 		Database:                   v.Database(application),
 		ClusterID:                  owner.ClusterID,
 		CostJob:                    job,
-		Hint:                       v.Hint(job),
+		Schedule:                   v.Schedule(job),
 		Aggregation:                v.Aggregation(),
 		Limits:                     v.Limits(),
 		MaxAmount:                  money.Micros(v.Int("MAX_CHARGE_MICROS", "micros", 1, int64(charge.DefaultMaxAmount))),
@@ -70,7 +70,7 @@ func FromEnvironment(getenv func(string) string) (Settings, error) {
 		StatusUpdateTimeout:        v.StatusUpdateTimeout(),
 	}
 	s.Database.Owner = owner
-	s.Notes = v.Notes()
+	s.Warnings = v.Warnings()
 	return s, v.Err()
 }
 

@@ -54,7 +54,7 @@ func TestFromEnvironment(t *testing.T) {
 				Database:                   postgres.Config{DSN: "postgres://db", Schema: "finops", MigrationDir: "/m", Application: application, Owner: postgres.Owner{ClusterID: "east", Identity: "e1f2"}},
 				ClusterID:                  "east",
 				CostJob:                    types.NamespacedName{Namespace: "finops", Name: "charges"},
-				Hint:                       hour.Hint{Scheduled: "2026-04-01T13:00:00Z", Job: "charges-cronjob-29584140", CronJob: "charges-cronjob"},
+				Schedule:                   hour.Schedule{Scheduled: "2026-04-01T13:00:00Z", Job: "charges-cronjob-29584140", CronJob: "charges-cronjob"},
 				Aggregation:                "namespace,pod",
 				Limits:                     collection.Limits{LookbackHours: 5, BackfillHours: 24, SettleDelay: 10 * time.Minute, ConfirmAfter: time.Hour},
 				MaxAmount:                  7,
@@ -68,7 +68,7 @@ func TestFromEnvironment(t *testing.T) {
 			reason: "An invalid timeout falls back to the default with a note.",
 			env:    map[string]string{"POSTGRES_CONNECTION_STRING": "postgres://db", "DATABASE_INIT_TIMEOUT": "soon"},
 			want: defaults(func(s *Settings) {
-				s.Notes = []string{`DATABASE_INIT_TIMEOUT is "soon", which is not a positive duration; using 2m0s`}
+				s.Warnings = []string{`DATABASE_INIT_TIMEOUT is "soon", which is not a positive duration; using 2m0s`}
 			}),
 		},
 		"NoDatabase": {

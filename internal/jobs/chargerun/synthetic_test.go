@@ -114,7 +114,7 @@ func TestStatementsDoNotGrow(t *testing.T) {
 		s := &scenario{T: t}
 		var got [2]int
 		for i, hourText := range []string{"2026-03-06T00:00:00Z", "2026-03-06T01:00:00Z"} {
-			settings.Hint.Scheduled = hourText
+			settings.Schedule.Scheduled = hourText
 			before := counter.Count()
 			s.must(s.runOn(c.client(), settings, at(hourText)))
 			got[i] = counter.Count() - before

@@ -15,7 +15,7 @@ func (w *batchWriter) openUsage(ctx context.Context, b batch) *convert.UsageStre
 	for _, s := range w.metered {
 		if s.chargeable() && b.windows(s).Count() > 0 {
 			return convert.OpenUsage(ctx, w.readConn, postgres.UsageQuery{
-				ClusterID: w.db.clusterID, Aggregation: w.db.aggregation, First: b.hours.First, End: b.hours.End, Count: w.plan.uncounted,
+				ClusterID: w.db.clusterID, Aggregation: w.db.aggregation, First: b.hours.First, End: b.hours.End, TotalsFor: w.plan.uncounted,
 			}, w.countUsage)
 		}
 	}
@@ -23,10 +23,10 @@ func (w *batchWriter) openUsage(ctx context.Context, b batch) *convert.UsageStre
 }
 
 // meteredSubscriptions yields the version, active period and hours of each metered Subscription.
-func (w *batchWriter) usageSubjects() iter.Seq[postgres.UsageSubject] {
-	return func(yield func(postgres.UsageSubject) bool) {
+func (w *batchWriter) meteredSubscriptions() iter.Seq[postgres.MeteredSubscription] {
+	return func(yield func(postgres.MeteredSubscription) bool) {
 		for _, s := range w.metered {
-			u := postgres.UsageSubject{
+			u := postgres.MeteredSubscription{
 				VersionID:   s.versionID,
 				ActiveFrom:  s.period.ActivatedAt,
 				ActiveTo:    s.period.DeactivatedAt,

@@ -81,8 +81,8 @@ func (v *Variables) RequiredCostJob() types.NamespacedName {
 
 // Schedule returns the inputs for pinning the hour of a run. The CronJob name must match
 // the one that the CostJob controller creates.
-func (v *Variables) Hint(job types.NamespacedName) hour.Hint {
-	h := hour.Hint{Scheduled: v.getenv("SCHEDULED_TIMESTAMP"), Job: v.getenv("JOB_NAME")}
+func (v *Variables) Schedule(job types.NamespacedName) hour.Schedule {
+	h := hour.Schedule{Scheduled: v.getenv("SCHEDULED_TIMESTAMP"), Job: v.getenv("JOB_NAME")}
 	if job.Name != "" {
 		h.CronJob = job.Name + "-cronjob"
 	}

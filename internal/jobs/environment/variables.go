@@ -15,9 +15,9 @@ import (
 // Variables reads environment variables and accumulates validation errors. An empty
 // variable counts as unset.
 type Variables struct {
-	getenv func(string) string
-	errs   []error
-	notes  []string
+	getenv   func(string) string
+	errs     []error
+	warnings []string
 }
 
 // New returns Variables that read through getenv, trimmed by [Trimmed].
@@ -27,7 +27,7 @@ func New(getenv func(string) string) *Variables { return &Variables{getenv: Trim
 func (v *Variables) Err() error { return errors.Join(v.errs...) }
 
 // Warnings returns log messages about invalid values that were replaced by defaults.
-func (v *Variables) Notes() []string { return v.notes }
+func (v *Variables) Warnings() []string { return v.warnings }
 
 func (v *Variables) errorf(name, format string, args ...any) {
 	v.errs = append(v.errs, fmt.Errorf("environment variable %s "+format, append([]any{name}, args...)...))
@@ -117,7 +117,7 @@ func (v *Variables) Timeout(name string, fallback time.Duration) time.Duration {
 	}
 	d, err := time.ParseDuration(value)
 	if err != nil || d <= 0 {
-		v.notes = append(v.notes, fmt.Sprintf("%s is %q, which is not a positive duration; using %s", name, value, fallback))
+		v.warnings = append(v.warnings, fmt.Sprintf("%s is %q, which is not a positive duration; using %s", name, value, fallback))
 		return fallback
 	}
 	return d

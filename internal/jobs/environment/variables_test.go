@@ -87,7 +87,7 @@ func TestValidValues(t *testing.T) {
 		t.Errorf("Err() = %v, want nil", err)
 	}
 	wantNotes := []string{`WAIT is "soon", which is not a positive duration; using 1m0s`}
-	if diff := cmp.Diff(wantNotes, v.Notes()); diff != "" {
+	if diff := cmp.Diff(wantNotes, v.Warnings()); diff != "" {
 		t.Errorf("Warnings(): -want, +got:\n%s", diff)
 	}
 }
@@ -103,7 +103,7 @@ func TestErrorsOmitSecrets(t *testing.T) {
 	v.Aggregation()
 	v.Limits()
 	v.DatabaseInitTimeout()
-	if err := v.Err(); err == nil || len(strings.Split(err.Error(), "\n")) != 5 || strings.Contains(err.Error()+strings.Join(v.Notes(), ""), "hunter2") {
+	if err := v.Err(); err == nil || len(strings.Split(err.Error(), "\n")) != 5 || strings.Contains(err.Error()+strings.Join(v.Warnings(), ""), "hunter2") {
 		t.Errorf("Err() = %v, want five errors without the password", err)
 	}
 }

@@ -27,8 +27,8 @@ func messageSynced(staleSettings bool) string {
 
 // withRemark appends a note about spec fields that have no effect.
 func withRemark(message string, p *v1alpha1.FinOpsProvider) string {
-	if remark := options(p).Warning(); remark != "" {
-		return message + "; " + remark
+	if warning := options(p).Warning(); warning != "" {
+		return message + "; " + warning
 	}
 
 	return message

@@ -54,7 +54,7 @@ func (t *priceTracker) commit(b *v1alpha1.PriceBook) []warning.Warning {
 }
 
 func pricesOf(o *v1alpha1.ObservedPrices) warning.Prices {
-	p := warning.Prices{Currency: o.Currency, Rates: pricing.Tariff{}}
+	p := warning.Prices{Currency: o.Currency, Rates: pricing.ParsedRates{}}
 	for field, rate := range o.RateMicros {
 		p.Rates[pricing.Field(field)] = money.Micros(rate)
 	}

@@ -57,10 +57,10 @@ type external struct {
 
 // A plan carries the result of Observe to Update.
 type plan struct {
-	outcome
+	electionResult
 
-	push  push
-	ready bool // The reconciled PriceBook has valid rates.
+	pricing pricingUpdate
+	ready   bool // The reconciled PriceBook has valid rates.
 }
 
 // Observe validates the PriceBook, runs the election and compares OpenCost's
@@ -76,15 +76,15 @@ func (e *external) Observe(ctx context.Context, b *v1alpha1.PriceBook) (managed.
 	if err != nil {
 		return managed.ExternalObservation{}, errors.Wrap(err, "cannot elect the active price book")
 	}
-	e.next = plan{outcome: o, ready: ready}
+	e.next = plan{electionResult: o, ready: ready}
 	if o.won(b) && b.Status.Active {
 		// Warn if the active currency or rates changed sharply.
 		e.prices.observe(b)
 		warnings.Record(e.record, b, e.prices.commit(b))
 	}
 
-	if o.won(b) && ready && rendered(b) {
-		if e.next.push, err = e.compare(ctx, b); err != nil {
+	if o.won(b) && ready && hasCurrencyRates(b) {
+		if e.next.pricing, err = e.compare(ctx, b); err != nil {
 			return managed.ExternalObservation{}, err
 		}
 	}
@@ -92,7 +92,7 @@ func (e *external) Observe(ctx context.Context, b *v1alpha1.PriceBook) (managed.
 
 	return managed.ExternalObservation{
 		ResourceExists:   true,
-		ResourceUpToDate: e.next.upToDate() && e.next.push.upToDate(),
+		ResourceUpToDate: e.next.upToDate() && e.next.pricing.upToDate(),
 	}, nil
 }
 
@@ -107,8 +107,8 @@ const retryInterval = 50 * time.Millisecond
 // Update switches the active PriceBook and then pushes its prices to OpenCost.
 func (e *external) Update(ctx context.Context, b *v1alpha1.PriceBook) (managed.ExternalUpdate, error) {
 	err := e.switchActive(ctx, b)
-	if err == nil && e.next.won(b) && !e.next.push.upToDate() {
-		err = e.confirm(ctx, b)
+	if err == nil && e.next.won(b) && !e.next.pricing.upToDate() {
+		err = e.confirmStillActive(ctx, b)
 	}
 	if isStale(err) {
 		// The election used outdated objects. Requeue without reporting an error.
@@ -119,7 +119,7 @@ func (e *external) Update(ctx context.Context, b *v1alpha1.PriceBook) (managed.E
 		return managed.ExternalUpdate{}, err
 	}
 
-	wait, err := e.applyPush(ctx, b, e.next.push)
+	wait, err := e.applyPricingUpdate(ctx, b, e.next.pricing)
 	if kerrors.IsConflict(err) || kerrors.IsAlreadyExists(err) {
 		wait, err = retryInterval, nil // The ConfigMap was written concurrently.
 	}
@@ -127,7 +127,7 @@ func (e *external) Update(ctx context.Context, b *v1alpha1.PriceBook) (managed.E
 		e.requeue.After(b, wait)
 	}
 	if err == nil && wait == 0 {
-		e.next.push = e.next.push.done()
+		e.next.pricing = e.next.pricing.done()
 	}
 	if e.next.won(b) {
 		reportWinner(b, e.next)

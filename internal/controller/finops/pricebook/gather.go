@@ -15,7 +15,7 @@ import (
 )
 
 // An electionResult holds the winner and the status changes that it requires.
-type outcome struct {
+type electionResult struct {
 	winner *v1alpha1.PriceBook // Nil if there is no candidate.
 	demote []*v1alpha1.PriceBook
 
@@ -30,13 +30,15 @@ type outcome struct {
 }
 
 // upToDate reports whether no PriceBook needs promotion or demotion.
-func (o outcome) upToDate() bool { return len(o.demote) == 0 && !o.promote }
+func (o electionResult) upToDate() bool { return len(o.demote) == 0 && !o.promote }
 
 // won reports whether b is the winner.
-func (o outcome) won(b *v1alpha1.PriceBook) bool { return o.winner != nil && o.winner.UID == b.UID }
+func (o electionResult) won(b *v1alpha1.PriceBook) bool {
+	return o.winner != nil && o.winner.UID == b.UID
+}
 
 // elect runs the election over all PriceBooks.
-func (e *external) elect(ctx context.Context) (outcome, error) {
+func (e *external) elect(ctx context.Context) (electionResult, error) {
 	o, err := e.electFrom(ctx, e.cache)
 	if err != nil || o.upToDate() {
 		return o, err
@@ -47,17 +49,17 @@ func (e *external) elect(ctx context.Context) (outcome, error) {
 	return e.electFrom(ctx, e.live)
 }
 
-func (e *external) electFrom(ctx context.Context, reader client.Reader) (outcome, error) {
+func (e *external) electFrom(ctx context.Context, reader client.Reader) (electionResult, error) {
 	return electFrom(ctx, reader, e.settings.Namespaces)
 }
 
-func electFrom(ctx context.Context, reader client.Reader, namespaces []string) (outcome, error) {
+func electFrom(ctx context.Context, reader client.Reader, namespaces []string) (electionResult, error) {
 	books := &v1alpha1.PriceBookList{}
 	if err := reader.List(ctx, books); err != nil {
-		return outcome{}, errors.Wrap(err, "cannot list price books")
+		return electionResult{}, errors.Wrap(err, "cannot list price books")
 	}
 
-	o := outcome{candidates: map[types.UID]election.PriceBook{}}
+	o := electionResult{candidates: map[types.UID]election.PriceBook{}}
 	candidates := make([]election.PriceBook, 0, len(books.Items))
 	for i := range books.Items {
 		c := candidate(&books.Items[i], namespaces)

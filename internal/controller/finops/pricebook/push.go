@@ -31,7 +31,7 @@ const (
 )
 
 // A pricingUpdate holds the desired pricing document and the steps left to apply it.
-type push struct {
+type pricingUpdate struct {
 	document map[string]string // Nil if there is nothing to push.
 	stored   *corev1.ConfigMap // Nil if not found.
 
@@ -40,16 +40,16 @@ type push struct {
 }
 
 // upToDate reports whether neither a write nor a restart is needed.
-func (p push) upToDate() bool { return !p.write && !p.restart }
+func (p pricingUpdate) upToDate() bool { return !p.write && !p.restart }
 
 // compare renders the pricing document and compares it with the ConfigMap.
-func (e *external) compare(ctx context.Context, b *v1alpha1.PriceBook) (push, error) {
+func (e *external) compare(ctx context.Context, b *v1alpha1.PriceBook) (pricingUpdate, error) {
 	cm, err := e.document(ctx)
 	if err != nil {
-		return push{}, err
+		return pricingUpdate{}, err
 	}
 
-	p := push{document: pricing.Document(b.Name, *convert.PriceBook(b).Rates), stored: cm}
+	p := pricingUpdate{document: pricing.Document(b.Name, *convert.PriceBook(b).Rates), stored: cm}
 	p.write = cm == nil || !pricing.SameDocument(cm.Data[documentKey], p.document)
 	if cm != nil {
 		_, p.restart = cm.Annotations[opencost.AnnotationRestartPending]
@@ -61,7 +61,7 @@ func (e *external) compare(ctx context.Context, b *v1alpha1.PriceBook) (push, er
 // confirmStillActive checks with an uncached read that b is current and still active; a
 // suspended controller may have a stale cache. The ConfigMap was read earlier, so
 // if another document is written after this check, our write conflicts.
-func (e *external) confirm(ctx context.Context, b *v1alpha1.PriceBook) error {
+func (e *external) confirmStillActive(ctx context.Context, b *v1alpha1.PriceBook) error {
 	current := &v1alpha1.PriceBook{}
 	if err := e.live.Get(ctx, client.ObjectKeyFromObject(b), current); err != nil {
 		return errors.Wrapf(err, "cannot read price book %q", key(b))
@@ -74,13 +74,15 @@ func (e *external) confirm(ctx context.Context, b *v1alpha1.PriceBook) error {
 }
 
 // done returns the update with no steps left.
-func (p push) done() push { return push{document: p.document, stored: p.stored} }
+func (p pricingUpdate) done() pricingUpdate {
+	return pricingUpdate{document: p.document, stored: p.stored}
+}
 
 // applyPricingUpdate stores the document and restarts OpenCost. If the restart is rate
 // limited, it returns how long to wait. The restart-pending annotation is written
 // with the document and removed after the restart, so the next reconcile resumes
 // after a failure in between.
-func (e *external) applyPush(ctx context.Context, b *v1alpha1.PriceBook, p push) (wait time.Duration, err error) {
+func (e *external) applyPricingUpdate(ctx context.Context, b *v1alpha1.PriceBook, p pricingUpdate) (wait time.Duration, err error) {
 	if p.upToDate() {
 		return 0, nil
 	}
@@ -139,7 +141,7 @@ func (e *external) clearRestartPending(ctx context.Context, cm *corev1.ConfigMap
 }
 
 // store creates or patches the ConfigMap, preserving its other keys.
-func (e *external) store(ctx context.Context, p push) (*corev1.ConfigMap, error) {
+func (e *external) store(ctx context.Context, p pricingUpdate) (*corev1.ConfigMap, error) {
 	text, err := pricing.EncodeDocument(p.document)
 	if err != nil {
 		return nil, err

@@ -49,16 +49,16 @@ func (e *external) validate(b *v1alpha1.PriceBook) bool {
 
 // hasCurrencyRates reports whether the rates are currency amounts. Percent weights are
 // not pushed to OpenCost.
-func rendered(b *v1alpha1.PriceBook) bool {
+func hasCurrencyRates(b *v1alpha1.PriceBook) bool {
 	return b.Spec.ValuationMode == pricing.Currency
 }
 
 // reportActive refreshes the Active condition in the cases that Update does not
 // handle.
 func (e *external) reportActive(b *v1alpha1.PriceBook) {
-	o := e.next.outcome
+	o := e.next.electionResult
 	switch active := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.TypeActive); {
-	case o.won(b) && b.Status.Active && e.next.push.upToDate():
+	case o.won(b) && b.Status.Active && e.next.pricing.upToDate():
 		reportWinner(b, e.next)
 	case o.won(b), b.Status.Active, takesOver(b):
 		return // Update sets the condition.
@@ -77,23 +77,23 @@ func (e *external) reportActive(b *v1alpha1.PriceBook) {
 // OpenCost still uses.
 func reportWinner(b *v1alpha1.PriceBook, p plan) {
 	switch {
-	case !rendered(b):
+	case !hasCurrencyRates(b):
 		b.Status.ActivePricing = nil
 		b.Report(v1alpha1.Activated(messageNotRendered))
 	case !p.ready:
 		b.Status.ActivePricing = nil
 		b.Report(v1alpha1.Activated(messageUnready))
-	case !p.push.upToDate():
+	case !p.pricing.upToDate():
 		b.Report(v1alpha1.Activated(messageRestartDue))
 	default:
-		b.Status.ActivePricing = p.push.document
+		b.Status.ActivePricing = p.pricing.document
 		b.Report(v1alpha1.Activated(messageActive))
 	}
 }
 
 // messagePromoted returns the Active message to use until the prices are pushed.
 func messagePromoted(b *v1alpha1.PriceBook) string {
-	if !rendered(b) {
+	if !hasCurrencyRates(b) {
 		return messageNotRendered
 	}
 
@@ -102,13 +102,13 @@ func messagePromoted(b *v1alpha1.PriceBook) string {
 
 // messageDemoted names the winner and explains why b lost. It also notes when b
 // may still price usage: collectors prefer a PriceBook in their own namespace.
-func (o outcome) messageDemoted(b *v1alpha1.PriceBook) string {
+func (o electionResult) messageDemoted(b *v1alpha1.PriceBook) string {
 	loser := o.candidates[b.UID]
 	message := "no PriceBook is the active one: " + election.Explain(election.PriceBook{}, loser)
 	if o.winner != nil {
 		message = fmt.Sprintf("PriceBook %s is the active one: %s", key(o.winner), election.Explain(o.candidates[o.winner.UID], loser))
 	}
-	if superseded := o.winner != nil && o.winner.Namespace == b.Namespace && rendered(o.winner); rendered(b) && !superseded {
+	if superseded := o.winner != nil && o.winner.Namespace == b.Namespace && hasCurrencyRates(o.winner); hasCurrencyRates(b) && !superseded {
 		message += messageOwnNamespace
 	}
 	var ignored strings.Builder

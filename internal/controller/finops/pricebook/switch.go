@@ -50,7 +50,7 @@ func (e *external) switchActive(ctx context.Context, b *v1alpha1.PriceBook) erro
 		if !o.promote || o.winner.UID != winner.UID {
 			return errStale
 		}
-		e.next.outcome = o
+		e.next.electionResult = o
 	}
 	for _, loser := range e.next.demote {
 		if err := e.demote(ctx, writableCopy(b, loser)); err != nil {
@@ -104,7 +104,7 @@ func (e *external) demoteDeleted(ctx context.Context, b *v1alpha1.PriceBook) err
 	if err != nil {
 		return errors.Wrap(err, "cannot elect the active price book")
 	}
-	e.next = plan{outcome: o}
+	e.next = plan{electionResult: o}
 
 	return e.demote(ctx, b)
 }

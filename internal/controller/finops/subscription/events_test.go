@@ -122,8 +122,8 @@ func withoutGateFailed(events map[string]int) map[string]int {
 func TestReleaseNeverActivated(t *testing.T) {
 	r := startWith(t, subscription.Settings{ReleaseNeverActivated: true})
 	r.createOffering("basic")
-	sold, never := r.subscribe("sold", "", "basic"), r.subscribe("never", "", "nothing")
-	r.awaitState(sold, billed)
+	activated, never := r.subscribe("sold", "", "basic"), r.subscribe("never", "", "nothing")
+	r.awaitState(activated, billed)
 	r.awaitState(never, blocked("OfferingNotFound"))
 	apitest.Eventually(t, "the mirror row of the pending Subscription", func(ctx context.Context) error {
 		if rows := r.rows(ctx, never); len(rows) != 1 {
@@ -131,22 +131,22 @@ func TestReleaseNeverActivated(t *testing.T) {
 		}
 		return nil
 	})
-	for _, s := range []*v1alpha1.Subscription{sold, never} {
+	for _, s := range []*v1alpha1.Subscription{activated, never} {
 		if err := r.Delete(t.Context(), s); err != nil {
 			t.Fatal(err)
 		}
 	}
 	r.awaitRemoval(never)
-	r.awaitState(sold, terminating)
+	r.awaitState(activated, terminating)
 	r.awaitState(r.subscribe("bystander", "", "basic"), billed)
 	r.awaitReconciles(10)
-	r.awaitState(sold, terminating)
+	r.awaitState(activated, terminating)
 
 	var closed, open bool
 	const isClosed = `SELECT deleted_at IS NOT NULL FROM subscriptions WHERE uid = $1::text::uuid ORDER BY id DESC LIMIT 1`
 	err := errors.Join(
 		r.pool.QueryRow(t.Context(), isClosed, string(never.UID)).Scan(&closed),
-		r.pool.QueryRow(t.Context(), isClosed, string(sold.UID)).Scan(&open))
+		r.pool.QueryRow(t.Context(), isClosed, string(activated.UID)).Scan(&open))
 	if err != nil || !closed || open {
 		t.Errorf("marked as deleted: pending %t, activated %t, want true and false; error %v", closed, open, err)
 	}

@@ -87,12 +87,12 @@ func TestOutage(t *testing.T) {
 // PostgreSQL is running but rejects writes. The controller must behave as in
 // TestOutage.
 func TestDatabaseRejectsWrites(t *testing.T) {
-	for name, refusal := range pgtest.Faults() {
+	for name, fault := range pgtest.Faults() {
 		if name == "TooManyConnections" {
 			continue // The controllers need only one connection.
 		}
 		t.Run(name, func(t *testing.T) {
-			db, dsn, begin := refusal.Setup(t)
+			db, dsn, begin := fault.Setup(t)
 			mgr, writes := apitest.Manager(t)
 			r := startWithDatabase(t, mgr, writes, subscription.Settings{}, dsn)
 			r.createOffering("vm")
@@ -111,8 +111,8 @@ func TestDatabaseRejectsWrites(t *testing.T) {
 				if err := r.Get(ctx, client.ObjectKeyFromObject(during), during); err != nil {
 					return err
 				}
-				if got := message(during, v1alpha1.TypeSynced); !strings.Contains(got, refusal.Message) {
-					return fmt.Errorf("%s\nSynced message = %q, want it to contain %q", refusal.Reason, got, refusal.Message)
+				if got := message(during, v1alpha1.TypeSynced); !strings.Contains(got, fault.Message) {
+					return fmt.Errorf("%s\nSynced message = %q, want it to contain %q", fault.Reason, got, fault.Message)
 				}
 				return nil
 			})

@@ -217,9 +217,9 @@ func TestRestoreEndsWithDeletedParent(t *testing.T) {
 
 func TestRestoreKeepsRecordedTerms(t *testing.T) {
 	r := start(t)
-	sold := r.createOffering("basic", fee)
+	originalOffering := r.createOffering("basic", fee)
 	backup := r.lose(r.subscribe("web", "", "basic"))["web"]
-	r.forceDelete(sold)
+	r.forceDelete(originalOffering)
 	s := r.restore(backup)
 	r.awaitState(s, restoreIncomplete)
 	r.createOffering("basic")

@@ -33,7 +33,7 @@ func readOffering(ctx context.Context, from client.Reader, r v1alpha1.ObjectRefe
 		Ready:             o.Status.Ready == "True",
 		AllowedNamespaces: allowedNamespaces(o),
 		Metered:           len(o.Spec.Pricing.ResourcePricing) > 0,
-		SpecHash:          string(text),
+		SpecJSON:          string(text),
 		Terms:             terms(o.Spec),
 	})
 }
@@ -82,17 +82,17 @@ func (e *external) readRecordedTerms(ctx context.Context, s *v1alpha1.Subscripti
 		return gate.Gone[gate.Recorded]()
 	}
 	if o, err := current.Get(); err == nil && o != nil && o.UID == stored.OfferingUID {
-		return gate.Found(gate.Recorded{OfferingUID: o.UID, SpecHash: o.SpecHash, Terms: o.Terms, Active: stored.ActivatedAt != nil})
+		return gate.Found(gate.Recorded{OfferingUID: o.UID, SpecJSON: o.SpecJSON, Terms: o.Terms, Active: stored.ActivatedAt != nil})
 	}
-	terms, err := e.terms.get(ctx, stored.OfferingUID).Get()
+	recorded, err := e.terms.get(ctx, stored.OfferingUID).Get()
 	switch {
 	case err != nil:
 		return gate.Failed[gate.Recorded](err)
-	case terms == nil:
+	case recorded == nil:
 		return gate.Gone[gate.Recorded]()
 	}
-	terms.Active = stored.ActivatedAt != nil
-	return gate.Found(*terms)
+	recorded.Active = stored.ActivatedAt != nil
+	return gate.Found(*recorded)
 }
 
 // recordedTerms caches the terms of deleted or replaced Offerings by uid. Offering
@@ -124,7 +124,7 @@ func (r *recordedTerms) get(ctx context.Context, uid string) gate.Read[gate.Reco
 	if err != nil {
 		return gate.Failed[gate.Recorded](errors.Wrapf(err, "cannot encode the recorded terms of offering %q", uid))
 	}
-	t := gate.Recorded{OfferingUID: uid, SpecHash: string(text), Terms: terms(spec)}
+	t := gate.Recorded{OfferingUID: uid, SpecJSON: string(text), Terms: terms(spec)}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.known[uid] = t

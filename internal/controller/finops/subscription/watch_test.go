@@ -100,8 +100,8 @@ func TestAffectedAgreesWithFullScan(t *testing.T) {
 
 		was := gateResults(offerings, replace(subs, flip, before))
 		is := gateResults(offerings, subs)
-		for k, answer := range is {
-			if answer == was[k] || k == member(after).Key {
+		for k, result := range is {
+			if result == was[k] || k == member(after).Key {
 				continue
 			}
 			changed++
