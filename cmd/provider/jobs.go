@@ -24,7 +24,7 @@ import (
 // heap stays below it. The mapped binary is not counted.
 const (
 	allocationMemory = 34 << 20
-	chargeMemory     = 28 << 20
+	chargeMemory     = 56 << 20
 
 	// jobGCPercent is the default GOGC. With a small live heap, frequent collection costs
 	// a few percent of run time and saves about 7 MiB.
