@@ -238,7 +238,7 @@ func checkCABundleRotation(t *testing.T, kubectl func(string, ...string) (string
 			t.Fatalf("%v\n%s", err, out)
 		}
 		rotated := bundle("rotate", "patch", configuration, "--patch-file="+dir+"/trust.yaml")
-		if fields := strings.Fields(rotated); len(fields) != 6 || fields[0] != fields[1] || fields[0] != fields[2] || strings.Join(fields[3:], " ") != "Fail Fail Ignore" {
+		if fields := strings.Fields(rotated); len(fields) != 6 || fields[0] != fields[1] || fields[0] != fields[2] || !slices.Equal(fields[3:], []string{"Fail", "Fail", "Ignore"}) {
 			t.Fatalf("want three bundles and three policies, got %q", rotated)
 		}
 		return rotated
