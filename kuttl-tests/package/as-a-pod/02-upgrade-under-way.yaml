@@ -35,7 +35,11 @@ commands:
         kill -0 $run || { cat "$LOGS/old-run"; exit 1; }
       done
       running() { kubectl get pods -n finops-operator-system --field-selector=status.phase=Running -o 'jsonpath={.items[*].spec.containers[0].image}'; }
-      [ "$(running)" = "$PACKAGE" ]
+      # The kubelet reports a pod's phase late: the collector can reach the database
+      # while it is still Pending.
+      until running | grep -qF "$PACKAGE"; do
+        kill -0 $run || { cat "$LOGS/old-run"; exit 1; }
+      done
 
       # The new revision is the same binary, so reset the schema version. The added
       # columns remain.
@@ -48,7 +52,7 @@ commands:
       kubectl wait --for=jsonpath='{.spec.jobTemplate.spec.template.spec.containers[0].image}'="$next" cronjobs/allocations-hourly-cronjob -n finops-operator-system --timeout=120s
 
       # The old collector is still running and completes.
-      [ "$(running)" = "$PACKAGE" ]
+      running | grep -qF "$PACKAGE" || { echo "no collector of $PACKAGE is running"; exit 1; }
       echo "SELECT pg_advisory_unlock(708); DROP TRIGGER wait_here ON provider_allocations;" >&3 # Blocks until the run commits.
       exec 3>&-
       wait $run || { cat "$LOGS/old-run"; exit 1; }
