@@ -30,19 +30,33 @@ var created = time.Unix(0, 0).UTC()
 // Build returns an image that runs a static Linux binary, under its file name, as
 // user 65532. The image has public CA certificates and /tmp, but no shell.
 func Build(binary string) (v1.Image, error) {
-	img, err := build(binary)
+	return BuildWith(binary)
+}
+
+// BuildWith is like Build, and adds further static binaries beside the entrypoint.
+func BuildWith(binary string, extras ...string) (v1.Image, error) {
+	img, err := build(binary, extras)
 	if err != nil {
 		return nil, fmt.Errorf("cannot create an image of %q: %w", binary, err)
 	}
 	return img, nil
 }
 
-func build(binary string) (v1.Image, error) {
+func build(binary string, extras []string) (v1.Image, error) {
 	program, err := inspect(binary)
 	if err != nil {
 		return nil, err
 	}
-	layer, err := layerOf(binary)
+	for _, file := range extras {
+		extra, err := inspect(file)
+		if err != nil {
+			return nil, fmt.Errorf("cannot add %q: %w", file, err)
+		}
+		if extra.architecture != program.architecture {
+			return nil, fmt.Errorf("cannot add %q: it is built for %s, not %s", file, extra.architecture, program.architecture)
+		}
+	}
+	layer, err := layerOf(append([]string{binary}, extras...))
 	if err != nil {
 		return nil, err
 	}

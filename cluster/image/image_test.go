@@ -115,6 +115,29 @@ func TestContent(t *testing.T) {
 	}
 }
 
+func TestExtraBinaries(t *testing.T) {
+	entrypoint, extra := compile(t, "amd64"), filepath.Join(t.TempDir(), "plugin")
+	if err := os.Link(entrypoint, extra); err != nil {
+		t.Fatal(err)
+	}
+	img, err := BuildWith(entrypoint, extra)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var executables []string
+	walk(t, img, func(h *tar.Header, _ []byte) {
+		if h.FileInfo().Mode() == 0o755 {
+			executables = append(executables, h.Name)
+		}
+	})
+	if diff := cmp.Diff([]string{"little", "plugin"}, executables); diff != "" {
+		t.Errorf("executables: -want, +got:\n%s", diff)
+	}
+	if _, err := BuildWith(entrypoint, compile(t, "arm64")); err == nil || !strings.Contains(err.Error(), "built for arm64, not amd64") {
+		t.Errorf("got error %v, want one that names both architectures", err)
+	}
+}
+
 func sameAs(t *testing.T, file string, text []byte) {
 	t.Helper()
 	want, err := os.ReadFile(file)

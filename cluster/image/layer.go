@@ -16,24 +16,28 @@ import (
 
 // layerOf returns the image's only layer. File order and metadata are fixed to
 // keep it reproducible.
-func layerOf(binary string) (v1.Layer, error) {
-	program, err := os.ReadFile(binary)
-	if err != nil {
-		return nil, fmt.Errorf("cannot read the binary: %w", err)
-	}
-	var archive bytes.Buffer
-	w := tar.NewWriter(&archive)
-	for _, e := range []entry{
+func layerOf(binaries []string) (v1.Layer, error) {
+	entries := []entry{
 		directory("etc/", 0o755),
 		file("etc/group", 0o644, fmt.Appendf(nil, "root:x:0:\nnonroot:x:%d:\n", groupID)),
 		file("etc/passwd", 0o644, fmt.Appendf(nil, "root:x:0:0:root:/:/sbin/nologin\nnonroot:x:%d:%d:nonroot:/tmp:/sbin/nologin\n", userID, groupID)),
 		directory("etc/ssl/", 0o755),
 		directory("etc/ssl/certs/", 0o755),
 		file("etc/ssl/certs/ca-certificates.crt", 0o644, caBundle()),
-		file(filepath.Base(binary), 0o755, program),
-		// Pods with a read-only root file system mount a volume here.
-		directory("tmp/", 0o1777),
-	} {
+	}
+	for _, binary := range binaries {
+		program, err := os.ReadFile(binary)
+		if err != nil {
+			return nil, fmt.Errorf("cannot read the binary: %w", err)
+		}
+		entries = append(entries, file(filepath.Base(binary), 0o755, program))
+	}
+	// Pods with a read-only root file system mount a volume here.
+	entries = append(entries, directory("tmp/", 0o1777))
+
+	var archive bytes.Buffer
+	w := tar.NewWriter(&archive)
+	for _, e := range entries {
 		if err := e.write(w); err != nil {
 			return nil, fmt.Errorf("cannot add %q to its layer: %w", e.header.Name, err)
 		}
