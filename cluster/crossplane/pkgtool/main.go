@@ -21,6 +21,7 @@ type verb func(*flag.FlagSet) func(context.Context, []string) error
 var verbs = map[string]verb{
 	"build": build, // Builds a package.
 	"push":  push,  // Pushes a package to a registry.
+	"index": index, // Combines images or packages of several architectures.
 	"serve": serve, // Runs an in-memory registry.
 	"run":   run,   // Runs the external package runtime.
 	"chart": chart, // Renders a Helm chart.
@@ -38,7 +39,7 @@ func main() {
 
 func do(ctx context.Context, args []string) error {
 	if len(args) == 0 || verbs[args[0]] == nil {
-		return errors.New("usage: pkgtool build | push | serve | run | chart [flags]; see pkgtool VERB --help")
+		return errors.New("usage: pkgtool build | push | index | serve | run | chart [flags]; see pkgtool VERB --help")
 	}
 	flags := flag.NewFlagSet("pkgtool "+args[0], flag.ContinueOnError)
 	act := verbs[args[0]](flags)
