@@ -63,7 +63,7 @@ linters:
         shells:
           files: ["**/internal/controller/**", "**/internal/jobs/**", "**/internal/audit/**", "**/internal/convert/**", "**/internal/legacyref/**", "**/internal/webhook/**", "!$test"]
           deny:
-            - {pkg: github.com/provider-finops/provider-finops/cmd, desc: "Do not import a higher layer."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/cli, desc: "Do not import a higher layer."}
             - {pkg: github.com/provider-finops/provider-finops/internal/testkit, desc: "Test support stays in tests."}
         # The layers of cluster/, lowest first; see cluster/README.md. A package may
         # import its own layer and those below. The top layer (run) is unrestricted.
@@ -151,7 +151,7 @@ linters:
       analyze-types: true
       forbid:
         - pattern: ^time\.(Now|Since|Until)$
-          msg: "Take the time or a clock as an argument; only cmd reads the system clock."
+          msg: "Take the time or a clock as an argument; only the command line reads the system clock."
         - pattern: ^time\.Sleep$
           msg: "Wait on a condition or step a clock."
         - pattern: ^retry\.(RetryOnConflict|OnError)$
@@ -187,7 +187,7 @@ linters:
   exclusions:
     generated: strict
     rules:
-      - path: (^|/)(cmd|test/mutation)/
+      - path: (^|/)(cmd|internal/cli|test/mutation)/
         linters: [forbidigo]
       - path: (^|/)cluster/
         linters: [forbidigo, noctx, gosec]

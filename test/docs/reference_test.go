@@ -113,7 +113,7 @@ func TestConditions(t *testing.T) {
 func TestFlags(t *testing.T) {
 	page := read(t, "reference/configuration.md")
 	var flags []string
-	for _, file := range parseSources(t, "../cmd/provider") {
+	for _, file := range parseSources(t, "../internal/cli/provider") {
 		ast.Inspect(file, func(n ast.Node) bool {
 			call, ok := n.(*ast.CallExpr)
 			if !ok || len(call.Args) != 4 {
@@ -145,7 +145,7 @@ func TestFlags(t *testing.T) {
 func TestVariables(t *testing.T) {
 	page := read(t, "reference/configuration.md")
 	pattern := regexp.MustCompile(`^[A-Z][A-Z0-9]*(_[A-Z0-9]+)+$`)
-	used := stringLiterals(parseSources(t, "../cmd/provider", "../internal/jobs", "../internal/audit", "../internal/legacyref"), pattern)
+	used := stringLiterals(parseSources(t, "../internal/cli/provider", "../internal/jobs", "../internal/audit", "../internal/legacyref"), pattern)
 	if len(used) < 20 {
 		t.Fatalf("found only %d variables", len(used))
 	}
@@ -156,7 +156,7 @@ func TestVariables(t *testing.T) {
 
 func TestMetrics(t *testing.T) {
 	page := read(t, "reference/metrics.md")
-	files := parseSources(t, "../internal/controller", "../cmd/provider")
+	files := parseSources(t, "../internal/controller", "../internal/cli/provider")
 	exist := stringLiterals(files, regexp.MustCompile(`^finops_[a-z_]+$`))
 	documented := map[string]bool{}
 	for _, name := range regexp.MustCompile("`(finops_[a-z_]+)`").FindAllStringSubmatch(page, -1) {

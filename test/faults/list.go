@@ -3,7 +3,7 @@ package faults
 // Flags holds, by package, the test flags with which `make faults` injects more
 // faults than `make test`.
 var Flags = map[string][]string{
-	"cmd/provider":             {"-every=3"},
+	"internal/cli/provider":    {"-every=3"},
 	"internal/jobs/allocation": {"-every=1"},
 	"internal/jobs/chargerun":  {"-every=1"},
 	"test/faults":              {"-seeds=5", "-quiet-polls=3000", "-subscriptions=3000"},
@@ -11,10 +11,10 @@ var Flags = map[string][]string{
 
 // Tests lists the tests that `make faults` runs, as "directory: name".
 var Tests = []string{
-	"cmd/provider: TestClusterIDConflict",
-	"cmd/provider: TestUnderResourceLimits",
-	"cmd/provider: TestRecoversFromSIGTERM",
-	"cmd/provider: TestTakeover",
+	"internal/cli/provider: TestClusterIDConflict",
+	"internal/cli/provider: TestUnderResourceLimits",
+	"internal/cli/provider: TestRecoversFromSIGTERM",
+	"internal/cli/provider: TestTakeover",
 	"internal/clients/opencost: TestBounds",
 	"internal/clients/opencost: TestTruncation",
 	"internal/clients/postgres: TestDeadConnections",

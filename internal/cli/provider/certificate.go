@@ -1,0 +1,121 @@
+package provider
+
+import (
+	"context"
+	"encoding/pem"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"time"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/provider-finops/provider-finops/internal/webhook"
+)
+
+const certificateUsage = `provider-finops certificate [--namespace NAME] [--days N] [--also-trust FILE] DIR
+
+Generates a self-signed webhook certificate and writes two files to DIR:
+  trust.yaml   caBundle patch for the existing ValidatingWebhookConfiguration
+  secret.yaml  TLS Secret for the controller, with the only copy of the key
+
+Prints the kubectl commands that apply them. Does not connect to a cluster.
+
+`
+
+// These names must match the install manifests.
+const (
+	webhookService       = "finops-operator-webhook-service"
+	webhookSecret        = "webhook-server-cert" //nolint:gosec // A Secret name, not a credential.
+	webhookConfiguration = "finops-operator-validating-webhook-configuration"
+)
+
+// maxDays keeps the validity well below the 292 years at which time.Duration
+// overflows.
+const maxDays = 100 * 365
+
+// Output files.
+const (
+	trustFile  = "trust.yaml"
+	secretFile = "secret.yaml"
+)
+
+func makeCertificate(_ context.Context, args []string, _ func(string) string, stdout, stderr io.Writer) int {
+	set := commandFlags("certificate", certificateUsage)
+	namespace := set.String("namespace", "finops-operator-system", "namespace of the controller")
+	days := set.Int("days", 3650, "validity of the certificate in days")
+	also := set.String("also-trust", "", "PEM certificate `file` to add to the caBundle; pass the current certificate to rotate without downtime")
+	if code, done := parseCommand(set, args, 1, 1, stdout, stderr); done {
+		return code
+	}
+	if *days < 1 || *days > maxDays {
+		return exitUsage(stderr, fmt.Errorf("--days must be from 1 to %d, not %d", maxDays, *days))
+	}
+	trusted, err := readTrusted(*also)
+	if err != nil {
+		return exitUsage(stderr, err)
+	}
+
+	service := webhookService + "." + *namespace + ".svc"
+	c, err := webhook.SelfSigned([]string{service, service + ".cluster.local"}, time.Now(), time.Duration(*days)*24*time.Hour)
+	if err != nil {
+		return exitFailure(stderr, err)
+	}
+	dir := set.Arg(0)
+	if err := writeCertificate(dir, *namespace, c, append(c.Cert, trusted...)); err != nil {
+		return exitFailure(stderr, err)
+	}
+	_, err = fmt.Fprintf(stdout, `kubectl patch validatingwebhookconfigurations %s --patch-file=%s &&
+  kubectl apply --server-side --field-manager=finops-certificate -f %s
+`, webhookConfiguration, filepath.Join(dir, trustFile), filepath.Join(dir, secretFile))
+	if err != nil {
+		return exitFailure(stderr, err)
+	}
+	return 0
+}
+
+// readTrusted reads a PEM certificate file. It returns nil for an empty path.
+func readTrusted(file string) ([]byte, error) {
+	if file == "" {
+		return nil, nil
+	}
+	text, err := os.ReadFile(file) //nolint:gosec // The path is a command-line argument.
+	if err != nil {
+		return nil, fmt.Errorf("cannot read --also-trust: %w", err)
+	}
+	if block, _ := pem.Decode(text); block == nil || block.Type != "CERTIFICATE" {
+		return nil, fmt.Errorf("cannot use --also-trust: %q is not a PEM certificate", file)
+	}
+	return text, nil
+}
+
+// writeCertificate writes the Secret and the caBundle patch. It is a patch because
+// applying a partial object transfers field ownership, so later applies would
+// conflict.
+func writeCertificate(dir, namespace string, c webhook.Certificate, trusted []byte) error {
+	type object = map[string]any
+	secret := object{
+		"apiVersion": "v1", "kind": "Secret",
+		"metadata": object{"name": webhookSecret, "namespace": namespace},
+		"type":     "kubernetes.io/tls",
+		"data":     object{"tls.crt": c.Cert, "tls.key": c.Key},
+	}
+	webhooks := make([]object, 0, 3)
+	for _, name := range []string{"voffering-v1alpha1.kb.io", "vsubscription-v1alpha1.kb.io", "warnings.finops.stakater.com"} {
+		webhooks = append(webhooks, object{"name": name, "clientConfig": object{"caBundle": trusted}})
+	}
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return fmt.Errorf("cannot create the certificate directory: %w", err)
+	}
+	for name, o := range map[string]object{trustFile: {"webhooks": webhooks}, secretFile: secret} {
+		text, err := yaml.Marshal(o)
+		if err != nil {
+			return fmt.Errorf("cannot encode %s: %w", name, err)
+		}
+		if err := os.WriteFile(filepath.Join(dir, name), text, 0o600); err != nil {
+			return fmt.Errorf("cannot write the certificate: %w", err)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,78 @@
+package provider
+
+import (
+	"errors"
+	"fmt"
+	"net/url"
+	"strings"
+
+	"github.com/provider-finops/provider-finops/internal/controller/finops/costjob"
+	"github.com/provider-finops/provider-finops/internal/finops/collection"
+	jobs "github.com/provider-finops/provider-finops/internal/jobs/environment"
+)
+
+// podLookback is the default HOURS_LOOKBACK in the CronJob template. It is the only
+// template default that differs from the collectors' built-in one.
+const podLookback = "5"
+
+// environment holds the controller's environment variables.
+type environment struct {
+	postgresDSN         string
+	databaseSchema      string
+	migrationDir        string
+	openCostURL         string
+	openCostDeployment  string
+	openCostNamespace   string
+	clusterID           string
+	operatorImage       string
+	imagePullSecrets    string
+	multiTenantOperator bool
+	webhooks            bool
+	webhookCertificates string // Directory mounted by the Crossplane package runtime.
+	podVariables        map[string]string
+	limits              collection.Limits // As the collector pods will read them.
+}
+
+// readEnvironment reads and validates the variables. The error lists every missing or
+// invalid one and omits values that may contain a password.
+func readEnvironment(getenv func(string) string) (environment, error) {
+	e := environment{
+		postgresDSN:         getenv("POSTGRES_CONNECTION_STRING"),
+		databaseSchema:      getenv("FINOPS_DB_SCHEMA"),
+		migrationDir:        getenv("FINOPS_MIGRATION_DIR"),
+		openCostURL:         strings.TrimRight(getenv("OPENCOST_CONNECTION_STRING"), "/"),
+		openCostDeployment:  getenv("OPENCOST_DEPLOYMENT_NAME"),
+		openCostNamespace:   getenv("OPENCOST_DEPLOYMENT_NAMESPACE"),
+		operatorImage:       getenv("OPERATOR_IMAGE"),
+		imagePullSecrets:    getenv("IMAGE_PULL_SECRETS"),
+		multiTenantOperator: getenv("MTO_ENABLED") == "true",
+		webhooks:            getenv("ENABLE_WEBHOOKS") != "false",
+		webhookCertificates: getenv("TLS_SERVER_CERTS_DIR"),
+	}
+	e.podVariables = map[string]string{}
+	for _, name := range costjob.PodVariables() {
+		e.podVariables[name] = getenv(name)
+	}
+
+	var errs []error
+	// Validate the variables passed to collector pods with the collectors' parser.
+	pods := jobs.New(podEnvironment(getenv))
+	e.clusterID, e.limits = pods.ClusterID(), pods.Limits()
+	_ = pods.DataSource()                     // Only validated here.
+	pods.Duration("VANISHED_GRACE_PERIOD", 0) // Only validated here: a bad value would fail every charge run.
+	if err := pods.Err(); err != nil {
+		errs = append(errs, err)
+	}
+	for _, required := range []string{"POSTGRES_CONNECTION_STRING", "OPENCOST_CONNECTION_STRING", "OPENCOST_DEPLOYMENT_NAME", "OPENCOST_DEPLOYMENT_NAMESPACE"} {
+		if getenv(required) == "" {
+			errs = append(errs, fmt.Errorf("environment variable %s must be set", required))
+		}
+	}
+	if u, err := url.Parse(e.openCostURL); e.openCostURL != "" && (err != nil || u.Host == "" || (u.Scheme != "http" && u.Scheme != "https")) {
+		errs = append(errs, errors.New("environment variable OPENCOST_CONNECTION_STRING must be a URL such as http://opencost.opencost:9003"))
+	}
+	if len(errs) > 0 {
+		return environment{}, &settingError{errors.Join(errs...)}
+	}
+	return e, nil
+}

@@ -1,0 +1,238 @@
+package provider
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/validation"
+	"sigs.k8s.io/controller-runtime/pkg/log/zap"
+
+	"github.com/provider-finops/provider-finops/internal/finops/offer"
+)
+
+// Values of --mode.
+const (
+	modeController = "controller"
+	modeAllocation = "cronjob"
+	modeCharge     = "collectionjob"
+)
+
+// Values of --offering-guard.
+const (
+	guardAll   = "all"
+	guardReady = "ready"
+)
+
+// kindPattern matches [group/]version/Kind.
+var kindPattern = regexp.MustCompile(`^([a-z0-9]([a-z0-9.-]*[a-z0-9])?/)?v[0-9a-z]+/[A-Z][A-Za-z0-9]*$`)
+
+var modes = []string{modeController, modeAllocation, modeCharge}
+
+// flags holds the command-line flags. Every mode accepts all of them, so that
+// manifests can share one argument list.
+type flags struct {
+	mode             string
+	skipDBConnection bool
+
+	metricsAddress  string
+	metricsSecure   bool
+	metricsCertPath string
+	metricsCertName string
+	metricsCertKey  string
+
+	webhookAddress  string
+	webhookCertPath string
+	webhookCertName string
+	webhookCertKey  string
+
+	probeAddress   string
+	leaderElection bool
+
+	debug            bool
+	sync             time.Duration
+	poll             time.Duration
+	maxReconcileRate int
+
+	priceBookNamespaces        string
+	openCostRestartMinInterval time.Duration
+
+	enforceAllowOverride    bool
+	detectParentCycles      bool
+	offeringGuard           string
+	releaseNeverActivated   bool
+	builtinReleaseAfter     time.Duration
+	targetKinds             string
+	targetSameNamespaceOnly bool
+	legacyReferences        bool
+
+	clockOffset time.Duration
+	version     bool
+
+	zap zap.Options
+}
+
+// parse parses and validates the flags. For --help it writes the usage to output and
+// returns flag.ErrHelp.
+func parse(args []string, output io.Writer) (*flags, error) {
+	f := &flags{}
+	set := flag.NewFlagSet("provider-finops", flag.ContinueOnError)
+	set.SetOutput(io.Discard) // Do not print the usage after every error.
+	set.Usage = func() { usage(set) }
+
+	set.StringVar(&f.mode, "mode", modeController, "controller, cronjob (collect allocations) or collectionjob (charge Subscriptions)")
+	set.BoolVar(&f.skipDBConnection, "skipDBConnection", false, "run the controllers without PostgreSQL; disables migrations and mirroring")
+
+	set.StringVar(&f.metricsAddress, "metrics-bind-address", "0", "address of the metrics endpoint, such as :8443; 0 disables it")
+	set.BoolVar(&f.metricsSecure, "metrics-secure", true, "serve metrics over HTTPS and require RBAC permission to get /metrics")
+	set.StringVar(&f.metricsCertPath, "metrics-cert-path", "", "directory of the metrics server certificate (default: a self-signed certificate)")
+	set.StringVar(&f.metricsCertName, "metrics-cert-name", "tls.crt", "certificate file name in --metrics-cert-path")
+	set.StringVar(&f.metricsCertKey, "metrics-cert-key", "tls.key", "key file name in --metrics-cert-path")
+
+	set.StringVar(&f.webhookAddress, "webhook-bind-address", ":9443", "address of the webhook server")
+	set.StringVar(&f.webhookCertPath, "webhook-cert-path", "", "directory of the webhook certificate (default: TLS_SERVER_CERTS_DIR); webhooks are disabled if neither is set")
+	set.StringVar(&f.webhookCertPath, "certs-dir", "", "alias for --webhook-cert-path")
+	set.StringVar(&f.webhookCertName, "webhook-cert-name", "tls.crt", "certificate file name in --webhook-cert-path")
+	set.StringVar(&f.webhookCertKey, "webhook-cert-key", "tls.key", "key file name in --webhook-cert-path")
+
+	set.StringVar(&f.probeAddress, "health-probe-bind-address", ":8081", "address of the /healthz and /readyz endpoints; 0 disables them")
+	set.BoolVar(&f.leaderElection, "leader-elect", false, "enable leader election, so that only one replica reconciles")
+	set.BoolVar(&f.leaderElection, "leader-election", false, "alias for --leader-elect")
+
+	set.BoolVar(&f.debug, "debug", false, "enable debug logging")
+	set.DurationVar(&f.sync, "sync", time.Hour, "resync period of the informer cache")
+	set.DurationVar(&f.poll, "poll", 10*time.Minute, "requeue interval for objects that are up to date")
+	set.IntVar(&f.maxReconcileRate, "max-reconcile-rate", defaultReconcileRate, "maximum reconciles per second across all controllers")
+
+	set.StringVar(&f.priceBookNamespaces, "pricebook-namespaces", "", "comma-separated namespaces whose PriceBooks can become active (default: all)")
+	set.DurationVar(&f.openCostRestartMinInterval, "opencost-restart-min-interval", 0, "minimum interval between OpenCost restarts; values below 1s mean 1s")
+
+	set.BoolVar(&f.enforceAllowOverride, "enforce-allow-override", false, "ignore a Subscription's onParentDeactivate if its Offering sets allowOverride: false")
+	set.BoolVar(&f.detectParentCycles, "detect-parent-cycles", false, "reject Subscriptions whose parents form a cycle, and block existing ones with CircularDependencyDetected")
+	set.StringVar(&f.offeringGuard, "offering-guard", guardAll, "which dependents block the deletion of an Offering: all or ready")
+	set.BoolVar(&f.releaseNeverActivated, "release-never-activated", false, "remove the finalizer of a deleted Subscription that never activated, without waiting for a charge run")
+	set.DurationVar(&f.builtinReleaseAfter, "builtin-release-after", 0, "how long a deleted Subscription waits for a charge collector to exist before the controller charges and releases it; 0 disables this")
+	set.StringVar(&f.targetKinds, "target-kinds", "", "comma-separated apiVersion/Kind values allowed as targets, such as apps/v1/Deployment (default: all)")
+	set.BoolVar(&f.targetSameNamespaceOnly, "target-same-namespace-only", false, "allow only targets in the Subscription's namespace")
+
+	set.BoolVar(&f.legacyReferences, "legacy-reference-namespaces", false, "resolve stored references without a namespace to the referring object's namespace; for migration")
+
+	set.DurationVar(&f.clockOffset, "clock-offset", 0, "offset added to the billing clock; for tests only, as it shifts deactivations and charges")
+
+	set.BoolVar(&f.version, "version", false, "print the version and exit")
+
+	f.zap.BindFlags(set)
+
+	if err := set.Parse(args); err != nil {
+		if errors.Is(err, flag.ErrHelp) {
+			set.SetOutput(output)
+			set.Usage()
+		}
+		return nil, err
+	}
+	if f.zap.StacktraceLevel == nil && !f.debug && !f.zap.Development {
+		// Log errors without a stack trace unless debugging.
+		if err := set.Set("zap-stacktrace-level", "panic"); err != nil {
+			return nil, err
+		}
+	}
+	return f, errors.Join(f.check(set)...)
+}
+
+// guard returns the policy selected by --offering-guard.
+func (f *flags) guard() offer.Guard {
+	if f.offeringGuard == guardReady {
+		return offer.GuardReady
+	}
+	return offer.GuardAll
+}
+
+func (f *flags) check(set *flag.FlagSet) []error {
+	var errs []error
+	if set.NArg() > 0 {
+		errs = append(errs, fmt.Errorf("unexpected argument %q", set.Arg(0)))
+	}
+	if !slices.Contains(modes, f.mode) {
+		errs = append(errs, fmt.Errorf("--mode must be one of %s, not %q", strings.Join(modes, ", "), f.mode))
+	}
+	if f.maxReconcileRate < 1 {
+		errs = append(errs, fmt.Errorf("--max-reconcile-rate must be at least 1, not %d", f.maxReconcileRate))
+	}
+	if _, _, err := splitAddress(f.webhookAddress); err != nil {
+		errs = append(errs, fmt.Errorf("--webhook-bind-address must be an address such as :9443: %w", err))
+	}
+	for _, ns := range splitNames(f.priceBookNamespaces) {
+		if len(validation.IsDNS1123Label(ns)) > 0 {
+			errs = append(errs, fmt.Errorf("--pricebook-namespaces must be comma-separated namespace names: %q is invalid", ns))
+		}
+	}
+	if f.offeringGuard != guardAll && f.offeringGuard != guardReady {
+		errs = append(errs, fmt.Errorf("--offering-guard must be %s or %s, not %q", guardAll, guardReady, f.offeringGuard))
+	}
+	for _, kind := range splitNames(f.targetKinds) {
+		if !kindPattern.MatchString(kind) {
+			errs = append(errs, fmt.Errorf("--target-kinds must be comma-separated kinds such as v1/ConfigMap or apps/v1/Deployment: %q is invalid", kind))
+		}
+	}
+	for _, d := range []struct {
+		name  string
+		value time.Duration
+	}{{"--opencost-restart-min-interval", f.openCostRestartMinInterval}, {"--builtin-release-after", f.builtinReleaseAfter}} {
+		if d.value < 0 {
+			errs = append(errs, fmt.Errorf("%s must not be negative, but is %s", d.name, d.value))
+		}
+	}
+	for name, d := range map[string]time.Duration{"--sync": f.sync, "--poll": f.poll} {
+		if d <= 0 {
+			errs = append(errs, fmt.Errorf("%s must be a positive duration, not %s", name, d))
+		}
+	}
+	return errs
+}
+
+// splitNames splits a comma-separated list. It keeps empty items so that validation
+// rejects them: a blank list must not mean "all".
+func splitNames(list string) []string {
+	if list == "" {
+		return nil
+	}
+	names := strings.Split(list, ",")
+	for i := range names {
+		names[i] = strings.TrimSpace(names[i])
+	}
+	return names
+}
+
+func usage(set *flag.FlagSet) {
+	_, _ = fmt.Fprint(set.Output(), `provider-finops bills Kubernetes tenants.
+
+Usage:
+  provider-finops [--mode MODE] [flags]
+  provider-finops COMMAND [flags] [arguments]
+
+Modes:
+  controller     Reconcile FinOpsProviders, PriceBooks, CostJobs, Offerings and
+                 Subscriptions. This is the default.
+  cronjob        Collect allocations from OpenCost into PostgreSQL, then exit.
+                 Does not charge. Run by a ResourceCostCollection CostJob.
+  collectionjob  Charge Subscriptions for fees and collected usage, then exit.
+                 Does not query OpenCost. Run by a SubscriptionChargeCollection CostJob.
+
+Commands (no cluster access needed):
+  verify         Recompute final charges and report differences and gaps
+  explain        Show how a charge was computed
+  certificate    Generate a self-signed webhook certificate
+  migrate        Upgrade the database schema
+
+Run "provider-finops COMMAND --help" for details of a command.
+Environment variables are listed in docs/reference/configuration.md.
+
+Flags:
+`)
+	set.PrintDefaults()
+}

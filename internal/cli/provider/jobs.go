@@ -1,0 +1,134 @@
+package provider
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"runtime/debug"
+
+	"github.com/jackc/pgx/v5/pgxpool"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/clients/opencost"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/jobs/allocation"
+	"github.com/provider-finops/provider-finops/internal/jobs/chargerun"
+	"github.com/provider-finops/provider-finops/internal/jobs/retention"
+	"github.com/provider-finops/provider-finops/internal/legacyref"
+)
+
+// Default GOMEMLIMIT of each job, in bytes. The jobs stream their data, so the live
+// heap stays below it. The mapped binary is not counted.
+const (
+	allocationMemory = 34 << 20
+	chargeMemory     = 56 << 20
+
+	// jobGCPercent is the default GOGC. With a small live heap, frequent collection costs
+	// a few percent of run time and saves about 7 MiB.
+	jobGCPercent = 30
+)
+
+func runAllocation(ctx context.Context, f *flags, getenv func(string) string) error {
+	settings, err := allocation.FromEnvironment(getenv)
+	if err != nil {
+		return &settingError{err}
+	}
+	source, err := opencost.New(settings.OpenCostURL, opencost.Options{Timeout: settings.Timeouts.HTTPClient})
+	if err != nil {
+		return &settingError{fmt.Errorf("cannot use OPENCOST_CONNECTION_STRING: %w", err)}
+	}
+	log := newLogger(f)
+	logClockOffset(log, f)
+	kube, err := jobClient(f, getenv, allocationMemory)
+	if err != nil {
+		return err
+	}
+
+	database := locate(ctx, log, postgres.Config{
+		DSN:          settings.PostgresDSN,
+		Schema:       settings.DatabaseSchema,
+		MigrationDir: settings.MigrationDir,
+		Owner:        postgres.Owner{ClusterID: settings.ClusterID, Identity: settings.ClusterIdentity},
+		Application:  "provider-finops allocations",
+
+		AllowNewerSchema: true,
+	})
+	settings.ClusterID = database.Owner.ClusterID
+
+	job := &allocation.Job{
+		Settings: settings,
+		Clock:    businessClock(f.clockOffset),
+		Log:      log,
+		Source:   source,
+		Kube:     kube,
+		Connect: func(ctx context.Context) (*pgxpool.Pool, error) {
+			return postgres.Open(ctx, database)
+		},
+	}
+	return job.Run(ctx)
+}
+
+func runCharge(ctx context.Context, f *flags, getenv func(string) string) error {
+	settings, err := chargerun.FromEnvironment(getenv)
+	keep, retentionErr := retention.FromEnvironment(getenv)
+	if err := errors.Join(err, retentionErr); err != nil {
+		return &settingError{err}
+	}
+	log := newLogger(f)
+	logClockOffset(log, f)
+	kube, err := jobClient(f, getenv, chargeMemory)
+	if err != nil {
+		return err
+	}
+	if readsLegacyReferences(f, getenv) {
+		kube = legacyref.Client(kube)
+	}
+
+	settings.Database.AllowNewerSchema = true
+	settings.Database = locate(ctx, log, settings.Database)
+	settings.ClusterID = settings.Database.Owner.ClusterID
+	keep.ClusterID = settings.ClusterID
+	settled := false
+	err = chargerun.Run(ctx, settings, chargerun.Dependencies{
+		Client:       kube,
+		Clock:        businessClock(f.clockOffset),
+		Log:          log,
+		OnAllCharged: func() { settled = true },
+	})
+	if !keep.Enabled() || ctx.Err() != nil {
+		return err
+	}
+	pool, openErr := postgres.Open(ctx, settings.Database)
+	if openErr != nil {
+		return errors.Join(err, openErr)
+	}
+	defer postgres.Close(ctx, pool)
+	return errors.Join(err, retention.Run(ctx, keep, settled, businessClock(f.clockOffset), log, pool))
+}
+
+// jobClient tunes the garbage collector for a job and returns an uncached client.
+func jobClient(f *flags, getenv func(string) string, memory int64) (client.Client, error) {
+	if getenv("GOMEMLIMIT") == "" {
+		debug.SetMemoryLimit(memory)
+	}
+	if getenv("GOGC") == "" {
+		debug.SetGCPercent(jobGCPercent)
+	}
+	// Jobs need only core Events. The full client-go scheme costs several MiB.
+	scheme := runtime.NewScheme()
+	if err := errors.Join(corev1.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)); err != nil {
+		return nil, fmt.Errorf("cannot register the API types: %w", err)
+	}
+	cfg, err := newRESTConfig(f.maxReconcileRate)
+	if err != nil {
+		return nil, err
+	}
+	kube, err := client.New(cfg, client.Options{Scheme: scheme})
+	if err != nil {
+		return nil, fmt.Errorf("cannot create the Kubernetes client: %w", err)
+	}
+	return kube, nil
+}

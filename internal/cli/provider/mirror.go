@@ -1,0 +1,39 @@
+package provider
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
+	"k8s.io/utils/clock"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/metrics"
+
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/controller/database"
+	"github.com/provider-finops/provider-finops/internal/controller/mirror"
+)
+
+// newMirror adds the database connection, watcher and mirror to the manager. It
+// returns nil for both results with --skipDBConnection.
+func newMirror(ctx context.Context, mgr ctrl.Manager, f *flags, env environment, db postgres.Config, now clock.PassiveClock) (*mirror.Mirror, *database.Watcher, error) {
+	if f.skipDBConnection {
+		return nil, nil, nil // A nil Mirror and a nil Watcher are no-ops.
+	}
+	log := mgr.GetLogger().WithName("database")
+	db.OnMigrated = func(from, to uint) { log.Info("upgraded the schema", "from", from, "to", to) }
+	connection, err := database.New(ctx, db, now, logging.NewLogrLogger(log))
+	if err != nil {
+		return nil, nil, &settingError{fmt.Errorf("cannot use POSTGRES_CONNECTION_STRING: %w", err)}
+	}
+	watcher := database.NewWatcher(connection, env.clusterID, env.limits, now, logging.NewLogrLogger(log))
+	if err := errors.Join(mgr.Add(connection), mgr.Add(watcher), watcher.Register(metrics.Registry)); err != nil {
+		return nil, nil, fmt.Errorf("cannot add the database connection: %w", err)
+	}
+	m := mirror.New(connection, env.clusterID, now)
+	if err := mgr.Add(m); err != nil {
+		return nil, nil, fmt.Errorf("cannot add the mirror: %w", err)
+	}
+	return m, watcher, nil
+}
