@@ -14,8 +14,18 @@ spec:
       selector: {}
       template:
         spec:
+          # Without both security contexts Crossplane sets user 2000, which OpenShift rejects.
+          securityContext:
+            runAsNonRoot: true
+            seccompProfile:
+              type: RuntimeDefault
           containers:
             - name: package-runtime
+              securityContext:
+                allowPrivilegeEscalation: false
+                readOnlyRootFilesystem: true
+                capabilities:
+                  drop: [ALL]
               args:
                 - --leader-election
                 - --metrics-bind-address=:8443

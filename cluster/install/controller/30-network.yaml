@@ -16,9 +16,11 @@ spec:
         - {port: 9443, protocol: TCP}
         - {port: 8443, protocol: TCP}
   egress:
-    - ports: # DNS
+    - ports: # DNS; OpenShift's DNS pods listen on 5353
         - {port: 53, protocol: UDP}
         - {port: 53, protocol: TCP}
+        - {port: 5353, protocol: UDP}
+        - {port: 5353, protocol: TCP}
     - ports: # the API server
         - {port: 443, protocol: TCP}
         - {port: 6443, protocol: TCP}
@@ -37,9 +39,11 @@ spec:
       app.kubernetes.io/managed-by: finops-operator
   policyTypes: [Ingress, Egress]
   egress:
-    - ports: # DNS
+    - ports: # DNS; OpenShift's DNS pods listen on 5353
         - {port: 53, protocol: UDP}
         - {port: 53, protocol: TCP}
+        - {port: 5353, protocol: UDP}
+        - {port: 5353, protocol: TCP}
     - ports: # the API server
         - {port: 443, protocol: TCP}
         - {port: 6443, protocol: TCP}

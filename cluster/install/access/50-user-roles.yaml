@@ -171,6 +171,9 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: finops-operator-subscription-viewer-role
+  labels:
+    # The built-in edit and admin roles include view.
+    rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
   - apiGroups: [finops.stakater.com]
     resources: [subscriptions]
