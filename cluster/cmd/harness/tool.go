@@ -1,0 +1,38 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"strings"
+
+	"github.com/provider-finops/provider-finops/cluster/process"
+	"github.com/provider-finops/provider-finops/cluster/toolbox"
+)
+
+var toolCommand = command{
+	name:    "tool",
+	args:    "NAME",
+	summary: "Install a third-party test program and print its directory.",
+	details: `The program is unpacked from a conda-forge or Debian package into
+${XDG_CACHE_HOME:-~/.cache}/provider-finops. No service is started. NAME is one of:
+
+  ` + strings.Join(toolbox.Installable(), "\n  "),
+	define: func(*flag.FlagSet) func(context.Context, []string) error {
+		return func(ctx context.Context, args []string) error {
+			if len(args) != 1 {
+				return errors.New("tool takes one name; see harness tool --help")
+			}
+			ctx, cancel := process.Lifetime(ctx, nil)
+			defer cancel()
+			box, err := toolbox.Install(ctx, args[0], os.Stderr)
+			if err != nil {
+				return err
+			}
+			fmt.Println(box.Dir)
+			return nil
+		}
+	},
+}

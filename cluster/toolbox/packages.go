@@ -1,0 +1,62 @@
+package toolbox
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"maps"
+	"runtime"
+	"slices"
+	"strings"
+)
+
+// A prebuilt lists third-party programs and the packages that contain them.
+// Exactly one of conda and debian is set.
+type prebuilt struct {
+	programs []string
+	conda    []string // conda-forge packages, as name==version.
+
+	// debian packages have the version of the host's release. An exact pin would
+	// break with each security update, which removes its predecessor.
+	debian []string
+}
+
+// prebuilts are the tools that Install knows, by name.
+var prebuilts = map[string]prebuilt{
+	"docker-registry": {programs: []string{"docker-registry"}, debian: []string{"docker-registry"}},
+	"duckdb":          {programs: []string{"duckdb"}, conda: []string{"duckdb-cli==1.4.3"}},
+	"helm":            {programs: []string{"helm"}, conda: []string{"kubernetes-helm==3.19.0"}},
+	"kubernetes-1.30": {programs: ControlPlane, conda: []string{"kubernetes-server==1.30.3", "kubernetes-client==1.30.3", "etcd==3.4.16"}},
+	"pgbouncer":       {programs: []string{"pgbouncer"}, debian: []string{"pgbouncer"}},
+	"promtool":        {programs: []string{"promtool"}, debian: []string{"prometheus"}},
+}
+
+// Installable returns the names that Install accepts, sorted.
+func Installable() []string { return slices.Sorted(maps.Keys(prebuilts)) }
+
+// Install returns the directory of a third-party tool, and unpacks the tool into
+// the cache on first use. It needs no root and starts no service.
+func Install(ctx context.Context, name string, progress io.Writer) (Toolbox, error) {
+	p, ok := prebuilts[name]
+	if !ok {
+		return Toolbox{}, fmt.Errorf("unknown tool %q: use one of %s", name, strings.Join(Installable(), ", "))
+	}
+	return p.cached(ctx, name, progress)
+}
+
+func (p prebuilt) cached(ctx context.Context, name string, progress io.Writer) (Toolbox, error) {
+	key := digest(slices.Concat([]string{runtime.GOOS, runtime.GOARCH}, p.conda, p.debian))
+	return cacheEntry(ctx, name+"-"+key, progress, func(dir string) error {
+		unpack := p.unpackConda
+		if len(p.debian) > 0 {
+			unpack = p.unpackDebian
+		}
+		if err := unpack(ctx, dir, progress); err != nil {
+			return fmt.Errorf("cannot install %s: %w", name, err)
+		}
+		if missing := (Toolbox{Dir: dir}).missing(p.programs); len(missing) > 0 {
+			return fmt.Errorf("cannot use the packages of %s: they lack %s", name, strings.Join(missing, ", "))
+		}
+		return nil
+	})
+}
