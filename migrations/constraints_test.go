@@ -277,7 +277,9 @@ func TestEveryConstraintIsTested(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(slices.Sorted(maps.Keys(violations)), got); diff != "" {
+	tested := maps.Clone(violations)
+	maps.Copy(tested, billingViolations)
+	if diff := cmp.Diff(slices.Sorted(maps.Keys(tested)), got); diff != "" {
 		t.Errorf("constraints: -tested, +existing:\n%s", diff)
 	}
 }

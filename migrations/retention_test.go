@@ -53,6 +53,24 @@ func TestDropMonths(t *testing.T) {
 			table:   "subscription_charges", days: 150,
 			want: []string{"subscription_charges_2026_06"},
 		},
+		"Unbilled": {
+			reason:  "After the first close, a charge after its Subscription's cut-off protects its partition.",
+			prepare: []string{charge("2026-06-30T23:00:00Z", true), charge("2026-07-01T00:00:00Z", true), closeJuly("default"), cutoff("2026-06-30T23:00:00Z")},
+			table:   "subscription_charges", days: 150,
+			want: []string{"subscription_charges_2026_06"},
+		},
+		"NeverBilled": {
+			reason:  "A Subscription without a cut-off is unbilled, even in a closed month.",
+			prepare: []string{charge("2026-06-30T23:00:00Z", true), closeJuly("default")},
+			table:   "subscription_charges", days: 150,
+			want: []string{"subscription_charges_2026_07"},
+		},
+		"OtherClusterClosed": {
+			reason:  "A cluster that has never closed a month is not affected by one that has.",
+			prepare: []string{charge("2026-06-30T23:00:00Z", true), closeJuly("elsewhere")},
+			table:   "subscription_charges", days: 150,
+			want: []string{"subscription_charges_2026_06", "subscription_charges_2026_07"},
+		},
 		"None": {reason: "Nothing is old enough.", table: "subscription_charges", days: 365},
 	}
 
@@ -113,4 +131,14 @@ func charge(window string, final bool) string {
 			subscription_uid, finalized, cluster_id, charge_source)
 		SELECT '%[1]s', '%[1]s'::timestamptz + interval '1 hour', '%[1]s', now(), 1, o.id, s.id, s.uid, %[2]t, 'default', 'subscription'
 		  FROM offerings AS o, subscriptions AS s ORDER BY o.id, s.id LIMIT 1`, window, final)
+}
+
+func closeJuly(cluster string) string {
+	return fmt.Sprintf(`INSERT INTO billing_periods (cluster_id, period, closed_at, grace, statement_count, format_version, issuer)
+		VALUES ('%s', '2026-07-01Z', '2026-08-02Z', '24h', 0, 1, 'Platform')`, cluster)
+}
+
+func cutoff(hour string) string {
+	return fmt.Sprintf(`INSERT INTO billing_cutoffs (cluster_id, period, subscription_uid, first_hour, last_hour)
+		VALUES ('default', '2026-07-01Z', '%s', '2026-06-01Z', '%s')`, uid, hour)
 }

@@ -1,0 +1,121 @@
+package migrations_test
+
+import (
+	"testing"
+
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
+)
+
+const november, december = "2026-11-01T00:00:00Z", "2026-12-01T00:00:00Z"
+
+// billingTables are in the order of their foreign keys.
+var billingTables = []string{"billing_periods", "billing_cutoffs", "statements", "statement_lines", "adjustments", "reratings"}
+
+// billingRows holds a valid row of each table, without its cluster_id.
+var billingRows = map[string]record{
+	"billing_periods": {"period": november, "closed_at": december, "grace": "0", "statement_count": 1, "format_version": 1, "issuer": "Platform"},
+	"billing_cutoffs": {"period": november, "subscription_uid": uid, "first_hour": november, "last_hour": "2026-11-30T23:00:00Z"},
+	"statements": {
+		"serial": 1, "number": "default-000001", "period": november, "namespace": "team-a", "currency": "EUR",
+		"exact_micros": 5000, "total_micros": 10000, "minor_digits": 2,
+	},
+	"statement_lines": {
+		"serial": 1, "line": 1, "period": november, "subscription_uid": uid, "subscription_version_id": 1, "name": "web",
+		"offering": "catalog/base", "kind": "charge", "meter": "cpuHour", "exact_micros": 5000, "amount_micros": 10000,
+	},
+	"adjustments": {
+		"id": "c2", "reverses": "c1", "kind": "credit", "period": november, "billing_period": december, "created_at": december,
+		"subscription_uid": uid, "subscription_version_id": 1, "amount_micros": 1, "currency": "EUR", "reason": "Outage",
+	},
+	"reratings":               {"id": "r1", "period": november, "created_at": december, "reason": "Typo", "namespaces": []string{}, "prices": record{}},
+	"subscription_namespaces": {"subscription_uid": uid, "namespace_uid": uid},
+	"controller_rules": {
+		"updated_at": november, "enforce_allow_override": true, "detect_parent_cycles": true, "target_same_namespace_only": true,
+		"target_kinds": []string{},
+	},
+}
+
+var billingViolations = map[string][]violation{
+	"cluster_is_named": {
+		{"", "billing_periods", record{"cluster_id": ""}},
+		{"", "reratings", record{"cluster_id": ""}},
+		{"", "subscription_namespaces", record{"cluster_id": ""}},
+		{"", "controller_rules", record{"cluster_id": ""}},
+	},
+	"period_is_a_month": {
+		{"Months are aligned in UTC.", "billing_periods", record{"period": "2026-11-01T00:00:00+01:00"}},
+		{"", "adjustments", record{"billing_period": "2026-12-02T00:00:00Z"}},
+	},
+	"currency_is_a_code": {
+		{"", "billing_periods", record{"assumed_currency": "eur"}},
+		{"", "statements", record{"currency": "eur"}},
+		{"", "adjustments", record{"currency": "eur"}},
+	},
+	"hours_are_in_order": {
+		{"A close bills no hour of a later month.", "billing_cutoffs", record{"last_hour": december}},
+		{"", "billing_cutoffs", record{"first_hour": december}},
+	},
+	"issuer_is_named":                   {{"", "billing_periods", record{"issuer": ""}}},
+	"cutoff_names_its_close":            {{"", "billing_cutoffs", record{"period": december}}},
+	"number_is_issued_once":             {{"", "statements", record{"serial": 2}}},
+	"statement_names_its_close":         {{"", "statements", record{"serial": 2, "number": "default-000002", "period": december}}},
+	"serial_is_positive":                {{"", "statements", record{"serial": 0}}},
+	"minor_unit_is_whole_micros":        {{"", "statements", record{"minor_digits": 7}}},
+	"line_names_its_statement":          {{"", "statement_lines", record{"serial": 2}}},
+	"line_is_positive":                  {{"", "statement_lines", record{"line": 0}}},
+	"line_is_charge_or_adjustment":      {{"", "statement_lines", record{"kind": "credit"}}, {"", "statement_lines", record{"adjustment_id": "c1"}}},
+	"amount_not_zero":                   {{"", "statement_lines", record{"exact_micros": 0}}, {"", "adjustments", record{"amount_micros": 0}}},
+	"adjustment_is_reversed_once":       {{"", "adjustments", record{"id": "c3"}}},
+	"adjustment_names_its_subscription": {{"", "adjustments", record{"id": "c3", "reverses": "c2", "subscription_version_id": 99}}},
+	"id_is_valid":                       {{"", "adjustments", record{"id": "C1"}}},
+	"kind_is_known":                     {{"", "adjustments", record{"kind": "charge"}}},
+	"meter_is_known":                    {{"", "adjustments", record{"meter": "cpu"}}},
+	"credit_is_negative":                {{"Only the reversal of a credit is positive.", "adjustments", record{"reverses": nil}}},
+	"reason_is_given":                   {{"", "adjustments", record{"reason": ""}}},
+	"periods_are_in_order":              {{"", "adjustments", record{"period": december, "billing_period": november}}},
+}
+
+func billingRow(table string) record { return billingRows[table].with(record{"cluster_id": "default"}) }
+
+func seedBilling(t *testing.T) *pgxpool.Pool {
+	t.Helper()
+	db := pgtest.Database(t).Pool
+	seedVersions(t, db)
+	for _, table := range append([]string{"subscription_namespaces", "controller_rules"}, billingTables...) {
+		if err := insert(t, db, table, billingRow(table)); err != nil {
+			t.Fatalf("cannot insert into %s: %v", table, err)
+		}
+	}
+	return db
+}
+
+func TestBillingConstraints(t *testing.T) {
+	db := seedBilling(t)
+	for constraint, cases := range billingViolations {
+		for _, tc := range cases {
+			if err := insert(t, db, tc.table, billingRow(tc.table).with(tc.change)); violatedConstraint(err) != constraint {
+				t.Errorf("%s\n%s %v: got %v, want a violation of %s", tc.reason, tc.table, tc.change, err, constraint)
+			}
+		}
+	}
+}
+
+// The replica role, in which logical replication applies changes, skips ordinary triggers.
+func TestBillingTablesAreImmutable(t *testing.T) {
+	db := seedBilling(t)
+	for _, role := range []string{"origin", "replica"} {
+		for _, table := range billingTables {
+			for sql, want := range map[string]string{
+				"UPDATE " + table + " SET period = period": "billing_is_append_only",
+				"DELETE FROM " + table:                     "billing_is_append_only",
+				"TRUNCATE " + table + " CASCADE":           "billing_is_not_truncated",
+			} {
+				if _, err := db.Exec(t.Context(), "SET LOCAL session_replication_role = "+role+"; "+sql); violatedConstraint(err) != want {
+					t.Errorf("%s as %s: got %v, want a violation of %s", sql, role, err, want)
+				}
+			}
+		}
+	}
+}
