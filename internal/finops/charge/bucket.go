@@ -9,7 +9,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 )
 
-// A Granularity is the length of a bucket.
+// A Granularity is the length of a [Bucket], one entry of a Subscription's
+// status.costs.
 type Granularity string
 
 // Supported granularities.
@@ -22,8 +23,8 @@ const (
 // Granularities returns all granularities in display order.
 func Granularities() []Granularity { return []Granularity{Hour, Day, Month} }
 
-// Span returns the UTC interval [start, end) of the bucket that contains a run's
-// pinned hour.
+// Span returns the UTC interval [start, end) of the bucket that contains pinned,
+// the hour for which a charge run was scheduled.
 func (g Granularity) Span(pinned time.Time) (start, end time.Time) {
 	year, month, day := pinned.UTC().Date()
 	switch g {
@@ -38,15 +39,15 @@ func (g Granularity) Span(pinned time.Time) (start, end time.Time) {
 	return hour.Of(pinned), hour.Of(pinned).Add(hour.Length)
 }
 
-// EndedBy reports whether billing, including the closing tick, ended at or before
-// start. No span that begins there has a charge.
+// EndedBy reports whether billing ended at or before start, so that no later span
+// has a charge. A fee is billed until the end of its last period.
 func (b Bill) EndedBy(start time.Time) bool {
 	end, ended := b.end()
 	return ended && !start.Before(end)
 }
 
 // Recorded holds the sums of a Subscription's stored charges by granularity and
-// source.
+// source (the fee or a usage meter).
 type Recorded map[Granularity]map[pricing.Meter]money.Micros
 
 // A Bucket is the total of a Subscription's charges over an hour, day or month.
@@ -86,6 +87,7 @@ func (b Bill) FromCalculator(run Run) ([]Bucket, error) {
 	})
 }
 
+// A currentFunc returns the amount charged so far for one source of a bucket.
 type currentFunc func(Granularity, pricing.Meter) (money.Micros, error)
 
 func (b Bill) buckets(run Run, current currentFunc) ([]Bucket, error) {

@@ -44,7 +44,11 @@ func recordedFee(t *testing.T, bill Bill, r Run) Recorded {
 }
 
 // TestFeeBuckets checks that FromRecorded and FromCalculator both return the
-// expected fee totals.
+// expected totals for the current hour, day and month.
+//
+// Amounts are in micros (millionths of a currency unit). A tick is one fee period,
+// charged at its end: 40.00 for the hourly fee and 24.00 for the daily one. The
+// first day, from 10:20:30, is prorated to 13.658333.
 func TestFeeBuckets(t *testing.T) {
 	daily := Terms{Fee: fee(tick.DayBoundary, "1", 24000000)}
 	halfHours := Terms{Fee: fee(tick.ActivatedAt, "30m", 500000)}
@@ -106,6 +110,8 @@ func TestFeeBuckets(t *testing.T) {
 	}
 }
 
+// TestBuckets combines stored usage with a fee of 40.00 an hour from 09:00 on 1
+// April. The projection covers 15 hours of the day and 711 of the month.
 func TestBuckets(t *testing.T) {
 	bill := NewBill(both, since("2026-04-01T09:00:00Z"), true)
 	recorded := Recorded{

@@ -10,6 +10,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
+// at parses an RFC 3339 time. Like the other fixture helpers in this file, it
+// panics on a malformed literal.
 func at(text string) time.Time {
 	when, err := time.Parse(time.RFC3339, text)
 	if err != nil {
@@ -36,10 +38,13 @@ func between(activated, deactivated string) tick.ActivePeriod {
 	return tick.ActivePeriod{ActivatedAt: at(activated), DeactivatedAt: at(deactivated)}
 }
 
+// run returns a charge run at the given hour for which all earlier usage is final.
 func run(hour string) Run { return Run{Hour: at(hour), FinalBefore: at(hour)} }
 
-func runWithBoundary(hour, settledBefore string) Run {
-	return Run{Hour: at(hour), FinalBefore: at(settledBefore)}
+// runWithBoundary returns a charge run for which only the usage before
+// finalBefore is final.
+func runWithBoundary(hour, finalBefore string) Run {
+	return Run{Hour: at(hour), FinalBefore: at(finalBefore)}
 }
 
 func absolute(micros int64) money.Margin { return money.Margin{AbsoluteMicros: &micros} } //nolint:unparam // Test cases state the margin explicitly.

@@ -7,7 +7,8 @@ import (
 )
 
 // Claims track, per meter, how much measured usage is attributed to a
-// Subscription. An allocation is claimed if any Subscription is billed for any
+// Subscription, so that unbilled usage can be reported. An allocation (one
+// workload's usage in one hour) is claimed if any Subscription is billed for any
 // part of it, regardless of which meters its Offering declares.
 type Claims map[pricing.Meter]*Claim
 

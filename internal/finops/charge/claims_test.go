@@ -9,8 +9,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 )
 
-// TestClaims merges two hours of CPU usage. The first also has network usage
-// without a rate.
+// TestClaims merges the totals of two hours. Of 7,200 core-seconds (2 core-hours),
+// 1,800 + 900 belong to no Subscription (unclaimed, 3/4) and 900 have no PriceBook
+// (unrated, 1/4). The GiB of network traffic is unrated because PriceBook 7 only
+// prices CPU.
 func TestClaims(t *testing.T) {
 	books := PriceBooks{7: {ID: 7, Rates: pricing.ParsedRates{pricing.FieldCPUHour: 31000}}}
 	used := func(book, coreSeconds, networkBytes int64) Usage {

@@ -4,13 +4,13 @@
 //
 // A charge row covers one Subscription, one hour and one source: the fee or a
 // usage meter. The fee depends only on the terms and the active period (see
-// package tick). For usage, the collector sums allocations exactly per
-// Subscription, hour and PriceBook, and this package applies that PriceBook's
-// rates and the Offering's margins.
+// package tick). For usage, the collector sums allocations (OpenCost's usage
+// records) exactly per Subscription, hour and PriceBook, and this package applies
+// that PriceBook's rates and the Offering's margins.
 //
-// A row is finalized once its inputs can no longer change, and is immutable from
-// then on. Rows depend on the run's pinned hour rather than the clock, so runs
-// are idempotent.
+// A row is provisional until its inputs can no longer change. It is then finalized
+// and immutable. Rows depend on the hour for which a run was scheduled, its pinned
+// hour, rather than on the clock, so runs are idempotent.
 //
 // The package does no I/O. [Source.Selects] defines which workloads a usage
 // source selects; the collector's SQL implements the same rule and is tested

@@ -7,7 +7,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// TestLag computes the lag at 14:15. The default activation is at 12:00.
+// TestLag checks how far final charges trail the clock at 14:15. at(n) is n
+// minutes after 12:00, and final holds the start of each Subscription's last final
+// hour: at(60) means final until 14:00, a lag of 15 minutes.
 func TestLag(t *testing.T) {
 	noon := time.Date(2026, time.April, 1, 12, 0, 0, 0, time.UTC)
 	at := func(minutes int) time.Time { return noon.Add(time.Duration(minutes) * time.Minute) }

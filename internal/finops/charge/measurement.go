@@ -11,8 +11,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// A Measurement is one stored allocation. Its averages and totals apply to the
-// interval from Start to End.
+// A Measurement is one stored allocation: a workload's usage as OpenCost reported
+// it. Its averages and totals apply to the interval from Start to End.
 type Measurement struct {
 	Workload
 

@@ -6,9 +6,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/hour"
 )
 
-// MissingObjectGates replaces [ReleaseGates] for a Subscription whose object no
-// longer exists. Both lead to the same rows. Once those are final, minPeriods is
-// skipped because there is no object to retain.
+// MissingObjectGates are the checks that decide when a Subscription is fully
+// charged if its Kubernetes object is gone, for example after a forced deletion.
+// They produce the same charges as [ReleaseGates]. Once those are final they do
+// not wait for minPeriods, which only delays the removal of the object.
 var MissingObjectGates = Chain{deactivated, minPeriodsPassedOrFullyCharged, chargesFinalized, noFailure}
 
 func minPeriodsPassedOrFullyCharged(in ReleaseInput) Blocker {
@@ -18,14 +19,15 @@ func minPeriodsPassedOrFullyCharged(in ReleaseInput) Blocker {
 	return minPeriodsPassed(in)
 }
 
-// Before returns the closed hours that end at or before t.
+// Before restricts w to the past hours that end at or before t.
 func (w Windows) Before(t time.Time) Windows {
 	w.Current = false
 	return w.Within(w.First, hour.Of(t))
 }
 
-// SupersededGates returns the gates of a Subscription that is charged only for
-// the hours in w, because another record is billed for later hours.
+// SupersededGates returns the checks for a Subscription that was replaced by a
+// copy restored from a backup. The original is charged only for the hours in w,
+// and the copy for later ones.
 func SupersededGates(w Windows) Chain {
 	final := func(in ReleaseInput) Blocker {
 		if w.Count() == 0 || in.Bill != nil && in.Bill.Final(in.Run, w.End.Add(-hour.Length)) {

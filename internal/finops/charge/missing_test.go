@@ -9,8 +9,12 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// The Subscription is metered and active from 00:00 to 01:00. Its closing tick is
-// at 06:00, and minPeriods ends three days later.
+// TestGatesWithoutObject checks when charging is complete for a Subscription that
+// was force-deleted or superseded by a restored copy.
+//
+// It is active from 00:00 to 01:00. Its last six-hour fee period (the closing
+// tick) ends at 06:00, and its 13 minPeriods end three days later. Usage is final
+// before the hour finalBefore. want names the check that still blocks, if any.
 func TestGatesWithoutObject(t *testing.T) {
 	clock := func(h int) time.Time { return time.Date(2026, 4, 1, h, 0, 0, 0, time.UTC) }
 	fee, err := tick.ParseTerms("ActivatedAt", "6h", 10, 13)
@@ -23,10 +27,10 @@ func TestGatesWithoutObject(t *testing.T) {
 		return charge.SupersededGates(charge.Windows{First: clock(0), End: clock(6)}.Before(at))
 	}
 	cases := map[string]struct {
-		gates         charge.Chain
-		settledBefore int
-		failure       string
-		want          charge.Gate
+		gates       charge.Chain
+		finalBefore int
+		failure     string
+		want        charge.Gate
 	}{
 		"ClosingTickProvisional":   {charge.MissingObjectGates, 5, "", charge.GateMinPeriods},
 		"ClosingTickFinal":         {charge.MissingObjectGates, 6, "", ""},
@@ -38,7 +42,7 @@ func TestGatesWithoutObject(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			run := charge.Run{Hour: clock(8), FinalBefore: clock(tc.settledBefore)}
+			run := charge.Run{Hour: clock(8), FinalBefore: clock(tc.finalBefore)}
 			if got := tc.gates.Check(charge.ReleaseInput{Run: run, ActivePeriod: period, Bill: &bill, Failure: tc.failure}); got.Gate != tc.want {
 				t.Errorf("Gate: want %q, got %+v", tc.want, got)
 			}

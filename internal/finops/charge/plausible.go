@@ -9,7 +9,8 @@ import (
 )
 
 // ErrImplausible is returned when a charge exceeds a sanity limit. Such a charge
-// is probably wrong, so it is parked instead of stored.
+// is probably wrong, so the Subscription is parked: nothing is stored, a condition
+// reports the error, and the next run tries again.
 var ErrImplausible = errors.New("implausible charge")
 
 // DefaultMaxAmount is the default limit for one row: a billion currency units per

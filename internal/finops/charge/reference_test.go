@@ -103,7 +103,7 @@ func sumUsage(s reference.Subscription, rows []reference.Allocation, ids map[*re
 }
 
 // TestAgreesWithReference bills random Subscriptions and compares every row with
-// the reference calculator.
+// package reference, an independent implementation of the billing rules.
 func TestAgreesWithReference(t *testing.T) {
 	t.Logf("%d Subscriptions, seed %d", *caseCount, *seed)
 	r := rand.New(rand.NewPCG(*seed, 8))
@@ -191,8 +191,9 @@ func TestLongActivePeriodsAgreeWithReference(t *testing.T) {
 	}
 }
 
-// TestTotalFeeAgreesWithReference checks that hourly and close-out rows add up to
-// the reference's total fee, regardless of when the Subscription is released.
+// TestTotalFeeAgreesWithReference checks that the hourly rows and those written at
+// deletion (the close-out) add up to the reference's total fee, regardless of when
+// the finalizer is removed.
 func TestTotalFeeAgreesWithReference(t *testing.T) {
 	r := rand.New(rand.NewPCG(9, 10))
 	for n := range *caseCount / 10 {

@@ -67,7 +67,8 @@ func deactivated(in ReleaseInput) Blocker {
 	return Blocker{GateDeactivated, "Not deactivated yet, keeping finalizer"}
 }
 
-// minPeriodsPassed counts ticks up to the pinned hour, so retries get the same
+// minPeriodsPassed blocks until the Offering's minimum number of fee periods
+// (ticks) has passed. It counts up to the run's hour, so retries get the same
 // result. Ticks after the deactivation count too, or a Subscription deleted early
 // would never reach the minimum.
 func minPeriodsPassed(in ReleaseInput) Blocker {
@@ -99,8 +100,8 @@ func noFailure(in ReleaseInput) Blocker {
 
 // CloseOut returns the final fee rows to write before a release, since no later
 // run will see the Subscription. Its usage is already final, so the remaining fee
-// is known. The rows cover the closed hours that the run could not finalize and
-// the closing tick, whose hour may be in the future.
+// is known. The rows cover the past hours that the run could not finalize and the
+// last tick, which may end in the future.
 func (b Bill) CloseOut(run Run, feeCurrency string) ([]Row, error) {
 	end, ended := b.end()
 	if !ended || b.fee == nil {

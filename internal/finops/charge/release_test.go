@@ -10,6 +10,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
+// TestReleaseGates checks which condition (gate), if any, keeps the finalizer on a
+// deleted Subscription. Removing it is the release. A tick is one fee period.
 func TestReleaseGates(t *testing.T) {
 	minimum := Terms{Fee: feeWithMinimum(tick.ActivatedAt, "1h", 40000000, 24)}
 	input := func(terms Terms, metered bool, active tick.ActivePeriod, r Run) ReleaseInput {
@@ -94,6 +96,10 @@ func TestReleaseGates(t *testing.T) {
 	}
 }
 
+// TestCloseOut checks the fee rows that are written just before a release. The fee
+// is 500.00 a month. The first (opening) tick runs from 10 March: 1,900,800 of a
+// nominal month's 2,629,800 seconds, or 361.396303. The snap is the end of the
+// last (closing) tick, and the pinned hour is the hour of the run.
 func TestCloseOut(t *testing.T) {
 	price := money.Micros(500000000)
 	row := func(window string, amount money.Micros, ticks string, details Details) Row {

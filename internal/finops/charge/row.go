@@ -12,7 +12,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 )
 
-// Sources returns all charge sources in display order.
+// Sources returns what can be charged, in display order: the fee, then the usage
+// meters.
 func Sources() []pricing.Meter {
 	return []pricing.Meter{
 		pricing.MeterSubscription, pricing.MeterCPUHour, pricing.MeterGPUHour,
@@ -20,7 +21,8 @@ func Sources() []pricing.Meter {
 	}
 }
 
-// A Row is the charge of one Subscription for one hour and one source.
+// A Row is the charge of one Subscription for one hour and one source. The fee is
+// counted in ticks: fee periods that end within the hour.
 type Row struct {
 	Window    time.Time // The start of the hour.
 	Source    pricing.Meter
@@ -35,8 +37,8 @@ type Row struct {
 
 // Details explain an amount that quantity and unit price alone do not.
 type Details struct {
-	// ProratedSeconds is the length of the opening tick if the row contains a
-	// prorated one.
+	// ProratedSeconds is the length of the Subscription's first tick if the row
+	// contains it and it is prorated.
 	ProratedSeconds int64 `json:"proratedSeconds,omitempty"`
 
 	// CloseOut marks a row that was written in advance by [Bill.CloseOut].
@@ -71,9 +73,9 @@ func DecimalQuantity(q *big.Rat) *big.Int {
 
 var quantityScale = new(big.Int).Exp(big.NewInt(10), big.NewInt(QuantityDigits), nil)
 
-// ClosedRows returns the rows of a closed hour: one for the fee, even if its
-// amount is zero, and one per meter that has rated usage. feeCurrency is the
-// active PriceBook's currency, which applies unless the terms pin one.
+// ClosedRows returns the rows of an hour that has ended: one for the fee, even if
+// its amount is zero, and one per meter that has usage and a rate. feeCurrency is
+// the active PriceBook's currency, which applies unless the terms set one.
 func (b Bill) ClosedRows(run Run, window time.Time, usage []Usage, books PriceBooks, feeCurrency string) ([]Row, error) {
 	return b.rows(window, window.Add(hour.Length), usage, books, feeCurrency, b.Final(run, window))
 }

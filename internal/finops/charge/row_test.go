@@ -20,6 +20,9 @@ var compareRats = cmp.Comparer(func(a, b *big.Rat) bool {
 	return a.Cmp(b) == 0
 })
 
+// TestUsageRows prices one hour of usage, in micros. The unit price is the rate
+// with the margin applied, and the amount is quantity × unit price, rounded down.
+// For CPU: 31,000 × 1.150 = 35,650, and 1.875 core-hours cost 66,843.
 func TestUsageRows(t *testing.T) {
 	micros := func(m money.Micros) *money.Micros { return &m }
 	book := func(id int64, currency string, rates pricing.ParsedRates) PriceBook {
@@ -169,6 +172,8 @@ func TestUsageRows(t *testing.T) {
 	}
 }
 
+// TestFeeRows charges 24.00 a day. The first fee period (the opening tick) lasts
+// from 10:20:30 to midnight: 49,170 of 86,400 seconds, or 13.658333.
 func TestFeeRows(t *testing.T) {
 	price := money.Micros(24000000)
 	bill := NewBill(Terms{Fee: fee(tick.DayBoundary, "1", price)}, since("2026-03-05T10:20:30Z"), false)
@@ -224,6 +229,8 @@ func TestFeeRows(t *testing.T) {
 	}
 }
 
+// TestOverflowIsParked checks that an overflow is classified as an error that
+// suspends (parks) the charging of one Subscription.
 func TestOverflowIsParked(t *testing.T) {
 	window := at("2026-03-05T10:00:00Z")
 	books := PriceBooks{1: {ID: 1, Currency: "EUR", Rates: pricing.ParsedRates{pricing.FieldCPUHour: money.Max}}}

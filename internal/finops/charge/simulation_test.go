@@ -16,9 +16,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/reference"
 )
 
-// A fakeStore models the rows, watermark and release of one Subscription. Like
-// the database, it commits batches atomically, never changes a final row, and
-// deletes provisional rows in a batch's range that the batch omits.
+// A fakeStore models what a charge run persists for one Subscription: its rows,
+// its latest final hour (watermark) and whether its finalizer was removed
+// (released). Like the database, it commits batches atomically, never changes a
+// final row, and deletes provisional rows in a batch's range that the batch omits.
 type fakeStore struct {
 	rows      map[rowKey]Row
 	watermark time.Time
@@ -116,9 +117,10 @@ func (sc *scenario) subscriptionAt(now time.Time) reference.Subscription {
 // A step is one transaction of a run, or one write to the API server.
 type step func()
 
-// steps returns a run's steps in the collector's order: batches of closed hours,
-// the hour in progress, the close-out and the release. Allocations are read as of
-// clock, which is after pinned for a late retry.
+// steps returns a run's steps in the collector's order: batches of past hours, the
+// hour in progress, the remaining fee of a deleted Subscription, and its release.
+// The run was scheduled for the hour pinned and executes at clock, which is later
+// for a retry.
 func (sc *scenario) steps(t *testing.T, s *fakeStore, pinned, clock time.Time, batch int) []step {
 	sub := sc.subscriptionAt(clock)
 	if s.released || sub.Activated.After(clock) {
@@ -174,7 +176,7 @@ func (sc *scenario) steps(t *testing.T, s *fakeStore, pinned, clock time.Time, b
 }
 
 // wantAmounts returns the reference amounts for the hours before finalEnd and, if
-// released, for the closing tick.
+// released, for the last fee period.
 func (sc *scenario) wantAmounts(released bool, finalEnd time.Time) map[rowKey]string {
 	want := map[rowKey]string{}
 	end := sc.sub.Deactivated

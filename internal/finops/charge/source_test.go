@@ -8,6 +8,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/reference"
 )
 
+// TestSelects checks which workloads an entry of spec.usageSources matches.
+// OpenCost reports unused node capacity under the pseudo-namespace __idle__.
 func TestSelects(t *testing.T) {
 	api := Workload{Namespace: "prod", Controller: "api", ControllerKind: "deployment", Pod: "api-7c9-x"}
 	backup := Workload{Namespace: "prod", Controller: "backup-29584140", ControllerKind: "job", Pod: "backup-29584140-q"}

@@ -67,8 +67,8 @@ func NewBill(terms Terms, active tick.ActivePeriod, hasSources bool) Bill {
 	return b
 }
 
-// Metered reports whether usage is charged. If so, rows cannot be finalized
-// before the allocations are.
+// Metered reports whether usage is charged. If so, an hour's charges cannot be
+// finalized before its measured usage is.
 func (b Bill) Metered() bool { return b.metered }
 
 // SourceCount returns the maximum number of rows per hour.
@@ -83,7 +83,7 @@ func (b Bill) SourceCount() int {
 	return n
 }
 
-// end returns when billing stops: at the end of the closing tick or, without a
+// end returns when billing stops: at the end of the last fee period or, without a
 // fee, at the deactivation. It returns false while the Subscription is active.
 func (b Bill) end() (time.Time, bool) {
 	if !b.active.Ended() {

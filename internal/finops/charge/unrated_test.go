@@ -9,6 +9,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 )
 
+// TestUnrated checks which meters are reported as having usage but no rate. The
+// Offering charges for CPU and memory, but PriceBook 1 only has a CPU rate. The
+// first argument of used is the PriceBook's ID, or 0 for none.
 func TestUnrated(t *testing.T) {
 	books := PriceBooks{1: {ID: 1, Currency: "EUR", Rates: pricing.ParsedRates{pricing.FieldCPUHour: 0}}}
 	cores := map[pricing.Meter]string{pricing.MeterCPUHour: "1"}

@@ -13,13 +13,14 @@ const gibibyte = 1 << 30
 
 const secondsPerHour = int64(hour.Length / time.Second)
 
-// A Usage is the exact sum of a Subscription's allocations that have the same
-// hour, PriceBook and ShareSeconds.
+// A Usage is the exact sum of a Subscription's allocations (OpenCost's usage
+// records) that have the same hour, PriceBook and ShareSeconds.
 //
-// Averages are multiplied by the allocation's billable seconds. Totals are
-// prorated: the sums hold total × billable seconds, and ShareSeconds holds the
-// allocation's length to divide by. For fully billable allocations the collector
-// uses 1 for both, so they can be summed regardless of length.
+// An allocation is billable for the seconds in which the Subscription was active.
+// Averages, such as cores, are multiplied by those seconds. Totals, such as
+// network bytes, are prorated, and the division is deferred to keep them exact:
+// 100 bytes over 60 seconds, 30 of them billable, are held as 3,000 with
+// ShareSeconds 60. Fully billable totals are held unchanged with ShareSeconds 1.
 type Usage struct {
 	BookID       int64
 	ShareSeconds int64 // At least 1.

@@ -11,15 +11,15 @@ type Run struct {
 	// Hour is the start of the hour in progress.
 	Hour time.Time
 
-	// FinalBefore is the end of the hours whose allocations are final: the earlier of
-	// the allocation boundary and Hour. If zero, none are final.
+	// FinalBefore is the end of the hours whose measured usage can no longer change.
+	// It is never after Hour. If zero, no usage is final.
 	FinalBefore time.Time
 }
 
 // Windows are the hours that a run must write for one Subscription.
 type Windows struct {
-	// First and End delimit the closed hours, [First, End). The range is empty if End
-	// is not after First.
+	// First and End delimit the closed hours, those that have ended, as [First, End).
+	// The range is empty if End is not after First.
 	First, End time.Time
 
 	// Current is true if the hour in progress must be written too.
@@ -68,10 +68,10 @@ func (b Bill) Windows(run Run, finalizedThrough time.Time) Windows {
 	return w
 }
 
-// Final reports whether the rows of a closed hour can be finalized: immediately
-// without metered usage, otherwise once the allocations are final. All rows of an
-// hour are finalized together, because a Subscription has one watermark and it
-// must not pass provisional usage.
+// Final reports whether the rows of a closed hour can be finalized: immediately if
+// only a fee is charged, otherwise once the usage is final. All rows of an hour
+// are finalized together, because progress is stored as one timestamp per
+// Subscription, its watermark.
 func (b Bill) Final(run Run, window time.Time) bool {
 	return window.Before(b.finalEnd(run))
 }

@@ -10,6 +10,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
+// Terms shared by this package's tests: a fee of 40.00 an hour, a fee of 500.00 a
+// month, CPU usage alone, and the hourly fee with CPU usage.
 var (
 	hourly  = Terms{Fee: fee(tick.ActivatedAt, "1h", 40000000)}
 	monthly = Terms{Fee: fee(tick.MonthBoundary, "1", 500000000)}
@@ -17,6 +19,9 @@ var (
 	both    = Terms{Fee: hourly.Fee, Meters: usage.Meters}
 )
 
+// TestWindows checks which hours a charge run writes and finalizes. watermark is
+// the Subscription's latest final hour before the run, and through is the new one.
+// The closing tick is the fee period that contains the deactivation.
 func TestWindows(t *testing.T) {
 	const none = ""
 	type want struct {

@@ -6,6 +6,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
+// TestSelect checks which OpenCost settings result from the option blocks of a
+// FinOpsProvider.
 func TestSelect(t *testing.T) {
 	type want struct {
 		Settings Settings

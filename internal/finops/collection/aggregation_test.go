@@ -6,6 +6,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
+// TestAggregation checks the validation and canonical form of the list of
+// dimensions by which OpenCost groups usage.
 func TestAggregation(t *testing.T) {
 	type want struct{ list, err string }
 

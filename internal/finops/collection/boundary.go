@@ -6,9 +6,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/hour"
 )
 
-// A Boundary is the time before which a charge run treats allocations as final.
-// Earlier hours without allocations count as zero usage. With the zero Boundary
-// no hour is final.
+// A Boundary is the time before which a charge run treats allocations (OpenCost's
+// usage records) as final. Earlier hours without allocations count as zero usage.
+// With the zero Boundary no hour is final.
 type Boundary struct {
 	unbounded bool
 	at        time.Time
@@ -26,8 +26,8 @@ func (b Boundary) IsFinal(h time.Time) bool {
 	return b.unbounded || h.Before(b.at)
 }
 
-// Cap returns the earlier of the boundary and h. A charge run pinned to h can
-// finalize metered charges up to that time.
+// Cap returns the earlier of the boundary and h. A charge run for hour h can
+// finalize usage charges up to that time.
 func (b Boundary) Cap(h time.Time) time.Time {
 	if b.IsFinal(h) {
 		return h
@@ -46,10 +46,11 @@ type BoundaryInput struct {
 	// EarliestOpen is the earliest hour with a provisional row, or zero.
 	EarliestOpen time.Time
 
+	// Ledger records the outcome of every attempt to fetch an hour.
 	Ledger Ledger
 }
 
-// Boundary returns the allocation boundary of a charge run pinned to an hour.
+// Boundary returns the boundary for a charge run scheduled for the hour pinned.
 //
 // Without an allocation CostJob, it is the earliest hour with a provisional row.
 // With one, a broken collector must not cause usage to be finalized at zero.

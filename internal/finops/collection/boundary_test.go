@@ -8,6 +8,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
+// TestBoundary checks the time before which usage is final for billing, given the
+// fetch history (ledger). Hours are numbered: the run is at hour 100, so the
+// 72-hour backfill limit reaches back to hour 28.
 func TestBoundary(t *testing.T) {
 	cases := map[string]struct {
 		reason string

@@ -9,8 +9,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/hour"
 )
 
-// A Doubt is why the usage billed for an hour may be incomplete. It stays in the
-// ledger after the hour is finalized. The zero value means no doubt.
+// A Doubt is why the usage billed for an hour may be incomplete. It stays on
+// record after the hour is finalized. The zero value means no doubt.
 type Doubt string
 
 // The values of allocation_hours.doubt.
@@ -18,22 +18,23 @@ const (
 	NoItems     Doubt = "no_items" // The response was empty.
 	NoUsage     Doubt = "no_usage" // No item had CPU or RAM usage.
 	Missed      Doubt = "missed"   // The hour passed the backfill limit without a complete response.
-	ArrivedLate Doubt = "late"     // Usage arrived after the hour stopped holding the boundary.
+	ArrivedLate Doubt = "late"     // Usage arrived after billing stopped waiting for the hour.
 )
 
-// DoubtAfter returns the doubt about an hour after a response. Running containers
-// always use memory, so a closed hour without usage indicates a monitoring outage.
+// DoubtAfter returns the doubt about an hour after a response from OpenCost, in a
+// run scheduled for the hour pinned. Running containers always use memory, so a
+// past hour without usage indicates a monitoring outage.
 func DoubtAfter(before Entry, result FetchResult, pinned, now time.Time) Doubt {
 	closed := before.Hour.Before(pinned) && !now.Before(before.Hour.Add(hour.Length))
-	released := before.Doubt == Missed || before.Doubt == ArrivedLate || before.State == Empty && before.Doubt != ""
+	waitEnded := before.Doubt == Missed || before.Doubt == ArrivedLate || before.State == Empty && before.Doubt != ""
 	switch {
 	case result.Failed || !closed:
 		return before.Doubt
-	case result.measured() && released:
+	case result.measured() && waitEnded:
 		return ArrivedLate
 	case result.measured():
 		return ""
-	case released:
+	case waitEnded:
 		return before.Doubt
 	case result.Items > 0:
 		return NoUsage
@@ -44,8 +45,9 @@ func DoubtAfter(before Entry, result FetchResult, pinned, now time.Time) Doubt {
 	}
 }
 
-// PredatesCollection reports whether h lies in the lookback of the first run with
-// no stored hour before it. OpenCost may not have been installed then.
+// PredatesCollection reports whether h is one of the past hours that the very
+// first run fetched, and no earlier hour has data. OpenCost may not have been
+// installed then.
 func (l Limits) PredatesCollection(h time.Time, known Ledger) bool {
 	if slices.ContainsFunc(known.Entries, func(e Entry) bool { return e.stored() && e.Hour.Before(h) }) {
 		return false

@@ -7,6 +7,9 @@ import (
 	"time"
 )
 
+// TestDescribeHours checks that consecutive hours are merged into ranges and that
+// a long list is cut after eight. span(a, b) returns the hours a to b, counted
+// from midnight on 1 April.
 func TestDescribeHours(t *testing.T) {
 	for want, hours := range map[string][]time.Time{
 		"hour 2026-04-01T03:00:00Z": span(3, 3),

@@ -7,6 +7,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
+// TestGap counts the past hours that still have to be fetched from OpenCost, given
+// the fetch history (ledger). Only the last 71 hours count, so one final hour
+// among them leaves 70.
 func TestGap(t *testing.T) {
 	present := time.Date(2026, 4, 1, 10, 0, 0, 0, time.UTC)
 	entry := func(hoursAgo int, s State) Entry {

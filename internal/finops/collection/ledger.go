@@ -5,6 +5,9 @@
 // [Limits.Plan] and [Limits.Boundary] share one definition of a missing hour, so
 // the boundary never passes an hour that is waiting for a backfill. The package
 // does no I/O.
+//
+// A run's pinned hour is the hour for which it was scheduled. A row is provisional
+// while a later fetch may replace it, and final afterwards.
 package collection
 
 import (

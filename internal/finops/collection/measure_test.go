@@ -9,6 +9,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/decimal"
 )
 
+// TestMeasure checks how a usage record from OpenCost is normalized for storage,
+// and that every correction is counted.
 func TestMeasure(t *testing.T) {
 	minute := func(n int) time.Time { return at(10).Add(time.Duration(n) * time.Minute) }
 	web := Workload{Name: "shop/web/app", Namespace: "shop", Pod: "web", Container: "app"}

@@ -6,7 +6,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/hour"
 )
 
-// A Plan lists the hours that a run fetches, in ascending order.
+// A Plan lists the hours that a run fetches from OpenCost, in ascending order.
+// Every run checks its lookback window: the hour for which it was scheduled (the
+// pinned hour) and the LookbackHours before it.
 type Plan struct {
 	// CatchUp lists missing hours before the lookback window. Each is committed
 	// separately, so an interrupted backfill keeps its progress.

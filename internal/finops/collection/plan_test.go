@@ -10,6 +10,9 @@ import (
 // limits are the collector's defaults.
 var limits = Limits{LookbackHours: 5, BackfillHours: 72, ConfirmAfter: 3 * time.Hour}
 
+// TestPlan checks which hours a run fetches, given the fetch history (ledger).
+// Hours are numbered. The run is scheduled for (pinned to) hour 100, so it always
+// checks hours 95 to 100 and backfills missing ones from hour 28.
 func TestPlan(t *testing.T) {
 	pinned := at(100)
 

@@ -9,6 +9,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
+// TestCandidatePriceBooks checks the order in which a collector in the namespace
+// "own" considers PriceBooks for pricing usage.
 func TestCandidatePriceBooks(t *testing.T) {
 	book := func(namespace, name string) pricing.PriceBook {
 		return pricing.PriceBook{Key: ref.Key{Namespace: namespace, Name: name}, Mode: pricing.Currency}

@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 )
 
+// TestShards checks how namespaces are split into groups, one per OpenCost query.
 func TestShards(t *testing.T) {
 	cases := map[string]struct {
 		reason     string

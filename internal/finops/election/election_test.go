@@ -22,6 +22,8 @@ func excluded(b PriceBook) PriceBook  { b.Excluded = true; return b }
 
 func withAnnotation(b PriceBook, value string) PriceBook { b.Annotation = value; return b }
 
+// TestWinner checks which PriceBook becomes active. The incumbent is the one that
+// is active now; an annotated one has finops.stakater.com/active: "true".
 func TestWinner(t *testing.T) {
 	cases := map[string]struct {
 		reason string

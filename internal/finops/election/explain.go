@@ -1,8 +1,9 @@
 package election
 
-// Explain returns a clause for the loser's Active condition that states why the
-// winner is active. It treats the winner as the incumbent, so the message is the
-// same before and after the result is recorded.
+// Explain states why the PriceBook winner is active instead of loser, for the
+// loser's Active condition. In the text, "it" is the winner and "this one" the
+// loser. The winner is treated as already active, so the message is the same
+// before and after the result is recorded.
 func Explain(winner, loser PriceBook) string {
 	winner.Incumbent, loser.Incumbent = true, false
 	switch {

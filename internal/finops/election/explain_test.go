@@ -6,6 +6,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
+// TestExplain checks the message on a PriceBook that is not active. In it, "it" is
+// the active PriceBook. The incumbent is the one that was active before.
 func TestExplain(t *testing.T) {
 	cases := map[string]struct {
 		reason string

@@ -4,7 +4,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// A Family is the set of Subscriptions that share a root ancestor.
+// A Family is the set of Subscriptions that share a root ancestor through
+// spec.parent. If an Offering requires another, a member of the family must
+// subscribe to that one; the member then covers the requirement.
 type Family struct {
 	members map[ref.Key]Member
 

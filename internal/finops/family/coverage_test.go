@@ -14,6 +14,8 @@ import (
 
 const rootUID = "root"
 
+// tree puts members into one family: a tree of Subscriptions linked by
+// spec.parent. Fixtures build each member with sub(name, parent, offering).
 func tree(members ...Member) []Member {
 	for i := range members {
 		members[i].Root = rootUID
@@ -21,7 +23,7 @@ func tree(members ...Member) []Member {
 	return members
 }
 
-// suite returns a family with node-std providers at two depths.
+// suite returns a family with Subscriptions to node-std at two depths.
 func suite() []Member {
 	return tree(
 		sub("suite-1", "", "suite"),
@@ -63,6 +65,8 @@ func member(members []Member, name string) Member {
 	return members[i]
 }
 
+// TestProvider checks which relative, if any, satisfies (covers) a Subscription's
+// requirement for an Offering. That relative is the provider.
 func TestProvider(t *testing.T) {
 	cases := map[string]struct {
 		reason   string

@@ -1,5 +1,5 @@
-// Package family resolves a Subscription's root ancestor and finds the relatives
-// that cover the Offerings it requires.
+// Package family resolves a Subscription's root ancestor and checks its coverage:
+// whether relatives subscribe to the Offerings that its own Offering requires.
 //
 // A family is all Subscriptions that share a root. Parent references are
 // immutable, but a parent can be deleted before its children, so a chain may have

@@ -18,7 +18,8 @@ const (
 // ErrTooDeep is returned when the depth limit is reached before the root.
 var ErrTooDeep = errors.New("too many ancestors")
 
-// A Member holds the fields of a Subscription that affect its family.
+// A Member is a Subscription's place in its family, the tree that spec.parent
+// references form.
 type Member struct {
 	UID string
 	Key ref.Key

@@ -38,6 +38,7 @@ var errDown = errors.New("connection refused")
 
 func failingLookup(Member) (*Member, error) { return nil, errDown }
 
+// TestRoot follows parent references to the topmost Subscription.
 func TestRoot(t *testing.T) {
 	type want struct {
 		Root string

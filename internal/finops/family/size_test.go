@@ -7,8 +7,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// TestDeepChain checks that in a chain of 1,000 the root covers all descendants
-// and the leaf covers no ancestor.
+// TestDeepChain builds a chain of 1,000 Subscriptions, each the parent of the
+// next. The root satisfies (covers) every descendant's requirement for its
+// Offering, and the leaf covers no ancestor.
 func TestDeepChain(t *testing.T) {
 	const deep = 1_000
 	top, bottom, other := ref.Key{Namespace: "c", Name: "top"}, ref.Key{Namespace: "c", Name: "bottom"}, ref.Key{Namespace: "c", Name: "other"}
@@ -41,7 +42,8 @@ func TestDeepChain(t *testing.T) {
 	}
 }
 
-// TestWideFamily checks coverage for 10,000 siblings that share a provider.
+// TestWideFamily checks 10,000 siblings that require the Offering "node", with and
+// without an active sibling that subscribes to it.
 func TestWideFamily(t *testing.T) {
 	const wide = 10_000
 	node, part := ref.Key{Namespace: "c", Name: "node"}, ref.Key{Namespace: "c", Name: "part"}

@@ -3,9 +3,10 @@ package gate
 import "errors"
 
 var (
-	// Activation lists the gates that a Subscription must pass to be billed. The
-	// order is part of the API, because the status reports the first failure. The
-	// root is resolved after the parent gate and before coverage, which needs it.
+	// Activation lists the checks (gates) that a Subscription must pass to be billed.
+	// The order is part of the API, because the status reports the first failure. The
+	// root ancestor is resolved before the required Offerings are checked, because it
+	// identifies the relatives that can provide them.
 	Activation = Chain{offeringReady, parentReady, rootResolved, requirementsCovered, targetExists}
 
 	// Deactivation lists the gates whose failure permanently deactivates an active

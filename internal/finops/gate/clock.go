@@ -9,7 +9,7 @@ const maxRunLead = 24 * time.Hour
 // Bounds are times observed by other clocks. They keep a controller with a slow
 // clock from recording an impossible activation or deactivation. Nil is unknown.
 type Bounds struct {
-	// CreatedAt is the object's creation timestamp, in business time.
+	// CreatedAt is the object's creation timestamp plus any configured clock offset.
 	CreatedAt *time.Time
 
 	// RunHour is the hour in progress of the latest charge run, which may be
@@ -31,6 +31,7 @@ func (s Subscription) endAt(now time.Time) *time.Time {
 	return latest(now, s.ActivatedAt, s.Bounds.FinalBefore, plausibleRun(now, s.ChargedTo), plausibleRun(now, s.Bounds.RunHour))
 }
 
+// plausibleRun returns hour, or nil if it is more than maxRunLead ahead of now.
 func plausibleRun(now time.Time, hour *time.Time) *time.Time {
 	if hour == nil || hour.Sub(now) > maxRunLead {
 		return nil

@@ -11,8 +11,8 @@ import (
 type Kind int
 
 const (
-	// Blocked means that a gate failed. An active Subscription stays active and is
-	// still billed.
+	// Blocked means that a precondition (gate) failed. An active Subscription stays
+	// active and is still billed.
 	Blocked Kind = iota
 
 	// Billed means that all gates passed.
@@ -159,8 +159,9 @@ func decideActive(in Input, now time.Time) Decision {
 	return d
 }
 
-// decideDeleted sets the deactivation time if there is none. It does so even for
-// a Subscription that was never activated, because the release requires it.
+// decideDeleted sets the deactivation time if there is none. It does so even for a
+// Subscription that was never activated, because the charge run does not remove
+// the finalizer without it.
 func decideDeleted(in Input, now time.Time) Decision {
 	d := Decision{Kind: Terminating, Reason: MarkedForDeletion, Message: deletedMessage, Waiting: deletionBlockedMessage}
 	if in.FallbackRelease != nil {
@@ -175,9 +176,9 @@ func decideDeleted(in Input, now time.Time) Decision {
 	return d
 }
 
-// rootToRecord returns the root UID to persist, or "". A pending Subscription
-// gets one after it passes the parent gate, when its ancestry is complete. An
-// active one gets it as soon as it can be resolved.
+// rootToRecord returns the UID of the root ancestor to persist, or "". A pending
+// Subscription gets one after it passes the parent gate, when its ancestry is
+// complete. An active one gets it as soon as it can be resolved.
 func rootToRecord(in Input) string {
 	if in.Self.Root != "" {
 		return ""

@@ -11,11 +11,13 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// TestDeactivation checks that each cause of deactivation is evaluated even if an
-// earlier gate fails, and that a failed read never deactivates.
+// TestDeactivation checks the three causes of deactivation: a lost parent, a
+// deleted target, and lost coverage (no relative subscribes to a required
+// Offering). Each applies even if an earlier check (gate) fails, and a failed read
+// never deactivates. The fixtures are in table_test.go.
 func TestDeactivation(t *testing.T) {
 	const uncovered = "required offering catalogue/vm-standard not covered by an active subscription in the family"
-	charged, farAhead := second.Add(time.Hour), second.Add(25*time.Hour)
+	charged, farAhead := nowTruncated.Add(time.Hour), nowTruncated.Add(25*time.Hour)
 	unreadyRequires := func(in *Input) {
 		in.Offering = Found(Offering{UID: "uid-offering", SpecJSON: "a", Terms: Terms{Requires: []ref.Key{needed}}})
 	}
@@ -28,17 +30,17 @@ func TestDeactivation(t *testing.T) {
 		"Order": {
 			reason: "The first cause in gate order is reported.",
 			in:     active(requires, parentIs(Gone[Parent]()), targetIs(Gone[TargetState]())),
-			want:   Decision{Kind: Deactivated, Reason: ParentDeactivated, Message: "parent subscription team/vm has ended", DeactivatedAt: &second},
+			want:   Decision{Kind: Deactivated, Reason: ParentDeactivated, Message: "parent subscription team/vm has ended", DeactivatedAt: &nowTruncated},
 		},
-		"WithReadErroryOffering": {
+		"WithUnreadyOffering": {
 			reason: "An unready Offering does not mask lost coverage.",
 			in:     active(unreadyRequires),
-			want:   Decision{Kind: Deactivated, Reason: CompatibilityRequirementNotMet, Message: uncovered, DeactivatedAt: &second},
+			want:   Decision{Kind: Deactivated, Reason: CompatibilityRequirementNotMet, Message: uncovered, DeactivatedAt: &nowTruncated},
 		},
 		"WithParentReadError": {
 			reason: "A confirmed cause applies even if another cannot be evaluated.",
 			in:     active(parentIs(Failed[Parent](errTimeout)), targetIs(Gone[TargetState]())),
-			want:   Decision{Kind: Deactivated, Reason: TargetNotFound, Message: "target StatefulSet data/pg does not exist", DeactivatedAt: &second},
+			want:   Decision{Kind: Deactivated, Reason: TargetNotFound, Message: "target StatefulSet data/pg does not exist", DeactivatedAt: &nowTruncated},
 		},
 		"OfferingMissing": {
 			reason: "Coverage is not evaluated from recorded terms alone.",
@@ -55,7 +57,7 @@ func TestDeactivation(t *testing.T) {
 		"TargetAndOfferingMissing": {
 			reason: "The target is checked even without the Offering.",
 			in:     active(offeringIs(Gone[Offering]()), targetIs(Gone[TargetState]())),
-			want:   Decision{Kind: Deactivated, Reason: TargetNotFound, Message: "target StatefulSet data/pg does not exist", DeactivatedAt: &second},
+			want:   Decision{Kind: Deactivated, Reason: TargetNotFound, Message: "target StatefulSet data/pg does not exist", DeactivatedAt: &nowTruncated},
 		},
 		"FamilyReadError": {
 			reason: "A failed list does not deactivate.",
@@ -108,12 +110,12 @@ func TestDeactivation(t *testing.T) {
 		"ChargedBefore": {
 			reason: "The current time is used if it is after the last charge run.",
 			in:     active(targetIs(Gone[TargetState]()), func(in *Input) { in.Self.ChargedTo = &activation }),
-			want:   Decision{Kind: Deactivated, Reason: TargetNotFound, Message: "target StatefulSet data/pg does not exist", DeactivatedAt: &second},
+			want:   Decision{Kind: Deactivated, Reason: TargetNotFound, Message: "target StatefulSet data/pg does not exist", DeactivatedAt: &nowTruncated},
 		},
 		"ChargedFarAhead": {
 			reason: "A run time more than a day ahead is ignored, because it would extend billing.",
 			in:     active(targetIs(Gone[TargetState]()), func(in *Input) { in.Self.ChargedTo = &farAhead }),
-			want:   Decision{Kind: Deactivated, Reason: TargetNotFound, Message: "target StatefulSet data/pg does not exist", DeactivatedAt: &second},
+			want:   Decision{Kind: Deactivated, Reason: TargetNotFound, Message: "target StatefulSet data/pg does not exist", DeactivatedAt: &nowTruncated},
 		},
 		"DeletedBehindTheChargeRuns": {
 			reason: "The same lower bound applies to deletions.",
@@ -132,7 +134,7 @@ func TestDeactivation(t *testing.T) {
 			in:     active(policyIs(Orphan), parentIs(Found(Parent{Ready: true}))),
 			want:   Decision{Kind: Billed, Reason: ActivationSucceeded},
 		},
-		"OrphanWithReadErroryOffering": {
+		"OrphanWithUnreadyOffering": {
 			reason: "An unready Offering also blocks an orphan.",
 			in:     active(policyIs(Orphan), parentIs(Gone[Parent]()), unready),
 			want:   Decision{Reason: OfferingNotReady, Message: "offering catalogue/vm-disk is not ready"},
@@ -231,6 +233,8 @@ func TestPolicyReadErrorIsRetried(t *testing.T) {
 	}
 }
 
+// TestReplacedOffering recreates an Offering under the same name. An active
+// Subscription keeps the terms that the database recorded at its activation.
 func TestReplacedOffering(t *testing.T) {
 	demanding := Terms{Requires: []ref.Key{needed}}
 	original := Recorded{OfferingUID: "uid-original", SpecJSON: "original", Active: true}
@@ -280,7 +284,7 @@ func TestReplacedOffering(t *testing.T) {
 		"NeverActivated": {
 			reason: "A pending Subscription uses the new terms.",
 			in:     pending(current("other", after, demanding), recorded(Found(original)), covered),
-			want:   Decision{Kind: Billed, Reason: ActivationSucceeded, ActivatedAt: &second, Root: root},
+			want:   Decision{Kind: Billed, Reason: ActivationSucceeded, ActivatedAt: &nowTruncated, Root: root},
 		},
 		"NothingRecorded": {
 			reason: "Without a record, the current terms apply.",
@@ -291,7 +295,7 @@ func TestReplacedOffering(t *testing.T) {
 			reason: "An Offering older than the activation is not a replacement, so the record is not needed.",
 			in:     active(current("other", before, demanding), recorded(Failed[Recorded](errTimeout))),
 			want: Decision{
-				Kind: Deactivated, Reason: CompatibilityRequirementNotMet, DeactivatedAt: &second,
+				Kind: Deactivated, Reason: CompatibilityRequirementNotMet, DeactivatedAt: &nowTruncated,
 				Message: "required offering catalogue/vm-standard not covered by an active subscription in the family",
 			},
 		},

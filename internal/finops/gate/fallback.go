@@ -5,8 +5,9 @@ import (
 	"time"
 )
 
-// FallbackRelease describes when the controller will charge and release a deleted
-// Subscription itself because no charge CostJob exists.
+// FallbackRelease describes when the controller will write a deleted
+// Subscription's last charges and remove its finalizer (release it). A charge
+// CostJob normally does that; the controller takes over if none exists.
 type FallbackRelease struct {
 	// Since is the later of the deletion and the start of the CostJob's absence.
 	Since time.Time

@@ -7,8 +7,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// TestFallbackReleaseMessage checks that the timer round-trips through the
-// deletion message.
+// Without a charge CostJob, the controller finalizes a deleted Subscription itself
+// after a delay. The start of that delay is stored only in a condition message, so
+// it must be parsed back even if an error in the message has similar text.
 func TestFallbackReleaseMessage(t *testing.T) {
 	since := time.Date(2026, time.March, 2, 12, 30, 0, 0, time.UTC)
 	in := active(deleted)

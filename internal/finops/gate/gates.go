@@ -100,9 +100,9 @@ func orphaned(in Input) (bool, error) {
 	return policy == Orphan, err
 }
 
-// rootResolved prevents activation without a root. A Subscription that was
-// activated before roots were recorded stays active without one, and its coverage
-// is not checked.
+// rootResolved prevents activation until the topmost ancestor (root) is known. A
+// Subscription that was activated before roots were recorded stays active without
+// one, and its required Offerings are not checked.
 func rootResolved(in Input) (Verdict, error) {
 	if _, err := in.root(); err != nil && !in.Self.Active() {
 		return Verdict{}, err
@@ -125,7 +125,8 @@ func (in Input) root() (string, error) {
 	return *root, nil
 }
 
-// requirementsCovered checks that the family covers every required Offering.
+// requirementsCovered checks that every required Offering has an active
+// Subscription in the family: the Subscriptions with the same root.
 func requirementsCovered(in Input) (Verdict, error) {
 	terms, err := in.terms()
 	if err != nil {

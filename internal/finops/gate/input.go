@@ -35,11 +35,13 @@ type Input struct {
 	// is ignored once Self.Root is set.
 	Root Read[string]
 
-	// Family is the root's family. It is ignored if the Offering has no requirements.
+	// Family holds the Subscriptions with the same root, which can provide required
+	// Offerings. It is ignored if the Offering has no requirements.
 	Family Read[family.Family]
 
-	// RestoredCoverage lists required Offerings whose provider is billed, but is
-	// not in Family because of a restore.
+	// RestoredCoverage lists required Offerings that count as provided: the relative
+	// that subscribes to them is billed, but is not in Family because of a restore
+	// from a backup.
 	RestoredCoverage []ref.Key
 
 	// Restoring is true if Self was restored and the objects it depends on may still
@@ -49,8 +51,8 @@ type Input struct {
 	// Target is ignored if Self has no target.
 	Target Read[TargetState]
 
-	// NoCollector is true if the cluster is confirmed to have no CostJob that
-	// releases deleted Subscriptions.
+	// NoCollector is true if the cluster is confirmed to have no CostJob that releases
+	// deleted Subscriptions, that is, removes their finalizer.
 	NoCollector bool
 
 	// FallbackRelease is set if the controller will release the Subscription instead.

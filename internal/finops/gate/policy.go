@@ -21,9 +21,10 @@ var (
 	errTermsUnknown    = errors.New("the offering may have been replaced, and the recorded terms could not be read")
 )
 
-// replaced returns the recorded terms if an active Subscription's Offering was
-// recreated with a different spec, and nil otherwise. Recreating it with the same
-// spec is how users restore a lost Offering, and is not a replacement.
+// replaced returns the terms recorded in the database if an active Subscription's
+// Offering was recreated with a different spec, and nil otherwise. Recreating it
+// with the same spec is how users restore a lost Offering, and is not a
+// replacement.
 //
 // It returns an error if the record is needed but cannot be read. An Offering
 // older than the activation cannot be a replacement, so a database outage does

@@ -3,7 +3,7 @@ package gate
 // A Reason is a Subscription condition reason.
 type Reason string
 
-// Reasons for a failed gate, in gate order.
+// Reasons for a failed activation precondition (gate), in the order of evaluation.
 const (
 	OfferingNotFound               Reason = "OfferingNotFound"
 	OfferingNotReady               Reason = "OfferingNotReady"
@@ -29,7 +29,7 @@ const (
 	Orphaned            Reason = "Orphaned"
 )
 
-// Deactivation reasons, in addition to lost coverage and a deleted target.
+// Reasons that are used only for a deactivation.
 const (
 	ParentDeactivated Reason = "ParentDeactivated"
 	MarkedForDeletion Reason = "MarkedForDeletion"

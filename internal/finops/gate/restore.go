@@ -5,8 +5,9 @@ import (
 	"time"
 )
 
-// RestoreGracePeriod is how long a restored Subscription waits for its parent,
-// coverage providers and target before their absence deactivates it.
+// RestoreGracePeriod is how long a Subscription restored from a backup waits for
+// its parent, its target and the Subscriptions it requires. Backup tools restore
+// objects in any order, and their absence would otherwise deactivate it.
 const RestoreGracePeriod = 24 * time.Hour
 
 // deferredByRestore reports whether a cause of deactivation may be an object that
@@ -17,7 +18,8 @@ func (in Input) deferredByRestore(end Verdict) bool {
 	return in.Restoring && !conclusive
 }
 
-// duringRestore reports a failed gate as part of the restore, if one is in progress.
+// duringRestore rewrites a failed check as RestoreIncomplete while a restore is in
+// progress.
 func (in Input) duringRestore(verdict Verdict) Verdict {
 	if !in.Restoring {
 		return verdict

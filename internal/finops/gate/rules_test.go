@@ -8,6 +8,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
+// TestOptionalRules covers behaviour that a controller flag or an annotation
+// enables. pending and active (table_test.go) return a valid Subscription before
+// and after activation, modified by their arguments.
 func TestOptionalRules(t *testing.T) {
 	deactivate, orphan := Deactivate, Orphan
 	forbids := func(in *Input) {
@@ -53,8 +56,8 @@ func TestOptionalRules(t *testing.T) {
 		"NamespaceNotAllowed":            {reason: "A Subscription outside the allowed namespaces is blocked.", in: pending(allowed("other")), want: want{Blocked, OfferingNotReady}},
 		"NamespaceAllowed":               {reason: "A Subscription in an allowed namespace is activated.", in: pending(allowed("other", "team")), want: want{Billed, ActivationSucceeded}},
 		"NamespaceNotAllowedWhileActive": {reason: "Allowed namespaces do not affect an active Subscription.", in: active(allowed("other")), want: want{Billed, ActivationSucceeded}},
-		"ReadErrory":                     {reason: "With TargetReady, an unready target blocks activation.", in: pending(unready), want: want{Blocked, TargetNotFound}},
-		"ReadErroryLater":                {reason: "Target readiness is checked only before activation.", in: active(unready), want: want{Billed, ActivationSucceeded}},
+		"Unready":                        {reason: "With TargetReady, an unready target blocks activation.", in: pending(unready), want: want{Blocked, TargetNotFound}},
+		"UnreadyLater":                   {reason: "Target readiness is checked only before activation.", in: active(unready), want: want{Billed, ActivationSucceeded}},
 		"KindPermitted": {
 			reason: "A target of a permitted kind passes.",
 			in:     pending(targetIs(Found(TargetState{})), rule(Rules{TargetKinds: []string{"apps/v1/StatefulSet"}})),

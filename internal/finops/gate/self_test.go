@@ -8,6 +8,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
+// TestSelfTarget checks when spec.lifecycle.targetRef counts as a reference to the
+// Subscription itself.
 func TestSelfTarget(t *testing.T) {
 	self := ref.Key{Namespace: "team", Name: "disk"}
 	itself := Verdict{TargetIsSelfReference, "subscription team/disk names itself as its target"}

@@ -160,7 +160,9 @@ func TestChildCreatedBeforeParent(t *testing.T) {
 	}
 }
 
-// suite returns an active family with node-std providers at two depths.
+// suite returns a tree of active Subscriptions (a family). Three of them require
+// the Offering node-std. node-1 and node-2 subscribe to it, so they are providers
+// that cover the requirement, except for their own ancestors.
 func suite(t *testing.T) *fakeCluster {
 	t.Helper()
 	c := newFakeCluster(map[string]Terms{

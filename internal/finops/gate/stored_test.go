@@ -6,8 +6,9 @@ import (
 	"time"
 )
 
-// The controller parses these messages from the status that an earlier release
-// wrote. Rewording them restarts the release timer or repeats an event.
+// The controller parses these messages from the status that an earlier version
+// wrote. Rewording them would repeat an event, or restart the delay after which
+// the controller finalizes a deleted Subscription itself.
 func TestStoredMessagesAreUnchanged(t *testing.T) {
 	if want := "; no SubscriptionChargeCollection CostJob exists"; NoCollector != want {
 		t.Errorf("NoCollector = %q, want %q", NoCollector, want)

@@ -15,10 +15,10 @@ import (
 const root = "uid-root"
 
 var (
-	activation = time.Date(2026, time.March, 2, 10, 0, 3, 0, time.UTC)
-	earlier    = time.Date(2026, time.March, 2, 11, 0, 0, 0, time.UTC)
-	now        = time.Date(2026, time.March, 2, 12, 0, 1, 987654321, time.UTC)
-	second     = time.Date(2026, time.March, 2, 12, 0, 1, 0, time.UTC)
+	activation   = time.Date(2026, time.March, 2, 10, 0, 3, 0, time.UTC)
+	earlier      = time.Date(2026, time.March, 2, 11, 0, 0, 0, time.UTC)
+	now          = time.Date(2026, time.March, 2, 12, 0, 1, 987654321, time.UTC)
+	nowTruncated = time.Date(2026, time.March, 2, 12, 0, 1, 0, time.UTC)
 
 	errTimeout = errors.New("request timed out")
 
@@ -29,8 +29,8 @@ var (
 	workload = Target{APIVersion: "apps/v1", Kind: "StatefulSet", Namespace: "data", Name: "pg"}
 )
 
-// pending returns a Subscription with a parent and a target that passes all gates
-// and is not yet activated.
+// pending returns a Subscription with a parent and a target that passes all
+// activation checks (gates) and is not yet activated. The options modify it.
 func pending(with ...func(*Input)) Input {
 	in := Input{
 		Now:      now,
@@ -73,9 +73,10 @@ func offers(t Terms) func(*Input) {
 	return offeringIs(Found(Offering{UID: "uid-offering", Ready: true, SpecJSON: "a", Terms: t}))
 }
 
-// requires adds a requirement that the covered option satisfies.
+// requires makes the Offering require vm-standard.
 func requires(in *Input) { offers(Terms{Requires: []ref.Key{needed}})(in) }
 
+// covered adds a relative that subscribes to vm-standard.
 func covered(in *Input) {
 	in.Family = Found(family.New(root, []family.Member{
 		{UID: "uid-vm", Key: parent, Root: root, Offering: needed, Active: true},
@@ -88,6 +89,8 @@ func compare(want, got Decision) string {
 	return cmp.Diff(want, got, cmpopts.EquateErrors(), cmpopts.IgnoreFields(Decision{}, "OfferingUID"))
 }
 
+// TestStateTable checks the decision for each state of a Subscription and its
+// dependencies. An omitted Kind is Blocked. Root is the topmost ancestor's UID.
 func TestStateTable(t *testing.T) {
 	cases := map[string]struct {
 		reason string
@@ -189,7 +192,7 @@ func TestStateTable(t *testing.T) {
 		"AllPass": {
 			reason: "The activation time is truncated to seconds and recorded with the root.",
 			in:     pending(requires, covered),
-			want:   Decision{Kind: Billed, Reason: ActivationSucceeded, ActivatedAt: &second, Root: root},
+			want:   Decision{Kind: Billed, Reason: ActivationSucceeded, ActivatedAt: &nowTruncated, Root: root},
 		},
 		"StillPasses": {
 			reason: "The activation time and root are written only once.",
@@ -202,9 +205,9 @@ func TestStateTable(t *testing.T) {
 				in.Self.Parent, in.Self.Target = nil, nil
 				in.Parent, in.Target = Read[Parent]{}, Read[TargetState]{}
 			}),
-			want: Decision{Kind: Billed, Reason: ActivationSucceeded, ActivatedAt: &second, Root: root},
+			want: Decision{Kind: Billed, Reason: ActivationSucceeded, ActivatedAt: &nowTruncated, Root: root},
 		},
-		"OfferingReadErroryWhileActive": {
+		"OfferingUnreadyWhileActive": {
 			reason: "An unready Offering does not deactivate.",
 			in:     active(unready),
 			want:   Decision{Reason: OfferingNotReady, Message: "offering catalogue/vm-disk is not ready"},
@@ -222,12 +225,12 @@ func TestStateTable(t *testing.T) {
 		"ParentGone": {
 			reason: "By default, a missing parent deactivates the child.",
 			in:     active(parentIs(Gone[Parent]())),
-			want:   Decision{Kind: Deactivated, Reason: ParentDeactivated, Message: "parent subscription team/vm has ended", DeactivatedAt: &second},
+			want:   Decision{Kind: Deactivated, Reason: ParentDeactivated, Message: "parent subscription team/vm has ended", DeactivatedAt: &nowTruncated},
 		},
 		"ParentDeactivated": {
 			reason: "A deactivated parent deactivates the child, even if still ready.",
 			in:     active(parentIs(Found(Parent{Deactivated: true, Ready: true}))),
-			want:   Decision{Kind: Deactivated, Reason: ParentDeactivated, Message: "parent subscription team/vm has ended", DeactivatedAt: &second},
+			want:   Decision{Kind: Deactivated, Reason: ParentDeactivated, Message: "parent subscription team/vm has ended", DeactivatedAt: &nowTruncated},
 		},
 		"Orphan": {
 			reason: "A covered orphan stays active.",
@@ -240,7 +243,7 @@ func TestStateTable(t *testing.T) {
 			reason: "An orphan still needs coverage.",
 			in:     active(requires, policyIs(Orphan), parentIs(Gone[Parent]())),
 			want: Decision{
-				Kind: Deactivated, Reason: CompatibilityRequirementNotMet, DeactivatedAt: &second,
+				Kind: Deactivated, Reason: CompatibilityRequirementNotMet, DeactivatedAt: &nowTruncated,
 				Message: "required offering catalogue/vm-standard not covered by an active subscription in the family",
 			},
 		},
@@ -248,14 +251,14 @@ func TestStateTable(t *testing.T) {
 			reason: "Losing coverage deactivates the Subscription.",
 			in:     active(requires),
 			want: Decision{
-				Kind: Deactivated, Reason: CompatibilityRequirementNotMet, DeactivatedAt: &second,
+				Kind: Deactivated, Reason: CompatibilityRequirementNotMet, DeactivatedAt: &nowTruncated,
 				Message: "required offering catalogue/vm-standard not covered by an active subscription in the family",
 			},
 		},
 		"TargetDeleted": {
 			reason: "Deleting the target deactivates the Subscription.",
 			in:     active(targetIs(Gone[TargetState]())),
-			want:   Decision{Kind: Deactivated, Reason: TargetNotFound, Message: "target StatefulSet data/pg does not exist", DeactivatedAt: &second},
+			want:   Decision{Kind: Deactivated, Reason: TargetNotFound, Message: "target StatefulSet data/pg does not exist", DeactivatedAt: &nowTruncated},
 		},
 		"TargetReadErrorWhileActive": {
 			reason: "A failed read does not deactivate.",
@@ -266,7 +269,7 @@ func TestStateTable(t *testing.T) {
 			reason: "A deleted Subscription is deactivated and waits for its final charges.",
 			in:     active(deleted),
 			want: Decision{
-				Kind: Terminating, Reason: MarkedForDeletion, Message: deletedMessage, DeactivatedAt: &second,
+				Kind: Terminating, Reason: MarkedForDeletion, Message: deletedMessage, DeactivatedAt: &nowTruncated,
 				Waiting: "DeletionBlocked: waiting for a SubscriptionChargeCollection run to settle the charges",
 			},
 		},
@@ -282,7 +285,7 @@ func TestStateTable(t *testing.T) {
 			reason: "Gates are skipped and a deactivation time is set, because the release requires it.",
 			in:     pending(deleted, offeringIs(Gone[Offering]()), func(in *Input) { in.NoCollector = true }),
 			want: Decision{
-				Kind: Terminating, Reason: MarkedForDeletion, Message: deletedMessage, DeactivatedAt: &second,
+				Kind: Terminating, Reason: MarkedForDeletion, Message: deletedMessage, DeactivatedAt: &nowTruncated,
 				Waiting: "DeletionBlocked: waiting for a SubscriptionChargeCollection run to settle the charges; no SubscriptionChargeCollection CostJob exists",
 			},
 		},

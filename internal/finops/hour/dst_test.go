@@ -7,8 +7,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// TestPinAcrossDSTChanges checks that hourly runs get consecutive UTC hours when
-// a local hour is repeated or skipped.
+// TestPinAcrossDSTChanges checks that Pin, which selects the hour that a run
+// processes, returns consecutive UTC hours when daylight saving time repeats or
+// skips a local hour.
 func TestPinAcrossDSTChanges(t *testing.T) {
 	for night, texts := range map[string][]string{
 		"Back":    {"2026-10-25T01:00:00+02:00", "2026-10-25T02:00:00+02:00", "2026-10-25T02:00:00+01:00", "2026-10-25T03:00:00+01:00"},

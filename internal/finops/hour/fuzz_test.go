@@ -6,8 +6,9 @@ import (
 	"time"
 )
 
-// FuzzPin checks that Pin returns a whole UTC hour that is not in the future,
-// uses the first valid source, and ignores the time zone.
+// FuzzPin checks the hour that a run is assigned (pinned to). It must be a whole
+// UTC hour, not in the future and independent of the time zone. It comes from the
+// first valid source: the scheduled timestamp, the Job name or the clock.
 func FuzzPin(f *testing.F) {
 	now := time.Date(2026, time.March, 29, 1, 30, 0, 0, time.UTC)
 	minute := "29579130" // Minutes from the Unix epoch to now.

@@ -8,6 +8,9 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 )
 
+// TestPin checks which hour a run processes (is pinned to). A CronJob names its
+// Jobs after the scheduled minute since the Unix epoch: 29584140 is 13:00 on 1
+// April 2026.
 func TestPin(t *testing.T) {
 	now := at("2026-04-01T13:20:00Z")
 

@@ -129,6 +129,7 @@ func TestMarginApply(t *testing.T) {
 	}
 }
 
+// TestTimesIsExact squares the largest amount: (2^63 - 1)^2.
 func TestTimesIsExact(t *testing.T) {
 	want, _ := new(big.Int).SetString("85070591730234615847396907784232501249", 10)
 	if got := Max.Times(math.MaxInt64); got.Cmp(want) != 0 {

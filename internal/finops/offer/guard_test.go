@@ -8,6 +8,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
+// TestGuard checks which dependents block the deletion of an Offering: all of them
+// by default, or only ready ones with GuardReady.
 func TestGuard(t *testing.T) {
 	self := ref.Key{Namespace: "catalogue", Name: "base"}
 	subscriber := func(ready bool) []Subscriber {
@@ -23,11 +25,11 @@ func TestGuard(t *testing.T) {
 		offerings   []Offering
 		want        Reason
 	}{
-		"AllReadErrorySubscriber": {reason: "GuardAll counts unready Subscriptions, which may have charges to finalize.", subscribers: subscriber(false), want: DependentSubscriptionsExist},
-		"AllReadErroryOffering":   {reason: "GuardAll counts unready Offerings.", offerings: requiring(false), want: DependentOfferingsExist},
-		"ReadyIgnoresReadErrory":  {reason: "GuardReady ignores unready dependents.", guard: GuardReady, subscribers: subscriber(false), offerings: requiring(false)},
-		"ReadySubscriber":         {reason: "GuardReady counts ready Subscriptions.", guard: GuardReady, subscribers: subscriber(true), want: DependentSubscriptionsExist},
-		"ReadyOffering":           {reason: "GuardReady counts ready Offerings.", guard: GuardReady, offerings: requiring(true), want: DependentOfferingsExist},
+		"AllUnreadySubscriber": {reason: "GuardAll counts unready Subscriptions, which may have charges to finalize.", subscribers: subscriber(false), want: DependentSubscriptionsExist},
+		"AllUnreadyOffering":   {reason: "GuardAll counts unready Offerings.", offerings: requiring(false), want: DependentOfferingsExist},
+		"ReadyIgnoresUnready":  {reason: "GuardReady ignores unready dependents.", guard: GuardReady, subscribers: subscriber(false), offerings: requiring(false)},
+		"ReadySubscriber":      {reason: "GuardReady counts ready Subscriptions.", guard: GuardReady, subscribers: subscriber(true), want: DependentSubscriptionsExist},
+		"ReadyOffering":        {reason: "GuardReady counts ready Offerings.", guard: GuardReady, offerings: requiring(true), want: DependentOfferingsExist},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

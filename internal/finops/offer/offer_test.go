@@ -45,6 +45,9 @@ func lookupIn(offerings ...Offering) Lookup {
 
 func failingLookup(ref.Key) (*Offering, error) { return nil, errTimeout }
 
+// TestRequirements checks an Offering's requiredOfferings for cycles and for
+// missing or unready entries. offering("a", "b") is a ready Offering a that
+// requires b.
 func TestRequirements(t *testing.T) {
 	cases := map[string]struct {
 		reason string

@@ -2,7 +2,7 @@ package pricing
 
 import "github.com/provider-finops/provider-finops/internal/finops/tick"
 
-// Tick alignments, with their API values.
+// Values of subscriptionFee.tickAlignment, which sets where fee periods end.
 const (
 	AlignActivatedAt   = string(tick.ActivatedAt)
 	AlignHourBoundary  = string(tick.HourBoundary)
@@ -10,8 +10,9 @@ const (
 	AlignMonthBoundary = string(tick.MonthBoundary)
 )
 
-// CanonicalPeriod returns the published form of a period. An invalid period is
-// returned unchanged; the error is reported elsewhere.
+// CanonicalPeriod returns a fee period as an Offering's status shows it, such as
+// "3mo" for "03". An invalid period is returned unchanged; [tick.ParsePeriod]
+// reports the error.
 func CanonicalPeriod(alignment, period string) string {
 	p, err := tick.ParsePeriod(tick.Alignment(alignment), period)
 	if err != nil {

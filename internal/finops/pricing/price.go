@@ -35,7 +35,7 @@ type Fee struct {
 	Alignment   string
 	Period      string
 	PriceMicros money.Micros
-	Currency    string // Empty unless pinned.
+	Currency    string // Empty unless the Offering sets it.
 }
 
 // An Item is one entry of an Offering's resourcePricing.

@@ -20,10 +20,13 @@ func items(meters ...Meter) []Item {
 	return list
 }
 
+// TestResolve checks the unit prices that an Offering publishes, in micros
+// (millionths of a currency unit). factor multiplies a rate in thousandths and
+// plus adds micros: the rate "1.80" with factor(1200) gives 2,160,000.
 func TestResolve(t *testing.T) {
 	type want struct {
 		Price   Price
-		Refusal Failure
+		Failure Failure
 	}
 
 	offering := ref.Key{Namespace: "catalogue", Name: "gpu-bench-v1"}
@@ -71,31 +74,31 @@ func TestResolve(t *testing.T) {
 		"NoBook": {
 			reason: "Meters require an active PriceBook.",
 			terms:  Terms{Items: items(MeterCPUHour)},
-			want:   want{Refusal: Failure{NoActivePricebook, none}},
+			want:   want{Failure: Failure{NoActivePricebook, none}},
 		},
 		"InactiveBook": {
 			reason: "Inactive PriceBooks are ignored.",
 			terms:  Terms{Items: items(MeterCPUHour)},
 			books:  []PriceBook{{Key: tariff, Mode: Currency, Rates: &Rates{CPUHour: "1"}}},
-			want:   want{Refusal: Failure{NoActivePricebook, none}},
+			want:   want{Failure: Failure{NoActivePricebook, none}},
 		},
 		"ActivePercentBook": {
 			reason: "Percent-mode PriceBooks are ignored.",
 			terms:  Terms{Items: items(MeterCPUHour)},
 			books:  []PriceBook{{Key: tariff, Active: true, Mode: "percent", Rates: &Rates{CPUHour: "1"}}},
-			want:   want{Refusal: Failure{NoActivePricebook, none}},
+			want:   want{Failure: Failure{NoActivePricebook, none}},
 		},
 		"TwoActiveBooks": {
 			reason: "Neither of two active PriceBooks is used.",
 			terms:  Terms{Items: items(MeterCPUHour)},
 			books:  append(active(Rates{CPUHour: "1"}), PriceBook{Active: true, Mode: Currency, Rates: &Rates{CPUHour: "2"}}),
-			want:   want{Refusal: Failure{NoActivePricebook, none}},
+			want:   want{Failure: Failure{NoActivePricebook, none}},
 		},
 		"NeededRateDoesNotParse": {
 			reason: "The message names the meter and the value.",
 			terms:  Terms{Items: items(MeterNetworkGb)},
 			books:  active(Rates{NetworkGiB: "9223372036855"}),
-			want: want{Refusal: Failure{
+			want: want{Failure: Failure{
 				PricebookParseFailed,
 				`meter "networkGb": pricebook finance/tariff-a: rate "networkGiB" ("9223372036855"): larger than 9223372036854.775807`,
 			}},
@@ -104,19 +107,19 @@ func TestResolve(t *testing.T) {
 			reason: "An invalid rate fails resolution even if no meter uses it.",
 			terms:  Terms{Items: items(MeterCPUHour)},
 			books:  active(Rates{CPUHour: "1", SpotCPUHour: "x"}),
-			want:   want{Refusal: Failure{PricebookParseFailed, `pricebook finance/tariff-a: rate "spotCPUHour" ("x"): not a decimal number`}},
+			want:   want{Failure: Failure{PricebookParseFailed, `pricebook finance/tariff-a: rate "spotCPUHour" ("x"): not a decimal number`}},
 		},
 		"NoRates": {
 			reason: "A PriceBook without a rates block is invalid.",
 			terms:  Terms{Items: items(MeterCPUHour)},
 			books:  []PriceBook{{Key: tariff, Active: true, Mode: Currency}},
-			want:   want{Refusal: Failure{PricebookParseFailed, "pricebook finance/tariff-a: rates must be set when valuationMode is currency"}},
+			want:   want{Failure: Failure{PricebookParseFailed, "pricebook finance/tariff-a: rates must be set when valuationMode is currency"}},
 		},
 		"UnsetRate": {
 			reason: "A rate that is not set would publish the bare margin.",
 			terms:  Terms{Items: []Item{{MeterGPUHour, plus(200)}}},
 			books:  active(Rates{CPUHour: "1"}),
-			want:   want{Refusal: Failure{PricebookParseFailed, `rate "gpuHour" is unset on pricebook finance/tariff-a`}},
+			want:   want{Failure: Failure{PricebookParseFailed, `rate "gpuHour" is unset on pricebook finance/tariff-a`}},
 		},
 		"ZeroRate": {
 			reason: "An explicit zero resolves normally.",
@@ -143,13 +146,13 @@ func TestResolve(t *testing.T) {
 			reason: "Two entries of one meter would write one charge row.",
 			terms:  Terms{Items: items(MeterCPUHour, MeterGPUHour, MeterCPUHour)},
 			books:  active(Rates{CPUHour: "1", GPUHour: "1"}),
-			want:   want{Refusal: Failure{ValidationError, `duplicate meter "cpuHour" in resourcePricing`}},
+			want:   want{Failure: Failure{ValidationError, `duplicate meter "cpuHour" in resourcePricing`}},
 		},
 		"PriceTooLarge": {
 			reason: "An overflow fails resolution.",
 			terms:  Terms{Items: []Item{{MeterCPUHour, factor(1001)}}},
 			books:  active(Rates{CPUHour: "9223372036854.775807"}),
-			want: want{Refusal: Failure{
+			want: want{Failure: Failure{
 				ValidationError,
 				`meter "cpuHour": 9232595408891630582 micros: amount does not fit 64 bits of micros`,
 			}},
@@ -160,7 +163,7 @@ func TestResolve(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			tc.terms.Offering = offering
 			var got want
-			got.Price, got.Refusal = Resolve(tc.terms, tc.books)
+			got.Price, got.Failure = Resolve(tc.terms, tc.books)
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("%s\nResolve(...): -want +got:\n%s", tc.reason, diff)
 			}
@@ -180,10 +183,10 @@ func TestPriceChanged(t *testing.T) {
 		books  []PriceBook
 		want   bool
 	}{
-		"Same":       {reason: "The rates still give the published price.", books: book("0.0250")},
-		"HigherRate": {reason: "Charges use the newer rate.", books: book("0.026"), want: true},
-		"BookGone":   {reason: "A missing PriceBook is not a price change."},
-		"ReadErrory": {reason: "An invalid PriceBook is not a price change.", books: book("x")},
+		"Same":        {reason: "The rates still give the published price.", books: book("0.0250")},
+		"HigherRate":  {reason: "Charges use the newer rate.", books: book("0.026"), want: true},
+		"BookGone":    {reason: "A missing PriceBook is not a price change."},
+		"InvalidRate": {reason: "An invalid PriceBook is not a price change.", books: book("x")},
 	}
 
 	for name, tc := range cases {

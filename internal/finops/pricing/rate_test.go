@@ -12,6 +12,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/money"
 )
 
+// TestParseRate converts PriceBook rates to micros, millionths of a currency unit.
+// The largest rate is 2^63 - 1 micros.
 func TestParseRate(t *testing.T) {
 	type want struct {
 		Rate Rate

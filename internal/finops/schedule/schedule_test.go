@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
+// TestOf checks the cron schedule for each CostJob interval.
 func TestOf(t *testing.T) {
 	type want struct {
 		Spec       string

@@ -8,6 +8,11 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/money"
 )
 
+// TestClosingTick checks the total fee of a deactivated Subscription, in micros. A
+// tick is one fee period. Billing continues to the end of the last (closing) tick,
+// the snap; only the first (opening) tick is prorated. HourGrid, for example,
+// costs 45/60 × 40.00 + 2 × 40.00 = 110.00. Months are prorated against 30.4375
+// days.
 func TestClosingTick(t *testing.T) {
 	cases := map[string]struct {
 		reason      string

@@ -1,7 +1,8 @@
 // Package tick computes recurring subscription fees.
 //
-// A fee is a price per period. A Subscription has a sequence of tick boundaries,
-// all strictly after its activation, and the price is due at each of them:
+// A fee is a price per period, and a tick is one such period. The price is due at
+// the end of each tick, its boundary. All boundaries are strictly after the
+// Subscription's activation:
 //
 //	activation        b1             b2             b3
 //	    |-------------|--------------|--------------|----- ...

@@ -8,11 +8,12 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/money"
 )
 
-// Terms define an Offering's recurring fee.
+// Terms define an Offering's recurring fee. A tick is one period; its price is due
+// at its end, the boundary. The first (opening) tick may be short.
 type Terms struct {
 	Period      Period
 	PriceMicros money.Micros
-	MinPeriods  int64 // Ticks before a deleted Subscription can be released; zero if unset.
+	MinPeriods  int64 // Ticks before a deleted Subscription can be removed; zero if unset.
 }
 
 // ParseTerms validates the fields of a fee. The error names the invalid field.

@@ -12,8 +12,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/money"
 )
 
-// referenceFee returns the fee and tick count by iterating over the boundaries
-// with package time.
+// referenceFee returns the fee for (start, end] and the number of fee periods
+// (ticks) that end in it. It steps through the periods one by one, as an
+// independent check of the closed-form arithmetic in Fee.
 func referenceFee(alignment Alignment, count int, suffix string, price int64, active ActivePeriod, start, end time.Time) (*big.Int, int64) {
 	activated := active.ActivatedAt.UTC()
 	var next func(time.Time) time.Time
@@ -37,7 +38,7 @@ func referenceFee(alignment Alignment, count int, suffix string, price int64, ac
 	case MonthBoundary:
 		next = func(b time.Time) time.Time { return b.AddDate(0, count, 0) }
 		first = time.Date(activated.Year(), activated.Month()+time.Month(count), 1, 0, 0, 0, 0, time.UTC)
-		full = int64(count) * 2629800
+		full = int64(count) * 2629800 // The nominal month: 365.25 days / 12.
 	}
 
 	if active.Ended() {

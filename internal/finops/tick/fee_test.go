@@ -28,6 +28,7 @@ func terms(t *testing.T, alignment Alignment, period string, price money.Micros)
 	return parsed
 }
 
+// TestBoundaries checks where fee periods (ticks) end under each alignment.
 func TestBoundaries(t *testing.T) {
 	cases := map[string]struct {
 		reason    string
@@ -120,6 +121,8 @@ func TestBoundaries(t *testing.T) {
 	}
 }
 
+// TestOpeningTick checks the prorated first tick. In micros it costs price ×
+// ProratedSeconds / period, rounded down. A nominal month has 2,629,800 seconds.
 func TestOpeningTick(t *testing.T) {
 	cases := map[string]struct {
 		reason    string

@@ -2,8 +2,8 @@ package tick
 
 import "time"
 
-// A grid is the sequence of a Subscription's tick boundaries, numbered from 1.
-// All times are Unix seconds.
+// A grid is the sequence of times (boundaries) at which a Subscription's fee
+// periods (ticks) end, numbered from 1. All times are Unix seconds.
 type grid struct {
 	period    Period
 	activated int64

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// An Alignment determines where tick boundaries fall.
+// An Alignment determines where fee periods (ticks) end.
 type Alignment string
 
 // Supported alignments.

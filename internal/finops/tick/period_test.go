@@ -7,6 +7,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
+// TestParsePeriod checks subscriptionFee.period under each alignment. published is
+// the form shown in the Offering's status. A month counts as 2,629,800 seconds.
 func TestParsePeriod(t *testing.T) {
 	type want struct {
 		published string

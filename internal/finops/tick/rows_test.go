@@ -9,6 +9,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/money"
 )
 
+// TestHourlyRows checks in which hours a fee is charged, in micros. A fee period
+// (tick) is charged in the hour that contains its end (boundary). A short first
+// tick is prorated: in SixHours, 100 of 360 minutes at 90.00 cost 25.00.
 func TestHourlyRows(t *testing.T) {
 	type rows map[string]money.Micros
 	cases := map[string]struct {

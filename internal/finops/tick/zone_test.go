@@ -10,9 +10,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/money"
 )
 
-// TestFeeIgnoresTimeZone bills a year that starts at a DST change in New York. In
-// every time zone, boundaries must match UTC and the days must add up to the
-// year.
+// TestFeeIgnoresTimeZone bills a year that starts at a daylight saving change in
+// New York. In every time zone, fee periods must end at the same instants as in
+// UTC and the days must add up to the year. Uneven prices expose rounding errors.
 func TestFeeIgnoresTimeZone(t *testing.T) {
 	zones := map[string]*time.Location{"UTC": time.UTC, "NewYork": zone(t, "America/New_York"), "Berlin": zone(t, "Europe/Berlin"), "LordHowe": zone(t, "Australia/Lord_Howe")}
 	begin := at(t, "2026-03-08T07:30:00Z")

@@ -89,8 +89,8 @@ func (s Source) Overlaps(o Source) bool {
 	return compatible(s.Name, o.Name) && (compatible(s.ResourceType, o.ResourceType) || jobsOf(s, o) || jobsOf(o, s))
 }
 
-// Overlap is the warning for source i when another family member is charged for
-// the same workloads by the given meters.
+// Overlap is the warning for source i when another Subscription with the same root
+// ancestor is charged for the same workloads by the given meters.
 func Overlap(i int, other ref.Key, meters []string) Warning {
 	return newf(ReasonUsageSourcesOverlap,
 		"usageSources[%d] overlaps a source of Subscription %s in the same family, so both are charged for %s; narrow one of the sources",

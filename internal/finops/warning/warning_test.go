@@ -47,6 +47,8 @@ func TestSources(t *testing.T) {
 	})
 }
 
+// TestOverlapsAgreesWithBilling checks that two sources are reported as
+// overlapping exactly if billing would select a common workload.
 func TestOverlapsAgreesWithBilling(t *testing.T) {
 	var sources []Source
 	var workloads []charge.Workload
@@ -95,6 +97,9 @@ func book(rate string) pricing.PriceBook {
 	return pricing.PriceBook{Active: true, Mode: pricing.Currency, Currency: "EUR", Rates: &pricing.Rates{PVGbHour: rate}}
 }
 
+// TestOffering uses a fee of 500.00, which is 720,000.00 a day if charged every
+// minute. Factors are in thousandths: on a rate of 55 micros, 1015 gives 55.8 and
+// rounds back to 55, while 1019 gives 56.
 func TestOffering(t *testing.T) {
 	fee := func(alignment, period, currency string, items ...pricing.Item) []Warning {
 		f := &pricing.Fee{Alignment: alignment, Period: period, PriceMicros: 500_000_000, Currency: currency}
