@@ -182,7 +182,7 @@ spec:
                   - message: at least one of resourceType, name, or namespace must
                       be set
                     rule: (has(self.resourceType) && self.resourceType != "") || (has(self.name)
-                      && self.name != "") || (has(self.namespace) && self.namespace
+                      && self.name != "") || (has(self.__namespace__) && self.__namespace__
                       != "")
                 type: array
                 x-kubernetes-list-type: atomic

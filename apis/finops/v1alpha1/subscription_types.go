@@ -45,7 +45,7 @@ type SubscriptionParent struct {
 
 // A UsageSource selects the workloads that match all of its fields. An omitted
 // field matches any value. At least one field must be set.
-// +kubebuilder:validation:XValidation:rule="(has(self.resourceType) && self.resourceType != \"\") || (has(self.name) && self.name != \"\") || (has(self.namespace) && self.namespace != \"\")",message="at least one of resourceType, name, or namespace must be set"
+// +kubebuilder:validation:XValidation:rule="(has(self.resourceType) && self.resourceType != \"\") || (has(self.name) && self.name != \"\") || (has(self.__namespace__) && self.__namespace__ != \"\")",message="at least one of resourceType, name, or namespace must be set"
 type UsageSource struct {
 	// ResourceType is the workload kind. For Pod, name is the pod name; otherwise it
 	// is the controller name. An entry with only resourceType Pod is ignored, because
