@@ -26,7 +26,10 @@ var update = flag.Bool("update", false, "update the golden files")
 
 const orders = "30000000-0000-4000-8000-000000000001"
 
-// newFixture returns a database loaded with testdata/world.sql.
+// newFixture returns a database loaded with testdata/world.sql. It has one Subscription,
+// team-a/orders, with three final charges on 2026-04-01: fees of 30 EUR (45 minutes of
+// hour 09) and 40 EUR, and 37,438 micros of CPU. That is 70,037,438 micros. Its
+// watermark, the latest final hour, is 10:00.
 func newFixture(t *testing.T) (pgtest.DB, audit.Settings) {
 	t.Helper()
 	db := pgtest.Database(t)
@@ -42,7 +45,7 @@ func newFixture(t *testing.T) (pgtest.DB, audit.Settings) {
 
 // TestVerify corrupts correct charges and checks the reported differences.
 func TestVerify(t *testing.T) {
-	const unguarded = `ALTER TABLE subscription_charges DISABLE TRIGGER finalized_charge_is_history;`
+	const allowEdits = `ALTER TABLE subscription_charges DISABLE TRIGGER finalized_charge_is_history;`
 	cases := map[string]struct {
 		reason  string
 		change  string
@@ -57,19 +60,19 @@ func TestVerify(t *testing.T) {
 		},
 		"Amount": {
 			reason: "Rounding each row down would give a micro less.",
-			change: unguarded + `UPDATE subscription_charges SET amount_micros = 37437 WHERE charge_source = 'cpuHour'`,
+			change: allowEdits + `UPDATE subscription_charges SET amount_micros = 37437 WHERE charge_source = 'cpuHour'`,
 			want:   []string{"2026-04-01T10:00:00Z cpuHour: amount is 37437, should be 37438"},
 			rows:   3, amount: "70037438",
 		},
 		"Missing": {
 			reason: "An hour covered by the watermark must have its fee row.",
-			change: unguarded + `DELETE FROM subscription_charges WHERE charge_source = 'subscription' AND amount_micros = 40000000`,
+			change: allowEdits + `DELETE FROM subscription_charges WHERE charge_source = 'subscription' AND amount_micros = 40000000`,
 			want:   []string{"2026-04-01T10:00:00Z subscription: has no final row, should be 40000000 micros"},
 			rows:   2, amount: "70037438",
 		},
 		"LastHours": {
 			reason: "The watermark reveals that the latest rows are missing, as after a restore.",
-			change: unguarded + `DELETE FROM subscription_charges WHERE window_start = '2026-04-01T10:00:00Z'`,
+			change: allowEdits + `DELETE FROM subscription_charges WHERE window_start = '2026-04-01T10:00:00Z'`,
 			want: []string{
 				"2026-04-01T10:00:00Z subscription: has no final row, should be 40000000 micros",
 				"2026-04-01T10:00:00Z cpuHour: has no final row, should be 37438 micros",
@@ -98,7 +101,7 @@ func TestVerify(t *testing.T) {
 		},
 		"UnrecordedUID": {
 			reason: "A row with an unrecorded UID is reported, and the others are still compared.",
-			change: unguarded + `
+			change: allowEdits + `
 			        INSERT INTO subscription_charges (cluster_id, subscription_uid, window_start, window_end, charge_source, amount_micros,
 			          quantity, currency, finalized, offering_version_id, subscription_version_id, created_at, updated_at)
 			        SELECT cluster_id, '2fffffff-0000-4000-8000-000000000001', window_start, window_end, charge_source, 7, 1, currency, true,
@@ -152,13 +155,13 @@ func TestVerify(t *testing.T) {
 		},
 		"OutsideRange": {
 			reason:  "Rows outside the requested range are ignored.",
-			change:  unguarded + `UPDATE subscription_charges SET amount_micros = 1 WHERE charge_source = 'cpuHour'`,
+			change:  allowEdits + `UPDATE subscription_charges SET amount_micros = 1 WHERE charge_source = 'cpuHour'`,
 			request: audit.Request{To: period(t, "2026-04-01T10").Start},
 			rows:    1, amount: "30000000",
 		},
 		"NoCharges": {
 			reason: "A database without charges has no differences.",
-			change: unguarded + `DELETE FROM subscription_charges; DELETE FROM subscription_watermarks`,
+			change: allowEdits + `DELETE FROM subscription_charges; DELETE FROM subscription_watermarks`,
 			amount: "0",
 		},
 	}

@@ -67,7 +67,7 @@ func differences(want charge.Row, got postgres.RecordedCharge) ([]string, error)
 	differ("quantity", decimal(recordedQuantity(want)), decimal(got.Quantity))
 	differ("unit price", price(want.UnitPrice), price(got.UnitPriceMicros))
 	differ("price book", strconv.FormatInt(want.BookID, 10), strconv.FormatInt(got.PricebookID, 10))
-	if want.Source != pricing.MeterSubscription || want.Currency != "" { // A fee's currency is known only if pinned.
+	if want.Source != pricing.MeterSubscription || want.Currency != "" { // A fee's currency is known only if its Offering sets one.
 		differ("currency", strconv.Quote(want.Currency), strconv.Quote(got.Currency))
 	}
 
@@ -117,7 +117,8 @@ func price[T ~int64](p *T) string {
 	return strconv.FormatInt(int64(*p), 10)
 }
 
-// checkHour verifies one hour of a span. Rows are required only in finalized hours.
+// checkHour verifies one hour of a Subscription. Rows are required only in finalized
+// hours.
 func (v *verification) checkHour(ctx context.Context, t *versionSpan, window time.Time, finalized charge.Windows, usage *convert.UsageStream, rows []postgres.RecordedCharge) error {
 	if t.versionID == 0 {
 		v.reportUnrecorded(t, window, rows)
@@ -137,8 +138,9 @@ func (v *verification) checkHour(ctx context.Context, t *versionSpan, window tim
 	return v.compare(t, window, expected, measured, rows)
 }
 
-// compare recomputes one hour and reports differences. If expected is false, the hour
-// is outside the finalized range and only a close-out fee row is allowed.
+// compare recomputes one hour and reports differences. If expected is false, the hour is
+// outside the finalized range. The only row allowed there is a close-out row: the last
+// fee of a deleted Subscription, written in advance.
 func (v *verification) compare(t *versionSpan, window time.Time, expected bool, usage []charge.Usage, stored []postgres.RecordedCharge) error {
 	run := charge.Run{Hour: window.Add(hour.Length), FinalBefore: window.Add(hour.Length)}
 	computed, err := t.bill.ClosedRows(run, window, usage, v.books, "")

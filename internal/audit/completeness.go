@@ -38,8 +38,9 @@ type CompletenessQuery struct {
 	RequireFinal bool
 }
 
-// CheckCompleteness connects and runs Completeness on one snapshot. It also reports
-// the hours that are charged again in one of s.OtherLedgers.
+// CheckCompleteness connects and runs Completeness on one snapshot. It also reports the
+// hours that are charged again in s.OtherLedgers, the data that the same cluster stored
+// under another spelling of its ID or schema.
 func CheckCompleteness(ctx context.Context, s Settings, q Request, now time.Time) ([]Finding, error) {
 	pool, err := open(ctx, s)
 	if err != nil {
@@ -133,7 +134,7 @@ func (c *completeness) due(lastRun time.Time, inputLag time.Duration) time.Time 
 // checkCollection reports the hours whose usage is missing. metered holds the hours
 // in which a selected Subscription pays for usage.
 func (c *completeness) checkCollection(entries []postgres.CollectedHour, metered hourSet) {
-	var ledger hourSet
+	var ledger hourSet // From the first to the last hour that the collector recorded.
 	if !c.progress.FirstHour.IsZero() {
 		ledger = between(c.progress.FirstHour, c.progress.LastHour.Add(hour.Length))
 	}
@@ -144,7 +145,7 @@ func (c *completeness) checkCollection(entries []postgres.CollectedHour, metered
 	for _, e := range entries {
 		h := between(e.Hour, e.Hour.Add(hour.Length))
 		if e.OtherAggregation {
-			// OPENCOST_AGGREGATE was changed. The former ledger is checked separately.
+			// OPENCOST_AGGREGATE was changed. Hours collected under the former value are not missing.
 			known = append(known, h.before(c.progress.FirstHour)...)
 			continue
 		}

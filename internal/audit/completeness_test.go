@@ -103,7 +103,7 @@ func TestCompleteness(t *testing.T) {
 		},
 		"NoClosingTick": {change: daily + released, want: findings{own(audit.Unsettled, 23, 24)}},
 		"ChargeRunsStopped": {
-			change: collected(11, 71, "final") + feeRow(orders, 11, false), // Due until 72 - 24 - 24 - 4.
+			change: collected(11, 71, "final") + feeRow(orders, 11, false), // Due until hour 20: hour 72 minus a day for each collector and 4 hours of grace.
 			want:   findings{own(audit.StaleCharges, 11, 12), own(audit.Unsettled, 11, 20)},
 		},
 		"RestoredAndChargedAgain": {change: doubled, want: findings{own(audit.Overlap, 9, 11)}},

@@ -9,7 +9,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/hour"
 )
 
-// coverage pairs the charged hours of a Subscription with its latest terms.
+// coverage pairs the hours for which a Subscription has charges with its latest pricing
+// terms, from which follow the hours that should have charges.
 type coverage struct {
 	postgres.ChargeCoverage
 
@@ -65,8 +66,9 @@ func (s coverage) fee(window time.Time) (hasRow, owed bool) {
 	return err != nil || len(rows) > 0, err != nil || len(rows) > 0 && rows[0].Amount > 0
 }
 
-// outstanding returns the billable hours after the watermark. Between deactivation
-// and the closing tick nothing is owed, and a released Subscription has no rows.
+// outstanding returns the billable hours after the watermark. For a deactivated
+// Subscription, these are the remaining active hours and the hour in which its last fee
+// is due. Nothing is owed in between.
 func (s coverage) outstanding(billable charge.Windows) hourSet {
 	if s.Superseded || s.bill.SourceCount() == 0 && s.OfferingVersionID != 0 {
 		return nil
@@ -81,6 +83,8 @@ func (s coverage) outstanding(billable charge.Windows) hourSet {
 	return hours.intersect(between(s.finalEnd(), endOfTime))
 }
 
+// checkCharges reports the hours of one Subscription whose charges are absent or should
+// be final by now. If its object is gone, they are all due at once.
 func (c *completeness) checkCharges(s coverage) {
 	finding := func(k Kind) Finding { return Finding{Kind: k, UID: s.UID, Name: s.Name} }
 	billable := s.bill.Windows(charge.Run{Hour: endOfTime}, time.Time{})

@@ -7,6 +7,6 @@
 //
 // Completeness reports what was never charged, was charged twice or is overdue.
 //
-// The currency of a fee is compared only if the Offering pins it. Otherwise it
+// The currency of a fee is compared only if the Offering sets it. Otherwise it
 // came from the PriceBook that was active at the time, which is not recorded.
 package audit

@@ -120,19 +120,19 @@ type explanation struct {
 
 // row explains a charge using the versions that it references.
 func (e explanation) row(ctx context.Context, row postgres.RecordedCharge) error {
-	subjects, err := postgres.AuditSubjects(ctx, e.pool, e.ClusterID, row.UID)
+	charged, err := postgres.ChargedSubscriptions(ctx, e.pool, e.ClusterID, row.UID)
 	if err != nil {
 		return err
 	}
-	if len(subjects) == 0 { // AuditSubjects omits Subscriptions without final charges.
-		if subjects, err = recordedSubject(ctx, e.pool, e.ClusterID, row.UID); err != nil {
+	if len(charged) == 0 { // ChargedSubscriptions omits Subscriptions without final charges.
+		if charged, err = latestVersion(ctx, e.pool, e.ClusterID, row.UID); err != nil {
 			return err
 		}
 	}
 	named := []postgres.VersionChange{{
 		UID: row.UID, FirstWindow: row.Window, SubscriptionVersionID: row.SubscriptionVersionID, OfferingVersionID: row.OfferingVersionID,
 	}}
-	parts := splitByVersion(subjects[0], named, postgres.Hours{First: row.Window, End: row.Window.Add(hour.Length)})
+	parts := splitByVersion(charged[0], named, postgres.Hours{First: row.Window, End: row.Window.Add(hour.Length)})
 	if err := loadBills(ctx, e.pool, e.ClusterID, parts); err != nil {
 		return err
 	}
@@ -152,14 +152,14 @@ func (e explanation) row(ctx context.Context, row postgres.RecordedCharge) error
 	return e.usageRow(ctx, parts[0], row)
 }
 
-// recordedSubject builds an AuditSubject from the latest version of a Subscription.
-func recordedSubject(ctx context.Context, db postgres.DB, clusterID, uid string) ([]postgres.AuditSubject, error) {
+// latestVersion builds a ChargedSubscription from the latest version of a Subscription.
+func latestVersion(ctx context.Context, db postgres.DB, clusterID, uid string) ([]postgres.ChargedSubscription, error) {
 	named, err := postgres.NamedSubscriptions(ctx, db, clusterID, "", "", uid)
 	if err != nil || len(named) == 0 {
 		return nil, errOr(err, fmt.Errorf("cannot find subscription uid %q", uid))
 	}
 	n := named[0]
-	return []postgres.AuditSubject{{
+	return []postgres.ChargedSubscription{{
 		UID: n.UID, Namespace: n.Namespace, Name: n.Name, VersionID: n.ID, ActivatedAt: n.ActivatedAt, DeactivatedAt: n.DeactivatedAt,
 	}}, nil
 }

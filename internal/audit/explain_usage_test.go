@@ -7,10 +7,13 @@ import (
 	"github.com/provider-finops/provider-finops/internal/audit"
 )
 
+// TestExplainUsage changes the fixture by SQL and checks one text that the output must
+// contain and one that it must not. Unchanged, hour 10 has 37,438 micros of CPU, and the
+// day totals 70,037,438 with its two fees.
 func TestExplainUsage(t *testing.T) {
 	const (
 		day        = "2026-04-01"
-		unguarded  = "ALTER TABLE subscription_charges DISABLE TRIGGER finalized_charge_is_history;"
+		allowEdits = "ALTER TABLE subscription_charges DISABLE TRIGGER finalized_charge_is_history;"
 		windowHour = `INSERT INTO allocation_hours (cluster_id, aggregation, hour, state, row_count, updated_at, cpu_average, name_matching)
 			VALUES ('test', 'namespace,pod,container', '2026-04-01T10:00:00Z', 'final', 3, now(), 'window', 1);`
 		typo = `INSERT INTO subscriptions (cluster_id, namespace, name, uid, generation, content_hash, valid_from, activated_at,
@@ -21,7 +24,7 @@ func TestExplainUsage(t *testing.T) {
 	)
 	cases := map[string]struct{ change, period, want, not string }{
 		"UnmatchedSource":         {typo, day, unmatched, "team-b"},
-		"UnmatchedWithoutCharges": {typo + unguarded + "DELETE FROM subscription_charges", day, unmatched + "\n\nNo charges.", "StatefulSet"},
+		"UnmatchedWithoutCharges": {typo + allowEdits + "DELETE FROM subscription_charges", day, unmatched + "\n\nNo charges.", "StatefulSet"},
 		"BeforeTheEdit":           {typo, day + "T10", "37438 micros, as recorded", "shopp"},
 		"AfterRetention":          {typo + "DELETE FROM provider_allocations", day, "day total", "Usage source"},
 		// One core-hour at 35650 and one at 38332, however long the pods ran.
@@ -37,15 +40,15 @@ func TestExplainUsage(t *testing.T) {
 			day + "T10", "37438 micros, as recorded", "DIFFERENT",
 		},
 		"TwoCurrencies": {
-			unguarded + "UPDATE subscription_charges SET currency = 'JPY' WHERE amount_micros = 40000000",
+			allowEdits + "UPDATE subscription_charges SET currency = 'JPY' WHERE amount_micros = 40000000",
 			day, "40000000 micros  JPY\n", "day total",
 		},
 		"TwoCurrenciesInOneRow": {
-			unguarded + `DELETE FROM subscription_charges WHERE charge_source <> 'cpuHour'; UPDATE subscription_charges SET currency = NULL`,
+			allowEdits + `DELETE FROM subscription_charges WHERE charge_source <> 'cpuHour'; UPDATE subscription_charges SET currency = NULL`,
 			day, "No total", "day total",
 		},
 		"FeeWithoutPriceBook": {
-			unguarded + "UPDATE subscription_charges SET currency = NULL WHERE amount_micros = 40000000",
+			allowEdits + "UPDATE subscription_charges SET currency = NULL WHERE amount_micros = 40000000",
 			day, "70037438 micros", "No total",
 		},
 	}

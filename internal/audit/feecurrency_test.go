@@ -7,6 +7,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/audit"
 )
 
+// If an Offering sets (pins) the currency of its fee, Verify must report each fee row in
+// another currency.
 func TestVerifyChecksPinnedFeeCurrency(t *testing.T) {
 	// The fixture has two final fee rows in EUR.
 	for currency, want := range map[string]int{"EUR": 0, "USD": 2} {

@@ -10,7 +10,9 @@ import (
 // A Kind is a way in which billing is incomplete.
 type Kind string
 
-// Kinds that concern the whole cluster.
+// Kinds that concern the whole cluster. Provisional rows may still change. An hour is
+// given up when it is too old to fetch. A ledger is the data under one schema and
+// cluster ID.
 const (
 	HourNotCollected Kind = "missing hours, not collected"
 	HourGivenUp      Kind = "missing hours, given up"
@@ -20,7 +22,8 @@ const (
 	DuplicateLedger  Kind = "hours charged in two ledgers"
 )
 
-// Kinds that concern one Subscription.
+// Kinds that concern one Subscription. It is unsettled if hours that it owes are
+// overdue for their final charge.
 const (
 	ChargesMissing Kind = "missing charges"
 	Unsettled      Kind = "unsettled Subscription"

@@ -16,7 +16,8 @@ type Settings struct {
 	ClusterID   string
 	Aggregation string
 
-	// OtherLedgers are the cluster's unused locations, as returned by postgres.Locate.
+	// OtherLedgers are other schemas or cluster IDs that hold rows of this cluster.
+	// See postgres.Locate.
 	OtherLedgers []postgres.Location
 
 	// Grace is passed to CompletenessQuery.Grace.
@@ -29,6 +30,7 @@ func FromEnvironment(getenv func(string) string) (Settings, error) {
 	v := environment.New(getenv)
 	s := Settings{Database: v.Database(application), ClusterID: v.ClusterID(), Aggregation: v.Aggregation()}
 	limits := v.Limits()
+	// The longest that a collector waits for late usage, plus one hourly run.
 	s.Grace = limits.SettleDelay + limits.ConfirmAfter + time.Hour
 	return s, v.Err()
 }

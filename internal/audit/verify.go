@@ -127,11 +127,11 @@ func requireKnown(ctx context.Context, db postgres.DB, clusterID, uid string) er
 	if uid == "" {
 		return postgres.RequireCluster(ctx, db, clusterID)
 	}
-	_, unknown := recordedSubject(ctx, db, clusterID, uid)
+	_, unknown := latestVersion(ctx, db, clusterID, uid)
 	if unknown == nil || uuid.Validate(uid) != nil {
 		return unknown
 	}
-	charged, err := postgres.AuditSubjects(ctx, db, clusterID, uid)
+	charged, err := postgres.ChargedSubscriptions(ctx, db, clusterID, uid)
 	if err == nil && len(charged) == 0 {
 		err = unknown
 	}
@@ -161,9 +161,9 @@ func (v *verification) hourRange(ctx context.Context, db postgres.DB, q Request)
 	return span, span.First.Before(span.End), nil
 }
 
-// nextHour returns the next hour to compare, or the zero time. After the latest
-// watermark it jumps to the next final row, because close-out rows can be centuries
-// ahead.
+// nextHour returns the next hour to compare, or the zero time. Past the hours that
+// charge runs have finalized, it jumps to the next final row: the last fee of a deleted
+// Subscription is written in advance and can be centuries ahead.
 func (v *verification) nextHour(ctx context.Context, uid string, from time.Time) (time.Time, error) {
 	for _, t := range v.spans {
 		if from.Before(t.finalEnd) {

@@ -38,7 +38,7 @@ type versionSpan struct {
 // loadSpans returns the spans ordered by UID and hour. Their number grows with version
 // changes, not with charged hours.
 func loadSpans(ctx context.Context, db postgres.DB, clusterID, uid string, hours postgres.Hours) ([]*versionSpan, error) {
-	subjects, err := postgres.AuditSubjects(ctx, db, clusterID, uid)
+	charged, err := postgres.ChargedSubscriptions(ctx, db, clusterID, uid)
 	if err != nil {
 		return nil, err
 	}
@@ -48,7 +48,7 @@ func loadSpans(ctx context.Context, db postgres.DB, clusterID, uid string, hours
 	}
 
 	var all []*versionSpan
-	for _, s := range subjects {
+	for _, s := range charged {
 		own := 0
 		for own < len(changes) && changes[own].UID == s.UID {
 			own++
@@ -65,7 +65,7 @@ func loadSpans(ctx context.Context, db postgres.DB, clusterID, uid string, hours
 // splitByVersion splits hours at each version change. Hours without rows belong to the
 // preceding span, or to the first one. Without any rows, the latest versions apply. An
 // unrecorded Subscription gets one span that expects no charges.
-func splitByVersion(s postgres.AuditSubject, changes []postgres.VersionChange, hours postgres.Hours) []*versionSpan {
+func splitByVersion(s postgres.ChargedSubscription, changes []postgres.VersionChange, hours postgres.Hours) []*versionSpan {
 	if s.VersionID == 0 {
 		return []*versionSpan{{uid: s.UID, name: "unrecorded", first: hours.First, end: hours.End, usage: -1}}
 	}

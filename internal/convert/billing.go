@@ -12,8 +12,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// Terms converts an Offering's pricing. It returns an error for an invalid fee or
-// meter.
+// Terms converts an Offering's pricing: its recurring fee and the meters that price
+// usage. It returns an error if one is invalid.
 func Terms(p v1alpha1.Pricing) (charge.Terms, error) {
 	var fee *tick.Terms
 	if f := p.SubscriptionFee; f != nil {

@@ -2,8 +2,8 @@ package convert
 
 import "github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 
-// CollectsCharges reports whether a CostJob charges and releases Subscriptions. A
-// CostJob that is being deleted does not.
+// CollectsCharges reports whether a CostJob charges Subscriptions and removes the
+// finalizer of deleted ones. A CostJob that is being deleted does not.
 func CollectsCharges(j *v1alpha1.CostJob) bool {
 	return j.Spec.Type == v1alpha1.CostJobTypeSubscriptionChargeCollection && j.DeletionTimestamp == nil
 }

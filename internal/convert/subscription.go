@@ -10,8 +10,8 @@ import (
 )
 
 // ActiveSince returns when the Active condition became True, or the zero time if it is
-// not True. This is wall-clock time rather than business time, so it can be compared
-// with creation timestamps.
+// not True. Unlike status.activatedAt, it is not shifted by --clock-offset, so it can be
+// compared with creation timestamps.
 func ActiveSince(s *v1alpha1.Subscription) time.Time {
 	c := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeActive)
 	if c == nil || c.Status != metav1.ConditionTrue {

@@ -483,11 +483,11 @@ func sqlMutants() []mutant {
 		},
 		{
 			name: "an hour within the settle delay is finalized",
-			file: sqlDir + "/finalize_stragglers.sql",
-			old:  " AND a.hour <> ALL (@spared::timestamptz[])\n",
-			new:  " AND coalesce(@spared::timestamptz[] IS NOT NULL, true)\n",
+			file: sqlDir + "/finalize_remaining.sql",
+			old:  " AND a.hour <> ALL (@excluded_hours::timestamptz[])\n",
+			new:  " AND coalesce(@excluded_hours::timestamptz[] IS NOT NULL, true)\n",
 			pkg:  postgresDir,
-			run:  "TestFinalizeStragglers",
+			run:  "TestFinalizeRemaining",
 		},
 		{
 			name: "the oldest Subscription version is charged",

@@ -8,6 +8,7 @@ import (
 	"testing"
 )
 
+// Each password contains 4711, which a URL parser could take for a port or a host.
 func TestMalformedURLDoesNotLeakPassword(t *testing.T) {
 	for _, base := range []string{
 		"http://me:4711/x@127.0.0.1", "http://me:4711?x@127.0.0.1", "http://me:4711#x@127.0.0.1", "http://me:x@4711/y@127.0.0.1",
@@ -19,6 +20,7 @@ func TestMalformedURLDoesNotLeakPassword(t *testing.T) {
 	}
 }
 
+// Errors quote the response, in which a proxy may repeat the request's credentials.
 func TestEchoedCredentialsAreRedacted(t *testing.T) {
 	for _, status := range []int{http.StatusOK, http.StatusUnauthorized} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -10,6 +10,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
+// Columns that an administrator adds must not break inserting or replacing an hour. The
+// replacement has 2 cores for 3600 seconds.
 func TestStoreHourWithAddedColumns(t *testing.T) {
 	pool := allocationDatabase(t)
 	for _, table := range []string{"allocation_days", "provider_allocations"} {
@@ -28,6 +30,8 @@ func TestStoreHourWithAddedColumns(t *testing.T) {
 	}
 }
 
+// A changed search_path must not create a second set of tables, in which every hour
+// would be charged again.
 func TestChangedSearchPathStartsNoSecondLedger(t *testing.T) {
 	db := pgtest.Database(t)
 	db.Run(t, "CREATE SCHEMA data")

@@ -43,7 +43,9 @@ type Scope struct {
 	Aggregation string
 }
 
-// A Batch describes one hour of allocations to store.
+// A Batch describes one hour of allocations to store. An allocation is the usage of one
+// workload as OpenCost reports it. Rows are provisional, and may be replaced, until they
+// are final.
 type Batch struct {
 	Scope
 
@@ -172,9 +174,10 @@ func (b Batch) key() pgx.StrictNamedArgs {
 	return pgx.StrictNamedArgs{"cluster_id": b.ClusterID, "aggregation": b.Aggregation, "hour": b.Hour}
 }
 
-// rollUpArgs applies a window average to the daily rollup only for final rows.
-// Provisional rows are subtracted again when they are replaced, possibly under
-// other rules or by an older collector, so they always count by run time.
+// rollUpArgs returns the arguments for adding rows to the daily totals. A CPU average
+// over the whole hour is multiplied by 3600 seconds only for final rows. Provisional
+// rows always use the pod's run time, so that any collector version subtracts the same
+// amount when it replaces them.
 func (b Batch) rollUpArgs() pgx.StrictNamedArgs {
 	args := b.key()
 	args["cpu_over_window"] = b.Finalized && b.Rules.CPUOverWindow

@@ -17,6 +17,7 @@ import (
 func TestSizeOfHoursWrittenTwice(t *testing.T) {
 	const hours, rows = 30, 1_000
 	pool := allocationDatabase(t)
+	// The multipliers are arbitrary. They give the values realistic numbers of digits.
 	measurements := func(hour time.Time, minutes int) []collection.Measurement {
 		all := make([]collection.Measurement, rows)
 		for n := range all {

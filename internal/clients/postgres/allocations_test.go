@@ -30,6 +30,8 @@ var allocationHour = time.Date(2026, 4, 1, 12, 0, 0, 0, time.UTC)
 
 var allocationScope = postgres.Scope{ClusterID: cluster, Aggregation: collection.DefaultAggregation}
 
+// TestStoreHour stores one hour repeatedly and checks its rows and the daily rollup.
+// "web-1 0.5" is a pod that used 0.5 cores for the hour, or 1800 core-seconds.
 func TestStoreHour(t *testing.T) {
 	type step struct {
 		rows      []collection.Measurement

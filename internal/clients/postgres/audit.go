@@ -14,8 +14,8 @@ import (
 )
 
 var (
-	//go:embed sql/audit_subjects.sql
-	auditSubjectsSQL string
+	//go:embed sql/charged_subscriptions.sql
+	chargedSubscriptionsSQL string
 
 	//go:embed sql/audit_versions.sql
 	auditVersionsSQL string
@@ -39,31 +39,31 @@ var (
 	namedSubscriptionsSQL string
 )
 
-// An AuditSubject is the latest version of a Subscription that has final charges
-// or a watermark.
-type AuditSubject struct {
+// A ChargedSubscription is the latest stored version of a Subscription that has final
+// charges or a watermark (its latest final hour).
+type ChargedSubscription struct {
 	UID               string
 	Namespace         string
 	Name              string
-	VersionID         int64 // Zero if it was never mirrored; the name is then empty.
+	VersionID         int64 // Zero if no version is stored; the name is then empty.
 	ActivatedAt       *time.Time
 	DeactivatedAt     *time.Time
 	OfferingVersionID int64      // Zero if no Offering was recorded.
 	FinalizedThrough  *time.Time // Its watermark, nil if there is none.
 }
 
-// AuditSubjects returns the subjects of a cluster, ordered by UID. A non-empty uid
-// selects one Subscription.
-func AuditSubjects(ctx context.Context, db DB, clusterID, uid string) ([]AuditSubject, error) {
-	rows, err := db.Query(ctx, auditSubjectsSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "uid": uid})
+// ChargedSubscriptions lists them for a cluster, ordered by UID. A non-empty uid selects
+// one Subscription.
+func ChargedSubscriptions(ctx context.Context, db DB, clusterID, uid string) ([]ChargedSubscription, error) {
+	rows, err := db.Query(ctx, chargedSubscriptionsSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "uid": uid})
 	if err != nil {
 		return nil, fmt.Errorf("cannot list the charged subscriptions: %w", err)
 	}
-	subjects, err := pgx.CollectRows(rows, pgx.RowToStructByName[AuditSubject])
+	charged, err := pgx.CollectRows(rows, pgx.RowToStructByName[ChargedSubscription])
 	if err != nil {
 		return nil, fmt.Errorf("cannot list the charged subscriptions: %w", err)
 	}
-	return subjects, nil
+	return charged, nil
 }
 
 // A VersionChange is the first hour from which a Subscription's final charges

@@ -36,7 +36,7 @@ func TestAuditReadsOnlySelectedSubscription(t *testing.T) {
 	var read int64
 	err = pgx.BeginFunc(t.Context(), db.Pool, func(tx pgx.Tx) error {
 		for range times {
-			subjects, err := postgres.AuditSubjects(t.Context(), tx, billingCluster, firstUID)
+			charged, err := postgres.ChargedSubscriptions(t.Context(), tx, billingCluster, firstUID)
 			if err != nil {
 				return err
 			}
@@ -44,8 +44,8 @@ func TestAuditReadsOnlySelectedSubscription(t *testing.T) {
 			if err != nil {
 				return err
 			}
-			if len(subjects) != 1 || len(changes) != 1 {
-				t.Errorf("got subjects %v and version changes %v, want one of each", subjects, changes)
+			if len(charged) != 1 || len(changes) != 1 {
+				t.Errorf("got charged %v and version changes %v, want one of each", charged, changes)
 			}
 		}
 		return tx.QueryRow(t.Context(), `
@@ -59,9 +59,9 @@ func TestAuditReadsOnlySelectedSubscription(t *testing.T) {
 	}
 }
 
-// Listing subjects must read only a few charges per Subscription, however long its
+// Listing the charged Subscriptions must read only a few charges per Subscription, however long its
 // history is.
-func TestAuditSubjectsUsesSkipScan(t *testing.T) {
+func TestChargedSubscriptionsUsesSkipScan(t *testing.T) {
 	pool := chargeDatabase(t)
 	const subscriptions, days = 200, 20
 	charge := func(cluster, uids string, final bool) {
@@ -81,16 +81,16 @@ func TestAuditSubjectsUsesSkipScan(t *testing.T) {
 
 	var read int64
 	err := pgx.BeginFunc(t.Context(), pool, func(tx pgx.Tx) error {
-		subjects, err := postgres.AuditSubjects(t.Context(), tx, "east", "")
+		charged, err := postgres.ChargedSubscriptions(t.Context(), tx, "east", "")
 		if err != nil {
 			return err
 		}
-		if want := subscriptions + 2; len(subjects) != want { // Plus firstUID and one that has only a watermark.
-			t.Errorf("want %d subjects, got %d", want, len(subjects))
+		if want := subscriptions + 2; len(charged) != want { // Plus firstUID and one that has a final hour but no charge.
+			t.Errorf("want %d charged, got %d", want, len(charged))
 		}
-		for _, s := range subjects {
+		for _, s := range charged {
 			if s.UID == secondUID {
-				t.Error("AuditSubjects() includes a Subscription without final charges")
+				t.Error("ChargedSubscriptions() includes a Subscription without final charges")
 			}
 		}
 		return tx.QueryRow(t.Context(), `

@@ -34,7 +34,8 @@ var (
 // disableNestedLoopsLocalSQL limits disableNestedLoopsSQL to one transaction.
 const disableNestedLoopsLocalSQL = "SET LOCAL enable_nestloop = off"
 
-// A Charge is the amount billed to a Subscription for one hour and one source.
+// A Charge is the amount billed to a Subscription for one hour and one source, which is
+// the fee or a usage meter. It is provisional, and may change, until Finalized is set.
 type Charge struct {
 	SubscriptionUID string
 	WindowStart     time.Time
@@ -60,7 +61,7 @@ type Charge struct {
 type ChargedWindow struct {
 	SubscriptionUID  string
 	First            time.Time
-	FinalizedThrough time.Time // The new watermark, or zero to leave it unchanged.
+	FinalizedThrough time.Time // The new watermark (latest final hour), or zero to leave it unchanged.
 }
 
 // Hours is the half-open range [First, End).

@@ -111,6 +111,8 @@ const (
 	secondUID = "22222222-2222-2222-2222-222222222222"
 )
 
+// TestChargesAreMerged stores successive batches. Provisional rows follow the latest
+// batch, final rows never change, and the watermark (latest final hour) only advances.
 func TestChargesAreMerged(t *testing.T) {
 	db := pgtest.Database(t)
 	if _, err := postgres.EnsureMonths(t.Context(), db.Pool, chargeHour, chargeHour); err != nil {
@@ -207,6 +209,8 @@ func TestChargesAreMerged(t *testing.T) {
 	}
 }
 
+// The amounts are powers of ten, so each digit of a total shows whether a row was
+// included.
 func TestSummaries(t *testing.T) {
 	db := pgtest.Database(t)
 	monthStart := time.Date(2026, 3, 1, 0, 0, 0, 0, time.UTC)

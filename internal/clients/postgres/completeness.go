@@ -26,7 +26,7 @@ var (
 // CollectorProgress is how far the collectors of a cluster have come. A time is
 // zero if there is no such record.
 type CollectorProgress struct {
-	FirstHour, LastHour    time.Time // Of the collection ledger, both included.
+	FirstHour, LastHour    time.Time // The hours that the allocation collector recorded, both included.
 	CollectedAt, ChargedAt time.Time // The latest write of each collector.
 	FirstCharge            time.Time // The oldest hour that still has a charge.
 }
@@ -45,11 +45,12 @@ func ReadCollectorProgress(ctx context.Context, db DB, s Scope) (CollectorProgre
 	}, nil
 }
 
-// A CollectedHour is an entry of the collection ledger.
+// A CollectedHour is an entry of the ledger, which records the outcome of collecting
+// each hour from OpenCost.
 type CollectedHour struct {
 	Hour             time.Time
 	State            collection.State
-	Doubt            string // Empty if the collector recorded none.
+	Doubt            string // Why its usage may be incomplete, or empty.
 	OtherAggregation bool
 	GivenUp          bool
 	NoUsage          bool // It has rows, and none with CPU or memory usage.
@@ -111,8 +112,9 @@ func ChargeCoverages(ctx context.Context, db DB, clusterID, uid string, hours Ho
 	return all, nil
 }
 
-// supersededByUID has a key for each missing Subscription. An audit does not
-// migrate, so the table may not exist yet.
+// supersededByUID has a key for each Subscription whose object disappeared. The value is
+// true if a restored copy is billed instead. An audit does not migrate, so the table may
+// not exist yet.
 func supersededByUID(ctx context.Context, db DB, clusterID string) (map[string]bool, error) {
 	superseded := map[string]bool{}
 	if found, err := exists(ctx, db, "SELECT to_regclass('missing_subscriptions') IS NOT NULL"); err != nil || !found {

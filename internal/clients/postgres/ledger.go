@@ -22,8 +22,8 @@ var (
 	//go:embed sql/record_hour.sql
 	recordHourSQL string
 
-	//go:embed sql/finalize_stragglers.sql
-	finalizeStragglersSQL string
+	//go:embed sql/finalize_remaining.sql
+	finalizeRemainingSQL string
 
 	//go:embed sql/summary_is_stale.sql
 	summaryIsStaleSQL string
@@ -144,7 +144,7 @@ func sanitizeMessage(text string) string {
 
 // FinalizeBounds selects the hours to finalize without another fetch.
 type FinalizeBounds struct {
-	Pinned   time.Time   // Exclusive upper bound for the scope's aggregation.
+	Pinned   time.Time   // The hour of the run. Earlier hours of the scope are finalized.
 	Oldest   time.Time   // The oldest hour that is still fetched; the bound for other aggregations.
 	Excluded []time.Time // Hours of the scope that stay provisional regardless of age.
 }
@@ -152,9 +152,9 @@ type FinalizeBounds struct {
 // FinalizeRemaining finalizes the rows that earlier runs left provisional and
 // returns their number.
 func FinalizeRemaining(ctx context.Context, db DB, s Scope, t FinalizeBounds, at time.Time) (int64, error) {
-	rows, err := db.Query(ctx, finalizeStragglersSQL, pgx.StrictNamedArgs{
+	rows, err := db.Query(ctx, finalizeRemainingSQL, pgx.StrictNamedArgs{
 		"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "pinned": t.Pinned, "oldest": t.Oldest,
-		"spared": append([]time.Time{}, t.Excluded...), "updated_at": at,
+		"excluded_hours": append([]time.Time{}, t.Excluded...), "updated_at": at,
 	})
 	if err != nil {
 		return 0, fmt.Errorf("cannot finalize provisional allocations before hour %q: %w", t.Pinned.UTC().Format(time.RFC3339), err)

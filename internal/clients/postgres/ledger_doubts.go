@@ -23,8 +23,8 @@ var (
 	ledgerTotalsSQL string
 )
 
-// OverdueHours returns, in ascending order, the hours before oldest that lack a
-// complete response and have not been given up yet.
+// OverdueHours returns, in ascending order, the hours before oldest for which OpenCost
+// never gave a complete response and that are not yet recorded as missed.
 func OverdueHours(ctx context.Context, db DB, s Scope, oldest time.Time) ([]time.Time, error) {
 	var first, until time.Time
 	overdue := []time.Time{} // Nil would be NULL as a parameter.
@@ -68,7 +68,7 @@ func RecordMissedHours(ctx context.Context, db DB, s Scope, oldest, at time.Time
 // each hour.
 type LedgerTotals struct {
 	Doubtful   int64                      // Hours that wait for late data.
-	Incomplete map[collection.Doubt]int64 // Hours that no longer wait.
+	Incomplete map[collection.Doubt]int64 // Hours finalized with usage possibly missing, by cause.
 
 	LateChanges, IdleGPURows, DroppedGPURows int64
 }

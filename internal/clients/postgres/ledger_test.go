@@ -51,6 +51,8 @@ func TestLateChanges(t *testing.T) {
 	}
 }
 
+// TestRecordHour follows one entry of the ledger, which records the outcome of
+// collecting each hour. An entry is shown as state|rows|failures|error|update time.
 func TestRecordHour(t *testing.T) {
 	pool := allocationDatabase(t)
 	record := func(state collection.State, err error, at time.Time) {
@@ -98,7 +100,7 @@ func TestRecordHour(t *testing.T) {
 	}
 }
 
-func TestCollectionEvidence(t *testing.T) {
+func TestReadBoundaryInput(t *testing.T) {
 	pool := allocationDatabase(t)
 	read := func() collection.BoundaryInput {
 		t.Helper()
@@ -141,7 +143,9 @@ func TestCollectionEvidence(t *testing.T) {
 	}
 }
 
-func TestFinalizeStragglers(t *testing.T) {
+// Hours are relative to allocationHour. The run is at hour 2 and refetches back to hour
+// -70.
+func TestFinalizeRemaining(t *testing.T) {
 	pool := allocationDatabase(t)
 	seedHour(t, pool, -80, collection.Failed, "open") // Too old to retry.
 	seedHour(t, pool, 0, collection.Open, "open")
@@ -153,7 +157,7 @@ func TestFinalizeStragglers(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	settle := func() int64 {
+	run := func() int64 {
 		t.Helper()
 		n, err := postgres.FinalizeRemaining(t.Context(), pool, allocationScope, postgres.FinalizeBounds{
 			Pinned: allocationHour.Add(2 * time.Hour), Oldest: allocationHour.Add(-70 * time.Hour), Excluded: []time.Time{allocationHour.Add(time.Hour)},
@@ -164,7 +168,7 @@ func TestFinalizeStragglers(t *testing.T) {
 		return n
 	}
 
-	if n := settle(); n != 3 {
+	if n := run(); n != 3 {
 		t.Errorf("FinalizeRemaining() = %d, want 3: hours -80 and 0, and the old hour of the other aggregation", n)
 	}
 	want := []string{
@@ -178,7 +182,7 @@ func TestFinalizeStragglers(t *testing.T) {
 	if diff := cmp.Diff(want, queryStrings(t, pool, "SELECT state FROM allocation_hours ORDER BY hour")); diff != "" {
 		t.Errorf("states: -want, +got:\n%s", diff)
 	}
-	if n := settle(); n != 0 {
+	if n := run(); n != 0 {
 		t.Errorf("%d rows were finalized twice", n)
 	}
 }
@@ -191,7 +195,7 @@ func TestRecordMissedHours(t *testing.T) {
 	seedHour(t, pool, 0, collection.Failed, "") // The oldest that is fetched again.
 	seedHour(t, pool, 1, collection.Open, "")
 
-	settle := func() []time.Time {
+	run := func() []time.Time {
 		t.Helper()
 		missed, err := postgres.RecordMissedHours(t.Context(), pool, allocationScope, allocationHour, allocationHour.Add(2*time.Hour))
 		if err != nil {
@@ -204,7 +208,7 @@ func TestRecordMissedHours(t *testing.T) {
 	for n := -80; n < 0; n++ {
 		missed = append(missed, allocationHour.Add(time.Duration(n)*time.Hour))
 	}
-	if diff := cmp.Diff(missed, settle(), cmp.Comparer(time.Time.Equal)); diff != "" {
+	if diff := cmp.Diff(missed, run(), cmp.Comparer(time.Time.Equal)); diff != "" {
 		t.Errorf("missed hours: -want, +got:\n%s", diff)
 	}
 	want := slices.Concat([]string{"empty -", "failed given up: cut off", "open -"},
@@ -212,7 +216,7 @@ func TestRecordMissedHours(t *testing.T) {
 	if diff := cmp.Diff(want, queryStrings(t, pool, "SELECT state || ' ' || coalesce(last_error, '-') FROM allocation_hours ORDER BY hour")); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
-	if got := settle(); len(got) > 0 {
+	if got := run(); len(got) > 0 {
 		t.Errorf("second RecordMissedHours() = %s, want none", got)
 	}
 }

@@ -9,6 +9,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
+// TestLocateClusterID stores rows under cluster IDs that differ only in whitespace, such
+// as a Secret's trailing newline, and checks which ID a process continues with. The
+// identity tells clusters apart; unused counts the same cluster's other IDs.
 func TestLocateClusterID(t *testing.T) {
 	type stored struct{ id, identity, subscription string } // Oldest first.
 	both := []stored{{"prod", "a", ""}, {"prod\n", "a", ""}}
@@ -56,6 +59,8 @@ func TestLocateClusterID(t *testing.T) {
 	}
 }
 
+// An existing schema whose name has stray whitespace stays in use. A new name is
+// trimmed.
 func TestLocateSchema(t *testing.T) {
 	cfg := postgres.Config{DSN: pgtest.Empty(t), Owner: postgres.Owner{ClusterID: "default", Identity: "a"}}
 	for _, cfg.Schema = range []string{"finops\n", "\n"} {

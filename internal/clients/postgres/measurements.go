@@ -27,7 +27,7 @@ type Measurement struct {
 	Start, End     time.Time
 	Final          bool
 	PricebookID    int64            // Zero if it has none.
-	Rules          collection.Rules // The rules recorded for its hour.
+	Rules          collection.Rules // How CPU averages and workload names of its hour are interpreted.
 
 	Cores        *big.Rat // Average.
 	GPUs         *big.Rat // Average.

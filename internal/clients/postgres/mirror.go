@@ -10,7 +10,8 @@ import (
 	"time"
 )
 
-// An Object holds the fields common to all mirrored Kubernetes objects.
+// An Object holds the fields common to all objects in the mirror, the database's
+// versioned copy of Offerings and Subscriptions.
 type Object struct {
 	Namespace  string
 	Name       string

@@ -19,7 +19,8 @@ var (
 	addMissingSubscriptionsSQL string
 )
 
-// AddMissingSubscriptions adds a version for each Subscription that has none, or
+// AddMissingSubscriptions updates the mirror, the database's versioned copy of the
+// objects. It adds a version for each Subscription that has none, or
 // whose active period or usage sources differ from its latest version. It calls
 // each with the latest version ID of every Subscription, ordered by UID.
 //

@@ -21,7 +21,8 @@ var (
 	recordedOfferingsSQL string
 )
 
-// A LatestOffering is the latest version of an Offering that is not deleted.
+// A LatestOffering is the latest version of an existing Offering in the mirror, the
+// database's versioned copy of the objects.
 type LatestOffering struct {
 	ID          int64
 	UID         string
@@ -63,11 +64,11 @@ type LatestSubscription struct {
 	DeactivatedAt     *time.Time
 
 	// DeletedAt is set on a tombstone: a deleted ancestor of an existing
-	// Subscription, whose parent reference is needed to reach the family's root.
+	// Subscription, whose parent reference is needed to reach the topmost parent.
 	DeletedAt *time.Time
 
 	// RestoredUID is the uid of the object that continues this record, and
-	// RestoredAt when the two were linked. RestoreCompleted means that every gate
+	// RestoredAt when the two were linked. RestoreCompleted means that every activation check
 	// has passed since.
 	RestoredUID      string
 	RestoredAt       *time.Time

@@ -24,8 +24,10 @@ var (
 	completeRestoresSQL string
 )
 
-// A RestoreCandidate is a Subscription object that has no activated version under
-// its own uid. The times come from its status. Zero values mean absent.
+// A RestoreCandidate is a Subscription object that may have been restored from a backup,
+// which gives it a new uid. It has no activated version under that uid and may continue
+// a record, the stored versions and charges of an earlier uid. The times come from its
+// status. Zero values mean absent.
 type RestoreCandidate struct {
 	UID               string    `json:"uid"`
 	Namespace         string    `json:"namespace"`

@@ -20,12 +20,14 @@ func restoreHour(n int) time.Time {
 	return aprilNoon.Add(time.Duration(n) * time.Hour)
 }
 
+// webRecord is a stored Subscription "web" that is active between two restoreHours.
 func webRecord(uid string, from, to int) postgres.Subscription {
 	s := subscription(uid, "web")
 	s.ActivatedAt, s.DeactivatedAt = restoreHour(from), restoreHour(to)
 	return s
 }
 
+// webCandidate is an object "web" whose status has the given restoreHours.
 func webCandidate(uid string, from, to int) postgres.RestoreCandidate {
 	return postgres.RestoreCandidate{
 		UID: uid, Namespace: "team-a", Name: "web", OfferingNamespace: "catalog", OfferingName: "base",
@@ -42,6 +44,8 @@ func storeInOrder(t *testing.T, db postgres.DB, clusterID string, records ...pos
 	}
 }
 
+// A restore from backup gives an object a new uid, here uidD. Each case checks which
+// stored Subscription it continues (adopts), if any.
 func TestAdoptSubscriptions(t *testing.T) {
 	type records = []postgres.Subscription
 	open, ended := webRecord(uidA, 1, 0), webRecord(uidA, 1, 2)
@@ -88,6 +92,7 @@ func TestAdoptSubscriptions(t *testing.T) {
 	}
 }
 
+// Each of several restores must continue the original record.
 func TestAdoptRepeatedly(t *testing.T) {
 	db, ctx := pgtest.Database(t), t.Context()
 	adopt := func(c postgres.RestoreCandidate) {
@@ -121,6 +126,7 @@ func TestAdoptRepeatedly(t *testing.T) {
 	adopt(webCandidate(uidD, 3, 0))
 }
 
+// A record must not be adopted while another transaction is deactivating it.
 func TestAdoptWaitsForSettlement(t *testing.T) {
 	db, ctx := pgtest.Database(t), t.Context()
 	storeInOrder(t, db.Pool, cluster, webRecord(uidA, 1, 0))

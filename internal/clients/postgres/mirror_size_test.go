@@ -58,7 +58,8 @@ func TestStoreAvoidsSequentialScans(t *testing.T) {
 	}
 }
 
-// seqScanRows returns the number of mirror rows read by sequential scans.
+// seqScanRows returns the number of Subscription and Offering versions read by
+// sequential scans.
 func seqScanRows(ctx context.Context, t *testing.T, pool *pgxpool.Pool) (read int64) {
 	t.Helper()
 	for _, sql := range []string{"SELECT pg_stat_force_next_flush()", "SELECT 1"} { // The second statement waits for the flush.

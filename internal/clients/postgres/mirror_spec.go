@@ -13,8 +13,9 @@ import (
 //go:embed sql/subscription_spec_at.sql
 var subscriptionSpecAtSQL string
 
-// SubscriptionSpecAt returns the newest mirrored spec of a Subscription up to the
-// given generation, or nil if there is none.
+// SubscriptionSpecAt returns the newest spec of a Subscription up to the given
+// generation from the mirror, the database's versioned copy of the objects. It returns
+// nil if there is none.
 func SubscriptionSpecAt(ctx context.Context, db DB, clusterID, uid string, generation int64) (json.RawMessage, error) {
 	rows, err := db.Query(ctx, subscriptionSpecAtSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "uid": uid, "generation": generation})
 	if err != nil {

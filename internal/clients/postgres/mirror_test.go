@@ -50,6 +50,8 @@ func childOf(uid, name string) func(*postgres.Subscription) {
 	}
 }
 
+// TestHash checks which changes create a version in the mirror, the database's copy of
+// the objects. want is true if the hash stays the same.
 func TestHash(t *testing.T) {
 	base := subscription(uidA, "web")
 

@@ -80,14 +80,14 @@ func TestPlansWithStaleStatistics(t *testing.T) {
 		return n
 	}
 
-	subjects := func(yield func(postgres.MeteredSubscription) bool) {
+	metered := func(yield func(postgres.MeteredSubscription) bool) {
 		for _, version := range versions {
 			if !yield(postgres.MeteredSubscription{VersionID: version, ActiveFrom: chargeHour, FirstWindow: hours.First, EndWindow: hours.End}) {
 				return
 			}
 		}
 	}
-	must(postgres.StageUsage(t.Context(), conn, billingCluster, subjects))
+	must(postgres.StageUsage(t.Context(), conn, billingCluster, metered))
 	must(pgx.BeginFunc(t.Context(), conn, func(tx pgx.Tx) error {
 		matches, err := os.ReadFile("sql/usage_matches.sql")
 		must(err)

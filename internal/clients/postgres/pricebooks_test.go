@@ -12,6 +12,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
+// Each distinct combination of currency and rates is stored once. want is the row's ID.
 func TestStorePriceBook(t *testing.T) {
 	pool := pgtest.Database(t).Pool
 	book := func(currency string, tariff pricing.ParsedRates) postgres.PriceBook {

@@ -62,7 +62,8 @@ func UnsettledRecords(ctx context.Context, db DB, clusterID string) (map[string]
 	return records, nil
 }
 
-// A MissingRecord has what is needed to settle a Subscription without its object.
+// A MissingRecord describes a Subscription whose object disappeared before its release.
+// It has what is needed to settle it, that is, to write its last charges.
 type MissingRecord struct {
 	UID               string
 	ObjectUID         string // Differs from UID after a restore.

@@ -23,13 +23,13 @@ var (
 	unmatchedSourcesSQL string
 )
 
-// UnmatchedSources are the usage sources of one staged Subscription that have
-// never matched an allocation.
+// UnmatchedSources are the entries of a Subscription's spec.usageSources that have never
+// matched a workload reported by OpenCost.
 type UnmatchedSources struct {
-	Subject int
-	Indexes []int // Into spec.usageSources; the first ten.
-	Count   int
-	Since   time.Time // All of them have been checked from this hour on.
+	SubscriptionIndex int   // Position in the input of [StageUsage].
+	Indexes           []int // Into spec.usageSources; the first ten.
+	Count             int
+	Since             time.Time // All of them have been checked from this hour on.
 }
 
 // CheckSources records which sources staged by [StageUsage] match an allocation
@@ -57,10 +57,10 @@ func CheckSources(ctx context.Context, db DB, s Scope, end time.Time, hours int)
 	return unmatched, nil
 }
 
-// ExtendSourceWindows makes the next [CheckSources] on the connection search each
-// subject's unmatched sources from the first hour at the same index.
-func ExtendSourceWindows(ctx context.Context, db DB, subjects []int, firstHours []time.Time) error {
-	if _, err := db.Exec(ctx, extendSourceWindowsSQL, pgx.StrictNamedArgs{"subjects": subjects, "first_hours": firstHours}); err != nil {
+// ExtendSourceWindows makes the next [CheckSources] on the connection search further
+// back: from firstHours[i] for the Subscription staged at indexes[i].
+func ExtendSourceWindows(ctx context.Context, db DB, indexes []int, firstHours []time.Time) error {
+	if _, err := db.Exec(ctx, extendSourceWindowsSQL, pgx.StrictNamedArgs{"indexes": indexes, "first_hours": firstHours}); err != nil {
 		return fmt.Errorf("cannot extend the search for usage sources: %w", err)
 	}
 	return nil

@@ -14,7 +14,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/reference"
 )
 
-// recordRules writes the rules of an hour to the ledger and to its reference rows.
+// recordRules sets how an hour's CPU averages and workload names are interpreted, both
+// in the database and in the rows for the independent reference calculator.
 func recordRules(t *testing.T, pool *pgxpool.Pool, hour time.Time, rows []reference.Allocation, rules collection.Rules) {
 	t.Helper()
 	record := postgres.HourRecord{Hour: hour, State: collection.Final, Rules: &rules}
@@ -26,7 +27,9 @@ func recordRules(t *testing.T, pool *pgxpool.Pool, hour time.Time, rows []refere
 	}
 }
 
-// TestUsageNameMatching checks SQL, Go and the reference against one table.
+// TestUsageNameMatching checks that SQL, Go and the reference agree on whether a usage
+// source (resourceType, name) selects a workload (kind, controller, pod). legacy is the
+// result for hours stored by earlier releases, and current for new hours.
 func TestUsageNameMatching(t *testing.T) {
 	cases := []struct {
 		id, resourceType, name string
@@ -61,18 +64,18 @@ func TestUsageNameMatching(t *testing.T) {
 		db, end := pgtest.Database(t), chargeHour.Add(time.Hour)
 		rows := make([]reference.Allocation, len(cases))
 		sources := make([]reference.Source, len(cases))
-		subjects := make([]postgres.MeteredSubscription, len(cases))
+		metered := make([]postgres.MeteredSubscription, len(cases))
 		for i, tc := range cases {
 			rows[i] = reference.Allocation{
 				Namespace: tc.id, Kind: tc.kind, Controller: tc.controller, Pod: tc.pod, Start: chargeHour, End: end,
 				CPU: "1", RAM: "0", GPU: "0", PVByteHours: "0", Sent: "0", Received: "0",
 			}
 			sources[i] = reference.Source{Kind: tc.resourceType, Name: tc.name, Namespace: tc.id}
-			subjects[i] = postgres.MeteredSubscription{VersionID: seedSources(t, db.Pool, sources[i:i+1]), ActiveFrom: chargeHour, FirstWindow: chargeHour, EndWindow: end}
+			metered[i] = postgres.MeteredSubscription{VersionID: seedSources(t, db.Pool, sources[i:i+1]), ActiveFrom: chargeHour, FirstWindow: chargeHour, EndWindow: end}
 		}
 		seedAllocations(t, db.Pool, chargeHour, rows, nil)
 		recordRules(t, db.Pool, chargeHour, rows, collection.Rules{Matching: matching})
-		inSQL := subjectsWithUsage(t, db.Pool, subjects)
+		inSQL := indexesWithUsage(t, db.Pool, metered)
 
 		for i, tc := range cases {
 			want := tc.current
@@ -87,14 +90,14 @@ func TestUsageNameMatching(t *testing.T) {
 	}
 }
 
-func subjectsWithUsage(t *testing.T, pool *pgxpool.Pool, subjects []postgres.MeteredSubscription) map[int]bool {
+func indexesWithUsage(t *testing.T, pool *pgxpool.Pool, metered []postgres.MeteredSubscription) map[int]bool {
 	t.Helper()
 	conn, err := pool.Acquire(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer conn.Release()
-	if err := postgres.StageUsage(t.Context(), conn, billingCluster, slices.Values(subjects)); err != nil {
+	if err := postgres.StageUsage(t.Context(), conn, billingCluster, slices.Values(metered)); err != nil {
 		t.Fatal(err)
 	}
 	found := map[int]bool{}

@@ -133,9 +133,9 @@ func (c *usageSum) String() string {
 }
 
 type usageKey struct {
-	subject int
-	hour    time.Time
-	book    int64
+	index int
+	hour  time.Time
+	book  int64
 }
 
 type usageTotals map[usageKey]*usageSum
@@ -184,22 +184,22 @@ func (l usageTotals) addSubscription(t *testing.T, p usageKey, sub reference.Sub
 }
 
 // addClaims adds each row of an hour to the Claimed or Unclaimed total.
-func (l usageTotals) addClaims(t *testing.T, hour time.Time, rows []reference.Allocation, subscriptions []reference.Subscription, subjects []postgres.MeteredSubscription, ids map[*reference.PriceBook]int64) {
+func (l usageTotals) addClaims(t *testing.T, hour time.Time, rows []reference.Allocation, subscriptions []reference.Subscription, metered []postgres.MeteredSubscription, ids map[*reference.PriceBook]int64) {
 	t.Helper()
 	for _, row := range rows {
-		p := usageKey{subject: postgres.Unclaimed, hour: hour, book: ids[row.PriceBook]}
+		p := usageKey{index: postgres.Unclaimed, hour: hour, book: ids[row.PriceBook]}
 		for n, sub := range subscriptions {
-			inWindow := !hour.Before(subjects[n].FirstWindow) && hour.Before(subjects[n].EndWindow)
+			inWindow := !hour.Before(metered[n].FirstWindow) && hour.Before(metered[n].EndWindow)
 			start, end := max(row.Start.Unix(), sub.Activated.Unix()), row.End.Unix()
 			if !sub.Deactivated.IsZero() {
 				end = min(end, sub.Deactivated.Unix())
 			}
 			if inWindow && start < end && slices.ContainsFunc(sub.Sources, func(s reference.Source) bool { return s.Selects(row) }) {
-				p.subject = postgres.Claimed
+				p.index = postgres.Claimed
 			}
 		}
 		reserved := strings.HasPrefix(row.Namespace, "__")
-		if !row.Start.Before(row.End) || p.subject == postgres.Unclaimed && reserved {
+		if !row.Start.Before(row.End) || p.index == postgres.Unclaimed && reserved {
 			continue
 		}
 		span := new(big.Rat).SetInt64(row.End.Unix() - row.Start.Unix())
@@ -218,12 +218,12 @@ func (l usageTotals) compare(t *testing.T, got usageTotals) {
 	t.Helper()
 	for p, c := range l {
 		if got[p] == nil || got[p].String() != c.String() {
-			t.Errorf("subject %d, hour %s, book %d: want %s, got %v", p.subject, p.hour, p.book, c, got[p])
+			t.Errorf("index %d, hour %s, book %d: want %s, got %v", p.index, p.hour, p.book, c, got[p])
 		}
 	}
 	for p := range got {
 		if l[p] == nil {
-			t.Errorf("subject %d, hour %s, book %d: want nothing, got %s", p.subject, p.hour, p.book, got[p])
+			t.Errorf("index %d, hour %s, book %d: want nothing, got %s", p.index, p.hour, p.book, got[p])
 		}
 	}
 }
@@ -252,31 +252,31 @@ func TestUsageMatchesReference(t *testing.T) {
 		hour := chargeHour.Add(time.Duration(n) * time.Hour)
 		measured[hour] = withUnclaimedRows(reference.RandomRows(r, hour, books, 150))
 		seedAllocations(t, db.Pool, hour, measured[hour], ids)
-		if n > 0 { // The first hour has no ledger entry.
+		if n > 0 { // The first hour has no recorded rules.
 			recordRules(t, db.Pool, hour, measured[hour], collection.Rules{CPUOverWindow: n != 2, Matching: collection.MatchOpenCost})
 		}
 	}
 
-	subjects := make([]postgres.MeteredSubscription, 0, 400)
+	metered := make([]postgres.MeteredSubscription, 0, 400)
 	var subscriptions []reference.Subscription
 	want := usageTotals{}
 	for range 400 {
 		sub := reference.RandomSubscription(r, chargeHour, 3)
-		subject := postgres.MeteredSubscription{ActiveFrom: sub.Activated, ActiveTo: sub.Deactivated, FirstWindow: chargeHour, EndWindow: chargeHour.Add(4 * time.Hour)}
+		m := postgres.MeteredSubscription{ActiveFrom: sub.Activated, ActiveTo: sub.Deactivated, FirstWindow: chargeHour, EndWindow: chargeHour.Add(4 * time.Hour)}
 		if r.IntN(4) == 0 {
-			subject.FirstWindow = chargeHour.Add(time.Hour) // The first hour is final already.
+			m.FirstWindow = chargeHour.Add(time.Hour) // The first hour is final already.
 		}
 		if r.IntN(4) == 0 {
-			subject.EndWindow = chargeHour.Add(2 * time.Hour)
+			m.EndWindow = chargeHour.Add(2 * time.Hour)
 		}
-		subject.VersionID = seedSources(t, db.Pool, sub.Sources)
-		n := len(subjects)
-		subjects = append(subjects, subject)
+		m.VersionID = seedSources(t, db.Pool, sub.Sources)
+		n := len(metered)
+		metered = append(metered, m)
 
 		subscriptions = append(subscriptions, sub)
 		for hour, rows := range measured {
-			if !hour.Before(subject.FirstWindow) && hour.Before(subject.EndWindow) {
-				want.addSubscription(t, usageKey{subject: n, hour: hour}, sub, rows, ids)
+			if !hour.Before(m.FirstWindow) && hour.Before(m.EndWindow) {
+				want.addSubscription(t, usageKey{index: n, hour: hour}, sub, rows, ids)
 			}
 		}
 	}
@@ -287,7 +287,7 @@ func TestUsageMatchesReference(t *testing.T) {
 	}
 	for hour, rows := range measured {
 		if !hour.Before(query.TotalsFor.First) {
-			want.addClaims(t, hour, rows, subscriptions, subjects, ids)
+			want.addClaims(t, hour, rows, subscriptions, metered, ids)
 		}
 	}
 
@@ -296,27 +296,27 @@ func TestUsageMatchesReference(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Release()
-	if err := postgres.StageUsage(t.Context(), conn, billingCluster, slices.Values(subjects)); err != nil {
+	if err := postgres.StageUsage(t.Context(), conn, billingCluster, slices.Values(metered)); err != nil {
 		t.Fatal(err)
 	}
 	got := usageTotals{}
-	last := usageKey{subject: postgres.Unclaimed}
+	last := usageKey{index: postgres.Unclaimed}
 	for u, err := range postgres.ReadUsage(t.Context(), conn, query) {
 		if err != nil {
 			t.Fatal(err)
 		}
 		p := usageKey{u.SubscriptionIndex, u.Hour, u.PricebookID}
-		if p.subject < last.subject || p.subject == last.subject && p.hour.Before(last.hour) {
-			t.Fatalf("%v follows %v, want results ordered by subject and hour", p, last)
+		if p.index < last.index || p.index == last.index && p.hour.Before(last.hour) {
+			t.Fatalf("%v follows %v, want results ordered by index and hour", p, last)
 		}
 		last = p
 		share := new(big.Rat).SetInt64(u.ShareSeconds)
 		got.at(p).add(u.CoreSeconds, u.GPUSeconds, u.ByteSeconds, new(big.Rat).Quo(u.PVByteHours, share), new(big.Rat).Quo(u.NetworkBytes, share))
 	}
 
-	for _, subject := range []int{postgres.Claimed, postgres.Unclaimed} {
-		if p := (usageKey{subject, chargeHour.Add(3 * time.Hour), ids[books[0]]}); want[p] == nil && want[usageKey{p.subject, p.hour, ids[books[1]]}] == nil {
-			t.Errorf("the random input has no usage for subject %d", subject)
+	for _, index := range []int{postgres.Claimed, postgres.Unclaimed} {
+		if p := (usageKey{index, chargeHour.Add(3 * time.Hour), ids[books[0]]}); want[p] == nil && want[usageKey{p.index, p.hour, ids[books[1]]}] == nil {
+			t.Errorf("the random input has no usage for index %d", index)
 		}
 	}
 	if len(want) < 300 {

@@ -26,11 +26,11 @@ type RecordedSubscription struct {
 	OfferingUID   string
 	ActivatedAt   *time.Time
 	DeactivatedAt *time.Time
-	Released      bool            // Its charges are final and it was released.
+	Released      bool            // Its charges are final and its finalizer may be removed.
 	UsageSources  json.RawMessage // spec.usageSources.
 }
 
-// NewestSubscriptions calls each with the latest version of every mirrored UID,
+// NewestSubscriptions calls each with the latest version of every stored UID,
 // including deleted ones, in UID order. Rows are streamed to limit memory.
 func NewestSubscriptions(ctx context.Context, db DB, clusterID string, uids []string, each func(RecordedSubscription)) error {
 	rows, err := db.Query(ctx, newestSubscriptionsSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "uids": uids})

@@ -15,7 +15,9 @@ import (
 var every = flag.Int("every", 15, "crash PostgreSQL at every n-th statement")
 
 // TestServerCrashes crashes PostgreSQL at successive statements and during COPY. The
-// next run must produce the baseline result.
+// next run must store the same as a run without a crash (the baseline). The crashing run
+// collects hours 10 to 13, of which 10 is already stored and 12 gets a truncated
+// response.
 func TestServerCrashes(t *testing.T) {
 	want := baseline(t)
 	server := pgtest.NewServer(t)

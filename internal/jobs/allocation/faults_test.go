@@ -18,9 +18,9 @@ import (
 
 // TestFaults injects network and proxy faults into one hour's response. Only that hour
 // must fail, with bounded time and memory, no stored rows and no open transaction. The
-// next run must recover it.
+// next run must recover it. Hours are shown as "hour state rows final-rows".
 func TestFaults(t *testing.T) {
-	whole := document(at(9), usual(at(9))...)
+	whole := document(at(9), defaultWorkloads(at(9))...)
 	const memory = 256 << 20 // The heap grows by arenas of 64 MiB.
 
 	cases := map[string]struct {

@@ -12,11 +12,12 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/hour"
 )
 
-// prefetchHours is how many fetched hours may queue on disk. It equals the default
-// window, so the window is ready when a catch-up finishes.
+// prefetchHours is how many fetched hours may queue on disk. It equals the recent hours
+// that a run refetches by default, so these are ready once older hours are stored.
 const prefetchHours = 6
 
-// A fetchedHour holds the spooled rows of a complete hour, or the fetch error.
+// A fetchedHour holds the rows of a complete hour in temporary files, or the fetch
+// error.
 type fetchedHour struct {
 	batch       postgres.Batch
 	parts       []*spool // In key order.

@@ -202,7 +202,7 @@ func (w *fixture) list(sql string) []string {
 	return texts
 }
 
-// hours returns "hour state rows final-rows" for each ledger entry.
+// hours returns "hour state rows final-rows" for each hour that a run has recorded.
 func (w *fixture) hours() []string {
 	w.t.Helper()
 	return w.list(`SELECT extract(epoch FROM l.hour - '2026-04-01T00:00:00Z')::bigint / 3600 || ' ' || l.state || ' ' || l.row_count || ' '
@@ -244,7 +244,7 @@ func priceBook(namespace, name string, active bool) *v1alpha1.PriceBook {
 	}
 }
 
-// openCost is a fake OpenCost server. By default it returns the usual workloads.
+// openCost is a fake OpenCost server. By default it returns defaultWorkloads.
 type openCost struct {
 	*httptest.Server
 
@@ -277,7 +277,7 @@ func (o *openCost) serve(w http.ResponseWriter, r *http.Request) {
 		handler(w, r)
 		return
 	}
-	items(h, usual(h)...)(w, r)
+	items(h, defaultWorkloads(h)...)(w, r)
 }
 
 // respond overrides the handler for hour n. Nil restores the default.
@@ -303,8 +303,8 @@ func (o *openCost) takeRequested() []int {
 	return hours
 }
 
-// usual returns three workloads whose CPU usage depends on the hour.
-func usual(h time.Time) []string {
+// defaultWorkloads returns three workloads whose CPU usage depends on the hour.
+func defaultWorkloads(h time.Time) []string {
 	n := h.Hour()
 	return []string{
 		fmt.Sprintf("shop/web-1/app web %d.25", n),
@@ -342,7 +342,7 @@ func serverError(w http.ResponseWriter, _ *http.Request) {
 // truncated responds with the first two thirds of the default body.
 func truncated(h time.Time) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
-		whole := document(h, usual(h)...)
+		whole := document(h, defaultWorkloads(h)...)
 		_, _ = fmt.Fprint(w, whole[:len(whole)*2/3])
 	}
 }

@@ -274,7 +274,7 @@ func TestHangingOpenCost(t *testing.T) {
 	w.settings.Limits.LookbackHours = 2
 	w.settings.Timeouts.OpenCostFetch, w.timeoutHour = 2*time.Second, at(9)
 	w.opencost.respond(9, func(rw http.ResponseWriter, r *http.Request) {
-		_, _ = fmt.Fprint(rw, document(at(9), usual(at(9))...)[:700])
+		_, _ = fmt.Fprint(rw, document(at(9), defaultWorkloads(at(9))...)[:700])
 		_ = http.NewResponseController(rw).Flush()
 		<-r.Context().Done()
 	})

@@ -14,8 +14,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestHours checks the ledger and the OpenCost requests after a sequence of runs. A
-// ledger line is "hour state rows final-rows".
+// TestHours checks the OpenCost requests and the recorded hours after a sequence of
+// runs. collect(10) runs at 10:00 and looks back five hours; each hour has three
+// workloads. An hour is shown as "hour state rows final-rows" and is open until it is
+// final.
 func TestHours(t *testing.T) {
 	cases := map[string]struct {
 		reason    string

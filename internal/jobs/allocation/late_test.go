@@ -13,6 +13,7 @@ import (
 // change. The difference is detected only in hours that are fetched again: partly
 // final and confirmed empty ones.
 func TestLateChange(t *testing.T) {
+	// late returns "hour count" for each hour with rows that changed too late.
 	late := func(w *fixture) []string {
 		return w.list("SELECT extract(hour FROM hour AT TIME ZONE 'UTC') || ' ' || late_changes FROM allocation_hours WHERE late_changes > 0 ORDER BY hour")
 	}

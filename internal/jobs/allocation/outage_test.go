@@ -27,8 +27,8 @@ func edited(n int, from, to string) http.HandlerFunc {
 	}
 }
 
-// wantHour compares "state doubt rows final-rows" of an hour, and the sorted
-// reasons of all events so far.
+// wantHour compares "state doubt rows final-rows" of an hour, and the sorted reasons of
+// all events so far. The doubt, if any, is why usage may be missing.
 func (w *fixture) wantHour(n int, want string, reasons ...string) {
 	w.t.Helper()
 	got := w.list(`SELECT concat_ws(' ', state, doubt, row_count,
@@ -47,6 +47,8 @@ func (w *fixture) wantHour(n int, want string, reasons ...string) {
 	}
 }
 
+// Hour 10 has no usage when it is fetched at 11:00. It stays open for three hours, so
+// the run at 14:00 either stores late data or finalizes the hour with a warning.
 func TestMonitoringOutage(t *testing.T) {
 	cases := map[string]struct {
 		lastRun            int
@@ -138,7 +140,7 @@ func TestOutageDuringOneShard(t *testing.T) {
 			if err := w.kube.Update(t.Context(), j); err != nil {
 				t.Fatal(err)
 			}
-			healthy := &namespaced{workloads: usual(at(9))}
+			healthy := &namespaced{workloads: defaultWorkloads(at(9))}
 			w.opencost.respond(10, healthy.handler(at(10)))
 			w.opencost.respond(9, func(rw http.ResponseWriter, r *http.Request) {
 				if strings.Contains(r.URL.RawQuery, "shop") {
@@ -161,6 +163,8 @@ func TestOutageDuringOneShard(t *testing.T) {
 	}
 }
 
+// With a backfill limit of two hours, the run at 04:00 gives up hours 0 and 1. Fetching
+// hour 1 afterwards marks it as late, because its charges may already be final.
 func TestGivenUpHoursStayMarked(t *testing.T) {
 	w := newFixture(t)
 	w.settings.Limits.LookbackHours, w.settings.Limits.BackfillHours = 1, 2

@@ -15,6 +15,9 @@ import (
 
 const hourRulesSQL = "SELECT cpu_average || ' ' || name_matching FROM allocation_hours ORDER BY hour"
 
+// Each hour records the rules for interpreting its rows: whether CPU is averaged over
+// the whole hour ("window") or the pod's run time ("lifetime"), and the version of
+// workload name matching (0 in earlier releases, now 1).
 func TestHourRecordsItsRules(t *testing.T) {
 	cases := map[string]struct {
 		source      collection.DataSource
@@ -67,6 +70,9 @@ func halfHourPod(h time.Time) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) { _, _ = fmt.Fprint(w, body) }
 }
 
+// Prometheus averages CPU over the hour (1 x 3600 s) and reports usage per GPU (4 x 0.2
+// x 1800 s). OpenCost's own collector averages over the run time (1 x 1800 s) and
+// reports the usage of all GPUs together (0.2 x 1800 s).
 func TestDailyUsageByDataSource(t *testing.T) {
 	cases := map[string]struct {
 		source collection.DataSource

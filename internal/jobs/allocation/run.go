@@ -16,7 +16,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/jobs/execution"
 )
 
-// progressEvery is the number of catch-up hours between progress logs.
+// progressEvery is the number of hours between progress logs while a run catches up on
+// hours that earlier runs missed.
 const progressEvery = 12
 
 // A run holds the state of one collection, which executes under the advisory lock.
@@ -27,10 +28,10 @@ type run struct {
 	scope   postgres.Scope
 	costJob *v1alpha1.CostJob
 	book    *postgres.PriceBookRow // Nil if no PriceBook is usable.
-	pinned  time.Time
-	now     time.Time // The start time, used for all decisions.
+	pinned  time.Time              // The scheduled hour, which the run treats as the current one.
+	now     time.Time              // The start time, used for all decisions.
 
-	ledger collection.Ledger
+	ledger collection.Ledger // The outcome of each hour in earlier runs.
 	stats  runStats
 
 	filterIgnored sync.Once // Logs once that OpenCost ignores the namespace filter.

@@ -222,7 +222,7 @@ func TestSharded(t *testing.T) {
 	}
 }
 
-// withoutErrors truncates each ledger line at last_error.
+// withoutErrors truncates each line at last_error.
 func withoutErrors(dump []string) []string {
 	all := make([]string, 0, len(dump))
 	for _, line := range dump {

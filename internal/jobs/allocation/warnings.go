@@ -12,7 +12,8 @@ import (
 // warnings accumulates unbilled and possibly incomplete usage, so that a run emits one
 // event per reason. Only changes to an hour's stored state count: a replay emits nothing.
 type warnings struct {
-	doubtful, incomplete []time.Time
+	doubtful   []time.Time // Hours without usage that wait for late data.
+	incomplete []time.Time // Hours that were finalized without it.
 
 	finalized []time.Time
 	final     collection.Corrections // Of the finalized hours.

@@ -9,12 +9,13 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// An adopter links objects that were restored under a new uid to their original
-// records. The controller does the same, but a run may see the object first.
+// An adopter links Subscriptions that were restored from a backup, and so have a new
+// uid, to their record: the versions and charges stored under the original uid. The
+// controller does the same, but a run may see the object first.
 type adopter struct {
 	db database
 
-	// unsettled are the records that were open before the objects were listed.
+	// unsettled are the records with charges left to write, read before the objects.
 	unsettled map[string]postgres.UnsettledRecord
 
 	candidates []postgres.RestoreCandidate
@@ -56,7 +57,7 @@ func (a *adopter) adopt(ctx context.Context, subs []*subscriptionState) error {
 func (s *subscriptionState) continueRecord(record postgres.LatestSubscription) {
 	if record.DeletedAt != nil {
 		// The charges are final. Without an activation the object is not billed,
-		// and is released as soon as it is deleted.
+		// and loses its finalizer as soon as it is deleted.
 		s.period = tick.ActivePeriod{DeactivatedAt: cmp.Or(record.DeactivatedAt, record.DeletedAt).UTC()}
 		return
 	}

@@ -11,7 +11,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/jobs/chargerun"
 )
 
-// No controller runs here, so the charge run sees the restored object first.
+// A Subscription restored from a backup has a new uid and must continue (adopt) the
+// charges of the original. It must cost the same as a twin that was never lost: 10
+// micros at 20 past each hour from 10:20, so 80 by 18:00. No controller runs here, so
+// the charge run sees the restored object first.
 func TestAdoptionBillsEachHourOnce(t *testing.T) {
 	for name, activated := range map[string]string{
 		"WithStatus": "2026-04-01T09:20:00Z", "WithoutStatus": "", "ActivatedAgain": "2026-04-01T14:45:00Z",
@@ -42,6 +45,8 @@ func TestAdoptionBillsEachHourOnce(t *testing.T) {
 	}
 }
 
+// The original was deleted and fully charged (four fees, 10:20 to 13:20) before the
+// restore.
 func TestAdoptionOfReleasedRecordBillsNothing(t *testing.T) {
 	s, original := newHourlyScenario(t)
 	s.deleteAndDeactivate("sub", "2026-04-01T12:30:00Z")
@@ -57,20 +62,23 @@ func TestAdoptionOfReleasedRecordBillsNothing(t *testing.T) {
 	}
 }
 
+// Release, which removes one finalizer when there is no collector, must adopt too. The
+// five fees are those from 10:20 to 14:20.
 func TestAdoptionByFallbackRelease(t *testing.T) {
 	s, original := newHourlyScenario(t)
 	s.vanish("sub")
 	restored := s.createSubscription("sub", "hourly", "2026-04-01T09:20:00Z")
 	s.deleteAndDeactivate("sub", "2026-04-01T13:30:00Z")
 	d := chargerun.Dependencies{Client: s.api, Clock: clocktesting.NewFakePassiveClock(at("2026-04-01T14:10:00Z")), Log: s.logger()}
-	hold, err := chargerun.Release(t.Context(), s.settings, d, chargerun.Target{Key: client.ObjectKeyFromObject(restored), UID: restored.UID})
+	blocker, err := chargerun.Release(t.Context(), s.settings, d, chargerun.Target{Key: client.ObjectKeyFromObject(restored), UID: restored.UID})
 	if err != nil || !s.gone("sub") {
-		t.Fatalf("Release: %v, %v", hold, err)
+		t.Fatalf("Release: %v, %v", blocker, err)
 	}
 	s.wantFinalTotal(original, 50)
 	s.wantFinalTotal(restored, 0)
 }
 
+// An object restored just after the run's list must not be deactivated as missing.
 func TestAdoptionExcludesSettlement(t *testing.T) {
 	s, original := newHourlyScenario(t)
 	s.settings.VanishedGracePeriod = 0
@@ -145,7 +153,7 @@ func TestAdoptionIgnoresStatusOfEarlierSubscription(t *testing.T) {
 
 	s.deleteAndDeactivate("sub", "2026-04-01T07:30:00Z")
 	s.mustRun("2026-04-01T16:00:00Z")
-	s.wantFinalTotal(original, 30) // 10:20, 11:20 and the closing tick.
+	s.wantFinalTotal(original, 30) // 10:20, 11:20 and the last fee at 12:20.
 	s.wantFinalTotal(restored, 0)
 	if !s.gone("sub") {
 		t.Error("The restored object was not released")

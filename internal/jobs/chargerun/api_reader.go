@@ -71,8 +71,8 @@ func (r apiReader) read(ctx context.Context, visit func(*v1alpha1.Subscription))
 	return snap, err
 }
 
-// readOne reads the target Subscription, its Offering, the CostJobs and the
-// PriceBooks. It omits a Subscription that is not awaiting release.
+// readOne reads the target Subscription, its Offering, the CostJobs and the PriceBooks.
+// It omits the Subscription unless it is deleted and still has our finalizer.
 func (r apiReader) readOne(ctx context.Context, visit func(*v1alpha1.Subscription)) (snapshot, error) {
 	snap := snapshot{offerings: map[ref.Key]*v1alpha1.Offering{}}
 	if err := r.readCostJobs(ctx, &snap); err != nil {

@@ -23,8 +23,8 @@ type batch struct {
 	rows func(*subscriptionState, time.Time, []charge.Usage) ([]charge.Row, error)
 }
 
-// closedBatches splits the closed hours into batches, oldest first, and omits
-// those with nothing to charge.
+// closedBatches splits the hours before the run's hour (p.pinned.Hour) into batches,
+// oldest first, and omits those with nothing to charge.
 func (p plan) closedBatches() []batch {
 	first := p.pinned.Hour
 	for _, s := range p.subs {
@@ -70,9 +70,9 @@ func (p plan) closedBatch(hours postgres.Hours) batch {
 	}
 }
 
-// currentBatch returns the batch for the hour in progress. It skips releasable
-// Subscriptions: they were deactivated before that hour, and no later run would
-// finalize the row.
+// currentBatch returns the batch for the hour in progress. It skips Subscriptions whose
+// finalizer this run removes: they were deactivated before that hour, and no later run
+// would finalize the row.
 func (p plan) currentBatch() batch {
 	hours := postgres.Hours{First: p.pinned.Hour, End: p.pinned.Hour.Add(hour.Length)}
 	return batch{

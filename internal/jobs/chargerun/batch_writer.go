@@ -134,7 +134,8 @@ func (w *batchWriter) merge(ctx context.Context, tx pgx.Tx, b batch) (written, d
 	return written, deleted, err
 }
 
-// advanceWatermarks moves each watermark to the last hour that the batch finalized.
+// advanceWatermarks records each Subscription's latest final hour (its watermark), after
+// which the next run continues.
 func (w *batchWriter) advanceWatermarks(ctx context.Context, tx pgx.Tx, b batch, staged bool) error {
 	if !staged {
 		if err := postgres.StageWindows(ctx, tx, w.chargedWindows(b)); err != nil {

@@ -15,11 +15,11 @@ import (
 const reasonHoursOverdue = "HoursOverdue"
 
 // allocationBoundary returns the hour before which all allocations are final.
-// Charging and release use the same boundary.
+// Usage charges can become final only before this boundary.
 //
-// It also handles uncollected hours beyond the backfill limit. Those before the
-// boundary are about to be finalized without usage, so it records them first.
-// The others can still be billed, and it warns about them.
+// It also handles uncollected hours that are too old to fetch (MAX_BACKFILL_HOURS).
+// Those before the boundary are about to be finalized without usage, so it records them
+// first. The others can still be billed, and it warns about them.
 func (l loader) allocationBoundary(ctx context.Context, runHour time.Time, snap snapshot) (time.Time, error) {
 	oldest := l.limits.Oldest(runHour)
 	input, err := postgres.ReadBoundaryInput(ctx, l.db.pool, l.db.allocationScope(), oldest, runHour)
@@ -29,7 +29,7 @@ func (l loader) allocationBoundary(ctx context.Context, runHour time.Time, snap 
 	input.Collecting = snap.hasAllocationJob
 	boundary := l.limits.Boundary(runHour, input).Cap(runHour)
 
-	ledger := input.Ledger
+	ledger := input.Ledger // The outcome of collecting each hour.
 	if !input.Collecting || ledger.First.IsZero() || !ledger.First.Before(oldest) {
 		return boundary, nil
 	}

@@ -13,7 +13,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// A catalogue indexes the Offerings whose terms may apply in a run.
+// A catalogue indexes the Offerings whose terms may apply in a run. They come from the
+// API server or from the mirror, the database's versioned copy of the objects, which
+// also has deleted ones.
 type catalogue struct {
 	current map[ref.Key]*offering // From the API server.
 	byUID   map[string]*offering  // From the mirror.

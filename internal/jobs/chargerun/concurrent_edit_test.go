@@ -11,8 +11,9 @@ import (
 )
 
 // TestConcurrentEditDefersCharges edits Subscriptions between the two lists of a run.
-// That is routine in a large cluster, so the run succeeds and leaves charging and
-// releasing them to the next.
+// That is routine in a large cluster, so the run succeeds and leaves their charges and
+// finalizer removal (release) to the next. A charge is shown as "name hour micros", with
+// ~ if it is not final.
 func TestConcurrentEditDefersCharges(t *testing.T) {
 	s := newScenario(t)
 	s.createOffering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000))

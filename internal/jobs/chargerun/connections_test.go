@@ -12,8 +12,8 @@ import (
 // runName is the application_name that identifies the sessions to terminate.
 const runName = "charges under test"
 
-// TestConnectionsLost terminates a run's database sessions at successive steps, as a
-// server restart would. The next run must reach the baseline outcome.
+// TestConnectionsLost terminates a run's database sessions at every third statement, as
+// a server restart would. The next run must reach the outcome of an undisturbed run.
 func TestConnectionsLost(t *testing.T) {
 	db := pgtest.Database(t)
 	want, steps := baselineRun(t, db)

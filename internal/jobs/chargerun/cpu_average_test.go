@@ -8,8 +8,10 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// TestShortPodCPU charges the same recorded five-minute allocation in two hours
-// that differ only in their kind of CPU average.
+// TestShortPodCPU charges the same recorded five-minute allocation in two hours that
+// differ only in their kind of CPU average. At 31,000 micros per core-hour, 0.17558
+// cores cost 5442 micros as an average over the whole hour ("window"), and a twelfth of
+// that, 453, as an average over the five minutes ("lifetime").
 func TestShortPodCPU(t *testing.T) {
 	s := newScenario(t)
 	priceBook := s.storeRates("EUR", 31000)

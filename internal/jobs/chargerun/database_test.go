@@ -31,8 +31,10 @@ func (s *statementFailer) TraceQueryStart(ctx context.Context, _ *pgx.Conn, data
 
 func (*statementFailer) TraceQueryEnd(context.Context, *pgx.Conn, pgx.TraceQueryEndData) {}
 
-// TestFailedBatch fails the first batch. Subscriptions with hours in it keep their
-// finalizer and the next run charges them without a gap. Others are unaffected.
+// TestFailedBatch fails the transaction for the first 24 hours. Subscriptions with hours
+// in it keep their finalizer and the next run charges them without a gap. Others are
+// unaffected. A charge is shown as "name day hour source micros"; closeOut marks a last
+// fee written in advance.
 func TestFailedBatch(t *testing.T) {
 	s := newScenario(t)
 	s.createOffering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "12h", 40000000))
@@ -62,7 +64,7 @@ func TestFailedBatch(t *testing.T) {
 	hours := s.queryStrings(`
 		SELECT count(*)::text || ' ' || sum(amount_micros)::text FROM subscription_charges AS c
 		  JOIN subscriptions AS v ON v.uid = c.subscription_uid WHERE v.name = 'old' AND c.finalized`)
-	// Two days, with ticks at 21:00, 09:00, 21:00 and, the closing one, 09:00.
+	// Two days, with fees at 21:00, 09:00, 21:00 and 09:00.
 	if diff := cmp.Diff([]string{"48 160000000"}, hours); diff != "" {
 		t.Errorf("row count and total of Subscription old: -want, +got:\n%s", diff)
 	}
@@ -73,7 +75,8 @@ func TestFailedBatch(t *testing.T) {
 }
 
 // TestSumsUnavailable checks the fallback to calculated costs when the stored totals
-// cannot be read.
+// cannot be read. The hourly fee of 40 EUR has been due 4 times, and is due 15 times
+// that day and 711 times in April. Usage adds 2 cores x 20,000 micros.
 func TestSumsUnavailable(t *testing.T) {
 	s := newScenario(t)
 	s.createActivePriceBook()

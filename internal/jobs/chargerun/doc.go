@@ -1,7 +1,11 @@
 // Package chargerun is the collector that charges Subscriptions. The billing and
 // release rules are in package finops/charge; this package does the I/O.
 //
-// A run is pinned to an hour, holds a per-cluster database lock and has four steps:
+// Releasing a deleted Subscription means removing its finalizer once its last charges
+// are stored (closed out). A watermark is a Subscription's latest final hour.
+//
+// A run treats its scheduled (pinned) hour as the current one, holds a per-cluster
+// database lock and has four steps:
 //
 //  1. The loader reads the Subscriptions and their terms and plans the hours to charge.
 //  2. The writer stores the charges of the closed hours and the current hour, then

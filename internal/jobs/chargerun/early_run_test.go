@@ -12,8 +12,9 @@ import (
 )
 
 // TestEarlyRunKeepsHourProvisional starts a run before the pod's clock reaches the
-// scheduled hour. The Subscription can still be deactivated in the remaining minutes,
-// so the hour must not be finalized.
+// scheduled hour. The Subscription can still be deactivated in the remaining minutes, so
+// the hour must not be finalized. The fee is 1000 micros per started minute (tick). A
+// charge is shown as "name day hour source micros currency", with ~ if it is not final.
 func TestEarlyRunKeepsHourProvisional(t *testing.T) {
 	s := newScenario(t)
 	s.createActivePriceBook()

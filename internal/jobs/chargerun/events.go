@@ -39,7 +39,8 @@ func subscriptionReleased(sc scope) execution.Event {
 	return execution.Normal("Released", message)
 }
 
-// chargeParked returns the event for an implausible charge.
+// chargeParked returns the event for a charge that is withheld (parked) because it is
+// implausibly large.
 func chargeParked(cause error) execution.Event {
 	return execution.Warning(v1alpha1.ReasonImplausibleCharge, cause.Error())
 }

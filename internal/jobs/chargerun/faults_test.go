@@ -86,8 +86,8 @@ func (s *scenario) runWithKiller(k *killer, hourText string) error {
 	})
 }
 
-// outcome returns the charges, watermarks and costs of a fault scenario. It omits
-// generated ids, so that scenarios can be compared.
+// outcome returns the charges, latest final hours and costs of a fault scenario. It
+// omits generated ids, so that scenarios can be compared.
 func (s *scenario) outcome() []string {
 	s.Helper()
 	var costs []string
@@ -107,8 +107,9 @@ func (s *scenario) outcome() []string {
 	return slices.Concat(rows, marks, costs)
 }
 
-// newFaultScenario has four Subscriptions: metered, fee-only, deleted with a future
-// closing tick, and deleted without ever being activated.
+// newFaultScenario has four Subscriptions: one with usage, one with only a fee, a
+// deleted one whose last fee is due in the future (closeOut), and a deleted one that was
+// never activated.
 func newFaultScenario(t *testing.T, db pgtest.DB, cluster string) *scenario {
 	t.Helper()
 	s := newScenarioOn(t, db, cluster)

@@ -10,6 +10,8 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
+// An Offering can set (pin) the currency of its fee. Otherwise that of the active
+// PriceBook applies. Both Subscriptions owe 40 units at 12:00.
 func TestPinnedFeeCurrency(t *testing.T) {
 	s := newScenario(t)
 	s.createActivePriceBook() // In EUR.
@@ -26,7 +28,7 @@ func TestPinnedFeeCurrency(t *testing.T) {
 		}
 	}
 
-	// The closing tick is charged in the pinned currency too.
+	// Deletion adds the fee of the started period, also in the pinned currency.
 	s.deleteAndDeactivate("pinned", "2026-04-01T13:10:00Z")
 	s.mustRun("2026-04-01T14:00:00Z")
 	got := s.queryStrings("SELECT concat(currency, ' ', sum(amount_micros)) FROM subscription_charges GROUP BY currency ORDER BY 1")

@@ -11,8 +11,9 @@ import (
 )
 
 // TestIdleIsNotBilled charges a day in which only some hours have an __idle__
-// allocation, as OpenCost reports for short windows (kubecost#2190). Idle capacity
-// must affect neither the hourly charges nor their total.
+// allocation, as OpenCost reports for short windows (kubecost#2190). Idle capacity must
+// affect neither the hourly charges nor their total. Each hour costs 1.5 cores x 20,000
+// = 30,000 micros.
 func TestIdleIsNotBilled(t *testing.T) {
 	s := newScenario(t)
 	priceBook := s.storeRates("EUR", 20000)

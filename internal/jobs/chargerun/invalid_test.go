@@ -16,7 +16,8 @@ import (
 )
 
 // TestInvalidSubscriptionIsIsolated checks that one user's invalid object does not
-// prevent other Subscriptions from being charged.
+// prevent other Subscriptions from being charged. A charge is shown as "name day hour
+// source micros", with ~ if it is not final.
 func TestInvalidSubscriptionIsIsolated(t *testing.T) {
 	cases := map[string]struct {
 		reason  string
@@ -30,7 +31,7 @@ func TestInvalidSubscriptionIsIsolated(t *testing.T) {
 			},
 		},
 		"DeactivatedBeforeActivation": {
-			reason: "A negative active period is charged only its opening tick.",
+			reason: "A negative active period is charged only its first fee.",
 			setup: func(s *scenario) {
 				s.createSubscription("invalid", "both", "2026-04-01T08:00:00Z")
 				s.deactivate("invalid", "2026-04-01T07:00:00Z")
@@ -64,7 +65,7 @@ func TestInvalidSubscriptionIsIsolated(t *testing.T) {
 			},
 		},
 		"RejectedByDatabase": {
-			reason: "A rejected mirror row fails only its own Subscription.",
+			reason: "A version that PostgreSQL rejects fails only its own Subscription.",
 			setup: func(s *scenario) {
 				s.exec("ALTER TABLE subscriptions ADD CONSTRAINT no_invalid CHECK (name <> 'invalid')")
 				s.createSubscription("invalid", "both", "2026-04-01T08:00:00Z")

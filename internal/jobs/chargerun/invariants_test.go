@@ -7,6 +7,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
+// invariantTarget points the billing consistency checks of package invariants at the
+// scenario.
 func (s *scenario) invariantTarget() invariants.Config {
 	return invariants.Config{API: s.api, DB: s.db.Pool, Cluster: s.cluster, Aggregation: aggregation}
 }

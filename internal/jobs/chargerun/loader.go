@@ -54,8 +54,9 @@ func (l loader) load(ctx context.Context, runHour time.Time) (plan, error) {
 	return p, l.planWindows(ctx, p)
 }
 
-// loadSnapshot reads the objects, links restored ones to their records and adds
-// the missing Subscriptions. The result is sorted by record uid.
+// loadSnapshot reads the objects, links those restored from a backup to their original
+// uid, and adds the Subscriptions that still owe charges but have no object. The result
+// is sorted by the uid under which they are billed.
 func (l loader) loadSnapshot(ctx context.Context) (snapshot, error) {
 	restored := adopter{db: l.db}
 	if l.scope.kind != scopeOne {
@@ -92,8 +93,9 @@ func (l loader) loadSnapshot(ctx context.Context) (snapshot, error) {
 	return snap, nil
 }
 
-// uncountedHours returns the hours before the allocation boundary whose unclaimed
-// usage no run has counted. Only a run over all Subscriptions can count it.
+// uncountedHours returns the hours for which no run has yet summed the usage that no
+// Subscription selects. They end at boundary, the first hour whose usage may still
+// change. Only a run over all Subscriptions can count them.
 func (l loader) uncountedHours(ctx context.Context, boundary time.Time) (postgres.Hours, error) {
 	if l.scope.kind != scopeAll {
 		return postgres.Hours{}, nil

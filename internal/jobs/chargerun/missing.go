@@ -17,9 +17,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// A missingFinder finds the Subscriptions whose object disappeared before it was
-// released. It builds their state from their records, so that they are charged by
-// the same code as a Subscription that was deleted normally.
+// A missingFinder finds the Subscriptions whose object disappeared before its release,
+// in which a run stores the last charges and removes the finalizer. Until then, its
+// database record is unsettled. The finder builds the state from that record, so that
+// the same code charges it as a Subscription that was deleted normally.
 type missingFinder struct {
 	db       database
 	grace    time.Duration // How long a record without a deactivation waits for a restore.

@@ -12,7 +12,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/jobs/execution"
 )
 
-// Reasons of the events about Subscriptions that disappeared before their release.
+// Reasons of the events about Subscriptions that disappeared before their release,
+// in which a run stores the last charges and removes the finalizer. They are settled
+// (charged to the end) from the versions stored in the database.
 const (
 	reasonFinalizerRemoved    = "FinalizerRemoved"
 	reasonVanished            = "SubscriptionVanished"
@@ -79,8 +81,8 @@ func (r eventReporter) reportMissing(ctx context.Context, notices []missingNotic
 	}
 }
 
-// reportMissingParked reports the missing Subscriptions with a parked charge, which have
-// no status to carry the condition.
+// reportMissingParked reports the missing Subscriptions with a charge that is withheld
+// (parked) as implausible. They have no status to carry the condition.
 func (r eventReporter) reportMissingParked(ctx context.Context, subs []*subscriptionState) {
 	var notices []missingNotice
 	for _, s := range subs {

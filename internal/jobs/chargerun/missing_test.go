@@ -88,6 +88,9 @@ func (s *scenario) wantEventReasons(want ...string) {
 	}
 }
 
+// A Subscription is missing if its object disappeared before its last charges were
+// stored, as when its finalizer is removed by force. A run must write them from the
+// database (settle it), with the same result as for a twin that was deleted normally.
 func TestMissingIsSettledLikeTwin(t *testing.T) {
 	for _, minPeriods := range []int32{0, 12} {
 		for _, deactivated := range []bool{true, false} {
@@ -116,7 +119,7 @@ func TestMissingIsSettledLikeTwin(t *testing.T) {
 					s.mustRun(h)
 					s.wantSameAsTwin("forced")
 				}
-				s.wantFinalTotal(forced, 500000000*1421940/2629800) // 270.35: the seconds to February 1, of an average month.
+				s.wantFinalTotal(forced, 500000000*1421940/2629800) // The fee x seconds until February 1 / seconds of an average month.
 				s.wantMissing(postgres.MissingCounts{Settled: 1})
 				if events := s.events(); !slices.Contains(events, reason) || !slices.Contains(events, "forced SettledFromDatabase") {
 					t.Errorf("Events: want %s and SettledFromDatabase, got %v", reason, events)
@@ -194,7 +197,7 @@ func TestMissingWaitsForGracePeriod(t *testing.T) {
 	if ended[0] != "12:00:07" {
 		t.Errorf("Deactivation: want the start of the last run that listed it, got %s", ended[0])
 	}
-	s.wantFinalTotal(sub, 30) // 10:20, 11:20 and the closing tick.
+	s.wantFinalTotal(sub, 30) // 10:20, 11:20 and the last fee at 12:20.
 	s.checkInvariants(final, "2026-04-01T21:00:00Z")
 }
 

@@ -18,16 +18,16 @@ const maxCatchUpYears = 50
 
 // A plan is the output of the loader: what to charge, and at which rates.
 type plan struct {
-	pinned      charge.Run           // The hour of the run and the allocation boundary.
+	pinned      charge.Run           // The hour of the run, and the hour before which usage is final.
 	subs        []*subscriptionState // Sorted by uid, like the database keys.
 	priceBooks  charge.PriceBooks
 	feeCurrency string                  // Empty if no PriceBook is active.
-	uncounted   postgres.Hours          // The hours for which to count unclaimed usage.
+	uncounted   postgres.Hours          // The hours for which to sum the usage that no Subscription selects.
 	costJob     *corev1.ObjectReference // Nil for a manual run.
 }
 
-// planWindows sets the hours left to charge on each Subscription and creates the
-// monthly partitions for them.
+// planWindows sets the hours left to charge on each Subscription, which are those after
+// its watermark (latest final hour), and creates the monthly partitions for them.
 func (l loader) planWindows(ctx context.Context, p plan) error {
 	var uids []string
 	for _, s := range p.subs {

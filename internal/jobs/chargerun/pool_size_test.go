@@ -14,7 +14,7 @@ import (
 )
 
 // TestOneConnection checks that pool_max_conns=1 does not deadlock a run, which needs
-// two connections at once.
+// two connections at once. The run charges three Subscriptions for 24 hours.
 func TestOneConnection(t *testing.T) {
 	db := pgtest.Database(t)
 	seedAllocations(t, db, 3, at("2026-03-05T00:00:00Z"), 24)

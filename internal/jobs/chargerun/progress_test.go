@@ -8,7 +8,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// A deactivation that the run's list misses must already see the run's hour.
+// A run may finalize hours of a Subscription that is deactivated just after the run
+// listed it. The controller reads charge_runs to avoid dating the deactivation into
+// those hours, so the row must exist before the list.
 func TestRunRecordsItsHourBeforeListing(t *testing.T) {
 	s := newScenario(t)
 	var got []string

@@ -30,7 +30,7 @@ type publisher struct {
 	client   client.Client
 	timeout  time.Duration // Per Subscription.
 	scope    scope
-	pinned   charge.Run
+	pinned   charge.Run // The hour of the run.
 	reporter eventReporter
 }
 
@@ -48,6 +48,7 @@ func (p publisher) publish(ctx context.Context, subs []*subscriptionState, haveS
 		if !ok || status.digest() == s.observed.digest {
 			continue
 		}
+		// A parked charge is withheld as implausibly large. It is reported once.
 		newlyParked := s.parked != nil && s.observed.parked.status != "True"
 		group.Go(func() error {
 			ctx, cancel := context.WithTimeout(ctx, p.timeout)
@@ -97,7 +98,7 @@ func (p publisher) apply(ctx context.Context, s *subscriptionState, status colle
 }
 
 // refresh updates the resourceVersion and reports whether the object still exists
-// with the same uid. If its billing inputs have changed, this run does not release it.
+// with the same uid. If its billing inputs have changed, this run keeps its finalizer.
 func (p publisher) refresh(ctx context.Context, s *subscriptionState) (bool, error) {
 	var live v1alpha1.Subscription
 	err := p.client.Get(ctx, s.key, &live)

@@ -10,8 +10,9 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// TestChangedBeforeFinalizerRemoval edits the usage sources after charges and status
-// are written. The release must wait for the next run.
+// TestChangedBeforeFinalizerRemoval edits the usage sources of a deleted Subscription
+// after charges and status are written. The removal of its finalizer (release) must wait
+// for the next run.
 func TestChangedBeforeFinalizerRemoval(t *testing.T) {
 	s := newScenario(t)
 	s.createOffering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000))

@@ -13,15 +13,16 @@ import (
 	"github.com/provider-finops/provider-finops/internal/jobs/chargerun"
 )
 
-// TestReleaseOneBlocked checks that Release applies the gates of a full run and defers
-// to an existing collector.
+// Release removes the finalizer of one deleted Subscription. It must apply the same
+// checks (gates) as a full run and defer to an existing collector. "sub" was active from
+// 12:00 to 13:30.
 func TestReleaseOneBlocked(t *testing.T) {
 	type want struct {
 		Gate    finops.Gate
-		Message string // A substring of the hold's reason or of the error.
+		Message string // A substring of the blocker's reason or of the error.
 		Err     bool
 	}
-	settled := want{Gate: finops.GateFinalized, Message: "Charges not finalized through deactivation hour, keeping finalizer"}
+	notFinal := want{Gate: finops.GateFinalized, Message: "Charges not finalized through deactivation hour, keeping finalizer"}
 	cases := map[string]struct {
 		reason string
 		setup  func(*scenario, *chargerun.Settings)
@@ -31,14 +32,14 @@ func TestReleaseOneBlocked(t *testing.T) {
 	}{
 		"HourOpen": {
 			reason: "The deactivation hour has not closed.",
-			now:    "2026-04-01T13:59:59Z", want: settled,
+			now:    "2026-04-01T13:59:59Z", want: notFinal,
 		},
 		"UsageProvisional": {
 			reason: "The usage of the last hour is not final.",
 			setup: func(s *scenario, _ *chargerun.Settings) {
 				s.exec(`UPDATE provider_allocations SET is_finalized = false WHERE hour = '2026-04-01T13:00:00Z'`)
 			},
-			want: settled,
+			want: notFinal,
 		},
 		"MinPeriods": {
 			reason: "Only two of three minimum periods have passed.",
@@ -62,7 +63,7 @@ func TestReleaseOneBlocked(t *testing.T) {
 			want: want{Gate: finops.GateError, Message: "cannot find offering"},
 		},
 		"Implausible": {
-			reason: "A parked charge blocks the release and sets ChargesParked.",
+			reason: "A charge above the limit blocks the release and sets ChargesParked.",
 			setup:  func(_ *scenario, settings *chargerun.Settings) { settings.MaxAmount = 1 },
 			want:   want{Gate: finops.GateError, Message: "more than 1: implausible charge"},
 		},
@@ -91,8 +92,8 @@ func TestReleaseOneBlocked(t *testing.T) {
 			if tc.name == "" {
 				tc.name = "sub"
 			}
-			hold, err := s.release(t.Context(), settings, s.get(tc.name), tc.now)
-			got := want{Gate: hold.Gate, Message: hold.Reason, Err: err != nil}
+			blocker, err := s.release(t.Context(), settings, s.get(tc.name), tc.now)
+			got := want{Gate: blocker.Gate, Message: blocker.Reason, Err: err != nil}
 			if err != nil {
 				got.Message = err.Error()
 			}
@@ -129,12 +130,12 @@ func TestReleaseOneChanged(t *testing.T) {
 		sub.Spec.UsageSources = []v1alpha1.UsageSource{{Namespace: "other"}}
 		return s.api.Update(s.Context(), sub)
 	}
-	hold, err := s.release(t.Context(), s.settings, s.get("sub"), "2026-04-01T14:00:05Z")
+	blocker, err := s.release(t.Context(), s.settings, s.get("sub"), "2026-04-01T14:00:05Z")
 	if !changed {
 		t.Fatal("Release() did not reread the Subscription")
 	}
 	want := finops.Blocker{Gate: finops.GateError, Reason: "The Subscription has changed since the run began, keeping finalizer"}
-	if diff := cmp.Diff(want, hold); diff != "" || err != nil {
+	if diff := cmp.Diff(want, blocker); diff != "" || err != nil {
 		t.Errorf("Release(): -want, +got:\n%s%v", diff, err)
 	}
 	if s.gone("sub") {

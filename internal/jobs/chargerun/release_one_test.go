@@ -25,7 +25,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// release calls Release, as the controller does when there is no charge collector.
+// release stores the last charges of one deleted Subscription and removes its finalizer,
+// as the controller does when there is no charge collector.
 func (s *scenario) release(ctx context.Context, settings chargerun.Settings, sub *v1alpha1.Subscription, now string) (finops.Blocker, error) {
 	api, err := client.New(s.requests.config, client.Options{Scheme: apitest.Scheme()})
 	if err != nil {
@@ -58,7 +59,8 @@ func newReleaseScenario(t *testing.T) *scenario {
 }
 
 // releasedCharges returns the final charges of "sub". Its second hour has the full fee
-// but only the usage before the deactivation.
+// but only the usage before the deactivation. The format is "name day hour source micros
+// currency".
 func releasedCharges() []string {
 	return []string{
 		"sub 01 12 cpuHour 20000 EUR", "sub 01 12 subscription 40000000 EUR",
@@ -76,8 +78,8 @@ func filterByName(name string, charges []string) []string {
 func TestReleaseOne(t *testing.T) {
 	s := newReleaseScenario(t)
 	sub := s.get("sub")
-	if hold, err := s.release(t.Context(), s.settings, sub, "2026-04-01T14:00:05Z"); err != nil || hold != (finops.Blocker{}) {
-		t.Fatalf("Release() = %+v, %v, want no hold and no error", hold, err)
+	if blocker, err := s.release(t.Context(), s.settings, sub, "2026-04-01T14:00:05Z"); err != nil || blocker != (finops.Blocker{}) {
+		t.Fatalf("Release() = %+v, %v, want no blocker and no error", blocker, err)
 	}
 	if !s.gone("sub") || s.gone("neighbour") || s.gone("active") {
 		t.Errorf("released: sub %t, neighbour %t, active %t, want only sub", s.gone("sub"), s.gone("neighbour"), s.gone("active"))
@@ -102,8 +104,8 @@ func TestReleaseOne(t *testing.T) {
 	if claims := s.queryStrings(`SELECT concat_ws(' ', hour, meter) FROM usage_claims`); len(claims) != 0 {
 		t.Errorf("usage claims = %v, want none", claims)
 	}
-	if hold, err := s.release(t.Context(), s.settings, sub, "2026-04-01T14:10:05Z"); err != nil || hold != (finops.Blocker{}) || len(s.requests.takeWrites()) > 0 {
-		t.Errorf("second Release() = %+v, %v, want no hold, error or write", hold, err)
+	if blocker, err := s.release(t.Context(), s.settings, sub, "2026-04-01T14:10:05Z"); err != nil || blocker != (finops.Blocker{}) || len(s.requests.takeWrites()) > 0 {
+		t.Errorf("second Release() = %+v, %v, want no blocker, error or write", blocker, err)
 	}
 
 	s.mustRun("2026-04-01T14:00:00Z")
@@ -130,8 +132,8 @@ func TestReleaseIgnoresReusedName(t *testing.T) {
 	s.createSubscription("sub", "both", "2026-04-01T12:00:00Z")
 	s.deleteAndDeactivate("sub", "2026-04-01T13:30:00Z")
 	s.requests.takeWrites()
-	if hold, err := s.release(t.Context(), s.settings, before, "2026-04-01T14:00:05Z"); err != nil || hold != (finops.Blocker{}) {
-		t.Errorf("Release() of the old uid = %+v, %v, want no hold and no error", hold, err)
+	if blocker, err := s.release(t.Context(), s.settings, before, "2026-04-01T14:00:05Z"); err != nil || blocker != (finops.Blocker{}) {
+		t.Errorf("Release() of the old uid = %+v, %v, want no blocker and no error", blocker, err)
 	}
 	if rows, writes := s.charges(), s.requests.takeWrites(); s.gone("sub") || len(rows)+len(writes) > 0 {
 		t.Errorf("charges = %v, writes = %v, want the new object untouched", rows, writes)
@@ -149,9 +151,9 @@ func TestReleaseConcurrently(t *testing.T) {
 			if i%3 == 0 {
 				return s.run("2026-04-01T14:00:00Z")
 			}
-			hold, err := s.release(t.Context(), s.settings, sub, "2026-04-01T14:00:05Z")
-			if err == nil && hold != (finops.Blocker{}) {
-				return fmt.Errorf("release is blocked: %+v", hold)
+			blocker, err := s.release(t.Context(), s.settings, sub, "2026-04-01T14:00:05Z")
+			if err == nil && blocker != (finops.Blocker{}) {
+				return fmt.Errorf("release is blocked: %+v", blocker)
 			}
 			return err
 		})
@@ -187,17 +189,17 @@ func TestReleaseInterrupted(t *testing.T) {
 		}
 		return nil
 	}
-	hold, err := s.release(t.Context(), s.settings, sub, "2026-04-01T14:00:05Z")
-	if err != nil || hold.Gate != finops.GateError || !strings.Contains(hold.Reason, errKilled.Error()) {
-		t.Errorf("Release() = %+v, %v, want a hold with the patch error", hold, err)
+	blocker, err := s.release(t.Context(), s.settings, sub, "2026-04-01T14:00:05Z")
+	if err != nil || blocker.Gate != finops.GateError || !strings.Contains(blocker.Reason, errKilled.Error()) {
+		t.Errorf("Release() = %+v, %v, want a blocker with the patch error", blocker, err)
 	}
 	if diff := cmp.Diff(releasedCharges(), s.charges()); diff != "" || s.gone("sub") {
 		t.Errorf("gone: %t; charges: -want, +got:\n%s", s.gone("sub"), diff)
 	}
 	s.requests.onWrite = nil
 	before := s.dump()
-	if hold, err := s.release(t.Context(), s.settings, sub, "2026-04-01T14:10:05Z"); err != nil || hold != (finops.Blocker{}) || !s.gone("sub") {
-		t.Errorf("retried Release() = %+v, %v, released %t, want a release", hold, err, s.gone("sub"))
+	if blocker, err := s.release(t.Context(), s.settings, sub, "2026-04-01T14:10:05Z"); err != nil || blocker != (finops.Blocker{}) || !s.gone("sub") {
+		t.Errorf("retried Release() = %+v, %v, released %t, want a release", blocker, err, s.gone("sub"))
 	}
 	if diff := cmp.Diff(before, s.dump()); diff != "" {
 		t.Errorf("the retry changed the database: -before, +after:\n%s", diff)
@@ -235,11 +237,11 @@ func TestReleaseWithControllerRBAC(t *testing.T) {
 	s.must(err)
 	sub := s.get("sub")
 	apitest.Eventually(t, "the release", func(ctx context.Context) error { // RBAC changes take effect asynchronously.
-		hold, err := chargerun.Release(ctx, s.settings, chargerun.Dependencies{
+		blocker, err := chargerun.Release(ctx, s.settings, chargerun.Dependencies{
 			Client: api, Clock: clocktesting.NewFakePassiveClock(at("2026-04-01T14:00:05Z")), Log: s.logger(),
 		}, chargerun.Target{Key: client.ObjectKeyFromObject(sub), UID: sub.UID})
-		if err == nil && hold != (finops.Blocker{}) {
-			return fmt.Errorf("release is blocked: %+v", hold)
+		if err == nil && blocker != (finops.Blocker{}) {
+			return fmt.Errorf("release is blocked: %+v", blocker)
 		}
 		return err
 	})

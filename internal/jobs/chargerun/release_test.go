@@ -11,8 +11,10 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// TestMeteredWaitsForMeasurements checks that a metered Subscription is released only
-// after the allocations of its deactivation hour are final.
+// A deleted Subscription that pays for usage is released (loses its finalizer) only
+// after the usage of its last hour is final. A charge is shown as "name day hour source
+// micros currency", with ~ if it is not final. A core-hour costs 20,000 micros, and half
+// of hour 13 is billable.
 func TestMeteredWaitsForMeasurements(t *testing.T) {
 	s := newScenario(t)
 	s.createActivePriceBook()
@@ -76,8 +78,8 @@ func TestVanishedUsage(t *testing.T) {
 	s.checkInvariants(nil, "2026-04-01T13:00:00Z")
 }
 
-// TestCloseOut releases a Subscription whose closing tick is weeks in the future. That
-// tick is charged in advance.
+// TestCloseOut releases a Subscription whose last fee is due weeks later. It is charged
+// in advance: 500 EUR x 1,339,200 s until May / 2,629,800 s of an average month.
 func TestCloseOut(t *testing.T) {
 	s := newScenario(t)
 	s.createActivePriceBook()
@@ -134,8 +136,8 @@ func TestCloseOutDeletesProvisionalRows(t *testing.T) {
 	s.checkInvariants(nil, "2026-04-01T13:00:00Z")
 }
 
-// TestGatesBlockRelease checks when each release gate opens. A Subscription that was
-// never activated is released immediately.
+// TestGatesBlockRelease checks when each precondition (gate) of a release is met. A
+// Subscription that was never activated is released immediately.
 func TestGatesBlockRelease(t *testing.T) {
 	minimum := fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000)
 	periods := int32(24)

@@ -14,6 +14,8 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
+// A charge above MaxAmount is withheld (parked). The ChargesParked condition must stay
+// until the charge is written, even if a run fails in between.
 func TestParkedSurvivesFailedBatch(t *testing.T) {
 	s := newScenario(t)
 	s.createOffering("hourly", fee(v1alpha1.TickAlignmentActivatedAt, "1h", 40000000))
@@ -50,7 +52,7 @@ func TestCostsKeepEveryDigit(t *testing.T) {
 	s.createSubscription("sub", "hourly", "2026-04-01T00:00:00Z")
 	s.mustRun("2026-04-01T11:00:00Z")
 
-	const want = 10999999999999989 // Eleven ticks; float64 cannot represent it.
+	const want = 10999999999999989 // Eleven hourly fees; float64 cannot represent it.
 	if day := s.get("sub").Status.Costs[1]; day.Current != want || day.Breakdown[0].Current != want {
 		t.Errorf("Costs of the day: want %d, got %+v", int64(want), day)
 	}
@@ -61,6 +63,8 @@ func TestCostsKeepEveryDigit(t *testing.T) {
 	}
 }
 
+// Two Subscriptions have two hours each of usage without a PriceBook. The event must
+// count 2 Subscriptions and 4 hours, although the hours are in different transactions.
 func TestUnratedEventCountsSubscriptionsOnce(t *testing.T) {
 	s := newScenario(t)
 	priceBook := s.storeRates("EUR", 20000)

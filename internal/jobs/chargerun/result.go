@@ -16,14 +16,16 @@ const maxReported = 100
 
 // A result describes what a run did.
 type result struct {
-	pinned          charge.Run
+	pinned          charge.Run // The hour of the run.
 	subs            []*subscriptionState
 	rows            rowCounts
 	statusesWritten int64
-	released        int64
+	released        int64 // Finalizers removed.
 }
 
 // report logs the result. It returns an error if ctx is done or any Subscription failed.
+// A charge that is withheld as implausible (parked) or deferred to the next run is no
+// failure.
 func (r result) report(ctx context.Context, log logr.Logger) error {
 	var failed, parked, deferred int
 	var first error

@@ -33,9 +33,10 @@ type Dependencies struct {
 	OnAllCharged func()
 }
 
-// Run charges all Subscriptions, publishes their costs and releases the deleted
+// Run charges all Subscriptions, publishes their costs and removes the finalizer of deleted
 // ones whose charges are final. It records success or failure on its CostJob and
-// returns an error if any Subscription failed. A parked charge is not a failure.
+// returns an error if any Subscription failed. A charge that is withheld as implausible
+// (parked) is not a failure.
 //
 // If another run holds the lock for longer than DatabaseInitTimeout, Run returns
 // nil without charging or recording anything.
@@ -64,14 +65,14 @@ type run struct {
 	settings Settings
 	deps     Dependencies
 	scope    scope
-	now      time.Time // Business time at the start of the run.
+	now      time.Time // The start of the run, including any --clock-offset.
 }
 
 func newRun(s Settings, d Dependencies, sc scope) run {
 	return run{settings: s, deps: d, scope: sc, now: d.Clock.Now().UTC()}
 }
 
-// execute pins the hour and runs the steps under the lock. On error, the result
+// execute determines the hour and runs the steps under the lock. On error, the result
 // describes the work done so far.
 func (r run) execute(ctx context.Context) (result, error) {
 	s, log := r.settings, r.deps.Log
@@ -105,7 +106,8 @@ func (r run) runSteps(ctx context.Context, db database, runHour time.Time) (resu
 	s, kube, log, timeout := r.settings, r.deps.Client, r.deps.Log, r.settings.KubernetesOperationTimeout
 	events := execution.EventWriter{Client: kube, Clock: r.deps.Clock, Log: log, Component: FieldManager, Timeout: timeout}
 
-	// Record the hour before listing, so that it bounds any deactivation that the list misses.
+	// Record the hour before listing. The controller reads it, and never dates a
+	// deactivation into an hour that this run may finalize without having seen it.
 	if err := postgres.RecordChargeRun(ctx, db.pool, db.clusterID, runHour, db.now); err != nil {
 		return result{}, err
 	}

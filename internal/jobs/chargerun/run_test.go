@@ -8,7 +8,10 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// TestHourlyFeeLifecycle follows a Subscription from its first charge to its release.
+// TestHourlyFeeLifecycle follows a Subscription at 40 EUR an hour from its first charge
+// to the removal of its finalizer (release). A row is "name day hour source micros
+// currency", with ~ while it is provisional. The watermark is the day and hour of the
+// latest final row.
 func TestHourlyFeeLifecycle(t *testing.T) {
 	s := newScenario(t)
 	s.createActivePriceBook()
@@ -63,12 +66,12 @@ func TestHourlyFeeLifecycle(t *testing.T) {
 		}
 	}
 	if !s.gone("sub") {
-		t.Error("Subscription was not released after its last tick")
+		t.Error("Subscription was not released after its last fee")
 	}
 	if diff := cmp.Diff([]string{"sub Released"}, s.events()); diff != "" {
 		t.Errorf("Events: -want, +got:\n%s", diff)
 	}
 	if deleted := s.queryStrings("SELECT name FROM subscriptions WHERE deleted_at IS NOT NULL"); len(deleted) != 1 {
-		t.Errorf("mirror rows marked deleted = %v, want one", deleted)
+		t.Errorf("stored versions marked deleted = %v, want one", deleted)
 	}
 }

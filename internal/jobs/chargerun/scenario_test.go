@@ -179,7 +179,7 @@ func (s *scenario) charges() []string {
 		 ORDER BY c.subscription_uid, c.window_start, c.charge_source`, s.cluster)
 }
 
-// dump returns the charges, watermarks and mirror rows without their write times.
+// dump returns the charges, latest final hours and object versions without their write times.
 func (s *scenario) dump() []string {
 	s.Helper()
 	return slices.Concat(

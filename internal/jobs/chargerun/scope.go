@@ -19,7 +19,7 @@ type scope struct {
 type scopeKind int
 
 const (
-	scopeAll     scopeKind = iota // All objects and the missing Subscriptions.
+	scopeAll     scopeKind = iota // All objects, and the Subscriptions whose object is missing.
 	scopeOne                      // One deleted object.
 	scopeMissing                  // Only the missing Subscriptions.
 )
@@ -34,8 +34,8 @@ type Target struct {
 }
 
 // Release finalizes the charges of one deleted Subscription and removes its
-// finalizer, using the same lock and gates as [Run] for the current hour. It
-// returns what blocks the release, or the zero Hold if the Subscription was
+// finalizer, using the same lock and checks as [Run] for the current hour. It
+// returns what blocks the release, or the zero Blocker if the Subscription was
 // released, no longer exists or is not being deleted.
 //
 // Release touches no other Subscription, counts no unclaimed usage and writes no

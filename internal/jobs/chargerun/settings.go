@@ -40,7 +40,7 @@ type Settings struct {
 	MaxAmount money.Micros
 
 	// VanishedGracePeriod is how long a Subscription that disappeared without a
-	// deactivation can be restored before it is settled. Zero settles it at once.
+	// deactivation can be restored before its last charges are written. Zero does not wait.
 	VanishedGracePeriod time.Duration
 
 	DatabaseInitTimeout        time.Duration

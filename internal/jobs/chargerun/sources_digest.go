@@ -10,12 +10,12 @@ import (
 	"github.com/provider-finops/provider-finops/internal/convert"
 )
 
-// A sourcesDigest identifies a list of usage sources; zero means none. The list is
-// unbounded, so a run does not retain it. The usage query reads the sources from
-// the mirror row, after the digests have shown that they match the object's.
+// A sourcesDigest is a hash of spec.usageSources; zero means none. The list is
+// unbounded, so a run does not retain it. The usage query reads the database's copy of
+// the list, after the digests have shown that it matches the object's.
 type sourcesDigest [sha256.Size]byte
 
-// digestSources hashes the sources in the form that the mirror stores.
+// digestSources hashes the sources in the form that the database stores.
 func digestSources(specSources []v1alpha1.UsageSource) sourcesDigest {
 	sources := convert.Sources(specSources)
 	if len(sources) == 0 {

@@ -20,7 +20,9 @@ const (
 	messagePlausible      = "the parked charges have been written"
 )
 
-// A collectorStatus holds the status fields that the collector owns.
+// A collectorStatus holds the status fields that the collector owns. These are the costs
+// and the conditions CostsResolved, ChargesParked (a charge is withheld as implausibly
+// large) and UsageUnmatched (a usage source selects no workload).
 type collectorStatus struct {
 	Costs     []v1alpha1.CostBucket `json:"costs"`
 	Resolved  *metav1.Condition     `json:"resolved"`

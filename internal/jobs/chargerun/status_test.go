@@ -51,7 +51,7 @@ func TestPublishedCosts(t *testing.T) {
 		message string
 	}{
 		"hourly": {
-			reason: "Four ticks so far, fifteen this day, 711 this month; the hour's fee is not due yet.",
+			reason: "Four fees of 40 EUR so far, fifteen this day, 711 this month; the hour's fee is not due yet.",
 			costs: []v1alpha1.CostBucket{
 				bucket("hour", "2026-04-01T13:00:00Z", "2026-04-01T14:00:00Z", 0, 40000000, v1alpha1.CostMetric{Name: "subscription", Projected: 40000000}),
 				bucket("day", "2026-04-01T00:00:00Z", "2026-04-02T00:00:00Z", 160000000, 600000000, v1alpha1.CostMetric{Name: "subscription", Current: 160000000, Projected: 600000000}),

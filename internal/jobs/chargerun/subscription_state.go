@@ -20,6 +20,9 @@ import (
 
 // A subscriptionState holds the billing inputs of a Subscription and its progress
 // through a run. A run holds many thousands, so it does not retain the object.
+//
+// Its record is its rows in the mirror, the database's versioned copy of the objects.
+// To release it is to remove its finalizer after its last charges are stored.
 type subscriptionState struct {
 	uid              string    // The record's uid, which keys the charges.
 	objectUID        types.UID // Differs from uid after a restore.
@@ -93,7 +96,7 @@ func periodFromStatus(s *v1alpha1.Subscription) tick.ActivePeriod {
 func (s *subscriptionState) activated() bool { return !s.period.ActivatedAt.IsZero() }
 
 // chargeable reports whether the run writes further charges. It turns false at the
-// first problem, so that the watermark never skips an hour.
+// first problem, so that the final hours have no gap.
 func (s *subscriptionState) chargeable() bool {
 	return s.bill != nil && !s.incomplete()
 }
@@ -123,7 +126,7 @@ func (s *subscriptionState) parkOrFail(err error) {
 
 const messageChanged = "The Subscription has changed since the run began, keeping finalizer"
 
-// releaseInput returns the input of the release gates.
+// releaseInput returns the input of the checks that precede a release.
 func (s *subscriptionState) releaseInput(run charge.Run) charge.ReleaseInput {
 	d := charge.ReleaseInput{Run: run, ActivePeriod: s.period, Bill: s.bill}
 	switch {
@@ -227,7 +230,7 @@ func (s *subscriptionState) toRecord(row charge.Row) (postgres.Charge, error) {
 		PricebookID:           row.BookID,
 	}
 	if row.Source == pricing.MeterSubscription {
-		c.QuantityCoefficient, c.QuantityDigits = row.Quantity.Num(), 0 // A tick count is an integer.
+		c.QuantityCoefficient, c.QuantityDigits = row.Quantity.Num(), 0 // The number of fee periods is an integer.
 	}
 	if row.UnitPrice != nil {
 		price := int64(*row.UnitPrice)

@@ -12,8 +12,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 )
 
-// sums are the stored totals of one Subscription, indexed like charge.Sources and
-// charge.Granularities.
+// sums are the stored totals of one Subscription, by source (the fee and five meters, as
+// in charge.Sources) and by hour, day and month (as in charge.Granularities).
 type sums struct {
 	amounts  [6][3]money.Micros
 	currency currency

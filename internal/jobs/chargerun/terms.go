@@ -44,8 +44,9 @@ type termsResolver struct {
 	log logr.Logger
 }
 
-// resolve sets the bill and versions of each activated Subscription. One without
-// valid terms is marked as failed, so it is neither charged nor released.
+// resolve sets the bill and versions of each activated Subscription. One without valid
+// terms is marked as failed, so it is not charged and our finalizer is not removed
+// (released).
 func (r termsResolver) resolve(ctx context.Context, snap snapshot) error {
 	var activated []*subscriptionState
 	for _, s := range snap.subs {

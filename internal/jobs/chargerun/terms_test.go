@@ -14,8 +14,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestOfferingGone checks that the recorded terms, including minPeriods, apply to
-// active and deleted Subscriptions after their Offering is deleted.
+// TestOfferingGone checks that the terms stored in the database still apply after an
+// Offering is deleted. That includes minPeriods, which delays finalizer removal
+// (release). A charge is shown as "name day hour source micros", with ~ if it is not
+// final.
 func TestOfferingGone(t *testing.T) {
 	s := newScenario(t)
 	s.createActivePriceBook()
@@ -124,7 +126,7 @@ func TestOfferingReplaced(t *testing.T) {
 }
 
 // TestOfferingReplacedBeforeActivation replaces the Offering of a pending
-// Subscription. The new terms apply even if the controller has not yet mirrored the
+// Subscription. The new terms apply even if the controller has not yet stored the
 // activation.
 func TestOfferingReplacedBeforeActivation(t *testing.T) {
 	s := newScenario(t)
@@ -173,7 +175,7 @@ func TestParked(t *testing.T) {
 		message string
 	}{
 		"Implausible": {
-			reason: "The amount exceeds MaxAmount.",
+			reason: "59 minutes of one core exceed MaxAmount.",
 			rate:   2_000_000_000_000_000, cores: "1",
 			message: "cpuHour of hour 2026-04-01T09:00:00Z is 1966666666666666 micros, more than 1000000000000000",
 		},

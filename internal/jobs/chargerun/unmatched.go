@@ -16,7 +16,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/jobs/execution"
 )
 
-// unmatchedAfterHours is a full day, so that a daily CronJob draws no warning.
+// unmatchedAfterHours is how long an entry of spec.usageSources may select no workload
+// before a warning. It is a full day, so that a daily CronJob causes none.
 const unmatchedAfterHours = 24
 
 // Bounds of the search of earlier allocations. The period covers a monthly CronJob.
@@ -48,7 +49,7 @@ func (w *batchWriter) checkSources(ctx context.Context, log logr.Logger) {
 		s.sourcesChecked = !s.period.Ended() // Hours after deactivation are not searched.
 	}
 	for i, u := range found {
-		w.metered[u.Subject].unmatched = &found[i]
+		w.metered[u.SubscriptionIndex].unmatched = &found[i]
 	}
 }
 
@@ -56,16 +57,16 @@ func (w *batchWriter) checkSources(ctx context.Context, log logr.Logger) {
 // under a release that did not record matches. It runs no statement unless a new
 // warning is due.
 func (w *batchWriter) dropEarlierMatches(ctx context.Context, found []postgres.UnmatchedSources, end time.Time) ([]postgres.UnmatchedSources, error) {
-	var subjects []int
+	var indexes []int
 	var firstHours []time.Time
 	for _, u := range found {
-		s := w.metered[u.Subject]
+		s := w.metered[u.SubscriptionIndex]
 		first := end.Add(-min(earlierMatchPeriod, end.Sub(s.period.ActivatedAt))).Truncate(hour.Length)
 		if first.Before(u.Since) && !s.period.Ended() && !s.warnedUnmatched(unmatchedMessage(u)) {
-			subjects, firstHours = append(subjects, u.Subject), append(firstHours, first)
+			indexes, firstHours = append(indexes, u.SubscriptionIndex), append(firstHours, first)
 		}
 	}
-	if len(subjects) == 0 {
+	if len(indexes) == 0 {
 		return found, nil
 	}
 	timeout := earlierMatchTimeout
@@ -74,7 +75,7 @@ func (w *batchWriter) dropEarlierMatches(ctx context.Context, found []postgres.U
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	if err := postgres.ExtendSourceWindows(ctx, w.readConn, subjects, firstHours); err != nil {
+	if err := postgres.ExtendSourceWindows(ctx, w.readConn, indexes, firstHours); err != nil {
 		return nil, err
 	}
 	return postgres.CheckSources(ctx, w.readConn, w.db.allocationScope(), end, unmatchedAfterHours)

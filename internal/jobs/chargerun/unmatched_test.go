@@ -12,6 +12,9 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
+// A usage source that has selected no workload in 24 collected hours sets the
+// UsageUnmatched condition and emits one event. A single match, however old, prevents
+// it.
 func TestUnmatchedSourceWarnsOnce(t *testing.T) {
 	s := newScenario(t)
 	priceBook := s.storeRates("EUR", 20000)
@@ -78,6 +81,8 @@ func TestUnmatchedSourceWarnsOnce(t *testing.T) {
 	}
 }
 
+// Earlier releases did not record matches. Before it warns, a run must search the stored
+// allocations back to the activation, and only once.
 func TestSourceMatchedBeforeUpgradeDoesNotWarn(t *testing.T) {
 	s := newScenario(t)
 	priceBook := s.storeRates("EUR", 20000)

@@ -9,7 +9,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 )
 
-// unratedUsage counts usage without a rate in finalized hours. It is never billed.
+// unratedUsage counts the usage in finalized hours for which the PriceBook has no rate.
+// It is never billed, so the run reports it.
 type unratedUsage struct {
 	hours         map[pricing.Meter]int // Subscription-hours by meter.
 	subscriptions map[*subscriptionState]bool

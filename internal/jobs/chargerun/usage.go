@@ -9,8 +9,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/hour"
 )
 
-// openUsage opens the usage stream of a batch. It skips the query if the batch has
-// no metered Subscription.
+// openUsage opens the usage stream of a batch of hours. It skips the query if no
+// Subscription in the batch is metered, that is, pays for usage.
 func (w *batchWriter) openUsage(ctx context.Context, b batch) *convert.UsageStream {
 	for _, s := range w.metered {
 		if s.chargeable() && b.windows(s).Count() > 0 {

@@ -12,8 +12,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/charge"
 )
 
-// A usageTally counts measured, unclaimed and unrated usage in newly finalized
-// hours. Unclaimed usage is only reported, never attributed to a Subscription.
+// A usageTally sums the cluster's usage in newly finalized hours, and the parts that are
+// not billed: unclaimed usage, which no Subscription selects, and unrated usage, for
+// which the PriceBook has no rate.
 type usageTally struct {
 	hours map[time.Time]charge.Claims // The current batch.
 	sum   charge.Claims               // All committed batches.

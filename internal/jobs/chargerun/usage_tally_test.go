@@ -10,7 +10,9 @@ import (
 )
 
 // TestUnclaimedIsReported has two pods, of which a Subscription selects one. Each hour
-// is counted once, by the first run after it becomes final.
+// is counted once, by the first run after it becomes final. A result is "day hour meter
+// measured unclaimed unrated" in core-hours. No Subscription selects unclaimed usage,
+// and unrated usage has no price.
 func TestUnclaimedIsReported(t *testing.T) {
 	s := newScenario(t)
 	priceBook := s.storeRates("EUR", 20000)

@@ -9,9 +9,10 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// TestRunStoresMissingVersions changes billing inputs while no controller mirrors
-// them. The run must store each change once. Otherwise an audit would recompute the
-// final charges from outdated versions and always report a mismatch.
+// TestRunStoresMissingVersions changes billing inputs while no controller updates the
+// mirror, the database's versioned copy of the objects. The run must store each change
+// once, or an audit would recompute the charges from outdated versions. A version is
+// shown as "name number deactivation source-namespace".
 func TestRunStoresMissingVersions(t *testing.T) {
 	s := newScenario(t)
 	priceBook := s.storeRates("EUR", 20000)

@@ -21,9 +21,9 @@ type writer struct {
 // rowCounts counts changed charge rows.
 type rowCounts struct{ written, deleted int64 }
 
-// write stores the hourly and closing charges and returns the Subscriptions that
-// are ready for release. It returns an error only if it cannot start or ctx is
-// done; other failures are recorded per Subscription.
+// write stores the hourly charges and the last charges of deleted Subscriptions, and
+// returns those whose finalizer can now be removed. It returns an error only if it
+// cannot start or ctx is done; other failures are recorded per Subscription.
 func (w writer) write(ctx context.Context, p plan) ([]*subscriptionState, rowCounts, error) {
 	totals, err := w.writeBatches(ctx, p)
 	if err != nil {

@@ -79,7 +79,7 @@ func (v *Variables) RequiredCostJob() types.NamespacedName {
 	return types.NamespacedName{Namespace: v.Required("COSTJOB_NAMESPACE"), Name: v.Required("COSTJOB_NAME")}
 }
 
-// Schedule returns the inputs for pinning the hour of a run. The CronJob name must match
+// Schedule returns the inputs that determine the hour of a run. The CronJob name must match
 // the one that the CostJob controller creates.
 func (v *Variables) Schedule(job types.NamespacedName) hour.Schedule {
 	h := hour.Schedule{Scheduled: v.getenv("SCHEDULED_TIMESTAMP"), Job: v.getenv("JOB_NAME")}

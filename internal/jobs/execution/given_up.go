@@ -6,8 +6,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/collection"
 )
 
-// ReasonHourGivenUp reports hours that passed the backfill limit without a
-// complete response. The collector that records them in the ledger emits it.
+// ReasonHourGivenUp reports hours that became too old to fetch (MAX_BACKFILL_HOURS)
+// before OpenCost gave a complete response. The first collector to notice emits it.
 const ReasonHourGivenUp = "HourGivenUp"
 
 // HoursGivenUp returns the event for one or more ascending hours.

@@ -43,10 +43,9 @@ func FromEnvironment(getenv func(string) string) (Settings, error) {
 // Enabled reports whether any retention period is set.
 func (s Settings) Enabled() bool { return s.AllocationDays > 0 || s.ChargeDays > 0 }
 
-// Run drops expired partitions, allocations first because charges refer to their
-// hours. It keeps all allocations unless allCharged is true: a failed or parked
-// Subscription still needs them, and may have no charge row yet that protects their
-// month.
+// Run drops expired partitions, allocations first because charges refer to their hours.
+// It keeps all allocations unless allCharged is true: a Subscription that could not be
+// charged still needs them, and may have no charge row yet that protects their month.
 func Run(ctx context.Context, s Settings, allCharged bool, c clock.PassiveClock, log logr.Logger, pool *pgxpool.Pool) error {
 	now := c.Now().UTC()
 	if !allCharged && s.AllocationDays > 0 {

@@ -41,7 +41,7 @@ func TestFromEnvironment(t *testing.T) {
 	}
 }
 
-// TestRun sets business time a year ahead of the database's clock, so all partitions
+// TestRun sets the run's clock a year ahead of the database's clock, so all partitions
 // are old. Only tables with a shorter retention period lose them.
 func TestRun(t *testing.T) {
 	db := pgtest.Database(t)
@@ -60,17 +60,17 @@ func TestRun(t *testing.T) {
 	}
 
 	for _, step := range []struct {
-		reason   string
-		settings Settings
-		settled  bool
-		want     string
+		reason     string
+		settings   Settings
+		allCharged bool
+		want       string
 	}{
 		{"Nothing is dropped without a retention period.", Settings{ClusterID: "default"}, true, "provider_allocations subscription_charges"},
 		{"No partition is older than the retention period.", Settings{ClusterID: "default", ChargeDays: 3650}, true, "provider_allocations subscription_charges"},
 		{"Allocations are kept while charges are outstanding.", Settings{ClusterID: "default", AllocationDays: 31}, false, "provider_allocations subscription_charges"},
 		{"Expired allocation partitions are dropped.", Settings{ClusterID: "default", AllocationDays: 31}, true, "subscription_charges"},
 	} {
-		if err := Run(t.Context(), step.settings, step.settled, later, testr.New(t), db.Pool); err != nil {
+		if err := Run(t.Context(), step.settings, step.allCharged, later, testr.New(t), db.Pool); err != nil {
 			t.Fatal(err)
 		}
 		if diff := cmp.Diff(step.want, months()); diff != "" {

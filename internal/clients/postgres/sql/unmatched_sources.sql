@@ -15,7 +15,7 @@ WITH pending AS MATERIALIZED (
      WHERE is_new
     ON CONFLICT DO NOTHING
 )
-SELECT subscription AS subject,
+SELECT subscription AS subscription_index,
        (array_agg(ordinal ORDER BY ordinal))[1:10] AS indexes,
        count(*) AS count,
        max(first_hour) AS since

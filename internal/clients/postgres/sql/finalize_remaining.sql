@@ -5,7 +5,7 @@ WITH finalized AS (
        SET is_finalized = true
      WHERE a.cluster_id = @cluster_id
        AND NOT a.is_finalized
-       AND (a.aggregation = @aggregation AND a.hour < @pinned AND a.hour <> ALL (@spared::timestamptz[])
+       AND (a.aggregation = @aggregation AND a.hour < @pinned AND a.hour <> ALL (@excluded_hours::timestamptz[])
             OR a.aggregation <> @aggregation AND a.hour < @oldest)
     RETURNING a.aggregation, a.hour, a.namespace, a.controller_kind, a.controller, a.cpu_core_usage_avg,
               extract(epoch FROM a.alloc_end - a.alloc_start) AS seconds
