@@ -1,5 +1,6 @@
-// Package bench measures the time and memory that both collectors need for large
-// hours, in a dedicated test cluster.
+// Package bench measures the time and memory of the two collectors for hours with
+// many containers, in a dedicated test cluster. The allocation collector stores
+// OpenCost's usage data, and the charge collector turns it into charges.
 package bench
 
 import (
@@ -87,8 +88,8 @@ func measure(ctx context.Context, o Options, dir string) error {
 	return report(o, steps)
 }
 
-// subscribe applies the quickstart and widens the parent's usage sources to
-// include the synthetic allocations.
+// subscribe applies examples/quickstart and makes its main Subscription pay for
+// every Deployment, so that the generated containers are charged.
 func subscribe(ctx context.Context, inst *installation.Installation) error {
 	if err := inst.InstallCRDsAndRBAC(ctx); err != nil {
 		return err

@@ -49,6 +49,8 @@ func (r *recorder) RunJob(_ context.Context, namespace, name string) (product.Us
 	return product.Usage{}, r.err
 }
 
+// Each client function reaches the matching Product method over HTTP. The fake's
+// clock stays at 12:25, which is therefore the time that MoveTime returns.
 func TestControl(t *testing.T) {
 	at := time.Date(2031, 3, 3, 9, 0, 0, 0, time.UTC)
 	move := func(to string) func(context.Context, string) (string, error) {

@@ -49,6 +49,7 @@ func Start(ctx context.Context, tools toolbox.Toolbox, logs string) (*ControlPla
 	return startFor(ctx, tools, logs, Host{})
 }
 
+// startFor starts a control plane, retrying with new ports if one was taken.
 func startFor(ctx context.Context, tools toolbox.Toolbox, logs string, host Host) (*ControlPlane, error) {
 	var err error
 	for range attempts {

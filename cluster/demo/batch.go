@@ -9,8 +9,9 @@ import (
 	"time"
 )
 
-// The load behind the recorded hour: the batch pod ran from minute 5 to minute 17
-// at about 0.9 cores.
+// The OpenCost recordings come from a cluster with a known load. In the hour that
+// the demo explains, a batch pod ran from minute 5 to minute 17 at about 0.9
+// cores.
 const (
 	batchNamespace = "batch"
 	batchJob       = "etl"

@@ -8,10 +8,11 @@ import (
 )
 
 // This file is an independent billing calculation. Unlike the provider, it
-// iterates over ticks instead of using a formula, and reads OpenCost instead of
-// the database.
+// iterates over fee periods instead of using a formula, and reads OpenCost instead
+// of the database.
 
-// A charge is what one Subscription owes for one hour and one source.
+// A charge is what one Subscription owes for one hour and one source: its fee or a
+// meter (a priced resource, such as CPU). Micros are millionths of the currency.
 type charge struct {
 	Subscription string
 	Hour         time.Time
@@ -67,9 +68,10 @@ func (d *demo) expectedBill(ctx context.Context, s subscription, last time.Time)
 	return bill, nil
 }
 
-// expectedFee charges one tick for each boundary in (hour, hour+1h]. The final
-// tick of a deactivated Subscription is charged in advance; otherwise the current
-// hour has no fee.
+// expectedFee returns the fee in micros for the ticks that end in (hour, hour+1h].
+// A tick is one period of the recurring fee. last is the hour in progress, which
+// has no fee yet unless the Subscription was deactivated: its final tick is
+// charged in advance.
 func expectedFee(f fee, s subscription, hour, last time.Time) (*big.Int, error) {
 	var (
 		owed      = new(big.Int)
@@ -127,6 +129,7 @@ func expectedUsage(m meter, book priceBook, s subscription, measured []allocatio
 // rates maps meters to PriceBook rate fields.
 var rates = map[string]string{cpuMeter: "cpuHour", ramMeter: "ramGbHour", volumeMeter: "pvGbHour", networkMeter: "networkGiB"} //nolint:goconst // PriceBook fields only happen to match the meter names.
 
+// unitPrice returns the PriceBook's rate with the Offering's margin, in micros.
 func unitPrice(m meter, book priceBook) (*big.Rat, error) {
 	price, err := book.micros(rates[m.Name])
 	if err != nil {
@@ -142,6 +145,8 @@ func unitPrice(m meter, book priceBook) (*big.Rat, error) {
 	return price, nil
 }
 
+// quantity returns the container's usage in the meter's unit, for the part of the
+// hour in which the Subscription was active.
 func quantity(meterName string, a allocation, s subscription, hour time.Time) (*big.Rat, error) {
 	start, end := later(a.Start, hour), earlier(a.End, hour.Add(time.Hour))
 	ran := seconds(start, end)

@@ -26,6 +26,9 @@ func activeBetween(activated, deactivated string) subscription {
 	return s
 }
 
+// The fee is 40.00 (40,000,000 micros) per tick, and a tick lasts one hour. Ticks
+// are counted from the activation (hourly) or from the full hour (aligned). An
+// aligned fee that starts at 07:15 owes 45/60 of its first tick, 30.00.
 func TestExpectedFee(t *testing.T) {
 	hourly := fee{TickAlignment: "ActivatedAt", Period: "1h", PriceMicros: 40000000}
 	aligned := fee{TickAlignment: "HourBoundary", Period: "1", PriceMicros: 40000000}
@@ -87,6 +90,9 @@ func TestExpectedFeeUnknown(t *testing.T) {
 	}
 }
 
+// Each case bills 10:00 to 11:00: quantity x active share of the hour x price, in
+// micros (millionths of the currency), rounded down. For example, CPU is 2.5 x
+// 0.75 x 31,000 x 1.15 = 66,843.75.
 func TestExpectedUsage(t *testing.T) {
 	factor := func(f int64) (m struct{ AbsoluteMicros, FactorMilli *int64 }) { m.FactorMilli = &f; return m }
 	absolute := func(a int64) (m struct{ AbsoluteMicros, FactorMilli *int64 }) { m.AbsoluteMicros = &a; return m }
@@ -121,7 +127,7 @@ func TestExpectedUsage(t *testing.T) {
 			rows: []allocation{short}, want: 5442,
 		},
 		"RAM": {
-			reason: "3 GiB for an hour at 0.004 and 0.0002 more.",
+			reason: "3 GiB for an hour at 0.004 plus a margin of 0.0002.",
 			meter:  meter{"ramGbHour", absolute(200)}, rate: "0.004", activated: "09:00:00",
 			rows: []allocation{measured("0", "3221225472", "0", "0", "0")}, want: 12600,
 		},
@@ -136,12 +142,12 @@ func TestExpectedUsage(t *testing.T) {
 			rows: []allocation{measured("0", "0", "10737418240", "0", "0")}, want: 1200,
 		},
 		"NetworkActiveForThreeQuarters": {
-			reason: "Bytes have no time factor, but the hour is trimmed.",
+			reason: "2 GiB at 0.09, prorated to the 45 active minutes.",
 			meter:  meter{Name: "networkGb"}, rate: "0.09", activated: "10:15:00",
 			rows: []allocation{measured("0", "0", "0", "1610612736", "536870912")}, want: 135000,
 		},
 		"RoundedOnce": {
-			reason: "Two rows of 0.00001 cores each make 0.62 micros together, which is none; a hundred make 31.",
+			reason: "Each of the 100 rows costs 0.31 micros, so rounding each would give 0.",
 			meter:  meter{Name: "cpuHour"}, rate: "0.031", activated: "09:00:00",
 			rows: repeat(measured("1e-05", "0", "0", "0", "0"), 100), want: 31,
 		},

@@ -10,7 +10,8 @@ import (
 	"time"
 )
 
-// exampleHour is the offset from the first hour of the worked example.
+// exampleHour selects the hour whose calculation is printed, counted from the
+// demo's first hour.
 const exampleHour = 2 * time.Hour
 
 // check prints the worked examples and verifies all charges.
@@ -150,6 +151,8 @@ func (d *demo) checkAll(ctx context.Context, ofChild subscription) error {
 	return nil
 }
 
+// differences returns an error for each charge that is wrong, missing or
+// unexpected.
 func differences(want, got map[key]int64) error {
 	var found []error
 	for _, k := range slices.Collect(maps.Keys(want)) {

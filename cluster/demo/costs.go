@@ -8,7 +8,8 @@ import (
 	"time"
 )
 
-// currency formats micros with six decimal places, or as "-" if zero.
+// currency formats micros (millionths of the currency) with six decimal places, or
+// as "-" if zero.
 func currency(micros int64) string {
 	if micros == 0 {
 		return "-"
@@ -96,7 +97,8 @@ SELECT charge_source, count(*) FILTER (WHERE amount_micros > 0) AS hours, (sum(a
  ORDER BY charge_source`, s.Metadata.UID))
 }
 
-// lastTick returns the start of the hourly tick in which s was deactivated.
+// lastTick returns the start of the tick (the one-hour fee period) in which s was
+// deactivated.
 func lastTick(s subscription) time.Time {
 	active := s.Status.DeactivatedAt.Sub(s.Status.ActivatedAt)
 	return s.Status.ActivatedAt.UTC().Add(active.Truncate(time.Hour))

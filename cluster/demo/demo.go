@@ -17,7 +17,7 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/stay"
 )
 
-// Names used in examples/quickstart.
+// Names used in examples/quickstart. parent and child are its two Subscriptions.
 const (
 	platformNamespace = "finops-operator-system"
 	catalogue         = "catalogue"
@@ -31,7 +31,7 @@ const (
 )
 
 // The timeline, relative to the first hour. The child is deleted 30 minutes after
-// the last regular run and released by the next one.
+// the last regular run and loses its finalizer in the next one.
 const (
 	activation = 20 * time.Minute
 	runs       = 4

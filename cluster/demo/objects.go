@@ -8,7 +8,8 @@ import (
 	"time"
 )
 
-// subscription is a partial Subscription.
+// subscription holds the Subscription fields that the demo reads. The types in
+// this file avoid a dependency on the provider's module.
 type subscription struct {
 	Metadata struct{ Name, UID string }
 	Spec     struct {
@@ -24,6 +25,7 @@ type subscription struct {
 
 type usageSource struct{ ResourceType, Name, Namespace string }
 
+// A bucket is the cost of the current hour, day or month, in micros.
 type bucket struct {
 	Granularity         string
 	Start, EndExclusive time.Time
@@ -44,11 +46,14 @@ type offering struct {
 	}
 }
 
+// A fee is an Offering's recurring price.
 type fee struct {
 	TickAlignment, Period string
 	PriceMicros           int64
 }
 
+// A meter is a priced resource, such as CPU, with a margin on the PriceBook's
+// rate.
 type meter struct {
 	Name    string
 	Margins struct{ AbsoluteMicros, FactorMilli *int64 }

@@ -14,7 +14,8 @@ var tables = []string{
 }
 
 // repeat reruns both collectors for the last hour and checks that they write
-// nothing. Comparing ctid and xmin also detects updates that change no value.
+// nothing. It compares each row's location (ctid) and transaction ID (xmin), which
+// also detects updates that change no value.
 func (d *demo) repeat(ctx context.Context) error {
 	before, err := d.fingerprints(ctx)
 	if err != nil {

@@ -29,6 +29,7 @@ func (d *demo) install(ctx context.Context) error {
 	return nil
 }
 
+// subscribe applies the quickstart and waits until its objects are ready.
 func (d *demo) subscribe(ctx context.Context) error {
 	for _, command := range []string{
 		"apply -f " + quickstart,

@@ -38,12 +38,15 @@ func read(t *testing.T, text string) object {
 	return o
 }
 
+// cronJob is a collector's CronJob. Only the container "loader" runs the provider.
 const cronJob = `{"metadata": {"namespace": "system", "name": "charges-cronjob", "uid": "7"}, "spec": {"jobTemplate": {"metadata": {"labels": {"a": "b"}}, "spec": {
 	"backoffLimit": 2, "template": {"spec": {"serviceAccountName": "runner", "containers": [
 		{"name": "sidecar", "args": ["--mode=other"]},
 		{"name": "loader", "args": ["--mode=collectionjob"], "env": [
 			{"name": "CLUSTER_ID", "value": "default"}, {"name": "SCHEDULED_TIMESTAMP", "valueFrom": {"fieldRef": {"fieldPath": "x"}}}]}]}}}}}}`
 
+// A Job created from the CronJob gets the scheduled hour and the current clock
+// offset (simulated time minus real time).
 func TestNewJob(t *testing.T) {
 	hour := time.Date(2031, 3, 3, 9, 0, 0, 0, time.UTC)
 	const own = `["--mode=collectionjob"]`

@@ -28,7 +28,8 @@ func NewExisting(kubectl product.Kubectl, root, dir string) *Existing {
 }
 
 // Discover reads the controller's Deployment and checks that a charge CostJob
-// exists. Without one, test Subscriptions would never be released.
+// exists. Only its runs remove the finalizer of a deleted Subscription, so without
+// one the test namespaces would never be deleted.
 func (f *Existing) Discover(ctx context.Context) error {
 	if err := f.Kubectl.Get(ctx, &f.deployment, deployment, "-n", product.Namespace); err != nil {
 		return fmt.Errorf("cannot find the controller; install provider-finops from cluster/install first: %w", err)

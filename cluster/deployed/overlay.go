@@ -8,6 +8,7 @@ import (
 	"strings"
 )
 
+// An object is an unstructured Kubernetes object, or a part of one.
 type object = map[string]any
 
 // writeOverlay writes a kustomize overlay of cluster/install and returns its directory.
@@ -23,6 +24,7 @@ func (p *Product) writeOverlay() (string, error) {
 	return dir, writeJSON(filepath.Join(dir, "kustomization.yaml"), p.kustomization(base))
 }
 
+// kustomization overlays base with the test image and the controller's settings.
 func (p *Product) kustomization(base string) object {
 	repository, tag, _ := strings.Cut(p.Image, ":")
 	target := object{"kind": "Deployment", "name": "finops-operator-controller-manager"}

@@ -25,7 +25,8 @@ import (
 // agree, so saving many files triggers one build.
 const pollInterval = 300 * time.Millisecond
 
-// recordedBefore is how long before now the first recorded hour is.
+// recordedBefore is the age of the hour that the first OpenCost recording is
+// served for.
 const recordedBefore = 24 * time.Hour
 
 // Options configures Run.

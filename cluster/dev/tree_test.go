@@ -20,6 +20,7 @@ func write(t *testing.T, root, name, text string) {
 	}
 }
 
+// Comparing two scans finds exactly the changed files that affect the provider.
 func TestChanged(t *testing.T) {
 	cases := map[string]struct {
 		reason string

@@ -7,6 +7,7 @@ import (
 	"testing"
 )
 
+// The last line of a run counts the test cases that ran to completion.
 func TestSummary(t *testing.T) {
 	for name, tc := range map[string]struct {
 		interrupted bool

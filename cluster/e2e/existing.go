@@ -37,8 +37,9 @@ func (r *run) runOnNamedCluster(ctx context.Context, s testCase, dir string, out
 }
 
 // runInExistingCluster runs the test case in a new namespace, then restores the
-// controller's settings and deletes the namespace. The deletion completes once a
-// charge run releases its Subscriptions.
+// controller's settings and deletes the namespace. The deletion completes once the
+// charge CostJob has billed the Subscriptions' last hour and removed their
+// finalizers.
 func (r *run) runInExistingCluster(ctx context.Context, s testCase, kubeconfig, dir string, out io.Writer) error {
 	tools, err := toolbox.Open(ctx, r.Root, out, toolbox.Kuttl...)
 	if err != nil {

@@ -23,10 +23,11 @@ import (
 // An Image is a container image name and the archive that nodes import it from.
 type Image struct{ Name, Archive string }
 
-// recordedBefore is the age of the first recording in wall-clock test cases.
+// recordedBefore is the age of the first OpenCost recording in test cases that use
+// the real time.
 const recordedBefore = 5 * time.Hour
 
-// cleanupTimeout bounds the deactivation, release and deletion of test objects.
+// cleanupTimeout bounds the deletion of test objects, including their finalizers.
 // The namespace controller retries only every few seconds.
 const cleanupTimeout = 5 * time.Minute
 
@@ -56,6 +57,8 @@ func RunCaseOnNode(ctx context.Context, o Options, dir, binary string) error {
 	return r.runOnNode(ctx, found[0], dir, o.Out)
 }
 
+// runOnNode starts a cluster with a node, deploys the provider and runs the test
+// case.
 func (r *run) runOnNode(ctx context.Context, s testCase, dir string, out io.Writer) (err error) {
 	fix, err := loadFixture(r.Root, s)
 	if err != nil {
@@ -172,6 +175,7 @@ func usesWallClock(s testCase) bool {
 	return s.suite == nodeSuite || s.suite == packageSuite || s.suite == anywhereSuite || s.suite == hoursSuite
 }
 
+// anchor returns the hour that the first OpenCost recording is served for.
 func anchor(s testCase) time.Time {
 	if usesWallClock(s) {
 		return time.Now().Truncate(time.Hour).Add(-recordedBefore)

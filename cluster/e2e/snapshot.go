@@ -76,8 +76,9 @@ func (t snapshot) list(ctx context.Context) ([]object, error) {
 	return list.Items, err
 }
 
-// cleanUp deletes the objects that the test created outside namespace. It
-// force-releases Subscriptions, whose last simulated hour is years in the future.
+// cleanUp deletes the objects that the test created outside namespace. It removes
+// the Subscriptions' finalizers itself: the provider would wait for their last
+// hour to end, and that simulated hour is years in the future.
 func (t snapshot) cleanUp(ctx context.Context, namespace string) error {
 	found, err := t.list(ctx)
 	if err != nil {
@@ -120,7 +121,8 @@ func (t snapshot) partition(found []object, namespace string) (subscriptions, ot
 	return subscriptions, others
 }
 
-// deleteSubscriptions deletes each Subscription and releases it once it is deactivated.
+// deleteSubscriptions deletes each Subscription and removes its finalizers once it
+// is deactivated.
 func (t snapshot) deleteSubscriptions(ctx context.Context, subscriptions []object) error {
 	for _, c := range subscriptions {
 		if err := t.runKubectl(ctx, append([]string{"delete", "--wait=false", "--ignore-not-found"}, c.arguments()...)...); err != nil {
@@ -137,8 +139,8 @@ func (t snapshot) deleteSubscriptions(ctx context.Context, subscriptions []objec
 	return nil
 }
 
-// removeFinalizers releases a deleted Subscription without charging its last hour.
-// It returns an error while the Subscription is active.
+// removeFinalizers completes a Subscription's deletion without charging its last
+// hour. It returns an error while the Subscription is active.
 func (t snapshot) removeFinalizers(ctx context.Context, subscription object) error {
 	text, err := t.kubectl.Run(ctx, append([]string{
 		"get", "--ignore-not-found", "--output=jsonpath={.status.activatedAt}/{.status.deactivatedAt}",

@@ -8,6 +8,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
+// In a shared cluster, cleanup selects only what the test case created: new
+// objects with kuttl's field manager, and the contents of such namespaces. The
+// UIDs "old" and "own" existed before the test case.
 func TestCleanupOrder(t *testing.T) {
 	const text = `[
 		{"kind": "Namespace", "metadata": {"uid": "1", "name": "acme", "managedFields": [{"manager": "kubectl-kuttl"}]}},

@@ -63,6 +63,7 @@ func TestNoCases(t *testing.T) {
 	}
 }
 
+// Only a run of all the project's test cases can prove an RBAC rule unused.
 func TestComplete(t *testing.T) {
 	cases := map[string]struct {
 		reason  string

@@ -31,10 +31,10 @@ type Options struct {
 	Root     string    // Repository root.
 	Dir      string    // For the binary and all logs.
 	Programs []string  // Toolbox programs needed in addition to the control plane's.
-	Anchor   time.Time // Hour that the first recording maps to.
+	Anchor   time.Time // Hour that the first OpenCost recording is served for.
 	Items    int       // Synthetic allocations added to each hour.
 	Binary   string    // Provider binary; built if empty.
-	Node     bool      // Adds a node. Requires realm.Inside.
+	Node     bool      // Adds a node. Requires isolated namespaces; see package realm.
 	Still    bool      // Disables the CronJob controller when there is a node.
 
 	// Now is the replay server's clock. It defaults to Product.Now.

@@ -14,7 +14,9 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
-// Only inotify exhaustion is retried, and only until the context is cancelled.
+// Only inotify exhaustion is retried, and only until the context is cancelled. A
+// shell script stands in for the kubelet and creates the file "ready" when
+// healthy.
 func TestStartKubelet(t *testing.T) {
 	cases := map[string]struct {
 		reason  string

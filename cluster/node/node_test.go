@@ -87,6 +87,8 @@ func TestPods(t *testing.T) {
 	}
 }
 
+// runPods starts a node and runs the pods of testdata/pods.yaml. visitor is the
+// image archive of their workload.
 func runPods(t *testing.T, visitor string) {
 	t.Helper()
 	root, tools := openTools(t)

@@ -28,7 +28,7 @@ var (
 )
 
 // Find locates the programs. It installs missing packages with apt if it runs as
-// root outside a realm; otherwise the error lists them.
+// root in the host's network namespace; otherwise the error lists them.
 func Find(ctx context.Context, progress io.Writer) (Programs, error) {
 	programs, missing := locate()
 	if len(missing) == 0 {

@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
+// An Owner parsed from its string form tells whether that process still runs.
 func TestOwner(t *testing.T) {
 	self, err := Self()
 	if err != nil {

@@ -78,6 +78,7 @@ func (p *Product) RunCostJob(ctx context.Context, namespace, name string, hour t
 	return p.run(ctx, log, p.withClockOffset(loader.Args), env)
 }
 
+// loader returns the container that runs the collector.
 func (s podSpec) loader() (container, error) {
 	for _, c := range s.Containers {
 		if c.Name == containerName {
@@ -138,6 +139,7 @@ func (p *Product) secret(ctx context.Context, namespace, name, key string) (stri
 	return string(value), nil
 }
 
+// run runs the provider binary to completion and appends its output to log.
 func (p *Product) run(ctx context.Context, log string, args, env []string) (Usage, error) {
 	out, err := os.OpenFile(log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {

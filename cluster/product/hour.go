@@ -8,6 +8,7 @@ import (
 	"time"
 )
 
+// allocationType is the type of the CostJobs that collect usage from OpenCost.
 const allocationType = "ResourceCostCollection"
 
 // runDelay is the time from the full hour to the start of its runs.

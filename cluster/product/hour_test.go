@@ -12,6 +12,7 @@ func newCostJob(namespace, name, of string) costJob {
 	return j
 }
 
+// Usage must be collected before it can be charged, so allocation jobs run first.
 func TestInOrder(t *testing.T) {
 	const charges = "SubscriptionChargeCollection"
 	jobs := []costJob{

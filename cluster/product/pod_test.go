@@ -39,6 +39,8 @@ esac`)
 	return p, changes
 }
 
+// RunJob runs the Pending pod's container and reports the pod's phase. A shell
+// script stands in for the provider binary.
 func TestRunJob(t *testing.T) {
 	const resumed = `patch job charges-now --namespace=system --type=merge --patch={"spec":{"suspend":false}}`
 	cases := map[string]struct {

@@ -7,6 +7,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
+// redirect points each webhook at the local controller instead of its Service.
+// "Q0E=" is "CA" in base64.
 func TestRedirect(t *testing.T) {
 	const shipped = `{"kind": "ValidatingWebhookConfiguration", "webhooks": [
 		{"name": "offering", "failurePolicy": "Fail", "clientConfig": {"service": {"name": "s", "namespace": "n", "path": "/validate-offering", "port": 443}}}]}`

@@ -13,7 +13,7 @@ import (
 )
 
 // Expose forwards a port on the host's loopback interface to a TCP address in the
-// realm, until the relay is stopped.
+// isolated network namespace, until the relay is stopped.
 func Expose(inside string) (*relay.Relay, error) {
 	listener, err := listenOutside("127.0.0.1:0")
 	if err != nil {

@@ -40,7 +40,7 @@ func TestMain(m *testing.M) {
 	}
 }
 
-// inside runs an action in the realm and returns the exit code.
+// inside runs an action in the new namespaces and returns the exit code.
 func inside(do string) int {
 	var err error
 	switch do {

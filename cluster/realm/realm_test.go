@@ -27,12 +27,15 @@ func root(t *testing.T) bool {
 	return false
 }
 
+// enter runs an action of program_test.go in new namespaces.
 func enter(t *testing.T, do string, stdout io.Writer) error {
 	t.Helper()
 	t.Setenv(doVariable, do)
 	return Run(t.Context(), nil, stdout, os.Stderr)
 }
 
+// A program started by Run sees only the loopback interface, two processes (init
+// and itself) and empty state directories. The one entry of /run is stateDir.
 func TestInside(t *testing.T) {
 	if !root(t) {
 		return
@@ -86,6 +89,7 @@ func TestExitCode(t *testing.T) {
 	assertNoCgroups(t, os.Getpid())
 }
 
+// The host reaches an echo server in the namespaces until the run ends.
 func TestExpose(t *testing.T) {
 	if !root(t) {
 		return

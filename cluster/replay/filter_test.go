@@ -26,6 +26,8 @@ func items(t *testing.T, address string) map[string]json.RawMessage {
 	return decoded.Data[0]
 }
 
+// A filtered response equals the full response without the items that keeps
+// rejects.
 func TestFilter(t *testing.T) {
 	cases := map[string]struct {
 		reason string
@@ -33,7 +35,7 @@ func TestFilter(t *testing.T) {
 		keeps  func(namespace, pod string) bool
 	}{
 		"None":       {"An empty filter matches everything.", ``, func(string, string) bool { return true }},
-		"Namespaces": {"A value list, as used by shards, matches any value.", `namespace:"shop","ml"`, func(n, _ string) bool { return n == "shop" || n == "ml" }},
+		"Namespaces": {"A value list matches any value.", `namespace:"shop","ml"`, func(n, _ string) bool { return n == "shop" || n == "ml" }},
 		"Unknown":    {"No match gives an empty set.", `namespace:"missing"`, func(string, string) bool { return false }},
 		"Not":        {"Negation excludes all listed values.", `namespace!:"shop","ml"`, func(n, _ string) bool { return n != "shop" && n != "ml" }},
 		"Both":       {"Conditions joined by a plus all have to hold.", `namespace:"shop"+pod<~:"web-"`, func(n, p string) bool { return n == "shop" && strings.HasPrefix(p, "web-") }},
@@ -102,7 +104,9 @@ func TestUnknownFilter(t *testing.T) {
 	}
 }
 
-// Synthetic items support filtering and namespace discovery, which sharding needs.
+// The collector splits a large hour into one request per group of namespaces (a
+// shard). Together the shards must return every generated item. 120 items at 50
+// per namespace fill namespaces 0 to 2.
 func TestFilterOfSyntheticItems(t *testing.T) {
 	server := newServer(t, Options{Anchor: recordedAt, Items: 120})
 	hour := server.URL + "/allocation?" + hours(recordedAt, 1)

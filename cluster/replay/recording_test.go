@@ -30,6 +30,7 @@ func TestOnlyTimestampsShift(t *testing.T) {
 	}
 }
 
+// Six recordings are served in a cycle that starts at the anchor hour.
 func TestRecordingIndex(t *testing.T) {
 	anchor := time.Date(2026, 11, 29, 7, 0, 0, 0, time.UTC)
 	cases := map[string]struct {

@@ -11,7 +11,8 @@ import (
 	"time"
 )
 
-// A setItem is an allocation's raw JSON and the fields needed to filter it.
+// A setItem is one entry of an allocation set, OpenCost's result for one hour. It
+// holds the raw JSON and the fields needed to filter it.
 type setItem struct {
 	Key  string          `json:"-"`
 	Text json.RawMessage `json:"-"`

@@ -9,7 +9,8 @@ import (
 	"time"
 )
 
-// The template for synthetic items, and their number per namespace.
+// Synthetic items enlarge an hour for benchmarks. Each is a copy of one recorded
+// allocation, the template, with a new namespace and pod name.
 const (
 	templateItem      = "shop/web-7d4b9c6f5d-k8x2p/app"
 	templateNamespace = "shop"
@@ -61,6 +62,8 @@ func itemText(set []byte) (string, error) {
 	return "," + rest[:end+1], nil
 }
 
+// writeItem writes the i-th copy of the template. names are the matches of
+// templateNames, which it replaces, and between is the text around them.
 func writeItem(w io.Writer, between, names []string, i int) error {
 	namespace := fmt.Sprintf("zz-load-%05d", i/itemsPerNamespace)
 	pod := fmt.Sprintf("worker-%07d", i)

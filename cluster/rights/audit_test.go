@@ -9,6 +9,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
+// auditLog has allowed requests by the ServiceAccount "controller", one by a user,
+// and a denied one by the ServiceAccount "runner".
 const auditLog = `{"verb":"list","user":{"username":"system:serviceaccount:s:controller"},"requestURI":"/apis/g/v1/things","objectRef":{"resource":"things","apiGroup":"g"},"annotations":{"authorization.k8s.io/decision":"allow"}}
 {"verb":"update","user":{"username":"system:serviceaccount:s:controller"},"requestURI":"/apis/g/v1/namespaces/n/things/x/status","objectRef":{"resource":"things","subresource":"status","apiGroup":"g","namespace":"n","name":"x"},"annotations":{"authorization.k8s.io/decision":"allow"}}
 {"verb":"watch","user":{"username":"system:serviceaccount:s:controller"},"requestURI":"/apis/g/v1/seen","objectRef":{"resource":"seen","apiGroup":"g"},"annotations":{"authorization.k8s.io/decision":"allow"}}
@@ -18,6 +20,8 @@ const auditLog = `{"verb":"list","user":{"username":"system:serviceaccount:s:con
 {"verb":"create","user":{"username":"system:serviceaccount:s:controller"},"requestURI":"/api/v1/namespaces/n/events","objectRef":{"resource":"events","namespace":"n"},"responseStatus":{"code":403},"annotations":{"authorization.k8s.io/decision":"allow"}}
 `
 
+// roles binds "manager" to both ServiceAccounts. It grants two permissions that
+// auditLog does not use.
 const roles = `{"items": [
 	{"kind": "ClusterRole", "metadata": {"name": "manager"}, "rules": [
 		{"apiGroups": ["g"], "resources": ["things", "things/status"], "verbs": ["list", "update"]},

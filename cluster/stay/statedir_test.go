@@ -100,6 +100,8 @@ func TestAttach(t *testing.T) {
 	}
 }
 
+// Clean keeps the directories of running processes, and the logs of failed runs of
+// other kinds.
 func TestClean(t *testing.T) {
 	root := t.TempDir()
 	kept := func(kind, owner string) string { // Unpublished: the run failed or is still starting.

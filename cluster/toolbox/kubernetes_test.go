@@ -67,6 +67,8 @@ func read(t *testing.T, path string) string {
 	return string(text)
 }
 
+// Kubernetes comes from conda-forge if possible and is compiled otherwise, unless
+// KubernetesVariable selects one of the two.
 func TestKubernetesOrigin(t *testing.T) {
 	cases := map[string]struct{ conda, variable, want, progress, err string }{
 		"CondaOnPath":        {conda: fakeConda, want: "conda"},

@@ -34,6 +34,7 @@ func newModule(t *testing.T) string {
 	return dir
 }
 
+// The key of a cached build changes exactly when an input of the build does.
 func TestCacheKey(t *testing.T) {
 	const version = "go version go1.26 linux/amd64"
 	flags := []string{"-some"}

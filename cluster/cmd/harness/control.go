@@ -12,6 +12,8 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/control"
 )
 
+// controlHelp is shared by the commands in this file, which are clients of a
+// running harness (see package control).
 const controlHelp = `Run it in a test step or after "harness attach". FINOPS_TEST_CONTROL must hold
 the URL of the running harness.`
 

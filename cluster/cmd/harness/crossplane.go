@@ -156,6 +156,8 @@ func (w crossplaneRun) runParent(ctx context.Context) (err error) {
 	return err
 }
 
+// runIsolated runs the cluster in the child's network namespace until ctx is
+// cancelled.
 func (w crossplaneRun) runIsolated(ctx context.Context) error {
 	if err := isolation.Open(crossplane.ServiceNetwork); err != nil {
 		return err

@@ -33,6 +33,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
+// harness returns a command that runs the harness with args.
 func harness(t *testing.T, args ...string) *exec.Cmd {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), os.Args[0], args...)

@@ -58,6 +58,7 @@ func TestNodeKilled(t *testing.T) {
 	}
 }
 
+// A nodeRun is a running "harness node" process.
 type nodeRun struct {
 	cmd   *exec.Cmd
 	stdin io.WriteCloser

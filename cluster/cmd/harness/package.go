@@ -20,6 +20,8 @@ for the same source and Go version.`,
 	},
 }
 
+// buildPackage builds the provider image, embeds it in the package file and
+// returns the package's digest.
 func buildPackage(ctx context.Context, root, architecture, file string) (string, error) {
 	image := filepath.Join(root, "_output", "image-"+architecture+".tar")
 	if _, err := buildImage(ctx, root, architecture, "provider-finops:package", image); err != nil {

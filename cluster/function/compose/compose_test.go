@@ -69,6 +69,7 @@ func run(t *testing.T, req *fnv1.RunFunctionRequest) stepResult {
 
 var sorted = cmp.Options{cmpopts.EquateEmpty(), cmpopts.SortSlices(func(a, b string) bool { return a < b })}
 
+// tenant is the composite resource that the patches read.
 const tenant = `{apiVersion: example.org/v1, kind: Tenant, metadata: {name: acme}, spec: {team: web, size: 3, list: [{a: 1}, {a: 2}]}}`
 
 func TestPatches(t *testing.T) {

@@ -42,7 +42,7 @@ func conditionIs(o *composed.Unstructured, t, status string) bool {
 	return string(o.GetCondition(xpv2.ConditionType(t)).Status) == status
 }
 
-// evaluate evaluates the check. A missing field fails it.
+// evaluate reports whether the check passes. A missing field fails it.
 func (c ReadinessCheck) evaluate(o *composed.Unstructured) (bool, error) {
 	if c.Type == "None" {
 		return true, nil

@@ -98,8 +98,9 @@ func object(kind string, conditions ...[3]string) map[string]any {
 }
 
 // In order of precedence, a Subscription is Degraded if not synced (Suspended if
-// paused), Suspended if deactivated, Degraded if its charges are parked,
-// Progressing if not ready, and otherwise Healthy.
+// paused), Suspended if deactivated, Degraded if it cannot be charged
+// (ChargesParked), Progressing if not ready, and otherwise Healthy. The order of
+// the conditions does not matter.
 func TestEveryCombination(t *testing.T) {
 	text := script(t, "Subscription")
 	states := []string{"", "True", "False", "Unknown"}

@@ -82,6 +82,9 @@ func existing(s ...subscription) string {
 	return text.String()
 }
 
+// Each case renders a Tenant with the given observed Subscriptions and compares
+// the result with testdata/<case>.yaml. The costs are arbitrary amounts in micros
+// (millionths of the currency) that the Composition only copies.
 func TestRender(t *testing.T) {
 	plan := newSubscription("standard", "platform-standard", activeStatus+`  costs:
     - {granularity: hour, start: '2031-03-03T12:00:00Z', endExclusive: '2031-03-03T13:00:00Z', current: 47135, projected: 400000}
@@ -127,7 +130,7 @@ func TestRender(t *testing.T) {
 }
 
 // Resources and filters must correspond one to one, because an unfiltered resource
-// ok composed for every Tenant.
+// is composed for every Tenant.
 func TestFilters(t *testing.T) {
 	text, err := os.ReadFile(render.composition())
 	if err != nil {
