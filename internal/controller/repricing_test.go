@@ -198,9 +198,10 @@ func (s *pricingEnv) charges() []string {
 	return lines
 }
 
-// TestRepricing checks that a rate change reprices only provisional hours. Final
-// charges and published prices stay, and the Offering reports that charges use
-// newer rates.
+// TestRepricing checks that a rate change reprices only provisional hours, whose
+// charges are not final yet. Published prices stay, and the Offering reports that
+// charges use newer rates. With the margin, a core hour costs 35000 micros
+// (millionths of a euro) before the change and 45000 after it.
 func TestRepricing(t *testing.T) {
 	eight := time.Date(2026, 4, 1, 8, 0, 0, 0, time.UTC)
 	s := newPricingEnv(t, eight)

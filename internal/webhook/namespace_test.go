@@ -53,7 +53,8 @@ func TestNamespaceDeletion(t *testing.T) {
 		return nil
 	})
 
-	// The Subscription is deleted with its namespace, and the collector releases it.
+	// The Subscription is deleted with its namespace. Remove its finalizer, as the
+	// charge collector would.
 	apitest.Eventually(t, "a deleted Subscription", func(ctx context.Context) error {
 		if err := f.Get(ctx, client.ObjectKeyFromObject(s), s); err != nil {
 			return err

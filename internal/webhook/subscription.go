@@ -25,7 +25,7 @@ func (v *subscriptions) handler() *handler {
 	return &handler{resource: "subscriptions", checks: map[admissionv1.Operation]check{admissionv1.Create: v.create}}
 }
 
-// create rejects a Subscription that is its own parent or target. The target gate
+// create rejects a Subscription that is its own parent or target. The controller
 // catches self-references introduced by later updates.
 func (v *subscriptions) create(ctx context.Context, req admission.Request) (denial, error) {
 	s := &v1alpha1.Subscription{}
@@ -39,8 +39,8 @@ func (v *subscriptions) create(ctx context.Context, req admission.Request) (deni
 			return denial{string(verdict.Reason), verdict.Message}, nil
 		}
 	}
-	// Other spellings of the kind were always admitted and must remain restorable
-	// from a backup. They get a warning, and the target gate blocks activation.
+	// Other spellings of the kind were always admitted and must remain restorable from a
+	// backup. They get a warning, and the controller does not activate them.
 	if l := s.Spec.Lifecycle; l != nil && l.TargetRef != nil && l.TargetRef.Kind == v1alpha1.SubscriptionGroupVersionKind.Kind {
 		if verdict := gate.SelfTarget(self.Key, subscription.Target(l.TargetRef)); !verdict.Passes() {
 			return denial{string(verdict.Reason), verdict.Message}, nil

@@ -26,6 +26,7 @@ func (l *warningLog) HandleWarningHeader(_ int, _, text string) {
 	l.reasons = append(l.reasons, reason)
 }
 
+// Likely mistakes are admitted with a warning, and the shipped examples cause none.
 func TestAdmissionWarnings(t *testing.T) {
 	served := serve(t, apitest.NewWebhookEndpoint(t), webhook.Settings{})
 	log, config := &warningLog{}, rest.CopyConfig(apitest.Config(t))

@@ -22,7 +22,8 @@ import (
 )
 
 // TestAllocationMode runs the collector as a process against a real API server and
-// database, and checks its exit code and execution record.
+// database, and checks its exit code and execution record. Each run fetches six
+// hours: the current one and HOURS_LOOKBACK=5.
 func TestAllocationMode(t *testing.T) {
 	empty := func(w http.ResponseWriter, _ *http.Request) { _, _ = fmt.Fprint(w, `{"code":200,"data":[{}]}`) }
 	launched := make(chan *process, 1) // The process to terminate.

@@ -41,6 +41,7 @@ const (
 	secretFile = "secret.yaml"
 )
 
+// makeCertificate runs the certificate command and returns its exit code.
 func makeCertificate(_ context.Context, args []string, _ func(string) string, stdout, stderr io.Writer) int {
 	set := commandFlags("certificate", certificateUsage)
 	namespace := set.String("namespace", "finops-operator-system", "namespace of the controller")

@@ -34,6 +34,7 @@ SETTLE_DELAY and EMPTY_CONFIRM_AFTER, as the collectors do.
 
 `
 
+// verify runs the verify command and returns its exit code.
 func verify(ctx context.Context, args []string, getenv func(string) string, stdout, stderr io.Writer) int {
 	set := commandFlags("verify", verifyUsage)
 	from := set.String("from", "", "first hour, such as 2026-04-01T00, 2026-04-01 or 2026-04 (default: the oldest)")
@@ -104,6 +105,7 @@ Reads the same variables as verify.
 
 `
 
+// explain runs the explain command and returns its exit code.
 func explain(ctx context.Context, args []string, getenv func(string) string, stdout, stderr io.Writer) int {
 	set := commandFlags("explain", explainUsage)
 	if code, done := parseCommand(set, args, 2, 3, stdout, stderr); done {

@@ -45,8 +45,8 @@ const (
 	// leaseName must differ from the lease of any other operator for this API group.
 	leaseName = "provider-finops.finops.stakater.com"
 
-	// defaultReconcileRate is high enough that the API server, not the limiter, bounds how
-	// fast a family of 10,000 Subscriptions converges.
+	// defaultReconcileRate is high enough that the API server, not the limiter, bounds
+	// how fast a change reaches 10,000 related Subscriptions.
 	defaultReconcileRate = 2000
 
 	// requestsPerReconcile scales the reconcile rate to the client's QPS and burst.
@@ -65,6 +65,7 @@ const (
 	controllerGCPercent = 40
 )
 
+// runController runs the controllers and webhooks until ctx is canceled.
 func runController(ctx context.Context, f *flags, getenv func(string) string) error {
 	env, err := readEnvironment(getenv)
 	if err != nil {

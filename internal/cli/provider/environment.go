@@ -11,8 +11,9 @@ import (
 	jobs "github.com/provider-finops/provider-finops/internal/jobs/environment"
 )
 
-// podLookback is the default HOURS_LOOKBACK in the CronJob template. It is the only
-// template default that differs from the collectors' built-in one.
+// podLookback is the CronJob template's default for HOURS_LOOKBACK, the number of
+// past hours that each run fetches. It is the only template default that differs
+// from the collectors' built-in one.
 const podLookback = "5"
 
 // environment holds the controller's environment variables.

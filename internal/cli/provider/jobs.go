@@ -31,6 +31,7 @@ const (
 	jobGCPercent = 30
 )
 
+// runAllocation copies recent usage from OpenCost to PostgreSQL once.
 func runAllocation(ctx context.Context, f *flags, getenv func(string) string) error {
 	settings, err := allocation.FromEnvironment(getenv)
 	if err != nil {
@@ -71,6 +72,7 @@ func runAllocation(ctx context.Context, f *flags, getenv func(string) string) er
 	return job.Run(ctx)
 }
 
+// runCharge charges all Subscriptions once, then drops data past its retention.
 func runCharge(ctx context.Context, f *flags, getenv func(string) string) error {
 	settings, err := chargerun.FromEnvironment(getenv)
 	keep, retentionErr := retention.FromEnvironment(getenv)

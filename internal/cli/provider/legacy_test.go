@@ -7,6 +7,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/finops/costjob"
 )
 
+// TestReadsLegacyReferences checks the two ways to accept references without a
+// namespace, which older CRDs allowed.
 func TestReadsLegacyReferences(t *testing.T) {
 	cases := map[string]struct {
 		reason   string

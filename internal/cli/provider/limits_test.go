@@ -94,6 +94,8 @@ func TestUnderResourceLimits(t *testing.T) {
 		t.Errorf("controller: exit code %d, want 0 or 1:\n%s", code, &controller.output)
 	}
 
+	// 22 Subscriptions: 20 new ones and 2 from setupCharge. 3 allocations: one per
+	// fetched hour.
 	got := g.lines(`SELECT (SELECT count(DISTINCT subscription_uid) FROM subscription_charges) || ' charged, ' || (SELECT count(*) FROM provider_allocations) || ' measured'`)
 	if diff := cmp.Diff([]string{"22 charged, 3 measured"}, got); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)

@@ -15,9 +15,10 @@ import (
 // locateTimeout limits how long an unresponsive database delays the start of a mode.
 const locateTimeout = 3 * time.Second
 
-// locate replaces the schema and cluster ID of cfg with those of postgres.Locate.
-// If that fails, the check is deferred to postgres.Prepare, whose errors reach the
-// status of objects.
+// locate sets the schema and cluster ID of cfg to those under which the cluster's
+// rows are stored. They can differ from the configured ones, because earlier
+// releases did not trim white space from variables. If the lookup fails,
+// postgres.Prepare repeats it and the error appears in the status of objects.
 func locate(ctx context.Context, log logr.Logger, cfg postgres.Config) postgres.Config {
 	ctx, cancel := context.WithTimeout(ctx, locateTimeout)
 	defer cancel()

@@ -23,7 +23,9 @@ import (
 )
 
 // TestPaddedVariables runs every mode and command with a byte order mark and a line
-// ending on every variable, on rows stored under yet another spelling.
+// ending around every variable. All must find the rows that an earlier release
+// stored under the untrimmed cluster ID "prod\n". Those charges total 70037438
+// micros.
 func TestPaddedVariables(t *testing.T) {
 	kube, db := apitest.Client(t), chargedDatabase(t, "prod\n")
 	r := &replicas{WithWatch: kube, t: t, ns: apitest.Namespace(t, kube)}
@@ -72,6 +74,8 @@ func TestPaddedVariables(t *testing.T) {
 	}
 }
 
+// A controller that starts during a database outage assumes the configured cluster
+// ID. It must stop once it finds its rows under another spelling of that ID.
 func TestControllerStopsAfterAssumingWrongClusterID(t *testing.T) {
 	unavailable, cancel := context.WithCancel(t.Context())
 	cancel()

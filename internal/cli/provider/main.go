@@ -33,7 +33,8 @@ func Main() {
 	os.Exit(code)
 }
 
-// trimEnvironment covers the variables that libraries read, such as KUBECONFIG and PGHOST.
+// trimEnvironment strips surrounding white space from all variables, including those
+// that libraries read, such as KUBECONFIG and PGHOST.
 func trimEnvironment() {
 	trimmed := jobs.Trimmed(os.Getenv)
 	for _, variable := range os.Environ() {

@@ -20,6 +20,7 @@ Reads POSTGRES_CONNECTION_STRING, FINOPS_DB_SCHEMA, CLUSTER_ID and FINOPS_MIGRAT
 
 `
 
+// migrateSchema runs the migrate command and returns its exit code.
 func migrateSchema(ctx context.Context, args []string, getenv func(string) string, stdout, stderr io.Writer) int {
 	set := commandFlags("migrate", migrateUsage)
 	timeout := set.Duration("timeout", 0, "time limit, including the wait for a migration in another process; 0: none")
@@ -53,7 +54,7 @@ func migrateSchema(ctx context.Context, args []string, getenv func(string) strin
 		return exitFailure(stderr, errors.Join(err, context.Cause(ctx)))
 	}
 	config.Schema = location.Schema
-	// Unlike postgres.Open, this does not claim a cluster ID.
+	// Avoid postgres.Open: it would register this process as the owner of CLUSTER_ID.
 	pool, err := postgres.NewPool(ctx, config)
 	if err != nil {
 		return exitFailure(stderr, err)

@@ -15,8 +15,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/mirror"
 )
 
-// newMirror adds the database connection, watcher and mirror to the manager. It
-// returns nil for both results with --skipDBConnection.
+// newMirror adds three runnables to the manager: the database connection, the
+// watcher that exports metrics from it, and the mirror, which records the history of
+// Offerings and Subscriptions in it. Both results are nil with --skipDBConnection.
 func newMirror(ctx context.Context, mgr ctrl.Manager, f *flags, env environment, db postgres.Config, now clock.PassiveClock) (*mirror.Mirror, *database.Watcher, error) {
 	if f.skipDBConnection {
 		return nil, nil, nil // A nil Mirror and a nil Watcher are no-ops.

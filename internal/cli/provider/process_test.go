@@ -27,10 +27,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// pinned is the scheduled hour of test runs, and soonAfter is their start time.
+// scheduledHour is when the test runs are due, and soonAfter is when they start.
 const (
-	pinned    = "2026-04-01T12:00:00Z"
-	soonAfter = "2026-04-01T12:00:30Z"
+	scheduledHour = "2026-04-01T12:00:00Z"
+	soonAfter     = "2026-04-01T12:00:30Z"
 )
 
 // A fixture is the API server, database and fake OpenCost for a provider process.
@@ -162,7 +162,7 @@ func (g *fixture) environment(p *faultProxy, cluster string, j *v1alpha1.CostJob
 	env := []string{
 		runMainEnv + "=yes", "KUBECONFIG=" + config, "POSTGRES_CONNECTION_STRING=" + dsn.String(), "CLUSTER_ID=" + cluster,
 		"OPENCOST_CONNECTION_STRING=" + g.opencost, "OPENCOST_DEPLOYMENT_NAME=opencost", "OPENCOST_DEPLOYMENT_NAMESPACE=opencost",
-		"ENABLE_WEBHOOKS=false", "POD_NAMESPACE=default", "SCHEDULED_TIMESTAMP=" + pinned, "TMPDIR=" + g.t.TempDir(),
+		"ENABLE_WEBHOOKS=false", "POD_NAMESPACE=default", "SCHEDULED_TIMESTAMP=" + scheduledHour, "TMPDIR=" + g.t.TempDir(),
 	}
 	if j != nil {
 		env = append(env, "COSTJOB_NAMESPACE="+j.Namespace, "COSTJOB_NAME="+j.Name)

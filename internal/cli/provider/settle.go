@@ -23,7 +23,9 @@ import (
 // settleWait limits the wait for the database and the charge lock before a retry.
 const settleWait = 30 * time.Second
 
-// settler runs the charge job inside the controller, for individual Subscriptions.
+// A settler writes the last charges of deleted Subscriptions from inside the
+// controller, so that their deletion can finish in a cluster without a charge
+// CostJob.
 type settler struct {
 	settings chargerun.Settings
 	deps     chargerun.Dependencies
@@ -72,7 +74,8 @@ func (s *settler) Settle(ctx context.Context, key types.NamespacedName, uid type
 	return chargerun.Release(ctx, s.settings, s.deps, chargerun.Target{Key: key, UID: uid})
 }
 
-// SettleMissing settles the Subscriptions that disappeared before their release.
+// SettleMissing writes the last charges of Subscriptions that disappeared while they
+// were still billed, for example because a user removed the finalizer.
 func (s *settler) SettleMissing(ctx context.Context) error {
 	return chargerun.SettleMissing(ctx, s.settings, s.deps)
 }

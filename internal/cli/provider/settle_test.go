@@ -8,8 +8,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/jobs/chargerun"
 )
 
-// TestPodEnvironment checks that the settler ignores variables that are not passed to
-// collector pods.
+// TestPodEnvironment checks that a charge run inside the controller gets the same
+// settings as one in a collector pod, ignoring variables that pods do not inherit.
 func TestPodEnvironment(t *testing.T) {
 	given := map[string]string{
 		"POSTGRES_CONNECTION_STRING": "postgres://finops@db/finops", "FINOPS_DB_SCHEMA": "finops", "CLUSTER_ID": "blue",

@@ -131,7 +131,8 @@ func (g *fixture) interruptRun(cluster string, j *v1alpha1.CostJob, n int, silen
 	return len(written), interrupted
 }
 
-// allocationSnapshot returns the stored allocations and ledger entries.
+// allocationSnapshot returns the stored allocations and each hour's collection
+// state.
 func (g *fixture) allocationSnapshot(cluster string, _ *v1alpha1.CostJob) []string {
 	g.t.Helper()
 	return append(
@@ -158,7 +159,8 @@ SELECT concat_ws(' ', v.name, c.window_start, c.charge_source, c.amount_micros, 
 	return rows
 }
 
-// setupCharge creates an active Subscription and a deleted one that awaits release.
+// setupCharge creates an active Subscription and a deleted one whose finalizer the
+// next charge run removes.
 func (g *fixture) setupCharge() *v1alpha1.CostJob {
 	g.t.Helper()
 	j := g.costJob()

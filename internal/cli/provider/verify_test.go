@@ -21,6 +21,7 @@ func chargedDatabase(t *testing.T, clusterID string) pgtest.DB {
 	return db
 }
 
+// An hour that was never collected is always reported, but fails only --strict.
 func TestVerifyReportsCompleteness(t *testing.T) {
 	db := chargedDatabase(t, "default")
 	db.Run(t, `INSERT INTO allocation_hours (cluster_id, aggregation, hour, state, updated_at)
@@ -45,6 +46,8 @@ func TestVerifyReportsCompleteness(t *testing.T) {
 	}
 }
 
+// One cluster has charges under two spellings of its ID, that is, two ledgers.
+// verify must report the hours that are final in both.
 func TestVerifyReportsDuplicateLedger(t *testing.T) {
 	// "prod " has final charges at 09:00 and 10:00. "prod" has them at 10:00 and
 	// 11:00, and a provisional one at 09:00.

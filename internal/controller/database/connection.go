@@ -1,7 +1,7 @@
-// Package database manages the controllers' PostgreSQL connection. It migrates
-// the schema once the database is reachable, creates monthly partitions and
-// exports collection metrics. Subscriptions still activate and deactivate during
-// an outage; the mirror catches up afterwards.
+// Package database manages the controllers' PostgreSQL connection. It migrates the
+// schema once the database is reachable, creates monthly partitions and exports
+// collection metrics. Subscriptions still activate and deactivate during an outage;
+// those changes are recorded afterwards.
 package database
 
 import (

@@ -6,6 +6,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/collection"
 )
 
+// Metrics for usage that may be billed too low. An hour is closed once it has ended,
+// and final once its usage can no longer change. The backfill limit is how far back
+// the collector fetches missed hours.
 var (
 	doubtful = prometheus.NewDesc("finops_allocation_doubtful_hours",
 		"Closed hours without CPU and RAM usage that wait for late data.", nil, nil)

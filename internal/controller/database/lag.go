@@ -13,10 +13,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// SetActivePeriods enables the charge lag metric. The callback returns the active
-// period of each Subscription by UID, or false if they are not known yet. The
-// database cannot supply this list, because it also holds missing Subscriptions,
-// which have their own metric. It is a no-op on a nil Watcher.
+// SetActivePeriods enables the metric for how far charging lags behind. The callback
+// returns each Subscription's activation and deactivation time by UID, or false if
+// they are not known yet. The database cannot supply them, because it also holds
+// Subscriptions that disappeared from the cluster. It is a no-op on a nil Watcher.
 func (w *Watcher) SetActivePeriods(activePeriods func(context.Context) (map[string]tick.ActivePeriod, bool)) {
 	if w == nil {
 		return
@@ -26,8 +26,8 @@ func (w *Watcher) SetActivePeriods(activePeriods func(context.Context) (map[stri
 	w.activePeriods = activePeriods
 }
 
-// lag returns the age of the oldest charge watermark, or nil if the active
-// periods are unknown.
+// lag returns the age of the oldest watermark, the last hour whose charges are final
+// for a Subscription. It returns nil if the active periods are unknown.
 func (w *Watcher) lag(ctx context.Context, pool *pgxpool.Pool, now time.Time) (*time.Duration, error) {
 	w.mu.Lock()
 	activePeriods := w.activePeriods

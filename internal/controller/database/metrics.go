@@ -23,6 +23,9 @@ const (
 	refreshTimeout  = 20 * time.Second
 )
 
+// Progress metrics. The boundary is the time before which all usage is final. A
+// watermark is the last hour whose charges are final for one Subscription. A
+// Subscription claims the usage that its usageSources select.
 var (
 	boundary = prometheus.NewDesc("finops_allocation_boundary_timestamp_seconds",
 		"End of the finalized usage. Metered charges before this time are final.", nil, nil)
@@ -59,6 +62,7 @@ type Watcher struct {
 	latest        snapshot
 }
 
+// A snapshot holds the values of one refresh.
 type snapshot struct {
 	missing  postgres.MissingCounts
 	boundary time.Time // Zero if no hour is final.

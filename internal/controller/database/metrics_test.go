@@ -17,7 +17,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestWatcher checks the metrics as of 2026-04-01 10:05 UTC.
+// TestWatcher checks the metrics as of 2026-04-01 10:05 UTC. The boundary is the
+// Unix time before which all usage is final, and a gap is a past hour that is not
+// final.
 func TestWatcher(t *testing.T) {
 	cases := map[string]struct {
 		reason  string
@@ -133,8 +135,8 @@ finops_charge_watermark_lag_seconds 7200
 	}
 }
 
-// ledger returns SQL that inserts ledger hours, given as "hour state", and an
-// allocation row for each one that did not fail.
+// ledger returns SQL that records the collection state of hours, given as "hour
+// state", and an allocation row for each one that did not fail.
 func ledger(hours ...string) string {
 	var sql strings.Builder
 	for _, h := range hours {
@@ -152,13 +154,15 @@ func ledger(hours ...string) string {
 // uid returns a UUID that ends in the digit n.
 func uid(n string) string { return "00000000-0000-0000-0000-00000000000" + n }
 
-// watermark returns SQL that inserts a Subscription's watermark.
+// watermark returns SQL that marks a Subscription's charges as final through an
+// hour.
 func watermark(cluster, id string, hour int) string {
 	return fmt.Sprintf(`INSERT INTO subscription_watermarks (cluster_id, subscription_uid, finalized_through, updated_at)
 		VALUES ('%s', '%s', '2026-04-01T%02d:00:00Z', now());`, cluster, uid(id), hour)
 }
 
-// claim returns SQL that inserts the usage claims of one hour and meter.
+// claim returns SQL that records how much of an hour's measured usage belongs to no
+// Subscription (unclaimed) or has no price (unrated).
 func claim(hour int, meter string, measured, unclaimed, unrated int) string {
 	return fmt.Sprintf(`INSERT INTO usage_claims (hour, counted_at, cluster_id, aggregation, meter, measured, unclaimed, unrated)
 		VALUES ('2026-04-01T%02d:00:00Z', now(), 'blue', 'namespace,pod,container', '%s', %d, %d, %d);`, hour, meter, measured, unclaimed, unrated)
@@ -181,6 +185,7 @@ finops_allocation_boundary_timestamp_seconds ` + boundary + "\n" + text
 	return text
 }
 
+// doubts holds the expected values of the metrics in doubts.go.
 type doubts struct{ waiting, overdue, missed, noUsage, idleGPUs, droppedGPUs int }
 
 func (d doubts) text() string {

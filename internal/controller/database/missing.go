@@ -6,6 +6,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 )
 
+// Metrics for Subscriptions that disappeared before their last charges were written,
+// for example because a user removed the finalizer. Each is first "vanished" (it may
+// still be restored), then "settling" (deactivated) and finally settled (all its
+// charges are final).
 var (
 	missingSubscriptions = prometheus.NewDesc("finops_subscriptions_missing",
 		"Subscriptions that disappeared before their release and are not settled yet, by state.", []string{"state"}, nil)

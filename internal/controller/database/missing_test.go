@@ -6,8 +6,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 )
 
-// missingSQL stores one vanished, two settling and three settled Subscriptions, and
-// one that is not missing.
+// missingSQL is a fixture of TestWatcher with seven Subscriptions. Number 0 exists.
+// The others disappeared from the cluster: 1 is still active ("vanished"), 2 and 3
+// are deactivated ("settling"), and 4 to 6 are fully charged ("settled").
 const missingSQL = `
 INSERT INTO subscriptions (cluster_id, uid, namespace, name, generation, content_hash, spec, offering_namespace, offering_name,
                            valid_from, activated_at, deactivated_at, deleted_at)
@@ -16,6 +17,7 @@ SELECT 'blue', gen_random_uuid(), 'acme', n, 1, n, '{}', 'acme', 'plan', now(), 
   FROM generate_series(0, 6) AS n;
 INSERT INTO missing_subscriptions (cluster_id, uid, missing_since) SELECT cluster_id, uid, now() FROM subscriptions WHERE name <> '0';`
 
+// missingMetrics returns the expected Prometheus output for the counts.
 func missingMetrics(c postgres.MissingCounts) string {
 	return fmt.Sprintf(`# HELP finops_subscriptions_missing Subscriptions that disappeared before their release and are not settled yet, by state.
 # TYPE finops_subscriptions_missing gauge

@@ -6,7 +6,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 )
 
-// Errors counts failed mirror writes by kind. Every failed write is retried.
+// Errors counts, by kind, the failures to record an object version in the database.
+// Every failed write is retried.
 var Errors = promauto.With(metrics.Registry).NewCounterVec(prometheus.CounterOpts{
 	Name: "finops_mirror_errors_total",
 	Help: "Total number of failed attempts to mirror an object to the database.",

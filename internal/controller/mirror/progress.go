@@ -17,8 +17,9 @@ type progressRequest struct {
 	result postgres.ChargeProgress
 }
 
-// ChargeProgress queries how far a Subscription has been charged. Concurrent
-// calls share one statement, which starts after each of them.
+// ChargeProgress queries up to which hour a Subscription's charges are final, so
+// that its deactivation is not dated earlier. Concurrent calls share one statement,
+// which starts after all of them and is therefore never stale.
 func (m *Mirror) ChargeProgress(ctx context.Context, uid string) (postgres.ChargeProgress, error) {
 	if m == nil {
 		return postgres.ChargeProgress{}, nil

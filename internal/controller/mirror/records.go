@@ -6,8 +6,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// records holds the newest version of each Subscription by its original uid. It
-// indexes the open ones (activated, not deactivated), which a restore can continue.
+// records caches the newest database row of each Subscription, by the uid that it
+// had before any restore from backup. Open records (activated, not deactivated) are
+// also indexed, so that restored objects can be matched without a query.
 type records struct {
 	byUID     map[string]record
 	byName    uidIndex[ref.Key]
@@ -20,7 +21,8 @@ type record struct {
 	key, offering, parent ref.Key
 }
 
-// A provision is an Offering within the family of one root.
+// A provision is the index key for the Subscriptions to one Offering under one root
+// Subscription.
 type provision struct {
 	root     string
 	offering ref.Key
@@ -51,6 +53,7 @@ func (r record) member(uid string) family.Member {
 	return family.Member{UID: uid, Key: r.key, Parent: r.parent, Root: r.Root, Offering: r.offering, Active: r.Open()}
 }
 
+// loadedRecord converts a row that was read from the database.
 func loadedRecord(s postgres.LatestSubscription) record {
 	return record{
 		Recorded: Recorded{
@@ -63,6 +66,7 @@ func loadedRecord(s postgres.LatestSubscription) record {
 	}
 }
 
+// storedRecord converts a version that was just written.
 func storedRecord(s postgres.Subscription, v postgres.Version) record {
 	return record{
 		Recorded: Recorded{

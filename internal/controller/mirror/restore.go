@@ -12,12 +12,13 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// A Restore links a Subscription object to the record that it continues. The zero
-// value means that the object was not restored.
+// A Restore links a Subscription that was restored from a backup, and so has a new
+// uid, to the record (the database rows) of the original. Billing continues under
+// the original uid. The zero value means that the object was not restored.
 type Restore struct {
 	OriginalUID string
 	At          time.Time // When the restore was detected.
-	Completed   bool      // Every gate has passed since.
+	Completed   bool      // All its dependencies exist again.
 }
 
 // Adopt returns the link of a restored Subscription, and creates it if the object
@@ -46,7 +47,7 @@ func (m *Mirror) mayMatch(c postgres.RestoreCandidate) bool {
 	case m.subscriptions.byUID[uid].ActivatedAt != nil:
 		return false
 	case uid != c.UID, !c.ActivatedAt.IsZero():
-		return true // Released records are not kept in memory.
+		return true // Records of deleted Subscriptions are not cached.
 	}
 	_, queried := m.unmatched[c.UID]
 	return !queried && len(m.subscriptions.byName[ref.Key{Namespace: c.Namespace, Name: c.Name}]) > 0
@@ -77,7 +78,7 @@ func (m *Mirror) cacheRecord(s postgres.LatestSubscription) {
 	}
 }
 
-// CompleteRestore records that every gate of a restored object has passed.
+// CompleteRestore records that everything a restored object depends on exists again.
 func (m *Mirror) CompleteRestore(ctx context.Context, uid string) error {
 	if m == nil {
 		return nil
@@ -110,8 +111,8 @@ func (m *Mirror) OriginalUID(uid string) string {
 
 func (m *Mirror) originalUID(uid string) string { return cmp.Or(m.restores[uid].OriginalUID, uid) }
 
-// Providers returns, from memory, the open records of an Offering in the recorded
-// family of the Subscription with that uid. Their objects may not exist.
+// Providers returns, from memory, the Subscriptions to an Offering that are recorded
+// as active under the same root as uid. Their objects may not exist.
 func (m *Mirror) Providers(uid string, offering ref.Key) []family.Member {
 	if m == nil {
 		return nil

@@ -10,6 +10,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/mirror"
 )
 
+// Adopt matches a Subscription restored from a backup with its original by name and
+// Offering. It may query only for a new uid with a known name, and only once.
 func TestAdoptStatements(t *testing.T) {
 	pool, count := open(t)
 	clk := clocktesting.NewFakePassiveClock(time.Date(2026, 4, 1, 12, 0, 0, 0, time.UTC))

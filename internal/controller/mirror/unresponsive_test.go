@@ -16,8 +16,8 @@ import (
 // waitsForLock matches a session that is blocked by [lockSubscriptions].
 const waitsForLock = "state = 'active' AND wait_event_type = 'Lock'"
 
-// The load hangs, as it would on a stalled disk. Every reconcile uses the mirror, so
-// callers must not be forced to wait for it.
+// Loading the Mirror's cache hangs, as it would on a stalled disk. Every reconcile
+// reads that cache, so callers must not be forced to wait for it.
 func TestUnresponsiveDatabase(t *testing.T) {
 	clk := clocktesting.NewFakePassiveClock(time.Date(2026, 4, 1, 12, 0, 0, 0, time.UTC))
 

@@ -5,6 +5,8 @@ import (
 	"time"
 )
 
+// TestUntilNext checks the delay before the next OpenCost restart, at 07:00:00.5. A
+// restart is allowed one interval plus one second after the recorded time.
 func TestUntilNext(t *testing.T) {
 	now := time.Date(2026, 4, 1, 7, 0, 0, 500_000_000, time.UTC)
 	cases := map[string]struct {

@@ -10,6 +10,8 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
+// TestDataSource sets OpenCost's COLLECTOR_DATA_SOURCE_ENABLED in every way that a
+// container spec allows.
 func TestDataSource(t *testing.T) {
 	const env = `env: [{name: COLLECTOR_DATA_SOURCE_ENABLED, `
 	// An empty data source stands for an error.

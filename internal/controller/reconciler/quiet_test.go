@@ -9,6 +9,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
+// Update must discard crossplane-runtime's external-create annotations and reject
+// any other update.
 func TestQuietClientUpdate(t *testing.T) {
 	var c quietClient // Forwarding to the nil inner client would panic.
 	obj := &corev1.ConfigMap{}

@@ -11,6 +11,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
+// A restore from backup drops owner references or leaves a stale UID. The CostJob
+// must adopt such objects, but not those of another owner.
 func TestAdoption(t *testing.T) {
 	owner := func(apiVersion, name string) []metav1.OwnerReference {
 		return []metav1.OwnerReference{{APIVersion: apiVersion, Kind: "CostJob", Name: name, UID: "former", Controller: new(true)}}
@@ -58,6 +60,8 @@ func TestAdoption(t *testing.T) {
 	}
 }
 
+// A user removes the Secret's owner and edits it, to give the pods other
+// credentials.
 func TestDetachedSecretIsKept(t *testing.T) {
 	for name, deleted := range map[string]bool{"CronJobDeleted": true, "CronJobRestored": false} {
 		t.Run(name, func(t *testing.T) {

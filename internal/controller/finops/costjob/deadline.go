@@ -16,10 +16,11 @@ const startAllowance = 5 * time.Minute
 // deadlineSeconds returns the activeDeadlineSeconds for the Jobs of a CronJob,
 // from the timeouts and limits in its environment.
 //
-// A run must reach the recent hours even if every catch-up hour times out. That
-// allowance is capped at half the backfill limit, so that a stuck Job ends while
-// the hours it delays can still be fetched. Both collectors commit as they go:
-// the next run continues a catch-up that was cut off.
+// A run fetches older hours that were missed (catch-up), then the recent ones. The
+// deadline lets it reach the recent hours even if every catch-up request times out.
+// Each catch-up hour adds at most 30 minutes, so that a stuck Job ends before the
+// hours it delays exceed MAX_BACKFILL_HOURS. Both collectors commit as they go, so
+// the next run continues an interrupted one.
 func deadlineSeconds(c *batchv1.CronJob) int64 {
 	v := environment.New(func(name string) string { return variable(c, name) })
 	limits := v.Limits()

@@ -17,6 +17,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
+// The expected minutes are 15 of fixed overhead, 6 recent hours at 5 each (2 to
+// fetch and 3 to insert), and 2 for each older hour within the backfill limit (72 -
+// 5 = 67 by default).
 func TestDeadline(t *testing.T) {
 	cases := map[string]struct {
 		fetch    time.Duration

@@ -47,7 +47,7 @@ func (e *external) reportConfigError(j *v1alpha1.CostJob, err error) {
 
 func intervalNotRecognised(j *v1alpha1.CostJob, schedule string) event.Event {
 	return event.Warning(reasonIntervalNotRecognised,
-		fmt.Errorf("interval %s is none of 1m, 5m, 1h, 6h, 12h and 24h, so the schedule is %q", j.Spec.Interval.Duration, schedule))
+		fmt.Errorf("interval %s is not supported, using the schedule %q; set spec.interval to 1m, 5m, 1h, 6h, 12h or 24h", j.Spec.Interval.Duration, schedule))
 }
 
 func accountElsewhere(j *v1alpha1.CostJob, namespace string) event.Event {

@@ -27,9 +27,10 @@ const (
 	reasonDataSourceUnknown  event.Reason = "DataSourceUnknown"
 )
 
-// dataSource returns OPENCOST_DATA_SOURCE for the pods of a CostJob, empty for
-// their default, and reports a doubtful value on the CostJob. A wrong value
-// misprices the CPU of short-lived pods permanently, so a failed read keeps the
+// dataSource returns OPENCOST_DATA_SOURCE for the pods of a CostJob, empty for their
+// default. The variable says whether OpenCost reads Prometheus or its own collector,
+// which average CPU differently. A wrong value misprices short-lived pods
+// permanently, so doubts are reported on the CostJob, and a failed read keeps the
 // value of the current CronJob, which may be nil.
 func (e *external) dataSource(ctx context.Context, j *v1alpha1.CostJob, current *batchv1.CronJob) (string, error) {
 	set, installation := e.settings.Variables[dataSourceVariable], e.settings.OpenCost

@@ -17,6 +17,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
+// TestDataSource changes the OpenCost Deployment step by step. Each check takes the
+// controller's OPENCOST_DATA_SOURCE, the value expected in the CronJob, and the
+// expected reason of the DataSourceVerified condition.
 func TestDataSource(t *testing.T) {
 	env := newTestEnv(t)
 	j := env.create(t, &v1alpha1.CostJob{})

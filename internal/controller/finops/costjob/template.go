@@ -47,7 +47,7 @@ type Settings struct {
 	OpenCost opencost.Installation
 
 	// ClusterID is stored in every row. The pods must use the controller's, so that
-	// their rows join with the mirror.
+	// their rows join with those of the controller.
 	ClusterID string
 
 	// ClusterIdentity uniquely identifies the cluster, so that two clusters with the

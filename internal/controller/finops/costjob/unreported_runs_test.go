@@ -13,6 +13,8 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
+// TestSilentRun checks when a Job that has written no execution record causes a
+// warning.
 func TestSilentRun(t *testing.T) {
 	due := time.Date(2026, 4, 1, 13, 0, 0, 0, time.UTC)
 	active := []corev1.ObjectReference{{Name: "charges-cronjob-29584140"}}

@@ -110,6 +110,8 @@ func (env *testEnv) hasStatus(want statusSummary) func(ctx context.Context) erro
 	}
 }
 
+// converge reconciles until the status matches, then checks that a resync writes
+// nothing.
 func (env *testEnv) converge(t *testing.T, want statusSummary) {
 	t.Helper()
 	apitest.Converge(t, env.r, env.p, env.writes, env.hasStatus(want))

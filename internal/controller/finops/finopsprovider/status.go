@@ -9,6 +9,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
+// Messages of the Ready condition.
 const (
 	messageOwnOpenCost        = "OpenCost is not run by the multi-tenant operator, so there is nothing to configure"
 	messageConfigured         = "OpenCost is configured"

@@ -12,7 +12,8 @@ import (
 )
 
 const (
-	// SubscriptionsByRoot indexes Subscriptions by the UID of their family's root.
+	// SubscriptionsByRoot indexes Subscriptions by family: a tree of Subscriptions
+	// linked by spec.parent, identified by the UID of its root.
 	SubscriptionsByRoot = "status.compatibilityRoot"
 
 	// SubscriptionsByBinding indexes Subscriptions by family and Offering; see

@@ -2,9 +2,9 @@
 // publishes each price once, mirrors their versions to the database and blocks
 // deletion while dependents exist. The rules are in package offer.
 //
-// The managed reconciler's external resource is the Offering's row in the mirror.
-// Observe writes the status itself, because the reconciler's own status update is
-// not guaranteed to happen.
+// The managed reconciler's external resource is the Offering's row in the mirror,
+// the history of object versions in PostgreSQL. Observe writes the status itself,
+// because the reconciler's own status update is not guaranteed to happen.
 package offering
 
 import (
@@ -131,8 +131,8 @@ func (e *external) Update(ctx context.Context, o *v1alpha1.Offering) (managed.Ex
 	return managed.ExternalUpdate{}, e.store(ctx, o)
 }
 
-// Delete closes the row. While dependents exist it returns an error, which the
-// managed reconciler reports before it requeues.
+// Delete closes the row, which marks it as deleted. While dependents exist it
+// returns an error, which the managed reconciler reports before it requeues.
 func (e *external) Delete(ctx context.Context, o *v1alpha1.Offering) (managed.ExternalDelete, error) {
 	if !e.deletion.Passes() {
 		return managed.ExternalDelete{}, errors.New(e.deletion.Message)

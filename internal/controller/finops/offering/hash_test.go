@@ -6,7 +6,9 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// A new optional field must not change the hashes in existing databases.
+// The database detects changes of an Offering by a hash of its spec. The optional
+// currency field must not change that hash while it is unset, or an upgrade would
+// store a new version of every Offering.
 func TestHashWithoutFeeCurrencyIsStable(t *testing.T) {
 	// sha256sum of {"spec":{"pricing":{"subscriptionFee":{"period":"1h","priceMicros":40000000,"tickAlignment":"ActivatedAt"}}}}
 	const stored = "b881a9a54e7b0aa803c9e85640e831af49aae2a5ab3cc0dbe87c131a6cb03df0"

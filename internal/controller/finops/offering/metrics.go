@@ -4,5 +4,5 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/mirror"
 )
 
-// mirrorErrors counts versions that could not be stored.
+// mirrorErrors counts failures to record a version of an Offering in the database.
 var mirrorErrors = mirror.Errors.WithLabelValues("Offering")

@@ -39,7 +39,8 @@ func TestMain(m *testing.M) {
 
 var noon = time.Date(2026, time.March, 2, 12, 0, 0, 0, time.UTC)
 
-// source supplies the test database to the mirror.
+// source supplies the test database to the mirror, which records each version of an
+// Offering.
 type source struct{ pool *pgxpool.Pool }
 
 func (s source) Pool() (*pgxpool.Pool, error) { return s.pool, nil }
@@ -244,6 +245,7 @@ func TestFeeOnly(t *testing.T) {
 	}
 }
 
+// The expected unit price is 0.025 EUR times the factor 1.25, or 31250 micros.
 func TestMetered(t *testing.T) {
 	env := newTestEnv(t)
 	factor := int64(1250)

@@ -35,9 +35,9 @@ type Settings struct {
 	Guard offer.Guard
 }
 
-// Setup adds the Offering controller and its index to the manager. The
-// Subscription controller adds the Subscription indexes. A nil m disables
-// mirroring.
+// Setup adds the Offering controller and its index to the manager. The Subscription
+// controller adds the Subscription indexes. The mirror m records each version of an
+// Offering in the database; nil disables that.
 func Setup(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, s Settings) error {
 	if err := index.AddOfferings(context.Background(), index.Cluster(mgr.GetCache())); err != nil {
 		return err

@@ -58,6 +58,7 @@ func resolved(o *v1alpha1.Offering, p pricing.Price, now time.Time) *v1alpha1.Re
 	return r
 }
 
+// reason maps a reason of package offer to the condition reason of the API.
 func reason(r offer.Reason) string {
 	switch r {
 	case offer.CircularDependencyDetected:
@@ -80,7 +81,7 @@ func reason(r offer.Reason) string {
 	return v1alpha1.ReasonValidationError
 }
 
-// version converts the Offering to a mirror row.
+// version converts the Offering to a row of its history in the database.
 func version(o *v1alpha1.Offering) (postgres.Offering, error) {
 	v := postgres.Offering{Object: postgres.Object{
 		Namespace: o.Namespace, Name: o.Name, UID: string(o.UID), Generation: o.Generation,

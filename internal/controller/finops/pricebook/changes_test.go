@@ -11,6 +11,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
+// The active prices change from 0.025 EUR (25000 micros) to 4 JPY per CPU hour. Both
+// warnings must appear however the change is made, even across a restart.
 func TestPriceChangeWarnings(t *testing.T) {
 	yen := func(p *v1alpha1.PriceBook) { p.Spec.Currency, p.Spec.Rates.CPUHour = "JPY", "4" }
 	type change func(*testing.T, *testEnv, *v1alpha1.PriceBook) *v1alpha1.PriceBook
@@ -67,6 +69,8 @@ func TestPriceChangeWarnings(t *testing.T) {
 	}
 }
 
+// Each step gives a rate and the expected number of warnings. The overflowing rate
+// is skipped, so 40 is compared with 0.04.
 func TestPriceTrackerSkipsUnusableRates(t *testing.T) {
 	var tracker priceTracker
 	for i, step := range []struct {

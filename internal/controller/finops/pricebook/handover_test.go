@@ -34,6 +34,8 @@ func TestLateWrites(t *testing.T) {
 	}
 }
 
+// lateWrite suspends the first controller before write number at. It returns false
+// if the switch needs fewer writes.
 func lateWrite(t *testing.T, at int) (reached bool) {
 	env := newTestEnv(t)
 	env.createDeployment(t)
@@ -82,7 +84,7 @@ func lateWrite(t *testing.T, at int) (reached bool) {
 	case <-suspended:
 	}
 
-	// Leave y unedited, so that only the successor's fencing can make the delayed
+	// Leave y unedited, so that only its demotion by the successor can make the delayed
 	// promotion conflict.
 	env.edit(t, z, annotate("true"))
 	env.advanceClock(time.Minute)

@@ -48,9 +48,10 @@ func summarize(book *v1alpha1.PriceBook) statusSummary {
 	return s
 }
 
+// winner is the status of the active PriceBook once OpenCost has its prices.
 var winner = statusSummary{Active: true, ActiveReason: "Activated", ActiveMessage: messageActive, Ready: "True", ReadyReason: "ValidationSucceeded", Synced: "True", Priced: true}
 
-// Explanations from election.Why.
+// Expected explanations of why a PriceBook lost the election.
 const (
 	neverAnnotated = "it is already active, and no PriceBook is annotated as active"
 	notAnnotated   = "it is annotated as active, and this one is not"

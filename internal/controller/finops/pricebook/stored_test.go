@@ -8,8 +8,8 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-// The message fences a PriceBook switch, also between the controllers of two
-// releases, so it must not be reworded.
+// Controllers use this message as a lock while they switch the active PriceBook. Two
+// releases run side by side during an upgrade, so it must not be reworded.
 func TestStoredMessageIsUnchanged(t *testing.T) {
 	const stored = "this PriceBook is about to become the active one"
 	var b v1alpha1.PriceBook

@@ -7,9 +7,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// activePeriods returns a function that lists the active periods of all activated
-// Subscriptions by original uid. That function returns false until the informer has
-// synced.
+// activePeriods returns a function that lists the activation and deactivation times
+// of all activated Subscriptions, for the charge lag metric. The key is the uid in
+// the database, which for a restored object is that of the original. The function
+// returns false until the informer has synced.
 func activePeriods(subscriptions informerStore, originalUID func(string) string) func(context.Context) (map[string]tick.ActivePeriod, bool) {
 	return func(context.Context) (map[string]tick.ActivePeriod, bool) {
 		if !subscriptions.HasSynced() {

@@ -9,6 +9,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
+// Only activated Subscriptions are listed, under the uid that they had before any
+// restore, and only once the informer has synced.
 func TestActivePeriods(t *testing.T) {
 	informer := &fakeInformer{Store: toolscache.NewStore(toolscache.MetaNamespaceKeyFunc)}
 	ended := sub("ended", "", "o", isActive)

@@ -11,7 +11,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// parentOf returns a function that looks up a member's parent by name.
+// parentOf returns a function that looks up the parent of a family member by name. A
+// family is a tree of Subscriptions linked by spec.parent.
 func parentOf(ctx context.Context, from client.Reader) family.ParentOf {
 	return func(child family.Member) (*family.Member, error) {
 		p := &v1alpha1.Subscription{}
@@ -37,7 +38,7 @@ func parentCycleOf(ctx context.Context, from client.Reader, in gate.Input) []ref
 // readRoot resolves the family root of a Subscription without
 // status.compatibilityRoot. All ancestors of a pending Subscription must exist. One
 // that was activated before the field was introduced may have lost ancestors. Those
-// are looked up in the mirror by recorded uid, because names can be reused.
+// are looked up in the database by uid, because names can be reused.
 func (e *external) readRoot(ctx context.Context, from client.Reader, self gate.Subscription) gate.Read[string] {
 	up := parentOf(ctx, from)
 	if self.Active() {

@@ -125,7 +125,7 @@ func reconciles(t *testing.T) float64 {
 	return apitest.ByController(t, apitest.Reconciles)[subscription.Name]
 }
 
-// A row is a version of a Subscription in the mirror.
+// A row is one version of a Subscription in the database.
 type row struct {
 	Active      bool
 	Ended       bool

@@ -19,8 +19,10 @@ const (
 	toleratedSkew = time.Minute
 )
 
-// decideWithinBounds repeats a decision that activates or deactivates, this time
-// with the bounds that guard against a slow clock. Other decisions cost no query.
+// decideWithinBounds guards against a slow controller clock. It repeats a decision
+// with a lower bound on its timestamp: an activation cannot precede the object's
+// creation, and a deactivation cannot fall into an hour whose charges are final.
+// Other decisions are returned unchanged and cost no query.
 func (e *external) decideWithinBounds(ctx context.Context, s *v1alpha1.Subscription, in gate.Input, d gate.Decision) gate.Decision {
 	switch {
 	case d.ActivatedAt != nil && e.businessTime != nil:

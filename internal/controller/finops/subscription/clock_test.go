@@ -34,7 +34,9 @@ func TestSlowClockDoesNotActivateBeforeCreation(t *testing.T) {
 	})
 }
 
-// No case has published status.costs, so only the database shows the progress.
+// A deactivation must not fall into an hour that is or is about to be final. runs
+// are the hours of the recorded charge runs, and watermark is the last final hour.
+// No case sets status.costs, so only the database shows that progress.
 func TestSlowClockDoesNotDeactivateInFinalHour(t *testing.T) {
 	const year = 365 * 24 * time.Hour
 	cases := map[string]struct {

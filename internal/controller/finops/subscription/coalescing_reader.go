@@ -9,9 +9,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// A coalescingReader merges concurrent identical reads into one request. When a
-// family loses its only provider, every member reads the same Offering and often the
-// same parent, and separate reads would take longer than the status updates.
+// A coalescingReader merges concurrent identical reads into one request. When one
+// deletion deactivates thousands of Subscriptions, each reads the same Offering and
+// often the same parent, and separate reads would take longer than the status
+// updates.
 //
 // Unlike singleflight, a caller never joins a request in flight. It waits for the
 // next one, so the result is never older than the call.

@@ -56,6 +56,7 @@ func newFakeClient(t *testing.T, broken interceptor.Funcs, objects ...client.Obj
 	return b.Build()
 }
 
+// sub returns a Subscription in namespace "ns". An empty parent makes it a root.
 func sub(name, parent, offering string, with ...func(*v1alpha1.Subscription)) *v1alpha1.Subscription {
 	s := &v1alpha1.Subscription{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: name, UID: types.UID("uid-" + name), Finalizers: []string{v1alpha1.SubscriptionFinalizer}},
@@ -92,6 +93,9 @@ func offeringOf(name string, requires ...string) *v1alpha1.Offering {
 
 // When the cache and the API server disagree, irreversible decisions follow the API
 // server. They are postponed if it cannot be read.
+//
+// The disk Offering requires vm, so a disk Subscription needs a provider: an active
+// vm Subscription under the same root.
 func TestFinalDecisionUsesUncachedReads(t *testing.T) {
 	type want struct {
 		Ready       string

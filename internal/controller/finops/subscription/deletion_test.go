@@ -40,6 +40,8 @@ func (r *fixture) assertNoWrites(s *v1alpha1.Subscription) {
 	}
 }
 
+// Deleting a Subscription stops billing at once and is mirrored (recorded in the
+// database). The finalizer stays until a charge run removes it.
 func TestDeletion(t *testing.T) {
 	r := start(t)
 	r.createOffering("basic")

@@ -55,9 +55,9 @@ func (c *specChecker) noteMissedEdit(s *v1alpha1.Subscription) bool {
 	return missed
 }
 
-// missedEdits compares a saved Subscription with the mirrored spec of its last
-// reconciled generation. The newest row would not do: the charge collector may
-// have mirrored the edit already.
+// missedEdits compares a saved Subscription with the spec that the database holds
+// for its last reconciled generation. The newest row would not do: the charge
+// collector may have recorded the edit already.
 func (c *specChecker) missedEdits(ctx context.Context, uid types.UID) []warning.Warning {
 	saved, _ := c.missed.Load(uid)
 	s, ok := saved.(*v1alpha1.Subscription)

@@ -18,7 +18,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// Event reasons of Subscriptions.
+// Event reasons of Subscriptions. A gate is a precondition for billing, such as an
+// existing parent. To settle a deleted Subscription is to write its last charges,
+// and to release it is to remove its finalizer.
 const (
 	reasonActivated          event.Reason = "Activated"
 	reasonDeactivated        event.Reason = "Deactivated"
@@ -99,7 +101,7 @@ func usageSourceIgnored(i int) event.Event {
 
 // recordTransitionEvents emits events for the status changes from before to after,
 // and one-time warnings. Call it after the status is stored.
-func (e *external) recordTransitionEvents(ctx context.Context, before, after *v1alpha1.Subscription, d gate.Decision, unserved *gate.FallbackRelease) {
+func (e *external) recordTransitionEvents(ctx context.Context, before, after *v1alpha1.Subscription, d gate.Decision, fallback *gate.FallbackRelease) {
 	if before.Status.ActivatedAt == nil && after.Status.ActivatedAt != nil && !e.restored() {
 		e.record.Event(after, activated(string(d.Reason)))
 	}
@@ -107,7 +109,7 @@ func (e *external) recordTransitionEvents(ctx context.Context, before, after *v1
 		e.record.Event(after, deactivated(d))
 	}
 	e.recordGateEvents(before, after, d)
-	e.recordDeletionEvents(ctx, before, after, unserved)
+	e.recordDeletionEvents(ctx, before, after, fallback)
 
 	if d.Replaced && e.deduper.first(after.UID, reasonOfferingReplaced, 0) {
 		e.record.Event(after, offeringReplaced(key(after.Spec.OfferingRef)))
@@ -153,7 +155,7 @@ func (e *external) recordGateEvents(before, after *v1alpha1.Subscription, d gate
 	}
 }
 
-func (e *external) recordDeletionEvents(ctx context.Context, before, after *v1alpha1.Subscription, unserved *gate.FallbackRelease) {
+func (e *external) recordDeletionEvents(ctx context.Context, before, after *v1alpha1.Subscription, fallback *gate.FallbackRelease) {
 	current := meta.FindStatusCondition(after.Status.Conditions, v1alpha1.TypeDeleting)
 	if current == nil {
 		return
@@ -169,8 +171,8 @@ func (e *external) recordDeletionEvents(ctx context.Context, before, after *v1al
 	collectorMissing := strings.HasSuffix(current.Message, gate.NoCollector)
 	if collectorMissing && (previous == nil || !strings.HasSuffix(previous.Message, gate.NoCollector)) {
 		var from time.Time
-		if unserved != nil {
-			from = unserved.NotBefore
+		if fallback != nil {
+			from = fallback.NotBefore
 		}
 		e.record.Event(after, noChargeCollector(from))
 	}

@@ -78,7 +78,8 @@ func TestTermsEventsAreEmittedOnce(t *testing.T) {
 	}
 }
 
-// The GateFailed event states whether the Subscription is being billed.
+// GateFailed reports an unmet precondition for billing. Its message must state
+// whether the Subscription is still billed.
 func TestGateFailedEvent(t *testing.T) {
 	r := start(t)
 	basic := r.createOffering("basic")
@@ -117,8 +118,9 @@ func withoutGateFailed(events map[string]int) map[string]int {
 	return events
 }
 
-// With ReleaseNeverActivated, a pending Subscription is marked as deleted in the
-// mirror and released immediately. An activated one still waits for a charge run.
+// With ReleaseNeverActivated, a pending Subscription loses its finalizer at once and
+// is marked as deleted in the mirror, its history in the database. An activated one
+// still waits for a charge run.
 func TestReleaseNeverActivated(t *testing.T) {
 	r := startWith(t, subscription.Settings{ReleaseNeverActivated: true})
 	r.createOffering("basic")

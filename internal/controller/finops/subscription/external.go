@@ -1,6 +1,7 @@
-// Package subscription reconciles Subscriptions. It evaluates the gates on every
-// reconcile, activates and deactivates each Subscription at most once, and mirrors
-// its versions to the database.
+// Package subscription reconciles Subscriptions. Every reconcile evaluates the
+// gates: the preconditions for billing, such as a ready Offering and parent. A
+// Subscription is activated and deactivated at most once, and each of its versions
+// is recorded in the mirror, a history table in PostgreSQL.
 //
 // The external resource of the managed reconciler is the Subscription's mirror row.
 // Package gate makes the decision. Observe stores it with its own status update,
@@ -8,9 +9,9 @@
 // not always write the status afterwards. An irreversible decision is first made
 // from the informer cache and then repeated with uncached reads.
 //
-// A database outage does not block decisions. The charge collector releases deleted
-// Subscriptions. If none exists, the controller can be configured to release them
-// with the same code.
+// A database outage does not block decisions. The charge collector releases a
+// deleted Subscription: it writes the last charges and removes the finalizer. If no
+// collector exists, the controller can be configured to run the same code.
 package subscription
 
 import (

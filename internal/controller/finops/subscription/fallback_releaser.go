@@ -33,10 +33,10 @@ const (
 	settleRetryInterval = 10 * time.Minute
 )
 
-// A Settler finalizes the charges of deleted Subscriptions and releases them, as a
-// charge run does.
+// A Settler settles deleted Subscriptions (writes their last charges) and releases
+// them (removes their finalizer), as a charge run does.
 type Settler interface {
-	// Settle returns what blocks the release, or the zero Hold if nothing does.
+	// Settle returns what blocks the release, or the zero Blocker if nothing does.
 	Settle(ctx context.Context, key types.NamespacedName, uid types.UID) (charge.Blocker, error)
 
 	// SettleMissing settles the Subscriptions that disappeared before their release.

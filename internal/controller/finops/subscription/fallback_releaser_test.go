@@ -29,9 +29,13 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// Two Subscriptions are deleted at 12:30, one with minPeriods 3. Each must be
-// settled exactly once and only when due, although two replicas act as leader. The
-// active Subscription must not be charged.
+// Without a charge collector, the controller settles deleted Subscriptions (writes
+// their last charges) and releases them (removes the finalizer) after an hour.
+//
+// Two are activated at 12:00 and deleted at 12:30, so each owes one hourly fee of
+// 40000000 micros. One is due at 13:30, the other at 15:00 because of minPeriods 3.
+// Each must be settled once, although two replicas act as leader. The third stays
+// active and must not be charged.
 func TestBuiltinRelease(t *testing.T) {
 	dsn := pgtest.Database(t).DSN
 	r, s := startWithoutCollector(t, dsn)

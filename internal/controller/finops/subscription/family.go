@@ -22,7 +22,10 @@ type view struct {
 	live bool
 }
 
-// readFamily reads the part of the family that determines a Subscription's coverage.
+// readFamily reads enough of a Subscription's family, the tree formed by
+// spec.parent, to decide whether its required Offerings are covered. An Offering is
+// covered if the family has a provider: an active Subscription to it, other than
+// this one and its descendants.
 //
 // For each required Offering it reads providers and their ancestors until one covers
 // the Subscription. Before an activation it is enough to confirm those providers

@@ -25,8 +25,10 @@ const (
 	maxCachedFamilies = 32
 )
 
-// A familyListCache lists families from the API server, to confirm that coverage is
-// lost before a Subscription is deactivated.
+// A familyListCache lists families (trees of Subscriptions) from the API server.
+// Before a Subscription is deactivated for an unmet requirement, the list confirms
+// that its family has no provider, that is, no active Subscription to the required
+// Offering.
 //
 // A list is reused if it is at least as new as the family's last activation and the
 // last deactivation of a provider of each required Offering. Without reuse, the loss

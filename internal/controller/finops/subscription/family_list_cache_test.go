@@ -11,8 +11,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// After an etcd restore, a list can be older than the events already observed and
-// may lack members. It is rejected until its resourceVersion catches up.
+// After an etcd restore, a list can be older than the events already observed, and a
+// Subscription missing from it would deactivate those that require it. The list is
+// rejected until it reaches the highest observed resourceVersion, here 20.
 func TestFamilyListCacheRejectsStaleList(t *testing.T) {
 	version := ""
 	lists := 0
@@ -49,7 +50,8 @@ func TestFamilyListCacheRejectsStaleList(t *testing.T) {
 		}
 	}
 
-	// After a provider is lost, the list must be at least as new as that event.
+	// After a required Subscription ends, the list must be at least as new as that
+	// event.
 	e.recordChange(seen("25"), true)
 	version = "24"
 	if _, err := e.get(t.Context(), "uid-root", []ref.Key{{Namespace: "ns", Name: "vm"}}, nil); err == nil {

@@ -40,7 +40,8 @@ func TestMain(m *testing.M) {
 
 var noon = time.Date(2026, time.March, 2, 12, 0, 0, 0, time.UTC)
 
-// source is a mirror.Source that can simulate an outage.
+// source supplies the database to the mirror, which records object versions. It can
+// simulate an outage.
 type source struct {
 	mu   sync.Mutex
 	pool *pgxpool.Pool

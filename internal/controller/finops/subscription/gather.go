@@ -13,9 +13,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// gather collects the input of the gates. It reads the clock last: listing a large
-// family can take seconds, and a deactivation must not fall into an hour that was
-// finalized in the meantime.
+// gather collects the input of the gates, the preconditions for billing. It reads
+// the clock last: listing thousands of related Subscriptions can take seconds, and a
+// deactivation must not fall into an hour whose charges became final meanwhile.
 func (e *external) gather(ctx context.Context, s *v1alpha1.Subscription, from view) gate.Input {
 	in := e.read(ctx, s, from)
 	in.Now = e.clock.Now()

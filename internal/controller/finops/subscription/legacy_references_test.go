@@ -72,8 +72,8 @@ func TestReferenceWithoutNamespaceFailsValidation(t *testing.T) {
 }
 
 // With --legacy-reference-namespaces such references resolve in the object's own
-// namespace throughout the lifecycle. Mirror rows include the namespace, and the
-// stored spec is unchanged.
+// namespace throughout the lifecycle. The database rows (the mirror) include the
+// namespace, and the spec in the API server is unchanged.
 func TestLegacyReferences(t *testing.T) {
 	mgr, writes := apitest.Manager(t, func(o *ctrl.Options) {
 		o.Cache.DefaultTransform = legacyref.Transform(cache.TransformStripManagedFields())

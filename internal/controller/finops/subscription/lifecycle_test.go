@@ -20,7 +20,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// A new Subscription costs two API writes and one mirror row. Resyncs cost nothing.
+// A new Subscription costs two API writes and one row in the mirror, its history in
+// the database. Resyncs cost nothing.
 func TestActivation(t *testing.T) {
 	r := start(t)
 	o := r.createOffering("basic")
@@ -106,7 +107,8 @@ func TestActivation(t *testing.T) {
 	})
 }
 
-// A Subscription passes each gate as the missing object is created.
+// A Subscription passes each gate, or precondition for billing, as the missing
+// object is created.
 func TestGates(t *testing.T) {
 	r := start(t)
 	child := r.subscribe("child", "parent", "basic")
@@ -131,6 +133,10 @@ func TestGates(t *testing.T) {
 	}
 }
 
+// A required Offering is covered by an active Subscription to it in the same family
+// (the tree formed by spec.parent), not counting descendants. Deleting acme-vm
+// therefore deactivates acme-monitor and its subtree, including the spare vm, and
+// then acme-disk.
 func TestCoverage(t *testing.T) {
 	r := start(t)
 	for _, name := range []string{"platform-core", "vm-standard"} {

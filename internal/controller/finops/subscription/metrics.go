@@ -18,11 +18,14 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/mirror"
 )
 
-// mirrorErrors counts versions that could not be stored.
+// mirrorErrors counts failures to record a version in the database.
 var mirrorErrors = mirror.Errors.WithLabelValues("Subscription")
 
 // stateMetrics counts Subscriptions on each scrape. No label identifies a
 // Subscription, to limit cardinality and to keep billing data out of the metrics.
+//
+// A gate is a precondition for billing or for release, the removal of the finalizer.
+// Charges are parked, that is, withheld, if they exceed MAX_CHARGE_MICROS.
 var stateMetrics = mustRegister(&collector{
 	byState: prometheus.NewDesc("finops_subscriptions", "Number of Subscriptions by lifecycle state.", []string{"state"}, nil),
 	byReason: prometheus.NewDesc("finops_subscription_gate_failures",

@@ -25,6 +25,8 @@ type fakeInformer struct {
 func (i *fakeInformer) HasSynced() bool            { return i.synced }
 func (i *fakeInformer) GetStore() toolscache.Store { return i.Store }
 
+// Six Subscriptions cover all states. Three are not ready, but the deactivated one
+// does not count as failing a gate (a precondition for billing).
 func TestMetrics(t *testing.T) {
 	held := func(s *v1alpha1.Subscription) { s.Report(v1alpha1.NotReady("OfferingNotFound", "")) }
 	deleted := func(s *v1alpha1.Subscription) { s.DeletionTimestamp = &noon }
@@ -70,8 +72,9 @@ finops_subscriptions_waiting_release{gate="settled"} 0
 	}
 }
 
-// The gate label separates waits that end by themselves from those that need an
-// operator.
+// TestReleaseBlockers checks the reported reason why a deleted Subscription keeps
+// its finalizer. Subscriptions are activated at 11:00, and Offering "keeps" has a
+// minimum term of two hours. Parked charges are withheld as implausibly high.
 func TestReleaseBlockers(t *testing.T) {
 	two := int32(2)
 	keeps := offeringOf("keeps")

@@ -37,8 +37,9 @@ func recordRemoval(m *mirror.Mirror, log logging.Logger) handler.EventHandler {
 	}}
 }
 
-// A missingSweeper settles the Subscriptions that disappeared before their
-// release, once an hour while no charge collector exists. It runs on the leader.
+// A missingSweeper writes the last charges of Subscriptions that disappeared while
+// they were still billed. It runs on the leader, once an hour, and only while no
+// charge collector exists to do so.
 type missingSweeper struct {
 	settler Settler
 	cache   client.Reader

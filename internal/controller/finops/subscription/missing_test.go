@@ -15,6 +15,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
+// SettleMissing runs the real code with a grace period of one hour.
 func (s *recordingSettler) SettleMissing(ctx context.Context) error {
 	env := map[string]string{"POSTGRES_CONNECTION_STRING": s.dsn, "VANISHED_GRACE_PERIOD": "1h"}
 	settings, err := chargerun.FromEnvironment(func(name string) string { return env[name] })
@@ -24,6 +25,9 @@ func (s *recordingSettler) SettleMissing(ctx context.Context) error {
 	return chargerun.SettleMissing(ctx, settings, chargerun.Dependencies{Client: s.api, Clock: s.clock(), Log: logr.Discard()})
 }
 
+// A paused Subscription is force-deleted at 13:30, so no reconcile records its end.
+// The controller notices at 14:00, waits an hour for a restore, and then charges the
+// two hourly fees of 40000000 micros that began at 12:00 and 13:00.
 func TestBuiltinSettlesPausedAndRemoved(t *testing.T) {
 	r, _ := startWithoutCollector(t, pgtest.Database(t).DSN)
 	awaitRow := func(from string, args ...any) {

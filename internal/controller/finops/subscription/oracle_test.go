@@ -8,7 +8,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// An oracle is a naive reference implementation of the gates. It scans all objects
+// An oracle computes the state that each Subscription should have, for TestAnyOrder
+// to compare with the controller's. It is deliberately naive: it scans all objects
 // and uses no indexes, caches or events.
 type oracle struct {
 	server *snapshot
@@ -17,8 +18,8 @@ type oracle struct {
 	removed map[ref.Key]ref.Key
 }
 
-// firstUncovered returns the first Offering required by s that has no provider in
-// the family of root, or "".
+// firstUncovered returns the first Offering required by s that has no active
+// Subscription under the same root, or "". s and its descendants do not count.
 func (o oracle) firstUncovered(s *v1alpha1.Subscription, root string) string {
 	beneath := o.descendants(s, root)
 	for _, required := range o.required(s) {

@@ -18,8 +18,8 @@ import (
 )
 
 // TestOutage stops and restarts PostgreSQL. Activation and deactivation continue,
-// and Synced reports the error. Afterwards the controller mirrors the missed changes
-// once, without intervention.
+// and Synced reports the error. Afterwards the controller writes the missed changes
+// once to the mirror, the Subscription history in the database.
 func TestOutage(t *testing.T) {
 	server := pgtest.NewServer(t)
 	mgr, writes := apitest.Manager(t)

@@ -11,9 +11,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/warning"
 )
 
-// sourceIndex holds the usage sources of active Subscriptions, sorted within each
-// family. Unlike an informer index it has a stable order, which keeps condition
-// messages stable, and it needs no set per source.
+// sourceIndex finds Subscriptions of one family (a tree linked by spec.parent) that
+// bill the same workload. It holds the sorted usage sources of the active ones.
+// Unlike an informer index it has a stable order, which keeps condition messages
+// stable.
 type sourceIndex struct {
 	mu       sync.RWMutex
 	families map[string][]indexedSource // By the uid of the root.

@@ -12,6 +12,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/warning"
 )
 
+// After each of 1000 random edits to 20 Subscriptions, the index must find the same
+// overlapping usage sources as a scan of all Subscriptions with the same root.
 func TestSourceIndexAgreesWithScan(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	pick := func(from ...string) string { return from[rng.IntN(len(from))] }

@@ -14,8 +14,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// Values of the gate label of finops_subscriptions_waiting_release: the charge
-// collector's release gates, and one for a missing collector.
+// Reasons why a deleted Subscription is not released yet, that is, keeps its
+// finalizer. They are the gate label of finops_subscriptions_waiting_release: the
+// minimum term has not passed, charges are not final, charging fails, or no charge
+// collector exists.
 const (
 	blockerMinPeriods = string(charge.GateMinPeriods)
 	blockerSettled    = string(charge.GateFinalized)

@@ -7,8 +7,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// A replacedIndex holds the Subscriptions whose Offering was replaced. Their
-// requirements come from recorded terms, so the informer indexes cannot find them.
+// A replacedIndex holds the Subscriptions whose Offering was deleted and recreated
+// with another spec. They keep the requirements of the original, which only the
+// database has, so the informer indexes cannot find them when a required
+// Subscription ends. They are grouped by family: the uid of their topmost ancestor.
 type replacedIndex struct {
 	mu     sync.Mutex
 	byRoot map[string]map[ref.Key]family.Member

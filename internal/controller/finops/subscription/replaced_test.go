@@ -20,8 +20,8 @@ func TestReplacedOffering(t *testing.T) {
 	r.awaitState(s, billed)
 	uid := string(subscribed.UID)
 
-	// The new requirement would deactivate the Subscription, which has no other family
-	// member.
+	// The new requirement would deactivate the Subscription, because nothing subscribes
+	// to "more".
 	r.createOffering("more")
 	r.replace(subscribed, r.requiring("more"))
 	r.awaitMessage(s, "Ready", "offering was replaced; recorded terms apply")
@@ -50,7 +50,7 @@ func TestReplacedOffering(t *testing.T) {
 }
 
 // The Offering of a pending Subscription is replaced, and the Subscription is
-// activated, during a database outage. The mirror must record the new Offering.
+// activated, during a database outage. The new Offering must be recorded afterwards.
 func TestOfferingReplacedBeforeActivation(t *testing.T) {
 	r := start(t)
 	old := r.createOffering("basic")

@@ -54,9 +54,13 @@ func objectAge(s *v1alpha1.Subscription) time.Duration {
 	return clock.RealClock{}.Since(s.CreationTimestamp.Time)
 }
 
-// adopt finds out whether the object continues the record of another uid. Without
-// the database the reconcile goes on and stores no version. It fails only for an
-// object that is known to be restored and would get a wrong write-once status.
+// adopt finds out whether the object was restored from a backup. A restored object
+// has a new uid, but continues the record (the database rows) of the original, so
+// that no hour is billed twice or skipped.
+//
+// Without the database the reconcile goes on and stores no version. adopt fails only
+// for an object that is known to be restored and would otherwise get a wrong
+// activatedAt, which cannot be corrected.
 func (e *external) adopt(ctx context.Context, s *v1alpha1.Subscription) error {
 	e.restore, e.adoptErr = e.mirror.Adopt(ctx, restoreCandidate(s))
 	if s.Status.ActivatedAt == nil && s.DeletionTimestamp == nil && (e.restored() || restoredByVelero(s)) {
@@ -128,8 +132,9 @@ func (e *external) statusPredatesObject(s *v1alpha1.Subscription) bool {
 	return created.Sub(since) > clockSkewTolerance && !activatedHere
 }
 
-// resumeStatus fills in the family and the Active condition of an object that was
-// restored without its status. A failing gate would leave both unset.
+// resumeStatus fills in compatibilityRoot and the Active condition of an object that
+// was restored without its status. Both would stay unset while a gate, a
+// precondition for billing, fails.
 func resumeStatus(s *v1alpha1.Subscription, stored mirror.Recorded) {
 	s.Status.CompatibilityRoot = cmp.Or(s.Status.CompatibilityRoot, stored.Root)
 	if stored.Open() && kmeta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeActive) == nil {

@@ -10,10 +10,14 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// restoredCoverage returns the required Offerings of an active Subscription whose
-// provider is in its recorded family but is not listed under its root. Either the
-// provider's status is not restored yet, or one of the two got a new root because
-// it was restored while the database was unavailable.
+// restoredCoverage keeps a restore from backup from deactivating a Subscription.
+// Each Offering that it requires must be covered by a provider: an active
+// Subscription to that Offering in the same family (the tree formed by spec.parent).
+//
+// It returns the required Offerings whose provider is in the family according to the
+// database, but not according to status.compatibilityRoot. Either the provider's
+// status is not restored yet, or one of the two was restored during a database
+// outage and got a new root.
 func (e *external) restoredCoverage(ctx context.Context, in gate.Input) []ref.Key {
 	listed, err := in.Family.Get()
 	if err != nil || listed == nil || !in.Self.Active() {
@@ -30,9 +34,9 @@ func (e *external) restoredCoverage(ctx context.Context, in gate.Input) []ref.Ke
 	})
 }
 
-// coversAfterRestore reports whether the object that continues an open record covers
-// its Offering for a member. The cache is enough, because a positive answer writes
-// nothing that is final.
+// coversAfterRestore reports whether a provider that the database records as active
+// has been restored and covers its Offering for the member of. The cache is enough,
+// because a positive answer causes no irreversible write.
 func (e *external) coversAfterRestore(ctx context.Context, of, recorded family.Member) bool {
 	s := &v1alpha1.Subscription{}
 	if ok, err := get(ctx, e.cached, "provider", recorded.Key, s); err != nil || !ok || hasEnded(s) {

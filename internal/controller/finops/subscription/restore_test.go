@@ -17,6 +17,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
+// These tests recreate Subscriptions with new uids, as a Velero restore does. Each
+// must continue the record (the database rows) of its original. It stays in the
+// state restoreIncomplete, for up to 24 hours, while an object that it depends on is
+// missing.
 var restoreIncomplete = state{Ready: "False/RestoreIncomplete", Active: billed.Active, Activated: true, Synced: synced}
 
 func unsynced(l state) state { l.Synced = "False/ReconcileError"; return l }
@@ -107,6 +111,7 @@ func (r *fixture) wantRestoreEvent(s, original *v1alpha1.Subscription, reason st
 	}
 }
 
+// wantContinued checks that s is billed as the original, without a new activation.
 func (r *fixture) wantContinued(s, original *v1alpha1.Subscription) {
 	r.t.Helper()
 	r.awaitState(s, billed)
@@ -159,7 +164,7 @@ func TestRestoreInEveryOrder(t *testing.T) {
 				t.Errorf("resyncs cost %d statements and the writes %v", n, writes)
 			}
 
-			// The restore is complete, so lost coverage deactivates at once.
+			// The restore is complete, so losing the required vm deactivates the disk at once.
 			r.forceDelete(now["vm"])
 			r.awaitState(now["disk"], deactivated("CompatibilityRequirementNotMet"))
 			r.awaitRecordedEnd(backup["disk"])
@@ -310,7 +315,8 @@ func TestRestoreDuringDatabaseOutage(t *testing.T) {
 	})
 }
 
-// The disk keeps its uid and is reconciled before its restored provider has a status.
+// The disk keeps its uid and is reconciled before the restored vm, which it
+// requires, has a status.
 func TestRestoreOfProviderAlone(t *testing.T) {
 	r := start(t)
 	r.createOffering("basic")

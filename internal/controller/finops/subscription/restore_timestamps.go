@@ -66,8 +66,8 @@ func appendReadyNote(s *v1alpha1.Subscription, note string) {
 	s.Report(c)
 }
 
-// hasRecordedTimestamps reports whether the version just mirrored has every
-// timestamp that the database records.
+// hasRecordedTimestamps reports whether the version just stored has every timestamp
+// that the database records.
 func (e *external) hasRecordedTimestamps(ctx context.Context, uid string) bool {
 	stored, ok, err := e.mirror.Subscription(ctx, uid)
 	return err != nil || !ok || !missingFromStatus(optionalTime(e.next.ActivatedAt), stored.ActivatedAt) && !missingFromStatus(optionalTime(e.next.DeactivatedAt), stored.DeactivatedAt)

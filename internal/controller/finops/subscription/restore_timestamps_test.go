@@ -19,7 +19,8 @@ import (
 func TestRecordedTimestampsOverrideStatus(t *testing.T) {
 	r := start(t)
 	unrecorded := func(l state) state { l.Synced = "False/ReconcileError"; return l }
-	// recordPeriod inserts a mirror row with times that the status does not have.
+	// recordPeriod inserts a database row with times that the status does not have.
+	// Equal times mean that it is still active.
 	recordPeriod := func(s *v1alpha1.Subscription, from, to time.Time) {
 		t.Helper()
 		_, err := r.pool.Exec(t.Context(), `

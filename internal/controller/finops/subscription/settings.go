@@ -18,18 +18,18 @@ type Settings struct {
 	// DetectParentCycles reports a cycle of parents as CircularDependencyDetected.
 	DetectParentCycles bool
 
-	// ReleaseNeverActivated releases a deleted Subscription without a charge run if it
-	// was never activated.
+	// ReleaseNeverActivated removes the finalizer of a deleted Subscription without a
+	// charge run if it was never activated.
 	ReleaseNeverActivated bool
 
 	// BuiltinReleaseAfter is how long a deleted Subscription waits without a charge
-	// collector before Settler settles and releases it. Zero or a nil Settler disables
-	// this.
+	// collector before Settler writes its last charges and removes its finalizer. Zero
+	// or a nil Settler disables this.
 	BuiltinReleaseAfter time.Duration
 	Settler             Settler
 
-	// BusinessTime converts an API server timestamp to business time. It is nil
-	// if the two clocks are unrelated.
+	// BusinessTime converts an API server timestamp to the billing clock, which tests
+	// can offset. It is nil if the two clocks are unrelated.
 	BusinessTime func(time.Time) time.Time
 
 	// RegisterActivePeriods, if set, is called during setup with a function that lists

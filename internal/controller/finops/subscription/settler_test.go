@@ -21,8 +21,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// A recordingSettler calls the real release code and records the name and time of
-// each call.
+// A recordingSettler runs the real code that writes a deleted Subscription's last
+// charges and removes its finalizer. It records the name and time of each call.
 type recordingSettler struct {
 	api   client.Client
 	dsn   string

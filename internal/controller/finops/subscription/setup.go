@@ -30,11 +30,12 @@ const (
 	pollMissing = 30 * time.Second
 )
 
-// namespaceKind is watched and read as metadata: only labels are mirrored.
+// namespaceKind is watched and read as metadata, which is all that is recorded.
 var namespaceKind = corev1.SchemeGroupVersion.WithKind("Namespace")
 
-// Setup adds the Subscription controller and its cache indexes to the manager. m is
-// nil if the controller runs without a database.
+// Setup adds the Subscription controller and its cache indexes to the manager. The
+// mirror m records each version of a Subscription in the database; it is nil without
+// one.
 func Setup(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, s Settings) error {
 	if err := index.AddSubscriptions(context.Background(), index.Cluster(mgr.GetCache())); err != nil {
 		return err

@@ -30,9 +30,10 @@ var (
 )
 
 // TestAnyOrder runs the controller's decision code and event handlers on random
-// families. Creations, deletions, releases and reconciles interleave randomly, and
-// the cache lags by any number of events. The oracle checks every write, and checks
-// all Subscriptions whenever the queues are empty.
+// families (trees of Subscriptions). Creations, deletions, releases (finalizer
+// removals) and reconciles interleave randomly, and the cache lags by any number of
+// events. A naive reference implementation, the oracle, checks every write, and all
+// Subscriptions whenever the queues are empty.
 func TestAnyOrder(t *testing.T) {
 	x, err := newIndexes()
 	if err != nil {

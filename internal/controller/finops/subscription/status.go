@@ -16,7 +16,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/legacyref"
 )
 
-// messagePasses is the default condition message of a billed Subscription.
+// messagePasses is the default condition message of a billed Subscription. A gate is
+// a precondition for billing, such as a ready Offering.
 const messagePasses = "every gate passes"
 
 // applyDecision sets the status fields and conditions of s. It does not store them.
@@ -56,6 +57,7 @@ func deactivatedCondition(cause string) metav1.Condition {
 	return v1alpha1.NotReady(v1alpha1.ReasonValidationSucceeded, "deactivated: "+cause)
 }
 
+// reason maps a reason of package gate to the condition reason of the API.
 func reason(r gate.Reason) string {
 	switch r {
 	case gate.OfferingNotFound:
@@ -92,7 +94,8 @@ func reason(r gate.Reason) string {
 	return v1alpha1.ReasonValidationError
 }
 
-// mirrorVersion converts a Subscription to its mirror row.
+// mirrorVersion converts a Subscription to a row of the mirror, its history in the
+// database. stored is the newest existing row.
 func (e *external) mirrorVersion(ctx context.Context, s *v1alpha1.Subscription, d gate.Decision, stored mirror.Recorded) (postgres.Subscription, error) {
 	v := postgres.Subscription{
 		Object: postgres.Object{

@@ -18,8 +18,9 @@ import (
 // readerLabel marks the ClusterRoles that grant read access to target kinds.
 const readerLabel = "finops.stakater.com/aggregate-to-target-reader"
 
-// targets checks whether targets exist. Reads are never cached, because a false
-// NotFound would deactivate a Subscription permanently.
+// targets checks whether the object in spec.lifecycle.targetRef exists. Reads are
+// never cached, because a false NotFound would deactivate a Subscription
+// permanently.
 type targets struct {
 	live    client.Reader
 	mapper  meta.RESTMapper // Repeats discovery before it reports an unknown kind.

@@ -17,6 +17,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
+// A Subscription with a targetRef is billed only while that object exists.
 func TestTarget(t *testing.T) {
 	r := start(t)
 	r.createOffering("basic")

@@ -17,9 +17,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
-// targetWatches runs one metadata watch per target kind, for as long as a
-// Subscription refers to that kind. Events only trigger reconciles; existence is
-// always checked with the API server. Kinds that cannot be watched are polled.
+// targetWatches runs one metadata watch per kind, for as long as a Subscription
+// names that kind in spec.lifecycle.targetRef. Events only trigger reconciles;
+// existence is always checked with the API server. Kinds that cannot be watched are
+// polled.
 type targetWatches struct {
 	// informers is separate from the manager's cache, where removing an informer would
 	// affect other controllers.

@@ -16,6 +16,8 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
+// A targetRef may give a namespace for a cluster-scoped object. Its watch events
+// carry none and must still enqueue the Subscription.
 func TestClusterScopedTargetWithNamespaceIsWatched(t *testing.T) {
 	kind := corev1.SchemeGroupVersion.WithKind("Node")
 	mapper := meta.NewDefaultRESTMapper(nil)
@@ -36,6 +38,8 @@ func TestClusterScopedTargetWithNamespaceIsWatched(t *testing.T) {
 	}
 }
 
+// No annotation allows all namespaces and an empty one allows none, so every change
+// between the three values must trigger a reconcile.
 func TestEmptyAllowedNamespacesDiffersFromNone(t *testing.T) {
 	offerings := []*v1alpha1.Offering{{}, {}, {}}
 	offerings[1].Annotations = map[string]string{v1alpha1.AnnotationAllowedNamespaces: ""}

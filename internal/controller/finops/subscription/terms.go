@@ -14,6 +14,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/gate"
 )
 
+// readOffering reads a Subscription's Offering as input for package gate, which
+// decides whether the Subscription is billed.
 func readOffering(ctx context.Context, from client.Reader, r v1alpha1.ObjectReference) gate.Read[gate.Offering] {
 	o := &v1alpha1.Offering{}
 	ok, err := get(ctx, from, "offeringRef", key(r), o)
@@ -68,8 +70,9 @@ func terms(spec v1alpha1.OfferingSpec) gate.Terms {
 	return t
 }
 
-// readRecordedTerms returns the terms on which a Subscription was activated. It
-// needs no query while the current Offering is the recorded one.
+// readRecordedTerms returns the terms that the database recorded at activation. They
+// still apply if the Offering is deleted or recreated. It needs no query while the
+// current Offering is the recorded one.
 func (e *external) readRecordedTerms(ctx context.Context, s *v1alpha1.Subscription, current gate.Read[gate.Offering]) gate.Read[gate.Recorded] {
 	if e.mirror == nil || s.Status.ActivatedAt == nil {
 		return gate.Gone[gate.Recorded]()

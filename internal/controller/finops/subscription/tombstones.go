@@ -11,10 +11,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// tombstones tracks removed Subscriptions that still have descendants, so that those
-// keep their ancestry and root. Entries come from delete events and, for removals
-// before this process became leader, from the mirror. A missing entry never causes a
-// deactivation.
+// tombstones tracks removed Subscriptions that still have descendants, so that their
+// spec.parent chain can still be followed. Entries come from delete events and, for
+// removals before this process became leader, from the mirror (the Subscription
+// history in the database). A missing entry never causes a deactivation.
 type tombstones struct {
 	// load returns the mirror's tombstones.
 	load func(context.Context) ([]postgres.LatestSubscription, error)

@@ -23,7 +23,8 @@ func node(name, parent string) family.Member {
 	return m
 }
 
-// A tombstone is kept only while it has an existing descendant.
+// A tombstone remembers the parent of a removed Subscription. It is kept only while
+// that Subscription has an existing descendant.
 func TestTombstonesArePruned(t *testing.T) {
 	tree := map[string]family.Member{"root": node("root", ""), "mid": node("mid", "root"), "leaf": node("leaf", "mid"), "side": node("side", "root")}
 
@@ -77,7 +78,8 @@ func TestTombstonesArePruned(t *testing.T) {
 	}
 }
 
-// Removals from before this process became leader are read from the mirror.
+// Removals from before this process became leader are read from the database. Of two
+// rows with one name, the higher ID is the later one.
 func TestTombstonesFromMirror(t *testing.T) {
 	rows := []postgres.LatestSubscription{
 		{ID: 7, UID: "uid-new", Namespace: "ns", Name: "mid", ParentNamespace: "ns", ParentName: "b", ParentUID: "uid-b"},

@@ -116,8 +116,9 @@ func (c *specChecker) recordEvents(ctx context.Context, s *v1alpha1.Subscription
 	}
 }
 
-// overlaps warns about each source whose usage is also charged to another family
-// member. Members may share workloads if their Offerings have no meter in common.
+// overlaps warns about each source whose usage is also charged to another member of
+// the family, the tree formed by spec.parent. Members may share workloads if their
+// Offerings have no meter, such as cpuHour, in common.
 func (c *specChecker) overlaps(ctx context.Context, s *v1alpha1.Subscription) []warning.Warning {
 	known := map[v1alpha1.ObjectReference][]string{}
 	meters := func(of *v1alpha1.Subscription) []string {

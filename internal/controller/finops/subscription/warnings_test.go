@@ -96,6 +96,8 @@ func TestSpecWarningIsWrittenOnceAndClears(t *testing.T) {
 	r.awaitEvent(s, "UsageSourcesChanged")
 }
 
+// Two Subscriptions under one root that bill the same meter for the same workload
+// both get a warning.
 func TestOverlapWithinFamily(t *testing.T) {
 	r, run := stoppedFixture(t)
 	run(t)
@@ -153,7 +155,7 @@ func TestEditWhileControllerIsDown(t *testing.T) {
 		return
 	}
 	r.patchSpec(s, `{"usageSources":[],"lifecycle":{"targetRef":{"apiVersion":"v1","kind":"Namespace","name":"typo"}}}`)
-	// A charge run mirrors the edit before the controller restarts.
+	// A charge run records the edit in the database before the controller restarts.
 	if _, err := r.pool.Exec(t.Context(), `
 		INSERT INTO subscriptions (cluster_id, namespace, name, uid, generation, content_hash, valid_from, activated_at, offering_namespace, offering_name, spec)
 		SELECT cluster_id, namespace, name, uid, 2, 'edited', valid_from, activated_at, offering_namespace, offering_name, spec - 'usageSources'

@@ -20,9 +20,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// A fanout maps watch events to the Subscriptions whose gate results can change.
-// Updates to costs or conditions enqueue nothing, and an activation or deactivation
-// enqueues only the dependent members of the family.
+// A fanout maps watch events to the Subscriptions whose gates (preconditions for
+// billing) may now give another result. Updates to costs or conditions enqueue
+// nothing. An activation or deactivation enqueues only the dependent members of the
+// family, the tree formed by spec.parent.
 type fanout struct {
 	cache       client.Reader
 	tombstones  *tombstones
@@ -36,7 +37,8 @@ type queue = workqueue.TypedRateLimitingInterface[reconcile.Request]
 
 // familyHandler enqueues the members whose coverage can change when a Subscription
 // is activated, deactivated or removed. It also enqueues the children when a
-// Subscription is created or its readiness changes.
+// Subscription is created or its readiness changes. Coverage means that each
+// required Offering has a provider: an active Subscription to it in the family.
 func (f fanout) familyHandler() handler.EventHandler {
 	return handler.Funcs{
 		CreateFunc: func(ctx context.Context, e event.CreateEvent, q queue) {

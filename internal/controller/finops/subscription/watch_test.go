@@ -74,8 +74,9 @@ func TestDeepestFirst(t *testing.T) {
 	}
 }
 
-// One member of a random family is activated or deactivated. affected must return
-// every member whose gate results change in a scan of the whole family.
+// One member of a random family (a tree of Subscriptions) is activated or
+// deactivated. affected must return every member whose gates, the preconditions for
+// billing, give another result in a full scan.
 func TestAffectedAgreesWithFullScan(t *testing.T) {
 	rng := rand.New(rand.NewPCG(40, 3))
 	changed := 0
@@ -182,8 +183,8 @@ func familyStore(t *testing.T, offerings []*v1alpha1.Offering, subs []*v1alpha1.
 	return newFakeClient(t, interceptor.Funcs{}, all...)
 }
 
-// A pending Subscription is requeued when its root reaches the cache, because
-// providers activated before then did not enqueue it.
+// A pending Subscription is requeued when its root reaches the cache. Until then,
+// the activation of a provider (a Subscription that it requires) did not enqueue it.
 func TestRequeueWhenRootIsSet(t *testing.T) {
 	waiting := sub("self", "root", "disk")
 	waiting.Status.CompatibilityRoot = ""
