@@ -20,6 +20,7 @@ import (
 
 const uid = "00000000-0000-4000-8000-000000000001"
 
+// A record is a table row, by column name.
 type record map[string]any
 
 func (r record) with(changes record) record {

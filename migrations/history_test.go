@@ -9,8 +9,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestHistoryIsImmutable tries to modify final charges and the versions they were
-// computed from.
+// TestHistoryIsImmutable tries to modify final charges and the stored versions of
+// the objects they were computed from. want names the trigger or constraint that
+// must reject the statement.
 func TestHistoryIsImmutable(t *testing.T) {
 	cases := map[string]struct {
 		reason string
@@ -149,7 +150,9 @@ func TestHistoryAllowsRoutineChanges(t *testing.T) {
 	}
 }
 
-// The summary view converts the daily rollup to meter units.
+// The summary view converts daily totals to meter units: 5,400 core-seconds are
+// 1.5 CPU hours, 7,200 GPU-seconds are 2 hours, and the byte counts are 3, 10 and
+// 2 GiB.
 func TestSummary(t *testing.T) {
 	db := pgtest.Database(t)
 	row := validRows["allocation_days"].with(record{

@@ -8,8 +8,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestCustomPartitions writes to June 2020 with an administrator's partition in place,
-// then drops the partitions that ended by July 1.
+// TestCustomPartitions checks that monthly partitioning tolerates a partition,
+// "Own", that an administrator created with other bounds. It writes usage for June
+// 2020 and then drops what ended by 1 July. Only uncovered time gets a new
+// partition, and one with provisional (not yet final) rows is kept.
 func TestCustomPartitions(t *testing.T) {
 	for name, tc := range map[string]struct {
 		bounds      string

@@ -45,6 +45,8 @@ func partitions(t *testing.T, db postgres.DB, table string) []string {
 	return names
 }
 
+// TestPartitionBoundsAreUTC creates three months. Every month has two partitions,
+// one for usage and one for charges, so counts in this file are twice the months.
 func TestPartitionBoundsAreUTC(t *testing.T) {
 	db := pgtest.Database(t)
 	// The session's time zone must not affect the bounds.

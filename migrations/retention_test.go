@@ -11,7 +11,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestDropMonths applies retention on 2027-01-01 to partitions from June 2026 on.
+// TestDropMonths applies retention on 2027-01-01 to monthly partitions from June
+// 2026 on. Allocations are usage records; a provisional row is one that a later
+// run may still change.
 func TestDropMonths(t *testing.T) {
 	cases := map[string]struct {
 		reason  string

@@ -18,9 +18,10 @@ var (
 	fillChargesSQL string
 )
 
-// TestSize writes 100,000 rows per table hour by hour, as the collectors do, and
-// limits the bytes per row including indexes. 5,000 containers produce 3.6 million
-// rows a month.
+// TestSize guards against wider rows, because 5,000 containers produce 3.6 million
+// a month. It writes about 5,000 rows per table for each of 20 hours, as the
+// collectors do, and limits the bytes per row including indexes. The charges
+// belong to 1,667 Subscriptions with three rows each.
 func TestSize(t *testing.T) {
 	db := pgtest.Database(t)
 	seedVersions(t, db.Pool)

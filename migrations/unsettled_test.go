@@ -9,6 +9,9 @@ import (
 	"github.com/provider-finops/provider-finops/migrations"
 )
 
+// unsettled_subscriptions lists the Subscriptions that may still be charged: those
+// that were activated and not yet released (fully charged and removed). The
+// migration must fill it from existing rows and keep it current afterwards.
 func TestUnsettledSubscriptionsAreTracked(t *testing.T) {
 	files, err := fs.Glob(migrations.Files, "*_unsettled_subscriptions.up.sql")
 	if err != nil || len(files) != 1 {

@@ -255,6 +255,7 @@ func queryOpenCost(url string) action {
 	}
 }
 
+// pinned is the hour that the collectors process in these tests.
 var pinned = time.Date(2026, time.April, 1, 10, 0, 0, 0, time.UTC)
 
 // item is a valid OpenCost allocation.

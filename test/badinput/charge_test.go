@@ -19,8 +19,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// charge bills a Subscription for an hour in which each named Deployment used one
-// core, and returns the billed quantity.
+// charge returns a test action that bills a Subscription with the given usage
+// sources. Each named Deployment used one core for an hour, so the billed quantity
+// shows how many were selected.
 func charge(names []string, sources ...v1alpha1.UsageSource) action {
 	return func(t *testing.T, f *fixture, _ string) string {
 		t.Helper()

@@ -104,6 +104,8 @@ func many(n int, format string) string {
 
 var plain = fmt.Sprintf(offering, "plain")
 
+// TestBadInput submits each input through an action from actions_test.go and
+// compares the exact outcome that a user would see.
 func TestBadInput(t *testing.T) {
 	f := newFixture(t)
 	apps := []string{"api", "a%", "a_i", "'; DROP TABLE subscription_charges; --"}

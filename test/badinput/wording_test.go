@@ -19,6 +19,7 @@ var wordings = []struct {
 	{regexp.MustCompile(`"float64"(.*) int64: "float64"`), `"number"$1 integer: "number"`},
 }
 
+// normalize rewrites a validation error to a form common to those versions.
 func normalize(message string) string {
 	for _, f := range wordings {
 		message = f.pattern.ReplaceAllString(message, f.replacement)

@@ -48,6 +48,8 @@ func TestRun(t *testing.T) {
 	}
 }
 
+// TestGrowth uses costs at the sizes 10, 100 and 1,000. linear compares the cost
+// per item at the last two sizes; constant compares the last cost with the first.
 func TestGrowth(t *testing.T) {
 	curve := func(values ...float64) Curve {
 		c := Curve{Unit: "s", Of: "rows"}

@@ -10,6 +10,8 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
+// addCRD adds a CRD's names, fields and validations to the public surface, the
+// list of entries that is compared with each earlier release.
 func (s surface) addCRD(t *testing.T, manifest []byte) {
 	t.Helper()
 	var crd extv1.CustomResourceDefinition
@@ -31,6 +33,9 @@ func (s surface) addCRD(t *testing.T, manifest []byte) {
 	}
 }
 
+// addSchema adds the field at path and those below it. Type and default form one
+// "field" entry, which must not change. Each constraint is a "validation" entry,
+// which may be removed but not added.
 func (s surface) addSchema(t *testing.T, path string, schema extv1.JSONSchemaProps) {
 	t.Helper()
 	data, err := json.Marshal(schema)

@@ -26,7 +26,8 @@ type Door struct{ Port int }
 func Open(string) *Door { return nil }`
 )
 
-// TestDetection edits small samples to show which changes the checks reject.
+// TestDetection tests the compatibility checks themselves. Each case replaces text
+// in the samples above and states whether that breaks existing users.
 func TestDetection(t *testing.T) {
 	cases := map[string]struct {
 		from, to string

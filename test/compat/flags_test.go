@@ -19,8 +19,9 @@ var (
 	flagDefault = regexp.MustCompile(` \(default (".*"|true|[0-9]\S*)\)$`)
 )
 
-// addProgram adds the commands and flags of a binary. Released commands are
-// tried even if the help no longer lists them, as they may have become aliases.
+// addProgram adds the commands and flags in a binary's help to the public surface
+// that is compared with earlier releases. Released commands are tried even if the
+// help no longer lists them, as they may have become aliases.
 func (s surface) addProgram(t *testing.T, binary string) {
 	t.Helper()
 	program := filepath.Base(binary)

@@ -20,6 +20,8 @@ import (
 // modules are the directories of the Go modules with importable packages.
 var modules = []string{".", "cluster", "cluster/function"}
 
+// TestReleasedGoAPI uses apidiff to compare the exported Go API with that of each
+// release in testdata. With -record, it first saves the current API there.
 func TestReleasedGoAPI(t *testing.T) {
 	root := sourceRoot(t)
 	for _, module := range modules {

@@ -20,8 +20,10 @@ var (
 	falseMatches = []string{"ARCH", "CPU", "GPU", "RAM", "URL", "CostJob", "Pod", "Subscription"}
 )
 
-// addLiterals adds the variables, reasons and metrics that are named in the
-// code linked into the provider and the harness. No single run shows them all.
+// addLiterals adds environment variables, condition and event reasons, and metrics
+// to the public surface that is compared with earlier releases. No single run
+// shows them all, so it scans the string literals of the provider and the test
+// harness.
 func (s surface) addLiterals(t *testing.T, root string) {
 	t.Helper()
 	var docs []byte

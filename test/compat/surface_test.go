@@ -20,9 +20,10 @@ var (
 	source = flag.String("source", "", "absolute path of the source tree to check or record; empty: this repository")
 )
 
-// A surface is the set of entries found in a source tree, such as "make test".
-// An entry maps to true if it is known to be public. Only those are recorded,
-// but every entry satisfies a record, so code is free to move.
+// A surface lists what users can depend on, one entry per CRD field, flag, metric
+// or make target, such as "make test". Some entries are guessed from string
+// literals and map to false. They are not recorded for a new release, but do count
+// as present, so moving a literal to another file is no failure.
 type surface map[string]bool
 
 func (s surface) addf(format string, args ...any) { s[fmt.Sprintf(format, args...)] = true }
@@ -53,6 +54,7 @@ func (s surface) breaks(released []string) []string {
 	return found
 }
 
+// TestReleasedSurface compares the source tree with each release in testdata.
 func TestReleasedSurface(t *testing.T) {
 	root := sourceRoot(t)
 	s := surface{}

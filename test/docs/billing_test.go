@@ -11,7 +11,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// TestFeeExamples recomputes the fee amounts on the billing page.
+// TestFeeExamples recomputes the fee amounts on the billing page, in micros. Each
+// case bills the span from..to and expects figure on the page. A tick is one fee
+// period.
 func TestFeeExamples(t *testing.T) {
 	page := read(t, "concepts/billing.md")
 	cases := map[string]struct {

@@ -11,6 +11,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
+// TestDatabasePageIsComplete checks that the reference names every table and
+// column. The minimum counts in this file catch a search that finds nothing.
 func TestDatabasePageIsComplete(t *testing.T) {
 	page := read(t, "reference/database.md")
 	db := pgtest.Database(t)

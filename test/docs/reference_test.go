@@ -88,6 +88,8 @@ func undocumented(page string, words []string) []string {
 	return absent
 }
 
+// TestConditions checks that every condition type and reason in the source is
+// documented. The minimum counts in this file catch a search that finds nothing.
 func TestConditions(t *testing.T) {
 	page := read(t, "reference/conditions.md")
 	api := parseSources(t, "../apis")

@@ -98,7 +98,8 @@ func TestUsageExamples(t *testing.T) {
 	}
 }
 
-// TestClosingTickExamples recomputes the last charges in the deletion guide.
+// TestClosingTickExamples recomputes the guide's charges, in micros, for the last
+// fee period (closing tick) of a deleted Subscription.
 func TestClosingTickExamples(t *testing.T) {
 	guide := read(t, "guides/end-a-subscription.md")
 	at := func(text string) time.Time {

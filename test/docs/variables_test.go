@@ -32,8 +32,9 @@ var readers = map[string]settingsReader{
 	},
 }
 
-// TestCollectorVariables checks the "Read by" and "Default" columns against
-// each collector's parser.
+// TestCollectorVariables checks the "Read by" and "Default" columns of the
+// configuration reference. A collector reads a variable if a bogus value changes
+// its parsed settings, and a default is right if setting it changes nothing.
 func TestCollectorVariables(t *testing.T) {
 	page := read(t, "reference/configuration.md")
 	_, table, found := strings.Cut(page, "\n## Collector variables\n")

@@ -52,6 +52,16 @@ func newFaultInjector(seed uint64) *faultInjector {
 	return &faultInjector{rand: rand.New(rand.NewPCG(seed, seed)), watches: map[io.Closer]struct{}{}}
 }
 
+// The ways in which a request fails.
+const (
+	faultConflict = iota
+	faultServerError
+	faultThrottled
+	faultReset
+	faultLostResponse
+	noFault
+)
+
 // Bodies of the injected error responses.
 const (
 	conflict = `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"Conflict","code":409,"message":"the object has been modified"}`
@@ -69,13 +79,13 @@ func (l *faultInjector) wrap(next http.RoundTripper) http.RoundTripper {
 		write := r.Method != http.MethodGet
 		fault := l.fault()
 		switch {
-		case fault == 0 && write:
+		case fault == faultConflict && write:
 			return newResponse(r, http.StatusConflict, conflict), nil
-		case fault == 1:
+		case fault == faultServerError:
 			return newResponse(r, http.StatusInternalServerError, failure), nil
-		case fault == 2:
+		case fault == faultThrottled:
 			return newResponse(r, http.StatusTooManyRequests, busy), nil
-		case fault == 3:
+		case fault == faultReset:
 			return nil, errReset
 		}
 		response, err := next.RoundTrip(r)
@@ -83,23 +93,23 @@ func (l *faultInjector) wrap(next http.RoundTripper) http.RoundTripper {
 			return nil, err
 		}
 		l.record(r, response, write)
-		if fault == 4 { // The request was applied, but the response is lost.
+		if fault == faultLostResponse { // The request was applied, but the response is lost.
 			return nil, errors.Join(errReset, response.Body.Close())
 		}
 		return response, nil
 	})
 }
 
-// fault picks the fault for a request: 0 to 4, or 5 for none.
+// fault picks the fault for a request, or noFault.
 func (l *faultInjector) fault() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.remaining == 0 || l.rand.Float64() >= l.probability {
-		return 5
+		return noFault
 	}
 	l.remaining--
 	l.injected++
-	return l.rand.IntN(5)
+	return l.rand.IntN(noFault)
 }
 
 func (l *faultInjector) record(r *http.Request, response *http.Response, write bool) {
@@ -175,10 +185,10 @@ var quietPolls = flag.Int("quiet-polls", 50, "final polls, 20 ms apart, during w
 // deactivation.
 const faultsPerPhase = 15
 
-// TestConvergesDespiteAPIErrors activates a family and deletes a required member
-// while requests fail and watches break. The final state must equal that of a run
-// without faults, with no repeated activation or deactivation and no further
-// writes.
+// TestConvergesDespiteAPIErrors activates a tree of Subscriptions (a family) and
+// deletes "node", which others require, while requests fail and watches break. The
+// final state must equal that of a run without faults, with no repeated activation
+// or deactivation and no further writes.
 func TestConvergesDespiteAPIErrors(t *testing.T) {
 	baseline := newFaultInjector(0)
 	var want map[string]string

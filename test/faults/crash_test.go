@@ -72,8 +72,9 @@ func (cr *crash) happened() bool {
 }
 
 // TestConvergesAfterControllerCrash replaces the controller after each write in
-// turn, while a family activates and loses a required member. The final state must
-// equal that of a run without a crash, and no timestamp may change.
+// turn. Meanwhile a root and two child Subscriptions (a family) activate, and
+// "node", which "part" requires, is deleted. The final state must equal that of a
+// run without a crash, and no timestamp may change.
 func TestConvergesAfterControllerCrash(t *testing.T) {
 	want, _ := runWithCrash(t, &crash{at: 1 << 30})
 	crashes := 0

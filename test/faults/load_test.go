@@ -23,9 +23,10 @@ import (
 var subscriptionCount = flag.Int("subscriptions", 150, "number of existing Subscriptions in TestActivationUnderLoad")
 
 // TestActivationUnderLoad creates a Subscription while many others are reconciled
-// continuously. It must activate without starving and without writes to the others
-// (provider-kubernetes#32), and mirroring must reuse a few pooled connections
-// (provider-sql#195).
+// continuously. It must activate without starving and without writes to the
+// others. Copying (mirroring) them to PostgreSQL must reuse the pool's four
+// connections. Other Crossplane providers have had both problems:
+// provider-kubernetes#32 and provider-sql#195.
 func TestActivationUnderLoad(t *testing.T) {
 	server, db := apitest.NewServer(t), pgtest.Database(t)
 	pool, err := postgres.Open(t.Context(), postgres.Config{DSN: db.DSN})

@@ -11,6 +11,8 @@ import (
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 )
 
+// check compares the stored charges with what the simulated pods consumed, and the
+// hours reported as incomplete with the injected faults.
 func (r *run) check() {
 	reported := r.readReports()
 	// A report excuses missing usage, so it is allowed only for hours that could not be collected.
@@ -34,7 +36,9 @@ func (r *run) check() {
 	}
 }
 
-// wrongLines compares the final charges of a Subscription with what it owes.
+// wrongLines compares each hour and meter of a Subscription's final charges with
+// the least and the most it may owe. The two differ only for reported hours, and
+// if the object vanished while the controller was down.
 func (r *run) wrongLines(s *subscription, reportedHours map[int]bool) []string {
 	most := s.owed(s.ended)
 	if s.ending == staysActive {

@@ -8,6 +8,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/providertest"
 )
 
+// The scenario's objects are unstructured, so that the test depends on the public
+// API and not on the provider's Go types.
 type (
 	object = unstructured.Unstructured
 	fields = map[string]any
@@ -33,6 +35,8 @@ func newCostJob(name, jobType string) *object {
 	return newObject("CostJob", providertest.Namespace, name, fields{"type": jobType, "interval": "1h"})
 }
 
+// offering returns the Subscription's own Offering: its fee and, if it has pods,
+// every meter without a margin.
 func (s *subscription) offering() *object {
 	period := fmt.Sprint(s.fee.period.Minutes(), "m")
 	switch s.fee.alignment {
@@ -48,6 +52,7 @@ func (s *subscription) offering() *object {
 	return newObject("Offering", s.namespace, s.name, fields{"pricing": pricing})
 }
 
+// object returns the manifest of the Subscription.
 func (s *subscription) object() *object {
 	spec := fields{"offeringRef": fields{"namespace": s.namespace, "name": s.name}}
 	if s.parent != "" {

@@ -10,7 +10,8 @@ import (
 	"time"
 )
 
-// openCost models the allocation API for the pods of a scenario.
+// openCost is a fake of OpenCost's allocation API. It reports the usage of the
+// scenario's simulated pods and injects the scenario's monitoring faults.
 type openCost struct {
 	scenario *scenario
 	hour     atomic.Int64 // The current hour.

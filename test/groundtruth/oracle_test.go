@@ -9,7 +9,7 @@ import (
 
 const feeSource = "subscription"
 
-// A line is one hour and source of a Subscription's bill.
+// A line identifies one charge: an hour of the scenario, and the fee or a meter.
 type line struct {
 	hour   int
 	source string
@@ -29,7 +29,9 @@ func (p pod) hourlyCost() map[string]*big.Rat {
 	}
 }
 
-// owed returns the bill of a Subscription that ends at end.
+// owed computes, without provider code, the bill of a Subscription that ends at
+// end. Each fee period (tick) is charged in the hour in which it ends. Usage is
+// summed exactly and rounded down once per line.
 func (s *subscription) owed(end time.Time) bill {
 	b := bill{}
 	for start := s.activated; start.Before(end); {

@@ -11,7 +11,9 @@ import (
 
 var timeRange = regexp.MustCompile(`(\d{4}-\S+Z)(?: to (\d{4}-\S+Z))?`)
 
-// reports are the hours and Subscriptions that were reported.
+// reports hold what the provider told the operator about incomplete billing: the
+// hours named by events and by the verify command, and the Subscriptions that
+// vanished without being deactivated.
 type reports struct {
 	eventHours  map[int]bool
 	verifyHours map[int]bool

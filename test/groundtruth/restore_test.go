@@ -15,9 +15,9 @@ type backup struct {
 	withStatus bool
 }
 
-// loseNamespace removes the Offerings and active Subscriptions of a namespace
-// and schedules each for a restore at an hour of its own, so families come back
-// in parts. The controller must be stopped.
+// loseNamespace removes the Offerings and active Subscriptions of a namespace and
+// schedules a separate restore for each, so a child may return before its parent.
+// The controller must be stopped.
 func (r *run) loseNamespace(hour int, namespace string) {
 	withStatus := r.random.IntN(2) == 0
 	for _, s := range r.subscriptions {

@@ -24,6 +24,8 @@ var (
 	seeds     = flag.Uint64("seeds", 12, "number of seeds of the conformance test")
 )
 
+// TestBilledOnceOrReported runs random scenarios with outages, deletions and
+// restores. All usage must be billed exactly once or be reported as missing.
 func TestBilledOnceOrReported(t *testing.T) { runSeeds(t, 1, 2) }
 
 func TestConformanceBilledOnceOrReported(t *testing.T) { runSeeds(t, *firstSeed, *seeds) }
@@ -119,6 +121,7 @@ func (r *run) collect(hour int) {
 	}
 }
 
+// changeObjects performs the losses, restores and deletions of one hour.
 func (r *run) changeObjects(hour int) {
 	for _, namespace := range r.restores[hour] {
 		r.loseNamespace(hour, namespace)

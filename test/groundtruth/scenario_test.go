@@ -6,8 +6,9 @@ import (
 	"time"
 )
 
-// All of these are hours. The limits are shorter than the defaults, so that a
-// short scenario can exceed them.
+// The collectors' MAX_BACKFILL_HOURS, EMPTY_CONFIRM_AFTER and
+// VANISHED_GRACE_PERIOD, in hours. They are below the defaults, so that a short
+// scenario can exceed them.
 const (
 	backfillLimit = 5
 	confirmAfter  = 2
@@ -87,6 +88,8 @@ type pod struct {
 	milliCores, milliGPUs, ramMiB, volumeGiB, networkMiBPerMinute int64
 }
 
+// newScenario generates the outages and six namespaces, each with a parent and a
+// child Subscription. It ends with enough healthy hours to finalize every charge.
 func newScenario(seed uint64, r *rand.Rand) *scenario {
 	s := &scenario{
 		dataSource: []string{"collector", "prometheus"}[seed%2],
@@ -96,7 +99,8 @@ func newScenario(seed uint64, r *rand.Rand) *scenario {
 	lastFault := s.addOutages(r)
 	s.hours = lastFault + max(backfillLimit, gracePeriod) + 2
 
-	// Families share a few hours, because each one costs a controller restart.
+	// The namespaces share a few hours for changes, because each such hour costs a
+	// controller restart.
 	half := lastFault / 2
 	restoreHours := []int{1 + r.IntN(half-maxRestoreDelay-1), half + r.IntN(half-maxRestoreDelay)}
 	endHours := []int{1 + r.IntN(half), half + r.IntN(half), lastFault}

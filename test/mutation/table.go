@@ -28,6 +28,10 @@ const (
 	faultsDir       = "test/faults"
 )
 
+// allMutants returns the bugs that the tests must detect. Each replaces old with
+// new in one file. A condition is often disabled with a clause that is never true,
+// such as ctx.Err() != nil, so that its variables stay in use. docs/concepts
+// defines the billing terms in the names.
 func allMutants() []mutant {
 	return slices.Concat(billingMutants(), lifecycleMutants(), collectionMutants(), sqlMutants(), controllerMutants())
 }

@@ -13,7 +13,8 @@ import (
 	"testing"
 )
 
-// assets returns the directory of the control plane binaries.
+// assets returns the directory of the control plane binaries. Unless
+// KUBEBUILDER_ASSETS names one, the test harness in cluster/ provides them.
 var assets = sync.OnceValues(func() (string, error) {
 	if dir := os.Getenv("KUBEBUILDER_ASSETS"); dir != "" {
 		return dir, nil

@@ -14,7 +14,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 )
 
-// buckets compares each bucket in status.costs with the sum of its charge rows.
+// buckets compares each entry of status.costs, the total of the current hour, day
+// or month, with the sum of the charges in the database.
 func (cfg Config) buckets(ctx context.Context) ([]string, error) {
 	all, err := cfg.subscriptions(ctx)
 	if err != nil {

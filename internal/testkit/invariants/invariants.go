@@ -35,7 +35,8 @@ type Config struct {
 	DB      *pgxpool.Pool
 	Cluster string
 
-	// Aggregation is the aggregation of the cluster's allocation rows.
+	// Aggregation is how the stored usage is grouped, such as
+	// "namespace,pod,container".
 	Aggregation string
 
 	// Before holds rows that must not have changed. See [Snapshot].

@@ -26,14 +26,20 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// disableTriggers makes final charges and mirrored versions writable.
+// disableTriggers makes final charges and the stored versions of Subscriptions
+// writable, so that a test case can corrupt them.
 const disableTriggers = `ALTER TABLE subscription_charges DISABLE TRIGGER finalized_charge_is_history;
 	ALTER TABLE subscriptions DISABLE TRIGGER subscription_version_is_history;`
 
 // enableTrigger protects final charges again.
 const enableTrigger = `;ALTER TABLE subscription_charges ENABLE ALWAYS TRIGGER finalized_charge_is_history;`
 
-// TestViolations checks that each kind of corruption is detected.
+// TestViolations corrupts a correct database or object and checks which invariants
+// report it.
+//
+// In the fixture, one Subscription is active from 09:15 at 40.00 an hour. Its
+// final charges, in micros, are fees of 30,000,000 and 40,000,000 and 37,438 for
+// CPU. Its watermark, the latest final hour, is 10:00.
 func TestViolations(t *testing.T) {
 	cases := map[string]struct {
 		objects
@@ -293,7 +299,7 @@ func (o objects) client() client.Client {
 	return fake.NewClientBuilder().WithScheme(apitest.Scheme()).WithStatusSubresource(sub, job).WithObjects(all...).Build()
 }
 
-// member returns an active Subscription in the test family.
+// member returns an active Subscription. All have the same root ancestor.
 func member(name, offering, parent string) *v1alpha1.Subscription {
 	s := &v1alpha1.Subscription{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "team-a", Name: name, UID: types.UID(uuid.NewString())},

@@ -45,7 +45,7 @@ SELECT 'ImmutableCharges: the trigger is not always enabled on ' || c.relname
                     WHERE t.tgrelid = c.oid AND t.tgname = 'finalized_charge_is_history' AND t.tgenabled = 'A')
  ORDER BY 1`
 
-	// Usage charges stop at deactivation. A fee's closing tick may come later;
+	// Usage charges stop at deactivation. The last fee period may end later;
 	// ConsistentAmounts checks its time and amount.
 	withinActivePeriodSQL = `
 SELECT DISTINCT concat_ws(' ', 'BilledPeriod:', v.namespace || '/' || v.name, 'is active from', v.activated_at, 'to', v.deactivated_at,
@@ -59,7 +59,7 @@ SELECT DISTINCT concat_ws(' ', 'BilledPeriod:', v.namespace || '/' || v.name, 'i
  ORDER BY 1`
 
 	// A Subscription with a fee has a final fee row for every hour up to its
-	// watermark.
+	// watermark, the latest hour that is recorded as final.
 	gapsSQL = `
 SELECT concat_ws(' ', 'BilledPeriod:', v.namespace || '/' || v.name, 'has no final fee for', h)
   FROM subscription_watermarks AS w

@@ -31,14 +31,14 @@ func (cfg Config) activePeriods(ctx context.Context) ([]string, error) {
 		if cfg.DB == nil {
 			continue
 		}
-		var mirroredFrom, mirroredTo *time.Time
+		var storedFrom, storedTo *time.Time
 		err := cfg.DB.QueryRow(ctx, "SELECT max(activated_at), max(deactivated_at) FROM subscriptions WHERE cluster_id = $1 AND uid = $2",
-			cfg.Cluster, string(s.UID)).Scan(&mirroredFrom, &mirroredTo)
+			cfg.Cluster, string(s.UID)).Scan(&storedFrom, &storedTo)
 		if err != nil {
 			return found, err
 		}
-		if mirroredFrom != nil && (from == nil || !from.Time.Equal(*mirroredFrom)) || mirroredTo != nil && (to == nil || !to.Time.Equal(*mirroredTo)) {
-			found = append(found, fmt.Sprintf("StableTimestamps: %s/%s was active from %v to %v, but the database has %v to %v", s.Namespace, s.Name, from, to, mirroredFrom, mirroredTo))
+		if storedFrom != nil && (from == nil || !from.Time.Equal(*storedFrom)) || storedTo != nil && (to == nil || !to.Time.Equal(*storedTo)) {
+			found = append(found, fmt.Sprintf("StableTimestamps: %s/%s was active from %v to %v, but the database has %v to %v", s.Namespace, s.Name, from, to, storedFrom, storedTo))
 		}
 	}
 	return found, nil
@@ -96,8 +96,8 @@ func orphaned(s *v1alpha1.Subscription) bool {
 	return s.Spec.Lifecycle != nil && s.Spec.Lifecycle.OnParentDeactivate == v1alpha1.ParentDeactivateActionOrphan
 }
 
-// covered reports whether an active family member, other than s and its
-// descendants, subscribes to the required Offering.
+// covered reports whether an active Subscription with the same root ancestor,
+// other than s and its descendants, subscribes to the required Offering.
 func covered(s *v1alpha1.Subscription, required v1alpha1.ObjectReference, all []v1alpha1.Subscription, byName map[v1alpha1.ObjectReference]*v1alpha1.Subscription) bool {
 	for i := range all {
 		p := &all[i]
@@ -124,9 +124,10 @@ func isSelfOrDescendant(s, ancestor *v1alpha1.Subscription, byName map[v1alpha1.
 	return false
 }
 
-// released checks that every hour of a record without an object is final. A
-// restored object counts for its original record. The last hours of a superseded
-// record are billed to its successor.
+// released checks that a Subscription that exists only in the database has final
+// charges for all its hours. An object restored from a backup has a new UID but
+// counts as its original. If the copy was billed separately instead
+// (superseded_by), the original's last hours belong to the copy.
 func (cfg Config) released(ctx context.Context) ([]string, error) {
 	all, err := cfg.subscriptions(ctx)
 	if err != nil {

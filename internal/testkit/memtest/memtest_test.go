@@ -9,6 +9,8 @@ import (
 	"testing"
 )
 
+// TestWatchSeparatesAnonymousMemory maps 64 MiB of anonymous memory and 64 MiB of
+// a file. Only the first counts as anonymous; both are resident.
 func TestWatchSeparatesAnonymousMemory(t *testing.T) {
 	const size = 64 << 20
 	file, err := os.Create(filepath.Join(t.TempDir(), "mapped"))

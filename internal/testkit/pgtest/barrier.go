@@ -14,7 +14,7 @@ import (
 // inject to return and unblocks the inserts.
 func BlockInsert(t testing.TB, pool *pgxpool.Pool, table, condition string, inject func()) (release func()) {
 	t.Helper()
-	const barrier = 4711
+	const barrier = 4711 // An arbitrary advisory lock key.
 	holder, err := pgx.ConnectConfig(t.Context(), pool.Config().ConnConfig)
 	if err != nil {
 		t.Fatal(err)

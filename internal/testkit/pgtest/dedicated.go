@@ -17,7 +17,8 @@ import (
 )
 
 // A Server is a PostgreSQL server dedicated to one test, which may stop or crash
-// it.
+// it. The test harness in cluster/ runs it and takes one command per line on
+// stdin.
 type Server struct {
 	// DSN connects to a migrated database as superuser.
 	DSN string

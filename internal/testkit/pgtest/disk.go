@@ -9,7 +9,8 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// fillDisk inserts ever smaller batches until no page fits. empty frees the space.
+// fillDisk fills the database's file system with rows of one 8 kB page each, in
+// ever smaller batches until none fits. The returned function frees the space.
 func fillDisk(t testing.TB, pool *pgxpool.Pool) (empty func()) {
 	t.Helper()
 	if _, err := pool.Exec(t.Context(), "CREATE TABLE ballast (filler TEXT NOT NULL); ALTER TABLE ballast ALTER COLUMN filler SET STORAGE PLAIN"); err != nil {

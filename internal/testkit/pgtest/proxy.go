@@ -119,7 +119,8 @@ func (p *Proxy) forward(client net.Conn) {
 // terminateMessage is the protocol's Terminate message.
 var terminateMessage = []byte{'X', 0, 0, 0, 4}
 
-// readMessage reads one frontend message. The first of a session has no type byte.
+// readMessage reads one client message: a type byte, a four-byte length that
+// includes itself, and the body. The first message of a session has no type byte.
 func readMessage(in *bufio.Reader, first bool) ([]byte, error) {
 	head := 5
 	if first {

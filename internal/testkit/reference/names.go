@@ -5,9 +5,10 @@ import (
 	"strings"
 )
 
-// selectsRenamed reports whether a source gives the Kubernetes name of a workload
-// that OpenCost reports under another. It starts from the source's name, whereas
-// the provider starts from the row.
+// selectsRenamed reports whether a usage source gives the Kubernetes name of a
+// workload that OpenCost reports under another, such as the CronJob backup under
+// backup-29584140. To stay independent, it extends the source's name, whereas the
+// provider shortens the reported one.
 func (s Source) selectsRenamed(row Allocation) bool {
 	kind := strings.ToLower(row.Kind)
 	suffix, extends := strings.CutPrefix(row.Controller, s.Name+"-")
@@ -38,8 +39,10 @@ func isSchedule(suffix string, row Allocation) bool {
 
 func isNumber(s string) bool { return s != "" && strings.Trim(s, "0123456789") == "" }
 
+// isTimestamp reports whether s looks like Unix time in minutes or in seconds.
 func isTimestamp(s string) bool { return isNumber(s) && (len(s) == 8 || len(s) == 10) }
 
+// isHash reports whether s looks like a pod-template-hash.
 func isHash(s string) bool {
 	return len(s) >= 6 && len(s) <= 10 && strings.Trim(s, "bcdfghjklmnpqrstvwxz2456789") == ""
 }

@@ -16,8 +16,9 @@ var (
 	names       = []string{"api", "pg", "sync", "sync-1", "sync-29584140", "sync-29584140-1", "sync-", "-7", "api-x", "api-6d5f7c9b84", "pg 6f1c", "%", "a_i", ""}
 )
 
-// RandomRows generates n allocations for one hour. It draws from a few similar
-// names, so that usage sources overlap and nearly match.
+// RandomRows generates n usage records for one hour. It draws from a few similar
+// names, so that usage sources overlap and nearly match. A third cover only part
+// of the hour, and one in twelve has no PriceBook.
 func RandomRows(r *rand.Rand, hour time.Time, books []*PriceBook, n int) []Allocation {
 	rows := make([]Allocation, n)
 	for i := range rows {

@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// Tick alignments and workload kinds.
+// Values of subscriptionFee.tickAlignment, and workload kinds.
 const (
 	activatedAt   = "ActivatedAt"
 	hourBoundary  = "HourBoundary"
@@ -61,7 +61,7 @@ type Allocation struct {
 
 	// The rules of the row's hour. Both are false if its collector recorded none.
 	CPUOverWindow bool // CPU is averaged over the whole hour.
-	OpenCostNames bool // Name matching version 1.
+	OpenCostNames bool // Sources also match the names that OpenCost derives.
 }
 
 // A PriceBook holds rates in micros by meter name.
@@ -69,7 +69,8 @@ type PriceBook struct {
 	Rates map[string]int64
 }
 
-// Boundaries returns the tick boundaries in (activated, until].
+// Boundaries returns the times in (activated, until] at which a fee period (tick)
+// ends and is charged.
 func (f Fee) Boundaries(activated, until time.Time) []time.Time {
 	digits := strings.TrimRight(f.Period, "hmsdo")
 	n, err := strconv.Atoi(digits)
@@ -109,7 +110,8 @@ func (f Fee) Boundaries(activated, until time.Time) []time.Time {
 	return all
 }
 
-// openingPrice returns the prorated price of the first tick, which ends at b1.
+// openingPrice returns the prorated price of the first tick, which ends at b1. A
+// nominal month has 2,629,800 seconds: 365.25 days / 12.
 func (f Fee) openingPrice(activated, b1 time.Time) *big.Int {
 	n, _ := strconv.ParseInt(strings.TrimRight(f.Period, "hmsdo"), 10, 64)
 	full := map[string]int64{hourBoundary: 3600, dayBoundary: 86400, monthBoundary: 2629800}[f.Alignment] * n

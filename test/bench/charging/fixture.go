@@ -22,8 +22,8 @@ func newFixture(ctx context.Context, env *bench.Env) (*fixture, error) {
 	return &fixture{r}, err
 }
 
-// run starts a charge run for the pinned hour, with the clock a few seconds past
-// it.
+// run executes the charge run scheduled for the hour pinned, with the clock a few
+// seconds past it.
 func (r *fixture) run(ctx context.Context, kubeconfig string, pool *pgxpool.Pool, pinned time.Time) (runner.Stats, error) {
 	if err := runner.Checkpoint(ctx, pool); err != nil {
 		return runner.Stats{}, err
@@ -60,6 +60,8 @@ func database(ctx context.Context, env *bench.Env, hourCount, items, size int) (
 	return pool, drop, nil
 }
 
+// seedAllocations stores a PriceBook and usage rows of up to 8 cores and about 3
+// GiB each. The values vary so that they are as wide as real ones.
 func seedAllocations(ctx context.Context, pool *pgxpool.Pool, hourCount, items, size int) error {
 	last := activatedAt.Add(time.Duration(hourCount-1) * time.Hour)
 	if _, err := postgres.EnsureMonths(ctx, pool, activatedAt, last.Add(2*time.Hour)); err != nil {

@@ -9,7 +9,8 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench/runner"
 )
 
-// Workload of P3F at scale 1.
+// Workload at scale 1 of the benchmark that checks that memory stays flat as usage
+// grows (P3F in docs/performance.md).
 const (
 	flatSubscriptions = 1_000
 	flatFactor        = 20
@@ -41,8 +42,9 @@ func flat(ctx context.Context, env *bench.Env) (bench.Measurement, error) {
 	}, nil
 }
 
-// chargeHour charges size Subscriptions for their first hour. items is the number
-// of allocation rows and must be at least size.
+// chargeHour charges size Subscriptions for their first hour and expects three
+// rows each: the fee, CPU and memory. items is the number of usage rows and must
+// be at least size.
 func (r *fixture) chargeHour(ctx context.Context, items, size int) (runner.Stats, error) {
 	pool, drop, err := r.database(ctx, 1, items, size)
 	if err != nil {

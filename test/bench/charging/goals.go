@@ -20,7 +20,8 @@ const (
 // memoryLimit is the budget for peak anonymous memory, in MiB.
 const memoryLimit = 64
 
-// Goals returns P3C, P3F, P4, P5 and P6.
+// Goals returns the benchmarks of the charge run. docs/performance.md explains
+// each ID.
 func Goals() []bench.Goal {
 	m := &measurement{}
 	return []bench.Goal{

@@ -9,7 +9,8 @@ import (
 // growthSizes are the Subscription counts at scale 1.
 var growthSizes = []int{10, 100, 1_000, 10_000}
 
-// Growth returns G4.
+// Growth returns the benchmark that checks that the duration of a charge run grows
+// linearly with the number of Subscriptions.
 func Growth() []bench.Goal {
 	return []bench.Goal{{
 		ID: "G4", Title: "charge run scaling",

@@ -19,8 +19,8 @@ import (
 // writers is the concurrency of setup and baseline requests.
 const writers = 16
 
-// hourly measures a run on a real API server after an hour has passed, so that
-// every status changes.
+// hourly times a charge run on a real API server after an hour has passed, so that
+// every status changes. The baseline is the time for the status patches alone.
 func hourly(ctx context.Context, env *bench.Env) (_ bench.Measurement, err error) {
 	r, err := newFixture(ctx, env)
 	if err != nil {

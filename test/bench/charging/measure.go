@@ -12,7 +12,9 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench/runner"
 )
 
-// results are shared by P3C and P4.
+// results are shared by the memory and throughput benchmarks. They cover four
+// runs: without Subscriptions (idle), of a first day, of that day again (replay),
+// and of one large hour.
 type results struct {
 	subscriptions, items int
 	rows                 int64 // Charge rows of the first day.
@@ -35,9 +37,10 @@ func measure(ctx context.Context, env *bench.Env) (*results, error) {
 	return f, err
 }
 
-// firstDay charges a day with no existing charges or mirrored versions, then
-// replays it. The baseline is the faster of two oneStatement runs, one before and
-// one after.
+// firstDay charges a day on a database without charges, then repeats the run. Each
+// Subscription gets three rows an hour (fee, CPU and memory) and a fee row for the
+// hour in progress. The baseline is the faster of two oneStatement runs, one
+// before and one after.
 func (r *fixture) firstDay(ctx context.Context, f *results) error {
 	pool, drop, err := r.database(ctx, hours, f.subscriptions, f.subscriptions)
 	if err != nil {
@@ -128,8 +131,8 @@ func (r *fixture) oneStatement(ctx context.Context, size int) (time.Duration, er
 	return took, nil
 }
 
-// seedSubscriptions mirrors the Subscriptions and creates a table that maps each
-// to its usage namespace.
+// seedSubscriptions stores the Subscriptions and creates a table that maps each to
+// its usage namespace.
 func seedSubscriptions(ctx context.Context, pool *pgxpool.Pool, size int) error {
 	for _, sql := range []string{
 		`INSERT INTO offerings (cluster_id, namespace, name, uid, generation, content_hash, valid_from, spec)

@@ -22,8 +22,9 @@ import (
 // baselineSize is the Subscription count that the large run is compared with.
 const baselineSize = 10
 
-// statements counts the SQL statements of an hourly run. It fails if the count
-// depends on the number of Subscriptions.
+// statements counts the SQL statements of an hourly charge run. The budget is 30
+// plus 5 for each of its two hours, the last one and the one in progress. It fails
+// if the count depends on the number of Subscriptions.
 func statements(ctx context.Context, env *bench.Env) (bench.Measurement, error) {
 	size := env.Scaled(subscriptions)
 	small, err := countStatements(ctx, env, baselineSize)

@@ -63,9 +63,10 @@ func offering() v1alpha1.Offering {
 // stubAPI is a stateless API server that generates Subscriptions on demand and
 // discards status patches.
 //
-// memapi would distort P4 and G4: it decodes, copies and stores every patch on the
-// CPUs that the timed process uses, while P4's baseline makes no API request. P6
-// measures the cost of status writes on a real API server.
+// The fuller fake in package memapi would distort the throughput benchmarks: it
+// decodes, copies and stores every patch on the CPUs that the timed process uses,
+// while their baseline makes no API request. The benchmark in hourly.go measures
+// status writes on a real API server.
 type stubAPI struct {
 	size    int
 	patched atomic.Int64

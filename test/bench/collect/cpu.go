@@ -46,7 +46,8 @@ func watchPostgresCPU(ctx context.Context, pool *pgxpool.Pool) (stopWatch func()
 	}
 }
 
-// cpuTime returns the CPU time of a process, or zero if it has exited.
+// cpuTime returns the CPU time of a process, utime plus stime in proc(5), or zero
+// if it has exited.
 func cpuTime(pid int) time.Duration {
 	const hertz = 100 // USER_HZ, independent of the kernel's tick rate.
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))

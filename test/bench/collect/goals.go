@@ -16,8 +16,9 @@ const (
 	items = 50_000
 )
 
-// Goals returns P1, P2, P3 and P13 with their variants. They share one
-// measurement.
+// Goals returns the collector's benchmarks, which share one measurement.
+// docs/performance.md explains each ID. A replay collects hours again that are
+// still open, that is, not yet final.
 func Goals() []bench.Goal {
 	m := &measurement{}
 	return []bench.Goal{

@@ -10,7 +10,8 @@ import (
 // counts are the numbers of items per hour at scale 1.
 var counts = []int{10, 100, 1_000, 10_000}
 
-// Growth returns G5.
+// Growth returns the benchmark that checks that collection time grows linearly
+// with the number of items (containers) in OpenCost's response.
 func Growth() []bench.Goal {
 	return []bench.Goal{{
 		ID: "G5", Title: "collection scaling",

@@ -20,7 +20,8 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench/runner"
 )
 
-// fixture runs the allocation collector against fake servers.
+// fixture runs the usage collector against a fake OpenCost and a fake API server.
+// pinned is the hour for which each run is scheduled.
 type fixture struct {
 	*runner.Runner
 
@@ -132,7 +133,8 @@ func (r *fixture) load(ctx context.Context, f *results) error {
 	return err
 }
 
-// replay collects the same open hours twice.
+// replay collects the same hours twice. They stay open (not final), so the second
+// run fetches them again and should write nothing.
 func (r *fixture) replay(ctx context.Context, f *results) error {
 	pool, drop, err := r.database(ctx, hours)
 	if err != nil {

@@ -26,12 +26,14 @@ var (
 	containers = []string{"app", "istio-proxy", "metrics", "postgres"}
 )
 
+// One-byte placeholders for the window's 20-byte timestamps.
 const (
 	startMark = "\x01"
 	endMark   = "\x02"
 )
 
-// newHour renders n items of about 1.65 kB, the size of real ones.
+// newHour renders n items of about 1.65 kB, the size of real ones. Arbitrary large
+// multipliers vary the quantities deterministically.
 func newHour(n int) *hourResponse {
 	var labels strings.Builder
 	for i := range 14 {
@@ -85,7 +87,8 @@ func keys(n int) []string {
 	return all
 }
 
-// suffix returns a deterministic imitation of a generated name suffix.
+// suffix imitates a generated name suffix with a linear congruential generator
+// seeded by n.
 func suffix(n, length int) string {
 	const alphabet = "bcdfghjklmnpqrstvwxz2456789"
 	out := make([]byte, length)

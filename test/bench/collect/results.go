@@ -10,7 +10,8 @@ import (
 
 const memoryLimit = 64 << 20
 
-// results are shared by the collection goals.
+// results are shared by the collector's benchmarks. A final hour is fetched once;
+// an open hour is fetched again by every run.
 type results struct {
 	rows   int64
 	closed runStats // Load of final hours.

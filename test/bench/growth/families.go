@@ -34,7 +34,8 @@ const (
 	sampleSize = 100
 )
 
-// familyResult holds the measurements for one family.
+// familyResult holds the measurements for one family: a tree of Subscriptions
+// linked by spec.parent. Deleting its root deactivates all members, in a cascade.
 type familyResult struct {
 	members int
 	steady  histogram    // Sequential reconciles of up-to-date members.

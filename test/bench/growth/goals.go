@@ -1,6 +1,7 @@
-// Package growth measures how the controller scales with families of 10 to 10,000
-// members. It uses an in-memory API server, because a real one would dominate the
-// timings. Package lifecycle measures against a real one.
+// Package growth measures how the controller scales with families (trees linked by
+// spec.parent) of 10 to 10,000 Subscriptions. It uses an in-memory API server,
+// because a real one would dominate the timings. Package lifecycle measures
+// against a real one.
 package growth
 
 import (
@@ -15,13 +16,15 @@ import (
 // sizes are the member counts of the wide families at scale 1.
 var sizes = []int{10, 100, 1_000, 10_000}
 
+// depth is the length of the chain of parents at scale 1.
 const depth = 1_000
 
-// Goals returns G1 to G3 and the size-dependent variants of P7 and P9.
+// Goals returns the scaling benchmarks; docs/performance.md explains each ID. A
+// cascade is the deactivation of a family after its root is deleted.
 func Goals() []bench.Goal {
 	m := &measurement{}
-	goal := func(id, title, ratio string, must float64, read func(familyResults, familyResult) bench.Measurement) bench.Goal {
-		return bench.Goal{ID: id, Title: title, Ratio: ratio, Target: must, AtMost: true, Run: func(ctx context.Context, env *bench.Env) (bench.Measurement, error) {
+	goal := func(id, title, ratio string, target float64, read func(familyResults, familyResult) bench.Measurement) bench.Goal {
+		return bench.Goal{ID: id, Title: title, Ratio: ratio, Target: target, AtMost: true, Run: func(ctx context.Context, env *bench.Env) (bench.Measurement, error) {
 			m.once.Do(func() { m.wide, m.deep, m.err = measure(ctx, env) })
 			if m.err != nil {
 				return bench.Measurement{}, m.err

@@ -46,9 +46,9 @@ func (f *fixture) measureActivation(ctx context.Context, n int, offering string)
 	}}, f.waitForIdle(ctx)
 }
 
-// measureSessions counts the database sessions that the controller opened to
-// mirror n Subscriptions. The controller must have stopped: PostgreSQL may not
-// count a session until it ends.
+// measureSessions counts the database sessions that the controller opened to copy
+// (mirror) n Subscriptions to PostgreSQL. The controller must have stopped:
+// PostgreSQL may not count a session until it ends.
 func (f *fixture) measureSessions(ctx context.Context, n int) (bench.Measurement, error) {
 	var sessions, mirrored float64
 	err := runner.WithAdmin(ctx, f.env, func(c *pgx.Conn) error {

@@ -43,7 +43,8 @@ func (f *fixture) reconciles(ctx context.Context) (float64, error) {
 	return sum(text, "controller_runtime_reconcile_total{", `controller="subscription"`), err
 }
 
-// metricStates reads the Subscription counts from the controller's metrics.
+// metricStates reads the Subscription counts from the controller's metrics. It
+// reports none as ready while any fails an activation check (gate).
 func (f *fixture) metricStates(ctx context.Context) (states, error) {
 	text, err := f.controller.Metrics(ctx)
 	in := func(state string) int { return int(sum(text, "finops_subscriptions{", `state="`+state+`"`)) }
@@ -94,8 +95,9 @@ func sum(text []byte, metric string, labels ...string) float64 {
 }
 
 // lastStatement returns the Unix time of the controller's last SQL statement.
-// PostgreSQL's counters lag by seconds, so they cannot be used instead. The ledger
-// check that runs every minute is excluded: it is not part of a reconcile.
+// PostgreSQL's counters lag by seconds, so they cannot be used instead. The query
+// for collection progress runs every minute, outside any reconcile, and is
+// excluded.
 func (f *fixture) lastStatement(ctx context.Context) (float64, error) {
 	var last float64
 	err := runner.WithAdmin(ctx, f.env, func(c *pgx.Conn) error {

@@ -30,11 +30,14 @@ const (
 	memoryLimit = 130
 )
 
-// Goals returns P7 to P12, R4 and R5. They share three measurements.
+// Goals returns the controller's benchmarks; docs/performance.md explains each ID.
+// They share three measurements: unrelated Subscriptions (bulk), siblings that all
+// require one Subscription (family), and a chain of parents. A cascade is the wave
+// of deactivations after a deletion.
 func Goals() []bench.Goal {
 	bulk, family, chain := once(measureBulk), once(measureFamily), once(measureChain)
-	goal := func(id, title, ratio string, must float64, results func(context.Context, *bench.Env) (map[string]bench.Measurement, error)) bench.Goal {
-		return bench.Goal{ID: id, Title: title, Ratio: ratio, Target: must, AtMost: true, Run: func(ctx context.Context, env *bench.Env) (bench.Measurement, error) {
+	goal := func(id, title, ratio string, target float64, results func(context.Context, *bench.Env) (map[string]bench.Measurement, error)) bench.Goal {
+		return bench.Goal{ID: id, Title: title, Ratio: ratio, Target: target, AtMost: true, Run: func(ctx context.Context, env *bench.Env) (bench.Measurement, error) {
 			all, err := results(ctx, env)
 			return all[id], err
 		}}

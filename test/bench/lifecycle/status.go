@@ -23,7 +23,8 @@ const (
 	runs = v1alpha1.MaxExecutionHistory + 2
 )
 
-// StatusSize returns P15.
+// StatusSize returns the benchmark that limits the size of a Subscription's
+// status.
 func StatusSize() []bench.Goal {
 	return []bench.Goal{{
 		ID: "P15", Title: "status size of a Subscription with five meters", Ratio: "bytes of JSON / 4,000; the execution history must stop at 10 entries", Target: 1, AtMost: true,
@@ -85,7 +86,8 @@ func (f *fixture) measureStatus(ctx context.Context) (bench.Measurement, error) 
 	return f.statusSize(ctx)
 }
 
-// seedUsage inserts usage for every meter in the hours to be charged.
+// seedUsage inserts usage for every meter in the hours to be charged. The
+// quantities are arbitrary, with many digits to make the status large.
 func (f *fixture) seedUsage(ctx context.Context, first time.Time) error {
 	cfg, err := pgx.ParseConfig(f.db.DSN)
 	if err != nil {
@@ -115,8 +117,8 @@ func (f *fixture) seedUsage(ctx context.Context, first time.Time) error {
 	return errors.Join(err, c.Close(ctx))
 }
 
-// charge starts a charge run for the pinned hour, with the clock one minute past
-// it.
+// charge executes the charge run scheduled for the hour pinned, with the clock one
+// minute past it.
 func (f *fixture) charge(ctx context.Context, pinned time.Time) error {
 	offset := pinned.Add(time.Minute).Sub(f.clock.Now()).Round(time.Second)
 	_, err := f.provider.Run(ctx, []string{"--mode=collectionjob", "--clock-offset=" + offset.String()},
