@@ -13,10 +13,10 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench"
 )
 
-// TestEveryGoalIsMeasured runs every benchmark at a tiny scale to check that it
+// TestConformanceEveryGoalIsMeasured runs every benchmark at a tiny scale to check that it
 // still works with the provider. Targets are meaningless at this scale and are
 // ignored.
-func TestEveryGoalIsMeasured(t *testing.T) {
+func TestConformanceEveryGoalIsMeasured(t *testing.T) {
 	log.SetLogger(logr.Discard())
 	dsn := pgtest.Admin(t).ConnString()
 	t.Setenv("KUBEBUILDER_ASSETS", apitest.Assets(t))
