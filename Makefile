@@ -50,8 +50,9 @@ harness: ## Build the test cluster harness.
 	@go build -C cluster -o $(CURDIR)/$(HARNESS) ./cmd/harness
 
 .PHONY: build
-build: ## Build the provider into _output, stamped with the Git commit if available.
+build: ## Build the provider and the kubectl plugin into _output, stamped with the Git commit if available.
 	CGO_ENABLED=0 go build -trimpath -buildvcs=$(if $(shell git rev-parse --verify --quiet HEAD 2>/dev/null),true,false) -ldflags="-s -w" -o $(OUTPUT)/provider-finops ./cmd/provider
+	CGO_ENABLED=0 go build -trimpath -buildvcs=$(if $(shell git rev-parse --verify --quiet HEAD 2>/dev/null),true,false) -ldflags="-s -w" -o $(OUTPUT)/kubectl-finops ./cmd/kubectl-finops
 
 .PHONY: image
 image: harness ## Build the container image without Docker (OUT=file, ARCH=arm64) and print its digest.

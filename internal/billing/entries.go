@@ -1,0 +1,163 @@
+package billing
+
+import (
+	"context"
+	_ "embed"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/finops/bill"
+)
+
+// These fragments define how a row c of subscription_charges becomes entries. They are
+// slow per row, so apply them only where needed: to rows without a currency or, if unit
+// prices matter, also to rows with details.books.
+var (
+	// ChargePartsSQL is a lateral subquery for the parts of c. Its columns are currency,
+	// which is NULL if unknown, amount_micros, quantity and unit_price_micros.
+	//
+	//go:embed sql/charge_parts.sql
+	ChargePartsSQL string
+
+	// AssumedCurrencySQL is a scalar subquery for the currency assumed by the close that
+	// billed c. If it is NULL too, a part without a currency is in bill.UnknownCurrency,
+	// or ignored if its amount is zero.
+	//
+	//go:embed sql/assumed_currency.sql
+	AssumedCurrencySQL string
+)
+
+const (
+	selectedChargesSQL = `
+ WHERE c.cluster_id = @cluster_id AND c.window_start >= @from AND c.window_start < @to
+   AND (@uids::uuid[] IS NULL OR c.subscription_uid = ANY (@uids))
+   AND (NOT @final_only::boolean OR c.finalized)`
+
+	// Keep this a single scan with few grouping columns, or the planner gives up the
+	// parallel hash aggregate.
+	chargeSumsSQL = `
+SELECT c.subscription_version_id, CASE WHEN @by_meter::boolean THEN c.charge_source ELSE '' END, coalesce(c.currency, ''),
+       sum(c.amount_micros)::bigint, coalesce(sum(c.amount_micros) FILTER (WHERE NOT c.finalized), 0)::bigint, @from::timestamptz
+  FROM subscription_charges AS c` + selectedChargesSQL + `
+ GROUP BY 1, 2, c.currency`
+
+	adjustmentsSQL = `
+SELECT subscription_version_id, coalesce(meter, ''), currency, amount_micros, 0, billing_period
+  FROM adjustments
+ WHERE cluster_id = @cluster_id AND billing_period >= @from AND billing_period < @to
+   AND (@uids::uuid[] IS NULL OR subscription_uid = ANY (@uids))`
+)
+
+var partSumsSQL = `
+SELECT c.subscription_version_id, c.charge_source, coalesce(part.currency, (` + AssumedCurrencySQL + `), 'XXX'),
+       sum(part.amount_micros)::bigint, coalesce(sum(part.amount_micros) FILTER (WHERE NOT c.finalized), 0)::bigint, @from::timestamptz
+  FROM subscription_charges AS c CROSS JOIN LATERAL (` + ChargePartsSQL + `) AS part` + selectedChargesSQL + `
+   AND c.currency IS NULL AND c.amount_micros <> 0
+ GROUP BY 1, 2, 3`
+
+// A Query selects entries: charges, which count in their hour, and adjustments, which
+// count in the first hour of the month that bills them.
+type Query struct {
+	Period       bill.Period
+	Subscription string // The root of a subtree, as for Resolve. Empty selects all.
+	FinalOnly    bool
+	By           []bill.Key // The keys in which the entries of a sum must agree.
+}
+
+// Entries calls visit with sums of the selected entries, in no order. provisional is
+// the part of the amount that may still change. visit must not use the Snapshot.
+// Entries returns the errors of Resolve and RequireRetained.
+func (s *Snapshot) Entries(ctx context.Context, q Query, visit func(e bill.Entry, provisional bill.Micros) error) error {
+	uids, err := s.UIDs(ctx, q.Subscription)
+	if err != nil {
+		return err
+	}
+	if err := s.RequireRetained(ctx, q.Period); err != nil {
+		return err
+	}
+	r := entryReader{snapshot: s, query: q, uids: uids, visit: visit}
+	if r.versions, err = s.Versions(ctx, q.By); err != nil {
+		return err
+	}
+	if err := r.read(ctx, adjustmentsSQL, q.Period, uids, visit); err != nil {
+		return err
+	}
+	if slices.Contains(q.By, bill.ByDay) {
+		return r.readDays(ctx)
+	}
+	return r.readCharges(ctx, q.Period)
+}
+
+type entryReader struct {
+	snapshot *Snapshot
+	query    Query
+	uids     []string
+	versions map[int64]*bill.Version
+	visit    func(bill.Entry, bill.Micros) error
+}
+
+// readDays runs one aggregation per day with charges. A single one would exceed work_mem.
+func (r *entryReader) readDays(ctx context.Context) error {
+	const day = 24 * time.Hour
+	for rest := r.query.Period; ; {
+		var next *time.Time
+		err := r.snapshot.Tx.QueryRow(ctx,
+			"SELECT min(window_start) FROM subscription_charges WHERE cluster_id = $1 AND window_start >= $2 AND window_start < $3",
+			r.snapshot.ClusterID, rest.From, rest.To).Scan(&next)
+		if err != nil {
+			return fmt.Errorf("cannot find the next day with charges: %w", err)
+		}
+		if next == nil {
+			return nil
+		}
+		if rest.From = next.Truncate(day).Add(day); rest.From.After(rest.To) {
+			rest.From = rest.To
+		}
+		if err := r.readCharges(ctx, bill.Period{From: *next, To: rest.From}); err != nil {
+			return err
+		}
+	}
+}
+
+// readCharges sums the charges with a currency, then splits the rare ones without.
+func (r *entryReader) readCharges(ctx context.Context, p bill.Period) error {
+	withoutCurrency := map[string]bool{}
+	err := r.read(ctx, chargeSumsSQL, p, r.uids, func(e bill.Entry, provisional bill.Micros) error {
+		if e.Currency != "" {
+			return r.visit(e, provisional)
+		}
+		if e.Amount != 0 {
+			withoutCurrency[e.Version.UID] = true
+		}
+		return nil
+	})
+	if err != nil || len(withoutCurrency) == 0 {
+		return err
+	}
+	return r.read(ctx, partSumsSQL, p, slices.Collect(maps.Keys(withoutCurrency)), r.visit)
+}
+
+func (r *entryReader) read(ctx context.Context, sql string, p bill.Period, uids []string, visit func(bill.Entry, bill.Micros) error) error {
+	args := r.snapshot.Args()
+	args["from"], args["to"], args["uids"] = p.From, p.To, uids
+	args["final_only"], args["by_meter"] = r.query.FinalOnly, slices.Contains(r.query.By, bill.ByMeter)
+	var (
+		e                            bill.Entry
+		version, amount, provisional int64
+	)
+	rows, _ := r.snapshot.Tx.Query(ctx, sql, args) // ForEachRow returns the error.
+	_, err := pgx.ForEachRow(rows, []any{&version, &e.Meter, &e.Currency, &amount, &provisional, &e.Time}, func() error {
+		if e.Version, e.Amount = r.versions[version], bill.Micros(amount); e.Version == nil {
+			return fmt.Errorf("version %d is missing from table subscriptions; run \"provider-finops verify\"", version)
+		}
+		return visit(e, bill.Micros(provisional))
+	})
+	if err != nil {
+		return fmt.Errorf("cannot add up the entries of %s: %w", p, err)
+	}
+	return nil
+}

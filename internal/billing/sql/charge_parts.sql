@@ -1,0 +1,14 @@
+-- A charge that several PriceBooks priced has one part per PriceBook: quantity times price, rounded down, with the rest
+-- in the last. Any other charge is its own only part.
+SELECT c.currency::text AS currency, c.amount_micros, c.quantity, c.unit_price_micros
+ WHERE c.details -> 'books' IS NULL
+UNION ALL
+SELECT nullif(book.currency, ''),
+       (floor(book.quantity * book.price)
+        + CASE WHEN book.position = count(*) OVER ()
+               THEN c.amount_micros - sum(floor(book.quantity * book.price)) OVER ()
+               ELSE 0 END)::bigint,
+       book.quantity, book.price
+  FROM ROWS FROM (jsonb_to_recordset(c.details -> 'books') AS (currency text, quantity numeric, "unitPriceMicros" bigint))
+       WITH ORDINALITY AS book (currency, quantity, price, position)
+ WHERE c.details -> 'books' IS NOT NULL

@@ -1,0 +1,91 @@
+// Package billing reads bills from PostgreSQL. It defines what counts as an entry
+// of a bill, and applies the namespace scope in SQL. It has no dependency on
+// Kubernetes or on an output format.
+package billing
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+)
+
+// ErrNotFound is returned for an object that does not exist or is out of scope.
+var ErrNotFound = errors.New("not found")
+
+// A Store is the billing data of one cluster.
+type Store struct {
+	Pool        *pgxpool.Pool
+	ClusterID   string
+	Aggregation string // OPENCOST_AGGREGATE.
+}
+
+// A Scope limits what a Snapshot returns. The zero Scope is the whole cluster.
+type Scope struct {
+	Namespaces []string
+}
+
+// All reports whether the scope is the whole cluster.
+func (s Scope) All() bool { return s.Namespaces == nil }
+
+// A Snapshot runs queries in one transaction and scope.
+type Snapshot struct {
+	Tx          pgx.Tx
+	ClusterID   string
+	Aggregation string
+	Scope       Scope
+}
+
+// beginSQL prepares a transaction for large aggregations. The lock keeps retention
+// from dropping a partition between RequireRetained and the query; it does not block
+// writes. Custom plans let the planner remove the conditions of unset parameters.
+const beginSQL = `LOCK TABLE ONLY subscription_charges IN ACCESS SHARE MODE;
+SET LOCAL jit = off; SET LOCAL work_mem = '64MB'; SET LOCAL timezone = 'UTC'; SET LOCAL plan_cache_mode = force_custom_plan`
+
+// Read calls read with a consistent, read-only Snapshot. It works on a hot standby.
+func (s *Store) Read(ctx context.Context, scope Scope, read func(*Snapshot) error) error {
+	return pgx.BeginTxFunc(ctx, s.Pool, pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly}, func(tx pgx.Tx) error {
+		snapshot, err := s.Within(ctx, tx, scope)
+		if err != nil {
+			return err
+		}
+		return read(snapshot)
+	})
+}
+
+// Within returns a Snapshot on the caller's transaction, for commands that also write.
+func (s *Store) Within(ctx context.Context, tx pgx.Tx, scope Scope) (*Snapshot, error) {
+	if _, err := tx.Exec(ctx, beginSQL); err != nil {
+		return nil, fmt.Errorf("cannot read the charges: %w", err)
+	}
+	return &Snapshot{Tx: tx, ClusterID: s.ClusterID, Aggregation: s.Aggregation, Scope: scope}, nil
+}
+
+// Check returns an error unless the schema has this release's version and contains
+// the cluster. An empty name means the search path. It never migrates.
+func (s *Store) Check(ctx context.Context, schema string) error {
+	if err := postgres.RequireCurrentSchema(ctx, s.Pool, schema); err != nil {
+		return err
+	}
+	return postgres.RequireCluster(ctx, s.Pool, s.ClusterID)
+}
+
+// Args returns the parameters @cluster_id and @namespaces, which is NULL for the
+// whole cluster.
+func (s *Snapshot) Args() pgx.NamedArgs {
+	return pgx.NamedArgs{"cluster_id": s.ClusterID, "namespaces": s.Scope.Namespaces}
+}
+
+// collect runs a query and scans its rows. what names them in errors.
+func collect[T any](ctx context.Context, s *Snapshot, what, sql string, args pgx.NamedArgs, scan pgx.RowToFunc[T]) ([]T, error) {
+	rows, _ := s.Tx.Query(ctx, sql, args) // CollectRows returns the error.
+	all, err := pgx.CollectRows(rows, scan)
+	if err != nil {
+		return nil, fmt.Errorf("cannot read %s: %w", what, err)
+	}
+	return all, nil
+}

@@ -1,0 +1,155 @@
+package finops
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/finops/bill"
+)
+
+type billFlags struct {
+	period, from, to, by, subscription string
+	finalOnly                          bool
+}
+
+func newBillCommand(o *options) *cobra.Command {
+	var f billFlags
+	cmd := &cobra.Command{
+		Use:   "bill",
+		Short: "Show the charges and adjustments of a period, as a tree or grouped by keys",
+		Example: `  kubectl finops bill --database
+  kubectl finops bill --database --period last-month --by tenant
+  kubectl finops bill --database --from 2027-01 --to 2027-04 --by label:cost-center,meter -o csv`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			q, err := f.query(cmd.Flags().Changed, o.now())
+			if err != nil {
+				return err
+			}
+			o.progress("Adding up " + q.Period.String())
+			var r result
+			err = o.read(cmd.Context(), func(s *billing.Snapshot) error {
+				if q.By == nil {
+					b, err := s.Bill(cmd.Context(), q)
+					r = billResult(b)
+					return err
+				}
+				b, err := s.GroupedBill(cmd.Context(), q)
+				r = groupedResult(b, q.By)
+				return err
+			})
+			if err != nil {
+				return err
+			}
+			return o.print(r)
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&f.period, "period", "", "A UTC `PERIOD`: 2027-01, 2027-01-15, 2027-01-15T09 or last-month (default: the current month)")
+	flags.StringVar(&f.from, "from", "", "Start with this `PERIOD`")
+	flags.StringVar(&f.to, "to", "", "End before this `PERIOD`")
+	flags.StringVar(&f.by, "by", "", byUsage)
+	flags.StringVar(&f.subscription, "subscription", "", "Show only this `SUBSCRIPTION` (uid or NAMESPACE/NAME) and its descendants")
+	flags.BoolVar(&f.finalOnly, "final-only", false, "Leave out charges that may still change")
+	return cmd
+}
+
+func (f billFlags) query(given func(flag string) bool, now time.Time) (q billing.Query, err error) {
+	q = billing.Query{Subscription: f.subscription, FinalOnly: f.finalOnly}
+	q.Period, err = f.parsePeriod(given, now)
+	if err == nil && given("by") {
+		q.By, err = bill.ParseKeys(f.by)
+	}
+	if err == nil && given("subscription") {
+		_, err = bill.ParseReference(f.subscription)
+	}
+	return q, err
+}
+
+func (f billFlags) parsePeriod(given func(flag string) bool, now time.Time) (bill.Period, error) {
+	switch {
+	case given("from") != given("to") || given("from") && given("period"):
+		return bill.Period{}, bill.Invalidf("use either --period, or both --from and --to, such as --from 2027-01 --to 2027-04")
+	case given("period"):
+		return bill.ParsePeriod(f.period, now)
+	case !given("from"):
+		return bill.MonthOf(now), nil
+	}
+	from, err := bill.ParsePeriod(f.from, now)
+	if err != nil {
+		return bill.Period{}, fmt.Errorf("--from: %w", err)
+	}
+	to, err := bill.ParsePeriod(f.to, now)
+	if err != nil {
+		return bill.Period{}, fmt.Errorf("--to: %w", err)
+	}
+	if !from.From.Before(to.From) {
+		return bill.Period{}, bill.Invalidf("--from must be before --to, which is exclusive: January is --from 2027-01 --to 2027-02")
+	}
+	return bill.Period{From: from.From, To: to.From}, nil
+}
+
+func billResult(b billing.Bill) result {
+	return result{
+		value: listDocument[bill.Item]{head: b.Summary, items: slices.Values(b.Items)},
+		table: withSummary(b.Summary, func(w io.Writer) {
+			t := newTable("SUBSCRIPTION", "OFFERING", "STATE", "OWN", "SUBTREE")
+			prefixes := branches(len(b.Items), func(i int) int { return b.Items[i].Depth })
+			for i, item := range b.Items {
+				t.row(prefixes[i]+item.Namespace+"/"+item.Name, item.Offering, item.State, item.Own, item.Subtree)
+			}
+			t.row(append(totalLabel(4), b.Total)...)
+			t.write(w)
+		}),
+		csv: func(w *csvWriter) {
+			w.row("uid", "namespace", "name", "offering", "parentUid", "depth", "state", "currency", "own", "subtree")
+			for _, i := range b.Items {
+				for _, currency := range bill.Currencies(i.Own, i.Subtree) {
+					w.row(i.UID, i.Namespace, i.Name, i.Offering, i.ParentUID, i.Depth, i.State, currency, i.Own[currency], i.Subtree[currency])
+				}
+			}
+		},
+	}
+}
+
+func groupedResult(b billing.GroupedBill, keys []bill.Key) result {
+	groups := b.Items.Groups()
+	return result{
+		value: listDocument[bill.Group]{head: b.Summary, items: groups},
+		table: withSummary(b.Summary, func(w io.Writer) {
+			keyTable(keys, "AMOUNT").stream(w, func(row func(...any)) {
+				for g := range groups {
+					row(append(keyLabels(keys, g.Keys, b.Items.Name(g.Keys[bill.BySubscription])), g.Total)...)
+				}
+				row(append(totalLabel(len(keys)), b.Total)...)
+			})
+		}),
+		csv: func(w *csvWriter) {
+			w.row(append(cellsOf(keys), "currency", "total")...)
+			for g := range groups {
+				for _, currency := range bill.Currencies(g.Total) {
+					w.row(append(keyCells(keys, g.Keys), currency, g.Total[currency])...)
+				}
+			}
+		},
+	}
+}
+
+// withSummary adds a bill's heading and notes to its table.
+func withSummary(s billing.Summary, table func(io.Writer)) func(io.Writer) {
+	return func(w io.Writer) {
+		fmt.Fprintf(w, "Bill for %s (UTC), cluster %s\n\n", bill.Period{From: s.From, To: s.To}, printable(s.Cluster))
+		table(w)
+		if len(s.Provisional) > 0 {
+			fmt.Fprintf(w, "\n%s of the total is provisional and may change.\n", formatSums(s.Provisional))
+		}
+		if s.Total[bill.UnknownCurrency] != 0 {
+			fmt.Fprintln(w, "\nXXX marks fees that were charged without a currency. Set one with close --assume-currency.")
+		}
+	}
+}

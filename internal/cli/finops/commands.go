@@ -1,0 +1,19 @@
+package finops
+
+import "github.com/spf13/cobra"
+
+func commands(o *options) []*cobra.Command {
+	return []*cobra.Command{
+		// Reports.
+		newBillCommand(o),
+		newDiffCommand(o),
+
+		// Prices.
+
+		// Month end.
+
+		// Export.
+
+		// Cluster.
+	}
+}

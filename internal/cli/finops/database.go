@@ -1,0 +1,71 @@
+package finops
+
+import (
+	"context"
+
+	"github.com/provider-finops/provider-finops/internal/audit"
+	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/finops/bill"
+	"github.com/provider-finops/provider-finops/internal/jobs/environment"
+)
+
+// settings reads the variables that "provider-finops verify" reads.
+func (o *options) settings() (audit.Settings, error) {
+	if !o.database {
+		return audit.Settings{}, bill.Invalidf("this command reads PostgreSQL: add --database and set POSTGRES_CONNECTION_STRING, " +
+			"such as postgres://finops@localhost:5432/finops")
+	}
+	s, err := audit.FromEnvironment(environment.Trimmed(o.Getenv))
+	if err != nil {
+		return audit.Settings{}, &bill.InputError{Err: err}
+	}
+	s.Database.Application, s.Database.Owner.ClusterID = "kubectl-finops", s.ClusterID
+	return s, nil
+}
+
+// store connects on first use and checks the schema. Run closes the connection.
+func (o *options) store(ctx context.Context) (*billing.Store, error) {
+	if o.opened != nil {
+		return o.opened, nil
+	}
+	s, err := o.settings()
+	if err != nil {
+		return nil, err
+	}
+	use, unused, err := postgres.Locate(ctx, s.Database)
+	if err != nil {
+		return nil, err
+	}
+	for _, other := range unused {
+		o.warnf("using %s; this cluster also has rows under %s, which may charge the same hours: invoice each hour from only one", use, other)
+	}
+	s.Database.Schema = use.Schema
+	pool, err := postgres.NewPool(ctx, s.Database)
+	if err != nil {
+		return nil, err
+	}
+	store := &billing.Store{Pool: pool, ClusterID: use.ClusterID, Aggregation: s.Aggregation}
+	if err := store.Check(ctx, use.Schema); err != nil {
+		postgres.Close(ctx, pool)
+		return nil, err
+	}
+	o.opened = store
+	return store, nil
+}
+
+// read calls read with a read-only snapshot in the scope of -n and -A.
+func (o *options) read(ctx context.Context, read func(*billing.Snapshot) error) error {
+	store, err := o.store(ctx)
+	if err != nil {
+		return err
+	}
+	return store.Read(ctx, o.scope(), read)
+}
+
+func (o *options) disconnect(ctx context.Context) {
+	o.stopProgress()
+	if o.opened != nil {
+		postgres.Close(ctx, o.opened.Pool)
+	}
+}

@@ -1,0 +1,173 @@
+package bill
+
+import (
+	"cmp"
+	"encoding/json"
+	"iter"
+	"slices"
+	"strings"
+	"time"
+)
+
+const (
+	secondsPerDay = 24 * 60 * 60
+
+	// minMerge is the number of cells below which merging saves too little memory.
+	minMerge = 1 << 14
+)
+
+// A Group is the sum of the entries that agree in every key.
+type Group struct {
+	Keys  map[Key]string `json:"keys"`
+	Total Sums           `json:"total"`
+}
+
+// A Grouping adds up entries by keys. A month by Subscription, meter and day can have
+// a million groups, so it stores compact cells and builds each Group on demand.
+type Grouping struct {
+	keys  []Key
+	total Sums
+	names map[string]string
+
+	// The sums of all positive and all negative entries. If they fit, every group does.
+	debits, credits Sums
+
+	cells  []cell
+	merged int // len(cells) after the last merge.
+
+	// Versions with equal values for all keys form a class. classes has one of each.
+	classes       []*Version
+	classOf       map[*Version]int32
+	classByValues map[string]int32
+	words         []string // Meters and currencies.
+}
+
+// A cell is an amount of one group and currency. Fields of unused keys are constant.
+type cell struct {
+	class, day      int32
+	meter, currency int32 // Indexes of words.
+	amount          Micros
+}
+
+// NewGrouping returns an empty Grouping.
+func NewGrouping(keys []Key) *Grouping {
+	return &Grouping{keys: keys, names: map[string]string{}, classOf: map[*Version]int32{}, classByValues: map[string]int32{}}
+}
+
+// Add adds an entry to its group, or returns money.ErrOverflow. It keeps e.Version,
+// which must not change afterwards.
+func (g *Grouping) Add(e Entry) error {
+	bound := &g.debits
+	if e.Amount < 0 {
+		bound = &g.credits
+	}
+	if err := bound.Add(e.Currency, e.Amount); err != nil {
+		return err
+	}
+	c := cell{class: g.class(e.Version), currency: g.word(e.Currency), amount: e.Amount}
+	if slices.Contains(g.keys, ByMeter) {
+		c.meter = g.word(e.Meter)
+	}
+	if slices.Contains(g.keys, ByDay) {
+		c.day = int32(e.Time.Unix() / secondsPerDay) //nolint:gosec // Years have four digits.
+	}
+	if g.cells = append(g.cells, c); len(g.cells) > max(minMerge, 2*g.merged) {
+		g.merge()
+	}
+	return g.total.Add(e.Currency, e.Amount)
+}
+
+func (g *Grouping) class(v *Version) int32 {
+	if class, known := g.classOf[v]; known {
+		return class
+	}
+	var values strings.Builder
+	for _, key := range g.keys {
+		values.WriteString(Entry{Version: v}.Value(key) + "\x00") // PostgreSQL stores no NUL.
+	}
+	class, known := g.classByValues[values.String()]
+	if !known {
+		class = int32(len(g.classes)) //nolint:gosec // Memory runs out first.
+		g.classes, g.classByValues[values.String()] = append(g.classes, v), class
+	}
+	g.classOf[v], g.names[v.UID] = class, v.Namespace+"/"+v.Name
+	return class
+}
+
+func (g *Grouping) word(text string) int32 {
+	i := slices.Index(g.words, text)
+	if i < 0 {
+		i, g.words = len(g.words), append(g.words, text)
+	}
+	return int32(i) //nolint:gosec // There are few meters and currencies.
+}
+
+// merge leaves one cell per group and currency.
+func (g *Grouping) merge() {
+	compare := func(a, b cell) int {
+		return int(cmp.Or(a.day-b.day, a.class-b.class, a.meter-b.meter, a.currency-b.currency))
+	}
+	slices.SortFunc(g.cells, compare)
+	kept := g.cells[:0]
+	for _, c := range g.cells {
+		if last := len(kept) - 1; last >= 0 && compare(kept[last], c) == 0 {
+			kept[last].amount += c.amount
+		} else {
+			kept = append(kept, c)
+		}
+	}
+	g.cells, g.merged = kept, len(kept)
+}
+
+// Groups returns the groups, sorted bytewise by their values in the order of the keys.
+func (g *Grouping) Groups() iter.Seq[Group] {
+	slices.SortFunc(g.cells, g.compare)
+	return func(yield func(Group) bool) {
+		for rest := g.cells; len(rest) > 0; {
+			first, group := rest[0], Group{Keys: make(map[Key]string, len(g.keys))}
+			for _, key := range g.keys {
+				group.Keys[key] = g.value(first, key)
+			}
+			for ; len(rest) > 0 && g.compare(first, rest[0]) == 0; rest = rest[1:] {
+				_ = group.Total.Add(g.words[rest[0].currency], rest[0].amount) // Bounded by debits and credits.
+			}
+			if !yield(group) {
+				return
+			}
+		}
+	}
+}
+
+// Name returns NAMESPACE/NAME for the uid of a Subscription with entries.
+func (g *Grouping) Name(uid string) string { return g.names[uid] }
+
+// MarshalJSON writes the list of groups.
+func (g *Grouping) MarshalJSON() ([]byte, error) {
+	return json.Marshal(slices.AppendSeq([]Group{}, g.Groups()))
+}
+
+func (g *Grouping) value(c cell, key Key) string {
+	return Entry{Version: g.classes[c.class], Meter: g.words[c.meter], Time: time.Unix(int64(c.day)*secondsPerDay, 0)}.Value(key)
+}
+
+func (g *Grouping) compare(a, b cell) int {
+	return compareBy(g.keys, func(key Key) int {
+		switch {
+		case key == ByDay:
+			return cmp.Compare(a.day, b.day)
+		case key != ByMeter && a.class == b.class:
+			return 0
+		}
+		return strings.Compare(g.value(a, key), g.value(b, key))
+	})
+}
+
+// compareBy returns the first non-zero result of compare.
+func compareBy(keys []Key, compare func(Key) int) int {
+	for _, key := range keys {
+		if order := compare(key); order != 0 {
+			return order
+		}
+	}
+	return 0
+}

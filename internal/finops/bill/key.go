@@ -1,0 +1,94 @@
+package bill
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+)
+
+// A Key is a property by which amounts are grouped.
+type Key string
+
+// The keys. The two label keys are prefixes of a label's name.
+const (
+	BySubscription   Key = "subscription"
+	ByNamespace      Key = "namespace"
+	ByTenant         Key = "tenant"
+	ByOffering       Key = "offering"
+	ByMeter          Key = "meter"
+	ByDay            Key = "day"
+	ByLabel          Key = "label:"
+	ByNamespaceLabel Key = "namespace-label:"
+)
+
+var validKey = regexp.MustCompile(`^(subscription|namespace|tenant|offering|meter|day|(namespace-)?label:[A-Za-z0-9][\w./-]*)$`)
+
+// ParseKeys parses a comma-separated list. It returns an *InputError for an empty,
+// unknown or repeated key.
+func ParseKeys(text string) ([]Key, error) {
+	var keys []Key
+	for name := range strings.SplitSeq(text, ",") {
+		key := Key(strings.TrimSpace(name))
+		if !validKey.MatchString(string(key)) {
+			return nil, Invalidf("invalid key %q: use subscription, namespace, tenant, offering, meter, day, label:NAME or namespace-label:NAME, "+
+				"such as tenant,label:cost-center", name)
+		}
+		if slices.Contains(keys, key) {
+			return nil, Invalidf("key %q is repeated: name each key once, such as tenant,meter", key)
+		}
+		keys = append(keys, key)
+	}
+	return keys, nil
+}
+
+// LabelNames returns the label names of the keys with the given prefix, ByLabel or
+// ByNamespaceLabel.
+func LabelNames(keys []Key, prefix Key) []string {
+	var names []string
+	for _, key := range keys {
+		if name, ok := strings.CutPrefix(string(key), string(prefix)); ok {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// A Version holds the properties of one stored version of a Subscription.
+type Version struct {
+	UID, Namespace, Name    string
+	Tenant                  string
+	Offering                string // NAMESPACE/NAME.
+	Labels, NamespaceLabels map[string]string
+}
+
+// An Entry is a charge, an adjustment, or a sum of those that agree in every key.
+type Entry struct {
+	Version  *Version
+	Meter    string
+	Time     time.Time // Any instant of the entry's day. Only ByDay reads it.
+	Currency string
+	Amount   Micros
+}
+
+// Value returns the entry's value for a key, or "" if it has none.
+func (e Entry) Value(key Key) string {
+	switch key { //nolint:exhaustive // The label prefixes follow.
+	case BySubscription:
+		return e.Version.UID
+	case ByNamespace:
+		return e.Version.Namespace
+	case ByTenant:
+		return e.Version.Tenant
+	case ByOffering:
+		return e.Version.Offering
+	case ByMeter:
+		return e.Meter
+	case ByDay:
+		return e.Time.UTC().Format(time.DateOnly)
+	}
+	if name, ok := strings.CutPrefix(string(key), string(ByLabel)); ok {
+		return e.Version.Labels[name]
+	}
+	return e.Version.NamespaceLabels[strings.TrimPrefix(string(key), string(ByNamespaceLabel))]
+}

@@ -1,0 +1,80 @@
+package bill
+
+import (
+	"strings"
+	"time"
+)
+
+const (
+	monthLayout = "2006-01"
+	hourLayout  = "2006-01-02T15"
+
+	// LastMonth names the month before the current one.
+	LastMonth = "last-month"
+)
+
+// A Period is a range of whole UTC hours. To is exclusive.
+type Period struct {
+	From time.Time `json:"from"`
+	To   time.Time `json:"to"`
+}
+
+// MonthOf returns the UTC month that contains t.
+func MonthOf(t time.Time) Period {
+	year, month, _ := t.UTC().Date()
+	from := time.Date(year, month, 1, 0, 0, 0, 0, time.UTC)
+	return Period{From: from, To: from.AddDate(0, 1, 0)}
+}
+
+// ParsePeriod parses 2027-01, 2027-01-15, 2027-01-15T09 or last-month, which is
+// relative to now. It returns an *InputError for anything else.
+func ParsePeriod(text string, now time.Time) (Period, error) {
+	trimmed := strings.TrimSpace(text)
+	if trimmed == LastMonth {
+		return MonthOf(MonthOf(now).From.Add(-time.Hour)), nil
+	}
+	for layout, length := range map[string]time.Duration{monthLayout: 0, time.DateOnly: 24 * time.Hour, hourLayout: time.Hour} {
+		t, err := time.Parse(layout, trimmed)
+		switch {
+		case err != nil || t.Year() < 1970 || t.Year() > 9998: // The end must have a four-digit year too.
+			continue
+		case layout == monthLayout:
+			return MonthOf(t), nil
+		default:
+			return Period{From: t, To: t.Add(length)}, nil
+		}
+	}
+	return Period{}, Invalidf("invalid period %q: use a UTC month (2027-01), day (2027-01-15) or hour (2027-01-15T09), or last-month", text)
+}
+
+// ParseMonth is ParsePeriod for whole months only.
+func ParseMonth(text string, now time.Time) (Period, error) {
+	p, err := ParsePeriod(text, now)
+	if err != nil || !p.IsMonth() {
+		return Period{}, Invalidf("invalid month %q: use a UTC month such as 2027-01, or last-month", text)
+	}
+	return p, nil
+}
+
+// IsMonth reports whether p is exactly one calendar month.
+func (p Period) IsMonth() bool {
+	month := MonthOf(p.From)
+	return p.From.Equal(month.From) && p.To.Equal(month.To)
+}
+
+// String returns the form that ParsePeriod reads, or both ends of any other range.
+func (p Period) String() string {
+	const day = 24 * time.Hour
+	from, to := p.From.UTC(), p.To.UTC()
+	layout, unit := hourLayout, time.Hour
+	if from.Truncate(day).Equal(from) && to.Truncate(day).Equal(to) {
+		layout, unit = time.DateOnly, day
+	}
+	switch {
+	case p.IsMonth():
+		return from.Format(monthLayout)
+	case to.Sub(from) == unit:
+		return from.Format(layout)
+	}
+	return from.Format(layout) + " until " + to.Format(layout)
+}

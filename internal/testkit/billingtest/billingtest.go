@@ -1,0 +1,157 @@
+// Package billingtest fills test databases with Subscriptions, charges and adjustments.
+package billingtest
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/finops/bill"
+	"github.com/provider-finops/provider-finops/internal/finops/collection"
+	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
+)
+
+// Cluster is the cluster id of all rows, and the default of CLUSTER_ID.
+const Cluster = "default"
+
+// A DB is a migrated database for one test.
+type DB struct {
+	pgtest.DB
+
+	Store *billing.Store
+
+	t      testing.TB
+	lastID int64
+}
+
+// New returns a database without Subscriptions.
+func New(t testing.TB) *DB {
+	t.Helper()
+	db := wrap(t, pgtest.Database(t))
+	db.Exec("INSERT INTO cluster_ids (cluster_id, identity) VALUES ($1, 'test')", Cluster)
+	return db
+}
+
+func wrap(t testing.TB, db pgtest.DB) *DB {
+	return &DB{DB: db, t: t, Store: &billing.Store{Pool: db.Pool, ClusterID: Cluster, Aggregation: collection.DefaultAggregation}}
+}
+
+// Period parses a month, day or hour such as 2027-01-15T09. It panics on an error.
+func Period(text string) bill.Period {
+	p, err := bill.ParsePeriod(text, time.Time{})
+	if err != nil {
+		panic(err)
+	}
+	return p
+}
+
+// At returns the start of Period(text).
+func At(text string) time.Time { return Period(text).From }
+
+// Exec runs one statement.
+func (db *DB) Exec(sql string, args ...any) {
+	db.t.Helper()
+	_, err := db.Pool.Exec(db.t.Context(), sql, args...)
+	must(db.t, err)
+}
+
+// A Subscription is one version of a Subscription. Only Namespace and Name are required.
+type Subscription struct {
+	UID, Namespace, Name    string
+	ParentUID               string
+	Offering                string // Default: catalogue/standard.
+	Labels, NamespaceLabels map[string]string
+	ActivatedAt             time.Time // Default: 2027-01-01.
+	DeactivatedAt           time.Time
+	Released                bool
+
+	VersionID int64 // Set by DB.Subscription. The Offering's version has the same id.
+}
+
+// Subscription stores a version and returns it with its defaults. To add a version,
+// change the result and store it again.
+func (db *DB) Subscription(s Subscription) Subscription {
+	db.t.Helper()
+	db.lastID++
+	s.VersionID = db.lastID
+	s.UID = cmp.Or(s.UID, fmt.Sprintf("00000000-0000-4000-8000-%012d", s.VersionID))
+	s.Offering, s.ActivatedAt = cmp.Or(s.Offering, "catalogue/standard"), cmp.Or(s.ActivatedAt, At("2027-01"))
+	var deactivated, deleted *time.Time
+	if s.Released {
+		s.DeactivatedAt = cmp.Or(s.DeactivatedAt, s.ActivatedAt)
+		deleted = &s.DeactivatedAt
+	}
+	if !s.DeactivatedAt.IsZero() {
+		deactivated = &s.DeactivatedAt
+	}
+	namespace, name, _ := strings.Cut(s.Offering, "/")
+	db.Exec(`INSERT INTO offerings (cluster_id, id, generation, valid_from, uid, namespace, name, content_hash, spec)
+		OVERRIDING SYSTEM VALUE
+		VALUES ($1, $2, 1, $3, md5($4)::uuid, $5, $6, $2::bigint::text, '{}')`, Cluster, s.VersionID, s.ActivatedAt, s.Offering, namespace, name)
+	db.Exec(`INSERT INTO subscriptions (cluster_id, id, generation, valid_from, activated_at, offering_uid, offering_namespace, offering_name,
+			uid, namespace, name, parent_uid, labels, namespace_labels, deactivated_at, deleted_at, content_hash, spec)
+		OVERRIDING SYSTEM VALUE
+		VALUES ($1, $2, 1, $3, $3, md5($4)::uuid, $5, $6, $7, $8, $9, nullif($10, '')::uuid, $11, $12, $13, $14, $2::bigint::text, '{}')`,
+		Cluster, s.VersionID, s.ActivatedAt, s.Offering, namespace, name,
+		s.UID, s.Namespace, s.Name, s.ParentUID, s.Labels, s.NamespaceLabels, deactivated, deleted)
+	return s
+}
+
+// A Charge is a row of subscription_charges, repeated for consecutive hours.
+type Charge struct {
+	Hour        time.Time
+	Hours       int    // Default: 1.
+	Meter       string // Default: subscription, the fee.
+	Micros      int64
+	Currency    string // Default: EUR. bill.UnknownCurrency stores NULL.
+	Quantity    string // Default: 1.
+	UnitPrice   int64  // Default: Micros.
+	Details     string // JSON.
+	Provisional bool
+}
+
+// Charge stores charges under a version. It does not move the watermark.
+func (db *DB) Charge(s Subscription, charges ...Charge) {
+	db.t.Helper()
+	for _, c := range charges {
+		last := c.Hour.Add(time.Duration(max(c.Hours-1, 0)) * time.Hour)
+		_, err := postgres.EnsureMonths(db.t.Context(), db.Pool, c.Hour, last)
+		must(db.t, err)
+		db.Exec(`INSERT INTO subscription_charges (cluster_id, subscription_uid, subscription_version_id, offering_version_id, window_start,
+				window_end, created_at, updated_at, charge_source, amount_micros, currency, quantity, unit_price_micros, details, finalized)
+			SELECT $1, $2, $3, $3, h, h + '1h', h, h, $6, $7, nullif($8, 'XXX'), $9::text::numeric, $10, nullif($11, '')::jsonb, $12
+			  FROM generate_series($4::timestamptz, $5, '1h') AS h`,
+			Cluster, s.UID, s.VersionID, c.Hour, last, cmp.Or(c.Meter, "subscription"), c.Micros, cmp.Or(c.Currency, "EUR"),
+			cmp.Or(c.Quantity, "1"), cmp.Or(c.UnitPrice, c.Micros), c.Details, !c.Provisional)
+	}
+}
+
+// Watermark records the last hour through which a Subscription's charges are final.
+func (db *DB) Watermark(s Subscription, hour time.Time) {
+	db.t.Helper()
+	_, err := postgres.EnsureMonths(db.t.Context(), db.Pool, s.ActivatedAt.Truncate(time.Hour), hour)
+	must(db.t, err)
+	db.Exec(`INSERT INTO subscription_watermarks (cluster_id, subscription_uid, finalized_through, updated_at) VALUES ($1, $2, $3, $3)
+		ON CONFLICT (cluster_id, subscription_uid) DO UPDATE SET finalized_through = $3`, Cluster, s.UID, hour)
+}
+
+// Correction stores an adjustment without a meter that concerns one month and is
+// billed in another.
+func (db *DB) Correction(s Subscription, period, billingPeriod, currency string, micros int64) {
+	db.t.Helper()
+	db.lastID++
+	db.Exec(`INSERT INTO adjustments (cluster_id, id, subscription_uid, subscription_version_id, period, billing_period, created_at,
+			currency, amount_micros, kind, reason) VALUES ($1, $2, $3, $4, $5, $6, $6, $7, $8, 'correction', 'test')`,
+		Cluster, fmt.Sprint("correction-", db.lastID), s.UID, s.VersionID, At(period), At(billingPeriod), currency, micros)
+}
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
