@@ -79,12 +79,13 @@ demo: harness ## Run an end-to-end demo that produces a bill (KEEP=1 leaves the 
 	@$(HARNESS) demo $(if $(KEEP),--keep)
 
 .PHONY: generate
-generate: ## Generate the deepcopy code and CRDs.
+generate: ## Generate the deepcopy code, the CRDs and the Crossplane manifest.
 	go generate ./apis
+	cluster/install/generate-crossplane.sh
 
 .PHONY: verify
 verify: generate ## Check that generated files and Go module files are up to date.
-	@test -z "$$(git status --porcelain -- apis package/crds)" || { git --no-pager diff -- apis package/crds; git status --porcelain -- apis package/crds; echo "generated files are out of date: run 'make generate' and commit"; exit 1; }
+	@test -z "$$(git status --porcelain -- apis package/crds examples/crossplane)" || { git --no-pager diff -- apis package/crds examples/crossplane; git status --porcelain -- apis package/crds examples/crossplane; echo "generated files are out of date: run 'make generate' and commit"; exit 1; }
 	@for m in $(MODULES); do (cd $$m && go mod tidy -diff && go mod verify >/dev/null); done
 
 .PHONY: lint

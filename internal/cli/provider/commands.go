@@ -18,6 +18,9 @@ var commands = map[string]func(ctx context.Context, args []string, getenv func(s
 	"explain":     explain,
 	"certificate": makeCertificate,
 	"migrate":     migrateSchema,
+
+	"apply-crds":        applyCRDs,
+	"remove-finalizers": removeFinalizers,
 }
 
 const verifyUsage = `provider-finops verify [--from HOUR] [--to HOUR] [--subscription UID] [--strict]

@@ -229,6 +229,10 @@ Commands (no cluster access needed):
   certificate    Generate a self-signed webhook certificate
   migrate        Upgrade the database schema
 
+Commands that the Helm chart runs in the cluster:
+  apply-crds          Create or update the CRDs
+  remove-finalizers   Remove the provider's finalizers after an uninstall
+
 Run "provider-finops COMMAND --help" for details of a command.
 Environment variables are listed in docs/reference/configuration.md.
 

@@ -1,0 +1,121 @@
+{{/*
+The alert rules. Thresholds scale with the longer CostJob interval, in hours.
+
+Replicas report the same values, hence max(). Totals that are read from the database
+are compared across pods, because increase() misses a change during a restart.
+*/}}
+{{- define "finops.alerts" -}}
+{{- $hours := 1 }}
+{{- range .Values.costJobs }}
+  {{- if hasSuffix "h" .spec.interval }}{{ $hours = max $hours (trimSuffix "h" .spec.interval) }}{{ end }}
+{{- end }}
+- alert: FinOpsControllerDown
+  expr: absent(up{job="finops-operator-controller-manager-metrics-service"} == 1)
+  for: 15m
+  labels: {severity: critical}
+  annotations:
+    summary: The controller cannot be scraped. Subscriptions may not be activated or deactivated.
+- alert: FinOpsDatabaseUnavailable
+  expr: absent(finops_allocation_doubtful_hours) and on () up{job="finops-operator-controller-manager-metrics-service"} == 1
+  for: 15m
+  labels: {severity: critical}
+  annotations:
+    summary: The controller cannot read the database, so most billing alerts cannot fire.
+- alert: FinOpsMirrorErrors
+  expr: sum by (kind) (increase(finops_mirror_errors_total[20m])) > 0
+  for: 30m
+  labels: {severity: warning}
+  annotations:
+    summary: Object changes are not being recorded in the database. Check the controller log.
+- alert: FinOpsCostJobFailing
+  expr: max by (namespace, name) (finops_costjob_consecutive_failures) >= 2
+  for: 5m
+  labels: {severity: warning}
+  annotations:
+    summary: A collector keeps failing. Check status.executionHistory of the CostJob.
+- alert: FinOpsCostJobStale
+  expr: time() - max by (namespace, name) (finops_costjob_last_success_timestamp_seconds) > {{ mul 2 $hours }} * 3600
+  for: 15m
+  labels: {severity: warning}
+  annotations:
+    summary: A collector has not succeeded for two intervals. Check its CronJob and pods.
+- alert: FinOpsCostJobNeverSucceeded
+  expr: max by (namespace, name) (finops_costjob_consecutive_failures unless finops_costjob_last_success_timestamp_seconds)
+  for: {{ mul 2 $hours }}h
+  labels: {severity: warning}
+  annotations:
+    summary: A collector has never succeeded. Check its CronJob and pods.
+- alert: FinOpsChargesBehind
+  expr: max(finops_charge_watermark_lag_seconds) > {{ add 2 (mul 2 $hours) }} * 3600
+  for: 15m
+  labels: {severity: warning}
+  annotations:
+    summary: Charges are not becoming final. Check both CostJobs.
+- alert: FinOpsChargesParked
+  expr: max(finops_subscriptions_charges_parked) > 0
+  for: 5m
+  labels: {severity: critical}
+  annotations:
+    summary: A Subscription is not being charged. Check its ChargesParked condition.
+- alert: FinOpsReleaseBlocked
+  expr: max by (gate) (finops_subscriptions_waiting_release{gate=~"error|collector"}) > 0
+  for: 1h
+  labels: {severity: warning}
+  annotations:
+    summary: The last charges of a deleted Subscription cannot be written. Check its Deleting condition.
+- alert: FinOpsSubscriptionsMissing
+  expr: max by (state) (finops_subscriptions_missing) > 0
+  for: 5m
+  labels: {severity: warning}
+  annotations:
+    summary: A Subscription disappeared before its charges were final. Restore it, or it is ended.
+- alert: FinOpsSubscriptionsSettledMissing
+  expr: max(finops_subscriptions_settled_missing_total) > min(min_over_time(finops_subscriptions_settled_missing_total[6h]))
+  labels: {severity: info}
+  annotations:
+    summary: A missing Subscription was ended and charged from its database record.
+- alert: FinOpsAllocationGap
+  expr: max(finops_allocation_gap_hours) > 0
+  for: {{ add 1 $hours }}h
+  labels: {severity: warning}
+  annotations:
+    summary: The usage of past hours is not final. Check OpenCost and the allocation CostJob.
+- alert: FinOpsHoursDoubtful
+  expr: max(finops_allocation_doubtful_hours) > 0
+  for: 5m
+  labels: {severity: warning}
+  annotations:
+    summary: OpenCost reports no usage for a past hour. Repair monitoring before the hour becomes final.
+- alert: FinOpsHoursOverdue
+  expr: max(finops_allocation_overdue_hours) > 0
+  labels: {severity: critical}
+  annotations:
+    summary: The next allocation run gives up uncollected hours. Raise MAX_BACKFILL_HOURS to recover them.
+- alert: FinOpsHoursIncomplete
+  expr: max by (reason) (finops_allocation_incomplete_hours) > min by (reason) (min_over_time(finops_allocation_incomplete_hours[6h]))
+  labels: {severity: warning}
+  annotations:
+    summary: An hour became final without complete usage. Run provider-finops verify to list it.
+- alert: FinOpsLateUsageChanges
+  expr: max(finops_allocation_late_change_total) > min(min_over_time(finops_allocation_late_change_total[6h]))
+  labels: {severity: info}
+  annotations:
+    summary: OpenCost changed usage that was already final. Consider raising SETTLE_DELAY.
+- alert: FinOpsGPUsUnbilled
+  expr: max by (reason) (finops_allocation_unbilled_gpu_rows_total) > min by (reason) (min_over_time(finops_allocation_unbilled_gpu_rows_total[6h]))
+  labels: {severity: warning}
+  annotations:
+    summary: GPUs were not billed because OpenCost reports no usage or no count for them.
+- alert: FinOpsUsageUnrated
+  expr: max by (meter) (finops_usage_unrated_ratio) > 0
+  for: 15m
+  labels: {severity: warning}
+  annotations:
+    summary: Subscribed usage has no rate and is not billed. Check the PriceBook.
+- alert: FinOpsUsageUnclaimed
+  expr: max by (meter) (finops_usage_unclaimed_ratio) > {{ .Values.prometheusRule.maxUnclaimedRatio }}
+  for: 3h
+  labels: {severity: info}
+  annotations:
+    summary: Much of the usage belongs to no Subscription and is not billed.
+{{- end }}

@@ -1,0 +1,75 @@
+{{- define "finops.image" -}}
+{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
+{{- end }}
+
+{{- define "finops.labels" -}}
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | trunc 63 | trimAll "-._" }}
+{{- end }}
+
+{{- define "finops.selectorLabels" -}}
+control-plane: controller-manager
+app.kubernetes.io/name: finops-operator
+{{- end }}
+
+{{/* The names differ so that an upgrade can switch between the two issuers. */}}
+{{- define "finops.webhookSecret" -}}
+{{ ternary "finops-operator-serving-cert" "webhook-server-cert" .Values.certManager.enabled }}
+{{- end }}
+
+{{/* Pod settings that the controller and the hook Jobs share. */}}
+{{- define "finops.podSpec" -}}
+securityContext:
+  runAsNonRoot: true
+  seccompProfile:
+    type: RuntimeDefault
+{{- range $field, $value := pick .Values "imagePullSecrets" "nodeSelector" "tolerations" "priorityClassName" }}
+{{- if $value }}
+{{ $field }}: {{ toJson $value }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "finops.containerSecurityContext" -}}
+allowPrivilegeEscalation: false
+readOnlyRootFilesystem: true
+capabilities:
+  drop: [ALL]
+{{- end }}
+
+{{/*
+finops.load takes (list $ GLOB) and returns the objects of the matching plain
+manifests as a JSON array, with the release's namespaces and labels. It omits
+the Namespace, which "helm uninstall" would delete along with the user's objects.
+*/}}
+{{- define "finops.load" -}}
+{{- $root := index . 0 }}
+{{- $glob := printf "manifests/%s" (index . 1) }}
+{{- $objects := list }}
+{{- range $path, $_ := $root.Files.Glob $glob }}
+  {{- range regexSplit "(?m)^---\\s*$" ($root.Files.Get $path) -1 }}
+    {{- $plain := fromYaml . }}
+    {{- with $plain.Error }}{{ fail (printf "cannot parse %s: %s" $path .) }}{{ end }}
+    {{- if and $plain (ne $plain.kind "Namespace") }}
+      {{- $object := toJson $plain | replace "finops-operator-system" $root.Release.Namespace | fromJson }}
+      {{- if eq (get $plain.metadata "namespace") "opencost" }}
+        {{- $_ := set $object.metadata "namespace" $root.Values.opencost.namespace }}
+      {{- end }}
+      {{- $_ := merge $object.metadata (dict "labels" (include "finops.labels" $root | fromYaml)) }}
+      {{- $objects = append $objects $object }}
+    {{- end }}
+  {{- end }}
+{{- else }}
+  {{- fail (printf "the chart has no files %s: use a packaged chart, or a checkout with symbolic links" $glob) }}
+{{- end }}
+{{- toJson $objects }}
+{{- end }}
+
+{{/* finops.render is like finops.load, but returns YAML documents. */}}
+{{- define "finops.render" -}}
+{{- range include "finops.load" . | fromJsonArray }}
+---
+{{ toYaml . }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,137 @@
+{{- $database := .Values.database }}
+{{- $opencost := .Values.opencost }}
+{{- $mounts := list }}
+{{- with $database.tlsSecret }}{{ $mounts = append $mounts (dict "secretName" . "mountPath" "/etc/finops/postgres") }}{{ end }}
+{{- with $opencost.caSecret }}{{ $mounts = append $mounts (dict "secretName" . "mountPath" "/etc/finops/opencost") }}{{ end }}
+{{- if and $opencost.tokenSecret $opencost.useServiceAccountToken }}
+  {{- fail "set only one of opencost.tokenSecret and opencost.useServiceAccountToken" }}
+{{- end }}
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: finops-operator-controller-manager
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "finops.selectorLabels" . | nindent 4 }}
+    {{- include "finops.labels" . | nindent 4 }}
+spec:
+  replicas: {{ .Values.replicaCount }}
+  selector:
+    matchLabels: {{- include "finops.selectorLabels" . | nindent 6 }}
+  template:
+    metadata:
+      labels: {{- include "finops.selectorLabels" . | nindent 8 }}
+      annotations:
+        checksum/opencost-url: {{ $opencost.url | default "" | sha256sum | quote }}
+        {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
+    spec:
+      serviceAccountName: finops-operator-controller-manager
+      terminationGracePeriodSeconds: 20
+      {{- include "finops.podSpec" . | nindent 6 }}
+      {{- with .Values.affinity }}
+      affinity: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      volumes:
+        - name: webhook-certificate
+          secret:
+            secretName: {{ include "finops.webhookSecret" . }}
+        {{- range $mounts }}
+        - name: {{ base .mountPath }}
+          secret:
+            secretName: {{ .secretName | quote }}
+        {{- end }}
+      containers:
+        - name: manager
+          image: {{ include "finops.image" . | quote }}
+          args:
+            - --mode=controller
+            - --leader-elect
+            - --health-probe-bind-address=:8081
+            - --metrics-bind-address=:8443
+            - --webhook-cert-path=/tmp/k8s-webhook-server/serving-certs
+            {{- with .Values.extraArgs }}{{ toYaml . | nindent 12 }}{{ end }}
+          env:
+            - name: POSTGRES_CONNECTION_STRING
+              valueFrom:
+                secretKeyRef:
+                  name: {{ $database.existingSecret | quote }}
+                  key: {{ $database.existingSecretKey | quote }}
+            - name: OPENCOST_CONNECTION_STRING
+              valueFrom:
+                secretKeyRef:
+                  name: {{ $opencost.existingSecret | default "finops-operator-opencost-config" | quote }}
+                  key: {{ $opencost.existingSecretKey | quote }}
+            - name: OPENCOST_DEPLOYMENT_NAME
+              value: {{ $opencost.deployment | quote }}
+            - name: OPENCOST_DEPLOYMENT_NAMESPACE
+              value: {{ $opencost.namespace | quote }}
+            - name: OPERATOR_IMAGE
+              value: {{ .Values.collectorImage | default (include "finops.image" .) | quote }}
+            - name: IMAGE_PULL_SECRETS
+              value: {{ .Values.imagePullSecrets | default list | toJson | quote }}
+            - name: CLUSTER_ID
+              value: {{ .Values.clusterID | quote }}
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef:
+                  apiVersion: v1
+                  fieldPath: metadata.namespace
+            {{- with $database.schema }}
+            - name: FINOPS_DB_SCHEMA
+              value: {{ quote . }}
+            {{- end }}
+            {{- if $opencost.tenantOperator }}
+            - name: MTO_ENABLED
+              value: "true"
+            {{- end }}
+            {{- with $opencost.tokenSecret }}
+            - name: OPENCOST_BEARER_TOKEN
+              valueFrom:
+                secretKeyRef:
+                  name: {{ quote . }}
+                  key: token
+            {{- end }}
+            {{- if $opencost.useServiceAccountToken }}
+            - name: OPENCOST_BEARER_TOKEN_FILE
+              value: /var/run/secrets/kubernetes.io/serviceaccount/token
+            {{- end }}
+            {{- if $opencost.caSecret }}
+            - name: OPENCOST_CA_FILE
+              value: /etc/finops/opencost/ca.crt
+            {{- end }}
+            {{- with $mounts }}
+            - name: COLLECTOR_SECRET_MOUNTS
+              value: {{ toJson . | quote }}
+            {{- end }}
+            {{- with .Values.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
+          ports:
+            - name: webhooks
+              containerPort: 9443
+            - name: metrics
+              containerPort: 8443
+            - name: probes
+              containerPort: 8081
+          livenessProbe:
+            httpGet:
+              path: /healthz
+              port: probes
+            initialDelaySeconds: 15
+            periodSeconds: 20
+            timeoutSeconds: 10 # Avoid restarts caused by slow responses on a busy node.
+          readinessProbe:
+            httpGet:
+              path: /readyz
+              port: probes
+            periodSeconds: 5
+            timeoutSeconds: 5
+          resources: {{- toYaml .Values.resources | nindent 12 }}
+          securityContext: {{- include "finops.containerSecurityContext" . | nindent 12 }}
+          volumeMounts:
+            - name: webhook-certificate
+              mountPath: /tmp/k8s-webhook-server/serving-certs
+              readOnly: true
+            {{- range $mounts }}
+            - name: {{ base .mountPath }}
+              mountPath: {{ .mountPath }}
+              readOnly: true
+            {{- end }}

@@ -1,0 +1,1 @@
+{{ include "finops.render" (list . "install/controller/10-services.yaml") }}

@@ -1,0 +1,3 @@
+{{- if .Values.tenantIsolation.enabled }}
+{{ include "finops.render" (list . "install/tenant-isolation/*.yaml") }}
+{{- end }}

@@ -1,0 +1,27 @@
+{{- $configuration := include "finops.load" (list . "webhooks/*.yaml") | fromJsonArray | first }}
+{{- if .Values.certManager.enabled }}
+  {{- $certificate := printf "%s/finops-operator-serving-cert" .Release.Namespace }}
+  {{- $_ := set $configuration.metadata "annotations" (dict "cert-manager.io/inject-ca-from" $certificate) }}
+{{- else }}
+  {{- /* Reuse the installed certificate: a new one fails requests until the kubelet has mounted it. */}}
+  {{- $data := (lookup "v1" "Secret" .Release.Namespace (include "finops.webhookSecret" .)).data }}
+  {{- if not $data }}
+    {{- $host := printf "finops-operator-webhook-service.%s.svc" .Release.Namespace }}
+    {{- $ca := genCA "finops-operator-ca" 3650 }}
+    {{- $cert := genSignedCert "finops-operator-webhook-service" nil (list $host (printf "%s.cluster.local" $host)) 3650 $ca }}
+    {{- $data = dict "ca.crt" (b64enc $ca.Cert) "tls.crt" (b64enc $cert.Cert) "tls.key" (b64enc $cert.Key) }}
+  {{- end }}
+  {{- range $configuration.webhooks }}
+    {{- $_ := set .clientConfig "caBundle" (get $data "ca.crt" | default (get $data "tls.crt")) }}
+  {{- end }}
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ include "finops.webhookSecret" . }}
+  namespace: {{ .Release.Namespace | quote }}
+  labels: {{- include "finops.labels" . | nindent 4 }}
+type: kubernetes.io/tls
+data: {{- toYaml $data | nindent 2 }}
+{{- end }}
+---
+{{ toYaml $configuration }}
