@@ -15,15 +15,24 @@ import (
 // linked, with trimmed paths and the commit if available. It returns the path in
 // dir.
 func BuildStatic(ctx context.Context, root, dir, architecture string, progress io.Writer) (string, error) {
+	return buildStatic(ctx, root, dir, "provider-finops", architecture, progress)
+}
+
+// BuildStaticPlugin is like BuildStatic for the kubectl plugin.
+func BuildStaticPlugin(ctx context.Context, root, dir, architecture string, progress io.Writer) (string, error) {
+	return buildStatic(ctx, root, dir, "kubectl-finops", architecture, progress)
+}
+
+func buildStatic(ctx context.Context, root, dir, program, architecture string, progress io.Writer) (string, error) {
 	began := time.Now()
-	binary := filepath.Join(dir, "provider-finops")
-	cmd := process.Command(ctx, "go", "build", "-trimpath", "-buildvcs="+buildVCS(ctx, root), "-ldflags=-s -w", "-o", binary, "./cmd/provider")
+	binary := filepath.Join(dir, program)
+	cmd := process.Command(ctx, "go", "build", "-trimpath", "-buildvcs="+buildVCS(ctx, root), "-ldflags=-s -w", "-o", binary, "./cmd/"+program)
 	cmd.Dir = root
 	cmd.Env = append(os.Environ(), "GOWORK=off", "PWD="+root, "CGO_ENABLED=0", "GOOS=linux", "GOARCH="+architecture)
 	if out, err := cmd.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("cannot build provider-finops for an image: %w\n%s", err, out)
+		return "", fmt.Errorf("cannot build %s for an image: %w\n%s", program, err, out)
 	}
-	_, _ = fmt.Fprintf(progress, "built static provider binary in %s\n", time.Since(began).Round(100*time.Millisecond))
+	_, _ = fmt.Fprintf(progress, "built static %s in %s\n", program, time.Since(began).Round(100*time.Millisecond))
 	return binary, nil
 }
 

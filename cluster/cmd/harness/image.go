@@ -17,10 +17,10 @@ import (
 var imageCommand = command{
 	name:    "image",
 	summary: "Build the container image, without Docker, and print its digest.",
-	details: `The image is built from scratch with the static binary, public CA certificates and
-/tmp, and runs as user 65532. The output is a docker-archive for "ctr images import",
-"docker load" or "podman load". The digest is reproducible for the same source and
-Go version.`,
+	details: `The image is built from scratch with the provider, the kubectl plugin, public CA
+certificates and /tmp, and runs as user 65532. The output is a docker-archive for
+"ctr images import", "docker load" or "podman load". The digest is reproducible for
+the same source and Go version.`,
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
 		reference := flags.String("name", imageReference, "image `name` and tag")
 		return defineBuild(flags, "image-%s.tar", func(ctx context.Context, root, architecture, file string) (string, error) {
@@ -56,7 +56,7 @@ func defineBuild(flags *flag.FlagSet, pattern string, do build) func(context.Con
 	}
 }
 
-// buildImage builds the binary, writes its image to file and returns the manifest digest.
+// buildImage builds the binaries, writes their image to file and returns the manifest digest.
 func buildImage(ctx context.Context, root, architecture, reference, file string) (string, error) {
 	dir := filepath.Join(root, "_output", "image-"+architecture)
 	for _, path := range []string{dir, filepath.Dir(file)} {
@@ -68,7 +68,11 @@ func buildImage(ctx context.Context, root, architecture, reference, file string)
 	if err != nil {
 		return "", err
 	}
-	img, err := image.Build(binary)
+	plugin, err := product.BuildStaticPlugin(ctx, root, dir, architecture, os.Stderr)
+	if err != nil {
+		return "", err
+	}
+	img, err := image.BuildWith(binary, plugin)
 	if err != nil {
 		return "", err
 	}
