@@ -70,6 +70,11 @@ node: harness ## Run a cluster with a real node and the provider image (needs ro
 package: harness ## Build the Crossplane package with the embedded image: _output/provider-finops-ARCH.xpkg (ARCH=arm64).
 	@$(HARNESS) package $(if $(ARCH),--arch $(ARCH))
 
+.PHONY: release
+release: ## Build a release into _output/release (VERSION=v0.2.0 REGISTRY=host/path; PUSH=1 uploads it).
+	@go build -C cluster -o $(CURDIR)/$(OUTPUT)/build-release ./cmd/release
+	@$(OUTPUT)/build-release
+
 .PHONY: crossplane
 crossplane: harness ## Run a cluster with Crossplane and the package installed.
 	@$(HARNESS) crossplane

@@ -1,0 +1,61 @@
+package release
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+
+	"github.com/provider-finops/provider-finops/cluster/crossplane"
+	"github.com/provider-finops/provider-finops/cluster/image"
+	"github.com/provider-finops/provider-finops/cluster/process"
+)
+
+// writeImages writes a Crossplane package per architecture and one OCI archive with
+// the images of all architectures. It uses the output of writeBinaries.
+func (b *builder) writeImages(ctx context.Context) error {
+	for _, architecture := range b.imageArchitectures() {
+		dir := b.binaryDir("linux", architecture)
+		img, err := image.BuildWith(filepath.Join(dir, "provider-finops"), filepath.Join(dir, "kubectl-finops"))
+		if err != nil {
+			return err
+		}
+		if err := image.Write(b.imageFile(architecture), b.imageReference(), img); err != nil {
+			return err
+		}
+		if _, err := crossplane.BuildProvider(ctx, b.Root, b.imageFile(architecture), b.packageFile(architecture), b.progress); err != nil {
+			return err
+		}
+	}
+	layout := filepath.Join(b.work, "layout")
+	if err := b.index(ctx, b.imageFile, "--name="+b.imageReference(), "--layout="+layout); err != nil {
+		return err
+	}
+	return archive(filepath.Join(b.dist, "provider-finops_"+b.number()+"_image.tar"), layout, writeTar)
+}
+
+func (b *builder) pushImages(ctx context.Context) error {
+	_, _ = fmt.Fprintf(b.progress, "pushing %s\n", b.imageReference())
+	if err := b.index(ctx, b.imageFile, "--name="+b.imageReference()); err != nil {
+		return err
+	}
+	_, _ = fmt.Fprintf(b.progress, "pushing %s\n", b.packageReference())
+	return b.index(ctx, b.packageFile, "--name="+b.packageReference())
+}
+
+// index runs "pkgtool index" on the file of each architecture.
+func (b *builder) index(ctx context.Context, file func(architecture string) string, flags ...string) error {
+	args := append([]string{"index"}, flags...)
+	for _, architecture := range b.imageArchitectures() {
+		args = append(args, file(architecture))
+	}
+	_, err := output(process.Command(ctx, b.tools.pkgtool, args...))
+	return err
+}
+
+func (b *builder) imageFile(architecture string) string {
+	return filepath.Join(b.work, "image-"+architecture+".tar")
+}
+
+func (b *builder) packageFile(architecture string) string {
+	return filepath.Join(b.dist, "provider-finops_"+b.number()+"_linux_"+architecture+".xpkg")
+}
