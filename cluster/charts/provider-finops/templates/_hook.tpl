@@ -5,7 +5,7 @@ Helm deletes them when the Job succeeds. The argument is a dict:
   root     the chart's context
   command  the subcommand, which also names the objects
   events   the value of helm.sh/hook
-  rule     the Job's only RBAC rule
+  rules    the Job's RBAC rules
   files    optional; mounted in a directory that is passed to the subcommand
 */}}
 {{- define "finops.hook" -}}
@@ -21,7 +21,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   {{- include "finops.hookMetadata" (list . $name 0) | nindent 2 }}
-rules: {{- list .rule | toYaml | nindent 2 }}
+rules: {{- toYaml .rules | nindent 2 }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -9,4 +9,4 @@ an uninstalled older release left.
   {{- $names = append $names ($.Files.Get $path | fromYaml).metadata.name }}
 {{- end }}
 {{- $rule := dict "apiGroups" (list "apiextensions.k8s.io") "resources" (list "customresourcedefinitions") "resourceNames" $names "verbs" (list "create" "patch") }}
-{{ include "finops.hook" (dict "root" . "command" "apply-crds" "events" "pre-install,pre-upgrade" "rule" $rule "files" $files) }}
+{{ include "finops.hook" (dict "root" . "command" "apply-crds" "events" "pre-install,pre-upgrade" "rules" (list $rule) "files" $files) }}
