@@ -1,6 +1,8 @@
 package finops
 
-import "github.com/spf13/cobra"
+import (
+	"github.com/spf13/cobra"
+)
 
 func commands(o *options) []*cobra.Command {
 	return []*cobra.Command{
@@ -9,6 +11,7 @@ func commands(o *options) []*cobra.Command {
 		newDiffCommand(o),
 
 		// Prices.
+		newWhatIfCommand(o),
 
 		// Month end.
 

@@ -1,0 +1,96 @@
+package whatif
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/convert"
+	"github.com/provider-finops/provider-finops/internal/finops/charge"
+	"github.com/provider-finops/provider-finops/internal/finops/pricing"
+)
+
+// These patterns and the checks below repeat the validation of the CRDs, because a
+// price file never passes an API server.
+var (
+	currencyCode = regexp.MustCompile(`^[A-Z]{3}$`)
+	plainDecimal = regexp.MustCompile(`^([0-9]+(\.[0-9]+)?)?$`)
+)
+
+func (p *Prices) addPriceBook(object []byte) error {
+	var book v1alpha1.PriceBook
+	if err := decodeStrict(object, &book); err != nil {
+		return err
+	}
+	switch spec := book.Spec; {
+	case p.PriceBook != nil:
+		return fmt.Errorf("%q is a second PriceBook; keep one, since it replaces all rates", book.Name)
+	case !currencyCode.MatchString(spec.Currency):
+		return fmt.Errorf("spec.currency must be three capital letters, such as EUR, not %.60q", spec.Currency)
+	case spec.ValuationMode != v1alpha1.ValuationModeCurrency:
+		return fmt.Errorf("spec.valuationMode must be currency, not %.60q", spec.ValuationMode)
+	case spec.Rates == nil || *spec.Rates == v1alpha1.PriceRates{}:
+		return errors.New(`spec.rates must have a rate; use "0" to make usage free`)
+	}
+	given := *convert.PriceBook(&book).Rates
+	for _, field := range pricing.Fields() {
+		if !plainDecimal.MatchString(given.Of(field)) {
+			return fmt.Errorf(`spec.rates.%s must be a plain decimal such as "0.031", not %.60q`, field, given.Of(field))
+		}
+	}
+	rates, rounded, err := pricing.Parse(given)
+	if err != nil {
+		return fmt.Errorf("spec.rates: %w", err)
+	}
+	p.PriceBook, p.warnings = &PriceBook{Currency: book.Spec.Currency, Rates: rates}, rounded
+	return nil
+}
+
+func (p *Prices) addOffering(object []byte) error {
+	var offering v1alpha1.Offering
+	if err := decodeStrict(object, &offering); err != nil {
+		return err
+	}
+	var present struct {
+		Spec map[string]any `json:"spec"`
+	}
+	name := offering.Namespace + "/" + offering.Name
+	switch _, repeated := p.Offerings[name]; {
+	case offering.Namespace == "" || offering.Name == "":
+		return errors.New("metadata.namespace and metadata.name must name the Offering to replace")
+	case repeated:
+		return fmt.Errorf("the Offering %q is repeated; keep one", name)
+	case json.Unmarshal(object, &present) != nil || present.Spec["pricing"] == nil:
+		return errors.New("spec.pricing is required; use {} to make the Offering free")
+	}
+	terms := offering.Spec.Pricing
+	if err := validatePricing(terms); err != nil {
+		return fmt.Errorf("spec.pricing of Offering %q: %w", name, err)
+	}
+	slices.SortFunc(terms.ResourcePricing, func(a, b v1alpha1.Meter) int { return cmp.Compare(a.Name, b.Name) })
+	p.Offerings[name] = terms
+	return nil
+}
+
+func validatePricing(p v1alpha1.Pricing) error {
+	if fee := p.SubscriptionFee; fee != nil && fee.Currency != "" && !currencyCode.MatchString(fee.Currency) {
+		return fmt.Errorf("subscriptionFee.currency must be three capital letters, such as EUR, not %.60q", fee.Currency)
+	}
+	for i, meter := range p.ResourcePricing {
+		switch m := meter.Margins; {
+		case !slices.Contains(charge.Sources(), pricing.Meter(meter.Name)):
+			return fmt.Errorf("resourcePricing[%d].name must be one of %v, not %.60q", i, charge.Sources(), meter.Name)
+		case m == nil:
+		case m.AbsoluteMicros != nil && m.FactorMilli != nil:
+			return fmt.Errorf("resourcePricing[%d].margins must have only one of absoluteMicros and factorMilli", i)
+		case *cmp.Or(m.AbsoluteMicros, m.FactorMilli, new(int64)) < 0:
+			return fmt.Errorf("resourcePricing[%d].margins must not be negative; for a discount of 10%%, use factorMilli: 900", i)
+		}
+	}
+	_, err := convert.Terms(p)
+	return err
+}

@@ -1,0 +1,170 @@
+package whatif
+
+import (
+	"cmp"
+	"context"
+	_ "embed"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/finops/bill"
+	"github.com/provider-finops/provider-finops/internal/finops/charge"
+	"github.com/provider-finops/provider-finops/internal/finops/hour"
+	"github.com/provider-finops/provider-finops/internal/finops/pricing"
+)
+
+var (
+	//go:embed sql/charges.sql
+	chargesSQL string
+	//go:embed sql/charges_without_currency.sql
+	chargesWithoutCurrencySQL string
+)
+
+// A repricer holds the state of one Compute call. Its memory does not grow with the
+// length of the period.
+type repricer struct {
+	*catalog
+
+	snapshot   *billing.Snapshot
+	usage      *usageReader
+	calculator charge.Calculator
+
+	before, after *bill.Grouping
+	charged       map[pricing.Meter]bool // The repriced usage meters that have stored amounts.
+
+	// Hours of Subscriptions that keep their amounts because they were not reproduced.
+	keptHours int
+	firstKept string
+}
+
+// repriceDay adds a day, or a part of one, to the result. Only Subscriptions whose
+// daily sums are not reproduced are compared hour by hour.
+func (r *repricer) repriceDay(ctx context.Context, day bill.Period) error {
+	differing, err := r.reprice(ctx, day, r.subscriptions, r.uids)
+	if err != nil || len(differing) == 0 {
+		return err
+	}
+	uids := make([]string, len(differing))
+	for i, s := range differing {
+		uids[i] = s.uid
+	}
+	for start := day.From; start.Before(day.To); start = start.Add(hour.Length) {
+		kept, err := r.reprice(ctx, bill.Period{From: start, To: start.Add(hour.Length)}, differing, uids)
+		if err != nil {
+			return err
+		}
+		for _, s := range kept {
+			r.keptHours, r.firstKept = r.keptHours+1, cmp.Or(r.firstKept, s.describe(start))
+			for i := range s.lines {
+				s.lines[i].computed[proposed] = s.lines[i].stored
+			}
+			if err := r.addToResult(s, start); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// reprice adds the Subscriptions whose charges in p are reproduced to the result, and
+// returns the others. uids selects the same Subscriptions in SQL.
+func (r *repricer) reprice(ctx context.Context, p bill.Period, selected []*subscription, uids []string) (differing []*subscription, err error) {
+	for _, s := range selected {
+		s.stored, s.lines = s.stored[:0], s.lines[:0]
+	}
+	skipped, err := r.readCharges(ctx, chargesSQL, p, uids)
+	if err == nil && skipped {
+		_, err = r.readCharges(ctx, chargesWithoutCurrencySQL, p, uids)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("cannot read the charges of %s: %w", p, err)
+	}
+	for start := p.From; start.Before(p.To); start = start.Add(hour.Length) {
+		if err := r.priceHour(ctx, start, selected); err != nil {
+			return nil, err
+		}
+	}
+	for _, s := range selected {
+		if !s.reproduced() {
+			differing = append(differing, s)
+		} else if err := r.addToResult(s, p.From); err != nil {
+			return nil, err
+		}
+	}
+	return differing, nil
+}
+
+// readCharges adds the stored charges to their Subscriptions. It reports whether it
+// skipped any because they have no currency.
+func (r *repricer) readCharges(ctx context.Context, sql string, p bill.Period, uids []string) (skipped bool, err error) {
+	var (
+		versionID, offeringID int64
+		hours                 storedRange
+		sum                   charge.Row
+		details               *charge.Details
+	)
+	rows, _ := r.snapshot.Tx.Query(ctx, sql, pgx.StrictNamedArgs{"cluster_id": r.snapshot.ClusterID, "from": p.From, "to": p.To, "uids": uids})
+	_, err = pgx.ForEachRow(rows, []any{&versionID, &offeringID, (*string)(&sum.Source), &sum.Currency, &hours.first, &hours.last, (*int64)(&sum.Amount), &details}, func() error {
+		if hours.version, hours.offering = r.versions[versionID], r.offerings[offeringID]; hours.version == nil || hours.offering == nil {
+			return errors.New("a charge run has just added a version; try again")
+		}
+		if sum.Currency == "" {
+			skipped = true
+			return nil
+		}
+		if sum.Source != pricing.MeterSubscription && sum.Amount > 0 && hours.offering.repriceUsage {
+			r.charged[sum.Source] = true
+		}
+		sum.Details = *cmp.Or(details, &charge.Details{})
+		return hours.version.subscription.addStored(hours, sum)
+	})
+	return skipped, err
+}
+
+func (r *repricer) priceHour(ctx context.Context, start time.Time, selected []*subscription) error {
+	metered, end := false, start.Add(hour.Length)
+	for _, s := range selected {
+		s.selectHour(start, end)
+		metered = metered || s.metered
+	}
+	if metered {
+		err := r.usage.read(ctx, start, func(v *version, reading *charge.Reading) {
+			if s := v.subscription; s.metered && s.version == v {
+				r.calculator.Add(&s.usage, reading, s.active, start)
+			}
+		})
+		if err != nil {
+			return fmt.Errorf("cannot read the allocations of %s: %w", start.Format(time.RFC3339), err)
+		}
+	}
+	for _, s := range selected {
+		if s.metered = false; s.offering == nil {
+			continue
+		}
+		for at := range sides {
+			if err := s.priceHour(&r.calculator, start, at, r.books[at]); err != nil {
+				return fmt.Errorf("cannot reprice %s: %w", s.describe(start), err)
+			}
+		}
+	}
+	return nil
+}
+
+func (r *repricer) addToResult(s *subscription, day time.Time) error {
+	for _, l := range s.lines {
+		if l.stored == 0 && l.computed[proposed] == 0 {
+			continue
+		}
+		before := bill.Entry{Version: l.version.properties, Meter: string(l.meter), Time: day, Currency: l.currency, Amount: bill.Micros(l.stored)}
+		after := before
+		after.Amount = bill.Micros(l.computed[proposed])
+		if err := cmp.Or(r.before.Add(before), r.after.Add(after)); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,147 @@
+package whatif
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/finops/charge"
+	"github.com/provider-finops/provider-finops/internal/finops/hour"
+	"github.com/provider-finops/provider-finops/internal/finops/money"
+	"github.com/provider-finops/provider-finops/internal/finops/pricing"
+	"github.com/provider-finops/provider-finops/internal/finops/tick"
+)
+
+// A subscription holds the history of one Subscription and its running amounts.
+type subscription struct {
+	uid      string
+	versions []*version // Oldest first.
+	active   tick.ActivePeriod
+	finalEnd time.Time // The end of its last final hour.
+	complete bool      // It has ended and no charge is outstanding, so later hours are final too.
+
+	// The day or hour that is being repriced.
+	stored []storedRange
+	lines  []line
+
+	// The hour that is being repriced.
+	version     *version
+	offering    *offering // Nil if the hour is not final.
+	feeCurrency string    // Of the most recent fee.
+	metered     bool      // The hour's usage is needed.
+	usage       charge.Tally
+}
+
+// A storedRange is the hours, both included, in which final charges name the same versions.
+type storedRange struct {
+	first, last time.Time
+	version     *version
+	offering    *offering
+	feeCurrency string // Empty for usage.
+}
+
+// A line compares the amounts of one version, meter and currency.
+type line struct {
+	version  *version
+	meter    pricing.Meter
+	currency string
+
+	stored   money.Micros
+	computed [sides]money.Micros
+}
+
+// line finds or adds a line. The pointer is valid until the next call.
+func (s *subscription) line(v *version, meter pricing.Meter, currency string) *line {
+	for i := range s.lines {
+		if l := &s.lines[i]; l.version == v && l.meter == meter && l.currency == currency {
+			return l
+		}
+	}
+	s.lines = append(s.lines, line{version: v, meter: meter, currency: currency})
+	return &s.lines[len(s.lines)-1]
+}
+
+// reproduced reports whether the original prices give the stored amounts.
+func (s *subscription) reproduced() bool {
+	return !slices.ContainsFunc(s.lines, func(l line) bool { return l.stored != l.computed[original] })
+}
+
+// addStored adds a sum of final charges. If their price stays, it counts on both sides.
+func (s *subscription) addStored(hours storedRange, sum charge.Row) error {
+	reprice := hours.offering.repriceUsage
+	if sum.Source == pricing.MeterSubscription {
+		reprice, hours.feeCurrency = hours.offering.repriceFee, sum.Currency
+	}
+	s.stored = append(s.stored, hours)
+	return sum.EachCurrency(func(currency string, amount money.Micros) error {
+		l := s.line(hours.version, sum.Source, currency)
+		if reprice {
+			return addTo(amount, &l.stored)
+		}
+		return addTo(amount, &l.stored, &l.computed[original], &l.computed[proposed])
+	})
+}
+
+// selectHour sets the versions that apply to an hour: those that its charges name,
+// or for a final hour without charges those that were current at its end.
+func (s *subscription) selectHour(start, end time.Time) {
+	s.offering = nil
+	for i := range s.stored {
+		if r := &s.stored[i]; !start.Before(r.first) && !start.After(r.last) {
+			s.version, s.offering, s.feeCurrency = r.version, r.offering, cmp.Or(r.feeCurrency, s.feeCurrency)
+		}
+	}
+	activated := !s.active.ActivatedAt.IsZero() && s.active.ActivatedAt.Before(end)
+	if s.offering == nil && activated && (s.complete || start.Before(s.finalEnd)) {
+		for _, v := range s.versions {
+			if s.offering == nil || !v.validFrom.After(end) {
+				s.version, s.offering = v, v.offering
+			}
+		}
+	}
+	s.metered = s.offering != nil && s.offering.repriceUsage && len(s.version.sources) > 0 &&
+		(!s.active.Ended() || start.Before(s.active.DeactivatedAt))
+	s.usage.Reset()
+}
+
+// priceHour adds the charges of the selected hour at the prices of one side.
+func (s *subscription) priceHour(calculator *charge.Calculator, start time.Time, at side, books charge.PriceBooks) error {
+	add := func(meter pricing.Meter, row charge.Row) error {
+		if row.Amount == 0 {
+			return nil
+		}
+		return row.EachCurrency(func(currency string, amount money.Micros) error {
+			return addTo(amount, &s.line(s.version, meter, currency).computed[at])
+		})
+	}
+	terms := &s.offering.terms[at]
+	if s.offering.repriceFee && terms.Fee != nil {
+		amount, err := terms.Fee.Apply(s.active).Amount(start, start.Add(hour.Length))
+		if err = cmp.Or(err, add(pricing.MeterSubscription, charge.Row{Amount: amount, Currency: cmp.Or(terms.FeeCurrency, s.feeCurrency)})); err != nil {
+			return err
+		}
+	}
+	for _, meter := range terms.Meters {
+		row, err := calculator.Price(&s.usage, meter, books)
+		if err = cmp.Or(err, add(meter.Name, row)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *subscription) describe(start time.Time) string {
+	p := s.versions[0].properties
+	return fmt.Sprintf("%s/%s at %s", p.Namespace, p.Name, start.Format(time.RFC3339))
+}
+
+// addTo adds a charge to each sum, or returns money.ErrOverflow. Charges are never negative.
+func addTo(amount money.Micros, sums ...*money.Micros) error {
+	for _, sum := range sums {
+		if *sum += amount; *sum < 0 {
+			return money.ErrOverflow
+		}
+	}
+	return nil
+}

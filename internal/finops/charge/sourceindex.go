@@ -1,0 +1,43 @@
+package charge
+
+import (
+	"slices"
+	"strings"
+)
+
+// A SourceIndex finds the owners of the usage sources that select a workload, without
+// testing every source. It is keyed by a source's namespace and name.
+type SourceIndex[T comparable] map[[2]string][]ownedSource[T]
+
+type ownedSource[T any] struct {
+	source Source
+	owner  T
+}
+
+// Add indexes a source.
+func (x SourceIndex[T]) Add(source Source, owner T) {
+	key := [2]string{source.Namespace, source.Name}
+	x[key] = append(x[key], ownedSource[T]{source, owner})
+}
+
+// Owners returns each owner of a source that selects w once.
+func (x SourceIndex[T]) Owners(w Workload) []T {
+	var owners []T
+	try := func(name string) {
+		for _, namespace := range []string{w.Namespace, ""} {
+			for _, s := range x[[2]string{namespace, name}] {
+				if s.source.Selects(w) && !slices.Contains(owners, s.owner) {
+					owners = append(owners, s.owner)
+				}
+			}
+		}
+	}
+	try("")
+	// A source names the controller or the pod, possibly without generated suffixes.
+	for _, name := range []string{w.Controller, w.Pod} {
+		for ; name != ""; name = name[:max(0, strings.LastIndexAny(name, "- "))] {
+			try(name)
+		}
+	}
+	return owners
+}
