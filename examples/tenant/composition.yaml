@@ -185,7 +185,8 @@ spec:
               - {fromFieldPath: metadata.namespace, toFieldPath: spec.lifecycle.targetRef.namespace}
               - {fromFieldPath: metadata.namespace, toFieldPath: 'spec.usageSources[0].namespace'}
               - {type: PatchSet, patchSetName: web-status}
-    # Every resource above needs a filter, or it is composed for all Tenants.
+    # Every resource above needs a filter, or it is composed for all Tenants. The
+    # has() guards allow rendering without the XRD's defaults.
     - step: what-is-ordered
       functionRef:
         name: function-cel-filter
@@ -196,19 +197,31 @@ spec:
           - name: standard
             expression: observed.composite.resource.spec.plan == "standard"
           - name: standard-backup
-            expression: observed.composite.resource.spec.plan == "standard" && observed.composite.resource.spec.addOns.backup == true
+            expression: >-
+              observed.composite.resource.spec.plan == "standard" && has(observed.composite.resource.spec.addOns) &&
+              has(observed.composite.resource.spec.addOns.backup) && observed.composite.resource.spec.addOns.backup == true
           - name: standard-audit
-            expression: observed.composite.resource.spec.plan == "standard" && observed.composite.resource.spec.addOns.audit == true
+            expression: >-
+              observed.composite.resource.spec.plan == "standard" && has(observed.composite.resource.spec.addOns) &&
+              has(observed.composite.resource.spec.addOns.audit) && observed.composite.resource.spec.addOns.audit == true
           - name: standard-web
-            expression: observed.composite.resource.spec.plan == "standard" && observed.composite.resource.spec.addOns.web == true
+            expression: >-
+              observed.composite.resource.spec.plan == "standard" && has(observed.composite.resource.spec.addOns) &&
+              has(observed.composite.resource.spec.addOns.web) && observed.composite.resource.spec.addOns.web == true
           - name: business
             expression: observed.composite.resource.spec.plan == "business"
           - name: business-backup
-            expression: observed.composite.resource.spec.plan == "business" && observed.composite.resource.spec.addOns.backup == true
+            expression: >-
+              observed.composite.resource.spec.plan == "business" && has(observed.composite.resource.spec.addOns) &&
+              has(observed.composite.resource.spec.addOns.backup) && observed.composite.resource.spec.addOns.backup == true
           - name: business-audit
-            expression: observed.composite.resource.spec.plan == "business" && observed.composite.resource.spec.addOns.audit == true
+            expression: >-
+              observed.composite.resource.spec.plan == "business" && has(observed.composite.resource.spec.addOns) &&
+              has(observed.composite.resource.spec.addOns.audit) && observed.composite.resource.spec.addOns.audit == true
           - name: business-web
-            expression: observed.composite.resource.spec.plan == "business" && observed.composite.resource.spec.addOns.web == true
+            expression: >-
+              observed.composite.resource.spec.plan == "business" && has(observed.composite.resource.spec.addOns) &&
+              has(observed.composite.resource.spec.addOns.web) && observed.composite.resource.spec.addOns.web == true
     - step: readiness
       functionRef:
         name: function-auto-ready
