@@ -6,6 +6,9 @@ metadata:
   labels:
     # Charges are grouped by this label's value at the time of the charge.
     stakater.com/tenant: acme
+  annotations:
+    # The team's other namespaces, comma-separated. policy.yaml enforces the list.
+    platform.example.org/workload-namespaces: payments
 ---
 apiVersion: platform.example.org/v1
 kind: Tenant
