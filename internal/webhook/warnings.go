@@ -46,7 +46,7 @@ func inspect[T any](req admission.Request, check func(before, after *T) []warnin
 func subscriptionWarnings(before, after *v1alpha1.Subscription) []warning.Warning {
 	found := append(subscription.SpecWarnings(after), subscription.EditWarnings(before, after.Spec)...)
 	if l := after.Spec.Lifecycle; l != nil {
-		if v := gate.SelfTarget(member(after).Key, subscription.Target(l.TargetRef)); !v.Passes() {
+		if v := gate.SelfTarget(member(after).Key, convert.GateTarget(l.TargetRef)); !v.Passes() {
 			found = append(found, warning.Warning{Reason: warning.Reason(v.Reason), Message: v.Message})
 		}
 	}

@@ -21,16 +21,21 @@ func SelfParent(self ref.Key, parent *ref.Key) Verdict {
 	return Verdict{CircularDependencyDetected, fmt.Sprintf("subscription %s names itself as its parent", self)}
 }
 
-// SelfTarget fails if a Subscription references itself as its target. It ignores
-// the API version and the case of the kind, because discovery also resolves
-// "subscription". Both admission and the target gate call it.
+// SelfTarget fails if a Subscription references itself as its target. Both
+// admission and the target gate call it.
 func SelfTarget(self ref.Key, target *Target) Verdict {
-	if target == nil {
-		return Verdict{}
-	}
-	group, _, versioned := strings.Cut(target.APIVersion, "/")
-	if !versioned || group != subscriptionGroup || !strings.EqualFold(target.Kind, subscriptionKind) || target.Namespace != self.Namespace || target.Name != self.Name {
+	if key, ok := target.Subscription(); !ok || key != self {
 		return Verdict{}
 	}
 	return Verdict{TargetIsSelfReference, fmt.Sprintf("subscription %s names itself as its target", self)}
+}
+
+// Subscription returns the target's key if it is a Subscription. It ignores the API
+// version and the case of the kind, because discovery also resolves "subscription".
+func (t *Target) Subscription() (ref.Key, bool) {
+	if t == nil {
+		return ref.Key{}, false
+	}
+	group, _, versioned := strings.Cut(t.APIVersion, "/")
+	return ref.Key{Namespace: t.Namespace, Name: t.Name}, versioned && group == subscriptionGroup && strings.EqualFold(t.Kind, subscriptionKind)
 }

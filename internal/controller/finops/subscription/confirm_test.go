@@ -24,6 +24,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/finops/index"
 	"github.com/provider-finops/provider-finops/internal/controller/mirror"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
+	"github.com/provider-finops/provider-finops/internal/convert"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
@@ -333,7 +334,7 @@ func TestChargedToUsesHourlyBucket(t *testing.T) {
 		{Granularity: v1alpha1.CostGranularityDay, Start: earlier},
 		{Granularity: v1alpha1.CostGranularityHour, Start: charged},
 	}
-	if got := gateSubscription(s).ChargedTo; got == nil || !got.Equal(charged.Time) {
+	if got := convert.GateSubscription(s).ChargedTo; got == nil || !got.Equal(charged.Time) {
 		t.Errorf("ChargedTo = %v, want %v", got, charged)
 	}
 }

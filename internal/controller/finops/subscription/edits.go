@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/convert"
 	"github.com/provider-finops/provider-finops/internal/finops/gate"
 	"github.com/provider-finops/provider-finops/internal/finops/warning"
 )
@@ -29,7 +30,7 @@ func specTarget(spec v1alpha1.SubscriptionSpec) *gate.Target {
 	if spec.Lifecycle == nil {
 		return nil
 	}
-	return Target(spec.Lifecycle.TargetRef)
+	return convert.GateTarget(spec.Lifecycle.TargetRef)
 }
 
 // reconciledGeneration is the last generation that a controller reconciled. The

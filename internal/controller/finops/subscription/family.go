@@ -32,7 +32,7 @@ type view struct {
 // with the API server. A deactivation needs proof that no provider exists, so for an
 // active Subscription the live view lists the whole family.
 func (e *external) readFamily(ctx context.Context, from view, in gate.Input) gate.Read[family.Family] {
-	required := requirements(in)
+	required := in.Requirements()
 	root := in.Self.Root
 	if found, err := in.Root.Get(); root == "" && err == nil && found != nil {
 		root = *found
@@ -115,18 +115,6 @@ func (e *external) addAncestors(ctx context.Context, known map[ref.Key]family.Me
 		known[m.Key] = m
 	}
 	return nil
-}
-
-// requirements returns the Offerings required by the current and the recorded terms.
-func requirements(in gate.Input) []ref.Key {
-	var required []ref.Key
-	if o, err := in.Offering.Get(); err == nil && o != nil {
-		required = append(required, o.Terms.Requires...)
-	}
-	if r, err := in.Recorded.Get(); err == nil && r != nil {
-		required = append(required, r.Terms.Requires...)
-	}
-	return required
 }
 
 // listMembers lists Subscriptions from the cache. It only reads them, so it skips

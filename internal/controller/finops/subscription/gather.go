@@ -25,7 +25,7 @@ func (e *external) gather(ctx context.Context, s *v1alpha1.Subscription, from vi
 // read fetches the objects that the gates need. A failed read is recorded in the
 // input, so the other gates can still be evaluated.
 func (e *external) read(ctx context.Context, s *v1alpha1.Subscription, from view) gate.Input {
-	in := gate.Input{Self: gateSubscription(s), Rules: e.rules, Restoring: e.restoring(s)}
+	in := gate.Input{Self: convert.GateSubscription(s), Rules: e.rules, Restoring: e.restoring(s)}
 	readsTarget := in.Self.Target != nil && gate.TargetPermitted(in).Passes()
 	if in.Self.Deleting || in.Self.DeactivatedAt != nil || !readsTarget {
 		e.targets.watches.unregister(ctx, s.UID)
@@ -54,46 +54,8 @@ func (e *external) read(ctx context.Context, s *v1alpha1.Subscription, from view
 	return in
 }
 
-// gateSubscription converts a Subscription to the type of package gate.
-func gateSubscription(s *v1alpha1.Subscription) gate.Subscription {
-	g := gate.Subscription{
-		UID:      string(s.UID),
-		Key:      ref.Key{Namespace: s.Namespace, Name: s.Name},
-		Offering: key(s.Spec.OfferingRef),
-		Deleting: s.DeletionTimestamp != nil,
-		Root:     s.Status.CompatibilityRoot,
-	}
-	if s.Spec.Parent != nil {
-		parent := key(s.Spec.Parent.SubscriptionRef)
-		g.Parent = &parent
-	}
-	if l := s.Spec.Lifecycle; l != nil {
-		policy := gate.Policy(l.OnParentDeactivate)
-		g.OnParentDeactivate = &policy
-		g.Target = Target(l.TargetRef)
-	}
-	g.TargetGate = gate.TargetGate(s.Annotations[v1alpha1.AnnotationTargetGate])
-	if at := s.Status.ActivatedAt; at != nil {
-		g.ActivatedAt = &at.Time
-	}
-	if at := s.Status.DeactivatedAt; at != nil {
-		g.DeactivatedAt = &at.Time
-	}
-	g.ChargedTo = convert.LastChargeRunHour(s)
-	g.WallActivatedAt = convert.ActiveSince(s)
-	return g
-}
-
-// Target converts a target reference to the type of package gate. Nil stays nil.
-func Target(r *v1alpha1.TargetReference) *gate.Target {
-	if r == nil {
-		return nil
-	}
-	return &gate.Target{APIVersion: r.APIVersion, Kind: r.Kind, Namespace: r.Namespace, Name: r.Name}
-}
-
 // member converts a Subscription to a family member.
-func member(s *v1alpha1.Subscription) family.Member { return gateSubscription(s).Member() }
+func member(s *v1alpha1.Subscription) family.Member { return convert.GateSubscription(s).Member() }
 
 func key(r v1alpha1.ObjectReference) ref.Key { return ref.Key{Namespace: r.Namespace, Name: r.Name} }
 

@@ -24,7 +24,7 @@ func (e *external) restoredCoverage(ctx context.Context, in gate.Input) []ref.Ke
 		return nil
 	}
 	of := in.Self.Member()
-	return slices.DeleteFunc(requirements(in), func(offering ref.Key) bool {
+	return slices.DeleteFunc(in.Requirements(), func(offering ref.Key) bool {
 		if _, covered := listed.Provider(of, offering); covered {
 			return true
 		}

@@ -2,8 +2,6 @@ package subscription
 
 import (
 	"context"
-	"encoding/json"
-	"strings"
 	"sync"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/errors"
@@ -11,6 +9,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/convert"
 	"github.com/provider-finops/provider-finops/internal/finops/gate"
 )
 
@@ -25,49 +24,7 @@ func readOffering(ctx context.Context, from client.Reader, r v1alpha1.ObjectRefe
 	case !ok:
 		return gate.Gone[gate.Offering]()
 	}
-	text, err := json.Marshal(o.Spec)
-	if err != nil {
-		return gate.Failed[gate.Offering](errors.Wrapf(err, "cannot encode the spec of offering %s", key(r)))
-	}
-	return gate.Found(gate.Offering{
-		UID:               string(o.UID),
-		CreatedAt:         o.CreationTimestamp.Time,
-		Ready:             o.Status.Ready == "True",
-		AllowedNamespaces: allowedNamespaces(o),
-		Metered:           len(o.Spec.Pricing.ResourcePricing) > 0,
-		SpecJSON:          string(text),
-		Terms:             terms(o.Spec),
-	})
-}
-
-// allowedNamespaces returns the namespaces that may subscribe to an Offering, or nil
-// if all may. An empty annotation allows none.
-func allowedNamespaces(o *v1alpha1.Offering) []string {
-	list, ok := o.Annotations[v1alpha1.AnnotationAllowedNamespaces]
-	if !ok {
-		return nil
-	}
-	names := strings.Split(list, ",")
-	for i := range names {
-		names[i] = strings.TrimSpace(names[i])
-	}
-	return names
-}
-
-// terms extracts the requirements and the lifecycle policy of an Offering.
-func terms(spec v1alpha1.OfferingSpec) gate.Terms {
-	var t gate.Terms
-	if spec.Compatibility != nil {
-		for _, r := range spec.Compatibility.RequiredOfferings {
-			t.Requires = append(t.Requires, key(r))
-		}
-	}
-	if spec.Lifecycle != nil {
-		policy := gate.Policy(spec.Lifecycle.OnParentDeactivate)
-		t.OnParentDeactivate = &policy
-		t.ForbidsOverride = spec.Lifecycle.AllowOverride != nil && !*spec.Lifecycle.AllowOverride
-	}
-	return t
+	return convert.GateOffering(o)
 }
 
 // readRecordedTerms returns the terms that the database recorded at activation. They
@@ -119,15 +76,10 @@ func (r *recordedTerms) get(ctx context.Context, uid string) gate.Read[gate.Reco
 	if !ok {
 		return gate.Gone[gate.Recorded]()
 	}
-	var spec v1alpha1.OfferingSpec
-	if err := json.Unmarshal(row.Spec, &spec); err != nil {
-		return gate.Failed[gate.Recorded](errors.Wrapf(err, "cannot decode the recorded terms of offering %q", uid))
-	}
-	text, err := json.Marshal(spec)
+	t, err := convert.GateRecorded(uid, row.Spec)
 	if err != nil {
-		return gate.Failed[gate.Recorded](errors.Wrapf(err, "cannot encode the recorded terms of offering %q", uid))
+		return gate.Failed[gate.Recorded](err)
 	}
-	t := gate.Recorded{OfferingUID: uid, SpecJSON: string(text), Terms: terms(spec)}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.known[uid] = t

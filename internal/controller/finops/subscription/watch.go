@@ -254,7 +254,7 @@ func offeringChanged() predicate.Predicate {
 			before, ok := e.ObjectOld.(*v1alpha1.Offering)
 			after, same := e.ObjectNew.(*v1alpha1.Offering)
 			return ok && same && (before.Status.Ready != after.Status.Ready || before.UID != after.UID ||
-				!slices.Equal(allowedNamespaces(before), allowedNamespaces(after)))
+				!slices.Equal(convert.AllowedNamespaces(before), convert.AllowedNamespaces(after)))
 		},
 	}
 }

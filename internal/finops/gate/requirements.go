@@ -1,0 +1,15 @@
+package gate
+
+import "github.com/provider-finops/provider-finops/internal/finops/ref"
+
+// Requirements returns the Offerings required by the current and the recorded terms.
+func (in Input) Requirements() []ref.Key {
+	var required []ref.Key
+	if o, err := in.Offering.Get(); err == nil && o != nil {
+		required = append(required, o.Terms.Requires...)
+	}
+	if r, err := in.Recorded.Get(); err == nil && r != nil {
+		required = append(required, r.Terms.Requires...)
+	}
+	return required
+}
