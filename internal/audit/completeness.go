@@ -36,6 +36,10 @@ type CompletenessQuery struct {
 
 	// RequireFinal makes every hour before Request.To due, without any grace.
 	RequireFinal bool
+
+	// KnownFees holds, by uid, the hours with a final fee row of Subscriptions whose charges
+	// the caller has read. Those are not read again, so StaleCharges is not reported for them.
+	KnownFees map[string]postgres.Hours
 }
 
 // CheckCompleteness connects and runs Completeness on one snapshot. It also reports the
@@ -56,7 +60,7 @@ func CheckCompleteness(ctx context.Context, s Settings, q Request, now time.Time
 	if err != nil {
 		return nil, fmt.Errorf("cannot check completeness: %w", err)
 	}
-	duplicates, err := checkDuplicateLedgers(ctx, s, q)
+	duplicates, err := DuplicateLedgers(ctx, s, q)
 	if err != nil {
 		return nil, err
 	}
@@ -79,7 +83,7 @@ func Completeness(ctx context.Context, db postgres.DB, q CompletenessQuery) ([]F
 		return nil, err
 	}
 	c.Now = latest(q.Now, latest(c.progress.CollectedAt, c.progress.ChargedAt))
-	subscriptions, err := loadCoverage(ctx, db, q.ClusterID, c.Request.UID, c.hours)
+	subscriptions, err := loadCoverage(ctx, db, q.ClusterID, c.Request.UID, c.hours, q.KnownFees)
 	if err != nil {
 		return nil, err
 	}

@@ -2,6 +2,8 @@ package audit
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
@@ -17,8 +19,8 @@ type coverage struct {
 	bill charge.Bill
 }
 
-func loadCoverage(ctx context.Context, db postgres.DB, clusterID, uid string, hours postgres.Hours) ([]coverage, error) {
-	records, err := postgres.ChargeCoverages(ctx, db, clusterID, uid, hours)
+func loadCoverage(ctx context.Context, db postgres.DB, clusterID, uid string, hours postgres.Hours, knownFees map[string]postgres.Hours) ([]coverage, error) {
+	records, err := postgres.ChargeCoverages(ctx, db, clusterID, uid, hours, slices.Collect(maps.Keys(knownFees)))
 	if err != nil {
 		return nil, err
 	}
@@ -35,6 +37,9 @@ func loadCoverage(ctx context.Context, db postgres.DB, clusterID, uid string, ho
 	}
 	all := make([]coverage, len(records))
 	for i, r := range records {
+		if fees, ok := knownFees[r.UID]; ok {
+			r.FinalFees = between(fees.First, fees.End)
+		}
 		all[i] = coverage{r, versions[i].bill}
 	}
 	return all, nil

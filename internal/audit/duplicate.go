@@ -10,10 +10,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/hour"
 )
 
-// checkDuplicateLedgers reports the hours that are charged both in the audited ledger
+// DuplicateLedgers reports the hours that are charged both in the audited ledger
 // and in one of s.OtherLedgers. A ledger is the data under one schema and cluster ID. A
 // cluster has several if stray whitespace changed either setting.
-func checkDuplicateLedgers(ctx context.Context, s Settings, q Request) ([]Finding, error) {
+func DuplicateLedgers(ctx context.Context, s Settings, q Request) ([]Finding, error) {
 	if len(s.OtherLedgers) == 0 {
 		return nil, nil
 	}

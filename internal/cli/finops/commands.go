@@ -14,6 +14,9 @@ func commands(o *options) []*cobra.Command {
 		newWhatIfCommand(o),
 
 		// Month end.
+		newAdjustCommand(o),
+		newCloseCommand(o),
+		newStatementsCommand(o),
 
 		// Export.
 

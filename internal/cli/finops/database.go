@@ -40,7 +40,7 @@ func (o *options) store(ctx context.Context) (*billing.Store, error) {
 	for _, other := range unused {
 		o.warnf("using %s; this cluster also has rows under %s, which may charge the same hours: invoice each hour from only one", use, other)
 	}
-	s.Database.Schema = use.Schema
+	s.Database.Schema, s.ClusterID, s.OtherLedgers = use.Schema, use.ClusterID, unused
 	pool, err := postgres.NewPool(ctx, s.Database)
 	if err != nil {
 		return nil, err
@@ -50,7 +50,7 @@ func (o *options) store(ctx context.Context) (*billing.Store, error) {
 		postgres.Close(ctx, pool)
 		return nil, err
 	}
-	o.opened = store
+	o.opened, o.located = store, s
 	return store, nil
 }
 

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
+	"github.com/provider-finops/provider-finops/internal/audit"
 	"github.com/provider-finops/provider-finops/internal/billing"
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
 )
@@ -26,6 +27,7 @@ type options struct {
 
 	parsed  bool // Until it is set, every error is a usage error.
 	opened  *billing.Store
+	located audit.Settings // The settings of opened.
 	spinner *spinner
 }
 

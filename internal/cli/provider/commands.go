@@ -27,7 +27,8 @@ const verifyUsage = `provider-finops verify [--from HOUR] [--to HOUR] [--subscri
 
 Recomputes every final charge from the recorded versions, PriceBooks and
 allocations, and prints each difference. Also reports missing hours, hours charged
-twice, unsettled Subscriptions and stale provisional rows.
+twice, unsettled Subscriptions and stale provisional rows. For closed months, it
+checks the numbers, lines and rounding of the statements.
 
 Exit code 0: no differences; 1: differences, completeness findings with --strict,
 or the check failed; 2: invalid arguments.
@@ -70,6 +71,11 @@ func verify(ctx context.Context, args []string, getenv func(string) string, stdo
 	if err != nil {
 		return exitFailure(stderr, err)
 	}
+	inStatements, err := verifyStatements(ctx, settings, q, stdout)
+	if err != nil {
+		return exitFailure(stderr, err)
+	}
+	result.Differences += inStatements
 	// Without --to, the check ends at the last run, so that a backup also passes.
 	var now time.Time
 	if !q.To.IsZero() {

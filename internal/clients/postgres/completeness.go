@@ -89,13 +89,14 @@ type timeRanges = pgtype.Multirange[pgtype.Range[time.Time]]
 
 // ChargeCoverages returns the coverage within hours, ordered by name and activation.
 // A uid selects that Subscription and the others that have had its name.
-func ChargeCoverages(ctx context.Context, db DB, clusterID, uid string, hours Hours) ([]ChargeCoverage, error) {
+// The charges of the uids in skip are not read.
+func ChargeCoverages(ctx context.Context, db DB, clusterID, uid string, hours Hours, skip []string) ([]ChargeCoverage, error) {
 	rows, err := queryStructs[struct {
 		ChargeCoverage
 
 		FeeRanges         timeRanges `db:"final_fees"`
 		ProvisionalRanges timeRanges `db:"provisional"`
-	}](ctx, db, chargeCoverageSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "uid": uid, "first_window": hours.First, "end_window": hours.End})
+	}](ctx, db, chargeCoverageSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "uid": uid, "first_window": hours.First, "end_window": hours.End, "skip": skip})
 	if err != nil {
 		return nil, fmt.Errorf("cannot read which hours were charged: %w", err)
 	}

@@ -26,12 +26,14 @@ SELECT s.uid::text AS uid,
                       ORDER BY id DESC
                       LIMIT 1) AS o ON true
   LEFT JOIN subscription_watermarks AS w ON w.cluster_id = @cluster_id AND w.subscription_uid = s.uid
+  LEFT JOIN unnest(@skip::text[]::uuid[]) AS skipped (uid) ON skipped.uid = s.uid
  CROSS JOIN LATERAL (SELECT range_agg(tstzrange(window_start, window_end))
                                 FILTER (WHERE finalized AND charge_source = 'subscription') AS final_fees,
                             range_agg(tstzrange(window_start, window_end)) FILTER (WHERE NOT finalized) AS provisional
                        FROM subscription_charges
                       WHERE cluster_id = @cluster_id
                         AND subscription_uid = s.uid
+                        AND skipped.uid IS NULL
                         AND window_start >= @first_window
                         AND window_start < @end_window) AS c
  WHERE s.activated_at IS NOT NULL

@@ -1,0 +1,106 @@
+package statements
+
+import (
+	"cmp"
+	"context"
+	_ "embed"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/finops/bill"
+	"github.com/provider-finops/provider-finops/internal/finops/charge"
+	"github.com/provider-finops/provider-finops/internal/finops/pricing"
+	"github.com/provider-finops/provider-finops/internal/finops/statement"
+)
+
+//go:embed sql/currencies.sql
+var currenciesSQL string
+
+// An AdjustRequest is a credit or correction for one Subscription.
+type AdjustRequest struct {
+	Booking
+
+	Subscription string // A uid or NAMESPACE/NAME.
+	Month        bill.Period
+	Kind         statement.Kind
+	Amount       bill.Micros // From statement.ParseAmount.
+	Currency     string
+	Meter        string // Optional.
+}
+
+// Validate returns a *bill.InputError for each invalid field.
+func (q AdjustRequest) Validate() error {
+	_, err := bill.ParseReference(q.Subscription)
+	errs := []error{q.Booking.Validate(), err, q.checkMonth(q.Month), statement.CheckCurrency("--currency", q.Currency)}
+	if q.Kind != statement.Credit && q.Kind != statement.Correction {
+		errs = append(errs, bill.Invalidf("invalid --kind %q: use credit or correction, such as --kind credit", q.Kind))
+	}
+	if q.Kind == statement.Credit && q.Amount > 0 {
+		errs = append(errs, bill.Invalidf("invalid --amount: a credit is negative, such as --amount=-1.50; to bill more, use --kind correction"))
+	}
+	if q.Meter != "" && !slices.Contains(charge.Sources(), pricing.Meter(q.Meter)) {
+		errs = append(errs, bill.Invalidf("invalid --meter %q: use one of %v, such as --meter cpuHour", q.Meter, charge.Sources()))
+	}
+	return errors.Join(errs...)
+}
+
+// Adjust books a credit or correction. Besides database errors, it returns a
+// *bill.InputError, a *bill.RefusalError or billing.ErrNotFound.
+func Adjust(ctx context.Context, store *billing.Store, q AdjustRequest) (BookingResult, error) {
+	if err := q.Validate(); err != nil {
+		return BookingResult{}, err
+	}
+	return q.book(ctx, store, q)
+}
+
+func (q AdjustRequest) repeats(ctx context.Context, snap *billing.Snapshot, stored []Adjustment) (bool, error) {
+	a := stored[0]
+	same, err := refersTo(ctx, snap, q.Subscription, a.UID)
+	return same && a.Reverses == "" && a.Kind == q.Kind && a.Period == q.Month.String() &&
+		a.Amount == q.Amount && a.Currency == q.Currency && string(a.Meter) == q.Meter, err
+}
+
+func (q AdjustRequest) prepare(ctx context.Context, snap *billing.Snapshot) ([]Adjustment, error) {
+	match, err := resolveUnique(ctx, snap, q.Subscription)
+	if err != nil {
+		return nil, err
+	}
+	currencies, err := query(ctx, snap, "the currencies", currenciesSQL, pgx.NamedArgs{"uid": match.UID, "namespace": match.Namespace}, pgx.RowTo[string])
+	if err != nil {
+		return nil, err
+	}
+	if !slices.Contains(currencies, q.Currency) {
+		message := fmt.Sprintf("The Subscription was never billed in %s. Its currencies: %s.", q.Currency, cmp.Or(strings.Join(currencies, ", "), "none yet"))
+		if slices.Contains(currencies, bill.UnknownCurrency) {
+			message += " To adjust fees in XXX (no currency), first close their month with --assume-currency."
+		}
+		return nil, bill.Refuse(bill.Blocker{Reason: ReasonCurrencyMismatch, Subject: q.Subscription, Message: message})
+	}
+	return []Adjustment{{Kind: q.Kind, UID: match.UID, Meter: statement.Optional(q.Meter), Period: q.Month.String(), Currency: q.Currency, Amount: q.Amount}}, nil
+}
+
+// resolveUnique refuses a name that several Subscriptions have had.
+func resolveUnique(ctx context.Context, snap *billing.Snapshot, subscription string) (billing.Match, error) {
+	match, err := snap.Resolve(ctx, subscription)
+	if err != nil || match.Holders == 1 {
+		return match, err
+	}
+	return match, bill.Refuse(bill.Blocker{Reason: ReasonAmbiguousName, Subject: subscription, Message: fmt.Sprintf(
+		"%d Subscriptions have had this name. Give the uid instead: the newest is %s, and bill -o json shows the others.", match.Holders, match.UID)})
+}
+
+// refersTo reports whether a reference can mean the Subscription with the given uid.
+// A name matches every holder, so that a retry succeeds after the name was reused.
+func refersTo(ctx context.Context, snap *billing.Snapshot, subscription, uid string) (bool, error) {
+	match, err := snap.Resolve(ctx, subscription)
+	if err != nil || match.Holders == 1 {
+		return match.UID == uid, err
+	}
+	holder, err := snap.Resolve(ctx, uid)
+	return holder.Namespace == match.Namespace && holder.Name == match.Name, err
+}

@@ -1,0 +1,76 @@
+package statements_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/finops/statement"
+)
+
+// booked formats whether a result was created, then each row's kind, months and micros.
+func (f fixture) booked(result statements.BookingResult, err error) []string {
+	f.t.Helper()
+	f.must(err)
+	all := []string{fmt.Sprint("created ", result.Created)}
+	for _, a := range result.Adjustments {
+		all = append(all, fmt.Sprintf("%s %s in %s %d", a.Kind, a.Period, a.BillingPeriod, a.Amount))
+	}
+	return all
+}
+
+func (f fixture) reverse(id, target string) (statements.BookingResult, error) {
+	return statements.Reverse(f.t.Context(), f.Store, statements.ReverseRequest{Booking: booking(id), Reverses: target})
+}
+
+func TestAdjustAndReverse(t *testing.T) {
+	f := newFixture(t)
+	web := f.subscribe("a", "web", charges{Hour: at("2027-01-10"), Micros: 3100000})
+	f.subscribe("a", "db")
+	f.want(f.booked(f.adjust(credit("c0", "a/web", "2027-01", -1)), nil), "created true", "credit 2027-01 in 2027-01 -1")
+	f.close(closeRequest("2027-01"))
+
+	web = f.Subscription(web)
+	c1 := credit("c1", "a/web", "2027-01", -1500000)
+	f.want(f.booked(f.adjust(c1), nil), "created true", "credit 2027-01 in 2027-02 -1500000")
+	f.want(f.booked(f.adjust(c1), nil), "created false", "credit 2027-01 in 2027-02 -1500000")
+	f.want(f.column("SELECT subscription_version_id::text FROM adjustments WHERE id = 'c1'"), fmt.Sprint(web.VersionID))
+	for _, change := range []func(*statements.AdjustRequest){
+		func(q *statements.AdjustRequest) { q.Amount = -2000000 },
+		func(q *statements.AdjustRequest) { q.Reason = "Other" },
+		func(q *statements.AdjustRequest) { q.Kind = statement.Correction },
+		func(q *statements.AdjustRequest) { q.Month = period("2027-02") },
+		func(q *statements.AdjustRequest) { q.Currency = "USD" },
+		func(q *statements.AdjustRequest) { q.Meter = "cpuHour" },
+		func(q *statements.AdjustRequest) { q.Subscription = "a/db" },
+	} {
+		q := c1
+		change(&q)
+		_, err := statements.Adjust(t.Context(), f.Store, q)
+		f.wantRefusal(err, "IdConflict c1")
+	}
+
+	f.want(f.booked(f.reverse("c2", "c1")), "created true", "credit 2027-01 in 2027-02 1500000")
+	f.want(f.booked(f.reverse("c2", "c1")), "created false", "credit 2027-01 in 2027-02 1500000")
+	_, err := f.reverse("c2", "c0")
+	f.wantRefusal(err, "IdConflict c2")
+	_, err = f.reverse("c3", "c1")
+	f.wantRefusal(err, "AlreadyReversed c1")
+	f.want(lines(f.close(closeRequest("2027-02"))), "2 a/web 2027-01 c1 -1500000 EUR", "2 a/web 2027-01 c2 1500000 EUR")
+	f.want(f.differences())
+}
+
+func TestAdjustChecksTheSubscription(t *testing.T) {
+	f := newFixture(t)
+	first := f.subscribe("a", "web", charges{Hour: at("2027-01-10"), Micros: 1})
+	c1 := credit("c1", "a/web", "2027-01", -1)
+	f.adjust(c1)
+	second := f.subscribe("a", "web", charges{Hour: at("2027-01-20"), Micros: 1, Currency: "USD"})
+
+	f.want(f.booked(f.adjust(c1), nil), "created false", "credit 2027-01 in 2027-01 -1")
+	_, err := statements.Adjust(t.Context(), f.Store, credit("c2", "a/web", "2027-01", -1))
+	f.wantRefusal(err, "AmbiguousName a/web")
+	_, err = statements.Adjust(t.Context(), f.Store, credit("c2", second.UID, "2027-01", -1))
+	f.wantRefusal(err, "CurrencyMismatch "+second.UID)
+	f.want(f.booked(f.adjust(credit("c2", first.UID, "2027-01", -2)), nil), "created true", "credit 2027-01 in 2027-01 -2")
+}

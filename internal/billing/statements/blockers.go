@@ -1,0 +1,84 @@
+package statements
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/finops/bill"
+	"github.com/provider-finops/provider-finops/internal/finops/statement"
+)
+
+// The reasons for which Close refuses, besides bill.ReasonDataDropped.
+const (
+	ReasonMonthNotOver     = "MonthNotOver"
+	ReasonEarlierMonthOpen = "EarlierMonthOpen"
+	ReasonChargesNotFinal  = "ChargesNotFinal"
+	ReasonHoursMissing     = "HoursMissing"
+	ReasonChargedTwice     = "ChargedTwice"
+	ReasonCurrencyUnknown  = "CurrencyUnknown"
+	ReasonMixedCurrencies  = "MixedCurrencies"
+)
+
+// Waivable lists the reasons that CloseRequest.Allow accepts. It includes DataDropped
+// because a dropped month with an adjustment would otherwise block every later close.
+var Waivable = []string{ReasonChargesNotFinal, ReasonHoursMissing, ReasonChargedTwice, ReasonMixedCurrencies, bill.ReasonDataDropped}
+
+// check collects all blockers and warnings.
+func (d *draft) check(ctx context.Context, snap *billing.Snapshot, earlierOpen []time.Time, unbilled []chargeSum) error {
+	if earliest := d.Month.To.Add(d.Grace); d.Now.Before(earliest) {
+		d.blockf(ReasonMonthNotOver, d.Month.String(), "The month can be closed from %s: its end plus --grace %s.", earliest.Format(time.RFC3339), d.Grace)
+	}
+	for _, start := range earlierOpen {
+		month := bill.MonthOf(start).String()
+		d.blockf(ReasonEarlierMonthOpen, month, "This month has charges or adjustments. Close it first, with --period %s.", month)
+	}
+	err := snap.RequireRetained(ctx, d.Month)
+	if dropped, ok := errors.AsType[*bill.RefusalError](err); ok {
+		for _, b := range dropped.Blockers {
+			d.blockf(b.Reason, b.Subject, "Retention has dropped the charges of this period, so no statement can include them.")
+		}
+	} else if err != nil {
+		return err
+	}
+	if err := d.checkCompleteness(ctx, snap, unbilled); err != nil {
+		return err
+	}
+	d.checkCurrencies()
+	return nil
+}
+
+// blockf adds a blocker, or a warning if the request allows the reason.
+func (d *draft) blockf(reason, subject, format string, args ...any) {
+	b := bill.Blocker{Reason: reason, Subject: subject, Message: fmt.Sprintf(format, args...)}
+	if slices.Contains(d.Allow, reason) {
+		d.warnings = append(d.warnings, b)
+		return
+	}
+	if slices.Contains(Waivable, reason) {
+		b.Message += " To close anyway, add --allow " + reason + "."
+	}
+	d.blockers = append(d.blockers, b)
+}
+
+func (d *draft) checkCurrencies() {
+	currencies := map[statement.Account][]string{}
+	for _, s := range d.statements {
+		if s.Currency == bill.UnknownCurrency {
+			d.blockf(ReasonCurrencyUnknown, s.Namespace,
+				"Fees of %s were charged while no PriceBook was active. Name their currency, such as --assume-currency EUR.", s.Exact.Decimal())
+			continue
+		}
+		currencies[s.Account] = append(currencies[s.Account], s.Currency)
+	}
+	for _, s := range d.statements {
+		if all := currencies[s.Account]; len(all) > 1 && s.Currency == all[0] {
+			d.blockf(ReasonMixedCurrencies, s.Namespace,
+				"The namespace gets a statement in each of %s. Check its fees: they follow the active PriceBook's currency without conversion.", strings.Join(all, ", "))
+		}
+	}
+}

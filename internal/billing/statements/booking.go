@@ -1,0 +1,187 @@
+package statements
+
+import (
+	"cmp"
+	"context"
+	_ "embed"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/finops/bill"
+	"github.com/provider-finops/provider-finops/internal/finops/statement"
+)
+
+// The reasons for which an adjustment is refused.
+const (
+	ReasonIDConflict       = "IdConflict"
+	ReasonAlreadyReversed  = "AlreadyReversed"
+	ReasonAmbiguousName    = "AmbiguousName"
+	ReasonCurrencyMismatch = "CurrencyMismatch"
+)
+
+//go:embed sql/adjustments.sql
+var adjustmentsSQL string
+
+// An Adjustment is a signed amount that is billed in addition to the charges.
+type Adjustment struct {
+	ID            string             `json:"id"`
+	Kind          statement.Kind     `json:"kind"`
+	UID           string             `json:"uid"`
+	Namespace     string             `json:"namespace"`
+	Name          string             `json:"name"`
+	Meter         statement.Optional `json:"meter"`
+	Period        string             `json:"period"`        // The month concerned.
+	BillingPeriod string             `json:"billingPeriod"` // The month whose statement carries it.
+	Currency      string             `json:"currency"`
+	Amount        bill.Micros        `json:"amountMicros"`
+	Reason        string             `json:"reason"`
+	Reverses      statement.Optional `json:"reverses"`
+	CreatedAt     *time.Time         `json:"createdAt"` // Unset in a preview, like DatabaseRole.
+	DatabaseRole  statement.Optional `json:"databaseRole"`
+	VersionID     int64              `json:"-"`
+}
+
+// A Booking holds the arguments that Adjust, Reverse and Rerate share.
+type Booking struct {
+	ID     string // The idempotency key.
+	Reason string
+	Now    time.Time
+	Scope  billing.Scope
+	DryRun bool
+}
+
+// Validate returns a *bill.InputError for each invalid field.
+func (b Booking) Validate() error {
+	return errors.Join(statement.CheckID("--id", b.ID), statement.CheckText("--reason", b.Reason, "Outage on 12 January"))
+}
+
+func (b Booking) checkMonth(month bill.Period) error {
+	if !month.IsMonth() || month.From.After(b.Now) {
+		return bill.Invalidf("invalid --period %s: use the current month or an earlier one, such as %s", month, bill.MonthOf(b.Now))
+	}
+	return nil
+}
+
+// A BookingResult holds the rows of one id. Created is false for a repeated request,
+// a dry run, and a re-rating that changes nothing.
+type BookingResult struct {
+	Created     bool         `json:"created"`
+	Adjustments []Adjustment `json:"adjustments"`
+
+	Warnings []string `json:"-"`
+}
+
+// An operation is one way to book adjustments.
+type operation interface {
+	// repeats reports whether the same request created the rows that have its id.
+	repeats(ctx context.Context, snap *billing.Snapshot, stored []Adjustment) (bool, error)
+
+	// prepare returns the new rows, without the fields that Booking.complete sets.
+	prepare(ctx context.Context, snap *billing.Snapshot) ([]Adjustment, error)
+}
+
+// book stores the rows of an operation, unless its id is already in use.
+func (b Booking) book(ctx context.Context, store *billing.Store, op operation) (BookingResult, error) {
+	var result BookingResult
+	err := write(ctx, store, b.Scope, b.DryRun, func(snap *billing.Snapshot) (err error) {
+		if result.Adjustments, err = adjustmentsWithID(ctx, snap, b.ID); err != nil {
+			return err
+		}
+		if len(result.Adjustments) > 0 {
+			return b.requireRepeat(ctx, snap, op, result.Adjustments)
+		}
+		rows, err := op.prepare(ctx, snap)
+		if err != nil || len(rows) == 0 {
+			return err
+		}
+		result.Adjustments = rows
+		if err := b.complete(ctx, snap, rows); err != nil || b.DryRun {
+			return err
+		}
+		result.Created = true
+		result.Adjustments, err = b.store(ctx, snap, rows)
+		return err
+	})
+	if err != nil {
+		return BookingResult{}, err
+	}
+	return result, nil
+}
+
+func (b Booking) requireRepeat(ctx context.Context, snap *billing.Snapshot, op operation, stored []Adjustment) error {
+	first := stored[0]
+	if same, err := op.repeats(ctx, snap, stored); err != nil || same && first.Reason == b.Reason {
+		return err
+	}
+	return bill.Refuse(bill.Blocker{Reason: ReasonIDConflict, Subject: b.ID, Message: fmt.Sprintf(
+		"A %s with other arguments was booked under this id at %s. Choose another --id; to undo it, use adjust --reverse %s.",
+		first.Kind, first.CreatedAt.Format(time.RFC3339), b.ID)})
+}
+
+// complete sets the id, the reason, the billing period and the Subscription's newest
+// version. It returns billing.ErrNotFound for a Subscription that is out of scope.
+func (b Booking) complete(ctx context.Context, snap *billing.Snapshot, rows []Adjustment) error {
+	history, err := readClosings(ctx, snap)
+	if err != nil {
+		return err
+	}
+	month := history.billingMonth(monthNamed(rows[0].Period))
+	if err := snap.RequireRetained(ctx, month); err != nil {
+		return err
+	}
+	versions, err := snap.Versions(ctx, nil)
+	if err != nil {
+		return err
+	}
+	newest := map[string]int64{}
+	for id, v := range versions {
+		newest[v.UID] = max(newest[v.UID], id)
+	}
+	for i := range rows {
+		a := &rows[i]
+		a.ID, a.Reason, a.BillingPeriod, a.VersionID = b.ID, b.Reason, month.String(), newest[a.UID]
+		if a.VersionID == 0 {
+			return fmt.Errorf("subscription %q %w in the selected namespaces", a.UID, billing.ErrNotFound)
+		}
+		a.Namespace, a.Name = versions[a.VersionID].Namespace, versions[a.VersionID].Name
+	}
+	slices.SortFunc(rows, func(x, y Adjustment) int {
+		return cmp.Or(cmp.Compare(x.Namespace, y.Namespace), cmp.Compare(x.Name, y.Name), cmp.Compare(x.UID, y.UID),
+			cmp.Compare(x.Meter, y.Meter), cmp.Compare(x.Currency, y.Currency))
+	})
+	return nil
+}
+
+// store inserts rows and returns them as stored.
+func (b Booking) store(ctx context.Context, snap *billing.Snapshot, rows []Adjustment) ([]Adjustment, error) {
+	const columns = "cluster_id id item kind subscription_uid subscription_version_id meter period billing_period " +
+		"currency amount_micros reason reverses created_at"
+	values := make([][]any, len(rows))
+	for i, a := range rows {
+		values[i] = []any{
+			snap.ClusterID, a.ID, i + 1, string(a.Kind), binaryUID(a.UID), a.VersionID, nullable(a.Meter), monthNamed(a.Period).From,
+			monthNamed(a.BillingPeriod).From, a.Currency, int64(a.Amount), a.Reason, nullable(a.Reverses), b.Now.Truncate(time.Second),
+		}
+	}
+	if err := insert(ctx, snap, "adjustments", columns, values...); err != nil {
+		return nil, err
+	}
+	return adjustmentsWithID(ctx, snap, b.ID)
+}
+
+func adjustmentsWithID(ctx context.Context, snap *billing.Snapshot, id string) ([]Adjustment, error) {
+	return readAdjustments(ctx, snap, "a.id = @id", pgx.NamedArgs{"id": id})
+}
+
+func adjustmentsBilledIn(ctx context.Context, snap *billing.Snapshot, p bill.Period) ([]Adjustment, error) {
+	return readAdjustments(ctx, snap, "a.billing_period >= @from AND a.billing_period < @to", pgx.NamedArgs{"from": p.From, "to": p.To})
+}
+
+func readAdjustments(ctx context.Context, snap *billing.Snapshot, condition string, args pgx.NamedArgs) ([]Adjustment, error) {
+	return query(ctx, snap, "the adjustments", adjustmentsSQL+" AND "+condition+" ORDER BY a.id, a.item", args, pgx.RowToStructByPos[Adjustment])
+}

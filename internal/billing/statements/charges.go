@@ -1,0 +1,111 @@
+package statements
+
+import (
+	"context"
+	_ "embed"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/finops/bill"
+	"github.com/provider-finops/provider-finops/internal/finops/hour"
+	"github.com/provider-finops/provider-finops/internal/finops/money"
+	"github.com/provider-finops/provider-finops/internal/finops/pricing"
+)
+
+var (
+	//go:embed sql/sum_month.sql
+	sumMonthSQL string
+	//go:embed sql/sum_hours.sql
+	sumHoursTemplate string
+	sumHoursSQL      = strings.Replace(sumHoursTemplate, "{charge_parts}", billing.ChargePartsSQL, 1)
+	//go:embed sql/late_hours.sql
+	lateHoursSQL string
+)
+
+// A chargeSum adds up charge rows of one month that agree in the first five fields.
+type chargeSum struct {
+	UID       string
+	VersionID int64
+	Meter     pricing.Meter
+	Currency  string // Empty if unknown.
+	Final     bool
+
+	Amount      money.Micros
+	First, Last time.Time
+	Rows        int
+}
+
+func isFinal(c chargeSum) bool       { return c.Final }
+func isProvisional(c chargeSum) bool { return !c.Final }
+
+// sumMonth returns the final and provisional charges of a month.
+func sumMonth(ctx context.Context, snap *billing.Snapshot, month bill.Period) ([]chargeSum, error) {
+	sums, err := query(ctx, snap, "the charges", sumMonthSQL, pgx.NamedArgs{"from": month.From, "to": month.To}, pgx.RowToStructByPos[chargeSum])
+	if err != nil {
+		return nil, err
+	}
+	// Usage has no currency only if PriceBooks of several currencies priced it.
+	mixed := func(c chargeSum) bool { return c.Currency == "" && c.Meter != pricing.MeterSubscription }
+	split, err := sumHours(ctx, snap, spansOf(sums, mixed), true)
+	return append(slices.DeleteFunc(sums, mixed), split...), err
+}
+
+// sumHours returns the charges within spans, or with onlySplit those that have
+// several currencies. Per row it is much slower than sumMonth.
+func sumHours(ctx context.Context, snap *billing.Snapshot, within spans, onlySplit bool) ([]chargeSum, error) {
+	if len(within) == 0 {
+		return nil, nil
+	}
+	h := within.columns()
+	args := pgx.NamedArgs{"uids": h.UIDs, "first": h.First, "last": h.Last, "only_split": onlySplit}
+	return query(ctx, snap, "the charges", sumHoursSQL, args, pgx.RowToStructByPos[chargeSum])
+}
+
+// sumLate returns the charges before a month that no close has billed.
+func sumLate(ctx context.Context, snap *billing.Snapshot, month bill.Period) ([]chargeSum, error) {
+	late, err := readSpans(ctx, snap, lateHoursSQL, pgx.NamedArgs{"before": month.From})
+	if err != nil {
+		return nil, err
+	}
+	return sumHours(ctx, snap, late, false)
+}
+
+// billable returns the final charges that precede their Subscription's first
+// provisional hour. A cut-off beyond that hour would skip it permanently.
+func billable(ctx context.Context, snap *billing.Snapshot, sums []chargeSum) ([]chargeSum, error) {
+	final, shortened := spansOf(sums, isFinal), spans{}
+	for uid, provisional := range spansOf(sums, isProvisional) {
+		if f, ok := final[uid]; ok && !f.last.Before(provisional.first) {
+			shortened[uid] = span{first: f.first, last: provisional.first.Add(-hour.Length)}
+		}
+	}
+	result, err := sumHours(ctx, snap, shortened, false)
+	for _, c := range sums {
+		if _, replaced := shortened[c.UID]; c.Final && !replaced {
+			result = append(result, c)
+		}
+	}
+	return result, err
+}
+
+// LateHours returns the hours of earlier months whose final charges a close of the
+// open month would bill. There are none while an earlier month must be closed first.
+func LateHours(ctx context.Context, snap *billing.Snapshot, month bill.Period) (Hours, error) {
+	history, err := readClosings(ctx, snap)
+	if err != nil || history.closed(month) {
+		return Hours{}, err
+	}
+	if earlier, err := earlierOpenMonths(ctx, snap, history, month); err != nil || len(earlier) > 0 {
+		return Hours{}, err
+	}
+	sums, err := sumLate(ctx, snap, month)
+	if err != nil {
+		return Hours{}, err
+	}
+	sums, err = billable(ctx, snap, sums)
+	return spansOf(sums, isFinal).columns(), err
+}

@@ -1,0 +1,116 @@
+package statements
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/audit"
+	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/finops/bill"
+	"github.com/provider-finops/provider-finops/internal/finops/statement"
+)
+
+// DefaultGrace is how long after its end a month stays open by default.
+const DefaultGrace = 24 * time.Hour
+
+// A CloseRequest holds the arguments of the close command.
+type CloseRequest struct {
+	Month          bill.Period
+	Now            time.Time
+	Grace          time.Duration
+	Issuer         string   // Empty selects the result of Issuer.
+	AssumeCurrency string   // For fees without a currency.
+	Allow          []string // Reasons from Waivable.
+	DryRun         bool
+
+	// Duplicates is the result of audit.DuplicateLedgers, which needs connections of its own.
+	Duplicates []audit.Finding
+}
+
+// Validate returns a *bill.InputError for each invalid field.
+func (q CloseRequest) Validate() error {
+	var errs []error
+	if !q.Month.IsMonth() {
+		errs = append(errs, bill.Invalidf("invalid --period %s: use a month, such as 2027-01", q.Month))
+	}
+	if q.Grace < 0 {
+		errs = append(errs, bill.Invalidf("invalid --grace %s: use a duration that is not negative, such as 24h or 0", q.Grace))
+	}
+	if q.Issuer != "" {
+		errs = append(errs, statement.CheckText("--issuer", q.Issuer, "Platform team"))
+	}
+	if q.AssumeCurrency != "" {
+		errs = append(errs, statement.CheckCurrency("--assume-currency", q.AssumeCurrency))
+	}
+	for _, reason := range q.Allow {
+		if !slices.Contains(Waivable, reason) {
+			errs = append(errs, bill.Invalidf("invalid --allow %q: use any of %s, such as --allow HoursMissing,MixedCurrencies", reason, strings.Join(Waivable, ", ")))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// A CloseResult is the outcome of Close.
+type CloseResult struct {
+	Period     string                `json:"period"`
+	Created    bool                  `json:"created"`
+	Statements []statement.Statement `json:"statements"`
+
+	AlreadyClosed bool `json:"-"`
+
+	// Warnings are the blockers that Allow overrode, and findings that do not block.
+	Warnings []bill.Blocker `json:"-"`
+}
+
+// Close issues the statements of a month and closes it and all earlier months. For
+// a closed month it returns the stored statements. A *bill.RefusalError lists every
+// blocker.
+func Close(ctx context.Context, store *billing.Store, q CloseRequest) (CloseResult, error) {
+	if err := q.Validate(); err != nil {
+		return CloseResult{}, err
+	}
+	result := CloseResult{Period: q.Month.String()}
+	err := write(ctx, store, billing.Scope{}, q.DryRun, func(snap *billing.Snapshot) error {
+		history, err := readClosings(ctx, snap)
+		if err != nil {
+			return err
+		}
+		if result.AlreadyClosed = history.closed(q.Month); result.AlreadyClosed {
+			result.Statements, err = List(ctx, snap, Filter{Month: q.Month})
+			return err
+		}
+		d, err := newDraft(ctx, snap, history, q)
+		if err != nil {
+			return err
+		}
+		result.Statements, result.Warnings = d.statements, d.warnings
+		if len(d.blockers) > 0 || q.DryRun {
+			return bill.Refuse(d.blockers...)
+		}
+		result.Created = true
+		return d.issue(ctx, snap, history.issued())
+	})
+	if err != nil {
+		return CloseResult{}, err
+	}
+	return result, nil
+}
+
+// Blockers returns the reasons for which Close would refuse q, and none for a closed
+// month. It only reads, and covers the whole cluster regardless of the snapshot's scope.
+func Blockers(ctx context.Context, snap *billing.Snapshot, q CloseRequest) ([]bill.Blocker, error) {
+	cluster := *snap
+	cluster.Scope = billing.Scope{}
+	history, err := readClosings(ctx, &cluster)
+	if err != nil || history.closed(q.Month) {
+		return nil, err
+	}
+	d, err := newDraft(ctx, &cluster, history, q)
+	if err != nil {
+		return nil, err
+	}
+	return d.blockers, nil
+}

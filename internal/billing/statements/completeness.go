@@ -1,0 +1,140 @@
+package statements
+
+import (
+	"cmp"
+	"context"
+	_ "embed"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/audit"
+	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/finops/bill"
+	"github.com/provider-finops/provider-finops/internal/finops/hour"
+	"github.com/provider-finops/provider-finops/internal/finops/pricing"
+)
+
+// ReasonNoUsage is a warning: a Subscription pays for usage in hours that OpenCost
+// reported as empty, or that precede the first collection.
+const ReasonNoUsage = "NoUsage"
+
+//go:embed sql/ledger_states.sql
+var ledgerStatesSQL string
+
+// checkCompleteness blocks on charges and usage that are provisional, missing or doubled.
+func (d *draft) checkCompleteness(ctx context.Context, snap *billing.Snapshot, unbilled []chargeSum) error {
+	findings, err := audit.Completeness(ctx, snap.Tx, audit.CompletenessQuery{
+		ClusterID: snap.ClusterID, Aggregation: snap.Aggregation, Request: audit.Request{From: d.Month.From, To: d.Month.To},
+		Now: d.Now, RequireFinal: true, KnownFees: gaplessFees(unbilled, d.Month),
+	})
+	if err != nil {
+		return err
+	}
+	reported := d.checkProvisional(unbilled)
+	usage := map[time.Time]audit.Kind{}
+	for _, f := range slices.Concat(findings, d.Duplicates) {
+		switch {
+		case f.Kind == audit.Overlap || f.Kind == audit.DuplicateLedger:
+			d.blockOn(ReasonChargedTwice, f)
+		case f.UID == "":
+			for h := f.Hours.First.UTC(); h.Before(f.Hours.End); h = h.Add(hour.Length) {
+				usage[h] = f.Kind
+			}
+		case f.Kind == audit.ChargesMissing || !reported[f.UID]:
+			d.blockOn(ReasonChargesNotFinal, f)
+		}
+	}
+	return d.checkUsage(ctx, snap, usage)
+}
+
+func (d *draft) blockOn(reason string, f audit.Finding) {
+	d.blockf(reason, subjectOf(f), "%s", describe(f))
+}
+
+func subjectOf(f audit.Finding) string {
+	return cmp.Or(f.Name, bill.Period{From: f.Hours.First, To: f.Hours.End}.String())
+}
+
+func describe(f audit.Finding) string {
+	text := f.String()
+	return strings.ToUpper(text[:1]) + text[1:] + ". " + f.Kind.Remedy()
+}
+
+// gaplessFees returns the hours of each Subscription's final fee rows in a month,
+// unless they have a gap. This saves the audit a second pass over the charges.
+func gaplessFees(sums []chargeSum, month bill.Period) map[string]postgres.Hours {
+	isFee := func(c chargeSum) bool {
+		return c.Final && c.Meter == pricing.MeterSubscription && !c.First.Before(month.From)
+	}
+	known, rows := map[string]postgres.Hours{}, map[string]int{}
+	for _, c := range sums {
+		known[c.UID] = postgres.Hours{}
+		if isFee(c) {
+			rows[c.UID] += c.Rows
+		}
+	}
+	for uid, fees := range spansOf(sums, isFee) {
+		known[uid] = fees.hours()
+		if rows[uid] != int(fees.last.Sub(fees.first)/hour.Length)+1 {
+			delete(known, uid)
+		}
+	}
+	return known
+}
+
+// checkProvisional blocks on each Subscription that has charges in the month and a
+// provisional one in or before it. It returns their uids.
+func (d *draft) checkProvisional(unbilled []chargeSum) map[string]bool {
+	provisional, reported := spansOf(unbilled, isProvisional), map[string]bool{}
+	var findings []audit.Finding
+	for _, c := range unbilled {
+		if s, ok := provisional[c.UID]; ok && !reported[c.UID] && !c.Last.Before(d.Month.From) {
+			reported[c.UID] = true
+			v := d.versions[c.VersionID]
+			findings = append(findings, audit.Finding{UID: c.UID, Name: v.Namespace + "/" + v.Name, Hours: s.hours()})
+		}
+	}
+	slices.SortFunc(findings, func(a, b audit.Finding) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.UID, b.UID)) })
+	for _, f := range findings {
+		d.blockf(ReasonChargesNotFinal, f.Name, "The charges of uid %s are provisional from %s and would go on a later statement. Check that both CostJobs succeed.",
+			f.UID, f.Hours.First.Format(time.RFC3339))
+	}
+	return reported
+}
+
+// checkUsage reports each run of hours with the same problem. findings holds those
+// of the audit, which ignores a stopped collector while no Subscription pays for usage.
+func (d *draft) checkUsage(ctx context.Context, snap *billing.Snapshot, findings map[time.Time]audit.Kind) error {
+	ledger, err := query(ctx, snap, "the collected hours", ledgerStatesSQL,
+		pgx.NamedArgs{"from": d.Month.From, "to": d.Month.To, "aggregation": snap.Aggregation}, pgx.RowToStructByPos[struct {
+			Hour  time.Time
+			State string
+		}])
+	if err != nil {
+		return err
+	}
+	blocks := map[time.Time]bool{}
+	for _, entry := range ledger {
+		h := entry.Hour.UTC()
+		if blocks[h] = entry.State != "empty"; blocks[h] && entry.State != "final" {
+			findings[h] = cmp.Or(findings[h], audit.HourNotCollected)
+		}
+	}
+	for first, end := d.Month.From, d.Month.From; first.Before(d.Month.To); first = end {
+		for end.Before(d.Month.To) && findings[end] == findings[first] && blocks[end] == blocks[first] {
+			end = end.Add(hour.Length)
+		}
+		switch f := (audit.Finding{Kind: findings[first], Hours: postgres.Hours{First: first, End: end}}); {
+		case f.Kind == "":
+		case blocks[first]:
+			d.blockOn(ReasonHoursMissing, f)
+		default:
+			d.warnings = append(d.warnings, bill.Blocker{Reason: ReasonNoUsage, Subject: subjectOf(f), Message: describe(f)})
+		}
+	}
+	return nil
+}

@@ -1,0 +1,57 @@
+package statements
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/finops/bill"
+	"github.com/provider-finops/provider-finops/internal/finops/money"
+	"github.com/provider-finops/provider-finops/internal/finops/statement"
+)
+
+// A directory names the Subscriptions and accounts of entries.
+type directory struct {
+	versions      map[int64]*bill.Version
+	namespaceUIDs map[string]statement.Optional // By Subscription uid.
+}
+
+func readDirectory(ctx context.Context, snap *billing.Snapshot) (directory, error) {
+	versions, err := snap.Versions(ctx, nil)
+	if err != nil {
+		return directory{}, err
+	}
+	d := directory{versions: versions, namespaceUIDs: map[string]statement.Optional{}}
+	bound, err := query(ctx, snap, "the namespace uids",
+		"SELECT subscription_uid::text, namespace_uid::text FROM subscription_namespaces WHERE cluster_id = @cluster_id",
+		nil, pgx.RowToStructByPos[struct{ Subscription, Namespace string }])
+	for _, b := range bound {
+		d.namespaceUIDs[b.Subscription] = statement.Optional(b.Namespace)
+	}
+	return d, err
+}
+
+// entries converts charges and adjustments. Charges without a currency get the
+// assumed one, or bill.UnknownCurrency.
+func (d directory) entries(charges []chargeSum, adjustments []Adjustment, assumedCurrency string) []statement.Entry {
+	all := make([]statement.Entry, 0, len(charges)+len(adjustments))
+	add := func(versionID int64, key statement.LineKey, currency string, amount money.Micros) {
+		v := d.versions[versionID]
+		key.Name, key.UID = v.Name, v.UID
+		all = append(all, statement.Entry{
+			Account: statement.Account{Namespace: v.Namespace, NamespaceUID: d.namespaceUIDs[v.UID]},
+			LineKey: key, Currency: currency, Offering: v.Offering, VersionID: versionID, Amount: amount,
+		})
+	}
+	for _, c := range charges {
+		key := statement.LineKey{Period: bill.MonthOf(c.First).String(), Kind: statement.Charge, Meter: statement.Optional(c.Meter)}
+		add(c.VersionID, key, cmp.Or(c.Currency, assumedCurrency, bill.UnknownCurrency), c.Amount)
+	}
+	for _, a := range adjustments {
+		key := statement.LineKey{Period: a.Period, Kind: a.Kind, Meter: a.Meter, AdjustmentID: statement.Optional(a.ID)}
+		add(a.VersionID, key, a.Currency, money.Micros(a.Amount))
+	}
+	return all
+}

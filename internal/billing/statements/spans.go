@@ -1,0 +1,70 @@
+package statements
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/finops/hour"
+)
+
+// Hours holds one range of hours per Subscription, as columns for unnest. Both ends
+// are included.
+type Hours struct {
+	UIDs        []string
+	First, Last []time.Time
+}
+
+// A span is a range of hours that includes both ends.
+type span struct{ first, last time.Time }
+
+func (s span) hours() postgres.Hours {
+	return postgres.Hours{First: s.first.UTC(), End: s.last.UTC().Add(hour.Length)}
+}
+
+// spans are keyed by Subscription uid.
+type spans map[string]span
+
+// spansOf returns each Subscription's first and last hour among the selected sums.
+func spansOf(sums []chargeSum, selected func(chargeSum) bool) spans {
+	all := spans{}
+	for _, c := range sums {
+		if !selected(c) {
+			continue
+		}
+		s, seen := all[c.UID]
+		if !seen || c.First.Before(s.first) {
+			s.first = c.First
+		}
+		if c.Last.After(s.last) {
+			s.last = c.Last
+		}
+		all[c.UID] = s
+	}
+	return all
+}
+
+// readSpans runs a query whose columns are a uid, a first hour and a last hour.
+func readSpans(ctx context.Context, snap *billing.Snapshot, sql string, args pgx.NamedArgs) (spans, error) {
+	all := spans{}
+	_, err := query(ctx, snap, "the cut-offs", sql, args, func(row pgx.CollectableRow) (uid string, err error) {
+		var s span
+		err = row.Scan(&uid, &s.first, &s.last)
+		all[uid] = s
+		return uid, err
+	})
+	return all, err
+}
+
+func (s spans) columns() Hours {
+	h := Hours{UIDs: slices.Sorted(maps.Keys(s))}
+	for _, uid := range h.UIDs {
+		h.First, h.Last = append(h.First, s[uid].first), append(h.Last, s[uid].last)
+	}
+	return h
+}

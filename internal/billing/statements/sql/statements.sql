@@ -1,0 +1,9 @@
+SELECT s.serial, s.number, to_char(s.period, 'YYYY-MM'), p.closed_at, p.issuer, s.namespace, coalesce(s.namespace_uid::text, ''),
+       s.currency, s.exact_micros, s.total_micros, s.minor_digits
+  FROM statements AS s
+  JOIN billing_periods AS p USING (cluster_id, period)
+ WHERE s.cluster_id = @cluster_id
+   AND (@namespaces::text[] IS NULL OR s.namespace = ANY (@namespaces))
+   AND (@number = '' OR s.number = @number)
+   AND (@all_months OR s.period = @period)
+ ORDER BY s.serial

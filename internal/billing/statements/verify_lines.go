@@ -1,0 +1,91 @@
+package statements
+
+import (
+	"cmp"
+	"context"
+	_ "embed"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/finops/bill"
+	"github.com/provider-finops/provider-finops/internal/finops/money"
+	"github.com/provider-finops/provider-finops/internal/finops/statement"
+)
+
+//go:embed sql/covered_hours.sql
+var coveredHoursSQL string
+
+// A lineID identifies a line within a close. It omits the namespace uid, which may
+// have been recorded since.
+type lineID struct {
+	statement.LineKey
+
+	namespace, currency string
+}
+
+// checkLines compares the exact amount of each line with its charges or adjustment.
+func (c closeCheck) checkLines(ctx context.Context, snap *billing.Snapshot, stored []statement.Statement) error {
+	charges, dropped, err := c.readCharges(ctx, snap)
+	if err != nil {
+		return err
+	}
+	adjustments, err := adjustmentsBilledIn(ctx, snap, bill.Period{From: c.earlier.last().To, To: c.month.To})
+	if err != nil {
+		return err
+	}
+	d, err := readDirectory(ctx, snap)
+	if err != nil {
+		return err
+	}
+
+	billed, excess := map[lineID]money.Micros{}, map[lineID]money.Micros{}
+	for _, s := range stored {
+		for _, l := range s.Lines {
+			id := lineID{l.LineKey, s.Namespace, s.Currency}
+			billed[id] += money.Micros(l.Exact)
+			excess[id] = billed[id]
+		}
+	}
+	for _, e := range d.entries(charges, adjustments, c.AssumedCurrency) {
+		excess[lineID{e.LineKey, e.Namespace, e.Currency}] -= e.Amount
+	}
+	first := len(c.result.Differences)
+	for id, difference := range excess {
+		if difference == 0 || c.uid != "" && id.UID != c.uid || difference > 0 && dropped(id.LineKey) {
+			continue
+		}
+		c.reportf("%s/%s (%s), %s %s of %s in %s: billed %d micros, recorded %d",
+			id.namespace, id.Name, id.UID, id.Kind, cmp.Or(id.AdjustmentID, id.Meter), id.Period, id.currency, billed[id], billed[id]-difference)
+	}
+	slices.Sort(c.result.Differences[first:])
+	return nil
+}
+
+// readCharges returns the charges that the close is responsible for. dropped reports
+// whether retention has removed rows of a line: all of its month, or the oldest ones.
+// That is judged by the rows, because a late charge can recreate a dropped partition.
+func (c closeCheck) readCharges(ctx context.Context, snap *billing.Snapshot) (charges []chargeSum, dropped func(statement.LineKey) bool, err error) {
+	args := pgx.NamedArgs{"period": c.Period, "uid": c.uid}
+	covered, err := readSpans(ctx, snap, coveredHoursSQL, args)
+	if err != nil {
+		return nil, nil, err
+	}
+	billed, err := readSpans(ctx, snap,
+		"SELECT subscription_uid::text, first_hour, last_hour FROM billing_cutoffs WHERE cluster_id = @cluster_id AND period = @period", args)
+	if err != nil {
+		return nil, nil, err
+	}
+	if charges, err = sumHours(ctx, snap, covered, false); err != nil {
+		return nil, nil, err
+	}
+	retained, hasRows := spansOf(charges, isFinal), map[[2]string]bool{}
+	for _, sum := range charges {
+		hasRows[[2]string{sum.UID, bill.MonthOf(sum.First).String()}] = true
+	}
+	return charges, func(l statement.LineKey) bool {
+		hours, hasCutoff := billed[l.UID]
+		return l.Kind == statement.Charge && hasCutoff && (!hasRows[[2]string{l.UID, l.Period}] || retained[l.UID].first.After(hours.first))
+	}, nil
+}

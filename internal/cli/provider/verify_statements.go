@@ -1,0 +1,36 @@
+package provider
+
+import (
+	"context"
+	"fmt"
+	"io"
+
+	"github.com/provider-finops/provider-finops/internal/audit"
+	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+)
+
+// verifyStatements prints up to 100 differences in the statements and returns how many
+// there are. It prints nothing for a cluster that has closed no month.
+func verifyStatements(ctx context.Context, s audit.Settings, q audit.Request, out io.Writer) (int64, error) {
+	pool, err := postgres.NewPool(ctx, s.Database)
+	if err != nil {
+		return 0, err
+	}
+	defer pool.Close()
+	v, err := statements.Verify(ctx, &billing.Store{Pool: pool, ClusterID: s.ClusterID, Aggregation: s.Aggregation}, q)
+	if err != nil {
+		return 0, err
+	}
+	for _, difference := range v.Differences[:min(len(v.Differences), 100)] {
+		fmt.Fprintln(out, difference)
+	}
+	switch {
+	case v.Forbidden:
+		fmt.Fprintln(out, "Statements were not checked: grant this role SELECT on all tables of the schema.")
+	case v.Statements > 0 || len(v.Differences) > 0:
+		fmt.Fprintf(out, "%d statements with %d lines: %d differences\n", v.Statements, v.Lines, len(v.Differences))
+	}
+	return int64(len(v.Differences)), nil
+}
