@@ -42,9 +42,10 @@ const (
 
 // Options configures a Client. Zero values select the defaults.
 type Options struct {
-	Timeout   time.Duration // Per request, including reading the response.
-	MaxBytes  int64         // Per response, after decompression.
-	Transport http.RoundTripper
+	Timeout   time.Duration     // Per request, including reading the response.
+	MaxBytes  int64             // Per response, after decompression.
+	Transport http.RoundTripper // Ignored if Auth.CAFile is set.
+	Auth      Auth
 }
 
 // A Client queries one OpenCost server.
@@ -52,10 +53,11 @@ type Client struct {
 	base     *url.URL
 	http     *http.Client
 	maxBytes int64
+	auth     Auth
 }
 
 // New returns a Client for a base URL, which may include a proxy's path prefix.
-// Errors from New and from the Client never contain the URL's credentials.
+// Errors from New and from the Client never contain credentials.
 func New(base string, o Options) (*Client, error) {
 	u, err := url.Parse(strings.TrimRight(base, "/"))
 	switch {
@@ -71,8 +73,17 @@ func New(base string, o Options) (*Client, error) {
 	case u.RawQuery != "" || u.Fragment != "":
 		return nil, fmt.Errorf("cannot use the OpenCost URL at %q: it has a query or a fragment", u.Host)
 	}
+	if err := o.Auth.Validate(u); err != nil {
+		return nil, err
+	}
+	if o.Auth.CAFile != "" {
+		if o.Transport, err = o.Auth.transport(); err != nil {
+			return nil, err
+		}
+	}
 
 	c := &Client{
+		auth:     o.Auth,
 		base:     u,
 		maxBytes: DefaultMaxBytes,
 		http: &http.Client{
@@ -97,7 +108,7 @@ type Query struct {
 	Start, End time.Time // [Start, End), whole seconds.
 	Aggregate  string    // The dimensions of an item, such as "namespace,pod,container".
 	Step       string    // The duration of a set; must equal the window.
-	Resolution string    // The granularity of item start and end times.
+	Resolution string    // The granularity of item start and end times. Recent OpenCost releases ignore it.
 
 	// Namespaces filters the items; nil selects all. Names must not be empty.
 	// OpenCost releases before 2025 ignore the filter, so the client applies it too.
@@ -140,7 +151,11 @@ func (c *Client) Allocations(ctx context.Context, q Query) iter.Seq2[Allocation,
 }
 
 func (c *Client) stream(ctx context.Context, q Query, each func(Allocation) bool) error {
-	response, err := c.get(ctx, q)
+	token, err := c.auth.token()
+	if err != nil {
+		return err
+	}
+	response, err := c.get(ctx, q, token)
 	if err != nil {
 		return err
 	}
@@ -149,17 +164,17 @@ func (c *Client) stream(ctx context.Context, q Query, each func(Allocation) bool
 	b := &body{from: bufio.NewReaderSize(response.Body, readAhead), limit: c.maxBytes}
 	if response.StatusCode != http.StatusOK {
 		_, _ = io.CopyN(io.Discard, b, snippetBytes) // Fills the snippet.
-		return (&ResponseError{Kind: ErrStatus, Detail: response.Status, Snippet: b.snippet()}).redact(c.base.User)
+		return (&ResponseError{Kind: ErrStatus, Detail: response.Status, Snippet: b.snippet()}).redact(c.base.User).redactToken(token)
 	}
 
 	if err := decode(b, q, each); err != nil {
 		err.Snippet = b.snippet()
-		return err.redact(c.base.User)
+		return err.redact(c.base.User).redactToken(token)
 	}
 	return nil
 }
 
-func (c *Client) get(ctx context.Context, q Query) (*http.Response, error) {
+func (c *Client) get(ctx context.Context, q Query, token string) (*http.Response, error) {
 	u := c.base.JoinPath(path)
 	parameters := url.Values{
 		"window":     {q.window()},
@@ -181,6 +196,9 @@ func (c *Client) get(ctx context.Context, q Query) (*http.Response, error) {
 		return nil, errors.New("cannot build the request")
 	}
 	request.Header.Set("Accept", "application/json")
+	if token != "" {
+		request.Header.Set("Authorization", "Bearer "+token)
+	}
 
 	response, err := c.http.Do(request)
 	if err != nil {

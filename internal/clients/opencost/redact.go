@@ -23,3 +23,20 @@ func (e *ResponseError) redact(user *url.Userinfo) *ResponseError {
 	e.Detail, e.Snippet = r.Replace(e.Detail), r.Replace(e.Snippet)
 	return e
 }
+
+// tokenPrefixBytes is how much of a token identifies it in a response.
+const tokenPrefixBytes = 8
+
+// redactToken cuts the quoted parts of a response where a bearer token begins.
+// Replacing the token would not do: a snippet can end in the middle of it.
+func (e *ResponseError) redactToken(token string) *ResponseError {
+	if token == "" {
+		return e
+	}
+	for _, text := range []*string{&e.Detail, &e.Snippet} {
+		if before, _, found := strings.Cut(*text, token[:min(len(token), tokenPrefixBytes)]); found {
+			*text = before + redacted
+		}
+	}
+	return e
+}

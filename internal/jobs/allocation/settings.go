@@ -37,6 +37,7 @@ type Settings struct {
 	DatabaseSchema string
 	MigrationDir   string
 	OpenCostURL    string // May hold a password.
+	OpenCostAuth   opencost.Auth
 
 	ClusterID       string
 	ClusterIdentity string // The UID of kube-system; empty if unknown.
@@ -52,6 +53,16 @@ type Settings struct {
 	Warnings []string
 }
 
+// OpenCostAuth reads the token and CA settings without validating them.
+func OpenCostAuth(getenv func(string) string) opencost.Auth {
+	getenv = environment.Trimmed(getenv)
+	return opencost.Auth{
+		Token:     getenv("OPENCOST_BEARER_TOKEN"),
+		TokenFile: getenv("OPENCOST_BEARER_TOKEN_FILE"),
+		CAFile:    getenv("OPENCOST_CA_FILE"),
+	}
+}
+
 // FromEnvironment reads the settings from environment variables. The error lists every
 // missing or invalid one and omits values that may contain a password.
 func FromEnvironment(getenv func(string) string) (Settings, error) {
@@ -63,6 +74,7 @@ func FromEnvironment(getenv func(string) string) (Settings, error) {
 		DatabaseSchema:  database.Schema,
 		MigrationDir:    database.MigrationDir,
 		OpenCostURL:     v.Required("OPENCOST_CONNECTION_STRING"),
+		OpenCostAuth:    OpenCostAuth(getenv),
 		ClusterID:       owner.ClusterID,
 		ClusterIdentity: owner.Identity,
 		Aggregation:     v.Aggregation(),
