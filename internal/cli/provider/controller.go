@@ -137,8 +137,11 @@ func runController(ctx context.Context, f *flags, getenv func(string) string) er
 		CostJob: costjob.Settings{
 			Image:            env.operatorImage,
 			ImagePullSecrets: env.imagePullSecrets,
+			PodName:          ownPodName(getenv),
+			SecretMounts:     env.secretMounts,
 			PostgresDSN:      env.postgresDSN,
 			OpenCostURL:      env.openCostURL,
+			OpenCostToken:    env.openCostAuth.Token,
 			ClusterID:        env.clusterID,
 			ClusterIdentity:  owner.Identity,
 			DatabaseSchema:   env.databaseSchema,

@@ -4,10 +4,14 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"os"
+	"path"
 	"strings"
 
+	"github.com/provider-finops/provider-finops/internal/clients/opencost"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/costjob"
 	"github.com/provider-finops/provider-finops/internal/finops/collection"
+	"github.com/provider-finops/provider-finops/internal/jobs/allocation"
 	jobs "github.com/provider-finops/provider-finops/internal/jobs/environment"
 )
 
@@ -22,11 +26,13 @@ type environment struct {
 	databaseSchema      string
 	migrationDir        string
 	openCostURL         string
+	openCostAuth        opencost.Auth
 	openCostDeployment  string
 	openCostNamespace   string
 	clusterID           string
 	operatorImage       string
 	imagePullSecrets    string
+	secretMounts        []costjob.SecretMount
 	multiTenantOperator bool
 	webhooks            bool
 	webhookCertificates string // Directory mounted by the Crossplane package runtime.
@@ -42,6 +48,7 @@ func readEnvironment(getenv func(string) string) (environment, error) {
 		databaseSchema:      getenv("FINOPS_DB_SCHEMA"),
 		migrationDir:        getenv("FINOPS_MIGRATION_DIR"),
 		openCostURL:         strings.TrimRight(getenv("OPENCOST_CONNECTION_STRING"), "/"),
+		openCostAuth:        allocation.OpenCostAuth(getenv),
 		openCostDeployment:  getenv("OPENCOST_DEPLOYMENT_NAME"),
 		openCostNamespace:   getenv("OPENCOST_DEPLOYMENT_NAMESPACE"),
 		operatorImage:       getenv("OPERATOR_IMAGE"),
@@ -71,9 +78,35 @@ func readEnvironment(getenv func(string) string) (environment, error) {
 	}
 	if u, err := url.Parse(e.openCostURL); e.openCostURL != "" && (err != nil || u.Host == "" || (u.Scheme != "http" && u.Scheme != "https")) {
 		errs = append(errs, errors.New("environment variable OPENCOST_CONNECTION_STRING must be a URL such as http://opencost.opencost:9003"))
+	} else if err := validateOpenCostAuth(e.openCostAuth, u); err != nil {
+		errs = append(errs, err)
+	}
+	var err error
+	if e.secretMounts, err = costjob.ParseSecretMounts(getenv("COLLECTOR_SECRET_MOUNTS")); err != nil {
+		errs = append(errs, err)
 	}
 	if len(errs) > 0 {
 		return environment{}, &settingError{errors.Join(errs...)}
 	}
 	return e, nil
+}
+
+// validateOpenCostAuth cannot read the files, which exist only in the collector pods.
+// Requiring a path keeps a token that was set by mistake out of the CronJobs.
+func validateOpenCostAuth(a opencost.Auth, base *url.URL) error {
+	for _, file := range []string{a.TokenFile, a.CAFile} {
+		if file != "" && !path.IsAbs(file) {
+			return errors.New("environment variables OPENCOST_BEARER_TOKEN_FILE and OPENCOST_CA_FILE must be absolute paths in the collector pods")
+		}
+	}
+	return a.Validate(base)
+}
+
+// ownPodName returns POD_NAME, else the host name if the process runs in a pod.
+func ownPodName(getenv func(string) string) string {
+	name := getenv("POD_NAME")
+	if name == "" && getenv("KUBERNETES_SERVICE_HOST") != "" {
+		name, _ = os.Hostname() // CostJobs report an unknown name.
+	}
+	return name
 }

@@ -37,6 +37,16 @@ func TestValidatesCollectorVariables(t *testing.T) {
 			env:    map[string]string{"MAX_BACKFILL_HOURS": "100000"},
 			err:    `environment variable MAX_BACKFILL_HOURS must be a number of hours from 0 to 8784, not "100000"`,
 		},
+		"TokenAsPath": {
+			reason: "A token must not be copied into the CronJobs as a path.",
+			env:    map[string]string{"OPENCOST_BEARER_TOKEN_FILE": "hunter2"},
+			err:    "must be absolute paths",
+		},
+		"SecretMounts": {
+			reason: "A Secret name alone is rejected.",
+			env:    map[string]string{"COLLECTOR_SECRET_MOUNTS": "db-ca"},
+			err:    "COLLECTOR_SECRET_MOUNTS must be a list",
+		},
 		"NoDuration": {
 			reason: "An invalid duration is rejected.",
 			env:    map[string]string{"SETTLE_DELAY": "ten minutes"},

@@ -37,7 +37,7 @@ func runAllocation(ctx context.Context, f *flags, getenv func(string) string) er
 	if err != nil {
 		return &settingError{err}
 	}
-	source, err := opencost.New(settings.OpenCostURL, opencost.Options{Timeout: settings.Timeouts.HTTPClient})
+	source, err := opencost.New(settings.OpenCostURL, opencost.Options{Timeout: settings.Timeouts.HTTPClient, Auth: settings.OpenCostAuth})
 	if err != nil {
 		return &settingError{fmt.Errorf("cannot use OPENCOST_CONNECTION_STRING: %w", err)}
 	}

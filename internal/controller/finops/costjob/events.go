@@ -19,6 +19,7 @@ const (
 	reasonImageMissing          event.Reason = "OperatorImageMissing"
 	reasonAccountElsewhere      event.Reason = "ServiceAccountElsewhere"
 	reasonRunSilent             event.Reason = "RunSilent"
+	reasonSecretMissing         event.Reason = "MountedSecretMissing"
 	reasonSecretNotAdopted      event.Reason = "SecretNotAdopted"
 )
 

@@ -50,12 +50,15 @@ func (e *external) gather(ctx context.Context, j *v1alpha1.CostJob) (plan, error
 		return plan{}, &configError{reasonNameTooLong, "a CronJob name has at most " + strconv.Itoa(maxCronJobName) + " characters, and " +
 			strconv.Quote(cronJobName(j)) + " has " + strconv.Itoa(len(cronJobName(j)))}
 	}
-	if e.settings.Image == "" {
-		return plan{}, &configError{reasonImageMissing, "the collector image is not configured: set OPERATOR_IMAGE"}
+	settings, err := e.settings.withImage(ctx, e.live)
+	if err != nil {
+		return plan{}, err
+	}
+	if err := e.checkMountedSecrets(ctx, j.Namespace); err != nil {
+		return plan{}, err
 	}
 
 	p := plan{}
-	var err error
 	if p.cronJob, err = e.readCronJob(ctx, j); err != nil {
 		return plan{}, err
 	}
@@ -63,7 +66,7 @@ func (e *external) gather(ctx context.Context, j *v1alpha1.CostJob) (plan, error
 	if err != nil {
 		return plan{}, err
 	}
-	if p.wanted, err = e.settings.withVariable(dataSourceVariable, source).cronJob(j); err != nil {
+	if p.wanted, err = settings.withVariable(dataSourceVariable, source).cronJob(j); err != nil {
 		return plan{}, err
 	}
 	replaceStuckJob(p.wanted, p.cronJob, e.clock.Now().Add(-e.settings.ClockOffset)) // Kubernetes schedules by the real clock.

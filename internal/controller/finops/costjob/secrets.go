@@ -16,16 +16,17 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 )
 
-// A credential is a variable that the pods read from a Secret. Each has its own
-// Secret, so that users can supply one without the other.
+// A credential is a variable that the pods read from a Secret. PostgreSQL and OpenCost
+// have separate Secrets, so that users can supply one without the other.
 type credential struct {
 	suffix string // Appended to the CostJob name to name the Secret.
 	key    string // Secret key and variable name.
 }
 
 var (
-	databaseURL = credential{"-costjob-secret", "POSTGRES_CONNECTION_STRING"}
-	openCostURL = credential{"-costjob-opencost", "OPENCOST_CONNECTION_STRING"}
+	databaseURL   = credential{"-costjob-secret", "POSTGRES_CONNECTION_STRING"}
+	openCostURL   = credential{"-costjob-opencost", "OPENCOST_CONNECTION_STRING"}
+	openCostToken = credential{openCostURL.suffix, "OPENCOST_BEARER_TOKEN"}
 )
 
 func (c credential) envVar(j *v1alpha1.CostJob) corev1.EnvVar {
@@ -50,13 +51,25 @@ func (c credential) secret(j *v1alpha1.CostJob, value string) *corev1.Secret {
 	}
 }
 
+func (s Settings) sendsToken(j *v1alpha1.CostJob) bool {
+	return s.OpenCostToken != "" && j.Spec.Type != v1alpha1.CostJobTypeSubscriptionChargeCollection
+}
+
+func (s Settings) openCostSecret(j *v1alpha1.CostJob) *corev1.Secret {
+	secret := openCostURL.secret(j, strings.TrimRight(s.OpenCostURL, "/"))
+	if s.sendsToken(j) {
+		secret.Data[openCostToken.key] = []byte(s.OpenCostToken)
+	}
+	return secret
+}
+
 // planSecrets sets p.secrets and p.keptSecrets. Secrets that exist carry their
 // resourceVersion. It bypasses the cache, which would hold every Secret of the
 // cluster.
 func (e *external) planSecrets(ctx context.Context, j *v1alpha1.CostJob, p *plan) error {
 	for _, wanted := range []*corev1.Secret{
 		databaseURL.secret(j, e.settings.PostgresDSN),
-		openCostURL.secret(j, strings.TrimRight(e.settings.OpenCostURL, "/")),
+		e.settings.openCostSecret(j),
 	} {
 		if err := controllerutil.SetControllerReference(j, wanted, e.client.Scheme()); err != nil {
 			return errors.Wrap(err, "cannot set the owner of the Secret")

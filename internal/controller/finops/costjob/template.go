@@ -28,19 +28,32 @@ const (
 
 // Settings configure the CronJobs from the controller's environment.
 type Settings struct {
-	// Image is the collector image (OPERATOR_IMAGE). No CronJob is created without
-	// it.
+	// Image is the collector image (OPERATOR_IMAGE). If it is empty, the image of
+	// the pod PodName is used.
 	Image string
 
+	// PodName is the controller's own pod in Namespace. Empty if unknown.
+	PodName string
+
 	// ImagePullSecrets is a JSON array of local object references
-	// (IMAGE_PULL_SECRETS), empty for none.
+	// (IMAGE_PULL_SECRETS), or empty for podPullSecrets.
 	ImagePullSecrets string
+
+	// podPullSecrets are those of the controller's pod, if Image was taken from it.
+	podPullSecrets []corev1.LocalObjectReference
+
+	// SecretMounts are added to every pod.
+	SecretMounts []SecretMount
 
 	// PostgresDSN is copied into each CostJob's Secret.
 	PostgresDSN string
 
 	// OpenCostURL is copied into a Secret of each CostJob. It may hold a password.
 	OpenCostURL string
+
+	// OpenCostToken is a bearer token. It is copied into the same Secret, for the
+	// CostJobs that query OpenCost.
+	OpenCostToken string
 
 	// OpenCost is the Deployment from which the data source is derived. The zero
 	// value disables that.
@@ -81,6 +94,7 @@ func PodVariables() []string {
 	return []string{
 		"HOURS_LOOKBACK", "MAX_BACKFILL_HOURS", "SETTLE_DELAY", "EMPTY_CONFIRM_AFTER", "PRICEBOOK_RESOLUTION",
 		"MAX_CHARGE_MICROS", "VANISHED_GRACE_PERIOD", "ALLOCATION_RETENTION_DAYS", "CHARGE_RETENTION_DAYS", LegacyReferences, dataSourceVariable,
+		"OPENCOST_BEARER_TOKEN_FILE", "OPENCOST_CA_FILE",
 	}
 }
 
@@ -115,6 +129,7 @@ func (s Settings) cronJob(j *v1alpha1.CostJob) (*batchv1.CronJob, error) {
 	}
 	loader := &pod.Containers[i]
 	loader.Image = s.Image
+	mountSecrets(pod, loader, s.SecretMounts)
 	loader.Args = []string{"--mode=" + mode(j.Spec.Type)}
 	if s.ClockOffset != 0 {
 		loader.Args = append(loader.Args, "--clock-offset="+s.ClockOffset.String())
@@ -145,6 +160,11 @@ func (s Settings) env(j *v1alpha1.CostJob) []corev1.EnvVar {
 		openCostURL.envVar(j),
 		{Name: "OPERATOR_IMAGE", Value: s.Image},
 		{Name: "CLUSTER_ID", Value: s.ClusterID},
+	}
+	if s.sendsToken(j) {
+		token := openCostToken.envVar(j)
+		token.ValueFrom.SecretKeyRef.Optional = new(true) // A user's own Secret may have only the URL.
+		env = append(env, token)
 	}
 	timeouts := []struct {
 		name  string
@@ -194,7 +214,7 @@ func mergeEnv(template, computed []corev1.EnvVar) []corev1.EnvVar {
 
 func (s Settings) pullSecrets() ([]corev1.LocalObjectReference, error) {
 	if s.ImagePullSecrets == "" {
-		return nil, nil
+		return s.podPullSecrets, nil
 	}
 	var refs []corev1.LocalObjectReference
 	if err := json.Unmarshal([]byte(s.ImagePullSecrets), &refs); err != nil {
