@@ -17,6 +17,11 @@ spec:
     metadata:
       labels: {app: opencost}
     spec:
+      volumes:
+        - name: pricing
+          configMap: {name: finops-operator-custom-pricing-configs, optional: true}
       containers:
         - name: opencost
+          volumeMounts:
+            - {name: pricing, mountPath: /var/configs}
           image: opencost:recorded

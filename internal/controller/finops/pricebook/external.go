@@ -89,6 +89,7 @@ func (e *external) Observe(ctx context.Context, b *v1alpha1.PriceBook) (managed.
 		}
 	}
 	e.reportActive(b)
+	e.reportMount(ctx, b)
 
 	return managed.ExternalObservation{
 		ResourceExists:   true,

@@ -71,7 +71,7 @@ func Setup(mgr ctrl.Manager, o reconciler.Options, s Settings) error {
 func newReconciler(mgr ctrl.Manager, o reconciler.Options, s Settings, enqueue func(context.Context, *v1alpha1.PriceBook)) reconcile.Reconciler {
 	statuses := reconciler.NewStatusWriter(mgr.GetClient())
 	requeue := &reconciler.RequeueHints{}
-	kind := reconciler.Kind{Name: Name, GVK: v1alpha1.PriceBookGroupVersionKind, Requeue: requeue}
+	kind := reconciler.Kind{Name: Name, GVK: v1alpha1.PriceBookGroupVersionKind, Requeue: requeue, Poll: poll}
 
 	return reconciler.NewReconciler[*v1alpha1.PriceBook](mgr, o, kind, statuses, &connector{
 		client:   mgr.GetClient(),

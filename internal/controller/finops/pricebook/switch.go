@@ -5,6 +5,7 @@ import (
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/errors"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
@@ -83,6 +84,7 @@ func (e *external) demote(ctx context.Context, b *v1alpha1.PriceBook) error {
 	b.Status.ActivePricing = nil
 	e.prices.seed(b)
 	b.Status.ObservedPrices = nil
+	meta.RemoveStatusCondition(&b.Status.Conditions, typePricingMounted)
 	b.Report(v1alpha1.Demoted(e.next.messageDemoted(b)))
 	if err := e.statuses.UpdateIfChanged(ctx, b); err != nil {
 		return errors.Wrapf(err, "cannot demote price book %q", key(b))
