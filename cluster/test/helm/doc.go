@@ -1,0 +1,2 @@
+// Package helm tests the Helm chart on a real node.
+package helm

@@ -1,0 +1,155 @@
+package install
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/base64"
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/provider-finops/provider-finops/internal/testkit/tooltest"
+)
+
+const allFeatures = "--set=networkPolicy.enabled=true,serviceMonitor.enabled=true,prometheusRule.enabled=true,opencost.tenantOperator=true"
+
+func TestChartMatchesPlainManifests(t *testing.T) {
+	want := parse(t,
+		strings.ReplaceAll(kustomize(t, "cluster/install/cert-manager"), "webhook-server-cert", "finops-operator-serving-cert"),
+		kustomize(t, "cluster/install/tenant-isolation"),
+		read(t, root+"examples/collectors/costjobs.yaml"))
+	delete(want, "Namespace/finops-operator-system")
+
+	got := render(t, "--include-crds", "--no-hooks",
+		"--set=certManager.enabled=true,networkPolicy.enabled=true,opencost.existingSecret=finops-operator-opencost-config")
+	unstructured.RemoveNestedField(got[deployment], "spec", "template", "metadata", "annotations")
+	for _, o := range got {
+		for _, label := range []string{"app.kubernetes.io/instance", "app.kubernetes.io/managed-by", "helm.sh/chart"} {
+			unstructured.RemoveNestedField(o, "metadata", "labels", label)
+		}
+		if labels, _, _ := unstructured.NestedMap(o, "metadata", "labels"); len(labels) == 0 {
+			unstructured.RemoveNestedField(o, "metadata", "labels")
+		}
+	}
+	equal(t, "objects", want, got)
+}
+
+func TestChartLint(t *testing.T) {
+	_, err := run(tooltest.Path(t, "helm"), "lint", "--strict", "--kube-version=1.30.0", chart, allFeatures)
+	check(t, err)
+}
+
+func TestChartNamespaces(t *testing.T) {
+	// YAML reads 123 as a number, and opencost is also a namespace of the plain manifests.
+	for _, namespace := range []string{"123", "opencost"} {
+		for key, o := range render(t, allFeatures, "--namespace="+namespace, "--set=opencost.namespace=costs,certManager.enabled=true") {
+			if strings.Contains(toJSON(t, o), "finops-operator-system") {
+				t.Errorf("%s refers to the default namespace", key)
+			}
+			want := namespace
+			if strings.HasSuffix(key, "-opencost") || strings.HasSuffix(key, "-tenant-operator") {
+				want = "costs"
+			}
+			if got, found, _ := unstructured.NestedFieldNoCopy(o, "metadata", "namespace"); found {
+				equal(t, key, want, got)
+			}
+		}
+	}
+}
+
+func TestChartCertificate(t *testing.T) {
+	o := render(t, "--namespace=billing")
+	decode := func(key, path string) []byte {
+		data, err := base64.StdEncoding.DecodeString(o.get(t, key, path))
+		check(t, err)
+		return data
+	}
+	secret := "Secret/" + o.get(t, deployment, "{..secretName}")
+	pair, err := tls.X509KeyPair(decode(secret, `{.data.tls\.crt}`), decode(secret, `{.data.tls\.key}`))
+	check(t, err)
+	for _, i := range []string{"0", "1", "2"} {
+		roots := x509.NewCertPool()
+		roots.AppendCertsFromPEM(decode(webhooks, "{.webhooks["+i+"].clientConfig.caBundle}"))
+		_, err := pair.Leaf.Verify(x509.VerifyOptions{Roots: roots, DNSName: "finops-operator-webhook-service.billing.svc"})
+		check(t, err)
+	}
+}
+
+func TestChartValues(t *testing.T) {
+	o := render(t, "--values=testdata/values.yaml")
+	for name, want := range map[string]string{
+		"POSTGRES_CONNECTION_STRING": `{"key":"uri","name":"db-app"}`,
+		"OPENCOST_BEARER_TOKEN":      `{"key":"token","name":"opencost-token"}`,
+		"OPENCOST_CA_FILE":           "/etc/finops/opencost/ca.crt",
+		"COLLECTOR_SECRET_MOUNTS":    `[{"mountPath":"/etc/finops/postgres","secretName":"db-ca"},{"mountPath":"/etc/finops/opencost","secretName":"opencost-ca"}]`,
+		"OPERATOR_IMAGE":             "registry.example.org:5000/finops:1.10",
+		"IMAGE_PULL_SECRETS":         `[{"name":"registry"}]`,
+		"CLUSTER_ID":                 `eu: "west" #1`,
+		"FINOPS_DB_SCHEMA":           "billing",
+		"MTO_ENABLED":                "true",
+		"SETTLE_DELAY":               "10m",
+	} {
+		variable := `{..env[?(@.name=="` + name + `")]`
+		equal(t, name, want, o.get(t, deployment, variable+".value}"+variable+".valueFrom.secretKeyRef}"))
+	}
+	for _, tc := range []struct{ object, path, want string }{
+		{deployment, "{.spec.replicas} {..args[-1]}", "2 --detect-parent-cycles"},
+		{deployment, "{..volumes[1].secret.secretName} {..volumeMounts[1].mountPath}", "db-ca /etc/finops/postgres"},
+		{"Job/finops-operator-apply-crds", "{..imagePullSecrets[0].name} {..nodeSelector.pool}", "registry system"},
+		{"CostJob/allocations-hourly", "{.spec.interval} {.spec.resources.limits.memory}", "6h 1Gi"},
+		{"CostJob/charges-hourly", "", "absent"},
+		{"Certificate/finops-operator-serving-cert", "{.spec.issuerRef}", `{"kind":"ClusterIssuer","name":"internal"}`},
+		{"Issuer/finops-operator-selfsigned-issuer", "", "absent"},
+		{"NetworkPolicy/finops-operator-collectors", "{.spec.egress[-1].ports[0].port}", "6432"},
+		{"ServiceMonitor/finops-operator", "{.metadata.labels.release}", "prometheus"},
+		{"PrometheusRule/finops-operator", `{..rules[?(@.alert=="FinOpsUsageUnclaimed")]}`, ""},
+		{"PrometheusRule/finops-operator", `{..rules[?(@.alert=="FinOpsAllocationGap")].for}`, "7h"}, // One interval and an hour.
+	} {
+		equal(t, tc.object+" "+tc.path, tc.want, o.get(t, tc.object, tc.path))
+	}
+	for key := range o {
+		if strings.HasPrefix(key, "ValidatingAdmissionPolicy") {
+			t.Errorf("%s is rendered with tenantIsolation.enabled=false", key)
+		}
+	}
+}
+
+func TestChartRejectsInvalidValues(t *testing.T) {
+	for values, want := range map[string]string{
+		"database.secret=db":                  "'secret' not allowed",
+		"database.existingSecret=":            "/database/existingSecret",
+		"clusterID=42":                        "/clusterID",
+		"image.repository=example.org/app:v1": "/image/repository",
+		"tenantIsolation.enabled=no":          "/tenantIsolation/enabled",
+		"costJobs.charges.spec.interval=2h":   "/costJobs/charges/spec/interval", // It would run daily.
+		"opencost.url=opencost:9003":          "/opencost/url",
+		"opencost.url=":                       "set opencost.url or opencost.existingSecret",
+		"opencost.url=http://u:hunter2@host":  "opencost.url contains credentials",
+
+		"opencost.tokenSecret=a,opencost.useServiceAccountToken=true": "set only one of",
+		"prometheusRule.enabled=true,prometheusRule.disabled={Typo}":  "unknown alerts [Typo]",
+	} {
+		_, err := helmTemplate(t, "--set="+values)
+		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "hunter2") {
+			t.Errorf("--set=%s: got %v, want an error with %q and no password", values, err, want)
+		}
+	}
+}
+
+func TestChartAcceptsEveryCostJobField(t *testing.T) {
+	var schema map[string]any
+	check(t, json.Unmarshal([]byte(read(t, chart+"/values.schema.json")), &schema))
+	got, _, err := unstructured.NestedMap(schema, "definitions", "costJob", "properties", "spec", "properties")
+	check(t, err)
+
+	crd := parse(t, read(t, root+"package/crds/finops.stakater.com_costjobs.yaml"))
+	fields := crd.get(t, "CustomResourceDefinition/costjobs.finops.stakater.com", "{..openAPIV3Schema.properties.spec.properties}")
+	var want map[string]any
+	check(t, json.Unmarshal([]byte(fields), &want))
+	delete(want, "type")
+	equal(t, "fields", slices.Sorted(maps.Keys(want)), slices.Sorted(maps.Keys(got)))
+}

@@ -1,0 +1,3 @@
+// Package install checks the Helm chart and the Crossplane manifest against the
+// plain manifests, without a cluster.
+package install

@@ -1,0 +1,147 @@
+# Test cases for "promtool test rules", with hourly CostJobs. Each check lists every
+# firing alert. Samples are five minutes apart; "0x11" is an hour of zeros.
+rule_files: [rules.json]
+evaluation_interval: 5m
+tests:
+  - name: a healthy installation with old incidents never alerts
+    interval: 5m
+    input_series:
+      - &up {series: 'up{job="finops-operator-controller-manager-metrics-service"}', values: 1x96}
+      - &database {series: finops_allocation_doubtful_hours, values: 0x96}
+      - {series: 'finops_costjob_last_success_timestamp_seconds{name="a"}', values: 0x11 3600x11 7200x11 10800x12}
+      - {series: 'finops_costjob_consecutive_failures{name="a"}', values: 0x11 1 0x35}
+      - {series: 'finops_charge_watermark_lag_seconds', values: 7200x48}
+      - {series: 'finops_allocation_gap_hours', values: 0x11 1x11 0x24}
+      - {series: 'finops_allocation_overdue_hours', values: 0x48}
+      - {series: 'finops_allocation_incomplete_hours{reason="missed"}', values: 3x48}
+      - {series: 'finops_allocation_unbilled_gpu_rows_total', values: 3x48}
+      - {series: 'finops_allocation_late_change_total', values: 3x48}
+      - {series: 'finops_subscriptions_settled_missing_total', values: 3x48}
+      - {series: 'finops_subscriptions_missing', values: 0x48}
+      - {series: 'finops_subscriptions_charges_parked', values: 0x48}
+      - {series: 'finops_subscriptions_waiting_release{gate="minPeriods"}', values: 1x48}
+      - {series: 'finops_mirror_errors_total', values: 1x11 2x36}
+      - {series: 'finops_usage_unrated_ratio', values: 0x48}
+      - {series: 'finops_usage_unclaimed_ratio', values: 0.3x48}
+    promql_expr_test:
+      - expr: count(count_over_time(ALERTS{alertstate="firing"}[8h]))
+        eval_time: 4h
+        exp_samples: []
+  - name: the controller is down
+    interval: 5m
+    input_series:
+      - {series: 'up{job="finops-operator-controller-manager-metrics-service"}', values: 0x12}
+    promql_expr_test:
+      - expr: &firing count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="FinOpsControllerDown"}', value: 1}
+  - name: the database is down
+    interval: 5m
+    input_series:
+      - {series: 'up{job="finops-operator-controller-manager-metrics-service"}', values: 1x12}
+      - {series: 'finops_mirror_errors_total', values: 0+1x12}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 10m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 1h
+        exp_samples:
+          - {labels: '{alertname="FinOpsDatabaseUnavailable"}', value: 1}
+          - {labels: '{alertname="FinOpsMirrorErrors"}', value: 1}
+  - name: the collectors stop
+    interval: 5m
+    input_series:
+      - *up
+      - *database
+      - {series: 'finops_costjob_last_success_timestamp_seconds{name="a"}', values: 0x48}
+      - {series: 'finops_costjob_consecutive_failures{name="a"}', values: 0x11 1x11 2x24}
+      - {series: 'finops_costjob_consecutive_failures{name="b"}', values: 0x48}
+      - {series: 'finops_allocation_gap_hours', values: 0x11 1x36}
+      - {series: 'finops_charge_watermark_lag_seconds', values: 3600+300x48}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 115m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 150m
+        exp_samples:
+          - {labels: '{alertname="FinOpsCostJobFailing"}', value: 1}
+          - {labels: '{alertname="FinOpsCostJobStale"}', value: 1}
+          - {labels: '{alertname="FinOpsCostJobNeverSucceeded"}', value: 1}
+      - expr: *firing
+        eval_time: 4h
+        exp_samples:
+          - {labels: '{alertname="FinOpsCostJobFailing"}', value: 1}
+          - {labels: '{alertname="FinOpsCostJobStale"}', value: 1}
+          - {labels: '{alertname="FinOpsCostJobNeverSucceeded"}', value: 1}
+          - {labels: '{alertname="FinOpsAllocationGap"}', value: 1}
+          - {labels: '{alertname="FinOpsChargesBehind"}', value: 1}
+  - name: Subscriptions are not charged, as reported by two replicas
+    interval: 5m
+    input_series:
+      - *up
+      - *database
+      - {series: 'finops_subscriptions_charges_parked{pod="a"}', values: 1x24}
+      - {series: 'finops_subscriptions_charges_parked{pod="b"}', values: 1x24}
+      - {series: 'finops_subscriptions_missing{state="vanished"}', values: 1x24}
+      - {series: 'finops_subscriptions_waiting_release{gate="error"}', values: 1x24}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="FinOpsChargesParked"}', value: 1}
+          - {labels: '{alertname="FinOpsSubscriptionsMissing"}', value: 1}
+      - expr: *firing
+        eval_time: 2h
+        exp_samples:
+          - {labels: '{alertname="FinOpsChargesParked"}', value: 1}
+          - {labels: '{alertname="FinOpsSubscriptionsMissing"}', value: 1}
+          - {labels: '{alertname="FinOpsReleaseBlocked"}', value: 1}
+  - name: usage is doubtful or unbilled
+    interval: 5m
+    input_series:
+      - {series: 'up{job="finops-operator-controller-manager-metrics-service"}', values: 1x48}
+      - {series: 'finops_allocation_doubtful_hours', values: 1x11 0x36}
+      - {series: 'finops_allocation_overdue_hours', values: 1x11 0x36}
+      - {series: 'finops_usage_unrated_ratio{meter="gpuHour"}', values: 0.01x48}
+      - {series: 'finops_usage_unclaimed_ratio{meter="cpuHour"}', values: 0.6x48}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="FinOpsHoursDoubtful"}', value: 1}
+          - {labels: '{alertname="FinOpsHoursOverdue"}', value: 1}
+      - expr: *firing
+        eval_time: 4h
+        exp_samples:
+          - {labels: '{alertname="FinOpsUsageUnrated"}', value: 1}
+          - {labels: '{alertname="FinOpsUsageUnclaimed"}', value: 1}
+  - name: totals grow after an hour, one of them while the pod is replaced
+    interval: 5m
+    input_series:
+      - *up
+      - *database
+      - {series: 'finops_allocation_incomplete_hours{pod="a"}', values: 3x11}
+      - {series: 'finops_allocation_incomplete_hours{pod="b"}', values: _x12 4x84}
+      - {series: 'finops_allocation_unbilled_gpu_rows_total', values: 0x11 5x84}
+      - {series: 'finops_allocation_late_change_total', values: 0x11 5x84}
+      - {series: 'finops_subscriptions_settled_missing_total', values: 0x11 1x84}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 55m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 2h
+        exp_samples:
+          - {labels: '{alertname="FinOpsHoursIncomplete"}', value: 1}
+          - {labels: '{alertname="FinOpsGPUsUnbilled"}', value: 1}
+          - {labels: '{alertname="FinOpsLateUsageChanges"}', value: 1}
+          - {labels: '{alertname="FinOpsSubscriptionsSettledMissing"}', value: 1}
+      - expr: *firing
+        eval_time: 8h
+        exp_samples: []
