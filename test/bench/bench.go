@@ -38,7 +38,13 @@ type Env struct {
 	Scale float64
 
 	Progress io.Writer
+
+	cleanups []func()
 }
+
+// Cleanup registers a function that [Run] calls after the last goal, to release
+// what several goals share.
+func (e *Env) Cleanup(f func()) { e.cleanups = append(e.cleanups, f) }
 
 // Scaled returns size multiplied by the scale, and at least 1.
 func (e *Env) Scaled(size int) int { return max(1, int(float64(size)*e.Scale)) }
@@ -111,6 +117,10 @@ func Run(ctx context.Context, env *Env, goals []Goal, now func() time.Time) []Re
 		fmt.Fprintf(env.Progress, "   %s\n", &r)
 		results = append(results, r)
 	}
+	for _, cleanup := range slices.Backward(env.cleanups) {
+		cleanup()
+	}
+	env.cleanups = nil
 	return results
 }
 

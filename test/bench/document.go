@@ -29,6 +29,9 @@ func Rewrite(document []byte, r *Report) ([]byte, error) {
 func Markdown(r *Report) string {
 	var out strings.Builder
 	fmt.Fprintf(&out, "Measured on %s in %s, at scale %s. %s.\n\n", r.Started.UTC().Format("2006-01-02 15:04 UTC"), r.Took.Round(time.Second), formatNumber(r.Scale), r.Machine)
+	for _, u := range r.Updates {
+		fmt.Fprintf(&out, "%s: measured separately on %s, at scale %s. %s.\n\n", strings.Join(u.Goals, ", "), u.Started.UTC().Format("2006-01-02 15:04 UTC"), formatNumber(u.Scale), u.Machine)
+	}
 	fmt.Fprintf(&out, "%d of %d goals pass.\n\n", len(r.Results)-r.Missed(), len(r.Results))
 	out.WriteString("| Goal | Description | Measured | Baseline | Unit | Ratio | Target | Result |\n|---|---|---:|---:|---|---:|---:|---|\n")
 	for i := range r.Results {

@@ -16,6 +16,9 @@ type Report struct {
 	Scale   float64       `json:"scale"`
 	Machine Machine       `json:"machine"`
 	Results []Result      `json:"results"`
+
+	// Updates lists the results that come from other runs; see [Merge].
+	Updates []Update `json:"updates,omitempty"`
 }
 
 // Missed returns the number of goals that did not pass.

@@ -110,14 +110,16 @@ func measure(ctx context.Context, o options, selected []bench.Goal) error {
 
 // document inserts the last report into a Markdown file.
 func document(o options) error {
-	file, err := os.Open(filepath.Join(o.out, "bench.json"))
+	report, err := read(filepath.Join(o.out, "bench.json"))
 	if err != nil {
 		return fmt.Errorf("cannot read the last report (run make bench first): %w", err)
 	}
-	defer file.Close() //nolint:errcheck // Read-only file.
-	report, err := bench.Read(file)
-	if err != nil {
-		return err
+	base := strings.TrimSuffix(o.document, filepath.Ext(o.document))
+	// Goals that the last run left out keep their published results.
+	if published, err := read(base + ".json"); err == nil {
+		report = bench.Merge(published, report, ids(goals()))
+	} else if !errors.Is(err, os.ErrNotExist) {
+		return fmt.Errorf("cannot read the published results: %w", err)
 	}
 	text, err := os.ReadFile(o.document)
 	if err != nil {
@@ -129,7 +131,16 @@ func document(o options) error {
 	if err := os.WriteFile(o.document, text, 0o644); err != nil { //nolint:gosec // Documentation is world-readable.
 		return fmt.Errorf("cannot write the document: %w", err)
 	}
-	return writeAll(strings.TrimSuffix(o.document, filepath.Ext(o.document)), report)
+	return writeAll(base, report)
+}
+
+func read(path string) (*bench.Report, error) {
+	file, err := os.Open(path) //nolint:gosec // The user chooses the path.
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close() //nolint:errcheck // Read-only file.
+	return bench.Read(file)
 }
 
 // writeAll writes base.json and base.svg.

@@ -2,8 +2,11 @@
 package runner
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -24,16 +27,25 @@ type Runner struct {
 // New builds the provider from the working directory. name identifies the
 // temporary directory.
 func New(ctx context.Context, env *bench.Env, name string) (*Runner, error) {
+	return newRunner(ctx, env, name, "provider-finops", "./cmd/provider")
+}
+
+// NewPlugin is like [New] for the kubectl plugin.
+func NewPlugin(ctx context.Context, env *bench.Env, name string) (*Runner, error) {
+	return newRunner(ctx, env, name, "kubectl-finops", "./cmd/kubectl-finops")
+}
+
+func newRunner(ctx context.Context, env *bench.Env, name, binary, pkg string) (*Runner, error) {
 	dir, err := os.MkdirTemp("", "bench-"+name+"-")
 	if err != nil {
 		return nil, fmt.Errorf("cannot create a temporary directory: %w", err)
 	}
-	r := &Runner{Env: env, Dir: dir, binary: filepath.Join(dir, "provider-finops")}
-	build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags=-s -w", "-o", r.binary, "./cmd/provider") //nolint:gosec // The arguments are not user input.
-	build.Env = append(os.Environ(), "CGO_ENABLED=0")                                                                 // As in the released image.
+	r := &Runner{Env: env, Dir: dir, binary: filepath.Join(dir, binary)}
+	build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags=-s -w", "-o", r.binary, pkg) //nolint:gosec // The arguments are not user input.
+	build.Env = append(os.Environ(), "CGO_ENABLED=0")                                                    // As in the released image.
 	if out, err := build.CombinedOutput(); err != nil {
 		r.Close()
-		return nil, fmt.Errorf("cannot build the provider: %w\n%s", err, out)
+		return nil, fmt.Errorf("cannot build %s: %w\n%s", pkg, err, out)
 	}
 	return r, nil
 }
@@ -71,6 +83,24 @@ func (r *Runner) Run(ctx context.Context, args []string, variables ...string) (S
 	output, peak, err := memtest.CombinedOutput(cmd)
 	if err != nil {
 		return Stats{}, fmt.Errorf("cannot run the provider: %w\n%s", err, output)
+	}
+	return Stats{Wall: time.Since(start), CPU: cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime(), Memory: peak}, nil
+}
+
+// Stream is like [Runner.Run] and copies standard output to stdout.
+func (r *Runner) Stream(ctx context.Context, stdout io.Writer, args []string, variables ...string) (Stats, error) {
+	var stderr bytes.Buffer
+	cmd := r.command(ctx, args, variables)
+	cmd.Stdout, cmd.Stderr = stdout, &stderr
+	start := time.Now()
+	if err := cmd.Start(); err != nil {
+		return Stats{}, err
+	}
+	stop := memtest.Watch(cmd.Process.Pid)
+	waitErr := cmd.Wait()
+	peak, err := stop()
+	if err := cmp.Or(waitErr, err); err != nil {
+		return Stats{}, fmt.Errorf("cannot run %s: %w\n%s", cmd, err, &stderr)
 	}
 	return Stats{Wall: time.Since(start), CPU: cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime(), Memory: peak}, nil
 }
