@@ -21,9 +21,9 @@ type UsageStream struct {
 	err     error
 }
 
-// OpenUsage queries the usage of the Subscriptions that postgres.StageUsage stored on
-// db, which stays busy until Close. Before it returns, it passes the cluster's totals
-// for the hours in q.TotalsFor to count. Usage is claimed if a Subscription selects it.
+// OpenUsage starts postgres.ReadUsage on db, which stays busy until Close. Before it
+// returns, it passes the cluster's totals for the hours in q.TotalsFor to count. Usage
+// is claimed if a Subscription selects it.
 func OpenUsage(ctx context.Context, db postgres.DB, q postgres.UsageQuery, count func(window time.Time, u charge.Usage, claimed bool)) *UsageStream {
 	u := &UsageStream{count: count}
 	u.next, u.stop = iter.Pull2(postgres.ReadUsage(ctx, db, q))

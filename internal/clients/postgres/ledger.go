@@ -27,6 +27,9 @@ var (
 
 	//go:embed sql/summary_is_stale.sql
 	summaryIsStaleSQL string
+
+	//go:embed sql/refresh_summary.sql
+	refreshSummarySQL string
 )
 
 // ReadBoundaryInput returns the state that determines which hours of usage are final.
@@ -180,7 +183,7 @@ func SummaryIsStale(ctx context.Context, db DB, s Scope, first, last time.Time) 
 
 // RefreshSummary refreshes the summary view without blocking readers.
 func RefreshSummary(ctx context.Context, db DB) error {
-	if _, err := db.Exec(ctx, "REFRESH MATERIALIZED VIEW CONCURRENTLY mv_provider_allocations_summary"); err != nil {
+	if _, err := db.Exec(ctx, refreshSummarySQL); err != nil {
 		return fmt.Errorf("cannot refresh the summary of the allocations: %w", err)
 	}
 	return nil

@@ -125,12 +125,14 @@ func storedLocations(ctx context.Context, tx pgx.Tx, configured Location) (fresh
 	return fresh, stored, nil
 }
 
+// setLocalSchemaSQL keeps the session's search path in a custom setting on its first
+// use in a transaction. DEFAULT would lose a path from the connection string.
+const setLocalSchemaSQL = `SELECT set_config('search_path', coalesce(quote_ident(nullif($1, '')), own), true)
+  FROM set_config('finops.search_path', coalesce(nullif(current_setting('finops.search_path', true), ''), current_setting('search_path')), true) AS own`
+
+// setLocalSchema selects a schema until the transaction ends, or the session's own if it is empty.
 func setLocalSchema(ctx context.Context, tx pgx.Tx, schema string) error {
-	path := "DEFAULT"
-	if schema != "" {
-		path = pgx.Identifier{schema}.Sanitize()
-	}
-	_, err := tx.Exec(ctx, "SET LOCAL search_path TO "+path)
+	_, err := tx.Exec(ctx, setLocalSchemaSQL, schema)
 	return err
 }
 

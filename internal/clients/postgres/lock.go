@@ -23,6 +23,9 @@ var (
 	ErrLockLost = errors.New("lost the connection that held the lock")
 )
 
+// lockResponseTimeout is how much longer than the wait PostgreSQL may take to respond.
+const lockResponseTimeout = 30 * time.Second
+
 // A LockKey identifies an advisory lock.
 type LockKey struct {
 	Work  string // For example charge-collection.
@@ -59,15 +62,6 @@ func WithLock(
 func withLock(
 	ctx context.Context, config *pgx.ConnConfig, key LockKey, wait time.Duration, work func(context.Context) error,
 ) error {
-	config = config.Copy()
-	config.RuntimeParams["idle_session_timeout"] = "0" // The session is idle while work runs.
-	switch {
-	case wait < 0:
-		config.RuntimeParams["lock_timeout"] = "0"
-	case wait > 0:
-		// Time out in PostgreSQL: a waiting backend does not detect a disconnect.
-		config.RuntimeParams["lock_timeout"] = strconv.FormatInt(max(wait.Milliseconds(), 1), 10)
-	}
 	conn, err := pgx.ConnectConfig(ctx, config)
 	if err != nil {
 		return fmt.Errorf("cannot connect for the %s lock: %w", key.Work, err)
@@ -98,6 +92,21 @@ func withLock(
 }
 
 func acquire(ctx context.Context, conn *pgx.Conn, key LockKey, wait time.Duration) error {
+	// The role's timeouts must end neither the wait nor the session, which is idle
+	// while it holds the lock.
+	settings := map[string]string{"idle_session_timeout": "0", "statement_timeout": "0", "transaction_timeout": "0", "lock_timeout": "0"}
+	if wait >= 0 {
+		// PostgreSQL ends the wait, because a waiting backend does not detect a disconnect.
+		// The context covers a server that stops responding.
+		settings["lock_timeout"] = strconv.FormatInt(max(wait.Milliseconds(), 1), 10)
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, wait+lockResponseTimeout)
+		defer cancel()
+	}
+	if _, err := applySettings(ctx, conn.PgConn(), settings, nil); err != nil {
+		return fmt.Errorf("cannot take the %s lock: %w", key.Work, err)
+	}
+
 	work, scope := key.advisoryKeys()
 	if wait == 0 {
 		rows, err := conn.Query(ctx, "SELECT pg_try_advisory_lock($1, $2)", work, scope)

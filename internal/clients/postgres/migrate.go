@@ -74,10 +74,8 @@ func upgrade(ctx context.Context, pool *pgxpool.Pool, cfg Config) error {
 		if done, err := state.upToDate(latest, cfg.AllowNewerSchema); done || err != nil {
 			return err
 		}
-		if !state.HasSchema {
-			if _, err := pool.Exec(ctx, "CREATE SCHEMA IF NOT EXISTS "+pgx.Identifier{cfg.Schema}.Sanitize()); err != nil {
-				return fmt.Errorf("cannot create schema %q: %w", cfg.Schema, err)
-			}
+		if err := prepareSchema(ctx, pool, cfg, state); err != nil {
+			return err
 		}
 		if err := applyAll(ctx, config, files); err != nil {
 			return err

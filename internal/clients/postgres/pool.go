@@ -175,6 +175,12 @@ func parse(cfg Config) (*pgxpool.Config, error) {
 		}
 		conn.RuntimeParams["search_path"] = pgx.Identifier{cfg.Schema}.Sanitize()
 	}
+	// These modes guess parameter types and return text, which breaks JSON parameters
+	// and row checksums. The replacement avoids named prepared statements too.
+	if mode := conn.DefaultQueryExecMode; mode == pgx.QueryExecModeExec || mode == pgx.QueryExecModeSimpleProtocol {
+		conn.DefaultQueryExecMode = pgx.QueryExecModeDescribeExec
+	}
+	setUpSessions(&conn.Config)
 	return config, nil
 }
 

@@ -20,8 +20,8 @@ var (
 	//go:embed sql/create_usage_periods.sql
 	createUsagePeriodsSQL string
 
-	//go:embed sql/add_usage_sources.sql
-	addUsageSourcesSQL string
+	//go:embed sql/expand_usage_sources.sql
+	expandUsageSourcesSQL string
 
 	//go:embed sql/usage_matches.sql
 	usageMatchesSQL string
@@ -31,6 +31,9 @@ var (
 )
 
 const (
+	// usageSourceColumns names the result of expandUsageSourcesSQL.
+	usageSourceColumns = "(subscription, ordinal, uid, source_hash, first_window, end_window, namespace, kind, controller, pod)"
+
 	// disableJITSQL turns off JIT compilation, which takes longer than executing
 	// the large statements of a run.
 	disableJITSQL = "SET jit = off;"
@@ -50,6 +53,13 @@ type MeteredSubscription struct {
 	EndWindow   time.Time // Exclusive.
 }
 
+func (s MeteredSubscription) activeToUnix() int64 {
+	if s.ActiveTo.IsZero() {
+		return math.MaxInt64
+	}
+	return s.ActiveTo.Unix()
+}
+
 // StageUsage stores Subscriptions for [ReadUsage] in temporary tables. It changes the
 // session's planner settings, so close the connection after use. Usage sources are
 // expanded inside PostgreSQL because their number is unbounded.
@@ -62,7 +72,7 @@ func StageUsage(ctx context.Context, db DB, clusterID string, subscriptions iter
 	if _, err := copyRows(ctx, db, "usage_periods", columns, activePeriodRows(subscriptions)); err != nil {
 		return fmt.Errorf("cannot stage the active periods of metered subscriptions: %w", err)
 	}
-	if _, err := db.Exec(ctx, addUsageSourcesSQL, pgx.StrictNamedArgs{"cluster_id": clusterID}); err != nil {
+	if _, err := db.Exec(ctx, "INSERT INTO usage_sources "+usageSourceColumns+expandUsageSourcesSQL, pgx.StrictNamedArgs{"cluster_id": clusterID}); err != nil {
 		return fmt.Errorf("cannot stage usage sources: %w", err)
 	}
 	// Autovacuum does not analyze temporary tables, and the joins need statistics.
@@ -76,11 +86,7 @@ func activePeriodRows(subscriptions iter.Seq[MeteredSubscription]) iter.Seq2[[]a
 	return func(yield func([]any, error) bool) {
 		n := int32(0)
 		for s := range subscriptions {
-			end := int64(math.MaxInt64)
-			if !s.ActiveTo.IsZero() {
-				end = s.ActiveTo.Unix()
-			}
-			if !yield([]any{n, s.VersionID, s.ActiveFrom.Unix(), end, s.FirstWindow, s.EndWindow}, nil) {
+			if !yield([]any{n, s.VersionID, s.ActiveFrom.Unix(), s.activeToUnix(), s.FirstWindow, s.EndWindow}, nil) {
 				return
 			}
 			n++
@@ -123,6 +129,9 @@ type UsageQuery struct {
 	Aggregation string
 	First, End  time.Time
 	TotalsFor   Hours
+
+	// Inline, if set, replaces the staged Subscriptions. See [PrepareInlineUsage].
+	Inline iter.Seq[MeteredSubscription]
 }
 
 type usageRow struct {
@@ -142,10 +151,8 @@ type usageRow struct {
 // the iteration ends.
 func ReadUsage(ctx context.Context, db DB, q UsageQuery) iter.Seq2[Usage, error] {
 	return func(yield func(Usage, error) bool) {
-		rows, err := db.Query(ctx, usageMatchesSQL+usageSQL, pgx.StrictNamedArgs{
-			"cluster_id": q.ClusterID, "aggregation": q.Aggregation, "first_hour": q.First, "end_hour": q.End,
-			"count_first": q.TotalsFor.First, "count_end": q.TotalsFor.End,
-		})
+		sql, args := q.statement()
+		rows, err := db.Query(ctx, sql, args)
 		if err != nil {
 			yield(Usage{}, fmt.Errorf("cannot read usage: %w", err))
 			return

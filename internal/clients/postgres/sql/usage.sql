@@ -50,4 +50,4 @@ SELECT subscription,
   FROM billable
  WHERE span > 0 -- Skip rows that are outside the active period or have no duration.
  GROUP BY subscription, hour, pricebook_id, share_seconds
- ORDER BY subscription, hour, pricebook_id, share_seconds;
+ ORDER BY subscription, hour, pricebook_id, share_seconds

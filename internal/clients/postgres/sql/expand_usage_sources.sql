@@ -1,7 +1,6 @@
 -- Expands spec.usageSources. For resourceType Pod, the name matches the pod and any controller kind; otherwise it matches
 -- the controller. A source without criteria selects nothing. LATERAL with LIMIT forces one index lookup per version,
 -- whereas a join planned from stale statistics may scan the whole table.
-INSERT INTO usage_sources (subscription, ordinal, uid, source_hash, first_window, end_window, namespace, kind, controller, pod)
 SELECT l.subscription,
        s.ordinality - 1,
        v.uid,
@@ -22,4 +21,4 @@ SELECT l.subscription,
        WITH ORDINALITY AS s
  WHERE coalesce(s.name, '') <> ''
     OR coalesce(s.namespace, '') <> ''
-    OR coalesce(s."resourceType", 'Pod') NOT IN ('', 'Pod');
+    OR coalesce(s."resourceType", 'Pod') NOT IN ('', 'Pod')

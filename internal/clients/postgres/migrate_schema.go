@@ -1,0 +1,53 @@
+package postgres
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+)
+
+// prepareSchema makes sure that the first migration creates its tables in the
+// configured schema, and that they do not duplicate the cluster's existing ones.
+func prepareSchema(ctx context.Context, pool *pgxpool.Pool, cfg Config, state schemaState) error {
+	switch {
+	case cfg.Schema == "" || state.HasSchema && state.HasVersions:
+		return nil
+	case state.HasSchema:
+		return rejectIgnoredSchema(ctx, cfg)
+	}
+	if _, err := pool.Exec(ctx, "CREATE SCHEMA IF NOT EXISTS "+pgx.Identifier{cfg.Schema}.Sanitize()); err != nil {
+		return fmt.Errorf("cannot create schema %q: %w", cfg.Schema, err)
+	}
+	state, err := readState(ctx, pool, cfg.Schema)
+	if err == nil && !state.HasSchema {
+		return fmt.Errorf("cannot use schema %q: current_schema() is %q; grant the role USAGE and CREATE on the schema", cfg.Schema, state.Home)
+	}
+	return err
+}
+
+// rejectIgnoredSchema detects what earlier releases left behind a pooler that dropped
+// search_path: the configured schema is empty, and the rows are in the default one.
+func rejectIgnoredSchema(ctx context.Context, cfg Config) error {
+	pool, err := NewPool(ctx, Config{DSN: cfg.DSN, Application: cfg.Application})
+	if err != nil {
+		return err
+	}
+	defer Close(ctx, pool)
+	return pool.AcquireFunc(ctx, func(conn *pgxpool.Conn) error {
+		if conn.Conn().PgConn().CustomData()[pooledKey] == nil {
+			return nil
+		}
+		installed, err := exists(ctx, conn, "SELECT coalesce(has_table_privilege(to_regclass($1), 'SELECT'), false)", versionTable)
+		if err != nil || !installed {
+			return err
+		}
+		if found, err := clusterIDs(ctx, conn, knownClusterSQL, cfg.Owner.ClusterID); err != nil || len(found) == 0 {
+			return err
+		}
+		return fmt.Errorf("cannot create the tables in schema %q: cluster %q already has rows in the role's default schema, and a second copy would "+
+			"charge every hour again; if the pooler used to ignore search_path, unset FINOPS_DB_SCHEMA; "+
+			"for a separate installation, run provider-finops migrate on a direct connection", cfg.Schema, cfg.Owner.ClusterID)
+	})
+}

@@ -1,0 +1,1 @@
+DROP FUNCTION finops_refresh_summary();
