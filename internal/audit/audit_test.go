@@ -216,15 +216,15 @@ func TestVerifyFarAhead(t *testing.T) {
 	}
 }
 
-// usageQueryHook calls do once when Verify stages usage, after it has read the
-// versions and watermarks.
+// usageQueryHook calls do once when Verify prepares the usage query, after it has
+// read the versions and watermarks.
 type usageQueryHook struct {
 	once sync.Once
 	do   func()
 }
 
 func (m *usageQueryHook) TraceQueryStart(ctx context.Context, _ *pgx.Conn, q pgx.TraceQueryStartData) context.Context {
-	if strings.Contains(q.SQL, "CREATE TEMPORARY TABLE usage_sources") {
+	if strings.Contains(q.SQL, "SET enable_nestloop") {
 		m.once.Do(m.do)
 	}
 	return ctx

@@ -154,20 +154,19 @@ func (v *verification) compare(t *versionSpan, window time.Time, expected bool, 
 		bySource[pricing.Meter(row.Source)] = row
 	}
 	for _, want := range computed {
-		if !expected && want.Source != pricing.MeterSubscription {
+		got, found := bySource[want.Source]
+		if !expected && (!found || want.Source != pricing.MeterSubscription) {
 			continue
 		}
-		got, found := bySource[want.Source]
 		delete(bySource, want.Source)
+		if err := v.result.add(want, got.Currency); err != nil {
+			return err
+		}
 		if !found {
-			if expected {
-				v.result.Amount.Add(v.result.Amount, big.NewInt(int64(want.Amount)))
-				v.reportDifference(t, window, string(want.Source), fmt.Sprintf("has no final row, should be %d micros", want.Amount))
-			}
+			v.reportDifference(t, window, string(want.Source), fmt.Sprintf("has no final row, should be %d micros", want.Amount))
 			continue
 		}
 		v.result.Rows++
-		v.result.Amount.Add(v.result.Amount, big.NewInt(int64(want.Amount)))
 		different, err := differences(want, got)
 		if err != nil {
 			return err

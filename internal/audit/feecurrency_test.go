@@ -1,6 +1,7 @@
 package audit_test
 
 import (
+	"io"
 	"strings"
 	"testing"
 
@@ -22,6 +23,23 @@ func TestVerifyChecksPinnedFeeCurrency(t *testing.T) {
 		}
 		if got.Differences != int64(want) || strings.Count(out.String(), "subscription: currency is") != want {
 			t.Errorf("pinned to %s: want %d differences, got:\n%s", currency, want, &out)
+		}
+	}
+}
+
+// The fixture has fees of 30 and 40 EUR, and a CPU charge of 37,438 micros, of which
+// PriceBook 1 priced 11,883.
+func TestVerifyNamesCurrencies(t *testing.T) {
+	for change, want := range map[string]string{
+		"": "",
+		"UPDATE pricebooks SET currency = 'USD' WHERE id = 1":                            "70025555 micros in EUR, 11883 micros in USD.\n",
+		"UPDATE subscription_charges SET currency = NULL WHERE amount_micros = 30000000": "40037438 micros in EUR, 30000000 micros in XXX.\n",
+	} {
+		db, settings := newFixture(t)
+		db.Run(t, "ALTER TABLE pricebooks DISABLE TRIGGER USER; ALTER TABLE subscription_charges DISABLE TRIGGER USER;"+change)
+		got, err := audit.Verify(t.Context(), settings, audit.Request{}, io.Discard)
+		if _, parts, _ := strings.Cut(got.CurrencyNote(), ": "); err != nil || parts != want || got.Amount.String() != "70037438" {
+			t.Errorf("%s: got %q of %s micros, %v; want %q", change, parts, got.Amount, err, want)
 		}
 	}
 }

@@ -111,13 +111,6 @@ func provisionalSuffix(row postgres.RecordedCharge) string {
 	return "  not final"
 }
 
-func (p *printer) rowHeading(row postgres.RecordedCharge, offerings []postgres.RecordedOffering) {
-	p.linef("%s: %d micros = %s%s", row.Source, row.AmountMicros, p.micros(row.AmountMicros, row.Currency), provisionalSuffix(row))
-	for _, o := range offerings {
-		p.linef("  Offering    %s/%s, version %d", o.Namespace, o.Name, o.ID)
-	}
-}
-
 // measured prints the contribution of one allocation.
 func (p *printer) measured(name string, meter pricing.Meter, l charge.Line, currency string) {
 	p.linef("  Measured    %s in %s, %s to %s, %d of %d seconds billable", name, l.Namespace, instant(l.Start), instant(l.End), l.SpanSeconds, l.WholeSeconds)

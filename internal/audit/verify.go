@@ -1,11 +1,15 @@
 package audit
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
 	"iter"
+	"maps"
 	"math/big"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -13,8 +17,10 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/convert"
+	"github.com/provider-finops/provider-finops/internal/finops/bill"
 	"github.com/provider-finops/provider-finops/internal/finops/charge"
 	"github.com/provider-finops/provider-finops/internal/finops/hour"
+	"github.com/provider-finops/provider-finops/internal/finops/money"
 )
 
 // batchHours is the number of hours recomputed per query.
@@ -31,10 +37,38 @@ type Result struct {
 
 	// Amount is the sum of the recomputed rows in micros, regardless of currency.
 	Amount *big.Int
+	// ByCurrency holds the non-zero parts of Amount. A fee without a currency is in XXX.
+	ByCurrency map[string]*big.Int
 
 	// Available is the range of the cluster's final rows, regardless of the request.
 	// It is zero if there are none.
 	Available postgres.Hours
+}
+
+// add counts a recomputed row. storedCurrency applies to a fee whose Offering sets none.
+func (r *Result) add(row charge.Row, storedCurrency string) error {
+	return row.EachCurrency(func(currency string, amount money.Micros) error {
+		if amount == 0 {
+			return nil
+		}
+		currency = cmp.Or(currency, storedCurrency, bill.UnknownCurrency)
+		sum := cmp.Or(r.ByCurrency[currency], new(big.Int))
+		r.ByCurrency[currency] = sum.Add(sum, big.NewInt(int64(amount)))
+		r.Amount.Add(r.Amount, big.NewInt(int64(amount)))
+		return nil
+	})
+}
+
+// CurrencyNote returns a line that splits Amount by currency, or "" if there is only one.
+func (r *Result) CurrencyNote() string {
+	if len(r.ByCurrency) < 2 {
+		return ""
+	}
+	parts := slices.Sorted(maps.Keys(r.ByCurrency))
+	for i, currency := range parts {
+		parts[i] = fmt.Sprintf("%s micros in %s", r.ByCurrency[currency], currency)
+	}
+	return "The sum below adds different currencies and is only a checksum: " + strings.Join(parts, ", ") + ".\n"
 }
 
 // A Request selects the final charges to verify.
@@ -80,7 +114,7 @@ func Verify(ctx context.Context, s Settings, q Request, out io.Writer) (Result, 
 	if err := requireKnown(ctx, pool, s.ClusterID, q.UID); err != nil {
 		return Result{}, err
 	}
-	v := &verification{Settings: s, pool: pool, out: &printer{out: out}, result: Result{Amount: new(big.Int)}}
+	v := &verification{Settings: s, pool: pool, out: &printer{out: out}, result: Result{Amount: new(big.Int), ByCurrency: map[string]*big.Int{}}}
 	hours, ok, err := v.hourRange(ctx, pool, q)
 	if err != nil || !ok {
 		return v.result, err
@@ -103,7 +137,7 @@ func Verify(ctx context.Context, s Settings, q Request, out io.Writer) (Result, 
 		return v.result, fmt.Errorf("cannot connect to read charges: %w", err)
 	}
 	defer v.rows.Release()
-	if err := postgres.StageUsage(ctx, v.reader, v.ClusterID, v.meteredSubscriptions()); err != nil {
+	if err := postgres.PrepareInlineUsage(ctx, v.reader); err != nil {
 		return v.result, err
 	}
 
@@ -127,8 +161,11 @@ func requireKnown(ctx context.Context, db postgres.DB, clusterID, uid string) er
 	if uid == "" {
 		return postgres.RequireCluster(ctx, db, clusterID)
 	}
-	_, unknown := latestVersion(ctx, db, clusterID, uid)
-	if unknown == nil || uuid.Validate(uid) != nil {
+	if named, err := postgres.NamedSubscriptions(ctx, db, clusterID, "", "", uid); err != nil || len(named) > 0 {
+		return err
+	}
+	unknown := fmt.Errorf("cannot find subscription uid %q", uid)
+	if uuid.Validate(uid) != nil {
 		return unknown
 	}
 	charged, err := postgres.ChargedSubscriptions(ctx, db, clusterID, uid)
@@ -204,7 +241,7 @@ func (v *verification) meteredSubscriptions() iter.Seq[postgres.MeteredSubscript
 // order, so few rows are in memory at once.
 func (v *verification) batch(ctx context.Context, uid string, hours postgres.Hours) error {
 	usage := convert.OpenUsage(ctx, v.reader, postgres.UsageQuery{
-		ClusterID: v.ClusterID, Aggregation: v.Aggregation, First: hours.First, End: hours.End,
+		ClusterID: v.ClusterID, Aggregation: v.Aggregation, First: hours.First, End: hours.End, Inline: v.meteredSubscriptions(),
 	}, nil)
 	defer usage.Close()
 	stored := openCharges(ctx, v.rows, postgres.ChargeQuery{ClusterID: v.ClusterID, UID: uid, Hours: hours, OnlyFinal: true})

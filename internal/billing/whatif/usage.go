@@ -78,7 +78,7 @@ func newUsageReader(ctx context.Context, s *billing.Snapshot, p bill.Period, c *
 // decodes PostgreSQL's binary format itself: scanning would take longer than pricing.
 func (u *usageReader) read(ctx context.Context, start time.Time, add func(*version, *charge.Reading)) error {
 	u.args["hour"] = start
-	rows, err := u.tx.Query(ctx, allocationsSQL, pgx.QueryExecModeCacheDescribe, pgx.QueryResultFormats{pgx.BinaryFormatCode}, u.args)
+	rows, err := u.tx.Query(ctx, allocationsSQL, pgx.QueryResultFormats{pgx.BinaryFormatCode}, u.args)
 	if err != nil {
 		return err
 	}

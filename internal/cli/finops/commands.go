@@ -11,6 +11,7 @@ func commands(o *options) []*cobra.Command {
 		newDiffCommand(o),
 
 		// Prices.
+		newExplainCommand(o),
 		newWhatIfCommand(o),
 
 		// Month end.

@@ -91,6 +91,7 @@ func verify(ctx context.Context, args []string, getenv func(string) string, stdo
 	if span := result.Available; result.Rows == 0 && !span.First.IsZero() {
 		fmt.Fprintf(stdout, "No final rows are selected. The cluster has final rows from %s to %s.\n", span.First.Format(time.RFC3339), span.End.Format(time.RFC3339))
 	}
+	fmt.Fprint(stdout, result.CurrencyNote())
 	_, err = fmt.Fprintf(stdout, "%d final rows of %d Subscriptions, %s micros in all: %d differences\n",
 		result.Rows, result.Subscriptions, result.Amount, result.Differences)
 	if err != nil {

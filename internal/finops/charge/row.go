@@ -207,13 +207,13 @@ func (r *Row) attribute(parts []part) {
 			BookID:          p.book.ID,
 			Currency:        p.book.Currency,
 			UnitPriceMicros: int64(p.price),
-			Quantity:        decimalText(p.quantity),
+			Quantity:        FormatQuantity(p.quantity),
 		})
 	}
 }
 
-// decimalText formats a quantity at the stored precision, without an exponent.
-func decimalText(q *big.Rat) string {
+// FormatQuantity formats a quantity at the stored precision, without an exponent.
+func FormatQuantity(q *big.Rat) string {
 	recorded := new(big.Rat).SetFrac(DecimalQuantity(q), quantityScale)
 	if digits, exact := recorded.FloatPrec(); exact {
 		return recorded.FloatString(digits)

@@ -1,0 +1,91 @@
+package audit
+
+import (
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/finops/hour"
+	"github.com/provider-finops/provider-finops/internal/finops/pricing"
+	"github.com/provider-finops/provider-finops/internal/finops/tick"
+)
+
+// explanation prints the steps of each charge for an hour, and sums for a longer period.
+func (p *printer) explanation(x Explanation, q ExplainRequest) {
+	p.heading(x.Subscription, x.Namesakes, q)
+	for _, source := range x.UnmatchedSources {
+		p.linef("Usage source %s matched no workload in this %s.", source, q.Period.Granularity)
+	}
+	if len(x.UnmatchedSources) > 0 {
+		p.linef("")
+	}
+	switch {
+	case len(x.Charges) == 0:
+		p.linef("No charges.")
+	case q.Period.isHour():
+		for _, c := range x.Charges {
+			p.steps(c, activePeriod(x.Subscription))
+		}
+	default:
+		rows := make([]postgres.RecordedCharge, len(x.Charges))
+		for i, c := range x.Charges {
+			rows[i] = c.Stored
+		}
+		p.sums(rows, q.Period)
+	}
+}
+
+func (p *printer) steps(c ExplainedCharge, active tick.ActivePeriod) {
+	row := c.Stored
+	p.linef("%s: %d micros = %s%s", row.Source, row.AmountMicros, p.micros(row.AmountMicros, row.Currency), provisionalSuffix(row))
+	p.linef("  Offering    %s/%s, version %d", c.Offering.Namespace, c.Offering.Name, c.Offering.ID)
+	switch {
+	case c.Fee != nil:
+		p.feeSteps(c, active)
+	case c.Usage != nil:
+		p.usageSteps(c)
+	case row.Source == string(pricing.MeterSubscription):
+		p.linef("  Unexpected row: the Offering has no fee.")
+	default:
+		p.linef("  Unexpected row: the Subscription is not billed for this meter.")
+	}
+}
+
+// feeSteps lists the boundaries in the hour. Each ends one fee period, a tick.
+func (p *printer) feeSteps(c ExplainedCharge, active tick.ActivePeriod) {
+	row, fee := c.Stored, c.Fee
+	p.linef("  Price       %s a tick, period %s, aligned to %s", p.micros(int64(fee.Terms.PriceMicros), row.Currency), fee.Terms.Period, fee.Terms.Period.Alignment())
+	if active.Ended() {
+		p.linef("  Deactivated %s, charged up to the boundary %s", instant(active.DeactivatedAt), instant(fee.ChargedUntil))
+	}
+	if fee.Pending {
+		p.linef("  Boundaries  none yet: the hour is still open")
+		return
+	}
+	p.linef("  Boundaries  %d in (%s, %s]", fee.Count, instant(row.Window), instant(row.Window.Add(hour.Length)))
+	for i, boundary := range fee.Boundaries {
+		p.linef("              %s  the %s since activation", instant(boundary), ordinal(fee.Earlier+int64(i)+1))
+	}
+	if c.Details.ProratedSeconds > 0 {
+		p.linef("  Opening     the first tick is prorated to the %d seconds since activation at %s, rounded down", c.Details.ProratedSeconds, instant(active.ActivatedAt))
+	}
+	if c.Details.CloseOut {
+		p.linef("  Closed out  written in advance when the Subscription was released")
+	}
+	p.verdict(row, int64(c.Recomputed))
+}
+
+func (p *printer) usageSteps(c ExplainedCharge) {
+	u := c.Usage
+	p.linef("  Margin      %s", margin(u.Meter.Margin))
+	for _, l := range u.Lines {
+		p.measured(l.Name, u.Meter.Name, l.Line, l.Currency)
+	}
+	if more := u.Count - len(u.Lines); more > 0 {
+		p.linef("              ... and %d more", more)
+	}
+	p.linef("  Rows        %d allocation rows of hour %s, %d of them without a rate, which are not billed", u.Count, instant(c.Stored.Window), u.Unrated)
+	if all := u.Cluster; all != nil {
+		p.linef("  Cluster     %s measured in the hour, %s unclaimed, %s claimed without a rate", decimal(all.Measured), decimal(all.Unclaimed), decimal(all.Unrated))
+	}
+	p.linef("  Quantity    %s", decimal(u.Quantity))
+	p.linef("  Exact       %s micros, rounded down once", decimal(u.Exact))
+	p.verdict(c.Stored, int64(c.Recomputed))
+}

@@ -1,0 +1,164 @@
+// Package explain turns the explanation of package audit into a structured report,
+// without the details that a namespace scope must not show.
+package explain
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/audit"
+	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/finops/bill"
+	"github.com/provider-finops/provider-finops/internal/finops/charge"
+	"github.com/provider-finops/provider-finops/internal/finops/money"
+	"github.com/provider-finops/provider-finops/internal/finops/pricing"
+)
+
+// A Request selects the charges to explain.
+type Request struct {
+	Subscription string // A uid or NAMESPACE/NAME.
+	Period       bill.Period
+	Meter        pricing.Meter // Empty for all.
+}
+
+var incompleteReasons = map[audit.Kind]IncompleteHours{
+	audit.HourGivenUp:      {Reason: "GivenUp", Message: "collection was given up, so usage is not fully charged"},
+	audit.HourNotCollected: {Reason: "NotCollected", Message: "usage has not been collected"},
+	audit.HourWithoutUsage: {Reason: "NoUsage", Message: "monitoring reported no usage"},
+	audit.HourPartial:      {Reason: "Partial", Message: "only a part of the usage was collected"},
+}
+
+// Build returns the report. Its errors include those of Snapshot.Resolve, and a
+// *bill.RefusalError if retention has dropped the data that it needs.
+func Build(ctx context.Context, s *billing.Snapshot, q Request) (Report, error) {
+	match, err := s.Resolve(ctx, q.Subscription)
+	if err != nil {
+		return Report{}, err
+	}
+	if err := s.RequireRetained(ctx, q.Period); err != nil {
+		return Report{}, err
+	}
+	period := audit.Period{Granularity: charge.Month, Start: q.Period.From, End: q.Period.To}
+	if period.End.Sub(period.Start) == time.Hour {
+		period.Granularity = charge.Hour
+	}
+	x, err := audit.BuildExplanation(ctx, s.Tx, postgres.Scope{ClusterID: s.ClusterID, Aggregation: s.Aggregation},
+		audit.ExplainRequest{Subscription: match.UID, Period: period, Source: q.Meter})
+	if err == nil && slices.ContainsFunc(x.Charges, func(c audit.ExplainedCharge) bool { return c.Usage != nil }) {
+		err = s.RequireAllocations(ctx, q.Period)
+	}
+	if err != nil {
+		return Report{}, err
+	}
+	r := Report{
+		Period: q.Period, UID: match.UID, Namespace: match.Namespace, Name: match.Name, Holders: match.Holders,
+		ActivatedAt: x.Subscription.ActivatedAt, DeactivatedAt: x.Subscription.DeactivatedAt,
+		Meters: map[string]bill.Sums{}, IncompleteHours: []IncompleteHours{}, UnmatchedSources: append([]string{}, x.UnmatchedSources...), Charges: []Charge{},
+	}
+	feeCurrencies, err := assumedCurrencies(ctx, s, match.UID, q.Period)
+	if err != nil {
+		return Report{}, err
+	}
+	for i, c := range x.Charges {
+		if c.Stored.Source == string(pricing.MeterSubscription) {
+			c.Stored.Currency = cmp.Or(c.Stored.Currency, feeCurrencies[c.Stored.Window.Unix()], bill.UnknownCurrency)
+		}
+		if err := r.addCharge(c); err != nil {
+			return Report{}, err
+		}
+		if period.Granularity == charge.Hour {
+			r.Charges[i].Steps = stepsOf(c, s.Scope)
+		}
+	}
+	if q.Meter != pricing.MeterSubscription {
+		err = r.addIncompleteHours(ctx, s)
+	}
+	return r, err
+}
+
+// assumedCurrencies returns what closing a month assumed for fees without a currency,
+// by the Unix time of their hour.
+func assumedCurrencies(ctx context.Context, s *billing.Snapshot, uid string, p bill.Period) (currencies map[int64]string, err error) {
+	err = s.Tx.QueryRow(ctx, `SELECT json_object_agg(extract(epoch FROM c.window_start)::bigint, (`+billing.AssumedCurrencySQL+`))
+		 FROM subscription_charges AS c
+		WHERE c.cluster_id = $1 AND c.subscription_uid = $2 AND c.window_start >= $3 AND c.window_start < $4 AND c.currency IS NULL`,
+		s.ClusterID, uid, p.From, p.To).Scan(&currencies)
+	if err != nil {
+		return nil, fmt.Errorf("cannot read the assumed currencies: %w", err)
+	}
+	return currencies, nil
+}
+
+func (r *Report) addCharge(explained audit.ExplainedCharge) error {
+	row := explained.Stored
+	c := Charge{Hour: row.Window, Meter: row.Source, Quantity: charge.FormatQuantity(row.Quantity), Final: row.Finalized}
+	if row.Currency != "" {
+		c.Currency, c.UnitPrice = &row.Currency, (*bill.Micros)(row.UnitPriceMicros)
+	}
+	amounts := charge.Row{Amount: money.Micros(row.AmountMicros), Currency: cmp.Or(row.Currency, bill.UnknownCurrency), Details: explained.Details}
+	err := amounts.EachCurrency(func(currency string, amount money.Micros) error { return c.Amount.Add(currency, bill.Micros(amount)) })
+	meter := r.Meters[c.Meter]
+	err = cmp.Or(err, meter.AddAll(c.Amount), r.Total.AddAll(c.Amount))
+	if !c.Final {
+		err = cmp.Or(err, r.Provisional.AddAll(c.Amount))
+	}
+	r.Meters[c.Meter], r.Charges = meter, append(r.Charges, c)
+	return err
+}
+
+func (r *Report) addIncompleteHours(ctx context.Context, s *billing.Snapshot) error {
+	findings, err := audit.Completeness(ctx, s.Tx, audit.CompletenessQuery{
+		ClusterID: s.ClusterID, Aggregation: s.Aggregation, Request: audit.Request{From: r.From, To: r.To, UID: r.UID},
+	})
+	for _, f := range findings {
+		if hours, ok := incompleteReasons[f.Kind]; ok {
+			hours.Period = bill.Period{From: f.Hours.First, To: f.Hours.End}
+			r.IncompleteHours = append(r.IncompleteHours, hours)
+		}
+	}
+	slices.SortFunc(r.IncompleteHours, func(a, b IncompleteHours) int { return a.From.Compare(b.From) })
+	return err
+}
+
+func stepsOf(c audit.ExplainedCharge, scope billing.Scope) *Steps {
+	steps := &Steps{Offering: c.Offering.Namespace + "/" + c.Offering.Name, Reproduced: int64(c.Recomputed) == c.Stored.AmountMicros}
+	if fee := c.Fee; fee != nil {
+		steps.Fee = &Fee{
+			Period: fee.Terms.Period.String(), Alignment: string(fee.Terms.Period.Alignment()), DueAt: append([]time.Time{}, fee.Boundaries...),
+			ProratedSeconds: c.Details.ProratedSeconds, CloseOut: c.Details.CloseOut,
+		}
+	}
+	if c.Usage != nil {
+		steps.Usage = usageOf(c.Usage, scope)
+	}
+	return steps
+}
+
+func usageOf(steps *audit.UsageSteps, scope billing.Scope) *Usage {
+	u := &Usage{AllocationCount: steps.Count, Allocations: make([]Allocation, len(steps.Lines))}
+	if scope.All() {
+		u.Margin = &Margin{Absolute: (*bill.Micros)(steps.Meter.Margin.AbsoluteMicros), FactorMilli: steps.Meter.Margin.FactorMilli}
+		if c := steps.Cluster; c != nil {
+			u.Cluster = &ClusterUsage{Measured: charge.FormatQuantity(c.Measured), Unclaimed: charge.FormatQuantity(c.Unclaimed), Unrated: charge.FormatQuantity(c.Unrated)}
+		}
+	}
+	for i, l := range steps.Lines {
+		amount, _ := money.Floor(l.Amount) // It fits, because the sum of all lines does.
+		a := Allocation{From: l.Start, To: l.End, BillableSeconds: l.SpanSeconds, Quantity: charge.FormatQuantity(l.Quantity), Amount: bill.Micros(amount)}
+		if scope.All() || slices.Contains(scope.Namespaces, l.Namespace) {
+			a.Workload = &l.Name
+		}
+		if l.Rated && l.SpanSeconds > 0 {
+			a.UnitPrice, a.Currency = new(bill.Micros(l.Price)), &l.Currency
+			if scope.All() {
+				a.Rate = new(bill.Micros(l.Rate))
+			}
+		}
+		u.Allocations[i] = a
+	}
+	return u
+}

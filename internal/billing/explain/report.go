@@ -1,0 +1,98 @@
+package explain
+
+import (
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/finops/bill"
+)
+
+// A Report lists the charges of one Subscription. It excludes adjustments.
+type Report struct {
+	bill.Period
+
+	UID              string               `json:"uid"`
+	Namespace        string               `json:"namespace"`
+	Name             string               `json:"name"`
+	ActivatedAt      *time.Time           `json:"activatedAt"`
+	DeactivatedAt    *time.Time           `json:"deactivatedAt"`
+	Total            bill.Sums            `json:"total"`
+	Provisional      bill.Sums            `json:"provisional"` // The part of Total that may change.
+	Meters           map[string]bill.Sums `json:"meters"`
+	IncompleteHours  []IncompleteHours    `json:"incompleteHours"`
+	UnmatchedSources []string             `json:"unmatchedSources"` // Usage sources that selected no workload.
+	Charges          []Charge             `json:"charges"`
+
+	Holders int `json:"-"` // How many Subscriptions have had the requested name.
+}
+
+// IncompleteHours are hours whose usage is not fully charged.
+type IncompleteHours struct {
+	bill.Period
+
+	Reason  string `json:"reason"`
+	Message string `json:"message"`
+}
+
+// A Charge is the amount for one hour and meter. Quantities are truncated decimals.
+type Charge struct {
+	Hour      time.Time    `json:"hour"`
+	Meter     string       `json:"meter"`
+	Quantity  string       `json:"quantity"`
+	UnitPrice *bill.Micros `json:"unitPriceMicros"` // Nil if several prices apply.
+	Currency  *string      `json:"currency"`        // Nil if several currencies apply.
+	Amount    bill.Sums    `json:"amount"`
+	Final     bool         `json:"final"`
+	Steps     *Steps       `json:"steps"` // Nil unless the period is one hour.
+}
+
+// Steps show how a charge follows from what is stored now.
+type Steps struct {
+	Offering   string `json:"offering"`
+	Reproduced bool   `json:"reproduced"` // The steps give the stored amount.
+	Fee        *Fee   `json:"fee"`
+	Usage      *Usage `json:"usage"`
+}
+
+// A Fee is charged once for each of its periods that ends in the hour.
+type Fee struct {
+	Period          string      `json:"period"`
+	Alignment       string      `json:"alignment"`
+	DueAt           []time.Time `json:"dueAt"`           // The first ten.
+	ProratedSeconds int64       `json:"proratedSeconds"` // The length of a short first period, or 0.
+	CloseOut        bool        `json:"closeOut"`        // Charged in advance, after the deletion.
+}
+
+// Usage lists the allocations (OpenCost's usage records) behind a charge. Namespace
+// scope leaves out Margin, Cluster and the rates.
+type Usage struct {
+	Margin          *Margin       `json:"margin,omitempty"`
+	Cluster         *ClusterUsage `json:"cluster,omitempty"`
+	AllocationCount int           `json:"allocationCount"`
+	Allocations     []Allocation  `json:"allocations"` // The first 200.
+}
+
+// A Margin turns a PriceBook's rate into the unit price. At most one field is set.
+type Margin struct {
+	Absolute    *bill.Micros `json:"absoluteMicros"`
+	FactorMilli *int64       `json:"factorMilli"`
+}
+
+// ClusterUsage is the whole cluster's usage of a meter in the hour.
+type ClusterUsage struct {
+	Measured  string `json:"measured"`
+	Unclaimed string `json:"unclaimed"` // No Subscription selects it.
+	Unrated   string `json:"unrated"`   // It has no rate.
+}
+
+// An Allocation is the usage of one workload.
+type Allocation struct {
+	Workload        *string      `json:"workload"` // Nil if its namespace is out of scope.
+	From            time.Time    `json:"from"`
+	To              time.Time    `json:"to"`
+	BillableSeconds int64        `json:"billableSeconds"`
+	Quantity        string       `json:"quantity"`
+	Rate            *bill.Micros `json:"rateMicros,omitempty"`
+	UnitPrice       *bill.Micros `json:"unitPriceMicros"` // Nil if it is not charged.
+	Currency        *string      `json:"currency"`
+	Amount          bill.Micros  `json:"amountMicros"` // Rounded down. The charge rounds only the sum.
+}
