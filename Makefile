@@ -109,8 +109,10 @@ test: harness ## Run the unit, API server, PostgreSQL and kuttl tests; as root a
 	@$(call on_node,$(NODE_CASES))
 
 .PHONY: conformance
-conformance: harness ## Run the slow tests that make test skips (CORPUS=dir of third-party files; no test reads it yet).
+conformance: harness ## Run the slow tests that make test skips (CORPUS=dir with the FOCUS rules; see docs/reference/focus.md).
 	@test -z "$${CORPUS:-}" || test -d "$$CORPUS" || { echo "CORPUS=$$CORPUS is not a directory" >&2; exit 1; }
+	@test -f "$${CORPUS:-}/model-1.2.json" || test -f "$${CORPUS:-}/focus/model-1.2.json" || \
+		echo "NOT CHECKED: the export against the FOCUS rules; set CORPUS to a directory with model-1.2.json (docs/reference/focus.md)"
 	@CORPUS=$${CORPUS:+$$(realpath -- "$$CORPUS")} $(HARNESS) with --assets --postgres -- \
 		go test $(TEST_FLAGS) -count=1 -run='^$(SLOW_TESTS)$$' $$($(call slow_packages,--exclude-dir=cluster --exclude-dir=$(OUTPUT) --exclude-dir='.?*' .))
 	@$(call slow_packages,cluster) | while read -r p; do go test -C $$p $(TEST_FLAGS) -count=1 -run='^$(SLOW_TESTS)$$' .; done
@@ -136,7 +138,7 @@ bench: harness ## Run the benchmarks (ONLY=P1,P3 selects goals, SCALE=0.1 scales
 	@$(HARNESS) with --assets --postgres --fsync -- go run ./cmd/bench $(if $(ONLY),--only $(ONLY)) $(if $(SCALE),--scale $(SCALE))
 
 .PHONY: bench-docs
-bench-docs: ## Update docs/performance.md from the last make bench report.
+bench-docs: ## Update docs/performance.md with the goals that the last make bench ran.
 	go run ./cmd/bench --document docs/performance.md
 
 .PHONY: faults

@@ -20,6 +20,7 @@ func commands(o *options) []*cobra.Command {
 		newStatementsCommand(o),
 
 		// Export.
+		newExportCommand(o),
 
 		// Cluster.
 	}

@@ -12,6 +12,7 @@ import (
 
 // A Subscription is one stored version of a Subscription. Unknown values are empty.
 type Subscription struct {
+	Version                 int64
 	UID, Name               string
 	Namespace, NamespaceUID string
 	Offering                string // NAMESPACE/NAME.

@@ -1,0 +1,108 @@
+package export
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/provider-finops/provider-finops/internal/finops/focus"
+	"github.com/provider-finops/provider-finops/internal/finops/money"
+	"github.com/provider-finops/provider-finops/internal/finops/pricing"
+)
+
+// A resource collects what is exported for one Subscription, in any order.
+type resource struct {
+	uid         uuid.UUID
+	versions    map[int64]*focus.Subscription
+	charges     []focus.Charge
+	adjustments []*adjustment
+	lines       []*line
+}
+
+type version struct {
+	ID        int64             `json:"id"`
+	Namespace string            `json:"namespace"`
+	Name      string            `json:"name"`
+	Offering  string            `json:"offering"`
+	Root      string            `json:"root"`
+	Tenant    string            `json:"tenant"`
+	Labels    map[string]string `json:"labels"`
+}
+
+type adjustment struct {
+	ID       string        `json:"id"`
+	Item     int           `json:"item"`
+	Version  int64         `json:"version"`
+	Period   time.Time     `json:"period"`
+	Kind     string        `json:"kind"`
+	Meter    pricing.Meter `json:"meter"`
+	Currency string        `json:"currency"`
+	Amount   money.Micros  `json:"amount"`
+	Reason   string        `json:"reason"`
+}
+
+// version returns the version with an id. It is empty until its record is added.
+func (r *resource) version(id int64) *focus.Subscription {
+	if r.versions == nil {
+		r.versions = map[int64]*focus.Subscription{}
+	}
+	if r.versions[id] == nil {
+		r.versions[id] = &focus.Subscription{}
+	}
+	return r.versions[id]
+}
+
+// addRecord adds a JSON record of resources.sql.
+func (r *resource) addRecord(text []byte) error {
+	var record struct {
+		Version    *version    `json:"version"`
+		Adjustment *adjustment `json:"adjustment"`
+		Line       *line       `json:"line"`
+	}
+	if err := json.Unmarshal(text, &record); err != nil {
+		return fmt.Errorf("subscription %s: %w", r.uid, err)
+	}
+	switch v := record.Version; {
+	case v != nil:
+		*r.version(v.ID) = focus.Subscription{
+			Version: v.ID, UID: r.uid.String(), Namespace: v.Namespace, Name: v.Name, Offering: v.Offering,
+			RootID: v.Root, Tenant: v.Tenant, Tags: focus.Tags(v.Labels),
+		}
+	case record.Adjustment != nil:
+		r.adjustments = append(r.adjustments, record.Adjustment)
+	default:
+		r.lines = append(r.lines, record.Line)
+	}
+	return nil
+}
+
+// entries returns the complete entries in a deterministic order.
+func (r *resource) entries(s *selection, g focus.Granularity) (e focus.Entries, err error) {
+	namespaceUID := s.namespaceUIDs[r.uid.String()]
+	if len(r.lines) > 0 { // A Subscription with only adjustments has no billed hours.
+		namespaceUID = s.accounts[r.lines[0].Serial].namespaceUID
+	}
+	for _, v := range r.versions {
+		v.NamespaceUID = namespaceUID
+	}
+	if e.Charges, err = focus.Sum(r.charges); err != nil {
+		return e, fmt.Errorf("subscription %s: %w", r.uid, err)
+	}
+	for i := range e.Charges {
+		e.Charges[i].End = g.End(e.Charges[i].Start)
+	}
+	slices.SortFunc(r.adjustments, func(a, b *adjustment) int { return cmp.Or(cmp.Compare(a.ID, b.ID), cmp.Compare(a.Item, b.Item)) })
+	for _, a := range r.adjustments {
+		e.Adjustments = append(e.Adjustments, focus.Adjustment{Kind: a.Kind, Reason: a.Reason, Entry: focus.Entry{
+			Subscription: r.version(a.Version), Start: a.Period, End: focus.Month.End(a.Period), Meter: a.Meter, Currency: a.Currency, Amount: a.Amount,
+		}})
+	}
+	if s.closed {
+		err = r.matchLines(s, &e)
+	}
+	return e, err
+}

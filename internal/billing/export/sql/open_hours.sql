@@ -1,0 +1,8 @@
+-- The hours that a close would bill for each Subscription in scope: the month, and unbilled hours before it.
+SELECT uid::text,
+       coalesce((SELECT namespace_uid::text FROM subscription_namespaces WHERE cluster_id = @cluster_id AND subscription_uid = uid), ''),
+       coalesce(late.first_hour, @from), @to::timestamptz - interval '1 hour'
+  FROM (SELECT DISTINCT uid
+          FROM subscriptions
+         WHERE cluster_id = @cluster_id AND (@namespaces::text[] IS NULL OR namespace = ANY (@namespaces))) AS s
+  LEFT JOIN unnest(@late_uids::text[]::uuid[], @late_first::timestamptz[]) AS late (uid, first_hour) USING (uid)
