@@ -22,7 +22,7 @@ const insideVariable = "FINOPS_TEST_ISOLATED"
 func Inside() bool { return os.Getenv(insideVariable) != "" }
 
 // Command returns a command that runs the current executable in a new network
-// namespace. A non-root caller is mapped to root in a new user namespace.
+// namespace. It needs root or unprivileged user namespaces.
 func Command(ctx context.Context, args ...string) (*exec.Cmd, error) {
 	program, err := os.Executable()
 	if err != nil {
@@ -30,13 +30,7 @@ func Command(ctx context.Context, args ...string) (*exec.Cmd, error) {
 	}
 	cmd := process.Command(ctx, program, args...)
 	cmd.Env = append(os.Environ(), insideVariable+"=yes")
-	cmd.SysProcAttr.Cloneflags = syscall.CLONE_NEWNET
-	if uid := os.Geteuid(); uid != 0 {
-		cmd.SysProcAttr.Cloneflags |= syscall.CLONE_NEWUSER
-		cmd.SysProcAttr.UidMappings = []syscall.SysProcIDMap{{ContainerID: 0, HostID: uid, Size: 1}}
-		cmd.SysProcAttr.GidMappings = []syscall.SysProcIDMap{{ContainerID: 0, HostID: os.Getegid(), Size: 1}}
-	}
-	return cmd, nil
+	return cmd, isolate(cmd.SysProcAttr)
 }
 
 // Explain adds a remedy to errors that indicate that namespaces are not permitted.

@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/provider-finops/provider-finops/cluster/internal/linux"
 	"github.com/provider-finops/provider-finops/cluster/process"
 	"github.com/provider-finops/provider-finops/cluster/realm"
 )
@@ -94,7 +95,7 @@ func unmount() error {
 		if len(fields) < 2 || !isNodeMount(fields[1]) {
 			continue
 		}
-		if err := syscall.Unmount(fields[1], syscall.MNT_DETACH); err != nil {
+		if err := linux.Unmount(fields[1]); err != nil {
 			failed = errors.Join(failed, fmt.Errorf("cannot unmount %q: %w", fields[1], err))
 			continue
 		}

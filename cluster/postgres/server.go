@@ -16,6 +16,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/provider-finops/provider-finops/cluster/internal/linux"
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
@@ -101,8 +102,8 @@ func (s *Server) Stop() {
 	if s.process != nil {
 		s.process.Stop(stopGrace)
 	}
-	_ = syscall.Unmount(filepath.Join(s.dir, "small"), syscall.MNT_DETACH) // Only mounted by SmallDisk.
-	_ = os.RemoveAll(s.dir)                                                // Best effort; "harness clean" removes leftovers.
+	_ = linux.Unmount(filepath.Join(s.dir, "small")) // Only mounted by SmallDisk.
+	_ = os.RemoveAll(s.dir)                          // Best effort; "harness clean" removes leftovers.
 }
 
 func (s *Server) data() string { return filepath.Join(s.dir, "data") }
@@ -123,7 +124,7 @@ func (s *Server) SmallDisk(size int64) (string, error) {
 	if err := os.Mkdir(at, 0o700); err != nil {
 		return "", fmt.Errorf("cannot create a small disk: %w", err)
 	}
-	if err := syscall.Mount("tmpfs", at, "tmpfs", syscall.MS_NOSUID|syscall.MS_NODEV, fmt.Sprintf("size=%d,mode=0700", size)); err != nil {
+	if err := linux.MountTmpfs(at, fmt.Sprintf("size=%d,mode=0700", size)); err != nil {
 		return "", fmt.Errorf("cannot mount a small disk at %q: %w", at, err)
 	}
 	if s.account != nil {

@@ -5,6 +5,8 @@ import (
 	"os"
 	"strings"
 	"syscall"
+
+	"github.com/provider-finops/provider-finops/cluster/internal/linux"
 )
 
 // EndWithGoRun sets the parent-death signal if the parent is "go run", which does
@@ -14,7 +16,5 @@ func EndWithGoRun() {
 	if err != nil || strings.TrimSpace(string(parent)) != "go" {
 		return
 	}
-	if _, _, errno := syscall.RawSyscall(syscall.SYS_PRCTL, syscall.PR_SET_PDEATHSIG, uintptr(syscall.SIGTERM), 0); errno != 0 {
-		return // Best effort: a direct signal or closing stdin still works.
-	}
+	_ = linux.SetParentDeathSignal(syscall.SIGTERM) // Best effort: a direct signal or closing stdin still works.
 }

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/provider-finops/provider-finops/cluster/internal/linux"
 )
 
 // A Spec describes a process to start.
@@ -58,7 +60,7 @@ func Start(spec Spec) (*Process, error) {
 	p.cmd = exec.Command(spec.Path, spec.Args...)
 	p.cmd.Dir, p.cmd.Env = spec.Dir, spec.Env
 	p.cmd.Stdout, p.cmd.Stderr = out, out
-	p.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: spec.StopSignal, Credential: spec.User}
+	p.cmd.SysProcAttr = linux.WithParentDeathSignal(syscall.SysProcAttr{Setpgid: true, Credential: spec.User}, spec.StopSignal)
 	if err := p.cmd.Start(); err != nil {
 		return nil, fmt.Errorf("cannot start %q: %w", spec.Name, err)
 	}

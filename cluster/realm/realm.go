@@ -77,11 +77,7 @@ func run(ctx context.Context, args []string, g group, stdout, stderr io.Writer) 
 	cmd.Env = append(os.Environ(), roleVariable+"="+roleFirst, groupVariable+"="+string(g))
 	cmd.Stdout, cmd.Stderr = stdout, stderr
 	cmd.ExtraFiles = []*os.File{network, pipeRead} // hostNetworkFD and parentPipeFD.
-	cmd.SysProcAttr = &syscall.SysProcAttr{
-		Cloneflags: syscall.CLONE_NEWPID | syscall.CLONE_NEWNS | syscall.CLONE_NEWNET | syscall.CLONE_NEWIPC,
-		Setpgid:    true, // Ctrl-C reaches only the parent, which sends SIGTERM.
-	}
-	err = cmd.Start()
+	err = startInit(cmd)
 	_ = pipeRead.Close() // The child has its own copy.
 	if err != nil {
 		return fmt.Errorf("cannot create namespaces (a container must be privileged): %w", err)

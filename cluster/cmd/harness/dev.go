@@ -44,6 +44,7 @@ sets KUBECONFIG and related variables, and adds kubectl and psql to PATH. If sev
 clusters are running, select one with NAME: a prefix of its directory in _output,
 such as dev. If none matches, the eval fails. Use "set -e" or "&&" so that later
 commands cannot run against the wrong cluster.`,
+	portable: true, // It must run to fail the caller's eval.
 	define: func(*flag.FlagSet) func(context.Context, []string) error {
 		return func(_ context.Context, args []string) error {
 			text, err := attach(args)

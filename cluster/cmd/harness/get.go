@@ -20,6 +20,7 @@ var getCommand = command{
 	summary: "Send an HTTP GET request and print the status and body.",
 	details: `Replaces curl in test steps. TLS certificates are not verified, because the
 metrics endpoint uses a self-signed one.`,
+	portable: true,
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
 		token := flags.String("token", "", "bearer `token` to send")
 		return func(ctx context.Context, args []string) error {

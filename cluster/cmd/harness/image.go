@@ -21,6 +21,7 @@ var imageCommand = command{
 certificates and /tmp, and runs as user 65532. The output is a docker-archive for
 "ctr images import", "docker load" or "podman load". The digest is reproducible for
 the same source and Go version.`,
+	portable: true,
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
 		reference := flags.String("name", imageReference, "image `name` and tag")
 		return defineBuild(flags, "image-%s.tar", func(ctx context.Context, root, architecture, file string) (string, error) {

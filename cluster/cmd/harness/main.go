@@ -10,8 +10,10 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"runtime"
 	"strings"
 
+	"github.com/provider-finops/provider-finops/cluster/internal/linux"
 	"github.com/provider-finops/provider-finops/cluster/process"
 	"github.com/provider-finops/provider-finops/cluster/realm"
 )
@@ -23,6 +25,8 @@ type command struct {
 	args    string // Positional arguments, for the usage line.
 	summary string // One line.
 	details string // Long description for --help.
+
+	portable bool // Whether it runs on systems other than Linux.
 
 	// define registers the flags and returns the function that runs the command.
 	define func(*flag.FlagSet) func(context.Context, []string) error
@@ -92,7 +96,18 @@ func (c command) run(ctx context.Context, args []string) error {
 	if flags.NArg() > 0 && c.args == "" {
 		return fmt.Errorf("%s takes no arguments, got %q; see harness %s --help", c.name, flags.Args(), c.name)
 	}
+	if err := c.checkSystem(runtime.GOOS); err != nil {
+		return err
+	}
 	return do(ctx, flags.Args())
+}
+
+// checkSystem returns an error if the command cannot run on the operating system.
+func (c command) checkSystem(goos string) error {
+	if goos == "linux" || c.portable {
+		return nil
+	}
+	return fmt.Errorf("cannot run %s on %s: %w", c.name, goos, linux.ErrRequired)
 }
 
 func (c command) usage(w io.Writer, flags *flag.FlagSet) {

@@ -15,6 +15,7 @@ var packageCommand = command{
 	details: `Equivalent to "crossplane xpkg build" on package/ with the image from "harness
 image". Publish the file with "crossplane xpkg push". The digest is reproducible
 for the same source and Go version.`,
+	portable: true,
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
 		return defineBuild(flags, "provider-finops-%s.xpkg", buildPackage)
 	},

@@ -19,6 +19,7 @@ server's clock. The current hour is returned in full. Supported aggregations are
 Unrecorded queries get status 501; invalid requests get OpenCost's own errors.
 
 ` + lifetimeText,
+	portable: true,
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
 		listen := flags.String("listen", "127.0.0.1:0", "`address` to listen on; port 0 picks a free port")
 		options := defineReplay(flags)

@@ -20,6 +20,7 @@ var toolCommand = command{
 ${XDG_CACHE_HOME:-~/.cache}/provider-finops. No service is started. NAME is one of:
 
   ` + strings.Join(toolbox.Installable(), "\n  "),
+	portable: true,
 	define: func(*flag.FlagSet) func(context.Context, []string) error {
 		return func(ctx context.Context, args []string) error {
 			if len(args) != 1 {

@@ -10,6 +10,7 @@ import (
 	"os/signal"
 	"syscall"
 
+	"github.com/provider-finops/provider-finops/cluster/internal/linux"
 	"github.com/provider-finops/provider-finops/cluster/testbed"
 )
 
@@ -76,7 +77,7 @@ func runProgram(args []string, dir string, env []string, signals <-chan os.Signa
 	cmd.Dir = dir
 	cmd.Env = append(os.Environ(), env...)
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
-	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGTERM}
+	cmd.SysProcAttr = linux.WithParentDeathSignal(syscall.SysProcAttr{}, syscall.SIGTERM)
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("cannot run %q: %w", args[0], err)
 	}

@@ -42,6 +42,15 @@ func Begin() {
 	os.Exit(code)
 }
 
+// startInit starts cmd as PID 1 of new namespaces.
+func startInit(cmd *exec.Cmd) error {
+	cmd.SysProcAttr = &syscall.SysProcAttr{
+		Cloneflags: syscall.CLONE_NEWPID | syscall.CLONE_NEWNS | syscall.CLONE_NEWNET | syscall.CLONE_NEWIPC,
+		Setpgid:    true, // Ctrl-C reaches only the parent, which sends SIGTERM.
+	}
+	return cmd.Start()
+}
+
 // runInit is the main function of PID 1.
 func runInit() (code int, err error) {
 	if os.Getpid() != 1 {
