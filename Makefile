@@ -83,6 +83,8 @@ crossplane: harness ## Run a cluster with Crossplane and the package installed.
 demo: harness ## Run an end-to-end demo that produces a bill (KEEP=1 leaves the cluster running).
 	@$(HARNESS) demo $(if $(KEEP),--keep)
 
+GENERATED := apis package/crds cluster/internal/project/modules.zip
+
 .PHONY: generate
 generate: ## Generate the deepcopy code, the CRDs and the Crossplane manifest.
 	go generate ./apis
@@ -90,7 +92,7 @@ generate: ## Generate the deepcopy code, the CRDs and the Crossplane manifest.
 
 .PHONY: verify
 verify: generate ## Check that generated files and Go module files are up to date.
-	@test -z "$$(git status --porcelain -- apis package/crds examples/crossplane)" || { git --no-pager diff -- apis package/crds examples/crossplane; git status --porcelain -- apis package/crds examples/crossplane; echo "generated files are out of date: run 'make generate' and commit"; exit 1; }
+	@test -z "$$(git status --porcelain -- $(GENERATED) examples/crossplane)" || { git --no-pager diff -- $(GENERATED) examples/crossplane; git status --porcelain -- $(GENERATED) examples/crossplane; echo "generated files are out of date: run 'make generate' and commit"; exit 1; }
 	@for m in $(MODULES); do (cd $$m && go mod tidy -diff && go mod verify >/dev/null); done
 
 .PHONY: lint

@@ -20,6 +20,11 @@ func MoveTime(ctx context.Context, server, to string) (string, error) {
 	return post(ctx, server, "/time", url.Values{"to": {to}})
 }
 
+// ClockOffset returns the simulated time minus the real time, as a Go duration.
+func ClockOffset(ctx context.Context, server string) (string, error) {
+	return post(ctx, server, "/clock-offset", url.Values{})
+}
+
 // Configure restarts the controller with flags and environment variables that
 // extend or override its defaults.
 func Configure(ctx context.Context, server string, settings []string) error {

@@ -82,12 +82,13 @@ type action func(ctx context.Context, r *http.Request) (string, error)
 func (s *Server) handler() http.Handler {
 	mux := http.NewServeMux()
 	for pattern, do := range map[string]action{
-		"POST /time":       s.moveTime,
-		"POST /controller": s.configure,
-		"POST /costjob":    s.runCostJob,
-		"POST /job":        s.runJob,
-		"POST /next-hour":  s.nextHour,
-		"POST /function":   s.switchFunction,
+		"POST /clock-offset": s.clockOffset,
+		"POST /time":         s.moveTime,
+		"POST /controller":   s.configure,
+		"POST /costjob":      s.runCostJob,
+		"POST /job":          s.runJob,
+		"POST /next-hour":    s.nextHour,
+		"POST /function":     s.switchFunction,
 	} {
 		mux.Handle(pattern, s.handle(do))
 	}
@@ -123,6 +124,10 @@ func (s *Server) moveTime(ctx context.Context, r *http.Request) (string, error) 
 		return "", err
 	}
 	return s.product.Now().Format(time.RFC3339), nil
+}
+
+func (s *Server) clockOffset(context.Context, *http.Request) (string, error) {
+	return time.Until(s.product.Now()).Round(time.Millisecond).String(), nil
 }
 
 func (s *Server) configure(ctx context.Context, r *http.Request) (string, error) {

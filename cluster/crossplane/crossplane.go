@@ -9,6 +9,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -79,6 +80,10 @@ type Options struct {
 	// Functions maps composition function packages to their listen addresses.
 	Functions map[string]string
 
+	// FunctionBinaries maps Function names to the programs that ServeFunctions runs
+	// for them. They take precedence over the stand-ins.
+	FunctionBinaries map[string]string
+
 	Progress io.Writer
 }
 
@@ -141,7 +146,10 @@ func (c *Crossplane) start(ctx context.Context) (err error) {
 		"run", "--namespace=" + Namespace, "--certificates=" + c.file("certificates"),
 		fmt.Sprintf("--providers=%t", c.options.Runtime == External), // Otherwise Crossplane deploys them.
 	}
-	for pkg, address := range c.options.Functions {
+	addresses := map[string]string{}
+	maps.Copy(addresses, c.options.Functions)
+	maps.Copy(addresses, c.options.binaryAddresses())
+	for pkg, address := range addresses {
 		runtime = append(runtime, "--function="+pkg+"="+address)
 	}
 	return c.run("", "package-runtime", c.tools.Pkgtool.Path("pkgtool"), runtime)

@@ -36,7 +36,7 @@ func FunctionAddresses() map[string]string {
 	return addresses
 }
 
-// Functions manages the processes of the stand-in composition functions.
+// Functions manages the processes of the composition functions.
 type Functions struct {
 	crossplane *Crossplane
 	program    string
@@ -47,8 +47,9 @@ type Functions struct {
 	running map[string]*process.Process
 }
 
-// ServeFunctions pushes the function packages and starts program for each one when
-// it is installed. Background errors are passed to report.
+// ServeFunctions installs Options.FunctionBinaries. It also pushes the stand-in
+// packages and starts program, unless empty, for each one when it is installed.
+// Background errors are passed to report.
 func (c *Crossplane) ServeFunctions(ctx context.Context, program string, report func(error)) (*Functions, error) {
 	file := c.file("function.xpkg")
 	if _, err := BuildPackage(ctx, c.tools.Pkgtool, Build{Folder: filepath.Join(c.options.Root, "cluster", "function", "package"), Output: file}); err != nil {
@@ -68,7 +69,14 @@ func (c *Crossplane) ServeFunctions(ctx context.Context, program string, report 
 	}
 	watchCtx, stop := context.WithCancel(context.WithoutCancel(ctx)) // Cancelled by Stop.
 	functions := &Functions{crossplane: c, program: program, stop: stop, running: map[string]*process.Process{}}
+	if err := functions.installBinaries(ctx, file); err != nil {
+		functions.Stop()
+		return nil, err
+	}
 	for _, f := range standInFunctions {
+		if program == "" || c.options.FunctionBinaries[f.name] != "" {
+			continue
+		}
 		functions.watchers.Go(func() {
 			if functions.waitInstalled(watchCtx, f.name) {
 				if err := functions.Switch(f.name, true); err != nil {
@@ -117,13 +125,17 @@ func (f *Functions) Switch(name string, on bool) error {
 	if !on {
 		return nil
 	}
-	address, known := FunctionAddresses()[name]
-	if !known {
+	o := f.crossplane.options
+	program, address := f.program, FunctionAddresses()[name]
+	if binary, ok := o.FunctionBinaries[name]; ok {
+		program, address = binary, o.binaryAddresses()[name]
+	}
+	if program == "" || address == "" {
 		return fmt.Errorf("unknown function %q", name)
 	}
 	p, err := process.Start(process.Spec{
-		Name: name, Path: f.program, LogDir: f.crossplane.options.Dir, Env: os.Environ(),
-		Args: []string{"--address=" + address, "--tls-certs-dir=" + f.crossplane.Certificates(name)},
+		Name: name, Path: program, Args: []string{"--address=" + address}, LogDir: o.Dir,
+		Env: append(os.Environ(), "TLS_SERVER_CERTS_DIR="+f.crossplane.Certificates(name)), // As in Crossplane's pods.
 	})
 	if err != nil {
 		return fmt.Errorf("cannot run function %q: %w", name, err)
@@ -136,7 +148,10 @@ func (f *Functions) Switch(name string, on bool) error {
 func (f *Functions) Stop() {
 	f.stop()
 	f.watchers.Wait()
-	for _, one := range standInFunctions {
-		_ = f.Switch(one.name, false) // Stopping cannot fail.
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for _, running := range f.running {
+		running.Stop(stopGrace)
 	}
+	clear(f.running)
 }

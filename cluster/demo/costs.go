@@ -83,8 +83,8 @@ func (d *demo) query(ctx context.Context, sql string) error {
 	return err
 }
 
-// showBill prints the charges of a deleted Subscription.
-func (d *demo) showBill(ctx context.Context, s subscription) error {
+// showFinalCharges prints the charges of a deleted Subscription.
+func (d *demo) showFinalCharges(ctx context.Context, s subscription) error {
 	d.blank()
 	d.printf("The Subscription is deleted; its charges remain under its UID. Its last tick began at %s and is charged",
 		lastTick(s).Format("15:04:05"))

@@ -5,6 +5,7 @@
 package demo
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -13,6 +14,7 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/cluster/installation"
+	"github.com/provider-finops/provider-finops/cluster/internal/project"
 	"github.com/provider-finops/provider-finops/cluster/process"
 	"github.com/provider-finops/provider-finops/cluster/stay"
 )
@@ -44,6 +46,9 @@ type Options struct {
 	Root string // Repository root.
 	Out  io.Writer
 	Keep bool // Leave everything running until the context ends.
+
+	WorkDir  string // Parent of _output; defaults to Root.
+	Provider string // Path of provider-finops; built from Root if empty.
 }
 
 // A demo holds the state of one run.
@@ -51,24 +56,26 @@ type demo struct {
 	*printer
 	*installation.Installation
 
-	root, dir string
-	first     time.Time // First simulated hour.
+	project project.Project
+	dir     string    // State directory, with the programs and logs.
+	first   time.Time // First simulated hour.
 }
 
 // Run runs the demo. On failure it keeps the logs and gives their location in the error.
 func Run(ctx context.Context, o Options) error {
-	if err := stay.Clean(o.Root, "demo"); err != nil {
+	p := project.Project{Root: o.Root, WorkDir: cmp.Or(o.WorkDir, o.Root), Provider: o.Provider}
+	if err := stay.Clean(p.WorkDir, "demo"); err != nil {
 		return err
 	}
 	owner, err := process.Self()
 	if err != nil {
 		return err
 	}
-	dir, err := stay.CreateDir(o.Root, "demo", owner.String())
+	dir, err := stay.CreateDir(p.WorkDir, "demo", owner.String())
 	if err != nil {
 		return err
 	}
-	d := &demo{printer: newPrinter(o.Out), root: o.Root, dir: dir, first: firstHour(time.Now())}
+	d := &demo{printer: newPrinter(o.Out), project: p, dir: dir, first: firstHour(time.Now())}
 	defer d.close()
 	err = d.runSteps(ctx)
 	completed := err == nil
@@ -109,19 +116,23 @@ func (d *demo) runSteps(ctx context.Context) error {
 		{"Inspect status and charges", d.showStatus},
 		{"Verify the charges", d.check},
 		{"Delete a Subscription", d.unsubscribe},
+		{"Show the bill", d.showMonthlyBill},
 	} {
 		d.heading(step.title)
 		if err := step.run(ctx); err != nil {
 			return err
 		}
 	}
-	d.heading("Done")
 	return nil
 }
 
-func (d *demo) startCluster(ctx context.Context) (err error) {
+func (d *demo) startCluster(ctx context.Context) error {
+	binary, err := d.project.LinkPrograms(ctx, d.dir, indented{d.out})
+	if err != nil {
+		return err
+	}
 	d.Installation, err = installation.Start(ctx, installation.Options{
-		Root: d.root, Dir: d.dir,
+		Root: d.project.Root, Dir: d.dir, Binary: binary,
 		Anchor:   d.first,
 		Progress: indented{d.out},
 	})

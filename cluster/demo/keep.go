@@ -4,22 +4,21 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"path/filepath"
 	"text/template"
 	"time"
 
 	"github.com/provider-finops/provider-finops/cluster/control"
-	"github.com/provider-finops/provider-finops/cluster/stay"
 )
 
 // usageTemplate explains how to use the cluster after --keep.
 var usageTemplate = template.Must(template.New("usage").Parse(`
 The cluster is still running. In another terminal:
 
-  cd {{.Root}}
+  cd {{.WorkDir}}
   eval "$({{.Harness}} attach demo)"   # configures kubectl, psql and harness
 
   kubectl get finops -A
+  kubectl finops bill --database
   harness next-hour     # advance to the next full hour and run every CostJob
   harness time +30m     # only advance the simulated time
   psql "$DSN" -c 'SELECT window_start, charge_source, amount_micros FROM subscription_charges ORDER BY 1'
@@ -46,14 +45,11 @@ func (d *demo) keepRunning(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("cannot find the harness executable: %w", err)
 	}
-	if err := stay.Publish(d.dir, []string{
-		"KUBECONFIG=" + d.Testbed.Kubeconfig, "KUBECACHEDIR=" + d.Product.Kubectl.Cache,
-		"DSN=" + d.Psql.DSN, "OPENCOST=" + d.Testbed.OpenCost, control.Variable + "=" + server.URL,
-	}, []string{d.Testbed.Tools.Dir, filepath.Dir(d.Psql.Path), filepath.Dir(harness)}); err != nil {
+	if err := d.Publish(server.URL); err != nil {
 		return err
 	}
 	if err := usageTemplate.Execute(d.out, map[string]any{
-		"Root": d.root, "Harness": harness,
+		"WorkDir": d.project.WorkDir, "Harness": harness,
 		"OpenCost": d.Testbed.OpenCost,
 		"Hour":     d.first.Format(time.RFC3339) + "," + d.first.Add(time.Hour).Format(time.RFC3339),
 		"Now":      d.Product.Now().Format(time.RFC3339),

@@ -122,7 +122,7 @@ func (d *demo) unsubscribe(ctx context.Context) error {
 	if err := d.kubectl(ctx, "wait --for=delete "+object+" --timeout=180s"); err != nil {
 		return err
 	}
-	if err := d.showBill(ctx, ended); err != nil {
+	if err := d.showFinalCharges(ctx, ended); err != nil {
 		return err
 	}
 	return d.checkAll(ctx, ended)

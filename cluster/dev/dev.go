@@ -16,6 +16,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/cluster/control"
 	"github.com/provider-finops/provider-finops/cluster/installation"
+	"github.com/provider-finops/provider-finops/cluster/internal/project"
 	"github.com/provider-finops/provider-finops/cluster/process"
 	"github.com/provider-finops/provider-finops/cluster/product"
 	"github.com/provider-finops/provider-finops/cluster/stay"
@@ -76,6 +77,9 @@ func (l *loop) run(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	if err := project.Build(ctx, l.options.Root, l.dir, l.options.Out, project.PluginName); err != nil {
+		return err
+	}
 	now := time.Now()
 	l.Installation, err = installation.Start(ctx, installation.Options{
 		Root: l.options.Root, Dir: l.dir, Anchor: now.Truncate(time.Hour).Add(-recordedBefore), Progress: l.options.Out,
@@ -125,15 +129,7 @@ To stop and remove everything: Ctrl-C here, or kill {{.PID}}
 
 // publish makes the cluster available to harness attach and prints usage instructions.
 func (l *loop) publish(controlURL string) error {
-	harness, err := os.Executable()
-	if err != nil {
-		return fmt.Errorf("cannot find the harness executable: %w", err)
-	}
-	err = stay.Publish(l.dir, []string{
-		"KUBECONFIG=" + l.Testbed.Kubeconfig, "KUBECACHEDIR=" + l.Product.Kubectl.Cache,
-		"DSN=" + l.Psql.DSN, "OPENCOST=" + l.Testbed.OpenCost, control.Variable + "=" + controlURL,
-	}, []string{l.Testbed.Tools.Dir, filepath.Dir(l.Psql.Path), filepath.Dir(harness)})
-	if err != nil {
+	if err := l.Publish(controlURL); err != nil {
 		return err
 	}
 	if err := usageTemplate.Execute(l.options.Out, map[string]any{"Root": l.options.Root, "Logs": l.dir, "PID": os.Getpid()}); err != nil {

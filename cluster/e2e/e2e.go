@@ -7,6 +7,7 @@ package e2e
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,12 +18,12 @@ import (
 	"sync"
 	"time"
 
-	"github.com/provider-finops/provider-finops/cluster/control"
 	"github.com/provider-finops/provider-finops/cluster/controlplane"
 	"github.com/provider-finops/provider-finops/cluster/installation"
+	"github.com/provider-finops/provider-finops/cluster/internal/project"
 	"github.com/provider-finops/provider-finops/cluster/isolation"
+	"github.com/provider-finops/provider-finops/cluster/postgres"
 	"github.com/provider-finops/provider-finops/cluster/process"
-	"github.com/provider-finops/provider-finops/cluster/product"
 	"github.com/provider-finops/provider-finops/cluster/stay"
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
@@ -44,7 +45,16 @@ type Options struct {
 	Parallel int    // Number of concurrent test cases.
 	Image    Image  // Provider image, for OnNode.
 	Out      io.Writer
+
+	WorkDir  string // Parent of _output; defaults to Root.
+	Provider string // Path of provider-finops; built from Root if empty.
 }
+
+func (o Options) workDir() string { return cmp.Or(o.WorkDir, o.Root) }
+
+// builtin reports whether the suites are the project's. Only then do their names
+// select special behavior.
+func (o Options) builtin() bool { return o.testsDir() == filepath.Join(o.Root, suites) }
 
 // testsDir returns the directory that contains the suites.
 func (o Options) testsDir() string {
@@ -84,6 +94,11 @@ func Run(ctx context.Context, o Options) error {
 	if testCases, err = r.skip(testCases); err != nil {
 		return err
 	}
+	for _, s := range testCases {
+		if err := checkStepNames(s.dir(r.testsDir())); err != nil {
+			return err
+		}
+	}
 	if err := r.prepare(ctx); err != nil {
 		return err
 	}
@@ -108,24 +123,37 @@ func (r *run) prepare(ctx context.Context) (err error) {
 	if err := os.MkdirAll(r.reports(), 0o755); err != nil {
 		return fmt.Errorf("cannot create the directory for reports: %w", err)
 	}
-	if err := stay.Clean(r.Root, stateKind); err != nil {
+	if err := stay.Clean(r.workDir(), stateKind); err != nil {
 		return err
 	}
 	owner, err := process.Self()
 	if err != nil {
 		return err
 	}
-	if r.dir, err = stay.CreateDir(r.Root, stateKind, owner.String()); err != nil {
+	if r.dir, err = stay.CreateDir(r.workDir(), stateKind, owner.String()); err != nil {
 		return err
 	}
 	if r.harness, err = os.Executable(); err != nil {
 		return fmt.Errorf("cannot find the harness executable: %w", err)
 	}
 	// Test cases in their own network namespace cannot download anything.
-	if _, err := toolbox.Open(ctx, r.Root, r.Out, toolbox.Kuttl...); err != nil {
+	if err := r.installServers(ctx); err != nil {
 		return err
 	}
-	r.binary, err = product.Build(ctx, r.Root, r.dir, r.Out)
+	r.binary, err = project.Project{Root: r.Root, Provider: r.Provider}.LinkPrograms(ctx, r.dir, r.Out)
+	return err
+}
+
+// installServers installs kuttl and the servers that the environment needs.
+func (r *run) installServers(ctx context.Context) error {
+	needed := toolbox.Kuttl
+	if r.On != OnNamed {
+		if _, err := postgres.Find(ctx, r.Out); err != nil {
+			return err
+		}
+		needed = slices.Concat(needed, toolbox.ControlPlane)
+	}
+	_, err := toolbox.Open(ctx, r.Root, r.Out, needed...)
 	return err
 }
 
@@ -171,23 +199,23 @@ func outcome(err error) string {
 }
 
 // reports returns the report directory for the environment.
-func (r *run) reports() string { return filepath.Join(r.Root, "_output", "reports", r.On) }
+func (r *run) reports() string { return filepath.Join(r.workDir(), "_output", "reports", r.On) }
 
 // runCase runs one test case in its own working directory.
-func (r *run) runCase(ctx context.Context, s testCase, out io.Writer) error {
+func (r *run) runCase(ctx context.Context, s testCase, out *bytes.Buffer) error {
 	dir := filepath.Join(r.dir, s.suite+"-"+s.name)
 	if err := os.Mkdir(dir, 0o755); err != nil {
 		return fmt.Errorf("cannot create a directory for test case %s: %w", s, err)
 	}
 	if err := r.dispatch(ctx, s, dir, out); err != nil {
-		return fmt.Errorf("test case %s: %w; logs are in %s", s, err, dir)
+		return fmt.Errorf("test case %s: %w; logs are in %s%s", s, err, dir, failureExcerpt(out.String()))
 	}
 	_ = os.RemoveAll(dir) // Logs are kept only on failure.
 	return nil
 }
 
 func (r *run) runOnControlPlane(ctx context.Context, s testCase, dir string, out io.Writer) error {
-	fix, err := loadFixture(r.Root, s)
+	fix, err := loadFixture(r.testsDir(), s)
 	if err != nil {
 		return err
 	}
@@ -211,42 +239,4 @@ func (r *run) runOnControlPlane(ctx context.Context, s testCase, dir string, out
 	env := slices.Concat(inst.Testbed.Environment(), databaseVariables(inst.Psql), more)
 	runErr := r.serve(ctx, s, dir, out, inst.ControlTarget(), inst.Testbed.Tools, env)
 	return errors.Join(runErr, r.audit.check(ctx, inst.Product.Kubectl, filepath.Join(dir, controlplane.AuditLog)))
-}
-
-// serve runs kuttl with a control server for the test steps.
-func (r *run) serve(ctx context.Context, s testCase, dir string, out io.Writer, p control.Product, tools toolbox.Toolbox, env []string, flags ...string) error {
-	server, err := control.Serve(p)
-	if err != nil {
-		return err
-	}
-	defer server.Stop()
-	testDir := filepath.Join(r.testsDir(), s.suite, s.name)
-	return r.kuttl(ctx, s, dir, out, tools, append(env,
-		"HARNESS="+r.harness, "PROVIDER="+r.binary,
-		control.Variable+"="+server.URL,
-		"LOGS="+dir, "TEST_DIR="+testDir,
-		"STORY="+testDir, // Deprecated alias of TEST_DIR.
-		"ASSERTIONS="+filepath.Join(r.Root, suites, "assertions.sh"),
-	), flags...)
-}
-
-func databaseVariables(p product.Psql) []string { return []string{"DSN=" + p.DSN, "PSQL=" + p.Path} }
-
-// kuttl runs kuttl in the test case's working directory, because kuttl writes an
-// admin kubeconfig to its current directory.
-func (r *run) kuttl(ctx context.Context, s testCase, dir string, out io.Writer, tools toolbox.Toolbox, env []string, flags ...string) error {
-	args := append([]string{
-		"test", filepath.Join(r.testsDir(), s.suite),
-		"--config=" + filepath.Join(r.Root, suites, "kuttl-test.yaml"), "--test=" + s.name,
-		"--skip-delete", // The cluster is disposable, and deletion would block until a charge run.
-		"--artifacts-dir=" + r.reports(), "--report=xml", "--report-name=" + s.suite + "-" + s.name,
-	}, flags...)
-	cmd := process.Command(ctx, tools.Path("kubectl-kuttl"), args...)
-	cmd.Dir = dir
-	cmd.Env = append(append(os.Environ(), env...), "PATH="+tools.Dir+string(os.PathListSeparator)+os.Getenv("PATH"))
-	cmd.Stdout, cmd.Stderr = out, out
-	if err := cmd.Run(); err != nil {
-		return fmt.Errorf("kuttl: %w", err)
-	}
-	return nil
 }

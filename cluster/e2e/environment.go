@@ -73,28 +73,31 @@ func (r *run) choose() ([]testCase, error) {
 	}
 	found, err := findIn(r.testsDir(), r.Selected)
 	longestFirst(found)
-	if err != nil || r.Stories != "" {
-		return found, err
+	if err != nil {
+		return nil, err
 	}
+	requested := r.Selected != "" || !r.builtin()
 	var chosen []testCase
 	var left strings.Builder
 	for _, s := range found {
-		fix, err := loadFixture(r.Root, s)
+		fix, err := loadFixture(r.testsDir(), s)
 		if err != nil {
 			return nil, err
 		}
 		switch {
-		case canRun(r.On, fix) && (r.Selected != "" || runsByDefault(r.On, s, fix)):
+		case canRun(r.On, fix) && (requested || runsByDefault(r.On, s, fix)):
 			chosen = append(chosen, s)
 		case r.On == OnNamed && fix.ExclusiveReason != "":
 			_, _ = fmt.Fprintf(&left, "\n  %s: %s", s, fix.ExclusiveReason)
+		case !canRun(r.On, fix):
+			_, _ = fmt.Fprintf(&left, "\n  %s: see \"crossplane\" and \"pods\" in its %s", s, fixtureFile)
 		}
 	}
 	switch {
 	case len(chosen) == 0:
 		return nil, fmt.Errorf("the selected test cases cannot run in this environment: set --on to another of %q%s", Environments, &left)
-	case left.Len() > 0 && r.Selected != "":
-		_, _ = fmt.Fprintf(r.Out, "Skipping test cases that cannot run in an existing cluster:%s\n", &left)
+	case left.Len() > 0 && requested:
+		_, _ = fmt.Fprintf(r.Out, "Skipping test cases that cannot run with --on=%s:%s\n", r.On, &left)
 	}
 	return chosen, nil
 }
@@ -114,7 +117,7 @@ func (r *run) skip(chosen []testCase) ([]testCase, error) {
 			kept = append(kept, s)
 			continue
 		}
-		fix, err := loadFixture(r.Root, s)
+		fix, err := loadFixture(r.testsDir(), s)
 		if err != nil {
 			return nil, err
 		}
@@ -155,7 +158,7 @@ func (r *run) dispatch(ctx context.Context, s testCase, dir string, out io.Write
 
 // buildFor builds a test case's Crossplane tools while the network is still reachable.
 func (r *run) buildFor(ctx context.Context, s testCase, out io.Writer) error {
-	fix, err := loadFixture(r.Root, s)
+	fix, err := loadFixture(r.testsDir(), s)
 	if err != nil || !fix.Crossplane {
 		return err
 	}

@@ -66,7 +66,7 @@ func TestChoose(t *testing.T) {
 			t.Errorf("%s: suites: -want, +got:\n%s", environment, diff)
 		}
 	}
-	testCases, err := (&run{Options: Options{Root: root, On: OnControlPlane, Selected: packageSuite}}).choose()
+	testCases, err := (&run{Options: Options{Root: root, On: OnControlPlane, Selected: packageSuite, Out: t.Output()}}).choose()
 	if err != nil || len(testCases) == 0 {
 		t.Errorf("choose() = %v, %v, want the cases that need no node", testCases, err)
 	}
@@ -148,13 +148,13 @@ func TestGuide(t *testing.T) {
 			output[name[1]] = strings.HasPrefix(cells[len(cells)-2], " yes")
 		}
 	}
-	testCases, err := findCases(root, "finops")
+	testCases, err := findIn(filepath.Join(root, suites), "finops")
 	if err != nil {
 		t.Fatal(err)
 	}
 	runnable := map[string]bool{}
 	for _, s := range testCases {
-		fix, err := loadFixture(root, s)
+		fix, err := loadFixture(filepath.Join(root, suites), s)
 		if err != nil {
 			t.Fatal(err)
 		}

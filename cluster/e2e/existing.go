@@ -55,13 +55,14 @@ func (r *run) runInExistingCluster(ctx context.Context, s testCase, kubeconfig, 
 	if _, err := kubectl.Run(ctx, "create", "namespace", namespace); err != nil {
 		return err
 	}
-	env := []string{"KUBECONFIG=" + kubeconfig, "KUBECACHEDIR=" + kubectl.Cache, "DSN=" + os.Getenv(DatabaseVariable), "PSQL=psql"}
+	dsn := os.Getenv(DatabaseVariable)
+	env := []string{"KUBECONFIG=" + kubeconfig, "KUBECACHEDIR=" + kubectl.Cache, "DSN=" + dsn, "POSTGRES_CONNECTION_STRING=" + dsn, "PSQL=psql"}
 	runTest := func() error { return r.serve(ctx, s, dir, out, p, tools, env, "--namespace="+namespace) }
 	var runErr error
-	if r.Stories != "" {
+	if !r.builtin() {
 		runErr = runTest()
 	} else {
-		runErr = runBuiltinCase(ctx, s, p, namespace, runTest)
+		runErr = r.runBuiltinCase(ctx, s, p, namespace, runTest)
 	}
 
 	ctx = context.WithoutCancel(ctx) // Clean up even after an interrupt.
@@ -76,12 +77,12 @@ func (r *run) runInExistingCluster(ctx context.Context, s testCase, kubeconfig, 
 // runBuiltinCase runs one of the project's test cases, with simulated time if it
 // needs it. It removes objects outside the test namespace before the caller
 // restores the clock.
-func runBuiltinCase(ctx context.Context, s testCase, p *deployed.Existing, namespace string, runTest func() error) error {
+func (r *run) runBuiltinCase(ctx context.Context, s testCase, p *deployed.Existing, namespace string, runTest func() error) error {
 	before, err := takeSnapshot(ctx, p.Kubectl)
 	if err != nil {
 		return err
 	}
-	if !usesWallClock(s) {
+	if !r.usesWallClock(s) {
 		if err := p.MoveTo(ctx, startTime); err != nil {
 			return err
 		}

@@ -1,19 +1,17 @@
 package e2e
 
 import (
-	"context"
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
-
-	"github.com/provider-finops/provider-finops/cluster/crossplane"
-	"github.com/provider-finops/provider-finops/cluster/installation"
-	"github.com/provider-finops/provider-finops/cluster/isolation"
-	"github.com/provider-finops/provider-finops/cluster/toolbox"
+	"regexp"
+	"slices"
+	"strings"
 )
 
 // fixtureFile configures the initial cluster of a test case or suite. Without it,
@@ -37,6 +35,10 @@ type fixture struct {
 	// CROSSPLANE to the path of the Crossplane CLI.
 	Functions bool `json:"functions"`
 
+	// FunctionBinaries maps Function names to the programs that serve them: a path
+	// relative to the fixture file, or a name on PATH.
+	FunctionBinaries map[string]string `json:"functionBinaries"`
+
 	// WithoutCLI leaves CROSSPLANE unset, which saves building the CLI.
 	WithoutCLI bool `json:"withoutCLI"`
 
@@ -48,6 +50,8 @@ type fixture struct {
 
 	// ExclusiveReason, if set, explains why the test case needs a dedicated cluster.
 	ExclusiveReason string `json:"own"`
+
+	file string // Path of the fixture file.
 }
 
 // Values of fixture.Pods.
@@ -57,125 +61,66 @@ const (
 )
 
 // loadFixture reads the test case's fixture, falling back to its suite's.
-func loadFixture(root string, s testCase) (fix fixture, err error) {
-	for _, dir := range []string{filepath.Join(s.suite, s.name), s.suite} {
-		text, err := os.ReadFile(filepath.Join(root, suites, dir, fixtureFile))
+func loadFixture(testsDir string, s testCase) (fixture, error) {
+	for _, dir := range []string{s.dir(testsDir), filepath.Dir(s.dir(testsDir))} {
+		fix := fixture{file: filepath.Join(dir, fixtureFile)}
+		text, err := os.ReadFile(fix.file)
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
 		if err == nil {
-			err = json.Unmarshal(text, &fix)
+			err = fix.decode(text)
 		}
 		if err != nil {
-			return fix, fmt.Errorf("cannot read the fixture of test case %s: %w", s, err)
+			return fixture{}, fmt.Errorf("cannot read %s: %w", fix.file, err)
 		}
 		return fix, nil
 	}
-	return fix, nil
+	return fixture{}, nil
 }
 
-// prepare installs the provider and sets the clock to startTime.
-func (fix fixture) prepare(ctx context.Context, root, dir string, inst *installation.Installation, out io.Writer) error {
-	if fix.Crossplane {
-		return fix.preparePackage(ctx, root, dir, inst, out)
+// decode parses and validates a fixture file. It rejects unknown fields, because
+// a typo would start a different cluster than the test case expects.
+func (fix *fixture) decode(text []byte) error {
+	const byteOrderMark = "\ufeff"
+	decoder := json.NewDecoder(bytes.NewReader(bytes.TrimPrefix(text, []byte(byteOrderMark))))
+	decoder.DisallowUnknownFields()
+	if err := decoder.Decode(fix); err != nil {
+		return fmt.Errorf(`want a JSON object such as {"crossplane": true}: %w`, err)
 	}
-	if err := inst.InstallCRDsAndRBAC(ctx); err != nil {
-		return err
+	switch {
+	case decoder.More():
+		return errors.New("unexpected text after the JSON object")
+	case !fix.Crossplane && (fix.Functions || len(fix.FunctionBinaries) > 0):
+		return errors.New(`"functions" and "functionBinaries" require "crossplane": true`)
+	case !slices.Contains([]string{"", alsoAsPods, onlyAsPods}, fix.Pods):
+		return fmt.Errorf(`invalid "pods" %q: use %q or %q`, fix.Pods, alsoAsPods, onlyAsPods)
 	}
-	if err := inst.Product.MoveTo(ctx, startTime); err != nil {
-		return err
-	}
-	return inst.RegisterWebhooks(ctx)
-}
-
-func (fix fixture) preparePackage(ctx context.Context, root, dir string, inst *installation.Installation, out io.Writer) error {
-	if err := fix.startCrossplane(ctx, root, dir, inst, out); err != nil {
-		return err
-	}
-	if err := inst.Product.MoveTo(ctx, startTime); err != nil || !fix.Installed { // Only sets the clock until the package is installed.
-		return err
-	}
-	return inst.InstallPackage(ctx, packageVersions[0])
-}
-
-// startCrossplane starts Crossplane and pushes the packages without installing them.
-func (fix fixture) startCrossplane(ctx context.Context, root, dir string, inst *installation.Installation, out io.Writer) error {
-	o := crossplane.Options{Root: root, Runtime: fix.Runtime, Activate: fix.Activate, Progress: out}
-	if fix.Functions {
-		o.Functions = crossplane.FunctionAddresses()
-	}
-	xp, err := inst.StartCrossplane(ctx, o)
-	if err != nil {
-		return err
-	}
-	for _, version := range packageVersions {
-		if err := xp.Push(ctx, packageFile(dir, version), crossplane.Package, version); err != nil {
-			return err
+	for name := range fix.FunctionBinaries {
+		if !functionName.MatchString(name) {
+			return fmt.Errorf(`invalid name %q in "functionBinaries": use a DNS label such as function-pricing`, name)
 		}
 	}
-	if !fix.Functions {
-		return nil
+	if fix.Installed && fix.Activate == "" {
+		fix.Activate = "*" // Otherwise the CRDs that Installed waits for never appear.
 	}
-	function, err := toolbox.Function(ctx, root, out)
-	if err != nil {
-		return err
-	}
-	return inst.ServeFunctions(ctx, function.Path("function"))
+	return nil
 }
 
-// variables returns the fixture's extra environment for test steps.
-func (fix fixture) variables(ctx context.Context, root string, out io.Writer) ([]string, error) {
-	if !fix.Functions || fix.WithoutCLI {
-		return nil, nil
-	}
-	cli, err := toolbox.CrossplaneCLI(ctx, root, out)
-	return []string{"CROSSPLANE=" + cli.Path("crossplane")}, err
-}
+// functionName matches the names that are valid for a Function's Service.
+var functionName = regexp.MustCompile(`^[a-z]([-a-z0-9]{0,61}[a-z0-9])?$`)
 
-// build builds the fixture's tools. It needs network access.
-func (fix fixture) build(ctx context.Context, root string, out io.Writer) error {
-	if _, err := crossplane.FindTools(ctx, root, out); err != nil || !fix.Functions {
-		return err
+// findFunctions returns FunctionBinaries with the path of each program.
+func (fix *fixture) findFunctions() (map[string]string, error) {
+	paths := map[string]string{}
+	for name, program := range fix.FunctionBinaries {
+		if strings.Contains(program, "/") && !filepath.IsAbs(program) {
+			program = filepath.Join(filepath.Dir(fix.file), program)
+		}
+		var err error
+		if paths[name], err = exec.LookPath(program); err != nil {
+			return nil, fmt.Errorf(`cannot find the binary of %s; build it, or correct "functionBinaries" in %s: %w`, name, fix.file, err)
+		}
 	}
-	if _, err := toolbox.Function(ctx, root, out); err != nil || fix.WithoutCLI {
-		return err
-	}
-	_, err := toolbox.CrossplaneCLI(ctx, root, out)
-	return err
-}
-
-// reexecIsolated runs a Crossplane test case in a child harness in a new network namespace.
-func (r *run) reexecIsolated(ctx context.Context, s testCase, fix fixture, dir string, out io.Writer) error {
-	if err := fix.build(ctx, r.Root, out); err != nil {
-		return err
-	}
-	if err := buildPackages(ctx, r.Root, "", dir, out); err != nil {
-		return err
-	}
-	cmd, err := isolation.Command(ctx, "test-case", "--dir="+dir, "--binary="+r.binary, s.String())
-	if err != nil {
-		return err
-	}
-	cmd.Stdout, cmd.Stderr = out, out
-	return isolation.Explain(cmd.Run())
-}
-
-// RunCase runs one test case, given as suite/name, in the current isolated network
-// namespace. Run prepares dir and binary.
-func RunCase(ctx context.Context, root, dir, binary, name string, out io.Writer) error {
-	found, err := findCases(root, name)
-	if err != nil {
-		return err
-	}
-	if len(found) != 1 {
-		return fmt.Errorf("%q must match exactly one test case", name)
-	}
-	if err := isolation.Open(crossplane.ServiceNetwork); err != nil {
-		return err
-	}
-	r := run{Options: Options{Root: root, On: OnControlPlane, Out: out}, binary: binary}
-	if r.harness, err = os.Executable(); err != nil {
-		return fmt.Errorf("cannot find the harness executable: %w", err)
-	}
-	return r.runOnControlPlane(ctx, found[0], dir, out)
+	return paths, nil
 }

@@ -42,25 +42,18 @@ func (r *run) reexecOnNode(ctx context.Context, s testCase, dir string, out io.W
 // RunCaseOnNode runs the single test case o.Selected on a node in the current
 // Linux namespaces. Run prepares dir, binary and the image.
 func RunCaseOnNode(ctx context.Context, o Options, dir, binary string) error {
-	found, err := findIn(o.testsDir(), o.Selected)
+	o.On = OnNode
+	r, s, err := childRun(o, dir, binary)
 	if err != nil {
 		return err
 	}
-	if len(found) != 1 {
-		return fmt.Errorf("%q must match exactly one test case", o.Selected)
-	}
-	o.On = OnNode
-	r := run{Options: o, binary: binary, dir: dir}
-	if r.harness, err = os.Executable(); err != nil {
-		return fmt.Errorf("cannot find the harness executable: %w", err)
-	}
-	return r.runOnNode(ctx, found[0], dir, o.Out)
+	return r.runOnNode(ctx, s, dir, o.Out)
 }
 
 // runOnNode starts a cluster with a node, deploys the provider and runs the test
 // case.
 func (r *run) runOnNode(ctx context.Context, s testCase, dir string, out io.Writer) (err error) {
-	fix, err := loadFixture(r.Root, s)
+	fix, err := loadFixture(r.testsDir(), s)
 	if err != nil {
 		return err
 	}
@@ -69,8 +62,8 @@ func (r *run) runOnNode(ctx context.Context, s testCase, dir string, out io.Writ
 	}
 	p := &deployed.Product{Root: r.Root, Dir: dir, Image: r.Image.Name}
 	inst, err := installation.Start(ctx, installation.Options{
-		Root: r.Root, Dir: dir, Programs: toolbox.Kuttl, Anchor: anchor(s), Now: p.Now, Binary: r.binary,
-		Node: true, Still: !usesWallClock(s), Progress: out,
+		Root: r.Root, Dir: dir, Programs: toolbox.Kuttl, Anchor: r.anchor(s), Now: p.Now, Binary: r.binary,
+		Node: true, Still: !r.usesWallClock(s), Progress: out,
 	})
 	if err != nil {
 		return err
@@ -81,7 +74,7 @@ func (r *run) runOnNode(ctx context.Context, s testCase, dir string, out io.Writ
 	}
 	p.Kubectl, p.DSN, p.OpenCost = inst.Product.Kubectl, inst.Psql.DSN, inst.Testbed.OpenCost
 	defer p.Stop()
-	if !usesWallClock(s) {
+	if !r.usesWallClock(s) {
 		p.SetTime(startTime)
 	}
 	installing := time.Now()
@@ -93,7 +86,7 @@ func (r *run) runOnNode(ctx context.Context, s testCase, dir string, out io.Writ
 		env := append(inst.Testbed.Environment(), databaseVariables(inst.Psql)...)
 		return r.serve(ctx, s, dir, out, p, inst.Testbed.Tools, append(env, "IMAGE="+r.Image.Name, "CONTAINERD="+node.Socket()))
 	}
-	if s.suite == anywhereSuite {
+	if r.builtin() && s.suite == anywhereSuite {
 		runTest = func() error { return r.simulateExistingCluster(ctx, s, p, dir, out) }
 	}
 	runErr := runTest()
@@ -171,13 +164,13 @@ func checkDeactivated(ctx context.Context, kubectl product.Kubectl) error {
 
 // usesWallClock reports whether the test case starts without a clock offset, as it
 // must if it relies on CronJobs firing or may not change the clock.
-func usesWallClock(s testCase) bool {
-	return s.suite == nodeSuite || s.suite == packageSuite || s.suite == anywhereSuite || s.suite == hoursSuite
+func (r *run) usesWallClock(s testCase) bool {
+	return r.builtin() && (s.suite == nodeSuite || s.suite == packageSuite || s.suite == anywhereSuite || s.suite == hoursSuite)
 }
 
 // anchor returns the hour that the first OpenCost recording is served for.
-func anchor(s testCase) time.Time {
-	if usesWallClock(s) {
+func (r *run) anchor(s testCase) time.Time {
+	if r.usesWallClock(s) {
 		return time.Now().Truncate(time.Hour).Add(-recordedBefore)
 	}
 	return startTime

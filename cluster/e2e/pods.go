@@ -21,7 +21,7 @@ const packageSuite = "package"
 func (r *run) runPackageOnNode(ctx context.Context, s testCase, fix fixture, dir string, out io.Writer) error {
 	p := deployed.NewPackaged(r.Root, dir, crossplane.Reference(crossplane.Package, packageVersions[0]))
 	inst, err := installation.Start(ctx, installation.Options{
-		Root: r.Root, Dir: dir, Programs: toolbox.Kuttl, Anchor: anchor(s), Now: p.Now, Binary: r.binary,
+		Root: r.Root, Dir: dir, Programs: toolbox.Kuttl, Anchor: r.anchor(s), Now: p.Now, Binary: r.binary,
 		Node: true, Still: true, Progress: out, // Test steps start the Jobs.
 	})
 	if err != nil {
@@ -30,7 +30,7 @@ func (r *run) runPackageOnNode(ctx context.Context, s testCase, fix fixture, dir
 	defer inst.Stop()
 	p.Kubectl, p.DSN, p.OpenCost = inst.Product.Kubectl, inst.Psql.DSN, inst.Testbed.OpenCost
 	defer p.Stop()
-	if !usesWallClock(s) {
+	if !r.usesWallClock(s) {
 		p.SetTime(startTime)
 	}
 	if err := buildPackages(ctx, r.Root, r.Image.Archive, dir, out); err != nil {

@@ -11,7 +11,18 @@ import (
 const suites = "kuttl-tests"
 
 // A testCase is one kuttl test.
-type testCase struct{ suite, name string }
+type testCase struct {
+	suite, name string
+	topLevel    bool // The tests directory is the suite itself.
+}
+
+// dir returns the directory of the test case's steps.
+func (s testCase) dir(testsDir string) string {
+	if s.topLevel {
+		return filepath.Join(testsDir, s.name)
+	}
+	return filepath.Join(testsDir, s.suite, s.name)
+}
 
 func (s testCase) String() string { return s.suite + "/" + s.name }
 
@@ -20,32 +31,12 @@ func (s testCase) matches(selected string) bool {
 	return slices.Contains([]string{s.suite, s.name, s.String()}, selected)
 }
 
-// findCases returns the project's matching test cases, sorted. selected is a
+// findIn returns the matching test cases of testsDir, sorted. selected is a
 // comma-separated list of suite, case or suite/case names; empty matches all.
-func findCases(root, selected string) ([]testCase, error) {
-	return findIn(filepath.Join(root, suites), selected)
-}
-
-// findIn is like findCases for any directory of suites.
 func findIn(testsDir, selected string) ([]testCase, error) {
-	entries, err := filepath.Glob(filepath.Join(testsDir, "*", "*", "00-*.yaml"))
-	if err != nil {
-		return nil, fmt.Errorf("cannot list the test cases: %w", err)
-	}
-	var all, found []testCase
-	for _, entry := range entries {
-		dir := filepath.Dir(entry)
-		s := testCase{suite: filepath.Base(filepath.Dir(dir)), name: filepath.Base(dir)}
-		if !slices.Contains(all, s) {
-			all = append(all, s)
-		}
-	}
-	slices.SortFunc(all, func(a, b testCase) int { return strings.Compare(a.String(), b.String()) })
-	if len(all) == 0 {
-		return nil, fmt.Errorf("no test cases in %s: want files matching <suite>/<case>/00-*.yaml", testsDir)
-	}
-	if selected == "" {
-		return all, nil
+	all, err := discover(testsDir)
+	if err != nil || selected == "" {
+		return all, err
 	}
 	names := strings.Split(selected, ",")
 	for _, name := range names { // A typo must not silently skip tests.
@@ -53,6 +44,7 @@ func findIn(testsDir, selected string) ([]testCase, error) {
 			return nil, fmt.Errorf("no suite or test case %q in %s; available:%s", name, testsDir, list(all))
 		}
 	}
+	var found []testCase
 	for _, s := range all {
 		if slices.ContainsFunc(names, s.matches) {
 			found = append(found, s)

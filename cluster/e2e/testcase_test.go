@@ -39,7 +39,7 @@ func TestFindCases(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			found, err := findCases(root, tc.selected)
+			found, err := findIn(filepath.Join(root, suites), tc.selected)
 			got := make([]string, 0, len(found))
 			for _, s := range found {
 				got = append(got, s.String())

@@ -32,10 +32,10 @@ func Publish(dir string, variables, programs []string) error {
 	var text strings.Builder
 	for _, v := range variables {
 		name, value, _ := strings.Cut(v, "=")
-		_, _ = fmt.Fprintf(&text, "export %s=%s\n", name, quote(value))
+		_, _ = fmt.Fprintf(&text, "export %s=%s\n", name, Quote(value))
 	}
 	if len(programs) > 0 {
-		_, _ = fmt.Fprintf(&text, "export PATH=%s:\"$PATH\"\n", quote(strings.Join(programs, ":")))
+		_, _ = fmt.Fprintf(&text, "export PATH=%s:\"$PATH\"\n", Quote(strings.Join(programs, ":")))
 	}
 	// Write and rename, so that Attach never reads a partial file.
 	file := filepath.Join(dir, environment)
@@ -49,8 +49,8 @@ func Publish(dir string, variables, programs []string) error {
 	return nil
 }
 
-// quote shell-quotes a value.
-func quote(value string) string { return "'" + strings.ReplaceAll(value, "'", `'\''`) + "'" }
+// Quote shell-quotes a value.
+func Quote(value string) string { return "'" + strings.ReplaceAll(value, "'", `'\''`) + "'" }
 
 // Attach returns the shell script of the running cluster whose directory starts
 // with name. It returns an error unless exactly one matches.
@@ -71,7 +71,7 @@ func Attach(root, name string) (string, error) {
 	}
 	switch {
 	case len(running) == 0:
-		return "", errors.New("cannot attach: no cluster is running; start one with \"make dev\", \"make node\", \"make crossplane\" or \"make demo KEEP=1\"")
+		return "", errors.New("cannot attach: no cluster is running; start one with \"make dev\", \"make node\", \"make crossplane\" or \"harness demo --keep\" in this directory")
 	case len(matching) == 0:
 		return "", fmt.Errorf("cannot attach to %q: no such cluster; running: %s", name, names(running))
 	case len(matching) > 1:

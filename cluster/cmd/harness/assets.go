@@ -7,6 +7,7 @@ import (
 	"os"
 	"slices"
 
+	"github.com/provider-finops/provider-finops/cluster/internal/project"
 	"github.com/provider-finops/provider-finops/cluster/process"
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
@@ -43,7 +44,7 @@ If KUBEBUILDER_ASSETS is set, that directory is checked and printed instead.`,
 }
 
 func openToolbox(ctx context.Context, needed ...string) (toolbox.Toolbox, error) {
-	root, err := toolbox.ProjectRoot(".")
+	root, err := project.ToolsRoot(ctx)
 	if err != nil {
 		return toolbox.Toolbox{}, err
 	}

@@ -44,15 +44,27 @@ var nextHourCommand = command{
 	summary: "Advance the simulated time to the next full hour and run every CostJob.",
 	details: controlHelp + `
 Allocation jobs run before charge jobs.`,
-	define: func(*flag.FlagSet) func(context.Context, []string) error {
+	define: printResponse(control.NextHour),
+}
+
+var clockOffsetCommand = command{
+	name:    "clock-offset",
+	summary: "Print the simulated time minus the real time, as a value for --clock-offset.",
+	details: controlHelp,
+	define:  printResponse(control.ClockOffset),
+}
+
+// printResponse defines a command that sends one request and prints the response.
+func printResponse(request func(ctx context.Context, server string) (string, error)) func(*flag.FlagSet) func(context.Context, []string) error {
+	return func(*flag.FlagSet) func(context.Context, []string) error {
 		return func(ctx context.Context, _ []string) error {
-			done, err := control.NextHour(ctx, os.Getenv(control.Variable))
+			response, err := request(ctx, os.Getenv(control.Variable))
 			if err == nil {
-				fmt.Println(done)
+				fmt.Println(response)
 			}
 			return err
 		}
-	},
+	}
 }
 
 var costJobCommand = command{

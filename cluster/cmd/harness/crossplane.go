@@ -15,11 +15,10 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/crossplane"
 	"github.com/provider-finops/provider-finops/cluster/e2e"
 	"github.com/provider-finops/provider-finops/cluster/installation"
+	"github.com/provider-finops/provider-finops/cluster/internal/project"
 	"github.com/provider-finops/provider-finops/cluster/isolation"
 	"github.com/provider-finops/provider-finops/cluster/process"
-	"github.com/provider-finops/provider-finops/cluster/product"
 	"github.com/provider-finops/provider-finops/cluster/stay"
-	"github.com/provider-finops/provider-finops/cluster/testbed"
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
@@ -43,6 +42,7 @@ var testCaseCommand = command{
 	summary: "Run one kuttl test case in an isolated network namespace (used by e2e).",
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
 		dir := flags.String("dir", "", "prepared working `directory` of the test case")
+		tests := defineTestsDir(flags)
 		binary := flags.String("binary", "", "`path` of the provider binary")
 		return func(ctx context.Context, args []string) error {
 			if len(args) != 1 {
@@ -50,11 +50,11 @@ var testCaseCommand = command{
 			}
 			ctx, cancel := process.Lifetime(ctx, nil)
 			defer cancel()
-			root, err := toolbox.ProjectRoot(".")
+			p, err := project.Open(ctx, *binary)
 			if err != nil {
 				return err
 			}
-			return e2e.RunCase(ctx, root, *dir, *binary, args[0], os.Stdout)
+			return e2e.RunCaseIsolated(ctx, e2e.Options{Root: p.Root, WorkDir: p.WorkDir, Stories: *tests, Selected: args[0], Out: os.Stdout}, *dir, *binary)
 		}
 	},
 }
@@ -125,7 +125,7 @@ func (w crossplaneRun) runParent(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() { _ = os.RemoveAll(w.stateDir) }() // Best effort; "make clean" removes leftovers.
-	if _, err := product.Build(ctx, w.root, w.dir, os.Stderr); err != nil {
+	if err := project.Build(ctx, w.root, w.stateDir, os.Stderr, project.ProviderName, project.PluginName); err != nil {
 		return err
 	}
 	if _, err := crossplane.FindTools(ctx, w.root, os.Stderr); err != nil {
@@ -168,7 +168,7 @@ func (w crossplaneRun) runIsolated(ctx context.Context) error {
 	}
 	defer forwarder.Close()
 	i, err := installation.Start(ctx, installation.Options{
-		Root: w.root, Dir: w.dir, Anchor: time.Unix(0, 0), Binary: filepath.Join(w.dir, "provider-finops"), Progress: os.Stderr,
+		Root: w.root, Dir: w.dir, Anchor: time.Unix(0, 0), Binary: filepath.Join(w.stateDir, project.ProviderName), Progress: os.Stderr,
 	})
 	if err != nil {
 		return err
@@ -231,15 +231,7 @@ func (w crossplaneRun) publish(out io.Writer, forwarder *isolation.Forwarder, i 
 	if failed != nil {
 		return failed
 	}
-	harness, err := os.Executable()
-	if err != nil {
-		return fmt.Errorf("cannot find the harness executable: %w", err)
-	}
-	err = stay.Publish(w.stateDir, []string{
-		"KUBECONFIG=" + kubeconfig, "KUBECACHEDIR=" + testbed.KubectlCache(kubeconfig),
-		"DSN=" + dsn, control.Variable + "=" + commands, "LOGS=" + w.dir,
-	}, []string{i.Testbed.Tools.Dir, filepath.Dir(i.Psql.Path), filepath.Dir(harness)})
-	if err != nil {
+	if err := i.PublishAt(w.stateDir, kubeconfig, dsn, commands, "LOGS="+w.dir); err != nil {
 		return err
 	}
 	_, err = fmt.Fprintf(out, `

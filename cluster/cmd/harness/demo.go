@@ -6,8 +6,8 @@ import (
 	"os"
 
 	"github.com/provider-finops/provider-finops/cluster/demo"
+	"github.com/provider-finops/provider-finops/cluster/internal/project"
 	"github.com/provider-finops/provider-finops/cluster/process"
-	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
 var demoCommand = command{
@@ -18,15 +18,16 @@ examples/quickstart, simulates several hours and verifies the charges. The first
 run installs or builds Kubernetes, which can take minutes. The demo never uses
 your own cluster or database, and cleans up on exit.`,
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
+		provider := defineProvider(flags)
 		keep := flags.Bool("keep", false, "keep the cluster running after the demo, until Ctrl-C")
 		return func(ctx context.Context, _ []string) error {
 			ctx, cancel := process.Lifetime(ctx, nil)
 			defer cancel()
-			root, err := toolbox.ProjectRoot(".")
+			p, err := project.Open(ctx, *provider)
 			if err != nil {
 				return err
 			}
-			return demo.Run(ctx, demo.Options{Root: root, Out: os.Stdout, Keep: *keep})
+			return demo.Run(ctx, demo.Options{Root: p.Root, WorkDir: p.WorkDir, Provider: p.Provider, Out: os.Stdout, Keep: *keep})
 		}
 	},
 }

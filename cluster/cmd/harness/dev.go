@@ -7,6 +7,7 @@ import (
 	"os"
 
 	"github.com/provider-finops/provider-finops/cluster/dev"
+	"github.com/provider-finops/provider-finops/cluster/internal/project"
 	"github.com/provider-finops/provider-finops/cluster/process"
 	"github.com/provider-finops/provider-finops/cluster/stay"
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
@@ -36,11 +37,12 @@ var attachCommand = command{
 	name:    "attach",
 	args:    "[NAME]",
 	summary: "Print shell commands that connect to a running cluster.",
-	details: `Finds a cluster started in this repository by dev, node, crossplane or demo --keep.
+	details: `Finds a cluster started in this directory by dev, node, crossplane or demo --keep.
 
   eval "$(_output/harness attach)"
 
-sets KUBECONFIG and related variables, and adds kubectl and psql to PATH. If several
+sets KUBECONFIG and related variables, and adds kubectl and psql to PATH. Except
+with node, "kubectl finops" uses the cluster's database and simulated time. If several
 clusters are running, select one with NAME: a prefix of its directory in _output,
 such as dev. If none matches, the eval fails. Use "set -e" or "&&" so that later
 commands cannot run against the wrong cluster.`,
@@ -61,7 +63,7 @@ func attach(args []string) (string, error) {
 	if len(args) > 1 {
 		return "", fmt.Errorf("attach takes one name, got %q", args)
 	}
-	root, err := toolbox.ProjectRoot(".")
+	root, err := project.WorkDir()
 	if err != nil {
 		return "", err
 	}

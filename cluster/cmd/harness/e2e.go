@@ -8,10 +8,10 @@ import (
 	"runtime"
 
 	"github.com/provider-finops/provider-finops/cluster/e2e"
+	"github.com/provider-finops/provider-finops/cluster/internal/project"
 	"github.com/provider-finops/provider-finops/cluster/process"
 	"github.com/provider-finops/provider-finops/cluster/realm"
 	"github.com/provider-finops/provider-finops/cluster/testbed"
-	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
 var e2eCommand = command{
@@ -31,15 +31,22 @@ kept, and the error gives their location.`,
 		selected := flags.String("suite", "", "run only these comma-separated `suites or test cases`, such as finops, first-bill or finops/first-bill")
 		skipped := flags.String("skip", "", "leave out these comma-separated `suites or test cases`")
 		tests := defineTestsDir(flags)
+		provider := defineProvider(flags)
 		parallel := flags.Int("parallel", 0, "`number` of concurrent test cases (default one per CPU, at most 4; 3 with --on=node; 1 with --on=named)")
 		return func(ctx context.Context, _ []string) error {
 			ctx, cancel := process.Lifetime(ctx, nil)
 			defer cancel()
-			root, err := toolbox.ProjectRoot(".")
+			p, err := project.Open(ctx, *provider)
 			if err != nil {
 				return err
 			}
-			o := e2e.Options{Root: root, On: *on, Stories: *tests, Selected: *selected, Skipped: *skipped, Parallel: *parallel, Out: os.Stdout}
+			if p.Installed() && *tests == "" && *selected == "" {
+				return errors.New("no tests selected: pass --tests=DIRECTORY for your suites, or --suite=anywhere for the built-in one")
+			}
+			o := e2e.Options{
+				Root: p.Root, WorkDir: p.WorkDir, Provider: p.Provider,
+				On: *on, Stories: *tests, Selected: *selected, Skipped: *skipped, Parallel: *parallel, Out: os.Stdout,
+			}
 			if o.On == "" {
 				o.On = e2e.OnControlPlane
 				if os.Getenv(testbed.KubeconfigVariable) != "" {
@@ -54,10 +61,10 @@ kept, and the error gives their location.`,
 				}[o.On]
 			}
 			if o.On == e2e.OnNode {
-				if err := prepareNode(ctx, root); err != nil {
+				if err := prepareNode(ctx, p); err != nil {
 					return err
 				}
-				o.Image = e2e.Image{Name: imageReference, Archive: nodeImage(root)}
+				o.Image = e2e.Image{Name: imageReference, Archive: nodeImage(p.WorkDir)}
 			}
 			return e2e.Run(ctx, o)
 		}
@@ -91,12 +98,12 @@ var nodeTestCaseCommand = command{
 			}
 			ctx, cancel := process.Lifetime(ctx, nil)
 			defer cancel()
-			root, err := toolbox.ProjectRoot(".")
+			p, err := project.Open(ctx, *binary)
 			if err != nil {
 				return err
 			}
 			return e2e.RunCaseOnNode(ctx, e2e.Options{
-				Root: root, Stories: *tests, Selected: args[0], Image: e2e.Image{Name: *image, Archive: *archive}, Out: os.Stdout,
+				Root: p.Root, WorkDir: p.WorkDir, Stories: *tests, Selected: args[0], Image: e2e.Image{Name: *image, Archive: *archive}, Out: os.Stdout,
 			}, *dir, *binary)
 		}
 	},

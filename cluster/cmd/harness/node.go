@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"runtime"
 
+	"github.com/provider-finops/provider-finops/cluster/image"
+	"github.com/provider-finops/provider-finops/cluster/internal/project"
 	"github.com/provider-finops/provider-finops/cluster/node"
 	"github.com/provider-finops/provider-finops/cluster/postgres"
 	"github.com/provider-finops/provider-finops/cluster/process"
@@ -60,7 +62,7 @@ same kind also does. Removes a node's cgroups if both the harness and its init
 process were killed. Running clusters are not affected.`,
 	define: func(*flag.FlagSet) func(context.Context, []string) error {
 		return func(ctx context.Context, _ []string) error {
-			root, err := toolbox.ProjectRoot(".")
+			root, err := project.WorkDir()
 			if err != nil {
 				return err
 			}
@@ -79,7 +81,7 @@ func reexecInNamespaces(ctx context.Context) error {
 	if err := stay.Clean(root, "node"); err != nil {
 		return err
 	}
-	if err := prepareNode(ctx, root); err != nil {
+	if err := prepareNode(ctx, project.Project{Root: root, WorkDir: root}); err != nil {
 		return err
 	}
 	err = realm.Run(ctx, os.Args[1:], os.Stdout, os.Stderr)
@@ -91,7 +93,7 @@ func reexecInNamespaces(ctx context.Context) error {
 }
 
 // prepareNode installs and builds everything that needs network access.
-func prepareNode(ctx context.Context, root string) error {
+func prepareNode(ctx context.Context, p project.Project) error {
 	if os.Geteuid() != 0 {
 		return realm.ErrNotRoot
 	}
@@ -101,11 +103,22 @@ func prepareNode(ctx context.Context, root string) error {
 	if _, err := postgres.Find(ctx, os.Stderr); err != nil {
 		return err
 	}
-	if _, err := toolbox.Open(ctx, root, os.Stderr, append(toolbox.Node, toolbox.ControlPlane...)...); err != nil {
+	if _, err := toolbox.Open(ctx, p.Root, os.Stderr, append(toolbox.Node, toolbox.ControlPlane...)...); err != nil {
 		return err
 	}
-	_, err := buildImage(ctx, root, runtime.GOARCH, imageReference, nodeImage(root))
-	return err
+	archive := nodeImage(p.WorkDir)
+	if p.Provider == "" {
+		_, err := buildImage(ctx, p.Root, runtime.GOARCH, imageReference, archive)
+		return err
+	}
+	img, err := image.Build(p.Provider)
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(filepath.Dir(archive), 0o755); err != nil {
+		return fmt.Errorf("cannot create a directory for the image: %w", err)
+	}
+	return image.Write(archive, imageReference, img)
 }
 
 // nodeImage is the archive that the node imports.

@@ -40,6 +40,10 @@ func defineParts(flags *flag.FlagSet, controlPlane bool) func() testbed.Parts {
 	}
 }
 
+func defineProvider(flags *flag.FlagSet) *string {
+	return flags.String("provider", "", "`path` of provider-finops (default: built from the checkout; elsewhere, found on PATH or beside the harness)")
+}
+
 func definePostgres(flags *flag.FlagSet) func() postgres.Options {
 	fsync := flags.Bool("fsync", false, "make PostgreSQL commits durable, as in production (slower)")
 	return func() postgres.Options { return postgres.Options{Fsync: *fsync, Progress: os.Stderr} }

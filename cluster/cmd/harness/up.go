@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"os"
 
+	"github.com/provider-finops/provider-finops/cluster/internal/project"
 	"github.com/provider-finops/provider-finops/cluster/process"
 	"github.com/provider-finops/provider-finops/cluster/testbed"
-	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
 const lifetimeText = `Runs until SIGINT or SIGTERM, or until stdin is closed if it is a pipe.`
@@ -40,7 +40,7 @@ On exit, all components are stopped and their data removed.`,
 }
 
 func startTestbed(ctx context.Context, parts testbed.Parts) (*testbed.Testbed, error) {
-	root, err := toolbox.ProjectRoot(".")
+	root, err := project.ToolsRoot(ctx)
 	if err != nil {
 		return nil, err
 	}

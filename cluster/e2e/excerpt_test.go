@@ -1,0 +1,42 @@
+package e2e
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+// failedRun is kuttl 0.26's output for a test case whose second step fails.
+const failedRun = `=== CONT  kuttl/harness/plan
+    logger.go:42: 09:54:49 | plan/1-order | starting test step 1-order
+    logger.go:42: 09:54:49 | plan/1-order | test step completed 1-order
+    logger.go:42: 09:54:50 | plan/2-bill | starting test step 2-bill
+    logger.go:42: 09:54:52 | plan/2-bill | got 42 micros
+    logger.go:42: 09:54:53 | plan/2-bill | test step failed 2-bill
+    logger.go:42: 09:54:53 | plan/2-bill | collecting log output for [type==command,command: seq 1]
+    logger.go:42: 09:54:53 | plan/2-bill | 1
+    case.go:333: failed in step 2-bill
+    case.go:335: command "check" failed, exit status 1
+    logger.go:42: 09:54:53 | plan | plan events from ns kuttl-closing-buzzard-jqwz:
+--- FAIL: kuttl (3.06s)
+`
+
+func TestFailureExcerpt(t *testing.T) {
+	for name, tc := range map[string]struct{ output, want string }{
+		"FailedStep": {failedRun, `
+    starting test step 2-bill
+    got 42 micros
+    failed in step 2-bill
+    command "check" failed, exit status 1`},
+		"NoOutput": {"", ""},
+		"LongOutputBeforeKuttl": {
+			"first\n" + strings.Repeat("x\n", 100) + "last\n",
+			"\n    first\n    ..." + strings.Repeat("\n    x", excerptLines-1) + "\n    last",
+		},
+	} {
+		if diff := cmp.Diff(tc.want, failureExcerpt(tc.output)); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s", name, diff)
+		}
+	}
+}

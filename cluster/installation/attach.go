@@ -1,0 +1,36 @@
+package installation
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/provider-finops/provider-finops/cluster/control"
+	"github.com/provider-finops/provider-finops/cluster/internal/plugin"
+	"github.com/provider-finops/provider-finops/cluster/stay"
+	"github.com/provider-finops/provider-finops/cluster/testbed"
+)
+
+// Publish makes the cluster available to "harness attach". controlURL is the
+// address of its control server. Options.Dir must be a state directory (see
+// package stay) that contains the kubectl plugin.
+func (i *Installation) Publish(controlURL string) error {
+	return i.PublishAt(i.dir, i.Testbed.Kubeconfig, i.Psql.DSN, controlURL, "OPENCOST="+i.Testbed.OpenCost)
+}
+
+// PublishAt is like Publish for a cluster that the host reaches through forwarded
+// ports. variables are further NAME=value pairs.
+func (i *Installation) PublishAt(stateDir, kubeconfig, dsn, controlURL string, variables ...string) error {
+	harness, err := os.Executable()
+	if err != nil {
+		return fmt.Errorf("cannot find the harness executable: %w", err)
+	}
+	plugins, err := plugin.Wrap(stateDir, stateDir)
+	if err != nil {
+		return err
+	}
+	return stay.Publish(stateDir, slices.Concat(variables, plugin.Variables(dsn), []string{
+		"KUBECONFIG=" + kubeconfig, "KUBECACHEDIR=" + testbed.KubectlCache(kubeconfig), "DSN=" + dsn, control.Variable + "=" + controlURL,
+	}), []string{plugins, i.Testbed.Tools.Dir, filepath.Dir(i.Psql.Path), filepath.Dir(harness)})
+}

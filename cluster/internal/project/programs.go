@@ -1,0 +1,90 @@
+package project
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+
+	"github.com/provider-finops/provider-finops/cluster/process"
+)
+
+// File names of the project's programs.
+const (
+	ProviderName = "provider-finops"
+	PluginName   = "kubectl-finops"
+)
+
+// findProvider returns the absolute path of the given binary. By default it looks
+// on PATH, then beside the harness, as in an unpacked release archive.
+func findProvider(given string) (string, error) {
+	if given != "" {
+		local, err := filepath.Abs(given)
+		if path := firstExecutable(local, given); err == nil && path != "" {
+			return path, nil
+		}
+		return "", fmt.Errorf("invalid --provider: %q is not an executable file", given)
+	}
+	harness, err := os.Executable()
+	if err != nil {
+		return "", fmt.Errorf("cannot find the harness executable: %w", err)
+	}
+	if path := firstExecutable(ProviderName, filepath.Join(filepath.Dir(harness), ProviderName)); path != "" {
+		return path, nil
+	}
+	return "", errors.New("cannot find provider-finops: add it to PATH, or pass its path with --provider")
+}
+
+// firstExecutable returns the path of the first candidate that exists, or "".
+// Bare names are looked up on PATH.
+func firstExecutable(candidates ...string) string {
+	for _, candidate := range candidates {
+		if path, err := exec.LookPath(candidate); err == nil {
+			return path
+		}
+	}
+	return ""
+}
+
+// LinkPrograms makes the provider and the kubectl plugin available in dir and
+// returns the provider's path there. With a prebuilt provider, the plugin is
+// taken from the same directory or from PATH, and left out if it is in neither.
+func (p Project) LinkPrograms(ctx context.Context, dir string, progress io.Writer) (string, error) {
+	provider := filepath.Join(dir, ProviderName)
+	if p.Provider == "" {
+		return provider, Build(ctx, p.Root, dir, progress, ProviderName, PluginName)
+	}
+	_, _ = fmt.Fprintln(progress, "using", p.Provider)
+	err := os.Symlink(p.Provider, provider)
+	if plugin := firstExecutable(filepath.Join(filepath.Dir(p.Provider), PluginName), PluginName); plugin != "" {
+		err = errors.Join(err, os.Symlink(plugin, filepath.Join(dir, PluginName)))
+	}
+	return provider, err
+}
+
+// Build compiles programs of the checkout at root with the compiler flags of
+// "make build". dir, which must be under _output, gets hard links to a shared
+// output: unchanged programs are not relinked, and later builds do not replace them.
+func Build(ctx context.Context, root, dir string, progress io.Writer, names ...string) error {
+	_, _ = fmt.Fprintln(progress, "building", strings.Join(names, " and "))
+	shared := filepath.Join(root, "_output", "programs")
+	cmd := process.Command(ctx, "go", "build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", shared+"/")
+	for _, name := range names {
+		cmd.Args = append(cmd.Args, "./cmd/"+name)
+	}
+	cmd.Dir = root
+	cmd.Env = append(os.Environ(), "GOWORK=off", "PWD="+root, "CGO_ENABLED=0")
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return fmt.Errorf("cannot build %s: %w\n%s", strings.Join(names, " and "), err, out)
+	}
+	for _, name := range names {
+		if err := os.Link(filepath.Join(shared, name), filepath.Join(dir, name)); err != nil {
+			return fmt.Errorf("cannot link %s: %w", name, err)
+		}
+	}
+	return nil
+}

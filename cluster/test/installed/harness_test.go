@@ -1,0 +1,106 @@
+package installed
+
+import (
+	"bufio"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/provider-finops/provider-finops/cluster/testbed"
+	"github.com/provider-finops/provider-finops/cluster/toolbox"
+)
+
+// userRepository returns a shell in a copy of testdata, outside the checkout.
+func userRepository(t *testing.T) shell {
+	t.Helper()
+	dir := filepath.Join(t.TempDir(), "my platform")
+	if err := os.CopyFS(dir, os.DirFS("testdata")); err != nil {
+		t.Fatal(err)
+	}
+	return shell{dir: dir, env: []string{testbed.KubeconfigVariable + "="}}
+}
+
+func wantMatch(t *testing.T, output, pattern string) {
+	t.Helper()
+	if !regexp.MustCompile(pattern).MatchString(output) {
+		t.Errorf("the output does not match %q:\n%s", pattern, output)
+	}
+}
+
+// The binaries of a release work from any directory without being on PATH.
+func TestConformanceReleaseBinaries(t *testing.T) {
+	t.Parallel()
+	bin := buildRelease(t)
+	harness, provider := filepath.Join(bin, "harness"), "--provider="+filepath.Join(bin, "provider-finops")
+
+	t.Run("KeptDemo", func(t *testing.T) {
+		user := userRepository(t)
+		output := keepDemo(t, user.command(t, harness, "demo", "--keep", provider))
+		// The parent Subscription is listed above its child.
+		const bill = `acme-platform .*\d\.\d\d.*\n.*acme-web .*\d\.\d\d`
+		_, lastStep, _ := strings.Cut(output, "$ kubectl finops bill")
+		wantMatch(t, lastStep, bill)
+		wantMatch(t, user.run(t, "sh", "-ec", `eval "$("$0" attach)"; kubectl finops bill --database`, harness), bill)
+	})
+
+	t.Run("OwnSuites", func(t *testing.T) {
+		user := userRepository(t)
+		// The project's test function plays the part of the user's.
+		function, err := toolbox.Function(t.Context(), checkout(t), t.Output())
+		if err != nil {
+			t.Fatal(err)
+		}
+		user.run(t, "install", "-D", function.Path("function"), "passing/compositions/bin/function-workspace")
+		wantMatch(t, user.run(t, harness, "e2e", provider, "--tests=passing"), `\n2 passed, 0 failed$`)
+		wantMatch(t, user.run(t, "ls", "_output/reports/controlplane"), `^compositions-workspace.xml\ntenant-monthly-bill.xml$`)
+	})
+}
+
+// After "go install", the harness finds the provider on PATH and needs no plugin.
+func TestConformanceGoInstall(t *testing.T) {
+	t.Parallel()
+	bin, user := goInstall(t), userRepository(t)
+	harness := filepath.Join(t.TempDir(), "harness")
+	user.run(t, "mv", filepath.Join(bin, "harness"), harness) // It would also look beside itself.
+	user.env = append(user.env, "PATH="+bin+":"+os.Getenv("PATH"))
+
+	t.Run("Demo", func(t *testing.T) {
+		wantMatch(t, user.run(t, harness, "demo"), `(?s)they agree to the micro.*Show the bill.*acme-web [^\n]*\d\.\d\d`)
+	})
+
+	// Neither test case has a step 00. The failure's reason follows the summary.
+	t.Run("FailingSuite", func(t *testing.T) {
+		out, err := user.command(t, harness, "e2e", "--tests=failing").CombinedOutput()
+		if err == nil {
+			t.Error("the run succeeded")
+		}
+		wantMatch(t, string(out), `(?s)\n1 passed, 1 failed\n.*plans/plan-b.*got 42 micros`)
+	})
+}
+
+// keepDemo starts "harness demo --keep" and returns its output once the cluster
+// can be attached to. The end of the test stops it.
+func keepDemo(t *testing.T, demo *exec.Cmd) string {
+	t.Helper()
+	stdout, err := demo.StdoutPipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	demo.Stderr = demo.Stdout
+	if err := demo.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = demo.Wait() }) // Reports only the cancelled context.
+	var output strings.Builder
+	for lines := bufio.NewScanner(stdout); lines.Scan(); {
+		if strings.HasPrefix(lines.Text(), "The cluster is still running") {
+			return output.String()
+		}
+		output.WriteString(lines.Text() + "\n")
+	}
+	t.Fatalf("the demo exited:\n%s", &output)
+	return ""
+}
