@@ -46,16 +46,22 @@ const reportInterval = 10 * time.Second
 
 // cached returns the cache entry for the module's current content, building it if needed.
 func (s set) cached(ctx context.Context, root string, progress io.Writer) (Toolbox, error) {
+	name, err := s.entryName(ctx, root)
+	if err != nil {
+		return Toolbox{}, err
+	}
+	return cacheEntry(ctx, name, progress, func(dir string) error { return s.build(ctx, filepath.Join(root, s.module), dir, progress) })
+}
+
+// entryName returns the name of the set's cache entry.
+func (s set) entryName(ctx context.Context, root string) (string, error) {
 	module := filepath.Join(root, s.module)
 	version, err := goVersion(ctx, module)
 	if err != nil {
-		return Toolbox{}, err
+		return "", err
 	}
 	key, err := cacheKey(module, version, s.flags)
-	if err != nil {
-		return Toolbox{}, err
-	}
-	return cacheEntry(ctx, s.name+"-"+key, progress, func(dir string) error { return s.build(ctx, module, dir, progress) })
+	return s.name + "-" + key, err
 }
 
 // build compiles the set into dir.

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
+	"slices"
 )
 
 // KubernetesVariable selects where etcd and Kubernetes come from: "conda" for
@@ -35,7 +37,7 @@ var kubernetesSource = set{
 		" -X k8s.io/component-base/version.gitTreeState=clean"),
 }
 
-func openKubernetes(ctx context.Context, root string, progress io.Writer) (Toolbox, error) {
+func openKubernetes(ctx context.Context, root string, progress io.Writer, needed []string) (Toolbox, error) {
 	switch origin := os.Getenv(KubernetesVariable); origin {
 	case "conda":
 		return prebuiltKubernetes.cached(ctx, "kubernetes", progress)
@@ -52,5 +54,41 @@ func openKubernetes(ctx context.Context, root string, progress io.Writer) (Toolb
 	default:
 		return Toolbox{}, fmt.Errorf(`invalid %s %q: use "conda" or "source", or unset it`, KubernetesVariable, origin)
 	}
-	return kubernetesSource.cached(ctx, root, progress)
+	return compileKubernetes(ctx, root, progress, needed)
+}
+
+// sourceBuilds returns the variants of kubernetesSource that have the needed
+// programs, smallest first.
+func sourceBuilds(needed []string) []set {
+	client, servers := kubernetesSource, kubernetesSource
+	client.links, client.contents = []string{kubectl}, "kubectl; this happens once"
+	client.flags = append(slices.Clone(client.flags), "-tags=no_node,no_controlplane")
+	servers.links = ControlPlane
+	servers.flags = append(slices.Clone(servers.flags), "-tags=no_node")
+
+	return slices.DeleteFunc([]set{client, servers, kubernetesSource}, func(s set) bool {
+		return slices.ContainsFunc(needed, func(program string) bool {
+			return slices.Contains(kubernetesPrograms, program) && !slices.Contains(s.links, program)
+		})
+	})
+}
+
+// compileKubernetes returns any cached build with the needed programs, or compiles
+// the smallest one.
+func compileKubernetes(ctx context.Context, root string, progress io.Writer, needed []string) (Toolbox, error) {
+	cache, err := cacheDir()
+	if err != nil {
+		return Toolbox{}, err
+	}
+	builds := sourceBuilds(needed)
+	for _, build := range builds {
+		name, err := build.entryName(ctx, root)
+		if err != nil {
+			return Toolbox{}, err
+		}
+		if dir := filepath.Join(cache, name); exists(dir) {
+			return Toolbox{Dir: dir}, nil
+		}
+	}
+	return builds[0].cached(ctx, root, progress)
 }

@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -131,5 +132,30 @@ func TestAssetsWithoutKuttl(t *testing.T) {
 	}
 	if exists(assets.Path(kuttl)) {
 		t.Error("kuttl was written to the user's directory")
+	}
+}
+
+// Without conda, only the needed programs are compiled, and a larger build is reused.
+func TestCompileOnlyNeeded(t *testing.T) {
+	for name, tc := range map[string]struct {
+		opens [][]string
+		tags  string // Of the only build.
+	}{
+		"Kubectl":      {[][]string{{kubectl}}, "-tags=no_node,no_controlplane"},
+		"ControlPlane": {[][]string{ControlPlane, Envtest, {kubectl}}, "-tags=no_node"},
+		"Node":         {[][]string{Node, ControlPlane}, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			root := fakeMachine(t, "")
+			for _, needed := range tc.opens {
+				if _, err := Open(t.Context(), root, io.Discard, needed...); err != nil {
+					t.Fatal(err)
+				}
+			}
+			calls := read(t, os.Getenv("CALLS"))
+			if strings.Count(calls, "\n") != 1 || regexp.MustCompile(`-tags=\S+`).FindString(calls) != tc.tags {
+				t.Errorf("want one build with %q, got:\n%s", tc.tags, calls)
+			}
+		})
 	}
 }

@@ -53,7 +53,7 @@ func Open(ctx context.Context, root string, progress io.Writer, needed ...string
 	remedy := "add them, or unset " + AssetsVariable + " to let the harness provide them"
 	if box.Dir == "" {
 		var err error
-		if box, err = openKubernetes(ctx, root, progress); err != nil {
+		if box, err = openKubernetes(ctx, root, progress, needed); err != nil {
 			return Toolbox{}, err
 		}
 		remedy = "remove the directory and try again"
@@ -93,7 +93,7 @@ func ProjectRoot(dir string) (string, error) {
 			return "", fmt.Errorf("cannot look for the project in %q: %w", at, err)
 		}
 		if at == filepath.Dir(at) {
-			return "", fmt.Errorf("cannot find the project: neither %q nor a directory above it has %s/go.mod; call the harness from inside the repository", dir, modulePath)
+			return "", fmt.Errorf("cannot find the project: neither %q nor a directory above it has %s/go.mod; this command needs a checkout of provider-finops", dir, modulePath)
 		}
 	}
 }

@@ -27,6 +27,9 @@ If KUBEBUILDER_ASSETS is set, that directory is checked and printed instead.`,
 			ctx, cancel := process.Lifetime(ctx, nil)
 			defer cancel()
 			needed := toolbox.Envtest
+			if os.Getenv(toolbox.AssetsVariable) == "" { // Any later command may be given this directory.
+				needed = slices.Concat(toolbox.ControlPlane, toolbox.Node)
+			}
 			if *kuttl {
 				needed = slices.Concat(needed, toolbox.Kuttl)
 			}

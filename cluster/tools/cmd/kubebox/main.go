@@ -1,10 +1,10 @@
 // Command kubebox is a multi-call binary of etcd and the Kubernetes components.
 // The symlink name or the first argument selects the program. It is linked once
-// and is a third of the size of separate binaries.
+// and is a third of the size of separate binaries. The build tags no_node and
+// no_controlplane leave programs out, which shortens the build.
 package main
 
 import (
-	"context"
 	"fmt"
 	"maps"
 	"os"
@@ -13,7 +13,6 @@ import (
 	"strings"
 	_ "time/tzdata" // CronJobs use time zones, and the host may lack tzdata.
 
-	"go.etcd.io/etcd/server/v3/etcdmain"
 	_ "k8s.io/client-go/plugin/pkg/client/auth" // Auth plugins for kubectl.
 	"k8s.io/component-base/cli"
 	"k8s.io/component-base/logs"
@@ -22,19 +21,10 @@ import (
 	_ "k8s.io/component-base/metrics/prometheus/version"
 	kubectl "k8s.io/kubectl/pkg/cmd"
 	kubectlutil "k8s.io/kubectl/pkg/cmd/util"
-	apiserver "k8s.io/kubernetes/cmd/kube-apiserver/app"
-	kcm "k8s.io/kubernetes/cmd/kube-controller-manager/app"
-	scheduler "k8s.io/kubernetes/cmd/kube-scheduler/app"
-	kubelet "k8s.io/kubernetes/cmd/kubelet/app"
 )
 
 var programs = map[string]func(){
-	"etcd":                    func() { etcdmain.Main(os.Args) },
-	"kube-apiserver":          func() { os.Exit(cli.Run(apiserver.NewAPIServerCommand())) },
-	"kube-controller-manager": func() { os.Exit(cli.Run(kcm.NewControllerManagerCommand())) },
-	"kube-scheduler":          func() { os.Exit(cli.Run(scheduler.NewSchedulerCommand())) },
-	"kubelet":                 func() { os.Exit(cli.Run(kubelet.NewKubeletCommand(context.Background()))) },
-	"kubectl":                 runKubectl,
+	"kubectl": runKubectl,
 }
 
 func main() {
