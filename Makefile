@@ -83,16 +83,17 @@ crossplane: harness ## Run a cluster with Crossplane and the package installed.
 demo: harness ## Run an end-to-end demo that produces a bill (KEEP=1 leaves the cluster running).
 	@$(HARNESS) demo $(if $(KEEP),--keep)
 
-GENERATED := apis package/crds cluster/internal/project/modules.zip
+GENERATED := apis package/crds examples/crossplane cluster/internal/project/modules.zip
 
 .PHONY: generate
-generate: ## Generate the deepcopy code, the CRDs and the Crossplane manifest.
+generate: ## Generate the deepcopy code, the CRDs, the Crossplane manifest and the archive of tool sources.
 	go generate ./apis
+	go generate -C cluster ./internal/project
 	cluster/install/generate-crossplane.sh
 
 .PHONY: verify
 verify: generate ## Check that generated files and Go module files are up to date.
-	@test -z "$$(git status --porcelain -- $(GENERATED) examples/crossplane)" || { git --no-pager diff -- $(GENERATED) examples/crossplane; git status --porcelain -- $(GENERATED) examples/crossplane; echo "generated files are out of date: run 'make generate' and commit"; exit 1; }
+	@test -z "$$(git status --porcelain -- $(GENERATED))" || { git --no-pager diff -- $(GENERATED); git status --porcelain -- $(GENERATED); echo "generated files are out of date: run 'make generate' and commit"; exit 1; }
 	@for m in $(MODULES); do (cd $$m && go mod tidy -diff && go mod verify >/dev/null); done
 
 .PHONY: lint
