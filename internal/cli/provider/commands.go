@@ -18,6 +18,7 @@ var commands = map[string]func(ctx context.Context, args []string, getenv func(s
 	"explain":     explain,
 	"certificate": makeCertificate,
 	"migrate":     migrateSchema,
+	"manifests":   writeManifests,
 
 	"apply-crds":        applyCRDs,
 	"remove-finalizers": removeFinalizers,

@@ -227,6 +227,7 @@ Commands (no cluster access needed):
   verify         Recompute final charges and report differences and gaps
   explain        Show how a charge was computed
   certificate    Generate a self-signed webhook certificate
+  manifests      Write the CRDs and examples to a directory
   migrate        Upgrade the database schema
 
 Commands that the Helm chart runs in the cluster:
