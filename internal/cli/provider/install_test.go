@@ -15,13 +15,13 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// install is the directory of the install manifests.
-const install = "../../../cluster/install"
+// installDir is the directory of the install manifests.
+const installDir = "../../../cluster/install"
 
 // manager returns the pod spec and container of the controller Deployment.
 func manager(t *testing.T) (corev1.PodSpec, corev1.Container) {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join(install, "controller", "20-deployment.yaml"))
+	text, err := os.ReadFile(filepath.Join(installDir, "controller", "20-deployment.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -96,7 +96,7 @@ func TestInstalledVariables(t *testing.T) {
 // TestKustomizationsListAllManifests checks that kustomize and "kubectl apply -f" install the same
 // files, including all CRDs.
 func TestKustomizationsListAllManifests(t *testing.T) {
-	for _, dir := range []string{install + "/access", install + "/controller", "../../../package"} {
+	for _, dir := range []string{installDir + "/access", installDir + "/controller", "../../../package"} {
 		text, err := os.ReadFile(filepath.Join(dir, "Kustomization"))
 		if err != nil {
 			t.Fatal(err)
