@@ -150,6 +150,9 @@ func runController(ctx context.Context, f *flags, getenv func(string) string) er
 			Namespace:        ownNamespace(getenv),
 		},
 	}
+	if err := addClusterRecorder(mgr, m, settings.Subscription.Rules(), f.clockOffset); err != nil {
+		return err
+	}
 	var openWebhooks func() error
 	if webhooks != nil {
 		if openWebhooks, err = webhook.SetupClosed(mgr, webhook.Settings{DetectParentCycles: f.detectParentCycles, Guard: f.guard()}); err != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
 	"k8s.io/utils/clock"
@@ -13,6 +14,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/controller/database"
 	"github.com/provider-finops/provider-finops/internal/controller/mirror"
+	"github.com/provider-finops/provider-finops/internal/finops/gate"
 )
 
 // newMirror adds three runnables to the manager: the database connection, the
@@ -37,4 +39,14 @@ func newMirror(ctx context.Context, mgr ctrl.Manager, f *flags, env environment,
 		return nil, nil, fmt.Errorf("cannot add the mirror: %w", err)
 	}
 	return m, watcher, nil
+}
+
+// addClusterRecorder does nothing without a database.
+func addClusterRecorder(mgr ctrl.Manager, m *mirror.Mirror, rules gate.Rules, clockOffset time.Duration) error {
+	if m == nil {
+		return nil
+	}
+	return mgr.Add(mirror.ClusterRecorder{
+		Mirror: m, Live: mgr.GetAPIReader(), Rules: rules, ClockOffset: clockOffset, Log: mgr.GetLogger().WithName("database"),
+	})
 }

@@ -48,6 +48,11 @@ type Subscription struct {
 	ActivatedAt       time.Time
 	DeactivatedAt     time.Time
 	NamespaceLabels   map[string]string
+
+	// NamespaceUID is stored once per uid, not per version. ObjectUID differs from UID
+	// after a restore from backup, and then gets a row of its own.
+	NamespaceUID string
+	ObjectUID    string
 }
 
 // Hash returns the content hash of the spec and resolved pricing. Other status
@@ -65,7 +70,8 @@ func (o Offering) Hash() (string, error) {
 }
 
 // Hash returns the content hash of the spec, resolved references, active period and
-// namespace labels. A change to any of them creates a version.
+// namespace labels. A change to any of them creates a version. So does a change to
+// the Subscription's own labels, which are left out to keep stored hashes valid.
 func (s Subscription) Hash() (string, error) {
 	sum, err := hash(struct {
 		Spec              json.RawMessage   `json:"spec"`

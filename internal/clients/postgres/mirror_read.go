@@ -62,6 +62,8 @@ type LatestSubscription struct {
 	CompatibilityRoot string
 	ActivatedAt       *time.Time
 	DeactivatedAt     *time.Time
+	Labels            map[string]string
+	HasNamespaceUID   bool // The uid of the object's namespace is known to be recorded.
 
 	// DeletedAt is set on a tombstone: a deleted ancestor of an existing
 	// Subscription, whose parent reference is needed to reach the topmost parent.

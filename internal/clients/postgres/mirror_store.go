@@ -49,7 +49,8 @@ func StoreMissingOfferings(ctx context.Context, db DB, clusterID string, at time
 	return storeOfferings(ctx, db, clusterID, at, true, offerings)
 }
 
-// StoreSubscriptions is StoreOfferings for Subscriptions.
+// StoreSubscriptions is StoreOfferings for Subscriptions. It also adds a version if
+// the labels changed, and records the namespace uid unless one is recorded.
 func StoreSubscriptions(ctx context.Context, db DB, clusterID string, at time.Time, subscriptions ...Subscription) ([]Version, error) {
 	return storeSubscriptions(ctx, db, clusterID, at, subscriptions)
 }
@@ -115,6 +116,8 @@ type mirroredSubscription struct {
 	ActivatedAt       *time.Time        `json:"activated_at"`
 	DeactivatedAt     *time.Time        `json:"deactivated_at"`
 	NamespaceLabels   map[string]string `json:"namespace_labels,omitempty"`
+	NamespaceUID      string            `json:"namespace_uid,omitempty"`
+	ObjectUID         string            `json:"object_uid,omitempty"`
 }
 
 func storeOfferings(ctx context.Context, db DB, clusterID string, at time.Time, onlyMissing bool, items []Offering) ([]Version, error) {
@@ -158,6 +161,8 @@ func (s Subscription) row() (mirroredSubscription, error) {
 		ActivatedAt:       apiTime(s.ActivatedAt),
 		DeactivatedAt:     apiTime(s.DeactivatedAt),
 		NamespaceLabels:   s.NamespaceLabels,
+		NamespaceUID:      s.NamespaceUID,
+		ObjectUID:         s.ObjectUID,
 	}, nil
 }
 

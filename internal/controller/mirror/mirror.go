@@ -58,6 +58,12 @@ type Recorded struct {
 
 	// Root is a Subscription's status.compatibilityRoot.
 	Root string
+
+	// LabelsDigest identifies a Subscription's labels, which Hash does not cover.
+	LabelsDigest uint64
+
+	// HasNamespaceUID is true once the uid of a Subscription's namespace is recorded.
+	HasNamespaceUID bool
 }
 
 // Open reports whether a Subscription is recorded as activated and not deactivated.

@@ -1,6 +1,8 @@
 package mirror
 
 import (
+	"hash/maphash"
+
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/finops/family"
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
@@ -59,6 +61,7 @@ func loadedRecord(s postgres.LatestSubscription) record {
 		Recorded: Recorded{
 			ID: s.ID, Hash: s.ContentHash, OfferingUID: s.OfferingUID, ParentUID: s.ParentUID, Root: s.CompatibilityRoot,
 			ActivatedAt: s.ActivatedAt, DeactivatedAt: s.DeactivatedAt,
+			LabelsDigest: digestLabels(s.Labels), HasNamespaceUID: s.HasNamespaceUID,
 		},
 		key:      ref.Key{Namespace: s.Namespace, Name: s.Name},
 		offering: ref.Key{Namespace: s.OfferingNamespace, Name: s.OfferingName},
@@ -72,11 +75,30 @@ func storedRecord(s postgres.Subscription, v postgres.Version) record {
 		Recorded: Recorded{
 			ID: v.ID, Hash: v.ContentHash, OfferingUID: s.OfferingUID, ParentUID: s.ParentUID, Root: s.CompatibilityRoot,
 			ActivatedAt: v.ActivatedAt, DeactivatedAt: v.DeactivatedAt,
+			LabelsDigest: digestLabels(s.Labels), HasNamespaceUID: s.NamespaceUID != "",
 		},
 		key:      ref.Key{Namespace: s.Namespace, Name: s.Name},
 		offering: ref.Key{Namespace: s.OfferingNamespace, Name: s.OfferingName},
 		parent:   ref.Key{Namespace: s.ParentNamespace, Name: s.ParentName},
 	}
+}
+
+// Matches reports whether storing s would change nothing in the database.
+func (r Recorded) Matches(s postgres.Subscription) (bool, error) {
+	hash, err := s.Hash()
+	return err == nil && hash == r.Hash && digestLabels(s.Labels) == r.LabelsDigest && (r.HasNamespaceUID || s.NamespaceUID == ""), err
+}
+
+var labelsSeed = maphash.MakeSeed()
+
+// digestLabels returns a hash that is valid within this process, and zero for no
+// labels. Caching the labels themselves would cost a map per Subscription.
+func digestLabels(labels map[string]string) uint64 {
+	var digest uint64
+	for key, value := range labels {
+		digest ^= maphash.String(labelsSeed, key+"="+value)
+	}
+	return digest
 }
 
 // A uidIndex holds a set of uids per key.

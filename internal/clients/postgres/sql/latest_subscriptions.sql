@@ -2,7 +2,7 @@
 -- unrelated families.
 WITH RECURSIVE newest AS MATERIALIZED (
     SELECT DISTINCT ON (uid) id, uid, namespace, name, content_hash, offering_uid, parent_namespace, parent_name,
-           parent_uid, compatibility_root, activated_at, deactivated_at, deleted_at, offering_namespace, offering_name
+           parent_uid, compatibility_root, activated_at, deactivated_at, deleted_at, offering_namespace, offering_name, labels
       FROM subscriptions
      WHERE cluster_id = @cluster_id
      ORDER BY uid, id DESC
@@ -37,6 +37,9 @@ SELECT newest.id,
        newest.activated_at,
        newest.deactivated_at,
        newest.deleted_at,
+       newest.labels,
+       EXISTS (SELECT FROM subscription_namespaces AS n
+                WHERE n.cluster_id = @cluster_id AND n.subscription_uid = coalesce(restored.uid, newest.uid)) AS has_namespace_uid,
        coalesce(restored.uid::text, '')        AS restored_uid,
        restored.restored_at,
        restored.completed_at IS NOT NULL       AS restore_completed

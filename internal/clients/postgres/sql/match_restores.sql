@@ -14,6 +14,8 @@ SELECT record.id,
        record.activated_at,
        record.deactivated_at,
        record.deleted_at,
+       record.labels,
+       false                                   AS has_namespace_uid, -- Storing it again is harmless.
        candidate.uid::text                     AS restored_uid,
        link.restored_at,
        link.completed_at IS NOT NULL           AS restore_completed

@@ -1,24 +1,34 @@
--- Adds a version only if the content hash differs from that of the latest one.
+-- Adds a version only if the content hash or the labels differ from those of the latest one.
 WITH given AS (
     SELECT uid, namespace, name, generation, content_hash, spec, labels, annotations, offering_namespace, offering_name,
            offering_uid, parent_namespace, parent_name, parent_uid, compatibility_root, activated_at, deactivated_at,
-           namespace_labels
+           namespace_labels, namespace_uid, object_uid
       FROM jsonb_to_recordset(@objects::jsonb) AS object (
            uid uuid, namespace text, name text, generation bigint, content_hash text, spec jsonb, labels jsonb,
            annotations jsonb, offering_namespace text, offering_name text, offering_uid uuid, parent_namespace text,
            parent_name text, parent_uid uuid, compatibility_root text, activated_at timestamptz,
-           deactivated_at timestamptz, namespace_labels jsonb)
+           deactivated_at timestamptz, namespace_labels jsonb, namespace_uid uuid, object_uid uuid)
 ), newest AS (
     -- One index lookup per uid. A join plan cached while the table was small would keep scanning it as it grows.
     SELECT last.*
       FROM (SELECT DISTINCT uid FROM given) AS requested
      CROSS JOIN LATERAL (SELECT s.uid, s.id, s.content_hash, s.valid_from, s.deleted_at,
-                                s.activated_at, s.deactivated_at
+                                s.activated_at, s.deactivated_at, s.labels
                            FROM subscriptions AS s
                           WHERE s.cluster_id = @cluster_id
                             AND s.uid = requested.uid
                           ORDER BY s.id DESC
                           LIMIT 1) AS last
+), bound AS (
+    INSERT INTO subscription_namespaces (cluster_id, subscription_uid, namespace_uid)
+    SELECT @cluster_id, subject.uid, given.namespace_uid
+      FROM given
+      LEFT JOIN newest USING (uid)
+      -- Restoring a deleted Subscription does not show that its charges belong to this namespace.
+     CROSS JOIN LATERAL (SELECT given.object_uid UNION SELECT given.uid WHERE newest.deleted_at IS NULL) AS subject (uid)
+     WHERE given.namespace_uid IS NOT NULL AND subject.uid IS NOT NULL
+     ORDER BY subject.uid -- The lock order of backfill_namespaces.sql.
+        ON CONFLICT DO NOTHING
 ), written AS (
     INSERT INTO subscriptions (cluster_id, uid, namespace, name, generation, content_hash, spec, labels, annotations,
                                offering_namespace, offering_name, offering_uid, parent_namespace, parent_name, parent_uid,
@@ -34,7 +44,8 @@ WITH given AS (
       FROM given
       LEFT JOIN newest USING (uid)
      WHERE newest.uid IS NULL
-        OR (NOT @only_missing AND newest.content_hash <> given.content_hash)
+        OR (NOT @only_missing AND (newest.content_hash <> given.content_hash
+                                   OR coalesce(newest.labels, '{}') <> coalesce(given.labels, '{}')))
      ORDER BY given.uid
     RETURNING uid, id, content_hash, activated_at, deactivated_at
 )

@@ -173,11 +173,10 @@ func (e *external) compareVersion(ctx context.Context, s *v1alpha1.Subscription,
 	if e.next, err = e.mirrorVersion(ctx, s, d, stored); err != nil {
 		return managed.ExternalObservation{}, err
 	}
-	hash, err := e.next.Hash()
+	current, err := stored.Matches(e.next)
 	if err != nil {
 		return managed.ExternalObservation{}, err
 	}
-	current := ok && stored.Hash == hash
 	if meta.WasDeleted(s) {
 		if !current && len(s.Finalizers) > 1 {
 			// crossplane-runtime does not call Delete while other finalizers remain. Store the

@@ -44,7 +44,8 @@ type Settings struct {
 	TargetSameNamespaceOnly bool
 }
 
-func (s Settings) rules() gate.Rules {
+// Rules returns the settings that affect activation and deactivation.
+func (s Settings) Rules() gate.Rules {
 	return gate.Rules{
 		EnforceAllowOverride:    s.EnforceAllowOverride,
 		DetectParentCycles:      s.DetectParentCycles,

@@ -96,7 +96,7 @@ func newReconciler(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, f f
 		replaced:    f.replaced,
 		familyLists: f.familyLists,
 		terms:       &recordedTerms{load: m.RecordedOffering, known: map[string]gate.Recorded{}},
-		rules:       s.rules(),
+		rules:       s.Rules(),
 		statuses:    statuses,
 		mirror:      m,
 		clock:       o.Clock,

@@ -131,8 +131,18 @@ func (e *external) mirrorVersion(ctx context.Context, s *v1alpha1.Subscription, 
 	if err := e.cached.Get(ctx, client.ObjectKey{Name: s.Namespace}, ns); err != nil {
 		return v, errors.Wrap(err, "cannot read the labels of the namespace")
 	}
-	v.NamespaceLabels = ns.Labels
+	v.NamespaceLabels, v.ObjectUID = ns.Labels, string(s.UID)
+	if createdIn(ns, s) {
+		v.NamespaceUID = string(ns.UID)
+	}
 	return v, nil
+}
+
+// createdIn reports whether s can have been created in ns. After a namespace is
+// recreated, the cache may briefly pair objects of the old and the new one, and a
+// recorded namespace uid is permanent.
+func createdIn(ns *metav1.PartialObjectMetadata, s *v1alpha1.Subscription) bool {
+	return !s.CreationTimestamp.Before(&ns.CreationTimestamp) && !ns.DeletionTimestamp.Before(&s.CreationTimestamp)
 }
 
 // parentUID returns the uid of the parent under which the Subscription joined its

@@ -1,0 +1,38 @@
+package postgres
+
+import (
+	"context"
+	_ "embed"
+	"fmt"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+)
+
+//go:embed sql/backfill_namespaces.sql
+var backfillNamespacesSQL string
+
+// A Namespace is a Kubernetes namespace. Its uid tells it from earlier ones of the
+// same name, which may have belonged to another tenant.
+type Namespace struct {
+	Name      string
+	UID       string
+	CreatedAt time.Time
+}
+
+// BackfillNamespaces records the namespace uid of Subscriptions that have none, if
+// they were first recorded between the namespace's creation and listedAt, a time
+// just before the namespaces were listed.
+func BackfillNamespaces(ctx context.Context, db DB, clusterID string, listedAt time.Time, live []Namespace) error {
+	names, uids, created := make([]string, len(live)), make([]string, len(live)), make([]time.Time, len(live))
+	for i, n := range live {
+		names[i], uids[i], created[i] = n.Name, n.UID, n.CreatedAt
+	}
+	_, err := db.Exec(ctx, backfillNamespacesSQL, pgx.StrictNamedArgs{
+		"cluster_id": clusterID, "listed_at": listedAt, "names": names, "uids": uids, "created": created,
+	})
+	if err != nil {
+		return fmt.Errorf("cannot record the namespace uids of earlier Subscriptions: %w", err)
+	}
+	return nil
+}
