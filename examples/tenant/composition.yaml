@@ -42,6 +42,7 @@ spec:
               - {type: ToCompositeFieldPath, fromFieldPath: status.conditions, toFieldPath: status.plan.conditions}
               - {type: ToCompositeFieldPath, fromFieldPath: 'status.costs[2].current', toFieldPath: status.plan.monthMicros}
               - {type: ToCompositeFieldPath, fromFieldPath: 'status.costs[2].projected', toFieldPath: status.plan.monthProjectedMicros}
+              - {type: ToCompositeFieldPath, fromFieldPath: status.lastMonth, toFieldPath: status.plan.lastMonth}
           - name: backup-status
             patches:
               - {type: ToCompositeFieldPath, fromFieldPath: metadata.name, toFieldPath: status.addOns.backup.subscription}
@@ -52,6 +53,7 @@ spec:
               - {type: ToCompositeFieldPath, fromFieldPath: status.conditions, toFieldPath: status.addOns.backup.conditions}
               - {type: ToCompositeFieldPath, fromFieldPath: 'status.costs[2].current', toFieldPath: status.addOns.backup.monthMicros}
               - {type: ToCompositeFieldPath, fromFieldPath: 'status.costs[2].projected', toFieldPath: status.addOns.backup.monthProjectedMicros}
+              - {type: ToCompositeFieldPath, fromFieldPath: status.lastMonth, toFieldPath: status.addOns.backup.lastMonth}
           - name: audit-status
             patches:
               - {type: ToCompositeFieldPath, fromFieldPath: metadata.name, toFieldPath: status.addOns.audit.subscription}
@@ -62,6 +64,7 @@ spec:
               - {type: ToCompositeFieldPath, fromFieldPath: status.conditions, toFieldPath: status.addOns.audit.conditions}
               - {type: ToCompositeFieldPath, fromFieldPath: 'status.costs[2].current', toFieldPath: status.addOns.audit.monthMicros}
               - {type: ToCompositeFieldPath, fromFieldPath: 'status.costs[2].projected', toFieldPath: status.addOns.audit.monthProjectedMicros}
+              - {type: ToCompositeFieldPath, fromFieldPath: status.lastMonth, toFieldPath: status.addOns.audit.lastMonth}
           - name: web-status
             patches:
               - {type: ToCompositeFieldPath, fromFieldPath: metadata.name, toFieldPath: status.addOns.web.subscription}
@@ -72,6 +75,7 @@ spec:
               - {type: ToCompositeFieldPath, fromFieldPath: status.conditions, toFieldPath: status.addOns.web.conditions}
               - {type: ToCompositeFieldPath, fromFieldPath: 'status.costs[2].current', toFieldPath: status.addOns.web.monthMicros}
               - {type: ToCompositeFieldPath, fromFieldPath: 'status.costs[2].projected', toFieldPath: status.addOns.web.monthProjectedMicros}
+              - {type: ToCompositeFieldPath, fromFieldPath: status.lastMonth, toFieldPath: status.addOns.web.lastMonth}
         # Always set usageSources, even if empty: Crossplane reverts manual edits only to
         # fields that it manages.
         resources:

@@ -78,6 +78,13 @@ spec:
                     deactivatedAt: {type: string, format: date-time, description: 'When billing stopped.'}
                     monthMicros: {type: integer, format: int64, description: 'Amount accrued in the current UTC month, in millionths of the currency. Omitted when zero.'}
                     monthProjectedMicros: {type: integer, format: int64, description: 'Projected fee for the whole month, in millionths of the currency.'}
+                    lastMonth:
+                      type: object
+                      description: Total of the previous UTC month.
+                      properties:
+                        period: {type: string, description: 'The month, such as 2027-01.'}
+                        totalMicros: {type: object, additionalProperties: {type: integer, format: int64}, description: 'Amount by currency, in millionths.'}
+                        provisional: {type: boolean, description: 'True while some charges are not final.'}
                     conditions:
                       type: array
                       description: Conditions of the Subscription. Ready reports what blocks activation, and Active reports why it was deactivated.

@@ -194,9 +194,9 @@ spec:
                 type: object
               sharding:
                 description: |-
-                  Sharding splits each hourly query by namespace. Use it when the cluster is too
-                  large for a single OpenCost query. It does not affect the stored data. Ignored
-                  by SubscriptionChargeCollection.
+                  Sharding splits each hourly query by namespace. Use it only when a response is
+                  too large, because OpenCost computes the whole cluster for each query. It does
+                  not affect the stored data. Ignored by SubscriptionChargeCollection.
                 properties:
                   concurrency:
                     default: 4

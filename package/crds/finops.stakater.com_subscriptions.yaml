@@ -371,6 +371,32 @@ spec:
                 x-kubernetes-validations:
                 - message: must be a time from 1970 to 9998
                   rule: self >= timestamp('1970-01-01T00:00:00Z') && self < timestamp('9999-01-01T00:00:00Z')
+              lastMonth:
+                description: |-
+                  LastMonth is the total of the previous UTC month: fees, usage and the adjustments
+                  billed in it. It excludes child Subscriptions, and is absent if the month has
+                  nothing to bill.
+                properties:
+                  period:
+                    description: Period is the month, such as 2027-01.
+                    pattern: ^[0-9]{4}-[0-9]{2}$
+                    type: string
+                  provisional:
+                    description: Provisional is true while the charges of some hours
+                      are not final.
+                    type: boolean
+                  totalMicros:
+                    additionalProperties:
+                      format: int64
+                      type: integer
+                    description: |-
+                      TotalMicros maps each currency code to an amount in millionths. XXX stands for
+                      fees without a currency. Zero amounts are omitted.
+                    type: object
+                    x-kubernetes-map-type: atomic
+                required:
+                - period
+                type: object
               ready:
                 description: |-
                   Ready is the status of the Ready condition. It is True while every activation

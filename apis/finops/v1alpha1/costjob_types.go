@@ -121,9 +121,9 @@ type CostJobSpec struct {
 	// +optional
 	Resources *corev1.ResourceRequirements `json:"resources,omitempty"`
 
-	// Sharding splits each hourly query by namespace. Use it when the cluster is too
-	// large for a single OpenCost query. It does not affect the stored data. Ignored
-	// by SubscriptionChargeCollection.
+	// Sharding splits each hourly query by namespace. Use it only when a response is
+	// too large, because OpenCost computes the whole cluster for each query. It does
+	// not affect the stored data. Ignored by SubscriptionChargeCollection.
 	// +optional
 	Sharding *CostJobSharding `json:"sharding,omitempty"`
 }

@@ -138,6 +138,12 @@ type SubscriptionStatus struct {
 	// +kubebuilder:validation:MaxItems=3
 	Costs []CostBucket `json:"costs,omitempty"`
 
+	// LastMonth is the total of the previous UTC month: fees, usage and the adjustments
+	// billed in it. It excludes child Subscriptions, and is absent if the month has
+	// nothing to bill.
+	// +optional
+	LastMonth *MonthTotal `json:"lastMonth,omitempty"`
+
 	// Conditions report whether every gate passes (Ready), whether the Subscription is
 	// billed (Active), what blocks its deletion (Deleting), the source of its costs
 	// (CostsResolved), whether an implausible charge is withheld (ChargesParked) and
@@ -148,6 +154,23 @@ type SubscriptionStatus struct {
 	// +kubebuilder:validation:MaxItems=32
 	// +kubebuilder:validation:XValidation:rule="self.all(c, c.lastTransitionTime >= timestamp('1970-01-01T00:00:00Z'))",message="must be of times from 1970 on"
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
+}
+
+// A MonthTotal is what a Subscription owes for one UTC month.
+type MonthTotal struct {
+	// Period is the month, such as 2027-01.
+	// +kubebuilder:validation:Pattern=`^[0-9]{4}-[0-9]{2}$`
+	Period string `json:"period"`
+
+	// TotalMicros maps each currency code to an amount in millionths. XXX stands for
+	// fees without a currency. Zero amounts are omitted.
+	// +optional
+	// +mapType=atomic
+	TotalMicros map[string]int64 `json:"totalMicros,omitempty"`
+
+	// Provisional is true while the charges of some hours are not final.
+	// +optional
+	Provisional bool `json:"provisional,omitempty"`
 }
 
 // A CostBucket summarizes the charges of one period.

@@ -84,6 +84,10 @@ func (p publisher) apply(ctx context.Context, s *subscriptionState, status colle
 			s.resourceVersion = object.GetResourceVersion()
 			return nil
 		}
+		if status.LastMonth != nil && rejectsLastMonth(err) {
+			status.LastMonth = nil
+			return p.apply(ctx, s, status)
+		}
 		if apierrors.IsNotFound(err) {
 			s.changedAfterCharge = true
 			return nil

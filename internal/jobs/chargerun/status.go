@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -25,6 +26,7 @@ const (
 // large) and UsageUnmatched (a usage source selects no workload).
 type collectorStatus struct {
 	Costs     []v1alpha1.CostBucket `json:"costs"`
+	LastMonth *v1alpha1.MonthTotal  `json:"lastMonth"`
 	Resolved  *metav1.Condition     `json:"resolved"`
 	Parked    *metav1.Condition     `json:"parked"`
 	Unmatched *metav1.Condition     `json:"unmatched"`
@@ -35,6 +37,7 @@ type collectorStatus struct {
 type observedStatus struct {
 	digest     [sha256.Size]byte
 	emptyMonth time.Time // The start of the month bucket, if all buckets are empty.
+	lastMonth  *v1alpha1.MonthTotal
 	resolved   transition
 	parked     transition
 
@@ -51,12 +54,13 @@ type transition struct {
 func observeStatus(s *v1alpha1.Subscription) observedStatus {
 	cs := collectorStatus{
 		Costs:     s.Status.Costs,
+		LastMonth: s.Status.LastMonth,
 		Resolved:  meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeCostsResolved),
 		Parked:    meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeChargesParked),
 		Unmatched: meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeUsageUnmatched),
 	}
 	return observedStatus{
-		digest: cs.digest(), emptyMonth: emptyMonth(s.Status.Costs), unmatched: cs.Unmatched.DeepCopy(),
+		digest: cs.digest(), emptyMonth: emptyMonth(s.Status.Costs), unmatched: cs.Unmatched.DeepCopy(), lastMonth: cs.LastMonth,
 		resolved: transitionOf(cs.Resolved), parked: transitionOf(cs.Parked), parkedCondition: cs.Parked.DeepCopy(),
 	}
 }
@@ -77,9 +81,11 @@ func emptyMonth(costs []v1alpha1.CostBucket) time.Time {
 }
 
 // statusIsFinal reports whether the status already shows empty buckets for a month
-// after billing ended. Further writes would only move the buckets' dates.
+// after billing ended, and last month's total. Further writes would only move the
+// buckets' dates.
 func (s *subscriptionState) statusIsFinal() bool {
-	return s.chargeable() && !s.observed.emptyMonth.IsZero() && s.bill.EndedBy(s.observed.emptyMonth) && s.observed.parked.status != metav1.ConditionTrue
+	return s.chargeable() && !s.observed.emptyMonth.IsZero() && s.bill.EndedBy(s.observed.emptyMonth) && s.observed.parked.status != metav1.ConditionTrue &&
+		equality.Semantic.DeepEqual(s.lastMonth, s.observed.lastMonth)
 }
 
 func transitionOf(c *metav1.Condition) transition {
@@ -118,8 +124,9 @@ func (cs collectorStatus) applyConfiguration(s *subscriptionState) (*unstructure
 	// Not encoding/json, which decodes numbers as float64 and loses micros above 2^53.
 	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&struct {
 		Costs      []v1alpha1.CostBucket `json:"costs,omitempty"`
+		LastMonth  *v1alpha1.MonthTotal  `json:"lastMonth,omitempty"`
 		Conditions []metav1.Condition    `json:"conditions,omitempty"`
-	}{cs.Costs, conditions})
+	}{cs.Costs, cs.LastMonth, conditions})
 	if err != nil {
 		return nil, err
 	}
@@ -156,7 +163,7 @@ func (p publisher) desiredStatus(s *subscriptionState, haveSums bool) (collector
 		s.parkOrFail(err)
 	}
 
-	status := collectorStatus{Unmatched: s.unmatchedCondition(p.db.now)}
+	status := collectorStatus{LastMonth: s.lastMonth, Unmatched: s.unmatchedCondition(p.db.now)}
 	switch {
 	case s.parked != nil:
 		status.Parked = s.observed.parked.withTime(s.withGeneration(v1alpha1.ChargesParked(s.parked.Error())), p.db.now)

@@ -54,7 +54,8 @@ type subscriptionState struct {
 	unmatched      *postgres.UnmatchedSources // Nil if the check found none.
 
 	// Set by the publisher.
-	sums *sums // Nil if there are no charges this month.
+	sums      *sums                // Nil if there are no charges this month.
+	lastMonth *v1alpha1.MonthTotal // Initially the published value.
 
 	// Each of these blocks the release in this run.
 	failure            error // The first error.
@@ -78,6 +79,7 @@ func newSubscriptionState(s *v1alpha1.Subscription) *subscriptionState {
 		awaitingRelease:  s.DeletionTimestamp != nil && slices.Contains(s.Finalizers, v1alpha1.SubscriptionFinalizer),
 		finalizerRemoved: s.DeletionTimestamp != nil && !slices.Contains(s.Finalizers, v1alpha1.SubscriptionFinalizer),
 		observed:         observeStatus(s),
+		lastMonth:        s.Status.LastMonth,
 	}
 }
 
