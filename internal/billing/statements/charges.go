@@ -92,8 +92,8 @@ func billable(ctx context.Context, snap *billing.Snapshot, sums []chargeSum) ([]
 	return result, err
 }
 
-// LateHours returns the hours of earlier months whose final charges a close of the
-// open month would bill. There are none while an earlier month must be closed first.
+// LateHours returns the hours of earlier months with unbilled charges, final or not,
+// that belong to the open month. There are none while an earlier month must be closed first.
 func LateHours(ctx context.Context, snap *billing.Snapshot, month bill.Period) (Hours, error) {
 	history, err := readClosings(ctx, snap)
 	if err != nil || history.closed(month) {
@@ -102,10 +102,6 @@ func LateHours(ctx context.Context, snap *billing.Snapshot, month bill.Period) (
 	if earlier, err := earlierOpenMonths(ctx, snap, history, month); err != nil || len(earlier) > 0 {
 		return Hours{}, err
 	}
-	sums, err := sumLate(ctx, snap, month)
-	if err != nil {
-		return Hours{}, err
-	}
-	sums, err = billable(ctx, snap, sums)
-	return spansOf(sums, isFinal).columns(), err
+	late, err := readSpans(ctx, snap, lateHoursSQL, pgx.NamedArgs{"before": month.From})
+	return late.columns(), err
 }

@@ -2,6 +2,7 @@ package statements
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"strings"
@@ -23,21 +24,46 @@ func write(ctx context.Context, store *billing.Store, scope billing.Scope, dryRu
 	if err != nil {
 		return fmt.Errorf("cannot connect: %w", err)
 	}
-	conn := pooled.Hijack()
-	defer func() { _ = conn.Close(ctx) }() // Releases the lock.
+	conn := pooled.Hijack() // Frees the pool's slot for the second connection of lock.
+	defer func() { _ = conn.Close(ctx) }()
 
-	// Locking inside the transaction would take the snapshot before the wait, and so
-	// miss what the previous holder commits.
-	if _, err := conn.Exec(ctx, "SELECT pg_advisory_lock(hashtext('finops_billing'), hashtext($1))", store.ClusterID); err != nil {
-		return fmt.Errorf("cannot take the lock that close, adjust and rerate share: %w", err)
-	}
-	return pgx.BeginTxFunc(ctx, conn, pgx.TxOptions{IsoLevel: pgx.RepeatableRead}, func(tx pgx.Tx) error {
-		snap, err := store.Within(ctx, tx, scope)
-		if err != nil {
+	for {
+		err := pgx.BeginTxFunc(ctx, conn, pgx.TxOptions{IsoLevel: pgx.RepeatableRead}, func(tx pgx.Tx) error {
+			snap, err := store.Within(ctx, tx, scope)
+			if err != nil {
+				return err
+			}
+			if err := lock(ctx, store, tx); err != nil {
+				return err
+			}
+			return work(snap)
+		})
+		if !errors.Is(err, errStaleSnapshot) {
 			return err
 		}
-		return work(snap)
-	})
+	}
+}
+
+var errStaleSnapshot = errors.New("the previous holder of the billing lock committed after the snapshot was taken")
+
+// lock takes the billing lock until tx ends. PostgreSQL takes the snapshot of tx before
+// the wait, so lock compares it with a second connection and may return errStaleSnapshot.
+// A session lock would avoid that, but is unsafe behind a transaction pooler.
+func lock(ctx context.Context, store *billing.Store, tx pgx.Tx) error {
+	// Every holder that writes adds a row to one of these append-only tables.
+	const countWrites = "SELECT (SELECT count(*) FROM billing_periods WHERE cluster_id = $1) + (SELECT count(*) FROM adjustments WHERE cluster_id = $1)"
+	var visible, committed int64
+	err := tx.QueryRow(ctx, countWrites+" FROM pg_advisory_xact_lock(hashtext('finops_billing'), hashtext($1))", store.ClusterID).Scan(&visible)
+	if err == nil {
+		err = store.Pool.QueryRow(ctx, countWrites, store.ClusterID).Scan(&committed)
+	}
+	if err != nil {
+		return fmt.Errorf("cannot take the lock that close, adjust and rerate share: %w", err)
+	}
+	if visible != committed {
+		return errStaleSnapshot
+	}
+	return nil
 }
 
 // query scans all rows. It adds the snapshot's parameters to args; what names the

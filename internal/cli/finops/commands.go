@@ -16,6 +16,7 @@ func commands(o *options) []*cobra.Command {
 
 		// Month end.
 		newAdjustCommand(o),
+		newRerateCommand(o),
 		newCloseCommand(o),
 		newStatementsCommand(o),
 

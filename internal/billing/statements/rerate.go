@@ -1,0 +1,169 @@
+package statements
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/whatif"
+	"github.com/provider-finops/provider-finops/internal/finops/bill"
+	"github.com/provider-finops/provider-finops/internal/finops/money"
+	"github.com/provider-finops/provider-finops/internal/finops/statement"
+)
+
+// A RerateRequest reprices the final charges of a month.
+type RerateRequest struct {
+	Booking
+
+	Month        bill.Period
+	Prices       whatif.Prices
+	Subscription string       // The root of a subtree. Empty selects all.
+	MaxAmount    money.Micros // The largest magnitude of one adjustment.
+}
+
+// Validate returns a *bill.InputError for each invalid field.
+func (q RerateRequest) Validate() error {
+	var badReference error
+	if q.Subscription != "" {
+		_, badReference = bill.ParseReference(q.Subscription)
+	}
+	return errors.Join(q.Booking.Validate(), q.checkMonth(q.Month), badReference)
+}
+
+// Rerate books, per Subscription, meter and currency, the amount at the new prices
+// minus the charges and the earlier re-ratings. It also stores the prices. Its errors
+// are those of Adjust.
+func Rerate(ctx context.Context, store *billing.Store, q RerateRequest) (BookingResult, error) {
+	if err := q.Validate(); err != nil {
+		return BookingResult{}, err
+	}
+	prices, err := json.Marshal(q.Prices)
+	if err != nil {
+		return BookingResult{}, fmt.Errorf("cannot encode the prices: %w", err)
+	}
+	r := &rerating{RerateRequest: q, pricesJSON: string(prices), namespaces: append([]string{}, q.Scope.Namespaces...)}
+	result, err := q.book(ctx, store, r)
+	result.Warnings = r.warnings
+	return result, err
+}
+
+// A rerating is the operation of one Rerate call.
+type rerating struct {
+	RerateRequest
+
+	pricesJSON string
+	namespaces []string // Never nil, which would be stored as NULL.
+	warnings   []string
+}
+
+func (r *rerating) repeats(ctx context.Context, snap *billing.Snapshot, _ []Adjustment) (bool, error) {
+	roots, err := query(ctx, snap, "the re-rating", `
+		SELECT coalesce(subscription_uid::text, '') FROM reratings
+		 WHERE cluster_id = @cluster_id AND id = @id AND period = @period AND namespaces = @selected AND prices = @prices::text::jsonb`,
+		pgx.NamedArgs{"id": r.ID, "period": r.Month.From, "selected": r.namespaces, "prices": r.pricesJSON}, pgx.RowTo[string])
+	if err != nil || len(roots) == 0 {
+		return false, err
+	}
+	if r.Subscription == "" || roots[0] == "" {
+		return r.Subscription == roots[0], nil
+	}
+	return refersTo(ctx, snap, r.Subscription, roots[0])
+}
+
+func (r *rerating) prepare(ctx context.Context, snap *billing.Snapshot) (rows []Adjustment, err error) {
+	var root billing.Match
+	if r.Subscription != "" {
+		if root, err = resolveUnique(ctx, snap, r.Subscription); err != nil {
+			return nil, err
+		}
+	}
+	repriced, err := whatif.Compute(ctx, snap, whatif.Request{Period: r.Month, Prices: r.Prices, Subscription: r.Subscription})
+	if err != nil {
+		return nil, err
+	}
+	r.warnings = repriced.Warnings
+	if r.Now.Before(r.Month.To) {
+		r.warnings = append(r.warnings, fmt.Sprintf("%s is not over, and only its final hours are re-rated; repeat this with a new --id before you close it", r.Month))
+	}
+	earlier, err := r.readEarlier(ctx, snap)
+	if err != nil {
+		return nil, err
+	}
+	if rows, err = r.differences(repriced.Items, earlier); err != nil {
+		return nil, err
+	}
+	if err := r.check(rows); err != nil || len(rows) == 0 || r.DryRun {
+		return rows, err
+	}
+	return rows, insert(ctx, snap, "reratings", "cluster_id id period subscription_uid namespaces reason prices created_at",
+		[]any{snap.ClusterID, r.ID, r.Month.From, binaryUID(root.UID), r.namespaces, r.Reason, r.pricesJSON, r.Now.Truncate(time.Second)})
+}
+
+// readEarlier returns the month's re-ratings of the selected Subscriptions, and their reversals.
+func (r *rerating) readEarlier(ctx context.Context, snap *billing.Snapshot) ([]Adjustment, error) {
+	uids, err := snap.UIDs(ctx, r.Subscription)
+	if err != nil {
+		return nil, err
+	}
+	return readAdjustments(ctx, snap, "a.kind = 'rerate' AND a.period = @period AND (@uids::uuid[] IS NULL OR a.subscription_uid = ANY (@uids))",
+		pgx.NamedArgs{"period": r.Month.From, "uids": uids})
+}
+
+// differences returns what remains of the price changes after the earlier re-ratings.
+func (r *rerating) differences(changes []bill.DiffItem, earlier []Adjustment) ([]Adjustment, error) {
+	type key struct{ uid, meter string }
+	due, repriced := map[key]bill.Sums{}, map[key]bool{}
+	for _, item := range changes {
+		k := key{item.Keys[bill.BySubscription], item.Keys[bill.ByMeter]}
+		due[k], repriced[k] = item.Delta, len(item.Delta) > 0
+	}
+	for _, a := range earlier {
+		k := key{a.UID, string(a.Meter)}
+		sums := due[k]
+		if err := sums.Add(a.Currency, -a.Amount); err != nil {
+			return nil, err
+		}
+		due[k] = sums
+	}
+
+	var rows []Adjustment
+	undoes := false
+	for k, sums := range due {
+		for currency, amount := range sums {
+			rows = append(rows, Adjustment{
+				Kind: statement.Rerate, UID: k.uid, Meter: statement.Optional(k.meter), Period: r.Month.String(), Currency: currency, Amount: amount,
+			})
+			undoes = undoes || !repriced[k]
+		}
+	}
+	if undoes {
+		r.warnings = append(r.warnings, "this undoes an earlier re-rating of charges that the file does not change; to keep it, add its prices to the file")
+	}
+	return rows, nil
+}
+
+// check rejects amounts without a currency or above the limit.
+func (r *rerating) check(rows []Adjustment) error {
+	var blockers []bill.Blocker
+	for _, a := range rows {
+		if !statement.Within(a.Amount, r.MaxAmount) {
+			return bill.Invalidf("these prices change %s of Subscription %s by %s %s, more than %s (MAX_CHARGE_MICROS): check them with what-if",
+				a.Meter, a.UID, a.Amount.Decimal(), a.Currency, bill.Micros(r.MaxAmount).Decimal())
+		}
+		if a.Currency == bill.UnknownCurrency {
+			blockers = append(blockers, bill.Blocker{
+				Reason: ReasonCurrencyUnknown, Subject: a.UID,
+				Message: "Its fees were charged while no PriceBook was active. First close the month with --assume-currency.",
+			})
+		}
+	}
+	slices.SortFunc(blockers, func(a, b bill.Blocker) int { return cmp.Compare(a.Subject, b.Subject) })
+	return bill.Refuse(blockers...)
+}
