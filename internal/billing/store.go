@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -31,6 +32,11 @@ type Scope struct {
 
 // All reports whether the scope is the whole cluster.
 func (s Scope) All() bool { return s.Namespaces == nil }
+
+// Contains reports whether a namespace is in scope.
+func (s Scope) Contains(namespace string) bool {
+	return s.All() || slices.Contains(s.Namespaces, namespace)
+}
 
 // A Snapshot runs queries in one transaction and scope.
 type Snapshot struct {

@@ -1,9 +1,27 @@
--- The parts of a period that no partition of @parent covers although a Subscription has final hours in them. Its
--- watermark, the last final hour, outlives retention.
+-- The parts of a period whose rows in @parent were dropped. The evidence is a Subscription's watermark, its last final
+-- hour, which outlives retention.
+WITH kept AS (
+    SELECT coalesce(range_agg(span), '{}') AS spans FROM finops_partitions(current_schema(), @parent)
+), charged AS NOT MATERIALIZED (
+    SELECT s.activated_at, s.offering_uid, w.finalized_through
+      FROM subscription_watermarks AS w
+      JOIN subscriptions AS s ON s.cluster_id = w.cluster_id AND s.uid = w.subscription_uid
+     WHERE w.cluster_id = @cluster_id
+)
+-- No partition covers the gap. A closing fee can lie after every watermark, so a gap below all partitions counts too.
 SELECT lower(gap), upper(gap)
-  FROM unnest(tstzmultirange(tstzrange(@from, @to))
-              - (SELECT coalesce(range_agg(span), '{}') FROM finops_partitions(current_schema(), @parent))) AS gap
- WHERE EXISTS (SELECT FROM subscription_watermarks AS w
-                 JOIN subscriptions AS s ON s.cluster_id = w.cluster_id AND s.uid = w.subscription_uid
-                WHERE w.cluster_id = @cluster_id AND w.finalized_through >= lower(gap) AND s.activated_at < upper(gap))
- ORDER BY gap
+  FROM kept, unnest(tstzmultirange(tstzrange(@from, @to)) - kept.spans) AS gap
+ WHERE EXISTS (SELECT FROM charged WHERE activated_at < upper(gap) AND (finalized_through >= lower(gap) OR gap << kept.spans))
+UNION ALL
+-- A backfill has created the partition again. A fee has a row in every hour, so the partition cannot have been empty.
+SELECT greatest(lower(span), @from), least(upper(span), @to)
+  FROM finops_partitions(current_schema(), @parent)
+ WHERE @parent = 'subscription_charges' AND span && tstzrange(@from, @to)
+   AND CASE WHEN (SELECT min(window_start)
+                    FROM subscription_charges
+                   WHERE cluster_id = @cluster_id AND window_start >= lower(span) AND window_start < upper(span)) IS NULL
+            THEN EXISTS (SELECT FROM charged
+                           JOIN offerings AS o ON o.cluster_id = @cluster_id AND o.uid = charged.offering_uid
+                          WHERE activated_at < upper(span) AND finalized_through >= lower(span)
+                            AND o.spec -> 'pricing' ? 'subscriptionFee') END
+ ORDER BY 1

@@ -39,7 +39,9 @@ acme        180.21 EUR     2.28 EUR   -177.92 EUR
 acme-labs     2.26 EUR   300.00 EUR   +297.74 EUR
 TOTAL       182.46 EUR   302.28 EUR   +119.82 EUR
 `, run("diff 2027-01 2027-02 --by namespace"))
-	t.Log(run("bill --period 2027-01"))
+	if table := run("bill --period 2027-01"); !strings.Contains(readReference(t), "```text\n"+table+"```") {
+		t.Errorf("the reference page does not show this table:\n%s", table)
+	}
 }
 
 func TestBillTreeInScope(t *testing.T) {
@@ -75,4 +77,67 @@ func TestBillTreeInScope(t *testing.T) {
 		{"uid": "#1", "namespace": "a", "name": "root", "offering": "o", "parentUid": null, "depth": 0, "state": "active",
 		 "own": {"EUR": "10000000"}, "subtree": {"EUR": "10000000"}}]}`), decodeJSON[any](t, run("bill", "-n", "a", "-o", "json")))
 	runPlugin(t, db.DSN, "bill", "-n", "a", "--subscription", middle.UID).wantCode(t, exitFailed)
+}
+
+func TestBillFindsRestoredAndReusedNames(t *testing.T) {
+	const restoredUID = "aaaaaaaa-0000-4000-8000-000000000000"
+	db := billingtest.New(t)
+	first := db.Subscription(billingtest.Subscription{Namespace: "a", Name: "web"})
+	second := db.Subscription(billingtest.Subscription{Namespace: "a", Name: "web"})
+	first.Released = true // Recorded after its successor was created.
+	db.Subscription(first)
+	db.Exec("INSERT INTO subscription_restores (cluster_id, uid, original_uid, restored_at) VALUES ('default', $1, $2, now())", restoredUID, second.UID)
+	child := db.Subscription(billingtest.Subscription{Namespace: "a", Name: "child", ParentUID: restoredUID})
+	for micros, s := range map[int64]billingtest.Subscription{1: first, 20: second, 300: child} {
+		db.Charge(s, billingtest.Charge{Hour: testNow, Micros: micros})
+	}
+	for subscription, want := range map[string]bill.Micros{first.UID: 1, "a/web": 320, second.UID: 320, strings.ToUpper(restoredUID): 320} {
+		wantEqual(t, bill.Sums{"EUR": want}, readBill(t, db, "--subscription", subscription).Total)
+	}
+}
+
+func TestBillUsesCurrencyAssumedByClose(t *testing.T) {
+	db := billingtest.New(t)
+	s := db.Subscription(billingtest.Subscription{Namespace: "a", Name: "web"})
+	free := db.Subscription(billingtest.Subscription{Namespace: "a", Name: "free"})
+	db.Charge(s, billingtest.Charge{Hour: billingtest.At("2027-01"), Micros: 5e6, Currency: bill.UnknownCurrency})
+	db.Charge(free, billingtest.Charge{Hour: billingtest.At("2027-01"), Currency: bill.UnknownCurrency})
+	db.Watermark(s, billingtest.At("2027-01"))
+	open := readBill(t, db, "--period=2027-01")
+	wantEqual(t, bill.Sums{"XXX": 5e6}, open.Total)
+	wantEqual(t, 1, len(open.Items))
+
+	runPlugin(t, db.DSN, "close", "--period=2027-01", "--assume-currency=SEK", "--allow=ChargesNotFinal").wantCode(t, 0)
+	db.Charge(s, billingtest.Charge{Hour: billingtest.At("2027-01-02"), Micros: 2e6, Currency: bill.UnknownCurrency})
+	wantEqual(t, bill.Sums{"SEK": 5e6, "XXX": 2e6}, readBill(t, db, "--period=2027-01").Total)
+}
+
+func TestBillRefusesDroppedMonth(t *testing.T) {
+	db := billingtest.Released(t)
+	for _, change := range []string{
+		"SELECT finops_drop_months('subscription_charges', 'default', '2027-03-15Z', 31)",
+		"SELECT finops_ensure_months('2027-01-15Z', '2027-01-15Z')", // As a backfill would.
+	} {
+		db.Exec(change)
+		for _, args := range []string{"bill --period 2027-01-20", "bill --from 2027-01 --to 2027-03 --by day", "diff 2027-02 2027-01"} {
+			out := runPlugin(t, db.DSN, strings.Fields(args+" -o json")...).wantCode(t, exitRefused)
+			wantEqual(t, "DataDropped", decodeJSON[bill.RefusalError](t, out.stdout).Blockers[0].Reason)
+		}
+		wantEqual(t, bill.Sums{"EUR": 302283557}, readBill(t, db, "--period=2027-02").Total)
+		wantEqual(t, nil, readBill(t, db, "--period=2026-12").Total)
+		wantEqual(t, nil, readBill(t, db, "--period=2090-01").Total)
+	}
+}
+
+func TestBillShowsLabelsAsText(t *testing.T) {
+	db := billingtest.New(t)
+	s := db.Subscription(billingtest.Subscription{Namespace: "a", Name: "web", Labels: map[string]string{"team": "=1\x1b[2J\u202e"}})
+	db.Correction(s, "2027-02", "2027-02", "EUR", -1500000)
+	wantEqual(t, "label:team,currency,total\r\n'=1\x1b[2J\u202e,EUR,-1.500000\r\n", runPlugin(t, db.DSN, "bill", "--by=label:team", "-ocsv").stdout)
+	wantText(t, `=1\x1b[2J\u202e   -1.50 EUR`, runPlugin(t, db.DSN, "bill", "--by=label:team").stdout)
+}
+
+func readBill(t *testing.T, db *billingtest.DB, args ...string) billing.Bill {
+	t.Helper()
+	return decodeJSON[billing.Bill](t, runPlugin(t, db.DSN, append([]string{"bill", "-ojson"}, args...)...).wantCode(t, 0).stdout)
 }

@@ -24,5 +24,8 @@ func commands(o *options) []*cobra.Command {
 		newExportCommand(o),
 
 		// Cluster.
+		newTreeCommand(o),
+		newImpactCommand(o),
+		newDoctorCommand(o),
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
@@ -35,7 +36,10 @@ func (o *options) addFlags(root *cobra.Command) {
 	flags := root.PersistentFlags()
 	o.kube = genericclioptions.NewConfigFlags(true)
 	o.kube.Namespace = nil // Replaced by a flag that takes a list.
-	o.kube.AddFlags(flags)
+	connection := pflag.NewFlagSet("connection", pflag.ContinueOnError)
+	o.kube.AddFlags(connection)
+	flags.AddFlagSet(connection)
+	shortenHelp(root, connection)
 	flags.StringSliceVarP(&o.namespaces, "namespace", "n", nil, "Show only these namespaces: `NS[,NS]`")
 	flags.BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "Show all namespaces (the default with --database)")
 	flags.StringVarP(&o.output, "output", "o", outputTable, "Output `FORMAT`: table, json, yaml or csv")

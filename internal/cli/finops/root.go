@@ -87,5 +87,6 @@ func newRootCommand(o *options) *cobra.Command {
 	root.SetErr(o.Stderr)
 	o.addFlags(root)
 	root.AddCommand(commands(o)...)
+	o.addCompletion(root)
 	return root
 }

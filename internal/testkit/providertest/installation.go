@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"os/exec"
 	"slices"
+	"strings"
 	"sync"
 	"syscall"
 	"testing"
@@ -80,6 +81,9 @@ func Install(t testing.TB, binary string, openCost http.Handler, openCostEnv ...
 	return in
 }
 
+// Kubeconfig returns the path of an administrator's kubeconfig.
+func (in *Installation) Kubeconfig() string { return strings.TrimPrefix(in.hostEnv[0], "KUBECONFIG=") }
+
 // Create creates an object or fails the test.
 func (in *Installation) Create(o client.Object) {
 	in.t.Helper()
@@ -110,10 +114,11 @@ func (in *Installation) Run(args ...string) (string, error) {
 
 // StartController starts the controller with a clock that runs from now. The
 // controller stops when stop is called or the test ends.
-func (in *Installation) StartController(now time.Time) (stop func()) {
+func (in *Installation) StartController(now time.Time, flags ...string) (stop func()) {
 	in.t.Helper()
 	var log bytes.Buffer
 	cmd := in.command(in.Env, "--mode=controller", "--health-probe-bind-address=0", "--zap-log-level=error", ClockOffset(now))
+	cmd.Args = append(cmd.Args, flags...)
 	cmd.Stdout, cmd.Stderr = &log, &log
 	if err := cmd.Start(); err != nil {
 		in.t.Fatal(err)

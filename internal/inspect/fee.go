@@ -1,0 +1,56 @@
+package inspect
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/convert"
+	"github.com/provider-finops/provider-finops/internal/finops/bill"
+	"github.com/provider-finops/provider-finops/internal/finops/charge"
+	"github.com/provider-finops/provider-finops/internal/finops/gate"
+	"github.com/provider-finops/provider-finops/internal/finops/tick"
+)
+
+// fees caches billing terms by the Offering's serialized spec.
+type fees map[string]charge.Terms
+
+// closing returns the fee for the period in which a Subscription ends, which is charged
+// in full. currency applies unless the Offering sets one.
+func (f fees) closing(in gate.Input, end time.Time, currency string) (sums bill.Sums, err error) {
+	spec := billedSpec(in)
+	if !in.Self.Active() || spec == "" {
+		return sums, nil
+	}
+	terms, cached := f[spec]
+	if !cached {
+		if terms, err = convert.RecordedTerms(postgres.RecordedOffering{Spec: []byte(spec)}); err != nil {
+			return nil, err
+		}
+		f[spec] = terms
+	}
+	if terms.Fee == nil {
+		return sums, nil
+	}
+	fee := terms.Fee.Apply(tick.ActivePeriod{ActivatedAt: *in.Self.ActivatedAt, DeactivatedAt: end})
+	last, _ := fee.Snap()
+	amount, err := fee.Amount(last.Add(-time.Second), last)
+	if err == nil {
+		err = sums.Add(cmp.Or(terms.FeeCurrency, currency), bill.Micros(amount))
+	}
+	return sums, err
+}
+
+// billedSpec returns the Offering spec that a Subscription is charged by, or "". The
+// recorded one still applies after the Offering was deleted or replaced.
+func billedSpec(in gate.Input) string {
+	current, _ := in.Offering.Get()
+	recorded, _ := in.Recorded.Get()
+	switch {
+	case current != nil && (recorded == nil || gate.ReplacedBeforeActivation(recorded.Active, current.CreatedAt, in.Self.WallActivatedAt)):
+		return current.SpecJSON
+	case recorded != nil:
+		return recorded.SpecJSON
+	}
+	return ""
+}
