@@ -56,6 +56,7 @@ func TestPolicies(t *testing.T) {
 	t.Run("NamespaceLabel", testNamespaceLabel)
 	t.Run("LegacyReferences", testLegacyReferences)
 	t.Run("ExampleTenant", testExampleTenant)
+	t.Run("TypeChecking", testTypeChecking)
 }
 
 func install(t *testing.T) {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/discovery"
@@ -195,6 +196,19 @@ func TestSelectableFields(t *testing.T) {
 	c := apitest.Client(t)
 	ns := apitest.Namespace(t, c)
 	ctx := context.Background()
+
+	// Kubernetes 1.30 lacks the feature. The controllers fall back to a full list
+	// on BadRequest.
+	version, err := discovery.NewDiscoveryClientForConfigOrDie(apitest.Config(t)).ServerVersion()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if strings.HasPrefix(version.GitVersion, "v1.30.") {
+		if err := c.List(ctx, &v1alpha1.SubscriptionList{}, client.MatchingFields{"status.compatibilityRoot": "root"}); !kerrors.IsBadRequest(err) {
+			t.Errorf("List() with a field selector = %v, want BadRequest", err)
+		}
+		return
+	}
 
 	for _, name := range []string{"ready", "unready"} {
 		o, s := object(t, ns, offering), object(t, ns, subscription)

@@ -3,6 +3,7 @@ package v1alpha1_test
 import (
 	"context"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -130,12 +131,16 @@ func assertRejected(t *testing.T, reason string, err error, want rejection) {
 	}
 	got := rejections(t, err)
 	for _, r := range got {
-		if r.field == want.field && strings.HasSuffix(r.message, want.message) {
+		message := oldTooLong.ReplaceAllString(r.message, "may not be more than $1 bytes")
+		if r.field == want.field && strings.HasSuffix(message, want.message) {
 			return
 		}
 	}
 	t.Errorf("\n%s\nrejections: -want, +got:\n%s", reason, cmp.Diff([]rejection{want}, got, cmp.AllowUnexported(rejection{})))
 }
+
+// oldTooLong is how Kubernetes 1.30 words a maxLength violation.
+var oldTooLong = regexp.MustCompile(`may not be longer than (\d+)$`)
 
 func dryRun(t *testing.T, c client.Client, u *unstructured.Unstructured) error {
 	t.Helper()

@@ -19,7 +19,7 @@ spec:
         !authorizer.group('finops.stakater.com').resource('subscriptions').subresource('status').check('patch').allowed() &&
         !authorizer.group('finops.stakater.com').resource('subscriptions').subresource('billing').check('manage').allowed()
   variables:
-    # Without dyn, the type checker of Kubernetes 1.30 rejects fields named namespace.
+    # dyn skips type checking, which would require escaping the reserved word namespace.
     - name: spec
       expression: dyn(object.spec)
     - name: sources
