@@ -23,10 +23,14 @@ MODULES := . cluster cluster/function cluster/test/argocd cluster/crossplane/pkg
 # belong in SLOW_CASES: the check for unused RBAC rules needs all the others.
 SLOW_TESTS      := Test(Conformance[A-Za-z0-9_]*|ServerCrashes|RecoversFromSIGTERM|UnderResourceLimits|Memory|MemoryOfSources|RebuildOnChange|NodeKilled)
 SLOW_PACKAGE    := cluster/test/tenant
-SLOW_CASES      := package/leave,package/safe-start,package/uninstall,tenant/any-order,tenant/deletions,tenant/disturbances,tenant/life
+SLOW_CASES      := package/leave,package/safe-start,package/uninstall,tenant/any-order,tenant/deletions,tenant/disturbances,tenant/life,tenant/two-teams
 SLOW_NODE_CASES := anywhere,tenant/deletions
 
 NODE_CASES := node,package/as-a-pod
+
+# These run on each tested Kubernetes version. The last two list Subscriptions
+# with field selectors, which 1.30 lacks.
+VERSION_CASES := finops/first-bill,finops/two-tenants,finops/lost-coverage-ends,finops/offering-in-use-stays
 
 # `make lint` runs vet.
 TEST_FLAGS := -vet=off -timeout=30m
@@ -43,7 +47,7 @@ export GOLANGCI_LINT_CACHE := $(CURDIR)/$(OUTPUT)/lint-cache
 
 .PHONY: help
 help: ## List the targets.
-	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / {printf "  %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / {printf "  %-20s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 .PHONY: harness
 harness: ## Build the test cluster harness.
@@ -121,7 +125,20 @@ conformance: harness ## Run the slow tests that make test skips (CORPUS=dir with
 	@$(call slow_packages,cluster) | while read -r p; do go test -C $$p $(TEST_FLAGS) -count=1 -run='^$(SLOW_TESTS)$$' .; done
 	@go test -C $(SLOW_PACKAGE) $(TEST_FLAGS) -count=1 .
 	@$(HARNESS) e2e --on=controlplane --suite=$(SLOW_CASES)
+	@$(MAKE) --no-print-directory kubernetes-versions
 	@$(call on_node,$(SLOW_NODE_CASES))
+
+.PHONY: kubernetes-versions
+kubernetes-versions: harness ## Test the CRDs, admission policies and a first bill on Kubernetes 1.30 and 1.34.
+	@oldest=$$($(HARNESS) tool kubernetes-1.30); \
+	newest=$$(KUBEBUILDER_ASSETS= FINOPS_TEST_KUBERNETES=conda $(HARNESS) assets --kuttl=false); \
+	for dir in "$$oldest" "$$newest"; do \
+		export KUBEBUILDER_ASSETS=$$dir; \
+		"$$dir/kube-apiserver" --version; \
+		go test $(TEST_FLAGS) -count=1 ./apis/...; \
+		go test $(TEST_FLAGS) -count=1 ./test/admission -sources=65000; \
+		$(HARNESS) e2e --on=controlplane --suite=$(VERSION_CASES); \
+	done
 
 .PHONY: test-fast
 test-fast: ## Run the tests that need no server.
