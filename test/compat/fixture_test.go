@@ -6,17 +6,16 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
-	"github.com/jackc/pgx/v5/pgconn"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
+	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/providertest"
 )
 
@@ -53,29 +52,11 @@ func loadFixture(t *testing.T, in *providertest.Installation, dir string) {
 		must(t, in.Client.Update(t.Context(), o))
 	}
 
-	loadDump(t, in.DSN, uids.Replace(string(readGzip(t, filepath.Join(dir, "database.sql.gz")))))
+	billingtest.LoadDump(t, in.DSN, uids.Replace(string(readGzip(t, filepath.Join(dir, "database.sql.gz")))))
 	var system corev1.Namespace
 	must(t, in.Client.Get(t.Context(), client.ObjectKey{Name: "kube-system"}, &system))
 	_, err := in.DB.Exec(t.Context(), "UPDATE cluster_ids SET identity = $1", string(system.UID))
 	must(t, err)
-}
-
-// loadDump runs the plain output of pg_dump without needing psql.
-func loadDump(t *testing.T, dsn, dump string) {
-	t.Helper()
-	conn, err := pgconn.Connect(t.Context(), dsn)
-	must(t, err)
-	defer func() { _ = conn.Close(t.Context()) }()
-	dump = regexp.MustCompile(`(?m)^\\(un)?restrict .*$`).ReplaceAllString(dump, "")
-	for section := range strings.SplitSeq(dump, "\\.\n") {
-		statements, table, hasData := strings.Cut(section, "\nCOPY ")
-		must(t, conn.Exec(t.Context(), statements).Close())
-		if hasData {
-			header, rows, _ := strings.Cut(table, "\n")
-			_, err := conn.CopyFrom(t.Context(), strings.NewReader(rows), "COPY "+header)
-			must(t, err)
-		}
-	}
 }
 
 func readFile(t *testing.T, path string) []byte {
