@@ -20,6 +20,7 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench/charging"
 	"github.com/provider-finops/provider-finops/test/bench/collect"
 	"github.com/provider-finops/provider-finops/test/bench/growth"
+	"github.com/provider-finops/provider-finops/test/bench/impact"
 	"github.com/provider-finops/provider-finops/test/bench/lifecycle"
 )
 
@@ -30,6 +31,7 @@ func goals() []bench.Goal {
 		charging.Goals(),
 		lifecycle.Goals(),
 		lifecycle.StatusSize(),
+		impact.Goals(),
 		growth.Goals(),
 		charging.Growth(),
 		collect.Growth(),
