@@ -60,8 +60,25 @@ linters:
             - {pkg: github.com/provider-finops/provider-finops/internal/webhook, desc: "Do not import a higher layer."}
             - {pkg: k8s.io, desc: "Clients do not depend on Kubernetes."}
             - {pkg: sigs.k8s.io, desc: "Clients do not depend on Kubernetes."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/billing, desc: "Do not import a higher layer."}
+        billing:
+          files: ["**/internal/billing/**", "!$test"]
+          deny:
+            - {pkg: github.com/provider-finops/provider-finops/internal/controller, desc: "Do not import a higher layer."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/jobs, desc: "Do not import a higher layer."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/inspect, desc: "Do not import a higher layer."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/doctor, desc: "Do not import a higher layer."}
+            - {pkg: k8s.io/client-go, desc: "Billing queries need no cluster."}
+            - {pkg: sigs.k8s.io/controller-runtime, desc: "Billing queries need no cluster."}
+        plugin-only:
+          files: ["**/internal/**", "**/cmd/provider*/**", "!**/internal/cli/finops/**", "!**/internal/billing/export/**", "!**/cluster/**", "!$test"]
+          deny:
+            - {pkg: github.com/spf13/cobra, desc: "Keep the plugin's dependencies out of the provider binary."}
+            - {pkg: k8s.io/cli-runtime, desc: "Keep the plugin's dependencies out of the provider binary."}
+            - {pkg: github.com/parquet-go, desc: "Keep the plugin's dependencies out of the provider binary."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/billing/export, desc: "Keep the plugin's dependencies out of the provider binary."}
         shells:
-          files: ["**/internal/controller/**", "**/internal/jobs/**", "**/internal/audit/**", "**/internal/convert/**", "**/internal/legacyref/**", "**/internal/webhook/**", "!$test"]
+          files: ["**/internal/controller/**", "**/internal/jobs/**", "**/internal/audit/**", "**/internal/convert/**", "**/internal/legacyref/**", "**/internal/webhook/**", "**/internal/{billing,inspect,doctor}/**", "!$test"]
           deny:
             - {pkg: github.com/provider-finops/provider-finops/internal/cli, desc: "Do not import a higher layer."}
             - {pkg: github.com/provider-finops/provider-finops/internal/testkit, desc: "Test support stays in tests."}
