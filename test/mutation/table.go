@@ -33,7 +33,7 @@ const (
 // such as ctx.Err() != nil, so that its variables stay in use. docs/concepts
 // defines the billing terms in the names.
 func allMutants() []mutant {
-	return slices.Concat(billingMutants(), lifecycleMutants(), collectionMutants(), sqlMutants(), controllerMutants())
+	return slices.Concat(billingMutants(), statementMutants(), lifecycleMutants(), collectionMutants(), sqlMutants(), controllerMutants())
 }
 
 // billingMutants covers fee and charge calculation.

@@ -89,10 +89,15 @@ func (r *rerating) prepare(ctx context.Context, snap *billing.Snapshot) (rows []
 		return nil, err
 	}
 	r.warnings = repriced.Warnings
-	if r.Now.Before(r.Month.To) {
-		r.warnings = append(r.warnings, fmt.Sprintf("%s is not over, and only its final hours are re-rated; repeat this with a new --id before you close it", r.Month))
+	uids, err := snap.UIDs(ctx, r.Subscription)
+	if err != nil {
+		return nil, err
 	}
-	earlier, err := r.readEarlier(ctx, snap)
+	selection := pgx.NamedArgs{"from": r.Month.From, "to": r.Month.To, "uids": uids}
+	if err := r.warnIfIncomplete(ctx, snap, selection); err != nil {
+		return nil, err
+	}
+	earlier, err := readAdjustments(ctx, snap, "a.kind = 'rerate' AND a.period = @from AND "+selectedSQL, selection) // Includes reversals.
 	if err != nil {
 		return nil, err
 	}
@@ -106,14 +111,18 @@ func (r *rerating) prepare(ctx context.Context, snap *billing.Snapshot) (rows []
 		[]any{snap.ClusterID, r.ID, r.Month.From, binaryUID(root.UID), r.namespaces, r.Reason, r.pricesJSON, r.Now.Truncate(time.Second)})
 }
 
-// readEarlier returns the month's re-ratings of the selected Subscriptions, and their reversals.
-func (r *rerating) readEarlier(ctx context.Context, snap *billing.Snapshot) ([]Adjustment, error) {
-	uids, err := snap.UIDs(ctx, r.Subscription)
-	if err != nil {
-		return nil, err
+const selectedSQL = "(@uids::uuid[] IS NULL OR subscription_uid = ANY (@uids))"
+
+// warnIfIncomplete warns if more hours of the month will become final at the old prices.
+func (r *rerating) warnIfIncomplete(ctx context.Context, snap *billing.Snapshot, selection pgx.NamedArgs) error {
+	provisional, err := query(ctx, snap, "the provisional charges", `
+		SELECT true FROM subscription_charges
+		 WHERE cluster_id = @cluster_id AND window_start >= @from AND window_start < @to AND NOT finalized AND `+selectedSQL+" LIMIT 1",
+		selection, pgx.RowTo[bool])
+	if len(provisional) > 0 || r.Now.Before(r.Month.To) {
+		r.warnings = append(r.warnings, fmt.Sprintf("only final hours are re-rated; repeat this with a new --id when all of %s is final", r.Month))
 	}
-	return readAdjustments(ctx, snap, "a.kind = 'rerate' AND a.period = @period AND (@uids::uuid[] IS NULL OR a.subscription_uid = ANY (@uids))",
-		pgx.NamedArgs{"period": r.Month.From, "uids": uids})
+	return err
 }
 
 // differences returns what remains of the price changes after the earlier re-ratings.

@@ -1,0 +1,47 @@
+package main
+
+// statementMutants covers closing a month and adjustments.
+func statementMutants() []mutant {
+	const core, dir = "internal/finops/statement", "internal/billing/statements"
+	return []mutant{
+		{
+			name: "a statement's missing cents go to the smallest remainders",
+			file: core + "/round.go",
+			old:  "cmp.Compare(remainders[b], remainders[a])",
+			new:  "cmp.Compare(remainders[a], remainders[b])",
+			pkg:  core,
+		},
+		{
+			name: "the cut-off hour is billed again on the next statement",
+			file: dir + "/sql/late_hours.sql",
+			old:  "billed.cutoff + interval '1 hour'",
+			new:  "billed.cutoff",
+			pkg:  dir,
+			run:  "TestLateCharges",
+		},
+		{
+			name: "a statement's cut-off passes a provisional hour",
+			file: dir + "/charges.go",
+			old:  "ok && !f.last.Before(provisional.first)",
+			new:  "ok && ctx.Err() != nil",
+			pkg:  dir,
+			run:  "TestEveryMicroIsBilledOnce",
+		},
+		{
+			name: "an adjustment misses a close that committed while it waited",
+			file: dir + "/transaction.go",
+			old:  "if visible != committed {",
+			new:  "if visible > committed {",
+			pkg:  dir,
+			run:  "TestCloseRacesAdjustAndClose",
+		},
+		{
+			name: "a re-rating also undoes credits",
+			file: dir + "/rerate.go",
+			old:  "a.kind = 'rerate' AND ",
+			new:  "",
+			pkg:  "internal/cli/finops",
+			run:  "TestRerateReplacesEarlierReratings",
+		},
+	}
+}
