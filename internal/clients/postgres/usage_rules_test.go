@@ -83,6 +83,11 @@ func TestUsageNameMatching(t *testing.T) {
 				want = tc.legacy
 			}
 			w := charge.Workload{Namespace: tc.id, ControllerKind: tc.kind, Controller: tc.controller, Pod: tc.pod, Matching: matching}
+			index := charge.SourceIndex[int]{}
+			index.Add(charge.Source(sources[i]), i)
+			if owners := index.Owners(w); (len(owners) == 1) != want {
+				t.Errorf("%s, matching %d: want %t, got %v from the SourceIndex", tc.id, matching, want, owners)
+			}
 			if got := [3]bool{inSQL[i], charge.Source(sources[i]).Selects(w), sources[i].Selects(rows[i])}; got != [3]bool{want, want, want} {
 				t.Errorf("%s, matching %d: want %t, got %v from SQL, Go and the reference", tc.id, matching, want, got)
 			}

@@ -1,0 +1,93 @@
+package whatif
+
+import (
+	_ "embed"
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"golang.org/x/text/encoding/unicode"
+	"sigs.k8s.io/yaml"
+
+	"github.com/provider-finops/provider-finops/internal/finops/bill"
+)
+
+//go:embed testdata/unchanged.yaml
+var unchanged string
+
+// edited returns the unchanged prices with the first occurrence of a text replaced.
+func edited(from, to string) string { return strings.Replace(unchanged, from, to, 1) }
+
+func parse(t *testing.T, file string) Prices {
+	t.Helper()
+	p, err := ParsePrices([]byte(file))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return p
+}
+
+func jsonObjects(t *testing.T) []string {
+	objects := strings.Split(unchanged, "---\n")
+	for i, document := range objects {
+		object, err := yaml.YAMLToJSON([]byte(document))
+		if err != nil {
+			t.Fatal(err)
+		}
+		objects[i] = string(object)
+	}
+	return objects
+}
+
+func TestParsePricesIgnoresLayout(t *testing.T) {
+	utf16, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(unchanged)
+	for name, file := range map[string]string{
+		"Windows":        "\uFEFF" + strings.ReplaceAll(unchanged, "\n", "\r\n"),
+		"PowerShell":     utf16,
+		"EmptyDocuments": "---\n# A comment.\n---\n" + unchanged + "---\n",
+		"TrailingZeros":  edited("0.031", "0.03100"),
+		"Status":         edited("spec:", "status: {active: true}\nspec:"),
+		"List":           `{"kind": "List", "items": [` + strings.Join(jsonObjects(t), ",") + "]}",
+	} {
+		if diff := cmp.Diff(parse(t, unchanged), parse(t, file), cmp.AllowUnexported(Prices{})); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s", name, diff)
+		}
+	}
+}
+
+func TestParsePricesNamesTheMistake(t *testing.T) {
+	for want, file := range map[string]string{
+		"no PriceBook or Offering":            "",
+		"expected a manifest":                 "meter,rate\ncpuHour,0.031",
+		"text after the object":               strings.Join(jsonObjects(t), "\n"),
+		"second PriceBook":                    unchanged + "---\n" + unchanged,
+		"spec.pricing is required":            unchanged[:strings.LastIndex(unchanged, "spec:")],
+		"spec.rates must have a rate":         unchanged[:strings.Index(unchanged, "cpuHour")],
+		`key "kind" already set`:              edited("---\n", ""),
+		`document 2: kind must be`:            edited("kind: Offering", "kind: Subscription"),
+		"apiVersion must be":                  edited("v1alpha1", "v1"),
+		`unknown field "spec.rates.cpuhour"`:  edited("cpuHour", "cpuhour"),
+		"spec.rates.cpuHour must be a quoted": edited(`"0.031"`, "0.031"),
+		"spec.rates.cpuHour must be a plain":  edited("0.031", "0,031"),
+		"spec.rates: ":                        edited("0.031", "99999999999999999999"),
+		"spec.currency must be":               edited("EUR", "eur"),
+		"spec.valuationMode must be":          edited("Mode: currency", "Mode: percent"),
+		"metadata.namespace":                  edited("namespace: catalogue", ""),
+		"is repeated":                         edited("support-monthly", "managed-web"),
+		"priceMicros must be a whole number":  edited("250000", "0.25"),
+		"priceMicros 0":                       edited("250000", "0"),
+		"subscriptionFee.currency must be":    edited("250000", "1, currency: $"),
+		`period "weekly"`:                     edited("1h", "weekly"),
+		"resourcePricing[2].name must be":     edited("networkGb", "networkGiB"),
+		"declared twice":                      edited("networkGb", "cpuHour"),
+		"must not be negative":                edited("1150", "-1"),
+		"only one of":                         edited("1150", "1, absoluteMicros: 1"),
+	} {
+		_, err := ParsePrices([]byte(file))
+		if invalid := new(bill.InputError); !errors.As(err, &invalid) || !strings.Contains(err.Error(), want) {
+			t.Errorf("want an input error with %q, got %v", want, err)
+		}
+	}
+	parse(t, exampleFile)
+}

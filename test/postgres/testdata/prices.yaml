@@ -1,0 +1,7 @@
+apiVersion: finops.stakater.com/v1alpha1
+kind: PriceBook
+metadata: {name: proposal}
+spec:
+  currency: EUR
+  valuationMode: currency
+  rates: {cpuHour: "0.025"}
