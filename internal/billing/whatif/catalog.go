@@ -53,6 +53,7 @@ type catalog struct {
 // An offering is one stored version of an Offering.
 type offering struct {
 	terms                    [sides]charge.Terms
+	tariffs                  [sides][]*charge.Tariff // Empty unless repriceUsage.
 	repriceFee, repriceUsage bool
 }
 
@@ -110,13 +111,8 @@ func (c *catalog) loadOfferings(ctx context.Context, s *billing.Snapshot, p Pric
 		if replacement, ok := p.Offerings[name]; ok {
 			changed, err = convert.Terms(replacement)
 		}
-		o := newOffering(stored, changed, p.PriceBook != nil)
+		o := c.newOffering(stored, changed, p.PriceBook != nil)
 		c.offerings[row.ID], c.latest[row.UID], c.latest[name] = o, o, o
-		if o.repriceUsage {
-			for _, m := range slices.Concat(stored.Meters, changed.Meters) {
-				c.meters[m.Name] = true
-			}
-		}
 		return err
 	})
 	if err != nil {
@@ -130,13 +126,22 @@ func (c *catalog) loadOfferings(ctx context.Context, s *billing.Snapshot, p Pric
 	return nil
 }
 
-func newOffering(stored, changed charge.Terms, newRates bool) *offering {
+func (c *catalog) newOffering(stored, changed charge.Terms, newRates bool) *offering {
 	o := &offering{terms: [sides]charge.Terms{stored, changed}}
 	for _, t := range o.terms {
 		slices.SortFunc(t.Meters, func(a, b charge.Meter) int { return cmp.Compare(a.Name, b.Name) })
 	}
 	o.repriceFee = !reflect.DeepEqual(stored.Fee, changed.Fee) || stored.FeeCurrency != changed.FeeCurrency
 	o.repriceUsage = !reflect.DeepEqual(stored.Meters, changed.Meters) || newRates && len(stored.Meters) > 0
+	if !o.repriceUsage {
+		return o
+	}
+	for at, t := range o.terms {
+		for _, m := range t.Meters {
+			c.meters[m.Name] = true
+			o.tariffs[at] = append(o.tariffs[at], &charge.Tariff{Meter: m, Books: c.books[at]})
+		}
+	}
 	return o
 }
 

@@ -83,8 +83,10 @@ func (r *repricer) reprice(ctx context.Context, p bill.Period, selected []*subsc
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the charges of %s: %w", p, err)
 	}
+	allocations := r.usage.open(ctx, p)
+	defer func() { err = cmp.Or(err, allocations.close()) }()
 	for start := p.From; start.Before(p.To); start = start.Add(hour.Length) {
-		if err := r.priceHour(ctx, start, selected); err != nil {
+		if err := r.priceHour(allocations, start, selected); err != nil {
 			return nil, err
 		}
 	}
@@ -125,28 +127,25 @@ func (r *repricer) readCharges(ctx context.Context, sql string, p bill.Period, u
 	return skipped, err
 }
 
-func (r *repricer) priceHour(ctx context.Context, start time.Time, selected []*subscription) error {
-	metered, end := false, start.Add(hour.Length)
+func (r *repricer) priceHour(allocations usageStream, start time.Time, selected []*subscription) error {
+	end := start.Add(hour.Length)
 	for _, s := range selected {
 		s.selectHour(start, end)
-		metered = metered || s.metered
 	}
-	if metered {
-		err := r.usage.read(ctx, start, func(v *version, reading *charge.Reading) {
-			if s := v.subscription; s.metered && s.version == v {
-				r.calculator.Add(&s.usage, reading, s.active, start)
-			}
-		})
-		if err != nil {
-			return fmt.Errorf("cannot read the allocations of %s: %w", start.Format(time.RFC3339), err)
+	err := allocations.next(start, func(v *version, reading *charge.Reading) {
+		if s := v.subscription; s.metered && s.version == v {
+			r.calculator.Add(&s.usage, reading, s.active, start)
 		}
+	})
+	if err != nil {
+		return fmt.Errorf("cannot read the allocations of %s: %w", start.Format(time.RFC3339), err)
 	}
 	for _, s := range selected {
 		if s.metered = false; s.offering == nil {
 			continue
 		}
 		for at := range sides {
-			if err := s.priceHour(&r.calculator, start, at, r.books[at]); err != nil {
+			if err := s.priceHour(&r.calculator, start, at); err != nil {
 				return fmt.Errorf("cannot reprice %s: %w", s.describe(start), err)
 			}
 		}

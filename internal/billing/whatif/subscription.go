@@ -106,25 +106,23 @@ func (s *subscription) selectHour(start, end time.Time) {
 }
 
 // priceHour adds the charges of the selected hour at the prices of one side.
-func (s *subscription) priceHour(calculator *charge.Calculator, start time.Time, at side, books charge.PriceBooks) error {
-	add := func(meter pricing.Meter, row charge.Row) error {
-		if row.Amount == 0 {
+func (s *subscription) priceHour(calculator *charge.Calculator, start time.Time, at side) error {
+	meter := pricing.MeterSubscription
+	add := func(currency string, amount money.Micros) error {
+		if amount == 0 {
 			return nil
 		}
-		return row.EachCurrency(func(currency string, amount money.Micros) error {
-			return addTo(amount, &s.line(s.version, meter, currency).computed[at])
-		})
+		return addTo(amount, &s.line(s.version, meter, currency).computed[at])
 	}
-	terms := &s.offering.terms[at]
-	if s.offering.repriceFee && terms.Fee != nil {
+	if terms := &s.offering.terms[at]; s.offering.repriceFee && terms.Fee != nil {
 		amount, err := terms.Fee.Apply(s.active).Amount(start, start.Add(hour.Length))
-		if err = cmp.Or(err, add(pricing.MeterSubscription, charge.Row{Amount: amount, Currency: cmp.Or(terms.FeeCurrency, s.feeCurrency)})); err != nil {
+		if err = cmp.Or(err, add(cmp.Or(terms.FeeCurrency, s.feeCurrency), amount)); err != nil {
 			return err
 		}
 	}
-	for _, meter := range terms.Meters {
-		row, err := calculator.Price(&s.usage, meter, books)
-		if err = cmp.Or(err, add(meter.Name, row)); err != nil {
+	for _, tariff := range s.offering.tariffs[at] {
+		meter = tariff.Name
+		if err := calculator.Price(&s.usage, tariff, add); err != nil {
 			return err
 		}
 	}

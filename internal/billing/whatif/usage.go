@@ -17,6 +17,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
 	"github.com/provider-finops/provider-finops/internal/finops/charge"
 	"github.com/provider-finops/provider-finops/internal/finops/collection"
+	"github.com/provider-finops/provider-finops/internal/finops/hour"
 )
 
 //go:embed sql/allocations.sql
@@ -29,7 +30,7 @@ const maxCachedWorkloads = 200_000
 // the Subscription versions whose usage sources select them.
 type usageReader struct {
 	tx      pgx.Tx
-	args    pgx.StrictNamedArgs
+	args    pgx.StrictNamedArgs        // Nil if no usage is repriced.
 	rules   map[int64]collection.Rules // How each hour was collected, by Unix time.
 	sources charge.SourceIndex[*version]
 	matches map[string][]*version // By workload.
@@ -74,11 +75,42 @@ func newUsageReader(ctx context.Context, s *billing.Snapshot, p bill.Period, c *
 	return u, nil
 }
 
-// read calls add for each allocation of an hour and each version that selects it. It
-// decodes PostgreSQL's binary format itself: scanning would take longer than pricing.
-func (u *usageReader) read(ctx context.Context, start time.Time, add func(*version, *charge.Reading)) error {
-	u.args["hour"] = start
-	rows, err := u.tx.Query(ctx, allocationsSQL, pgx.QueryResultFormats{pgx.BinaryFormatCode}, u.args)
+// A usageStream returns the allocations of a period, one hour after the other.
+type usageStream struct {
+	*usageReader
+
+	hours pgx.BatchResults // Nil if no usage is repriced.
+}
+
+// open sends the queries for all hours at once, so that PostgreSQL reads the next hour
+// while one is being priced. The transaction is busy until close.
+func (u *usageReader) open(ctx context.Context, p bill.Period) usageStream {
+	if u.args == nil {
+		return usageStream{}
+	}
+	var batch pgx.Batch
+	for start := p.From; start.Before(p.To); start = start.Add(hour.Length) {
+		u.args["hour"] = start
+		batch.Queue(allocationsSQL, maps.Clone(u.args))
+	}
+	return usageStream{usageReader: u, hours: u.tx.SendBatch(ctx, &batch)}
+}
+
+func (u usageStream) close() error {
+	if u.hours == nil {
+		return nil
+	}
+	return u.hours.Close()
+}
+
+// next calls add for each allocation of the next hour and each version that selects it.
+// Scanning would take longer than pricing, so it decodes the binary format itself, which
+// every pool of package postgres uses.
+func (u usageStream) next(start time.Time, add func(*version, *charge.Reading)) error {
+	if u.hours == nil {
+		return nil
+	}
+	rows, err := u.hours.Query()
 	if err != nil {
 		return err
 	}

@@ -114,33 +114,59 @@ func (c *Calculator) Add(t *Tally, r *Reading, active tick.ActivePeriod, window 
 	}
 }
 
-// Price returns the charge for one meter, of which only Amount, Currency and Details
-// are meaningful. It is zero without usage or a rate. The error is [money.ErrOverflow].
-func (c *Calculator) Price(t *Tally, m Meter, books PriceBooks) (Row, error) {
+// A Tariff is a meter with the PriceBooks that price it. It caches the last unit price.
+type Tariff struct {
+	Meter
+
+	Books PriceBooks
+
+	cached   bool
+	bookID   int64
+	value    int          // The meter's index in [Reading.Values].
+	price    money.Micros // Zero without a rate.
+	currency string
+}
+
+func (t *Tariff) selectBook(id int64) (err error) {
+	if t.cached && t.bookID == id {
+		return nil
+	}
+	field, _ := t.Name.Field()
+	t.bookID, t.value, t.price, t.currency = id, slices.Index(valueMeters, t.Name), 0, t.Books[id].Currency
+	if rate, rated := t.Books[id].Rates[field]; rated {
+		t.price, err = t.Margin.Apply(rate)
+	}
+	t.cached = err == nil
+	return err
+}
+
+// Price calls add with the charge for one meter, split as by [Row.EachCurrency]. Usage
+// without a rate costs nothing. It returns [money.ErrOverflow] or the error of add.
+func (c *Calculator) Price(t *Tally, tariff *Tariff, add func(currency string, amount money.Micros) error) error {
 	if len(t.parts) == 0 {
-		return Row{}, nil
+		return nil
 	}
 	if len(t.parts) > 1 {
-		row, _, err := m.row(time.Time{}, c.usage(t), books)
-		return row, err
+		row, _, err := tariff.row(time.Time{}, c.usage(t), tariff.Books)
+		if err != nil {
+			return err
+		}
+		return row.EachCurrency(add)
 	}
 	p := &t.parts[0]
-	field, _ := m.Name.Field()
-	book := books[p.bookID]
-	rate, rated := book.Rates[field]
-	if !rated {
-		return Row{}, nil
+	if err := tariff.selectBook(p.bookID); err != nil {
+		return err
 	}
-	price, err := m.Margin.Apply(rate)
-	if err != nil {
-		return Row{}, err
-	}
-	i := slices.Index(valueMeters, m.Name)
-	c.product.Mul(&p.sums[i].Int, c.factor.SetInt64(int64(price)))
-	c.divisor.Mul(c.pow10(p.sums[i].Digits), c.factor.SetInt64(valueUnits[i]*p.share))
-	c.quotient.QuoRem(&c.product, &c.divisor, &c.remainder)
+	sum := &p.sums[tariff.value]
+	c.product.Mul(&sum.Int, c.factor.SetInt64(int64(tariff.price)))
+	// Two divisions by one machine word are faster than one by their product.
+	c.quotient.QuoRem(&c.product, c.pow10(sum.Digits), &c.remainder)
+	c.quotient.QuoRem(&c.quotient, c.divisor.SetInt64(valueUnits[tariff.value]*p.share), &c.remainder)
 	amount, err := money.FromInt(&c.quotient)
-	return Row{Amount: amount, Currency: book.Currency}, err
+	if err != nil {
+		return err
+	}
+	return add(tariff.currency, amount)
 }
 
 func (c *Calculator) usage(t *Tally) []Usage {
