@@ -39,7 +39,8 @@ opencost:
   # Set to true if the multi-tenant operator manages OpenCost.
   tenantOperator: false
 
-# Each spec accepts the fields of a CostJob's spec, except type.
+# Each spec accepts the fields of a CostJob's spec, except type. Disable a CostJob only
+# to supply your own: without an allocation CostJob, hours become final without usage.
 costJobs:
   allocations:
     enabled: true

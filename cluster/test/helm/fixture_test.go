@@ -130,7 +130,7 @@ func (c *cluster) deploy(command, tag string, now time.Time, flags ...string) {
 	c.t.Helper()
 	c.provider.SetTime(now)
 	c.run(c.helmPath, append([]string{
-		command, "finops", "cluster/charts/provider-finops", inRelease, "--wait", "--set=tenantIsolation.enabled=false",
+		command, "finops", "cluster/charts/provider-finops", inRelease, "--wait",
 		"--set=image.repository=provider-finops,image.tag=" + tag,
 		"--set=database.existingSecret=database,database.existingSecretKey=uri,opencost.url=" + c.servers.Testbed.OpenCost,
 		"--set=extraArgs={--clock-offset=" + time.Until(now).String() + "}",

@@ -38,6 +38,9 @@ func TestConformanceLifecycle(t *testing.T) {
 	c.deploy("install", "old", at(8, 30))
 	c.applyQuickstart()
 	c.await("yes", "auth", "can-i", "list", "subscriptions.finops.stakater.com", "--namespace=acme", "--as=viewer")
+	c.checkTenantIsolation()
+	c.collect() // As in the install guide, before the first hour ends.
+	equal("first costs", "hour day month", c.kubectl("get", "subscription", "acme-platform", "--namespace=acme", "-o=jsonpath={.status.costs[*].granularity}"))
 	getLifetime := []string{"get", "subscription", "acme-platform", "--namespace=acme", "-o=jsonpath={.metadata.uid} {.status.activatedAt} {.status.deactivatedAt}"}
 	lifetime := c.kubectl(getLifetime...)
 
@@ -98,6 +101,20 @@ func (c *cluster) applyQuickstart() {
 		c.kubectl("apply", "-f", file)
 	}
 	c.kubectl("wait", "--for=condition=Ready", "subscriptions", "--all", "-A", "--timeout="+timeout.String())
+}
+
+// checkTenantIsolation checks that a tenant cannot switch off its metering.
+func (c *cluster) checkTenantIsolation() {
+	c.t.Helper()
+	c.kubectl("create", "rolebinding", "tenant", "--namespace=acme", "--user=tenant", "--clusterrole=finops-operator-subscription-editor-role")
+	c.eventually("the admission policies", func(ctx context.Context) error {
+		_, err := c.provider.Kubectl.Run(ctx, "patch", "subscription", "acme-web", "--namespace=acme", "--as=tenant",
+			"--dry-run=server", "--type=merge", `-p={"spec": {"usageSources": []}}`)
+		if err != nil && strings.Contains(err.Error(), "ValidatingAdmissionPolicy") {
+			return nil
+		}
+		return errors.Join(errors.New("no policy denied the edit"), err)
+	})
 }
 
 // finalFees sums a Subscription's final fees from 09:00. The hour before is prorated
