@@ -48,6 +48,16 @@ type catalog struct {
 	uids          []string // Nil for the whole cluster.
 	subscriptions []*subscription
 	versions      map[int64]*version
+
+	words map[string]string
+}
+
+// intern returns a shared copy of a meter or currency, which compares faster.
+func (c *catalog) intern(word string) string {
+	if _, known := c.words[word]; !known {
+		c.words[word] = word
+	}
+	return c.words[word]
 }
 
 // An offering is one stored version of an Offering.
@@ -69,7 +79,7 @@ type version struct {
 func loadCatalog(ctx context.Context, s *billing.Snapshot, q Request) (*catalog, error) {
 	c := &catalog{
 		currency: bill.UnknownCurrency, offerings: map[int64]*offering{}, latest: map[string]*offering{},
-		meters: map[pricing.Meter]bool{}, versions: map[int64]*version{},
+		meters: map[pricing.Meter]bool{}, versions: map[int64]*version{}, words: map[string]string{},
 	}
 	books, err := postgres.RecordedPriceBooks(ctx, s.Tx, s.ClusterID)
 	if err != nil {
@@ -138,6 +148,7 @@ func (c *catalog) newOffering(stored, changed charge.Terms, newRates bool) *offe
 	}
 	for at, t := range o.terms {
 		for _, m := range t.Meters {
+			m.Name = pricing.Meter(c.intern(string(m.Name)))
 			c.meters[m.Name] = true
 			o.tariffs[at] = append(o.tariffs[at], &charge.Tariff{Meter: m, Books: c.books[at]})
 		}

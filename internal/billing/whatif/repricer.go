@@ -121,6 +121,7 @@ func (r *repricer) readCharges(ctx context.Context, sql string, p bill.Period, u
 		if sum.Source != pricing.MeterSubscription && sum.Amount > 0 && hours.offering.repriceUsage {
 			r.charged[sum.Source] = true
 		}
+		sum.Source, sum.Currency = pricing.Meter(r.intern(string(sum.Source))), r.intern(sum.Currency)
 		sum.Details = *cmp.Or(details, &charge.Details{})
 		return hours.version.subscription.addStored(hours, sum)
 	})

@@ -35,7 +35,7 @@ type subscription struct {
 
 // A storedRange is the hours, both included, in which final charges name the same versions.
 type storedRange struct {
-	first, last time.Time
+	first, last int64 // Unix time.
 	version     *version
 	offering    *offering
 	feeCurrency string // Empty for usage.
@@ -73,7 +73,9 @@ func (s *subscription) addStored(hours storedRange, sum charge.Row) error {
 	if sum.Source == pricing.MeterSubscription {
 		reprice, hours.feeCurrency = hours.offering.repriceFee, sum.Currency
 	}
-	s.stored = append(s.stored, hours)
+	if !slices.Contains(s.stored, hours) {
+		s.stored = append(s.stored, hours)
+	}
 	return sum.EachCurrency(func(currency string, amount money.Micros) error {
 		l := s.line(hours.version, sum.Source, currency)
 		if reprice {
@@ -88,12 +90,11 @@ func (s *subscription) addStored(hours storedRange, sum charge.Row) error {
 func (s *subscription) selectHour(start, end time.Time) {
 	s.offering = nil
 	for i := range s.stored {
-		if r := &s.stored[i]; !start.Before(r.first) && !start.After(r.last) {
+		if r := &s.stored[i]; r.first <= start.Unix() && start.Unix() <= r.last {
 			s.version, s.offering, s.feeCurrency = r.version, r.offering, cmp.Or(r.feeCurrency, s.feeCurrency)
 		}
 	}
-	activated := !s.active.ActivatedAt.IsZero() && s.active.ActivatedAt.Before(end)
-	if s.offering == nil && activated && (s.complete || start.Before(s.finalEnd)) {
+	if from := s.active.ActivatedAt; s.offering == nil && !from.IsZero() && from.Before(end) && (s.complete || start.Before(s.finalEnd)) {
 		for _, v := range s.versions {
 			if s.offering == nil || !v.validFrom.After(end) {
 				s.version, s.offering = v, v.offering

@@ -90,7 +90,7 @@ func (u *usageReader) open(ctx context.Context, p bill.Period) usageStream {
 	}
 	var batch pgx.Batch
 	for start := p.From; start.Before(p.To); start = start.Add(hour.Length) {
-		u.args["hour"] = start
+		u.args["hour"], u.args["end"] = start, start.Add(hour.Length)
 		batch.Queue(allocationsSQL, maps.Clone(u.args))
 	}
 	return usageStream{usageReader: u, hours: u.tx.SendBatch(ctx, &batch)}
@@ -115,12 +115,12 @@ func (u usageStream) next(start time.Time, add func(*version, *charge.Reading)) 
 		return err
 	}
 	defer rows.Close()
-	rules := u.rules[start.Unix()]
+	rules, end := u.rules[start.Unix()], start.Add(hour.Length)
 	reading := charge.Reading{CPUOverWindow: rules.CPUOverWindow}
 	for rows.Next() {
 		u.found = true
 		columns := rows.RawValues()
-		reading.Start, reading.End, reading.BookID = decodeTimestamp(columns[4]), decodeTimestamp(columns[5]), decodeBigint(columns[6])
+		reading.Start, reading.End, reading.BookID = decodeTimestamp(columns[4], start), decodeTimestamp(columns[5], end), decodeBigint(columns[6])
 		for i, value := range columns[7:] {
 			decodeNumeric(&reading.Values[i], value)
 		}
@@ -154,7 +154,10 @@ func decodeBigint(value []byte) int64 {
 	return int64(binary.BigEndian.Uint64(value)) //nolint:gosec // The format is two's complement.
 }
 
-func decodeTimestamp(value []byte) time.Time {
+func decodeTimestamp(value []byte, ifNull time.Time) time.Time {
+	if value == nil {
+		return ifNull
+	}
 	const year2000 = 946_684_800_000_000 // PostgreSQL's epoch, in Unix microseconds.
 	return time.UnixMicro(year2000 + decodeBigint(value))
 }

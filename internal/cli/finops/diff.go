@@ -2,6 +2,7 @@ package finops
 
 import (
 	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -49,7 +50,7 @@ func newDiffCommand(o *options) *cobra.Command {
 // diffResult formats a Diff. before and after are the headings of the table's columns.
 func diffResult(d bill.Diff, before, after string) result {
 	return result{
-		value: d,
+		value: listDocument[bill.DiffItem]{head: d.Change, items: slices.Values(d.Items)},
 		table: func(w io.Writer) {
 			t := keyTable(d.By, before, after, "CHANGE")
 			for _, item := range d.Items {

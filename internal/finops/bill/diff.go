@@ -34,22 +34,20 @@ type Diff struct {
 func NewDiff(before, after *Grouping) (Diff, error) {
 	d := Diff{Items: []DiffItem{}, By: before.keys, Names: maps.Clone(before.names)}
 	maps.Copy(d.Names, after.names)
-	var sides []DiffItem
-	for group := range before.Groups() {
-		sides = append(sides, DiffItem{Keys: group.Keys, Change: Change{Before: group.Total}})
-	}
-	for group := range after.Groups() {
-		sides = append(sides, DiffItem{Keys: group.Keys, Change: Change{After: group.Total}})
-	}
-	slices.SortStableFunc(sides, func(a, b DiffItem) int {
-		return compareBy(d.By, func(key Key) int { return cmp.Compare(a.Keys[key], b.Keys[key]) })
-	})
+	left, right := slices.Collect(before.Groups()), slices.Collect(after.Groups())
+	d.Items = slices.Grow(d.Items, max(len(left), len(right)))
 	var err error
-	for i := 0; i < len(sides); i++ {
-		item := sides[i]
-		if i+1 < len(sides) && maps.Equal(item.Keys, sides[i+1].Keys) {
-			i++
-			item.After = sides[i].After
+	for len(left)+len(right) > 0 { // Merge the two sorted lists.
+		order := len(right) - len(left) // Selects the remaining list if one is empty.
+		if len(left) > 0 && len(right) > 0 {
+			order = compareBy(d.By, func(key Key) int { return cmp.Compare(left[0].Keys[key], right[0].Keys[key]) })
+		}
+		var item DiffItem
+		if order <= 0 {
+			item.Keys, item.Before, left = left[0].Keys, left[0].Total, left[1:]
+		}
+		if order >= 0 {
+			item.Keys, item.After, right = right[0].Keys, right[0].Total, right[1:]
 		}
 		if item.Change, err = newChange(item.Before, item.After); err != nil {
 			return Diff{}, err

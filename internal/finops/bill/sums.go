@@ -10,6 +10,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/provider-finops/provider-finops/internal/finops/money"
 )
@@ -86,6 +87,12 @@ func (s Sums) Minus(other Sums) (Sums, error) {
 func (s Sums) MarshalJSON() ([]byte, error) {
 	if len(s) == 0 {
 		return []byte("{}"), nil
+	}
+	// One currency code is the usual case, and needs neither sorting nor escaping.
+	for currency, amount := range s {
+		if len(s) == 1 && !strings.ContainsFunc(currency, func(r rune) bool { return r < 'A' || r > 'Z' }) {
+			return []byte(`{"` + currency + `":"` + strconv.FormatInt(int64(amount), 10) + `"}`), nil
+		}
 	}
 	return json.Marshal(map[string]Micros(s))
 }

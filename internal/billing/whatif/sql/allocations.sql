@@ -1,5 +1,6 @@
--- The allocations of one hour. A value that no selected Offering prices is left out.
-SELECT namespace, controller, controller_kind, pod, alloc_start, alloc_end, coalesce(pricebook_id, 0),
+-- The allocations of one hour. NULL is cheapest to send, so it stands for the start and end of the hour, and for values
+-- that no Offering prices.
+SELECT namespace, controller, controller_kind, pod, nullif(alloc_start, @hour), nullif(alloc_end, @end), coalesce(pricebook_id, 0),
        CASE WHEN 'cpuHour' = ANY (@meters::text[]) THEN cpu_core_usage_avg END,
        CASE WHEN 'gpuHour' = ANY (@meters) THEN gpu_usage_avg END,
        CASE WHEN 'ramGbHour' = ANY (@meters) THEN ram_bytes_usage_avg END,
