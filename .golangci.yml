@@ -80,7 +80,7 @@ linters:
         shells:
           files: ["**/internal/controller/**", "**/internal/jobs/**", "**/internal/audit/**", "**/internal/convert/**", "**/internal/legacyref/**", "**/internal/webhook/**", "**/internal/{billing,inspect,doctor}/**", "!$test"]
           deny:
-            - {pkg: github.com/provider-finops/provider-finops/internal/cli, desc: "Do not import a higher layer."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/cli/, desc: "Do not import a higher layer."}
             - {pkg: github.com/provider-finops/provider-finops/internal/testkit, desc: "Test support stays in tests."}
         # The layers of cluster/, lowest first; see cluster/README.md. A package may
         # import its own layer and those below. The top layer (run) is unrestricted.

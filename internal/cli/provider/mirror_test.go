@@ -30,18 +30,18 @@ func TestControllerRecordsRulesAndNamespaces(t *testing.T) {
 	await := func(want, sql string, args ...any) {
 		t.Helper()
 		apitest.Eventually(t, want, func(context.Context) error {
-			if got := g.lines(sql, args...); !slices.Equal(got, []string{want}) {
+			if got := g.lines(sql, args...); !slices.Equal(got, []string{want}) { //nolint:contextcheck // It uses the test's context.
 				return fmt.Errorf("got %q", got)
 			}
 			return nil
 		})
 	}
 	for _, step := range []struct{ flags, want string }{
-		{"--enforce-allow-override --target-same-namespace-only --target-kinds=v1/Pod", "t f t {v1/Pod}"},
-		{"--detect-parent-cycles --target-same-namespace-only", "f t t {}"},
+		{"--enforce-allow-override --target-same-namespace-only --target-kinds=v1/Pod", "t,f,t,{v1/Pod}"},
+		{"--detect-parent-cycles --target-same-namespace-only", "f,t,t,{}"},
 	} {
 		p := launch(t, g.environment(&faultProxy{}, "blue", nil), strings.Fields("--health-probe-bind-address=0 "+step.flags)...)
-		await(step.want, `SELECT concat_ws(' ', enforce_allow_override, detect_parent_cycles, target_same_namespace_only, target_kinds) FROM controller_rules`)
+		await(step.want, `SELECT concat_ws(',', enforce_allow_override, detect_parent_cycles, target_same_namespace_only, target_kinds) FROM controller_rules`)
 		await("own", `SELECT name FROM subscriptions JOIN subscription_namespaces ON subscription_uid = uid WHERE namespace_uid::text = $1`, string(ns.UID))
 		if err := p.Process.Kill(); err != nil {
 			t.Fatal(err)

@@ -34,7 +34,7 @@ func (a Auth) Validate(base *url.URL) error {
 	return nil
 }
 
-const tokenFormat = `must hold one token of printable ASCII characters, without the prefix "Bearer "` //nolint:gosec // A message, not a credential.
+const tokenFormat = `must hold one token of printable ASCII characters, without the prefix "Bearer "`
 
 func isToken(text string) bool {
 	return text != "" && !strings.ContainsFunc(text, func(r rune) bool { return r <= ' ' || r > '~' })

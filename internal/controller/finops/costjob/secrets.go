@@ -93,7 +93,7 @@ func (e *external) planSecrets(ctx context.Context, j *v1alpha1.CostJob, p *plan
 
 // needsUpdate is false for a Secret that a user supplied to give the pods other
 // credentials. That includes any ownerless Secret with other data: a restored
-// Secret cannot be told from one that was detached and edited.
+// Secret looks like one that was detached and edited.
 func needsUpdate(current, wanted *corev1.Secret, j *v1alpha1.CostJob) bool {
 	sameData := equality.Semantic.DeepEqual(current.Data, wanted.Data)
 	if metav1.IsControlledBy(current, j) {
