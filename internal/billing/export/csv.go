@@ -1,9 +1,8 @@
 package export
 
 import (
-	"bufio"
-	"encoding/csv"
 	"io"
+	"strings"
 
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
 	"github.com/provider-finops/provider-finops/internal/finops/focus"
@@ -11,35 +10,61 @@ import (
 
 const csvBufferBytes = 64 << 10
 
+// A csvEncoder writes RFC 4180. Most cells equal the one above, so it escapes only
+// those that change. encoding/csv scans every cell, which nearly doubles the CPU time.
 type csvEncoder struct {
-	writer  *csv.Writer
-	columns []focus.Column
-	record  []string
+	w             io.Writer
+	columns       []focus.Column
+	text, escaped []string // The last row.
+	buffer        []byte
 }
 
 func newCSVEncoder(w io.Writer, columns []focus.Column) *csvEncoder {
-	// The csv.Writer adopts the buffer, so its Flush reaches w.
-	e := &csvEncoder{writer: csv.NewWriter(bufio.NewWriterSize(w, csvBufferBytes)), columns: columns}
-	e.writer.UseCRLF = true
+	e := &csvEncoder{w: w, columns: columns}
 	for i := range columns {
-		e.record = append(e.record, columns[i].Name)
+		e.text, e.escaped = append(e.text, columns[i].Name), append(e.escaped, columns[i].Name)
 	}
-	_ = e.writer.Write(e.record) // The header fits in the buffer.
+	e.appendRow()
 	return e
 }
 
 func (e *csvEncoder) encode(row *focus.Row) error {
 	for i := range e.columns {
 		c := &e.columns[i]
-		e.record[i] = c.Value(row)
+		text := c.Value(row)
+		if text == e.text[i] {
+			continue
+		}
+		e.text[i], e.escaped[i] = text, text
 		if c.Type == focus.String {
-			e.record[i] = bill.SafeCell(e.record[i])
+			e.escaped[i] = quote(bill.SafeCell(text))
 		}
 	}
-	return e.writer.Write(e.record)
+	if e.appendRow(); len(e.buffer) < csvBufferBytes {
+		return nil
+	}
+	return e.flush()
 }
 
-func (e *csvEncoder) finish() error {
-	e.writer.Flush()
-	return e.writer.Error()
+// quote also encloses semicolons and tabs, at which some spreadsheets start a new cell.
+func quote(text string) string {
+	if !strings.ContainsAny(text, "\",\r\n;\t") {
+		return text
+	}
+	return `"` + strings.ReplaceAll(text, `"`, `""`) + `"`
 }
+
+func (e *csvEncoder) appendRow() {
+	for _, cell := range e.escaped {
+		e.buffer = append(append(e.buffer, cell...), ',')
+	}
+	e.buffer = append(e.buffer[:len(e.buffer)-1], "\r\n"...)
+}
+
+func (e *csvEncoder) flush() error {
+	_, err := e.w.Write(e.buffer)
+	e.buffer = e.buffer[:0]
+	return err
+}
+
+func (e *csvEncoder) finish() error { return e.flush() }

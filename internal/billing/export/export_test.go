@@ -167,7 +167,7 @@ func TestChargesDifferFromStatement(t *testing.T) {
 
 func TestFormulasStayText(t *testing.T) {
 	db := billingtest.New(t)
-	texts := []string{"=1+1", "+1", "-x", "@SUM(A1)", "  =1", "\t1", "\n1", `=",=1`}
+	texts := []string{"=1+1", "+1", "-x", "@SUM(A1)", "  =1", "\t1", "\n1", "\r1", `=",=1`}
 	for _, text := range texts {
 		s := db.Subscription(billingtest.Subscription{Namespace: "a", Name: text, NamespaceLabels: map[string]string{"stakater.com/tenant": text}})
 		db.Correction(s, "2027-01", "2027-01", "EUR", -1_500_000)
