@@ -34,7 +34,7 @@ type Env struct {
 	// PostgresDSN is the server on which goals create their databases.
 	PostgresDSN string
 
-	// Scale multiplies the workload sizes. At 1, all goals take about ten minutes.
+	// Scale multiplies the workload sizes.
 	Scale float64
 
 	Progress io.Writer

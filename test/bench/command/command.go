@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/provider-finops/provider-finops/test/bench"
+	"github.com/provider-finops/provider-finops/test/bench/billing"
 	"github.com/provider-finops/provider-finops/test/bench/charging"
 	"github.com/provider-finops/provider-finops/test/bench/collect"
 	"github.com/provider-finops/provider-finops/test/bench/growth"
@@ -35,6 +36,7 @@ func goals() []bench.Goal {
 		growth.Goals(),
 		charging.Growth(),
 		collect.Growth(),
+		billing.Goals(),
 	)
 }
 
@@ -51,7 +53,7 @@ func parse(args []string) (options, error) {
 	set := flag.NewFlagSet("bench", flag.ContinueOnError)
 	set.BoolVar(&o.list, "list", false, "list the goals without running them")
 	set.StringVar(&o.only, "only", "", "comma-separated goals to run, such as P1,P3 (default: all)")
-	set.Float64Var(&o.scale, "scale", 1, "workload size multiplier; 1 takes about ten minutes on two cores")
+	set.Float64Var(&o.scale, "scale", 1, "workload size multiplier")
 	set.StringVar(&o.out, "out", "_output", "directory for the report files bench.json and bench.svg")
 	set.StringVar(&o.document, "document", "", "instead of running, insert the last report into this Markdown file and write its chart and data next to it")
 	return o, set.Parse(args)
