@@ -11,7 +11,7 @@ import (
 const csvBufferBytes = 64 << 10
 
 // A csvEncoder writes RFC 4180. Most cells equal the one above, so it escapes only
-// those that change. encoding/csv scans every cell, which nearly doubles the CPU time.
+// those that change. encoding/csv scans every cell, and alters line breaks in them.
 type csvEncoder struct {
 	w             io.Writer
 	columns       []focus.Column

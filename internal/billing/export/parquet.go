@@ -19,8 +19,9 @@ const (
 	decimalBytes  = 16
 
 	// The writer keeps one row group in memory, and one uncompressed page per column.
+	// It also keeps an index entry per page until the end, so small pages cost memory too.
 	rowGroupRows = 1 << 17
-	pageBytes    = 64 << 10
+	pageBytes    = 128 << 10
 
 	// batchRows spreads the writer's cost per call and column over several rows.
 	batchRows = 64
