@@ -24,7 +24,7 @@ MODULES := . cluster cluster/function cluster/test/argocd cluster/crossplane/pkg
 SLOW_TESTS      := Test(Conformance[A-Za-z0-9_]*|ServerCrashes|RecoversFromSIGTERM|UnderResourceLimits|Memory|MemoryOfSources|RebuildOnChange|NodeKilled)
 SLOW_PACKAGE    := cluster/test/tenant
 SLOW_CASES      := package/leave,package/safe-start,package/uninstall,tenant/any-order,tenant/deletions,tenant/disturbances,tenant/life,tenant/two-teams
-SLOW_NODE_CASES := anywhere,package/first-bill,tenant/deletions
+SLOW_NODE_CASES := anywhere,package/single-manifest,tenant/deletions
 
 NODE_CASES := node,package/as-a-pod
 

@@ -1,5 +1,5 @@
 # The credentials and examples/crossplane/install.yaml are a complete installation.
-# Needs a node: make e2e-node SUITE=first-bill.
+# Needs a node: make e2e-node SUITE=single-manifest.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:
