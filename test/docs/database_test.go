@@ -48,7 +48,6 @@ func TestDatabasePageIsComplete(t *testing.T) {
 // TestQueriesRun executes every SQL block against the current schema.
 func TestQueriesRun(t *testing.T) {
 	db := pgtest.Database(t)
-	role := "finops_runner"
 	ran := 0
 	for _, page := range pages(t) {
 		for _, block := range codeBlocks(t, page, "sql") {
@@ -58,7 +57,7 @@ func TestQueriesRun(t *testing.T) {
 					continue
 				}
 				ran++
-				if err := dryRunQuery(t, db, query, role); err != nil {
+				if err := dryRunQuery(t, db, query); err != nil {
 					t.Errorf("%s:\n%s\n%v", page, query, err)
 				}
 			}
@@ -69,18 +68,20 @@ func TestQueriesRun(t *testing.T) {
 	}
 }
 
+var grantedRole = regexp.MustCompile(`finops_(runner|billing)\b`)
+
 var droppedMonth = regexp.MustCompile(`DROP TABLE (\w+?)_(\d{4})_(\d{2})$`)
 
 // dryRunQuery creates the role or partition that query needs, executes it and
 // rolls back.
-func dryRunQuery(t *testing.T, db pgtest.DB, query, role string) error {
+func dryRunQuery(t *testing.T, db pgtest.DB, query string) error {
 	t.Helper()
 	tx, err := db.Pool.Begin(t.Context())
 	if err != nil {
 		return err
 	}
 	defer func() { _ = tx.Rollback(t.Context()) }()
-	if strings.Contains(query, role) {
+	if role := grantedRole.FindString(query); role != "" {
 		if _, err := tx.Exec(t.Context(), "CREATE ROLE "+role); err != nil {
 			return err
 		}
