@@ -31,9 +31,9 @@ func newHost(t *testing.T) *host {
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
 	h := &host{t: t, dir: dir}
 	if os.Geteuid() == 0 {
-		const nobody = 65534
-		h.account = &syscall.Credential{Uid: nobody, Gid: nobody}
-		must(t, os.Chown(dir, nobody, nobody))
+		const unprivileged = 65534
+		h.account = &syscall.Credential{Uid: unprivileged, Gid: unprivileged}
+		must(t, os.Chown(dir, unprivileged, unprivileged))
 	}
 	return h
 }
