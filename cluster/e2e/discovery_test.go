@@ -56,7 +56,7 @@ func TestDiscover(t *testing.T) {
 func TestMisnamedSteps(t *testing.T) {
 	for _, file := range []string{"s/a/01-assert.yml", "s/a/01_errors.yaml", "s/b/01-apply.yml", "s/b/assert.yaml"} {
 		tests := testsWith(t, "", "s/a/01-apply.yaml", file)
-		err := Run(t.Context(), Options{Root: t.TempDir(), On: OnControlPlane, Stories: tests, Out: t.Output()})
+		err := Run(t.Context(), Options{Root: t.TempDir(), On: OnControlPlane, Tests: tests, Out: t.Output()})
 		if want := "kuttl would ignore " + filepath.Join(tests, file); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got error %v, want %q", err, want)
 		}
@@ -71,7 +71,7 @@ func TestSuiteNamedLikeBuiltin(t *testing.T) {
 	}
 	tests := testsWith(t, "", "node/a/01-assert.yaml", "package/as-a-pod/01-assert.yaml", "tenant/life/01-assert.yaml")
 	for _, environment := range Environments {
-		r := run{Options: Options{Root: root, On: environment, Stories: tests, Out: t.Output()}}
+		r := run{Options: Options{Root: root, On: environment, Tests: tests, Out: t.Output()}}
 		chosen, err := r.choose()
 		if err != nil || len(chosen) != 3 || slices.ContainsFunc(chosen, r.usesWallClock) {
 			t.Errorf("%s: choose() = %v, %v, want all three test cases, in simulated time", environment, chosen, err)

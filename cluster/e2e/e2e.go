@@ -39,7 +39,7 @@ const stateKind = "e2e"
 type Options struct {
 	Root     string // Repository root.
 	On       string // One of Environments.
-	Stories  string // Directory of suites; defaults to kuttl-tests.
+	Tests    string // Directory of suites; defaults to kuttl-tests.
 	Selected string // Comma-separated suites or test cases; defaults to all that suit the environment.
 	Skipped  string // Comma-separated suites or test cases to leave out.
 	Parallel int    // Number of concurrent test cases.
@@ -48,6 +48,9 @@ type Options struct {
 
 	WorkDir  string // Parent of _output; defaults to Root.
 	Provider string // Path of provider-finops; built from Root if empty.
+
+	// Deprecated: Use Tests.
+	Stories string
 }
 
 func (o Options) workDir() string { return cmp.Or(o.WorkDir, o.Root) }
@@ -58,16 +61,13 @@ func (o Options) builtin() bool { return o.testsDir() == filepath.Join(o.Root, s
 
 // testsDir returns the directory that contains the suites.
 func (o Options) testsDir() string {
-	if o.Stories != "" {
-		return o.Stories
-	}
-	return filepath.Join(o.Root, suites)
+	return cmp.Or(o.Tests, o.Stories, filepath.Join(o.Root, suites))
 }
 
 // complete reports whether all of the project's test cases are selected. Only such
 // a run exercises every RBAC permission.
 func (o Options) complete() bool {
-	return o.On == OnControlPlane && o.Stories == "" && o.Selected == ""
+	return o.On == OnControlPlane && o.builtin() && o.Selected == ""
 }
 
 // A run executes test cases against one provider binary.

@@ -65,9 +65,9 @@ func (r *run) choose() ([]testCase, error) {
 	if !slices.Contains(Environments, r.On) {
 		return nil, fmt.Errorf("unknown environment %q: use one of %q", r.On, Environments)
 	}
-	if r.Stories != "" {
+	if !r.builtin() {
 		var err error
-		if r.Stories, err = filepath.Abs(r.Stories); err != nil {
+		if r.Tests, err = filepath.Abs(r.testsDir()); err != nil {
 			return nil, fmt.Errorf("cannot find the test cases: %w", err)
 		}
 	}

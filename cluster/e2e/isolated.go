@@ -18,7 +18,7 @@ func (r *run) reexecIsolated(ctx context.Context, s testCase, fix fixture, dir s
 	if err := buildPackages(ctx, r.Root, "", dir, out); err != nil {
 		return err
 	}
-	cmd, err := isolation.Command(ctx, "test-case", "--dir="+dir, "--tests="+r.Stories, "--binary="+r.binary, s.String())
+	cmd, err := isolation.Command(ctx, "test-case", "--dir="+dir, "--tests="+r.Tests, "--binary="+r.binary, s.String())
 	if err != nil {
 		return err
 	}

@@ -34,7 +34,7 @@ const cleanupTimeout = 5 * time.Minute
 // reexecOnNode runs the test case in a child harness in new Linux namespaces.
 func (r *run) reexecOnNode(ctx context.Context, s testCase, dir string, out io.Writer) error {
 	return realm.Run(ctx, []string{
-		"node-test-case", "--dir=" + dir, "--tests=" + r.Stories, "--binary=" + r.binary,
+		"node-test-case", "--dir=" + dir, "--tests=" + r.Tests, "--binary=" + r.binary,
 		"--image=" + r.Image.Name, "--archive=" + r.Image.Archive, s.String(),
 	}, out, out)
 }

@@ -54,7 +54,7 @@ var testCaseCommand = command{
 			if err != nil {
 				return err
 			}
-			return e2e.RunCaseIsolated(ctx, e2e.Options{Root: p.Root, WorkDir: p.WorkDir, Stories: *tests, Selected: args[0], Out: os.Stdout}, *dir, *binary)
+			return e2e.RunCaseIsolated(ctx, e2e.Options{Root: p.Root, WorkDir: p.WorkDir, Tests: *tests, Selected: args[0], Out: os.Stdout}, *dir, *binary)
 		}
 	},
 }

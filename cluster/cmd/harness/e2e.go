@@ -45,7 +45,7 @@ kept, and the error gives their location.`,
 			}
 			o := e2e.Options{
 				Root: p.Root, WorkDir: p.WorkDir, Provider: p.Provider,
-				On: *on, Stories: *tests, Selected: *selected, Skipped: *skipped, Parallel: *parallel, Out: os.Stdout,
+				On: *on, Tests: *tests, Selected: *selected, Skipped: *skipped, Parallel: *parallel, Out: os.Stdout,
 			}
 			if o.On == "" {
 				o.On = e2e.OnControlPlane
@@ -103,7 +103,7 @@ var nodeTestCaseCommand = command{
 				return err
 			}
 			return e2e.RunCaseOnNode(ctx, e2e.Options{
-				Root: p.Root, WorkDir: p.WorkDir, Stories: *tests, Selected: args[0], Image: e2e.Image{Name: *image, Archive: *archive}, Out: os.Stdout,
+				Root: p.Root, WorkDir: p.WorkDir, Tests: *tests, Selected: args[0], Image: e2e.Image{Name: *image, Archive: *archive}, Out: os.Stdout,
 			}, *dir, *binary)
 		}
 	},
