@@ -375,7 +375,7 @@ spec:
                 description: |-
                   LastMonth is the total of the previous UTC month: fees, usage and the adjustments
                   billed in it. It excludes child Subscriptions, and is absent if the month has
-                  nothing to bill.
+                  nothing to bill. A deactivated Subscription keeps its last total, so check period.
                 properties:
                   period:
                     description: Period is the month, such as 2027-01.

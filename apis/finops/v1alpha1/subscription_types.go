@@ -140,7 +140,7 @@ type SubscriptionStatus struct {
 
 	// LastMonth is the total of the previous UTC month: fees, usage and the adjustments
 	// billed in it. It excludes child Subscriptions, and is absent if the month has
-	// nothing to bill.
+	// nothing to bill. A deactivated Subscription keeps its last total, so check period.
 	// +optional
 	LastMonth *MonthTotal `json:"lastMonth,omitempty"`
 

@@ -4,6 +4,8 @@ import (
 	"context"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/api/equality"
+
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing"
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
@@ -52,6 +54,15 @@ func (s *subscriptionState) hasFinalTotal(month bill.Period, period string) bool
 	t := s.observed.lastMonth
 	return t != nil && t.Period == period && !t.Provisional && t.TotalMicros[bill.UnknownCurrency] == 0 &&
 		s.windows.Within(month.From, month.To).Count() == 0
+}
+
+// hasNewTotal reports whether status.lastMonth justifies a write on its own. A final
+// total of an earlier month does not: it names its period and stays true.
+func (s *subscriptionState) hasNewTotal() bool {
+	if s.lastMonth == nil {
+		return s.observed.lastMonth != nil && s.observed.lastMonth.Provisional
+	}
+	return !equality.Semantic.DeepEqual(s.lastMonth, s.observed.lastMonth)
 }
 
 // hasOpenHours reports whether hours of the month may still be charged after this run.

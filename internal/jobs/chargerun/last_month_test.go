@@ -74,7 +74,8 @@ func TestLastMonthHasMonthlyFeeAndAdjustments(t *testing.T) {
 		SELECT cluster_id, 'outage', 'credit', 'outage', $2, $2, $2, -250000, 'EUR', uid, id FROM subscriptions WHERE cluster_id = $1 LIMIT 1`,
 		s.cluster, at("2026-04-01T00:00:00Z"))
 	s.runAndCheckLastMonth("2026-05-01T01:00:00Z", april(map[string]int64{"EUR": 614_000}))
-	s.runAndCheckLastMonth("2026-06-01T00:00:00Z", nil)
+	// Nothing is billed in May, so the status is no longer written.
+	s.runAndCheckLastMonth("2026-06-01T00:00:00Z", april(map[string]int64{"EUR": 614_000}))
 }
 
 // April's last hour has a fee of 7 micros without a currency, one core at 20,000

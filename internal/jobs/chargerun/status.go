@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -85,7 +84,7 @@ func emptyMonth(costs []v1alpha1.CostBucket) time.Time {
 // buckets' dates.
 func (s *subscriptionState) statusIsFinal() bool {
 	return s.chargeable() && !s.observed.emptyMonth.IsZero() && s.bill.EndedBy(s.observed.emptyMonth) && s.observed.parked.status != metav1.ConditionTrue &&
-		equality.Semantic.DeepEqual(s.lastMonth, s.observed.lastMonth)
+		!s.hasNewTotal()
 }
 
 func transitionOf(c *metav1.Condition) transition {
