@@ -15,10 +15,10 @@ func TestVerifyFindsTampering(t *testing.T) {
 	f.close(closeRequest("2027-01"))
 	f.close(closeRequest("2027-02"))
 
-	var restore string
+	var restore strings.Builder
 	for _, table := range []string{"statements", "statement_lines", "adjustments", "billing_cutoffs", "subscription_charges"} {
 		f.Run(t, fmt.Sprintf("ALTER TABLE %[1]s DISABLE TRIGGER ALL; CREATE TABLE saved_%[1]s AS TABLE %[1]s", table))
-		restore += fmt.Sprintf("DELETE FROM %[1]s; INSERT INTO %[1]s TABLE saved_%[1]s;", table)
+		fmt.Fprintf(&restore, "DELETE FROM %[1]s; INSERT INTO %[1]s TABLE saved_%[1]s;", table)
 	}
 	for sql, want := range map[string]string{
 		"DELETE FROM statements WHERE serial = 1":                                "expected number default-000001, found default-000002",
@@ -38,6 +38,6 @@ func TestVerifyFindsTampering(t *testing.T) {
 		if got := strings.Join(f.differences(), "\n"); !strings.Contains(got, want) {
 			t.Errorf("%s: got %q, want %q", sql, got, want)
 		}
-		f.Run(t, restore)
+		f.Run(t, restore.String())
 	}
 }
