@@ -1,11 +1,9 @@
 package admission
 
 import (
-	"context"
 	"testing"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
 // testExampleTenant checks examples/tenant/policy.yaml. The Namespace beta lists
@@ -19,12 +17,6 @@ func testExampleTenant(t *testing.T) {
 		anotherTeam = "spec.workloads names another team's namespace"
 		billedTwice = "spec.workloads includes the Deployment web"
 	)
-	newTenant := func(t *testing.T, spec string) *unstructured.Unstructured {
-		return object(t, "platform.example.org/v1", "Tenant", "spec: {team: beta, "+spec+"}")
-	}
-	awaitDenial(t, func(ctx context.Context) error {
-		return as(t, owner).Create(ctx, newTenant(t, foreign), client.DryRunAll)
-	})
 	for name, tc := range map[string]struct{ user, spec, patch, want string }{
 		"NoWorkloads":       {owner, "", "", allowed},
 		"TeamWorkloads":     {owner, "workloads: [{namespace: beta}, {namespace: beta-1}]", "", allowed},
@@ -50,4 +42,8 @@ func testExampleTenant(t *testing.T) {
 			expect(t, c.Patch(t.Context(), existing(t, o), mergePatch(t, tc.patch)), tc.want)
 		})
 	}
+}
+
+func newTenant(t *testing.T, spec string) *unstructured.Unstructured {
+	return object(t, "platform.example.org/v1", "Tenant", "spec: {team: beta, "+spec+"}")
 }

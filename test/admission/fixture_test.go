@@ -88,10 +88,7 @@ func install(t *testing.T) {
 	bind(t, c, auditor, "reader", metav1.NamespaceAll)
 	bind(t, c, platform, "finops-operator-subscription-platform-role", metav1.NamespaceAll)
 
-	// Policies load in the order of their creation, so the last one implies the others.
-	awaitDenial(t, func(ctx context.Context) error {
-		return as(t, owner).Patch(ctx, betaNamespace(), mergePatch(t, "metadata: {labels: null}"), client.DryRunAll)
-	})
+	awaitPolicies(t)
 }
 
 // bind grants a ClusterRole in a namespace or in all, and waits until it applies.
@@ -117,9 +114,12 @@ func bind(t *testing.T, c client.Client, user, role, namespace string) {
 	})
 }
 
-func awaitDenial(t *testing.T, request func(context.Context) error) {
+// awaitPolicies waits until the example Tenant's policy denies a request. It was
+// applied last, and policies load in the order of their creation.
+func awaitPolicies(t *testing.T) {
 	apitest.Eventually(t, "the policy to take effect", func(ctx context.Context) error {
-		if got := fmt.Sprint(request(ctx)); !strings.Contains(got, "denied request") {
+		probe := newTenant(t, "workloads: [{namespace: acme}]")
+		if got := fmt.Sprint(as(t, owner).Create(ctx, probe, client.DryRunAll)); !strings.Contains(got, "denied request") {
 			return fmt.Errorf("the request returned %s", got)
 		}
 		return nil
