@@ -15,7 +15,7 @@ const defaultDiffKeys = "subscription,meter"
 func newDiffCommand(o *options) *cobra.Command {
 	var by string
 	cmd := &cobra.Command{
-		Use:   "diff PERIOD PERIOD",
+		Use:   "diff PERIOD PERIOD", //nolint:dupword // Two arguments.
 		Short: "Compare the bills of two periods",
 		Example: `  kubectl finops diff --database 2027-01 2027-02
   kubectl finops diff --database 2027-01-14 2027-01-15 --by namespace`,

@@ -146,7 +146,7 @@ func (r *impactRun) deleteAndCompare(deleted []string, now time.Time) {
 		r.ends[e.UID] = e
 	}
 	r.awaitCount("the deletions", len(deleted), endedSQL+" AND namespace || '/' || name = ANY ($1)", deleted)
-	apitest.Eventually(r.t, "the removal of the deleted objects", func(context.Context) error {
+	apitest.Eventually(r.t, "the removal of the deleted objects", func(context.Context) error { //nolint:contextcheck // The helpers use the test's context.
 		if r.collect(now.Add(3 * time.Hour)); len(r.list()) > len(before)-len(deleted) {
 			return fmt.Errorf("one of %v still exists", deleted)
 		}
@@ -176,7 +176,7 @@ func (r *impactRun) reconcileActive() (all map[string]*v1alpha1.Subscription) {
 			r.patch(s, fmt.Sprintf(`{"spec": {"usageSources": [{"namespace": "%s-%d"}]}}`, s.Name, r.edits))
 		}
 	}
-	apitest.Eventually(r.t, "a reconcile of every active Subscription", func(context.Context) error {
+	apitest.Eventually(r.t, "a reconcile of every active Subscription", func(context.Context) error { //nolint:contextcheck // The helpers use the test's context.
 		all = r.list()
 		for name, s := range all {
 			if s.Status.DeactivatedAt == nil && meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeReady).ObservedGeneration < s.Generation {
@@ -213,7 +213,7 @@ func (r *impactRun) patch(o client.Object, patch string) {
 }
 
 func (r *impactRun) collect(now time.Time) {
-	apitest.Eventually(r.t, "a charge run", func(context.Context) error {
+	apitest.Eventually(r.t, "a charge run", func(context.Context) error { //nolint:contextcheck // The helpers use the test's context.
 		if log, err := r.Collect("charges", now); err != nil {
 			return fmt.Errorf("%w: %s", err, log)
 		}

@@ -71,11 +71,11 @@ func TestArrangeKeepsMembersOfCycles(t *testing.T) {
 	for uid, parent := range map[string]string{"a": "b", "b": "c", "c": "b", "d": "d", "e": "absent"} {
 		in = append(in, Subscription{UID: uid, ParentUID: &parent})
 	}
-	var got string
+	var got []string
 	for _, s := range Arrange(in) {
-		got += fmt.Sprintf("%s%d ", s.UID, s.Depth)
+		got = append(got, fmt.Sprint(s.UID, s.Depth))
 	}
-	if want := "c0 b1 a2 d0 e0 "; got != want {
+	if want := []string{"c0", "b1", "a2", "d0", "e0"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

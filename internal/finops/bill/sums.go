@@ -21,7 +21,7 @@ const UnknownCurrency = "XXX"
 
 // Micros is an amount in millionths of a currency unit. Its JSON form is a string,
 // because JavaScript numbers cannot hold every 64-bit integer.
-type Micros int64
+type Micros int64 //nolint:recvcheck // UnmarshalText needs a pointer.
 
 // MarshalText returns the amount as an integer.
 func (m Micros) MarshalText() ([]byte, error) { return strconv.AppendInt(nil, int64(m), 10), nil }

@@ -1,6 +1,9 @@
 package cascade
 
-import "github.com/provider-finops/provider-finops/internal/finops/ref"
+import (
+	"github.com/provider-finops/provider-finops/internal/finops/gate"
+	"github.com/provider-finops/provider-finops/internal/finops/ref"
+)
 
 // A binding is an Offering within one family, the Subscriptions with the same root.
 type binding struct {
@@ -29,7 +32,7 @@ func newLinks(c Cluster) *links {
 		m := in.Self.Member()
 		l.byKey[m.Key] = i
 		l.children[m.Parent] = append(l.children[m.Parent], i)
-		if target, ok := in.Self.Target.Subscription(); ok {
+		if target, ok := gate.TargetSubscription(in.Self.Target); ok {
 			l.targetedBy[target] = append(l.targetedBy[target], i)
 		}
 		if own := (binding{m.Root, m.Offering}); m.Active {

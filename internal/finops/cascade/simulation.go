@@ -85,7 +85,7 @@ func (s *simulation) input(i int) gate.Input {
 		in.Parent = gate.Read[gate.Parent]{} // The controller cannot read it either.
 	}
 	in.Target = gate.Found(gate.TargetState{})
-	if key, ok := in.Self.Target.Subscription(); ok {
+	if key, ok := gate.TargetSubscription(in.Self.Target); ok {
 		if target, exists := s.byKey[key]; exists && s.gone[target] {
 			in.Target = gate.Gone[gate.TargetState]()
 		}

@@ -24,15 +24,15 @@ func SelfParent(self ref.Key, parent *ref.Key) Verdict {
 // SelfTarget fails if a Subscription references itself as its target. Both
 // admission and the target gate call it.
 func SelfTarget(self ref.Key, target *Target) Verdict {
-	if key, ok := target.Subscription(); !ok || key != self {
+	if key, ok := TargetSubscription(target); !ok || key != self {
 		return Verdict{}
 	}
 	return Verdict{TargetIsSelfReference, fmt.Sprintf("subscription %s names itself as its target", self)}
 }
 
-// Subscription returns the target's key if it is a Subscription. It ignores the API
+// TargetSubscription returns the key of a target that is a Subscription. It ignores the API
 // version and the case of the kind, because discovery also resolves "subscription".
-func (t *Target) Subscription() (ref.Key, bool) {
+func TargetSubscription(t *Target) (ref.Key, bool) {
 	if t == nil {
 		return ref.Key{}, false
 	}

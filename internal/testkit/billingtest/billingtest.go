@@ -123,7 +123,7 @@ func (db *DB) Charge(s Subscription, charges ...Charge) {
 		must(db.t, err)
 		db.Exec(`INSERT INTO subscription_charges (cluster_id, subscription_uid, subscription_version_id, offering_version_id, window_start,
 				window_end, created_at, updated_at, charge_source, amount_micros, currency, quantity, unit_price_micros, details, finalized)
-			SELECT $1, $2, $3, $3, h, h + '1h', h, h, $6, $7, nullif($8, 'XXX'), $9::text::numeric, $10, nullif($11, '')::jsonb, $12
+			SELECT $1, $2, $3, $3, h, h + '1h', h, h::timestamptz, $6, $7, nullif($8, 'XXX'), $9::text::numeric, $10, nullif($11, '')::jsonb, $12
 			  FROM generate_series($4::timestamptz, $5, '1h') AS h`,
 			Cluster, s.UID, s.VersionID, c.Hour, last, cmp.Or(c.Meter, "subscription"), c.Micros, cmp.Or(c.Currency, "EUR"),
 			cmp.Or(c.Quantity, "1"), cmp.Or(c.UnitPrice, c.Micros), c.Details, !c.Provisional)
