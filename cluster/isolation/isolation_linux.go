@@ -10,7 +10,7 @@ import (
 // isolate makes a child start in a new network namespace. Without root, that
 // takes a user namespace too. The user keeps its ID there, because PostgreSQL
 // refuses to run as root, and gains only the capability to configure the network.
-func isolate(child *syscall.SysProcAttr) error { //nolint:unparam // It fails on other systems.
+func isolate(child *syscall.SysProcAttr) error {
 	child.Cloneflags = syscall.CLONE_NEWNET
 	if uid, gid := os.Geteuid(), os.Getegid(); uid != 0 {
 		child.Cloneflags |= syscall.CLONE_NEWUSER
