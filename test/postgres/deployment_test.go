@@ -67,9 +67,9 @@ func (p programs) charge(t *testing.T, env []string, direct string) *providertes
 	}
 	in.StartController(newYear.Add(-110 * time.Minute))
 	await(t, direct, "SELECT count(activated_at) > 0 FROM subscriptions", "t")
-	for _, minutes := range []time.Duration{-55, 65} {
+	for _, offset := range []time.Duration{-55 * time.Minute, 65 * time.Minute} {
 		for _, job := range []string{"allocations", "charges"} {
-			if out, err := in.Collect(job, newYear.Add(minutes*time.Minute)); err != nil {
+			if out, err := in.Collect(job, newYear.Add(offset)); err != nil {
 				t.Fatalf("%s: %v\n%s", job, err, out)
 			}
 		}

@@ -63,7 +63,7 @@ func TestParsePricesNamesTheMistake(t *testing.T) {
 		"text after the object":               strings.Join(jsonObjects(t), "\n"),
 		"second PriceBook":                    unchanged + "---\n" + unchanged,
 		"spec.pricing is required":            unchanged[:strings.LastIndex(unchanged, "spec:")],
-		"spec.rates must have a rate":         unchanged[:strings.Index(unchanged, "cpuHour")],
+		"spec.rates must have a rate":         strings.Split(unchanged, "cpuHour")[0],
 		`key "kind" already set`:              edited("---\n", ""),
 		`document 2: kind must be`:            edited("kind: Offering", "kind: Subscription"),
 		"apiVersion must be":                  edited("v1alpha1", "v1"),

@@ -10,7 +10,7 @@ import (
 // EachCurrency calls add with the row's amount, or with each PriceBook's part of it
 // if several priced the row. A part is its quantity times its price, rounded down.
 // The last part takes the rest, so that the parts add up to the amount.
-func (r Row) EachCurrency(add func(currency string, amount money.Micros) error) error {
+func (r *Row) EachCurrency(add func(currency string, amount money.Micros) error) error {
 	if len(r.Details.Books) == 0 {
 		return add(r.Currency, r.Amount)
 	}
