@@ -28,7 +28,7 @@ const (
 )
 
 type parquetEncoder struct {
-	writer  *parquet.Writer
+	writer  *parquet.GenericWriter[any]
 	columns []focus.Column
 	batch   []parquet.Row
 	pending int // Rows of batch in use.
@@ -45,7 +45,7 @@ func newParquetEncoder(w io.Writer, columns []focus.Column) *parquetEncoder {
 		group[columns[i].Name] = parquet.Optional(parquetNode(&columns[i]))
 		e.lastRow = append(e.lastRow, parquet.NullValue().Level(0, 0, i))
 	}
-	e.writer = parquet.NewWriter(w, parquet.NewSchema("focus", group),
+	e.writer = parquet.NewGenericWriter[any](w, parquet.NewSchema("focus", group),
 		parquet.Compression(&parquet.Snappy), parquet.MaxRowsPerRowGroup(rowGroupRows), parquet.PageBufferSize(pageBytes))
 	return e
 }
