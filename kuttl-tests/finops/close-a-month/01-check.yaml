@@ -1,0 +1,12 @@
+apiVersion: kuttl.dev/v1beta1
+kind: TestStep
+commands:
+  - script: |
+      set -eu
+      . "$ASSERTIONS"
+      rejected MonthNotOver kubectl finops close --database --period 2031-03
+
+      at=2031-04-02T01:00:00Z
+      "$HARNESS" time $at
+      rejected ChargesNotFinal kubectl finops close --database --period last-month
+      "$HARNESS" costjob finops-operator-system/charges-hourly $at
