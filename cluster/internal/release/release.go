@@ -116,7 +116,7 @@ func (b *builder) writeChecksums(context.Context) error {
 }
 
 func writePublic(file string, content []byte) error {
-	return os.WriteFile(file, content, 0o644) //nolint:gosec // Release files are public.
+	return os.WriteFile(file, content, 0o644)
 }
 
 // output runs a command and returns its stdout. An error includes its stderr.

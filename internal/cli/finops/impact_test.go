@@ -146,8 +146,8 @@ func (r *impactRun) deleteAndCompare(deleted []string, now time.Time) {
 		r.ends[e.UID] = e
 	}
 	r.awaitCount("the deletions", len(deleted), endedSQL+" AND namespace || '/' || name = ANY ($1)", deleted)
-	apitest.Eventually(r.t, "the removal of the deleted objects", func(context.Context) error { //nolint:contextcheck // The helpers use the test's context.
-		if r.collect(now.Add(3 * time.Hour)); len(r.list()) > len(before)-len(deleted) {
+	apitest.Eventually(r.t, "the removal of the deleted objects", func(context.Context) error {
+		if r.collect(now.Add(3 * time.Hour)); len(r.list()) > len(before)-len(deleted) { //nolint:contextcheck // The helpers use the test's context.
 			return fmt.Errorf("one of %v still exists", deleted)
 		}
 		return nil
@@ -176,8 +176,8 @@ func (r *impactRun) reconcileActive() (all map[string]*v1alpha1.Subscription) {
 			r.patch(s, fmt.Sprintf(`{"spec": {"usageSources": [{"namespace": "%s-%d"}]}}`, s.Name, r.edits))
 		}
 	}
-	apitest.Eventually(r.t, "a reconcile of every active Subscription", func(context.Context) error { //nolint:contextcheck // The helpers use the test's context.
-		all = r.list()
+	apitest.Eventually(r.t, "a reconcile of every active Subscription", func(context.Context) error {
+		all = r.list() //nolint:contextcheck // The helpers use the test's context.
 		for name, s := range all {
 			if s.Status.DeactivatedAt == nil && meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeReady).ObservedGeneration < s.Generation {
 				return fmt.Errorf("%s is not reconciled", name)
@@ -213,8 +213,8 @@ func (r *impactRun) patch(o client.Object, patch string) {
 }
 
 func (r *impactRun) collect(now time.Time) {
-	apitest.Eventually(r.t, "a charge run", func(context.Context) error { //nolint:contextcheck // The helpers use the test's context.
-		if log, err := r.Collect("charges", now); err != nil {
+	apitest.Eventually(r.t, "a charge run", func(context.Context) error {
+		if log, err := r.Collect("charges", now); err != nil { //nolint:contextcheck // The helpers use the test's context.
 			return fmt.Errorf("%w: %s", err, log)
 		}
 		return nil
