@@ -12,7 +12,7 @@ import (
 )
 
 // coverage pairs the hours for which a Subscription has charges with its latest pricing
-// terms, from which follow the hours that should have charges.
+// terms, which determine the hours that should have charges.
 type coverage struct {
 	postgres.ChargeCoverage
 

@@ -65,7 +65,7 @@ type Query struct {
 	Period       bill.Period
 	Subscription string // The root of a subtree, as for Resolve. Empty selects all.
 	FinalOnly    bool
-	By           []bill.Key // The keys in which the entries of a sum must agree.
+	By           []bill.Key // The keys to group by.
 }
 
 // Entries calls visit with sums of the selected entries, in no order. provisional is

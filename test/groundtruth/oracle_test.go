@@ -63,7 +63,8 @@ func (s *subscription) owed(end time.Time) bill {
 }
 
 // collectable reports whether an allocation run could get the complete usage of
-// an hour in time. If so, a report is no substitute for billing it.
+// an hour before the collector stops retrying it. Such an hour must be billed in
+// full; reporting it as incomplete fails the test.
 func (s *scenario) collectable(hour int) bool {
 	for now := hour + 1; now <= hour+backfillLimit; now++ {
 		switch f := s.fault(now, hour); {

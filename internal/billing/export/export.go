@@ -58,8 +58,9 @@ type encoder interface {
 	finish() error
 }
 
-// Write exports what the month's statements in the snapshot's scope hold or, while
-// the month is open, would hold. It returns the number of rows.
+// Write exports the charges and adjustments on the month's statements, within the
+// snapshot's scope. For an open month it exports those that closing would bill. It
+// returns the number of rows.
 //
 // Nothing is written before a *bill.InputError or *bill.RefusalError. After any
 // other error the output is incomplete.

@@ -23,7 +23,7 @@ type history struct {
 
 	db            *billingtest.DB
 	subscriptions []billingtest.Subscription
-	total         int64 // Of all entries, regardless of currency.
+	total         int64 // Sum of all charges and adjustments in micros, regardless of currency.
 }
 
 func newHistory(t *testing.T, seed uint64) *history {
@@ -76,6 +76,7 @@ func (h *history) charge(s *billingtest.Subscription, month bill.Period) {
 			thousandths := h.Int64N(3) * h.Int64N(1e6)
 			c.Quantity, c.Micros = fmt.Sprint(thousandths, "e-3"), thousandths*c.UnitPrice/1000
 			if meter != "subscription" && h.IntN(4) == 0 {
+				// An hour priced by two PriceBooks, whose parts in twoBooks add up to 7 micros.
 				c.Currency, c.Micros, c.Quantity, c.Details = bill.UnknownCurrency, 7, "2", twoBooks
 			}
 			h.db.Charge(*s, c)
@@ -95,6 +96,9 @@ func (h *history) adjust(s *billingtest.Subscription, month bill.Period) {
 	h.total += amount
 }
 
+// TestExportEqualsStatements closes three months of random charges. Each export must
+// add up to the month's statements (its invoices) and must not change after the close.
+// Together with an open fourth month, the exports must contain every amount once.
 func TestExportEqualsStatements(t *testing.T) {
 	for seed := range uint64(6) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {

@@ -16,18 +16,22 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/gate"
 )
 
-// A ClusterRecorder stores what no reconcile does: the controller's lifecycle rules,
-// and the namespace uids of Subscriptions that were deleted before theirs was recorded.
+// A ClusterRecorder stores two things in the database for "kubectl finops":
+//
+//   - the controller flags that affect when Subscriptions end (Rules);
+//   - the namespace UID of each recorded Subscription that lacks one. Reconciles
+//     cannot add it for Subscriptions that are already deleted.
+//
 // It runs on the leader, at startup and after each database outage.
 type ClusterRecorder struct {
 	Mirror      *Mirror
 	Live        client.Reader
 	Rules       gate.Rules
-	ClockOffset time.Duration // Of the billing clock, which dates the database rows.
+	ClockOffset time.Duration // --clock-offset, which the times in the database include.
 	Log         logr.Logger
 }
 
-// Start records, and retries after a failure, until ctx is done.
+// Start runs until ctx is done. It retries failed writes.
 func (r ClusterRecorder) Start(ctx context.Context) error {
 	var upToDate atomic.Bool
 	r.Mirror.mu.Lock()

@@ -16,12 +16,13 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/hour"
 )
 
-// recordRemovalTimeout bounds the statement of [recordRemoval].
+// recordRemovalTimeout limits the database write in [recordRemoval].
 const recordRemovalTimeout = 30 * time.Second
 
-// recordRemoval stores when an active Subscription was removed without being
-// deactivated, for example while paused. Unless it is restored, a charge run later
-// deactivates it at that time. If the write fails the run uses an earlier time.
+// recordRemoval stores the time at which an active Subscription disappeared, for
+// example because it was deleted while paused. Unless it is restored from a backup,
+// billing stops at that time. If the write fails, billing stops when the Subscription
+// was last known to exist.
 func recordRemoval(m *mirror.Mirror, log logging.Logger) handler.EventHandler {
 	return handler.Funcs{DeleteFunc: func(ctx context.Context, e event.DeleteEvent, _ queue) {
 		s, ok := e.Object.(*v1alpha1.Subscription)
