@@ -44,13 +44,29 @@ linters:
           allow:
             - $gostd
             - github.com/provider-finops/provider-finops/internal/finops
-          deny:
+          deny: &impure
             - {pkg: context, desc: "The core must not block."}
             - {pkg: log, desc: "The core does not log."}
             - {pkg: net, desc: "The core does no I/O."}
             - {pkg: os, desc: "The core does no I/O."}
             - {pkg: database/sql, desc: "The core does not access the database."}
             - {pkg: math/rand, desc: "The core is deterministic."}
+        solar:
+          files: ["**/internal/solar/**", "!**/internal/solar/descriptor/**", "!$test"]
+          list-mode: strict
+          allow:
+            - $gostd
+            - github.com/Masterminds/semver/v3
+            - github.com/provider-finops/provider-finops/internal/solar
+          deny: *impure
+        solar-descriptor:
+          files: ["**/internal/solar/descriptor/**", "!$test"]
+          list-mode: strict
+          allow:
+            - $gostd
+            - github.com/provider-finops/provider-finops/internal/solar
+            - go.yaml.in/yaml
+          deny: *impure
         clients:
           files: ["**/internal/clients/**", "!$test"]
           deny:

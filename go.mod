@@ -3,6 +3,7 @@ module github.com/provider-finops/provider-finops
 go 1.26.0
 
 require (
+	github.com/Masterminds/semver/v3 v3.4.0
 	github.com/crossplane/crossplane-runtime/v2 v2.3.3
 	github.com/crossplane/crossplane/apis/v2 v2.3.3
 	github.com/go-json-experiment/json v1.27.2

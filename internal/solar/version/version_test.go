@@ -1,0 +1,128 @@
+package version
+
+import (
+	"cmp"
+	"strings"
+	"testing"
+)
+
+func mustParse(t *testing.T, text string) Version {
+	t.Helper()
+	v, err := Parse(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return v
+}
+
+func TestParse(t *testing.T) {
+	const largest, tooLarge = "18446744073709551615", "18446744073709551616" // 2^64-1 and 2^64.
+	longest := "1-" + strings.Repeat("a", 126)
+	for _, text := range []string{"0", "v1.2", "1.2.3-0a.1+001", "1.2." + largest, "1-" + largest, "1+" + tooLarge, longest} {
+		if got := mustParse(t, text).String(); got != text {
+			t.Errorf("Parse(%q) = %q", text, got)
+		}
+	}
+	for want, texts := range map[string][]string{
+		"such as 1.2.3":  {"", "latest", "V1", "01", "1.2.3.4", "1-01", "1+", " 1", "1\n", "^1"},
+		"64 bits":        {tooLarge, "1." + tooLarge, "1.2." + tooLarge, "1-rc." + tooLarge},
+		"128 characters": {longest + "a"},
+	} {
+		for _, text := range texts {
+			if _, err := Parse(text); err == nil || !strings.Contains(err.Error(), want) {
+				t.Errorf("Parse(%q): error %v, want %q", text, err, want)
+			}
+		}
+	}
+}
+
+func TestBestFirst(t *testing.T) {
+	order := strings.Fields(`10 2 1.0 1.0.0 v1.0.0 1+ci.10 1+ci.9 1+ci 1+a 1+99999999999999999999 1+10 1+009 1+9
+		1-rc.1 1-beta.11 1-beta.2 1-beta 1-alpha.beta 1-alpha.1 1-alpha 0.9`)
+	for i, a := range order {
+		for j, b := range order {
+			if got, want := BestFirst(mustParse(t, a), mustParse(t, b)), cmp.Compare(i, j); got != want {
+				t.Errorf("BestFirst(%s, %s) = %d, want %d", a, b, got, want)
+			}
+		}
+	}
+}
+
+func TestForward(t *testing.T) {
+	for to, want := range map[string]bool{
+		"1.2.3+a": true, "1.2.4-rc.1": true, "1.2.3+b": false, "1.2.3": false, "v1.2.3+a": false, "1.2.2": false,
+	} {
+		if got := Forward(mustParse(t, "1.2.3+a"), mustParse(t, to)); got != want {
+			t.Errorf("Forward(1.2.3+a, %s) = %t", to, got)
+		}
+	}
+}
+
+func TestMatches(t *testing.T) {
+	versions := strings.Fields("1.15.0-rc.1 1.16.0-rc.1 1.16.0 1.16.7+a 2.0.0-rc.1 2.0.0")
+	for text, want := range map[string]string{
+		"^1.15.0":             "1.16.0 1.16.7+a",
+		">=1.15.0 <2.0.0":     "1.16.0 1.16.7+a",
+		"^1.15.0-0":           "1.15.0-rc.1 1.16.0-rc.1 1.16.0 1.16.7+a",
+		">=1.15.0-0 <2.0.0":   "1.15.0-rc.1 1.16.0-rc.1 1.16.0 1.16.7+a 2.0.0-rc.1",
+		">=1.15.0-0 <2.0.0-0": "1.15.0-rc.1 1.16.0-rc.1 1.16.0 1.16.7+a",
+		"*":                   "1.16.0 1.16.7+a 2.0.0",
+		"1.16.1 - 2":          "1.16.7+a 2.0.0",
+		"=>2":                 "2.0.0",
+		"1.16":                "1.16.0",
+		" = v1.16 ":           "1.16.0",
+		"1.16.7+a":            "1.16.7+a",
+		"1.16.7":              "",
+		"2-rc.1":              "2.0.0-rc.1",
+	} {
+		r, err := ParseRequirement(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var got []string
+		for _, v := range versions {
+			if r.Matches(mustParse(t, v)) {
+				got = append(got, v)
+			}
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("%q matches %v, want %s", text, got, want)
+		}
+	}
+}
+
+func TestInvalidRequirements(t *testing.T) {
+	longest := strings.Repeat(">=1 ", 64) // 256 characters.
+	if _, err := ParseRequirement(longest); err != nil {
+		t.Error(err)
+	}
+	for _, text := range []string{"", " ", "=", "latest", "^1 ||", "18446744073709551616", "^18446744073709551616", longest + "*"} {
+		if r, err := ParseRequirement(text); err == nil || r.Matches(mustParse(t, "0")) {
+			t.Errorf("ParseRequirement(%q) = %v, %v, want an error and no match", text, r, err)
+		}
+	}
+}
+
+func FuzzRequirement(f *testing.F) {
+	for _, text := range []string{"^1.2", "v1.2+b.01", "=1", ">=1-0, <2 || 3.x", "1 - 2"} {
+		f.Add(text, "1.2.0+b.1")
+	}
+	f.Fuzz(func(t *testing.T, text, tag string) {
+		r, requirementErr := ParseRequirement(text)
+		v, err := Parse(tag)
+		if err != nil || requirementErr != nil {
+			return
+		}
+		if pin, err := ParseRequirement(tag); err != nil || !pin.Matches(v) {
+			t.Errorf("%q does not match itself: %v", tag, err)
+		}
+		if again, err := ParseRequirement(r.String()); err != nil || again.Matches(v) != r.Matches(v) {
+			t.Errorf("%q changes when it is printed and parsed: %v", text, err)
+		}
+		if pin, ok := r.Exact(); ok && pin.String() != tag {
+			if c := BestFirst(pin, v); c == 0 || c != -BestFirst(v, pin) || Forward(pin, v) && Forward(v, pin) {
+				t.Errorf("%s and %s are not strictly ordered", pin, v)
+			}
+		}
+	})
+}
