@@ -29,6 +29,7 @@ var prebuilts = map[string]prebuilt{
 	"kubernetes-1.30": {programs: ControlPlane, conda: []string{"kubernetes-server==1.30.3", "kubernetes-client==1.30.3", "etcd==3.4.16"}},
 	"pgbouncer":       {programs: []string{"pgbouncer"}, debian: []string{"pgbouncer"}},
 	"promtool":        {programs: []string{"promtool"}, debian: []string{"prometheus"}},
+	"testsolv":        {programs: []string{"testsolv"}, debian: []string{"libsolv-tools"}},
 }
 
 // Installable returns the names that Install accepts, sorted.

@@ -1,0 +1,89 @@
+package catalog_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/solar/catalog"
+	"github.com/provider-finops/provider-finops/internal/solar/lock"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogtest"
+)
+
+func TestDeclaredCycles(t *testing.T) {
+	versions := catalogtest.Parse("b 1: a @1, c @1; a 1: b @1; c 1: b @1, s @1; s 1: s @1; a 2: b @1; other/a 1: b @1")
+	c := catalog.New(catalog.Objects{Versions: versions})
+	for i, want := range []string{"[a 1 b 1]", "[a 1 b 1]", "[b 1 c 1]", "[s 1]", "[]", "[]"} {
+		item := c.Get(versions[i].Ref)
+		if got := fmt.Sprint(item.DeclaredCycle()); got != want || (item.Problem() == "") != (want == "[]") {
+			t.Errorf("%s: cycle %s and problem %q, want cycle %s", item.Ref, got, item.Problem(), want)
+		}
+	}
+}
+
+func TestComponentWithoutVersionsEndsTheSearch(t *testing.T) {
+	c := catalog.New(catalog.Objects{
+		Versions: catalogtest.Parse("public/c 9"), Components: []catalog.Component{{Namespace: "own", Key: "c"}}, Public: []string{"public"},
+	})
+	if own, other := c.List("own", "c"), c.List("other", "c"); own.NotGranted != "" || len(own.Candidates) > 0 || other.NotGranted != "public" {
+		t.Errorf("own: %+v, other: %+v; want only the latter to search public", own, other)
+	}
+}
+
+func TestAffected(t *testing.T) {
+	versions := catalogtest.Parse("old 1; app 1: a *; app 2; public/a 1: c *, a *; other/x 1: c *; y 1: z *")
+	versions[0].Lock.Entries = []lock.Entry{{Component: "c"}}
+	c := catalog.New(catalog.Objects{Versions: versions, Public: []string{"public"}})
+	for namespace, want := range map[string]string{
+		"own":    "[own/app-1 own/old-1]",
+		"other":  "[other/x-1]",
+		"public": "[other/x-1 own/app-1 own/old-1 public/a-1]",
+	} {
+		if got := fmt.Sprint(c.Affected(catalog.Component{Namespace: namespace, Key: "c"})); got != want {
+			t.Errorf("a change in %s affects %s, want %s", namespace, got, want)
+		}
+	}
+}
+
+func TestClassify(t *testing.T) {
+	type cv = catalog.ComponentVersion
+	needs := func(d catalog.Dependency) *cv { return &cv{Dependencies: []catalog.Dependency{d}} }
+	for name, tc := range map[string]struct {
+		before, after *cv
+		want          catalog.Urgency
+	}{
+		"created":        {nil, &cv{}, catalog.AfterSettling},
+		"gone":           {&cv{}, nil, catalog.Immediately},
+		"deleting":       {&cv{}, &cv{Deleting: true}, catalog.Immediately},
+		"source removed": {&cv{}, &cv{SourceRemoved: true}, catalog.Immediately},
+		"source back":    {&cv{SourceRemoved: true}, &cv{}, catalog.AfterSettling},
+		"content":        {&cv{}, &cv{ManifestDigest: "sha256:1"}, catalog.AfterSettling},
+		"requirement":    {needs(catalog.Dependency{}), needs(catalog.Dependency{Requirement: "*"}), catalog.AfterSettling},
+		"status":         {needs(catalog.Dependency{}), needs(catalog.Dependency{LockedVersion: "1"}), catalog.Never},
+		"lock":           {&cv{}, &cv{Lock: lock.Lock{Revision: 1}}, catalog.Never},
+	} {
+		if got := catalog.Classify(tc.before, tc.after); got != tc.want {
+			t.Errorf("%s: got %d, want %d", name, got, tc.want)
+		}
+	}
+}
+
+func TestWait(t *testing.T) {
+	// Seconds since the first change. The quiet period is 5 and the limit 120.
+	for _, tc := range []struct {
+		last, now, want  int64
+		scanning, urgent bool
+	}{
+		{last: 3, now: 4, want: 4},
+		{last: 3, now: 8},
+		{last: 119, now: 119, want: 1},
+		{now: 20, scanning: true, want: 100},
+		{now: 121, scanning: true},
+		{scanning: true, urgent: true},
+	} {
+		d := catalog.Delivery{FirstChange: time.Unix(0, 0), LastChange: time.Unix(tc.last, 0), Scanning: tc.scanning, Urgent: tc.urgent}
+		if got := d.Wait(time.Unix(tc.now, 0), 5*time.Second, 2*time.Minute); got != time.Duration(tc.want)*time.Second {
+			t.Errorf("%+v: got %s", tc, got)
+		}
+	}
+}
