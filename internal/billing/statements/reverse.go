@@ -2,6 +2,7 @@ package statements
 
 import (
 	"context"
+	_ "embed"
 	"errors"
 	"fmt"
 
@@ -11,6 +12,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
 	"github.com/provider-finops/provider-finops/internal/finops/statement"
 )
+
+//go:embed sql/later_reratings.sql
+var laterReratingsSQL string
 
 // A ReverseRequest undoes an earlier booking.
 type ReverseRequest struct {
@@ -30,14 +34,24 @@ func Reverse(ctx context.Context, store *billing.Store, q ReverseRequest) (Booki
 	if err := q.Validate(); err != nil {
 		return BookingResult{}, err
 	}
-	return q.book(ctx, store, q)
+	r := &reversal{ReverseRequest: q}
+	result, err := q.book(ctx, store, r)
+	result.Warnings = r.warnings
+	return result, err
 }
 
-func (q ReverseRequest) repeats(_ context.Context, _ *billing.Snapshot, stored []Adjustment) (bool, error) {
+// A reversal is the operation of one Reverse call.
+type reversal struct {
+	ReverseRequest
+
+	warnings []string
+}
+
+func (q *reversal) repeats(_ context.Context, _ *billing.Snapshot, stored []Adjustment) (bool, error) {
 	return string(stored[0].Reverses) == q.Reverses, nil
 }
 
-func (q ReverseRequest) prepare(ctx context.Context, snap *billing.Snapshot) ([]Adjustment, error) {
+func (q *reversal) prepare(ctx context.Context, snap *billing.Snapshot) ([]Adjustment, error) {
 	rows, err := readAdjustments(ctx, snap, "@id IN (a.id, a.reverses)", pgx.NamedArgs{"id": q.Reverses})
 	if err != nil {
 		return nil, err
@@ -51,5 +65,10 @@ func (q ReverseRequest) prepare(ctx context.Context, snap *billing.Snapshot) ([]
 		}
 		rows[i] = Adjustment{Kind: a.Kind, UID: a.UID, Meter: a.Meter, Period: a.Period, Currency: a.Currency, Amount: -a.Amount, Reverses: statement.Optional(a.ID)}
 	}
-	return rows, nil
+	later, err := query(ctx, snap, "the later re-ratings", laterReratingsSQL, pgx.NamedArgs{"id": q.Reverses}, pgx.RowTo[string])
+	for _, id := range later {
+		q.warnings = append(q.warnings, fmt.Sprintf(
+			"re-rating %s was computed on top of %s, so the total will match neither; reverse it too, or run rerate with the intended prices", id, q.Reverses))
+	}
+	return rows, err
 }
