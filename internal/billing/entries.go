@@ -40,7 +40,7 @@ const (
 	// Keep this a single scan with few grouping columns, or the planner gives up the
 	// parallel hash aggregate.
 	chargeSumsSQL = `
-SELECT c.subscription_version_id, CASE WHEN @by_meter::boolean THEN c.charge_source ELSE '' END, coalesce(c.currency, ''),
+SELECT c.subscription_version_id, CASE WHEN @by_meter::boolean THEN c.charge_source ELSE '' END, coalesce(c.currency, 'XXX'),
        sum(c.amount_micros)::bigint, coalesce(sum(c.amount_micros) FILTER (WHERE NOT c.finalized), 0)::bigint, @from::timestamptz
   FROM subscription_charges AS c` + selectedChargesSQL + `
  GROUP BY 1, 2, c.currency`
@@ -56,7 +56,7 @@ var partSumsSQL = `
 SELECT c.subscription_version_id, c.charge_source, coalesce(part.currency, (` + AssumedCurrencySQL + `), 'XXX'),
        sum(part.amount_micros)::bigint, coalesce(sum(part.amount_micros) FILTER (WHERE NOT c.finalized), 0)::bigint, @from::timestamptz
   FROM subscription_charges AS c CROSS JOIN LATERAL (` + ChargePartsSQL + `) AS part` + selectedChargesSQL + `
-   AND c.currency IS NULL AND c.amount_micros <> 0
+   AND nullif(c.currency, 'XXX') IS NULL AND c.amount_micros <> 0
  GROUP BY 1, 2, 3`
 
 // A Query selects entries: charges, which count in their hour, and adjustments, which
@@ -127,7 +127,7 @@ func (r *entryReader) readDays(ctx context.Context) error {
 func (r *entryReader) readCharges(ctx context.Context, p bill.Period) error {
 	withoutCurrency := map[string]bool{}
 	err := r.read(ctx, chargeSumsSQL, p, r.uids, func(e bill.Entry, provisional bill.Micros) error {
-		if e.Currency != "" {
+		if e.Currency != bill.UnknownCurrency {
 			return r.visit(e, provisional)
 		}
 		if e.Amount != 0 {

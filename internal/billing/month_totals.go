@@ -18,11 +18,11 @@ WITH adjusted AS (
       FROM adjustments
      WHERE cluster_id = @cluster_id AND billing_period = @from
 ), charged AS (
-    SELECT subscription_uid AS uid, currency, sum(amount_micros) AS amount
+    SELECT subscription_uid AS uid, nullif(currency, 'XXX') AS currency, sum(amount_micros) AS amount
       FROM subscription_charges
      WHERE cluster_id = @cluster_id AND window_start >= @from AND window_start < @to
        AND subscription_uid IN (SELECT unnest(@uids::text[])::uuid UNION ALL SELECT uid FROM adjusted)
-     GROUP BY 1, 2
+     GROUP BY 1, subscription_charges.currency
 ), entries AS (
     SELECT uid, currency::text, amount FROM adjusted
      UNION ALL
@@ -32,7 +32,7 @@ WITH adjusted AS (
       FROM subscription_charges AS c CROSS JOIN LATERAL (` + ChargePartsSQL + `) AS part
      WHERE c.cluster_id = @cluster_id AND c.window_start >= @from AND c.window_start < @to
        AND c.subscription_uid = ANY (ARRAY(SELECT uid FROM charged WHERE currency IS NULL AND amount <> 0))
-       AND c.currency IS NULL AND c.amount_micros <> 0
+       AND nullif(c.currency, 'XXX') IS NULL AND c.amount_micros <> 0
 )
 SELECT uid::text, currency, CASE WHEN abs(sum(amount)) < 2::numeric ^ 63 THEN sum(amount)::bigint END
   FROM entries

@@ -1,9 +1,9 @@
 -- A charge that several PriceBooks priced has one part per PriceBook: quantity times price, rounded down, with the rest
--- in the last. Any other charge is its own only part.
-SELECT c.currency::text AS currency, c.amount_micros, c.quantity, c.unit_price_micros
+-- in the last. Any other charge is its own only part. The code XXX means no currency.
+SELECT nullif(c.currency, 'XXX')::text AS currency, c.amount_micros, c.quantity, c.unit_price_micros
  WHERE c.details -> 'books' IS NULL
 UNION ALL
-SELECT nullif(book.currency, ''),
+SELECT nullif(nullif(book.currency, ''), 'XXX'),
        (floor(book.quantity * book.price)
         + CASE WHEN book.position = count(*) OVER ()
                THEN c.amount_micros - sum(floor(book.quantity * book.price)) OVER ()

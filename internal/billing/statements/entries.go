@@ -47,6 +47,9 @@ func (d directory) entries(charges []chargeSum, adjustments []Adjustment, assume
 	}
 	for _, c := range charges {
 		key := statement.LineKey{Period: bill.MonthOf(c.First).String(), Kind: statement.Charge, Meter: statement.Optional(c.Meter)}
+		if c.Currency == bill.UnknownCurrency { // A PriceBook or Offering can name this code.
+			c.Currency = ""
+		}
 		add(c.VersionID, key, cmp.Or(c.Currency, assumedCurrency, bill.UnknownCurrency), c.Amount)
 	}
 	for _, a := range adjustments {

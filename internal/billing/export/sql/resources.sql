@@ -69,8 +69,8 @@ WITH billed AS NOT MATERIALIZED (
       FROM statement_lines
      WHERE cluster_id = @cluster_id AND serial = ANY (@serials::bigint[])
 )
-SELECT CASE WHEN coalesce(c.currency, @assumed_currency::text, 'XXX') <> 'XXX' THEN c.uid END AS uid, NULL AS record,
-       c.subscription_version_id, o.uid, c.start, c.charge_source, coalesce(c.currency, @assumed_currency::text, 'XXX'),
+SELECT CASE WHEN coalesce(nullif(c.currency, 'XXX'), @assumed_currency::text, 'XXX') <> 'XXX' THEN c.uid END AS uid, NULL AS record,
+       c.subscription_version_id, o.uid, c.start, c.charge_source, coalesce(nullif(c.currency, 'XXX'), @assumed_currency::text, 'XXX'),
        coalesce(c.unit_price_micros, 0), c.amount_micros, trunc(coalesce(c.quantity, 0) * 1e12)::text, NOT c.finalized
   FROM charges AS c
   JOIN offerings AS o ON o.cluster_id = @cluster_id AND o.id = c.offering_version_id

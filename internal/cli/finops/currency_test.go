@@ -1,0 +1,30 @@
+package finops
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/finops/bill"
+	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
+)
+
+// The CRDs accept the code XXX. Such charges take the assumed currency, like those
+// without one: otherwise neither their month nor a later one could be closed.
+func TestCloseAssumesCurrencyForCodeXXX(t *testing.T) {
+	db := billingtest.New(t)
+	s, hour := db.Subscription(billingtest.Subscription{Namespace: "a", Name: "web"}), billingtest.At("2027-01-10")
+	db.Charge(s, billingtest.Charge{Hour: hour, Micros: 1e6, Provisional: true}, billingtest.Charge{Hour: hour, Meter: "cpuHour", Micros: 2e6, Provisional: true})
+	db.Exec("UPDATE subscription_charges SET currency = 'XXX', finalized = true")
+	db.Charge(s, billingtest.Charge{Hour: hour, Meter: "gpuHour", Micros: 12e6, Currency: bill.UnknownCurrency, Details: `{"books": [
+		{"currency": "XXX", "quantity": "1", "unitPriceMicros": 4000000}, {"currency": "SEK", "quantity": "1", "unitPriceMicros": 8000000}]}`})
+	wantEqual(t, bill.Sums{"XXX": 7e6, "SEK": 8e6}, readBill(t, db, "--period=2027-01").Total)
+	wantText(t, "CurrencyUnknown", runPlugin(t, db.DSN, "close", "--period=2027-01").wantCode(t, exitRefused).stderr)
+
+	wantText(t, " 15.00 SEK", runPlugin(t, db.DSN, "close", "--period=2027-01", "--assume-currency=SEK").wantCode(t, 0).stdout)
+	wantEqual(t, bill.Sums{"SEK": 15e6}, readBill(t, db, "--period=2027-01").Total)
+	wantEqual(t, 4, strings.Count(runPlugin(t, db.DSN, "export", "--period=2027-01").wantCode(t, 0).stdout, "default-000001"))
+	totals, err := billing.MonthTotals(t.Context(), db.Pool, billingtest.Cluster, bill.MonthOf(hour), []string{s.UID})
+	noError(t, err)
+	wantEqual(t, []billing.MonthTotal{{UID: s.UID, Currency: "SEK", Micros: new(int64(15e6))}}, totals)
+}
