@@ -68,6 +68,9 @@ func New(objects Objects) *Catalog {
 	}
 	items := parse(objects.Versions)
 	slices.SortFunc(items, func(a, b *Item) int {
+		if a.Component != b.Component {
+			return cmp.Compare(a.Component, b.Component) // Cheaper than comparing versions.
+		}
 		return cmp.Or(version.BestFirst(a.Version, b.Version), a.Ref.Compare(b.Ref))
 	})
 	markDeclaredCycles(items)

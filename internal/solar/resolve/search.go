@@ -26,7 +26,7 @@ type search struct {
 	mode     mode
 	floors   map[string]string
 
-	nodes map[string]*node // Every component that the search has looked at.
+	nodes map[string]*node // Every component that the search has reached.
 	queue []*node          // The root, then the components that the choices require.
 
 	budget, steps, work int

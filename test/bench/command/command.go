@@ -23,6 +23,7 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench/growth"
 	"github.com/provider-finops/provider-finops/test/bench/impact"
 	"github.com/provider-finops/provider-finops/test/bench/lifecycle"
+	"github.com/provider-finops/provider-finops/test/bench/resolver"
 )
 
 // goals returns all goals in the order they run.
@@ -37,6 +38,7 @@ func goals() []bench.Goal {
 		charging.Growth(),
 		collect.Growth(),
 		billing.Goals(),
+		resolver.Goals(),
 	)
 }
 

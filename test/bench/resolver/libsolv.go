@@ -1,0 +1,78 @@
+package resolver
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+
+	"github.com/provider-finops/provider-finops/internal/solar/resolve"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogtest"
+	"github.com/provider-finops/provider-finops/test/bench"
+)
+
+func installLibsolv(ctx context.Context, env *bench.Env) (catalogtest.Libsolv, error) {
+	cmd := exec.CommandContext(ctx, "go", "run", "-C", "cluster", "./cmd/harness", "tool", "testsolv")
+	cmd.Stderr = env.Progress
+	out, err := cmd.Output()
+	if err != nil {
+		return catalogtest.Libsolv{}, fmt.Errorf("cannot install testsolv: %w", err)
+	}
+	dir, err := os.MkdirTemp("", "bench-libsolv-")
+	if err != nil {
+		return catalogtest.Libsolv{}, err
+	}
+	env.Cleanup(func() { _ = os.RemoveAll(dir) })
+	return catalogtest.Libsolv{Program: filepath.Join(strings.TrimSpace(string(out)), "testsolv"), Dir: dir}, nil
+}
+
+func load(ctx context.Context, env *bench.Env) (bench.Measurement, error) {
+	libsolv, err := installLibsolv(ctx, env)
+	if err != nil {
+		return bench.Measurement{}, err
+	}
+	f := newFixture(env, 500, true)
+	solvable, cpu, err := libsolv.Solve(ctx, f.versions)
+	if err != nil {
+		return bench.Measurement{}, err
+	}
+	if !solvable {
+		return bench.Measurement{}, errors.New("libsolv finds no solution for the catalog")
+	}
+	m, err := f.measure(func() {
+		f.index()
+		f.resolve()
+	})
+	m.Baseline = cpu.Seconds() * 1000
+	return m, err
+}
+
+func agreement(ctx context.Context, env *bench.Env) (bench.Measurement, error) {
+	libsolv, err := installLibsolv(ctx, env)
+	if err != nil {
+		return bench.Measurement{}, err
+	}
+	m := bench.Measurement{Baseline: float64(env.Scaled(1000)), Unit: "catalogs"}
+	solvable, steps := 0, 0
+	for seed := range uint64(m.Baseline) {
+		f := &fixture{versions: catalogtest.Random(seed)}
+		want, _, err := libsolv.Solve(ctx, f.versions)
+		if err != nil {
+			return m, err
+		}
+		f.index()
+		f.resolve()
+		if got := f.result.Closure; got.OK() == want && got.Reason != resolve.BudgetExceeded {
+			m.Value++
+		}
+		if want {
+			solvable++
+		}
+		steps = max(steps, f.result.Steps)
+	}
+	m.Notes = []string{fmt.Sprintf("%d are solvable; the longest search took %d steps", solvable, steps)}
+	return m, nil
+}
