@@ -67,18 +67,23 @@ func New(objects Objects) *Catalog {
 		c.listings[component] = &Listing{}
 	}
 	items := parse(objects.Versions)
-	slices.SortFunc(items, func(a, b *Item) int {
-		if a.Component != b.Component {
-			return cmp.Compare(a.Component, b.Component) // Cheaper than comparing versions.
-		}
-		return cmp.Or(version.BestFirst(a.Version, b.Version), a.Ref.Compare(b.Ref))
-	})
 	markDeclaredCycles(items)
 	for _, item := range items {
 		c.add(item)
 	}
-	c.cycleGroup = componentCycleGroups(items)
+	for _, l := range c.listings {
+		slices.SortFunc(l.Candidates, bestFirst)
+		slices.SortFunc(l.Unusable, bestFirst)
+	}
+	c.cycleGroup = componentCycleGroups(c.dependents)
 	return c
+}
+
+func bestFirst(a, b *Item) int {
+	if c := version.BestFirst(a.Version, b.Version); c != 0 {
+		return c
+	}
+	return a.Ref.Compare(b.Ref)
 }
 
 func parse(versions []ComponentVersion) []*Item {
@@ -101,13 +106,19 @@ func parse(versions []ComponentVersion) []*Item {
 }
 
 func memoize[T any](parse func(string) (T, error)) func(string) (*T, error) {
-	values, errs := map[string]*T{}, map[string]error{}
+	type result struct {
+		value T
+		err   error
+	}
+	results := map[string]*result{}
 	return func(text string) (*T, error) {
-		if values[text] == nil {
-			value, err := parse(text)
-			values[text], errs[text] = &value, err
+		r := results[text]
+		if r == nil {
+			r = &result{}
+			r.value, r.err = parse(text)
+			results[text] = r
 		}
-		return values[text], errs[text]
+		return &r.value, r.err
 	}
 }
 

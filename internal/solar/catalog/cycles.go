@@ -43,13 +43,19 @@ func (c *Catalog) CycleGroup(component string) int { return c.cycleGroup[compone
 func markDeclaredCycles(items []*Item) {
 	type identity struct{ namespace, component, tag string }
 	byIdentity := make(map[identity]*Item, len(items))
-	// Of several objects with one identity, the first is the one that locks prefer.
-	for _, item := range slices.Backward(items) {
-		byIdentity[identity{item.Ref.Namespace, item.Component, item.Tag}] = item
+	for _, item := range items {
+		// Of several objects with one identity, take the one that locks prefer.
+		id := identity{item.Ref.Namespace, item.Component, item.Tag}
+		if other := byIdentity[id]; other == nil || bestFirst(item, other) < 0 {
+			byIdentity[id] = item
+		}
 	}
 	graph := map[*Item][]*Item{}
 	for _, item := range items {
 		for _, d := range item.Dependencies {
+			if d.ReferencedVersion == "" {
+				continue
+			}
 			if target := byIdentity[identity{item.Ref.Namespace, d.Component, d.ReferencedVersion}]; target != nil {
 				item.references = append(item.references, target)
 				graph[item] = item.references
@@ -61,12 +67,17 @@ func markDeclaredCycles(items []*Item) {
 	}
 }
 
-func componentCycleGroups(items []*Item) map[string]int {
-	graph := map[string][]string{}
-	for _, item := range items {
-		for _, d := range item.Dependencies {
-			graph[item.Component] = append(graph[item.Component], d.Component)
+// componentCycleGroups uses the reversed graph, which has the same groups.
+func componentCycleGroups(dependents map[string][]*Item) map[string]int {
+	graph := make(map[string][]string, len(dependents))
+	for component, items := range dependents {
+		var from []string
+		for _, item := range items {
+			if len(from) == 0 || from[len(from)-1] != item.Component {
+				from = append(from, item.Component)
+			}
 		}
+		graph[component] = from
 	}
 	return cycleGroups(graph)
 }
