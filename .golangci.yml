@@ -52,19 +52,21 @@ linters:
             - {pkg: database/sql, desc: "The core does not access the database."}
             - {pkg: math/rand, desc: "The core is deterministic."}
         solar:
-          files: ["**/internal/solar/**", "!**/internal/solar/descriptor/**", "!$test"]
+          files: ["**/internal/solar/**", "!**/internal/solar/{ocm,values}/**", "!$test"]
           list-mode: strict
           allow:
             - $gostd
             - github.com/Masterminds/semver/v3
             - github.com/provider-finops/provider-finops/internal/solar
           deny: *impure
-        solar-descriptor:
-          files: ["**/internal/solar/descriptor/**", "!$test"]
+        solar-formats:
+          files: ["**/internal/solar/{ocm,values}/**", "!$test"]
           list-mode: strict
           allow:
             - $gostd
             - github.com/provider-finops/provider-finops/internal/solar
+            - github.com/go-task/slim-sprig/v3
+            - github.com/opencontainers
             - go.yaml.in/yaml
           deny: *impure
         clients:
@@ -94,7 +96,7 @@ linters:
             - {pkg: github.com/parquet-go, desc: "Keep the plugin's dependencies out of the provider binary."}
             - {pkg: github.com/provider-finops/provider-finops/internal/billing/export, desc: "Keep the plugin's dependencies out of the provider binary."}
         shells:
-          files: ["**/internal/controller/**", "**/internal/jobs/**", "**/internal/audit/**", "**/internal/convert/**", "**/internal/legacyref/**", "**/internal/webhook/**", "**/internal/{billing,inspect,doctor}/**", "!$test"]
+          files: ["**/internal/controller/**", "**/internal/jobs/**", "**/internal/audit/**", "**/internal/convert/**", "**/internal/legacyref/**", "**/internal/webhook/**", "**/internal/{billing,discovery,inspect,doctor}/**", "!$test"]
           deny:
             - {pkg: github.com/provider-finops/provider-finops/internal/cli/, desc: "Do not import a higher layer."}
             - {pkg: github.com/provider-finops/provider-finops/internal/testkit, desc: "Test support stays in tests."}
