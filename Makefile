@@ -116,10 +116,12 @@ test: harness ## Run the unit, API server, PostgreSQL and kuttl tests; as root a
 	@$(call on_node,$(NODE_CASES))
 
 .PHONY: conformance
-conformance: harness ## Run the slow tests that make test skips (CORPUS=dir with the FOCUS rules; see docs/reference/focus.md).
+conformance: harness ## Run the slow tests that make test skips (CORPUS=dir with the FOCUS rules and OCM descriptors; see CONTRIBUTING.md).
 	@test -z "$${CORPUS:-}" || test -d "$$CORPUS" || { echo "CORPUS=$$CORPUS is not a directory" >&2; exit 1; }
 	@test -f "$${CORPUS:-}/model-1.2.json" || test -f "$${CORPUS:-}/focus/model-1.2.json" || \
 		echo "NOT CHECKED: the export against the FOCUS rules; set CORPUS to a directory with model-1.2.json (docs/reference/focus.md)"
+	@test -d "$${CORPUS:-}/ctf" || test -d "$${CORPUS:-}/ocm/ctf" || \
+		echo "NOT CHECKED: OCM descriptors of other projects; set CORPUS to a directory with expected.json and ctf (docs/design/component-discovery.md)"
 	@CORPUS=$${CORPUS:+$$(realpath -- "$$CORPUS")} $(HARNESS) with --assets --postgres -- \
 		go test $(TEST_FLAGS) -count=1 -run='^$(SLOW_TESTS)$$' $$($(call slow_packages,--exclude-dir=cluster --exclude-dir=$(OUTPUT) --exclude-dir='.?*' .))
 	@$(call slow_packages,cluster) | while read -r p; do go test -C $$p $(TEST_FLAGS) -count=1 -run='^$(SLOW_TESTS)$$' .; done

@@ -1,0 +1,83 @@
+// Package discovery finds the OCM component versions in a registry. A scan is a
+// function of the registry and the records of the previous scan; the caller stores
+// the result. See docs/design/component-discovery.md.
+package discovery
+
+import (
+	"context"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/solar/entry"
+	"github.com/provider-finops/provider-finops/internal/solar/ocm"
+	"github.com/provider-finops/provider-finops/internal/solar/problem"
+)
+
+// Registry is implemented by oci.Client, which documents the methods.
+type Registry interface {
+	Ping(ctx context.Context) error
+	Repositories(ctx context.Context) ([]string, error)
+	Tags(ctx context.Context, repository string) ([]string, error)
+	Resolve(ctx context.Context, repository, tag string) (string, error)
+	Read(ctx context.Context, repository ocm.Repository, tag string) (*ocm.Stored, error)
+	Blob(ctx context.Context, repository, digest string, limit int64) ([]byte, error)
+}
+
+// Options configures a scan.
+type Options struct {
+	entry.Options
+
+	// SubPath restricts new components to one repository prefix. Empty means any.
+	SubPath string
+	// Components are scanned even if the registry does not list them.
+	Components []string
+	// Parallelism is the number of concurrent requests. The default is 8.
+	Parallelism int
+}
+
+const missesUntilRemoved = 2
+
+// Record is what a scan needs to know about a component version found earlier.
+type Record struct {
+	entry.ID
+
+	SubPath string
+	// ManifestDigest can be cleared to force a read, for example after Options change.
+	ManifestDigest string
+	Dependencies   []entry.Dependency
+	// Warnings are reported again while the version is unchanged.
+	Warnings []*problem.Error
+	// Misses counts the consecutive complete scans that did not find it, up to two.
+	Misses int
+}
+
+// Removed reports whether the version is considered deleted from the registry.
+func (r Record) Removed() bool { return r.Misses >= missesUntilRemoved }
+
+func (r Record) repository() ocm.Repository {
+	return ocm.Repository{SubPath: r.SubPath, Component: r.Component}
+}
+
+// Problem is an error or warning. The version is empty for a repository, and the
+// whole ID for the registry. For an unreadable descriptor the version is the tag.
+type Problem struct {
+	entry.ID
+
+	Reason  problem.Reason
+	Message string
+}
+
+// Result is the outcome of a scan. Its order does not depend on that of the responses.
+type Result struct {
+	// Changed has the new, modified and moved versions, dependencies first.
+	Changed []*entry.Entry
+	// Records is the input for the next scan, sorted by ID. It includes removed versions.
+	Records []Record
+	// Problems is sorted by ID.
+	Problems []Problem
+	// Complete is false if a request failed or a listing reached a limit.
+	Complete bool
+	// Listed is true if the registry listed all its repositories.
+	Listed bool
+	// RetryAfter is the delay that the registry asked for. The scan stopped there.
+	RetryAfter time.Duration
+}

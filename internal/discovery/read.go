@@ -1,0 +1,152 @@
+package discovery
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/provider-finops/provider-finops/internal/solar/entry"
+	"github.com/provider-finops/provider-finops/internal/solar/ocm"
+	"github.com/provider-finops/provider-finops/internal/solar/problem"
+	"github.com/provider-finops/provider-finops/internal/solar/values"
+)
+
+// visit records the state of one tag. It returns the zero Record on failure.
+func (s *scan) visit(ctx context.Context, key tagged) Record {
+	changed, err := s.find(ctx, key)
+	if problem.ReasonOf(err) == problem.DigestMismatch { // Possibly corrupted in transit.
+		changed, err = s.find(ctx, key)
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	record, known := s.known[key]
+	reason := problem.ReasonOf(err)
+	s.answered[key] = reason != problem.NotFound
+	// Unreadable content neither removes a version nor restores a removed one.
+	if known && !reason.RequestFailed() && (err == nil || !record.Removed()) {
+		s.present[record.ID] = reason != problem.NotFound
+	}
+	if err != nil {
+		if reason != problem.NotFound {
+			s.report(entry.ID{Component: key.component, Version: key.tag}, err)
+		}
+		return Record{}
+	}
+	if changed == nil {
+		return record
+	}
+	if known && record.ID != changed.ID { // 1.0.0-a+b and 1.0.0-a.build-b share a tag.
+		record.Misses = missesUntilRemoved
+		s.records[record.ID], s.present[record.ID] = record, false
+	}
+	record = Record{ID: changed.ID, SubPath: changed.SubPath, ManifestDigest: changed.ManifestDigest, Dependencies: changed.Dependencies, Warnings: changed.Warnings}
+	s.records[record.ID], s.present[record.ID], s.changed[record.ID] = record, true, changed
+	return record
+}
+
+// find reads a tag from its recorded subpath, or else the first in sort order that
+// has it. It returns a nil entry if the digest is unchanged.
+func (s *scan) find(ctx context.Context, key tagged) (changed *entry.Entry, err error) {
+	subPaths := slices.Compact(slices.Sorted(slices.Values(s.pending[key])))
+	if record, ok := s.known[key]; ok {
+		var digest string
+		if digest, err = s.registry.Resolve(ctx, record.repository().Path(), key.tag); err == nil && digest != record.ManifestDigest {
+			changed, err = s.read(ctx, record.repository(), key.tag)
+		}
+		if problem.ReasonOf(err) != problem.NotFound {
+			return changed, err
+		}
+		subPaths = slices.DeleteFunc(subPaths, func(subPath string) bool { return subPath == record.SubPath })
+	}
+	for _, subPath := range subPaths {
+		changed, err = s.read(ctx, ocm.Repository{SubPath: subPath, Component: key.component}, key.tag)
+		if problem.ReasonOf(err) != problem.NotFound {
+			break
+		}
+	}
+	return changed, err
+}
+
+// read returns no entry if a lookup fails transiently: once the digest is recorded,
+// later scans would not complete it.
+func (s *scan) read(ctx context.Context, repository ocm.Repository, tag string) (*entry.Entry, error) {
+	stored, err := s.registry.Read(ctx, repository, tag)
+	if err != nil {
+		return nil, err
+	}
+	e, err := entry.New(stored, s.options.Options)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.resolveImages(ctx, e); err != nil {
+		return nil, err
+	}
+	if err := s.renderValues(ctx, e, stored.Descriptor); err != nil {
+		return nil, err
+	}
+	return e, nil
+}
+
+// resolveImages adds the digests of the tagged artifacts that this registry serves.
+func (s *scan) resolveImages(ctx context.Context, e *entry.Entry) error {
+	for _, key := range slices.Sorted(maps.Keys(e.Resources)) {
+		r := e.Resources[key]
+		if r.Digest != "" || r.Tag == "" || !s.options.Serves(r.Host) {
+			continue
+		}
+		digest, err := s.registry.Resolve(ctx, r.Repository, r.Tag)
+		switch reason := problem.ReasonOf(err); {
+		case err == nil || reason == problem.NotFound:
+			r.Digest = digest
+			e.Resources[key] = r
+		case reason == problem.AuthenticationFailed: // The credentials may cover descriptors only.
+			e.Warnings = append(e.Warnings, problem.New(reason, "resource %s: %v", key, err))
+		default:
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *scan) renderValues(ctx context.Context, e *entry.Entry, descriptor *ocm.Descriptor) error {
+	for _, key := range slices.Sorted(maps.Keys(e.Resources)) {
+		chart := e.Resources[key]
+		if chart.ValuesTemplate == "" {
+			continue
+		}
+		var text []byte
+		err := errors.New("a values template must be a local blob of the component")
+		if source := e.Resources[chart.ValuesTemplate]; source.Access == entry.LocalBlob {
+			text, err = s.registry.Blob(ctx, source.Repository, source.Digest, values.MaxBytes)
+			if reason := problem.ReasonOf(err); reason == problem.NotFound {
+				return problem.New(problem.UnreadableDescriptor, "resource %s: %v", chart.ValuesTemplate, err)
+			} else if err != nil && reason != problem.TooLarge {
+				return err
+			}
+		}
+		if err == nil {
+			chart.Values, err = values.Render(string(text), values.Data{OCIResources: s.localImages(e), Component: *descriptor})
+		}
+		if err != nil {
+			e.MarkUnrenderable(problem.New(problem.InvalidValuesTemplate, "resource %s: %v", chart.ValuesTemplate, err))
+			break
+		}
+		e.Resources[key] = chart
+	}
+	return nil
+}
+
+// localImages returns the OCI resources, with aliases replaced by the registry's host.
+func (s *scan) localImages(e *entry.Entry) map[string]ocm.Image {
+	images := map[string]ocm.Image{}
+	for key, r := range e.Resources {
+		if s.options.Serves(r.Host) {
+			r.Host = s.options.Host
+		}
+		if r.Access == entry.OCI {
+			images[key] = r.Image
+		}
+	}
+	return images
+}
