@@ -28,7 +28,7 @@ func failureExcerpt(output string) string {
 	reasons, _ := splitAt(rest, " logger.go:", " harness.go:", "=== NAME")
 
 	var text strings.Builder
-	for _, line := range slices.Concat(shorten(step), shorten(reasons)) {
+	for _, line := range slices.Concat(shorten(dropRetries(step)), shorten(reasons)) {
 		if line != "" {
 			text.WriteString("\n    " + logPrefix.ReplaceAllString(line, ""))
 		}
@@ -44,6 +44,31 @@ func splitAt(lines []string, markers ...string) (before, rest []string) {
 		}
 	}
 	return lines, nil
+}
+
+// dropRetries removes commands and their output if they only repeat the preceding
+// lines. kuttl retries a failing assertion every second until its timeout.
+func dropRetries(lines []string) []string {
+	var commands []string // Each with its output.
+	for _, line := range lines {
+		line = logPrefix.ReplaceAllString(line, "")
+		if len(commands) == 0 || strings.HasPrefix(line, "running command:") {
+			commands = append(commands, line)
+		} else {
+			commands[len(commands)-1] += "\n" + line
+		}
+	}
+	kept := make([]string, 0, len(commands))
+	for _, command := range commands {
+		kept = append(kept, command)
+		for n := 1; 2*n <= len(kept); n++ { // An attempt has n commands.
+			if last := len(kept) - n; slices.Equal(kept[last-n:last], kept[last:]) {
+				kept = kept[:last]
+				break
+			}
+		}
+	}
+	return strings.Split(strings.Join(kept, "\n"), "\n")
 }
 
 // shorten keeps the first line, which names the step, and the last excerptLines.

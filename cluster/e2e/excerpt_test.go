@@ -22,6 +22,12 @@ const failedRun = `=== CONT  kuttl/harness/plan
 --- FAIL: kuttl (3.06s)
 `
 
+// attempt is the output of one attempt at an assertion with two commands.
+func attempt(at, result string) string {
+	prefix := "    logger.go:42: " + at + " | plan/2-bill | "
+	return prefix + "running command: [ready]\n" + prefix + "running command: [check]\n" + prefix + result + "\n"
+}
+
 func TestFailureExcerpt(t *testing.T) {
 	for name, tc := range map[string]struct{ output, want string }{
 		"FailedStep": {failedRun, `
@@ -29,6 +35,13 @@ func TestFailureExcerpt(t *testing.T) {
     got 42 micros
     failed in step 2-bill
     command "check" failed, exit status 1`},
+		"RetriedAssertion": {attempt("09:54:50", "got 0") + attempt("09:54:51", "got 0") + attempt("09:54:52", "got 42") + attempt("09:54:53", "got 42"), `
+    running command: [ready]
+    running command: [check]
+    got 0
+    running command: [ready]
+    running command: [check]
+    got 42`},
 		"NoOutput": {"", ""},
 		"LongOutputBeforeKuttl": {
 			"first\n" + strings.Repeat("x\n", 100) + "last\n",
