@@ -35,6 +35,9 @@ func discover(testsDir string) ([]testCase, error) {
 		}
 		all = append(all, found...)
 	}
+	if len(all) == 0 && top.isTestCase() {
+		return nil, fmt.Errorf("no test cases in %s: it is a test case itself; use --tests=%s --suite=%s", testsDir, filepath.Dir(testsDir), filepath.Base(testsDir))
+	}
 	if len(all) == 0 {
 		return nil, fmt.Errorf("no test cases in %s: want numbered steps such as <suite>/<case>/01-assert.yaml", testsDir)
 	}

@@ -63,6 +63,17 @@ func TestNoCases(t *testing.T) {
 	}
 }
 
+func TestTestsDirIsACase(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, "01-assert.yaml"), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	want := "use --tests=" + filepath.Dir(dir) + " --suite=" + filepath.Base(dir)
+	if _, err := findIn(dir, ""); err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got error %v, want one with %q", err, want)
+	}
+}
+
 // Only a run of all the project's test cases can prove an RBAC rule unused.
 func TestComplete(t *testing.T) {
 	cases := map[string]struct {
