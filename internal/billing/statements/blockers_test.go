@@ -92,3 +92,15 @@ func TestRefusalListsEveryReason(t *testing.T) {
 		"ChargedTwice 2027-03-01", "HoursMissing 2027-03-31", "CurrencyUnknown a", "MixedCurrencies a")
 	f.want(f.rowCounts(), before...)
 }
+
+func TestHoursThatHaveNotEndedAreNotMissing(t *testing.T) {
+	f := newFixture(t)
+	f.subscribe("a", "web", charges{Hour: at("2027-01-10"), Micros: 1})
+	f.Exec("INSERT INTO allocation_hours (cluster_id, aggregation, hour, state, updated_at) VALUES ('default', $1, $2, 'empty', $2)", f.Store.Aggregation, at("2027-01-15T09"))
+
+	// At 11:30, only the hour from 10:00 has ended without being collected.
+	q := closeRequest("2027-01", statements.ReasonChargesNotFinal)
+	q.Now = at("2027-01-15T11").Add(30 * time.Minute)
+	_, err := statements.Close(t.Context(), f.Store, q)
+	f.wantRefusal(err, "MonthNotOver 2027-01", "HoursMissing 2027-01-15T10")
+}

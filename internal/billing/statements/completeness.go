@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	_ "embed"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -124,6 +125,8 @@ func (d *draft) checkUsage(ctx context.Context, snap *billing.Snapshot, findings
 			findings[h] = cmp.Or(findings[h], audit.HourNotCollected)
 		}
 	}
+	// An hour that has not ended is not missing. MonthNotOver blocks its month.
+	maps.DeleteFunc(findings, func(h time.Time, _ audit.Kind) bool { return h.Add(hour.Length).After(d.Now) })
 	for first, end := d.Month.From, d.Month.From; first.Before(d.Month.To); first = end {
 		for end.Before(d.Month.To) && findings[end] == findings[first] && blocks[end] == blocks[first] {
 			end = end.Add(hour.Length)
