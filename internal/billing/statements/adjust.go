@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -55,17 +56,27 @@ func Adjust(ctx context.Context, store *billing.Store, q AdjustRequest) (Booking
 	if err := q.Validate(); err != nil {
 		return BookingResult{}, err
 	}
-	return q.book(ctx, store, q)
+	op := &adjusting{AdjustRequest: q}
+	result, err := q.book(ctx, store, op)
+	result.Warnings = op.warnings
+	return result, err
 }
 
-func (q AdjustRequest) repeats(ctx context.Context, snap *billing.Snapshot, stored []Adjustment) (bool, error) {
+// adjusting is the operation of an AdjustRequest.
+type adjusting struct {
+	AdjustRequest
+
+	warnings []string
+}
+
+func (q *adjusting) repeats(ctx context.Context, snap *billing.Snapshot, stored []Adjustment) (bool, error) {
 	a := stored[0]
 	same, err := refersTo(ctx, snap, q.Subscription, a.UID)
 	return same && a.Reverses == "" && a.Kind == q.Kind && a.Period == q.Month.String() &&
 		a.Amount == q.Amount && a.Currency == q.Currency && string(a.Meter) == q.Meter, err
 }
 
-func (q AdjustRequest) prepare(ctx context.Context, snap *billing.Snapshot) ([]Adjustment, error) {
+func (q *adjusting) prepare(ctx context.Context, snap *billing.Snapshot) ([]Adjustment, error) {
 	match, err := resolveUnique(ctx, snap, q.Subscription)
 	if err != nil {
 		return nil, err
@@ -81,7 +92,20 @@ func (q AdjustRequest) prepare(ctx context.Context, snap *billing.Snapshot) ([]A
 		}
 		return nil, bill.Refuse(bill.Blocker{Reason: ReasonCurrencyMismatch, Subject: q.Subscription, Message: message})
 	}
+	if err := q.checkActivation(ctx, snap, match.UID); err != nil {
+		return nil, err
+	}
 	return []Adjustment{{Kind: q.Kind, UID: match.UID, Meter: statement.Optional(q.Meter), Period: q.Month.String(), Currency: q.Currency, Amount: q.Amount}}, nil
+}
+
+// checkActivation warns of a month before the activation, which is usually a mistyped year.
+func (q *adjusting) checkActivation(ctx context.Context, snap *billing.Snapshot, uid string) error {
+	const sql = "SELECT min(activated_at) FROM subscriptions WHERE cluster_id = @cluster_id AND uid = @uid HAVING min(activated_at) >= @to"
+	later, err := query(ctx, snap, "the activation", sql, pgx.NamedArgs{"uid": uid, "to": q.Month.To}, pgx.RowTo[time.Time])
+	if len(later) > 0 {
+		q.warnings = []string{fmt.Sprintf("--period %s is before %s was activated, in %s", q.Month, q.Subscription, bill.MonthOf(later[0]))}
+	}
+	return err
 }
 
 // resolveUnique refuses a name that several Subscriptions have had.

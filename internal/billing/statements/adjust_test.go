@@ -74,3 +74,10 @@ func TestAdjustChecksTheSubscription(t *testing.T) {
 	f.wantRefusal(err, "CurrencyMismatch "+second.UID)
 	f.want(f.booked(f.adjust(credit("c2", first.UID, "2027-01", -2)), nil), "created true", "credit 2027-01 in 2027-01 -2")
 }
+
+func TestAdjustWarnsOfAMonthBeforeActivation(t *testing.T) {
+	f := newFixture(t)
+	f.subscribe("a", "web", charges{Hour: at("2027-01-10"), Micros: 1}) // Activated on 2027-01-01 at 00:00.
+	f.want(f.adjust(credit("c1", "a/web", "2027-01", -1)).Warnings)
+	f.want(f.adjust(credit("c2", "a/web", "2026-12", -1)).Warnings, "--period 2026-12 is before a/web was activated, in 2027-01")
+}
