@@ -1,6 +1,7 @@
 package finops
 
 import (
+	"cmp"
 	"io"
 	"slices"
 
@@ -53,7 +54,7 @@ func diffResult(d bill.Diff, before, after string) result {
 		value: listDocument[bill.DiffItem]{head: d.Change, items: slices.Values(d.Items)},
 		table: func(w io.Writer) {
 			t := keyTable(d.By, before, after, "CHANGE")
-			for _, item := range d.Items {
+			for _, item := range sortedByName(d) {
 				t.row(append(keyLabels(d.By, item.Keys, d.Names[item.Keys[bill.BySubscription]]), item.Before, item.After, formatDelta(item.Delta))...)
 			}
 			t.row(append(totalLabel(len(d.By)), d.Before, d.After, formatDelta(d.Delta))...)
@@ -68,4 +69,21 @@ func diffResult(d bill.Diff, before, after string) result {
 			}
 		},
 	}
+}
+
+// sortedByName returns the items in table order: Subscriptions by name, then by uid.
+func sortedByName(d bill.Diff) []bill.DiffItem {
+	return slices.SortedFunc(slices.Values(d.Items), func(a, b bill.DiffItem) int {
+		for _, key := range d.By {
+			x, y := a.Keys[key], b.Keys[key]
+			if x == y {
+				continue
+			}
+			if key == bill.BySubscription && d.Names[x] != d.Names[y] {
+				x, y = d.Names[x], d.Names[y]
+			}
+			return cmp.Compare(x, y)
+		}
+		return 0
+	})
 }
