@@ -70,6 +70,11 @@ func TestSetup(t *testing.T) {
 	objects := map[string]resource.Managed{
 		subscription.Name: sub, offering.Name: offer, costjob.Name: job, pricebook.Name: book, finopsprovider.Name: provider,
 	}
+	// Deployments are not watched. If this one came after the PriceBook, the
+	// PricingMounted condition would be written at the next reconcile.
+	if err := c.Create(t.Context(), deployment(ns)); err != nil {
+		t.Fatal(err)
+	}
 	for name, obj := range objects { // Creation order must not matter.
 		if err := c.Create(t.Context(), obj); err != nil {
 			t.Fatalf("cannot create the object of %s: %v", name, err)
@@ -82,9 +87,6 @@ func TestSetup(t *testing.T) {
 			}
 		}
 	})
-	if err := c.Create(t.Context(), deployment(ns)); err != nil {
-		t.Fatal(err)
-	}
 
 	for name, obj := range objects {
 		apitest.Eventually(t, "the object of "+name, func(ctx context.Context) error {
