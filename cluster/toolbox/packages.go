@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"os/exec"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
@@ -36,13 +38,23 @@ var prebuilts = map[string]prebuilt{
 func Installable() []string { return slices.Sorted(maps.Keys(prebuilts)) }
 
 // Install returns the directory of a third-party tool, and unpacks the tool into
-// the cache on first use. It needs no root and starts no service.
+// the cache on first use. It needs no root and starts no service. If that fails, a
+// tool that is a single program is taken from PATH.
 func Install(ctx context.Context, name string, progress io.Writer) (Toolbox, error) {
 	p, ok := prebuilts[name]
 	if !ok {
 		return Toolbox{}, fmt.Errorf("unknown tool %q: use one of %s", name, strings.Join(Installable(), ", "))
 	}
-	return p.cached(ctx, name, progress)
+	box, err := p.cached(ctx, name, progress)
+	if err == nil || len(p.programs) > 1 {
+		return box, err
+	}
+	path, notFound := exec.LookPath(p.programs[0])
+	if notFound != nil {
+		return Toolbox{}, fmt.Errorf("%w; alternatively, put %s on PATH", err, p.programs[0])
+	}
+	_, _ = fmt.Fprintf(progress, "%v; using %s\n", err, path)
+	return Toolbox{Dir: filepath.Dir(path)}, nil
 }
 
 func (p prebuilt) cached(ctx context.Context, name string, progress io.Writer) (Toolbox, error) {
