@@ -37,6 +37,8 @@ var billingRows = map[string]record{
 	},
 }
 
+// billingViolations lists, by constraint name, changes to a valid row that must violate
+// that constraint.
 var billingViolations = map[string][]violation{
 	"cluster_is_named": {
 		{"", "billing_periods", record{"cluster_id": ""}},

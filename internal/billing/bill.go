@@ -17,7 +17,8 @@ type Summary struct {
 	Provisional bill.Sums `json:"provisional"` // The part of Total that may change.
 }
 
-// A Bill lists the Subscriptions with entries and their ancestors in scope, depth first.
+// A Bill lists the Subscriptions that have entries (charges or adjustments), with their
+// ancestors in the selected namespaces, depth first.
 type Bill struct {
 	Summary
 

@@ -10,8 +10,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
 )
 
-// monthTotalsSQL is Entries in one statement. Only Subscriptions that have charges
-// without a currency are read a second time, to split those charges.
+// monthTotalsSQL sums the same charges and adjustments as Snapshot.Entries, in one
+// query. Only Subscriptions that have charges without a currency are read a second time,
+// to split those charges by currency.
 var monthTotalsSQL = `
 WITH adjusted AS (
     SELECT subscription_uid AS uid, currency, amount_micros AS amount

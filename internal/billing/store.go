@@ -1,6 +1,6 @@
-// Package billing reads bills from PostgreSQL. It defines what counts as an entry
-// of a bill, and applies the namespace scope in SQL. It has no dependency on
-// Kubernetes or on an output format.
+// Package billing reads bills from PostgreSQL. It defines which charges and adjustments,
+// together called entries, belong on a bill, and filters them by namespace in SQL. It
+// has no dependency on Kubernetes or on an output format.
 package billing
 
 import (

@@ -47,9 +47,9 @@ func (s *Snapshot) Resolve(ctx context.Context, subscription string) (Match, err
 	return holders[0], nil
 }
 
-// Subtree returns a Subscription and its descendants in the order of bill.Arrange,
-// or every Subscription if the argument is empty. It includes released ones and does
-// not descend through one that is out of scope. Its errors are those of Resolve.
+// Subtree returns a Subscription and its descendants in the order of bill.Arrange, or
+// every Subscription if the argument is empty. It includes deleted ones and does not
+// descend through one that is out of scope. Its errors are those of Resolve.
 func (s *Snapshot) Subtree(ctx context.Context, subscription string) ([]bill.Subscription, error) {
 	all, err := collect(ctx, s, "the Subscriptions", subscriptionsSQL, s.Args(), pgx.RowToStructByPos[bill.Subscription])
 	if err != nil {

@@ -10,7 +10,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// GateSubscription converts a Subscription to the type of package gate.
+// GateSubscription converts a Subscription to the input of package gate, which decides
+// when Subscriptions activate and deactivate.
 func GateSubscription(s *v1alpha1.Subscription) gate.Subscription {
 	g := gate.Subscription{
 		UID:      string(s.UID),

@@ -20,8 +20,8 @@ func (s *scan) addProblem(id entry.ID, p *problem.Error) {
 	s.result.Problems = append(s.result.Problems, Problem{ID: id, Reason: p.Reason, Message: p.Message})
 }
 
-// countMisses resets the count of each version found and, after a complete scan,
-// increases that of each missing one.
+// countMisses updates how many consecutive scans have not found each version. It resets
+// the count of those found and, after a complete scan, increases the others.
 func (s *scan) countMisses(increment func(Record) int) {
 	for id, present := range s.present {
 		record := s.records[id]

@@ -83,6 +83,7 @@ type tagged struct{ component, tag string }
 
 func taggedOf(id entry.ID) tagged { return tagged{id.Component, ocm.Tag(id.Version)} }
 
+// A scan holds the state of one call of Scan or Refresh.
 type scan struct {
 	registry  Registry
 	options   Options

@@ -35,6 +35,7 @@ func newFixture(t *testing.T, options registrytest.Options) *fixture {
 	return f
 }
 
+// push uploads the component id, given as name:version, and returns its digest.
 func (f *fixture) push(subPath, id string, references ...string) string {
 	for i := range references {
 		references[i] = domain + references[i]
@@ -47,6 +48,7 @@ func (f *fixture) run() {
 	f.last = Scan(f.t.Context(), f.proxy.Client, f.options, f.last.Records)
 }
 
+// scan runs a scan and compares its summary with want. No arguments expect no change.
 func (f *fixture) scan(want ...string) {
 	f.t.Helper()
 	f.run()
@@ -84,6 +86,8 @@ func summary(result Result) (lines []string) {
 	return lines
 }
 
+// A new version costs a GET of its manifest and two of blobs. An unchanged one costs a
+// HEAD.
 func TestRequestCounts(t *testing.T) {
 	f := newFixture(t, registrytest.Options{Auth: true})
 	f.push("", "app:v1", "lib:v2+fips")
@@ -104,6 +108,8 @@ func TestRequestCounts(t *testing.T) {
 	check.Equal(t, f.last.Records[0].ManifestDigest, digest)
 }
 
+// Without a repository listing, a scan follows references from the configured
+// components.
 func TestRecursionWithoutListing(t *testing.T) {
 	f := newFixture(t, registrytest.Options{})
 	f.options.SubPath, f.options.Components = "/sub/", []string{domain + "app"}
@@ -136,6 +142,8 @@ func body(text string) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, text) }
 }
 
+// A version is "missing" after one complete scan without it, and "removed" after two.
+// Scans with a failed request do not count.
 func TestRemoval(t *testing.T) {
 	f := newFixture(t, registrytest.Options{})
 	f.push("", "app:v1")
@@ -169,6 +177,8 @@ func TestRemoval(t *testing.T) {
 	f.scan()
 }
 
+// A version that exists under several prefixes keeps its recorded one until it is
+// deleted there.
 func TestSubPaths(t *testing.T) {
 	f := newFixture(t, registrytest.Options{})
 	f.push("b", "app:v1")
@@ -186,6 +196,7 @@ func TestSubPaths(t *testing.T) {
 	check.Equal(t, f.last.Records[0].SubPath, "a")
 }
 
+// Both versions have the OCI tag v1-a.build-b, so the second replaces the first.
 func TestVersionsWithOneTag(t *testing.T) {
 	f := newFixture(t, registrytest.Options{})
 	f.push("", "app:v1-a+b")
@@ -237,6 +248,8 @@ func TestCanceledScanIsIncomplete(t *testing.T) {
 	check.Equal(t, Scan(ctx, emptyRegistry{}, Options{}, nil).Complete, false)
 }
 
+// A scan resolves image tags without contacting other hosts, and renders a Helm values
+// template of up to 256 KiB.
 func TestResourcesAndValues(t *testing.T) {
 	f := newFixture(t, registrytest.Options{})
 	foreign, alias := f.registry.Proxy(t), f.registry.Proxy(t)

@@ -15,8 +15,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
 )
 
-// maxUnclaimed is the share of a meter above which unclaimed usage draws a warning.
-// Some is normal, because system workloads have no Subscription.
+// maxUnclaimed is the share of a resource's usage that may belong to no Subscription
+// without a warning. Some is normal, because system workloads have no Subscription.
 const maxUnclaimed = 0.5
 
 const claimsSQL = `

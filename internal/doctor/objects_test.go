@@ -11,6 +11,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
+// A deleted Subscription keeps its finalizer until the collector, here a daily one, has
+// charged it and the Offering's minimum term has passed. The check warns only if it
+// takes longer. age is the time since the deletion.
 func TestStuckDeletions(t *testing.T) {
 	deleted := metav1.Date(2027, time.January, 1, 0, 0, 0, 0, time.UTC)
 	offering := &v1alpha1.Offering{ObjectMeta: metav1.ObjectMeta{Name: "ten-days"}}

@@ -13,7 +13,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// records is what the controller's decisions take from the database.
+// records holds the database state that the controller uses to decide whether to
+// deactivate a Subscription. rules are its flags, and terms the stored Offering specs.
 type records struct {
 	rules    gate.Rules
 	hasRules bool

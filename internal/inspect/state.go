@@ -18,7 +18,7 @@ import (
 )
 
 // state is everything that decides the impact of a deletion. It covers the whole
-// cluster, because a cascade crosses namespaces.
+// cluster, because Subscriptions in other namespaces can depend on the deleted one.
 type state struct {
 	records
 
@@ -60,7 +60,8 @@ func (s *state) loadPrices(ctx context.Context, from client.Reader) error {
 	return nil
 }
 
-// inputs returns the input of gate.Decide for each of s.subscriptions.
+// inputs returns the input of gate.Decide, the controller's activation and deactivation
+// logic, for each of s.subscriptions.
 func (s *state) inputs(now time.Time) []gate.Input {
 	inputs := make([]gate.Input, len(s.subscriptions))
 	for i := range inputs {

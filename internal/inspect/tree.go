@@ -20,7 +20,7 @@ const (
 	Deleting bill.State = "deleting"
 )
 
-// A Node is a Subscription object in its family.
+// A Node is a Subscription object in the tree that spec.parent forms.
 type Node struct {
 	bill.Subscription
 

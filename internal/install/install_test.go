@@ -58,6 +58,8 @@ func TestApplyCRDsRejectsOtherFiles(t *testing.T) {
 	}
 }
 
+// The patch of "denied" fails, which must not stop the others. "raced" gets another
+// controller's finalizer just before its patch, and must keep it.
 func TestRemoveFinalizers(t *testing.T) {
 	kubectl := mustKubectl(t)
 	kubectl("create", "-f", "testdata/finalizers.yaml")

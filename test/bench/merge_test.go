@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
+// A partial benchmark run replaces only its own results in the published report.
 func TestMerge(t *testing.T) {
 	// A run is identified by its day, which is also its scale and all its ratios.
 	run := func(day int, ids ...string) *Report {

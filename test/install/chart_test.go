@@ -17,6 +17,8 @@ import (
 
 const allFeatures = "--set=networkPolicy.enabled=true,serviceMonitor.enabled=true,prometheusRule.enabled=true,opencost.tenantOperator=true"
 
+// The chart must render the same objects as the plain manifests, apart from Helm's
+// labels, the pod annotations and the name of the certificate's Secret.
 func TestChartMatchesPlainManifests(t *testing.T) {
 	want := parse(t,
 		strings.ReplaceAll(kustomize(t, "cluster/install/cert-manager"), "webhook-server-cert", "finops-operator-serving-cert"),
@@ -61,6 +63,7 @@ func TestChartNamespaces(t *testing.T) {
 	}
 }
 
+// The CA bundle of each of the three webhooks must verify the generated certificate.
 func TestChartCertificate(t *testing.T) {
 	o := render(t, "--namespace=billing")
 	decode := func(key, path string) []byte {
@@ -79,6 +82,7 @@ func TestChartCertificate(t *testing.T) {
 	}
 }
 
+// The settings in testdata/values.yaml must reach the rendered objects.
 func TestChartValues(t *testing.T) {
 	o := render(t, "--values=testdata/values.yaml")
 	for name, want := range map[string]string{

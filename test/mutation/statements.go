@@ -1,6 +1,8 @@
 package main
 
-// statementMutants covers closing a month and adjustments.
+// statementMutants returns deliberate bugs in month-end billing that the tests must
+// catch. A statement is a month's invoice, and its cut-off the last hour that it bills.
+// A re-rating corrects a month's prices.
 func statementMutants() []mutant {
 	const core, dir = "internal/finops/statement", "internal/billing/statements"
 	return []mutant{

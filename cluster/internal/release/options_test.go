@@ -5,6 +5,7 @@ import (
 	"testing"
 )
 
+// Invalid make variables get an error that shows the fix and never repeats a password.
 func TestValidate(t *testing.T) {
 	const version, registry = "v1.2.3", "registry.example.org/finops"
 	cases := map[string]struct{ version, registry, platforms, wantError string }{

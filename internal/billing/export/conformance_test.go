@@ -58,7 +58,8 @@ func readRules(t *testing.T) *ruleModel {
 	return &model
 }
 
-// Versions 1.3 and 1.4 are checked against the rules of 1.2 too.
+// Exported rows must pass the published validation rules of FOCUS 1.2, the FinOps
+// Foundation's cost format. Versions 1.3 and 1.4 are checked against the same rules.
 func TestConformanceFOCUSRules(t *testing.T) {
 	model, all := readRules(t), samples(t)
 	for _, version := range focus.Versions() {
@@ -101,6 +102,8 @@ func TestConformanceFOCUSRules(t *testing.T) {
 	})
 }
 
+// DuckDB, an independent reader, must find the same values in the Parquet export as in
+// the CSV export.
 func TestConformanceParquetInDuckDB(t *testing.T) {
 	duckdb, dir := tooltest.Path(t, "duckdb"), t.TempDir()
 	query := func(sql string) []record {

@@ -1,5 +1,6 @@
-// Package export streams the entries of a billing month as a FOCUS dataset in CSV
-// or Parquet. It holds the rows of one Subscription in memory at a time.
+// Package export streams a month's charges and adjustments as CSV or Parquet, in the
+// format of the FinOps Open Cost and Usage Specification (FOCUS). It holds the rows of
+// one Subscription in memory at a time.
 package export
 
 import (

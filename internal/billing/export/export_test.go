@@ -19,6 +19,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
 
+// TestReleasedDatabase exports a database that the previous release wrote. Amounts
+// without a decimal point are micros, millionths of the currency.
 func TestReleasedDatabase(t *testing.T) {
 	db := billingtest.Released(t)
 	closeMonth(t, db, statements.CloseRequest{Issuer: "Platform"})
@@ -93,6 +95,9 @@ func oneSubscription(t *testing.T) (*billingtest.DB, billingtest.Subscription) {
 // EUR gets floor(4.5) and USD the rest.
 const twoBooks = `{"books":[{"currency":"EUR","unitPriceMicros":3,"quantity":"1.5"},{"currency":"USD","unitPriceMicros":5,"quantity":"0.5"}]}`
 
+// Charges are summed per meter, currency and unit price. At 3 micros in EUR, that is 3 +
+// 3 + 4 + 4 = 14. The first two rows round the invoice totals, 17 and 3 micros, to zero
+// cents.
 func TestSums(t *testing.T) {
 	db, web := oneSubscription(t)
 	db.Charge(web,
@@ -114,6 +119,8 @@ func TestSums(t *testing.T) {
 		"SkuMeter", "BillingCurrency", "ListUnitPrice", "PricingQuantity", "BilledCost", "InvoiceId", "InvoiceDetailId"))
 }
 
+// A January charge that is still provisional when January is closed is exported with
+// February, as a correction.
 func TestLateCharges(t *testing.T) {
 	db, web := oneSubscription(t)
 	db.Charge(web, billingtest.Charge{Hour: at("2027-01-31T22"), Micros: 1e6}, billingtest.Charge{Hour: at("2027-01-31T23"), Micros: 1e6, Provisional: true})
@@ -143,6 +150,8 @@ func wantRefusal(t *testing.T, db *billingtest.DB, month bill.Period, text strin
 	}
 }
 
+// A fee without a currency blocks the export of its own namespace until closing the
+// month assigns one.
 func TestUnknownCurrency(t *testing.T) {
 	db, web := oneSubscription(t)
 	db.Charge(web, billingtest.Charge{Hour: january.From, Hours: 744, Micros: 1e6}) // Sorts first, and exceeds the output buffer.
@@ -154,6 +163,7 @@ func TestUnknownCurrency(t *testing.T) {
 	wantEqual(t, "rows", []string{"2.000000|CHF"}, project(exportRows(t, db, export.Request{}, "b"), "BilledCost", "BillingCurrency"))
 }
 
+// A charge that is inserted into an already billed hour fails the export.
 func TestChargesDifferFromStatement(t *testing.T) {
 	db, web := oneSubscription(t)
 	db.Charge(web, billingtest.Charge{Hour: january.From, Micros: 1e6})
@@ -165,6 +175,7 @@ func TestChargesDifferFromStatement(t *testing.T) {
 	}
 }
 
+// CSV prefixes an apostrophe to text that a spreadsheet would run. Parquet does not.
 func TestFormulasStayText(t *testing.T) {
 	db := billingtest.New(t)
 	texts := []string{"=1+1", "+1", "-x", "@SUM(A1)", "  =1", "\t1", "\n1", "\r1", `=",=1`}

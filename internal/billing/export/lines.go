@@ -12,7 +12,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 )
 
-// A line is a line of an issued statement.
+// A line is one item of a statement, the invoice of a namespace for a closed month.
+// Exact and Rounded are its amount before and after rounding to the currency's minor
+// unit.
 type line struct {
 	Serial     int64         `json:"serial"`
 	Position   int           `json:"line"`

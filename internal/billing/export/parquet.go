@@ -27,6 +27,7 @@ const (
 	batchRows = 64
 )
 
+// A parquetEncoder writes export rows as a Parquet file.
 type parquetEncoder struct {
 	writer  *parquet.GenericWriter[any]
 	columns []focus.Column

@@ -14,7 +14,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 )
 
-// A resource collects what is exported for one Subscription, in any order.
+// A resource collects what is exported for one Subscription, in any order. The name is
+// that of the export format, FOCUS, for the thing that is billed.
 type resource struct {
 	uid         uuid.UUID
 	versions    map[int64]*focus.Subscription
@@ -23,6 +24,7 @@ type resource struct {
 	lines       []*line
 }
 
+// A version is the Subscription's metadata as stored at one point in time.
 type version struct {
 	ID        int64             `json:"id"`
 	Namespace string            `json:"namespace"`
@@ -33,6 +35,7 @@ type version struct {
 	Labels    map[string]string `json:"labels"`
 }
 
+// An adjustment is a credit or correction that is billed in addition to the charges.
 type adjustment struct {
 	ID       string        `json:"id"`
 	Item     int           `json:"item"`

@@ -36,7 +36,8 @@ type selection struct {
 	numbers  map[account]string // Statement numbers.
 }
 
-// An account has at most one statement per month.
+// An account is a namespace and a currency. It gets at most one statement (invoice) per
+// month.
 type account struct{ namespace, namespaceUID, currency string }
 
 func selectMonth(ctx context.Context, snap *billing.Snapshot, month bill.Period) (*selection, error) {

@@ -118,8 +118,9 @@ func resolveUnique(ctx context.Context, snap *billing.Snapshot, subscription str
 		"%d Subscriptions have had this name. Give the uid instead: the newest is %s, and bill -o json shows the others.", match.Holders, match.UID)})
 }
 
-// refersTo reports whether a reference can mean the Subscription with the given uid.
-// A name matches every holder, so that a retry succeeds after the name was reused.
+// refersTo reports whether a reference can mean the Subscription with the given uid. A
+// name matches every Subscription that has had it, so that a retry succeeds after the
+// name was reused.
 func refersTo(ctx context.Context, snap *billing.Snapshot, subscription, uid string) (bool, error) {
 	match, err := snap.Resolve(ctx, subscription)
 	if err != nil || match.Holders == 1 {

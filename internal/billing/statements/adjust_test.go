@@ -23,6 +23,9 @@ func (f fixture) reverse(id, target string) (statements.BookingResult, error) {
 	return statements.Reverse(f.t.Context(), f.Store, statements.ReverseRequest{Booking: booking(id), Reverses: target})
 }
 
+// A credit for January is billed in January while that month is open, and in February
+// afterwards. Repeating a request is a no-op, but reusing its id with other arguments is
+// an error. Amounts are micros, millionths of the currency.
 func TestAdjustAndReverse(t *testing.T) {
 	f := newFixture(t)
 	web := f.subscribe("a", "web", charges{Hour: at("2027-01-10"), Micros: 3100000})
@@ -60,6 +63,8 @@ func TestAdjustAndReverse(t *testing.T) {
 	f.want(f.differences())
 }
 
+// After a Subscription's name is reused, a retry still succeeds, but a new credit needs
+// a uid and a currency in which that Subscription was charged.
 func TestAdjustChecksTheSubscription(t *testing.T) {
 	f := newFixture(t)
 	first := f.subscribe("a", "web", charges{Hour: at("2027-01-10"), Micros: 1})

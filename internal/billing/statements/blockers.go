@@ -28,7 +28,8 @@ const (
 // because a dropped month with an adjustment would otherwise block every later close.
 var Waivable = []string{ReasonChargesNotFinal, ReasonHoursMissing, ReasonChargedTwice, ReasonMixedCurrencies, bill.ReasonDataDropped}
 
-// check collects all blockers and warnings.
+// check collects all warnings and all blockers, the reasons why the month cannot be
+// closed.
 func (d *draft) check(ctx context.Context, snap *billing.Snapshot, earlierOpen []time.Time, unbilled []chargeSum) error {
 	if earliest := d.Month.To.Add(d.Grace); d.Now.Before(earliest) {
 		d.blockf(ReasonMonthNotOver, d.Month.String(), "The month can be closed from %s: its end plus --grace %s.", earliest.Format(time.RFC3339), d.Grace)

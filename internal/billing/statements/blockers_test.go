@@ -24,6 +24,10 @@ func (f fixture) tampered(sql string, check func(*billing.Snapshot)) {
 	check(snap)
 }
 
+// Each case edits a database in which January is complete, and expects a blocker: a
+// reason why the month cannot be closed. Allowing that reason must clear it.
+// allocation_hours has the collection state of each hour, and subscription_watermarks
+// each Subscription's last final hour.
 func TestBlockers(t *testing.T) {
 	const (
 		platform = " subscription_uid IN (SELECT uid FROM subscriptions WHERE name = 'acme-platform')"
@@ -71,6 +75,7 @@ func TestBlockers(t *testing.T) {
 	f.want(reasons(f.close(closeRequest("2027-01")).Warnings), "NoUsage 2027-01-20T10")
 }
 
+// A close with several problems reports all of them and writes nothing.
 func TestRefusalListsEveryReason(t *testing.T) {
 	f := newFixture(t)
 	f.subscribe("a", "web",

@@ -74,8 +74,9 @@ func sumLate(ctx context.Context, snap *billing.Snapshot, month bill.Period) ([]
 	return sumHours(ctx, snap, late, false)
 }
 
-// billable returns the final charges that precede their Subscription's first
-// provisional hour. A cut-off beyond that hour would skip it permanently.
+// billable returns the final charges that precede their Subscription's first provisional
+// hour. The next close starts after the last hour billed, so billing a later hour would
+// skip the provisional one permanently.
 func billable(ctx context.Context, snap *billing.Snapshot, sums []chargeSum) ([]chargeSum, error) {
 	final, shortened := spansOf(sums, isFinal), spans{}
 	for uid, provisional := range spansOf(sums, isProvisional) {

@@ -12,6 +12,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 )
 
+// TestCloseReleasedData issues January's statements (invoices) from a database that the
+// previous release wrote. Each expected line has the exact amount in micros, millionths
+// of the currency, and then the rounded amount.
 func TestCloseReleasedData(t *testing.T) {
 	f := released(t)
 	first := f.close(closeRequest("2027-01"))
@@ -42,12 +45,14 @@ func TestCloseReleasedData(t *testing.T) {
 		t.Errorf("created: %t, then %t; -first, +repeated:\n%s", first.Created, again.Created, diff)
 	}
 
-	// labs-support was released on 1 February. Its last monthly fee is dated 28 February.
+	// labs-support was deleted on 1 February. Its last monthly fee is dated 28 February.
 	february := lines(f.close(closeRequest("2027-02", statements.ReasonChargesNotFinal, statements.ReasonHoursMissing)))
 	f.want(february[len(february)-1:], "4 acme-labs/labs-support 2027-02 subscription 300000000 EUR")
 	f.want(f.differences())
 }
 
+// The amounts are powers of two, so each sum identifies its charges: January's late
+// hours are 2 + 4 = 6.
 func TestLateChargesGoOnTheNextStatement(t *testing.T) {
 	f := newFixture(t)
 	f.subscribe("a", "web",
@@ -75,6 +80,8 @@ func TestLateChargesGoOnTheNextStatement(t *testing.T) {
 	f.want(f.differences())
 }
 
+// Subscriptions with and without a recorded namespace uid get separate statements. The
+// issuer carries over from the previous close.
 func TestAccountsAndIssuer(t *testing.T) {
 	const namespaceUID = "aaaaaaaa-0000-4000-8000-000000000000"
 	f := newFixture(t)
@@ -103,6 +110,8 @@ func TestAccountsAndIssuer(t *testing.T) {
 	}
 }
 
+// XXX marks a charge without a single currency. Such usage is split by PriceBook, and
+// such a fee takes the assumed currency.
 func TestCloseSplitsAndAssumesCurrencies(t *testing.T) {
 	f := newFixture(t)
 	// 0.5 × 3 EUR micros rounds down to 1, which leaves 3 of the row's 4 for USD.
@@ -123,6 +132,7 @@ func TestCloseSplitsAndAssumesCurrencies(t *testing.T) {
 	f.want(f.differences())
 }
 
+// January's charges can be dropped only once all are billed. Its statement remains.
 func TestStatementsOutliveRetention(t *testing.T) {
 	f := newFixture(t)
 	dropJanuary := func() []string {

@@ -10,7 +10,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/statement"
 )
 
-// A draft is everything that closing an open month would store.
+// A draft is everything that closing an open month would store: the statements
+// (invoices) and each Subscription's cut-off, the last hour that they bill.
 type draft struct {
 	CloseRequest
 	directory

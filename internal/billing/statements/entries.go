@@ -12,7 +12,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/statement"
 )
 
-// A directory names the Subscriptions and accounts of entries.
+// A directory looks up the Subscription and the namespace to which a charge or an
+// adjustment is billed.
 type directory struct {
 	versions      map[int64]*bill.Version
 	namespaceUIDs map[string]statement.Optional // By Subscription uid.

@@ -22,7 +22,7 @@ var (
 	linesSQL string
 )
 
-// A Filter selects statements. Unset fields match all.
+// A Filter selects statements, the invoices of closed months. Unset fields match all.
 type Filter struct {
 	Number string
 	Month  bill.Period

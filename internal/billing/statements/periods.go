@@ -14,7 +14,8 @@ import (
 //go:embed sql/open_months.sql
 var openMonthsSQL string
 
-// A closing is a row of billing_periods.
+// A closing records that a month was closed, that is, invoiced. It is a row of
+// billing_periods.
 type closing struct {
 	Period          time.Time
 	Issuer          string

@@ -16,8 +16,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// wantBilledOnce compares all lines with all charges and adjustments, without using
-// the cut-offs.
+// wantBilledOnce compares all invoice lines with all charges and adjustments. It does
+// not use the code's own record of which hours were billed.
 func (f fixture) wantBilledOnce() {
 	f.t.Helper()
 	const sum = `SELECT concat_ws(' ', uid, month, item, currency, sum(micros)) FROM (%s) AS e (uid, month, item, currency, micros)

@@ -16,7 +16,8 @@ import (
 //go:embed sql/later_reratings.sql
 var laterReratingsSQL string
 
-// A ReverseRequest undoes an earlier booking.
+// A ReverseRequest undoes an earlier adjustment, such as a credit, by booking the
+// opposite amount.
 type ReverseRequest struct {
 	Booking
 

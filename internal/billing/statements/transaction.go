@@ -50,7 +50,8 @@ var errStaleSnapshot = errors.New("the previous holder of the billing lock commi
 // the wait, so lock compares it with a second connection and may return errStaleSnapshot.
 // A session lock would avoid that, but is unsafe behind a transaction pooler.
 func lock(ctx context.Context, store *billing.Store, tx pgx.Tx) error {
-	// Every holder that writes adds a row to one of these append-only tables.
+	// Every transaction that writes under the lock adds a row to one of these append-only
+	// tables.
 	const countWrites = "SELECT (SELECT count(*) FROM billing_periods WHERE cluster_id = $1) + (SELECT count(*) FROM adjustments WHERE cluster_id = $1)"
 	var visible, committed int64
 	err := tx.QueryRow(ctx, countWrites+" FROM pg_advisory_xact_lock(hashtext('finops_billing'), hashtext($1))", store.ClusterID).Scan(&visible)

@@ -53,7 +53,7 @@ func Verify(ctx context.Context, store *billing.Store, q audit.Request) (Verific
 	return v, err
 }
 
-// A closeCheck verifies one close.
+// A closeCheck verifies the statements (invoices) of one closed month.
 type closeCheck struct {
 	closing
 

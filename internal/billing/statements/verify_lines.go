@@ -17,8 +17,8 @@ import (
 //go:embed sql/covered_hours.sql
 var coveredHoursSQL string
 
-// A lineID identifies a line within a close. It omits the namespace uid, which may
-// have been recorded since.
+// A lineID identifies an invoice line within a closed month. It omits the namespace uid,
+// which may have been recorded after the month was closed.
 type lineID struct {
 	statement.LineKey
 

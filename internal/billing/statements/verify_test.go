@@ -6,6 +6,9 @@ import (
 	"testing"
 )
 
+// Each case corrupts the billing tables and expects Verify to report it. Statements
+// (invoices) 1 and 2 are January's, and 3 and 4 February's. Statement 2 bills 3 × 5000 =
+// 15000 micros, or 0.015 EUR, which rounds to 20000.
 func TestVerifyFindsTampering(t *testing.T) {
 	f := newFixture(t)
 	for _, namespace := range []string{"a", "b"} {

@@ -40,6 +40,7 @@ func jsonObjects(t *testing.T) []string {
 	return objects
 }
 
+// Equivalent encodings of a price file parse to the same prices.
 func TestParsePricesIgnoresLayout(t *testing.T) {
 	utf16, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(unchanged)
 	for name, file := range map[string]string{
@@ -56,6 +57,7 @@ func TestParsePricesIgnoresLayout(t *testing.T) {
 	}
 }
 
+// Each invalid price file is keyed by a part of its expected error.
 func TestParsePricesNamesTheMistake(t *testing.T) {
 	for want, file := range map[string]string{
 		"no PriceBook or Offering":            "",

@@ -41,8 +41,9 @@ type repricer struct {
 	firstKept string
 }
 
-// repriceDay adds a day, or a part of one, to the result. Only Subscriptions whose
-// daily sums are not reproduced are compared hour by hour.
+// repriceDay adds a day, or a part of one, to the result. Charges are "reproduced" if
+// recomputing them at the original prices gives the stored amounts. Only Subscriptions
+// whose daily sums are not reproduced are compared hour by hour.
 func (r *repricer) repriceDay(ctx context.Context, day bill.Period) error {
 	differing, err := r.reprice(ctx, day, r.subscriptions, r.uids)
 	if err != nil || len(differing) == 0 {

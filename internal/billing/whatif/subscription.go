@@ -67,7 +67,8 @@ func (s *subscription) reproduced() bool {
 	return !slices.ContainsFunc(s.lines, func(l line) bool { return l.stored != l.computed[original] })
 }
 
-// addStored adds a sum of final charges. If their price stays, it counts on both sides.
+// addStored adds a sum of final charges. If the proposal does not change their price,
+// the sum is also taken as the result at both the original and the proposed prices.
 func (s *subscription) addStored(hours storedRange, sum charge.Row) error {
 	reprice := hours.offering.repriceUsage
 	if sum.Source == pricing.MeterSubscription {
@@ -106,7 +107,8 @@ func (s *subscription) selectHour(start, end time.Time) {
 	s.usage.Reset()
 }
 
-// priceHour adds the charges of the selected hour at the prices of one side.
+// priceHour adds the charges of the selected hour at the original or the proposed
+// prices.
 func (s *subscription) priceHour(calculator *charge.Calculator, start time.Time, at side) error {
 	meter := pricing.MeterSubscription
 	add := func(currency string, amount money.Micros) error {

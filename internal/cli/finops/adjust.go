@@ -10,6 +10,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/statement"
 )
 
+// newAdjustCommand returns "kubectl finops adjust". Final charges are immutable, so a
+// bill is corrected with a separate signed amount, an adjustment.
 func newAdjustCommand(o *options) *cobra.Command {
 	var period, amount, reverse string
 	var q statements.AdjustRequest

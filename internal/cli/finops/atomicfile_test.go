@@ -12,6 +12,8 @@ import (
 	"testing"
 )
 
+// A failed write changes nothing, a pipe is written directly, and a write through a
+// symbolic link replaces its target and keeps the permissions.
 func TestWriteFileAtomically(t *testing.T) {
 	dir := t.TempDir()
 	file, link := filepath.Join(dir, "file"), filepath.Join(dir, "link")

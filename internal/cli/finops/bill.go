@@ -94,6 +94,8 @@ func (f billFlags) parsePeriod(given func(flag string) bool, now time.Time) (bil
 	return bill.Period{From: from.From, To: to.From}, nil
 }
 
+// billResult formats a bill as a tree. OWN is a Subscription's own amount, and SUBTREE
+// includes its descendants.
 func billResult(b billing.Bill) result {
 	return result{
 		value: listDocument[bill.Item]{head: b.Summary, items: slices.Values(b.Items)},
@@ -117,6 +119,7 @@ func billResult(b billing.Bill) result {
 	}
 }
 
+// groupedResult formats a bill with one row per combination of the --by keys.
 func groupedResult(b billing.GroupedBill, keys []bill.Key) result {
 	groups := b.Items.Groups()
 	return result{

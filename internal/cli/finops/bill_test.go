@@ -11,7 +11,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
 
-// The figures are plain SQL sums over the database of the release.
+// The expected totals come from plain SQL sums over a database that the previous release
+// wrote. They are in micros, millionths of the currency.
 func TestBillOfReleasedDatabase(t *testing.T) {
 	dsn := billingtest.Released(t).DSN
 	run := func(args string) string { return runPlugin(t, dsn, strings.Fields(args)...).wantCode(t, 0).stdout }
@@ -44,6 +45,8 @@ TOTAL       182.46 EUR   302.28 EUR   +119.82 EUR
 	}
 }
 
+// The tree is a/root (11 - 1 EUR), b/db (4 EUR and 5 USD), a/backup (3 EUR). With -n a,
+// b/db is hidden and a/backup becomes a root.
 func TestBillTreeInScope(t *testing.T) {
 	db := billingtest.New(t)
 	hour := billingtest.At("2027-02")
@@ -79,6 +82,8 @@ func TestBillTreeInScope(t *testing.T) {
 	runPlugin(t, db.DSN, "bill", "-n", "a", "--subscription", middle.UID).wantCode(t, exitFailed)
 }
 
+// A reused name selects the newest Subscription, and the uid of a restored copy selects
+// its original. 320 is that Subscription's 20 plus its child's 300.
 func TestBillFindsRestoredAndReusedNames(t *testing.T) {
 	const restoredUID = "aaaaaaaa-0000-4000-8000-000000000000"
 	db := billingtest.New(t)
@@ -96,6 +101,8 @@ func TestBillFindsRestoredAndReusedNames(t *testing.T) {
 	}
 }
 
+// --assume-currency applies only to the charges that the close billed. Later ones stay
+// in XXX, the code for "no currency".
 func TestBillUsesCurrencyAssumedByClose(t *testing.T) {
 	db := billingtest.New(t)
 	s := db.Subscription(billingtest.Subscription{Namespace: "a", Name: "web"})
@@ -112,6 +119,7 @@ func TestBillUsesCurrencyAssumedByClose(t *testing.T) {
 	wantEqual(t, bill.Sums{"SEK": 5e6, "XXX": 2e6}, readBill(t, db, "--period=2027-01").Total)
 }
 
+// A month that retention has dropped is an error, not a bill of zero.
 func TestBillRefusesDroppedMonth(t *testing.T) {
 	db := billingtest.Released(t)
 	for _, change := range []string{
@@ -129,6 +137,7 @@ func TestBillRefusesDroppedMonth(t *testing.T) {
 	}
 }
 
+// A label must not act as a spreadsheet formula or a terminal escape sequence.
 func TestBillShowsLabelsAsText(t *testing.T) {
 	db := billingtest.New(t)
 	s := db.Subscription(billingtest.Subscription{Namespace: "a", Name: "web", Labels: map[string]string{"team": "=1\x1b[2J\u202e"}})

@@ -35,7 +35,8 @@ func (o *options) maxAmount() (money.Micros, error) {
 	return money.Micros(limit), nil
 }
 
-// runBooking validates a request before it connects, then books it and prints the rows.
+// runBooking validates a request for an adjustment, such as a credit, before it
+// connects. It then stores the adjustment and prints its rows.
 func runBooking[Q interface{ Validate() error }](
 	ctx context.Context, o *options, q Q, book func(context.Context, *billing.Store, Q) (statements.BookingResult, error),
 ) error {

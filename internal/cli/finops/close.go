@@ -14,6 +14,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
 )
 
+// newCloseCommand returns "kubectl finops close", which turns a month's charges into
+// immutable invoices, called statements.
 func newCloseCommand(o *options) *cobra.Command {
 	var period string
 	var q statements.CloseRequest

@@ -55,6 +55,9 @@ func conditionYAML(conditionType, status, reason, message string) string {
 	return "conditions: [{type: " + conditionType + ", status: '" + status + "', reason: " + reason + ", message: '" + message + "', lastTransitionTime: '2027-01-01T00:00:00Z'}]"
 }
 
+// TestTreeAndImpactInScope runs tree and impact on a parent with three children, one of
+// them in another namespace. The daily fee is 24.00, so two days cost 48.00 and
+// February's 28 days 672.00. The closing fee is the fee for the last day.
 func TestTreeAndImpactInScope(t *testing.T) {
 	const (
 		root   = "offeringRef: {namespace: a, name: o}"

@@ -10,6 +10,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
 
+// Namespace a has 48 final hours on two days, and a provisional hour on a third.
+// Namespace b has a fee without a currency, which makes -A fail. No failed export may
+// change the output file.
 func TestExport(t *testing.T) {
 	db := billingtest.New(t)
 	start := billingtest.At("2027-01")

@@ -14,6 +14,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/inspect"
 )
 
+// newImpactCommand returns "kubectl finops impact". A closing fee is the fee for the
+// period in which a Subscription is deactivated; it is charged in full.
 func newImpactCommand(o *options) *cobra.Command {
 	return &cobra.Command{
 		Use:     "impact SUBSCRIPTION...",

@@ -23,8 +23,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/providertest"
 )
 
-// No fee has a boundary during the deletions on January 31, so the amounts do not
-// depend on the speed of the machine.
+// No fee period ends during the deletions on January 31, so the amounts do not depend on
+// the speed of the machine.
 var impactOfferings = map[string]string{
 	"node":     dailyFee,
 	"monthly":  "pricing: {subscriptionFee: {tickAlignment: MonthBoundary, period: '1', priceMicros: 300000000}}",
@@ -42,7 +42,8 @@ func TestConformanceImpactMatchesController(t *testing.T) {
 	}
 }
 
-// An impactRun deletes members of random families under the real controller and collector.
+// An impactRun deletes members of random families (trees of Subscriptions), and compares
+// the preview of the impact command with what the real controller and collector then do.
 type impactRun struct {
 	*providertest.Installation
 

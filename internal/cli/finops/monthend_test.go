@@ -99,6 +99,8 @@ func TestMonthEndGuide(t *testing.T) {
 	}
 }
 
+// A fee of 0.335 and a credit of 1.50 total -1.165, which rounds to -1.17. The issuer
+// "=1+1" checks that CSV escapes formulas.
 func TestMonthEndOutput(t *testing.T) {
 	db := billingtest.New(t)
 	web := db.Subscription(billingtest.Subscription{Namespace: "acme", Name: "acme-web"})
@@ -132,6 +134,8 @@ func TestMonthEndOutput(t *testing.T) {
 	wantEqual(t, "default-000001,2027-01,2027-02-03T12:00:00Z,'=1+1,acme,,EUR,2,acme-web,"+web.UID+",2027-01,credit,,c1,catalogue/standard,-1.500000,-1.50", records[2])
 }
 
+// A re-rating books the difference that other prices make to a month, minus what earlier
+// re-ratings booked. Amounts are micros, millionths of the currency.
 func TestRerateReplacesEarlierReratings(t *testing.T) {
 	db := billingtest.Released(t)
 	enterPriceDirectory(t)

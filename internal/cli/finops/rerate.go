@@ -9,6 +9,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
 )
 
+// newRerateCommand returns "kubectl finops rerate". Final charges are immutable, so it
+// bills a price correction as separate signed amounts, called adjustments.
 func newRerateCommand(o *options) *cobra.Command {
 	var period, file string
 	var q statements.RerateRequest

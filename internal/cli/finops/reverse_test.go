@@ -6,8 +6,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
 
-// r1 books -0.25 and r2 books 0.25. Reversing only r1 would bill 0.25 more than the
-// prices of either file.
+// Two price corrections (re-ratings) cancel out: r1 books -0.25 and r2 books 0.25.
+// Reversing only r1 would bill 0.25 more than the prices of either file.
 func TestReverseWarnsOfLaterRerating(t *testing.T) {
 	db := billingtest.Released(t)
 	enterPriceDirectory(t)

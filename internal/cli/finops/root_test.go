@@ -51,6 +51,7 @@ func TestUsageErrorsShowTheFix(t *testing.T) {
 	}
 }
 
+// Schema version 17 is older than the plugin's, and 9999 is newer.
 func TestOtherSchemaVersionsAreRejected(t *testing.T) {
 	wantText(t, "cannot find the provider's tables", runPlugin(t, pgtest.Empty(t), "bill").wantCode(t, exitFailed).stderr)
 	db := billingtest.New(t)
@@ -80,6 +81,8 @@ func TestCompletion(t *testing.T) {
 	}
 }
 
+// EUR has two decimals, JPY none and KWD three. An amount that would round to zero keeps
+// its digits.
 func TestAmountsInTables(t *testing.T) {
 	wantEqual(t, "-1.01 EUR, 301 JPY, 1.235 KWD, 0.0004 USD", formatSums(bill.Sums{"EUR": -1005000, "JPY": 300800000, "KWD": 1234500, "USD": 400}))
 }

@@ -17,6 +17,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/statement"
 )
 
+// newStatementsCommand returns "kubectl finops statements". A statement is the invoice
+// of one namespace, in one currency, for a closed month.
 func newStatementsCommand(o *options) *cobra.Command {
 	var period string
 	cmd := &cobra.Command{
@@ -104,7 +106,7 @@ func writeStatement(w io.Writer, s statement.Statement) {
 	t.write(w)
 }
 
-// writeStatementRecords writes one record per line.
+// writeStatementRecords writes one CSV record for each line item of each statement.
 func writeStatementRecords(w *csvWriter, all []statement.Statement) {
 	w.row("number", "billingPeriod", "closedAt", "issuer", "namespace", "namespaceUid", "currency",
 		"line", "name", "uid", "period", "kind", "meter", "adjustmentId", "offering", "exact", "amount")

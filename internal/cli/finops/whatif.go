@@ -14,7 +14,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
 )
 
-// maxPriceFileBytes is far above any catalog. It stops the reading of a wrong file.
+// maxPriceFileBytes is far above any real price list. It bounds memory if -f names the
+// wrong file.
 const maxPriceFileBytes = 32 << 20
 
 func newWhatIfCommand(o *options) *cobra.Command {

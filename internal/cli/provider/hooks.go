@@ -34,7 +34,7 @@ Uses KUBECONFIG or the pod's ServiceAccount.
 
 `
 
-// hookRate limits the objects that a hook changes per second.
+// hookRate limits the objects that a Helm hook changes per second.
 const hookRate = 500
 
 func applyCRDs(ctx context.Context, args []string, _ func(string) string, stdout, stderr io.Writer) int {

@@ -8,6 +8,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
 
+// The verify command also checks statements, the invoices of closed months. January has
+// two. Corrupting the second must fail the command only if --from includes January.
 func TestVerifyChecksStatements(t *testing.T) {
 	db := billingtest.Released(t)
 	january := billingtest.Period("2027-01")

@@ -20,7 +20,8 @@ import (
 
 const archiveIndex = "artifact-index.json"
 
-// ArchiveEntry is a manifest in a transport archive. Its tag can be empty.
+// ArchiveEntry is a manifest in a transport archive, the form in which Open Component
+// Model (OCM) tools store registry content on disk. Its tag can be empty.
 type ArchiveEntry struct {
 	Repository string        `json:"repository"`
 	Tag        string        `json:"tag"`

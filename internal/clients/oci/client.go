@@ -1,5 +1,5 @@
-// Package oci reads and pushes OCM component versions in one OCI registry.
-// Request errors are of type *problem.Error and never contain credentials or
+// Package oci reads and pushes Open Component Model (OCM) component versions in one OCI
+// registry. Request errors are of type *problem.Error and never contain credentials or
 // response bodies. The client does not retry; callers requeue.
 package oci
 

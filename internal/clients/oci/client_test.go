@@ -28,6 +28,7 @@ func fake(t *testing.T, handler http.HandlerFunc) *Client {
 	return c
 }
 
+// A response may have 4 MiB (4194304 bytes), and not one byte more.
 func TestSizeLimits(t *testing.T) {
 	sized := func(size int) *Client { // Chunked, so no size is declared.
 		return fake(t, func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "{}", strings.Repeat(" ", size-2)) })
@@ -45,6 +46,7 @@ func TestSizeLimits(t *testing.T) {
 	check.Want(t, err, problem.UnreadableDescriptor, "4194304")
 }
 
+// The limits apply to the sum of all pages, which here have 700 names each.
 func TestListingLimits(t *testing.T) {
 	for field, limit := range map[string]int{"tags": 2000, "repositories": 20_000} {
 		for total, reason := range map[int]problem.Reason{limit: "", limit + 1: problem.ListingIncomplete} {
@@ -66,6 +68,7 @@ func TestListingLimits(t *testing.T) {
 	}
 }
 
+// A page with over a million empty names must be rejected in bounded memory.
 func TestDensePage(t *testing.T) {
 	page := `{"tags":[""` + strings.Repeat(`,""`, 1_398_000) + "]}" // Just under 4 MiB.
 	c := fake(t, func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, page) })
@@ -74,6 +77,7 @@ func TestDensePage(t *testing.T) {
 	check.Want(t, err, problem.ListingIncomplete, "2000 entries")
 }
 
+// An unusable Link header must not make a partial listing look complete.
 func TestBadLinks(t *testing.T) {
 	other := fake(t, func(http.ResponseWriter, *http.Request) { t.Error("followed a link to another host") })
 	for link, message := range map[string]string{
@@ -90,6 +94,8 @@ func TestBadLinks(t *testing.T) {
 	}
 }
 
+// Up to ten redirects are followed. Credentials must not reach the other host, and its
+// signed URL must not appear in the error.
 func TestRedirects(t *testing.T) {
 	for total, reason := range map[int]problem.Reason{10: "", 11: problem.RegistryUnreachable} {
 		storage := fake(t, func(w http.ResponseWriter, r *http.Request) {
@@ -153,6 +159,7 @@ func TestBrokenResponses(t *testing.T) {
 	check.Want(t, stalled.Ping(t.Context()), problem.RegistryUnreachable, "limit is 50ms")
 }
 
+// Retry-After is a number of seconds or a date, and is capped at 300 seconds.
 func TestRetryAfter(t *testing.T) {
 	for value, seconds := range map[string]float64{"299": 299, "300": 300, "301": 300, "99999999999999999999": 300, "-1": 0, "soon": 0, "Thu, 01 Jan 2026 00:01:00 GMT": 60} {
 		err := fake(t, func(w http.ResponseWriter, _ *http.Request) {

@@ -14,6 +14,8 @@ import (
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 )
 
+// Extraction skips symbolic links and paths outside the directory, and fails on an
+// oversized or truncated archive.
 func TestExtractArchive(t *testing.T) {
 	var plain, compressed bytes.Buffer
 	zip := gzip.NewWriter(&compressed)

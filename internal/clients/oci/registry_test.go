@@ -17,6 +17,8 @@ import (
 
 var app = ocm.Repository{SubPath: "sub", Component: "example.com/app"}
 
+// TestPrivateRegistry pushes to and reads from a real registry with TLS and a password.
+// OCI tags cannot contain "+", so it becomes ".build-".
 func TestPrivateRegistry(t *testing.T) {
 	r := registrytest.Start(t, registrytest.Options{Auth: true, TLS: true})
 	artifact, err := ocm.Pack([]byte("meta: {schemaVersion: v2}\ncomponent: {name: example.com/app, version: 1.0.0+fips.1, provider: example.com}"))
@@ -38,6 +40,7 @@ func TestPrivateRegistry(t *testing.T) {
 	check.Want(t, registrytest.NewClient(t, config).Ping(t.Context()), problem.TLSError, "CA bundle")
 }
 
+// An invalid repository path, or one over 255 characters, fails before any request.
 func TestPushLimits(t *testing.T) {
 	proxy := registrytest.Start(t, registrytest.Options{}).Proxy(t)
 	artifact := registrytest.Pack(t, registrytest.Component("example.com/app:1.0.0"))
@@ -51,6 +54,8 @@ func TestPushLimits(t *testing.T) {
 	check.Want(t, proxy.Client.Push(t.Context(), "", artifact), problem.PushFailed, "405")
 }
 
+// An archive can be pushed once it has all its blobs. The push is idempotent and
+// preserves the digest.
 func TestPushArchive(t *testing.T) {
 	r := registrytest.Start(t, registrytest.Options{Auth: true})
 	artifact := registrytest.Pack(t, registrytest.Component("example.com/app:1.0.0"))

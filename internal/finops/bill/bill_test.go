@@ -66,6 +66,8 @@ func TestSumsRejectOverflowAndDropZero(t *testing.T) {
 	}
 }
 
+// b and c are each other's parent, d is its own, and the parent of e is absent. Each
+// expected value is a uid and its depth in the tree.
 func TestArrangeKeepsMembersOfCycles(t *testing.T) {
 	var in []Subscription
 	for uid, parent := range map[string]string{"a": "b", "b": "c", "c": "b", "d": "d", "e": "absent"} {

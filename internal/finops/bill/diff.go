@@ -20,7 +20,7 @@ type DiffItem struct {
 	Keys map[Key]string `json:"keys"`
 }
 
-// A Diff compares two sets of entries, in total and by group.
+// A Diff compares two sets of charges and adjustments, in total and by group.
 type Diff struct {
 	Change
 

@@ -1,5 +1,6 @@
 // Package cascade predicts which Subscriptions a deletion deactivates. It has no rules
-// of its own: it feeds each change back into gate.Decide until nothing changes.
+// of its own: it feeds each change back into gate.Decide, the controller's activation
+// and deactivation logic, until nothing changes.
 package cascade
 
 import (

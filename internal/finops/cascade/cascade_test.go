@@ -38,6 +38,9 @@ func parse(line string) gate.Input {
 	return gate.Input{Self: self, Offering: gate.Found(offering), Recorded: gate.Gone[gate.Recorded]()}
 }
 
+// Each case deletes one member of a family, a tree of Subscriptions. A provider "covers"
+// another member by subscribing to an Offering that the member requires. An orphan stays
+// active without its parent.
 func TestDelete(t *testing.T) {
 	const (
 		deleted   = gate.MarkedForDeletion

@@ -7,7 +7,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/gate"
 )
 
-// A simulation evaluates a Subscription whenever one that it depends on changes.
+// A simulation evaluates a Subscription whenever one that it depends on changes. A
+// provider is a Subscription to an Offering that others in its tree, the dependents,
+// require.
 type simulation struct {
 	*links
 
@@ -18,6 +20,8 @@ type simulation struct {
 	first map[binding]int // The providers before this position have ended.
 }
 
+// simulate returns the deactivations that follow from the deletions, by Subscription
+// index.
 func simulate(l *links, deleted []int) map[int]gate.Decision {
 	s := &simulation{links: l, ends: map[int]gate.Decision{}, gone: map[int]bool{}, first: map[binding]int{}}
 	for _, i := range deleted {
@@ -40,8 +44,8 @@ func simulate(l *links, deleted []int) map[int]gate.Decision {
 	return s.ends
 }
 
-// converge follows parents first, so that the dependents of an Offering are evaluated
-// once for many lost providers.
+// converge evaluates Subscriptions until nothing changes. It handles children first, so
+// that the dependents of an Offering are evaluated once even if many providers end.
 func (s *simulation) converge() {
 	for len(s.queue)+len(s.lost) > 0 {
 		if len(s.queue) == 0 {
@@ -100,8 +104,8 @@ func (s *simulation) input(i int) gate.Input {
 	return in
 }
 
-// provider stops at the first Subscription that covers a requirement. Passing all of
-// them to the gate would take quadratic time in a large family.
+// provider returns the first Subscription that meets a requirement. Passing all of them
+// to gate.Decide would take quadratic time in a large tree.
 func (s *simulation) provider(dependent family.Member, b binding) (family.Member, bool) {
 	candidates := s.providers[b]
 	for s.first[b] < len(candidates) && s.ended(candidates[s.first[b]]) {

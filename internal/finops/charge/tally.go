@@ -31,7 +31,8 @@ type Scaled struct {
 	Digits int
 }
 
-// A Reading is a [Measurement] in a form that can be reused for many allocations.
+// A Reading is one OpenCost usage record, like a [Measurement], but its memory can be
+// reused for the next record.
 type Reading struct {
 	Start, End    time.Time
 	BookID        int64
@@ -44,7 +45,9 @@ type Reading struct {
 // A Tally is the exact usage of one Subscription in one hour.
 type Tally struct{ parts []tallyPart }
 
-// A tallyPart is like a [Usage], except that every sum is multiplied by share.
+// A tallyPart is like a [Usage], except that every sum is multiplied by share to defer a
+// division. share is the duration in seconds of partly billable records, or 1 for fully
+// billable ones.
 type tallyPart struct {
 	bookID, share int64
 	sums          [valueCount]Scaled

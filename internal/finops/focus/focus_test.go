@@ -38,6 +38,8 @@ func TestColumns(t *testing.T) {
 	}
 }
 
+// TestRows checks selected columns of each kind of row in February's export. Input
+// amounts are millionths of the currency, and a quantity of 1e12 is one unit.
 func TestRows(t *testing.T) {
 	january := time.Date(2027, time.January, 1, 0, 0, 0, 0, time.UTC)
 	february := january.AddDate(0, 1, 0)

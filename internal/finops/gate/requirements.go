@@ -2,7 +2,8 @@ package gate
 
 import "github.com/provider-finops/provider-finops/internal/finops/ref"
 
-// Requirements returns the Offerings required by the current and the recorded terms.
+// Requirements returns the Offerings that the Subscription's Offering requires, both in
+// its current spec and in the one stored in the database.
 func (in Input) Requirements() []ref.Key {
 	var required []ref.Key
 	if o, err := in.Offering.Get(); err == nil && o != nil {

@@ -14,6 +14,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/money"
 )
 
+// The total is rounded half away from zero, and the lines so that they add up to it.
+// Inputs are millionths of the currency: three lines of 0.005 total 0.02.
 func TestRoundingExamples(t *testing.T) {
 	for _, tc := range []struct {
 		currency string
@@ -40,6 +42,8 @@ func TestRoundingExamples(t *testing.T) {
 	}
 }
 
+// Random lines must add up to the rounded total, and each may move by less than one
+// minor unit.
 func TestRoundedLinesAddUp(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for range 5000 {
@@ -75,6 +79,9 @@ func TestRoundReportsOverflow(t *testing.T) {
 	}
 }
 
+// Build returns one statement (invoice) per namespace, namespace uid and currency, and
+// none for zero amounts. The amounts are powers of two, so each sum identifies its
+// entries. "1.3" is line 3 of statement 1.
 func TestBuildGroupsAndOrders(t *testing.T) {
 	entry := func(account Account, currency, name, period string, version int64, amount money.Micros) Entry {
 		return Entry{Account: account, Currency: currency, LineKey: LineKey{Name: name, Period: period, Kind: Charge}, VersionID: version, Amount: amount}

@@ -1,5 +1,6 @@
-// Package catalog indexes a snapshot of ComponentVersions and decides which of
-// them are candidates for a dependency.
+// Package catalog indexes a snapshot of ComponentVersions and decides which of them are
+// candidates for a dependency. A root is the version whose dependencies are being
+// resolved.
 package catalog
 
 import (

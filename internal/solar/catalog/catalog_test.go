@@ -10,6 +10,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/catalogtest"
 )
 
+// In the notation of catalogtest.Parse, "b 1: a @1" is version 1 of b, which needs
+// exactly version 1 of a. The expected cycles are in the order of the versions.
 func TestDeclaredCycles(t *testing.T) {
 	versions := catalogtest.Parse("b 1: a @1, c @1; a 1: b @1; c 1: b @1, s @1; s 1: s @1; a 2: b @1; other/a 1: b @1")
 	c := catalog.New(catalog.Objects{Versions: versions})
@@ -21,6 +23,7 @@ func TestDeclaredCycles(t *testing.T) {
 	}
 }
 
+// A component in a namespace hides the public one of that name, even without versions.
 func TestComponentWithoutVersionsEndsTheSearch(t *testing.T) {
 	c := catalog.New(catalog.Objects{
 		Versions: catalogtest.Parse("public/c 9"), Components: []catalog.Component{{Namespace: "own", Key: "c"}}, Public: []string{"public"},
@@ -30,6 +33,8 @@ func TestComponentWithoutVersionsEndsTheSearch(t *testing.T) {
 	}
 }
 
+// A change to c affects the versions that have locked it or may depend on it, if they
+// search its namespace. "own" is the default namespace.
 func TestAffected(t *testing.T) {
 	versions := catalogtest.Parse("old 1; app 1: a *; app 2; public/a 1: c *, a *; other/x 1: c *; y 1: z *")
 	versions[0].Lock.Entries = []lock.Entry{{Component: "c"}}

@@ -6,7 +6,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/solar/lock"
 )
 
-// Objects are the contents of a catalog. Only the order of Public matters.
+// Objects are the contents of a catalog. Only the order of Public matters. A root is the
+// version whose dependencies are being resolved, and its lock lists the versions chosen
+// for them.
 type Objects struct {
 	Versions   []ComponentVersion
 	Components []Component // Needed only for components without versions.

@@ -7,7 +7,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/solar"
 )
 
-// Urgency says when a change must lead to a new resolution.
+// Urgency says how soon a change in the catalog requires resolving dependencies again. A
+// root is a version whose dependencies are resolved, and its lock is the result.
 type Urgency int
 
 // The urgencies, in ascending order.
@@ -30,7 +31,7 @@ func Classify(before, after *ComponentVersion) Urgency {
 	case before == nil:
 		return AfterSettling
 	case after == nil, available(before) && !available(after), before.Component != after.Component, before.Tag != after.Tag:
-		// A lock on a lost version must not stay committed.
+		// A lock that names an unavailable version must not stay deployable.
 		return Immediately
 	case available(before) != available(after), before.ManifestDigest != after.ManifestDigest, before.Layer != after.Layer,
 		before.Hold != after.Hold, !slices.EqualFunc(before.Dependencies, after.Dependencies, sameDependency):

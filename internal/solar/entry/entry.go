@@ -94,6 +94,7 @@ func (e *Entry) MarkUnrenderable(warning *problem.Error) {
 	e.Warnings = append(e.Warnings, warning)
 }
 
+// A mapper fills in an Entry from a descriptor.
 type mapper struct {
 	entry   *Entry
 	stored  *ocm.Stored

@@ -19,6 +19,8 @@ func stored(t *testing.T, fields string) *ocm.Stored {
 	return &ocm.Stored{Descriptor: d, Repository: ocm.Repository{SubPath: "sub", Component: d.Name}, Digest: layerDigest, Blobs: []string{layerDigest}}
 }
 
+// mapped returns the catalog entry of a component and checks the reason of its warning.
+// An empty reason expects none.
 func mapped(t *testing.T, fields string, want problem.Reason) *Entry {
 	t.Helper()
 	e, err := New(stored(t, fields), Options{Host: "local:5000", PlainHTTP: true})
@@ -39,6 +41,7 @@ func reference(version, labels string) string {
 	return fmt.Sprintf("componentReferences: [{name: lib, componentName: example.com/lib, version: %q, %s}]", version, labels)
 }
 
+// Names end in a hash of eight digits and are shortened to 63 characters.
 func TestObjectNames(t *testing.T) {
 	const component, prefix = "opendefense.cloud/cert-manager", "opendefense-cloud-cert-manager-"
 	check.Equal(t, ComponentObjectName(component), prefix+"6363cddd")
@@ -62,6 +65,7 @@ func TestLabels(t *testing.T) {
 	check.Equal(t, mapped(t, signed(LabelLayer, "[x]"), problem.InvalidLabel).Layer, Application)
 }
 
+// An unsigned label applies with a warning, unless a signed one exists or is required.
 func TestUnsignedLabels(t *testing.T) {
 	const unsigned = "labels: [{name: ocm.software/solar/layer, value: infrastructure}"
 	check.Equal(t, mapped(t, unsigned+"]", problem.UnsignedControlLabel).Layer, Infrastructure)
@@ -142,6 +146,8 @@ func TestResources(t *testing.T) {
 	}
 }
 
+// The entrypoint is the resource that deploys a component. Resources that share a name
+// get a hash suffix, as in app-5c7cdc25.
 func TestEntrypoint(t *testing.T) {
 	const (
 		chart  = "{name: app, type: helmChart/v1},"

@@ -7,6 +7,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/solar"
 )
 
+// A reference across namespaces needs one ReferenceGrant, in the referenced namespace,
+// that matches both ends exactly.
 func TestAllowed(t *testing.T) {
 	from, to := []From{{solar.Group, solar.Release, "tenant"}}, []To{{solar.Group, solar.ComponentVersion}}
 	r := Reference{FromKind: solar.Release, FromNamespace: "tenant", ToKind: solar.ComponentVersion, ToNamespace: "public"}

@@ -8,6 +8,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/solar"
 )
 
+// A lock lists the chosen dependency versions. It is committed, and may be deployed,
+// only if its entries match the digest in the status.
 func TestDigest(t *testing.T) {
 	l, err := Lock{}.Next([]Entry{
 		{Component: "c", Version: "2"},
@@ -26,6 +28,8 @@ func TestDigest(t *testing.T) {
 	}
 }
 
+// A lock may have 1 MiB of JSON. That includes its floors, the minimum versions of
+// components that it no longer lists.
 func TestSizeLimit(t *testing.T) {
 	const empty = `[{"component":"","version":"","componentVersionRef":{"namespace":"","name":""}}]`
 	entries := []Entry{{Component: strings.Repeat("a", 1<<20-len(empty))}}

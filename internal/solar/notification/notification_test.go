@@ -9,6 +9,8 @@ import (
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 )
 
+// TestParse covers each registry's webhook format. An empty tag means that any tag may
+// have changed, and nil that the event is ignored.
 func TestParse(t *testing.T) {
 	event := func(tag string, deleted bool) []Event {
 		return []Event{{ocm.Repository{SubPath: "a/b", Component: "example.com/app"}, tag, deleted}}
@@ -49,6 +51,8 @@ func TestMalformed(t *testing.T) {
 	}
 }
 
+// A request may have 100 events and 1 MiB. 349,000 empty events just fit in that size,
+// and must be rejected in bounded memory.
 func TestLimits(t *testing.T) {
 	check.LimitMemory(t)
 	events := func(n int) string { return `{"events":[{}` + strings.Repeat(",{}", n-1) + "]}" }

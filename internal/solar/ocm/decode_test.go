@@ -33,6 +33,7 @@ func numbered(format string, n int) string {
 	return out.String()
 }
 
+// equivalentDocuments are different encodings of the same component descriptor.
 var equivalentDocuments = map[string]string{
 	"YAML": minimalYAML, "JSON": minimalJSON, "v3alpha1": minimalV3,
 	"provider object":  yamlWith("acme", "{name: acme}"),
@@ -90,6 +91,7 @@ func TestDecodeRejects(t *testing.T) {
 	}
 }
 
+// Each limit accepts a document of exactly that size and rejects the next larger one.
 func TestDecodeLimits(t *testing.T) {
 	// The document itself is the first level.
 	nested := func(n int) string { return strings.Repeat("[", n-1) + "0" + strings.Repeat("]", n-1) }
@@ -120,6 +122,7 @@ func TestDecodeLimits(t *testing.T) {
 	}
 }
 
+// Whatever Decode accepts must survive encoding and decoding unchanged.
 func FuzzDecodeDescriptor(f *testing.F) {
 	f.Add(service)
 	for _, text := range equivalentDocuments {

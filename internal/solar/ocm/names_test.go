@@ -7,7 +7,8 @@ import (
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 )
 
-// The suffixes are from sha256sum, for example of {"name":"lib","version":"1.0.0"}.
+// Resources that share a name get a hash suffix. The expected ones are from sha256sum,
+// for example of {"name":"lib","version":"1.0.0"}.
 func TestKeys(t *testing.T) {
 	check.Equal(t, Keys([]Resource{
 		{Name: "only", ExtraIdentity: map[string]string{"os": "linux"}},

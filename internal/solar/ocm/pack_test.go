@@ -23,6 +23,8 @@ func TestPackGolden(t *testing.T) {
 	check.Equal(t, artifact.Manifest.Describe().Digest, "sha256:25f966ffc75819f48136a7be47acb0c918f7f7895fdcbdce01baac1f740af942")
 }
 
+// TestUnpack reads a component descriptor from an in-memory registry, in valid and
+// invalid layouts. A case without a reason must succeed.
 func TestUnpack(t *testing.T) {
 	store := map[string][]byte{}
 	fetch := func(digest string, limit int64) ([]byte, error) {

@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 )
 
+// A message over 4 KiB is cut between characters, and says how much is omitted.
 func TestMessageLimit(t *testing.T) {
 	full := "a" + strings.Repeat("€", 1365) // 4,096 bytes.
 	if got := New(TooLarge, "%s", full).Message; got != full {

@@ -25,6 +25,8 @@ func deleting(kind solar.Kind, name string, uses ...string) Object {
 	return o
 }
 
+// TestCount checks which objects block the deletion of version x. A version that is
+// being deleted counts only while it is still in use itself.
 func TestCount(t *testing.T) {
 	const cv = solar.ComponentVersion
 	foreign := object(cv, "a", "x")
@@ -51,6 +53,7 @@ func TestCount(t *testing.T) {
 	}
 }
 
+// A status lists at most 20 consumers, and by default none of another namespace.
 func TestSummarize(t *testing.T) {
 	for _, tc := range []struct {
 		count, listed int
@@ -71,6 +74,8 @@ func TestSummarize(t *testing.T) {
 	}
 }
 
+// Each case changes a version that is just due for deletion: it has been unused and
+// absent from its registry for the whole grace period.
 func TestDecide(t *testing.T) {
 	const grace = 24 * time.Hour
 	now := time.Date(2026, 1, 2, 0, 0, 0, 0, time.UTC)

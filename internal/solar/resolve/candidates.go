@@ -7,7 +7,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/solar/version"
 )
 
-// A mode says how the previous lock restricts the candidates of a search.
+// A mode says how the previous lock, the versions chosen last time, restricts the
+// candidates of a search. A floor is the lowest version allowed for a component,
+// normally the locked one.
 type mode int
 
 const (

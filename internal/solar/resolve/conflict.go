@@ -6,7 +6,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/solar/catalog"
 )
 
-// A conflict is a set of choices that no solution contains together.
+// A conflict is a set of version choices that no solution contains together. The search
+// remembers conflicts, so that it does not try them again.
 type conflict struct {
 	choices []choice
 	cause   *deadEnd

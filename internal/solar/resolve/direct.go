@@ -7,8 +7,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/solar/catalog"
 )
 
-// resolveDirect resolves each direct dependency in isolation, for a root whose
-// closure has no lock. It shows users whether the problem lies deeper.
+// resolveDirect resolves each direct dependency in isolation, after resolving all direct
+// and indirect ones together has failed. It shows users whether the problem lies in an
+// indirect dependency.
 func (r *resolver) resolveDirect(result *Result) {
 	invalid := result.DeclaredCycle || result.Closure.Reason == InvalidVersion
 	result.Direct = verdictf(Resolved, "all direct dependencies are available")

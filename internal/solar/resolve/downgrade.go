@@ -13,8 +13,8 @@ import (
 // AllowDowngradeAnnotation approves exactly the downgrades that it lists, once.
 const AllowDowngradeAnnotation = solar.Group + "/allow-downgrade"
 
-// downgrade accepts a solution below the floors if it is approved, and otherwise
-// asks for approval.
+// downgrade handles a solution that goes below a floor, the previously locked version of
+// a component. It accepts the solution if approved, and otherwise asks for approval.
 func (r *resolver) downgrade(s *search) Result {
 	reason := DowngradeRequired
 	var needed, problems, removed []string

@@ -10,6 +10,8 @@ import (
 
 const listedVersions = 5
 
+// explain turns the cause of a failed search into a condition reason and message. An
+// edge is the requirement of one version on another component.
 func (r *resolver) explain(end *deadEnd) Verdict {
 	if end.cycle != nil {
 		return cycleVerdict(end.cycle)
@@ -74,6 +76,7 @@ func (s *search) heldBack(e catalog.Edge) *HeldBack {
 	return &HeldBack{Version: best.Tag, Because: clip(s.whyNot(n, best), shortList)}
 }
 
+// whyNot explains why the search did not choose item for the component n.
 func (s *search) whyNot(n *node, item *catalog.Item) string {
 	for _, d := range n.demands {
 		if !d.edge.Parsed.Matches(item.Version) {

@@ -59,6 +59,8 @@ func (s *search) node(component string) *node {
 	return n
 }
 
+// addDemand adds a requirement to n and finds the first candidate that still fits.
+// s.work counts the effort against the search's budget.
 func (s *search) addDemand(n, parent *node, edge *catalog.Edge) {
 	matches, ok := n.matches[edge.Parsed]
 	if !ok {
@@ -106,8 +108,8 @@ func (s *search) excludedBy(n *node, candidate int) *demand {
 	return nil
 }
 
-// order yields the indexes of the candidates to try, starting with one that is
-// pinned literally.
+// order yields the indexes of the candidates to try. Of equal versions, such as 1.2.3
+// and v1.2.3, one that a requirement names in the same spelling comes first.
 func (n *node) order(yield func(int) bool) {
 	literal := -1
 	for i := n.best(); literal < 0 && i < len(n.candidates) && n.candidates[i].Version.Equal(n.candidates[n.best()].Version); i++ {

@@ -13,8 +13,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/catalogtest"
 )
 
-// app returns a catalog whose root is "app 1". The text starts with the root's
-// dependencies, and locked is its previous lock.
+// app returns a catalog in which to resolve "app 1", the root. text is in the notation
+// of catalogtest.Parse and starts with the root's dependencies. locked has the
+// previously chosen versions, each of which is a floor: going lower needs approval.
 func app(text, locked string) []catalog.ComponentVersion {
 	versions := catalogtest.Parse("app 1: " + text)
 	for _, v := range catalogtest.Parse(locked) {

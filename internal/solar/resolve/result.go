@@ -39,7 +39,8 @@ type Verdict struct {
 // OK reports whether the condition is True.
 func (v Verdict) OK() bool { return v.Reason == Resolved || v.Reason == NoDependencies }
 
-// A Result is the desired state of a root.
+// A Result is the desired state of a root, the ComponentVersion whose dependencies were
+// resolved. Its lock lists the chosen versions.
 type Result struct {
 	// Closure covers all dependencies, and must be OK before anything is deployed.
 	// Direct covers only the root's own.

@@ -36,6 +36,7 @@ func wantError(t *testing.T, text, message string) {
 	}
 }
 
+// Each limit accepts a template of exactly that size and rejects the next larger one.
 func TestLimits(t *testing.T) {
 	for name, tc := range map[string]struct {
 		limit int
@@ -59,6 +60,8 @@ func TestLimits(t *testing.T) {
 	}
 }
 
+// Templates must fail on unknown keys, unavailable functions and excessive work. 262144
+// bytes (256 KiB) is the limit of a string.
 func TestRejects(t *testing.T) {
 	for text, message := range map[string]string{
 		`{{.OCIResources.typo}}`:         "typo",

@@ -36,6 +36,7 @@ func TestParse(t *testing.T) {
 	}
 }
 
+// The versions are listed from most to least preferred, and every pair is compared.
 func TestBestFirst(t *testing.T) {
 	order := strings.Fields(`10 2 1.0 1.0.0 v1.0.0 1+ci.10 1+ci.9 1+ci 1+a 1+99999999999999999999 1+10 1+009 1+9
 		1-rc.1 1-beta.11 1-beta.2 1-beta 1-alpha.beta 1-alpha.1 1-alpha 0.9`)
@@ -48,6 +49,7 @@ func TestBestFirst(t *testing.T) {
 	}
 }
 
+// Only the identical version or a higher one counts as forward; another build does not.
 func TestForward(t *testing.T) {
 	for to, want := range map[string]bool{
 		"1.2.3+a": true, "1.2.4-rc.1": true, "1.2.3+b": false, "1.2.3": false, "v1.2.3+a": false, "1.2.2": false,

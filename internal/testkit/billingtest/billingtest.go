@@ -114,7 +114,8 @@ type Charge struct {
 	Provisional bool
 }
 
-// Charge stores charges under a version. It does not move the watermark.
+// Charge stores charges under a version. It does not advance the Subscription's last
+// final hour; see Watermark.
 func (db *DB) Charge(s Subscription, charges ...Charge) {
 	db.t.Helper()
 	for _, c := range charges {

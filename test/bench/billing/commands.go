@@ -57,6 +57,7 @@ func checkTotal(got, want int64) error {
 	return nil
 }
 
+// sumsBaseline times a plain SQL sum of the month, with which commands are compared.
 func (f *fixture) sumsBaseline(ctx context.Context) (time.Duration, error) {
 	return f.sums.get(func() (time.Duration, error) { return f.bestBaseline(ctx, sumsSQL) })
 }
@@ -94,6 +95,7 @@ func billDuration(by string) measure {
 	}
 }
 
+// billMemory compares the highest peak memory of the bills with a budget of 128 MiB.
 func billMemory(ctx context.Context, f *fixture) (bench.Measurement, error) {
 	m := bench.Measurement{Baseline: 128, Unit: "MiB"}
 	for by := range f.bills {
@@ -134,6 +136,7 @@ func closeDuration(ctx context.Context, f *fixture) (bench.Measurement, error) {
 	return duration(stats, baseline, f.workload()), err
 }
 
+// whatIfDuration compares what-if with one SQL query that prices the same usage.
 func whatIfDuration(ctx context.Context, f *fixture) (bench.Measurement, error) {
 	file := filepath.Join(f.Dir, "prices.yaml")
 	if err := os.WriteFile(file, prices, 0o600); err != nil {

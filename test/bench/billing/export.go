@@ -46,6 +46,7 @@ type copyResult struct {
 	took time.Duration
 }
 
+// copyBaseline times PostgreSQL's own COPY of the rows that the export must produce.
 func (f *fixture) copyBaseline(ctx context.Context) (copyResult, error) {
 	return f.copied.get(func() (r copyResult, err error) {
 		if _, err := f.closeMonth(ctx); err != nil {
@@ -106,6 +107,8 @@ func exportMemory(format string, limitMiB float64) measure {
 	}
 }
 
+// exportGrowth compares the peak memory of an hourly export with that of a daily one,
+// for a twentieth of the namespaces.
 func exportGrowth(ctx context.Context, f *fixture) (bench.Measurement, error) {
 	namespaces := make([]string, max(1, f.size/10/20)) // A namespace has ten Subscriptions.
 	for i := range namespaces {

@@ -12,7 +12,8 @@ import (
 // A measure takes one goal's measurement.
 type measure func(context.Context, *fixture) (bench.Measurement, error)
 
-// Goals returns B1, B3, B4 and P14 with their variants. They share one database.
+// Goals returns the benchmarks of bill, what-if, close and export. They share one
+// database. Each has an ID for "make bench ONLY=" and an upper limit for its ratio.
 func Goals() []bench.Goal {
 	var shared lazy[*fixture]
 	goal := func(id, title, ratio string, target float64, m measure) bench.Goal {

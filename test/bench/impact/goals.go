@@ -21,7 +21,8 @@ const (
 	repetitions = 5
 )
 
-// Goals returns B5.
+// Goals returns the benchmark of "kubectl finops impact" on a family, a tree of
+// Subscriptions. It may take twice as long as listing them.
 func Goals() []bench.Goal {
 	return []bench.Goal{{
 		ID: "B5", Title: "impact of a deletion in a large family", Ratio: "duration / duration of one list request for the family, decoded",

@@ -19,7 +19,8 @@ import (
 
 const repetitions = 7
 
-// Goals returns S1 to S4.
+// Goals returns the benchmarks of dependency resolution. Each has an ID for "make bench
+// ONLY=" and a target for its ratio.
 func Goals() []bench.Goal {
 	return []bench.Goal{
 		{ID: "S1", Title: "index a catalog and resolve its root", Ratio: "CPU time / CPU time of libsolv", Target: 0.2, AtMost: true, Run: load},
@@ -87,6 +88,8 @@ func latency(_ context.Context, env *bench.Env) (bench.Measurement, error) {
 	return m, err
 }
 
+// againstChecks compares a resolution with checking each chosen version's ranges against
+// all candidates once.
 func againstChecks(_ context.Context, env *bench.Env) (bench.Measurement, error) {
 	f := newFixture(env, 500, true)
 	m, err := f.measure(f.resolve)

@@ -29,6 +29,8 @@ func installLibsolv(ctx context.Context, env *bench.Env) (catalogtest.Libsolv, e
 	return catalogtest.Libsolv{Program: filepath.Join(strings.TrimSpace(string(out)), "testsolv"), Dir: dir}, nil
 }
 
+// load compares the CPU time to index and resolve 500 components with that of libsolv,
+// an independent dependency solver.
 func load(ctx context.Context, env *bench.Env) (bench.Measurement, error) {
 	libsolv, err := installLibsolv(ctx, env)
 	if err != nil {
@@ -50,6 +52,8 @@ func load(ctx context.Context, env *bench.Env) (bench.Measurement, error) {
 	return m, err
 }
 
+// agreement counts the random catalogs on which both solvers agree whether a solution
+// exists.
 func agreement(ctx context.Context, env *bench.Env) (bench.Measurement, error) {
 	libsolv, err := installLibsolv(ctx, env)
 	if err != nil {
