@@ -112,7 +112,7 @@ func (m *Mirror) Offering(ctx context.Context, uid string) (Recorded, bool, erro
 }
 
 // Subscription returns the newest recorded version of a Subscription, if there is
-// one. For an adopted object it returns the record that the object continues.
+// one. For an object restored from a backup it looks under the original uid.
 func (m *Mirror) Subscription(ctx context.Context, uid string) (Recorded, bool, error) {
 	return m.lookUp(ctx, func() (Recorded, bool) {
 		r, ok := m.subscriptions.byUID[m.originalUID(uid)]

@@ -21,8 +21,8 @@ type Restore struct {
 	Completed   bool      // All its dependencies exist again.
 }
 
-// Adopt returns the link of a restored Subscription, and creates it if the object
-// matches a record. New and already recorded Subscriptions cost no statement.
+// Adopt returns the Restore of a Subscription. It creates one if the object matches a
+// record under another uid. New and already recorded Subscriptions cost no query.
 func (m *Mirror) Adopt(ctx context.Context, c postgres.RestoreCandidate) (Restore, error) {
 	if m == nil {
 		return Restore{}, nil
@@ -112,7 +112,7 @@ func (m *Mirror) OriginalUID(uid string) string {
 func (m *Mirror) originalUID(uid string) string { return cmp.Or(m.restores[uid].OriginalUID, uid) }
 
 // Providers returns, from memory, the Subscriptions to an Offering that are recorded
-// as active under the same root as uid. Their objects may not exist.
+// as active and have the same topmost ancestor as uid. Their objects may not exist.
 func (m *Mirror) Providers(uid string, offering ref.Key) []family.Member {
 	if m == nil {
 		return nil
@@ -131,7 +131,8 @@ func (m *Mirror) Providers(uid string, offering ref.Key) []family.Member {
 	return members
 }
 
-// Unmatched reports whether an object is known not to continue another uid's record.
+// Unmatched reports whether an object is known not to be a restored copy: Adopt found
+// no original, or it is recorded as activated under its own uid.
 func (m *Mirror) Unmatched(uid string) bool {
 	if m == nil {
 		return true

@@ -24,7 +24,8 @@ const collectorEnabled = "COLLECTOR_DATA_SOURCE_ENABLED"
 // the controller does not follow, such as a Secret key.
 var ErrUnresolved = errors.New(collectorEnabled + " may be set by a Secret or another reference that the controller does not follow")
 
-// DataSource derives the data source from the environment of the Deployment.
+// DataSource reports whether OpenCost gets its metrics from Prometheus or from its
+// built-in collector, according to the environment of the Deployment.
 // It follows references to ConfigMaps and never reads OpenCost's Secrets. If a
 // Secret may override a ConfigMap that enables the collector, it returns both that
 // data source and [ErrUnresolved].

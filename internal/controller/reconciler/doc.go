@@ -3,8 +3,8 @@
 //
 // The package adds three guarantees:
 //
-//   - The finalizer is added before Observe ([WithFinalizerFirst]), so an
-//     activated object cannot be deleted unbilled.
+//   - The finalizer is added before Observe ([WithFinalizerFirst]), so a
+//     Subscription whose billing has started cannot be deleted unbilled.
 //   - Irreversible decisions are stored immediately, with a resourceVersion
 //     precondition ([StatusWriter.UpdateIfChanged]). The managed reconciler's own
 //     status update is not guaranteed to happen.

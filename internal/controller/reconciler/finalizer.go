@@ -10,9 +10,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// WithFinalizerFirst adds the finalizer before Observe. By default it is added
-// afterwards, so the object could be deleted unnoticed after a decision, and the
-// update would discard the status that Observe set.
+// WithFinalizerFirst adds the finalizer before Observe. crossplane-runtime adds it
+// afterwards, so a Subscription could be deleted unnoticed after Observe started its
+// billing, and the update would discard the status that Observe set.
 func WithFinalizerFirst(c client.Client, finalizer string) managed.ReconcilerOption {
 	return managed.WithInitializers(managed.InitializerFn(func(ctx context.Context, mg resource.Managed) error {
 		if finalizer == "" || meta.WasDeleted(mg) || meta.FinalizerExists(mg, finalizer) {

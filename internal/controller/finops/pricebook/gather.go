@@ -14,7 +14,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/election"
 )
 
-// An electionResult holds the winner and the status changes that it requires.
+// An electionResult holds the winner of the election, which picks the cluster's one
+// active PriceBook, and the changes to status.active that it requires.
 type electionResult struct {
 	winner *v1alpha1.PriceBook // Nil if there is no candidate.
 	demote []*v1alpha1.PriceBook
@@ -44,8 +45,8 @@ func (e *external) elect(ctx context.Context) (electionResult, error) {
 		return o, err
 	}
 
-	// A stale cache may show a former incumbent as active and let it win. Repeat the
-	// election uncached before writing.
+	// Unless one is annotated as active, the PriceBook that is already active wins, and
+	// a stale cache may show the wrong one. Repeat the election uncached before writing.
 	return e.electFrom(ctx, e.live)
 }
 

@@ -12,10 +12,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// TestLateWrites suspends a controller before each write of a switch in turn,
-// while a second controller activates a different PriceBook. After the first
-// resumes, two PriceBooks must never be active and the second's result must
-// remain.
+// TestLateWrites suspends a controller while it switches the active PriceBook from
+// x to y, before each of its writes in turn. A second controller then activates z.
+// After the first resumes, z must stay the only active PriceBook, and the pricing
+// document in OpenCost's ConfigMap must keep the prices of z.
 func TestLateWrites(t *testing.T) {
 	for at := 1; ; at++ {
 		reached := false
@@ -24,8 +24,8 @@ func TestLateWrites(t *testing.T) {
 			return
 		}
 		if !reached {
-			// Mark, demote, promote, write the document, restart, clear the annotation,
-			// update the status.
+			// The seven writes: mark y as pending, demote x, promote y, write the
+			// document, restart OpenCost, clear restart-pending, update the status.
 			if at <= 7 {
 				t.Errorf("a switch made %d writes, want at least 7", at-1)
 			}

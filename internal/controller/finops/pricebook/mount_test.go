@@ -17,8 +17,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// A stock OpenCost is restarted and reported on the active PriceBook, until it gets
-// the shipped Helm values.
+// By default, OpenCost does not mount the pricing ConfigMap. The controller still
+// restarts it, and reports the problem in the active PriceBook's PricingMounted
+// condition until the example Helm values add the mount.
 func TestReportsUnmountedConfigMap(t *testing.T) {
 	env := newTestEnv(t)
 	env.createDeployment(t)

@@ -53,8 +53,8 @@ func hasCurrencyRates(b *v1alpha1.PriceBook) bool {
 	return b.Spec.ValuationMode == pricing.Currency
 }
 
-// reportActive refreshes the Active condition in the cases that Update does not
-// handle.
+// reportActive refreshes the Active condition from the election of the cluster's
+// one active PriceBook. Promotions, demotions and price changes are left to Update.
 func (e *external) reportActive(b *v1alpha1.PriceBook) {
 	o := e.next.electionResult
 	switch active := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.TypeActive); {
@@ -119,8 +119,8 @@ func (o electionResult) messageDemoted(b *v1alpha1.PriceBook) string {
 	return message + ignored.String()
 }
 
-// takesOver reports whether b is marked as pending. The API has no field for
-// this, so the condition message is the marker and must not be reworded.
+// takesOver reports whether b is marked as about to become active. The API has no
+// field for this, so the condition message is the marker and must not be reworded.
 func takesOver(b *v1alpha1.PriceBook) bool {
 	active := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.TypeActive)
 

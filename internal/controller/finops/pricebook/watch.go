@@ -19,8 +19,8 @@ import (
 // requests is the controller's work queue.
 type requests = workqueue.TypedRateLimitingInterface[reconcile.Request]
 
-// changed accepts the events that can affect an election, including deletions,
-// annotation changes and manual edits of status.active.
+// changed accepts the events that can affect which PriceBook is elected as the active
+// one, including deletions, annotation changes and manual edits of status.active.
 func changed() predicate.Predicate {
 	return predicate.Or(resource.DesiredStateChanged(), predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		before, ok := e.ObjectOld.(*v1alpha1.PriceBook)
@@ -31,9 +31,9 @@ func changed() predicate.Predicate {
 }
 
 // toBooks enqueues the PriceBooks affected by a change to another one. It always
-// enqueues the winner, because a deleted or paused incumbent cannot promote it.
-// If the election input changed it also enqueues the losers, whose conditions
-// name the winner and the reason.
+// enqueues the winner, because the active PriceBook cannot hand over to it once
+// deleted or paused. If the election input changed it also enqueues the losers,
+// whose conditions name the winner and the reason.
 func toBooks(c client.Reader, namespaces []string) handler.EventHandler {
 	return handler.Funcs{
 		CreateFunc: func(ctx context.Context, _ event.CreateEvent, q requests) { enqueueAll(ctx, c, q) },

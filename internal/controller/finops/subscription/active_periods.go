@@ -8,9 +8,9 @@ import (
 )
 
 // activePeriods returns a function that lists the activation and deactivation times
-// of all activated Subscriptions, for the charge lag metric. The key is the uid in
-// the database, which for a restored object is that of the original. The function
-// returns false until the informer has synced.
+// of all activated Subscriptions, for the metric of how far charging lags behind.
+// The key is the uid in the database; an object restored from a backup is stored
+// under its old uid. The function returns false until the informer has synced.
 func activePeriods(subscriptions informerStore, originalUID func(string) string) func(context.Context) (map[string]tick.ActivePeriod, bool) {
 	return func(context.Context) (map[string]tick.ActivePeriod, bool) {
 		if !subscriptions.HasSynced() {

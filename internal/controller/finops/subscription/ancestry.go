@@ -35,10 +35,11 @@ func parentCycleOf(ctx context.Context, from client.Reader, in gate.Input) []ref
 	return family.FindCycle(in.Self.Member(), parentOf(ctx, from))
 }
 
-// readRoot resolves the family root of a Subscription without
-// status.compatibilityRoot. All ancestors of a pending Subscription must exist. One
-// that was activated before the field was introduced may have lost ancestors. Those
-// are looked up in the database by uid, because names can be reused.
+// readRoot returns the uid of the topmost ancestor of a Subscription whose
+// status.compatibilityRoot does not hold it yet. Before activation, all ancestors must
+// exist. A Subscription that was activated before the field was introduced may have
+// deleted ancestors. Those are looked up in the database (e.mirror) by uid, because
+// names can be reused.
 func (e *external) readRoot(ctx context.Context, from client.Reader, self gate.Subscription) gate.Read[string] {
 	up := parentOf(ctx, from)
 	if self.Active() {

@@ -19,9 +19,10 @@ const (
 	toleratedSkew = time.Minute
 )
 
-// decideWithinBounds guards against a slow controller clock. It repeats a decision
-// with a lower bound on its timestamp: an activation cannot precede the object's
-// creation, and a deactivation cannot fall into an hour whose charges are final.
+// decideWithinBounds keeps a slow controller clock from backdating the start or end
+// of billing. If d activates or deactivates the Subscription, it is evaluated again
+// with a lower bound on the time: an activation cannot precede the object's creation,
+// and a deactivation cannot fall into an hour whose charges can no longer change.
 // Other decisions are returned unchanged and cost no query.
 func (e *external) decideWithinBounds(ctx context.Context, s *v1alpha1.Subscription, in gate.Input, d gate.Decision) gate.Decision {
 	switch {

@@ -34,9 +34,10 @@ func TestSlowClockDoesNotActivateBeforeCreation(t *testing.T) {
 	})
 }
 
-// A deactivation must not fall into an hour that is or is about to be final. runs
-// are the hours of the recorded charge runs, and watermark is the last final hour.
-// No case sets status.costs, so only the database shows that progress.
+// A charge run (a Job that computes charges) makes past hours final, after which they
+// never change. A deactivation must not fall into an hour that is or is about to be
+// final. runs are the hours of the recorded charge runs, and watermark is the last
+// final hour. No case sets status.costs, so only the database shows that progress.
 func TestSlowClockDoesNotDeactivateInFinalHour(t *testing.T) {
 	const year = 365 * 24 * time.Hour
 	cases := map[string]struct {

@@ -13,8 +13,8 @@ import (
 )
 
 // EditWarnings returns the warnings about replacing a Subscription's spec. Edits
-// before activation affect no charge. Sources still matter after deactivation,
-// until the last hour is final.
+// before activation affect no charge. spec.usageSources still matters after
+// deactivation, until the last hour has been charged.
 func EditWarnings(before *v1alpha1.Subscription, after v1alpha1.SubscriptionSpec) []warning.Warning {
 	if before.Status.ActivatedAt == nil {
 		return nil
@@ -34,7 +34,8 @@ func specTarget(spec v1alpha1.SubscriptionSpec) *gate.Target {
 }
 
 // reconciledGeneration is the last generation that a controller reconciled. The
-// conditions that the charge collector writes do not count.
+// conditions written by the charge collector, the Job that computes charges, do not
+// count.
 func reconciledGeneration(s *v1alpha1.Subscription) int64 {
 	var generation int64
 	for _, c := range s.Status.Conditions {

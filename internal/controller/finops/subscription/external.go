@@ -9,9 +9,10 @@
 // not always write the status afterwards. An irreversible decision is first made
 // from the informer cache and then repeated with uncached reads.
 //
-// A database outage does not block decisions. The charge collector releases a
-// deleted Subscription: it writes the last charges and removes the finalizer. If no
-// collector exists, the controller can be configured to run the same code.
+// A database outage does not block decisions. The charge collector, a CostJob of type
+// SubscriptionChargeCollection, releases a deleted Subscription: it writes the last
+// charges and removes the finalizer. If no collector exists, the controller can be
+// configured to run the same code.
 package subscription
 
 import (
@@ -67,8 +68,8 @@ type external struct {
 	// next is the version to be mirrored.
 	next postgres.Subscription
 
-	// restore links a restored object to its record. While adoptErr is set it is not
-	// known under which uid the object is recorded, and no version may be stored.
+	// restore links an object restored from a backup to the mirror rows of its old uid.
+	// adoptErr is the error of that lookup. While it is set, no version may be stored.
 	restore  mirror.Restore
 	adoptErr error
 

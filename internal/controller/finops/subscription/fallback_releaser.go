@@ -25,7 +25,7 @@ import (
 )
 
 const (
-	// settleTimeout limits one attempt, which may have to charge several months.
+	// settleTimeout limits one call to a Settler, which may have to charge several months.
 	settleTimeout = 10 * time.Minute
 
 	// settleRetryInterval is the delay after a blocked or failed attempt. Missing usage
@@ -34,7 +34,8 @@ const (
 )
 
 // A Settler settles deleted Subscriptions (writes their last charges) and releases
-// them (removes their finalizer), as a charge run does.
+// them (removes their finalizer). Normally the charge collector, a CostJob of type
+// SubscriptionChargeCollection, does this.
 type Settler interface {
 	// Settle returns what blocks the release, or the zero Blocker if nothing does.
 	Settle(ctx context.Context, key types.NamespacedName, uid types.UID) (charge.Blocker, error)
@@ -87,8 +88,8 @@ func newFallbackReleaser(mgr ctrl.Manager, o reconciler.Options, s Settings) (*f
 	return r, errors.Join(mgr.Add(r), mgr.Add(sweeper))
 }
 
-// NeedLeaderElection returns true. If two replicas briefly both act as leader, the
-// charge run lock serializes them.
+// NeedLeaderElection returns true. If two replicas briefly both act as leader, a
+// database lock serializes them.
 func (r *fallbackReleaser) NeedLeaderElection() bool { return true }
 
 // Start processes the queue until ctx is canceled.
@@ -157,8 +158,8 @@ func (r *fallbackReleaser) schedule(ctx context.Context, s *v1alpha1.Subscriptio
 		return u
 	}
 
-	// An attempt cannot succeed before the deactivation hour and minPeriods have passed.
-	// Only the wait for usage cannot be predicted.
+	// An attempt cannot succeed before the hour of the deactivation and the Offering's
+	// minimum term (minPeriods) have passed. Late usage data may delay it further.
 	ended := now
 	if at := s.Status.DeactivatedAt; at != nil {
 		ended = at.Time

@@ -54,7 +54,8 @@ func (e *external) read(ctx context.Context, s *v1alpha1.Subscription, from view
 	return in
 }
 
-// member converts a Subscription to a family member.
+// member converts a Subscription to a node of its family, the tree formed by
+// spec.parent.
 func member(s *v1alpha1.Subscription) family.Member { return convert.GateSubscription(s).Member() }
 
 func key(r v1alpha1.ObjectReference) ref.Key { return ref.Key{Namespace: r.Namespace, Name: r.Name} }
@@ -87,8 +88,8 @@ func readParent(ctx context.Context, from client.Reader, self gate.Subscription)
 	return gate.Found(gate.Parent{Ready: p.Status.Ready == "True", Deactivated: p.Status.DeactivatedAt != nil})
 }
 
-// noCollector reports whether the cluster has no charge collector. It returns false
-// if CostJobs cannot be listed.
+// noCollector reports whether the cluster has no CostJob that computes charges. It
+// returns false if CostJobs cannot be listed.
 func noCollector(ctx context.Context, from client.Reader) bool {
 	jobs := &v1alpha1.CostJobList{}
 	if err := from.List(ctx, jobs); err != nil {

@@ -36,8 +36,8 @@ func (r *fixture) namespaceUID() string {
 	return string(ns.UID)
 }
 
-// Bills group by label, so each label change stores a version. The content hash
-// stays the same.
+// The database keeps one row per version of a Subscription. Bills group by label, so
+// each label change adds a row, although content_hash does not cover labels.
 func TestLabelChangeStoresVersion(t *testing.T) {
 	r := start(t)
 	r.createOffering("basic")
@@ -56,7 +56,8 @@ func TestLabelChangeStoresVersion(t *testing.T) {
 	r.assertNoWrites(s)
 }
 
-// An earlier release or a charge run stores a Subscription without its namespace uid.
+// Earlier releases and the Job that computes charges store a Subscription without the
+// uid of its namespace. The controller must add it without storing another version.
 func TestNamespaceUIDIsAddedToExistingRecord(t *testing.T) {
 	r, run := stoppedFixture(t)
 	var s *v1alpha1.Subscription

@@ -15,9 +15,9 @@ import (
 )
 
 // Reasons why a deleted Subscription is not released yet, that is, keeps its
-// finalizer. They are the gate label of finops_subscriptions_waiting_release: the
-// minimum term has not passed, charges are not final, charging fails, or no charge
-// collector exists.
+// finalizer. In order: the minimum term has not passed, its last charges can still
+// change, charging fails, or no collector (a CostJob that computes charges) exists.
+// They are the values of the "gate" label of finops_subscriptions_waiting_release.
 const (
 	blockerMinPeriods = string(charge.GateMinPeriods)
 	blockerSettled    = string(charge.GateFinalized)
@@ -26,7 +26,8 @@ const (
 )
 
 // releaseBlockers estimates from cached objects why deleted Subscriptions are not
-// released yet. It serves metrics only; the charge run makes the actual decision.
+// released yet. It serves metrics only. The actual decision is made by a charge run,
+// one Job of the collector.
 type releaseBlockers struct {
 	metricSources
 
@@ -83,7 +84,7 @@ func (b releaseBlockers) minPeriodsPassed(ctx context.Context, s *v1alpha1.Subsc
 
 // minPeriodsEnd returns the first hour at which minPeriods allows a release. It
 // returns false if no minimum applies or the Offering cannot be read. In the latter
-// case the charge run uses the recorded terms.
+// case the charge run uses the database's copy of the Offering.
 func minPeriodsEnd(ctx context.Context, from client.Reader, s *v1alpha1.Subscription) (time.Time, bool) {
 	if s.Status.ActivatedAt == nil {
 		return time.Time{}, false

@@ -34,8 +34,9 @@ const (
 )
 
 // awaitRestoredStatus delays the first reconcile of an object that Velero has just
-// created. Only the status identifies a Subscription that has ended since the
-// backup, and it cannot be restored once the controller has activated the object.
+// created, because Velero writes the status in a second request. That request fails
+// if the controller sets the write-once status.activatedAt first. A Subscription that
+// has ended since the backup would then be billed as a new one.
 func awaitRestoredStatus(cache client.Reader, next reconcile.Reconciler) reconcile.Reconciler {
 	return reconcile.Func(func(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
 		s := &v1alpha1.Subscription{}
@@ -49,7 +50,7 @@ func awaitRestoredStatus(cache client.Reader, next reconcile.Reconciler) reconci
 
 func restoredByVelero(s *v1alpha1.Subscription) bool { return s.Labels[veleroRestoreLabel] != "" }
 
-// objectAge uses the wall clock: creationTimestamp does not follow business time.
+// objectAge uses the wall clock, because --clock-offset does not shift creationTimestamp.
 func objectAge(s *v1alpha1.Subscription) time.Duration {
 	return clock.RealClock{}.Since(s.CreationTimestamp.Time)
 }
@@ -89,7 +90,7 @@ func (e *external) restored() bool { return e.restore.OriginalUID != "" }
 
 // statusPredatesRecord reports whether a restored object was deactivated before its
 // record was activated. It then has the status of an earlier Subscription of the
-// same name, restored after the adoption, and must not change the record.
+// same name, written after adopt linked it, and must not change the record.
 func (e *external) statusPredatesRecord(s *v1alpha1.Subscription, stored mirror.Recorded) bool {
 	return e.restored() && hasEnded(s) && stored.ActivatedAt != nil && s.Status.DeactivatedAt.Time.Before(*stored.ActivatedAt)
 }
@@ -103,9 +104,10 @@ func (e *external) warnOfEarlierStatus(s *v1alpha1.Subscription) {
 	}
 }
 
-// restoring reports whether objects that the Subscription depends on may still be
-// waiting to be restored. Without a matching record, as with an empty or unavailable
-// database, only the object shows a restore, and the grace period does not end early.
+// restoring reports whether the Subscription is in the grace period after a restore,
+// in which a dependency that is still missing does not deactivate it. Without a
+// matching record, as with an empty or unavailable database, the restore is inferred
+// from the object's label or status, and the grace period does not end early.
 func (e *external) restoring(s *v1alpha1.Subscription) bool {
 	if e.restored() {
 		return !e.restore.Completed && e.clock.Since(e.restore.At) < gate.RestoreGracePeriod

@@ -22,9 +22,9 @@ const (
 	messageRecordedActivation = "the database records an activation at %s, which is used for billing; the object was restored from a backup"
 )
 
-// restoreTimestamps copies the recorded activation and deactivation times to a
-// status that lost them in a restore. New times would bill the Subscription twice or
-// for too long.
+// restoreTimestamps copies activatedAt and deactivatedAt from the database (e.mirror)
+// to a status that lost them in a restore from backup. New times would bill the
+// Subscription twice or for too long.
 //
 // Both fields are write-once, so a time that was set during a database outage cannot
 // be corrected. Billing then uses the recorded time, and the returned note explains

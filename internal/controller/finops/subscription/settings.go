@@ -18,8 +18,9 @@ type Settings struct {
 	// DetectParentCycles reports a cycle of parents as CircularDependencyDetected.
 	DetectParentCycles bool
 
-	// ReleaseNeverActivated removes the finalizer of a deleted Subscription without a
-	// charge run if it was never activated.
+	// ReleaseNeverActivated removes the finalizer of a deleted Subscription at once if
+	// it was never activated. By default that is left to the charge collector, the
+	// CostJob that computes charges.
 	ReleaseNeverActivated bool
 
 	// BuiltinReleaseAfter is how long a deleted Subscription waits without a charge
@@ -33,10 +34,11 @@ type Settings struct {
 	BusinessTime func(time.Time) time.Time
 
 	// RegisterActivePeriods, if set, is called during setup with a function that lists
-	// the active periods of all Subscriptions.
+	// the activation and deactivation times of all Subscriptions, by uid.
 	RegisterActivePeriods func(func(context.Context) (map[string]tick.ActivePeriod, bool))
 
-	// TargetKinds lists the allowed target kinds as apiVersion/Kind. Empty allows all.
+	// TargetKinds lists the kinds allowed in spec.lifecycle.targetRef, as
+	// apiVersion/Kind. Empty allows all.
 	TargetKinds []string
 
 	// TargetSameNamespaceOnly forbids targets in other namespaces and cluster-scoped

@@ -24,8 +24,8 @@ import (
 const Name = "subscription"
 
 const (
-	// Poll intervals for targets that cannot be watched: pollTarget for active
-	// Subscriptions, pollMissing for pending ones.
+	// Poll intervals for Subscriptions whose target (spec.lifecycle.targetRef) cannot be
+	// watched: pollTarget for active ones, pollMissing for those not activated yet.
 	pollTarget  = 5 * time.Minute
 	pollMissing = 30 * time.Second
 )
@@ -83,7 +83,7 @@ func newReconciler(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, f f
 		Name:      Name,
 		GVK:       v1alpha1.SubscriptionGroupVersionKind,
 		Finalizer: v1alpha1.SubscriptionFinalizer,
-		// The charge collector releases all other Subscriptions.
+		// All other Subscriptions keep their finalizer until their last charges are written.
 		Release: func(ctx context.Context, o resource.Object) (bool, error) { return releaseNeverActivated(ctx, s, m, o) },
 		Poll:    f.targets.poll,
 	}

@@ -27,9 +27,10 @@ func readOffering(ctx context.Context, from client.Reader, r v1alpha1.ObjectRefe
 	return convert.GateOffering(o)
 }
 
-// readRecordedTerms returns the terms that the database recorded at activation. They
-// still apply if the Offering is deleted or recreated. It needs no query while the
-// current Offering is the recorded one.
+// readRecordedTerms returns the terms of the Offering, such as the other Offerings it
+// requires, as the database (e.mirror) recorded them when the Subscription was
+// activated. They still apply if the Offering is deleted or recreated. It needs no
+// query while the current Offering is the recorded one.
 func (e *external) readRecordedTerms(ctx context.Context, s *v1alpha1.Subscription, current gate.Read[gate.Offering]) gate.Read[gate.Recorded] {
 	if e.mirror == nil || s.Status.ActivatedAt == nil {
 		return gate.Gone[gate.Recorded]()

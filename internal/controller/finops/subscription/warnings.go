@@ -42,8 +42,8 @@ type specChecker struct {
 	missed  sync.Map // From uid to the Subscription as it was at startup; see noteMissedEdit.
 }
 
-// handler maintains the index and reports edits. Edits are taken from the watch
-// because one reconcile may cover several of them.
+// handler keeps the index of spec.usageSources current and warns about spec edits.
+// Edits are taken from the watch because one reconcile may cover several of them.
 func (c *specChecker) handler() handler.EventHandler {
 	return handler.Funcs{
 		CreateFunc: func(_ context.Context, e event.CreateEvent, q queue) {
@@ -79,8 +79,9 @@ func (c *specChecker) handler() handler.EventHandler {
 	}
 }
 
-// maxOverlapRequeues bounds the reconciles caused by one changed source. Further
-// members update their condition at their next poll.
+// maxOverlapRequeues limits how many Subscriptions that bill the same workload are
+// requeued when a usage source changes. The rest update their condition at their next
+// poll.
 const maxOverlapRequeues = 4
 
 func (c *specChecker) enqueueOverlapping(q queue, s *v1alpha1.Subscription) {

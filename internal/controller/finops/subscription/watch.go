@@ -63,8 +63,8 @@ func (f fanout) familyHandler() handler.EventHandler {
 				f.enqueue(ctx, q, after, f.children(ctx, after))
 			}
 			if was.Root != is.Root && !is.Active {
-				// Providers that were activated before the root was indexed did not enqueue this
-				// Subscription.
+				// The cache has only now indexed this Subscription under its family, so earlier
+				// activations of its providers did not enqueue it.
 				q.Add(request(is.Key))
 			}
 		},
@@ -186,13 +186,14 @@ func (f fanout) forOffering(ctx context.Context, o client.Object) []reconcile.Re
 	return requests(f.list(ctx, client.MatchingFields{index.SubscriptionsByOffering: o.GetNamespace() + "/" + o.GetName()}))
 }
 
-// forNamespace maps a namespace to its Subscriptions, whose mirror rows include the
+// forNamespace maps a namespace to its Subscriptions, whose database rows include the
 // namespace labels.
 func (f fanout) forNamespace(ctx context.Context, ns client.Object) []reconcile.Request {
 	return requests(f.list(ctx, client.InNamespace(ns.GetName())))
 }
 
-// forCollector maps a charge collector to all deleted Subscriptions.
+// forCollector maps a charge collector (a CostJob that computes charges) to all deleted
+// Subscriptions, which wait for it to remove their finalizer.
 func (f fanout) forCollector(ctx context.Context, _ client.Object) []reconcile.Request {
 	list := &v1alpha1.SubscriptionList{}
 	if err := f.cache.List(ctx, list); err != nil { // A synced cache does not fail.
@@ -207,8 +208,7 @@ func (f fanout) forCollector(ctx context.Context, _ client.Object) []reconcile.R
 	return waiting
 }
 
-// all returns every Subscription, so that the mirror catches up after a database
-// outage.
+// all returns every Subscription, so that the database catches up after an outage.
 func (f fanout) all(ctx context.Context) []reconcile.Request { return requests(f.list(ctx)) }
 
 func (f fanout) list(ctx context.Context, opts ...client.ListOption) []family.Member {

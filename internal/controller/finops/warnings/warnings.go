@@ -1,5 +1,5 @@
-// Package warnings publishes the results of package warning as a condition and
-// as events.
+// Package warnings reports likely mistakes in a valid spec as a condition and as
+// events. Package internal/finops/warning finds them.
 package warnings
 
 import (
