@@ -26,8 +26,8 @@ type Settings struct {
 	// OpenCost is the installation to configure and restart.
 	OpenCost opencost.Installation
 
-	// PriceBookNamespaces restricts the PriceBook election. Empty means all
-	// namespaces.
+	// PriceBookNamespaces restricts where the cluster's active PriceBook may be.
+	// Empty means all namespaces.
 	PriceBookNamespaces []string
 
 	// Bundled is true if the multi-tenant operator runs OpenCost (MTO_ENABLED).
@@ -61,8 +61,8 @@ type controllerGroup struct {
 
 // controllerGroups returns all groups. The Offering and Subscription controllers
 // form one, because they watch each other's kinds. They also need PriceBooks for
-// prices and CostJobs for charging and release. The optional afterSetup runs once
-// that group is set up.
+// prices, and CostJobs, which charge Subscriptions and remove their finalizers.
+// The optional afterSetup runs once that group is set up.
 func controllerGroups(mgr ctrl.Manager, o reconciler.Options, s Settings, afterSetup func() error) []controllerGroup {
 	s.CostJob.OpenCost = s.OpenCost
 	named := func(name string, setup func() error) func() error {

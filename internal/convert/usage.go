@@ -9,8 +9,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/charge"
 )
 
-// A UsageStream reads usage ordered by Subscription index and hour. Calls to Take must
-// follow the same order.
+// A UsageStream reads the hourly usage of many Subscriptions from one SQL query. A
+// Subscription is identified by its index in the list given to postgres.StageUsage.
+// Rows are ordered by index and hour, and calls to Take must follow the same order.
 type UsageStream struct {
 	next  func() (postgres.Usage, error, bool)
 	stop  func()
@@ -40,6 +41,8 @@ func (u *UsageStream) Close() { u.stop() }
 // Err returns the error that ended the stream, if any.
 func (u *UsageStream) Err() error { return u.err }
 
+// advance reads the next row into pending. Rows with a negative index are
+// cluster totals, and go to count instead.
 func (u *UsageStream) advance() {
 	for {
 		usage, err, more := u.next()
@@ -63,8 +66,8 @@ func usageOf(u postgres.Usage) charge.Usage {
 	}
 }
 
-// Take returns one hour's usage of the Subscription staged at index and discards
-// earlier rows. It returns nil for a negative index.
+// Take returns the usage of the Subscription at index in the hour that starts at window,
+// and discards earlier rows. It returns nil for a negative index.
 func (u *UsageStream) Take(index int, window time.Time) []charge.Usage {
 	var taken []charge.Usage
 	for !u.done && index >= 0 {

@@ -22,7 +22,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"
 )
 
-// sample is an entry of the corpus's expected.json, which a generic YAML parser produced.
+// A sample holds the expected values for one file of the corpus, a directory of Open
+// Component Model (OCM) descriptors from other projects. They come from its
+// expected.json, which a generic YAML parser produced.
 type sample struct {
 	File       string          `json:"file"`
 	Valid      bool            `json:"valid"`
@@ -44,7 +46,9 @@ func openCorpus(t *testing.T) fs.FS {
 	return nil
 }
 
-// pushCorpus returns the valid samples, and the manifest digests in the transport archives.
+// pushCorpus uploads the corpus to the test registry. It returns the valid samples, and
+// the manifest digests of the components in ctf/, which holds OCM transport archives
+// (registry content exported to files).
 func pushCorpus(f *fixture, corpus fs.FS) (samples []sample, digests map[string]string) {
 	t := f.t
 	data, err := fs.ReadFile(corpus, "expected.json")
@@ -119,6 +123,8 @@ func TestConformanceDescriptors(t *testing.T) {
 	checkLocks(t, f.last.Changed)
 }
 
+// checkSample compares a scan's result with a sample. The entrypoint, the Helm chart to
+// install, is set only if the component has exactly one chart.
 func checkSample(t *testing.T, s sample, e *entry.Entry) {
 	check.Equal(t, len(e.Resources), s.Resources)
 	charts := 0
@@ -141,7 +147,8 @@ func checkSample(t *testing.T, s sample, e *entry.Entry) {
 	}
 }
 
-// checkLocks resolves the dependencies of each entry to one version per component.
+// checkLocks resolves the dependencies of each entry to a lock: one version per
+// component, as in a package manager's lock file.
 func checkLocks(t *testing.T, entries []*entry.Entry) {
 	var objects catalog.Objects
 	for _, e := range entries {

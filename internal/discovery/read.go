@@ -12,7 +12,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/solar/values"
 )
 
-// visit records the state of one tag. It returns the zero Record on failure.
+// visit looks up one tag in the registry and records whether its component version is
+// new, changed or gone. It returns the zero Record on failure.
 func (s *scan) visit(ctx context.Context, key tagged) Record {
 	changed, err := s.find(ctx, key)
 	if problem.ReasonOf(err) == problem.DigestMismatch { // Possibly corrupted in transit.
@@ -45,8 +46,9 @@ func (s *scan) visit(ctx context.Context, key tagged) Record {
 	return record
 }
 
-// find reads a tag from its recorded subpath, or else the first in sort order that
-// has it. It returns a nil entry if the digest is unchanged.
+// find reads a tag. A component can exist under several repository prefixes (subpaths):
+// find tries the one of the last scan, then the others in sort order. It returns a nil
+// entry if the digest is unchanged.
 func (s *scan) find(ctx context.Context, key tagged) (changed *entry.Entry, err error) {
 	subPaths := slices.Compact(slices.Sorted(slices.Values(s.pending[key])))
 	if record, ok := s.known[key]; ok {
@@ -68,8 +70,9 @@ func (s *scan) find(ctx context.Context, key tagged) (changed *entry.Entry, err 
 	return changed, err
 }
 
-// read returns no entry if a lookup fails transiently: once the digest is recorded,
-// later scans would not complete it.
+// read downloads a component descriptor and builds its catalog entry. A transient error
+// fails the whole read: later scans skip an unchanged digest, so they would never
+// complete a partial entry.
 func (s *scan) read(ctx context.Context, repository ocm.Repository, tag string) (*entry.Entry, error) {
 	stored, err := s.registry.Read(ctx, repository, tag)
 	if err != nil {
@@ -109,6 +112,8 @@ func (s *scan) resolveImages(ctx context.Context, e *entry.Entry) error {
 	return nil
 }
 
+// renderValues renders the Helm values template of each chart that has one. An invalid
+// template is recorded on the entry instead of being returned as an error.
 func (s *scan) renderValues(ctx context.Context, e *entry.Entry, descriptor *ocm.Descriptor) error {
 	for _, key := range slices.Sorted(maps.Keys(e.Resources)) {
 		chart := e.Resources[key]
@@ -137,7 +142,8 @@ func (s *scan) renderValues(ctx context.Context, e *entry.Entry, descriptor *ocm
 	return nil
 }
 
-// localImages returns the OCI resources, with aliases replaced by the registry's host.
+// localImages returns the OCI resources. Hosts that the registry mirrors (its aliases)
+// are replaced by its own.
 func (s *scan) localImages(e *entry.Entry) map[string]ocm.Image {
 	images := map[string]ocm.Image{}
 	for key, r := range e.Resources {

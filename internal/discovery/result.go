@@ -9,6 +9,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/solar/problem"
 )
 
+// report records an error of a registry scan. A failed request makes the scan incomplete.
 func (s *scan) report(id entry.ID, err error) {
 	p := problem.From(err)
 	s.addProblem(id, p)
@@ -34,6 +35,8 @@ func (s *scan) countMisses(increment func(Record) int) {
 	}
 }
 
+// finish assembles the Result. It orders the changed component versions with
+// dependencies first, and reports dependency cycles as problems.
 func (s *scan) finish() Result {
 	var found []entry.ID
 	for _, id := range slices.SortedFunc(maps.Keys(s.records), entry.ID.Compare) {

@@ -21,8 +21,9 @@ const (
 	maxRepositories    = 20_000
 )
 
-// Scan visits the listed, configured and known components and all that they refer
-// to. A problem in one component does not affect the others.
+// Scan finds the Open Component Model component versions in an OCI registry. It visits
+// the components that the registry lists, those in options, those known from the last
+// scan, and their dependencies. A problem in one component does not affect the others.
 func Scan(ctx context.Context, registry Registry, options Options, known []Record) Result {
 	s := newScan(registry, options, known)
 	paths, err := registry.Repositories(ctx)

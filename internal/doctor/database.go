@@ -19,6 +19,8 @@ import (
 // without a warning. Some is normal, because system workloads have no Subscription.
 const maxUnclaimed = 0.5
 
+// claimsSQL returns, per metered resource, the share of usage that belongs to no
+// Subscription, and whether some usage had no rate in the PriceBook.
 const claimsSQL = `
 SELECT meter, (sum(unclaimed) / sum(measured))::float8, sum(unrated) > 0
   FROM usage_claims
@@ -41,7 +43,8 @@ func (c *checker) previousMonth() bill.Period {
 	return bill.MonthOf(bill.MonthOf(c.Now).From.Add(-time.Hour))
 }
 
-// readFindings checks this month and the previous one. "provider-finops verify" checks all.
+// readFindings returns the ranges of hours whose billing is incomplete or doubled, in this
+// month and the previous one. "provider-finops verify" checks all months.
 func (c *checker) readFindings(ctx context.Context) (findings []audit.Finding, err error) {
 	err = c.Store.Read(ctx, billing.Scope{}, func(s *billing.Snapshot) error {
 		findings, err = audit.Completeness(ctx, s.Tx, audit.CompletenessQuery{
@@ -52,10 +55,12 @@ func (c *checker) readFindings(ctx context.Context) (findings []audit.Finding, e
 	return findings, err
 }
 
+// missingHours reports gaps in the collected usage: findings without a Subscription UID.
 func (c *checker) missingHours(context.Context) Check {
 	return c.summarize("no usage is missing", func(f audit.Finding) bool { return f.UID == "" })
 }
 
+// chargeLag reports the findings about the charges of individual Subscriptions.
 func (c *checker) chargeLag(context.Context) Check {
 	return c.summarize("no charge is overdue or missing", func(f audit.Finding) bool { return f.UID != "" })
 }
@@ -114,8 +119,9 @@ func (c *checker) unclaimedUsage(ctx context.Context) Check {
 	return report(OK, "", "%s", summary)
 }
 
-// lastMonth reports whether the previous month is closed or could be. It ignores the
-// blockers that are normal during the grace period.
+// lastMonth reports whether the previous month is closed, meaning that its statements
+// (invoices) are issued, or could be. It looks for obstacles only after the grace period
+// that follows the end of the month.
 func (c *checker) lastMonth(ctx context.Context) Check {
 	month := c.previousMonth()
 	check := report(OK, "", "%s is closed", month)

@@ -110,6 +110,8 @@ func (c *checker) parked(context.Context) Check {
 	return report(OK, "", "no charges are withheld")
 }
 
+// stuckDeletions finds deleted Subscriptions that keep their finalizer for too long. It
+// normally stays until their last hour is charged and the minimum term has passed.
 func (c *checker) stuckDeletions(ctx context.Context) Check {
 	all, err := c.subscriptions()
 	var (

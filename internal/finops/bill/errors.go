@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// ReasonDataDropped is the blocker for a period whose rows retention has dropped.
+// ReasonDataDropped means that the retention policy has deleted the requested period's data.
 const ReasonDataDropped = "DataDropped"
 
 // A Blocker is one reason why a billing rule rejects a request.

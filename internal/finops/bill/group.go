@@ -16,26 +16,28 @@ const (
 	minMerge = 1 << 14
 )
 
-// A Group is the sum of the entries that agree in every key.
+// A Group is one row of a grouped bill, such as the total for tenant acme and meter cpuHour.
 type Group struct {
 	Keys  map[Key]string `json:"keys"`
 	Total Sums           `json:"total"`
 }
 
-// A Grouping adds up entries by keys. A month by Subscription, meter and day can have
-// a million groups, so it stores compact cells and builds each Group on demand.
+// A Grouping adds up billed amounts (entries) by keys, like SQL's GROUP BY. A month by
+// Subscription, meter and day can have a million groups, so it stores compact cells and
+// builds each Group on demand.
 type Grouping struct {
 	keys  []Key
 	total Sums
 	names map[string]string
 
-	// The sums of all positive and all negative entries. If they fit, every group does.
+	// The sums of all positive and all negative entries. If neither overflows, no group does.
 	debits, credits Sums
 
 	cells  []cell
 	merged int // len(cells) after the last merge.
 
-	// Versions with equal values for all keys form a class. classes has one of each.
+	// A class is the set of stored Subscription versions that the keys do not tell apart,
+	// such as all those of one tenant. classes holds one representative of each.
 	classes       []*Version
 	classOf       map[*Version]int32
 	classByValues map[string]int32

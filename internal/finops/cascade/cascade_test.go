@@ -14,7 +14,8 @@ import (
 
 func key(name string) ref.Key { return ref.Key{Namespace: "ns", Name: name} }
 
-// parse reads an active Subscription from "NAME OFFERING OPTION...".
+// parse reads a Subscription from "NAME OFFERING OPTION...", such as
+// "backup-1 backup parent=suite-1 requires=node". It is active by default.
 func parse(line string) gate.Input {
 	words := strings.Fields(line)
 	self := gate.Subscription{UID: words[0], Key: key(words[0]), Offering: key(words[1]), Root: "root", ActivatedAt: new(time.Time)}

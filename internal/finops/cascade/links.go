@@ -5,13 +5,17 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/ref"
 )
 
-// A binding is an Offering within one family, the Subscriptions with the same root.
+// A binding is a map key for one Offering within one tree of Subscriptions, identified
+// by the UID of its root. If an Offering requires another, only a Subscription in the
+// same tree can provide it.
 type binding struct {
 	root     string
 	offering ref.Key
 }
 
-// links indexes a Cluster by the ways in which one Subscription depends on another.
+// links indexes a Cluster by the ways in which one Subscription depends on another: as
+// its child, through its targetRef, or by requiring its Offering. The integers are
+// positions in Cluster.Subscriptions.
 type links struct {
 	Cluster
 
@@ -47,8 +51,8 @@ func newLinks(c Cluster) *links {
 	return l
 }
 
-// addParent records an existing member, which takes precedence over a removed one of
-// the same name, and the removed ancestors above it.
+// addParent records the parent of child, and continues upward through ancestors that no
+// longer exist. An existing Subscription takes precedence over a removed one of the same name.
 func (l *links) addParent(root string, child, parent ref.Key) {
 	if l.parents[root] == nil {
 		l.parents[root] = map[ref.Key]ref.Key{}

@@ -7,9 +7,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/gate"
 )
 
-// A simulation evaluates a Subscription whenever one that it depends on changes. A
-// provider is a Subscription to an Offering that others in its tree, the dependents,
-// require.
+// A simulation predicts the effect of deleting Subscriptions. It runs the controller's
+// logic, gate.Decide, on each Subscription whose dependencies change. A provider is a
+// Subscription to an Offering that others in its tree, the dependents, require. A binding
+// identifies that Offering and tree.
 type simulation struct {
 	*links
 
@@ -34,8 +35,8 @@ func simulate(l *links, deleted []int) map[int]gate.Decision {
 	}
 	s.converge()
 
-	// A finalizer keeps a deleted object until its charges are final. Only then is it
-	// missing as a target.
+	// A finalizer keeps a deleted object until its charges are final. Only then does it
+	// affect the Subscriptions whose targetRef names it.
 	for _, i := range deleted {
 		s.gone[i] = true
 		s.queue = append(s.queue, l.targetedBy[l.Subscriptions[i].Self.Key]...)

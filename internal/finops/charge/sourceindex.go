@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// A SourceIndex finds the owners of the usage sources that select a workload, without
-// testing every source. It is keyed by a source's namespace and name.
+// A SourceIndex finds the owners, such as Subscriptions, whose spec.usageSources select a
+// workload, without testing every source. It is keyed by a source's namespace and name.
 type SourceIndex[T comparable] map[[2]string][]ownedSource[T]
 
 type ownedSource[T any] struct {
@@ -33,7 +33,8 @@ func (x SourceIndex[T]) Owners(w Workload) []T {
 		}
 	}
 	try("")
-	// A source names the controller or the pod, possibly without generated suffixes.
+	// A source names the controller or the pod, possibly without generated suffixes: for
+	// the Job backup-29584140, also try backup.
 	for _, name := range []string{w.Controller, w.Pod} {
 		for ; name != ""; name = name[:max(0, strings.LastIndexAny(name, "- "))] {
 			try(name)

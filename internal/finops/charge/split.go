@@ -7,9 +7,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/money"
 )
 
-// EachCurrency calls add with the row's amount, or with each PriceBook's part of it
-// if several priced the row. A part is its quantity times its price, rounded down.
-// The last part takes the rest, so that the parts add up to the amount.
+// EachCurrency splits an hourly charge so that it can be totaled by currency. It calls
+// add with the whole amount, or with each PriceBook's part if several priced the hour.
+// A part is its quantity times its price, rounded down. The last part takes the rest,
+// so that the parts add up to the amount.
 func (r *Row) EachCurrency(add func(currency string, amount money.Micros) error) error {
 	if len(r.Details.Books) == 0 {
 		return add(r.Currency, r.Amount)

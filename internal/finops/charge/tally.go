@@ -9,7 +9,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// Indexes of [Reading.Values]. The units are those of [Measurement].
+// Indexes of the quantities in an OpenCost usage record, [Reading.Values]. Cores, GPUs
+// and memory bytes are averages; the other two are totals.
 const (
 	valueCores = iota
 	valueGPUs
@@ -45,9 +46,10 @@ type Reading struct {
 // A Tally is the exact usage of one Subscription in one hour.
 type Tally struct{ parts []tallyPart }
 
-// A tallyPart is like a [Usage], except that every sum is multiplied by share to defer a
-// division. share is the duration in seconds of partly billable records, or 1 for fully
-// billable ones.
+// A tallyPart sums the records that have the same PriceBook and share. The real usage is
+// sums / share; the division is deferred to stay exact. share is 1 for fully billable
+// records, and otherwise their duration in seconds: 100 network bytes over 60 seconds, 30
+// of them billable, are held as 3,000 with share 60.
 type tallyPart struct {
 	bookID, share int64
 	sums          [valueCount]Scaled
@@ -86,7 +88,8 @@ func (c *Calculator) pow10(n int) *big.Int {
 	return c.powers[n]
 }
 
-// Add adds to t the part of r that lies in the active period and the hour.
+// Add adds to t the part of r during which the Subscription was active, within the hour
+// that starts at window.
 func (c *Calculator) Add(t *Tally, r *Reading, active tick.ActivePeriod, window time.Time) {
 	span, whole := Bill{active: active}.Billable(Measurement{Start: r.Start, End: r.End}, window)
 	if span == 0 {

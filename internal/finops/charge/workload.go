@@ -7,7 +7,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/collection"
 )
 
-// A Workload identifies what an allocation was measured on, in OpenCost's names.
+// A Workload identifies the pod and controller of a usage record (allocation), as
+// OpenCost names them.
 type Workload struct {
 	Namespace      string
 	Controller     string
@@ -28,7 +29,15 @@ var (
 )
 
 // hasAlias reports whether name, which is not empty, is the Kubernetes name of a
-// workload that OpenCost reports under another. kind is a source's resourceType.
+// workload that OpenCost reports under another. kind and name come from an entry
+// of spec.usageSources. For example, OpenCost reports:
+//
+//   - the CronJob backup as the Job backup or backup-29584140;
+//   - the Pod db-0 as "db-0 <uid>";
+//   - the Job report-20270110 as the Job report;
+//   - the Rollout web as web-7c9d5f.
+//
+// Hours collected by older releases (MatchLegacy) use only the first rule.
 func (w Workload) hasAlias(kind, name string) bool {
 	if kind == kindCronJob {
 		return w.is(kindJob) && (name == w.Controller || name == w.cronJob())

@@ -55,11 +55,13 @@ func (l Limits) PredatesCollection(h time.Time, known Ledger) bool {
 	return known.First.IsZero() || h.Before(known.First.Add(time.Duration(l.LookbackHours)*hour.Length))
 }
 
-// confirms reports whether a response without usage ends the wait for late data.
+// confirms reports whether a response without usage can be believed, so that
+// billing stops waiting for the hour. The request must have started at least
+// ConfirmAfter after the hour ended.
 //
-// Provisional rows prove that workloads ran, so one response is not enough for
-// such an hour, even if the collector runs only once a day. A retry within the
-// same clock hour does not count as a second response.
+// If an earlier fetch stored rows for the hour (HasOpen), workloads did run, so a
+// second such response is needed, even if the collector runs only once a day. A
+// retry within the same clock hour does not count as a second response.
 func (l Limits) confirms(before Entry, result FetchResult) bool {
 	due := before.Hour.Add(hour.Length + l.ConfirmAfter)
 	switch {

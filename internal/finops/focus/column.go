@@ -2,7 +2,8 @@ package focus
 
 import "slices"
 
-// A Version is a release of the FOCUS specification.
+// A Version is a release of FOCUS, the FinOps Open Cost and Usage Specification,
+// which defines the columns of a billing export.
 type Version string
 
 // Supported versions.

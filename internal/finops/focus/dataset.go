@@ -8,7 +8,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 )
 
-// A Dataset builds the rows of one cluster and billing month.
+// A Dataset builds the rows of one cluster's monthly billing export, in the format
+// of the FinOps Open Cost and Usage Specification (FOCUS).
 type Dataset struct {
 	cluster string
 	month   time.Time
@@ -72,7 +73,7 @@ func (c *Charge) pricingQuantity() *big.Int {
 	return q.Quo(q, big.NewInt(int64(c.UnitPrice)))
 }
 
-// Adjustment returns the row of an adjustment.
+// Adjustment returns the row of a credit or correction.
 func (d *Dataset) Adjustment(a *Adjustment) Row {
 	r := d.unpricedRow(&a.Entry, a.Kind+": "+a.Reason)
 	switch {
@@ -86,7 +87,7 @@ func (d *Dataset) Adjustment(a *Adjustment) Row {
 }
 
 // Rounding returns the row for the difference between the rounded and the exact
-// amount of a statement line.
+// amount of a line on a monthly statement (invoice).
 func (d *Dataset) Rounding(e *Entry) Row {
 	r := d.unpricedRow(e, "rounding")
 	r[fieldClass], r[fieldTags] = "", ""

@@ -11,7 +11,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/money"
 )
 
-// Entries are the entries of one Subscription.
+// Entries are the amounts of one Subscription in a billing export: its charges, its
+// credits and corrections, and the differences from rounding its invoice lines.
 type Entries struct {
 	Charges     []Charge
 	Adjustments []Adjustment
@@ -21,7 +22,7 @@ type Entries struct {
 // Rows yields the entries' rows by start time. Ties keep the order of the fields of
 // [Entries], and of each slice. A row is valid until the next one is yielded.
 func (d *Dataset) Rows(e Entries) iter.Seq[*Row] {
-	// An index counts through the three slices.
+	// index is a position in the concatenation of the three slices.
 	type position struct {
 		start time.Time
 		index int

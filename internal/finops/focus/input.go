@@ -10,7 +10,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 )
 
-// A Subscription is one stored version of a Subscription. Unknown values are empty.
+// A Subscription holds the fields that a billing export shows, from one version of the
+// object stored in the database. Unknown values are empty.
 type Subscription struct {
 	Version                 int64
 	UID, Name               string
@@ -41,12 +42,13 @@ type Entry struct {
 	Currency     string
 	Amount       money.Micros
 
-	// Statement and Line locate the entry on an issued statement, or are zero.
+	// Statement and Line locate the entry on an issued monthly invoice, or are zero.
 	Statement string
 	Line      int
 }
 
-// A Charge is a sum of hourly charges with the same unit price.
+// A Charge is a sum of hourly charges with the same unit price. A recurring fee is
+// counted in ticks (fee periods). A provisional charge may still change.
 type Charge struct {
 	Entry
 

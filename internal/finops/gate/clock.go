@@ -2,12 +2,14 @@ package gate
 
 import "time"
 
-// maxRunLead is how far the hour of a charge run may be ahead of the controller's
-// clock. A larger lead is ignored: it would extend billing on a wrong or forged time.
+// maxRunLead is how far the hour of a charge run, the Job that bills Subscriptions, may
+// be ahead of the controller's clock. A larger lead is ignored: it would extend billing
+// on a wrong or forged time.
 const maxRunLead = 24 * time.Hour
 
-// Bounds are times observed by other clocks. They keep a controller with a slow
-// clock from recording an impossible activation or deactivation. Nil is unknown.
+// Bounds are lower limits for a Subscription's activation and deactivation times. They
+// come from other clocks, so that a controller with a slow clock cannot, for example,
+// end a Subscription in an hour that is already billed. Nil is unknown.
 type Bounds struct {
 	// CreatedAt is the object's creation timestamp plus any configured clock offset.
 	CreatedAt *time.Time
@@ -16,7 +18,7 @@ type Bounds struct {
 	// finalizing the hours before it.
 	RunHour *time.Time
 
-	// FinalBefore is the end of the Subscription's last final hour.
+	// FinalBefore is the end of the last hour whose charges can no longer change.
 	FinalBefore *time.Time
 }
 

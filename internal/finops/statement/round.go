@@ -8,17 +8,17 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/money"
 )
 
-// Rounded is the result of [Round]. All amounts are in micros.
+// Rounded is the result of [Round]. All amounts are in millionths of a currency unit.
 type Rounded struct {
 	Exact   money.Micros   // The sum of the lines before rounding.
 	Total   money.Micros   // Exact, rounded half away from zero.
 	Amounts []money.Micros // One per line. They add up to Total.
 }
 
-// Round rounds lines to a minor unit with 0 to 6 decimals. It rounds every line
-// down, then gives the units that the total still needs to the lines with the
-// largest remainders, the earlier line on a tie. The only error is
-// [money.ErrOverflow].
+// Round rounds invoice lines to a minor unit, such as cents, with 0 to 6 decimals.
+// It rounds every line down, then gives the units that the total still needs to
+// the lines with the largest remainders, the earlier line on a tie: three lines of
+// 0.005 become 0.01, 0.01 and 0.00. The only error is [money.ErrOverflow].
 func Round(lines []money.Micros, digits int) (Rounded, error) {
 	exact, err := money.Sum(lines...)
 	if err != nil {

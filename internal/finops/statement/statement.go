@@ -11,14 +11,16 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/money"
 )
 
-// FormatVersion identifies the rules of [Build]. Each close stores it, so that its
-// statements can still be verified after the rules change.
+// FormatVersion identifies the rules by which [Build] computes statements (monthly
+// invoices). It is stored when a month's statements are issued, so that they can still
+// be verified after the rules change.
 const FormatVersion = 1
 
 // A Kind is the origin of a line.
 type Kind string
 
-// The kinds. All but Charge are adjustments.
+// The kinds. All but Charge are adjustments, which are billed in addition to the hourly
+// charges. A Rerate is the difference that other prices make to a month.
 const (
 	Charge     Kind = "charge"
 	Credit     Kind = "credit"
