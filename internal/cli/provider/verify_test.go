@@ -46,8 +46,8 @@ func TestVerifyReportsCompleteness(t *testing.T) {
 	}
 }
 
-// One cluster has charges under two spellings of its ID, that is, two ledgers.
-// verify must report the hours that are final in both.
+// One cluster has charges under two spellings of its ID. verify calls each set of
+// charges a ledger, and must report the hours that are final in both: they are billed twice.
 func TestVerifyReportsDuplicateLedger(t *testing.T) {
 	// "prod " has final charges at 09:00 and 10:00. "prod" has them at 10:00 and
 	// 11:00, and a provisional one at 09:00.

@@ -13,8 +13,9 @@ import (
 
 var blobFilePattern = regexp.MustCompile(`^blobs/[a-z0-9]+\.[0-9a-f]+$`)
 
-// ExtractArchive unpacks a transport archive in tar or tar.gz form for PushArchive.
-// It writes only the index and the blobs, and fails beyond limit bytes in total.
+// ExtractArchive unpacks an Open Component Model transport archive, a tar or tar.gz
+// file of registry content, for PushArchive. It writes only the index and the blobs,
+// and fails beyond limit bytes in total.
 func ExtractArchive(source io.Reader, into *os.Root, limit int64) (err error) {
 	buffered := bufio.NewReader(source)
 	source = buffered

@@ -13,7 +13,8 @@ import (
 )
 
 const (
-	// Distribution answers a longer repository name with 500, which looks transient.
+	// The CNCF Distribution registry answers a longer repository name with 500, which
+	// looks transient.
 	maxPathLength = 255
 	digestHeader  = "Docker-Content-Digest"
 )
@@ -35,8 +36,9 @@ func (c *Client) Resolve(ctx context.Context, repository, tag string) (string, e
 	return digest.FromBytes(data).String(), nil
 }
 
-// Read returns a component version with three requests, or four for an index. It
-// fails with NotFound if the tag does not exist or is another kind of artifact.
+// Read returns an Open Component Model component version. It takes three requests, or
+// four if the tag points to an OCI index. It fails with NotFound if the tag does not
+// exist or is another kind of artifact.
 func (c *Client) Read(ctx context.Context, repository ocm.Repository, tag string) (*ocm.Stored, error) {
 	from := func(endpoint string) ocm.Fetch {
 		return func(reference string, limit int64) ([]byte, error) {

@@ -17,7 +17,8 @@ const maxName = 1024
 // Quantities are exactly as OpenCost sent them and may be negative. Null, which
 // OpenCost sends for an unmeasured value, becomes zero.
 type Allocation struct {
-	// Name is the key of the item: the values of the aggregation, joined by "/".
+	// Name is the key of the item in OpenCost's response. With the aggregation (the
+	// grouping) "namespace,pod,container", it is for example "shop/web-1/app".
 	Name string
 
 	// The workload, as far as the aggregation identifies it. OpenCost reserves

@@ -62,8 +62,12 @@ func decode(b *body, q Query, each func(Allocation) bool) *ResponseError {
 	return &ResponseError{Kind: ErrMalformed, Detail: syntaxMessage(err), Offset: d.InputOffset(), Cause: b.err}
 }
 
-// envelope reads the top-level object. Members can come in any order, so missing
-// ones are detected only at the end.
+// envelope reads the top-level object. Its data is an array of sets, one per time
+// window, and a set maps the name of each workload to an item with its usage:
+//
+//	{"code": 200, "data": [{"shop/web-1/app": {...}}]}
+//
+// Members can come in any order, so missing ones are detected only at the end.
 func (d *decoder) envelope() error {
 	if err := d.enter('{', "the response"); err != nil {
 		return err

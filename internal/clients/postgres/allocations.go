@@ -37,7 +37,8 @@ var (
 	updateDailyRollupSQL string
 )
 
-// A Scope identifies the allocations of one cluster and one OpenCost aggregation.
+// A Scope identifies the usage rows of one cluster and one OpenCost aggregation, the
+// fields that usage is grouped by, such as "namespace,pod,container".
 type Scope struct {
 	ClusterID   string
 	Aggregation string
@@ -174,10 +175,11 @@ func (b Batch) key() pgx.StrictNamedArgs {
 	return pgx.StrictNamedArgs{"cluster_id": b.ClusterID, "aggregation": b.Aggregation, "hour": b.Hour}
 }
 
-// rollUpArgs returns the arguments for adding rows to the daily totals. A CPU average
-// over the whole hour is multiplied by 3600 seconds only for final rows. Provisional
-// rows always use the pod's run time, so that any collector version subtracts the same
-// amount when it replaces them.
+// rollUpArgs returns the arguments for adding rows to the daily totals, where average
+// cores become core-seconds. OpenCost averages either over the pod's run time or over
+// the whole hour (CPUOverWindow). Only final rows of the second kind are multiplied by
+// 3600 seconds. Provisional rows always use the run time, so that any collector version
+// subtracts the same amount when it replaces them.
 func (b Batch) rollUpArgs() pgx.StrictNamedArgs {
 	args := b.key()
 	args["cpu_over_window"] = b.Finalized && b.Rules.CPUOverWindow

@@ -15,8 +15,9 @@ import (
 //go:embed sql/stored_allocations.sql
 var storedAllocationsSQL string
 
-// isStored reports whether rows equal the stored rows of the hour. Reading an hour
-// is much cheaper than staging and joining it, and most replays change nothing.
+// isStored reports whether rows equal the stored usage rows of the hour. Most hours
+// that are fetched again have not changed, and comparing checksums is much cheaper
+// than copying the rows to a temporary table and joining it.
 func (b Batch) isStored(ctx context.Context, tx pgx.Tx, rows AllocationRows) (bool, error) {
 	seed := maphash.MakeSeed()
 	stored, err := b.storedChecksum(ctx, tx, seed)

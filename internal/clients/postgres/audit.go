@@ -39,8 +39,9 @@ var (
 	namedSubscriptionsSQL string
 )
 
-// A ChargedSubscription is the latest stored version of a Subscription that has final
-// charges or a watermark (its latest final hour).
+// A ChargedSubscription is a Subscription whose billing can be audited: it has final
+// (immutable) charges or a watermark, its latest final hour. The database keeps a
+// version for each change to an object, and these fields come from the latest one.
 type ChargedSubscription struct {
 	UID               string
 	Namespace         string
@@ -52,8 +53,8 @@ type ChargedSubscription struct {
 	FinalizedThrough  *time.Time // Its watermark, nil if there is none.
 }
 
-// ChargedSubscriptions lists them for a cluster, ordered by UID. A non-empty uid selects
-// one Subscription.
+// ChargedSubscriptions lists a cluster's charged Subscriptions, ordered by UID. A
+// non-empty uid selects one Subscription.
 func ChargedSubscriptions(ctx context.Context, db DB, clusterID, uid string) ([]ChargedSubscription, error) {
 	rows, err := db.Query(ctx, chargedSubscriptionsSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "uid": uid})
 	if err != nil {
@@ -119,7 +120,9 @@ func OfferingVersions(ctx context.Context, db DB, clusterID string, ids []int64)
 	return versions, nil
 }
 
-// A RecordedCharge is a row of subscription_charges.
+// A RecordedCharge is a row of subscription_charges: what a Subscription owes for one
+// hour (Window) and one Source, the fee or a usage meter. Micros are millionths of the
+// currency unit.
 type RecordedCharge struct {
 	UID                   string
 	Window                time.Time

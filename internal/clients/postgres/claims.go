@@ -25,8 +25,10 @@ var (
 // claimDigits is the number of decimal places of a stored quantity.
 const claimDigits = 12
 
-// A UsageClaim holds one meter's totals for an hour, in the meter's unit. Unclaimed
-// usage matches no Subscription. Unrated usage matches one but has no rate.
+// A UsageClaim tells how much of the cluster's usage in an hour went unbilled, for one
+// meter, such as cpuHour, and in its unit. A Subscription claims the usage that its
+// spec.usageSources select. Of the Measured total, Unclaimed usage matches no
+// Subscription, and Unrated usage matches one but has no price.
 type UsageClaim struct {
 	Hour      time.Time
 	Meter     string

@@ -23,8 +23,9 @@ var (
 	chargeCoverageSQL string
 )
 
-// CollectorProgress is how far the collectors of a cluster have come. A time is
-// zero if there is no such record.
+// CollectorProgress is how far a cluster's two periodic jobs have come: the allocation
+// collector stores hourly usage from OpenCost, and the charge collector bills it. An
+// audit uses it to find gaps. A time is zero if there is no such record.
 type CollectorProgress struct {
 	FirstHour, LastHour    time.Time // The hours that the allocation collector recorded, both included.
 	CollectedAt, ChargedAt time.Time // The latest write of each collector.
@@ -46,7 +47,8 @@ func ReadCollectorProgress(ctx context.Context, db DB, s Scope) (CollectorProgre
 }
 
 // A CollectedHour is an entry of the ledger, which records the outcome of collecting
-// each hour from OpenCost.
+// each hour from OpenCost. OtherAggregation means that its usage is grouped by other
+// fields than the Scope's. GivenUp means that it is too old to be fetched again.
 type CollectedHour struct {
 	Hour             time.Time
 	State            collection.State
@@ -69,6 +71,8 @@ func CollectedHours(ctx context.Context, db DB, s Scope, hours Hours) ([]Collect
 }
 
 // A ChargeCoverage is an activated Subscription and the hours it has charges for.
+// FinalFees are the hours with a final fee charge, and Provisional those whose charges
+// can still change. Released means that it was deleted and its billing has ended.
 type ChargeCoverage struct {
 	UID               string
 	Name              string // namespace/name

@@ -32,9 +32,10 @@ var (
 	refreshSummarySQL string
 )
 
-// ReadBoundaryInput returns the state that determines which hours of usage are final.
-// It includes the ledger, which records the outcome of collecting each hour, for
-// [first, last]. The caller adds whether a collector is configured.
+// ReadBoundaryInput returns the input for computing the boundary, the hour before which
+// all usage is final and can no longer change. It includes the hours [first, last] of
+// the ledger, the table that records the outcome of fetching each hour from OpenCost.
+// The caller sets the Collecting field.
 func ReadBoundaryInput(ctx context.Context, db DB, s Scope, first, last time.Time) (collection.BoundaryInput, error) {
 	input, err := s.readBoundaryInput(ctx, db, first, last)
 	if err != nil {
@@ -90,7 +91,8 @@ func orZero(t *time.Time) time.Time {
 	return t.UTC()
 }
 
-// An HourRecord is the outcome of collecting one hour.
+// An HourRecord is the outcome of collecting one hour. Doubt, if set, is why its usage
+// may be incomplete.
 type HourRecord struct {
 	Hour  time.Time
 	State collection.State
@@ -98,10 +100,12 @@ type HourRecord struct {
 	Late  int64 // Final rows that differ from the response; see collection.Late.
 	Err   error // The fetch error, if any.
 
-	// Corrections are those of the final rows. The GPU counts are recorded.
+	// Corrections counts anomalies in the hour's final rows. Only those of GPUs are
+	// stored: GPUs without usage (idle), and usage without GPUs (dropped).
 	Corrections collection.Corrections
 
-	// Rules apply to the rows just stored. Nil keeps the recorded rules.
+	// Rules say how to interpret the CPU averages and workload names of the rows just
+	// stored. Nil keeps the recorded rules.
 	Rules *collection.Rules
 }
 

@@ -23,8 +23,9 @@ var (
 	ledgerTotalsSQL string
 )
 
-// OverdueHours returns, in ascending order, the hours before oldest for which OpenCost
-// never gave a complete response and that are not yet recorded as missed.
+// OverdueHours returns, in ascending order, the hours that are too old to be fetched
+// again (before oldest) although OpenCost never gave a complete response for them. It
+// omits those already recorded as missed.
 func OverdueHours(ctx context.Context, db DB, s Scope, oldest time.Time) ([]time.Time, error) {
 	var first, until time.Time
 	overdue := []time.Time{} // Nil would be NULL as a parameter.
@@ -70,6 +71,8 @@ type LedgerTotals struct {
 	Doubtful   int64                      // Hours that wait for late data.
 	Incomplete map[collection.Doubt]int64 // Hours finalized with usage possibly missing, by cause.
 
+	// These count final usage rows: those that OpenCost later reported differently,
+	// those with GPUs but no GPU usage, and those with GPU usage but no GPUs.
 	LateChanges, IdleGPURows, DroppedGPURows int64
 }
 

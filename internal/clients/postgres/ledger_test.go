@@ -13,7 +13,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/collection"
 )
 
-// Differences from final rows are counted once and never applied.
+// Final usage rows never change. If OpenCost later reports other values, the differences
+// are only counted, once. "web-1 2" is the pod web-1 using 2 cores.
 func TestLateChanges(t *testing.T) {
 	pool := allocationDatabase(t)
 	if _, err := storeHour(t, pool, postgres.Batch{Hour: allocationHour, Fresh: true, Finalized: true}, sequence(parseMeasurements("web-1 1", "web-2 1", "db-1 1"), nil)); err != nil {
@@ -100,6 +101,8 @@ func TestRecordHour(t *testing.T) {
 	}
 }
 
+// The boundary is the hour before which all usage is final. Its input has an entry for
+// each requested hour, collected or not. "Open" means provisional.
 func TestReadBoundaryInput(t *testing.T) {
 	pool := allocationDatabase(t)
 	read := func() collection.BoundaryInput {
@@ -187,6 +190,8 @@ func TestFinalizeRemaining(t *testing.T) {
 	}
 }
 
+// Hours before hour 0 are too old to be fetched again. Each one that was not fully
+// collected must be reported as missed exactly once.
 func TestRecordMissedHours(t *testing.T) {
 	pool := allocationDatabase(t)
 	seedHour(t, pool, -80, collection.Open, "")

@@ -28,8 +28,8 @@ var (
 // DefaultClusterID is used when CLUSTER_ID is not set.
 const DefaultClusterID = "default"
 
-// ErrWrongLocation means that a process started without the database and assumed
-// the wrong Location. A restart corrects it.
+// ErrWrongLocation means that a process started while the database was unreachable, so
+// it could not call Locate, and assumed the wrong Location. A restart corrects it.
 var ErrWrongLocation = errors.New("FINOPS_DB_SCHEMA or CLUSTER_ID differs in surrounding whitespace from the value to use")
 
 // TrimSetting removes surrounding whitespace and byte order marks.
@@ -54,10 +54,13 @@ func (l Location) trimmed() Location {
 	return Location{TrimSetting(l.Schema), cmp.Or(TrimSetting(l.ClusterID), DefaultClusterID)}
 }
 
-// Locate returns the Location for the untrimmed schema and cluster ID of cfg. Both
-// are trimmed, unless rows are already stored under a spelling that differs only in
-// surrounding whitespace: leaving those would charge every hour again. If there are
-// several such spellings, the others are returned as unused. Locate writes nothing.
+// Locate returns the Location to use for the schema and cluster ID of cfg. It writes
+// nothing.
+//
+// Both values can have stray whitespace, such as a Secret's trailing newline, and are
+// normally trimmed. But if rows are already stored under "prod\n", that spelling stays
+// in use: starting over under "prod" would charge every hour again. If the cluster has
+// rows under several spellings, those not chosen are returned as unused.
 func Locate(ctx context.Context, cfg Config) (use Location, unused []Location, err error) {
 	configured := Location{cfg.Schema, cfg.Owner.ClusterID}
 	cfg.Schema = ""
@@ -136,6 +139,8 @@ func setLocalSchema(ctx context.Context, tx pgx.Tx, schema string) error {
 	return err
 }
 
+// A locationCandidate is a spelling that has rows. Identity is the kube-system
+// namespace UID of the cluster that reserved (claimed) the ID.
 type locationCandidate struct {
 	Where     Location `db:"-"`
 	Identity  string   // Empty if the ID was never claimed.
@@ -169,9 +174,9 @@ func (c locationCandidate) sameCluster(other locationCandidate) bool {
 	})
 }
 
-// chooseLocation picks one of several spellings. An untrimmed value selects exactly
-// its own rows. A clean value selects those that the same cluster wrote last,
-// because it may just have been cleaned.
+// chooseLocation picks one of several spellings. A configured value with whitespace
+// selects exactly its own rows, if it has any. Any other selects those that the same
+// cluster wrote last, because the user may just have removed the whitespace.
 func chooseLocation(configured Location, identity string, candidates []locationCandidate) (use Location, unused []Location, err error) {
 	exact := slices.IndexFunc(candidates, func(c locationCandidate) bool {
 		return c.Where == configured && (identity == "" || c.Identity == "" || c.Identity == identity)

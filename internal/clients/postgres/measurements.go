@@ -17,7 +17,8 @@ import (
 //go:embed sql/measurements.sql
 var measurementsSQL string
 
-// A Measurement is one allocation row, in the units in which it is stored.
+// A Measurement is one allocation row: the usage of one workload in one hour, as
+// collected from OpenCost, in the units in which it is stored.
 type Measurement struct {
 	Namespace      string
 	Name           string

@@ -27,8 +27,10 @@ func prepareSchema(ctx context.Context, pool *pgxpool.Pool, cfg Config, state sc
 	return err
 }
 
-// rejectIgnoredSchema detects what earlier releases left behind a pooler that dropped
-// search_path: the configured schema is empty, and the rows are in the default one.
+// rejectIgnoredSchema fails if the connection goes through a pooler, such as PgBouncer,
+// and the cluster already has rows in the role's default schema. Earlier releases set
+// search_path as a startup parameter, which a pooler can drop, so they may have written
+// there instead of to the configured schema.
 func rejectIgnoredSchema(ctx context.Context, cfg Config) error {
 	pool, err := NewPool(ctx, Config{DSN: cfg.DSN, Application: cfg.Application})
 	if err != nil {

@@ -69,9 +69,9 @@ type LatestSubscription struct {
 	// Subscription, whose parent reference is needed to reach the topmost parent.
 	DeletedAt *time.Time
 
-	// RestoredUID is the uid of the object that continues this record, and
-	// RestoredAt when the two were linked. RestoreCompleted means that every activation check
-	// has passed since.
+	// A restore from backup gives an object a new uid, but it is still billed under
+	// UID. RestoredUID is the new uid, and RestoredAt when the two were linked.
+	// RestoreCompleted means that the object has since passed every activation check.
 	RestoredUID      string
 	RestoredAt       *time.Time
 	RestoreCompleted bool

@@ -24,10 +24,12 @@ var (
 	completeRestoresSQL string
 )
 
-// A RestoreCandidate is a Subscription object that may have been restored from a backup,
-// which gives it a new uid. It has no activated version under that uid and may continue
-// a record, the stored versions and charges of an earlier uid. The times come from its
-// status. Zero values mean absent.
+// A RestoreCandidate is a Subscription object whose uid was never stored as activated.
+// It is either new or restored from a backup, which changes the uid. To avoid billing a
+// restored object twice, it is linked to its record, the versions and charges stored
+// under the earlier uid, and continues that record.
+//
+// The times come from the object's status. Zero values mean absent.
 type RestoreCandidate struct {
 	UID               string    `json:"uid"`
 	Namespace         string    `json:"namespace"`
@@ -129,8 +131,9 @@ func LockRestores(ctx context.Context, tx DB, clusterID string) error {
 	return nil
 }
 
-// CompleteRestores records that the restored objects with these uids no longer
-// wait for other objects. An earlier completion time is kept.
+// CompleteRestores records that the restored objects with these uids no longer wait for
+// their dependencies, such as the Offering or parent, to be restored too. An earlier
+// completion time is kept.
 func CompleteRestores(ctx context.Context, db DB, clusterID string, at time.Time, uids ...string) error {
 	if _, err := db.Exec(ctx, completeRestoresSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "completed_at": at, "uids": uids}); err != nil {
 		return fmt.Errorf("cannot complete the restore of %d subscriptions: %w", len(uids), err)

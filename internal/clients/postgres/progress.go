@@ -17,7 +17,9 @@ var (
 	chargeProgressSQL string
 )
 
-// ChargeProgress is how far charging has advanced for one Subscription.
+// ChargeProgress is how far billing has advanced for one Subscription. A charge run is
+// one execution of the job that computes hourly charges. It finalizes past hours, after
+// which their charges never change.
 type ChargeProgress struct {
 	// RunHour is the hour in progress of the cluster's latest charge run, which
 	// may still be running. It is nil before the first run.

@@ -72,6 +72,8 @@ func TestLocateUsesSearchPathOfConnectionString(t *testing.T) {
 	}
 }
 
+// Only the summary view's owner, or a role that may insert into allocation_days, may
+// refresh the view.
 // The cases use a predefined role, and roll back their grants.
 func TestRefreshSummaryPrivileges(t *testing.T) {
 	pool := pgtest.Database(t).Pool

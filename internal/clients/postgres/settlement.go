@@ -36,8 +36,11 @@ var (
 	countMissingSQL string
 )
 
-// An UnsettledRecord is a Subscription that was activated and is not released yet.
-// A release finalizes its last charges and removes its finalizer.
+// An UnsettledRecord is the database's record of a Subscription that was activated and
+// is not released yet. The billing job releases a deleted Subscription: it writes the
+// last charges (settles it) and removes the finalizer. It also compares these records
+// with the cluster, to find objects that disappeared without a release. An object that
+// is restored from a backup has a new uid, but continues the same record.
 type UnsettledRecord struct {
 	Missing  bool  // An earlier run did not find its object.
 	Restores int32 // How many restored objects have continued it.
@@ -76,15 +79,16 @@ type MissingRecord struct {
 	UsageSources      []byte // JSON.
 	Restores          int32
 
-	// Released is true if a version was stored concurrently with the release,
-	// which lists the record as unsettled again.
+	// Released is true if nothing is left to settle: the record is listed only because
+	// a change to the Subscription was stored concurrently with its release.
 	Released bool
 
 	// MissingSince is nil until [MarkMissing] is called, and again after a restore.
 	MissingSince *time.Time
 
 	// LastSeenAt is the latest time at which the object is known to have existed.
-	// It is never inside a final hour, and meaningless after the deactivation.
+	// It is never inside an hour whose charges are final, and is meaningless once
+	// DeactivatedAt is set.
 	LastSeenAt time.Time
 
 	// SuccessorUID, if set, is a restored copy that is billed as a separate
@@ -147,9 +151,9 @@ func markRecords(ctx context.Context, db DB, state, sql string, uids []string, a
 	return nil
 }
 
-// DeactivateMissing deactivates each record at its LastSeenAt and returns the uids
-// it changed. It holds the lock of [AdoptSubscriptions] and skips the records that
-// were adopted or deactivated since they were read.
+// DeactivateMissing deactivates each record at its LastSeenAt and returns the uids it
+// changed. It holds the lock of [AdoptSubscriptions] and skips the records that were
+// deactivated, or linked to a restored object, since they were read.
 func DeactivateMissing(ctx context.Context, pool *pgxpool.Pool, clusterID string, now time.Time, records []MissingRecord) ([]string, error) {
 	if len(records) == 0 {
 		return nil, nil

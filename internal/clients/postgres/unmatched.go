@@ -32,10 +32,12 @@ type UnmatchedSources struct {
 	Since             time.Time // All of them have been checked from this hour on.
 }
 
-// CheckSources records which sources staged by [StageUsage] match an allocation
-// before end, and returns those with no match after the given number of final
-// hours. It costs one statement once every source has matched. It unstages
-// sources, so [ReadUsage] must not be called on the connection afterwards.
+// CheckSources records which usage sources match a workload before end, and returns
+// those with no match after the given number of fully collected (final) hours. It costs
+// one statement once every source has matched.
+//
+// It reads the sources from the temporary table that [StageUsage] fills and deletes
+// those that match, so [ReadUsage] must not be called on the connection afterwards.
 func CheckSources(ctx context.Context, db DB, s Scope, end time.Time, hours int) ([]UnmatchedSources, error) {
 	pending, err := s.recordMatches(ctx, db, end)
 	if err != nil {
@@ -66,9 +68,9 @@ func ExtendSourceWindows(ctx context.Context, db DB, indexes []int, firstHours [
 	return nil
 }
 
-// recordMatches searches backwards from end. Most sources match in the last
-// hours, so a long catch-up is rarely read twice.
-// It reports whether any source is left unmatched.
+// recordMatches searches backwards from end, first three hours and then a day at a
+// time. Most sources match in the last hours, so older usage is rarely read. It reports
+// whether any source is left unmatched.
 func (s Scope) recordMatches(ctx context.Context, db DB, end time.Time) (bool, error) {
 	unstage := func(sql string, args pgx.StrictNamedArgs) (*time.Time, error) {
 		rows, err := db.Query(ctx, sql, args)

@@ -94,14 +94,16 @@ func activePeriodRows(subscriptions iter.Seq[MeteredSubscription]) iter.Seq2[[]a
 	}
 }
 
-// A Usage is an exact sum of allocations for one Subscription, hour and PriceBook.
+// A Usage is an exact sum of allocations (OpenCost's rows of usage per workload) for
+// one Subscription, hour and PriceBook.
 // SubscriptionIndex is a position in the input of [StageUsage], or [Claimed] or
 // [Unclaimed]. PricebookID is zero for rows without a PriceBook.
 //
-// CoreSeconds, GPUSeconds and ByteSeconds cover only the billable time. The caller
-// must divide PVByteHours and NetworkBytes by ShareSeconds, which keeps proration
-// exact: value x billable seconds / row duration. Fully billable rows are not
-// scaled, and their ShareSeconds is 1.
+// Only the time in which the Subscription was active is billable. CoreSeconds,
+// GPUSeconds and ByteSeconds are already prorated. PVByteHours and NetworkBytes must
+// still be divided by ShareSeconds, because dividing in SQL would round. For example,
+// if 600 of a row's 3600 seconds are billable, its values are multiplied by 600 and
+// ShareSeconds is 3600. Fully billable rows are not scaled, and their ShareSeconds is 1.
 type Usage struct {
 	SubscriptionIndex int
 	Hour              time.Time

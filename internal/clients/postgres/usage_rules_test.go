@@ -30,6 +30,12 @@ func recordRules(t *testing.T, pool *pgxpool.Pool, hour time.Time, rows []refere
 // TestUsageNameMatching checks that SQL, Go and the reference agree on whether a usage
 // source (resourceType, name) selects a workload (kind, controller, pod). legacy is the
 // result for hours stored by earlier releases, and current for new hours.
+//
+// The cases follow from how OpenCost names workloads:
+//   - It may strip a suffix of 8 or 10 digits from a Job name, taking it for a CronJob's
+//     timestamp. The Job import-20270110 becomes "import"; its pods keep the full name.
+//   - It reports an Argo Rollout with the pod template hash: checkout-6d5f7c9b84.
+//   - It may append a space and the UID to a pod name: "db-0 6f1c".
 func TestUsageNameMatching(t *testing.T) {
 	cases := []struct {
 		id, resourceType, name string

@@ -117,7 +117,8 @@ func seedSources(t *testing.T, pool *pgxpool.Pool, sources []reference.Source) i
 	return id
 }
 
-// A usageSum holds the quantities of postgres.Usage after division by ShareSeconds.
+// A usageSum holds the quantities of postgres.Usage, prorated to the time in which the
+// Subscription was active.
 type usageSum struct{ cores, gpus, bytes, pv, network *big.Rat }
 
 func (c *usageSum) add(cores, gpus, bytes, pv, network *big.Rat) {
@@ -183,7 +184,9 @@ func (l usageTotals) addSubscription(t *testing.T, p usageKey, sub reference.Sub
 	}
 }
 
-// addClaims adds each row of an hour to the Claimed or Unclaimed total.
+// addClaims adds each row of an hour to a cluster total: Claimed if any Subscription is
+// billed for it, otherwise Unclaimed. OpenCost's reserved namespaces, such as __idle__,
+// never count as Unclaimed.
 func (l usageTotals) addClaims(t *testing.T, hour time.Time, rows []reference.Allocation, subscriptions []reference.Subscription, metered []postgres.MeteredSubscription, ids map[*reference.PriceBook]int64) {
 	t.Helper()
 	for _, row := range rows {

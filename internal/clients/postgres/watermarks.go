@@ -17,8 +17,8 @@ var (
 	advanceWatermarksSQL string
 )
 
-// Watermarks returns the latest final hour of each Subscription that has one, by
-// uid.
+// Watermarks returns, by uid, the watermark of each Subscription that has one: the hour
+// through which its charges are final and can no longer change.
 func Watermarks(ctx context.Context, db DB, clusterID string, uids []string) (map[string]time.Time, error) {
 	rows, err := db.Query(ctx, watermarksSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "uids": uids})
 	if err != nil {
@@ -36,8 +36,8 @@ func Watermarks(ctx context.Context, db DB, clusterID string, uids []string) (ma
 	return watermarks, nil
 }
 
-// AdvanceWatermarks raises the watermarks to those of the staged windows. Call it in
-// the transaction that writes the charges.
+// AdvanceWatermarks raises the watermarks to the FinalizedThrough times passed to
+// [StageWindows]. Call it in the transaction that writes the charges.
 func AdvanceWatermarks(ctx context.Context, db DB, clusterID string, now time.Time) error {
 	if _, err := db.Exec(ctx, advanceWatermarksSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "now": now}); err != nil {
 		return fmt.Errorf("cannot advance the watermarks: %w", err)

@@ -18,14 +18,15 @@ var (
 	versionsDuringSQL string
 )
 
-// A Workload holds the columns of an allocation that usage sources match on.
+// A Workload holds the names in an OpenCost usage row that a Subscription's
+// spec.usageSources are matched against. Matching is the version of the matching rules.
 type Workload struct {
 	Namespace, Controller, ControllerKind, Pod string
 
 	Matching collection.NameMatching
 }
 
-// EachWorkload calls visit once for each distinct workload allocated in the hours.
+// EachWorkload calls visit once for each distinct workload with a usage row in the hours.
 func EachWorkload(ctx context.Context, db DB, s Scope, hours Hours, visit func(Workload)) error {
 	rows, err := db.Query(ctx, workloadsSQL, pgx.StrictNamedArgs{
 		"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "first_hour": hours.First, "end_hour": hours.End,

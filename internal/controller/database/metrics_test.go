@@ -17,9 +17,11 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestWatcher checks the metrics as of 2026-04-01 10:05 UTC. The boundary is the
-// Unix time before which all usage is final, and a gap is a past hour that is not
-// final.
+// TestWatcher checks the metrics as of 2026-04-01 10:05 UTC. An hour is closed once it
+// has ended, and final once its usage can no longer change. The boundary is the Unix
+// time before which all usage is final, and a gap is a closed hour that is not final.
+// A doubt is why an hour's usage may be incomplete. Hours older than the backfill
+// limit, 72 here, are no longer fetched.
 func TestWatcher(t *testing.T) {
 	cases := map[string]struct {
 		reason  string

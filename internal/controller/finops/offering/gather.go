@@ -20,7 +20,8 @@ import (
 // pageSize limits the items per uncached list request.
 const pageSize = 500
 
-// gather reads the input for offer.Decide.
+// gather reads what offer.Decide needs to validate and price an Offering: its terms,
+// any prices already published in its status, and the PriceBooks if it bills usage.
 func gather(ctx context.Context, reader client.Reader, o *v1alpha1.Offering) offer.Input {
 	in := offer.Input{Self: View(o), Terms: terms(o), Lookup: Lookup(ctx, reader)}
 	if p := o.Status.ResolvedPricing; p != nil {
@@ -106,8 +107,9 @@ func listPriceBooks(ctx context.Context, reader client.Reader) ([]pricing.PriceB
 	return all, nil
 }
 
-// Deletable checks whether an Offering has dependents. A cached dependent is
-// enough to block deletion; allowing it requires uncached reads.
+// Deletable checks whether an Offering has dependents: Subscriptions to it, or Offerings
+// that require it. guard selects whether all of them count or only the ready ones. A
+// cached dependent is enough to block deletion; allowing it requires uncached reads.
 func Deletable(ctx context.Context, cache, live client.Reader, self ref.Key, guard offer.Guard) (offer.Verdict, error) {
 	bound := &v1alpha1.SubscriptionList{}
 	if err := cache.List(ctx, bound, client.MatchingFields{index.SubscriptionsByOffering: self.String()}); err != nil {
