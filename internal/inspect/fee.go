@@ -33,6 +33,8 @@ func (f fees) closing(in gate.Input, end time.Time, currency string) (sums bill.
 		return sums, nil
 	}
 	fee := terms.Fee.Apply(tick.ActivePeriod{ActivatedAt: *in.Self.ActivatedAt, DeactivatedAt: end})
+	// Snap returns the end of the last period. A fee is due at the end of its period, so
+	// the amount for the final second is that period's fee.
 	last, _ := fee.Snap()
 	amount, err := fee.Amount(last.Add(-time.Second), last)
 	if err == nil {
@@ -42,7 +44,8 @@ func (f fees) closing(in gate.Input, end time.Time, currency string) (sums bill.
 }
 
 // billedSpec returns the Offering spec that a Subscription is charged by, or "". The
-// recorded one still applies after the Offering was deleted or replaced.
+// copy recorded in the database still applies after the Offering was deleted, or was
+// replaced after the Subscription's activation.
 func billedSpec(in gate.Input) string {
 	current, _ := in.Offering.Get()
 	recorded, _ := in.Recorded.Get()

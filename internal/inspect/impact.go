@@ -15,7 +15,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/gate"
 )
 
-// An Ending is a Subscription that a deletion deactivates.
+// An Ending is a Subscription that a deletion deactivates. Its ClosingFee is the fee for
+// its last period, which is charged in full.
 type Ending struct {
 	UID        string      `json:"uid"`
 	Namespace  string      `json:"namespace"`

@@ -14,7 +14,9 @@ import (
 )
 
 // records holds the database state that the controller uses to decide whether to
-// deactivate a Subscription. rules are its flags, and terms the stored Offering specs.
+// deactivate a Subscription. rules are the controller's flags, and terms the stored
+// Offering specs. restores maps the uid of a Subscription that was restored from a
+// backup to its original uid.
 type records struct {
 	rules    gate.Rules
 	hasRules bool

@@ -37,8 +37,9 @@ func Subscriptions(ctx context.Context, from client.Reader, scope billing.Scope)
 	return all, nil
 }
 
-// completeReferences defaults references without a namespace if the controller does.
-// Without --legacy-reference-namespaces, it reports them as a validation error.
+// completeReferences fills in missing reference namespaces, as a controller with
+// --legacy-reference-namespaces does. A controller without that flag reports a
+// ValidationError instead, so such objects are left unchanged.
 func completeReferences(o runtime.Object, conditions []metav1.Condition) {
 	if condition(conditions, v1alpha1.TypeReady).Reason != v1alpha1.ReasonValidationError {
 		legacyref.Complete(o)

@@ -10,7 +10,8 @@ import (
 )
 
 const (
-	// neutralFactor is the factorMilli that leaves a rate unchanged.
+	// neutralFactor is the factorMilli that leaves a rate unchanged. An Offering
+	// multiplies a PriceBook rate by factorMilli, in thousandths.
 	neutralFactor = 1000
 
 	// maxPercentFactor is the largest factorMilli that looks like a percentage.

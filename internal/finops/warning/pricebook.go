@@ -69,8 +69,9 @@ func PricesChanged(before, after Prices) []Warning {
 	return found
 }
 
-// ActiveMarker warns about an annotation or label with the given key that the
-// election ignores. The value "false" is taken as deliberate.
+// ActiveMarker warns about a failed attempt to mark a PriceBook as the active one: key
+// is set as a label, or as an annotation with a value other than "true". The value
+// "false" is taken as deliberate.
 func ActiveMarker(key string, annotations, labels map[string]string) []Warning {
 	if annotations[key] == election.ActiveAnnotationValue {
 		return nil

@@ -13,8 +13,8 @@ const (
 	// the CostJob to the active PriceBook's namespace, or set PRICEBOOK_RESOLUTION=active.
 	ReasonPriceBookNotActive = "PriceBookNotActive"
 
-	// ReasonUsageMissing reports closed hours without CPU and RAM usage. They
-	// stay provisional.
+	// ReasonUsageMissing reports past hours for which OpenCost has no CPU or RAM usage.
+	// Later runs fetch them again.
 	ReasonUsageMissing = "UsageMissing"
 
 	// ReasonHourIncomplete reports hours whose usage did not arrive in time.

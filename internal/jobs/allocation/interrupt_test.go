@@ -35,9 +35,9 @@ func (w *fixture) reset() {
 	w.opencost.respond(10, items(at(10), "shop/web-1/app web 10.5", "shop/web-2/app web 0.00011"))
 }
 
-// newFaultFixture prepares a run of hour 13 that covers every step: two catch-up hours
-// (one already stored), a window of two hours (one failing), finalization and the
-// summary refresh.
+// newFaultFixture prepares a run at 13:00 that covers every step. It catches up on hours
+// 10 (already stored) and 11 in a transaction each, stores hours 12 (whose fetch fails)
+// and 13 together, finalizes older rows and refreshes the summary view.
 func newFaultFixture(t *testing.T) *fixture {
 	t.Helper()
 	return newFaultFixtureOn(t, pgtest.Database(t))

@@ -27,8 +27,10 @@ func edited(n int, from, to string) http.HandlerFunc {
 	}
 }
 
-// wantHour compares "state doubt rows final-rows" of an hour, and the sorted reasons of
-// all events so far. The doubt, if any, is why usage may be missing.
+// wantHour checks hour n and the sorted reasons of all events so far. want has the form
+// "state [doubt] rows final-rows", where doubt is why usage may be missing. For example,
+// "open no_usage 3 0" is an hour that is not final and was last fetched without usage;
+// it has three rows, none of them final.
 func (w *fixture) wantHour(n int, want string, reasons ...string) {
 	w.t.Helper()
 	got := w.list(`SELECT concat_ws(' ', state, doubt, row_count,

@@ -20,7 +20,10 @@ import (
 // hours that earlier runs missed.
 const progressEvery = 12
 
-// A run holds the state of one collection, which executes under the advisory lock.
+// A run copies hourly usage from OpenCost to PostgreSQL once, under the advisory lock.
+// It covers the most recent hours (the lookback window) and older ones that earlier runs
+// missed (catch-up). The rows of an hour are provisional, and replaced by later fetches,
+// until the hour is finalized.
 type run struct {
 	*Job
 
@@ -176,7 +179,8 @@ func (r *run) recordHour(ctx context.Context, tx pgx.Tx, f *fetchedHour, stats *
 	if record.State == collection.Final && stored.Rows > 0 {
 		record.Corrections = f.corrections
 	}
-	// Final rows keep the rules they may have been billed by.
+	// Rules say how to interpret the rows, such as what CPU is averaged over. They must
+	// not change once a row is final, because it may have been billed.
 	if err == nil && stored.Rows > 0 && !before.HasFinal {
 		record.Rules = &f.batch.Rules
 	}

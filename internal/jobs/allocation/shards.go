@@ -93,6 +93,7 @@ func (r *run) discover(ctx context.Context, h time.Time, usage map[string]bool) 
 		namespaces = append(namespaces, a.Namespace)
 		usage[a.Namespace] = usage[a.Namespace] || sample(a).HasUsage()
 	}
+	// Shards of size 1 only sort and deduplicate the names.
 	return slices.Concat(collection.Shards(namespaces, 1)...), nil
 }
 

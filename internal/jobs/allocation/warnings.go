@@ -19,6 +19,8 @@ type warnings struct {
 	final     collection.Corrections // Of the finalized hours.
 }
 
+// add notes how storing an hour changed its state. Doubt is why the hour's usage may be
+// incomplete, and Corrections counts anomalies such as GPUs without usage.
 func (w *warnings) add(before collection.Entry, after postgres.HourRecord) {
 	if after.State == collection.Final {
 		w.finalized = append(w.finalized, after.Hour)

@@ -21,7 +21,8 @@ type adopter struct {
 	candidates []postgres.RestoreCandidate
 }
 
-// consider notes an object as possibly restored, unless its own uid is billed.
+// consider notes an object as possibly restored, unless there is an unsettled record
+// under its current uid.
 func (a *adopter) consider(o *v1alpha1.Subscription) {
 	if _, billed := a.unsettled[string(o.UID)]; billed {
 		return
@@ -62,8 +63,8 @@ func (s *subscriptionState) continueRecord(record postgres.LatestSubscription) {
 		return
 	}
 	if end := s.period.DeactivatedAt; !end.IsZero() && end.Before(*record.ActivatedAt) {
-		// The status belongs to an earlier Subscription with this name. The object is
-		// not billed, and the record is treated as missing.
+		// The status belongs to an earlier Subscription with this name. The object is not
+		// billed, and the record is handled as if its object had disappeared.
 		s.period = tick.ActivePeriod{DeactivatedAt: end}
 		return
 	}

@@ -15,6 +15,10 @@ import (
 // charges of the original. It must cost the same as a twin that was never lost: 10
 // micros at 20 past each hour from 10:20, so 80 by 18:00. No controller runs here, so
 // the charge run sees the restored object first.
+//
+// vanish deletes an object by force. A run settles such a Subscription by writing its
+// last charges from the database, and releases a normally deleted one by removing its
+// finalizer.
 func TestAdoptionBillsEachHourOnce(t *testing.T) {
 	for name, activated := range map[string]string{
 		"WithStatus": "2026-04-01T09:20:00Z", "WithoutStatus": "", "ActivatedAgain": "2026-04-01T14:45:00Z",

@@ -14,12 +14,13 @@ import (
 
 const reasonHoursOverdue = "HoursOverdue"
 
-// allocationBoundary returns the hour before which all allocations are final.
-// Usage charges can become final only before this boundary.
+// allocationBoundary returns the hour before which all allocations, the usage collected
+// from OpenCost, are final. Usage charges can become final only before this boundary.
 //
-// It also handles uncollected hours that are too old to fetch (MAX_BACKFILL_HOURS).
-// Those before the boundary are about to be finalized without usage, so it records them
-// first. The others can still be billed, and it warns about them.
+// It also handles overdue hours, which were not fully collected and are now too old to
+// fetch (MAX_BACKFILL_HOURS). Those before the boundary are recorded as missed, because
+// this run finalizes their charges. The others cause a warning: they can still be billed
+// if the limit is raised.
 func (l loader) allocationBoundary(ctx context.Context, runHour time.Time, snap snapshot) (time.Time, error) {
 	oldest := l.limits.Oldest(runHour)
 	input, err := postgres.ReadBoundaryInput(ctx, l.db.pool, l.db.allocationScope(), oldest, runHour)
@@ -38,8 +39,9 @@ func (l loader) allocationBoundary(ctx context.Context, runHour time.Time, snap 
 		return time.Time{}, err
 	}
 
-	// The hour in progress when collection stopped may have no rows to hold the
-	// boundary. Keep it recoverable, like the hours after it.
+	// Provisional rows normally keep the boundary from passing their hour, but the hour
+	// in which collection stopped may have no rows. Stop the boundary there too, so that
+	// the hour can still be billed.
 	if slices.ContainsFunc(overdue, ledger.LastCollected.Equal) {
 		boundary = collection.Below(ledger.LastCollected).Cap(boundary)
 	}

@@ -17,8 +17,9 @@ import (
 // value.
 //
 // Summing a month is expensive, so a published total is reused unless it can have
-// changed: it is not final, closing the month may assign it a currency, or the
-// Subscription has adjustments.
+// changed. It can if it is provisional, if it includes charges without a currency (which
+// get one when the month's statements are issued), or if the Subscription has
+// adjustments such as credits.
 func (p publisher) loadLastMonth(ctx context.Context, subs []*subscriptionState) error {
 	if p.scope.kind != scopeAll {
 		return nil // These runs only finish deletions.

@@ -93,9 +93,9 @@ func (l loader) loadSnapshot(ctx context.Context) (snapshot, error) {
 	return snap, nil
 }
 
-// uncountedHours returns the hours for which no run has yet summed the usage that no
-// Subscription selects. They end at boundary, the first hour whose usage may still
-// change. Only a run over all Subscriptions can count them.
+// uncountedHours returns the hours whose unclaimed usage has not been summed yet. Usage
+// is unclaimed if no Subscription selects it, so only a run over all Subscriptions can
+// sum it. The hours end at boundary, the first hour whose usage may still change.
 func (l loader) uncountedHours(ctx context.Context, boundary time.Time) (postgres.Hours, error) {
 	if l.scope.kind != scopeAll {
 		return postgres.Hours{}, nil

@@ -17,10 +17,13 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// A missingFinder finds the Subscriptions whose object disappeared before its release,
-// in which a run stores the last charges and removes the finalizer. Until then, its
-// database record is unsettled. The finder builds the state from that record, so that
-// the same code charges it as a Subscription that was deleted normally.
+// A missingFinder finds missing Subscriptions.
+//
+// Normally a run releases a deleted Subscription: it stores the last charges and then
+// removes the finalizer. Until then, the Subscription's database record is unsettled. A
+// Subscription is missing if its record is unsettled but its object is gone, for example
+// because the finalizer was removed by hand. The finder rebuilds its state from the
+// record, so that it is charged like any other deleted Subscription.
 type missingFinder struct {
 	db       database
 	grace    time.Duration // How long a record without a deactivation waits for a restore.
@@ -63,8 +66,8 @@ func (m missingFinder) find(ctx context.Context, unsettled map[string]postgres.U
 	return subs, nil
 }
 
-// load reads the records, except those that were released, or adopted by an object
-// that was restored after the list.
+// load reads the records that have no listed object. It omits those that were already
+// released, and those whose object was restored from a backup after the list.
 func (m missingFinder) load(ctx context.Context, unlisted map[string]postgres.UnsettledRecord) ([]postgres.MissingRecord, error) {
 	records, err := postgres.MissingRecords(ctx, m.db.pool, m.db.clusterID, slices.Collect(maps.Keys(unlisted)))
 	if err != nil {
@@ -151,8 +154,9 @@ func newMissingState(r *postgres.MissingRecord) *subscriptionState {
 	return s
 }
 
-// superseded reports whether a restored copy is billed, as a separate record, for
-// time that the remaining charges of this one would cover.
+// superseded reports whether the remaining charges of a missing Subscription would bill
+// some time twice, because a copy restored from a backup (its successor) is billed for
+// that time under another uid.
 func (s *subscriptionState) superseded() bool {
 	return s.missing != nil && s.missing.SuccessorActivatedAt != nil && s.bill != nil && !s.bill.EndedBy(*s.missing.SuccessorActivatedAt)
 }

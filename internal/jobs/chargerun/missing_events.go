@@ -12,9 +12,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/jobs/execution"
 )
 
-// Reasons of the events about Subscriptions that disappeared before their release,
-// in which a run stores the last charges and removes the finalizer. They are settled
-// (charged to the end) from the versions stored in the database.
+// Reasons of the events about missing Subscriptions. A Subscription is missing if its
+// object disappeared before the charge collector released it, that is, stored its last
+// charges and removed its finalizer. The collector then settles it: it computes the
+// remaining charges from the Subscription's record in the database.
 const (
 	reasonFinalizerRemoved    = "FinalizerRemoved"
 	reasonVanished            = "SubscriptionVanished"
@@ -28,6 +29,8 @@ type missingNotice struct {
 	event execution.Event
 }
 
+// detectedNotice returns the event for a Subscription that was just found missing. One
+// that was still active can be restored from a backup until graceEnd.
 func detectedNotice(r *postgres.MissingRecord, graceEnd time.Time) missingNotice {
 	about := execution.Reference("Subscription", types.NamespacedName{Namespace: r.Namespace, Name: r.Name}, types.UID(r.ObjectUID))
 	if r.DeactivatedAt != nil {
@@ -40,6 +43,9 @@ func detectedNotice(r *postgres.MissingRecord, graceEnd time.Time) missingNotice
 		graceEnd.Format(time.RFC3339), r.LastSeenAt.UTC().Format(time.RFC3339)))}
 }
 
+// settledNotice returns the event for a missing Subscription whose charges are now
+// final. It is superseded if a restored copy is billed for the same time. The fee for
+// its last period (the closing tick) is then omitted, to avoid billing it twice.
 func settledNotice(s *subscriptionState) missingNotice {
 	if s.superseded() {
 		return missingNotice{s.reference(), execution.Warning(reasonSuperseded, fmt.Sprintf(

@@ -257,7 +257,9 @@ func TestMissingNeverReopensReleased(t *testing.T) {
 	}
 }
 
-// The previous release recorded a restored object under its new uid.
+// The previous provider version billed a restored object under its new uid, so the
+// original looks missing. The original has paid 20 micros. Its last fee of 10, for 11:20
+// to 12:20, is added only if the copy was activated after that period.
 func TestMissingAddsNothingToDoubleBill(t *testing.T) {
 	cases := map[string]struct {
 		copyActivated string

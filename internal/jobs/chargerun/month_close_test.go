@@ -30,7 +30,7 @@ func (s *scenario) billingStore(tracer pgx.QueryTracer) *billing.Store {
 	return &billing.Store{Pool: pool, ClusterID: s.cluster, Aggregation: aggregation}
 }
 
-// closeMonth closes a month even if it is incomplete.
+// closeMonth issues the statements of a month, even if its charges are incomplete.
 func (s *scenario) closeMonth(store *billing.Store, name string) {
 	s.Helper()
 	month := billingtest.Period(name)
@@ -80,7 +80,10 @@ func TestConformanceChargeRunRacesMonthClose(t *testing.T) {
 	}
 }
 
-// January is closed with 100 core hours at 0.031, which is 3.10 EUR.
+// Re-rating prices a closed month again and books the difference in an open one. January
+// is closed with 100 core hours at 31,000 micros, so a rate of 25,000 credits 600,000
+// micros. Each step builds on the earlier ones, and repeating an id books nothing. want
+// is whether an adjustment was created, then its amount and month.
 func TestRerateChargedMonth(t *testing.T) {
 	s := newScenario(t)
 	s.createOffering("cpu", withMeters(v1alpha1.OfferingSpec{}, "cpuHour"))

@@ -23,8 +23,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/jobs/allocation"
 )
 
-// An outageFixture runs both collectors for a pod that uses one core, at 1000
-// micros an hour. Hours are counted from the activation; the backfill limit is 6.
+// An outageFixture runs the allocation and charge collectors for a pod that uses one
+// core, at 1000 micros an hour, and acts as their OpenCost. Hours are counted from the
+// Subscription's activation. An uncollected hour is overdue after 6 hours (the backfill
+// limit), and is then given up instead of fetched.
 type outageFixture struct {
 	*scenario
 

@@ -29,13 +29,15 @@ type releaser struct {
 }
 
 // release returns the number of finalizers removed. The error concerns the missing
-// Subscriptions; other failures are recorded per Subscription. It modifies closedOut.
+// Subscriptions, whose object is already gone; other failures are recorded per
+// Subscription. It modifies closedOut.
 func (r releaser) release(ctx context.Context, closedOut []*subscriptionState) (int64, error) {
 	err := r.releaseMissing(ctx, closedOut)
 	return r.releaseObjects(ctx, closedOut), err
 }
 
-// releaseMissing marks the records of the missing Subscriptions in closedOut as released.
+// releaseMissing marks the missing Subscriptions in closedOut as deleted in the mirror.
+// If a copy restored from a backup took over the billing, it records that successor.
 func (r releaser) releaseMissing(ctx context.Context, closedOut []*subscriptionState) error {
 	var uids []string
 	var notices []missingNotice

@@ -44,9 +44,9 @@ type termsResolver struct {
 	log logr.Logger
 }
 
-// resolve sets the bill and versions of each activated Subscription. One without valid
-// terms is marked as failed, so it is not charged and our finalizer is not removed
-// (released).
+// resolve sets the bill, which computes charges, and the mirror versions of each
+// activated Subscription. One without valid terms is marked as failed, so it is not
+// charged and keeps our finalizer.
 func (r termsResolver) resolve(ctx context.Context, snap snapshot) error {
 	var activated []*subscriptionState
 	for _, s := range snap.subs {
@@ -58,8 +58,9 @@ func (r termsResolver) resolve(ctx context.Context, snap snapshot) error {
 	if err != nil {
 		return err
 	}
-	// Skip released Subscriptions that another finalizer still holds. Their charges
-	// are final, and new rows would stay provisional once the object is gone.
+	// Skip released Subscriptions, which have lost our finalizer but still have another.
+	// Their charges are final, and new rows would stay provisional once the object is
+	// gone.
 	activated = slices.DeleteFunc(activated, func(s *subscriptionState) bool { return s.finalizerRemoved && recorded[s.uid].released })
 	catalogue, err := r.loadCatalogue(ctx, snap, activated, recorded)
 	if err != nil {

@@ -53,9 +53,9 @@ func (w *batchWriter) checkSources(ctx context.Context, log logr.Logger) {
 	}
 }
 
-// dropEarlierMatches removes the sources that matched before their first check, such as
-// under a release that did not record matches. It runs no statement unless a new
-// warning is due.
+// dropEarlierMatches searches older allocations and removes the sources that match
+// there. Such a match can be unrecorded, for example because it predates an upgrade. It
+// runs no statement unless a new warning is due.
 func (w *batchWriter) dropEarlierMatches(ctx context.Context, found []postgres.UnmatchedSources, end time.Time) ([]postgres.UnmatchedSources, error) {
 	var indexes []int
 	var firstHours []time.Time

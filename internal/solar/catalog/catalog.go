@@ -1,6 +1,6 @@
 // Package catalog indexes a snapshot of ComponentVersions and decides which of them are
 // candidates for a dependency. A root is the version whose dependencies are being
-// resolved.
+// resolved. Its lock, like a package manager's lock file, lists the versions chosen.
 package catalog
 
 import (

@@ -5,8 +5,9 @@ import (
 	"slices"
 )
 
-// DeclaredCycle returns the shortest cycle of exact references through i, or nil.
-// It starts at its smallest member, so that all members report the same path.
+// DeclaredCycle returns the shortest dependency cycle through i in which each member
+// references the exact version of the next, or nil. It starts at its first member in
+// name order, so that all members report the same path.
 func (i *Item) DeclaredCycle() []*Item {
 	if i.cycleGroup == 0 {
 		return nil
@@ -40,11 +41,13 @@ func StartAtSmallest(cycle []*Item) []*Item {
 // Components that might share a cycle have the same nonzero group.
 func (c *Catalog) CycleGroup(component string) int { return c.cycleGroup[component] }
 
+// markDeclaredCycles links each item to the exact versions that it references in its
+// namespace, and sets cycleGroup on the items that form a cycle.
 func markDeclaredCycles(items []*Item) {
 	type identity struct{ namespace, component, tag string }
 	byIdentity := make(map[identity]*Item, len(items))
 	for _, item := range items {
-		// Of several objects with one identity, take the one that locks prefer.
+		// If several objects have one identity, take the one that the resolver prefers.
 		id := identity{item.Ref.Namespace, item.Component, item.Tag}
 		if other := byIdentity[id]; other == nil || bestFirst(item, other) < 0 {
 			byIdentity[id] = item

@@ -8,10 +8,12 @@ import (
 )
 
 // Urgency says how soon a change in the catalog requires resolving dependencies again. A
-// root is a version whose dependencies are resolved, and its lock is the result.
+// root is a ComponentVersion whose dependencies are resolved. Its lock, like a package
+// manager's lock file, lists the versions chosen.
 type Urgency int
 
-// The urgencies, in ascending order.
+// The urgencies, in ascending order. AfterSettling waits for a burst of changes to end;
+// see [Delivery].
 const (
 	Never Urgency = iota
 	AfterSettling
@@ -41,8 +43,8 @@ func Classify(before, after *ComponentVersion) Urgency {
 	}
 }
 
-// Affected returns the sorted roots that lock or might reach a changed component.
-// The caller also reconciles the changed object itself.
+// Affected returns the sorted roots that have a changed component in their lock or might
+// depend on it, even indirectly. The caller also reconciles the changed object.
 func (c *Catalog) Affected(changed Component) []solar.Ref {
 	var roots []solar.Ref
 	for _, item := range c.lockedBy[changed.Key] {

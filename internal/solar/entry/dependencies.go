@@ -12,7 +12,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/solar/version"
 )
 
-// Dependency is a direct reference to another component.
+// Dependency is a direct reference to another component, as declared in an Open
+// Component Model (OCM) descriptor.
 type Dependency struct {
 	// Name is the reference's key; see ocm.Keys.
 	Name      string
@@ -45,6 +46,8 @@ func (m mapper) mapDependencies() error {
 	return nil
 }
 
+// requirement returns the versions that a reference accepts: the range in its constraint
+// label, or else its version. owner names the reference in warnings.
 func (m mapper) requirement(owner string, reference ocm.Reference) string {
 	value, ok := m.label(owner, reference.Labels, LabelVersionConstraint)
 	if !ok {
@@ -53,7 +56,8 @@ func (m mapper) requirement(owner string, reference ocm.Reference) string {
 	text, _ := value.(string)
 	if text == "" {
 		m.warnf(problem.InvalidLabel, "%s: label %s must be a non-empty string", owner, LabelVersionConstraint)
-		// The quotes keep it invalid: a YAML tool may have turned the number 1.10 into 1.1.
+		// Quote the value so that it cannot parse as a version. A number is unreliable: a
+		// YAML tool may have turned 1.10 into 1.1.
 		return strconv.Quote(fmt.Sprint(value))
 	}
 	requirement, err := version.ParseRequirement(text)

@@ -24,6 +24,8 @@ type Entrypoint struct {
 	Type     EntrypointType
 }
 
+// chooseEntrypoint selects the resource that LabelEntrypoint names, or else the Helm
+// chart, or else the manifests. An ambiguous choice prevents deployment.
 func (m mapper) chooseEntrypoint() {
 	candidates := m.candidates(Helm)
 	if len(candidates) == 0 {
@@ -41,6 +43,8 @@ func (m mapper) chooseEntrypoint() {
 	}
 }
 
+// linkValuesTemplates attaches each template of Helm values to the chart that its
+// LabelValuesFor names. A chart can have only one.
 func (m mapper) linkValuesTemplates() {
 	all := m.candidates(Helm)
 	for _, key := range m.keys {

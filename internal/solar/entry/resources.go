@@ -51,6 +51,8 @@ func (m mapper) mapResources() {
 	}
 }
 
+// locate converts the access field of an Open Component Model (OCM) resource to a
+// registry location. A relativeOciReference points into the component's own registry.
 func (m mapper) locate(key string, access ocm.Access) Resource {
 	switch kind := access.Type(); {
 	case slices.Contains(ociAccessTypes, kind):
@@ -73,6 +75,8 @@ func (m mapper) image(key, reference string, insecure bool) Resource {
 	return Resource{Image: image, Access: OCI, Insecure: insecure}
 }
 
+// blob locates a resource that is stored as a layer of the component's manifest. If
+// globalAccess says that it is also published as an OCI artifact, that is preferred.
 func (m mapper) blob(key string, access ocm.Access) Resource {
 	digest := cmp.Or(access.Field("localReference"), access.Field("digest"))
 	if global, _ := access["globalAccess"].(map[string]any); slices.Contains(ociAccessTypes, ocm.Access(global).Type()) {

@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// A Change is a component whose entry differs between two locks. From is nil if
-// it was added, and To is nil if it was removed.
+// A Change is a component whose entry differs between two locks, the lists of resolved
+// dependency versions. From is nil if it was added, and To is nil if it was removed.
 type Change struct {
 	Component string
 	From, To  *Entry

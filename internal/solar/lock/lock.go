@@ -1,5 +1,6 @@
-// Package lock defines the record of which versions a root ComponentVersion uses
-// for its closure, that is, for its direct and indirect dependencies.
+// Package lock defines the equivalent of a package manager's lock file. A lock lists the
+// versions chosen for the direct and indirect dependencies (the closure) of one
+// ComponentVersion (the root).
 package lock
 
 import (
@@ -26,9 +27,10 @@ type Lock struct {
 	Digest   string
 	Entries  []Entry // Sorted by component.
 
-	// Floors maps components that left the lock to their last version, if a
-	// rejected candidate would bring them back. It must be stored with the lock,
-	// or the next resolution could add them again at a lower version.
+	// Floors holds minimum versions for components that are no longer in Entries. A
+	// component keeps its last locked version here if a version that the resolver
+	// rejected depends on it. Floors must be stored with the lock, or the next resolution
+	// could add the component again at a lower version.
 	Floors map[string]string
 }
 

@@ -13,7 +13,8 @@ const (
 	maxResources  = 500
 )
 
-// document has the fields of both schema versions.
+// document is a serialized Open Component Model descriptor. Schema v2 uses Meta and
+// Component, and v3alpha1 the other fields.
 type document struct {
 	Meta struct {
 		SchemaVersion string `json:"schemaVersion"`

@@ -67,8 +67,11 @@ type config struct {
 	Layer *v1.Descriptor `json:"componentDescriptorLayer"`
 }
 
-// Unpack reads a component version, given the manifest or index that its tag points
-// to. It fails with NotFound if that is another kind of artifact.
+// Unpack reads a component version, given the manifest or index that its tag points to.
+// It fails with NotFound if that is another kind of artifact.
+//
+// The manifest's config blob names the layer with the component descriptor, a JSON or
+// YAML document that may be in a tar archive. Gardener media types are legacy names.
 func Unpack(repository Repository, tag string, tagged []byte, manifests, blobs Fetch) (*Stored, error) {
 	var top manifest
 	if err := unmarshalJSON(tagged, &top); err != nil {

@@ -13,7 +13,8 @@ import (
 // MaxListed is the number of consumers that a status lists.
 const MaxListed = 20
 
-// A Consumer is an object that needs a ComponentVersion.
+// A Consumer is an object that needs a ComponentVersion: another version that depends on
+// it, a Release that requests its deployment, or a Target that it is deployed to.
 type Consumer struct {
 	Kind solar.Kind
 	Ref  solar.Ref
@@ -25,11 +26,11 @@ type Object struct {
 
 	Deleting bool
 
-	// Uses lists the versions that the object names, with or without a grant:
-	//   - ComponentVersion: its lock entries, committed or not, and the references
-	//     of its direct dependencies;
-	//   - Release: its root;
-	//   - Target: the nodes of its current plan and of its published plan.
+	// Uses lists the versions that the object names, even without a ReferenceGrant. For a
+	// ComponentVersion these are its resolved dependencies (lock entries), whether or not
+	// its status confirms them, and the references of its direct dependencies. For a
+	// Release it is the version to deploy. For a Target they are the versions in its
+	// current and its published deployment plan.
 	Uses []solar.Ref
 }
 

@@ -6,8 +6,13 @@ import (
 	"github.com/provider-finops/provider-finops/internal/solar/catalog"
 )
 
-// A conflict is a set of version choices that no solution contains together. The search
+// A conflict is a set of version choices that no solution contains together. For
+// example, if a 2 needs c 1 and b 1 needs c 2, then a 2 and b 1 conflict. The search
 // remembers conflicts, so that it does not try them again.
+//
+// A node is a component, an item is one of its versions, and its demands are the
+// requirements (edges) that chosen versions place on it. search.work counts effort
+// against a budget.
 type conflict struct {
 	choices []choice
 	cause   *deadEnd
@@ -47,8 +52,9 @@ func (s *search) blame(c *conflict, n *node) {
 	}
 }
 
-// merge adds the conflict that ruled out one candidate of n to c. It keeps the
-// first cause, which concerns the highest version, unless that one is inconclusive.
+// merge adds the conflict that ruled out one candidate of n to c. It keeps the first
+// cause, which concerns the highest version, except that a cause which rules out only
+// one choice (deadEnd.chosen) gives way to a more general one.
 func (s *search) merge(c, from *conflict, n *node) {
 	for _, other := range from.choices {
 		if other.node != n {
@@ -125,8 +131,9 @@ func (s *search) deadEnd(n *node, chosen *catalog.Item) *deadEnd {
 	return end
 }
 
-// path returns a path over chosen versions, reversed and without its end, or nil.
-// Staying within a cycle group makes the check free in an acyclic catalog.
+// path returns a dependency path over chosen versions, reversed and without its end, or
+// nil. It visits only components that might share a cycle (same nonzero cycleGroup), so
+// it costs nothing in an acyclic catalog.
 func (s *search) path(from, to *node) []*node {
 	if from.cycleGroup == 0 || from.cycleGroup != to.cycleGroup || from.visited == s.steps {
 		return nil

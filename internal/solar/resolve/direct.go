@@ -7,9 +7,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/solar/catalog"
 )
 
-// resolveDirect resolves each direct dependency in isolation, after resolving all direct
-// and indirect ones together has failed. It shows users whether the problem lies in an
-// indirect dependency.
+// resolveDirect resolves each direct dependency (edge) of r.root in isolation and sets
+// result.Direct. It runs after resolving all direct and indirect dependencies together
+// (result.Closure) has failed, to show users whether an indirect one is at fault.
 func (r *resolver) resolveDirect(result *Result) {
 	invalid := result.DeclaredCycle || result.Closure.Reason == InvalidVersion
 	result.Direct = verdictf(Resolved, "all direct dependencies are available")
@@ -40,7 +40,9 @@ func (r *resolver) resolveDirect(result *Result) {
 	}
 }
 
-// chooseDirect returns the version for all edges of the root to one component.
+// chooseDirect returns a version that satisfies all edges to one component. It prefers
+// the version chosen last time (locked), then the best one not below floor. If only a
+// lower one fits, the verdict reports the downgrade.
 func (r *resolver) chooseDirect(edges []*catalog.Edge, floor string) (*catalog.Item, Verdict) {
 	for _, e := range edges {
 		if v := edgeVerdict(*e); !v.OK() {

@@ -65,8 +65,8 @@ func cycleVerdict(cycle []*catalog.Item) Verdict {
 	return verdictf(CyclicDependency, "cycle: %s -> %s", join(members, " -> ", longList), members[0])
 }
 
-// heldBack returns the best version for an edge of the root, if the solved search
-// chose a lower one.
+// heldBack returns the highest version that a direct dependency allows and why a
+// successful search chose a lower one, or nil if it did not.
 func (s *search) heldBack(e catalog.Edge) *HeldBack {
 	n := s.nodes[e.Component]
 	best := bestMatch(s.resolver.list(e.Component).Candidates, []*catalog.Edge{&e})
@@ -101,7 +101,7 @@ func (s *search) whyNot(n *node, item *catalog.Item) string {
 		return fmt.Sprintf("%s needs %s %s, locked %s", e.From, e.Component, e.Parsed, other.Tag)
 	}
 	if edges := c.cause.edges; edges != nil && c.cause.chosen == nil {
-		// If the catalog has a match, the previous lock ruled it out.
+		// A match in the catalog was ruled out by the versions chosen last time (locked).
 		if match := bestMatch(s.resolver.list(edges[0].Component).Candidates, edges); match != nil {
 			return fmt.Sprintf("needs %s, last locked %s", match, s.resolver.floors[match.Component])
 		}

@@ -19,6 +19,11 @@ func repeat(n int, format string) string {
 	return text.String()
 }
 
+// The budget limits the steps of a search, one per version tried, so a chain of three
+// dependencies needs three.
+//
+// app takes a catalog and the previously chosen (locked) versions. In "a *; a 1: b *",
+// the application needs any version of a, and version 1 of a needs any version of b.
 func TestBudgetBoundary(t *testing.T) {
 	versions := app("a *; a 1: b *; b 1: c *; c 1", "")
 	wantEqual(t, outcome(runWithin(versions, 3)), "a 1; b 1; c 1")
@@ -37,6 +42,8 @@ func pigeonhole(locked string) []catalog.ComponentVersion {
 	return versions
 }
 
+// A search that exceeds the default budget of 50,000 steps keeps the locked version if
+// that still exists (a 1), and fails otherwise.
 func TestBudgetExceeded(t *testing.T) {
 	got := run(pigeonhole(""))
 	wantEqual(t, got.Closure.Reason, BudgetExceeded)
@@ -56,7 +63,8 @@ func TestExpensiveStepsExceedBudget(t *testing.T) {
 	wantEqual(t, got.Steps < 100, true)
 }
 
-// Without learned conflicts, these chains take 30^6 steps.
+// Each chain has six components with 30 versions and fails at its end. A search that did
+// not remember failed combinations would take 30^6 steps.
 func TestDeepFailuresAreExplained(t *testing.T) {
 	tags := repeat(30, " %[1]d")
 	chains := repeat(6, "; x%[1]d"+tags+": x%[2]d *; y%[1]d"+tags+": y%[2]d *")

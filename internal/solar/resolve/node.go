@@ -8,7 +8,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/solar/version"
 )
 
-// A node is the state of one component during a search.
+// A node is the state of one component during the backtracking search for dependency
+// versions. Its candidates are the versions to try, best first. An edge is a dependency
+// of one version, and a conflict is a combination of versions that is known to fail.
 type node struct {
 	component  string
 	candidates []*catalog.Item

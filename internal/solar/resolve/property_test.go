@@ -80,8 +80,9 @@ func bruteForce(versions []catalog.ComponentVersion, floors map[string]string) s
 	return strings.Join(each(slices.Sorted(maps.Keys(chosen)), func(c string) string { return c + " " + chosen[c].Tag }), "; ")
 }
 
-// TestAgainstBruteForce follows each catalog through four random sets of available
-// versions, and carries the lock from one to the next.
+// TestAgainstBruteForce compares the resolver with an exhaustive search. It resolves
+// each catalog with four random sets of available versions. The chosen versions (the
+// lock) carry over to the next round as minimum versions (floors).
 func TestAgainstBruteForce(t *testing.T) {
 	reasons := map[Reason]int{}
 	for seed := range uint64(1000) {
@@ -105,7 +106,9 @@ func TestAgainstBruteForce(t *testing.T) {
 	}
 }
 
-// checkProperties resolves the root and stores its new lock.
+// checkProperties resolves versions[0], the root, and stores its new lock. The result
+// must agree with bruteForce, downgrade only with approval, be independent of the
+// catalog's order and stay the same when resolved again.
 func checkProperties(t *testing.T, rng *rand.Rand, versions []catalog.ComponentVersion) Reason {
 	root, floors := &versions[0], map[string]string{}
 	maps.Copy(floors, root.Lock.Floors)
@@ -144,6 +147,8 @@ func checkProperties(t *testing.T, rng *rand.Rand, versions []catalog.ComponentV
 	return reason
 }
 
+// The resolver must agree with libsolv, an independent dependency solver, on which
+// random catalogs have a solution.
 func TestConformanceLibsolv(t *testing.T) {
 	libsolv := catalogtest.Libsolv{Program: tooltest.Path(t, "testsolv"), Dir: t.TempDir()}
 	solvable, steps := 0, 0
