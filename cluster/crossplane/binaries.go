@@ -11,7 +11,8 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
-// firstBinaryPort is above the ports of the stand-in functions.
+// firstBinaryPort is the first port for composition functions that the user
+// supplies as local binaries. The harness's built-in functions use lower ports.
 const firstBinaryPort = 9510
 
 // binaryAddresses assigns a listen address to each of o.FunctionBinaries.

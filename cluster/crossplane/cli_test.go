@@ -118,7 +118,8 @@ func composed(t *testing.T, root, name string) string {
 }
 
 // TestConformanceCLI validates the examples and a rendered Tenant against a
-// package pushed with the Crossplane CLI.
+// package pushed with the Crossplane CLI. Tenant is the composite resource of
+// examples/tenant, whose Composition creates Subscriptions.
 func TestConformanceCLI(t *testing.T) {
 	root, err := toolbox.ProjectRoot(".")
 	if err != nil {

@@ -23,7 +23,8 @@ import (
 // Namespace is the namespace of Crossplane and its packages.
 const Namespace = "crossplane-system"
 
-// Package runtimes.
+// Package runtimes. With Deployment, Crossplane runs a package as a pod. With
+// External it does not, and the harness runs the package as a local process.
 const (
 	External   = "External"
 	Deployment = "Deployment"
@@ -46,7 +47,8 @@ const (
 	stopGrace      = 20 * time.Second
 )
 
-// Tools locates the Crossplane and pkgtool binaries.
+// Tools locates the binaries of Crossplane and of pkgtool, this project's helper
+// that builds packages, serves a registry and implements the External runtime.
 type Tools struct{ Core, Pkgtool toolbox.Toolbox }
 
 // FindTools returns the tools, building them if needed. Building needs network

@@ -11,8 +11,9 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
-// standInFunctions are the functions that the example Compositions use, at the
-// documented versions. The registry serves cluster/function under each name.
+// standInFunctions are the composition functions that the examples use, at the
+// documented versions. Test clusters cannot pull the real packages, so the local
+// registry serves a substitute, cluster/function, under each name.
 var standInFunctions = []struct{ name, version, address string }{
 	{"function-patch-and-transform", "v0.8.2", "127.0.0.1:9501"},
 	{"function-cel-filter", "v0.2.0", "127.0.0.1:9503"},

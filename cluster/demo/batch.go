@@ -9,9 +9,9 @@ import (
 	"time"
 )
 
-// The OpenCost recordings come from a cluster with a known load. In the hour that
-// the demo explains, a batch pod ran from minute 5 to minute 17 at about 0.9
-// cores.
+// The demo bills OpenCost responses that were recorded in a cluster with a known
+// load. In the hour whose calculation it prints, a batch pod ran from minute 5 to
+// minute 17 at about 0.9 cores.
 const (
 	batchNamespace = "batch"
 	batchJob       = "etl"
@@ -20,9 +20,10 @@ const (
 	batchTolerance = 0.05 // The load varies, and Prometheus samples it.
 )
 
-// checkBatch compares the CPU billed for the short-lived pod with the load that
-// was recorded. Unlike checkAll, it assumes nothing about how OpenCost averages
-// such a pod: it subtracts the other pods from the stored charge.
+// checkBatch compares the CPU billed for the batch pod with its known load, so it
+// assumes nothing about how OpenCost averages a short-lived pod. The pod's share
+// is the parent Subscription's CPU charge divided by the rate, minus the core
+// hours of the other pods.
 func (d *demo) checkBatch(ctx context.Context, hour time.Time) error {
 	s, err := d.subscription(ctx, parent)
 	if err != nil {

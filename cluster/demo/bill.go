@@ -85,6 +85,7 @@ func expectedFee(f fee, s subscription, hour, last time.Time) (*big.Int, error) 
 		boundary = activated.Add(time.Hour)
 	case f.TickAlignment == "HourBoundary" && f.Period == "1":
 		boundary = activated.Truncate(time.Hour).Add(time.Hour)
+		// The first tick ends at the next full hour, and is prorated by the second.
 		opening.Mul(opening, big.NewInt(int64(boundary.Sub(activated)/time.Second)))
 		opening.Div(opening, big.NewInt(3600))
 	default:

@@ -26,9 +26,10 @@ func activeBetween(activated, deactivated string) subscription {
 	return s
 }
 
-// The fee is 40.00 (40,000,000 micros) per tick, and a tick lasts one hour. Ticks
-// are counted from the activation (hourly) or from the full hour (aligned). An
-// aligned fee that starts at 07:15 owes 45/60 of its first tick, 30.00.
+// The fee is 40.00 (40,000,000 micros) per tick, a billing period of one hour.
+// Ticks are counted from the activation (hourly) or from the full hour (aligned).
+// The opening tick is a Subscription's first, and the closing tick its last. An
+// aligned fee that starts at 07:15 owes 45/60 of its opening tick, 30.00.
 func TestExpectedFee(t *testing.T) {
 	hourly := fee{TickAlignment: "ActivatedAt", Period: "1h", PriceMicros: 40000000}
 	aligned := fee{TickAlignment: "HourBoundary", Period: "1", PriceMicros: 40000000}

@@ -14,7 +14,9 @@ import (
 // demo's first hour.
 const exampleHour = 2 * time.Hour
 
-// check prints the worked examples and verifies all charges.
+// check prints the worked examples and verifies all charges of the demo's two
+// Subscriptions, parent and child. Amounts are in micros, millionths of the
+// currency.
 func (d *demo) check(ctx context.Context) error {
 	s, err := d.subscription(ctx, child)
 	if err != nil {
@@ -95,7 +97,8 @@ func isExactly(text string, r *big.Rat) bool {
 	return ok && value.Cmp(r) == 0
 }
 
-// A key identifies a charge row.
+// A key identifies a charge row. Source is "subscription" for the recurring fee,
+// or the name of a meter: a priced resource, such as cpuHour.
 type key struct {
 	Subscription string
 	Hour         int64 // Unix seconds.

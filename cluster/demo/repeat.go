@@ -7,7 +7,8 @@ import (
 	"time"
 )
 
-// tables lists the tables that the collectors write.
+// tables lists the PostgreSQL tables written by the collectors, the two jobs that
+// store hourly usage and compute charges.
 var tables = []string{
 	"pricebooks", "provider_allocations", "allocation_hours", "allocation_days",
 	"offerings", "subscriptions", "subscription_charges", "subscription_watermarks",

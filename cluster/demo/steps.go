@@ -46,7 +46,8 @@ func (d *demo) subscribe(ctx context.Context) error {
 	return nil
 }
 
-// advanceHours runs both collectors at the beginning of each hour.
+// advanceHours runs both collectors at the beginning of each simulated hour: one
+// stores OpenCost's usage data, and the other turns it into charges.
 func (d *demo) advanceHours(ctx context.Context) error {
 	d.printf("Every hour both collectors run, with the arguments and variables of their CronJobs:")
 	for i := 1; i <= runs; i++ {

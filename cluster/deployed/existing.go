@@ -55,7 +55,8 @@ func (f *Existing) Restore(ctx context.Context) error {
 	return f.patch(ctx)
 }
 
-// patch applies the current settings and clock offset on top of the original Deployment.
+// patch applies the test's flags, variables and clock offset (simulated time minus
+// real time) on top of the original Deployment.
 func (f *Existing) patch(ctx context.Context) error {
 	f.changed = true
 	spec := nestedObject(f.deployment, "spec", "template", "spec")

@@ -156,8 +156,9 @@ func recreateJob(found object, offset time.Duration) (object, error) {
 // jobLabels are the pod labels that the API server adds to a Job.
 var jobLabels = []string{"batch.kubernetes.io/controller-uid", "batch.kubernetes.io/job-name", "controller-uid", "job-name"}
 
-// loaderWithOffset sets the clock offset on the loader container of a Job or Job
-// template and returns the container.
+// loaderWithOffset sets --clock-offset (simulated time minus real time) on the
+// container "loader" of a Job or Job template, which runs the provider binary. It
+// returns the container.
 func loaderWithOffset(job object, offset time.Duration) (object, error) {
 	_, loader := findByName(nestedObject(job, "spec", "template", "spec")["containers"], collectorContainer)
 	if loader == nil {

@@ -57,8 +57,9 @@ func encodePatch(patch any) string {
 	return string(encoded)
 }
 
-// deploymentPatch adds environment variables. It sets the Recreate strategy so
-// that controllers with different clocks never overlap.
+// deploymentPatch adds environment variables. Tests change the simulated time with
+// a rollout, so it sets the Recreate strategy: controllers with different clocks
+// must never overlap.
 func (p *Product) deploymentPatch() object {
 	variables := p.settings.entries()
 	for _, v := range variables {

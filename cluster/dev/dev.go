@@ -26,8 +26,8 @@ import (
 // agree, so saving many files triggers one build.
 const pollInterval = 300 * time.Millisecond
 
-// recordedBefore is the age of the hour that the first OpenCost recording is
-// served for.
+// recordedBefore is how long before startup the fake OpenCost server's cycle of
+// recorded hourly responses begins (see package replay).
 const recordedBefore = 24 * time.Hour
 
 // Options configures Run.

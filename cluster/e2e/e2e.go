@@ -1,7 +1,8 @@
 // Package e2e runs the kuttl test cases. Each gets its own control plane, database
 // and controller, so test cases cannot affect each other.
 //
-// Test steps simulate hours with "$HARNESS" time and "$HARNESS" costjob (see
+// The provider bills by the hour, so it runs on a simulated clock. Test steps set
+// the clock with "$HARNESS" time and run a CostJob with "$HARNESS" costjob (see
 // package control).
 package e2e
 
@@ -29,10 +30,11 @@ import (
 )
 
 // startTime is the fixed simulated start of a test case, so that assertions can
-// use exact hours and amounts. The first recording maps to its hour.
+// use exact hours and amounts. Usage data comes from a fake OpenCost server that
+// cycles through recorded hourly responses, starting with this hour.
 var startTime = time.Date(2031, time.March, 3, 8, 20, 0, 0, time.UTC)
 
-// stateKind prefixes the state directory of a run; see package stay.
+// stateKind prefixes the name of a run's working directory under _output.
 const stateKind = "e2e"
 
 // Options configures Run.
@@ -78,8 +80,8 @@ type run struct {
 
 	audit rbacAudit
 
-	// partialAudit is set if a skipped test case would have added to audit, so
-	// that an unused RBAC rule proves nothing.
+	// partialAudit is set if a skipped test case would have added API requests to
+	// audit. It disables the final check that every RBAC permission was used.
 	partialAudit bool
 }
 
@@ -214,6 +216,8 @@ func (r *run) runCase(ctx context.Context, s testCase, out *bytes.Buffer) error 
 	return nil
 }
 
+// runOnControlPlane runs the test case on a new control plane without nodes. It
+// also fails if RBAC denied a request by the provider.
 func (r *run) runOnControlPlane(ctx context.Context, s testCase, dir string, out io.Writer) error {
 	fix, err := loadFixture(r.testsDir(), s)
 	if err != nil {

@@ -48,7 +48,8 @@ func runsByDefault(environment string, s testCase, fix fixture) bool {
 	}
 }
 
-// canRun reports whether the environment supports the fixture.
+// canRun reports whether the environment supports the fixture: the cluster setup
+// that a test case asks for in its world.json.
 func canRun(environment string, fix fixture) bool {
 	switch environment {
 	case OnNamed:
@@ -121,7 +122,8 @@ func (r *run) skip(chosen []testCase) ([]testCase, error) {
 		if err != nil {
 			return nil, err
 		}
-		// Crossplane cases run in another process and do not add to r.audit.
+		// Crossplane cases run in another process, so skipping one does not affect the
+		// check for unused RBAC permissions.
 		r.partialAudit = r.partialAudit || !fix.Crossplane
 	}
 	if len(kept) == 0 {

@@ -12,6 +12,9 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
+// Whether a kuttl test case runs by default depends on its suite, the cluster
+// setup that it asks for (its fixture) and the environment: a bare control plane,
+// a cluster with a node, or the user's existing cluster (OnNamed).
 func TestRunsByDefault(t *testing.T) {
 	cases := map[string]struct {
 		reason      string
@@ -92,6 +95,8 @@ func TestChoose(t *testing.T) {
 	}
 }
 
+// Skipping a test case sets partialAudit, which disables the check for unused RBAC
+// permissions. Crossplane cases are exempt, because the check does not count them.
 func TestSkip(t *testing.T) {
 	root, err := toolbox.ProjectRoot(".")
 	if err != nil {

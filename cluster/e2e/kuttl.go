@@ -17,7 +17,8 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
-// serve runs kuttl with a control server for the test steps.
+// serve runs kuttl along with the control server, the HTTP API through which test
+// steps set the provider's simulated time and run CostJobs.
 func (r *run) serve(ctx context.Context, s testCase, dir string, out io.Writer, p control.Product, tools toolbox.Toolbox, env []string, flags ...string) error {
 	server, err := control.Serve(p)
 	if err != nil {

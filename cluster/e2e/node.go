@@ -23,8 +23,8 @@ import (
 // An Image is a container image name and the archive that nodes import it from.
 type Image struct{ Name, Archive string }
 
-// recordedBefore is the age of the first OpenCost recording in test cases that use
-// the real time.
+// recordedBefore is how far in the past the fake OpenCost server's cycle of
+// recorded hourly responses begins, in test cases that use the real time.
 const recordedBefore = 5 * time.Hour
 
 // cleanupTimeout bounds the deletion of test objects, including their finalizers.
@@ -93,8 +93,9 @@ func (r *run) runOnNode(ctx context.Context, s testCase, dir string, out io.Writ
 	return errors.Join(runErr, r.audit.check(ctx, p.Kubectl, filepath.Join(dir, controlplane.AuditLog)))
 }
 
-// simulateExistingCluster runs the test case the way OnNamed does, then checks
-// that the next hour's charge run leaves no test namespace behind.
+// simulateExistingCluster runs the test case as if in a user's existing cluster,
+// then checks that no test namespace is left behind. That takes the next hour's
+// CostJob runs, which bill the deleted Subscriptions and remove their finalizers.
 func (r *run) simulateExistingCluster(ctx context.Context, s testCase, p *deployed.Product, dir string, out io.Writer) error {
 	if _, err := p.Kubectl.Run(ctx, "apply", "-f", "examples/collectors"); err != nil {
 		return err
@@ -168,7 +169,8 @@ func (r *run) usesWallClock(s testCase) bool {
 	return r.builtin() && (s.suite == nodeSuite || s.suite == packageSuite || s.suite == anywhereSuite || s.suite == hoursSuite)
 }
 
-// anchor returns the hour that the first OpenCost recording is served for.
+// anchor returns the hour at which the cycle of recorded OpenCost responses
+// begins.
 func (r *run) anchor(s testCase) time.Time {
 	if r.usesWallClock(s) {
 		return time.Now().Truncate(time.Hour).Add(-recordedBefore)

@@ -16,8 +16,10 @@ import (
 // packageSuite tests the Crossplane package.
 const packageSuite = "package"
 
-// runPackageOnNode runs a Crossplane test case with the Deployment runtime.
-// containerd pulls the package image from the local registry.
+// runPackageOnNode runs a kuttl test case in which Crossplane deploys the provider
+// as a pod. It starts a cluster with a node and no CronJob controller (Still), and
+// pushes the package to a local registry, from which containerd pulls it. It also
+// fails if RBAC denied a request by the provider.
 func (r *run) runPackageOnNode(ctx context.Context, s testCase, fix fixture, dir string, out io.Writer) error {
 	p := deployed.NewPackaged(r.Root, dir, crossplane.Reference(crossplane.Package, packageVersions[0]))
 	inst, err := installation.Start(ctx, installation.Options{

@@ -9,7 +9,9 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
-// prepare installs the provider and sets the clock to startTime.
+// prepare sets up the cluster that the fixture (a test case's world.json) asks
+// for, with the provider from plain manifests or as a Crossplane package. It sets
+// the simulated clock to startTime.
 func (fix *fixture) prepare(ctx context.Context, root, dir string, inst *installation.Installation, out io.Writer) error {
 	if fix.Crossplane {
 		return fix.preparePackage(ctx, root, dir, inst, out)
@@ -33,7 +35,10 @@ func (fix *fixture) preparePackage(ctx context.Context, root, dir string, inst *
 	return inst.InstallPackage(ctx, packageVersions[0])
 }
 
-// startCrossplane starts Crossplane and pushes the packages without installing them.
+// startCrossplane starts Crossplane and pushes the provider packages without
+// installing them. It also serves composition functions: the user's binaries and,
+// if fix.Functions is set, the harness's stand-ins for those that the examples
+// use.
 func (fix *fixture) startCrossplane(ctx context.Context, root, dir string, inst *installation.Installation, out io.Writer) error {
 	o := crossplane.Options{Root: root, Runtime: fix.Runtime, Activate: fix.Activate, Progress: out}
 	var err error

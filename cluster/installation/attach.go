@@ -12,9 +12,10 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/testbed"
 )
 
-// Publish makes the cluster available to "harness attach". controlURL is the
-// address of its control server. Options.Dir must be a state directory (see
-// package stay) that contains the kubectl plugin.
+// Publish writes the shell script that "harness attach" prints to point kubectl,
+// psql and harness at this cluster. controlURL is the address of the harness's
+// HTTP API (see package control). Options.Dir must come from stay.CreateDir and
+// contain the kubectl plugin.
 func (i *Installation) Publish(controlURL string) error {
 	return i.PublishAt(i.dir, i.Testbed.Kubeconfig, i.Psql.DSN, controlURL, "OPENCOST="+i.Testbed.OpenCost)
 }

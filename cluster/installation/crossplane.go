@@ -29,6 +29,7 @@ func (i *Installation) StartCrossplane(ctx context.Context, o crossplane.Options
 		i.Product.Uninstall() // Crossplane runs the provider as a pod.
 		return c, nil
 	}
+	// Stop the provider's local process until Follow sees an active package revision.
 	i.Product.Uninstall()
 	i.Product.Namespace, i.Product.Account = crossplane.Namespace, crossplane.Package
 	i.Product.Webhooks = &product.Webhooks{Port: webhookPort, Certificates: c.Certificates(crossplane.Package), Mounted: true}
@@ -68,7 +69,8 @@ func (i *Installation) ServeFunctions(ctx context.Context, program string) (err 
 	return err
 }
 
-// ControlTarget returns the value to pass to control.Serve.
+// ControlTarget returns the value to pass to control.Serve, the HTTP API for test
+// steps: the provider process, combined with the composition functions if any.
 func (i *Installation) ControlTarget() control.Product {
 	if i.functions == nil {
 		return i.Product

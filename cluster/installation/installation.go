@@ -1,6 +1,7 @@
-// Package installation starts a dedicated test cluster (control plane, PostgreSQL
-// and OpenCost replay server) and prepares provider-finops to run in it at any
-// simulated time.
+// Package installation starts a dedicated test cluster and prepares
+// provider-finops to run in it at any simulated time. The cluster has a control
+// plane, PostgreSQL and a replay server: a fake OpenCost that cycles through
+// recordings, real responses for one hour each.
 package installation
 
 import (

@@ -21,8 +21,9 @@ const (
 	removeWithin = time.Minute // Killed processes take a moment to exit.
 )
 
-// A group is the cgroup name of one run in every hierarchy. It encodes the owning
-// process and a sequence number.
+// A group is the name of the cgroup that Run creates in every hierarchy for a test
+// node's pods: finops-<owner>.<sequence number>. The owner identifies the process
+// that called Run, so that Clean can recognize leftovers.
 type group string
 
 // runs numbers the calls to Run.

@@ -20,7 +20,9 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
-// No process survives a run. Its cgroups are removed by Run, by PID 1 or by Clean.
+// Run re-executes the test binary in new Linux namespaces, under its own PID 1.
+// However Run's caller (the harness) ends, no process survives, and the cgroups
+// are removed: by Run, by PID 1 if the caller is killed, or by Clean if both are.
 func TestCleanupAfterExit(t *testing.T) {
 	if !root(t) {
 		return

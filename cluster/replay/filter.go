@@ -7,7 +7,8 @@ import (
 )
 
 // A filter is a conjunction of conditions in the filter language that OpenCost has
-// supported since 2025.
+// supported since 2025. For example, namespace:"shop","ml"+pod!<~:"web-" selects
+// the pods in shop or ml whose names do not start with "web-".
 type filter []condition
 
 // A condition matches if a property matches any of values, or none if not is set.

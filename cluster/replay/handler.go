@@ -1,4 +1,6 @@
-// Package replay serves recorded OpenCost responses for any past hour. Only
+// Package replay is a fake of OpenCost's allocation API, which reports resource
+// usage as one set of items (such as containers) per step of a time window. It
+// serves recordings, real responses for one hour each, for any past hour. Only
 // timestamps are shifted; all other bytes are unchanged.
 //
 // Hours cycle through the recordings, counted from an anchor, so responses are
@@ -181,6 +183,8 @@ func (h *Handler) writeResponse(out io.Writer, t selection, requested window, st
 	return err
 }
 
+// writeHour writes one hour's set. Only one hour was recorded by namespace, so
+// other requests by namespace are derived from the per-container recording.
 func (h *Handler) writeHour(out io.Writer, t selection, hour time.Time) error {
 	if hour.After(h.options.Now()) {
 		_, err := io.WriteString(out, "{}")

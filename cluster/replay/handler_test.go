@@ -20,7 +20,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// recordedAt is the first hour that was recorded.
+// recordedAt is the hour of the first recording. A recording is a real OpenCost
+// response in testdata, with one hour's usage (a set). The server cycles through
+// the recordings, starting at Options.Anchor.
 var recordedAt = time.Date(2026, 11, 29, 7, 0, 0, 0, time.UTC)
 
 const detailed = "&aggregate=namespace,pod,container&step=1h"

@@ -23,8 +23,9 @@ const (
 	detailOfNamespaces = "hour10-ns-pod-container"
 )
 
-// recorded lists the recordings of each aggregation chronologically. They are
-// replayed in a cycle.
+// recorded lists the real OpenCost responses in testdata, one hour each, by the
+// request's aggregate parameter. They are in chronological order and are replayed
+// in a cycle.
 var recorded = map[string][]string{
 	byContainer: {
 		"hour07-nan-usage", "hour09-ns-pod-container", detailOfNamespaces,
@@ -34,8 +35,9 @@ var recorded = map[string][]string{
 	byNamespace:                       {"hour10-namespace"},
 }
 
-// A recording is one hour's allocation set, split at its timestamps so that they
-// can be replaced without re-encoding the rest.
+// A recording is one hour's allocation set (a JSON object of usage by workload),
+// split at its timestamps so that they can be replaced without re-encoding the
+// rest.
 type recording struct {
 	pieces []piece
 }

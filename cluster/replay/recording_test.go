@@ -8,6 +8,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
+// Serving a recorded OpenCost response for another hour changes only the start and
+// end of each item and of its window.
 func TestOnlyTimestampsShift(t *testing.T) {
 	// Labels and nested fields may also be named start or end.
 	const set = `{"a/b/c":{"name":"a/b/c","properties":{"start":"2026-11-29T10:00:00Z","labels":{"end":"2026-11-29T11:00:00Z"}},` +

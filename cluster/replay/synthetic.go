@@ -9,8 +9,9 @@ import (
 	"time"
 )
 
-// Synthetic items enlarge an hour for benchmarks. Each is a copy of one recorded
-// allocation, the template, with a new namespace and pod name.
+// Synthetic items enlarge a recorded OpenCost response for benchmarks. An item is
+// one container's usage, keyed by namespace/pod/container. Each synthetic one
+// copies a recorded item, the template, with a new namespace and pod name.
 const (
 	templateItem      = "shop/web-7d4b9c6f5d-k8x2p/app"
 	templateNamespace = "shop"

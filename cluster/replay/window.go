@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// A window is half-open, [start, end).
+// A window is the time range of an OpenCost query. It is half-open, [start, end).
 type window struct{ start, end time.Time }
 
 // String formats the window as in OpenCost's error messages.

@@ -7,7 +7,8 @@ import (
 // Condition types. Each kind uses a subset.
 const (
 	// TypeReady indicates that an object is usable, or that a Subscription passes
-	// every gate.
+	// every gate. The gates are the checks that must pass before billing starts, such
+	// as that its Offering and its parent Subscription are ready.
 	TypeReady = "Ready"
 
 	// TypeSynced indicates whether the last reconcile succeeded. crossplane-runtime
@@ -51,8 +52,8 @@ const (
 	ReasonValidationError = "ValidationError"
 
 	// ReasonPricebookParseFailed is set on a PriceBook with a rate that cannot be
-	// converted to micros, and on Offerings that need that PriceBook or a rate that it
-	// does not set.
+	// converted to micros (millionths of the currency), and on Offerings that need
+	// that PriceBook or a rate that it does not set.
 	ReasonPricebookParseFailed = "PricebookParseFailed"
 
 	// ReasonCircularDependencyDetected is set on an Offering that directly or
@@ -150,12 +151,13 @@ const (
 	ReasonParentSubscriptionDeactivated = "ParentSubscriptionDeactivated"
 
 	// ReasonCompatibilityRequirementNotMet means that no other active member of the
-	// family subscribes to a required Offering. On Ready it clears when one activates;
-	// on Active it is permanent.
+	// family (the root Subscription and all its descendants) subscribes to a required
+	// Offering. On Ready it clears when one activates; on Active it is permanent.
 	ReasonCompatibilityRequirementNotMet = "CompatibilityRequirementNotMet"
 
-	// ReasonTargetNotFound means that the target does not exist. On Ready it clears
-	// when the target is created; on Active it is permanent.
+	// ReasonTargetNotFound means that the target, the object named by
+	// spec.lifecycle.targetRef, does not exist. On Ready it clears when the target is
+	// created; on Active it is permanent.
 	ReasonTargetNotFound = "TargetNotFound"
 
 	// ReasonTargetIsSelfReference means that targetRef refers to the Subscription

@@ -96,6 +96,7 @@ func apply(t *testing.T, u *unstructured.Unstructured, changes ...change) {
 }
 
 // A rejection is a validation error for one field. The zero value means accepted.
+// The API server reports the field "<nil>" for a CEL rule on the whole object.
 type rejection struct {
 	field   string
 	message string

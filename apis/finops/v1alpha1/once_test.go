@@ -15,8 +15,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// TestWrittenOnce checks that no client can change activatedAt, deactivatedAt or
-// compatibilityRoot once set.
+// TestWrittenOnce checks that no client can change a Subscription's activatedAt,
+// deactivatedAt or compatibilityRoot once set. compatibilityRoot identifies its
+// family, the tree of parent and child Subscriptions that it belongs to.
 func TestWrittenOnce(t *testing.T) {
 	c := apitest.Client(t)
 	const early, late = "2026-04-01T09:00:00Z", "2026-04-01T10:00:00Z"

@@ -72,7 +72,8 @@ func readiness(conditions []metav1.Condition) metav1.ConditionStatus {
 }
 
 // fromRuntime converts crossplane-runtime conditions. It drops the runtime's
-// generic Ready conditions, which would overwrite the result of the gates.
+// generic Ready conditions, which would overwrite the more specific ones that the
+// controllers report.
 func fromRuntime(conditions []xpv2.Condition) []metav1.Condition {
 	generic := []xpv2.ConditionReason{xpv2.ReasonCreating, xpv2.ReasonDeleting, xpv2.ReasonAvailable, xpv2.ReasonUnavailable}
 

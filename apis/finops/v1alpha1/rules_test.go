@@ -17,7 +17,9 @@ const (
 	emptySource     = "at least one of resourceType, name, or namespace must be set"
 )
 
-// TestCreate checks each creation rule with valid and invalid objects.
+// TestCreate checks the CRDs' validation rules. Each case changes fields of a
+// minimal valid manifest. want is the rejected field ("<nil>" for the whole
+// object) and the end of the message; without it, the object must be accepted.
 func TestCreate(t *testing.T) {
 	c := apitest.Client(t)
 	ns := apitest.Namespace(t, c)

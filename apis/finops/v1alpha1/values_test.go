@@ -47,7 +47,9 @@ func TestDurations(t *testing.T) {
 	}
 }
 
-// TestPeriods checks the period syntax and limits of each alignment.
+// TestPeriods checks the syntax and limits of an Offering's fee period. They
+// depend on tickAlignment: a period is a duration counted from the activation, or
+// a number of calendar hours, days or months.
 func TestPeriods(t *testing.T) {
 	c := apitest.Client(t)
 	ns := apitest.Namespace(t, c)

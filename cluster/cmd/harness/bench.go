@@ -10,6 +10,8 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
+// benchCommand measures the two collectors, the jobs that store an hour of
+// OpenCost usage data and turn it into charges. A large hour has many containers.
 var benchCommand = command{
 	name:    "bench",
 	summary: "Benchmark both collectors on large hours.",

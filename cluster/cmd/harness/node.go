@@ -25,6 +25,8 @@ import (
 
 const imageReference = "provider-finops:dev"
 
+// nodeCommand runs twice: on the host to install its dependencies, then in new
+// Linux namespaces, where realm.Inside is true, to run the cluster.
 var nodeCommand = command{
 	name:    "node",
 	summary: "Run a cluster with a real node and the provider image, and print its endpoints.",

@@ -49,6 +49,8 @@ func definePostgres(flags *flag.FlagSet) func() postgres.Options {
 	return func() postgres.Options { return postgres.Options{Fsync: *fsync, Progress: os.Stderr} }
 }
 
+// defineReplay registers the flags of the replay server, a fake OpenCost. Each of
+// its recordings is a real response for one hour, with one item per container.
 func defineReplay(flags *flag.FlagSet) func() replay.Options {
 	var anchor timeFlag
 	flags.Var(&anchor, "anchor", "`hour` that the first recording maps to; later hours cycle through the recordings (default 1970-01-01T00:00:00Z)")

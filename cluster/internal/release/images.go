@@ -42,7 +42,8 @@ func (b *builder) pushImages(ctx context.Context) error {
 	return b.index(ctx, b.packageFile, "--name="+b.packageReference())
 }
 
-// index runs "pkgtool index" on the file of each architecture.
+// index combines the files of all architectures into a multi-platform OCI index.
+// The project's pkgtool writes it to --layout if given, and pushes it otherwise.
 func (b *builder) index(ctx context.Context, file func(architecture string) string, flags ...string) error {
 	args := append([]string{"index"}, flags...)
 	for _, architecture := range b.imageArchitectures() {

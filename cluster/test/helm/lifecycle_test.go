@@ -17,9 +17,10 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/realm"
 )
 
-// TestConformanceLifecycle bills the quickstart through an install, an upgrade, an
-// uninstall and a reinstall. acme-platform costs 400000 micros per clock hour, and
-// acme-web 250000 per started hour since its activation, shortly after 08:30.
+// TestConformanceLifecycle bills the two Subscriptions of examples/quickstart
+// through a Helm install, upgrade, uninstall and reinstall, on a simulated clock.
+// acme-platform costs 400000 micros (0.40) per clock hour, and acme-web 250000 per
+// started hour since its activation, shortly after 08:30.
 func TestConformanceLifecycle(t *testing.T) {
 	if !realm.Inside() {
 		reexecIsolated(t)
