@@ -10,7 +10,10 @@ import (
 
 const november, december = "2026-11-01T00:00:00Z", "2026-12-01T00:00:00Z"
 
-// billingTables are in the order of their foreign keys.
+// billingTables hold month-end billing, in the order of their foreign keys. Closing a
+// month (a close) issues statements, which are invoices, and records each
+// Subscription's last billed hour (its cut-off). Adjustments correct amounts, and a
+// re-rating derives adjustments from other prices.
 var billingTables = []string{"billing_periods", "billing_cutoffs", "statements", "statement_lines", "adjustments", "reratings"}
 
 // billingRows holds a valid row of each table, without its cluster_id.

@@ -133,6 +133,9 @@ func TestInitialPartitions(t *testing.T) {
 	}
 }
 
+// TestEnsureMonths counts the partitions created for a range of hours. A deactivated
+// Subscription's last fee period (closing tick) is charged in the hour in which it
+// ends, which can be years ahead.
 func TestEnsureMonths(t *testing.T) {
 	cases := map[string]struct {
 		reason      string

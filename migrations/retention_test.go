@@ -11,9 +11,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// TestDropMonths applies retention on 2027-01-01 to monthly partitions from June
-// 2026 on. Allocations are usage records; a provisional row is one that a later
-// run may still change.
+// TestDropMonths applies retention on 2027-01-01 to monthly partitions from June 2026
+// on. Allocations are usage records; a provisional row is one that a later run may
+// still change. Closing a month invoices it, and a Subscription's cut-off is its last
+// invoiced hour.
 func TestDropMonths(t *testing.T) {
 	cases := map[string]struct {
 		reason  string

@@ -1,5 +1,6 @@
-// Package solar holds the names that the packages of the component catalog
-// share. See docs/design/lock-resolver.md.
+// Package solar holds the names that the packages of the component catalog share. A
+// component is a versioned bundle of charts and images in the Open Component Model.
+// See docs/design/lock-resolver.md.
 package solar
 
 import "cmp"
@@ -10,7 +11,9 @@ const Group = "solar.opendefense.cloud"
 // A Kind is a kind in [Group].
 type Kind string
 
-// The kinds that can refer to a ComponentVersion.
+// The kinds that can refer to a ComponentVersion, which is one version of a
+// component. A Release requests its deployment, and a Target is a cluster to deploy
+// to.
 const (
 	ComponentVersion Kind = "ComponentVersion"
 	Release          Kind = "Release"

@@ -6,9 +6,10 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// testExampleTenant checks examples/tenant/policy.yaml. The Namespace beta lists
-// beta-0 and beta-1 as its team's other namespaces. A case without a patch creates
-// the Tenant; the others update an existing one.
+// testExampleTenant checks examples/tenant/policy.yaml, which guards Tenant, an
+// example Crossplane composite that creates Subscriptions. The Namespace beta lists
+// beta-0 and beta-1 as its team's other namespaces; acme belongs to another team. A
+// case without a patch creates the Tenant; the others update an existing one.
 func testExampleTenant(t *testing.T) {
 	const (
 		foreign     = "workloads: [{namespace: acme}]"

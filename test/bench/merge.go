@@ -13,9 +13,9 @@ type Update struct {
 	Machine Machine   `json:"machine"`
 }
 
-// Merge returns the published report with the results of the latest run, which
-// may cover only some goals. It has the goals in ids, in that order. Every
-// result remains attributed to the run that measured it.
+// Merge updates the published benchmark report with the latest run, which may cover
+// only some benchmarks (goals). The result has the goals in ids, in that order, each
+// attributed to the run that measured it.
 func Merge(published, latest *Report, ids []string) *Report {
 	merged := *published
 	merged.Results, merged.Updates = nil, nil

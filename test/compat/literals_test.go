@@ -39,6 +39,9 @@ func (s surface) addLiterals(t *testing.T, root string) {
 	}
 }
 
+// addGoFile adds the literals of one file that look like a variable, reason or
+// metric. An entry is true, and so recorded for a release, only if it is certain: a
+// variable must be documented, and a reason declared as one.
 func (s surface) addGoFile(t *testing.T, program, path string, text []byte, documented []string) {
 	t.Helper()
 	file, err := parser.ParseFile(token.NewFileSet(), path, text, parser.SkipObjectResolution)

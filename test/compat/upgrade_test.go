@@ -23,8 +23,8 @@ import (
 var previous = flag.String("previous", "", "absolute path of the previous release's binary, whose collectors then also run on the upgraded schema")
 
 // TestUpgrade migrates a database that a released version wrote and bills one more
-// hour. Its 2,058 final charges, 484,699,690 micros in total, must stay unchanged.
-// The new hour adds five rows that sum to 445,400.
+// hour. Its 2,058 final charges, 484,699,690 micros (millionths of the currency) in
+// total, must stay unchanged. The new hour adds five rows that sum to 445,400.
 func TestUpgrade(t *testing.T) {
 	// The fixture ends at 05:00, with provisional rows for that hour.
 	hour := time.Date(2027, 2, 1, 5, 0, 0, 0, time.UTC)

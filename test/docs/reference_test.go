@@ -169,7 +169,8 @@ func TestMetrics(t *testing.T) {
 	}
 }
 
-// TestAdditions checks that the extensions page lists every name marked *ext*.
+// TestAdditions checks that additions.md lists every name that the other reference
+// pages mark as an API extension with *ext*.
 func TestAdditions(t *testing.T) {
 	page := read(t, "reference/additions.md")
 	marked := regexp.MustCompile("`([^`]+)`(?: †)? \\*ext\\*")

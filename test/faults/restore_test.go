@@ -64,7 +64,8 @@ func (c *cluster) startControllers(ctx context.Context) <-chan error {
 	return done
 }
 
-// runCharges starts a charge run for the given hour.
+// runCharges runs the hourly billing job for the given hour. The job also releases
+// deleted Subscriptions: it removes their finalizer once their charges are final.
 func (c *cluster) runCharges(at string) error {
 	c.t.Helper()
 	s, err := chargerun.FromEnvironment(func(name string) string {

@@ -36,9 +36,10 @@ func (r *run) check() {
 	}
 }
 
-// wrongLines compares each hour and meter of a Subscription's final charges with
-// the least and the most it may owe. The two differ only for reported hours, and
-// if the object vanished while the controller was down.
+// wrongLines compares each line of a Subscription's bill, the final charge for one
+// hour and meter, with the least and the most it may owe. The two differ only for
+// hours that the provider reported as incomplete, and if the object vanished: it was
+// force-deleted while the controller was down.
 func (r *run) wrongLines(s *subscription, reportedHours map[int]bool) []string {
 	most := s.owed(s.ended)
 	if s.ending == staysActive {

@@ -15,7 +15,7 @@ type line struct {
 	source string
 }
 
-// A bill holds amounts in micros.
+// A bill holds amounts in micros, millionths of the currency.
 type bill map[line]int64
 
 // hourlyCost returns micros per hour by meter, at the rates of newPriceBook.
@@ -62,9 +62,10 @@ func (s *subscription) owed(end time.Time) bill {
 	return b
 }
 
-// collectable reports whether an allocation run could get the complete usage of
-// an hour before the collector stops retrying it. Such an hour must be billed in
-// full; reporting it as incomplete fails the test.
+// collectable reports whether the collector could get the complete usage of an hour
+// from OpenCost. It retries for backfillLimit hours, but accepts an empty or all-zero
+// response confirmAfter hours after the hour's end. A collectable hour must be billed
+// in full; reporting it as incomplete fails the test.
 func (s *scenario) collectable(hour int) bool {
 	for now := hour + 1; now <= hour+backfillLimit; now++ {
 		switch f := s.fault(now, hour); {

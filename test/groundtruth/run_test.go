@@ -121,7 +121,9 @@ func (r *run) collect(hour int) {
 	}
 }
 
-// changeObjects performs the losses, restores and deletions of one hour.
+// changeObjects applies one hour of the scenario: it simulates the loss of
+// namespaces, restores objects from backups and deletes Subscriptions. Billing
+// continues if a lost Subscription is seen again within the grace period.
 func (r *run) changeObjects(hour int) {
 	for _, namespace := range r.restores[hour] {
 		r.loseNamespace(hour, namespace)
@@ -178,9 +180,9 @@ func (r *run) changeObjects(hour int) {
 	}
 }
 
-// awaitTimestamp returns when a Subscription was "activated" or "deactivated".
-// The second depends on the machine's speed, so it is the one input that the
-// expected amounts take from the provider.
+// awaitTimestamp returns the time at which a Subscription was "activated" or
+// "deactivated". The exact time depends on the machine's speed, so it is the one
+// input that the expected amounts take from the provider.
 func (r *run) awaitTimestamp(s *subscription, what string, hour int) time.Time {
 	var stamp time.Time
 	apitest.Eventually(r.t, fmt.Sprintf("%s being %s", s, what), func(ctx context.Context) error {

@@ -6,9 +6,10 @@ import (
 	"time"
 )
 
-// The collectors' MAX_BACKFILL_HOURS, EMPTY_CONFIRM_AFTER and
-// VANISHED_GRACE_PERIOD, in hours. They are below the defaults, so that a short
-// scenario can exceed them.
+// The collectors' MAX_BACKFILL_HOURS, EMPTY_CONFIRM_AFTER and VANISHED_GRACE_PERIOD,
+// in hours: how long they retry a missed hour, distrust an empty response, and wait
+// for a lost Subscription to be restored. The values are below the defaults, so that
+// a short scenario can exceed them.
 const (
 	backfillLimit = 5
 	confirmAfter  = 2

@@ -28,15 +28,17 @@ const (
 	faultsDir       = "test/faults"
 )
 
-// allMutants returns the bugs that the tests must detect. Each replaces old with
-// new in one file. A condition is often disabled with a clause that is never true,
-// such as ctx.Err() != nil, so that its variables stay in use. docs/concepts
-// defines the billing terms in the names.
+// allMutants returns the bugs that the tests must detect. Each replaces old with new
+// in one file. A condition is often disabled with a clause that is never true, such
+// as ctx.Err() != nil, so that its variables stay in use. The glossary in
+// docs/README.md defines the billing terms in the names.
 func allMutants() []mutant {
 	return slices.Concat(billingMutants(), statementMutants(), lifecycleMutants(), collectionMutants(), sqlMutants(), controllerMutants())
 }
 
-// billingMutants covers fee and charge calculation.
+// billingMutants covers fee and charge calculation. A tick is one fee period, due at
+// its end (the boundary). The watermark is the last hour with final charges. Release
+// is the removal of a deleted Subscription's finalizer.
 func billingMutants() []mutant {
 	return []mutant{
 		{
@@ -326,7 +328,9 @@ func lifecycleMutants() []mutant {
 	}
 }
 
-// collectionMutants covers input parsing and the rules for finalizing an hour.
+// collectionMutants covers input parsing and the rules for finalizing an hour's usage
+// records (allocations). The settle delay is the wait for late data after an hour
+// ends. The boundary is the hour before which all allocations are final.
 func collectionMutants() []mutant {
 	return []mutant{
 		{
@@ -560,7 +564,10 @@ func sqlMutants() []mutant {
 	}
 }
 
-// controllerMutants covers the controllers, jobs and webhooks.
+// controllerMutants covers the controllers, jobs and webhooks. The mirror is the copy
+// of the objects in PostgreSQL, and a family is a tree of Subscriptions. A single
+// (fallback) release charges one deleted Subscription and removes its finalizer when
+// no CostJob exists to do so.
 func controllerMutants() []mutant {
 	return []mutant{
 		{

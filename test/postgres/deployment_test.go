@@ -79,8 +79,9 @@ func (p programs) charge(t *testing.T, env []string, direct string) *providertes
 	return in
 }
 
-// read runs the commands that only read. December has one fee and 15,500 micros of CPU,
-// or 12,500 at the proposed rate.
+// read runs the commands that only read. December has one fee and 15,500 micros
+// (millionths of a euro) of CPU, or 12,500 at the rate of 0.025 proposed in
+// prices.yaml.
 func (p programs) read(t *testing.T, env []string) {
 	t.Helper()
 	run(t, totalMicros+" micros in all: 0 differences", p.provider, env, "verify", "--strict")
@@ -90,7 +91,8 @@ func (p programs) read(t *testing.T, env []string) {
 	run(t, "EUR,0.015500,0.012500,-0.003000", p.plugin, env, "--database", "what-if", "--period=2027-12", "-f", "testdata/prices.yaml", "-ocsv")
 }
 
-// closeDecember runs the commands of the plugin that write.
+// closeDecember runs the kubectl plugin's commands that write: close invoices the
+// month, and rerate records the difference that the proposed rate makes.
 func (p programs) closeDecember(t *testing.T, env []string) {
 	t.Helper()
 	flags := []string{"--database", "--period=2027-12", "-ojson", providertest.ClockOffset(newYear.AddDate(0, 0, 2))}
@@ -110,6 +112,8 @@ func guideSQL(t *testing.T, prefix string) string {
 	return string(block[1])
 }
 
+// TestConformanceDeployments bills one Subscription through PgBouncer, and again with
+// restricted roles, reading the result from a standby and a logical replica.
 func TestConformanceDeployments(t *testing.T) {
 	p := programs{providertest.Binary(t), providertest.Build(t, providertest.Root(t), "./cmd/kubectl-finops")}
 

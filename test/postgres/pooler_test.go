@@ -38,8 +38,9 @@ func loadPool(t *testing.T, dsn string, clients int, busy bool) {
 	}
 }
 
-// TestConformancePoolModes checks the detection of the pool mode for each way in which
-// PgBouncer assigns server connections.
+// TestConformancePoolModes checks that the provider accepts only PgBouncer's session
+// mode, because it relies on session state such as advisory locks. The cases cover
+// each way in which PgBouncer assigns server connections.
 func TestConformancePoolModes(t *testing.T) {
 	server, pgbouncer := startPostgres(t), tooltest.Path(t, "pgbouncer")
 	for name, tc := range map[string]struct {

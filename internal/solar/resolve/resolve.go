@@ -1,8 +1,10 @@
-// Package resolve chooses one version of each component in the closure of a root
-// ComponentVersion: its direct and indirect dependencies.
+// Package resolve chooses one version of each component (a versioned bundle of charts
+// and images) that a root ComponentVersion depends on, directly or indirectly. These
+// dependencies are the root's closure. The chosen versions are its lock, as in a
+// package manager's lock file.
 //
-// A locked version is a floor: without approval, the next lock has the same
-// version or a higher one. See docs/design/lock-resolver.md.
+// A locked version is a floor: without approval, the next lock has the same version
+// or a higher one. See docs/design/lock-resolver.md.
 package resolve
 
 import (
@@ -91,6 +93,8 @@ func (r *resolver) resolveForward() Result {
 	}
 }
 
+// searchByPolicy prefers the highest versions. If the root's updatePolicy is Hold, it
+// first tries to keep the locked ones.
 func (r *resolver) searchByPolicy(floors map[string]string) *search {
 	if r.root.Hold && len(r.locked) > 0 {
 		if s := r.search(holdLocked, floors); !s.unsolvable() {
@@ -141,9 +145,10 @@ func (r *resolver) accept(s *search, note string) Result {
 	return result
 }
 
-// unconfirmed returns the versions in result that a committed lock does not
-// already protect. After a crash between writing the spec and the status, that is
-// all of them, although the lock is unchanged.
+// unconfirmed returns the chosen versions that the caller must check still exist. It
+// omits those of the previous lock if that is committed: its digest is in the root's
+// status. After a crash between writing the spec and the status, nothing is omitted,
+// although the lock is unchanged.
 func (r *resolver) unconfirmed(result Result) []solar.Ref {
 	refs := map[solar.Ref]bool{}
 	if result.Closure.OK() {

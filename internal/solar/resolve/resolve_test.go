@@ -13,9 +13,13 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/catalogtest"
 )
 
-// app returns a catalog in which to resolve "app 1", the root. text is in the notation
-// of catalogtest.Parse and starts with the root's dependencies. locked has the
-// previously chosen versions, each of which is a floor: going lower needs approval.
+// app returns a catalog in which to resolve the dependencies of the root, version 1
+// of app. text starts with those dependencies: "a ^1; a 1 2: c *; c 3" means that app
+// needs a ^1, versions 1 and 2 of a need any c, and c has version 3. "ns/c" is c in
+// namespace ns, "@1" an exact reference, and "1!" a version being deleted.
+//
+// locked lists the previously chosen versions, as in a lock file. Each is a floor:
+// going lower needs approval.
 func app(text, locked string) []catalog.ComponentVersion {
 	versions := catalogtest.Parse("app 1: " + text)
 	for _, v := range catalogtest.Parse(locked) {

@@ -7,9 +7,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/solar/catalog"
 )
 
-// One step can involve hundreds of requirements and thousands of versions, so
-// steps alone bound neither time nor memory. A search also counts work, in units
-// of roughly one comparison or one retained byte.
+// One step, the trial of one version, can involve hundreds of requirements and
+// thousands of versions, so steps alone bound neither time nor memory. A search also
+// counts work, in units of roughly one comparison or one retained byte.
 const (
 	workPerStep   = 1000
 	edgeCost      = 8
@@ -17,10 +17,13 @@ const (
 	characterCost = 24 // Per character of a range: the library formats an error for each mismatch.
 )
 
-// A search is a depth-first search with conflict-directed backjumping. It decides
-// components breadth-first in name order and tries their versions best first.
-// Backjumping and learned conflicts skip only branches without a solution, so they
-// do not change which solution is found.
+// A search chooses one version of each required component so that all version
+// requirements hold. It decides components breadth-first in name order and tries
+// their versions best first, none below the component's minimum in floors.
+//
+// A failure yields a conflict: a set of choices that cannot be combined. The search
+// jumps back to the latest of them and remembers the set. This skips only branches
+// without a solution, so it does not change which solution is found.
 type search struct {
 	resolver *resolver
 	mode     mode

@@ -17,7 +17,8 @@ const (
 	maxNesting = 32
 )
 
-// budget counts the work of one execution.
+// budget counts the work of one execution of an untrusted Go template, to stop it at
+// the limits above. An operand is a leaf of the parse tree, such as an argument.
 type budget struct {
 	iterations, calls, operands, bytes int
 }

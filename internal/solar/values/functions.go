@@ -16,8 +16,9 @@ import (
 // maxArgumentBytes limits the total size of all function arguments and results.
 const maxArgumentBytes = 8 << 20
 
-// sprigFunctions are deterministic, do not modify their arguments, and return at
-// most a small multiple of their input or are covered by growth.
+// sprigFunctions are the Sprig functions that untrusted templates may call. They are
+// deterministic and do not modify their arguments. Each returns at most a small
+// multiple of its input, or the function growth predicts its output size.
 var sprigFunctions = strings.Fields(`
 	trunc trim upper lower title substr repeat trimAll trimSuffix trimPrefix contains hasPrefix hasSuffix
 	quote squote cat indent nindent replace sha256sum toString toStrings atoi int int64 float64

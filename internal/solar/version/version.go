@@ -74,9 +74,10 @@ func (v Version) Equal(other Version) bool {
 	return v.Compare(other) == 0 && v.parsed.Metadata() == other.parsed.Metadata()
 }
 
-// Forward reports whether a lock may move between the versions without approval:
-// to has the same text or a higher precedence. Another build of the same version
-// is not forward, because its content differs and neither build is known to be newer.
+// Forward reports whether a dependency may be updated between the versions without
+// approval: to has the same text or a higher precedence. Another build of the same
+// version is not forward, because its content differs and neither build is known to
+// be newer.
 func Forward(from, to Version) bool { return from.text == to.text || to.Compare(from) > 0 }
 
 // BestFirst is a total order that sorts preferred versions first: by descending

@@ -59,7 +59,9 @@ func (db *DB) Exec(sql string, args ...any) {
 	must(db.t, err)
 }
 
-// A Subscription is one version of a Subscription. Only Namespace and Name are required.
+// A Subscription is a row of the table subscriptions, which stores a new version when
+// the object changes. Released means that it was deleted and its finalizer removed.
+// Only Namespace and Name are required.
 type Subscription struct {
 	UID, Namespace, Name    string
 	ParentUID               string

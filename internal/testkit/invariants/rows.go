@@ -13,7 +13,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// rows runs the checks that need only the database.
+// rows checks the stored charges and Subscription versions. Each query returns one
+// message per violation, prefixed with the name of the invariant.
 func (cfg Config) rows(ctx context.Context) ([]string, error) {
 	var all []string
 	for _, sql := range []string{uniqueChargesSQL, triggerEnabledSQL, withinActivePeriodSQL, gapsSQL, stableTimestampsSQL} {
@@ -35,7 +36,8 @@ SELECT concat_ws(' ', 'UniqueCharges:', subscription_uid, window_start, charge_s
 HAVING count(*) > 1 OR min(amount_micros) < 0
  ORDER BY 1`
 
-	// The trigger must be enabled on every partition.
+	// The trigger that rejects changes to final charges must be enabled on every
+	// partition.
 	triggerEnabledSQL = `
 SELECT 'ImmutableCharges: the trigger is not always enabled on ' || c.relname
   FROM pg_class AS c

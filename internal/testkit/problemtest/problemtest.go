@@ -1,4 +1,6 @@
-// Package problemtest has the assertions shared by the tests of component discovery.
+// Package problemtest has assertions for the tests of component discovery, which
+// reads Open Component Model artifacts from OCI registries. Its errors have the type
+// problem.Error: a reason and a message.
 package problemtest
 
 import (

@@ -24,14 +24,16 @@ const (
 	job = "job"
 )
 
-// A Fee is an Offering's subscriptionFee. Price is in micros.
+// A Fee is an Offering's subscriptionFee. Price is in micros, millionths of the
+// currency.
 type Fee struct {
 	Alignment string
 	Period    string
 	Price     int64
 }
 
-// A Meter is an entry of resourcePricing.
+// A Meter is an entry of resourcePricing. Its margin adds Absolute micros to the
+// PriceBook's rate, or multiplies the rate by Factor thousandths.
 type Meter struct {
 	Name             string
 	Absolute, Factor *int64
@@ -59,7 +61,8 @@ type Allocation struct {
 	PVByteHours, Sent, Received      string
 	PriceBook                        *PriceBook
 
-	// The rules of the row's hour. Both are false if its collector recorded none.
+	// How to interpret the row, as recorded when its hour was collected. Both are false
+	// for hours collected by older releases.
 	CPUOverWindow bool // CPU is averaged over the whole hour.
 	OpenCostNames bool // Sources also match the names that OpenCost derives.
 }
@@ -127,7 +130,8 @@ func (f Fee) openingPrice(activated, b1 time.Time) *big.Int {
 	return opening
 }
 
-// Snap returns the first boundary at or after the deactivation.
+// Snap returns the end of the last fee period, which is charged in full: the first
+// boundary at or after the deactivation.
 func (f Fee) Snap(activated, deactivated time.Time) time.Time {
 	for reach := deactivated.AddDate(0, 0, 1); ; reach = reach.AddDate(1, 0, 0) {
 		for _, b := range f.Boundaries(activated, reach) {
@@ -210,6 +214,9 @@ func (m Meter) unitPrice(rate int64) *big.Int {
 	return u
 }
 
+// quantity returns the row's usage while the Subscription was active, in the meter's
+// unit, or false if they do not overlap. Averages are multiplied by the hours of the
+// overlap, and totals by its share of the row's duration.
 func (s Subscription) quantity(meter string, hour time.Time, row Allocation) (*big.Rat, bool) {
 	start, end := later(row.Start, hour), earlier(row.End, hour.Add(time.Hour))
 	whole := seconds(start, end)
@@ -255,6 +262,8 @@ func (s Source) Selects(row Allocation) bool {
 	if s.Name == "" && s.Namespace == "" && (s.Kind == "" || s.Kind == pod) {
 		return false
 	}
+	// OpenCost reports cost without a workload under these names. Only a source that
+	// names one selects it.
 	pseudo := row.Namespace == "__idle__" || row.Namespace == "__unmounted__" || row.Namespace == "__unallocated__"
 	if s.Namespace == "" && pseudo || s.Namespace != "" && s.Namespace != row.Namespace {
 		return false

@@ -9,7 +9,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/solar/ocm"
 )
 
-// Component returns a descriptor without resources. Each argument has the form name:version.
+// Component returns an Open Component Model (OCM) descriptor: the document that
+// describes a component version and its references to others. It has no resources,
+// such as charts or images. Each argument has the form name:version.
 func Component(id string, references ...string) *ocm.Descriptor {
 	d := &ocm.Descriptor{Provider: "example.com"}
 	d.Name, d.Version, _ = strings.Cut(id, ":")
@@ -20,7 +22,7 @@ func Component(id string, references ...string) *ocm.Descriptor {
 	return d
 }
 
-// Pack returns the artifact of a descriptor and its local blobs.
+// Pack returns the OCI artifact that holds a descriptor and the blobs stored with it.
 func Pack(t testing.TB, d *ocm.Descriptor, local ...ocm.Blob) *ocm.Artifact {
 	t.Helper()
 	document, err := ocm.Encode(d)

@@ -36,7 +36,7 @@ const (
 	byDay  = "namespace,day"
 )
 
-// euros is a sum in the plugin's JSON output.
+// euros is a sum in the kubectl plugin's JSON output, in micros (millionths).
 type euros struct {
 	Micros int64 `json:"EUR,string"`
 }
@@ -62,6 +62,7 @@ func (f *fixture) sumsBaseline(ctx context.Context) (time.Duration, error) {
 	return f.sums.get(func() (time.Duration, error) { return f.bestBaseline(ctx, sumsSQL) })
 }
 
+// bill times "kubectl finops bill" once per grouping and checks its total.
 func (f *fixture) bill(ctx context.Context, by string) (runner.Stats, error) {
 	return f.bills[by].get(func() (runner.Stats, error) {
 		args := []string{"bill", "-A", "--period", month}
@@ -108,6 +109,8 @@ func billMemory(ctx context.Context, f *fixture) (bench.Measurement, error) {
 	return m, nil
 }
 
+// closeMonth times "kubectl finops close", which issues the month's invoices
+// (statements), and checks their total.
 func (f *fixture) closeMonth(ctx context.Context) (runner.Stats, error) {
 	return f.closed.get(func() (runner.Stats, error) {
 		var result struct {
@@ -136,7 +139,8 @@ func closeDuration(ctx context.Context, f *fixture) (bench.Measurement, error) {
 	return duration(stats, baseline, f.workload()), err
 }
 
-// whatIfDuration compares what-if with one SQL query that prices the same usage.
+// whatIfDuration compares "kubectl finops what-if", which recomputes the month at
+// other prices, with one SQL query that prices the same usage.
 func whatIfDuration(ctx context.Context, f *fixture) (bench.Measurement, error) {
 	file := filepath.Join(f.Dir, "prices.yaml")
 	if err := os.WriteFile(file, prices, 0o600); err != nil {

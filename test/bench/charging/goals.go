@@ -1,5 +1,6 @@
-// Package charging benchmarks the charge run: throughput, memory, SQL statement
-// count and status writes.
+// Package charging benchmarks the charge run, the hourly job that turns fees and
+// stored usage (allocation rows) into charges. It measures throughput, memory, SQL
+// statement count and status writes.
 package charging
 
 import (
@@ -20,8 +21,9 @@ const (
 // memoryLimit is the budget for peak anonymous memory, in MiB.
 const memoryLimit = 64
 
-// Goals returns the benchmarks of the charge run. docs/performance.md explains
-// each ID.
+// Goals returns the benchmarks of the charge run. A "first day" charges 24 hours into
+// a database without charges, and a replay repeats that run. docs/performance.md
+// explains each ID.
 func Goals() []bench.Goal {
 	m := &measurement{}
 	return []bench.Goal{

@@ -107,7 +107,8 @@ func fastest(before, now runStats) runStats {
 	return now
 }
 
-// load collects final hours, then times a plain COPY of the same rows.
+// load collects hours that become final, so that they are never fetched again. It
+// then times a plain COPY of the same rows as the baseline.
 func (r *fixture) load(ctx context.Context, f *results) error {
 	pool, drop, err := r.database(ctx, hours)
 	if err != nil {

@@ -26,9 +26,11 @@ func reference(name string) v1alpha1.ObjectReference {
 	return v1alpha1.ObjectReference{Namespace: namespace, Name: name}
 }
 
-// createFamily stores an active family in the API server and the database. Member 0 is
-// the root. The odd members are member 1 and its children. They provide the Offering
-// that the even members require, so deleting member 1 ends both halves.
+// createFamily stores a tree of active Subscriptions (a family) in the API server and
+// the database. Member 0 is the root. Member 1 and its children, the other odd
+// members, subscribe to "node". The even members are children of the root and
+// subscribe to "backup", which requires "node". Deleting member 1 therefore
+// deactivates all but the root.
 func createFamily(ctx context.Context, c client.Client, dsn string, size int) error {
 	offerings := make([]postgres.Offering, 3)
 	for i, name := range []string{"backup", "node", "suite"} {
@@ -66,6 +68,7 @@ func createMember(ctx context.Context, c client.Client, i int, offering postgres
 	s := &v1alpha1.Subscription{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name(i), Finalizers: []string{v1alpha1.SubscriptionFinalizer}}}
 	s.Spec.OfferingRef = reference(offering.Name)
 	if i > 0 {
+		// The parent is member 1 for odd i from 3 on, and otherwise the root.
 		s.Spec.Parent = &v1alpha1.SubscriptionParent{SubscriptionRef: reference(name(min(i%2, i-1)))}
 	}
 	object, err := create(ctx, c, s, s.Spec)

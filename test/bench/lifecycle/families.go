@@ -52,7 +52,9 @@ func subscription(name, parent, offering string) *v1alpha1.Subscription {
 	return s
 }
 
-// seed creates the namespace and Offerings that every measurement needs.
+// seed creates the namespace and Offerings that every benchmark needs. A Subscription
+// to "part" requires one to "node" in its family, the tree linked by spec.parent.
+// "suite" and "plain" have no requirements.
 func (f *fixture) seed(ctx context.Context) error {
 	return f.create(ctx,
 		&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: tenant}},

@@ -1,4 +1,6 @@
-// Package resolver benchmarks the lock resolver on catalogs in memory.
+// Package resolver benchmarks dependency resolution on in-memory catalogs of
+// component versions. A resolution chooses (locks) one version of every dependency of
+// a root component. libsolv, an independent solver, serves as a baseline.
 package resolver
 
 import (
