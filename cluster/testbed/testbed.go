@@ -41,9 +41,9 @@ type Parts struct {
 	ControlPlane bool
 	Replay       *replay.Options
 
-	// Node adds a node that runs pods. It requires isolated namespaces (see package
-	// realm) and implies Fresh. PostgreSQL and the replay server then listen on the
-	// node's address.
+	// Node adds a node that runs pods. It requires isolated Linux namespaces (see package
+	// realm) and implies Fresh. PostgreSQL and the replay server then listen on the node's
+	// address.
 	Node bool
 
 	// Still disables the CronJob controller, whose pods would run on the node by the wall clock.

@@ -13,7 +13,8 @@ var function = set{
 	flags:    buildFlags("-s -w"),
 }
 
-// Function returns the directory of the stand-in composition function, "function".
+// Function builds cluster/function, which replaces the upstream Crossplane composition
+// functions in tests. It returns the directory of the binary, named "function".
 func Function(ctx context.Context, root string, progress io.Writer) (Toolbox, error) {
 	return function.cached(ctx, root, progress)
 }

@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 )
 
-// SourceFiles lists the files from which the tools are built, relative to the
-// repository root. An installed harness carries a copy of them.
+// SourceFiles lists the sources of the test cluster's programs, relative to the
+// repository root. The test harness includes a copy, to build them without a checkout.
 func SourceFiles(root string) ([]string, error) {
 	all := []string{filepath.Join(function.module, "package", "crossplane.yaml")}
 	for _, module := range []string{modulePath, crossplaneCore.module, crossplaneCLI.module, pkgtool.module, function.module} {

@@ -27,9 +27,9 @@ var update = flag.Bool("update", false, "update the golden files")
 const orders = "30000000-0000-4000-8000-000000000001"
 
 // newFixture returns a database loaded with testdata/world.sql. It has one Subscription,
-// team-a/orders, with three final charges on 2026-04-01: fees of 30 EUR (45 minutes of
-// hour 09) and 40 EUR, and 37,438 micros of CPU. That is 70,037,438 micros. Its
-// watermark, the latest final hour, is 10:00.
+// team-a/orders, with three final (immutable) charges on 2026-04-01: fees of 30 EUR (45
+// minutes of hour 09) and 40 EUR, and 37,438 micros (millionths of a euro) of CPU. That
+// is 70,037,438 micros. Its watermark, the latest final hour, is 10:00.
 func newFixture(t *testing.T) (pgtest.DB, audit.Settings) {
 	t.Helper()
 	db := pgtest.Database(t)
@@ -43,7 +43,9 @@ func newFixture(t *testing.T) (pgtest.DB, audit.Settings) {
 	}
 }
 
-// TestVerify corrupts correct charges and checks the reported differences.
+// TestVerify corrupts correct charges and checks the reported differences. A closing tick
+// is the last fee of a deactivated Subscription. If it is written in advance, its row is
+// marked closeOut.
 func TestVerify(t *testing.T) {
 	const allowEdits = `ALTER TABLE subscription_charges DISABLE TRIGGER finalized_charge_is_history;`
 	cases := map[string]struct {

@@ -40,8 +40,8 @@ func (c *chargeCursor) advance() {
 	c.current, c.err, c.ended = row, err, !more || err != nil
 }
 
-// take returns the rows of one Subscription and hour. It skips earlier rows, which
-// belong to Subscriptions first charged after the spans were loaded.
+// take returns the rows of one Subscription and hour. It skips earlier rows, which belong
+// to Subscriptions first charged after the verification started.
 func (c *chargeCursor) take(uid string, window time.Time) []postgres.RecordedCharge {
 	var taken []postgres.RecordedCharge
 	for !c.ended && (c.current.UID < uid || c.current.UID == uid && c.current.Window.Before(window)) {
@@ -117,8 +117,9 @@ func price[T ~int64](p *T) string {
 	return strconv.FormatInt(int64(*p), 10)
 }
 
-// checkHour verifies one hour of a Subscription. Rows are required only in finalized
-// hours.
+// checkHour compares a Subscription's stored charges for the hour that starts at window
+// with recomputed ones. t holds the prices that applied then. Rows are required only
+// within finalized, the hours whose charges can no longer change.
 func (v *verification) checkHour(ctx context.Context, t *versionSpan, window time.Time, finalized charge.Windows, usage *convert.UsageStream, rows []postgres.RecordedCharge) error {
 	if t.versionID == 0 {
 		v.reportUnrecorded(t, window, rows)

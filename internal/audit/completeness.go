@@ -19,7 +19,8 @@ const (
 	// longestInterval is the longest schedule of a CostJob.
 	longestInterval = 24 * time.Hour
 
-	// defaultGrace is an hour more than the default EMPTY_CONFIRM_AFTER.
+	// defaultGrace is an hour more than the default EMPTY_CONFIRM_AFTER, the time for which
+	// the collector retries an hour without usage data.
 	defaultGrace = 4 * time.Hour
 )
 
@@ -28,10 +29,12 @@ type CompletenessQuery struct {
 	ClusterID, Aggregation string
 	Request                Request
 
-	// Now is business time. The latest write of a collector is used if it is later.
+	// Now is the time on the billing clock. The latest write of a collector (a CostJob's
+	// pod) is used if it is later.
 	Now time.Time
 
-	// Grace is how long after its end a run may leave an hour provisional. Zero means four hours.
+	// Grace is how long after its end an hour's data may still change without being
+	// reported as overdue. Zero means four hours.
 	Grace time.Duration
 
 	// RequireFinal makes every hour before Request.To due, without any grace.
@@ -126,8 +129,9 @@ func (c *completeness) report(f Finding, hours hourSet) {
 	}
 }
 
-// due returns the end of the hours that a collector should have finalized, given
-// its last run and how old its input may be.
+// due returns the time before which all hours should be final: the collector's last run
+// minus Grace and inputLag, the time by which its input may be behind. A last run older
+// than longestInterval counts as that old, so a stopped collector is detected.
 func (c *completeness) due(lastRun time.Time, inputLag time.Duration) time.Time {
 	if c.RequireFinal && !c.Request.To.IsZero() {
 		return c.hours.End
@@ -171,7 +175,9 @@ func (c *completeness) checkCollection(entries []postgres.CollectedHour, metered
 	}
 }
 
-// classifyHour returns the empty Kind for a healthy hour.
+// classifyHour returns what is wrong with the usage collected for an hour, or "". An Open
+// hour will be fetched again, a GivenUp one is too old for that, and Doubt says why the
+// data may have gaps.
 func classifyHour(e postgres.CollectedHour, due time.Time) Kind {
 	switch {
 	case e.State == collection.Failed && e.GivenUp:

@@ -12,12 +12,14 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 )
 
+// restoredCopy is the new UID that team-a/orders gets when it is restored from a backup.
 const restoredCopy = "30000000-0000-4000-8000-000000000002"
 
 // april returns an hour counted from 2026-04-01T00.
 func april(hours int) time.Time { return time.Date(2026, 4, 1, hours, 0, 0, 0, time.UTC) }
 
-// collected records the hours from first to last, both included.
+// collected returns SQL that sets the usage collection state of the hours from first to
+// last, both included. An "open" hour may still change; a "final" one cannot.
 func collected(first, last int, state string) string {
 	return fmt.Sprintf(`INSERT INTO allocation_hours (cluster_id, aggregation, hour, state, updated_at)
 		SELECT 'test', 'namespace,pod,container', h, '%s', h + interval '1 hour' FROM generate_series('%s'::timestamptz, '%s', '1 hour') AS h
@@ -25,7 +27,8 @@ func collected(first, last int, state string) string {
 		state, april(first).Format(time.RFC3339), april(last).Format(time.RFC3339))
 }
 
-// version records team-a/orders again. times is activated_at, deactivated_at and deleted_at.
+// version returns SQL that stores another version of team-a/orders. times holds the
+// values of activated_at, deactivated_at and deleted_at.
 func version(uid, times string) string {
 	return `INSERT INTO subscriptions (cluster_id, namespace, name, uid, generation, content_hash, valid_from,
 			offering_namespace, offering_name, offering_uid, spec, activated_at, deactivated_at, deleted_at)
@@ -40,15 +43,19 @@ func feeRow(uid string, h int, final bool) string {
 		uid, april(h).Format(time.RFC3339), april(h+1).Format(time.RFC3339), final)
 }
 
-// TestCompleteness changes a healthy installation, in which team-a/orders is
-// active since 09:15 and final until 11:00, and the last run was at 12:00.
+// TestCompleteness changes a healthy database by SQL and expects the billing gaps as
+// ranges of hours, end excluded. Unchanged, team-a/orders is active since 09:15, its
+// charges are final until 11:00, and the collectors last ran at 12:00.
 func TestCompleteness(t *testing.T) {
+	// With a daily fee, the last fee (the closing tick) belongs to hour 23.
 	const daily = `ALTER TABLE offerings DISABLE TRIGGER offering_version_is_history;
 		UPDATE offerings SET spec = jsonb_set(spec, '{pricing,subscriptionFee,tickAlignment}', '"DayBoundary"');`
+	// Deactivated at 10:30; the provider removed its finalizer at 12:00.
 	released := version(orders, "activated_at, '2026-04-01 10:30Z', '2026-04-01 12:00Z'")
 	copyCharged := feeRow(restoredCopy, 10, true) + `INSERT INTO subscription_watermarks (cluster_id, subscription_uid, finalized_through, updated_at)
 		VALUES ('test', '` + restoredCopy + `', '2026-04-01 10:00Z', '2026-04-01 12:00Z');`
 	doubled := version(restoredCopy, "activated_at, NULL, NULL") + feeRow(restoredCopy, 9, true) + copyCharged
+	// The object disappeared before its billing ended.
 	missing := "INSERT INTO missing_subscriptions (cluster_id, uid, missing_since) VALUES ('test', '" + orders + "', '2026-04-01 12:00Z');"
 	cluster := func(k audit.Kind, first, end int) audit.Finding {
 		return audit.Finding{Kind: k, Hours: postgres.Hours{First: april(first), End: april(end)}}

@@ -73,7 +73,8 @@ func (s coverage) fee(window time.Time) (hasRow, owed bool) {
 
 // outstanding returns the billable hours after the watermark. For a deactivated
 // Subscription, these are the remaining active hours and the hour in which its last fee
-// is due. Nothing is owed in between.
+// is due. Nothing is owed in between. There are none if it has nothing to pay for, or if
+// a copy restored from a backup is billed instead (Superseded).
 func (s coverage) outstanding(billable charge.Windows) hourSet {
 	if s.Superseded || s.bill.SourceCount() == 0 && s.OfferingVersionID != 0 {
 		return nil
@@ -105,12 +106,14 @@ func (c *completeness) checkCharges(s coverage) {
 	}
 
 	due := c.due(c.progress.ChargedAt, 0)
+	// Released: deleted after its billing ended. Missing: disappeared before that.
 	switch gone := s.Released || s.Missing; {
 	case gone && s.DeactivatedAt != nil:
 		due = endOfTime
 	case gone:
 		due = latest(due, hour.Of(latest(c.Now, s.finalEnd())).Add(hour.Length))
 	case s.bill.Metered():
+		// Usage charges also wait for the usage collector, which may run only daily.
 		due = c.due(c.progress.ChargedAt, longestInterval)
 	}
 	outstanding := s.outstanding(billable).before(due)

@@ -8,8 +8,11 @@ import (
 )
 
 // TestExplainUsage changes the fixture by SQL and checks one text that the output must
-// contain and one that it must not. Unchanged, hour 10 has 37,438 micros of CPU, and the
-// day totals 70,037,438 with its two fees.
+// contain and one that it must not. Unchanged, hour 10 has 37,438 micros (millionths of a
+// euro) of CPU, and the day totals 70,037,438 with its two fees.
+//
+// windowHour marks that hour's CPU as averaged over the whole hour, not over each pod's
+// run time. typo adds a misspelled namespace to spec.usageSources at 11:30.
 func TestExplainUsage(t *testing.T) {
 	const (
 		day        = "2026-04-01"
@@ -27,7 +30,8 @@ func TestExplainUsage(t *testing.T) {
 		"UnmatchedWithoutCharges": {typo + allowEdits + "DELETE FROM subscription_charges", day, unmatched + "\n\nNo charges.", "StatefulSet"},
 		"BeforeTheEdit":           {typo, day + "T10", "37438 micros, as recorded", "shopp"},
 		"AfterRetention":          {typo + "DELETE FROM provider_allocations", day, "day total", "Usage source"},
-		// One core-hour at 35650 and one at 38332, however long the pods ran.
+		// Two pods count as one core-hour each, however long they ran. At their two prices,
+		// that is 35650 + 38332 micros.
 		"WindowAverage": {windowHour, day + "T10", "Exact       73982 micros", "Usage source"},
 		"SchemaWithoutRules": {
 			"ALTER TABLE allocation_hours DROP COLUMN cpu_average, DROP COLUMN name_matching",

@@ -27,8 +27,9 @@ func TestVerifyChecksPinnedFeeCurrency(t *testing.T) {
 	}
 }
 
-// The fixture has fees of 30 and 40 EUR, and a CPU charge of 37,438 micros, of which
-// PriceBook 1 priced 11,883.
+// Verify splits its total by currency; XXX means none. The fixture has fees of 30 and 40
+// EUR, and a CPU charge of 37,438 micros (millionths), of which PriceBook 1 priced
+// 11,883.
 func TestVerifyNamesCurrencies(t *testing.T) {
 	for change, want := range map[string]string{
 		"": "",

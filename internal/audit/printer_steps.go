@@ -32,6 +32,7 @@ func (p *printer) explanation(x Explanation, q ExplainRequest) {
 	}
 }
 
+// steps prints how one charge was computed. Micros are millionths of the currency.
 func (p *printer) steps(c ExplainedCharge, active tick.ActivePeriod) {
 	row := c.Stored
 	p.linef("%s: %d micros = %s%s", row.Source, row.AmountMicros, p.micros(row.AmountMicros, row.Currency), provisionalSuffix(row))
@@ -48,7 +49,8 @@ func (p *printer) steps(c ExplainedCharge, active tick.ActivePeriod) {
 	}
 }
 
-// feeSteps lists the boundaries in the hour. Each ends one fee period, a tick.
+// feeSteps prints how a recurring fee was computed. The fee is due at the end (boundary)
+// of each of its periods (ticks), so it lists the boundaries in the hour.
 func (p *printer) feeSteps(c ExplainedCharge, active tick.ActivePeriod) {
 	row, fee := c.Stored, c.Fee
 	p.linef("  Price       %s a tick, period %s, aligned to %s", p.micros(int64(fee.Terms.PriceMicros), row.Currency), fee.Terms.Period, fee.Terms.Period.Alignment())
@@ -72,6 +74,8 @@ func (p *printer) feeSteps(c ExplainedCharge, active tick.ActivePeriod) {
 	p.verdict(row, int64(c.Recomputed))
 }
 
+// usageSteps prints the OpenCost usage records (allocations) behind a charge. Unclaimed
+// usage is usage that no Subscription selects.
 func (p *printer) usageSteps(c ExplainedCharge) {
 	u := c.Usage
 	p.linef("  Margin      %s", margin(u.Meter.Margin))

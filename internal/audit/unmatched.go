@@ -11,9 +11,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 )
 
-// unmatchedSources returns each usage source that matched no allocation in the
-// active hours of the period. It returns none if those hours have no
-// allocations at all, as after retention.
+// unmatchedSources returns the entries of spec.usageSources that selected no workload
+// while the Subscription was active in the period, which often indicates a typo. It
+// returns none if no usage at all is stored for those hours, as after it has expired.
 func (e explainer) unmatchedSources(ctx context.Context, sub postgres.NamedSubscription, q ExplainRequest) ([]string, error) {
 	if sub.ActivatedAt == nil || q.Source == pricing.MeterSubscription {
 		return nil, nil

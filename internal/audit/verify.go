@@ -37,7 +37,7 @@ type Result struct {
 
 	// Amount is the sum of the recomputed rows in micros, regardless of currency.
 	Amount *big.Int
-	// ByCurrency holds the non-zero parts of Amount. A fee without a currency is in XXX.
+	// ByCurrency holds the non-zero parts of Amount. The key XXX means no currency.
 	ByCurrency map[string]*big.Int
 
 	// Available is the range of the cluster's final rows, regardless of the request.
@@ -86,7 +86,8 @@ func (q Request) hours() postgres.Hours {
 	return hours
 }
 
-// verification holds the state of one Verify call.
+// verification holds the state of one Verify call. Each of its spans is a range of hours
+// in which one Subscription and its Offering did not change.
 type verification struct {
 	Settings
 

@@ -15,8 +15,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// A versionSpan is a range of hours in which a Subscription's charges reference the
-// same Subscription and Offering versions.
+// A versionSpan is a range of hours in which a Subscription's charges reference the same
+// versions (stored snapshots) of it and its Offering. One set of pricing rules, bill,
+// therefore recomputes all of them. A span is metered if it pays for usage.
 type versionSpan struct {
 	uid, name  string
 	first, end time.Time // end is exclusive.
@@ -27,8 +28,9 @@ type versionSpan struct {
 	bill   charge.Bill
 	usage  int // Index among the metered spans, or -1.
 
-	// finalEnd is the first hour after the watermark (the latest final hour). From then
-	// on, only the closing fee rows of a deleted Subscription can be final.
+	// finalEnd is the first hour after the watermark, the latest hour whose charges are
+	// final. Later rows can be final only if they are close-out rows: the last fee of a
+	// deleted Subscription, written in advance.
 	finalEnd time.Time
 
 	// Cached result of rereading the watermark.

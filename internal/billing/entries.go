@@ -13,19 +13,21 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
 )
 
-// These fragments define how a row c of subscription_charges becomes entries. They are
-// slow per row, so apply them only where needed: to rows without a currency or, if unit
-// prices matter, also to rows with details.books.
+// These SQL fragments find the currencies of a row c of subscription_charges. A row has
+// none if it is a fee charged without an active PriceBook, or usage priced by PriceBooks
+// of different currencies. They are slow, so apply them only to such rows or, if unit
+// prices matter, to all rows with several PriceBooks (details.books).
 var (
-	// ChargePartsSQL is a lateral subquery for the parts of c. Its columns are currency,
-	// which is NULL if unknown, amount_micros, quantity and unit_price_micros.
+	// ChargePartsSQL is a lateral subquery that splits c into one part per PriceBook. Its
+	// columns are currency (NULL if unknown), amount_micros, quantity and
+	// unit_price_micros.
 	//
 	//go:embed sql/charge_parts.sql
 	ChargePartsSQL string
 
-	// AssumedCurrencySQL is a scalar subquery for the currency assumed by the close that
-	// billed c. If it is NULL too, a part without a currency is in bill.UnknownCurrency,
-	// or ignored if its amount is zero.
+	// AssumedCurrencySQL is a scalar subquery for the --assume-currency that was given when
+	// c was invoiced. If it is NULL too, a part without a currency is in
+	// bill.UnknownCurrency (XXX), or ignored if its amount is zero.
 	//
 	//go:embed sql/assumed_currency.sql
 	AssumedCurrencySQL string
@@ -59,8 +61,9 @@ SELECT c.subscription_version_id, c.charge_source, coalesce(part.currency, (` + 
    AND nullif(c.currency, 'XXX') IS NULL AND c.amount_micros <> 0
  GROUP BY 1, 2, 3`
 
-// A Query selects entries: charges, which count in their hour, and adjustments, which
-// count in the first hour of the month that bills them.
+// A Query selects the entries of a bill: charges, which count in their hour, and
+// adjustments (credits and corrections), which count in the first hour of the month that
+// bills them.
 type Query struct {
 	Period       bill.Period
 	Subscription string // The root of a subtree, as for Resolve. Empty selects all.

@@ -10,9 +10,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
 )
 
-// monthTotalsSQL sums the same charges and adjustments as Snapshot.Entries, in one
-// query. Only Subscriptions that have charges without a currency are read a second time,
-// to split those charges by currency.
+// monthTotalsSQL sums the same charges and adjustments (credits and corrections) as
+// Snapshot.Entries, in one query. Charges without a single currency (NULL or XXX) are
+// read a second time, to split them by the PriceBooks that priced them.
 var monthTotalsSQL = `
 WITH adjusted AS (
     SELECT subscription_uid AS uid, currency, amount_micros AS amount

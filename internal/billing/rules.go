@@ -13,7 +13,8 @@ SELECT enforce_allow_override, detect_parent_cycles, target_kinds, target_same_n
   FROM controller_rules
  WHERE cluster_id = @cluster_id`
 
-// Rules returns the lifecycle flags of the controller, or false if it has not stored them.
+// Rules returns the controller flags that affect when Subscriptions end, such as
+// --detect-parent-cycles. It returns false if the controller has not stored them yet.
 func (s *Snapshot) Rules(ctx context.Context) (gate.Rules, bool, error) {
 	rows, err := collect(ctx, s, "the controller's rules", rulesSQL, s.Args(), pgx.RowToStructByName[gate.Rules])
 	if len(rows) == 0 {

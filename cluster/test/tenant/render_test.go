@@ -21,7 +21,8 @@ import (
 
 var update = flag.Bool("update", false, "update the golden files")
 
-// A renderer runs the Crossplane CLI against the stand-in function.
+// A renderer runs the Crossplane CLI against cluster/function, a local gRPC server that
+// replaces the three upstream composition functions of the example.
 type renderer struct {
 	root, cli, core, kubectl string
 	functions                string // Function manifest with the stand-in's address.

@@ -1,5 +1,6 @@
-// Package explain turns the explanation of package audit into a structured report,
-// without the details that a namespace scope must not show.
+// Package explain builds the report of "kubectl finops explain", which shows how a
+// Subscription's charges were computed. A report that is limited to some namespaces omits
+// PriceBook rates, markups, cluster totals and other namespaces' workload names.
 package explain
 
 import (
@@ -80,8 +81,8 @@ func Build(ctx context.Context, s *billing.Snapshot, q Request) (Report, error) 
 	return r, err
 }
 
-// assumedCurrencies returns what closing a month assumed for fees without a currency,
-// by the Unix time of their hour.
+// assumedCurrencies returns the currency in which fees without one were invoiced ("close
+// --assume-currency"), by the Unix time of their hour.
 func assumedCurrencies(ctx context.Context, s *billing.Snapshot, uid string, p bill.Period) (currencies map[int64]string, err error) {
 	err = s.Tx.QueryRow(ctx, `SELECT json_object_agg(extract(epoch FROM c.window_start)::bigint, (`+billing.AssumedCurrencySQL+`))
 		 FROM subscription_charges AS c

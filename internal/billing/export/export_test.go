@@ -91,8 +91,8 @@ func oneSubscription(t *testing.T) (*billingtest.DB, billingtest.Subscription) {
 	return db, db.Subscription(billingtest.Subscription{Namespace: "a", Name: "web"})
 }
 
-// twoBooks prices 1.5 units at 3 micros in EUR and 0.5 at 5 in USD. Of the 7 micros,
-// EUR gets floor(4.5) and USD the rest.
+// twoBooks describes a charge of 7 micros that two PriceBooks priced: 1.5 units at 3
+// micros in EUR and 0.5 at 5 in USD. EUR gets floor(4.5) = 4 and USD the other 3.
 const twoBooks = `{"books":[{"currency":"EUR","unitPriceMicros":3,"quantity":"1.5"},{"currency":"USD","unitPriceMicros":5,"quantity":"0.5"}]}`
 
 // Charges are summed per meter, currency and unit price. At 3 micros in EUR, that is 3 +
@@ -119,8 +119,8 @@ func TestSums(t *testing.T) {
 		"SkuMeter", "BillingCurrency", "ListUnitPrice", "PricingQuantity", "BilledCost", "InvoiceId", "InvoiceDetailId"))
 }
 
-// A January charge that is still provisional when January is closed is exported with
-// February, as a correction.
+// A January charge that may still change (is provisional) when January is invoiced is
+// exported with February, as a correction.
 func TestLateCharges(t *testing.T) {
 	db, web := oneSubscription(t)
 	db.Charge(web, billingtest.Charge{Hour: at("2027-01-31T22"), Micros: 1e6}, billingtest.Charge{Hour: at("2027-01-31T23"), Micros: 1e6, Provisional: true})

@@ -77,7 +77,8 @@ func project(rows []record, columns ...string) (lines []string) {
 	return lines
 }
 
-// closeMonth closes January unless q names a month, and overrides every blocker it can.
+// closeMonth issues the invoices of January, unless q names another month. It waives
+// every check that can be waived, such as the one for missing hours.
 func closeMonth(t *testing.T, db *billingtest.DB, q statements.CloseRequest) []statement.Statement {
 	t.Helper()
 	q.Month, q.Now, q.Allow = cmp.Or(q.Month, january), at("2028-01"), statements.Waivable

@@ -22,8 +22,9 @@ var (
 	openHoursSQL string
 )
 
-// A selection defines what a month bills within a scope. For a closed month it comes
-// only from what the close stored, so that later changes cannot alter the export.
+// A selection holds which hours of which Subscriptions a month's export covers. For a
+// closed (invoiced) month it comes only from what was stored with the invoices, so that
+// later changes cannot alter the export.
 type selection struct {
 	closed          bool
 	issuer          string
@@ -93,6 +94,8 @@ func (s *selection) readClosed(ctx context.Context, snap *billing.Snapshot, mont
 	return s.readHours(ctx, snap, closedHoursSQL, args)
 }
 
+// readOpen selects what invoicing the month now would bill, including late hours: those
+// of earlier months that are on no invoice yet.
 func (s *selection) readOpen(ctx context.Context, snap *billing.Snapshot, month bill.Period) error {
 	late, err := statements.LateHours(ctx, snap, month)
 	if err != nil {

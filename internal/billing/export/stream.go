@@ -24,9 +24,9 @@ var resourcesTemplate string
 
 var resourcesSQL = strings.ReplaceAll(resourcesTemplate, "{{parts}}", billing.ChargePartsSQL)
 
-// readResources calls visit for each selected Subscription in the order of their uids.
-// The resource is reused. If a charge has no currency, readResources returns a
-// *bill.RefusalError and does not call visit.
+// readResources streams the data to export and calls visit once per Subscription (a
+// resource, in FOCUS terms), in uid order. visit must not keep its argument. If a charge
+// has no currency, readResources returns a *bill.RefusalError and does not call visit.
 func readResources(ctx context.Context, snap *billing.Snapshot, q Request, s *selection, visit func(*resource) error) error {
 	args := monthArgs(snap, q.Month)
 	args["uids"], args["first"], args["last"] = s.hours.UIDs, s.hours.First, s.hours.Last
@@ -50,6 +50,7 @@ func readResources(ctx context.Context, snap *billing.Snapshot, q Request, s *se
 		if err := scanner.scan(rows); err != nil {
 			return err
 		}
+		// The query returns charges without a currency first, marked by a NULL uid.
 		if !scanner.uid.Valid {
 			withoutCurrency[scanner.version] = true
 			continue
@@ -74,7 +75,8 @@ func readResources(ctx context.Context, snap *billing.Snapshot, q Request, s *se
 	return visit(&current)
 }
 
-// A rowScanner holds the current row of resources.sql.
+// A rowScanner holds the current row of resources.sql: either a sum of charges, or a JSON
+// record with Subscription metadata, an adjustment or an invoice line.
 type rowScanner struct {
 	uid, offeringUID pgtype.UUID
 	record           []byte // Nil for a charge.

@@ -13,7 +13,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/statement"
 )
 
-// The reasons for which Close refuses, besides bill.ReasonDataDropped.
+// The reasons for which Close refuses to issue a month's statements (invoices), besides
+// bill.ReasonDataDropped, which means that retention has deleted the month's charges.
 const (
 	ReasonMonthNotOver     = "MonthNotOver"
 	ReasonEarlierMonthOpen = "EarlierMonthOpen"
@@ -24,8 +25,9 @@ const (
 	ReasonMixedCurrencies  = "MixedCurrencies"
 )
 
-// Waivable lists the reasons that CloseRequest.Allow accepts. It includes DataDropped
-// because a dropped month with an adjustment would otherwise block every later close.
+// Waivable lists the reasons that --allow turns into warnings. It includes DataDropped
+// because months close in order: a month with deleted charges and an unbilled credit
+// would otherwise block all later ones.
 var Waivable = []string{ReasonChargesNotFinal, ReasonHoursMissing, ReasonChargedTwice, ReasonMixedCurrencies, bill.ReasonDataDropped}
 
 // check collects all warnings and all blockers, the reasons why the month cannot be

@@ -46,7 +46,8 @@ type Adjustment struct {
 	VersionID     int64              `json:"-"`
 }
 
-// A Booking holds the arguments that Adjust, Reverse and Rerate share.
+// A Booking holds the arguments shared by all requests that store (book) adjustments:
+// Adjust for a credit or correction, Reverse to undo one, and Rerate to reprice a month.
 type Booking struct {
 	ID     string // The idempotency key.
 	Reason string

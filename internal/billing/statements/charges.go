@@ -42,7 +42,7 @@ type chargeSum struct {
 func isFinal(c chargeSum) bool       { return c.Final }
 func isProvisional(c chargeSum) bool { return !c.Final }
 
-// sumMonth returns the final and provisional charges of a month.
+// sumMonth returns a month's charges, both final and provisional (still changeable).
 func sumMonth(ctx context.Context, snap *billing.Snapshot, month bill.Period) ([]chargeSum, error) {
 	sums, err := query(ctx, snap, "the charges", sumMonthSQL, pgx.NamedArgs{"from": month.From, "to": month.To}, pgx.RowToStructByPos[chargeSum])
 	if err != nil {
@@ -54,8 +54,9 @@ func sumMonth(ctx context.Context, snap *billing.Snapshot, month bill.Period) ([
 	return append(slices.DeleteFunc(sums, mixed), split...), err
 }
 
-// sumHours returns the charges within spans, or with onlySplit those that have
-// several currencies. Per row it is much slower than sumMonth.
+// sumHours returns the charges in one range of hours per Subscription, split by currency.
+// onlySplit selects only those with several currencies. Per row it is much slower than
+// sumMonth.
 func sumHours(ctx context.Context, snap *billing.Snapshot, within spans, onlySplit bool) ([]chargeSum, error) {
 	if len(within) == 0 {
 		return nil, nil
@@ -65,7 +66,7 @@ func sumHours(ctx context.Context, snap *billing.Snapshot, within spans, onlySpl
 	return query(ctx, snap, "the charges", sumHoursSQL, args, pgx.RowToStructByPos[chargeSum])
 }
 
-// sumLate returns the charges before a month that no close has billed.
+// sumLate returns the charges of earlier months that are on no invoice yet.
 func sumLate(ctx context.Context, snap *billing.Snapshot, month bill.Period) ([]chargeSum, error) {
 	late, err := readSpans(ctx, snap, lateHoursSQL, pgx.NamedArgs{"before": month.From})
 	if err != nil {
@@ -75,7 +76,7 @@ func sumLate(ctx context.Context, snap *billing.Snapshot, month bill.Period) ([]
 }
 
 // billable returns the final charges that precede their Subscription's first provisional
-// hour. The next close starts after the last hour billed, so billing a later hour would
+// hour. The next invoice starts after the last hour billed, so billing a later hour would
 // skip the provisional one permanently.
 func billable(ctx context.Context, snap *billing.Snapshot, sums []chargeSum) ([]chargeSum, error) {
 	final, shortened := spansOf(sums, isFinal), spans{}
@@ -93,8 +94,9 @@ func billable(ctx context.Context, snap *billing.Snapshot, sums []chargeSum) ([]
 	return result, err
 }
 
-// LateHours returns the hours of earlier months with unbilled charges, final or not,
-// that belong to the open month. There are none while an earlier month must be closed first.
+// LateHours returns the hours of earlier months whose unbilled charges, final or not, go
+// on this month's invoices. There are none if the month is already invoiced, or if an
+// earlier month must be invoiced first.
 func LateHours(ctx context.Context, snap *billing.Snapshot, month bill.Period) (Hours, error) {
 	history, err := readClosings(ctx, snap)
 	if err != nil || history.closed(month) {

@@ -26,7 +26,9 @@ const ReasonNoUsage = "NoUsage"
 //go:embed sql/ledger_states.sql
 var ledgerStatesSQL string
 
-// checkCompleteness blocks on charges and usage that are provisional, missing or doubled.
+// checkCompleteness prevents invoicing the month while charges or usage are missing,
+// doubled or provisional (still changeable). It adds each problem to d as a blocker,
+// which the user must fix or waive.
 func (d *draft) checkCompleteness(ctx context.Context, snap *billing.Snapshot, unbilled []chargeSum) error {
 	findings, err := audit.Completeness(ctx, snap.Tx, audit.CompletenessQuery{
 		ClusterID: snap.ClusterID, Aggregation: snap.Aggregation, Request: audit.Request{From: d.Month.From, To: d.Month.To},
@@ -42,6 +44,7 @@ func (d *draft) checkCompleteness(ctx context.Context, snap *billing.Snapshot, u
 		case f.Kind == audit.Overlap || f.Kind == audit.DuplicateLedger:
 			d.blockOn(ReasonChargedTwice, f)
 		case f.UID == "":
+			// The finding concerns the cluster's usage data, not one Subscription.
 			for h := f.Hours.First.UTC(); h.Before(f.Hours.End); h = h.Add(hour.Length) {
 				usage[h] = f.Kind
 			}
@@ -107,8 +110,10 @@ func (d *draft) checkProvisional(unbilled []chargeSum) map[string]bool {
 	return reported
 }
 
-// checkUsage reports each run of hours with the same problem. findings holds those
-// of the audit, which ignores a stopped collector while no Subscription pays for usage.
+// checkUsage reports gaps in the usage data, merging adjacent hours with the same
+// problem. findings holds those of package audit, which ignores a stopped collector while
+// no Subscription pays for usage. checkUsage therefore also reads the ledger, the
+// collection state of each hour.
 func (d *draft) checkUsage(ctx context.Context, snap *billing.Snapshot, findings map[time.Time]audit.Kind) error {
 	ledger, err := query(ctx, snap, "the collected hours", ledgerStatesSQL,
 		pgx.NamedArgs{"from": d.Month.From, "to": d.Month.To, "aggregation": snap.Aggregation}, pgx.RowToStructByPos[struct {
@@ -118,6 +123,7 @@ func (d *draft) checkUsage(ctx context.Context, snap *billing.Snapshot, findings
 	if err != nil {
 		return err
 	}
+	// Empty hours only cause a warning, as do those before the ledger's first entry.
 	blocks := map[time.Time]bool{}
 	for _, entry := range ledger {
 		h := entry.Hour.UTC()

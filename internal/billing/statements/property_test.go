@@ -35,8 +35,9 @@ func (f fixture) wantBilledOnce() {
 	f.want(f.differences())
 }
 
-// Subscriptions are charged at random speeds, behind or ahead of the closes, and their
-// rows become final in random order.
+// Over six monthly closes (invoice runs), every amount must be billed exactly once, down
+// to the micro, a millionth of the currency. Subscriptions are charged at random speeds,
+// behind or ahead of the closes, and their rows become final in random order.
 func TestEveryMicroIsBilledOnce(t *testing.T) {
 	for seed := range uint64(3) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {

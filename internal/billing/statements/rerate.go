@@ -37,8 +37,10 @@ func (q RerateRequest) Validate() error {
 	return errors.Join(q.Booking.Validate(), q.checkMonth(q.Month), badReference)
 }
 
-// Rerate books, per Subscription, meter and currency, the amount at the new prices
-// minus the charges and the earlier re-ratings. It also stores the prices. Its errors
+// Rerate corrects a month's prices. Final charges are immutable, so it stores signed
+// adjustments instead: per Subscription, meter and currency, the amount at the new prices
+// minus the charges and what earlier Rerate calls added. For example, repricing a charge
+// of 10 to 8 and then to 9 stores -2 and then +1. It also stores the prices. Its errors
 // are those of Adjust.
 func Rerate(ctx context.Context, store *billing.Store, q RerateRequest) (BookingResult, error) {
 	if err := q.Validate(); err != nil {
@@ -63,6 +65,7 @@ type rerating struct {
 	warnings   []string
 }
 
+// repeats reports whether the request is a retry of the one stored under its id.
 func (r *rerating) repeats(ctx context.Context, snap *billing.Snapshot, _ []Adjustment) (bool, error) {
 	roots, err := query(ctx, snap, "the re-rating", `
 		SELECT coalesce(subscription_uid::text, '') FROM reratings

@@ -66,6 +66,8 @@ func (q *reversal) prepare(ctx context.Context, snap *billing.Snapshot) ([]Adjus
 		}
 		rows[i] = Adjustment{Kind: a.Kind, UID: a.UID, Meter: a.Meter, Period: a.Period, Currency: a.Currency, Amount: -a.Amount, Reverses: statement.Optional(a.ID)}
 	}
+	// A price correction (re-rating) stores only the difference from earlier ones, so
+	// reversing an earlier one makes it wrong.
 	later, err := query(ctx, snap, "the later re-ratings", laterReratingsSQL, pgx.NamedArgs{"id": q.Reverses}, pgx.RowTo[string])
 	for _, id := range later {
 		q.warnings = append(q.warnings, fmt.Sprintf(

@@ -25,7 +25,8 @@ type lineID struct {
 	namespace, currency string
 }
 
-// checkLines compares the exact amount of each line with its charges or adjustment.
+// checkLines reports each invoice line whose unrounded amount differs from the stored
+// charges or adjustment behind it. A line may exceed them if retention deleted some.
 func (c closeCheck) checkLines(ctx context.Context, snap *billing.Snapshot, stored []statement.Statement) error {
 	charges, dropped, err := c.readCharges(ctx, snap)
 	if err != nil {
@@ -63,9 +64,12 @@ func (c closeCheck) checkLines(ctx context.Context, snap *billing.Snapshot, stor
 	return nil
 }
 
-// readCharges returns the charges that the close is responsible for. dropped reports
-// whether retention has removed rows of a line: all of its month, or the oldest ones.
-// That is judged by the rows, because a late charge can recreate a dropped partition.
+// readCharges returns the charges that the month's invoices should contain: those after
+// the last hour of the previous invoice, through the last hour of this one (the cutoff).
+//
+// dropped reports whether retention has deleted charges of a line: all of its month, or
+// the oldest ones. It looks at rows, not partitions, because a late charge can recreate a
+// dropped partition.
 func (c closeCheck) readCharges(ctx context.Context, snap *billing.Snapshot) (charges []chargeSum, dropped func(statement.LineKey) bool, err error) {
 	args := pgx.NamedArgs{"period": c.Period, "uid": c.uid}
 	covered, err := readSpans(ctx, snap, coveredHoursSQL, args)

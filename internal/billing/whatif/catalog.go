@@ -36,7 +36,8 @@ const (
 	sides
 )
 
-// A catalog holds the prices and the selected Subscriptions.
+// A catalog holds the input for repricing past charges: the PriceBooks and Offerings,
+// each at the original and the proposed prices, and the selected Subscriptions.
 type catalog struct {
 	books    [sides]charge.PriceBooks
 	currency string // For a new fee that has no other.
@@ -136,6 +137,8 @@ func (c *catalog) loadOfferings(ctx context.Context, s *billing.Snapshot, p Pric
 	return nil
 }
 
+// newOffering compares the stored pricing with the proposed one to find what must be
+// recomputed. If usage must, it pairs each meter (such as cpuHour) with the PriceBooks.
 func (c *catalog) newOffering(stored, changed charge.Terms, newRates bool) *offering {
 	o := &offering{terms: [sides]charge.Terms{stored, changed}}
 	for _, t := range o.terms {
@@ -185,7 +188,9 @@ func (c *catalog) loadSubscriptions(ctx context.Context, s *billing.Snapshot, ke
 		c.versions[id], sub.versions = v, append(sub.versions, v)
 		sub.active = tick.ActivePeriod{ActivatedAt: activated.Time, DeactivatedAt: deactivated.Time}
 		sub.finalEnd = lastFinal.Time.Add(hour.Length)
-		// If superseded, a copy that was restored from a backup owes the remaining fee instead.
+		// An ended Subscription is fully charged once its finalizer was removed (released) or
+		// its last billable hour is final. The exception is a superseded one: a copy restored
+		// from a backup owes its remaining fee.
 		sub.complete = sub.active.Ended() && !superseded &&
 			(released || v.offering != nil && charge.NewBill(v.offering.terms[original], sub.active, false).EndedBy(sub.finalEnd))
 		return nil

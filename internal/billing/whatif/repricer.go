@@ -24,8 +24,9 @@ var (
 	chargesWithoutCurrencySQL string
 )
 
-// A repricer holds the state of one Compute call. Its memory does not grow with the
-// length of the period.
+// A repricer recomputes stored charges at proposed prices, for one Compute call. As a
+// check, it also recomputes them at the original prices: they are "reproduced" if that
+// gives the stored amounts. Its memory does not grow with the length of the period.
 type repricer struct {
 	*catalog
 
@@ -36,14 +37,14 @@ type repricer struct {
 	before, after *bill.Grouping
 	charged       map[pricing.Meter]bool // The repriced usage meters that have stored amounts.
 
-	// Hours of Subscriptions that keep their amounts because they were not reproduced.
+	// The count and the first of the Subscription hours that were not reproduced, for
+	// example because their usage data is gone. They keep their stored amounts.
 	keptHours int
 	firstKept string
 }
 
-// repriceDay adds a day, or a part of one, to the result. Charges are "reproduced" if
-// recomputing them at the original prices gives the stored amounts. Only Subscriptions
-// whose daily sums are not reproduced are compared hour by hour.
+// repriceDay adds a day, or a part of one, to the result. Only Subscriptions whose daily
+// sums are not reproduced are compared hour by hour.
 func (r *repricer) repriceDay(ctx context.Context, day bill.Period) error {
 	differing, err := r.reprice(ctx, day, r.subscriptions, r.uids)
 	if err != nil || len(differing) == 0 {

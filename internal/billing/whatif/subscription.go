@@ -13,7 +13,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// A subscription holds the history of one Subscription and its running amounts.
+// A subscription is the state of one Subscription while its final (immutable) charges are
+// recomputed, hour by hour, at both the original and the proposed prices. A version is a
+// stored snapshot of the object; each charge references the one it was based on.
 type subscription struct {
 	uid      string
 	versions []*version // Oldest first.
@@ -41,7 +43,7 @@ type storedRange struct {
 	feeCurrency string // Empty for usage.
 }
 
-// A line compares the amounts of one version, meter and currency.
+// A line holds the stored and recomputed amounts of one version, meter and currency.
 type line struct {
 	version  *version
 	meter    pricing.Meter

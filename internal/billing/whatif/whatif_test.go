@@ -18,10 +18,14 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
 
-// TestCompute reprices the database of the previous release. In the hour used below,
-// only acme-platform is active, and its 0.21117 core-hours cost 6546 micros. acme-web
-// owed five hourly fees of 0.25, from 08:20 to 12:30 on January 15. labs-support was
-// deleted on February 1 and charged 300 in advance for that month.
+// TestCompute reprices a database that the previous release wrote. Each case edits the
+// original price file, or the database by SQL, and expects a change in the total. Amounts
+// are micros, millionths of the currency; January totals 182463892.
+//
+// In oneHour, only the Subscription acme-platform is active, and its 0.21117 core-hours
+// at 0.031 cost 6546. acme-web owed five hourly fees of 0.25, from 08:20 to 12:30 on
+// January 15. labs-support was deleted on February 1 and charged 300 EUR in advance for
+// that month. Of February's 302283557, 47759 may still change and is not repriced.
 func TestCompute(t *testing.T) {
 	const oneHour = "2027-01-16T10"
 	cheaperCPU := edited("0.031", "0.025") // 5279 micros in oneHour.

@@ -9,8 +9,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
 
-// The CRDs accept the code XXX. Such charges take the assumed currency, like those
-// without one: otherwise neither their month nor a later one could be closed.
+// XXX is the ISO 4217 code for "no currency", and the CRDs accept it. The close command,
+// which invoices a month, must apply --assume-currency to such charges too, or neither
+// that month nor a later one could be closed. Here, 1 + 2 + 4 in XXX and 8 in SEK become
+// 15 SEK. Amounts in the code are millionths.
 func TestCloseAssumesCurrencyForCodeXXX(t *testing.T) {
 	db := billingtest.New(t)
 	s, hour := db.Subscription(billingtest.Subscription{Namespace: "a", Name: "web"}), billingtest.At("2027-01-10")

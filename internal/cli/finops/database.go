@@ -33,6 +33,8 @@ func (o *options) store(ctx context.Context) (*billing.Store, error) {
 	if err != nil {
 		return nil, err
 	}
+	// Earlier releases did not trim white space from variables, so the cluster's rows may
+	// be under several spellings of its schema or ID.
 	use, unused, err := postgres.Locate(ctx, s.Database)
 	if err != nil {
 		return nil, err

@@ -19,7 +19,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
 
-// Each step changes the installation and names the checks whose status changes.
+// TestDoctor runs "kubectl finops doctor" after each change to an installation. expect
+// lists only the checks whose status changes; all others must keep theirs.
 func TestDoctor(t *testing.T) {
 	server, db := apitest.NewServer(t), billingtest.Released(t)
 	c, kubeconfig := server.Client(t), server.Kubeconfig(t, "admin")
@@ -62,6 +63,9 @@ func TestDoctor(t *testing.T) {
 	now = testNow // No collector has run for two days.
 	expect("costjobs=fail missing-hours=fail charge-lag=fail")
 
+	// Cause three problems: over half of the usage belongs to no Subscription (unclaimed),
+	// a January charge is not final, so the month cannot be invoiced (close), and a
+	// Subscription is not charged because its amount is implausible (parked).
 	db.Exec("UPDATE usage_claims SET unclaimed = measured * 0.6")
 	db.Charge(db.Subscription(billingtest.Subscription{Namespace: "a", Name: "late"}), billingtest.Charge{Hour: billingtest.At("2027-01-20"), Provisional: true})
 	s := createObject(t, c, "Subscription", "a/parked", "offeringRef: {namespace: a, name: o}", conditionYAML(v1alpha1.TypeChargesParked, "True", "ImplausibleCharge", ""))
@@ -74,6 +78,7 @@ func TestDoctor(t *testing.T) {
 	noError(t, yaml.Unmarshal([]byte(`{apiVersion: apiregistration.k8s.io/v1, kind: APIService, metadata: {name: v1alpha1.billing.finops.stakater.com},
   spec: {group: billing.finops.stakater.com, version: v1alpha1, groupPriorityMinimum: 1, versionPriority: 1, service: {namespace: a, name: absent}}}`), &service))
 	noError(t, c.Create(t.Context(), &service))
+	// Version 17 is older than the schema that the plugin needs.
 	db.Exec("UPDATE finops_schema_migrations SET version = 17")
 	expect("parked=ok webhooks=fail api=fail schema=fail missing-hours=skipped charge-lag=skipped unclaimed-usage=skipped close=skipped")
 }

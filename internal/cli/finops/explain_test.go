@@ -8,8 +8,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
 
-// TestExplainAndWhatIf runs on the database of the previous release. acme-web pays for
-// the Deployment shop/web, with CPU at the rate 0.031 times 1.15.
+// TestExplainAndWhatIf checks the output of both commands on a database that the previous
+// release wrote. The Subscription acme-web pays for the Deployment shop/web, with CPU at
+// the rate 0.031 times the margin 1.15, or 0.03565.
 func TestExplainAndWhatIf(t *testing.T) {
 	db := billingtest.Released(t)
 	db.Exec("UPDATE allocation_hours SET state = 'failed', last_error = 'given up: 503' WHERE hour = '2027-01-20 03:00Z'")
@@ -17,6 +18,8 @@ func TestExplainAndWhatIf(t *testing.T) {
 		webHour = "explain acme/acme-web 2027-01-15T10 cpuHour"
 		whatIf  = "what-if --period 2027-01 -f ../../billing/whatif/testdata/unchanged.yaml"
 	)
+	// With -n, the output must hide rates, margins and cluster totals. "argin" and "luster"
+	// match either case of the first letter.
 	private := []string{"31000", "1150", "1.150", "argin", "luster", "rateMicros", "RATE"}
 	for command, tc := range map[string]struct {
 		code         int
@@ -49,6 +52,7 @@ func TestExplainAndWhatIf(t *testing.T) {
 			}
 		})
 	}
+	// Without January's usage data, both commands refuse with exit code 3.
 	db.Exec("DROP TABLE provider_allocations_2027_01")
 	runPlugin(t, db.DSN, strings.Fields(webHour)...).wantCode(t, 3)
 	runPlugin(t, db.DSN, strings.Fields(whatIf)...).wantCode(t, 3)

@@ -33,6 +33,8 @@ var impactOfferings = map[string]string{
 	"replaced": dailyFee + ", compatibility: {requiredOfferings: [{namespace: a, name: node}]}, lifecycle: {onParentDeactivate: Orphan}",
 }
 
+// "kubectl finops impact" must predict which Subscriptions a deletion deactivates, and
+// their last (closing) fees. This runs seed 1 with six trees of Subscriptions.
 func TestImpactMatchesController(t *testing.T) { checkImpact(t, providertest.Binary(t), 1, 6) }
 
 func TestConformanceImpactMatchesController(t *testing.T) {
@@ -79,14 +81,16 @@ func checkImpact(t *testing.T, binary string, seed uint64, families int) {
 	})
 	stop()
 
-	// The recorded price, requirement and policy must outlast this replacement.
+	// Recreate an Offering with another spec. Its active Subscriptions must keep the old
+	// price, required Offering and lifecycle policy.
 	r.patch(offerings["replaced"], `{"metadata": {"finalizers": null}}`)
 	noError(t, r.Client.Delete(t.Context(), offerings["replaced"]))
 	createObject(t, r.Client, "Offering", "a/replaced", impactOfferings["monthly"], "")
 	now := billingtest.At("2027-01-31T02").Add(time.Minute)
 	r.StartController(now, flag)
 
-	// Later rounds meet orphans, deactivated members and removed ancestors.
+	// Delete in three rounds, so that later ones cover Subscriptions that are already
+	// deactivated or have lost their parent.
 	r.random.Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
 	for deleted := range slices.Chunk(names[:3*families], families) {
 		r.deleteAndCompare(deleted, now)
@@ -168,8 +172,9 @@ func (r *impactRun) deleteAndCompare(deleted []string, now time.Time) {
 	wantEqual(r.t, slices.Sorted(slices.Values(orphans)), impact.Orphans)
 }
 
-// reconcileActive edits every active Subscription and waits until the controller has
-// seen the edit, and therefore all earlier changes. If none ends, none will.
+// reconcileActive edits every active Subscription and waits until the controller has seen
+// the edit, and therefore all earlier changes. If that deactivates none of them, no
+// deactivation is pending.
 func (r *impactRun) reconcileActive() (all map[string]*v1alpha1.Subscription) {
 	r.edits++
 	for _, s := range r.list() {

@@ -13,8 +13,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
 
-// webAtFee is the Offering of acme-web in the released data, with another hourly fee.
-// acme-web was charged five fees of 0.25 in January.
+// webAtFee returns the Offering of the Subscription acme-web with another hourly fee, in
+// millionths of a euro. In the billingtest.Released database, acme-web was charged five
+// fees of 0.25 in January.
 func webAtFee(micros int64) []byte {
 	return fmt.Appendf(nil, `apiVersion: finops.stakater.com/v1alpha1
 kind: Offering

@@ -41,7 +41,8 @@ func newMirror(ctx context.Context, mgr ctrl.Manager, f *flags, env environment,
 	return m, watcher, nil
 }
 
-// addClusterRecorder does nothing without a database.
+// addClusterRecorder adds a runnable that stores the controller's lifecycle flags (rules)
+// and namespace UIDs for "kubectl finops". It does nothing without a database.
 func addClusterRecorder(mgr ctrl.Manager, m *mirror.Mirror, rules gate.Rules, clockOffset time.Duration) error {
 	if m == nil {
 		return nil

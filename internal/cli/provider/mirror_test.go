@@ -13,9 +13,12 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// The database holds two deleted Subscriptions, first recorded one second before and
-// exactly when their namespace was created. Only the second belongs to it. A restart
-// with other flags must replace the stored rules.
+// At startup, the controller stores its lifecycle flags (rules) and each Subscription's
+// namespace UID in the database. A restart with other flags must replace the rules.
+//
+// Of two deleted Subscriptions, "earlier" was first stored one second before the
+// namespace was created, so it belonged to a previous namespace of that name. Only "own"
+// must get the UID.
 func TestControllerRecordsRulesAndNamespaces(t *testing.T) {
 	g, ns := newFixture(t), &corev1.Namespace{}
 	if err := g.Get(t.Context(), client.ObjectKey{Name: apitest.Namespace(t, g)}, ns); err != nil {

@@ -8,7 +8,8 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// TestReconcileRate sends a burst of 10,000 reconciles through the shared limiter.
+// TestReconcileRate sends a burst of 10,000 reconciles through the shared limiter, as a
+// change to a large family (a tree of parent and child Subscriptions) would.
 func TestReconcileRate(t *testing.T) {
 	const objects = 10_000
 	cases := map[string]struct {

@@ -91,8 +91,8 @@ func (r *replicas) signal(p *replica, s os.Signal) {
 	}
 }
 
-// createFamily creates a root Subscription, one vm, and size disks that require the
-// vm.
+// createFamily creates a root Subscription and its children: one vm, and size disks that
+// require the vm. Deleting the vm deactivates all disks, which is called a cascade.
 func (r *replicas) createFamily(name string, size int) {
 	r.t.Helper()
 	subscribe := func(name, parent, offering string) {

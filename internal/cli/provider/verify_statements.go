@@ -11,8 +11,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 )
 
-// verifyStatements prints up to 100 differences in the statements and returns how many
-// there are. It prints nothing for a cluster that has closed no month.
+// verifyStatements compares the issued invoices (statements) with the stored charges. It
+// prints up to 100 differences and returns how many there are. It prints nothing for a
+// cluster without invoices.
 func verifyStatements(ctx context.Context, s audit.Settings, q audit.Request, out io.Writer) (int64, error) {
 	pool, err := postgres.NewPool(ctx, s.Database)
 	if err != nil {
