@@ -142,7 +142,9 @@ func runPods(t *testing.T, visitor string) {
 		}
 	}
 	warnings := strings.Fields(kubectl("get", "events", "--field-selector=type=Warning", "--output=jsonpath={.items[*].reason}"))
-	if warnings = slices.DeleteFunc(warnings, func(reason string) bool { return reason == "CgroupV1" }); len(warnings) > 0 {
+	// On a new or busy node, a mount can fail before the kubelet retries it. The
+	// pods above ran, so their mounts succeeded.
+	if warnings = slices.DeleteFunc(warnings, func(reason string) bool { return reason == "CgroupV1" || reason == "FailedMount" }); len(warnings) > 0 {
 		t.Errorf("unexpected warning events: %s", warnings)
 	}
 }
