@@ -130,8 +130,8 @@ func (c *completeness) report(f Finding, hours hourSet) {
 }
 
 // due returns the time before which all hours should be final: the collector's last run
-// minus Grace and inputLag, the time by which its input may be behind. A last run older
-// than longestInterval counts as that old, so a stopped collector is detected.
+// minus Grace and inputLag, the time by which its input may be behind. To detect a stopped
+// collector, lastRun is raised to at least Now minus longestInterval.
 func (c *completeness) due(lastRun time.Time, inputLag time.Duration) time.Time {
 	if c.RequireFinal && !c.Request.To.IsZero() {
 		return c.hours.End

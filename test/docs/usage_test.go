@@ -13,7 +13,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
-// TestUsageExamples recomputes the usage table on the billing page.
+// TestUsageExamples recomputes the usage table on the billing page. Rates are in
+// micros (millionths of the currency) per unit.
 func TestUsageExamples(t *testing.T) {
 	page := read(t, "concepts/billing.md")
 	hour := time.Date(2026, time.April, 1, 10, 0, 0, 0, time.UTC)
@@ -122,6 +123,7 @@ func TestClosingTickExamples(t *testing.T) {
 			tick.ActivatedAt, "1h", 250000, "2031-03-03T08:20:00Z", "2031-03-03T12:30:00Z",
 			"| `ActivatedAt`, `1h`, 250000 | March 3, 08:20 | 12:30 | 13:20 | 5 × 250000 = 1250000 | 13:00 |", "2031-03-03T13:00:00Z", "1250000", "250000",
 		},
+		// March is prorated: 500000000 × 22 days / 30.4375 (the average month) = 361396303.
 		"Monthly": {
 			tick.MonthBoundary, "1", 500000000, "2031-03-10T00:00:00Z", "2031-04-15T13:00:00Z",
 			"| `MonthBoundary`, `1`, 500000000 | March 10, 00:00 | April 15, 13:00 | May 1 | 361396303 + 500000000 = 861396303 | April 30, 23:00 |", "2031-04-30T23:00:00Z", "861396303", "500000000",

@@ -106,6 +106,7 @@ func checkImpact(t *testing.T, binary string, seed uint64, families int) {
 			WHERE subscription_uid = $1 AND window_end > (SELECT max(deactivated_at) FROM subscriptions WHERE uid = $1) GROUP BY currency`, uid),
 			[]string{fmt.Sprint(e.ClosingFee)})
 	}
+	// The causes are deletion, a deactivated parent, an unmet requirement and a missing target.
 	if t.Log(reasons); len(reasons) < 4 {
 		t.Error("the seed does not produce all four causes of a deactivation")
 	}
@@ -118,6 +119,7 @@ func (r *impactRun) createFamily(names []string) []string {
 	first, offerings := len(names), []string{"node", "node", "monthly", "locked"}
 	for i := range 8 {
 		offering, policy := oneOf(r.random, offerings...), oneOf(r.random, "Orphan", "Deactivate")
+		// "backup" and "replaced" require a Subscription to "node" in the family.
 		if offering == "node" {
 			offerings = append(offerings, "backup", "replaced", "replaced")
 		}
@@ -194,7 +196,7 @@ func (r *impactRun) reconcileActive() (all map[string]*v1alpha1.Subscription) {
 	return all
 }
 
-// compareTree checks that tree reads the costs that the real collector published.
+// compareTree checks that "kubectl finops tree" shows the costs that the real collector published.
 func (r *impactRun) compareTree() {
 	for _, n := range decodeJSON[map[string][]inspect.Node](r.t, r.plugin(testNow, "tree"))["items"] {
 		if n.Offering == "a/node" {

@@ -21,9 +21,11 @@ const (
 	ArrivedLate Doubt = "late"     // Usage arrived after billing stopped waiting for the hour.
 )
 
-// DoubtAfter returns the doubt about an hour after a response from OpenCost, in a
-// run scheduled for the hour pinned. Running containers always use memory, so a
-// past hour without usage indicates a monitoring outage.
+// DoubtAfter returns the doubt about an hour after a response from OpenCost. pinned
+// is the run's scheduled hour. Failed fetches and unfinished hours change nothing.
+// Usage clears the doubt, or sets ArrivedLate if billing has stopped waiting for it.
+// Running containers always use memory, so a past hour without usage indicates a
+// monitoring outage.
 func DoubtAfter(before Entry, result FetchResult, pinned, now time.Time) Doubt {
 	closed := before.Hour.Before(pinned) && !now.Before(before.Hour.Add(hour.Length))
 	waitEnded := before.Doubt == Missed || before.Doubt == ArrivedLate || before.State == Empty && before.Doubt != ""

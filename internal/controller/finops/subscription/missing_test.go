@@ -15,7 +15,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// SettleMissing runs the real code with a grace period of one hour.
+// SettleMissing writes the last charges of force-deleted (missing) Subscriptions,
+// after a grace period of one hour.
 func (s *recordingSettler) SettleMissing(ctx context.Context) error {
 	env := map[string]string{"POSTGRES_CONNECTION_STRING": s.dsn, "VANISHED_GRACE_PERIOD": "1h"}
 	settings, err := chargerun.FromEnvironment(func(name string) string { return env[name] })
@@ -39,6 +40,7 @@ func TestBuiltinSettlesPausedAndRemoved(t *testing.T) {
 	r.createOffering("plain", fee)
 	sub := r.subscribe("paused", "", "plain")
 	r.awaitState(sub, billed)
+	// This table lists Subscriptions whose last charges are still to be written.
 	awaitRow("unsettled_subscriptions")
 	pause := client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"annotations":{"crossplane.io/paused":"true"}}}`))
 	if err := r.Patch(t.Context(), sub, pause); err != nil {
@@ -47,7 +49,7 @@ func TestBuiltinSettlesPausedAndRemoved(t *testing.T) {
 	r.clock.SetTime(noon.Add(time.Hour))
 	awaitRow("unsettled_subscriptions WHERE last_seen_at = $1", noon.Add(time.Hour))
 
-	removed := noon.Add(90 * time.Minute) // In the second period, after the sweep of that hour.
+	removed := noon.Add(90 * time.Minute) // 13:30, after the 13:00 check for missing Subscriptions.
 	r.clock.SetTime(removed)
 	r.removeWithoutFinalizer(sub)
 	awaitRow("unsettled_subscriptions WHERE last_seen_at = $1", removed)
