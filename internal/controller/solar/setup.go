@@ -1,0 +1,28 @@
+// Package solar registers the component catalog's controllers with a manager.
+package solar
+
+import (
+	"fmt"
+
+	ctrl "sigs.k8s.io/controller-runtime"
+
+	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
+)
+
+// controllers are set up in this order.
+var controllers = []struct {
+	name  string
+	setup func(ctrl.Manager, options.Options) error
+}{}
+
+// Setup adds all catalog controllers to the manager, which may already be running.
+// All catalog kinds must be served.
+func Setup(mgr ctrl.Manager, o options.Options) error {
+	for _, c := range controllers {
+		if err := c.setup(mgr, o); err != nil {
+			return fmt.Errorf("cannot set up the %s controller: %w", c.name, err)
+		}
+	}
+
+	return nil
+}
