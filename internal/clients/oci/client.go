@@ -40,8 +40,8 @@ type Config struct {
 	CABundle []byte
 	// Credential is empty for anonymous access.
 	Credential auth.Credential
-	// Timeout limits each read, including its body, and the wait for the response
-	// to an upload. The default is 30 seconds.
+	// Timeout limits each read, including its body, and each 8 MiB of an upload.
+	// The default is 30 seconds.
 	Timeout time.Duration
 }
 

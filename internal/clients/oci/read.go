@@ -57,20 +57,37 @@ func (c *Client) Blob(ctx context.Context, repository, blobDigest string, limit 
 	return c.fetch(ctx, repository, "blobs", blobDigest, limit)
 }
 
-// fetch verifies content against the requested digest, or for a tag the declared one.
+// HasBlob fails with NotFound if the repository lacks the blob. It reads no content.
+func (c *Client) HasBlob(ctx context.Context, repository, blobDigest string) error {
+	_, err := c.request(ctx, http.MethodHead, repository, "blobs", blobDigest, 0)
+	return err
+}
+
+// Manifest returns the verified manifest or index that a tag or digest points to. It
+// fails with TooLarge beyond 4 MiB.
+func (c *Client) Manifest(ctx context.Context, repository, reference string) (ocm.Blob, error) {
+	return c.fetchTyped(ctx, repository, "manifests", reference, ocm.MaxDocumentBytes)
+}
+
 func (c *Client) fetch(ctx context.Context, repository, endpoint, reference string, limit int64) ([]byte, error) {
+	blob, err := c.fetchTyped(ctx, repository, endpoint, reference, limit)
+	return blob.Data, err
+}
+
+// fetchTyped verifies content against the requested digest, or for a tag the declared one.
+func (c *Client) fetchTyped(ctx context.Context, repository, endpoint, reference string, limit int64) (ocm.Blob, error) {
 	r, err := c.request(ctx, http.MethodGet, repository, endpoint, reference, limit)
 	if err != nil {
-		return nil, err
+		return ocm.Blob{}, err
 	}
 	want, err := digest.Parse(reference)
 	if err != nil {
 		want, err = digest.Parse(r.header.Get(digestHeader))
 	}
 	if err == nil && want.Algorithm().FromBytes(r.body) != want {
-		return nil, problem.New(problem.DigestMismatch, "%s: the content does not match its digest %s", repository, want)
+		return ocm.Blob{}, problem.New(problem.DigestMismatch, "%s: the content does not match its digest %s", repository, want)
 	}
-	return r.body, nil
+	return ocm.Blob{MediaType: r.header.Get("Content-Type"), Data: r.body}, nil
 }
 
 func (c *Client) request(ctx context.Context, method, repository, endpoint, reference string, limit int64) (response, error) {
