@@ -87,7 +87,7 @@ crossplane: harness ## Run a cluster with Crossplane and the package installed.
 demo: harness ## Run an end-to-end demo that produces a bill (KEEP=1 leaves the cluster running).
 	@$(HARNESS) demo $(if $(KEEP),--keep)
 
-GENERATED := apis package/crds examples/crossplane cluster/internal/project/modules.zip
+GENERATED := apis package/crds package-solar/crds examples/crossplane cluster/internal/project/modules.zip
 
 .PHONY: generate
 generate: ## Generate the deepcopy code, the CRDs, the Crossplane manifest and the archive of tool sources.

@@ -1,0 +1,54 @@
+package v1alpha1
+
+const (
+	// AnnotationAllowDowngrade approves downgrades once: "component@version,...".
+	AnnotationAllowDowngrade = Group + "/allow-downgrade"
+
+	// AnnotationPromoteWave starts a wave of a Profile with a Manual health gate.
+	AnnotationPromoteWave = Group + "/promote-wave"
+
+	// AnnotationResolveNow, on a Namespace or ComponentVersion, resolves dependencies
+	// without waiting for more versions to arrive. Each new value takes effect once.
+	AnnotationResolveNow = Group + "/resolve-now"
+
+	// AnnotationUnrenderable holds the reason why a ComponentVersion cannot be deployed.
+	AnnotationUnrenderable = Group + "/unrenderable"
+
+	// AnnotationOrigin says what created a Component or ComponentVersion.
+	AnnotationOrigin = Group + "/origin"
+
+	// OriginDiscovery is the only origin whose objects are deleted automatically.
+	OriginDiscovery = "discovery"
+)
+
+// Labels that the controllers set, for use in selectors.
+const (
+	LabelComponent = Group + "/component"
+	LabelDigest    = Group + "/digest"
+	LabelLayer     = Group + "/layer"
+	LabelProfile   = Group + "/profile"
+	LabelRegistry  = Group + "/registry"
+	LabelTarget    = Group + "/target"
+	LabelWave      = Group + "/wave"
+)
+
+const (
+	// FinalizerComponentVersion blocks deletion while a version is in use. It is always
+	// present, because a finalizer cannot be added once deletion has started.
+	FinalizerComponentVersion = Group + "/componentversion-finalizer"
+
+	// FinalizerComponentVersionRef is present only while a version is in use.
+	FinalizerComponentVersionRef = Group + "/componentversion-ref"
+
+	// FinalizerComponentRef keeps a Component that has versions.
+	FinalizerComponentRef = Group + "/component-ref"
+
+	// FinalizerRegistryRef keeps a Registry that a Target or RegistryBinding names.
+	FinalizerRegistryRef = Group + "/registry-ref"
+
+	// FinalizerRelease keeps a Release until it is withdrawn from its Targets.
+	FinalizerRelease = Group + "/release-finalizer"
+
+	// FinalizerTarget keeps a Target until its artifacts are removed.
+	FinalizerTarget = Group + "/target-finalizer"
+)
