@@ -8,7 +8,6 @@ import (
 	"regexp"
 	"strings"
 	"sync"
-	"testing"
 
 	"github.com/provider-finops/provider-finops/internal/clients/oci"
 )
@@ -27,7 +26,7 @@ type Proxy struct {
 var endpointPattern = regexp.MustCompile(`_catalog|tags|manifests|blobs`)
 
 // Proxy starts a plain HTTP proxy for r.
-func (r *Registry) Proxy(t testing.TB) *Proxy {
+func (r *Registry) Proxy(t T) *Proxy {
 	t.Helper()
 	target, err := url.Parse(r.url)
 	must(t, err)

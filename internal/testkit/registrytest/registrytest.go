@@ -3,6 +3,7 @@ package registrytest
 
 import (
 	"bufio"
+	"context"
 	"crypto/x509"
 	"encoding/pem"
 	"fmt"
@@ -15,7 +16,6 @@ import (
 	"regexp"
 	"strings"
 	"sync"
-	"testing"
 	"time"
 
 	"oras.land/oras-go/v2/registry/remote/auth"
@@ -33,6 +33,15 @@ const (
 	passwordHash = "$2a$04$abcdefghijklmnopqrstuuobFaEJANklW4I6zZpcLRbXjrME4Qa2m"
 )
 
+// T is the part of testing.TB that starting a registry needs. Benchmarks implement it too.
+type T interface {
+	Cleanup(f func())
+	Context() context.Context
+	Fatalf(format string, args ...any)
+	Helper()
+	TempDir() string
+}
+
 // Options configures a registry.
 type Options struct {
 	// Auth requires basic authentication.
@@ -41,6 +50,8 @@ type Options struct {
 	TLS bool
 	// Webhook is a URL that receives notifications.
 	Webhook string
+	// WebhookToken is sent with them as a bearer token.
+	WebhookToken string
 }
 
 // Registry is a running registry.
@@ -54,7 +65,7 @@ type Registry struct {
 }
 
 // Start runs an empty registry until the test ends.
-func Start(t testing.TB, options Options) *Registry {
+func Start(t T, options Options) *Registry {
 	t.Helper()
 	r := &Registry{Config: oci.Config{PlainHTTP: !options.TLS}, url: "http://", http: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 32}}}
 	dir := t.TempDir()
@@ -85,7 +96,7 @@ http:
 		config = fmt.Appendf(config, "auth: {htpasswd: {realm: test, path: %q}}\n", write("htpasswd", []byte(Username+":"+passwordHash+"\n")))
 	}
 	if options.Webhook != "" {
-		config = fmt.Appendf(config, "notifications: {endpoints: [{name: test, url: %q, timeout: 1m}]}\n", options.Webhook)
+		config = fmt.Appendf(config, "notifications: {endpoints: [{name: test, url: %q, timeout: 1m, headers: {Authorization: [%q]}}]}\n", options.Webhook, "Bearer "+options.WebhookToken)
 	}
 	r.Config.Host = serve(t, write("config.yaml", config))
 	r.url += r.Config.Host
@@ -94,7 +105,7 @@ http:
 }
 
 // NewClient returns a client that is closed when the test ends.
-func NewClient(t testing.TB, config oci.Config) *oci.Client {
+func NewClient(t T, config oci.Config) *oci.Client {
 	t.Helper()
 	client, err := oci.New(config)
 	must(t, err)
@@ -105,7 +116,7 @@ func NewClient(t testing.TB, config oci.Config) *oci.Client {
 var listeningPattern = regexp.MustCompile(`listening on (127\.0\.0\.1:\d+)`)
 
 // serve starts the process and returns the address that it logs.
-func serve(t testing.TB, config string) string {
+func serve(t T, config string) string {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), program(t), "serve", config)
 	cmd.Env = []string{"PATH=" + os.Getenv("PATH")} // REGISTRY_* variables would override the configuration.
@@ -131,19 +142,21 @@ var (
 )
 
 // program caches the path, because each lookup runs the go command.
-func program(t testing.TB) string {
+func program(t T) string {
 	t.Helper()
 	programMutex.Lock()
 	defer programMutex.Unlock()
 	if programPath == "" {
-		programPath = tooltest.Path(t, "docker-registry")
+		dir, err := tooltest.Install(t.Context(), "docker-registry")
+		must(t, err)
+		programPath = filepath.Join(dir, "docker-registry")
 	}
 	return programPath
 }
 
-func must(t testing.TB, err error) {
+func must(t T, err error) {
 	t.Helper()
 	if err != nil {
-		t.Fatal(err)
+		t.Fatalf("%v", err)
 	}
 }

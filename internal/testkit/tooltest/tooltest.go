@@ -3,6 +3,8 @@
 package tooltest
 
 import (
+	"context"
+	"fmt"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -14,8 +16,20 @@ import (
 // be installed.
 func Dir(t testing.TB, name string) string {
 	t.Helper()
-	root := filepath.Dir(runGo(t, "env", "GOMOD"))
-	return runGo(t, "run", "-C", filepath.Join(root, "cluster"), "./cmd/harness", "tool", name)
+	dir, err := Install(t.Context(), name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+// Install is like [Dir] for programs other than tests.
+func Install(ctx context.Context, name string) (string, error) {
+	module, err := runGo(ctx, "env", "GOMOD")
+	if err != nil {
+		return "", err
+	}
+	return runGo(ctx, "run", "-C", filepath.Join(filepath.Dir(module), "cluster"), "./cmd/harness", "tool", name)
 }
 
 // Path returns the path of a program that has the name of its tool.
@@ -24,14 +38,13 @@ func Path(t testing.TB, name string) string {
 	return filepath.Join(Dir(t, name), name)
 }
 
-func runGo(t testing.TB, args ...string) string {
-	t.Helper()
+func runGo(ctx context.Context, args ...string) (string, error) {
 	var stderr strings.Builder
-	cmd := exec.CommandContext(t.Context(), "go", args...)
+	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()
 	if err != nil {
-		t.Fatalf("%s: %v\n%s", cmd, err, &stderr)
+		return "", fmt.Errorf("%s: %w\n%s", cmd, err, &stderr)
 	}
-	return strings.TrimSpace(string(out))
+	return strings.TrimSpace(string(out)), nil
 }
