@@ -19,6 +19,7 @@ type Registry interface {
 	Tags(ctx context.Context, repository string) ([]string, error)
 	Resolve(ctx context.Context, repository, tag string) (string, error)
 	Read(ctx context.Context, repository ocm.Repository, tag string) (*ocm.Stored, error)
+	Manifest(ctx context.Context, repository, reference string) (ocm.Blob, error)
 	Blob(ctx context.Context, repository, digest string, limit int64) ([]byte, error)
 }
 
@@ -80,4 +81,12 @@ type Result struct {
 	Listed bool
 	// RetryAfter is the delay that the registry asked for. The scan stopped there.
 	RetryAfter time.Duration
+
+	visited map[tagged]bool // An empty tag stands for the repository's listing.
+}
+
+// Covers reports whether the scan looked at the version or repository that a Problem's
+// ID names, so that its earlier problems are out of date.
+func (r *Result) Covers(id entry.ID) bool {
+	return r.visited[taggedOf(id)] || r.Complete && r.visited[tagged{component: id.Component}]
 }

@@ -23,6 +23,7 @@ func (s *scan) visit(ctx context.Context, key tagged) Record {
 	defer s.mu.Unlock()
 	record, known := s.known[key]
 	reason := problem.ReasonOf(err)
+	s.result.visited[key] = true
 	s.answered[key] = reason != problem.NotFound
 	// Unreadable content neither removes a version nor restores a removed one.
 	if known && !reason.RequestFailed() && (err == nil || !record.Removed()) {
@@ -80,6 +81,9 @@ func (s *scan) read(ctx context.Context, repository ocm.Repository, tag string) 
 	}
 	e, err := entry.New(stored, s.options.Options)
 	if err != nil {
+		return nil, err
+	}
+	if err := s.describeChart(ctx, e); err != nil {
 		return nil, err
 	}
 	if err := s.resolveImages(ctx, e); err != nil {

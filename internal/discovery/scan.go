@@ -25,7 +25,8 @@ const (
 // the components that the registry lists, those in options, those known from the last
 // scan, and their dependencies. A problem in one component does not affect the others.
 func Scan(ctx context.Context, registry Registry, options Options, known []Record) Result {
-	s := newScan(registry, options, known)
+	s := newScan(registry, options)
+	s.remember(known)
 	paths, err := registry.Repositories(ctx)
 	s.result.Listed = err == nil
 	if err != nil && !s.canContinue(ctx, err) {
@@ -48,14 +49,23 @@ func Scan(ctx context.Context, registry Registry, options Options, known []Recor
 }
 
 // Refresh visits only what webhook events name, and dependencies that are not known
-// yet. A deletion that the registry confirms takes effect at once. Problems covers
-// only the versions visited.
-func Refresh(ctx context.Context, registry Registry, options Options, known []Record, events []notification.Event) Result {
-	s := newScan(registry, options, known)
+// yet. A deletion that the registry confirms takes effect at once. known returns the
+// records of one component, so that the cost does not grow with the catalog. The result
+// has only the records that were asked for, and the problems of the versions visited.
+func Refresh(ctx context.Context, registry Registry, options Options, known func(component string) []Record, events []notification.Event) Result {
+	s := newScan(registry, options)
+	loaded := map[string]bool{}
+	load := func(component string) {
+		if !loaded[component] {
+			loaded[component] = true
+			s.remember(known(component))
+		}
+	}
 	if slices.ContainsFunc(events, func(e notification.Event) bool { return e.Deleted }) && !s.reachable(ctx) {
 		return s.finish()
 	}
 	for _, event := range events {
+		load(event.Repository.Component)
 		switch {
 		case !s.inScope(event.Repository):
 		case event.Tag == "":
@@ -65,6 +75,7 @@ func Refresh(ctx context.Context, registry Registry, options Options, known []Re
 		}
 	}
 	s.walk(ctx, func(d entry.Dependency) bool {
+		load(d.Component)
 		record, ok := s.known[tagged{d.Component, ocm.Tag(d.ReferencedVersion)}]
 		return !ok || record.Misses > 0
 	})
@@ -102,17 +113,21 @@ type scan struct {
 	result   Result
 }
 
-func newScan(registry Registry, options Options, known []Record) *scan {
+func newScan(registry Registry, options Options) *scan {
 	options.SubPath = strings.Trim(options.SubPath, "/")
 	if options.Parallelism < 1 {
 		options.Parallelism = defaultParallelism
 	}
-	s := &scan{
-		registry: registry, options: options, result: Result{Complete: true},
+	return &scan{
+		registry: registry, options: options, result: Result{Complete: true, visited: map[tagged]bool{}},
 		known: map[tagged]Record{}, knownTags: map[ocm.Repository][]string{},
 		visited: map[ocm.Repository]bool{}, pending: map[tagged][]string{}, answered: map[tagged]bool{},
 		records: map[entry.ID]Record{}, present: map[entry.ID]bool{}, changed: map[entry.ID]*entry.Entry{},
 	}
+}
+
+// remember adds records of the previous scan.
+func (s *scan) remember(known []Record) {
 	for _, record := range known {
 		key := taggedOf(record.ID)
 		s.records[record.ID] = record
@@ -123,7 +138,6 @@ func newScan(registry Registry, options Options, known []Record) *scan {
 			s.knownTags[record.repository()] = append(s.knownTags[record.repository()], key.tag)
 		}
 	}
-	return s
 }
 
 // reachable rules out wrong credentials, an outage, and a proxy that answers every
@@ -216,6 +230,7 @@ func (s *scan) list(ctx context.Context, repository ocm.Repository) {
 	tags, err := s.registry.Tags(ctx, repository.Path())
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.result.visited[tagged{component: repository.Component}] = true
 	if err != nil && problem.ReasonOf(err) != problem.NotFound {
 		s.report(entry.ID{Component: repository.Component}, err)
 	} else {

@@ -58,7 +58,17 @@ func (f *fixture) scan(want ...string) {
 func (f *fixture) refresh(events []notification.Event, want ...string) {
 	f.t.Helper()
 	f.proxy.TakeCounts()
-	f.last = Refresh(f.t.Context(), f.proxy.Client, f.options, f.last.Records, events)
+	untouched := map[string][]Record{}
+	for _, record := range f.last.Records {
+		untouched[record.Component] = append(untouched[record.Component], record)
+	}
+	f.last = Refresh(f.t.Context(), f.proxy.Client, f.options, func(component string) []Record {
+		defer delete(untouched, component)
+		return untouched[component]
+	}, events)
+	for _, records := range untouched {
+		f.last.Records = append(f.last.Records, records...)
+	}
 	check.Equal(f.t, summary(f.last), want)
 }
 
@@ -275,7 +285,7 @@ func TestResourcesAndValues(t *testing.T) {
 	f.scan("app:v1")
 	check.Equal(t, f.last.Changed[0].Resources["chart"].Values, f.options.Host+" "+digest)
 	check.Equal(t, f.last.Changed[0].Resources["foreign"].Digest, "")
-	check.Equal(t, f.proxy.TakeCounts(), map[string]int{"GET _catalog": 1, "GET tags": 1, "GET manifests": 1, "GET blobs": 3, "HEAD manifests": 2})
+	check.Equal(t, f.proxy.TakeCounts(), map[string]int{"GET _catalog": 1, "GET tags": 1, "GET manifests": 2, "GET blobs": 3, "HEAD manifests": 2})
 	check.Equal(t, foreign.TakeCounts(), nil)
 	check.Equal(t, alias.TakeCounts(), nil)
 

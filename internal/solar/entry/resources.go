@@ -35,6 +35,13 @@ type Resource struct {
 	// ValuesTemplate is the key of the resource from which a chart's Values are rendered.
 	ValuesTemplate string
 	Values         string
+	// Chart is set for the Helm chart that the component deploys, if it could be read.
+	Chart Chart
+}
+
+// Chart is the metadata from a Helm chart's Chart.yaml.
+type Chart struct {
+	Name, Description, Version, AppVersion string
 }
 
 var (
