@@ -7,6 +7,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
+	"github.com/provider-finops/provider-finops/internal/registries"
 )
 
 // controllers are set up in this order.
@@ -18,6 +19,7 @@ var controllers = []struct {
 // Setup adds all catalog controllers to the manager, which may already be running.
 // All catalog kinds must be served.
 func Setup(mgr ctrl.Manager, o options.Options) error {
+	o.Registries = registries.NewPool(mgr.GetAPIReader(), o.Clock)
 	for _, c := range controllers {
 		if err := c.setup(mgr, o); err != nil {
 			return fmt.Errorf("cannot set up the %s controller: %w", c.name, err)

@@ -6,12 +6,20 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
+	"github.com/provider-finops/provider-finops/internal/registries"
 	"github.com/provider-finops/provider-finops/internal/solar/resolve"
 )
 
 // Options configure the catalog controllers. Start from [Default].
 type Options struct {
 	reconciler.Options
+
+	// Registries has the clients of Registry objects. It needs a manager, so it is set
+	// when the controllers are set up.
+	Registries *registries.Pool
+
+	// Scans tracks the running registry scans.
+	Scans *registries.Scans
 
 	// Namespaces restricts the manager's cache. Empty means all namespaces.
 	// Consumers in other namespaces are then unknown, so no ComponentVersion may be
@@ -21,6 +29,9 @@ type Options struct {
 	// DiscoveryWebhookAddress is where registries send notifications. Empty disables
 	// the receiver.
 	DiscoveryWebhookAddress string
+
+	// DiscoveryParallelism is the number of concurrent requests of one registry scan.
+	DiscoveryParallelism int
 
 	// RequireSignedLabels ignores catalog labels in a descriptor that are not
 	// marked "signing: true".
@@ -65,6 +76,8 @@ type Options struct {
 // reconciler.Options.
 func Default() Options {
 	return Options{
+		Scans:                 &registries.Scans{},
+		DiscoveryParallelism:  8,
 		ResolveBudget:         resolve.DefaultBudget,
 		Settle:                5 * time.Second,
 		SettleMax:             2 * time.Minute,
