@@ -9,12 +9,13 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/cli/finops"
+	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 )
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // A second signal ends the process at once.
-	code := finops.Run(ctx, finops.Arguments(os.Args), finops.Environment{
+	code := finops.Run(ctx, plugin.Arguments(os.Args), finops.Environment{
 		Getenv: os.Getenv, Now: time.Now, Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr,
 	})
 	stop()

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
 )
 
@@ -101,7 +102,7 @@ func billResult(b billing.Bill) result {
 		value: listDocument[bill.Item]{head: b.Summary, items: slices.Values(b.Items)},
 		table: withSummary(b.Summary, func(w io.Writer) {
 			t := newTable("SUBSCRIPTION", "OFFERING", "STATE", "OWN", "SUBTREE")
-			prefixes := branches(len(b.Items), func(i int) int { return b.Items[i].Depth })
+			prefixes := plugin.Branches(len(b.Items), func(i int) int { return b.Items[i].Depth })
 			for i, item := range b.Items {
 				t.row(prefixes[i]+item.Namespace+"/"+item.Name, item.Offering, item.State, item.Own, item.Subtree)
 			}
@@ -125,7 +126,7 @@ func groupedResult(b billing.GroupedBill, keys []bill.Key) result {
 	return result{
 		value: listDocument[bill.Group]{head: b.Summary, items: groups},
 		table: withSummary(b.Summary, func(w io.Writer) {
-			keyTable(keys, "AMOUNT").stream(w, func(row func(...any)) {
+			keyTable(keys, "AMOUNT").Stream(w, func(row func(...any)) {
 				for g := range groups {
 					row(append(keyLabels(keys, g.Keys, b.Items.Name(g.Keys[bill.BySubscription])), g.Total)...)
 				}
@@ -146,7 +147,7 @@ func groupedResult(b billing.GroupedBill, keys []bill.Key) result {
 // withSummary adds a bill's heading and notes to its table.
 func withSummary(s billing.Summary, table func(io.Writer)) func(io.Writer) {
 	return func(w io.Writer) {
-		fmt.Fprintf(w, "Bill for %s (UTC), cluster %s\n\n", bill.Period{From: s.From, To: s.To}, printable(s.Cluster))
+		fmt.Fprintf(w, "Bill for %s (UTC), cluster %s\n\n", bill.Period{From: s.From, To: s.To}, plugin.Printable(s.Cluster))
 		table(w)
 		if len(s.Provisional) > 0 {
 			fmt.Fprintf(w, "\n%s of the total is provisional and may change.\n", formatSums(s.Provisional))

@@ -10,15 +10,16 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/billing/explain"
+	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
 )
 
 // writeExplanation shows one level below the period: the days of a month, the hours
 // of a day, or the computation of an hour.
 func writeExplanation(w io.Writer, r explain.Report) {
-	fmt.Fprintln(w, printable(fmt.Sprintf("Charges of %s/%s (%s) for %s", r.Namespace, r.Name, r.UID, r.Period)))
+	fmt.Fprintln(w, plugin.Printable(fmt.Sprintf("Charges of %s/%s (%s) for %s", r.Namespace, r.Name, r.UID, r.Period)))
 	for _, note := range explanationNotes(r) {
-		fmt.Fprintln(w, "Note:", printable(note))
+		fmt.Fprintln(w, "Note:", plugin.Printable(note))
 	}
 	fmt.Fprintln(w)
 	switch {
@@ -80,7 +81,7 @@ func writeChargesBy(w io.Writer, r explain.Report, heading, layout string) {
 }
 
 func writeSteps(w io.Writer, c explain.Charge) {
-	fmt.Fprintf(w, "%s of %s: %s\n", c.Meter, printable(c.Steps.Offering), unroundedSums(c.Amount))
+	fmt.Fprintf(w, "%s of %s: %s\n", c.Meter, plugin.Printable(c.Steps.Offering), unroundedSums(c.Amount))
 	if fee := c.Steps.Fee; fee != nil {
 		fmt.Fprintf(w, "%s per %s, aligned to %s. Periods charged in this hour: %s.\n", unrounded(c.UnitPrice, c.Currency), fee.Period, fee.Alignment, c.Quantity)
 		if fee.ProratedSeconds > 0 {

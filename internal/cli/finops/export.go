@@ -12,6 +12,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/billing"
 	"github.com/provider-finops/provider-finops/internal/billing/export"
+	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
 	"github.com/provider-finops/provider-finops/internal/finops/focus"
 )
@@ -83,6 +84,6 @@ func (o *options) export(ctx context.Context, q export.Request, file string) err
 	if err := writeFileAtomically(file, write); err != nil {
 		return err
 	}
-	fmt.Fprintf(o.Stderr, "Wrote %s (rows: %d).\n", printable(file), rows)
+	fmt.Fprintf(o.Stderr, "Wrote %s (rows: %d).\n", plugin.Printable(file), rows)
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
 	"github.com/provider-finops/provider-finops/internal/finops/gate"
 	"github.com/provider-finops/provider-finops/internal/inspect"
@@ -78,6 +79,6 @@ func writeImpact(w io.Writer, impact inspect.Impact) {
 		fmt.Fprintln(w, "\nThese would lose their parent and still be billed:")
 	}
 	for _, name := range impact.OrphanNames {
-		fmt.Fprintln(w, " ", printable(name))
+		fmt.Fprintln(w, " ", plugin.Printable(name))
 	}
 }

@@ -6,12 +6,12 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
 	"github.com/provider-finops/provider-finops/internal/audit"
 	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
 )
 
@@ -34,12 +34,7 @@ type options struct {
 
 func (o *options) addFlags(root *cobra.Command) {
 	flags := root.PersistentFlags()
-	o.kube = genericclioptions.NewConfigFlags(true)
-	o.kube.Namespace = nil // Replaced by a flag that takes a list.
-	connection := pflag.NewFlagSet("connection", pflag.ContinueOnError)
-	o.kube.AddFlags(connection)
-	flags.AddFlagSet(connection)
-	shortenHelp(root, connection)
+	o.kube = plugin.AddConnectionFlags(root)
 	flags.StringSliceVarP(&o.namespaces, "namespace", "n", nil, "Show only these namespaces: `NS[,NS]`")
 	flags.BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "Show all namespaces (the default with --database)")
 	flags.StringVarP(&o.output, "output", "o", outputTable, "Output `FORMAT`: table, json, yaml or csv")

@@ -3,12 +3,10 @@ package finops
 import (
 	"bufio"
 	"encoding/csv"
-	"encoding/json"
 	"fmt"
 	"io"
 
-	"sigs.k8s.io/yaml"
-
+	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
 )
 
@@ -63,21 +61,14 @@ func writeJSON(w io.Writer, value any) error {
 	if s, ok := value.(streamer); ok {
 		return s.streamJSON(w)
 	}
-	encoder := json.NewEncoder(w)
-	encoder.SetIndent("", "  ")
-	encoder.SetEscapeHTML(false)
-	return encoder.Encode(value)
+	return plugin.WriteJSON(w, value)
 }
 
 func writeYAML(w io.Writer, value any) error {
 	if s, ok := value.(streamer); ok {
 		return s.streamYAML(w)
 	}
-	text, err := yaml.Marshal(value)
-	if err == nil {
-		_, err = w.Write(text)
-	}
-	return err
+	return plugin.WriteYAML(w, value)
 }
 
 // printRefusal lists the blockers on stderr, and on stdout for JSON and YAML.
@@ -96,7 +87,7 @@ func (o *options) printRefusal(refusal *bill.RefusalError) {
 
 func (o *options) warnf(format string, args ...any) {
 	o.stopProgress()
-	fmt.Fprintln(o.Stderr, "Warning:", printable(fmt.Sprintf(format, args...)))
+	fmt.Fprintln(o.Stderr, "Warning:", plugin.Printable(fmt.Sprintf(format, args...)))
 }
 
 // A number is a formatted amount. Tables align it to the right, and CSV leaves it as it is.

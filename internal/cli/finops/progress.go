@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"golang.org/x/term"
+
+	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 )
 
 // spinnerInterval also delays the first frame, so quick commands show none.
@@ -54,7 +56,7 @@ func startSpinner(w io.Writer, text string, ticks <-chan time.Time) *spinner {
 				return
 			case <-ticks:
 				elapsed := (time.Duration(frame) * spinnerInterval).Truncate(time.Second)
-				line := printable(fmt.Sprintf("%c %s (%s)", `|/-\`[frame%4], s.text.Load(), elapsed))
+				line := plugin.Printable(fmt.Sprintf("%c %s (%s)", `|/-\`[frame%4], s.text.Load(), elapsed))
 				width = max(width, len(line))
 				fmt.Fprintf(w, "\r%-*s", width, line)
 			}

@@ -7,12 +7,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"path/filepath"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
 	"github.com/provider-finops/provider-finops/internal/version"
 )
@@ -31,15 +30,6 @@ type Environment struct {
 	Stdout, Stderr io.Writer
 }
 
-// Arguments returns the arguments for Run from those of the process. kubectl requests
-// completions by running kubectl_complete-finops, which can be a link to the plugin.
-func Arguments(argv []string) []string {
-	if strings.HasPrefix(filepath.Base(argv[0]), "kubectl_complete-") {
-		return append([]string{cobra.ShellCompRequestCmd}, argv[1:]...)
-	}
-	return argv[1:]
-}
-
 // Run executes one command and returns its exit code.
 func Run(ctx context.Context, args []string, env Environment) int {
 	o := &options{Environment: env}
@@ -55,9 +45,7 @@ func Run(ctx context.Context, args []string, env Environment) int {
 		return exitRefused
 	}
 	o.stopProgress()
-	for line := range strings.SplitSeq("error: "+strings.TrimSpace(err.Error()), "\n") {
-		fmt.Fprintln(o.Stderr, printable(strings.ReplaceAll(line, "\t", "  ")))
-	}
+	plugin.PrintError(o.Stderr, err)
 	if invalid := new(bill.InputError); o.parsed && !errors.As(err, &invalid) {
 		return exitFailed
 	}

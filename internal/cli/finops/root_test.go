@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
@@ -76,7 +77,7 @@ func TestCompletion(t *testing.T) {
 		"impact x/y a":                   "acme/web :4",
 		"bill --kubeconfig k":            ":0",
 	} {
-		args := Arguments(strings.Fields("/bin/kubectl_complete-finops " + line))
+		args := plugin.Arguments(strings.Fields("/bin/kubectl_complete-finops " + line))
 		wantEqual(t, strings.Fields(want), strings.Fields(runPlugin(t, db.DSN, args...).wantCode(t, 0).stdout))
 	}
 }
@@ -89,7 +90,7 @@ func TestAmountsInTables(t *testing.T) {
 
 func TestBranches(t *testing.T) {
 	depths := []int{0, 1, 2, 1, 2, 2, 0}
-	wantEqual(t, []string{"", "├─ ", "│  └─ ", "└─ ", "   ├─ ", "   └─ ", ""}, branches(len(depths), func(i int) int { return depths[i] }))
+	wantEqual(t, []string{"", "├─ ", "│  └─ ", "└─ ", "   ├─ ", "   └─ ", ""}, plugin.Branches(len(depths), func(i int) int { return depths[i] }))
 }
 
 func TestProgressIsErased(t *testing.T) {

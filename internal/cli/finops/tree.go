@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
 	"github.com/provider-finops/provider-finops/internal/inspect"
 )
@@ -70,7 +71,7 @@ func treeResult(nodes []inspect.Node) result {
 				return
 			}
 			t := newTable("SUBSCRIPTION", "OFFERING", "STATE", "REASON", "MONTH", "COST", "PROJECTED FEE")
-			prefixes := branches(len(nodes), func(i int) int { return nodes[i].Depth })
+			prefixes := plugin.Branches(len(nodes), func(i int) int { return nodes[i].Depth })
 			for i, n := range nodes {
 				cost := formatSums(n.Cost)
 				if n.MixedCurrencies {

@@ -1,4 +1,4 @@
-package finops
+package plugin
 
 import (
 	"fmt"
@@ -8,8 +8,8 @@ import (
 // maxIndent limits the width of a tree. Deeper rows show their depth as a number.
 const maxIndent = 12
 
-// branches returns the lines to draw before each of n rows of a depth-first tree.
-func branches(n int, depthOf func(row int) int) []string {
+// Branches returns the lines to draw before each of n rows of a depth-first tree.
+func Branches(n int, depthOf func(row int) int) []string {
 	prefixes := make([]string, n)
 	var continues [maxIndent + 1]bool // Whether a later sibling exists at a depth.
 	for row := n - 1; row >= 0; row-- {
