@@ -89,7 +89,7 @@ linters:
             - {pkg: k8s.io/client-go, desc: "Billing queries need no cluster."}
             - {pkg: sigs.k8s.io/controller-runtime, desc: "Billing queries need no cluster."}
         plugin-only:
-          files: ["**/internal/**", "**/cmd/provider*/**", "!**/internal/cli/finops/**", "!**/internal/billing/export/**", "!**/cluster/**", "!$test"]
+          files: ["**/internal/**", "**/cmd/provider*/**", "!**/internal/cli/{finops,plugin,solar}/**", "!**/internal/billing/export/**", "!**/cluster/**", "!$test"]
           deny:
             - {pkg: github.com/spf13/cobra, desc: "Keep the plugin's dependencies out of the provider binary."}
             - {pkg: k8s.io/cli-runtime, desc: "Keep the plugin's dependencies out of the provider binary."}

@@ -1,0 +1,83 @@
+package constructor
+
+import (
+	"archive/tar"
+	"bytes"
+	"compress/gzip"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"strings"
+)
+
+// archive returns the files below dir as a tar archive without times and owners. Their
+// names start with prefix. exclude has patterns as in .helmignore.
+func archive(dir, prefix string, exclude []string) ([]byte, error) {
+	var out bytes.Buffer
+	w, exclude := tar.NewWriter(&out), append([]string{".git"}, exclude...)
+	err := fs.WalkDir(os.DirFS(dir), ".", func(name string, file fs.DirEntry, err error) error {
+		if err != nil || name == "." {
+			return err
+		}
+		switch skip, err := excluded(exclude, name, file.IsDir()); {
+		case skip && file.IsDir():
+			return fs.SkipDir
+		case err != nil || skip || file.IsDir():
+			return err
+		case !file.Type().IsRegular(): // A link could publish a file from outside dir.
+			return fmt.Errorf("%s is a link or a special file: copy or exclude it", name)
+		}
+		data, err := readFile(filepath.Join(dir, name))
+		if err != nil {
+			return err
+		}
+		if out.Len()+len(data) > maxInputBytes {
+			return errTooLarge
+		}
+		if err := w.WriteHeader(&tar.Header{Name: path.Join(prefix, name), Mode: 0o644, Size: int64(len(data))}); err != nil {
+			return err
+		}
+		_, err = w.Write(data)
+		return err
+	})
+	if err == nil && out.Len() == 0 {
+		err = errors.New("it has no files")
+	}
+	if err := errors.Join(err, w.Close()); err != nil {
+		return nil, fmt.Errorf("directory %s: %w", dir, err)
+	}
+	return out.Bytes(), nil
+}
+
+// excluded matches a pattern with a slash against the whole name, and others against its
+// last element. A trailing slash matches only directories.
+func excluded(patterns []string, name string, isDir bool) (bool, error) {
+	for _, pattern := range patterns {
+		glob, onlyDirs := strings.CutSuffix(pattern, "/")
+		subject := name
+		if !strings.Contains(glob, "/") {
+			subject = path.Base(name)
+		}
+		matches, err := path.Match(strings.TrimPrefix(path.Clean(glob), "/"), subject)
+		if err != nil || strings.HasPrefix(glob, "!") || strings.Contains(glob, "**") {
+			return false, fmt.Errorf("the exclusion %q is not supported: use a shell pattern without ! and **", pattern)
+		}
+		if matches && (isDir || !onlyDirs) {
+			return true, nil
+		}
+	}
+	return false, nil
+}
+
+// compress writes gzip at level 0, whose bytes do not depend on the Go release. Otherwise
+// a newer solarctl would see an unchanged component as different content.
+func compress(data []byte) ([]byte, error) {
+	var out bytes.Buffer
+	w, _ := gzip.NewWriterLevel(&out, gzip.NoCompression) // The level is valid.
+	_, err := w.Write(data)
+	err = errors.Join(err, w.Close())
+	return out.Bytes(), err
+}

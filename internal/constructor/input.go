@@ -1,0 +1,95 @@
+package constructor
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/provider-finops/provider-finops/internal/solar/ocm"
+)
+
+// maxInputBytes limits one input, because it is held in memory.
+const maxInputBytes = 256 << 20
+
+var errTooLarge = fmt.Errorf("the content exceeds the limit of %d MiB", maxInputBytes>>20)
+
+// An input is local content that is stored with the component version.
+type input struct {
+	Type         string   `yaml:"type"`
+	Path         string   `yaml:"path"`
+	Text         string   `yaml:"text"`
+	MediaType    string   `yaml:"mediaType"`
+	Compress     bool     `yaml:"compress"`
+	ExcludeFiles []string `yaml:"excludeFiles"`
+}
+
+func (in *input) read(dir, resourceType string) (blob ocm.Blob, err error) {
+	kind, path := strings.ToLower(ocm.BaseType(in.Type)), in.Path
+	if err := in.validate(kind); err != nil {
+		return blob, err
+	}
+	if !filepath.IsAbs(path) {
+		path = filepath.Join(dir, path)
+	}
+	blob.MediaType = "application/octet-stream"
+	switch kind {
+	case "helm":
+		blob.MediaType = chartMediaType
+		blob.Data, err = readChart(path)
+	case "dir":
+		blob.MediaType = "application/x-tar"
+		blob.Data, err = archive(path, "", in.ExcludeFiles)
+	case "file":
+		blob.Data, err = readFile(path)
+		if ocm.BaseType(resourceType) == "helmChart" {
+			blob.MediaType = chartMediaType
+		}
+	default:
+		blob.Data = []byte(in.Text)
+	}
+	if ocm.BaseType(resourceType) == "kubernetesManifest" && (kind == "utf8" || strings.HasSuffix(path, ".yaml") || strings.HasSuffix(path, ".yml")) {
+		blob.MediaType = "application/x-yaml"
+	}
+	blob.MediaType = cmp.Or(in.MediaType, blob.MediaType)
+	if err == nil && in.Compress && kind != "helm" {
+		blob.MediaType = strings.TrimSuffix(blob.MediaType, "+gzip") + "+gzip"
+		blob.Data, err = compress(blob.Data)
+	}
+	return blob, err
+}
+
+func (in *input) validate(kind string) error {
+	switch {
+	case !slices.Contains([]string{"file", "dir", "helm", "utf8"}, kind):
+		return fmt.Errorf("type %q is not supported: use file, dir, helm or utf8, or refer to an image with access", in.Type)
+	case kind == "utf8" && (in.Text == "" || in.Path != ""):
+		return errors.New("type utf8 needs text and no path")
+	case kind != "utf8" && (in.Path == "" || in.Text != ""):
+		return fmt.Errorf("type %s needs a path and no text", kind)
+	case kind != "dir" && in.ExcludeFiles != nil:
+		return errors.New("excludeFiles applies only to type dir; a chart uses .helmignore")
+	}
+	return nil
+}
+
+func readFile(path string) ([]byte, error) {
+	file, err := os.Open(filepath.Clean(path))
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = file.Close() }()
+	return readAll(file)
+}
+
+func readAll(r io.Reader) ([]byte, error) {
+	data, err := io.ReadAll(io.LimitReader(r, maxInputBytes+1))
+	if len(data) > maxInputBytes {
+		return nil, errTooLarge
+	}
+	return data, err
+}
