@@ -282,6 +282,7 @@ spec:
                 - digest
                 - revision
                 type: object
+                x-kubernetes-map-type: atomic
               manifestDigest:
                 description: |-
                   ManifestDigest is the digest of the version's OCI manifest, which identifies its

@@ -202,6 +202,7 @@ type ComponentDependency struct {
 
 // A ComponentLock is the equivalent of a package manager's lock file. It may be
 // deployed only while status.lockDigest equals its digest.
+// +structType=atomic
 type ComponentLock struct {
 	// Revision increases by one with each change.
 	Revision int64 `json:"revision"`
