@@ -52,7 +52,7 @@ linters:
             - {pkg: database/sql, desc: "The core does not access the database."}
             - {pkg: math/rand, desc: "The core is deterministic."}
         solar:
-          files: ["**/internal/solar/**", "!**/internal/solar/{ocm,values}/**", "!$test"]
+          files: ["**/internal/solar/**", "!**/internal/solar/{artifact,index,ocm,render,values}/**", "!$test"]
           list-mode: strict
           allow:
             - $gostd
@@ -60,7 +60,7 @@ linters:
             - github.com/provider-finops/provider-finops/internal/solar
           deny: *impure
         solar-formats:
-          files: ["**/internal/solar/{ocm,values}/**", "!$test"]
+          files: ["**/internal/solar/{artifact,index,ocm,render,values}/**", "!$test"]
           list-mode: strict
           allow:
             - $gostd

@@ -16,14 +16,41 @@ const maxAliasedNodes = 1000
 
 var tagDirectivePattern = regexp.MustCompile(`%TAG[ \t]+!`)
 
+var errEmpty = errors.New("the document is empty")
+
+// DecodeValue parses one YAML or JSON document of a resource, such as a Kubernetes
+// manifest, under the limits of a descriptor. Numbers are json.Number, and an empty
+// document is nil.
+func DecodeValue(data []byte) (value any, err error) {
+	if len(data) > MaxDocumentBytes {
+		return nil, errTooLong
+	}
+	if json.Valid(data) {
+		err = unmarshalJSON(data, &value)
+		return value, err
+	}
+	if value, err = (&yamlConverter{allNumbers: true}).document(data); errors.Is(err, errEmpty) {
+		err = nil
+	}
+	return value, err
+}
+
 func yamlToJSON(data []byte) ([]byte, error) {
+	value, err := new(yamlConverter).document(data)
+	if err != nil {
+		return nil, err
+	}
+	return marshal(value)
+}
+
+func (c *yamlConverter) document(data []byte) (any, error) {
 	if err := checkYAMLSource(data); err != nil {
 		return nil, err
 	}
 	var root, next yaml.Node
 	decoder := yaml.NewDecoder(bytes.NewReader(data))
 	if err := decoder.Decode(&root); errors.Is(err, io.EOF) {
-		return nil, errors.New("the document is empty")
+		return nil, errEmpty
 	} else if err != nil {
 		return nil, err
 	}
@@ -32,11 +59,7 @@ func yamlToJSON(data []byte) ([]byte, error) {
 			return nil, errors.New("unexpected content after the first YAML document")
 		}
 	}
-	value, err := new(yamlConverter).value(&root, 1, false)
-	if err != nil {
-		return nil, err
-	}
-	return marshal(value)
+	return c.value(&root, 1, false)
 }
 
 // checkYAMLSource bounds the parser's memory, which has no limit of its own. Every
@@ -69,6 +92,9 @@ func checkYAMLSource(data []byte) error {
 // has no alias limit that callers can set, and compares keys in quadratic time.
 type yamlConverter struct {
 	aliasedNodes, bytes int
+	// allNumbers converts notations that JSON lacks, such as the file mode 0644.
+	// Otherwise they are strings.
+	allNumbers bool
 }
 
 func (c *yamlConverter) value(node *yaml.Node, depth int, aliased bool) (any, error) {
@@ -97,7 +123,22 @@ func (c *yamlConverter) value(node *yaml.Node, depth int, aliased bool) (any, er
 		return items, nil
 	case yaml.ScalarNode:
 	}
+	if tag := node.ShortTag(); c.allNumbers && (tag == "!!int" || tag == "!!float") {
+		return decodeNumber(node)
+	}
 	return scalar(node)
+}
+
+func decodeNumber(node *yaml.Node) (json.Number, error) {
+	var value any
+	if err := node.Decode(&value); err != nil {
+		return "", err
+	}
+	text, err := json.Marshal(value)
+	if err != nil {
+		return "", fmt.Errorf("line %d: a number must be finite", node.Line)
+	}
+	return json.Number(text), nil
 }
 
 func (c *yamlConverter) count(node *yaml.Node, aliased bool) error {
