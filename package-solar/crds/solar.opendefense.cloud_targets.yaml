@@ -201,8 +201,19 @@ spec:
                           description: ArtifactDigest is the digest of the rendered
                             artifact, if there is one.
                           type: string
+                        artifactRepository:
+                          description: ArtifactRepository is the host and path of
+                            the rendered artifact.
+                          type: string
+                        clusterWide:
+                          description: ClusterWide is true if a dependency declares
+                            the component cluster-wide.
+                          type: boolean
+                        component:
+                          description: Component is the name of the component.
+                          type: string
                         componentVersionRef:
-                          description: ComponentVersionRef is the published version.
+                          description: ComponentVersionRef is the object of that version.
                           properties:
                             name:
                               description: Name is the name of the object.
@@ -218,12 +229,88 @@ spec:
                           - name
                           type: object
                           x-kubernetes-map-type: atomic
+                        dependantRemovedAt:
+                          description: |-
+                            DependantRemovedAt is when its last dependant left the index, if its own Release
+                            still needs it. The prune delay starts then.
+                          format: date-time
+                          type: string
+                        dependsOn:
+                          description: DependsOn has the IDs of its direct dependencies.
+                          items:
+                            type: string
+                          type: array
+                          x-kubernetes-list-type: atomic
                         id:
-                          description: ID is the ID of the node in the plan.
+                          description: ID is cluster/COMPONENT or NAMESPACE/COMPONENT.
+                          type: string
+                        instance:
+                          description: |-
+                            Instance is the namespace/name of the Release that configures it, or empty for a
+                            dependency without a Release of its own.
+                          type: string
+                        manifestDigest:
+                          description: ManifestDigest pins its content.
+                          type: string
+                        name:
+                          description: Name is the name of its Flux Kustomization.
+                          type: string
+                        namespace:
+                          description: Namespace is where it is installed.
+                          type: string
+                        namespaces:
+                          description: Namespaces describes the namespaces in the
+                            rendered manifests.
+                          properties:
+                            declared:
+                              description: Declared lists the Namespace objects, which
+                                are left out of the artifact.
+                              items:
+                                description: A DeclaredNamespace is a Namespace object
+                                  in a component's manifests.
+                                properties:
+                                  labels:
+                                    additionalProperties:
+                                      type: string
+                                    description: Labels are its labels.
+                                    type: object
+                                  name:
+                                    description: Name is the name of the Namespace.
+                                    type: string
+                                required:
+                                - name
+                                type: object
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            named:
+                              description: Named is true if any object names a namespace.
+                              type: boolean
+                          type: object
+                        order:
+                          description: Order is the length of its longest dependency
+                            chain.
+                          format: int32
+                          type: integer
+                        releases:
+                          description: Releases has the namespace/name of each Release
+                            that needs it.
+                          items:
+                            type: string
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        unusedSince:
+                          description: UnusedSince is set while it is no longer needed
+                            and awaits removal.
+                          format: date-time
+                          type: string
+                        version:
+                          description: Version is the planned version.
                           type: string
                       required:
+                      - component
                       - componentVersionRef
                       - id
+                      - version
                       type: object
                     maxItems: 2048
                     type: array
@@ -294,6 +381,12 @@ spec:
                       type: object
                     type: array
                     x-kubernetes-list-type: atomic
+                  restoredAt:
+                    description: |-
+                      RestoredAt is when a re-created Target read this status back from the registry.
+                      Releases that are not restored within the prune delay are then removed.
+                    format: date-time
+                    type: string
                 type: object
               nodeCount:
                 description: NodeCount is the number of nodes in the plan.
@@ -316,6 +409,10 @@ spec:
                     items:
                       description: A PlanNode is one installation of a component.
                       properties:
+                        clusterWide:
+                          description: ClusterWide is true if a dependency declares
+                            the component cluster-wide.
+                          type: boolean
                         component:
                           description: Component is the name of the component.
                           type: string
@@ -336,6 +433,12 @@ spec:
                           - name
                           type: object
                           x-kubernetes-map-type: atomic
+                        dependantRemovedAt:
+                          description: |-
+                            DependantRemovedAt is when its last dependant left the index, if its own Release
+                            still needs it. The prune delay starts then.
+                          format: date-time
+                          type: string
                         dependsOn:
                           description: DependsOn has the IDs of its direct dependencies.
                           items:
@@ -469,6 +572,12 @@ spec:
                   type: object
                 type: array
                 x-kubernetes-list-type: atomic
+              waitingSince:
+                description: |-
+                  WaitingSince is when the plan started to wait for rendering. After the publish
+                  grace period, the Releases that are rendered are published without the others.
+                format: date-time
+                type: string
             type: object
         required:
         - spec

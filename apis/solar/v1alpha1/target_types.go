@@ -53,6 +53,11 @@ type TargetStatus struct {
 	// +listType=atomic
 	Releases []TargetRelease `json:"releases,omitempty"`
 
+	// WaitingSince is when the plan started to wait for rendering. After the publish
+	// grace period, the Releases that are rendered are published without the others.
+	// +optional
+	WaitingSince *metav1.Time `json:"waitingSince,omitempty"`
+
 	// ReleaseCount is the number of bound Releases.
 	// +optional
 	ReleaseCount int32 `json:"releaseCount"`
@@ -126,6 +131,15 @@ type PlanNode struct {
 	// +listType=atomic
 	Releases []string `json:"releases,omitempty"`
 
+	// ClusterWide is true if a dependency declares the component cluster-wide.
+	// +optional
+	ClusterWide bool `json:"clusterWide,omitempty"`
+
+	// DependantRemovedAt is when its last dependant left the index, if its own Release
+	// still needs it. The prune delay starts then.
+	// +optional
+	DependantRemovedAt *metav1.Time `json:"dependantRemovedAt,omitempty"`
+
 	// UnusedSince is set while it is no longer needed and awaits removal.
 	// +optional
 	UnusedSince *metav1.Time `json:"unusedSince,omitempty"`
@@ -149,6 +163,11 @@ type TargetIndex struct {
 	// +optional
 	PushedAt *metav1.Time `json:"pushedAt,omitempty"`
 
+	// RestoredAt is when a re-created Target read this status back from the registry.
+	// Releases that are not restored within the prune delay are then removed.
+	// +optional
+	RestoredAt *metav1.Time `json:"restoredAt,omitempty"`
+
 	// Nodes are its installations. Their versions cannot be deleted.
 	// +optional
 	// +kubebuilder:validation:MaxItems=2048
@@ -163,11 +182,15 @@ type TargetIndex struct {
 
 // A PublishedNode is an installation in a published index.
 type PublishedNode struct {
-	// ID is the ID of the node in the plan.
-	ID string `json:"id"`
+	PlanNode `json:",inline"`
 
-	// ComponentVersionRef is the published version.
-	ComponentVersionRef ObjectReference `json:"componentVersionRef"`
+	// Namespaces describes the namespaces in the rendered manifests.
+	// +optional
+	Namespaces *RenderedNamespaces `json:"namespaces,omitempty"`
+
+	// ArtifactRepository is the host and path of the rendered artifact.
+	// +optional
+	ArtifactRepository string `json:"artifactRepository,omitempty"`
 
 	// ArtifactDigest is the digest of the rendered artifact, if there is one.
 	// +optional
