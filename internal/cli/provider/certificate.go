@@ -3,6 +3,7 @@ package provider
 import (
 	"context"
 	"encoding/pem"
+	"flag"
 	"fmt"
 	"io"
 	"os"
@@ -14,7 +15,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/webhook"
 )
 
-const certificateUsage = `provider-finops certificate [--namespace NAME] [--days N] [--also-trust FILE] DIR
+const certificateUsage = `provider-finops certificate [--catalog] [--namespace NAME] [--days N] [--also-trust FILE] DIR
 
 Generates a self-signed webhook certificate and writes two files to DIR:
   trust.yaml   caBundle patch for the existing ValidatingWebhookConfiguration
@@ -24,11 +25,23 @@ Prints the kubectl commands that apply them. Does not connect to a cluster.
 
 `
 
-// These names must match the install manifests.
-const (
-	webhookService       = "finops-operator-webhook-service"
-	webhookSecret        = "webhook-server-cert" //nolint:gosec // A Secret name, not a credential.
-	webhookConfiguration = "finops-operator-validating-webhook-configuration"
+// webhookNames are the names of an installation's webhook objects. They must match
+// the install manifests.
+type webhookNames struct {
+	namespace, service, tls, configuration string
+	webhooks                               []string
+}
+
+var (
+	billingWebhooks = webhookNames{
+		namespace: "finops-operator-system", service: "finops-operator-webhook-service", tls: "webhook-server-cert",
+		configuration: "finops-operator-validating-webhook-configuration",
+		webhooks:      []string{"voffering-v1alpha1.kb.io", "vsubscription-v1alpha1.kb.io", "warnings.finops.stakater.com"},
+	}
+	catalogWebhooks = webhookNames{
+		namespace: "solar-system", service: "solar-catalog-webhook", tls: "solar-catalog-webhook-cert",
+		configuration: "solar-catalog", webhooks: []string{"layer.solar.opendefense.cloud"},
+	}
 )
 
 // maxDays keeps the validity well below the 292 years at which time.Duration
@@ -44,7 +57,8 @@ const (
 // makeCertificate runs the certificate command and returns its exit code.
 func makeCertificate(_ context.Context, args []string, _ func(string) string, stdout, stderr io.Writer) int {
 	set := commandFlags("certificate", certificateUsage)
-	namespace := set.String("namespace", "finops-operator-system", "namespace of the controller")
+	catalog := set.Bool("catalog", false, "generate the certificate of the component catalog, by default for namespace "+catalogWebhooks.namespace)
+	namespace := set.String("namespace", billingWebhooks.namespace, "namespace of the controller")
 	days := set.Int("days", 3650, "validity of the certificate in days")
 	also := set.String("also-trust", "", "PEM certificate `file` to add to the caBundle; pass the current certificate to rotate without downtime")
 	if code, done := parseCommand(set, args, 1, 1, stdout, stderr); done {
@@ -58,18 +72,28 @@ func makeCertificate(_ context.Context, args []string, _ func(string) string, st
 		return exitUsage(stderr, err)
 	}
 
-	service := webhookService + "." + *namespace + ".svc"
+	names := billingWebhooks
+	if *catalog {
+		names = catalogWebhooks
+	}
+	set.Visit(func(given *flag.Flag) {
+		if given.Name == "namespace" {
+			names.namespace = *namespace
+		}
+	})
+
+	service := names.service + "." + names.namespace + ".svc"
 	c, err := webhook.SelfSigned([]string{service, service + ".cluster.local"}, time.Now(), time.Duration(*days)*24*time.Hour)
 	if err != nil {
 		return exitFailure(stderr, err)
 	}
 	dir := set.Arg(0)
-	if err := writeCertificate(dir, *namespace, c, append(c.Cert, trusted...)); err != nil {
+	if err := writeCertificate(dir, names, c, append(c.Cert, trusted...)); err != nil {
 		return exitFailure(stderr, err)
 	}
 	_, err = fmt.Fprintf(stdout, `kubectl patch validatingwebhookconfigurations %s --patch-file=%s &&
   kubectl apply --server-side --field-manager=finops-certificate -f %s
-`, webhookConfiguration, filepath.Join(dir, trustFile), filepath.Join(dir, secretFile))
+`, names.configuration, filepath.Join(dir, trustFile), filepath.Join(dir, secretFile))
 	if err != nil {
 		return exitFailure(stderr, err)
 	}
@@ -94,16 +118,16 @@ func readTrusted(file string) ([]byte, error) {
 // writeCertificate writes the Secret and the caBundle patch. It is a patch because
 // applying a partial object transfers field ownership, so later applies would
 // conflict.
-func writeCertificate(dir, namespace string, c webhook.Certificate, trusted []byte) error {
+func writeCertificate(dir string, names webhookNames, c webhook.Certificate, trusted []byte) error {
 	type object = map[string]any
 	secret := object{
 		"apiVersion": "v1", "kind": "Secret",
-		"metadata": object{"name": webhookSecret, "namespace": namespace},
+		"metadata": object{"name": names.tls, "namespace": names.namespace},
 		"type":     "kubernetes.io/tls",
 		"data":     object{"tls.crt": c.Cert, "tls.key": c.Key},
 	}
-	webhooks := make([]object, 0, 3)
-	for _, name := range []string{"voffering-v1alpha1.kb.io", "vsubscription-v1alpha1.kb.io", "warnings.finops.stakater.com"} {
+	webhooks := make([]object, 0, len(names.webhooks))
+	for _, name := range names.webhooks {
 		webhooks = append(webhooks, object{"name": name, "clientConfig": object{"caBundle": trusted}})
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {

@@ -79,7 +79,7 @@ func runController(ctx context.Context, f *flags, getenv func(string) string) er
 	now := businessClock(f.clockOffset)
 	logClockOffset(log, f)
 
-	webhooks, err := newWebhookServer(log, f, env)
+	webhooks, err := newWebhookServer(log, f, env.webhookEnvironment)
 	if err != nil {
 		return err
 	}
@@ -229,10 +229,6 @@ func newManager(f *flags, getenv func(string) string, webhooks ctrlwebhook.Serve
 	if err != nil {
 		return nil, fmt.Errorf("cannot register the API types: %w", err)
 	}
-	cfg, err := newRESTConfig(f.maxReconcileRate)
-	if err != nil {
-		return nil, err
-	}
 
 	// managedFields are unused and take about half of a cached object.
 	transform := cache.TransformStripManagedFields()
@@ -240,29 +236,39 @@ func newManager(f *flags, getenv func(string) string, webhooks ctrlwebhook.Serve
 		transform = legacyref.Transform(transform)
 	}
 
-	mgr, err := ctrl.NewManager(cfg, ctrl.Options{
-		Scheme:                        scheme,
-		Metrics:                       metricsOptions(f),
-		WebhookServer:                 webhooks,
-		HealthProbeBindAddress:        f.probeAddress,
-		LeaderElection:                f.leaderElection,
-		LeaderElectionID:              leaseName,
-		LeaderElectionNamespace:       ownNamespace(getenv),
-		LeaderElectionReleaseOnCancel: true,
-		GracefulShutdownTimeout:       new(shutdownTimeout),
+	mgr, err := newManagerWith(f, getenv, ctrl.Options{
+		Scheme: scheme, WebhookServer: webhooks, LeaderElectionID: leaseName,
 		Cache: cache.Options{
-			SyncPeriod:       &f.sync,
 			DefaultTransform: transform,
 			ByObject:         map[client.Object]cache.ByObject{&apiextensionsv1.CustomResourceDefinition{}: {Transform: controller.TrimCRD}},
 		},
-		// Caching these kinds would load every Secret and ConfigMap in the cluster.
-		Client: client.Options{Cache: &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}, &corev1.ConfigMap{}}}},
 	})
+	if err == nil && legacyReferences {
+		mgr = legacyref.Manager(mgr)
+	}
+	return mgr, err
+}
+
+// newManagerWith creates a manager from o and the settings that billing and the
+// catalog have in common.
+func newManagerWith(f *flags, getenv func(string) string, o ctrl.Options) (ctrl.Manager, error) {
+	cfg, err := newRESTConfig(f.maxReconcileRate)
+	if err != nil {
+		return nil, err
+	}
+	o.Metrics = metricsOptions(f)
+	o.HealthProbeBindAddress = f.probeAddress
+	o.LeaderElection = f.leaderElection
+	o.LeaderElectionNamespace = ownNamespace(getenv)
+	o.LeaderElectionReleaseOnCancel = true
+	o.GracefulShutdownTimeout = new(shutdownTimeout)
+	o.Cache.SyncPeriod = &f.sync
+	// Caching these kinds would load every Secret and ConfigMap in the cluster.
+	o.Client.Cache = &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}, &corev1.ConfigMap{}}}
+
+	mgr, err := ctrl.NewManager(cfg, o)
 	if err != nil {
 		return nil, fmt.Errorf("cannot set up the manager: %w", err)
-	}
-	if legacyReferences {
-		mgr = legacyref.Manager(mgr)
 	}
 	return mgr, errors.Join(
 		mgr.AddHealthzCheck("healthz", healthz.Ping),

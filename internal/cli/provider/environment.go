@@ -22,6 +22,8 @@ const podLookback = "5"
 
 // environment holds the controller's environment variables.
 type environment struct {
+	webhookEnvironment
+
 	postgresDSN         string
 	databaseSchema      string
 	migrationDir        string
@@ -34,8 +36,6 @@ type environment struct {
 	imagePullSecrets    string
 	secretMounts        []costjob.SecretMount
 	multiTenantOperator bool
-	webhooks            bool
-	webhookCertificates string // Directory mounted by the Crossplane package runtime.
 	podVariables        map[string]string
 	limits              collection.Limits // As the collector pods will read them.
 }
@@ -54,8 +54,7 @@ func readEnvironment(getenv func(string) string) (environment, error) {
 		operatorImage:       getenv("OPERATOR_IMAGE"),
 		imagePullSecrets:    getenv("IMAGE_PULL_SECRETS"),
 		multiTenantOperator: getenv("MTO_ENABLED") == "true",
-		webhooks:            getenv("ENABLE_WEBHOOKS") != "false",
-		webhookCertificates: getenv("TLS_SERVER_CERTS_DIR"),
+		webhookEnvironment:  readWebhookEnvironment(getenv),
 	}
 	e.podVariables = map[string]string{}
 	for _, name := range costjob.PodVariables() {

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"k8s.io/apimachinery/pkg/util/validation"
 	"sigs.k8s.io/controller-runtime/pkg/log/zap"
 
 	"github.com/provider-finops/provider-finops/internal/finops/offer"
@@ -21,6 +20,7 @@ const (
 	modeController = "controller"
 	modeAllocation = "cronjob"
 	modeCharge     = "collectionjob"
+	modeCatalog    = "catalog"
 )
 
 // Values of --offering-guard.
@@ -32,7 +32,7 @@ const (
 // kindPattern matches [group/]version/Kind.
 var kindPattern = regexp.MustCompile(`^([a-z0-9]([a-z0-9.-]*[a-z0-9])?/)?v[0-9a-z]+/[A-Z][A-Za-z0-9]*$`)
 
-var modes = []string{modeController, modeAllocation, modeCharge}
+var modes = []string{modeController, modeAllocation, modeCharge, modeCatalog}
 
 // flags holds the command-line flags. Every mode accepts all of them, so that
 // manifests can share one argument list.
@@ -74,7 +74,8 @@ type flags struct {
 	clockOffset time.Duration
 	version     bool
 
-	zap zap.Options
+	catalog catalogFlags
+	zap     zap.Options
 }
 
 // parse parses and validates the flags. For --help it writes the usage to output and
@@ -85,7 +86,7 @@ func parse(args []string, output io.Writer) (*flags, error) {
 	set.SetOutput(io.Discard) // Do not print the usage after every error.
 	set.Usage = func() { usage(set) }
 
-	set.StringVar(&f.mode, "mode", modeController, "controller, cronjob (collect allocations) or collectionjob (charge Subscriptions)")
+	set.StringVar(&f.mode, "mode", modeController, "controller, cronjob (collect allocations), collectionjob (charge Subscriptions) or catalog (component catalog)")
 	set.BoolVar(&f.skipDBConnection, "skipDBConnection", false, "run the controllers without PostgreSQL; disables migrations and mirroring")
 
 	set.StringVar(&f.metricsAddress, "metrics-bind-address", "0", "address of the metrics endpoint, such as :8443; 0 disables it")
@@ -126,6 +127,7 @@ func parse(args []string, output io.Writer) (*flags, error) {
 
 	set.BoolVar(&f.version, "version", false, "print the version and exit")
 
+	f.catalog.bind(set)
 	f.zap.BindFlags(set)
 
 	if err := set.Parse(args); err != nil {
@@ -153,7 +155,7 @@ func (f *flags) guard() offer.Guard {
 }
 
 func (f *flags) check(set *flag.FlagSet) []error {
-	var errs []error
+	errs := f.catalog.complete()
 	if set.NArg() > 0 {
 		errs = append(errs, fmt.Errorf("unexpected argument %q", set.Arg(0)))
 	}
@@ -166,11 +168,7 @@ func (f *flags) check(set *flag.FlagSet) []error {
 	if _, _, err := splitAddress(f.webhookAddress); err != nil {
 		errs = append(errs, fmt.Errorf("--webhook-bind-address must be an address such as :9443: %w", err))
 	}
-	for _, ns := range splitNames(f.priceBookNamespaces) {
-		if len(validation.IsDNS1123Label(ns)) > 0 {
-			errs = append(errs, fmt.Errorf("--pricebook-namespaces must be comma-separated namespace names: %q is invalid", ns))
-		}
-	}
+	errs = append(errs, checkNamespaces("--pricebook-namespaces", splitNames(f.priceBookNamespaces))...)
 	if f.offeringGuard != guardAll && f.offeringGuard != guardReady {
 		errs = append(errs, fmt.Errorf("--offering-guard must be %s or %s, not %q", guardAll, guardReady, f.offeringGuard))
 	}
@@ -222,6 +220,8 @@ Modes:
                  Does not charge. Run by a ResourceCostCollection CostJob.
   collectionjob  Charge Subscriptions for fees and collected usage, then exit.
                  Does not query OpenCost. Run by a SubscriptionChargeCollection CostJob.
+  catalog        Reconcile the component catalog and its releases. Needs neither
+                 PostgreSQL nor OpenCost.
 
 Commands (no cluster access needed):
   verify         Recompute final charges and report differences and gaps

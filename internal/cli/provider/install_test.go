@@ -59,7 +59,7 @@ func TestInstalledFlags(t *testing.T) {
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
-	if diff := cmp.Diff(webhookSecret, pod.Volumes[0].Secret.SecretName); diff != "" {
+	if diff := cmp.Diff(billingWebhooks.tls, pod.Volumes[0].Secret.SecretName); diff != "" {
 		t.Errorf("the Secret with the certificate: -want, +got:\n%s", diff)
 	}
 }

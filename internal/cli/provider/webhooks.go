@@ -11,9 +11,19 @@ import (
 	ctrlwebhook "sigs.k8s.io/controller-runtime/pkg/webhook"
 )
 
+// webhookEnvironment holds the variables that configure the admission server.
+type webhookEnvironment struct {
+	webhooks            bool
+	webhookCertificates string // Directory mounted by the Crossplane package runtime.
+}
+
+func readWebhookEnvironment(getenv func(string) string) webhookEnvironment {
+	return webhookEnvironment{webhooks: getenv("ENABLE_WEBHOOKS") != "false", webhookCertificates: getenv("TLS_SERVER_CERTS_DIR")}
+}
+
 // newWebhookServer returns the admission server, or nil if webhooks are disabled or no
 // certificate is configured. The server reloads the certificate when it changes.
-func newWebhookServer(log logr.Logger, f *flags, env environment) (ctrlwebhook.Server, error) {
+func newWebhookServer(log logr.Logger, f *flags, env webhookEnvironment) (ctrlwebhook.Server, error) {
 	if !env.webhooks {
 		log.Info("webhooks are disabled by ENABLE_WEBHOOKS=false; also remove the ValidatingWebhookConfiguration, or the API server rejects matching requests")
 		return nil, nil //nolint:nilnil // A nil server disables the webhooks.

@@ -79,7 +79,7 @@ func TestWebhookServer(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			server, err := newWebhookServer(logr.Discard(), f, env)
+			server, err := newWebhookServer(logr.Discard(), f, env.webhookEnvironment)
 			if diff := cmp.Diff(tc.served, server != nil); diff != "" {
 				t.Errorf("%s\nserved: -want +got:\n%s", tc.reason, diff)
 			}

@@ -2,12 +2,14 @@
 package solar
 
 import (
+	"context"
 	"fmt"
 
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
 	"github.com/provider-finops/provider-finops/internal/registries"
+	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 // controllers are set up in this order.
@@ -20,6 +22,9 @@ var controllers = []struct {
 // All catalog kinds must be served.
 func Setup(mgr ctrl.Manager, o options.Options) error {
 	o.Registries = registries.NewPool(mgr.GetAPIReader(), o.Clock)
+	if err := solarview.AddIndexes(context.Background(), mgr.GetFieldIndexer()); err != nil {
+		return err
+	}
 	for _, c := range controllers {
 		if err := c.setup(mgr, o); err != nil {
 			return fmt.Errorf("cannot set up the %s controller: %w", c.name, err)

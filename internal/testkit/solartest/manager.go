@@ -15,6 +15,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
 	"github.com/provider-finops/provider-finops/internal/registries"
+	"github.com/provider-finops/provider-finops/internal/solarview"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
@@ -62,6 +63,9 @@ func StartOn(t testing.TB, cfg *rest.Config, o options.Options, namespaces []str
 		m.Controller.CacheSyncTimeout = 5 * time.Minute
 	})
 	o.Registries = registries.NewPool(mgr.GetAPIReader(), o.Clock)
+	if err := solarview.AddIndexes(t.Context(), mgr.GetFieldIndexer()); err != nil {
+		t.Fatal(err)
+	}
 	for _, setup := range setups {
 		if err := setup(mgr, o); err != nil {
 			t.Fatalf("cannot set up a controller: %v", err)
