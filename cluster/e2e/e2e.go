@@ -1,5 +1,6 @@
 // Package e2e runs the kuttl test cases. Each gets its own control plane, database
-// and controller, so test cases cannot affect each other.
+// and controller, so test cases cannot affect each other. Only cases that test the
+// component catalog alone share a cluster.
 //
 // The provider bills by the hour, so it runs on a simulated clock. Test steps set
 // the clock with "$HARNESS" time and run a CostJob with "$HARNESS" costjob (see
@@ -24,7 +25,6 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/internal/project"
 	"github.com/provider-finops/provider-finops/cluster/isolation"
 	"github.com/provider-finops/provider-finops/cluster/postgres"
-	"github.com/provider-finops/provider-finops/cluster/process"
 	"github.com/provider-finops/provider-finops/cluster/stay"
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
@@ -78,6 +78,8 @@ type run struct {
 
 	dir, harness, binary string
 
+	catalogs map[string]*sharedCatalog // By catalogKey.
+
 	audit rbacAudit
 
 	// partialAudit is set if a skipped test case would have added API requests to
@@ -96,15 +98,22 @@ func Run(ctx context.Context, o Options) error {
 	if testCases, err = r.skip(testCases); err != nil {
 		return err
 	}
-	for _, s := range testCases {
+	fixtures := make([]fixture, len(testCases))
+	for i, s := range testCases {
+		if fixtures[i], err = loadFixture(r.testsDir(), s); err != nil {
+			return err
+		}
 		if err := checkStepNames(s.dir(r.testsDir())); err != nil {
 			return err
 		}
 	}
-	if err := r.prepare(ctx); err != nil {
+	if err := r.prepare(ctx, fixtures); err != nil {
 		return err
 	}
 	failed := r.runAll(ctx, testCases)
+	for _, shared := range r.catalogs {
+		shared.stop() // Still running after an interrupt.
+	}
 	if failed == nil && r.complete() && !r.partialAudit {
 		failed = r.audit.unused()
 	}
@@ -118,41 +127,44 @@ func Run(ctx context.Context, o Options) error {
 	return failed
 }
 
-func (r *run) prepare(ctx context.Context) (err error) {
+func (r *run) prepare(ctx context.Context, fixtures []fixture) (err error) {
 	if err := os.RemoveAll(r.reports()); err != nil {
 		return fmt.Errorf("cannot remove old reports: %w", err)
 	}
 	if err := os.MkdirAll(r.reports(), 0o755); err != nil {
 		return fmt.Errorf("cannot create the directory for reports: %w", err)
 	}
-	if err := stay.Clean(r.workDir(), stateKind); err != nil {
-		return err
-	}
-	owner, err := process.Self()
-	if err != nil {
-		return err
-	}
-	if r.dir, err = stay.CreateDir(r.workDir(), stateKind, owner.String()); err != nil {
+	if r.dir, err = stay.Begin(r.workDir(), stateKind); err != nil {
 		return err
 	}
 	if r.harness, err = os.Executable(); err != nil {
 		return fmt.Errorf("cannot find the harness executable: %w", err)
 	}
+	billing := slices.ContainsFunc(fixtures, func(fix fixture) bool { return fix.Catalog != catalogOnly })
 	// Test cases in their own network namespace cannot download anything.
-	if err := r.installServers(ctx); err != nil {
+	if err := r.installServers(ctx, billing); err != nil {
 		return err
 	}
-	r.binary, err = project.Project{Root: r.Root, Provider: r.Provider}.LinkPrograms(ctx, r.dir, r.Out)
-	return err
+	p := project.Project{Root: r.Root, Provider: r.Provider}
+	link := p.LinkProvider
+	if billing {
+		link = p.LinkPrograms
+	}
+	if r.binary, err = link(ctx, r.dir, r.Out); err != nil {
+		return err
+	}
+	return r.prepareCatalogs(ctx, fixtures)
 }
 
 // installServers installs kuttl and the servers that the environment needs.
-func (r *run) installServers(ctx context.Context) error {
+func (r *run) installServers(ctx context.Context, billing bool) error {
 	needed := toolbox.Kuttl
-	if r.On != OnNamed {
+	if r.On != OnNamed && billing {
 		if _, err := postgres.Find(ctx, r.Out); err != nil {
 			return err
 		}
+	}
+	if r.On != OnNamed {
 		needed = slices.Concat(needed, toolbox.ControlPlane)
 	}
 	_, err := toolbox.Open(ctx, r.Root, r.Out, needed...)
@@ -223,6 +235,9 @@ func (r *run) runOnControlPlane(ctx context.Context, s testCase, dir string, out
 	if err != nil {
 		return err
 	}
+	if fix.Catalog == catalogOnly {
+		return r.runOnSharedCatalog(ctx, s, fix, dir, out)
+	}
 	if fix.Crossplane && !isolation.Inside() {
 		return r.reexecIsolated(ctx, s, fix, dir, out)
 	}
@@ -240,7 +255,7 @@ func (r *run) runOnControlPlane(ctx context.Context, s testCase, dir string, out
 	if err != nil {
 		return err
 	}
-	env := slices.Concat(inst.Testbed.Environment(), databaseVariables(inst.Psql), more)
+	env := slices.Concat(inst.Environment(), databaseVariables(inst.Psql), more)
 	runErr := r.serve(ctx, s, dir, out, inst.ControlTarget(), inst.Testbed.Tools, env)
 	return errors.Join(runErr, r.audit.check(ctx, inst.Product.Kubectl, filepath.Join(dir, controlplane.AuditLog)))
 }

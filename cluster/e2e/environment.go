@@ -53,9 +53,12 @@ func runsByDefault(environment string, s testCase, fix fixture) bool {
 func canRun(environment string, fix fixture) bool {
 	switch environment {
 	case OnNamed:
-		return !fix.Crossplane && fix.ExclusiveReason == ""
+		return !fix.Crossplane && fix.Catalog == "" && fix.ExclusiveReason == ""
 	case OnNode:
-		return !fix.Crossplane || fix.Pods != ""
+		if fix.Crossplane {
+			return fix.Pods != ""
+		}
+		return fix.Catalog == ""
 	default:
 		return fix.Pods != onlyAsPods
 	}
@@ -91,7 +94,7 @@ func (r *run) choose() ([]testCase, error) {
 		case r.On == OnNamed && fix.ExclusiveReason != "":
 			_, _ = fmt.Fprintf(&left, "\n  %s: %s", s, fix.ExclusiveReason)
 		case !canRun(r.On, fix):
-			_, _ = fmt.Fprintf(&left, "\n  %s: see \"crossplane\" and \"pods\" in its %s", s, fixtureFile)
+			_, _ = fmt.Fprintf(&left, "\n  %s: see \"catalog\", \"crossplane\" and \"pods\" in its %s", s, fixtureFile)
 		}
 	}
 	switch {
@@ -122,9 +125,9 @@ func (r *run) skip(chosen []testCase) ([]testCase, error) {
 		if err != nil {
 			return nil, err
 		}
-		// Crossplane cases run in another process, so skipping one does not affect the
-		// check for unused RBAC permissions.
-		r.partialAudit = r.partialAudit || !fix.Crossplane
+		// Crossplane cases run in another process, and catalog-only cases without billing,
+		// so skipping one does not affect the check for unused RBAC permissions.
+		r.partialAudit = r.partialAudit || (!fix.Crossplane && fix.Catalog != catalogOnly)
 	}
 	if len(kept) == 0 {
 		return nil, fmt.Errorf("--skip=%s leaves no test case to run", r.Skipped)

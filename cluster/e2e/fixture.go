@@ -45,8 +45,15 @@ type fixture struct {
 	// Pods is "also" or "only" if a Crossplane test case can or must run on a node.
 	Pods string `json:"pods"`
 
-	// Installed installs the package and waits for its CRDs.
+	// Installed installs the packages and waits for their CRDs.
 	Installed bool `json:"installed"`
+
+	// Catalog runs the component catalog and an OCI registry: catalogOnly or
+	// catalogWithBilling. With Crossplane, the catalog runs as a second package.
+	Catalog string `json:"catalog"`
+
+	// CatalogFlags are further flags of the catalog's local process.
+	CatalogFlags []string `json:"catalogFlags"`
 
 	// ExclusiveReason, if set, explains why the test case needs a dedicated cluster.
 	ExclusiveReason string `json:"own"`
@@ -58,6 +65,12 @@ type fixture struct {
 const (
 	alsoAsPods = "also"
 	onlyAsPods = "only"
+)
+
+// Values of fixture.Catalog.
+const (
+	catalogOnly        = "only"         // In a cluster that such test cases share.
+	catalogWithBilling = "with-billing" // In the test case's own cluster.
 )
 
 // loadFixture reads the test case's fixture, falling back to its suite's.
@@ -95,6 +108,12 @@ func (fix *fixture) decode(text []byte) error {
 		return errors.New(`"functions" and "functionBinaries" require "crossplane": true`)
 	case !slices.Contains([]string{"", alsoAsPods, onlyAsPods}, fix.Pods):
 		return fmt.Errorf(`invalid "pods" %q: use %q or %q`, fix.Pods, alsoAsPods, onlyAsPods)
+	case !slices.Contains([]string{"", catalogOnly, catalogWithBilling}, fix.Catalog):
+		return fmt.Errorf(`invalid "catalog" %q: use %q or %q`, fix.Catalog, catalogOnly, catalogWithBilling)
+	case fix.Catalog == catalogOnly && fix.Crossplane:
+		return fmt.Errorf(`"crossplane" requires "catalog": %q`, catalogWithBilling)
+	case len(fix.CatalogFlags) > 0 && (fix.Catalog == "" || fix.Pods != ""):
+		return errors.New(`"catalogFlags" requires "catalog" and cannot be combined with "pods"`)
 	}
 	for name := range fix.FunctionBinaries {
 		if !functionName.MatchString(name) {

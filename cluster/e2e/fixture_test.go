@@ -13,7 +13,10 @@ func TestInvalidFixture(t *testing.T) {
 		`{} {}`:               "unexpected text",
 		`{"crosplane": true}`: `unknown field "crosplane"`,
 		`{"functions": true}`: `require "crossplane": true`,
-		`{"pods": "yes"}`:     `invalid "pods" "yes"`,
+		`{"catalog": "yes"}`:  `invalid "catalog" "yes"`,
+		`{"catalog": "only", "crossplane": true}`:                         `requires "catalog": "with-billing"`,
+		`{"catalogFlags": ["--settle=1s"]}`:                               `"catalogFlags" requires "catalog"`,
+		`{"pods": "yes"}`:                                                 `invalid "pods" "yes"`,
 		`{"crossplane": true, "functionBinaries": {"My_Function": "sh"}}`: `invalid name "My_Function"`,
 		`{"crossplane": true, "functionBinaries": {"fn": "./missing"}}`:   "cannot find the binary of fn",
 	} {

@@ -15,7 +15,7 @@ func (r *run) reexecIsolated(ctx context.Context, s testCase, fix fixture, dir s
 	if err := fix.build(ctx, r.Root, out); err != nil {
 		return err
 	}
-	if err := buildPackages(ctx, r.Root, "", dir, out); err != nil {
+	if err := fix.buildPackages(ctx, r.Root, "", dir, out); err != nil {
 		return err
 	}
 	cmd, err := isolation.Command(ctx, "test-case", "--dir="+dir, "--tests="+r.Tests, "--binary="+r.binary, s.String())

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/provider-finops/provider-finops/cluster/control"
@@ -25,14 +26,19 @@ func (r *run) serve(ctx context.Context, s testCase, dir string, out io.Writer, 
 		return err
 	}
 	defer server.Stop()
+	return r.kuttl(ctx, s, dir, out, tools, append(env, control.Variable+"="+server.URL), flags...)
+}
+
+// stepVariables returns the variables that the steps of every test case get.
+func (r *run) stepVariables(s testCase, dir string) []string {
 	testDir := s.dir(r.testsDir())
-	return r.kuttl(ctx, s, dir, out, tools, append(env,
-		"HARNESS="+r.harness, "PROVIDER="+r.binary,
-		control.Variable+"="+server.URL,
-		"LOGS="+dir, "TEST_DIR="+testDir,
-		"STORY="+testDir, // Deprecated alias of TEST_DIR.
-		"ASSERTIONS="+filepath.Join(r.Root, suites, "assertions.sh"),
-	), flags...)
+	return []string{
+		"HARNESS=" + r.harness, "PROVIDER=" + r.binary,
+		"LOGS=" + dir, "TEST_DIR=" + testDir,
+		"STORY=" + testDir, // Deprecated alias of TEST_DIR.
+		"ASSERTIONS=" + filepath.Join(r.Root, suites, "assertions.sh"),
+		"EXAMPLES=" + filepath.Join(r.Root, "examples"),
+	}
 }
 
 func databaseVariables(p product.Psql) []string {
@@ -55,7 +61,8 @@ func (r *run) kuttl(ctx context.Context, s testCase, dir string, out io.Writer, 
 	}, flags...)
 	cmd := process.Command(ctx, tools.Path("kubectl-kuttl"), args...)
 	cmd.Dir = dir
-	cmd.Env = append(append(os.Environ(), env...), "PATH="+plugins+":"+tools.Dir+":"+os.Getenv("PATH"))
+	path := strings.Join([]string{plugins, filepath.Dir(r.binary), tools.Dir, os.Getenv("PATH")}, ":")
+	cmd.Env = slices.Concat(os.Environ(), env, r.stepVariables(s, dir), []string{"PATH=" + path})
 	var output strings.Builder
 	cmd.Stdout = io.MultiWriter(out, &output)
 	cmd.Stderr = cmd.Stdout

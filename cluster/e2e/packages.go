@@ -22,8 +22,19 @@ func packageFile(dir, version string) string {
 	return filepath.Join(dir, "provider-finops-"+version+".xpkg")
 }
 
-// buildPackages builds both versions, embedding the image archive if one is given.
-func buildPackages(ctx context.Context, root, image, dir string, out io.Writer) error {
+func catalogPackageFile(dir string) string { return filepath.Join(dir, "provider-solar.xpkg") }
+
+// buildPackages builds the fixture's packages, embedding the image archive if one is given.
+func (fix *fixture) buildPackages(ctx context.Context, root, image, dir string, out io.Writer) error {
+	if err := buildBillingPackages(ctx, root, image, dir, out); err != nil || fix.Catalog == "" {
+		return err
+	}
+	_, err := crossplane.BuildCatalog(ctx, root, image, catalogPackageFile(dir), out)
+	return err
+}
+
+// buildBillingPackages builds both packageVersions of provider-finops.
+func buildBillingPackages(ctx context.Context, root, image, dir string, out io.Writer) error {
 	if _, err := crossplane.BuildProvider(ctx, root, image, packageFile(dir, packageVersions[0]), out); err != nil {
 		return err
 	}

@@ -35,7 +35,7 @@ func (r *run) runPackageOnNode(ctx context.Context, s testCase, fix fixture, dir
 	if !r.usesWallClock(s) {
 		p.SetTime(startTime)
 	}
-	if err := buildPackages(ctx, r.Root, r.Image.Archive, dir, out); err != nil {
+	if err := fix.buildPackages(ctx, r.Root, r.Image.Archive, dir, out); err != nil {
 		return err
 	}
 	fix.Runtime = crossplane.Deployment
@@ -47,11 +47,16 @@ func (r *run) runPackageOnNode(ctx context.Context, s testCase, fix fixture, dir
 			return err
 		}
 	}
+	if fix.Installed && fix.Catalog != "" {
+		if err := inst.InstallCatalogPackage(ctx, packageVersions[0]); err != nil {
+			return err
+		}
+	}
 	more, err := fix.variables(ctx, r.Root, out)
 	if err != nil {
 		return err
 	}
-	env := append(inst.Testbed.Environment(), databaseVariables(inst.Psql)...)
+	env := append(inst.Environment(), databaseVariables(inst.Psql)...)
 	env = append(append(env, more...), "PACKAGE="+p.Package, "OPENCOST="+p.OpenCost)
 	runErr := r.serve(ctx, s, dir, out, inst.ControlTargetFor(p), inst.Testbed.Tools, env)
 	return errors.Join(runErr, r.audit.check(ctx, p.Kubectl, filepath.Join(dir, controlplane.AuditLog)))

@@ -49,6 +49,10 @@ func (a *rbacAudit) check(ctx context.Context, kubectl product.Kubectl, auditLog
 			return err
 		}
 	}
+	return deniedRequests(record)
+}
+
+func deniedRequests(record rbac.Record) error {
 	if len(record.Refused) > 0 {
 		return fmt.Errorf("RBAC denied requests by the provider:\n  %s", strings.Join(record.Refused, "\n  "))
 	}

@@ -22,7 +22,10 @@ func (fix *fixture) prepare(ctx context.Context, root, dir string, inst *install
 	if err := inst.Product.MoveTo(ctx, startTime); err != nil {
 		return err
 	}
-	return inst.RegisterWebhooks(ctx)
+	if err := inst.RegisterWebhooks(ctx); err != nil || fix.Catalog == "" {
+		return err
+	}
+	return inst.AddCatalog(ctx, fix.CatalogFlags, out)
 }
 
 func (fix *fixture) preparePackage(ctx context.Context, root, dir string, inst *installation.Installation, out io.Writer) error {
@@ -32,7 +35,10 @@ func (fix *fixture) preparePackage(ctx context.Context, root, dir string, inst *
 	if err := inst.Product.MoveTo(ctx, startTime); err != nil || !fix.Installed { // Only sets the clock until the package is installed.
 		return err
 	}
-	return inst.InstallPackage(ctx, packageVersions[0])
+	if err := inst.InstallPackage(ctx, packageVersions[0]); err != nil || fix.Catalog == "" {
+		return err
+	}
+	return inst.InstallCatalogPackage(ctx, packageVersions[0])
 }
 
 // startCrossplane starts Crossplane and pushes the provider packages without
@@ -54,6 +60,14 @@ func (fix *fixture) startCrossplane(ctx context.Context, root, dir string, inst 
 	}
 	for _, version := range packageVersions {
 		if err := xp.Push(ctx, packageFile(dir, version), crossplane.Package, version); err != nil {
+			return err
+		}
+	}
+	if fix.Catalog != "" {
+		if err := xp.Push(ctx, catalogPackageFile(dir), crossplane.CatalogPackage, packageVersions[0]); err != nil {
+			return err
+		}
+		if err := inst.AddCatalog(ctx, fix.CatalogFlags, out); err != nil {
 			return err
 		}
 	}

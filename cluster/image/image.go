@@ -111,3 +111,22 @@ func Write(file, reference string, img v1.Image) (err error) {
 	}
 	return nil
 }
+
+// ExtendEntrypoint copies the image archive from to the file to, tagged with
+// reference and with args appended to its entrypoint.
+func ExtendEntrypoint(from, to, reference string, args ...string) error {
+	img, err := tarball.ImageFromPath(from, nil)
+	if err != nil {
+		return fmt.Errorf("cannot read image %q: %w", from, err)
+	}
+	file, err := img.ConfigFile()
+	if err != nil {
+		return fmt.Errorf("cannot read the configuration of image %q: %w", from, err)
+	}
+	config := *file.Config.DeepCopy()
+	config.Entrypoint = append(config.Entrypoint, args...)
+	if img, err = mutate.Config(img, config); err != nil {
+		return fmt.Errorf("cannot change the entrypoint of image %q: %w", from, err)
+	}
+	return Write(to, reference, img)
+}

@@ -34,12 +34,15 @@ func (i *Installation) StartCrossplane(ctx context.Context, o crossplane.Options
 	i.Product.Namespace, i.Product.Account = crossplane.Namespace, crossplane.Package
 	i.Product.Webhooks = &product.Webhooks{Port: webhookPort, Certificates: c.Certificates(crossplane.Package), Mounted: true}
 
-	watchCtx, stop := context.WithCancel(context.WithoutCancel(ctx)) // Cancelled by Stop.
-	i.stopWatching = stop
-	i.watchers.Go(func() {
-		c.Follow(watchCtx, crossplane.Package, &revisionRunner{i.Product, o.Progress}, i.fail)
-	})
+	i.follow(ctx, crossplane.Package, &revisionRunner{i.Product, o.Progress})
 	return c, nil
+}
+
+// follow keeps runner on the package's active revision until Stop.
+func (i *Installation) follow(ctx context.Context, pkg string, runner crossplane.Runner) {
+	ctx, stop := context.WithCancel(context.WithoutCancel(ctx))
+	i.stopWatching = append(i.stopWatching, stop)
+	i.watchers.Go(func() { i.crossplane.Follow(ctx, pkg, runner, i.fail) })
 }
 
 // fail passes a background error to Wait.

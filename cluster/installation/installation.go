@@ -55,8 +55,9 @@ type Installation struct {
 
 	crossplane   *crossplane.Crossplane // Set by StartCrossplane.
 	functions    *crossplane.Functions  // Set by ServeFunctions.
+	catalog      *Catalog               // Set by AddCatalog.
 	watchers     sync.WaitGroup
-	stopWatching context.CancelFunc
+	stopWatching []context.CancelFunc
 	failed       chan error
 }
 
@@ -94,14 +95,11 @@ func (i *Installation) start(ctx context.Context, o Options) (err error) {
 	}
 	i.Product.DSN, i.Product.OpenCost = i.Psql.DSN, i.Testbed.OpenCost
 	i.Product.Credentials = i.Testbed.AccountKubeconfig
-	i.Product.Kubectl = product.Kubectl{
-		Path: i.Testbed.Tools.Path("kubectl"), Kubeconfig: i.Testbed.Kubeconfig,
-		Cache: testbed.KubectlCache(i.Testbed.Kubeconfig), Dir: o.Root,
-	}
+	i.Product.Kubectl = adminKubectl(i.Testbed, o.Root)
 	if err := i.applyOpenCost(ctx); err != nil {
 		return err
 	}
-	if err := i.prepareWebhooks(); err != nil {
+	if i.Product.Webhooks, err = newWebhooks(i.Testbed, filepath.Join(i.dir, "webhooks")); err != nil {
 		return err
 	}
 	if i.Product.Binary = o.Binary; o.Binary == "" {
@@ -112,9 +110,12 @@ func (i *Installation) start(ctx context.Context, o Options) (err error) {
 
 // Stop stops all components.
 func (i *Installation) Stop() {
-	if i.stopWatching != nil {
-		i.stopWatching()
-		i.watchers.Wait()
+	for _, stop := range i.stopWatching {
+		stop()
+	}
+	i.watchers.Wait()
+	if i.catalog != nil {
+		i.catalog.stopProcesses()
 	}
 	i.Product.Stop()
 	if i.functions != nil {
@@ -150,17 +151,20 @@ func (i *Installation) RegisterWebhooks(ctx context.Context) error {
 	return i.Product.Webhooks.Register(ctx, i.Product.Kubectl, i.dir)
 }
 
-func (i *Installation) prepareWebhooks() error {
-	certificates := filepath.Join(i.dir, "webhooks")
+func adminKubectl(bed *testbed.Testbed, root string) product.Kubectl {
+	return product.Kubectl{Path: bed.Tools.Path("kubectl"), Kubeconfig: bed.Kubeconfig, Cache: testbed.KubectlCache(bed.Kubeconfig), Dir: root}
+}
+
+// newWebhooks returns an endpoint with a new certificate in the directory certificates.
+func newWebhooks(bed *testbed.Testbed, certificates string) (*product.Webhooks, error) {
 	if err := os.Mkdir(certificates, 0o700); err != nil {
-		return fmt.Errorf("cannot create the directory for the webhooks' certificate: %w", err)
+		return nil, fmt.Errorf("cannot create the directory for the webhooks' certificate: %w", err)
 	}
-	ca, err := i.Testbed.ServingCertificate(certificates)
+	ca, err := bed.ServingCertificate(certificates)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	i.Product.Webhooks, err = product.NewWebhooks(certificates, ca)
-	return err
+	return product.NewWebhooks(certificates, ca)
 }
 
 // InstallCRDsAndRBAC applies the CRDs and the RBAC objects of the plain manifests,
@@ -181,16 +185,21 @@ func (i *Installation) InstallCRDsAndRBAC(ctx context.Context) error {
 
 // WaitForKinds waits until the provider's CRDs are established.
 func (i *Installation) WaitForKinds(ctx context.Context) error {
+	return waitForCRDs(ctx, i.Product.Kubectl, "package/crds", "finops")
+}
+
+// waitForCRDs waits until the CRDs in dir, which share a category, are established.
+func waitForCRDs(ctx context.Context, kubectl product.Kubectl, dir, category string) error {
 	ctx, cancel := context.WithTimeout(ctx, kindsTimeout)
 	defer cancel()
 	err := process.WaitFor(ctx, "the provider's CRDs", func(ctx context.Context) error { // Crossplane may not have created them yet.
-		_, err := i.Product.Kubectl.Run(ctx, "wait", "--for=condition=Established", "-f", "package/crds", "--timeout=60s")
+		_, err := kubectl.Run(ctx, "wait", "--for=condition=Established", "-f", dir, "--timeout=60s")
 		return err
 	})
 	if err != nil {
 		return err
 	}
-	_, err = i.Product.Kubectl.Run(ctx, "api-resources", "--categories=finops") // Refreshes kubectl's discovery cache.
+	_, err = kubectl.Run(ctx, "api-resources", "--categories="+category) // Refreshes kubectl's discovery cache.
 	return err
 }
 

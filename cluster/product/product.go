@@ -8,7 +8,6 @@ package product
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -42,6 +41,8 @@ const (
 
 // A Product is a provider binary and its connection settings. Create it with New.
 type Product struct {
+	supervisor
+
 	Binary   string
 	DSN      string  // Connection string of the provider's database.
 	OpenCost string  // Base URL.
@@ -59,17 +60,14 @@ type Product struct {
 	mu          sync.Mutex // Held while the controller is stopped and started.
 	uninstalled bool       // If set, MoveTo only changes the clock.
 
-	flags      []string     // Extra controller flags.
-	variables  []string     // NAME=value overrides of the controller's environment.
-	offset     atomic.Int64 // Simulated time minus wall time, in nanoseconds.
-	controller *process.Process
-	stopping   chan struct{} // Closed before the controller is stopped.
-	failed     chan error
+	flags     []string     // Extra controller flags.
+	variables []string     // NAME=value overrides of the controller's environment.
+	offset    atomic.Int64 // Simulated time minus wall time, in nanoseconds.
 }
 
 // New returns a Product that writes its logs into the directory.
 func New(logs string) *Product {
-	return &Product{Logs: logs, Namespace: Namespace, Account: account, failed: make(chan error, 1)}
+	return &Product{Logs: logs, Namespace: Namespace, Account: account, supervisor: newSupervisor()}
 }
 
 // Build compiles the provider and returns its path in dir. The file is a hard link
@@ -125,34 +123,14 @@ func (p *Product) Uninstall() {
 }
 
 func (p *Product) start(ctx context.Context) error {
-	ports, err := process.FreePorts(1)
-	if err != nil {
-		return err
-	}
 	kubeconfig, err := p.Credentials(ctx, p.Namespace, p.Account)
 	if err != nil {
 		return err
 	}
-	probe := fmt.Sprintf("127.0.0.1:%d", ports[0])
-	p.controller, err = process.Start(process.Spec{
+	return p.launch(ctx, process.Spec{
 		Name: "controller", Path: p.Binary, LogDir: p.Logs,
-		Args: slices.Concat([]string{"--leader-elect", "--health-probe-bind-address=" + probe, p.clockFlag()}, p.Webhooks.arguments(), p.flags),
-		Env:  p.controllerEnvironment(kubeconfig),
-	})
-	if err != nil {
-		return err
-	}
-	p.stopping = make(chan struct{})
-	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
-	defer cancel()
-	err = process.WaitFor(ctx, "the controller to be ready", func(ctx context.Context) error {
-		return errors.Join(process.CheckHTTP(ctx, "http://"+probe+"/readyz"), p.Webhooks.ready(ctx))
-	}, p.controller)
-	if err != nil {
-		return fmt.Errorf("%w; its log is %s", err, p.controller.Log())
-	}
-	go p.watch(p.controller, p.stopping) // An earlier exit was returned as an error above.
-	return nil
+		Args: append([]string{p.clockFlag()}, p.flags...), Env: p.controllerEnvironment(kubeconfig),
+	}, p.Webhooks)
 }
 
 // Configure restarts the controller with --flag=value and NAME=value settings.
@@ -175,31 +153,11 @@ func (p *Product) Configure(ctx context.Context, settings []string) error {
 // Failed receives an error if the controller exits unexpectedly after becoming ready.
 func (p *Product) Failed() <-chan error { return p.failed }
 
-func (p *Product) watch(controller *process.Process, stopping <-chan struct{}) {
-	<-controller.Done()
-	select {
-	case <-stopping:
-	default:
-		select {
-		case p.failed <- controller.Ended():
-		default: // An earlier error is still pending.
-		}
-	}
-}
-
 // Stop stops the controller, if it runs.
 func (p *Product) Stop() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.stop()
-}
-
-func (p *Product) stop() {
-	if p.controller != nil {
-		close(p.stopping)
-		p.controller.Stop(stopGrace)
-		p.controller = nil
-	}
 }
 
 func (p *Product) clockOffset() time.Duration { return time.Duration(p.offset.Load()) }

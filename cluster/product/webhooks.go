@@ -1,6 +1,7 @@
 package product
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"encoding/json"
@@ -28,6 +29,9 @@ type Webhooks struct {
 	// Mounted configures the controller like a Crossplane package: with
 	// TLS_SERVER_CERTS_DIR and the default port instead of flags.
 	Mounted bool
+
+	// Host is the address to listen on. It defaults to loopback or, if Mounted, to all.
+	Host string
 }
 
 // NewWebhooks picks a port that stays free across controller restarts.
@@ -39,21 +43,27 @@ func NewWebhooks(certificates string, ca []byte) (*Webhooks, error) {
 // Register applies the shipped configuration with the local URL and waits until it
 // takes effect.
 func (w *Webhooks) Register(ctx context.Context, kubectl Kubectl, dir string) error {
+	if err := w.apply(ctx, kubectl, webhookManifest, dir); err != nil {
+		return err
+	}
+	return WaitForWebhooks(ctx, kubectl, dir)
+}
+
+// apply applies a webhook configuration with the local URL.
+func (w *Webhooks) apply(ctx context.Context, kubectl Kubectl, manifest, dir string) error {
 	var configuration map[string]any
-	if err := kubectl.read(ctx, &configuration, "create", "--dry-run=client", "--output=json", "-f", webhookManifest); err != nil {
+	if err := kubectl.read(ctx, &configuration, "create", "--dry-run=client", "--output=json", "-f", manifest); err != nil {
 		return err
 	}
 	if err := w.redirect(configuration); err != nil {
-		return fmt.Errorf("cannot use %s: %w", webhookManifest, err)
+		return fmt.Errorf("cannot use %s: %w", manifest, err)
 	}
 	file := filepath.Join(dir, "webhooks.json")
 	if err := writeJSON(file, configuration); err != nil {
 		return err
 	}
-	if _, err := kubectl.Run(ctx, "apply", "-f", file); err != nil {
-		return err
-	}
-	return WaitForWebhooks(ctx, kubectl, dir)
+	_, err := kubectl.Run(ctx, "apply", "-f", file)
+	return err
 }
 
 // selfParented is a Subscription that the webhook always rejects.
@@ -79,14 +89,19 @@ func WaitForWebhooks(ctx context.Context, kubectl Kubectl, dir string) error {
 	if err := writeJSON(file, selfParented); err != nil {
 		return err
 	}
+	return waitForRejection(ctx, kubectl, "CircularDependencyDetected", "-f", file)
+}
+
+// waitForRejection repeats a dry run of "kubectl create" until its error contains message.
+func waitForRejection(ctx context.Context, kubectl Kubectl, message string, args ...string) error {
 	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()
 	return process.WaitFor(ctx, "the API server to call the webhooks", func(ctx context.Context) error {
-		_, err := kubectl.Run(ctx, "create", "--dry-run=server", "-f", file)
-		if err != nil && strings.Contains(err.Error(), "CircularDependencyDetected") {
+		_, err := kubectl.Run(ctx, append([]string{"create", "--dry-run=server"}, args...)...)
+		if err != nil && strings.Contains(err.Error(), message) {
 			return nil
 		}
-		return errors.Join(errors.New("the probe Subscription was not rejected by the webhook"), err)
+		return errors.Join(errors.New("the probe object was not rejected by the webhook"), err)
 	})
 }
 
@@ -109,10 +124,12 @@ func (w *Webhooks) redirect(configuration map[string]any) error {
 	return nil
 }
 
-func (w *Webhooks) address() string { return net.JoinHostPort("127.0.0.1", strconv.Itoa(w.Port)) }
+func (w *Webhooks) address() string {
+	return net.JoinHostPort(cmp.Or(w.Host, "127.0.0.1"), strconv.Itoa(w.Port))
+}
 
 func (w *Webhooks) arguments() []string {
-	if w == nil || w.Mounted {
+	if w == nil || (w.Mounted && w.Host == "") {
 		return nil
 	}
 	return []string{"--webhook-bind-address=" + w.address(), "--webhook-cert-path=" + w.Certificates}

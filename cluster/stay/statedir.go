@@ -26,6 +26,19 @@ func CreateDir(root, kind, owner string) (string, error) {
 	return dir, nil
 }
 
+// Begin removes the leftovers of earlier runs of a kind, like Clean, and creates the
+// state directory of this process.
+func Begin(root, kind string) (string, error) {
+	if err := Clean(root, kind); err != nil {
+		return "", err
+	}
+	owner, err := process.Self()
+	if err != nil {
+		return "", err
+	}
+	return CreateDir(root, kind, owner.String())
+}
+
 // Publish makes a cluster available to Attach. variables are NAME=value pairs, and
 // programs are directories to add to PATH.
 func Publish(dir string, variables, programs []string) error {

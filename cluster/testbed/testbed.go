@@ -162,6 +162,14 @@ func (b *Testbed) APIServer() string {
 	return strings.TrimPrefix(b.controlPlane.URL(), "https://")
 }
 
+// Host returns the address on which a server must listen for the provider to reach it.
+func (b *Testbed) Host() string {
+	if b.Node != nil {
+		return node.Address
+	}
+	return "127.0.0.1"
+}
+
 // KubectlCache returns a discovery cache directory for the kubeconfig. The default
 // cache is keyed by address, which test clusters reuse.
 func KubectlCache(kubeconfig string) string {

@@ -114,14 +114,7 @@ func (w crossplaneRun) runParent(ctx context.Context) (err error) {
 	if err := os.Chmod(w.dir, 0o755); err != nil {
 		return fmt.Errorf("cannot make the working directory readable: %w", err)
 	}
-	if err := stay.Clean(w.root, "crossplane"); err != nil {
-		return err
-	}
-	owner, err := process.Self()
-	if err != nil {
-		return err
-	}
-	if w.stateDir, err = stay.CreateDir(w.root, "crossplane", owner.String()); err != nil {
+	if w.stateDir, err = stay.Begin(w.root, "crossplane"); err != nil {
 		return err
 	}
 	defer func() { _ = os.RemoveAll(w.stateDir) }() // Best effort; "make clean" removes leftovers.

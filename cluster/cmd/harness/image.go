@@ -24,7 +24,7 @@ the same source and Go version.`,
 	portable: true,
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
 		reference := flags.String("name", imageReference, "image `name` and tag")
-		return defineBuild(flags, "image-%s.tar", func(ctx context.Context, root, architecture, file string) (string, error) {
+		return defineBuild(flags, func() string { return "image-%s.tar" }, func(ctx context.Context, root, architecture, file string) (string, error) {
 			return buildImage(ctx, root, architecture, *reference, file)
 		})
 	},
@@ -33,10 +33,10 @@ the same source and Go version.`,
 // A build writes a file for an architecture and returns its digest.
 type build func(ctx context.Context, root, architecture, file string) (digest string, err error)
 
-// defineBuild registers the flags shared by the build commands. pattern is the
+// defineBuild registers the flags shared by the build commands. pattern returns the
 // default file name in _output, with %s for the architecture.
-func defineBuild(flags *flag.FlagSet, pattern string, do build) func(context.Context, []string) error {
-	out := flags.String("o", "", "write to this `file` (default "+filepath.Join("_output", fmt.Sprintf(pattern, "ARCH"))+")")
+func defineBuild(flags *flag.FlagSet, pattern func() string, do build) func(context.Context, []string) error {
+	out := flags.String("o", "", "write to this `file` (default "+filepath.Join("_output", fmt.Sprintf(pattern(), "ARCH"))+")")
 	architecture := flags.String("arch", runtime.GOARCH, "build for this `architecture`, amd64 or arm64")
 	return func(ctx context.Context, _ []string) error {
 		ctx, cancel := process.Lifetime(ctx, nil)
@@ -47,7 +47,7 @@ func defineBuild(flags *flag.FlagSet, pattern string, do build) func(context.Con
 		}
 		file := *out
 		if file == "" {
-			file = filepath.Join(root, "_output", fmt.Sprintf(pattern, *architecture))
+			file = filepath.Join(root, "_output", fmt.Sprintf(pattern(), *architecture))
 		}
 		digest, err := do(ctx, root, *architecture, file)
 		if err == nil {

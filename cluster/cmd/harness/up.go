@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"os"
 
+	"github.com/provider-finops/provider-finops/cluster/installation"
 	"github.com/provider-finops/provider-finops/cluster/internal/project"
 	"github.com/provider-finops/provider-finops/cluster/process"
+	"github.com/provider-finops/provider-finops/cluster/stay"
 	"github.com/provider-finops/provider-finops/cluster/testbed"
 )
 
@@ -19,13 +21,21 @@ var upCommand = command{
 	details: `Prints shell variable assignments such as KUBECONFIG=<file>. There is no node:
 Jobs and pods are created, but pods never run.
 
+With --catalog, the control plane is always a new one, REGISTRY is the address of an
+empty OCI registry, and "harness attach" also puts solarctl on PATH.
+
 ` + lifetimeText + `
 On exit, all components are stopped and their data removed.`,
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
 		parts := defineParts(flags, true)
+		catalog := flags.Bool("catalog", false, "install and run the component catalog, with an OCI registry")
+		provider := defineProvider(flags)
 		return func(ctx context.Context, _ []string) error {
 			ctx, cancel := process.Lifetime(ctx, os.Stdin)
 			defer cancel()
+			if *catalog {
+				return upWithCatalog(ctx, parts(), *provider)
+			}
 			bed, err := startTestbed(ctx, parts())
 			if err != nil {
 				return err
@@ -37,6 +47,43 @@ On exit, all components are stopped and their data removed.`,
 			return bed.Wait(ctx)
 		}
 	},
+}
+
+func upWithCatalog(ctx context.Context, parts testbed.Parts, provider string) (err error) {
+	p, err := project.Open(ctx, provider)
+	if err != nil {
+		return err
+	}
+	dir, err := stay.Begin(p.WorkDir, "up")
+	if err != nil {
+		return err
+	}
+	defer func() {
+		if err == nil { // Errors refer to the logs.
+			_ = os.RemoveAll(dir)
+		}
+	}()
+	binary, err := p.LinkCatalogPrograms(ctx, dir, os.Stderr)
+	if err != nil {
+		return err
+	}
+	parts.Fresh, parts.ControlPlane = true, true
+	bed, err := testbed.Start(ctx, p.Root, parts, os.Stderr)
+	if err != nil {
+		return err
+	}
+	catalog, err := installation.StartCatalogIn(ctx, bed, installation.CatalogOptions{Root: p.Root, Dir: dir, Binary: binary, Progress: os.Stderr})
+	if err != nil {
+		return err
+	}
+	defer catalog.Stop()
+	if err := catalog.Publish(); err != nil {
+		return err
+	}
+	for _, line := range catalog.Environment() {
+		fmt.Println(line)
+	}
+	return catalog.Wait(ctx)
 }
 
 func startTestbed(ctx context.Context, parts testbed.Parts) (*testbed.Testbed, error) {

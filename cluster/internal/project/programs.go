@@ -17,6 +17,10 @@ import (
 const (
 	ProviderName = "provider-finops"
 	PluginName   = "kubectl-finops"
+
+	// The catalog's CLI is one program with two names.
+	CatalogCLIName    = "solarctl"
+	CatalogPluginName = "kubectl-solar"
 )
 
 // findProvider returns the absolute path of the given binary. By default it looks
@@ -54,16 +58,51 @@ func firstExecutable(candidates ...string) string {
 // returns the provider's path there. With a prebuilt provider, the plugin is
 // taken from the same directory or from PATH, and left out if it is in neither.
 func (p Project) LinkPrograms(ctx context.Context, dir string, progress io.Writer) (string, error) {
-	provider := filepath.Join(dir, ProviderName)
 	if p.Provider == "" {
-		return provider, Build(ctx, p.Root, dir, progress, ProviderName, PluginName)
+		return filepath.Join(dir, ProviderName), Build(ctx, p.Root, dir, progress, ProviderName, PluginName)
 	}
-	_, _ = fmt.Fprintln(progress, "using", p.Provider)
-	err := os.Symlink(p.Provider, provider)
-	if plugin := firstExecutable(filepath.Join(filepath.Dir(p.Provider), PluginName), PluginName); plugin != "" {
+	provider, err := p.LinkProvider(ctx, dir, progress)
+	if plugin := p.installedProgram(PluginName); plugin != "" {
 		err = errors.Join(err, os.Symlink(plugin, filepath.Join(dir, PluginName)))
 	}
 	return provider, err
+}
+
+// LinkCatalogPrograms is like LinkPrograms, with the catalog's CLI in place of the
+// billing plugin.
+func (p Project) LinkCatalogPrograms(ctx context.Context, dir string, progress io.Writer) (provider string, err error) {
+	if provider, err = p.LinkProvider(ctx, dir, progress); err != nil {
+		return "", err
+	}
+	return provider, p.LinkCatalogCLI(ctx, dir, progress)
+}
+
+// LinkProvider is like LinkPrograms for the provider alone.
+func (p Project) LinkProvider(ctx context.Context, dir string, progress io.Writer) (string, error) {
+	provider := filepath.Join(dir, ProviderName)
+	if p.Provider == "" {
+		return provider, Build(ctx, p.Root, dir, progress, ProviderName)
+	}
+	_, _ = fmt.Fprintln(progress, "using", p.Provider)
+	return provider, os.Symlink(p.Provider, provider)
+}
+
+// LinkCatalogCLI makes solarctl and kubectl-solar available in dir.
+func (p Project) LinkCatalogCLI(ctx context.Context, dir string, progress io.Writer) (err error) {
+	switch cli := p.installedProgram(CatalogCLIName); {
+	case p.Provider == "":
+		err = Build(ctx, p.Root, dir, progress, CatalogCLIName)
+	case cli == "":
+		err = errors.New("cannot find solarctl: put it beside provider-finops or on PATH")
+	default:
+		err = os.Symlink(cli, filepath.Join(dir, CatalogCLIName))
+	}
+	return errors.Join(err, os.Symlink(CatalogCLIName, filepath.Join(dir, CatalogPluginName)))
+}
+
+// installedProgram returns the path of a program beside the provider or on PATH, or "".
+func (p Project) installedProgram(name string) string {
+	return firstExecutable(filepath.Join(filepath.Dir(p.Provider), name), name)
 }
 
 // Build compiles programs of the checkout at root with the compiler flags of

@@ -17,9 +17,11 @@ const versionVariable = "github.com/provider-finops/provider-finops/internal/ver
 // container, and the harness needs Linux namespaces.
 var programs = []struct {
 	dir       string
+	alias     string // A second name for the program.
 	linuxOnly bool
 }{
 	{dir: "cmd/kubectl-finops"},
+	{dir: "cmd/solarctl", alias: "kubectl-solar"},
 	{dir: "cmd/provider-finops", linuxOnly: true},
 	{dir: "cluster/cmd/harness", linuxOnly: true},
 }
@@ -62,6 +64,17 @@ func (b *builder) compile(ctx context.Context, system, architecture string) erro
 			"-ldflags=-s -w -X "+versionVariable+"="+b.Version, "-o", b.binaryDir(system, architecture)+"/", ".")
 		cmd.Env = append(os.Environ(), "GOWORK=off", "CGO_ENABLED=0", "GOOS="+system, "GOARCH="+architecture)
 		if _, err := output(cmd); err != nil {
+			return err
+		}
+		if p.alias == "" {
+			continue
+		}
+		// The archives get a copy, because a link would not work on Windows.
+		dir, suffix := b.binaryDir(system, architecture), ""
+		if system == "windows" {
+			suffix = ".exe"
+		}
+		if err := os.Link(filepath.Join(dir, filepath.Base(p.dir)+suffix), filepath.Join(dir, p.alias+suffix)); err != nil {
 			return err
 		}
 	}

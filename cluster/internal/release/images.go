@@ -10,7 +10,7 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
-// writeImages writes a Crossplane package per architecture and one OCI archive with
+// writeImages writes both Crossplane packages per architecture and one OCI archive with
 // the images of all architectures. It uses the output of writeBinaries.
 func (b *builder) writeImages(ctx context.Context) error {
 	for _, architecture := range b.imageArchitectures() {
@@ -22,7 +22,10 @@ func (b *builder) writeImages(ctx context.Context) error {
 		if err := image.Write(b.imageFile(architecture), b.imageReference(), img); err != nil {
 			return err
 		}
-		if _, err := crossplane.BuildProvider(ctx, b.Root, b.imageFile(architecture), b.packageFile(architecture), b.progress); err != nil {
+		if _, err := crossplane.BuildProvider(ctx, b.Root, b.imageFile(architecture), b.packageFile(crossplane.Package, architecture), b.progress); err != nil {
+			return err
+		}
+		if _, err := crossplane.BuildCatalog(ctx, b.Root, b.imageFile(architecture), b.packageFile(crossplane.CatalogPackage, architecture), b.progress); err != nil {
 			return err
 		}
 	}
@@ -38,8 +41,14 @@ func (b *builder) pushImages(ctx context.Context) error {
 	if err := b.index(ctx, b.imageFile, "--name="+b.imageReference()); err != nil {
 		return err
 	}
-	_, _ = fmt.Fprintf(b.progress, "pushing %s\n", b.packageReference())
-	return b.index(ctx, b.packageFile, "--name="+b.packageReference())
+	for _, pkg := range []string{crossplane.Package, crossplane.CatalogPackage} {
+		_, _ = fmt.Fprintf(b.progress, "pushing %s\n", b.packageReference(pkg))
+		file := func(architecture string) string { return b.packageFile(pkg, architecture) }
+		if err := b.index(ctx, file, "--name="+b.packageReference(pkg)); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // index combines the files of all architectures into a multi-platform OCI index.
@@ -57,6 +66,6 @@ func (b *builder) imageFile(architecture string) string {
 	return filepath.Join(b.work, "image-"+architecture+".tar")
 }
 
-func (b *builder) packageFile(architecture string) string {
-	return filepath.Join(b.dist, "provider-finops_"+b.number()+"_linux_"+architecture+".xpkg")
+func (b *builder) packageFile(pkg, architecture string) string {
+	return filepath.Join(b.dist, pkg+"_"+b.number()+"_linux_"+architecture+".xpkg")
 }

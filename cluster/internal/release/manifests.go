@@ -7,18 +7,21 @@ import (
 	"path/filepath"
 	"regexp"
 
+	"github.com/provider-finops/provider-finops/cluster/crossplane"
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
 // placeholder matches the image and package references in the repository's manifests.
-var placeholder = regexp.MustCompile(`[a-z0-9./-]+/provider-finops:v0\.1\.0`)
+var placeholder = regexp.MustCompile(`[a-z0-9./-]+/provider-(finops|solar):v0\.1\.0`)
 
 // writeManifests writes self-contained manifests that refer to the release's image
 // and package.
 func (b *builder) writeManifests(ctx context.Context) error {
 	for _, m := range []struct{ file, source, reference string }{
 		{"install.yaml", "cluster/install", b.imageReference()},
-		{"crossplane.yaml", "examples/crossplane/install.yaml", b.packageReference()},
+		{"crossplane.yaml", "examples/crossplane/install.yaml", b.packageReference(crossplane.Package)},
+		{"catalog-install.yaml", "cluster/install/catalog", b.imageReference()},
+		{"catalog-crossplane.yaml", "examples/crossplane/catalog", b.packageReference(crossplane.CatalogPackage)},
 		{"credentials.yaml", "examples/crossplane/credentials.yaml", ""},
 		{"tenant-isolation.yaml", "cluster/install/tenant-isolation", ""},
 		{"opencost-values.yaml", "examples/opencost/values.yaml", ""},

@@ -64,4 +64,6 @@ func (o Options) imageRepository() string { return o.Registry + "/provider-finop
 
 func (o Options) imageReference() string { return o.imageRepository() + ":" + o.Version }
 
-func (o Options) packageReference() string { return o.Registry + "/xpkg/provider-finops:" + o.Version }
+func (o Options) packageReference(pkg string) string {
+	return o.Registry + "/xpkg/" + pkg + ":" + o.Version
+}

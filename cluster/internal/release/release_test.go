@@ -1,9 +1,7 @@
 package release
 
 import (
-	"context"
 	"encoding/json"
-	"fmt"
 	"io"
 	"net/http"
 	"os"
@@ -11,12 +9,12 @@ import (
 	"runtime"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 
 	"github.com/provider-finops/provider-finops/cluster/process"
+	"github.com/provider-finops/provider-finops/cluster/registry"
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
@@ -30,7 +28,12 @@ func TestConformanceRelease(t *testing.T) {
 	for _, variable := range []string{"DOCKER_CONFIG", "HELM_CONFIG_HOME", "HELM_CACHE_HOME"} {
 		t.Setenv(variable, t.TempDir()) // Hides the user's credentials.
 	}
-	host := startRegistry(t)
+	server, err := registry.Start(t.Context(), registry.Options{Progress: t.Output()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(server.Stop)
+	host := server.Address
 	dir, err := Build(t.Context(), Options{
 		Version: "v1.2.3", Registry: host + "/team", Platforms: strings.Split(AllPlatforms, ","),
 		Root: root, Output: t.TempDir(), Push: true,
@@ -43,11 +46,13 @@ func TestConformanceRelease(t *testing.T) {
 
 	t.Run("Checksums", func(t *testing.T) {
 		want := []string{
+			"catalog-crossplane.yaml", "catalog-install.yaml",
 			"credentials.yaml", "crossplane.yaml", "install.yaml", "opencost-values.yaml", "provider-finops-1.2.3.tgz",
 			"provider-finops_1.2.3_darwin_amd64.tar.gz", "provider-finops_1.2.3_darwin_arm64.tar.gz", "provider-finops_1.2.3_image.tar",
 			"provider-finops_1.2.3_linux_amd64.tar.gz", "provider-finops_1.2.3_linux_amd64.xpkg",
 			"provider-finops_1.2.3_linux_arm64.tar.gz", "provider-finops_1.2.3_linux_arm64.xpkg",
-			"provider-finops_1.2.3_windows_amd64.zip", "tenant-isolation.yaml",
+			"provider-finops_1.2.3_windows_amd64.zip", "provider-solar_1.2.3_linux_amd64.xpkg", "provider-solar_1.2.3_linux_arm64.xpkg",
+			"tenant-isolation.yaml",
 		}
 		if diff := cmp.Diff(strings.Join(want, ": OK\n")+": OK\n", run(t, "sha256sum", "--check", "checksums.txt")); diff != "" {
 			t.Errorf("sha256sum: -want, +got:\n%s", diff)
@@ -58,6 +63,8 @@ func TestConformanceRelease(t *testing.T) {
 		run(t, "tar", "-C", bin, "-xf", "provider-finops_1.2.3_linux_"+runtime.GOARCH+".tar.gz")
 		wantText(t, run(t, filepath.Join(bin, "provider-finops"), "--version"), "v1.2.3")
 		wantText(t, run(t, filepath.Join(bin, "kubectl-finops"), "--version"), "v1.2.3")
+		wantText(t, run(t, filepath.Join(bin, "solarctl"), "--version"), "v1.2.3")
+		wantText(t, run(t, filepath.Join(bin, "kubectl-solar"), "--version"), "v1.2.3")
 		wantText(t, run(t, filepath.Join(bin, "harness"), "--help"), "e2e")
 		run(t, "tar", "-C", bin, "-xf", "provider-finops_1.2.3_darwin_arm64.tar.gz")
 		wantText(t, run(t, "go", "version", "-m", filepath.Join(bin, "kubectl-finops")), "GOOS=darwin")
@@ -65,6 +72,8 @@ func TestConformanceRelease(t *testing.T) {
 	t.Run("Manifests", func(t *testing.T) {
 		wantText(t, run(t, "cat", "install.yaml"), imageLine)
 		wantText(t, run(t, "cat", "crossplane.yaml"), "package: "+host+"/team/xpkg/provider-finops:v1.2.3")
+		wantText(t, run(t, "cat", "catalog-install.yaml"), imageLine)
+		wantText(t, run(t, "cat", "catalog-crossplane.yaml"), "package: "+host+"/team/xpkg/provider-solar:v1.2.3")
 		wantText(t, run(t, "cat", "tenant-isolation.yaml"), "kind: ValidatingAdmissionPolicyBinding")
 	})
 	t.Run("Chart", func(t *testing.T) {
@@ -85,43 +94,18 @@ func TestConformanceRelease(t *testing.T) {
 			wantText(t, run(t, "tar", "-tf", "provider-finops_1.2.3_image.tar"), layer.Hex)
 		}
 	})
-	t.Run("Package", func(t *testing.T) {
-		repository := "http://" + host + "/v2/team/xpkg/provider-finops"
-		for _, manifest := range manifests(t, repository) {
-			// Crossplane reads package.yaml from the layer with this annotation.
-			layer := manifest.Layers[len(manifest.Layers)-1]
-			wantText(t, layer.Annotations["io.crossplane.xpkg"], "base")
-			wantText(t, listLayer(t, repository, layer.Digest), "package.yaml")
-		}
-	})
-}
-
-// startRegistry starts Debian's docker-registry and returns its address.
-func startRegistry(t *testing.T) string {
-	t.Helper()
-	box, err := toolbox.Install(t.Context(), "docker-registry", t.Output())
-	if err != nil {
-		t.Fatal(err)
+	for pkg, entrypoint := range map[string]string{"provider-finops": `["/provider-finops"]`, "provider-solar": `["/provider-finops","--mode=catalog"]`} {
+		t.Run("Package/"+pkg, func(t *testing.T) {
+			repository := "http://" + host + "/v2/team/xpkg/" + pkg
+			for _, manifest := range manifests(t, repository) {
+				// Crossplane reads package.yaml from the layer with this annotation.
+				layer := manifest.Layers[len(manifest.Layers)-1]
+				wantText(t, layer.Annotations["io.crossplane.xpkg"], "base")
+				wantText(t, listLayer(t, repository, layer.Digest), "package.yaml")
+				wantText(t, string(get(t, repository+"/blobs/"+manifest.Config.Digest.String())), `"Entrypoint":`+entrypoint)
+			}
+		})
 	}
-	port, err := process.NonEphemeralPort()
-	if err != nil {
-		t.Fatal(err)
-	}
-	dir, address := t.TempDir(), fmt.Sprintf("127.0.0.1:%d", port)
-	config := filepath.Join(dir, "config.yaml")
-	if err := os.WriteFile(config, fmt.Appendf(nil, "version: 0.1\nstorage: {filesystem: {rootdirectory: %q}}\nhttp: {addr: %q}\n", dir, address), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	registry, err := process.Start(process.Spec{Name: "registry", Path: box.Path("docker-registry"), Args: []string{"serve", config}, LogDir: dir})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { registry.Stop(time.Second) })
-	ready := func(ctx context.Context) error { return process.CheckHTTP(ctx, "http://"+address+"/v2/") }
-	if err := process.WaitFor(t.Context(), "the registry", ready, registry); err != nil {
-		t.Fatal(err)
-	}
-	return address
 }
 
 // manifests checks that the release's tag is an index for both architectures and
