@@ -30,8 +30,8 @@ type set struct {
 	// links are symlinks to create to the first program.
 	links []string
 
-	// files maps directories of the module filesOf to their names in the cache entry.
-	filesOf string
+	// files maps directories of the modules filesOf to their names in the cache entry.
+	filesOf []string
 	files   map[string]string
 }
 
@@ -78,25 +78,24 @@ func (s set) build(ctx context.Context, module, dir string, progress io.Writer) 
 			return fmt.Errorf("cannot link %q: %w", link, err)
 		}
 	}
-	if err := s.copyFiles(ctx, module, dir); err != nil {
-		return err
+	for _, dependency := range s.filesOf {
+		if err := s.copyFiles(ctx, module, dependency, dir); err != nil {
+			return err
+		}
 	}
 	_, _ = fmt.Fprintf(progress, "built %s in %s\n", s.name, time.Since(began).Round(time.Second))
 	return nil
 }
 
 // copyFiles copies runtime files, so that the entry does not depend on the module cache.
-func (s set) copyFiles(ctx context.Context, module, dir string) error {
-	if s.filesOf == "" {
-		return nil
-	}
-	out, err := goCommand(ctx, module, "list", "-m", "-f", "{{.Dir}}", s.filesOf).Output()
+func (s set) copyFiles(ctx context.Context, module, dependency, dir string) error {
+	out, err := goCommand(ctx, module, "list", "-m", "-f", "{{.Dir}}", dependency).Output()
 	if err != nil {
-		return fmt.Errorf("cannot find module %q: %w", s.filesOf, err)
+		return fmt.Errorf("cannot find module %q: %w", dependency, err)
 	}
 	for from, to := range s.files {
 		if err := os.CopyFS(filepath.Join(dir, to), os.DirFS(filepath.Join(strings.TrimSpace(string(out)), from))); err != nil {
-			return fmt.Errorf("cannot copy %q of module %q: %w", from, s.filesOf, err)
+			return fmt.Errorf("cannot copy %q of module %q: %w", from, dependency, err)
 		}
 	}
 	return nil

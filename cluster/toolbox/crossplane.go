@@ -20,7 +20,7 @@ var crossplaneCore = set{
 	contents: "Crossplane; this happens once and takes about 4 minutes on 2 cores",
 	programs: []string{"github.com/crossplane/crossplane/v2/cmd/crossplane"},
 	flags:    buildFlags(crossplaneVersion + "v2.3.4"),
-	filesOf:  "github.com/crossplane/crossplane/v2",
+	filesOf:  []string{"github.com/crossplane/crossplane/v2"},
 	files:    map[string]string{"cluster/crds": CrossplaneCRDs, "cluster/charts/crossplane": CrossplaneChart},
 }
 

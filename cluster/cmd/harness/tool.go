@@ -19,7 +19,9 @@ var toolCommand = command{
 	details: `The program is unpacked from a conda-forge or Debian package into
 ${XDG_CACHE_HOME:-~/.cache}/provider-finops. No service is started. NAME is one of:
 
-  ` + strings.Join(toolbox.Installable(), "\n  "),
+  ` + strings.Join(toolbox.Installable(), "\n  ") + `
+
+In a checkout, the NAME flux builds Flux's source and kustomize controllers.`,
 	portable: true,
 	define: func(*flag.FlagSet) func(context.Context, []string) error {
 		return func(ctx context.Context, args []string) error {
@@ -28,7 +30,7 @@ ${XDG_CACHE_HOME:-~/.cache}/provider-finops. No service is started. NAME is one 
 			}
 			ctx, cancel := process.Lifetime(ctx, nil)
 			defer cancel()
-			box, err := toolbox.Install(ctx, args[0], os.Stderr)
+			box, err := installTool(ctx, args[0])
 			if err != nil {
 				return err
 			}
@@ -36,4 +38,15 @@ ${XDG_CACHE_HOME:-~/.cache}/provider-finops. No service is started. NAME is one 
 			return nil
 		}
 	},
+}
+
+func installTool(ctx context.Context, name string) (toolbox.Toolbox, error) {
+	if name != "flux" {
+		return toolbox.Install(ctx, name, os.Stderr)
+	}
+	root, err := toolbox.ProjectRoot(".")
+	if err != nil {
+		return toolbox.Toolbox{}, err
+	}
+	return toolbox.Flux(ctx, root, os.Stderr)
 }
