@@ -5,6 +5,7 @@ package billing
 
 import (
 	"context"
+	_ "embed"
 	"errors"
 	"fmt"
 	"slices"
@@ -14,6 +15,9 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 )
+
+//go:embed sql/owned.sql
+var ownedSQL string
 
 // ErrNotFound is returned for an object that does not exist or is out of scope.
 var ErrNotFound = errors.New("not found")
@@ -28,6 +32,9 @@ type Store struct {
 // A Scope limits what a Snapshot returns. The zero Scope is the whole cluster.
 type Scope struct {
 	Namespaces []string
+	// NamespaceUIDs, if set, are the current uids of Namespaces. They exclude earlier
+	// namespaces of the same names, which may have belonged to other tenants.
+	NamespaceUIDs []string
 }
 
 // All reports whether the scope is the whole cluster.
@@ -44,6 +51,8 @@ type Snapshot struct {
 	ClusterID   string
 	Aggregation string
 	Scope       Scope
+
+	owned []string // The uids of the Subscriptions in Scope.NamespaceUIDs.
 }
 
 // beginSQL prepares a transaction for large aggregations. The lock keeps retention
@@ -68,7 +77,14 @@ func (s *Store) Within(ctx context.Context, tx pgx.Tx, scope Scope) (*Snapshot, 
 	if _, err := tx.Exec(ctx, beginSQL); err != nil {
 		return nil, fmt.Errorf("cannot read the charges: %w", err)
 	}
-	return &Snapshot{Tx: tx, ClusterID: s.ClusterID, Aggregation: s.Aggregation, Scope: scope}, nil
+	snapshot := &Snapshot{Tx: tx, ClusterID: s.ClusterID, Aggregation: s.Aggregation, Scope: scope}
+	if scope.NamespaceUIDs == nil {
+		return snapshot, nil
+	}
+	owned, err := collect(ctx, snapshot, "the namespaces' Subscriptions", ownedSQL,
+		pgx.NamedArgs{"cluster_id": s.ClusterID, "namespace_uids": scope.NamespaceUIDs}, pgx.RowTo[string])
+	snapshot.owned = append([]string{}, owned...) // Nil would select all.
+	return snapshot, err
 }
 
 // Check returns an error unless the schema has this release's version and contains
@@ -80,10 +96,10 @@ func (s *Store) Check(ctx context.Context, schema string) error {
 	return postgres.RequireCluster(ctx, s.Pool, s.ClusterID)
 }
 
-// Args returns the parameters @cluster_id and @namespaces, which is NULL for the
-// whole cluster.
+// Args returns the parameters @cluster_id, @namespaces and @owned, a list of Subscription
+// uids. A query must filter by both lists. Each is NULL if the scope does not limit it.
 func (s *Snapshot) Args() pgx.NamedArgs {
-	return pgx.NamedArgs{"cluster_id": s.ClusterID, "namespaces": s.Scope.Namespaces}
+	return pgx.NamedArgs{"cluster_id": s.ClusterID, "namespaces": s.Scope.Namespaces, "owned": s.owned}
 }
 
 // collect runs a query and scans its rows. what names them in errors.

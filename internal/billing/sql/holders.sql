@@ -3,6 +3,7 @@ SELECT s.uid::text, s.namespace, s.name, max(s.id)
   FROM subscriptions AS s
  WHERE s.cluster_id = @cluster_id
    AND (@namespaces::text[] IS NULL OR s.namespace = ANY (@namespaces))
+   AND (@owned::uuid[] IS NULL OR s.uid = ANY (@owned))
    AND (s.namespace = @namespace AND s.name = @name
         OR s.uid = coalesce((SELECT r.original_uid
                                FROM subscription_restores AS r

@@ -5,6 +5,7 @@ SELECT s.uid::text, s.namespace, s.name, s.offering_namespace || '/' || s.offeri
   FROM (SELECT max(id) AS newest, min(id) FILTER (WHERE activated_at IS NOT NULL AND parent_uid IS NOT NULL) AS linked
           FROM subscriptions
          WHERE cluster_id = @cluster_id AND (@namespaces::text[] IS NULL OR namespace = ANY (@namespaces))
+           AND (@owned::uuid[] IS NULL OR uid = ANY (@owned))
          GROUP BY uid) AS ids
   JOIN subscriptions AS s ON s.cluster_id = @cluster_id AND s.id = ids.newest
   LEFT JOIN subscriptions AS linked ON linked.cluster_id = @cluster_id AND linked.id = ids.linked

@@ -8,3 +8,4 @@ SELECT s.id, s.uid::text, s.namespace, s.name, coalesce(s.tenant, ''), s.offerin
                    WHERE s.namespace_labels ? k) END
   FROM subscriptions AS s
  WHERE s.cluster_id = @cluster_id AND (@namespaces::text[] IS NULL OR s.namespace = ANY (@namespaces))
+   AND (@owned::uuid[] IS NULL OR s.uid = ANY (@owned))

@@ -1,6 +1,7 @@
 package finops
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billingapi"
 	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
 )
@@ -23,8 +25,8 @@ func newBillCommand(o *options) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "bill",
 		Short: "Show the charges and adjustments of a period, as a tree or grouped by keys",
-		Example: `  kubectl finops bill --database
-  kubectl finops bill --database --period last-month --by tenant
+		Example: `  kubectl finops bill -n acme
+  kubectl finops bill -A --period last-month --by tenant
   kubectl finops bill --database --from 2027-01 --to 2027-04 --by label:cost-center,meter -o csv`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -33,21 +35,7 @@ func newBillCommand(o *options) *cobra.Command {
 				return err
 			}
 			o.progress("Adding up " + q.Period.String())
-			var r result
-			err = o.read(cmd.Context(), func(s *billing.Snapshot) error {
-				if q.By == nil {
-					b, err := s.Bill(cmd.Context(), q)
-					r = billResult(b)
-					return err
-				}
-				b, err := s.GroupedBill(cmd.Context(), q)
-				r = groupedResult(b, q.By)
-				return err
-			})
-			if err != nil {
-				return err
-			}
-			return o.print(r)
+			return o.showBill(cmd.Context(), q)
 		},
 	}
 	flags := cmd.Flags()
@@ -58,6 +46,25 @@ func newBillCommand(o *options) *cobra.Command {
 	flags.StringVar(&f.subscription, "subscription", "", "Show only this `SUBSCRIPTION` (uid or NAMESPACE/NAME) and its descendants")
 	flags.BoolVar(&f.finalOnly, "final-only", false, "Leave out charges that may still change")
 	return cmd
+}
+
+func (o *options) showBill(ctx context.Context, q billing.Query) error {
+	reports, err := o.reports(ctx, q.Subscription)
+	if err != nil {
+		return err
+	}
+	if q.By == nil {
+		b, err := reports.Bill(ctx, q)
+		if err != nil {
+			return err
+		}
+		return o.print(billResult(b))
+	}
+	groups, err := reports.Groups(ctx, q)
+	if err != nil {
+		return err
+	}
+	return o.print(groupedResult(groups, q.By))
 }
 
 func (f billFlags) query(given func(flag string) bool, now time.Time) (q billing.Query, err error) {
@@ -121,14 +128,14 @@ func billResult(b billing.Bill) result {
 }
 
 // groupedResult formats a bill with one row per combination of the --by keys.
-func groupedResult(b billing.GroupedBill, keys []bill.Key) result {
-	groups := b.Items.Groups()
+func groupedResult(b billingapi.Groups, keys []bill.Key) result {
+	groups := b.Items
 	return result{
 		value: listDocument[bill.Group]{head: b.Summary, items: groups},
 		table: withSummary(b.Summary, func(w io.Writer) {
 			keyTable(keys, "AMOUNT").Stream(w, func(row func(...any)) {
 				for g := range groups {
-					row(append(keyLabels(keys, g.Keys, b.Items.Name(g.Keys[bill.BySubscription])), g.Total)...)
+					row(append(keyLabels(keys, g.Keys, b.Name(g.Keys[bill.BySubscription])), g.Total)...)
 				}
 				row(append(totalLabel(len(keys)), b.Total)...)
 			})

@@ -33,25 +33,15 @@ func (o *options) store(ctx context.Context) (*billing.Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Earlier releases did not trim white space from variables, so the cluster's rows may
-	// be under several spellings of its schema or ID.
-	use, unused, err := postgres.Locate(ctx, s.Database)
-	if err != nil {
-		return nil, err
-	}
+	store, unused, err := billing.Open(ctx, &s.Database, s.Aggregation)
+	use := postgres.Location{Schema: s.Database.Schema, ClusterID: s.Database.Owner.ClusterID}
 	for _, other := range unused {
 		o.warnf("using %s; this cluster also has rows under %s, which may charge the same hours: invoice each hour from only one", use, other)
 	}
-	s.Database.Schema, s.ClusterID, s.OtherLedgers = use.Schema, use.ClusterID, unused
-	pool, err := postgres.NewPool(ctx, s.Database)
 	if err != nil {
 		return nil, err
 	}
-	store := &billing.Store{Pool: pool, ClusterID: use.ClusterID, Aggregation: s.Aggregation}
-	if err := store.Check(ctx, use.Schema); err != nil {
-		postgres.Close(ctx, pool)
-		return nil, err
-	}
+	s.ClusterID, s.OtherLedgers = use.ClusterID, unused
 	o.opened, o.located = store, s
 	return store, nil
 }

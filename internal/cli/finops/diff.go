@@ -7,7 +7,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
 )
 
@@ -18,7 +17,7 @@ func newDiffCommand(o *options) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "diff PERIOD PERIOD", //nolint:dupword // Two arguments.
 		Short: "Compare the bills of two periods",
-		Example: `  kubectl finops diff --database 2027-01 2027-02
+		Example: `  kubectl finops diff 2027-01 2027-02
   kubectl finops diff --database 2027-01-14 2027-01-15 --by namespace`,
 		Args: cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -33,11 +32,11 @@ func newDiffCommand(o *options) *cobra.Command {
 				}
 			}
 			o.progress("Adding up both periods")
-			var diff bill.Diff
-			err = o.read(cmd.Context(), func(s *billing.Snapshot) (err error) {
-				diff, err = s.Diff(cmd.Context(), periods[0], periods[1], keys)
+			reports, err := o.reports(cmd.Context())
+			if err != nil {
 				return err
-			})
+			}
+			diff, err := reports.Diff(cmd.Context(), periods[0], periods[1], keys)
 			if err != nil {
 				return err
 			}

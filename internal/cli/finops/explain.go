@@ -7,7 +7,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
 	"github.com/provider-finops/provider-finops/internal/billing/explain"
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
 	"github.com/provider-finops/provider-finops/internal/finops/charge"
@@ -20,9 +19,9 @@ func newExplainCommand(o *options) *cobra.Command {
 		Short: "Show how the charges of a Subscription were computed",
 		Long: `List the charges of a Subscription. For an hour, also show how each was computed.
 
-With -n, the output omits PriceBook rates, margins, cluster totals and the names of
-workloads in other namespaces.`,
-		Example: `  kubectl finops explain --database acme/acme-platform 2027-01
+Unless all namespaces are selected, the output omits PriceBook rates, margins, cluster
+totals and the names of workloads in other namespaces.`,
+		Example: `  kubectl finops explain acme/acme-platform 2027-01
   kubectl finops explain --database acme/acme-platform 2027-01-15T09 cpuHour`,
 		Args: cobra.RangeArgs(2, 3),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -31,11 +30,11 @@ workloads in other namespaces.`,
 				return err
 			}
 			o.progress("Reading the charges")
-			var r explain.Report
-			err = o.read(cmd.Context(), func(s *billing.Snapshot) (err error) {
-				r, err = explain.Build(cmd.Context(), s, q)
+			reports, err := o.reports(cmd.Context(), q.Subscription)
+			if err != nil {
 				return err
-			})
+			}
+			r, err := reports.Explain(cmd.Context(), q)
 			if err != nil {
 				return err
 			}

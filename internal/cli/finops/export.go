@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
 	"github.com/provider-finops/provider-finops/internal/billing/export"
+	"github.com/provider-finops/provider-finops/internal/billingapi"
 	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
 	"github.com/provider-finops/provider-finops/internal/finops/focus"
@@ -30,7 +30,7 @@ func newExportCommand(o *options) *cobra.Command {
 		Long: `Export a month in the format of the FinOps Open Cost and Usage Specification (FOCUS).
 
 The export holds what the month's statements hold or, while it is open, would hold.`,
-		Example: `  kubectl finops export --database --period last-month > costs.csv
+		Example: `  kubectl finops export --period last-month > costs.csv
   kubectl finops export --database --period 2027-01 -n acme --format parquet --file acme.parquet`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
@@ -73,16 +73,22 @@ func (o *options) export(ctx context.Context, q export.Request, file string) err
 			o.progress("Exporting " + q.Month.String())
 		}
 		defer o.stopProgress()
-		return o.read(ctx, func(s *billing.Snapshot) (err error) {
-			rows, err = export.Write(ctx, s, q, w)
+		reports, err := o.reports(ctx)
+		if err != nil {
 			return err
-		})
+		}
+		rows, err = reports.Export(ctx, q, w)
+		return err
 	}
 	if file == stdoutPath {
 		return write(o.Stdout)
 	}
 	if err := writeFileAtomically(file, write); err != nil {
 		return err
+	}
+	if rows == billingapi.UnknownRows {
+		fmt.Fprintf(o.Stderr, "Wrote %s.\n", plugin.Printable(file))
+		return nil
 	}
 	fmt.Fprintf(o.Stderr, "Wrote %s (rows: %d).\n", plugin.Printable(file), rows)
 	return nil

@@ -8,7 +8,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
 	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
 	"github.com/provider-finops/provider-finops/internal/finops/gate"
@@ -21,18 +20,15 @@ func newImpactCommand(o *options) *cobra.Command {
 	return &cobra.Command{
 		Use:     "impact SUBSCRIPTION...",
 		Short:   "Preview which Subscriptions a deletion would deactivate, and their closing fees",
-		Example: "  kubectl finops impact --database acme/acme-platform",
+		Example: "  kubectl finops impact acme/acme-platform",
 		Args:    cobra.MatchAll(cobra.MinimumNArgs(1), subscriptionArgs),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.progress("Reading Subscriptions")
-			var impact inspect.Impact
-			err := o.read(cmd.Context(), func(s *billing.Snapshot) error {
-				cluster, err := o.cluster()
-				if err == nil {
-					impact, err = inspect.PreviewDeletion(cmd.Context(), cluster, s, o.now(), args)
-				}
+			reports, err := o.reports(cmd.Context(), args...)
+			if err != nil {
 				return err
-			})
+			}
+			impact, err := reports.Impact(cmd.Context(), args)
 			if err != nil {
 				return err
 			}

@@ -39,7 +39,7 @@ func (o *options) addFlags(root *cobra.Command) {
 	flags.BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "Show all namespaces (the default with --database)")
 	flags.StringVarP(&o.output, "output", "o", outputTable, "Output `FORMAT`: table, json, yaml or csv")
 	flags.DurationVar(&o.clockOffset, "clock-offset", 0, "Offset added to the clock, as on the provider; for tests only")
-	flags.BoolVar(&o.database, "database", false, "Connect to the PostgreSQL database in POSTGRES_CONNECTION_STRING")
+	flags.BoolVar(&o.database, "database", false, "Connect to the PostgreSQL database in POSTGRES_CONNECTION_STRING instead of the billing API")
 }
 
 func (o *options) validate(cmd *cobra.Command) error {

@@ -24,6 +24,8 @@ func wantText(t *testing.T, want, in string) {
 }
 
 func TestUsageErrorsShowTheFix(t *testing.T) {
+	t.Setenv("KUBECONFIG", os.DevNull)
+	t.Setenv("KUBERNETES_SERVICE_HOST", "")
 	for args, want := range map[string]string{
 		"bill":                             "add --database",
 		"impact a/b":                       "add --database",

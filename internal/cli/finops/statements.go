@@ -11,7 +11,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
 	"github.com/provider-finops/provider-finops/internal/finops/statement"
@@ -24,7 +23,7 @@ func newStatementsCommand(o *options) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "statements [NUMBER]",
 		Short: "List the statements of closed months, or show one with its lines",
-		Example: `  kubectl finops statements --database --period 2027-01
+		Example: `  kubectl finops statements --period 2027-01
   kubectl finops statements --database default-000001`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
@@ -47,21 +46,18 @@ func newStatementsCommand(o *options) *cobra.Command {
 }
 
 func (o *options) listStatements(ctx context.Context, filter statements.Filter) error {
-	var all []statement.Statement
-	err := o.read(ctx, func(snap *billing.Snapshot) error {
-		last, err := statements.LastClosed(ctx, snap)
-		if err != nil {
-			return err
-		}
-		if filter.Month.To.After(last.To) {
-			o.warnf("%s is not closed; preview its statements with close --dry-run", filter.Month)
-		}
-		all, err = statements.List(ctx, snap, filter)
-		return err
-	})
+	reports, err := o.reports(ctx)
 	if err != nil {
 		return err
 	}
+	list, err := reports.Statements(ctx, filter)
+	if err != nil {
+		return err
+	}
+	if !filter.Month.To.IsZero() && filter.Month.String() > string(list.LastClosed) {
+		o.warnf("%s is not closed; preview its statements with close --dry-run", filter.Month)
+	}
+	all := list.Statements
 	r := result{
 		value: map[string]any{"statements": all},
 		csv:   func(w *csvWriter) { writeStatementRecords(w, all) },

@@ -4,5 +4,6 @@ SELECT uid::text,
        coalesce(late.first_hour, @from), @to::timestamptz - interval '1 hour'
   FROM (SELECT DISTINCT uid
           FROM subscriptions
-         WHERE cluster_id = @cluster_id AND (@namespaces::text[] IS NULL OR namespace = ANY (@namespaces))) AS s
+         WHERE cluster_id = @cluster_id AND (@namespaces::text[] IS NULL OR namespace = ANY (@namespaces))
+           AND (@owned::uuid[] IS NULL OR uid = ANY (@owned))) AS s
   LEFT JOIN unnest(@late_uids::text[]::uuid[], @late_first::timestamptz[]) AS late (uid, first_hour) USING (uid)

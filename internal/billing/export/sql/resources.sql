@@ -51,6 +51,7 @@ WITH billed AS NOT MATERIALIZED (
       FROM adjustments AS a
       JOIN subscriptions AS v ON v.cluster_id = a.cluster_id AND v.id = a.subscription_version_id
      WHERE a.cluster_id = @cluster_id AND a.billing_period = @from AND (@namespaces::text[] IS NULL OR v.namespace = ANY (@namespaces))
+       AND (@owned::uuid[] IS NULL OR v.uid = ANY (@owned))
 ), records (uid, record) AS (
     SELECT uid, json_build_object('version', json_build_object(
                'id', id, 'namespace', namespace, 'name', name, 'offering', offering_namespace || '/' || offering_name,
@@ -67,7 +68,7 @@ WITH billed AS NOT MATERIALIZED (
                'serial', serial, 'line', line, 'version', subscription_version_id, 'period', period, 'meter', meter,
                'adjustment', adjustment_id, 'exact', exact_micros, 'amount', amount_micros))
       FROM statement_lines
-     WHERE cluster_id = @cluster_id AND serial = ANY (@serials::bigint[])
+     WHERE cluster_id = @cluster_id AND serial = ANY (@serials::bigint[]) AND (@owned::uuid[] IS NULL OR subscription_uid = ANY (@owned))
 )
 SELECT CASE WHEN coalesce(nullif(c.currency, 'XXX'), @assumed_currency::text, 'XXX') <> 'XXX' THEN c.uid END AS uid, NULL AS record,
        c.subscription_version_id, o.uid, c.start, c.charge_source, coalesce(nullif(c.currency, 'XXX'), @assumed_currency::text, 'XXX'),

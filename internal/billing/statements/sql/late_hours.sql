@@ -2,7 +2,8 @@
 SELECT s.uid::text, late.first_hour, late.last_hour
   FROM (SELECT DISTINCT uid
           FROM subscriptions
-         WHERE cluster_id = @cluster_id AND (@namespaces::text[] IS NULL OR namespace = ANY (@namespaces))) AS s
+         WHERE cluster_id = @cluster_id AND (@namespaces::text[] IS NULL OR namespace = ANY (@namespaces))
+           AND (@owned::uuid[] IS NULL OR uid = ANY (@owned))) AS s
   LEFT JOIN (SELECT subscription_uid, max(last_hour) AS cutoff
                FROM billing_cutoffs
               WHERE cluster_id = @cluster_id

@@ -4,6 +4,10 @@ SELECT s.serial, s.number, to_char(s.period, 'YYYY-MM'), p.closed_at, p.issuer, 
   JOIN billing_periods AS p USING (cluster_id, period)
  WHERE s.cluster_id = @cluster_id
    AND (@namespaces::text[] IS NULL OR s.namespace = ANY (@namespaces))
+   -- The lines decide: a statement's own namespace uid is absent or outdated after an upgrade or a restore.
+   AND (@owned::uuid[] IS NULL
+        OR NOT EXISTS (SELECT FROM statement_lines AS l
+                        WHERE l.cluster_id = s.cluster_id AND l.serial = s.serial AND l.subscription_uid <> ALL (@owned)))
    AND (@number = '' OR s.number = @number)
    AND (@all_months OR s.period = @period)
  ORDER BY s.serial

@@ -1,0 +1,80 @@
+package finops
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"sync"
+
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billingapi"
+	"github.com/provider-finops/provider-finops/internal/finops/bill"
+)
+
+// reports returns the database with --database, and otherwise the billing API. Without
+// -n and -A, the API is asked for the namespaces that the given Subscriptions name, or
+// else for that of the kubeconfig's context.
+func (o *options) reports(ctx context.Context, subscriptions ...string) (billingapi.Reports, error) {
+	if o.database {
+		store, err := o.store(ctx)
+		return billingapi.Database{Store: store, Scope: o.scope(), Cluster: o.cluster, Now: o.now()}, err
+	}
+	config, err := o.apiConfig()
+	if err != nil {
+		return nil, err
+	}
+	if len(subscriptions) == 0 {
+		subscriptions = []string{""}
+	}
+	var namespaces []string
+	for _, subscription := range subscriptions {
+		ref, _ := bill.ParseReference(subscription) // It is valid or empty.
+		scope, err := o.objectScope(ref.Namespace)
+		if err != nil {
+			return nil, err
+		}
+		namespaces = append(namespaces, scope.Namespaces...)
+	}
+	slices.Sort(namespaces)
+	return billingapi.NewClient(config, slices.Compact(namespaces))
+}
+
+// apiHandler serves the GET requests under billingapi.Prefix with the user's access:
+// from the database with --database, and otherwise through the kubeconfig. It does not
+// authenticate its callers. Requests without a namespace get the scope of -n and -A.
+func (o *options) apiHandler(ctx context.Context) (http.Handler, error) {
+	if o.database {
+		store, err := o.store(ctx)
+		return billingapi.DefaultNamespaces(o.scope().Namespaces, &billingapi.Handler{
+			Store:   func(context.Context) (*billing.Store, error) { return store, nil },
+			Cluster: sync.OnceValues(o.cluster), Now: o.now,
+		}), err
+	}
+	config, err := o.apiConfig()
+	if err != nil {
+		return nil, err
+	}
+	api, err := billingapi.NewClient(config, nil)
+	if err != nil {
+		return nil, err
+	}
+	scope, err := o.objectScope("")
+	return billingapi.DefaultNamespaces(scope.Namespaces, api.Proxy()), err
+}
+
+// apiConfig loads the kubeconfig. Without one, client-go would try localhost:8080.
+func (o *options) apiConfig() (*rest.Config, error) {
+	config, err := o.kube.ToRESTConfig()
+	if err != nil {
+		return nil, fmt.Errorf("cannot load the kubeconfig: %w", err)
+	}
+	raw, _ := o.kube.ToRawKubeConfigLoader().RawConfig() // It has just been loaded.
+	if len(raw.Clusters) == 0 && *o.kube.APIServer == "" && config.Host == clientcmd.ClusterDefaults.Server {
+		return nil, bill.Invalidf("no cluster is configured: set KUBECONFIG, or add --database and set POSTGRES_CONNECTION_STRING")
+	}
+	return config, nil
+}
