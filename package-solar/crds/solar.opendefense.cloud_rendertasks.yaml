@@ -157,11 +157,12 @@ spec:
                 - message: RenderTask is immutable
                   rule: self == oldSelf
               plainHTTP:
-                description: PlainHTTP disables TLS.
+                description: PlainHTTP has no effect. The Target's render Registry
+                  decides whether TLS is used.
                 type: boolean
               pushSecretRef:
-                description: PushSecretRef is the Secret with the credentials of the
-                  destination.
+                description: PushSecretRef has no effect. The Target's render Registry
+                  provides the credentials.
                 properties:
                   name:
                     description: Name is the name of the object.
@@ -250,6 +251,10 @@ spec:
                     format: int64
                     type: integer
                 type: object
+              chartDigest:
+                description: ChartDigest is the digest of the copy of a chart that
+                  was stored as a local blob.
+                type: string
               chartURL:
                 description: ChartURL is the oci:// URL of the artifact.
                 type: string
@@ -340,6 +345,25 @@ spec:
                     description: Named is true if any object names a namespace.
                     type: boolean
                 type: object
+              registryRef:
+                description: |-
+                  RegistryRef is the destination Registry. It lets the controller delete the artifact
+                  after the Target has changed.
+                properties:
+                  name:
+                    description: Name is the name of the object.
+                    maxLength: 253
+                    minLength: 1
+                    type: string
+                  namespace:
+                    description: Namespace defaults to the namespace of the referring
+                      object.
+                    maxLength: 63
+                    type: string
+                required:
+                - name
+                type: object
+                x-kubernetes-map-type: atomic
             type: object
         required:
         - spec

@@ -46,11 +46,11 @@ type RenderTaskSpec struct {
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="RenderTask is immutable"
 	Tag string `json:"tag"`
 
-	// PushSecretRef is the Secret with the credentials of the destination.
+	// PushSecretRef has no effect. The Target's render Registry provides the credentials.
 	// +optional
 	PushSecretRef *LocalObjectReference `json:"pushSecretRef,omitempty"`
 
-	// PlainHTTP disables TLS.
+	// PlainHTTP has no effect. The Target's render Registry decides whether TLS is used.
 	// +optional
 	PlainHTTP bool `json:"plainHTTP,omitempty"`
 
@@ -83,6 +83,15 @@ type RenderTaskStatus struct {
 	// Artifact is the pushed artifact.
 	// +optional
 	Artifact *RenderedArtifact `json:"artifact,omitempty"`
+
+	// ChartDigest is the digest of the copy of a chart that was stored as a local blob.
+	// +optional
+	ChartDigest string `json:"chartDigest,omitempty"`
+
+	// RegistryRef is the destination Registry. It lets the controller delete the artifact
+	// after the Target has changed.
+	// +optional
+	RegistryRef *ObjectReference `json:"registryRef,omitempty"`
 
 	// Namespaces describes the namespaces in the source manifests.
 	// +optional

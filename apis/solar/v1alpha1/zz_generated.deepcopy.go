@@ -1438,6 +1438,11 @@ func (in *RenderTaskStatus) DeepCopyInto(out *RenderTaskStatus) {
 		*out = new(RenderedArtifact)
 		**out = **in
 	}
+	if in.RegistryRef != nil {
+		in, out := &in.RegistryRef, &out.RegistryRef
+		*out = new(ObjectReference)
+		**out = **in
+	}
 	if in.Namespaces != nil {
 		in, out := &in.Namespaces, &out.Namespaces
 		*out = new(RenderedNamespaces)

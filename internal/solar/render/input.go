@@ -53,6 +53,11 @@ type Helm struct {
 	ValuesTemplate string `json:"valuesTemplate,omitempty"`
 }
 
+// CopiesChart reports whether rendering produces a chart for Helm.Repository.
+func (in Input) CopiesChart() bool {
+	return in.Entrypoint.Type == entry.Helm && in.Entrypoint.LocalBlob
+}
+
 // Canonical returns the canonical JSON of the input, and its hash as sha256:<hex>.
 func (in Input) Canonical() (data []byte, hash string, err error) {
 	if data, err = artifact.JSON(in); err != nil {
