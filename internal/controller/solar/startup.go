@@ -36,17 +36,15 @@ var kinds = []string{
 // If an aggregated API server owns the catalog's API group, it returns an error,
 // or stops the manager when that happens later.
 func SetupWhenServed(ctx context.Context, mgr ctrl.Manager, o options.Options) error {
-	s := &startup{mgr: mgr, options: o, setup: Setup, apiServiceInterval: apiServiceInterval}
+	s := &startup{mgr: mgr, options: o}
 	return s.register(ctx)
 }
 
 // startup is the runnable behind SetupWhenServed. It polls API discovery, which,
 // unlike a watch on CRDs, needs no permission.
 type startup struct {
-	mgr                ctrl.Manager
-	options            options.Options
-	setup              func(ctrl.Manager, options.Options) error
-	apiServiceInterval time.Duration
+	mgr     ctrl.Manager
+	options options.Options
 
 	discovery *discovery.DiscoveryClient
 	missing   []string // Kinds that were not served at the last check.
@@ -61,7 +59,7 @@ func (s *startup) register(ctx context.Context) (err error) {
 		return err
 	}
 	if len(s.missing) == 0 {
-		if err := s.setup(s.mgr, s.options); err != nil {
+		if err := Setup(s.mgr, s.options); err != nil { //nolint:contextcheck // The controllers outlive this call.
 			return err
 		}
 	}
@@ -90,12 +88,12 @@ func (s *startup) run(ctx context.Context) error {
 			return err
 		}
 		s.options.Logger.Info("all catalog kinds are served, starting the controllers")
-		if err := s.setup(s.mgr, s.options); err != nil {
+		if err := Setup(s.mgr, s.options); err != nil { //nolint:contextcheck // The controllers outlive this call.
 			return err
 		}
 	}
 
-	return wait.PollUntilContextCancel(ctx, s.apiServiceInterval, false, func(ctx context.Context) (bool, error) {
+	return wait.PollUntilContextCancel(ctx, min(apiServiceInterval, s.options.Poll), false, func(ctx context.Context) (bool, error) {
 		return false, s.onlyFatal(checkAPIService(ctx, s.discovery.RESTClient()))
 	})
 }

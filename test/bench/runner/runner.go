@@ -27,22 +27,27 @@ type Runner struct {
 // New builds the provider from the working directory. name identifies the
 // temporary directory.
 func New(ctx context.Context, env *bench.Env, name string) (*Runner, error) {
-	return newRunner(ctx, env, name, "provider-finops", "./cmd/provider")
+	return NewFrom(ctx, env, name, ".")
+}
+
+// NewFrom is like [New] for the source tree in another directory.
+func NewFrom(ctx context.Context, env *bench.Env, name, source string) (*Runner, error) {
+	return newRunner(ctx, env, name, source, "provider-finops", "./cmd/provider")
 }
 
 // NewPlugin is like [New] for the kubectl plugin.
 func NewPlugin(ctx context.Context, env *bench.Env, name string) (*Runner, error) {
-	return newRunner(ctx, env, name, "kubectl-finops", "./cmd/kubectl-finops")
+	return newRunner(ctx, env, name, ".", "kubectl-finops", "./cmd/kubectl-finops")
 }
 
-func newRunner(ctx context.Context, env *bench.Env, name, binary, pkg string) (*Runner, error) {
+func newRunner(ctx context.Context, env *bench.Env, name, source, binary, pkg string) (*Runner, error) {
 	dir, err := os.MkdirTemp("", "bench-"+name+"-")
 	if err != nil {
 		return nil, fmt.Errorf("cannot create a temporary directory: %w", err)
 	}
 	r := &Runner{Env: env, Dir: dir, binary: filepath.Join(dir, binary)}
-	build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags=-s -w", "-o", r.binary, pkg) //nolint:gosec // The arguments are not user input.
-	build.Env = append(os.Environ(), "CGO_ENABLED=0")                                                    // As in the released image.
+	build := exec.CommandContext(ctx, "go", "build", "-C", source, "-trimpath", "-ldflags=-s -w", "-o", r.binary, pkg) //nolint:gosec // The arguments are not user input.
+	build.Env = append(os.Environ(), "CGO_ENABLED=0")                                                                  // As in the released image.
 	if out, err := build.CombinedOutput(); err != nil {
 		r.Close()
 		return nil, fmt.Errorf("cannot build %s: %w\n%s", pkg, err, out)
