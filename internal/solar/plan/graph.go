@@ -151,6 +151,10 @@ func (g *graph) slot(key slotKey) *slot {
 		if s.floor == nil || forward(s.floor.Version, n.Version) {
 			s.floor = n
 		}
+		if same != nil && n.Instance != "" {
+			// Only one of the two could keep its name, and Flux would uninstall the other.
+			g.fail(s, fmt.Sprintf("%s cannot become cluster-wide: both Release %s and a cluster-wide component already have an installation of it", n.Component, n.Instance))
+		}
 		if s.predecessor == nil || n.Instance != "" {
 			s.predecessor = n
 		}

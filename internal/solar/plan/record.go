@@ -19,6 +19,8 @@ type Record struct {
 	TargetUID string    `json:"targetUID"`
 	Sequence  int64     `json:"sequence"` // Counts the indexes of a Target.
 	PushedAt  time.Time `json:"pushedAt"`
+	// Settings identifies what shaped the index besides the plan, such as the Flux namespace.
+	Settings string `json:"settings"`
 }
 
 // Encode returns the same bytes for equal records.
