@@ -4,9 +4,8 @@ import (
 	"bytes"
 	"fmt"
 	"io"
-	"strings"
 	"unicode"
-	"unicode/utf16"
+	"unicode/utf8"
 
 	"sigs.k8s.io/yaml"
 
@@ -34,27 +33,28 @@ func (o *options) print(value any, table func(w io.Writer)) error {
 	return nil
 }
 
-// encode also escapes the control characters above ASCII. encoding/json keeps them, some
-// terminals execute them, and the conversion to YAML rejects them.
 func encode(out *bytes.Buffer, value any, asYAML bool) error {
-	var text strings.Builder
-	if err := plugin.WriteJSON(&text, value); err != nil {
-		return err
+	err := plugin.WriteJSON(out, value)
+	text := out.Bytes()
+	if err == nil && asYAML {
+		text, err = yaml.JSONToYAML(escape(text)) // It rejects some unescaped characters.
 	}
-	for _, r := range text.String() {
-		if r == '\n' || unicode.IsGraphic(r) || utf16.RuneLen(r) > 1 {
-			out.WriteRune(r)
+	out.Reset()
+	out.Write(escape(text))
+	return err
+}
+
+// escape replaces the control and formatting characters above ASCII, which the JSON and
+// YAML encoders keep and which terminals may act on.
+func escape(text []byte) (safe []byte) {
+	for _, r := range string(text) {
+		if r == '\n' || unicode.IsGraphic(r) {
+			safe = utf8.AppendRune(safe, r)
 		} else {
-			fmt.Fprintf(out, `\u%04x`, r)
+			safe = fmt.Appendf(safe, `\u%04x`, min(r, unicode.ReplacementChar)) // The escape has only four digits.
 		}
 	}
-	if !asYAML {
-		return nil
-	}
-	converted, err := yaml.JSONToYAML(out.Bytes())
-	out.Reset()
-	out.Write(converted)
-	return err
+	return safe
 }
 
 func newTable(header ...any) *plugin.Table {

@@ -36,23 +36,18 @@ func pushCommand(o *options) *cobra.Command {
 		Example: "  solarctl package push examples/catalog/base --registry registry.example.com/components",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, paths []string) error {
-			l, err := parseLocation(destination)
-			if err != nil {
-				return fmt.Errorf("invalid --registry: %w", err)
-			}
 			if connection.passwordStdin && slices.Contains(paths, "-") {
 				return errors.New("standard input cannot hold both the password and the components: name a file")
+			}
+			registry, err := connection.open(cmd.Context(), o.Environment, destination)
+			if err != nil {
+				return err
 			}
 			artifacts, err := o.build(paths, build)
 			if err != nil {
 				return err
 			}
-			registry, err := connection.connect(cmd.Context(), o.Environment, l)
-			if err != nil {
-				return err
-			}
-			defer registry.Close()
-			results, err := push(cmd.Context(), registry, l.subPath, artifacts, force)
+			results, err := push(cmd.Context(), registry.Client, registry.SubPath, artifacts, force)
 			if err != nil {
 				return err
 			}

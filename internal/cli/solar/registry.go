@@ -14,7 +14,10 @@ import (
 	"oras.land/oras-go/v2/registry/remote/auth"
 	"oras.land/oras-go/v2/registry/remote/credentials"
 
+	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/clients/oci"
+	"github.com/provider-finops/provider-finops/internal/inventory"
+	"github.com/provider-finops/provider-finops/internal/solar/entry"
 )
 
 // A location is a registry and the repository prefix of its components.
@@ -53,16 +56,47 @@ func (f *registryFlags) add(cmd *cobra.Command) {
 	cmd.MarkFlagsRequiredTogether("username", "password-stdin")
 }
 
-// connect returns a client that the caller must close. It sends no request.
-func (f *registryFlags) connect(ctx context.Context, env Environment, l location) (_ *oci.Client, err error) {
-	config := oci.Config{Host: l.host, PlainHTTP: f.plainHTTP || l.plainHTTP}
+// open returns a client for a registry on the command line. It sends no request.
+func (f *registryFlags) open(ctx context.Context, env Environment, text string) (inventory.Registry, error) {
+	l, err := parseLocation(text)
+	if err != nil {
+		return inventory.Registry{}, err
+	}
+	r := inventory.Registry{Options: entry.Options{Host: l.host, PlainHTTP: f.plainHTTP || l.plainHTTP}, SubPath: l.subPath}
+	credential, err := f.credential(ctx, env, l.host)
+	if err == nil {
+		r.Client, err = f.newClient(oci.Config{Host: r.Host, PlainHTTP: r.PlainHTTP, Credential: credential})
+	}
+	return r, err
+}
+
+// openObjects returns clients for Registry objects, with the user's own credentials. Others
+// may have written the objects, so plainHTTP alone does not send a password without TLS.
+func (f *registryFlags) openObjects(ctx context.Context, env Environment, objects []v1alpha1.Registry) (registries []inventory.Registry, err error) {
+	for _, obj := range objects {
+		r := inventory.Registry{Options: entry.Options{Host: obj.Spec.Hostname, Aliases: obj.Spec.Aliases}}
+		config := oci.Config{Host: r.Host, PlainHTTP: obj.Spec.PlainHTTP, CABundle: []byte(obj.Spec.CABundle)}
+		if !config.PlainHTTP || f.plainHTTP {
+			config.Credential, err = dockerCredential(ctx, env, r.Host)
+		}
+		if err == nil {
+			r.Client, err = f.newClient(config)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("cannot use Registry %s/%s: %w", obj.Namespace, obj.Name, err)
+		}
+		registries = append(registries, r)
+	}
+	return registries, nil
+}
+
+func (f *registryFlags) newClient(config oci.Config) (*oci.Client, error) {
 	if f.caFile != "" {
-		if config.CABundle, err = os.ReadFile(f.caFile); err != nil {
+		bundle, err := os.ReadFile(f.caFile)
+		if err != nil {
 			return nil, fmt.Errorf("--ca-file: %w", err)
 		}
-	}
-	if config.Credential, err = f.credential(ctx, env, l.host); err != nil {
-		return nil, err
+		config.CABundle = fmt.Appendf(config.CABundle, "\n%s", bundle)
 	}
 	return oci.New(config)
 }

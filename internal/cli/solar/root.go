@@ -13,8 +13,10 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/version"
@@ -43,6 +45,7 @@ type options struct {
 	Environment
 
 	kube      *genericclioptions.ConfigFlags
+	cluster   client.Reader // Set by connect.
 	namespace string
 	output    string
 	parsed    bool // Until it is set, every error is a usage error.
@@ -56,6 +59,9 @@ func Run(ctx context.Context, argv []string, env Environment) int {
 	cmd, err := root.ExecuteContextC(ctx)
 	if err == nil {
 		return 0
+	}
+	if meta.IsNoMatchError(err) {
+		err = fmt.Errorf("%w\nThe catalog is not installed in this cluster; check --context", err)
 	}
 	plugin.PrintError(o.Stderr, err)
 	if errors.As(err, new(findingsError)) {
@@ -91,7 +97,9 @@ func newRootCommand(o *options, program string) *cobra.Command {
 	root.PersistentFlags().StringVarP(&o.output, "output", "o", outputTable, "Output `FORMAT`: table, json or yaml")
 	root.AddCommand(
 		group("package", "Publish component versions", pushCommand(o)),
-		versionCommand(o),
+		group("artifact", "List what to transfer", artifactListCommand(o)),
+		group("target", "Connect a cluster", bootstrapCommand(o)),
+		treeCommand(o), explainCommand(o), lintCommand(o), versionCommand(o),
 	)
 	return root
 }

@@ -73,7 +73,7 @@ func TestUsageErrors(t *testing.T) {
 		"kubectl-solar package push .":                          "See 'kubectl solar package push --help'",
 		"solarctl version -o sarif":                             "use one of table, json, yaml",
 		"solarctl version --namespace=":                         "invalid --namespace",
-		"solarctl package push . --registry u:secret@127.0.0.1": "invalid --registry",
+		"solarctl package push . --registry u:secret@127.0.0.1": "a registry must have the form",
 	} {
 		got := shell{}.run(t, exitFailed, line)
 		wantText(t, got, want)
