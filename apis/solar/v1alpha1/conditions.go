@@ -84,6 +84,7 @@ const (
 const (
 	ReasonBound            = "Bound"
 	ReasonNoMatch          = "NoMatch"
+	ReasonInvalidSelector  = "InvalidSelector"
 	ReasonTargetNotFound   = "TargetNotFound"
 	ReasonRegistryNotFound = "RegistryNotFound"
 	ReasonReleaseNotFound  = "ReleaseNotFound"
@@ -126,6 +127,7 @@ const (
 	ReasonDryRun                 = "DryRun"
 	ReasonWaitingForTarget       = "WaitingForTarget"
 	ReasonGated                  = "Gated"
+	ReasonWaitingForHealth       = "WaitingForHealth"
 )
 
 // Reasons of Profiles.
@@ -133,6 +135,7 @@ const (
 	ReasonComplete       = "Complete"
 	ReasonWaitingForWave = "WaitingForWave"
 	ReasonPaused         = "Paused"
+	ReasonLayerMismatch  = "LayerMismatch"
 )
 
 // Reasons of RenderTasks.

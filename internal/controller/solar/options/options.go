@@ -5,7 +5,10 @@ package options
 import (
 	"time"
 
+	"k8s.io/utils/clock"
+
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
+	"github.com/provider-finops/provider-finops/internal/preflight"
 	"github.com/provider-finops/provider-finops/internal/registries"
 	"github.com/provider-finops/provider-finops/internal/solar/resolve"
 )
@@ -17,6 +20,9 @@ type Options struct {
 	// Registries has the clients of Registry objects. It needs a manager, so it is set
 	// when the controllers are set up.
 	Registries *registries.Pool
+
+	// Preflight caches which artifacts exist in the registries.
+	Preflight *preflight.Checker
 
 	// Scans tracks the running registry scans.
 	Scans *registries.Scans
@@ -76,6 +82,7 @@ type Options struct {
 // reconciler.Options.
 func Default() Options {
 	return Options{
+		Preflight:             preflight.New(clock.RealClock{}),
 		Scans:                 &registries.Scans{},
 		DiscoveryParallelism:  8,
 		ResolveBudget:         resolve.DefaultBudget,
