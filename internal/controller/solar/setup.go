@@ -8,6 +8,9 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
+	"github.com/provider-finops/provider-finops/internal/controller/solar/profile"
+	"github.com/provider-finops/provider-finops/internal/controller/solar/registrybinding"
+	"github.com/provider-finops/provider-finops/internal/controller/solar/release"
 	"github.com/provider-finops/provider-finops/internal/registries"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
@@ -16,7 +19,11 @@ import (
 var controllers = []struct {
 	name  string
 	setup func(ctrl.Manager, options.Options) error
-}{}
+}{
+	{"registrybinding", registrybinding.Setup},
+	{"release", release.Setup},
+	{"profile", profile.Setup},
+}
 
 // Setup adds all catalog controllers to the manager, which may already be running.
 // All catalog kinds must be served.
