@@ -23,8 +23,8 @@ MODULES := . cluster cluster/function cluster/test/argocd cluster/crossplane/pkg
 # belong in SLOW_CASES: the check for unused RBAC rules needs all the others.
 SLOW_TESTS      := Test(Conformance[A-Za-z0-9_]*|ServerCrashes|RecoversFromSIGTERM|UnderResourceLimits|Memory|MemoryOfSources|RebuildOnChange|NodeKilled)
 SLOW_PACKAGE    := cluster/test/tenant
-SLOW_CASES      := package/leave,package/safe-start,package/uninstall,tenant/any-order,tenant/deletions,tenant/disturbances,tenant/life,tenant/two-teams
-SLOW_NODE_CASES := anywhere,package/single-manifest,tenant/deletions
+SLOW_CASES      := package/billing-only-upgrade,package/both-packages,package/leave,package/safe-start,package/uninstall,tenant/any-order,tenant/deletions,tenant/disturbances,tenant/life,tenant/two-teams
+SLOW_NODE_CASES := anywhere,package/both-packages,package/catalog-manifests,package/single-manifest,tenant/deletions
 
 NODE_CASES := node,package/as-a-pod
 
@@ -54,9 +54,11 @@ harness: ## Build the test cluster harness.
 	@go build -C cluster -o $(CURDIR)/$(HARNESS) ./cmd/harness
 
 .PHONY: build
-build: ## Build the provider and the kubectl plugin into _output, stamped with the Git commit if available.
+build: ## Build the provider, kubectl-finops and solarctl into _output, stamped with the Git commit if available.
 	CGO_ENABLED=0 go build -trimpath -buildvcs=$(if $(shell git rev-parse --verify --quiet HEAD 2>/dev/null),true,false) -ldflags="-s -w" -o $(OUTPUT)/provider-finops ./cmd/provider
 	CGO_ENABLED=0 go build -trimpath -buildvcs=$(if $(shell git rev-parse --verify --quiet HEAD 2>/dev/null),true,false) -ldflags="-s -w" -o $(OUTPUT)/kubectl-finops ./cmd/kubectl-finops
+	CGO_ENABLED=0 go build -trimpath -buildvcs=$(if $(shell git rev-parse --verify --quiet HEAD 2>/dev/null),true,false) -ldflags="-s -w" -o $(OUTPUT)/solarctl ./cmd/solarctl
+	ln -f $(OUTPUT)/solarctl $(OUTPUT)/kubectl-solar
 
 .PHONY: image
 image: harness ## Build the container image without Docker (OUT=file, ARCH=arm64) and print its digest.
@@ -71,8 +73,9 @@ node: harness ## Run a cluster with a real node and the provider image (needs ro
 	@$(HARNESS) node
 
 .PHONY: package
-package: harness ## Build the Crossplane package with the embedded image: _output/provider-finops-ARCH.xpkg (ARCH=arm64).
+package: harness ## Build the Crossplane packages with the embedded image: _output/provider-{finops,solar}-ARCH.xpkg (ARCH=arm64).
 	@$(HARNESS) package $(if $(ARCH),--arch $(ARCH))
+	@$(HARNESS) package --catalog $(if $(ARCH),--arch $(ARCH))
 
 .PHONY: release
 release: ## Build a release into _output/release (VERSION=v0.2.0 REGISTRY=host/path; PUSH=1 uploads it).

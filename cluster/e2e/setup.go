@@ -86,11 +86,16 @@ func (fix *fixture) startCrossplane(ctx context.Context, root, dir string, inst 
 
 // variables returns the fixture's extra environment for test steps.
 func (fix *fixture) variables(ctx context.Context, root string, out io.Writer) ([]string, error) {
-	if !fix.Functions || fix.WithoutCLI {
+	if !fix.Crossplane {
 		return nil, nil
 	}
+	pkgtool, err := toolbox.Pkgtool(ctx, root, out)
+	env := []string{"PKGTOOL=" + pkgtool.Path("pkgtool")}
+	if err != nil || !fix.Functions || fix.WithoutCLI {
+		return env, err
+	}
 	cli, err := toolbox.CrossplaneCLI(ctx, root, out)
-	return []string{"CROSSPLANE=" + cli.Path("crossplane")}, err
+	return append(env, "CROSSPLANE="+cli.Path("crossplane")), err
 }
 
 // build builds the fixture's tools. It needs network access.

@@ -54,8 +54,8 @@ func TestConformanceReleaseBinaries(t *testing.T) {
 			t.Fatal(err)
 		}
 		user.run(t, "install", "-D", function.Path("function"), "passing/compositions/bin/function-workspace")
-		wantMatch(t, user.run(t, harness, "e2e", provider, "--tests=passing"), `\n2 passed, 0 failed$`)
-		wantMatch(t, user.run(t, "ls", "_output/reports/controlplane"), `^compositions-workspace.xml\ntenant-monthly-bill.xml$`)
+		wantMatch(t, user.run(t, harness, "e2e", provider, "--tests=passing"), `\n3 passed, 0 failed$`)
+		wantMatch(t, user.run(t, "ls", "_output/reports/controlplane"), `^components-locked.xml\ncompositions-workspace.xml\ntenant-monthly-bill.xml$`)
 	})
 }
 

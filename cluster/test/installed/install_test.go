@@ -44,11 +44,11 @@ func (s shell) run(t *testing.T, program string, args ...string) string {
 	return strings.TrimSpace(string(out))
 }
 
-// buildRelease returns a directory with the three binaries of a release archive.
+// buildRelease returns a directory with the binaries of a release archive.
 func buildRelease(t *testing.T) string {
 	t.Helper()
 	bin, sh := t.TempDir(), shell{dir: checkout(t)}
-	sh.run(t, "go", "build", "-ldflags=-s -w", "-o", bin, "./cmd/provider-finops", "./cmd/kubectl-finops")
+	sh.run(t, "go", "build", "-ldflags=-s -w", "-o", bin, "./cmd/provider-finops", "./cmd/kubectl-finops", "./cmd/solarctl")
 	sh.run(t, "go", "build", "-C", "cluster", "-ldflags=-s -w", "-o", bin, "./cmd/harness")
 	return bin
 }

@@ -24,6 +24,7 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench/impact"
 	"github.com/provider-finops/provider-finops/test/bench/lifecycle"
 	"github.com/provider-finops/provider-finops/test/bench/resolver"
+	"github.com/provider-finops/provider-finops/test/bench/upgrade"
 )
 
 // goals returns all goals in the order they run.
@@ -39,6 +40,7 @@ func goals() []bench.Goal {
 		collect.Growth(),
 		billing.Goals(),
 		resolver.Goals(),
+		upgrade.Goals(),
 	)
 }
 
