@@ -12,7 +12,7 @@ import (
 // A measure takes one goal's measurement.
 type measure func(context.Context, *fixture) (bench.Measurement, error)
 
-// Goals returns the benchmarks of bill, what-if, close and export. They share one
+// Goals returns the benchmarks of bill, what-if, close, export and the API. They share one
 // database. Each has an ID for "make bench ONLY=" and an upper limit for its ratio.
 func Goals() []bench.Goal {
 	var shared lazy[*fixture]
@@ -49,5 +49,6 @@ func Goals() []bench.Goal {
 		goal("P14m", "CSV export memory", "peak anonymous memory / 64 MiB", 1, exportMemory("csv", 64)),
 		goal("P14pm", "Parquet export memory", "peak anonymous memory / 128 MiB", 1, exportMemory("parquet", 128)),
 		goal("P14r", "CSV export memory with 24 times the rows", "peak anonymous memory by hour / peak by day, for a twentieth of the namespaces", 1.25, exportGrowth),
+		goal("B2", "bill of one namespace through the API", "duration / (2 × duration of a bare sum of its Subscriptions' month + 50 ms)", 1, apiDuration),
 	}
 }
