@@ -89,14 +89,12 @@ linters:
             - {pkg: k8s.io/client-go, desc: "Billing queries need no cluster."}
             - {pkg: sigs.k8s.io/controller-runtime, desc: "Billing queries need no cluster."}
         plugin-only:
-          files: ["**/internal/**", "**/cmd/provider*/**", "!**/internal/cli/{finops,plugin,solar}/**", "!**/internal/billing/export/**", "!**/cluster/**", "!$test"]
+          files: ["**/internal/**", "**/cmd/provider*/**", "!**/internal/cli/{finops,plugin,solar}/**", "!**/cluster/**", "!$test"]
           deny:
             - {pkg: github.com/spf13/cobra, desc: "Keep the plugin's dependencies out of the provider binary."}
             - {pkg: k8s.io/cli-runtime, desc: "Keep the plugin's dependencies out of the provider binary."}
-            - {pkg: github.com/parquet-go, desc: "Keep the plugin's dependencies out of the provider binary."}
-            - {pkg: github.com/provider-finops/provider-finops/internal/billing/export, desc: "Keep the plugin's dependencies out of the provider binary."}
         shells:
-          files: ["**/internal/controller/**", "**/internal/jobs/**", "**/internal/audit/**", "**/internal/convert/**", "**/internal/legacyref/**", "**/internal/webhook/**", "**/internal/{billing,discovery,inspect,doctor}/**", "!$test"]
+          files: ["**/internal/controller/**", "**/internal/jobs/**", "**/internal/audit/**", "**/internal/convert/**", "**/internal/legacyref/**", "**/internal/webhook/**", "**/internal/{billing,billingapi,discovery,inspect,doctor}/**", "!$test"]
           deny:
             - {pkg: github.com/provider-finops/provider-finops/internal/cli/, desc: "Do not import a higher layer."}
             - {pkg: github.com/provider-finops/provider-finops/internal/testkit, desc: "Test support stays in tests."}

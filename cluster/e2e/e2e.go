@@ -255,7 +255,12 @@ func (r *run) runOnControlPlane(ctx context.Context, s testCase, dir string, out
 	if err != nil {
 		return err
 	}
-	env := slices.Concat(inst.Environment(), databaseVariables(inst.Psql), more)
+	api, stopAPI, err := fix.startBillingAPI(ctx, inst.Product, "")
+	defer stopAPI()
+	if err != nil {
+		return err
+	}
+	env := slices.Concat(inst.Environment(), databaseVariables(inst.Psql), more, []string{api})
 	runErr := r.serve(ctx, s, dir, out, inst.ControlTarget(), inst.Testbed.Tools, env)
 	return errors.Join(runErr, r.audit.check(ctx, inst.Product.Kubectl, filepath.Join(dir, controlplane.AuditLog)))
 }

@@ -55,6 +55,9 @@ type fixture struct {
 	// CatalogFlags are further flags of the catalog's local process.
 	CatalogFlags []string `json:"catalogFlags"`
 
+	// BillingAPI installs the aggregated billing API.
+	BillingAPI bool `json:"billingAPI"`
+
 	// ExclusiveReason, if set, explains why the test case needs a dedicated cluster.
 	ExclusiveReason string `json:"own"`
 
@@ -110,6 +113,8 @@ func (fix *fixture) decode(text []byte) error {
 		return fmt.Errorf(`invalid "pods" %q: use %q or %q`, fix.Pods, alsoAsPods, onlyAsPods)
 	case !slices.Contains([]string{"", catalogOnly, catalogWithBilling}, fix.Catalog):
 		return fmt.Errorf(`invalid "catalog" %q: use %q or %q`, fix.Catalog, catalogOnly, catalogWithBilling)
+	case fix.BillingAPI && (fix.Crossplane || fix.Catalog == catalogOnly):
+		return errors.New(`"billingAPI" cannot be combined with "crossplane" or "catalog": "only"`)
 	case fix.Catalog == catalogOnly && fix.Crossplane:
 		return fmt.Errorf(`"crossplane" requires "catalog": %q`, catalogWithBilling)
 	case len(fix.CatalogFlags) > 0 && (fix.Catalog == "" || fix.Pods != ""):

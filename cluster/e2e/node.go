@@ -82,9 +82,14 @@ func (r *run) runOnNode(ctx context.Context, s testCase, dir string, out io.Writ
 		return err
 	}
 	_, _ = fmt.Fprintf(out, "installed after %s\n", time.Since(installing).Round(100*time.Millisecond))
+	api, stopAPI, err := fix.startBillingAPI(ctx, inst.Product, r.Image.Name)
+	defer stopAPI()
+	if err != nil {
+		return err
+	}
 	runTest := func() error {
 		env := append(inst.Testbed.Environment(), databaseVariables(inst.Psql)...)
-		return r.serve(ctx, s, dir, out, p, inst.Testbed.Tools, append(env, "IMAGE="+r.Image.Name, "CONTAINERD="+node.Socket()))
+		return r.serve(ctx, s, dir, out, p, inst.Testbed.Tools, append(env, api, "IMAGE="+r.Image.Name, "CONTAINERD="+node.Socket()))
 	}
 	if r.builtin() && s.suite == anywhereSuite {
 		runTest = func() error { return r.simulateExistingCluster(ctx, s, p, dir, out) }

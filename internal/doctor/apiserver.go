@@ -9,13 +9,10 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
-
-const billingAPIService = "v1alpha1.billing." + v1alpha1.Group
 
 // crds uses discovery, which needs no RBAC permissions.
 func (c *checker) crds(context.Context) Check {
@@ -65,20 +62,4 @@ func (c *checker) webhooks(ctx context.Context) Check {
 
 func validatesSubscriptions(c admissionv1.ValidatingWebhookConfiguration) bool {
 	return slices.ContainsFunc(c.Webhooks, func(w admissionv1.ValidatingWebhook) bool { return w.Name == "vsubscription-v1alpha1.kb.io" })
-}
-
-func (c *checker) apiService(ctx context.Context) Check {
-	service := &unstructured.Unstructured{Object: map[string]any{"apiVersion": "apiregistration.k8s.io/v1", "kind": "APIService"}}
-	if err := c.Cluster.Get(ctx, client.ObjectKey{Name: billingAPIService}, service); apierrors.IsNotFound(err) {
-		return report(Skipped, "", "no billing APIService is registered")
-	} else if err != nil {
-		return unreadable(err)
-	}
-	conditions, _, _ := unstructured.NestedSlice(service.Object, "status", "conditions")
-	for _, item := range conditions {
-		if condition, _ := item.(map[string]any); condition["type"] == "Available" && condition["status"] == "True" {
-			return report(OK, "", "APIService %s is available", billingAPIService)
-		}
-	}
-	return report(Fail, "Restore its server or delete the APIService. Until then, no namespace can finish deleting.", "APIService %s is unavailable", billingAPIService)
 }

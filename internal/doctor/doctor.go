@@ -51,6 +51,9 @@ type Installation struct {
 	Now         time.Time     // Includes ClockOffset.
 	ClockOffset time.Duration
 	Grace       time.Duration // As in audit.CompletenessQuery.
+
+	// RequestReport, if set, requests a small report from the billing API.
+	RequestReport func(context.Context) error
 }
 
 type checker struct {

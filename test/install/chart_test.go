@@ -66,20 +66,26 @@ func TestChartNamespaces(t *testing.T) {
 // The CA bundle of each of the three webhooks must verify the generated certificate.
 func TestChartCertificate(t *testing.T) {
 	o := render(t, "--namespace=billing")
-	decode := func(key, path string) []byte {
-		data, err := base64.StdEncoding.DecodeString(o.get(t, key, path))
+	secret := "Secret/" + o.get(t, deployment, "{..secretName}")
+	for _, i := range []string{"0", "1", "2"} {
+		verifyCertificate(t, o, secret, o.get(t, webhooks, "{.webhooks["+i+"].clientConfig.caBundle}"), "finops-operator-webhook-service.billing.svc")
+	}
+}
+
+// verifyCertificate checks a TLS Secret against a base64-encoded CA bundle.
+func verifyCertificate(t *testing.T, o objects, secret, caBundle, host string) {
+	t.Helper()
+	decode := func(text string) []byte {
+		data, err := base64.StdEncoding.DecodeString(text)
 		check(t, err)
 		return data
 	}
-	secret := "Secret/" + o.get(t, deployment, "{..secretName}")
-	pair, err := tls.X509KeyPair(decode(secret, `{.data.tls\.crt}`), decode(secret, `{.data.tls\.key}`))
+	pair, err := tls.X509KeyPair(decode(o.get(t, secret, `{.data.tls\.crt}`)), decode(o.get(t, secret, `{.data.tls\.key}`)))
 	check(t, err)
-	for _, i := range []string{"0", "1", "2"} {
-		roots := x509.NewCertPool()
-		roots.AppendCertsFromPEM(decode(webhooks, "{.webhooks["+i+"].clientConfig.caBundle}"))
-		_, err := pair.Leaf.Verify(x509.VerifyOptions{Roots: roots, DNSName: "finops-operator-webhook-service.billing.svc"})
-		check(t, err)
-	}
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM(decode(caBundle))
+	_, err = pair.Leaf.Verify(x509.VerifyOptions{Roots: roots, DNSName: host})
+	check(t, err)
 }
 
 // The settings in testdata/values.yaml must reach the rendered objects.

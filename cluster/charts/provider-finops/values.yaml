@@ -62,6 +62,23 @@ tenantIsolation:
   # Install the ValidatingAdmissionPolicies that restrict tenants' Subscriptions.
   enabled: true
 
+billingAPI:
+  # Let tenants read their bills with "kubectl finops" and a kubeconfig. While none of
+  # its pods is ready, no namespace in the cluster finishes deleting.
+  enabled: false
+  replicaCount: 2
+  # Replaces database.existingSecret, for a read-only role or a standby.
+  existingSecret: ""
+  # For example [--api-max-queries=8]. The pods also get extraEnv, podAnnotations,
+  # nodeSelector, tolerations and priorityClassName.
+  extraArgs: []
+  resources:
+    requests:
+      cpu: 50m
+      memory: 64Mi
+    limits:
+      memory: 1Gi
+
 networkPolicy:
   # Limit egress to the default ports of DNS, the API server, PostgreSQL and OpenCost.
   enabled: false

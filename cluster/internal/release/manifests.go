@@ -23,6 +23,7 @@ func (b *builder) writeManifests(ctx context.Context) error {
 		{"catalog-install.yaml", "cluster/install/catalog", b.imageReference()},
 		{"catalog-crossplane.yaml", "examples/crossplane/catalog", b.packageReference(crossplane.CatalogPackage)},
 		{"credentials.yaml", "examples/crossplane/credentials.yaml", ""},
+		{"billing-api.yaml", "cluster/install/billing-api", b.imageReference()},
 		{"tenant-isolation.yaml", "cluster/install/tenant-isolation", ""},
 		{"opencost-values.yaml", "examples/opencost/values.yaml", ""},
 	} {

@@ -46,7 +46,7 @@ func TestConformanceRelease(t *testing.T) {
 
 	t.Run("Checksums", func(t *testing.T) {
 		want := []string{
-			"catalog-crossplane.yaml", "catalog-install.yaml",
+			"billing-api.yaml", "catalog-crossplane.yaml", "catalog-install.yaml",
 			"credentials.yaml", "crossplane.yaml", "install.yaml", "opencost-values.yaml", "provider-finops-1.2.3.tgz",
 			"provider-finops_1.2.3_darwin_amd64.tar.gz", "provider-finops_1.2.3_darwin_arm64.tar.gz", "provider-finops_1.2.3_image.tar",
 			"provider-finops_1.2.3_linux_amd64.tar.gz", "provider-finops_1.2.3_linux_amd64.xpkg",

@@ -8,7 +8,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/doctor"
+	"github.com/provider-finops/provider-finops/internal/finops/bill"
 )
 
 func newDoctorCommand(o *options) *cobra.Command {
@@ -48,6 +50,13 @@ func (o *options) runChecks(ctx context.Context) ([]doctor.Check, error) {
 		in.Store, in.StoreErr = o.store(ctx)
 	}
 	in.Cluster, in.ClusterErr = o.cluster()
+	in.RequestReport = func(ctx context.Context) error {
+		api, err := o.apiClient()
+		if err == nil { // The current month has no statements yet.
+			_, err = api.Statements(ctx, statements.Filter{Month: bill.MonthOf(in.Now)})
+		}
+		return err
+	}
 	checks := doctor.Run(ctx, in, func(name string) { o.progress("Checking " + name) })
 	return checks, ctx.Err()
 }

@@ -15,14 +15,18 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
 )
 
-// reports returns the database with --database, and otherwise the billing API. Without
-// -n and -A, the API is asked for the namespaces that the given Subscriptions name, or
-// else for that of the kubeconfig's context.
+// reports returns the database with --database, and otherwise the billing API.
 func (o *options) reports(ctx context.Context, subscriptions ...string) (billingapi.Reports, error) {
 	if o.database {
 		store, err := o.store(ctx)
 		return billingapi.Database{Store: store, Scope: o.scope(), Cluster: o.cluster, Now: o.now()}, err
 	}
+	return o.apiClient(subscriptions...)
+}
+
+// apiClient returns a client for the scope of -n and -A. Without them, it selects the
+// namespaces that the given Subscriptions name, or else that of the kubeconfig's context.
+func (o *options) apiClient(subscriptions ...string) (*billingapi.Client, error) {
 	config, err := o.apiConfig()
 	if err != nil {
 		return nil, err

@@ -3,6 +3,7 @@ package provider
 import (
 	"context"
 	"encoding/pem"
+	"errors"
 	"flag"
 	"fmt"
 	"io"
@@ -15,11 +16,11 @@ import (
 	"github.com/provider-finops/provider-finops/internal/webhook"
 )
 
-const certificateUsage = `provider-finops certificate [--catalog] [--namespace NAME] [--days N] [--also-trust FILE] DIR
+const certificateUsage = `provider-finops certificate [--catalog | --billing-api] [--namespace NAME] [--days N] [--also-trust FILE] DIR
 
-Generates a self-signed webhook certificate and writes two files to DIR:
-  trust.yaml   caBundle patch for the existing ValidatingWebhookConfiguration
-  secret.yaml  TLS Secret for the controller, with the only copy of the key
+Generates a self-signed serving certificate and writes two files to DIR:
+  trust.yaml   caBundle patch for the existing ValidatingWebhookConfiguration or APIService
+  secret.yaml  TLS Secret for the server, with the only copy of the key
 
 Prints the kubectl commands that apply them. Does not connect to a cluster.
 
@@ -37,6 +38,11 @@ var (
 		namespace: "finops-operator-system", service: "finops-operator-webhook-service", tls: "webhook-server-cert",
 		configuration: "finops-operator-validating-webhook-configuration",
 		webhooks:      []string{"voffering-v1alpha1.kb.io", "vsubscription-v1alpha1.kb.io", "warnings.finops.stakater.com"},
+	}
+	// The billing API has no webhooks. Its configuration is the APIService.
+	billingAPINames = webhookNames{
+		namespace: "finops-operator-system", service: "finops-operator-billing-api", tls: "finops-operator-billing-api-cert",
+		configuration: "v1alpha1.billing.finops.stakater.com",
 	}
 	catalogWebhooks = webhookNames{
 		namespace: "solar-system", service: "solar-catalog-webhook", tls: "solar-catalog-webhook-cert",
@@ -58,6 +64,7 @@ const (
 func makeCertificate(_ context.Context, args []string, _ func(string) string, stdout, stderr io.Writer) int {
 	set := commandFlags("certificate", certificateUsage)
 	catalog := set.Bool("catalog", false, "generate the certificate of the component catalog, by default for namespace "+catalogWebhooks.namespace)
+	billingAPI := set.Bool("billing-api", false, "generate the certificate of the billing API")
 	namespace := set.String("namespace", billingWebhooks.namespace, "namespace of the controller")
 	days := set.Int("days", 3650, "validity of the certificate in days")
 	also := set.String("also-trust", "", "PEM certificate `file` to add to the caBundle; pass the current certificate to rotate without downtime")
@@ -72,8 +79,13 @@ func makeCertificate(_ context.Context, args []string, _ func(string) string, st
 		return exitUsage(stderr, err)
 	}
 
-	names := billingWebhooks
-	if *catalog {
+	names, resource := billingWebhooks, "validatingwebhookconfigurations"
+	switch {
+	case *catalog && *billingAPI:
+		return exitUsage(stderr, errors.New("use only one of --catalog and --billing-api"))
+	case *billingAPI:
+		names, resource = billingAPINames, "apiservices"
+	case *catalog:
 		names = catalogWebhooks
 	}
 	set.Visit(func(given *flag.Flag) {
@@ -91,9 +103,9 @@ func makeCertificate(_ context.Context, args []string, _ func(string) string, st
 	if err := writeCertificate(dir, names, c, append(c.Cert, trusted...)); err != nil {
 		return exitFailure(stderr, err)
 	}
-	_, err = fmt.Fprintf(stdout, `kubectl patch validatingwebhookconfigurations %s --patch-file=%s &&
+	_, err = fmt.Fprintf(stdout, `kubectl patch %s %s --patch-file=%s &&
   kubectl apply --server-side --field-manager=finops-certificate -f %s
-`, names.configuration, filepath.Join(dir, trustFile), filepath.Join(dir, secretFile))
+`, resource, names.configuration, filepath.Join(dir, trustFile), filepath.Join(dir, secretFile))
 	if err != nil {
 		return exitFailure(stderr, err)
 	}
@@ -130,10 +142,14 @@ func writeCertificate(dir string, names webhookNames, c webhook.Certificate, tru
 	for _, name := range names.webhooks {
 		webhooks = append(webhooks, object{"name": name, "clientConfig": object{"caBundle": trusted}})
 	}
+	trust := object{"webhooks": webhooks}
+	if len(webhooks) == 0 {
+		trust = object{"spec": object{"caBundle": trusted}}
+	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return fmt.Errorf("cannot create the certificate directory: %w", err)
 	}
-	for name, o := range map[string]object{trustFile: {"webhooks": webhooks}, secretFile: secret} {
+	for name, o := range map[string]object{trustFile: trust, secretFile: secret} {
 		text, err := yaml.Marshal(o)
 		if err != nil {
 			return fmt.Errorf("cannot encode %s: %w", name, err)

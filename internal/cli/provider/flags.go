@@ -21,6 +21,7 @@ const (
 	modeAllocation = "cronjob"
 	modeCharge     = "collectionjob"
 	modeCatalog    = "catalog"
+	modeAPI        = "api"
 )
 
 // Values of --offering-guard.
@@ -32,7 +33,7 @@ const (
 // kindPattern matches [group/]version/Kind.
 var kindPattern = regexp.MustCompile(`^([a-z0-9]([a-z0-9.-]*[a-z0-9])?/)?v[0-9a-z]+/[A-Z][A-Za-z0-9]*$`)
 
-var modes = []string{modeController, modeAllocation, modeCharge, modeCatalog}
+var modes = []string{modeController, modeAllocation, modeCharge, modeCatalog, modeAPI}
 
 // flags holds the command-line flags. Every mode accepts all of them, so that
 // manifests can share one argument list.
@@ -74,6 +75,7 @@ type flags struct {
 	clockOffset time.Duration
 	version     bool
 
+	api     apiFlags
 	catalog catalogFlags
 	zap     zap.Options
 }
@@ -86,7 +88,7 @@ func parse(args []string, output io.Writer) (*flags, error) {
 	set.SetOutput(io.Discard) // Do not print the usage after every error.
 	set.Usage = func() { usage(set) }
 
-	set.StringVar(&f.mode, "mode", modeController, "controller, cronjob (collect allocations), collectionjob (charge Subscriptions) or catalog (component catalog)")
+	set.StringVar(&f.mode, "mode", modeController, "controller, cronjob (collect allocations), collectionjob (charge Subscriptions), catalog (component catalog) or api (billing API)")
 	set.BoolVar(&f.skipDBConnection, "skipDBConnection", false, "run the controllers without PostgreSQL; disables migrations and mirroring")
 
 	set.StringVar(&f.metricsAddress, "metrics-bind-address", "0", "address of the metrics endpoint, such as :8443; 0 disables it")
@@ -127,6 +129,7 @@ func parse(args []string, output io.Writer) (*flags, error) {
 
 	set.BoolVar(&f.version, "version", false, "print the version and exit")
 
+	f.api.bind(set)
 	f.catalog.bind(set)
 	f.zap.BindFlags(set)
 
@@ -222,11 +225,12 @@ Modes:
                  Does not query OpenCost. Run by a SubscriptionChargeCollection CostJob.
   catalog        Reconcile the component catalog and its releases. Needs neither
                  PostgreSQL nor OpenCost.
+  api            Serve bills to tenants as a read-only aggregated Kubernetes API.
 
 Commands (no cluster access needed):
   verify         Recompute final charges and report differences and gaps
   explain        Show how a charge was computed
-  certificate    Generate a self-signed webhook certificate
+  certificate    Generate a self-signed serving certificate
   manifests      Write the CRDs and examples to a directory
   migrate        Upgrade the database schema
 

@@ -73,6 +73,7 @@ func run(ctx context.Context, args []string, getenv func(string) string, stdout,
 		modeAllocation: runAllocation,
 		modeCharge:     runCharge,
 		modeCatalog:    runCatalog,
+		modeAPI:        runAPI,
 	}[f.mode]
 
 	err = start(ctx, f, getenv)
