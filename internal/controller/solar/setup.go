@@ -11,6 +11,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/solar/profile"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/registrybinding"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/release"
+	"github.com/provider-finops/provider-finops/internal/controller/solar/rendertask"
 	"github.com/provider-finops/provider-finops/internal/registries"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
@@ -23,6 +24,7 @@ var controllers = []struct {
 	{"registrybinding", registrybinding.Setup},
 	{"release", release.Setup},
 	{"profile", profile.Setup},
+	{"rendertask", rendertask.Setup},
 }
 
 // Setup adds all catalog controllers to the manager, which may already be running.

@@ -56,9 +56,6 @@ type Node struct {
 	Namespaces         render.Namespaces
 }
 
-// NodeName returns the name for a new node.
-func NodeName(id string) string { return artifact.Name(id) }
-
 // Repository returns the path of a Target's index in its registry.
 func Repository(target solar.Ref) string { return render.Repository(target, "index") }
 

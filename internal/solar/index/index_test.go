@@ -114,7 +114,7 @@ func TestReadPlan(t *testing.T) {
 	in := Index{Plan: []string{"plan"}}
 	for i := range 2048 {
 		id := strings.Repeat("a", 255) + strconv.Itoa(i)
-		in.Nodes = append(in.Nodes, Node{ID: id, Name: NodeName(id), Namespace: "a", Digest: "sha256:1"})
+		in.Nodes = append(in.Nodes, Node{ID: id, Name: artifact.Name(id), Namespace: "a", Digest: "sha256:1"})
 	}
 	built, err := Build(in)
 	check.OK(t, err)

@@ -1,0 +1,141 @@
+package rendertask
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+
+	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/clients/oci"
+	"github.com/provider-finops/provider-finops/internal/rendering"
+	"github.com/provider-finops/provider-finops/internal/rollout"
+	"github.com/provider-finops/provider-finops/internal/solar"
+	"github.com/provider-finops/provider-finops/internal/solar/ocm"
+	"github.com/provider-finops/provider-finops/internal/solar/problem"
+	"github.com/provider-finops/provider-finops/internal/solar/render"
+	"github.com/provider-finops/provider-finops/internal/solarview"
+)
+
+const (
+	// notGranted means that a task asks for something that its Target may not use.
+	notGranted problem.Reason = v1alpha1.ReasonNotGranted
+
+	maxRepositoryLength = 255
+)
+
+// A job is a task whose spec is consistent. Users can write tasks, so hosts and
+// credentials come from Registry objects, never from the spec.
+type job struct {
+	render.Identity
+
+	task  *v1alpha1.RenderTask
+	input render.Input
+	// chartRepository is empty unless the task copies a chart.
+	chartRepository string
+}
+
+// newJob checks that a task writes only to the tag of its input, below the path of a
+// Target in its own namespace.
+func newJob(task *v1alpha1.RenderTask) (*job, error) {
+	j := &job{Identity: rendering.Identity(task), task: task}
+	if err := json.Unmarshal(task.Spec.Input.Raw, &j.input); err != nil {
+		return nil, problem.New(render.Failed, "invalid spec.input: %v", err)
+	}
+	_, hash, err := j.input.Canonical()
+	if err != nil {
+		return nil, problem.New(render.Failed, "invalid spec.input: %v", err)
+	}
+	for _, field := range []struct{ name, got, want string }{
+		{"spec.targetRef.namespace", j.Target.Namespace, task.Namespace},
+		{"spec.inputHash", task.Spec.InputHash, hash},
+		{"spec.tag", task.Spec.Tag, render.Tag(hash)},
+		{"spec.repository", task.Spec.Repository, render.Repository(j.Target, j.input.Component)},
+	} {
+		if field.got != field.want {
+			return nil, problem.New(render.Failed, "%s must be %q; delete this RenderTask and let a Release create it", field.name, field.want)
+		}
+	}
+	path := task.Spec.Repository
+	if j.input.CopiesChart() {
+		j.chartRepository = render.ChartRepository(j.Target, j.input.Component)
+		path = j.chartRepository
+	}
+	if len(path) > maxRepositoryLength {
+		return nil, problem.New(problem.PushFailed, "repository %q exceeds the limit of %d characters; shorten the name of the Target or of the component", path, maxRepositoryLength)
+	}
+	if image, _ := ocm.ParseImage("oci://host/" + path); image.Repository != path {
+		return nil, problem.New(problem.PushFailed, "%q is not a valid repository name; rename the component", path)
+	}
+	return j, nil
+}
+
+// destination returns the client of the Target's render registry. If the Target is gone
+// or has moved to another host, it uses the Registry to which the task was pushed.
+func (e *external) destination(ctx context.Context, j *job) (*oci.Client, error) {
+	target, err := rollout.Find[v1alpha1.Target](ctx, e.cache, j.Target)
+	if err != nil {
+		return nil, err
+	}
+	var candidates []v1alpha1.ObjectReference
+	if target != nil {
+		candidates = append(candidates, target.Spec.RenderRegistryRef)
+	}
+	if recorded := j.task.Status.RegistryRef; recorded != nil {
+		candidates = append(candidates, *recorded)
+	}
+	for _, candidate := range candidates {
+		ref := solarview.Resolve(candidate, j.Target.Namespace)
+		granted, err := rollout.Granted(ctx, e.cache, solar.Target, j.Target.Namespace, "Registry", ref.Namespace)
+		if err != nil {
+			return nil, err
+		}
+		registry, err := rollout.Find[v1alpha1.Registry](ctx, e.cache, ref)
+		if err != nil {
+			return nil, err
+		}
+		if granted && registry != nil && registry.Spec.Hostname == j.Host {
+			j.task.Status.RegistryRef = &candidate
+			return e.options.Registries.Client(ctx, registry)
+		}
+	}
+	return nil, problem.New(notGranted, "spec.baseURL must be the host of a Registry that Target %s names in spec.renderRegistryRef and may use", j.Target)
+}
+
+// plannedTarget returns the Target if it deploys the task's ComponentVersion. Planning
+// has checked the ReferenceGrants on the way from a Release to that version.
+func (e *external) plannedTarget(ctx context.Context, j *job) (*v1alpha1.Target, error) {
+	target, err := rollout.Find[v1alpha1.Target](ctx, e.cache, j.Target)
+	if err != nil {
+		return nil, err
+	}
+	if target == nil || !slices.Contains(solarview.Consumer(target).Uses, j.ComponentVersion) {
+		return nil, problem.New(notGranted, "ComponentVersion %s is not in the plan of Target %s; bind a Release that needs it", j.ComponentVersion, j.Target)
+	}
+	return target, nil
+}
+
+// origin returns the client and the repository from which the entrypoint is read. The
+// ComponentVersion decides both.
+func (e *external) origin(ctx context.Context, j *job, target *v1alpha1.Target) (*oci.Client, string, error) {
+	cv, err := rollout.Find[v1alpha1.ComponentVersion](ctx, e.cache, j.ComponentVersion)
+	if err != nil {
+		return nil, "", problem.From(err)
+	}
+	if cv == nil || cv.Spec.Entrypoint == nil {
+		return nil, "", problem.New(problem.NotFound, "ComponentVersion %s does not exist or has no entrypoint", j.ComponentVersion)
+	}
+	location, err := rollout.Locate(ctx, e.cache, target, cv, cv.Spec.Entrypoint.ResourceName)
+	if err != nil {
+		return nil, "", problem.New(notGranted, "%v", err)
+	}
+	want := location.Image
+	got, _ := j.input.Entrypoint.Location()
+	if got.Host != want.Host || got.Repository != want.Repository || want.Digest != "" && got.Digest != want.Digest {
+		return nil, "", problem.New(notGranted, "spec.input.entrypoint must be the entrypoint of ComponentVersion %s", j.ComponentVersion)
+	}
+	registry, err := e.options.Registries.Client(ctx, location.Registry)
+	if err != nil {
+		return nil, "", problem.From(err)
+	}
+	return registry, want.Repository, nil
+}

@@ -1,0 +1,134 @@
+package rendertask
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
+
+	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/clients/oci"
+	"github.com/provider-finops/provider-finops/internal/rollout"
+	"github.com/provider-finops/provider-finops/internal/solar/index"
+	"github.com/provider-finops/provider-finops/internal/solar/problem"
+	"github.com/provider-finops/provider-finops/internal/solarview"
+)
+
+const eventArtifactKept event.Reason = "ArtifactKept"
+
+var errIndexRemains = errors.New("an index that no Target reports is still published and may refer to it")
+
+// Delete removes what nothing else uses from the registry. It gives up if retrying cannot
+// help or the withdraw timeout has passed, so that a namespace can always be deleted.
+func (e *external) Delete(ctx context.Context, task *v1alpha1.RenderTask) (managed.ExternalDelete, error) {
+	task.Report(v1alpha1.False(v1alpha1.TypeReady, v1alpha1.ReasonDeleting, ""))
+	if err := e.deleteArtifacts(ctx, task); err != nil {
+		transient := problem.ReasonOf(err) == problem.RegistryUnreachable && !errors.Is(err, oci.ErrDeleteRefused) && !errors.Is(err, errIndexRemains)
+		if transient && e.options.Clock.Since(task.DeletionTimestamp.Time) < e.options.WithdrawTimeout {
+			return managed.ExternalDelete{}, err
+		}
+		if task.Status.Artifact != nil {
+			e.recorder.Event(task, event.Normal(eventArtifactKept, fmt.Sprintf("%s stays in the registry: %v", task.Status.Artifact.Reference, err)))
+		}
+	}
+	e.rejections.Remove(task.UID)
+	task.Report(v1alpha1.False(v1alpha1.TypeRendered, v1alpha1.ReasonDeleting, ""))
+	return managed.ExternalDelete{}, nil
+}
+
+func (e *external) deleteArtifacts(ctx context.Context, task *v1alpha1.RenderTask) error {
+	j, err := newJob(task)
+	if err != nil {
+		return err
+	}
+	registry, err := e.destination(ctx, j)
+	if err != nil {
+		return err
+	}
+	defer e.lockRepository(task)()
+	used := usage{digests: map[string]bool{}}
+	if err := e.addPublished(ctx, registry, j, &used); err != nil {
+		return err
+	}
+	if err := e.addOtherTasks(ctx, j, &used); err != nil || used.tag {
+		return err
+	}
+	if err := used.deleteUnused(ctx, registry, task.Spec.Repository, task.Spec.Tag, digestOf(task)); err != nil || j.chartRepository == "" || used.chart {
+		return err
+	}
+	return used.deleteUnused(ctx, registry, j.chartRepository, task.Spec.Tag, task.Status.ChartDigest)
+}
+
+// usage says which content of a task is still needed.
+type usage struct {
+	digests map[string]bool
+	// tag and chart cover users whose digests are not known.
+	tag, chart bool
+}
+
+// addPublished adds what the cluster can still pull: the content of the Target's index.
+func (e *external) addPublished(ctx context.Context, registry *oci.Client, j *job, used *usage) error {
+	target, err := rollout.Find[v1alpha1.Target](ctx, e.live, j.Target)
+	if err != nil {
+		return err
+	}
+	if target == nil || target.Status.Index == nil {
+		if _, err = registry.Resolve(ctx, index.Repository(j.Target), index.CurrentTag); err == nil {
+			return errIndexRemains
+		}
+		return ignoreNotFound(err)
+	}
+	for _, node := range target.Status.Index.Nodes {
+		used.digests[node.ArtifactDigest] = true
+		used.chart = used.chart || solarview.Resolve(node.ComponentVersionRef, target.Namespace) == j.ComponentVersion
+	}
+	return nil
+}
+
+// addOtherTasks can use the cache: a task that is missing from it has pushed nothing yet.
+func (e *external) addOtherTasks(ctx context.Context, j *job, used *usage) error {
+	var tasks v1alpha1.RenderTaskList
+	if err := rollout.ListBy(ctx, e.cache, &tasks, solarview.IndexTarget, j.Target.String()); err != nil {
+		return err
+	}
+	for i := range tasks.Items {
+		other := &tasks.Items[i]
+		if other.DeletionTimestamp != nil || other.Namespace != j.task.Namespace || other.Spec.BaseURL != j.Host || other.Spec.Repository != j.task.Spec.Repository {
+			continue
+		}
+		used.digests[digestOf(other)], used.digests[other.Status.ChartDigest] = true, true
+		used.tag = used.tag || other.Spec.Tag == j.task.Spec.Tag
+		used.chart = used.chart || other.Status.Artifact == nil
+	}
+	return nil
+}
+
+// deleteUnused deletes a manifest with all its tags. digest is empty if the controller
+// stopped between the push and the status update.
+func (u *usage) deleteUnused(ctx context.Context, registry *oci.Client, repository, tag, digest string) (err error) {
+	if digest == "" {
+		if digest, err = registry.Resolve(ctx, repository, tag); err != nil {
+			return ignoreNotFound(err)
+		}
+	}
+	if u.digests[digest] {
+		return nil
+	}
+	return registry.Delete(ctx, repository, digest, tag)
+}
+
+func digestOf(task *v1alpha1.RenderTask) string {
+	if task.Status.Artifact == nil {
+		return ""
+	}
+	return task.Status.Artifact.Digest
+}
+
+func ignoreNotFound(err error) error {
+	if problem.ReasonOf(err) == problem.NotFound {
+		return nil
+	}
+	return err
+}
