@@ -2,11 +2,8 @@ package discovery
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"io/fs"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -22,72 +19,12 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"
 )
 
-// A sample holds the expected values for one file of the corpus, a directory of Open
-// Component Model (OCM) descriptors from other projects. They come from its
-// expected.json, which a generic YAML parser produced.
-type sample struct {
-	File       string          `json:"file"`
-	Valid      bool            `json:"valid"`
-	Name       string          `json:"name"`
-	Version    string          `json:"version"`
-	Resources  int             `json:"resources"`
-	Charts     int             `json:"charts"`
-	References []ocm.Reference `json:"references"`
-}
-
-// openCorpus opens $CORPUS or its subdirectory ocm.
-func openCorpus(t *testing.T) fs.FS {
-	for _, dir := range []string{filepath.Join(os.Getenv("CORPUS"), "ocm"), os.Getenv("CORPUS")} {
-		if _, err := os.Stat(filepath.Join(dir, "ctf")); err == nil {
-			return os.DirFS(dir)
-		}
-	}
-	t.Skip("NOT CHECKED: OCM descriptors of other projects; set CORPUS to a directory with expected.json and ctf") // make conformance prints this too.
-	return nil
-}
-
-// pushCorpus uploads the corpus to the test registry. It returns the valid samples, and
-// the manifest digests of the components in ctf/, which holds OCM transport archives
-// (registry content exported to files).
-func pushCorpus(f *fixture, corpus fs.FS) (samples []sample, digests map[string]string) {
-	t := f.t
-	data, err := fs.ReadFile(corpus, "expected.json")
-	check.OK(t, err)
-	check.OK(t, json.Unmarshal(data, &samples))
-	check.Equal(t, len(samples), 38)
-	for _, s := range samples {
-		if strings.HasPrefix(s.File, "ctf/") {
-			continue
-		}
-		document, err := fs.ReadFile(corpus, s.File)
-		check.OK(t, err)
-		artifact, err := ocm.Pack(document)
-		if !s.Valid {
-			check.Want(t, err, problem.InvalidDescriptor, "metadata.provider")
-			continue
-		}
-		check.OK(t, err)
-		check.OK(t, f.registry.Client.Push(t.Context(), "", artifact))
-	}
-	digests = map[string]string{}
-	for _, dir := range []string{"ctf/helloworld", "ctf/root-and-leaf"} {
-		archive, err := fs.Sub(corpus, dir)
-		check.OK(t, err)
-		pushed, err := f.registry.Client.PushArchive(t.Context(), "", archive)
-		check.OK(t, err)
-		for _, p := range pushed {
-			digests[strings.TrimPrefix(p.Repository, "component-descriptors/")] = p.Digest.String()
-		}
-	}
-	return slices.DeleteFunc(samples, func(s sample) bool { return !s.Valid }), digests
-}
-
 // TestConformanceDescriptors scans the corpus: 38 component descriptors of other
 // projects, of which 37 are valid and three come in transport archives.
 func TestConformanceDescriptors(t *testing.T) {
-	corpus := openCorpus(t)
+	corpus := registrytest.OpenCorpus(t)
 	f := newFixture(t, registrytest.Options{})
-	samples, digests := pushCorpus(f, corpus)
+	samples, digests := f.registry.PushCorpus(t, corpus)
 	f.run()
 	check.Equal(t, f.last.Complete, true)
 	byObject, byComponent := map[string]*entry.Entry{}, map[string]*entry.Entry{}
@@ -125,7 +62,7 @@ func TestConformanceDescriptors(t *testing.T) {
 
 // checkSample compares a scan's result with a sample. The entrypoint, the Helm chart to
 // install, is set only if the component has exactly one chart.
-func checkSample(t *testing.T, s sample, e *entry.Entry) {
+func checkSample(t *testing.T, s registrytest.Sample, e *entry.Entry) {
 	check.Equal(t, len(e.Resources), s.Resources)
 	charts := 0
 	for _, r := range e.Resources {
@@ -195,10 +132,17 @@ func TestConformancePagedScan(t *testing.T) {
 }
 
 func TestConformanceValuesTemplate(t *testing.T) {
-	text, err := fs.ReadFile(openCorpus(t), "solar/arc/values.yaml.tpl")
+	text, err := fs.ReadFile(registrytest.OpenCorpus(t), "solar/arc/values.yaml.tpl")
 	check.OK(t, err)
 	image := ocm.Image{Host: "r.example", Repository: "app", Tag: "v1"}
 	got, err := values.Render(string(text), values.Data{OCIResources: map[string]ocm.Image{"arc-apiserver-image": image, "arc-controller-manager-image": image, "etcd-image": image}})
 	check.OK(t, err)
 	check.Equal(t, strings.Count(got, "  image:\n    repository: r.example/app\n    tag: v1"), 3)
+}
+
+// The ocm CLI stores a chart as an archive of its OCI artifact.
+func TestConformanceChartMetadata(t *testing.T) {
+	archive, err := fs.ReadFile(registrytest.OpenCorpus(t), "ocm/chart-artifact-set.tgz")
+	check.OK(t, err)
+	check.Equal(t, chartInArchive(archive), entry.Chart{Name: "test-chart", Version: "0.1.0", AppVersion: "1.16.0", Description: "A Helm chart for Kubernetes"})
 }

@@ -35,7 +35,8 @@ type Options struct {
 	Parallelism int
 }
 
-const missesUntilRemoved = 2
+// MissesUntilRemoved is the number of complete scans that confirm a removal.
+const MissesUntilRemoved = 2
 
 // Record is what a scan needs to know about a component version found earlier.
 type Record struct {
@@ -52,7 +53,7 @@ type Record struct {
 }
 
 // Removed reports whether the version is considered deleted from the registry.
-func (r Record) Removed() bool { return r.Misses >= missesUntilRemoved }
+func (r Record) Removed() bool { return r.Misses >= MissesUntilRemoved }
 
 func (r Record) repository() ocm.Repository {
 	return ocm.Repository{SubPath: r.SubPath, Component: r.Component}

@@ -12,6 +12,11 @@ import (
 	"github.com/provider-finops/provider-finops/internal/solar/values"
 )
 
+// Read reads the version of one record again, without its dependencies.
+func Read(ctx context.Context, registry Registry, options Options, record Record) (*entry.Entry, error) {
+	return newScan(registry, options).read(ctx, record.repository(), ocm.Tag(record.Version))
+}
+
 // visit looks up one tag in the registry and records whether its component version is
 // new, changed or gone. It returns the zero Record on failure.
 func (s *scan) visit(ctx context.Context, key tagged) Record {
@@ -39,7 +44,7 @@ func (s *scan) visit(ctx context.Context, key tagged) Record {
 		return record
 	}
 	if known && record.ID != changed.ID { // 1.0.0-a+b and 1.0.0-a.build-b share a tag.
-		record.Misses = missesUntilRemoved
+		record.Misses = MissesUntilRemoved
 		s.records[record.ID], s.present[record.ID] = record, false
 	}
 	record = Record{ID: changed.ID, SubPath: changed.SubPath, ManifestDigest: changed.ManifestDigest, Dependencies: changed.Dependencies, Warnings: changed.Warnings}
@@ -92,7 +97,25 @@ func (s *scan) read(ctx context.Context, repository ocm.Repository, tag string) 
 	if err := s.renderValues(ctx, e, stored.Descriptor); err != nil {
 		return nil, err
 	}
+	e.Warnings = condense(e.Warnings)
 	return e, nil
+}
+
+// condense keeps the first warning of each reason and counts the others. A descriptor
+// can cause hundreds, and they are stored with its record.
+func condense(warnings []*problem.Error) (kept []*problem.Error) {
+	counts := map[problem.Reason]int{}
+	for _, w := range warnings {
+		if counts[w.Reason]++; counts[w.Reason] == 1 {
+			kept = append(kept, w)
+		}
+	}
+	for i, w := range kept {
+		if n := counts[w.Reason]; n > 1 {
+			kept[i] = problem.New(w.Reason, "%s (and %d more)", w.Message, n-1)
+		}
+	}
+	return kept
 }
 
 // resolveImages adds the digests of the tagged artifacts that this registry serves.

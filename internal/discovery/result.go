@@ -29,7 +29,7 @@ func (s *scan) countMisses(increment func(Record) int) {
 		if present {
 			record.Misses = 0
 		} else if s.result.Complete {
-			record.Misses = min(record.Misses+increment(record), missesUntilRemoved)
+			record.Misses = min(record.Misses+increment(record), MissesUntilRemoved)
 		}
 		s.records[id] = record
 	}

@@ -82,7 +82,7 @@ func Refresh(ctx context.Context, registry Registry, options Options, known func
 	s.countMisses(func(r Record) int {
 		for _, event := range events {
 			if event.Deleted && event.Repository == r.repository() && (event.Tag == "" || event.Tag == ocm.Tag(r.Version)) {
-				return missesUntilRemoved
+				return MissesUntilRemoved
 			}
 		}
 		return 0

@@ -117,7 +117,7 @@ spec:
               solarSecretRef:
                 description: |-
                   SolarSecretRef is a Secret with the key .dockerconfigjson, or with username and
-                  password.
+                  password. Its optional key webhookToken authenticates webhook requests.
                 properties:
                   name:
                     description: Name is the name of the object.
@@ -143,8 +143,7 @@ spec:
                 description: TargetPullSecretName is the pull Secret on target clusters.
                 type: string
               webhookPath:
-                description: WebhookPath is the path on which the registry's webhook
-                  requests are received.
+                description: WebhookPath enables the registry's notifications at /webhook/<webhookPath>.
                 type: string
             required:
             - hostname
@@ -225,6 +224,11 @@ spec:
                   failed request ended.
                 format: date-time
                 type: string
+              lastHandledScanNow:
+                description: |-
+                  LastHandledScanNow is the value of the scan-now annotation at the start of the
+                  last complete scan.
+                type: string
               lastScanTime:
                 description: LastScanTime is when the last scan ended.
                 format: date-time
@@ -271,12 +275,6 @@ spec:
                 description: ScanGeneration is the number of complete scans.
                 format: int64
                 type: integer
-              scanningSince:
-                description: |-
-                  ScanningSince is set while a scan is running. Dependency resolution waits for it
-                  to end.
-                format: date-time
-                type: string
             type: object
         required:
         - spec

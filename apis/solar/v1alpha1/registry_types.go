@@ -4,6 +4,17 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
+const (
+	// AnnotationScanNow, on a Registry, starts a scan. Each new value takes effect once.
+	AnnotationScanNow = Group + "/scan-now"
+
+	// AnnotationScanRecord holds discovery's own data about a ComponentVersion.
+	AnnotationScanRecord = Group + "/scan-record"
+
+	// ReasonWriteFailed means that discovery could not reach the API server.
+	ReasonWriteFailed = "WriteFailed"
+)
+
 // RegistrySpec says how to reach and scan a registry.
 // +kubebuilder:validation:XValidation:rule="!has(self.webhookPath) || has(self.flavor)",message="webhookPath requires flavor"
 type RegistrySpec struct {
@@ -17,7 +28,7 @@ type RegistrySpec struct {
 	PlainHTTP bool `json:"plainHTTP,omitempty"`
 
 	// SolarSecretRef is a Secret with the key .dockerconfigjson, or with username and
-	// password.
+	// password. Its optional key webhookToken authenticates webhook requests.
 	// +optional
 	SolarSecretRef *LocalObjectReference `json:"solarSecretRef,omitempty"`
 
@@ -39,7 +50,7 @@ type RegistrySpec struct {
 	// +kubebuilder:validation:Enum=generic;zot;distribution
 	Flavor string `json:"flavor,omitempty"`
 
-	// WebhookPath is the path on which the registry's webhook requests are received.
+	// WebhookPath enables the registry's notifications at /webhook/<webhookPath>.
 	// +optional
 	WebhookPath string `json:"webhookPath,omitempty"`
 
@@ -78,11 +89,6 @@ type RegistryStatus struct {
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
-	// ScanningSince is set while a scan is running. Dependency resolution waits for it
-	// to end.
-	// +optional
-	ScanningSince *metav1.Time `json:"scanningSince,omitempty"`
-
 	// LastScanTime is when the last scan ended.
 	// +optional
 	LastScanTime *metav1.Time `json:"lastScanTime,omitempty"`
@@ -90,6 +96,11 @@ type RegistryStatus struct {
 	// LastCompleteScanTime is when the last scan without a failed request ended.
 	// +optional
 	LastCompleteScanTime *metav1.Time `json:"lastCompleteScanTime,omitempty"`
+
+	// LastHandledScanNow is the value of the scan-now annotation at the start of the
+	// last complete scan.
+	// +optional
+	LastHandledScanNow string `json:"lastHandledScanNow,omitempty"`
 
 	// ScanGeneration is the number of complete scans.
 	// +optional

@@ -31,7 +31,7 @@ func (c *Client) Resolve(ctx context.Context, repository, tag string) (string, e
 	}
 	data, err := c.fetch(ctx, repository, "manifests", tag, ocm.MaxDocumentBytes)
 	if err != nil {
-		return "", err
+		return "", reclassify(err, problem.UnreadableDescriptor, problem.TooLarge)
 	}
 	return digest.FromBytes(data).String(), nil
 }

@@ -24,8 +24,11 @@ const (
 )
 
 const (
-	maxBytes  = 1 << 20
+	// MaxBytes is the largest request body.
+	MaxBytes  = 1 << 20
 	maxEvents = 100
+	// No repository or tag is longer. The limit bounds the memory of queued events.
+	maxNameLength = 255
 )
 
 // ErrTooLarge corresponds to HTTP status 413. Other errors correspond to 400.
@@ -42,12 +45,12 @@ type Event struct {
 // Parse returns the events of a request body that can concern component versions.
 // ceType is the Ce-Type header, which is set for a CloudEvent in binary mode.
 func Parse(flavor Flavor, ceType string, body io.Reader) ([]Event, error) {
-	data, err := io.ReadAll(io.LimitReader(body, maxBytes+1))
+	data, err := io.ReadAll(io.LimitReader(body, MaxBytes+1))
 	if err != nil {
 		return nil, err
 	}
-	if len(data) > maxBytes {
-		return nil, fmt.Errorf("%w: the limit is %d bytes", ErrTooLarge, maxBytes)
+	if len(data) > MaxBytes {
+		return nil, fmt.Errorf("%w: the limit is %d bytes", ErrTooLarge, MaxBytes)
 	}
 	switch flavor {
 	case Generic:
@@ -146,7 +149,7 @@ func relevant(path, reference string, deleted bool) []Event {
 		reference = "" // Any tag may have pointed to the digest.
 	}
 	repository, ok := ocm.ParseRepository(path)
-	if !ok || reference != "" && !ocm.IsVersionTag(reference) {
+	if !ok || len(path) > maxNameLength || len(reference) > maxNameLength || reference != "" && !ocm.IsVersionTag(reference) {
 		return nil
 	}
 	return []Event{{Repository: repository, Tag: reference, Deleted: deleted}}

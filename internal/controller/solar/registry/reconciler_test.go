@@ -1,0 +1,102 @@
+package registry
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/testutil"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/registries"
+	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
+	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"
+	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
+)
+
+func TestPrivateRegistry(t *testing.T) {
+	f := newFixture(t, registrytest.Options{Auth: true, TLS: true})
+	f.object.Spec = v1alpha1.RegistrySpec{Hostname: f.remote.Config.Host, SolarSecretRef: &v1alpha1.LocalObjectReference{Name: "login"}}
+	f.push("app:v1")
+	f.scan("AuthenticationFailed")
+	wantContains(t, f.wantCondition("Ready", "False", "AuthenticationFailed"), "Secret login does not exist")
+
+	secret := &corev1.Secret{ObjectMeta: f.named("login"), StringData: map[string]string{"username": registrytest.Username, "password": "expired"}}
+	solartest.Create(t, f.client, secret)
+	f.scan("TLSError")
+	solartest.Update(t, f.client, f.object, func() { f.object.Spec.CABundle = string(f.remote.Config.CABundle) })
+	wantContains(t, f.wantCondition("Reachable", "False", "AuthenticationFailed"), "401")
+
+	solartest.Update(t, f.client, secret, func() { secret.Data["password"] = []byte(registrytest.Password) })
+	f.scan()
+	f.wantCondition("Ready", "True", "Available")
+	f.version("app:v1")
+}
+
+// The test calls Reconcile itself, to see the requeue delays. They have up to 10% of jitter.
+func TestSchedule(t *testing.T) {
+	f := newFixture(t, registrytest.Options{})
+	f.manager.Stop()
+	f.options.Registries = registries.NewPool(f.client, f.clock)
+	r := &Reconciler{client: f.client, live: f.client, events: event.NewNopRecorder(), options: f.options}
+	var delay time.Duration
+	reconcile := func(after time.Duration, wantScans int, wantDelay time.Duration) {
+		t.Helper()
+		f.clock.Step(after)
+		result, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(f.object)})
+		check.OK(t, err)
+		check.Equal(t, f.proxy.TakeCounts()["GET _catalog"], wantScans)
+		if delay = result.RequeueAfter; delay < wantDelay || delay > wantDelay*11/10 {
+			t.Fatalf("requeued after %s, want %s", delay, wantDelay)
+		}
+	}
+	solartest.Create(t, f.client, f.object)
+	reconcile(0, 0, 10*time.Minute)
+	f.wantCondition("Ready", "True", "Available")
+	solartest.Update(t, f.client, f.object, func() { f.object.Spec.ScanInterval = &metav1.Duration{Duration: time.Hour} })
+	reconcile(0, 1, time.Hour)
+	reconcile(20*time.Minute, 0, 40*time.Minute)
+
+	f.proxy.Intercept("/", registrytest.Status(http.StatusServiceUnavailable))
+	reconcile(delay, 1, time.Second)
+	reconcile(delay, 1, 2*time.Second)
+	f.proxy.Intercept("/", func(w http.ResponseWriter, _ *http.Request) {
+		if !f.options.Scans.Running(f.object.Namespace) {
+			t.Error("the scan is not reported as running")
+		}
+		w.Header().Set("Retry-After", "3600")
+		w.WriteHeader(http.StatusTooManyRequests)
+	})
+	reconcile(delay, 1, 5*time.Minute)
+	reconcile(time.Minute, 0, 4*time.Minute)
+	check.Equal(t, f.options.Scans.Running(f.object.Namespace), false)
+	f.proxy.Intercept("/", registrytest.Status(http.StatusForbidden))
+	reconcile(delay, 1, time.Hour)
+	for reason, want := range map[string]float64{"AuthenticationFailed": 1, "RegistryUnreachable": 0} {
+		check.Equal(t, testutil.ToFloat64(problemsGauge.WithLabelValues(f.object.Namespace, "main", reason)), want)
+	}
+
+	solartest.Update(t, f.client, f.object, func() { f.object.Spec.Suspend = true })
+	reconcile(delay, 0, 0)
+	f.wantCondition("Ready", "False", "Suspended")
+	check.OK(t, f.client.Delete(t.Context(), f.object))
+	reconcile(0, 0, 0)
+	check.Equal(t, problemsGauge.DeletePartialMatch(prometheus.Labels{"namespace": f.object.Namespace}), 0)
+}
+
+// Status has room for 50 problems. Newer warnings must not displace a rejection.
+func TestListedProblems(t *testing.T) {
+	all := []v1alpha1.RegistryProblem{{Component: "z", Reason: "TooLarge"}}
+	for i := range int64(50) {
+		all = append(all, v1alpha1.RegistryProblem{Component: fmt.Sprintf("c%02d", i), Reason: "InvalidLabel", Since: metav1.Unix(i, 0)})
+	}
+	check.Equal(t, listed(all), slices.Concat(all[2:], all[:1]))
+}
