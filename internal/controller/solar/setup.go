@@ -9,6 +9,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/profile"
+	"github.com/provider-finops/provider-finops/internal/controller/solar/registry"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/registrybinding"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/release"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/rendertask"
@@ -21,6 +22,7 @@ var controllers = []struct {
 	name  string
 	setup func(ctrl.Manager, options.Options) error
 }{
+	{"registry", registry.Setup},
 	{"registrybinding", registrybinding.Setup},
 	{"release", release.Setup},
 	{"profile", profile.Setup},
