@@ -60,8 +60,9 @@ type Registry struct {
 	Config oci.Config
 	Client *oci.Client
 
-	url  string
-	http *http.Client
+	storage string
+	url     string
+	http    *http.Client
 }
 
 // Start runs an empty registry until the test ends.
@@ -69,6 +70,7 @@ func Start(t T, options Options) *Registry {
 	t.Helper()
 	r := &Registry{Config: oci.Config{PlainHTTP: !options.TLS}, url: "http://", http: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 32}}}
 	dir := t.TempDir()
+	r.storage = filepath.Join(dir, "data")
 	write := func(name string, data []byte) string {
 		path := filepath.Join(dir, name)
 		must(t, os.WriteFile(path, data, 0o600))
@@ -80,7 +82,7 @@ storage: {filesystem: {rootdirectory: %q}, delete: {enabled: true}}
 http:
   addr: 127.0.0.1:0
   relativeurls: true
-`, filepath.Join(dir, "data"))
+`, r.storage)
 	if options.TLS {
 		server := httptest.NewTLSServer(http.NotFoundHandler()) // Only for its certificate.
 		server.Close()

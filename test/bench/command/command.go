@@ -18,6 +18,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/test/bench"
 	"github.com/provider-finops/provider-finops/test/bench/billing"
+	"github.com/provider-finops/provider-finops/test/bench/catalog"
 	"github.com/provider-finops/provider-finops/test/bench/charging"
 	"github.com/provider-finops/provider-finops/test/bench/collect"
 	"github.com/provider-finops/provider-finops/test/bench/growth"
@@ -40,6 +41,7 @@ func goals() []bench.Goal {
 		collect.Growth(),
 		billing.Goals(),
 		resolver.Goals(),
+		catalog.Goals(),
 		upgrade.Goals(),
 	)
 }

@@ -18,7 +18,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/memtest"
 )
 
-// A Controller is a provider process in controller mode, without webhooks.
+// A Controller is a provider process in controller or catalog mode, without webhooks.
 type Controller struct {
 	cmd        *exec.Cmd
 	exited     chan struct{}
@@ -31,16 +31,26 @@ type Controller struct {
 // caller must stop it.
 func (r *Runner) StartController(ctx context.Context, kubeconfig, dsn string) (*Controller, error) {
 	openCost := httptest.NewServer(http.NotFoundHandler()) // The setting is required, but no collector runs.
-	c, err := r.spawnController(ctx, "KUBECONFIG="+kubeconfig, "POSTGRES_CONNECTION_STRING="+dsn, "OPENCOST_CONNECTION_STRING="+openCost.URL,
+	return r.startController(ctx, openCost.Close, nil, "KUBECONFIG="+kubeconfig, "POSTGRES_CONNECTION_STRING="+dsn, "OPENCOST_CONNECTION_STRING="+openCost.URL,
 		"OPENCOST_DEPLOYMENT_NAME=opencost", "OPENCOST_DEPLOYMENT_NAMESPACE=opencost", "POD_NAMESPACE=default", "ENABLE_WEBHOOKS=false")
+}
+
+// StartCatalog is like [Runner.StartController] for the component catalog.
+func (r *Runner) StartCatalog(ctx context.Context, kubeconfig string, flags ...string) (*Controller, error) {
+	return r.startController(ctx, func() {}, append([]string{"--mode=catalog"}, flags...), "KUBECONFIG="+kubeconfig, "POD_NAMESPACE=default", "ENABLE_WEBHOOKS=false")
+}
+
+// startController calls cleanup when the process has exited or failed to start.
+func (r *Runner) startController(ctx context.Context, cleanup func(), flags []string, variables ...string) (*Controller, error) {
+	c, err := r.spawnController(ctx, flags, variables)
 	if err != nil {
-		openCost.Close()
+		cleanup()
 		return nil, fmt.Errorf("cannot start the controller: %w", err)
 	}
 	go func() {
 		_ = c.cmd.Wait() // Err reports the exit status.
 		_, _ = c.peak()  // Stop sampling.
-		openCost.Close()
+		cleanup()
 		close(c.exited)
 	}()
 	err = wait.PollUntilContextTimeout(ctx, 20*time.Millisecond, 3*time.Minute, true, func(ctx context.Context) (bool, error) {
@@ -53,13 +63,18 @@ func (r *Runner) StartController(ctx context.Context, kubeconfig, dsn string) (*
 	return c, nil
 }
 
-func (r *Runner) spawnController(ctx context.Context, variables ...string) (*Controller, error) {
+// FreeAddress returns a loopback address with an unused port.
+func FreeAddress(ctx context.Context) (string, error) {
 	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {
-		return nil, err
+		return "", err
 	}
-	address := listener.Addr().String()
-	if err := listener.Close(); err != nil {
+	return listener.Addr().String(), listener.Close()
+}
+
+func (r *Runner) spawnController(ctx context.Context, flags, variables []string) (*Controller, error) {
+	address, err := FreeAddress(ctx)
+	if err != nil {
 		return nil, err
 	}
 	log, err := os.CreateTemp(r.Dir, "controller-*.log")
@@ -68,7 +83,7 @@ func (r *Runner) spawnController(ctx context.Context, variables ...string) (*Con
 	}
 	defer log.Close() //nolint:errcheck // The child writes through its own descriptor.
 
-	cmd := r.command(ctx, []string{"--metrics-bind-address=" + address, "--metrics-secure=false", "--health-probe-bind-address=0"}, variables)
+	cmd := r.command(ctx, append([]string{"--metrics-bind-address=" + address, "--metrics-secure=false", "--health-probe-bind-address=0"}, flags...), variables)
 	cmd.Stdout, cmd.Stderr = log, log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGTERM}
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }

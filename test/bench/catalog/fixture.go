@@ -1,0 +1,135 @@
+package catalog
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path"
+	"regexp"
+	"strconv"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/client-go/kubernetes"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"
+	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
+	"github.com/provider-finops/provider-finops/test/bench"
+	"github.com/provider-finops/provider-finops/test/bench/runner"
+)
+
+// A fixture is an API server, a registry and, between start and stop, the controller.
+type fixture struct {
+	env        *bench.Env
+	runner     *runner.Runner
+	api        *runner.APIServer
+	registry   *registrytest.Registry
+	proxy      *registrytest.Proxy // Counts the requests to registry.
+	controller *runner.Controller
+
+	stopRegistry func()
+}
+
+// newFixture starts the servers. The caller must close it.
+func newFixture(ctx context.Context, env *bench.Env) (_ *fixture, err error) {
+	f := &fixture{env: env}
+	if f.runner, err = runner.New(ctx, env, "catalog"); err != nil {
+		return nil, err
+	}
+	defer func() {
+		if err != nil {
+			f.close()
+		}
+	}()
+	if f.api, err = f.runner.StartAPIServer(); err != nil {
+		return nil, err
+	}
+	if err := solartest.InstallCRDs(f.api.Config); err != nil {
+		return nil, err
+	}
+	if f.api.Client, err = client.New(f.api.Config, client.Options{Scheme: solartest.Scheme()}); err != nil {
+		return nil, err
+	}
+	f.stopRegistry, err = registrytest.Standalone(ctx, f.runner.Dir, func(t registrytest.T) {
+		f.registry = registrytest.Start(t, registrytest.Options{})
+		f.proxy = f.registry.Proxy(t)
+	})
+	return f, err
+}
+
+func (f *fixture) close() {
+	err := f.stop()
+	if f.stopRegistry != nil {
+		f.stopRegistry()
+	}
+	if f.api != nil {
+		err = errors.Join(err, f.api.Stop())
+	}
+	if err != nil {
+		f.env.Logf("cannot clean up: %v", err)
+	}
+	f.runner.Close()
+}
+
+// start runs the provider in catalog mode with additional flags.
+func (f *fixture) start(ctx context.Context, flags ...string) (err error) {
+	f.controller, err = f.runner.StartCatalog(ctx, f.api.Kubeconfig, flags...)
+	return err
+}
+
+// stop stops the controller if it is running.
+func (f *fixture) stop() error {
+	if f.controller == nil {
+		return nil
+	}
+	defer func() { f.controller = nil }()
+	return f.controller.Stop()
+}
+
+// await polls done. It fails after five minutes or if the controller exits.
+func (f *fixture) await(ctx context.Context, done func(context.Context) (bool, error)) error {
+	return wait.PollUntilContextTimeout(ctx, 50*time.Millisecond, 5*time.Minute, true, func(ctx context.Context) (bool, error) {
+		if f.controller != nil && f.controller.Err() != nil {
+			return false, f.controller.Err()
+		}
+		return done(ctx)
+	})
+}
+
+var writesPattern = regexp.MustCompile(`(?m)^apiserver_request_total\{code="2.*group="` + regexp.QuoteMeta(v1alpha1.Group) +
+	`",resource="(\w+)".*subresource="(\w*)",verb="(?:POST|PUT|PATCH|APPLY|DELETE)".* (\S+)$`)
+
+// writes returns the successful writes to catalog objects since the API server started,
+// by "resource" or "resource/status".
+func (f *fixture) writes(ctx context.Context) (map[string]int, error) {
+	c, err := kubernetes.NewForConfig(f.api.Config)
+	if err != nil {
+		return nil, err
+	}
+	text, err := c.RESTClient().Get().AbsPath("/metrics").DoRaw(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("cannot read the API server's metrics: %w", err)
+	}
+	counts := map[string]int{}
+	for _, match := range writesPattern.FindAllStringSubmatch(string(text), -1) {
+		n, err := strconv.ParseFloat(match[3], 64)
+		if err != nil {
+			return nil, err
+		}
+		counts[path.Join(match[1], match[2])] += int(n)
+	}
+	return counts, nil
+}
+
+// parallel calls step for 0 to n-1 and returns the first error.
+func parallel(ctx context.Context, workers, n int, step func(ctx context.Context, i int) error) error {
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(workers)
+	for i := range n {
+		group.Go(func() error { return step(ctx, i) })
+	}
+	return group.Wait()
+}
