@@ -13,6 +13,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/solar/registrybinding"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/release"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/rendertask"
+	"github.com/provider-finops/provider-finops/internal/controller/solar/target"
 	"github.com/provider-finops/provider-finops/internal/registries"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
@@ -27,6 +28,7 @@ var controllers = []struct {
 	{"release", release.Setup},
 	{"profile", profile.Setup},
 	{"rendertask", rendertask.Setup},
+	{"target", target.Setup},
 }
 
 // Setup adds all catalog controllers to the manager, which may already be running.

@@ -1,0 +1,147 @@
+package target
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+
+	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/planning"
+	"github.com/provider-finops/provider-finops/internal/rollout"
+	"github.com/provider-finops/provider-finops/internal/solar"
+	"github.com/provider-finops/provider-finops/internal/solar/plan"
+	"github.com/provider-finops/provider-finops/internal/solarview"
+)
+
+// decide sets e.next and reports whether it must be pushed.
+func (e *external) decide(ctx context.Context, t *v1alpha1.Target, collected *planning.Collection, result plan.Result) (bool, error) {
+	used := slices.DeleteFunc(slices.Clone(t.Status.Plan.Nodes), func(n v1alpha1.PlanNode) bool { return len(n.Releases) == 0 })
+	nodes, err := e.gate.Evaluate(ctx, t, used)
+	if err != nil {
+		return false, err
+	}
+	if err := e.deleteUnusedTasks(ctx, t, nodes); err != nil {
+		return false, err
+	}
+	t.Report(registryResolved)
+	e.waitingSince = cmp.Or(t.Status.WaitingSince, e.timestamp())
+	ready, published := readyArtifacts(nodes), collected.Input.Published
+	for e.selectNext(t, collected, result, ready) {
+		if !mayPush(t) {
+			reportUnpublished(t, v1alpha1.ReasonObserveOnly, "spec.managementPolicies does not allow publishing")
+			return false, nil
+		}
+		lost, err := e.findLostArtifact(ctx, published, nodes)
+		if err != nil {
+			return false, e.registryFailed(t, err)
+		}
+		if lost == nil {
+			return true, e.storePlan(ctx, t)
+		}
+		count := len(ready)
+		if maps.DeleteFunc(ready, func(_ string, a plan.Artifact) bool { return a.Digest == lost.Digest }); len(ready) == count {
+			return false, e.registryFailed(t, fmt.Errorf("%s@%s is no longer in the registry; waiting for its RenderTask to push it again", lost.Repository, lost.Digest))
+		}
+	}
+	if e.intact {
+		// A new lock that selects the same nodes needs no new index.
+		planning.SetPublished(t.Status.Index, e.next)
+	}
+	if !mayPush(t) && len(e.waiting) > 0 {
+		reportUnpublished(t, v1alpha1.ReasonObserveOnly, "spec.managementPolicies does not allow publishing")
+	} else {
+		reportPublished(t, e.waiting)
+	}
+	return false, nil
+}
+
+// storePlan makes sure that the stored status names every Release that the push will
+// publish, because a Release's finalizer relies on it.
+func (e *external) storePlan(ctx context.Context, t *v1alpha1.Target) error {
+	known := map[solar.Ref]bool{}
+	for _, r := range planning.Published(t).Releases {
+		known[r.Ref] = true
+	}
+	restoring := t.Status.Index != nil && t.Status.Index.RestoredAt != nil
+	if restoring || slices.ContainsFunc(e.next.Releases, func(r plan.Release) bool { return !known[r.Ref] }) {
+		return e.statuses.UpdateIfChanged(ctx, t)
+	}
+	return nil
+}
+
+func readyArtifacts(nodes map[string]*rollout.Node) map[string]plan.Artifact {
+	ready := map[string]plan.Artifact{}
+	for id, n := range nodes {
+		switch {
+		case !n.Ready():
+		case n.Aggregate:
+			ready[id] = plan.Artifact{}
+		default:
+			ready[id] = planning.Artifact(n.Desired.Spec.BaseURL+"/"+n.Desired.Spec.Repository, n.Digest(), n.Task.Status.Namespaces)
+		}
+	}
+	return ready
+}
+
+// selectNext applies the publish grace period, and reports whether the registry differs
+// from the result.
+func (e *external) selectNext(t *v1alpha1.Target, collected *planning.Collection, result plan.Result, ready map[string]plan.Artifact) bool {
+	published := collected.Input.Published
+	e.next, e.waiting = plan.Publishable(collected.Input, result, ready)
+	if t.Status.WaitingSince = nil; len(e.waiting) > 0 {
+		t.Status.WaitingSince = e.waitingSince
+		e.wakeAt(t, e.now.Add(recheck))
+		// A withdrawal does not wait: a deleted Release is billed until it is withdrawn.
+		if end := e.waitingSince.Add(e.PublishGrace); e.now.Before(end) && !collected.Withdrawing {
+			e.wakeAt(t, end)
+			e.next = published
+			return !e.intact && t.Status.Index != nil && t.Status.Index.Reference == e.reference()
+		}
+	}
+	e.wakeAt(t, e.next.NextPrune(e.PruneDelay))
+	return !e.intact || !e.next.SameNodes(published) || e.memo.header.Settings != e.settings(t) || e.memo.header.TargetUID != string(t.UID)
+}
+
+// findLostArtifact returns an artifact of e.next that is missing or about to be deleted,
+// or nil. It trusts the artifacts of an intact index.
+func (e *external) findLostArtifact(ctx context.Context, published plan.Plan, nodes map[string]*rollout.Node) (lost *plan.Artifact, err error) {
+	checked := map[string]bool{}
+	for _, n := range published.Nodes {
+		checked[n.Artifact.Repository+n.Artifact.Digest] = e.intact
+	}
+	for _, n := range e.next.Nodes {
+		a := n.Artifact
+		repository, here := strings.CutPrefix(a.Repository, e.registry.Spec.Hostname+"/")
+		if !here || checked[a.Repository+a.Digest] {
+			continue
+		}
+		checked[a.Repository+a.Digest] = true
+		if state := nodes[n.ID]; state != nil && state.Digest() == a.Digest {
+			task, err := rollout.Find[v1alpha1.RenderTask](ctx, e.live, solarview.Ref(state.Task))
+			if task == nil || task.DeletionTimestamp != nil {
+				return &a, err
+			}
+		}
+		if _, err = e.client.Resolve(ctx, repository, a.Digest); err != nil {
+			lost = &a
+			break
+		}
+	}
+	return lost, ignoreNotFound(err)
+}
+
+func mayPush(t *v1alpha1.Target) bool {
+	if t.Status.Index == nil {
+		return allows(t, xpv2.ManagementActionCreate)
+	}
+	return allows(t, xpv2.ManagementActionUpdate)
+}
+
+func allows(t *v1alpha1.Target, action xpv2.ManagementAction) bool {
+	return slices.Contains(t.Spec.ManagementPolicies, xpv2.ManagementActionAll) || slices.Contains(t.Spec.ManagementPolicies, action)
+}

@@ -1,0 +1,71 @@
+package target
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	xpevent "github.com/crossplane/crossplane-runtime/v2/pkg/event"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
+
+	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/clients/oci"
+)
+
+func (e *external) observeDeletion(ctx context.Context, t *v1alpha1.Target) (managed.ExternalObservation, error) {
+	tasks, err := e.tasks(ctx, t)
+	return managed.ExternalObservation{ResourceExists: len(tasks) > 0 || !indexDeleted(t)}, err
+}
+
+func indexDeleted(t *v1alpha1.Target) bool {
+	return t.GetCondition(v1alpha1.TypeIndexPublished).Reason == v1alpha1.ReasonDeleting
+}
+
+// Delete removes the index and then the RenderTasks. The cluster keeps its workloads.
+// Publishing an empty index first would uninstall them only if Flux happened to poll
+// before the tag is gone, and in no particular order.
+func (e *external) Delete(ctx context.Context, t *v1alpha1.Target) (managed.ExternalDelete, error) {
+	if !indexDeleted(t) {
+		if err := e.resolveRegistry(ctx, t); err != nil {
+			return managed.ExternalDelete{}, err
+		}
+		if err := e.deleteIndexes(ctx); err != nil {
+			permanent := e.registry == nil || errors.Is(err, oci.ErrDeleteRefused)
+			// A Target that never reached its registry has nothing there to wait for.
+			if !permanent && t.Status.Index != nil && e.now.Before(t.DeletionTimestamp.Add(e.WithdrawTimeout)) {
+				return managed.ExternalDelete{}, err
+			}
+			if t.Status.Index != nil {
+				e.recorder.Event(t, xpevent.Warning("ArtifactKept", fmt.Errorf("%s stays in the registry: %w", t.Status.Index.Reference, err)))
+			}
+		}
+		// A RenderTask keeps its artifact for as long as the status lists it.
+		t.Status = v1alpha1.TargetStatus{Conditions: t.Status.Conditions}
+		reportUnpublished(t, v1alpha1.ReasonDeleting, "")
+		if err := e.statuses.UpdateIfChanged(ctx, t); err != nil {
+			return managed.ExternalDelete{}, err
+		}
+	}
+	tasks, err := e.tasks(ctx, t)
+	for i := range tasks {
+		err = cmp.Or(err, e.deleteTask(ctx, &tasks[i]))
+	}
+	return managed.ExternalDelete{}, err
+}
+
+func (e *external) deleteIndexes(ctx context.Context) (err error) {
+	if e.registry == nil {
+		return errors.New("the Registry does not exist or is not granted")
+	}
+	if e.client, err = e.Registries.Client(ctx, e.registry); err != nil {
+		return err
+	}
+	tags, err := e.client.Tags(ctx, e.repository)
+	for _, tag := range tags {
+		if err := e.deleteTag(ctx, tag, ""); err != nil {
+			return err
+		}
+	}
+	return ignoreNotFound(err)
+}

@@ -1,0 +1,81 @@
+package target
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"time"
+
+	xpevent "github.com/crossplane/crossplane-runtime/v2/pkg/event"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+
+	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/rendering"
+	"github.com/provider-finops/provider-finops/internal/solar/index"
+	"github.com/provider-finops/provider-finops/internal/solar/plan"
+	"github.com/provider-finops/provider-finops/internal/solar/render"
+	"github.com/provider-finops/provider-finops/internal/solarview"
+)
+
+// keptIndexes is the number of v<n> tags that remain in the registry.
+const keptIndexes = 10
+
+// publish pushes e.next. The tag that clusters follow is written last, so an interrupted
+// push leaves the previous index in place.
+func (e *external) publish(ctx context.Context, t *v1alpha1.Target) error {
+	record := plan.Record{Plan: e.next, TargetUID: string(t.UID), Sequence: t.Status.BootstrapVersion + 1, PushedAt: e.timestamp().Time, Settings: e.settings(t)}
+	built, err := index.Build(index.Index{
+		Plan: json.RawMessage(record.Encode()), FluxNamespace: t.Spec.FluxNamespace, Access: rendering.Access(e.registry), Nodes: indexNodes(e.next),
+	})
+	if err == nil {
+		err = e.client.PushManifest(ctx, e.repository, built.Manifest, built.Blobs, versionTag(record.Sequence), index.CurrentTag)
+	}
+	if err != nil {
+		return e.registryFailed(t, err)
+	}
+	e.setIndex(t, built.Digest(), record)
+	e.memo.remember(built.Digest(), record)
+	reportPublished(t, e.waiting)
+	indexesPublished.Inc()
+	e.recorder.Event(t, xpevent.Normal("IndexPublished", fmt.Sprintf("Published index v%d (%s)", record.Sequence, built.Digest())))
+
+	// Minimum versions, unused nodes and unused RenderTasks depend on what is published.
+	e.wakeAt(t, e.now.Add(time.Second))
+	if old := record.Sequence - keptIndexes; old > 0 && allows(t, xpv2.ManagementActionDelete) {
+		if err := e.deleteTag(ctx, versionTag(old), built.Digest()); err != nil {
+			e.Logger.Debug("Cannot delete an old index", "target", solarview.Ref(t), "error", err)
+		}
+	}
+	return nil
+}
+
+// deleteTag deletes the index that a tag points to, unless its digest is keep.
+func (e *external) deleteTag(ctx context.Context, tag, keep string) error {
+	digest, err := e.client.Resolve(ctx, e.repository, tag)
+	if err != nil || digest == keep {
+		return ignoreNotFound(err)
+	}
+	return e.client.Delete(ctx, e.repository, digest, tag)
+}
+
+func versionTag(sequence int64) string { return fmt.Sprint("v", sequence) }
+
+func (e *external) settings(t *v1alpha1.Target) string {
+	a := rendering.Access(e.registry)
+	return fmt.Sprintf("registry=%s fluxNamespace=%s insecure=%t pullSecret=%s certSecret=%s", e.registry.Spec.Hostname, t.Spec.FluxNamespace, a.Insecure, a.PullSecret, a.CertSecret)
+}
+
+func indexNodes(p plan.Plan) []index.Node {
+	nodes := make([]index.Node, 0, len(p.Nodes))
+	for _, n := range p.Nodes {
+		namespaces := render.Namespaces{Named: n.Artifact.NamesNamespaces}
+		for _, declared := range n.Artifact.Namespaces {
+			namespaces.Declared = append(namespaces.Declared, render.Namespace(declared))
+		}
+		nodes = append(nodes, index.Node{
+			ID: n.ID, Name: n.Name, Namespace: n.Namespace, ClusterWide: n.InClusterScope(), Order: n.Order, DependsOn: n.DependsOn,
+			Repository: n.Artifact.Repository, Digest: n.Artifact.Digest, Namespaces: namespaces,
+		})
+	}
+	return nodes
+}

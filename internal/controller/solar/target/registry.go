@@ -1,0 +1,155 @@
+package target
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"time"
+
+	xpevent "github.com/crossplane/crossplane-runtime/v2/pkg/event"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/planning"
+	"github.com/provider-finops/provider-finops/internal/rollout"
+	"github.com/provider-finops/provider-finops/internal/solar"
+	"github.com/provider-finops/provider-finops/internal/solar/index"
+	"github.com/provider-finops/provider-finops/internal/solar/plan"
+	"github.com/provider-finops/provider-finops/internal/solar/problem"
+	"github.com/provider-finops/provider-finops/internal/solarview"
+)
+
+// readTimeout leaves time to plan after a registry did not answer.
+const readTimeout = 20 * time.Second
+
+// resolveRegistry sets e.registry, or reports why there is none.
+func (e *external) resolveRegistry(ctx context.Context, t *v1alpha1.Target) error {
+	ref := solarview.Resolve(t.Spec.RenderRegistryRef, t.Namespace)
+	granted, err := rollout.Granted(ctx, e.cached, solar.Target, t.Namespace, "Registry", ref.Namespace)
+	if granted {
+		e.registry, err = rollout.Find[v1alpha1.Registry](ctx, e.cached, ref)
+	}
+	if err != nil || e.registry != nil {
+		return err
+	}
+	reason, message := v1alpha1.ReasonNotFound, fmt.Sprintf("Registry %s in spec.renderRegistryRef does not exist", ref)
+	if !granted {
+		reason, message = v1alpha1.ReasonNotGranted, planning.NotGranted(solar.Target, t.Namespace, "Registry", ref.Namespace)
+	}
+	t.Report(v1alpha1.False(v1alpha1.TypeRegistryResolved, reason, message))
+	reportUnpublished(t, reason, message)
+	return nil
+}
+
+// registryFailed reports a failed request and returns its error.
+func (e *external) registryFailed(t *v1alpha1.Target, err error) error {
+	condition := registryResolved
+	if problem.ReasonOf(err) == problem.AuthenticationFailed && e.registry.Spec.SolarSecretRef == nil {
+		condition = v1alpha1.False(v1alpha1.TypeRegistryResolved, v1alpha1.ReasonMissingSolarSecretRef,
+			fmt.Sprintf("the registry requires credentials; set spec.solarSecretRef of Registry %s", solarview.Ref(e.registry)))
+	}
+	t.Report(condition)
+	reportUnpublished(t, v1alpha1.ReasonPushFailed, err.Error())
+	return err
+}
+
+var registryResolved = v1alpha1.True(v1alpha1.TypeRegistryResolved, v1alpha1.ReasonResolved, "")
+
+func (e *external) reference() string {
+	return e.registry.Spec.Hostname + "/" + e.repository + ":" + index.CurrentTag
+}
+
+// readIndex compares the registry with status.index. The registry is ahead after a crash
+// between push and status update, and after a restore; the status is then replaced.
+func (e *external) readIndex(ctx context.Context, t *v1alpha1.Target) (err error) {
+	if e.registry == nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
+	if e.client, err = e.Registries.Client(ctx, e.registry); err != nil {
+		return err
+	}
+	if planning.Published(t).Validate() != nil {
+		t.Status.Index = nil
+	}
+	digest, err := e.client.Resolve(ctx, e.repository, index.CurrentTag)
+	if err != nil {
+		return ignoreNotFound(err)
+	}
+	stored := t.Status.Index
+	if e.intact = stored != nil && stored.Digest == digest; !e.intact || e.memo.digest != digest {
+		record, err := e.readRecord(ctx, digest)
+		switch {
+		case err != nil && problem.ReasonOf(err).RequestFailed():
+			return err
+		case err != nil && stored == nil:
+			return fmt.Errorf("cannot restore the status from %s: %w; delete the tag to publish without knowing what the cluster runs", e.reference(), err)
+		case err != nil || (!e.intact && stored != nil && record.Sequence <= t.Status.BootstrapVersion):
+			e.intact = false // The tag was overwritten.
+			return nil
+		case !e.intact:
+			e.restore(t, digest, record)
+		}
+		e.memo.remember(digest, record)
+	}
+	if e.memo.header.TargetUID != string(t.UID) && t.Status.Index.RestoredAt == nil {
+		t.Status.Index.RestoredAt = e.timestamp()
+	}
+	return nil
+}
+
+func (e *external) restore(t *v1alpha1.Target, digest string, record plan.Record) {
+	// A crash loses one status update at most. More means that etcd was rolled back.
+	rolledBack := record.Sequence > t.Status.BootstrapVersion+1
+	e.setIndex(t, digest, record)
+	if rolledBack {
+		t.Status.Index.RestoredAt = e.timestamp()
+	}
+	e.recorder.Event(t, xpevent.Normal("IndexRestored", fmt.Sprintf("Read the status of index v%d from the registry", record.Sequence)))
+}
+
+func (e *external) readRecord(ctx context.Context, digest string) (plan.Record, error) {
+	manifest, err := e.client.Manifest(ctx, e.repository, digest)
+	if err != nil {
+		return plan.Record{}, err
+	}
+	var data json.RawMessage
+	fetch := func(digest string, limit int64) ([]byte, error) {
+		return e.client.Blob(ctx, e.repository, digest, limit)
+	}
+	if err := index.ReadPlan(manifest.Data, fetch, &data); err != nil {
+		return plan.Record{}, err
+	}
+	record, err := plan.DecodeRecord(data)
+	if err != nil {
+		return plan.Record{}, problem.New(problem.UnreadableDescriptor, "%v", err)
+	}
+	return record, nil
+}
+
+// setIndex records the index that the registry has.
+func (e *external) setIndex(t *v1alpha1.Target, digest string, record plan.Record) {
+	stored := cmp.Or(t.Status.Index, &v1alpha1.TargetIndex{})
+	stored.Reference, stored.Digest, stored.PushedAt = e.reference(), digest, &metav1.Time{Time: record.PushedAt}
+	planning.SetPublished(stored, record.Plan)
+	t.Status.Index, t.Status.BootstrapVersion, e.intact = stored, record.Sequence, true
+}
+
+func (m *memo) remember(digest string, record plan.Record) {
+	record.Plan = plan.Plan{}
+	m.digest, m.header = digest, record
+}
+
+// timestamp returns the time with the precision that the API server stores.
+func (e *external) timestamp() *metav1.Time {
+	return &metav1.Time{Time: e.now.UTC().Truncate(time.Second)}
+}
+
+func ignoreNotFound(err error) error {
+	if problem.ReasonOf(err) == problem.NotFound {
+		return nil
+	}
+	return err
+}
