@@ -13,7 +13,9 @@ import (
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/authorization/authorizerfactory"
 	"k8s.io/apiserver/pkg/endpoints/request"
-	"k8s.io/client-go/kubernetes"
+	authorizationclient "k8s.io/client-go/kubernetes/typed/authorization/v1"
+	coreclient "k8s.io/client-go/kubernetes/typed/core/v1"
+	"k8s.io/client-go/rest"
 
 	"github.com/provider-finops/provider-finops/internal/billing"
 	"github.com/provider-finops/provider-finops/internal/billingapi"
@@ -21,20 +23,24 @@ import (
 
 // admission decides whether, when and in which scope a request runs.
 type admission struct {
-	clients    kubernetes.Interface
+	namespaces coreclient.NamespaceInterface
 	authorizer authorizer.Authorizer
 	limiter    limiter
 	maxQueries int64
 }
 
-func newAdmission(clients kubernetes.Interface, maxQueries int64) (*admission, error) {
+func newAdmission(config *rest.Config, namespaces coreclient.NamespaceInterface, maxQueries int64) (*admission, error) {
+	reviews, err := authorizationclient.NewForConfig(config)
+	if err != nil {
+		return nil, err
+	}
 	// Neither decisions nor namespaces are cached. After a namespace is recreated, either
 	// cache would let one of its two owners read the other's bill.
 	delegate, err := authorizerfactory.DelegatingAuthorizerConfig{
-		SubjectAccessReviewClient: clients.AuthorizationV1(),
+		SubjectAccessReviewClient: reviews,
 		WebhookRetryBackoff:       &wait.Backoff{Duration: 500 * time.Millisecond, Factor: 1.5, Jitter: 0.2, Steps: 3},
 	}.New()
-	return &admission{clients: clients, authorizer: delegate, maxQueries: maxQueries}, err
+	return &admission{namespaces: namespaces, authorizer: delegate, maxQueries: maxQueries}, err
 }
 
 // admit is a billingapi.AdmitFunc.
@@ -59,7 +65,7 @@ func (a *admission) scope(ctx context.Context, caller user.Info, route billingap
 		if err := a.authorize(ctx, caller, route.Resource, name); err != nil {
 			return scope, err
 		}
-		namespace, err := a.clients.CoreV1().Namespaces().Get(ctx, name, metav1.GetOptions{})
+		namespace, err := a.namespaces.Get(ctx, name, metav1.GetOptions{})
 		if apierrors.IsNotFound(err) {
 			return scope, billingapi.Errorf(http.StatusNotFound, "namespace %q not found; only cluster-wide reports (-A) include deleted namespaces", name)
 		}

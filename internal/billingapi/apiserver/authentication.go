@@ -1,52 +1,81 @@
 package apiserver
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
+	"net/http"
+	"sync/atomic"
 
+	"github.com/go-logr/logr"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apiserver/pkg/authentication/authenticator"
 	"k8s.io/apiserver/pkg/authentication/request/headerrequest"
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
-	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/cache"
 )
 
-// authenticationConfigMap is where kube-apiserver publishes how to recognize it.
+// authenticationConfigMap, in kube-system, is where kube-apiserver publishes how to
+// recognize it.
 const authenticationConfigMap = "extension-apiserver-authentication"
 
 // A proxyAuthenticator trusts identity headers, such as X-Remote-User, only from a client
 // certificate with the request-header CA and one of the allowed names.
 type proxyAuthenticator struct {
-	authenticator.Request
-
-	ca      *dynamiccertificates.ConfigMapCAController
-	headers *headerrequest.RequestHeaderAuthRequestController
+	current atomic.Pointer[authenticator.Request]
 }
 
-// startAuthenticator watches the ConfigMap until ctx is canceled.
-func startAuthenticator(ctx context.Context, clients kubernetes.Interface) (*proxyAuthenticator, error) {
-	ca, err := dynamiccertificates.NewDynamicCAFromConfigMapController("request-header",
-		metav1.NamespaceSystem, authenticationConfigMap, "requestheader-client-ca-file", clients)
+// startAuthenticator follows the ConfigMap until ctx is canceled. It keeps the last valid
+// content. k8s.io/apiserver has controllers for this, but they need the clientset of all
+// API groups, which would add megabytes to the resident memory of every mode.
+func startAuthenticator(ctx context.Context, core rest.Interface, log logr.Logger) *proxyAuthenticator {
+	a := &proxyAuthenticator{}
+	load := func(object any) {
+		configMap, _ := object.(*corev1.ConfigMap) // The informer has no other type.
+		next, err := newAuthenticator(configMap.Data)
+		if err != nil {
+			log.Error(err, "cannot use ConfigMap kube-system/"+authenticationConfigMap+"; check the --requestheader flags of kube-apiserver")
+			return
+		}
+		a.current.Store(&next)
+	}
+	_, informer := cache.NewInformerWithOptions(cache.InformerOptions{
+		ListerWatcher: cache.NewListWatchFromClient(core, "configmaps", metav1.NamespaceSystem, fields.OneTermEqualSelector("metadata.name", authenticationConfigMap)),
+		ObjectType:    &corev1.ConfigMap{},
+		Handler:       cache.ResourceEventHandlerFuncs{AddFunc: load, UpdateFunc: func(_, object any) { load(object) }},
+	})
+	go informer.RunWithContext(logr.NewContext(ctx, log))
+	return a
+}
+
+func newAuthenticator(data map[string]string) (authenticator.Request, error) {
+	const caKey = "requestheader-client-ca-file"
+	ca, err := dynamiccertificates.NewStaticCAContent(caKey, []byte(data[caKey]))
 	if err != nil {
 		return nil, err
 	}
-	headers := headerrequest.NewRequestHeaderAuthRequestController(authenticationConfigMap, metav1.NamespaceSystem, clients,
-		"requestheader-username-headers", "requestheader-uid-headers", "requestheader-group-headers",
-		"requestheader-extra-headers-prefix", "requestheader-allowed-names")
-	// Load the allowed names before the CA: an empty list allows every name.
-	if err := headers.RunOnce(ctx); err != nil {
-		return nil, fmt.Errorf("cannot read ConfigMap kube-system/%s: %w", authenticationConfigMap, err)
+	var errs []error
+	list := func(key string) (values headerrequest.StaticStringSlice) {
+		if err := json.Unmarshal([]byte(cmp.Or(data[key], "[]")), &values); err != nil {
+			errs = append(errs, fmt.Errorf("%s: %w", key, err))
+		}
+		return values
 	}
-	go headers.Run(ctx, 1)
-	go ca.Run(ctx, 1)
-
-	type current = headerrequest.StringSliceProviderFunc
-	return &proxyAuthenticator{ca: ca, headers: headers, Request: headerrequest.NewDynamicVerifyOptionsSecure(
-		ca.VerifyOptions, current(headers.AllowedClientNames),
-		current(headers.UsernameHeaders), current(headers.UIDHeaders), current(headers.GroupHeaders), current(headers.ExtraHeaderPrefixes),
-	)}, nil
+	verifier := headerrequest.NewDynamicVerifyOptionsSecure(ca.VerifyOptions, list("requestheader-allowed-names"),
+		list("requestheader-username-headers"), list("requestheader-uid-headers"), list("requestheader-group-headers"), list("requestheader-extra-headers-prefix"))
+	return verifier, errors.Join(errs...)
 }
 
-func (a *proxyAuthenticator) ready() bool {
-	return len(a.ca.CurrentCABundleContent()) > 0 && len(a.headers.UsernameHeaders()) > 0
+func (a *proxyAuthenticator) AuthenticateRequest(r *http.Request) (*authenticator.Response, bool, error) {
+	if !a.ready() {
+		return nil, false, nil
+	}
+	return (*a.current.Load()).AuthenticateRequest(r)
 }
+
+func (a *proxyAuthenticator) ready() bool { return a.current.Load() != nil }

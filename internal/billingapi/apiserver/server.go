@@ -24,7 +24,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/endpoints/request"
-	"k8s.io/client-go/kubernetes"
+	coreclient "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/certwatcher"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -92,7 +92,7 @@ func Serve(ctx context.Context, listener net.Listener, o Options) error {
 }
 
 func newServer(ctx context.Context, o Options, db *database) (*server, error) {
-	clients, err := kubernetes.NewForConfig(o.Cluster)
+	core, err := coreclient.NewForConfig(o.Cluster)
 	if err != nil {
 		return nil, fmt.Errorf("cannot create the Kubernetes client: %w", err)
 	}
@@ -100,7 +100,7 @@ func newServer(ctx context.Context, o Options, db *database) (*server, error) {
 	if err := v1alpha1.AddToScheme(scheme); err != nil {
 		return nil, err
 	}
-	access, err := newAdmission(clients, int64(o.MaxQueries))
+	access, err := newAdmission(o.Cluster, core.Namespaces(), int64(o.MaxQueries))
 	if err != nil {
 		return nil, err
 	}
@@ -111,8 +111,8 @@ func newServer(ctx context.Context, o Options, db *database) (*server, error) {
 			o.Log.Error(err, "cannot serve a report", "url", r.URL.String())
 		},
 	}}
-	s.authenticator, err = startAuthenticator(ctx, clients)
-	return s, err
+	s.authenticator = startAuthenticator(ctx, core.RESTClient(), o.Log)
+	return s, nil
 }
 
 func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {

@@ -3,15 +3,18 @@ package apiserver_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"strings"
 	"sync"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/internal/audit"
 	"github.com/provider-finops/provider-finops/internal/billingapi"
@@ -54,6 +57,16 @@ func expect(t *testing.T, config *rest.Config, path string, wantCode int, wantTe
 	}
 }
 
+func awaitOK(t *testing.T, config *rest.Config, path string) {
+	t.Helper()
+	apitest.Eventually(t, path, func(context.Context) error {
+		if code, body, _ := get(t, config, path); code != http.StatusOK {
+			return errors.New(body)
+		}
+		return nil
+	})
+}
+
 // The subtests share one kube-apiserver and run in order.
 func TestAggregatedServer(t *testing.T) {
 	const bills = billingapi.Prefix + "/bills?period=2027-01"
@@ -88,6 +101,15 @@ func TestAggregatedServer(t *testing.T) {
 		expect(t, proxy, bills, http.StatusOK, "700")
 	})
 
+	t.Run("the allowed names are reloaded", func(t *testing.T) {
+		published := &corev1.ConfigMap{}
+		must(t, c.Client.Get(t.Context(), client.ObjectKey{Namespace: "kube-system", Name: "extension-apiserver-authentication"}, published))
+		patch := client.MergeFrom(published.DeepCopy())
+		published.Data["requestheader-allowed-names"] = fmt.Sprintf("[%q,%q]", aggregationtest.ProxyName, aggregationtest.OtherName)
+		must(t, c.Client.Patch(t.Context(), published, patch))
+		awaitOK(t, c.Direct(c.Certificates[aggregationtest.OtherName]), bills)
+	})
+
 	t.Run("every namespace is authorized", func(t *testing.T) {
 		meta := metav1.ObjectMeta{Namespace: "default", Name: "bills"}
 		must(t, c.Client.Create(t.Context(), &rbacv1.Role{
@@ -99,12 +121,7 @@ func TestAggregatedServer(t *testing.T) {
 		alice := rest.CopyConfig(c.Config)
 		alice.Impersonate = rest.ImpersonationConfig{UserName: "alice", Groups: []string{"team"}}
 		const own = billingapi.Prefix + "/namespaces/default/bills"
-		apitest.Eventually(t, "the RoleBinding", func(context.Context) error {
-			if code, body, _ := get(t, alice, own); code != http.StatusOK {
-				return errors.New(body)
-			}
-			return nil
-		})
+		awaitOK(t, alice, own)
 		expect(t, alice, own+"?namespace=acme", http.StatusForbidden, "acme") // It does not reveal that acme is absent.
 		expect(t, c.Config, own+"?namespace=acme", http.StatusNotFound, "acme")
 	})
