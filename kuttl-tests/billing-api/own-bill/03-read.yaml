@@ -1,0 +1,19 @@
+apiVersion: kuttl.dev/v1beta1
+kind: TestStep
+commands:
+  - script: |
+      set -eu
+      . ./tenants.sh
+      prints "987.65 EUR" as bob bill -n globex
+      same_as_database bill
+      same_as_database statements default-000001
+      same_as_database export --period 2031-03 --format parquet
+
+      uid=$(NAMESPACE=globex subscription globex-shop '{.metadata.uid}')
+      for request in "bills?" "bills?by=subscription,offering&" "bills?compare=2031-02&" "bills?subscription=acme/acme-platform&" "statements?" "exports?"; do
+        hidden_from_alice "globex|$uid|987\.?654321" "${request}period=2031-03"
+      done
+      # acme-web pays a margin on the usage of workloads in namespace shop.
+      hidden_from_alice 'margin|factorMilli|rateMicros|unclaimed|shop' "explanations?subscription=acme/acme-web&period=2031-03-03T09"
+      rejected "not found" as alice explain "$uid" 2031-03 -n acme
+      rejected "not found" as alice statements default-000002 -n acme
