@@ -1,0 +1,7 @@
+# The pending deletion completes.
+apiVersion: kuttl.dev/v1beta1
+kind: TestStep
+commands:
+  - script: |
+      . "$TEST_DIR/../catalog.sh"
+      kubectl delete "$(object wiki:1.0.0)" -n "$NAMESPACE" --wait=false

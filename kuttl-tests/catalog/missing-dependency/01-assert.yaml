@@ -1,0 +1,6 @@
+apiVersion: kuttl.dev/v1beta1
+kind: TestAssert
+commands:
+  - script: |
+      . "$TEST_DIR/../catalog.sh"
+      has lib:1.0.0 Ready=False DependenciesResolved=False/NoMatchingVersion ^2.0.0
