@@ -10,6 +10,7 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/util/wait"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -56,15 +57,33 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		registry.Report(v1alpha1.False(v1alpha1.TypeReady, v1alpha1.ReasonSuspended, "spec.suspend is set"))
 		return ctrl.Result{}, p.writeStatus(ctx)
 	}
-	next := p.run(ctx)
-	if ctx.Err() != nil {
-		return ctrl.Result{}, nil //nolint:nilerr // Shutdown says nothing about the registry.
+	runCtx, cancel := r.untilChanged(ctx, registry)
+	defer cancel()
+	problems := p.state.problems
+	next := p.run(runCtx)
+	if runCtx.Err() != nil {
+		p.state.problems = problems
+		return ctrl.Result{}, nil //nolint:nilerr // A canceled scan says nothing about the registry.
 	}
 	p.summarize()
 	if err := p.writeStatus(ctx); err != nil {
 		return ctrl.Result{}, err
 	}
 	return ctrl.Result{RequeueAfter: max(next.Sub(p.now()), time.Millisecond)}, nil
+}
+
+// untilChanged returns a context that ends when the Registry's spec changes or it is
+// deleted, so that a scan of a stalled registry does not delay a correction.
+func (r *Reconciler) untilChanged(ctx context.Context, registry *v1alpha1.Registry) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(ctx)
+	key, uid, generation := client.ObjectKeyFromObject(registry), registry.UID, registry.Generation
+	go wait.UntilWithContext(ctx, func(ctx context.Context) {
+		var current v1alpha1.Registry
+		if err := r.client.Get(ctx, key, &current); kerrors.IsNotFound(err) || err == nil && (current.UID != uid || current.Generation != generation) {
+			cancel()
+		}
+	}, time.Second)
+	return ctx, cancel
 }
 
 // A pass is one reconcile of a Registry.
@@ -135,7 +154,8 @@ func (p *pass) ping(ctx context.Context) outcome {
 		result.fail(entry.ID{}, err)
 	}
 	meta.RemoveStatusCondition(&p.registry.Status.Conditions, v1alpha1.TypeScanComplete)
-	p.replaceProblems(result.Problems, func(old v1alpha1.RegistryProblem) bool { return old.Component == "" })
+	discoveryOff := p.registry.Spec.WebhookPath == "" && p.state.scanNow == ""
+	p.replaceProblems(result.Problems, func(old v1alpha1.RegistryProblem) bool { return old.Component == "" || discoveryOff })
 	return result
 }
 

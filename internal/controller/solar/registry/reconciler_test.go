@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -99,4 +101,22 @@ func TestListedProblems(t *testing.T) {
 		all = append(all, v1alpha1.RegistryProblem{Component: fmt.Sprintf("c%02d", i), Reason: "InvalidLabel", Since: metav1.Unix(i, 0)})
 	}
 	check.Equal(t, listed(all), slices.Concat(all[2:], all[:1]))
+}
+
+// With one request at a time, the scan would need 50 timeouts of 30 seconds.
+func TestSuspendCancelsScan(t *testing.T) {
+	f := newFixture(t, registrytest.Options{})
+	f.options.DiscoveryParallelism = 1
+	f.restart()
+	var stalled atomic.Bool
+	f.proxy.Intercept("tags", func(_ http.ResponseWriter, r *http.Request) {
+		stalled.Store(true)
+		<-r.Context().Done()
+	})
+	f.object.Spec.Components, f.object.Spec.ScanInterval = strings.Fields(numbered(domain+"c%d ", 50)), &metav1.Duration{Duration: time.Hour}
+	solartest.Create(t, f.client, f.object)
+	solartest.Wait(t, f.client, f.object, func() error { return expect(stalled.Load(), true) })
+	solartest.Update(t, f.client, f.object, func() { f.object.Spec.Suspend = true })
+	f.wantCondition("Ready", "False", "Suspended")
+	check.Equal(t, f.object.Status.Problems, nil)
 }
