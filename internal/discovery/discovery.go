@@ -86,7 +86,7 @@ type Result struct {
 	visited map[tagged]bool // An empty tag stands for the repository's listing.
 }
 
-// Covers reports whether the scan looked at the version or repository that a Problem's
+// Covers reports whether the scan visited the version or repository that a Problem's
 // ID names, so that its earlier problems are out of date.
 func (r *Result) Covers(id entry.ID) bool {
 	return r.visited[taggedOf(id)] || r.Complete && r.visited[tagged{component: id.Component}]
