@@ -35,6 +35,7 @@ type Item struct {
 
 	references []*Item // The targets of ReferencedVersion.
 	cycleGroup int     // Nonzero on a cycle of references.
+	original   *Item   // Set on a copy made by Current.
 }
 
 // An Edge is a parsed Dependency.
@@ -144,6 +145,22 @@ func (c *Catalog) add(item *Item) {
 
 // Get returns a ComponentVersion, or nil if there is none.
 func (c *Catalog) Get(ref solar.Ref) *Item { return c.items[ref] }
+
+// Current returns the item of cv with its current lock and annotations, so that
+// writing a lock does not require a new Catalog. It returns nil if cv is unknown or
+// has changed in a way that affects other versions.
+func (c *Catalog) Current(cv *ComponentVersion) *Item {
+	original := c.items[cv.Ref]
+	if original == nil || Classify(original.ComponentVersion, cv) != Never {
+		return nil
+	}
+	item := *original
+	item.ComponentVersion, item.Edges, item.original = cv, slices.Clone(original.Edges), original
+	for i := range item.Edges {
+		item.Edges[i].Dependency, item.Edges[i].From = &cv.Dependencies[i], &item
+	}
+	return &item
+}
 
 // List returns the versions of a component for the roots in a namespace. The
 // first namespace that has the component provides all of them, so that a higher

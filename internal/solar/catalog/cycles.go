@@ -12,6 +12,9 @@ func (i *Item) DeclaredCycle() []*Item {
 	if i.cycleGroup == 0 {
 		return nil
 	}
+	if i.original != nil {
+		return i.original.DeclaredCycle()
+	}
 	parent := map[*Item]*Item{}
 	for queue := []*Item{i}; parent[i] == nil; queue = queue[1:] {
 		for _, next := range queue[0].references {
