@@ -7,8 +7,10 @@ import (
 
 	ctrl "sigs.k8s.io/controller-runtime"
 
+	"github.com/provider-finops/provider-finops/internal/controller/solar/lock"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/profile"
+	"github.com/provider-finops/provider-finops/internal/controller/solar/refcount"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/registry"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/registrybinding"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/release"
@@ -23,6 +25,8 @@ var controllers = []struct {
 	name  string
 	setup func(ctrl.Manager, options.Options) error
 }{
+	{"lock", lock.Setup},
+	{"refcount", refcount.Setup},
 	{"registry", registry.Setup},
 	{"registrybinding", registrybinding.Setup},
 	{"release", release.Setup},
