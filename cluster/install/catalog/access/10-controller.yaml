@@ -12,7 +12,7 @@ rules:
     resources: [components, componentversions, releasebindings, rendertasks]
     verbs: [create, update, patch, delete]
   - apiGroups: [solar.opendefense.cloud]
-    resources: [profiles, releases, targets] # finalizers and one-time annotations
+    resources: [profiles, registries, releases, targets] # finalizers and one-time annotations
     verbs: [update, patch]
   - apiGroups: [solar.opendefense.cloud]
     resources:
