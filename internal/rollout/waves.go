@@ -57,6 +57,9 @@ func Held(ctx context.Context, reader client.Reader, binding *v1alpha1.ReleaseBi
 	if profile == nil {
 		return true, "Profile " + name + " does not exist", err
 	}
+	if granted, err := Granted(ctx, reader, "Profile", profile.Namespace, solar.Target, target.Namespace); !granted {
+		return true, "Profile " + name + " has no ReferenceGrant for the Target", err
+	}
 	if profile.Spec.Paused {
 		return true, "Profile " + name + " is paused", nil
 	}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/rollout"
+	"github.com/provider-finops/provider-finops/internal/solar"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -38,13 +39,23 @@ func (r *Reconciler) bind(ctx context.Context, profile *v1alpha1.Profile, target
 	}
 	for i := range list.Items {
 		if b := &list.Items[i]; !wanted.Has(b.Name) && b.DeletionTimestamp == nil {
-			group.Go(func() error { return client.IgnoreNotFound(r.client.Delete(ctx, b, client.Preconditions{UID: &b.UID})) })
+			group.Go(func() error { return r.unbind(ctx, profile, b) })
 		}
 	}
 	if err := group.Wait(); err != nil {
 		return fmt.Errorf("cannot update the ReleaseBindings: %w", err)
 	}
 	return nil
+}
+
+// unbind deletes a binding, unless its Target is only out of reach: withdrawing a grant
+// stops updates and does not uninstall.
+func (r *Reconciler) unbind(ctx context.Context, profile *v1alpha1.Profile, b *v1alpha1.ReleaseBinding) error {
+	granted, err := rollout.Granted(ctx, r.client, "Profile", b.Namespace, solar.Target, solarview.Resolve(b.Spec.TargetRef, b.Namespace).Namespace)
+	if !granted && b.Spec.ReleaseRef == profile.Spec.ReleaseRef {
+		return err
+	}
+	return client.IgnoreNotFound(r.client.Delete(ctx, b, client.Preconditions{UID: &b.UID}))
 }
 
 // indexProfile finds the ReleaseBindings that a Profile controls.

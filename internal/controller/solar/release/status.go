@@ -32,7 +32,7 @@ func (s *subject) summarize(outcomes []*outcome) *v1alpha1.Release {
 	})
 	release := *s.release
 	release.Status = v1alpha1.ReleaseStatus{
-		ObservedGeneration: release.Generation, Component: s.component, EffectiveUniqueName: release.Spec.UniqueName,
+		ObservedGeneration: release.Generation, Component: s.component, EffectiveUniqueName: cmp.Or(release.Spec.UniqueName, release.Status.EffectiveUniqueName),
 		TargetCount: count(len(outcomes)), Targets: listTargets(outcomes), Closure: &v1alpha1.ClosureStatus{},
 		Conditions: slices.Clone(release.Status.Conditions),
 	}
