@@ -7,8 +7,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/discovery"
 	"github.com/provider-finops/provider-finops/internal/solar/entry"
+	"github.com/provider-finops/provider-finops/internal/solar/problem"
 	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"
 )
 
@@ -55,4 +57,19 @@ func TestPushWithTLSAndCredentials(t *testing.T) {
 	}
 	wantText(t, docker(registrytest.Username+":"+registrytest.Password).run(t, 0, push), "unchanged")
 	wantEqual(t, false, strings.Contains(docker(registrytest.Password).run(t, exitFailed, push), registrytest.Password))
+}
+
+func TestRegistryObjectAloneSendsNoPasswordWithoutTLS(t *testing.T) {
+	t.Parallel()
+	host := registrytest.Start(t, registrytest.Options{Auth: true}).Config.Host
+	config := writeFile(t, "config.json", fmt.Sprintf(`{"auths": {%q: {"username": %q, "password": %q}}}`, host, registrytest.Username, registrytest.Password))
+	env := Environment{Getenv: func(string) string { return filepath.Dir(config) }}
+	for flag, want := range map[bool]problem.Reason{false: problem.AuthenticationFailed, true: problem.NotFound} {
+		registries, err := (&registryFlags{plainHTTP: flag}).openObjects(t.Context(), env, []v1alpha1.Registry{{Spec: v1alpha1.RegistrySpec{Hostname: host, PlainHTTP: true}}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = registries[0].Client.Resolve(t.Context(), "absent", "1")
+		wantEqual(t, want, problem.ReasonOf(err))
+	}
 }

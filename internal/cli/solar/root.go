@@ -98,6 +98,7 @@ func newRootCommand(o *options, program string) *cobra.Command {
 	root.AddCommand(
 		group("package", "Publish component versions", pushCommand(o)),
 		group("artifact", "List what to transfer", artifactListCommand(o)),
+		group("plan", "Preview deployments", planCommand(o)),
 		group("target", "Connect a cluster", bootstrapCommand(o)),
 		treeCommand(o), explainCommand(o), lintCommand(o), versionCommand(o),
 	)

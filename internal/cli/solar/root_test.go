@@ -2,6 +2,7 @@ package solar
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -22,25 +23,40 @@ type shell struct {
 // run checks the exit code, and returns stdout followed by stderr.
 func (s shell) run(t *testing.T, want int, line string) string {
 	t.Helper()
+	output, err := s.try(t, want, line)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return output
+}
+
+func (s shell) try(t *testing.T, want int, line string) (string, error) {
 	var stdout, stderr strings.Builder
 	code := Run(t.Context(), strings.Fields(line), Environment{
 		Getenv: func(name string) string { return s.env[name] }, Now: time.Now,
 		Stdin: strings.NewReader(s.stdin), Stdout: &stdout, Stderr: &stderr,
 	})
 	if code != want {
-		t.Fatalf("%s: exit code %d, want %d\n%s%s", line, code, want, &stdout, &stderr)
+		return "", fmt.Errorf("%s: exit code %d, want %d\n%s%s", line, code, want, &stdout, &stderr)
 	}
-	return stdout.String() + stderr.String()
+	return stdout.String() + stderr.String(), nil
 }
 
-// wantText ignores the width of white space.
 func wantText(t *testing.T, got string, parts ...string) {
 	t.Helper()
+	if err := lacks(got, parts...); err != nil {
+		t.Error(err)
+	}
+}
+
+// lacks ignores the width of white space.
+func lacks(got string, parts ...string) error {
 	for _, part := range parts {
 		if !strings.Contains(strings.Join(strings.Fields(got), " "), strings.Join(strings.Fields(part), " ")) {
-			t.Errorf("the output lacks %q:\n%s", part, got)
+			return fmt.Errorf("the output lacks %q:\n%s", part, got)
 		}
 	}
+	return nil
 }
 
 func wantEqual(t *testing.T, want, got any) {
