@@ -90,6 +90,10 @@ crossplane: harness ## Run a cluster with Crossplane and the package installed.
 demo: harness ## Run an end-to-end demo that produces a bill (KEEP=1 leaves the cluster running).
 	@$(HARNESS) demo $(if $(KEEP),--keep)
 
+.PHONY: demo-catalog
+demo-catalog: harness ## Run a demo of the component catalog, up to a published release (KEEP=1 leaves the cluster running).
+	@$(HARNESS) demo --catalog $(if $(KEEP),--keep)
+
 GENERATED := apis package/crds package-solar/crds examples/crossplane cluster/internal/project/modules.zip
 
 .PHONY: generate

@@ -12,7 +12,7 @@ import (
 
 var demoCommand = command{
 	name:    "demo",
-	summary: "Run an end-to-end billing demo.",
+	summary: "Run an end-to-end demo of billing or the catalog.",
 	details: `Starts a control plane, PostgreSQL and an OpenCost replay server, applies
 examples/quickstart, simulates several hours and verifies the charges. The first
 run installs or builds Kubernetes, which can take minutes. The demo never uses
@@ -20,6 +20,7 @@ your own cluster or database, and cleans up on exit.`,
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
 		provider := defineProvider(flags)
 		keep := flags.Bool("keep", false, "keep the cluster running after the demo, until Ctrl-C")
+		catalog := flags.Bool("catalog", false, "demonstrate the component catalog instead, with examples/catalog and an OCI registry")
 		return func(ctx context.Context, _ []string) error {
 			ctx, cancel := process.Lifetime(ctx, nil)
 			defer cancel()
@@ -27,7 +28,11 @@ your own cluster or database, and cleans up on exit.`,
 			if err != nil {
 				return err
 			}
-			return demo.Run(ctx, demo.Options{Root: p.Root, WorkDir: p.WorkDir, Provider: p.Provider, Out: os.Stdout, Keep: *keep})
+			run := demo.Run
+			if *catalog {
+				run = demo.RunCatalog
+			}
+			return run(ctx, demo.Options{Root: p.Root, WorkDir: p.WorkDir, Provider: p.Provider, Out: os.Stdout, Keep: *keep})
 		}
 	},
 }

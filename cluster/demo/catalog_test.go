@@ -1,0 +1,54 @@
+package demo
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+func catalogOptions(t *testing.T) Options {
+	t.Helper()
+	root, err := filepath.Abs("../..")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return Options{Root: root, Out: t.Output()}
+}
+
+// Each step of the demo checks its own result.
+func TestConformanceCatalogDemo(t *testing.T) {
+	if err := RunCatalog(t.Context(), catalogOptions(t)); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// TestConformanceCatalogGuide runs the guide's shell blocks, and expects each text block
+// in the output of the one before it. Blocks tagged sh need another cluster or tool.
+func TestConformanceCatalogGuide(t *testing.T) {
+	guide, err := os.ReadFile("../../docs/guides/release-components.md")
+	blocks := regexp.MustCompile("(?s)```(shell|text)\n(.*?)```").FindAllStringSubmatch(string(guide), -1)
+	if err != nil || len(blocks) == 0 {
+		t.Fatalf("found no commands: %v", err)
+	}
+	err = withCatalog(t.Context(), catalogOptions(t), func(d *catalogDemo) (err error) {
+		var output string
+		for _, block := range blocks {
+			if block[1] == "shell" {
+				d.command(block[2])
+				if output, err = d.shell(t.Context(), block[2]); err != nil {
+					return err
+				}
+				d.output(output)
+			} else if !strings.Contains(output, block[2]) {
+				return fmt.Errorf("the output lacks:\n%s", block[2])
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+}
