@@ -12,5 +12,6 @@ import (
 func Goals() []bench.Goal {
 	return slices.Concat(
 		discoveryGoals(),
+		lockGoals(),
 	)
 }
