@@ -19,19 +19,22 @@ import (
 var update = flag.Bool("update", false, "regenerate the API reference")
 
 const (
-	apiPage    = "reference/api.md"
 	generated  = "<!-- Generated from the CRDs: go test ./test/docs -run TestAPI -update -->\n"
 	conditions = "conditions"
 )
 
 // TestAPI checks the API reference against the CRDs. With -update it rewrites the page.
-func TestAPI(t *testing.T) {
+func TestAPI(t *testing.T) { checkGenerated(t, "reference/api.md", renderCRDs(t)) }
+
+// checkGenerated compares the part of a page after the marker with text, or rewrites it.
+func checkGenerated(t *testing.T, apiPage, text string) {
+	t.Helper()
 	page := read(t, apiPage)
 	intro, _, found := strings.Cut(page, generated)
 	if !found {
 		t.Fatalf("%s lacks the marker %q", apiPage, generated)
 	}
-	want := intro + generated + renderCRDs(t)
+	want := intro + generated + text
 	if *update {
 		if err := os.WriteFile(apiPage, []byte(want), 0o600); err != nil {
 			t.Fatal(err)
@@ -48,14 +51,18 @@ func renderCRDs(t *testing.T) string {
 	t.Helper()
 	var out bytes.Buffer
 	for _, plural := range []string{"finopsproviders", "pricebooks", "costjobs", "offerings", "subscriptions"} {
-		var crd extv1.CustomResourceDefinition
-		text := read(t, filepath.Join("../package/crds", "finops.stakater.com_"+plural+".yaml"))
-		if err := yaml.UnmarshalStrict([]byte(text), &crd); err != nil {
-			t.Fatal(err)
-		}
-		renderKind(&out, crd)
+		renderKind(&out, readCRD(t, filepath.Join("../package/crds", "finops.stakater.com_"+plural+".yaml")))
 	}
 	return out.String()
+}
+
+func readCRD(t *testing.T, path string) extv1.CustomResourceDefinition {
+	t.Helper()
+	var crd extv1.CustomResourceDefinition
+	if err := yaml.UnmarshalStrict([]byte(read(t, path)), &crd); err != nil {
+		t.Fatal(err)
+	}
+	return crd
 }
 
 func renderKind(out *bytes.Buffer, crd extv1.CustomResourceDefinition) {
@@ -64,6 +71,9 @@ func renderKind(out *bytes.Buffer, crd extv1.CustomResourceDefinition) {
 	fmt.Fprintf(out, "\n## %s\n\n`%s`, %s.\n\n%s\n", name, crd.Name, strings.ToLower(string(crd.Spec.Scope)), tableCell(schema.Description))
 	renderValidations(out, *schema)
 	for _, part := range []string{"spec", "status"} {
+		if _, ok := schema.Properties[part]; !ok {
+			continue
+		}
 		fmt.Fprintf(out, "\n### %s %s\n", name, part)
 		renderValidations(out, schema.Properties[part])
 		fmt.Fprint(out, "\n| Field | Type | Meaning |\n| --- | --- | --- |\n")
@@ -101,6 +111,9 @@ func renderFields(out *bytes.Buffer, path string, s extv1.JSONSchemaProps) {
 			meaning += " *" + notes + "*"
 		}
 		fmt.Fprintf(out, "| `%s` | %s | %s |\n", full, typeOf(field), meaning)
+		if values := field.AdditionalProperties; values != nil && values.Schema != nil {
+			renderFields(out, full+".*.", *values.Schema)
+		}
 		if name == "resources" {
 			continue // Kubernetes documents ResourceRequirements.
 		}

@@ -92,7 +92,7 @@ func undocumented(page string, words []string) []string {
 // documented. The minimum counts in this file catch a search that finds nothing.
 func TestConditions(t *testing.T) {
 	page := read(t, "reference/conditions.md")
-	api := parseSources(t, "../apis")
+	api := parseSources(t, "../apis/finops")
 	for _, prefix := range []string{"Reason", "Type"} {
 		all := constants(api, prefix)
 		if len(all) < 5 {
@@ -103,6 +103,7 @@ func TestConditions(t *testing.T) {
 		}
 	}
 	emitters := parseSources(t, "../internal/controller", "../internal/jobs", "../internal/audit", "../internal/legacyref")
+	maps.DeleteFunc(emitters, func(path string, _ *ast.File) bool { return strings.Contains(path, "/solar/") }) // See TestCatalogNames.
 	events := append(constants(emitters, "reason"), constants(emitters, "Reason")...)
 	if len(events) < 10 {
 		t.Fatalf("found only %d events", len(events))
