@@ -73,7 +73,7 @@ func Build(in Index) (*artifact.Artifact, error) {
 		if names[node.Name] {
 			return nil, fmt.Errorf("two nodes have the name %q", node.Name)
 		}
-		if !node.keepsNamespaces() && !render.IsNamespace(node.Namespace) {
+		if !render.IsNamespace(node.Namespace) {
 			return nil, fmt.Errorf("node %s has the invalid namespace %q", node.ID, node.Namespace)
 		}
 		names[node.Name] = true

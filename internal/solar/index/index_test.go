@@ -89,6 +89,13 @@ metadata:
 	check.Equal(t, build(t, reversed), files)
 }
 
+// The output of helm template names a namespace without declaring it.
+func TestUndeclaredNamespaceIsCreated(t *testing.T) {
+	in := example()
+	in.Nodes[0].Namespaces.Declared = nil
+	check.Equal(t, strings.HasSuffix(string(build(t, in)["namespaces.yaml"]), "  name: operator\n"), true)
+}
+
 func TestEmptyIndex(t *testing.T) {
 	check.Equal(t, string(build(t, Index{})["kustomization.yaml"]), "apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\nresources: []\n")
 }

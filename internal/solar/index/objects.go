@@ -76,7 +76,7 @@ func namespaces(nodes []*linkedNode) []object {
 		}
 	}
 	for _, node := range nodes {
-		if !node.keepsNamespaces() {
+		if !node.keepsNamespaces() || len(node.Namespaces.Declared) == 0 {
 			add(node.Namespace, nil)
 		}
 		if node.ClusterWide {

@@ -1,0 +1,45 @@
+package rendertask
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/rendering"
+	"github.com/provider-finops/provider-finops/internal/solar/artifact"
+	"github.com/provider-finops/provider-finops/internal/solar/ocm"
+	"github.com/provider-finops/provider-finops/internal/solar/render"
+	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
+)
+
+// The cluster pulls a chart from the Registry that serves it, not from the render registry.
+func TestChartInAnotherRegistry(t *testing.T) {
+	request := rendering.Request{
+		Component: "app",
+		Target:    &v1alpha1.Target{},
+		Registry:  &v1alpha1.Registry{Spec: v1alpha1.RegistrySpec{Hostname: "render", PlainHTTP: true}},
+		Version: &v1alpha1.ComponentVersion{Spec: v1alpha1.ComponentVersionSpec{
+			Entrypoint: &v1alpha1.Entrypoint{ResourceName: "chart", Type: "helm"},
+			Resources:  map[string]v1alpha1.ResourceAccess{"chart": {Helm: &v1alpha1.HelmResourceMetadata{ValuesTemplate: new("a: b")}}},
+		}},
+		Resources: map[string]rendering.Location{"chart": {
+			Image:    ocm.Image{Host: "charts", Repository: "app", Tag: "1.0.0", Digest: "sha256:1"},
+			Registry: &v1alpha1.Registry{Spec: v1alpha1.RegistrySpec{TargetPullSecretName: "pull"}},
+		}},
+	}
+	request.Target.Namespace, request.Target.Name = "clusters", strings.Repeat("a", 64) // Too long for a label.
+	task, err := rendering.NewTask(request)
+	check.OK(t, err)
+	j, err := newJob(task)
+	check.OK(t, err)
+	check.Equal(t, j.input.Entrypoint.Reference, "charts/app@sha256:1")
+	check.Equal(t, j.input.Helm, render.Helm{Access: artifact.Access{PullSecret: "pull"}, ValuesTemplate: "a: b"})
+	check.Equal(t, len(task.Labels[v1alpha1.LabelTarget]) <= 63, true)
+
+	request.Registry.Spec.Hostname = "moved"
+	moved, err := rendering.NewTask(request)
+	check.OK(t, err)
+	if moved.Name == task.Name {
+		t.Error("a task is immutable, so another render registry needs another name")
+	}
+}
