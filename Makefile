@@ -129,6 +129,9 @@ conformance: harness ## Run the slow tests that make test skips (CORPUS=dir with
 		echo "NOT CHECKED: the export against the FOCUS rules; set CORPUS to a directory with model-1.2.json (docs/reference/focus.md)"
 	@test -d "$${CORPUS:-}/ctf" || test -d "$${CORPUS:-}/ocm/ctf" || \
 		echo "NOT CHECKED: OCM descriptors of other projects; set CORPUS to a directory with expected.json and ctf (docs/design/component-discovery.md)"
+	@test -f "$${CORPUS:-}/ocm/chart-artifact-set.tgz" || test -f "$${CORPUS:-}/ocm/ocm/chart-artifact-set.tgz" || \
+		echo "NOT CHECKED: a chart archive of the OCM project; set CORPUS to a directory with ocm/chart-artifact-set.tgz (docs/design/rendering.md)"
+	@$(HARNESS) tool flux >/dev/null # Building it during the tests would slow them all.
 	@CORPUS=$${CORPUS:+$$(realpath -- "$$CORPUS")} $(HARNESS) with --assets --postgres -- \
 		go test $(TEST_FLAGS) -count=1 -run='^$(SLOW_TESTS)$$' $$($(call slow_packages,--exclude-dir=cluster --exclude-dir=$(OUTPUT) --exclude-dir='.?*' .))
 	@$(call slow_packages,cluster) | while read -r p; do go test -C $$p $(TEST_FLAGS) -count=1 -run='^$(SLOW_TESTS)$$' .; done

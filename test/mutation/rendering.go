@@ -1,0 +1,23 @@
+package main
+
+// renderingMutants returns deliberate bugs in what the catalog pushes for Flux.
+func renderingMutants() []mutant {
+	return []mutant{
+		{
+			name: "a packaged Namespace is deployed, and so pruned, with its component",
+			file: "internal/solar/render/manifests.go",
+			old:  `id.kind == "Namespace"`,
+			new:  `id.kind == "Namespaces"`,
+			pkg:  "internal/solar/render",
+			run:  "TestManifests",
+		},
+		{
+			name: "a RenderTask pushes with a Registry that is not granted",
+			file: "internal/controller/solar/rendertask/access.go",
+			old:  "granted && registry != nil",
+			new:  "(granted || err == nil) && registry != nil",
+			pkg:  "internal/controller/solar/rendertask",
+			run:  "TestHandWrittenTasksGainNoAccess",
+		},
+	}
+}
