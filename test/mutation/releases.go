@@ -1,0 +1,30 @@
+package main
+
+// releaseMutants covers when a Release of the component catalog is rendered, ready or
+// rolled out to the next group of clusters (a wave).
+func releaseMutants() []mutant {
+	const releaseDir = "internal/controller/solar/release"
+	return []mutant{
+		{
+			name: "dependencies are rendered while an artifact is missing",
+			file: "internal/solar/gate/nodes.go",
+			old:  "if complete && len(waitsFor) == 0 {",
+			new:  "if len(waitsFor) == 0 {",
+			pkg:  "internal/solar/gate",
+		},
+		{
+			name: "a Release is ready before its lock is published",
+			file: releaseDir + "/deploy.go",
+			old:  "published := d.indexed",
+			new:  "published := true",
+			pkg:  releaseDir,
+		},
+		{
+			name: "a health report for an older index completes a wave",
+			file: "internal/solar/wave/report.go",
+			old:  "case !r.Applied(indexDigest):",
+			new:  `case indexDigest == "":`,
+			pkg:  "internal/solar/wave",
+		},
+	}
+}
