@@ -62,6 +62,12 @@ spec:
               Spec defines the collector and its schedule. If omitted, resource costs are
               collected daily.
             properties:
+              collectIdle:
+                description: |-
+                  CollectIdle also records the cost of unallocated node capacity, with a second
+                  request to OpenCost for each final hour. Offerings with shareIdle need it.
+                  Ignored by SubscriptionChargeCollection.
+                type: boolean
               databaseInitTimeout:
                 default: 2m
                 description: |-

@@ -117,6 +117,15 @@ spec:
                     items:
                       description: A Meter charges one kind of usage.
                       properties:
+                        basis:
+                          description: |-
+                            Basis selects the quantity of cpuHour, ramGbHour or gpuHour: Usage, Request, or
+                            Max for the larger of both in each container and hour. If omitted, it is Usage.
+                          enum:
+                          - Usage
+                          - Request
+                          - Max
+                          type: string
                         margins:
                           description: Margins adjust the PriceBook rate. If omitted,
                             the rate applies unchanged.
@@ -157,8 +166,19 @@ spec:
                       required:
                       - name
                       type: object
+                      x-kubernetes-validations:
+                      - message: basis applies only to cpuHour, ramGbHour and gpuHour;
+                          remove it from this meter
+                        rule: '!has(self.basis) || self.name in [''cpuHour'', ''ramGbHour'',
+                          ''gpuHour'']'
                     type: array
                     x-kubernetes-list-type: atomic
+                  shareIdle:
+                    description: |-
+                      ShareIdle adds a share of the cluster's idle cost to each meter when a month is
+                      closed, in proportion to the billed quantity and without margins. It requires a
+                      CostJob with collectIdle.
+                    type: boolean
                   subscriptionFee:
                     description: SubscriptionFee is charged every period, regardless
                       of usage.

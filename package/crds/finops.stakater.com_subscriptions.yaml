@@ -62,6 +62,31 @@ spec:
           spec:
             description: Spec selects the Offering and the workloads to bill.
             properties:
+              budget:
+                description: |-
+                  Budget is a monthly amount for this Subscription and its descendants in the same
+                  namespace. Exceeding it sets the BudgetExceeded condition and deactivates nothing.
+                properties:
+                  amountMicros:
+                    description: 'AmountMicros is the amount in millionths of the
+                      currency: 500000000 is 500.00.'
+                    format: int64
+                    minimum: 1
+                    type: integer
+                  currency:
+                    description: |-
+                      Currency is the ISO 4217 code of the amount, for example EUR. Charges in other
+                      currencies do not count.
+                    maxLength: 16
+                    type: string
+                    x-kubernetes-validations:
+                    - message: must be an ISO 4217 code of three capital letters,
+                        such as EUR
+                      rule: self.matches('^[A-Z]{3}$')
+                required:
+                - amountMicros
+                - currency
+                type: object
               lifecycle:
                 description: |-
                   Lifecycle configures automatic deactivation. If set, it replaces the Offering's
@@ -216,7 +241,8 @@ spec:
                 description: |-
                   Conditions report whether every gate passes (Ready), whether the Subscription is
                   billed (Active), what blocks its deletion (Deleting), the source of its costs
-                  (CostsResolved), whether an implausible charge is withheld (ChargesParked) and
+                  (CostsResolved), whether an implausible charge is withheld (ChargesParked),
+                  whether the month's cost is above the budget (BudgetExceeded) and
                   whether the last reconcile succeeded (Synced).
                 items:
                   description: Condition contains details for one aspect of the current

@@ -39,6 +39,10 @@ const (
 	// TypeUsageUnmatched is True while a Subscription has a usage source that has
 	// never matched a workload, and absent otherwise.
 	TypeUsageUnmatched = "UsageUnmatched"
+
+	// TypeBudgetExceeded is True while the month's cost is above spec.budget. It is
+	// absent from a Subscription without a budget.
+	TypeBudgetExceeded = "BudgetExceeded"
 )
 
 // Reasons shared by several kinds.
@@ -202,6 +206,18 @@ const (
 	// ReasonUsageSourceUnmatched on UsageUnmatched: the sources named in the message
 	// matched nothing in at least 24 collected hours.
 	ReasonUsageSourceUnmatched = "UsageSourceUnmatched"
+
+	// ReasonActualExceeded with BudgetExceeded=True means that the month's cost so far
+	// is above the budget.
+	ReasonActualExceeded = "ActualExceeded"
+
+	// ReasonForecastExceeded with BudgetExceeded=False means that only the forecast for
+	// the month is above the budget.
+	ReasonForecastExceeded = "ForecastExceeded"
+
+	// ReasonWithinBudget with BudgetExceeded=False means that neither the cost nor its
+	// forecast is above the budget.
+	ReasonWithinBudget = "WithinBudget"
 )
 
 // Ready returns a Ready=True condition.
@@ -271,4 +287,13 @@ func ChargesParked(message string) metav1.Condition {
 // ChargesPlausible returns a ChargesParked=False condition.
 func ChargesPlausible(message string) metav1.Condition {
 	return metav1.Condition{Type: TypeChargesParked, Status: metav1.ConditionFalse, Reason: ReasonChargesPlausible, Message: message}
+}
+
+// BudgetChecked returns the BudgetExceeded condition for one of its three reasons.
+func BudgetChecked(reason, message string) metav1.Condition {
+	c := metav1.Condition{Type: TypeBudgetExceeded, Status: metav1.ConditionFalse, Reason: reason, Message: message}
+	if reason == ReasonActualExceeded {
+		c.Status = metav1.ConditionTrue
+	}
+	return c
 }

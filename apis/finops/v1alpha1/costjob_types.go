@@ -126,6 +126,12 @@ type CostJobSpec struct {
 	// not affect the stored data. Ignored by SubscriptionChargeCollection.
 	// +optional
 	Sharding *CostJobSharding `json:"sharding,omitempty"`
+
+	// CollectIdle also records the cost of unallocated node capacity, with a second
+	// request to OpenCost for each final hour. Offerings with shareIdle need it.
+	// Ignored by SubscriptionChargeCollection.
+	// +optional
+	CollectIdle bool `json:"collectIdle,omitempty"`
 }
 
 // CostJobSharding configures how an hourly query is split.

@@ -40,6 +40,12 @@ type Pricing struct {
 	// +optional
 	// +listType=atomic
 	ResourcePricing []Meter `json:"resourcePricing,omitempty"`
+
+	// ShareIdle adds a share of the cluster's idle cost to each meter when a month is
+	// closed, in proportion to the billed quantity and without margins. It requires a
+	// CostJob with collectIdle.
+	// +optional
+	ShareIdle bool `json:"shareIdle,omitempty"`
 }
 
 // A TickAlignment determines where billing periods start and end.
@@ -96,11 +102,32 @@ type SubscriptionFee struct {
 	Currency string `json:"currency,omitempty"`
 }
 
+// A Basis selects the quantity that a meter charges.
+// +kubebuilder:validation:Enum=Usage;Request;Max
+type Basis string
+
+const (
+	// BasisUsage charges what the containers used.
+	BasisUsage Basis = "Usage"
+
+	// BasisRequest charges what the containers requested.
+	BasisRequest Basis = "Request"
+
+	// BasisMax charges the larger of request and usage, for each container and hour.
+	BasisMax Basis = "Max"
+)
+
 // A Meter charges one kind of usage.
+// +kubebuilder:validation:XValidation:rule="!has(self.basis) || self.name in ['cpuHour', 'ramGbHour', 'gpuHour']",message="basis applies only to cpuHour, ramGbHour and gpuHour; remove it from this meter"
 type Meter struct {
 	// Name identifies the metered resource. A meter named subscription charges
 	// nothing; use subscriptionFee for fees.
 	Name MeterName `json:"name"`
+
+	// Basis selects the quantity of cpuHour, ramGbHour or gpuHour: Usage, Request, or
+	// Max for the larger of both in each container and hour. If omitted, it is Usage.
+	// +optional
+	Basis Basis `json:"basis,omitempty"`
 
 	// Margins adjust the PriceBook rate. If omitted, the rate applies unchanged.
 	// +optional

@@ -35,6 +35,24 @@ type SubscriptionSpec struct {
 	// lifecycle settings, even for fields left at their defaults.
 	// +optional
 	Lifecycle *SubscriptionLifecycle `json:"lifecycle,omitempty"`
+
+	// Budget is a monthly amount for this Subscription and its descendants in the same
+	// namespace. Exceeding it sets the BudgetExceeded condition and deactivates nothing.
+	// +optional
+	Budget *Budget `json:"budget,omitempty"`
+}
+
+// A Budget is the amount planned for each UTC month.
+type Budget struct {
+	// AmountMicros is the amount in millionths of the currency: 500000000 is 500.00.
+	// +kubebuilder:validation:Minimum=1
+	AmountMicros int64 `json:"amountMicros"`
+
+	// Currency is the ISO 4217 code of the amount, for example EUR. Charges in other
+	// currencies do not count.
+	// +kubebuilder:validation:MaxLength=16
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[A-Z]{3}$')",message="must be an ISO 4217 code of three capital letters, such as EUR"
+	Currency string `json:"currency"`
 }
 
 // SubscriptionParent identifies the parent of a Subscription.
@@ -146,7 +164,8 @@ type SubscriptionStatus struct {
 
 	// Conditions report whether every gate passes (Ready), whether the Subscription is
 	// billed (Active), what blocks its deletion (Deleting), the source of its costs
-	// (CostsResolved), whether an implausible charge is withheld (ChargesParked) and
+	// (CostsResolved), whether an implausible charge is withheld (ChargesParked),
+	// whether the month's cost is above the budget (BudgetExceeded) and
 	// whether the last reconcile succeeded (Synced).
 	// +optional
 	// +listType=map
