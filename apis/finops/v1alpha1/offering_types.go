@@ -45,7 +45,7 @@ type Pricing struct {
 	// closed, in proportion to the billed quantity and without margins. It requires a
 	// CostJob with collectIdle.
 	// +optional
-	ShareIdle bool `json:"shareIdle,omitempty"`
+	ShareIdle *bool `json:"shareIdle,omitempty"`
 }
 
 // A TickAlignment determines where billing periods start and end.
