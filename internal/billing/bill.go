@@ -3,6 +3,7 @@ package billing
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
@@ -15,6 +16,9 @@ type Summary struct {
 	To          time.Time `json:"to"`
 	Total       bill.Sums `json:"total"`
 	Provisional bill.Sums `json:"provisional"` // The part of Total that may change.
+
+	// Forecast is the expected total of the whole month. It is nil unless requested.
+	Forecast *bill.Sums `json:"forecast,omitempty"`
 }
 
 // A Bill lists the Subscriptions that have entries (charges or adjustments), with their
@@ -32,15 +36,20 @@ type GroupedBill struct {
 	Items *bill.Grouping `json:"items"`
 }
 
+// ownSums holds the amounts of each Subscription, by uid.
+type ownSums map[string]bill.Sums
+
+func (o ownSums) add(e bill.Entry) error {
+	sums := o[e.Version.UID]
+	err := sums.Add(e.Currency, e.Amount)
+	o[e.Version.UID] = sums
+	return err
+}
+
 // Bill returns the selected entries as a tree. Its errors are those of Entries.
 func (s *Snapshot) Bill(ctx context.Context, q Query) (Bill, error) {
-	own := map[string]bill.Sums{}
-	summary, err := s.summarize(ctx, q, func(e bill.Entry) error {
-		sums := own[e.Version.UID]
-		err := sums.Add(e.Currency, e.Amount)
-		own[e.Version.UID] = sums
-		return err
-	})
+	actual, expected := ownSums{}, ownSums{}
+	summary, budgets, err := s.summarize(ctx, q, actual.add, expected.add)
 	if err != nil {
 		return Bill{}, err
 	}
@@ -48,14 +57,19 @@ func (s *Snapshot) Bill(ctx context.Context, q Query) (Bill, error) {
 	if err != nil {
 		return Bill{}, err
 	}
-	items, err := bill.Items(tree, own)
-	return Bill{Summary: summary, Items: items}, err
+	b := Bill{Summary: summary}
+	if q.Forecast {
+		b.Items, err = bill.ItemsWithOutlook(tree, budgets, actual, expected)
+	} else {
+		b.Items, err = bill.Items(tree, actual)
+	}
+	return b, err
 }
 
 // GroupedBill returns the selected entries grouped by q.By.
 func (s *Snapshot) GroupedBill(ctx context.Context, q Query) (GroupedBill, error) {
 	groups := bill.NewGrouping(q.By)
-	summary, err := s.summarize(ctx, q, groups.Add)
+	summary, _, err := s.summarize(ctx, q, groups.Add, groups.AddForecast)
 	return GroupedBill{Summary: summary, Items: groups}, err
 }
 
@@ -80,10 +94,54 @@ func (s *Snapshot) Diff(ctx context.Context, before, after bill.Period, by []bil
 	return bill.NewDiff(sides[0], sides[1])
 }
 
-func (s *Snapshot) summarize(ctx context.Context, q Query, add func(bill.Entry) error) (Summary, error) {
+// summarize passes the selected entries to add. With q.Forecast, it also passes the final
+// and the projected entries to addForecast, and returns the budgets by uid.
+func (s *Snapshot) summarize(ctx context.Context, q Query, add, addForecast func(bill.Entry) error) (Summary, map[string]bill.Budget, error) {
 	summary := Summary{Cluster: s.ClusterID, From: q.Period.From, To: q.Period.To}
-	err := s.Entries(ctx, q, func(e bill.Entry, provisional bill.Micros) error {
-		return errors.Join(summary.Total.Add(e.Currency, e.Amount), summary.Provisional.Add(e.Currency, provisional), add(e))
+	expect := func(bill.Entry) error { return nil }
+	if q.Forecast {
+		summary.Forecast = &bill.Sums{}
+		expect = func(e bill.Entry) error {
+			return errors.Join(summary.Forecast.Add(e.Currency, e.Amount), addForecast(e))
+		}
+	}
+	r, err := s.selectEntries(ctx, q)
+	if err != nil {
+		return Summary{}, nil, err
+	}
+	err = r.readAll(ctx, func(e bill.Entry, provisional bill.Micros) error {
+		return errors.Join(summary.Total.Add(e.Currency, e.Amount), summary.Provisional.Add(e.Currency, provisional), add(e), expect(finalPart(e, provisional)))
 	})
-	return summary, err
+	if err != nil || !q.Forecast {
+		return summary, nil, err
+	}
+	budgets, err := r.projectAll(ctx, expect)
+	return summary, budgets, err
+}
+
+// projectAll passes the projected entries to visit, and returns the budgets by uid.
+func (r *entryReader) projectAll(ctx context.Context, visit func(bill.Entry) error) (map[string]bill.Budget, error) {
+	chargeables, err := r.chargeables(ctx)
+	if err != nil {
+		return nil, err
+	}
+	budgets := map[string]bill.Budget{}
+	for _, c := range chargeables {
+		entries, err := c.project(r.query.Period, slices.Contains(r.query.By, bill.ByDay))
+		for _, e := range entries {
+			err = errors.Join(err, visit(e))
+		}
+		if err != nil {
+			return nil, err
+		}
+		if c.budget != nil {
+			budgets[c.Version.UID] = *c.budget
+		}
+	}
+	return budgets, nil
+}
+
+func finalPart(e bill.Entry, provisional bill.Micros) bill.Entry {
+	e.Amount -= provisional
+	return e
 }

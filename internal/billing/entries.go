@@ -69,42 +69,71 @@ type Query struct {
 	Subscription string // The root of a subtree, as for Resolve. Empty selects all.
 	FinalOnly    bool
 	By           []bill.Key // The keys to group by.
+	Forecast     bool       // See CheckForecast.
+}
+
+// CheckForecast returns a *bill.InputError if q asks for a forecast that is undefined.
+func (q Query) CheckForecast(now time.Time) error {
+	switch month := bill.MonthOf(now); {
+	case !q.Forecast:
+		return nil
+	case !q.Period.IsMonth() || !q.Period.From.Equal(month.From):
+		return bill.Invalidf("only the current month, %s, has a forecast: leave out the period", month)
+	case q.FinalOnly:
+		return bill.Invalidf("a forecast covers charges that are not final: leave out final-only")
+	}
+	return nil
 }
 
 // Entries calls visit with sums of the selected entries, in no order. provisional is
 // the part of the amount that may still change. visit must not use the Snapshot.
 // Entries returns the errors of Resolve and RequireRetained.
 func (s *Snapshot) Entries(ctx context.Context, q Query, visit func(e bill.Entry, provisional bill.Micros) error) error {
-	uids, err := s.UIDs(ctx, q.Subscription)
+	r, err := s.selectEntries(ctx, q)
 	if err != nil {
 		return err
 	}
-	if err := s.RequireRetained(ctx, q.Period); err != nil {
-		return err
-	}
-	r := entryReader{snapshot: s, query: q, uids: uids, visit: visit}
-	if r.versions, err = s.Versions(ctx, q.By); err != nil {
-		return err
-	}
-	if err := r.read(ctx, adjustmentsSQL, q.Period, uids, visit); err != nil {
-		return err
-	}
-	if slices.Contains(q.By, bill.ByDay) {
-		return r.readDays(ctx)
-	}
-	return r.readCharges(ctx, q.Period)
+	return r.readAll(ctx, visit)
 }
 
+// An entryReader reads the entries of some Subscriptions.
 type entryReader struct {
 	snapshot *Snapshot
 	query    Query
-	uids     []string
+	uids     []string // Nil selects all.
 	versions map[int64]*bill.Version
-	visit    func(bill.Entry, bill.Micros) error
+}
+
+type entryVisitor = func(e bill.Entry, provisional bill.Micros) error
+
+func (s *Snapshot) selectEntries(ctx context.Context, q Query) (*entryReader, error) {
+	uids, err := s.UIDs(ctx, q.Subscription)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.RequireRetained(ctx, q.Period); err != nil {
+		return nil, err
+	}
+	return s.newEntryReader(ctx, q, uids)
+}
+
+func (s *Snapshot) newEntryReader(ctx context.Context, q Query, uids []string) (*entryReader, error) {
+	versions, err := s.Versions(ctx, q.By)
+	return &entryReader{snapshot: s, query: q, uids: uids, versions: versions}, err
+}
+
+func (r *entryReader) readAll(ctx context.Context, visit entryVisitor) error {
+	if err := r.read(ctx, adjustmentsSQL, r.query.Period, r.uids, visit); err != nil {
+		return err
+	}
+	if slices.Contains(r.query.By, bill.ByDay) {
+		return r.readDays(ctx, visit)
+	}
+	return r.readCharges(ctx, r.query.Period, visit)
 }
 
 // readDays runs one aggregation per day with charges. A single one would exceed work_mem.
-func (r *entryReader) readDays(ctx context.Context) error {
+func (r *entryReader) readDays(ctx context.Context, visit entryVisitor) error {
 	const day = 24 * time.Hour
 	for rest := r.query.Period; ; {
 		var next *time.Time
@@ -120,18 +149,18 @@ func (r *entryReader) readDays(ctx context.Context) error {
 		if rest.From = next.Truncate(day).Add(day); rest.From.After(rest.To) {
 			rest.From = rest.To
 		}
-		if err := r.readCharges(ctx, bill.Period{From: *next, To: rest.From}); err != nil {
+		if err := r.readCharges(ctx, bill.Period{From: *next, To: rest.From}, visit); err != nil {
 			return err
 		}
 	}
 }
 
 // readCharges sums the charges with a currency, then splits the rare ones without.
-func (r *entryReader) readCharges(ctx context.Context, p bill.Period) error {
+func (r *entryReader) readCharges(ctx context.Context, p bill.Period, visit entryVisitor) error {
 	withoutCurrency := map[string]bool{}
 	err := r.read(ctx, chargeSumsSQL, p, r.uids, func(e bill.Entry, provisional bill.Micros) error {
 		if e.Currency != bill.UnknownCurrency {
-			return r.visit(e, provisional)
+			return visit(e, provisional)
 		}
 		if e.Amount != 0 {
 			withoutCurrency[e.Version.UID] = true
@@ -141,10 +170,10 @@ func (r *entryReader) readCharges(ctx context.Context, p bill.Period) error {
 	if err != nil || len(withoutCurrency) == 0 {
 		return err
 	}
-	return r.read(ctx, partSumsSQL, p, slices.Collect(maps.Keys(withoutCurrency)), r.visit)
+	return r.read(ctx, partSumsSQL, p, slices.Collect(maps.Keys(withoutCurrency)), visit)
 }
 
-func (r *entryReader) read(ctx context.Context, sql string, p bill.Period, uids []string, visit func(bill.Entry, bill.Micros) error) error {
+func (r *entryReader) read(ctx context.Context, sql string, p bill.Period, uids []string, visit entryVisitor) error {
 	args := r.snapshot.Args()
 	args["from"], args["to"], args["uids"] = p.From, p.To, uids
 	args["final_only"], args["by_meter"] = r.query.FinalOnly, slices.Contains(r.query.By, bill.ByMeter)

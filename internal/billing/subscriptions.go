@@ -69,11 +69,16 @@ func (s *Snapshot) UIDs(ctx context.Context, subscription string) ([]string, err
 		return nil, nil
 	}
 	selected, err := s.Subtree(ctx, subscription)
-	uids := make([]string, len(selected))
-	for i := range selected {
-		uids[i] = selected[i].UID
+	return uidsOf(selected), err
+}
+
+// uidsOf never returns nil, which would select all Subscriptions.
+func uidsOf(subscriptions []bill.Subscription) []string {
+	uids := make([]string, len(subscriptions))
+	for i := range subscriptions {
+		uids[i] = subscriptions[i].UID
 	}
-	return uids, err
+	return uids
 }
 
 // Versions returns the Subscription versions in scope by id, with the labels that

@@ -117,6 +117,9 @@ func billValues(q billing.Query) url.Values {
 	if q.FinalOnly {
 		values.Set("final-only", "true")
 	}
+	if q.Forecast {
+		values.Set("forecast", "true")
+	}
 	return values
 }
 

@@ -43,6 +43,8 @@ func TestInvalidParametersAreNamed(t *testing.T) {
 		"bills?by=team&final-only=yes":                   "by final-only",
 		"bills?compare=2027-01&subscription=a/b":         "subscription",
 		"bills?watch=true":                               "watch",
+		"bills?forecast=true&period=2027-01":             "forecast",
+		"bills?forecast=true&final-only=true":            "forecast",
 		"namespaces/a/bills?namespace=":                  "namespace",
 		"explanations?meter=cpu":                         "subscription period meter",
 		"statements?number=%00&period=2027-01-01":        "number period",

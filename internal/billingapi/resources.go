@@ -53,6 +53,10 @@ func parseBill(p *parameters) responder {
 		})
 	}
 	q.Subscription, q.FinalOnly = optional(p, "subscription", "", parseSubscription), p.isTrue("final-only")
+	q.Forecast = p.isTrue("forecast")
+	if err := q.CheckForecast(p.now); err != nil && len(p.causes) == 0 {
+		p.reject("forecast", err.Error())
+	}
 	if q.By == nil {
 		return respondJSON(func(ctx context.Context, from Reports) (any, error) { return from.Bill(ctx, q) })
 	}

@@ -33,7 +33,22 @@ const (
 // as ctx.Err() != nil, so that its variables stay in use. The glossary in
 // docs/README.md defines the billing terms in the names.
 func allMutants() []mutant {
-	return slices.Concat(billingMutants(), statementMutants(), billingAPIMutants(), lifecycleMutants(), collectionMutants(), sqlMutants(), controllerMutants(), releaseMutants(), renderingMutants(), discoveryMutants(), lockMutants(), solarctlMutants())
+	return slices.Concat(
+		billingMutants(),
+		statementMutants(),
+		billingAPIMutants(),
+		forecastMutants(),
+		lifecycleMutants(),
+		collectionMutants(),
+		sqlMutants(),
+		controllerMutants(),
+		catalogModeMutants(),
+		releaseMutants(),
+		renderingMutants(),
+		discoveryMutants(),
+		lockMutants(),
+		solarctlMutants(),
+	)
 }
 
 // billingMutants covers fee and charge calculation. A tick is one fee period, due at

@@ -17,7 +17,7 @@ import (
 
 type billFlags struct {
 	period, from, to, by, subscription string
-	finalOnly                          bool
+	finalOnly, forecast                bool
 }
 
 func newBillCommand(o *options) *cobra.Command {
@@ -26,6 +26,7 @@ func newBillCommand(o *options) *cobra.Command {
 		Use:   "bill",
 		Short: "Show the charges and adjustments of a period, as a tree or grouped by keys",
 		Example: `  kubectl finops bill -n acme
+  kubectl finops bill -n acme --forecast
   kubectl finops bill -A --period last-month --by tenant
   kubectl finops bill --database --from 2027-01 --to 2027-04 --by label:cost-center,meter -o csv`,
 		Args: cobra.NoArgs,
@@ -45,6 +46,7 @@ func newBillCommand(o *options) *cobra.Command {
 	flags.StringVar(&f.by, "by", "", byUsage)
 	flags.StringVar(&f.subscription, "subscription", "", "Show only this `SUBSCRIPTION` (uid or NAMESPACE/NAME) and its descendants")
 	flags.BoolVar(&f.finalOnly, "final-only", false, "Leave out charges that may still change")
+	flags.BoolVar(&f.forecast, "forecast", false, "Add the forecast for the whole current month, and the budgets")
 	return cmd
 }
 
@@ -58,23 +60,32 @@ func (o *options) showBill(ctx context.Context, q billing.Query) error {
 		if err != nil {
 			return err
 		}
+		if q.Forecast {
+			return o.print(forecastResult(b))
+		}
 		return o.print(billResult(b))
 	}
 	groups, err := reports.Groups(ctx, q)
 	if err != nil {
 		return err
 	}
+	if q.Forecast {
+		return o.print(groupedForecastResult(groups, q.By))
+	}
 	return o.print(groupedResult(groups, q.By))
 }
 
 func (f billFlags) query(given func(flag string) bool, now time.Time) (q billing.Query, err error) {
-	q = billing.Query{Subscription: f.subscription, FinalOnly: f.finalOnly}
+	q = billing.Query{Subscription: f.subscription, FinalOnly: f.finalOnly, Forecast: f.forecast}
 	q.Period, err = f.parsePeriod(given, now)
 	if err == nil && given("by") {
 		q.By, err = bill.ParseKeys(f.by)
 	}
 	if err == nil && given("subscription") {
 		_, err = bill.ParseReference(f.subscription)
+	}
+	if err == nil {
+		err = q.CheckForecast(now)
 	}
 	return q, err
 }

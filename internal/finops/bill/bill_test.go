@@ -90,8 +90,8 @@ func TestGroupingMergesManyEntries(t *testing.T) {
 		}
 	}
 	want := []Group{
-		{map[Key]string{ByTenant: "B"}, Sums{"EUR": minMerge, "USD": minMerge}},
-		{map[Key]string{ByTenant: "a"}, Sums{"EUR": 2 * minMerge, "USD": 2 * minMerge}},
+		{Keys: map[Key]string{ByTenant: "B"}, Total: Sums{"EUR": minMerge, "USD": minMerge}},
+		{Keys: map[Key]string{ByTenant: "a"}, Total: Sums{"EUR": 2 * minMerge, "USD": 2 * minMerge}},
 	}
 	if diff := cmp.Diff(want, slices.Collect(g.Groups())); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)

@@ -18,8 +18,9 @@ const (
 
 // A Group is one row of a grouped bill, such as the total for tenant acme and meter cpuHour.
 type Group struct {
-	Keys  map[Key]string `json:"keys"`
-	Total Sums           `json:"total"`
+	Keys     map[Key]string `json:"keys"`
+	Total    Sums           `json:"total"`
+	Forecast *Sums          `json:"forecast,omitempty"` // Nil unless a forecast was requested.
 }
 
 // A Grouping adds up billed amounts (entries) by keys, like SQL's GROUP BY. A month by
@@ -29,6 +30,8 @@ type Grouping struct {
 	keys  []Key
 	total Sums
 	names map[string]string
+
+	hasForecast bool
 
 	// The sums of all positive and all negative entries. If neither overflows, no group does.
 	debits, credits Sums
@@ -49,6 +52,7 @@ type cell struct {
 	class, day      int32
 	meter, currency int32 // Indexes of words.
 	amount          Micros
+	forecast        Micros
 }
 
 // NewGrouping returns an empty Grouping.
@@ -59,6 +63,19 @@ func NewGrouping(keys []Key) *Grouping {
 // Add adds an entry to its group, or returns money.ErrOverflow. It keeps e.Version,
 // which must not change afterwards.
 func (g *Grouping) Add(e Entry) error {
+	if err := g.add(e, false); err != nil {
+		return err
+	}
+	return g.total.Add(e.Currency, e.Amount)
+}
+
+// AddForecast is Add for the group's forecast. After the first call, every group has one.
+func (g *Grouping) AddForecast(e Entry) error {
+	g.hasForecast = true
+	return g.add(e, true)
+}
+
+func (g *Grouping) add(e Entry, forecast bool) error {
 	bound := &g.debits
 	if e.Amount < 0 {
 		bound = &g.credits
@@ -67,6 +84,9 @@ func (g *Grouping) Add(e Entry) error {
 		return err
 	}
 	c := cell{class: g.class(e.Version), currency: g.word(e.Currency), amount: e.Amount}
+	if forecast {
+		c.amount, c.forecast = 0, e.Amount
+	}
 	if slices.Contains(g.keys, ByMeter) {
 		c.meter = g.word(e.Meter)
 	}
@@ -76,7 +96,7 @@ func (g *Grouping) Add(e Entry) error {
 	if g.cells = append(g.cells, c); len(g.cells) > max(minMerge, 2*g.merged) {
 		g.merge()
 	}
-	return g.total.Add(e.Currency, e.Amount)
+	return nil
 }
 
 func (g *Grouping) class(v *Version) int32 {
@@ -114,6 +134,7 @@ func (g *Grouping) merge() {
 	for _, c := range g.cells {
 		if last := len(kept) - 1; last >= 0 && compare(kept[last], c) == 0 {
 			kept[last].amount += c.amount
+			kept[last].forecast += c.forecast
 		} else {
 			kept = append(kept, c)
 		}
@@ -130,8 +151,13 @@ func (g *Grouping) Groups() iter.Seq[Group] {
 			for _, key := range g.keys {
 				group.Keys[key] = g.value(first, key)
 			}
+			var forecast Sums
 			for ; len(rest) > 0 && g.compare(first, rest[0]) == 0; rest = rest[1:] {
-				_ = group.Total.Add(g.words[rest[0].currency], rest[0].amount) // Bounded by debits and credits.
+				currency := g.words[rest[0].currency]
+				_, _ = group.Total.Add(currency, rest[0].amount), forecast.Add(currency, rest[0].forecast) // Bounded by debits and credits.
+			}
+			if g.hasForecast {
+				group.Forecast = new(forecast)
 			}
 			if !yield(group) {
 				return

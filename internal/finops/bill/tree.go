@@ -93,23 +93,32 @@ type Item struct {
 
 	Own     Sums `json:"own"`
 	Subtree Sums `json:"subtree"`
+
+	*Outlook // Nil unless a forecast was requested.
 }
 
 // Items adds up subtrees over the result of Arrange. It keeps the Subscriptions whose
 // uid is a key of own, and their ancestors. It can return money.ErrOverflow.
 func Items(arranged []Subscription, own map[string]Sums) ([]Item, error) {
+	subtrees, err := subtreeSums(arranged, own)
+	items := make([]Item, 0, len(own))
+	for _, s := range arranged {
+		if subtree, listed := subtrees[s.UID]; listed {
+			items = append(items, Item{Subscription: s, Own: own[s.UID], Subtree: subtree})
+		}
+	}
+	return items, err
+}
+
+// subtreeSums adds each Subscription's amounts to those of its ancestors. In arranged,
+// parents must precede their children.
+func subtreeSums(arranged []Subscription, own map[string]Sums) (map[string]Sums, error) {
 	subtrees := make(map[string]Sums, len(own))
 	for uid, sums := range own {
 		subtrees[uid] = maps.Clone(sums)
 	}
-	items := make([]Item, 0, len(own))
-	for _, s := range slices.Backward(arranged) { // Children first.
-		subtree, listed := subtrees[s.UID]
-		if !listed {
-			continue
-		}
-		items = append(items, Item{Subscription: s, Own: own[s.UID], Subtree: subtree})
-		if s.ParentUID != nil {
+	for _, s := range slices.Backward(arranged) {
+		if subtree, listed := subtrees[s.UID]; listed && s.ParentUID != nil {
 			sums := subtrees[*s.ParentUID]
 			if err := sums.AddAll(subtree); err != nil {
 				return nil, err
@@ -117,6 +126,5 @@ func Items(arranged []Subscription, own map[string]Sums) ([]Item, error) {
 			subtrees[*s.ParentUID] = sums
 		}
 	}
-	slices.Reverse(items)
-	return items, nil
+	return subtrees, nil
 }

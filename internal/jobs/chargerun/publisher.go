@@ -59,6 +59,7 @@ func (p publisher) publish(ctx context.Context, subs []*subscriptionState, haveS
 			}
 			patched.Add(1)
 			p.warnUnmatched(ctx, s, status.Unmatched)
+			p.reportBudget(ctx, s, status.Budget)
 			if newlyParked {
 				p.reporter.emit(ctx, s, chargeParked(s.parked))
 			}

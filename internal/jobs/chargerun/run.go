@@ -131,6 +131,7 @@ func (r run) runSteps(ctx context.Context, db database, runHour time.Time) (resu
 	pub := publisher{db: db, client: kube, timeout: timeout, scope: r.scope, pinned: p.pinned, reporter: reporter}
 	sumsErr := pub.loadSums(ctx, p.subs)
 	lastMonthErr := pub.loadLastMonth(ctx, p.subs)
+	budgetsErr := pub.checkBudgets(ctx, p.subs)
 	if ctx.Err() == nil { // After a shutdown or a lost lock, the next run publishes and releases.
 		res.statusesWritten = pub.publish(ctx, p.subs, sumsErr == nil)
 
@@ -138,7 +139,7 @@ func (r run) runSteps(ctx context.Context, db database, runHour time.Time) (resu
 		res.released, err = rel.release(ctx, closedOut)
 	}
 
-	err = errors.Join(err, sumsErr, lastMonthErr, res.report(ctx, log))
+	err = errors.Join(err, sumsErr, lastMonthErr, budgetsErr, res.report(ctx, log))
 	if err == nil && r.deps.OnAllCharged != nil && !slices.ContainsFunc(p.subs, (*subscriptionState).incomplete) {
 		r.deps.OnAllCharged()
 	}

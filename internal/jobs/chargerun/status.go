@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -22,13 +23,14 @@ const (
 
 // A collectorStatus holds the status fields that the collector owns. These are the costs
 // and the conditions CostsResolved, ChargesParked (a charge is withheld as implausibly
-// large) and UsageUnmatched (a usage source selects no workload).
+// large), UsageUnmatched (a usage source selects no workload) and BudgetExceeded.
 type collectorStatus struct {
 	Costs     []v1alpha1.CostBucket `json:"costs"`
 	LastMonth *v1alpha1.MonthTotal  `json:"lastMonth"`
 	Resolved  *metav1.Condition     `json:"resolved"`
 	Parked    *metav1.Condition     `json:"parked"`
 	Unmatched *metav1.Condition     `json:"unmatched"`
+	Budget    *metav1.Condition     `json:"budget"`
 }
 
 // An observedStatus is a compact form of the collectorStatus on the object. It is
@@ -42,6 +44,7 @@ type observedStatus struct {
 
 	parkedCondition *metav1.Condition // Nil if the object has none.
 	unmatched       *metav1.Condition // Nil if the object has none.
+	budget          *metav1.Condition // Nil if the object has none.
 }
 
 // A transition is the status and lastTransitionTime of a condition.
@@ -57,10 +60,11 @@ func observeStatus(s *v1alpha1.Subscription) observedStatus {
 		Resolved:  meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeCostsResolved),
 		Parked:    meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeChargesParked),
 		Unmatched: meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeUsageUnmatched),
+		Budget:    meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeBudgetExceeded),
 	}
 	return observedStatus{
 		digest: cs.digest(), emptyMonth: emptyMonth(s.Status.Costs), unmatched: cs.Unmatched.DeepCopy(), lastMonth: cs.LastMonth,
-		resolved: transitionOf(cs.Resolved), parked: transitionOf(cs.Parked), parkedCondition: cs.Parked.DeepCopy(),
+		resolved: transitionOf(cs.Resolved), parked: transitionOf(cs.Parked), parkedCondition: cs.Parked.DeepCopy(), budget: cs.Budget.DeepCopy(),
 	}
 }
 
@@ -80,11 +84,11 @@ func emptyMonth(costs []v1alpha1.CostBucket) time.Time {
 }
 
 // statusIsFinal reports whether the status already shows empty buckets for a month
-// after billing ended, and last month's total. Further writes would only move the
-// buckets' dates.
+// after billing ended, last month's total and the state of the budget, which orphans can
+// still change. Further writes would only move the buckets' dates.
 func (s *subscriptionState) statusIsFinal() bool {
 	return s.chargeable() && !s.observed.emptyMonth.IsZero() && s.bill.EndedBy(s.observed.emptyMonth) && s.observed.parked.status != metav1.ConditionTrue &&
-		!s.hasNewTotal()
+		!s.hasNewTotal() && equality.Semantic.DeepEqual(s.budgetCondition, s.observed.budget)
 }
 
 func transitionOf(c *metav1.Condition) transition {
@@ -115,7 +119,7 @@ func (cs collectorStatus) digest() [sha256.Size]byte {
 // resourceVersion keeps it from reaching a new object with the same name.
 func (cs collectorStatus) applyConfiguration(s *subscriptionState) (*unstructured.Unstructured, error) {
 	var conditions []metav1.Condition
-	for _, c := range []*metav1.Condition{cs.Resolved, cs.Parked, cs.Unmatched} {
+	for _, c := range []*metav1.Condition{cs.Resolved, cs.Parked, cs.Unmatched, cs.Budget} {
 		if c != nil {
 			conditions = append(conditions, *c)
 		}
@@ -162,7 +166,7 @@ func (p publisher) desiredStatus(s *subscriptionState, haveSums bool) (collector
 		s.parkOrFail(err)
 	}
 
-	status := collectorStatus{LastMonth: s.lastMonth, Unmatched: s.unmatchedCondition(p.db.now)}
+	status := collectorStatus{LastMonth: s.lastMonth, Unmatched: s.unmatchedCondition(p.db.now), Budget: s.budgetCondition}
 	switch {
 	case s.parked != nil:
 		status.Parked = s.observed.parked.withTime(s.withGeneration(v1alpha1.ChargesParked(s.parked.Error())), p.db.now)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
@@ -37,6 +38,7 @@ type subscriptionState struct {
 	awaitingRelease  bool // Deleted, and still has our finalizer.
 	finalizerRemoved bool // Deleted, and has only other finalizers.
 	observed         observedStatus
+	budget           *v1alpha1.Budget
 
 	recordedRoot string                  // The compatibility root of a restored object's record.
 	missing      *postgres.MissingRecord // Nil if the object exists.
@@ -57,6 +59,8 @@ type subscriptionState struct {
 	sums      *sums                // Nil if there are no charges this month.
 	lastMonth *v1alpha1.MonthTotal // Initially the published value.
 
+	budgetCondition *metav1.Condition // Initially the published value.
+
 	// Each of these blocks the release in this run.
 	failure            error // The first error.
 	parked             error // The first implausible charge.
@@ -65,6 +69,7 @@ type subscriptionState struct {
 }
 
 func newSubscriptionState(s *v1alpha1.Subscription) *subscriptionState {
+	observed := observeStatus(s)
 	return &subscriptionState{
 		uid:              string(s.UID),
 		objectUID:        s.UID,
@@ -78,8 +83,10 @@ func newSubscriptionState(s *v1alpha1.Subscription) *subscriptionState {
 		sources:          digestSources(s.Spec.UsageSources),
 		awaitingRelease:  s.DeletionTimestamp != nil && slices.Contains(s.Finalizers, v1alpha1.SubscriptionFinalizer),
 		finalizerRemoved: s.DeletionTimestamp != nil && !slices.Contains(s.Finalizers, v1alpha1.SubscriptionFinalizer),
-		observed:         observeStatus(s),
+		observed:         observed,
+		budget:           s.Spec.Budget,
 		lastMonth:        s.Status.LastMonth,
+		budgetCondition:  observed.budget,
 	}
 }
 

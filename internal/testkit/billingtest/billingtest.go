@@ -70,6 +70,8 @@ type Subscription struct {
 	ActivatedAt             time.Time // Default: 2027-01-01.
 	DeactivatedAt           time.Time
 	Released                bool
+	Fee                     string // The Offering's subscriptionFee as JSON.
+	BudgetMicros            int64  // In EUR.
 
 	VersionID int64 // Set by DB.Subscription. The Offering's version has the same id.
 }
@@ -90,16 +92,23 @@ func (db *DB) Subscription(s Subscription) Subscription {
 	if !s.DeactivatedAt.IsZero() {
 		deactivated = &s.DeactivatedAt
 	}
+	offeringSpec, spec := "{}", "{}"
+	if s.Fee != "" {
+		offeringSpec = `{"pricing": {"subscriptionFee": ` + s.Fee + `}}`
+	}
+	if s.BudgetMicros != 0 {
+		spec = fmt.Sprintf(`{"budget": {"amountMicros": %d, "currency": "EUR"}}`, s.BudgetMicros)
+	}
 	namespace, name, _ := strings.Cut(s.Offering, "/")
 	db.Exec(`INSERT INTO offerings (cluster_id, id, generation, valid_from, uid, namespace, name, content_hash, spec)
 		OVERRIDING SYSTEM VALUE
-		VALUES ($1, $2, 1, $3, md5($4)::uuid, $5, $6, $2::bigint::text, '{}')`, Cluster, s.VersionID, s.ActivatedAt, s.Offering, namespace, name)
+		VALUES ($1, $2, 1, $3, md5($4)::uuid, $5, $6, $2::bigint::text, $7)`, Cluster, s.VersionID, s.ActivatedAt, s.Offering, namespace, name, offeringSpec)
 	db.Exec(`INSERT INTO subscriptions (cluster_id, id, generation, valid_from, activated_at, offering_uid, offering_namespace, offering_name,
 			uid, namespace, name, parent_uid, labels, namespace_labels, deactivated_at, deleted_at, content_hash, spec)
 		OVERRIDING SYSTEM VALUE
-		VALUES ($1, $2, 1, $3, $3, md5($4)::uuid, $5, $6, $7, $8, $9, nullif($10, '')::uuid, $11, $12, $13, $14, $2::bigint::text, '{}')`,
+		VALUES ($1, $2, 1, $3, $3, md5($4)::uuid, $5, $6, $7, $8, $9, nullif($10, '')::uuid, $11, $12, $13, $14, $2::bigint::text, $15)`,
 		Cluster, s.VersionID, s.ActivatedAt, s.Offering, namespace, name,
-		s.UID, s.Namespace, s.Name, s.ParentUID, s.Labels, s.NamespaceLabels, deactivated, deleted)
+		s.UID, s.Namespace, s.Name, s.ParentUID, s.Labels, s.NamespaceLabels, deactivated, deleted, spec)
 	return s
 }
 

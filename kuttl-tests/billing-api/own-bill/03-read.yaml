@@ -5,12 +5,15 @@ commands:
       set -eu
       . ./tenants.sh
       prints "987.65 EUR" as bob bill -n globex
+      prints ActualExceeded as bob bill -n globex --forecast
+      NAMESPACE=globex ready globex-shop # An exceeded budget deactivates nothing.
       same_as_database bill
+      same_as_database bill --forecast
       same_as_database statements default-000001
       same_as_database export --period 2031-03 --format parquet
 
       uid=$(NAMESPACE=globex subscription globex-shop '{.metadata.uid}')
-      for request in "bills?" "bills?by=subscription,offering&" "bills?compare=2031-02&" "bills?subscription=acme/acme-platform&" "statements?" "exports?"; do
+      for request in "bills?" "bills?forecast=true&" "bills?by=subscription,offering&" "bills?compare=2031-02&" "bills?subscription=acme/acme-platform&" "statements?" "exports?"; do
         hidden_from_alice "globex|$uid|987\.?654321" "${request}period=2031-03"
       done
       # acme-web pays a margin on the usage of workloads in namespace shop.

@@ -11,5 +11,6 @@ kind: Subscription
 metadata: {name: globex-shop, namespace: globex}
 spec:
   offeringRef: {name: globex-plan, namespace: catalogue}
+  budget: {amountMicros: 500000000, currency: EUR}
   parent:
     subscriptionRef: {name: acme-platform, namespace: acme}

@@ -32,7 +32,8 @@ var stateMetrics = mustRegister(&collector{
 		"Number of waiting or active Subscriptions that fail a gate, by reason.", []string{"reason"}, nil),
 	waiting: prometheus.NewDesc("finops_subscriptions_waiting_release",
 		"Number of deleted Subscriptions awaiting release, by blocking gate: minPeriods, settled (charges are not final yet), error (charges are parked or the last charge run failed) or collector (no charge collector exists).", []string{"gate"}, nil),
-	parked: prometheus.NewDesc("finops_subscriptions_charges_parked", "Number of Subscriptions whose charges are parked as implausible.", nil, nil),
+	parked:   prometheus.NewDesc("finops_subscriptions_charges_parked", "Number of Subscriptions whose charges are parked as implausible.", nil, nil),
+	byBudget: prometheus.NewDesc("finops_subscription_budgets", "Number of Subscriptions with a budget, by the reason of their BudgetExceeded condition.", []string{"reason"}, nil),
 })
 
 func mustRegister(c *collector) *collector {
@@ -54,6 +55,7 @@ type collector struct {
 	byReason *prometheus.Desc
 	waiting  *prometheus.Desc
 	parked   *prometheus.Desc
+	byBudget *prometheus.Desc
 	sources  atomic.Pointer[metricSources]
 }
 
@@ -96,6 +98,7 @@ func (c *collector) Describe(ch chan<- *prometheus.Desc) {
 	ch <- c.byReason
 	ch <- c.waiting
 	ch <- c.parked
+	ch <- c.byBudget
 }
 
 // Collect implements prometheus.Collector.
@@ -107,6 +110,7 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 	byState := map[string]int{stateWaiting: 0, stateActive: 0, stateEnded: 0, stateDeleting: 0}
 	byReason := map[string]int{}
 	byBlocker := map[string]int{blockerMinPeriods: 0, blockerSettled: 0, blockerError: 0, blockerCollector: 0}
+	byBudget := map[string]int{v1alpha1.ReasonWithinBudget: 0, v1alpha1.ReasonForecastExceeded: 0, v1alpha1.ReasonActualExceeded: 0}
 	parked := 0
 	blockers := newReleaseBlockers(context.Background(), from)
 	for _, o := range from.subscriptions.GetStore().List() {
@@ -126,9 +130,12 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 		if isParked(s) {
 			parked++
 		}
+		if budget := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeBudgetExceeded); budget != nil {
+			byBudget[budget.Reason]++
+		}
 	}
 	ch <- prometheus.MustNewConstMetric(c.parked, prometheus.GaugeValue, float64(parked))
-	for desc, counts := range map[*prometheus.Desc]map[string]int{c.byState: byState, c.byReason: byReason, c.waiting: byBlocker} {
+	for desc, counts := range map[*prometheus.Desc]map[string]int{c.byState: byState, c.byReason: byReason, c.waiting: byBlocker, c.byBudget: byBudget} {
 		for value, n := range counts {
 			ch <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, float64(n), value)
 		}

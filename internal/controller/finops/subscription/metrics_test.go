@@ -31,8 +31,9 @@ func TestMetrics(t *testing.T) {
 	held := func(s *v1alpha1.Subscription) { s.Report(v1alpha1.NotReady("OfferingNotFound", "")) }
 	deleted := func(s *v1alpha1.Subscription) { s.DeletionTimestamp = &noon }
 	informer := &fakeInformer{Store: toolscache.NewStore(toolscache.MetaNamespaceKeyFunc)}
+	overBudget := func(s *v1alpha1.Subscription) { s.Report(v1alpha1.BudgetChecked(v1alpha1.ReasonActualExceeded, "")) }
 	for _, s := range []*v1alpha1.Subscription{
-		sub("new", "", "o"), sub("waiting", "", "o", held), sub("held", "", "o", isActive, held), sub("active", "", "o", isActive),
+		sub("new", "", "o"), sub("waiting", "", "o", held), sub("held", "", "o", isActive, held), sub("active", "", "o", isActive, overBudget),
 		sub("ended", "", "o", isActive, isDeactivated, held), sub("deleted", "", "o", isActive, isDeactivated, deleted),
 	} {
 		if err := informer.Add(s); err != nil {
@@ -40,7 +41,7 @@ func TestMetrics(t *testing.T) {
 		}
 	}
 	now := clocktesting.NewFakePassiveClock(noon.Time)
-	c := &collector{byState: stateMetrics.byState, byReason: stateMetrics.byReason, waiting: stateMetrics.waiting, parked: stateMetrics.parked}
+	c := &collector{byState: stateMetrics.byState, byReason: stateMetrics.byReason, waiting: stateMetrics.waiting, parked: stateMetrics.parked, byBudget: stateMetrics.byBudget}
 	c.setSources(informer, newFakeClient(t, interceptor.Funcs{}), now)
 	if n := testutil.CollectAndCount(c); n != 0 {
 		t.Errorf("got %d metrics before the informer synced, want 0", n)
@@ -48,6 +49,11 @@ func TestMetrics(t *testing.T) {
 	informer.synced = true
 
 	const want = `
+# HELP finops_subscription_budgets Number of Subscriptions with a budget, by the reason of their BudgetExceeded condition.
+# TYPE finops_subscription_budgets gauge
+finops_subscription_budgets{reason="ActualExceeded"} 1
+finops_subscription_budgets{reason="ForecastExceeded"} 0
+finops_subscription_budgets{reason="WithinBudget"} 0
 # HELP finops_subscription_gate_failures Number of waiting or active Subscriptions that fail a gate, by reason.
 # TYPE finops_subscription_gate_failures gauge
 finops_subscription_gate_failures{reason="OfferingNotFound"} 2

@@ -1,0 +1,31 @@
+package main
+
+// forecastMutants returns deliberate bugs in forecasts and budgets.
+func forecastMutants() []mutant {
+	return []mutant{
+		{
+			name: "a budget covers children in other namespaces",
+			file: "internal/finops/bill/budget.go",
+			old:  "namespaces[*s.ParentUID] != s.Namespace",
+			new:  `namespaces[*s.ParentUID] == ""`,
+			pkg:  "internal/finops/bill",
+			run:  "TestBudgetStaysInItsNamespace",
+		},
+		{
+			name: "a forecast counts a closing fee twice",
+			file: "internal/billing/sql/forecast_terms.sql",
+			old:  "latest.finalized AND latest.window_start > w.finalized_through",
+			new:  "false",
+			pkg:  "internal/cli/finops",
+			run:  "TestForecastCountsClosingFeeOnce",
+		},
+		{
+			name: "a forecast counts provisional charges twice",
+			file: "internal/billing/bill.go",
+			old:  "e.Amount -= provisional",
+			new:  "e.Amount -= 0 * provisional",
+			pkg:  "internal/cli/finops",
+			run:  "TestBillForecast$",
+		},
+	}
+}
