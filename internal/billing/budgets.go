@@ -3,6 +3,7 @@ package billing
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
 )
@@ -54,9 +55,9 @@ func (s *Snapshot) CheckBudgets(ctx context.Context, month bill.Period, budgets 
 	}
 
 	checks := make(map[string]BudgetCheck, len(statuses))
-	for i := len(covered) - 1; i >= 0; i-- { // Children first.
-		uid := covered[i].UID
-		if parent := covered[i].ParentUID; parent != nil && incomplete[uid] {
+	for _, member := range slices.Backward(covered) { // Children first.
+		uid := member.UID
+		if parent := member.ParentUID; parent != nil && incomplete[uid] {
 			incomplete[*parent] = true
 		}
 		if status, has := statuses[uid]; has {

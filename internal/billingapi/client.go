@@ -144,11 +144,11 @@ func (c *Client) get(ctx context.Context, resource Resource, values url.Values, 
 
 // send returns a successful response or the reason for its failure.
 func (c *Client) send(ctx context.Context, pathAndQuery string) (*http.Response, *StatusError) {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, c.server+pathAndQuery, nil)
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, c.server+pathAndQuery, nil) //nolint:gosec // The host is the kubeconfig's, and Route.URL builds the path.
 	if err != nil {
 		return nil, Errorf(http.StatusBadRequest, "%v", err)
 	}
-	response, err := c.http.Do(request)
+	response, err := c.http.Do(request) //nolint:gosec // See above.
 	if err != nil {
 		return nil, Errorf(http.StatusServiceUnavailable, "cannot reach the billing API: %v", err)
 	}

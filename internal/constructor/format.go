@@ -35,31 +35,31 @@ type component struct {
 
 // An element is a resource or a source. Its JSON form is that of the descriptor.
 type element struct {
-	Access        ocm.Access        `json:"access" yaml:"access"`
-	Digest        map[string]string `json:"digest,omitempty" yaml:"digest"`
+	Access        ocm.Access        `json:"access"                  yaml:"access"`
+	Digest        map[string]string `json:"digest,omitempty"        yaml:"digest"`
 	ExtraIdentity map[string]string `json:"extraIdentity,omitempty" yaml:"extraIdentity"`
-	Input         *input            `json:"-" yaml:"input"`
-	Labels        []label           `json:"labels,omitempty" yaml:"labels"`
-	Name          string            `json:"name" yaml:"name"`
-	Relation      string            `json:"relation,omitempty" yaml:"relation"`
-	SourceRefs    *value            `json:"srcRefs,omitempty" yaml:"srcRefs"`
-	Type          string            `json:"type" yaml:"type"`
-	Version       string            `json:"version" yaml:"version"`
+	Input         *input            `json:"-"                       yaml:"input"`
+	Labels        []label           `json:"labels,omitempty"        yaml:"labels"`
+	Name          string            `json:"name"                    yaml:"name"`
+	Relation      string            `json:"relation,omitempty"      yaml:"relation"`
+	SourceRefs    *value            `json:"srcRefs,omitempty"       yaml:"srcRefs"`
+	Type          string            `json:"type"                    yaml:"type"`
+	Version       string            `json:"version"                 yaml:"version"`
 }
 
 type reference struct {
-	ComponentName string            `json:"componentName" yaml:"componentName"`
+	ComponentName string            `json:"componentName"           yaml:"componentName"`
 	ExtraIdentity map[string]string `json:"extraIdentity,omitempty" yaml:"extraIdentity"`
-	Labels        []label           `json:"labels,omitempty" yaml:"labels"`
-	Name          string            `json:"name" yaml:"name"`
-	Version       string            `json:"version" yaml:"version"`
+	Labels        []label           `json:"labels,omitempty"        yaml:"labels"`
+	Name          string            `json:"name"                    yaml:"name"`
+	Version       string            `json:"version"                 yaml:"version"`
 }
 
 type label struct {
-	Merge   *value `json:"merge,omitempty" yaml:"merge"`
-	Name    string `json:"name" yaml:"name"`
+	Merge   *value `json:"merge,omitempty"   yaml:"merge"`
+	Name    string `json:"name"              yaml:"name"`
 	Signing bool   `json:"signing,omitempty" yaml:"signing"`
-	Value   *value `json:"value" yaml:"value"`
+	Value   *value `json:"value"             yaml:"value"`
 	Version string `json:"version,omitempty" yaml:"version"`
 }
 
@@ -95,7 +95,7 @@ type provider string
 
 func (p *provider) UnmarshalYAML(node *yaml.Node) error {
 	var object struct {
-		Name   string  `json:"name" yaml:"name"`
+		Name   string  `json:"name"   yaml:"name"`
 		Labels []label `json:"labels" yaml:"labels"`
 	}
 	if node.Kind == yaml.ScalarNode {

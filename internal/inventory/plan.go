@@ -62,7 +62,8 @@ func PreviewPlan(ctx context.Context, cluster client.Reader, target *v1alpha1.Ta
 }
 
 func changes(nodes []v1alpha1.PlanNode, index *v1alpha1.TargetIndex) []PlanNode {
-	published, all := map[string]v1alpha1.PlanNode{}, []PlanNode{} // By name, which outlasts a change of scope.
+	all := make([]PlanNode, 0, len(nodes))
+	published := map[string]v1alpha1.PlanNode{} // By name, which outlasts a change of scope.
 	if index != nil {
 		for _, n := range index.Nodes {
 			published[n.Name] = n.PlanNode

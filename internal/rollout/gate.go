@@ -116,7 +116,7 @@ func (g *Gate) observe(ctx context.Context, target *v1alpha1.Target, bound bound
 		request.Values = release.Spec.Values.Raw
 	}
 	if len(n.Findings) > 0 || n.Unknown != nil || n.Aggregate {
-		return nil
+		return nil //nolint:nilerr // Unknown is part of the node's state.
 	}
 	return g.findTask(ctx, request, n)
 }

@@ -7,7 +7,7 @@ const (
 	// AnnotationPromoteWave starts a wave of a Profile with a Manual health gate.
 	AnnotationPromoteWave = Group + "/promote-wave"
 
-	// AnnotationResolveNow, on a Namespace or ComponentVersion, resolves dependencies
+	// AnnotationResolveNow on a Namespace or ComponentVersion resolves dependencies
 	// without waiting for more versions to arrive. Each new value takes effect once.
 	AnnotationResolveNow = Group + "/resolve-now"
 

@@ -5,7 +5,7 @@ import (
 )
 
 const (
-	// AnnotationScanNow, on a Registry, starts a scan. Each new value takes effect once.
+	// AnnotationScanNow on a Registry starts a scan. Each new value takes effect once.
 	AnnotationScanNow = Group + "/scan-now"
 
 	// AnnotationScanRecord holds discovery's own data about a ComponentVersion.

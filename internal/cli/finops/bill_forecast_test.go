@@ -50,6 +50,7 @@ func TestBillForecast(t *testing.T) {
 		return strings.ReplaceAll(runPlugin(t, db.DSN, strings.Fields("bill --forecast "+args)...).wantCode(t, 0).stdout, "\r", "")
 	}
 	table := run("")
+	//nolint:dupword // Two column names.
 	wantEqual(t, `Bill for 2027-02 (UTC), cluster default
 
 SUBSCRIPTION            OWN     FORECAST     SUBTREE   SUBTREE FORECAST

@@ -81,7 +81,7 @@ platform-service     example.com/platform-service  2.3.0                        
 	wantEqual(t, "L203", sh.lintCodes(t, 0, service))
 	wantEqual(t, "", sh.lintCodes(t, 0, source+" --check"))
 	// The destination's cert-manager 1.15.1 satisfies the range, so three of four are lacking.
-	wantEqual(t, "L113 L113 L113", sh.lintCodes(t, 0, service+" --against "+destination))
+	wantEqual(t, "L113"+strings.Repeat(" L113", 2), sh.lintCodes(t, 0, service+" --against "+destination))
 	// Four descriptors, three sets of manifests, a chart and its values template.
 	wantText(t, sh.run(t, exitFindings, "solarctl artifact list "+service+" --against "+destination), "of 9 artifacts: 9 missing")
 	sh.run(t, 0, "solarctl package push "+examples+"base --registry "+destination)

@@ -90,11 +90,10 @@ func Subtree(arranged []Subscription, uid string) []Subscription {
 // An Item is a Subscription with its own amounts and those of its whole subtree.
 type Item struct {
 	Subscription
+	*Outlook // Nil unless a forecast was requested.
 
 	Own     Sums `json:"own"`
 	Subtree Sums `json:"subtree"`
-
-	*Outlook // Nil unless a forecast was requested.
 }
 
 // Items adds up subtrees over the result of Arrange. It keeps the Subscriptions whose

@@ -31,9 +31,9 @@ func at(text string) time.Time {
 	return t
 }
 
-func terms(t *testing.T, alignment tick.Alignment, period string, price money.Micros) *tick.Terms {
+func terms(t *testing.T, alignment tick.Alignment, price money.Micros) *tick.Terms {
 	t.Helper()
-	terms, err := tick.ParseTerms(alignment, period, price, 0)
+	terms, err := tick.ParseTerms(alignment, "1", price, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -63,7 +63,7 @@ func TestProject(t *testing.T) {
 	}{
 		"Week": {
 			reason: "240 hours are left: 10 daily fees of 3.00, and 16.80 × 240 ÷ 168.",
-			in:     Subscription{Active: lastYear, FinalEnd: at("22T00:00"), Fee: terms(t, tick.DayBoundary, "1", 3e6), Usage: map[Source]bill.Micros{cpu: 16_800_000}},
+			in:     Subscription{Active: lastYear, FinalEnd: at("22T00:00"), Fee: terms(t, tick.DayBoundary, 3e6), Usage: map[Source]bill.Micros{cpu: 16_800_000}},
 			want:   map[Source]bill.Micros{fee: 30e6, cpu: 24e6},
 		},
 		"OneDay": {
@@ -77,14 +77,14 @@ func TestProject(t *testing.T) {
 		},
 		"NeverCharged": {
 			reason: "The first half hour is prorated, and two whole hours follow.",
-			in:     Subscription{Active: tick.ActivePeriod{ActivatedAt: at("31T21:30")}, Fee: terms(t, tick.HourBoundary, "1", 100)},
+			in:     Subscription{Active: tick.ActivePeriod{ActivatedAt: at("31T21:30")}, Fee: terms(t, tick.HourBoundary, 100)},
 			want:   map[Source]bill.Micros{fee: 250},
 		},
 		"FinalHoursInLastMonth": {
 			reason: "December's open hours belong to December; January has 744.",
 			in: Subscription{
 				Active: lastYear, FinalEnd: january.From.Add(-5 * time.Hour),
-				Fee: terms(t, tick.HourBoundary, "1", 1), Usage: map[Source]bill.Micros{cpu: 168},
+				Fee: terms(t, tick.HourBoundary, 1), Usage: map[Source]bill.Micros{cpu: 168},
 			},
 			want: map[Source]bill.Micros{fee: 744, cpu: 744},
 		},
@@ -92,7 +92,7 @@ func TestProject(t *testing.T) {
 			reason: "Usage stops after the hour of the deactivation, and the monthly fee is due in full.",
 			in: Subscription{
 				Active: tick.ActivePeriod{ActivatedAt: lastYear.ActivatedAt, DeactivatedAt: at("22T02:10")}, FinalEnd: at("22T00:00"),
-				Fee: terms(t, tick.MonthBoundary, "1", 500), Usage: map[Source]bill.Micros{cpu: 168},
+				Fee: terms(t, tick.MonthBoundary, 500), Usage: map[Source]bill.Micros{cpu: 168},
 			},
 			want: map[Source]bill.Micros{fee: 500, cpu: 3},
 		},
@@ -100,7 +100,7 @@ func TestProject(t *testing.T) {
 			reason: "Nothing is billed after a deactivation at the end of the final hours.",
 			in: Subscription{
 				Active: tick.ActivePeriod{ActivatedAt: lastYear.ActivatedAt, DeactivatedAt: at("22T00:00")}, FinalEnd: at("22T00:00"),
-				Fee: terms(t, tick.HourBoundary, "1", 500), Usage: map[Source]bill.Micros{cpu: 168},
+				Fee: terms(t, tick.HourBoundary, 500), Usage: map[Source]bill.Micros{cpu: 168},
 			},
 		},
 		"OneRoundingPerCurrency": {
@@ -120,7 +120,7 @@ func TestProject(t *testing.T) {
 }
 
 func TestUsageEqualsFormula(t *testing.T) {
-	random := rand.New(rand.NewPCG(20, 1)) //nolint:gosec // The cases must be repeatable.
+	random := rand.New(rand.NewPCG(20, 1))
 	for range 500 {
 		final, left := 24+random.Int64N(400), random.Int64N(745)
 		a, b := random.Int64N(1e12), random.Int64N(1e12)
@@ -135,7 +135,7 @@ func TestUsageEqualsFormula(t *testing.T) {
 
 func TestOverflowIsAnError(t *testing.T) {
 	for _, s := range []Subscription{
-		{Fee: terms(t, tick.HourBoundary, "1", math.MaxInt64)},
+		{Fee: terms(t, tick.HourBoundary, math.MaxInt64)},
 		{Usage: map[Source]bill.Micros{cpu: math.MaxInt64}},
 	} {
 		s.Active.ActivatedAt, s.FinalEnd = at("01T00:00"), at("03T00:00")

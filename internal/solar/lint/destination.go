@@ -24,7 +24,7 @@ func Lacking(source *catalog.Catalog, root *catalog.Item, list func(component st
 	transfer := slices.DeleteFunc(closure, func(item *catalog.Item) bool {
 		return find(catalog.Listing{Candidates: list(item.Component).Candidates}, item.Tag) != nil
 	})
-	for i := len(transfer) - 1; i >= 0; i-- {
+	for i := range slices.Backward(transfer) {
 		if fewer := slices.Concat(transfer[:i], transfer[i+1:]); resolves(root, slices.Concat(present, fewer)) {
 			transfer = fewer
 		}

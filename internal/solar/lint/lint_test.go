@@ -101,7 +101,7 @@ func TestOfferings(t *testing.T) {
 		"a>d d":        "L301 Offering /a",
 		"a>b b>a":      "L301 Offering /b",
 	} {
-		in := parse("a:1 d:1; a:2 b:1; b:1 c:1; c:1; d:1")
+		in := parse("a:1 d:1; a:2 b:1; b:1 c:1; c:1; d:1") //nolint:dupword // A dependency, then the version itself.
 		for word := range strings.FieldsSeq(text) {
 			name, required, _ := strings.Cut(word, ">")
 			in.Offerings = append(in.Offerings, Offering{Ref: solar.Ref{Name: name}, Component: name[:1], Required: []solar.Ref{{Name: required}}})

@@ -31,13 +31,13 @@ func randomClosure(w *target, r *rand.Rand) []string {
 	for {
 		chosen := map[string]*catalog.ComponentVersion{}
 		for c := range components {
-			text := fmt.Sprintf("c%d@1.%d.0", c, r.IntN(minors))
+			text := fmt.Appendf(nil, "c%d@1.%d.0", c, r.IntN(minors))
 			for d := range c {
 				if r.IntN(3) == 0 {
-					text += fmt.Sprintf(" c%d%s:%s1.%d.0", d, []string{"", "", "", "!"}[r.IntN(4)], []string{"^", "^", "~", "<="}[r.IntN(4)], r.IntN(minors))
+					text = fmt.Appendf(text, " c%d%s:%s1.%d.0", d, []string{"", "", "", "!"}[r.IntN(4)], []string{"^", "^", "~", "<="}[r.IntN(4)], r.IntN(minors))
 				}
 			}
-			cv := w.version(text)
+			cv := w.version(string(text))
 			chosen[cv.Component] = cv
 		}
 		closure, valid := []string{chosen[fmt.Sprint("c", r.IntN(components))].Ref.Name}, true

@@ -9,9 +9,11 @@ import (
 
 var noon = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 
+func afterNoon(minutes int) time.Time { return noon.Add(time.Duration(minutes) * time.Minute) }
+
 // updated returns a Target that received the index "new" some minutes before noon.
-func updated(minutes time.Duration, report *Report) Target {
-	return Target{Name: "edge", UpdatedAt: noon.Add(-minutes * time.Minute), IndexDigest: "new", Report: report}
+func updated(minutes int, report *Report) Target {
+	return Target{Name: "edge", UpdatedAt: afterNoon(-minutes), IndexDigest: "new", Report: report}
 }
 
 // rollout returns waves a, b and so on with a soak time of 10 minutes.
@@ -28,12 +30,12 @@ func states(p Progress) string {
 	for _, w := range p.Waves {
 		all = append(all, string(w.State))
 	}
-	return strings.Join(all, " ")
+	return strings.Join(all, ",")
 }
 
 // step evaluates r some minutes after noon and stores the result as Previous.
-func step(r Rollout, minutes time.Duration) Progress {
-	p := Evaluate(r, noon.Add(minutes*time.Minute))
+func step(r Rollout, minutes int) Progress {
+	p := Evaluate(r, afterNoon(minutes))
 	for i := range r.Waves {
 		r.Waves[i].Previous = p.Waves[i]
 	}
@@ -43,7 +45,7 @@ func step(r Rollout, minutes time.Duration) Progress {
 var outdated = []Target{{Name: "later"}}
 
 func TestModes(t *testing.T) {
-	const rolling, held, open = "Rolling Pending", "Soaking Pending", "Done Rolling"
+	const rolling, held, open = "Rolling,Pending", "Soaking,Pending", "Done,Rolling"
 	for name, c := range map[string]struct {
 		first Target
 		want  [4]string // None, Manual, Timer, Reported without a soak time.
@@ -81,18 +83,18 @@ func TestPromotion(t *testing.T) {
 		b, c                  []Target
 		promotion, want, next string
 	}{
-		{outdated, outdated, "", "Soaking Pending Pending", "b@lock"},
-		{outdated, outdated, "b", "Soaking Pending Pending", "b@lock"},
-		{outdated, outdated, "b@older", "Soaking Pending Pending", "b@lock"},
-		{outdated, outdated, "a@lock", "Soaking Pending Pending", "b@lock"},
-		{outdated, outdated, "b@lock", "Done Rolling Pending", ""},
-		{outdated, outdated, "c@lock", "Done Rolling Pending", ""},
-		{done, outdated, "b@lock", "Done Soaking Pending", "c@lock"},
-		{done, done, "c@lock", "Done Done Done", ""},
-		{nil, outdated, "b@lock", "Soaking Pending Pending", "c@lock"},
-		{nil, nil, "", "Done Done Done", ""},
+		{outdated, outdated, "", "Soaking,Pending,Pending", "b@lock"},
+		{outdated, outdated, "b", "Soaking,Pending,Pending", "b@lock"},
+		{outdated, outdated, "b@older", "Soaking,Pending,Pending", "b@lock"},
+		{outdated, outdated, "a@lock", "Soaking,Pending,Pending", "b@lock"},
+		{outdated, outdated, "b@lock", "Done,Rolling,Pending", ""},
+		{outdated, outdated, "c@lock", "Done,Rolling,Pending", ""},
+		{done, outdated, "b@lock", "Done,Soaking,Pending", "c@lock"},
+		{done, done, "c@lock", "Done,Done,Done", ""},
+		{nil, outdated, "b@lock", "Soaking,Pending,Pending", "c@lock"},
+		{nil, nil, "", "Done,Done,Done", ""},
 		// A first installation reaches all waves at once, so nothing is left to approve.
-		{done, done, "", "Done Done Done", ""},
+		{done, done, "", "Done,Done,Done", ""},
 	} {
 		r := rollout(Manual, done, c.b, c.c)
 		r.Promotion = c.promotion
@@ -105,7 +107,7 @@ func TestPromotion(t *testing.T) {
 func TestHealthMustBeUnbroken(t *testing.T) {
 	r := rollout(Reported, []Target{updated(60, nil)}, outdated)
 	for _, c := range []struct {
-		minute  time.Duration
+		minute  int
 		index   string
 		healthy bool
 		want    State
@@ -120,7 +122,7 @@ func TestHealthMustBeUnbroken(t *testing.T) {
 		{28, "newer", false, Soaking},
 	} {
 		target := &r.Waves[0].Targets[0]
-		target.IndexDigest, target.Report = c.index, &Report{c.index, c.healthy, noon.Add(c.minute * time.Minute)}
+		target.IndexDigest, target.Report = c.index, &Report{c.index, c.healthy, afterNoon(c.minute)}
 		if got := step(r, c.minute).Waves[0].State; got != c.want {
 			t.Errorf("minute %d: got %s, want %s", c.minute, got, c.want)
 		}

@@ -35,7 +35,7 @@ func (f *fixture) pushComponents(ctx context.Context) error {
 	return parallel(ctx, 4, f.versionCount(), func(_ context.Context, i int) error {
 		component, minor := i/versionsPerComponent, i%versionsPerComponent
 		id := func(component int) string { return fmt.Sprintf("example.com/c%d:1.%d.0", component, minor) }
-		var references []string
+		references := make([]string, 0, 2)
 		for back := range min(2, component%dependencyGroup) {
 			references = append(references, id(component-back-1))
 		}

@@ -33,7 +33,8 @@ func (r *Reconciler) countCached(ctx context.Context, ref solar.Ref) (consumers 
 				queue = append(queue, o.Ref)
 				dependentsFirst = dependentsFirst || (queue[0] == ref && controllerutil.ContainsFinalizer(obj, v1alpha1.FinalizerComponentVersion))
 			}
-			o.Uses = append(found[o.Consumer].Uses, queue[0]) // Its other uses are irrelevant here.
+			o.Uses = found[o.Consumer].Uses // Its other uses are irrelevant here.
+			o.Uses = append(o.Uses, queue[0])
 			found[o.Consumer] = o
 		}, client.MatchingFields{solarview.IndexVersion: queue[0].String()})
 		if err != nil {

@@ -63,7 +63,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	next := p.run(runCtx)
 	if runCtx.Err() != nil {
 		p.state.problems = problems
-		return ctrl.Result{}, nil //nolint:nilerr // A canceled scan says nothing about the registry.
+		return ctrl.Result{}, nil // A canceled scan says nothing about the registry.
 	}
 	p.summarize()
 	if err := p.writeStatus(ctx); err != nil {

@@ -100,14 +100,15 @@ func (s *subject) notAccepted(planned *v1alpha1.TargetRelease, o *outcome) {
 
 // dryRun checks the locked versions, because the plan has no nodes for a dry run.
 func (r *Reconciler) dryRun(ctx context.Context, s *subject, target *v1alpha1.Target, o *outcome) error {
-	nodes := []v1alpha1.PlanNode{{
+	locked := solarview.Lock(s.root).Entries
+	nodes := append(make([]v1alpha1.PlanNode, 0, 1+len(locked)), v1alpha1.PlanNode{
 		ID: s.component, Component: s.component, Version: s.root.Spec.Tag, ManifestDigest: s.root.Spec.ManifestDigest,
 		ComponentVersionRef: solarview.Reference(solarview.Ref(s.root), target.Namespace), Order: 1,
-	}}
+	})
 	for _, d := range s.root.Spec.Dependencies {
 		nodes[0].DependsOn = append(nodes[0].DependsOn, cmp.Or(d.ComponentName, d.ComponentRef.Name))
 	}
-	for _, e := range solarview.Lock(s.root).Entries {
+	for _, e := range locked {
 		nodes = append(nodes, v1alpha1.PlanNode{
 			ID: e.Component, Component: e.Component, Version: e.Version, ManifestDigest: e.ManifestDigest,
 			ComponentVersionRef: solarview.Reference(e.Ref, target.Namespace), DependsOn: e.Requires,

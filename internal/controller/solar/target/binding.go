@@ -31,7 +31,7 @@ type bindingReconciler struct {
 func setupBindings(mgr ctrl.Manager, o options.Options) error {
 	r := &bindingReconciler{cached: mgr.GetClient(), statuses: reconciler.NewStatusWriter(mgr.GetClient())}
 	verdicts := changed(func(t *v1alpha1.Target) any {
-		state := []any{t.DeletionTimestamp == nil}
+		state := append(make([]any, 0, 1+2*len(t.Status.Releases)), t.DeletionTimestamp == nil)
 		for _, v := range t.Status.Releases {
 			state = append(state, v.Ref, verdictCondition(v))
 		}

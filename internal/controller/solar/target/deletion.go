@@ -27,23 +27,7 @@ func indexDeleted(t *v1alpha1.Target) bool {
 // before the tag is gone, and in no particular order.
 func (e *external) Delete(ctx context.Context, t *v1alpha1.Target) (managed.ExternalDelete, error) {
 	if !indexDeleted(t) {
-		if err := e.resolveRegistry(ctx, t); err != nil {
-			return managed.ExternalDelete{}, err
-		}
-		if err := e.deleteIndexes(ctx); err != nil {
-			permanent := e.registry == nil || errors.Is(err, oci.ErrDeleteRefused)
-			// A Target that never reached its registry has nothing there to wait for.
-			if !permanent && t.Status.Index != nil && e.now.Before(t.DeletionTimestamp.Add(e.WithdrawTimeout)) {
-				return managed.ExternalDelete{}, err
-			}
-			if t.Status.Index != nil {
-				e.recorder.Event(t, xpevent.Warning("ArtifactKept", fmt.Errorf("%s stays in the registry: %w", t.Status.Index.Reference, err)))
-			}
-		}
-		// A RenderTask keeps its artifact for as long as the status lists it.
-		t.Status = v1alpha1.TargetStatus{Conditions: t.Status.Conditions}
-		reportUnpublished(t, v1alpha1.ReasonDeleting, "")
-		if err := e.statuses.UpdateIfChanged(ctx, t); err != nil {
+		if err := e.withdraw(ctx, t); err != nil {
 			return managed.ExternalDelete{}, err
 		}
 	}
@@ -52,6 +36,25 @@ func (e *external) Delete(ctx context.Context, t *v1alpha1.Target) (managed.Exte
 		err = cmp.Or(err, e.deleteTask(ctx, &tasks[i]))
 	}
 	return managed.ExternalDelete{}, err
+}
+
+// withdraw deletes the index from the registry and from the status.
+func (e *external) withdraw(ctx context.Context, t *v1alpha1.Target) error {
+	if err := e.resolveRegistry(ctx, t); err != nil {
+		return err
+	}
+	// A Target that never reached its registry has nothing there to wait for.
+	if err := e.deleteIndexes(ctx); err != nil && t.Status.Index != nil {
+		permanent := e.registry == nil || errors.Is(err, oci.ErrDeleteRefused)
+		if !permanent && e.now.Before(t.DeletionTimestamp.Add(e.WithdrawTimeout)) {
+			return err
+		}
+		e.recorder.Event(t, xpevent.Warning("ArtifactKept", fmt.Errorf("%s stays in the registry: %w", t.Status.Index.Reference, err)))
+	}
+	// A RenderTask keeps its artifact for as long as the status lists it.
+	t.Status = v1alpha1.TargetStatus{Conditions: t.Status.Conditions}
+	reportUnpublished(t, v1alpha1.ReasonDeleting, "")
+	return e.statuses.UpdateIfChanged(ctx, t)
 }
 
 func (e *external) deleteIndexes(ctx context.Context) (err error) {

@@ -42,7 +42,7 @@ func (c *controller) watch(b *builder.Builder) *builder.Builder {
 		}
 	})
 	waveStarted := changed(func(p *v1alpha1.Profile) any {
-		state := []any{p.Status.ObservedGeneration, p.Status.Rollout}
+		state := append(make([]any, 0, 2+len(p.Status.Waves)), p.Status.ObservedGeneration, p.Status.Rollout)
 		for _, w := range p.Status.Waves {
 			state = append(state, w.State == v1alpha1.WavePending)
 		}
