@@ -38,7 +38,7 @@ func TestSize(t *testing.T) {
 		fill  string
 		bound int64
 	}{
-		"provider_allocations_2026_11": {fill: fillAllocationsSQL, bound: 420},
+		"provider_allocations_2026_11": {fill: fillAllocationsSQL, bound: 445},
 		"subscription_charges_2026_11": {fill: fillChargesSQL, bound: 260},
 	}
 	for table, tc := range cases {

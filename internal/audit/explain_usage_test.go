@@ -37,6 +37,10 @@ func TestExplainUsage(t *testing.T) {
 			"ALTER TABLE allocation_hours DROP COLUMN cpu_average, DROP COLUMN name_matching",
 			day + "T10", "37438 micros, as recorded", "whole hour",
 		},
+		"SchemaWithoutRequests": {
+			"ALTER TABLE provider_allocations DROP COLUMN cpu_core_request_avg, DROP COLUMN ram_bytes_request_avg",
+			day + "T10", "37438 micros, as recorded", "request",
+		},
 		"ChargedByOlderCollector": {
 			windowHour + `DELETE FROM usage_claims;
 			INSERT INTO usage_claims (hour, counted_at, cluster_id, aggregation, meter, measured, unclaimed, unrated)

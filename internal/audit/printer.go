@@ -112,10 +112,17 @@ func provisionalSuffix(row postgres.RecordedCharge) string {
 }
 
 // measured prints the contribution of one allocation.
-func (p *printer) measured(name string, meter pricing.Meter, l charge.Line, currency string) {
+func (p *printer) measured(name string, meter charge.Meter, l charge.Line, currency string) {
 	p.linef("  Measured    %s in %s, %s to %s, %d of %d seconds billable", name, l.Namespace, instant(l.Start), instant(l.End), l.SpanSeconds, l.WholeSeconds)
-	if meter == pricing.MeterCPUHour && l.CPUOverWindow && l.End.Sub(l.Start) < time.Hour {
+	if meter.Name == pricing.MeterCPUHour && l.CPUOverWindow && l.End.Sub(l.Start) < time.Hour {
 		p.linef("              %s cores averaged over the whole hour, so the run time is already included", decimal(l.Cores))
+	}
+	switch {
+	case meter.Basis == pricing.BasisUsage || l.SpanSeconds == 0:
+	case l.Requested == nil:
+		p.linef("              no request was recorded, so the usage counts")
+	default:
+		p.linef("              %s used, %s requested", decimal(l.Used), decimal(l.Requested))
 	}
 	if l.BookID == 0 {
 		p.linef("              %s, not billed: it was measured without a price book", decimal(l.Quantity))

@@ -79,8 +79,11 @@ func (p *printer) feeSteps(c ExplainedCharge, active tick.ActivePeriod) {
 func (p *printer) usageSteps(c ExplainedCharge) {
 	u := c.Usage
 	p.linef("  Margin      %s", margin(u.Meter.Margin))
+	if u.Meter.Basis != pricing.BasisUsage {
+		p.linef("  Basis       %s", u.Meter.Basis)
+	}
 	for _, l := range u.Lines {
-		p.measured(l.Name, u.Meter.Name, l.Line, l.Currency)
+		p.measured(l.Name, u.Meter, l.Line, l.Currency)
 	}
 	if more := u.Count - len(u.Lines); more > 0 {
 		p.linef("              ... and %d more", more)

@@ -230,6 +230,7 @@ func (v *verification) meteredSubscriptions() iter.Seq[postgres.MeteredSubscript
 			}
 			u := postgres.MeteredSubscription{
 				VersionID: t.versionID, ActiveFrom: t.active.ActivatedAt, ActiveTo: t.active.DeactivatedAt, FirstWindow: t.first, EndWindow: t.end,
+				Bases: t.bill.Bases(),
 			}
 			if !yield(u) {
 				return

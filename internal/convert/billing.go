@@ -29,7 +29,11 @@ func Terms(p v1alpha1.Pricing) (charge.Terms, error) {
 	}
 	var meters []charge.Meter
 	for _, m := range p.ResourcePricing {
-		meter := charge.Meter{Name: pricing.Meter(m.Name)}
+		basis, err := pricing.ParseBasis(pricing.Meter(m.Name), string(m.Basis))
+		if err != nil {
+			return charge.Terms{}, err
+		}
+		meter := charge.Meter{Name: pricing.Meter(m.Name), Basis: basis}
 		if m.Margins != nil {
 			meter.Margin = money.Margin{AbsoluteMicros: m.Margins.AbsoluteMicros, FactorMilli: m.Margins.FactorMilli}
 		}
@@ -39,6 +43,7 @@ func Terms(p v1alpha1.Pricing) (charge.Terms, error) {
 	if err == nil && fee != nil {
 		terms.FeeCurrency = p.SubscriptionFee.Currency
 	}
+	terms.ShareIdle = p.ShareIdle != nil && *p.ShareIdle
 	return terms, err
 }
 
@@ -99,5 +104,6 @@ func Measurement(m postgres.Measurement) charge.Measurement {
 		Workload: charge.Workload{Namespace: m.Namespace, Controller: m.Controller, ControllerKind: m.ControllerKind, Pod: m.Pod, Matching: m.Rules.Matching},
 		Start:    m.Start, End: m.End, BookID: m.PricebookID, CPUOverWindow: m.Rules.CPUOverWindow,
 		Cores: m.Cores, GPUs: m.GPUs, Bytes: m.Bytes, PVByteHours: m.PVByteHours, NetworkBytes: m.NetworkBytes,
+		RequestedCores: m.RequestedCores, RequestedGPUs: m.RequestedGPUs, RequestedBytes: m.RequestedBytes,
 	}
 }

@@ -39,6 +39,9 @@ func TestCreate(t *testing.T) {
 		}
 		return change{"spec.pricing.resourcePricing", []any{m}}
 	}
+	basis := func(name, basis string) change {
+		return change{"spec.pricing.resourcePricing", []any{map[string]any{"name": name, "basis": basis}}}
+	}
 	source := func(s map[string]any) change { return change{"spec.usageSources", []any{s}} }
 	empty := map[string]any{}
 
@@ -124,6 +127,8 @@ func TestCreate(t *testing.T) {
 		"MarginBoth":                {reason: "The margins are mutually exclusive.", manifest: offering, changes: []change{meter("cpuHour", map[string]any{"absoluteMicros": int64(1), "factorMilli": int64(1)})}, want: rejection{"spec.pricing.resourcePricing[0].margins", bothMargins}},
 		"MarginAbsoluteNegative":    {reason: "A margin must not be negative.", manifest: offering, changes: []change{meter("cpuHour", map[string]any{"absoluteMicros": int64(-1)})}, want: rejection{"spec.pricing.resourcePricing[0].margins", "absoluteMicros must be >= 0"}},
 		"MarginFactorNegative":      {reason: "A factor must not be negative.", manifest: offering, changes: []change{meter("cpuHour", map[string]any{"factorMilli": int64(-1)})}, want: rejection{"spec.pricing.resourcePricing[0].margins", "factorMilli must be >= 0"}},
+		"Basis":                     {reason: "CPU has requests.", manifest: offering, changes: []change{basis("cpuHour", "Max")}},
+		"BasisOfVolumes":            {reason: "Volumes have one quantity.", manifest: offering, changes: []change{basis("pvGbHour", "Request")}, want: rejection{"spec.pricing.resourcePricing[0]", "remove it from this meter"}},
 		"RequiresAnother":           {reason: "A reference with name and namespace is accepted.", manifest: offering, changes: []change{{"spec.compatibility.requiredOfferings", []any{map[string]any{"name": "db", "namespace": "catalogue"}}}}},
 		"RequiresNoNamespace":       {reason: "The namespace has no default.", manifest: offering, changes: []change{{"spec.compatibility.requiredOfferings", []any{map[string]any{"name": "db"}}}}, want: rejection{"spec.compatibility.requiredOfferings[0].namespace", "Required value"}},
 		"RequiresEmptyNamespace":    {reason: "The namespace must not be empty.", manifest: offering, changes: []change{{"spec.compatibility.requiredOfferings", []any{map[string]any{"name": "db", "namespace": ""}}}}, want: rejection{"spec.compatibility.requiredOfferings[0].namespace", "should be at least 1 chars long"}},

@@ -140,7 +140,7 @@ func stepsOf(c audit.ExplainedCharge, scope billing.Scope) *Steps {
 }
 
 func usageOf(steps *audit.UsageSteps, scope billing.Scope) *Usage {
-	u := &Usage{AllocationCount: steps.Count, Allocations: make([]Allocation, len(steps.Lines))}
+	u := &Usage{Basis: steps.Meter.Basis.String(), AllocationCount: steps.Count, Allocations: make([]Allocation, len(steps.Lines))}
 	if scope.All() {
 		u.Margin = &Margin{Absolute: (*bill.Micros)(steps.Meter.Margin.AbsoluteMicros), FactorMilli: steps.Meter.Margin.FactorMilli}
 		if c := steps.Cluster; c != nil {
@@ -152,6 +152,12 @@ func usageOf(steps *audit.UsageSteps, scope billing.Scope) *Usage {
 		a := Allocation{From: l.Start, To: l.End, BillableSeconds: l.SpanSeconds, Quantity: charge.FormatQuantity(l.Quantity), Amount: bill.Micros(amount)}
 		if scope.All() || slices.Contains(scope.Namespaces, l.Namespace) {
 			a.Workload = &l.Name
+		}
+		if steps.Meter.Basis != pricing.BasisUsage {
+			a.Used = new(charge.FormatQuantity(l.Used))
+			if l.Requested != nil {
+				a.Requested = new(charge.FormatQuantity(l.Requested))
+			}
 		}
 		if l.Rated && l.SpanSeconds > 0 {
 			a.UnitPrice, a.Currency = new(bill.Micros(l.Price)), &l.Currency

@@ -65,6 +65,7 @@ type Fee struct {
 // Usage lists the allocations (OpenCost's usage records) behind a charge. Namespace
 // scope leaves out Margin, Cluster and the rates.
 type Usage struct {
+	Basis string `json:"basis"` // Usage, Request or Max.
 	Margin          *Margin       `json:"margin,omitempty"`
 	Cluster         *ClusterUsage `json:"cluster,omitempty"`
 	AllocationCount int           `json:"allocationCount"`
@@ -95,4 +96,9 @@ type Allocation struct {
 	UnitPrice       *bill.Micros `json:"unitPriceMicros"` // Nil if it is not charged.
 	Currency        *string      `json:"currency"`
 	Amount          bill.Micros  `json:"amountMicros"` // Rounded down. The charge rounds only the sum.
+
+	// Quantity is one of these. They are omitted for the basis Usage, and Requested
+	// also if no request was recorded.
+	Used      *string `json:"used,omitempty"`
+	Requested *string `json:"requested,omitempty"`
 }

@@ -96,7 +96,8 @@ func (r *resource) entries(s *selection, g focus.Granularity) (e focus.Entries, 
 		return e, fmt.Errorf("subscription %s: %w", r.uid, err)
 	}
 	for i := range e.Charges {
-		e.Charges[i].End = g.End(e.Charges[i].Start)
+		c := &e.Charges[i]
+		c.End, c.Basis = g.End(c.Start), s.bases[sku{c.OfferingUID, c.Meter}]
 	}
 	slices.SortFunc(r.adjustments, func(a, b *adjustment) int { return cmp.Or(cmp.Compare(a.ID, b.ID), cmp.Compare(a.Item, b.Item)) })
 	for _, a := range r.adjustments {

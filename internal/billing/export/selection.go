@@ -10,6 +10,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 	"github.com/provider-finops/provider-finops/internal/billing"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
@@ -20,6 +21,8 @@ var (
 	closedHoursSQL string
 	//go:embed sql/open_hours.sql
 	openHoursSQL string
+	//go:embed sql/bases.sql
+	basesSQL string
 )
 
 // A selection holds which hours of which Subscriptions a month's export covers. For a
@@ -35,6 +38,14 @@ type selection struct {
 
 	accounts map[int64]account  // By the serial number of their statement.
 	numbers  map[account]string // Statement numbers.
+
+	bases map[sku]pricing.Basis
+}
+
+// A sku is one meter of an Offering.
+type sku struct {
+	offeringUID string
+	meter       pricing.Meter
 }
 
 // An account is a namespace and a currency. It gets at most one statement (invoice) per
@@ -52,11 +63,28 @@ func selectMonth(ctx context.Context, snap *billing.Snapshot, month bill.Period)
 	} else {
 		err = s.readOpen(ctx, snap, month)
 	}
+	if err == nil {
+		s.bases, err = readBases(ctx, snap)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot read what %s bills: %w", month, err)
 	}
 	earliest := slices.MinFunc(append([]time.Time{month.From}, s.hours.First...), time.Time.Compare)
 	return s, snap.RequireRetained(ctx, bill.Period{From: earliest.UTC(), To: month.To})
+}
+
+func readBases(ctx context.Context, snap *billing.Snapshot) (map[sku]pricing.Basis, error) {
+	var (
+		key   sku
+		basis string
+	)
+	bases := map[sku]pricing.Basis{}
+	rows, _ := snap.Tx.Query(ctx, basesSQL, snap.ClusterID) // ForEachRow returns the error.
+	_, err := pgx.ForEachRow(rows, []any{&key.offeringUID, &key.meter, &basis}, func() error {
+		bases[key] = pricing.Basis(basis)
+		return nil
+	})
+	return bases, err
 }
 
 func monthArgs(snap *billing.Snapshot, month bill.Period) pgx.NamedArgs {

@@ -45,6 +45,7 @@ type catalog struct {
 	offerings map[int64]*offering    // By version id.
 	latest    map[string]*offering   // By uid and by NAMESPACE/NAME.
 	meters    map[pricing.Meter]bool // Those whose usage is repriced.
+	requested map[pricing.Meter]bool // Those of them whose requests are needed.
 
 	uids          []string // Nil for the whole cluster.
 	subscriptions []*subscription
@@ -64,8 +65,17 @@ func (c *catalog) intern(word string) string {
 // An offering is one stored version of an Offering.
 type offering struct {
 	terms                    [sides]charge.Terms
+	bases                    [sides]pricing.Bases
 	tariffs                  [sides][]*charge.Tariff // Empty unless repriceUsage.
 	repriceFee, repriceUsage bool
+}
+
+// tallies returns how many sides sum their usage separately. Equal bases share a sum.
+func (o *offering) tallies() side {
+	if o.bases[original] == o.bases[proposed] {
+		return 1
+	}
+	return sides
 }
 
 // A version is one stored version of a Subscription.
@@ -80,7 +90,7 @@ type version struct {
 func loadCatalog(ctx context.Context, s *billing.Snapshot, q Request) (*catalog, error) {
 	c := &catalog{
 		currency: bill.UnknownCurrency, offerings: map[int64]*offering{}, latest: map[string]*offering{},
-		meters: map[pricing.Meter]bool{}, versions: map[int64]*version{}, words: map[string]string{},
+		meters: map[pricing.Meter]bool{}, requested: map[pricing.Meter]bool{}, versions: map[int64]*version{}, words: map[string]string{},
 	}
 	books, err := postgres.RecordedPriceBooks(ctx, s.Tx, s.ClusterID)
 	if err != nil {
@@ -140,7 +150,7 @@ func (c *catalog) loadOfferings(ctx context.Context, s *billing.Snapshot, p Pric
 // newOffering compares the stored pricing with the proposed one to find what must be
 // recomputed. If usage must, it pairs each meter (such as cpuHour) with the PriceBooks.
 func (c *catalog) newOffering(stored, changed charge.Terms, newRates bool) *offering {
-	o := &offering{terms: [sides]charge.Terms{stored, changed}}
+	o := &offering{terms: [sides]charge.Terms{stored, changed}, bases: [sides]pricing.Bases{stored.Bases(), changed.Bases()}}
 	for _, t := range o.terms {
 		slices.SortFunc(t.Meters, func(a, b charge.Meter) int { return cmp.Compare(a.Name, b.Name) })
 	}
@@ -153,6 +163,9 @@ func (c *catalog) newOffering(stored, changed charge.Terms, newRates bool) *offe
 		for _, m := range t.Meters {
 			m.Name = pricing.Meter(c.intern(string(m.Name)))
 			c.meters[m.Name] = true
+			if m.Basis != pricing.BasisUsage {
+				c.requested[m.Name] = true
+			}
 			o.tariffs[at] = append(o.tariffs[at], &charge.Tariff{Meter: m, Books: c.books[at]})
 		}
 	}

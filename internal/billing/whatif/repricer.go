@@ -137,7 +137,9 @@ func (r *repricer) priceHour(allocations usageStream, start time.Time, selected 
 	}
 	err := allocations.next(start, func(v *version, reading *charge.Reading) {
 		if s := v.subscription; s.metered && s.version == v {
-			r.calculator.Add(&s.usage, reading, s.active, start)
+			for at := range s.tallies {
+				r.calculator.Add(&s.usage[at], reading, s.active, start)
+			}
 		}
 	})
 	if err != nil {

@@ -32,7 +32,8 @@ type subscription struct {
 	offering    *offering // Nil if the hour is not final.
 	feeCurrency string    // Of the most recent fee.
 	metered     bool      // The hour's usage is needed.
-	usage       charge.Tally
+	usage       [sides]charge.Tally
+	tallies     side // How many of usage are in use.
 }
 
 // A storedRange is the hours, both included, in which final charges name the same versions.
@@ -106,8 +107,16 @@ func (s *subscription) selectHour(start, end time.Time) {
 	}
 	s.metered = s.offering != nil && s.offering.repriceUsage && len(s.version.sources) > 0 &&
 		(!s.active.Ended() || start.Before(s.active.DeactivatedAt))
-	s.usage.Reset()
+	if s.offering != nil {
+		s.tallies = s.offering.tallies()
+		for at := range s.tallies {
+			s.usage[at].Reset(s.offering.bases[at])
+		}
+	}
 }
+
+// tally returns the selected hour's usage on the original or the proposed bases.
+func (s *subscription) tally(at side) *charge.Tally { return &s.usage[min(at, s.tallies-1)] }
 
 // priceHour adds the charges of the selected hour at the original or the proposed
 // prices.
@@ -127,7 +136,7 @@ func (s *subscription) priceHour(calculator *charge.Calculator, start time.Time,
 	}
 	for _, tariff := range s.offering.tariffs[at] {
 		meter = tariff.Name
-		if err := calculator.Price(&s.usage, tariff, add); err != nil {
+		if err := calculator.Price(s.tally(at), tariff, add); err != nil {
 			return err
 		}
 	}

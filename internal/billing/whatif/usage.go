@@ -60,6 +60,7 @@ func newUsageReader(ctx context.Context, s *billing.Snapshot, p bill.Period, c *
 	u.args = pgx.StrictNamedArgs{
 		"cluster_id": s.ClusterID, "aggregation": s.Aggregation,
 		"meters": slices.Sorted(maps.Keys(c.meters)), "namespaces": slices.Sorted(maps.Keys(namespaces)),
+		"requested": slices.Sorted(maps.Keys(c.requested)),
 	}
 
 	var start time.Time
@@ -121,8 +122,13 @@ func (u usageStream) next(start time.Time, add func(*version, *charge.Reading)) 
 		u.found = true
 		columns := rows.RawValues()
 		reading.Start, reading.End, reading.BookID = decodeTimestamp(columns[4], start), decodeTimestamp(columns[5], end), decodeBigint(columns[6])
-		for i, value := range columns[7:] {
+		values, requests := columns[7:7+len(reading.Values)], columns[7+len(reading.Values):]
+		for i, value := range values {
 			decodeNumeric(&reading.Values[i], value)
+		}
+		for i, value := range requests {
+			decodeNumeric(&reading.Requests[i], value)
+			reading.HasRequest[i] = value != nil
 		}
 		for _, v := range u.match(columns[:4], rules.Matching) {
 			add(v, &reading)

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 	"github.com/provider-finops/provider-finops/internal/billing/explain"
 	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
@@ -105,7 +106,11 @@ func writeSteps(w io.Writer, c explain.Charge) {
 }
 
 func writeUsage(w io.Writer, u *explain.Usage) {
+	byRequest := u.Basis == pricing.BasisRequest.String() || u.Basis == pricing.BasisMax.String()
 	header := []string{"WORKLOAD", "SECONDS", "QUANTITY", "UNIT PRICE", "AMOUNT"}
+	if byRequest {
+		header = slices.Insert(header, 2, "USED", "REQUESTED")
+	}
 	if u.Margin != nil {
 		header = append(header, "BOOK RATE")
 	}
@@ -115,11 +120,17 @@ func writeUsage(w io.Writer, u *explain.Usage) {
 			cmp.Or(a.Workload, new("(other namespace)")), a.BillableSeconds, number(a.Quantity),
 			unrounded(a.UnitPrice, a.Currency), unrounded(&a.Amount, a.Currency), unrounded(a.Rate, a.Currency),
 		}
+		if byRequest {
+			cells = slices.Insert[[]any, any](cells, 2, number(*cmp.Or(a.Used, new("-"))), number(*cmp.Or(a.Requested, new("-"))))
+		}
 		t.row(cells[:len(header)]...)
 	}
 	t.write(w)
 	if more := u.AllocationCount - len(u.Allocations); more > 0 {
 		fmt.Fprintf(w, "... and %d more\n", more)
+	}
+	if byRequest {
+		fmt.Fprintf(w, "Basis: %s. The usage counts where no request was recorded (-).\n", u.Basis)
 	}
 	switch m := u.Margin; {
 	case m == nil:

@@ -37,6 +37,10 @@ type Allocation struct {
 	PVByteHours decimal.Decimal // Volume bytes multiplied by hours.
 	SentBytes   decimal.Decimal
 	RecvBytes   decimal.Decimal
+
+	// Average cores and bytes requested from Start to End. They are unknown, not zero,
+	// if OpenCost sends null.
+	CPURequest, RAMRequest decimal.Optional
 }
 
 // A preparedQuery is a Query with precomputed values for validating items.
@@ -102,6 +106,7 @@ func (i *item) allocation(key string, q *preparedQuery) (Allocation, error) {
 		Minutes: i.minutes.Decimal, CPUCores: i.cpuCores.Decimal, RAMBytes: i.ramBytes.Decimal,
 		GPUs: i.gpus.Decimal, GPUUsage: i.gpuUsage.Decimal, PVByteHours: i.pvByteHours.Decimal,
 		SentBytes: i.sentBytes.Decimal, RecvBytes: i.recvBytes.Decimal,
+		CPURequest: i.cpuRequest.optional(), RAMRequest: i.ramRequest.optional(),
 	}
 	if i.gpuNested.known {
 		a.GPUUsage = i.gpuNested.Decimal

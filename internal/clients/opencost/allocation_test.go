@@ -1,6 +1,7 @@
 package opencost
 
 import (
+	"fmt"
 	"bytes"
 	"encoding/json"
 	"errors"
@@ -147,7 +148,8 @@ func TestRecordedResponses(t *testing.T) {
 			if at := slices.IndexFunc(all, func(a Allocation) bool { return a.Name == tc.want.item.Name }); at >= 0 {
 				got.item = all[at]
 			}
-			if diff := cmp.Diff(tc.want, got, cmp.AllowUnexported(want{}), cmpopts.EquateErrors()); diff != "" {
+			requests := cmpopts.IgnoreFields(Allocation{}, "CPURequest", "RAMRequest") // See TestItem.
+			if diff := cmp.Diff(tc.want, got, cmp.AllowUnexported(want{}), cmpopts.EquateErrors(), requests); diff != "" {
 				t.Errorf("%s\n-want, +got:\n%s", tc.reason, diff)
 			}
 		})
@@ -188,6 +190,16 @@ func TestItem(t *testing.T) {
 			reason: "OpenCost encodes NaN as null, which becomes zero.",
 			body:   responseReplacing(item, `"minutes":5`, `"minutes":null`),
 			pick:   func(a Allocation) string { return a.Minutes.String() }, want: "0",
+		},
+		"Requests": {
+			reason: "Requests are read as sent.",
+			body:   responseReplacing(item, `"minutes":5`, `"minutes":5`),
+			pick:   func(a Allocation) string { return fmt.Sprint(a.CPURequest, a.RAMRequest) }, want: "{0.5 true} {268435456 true}",
+		},
+		"NullRequest": {
+			reason: "A null request is unknown, not zero.",
+			body:   responseReplacing(item, `"cpuCoreRequestAverage":0.5`, `"cpuCoreRequestAverage":null`),
+			pick:   func(a Allocation) string { return fmt.Sprint(a.CPURequest) }, want: "{0 false}",
 		},
 		"Absent": {
 			reason: "Any member may be missing in some version.",

@@ -20,6 +20,8 @@ type item struct {
 
 	minutes, cpuCores, ramBytes, gpus, pvByteHours, sentBytes, recvBytes quantity
 
+	cpuRequest, ramRequest quantity
+
 	gpuUsage  quantity // Up to v2.4.
 	gpuNested quantity // Later versions: inside gpuAllocation, which is null without a GPU.
 }
@@ -30,6 +32,8 @@ type quantity struct {
 
 	known bool
 }
+
+func (q quantity) optional() decimal.Optional { return decimal.Optional{Value: q.Decimal, Known: q.known} }
 
 // A kindError reports a member with the wrong JSON type or an out-of-range value.
 type kindError struct{ member, detail string }
@@ -59,6 +63,10 @@ func (i *item) read(r *reader) error {
 			i.cpuCores, err = r.quantity("cpuCoreUsageAverage")
 		case "ramByteUsageAverage":
 			i.ramBytes, err = r.quantity("ramByteUsageAverage")
+		case "cpuCoreRequestAverage":
+			i.cpuRequest, err = r.quantity("cpuCoreRequestAverage")
+		case "ramByteRequestAverage":
+			i.ramRequest, err = r.quantity("ramByteRequestAverage")
 		case "gpuCount":
 			i.gpus, err = r.quantity("gpuCount")
 		case "gpuUsageAverage":

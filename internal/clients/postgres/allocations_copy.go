@@ -32,7 +32,7 @@ var (
 // AppendAllocation writes allocationColumns columns in the order of
 // sql/copy_allocations.sql. The first batchColumns are constant within a batch.
 const (
-	allocationColumns = 23
+	allocationColumns = 25
 	batchColumns      = 4
 )
 
@@ -73,6 +73,13 @@ func AppendAllocation(to []byte, b *Batch, m *collection.Measurement) []byte {
 		m.Minutes, m.CPUCores, m.RAMBytes, m.GPUs, m.GPUsUsed, m.PVByteHours, m.SentBytes, m.RecvBytes,
 	} {
 		to = appendNumeric(to, quantity)
+	}
+	for _, request := range [...]decimal.Optional{m.CPURequest, m.RAMRequest} {
+		if request.Known {
+			to = appendNumeric(to, request.Value)
+		} else {
+			to = appendNull(to)
+		}
 	}
 	return to
 }

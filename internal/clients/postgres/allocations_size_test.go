@@ -30,6 +30,7 @@ func TestSizeOfHoursWrittenTwice(t *testing.T) {
 				Start: hour, End: hour.Add(time.Duration(minutes) * time.Minute), Minutes: quantity(fmt.Sprint(minutes)),
 				CPUCores: quantity(fmt.Sprintf("0.%05d", 1+(n*7919+minutes)%99_999)), RAMBytes: quantity(fmt.Sprintf("%d.63636", 50_000_000+n*104_729+minutes)),
 				SentBytes: quantity(fmt.Sprintf("%d.59091", n*6_700_417%90_000_000)), RecvBytes: quantity(fmt.Sprintf("%d.63636", n*2_147_483%50_000_000)),
+				CPURequest: request("0.25"), RAMRequest: request("536870912"),
 			}
 		}
 		return all
@@ -74,11 +75,11 @@ func TestSizeOfHoursWrittenTwice(t *testing.T) {
 			dead = 0
 		}
 	}
-	perRow(500)
+	perRow(525)
 
 	// An administrator can reindex a completed month to reclaim space.
 	if _, err := pool.Exec(t.Context(), "REINDEX TABLE CONCURRENTLY provider_allocations"); err != nil {
 		t.Fatal(err)
 	}
-	perRow(420)
+	perRow(445)
 }

@@ -285,6 +285,8 @@ func TestStoreHourComparesEveryColumn(t *testing.T) {
 		"pv_byte_hours":          func(m *collection.Measurement) { m.PVByteHours = one },
 		"network_transfer_bytes": func(m *collection.Measurement) { m.SentBytes = one },
 		"network_receive_bytes":  func(m *collection.Measurement) { m.RecvBytes = one },
+		"cpu_core_request_avg":   func(m *collection.Measurement) { m.CPURequest = request("0") },
+		"ram_bytes_request_avg":  func(m *collection.Measurement) { m.RAMRequest = request("0") },
 	} {
 		changed := slices.Clone(rows)
 		change(&changed[0])
@@ -474,6 +476,23 @@ func quantity(text string) decimal.Decimal {
 		panic(err)
 	}
 	return d
+}
+
+func request(text string) decimal.Optional { return decimal.Optional{Value: quantity(text), Known: true} }
+
+// A final row that an earlier release stored has no request, which is not a late change.
+func TestLateChangesOfRequests(t *testing.T) {
+	pool := allocationDatabase(t)
+	rows := parseMeasurements("old-1 0.5", "same-1 0.5", "changed-1 0.5")
+	rows[1].CPURequest, rows[2].CPURequest = request("1"), request("2")
+	if _, err := storeHour(t, pool, postgres.Batch{Hour: allocationHour, Fresh: true, Finalized: true}, sequence(rows, nil)); err != nil {
+		t.Fatal(err)
+	}
+	rows[0].CPURequest, rows[0].RAMRequest, rows[2].CPURequest = request("1"), request("1"), request("3")
+	got, err := storeHour(t, pool, postgres.Batch{Hour: allocationHour, PartlyFinal: true}, sequence(rows, nil))
+	if want := (postgres.StoreResult{Rows: 3, Late: 1}); err != nil || got != want {
+		t.Errorf("got %+v and %v, want %+v", got, err, want)
+	}
 }
 
 // TestNumericEncodingIsExact checks the binary NUMERIC encoder against PostgreSQL's

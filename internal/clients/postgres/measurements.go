@@ -35,6 +35,8 @@ type Measurement struct {
 	Bytes        *big.Rat // Average memory usage.
 	PVByteHours  *big.Rat // Total.
 	NetworkBytes *big.Rat // Total sent and received.
+
+	RequestedCores, RequestedGPUs, RequestedBytes *big.Rat // Averages; nil if not recorded.
 }
 
 type measurementRow struct {
@@ -54,6 +56,10 @@ type measurementRow struct {
 	RAMBytesUsageAvg pgtype.Numeric `db:"ram_bytes_usage_avg"`
 	PVByteHours      pgtype.Numeric `db:"pv_byte_hours"`
 	NetworkBytes     pgtype.Numeric
+
+	CPUCoreRequestAvg  pgtype.Numeric `db:"cpu_core_request_avg"`
+	GPUCount           pgtype.Numeric `db:"gpu_count"`
+	RAMBytesRequestAvg pgtype.Numeric `db:"ram_bytes_request_avg"`
 }
 
 // Measurements streams the allocation rows of one hour.
@@ -91,5 +97,6 @@ func (r measurementRow) measurement() Measurement {
 		Rules: collection.Rules{CPUOverWindow: r.CPUOverWindow, Matching: r.NameMatching},
 		Cores: numericToRat(r.CPUCoreUsageAvg), GPUs: numericToRat(r.GPUUsageAvg), Bytes: numericToRat(r.RAMBytesUsageAvg),
 		PVByteHours: numericToRat(r.PVByteHours), NetworkBytes: numericToRat(r.NetworkBytes),
+		RequestedCores: optionalRat(r.CPUCoreRequestAvg), RequestedGPUs: optionalRat(r.GPUCount), RequestedBytes: optionalRat(r.RAMBytesRequestAvg),
 	}
 }

@@ -11,6 +11,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgtype"
+
+	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 )
 
 var (
@@ -51,6 +53,7 @@ type MeteredSubscription struct {
 	ActiveTo    time.Time // Zero while the Subscription is active.
 	FirstWindow time.Time // The first hour to read.
 	EndWindow   time.Time // Exclusive.
+	Bases       pricing.Bases
 }
 
 func (s MeteredSubscription) activeToUnix() int64 {
@@ -68,7 +71,7 @@ func StageUsage(ctx context.Context, db DB, clusterID string, subscriptions iter
 		return fmt.Errorf("cannot create the staging tables for usage sources: %w", err)
 	}
 
-	columns := []string{"subscription", "version_id", "active_from", "active_to", "first_window", "end_window"}
+	columns := []string{"subscription", "version_id", "active_from", "active_to", "first_window", "end_window", "cpu_basis", "gpu_basis", "ram_basis"}
 	if _, err := copyRows(ctx, db, "usage_periods", columns, activePeriodRows(subscriptions)); err != nil {
 		return fmt.Errorf("cannot stage the active periods of metered subscriptions: %w", err)
 	}
@@ -86,7 +89,11 @@ func activePeriodRows(subscriptions iter.Seq[MeteredSubscription]) iter.Seq2[[]a
 	return func(yield func([]any, error) bool) {
 		n := int32(0)
 		for s := range subscriptions {
-			if !yield([]any{n, s.VersionID, s.ActiveFrom.Unix(), s.activeToUnix(), s.FirstWindow, s.EndWindow}, nil) {
+			row := []any{
+				n, s.VersionID, s.ActiveFrom.Unix(), s.activeToUnix(), s.FirstWindow, s.EndWindow,
+				string(s.Bases.CPU), string(s.Bases.GPU), string(s.Bases.RAM),
+			}
+			if !yield(row, nil) {
 				return
 			}
 			n++
@@ -95,7 +102,7 @@ func activePeriodRows(subscriptions iter.Seq[MeteredSubscription]) iter.Seq2[[]a
 }
 
 // A Usage is an exact sum of allocations (OpenCost's rows of usage per workload) for
-// one Subscription, hour and PriceBook.
+// one Subscription, hour and PriceBook, on the Subscription's bases.
 // SubscriptionIndex is a position in the input of [StageUsage], or [Claimed] or
 // [Unclaimed]. PricebookID is zero for rows without a PriceBook.
 //
@@ -206,6 +213,14 @@ func numericToRat(n pgtype.Numeric) *big.Rat {
 		return value.SetInt(new(big.Int).Mul(power, n.Int))
 	}
 	return value.SetFrac(n.Int, power)
+}
+
+// optionalRat is numericToRat, but returns nil for NULL.
+func optionalRat(n pgtype.Numeric) *big.Rat {
+	if !n.Valid {
+		return nil
+	}
+	return numericToRat(n)
 }
 
 // powersOfTen caches the common exponents.

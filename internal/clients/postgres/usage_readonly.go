@@ -12,9 +12,10 @@ import (
 // temporary tables of [StageUsage], which a hot standby does not allow.
 var inlineUsageSQL = `
 WITH usage_periods AS MATERIALIZED (
-    SELECT (n - 1)::integer AS subscription, version_id, active_from, active_to, first_window, end_window
-      FROM unnest(@version_ids::bigint[], @active_from::bigint[], @active_to::bigint[], @first_windows::timestamptz[], @end_windows::timestamptz[])
-           WITH ORDINALITY AS p (version_id, active_from, active_to, first_window, end_window, n)
+    SELECT (n - 1)::integer AS subscription, version_id, active_from, active_to, first_window, end_window, cpu_basis, gpu_basis, ram_basis
+      FROM unnest(@version_ids::bigint[], @active_from::bigint[], @active_to::bigint[], @first_windows::timestamptz[], @end_windows::timestamptz[],
+                  @cpu_bases::text[], @gpu_bases::text[], @ram_bases::text[])
+           WITH ORDINALITY AS p (version_id, active_from, active_to, first_window, end_window, cpu_basis, gpu_basis, ram_basis, n)
 ), usage_sources ` + usageSourceColumns + ` AS MATERIALIZED (` + expandUsageSourcesSQL + `)
 SELECT subscription, hour, pricebook_id, share_seconds, core_seconds, gpu_seconds, byte_seconds, pv_byte_hours, network_bytes
   FROM (` + usageMatchesSQL + usageSQL + `) AS usage
@@ -41,10 +42,13 @@ func (q UsageQuery) statement() (string, pgx.StrictNamedArgs) {
 	}
 	var versions, from, to []int64
 	var firsts, ends []time.Time
+	var cpu, gpu, ram []string
 	for s := range q.Inline {
 		versions, from, to = append(versions, s.VersionID), append(from, s.ActiveFrom.Unix()), append(to, s.activeToUnix())
 		firsts, ends = append(firsts, s.FirstWindow), append(ends, s.EndWindow)
+		cpu, gpu, ram = append(cpu, string(s.Bases.CPU)), append(gpu, string(s.Bases.GPU)), append(ram, string(s.Bases.RAM))
 	}
+	args["cpu_bases"], args["gpu_bases"], args["ram_bases"] = cpu, gpu, ram
 	args["version_ids"], args["active_from"], args["active_to"], args["first_windows"], args["end_windows"] = versions, from, to, firsts, ends
 	return inlineUsageSQL, args
 }

@@ -22,6 +22,10 @@ type Measurement struct {
 	Cores, GPUs, Bytes        *big.Rat // Averages.
 	PVByteHours, NetworkBytes *big.Rat // Totals.
 
+	// Requests are averages from Start to End, even with CPUOverWindow. Each is nil if
+	// it was not recorded.
+	RequestedCores, RequestedGPUs, RequestedBytes *big.Rat
+
 	// CPUOverWindow is true if Cores is averaged over the whole hour instead. It is
 	// then the total in core-hours.
 	CPUOverWindow bool
@@ -50,14 +54,18 @@ type Line struct {
 	Rated    bool
 	Rate     money.Micros
 	Price    money.Micros // The rate after applying the margin.
-	Quantity *big.Rat
-	Amount   *big.Rat // Exact micros. Only the sum of all lines is rounded.
+	Quantity *big.Rat     // Used or Requested, as the meter's basis selects.
+	Amount   *big.Rat     // Exact micros. Only the sum of all lines is rounded.
+
+	// Used and Requested are in the meter's unit. Requested is nil if no request was
+	// recorded or nothing is billable.
+	Used, Requested *big.Rat
 }
 
 // Line prices one allocation for one meter. The lines of an hour add up to the
 // row that [Bill.ClosedRows] returns.
 func (b Bill) Line(m Measurement, window time.Time, meter Meter, books PriceBooks) (Line, error) {
-	l := Line{Measurement: m, Quantity: new(big.Rat), Amount: new(big.Rat)}
+	l := Line{Measurement: m, Quantity: new(big.Rat), Amount: new(big.Rat), Used: new(big.Rat)}
 	l.SpanSeconds, l.WholeSeconds = b.Billable(m, window)
 	field, _ := meter.Name.Field()
 	l.Rate, l.Rated = books[m.BookID].Rates[field]
@@ -65,7 +73,11 @@ func (b Bill) Line(m Measurement, window time.Time, meter Meter, books PriceBook
 		return l, nil
 	}
 
-	l.Quantity = m.usage(l.SpanSeconds, l.WholeSeconds).quantity(meter.Name)
+	l.Used, l.Requested = m.usage(l.SpanSeconds, l.WholeSeconds).quantity(meter.Name), m.requested(meter.Name, l.SpanSeconds)
+	l.Quantity = l.Used
+	if l.Requested != nil && meter.Basis.ChargesRequest(l.Requested.Cmp(l.Used) > 0) {
+		l.Quantity = l.Requested
+	}
 	if !l.Rated {
 		return l, nil
 	}
@@ -90,6 +102,16 @@ func (m Measurement) usage(span, whole int64) Usage {
 		CoreSeconds: coreSeconds, GPUSeconds: times(m.GPUs), ByteSeconds: times(m.Bytes),
 		PVByteHours: times(m.PVByteHours), NetworkBytes: times(m.NetworkBytes),
 	}
+}
+
+// requested returns the request for span seconds in the meter's unit, or nil.
+func (m Measurement) requested(meter pricing.Meter, span int64) *big.Rat {
+	for i, average := range [requestCount]*big.Rat{m.RequestedCores, m.RequestedGPUs, m.RequestedBytes} {
+		if valueMeters[i] == meter && average != nil {
+			return new(big.Rat).Mul(average, big.NewRat(span, valueUnits[i]))
+		}
+	}
+	return nil
 }
 
 // Meter returns the named meter, or false if the bill does not charge for it.

@@ -38,7 +38,7 @@ func billOf(t *testing.T, s reference.Subscription) Bill {
 	}
 	meters := make([]Meter, 0, len(s.Meters))
 	for _, m := range s.Meters {
-		meters = append(meters, Meter{pricing.Meter(m.Name), money.Margin{AbsoluteMicros: m.Absolute, FactorMilli: m.Factor}})
+		meters = append(meters, Meter{Name: pricing.Meter(m.Name), Margin: money.Margin{AbsoluteMicros: m.Absolute, FactorMilli: m.Factor}})
 	}
 	terms, err := NewTerms(f, meters)
 	if err != nil {

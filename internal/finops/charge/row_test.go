@@ -39,21 +39,21 @@ func TestUsageRows(t *testing.T) {
 	}{
 		"CPU": {
 			reason: "2.5 cores for the last 45 minutes of a full row, rounded down once.",
-			meter:  Meter{pricing.MeterCPUHour, factor(1150)},
+			meter:  Meter{Name: pricing.MeterCPUHour, Margin: factor(1150)},
 			usage:  []Usage{used(1, 2700, 3600, map[pricing.Meter]string{pricing.MeterCPUHour: "2.5"})},
 			books:  first(pricing.ParsedRates{pricing.FieldCPUHour: 31000}),
 			want:   []Row{{Amount: 66843, Quantity: rat("1.875"), UnitPrice: micros(35650), BookID: 1, Currency: "EUR"}},
 		},
 		"RAM": {
 			reason: "Three GiB for an hour.",
-			meter:  Meter{pricing.MeterRAMGbHour, absolute(200)},
+			meter:  Meter{Name: pricing.MeterRAMGbHour, Margin: absolute(200)},
 			usage:  []Usage{used(1, 3600, 3600, map[pricing.Meter]string{pricing.MeterRAMGbHour: "3221225472"})},
 			books:  first(pricing.ParsedRates{pricing.FieldRAMGbHour: 4000}),
 			want:   []Row{{Amount: 12600, Quantity: rat("3"), UnitPrice: micros(4200), BookID: 1, Currency: "EUR"}},
 		},
 		"RAMFor45Minutes": {
 			reason: "An average is integrated over the active time.",
-			meter:  Meter{pricing.MeterRAMGbHour, absolute(200)},
+			meter:  Meter{Name: pricing.MeterRAMGbHour, Margin: absolute(200)},
 			usage:  []Usage{used(1, 2700, 3600, map[pricing.Meter]string{pricing.MeterRAMGbHour: "3221225472"})},
 			books:  first(pricing.ParsedRates{pricing.FieldRAMGbHour: 4000}),
 			want:   []Row{{Amount: 9450, Quantity: rat("2.25"), UnitPrice: micros(4200), BookID: 1, Currency: "EUR"}},
@@ -67,7 +67,7 @@ func TestUsageRows(t *testing.T) {
 		},
 		"GPU": {
 			reason: "GPU usage is billed, not the reservation.",
-			meter:  Meter{pricing.MeterGPUHour, factor(1200)},
+			meter:  Meter{Name: pricing.MeterGPUHour, Margin: factor(1200)},
 			usage:  []Usage{used(1, 3600, 3600, map[pricing.Meter]string{pricing.MeterGPUHour: "2"})},
 			books:  first(pricing.ParsedRates{pricing.FieldGPUHour: 1800000}),
 			want:   []Row{{Amount: 4320000, Quantity: rat("2"), UnitPrice: micros(2160000), BookID: 1, Currency: "EUR"}},
@@ -88,7 +88,7 @@ func TestUsageRows(t *testing.T) {
 		},
 		"TwoBooks": {
 			reason: "The sum is rounded once (per-part rounding gives 37437), and the breakdown is recorded.",
-			meter:  Meter{pricing.MeterCPUHour, factor(1150)},
+			meter:  Meter{Name: pricing.MeterCPUHour, Margin: factor(1150)},
 			usage: []Usage{
 				used(2, 2400, 2400, map[pricing.Meter]string{pricing.MeterCPUHour: "1"}),
 				used(1, 1200, 1200, map[pricing.Meter]string{pricing.MeterCPUHour: "1"}),
@@ -130,13 +130,13 @@ func TestUsageRows(t *testing.T) {
 		},
 		"UnsetRate": {
 			reason: "Usage without a rate is not billed, even with a margin.",
-			meter:  Meter{pricing.MeterCPUHour, absolute(200)},
+			meter:  Meter{Name: pricing.MeterCPUHour, Margin: absolute(200)},
 			usage:  []Usage{used(1, 3600, 3600, map[pricing.Meter]string{pricing.MeterCPUHour: "1"})},
 			books:  first(pricing.ParsedRates{pricing.FieldRAMGbHour: 4000}),
 		},
 		"ZeroRate": {
 			reason: "An explicit zero is billed at zero plus margin.",
-			meter:  Meter{pricing.MeterCPUHour, absolute(200)},
+			meter:  Meter{Name: pricing.MeterCPUHour, Margin: absolute(200)},
 			usage:  []Usage{used(1, 3600, 3600, map[pricing.Meter]string{pricing.MeterCPUHour: "1"})},
 			books:  first(pricing.ParsedRates{pricing.FieldCPUHour: 0}),
 			want:   []Row{{Amount: 200, Quantity: rat("1"), UnitPrice: micros(200), BookID: 1, Currency: "EUR"}},
@@ -240,7 +240,7 @@ func TestOverflowIsParked(t *testing.T) {
 		cores  string
 	}{
 		"Amount":    {reason: "Two core-hours at the largest rate.", meter: Meter{Name: pricing.MeterCPUHour}, cores: "2"},
-		"UnitPrice": {reason: "A margin on the largest rate.", meter: Meter{pricing.MeterCPUHour, factor(2000)}, cores: "0.1"},
+		"UnitPrice": {reason: "A margin on the largest rate.", meter: Meter{Name: pricing.MeterCPUHour, Margin: factor(2000)}, cores: "0.1"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 	"github.com/provider-finops/provider-finops/internal/finops/money"
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
@@ -18,6 +19,8 @@ const (
 	valuePVByteHours
 	valueNetworkBytes
 	valueCount
+
+	requestCount = valuePVByteHours // The averages have requests.
 )
 
 var (
@@ -41,10 +44,18 @@ type Reading struct {
 
 	// Values are in the order of the usage meters in [Sources].
 	Values [valueCount]Scaled
+
+	// Requests correspond to the first Values. They are averages from Start to End, and
+	// valid only where HasRequest is true.
+	Requests   [requestCount]Scaled
+	HasRequest [requestCount]bool
 }
 
 // A Tally is the exact usage of one Subscription in one hour.
-type Tally struct{ parts []tallyPart }
+type Tally struct {
+	bases [valueCount]pricing.Basis
+	parts []tallyPart
+}
 
 // A tallyPart sums the records that have the same PriceBook and share. The real usage is
 // sums / share; the division is deferred to stay exact. share is 1 for fully billable
@@ -55,8 +66,11 @@ type tallyPart struct {
 	sums          [valueCount]Scaled
 }
 
-// Reset empties the tally and keeps its memory.
-func (t *Tally) Reset() { t.parts = t.parts[:0] }
+// Reset empties the tally and keeps its memory. Further records are added on the given bases.
+func (t *Tally) Reset(b pricing.Bases) {
+	t.bases[valueCores], t.bases[valueGPUs], t.bases[valueBytes] = b.CPU, b.GPU, b.RAM
+	t.parts = t.parts[:0]
+}
 
 func (t *Tally) part(bookID, share int64) *tallyPart {
 	for i := range t.parts {
@@ -106,6 +120,9 @@ func (c *Calculator) Add(t *Tally, r *Reading, active tick.ActivePeriod, window 
 	p := t.part(r.BookID, share)
 	for i := range r.Values {
 		value, sum := &r.Values[i], &p.sums[i]
+		if b := t.bases[i]; b != pricing.BasisUsage && r.HasRequest[i] && b.ChargesRequest(c.exceeds(&r.Requests[i], whole, value, seconds[i])) {
+			value, seconds[i] = &r.Requests[i], whole
+		}
 		if value.Int.Sign() == 0 {
 			continue
 		}
@@ -118,6 +135,13 @@ func (c *Calculator) Add(t *Tally, r *Reading, active tick.ActivePeriod, window 
 		}
 		sum.Int.Add(&sum.Int, term)
 	}
+}
+
+// exceeds reports whether a × aSeconds is greater than b × bSeconds.
+func (c *Calculator) exceeds(a *Scaled, aSeconds int64, b *Scaled, bSeconds int64) bool {
+	c.product.Mul(&a.Int, c.factor.SetInt64(aSeconds)).Mul(&c.product, c.pow10(b.Digits))
+	c.quotient.Mul(&b.Int, c.factor.SetInt64(bSeconds)).Mul(&c.quotient, c.pow10(a.Digits))
+	return c.product.Cmp(&c.quotient) > 0
 }
 
 // A Tariff is a meter with the PriceBooks that price it. It caches the last unit price.

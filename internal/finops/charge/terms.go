@@ -14,6 +14,7 @@ import (
 type Meter struct {
 	Name   pricing.Meter
 	Margin money.Margin
+	Basis  pricing.Basis
 }
 
 // Terms are the fee and usage meters of an Offering. Both are optional.
@@ -24,6 +25,23 @@ type Terms struct {
 	// FeeCurrency pins the currency of the fee. If empty, the currency of the
 	// active PriceBook applies.
 	FeeCurrency string
+
+	// ShareIdle adds a share of the cluster's idle cost when a month is closed.
+	ShareIdle bool
+}
+
+// Bases returns the basis of each meter. The usage that is passed to a [Bill] must be
+// summed on these bases.
+func (t Terms) Bases() pricing.Bases {
+	of := func(name pricing.Meter) pricing.Basis {
+		for _, m := range t.Meters {
+			if m.Name == name {
+				return m.Basis
+			}
+		}
+		return pricing.BasisUsage
+	}
+	return pricing.Bases{CPU: of(pricing.MeterCPUHour), GPU: of(pricing.MeterGPUHour), RAM: of(pricing.MeterRAMGbHour)}
 }
 
 // NewTerms returns the terms without the "subscription" meter. It returns an
@@ -70,6 +88,9 @@ func NewBill(terms Terms, active tick.ActivePeriod, hasSources bool) Bill {
 // Metered reports whether usage is charged. If so, an hour's charges cannot be
 // finalized before its measured usage is.
 func (b Bill) Metered() bool { return b.metered }
+
+// Bases returns [Terms.Bases].
+func (b Bill) Bases() pricing.Bases { return b.terms.Bases() }
 
 // SourceCount returns the maximum number of rows per hour.
 func (b Bill) SourceCount() int {

@@ -14,7 +14,8 @@ const gibibyte = 1 << 30
 const secondsPerHour = int64(hour.Length / time.Second)
 
 // A Usage is the exact sum of a Subscription's allocations (OpenCost's usage
-// records) that have the same hour, PriceBook and ShareSeconds.
+// records) that have the same hour, PriceBook and ShareSeconds. Each allocation
+// contributes its usage or its request, as [Terms.Bases] selects.
 //
 // An allocation is billable for the seconds in which the Subscription was active.
 // Averages, such as cores, are multiplied by those seconds. Totals, such as

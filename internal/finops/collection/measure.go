@@ -27,6 +27,8 @@ type Sample struct {
 	GPUs     decimal.Decimal // Reserved.
 	GPUUsage decimal.Decimal // Average utilization per device; see GPUsUsed.
 
+	CPURequest, RAMRequest decimal.Optional // Averages from Start to End.
+
 	Source DataSource
 
 	PVByteHours, SentBytes, RecvBytes decimal.Decimal
@@ -46,6 +48,8 @@ type Measurement struct {
 	Minutes    decimal.Decimal
 
 	CPUCores, RAMBytes, GPUs, GPUsUsed, PVByteHours, SentBytes, RecvBytes decimal.Decimal
+
+	CPURequest, RAMRequest decimal.Optional
 }
 
 // Corrections counts anomalies in samples. They affect charges, so the collector
@@ -93,6 +97,8 @@ func Measure(s Sample, h time.Time) (Measurement, Corrections) {
 		PVByteHours: atLeastZero(s.PVByteHours),
 		SentBytes:   atLeastZero(s.SentBytes),
 		RecvBytes:   atLeastZero(s.RecvBytes),
+		CPURequest:  decimal.Optional{Value: atLeastZero(s.CPURequest.Value), Known: s.CPURequest.Known},
+		RAMRequest:  decimal.Optional{Value: atLeastZero(s.RAMRequest.Value), Known: s.RAMRequest.Known},
 	}
 	m.GPUsUsed = GPUsUsed(atLeastZero(s.GPUUsage), m.GPUs)
 	if s.Source == SourceCollector && m.GPUs.Cmp(decimal.FromInt(1)) > 0 && s.GPUUsage.Sign() > 0 {

@@ -38,6 +38,12 @@ type Decimal struct {
 	exponent int32    // Never positive.
 }
 
+// An Optional is a Decimal that may be unknown. The zero value is unknown.
+type Optional struct {
+	Value Decimal
+	Known bool
+}
+
 // smallDigits is the number of digits that always fit in an int64.
 const smallDigits = 18
 

@@ -45,6 +45,9 @@ func (d *Dataset) Charge(c *Charge) Row {
 	quantity := c.pricingQuantity()
 	r[fieldCategory] = category(c.Meter)
 	r[fieldDescription] = string(c.Meter) + " of " + c.Subscription.Offering
+	if c.Basis != pricing.BasisUsage {
+		r[fieldDescription] += ", basis " + c.Basis.String()
+	}
 	r[fieldUnitPrice] = formatMicros(c.UnitPrice)
 	r[fieldListCost] = formatFixed(new(big.Int).Mul(quantity, big.NewInt(int64(c.UnitPrice))), productScale)
 	r[fieldPricingCategory] = "Standard"

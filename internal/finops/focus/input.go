@@ -53,6 +53,7 @@ type Charge struct {
 	Entry
 
 	OfferingUID string
+	Basis       pricing.Basis
 	UnitPrice   money.Micros // Includes the Offering's margin.
 	Quantity    *big.Int     // In 10^-12 of the meter's unit; ticks for a fee.
 	Provisional bool

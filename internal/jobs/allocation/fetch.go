@@ -184,5 +184,6 @@ func sample(a opencost.Allocation) collection.Sample {
 		Start: a.Start, End: a.End, Minutes: a.Minutes,
 		CPUCores: a.CPUCores, RAMBytes: a.RAMBytes, GPUs: a.GPUs, GPUUsage: a.GPUUsage,
 		PVByteHours: a.PVByteHours, SentBytes: a.SentBytes, RecvBytes: a.RecvBytes,
+		CPURequest: a.CPURequest, RAMRequest: a.RAMRequest,
 	}
 }

@@ -34,7 +34,8 @@ func TestRecordedHour(t *testing.T) {
 
 	got := w.list(`SELECT concat_ws(' ', name, namespace, to_char(alloc_start AT TIME ZONE 'UTC', 'HH24:MI'), to_char(alloc_end AT TIME ZONE 'UTC', 'HH24:MI'),
 		trim_scale(cpu_core_usage_avg), trim_scale(ram_bytes_usage_avg), trim_scale(gpu_usage_avg), trim_scale(pv_byte_hours),
-		trim_scale(network_transfer_bytes + network_receive_bytes)) FROM provider_allocations WHERE hour = '2026-11-29T10:00:00Z' ORDER BY name`)
+		trim_scale(network_transfer_bytes + network_receive_bytes), trim_scale(cpu_core_request_avg), trim_scale(ram_bytes_request_avg))
+		FROM provider_allocations WHERE hour = '2026-11-29T10:00:00Z' ORDER BY name`)
 	if diff := cmp.Diff(expected(t, text), got); diff != "" {
 		t.Errorf("-recorded, +stored:\n%s", diff)
 	}
@@ -58,6 +59,9 @@ func expected(t *testing.T, text []byte) []string {
 			Volumes  json.Number `json:"pvByteHours"`
 			Sent     json.Number `json:"networkTransferBytes"`
 			Received json.Number `json:"networkReceiveBytes"`
+
+			RequestedCores json.Number `json:"cpuCoreRequestAverage"`
+			RequestedBytes json.Number `json:"ramByteRequestAverage"`
 		} `json:"data"`
 	}
 	if err := json.Unmarshal(text, &answer); err != nil {
@@ -81,7 +85,7 @@ func expected(t *testing.T, text []byte) []string {
 		line := []string{name, item.Properties.Namespace, item.Start.UTC().Format("15:04"), item.End.UTC().Format("15:04")}
 		for _, quantity := range []*big.Rat{
 			exact(item.Cores), exact(item.Bytes), new(big.Rat).Mul(exact(item.GPUUsage), exact(item.GPUs)), exact(item.Volumes),
-			new(big.Rat).Add(exact(item.Sent), exact(item.Received)),
+			new(big.Rat).Add(exact(item.Sent), exact(item.Received)), exact(item.RequestedCores), exact(item.RequestedBytes),
 		} {
 			line = append(line, plain(quantity))
 		}

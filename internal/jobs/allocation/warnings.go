@@ -53,7 +53,7 @@ func (r *run) emitWarnings(ctx context.Context) {
 			collection.DescribeHours(w.incomplete))
 	}
 	if w.final.IdleGPUs > 0 {
-		warnf(ReasonGPUUsageMissing, "GPUs are reserved but report no usage and are not billed; unless they are idle, check the DCGM exporter. Allocations: %d, first %.200q",
+		warnf(ReasonGPUUsageMissing, "GPUs are reserved but report no usage, so the basis Usage bills nothing for them; unless they are idle, check the DCGM exporter. Allocations: %d, first %.200q",
 			w.final.IdleGPUs, w.final.FirstIdleGPU)
 	}
 	if w.final.DroppedGPUs > 0 {

@@ -11,14 +11,15 @@ import (
 	"github.com/google/uuid"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/provider-finops/provider-finops/internal/finops/collection"
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/reference"
 )
 
-// TestAgreesWithReference charges random Subscriptions and allocations at random
-// intervals and compares every final row with the reference calculator.
+// TestAgreesWithReference charges random Subscriptions and allocations, on random bases,
+// at random intervals, and compares every final row with the reference calculator.
 func TestAgreesWithReference(t *testing.T) {
 	r := rand.New(rand.NewPCG(21, 22))
 	db := pgtest.Database(t)
@@ -34,14 +35,20 @@ func TestAgreesWithReference(t *testing.T) {
 	measured := map[time.Time][]reference.Allocation{}
 	for h := range hours {
 		window := begin.Add(time.Duration(h) * time.Hour)
-		measured[window] = reference.RandomRows(r, window, books, 60)
+		measured[window] = reference.AddRequests(r, reference.RandomRows(r, window, books, 60))
 		s.storeReferenceRows(window, measured[window], ids)
+		rules := collection.Rules{CPUOverWindow: h%2 == 1}
+		s.must(postgres.RecordHour(t.Context(), db.Pool, postgres.Scope{ClusterID: s.cluster, Aggregation: aggregation},
+			postgres.HourRecord{Hour: window, State: collection.Final, Rules: &rules}, window))
+		for i := range measured[window] {
+			measured[window][i].CPUOverWindow = rules.CPUOverWindow
+		}
 	}
 
 	subs := make([]reference.Subscription, size)
 	c := &syntheticAPI{size: size}
 	for n := range subs {
-		subs[n] = reference.RandomSubscription(r, begin, 8)
+		subs[n] = reference.AddBases(r, reference.RandomSubscription(r, begin, 8))
 		c.addOffering(fmt.Sprintf("offering-%d", n), specOf(subs[n]))
 	}
 	c.generate = func(n int) v1alpha1.Subscription {
@@ -103,7 +110,7 @@ func specOf(sub reference.Subscription) v1alpha1.OfferingSpec {
 		spec = fee(v1alpha1.TickAlignment(f.Alignment), f.Period, f.Price)
 	}
 	for _, m := range sub.Meters {
-		meter := v1alpha1.Meter{Name: v1alpha1.MeterName(m.Name)}
+		meter := v1alpha1.Meter{Name: v1alpha1.MeterName(m.Name), Basis: v1alpha1.Basis(m.Basis)}
 		if m.Absolute != nil || m.Factor != nil {
 			meter.Margins = &v1alpha1.Margins{AbsoluteMicros: m.Absolute, FactorMilli: m.Factor}
 		}
@@ -144,10 +151,12 @@ func (s *scenario) storeReferenceRows(window time.Time, rows []reference.Allocat
 		s.exec(`
 			INSERT INTO provider_allocations (cluster_id, aggregation, hour, namespace, name, pod, controller, controller_kind,
 			       alloc_start, alloc_end, collected_at, is_finalized, cpu_core_usage_avg, ram_bytes_usage_avg, gpu_usage_avg,
-			       pv_byte_hours, network_transfer_bytes, network_receive_bytes, pricebook_id, currency)
+			       pv_byte_hours, network_transfer_bytes, network_receive_bytes, pricebook_id, currency,
+			       cpu_core_request_avg, ram_bytes_request_avg, gpu_count)
 			VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $3, true, $11::text::numeric, $12::text::numeric,
-			       $13::text::numeric, $14::text::numeric, $15::text::numeric, $16::text::numeric, $17, $18)`,
+			       $13::text::numeric, $14::text::numeric, $15::text::numeric, $16::text::numeric, $17, $18,
+			       nullif($19, '')::numeric, nullif($20, '')::numeric, coalesce(nullif($21, ''), '0')::numeric)`,
 			s.cluster, aggregation, window, r.Namespace, fmt.Sprintf("row-%d", i), r.Pod, r.Controller, r.Kind, r.Start, r.End,
-			r.CPU, r.RAM, r.GPU, r.PVByteHours, r.Sent, r.Received, priceBook, currency)
+			r.CPU, r.RAM, r.GPU, r.PVByteHours, r.Sent, r.Received, priceBook, currency, r.CPURequest, r.RAMRequest, r.GPUCount)
 	}
 }

@@ -22,7 +22,8 @@ func (w *batchWriter) openUsage(ctx context.Context, b batch) *convert.UsageStre
 	return convert.NoUsage()
 }
 
-// meteredSubscriptions yields the version, active period and hours of each metered Subscription.
+// meteredSubscriptions yields the version, active period, hours and bases of each metered
+// Subscription.
 func (w *batchWriter) meteredSubscriptions() iter.Seq[postgres.MeteredSubscription] {
 	return func(yield func(postgres.MeteredSubscription) bool) {
 		for _, s := range w.metered {
@@ -32,6 +33,7 @@ func (w *batchWriter) meteredSubscriptions() iter.Seq[postgres.MeteredSubscripti
 				ActiveTo:    s.period.DeactivatedAt,
 				FirstWindow: s.windows.First,
 				EndWindow:   s.windows.End,
+				Bases:       s.bill.Bases(),
 			}
 			if s.windows.Current {
 				u.EndWindow = w.plan.pinned.Hour.Add(hour.Length)

@@ -121,3 +121,28 @@ func decimal(r *rand.Rand, below int64) string {
 	}
 	return fmt.Sprintf("%d.%05d", r.Int64N(below), r.IntN(100000))
 }
+
+// AddRequests gives the rows random requests. A fifth of the CPU and RAM requests stay
+// unrecorded.
+func AddRequests(r *rand.Rand, rows []Allocation) []Allocation {
+	sometimes := func(below int64) string {
+		if r.IntN(5) == 0 {
+			return ""
+		}
+		return decimal(r, below)
+	}
+	for i := range rows {
+		rows[i].CPURequest, rows[i].RAMRequest, rows[i].GPUCount = sometimes(8), sometimes(64<<30), decimal(r, 4)
+	}
+	return rows
+}
+
+// AddBases gives each meter of s that can have one a random basis, or none.
+func AddBases(r *rand.Rand, s Subscription) Subscription {
+	for i, m := range s.Meters {
+		if m.Name == "cpuHour" || m.Name == "gpuHour" || m.Name == "ramGbHour" {
+			s.Meters[i].Basis = pick(r, []string{"", "Usage", "Request", "Request", "Max", "Max"})
+		}
+	}
+	return s
+}

@@ -37,6 +37,7 @@ type Fee struct {
 type Meter struct {
 	Name             string
 	Absolute, Factor *int64
+	Basis            string // Request or Max; anything else is the usage.
 }
 
 // A Source is an entry of usageSources.
@@ -58,6 +59,7 @@ type Allocation struct {
 	Namespace, Controller, Kind, Pod string
 	Start, End                       time.Time
 	CPU, RAM, GPU                    string // Averages: cores, bytes, devices.
+	CPURequest, RAMRequest, GPUCount string // Averages from Start to End; empty if not recorded.
 	PVByteHours, Sent, Received      string
 	PriceBook                        *PriceBook
 
@@ -186,7 +188,7 @@ func (s Subscription) Hour(hour time.Time, rows []Allocation) map[string]*big.In
 			if !rated {
 				continue
 			}
-			q, counts := s.quantity(m.Name, hour, row)
+			q, counts := s.billed(m, hour, row)
 			if !counts {
 				continue
 			}
@@ -212,6 +214,21 @@ func (m Meter) unitPrice(rate int64) *big.Int {
 		u.SetInt64(0)
 	}
 	return u
+}
+
+// billed returns the row's quantity on the meter's basis. A request counts like a row
+// that used exactly that much for as long as it ran.
+func (s Subscription) billed(m Meter, hour time.Time, row Allocation) (*big.Rat, bool) {
+	used, counts := s.quantity(m.Name, hour, row)
+	request := map[string]string{"cpuHour": row.CPURequest, "ramGbHour": row.RAMRequest, "gpuHour": row.GPUCount}[m.Name]
+	if !counts || request == "" {
+		return used, counts
+	}
+	requested, _ := s.quantity(m.Name, hour, Allocation{Start: row.Start, End: row.End, CPU: request, RAM: request, GPU: request})
+	if m.Basis == "Request" || m.Basis == "Max" && requested.Cmp(used) > 0 {
+		return requested, true
+	}
+	return used, true
 }
 
 // quantity returns the row's usage while the Subscription was active, in the meter's

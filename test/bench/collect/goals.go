@@ -68,10 +68,10 @@ func Goals() []bench.Goal {
 		},
 		{
 			ID: "P13", Title: "size of an allocation row",
-			Ratio: "table and index bytes per row / 420", Target: 1, AtMost: true,
+			Ratio: "table and index bytes per row / 445", Target: 1, AtMost: true,
 			Run: m.goal(func(f *results) bench.Measurement {
 				return bench.Measurement{
-					Value: float64(f.tableBytes) / float64(f.rows), Baseline: 420, Unit: "B/row",
+					Value: float64(f.tableBytes) / float64(f.rows), Baseline: 445, Unit: "B/row",
 					Notes: []string{fmt.Sprintf("names of %.0f bytes on average; heap %.0f B, indexes %.0f B per row; after the replay the table is %.3f times as large",
 						f.nameBytes, float64(f.heapBytes)/float64(f.rows), float64(f.tableBytes-f.heapBytes)/float64(f.rows), f.growth)},
 				}

@@ -52,7 +52,7 @@ func newHour(n int) *hourResponse {
 		names += len(name)
 		window := `"start":"` + startMark + `","end":"` + endMark + `"`
 		fmt.Fprintf(&text, `%q:{"name":%q,"properties":{"cluster":"cluster-one","node":"ip-10-0-%d-17","container":%q,"controller":%q,"controllerKind":"deployment","namespace":%q,"pod":%q,"labels":{%s"x":""}},"window":{%s},%s,`+
-			`"minutes":60,"cpuCores":0.89693,"cpuCoreRequestAverage":0.5,"cpuCoreUsageAverage":%d.%05d,"cpuCoreHours":0.07474,"cpuCost":0.00236,"gpuCount":0,"gpuHours":0,"ramByteUsageAverage":%d.63636,"ramByteHours":9146729130.66667,`+
+			`"minutes":60,"cpuCores":0.89693,"cpuCoreRequestAverage":0.5,"cpuCoreUsageAverage":%d.%05d,"cpuCoreHours":0.07474,"cpuCost":0.00236,"gpuCount":0,"gpuHours":0,"ramByteRequestAverage":536870912,"ramByteUsageAverage":%d.63636,"ramByteHours":9146729130.66667,`+
 			`"pvByteHours":%d,"pvs":null,"networkTransferBytes":%d.59091,"networkReceiveBytes":%d.63636,"totalCost":0.05691,"totalEfficiency":0.41}`,
 			name, name, i%250, container, component, namespace, podName, labels.String(), window, window,
 			i%3, i*7919%100000, 50_000_000+i*104729%900_000_000, i%20/19*10737418240, i*6700417%90_000_000, i*2147483%50_000_000)

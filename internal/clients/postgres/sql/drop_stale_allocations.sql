@@ -13,11 +13,13 @@ WITH dropped AS (
               AND s.name = a.name
               AND (s.alloc_start, s.alloc_end, s.pricebook_id, s.is_finalized, s.pod, s.container, s.controller,
                    s.controller_kind, s.currency, s.minutes, s.cpu_core_usage_avg, s.ram_bytes_usage_avg, s.gpu_count,
-                   s.gpu_usage_avg, s.pv_byte_hours, s.network_transfer_bytes, s.network_receive_bytes)
+                   s.gpu_usage_avg, s.pv_byte_hours, s.network_transfer_bytes, s.network_receive_bytes,
+                   s.cpu_core_request_avg, s.ram_bytes_request_avg)
                   IS NOT DISTINCT FROM
                   (a.alloc_start, a.alloc_end, a.pricebook_id, a.is_finalized, a.pod, a.container, a.controller,
                    a.controller_kind, a.currency, a.minutes, a.cpu_core_usage_avg, a.ram_bytes_usage_avg, a.gpu_count,
-                   a.gpu_usage_avg, a.pv_byte_hours, a.network_transfer_bytes, a.network_receive_bytes))
+                   a.gpu_usage_avg, a.pv_byte_hours, a.network_transfer_bytes, a.network_receive_bytes,
+                   a.cpu_core_request_avg, a.ram_bytes_request_avg))
     RETURNING a.cluster_id, a.aggregation, a.hour, a.namespace, a.controller_kind, a.controller, a.alloc_start, a.alloc_end,
               a.cpu_core_usage_avg, a.gpu_usage_avg, a.ram_bytes_usage_avg, a.pv_byte_hours, a.network_transfer_bytes, a.network_receive_bytes
 ), deltas AS (

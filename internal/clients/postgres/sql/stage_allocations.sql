@@ -25,5 +25,7 @@ CREATE TEMPORARY TABLE IF NOT EXISTS staged_allocations (
     pv_byte_hours           NUMERIC NOT NULL,
     network_transfer_bytes  NUMERIC NOT NULL,
     network_receive_bytes   NUMERIC NOT NULL,
+    cpu_core_request_avg    NUMERIC,
+    ram_bytes_request_avg   NUMERIC,
     PRIMARY KEY (namespace, name)
 ) ON COMMIT DROP;

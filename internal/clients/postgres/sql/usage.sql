@@ -1,13 +1,14 @@
 -- Continues usage_matches.sql: sums exactly what each Subscription's sources consumed per hour and PriceBook. CPU,
--- volumes and network are still to be divided by share_seconds.
+-- volumes and network are still to be divided by share_seconds. The basis is applied to each row before summing; it must
+-- agree with charge.Bill.Line. greatest ignores NULL, so a missing request falls back to the usage for Max too.
 --
--- For hours not counted yet it also sums all claimed (-1) and unclaimed (-2) rows. OpenCost's reserved namespaces
--- count only if they are claimed.
+-- For hours not counted yet it also sums all claimed (-1) and unclaimed (-2) rows, always by usage. OpenCost's
+-- reserved namespaces count only if they are claimed.
 , matched AS (
     -- A row counts once, however many sources of a Subscription select it.
     SELECT DISTINCT subscription, row FROM matches
 ), billable AS (
-    SELECT l.subscription,
+    SELECT l.subscription, l.cpu_basis, l.gpu_basis, l.ram_basis,
            m.*,
            m.ended - m.began AS whole,
            least(m.ended, l.active_to) - greatest(m.began, l.active_from) AS span
@@ -41,13 +42,22 @@ SELECT subscription,
        hour,
        pricebook_id,
        CASE WHEN span = whole THEN 1 ELSE whole END AS share_seconds,
-       sum(cpu_core_usage_avg * (CASE WHEN cpu_over_window THEN 3600 ELSE whole END
-                                 * CASE WHEN span = whole THEN 1 ELSE span END)) AS core_seconds,
-       sum(gpu_usage_avg * span)       AS gpu_seconds,
-       sum(ram_bytes_usage_avg * span) AS byte_seconds,
-       sum(pv_byte_hours * CASE WHEN span = whole THEN 1 ELSE span END) AS pv_byte_hours,
-       sum(network_bytes * CASE WHEN span = whole THEN 1 ELSE span END) AS network_bytes
+       sum(CASE cpu_basis WHEN 'Request' THEN coalesce(cpu.requested, cpu.used)
+                          WHEN 'Max' THEN greatest(cpu.requested, cpu.used)
+                          ELSE cpu.used END) AS core_seconds,
+       sum(CASE gpu_basis WHEN 'Request' THEN gpu_count
+                          WHEN 'Max' THEN greatest(gpu_count, gpu_usage_avg)
+                          ELSE gpu_usage_avg END * span) AS gpu_seconds,
+       sum(CASE ram_basis WHEN 'Request' THEN coalesce(ram_bytes_request_avg, ram_bytes_usage_avg)
+                          WHEN 'Max' THEN greatest(ram_bytes_request_avg, ram_bytes_usage_avg)
+                          ELSE ram_bytes_usage_avg END * span) AS byte_seconds,
+       sum(pv_byte_hours * weight) AS pv_byte_hours,
+       sum(network_bytes * weight) AS network_bytes
   FROM billable
+ CROSS JOIN LATERAL (SELECT CASE WHEN span = whole THEN 1 ELSE span END) AS part (weight)
+ -- A request is averaged over the row's own interval, even if the usage is averaged over the hour.
+ CROSS JOIN LATERAL (SELECT cpu_core_usage_avg * (CASE WHEN cpu_over_window THEN 3600 ELSE whole END * weight),
+                            cpu_core_request_avg * (whole * weight)) AS cpu (used, requested)
  WHERE span > 0 -- Skip rows that are outside the active period or have no duration.
  GROUP BY subscription, hour, pricebook_id, share_seconds
  ORDER BY subscription, hour, pricebook_id, share_seconds

@@ -8,6 +8,15 @@ WITH rules AS MATERIALIZED (
            to_jsonb(h) ->> 'name_matching' = '1' AS opencost_names
       FROM allocation_hours AS h
      WHERE cluster_id = @cluster_id AND aggregation = @aggregation AND hour >= @first_hour AND hour < @end_hour
+), allocations AS NOT MATERIALIZED (
+    -- On a schema that predates the request columns, their names resolve to the NULLs of the outer query.
+    SELECT a.*
+      FROM (SELECT NULL::numeric, NULL::numeric) AS absent (cpu_core_request_avg, ram_bytes_request_avg)
+     CROSS JOIN LATERAL (
+           SELECT cluster_id, aggregation, hour, namespace, controller, controller_kind, pod, pricebook_id, alloc_start, alloc_end,
+                  cpu_core_usage_avg, gpu_usage_avg, ram_bytes_usage_avg, pv_byte_hours, network_transfer_bytes,
+                  network_receive_bytes, cpu_core_request_avg, gpu_count, ram_bytes_request_avg
+             FROM provider_allocations) AS a
 ), measured AS MATERIALIZED (
     SELECT row_number() OVER () AS row,
            hour,
@@ -24,8 +33,11 @@ WITH rules AS MATERIALIZED (
            gpu_usage_avg,
            ram_bytes_usage_avg,
            pv_byte_hours,
-           network_transfer_bytes + network_receive_bytes AS network_bytes
-      FROM provider_allocations
+           network_transfer_bytes + network_receive_bytes AS network_bytes,
+           cpu_core_request_avg,
+           gpu_count,
+           ram_bytes_request_avg
+      FROM allocations
      WHERE cluster_id = @cluster_id
        AND aggregation = @aggregation
        AND hour >= @first_hour

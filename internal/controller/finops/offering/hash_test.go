@@ -24,3 +24,18 @@ func TestHashWithoutFeeCurrencyIsStable(t *testing.T) {
 		}
 	}
 }
+
+// Unset, basis and shareIdle must not change the hash of an Offering either.
+func TestHashWithoutBasisIsStable(t *testing.T) {
+	// sha256sum of {"spec":{"pricing":{"resourcePricing":[{"name":"cpuHour"}]}}}
+	const stored = "4ee45c2dcca4b9c78a205440c154d9c004a45fed356c9dfdc3770da948d97f3e"
+	o := &v1alpha1.Offering{}
+	o.Spec.Pricing.ResourcePricing = []v1alpha1.Meter{{Name: v1alpha1.MeterCPUHour}}
+	v, err := version(o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, err := v.Hash(); err != nil || got != stored {
+		t.Errorf("hash %s, error %v", got, err)
+	}
+}
