@@ -14,7 +14,7 @@ const november, december = "2026-11-01T00:00:00Z", "2026-12-01T00:00:00Z"
 // month (a close) issues statements, which are invoices, and records each
 // Subscription's last billed hour (its cut-off). Adjustments correct amounts, and a
 // re-rating derives adjustments from other prices.
-var billingTables = []string{"billing_periods", "billing_cutoffs", "statements", "statement_lines", "adjustments", "reratings"}
+var billingTables = []string{"billing_periods", "billing_cutoffs", "statements", "statement_lines", "adjustments", "reratings", "idle_pools"}
 
 // billingRows holds a valid row of each table, without its cluster_id.
 var billingRows = map[string]record{
@@ -33,6 +33,8 @@ var billingRows = map[string]record{
 		"subscription_uid": uid, "subscription_version_id": 1, "amount_micros": 1, "currency": "EUR", "reason": "Outage",
 	},
 	"reratings":               {"id": "r1", "period": november, "created_at": december, "reason": "Typo", "namespaces": []string{}, "prices": record{}},
+	"idle_hours":              {"hour": november, "updated_at": december, "meter": "cpuHour", "amount_micros": 1, "currency": "EUR"},
+	"idle_pools":              {"period": november, "meter": "cpuHour", "currency": "EUR", "idle_micros": 1, "measured": 1, "billed": 1},
 	"subscription_namespaces": {"subscription_uid": uid, "namespace_uid": uid},
 	"controller_rules": {
 		"updated_at": november, "enforce_allow_override": true, "detect_parent_cycles": true, "target_same_namespace_only": true,
@@ -62,6 +64,9 @@ var billingViolations = map[string][]violation{
 		{"A close bills no hour of a later month.", "billing_cutoffs", record{"last_hour": december}},
 		{"", "billing_cutoffs", record{"first_hour": december}},
 	},
+	"amount_and_currency_go_together":   {{"", "idle_hours", record{"currency": nil}}},
+	"meter_has_capacity":                {{"", "idle_hours", record{"meter": "pvGbHour"}}},
+	"pool_names_its_close":              {{"", "idle_pools", record{"period": december}}},
 	"issuer_is_named":                   {{"", "billing_periods", record{"issuer": ""}}},
 	"cutoff_names_its_close":            {{"", "billing_cutoffs", record{"period": december}}},
 	"number_is_issued_once":             {{"", "statements", record{"serial": 2}}},
@@ -74,7 +79,7 @@ var billingViolations = map[string][]violation{
 	"amount_not_zero":                   {{"", "statement_lines", record{"exact_micros": 0}}, {"", "adjustments", record{"amount_micros": 0}}},
 	"adjustment_is_reversed_once":       {{"", "adjustments", record{"id": "c3"}}},
 	"adjustment_names_its_subscription": {{"", "adjustments", record{"id": "c3", "reverses": "c2", "subscription_version_id": 99}}},
-	"id_is_valid":                       {{"", "adjustments", record{"id": "C1"}}},
+	"id_is_valid":                       {{"", "adjustments", record{"id": "C1"}}, {"Only idle shares have this id.", "adjustments", record{"id": "idle:2026-11"}}},
 	"kind_is_known":                     {{"", "adjustments", record{"kind": "charge"}}},
 	"meter_is_known":                    {{"", "adjustments", record{"meter": "cpu"}}},
 	"credit_is_negative":                {{"Only the reversal of a credit is positive.", "adjustments", record{"reverses": nil}}},

@@ -195,6 +195,10 @@ var violations = map[string][]violation{
 		{"", "provider_allocations", record{"minutes": -2.45}},
 		{"", "allocation_days", record{"network_bytes": -1}},
 	},
+	"requests_are_quantities": {
+		{"", "provider_allocations", record{"cpu_core_request_avg": -1}},
+		{"", "provider_allocations", record{"ram_bytes_request_avg": "NaN"}},
+	},
 	"quantities_are_finite": {
 		{"NaN passes every lower bound.", "provider_allocations", record{"ram_bytes_usage_avg": "NaN"}},
 		{"", "provider_allocations", record{"pv_byte_hours": "Infinity"}},

@@ -10,10 +10,11 @@
 // A filter selects items without modifying them. Options.IgnoreFilter emulates
 // servers before 2025, including the recorded one.
 //
-// Unrecorded queries (idle cost, other aggregations, steps other than one hour,
-// most filter syntax) get status 501. The exception is aggregate=namespace, which
-// is derived without quantities where there is no recording. Invalid requests get
-// OpenCost's errors, and an impossible date hangs as it does there.
+// Unrecorded queries (other aggregations, steps other than one hour, most filter
+// syntax) get status 501. The exception is aggregate=namespace, which is derived
+// without quantities where there is no recording. Only it supports includeIdle, with
+// the idle cost of one recorded hour for every hour. Invalid requests get OpenCost's
+// errors, and an impossible date hangs as it does there.
 package replay
 
 import (
@@ -113,7 +114,7 @@ func (h *Handler) allocation(w http.ResponseWriter, r *http.Request) {
 		writeError(w, status, message)
 		return
 	}
-	selected := selection{aggregate: aggregation(query.Get("aggregate"))}
+	selected := selection{aggregate: aggregation(query.Get("aggregate")), idle: isTrue(query.Get("includeIdle"))}
 	if !h.options.IgnoreFilter {
 		var err error
 		if selected.filter, err = parseFilter(query.Get("filter")); err != nil {
@@ -132,13 +133,13 @@ func (h *Handler) allocation(w http.ResponseWriter, r *http.Request) {
 // unrecorded one, and status 0 otherwise.
 func (h *Handler) validate(get func(string) string, w window, step time.Duration) (status int, message string) {
 	const notRecorded = "not recorded: "
-	on := func(parameter string) bool { yes, err := strconv.ParseBool(get(parameter)); return err == nil && yes }
+	on := func(parameter string) bool { return isTrue(get(parameter)) }
 	switch {
 	case w.end.Before(w.start):
 		return http.StatusInternalServerError, "illegal window: " + w.String()
 	case on("includeProportionalAssetResourceCosts") && !on("includeIdle"):
 		return http.StatusBadRequest, "bad request - includeIdle must be set true if includeProportionalAssetResourceCosts is true"
-	case on("includeIdle"), on("accumulate"), get("accumulateBy") != "":
+	case on("includeIdle") && (aggregation(get("aggregate")) != byNamespace || on("shareIdle")), on("accumulate"), get("accumulateBy") != "":
 		return http.StatusNotImplemented, notRecorded + "idle cost and sums"
 	case w.end.Equal(w.start):
 		return 0, "" // An empty window has no sets for any step.
@@ -153,6 +154,11 @@ func (h *Handler) validate(get func(string) string, w window, step time.Duration
 	return 0, ""
 }
 
+func isTrue(text string) bool {
+	yes, err := strconv.ParseBool(text)
+	return err == nil && yes
+}
+
 // aggregation normalizes the aggregate parameter to a key of recorded.
 func aggregation(text string) string {
 	return strings.ToLower(cmp.Or(text, "cluster,node,namespace,pod,container"))
@@ -162,6 +168,7 @@ func aggregation(text string) string {
 type selection struct {
 	aggregate string
 	filter    filter
+	idle      bool
 }
 
 // writeResponse writes one set per hour. The last is not truncated to the window.
@@ -186,6 +193,10 @@ func (h *Handler) writeResponse(out io.Writer, t selection, requested window, st
 // writeHour writes one hour's set. Only one hour was recorded by namespace, so
 // other requests by namespace are derived from the per-container recording.
 func (h *Handler) writeHour(out io.Writer, t selection, hour time.Time) error {
+	if t.idle {
+		t.idle = false
+		return writeWithIdle(out, hour, func(w io.Writer) error { return h.writeHour(w, t, hour) })
+	}
 	if hour.After(h.options.Now()) {
 		_, err := io.WriteString(out, "{}")
 		return err

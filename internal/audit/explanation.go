@@ -5,10 +5,12 @@ import (
 	"context"
 	"fmt"
 	"math/big"
+	"slices"
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/convert"
+	"github.com/provider-finops/provider-finops/internal/finops/bill"
 	"github.com/provider-finops/provider-finops/internal/finops/charge"
 	"github.com/provider-finops/provider-finops/internal/finops/hour"
 	"github.com/provider-finops/provider-finops/internal/finops/money"
@@ -25,6 +27,7 @@ type Explanation struct {
 	Namesakes        []postgres.NamedSubscription // Others that had the requested name.
 	UnmatchedSources []string                     // Usage sources that selected no workload in the period.
 	Charges          []ExplainedCharge
+	IdleShares       []postgres.BookedShare // Only for a closed month.
 }
 
 // An ExplainedCharge is a stored charge. The steps of its computation are set only if
@@ -91,6 +94,12 @@ func BuildExplanation(ctx context.Context, db postgres.DB, scope postgres.Scope,
 			return x, err
 		}
 		x.Charges = append(x.Charges, c)
+	}
+	if month := (bill.Period{From: q.Period.Start, To: q.Period.End}); month.IsMonth() {
+		if x.IdleShares, err = (postgres.IdleMonth{DB: db, ClusterID: e.ClusterID, Month: month}).BookedShares(ctx, x.Subscription.UID); err != nil {
+			return x, err
+		}
+		x.IdleShares = slices.DeleteFunc(x.IdleShares, func(s postgres.BookedShare) bool { return q.Source != "" && s.Meter != q.Source })
 	}
 	x.UnmatchedSources, err = e.unmatchedSources(ctx, x.Subscription, q)
 	return x, err

@@ -30,6 +30,11 @@ func (p *printer) explanation(x Explanation, q ExplainRequest) {
 		}
 		p.sums(rows, q.Period)
 	}
+	for _, s := range x.IdleShares {
+		p.linef("Idle share of %s, billed in addition: %s = %s x %s / the larger of %s measured and %s billed, rounded down",
+			s.Meter, p.micros(int64(s.Amount), s.Currency), p.micros(int64(s.Pool.Idle), s.Currency),
+			decimal(s.Units), decimal(s.Pool.Measured), decimal(s.Pool.Billed))
+	}
 }
 
 // steps prints how one charge was computed. Micros are millionths of the currency.

@@ -35,6 +35,7 @@ const (
 func allMutants() []mutant {
 	return slices.Concat(
 		billingMutants(),
+		pricingMutants(),
 		statementMutants(),
 		billingAPIMutants(),
 		forecastMutants(),

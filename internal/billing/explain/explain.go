@@ -59,6 +59,7 @@ func Build(ctx context.Context, s *billing.Snapshot, q Request) (Report, error) 
 		Period: q.Period, UID: match.UID, Namespace: match.Namespace, Name: match.Name, Holders: match.Holders,
 		ActivatedAt: x.Subscription.ActivatedAt, DeactivatedAt: x.Subscription.DeactivatedAt,
 		Meters: map[string]bill.Sums{}, IncompleteHours: []IncompleteHours{}, UnmatchedSources: append([]string{}, x.UnmatchedSources...), Charges: []Charge{},
+		IdleShares: idleSharesOf(x.IdleShares, s.Scope),
 	}
 	feeCurrencies, err := assumedCurrencies(ctx, s, match.UID, q.Period)
 	if err != nil {
@@ -123,6 +124,17 @@ func (r *Report) addIncompleteHours(ctx context.Context, s *billing.Snapshot) er
 	}
 	slices.SortFunc(r.IncompleteHours, func(a, b IncompleteHours) int { return a.From.Compare(b.From) })
 	return err
+}
+
+func idleSharesOf(booked []postgres.BookedShare, scope billing.Scope) []IdleShare {
+	shares := make([]IdleShare, len(booked))
+	for i, s := range booked {
+		shares[i] = IdleShare{Meter: string(s.Meter), Quantity: charge.FormatQuantity(s.Units), Currency: s.Currency, Amount: bill.Micros(s.Amount)}
+		if p := s.Pool; scope.All() {
+			shares[i].Cluster = &ClusterIdle{Idle: bill.Micros(p.Idle), Measured: charge.FormatQuantity(p.Measured), Billed: charge.FormatQuantity(p.Billed)}
+		}
+	}
+	return shares
 }
 
 func stepsOf(c audit.ExplainedCharge, scope billing.Scope) *Steps {

@@ -6,7 +6,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
 )
 
-// A Report lists the charges of one Subscription. It excludes adjustments.
+// A Report lists the charges of one Subscription. Its sums exclude adjustments, such as
+// idle shares.
 type Report struct {
 	bill.Period
 
@@ -21,8 +22,25 @@ type Report struct {
 	IncompleteHours  []IncompleteHours    `json:"incompleteHours"`
 	UnmatchedSources []string             `json:"unmatchedSources"` // Usage sources that selected no workload.
 	Charges          []Charge             `json:"charges"`
+	IdleShares       []IdleShare          `json:"idleShares"` // Empty unless the period is a closed month.
 
 	Holders int `json:"-"` // How many Subscriptions have had the requested name.
+}
+
+// An IdleShare is the part of the cluster's idle cost that the close of the month billed.
+type IdleShare struct {
+	Meter    string       `json:"meter"`
+	Quantity string       `json:"quantity"` // The Subscription's own.
+	Currency string       `json:"currency"`
+	Amount   bill.Micros  `json:"amountMicros"`
+	Cluster  *ClusterIdle `json:"cluster,omitempty"` // Left out in namespace scope.
+}
+
+// ClusterIdle is the month's idle cost, which is divided by the larger of the quantities.
+type ClusterIdle struct {
+	Idle     bill.Micros `json:"idleMicros"`
+	Measured string      `json:"measured"`
+	Billed   string      `json:"billed"`
 }
 
 // IncompleteHours are hours whose usage is not fully charged.
@@ -65,7 +83,7 @@ type Fee struct {
 // Usage lists the allocations (OpenCost's usage records) behind a charge. Namespace
 // scope leaves out Margin, Cluster and the rates.
 type Usage struct {
-	Basis string `json:"basis"` // Usage, Request or Max.
+	Basis           string        `json:"basis"` // Usage, Request or Max.
 	Margin          *Margin       `json:"margin,omitempty"`
 	Cluster         *ClusterUsage `json:"cluster,omitempty"`
 	AllocationCount int           `json:"allocationCount"`

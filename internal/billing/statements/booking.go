@@ -160,19 +160,24 @@ func (b Booking) complete(ctx context.Context, snap *billing.Snapshot, rows []Ad
 
 // store inserts rows and returns them as stored.
 func (b Booking) store(ctx context.Context, snap *billing.Snapshot, rows []Adjustment) ([]Adjustment, error) {
+	if err := insertAdjustments(ctx, snap, rows, b.Now); err != nil {
+		return nil, err
+	}
+	return adjustmentsWithID(ctx, snap, b.ID)
+}
+
+// insertAdjustments inserts the rows of one id.
+func insertAdjustments(ctx context.Context, snap *billing.Snapshot, rows []Adjustment, now time.Time) error {
 	const columns = "cluster_id id item kind subscription_uid subscription_version_id meter period billing_period " +
 		"currency amount_micros reason reverses created_at"
 	values := make([][]any, len(rows))
 	for i, a := range rows {
 		values[i] = []any{
 			snap.ClusterID, a.ID, i + 1, string(a.Kind), binaryUID(a.UID), a.VersionID, nullable(a.Meter), monthNamed(a.Period).From,
-			monthNamed(a.BillingPeriod).From, a.Currency, int64(a.Amount), a.Reason, nullable(a.Reverses), b.Now.Truncate(time.Second),
+			monthNamed(a.BillingPeriod).From, a.Currency, int64(a.Amount), a.Reason, nullable(a.Reverses), now.Truncate(time.Second),
 		}
 	}
-	if err := insert(ctx, snap, "adjustments", columns, values...); err != nil {
-		return nil, err
-	}
-	return adjustmentsWithID(ctx, snap, b.ID)
+	return insert(ctx, snap, "adjustments", columns, values...)
 }
 
 func adjustmentsWithID(ctx context.Context, snap *billing.Snapshot, id string) ([]Adjustment, error) {

@@ -58,6 +58,7 @@ type CloseResult struct {
 	Period     string                `json:"period"`
 	Created    bool                  `json:"created"`
 	Statements []statement.Statement `json:"statements"`
+	Idle       *IdleReport           `json:"idle,omitempty"` // Nil if no Subscription shares idle cost.
 
 	AlreadyClosed bool `json:"-"`
 
@@ -79,14 +80,17 @@ func Close(ctx context.Context, store *billing.Store, q CloseRequest) (CloseResu
 			return err
 		}
 		if result.AlreadyClosed = history.closed(q.Month); result.AlreadyClosed {
-			result.Statements, err = List(ctx, snap, Filter{Month: q.Month})
+			if result.Statements, err = List(ctx, snap, Filter{Month: q.Month}); err != nil {
+				return err
+			}
+			result.Idle, err = storedIdleReport(ctx, snap, q.Month)
 			return err
 		}
 		d, err := newDraft(ctx, snap, history, q)
 		if err != nil {
 			return err
 		}
-		result.Statements, result.Warnings = d.statements, d.warnings
+		result.Statements, result.Idle, result.Warnings = d.statements, d.idle.report(), d.warnings
 		if len(d.blockers) > 0 || q.DryRun {
 			return bill.Refuse(d.blockers...)
 		}

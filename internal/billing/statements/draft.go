@@ -18,6 +18,7 @@ type draft struct {
 
 	statements         []statement.Statement
 	cutoffs            spans
+	idle               *idleSharing // Nil if no Subscription shares idle cost.
 	blockers, warnings []bill.Blocker
 }
 
@@ -45,7 +46,7 @@ func newDraft(ctx context.Context, snap *billing.Snapshot, history closings, q C
 	return d, d.check(ctx, snap, earlier, charges)
 }
 
-// build sets the statements and cut-offs from the unbilled charges.
+// build sets the statements, cut-offs and idle shares from the unbilled charges.
 func (d *draft) build(ctx context.Context, snap *billing.Snapshot, unbilled []chargeSum) error {
 	charges, err := billable(ctx, snap, unbilled)
 	if err != nil {
@@ -59,7 +60,11 @@ func (d *draft) build(ctx context.Context, snap *billing.Snapshot, unbilled []ch
 		return err
 	}
 	d.cutoffs = spansOf(charges, isFinal)
-	d.statements, err = statement.Build(d.entries(charges, adjustments, d.AssumeCurrency))
+	shares, err := d.shareIdle(ctx, snap)
+	if err != nil {
+		return err
+	}
+	d.statements, err = statement.Build(d.entries(charges, append(adjustments, shares...), d.AssumeCurrency))
 	for i := range d.statements {
 		d.statements[i].Period, d.statements[i].Issuer = d.Month.String(), d.Issuer
 	}
@@ -88,16 +93,20 @@ func (d *draft) issue(ctx context.Context, snap *billing.Snapshot, lastSerial in
 	for uid, billed := range d.cutoffs {
 		cutoffs = append(cutoffs, []any{cluster, period, binaryUID(uid), binaryUID(d.namespaceUIDs[uid]), billed.first, billed.last})
 	}
+	var idleHoursMissing *int
+	if d.idle != nil {
+		idleHoursMissing = &d.idle.missingHours
+	}
 	flags := []any{
 		cluster, period, closedAt, d.Issuer, d.Grace, nullable(d.AssumeCurrency), append([]string{}, d.Allow...), d.warnings,
-		len(d.statements), statement.FormatVersion,
+		len(d.statements), statement.FormatVersion, idleHoursMissing,
 	}
 
 	for _, t := range []struct {
 		table, columns string
 		rows           [][]any
 	}{
-		{"billing_periods", "cluster_id period closed_at issuer grace assumed_currency allowed waived statement_count format_version", [][]any{flags}},
+		{"billing_periods", "cluster_id period closed_at issuer grace assumed_currency allowed waived statement_count format_version idle_hours_missing", [][]any{flags}},
 		{"billing_cutoffs", "cluster_id period subscription_uid namespace_uid first_hour last_hour", cutoffs},
 		{"statements", "cluster_id serial number period namespace namespace_uid currency exact_micros total_micros minor_digits", headers},
 		{"statement_lines", "cluster_id serial line period subscription_uid subscription_version_id name offering " +
@@ -107,5 +116,8 @@ func (d *draft) issue(ctx context.Context, snap *billing.Snapshot, lastSerial in
 			return err
 		}
 	}
-	return nil
+	if d.idle == nil {
+		return nil
+	}
+	return d.idle.store(ctx, snap, d.Month, closedAt)
 }

@@ -87,7 +87,7 @@ func (r *rerating) prepare(ctx context.Context, snap *billing.Snapshot) (rows []
 			return nil, err
 		}
 	}
-	repriced, err := whatif.Compute(ctx, snap, whatif.Request{Period: r.Month, Prices: r.Prices, Subscription: r.Subscription})
+	repriced, err := whatif.Compute(ctx, snap, whatif.Request{Period: r.Month, Prices: r.Prices, Subscription: r.Subscription, ChargesOnly: true})
 	if err != nil {
 		return nil, err
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/billing"
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
+	"github.com/provider-finops/provider-finops/internal/finops/idle"
 	"github.com/provider-finops/provider-finops/internal/finops/statement"
 )
 
@@ -26,6 +27,9 @@ type ReverseRequest struct {
 
 // Validate returns a *bill.InputError for each invalid field.
 func (q ReverseRequest) Validate() error {
+	if idle.IsID(q.Reverses) {
+		return q.Booking.Validate()
+	}
 	return errors.Join(q.Booking.Validate(), statement.CheckID("--reverse", q.Reverses))
 }
 

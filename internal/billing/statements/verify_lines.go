@@ -28,7 +28,13 @@ type lineID struct {
 // checkLines reports each invoice line whose unrounded amount differs from the stored
 // charges or adjustment behind it. A line may exceed them if retention deleted some.
 func (c closeCheck) checkLines(ctx context.Context, snap *billing.Snapshot, stored []statement.Statement) error {
-	charges, dropped, err := c.readCharges(ctx, snap)
+	cutoffs, err := readSpans(ctx, snap,
+		"SELECT subscription_uid::text, first_hour, last_hour FROM billing_cutoffs WHERE cluster_id = @cluster_id AND period = @period",
+		pgx.NamedArgs{"period": c.Period})
+	if err != nil {
+		return err
+	}
+	charges, dropped, err := c.readCharges(ctx, snap, cutoffs)
 	if err != nil {
 		return err
 	}
@@ -60,8 +66,9 @@ func (c closeCheck) checkLines(ctx context.Context, snap *billing.Snapshot, stor
 		c.reportf("%s/%s (%s), %s %s of %s in %s: billed %d micros, recorded %d",
 			id.namespace, id.Name, id.UID, id.Kind, cmp.Or(id.AdjustmentID, id.Meter), id.Period, id.currency, billed[id], billed[id]-difference)
 	}
+	err = c.checkIdle(ctx, snap, cutoffs, adjustments, dropped)
 	slices.Sort(c.result.Differences[first:])
-	return nil
+	return err
 }
 
 // readCharges returns the charges that the month's invoices should contain: those after
@@ -70,14 +77,8 @@ func (c closeCheck) checkLines(ctx context.Context, snap *billing.Snapshot, stor
 // dropped reports whether retention has deleted charges of a line: all of its month, or
 // the oldest ones. It looks at rows, not partitions, because a late charge can recreate a
 // dropped partition.
-func (c closeCheck) readCharges(ctx context.Context, snap *billing.Snapshot) (charges []chargeSum, dropped func(statement.LineKey) bool, err error) {
-	args := pgx.NamedArgs{"period": c.Period, "uid": c.uid}
-	covered, err := readSpans(ctx, snap, coveredHoursSQL, args)
-	if err != nil {
-		return nil, nil, err
-	}
-	billed, err := readSpans(ctx, snap,
-		"SELECT subscription_uid::text, first_hour, last_hour FROM billing_cutoffs WHERE cluster_id = @cluster_id AND period = @period", args)
+func (c closeCheck) readCharges(ctx context.Context, snap *billing.Snapshot, billed spans) (charges []chargeSum, dropped func(statement.LineKey) bool, err error) {
+	covered, err := readSpans(ctx, snap, coveredHoursSQL, pgx.NamedArgs{"period": c.Period, "uid": c.uid})
 	if err != nil {
 		return nil, nil, err
 	}

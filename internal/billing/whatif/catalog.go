@@ -80,6 +80,7 @@ func (o *offering) tallies() side {
 
 // A version is one stored version of a Subscription.
 type version struct {
+	id           int64
 	properties   *bill.Version
 	subscription *subscription
 	offering     *offering // Nil if none was recorded.
@@ -197,7 +198,7 @@ func (c *catalog) loadSubscriptions(ctx context.Context, s *billing.Snapshot, ke
 			sub = &subscription{uid: p.UID, feeCurrency: c.currency}
 			byUID[p.UID], c.subscriptions = sub, append(c.subscriptions, sub)
 		}
-		v := &version{properties: p, subscription: sub, offering: c.latest[cmp.Or(offeringUID, p.Offering)], validFrom: validFrom, sources: convert.Sources(sources)}
+		v := &version{id: id, properties: p, subscription: sub, offering: c.latest[cmp.Or(offeringUID, p.Offering)], validFrom: validFrom, sources: convert.Sources(sources)}
 		c.versions[id], sub.versions = v, append(sub.versions, v)
 		sub.active = tick.ActivePeriod{ActivatedAt: activated.Time, DeactivatedAt: deactivated.Time}
 		sub.finalEnd = lastFinal.Time.Add(hour.Length)

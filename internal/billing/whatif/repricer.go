@@ -33,6 +33,7 @@ type repricer struct {
 	snapshot   *billing.Snapshot
 	usage      *usageReader
 	calculator charge.Calculator
+	withIdle   bool // The result includes idle shares.
 
 	before, after *bill.Grouping
 	charged       map[pricing.Meter]bool // The repriced usage meters that have stored amounts.
@@ -61,6 +62,7 @@ func (r *repricer) repriceDay(ctx context.Context, day bill.Period) error {
 		}
 		for _, s := range kept {
 			r.keptHours, r.firstKept = r.keptHours+1, cmp.Or(r.firstKept, s.describe(start))
+			clear(s.pendingChanges)
 			for i := range s.lines {
 				s.lines[i].computed[proposed] = s.lines[i].stored
 			}
@@ -77,6 +79,7 @@ func (r *repricer) repriceDay(ctx context.Context, day bill.Period) error {
 func (r *repricer) reprice(ctx context.Context, p bill.Period, selected []*subscription, uids []string) (differing []*subscription, err error) {
 	for _, s := range selected {
 		s.stored, s.lines = s.stored[:0], s.lines[:0]
+		clear(s.pendingChanges)
 	}
 	skipped, err := r.readCharges(ctx, chargesSQL, p, uids)
 	if err == nil && skipped {
@@ -154,11 +157,17 @@ func (r *repricer) priceHour(allocations usageStream, start time.Time, selected 
 				return fmt.Errorf("cannot reprice %s: %w", s.describe(start), err)
 			}
 		}
+		if r.withIdle {
+			s.countQuantities(&r.calculator)
+		}
 	}
 	return nil
 }
 
 func (r *repricer) addToResult(s *subscription, day time.Time) error {
+	for meter, change := range s.pendingChanges {
+		s.changes.add(meter, change)
+	}
 	for _, l := range s.lines {
 		if l.stored == 0 && l.computed[proposed] == 0 {
 			continue

@@ -23,9 +23,12 @@ type subscription struct {
 	finalEnd time.Time // The end of its last final hour.
 	complete bool      // It has ended and no charge is outstanding, so later hours are final too.
 
+	changes quantityChanges // Of the hours in the result. Counted only for idle shares.
+
 	// The day or hour that is being repriced.
-	stored []storedRange
-	lines  []line
+	stored         []storedRange
+	lines          []line
+	pendingChanges quantityChanges
 
 	// The hour that is being repriced.
 	version     *version

@@ -24,10 +24,12 @@ type Request struct {
 	Prices       Prices
 	Subscription string     // The root of a subtree, as a uid or NAMESPACE/NAME. Empty for all.
 	By           []bill.Key // Defaults to subscription and meter.
+	ChargesOnly  bool       // Leaves out the idle shares of a month.
 }
 
 // A Result compares the final charges (before) with their amounts at the proposed
-// prices (after). It ignores adjustments and omits groups that are zero on both sides.
+// prices (after). For a whole month, both include idle shares. It ignores other
+// adjustments and omits groups that are zero on both sides.
 type Result struct {
 	bill.Diff
 
@@ -49,6 +51,7 @@ func Compute(ctx context.Context, s *billing.Snapshot, q Request) (Result, error
 		return Result{}, err
 	}
 	r := &repricer{catalog: c, snapshot: s, before: bill.NewGrouping(q.By), after: bill.NewGrouping(q.By), charged: map[pricing.Meter]bool{}}
+	r.withIdle = c.sharesIdle() && q.Period.IsMonth() && !q.ChargesOnly
 	if r.usage, err = newUsageReader(ctx, s, q.Period, c); err != nil {
 		return Result{}, err
 	}
@@ -68,8 +71,12 @@ func Compute(ctx context.Context, s *billing.Snapshot, q Request) (Result, error
 			Message: fmt.Sprintf("usage was charged, but no allocation with the aggregation %q is stored; check OPENCOST_AGGREGATE and ALLOCATION_RETENTION_DAYS", s.Aggregation),
 		})
 	}
+	idleWarnings, err := r.shareIdle(ctx, q.Period)
+	if err != nil {
+		return Result{}, err
+	}
 	diff, err := bill.NewDiff(r.before, r.after)
-	return Result{Diff: diff, Warnings: r.warnings(q.Prices)}, err
+	return Result{Diff: diff, Warnings: append(r.warnings(q.Prices), idleWarnings...)}, err
 }
 
 func (r *repricer) warnings(p Prices) []string {

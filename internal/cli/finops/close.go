@@ -89,6 +89,9 @@ func (o *options) closeMonth(ctx context.Context, q statements.CloseRequest) err
 		csv:   func(w *csvWriter) { writeStatementRecords(w, closed.Statements) },
 		table: func(w io.Writer) {
 			writeStatementList(w, closed.Statements)
+			if closed.Idle != nil {
+				writeIdleReport(w, closed.Idle)
+			}
 			switch {
 			case closed.Created:
 				fmt.Fprintf(w, "\nClosed %s.\n", closed.Period)
@@ -99,4 +102,16 @@ func (o *options) closeMonth(ctx context.Context, q statements.CloseRequest) err
 			}
 		},
 	})
+}
+
+func writeIdleReport(w io.Writer, r *statements.IdleReport) {
+	fmt.Fprintln(w)
+	if len(r.Meters) > 0 {
+		t := newTable("METER", "MEASURED", "BILLED", "IDLE COST", "SHARED")
+		for _, m := range r.Meters {
+			t.row(m.Meter, number(m.Measured), number(m.Billed), unrounded(&m.Idle, &m.Currency), unrounded(&m.Shared, &m.Currency))
+		}
+		t.write(w)
+	}
+	fmt.Fprintf(w, "Hours without idle cost: %d\n", r.MissingHours)
 }

@@ -9,10 +9,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 	"github.com/provider-finops/provider-finops/internal/billing/explain"
 	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
+	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 )
 
 // writeExplanation shows one level below the period: the days of a month, the hours
@@ -39,7 +39,7 @@ func writeExplanation(w io.Writer, r explain.Report) {
 }
 
 func explanationNotes(r explain.Report) []string {
-	notes := make([]string, 0, len(r.IncompleteHours)+len(r.UnmatchedSources)+1)
+	notes := make([]string, 0, len(r.IncompleteHours)+len(r.UnmatchedSources)+len(r.IdleShares)+1)
 	for _, hours := range r.IncompleteHours {
 		notes = append(notes, hours.String()+": "+hours.Message)
 	}
@@ -48,6 +48,13 @@ func explanationNotes(r explain.Report) []string {
 	}
 	if len(r.Provisional) > 0 {
 		notes = append(notes, fmt.Sprintf("%s of the total may still change", unroundedSums(r.Provisional)))
+	}
+	for _, s := range r.IdleShares {
+		note := fmt.Sprintf("in addition, %s is billed as the share of idle cost for %s %s", unrounded(&s.Amount, &s.Currency), s.Quantity, s.Meter)
+		if c := s.Cluster; c != nil {
+			note += fmt.Sprintf(" (cluster: %s idle, %s measured, %s billed)", unrounded(&c.Idle, &s.Currency), c.Measured, c.Billed)
+		}
+		notes = append(notes, note)
 	}
 	return notes
 }

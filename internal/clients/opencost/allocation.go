@@ -41,7 +41,14 @@ type Allocation struct {
 	// Average cores and bytes requested from Start to End. They are unknown, not zero,
 	// if OpenCost sends null.
 	CPURequest, RAMRequest decimal.Optional
+
+	// Idle is set only for the item that [Query.IncludeIdle] adds.
+	Idle *IdleCost
 }
+
+// IdleCost is the cost of the node capacity that no workload requested or used. It is in
+// units of the currency of OpenCost's prices, which the response does not name.
+type IdleCost struct{ CPU, GPU, RAM decimal.Decimal }
 
 // A preparedQuery is a Query with precomputed values for validating items.
 type preparedQuery struct {
@@ -110,6 +117,9 @@ func (i *item) allocation(key string, q *preparedQuery) (Allocation, error) {
 	}
 	if i.gpuNested.known {
 		a.GPUUsage = i.gpuNested.Decimal
+	}
+	if i.readCosts {
+		a.Idle = &IdleCost{CPU: i.cpuCost.Decimal, GPU: i.gpuCost.Decimal, RAM: i.ramCost.Decimal}
 	}
 	a.identify(i, q.dimensions)
 

@@ -29,6 +29,9 @@ const (
 	// unallocated is OpenCost's placeholder for a missing namespace.
 	unallocated = "__unallocated__"
 
+	// idleKey is the key of the item with the idle cost, whatever the aggregation.
+	idleKey = "__idle__"
+
 	// DefaultMaxBytes limits the size of a response. An item takes about 1.7 kB,
 	// so this is an hour of about 150,000 containers.
 	DefaultMaxBytes = 256 << 20
@@ -110,6 +113,9 @@ type Query struct {
 	Step       string    // The duration of a set; must equal the window.
 	Resolution string    // The granularity of item start and end times. Recent OpenCost releases ignore it.
 
+	// IncludeIdle adds an item with [Allocation.Idle]. OpenCost needs much longer for it.
+	IncludeIdle bool
+
 	// Namespaces filters the items; nil selects all. Names must not be empty.
 	// OpenCost releases before 2025 ignore the filter, so the client applies it too.
 	Namespaces []string
@@ -141,7 +147,7 @@ func (q Query) window() string {
 // invalidates all earlier items. An empty sequence means either that no workloads
 // ran or that OpenCost has no data for the window.
 //
-// It never requests idle cost or accumulation, because both options lose data.
+// It never requests accumulation, which loses data.
 func (c *Client) Allocations(ctx context.Context, q Query) iter.Seq2[Allocation, error] {
 	return func(yield func(Allocation, error) bool) {
 		if err := c.stream(ctx, q, func(a Allocation) bool { return yield(a, nil) }); err != nil {
@@ -181,6 +187,9 @@ func (c *Client) get(ctx context.Context, q Query, token string) (*http.Response
 		"aggregate":  {q.Aggregate},
 		"step":       {q.Step},
 		"resolution": {q.Resolution},
+	}
+	if q.IncludeIdle {
+		parameters.Set("includeIdle", "true")
 	}
 	if q.Namespaces != nil {
 		filter, err := q.filter()

@@ -22,6 +22,9 @@ type item struct {
 
 	cpuRequest, ramRequest quantity
 
+	readCosts                 bool // Costs are skipped unless this is set before read.
+	cpuCost, gpuCost, ramCost quantity
+
 	gpuUsage  quantity // Up to v2.4.
 	gpuNested quantity // Later versions: inside gpuAllocation, which is null without a GPU.
 }
@@ -33,7 +36,9 @@ type quantity struct {
 	known bool
 }
 
-func (q quantity) optional() decimal.Optional { return decimal.Optional{Value: q.Decimal, Known: q.known} }
+func (q quantity) optional() decimal.Optional {
+	return decimal.Optional{Value: q.Decimal, Known: q.known}
+}
 
 // A kindError reports a member with the wrong JSON type or an out-of-range value.
 type kindError struct{ member, detail string }
@@ -73,6 +78,12 @@ func (i *item) read(r *reader) error {
 			i.gpuUsage, err = r.quantity("gpuUsageAverage")
 		case "gpuAllocation":
 			err = i.readGPUs(r)
+		case "cpuCost":
+			i.cpuCost, err = i.cost(r, "cpuCost")
+		case "gpuCost":
+			i.gpuCost, err = i.cost(r, "gpuCost")
+		case "ramCost":
+			i.ramCost, err = i.cost(r, "ramCost")
 		case "pvByteHours":
 			i.pvByteHours, err = r.quantity("pvByteHours")
 		case "networkTransferBytes":
@@ -84,6 +95,14 @@ func (i *item) read(r *reader) error {
 		}
 	}
 	return err
+}
+
+func (i *item) cost(r *reader, member string) (quantity, error) {
+	if !i.readCosts {
+		r.skip()
+		return quantity{}, nil
+	}
+	return r.quantity(member)
 }
 
 func (i *item) readProperties(r *reader) error {

@@ -39,6 +39,8 @@ type reference struct {
 	PVByteHours jsontext.Value `json:"pvByteHours"`
 	SentBytes   jsontext.Value `json:"networkTransferBytes"`
 	RecvBytes   jsontext.Value `json:"networkReceiveBytes"`
+	CPURequest  jsontext.Value `json:"cpuCoreRequestAverage"`
+	RAMRequest  jsontext.Value `json:"ramByteRequestAverage"`
 
 	GPUAllocation struct {
 		Usage jsontext.Value `json:"gpuUsageAverage"`
@@ -65,7 +67,7 @@ func (r reference) item() (item, error) {
 		windowStart: []byte(r.Window.Start), windowEnd: []byte(r.Window.End), start: []byte(r.Start), end: []byte(r.End),
 		minutes: quantity(r.Minutes), cpuCores: quantity(r.CPUCores), ramBytes: quantity(r.RAMBytes), gpus: quantity(r.GPUs),
 		gpuUsage: quantity(r.GPUUsage), gpuNested: quantity(r.GPUAllocation.Usage), pvByteHours: quantity(r.PVByteHours),
-		sentBytes: quantity(r.SentBytes), recvBytes: quantity(r.RecvBytes),
+		sentBytes: quantity(r.SentBytes), recvBytes: quantity(r.RecvBytes), cpuRequest: quantity(r.CPURequest), ramRequest: quantity(r.RAMRequest),
 	}
 	if r.Name != nil {
 		i.name = []byte(*r.Name)

@@ -478,7 +478,9 @@ func quantity(text string) decimal.Decimal {
 	return d
 }
 
-func request(text string) decimal.Optional { return decimal.Optional{Value: quantity(text), Known: true} }
+func request(text string) decimal.Optional {
+	return decimal.Optional{Value: quantity(text), Known: true}
+}
 
 // A final row that an earlier release stored has no request, which is not a late change.
 func TestLateChangesOfRequests(t *testing.T) {

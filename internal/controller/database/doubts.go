@@ -21,6 +21,9 @@ var (
 
 	unbilledGPUs = prometheus.NewDesc("finops_allocation_unbilled_gpu_rows_total",
 		"Final allocation rows with a GPU count but no GPU usage, or the reverse.", []string{"reason"}, nil)
+
+	missingIdle = prometheus.NewDesc("finops_idle_missing_hours",
+		"Final hours whose idle cost was due and is not collected.", nil, nil)
 )
 
 // collectDoubts exports every series even at zero, so that alerts see the first increase.
@@ -34,4 +37,5 @@ func (f snapshot) collectDoubts(out chan<- prometheus.Metric) {
 	}
 	out <- prometheus.MustNewConstMetric(unbilledGPUs, prometheus.CounterValue, float64(f.totals.IdleGPURows), "no_usage")
 	out <- prometheus.MustNewConstMetric(unbilledGPUs, prometheus.CounterValue, float64(f.totals.DroppedGPURows), "no_count")
+	out <- prometheus.MustNewConstMetric(missingIdle, prometheus.GaugeValue, float64(f.missingIdle))
 }

@@ -71,6 +71,8 @@ type snapshot struct {
 	overdue  int
 	totals   postgres.LedgerTotals
 	claims   []postgres.UsageClaim // For the last hour that a charge run counted.
+
+	missingIdle int64
 }
 
 // NewWatcher returns a Watcher for the rows of one cluster. It uses only the
@@ -148,6 +150,9 @@ func (w *Watcher) read(ctx context.Context) (snapshot, error) {
 	if f.totals, err = postgres.SumLedger(ctx, pool, w.scope); err != nil {
 		return snapshot{}, err
 	}
+	if f.missingIdle, err = postgres.CountMissingIdleHours(ctx, pool, w.scope.ClusterID); err != nil {
+		return snapshot{}, err
+	}
 	if f.missing, err = postgres.CountMissing(ctx, pool, w.scope.ClusterID); err != nil {
 		return snapshot{}, err
 	}
@@ -165,6 +170,7 @@ func (w *Watcher) Describe(out chan<- *prometheus.Desc) {
 	out <- overdue
 	out <- incomplete
 	out <- unbilledGPUs
+	out <- missingIdle
 	out <- unclaimed
 	out <- unrated
 	out <- missingSubscriptions

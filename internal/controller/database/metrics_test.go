@@ -87,6 +87,14 @@ finops_charge_watermark_lag_seconds 7200
 			want:   gauges("1.775034e+09", "1"),
 			doubts: doubts{waiting: 1, noUsage: 2, idleGPUs: 3, droppedGPUs: 6},
 		},
+		"IdleCost": {
+			reason: "Hours without an amount are counted, not their meters.",
+			sql: `INSERT INTO idle_hours (cluster_id, hour, updated_at, meter, amount_micros, currency) VALUES
+				('blue', '2026-04-01T08:00Z', now(), 'cpuHour', NULL, NULL), ('blue', '2026-04-01T08:00Z', now(), 'gpuHour', NULL, NULL),
+				('blue', '2026-04-01T09:00Z', now(), 'cpuHour', 0, 'EUR'), ('green', '2026-04-01T07:00Z', now(), 'cpuHour', NULL, NULL);`,
+			want:   gauges("", "0"),
+			doubts: doubts{missingIdle: 1},
+		},
 		"BeyondTheBackfillLimit": {
 			reason: "The hour 77 hours ago was given up, and the four after it are overdue.",
 			sql:    ledger("5 failed") + "UPDATE allocation_hours SET doubt = 'missed', hour = hour - interval '72 hours';",
@@ -188,7 +196,7 @@ finops_allocation_boundary_timestamp_seconds ` + boundary + "\n" + text
 }
 
 // doubts holds the expected values of the metrics in doubts.go.
-type doubts struct{ waiting, overdue, missed, noUsage, idleGPUs, droppedGPUs int }
+type doubts struct{ waiting, overdue, missed, noUsage, idleGPUs, droppedGPUs, missingIdle int }
 
 func (d doubts) text() string {
 	return fmt.Sprintf(`# HELP finops_allocation_doubtful_hours Closed hours without CPU and RAM usage that wait for late data.
@@ -207,5 +215,8 @@ finops_allocation_incomplete_hours{reason="no_usage"} %d
 # TYPE finops_allocation_unbilled_gpu_rows_total counter
 finops_allocation_unbilled_gpu_rows_total{reason="no_count"} %d
 finops_allocation_unbilled_gpu_rows_total{reason="no_usage"} %d
-`, d.waiting, d.overdue, d.missed, d.noUsage, d.droppedGPUs, d.idleGPUs)
+# HELP finops_idle_missing_hours Final hours whose idle cost was due and is not collected.
+# TYPE finops_idle_missing_hours gauge
+finops_idle_missing_hours %d
+`, d.waiting, d.overdue, d.missed, d.noUsage, d.droppedGPUs, d.idleGPUs, d.missingIdle)
 }

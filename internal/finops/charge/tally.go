@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 	"github.com/provider-finops/provider-finops/internal/finops/money"
+	"github.com/provider-finops/provider-finops/internal/finops/pricing"
 	"github.com/provider-finops/provider-finops/internal/finops/tick"
 )
 
@@ -19,9 +19,10 @@ const (
 	valuePVByteHours
 	valueNetworkBytes
 	valueCount
-
-	requestCount = valuePVByteHours // The averages have requests.
 )
+
+// requestCount is the number of values that have a request: the averages.
+const requestCount = valuePVByteHours
 
 var (
 	valueMeters = Sources()[1:]
@@ -197,6 +198,23 @@ func (c *Calculator) Price(t *Tally, tariff *Tariff, add func(currency string, a
 		return err
 	}
 	return add(tariff.currency, amount)
+}
+
+// Quantity returns the quantity of the charge for one meter, at the precision of
+// [DecimalQuantity]. It omits usage without a rate.
+func (c *Calculator) Quantity(t *Tally, tariff *Tariff) *big.Int {
+	field, _ := tariff.Name.Field()
+	value := slices.Index(valueMeters, tariff.Name)
+	sum, divisor := new(big.Int), big.NewInt(1) // A fraction that is not reduced.
+	for i := range t.parts {
+		p := &t.parts[i]
+		if _, rated := tariff.Books[p.bookID].Rates[field]; rated {
+			c.divisor.Mul(c.pow10(p.sums[value].Digits), c.factor.SetInt64(p.share))
+			sum.Mul(sum, &c.divisor).Add(sum, c.product.Mul(&p.sums[value].Int, divisor))
+			divisor.Mul(divisor, &c.divisor)
+		}
+	}
+	return sum.Mul(sum, quantityScale).Quo(sum, divisor.Mul(divisor, c.factor.SetInt64(valueUnits[value])))
 }
 
 func (c *Calculator) usage(t *Tally) []Usage {

@@ -49,6 +49,8 @@ type Terms struct {
 	Offering ref.Key
 	Fee      *Fee
 	Items    []Item
+
+	ShareIdle bool
 }
 
 // A UnitPrice is the price of one unit of a meter, including the margin.

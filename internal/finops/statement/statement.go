@@ -20,12 +20,14 @@ const FormatVersion = 1
 type Kind string
 
 // The kinds. All but Charge are adjustments, which are billed in addition to the hourly
-// charges. A Rerate is the difference that other prices make to a month.
+// charges. A Rerate is the difference that other prices make to a month, and Idle a
+// share of the cluster's idle cost.
 const (
 	Charge     Kind = "charge"
 	Credit     Kind = "credit"
 	Correction Kind = "correction"
 	Rerate     Kind = "rerate"
+	Idle       Kind = "idle"
 )
 
 // Optional is text whose empty value is null in JSON.

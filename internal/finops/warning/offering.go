@@ -2,6 +2,7 @@ package warning
 
 import (
 	"math/big"
+	"slices"
 	"strings"
 
 	"github.com/provider-finops/provider-finops/internal/finops/money"
@@ -18,7 +19,7 @@ const (
 	maxPercentFactor = 199
 )
 
-// Offering warns about likely unit mistakes and, if one of the PriceBooks is
+// Offering warns about likely mistakes in the terms and, if one of the PriceBooks is
 // active, about unit prices that are distorted by rounding or differ from the
 // fee in currency.
 func Offering(t pricing.Terms, books []pricing.PriceBook) []Warning {
@@ -36,6 +37,10 @@ func Offering(t pricing.Terms, books []pricing.PriceBook) []Warning {
 		found = append(found, newf(ReasonFeeCurrencyMismatch,
 			"subscriptionFee.currency is %s, but PriceBook %s prices usage in %s; status.costs adds both without conversion",
 			t.Fee.Currency, book.Key, book.Currency))
+	}
+	if t.ShareIdle && !slices.ContainsFunc(t.Items, func(i pricing.Item) bool { return i.Meter.Requestable() }) {
+		found = append(found, newf(ReasonIdleWithoutMeter,
+			"shareIdle has no effect: idle cost is divided by billed quantity; add cpuHour, ramGbHour or gpuHour to resourcePricing"))
 	}
 	return found
 }

@@ -23,6 +23,7 @@ const (
 	ReasonMarginLostToRounding     Reason = "MarginLostToRounding"
 	ReasonRateRoundedToZero        Reason = "RateRoundedToZero"
 	ReasonFeeCurrencyMismatch      Reason = "FeeCurrencyMismatch"
+	ReasonIdleWithoutMeter         Reason = "IdleWithoutMeter"
 	ReasonCurrencyChanged          Reason = "CurrencyChanged"
 	ReasonLargeRateChange          Reason = "LargeRateChange"
 	ReasonActiveMarkerIgnored      Reason = "ActiveMarkerIgnored"

@@ -162,3 +162,13 @@ func TestLimitKeepsEveryReason(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestIdleWithoutMeter(t *testing.T) {
+	sharing := func(meter pricing.Meter) []Warning {
+		return Offering(pricing.Terms{ShareIdle: true, Items: []pricing.Item{{Meter: meter}}}, nil)
+	}
+	run(t, map[string]testCase{
+		"Memory":  {got: sharing(pricing.MeterRAMGbHour)},
+		"Volumes": {sharing(pricing.MeterPVGbHour), ReasonIdleWithoutMeter, "shareIdle has no effect"},
+	})
+}

@@ -28,6 +28,9 @@ const (
 
 	// ReasonAggregationTooCoarse reports an aggregation that merges pods.
 	ReasonAggregationTooCoarse = "AggregationTooCoarse"
+
+	// ReasonIdleCostMissing reports final hours whose idle cost could not be collected.
+	ReasonIdleCostMissing = "IdleCostMissing"
 )
 
 // warn emits a warning event for the CostJob.

@@ -94,7 +94,11 @@ func (j *Job) collect(ctx context.Context, started time.Time) error {
 		if s := costJob.Spec.Sharding; s != nil {
 			j.Log.Info("Sharding OpenCost queries by namespace", "namespacesPerShard", s.NamespacesPerShard, "concurrency", s.Concurrency)
 		}
-		book, err := j.resolvePriceBook(ctx, pool, costJob, started)
+		books, err := j.priceBooks(ctx)
+		if err != nil {
+			return err
+		}
+		book, err := j.resolvePriceBook(ctx, pool, costJob, books, started)
 		if err != nil {
 			return err
 		}
@@ -107,6 +111,8 @@ func (j *Job) collect(ctx context.Context, started time.Time) error {
 			book:    book,
 			pinned:  pinned,
 			now:     started,
+
+			idleCurrency: idleCurrency(books, book),
 		}
 		return r.do(ctx)
 	})

@@ -17,11 +17,7 @@ import (
 // resolvePriceBook selects the run's PriceBook and stores its rates. It returns nil if
 // none is usable. Rows are then stored unpriced, and a later run prices those that are
 // still provisional.
-func (j *Job) resolvePriceBook(ctx context.Context, db postgres.DB, costJob *v1alpha1.CostJob, at time.Time) (*postgres.PriceBookRow, error) {
-	found, err := j.priceBooks(ctx)
-	if err != nil {
-		return nil, err
-	}
+func (j *Job) resolvePriceBook(ctx context.Context, db postgres.DB, costJob *v1alpha1.CostJob, found []v1alpha1.PriceBook, at time.Time) (*postgres.PriceBookRow, error) {
 	books := make([]pricing.PriceBook, len(found))
 	for i := range found {
 		books[i] = convert.PriceBook(&found[i])
@@ -44,6 +40,20 @@ func (j *Job) resolvePriceBook(ctx context.Context, db postgres.DB, costJob *v1a
 
 	j.Log.Info("No PriceBook can be used; allocations are stored without a price", "namespace", costJob.Namespace)
 	return nil, nil //nolint:nilnil // Having no PriceBook is not an error.
+}
+
+// idleCurrency returns the currency of OpenCost's costs. OpenCost gets the rates of the
+// active PriceBook, which need not be the one that prices the run's allocations.
+func idleCurrency(found []v1alpha1.PriceBook, used *postgres.PriceBookRow) string {
+	for i := range found {
+		if b := convert.PriceBook(&found[i]); b.Active && b.Mode == pricing.Currency {
+			return b.Currency
+		}
+	}
+	if used == nil {
+		return ""
+	}
+	return used.Currency
 }
 
 // storePriceBook stores the rates of a valid PriceBook, or loads the last valid rates

@@ -34,6 +34,8 @@ type run struct {
 	pinned  time.Time              // The scheduled hour, which the run treats as the current one.
 	now     time.Time              // The start time, used for all decisions.
 
+	idleCurrency string // Of OpenCost's prices; empty if unknown.
+
 	ledger collection.Ledger // The outcome of each hour in earlier runs.
 	stats  runStats
 
@@ -84,6 +86,9 @@ func (r *run) do(ctx context.Context) error {
 		return err
 	}
 	r.report()
+	if r.costJob.Spec.CollectIdle {
+		r.collectIdle(ctx)
+	}
 	return r.stats.err()
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/billing/whatif"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/finops/bill"
@@ -40,6 +41,8 @@ func chargeRandomCluster(t *testing.T, termsSeed uint64, book *reference.PriceBo
 		record := postgres.HourRecord{Hour: window, State: collection.Final, Rules: &rules}
 		s.must(postgres.RecordHour(t.Context(), s.db.Pool, postgres.Scope{ClusterID: s.cluster, Aggregation: aggregation}, record, window))
 	}
+	s.exec(`INSERT INTO idle_hours (cluster_id, hour, updated_at, meter, amount_micros, currency)
+		SELECT cluster_id, hour, updated_at, meter, 7654321 * length(meter), 'EUR' FROM allocation_hours, unnest('{cpuHour,gpuHour,ramGbHour}'::text[]) AS meter`)
 	if book != nil {
 		s.exec("UPDATE provider_allocations SET pricebook_id = $1, currency = 'EUR'", s.storeReferenceRates(book))
 	}
@@ -51,6 +54,7 @@ func chargeRandomCluster(t *testing.T, termsSeed uint64, book *reference.PriceBo
 		if fee := spec.Pricing.SubscriptionFee; fee != nil {
 			fee.Currency = "CHF"
 		}
+		spec.Pricing.ShareIdle = new(terms.IntN(2) == 0)
 		api.addOffering(name, spec)
 		offerings["catalogue/"+name], objects[n] = spec.Pricing, syntheticSubscription(n, name, sub.Activated)
 		if !sub.Deactivated.IsZero() {
@@ -65,15 +69,17 @@ func chargeRandomCluster(t *testing.T, termsSeed uint64, book *reference.PriceBo
 }
 
 // A what-if must predict, to the micro, the bill of a charge run at the proposed
-// prices. The two share neither their SQL nor their summation.
+// prices, with the idle shares of its close. The two share neither their SQL nor their
+// summation.
 func TestWhatIfPredictsChargeRun(t *testing.T) {
 	charged, _ := chargeRandomCluster(t, 1, nil)
-	days := bill.Period{From: at("2026-03-04T00:00:00Z"), To: at("2026-03-06T00:00:00Z")}
+	month := bill.MonthOf(at("2026-03-04T00:00:00Z"))
 	keys := []bill.Key{bill.BySubscription, bill.ByMeter, bill.ByDay}
 	after := func(d bill.Diff) map[string]bill.Sums {
 		sums := map[string]bill.Sums{}
 		for _, item := range d.Items {
-			if len(item.After) > 0 {
+			// What-if also predicts closing fees that fall due after the run.
+			if len(item.After) > 0 && item.Keys[bill.ByDay] < "2026-03-06" {
 				sums[fmt.Sprint(item.Keys)] = item.After
 			}
 		}
@@ -94,13 +100,17 @@ func TestWhatIfPredictsChargeRun(t *testing.T) {
 					prices.PriceBook.Rates[field] = money.Micros(rate)
 				}
 			}
+			closed, err := statements.Close(t.Context(), actual, statements.CloseRequest{Month: month, Now: month.To, Allow: statements.Waivable})
+			if err != nil || closed.Idle == nil || closed.Idle.Meters[0].Shared == 0 {
+				t.Fatalf("error %v, idle cost %+v", err, closed.Idle)
+			}
 			var want bill.Diff
 			var got whatif.Result
-			err := errors.Join(actual.Read(t.Context(), billing.Scope{}, func(s *billing.Snapshot) (err error) {
-				want, err = s.Diff(t.Context(), days, days, keys)
+			err = errors.Join(actual.Read(t.Context(), billing.Scope{}, func(s *billing.Snapshot) (err error) {
+				want, err = s.Diff(t.Context(), month, month, keys)
 				return err
 			}), charged.Read(t.Context(), billing.Scope{}, func(s *billing.Snapshot) (err error) {
-				got, err = whatif.Compute(t.Context(), s, whatif.Request{Period: days, Prices: prices, By: keys})
+				got, err = whatif.Compute(t.Context(), s, whatif.Request{Period: month, Prices: prices, By: keys})
 				return err
 			}))
 			if err != nil || len(got.Warnings) > 0 || len(after(want)) < 100 || (len(got.Delta) == 0) != (name == "Unchanged") {

@@ -71,6 +71,7 @@ type Subscription struct {
 	DeactivatedAt           time.Time
 	Released                bool
 	Fee                     string // The Offering's subscriptionFee as JSON.
+	ShareIdle               bool   // Of its Offering; ignored with a Fee.
 	BudgetMicros            int64  // In EUR.
 
 	VersionID int64 // Set by DB.Subscription. The Offering's version has the same id.
@@ -93,6 +94,9 @@ func (db *DB) Subscription(s Subscription) Subscription {
 		deactivated = &s.DeactivatedAt
 	}
 	offeringSpec, spec := "{}", "{}"
+	if s.ShareIdle {
+		offeringSpec = `{"pricing": {"shareIdle": true}}`
+	}
 	if s.Fee != "" {
 		offeringSpec = `{"pricing": {"subscriptionFee": ` + s.Fee + `}}`
 	}

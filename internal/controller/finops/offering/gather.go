@@ -6,6 +6,7 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/errors"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
@@ -72,7 +73,7 @@ func Lookup(ctx context.Context, reader client.Reader) offer.Lookup {
 
 // terms converts the Offering's fee and meters.
 func terms(o *v1alpha1.Offering) pricing.Terms {
-	t := pricing.Terms{Offering: ref.Key{Namespace: o.Namespace, Name: o.Name}}
+	t := pricing.Terms{Offering: ref.Key{Namespace: o.Namespace, Name: o.Name}, ShareIdle: ptr.Deref(o.Spec.Pricing.ShareIdle, false)}
 	if fee := o.Spec.Pricing.SubscriptionFee; fee != nil {
 		t.Fee = &pricing.Fee{Alignment: string(fee.TickAlignment), Period: fee.Period, PriceMicros: money.Micros(fee.PriceMicros), Currency: fee.Currency}
 	}

@@ -1,0 +1,83 @@
+package statements
+
+import (
+	"context"
+	"slices"
+
+	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/finops/bill"
+	"github.com/provider-finops/provider-finops/internal/finops/charge"
+	"github.com/provider-finops/provider-finops/internal/finops/idle"
+	"github.com/provider-finops/provider-finops/internal/finops/statement"
+)
+
+// checkIdle recomputes the idle shares from the pools that the close stored and from the
+// charges within its cut-offs. dropped is the result of readCharges.
+func (c closeCheck) checkIdle(ctx context.Context, snap *billing.Snapshot, cutoffs spans, adjustments []Adjustment, dropped func(statement.LineKey) bool) error {
+	m := idleMonth(snap, c.month)
+	booked := slices.DeleteFunc(slices.Clone(adjustments), func(a Adjustment) bool { return a.ID != idle.ID(c.month) })
+	quantities, err := billedQuantities(ctx, m, cutoffs)
+	if err != nil || len(quantities) == 0 && len(booked) == 0 {
+		return err
+	}
+	pools, err := m.StoredPools(ctx)
+	if err != nil {
+		return err
+	}
+	// With --subscription, dropped knows only that Subscription.
+	incomplete := func(uid string) bool {
+		return c.uid != "" && uid != c.uid || dropped(statement.LineKey{UID: uid, Period: c.month.String(), Kind: statement.Charge})
+	}
+	complete := !slices.ContainsFunc(cutoffs.columns().UIDs, func(uid string) bool { return !cutoffs[uid].last.Before(c.month.From) && incomplete(uid) })
+	if err := c.checkPools(ctx, m, pools, quantities, complete); err != nil {
+		return err
+	}
+	shares, err := idle.Shares(pools, quantities)
+	if err != nil {
+		c.reportf("cannot recompute the idle shares: %v", err)
+		return nil
+	}
+
+	type key struct{ uid, meter, currency string }
+	amounts := map[key][2]bill.Micros{} // Booked and recomputed.
+	for _, a := range booked {
+		k := key{a.UID, string(a.Meter), a.Currency}
+		amounts[k] = [2]bill.Micros{amounts[k][0] + a.Amount}
+	}
+	for _, s := range shares {
+		k := key{s.UID, string(s.Meter), s.Currency}
+		amounts[k] = [2]bill.Micros{amounts[k][0], amounts[k][1] + bill.Micros(s.Amount)}
+	}
+	for k, a := range amounts {
+		if a[0] != a[1] && !incomplete(k.uid) {
+			c.reportf("idle share of %s, %s in %s: booked %d micros, should be %d", k.uid, k.meter, k.currency, a[0], a[1])
+		}
+	}
+	return nil
+}
+
+// checkPools compares the stored pools with their sources. Idle cost and usage can be
+// collected after the close, so those may have grown. complete is true if all billed
+// charges are still stored.
+func (c closeCheck) checkPools(ctx context.Context, m postgres.IdleMonth, stored []idle.Pool, quantities []idle.Quantity, complete bool) error {
+	if len(stored) == 0 {
+		return nil
+	}
+	current, _, err := m.Pools(ctx, quantities)
+	if err != nil {
+		return err
+	}
+	for _, p := range stored {
+		switch i := slices.IndexFunc(current, func(now idle.Pool) bool { return now.Meter == p.Meter && now.Currency == p.Currency }); {
+		case i < 0 || p.Idle > current[i].Idle:
+			c.reportf("idle cost of %s in %s: %d micros were divided, but less is recorded", p.Meter, p.Currency, p.Idle)
+		case p.Measured.Cmp(current[i].Measured) > 0:
+			c.reportf("idle cost of %s: divided by a measured usage of %s, but less is recorded", p.Meter, charge.FormatQuantity(p.Measured))
+		case complete && p.Billed.Cmp(current[i].Billed) != 0:
+			c.reportf("idle cost of %s: divided by a billed quantity of %s, but the charges have %s",
+				p.Meter, charge.FormatQuantity(p.Billed), charge.FormatQuantity(current[i].Billed))
+		}
+	}
+	return nil
+}

@@ -1,0 +1,63 @@
+package main
+
+// pricingMutants covers billing by request and the sharing of idle cost.
+func pricingMutants() []mutant {
+	const sqlDir, run, statements = "internal/clients/postgres/sql", "internal/jobs/chargerun", "internal/billing/statements"
+	return []mutant{
+		{
+			name: "an allocation without a recorded request is free",
+			file: sqlDir + "/usage.sql",
+			old:  "coalesce(cpu.requested, cpu.used)",
+			new:  "coalesce(cpu.requested, 0)",
+			pkg:  run,
+			run:  "TestBasis",
+		},
+		{
+			name: "a CPU request counts for the whole hour instead of the run time",
+			file: sqlDir + "/usage.sql",
+			old:  "cpu_core_request_avg * (whole * weight)",
+			new:  "cpu_core_request_avg * (3600 * weight)",
+			pkg:  run,
+			run:  "TestAgreesWithReference",
+		},
+		{
+			name: "a request that was not recorded counts as a late change",
+			file: sqlDir + "/count_late_changes.sql",
+			old:  "coalesce(a.cpu_core_request_avg, s.cpu_core_request_avg)",
+			new:  "a.cpu_core_request_avg",
+			pkg:  "internal/clients/postgres",
+			run:  "TestLateChangesOfRequests",
+		},
+		{
+			name: "idle shares exceed the idle cost if more is billed than measured",
+			file: "internal/finops/idle/share.go",
+			old:  "p.Billed.Cmp(total) > 0",
+			new:  "total.Sign() == 0",
+			pkg:  "internal/finops/idle",
+		},
+		{
+			name: "hours after the cut-off get an idle share",
+			file: sqlDir + "/idle_quantities.sql",
+			old:  "c.window_start <= cutoff.last_hour",
+			new:  "cutoff.last_hour IS NOT NULL",
+			pkg:  statements,
+			run:  "TestIdleCountsOnlyBilledHours",
+		},
+		{
+			name: "the idle cost of a monitoring outage is collected",
+			file: sqlDir + "/add_idle_hours.sql",
+			old:  " AND doubt IS NULL",
+			new:  "",
+			pkg:  "internal/jobs/allocation",
+			run:  "TestNoIdleCostOfDoubtfulHours",
+		},
+		{
+			name: "tenants see the cluster's idle cost",
+			file: "internal/billing/explain/explain.go",
+			old:  "p := s.Pool; scope.All()",
+			new:  "p := s.Pool; scope.Contains(\"a\")",
+			pkg:  "internal/cli/finops",
+			run:  "TestIdleSharesInEveryReport",
+		},
+	}
+}
