@@ -19,6 +19,7 @@ The cluster is still running. In another terminal:
 
   kubectl get finops -A
   kubectl finops bill --database
+  kubectl finops ui --database   # prints the URL of a web page with the bill
   harness next-hour     # advance to the next full hour and run every CostJob
   harness time +30m     # only advance the simulated time
   psql "$DSN" -c 'SELECT window_start, charge_source, amount_micros FROM subscription_charges ORDER BY 1'

@@ -9,6 +9,7 @@ func commands(o *options) []*cobra.Command {
 		// Reports.
 		newBillCommand(o),
 		newDiffCommand(o),
+		newUICommand(o),
 
 		// Prices.
 		newExplainCommand(o),

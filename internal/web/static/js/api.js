@@ -1,0 +1,114 @@
+// Requests reports from kubectl finops ui. URLs are relative, so they carry its token.
+
+import { capitalized } from './names.js';
+import { MONTH } from './periods.js';
+
+const PREFIX = 'apis/billing.finops.stakater.com/v1alpha1';
+const CACHE_SIZE = 12;
+const CACHE_MILLISECONDS = 60_000;
+
+/** The billing clock, and the namespaces of -n or null for all. */
+export const context = { now: '', namespaces: /** @type {string[] | null} */ (null) };
+
+/** @type {Map<string, {expires: number, body: any}>} */
+const cache = new Map();
+let requests = new AbortController();
+
+export class ReportError extends Error {
+  /** @param {string} message @param {number} [status] The HTTP status, if there was a response. */
+  constructor(message, status) {
+    super(message);
+    this.status = status;
+  }
+}
+
+/** Empties the cache and reads the context again. */
+export async function refresh() {
+  cache.clear();
+  Object.assign(context, await request('context', (response) => response.json()));
+}
+
+/** Cancels the reports in progress, and with them their queries. Downloads continue. */
+export function cancelReports() {
+  requests.abort();
+  requests = new AbortController();
+}
+
+/** @param {string} resource @param {Query} query */
+function url(resource, { namespace, ...query }) {
+  let path = PREFIX;
+  if (!context.namespaces) {
+    query.namespace = namespace;
+  } else if (namespace) {
+    // On the cluster-wide path, the filter would need access to all namespaces.
+    if (!context.namespaces.includes(namespace)) throw new ReportError(`The namespace ${namespace} is not selected. Add it to -n.`);
+    path += `/namespaces/${namespace}`;
+  }
+  return `${path}/${resource}?${new URLSearchParams(Object.entries(query).flatMap(([name, value]) => (value ? [[name, value]] : [])))}`;
+}
+
+/** @template T @param {string} address @param {(response: Response) => Promise<T>} read @param {AbortSignal} [signal] */
+async function request(address, read, signal) {
+  const response = await fetch(address, { signal }).catch(() => {
+    throw new ReportError('kubectl finops ui is not running. Start it again and open the new URL.');
+  });
+  if (!response.ok) {
+    const isStatus = response.headers.get('Content-Type') === 'application/json';
+    const message = isStatus ? (await response.json()).message : await response.text();
+    throw new ReportError(capitalized(message), response.status);
+  }
+  return read(response).catch(() => {
+    throw new ReportError('The report was cut off. If it exceeds the time limit of the billing API, select less or use --database.');
+  });
+}
+
+/** @param {string} resource @param {Query} query */
+async function report(resource, query) {
+  const address = url(resource, query);
+  const cached = cache.get(address);
+  if (cached && cached.expires > Date.now()) return cached.body;
+  const body = await request(address, (response) => (resource === 'exports' ? response.text() : response.json()), requests.signal);
+  cache.set(address, { expires: Date.now() + CACHE_MILLISECONDS, body });
+  if (cache.size > CACHE_SIZE) cache.delete([...cache.keys()][0]);
+  return body;
+}
+
+/** @param {string} period */
+export const isCurrentMonth = (period) => period === context.now.slice(0, MONTH);
+
+/**
+ * Adds the forecast in the current month. The API refuses it if its own clock is in another
+ * month, which must not hide the bill.
+ * @param {Query} query
+ */
+async function withForecast(query) {
+  if (!isCurrentMonth(query.period ?? '') || query.by?.split(',').includes('day')) return report('bills', query);
+  return report('bills', { ...query, forecast: 'true' }).catch((error) => {
+    if (error.status !== 400) throw error;
+    return report('bills', query);
+  });
+}
+
+/** @type {(query: Query) => Promise<Bill>} */
+export const getBill = (query) => report('bills', query);
+
+/** @type {(query: Query) => Promise<Bill>} */
+export const getForecastBill = withForecast;
+
+/** @type {(query: Query) => Promise<Groups>} */
+export const getGroups = withForecast;
+
+/** @type {(query: Query) => Promise<Diff>} */
+export const getDiff = (query) => report('bills', query);
+
+/** @type {(query: Query) => Promise<Explanation>} */
+export const getExplanation = (query) => report('explanations', query);
+
+/** @type {(query: Query) => Promise<StatementList>} */
+export const getStatements = (query) => report('statements', query);
+
+/** @type {(query: Query) => Promise<string>} */
+export const getExportText = (query) => report('exports', query);
+
+/** Reads a whole export, so that a truncated one is never saved. @param {Query} query */
+export const getExportFile = (query) => request(url('exports', query), (response) => response.blob());

@@ -1,0 +1,59 @@
+// The page's state is the URL fragment, such as #view=groups&period=2027-01&by=meter&where.tenant=acme.
+
+import { context } from './api.js';
+import { DAY, MONTH } from './periods.js';
+
+const WHERE = 'where.';
+
+/** @returns {Query} */
+const current = () => Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
+
+/** @param {Query} state */
+const encode = (state) => `#${new URLSearchParams(Object.entries(state).flatMap(([k, v]) => (v === undefined ? [] : [[k, v]])))}`;
+
+/** @param {string} name */
+export const param = (name) => current()[name];
+
+/** Returns the selected month, day or hour. */
+export const period = () => param('period') ?? context.now.slice(0, MONTH);
+
+export const month = () => period().slice(0, MONTH);
+
+/** Returns the values to which grouping keys are restricted. @returns {Keys} */
+export const filters = () =>
+  Object.fromEntries(Object.entries(current()).flatMap(([k, v]) => (k.startsWith(WHERE) ? [[k.slice(WHERE.length), v ?? '']] : [])));
+
+/** Returns the parameters that set filters, or remove those that are undefined. @param {Query} keys */
+export const where = (keys) => Object.fromEntries(Object.entries(keys).map(([key, value]) => [WHERE + key, value]));
+
+/** Links to a view, by default for the selected month. @param {string} view @param {Query} [state] */
+export const link = (view, state) => encode({ view, period: month(), currency: param('currency'), ...state });
+
+/** Links to this view with other parameters, on its first page. @param {Query} changes */
+export const amended = (changes) => encode({ ...current(), page: undefined, ...changes });
+
+/** Changes parameters and redraws the view. @param {Query} changes */
+export function go(changes) {
+  location.hash = amended(changes);
+}
+
+/** Records parameters without a redraw or a history entry. @param {Query} changes */
+export function remember(changes) {
+  try {
+    history.replaceState(null, '', encode({ ...current(), ...changes }));
+  } catch {
+    // Browsers limit the rate of calls. The next one records the state.
+  }
+}
+
+/**
+ * Links to what makes up a figure: the charges of its Subscription, or else its Subscriptions.
+ * @param {Keys} keys The figure's group.
+ * @param {string} within The figure's period.
+ * @param {Query} [scope] The figure's subtree and namespace.
+ */
+export function explanationLink({ day, ...keys }, within, scope) {
+  const period = day && within.length < DAY ? day : within;
+  if (keys.subscription) return link('explain', { period, subscription: keys.subscription, meter: keys.meter || undefined });
+  return link('groups', { period, by: 'subscription', ...scope, ...where(keys) });
+}

@@ -1,0 +1,69 @@
+// The month compared with the one before.
+
+import { getDiff, isCurrentMonth } from '../api.js';
+import { csvFile, keyFields } from '../csv.js';
+import { h } from '../dom.js';
+import { figure, trend } from '../figures.js';
+import { filterChips, keyPicker, labelPrompt, matching, requestedKeys, selectedKey } from '../grouping.js';
+import { explanationLink, filters, link, month, where } from '../location.js';
+import { sum } from '../money.js';
+import { keyName, valueName } from '../names.js';
+import { addMonths, periodName } from '../periods.js';
+import { table } from '../table.js';
+import { card, deferred, download, noCharges, notice, row } from '../widgets.js';
+
+/** @returns {View} */
+export function changeView() {
+  const [before, after] = [addMonths(month(), -1), month()];
+  return {
+    title: 'Change',
+    subtitle: `${periodName(after)} against ${periodName(before)}`,
+    controls: keyPicker(['tenant', 'namespace', 'subscription', 'offering', 'meter']),
+    body: [
+      isCurrentMonth(after) && notice(`${periodName(after)} is not over. Its charges so far are compared with all of ${periodName(before)}.`),
+      labelPrompt() || deferred(() => changes(before, after)),
+    ],
+  };
+}
+
+/** Links to a change by Subscription, then by meter, and finally to the charges. @param {Keys} keys @param {string} period */
+function detailLink(keys, period) {
+  const by = ['subscription', 'meter'].find((key) => !(key in keys));
+  return by ? link('change', { by, ...where(keys) }) : explanationLink(keys, period);
+}
+
+/** @param {string} before @param {string} after */
+async function changes(before, after) {
+  const [key, keys] = [selectedKey(), requestedKeys()];
+  const diff = await getDiff({ period: after, compare: before, by: keys.join(',') });
+  const items = matching(diff.items);
+  const total = (/** @type {keyof Change} */ field) => sum(items.map((item) => item[field]));
+  const name = (/** @type {{keys: Keys}} */ item) => valueName(key, item.keys[key], diff.names);
+  const chips = filterChips(diff.names);
+
+  /** @param {'before' | 'after'} field @param {string} period @returns {import('../table.js').Column<Diff['items'][number]>} */
+  const side = (field, period) => ({
+    title: periodName(period), kind: field === 'before' ? 'number wide' : 'number', sums: (i) => i[field],
+    cell: (i) => figure(i[field], explanationLink(i.keys, period)), total: figure(total(field), explanationLink(filters(), period)),
+  });
+  return [
+    chips.length > 0 && row(chips),
+    card(!items.length ? noCharges(after) : table({
+      rows: items,
+      sort: '-Change',
+      tools: download('Download CSV', async () => [
+        `change-${after}-by-${key}.csv`, csvFile(items, keyFields(keys), { before: (i) => i.before, after: (i) => i.after, delta: (i) => i.delta }),
+      ]),
+      columns: [
+        { title: keyName(key), text: name, cell: (i) => h('a', { href: detailLink(i.keys, after) }, name(i)), total: 'Total' },
+        side('before', before),
+        side('after', after),
+        {
+          title: 'Change', kind: 'number', sums: (i) => i.delta,
+          cell: (i) => figure(i.delta, detailLink(i.keys, after), { signed: true }), total: figure(total('delta'), undefined, { signed: true }),
+        },
+        { title: 'Percent', kind: 'number wide', cell: (i) => trend(i.delta, i.before), total: trend(total('delta'), total('before')) },
+      ],
+    })),
+  ];
+}

@@ -1,0 +1,133 @@
+// The charges of one Subscription: a month by day, a day by hour, or an hour's computation.
+
+import { getExplanation, getExportText, getGroups } from '../api.js';
+import { stackedChart } from '../chart.js';
+import { parseCSV } from '../csv.js';
+import { h } from '../dom.js';
+import { figure, provisionalNote, tile, tiles } from '../figures.js';
+import { amended, link, param, period } from '../location.js';
+import { currencies, minus, parse, sum } from '../money.js';
+import { METERS, capitalized, meterName } from '../names.js';
+import { DAY, HOUR, MONTH, periodName, startsMonth } from '../periods.js';
+import { table } from '../table.js';
+import { card, cardTitle, deferred, empty, facts, notice, select } from '../widgets.js';
+import { FORECAST_METHOD } from './budgets.js';
+import { computation, idleShares } from './computation.js';
+
+const MAX_NOTICES = 5;
+
+/** @returns {View} */
+export function explainView() {
+  const [within, meter] = [period(), param('meter') ?? ''];
+  const outer = [MONTH, DAY].filter((length) => length < within.length).map((length) => within.slice(0, length));
+  return {
+    title: 'Explanation',
+    subtitle: periodName(within),
+    controls: [
+      outer.map((p) => h('a', { href: amended({ period: p }) }, `‹ ${periodName(p)}`)),
+      select('Meter', 'meter', meter, [['', 'All'], ...[...METERS].map(([value, { name }]) => [value, name])]),
+    ],
+    body: deferred(() => explanation(param('subscription'), within, meter)),
+  };
+}
+
+/** @param {string | undefined} subscription @param {string} period @param {string} meter */
+async function explanation(subscription, period, meter) {
+  const report = await getExplanation({ subscription, period, meter });
+  // An explanation has only charges. The bill adds the adjustments and the forecast.
+  const bill = await getGroups({ subscription: report.uid, period, by: 'subscription,meter' });
+  const own = bill.items.filter(({ keys }) => keys.subscription === report.uid && (!meter || keys.meter === meter));
+  const billed = sum(own.map((g) => g.total));
+  // Adjustments that cancel out leave no difference, so a statement's line asks for them.
+  const isAdjusted = startsMonth(period) && (currencies(minus(billed, report.total)).length > 0 || !!param('adjustments'));
+  const hasForecast = !!bill.forecast && own.length > 0;
+  return [
+    h('div', { class: 'lead' },
+      card(
+        h('div', {}, h('h2', {}, `${report.namespace}/${report.name}`), h('small', {}, report.uid)),
+        facts({
+          Activated: report.activatedAt && periodName(report.activatedAt),
+          Deactivated: report.deactivatedAt && periodName(report.deactivatedAt),
+        })),
+      tiles(
+        tile(meter ? `${meterName(meter)} charges` : 'Charges', figure(report.total), provisionalNote(report.provisional)),
+        isAdjusted && tile('On the bill', figure(billed), 'Including adjustments'),
+        hasForecast && tile('Forecast', figure(sum(own.map((g) => g.forecast))), 'For the whole month'))),
+    notices(report),
+    isAdjusted && adjustments(report, period.slice(0, MONTH)),
+    !!report.idleShares?.length && idleShares(report.idleShares),
+    charges(report, period, meter),
+    hasForecast && forecast(own),
+  ];
+}
+
+/** @param {Explanation} report */
+function notices(report) {
+  const all = [
+    ...report.unmatchedSources.map((source) => `The usage source ${source} matched no workload.`),
+    ...report.incompleteHours.map((hours) => `${periodName(hours.from)} until ${periodName(hours.to)}: ${hours.message}.`),
+  ];
+  if (all.length <= MAX_NOTICES) return all.map((text) => notice(text));
+  return h('details', { class: 'notice' }, h('summary', {}, `${all.length} warnings about missing usage`), all.map((text) => h('p', {}, text)));
+}
+
+/** Lists adjustments from the FOCUS export, which is the only report that has their reasons. @param {Explanation} report @param {string} month */
+const adjustments = (report, month) =>
+  card(cardTitle(`Adjustments billed in ${periodName(month)}`), deferred(async () => {
+    const text = await getExportText({ period: month, namespace: report.namespace, granularity: 'month' });
+    const rows = parseCSV(text).filter((r) => r.ResourceId === report.uid && r.ChargeFrequency === 'One-Time' && r.ChargeDescription !== 'rounding');
+    if (!rows.length) return h('p', { class: 'muted' }, 'None. If the charges differ from the bill, a charge run has just updated them: refresh the page.');
+    return table({
+      rows,
+      plain: true,
+      columns: [
+        { title: 'Reason', cell: (r) => capitalized(r.ChargeDescription) },
+        { title: 'Concerns', kind: 'wide', cell: (r) => periodName(r.ChargePeriodStart.slice(0, MONTH)) },
+        { title: 'Amount', kind: 'number', cell: (r) => figure({ [r.BillingCurrency]: String(parse(r.BilledCost)) }, undefined, { signed: true }) },
+      ],
+    });
+  }));
+
+/** @param {Explanation} report @param {string} period @param {string} selected The meter, or "" for all. */
+function charges(report, period, selected) {
+  if (!report.charges.length) return card(empty(`No charges for ${periodName(period)}`, 'Select another period or meter.'));
+  if (period.length === HOUR) return report.charges.map(computation);
+
+  const [unit, length] = period.length === MONTH ? ['Day', DAY] : ['Hour', HOUR];
+  const points = report.charges.map((c) => ({ time: c.hour.slice(0, length), value: c.meter, sums: c.amount }));
+  const meters = [...new Set([...METERS.keys(), ...Object.keys(report.meters)])].filter((meter) => meter in report.meters);
+  const explain = (/** @type {string} */ time, meter = selected) => link('explain', { subscription: report.uid, period: time, meter: meter || undefined });
+  /** @param {string} title @param {Sums} total @param {string} [meter] @returns {import('../table.js').Column<[string, typeof points]>} */
+  const column = (title, total, meter) => ({
+    title, kind: meter ? 'number wide' : 'number', total: figure(total, undefined, { unrounded: true }),
+    cell: ([time, all]) => figure(sum(all.filter((p) => !meter || p.value === meter).map((p) => p.sums)), explain(time, meter), { unrounded: true }),
+  });
+  return card(
+    cardTitle(`Charges per ${unit.toLowerCase()}`),
+    points.some((p) => currencies(p.sums).length) && stackedChart(points, period, 'meter', explain),
+    table({
+      rows: [...Map.groupBy(points, (p) => p.time)].sort(([a], [b]) => (a < b ? -1 : 1)),
+      plain: true,
+      columns: [
+        { title: unit, cell: ([time]) => h('a', { href: explain(time) }, periodName(time)), total: 'Total' },
+        ...(meters.length > 1 ? meters : []).map((meter) => column(meterName(meter), report.meters[meter], meter)),
+        column('Total', report.total),
+      ],
+    }));
+}
+
+/** @param {Group[]} meters */
+function forecast(meters) {
+  /** @param {string} title @param {(group: Group) => Sums | undefined} get @param {string} [kind] @returns {import('../table.js').Column<Group>} */
+  const column = (title, get, kind = 'number') => ({ title, kind, cell: (g) => figure(get(g)), total: figure(sum(meters.map(get))) });
+  return card(cardTitle('Forecast'), h('p', { class: 'muted' }, FORECAST_METHOD), table({
+    rows: meters,
+    plain: true,
+    columns: [
+      { title: 'Meter', cell: (g) => meterName(g.keys.meter), total: 'Total' },
+      column('To date', (g) => g.total),
+      column('Still expected', (g) => minus(g.forecast ?? {}, g.total), 'number wide'),
+      column('Forecast', (g) => g.forecast),
+    ],
+  }));
+}

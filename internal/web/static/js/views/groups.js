@@ -1,0 +1,54 @@
+// The bill grouped by one key. With filters, it explains a figure of another view.
+
+import { getGroups } from '../api.js';
+import { csvFile, keyFields } from '../csv.js';
+import { h } from '../dom.js';
+import { figure, shareOf } from '../figures.js';
+import { filterChips, keyPicker, labelPrompt, matching, requestedKeys, selectedKey } from '../grouping.js';
+import { explanationLink, month, param, period } from '../location.js';
+import { sum } from '../money.js';
+import { keyName, valueName } from '../names.js';
+import { periodName } from '../periods.js';
+import { table } from '../table.js';
+import { card, chip, deferred, download, noCharges, row } from '../widgets.js';
+
+/** @returns {View} */
+export const groupsView = () => ({
+  title: 'Breakdown',
+  subtitle: periodName(period()),
+  controls: keyPicker(['tenant', 'namespace', 'subscription', 'offering', 'meter', 'day']),
+  body: labelPrompt() || deferred(groups),
+});
+
+async function groups() {
+  const [key, keys, within] = [selectedKey(), requestedKeys(), period()];
+  const [subtree, namespace] = [param('subtree'), param('namespace')];
+  const bill = await getGroups({ period: within, by: keys.join(','), subscription: subtree, namespace });
+  const items = matching(bill.items);
+  const total = sum(items.map((g) => g.total));
+  const share = shareOf(items.map((g) => g.total), total);
+  const explain = (/** @type {Group} */ g) => explanationLink(g.keys, within, { subtree, namespace });
+  const name = (/** @type {Group} */ g) => valueName(key, g.keys[key], bill.names);
+  const chips = [
+    ...(within === month() ? [] : [chip(periodName(within), { period: month() })]),
+    ...(subtree ? [chip(`${bill.names[subtree] ?? 'One Subscription'} and its children`, { subtree: undefined })] : []),
+    ...(namespace ? [chip(`Namespace: ${namespace}`, { namespace: undefined })] : []),
+    ...filterChips(bill.names),
+  ];
+  return [
+    chips.length > 0 && row(chips),
+    card(!items.length ? noCharges(within) : table({
+      rows: items,
+      sort: key === 'day' ? 'Day' : '-Amount',
+      tools: download('Download CSV', async () => [`bill-${within}-by-${key}.csv`, csvFile(items, keyFields(keys), { total: (g) => g.total })]),
+      columns: [
+        { title: keyName(key), text: name, cell: (g) => h('a', { href: explain(g) }, name(g)), total: 'Total' },
+        { title: 'Share', kind: 'graphic wide', cell: (g) => share(g.total) },
+        { title: 'Amount', kind: 'number', sums: (g) => g.total, cell: (g) => figure(g.total, explain(g)), total: figure(total) },
+        bill.forecast && {
+          title: 'Forecast', kind: 'number', sums: (g) => g.forecast, cell: (g) => figure(g.forecast, explain(g)), total: figure(sum(items.map((g) => g.forecast))),
+        },
+      ],
+    })),
+  ];
+}

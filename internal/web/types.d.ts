@@ -1,0 +1,168 @@
+// The responses that the page reads. See docs/reference/billing-api.md.
+
+/** Micros by currency, as integer strings, without zeros. */
+type Sums = Record<string, string>;
+
+/** Values by grouping key, such as {tenant: "acme"}. */
+type Keys = Record<string, string>;
+
+interface Summary {
+  cluster: string;
+  total: Sums;
+  provisional: Sums;
+  forecast?: Sums;
+}
+
+interface Bill extends Summary {
+  items: BillItem[];
+}
+
+interface BillItem {
+  uid: string;
+  namespace: string;
+  name: string;
+  offering: string;
+  parentUid: string | null;
+  depth: number;
+  state: string;
+  own: Sums;
+  subtree: Sums;
+  forecast?: Sums;
+  subtreeForecast?: Sums;
+  budget?: Budget | null;
+}
+
+interface Budget {
+  amountMicros: string;
+  currency: string;
+  actualMicros: string;
+  forecastMicros: string;
+  state: string;
+  otherCurrencies?: string[];
+}
+
+interface Groups extends Summary {
+  items: Group[];
+  names: Record<string, string>;
+}
+
+interface Group {
+  keys: Keys;
+  total: Sums;
+  forecast?: Sums;
+}
+
+interface Change {
+  before: Sums;
+  after: Sums;
+  delta: Sums;
+}
+
+interface Diff extends Change {
+  items: (Change & { keys: Keys })[];
+  names: Record<string, string>;
+}
+
+interface StatementList {
+  statements: Statement[];
+  lastClosed: string | null;
+}
+
+interface Statement {
+  number: string;
+  period: string;
+  closedAt: string;
+  issuer: string;
+  namespace: string;
+  namespaceUid: string | null;
+  currency: string;
+  total: string;
+  lines: StatementLine[];
+}
+
+interface StatementLine {
+  line: number;
+  name: string;
+  uid: string;
+  period: string;
+  kind: string;
+  meter: string | null;
+  adjustmentId: string | null;
+  offering: string;
+  exactMicros: string;
+  amount: string;
+}
+
+interface Explanation {
+  uid: string;
+  namespace: string;
+  name: string;
+  activatedAt: string | null;
+  deactivatedAt: string | null;
+  total: Sums;
+  provisional: Sums;
+  meters: Record<string, Sums>;
+  incompleteHours: { from: string; to: string; message: string }[];
+  unmatchedSources: string[];
+  charges: Charge[];
+  idleShares?: IdleShare[];
+}
+
+interface IdleShare {
+  meter: string;
+  quantity: string;
+  currency: string;
+  amountMicros: string;
+  cluster?: { idleMicros: string; measured: string; billed: string };
+}
+
+interface Charge {
+  hour: string;
+  meter: string;
+  quantity: string;
+  unitPriceMicros: string | null;
+  currency: string | null;
+  amount: Sums;
+  final: boolean;
+  steps: { offering: string; reproduced: boolean; fee: Fee | null; usage: Usage | null } | null;
+}
+
+interface Fee {
+  period: string;
+  alignment: string;
+  proratedSeconds: number;
+  closeOut: boolean;
+}
+
+interface Usage {
+  basis?: string;
+  margin?: { absoluteMicros: string | null; factorMilli: number | null };
+  cluster?: { measured: string; unclaimed: string; unrated: string };
+  allocationCount: number;
+  allocations: Allocation[];
+}
+
+interface Allocation {
+  workload: string | null;
+  billableSeconds: number;
+  quantity: string;
+  used?: string;
+  requested?: string;
+  rateMicros?: string;
+  unitPriceMicros: string | null;
+  currency: string | null;
+  amountMicros: string;
+}
+
+/** What an element can contain. Strings become text nodes, and empty values are skipped. */
+type Content = Node | string | false | null | undefined | Content[];
+
+/** Query or URL parameters. Those that are undefined are left out. */
+type Query = Record<string, string | undefined>;
+
+interface View {
+  title: string;
+  subtitle?: string;
+  controls?: Content;
+  body: Content;
+}

@@ -1,0 +1,87 @@
+// Package web serves the page of "kubectl finops ui" and guards the reports behind it.
+//
+// The page in static is plain JavaScript without a build step. Its type check, its tests
+// and the script that updates static/vendor are in test/ui.
+package web
+
+import (
+	"crypto/rand"
+	"crypto/subtle"
+	"embed"
+	"encoding/json"
+	"io/fs"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+)
+
+//go:embed static
+var static embed.FS
+
+// headers are set on every response. Trusted Types make the browser refuse to parse a
+// string as markup, and the referrer policy keeps the token out of other servers' logs.
+var headers = map[string]string{
+	"Content-Security-Policy":      "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'",
+	"Cache-Control":                "no-store",
+	"Cross-Origin-Resource-Policy": "same-origin",
+	"Referrer-Policy":              "no-referrer",
+	"X-Content-Type-Options":       "nosniff",
+}
+
+// Options configure a Handler.
+type Options struct {
+	Reports    http.Handler     // Serves the billing API under /apis/, with the user's access.
+	Namespaces []string         // The scope of Reports, or nil for the whole cluster.
+	Now        func() time.Time // Selects the current month.
+}
+
+// A Handler serves the page and the reports under a random path, the token. A cookie
+// would not do: browsers send it to every port of a host.
+type Handler struct {
+	token  string
+	routes http.Handler
+}
+
+// NewHandler returns a Handler with a new token.
+func NewHandler(o Options) *Handler {
+	token := rand.Text()
+	files, _ := fs.Sub(static, "static") // The name is valid.
+	mux := http.NewServeMux()
+	handle := func(path string, h http.Handler) { mux.Handle("/"+token+path, http.StripPrefix("/"+token, h)) }
+	handle("/", http.FileServerFS(files))
+	handle("/apis/", o.Reports)
+	handle("/context", http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		_ = json.NewEncoder(w).Encode(map[string]any{"now": o.Now().UTC(), "namespaces": o.Namespaces}) //nolint:errchkjson // It fails only if the browser is gone.
+	}))
+	return &Handler{token: token, routes: mux}
+}
+
+// Path returns the path of the page, which contains the token.
+func (h *Handler) Path() string { return "/" + h.token + "/" }
+
+func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	for name, value := range headers {
+		w.Header().Set(name, value)
+	}
+	token, _, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, "/"), "/")
+	switch {
+	case !isLoopback(r.Host):
+		http.Error(w, "This page is served only as 127.0.0.1 or localhost.", http.StatusForbidden)
+	case subtle.ConstantTimeCompare([]byte(token), []byte(h.token)) != 1:
+		http.Error(w, "Open the URL that kubectl finops ui printed. It changes with every start.", http.StatusForbidden)
+	case r.Method != http.MethodGet:
+		w.Header().Set("Allow", http.MethodGet)
+		http.Error(w, "This page is read-only: use GET.", http.StatusMethodNotAllowed)
+	default:
+		h.routes.ServeHTTP(w, r)
+	}
+}
+
+// isLoopback rejects other names that resolve to this machine (DNS rebinding). It accepts
+// any port, so that the page works through a tunnel.
+func isLoopback(host string) bool {
+	name := (&url.URL{Host: host}).Hostname()
+	return name == "127.0.0.1" || name == "localhost"
+}
