@@ -108,10 +108,11 @@ verify: generate ## Check that generated files and Go module files are up to dat
 	@for m in $(MODULES); do (cd $$m && go mod tidy -diff && go mod verify >/dev/null); done
 
 .PHONY: lint
-lint: ## Run the linters, including the import rules.
+lint: ## Run the linters, including the import rules and the web page's type check (needs Node.js).
 	@go build -C cluster/tools/lint -ldflags="-s -w" -o $(CURDIR)/$(LINTER) github.com/golangci/golangci-lint/v2/cmd/golangci-lint
 	@for m in $(MODULES); do (cd $$m && $(CURDIR)/$(LINTER) run --allow-parallel-runners --config $(CURDIR)/.golangci.yml ./...); done
 	@$(LINTER) fmt --diff cluster/tools/cmd # Type-checking kubebox would compile Kubernetes.
+	@cd test/ui/_browser && { npm ls >/dev/null 2>&1 || npm ci; } && npm run --silent lint
 
 .PHONY: test
 test: harness ## Run the unit, API server, PostgreSQL and kuttl tests; as root also on a real node.

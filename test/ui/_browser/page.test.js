@@ -1,0 +1,287 @@
+// The expected figures are the plugin's own output for the same database.
+
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import { Plugin, download, follow, loaded, navigate, open, read, show, stopAll, tiles, variable } from './harness.js';
+
+const VIEWS = {
+  overview: 'view=overview',
+  tenants: 'view=overview&period=2027-01&stack=tenant',
+  tree: 'view=tree&expand=all',
+  groups: 'view=groups&by=subscription&where.tenant=payments',
+  change: 'view=change&period=2027-01',
+  budgets: 'view=budgets',
+  statements: 'view=statements',
+  statement: 'view=statement&period=2027-01&number=default-000038',
+  explain: 'view=explain&subscription=payments/payments-platform',
+  downloads: 'view=downloads',
+};
+
+const markup = variable('MARKUP');
+const [tenants, large, unusual] = ['TENANTS_DSN', 'LARGE_DSN', 'UNUSUAL_DSN'].map((name) => new Plugin(variable(name)));
+const [tenantsUI, largeUI, unusualUI] = await prepare().catch(async (error) => {
+  await stopAll();
+  throw error;
+});
+after(stopAll);
+
+async function prepare() {
+  // The invented tenants lack the rows of the hours without cost.
+  await tenants.bytes('close --period 2026-12 --allow ChargesNotFinal --issuer', 'Platform Engineering');
+  await tenants.bytes('adjust --id outage-0114 --subscription payments/payments-platform --period 2027-01 --kind credit --amount=-250 --currency EUR --reason',
+    'Ingress outage on 14 January');
+  await tenants.bytes('close --period 2027-01 --allow ChargesNotFinal');
+  await unusual.bytes('adjust --id markup --subscription odd/markup --period 2027-01 --kind credit --amount=-2.01 --currency EUR --reason', markup);
+  await unusual.bytes('close --period 2027-01 --allow HoursMissing,ChargesNotFinal,MixedCurrencies --issuer', markup);
+  return Promise.all([tenants, large, unusual].map(async (plugin) => (await plugin.serve()).url));
+}
+
+/** Selects columns, counting from the end if negative, and sorts the rows. @param {string[][]} rows @param {...number} indexes */
+const columns = (rows, ...indexes) => rows.map((row) => indexes.map((i) => row.at(i))).sort();
+
+/** Returns the cell of the TOTAL row. @param {string[][]} rows */
+const total = (rows, index = -1) => rows.at(-1)?.at(index);
+
+test('figures equal those of the plugin', async (t) => {
+  const page = await open(t, tenantsUI);
+  const january = await tenants.table('bill --period 2027-01');
+  const forecast = await tenants.table('bill --by tenant --forecast');
+  const { 'Month to date': toDate, Forecast, 'January 2027': before } = await tiles(page);
+  assert.deepEqual([toDate, Forecast, before], [total(forecast, -2), total(forecast), total(january)]);
+
+  await show(page, 'view=groups&by=tenant');
+  assert.deepEqual(columns(await read(page), 0, 2, 3), columns(forecast, 0, 1, 2));
+
+  await show(page, 'view=tree&period=2027-01&expand=all');
+  const tree = await read(page);
+  assert.deepEqual(columns(tree.slice(0, -1), 0, 1, 3, 4), columns(january.slice(0, -1), 0, 1, 3, 4));
+  assert.equal(total(tree), total(january));
+
+  for (const by of ['day', 'label:cost-center']) {
+    await show(page, `view=groups&period=2027-01&by=${by}`);
+    assert.deepEqual(columns(await read(page), 0, 2), columns(await tenants.table(`bill --period 2027-01 --by ${by}`), 0, 1));
+  }
+
+  await show(page, 'view=change&period=2027-01&by=namespace');
+  assert.deepEqual(columns(await read(page), 0, 1, 2, 3), columns(await tenants.table('diff 2026-12 2027-01 --by namespace'), 0, 1, 2, 3));
+
+  await show(page, 'view=statements');
+  assert.deepEqual(columns(await read(page, 'tbody tr'), 0, 1, -1), columns(await tenants.table('statements --period 2027-01'), 0, 2, -1));
+
+  await show(page, 'view=explain&period=2027-01&subscription=search/search-postgres');
+  const [days, expected] = [await read(page), await tenants.table('explain search/search-postgres 2027-01')];
+  assert.deepEqual(days.map((row) => row.slice(1).sort()), expected.map((row) => row.slice(1).sort()));
+});
+
+test('budgets show the figures and states of the plugin', async (t) => {
+  const page = await open(t, `${tenantsUI}#view=budgets`);
+  /** @type {Bill} */
+  const { items } = JSON.parse(String(await tenants.bytes('bill --forecast -o json')));
+  /** @type {Record<string, string>} */
+  const states = { ActualExceeded: 'Exceeded', ForecastExceeded: 'At risk', WithinBudget: 'On track' };
+  const euros = (/** @type {string} */ micros) => `${(Math.round(Number(micros) / 1e4) / 100).toFixed(2)} EUR`;
+  const expected = items.flatMap(({ namespace, name, budget: b }) =>
+    (b ? [[`${namespace}/${name}`, states[b.state], euros(b.actualMicros), euros(b.forecastMicros), euros(b.amountMicros)]] : []));
+  const rows = await read(page);
+  assert.deepEqual(columns(rows, 0, 1, 3, 4, 5), expected.sort());
+  assert.deepEqual([...new Set(rows.map((row) => row[1]))], Object.values(states));
+
+  // The staging Subscription of this family is in another namespace, and does not count.
+  await follow(page, 'tr:has-text("payments-platform") a.figure');
+  assert.deepEqual((await read(page)).at(-1)?.slice(2), rows.find(([name]) => name === 'payments/payments-platform')?.slice(3, 5));
+});
+
+test('a click on a figure leads to the parts that add up to it', async (t) => {
+  const page = await open(t, `${unusualUI}#period=2027-01`);
+  const [[, , tenant]] = await read(page, 'tr:has(a:text-is("acme"))');
+  await follow(page, 'tr:has(a:text-is("acme")) a.figure');
+  assert.equal(total(await read(page)), tenant);
+  const [[, , subscription]] = await read(page, 'tr:has-text("acme-web")');
+  await follow(page, 'tr:has-text("acme-web") a.figure');
+  assert.equal((await tiles(page)).Charges, subscription);
+  await follow(page, 'a:text-is("15 Jan 2027")');
+  await follow(page, 'tr:has-text("10:00") a[href*=cpuHour]');
+  const workloads = await unusual.table('explain acme/acme-web 2027-01-15T10 cpuHour');
+  assert.deepEqual(columns(await read(page), 0, 2, 3, 4, 5), columns(workloads, 0, 2, 5, 3, 4));
+  assert.match(await page.innerText('main'), /Rate × 1\.150/);
+
+  await show(page, 'period=2027-01');
+  const position = await page.evaluate(() => {
+    const [chart] = Object.values(Chart.instances);
+    const bar = /** @type {import('chart.js').BarElement} */ (chart.getDatasetMeta(chart.data.datasets.findIndex((d) => d.label === 'Fee')).data[20]);
+    return /** @type {{x: number, y: number}} */ (bar.getCenterPoint());
+  });
+  await navigate(page, () => page.click('canvas', { position }));
+  assert.equal(total(await read(page)), (await unusual.table('bill --period 2027-01-21 --by meter')).find(([meter]) => meter === 'subscription')?.[1]);
+});
+
+test('downloads equal the files of the plugin', async (t) => {
+  const page = await open(t, `${unusualUI}#view=downloads&period=2027-01`);
+  assert.equal(String(await download(page, 'Download CSV')), String(await unusual.bytes('bill --period 2027-01 -o csv')));
+  assert.deepEqual(await download(page, 'Download FOCUS Parquet'), await unusual.bytes('export --period 2027-01 --format parquet'));
+  await navigate(page, () => page.getByLabel('Version').selectOption('1.4'));
+  assert.deepEqual(await download(page, 'Download FOCUS CSV'), await unusual.bytes('export --period 2027-01 --focus-version 1.4'));
+  await show(page, 'view=groups&period=2027-01&by=label:team');
+  assert.equal(String(await download(page, 'Download CSV')), String(await unusual.bytes('bill --period 2027-01 --by label:team -o csv')));
+  await show(page, 'view=change&by=tenant');
+  assert.equal(String(await download(page, 'Download CSV')), String(await unusual.bytes('diff 2027-01 2027-02 --by tenant -o csv')));
+});
+
+test('markup stays text, and amounts stay exact', async (t) => {
+  const page = await open(t, `${unusualUI}#period=2027-01&stack=tenant`);
+  const isText = async (/** @type {string} */ selector) => {
+    assert.ok((await page.locator(selector).allTextContents()).some((text) => text.includes(markup)), selector);
+    assert.equal(await page.locator('main img, main b').count(), 0);
+  };
+  await isText('.legend li');
+  await show(page, 'view=groups&period=2027-01&by=label:team');
+  await isText('td');
+  await follow(page, 'tr:has-text("<img") a');
+  await isText('.chip');
+  const amounts = '1.2346 CLF, -1.01 EUR, 9007199254.74 IDR, 1.001 IQD, 301 JPY, 1.235 KWD, 0.0004 USD';
+  assert.deepEqual([total(await read(page)), total(await unusual.table('bill --period 2027-01 -n odd'))], [amounts, amounts]);
+
+  await show(page, 'view=statements');
+  await follow(page, 'tr:has-text("odd"):has-text("EUR") a');
+  await isText('.paper strong');
+  const lines = await unusual.table(`statements ${new URLSearchParams(page.url()).get('number')}`);
+  assert.deepEqual((await read(page)).map((row) => row.at(-1)), lines.map((row) => `${row.at(-1)} EUR`));
+  await follow(page, 'tr:has-text("Credit markup") a');
+  await isText('td');
+  assert.equal((await read(page))[0][2], '-2.01 EUR');
+  assert.equal((await tiles(page))['On the bill'], amounts);
+});
+
+test('the keyboard operates the tree, and the URL keeps its state', async (t) => {
+  const page = await open(t, tenantsUI);
+  const press = async (/** @type {string} */ keys) => {
+    for (const key of keys.split(' ')) await page.keyboard.press(key);
+  };
+  const focused = () => page.evaluate(() => document.activeElement?.ariaLabel ?? document.activeElement?.textContent);
+  const tabTo = async (/** @type {string} */ name) => {
+    for (let i = 0; (await focused()) !== name; i++) {
+      assert.ok(i < 30, `Tab does not reach ${name}`);
+      await press('Tab');
+    }
+  };
+  const names = async () => (await read(page, 'tbody tr')).map(([name]) => name);
+  await tabTo('Subscriptions');
+  await navigate(page, () => press('Enter'));
+  assert.equal((await names()).length, 20);
+  await tabTo('Children of payments-platform');
+  await press('Enter');
+  assert.equal((await names()).length, 23);
+  await press('ArrowLeft');
+  assert.equal((await names()).length, 20);
+  await press('ArrowRight ArrowDown');
+  assert.equal(await focused(), 'payments-training');
+
+  const expanded = await names();
+  await navigate(page, () => press('Enter'));
+  assert.equal(await focused(), 'Explanation');
+  await navigate(page, () => page.goBack());
+  assert.deepEqual(await names(), expanded);
+  await press('/ p a y m Space b a c k');
+  await page.reload();
+  await loaded(page);
+  assert.deepEqual(await names(), ['payments/payments-platform', 'payments/payments-postgres', 'payments/payments-backup']);
+});
+
+test('the page has loading, empty and error states', async (t) => {
+  const server = await tenants.serve();
+  const page = await open(t, `${server.url}#period=2026-06`, /Failed to load resource/);
+  assert.match(await page.innerText('main'), /No charges for June 2026/);
+
+  /** @type {Promise<import('playwright-core').Route>} */
+  const held = new Promise((resolve) => page.route('**/bills?*', resolve, { times: 1 }));
+  await page.evaluate(() => (location.hash = 'view=tree'));
+  assert.equal(await page.getByRole('status').innerText(), 'Loading…');
+  await (await held).abort();
+  await page.getByRole('button', { name: 'Try again' }).click();
+  await loaded(page);
+  assert.equal((await read(page, 'tbody tr')).length, 20);
+
+  for (const [state, message] of Object.entries({
+    'view=explain&subscription=no/such': /not found/, 'view=groups&by=color': /invalid key "color"/, 'period=2027-13': /2027-13.* is invalid/, 'view=x': /does not exist/,
+  })) {
+    await show(page, state);
+    assert.match(await page.getByRole('alert').innerText(), message);
+  }
+  await show(page, 'view=downloads');
+  await server.stop();
+  await page.getByRole('button', { name: 'Download FOCUS CSV' }).click();
+  assert.match(await page.getByRole('alert').innerText(), /not running/);
+});
+
+test('-n limits the page, also through a kubeconfig', async (t) => {
+  // The other server stands in for the Kubernetes API server.
+  const { url } = await new Plugin().serve('--server', tenantsUI, '-n', 'payments');
+  const page = await open(t, `${url}#view=groups&period=2027-01`);
+  assert.equal(await page.innerText('#scope'), 'payments');
+  assert.deepEqual(columns(await read(page), 0, 2), columns(await tenants.table('bill -n payments --period 2027-01 --by subscription'), 0, 1));
+  await follow(page, 'a:text-is("payments/payments-platform")');
+  assert.match(await page.innerText('main'), /Credit: Ingress outage on 14 January/);
+  await show(page, 'view=groups&namespace=search');
+  assert.match(await page.getByRole('alert').innerText(), /search is not selected/);
+});
+
+test('10,000 Subscriptions need a bounded DOM', async (t) => {
+  const page = await open(t, `${largeUI}#stack=tenant`);
+  const isBounded = async () => assert.ok((await page.locator('*').count()) < 2000);
+  assert.equal((await tiles(page))['Month to date'], '500050.00 EUR'); // 0.01 × (1 + … + 10,000)
+  assert.equal(await page.locator('.legend li').last().locator('.muted').innerText(), '993 other tenants');
+  await isBounded();
+  for (const state of ['view=groups&by=subscription', 'view=change&by=subscription', 'view=tree&expand=all']) {
+    await show(page, state);
+    await page.getByRole('button', { name: 'Next', exact: true }).click();
+    assert.match(await page.innerText('main'), /51–100 of 10,000/);
+    await isBounded();
+  }
+  await page.getByRole('searchbox').fill('app-4321');
+  assert.deepEqual(columns(await read(page, 'tbody tr'), 0, 3), [['team-1/app-1', '0.01 EUR'], ['team-321/app-4321', '43.21 EUR']]);
+});
+
+test('every view fits a phone, in both themes', async (t) => {
+  const page = await open(t, `${tenantsUI}#view=downloads`);
+  const background = () => page.evaluate(() => getComputedStyle(document.documentElement).backgroundColor);
+  const light = await background();
+  await page.emulateMedia({ colorScheme: 'dark' });
+  assert.notEqual(await background(), light);
+  await page.getByLabel('Theme').selectOption('light');
+  assert.equal(await background(), light);
+  await page.getByLabel('Theme').selectOption('System');
+
+  await page.setViewportSize({ width: 360, height: 740 });
+  for (const state of Object.values(VIEWS)) {
+    await show(page, state);
+    const overflowing = await page.locator('html, .card, .tile').evaluateAll((all) => all.filter((e) => e.scrollWidth > e.clientWidth).length);
+    assert.deepEqual([overflowing, await page.getByRole('alert').count()], [0, 0], state);
+  }
+});
+
+test('printing shows all rows and no controls', async (t) => {
+  const page = await open(t, `${largeUI}#view=groups&by=subscription&q=app-99`);
+  await page.evaluate(() => addEventListener('beforeprint', () => (document.title = String(document.querySelectorAll('tbody tr').length))));
+  await page.pdf();
+  assert.deepEqual([await page.title(), await page.locator('tbody tr').count()], ['111', 50]);
+  await page.emulateMedia({ media: 'print' });
+  assert.equal(await page.locator('nav:visible, input:visible, select:visible').count(), 0);
+});
+
+// With SCREENSHOTS set to a directory, save every view for review and for the documentation.
+if (variable('SCREENSHOTS')) {
+  const urls = Object.entries(VIEWS).map(([name, state]) => [name, `${tenantsUI}#${state}`]);
+  for (const [name, url] of [...urls, ['hour', `${unusualUI}#view=explain&subscription=acme/acme-web&period=2027-01-15T10`]]) {
+    test(`screenshots of ${name}`, async (t) => {
+      const page = await open(t, url);
+      const path = `${variable('SCREENSHOTS')}/${name}`;
+      await page.screenshot({ path: `${path}-light.png`, fullPage: true });
+      await page.pdf({ path: `${path}.pdf`, format: 'A4' });
+      await page.emulateMedia({ colorScheme: 'dark' });
+      await page.screenshot({ path: `${path}-dark.png`, fullPage: true });
+      await page.setViewportSize({ width: 375, height: 740 });
+      await navigate(page, () => page.click('#refresh'));
+      await page.screenshot({ path: `${path}-phone.png`, fullPage: true });
+    });
+  }
+}

@@ -1,0 +1,106 @@
+package ui
+
+import (
+	"cmp"
+	"context"
+	"os"
+	"os/exec"
+	"os/signal"
+	"path/filepath"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/cli/finops"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
+)
+
+const (
+	browserDir = "_browser"
+	markup     = `=<img src=x onerror="alert(1)">, <b>&amp;</b>`
+)
+
+// TestMain lets the browser tests run this executable as the plugin, which saves linking it.
+func TestMain(m *testing.M) {
+	if os.Getenv("FINOPS_TEST_AS_PLUGIN") == "" {
+		os.Exit(m.Run())
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+	now := func() time.Time { return billingtest.At("2027-01-19T12") }
+	code := finops.Run(ctx, os.Args[1:], finops.Environment{Getenv: os.Getenv, Now: now, Stdout: os.Stdout, Stderr: os.Stderr})
+	stop()
+	os.Exit(code)
+}
+
+func TestPage(t *testing.T) {
+	chromium, err := exec.LookPath(cmp.Or(os.Getenv("CHROMIUM"), "chromium"))
+	if err != nil {
+		t.Fatalf("install Chromium, or set CHROMIUM to its path: %v", err)
+	}
+	plugin, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if command(t, "npm", "ls").Run() != nil {
+		run(t, command(t, "npm", "ci"))
+	}
+	// The test cache tracks only the files that this process looks at.
+	sources, _ := filepath.Glob(browserDir + "/*.js*") // The pattern is valid.
+	for _, path := range sources {
+		_, _ = os.Stat(path)
+	}
+
+	node := command(t, "node", "--test-reporter=spec", "page.test.js")
+	node.Env = append(os.Environ(), "CHROMIUM="+chromium, "PLUGIN="+plugin, "MARKUP="+markup, "SCREENSHOTS="+os.Getenv("SCREENSHOTS"),
+		"TENANTS_DSN="+load(t, "tenants.sql").DSN, "LARGE_DSN="+load(t, "large.sql").DSN, "UNUSUAL_DSN="+unusual(t).DSN)
+	run(t, node)
+}
+
+func command(t *testing.T, name string, args ...string) *exec.Cmd {
+	cmd := exec.CommandContext(t.Context(), name, args...)
+	cmd.Dir = browserDir
+	return cmd
+}
+
+func run(t *testing.T, cmd *exec.Cmd) {
+	t.Helper()
+	cmd.Stdout, cmd.Stderr = t.Output(), t.Output()
+	if err := cmd.Run(); err != nil {
+		t.Fatalf("%s: %v", cmd, err)
+	}
+}
+
+// load returns a database with the rows of a file in testdata.
+func load(t *testing.T, name string) *billingtest.DB {
+	t.Helper()
+	db := billingtest.New(t)
+	if _, err := postgres.EnsureMonths(t.Context(), db.Pool, billingtest.At("2026-12"), billingtest.At("2027-02")); err != nil {
+		t.Fatal(err)
+	}
+	sql, err := os.ReadFile(filepath.Join("testdata", name))
+	if err != nil {
+		t.Fatal(err)
+	}
+	db.Exec("SET LOCAL timezone = 'UTC';" + string(sql) + "ANALYZE")
+	return db
+}
+
+// unusual adds markup and amounts that are hard to format to the database of a real run,
+// which has the allocations behind its charges.
+func unusual(t *testing.T) *billingtest.DB {
+	t.Helper()
+	db := billingtest.Released(t)
+	s := db.Subscription(billingtest.Subscription{
+		Namespace: "odd", Name: "markup", Labels: map[string]string{"team": markup}, NamespaceLabels: map[string]string{"stakater.com/tenant": markup},
+	})
+	hour := billingtest.At("2027-01-20")
+	for currency, micros := range map[string]int64{
+		"EUR": 1_005_000, "JPY": 300_500_000, "KWD": 1_234_500, "CLF": 1_234_550, "IQD": 1_000_500, "USD": 400,
+		"IDR": 9_007_199_254_744_999, // A float64 would round it up to the next cent.
+	} {
+		db.Charge(s, billingtest.Charge{Hour: hour, Currency: currency, Micros: micros})
+		hour = hour.Add(time.Hour)
+	}
+	return db
+}
