@@ -71,6 +71,10 @@ spec:
                 maxLength: 63
                 pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                 type: string
+                x-kubernetes-validations:
+                - message: fluxNamespace is immutable, because moving the Flux objects
+                    would uninstall all components
+                  rule: self == oldSelf
               managementPolicies:
                 default:
                 - '*'

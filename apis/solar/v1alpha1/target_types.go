@@ -17,7 +17,7 @@ type TargetSpec struct {
 	Userdata runtime.RawExtension `json:"userdata,omitzero"`
 
 	// FluxNamespace is the namespace of the Flux objects on the cluster.
-	// +optional
+	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="fluxNamespace is immutable, because moving the Flux objects would uninstall all components"
 	// +kubebuilder:default="flux-system"
 	// +kubebuilder:validation:MaxLength=63
 	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?$`
