@@ -16,6 +16,7 @@ type Record struct {
 	Plan
 
 	Format    int       `json:"format"`
+	Target    string    `json:"target"` // namespace/name.
 	TargetUID string    `json:"targetUID"`
 	Sequence  int64     `json:"sequence"` // Counts the indexes of a Target.
 	PushedAt  time.Time `json:"pushedAt"`

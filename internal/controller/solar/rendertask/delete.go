@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
@@ -18,7 +19,11 @@ import (
 
 const eventArtifactKept event.Reason = "ArtifactKept"
 
-var errIndexRemains = errors.New("an index that no Target reports is still published and may refer to it")
+var (
+	errIndexRemains = errors.New("an index that no Target reports is still published and may refer to it")
+	// errIndexChanging is retried like a failed request.
+	errIndexChanging = errors.New("the Target has not finished updating or deleting its index")
+)
 
 // Delete removes what nothing else uses from the registry. It gives up if retrying cannot
 // help or the withdraw timeout has passed, so that a namespace can always be deleted.
@@ -74,17 +79,25 @@ func (e *external) addPublished(ctx context.Context, registry *oci.Client, j *jo
 	if err != nil {
 		return err
 	}
-	if target == nil || target.Status.Index == nil {
-		if _, err = registry.Resolve(ctx, index.Repository(j.Target), index.CurrentTag); err == nil {
-			return errIndexRemains
+	var reported v1alpha1.TargetIndex
+	if target != nil && target.Status.Index != nil {
+		if target.DeletionTimestamp != nil {
+			return errIndexChanging
 		}
-		return ignoreNotFound(err)
+		reported = *target.Status.Index
 	}
-	for _, node := range target.Status.Index.Nodes {
+	for _, node := range reported.Nodes {
 		used.digests[node.ArtifactDigest] = true
-		used.chart = used.chart || solarview.Resolve(node.ComponentVersionRef, target.Namespace) == j.ComponentVersion
+		used.chart = used.chart || solarview.Resolve(node.ComponentVersionRef, j.Target.Namespace) == j.ComponentVersion
 	}
-	return nil
+	switch current, err := registry.Resolve(ctx, index.Repository(j.Target), index.CurrentTag); {
+	case err != nil || current == reported.Digest:
+		return ignoreNotFound(err)
+	case strings.HasPrefix(reported.Reference, j.Host+"/"):
+		return errIndexChanging
+	default: // The Target is gone, has lost its status or has moved to another registry.
+		return errIndexRemains
+	}
 }
 
 // addOtherTasks can use the cache: a task that is missing from it has pushed nothing yet.

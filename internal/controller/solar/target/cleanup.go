@@ -31,7 +31,7 @@ func (e *external) deleteUnusedTasks(ctx context.Context, t *v1alpha1.Target, no
 	inUse, unused := usedBy(t, nodes), map[types.UID]time.Time{}
 	for i := range tasks {
 		task := &tasks[i]
-		if inUse(task) {
+		if task.DeletionTimestamp != nil || inUse(task) {
 			continue
 		}
 		unused[task.UID] = cmp.Or(e.memo.unusedSince[task.UID], e.now)
@@ -74,15 +74,13 @@ func usedBy(t *v1alpha1.Target, nodes map[string]*rollout.Node) func(*v1alpha1.R
 	}
 }
 
-// tasks returns the RenderTasks of t that are not being deleted.
+// tasks returns the RenderTasks of t.
 func (e *external) tasks(ctx context.Context, t *v1alpha1.Target) ([]v1alpha1.RenderTask, error) {
 	var list v1alpha1.RenderTaskList
 	if err := rollout.ListBy(ctx, e.cached, &list, solarview.IndexTarget, solarview.Ref(t).String()); err != nil {
 		return nil, fmt.Errorf("cannot list RenderTasks: %w", err)
 	}
-	return slices.DeleteFunc(list.Items, func(task v1alpha1.RenderTask) bool {
-		return task.Namespace != t.Namespace || task.DeletionTimestamp != nil
-	}), nil
+	return slices.DeleteFunc(list.Items, func(task v1alpha1.RenderTask) bool { return task.Namespace != t.Namespace }), nil
 }
 
 func (e *external) deleteTask(ctx context.Context, task *v1alpha1.RenderTask) error {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/planning"
+	"github.com/provider-finops/provider-finops/internal/preflight"
 	"github.com/provider-finops/provider-finops/internal/rollout"
 	"github.com/provider-finops/provider-finops/internal/solar"
 	"github.com/provider-finops/provider-finops/internal/solar/plan"
@@ -27,6 +28,11 @@ func (e *external) decide(ctx context.Context, t *v1alpha1.Target, collected *pl
 	}
 	if err := e.deleteUnusedTasks(ctx, t, nodes); err != nil {
 		return false, err
+	}
+	for _, n := range nodes {
+		if n.Unknown != nil { // No watch reports that a registry answers again.
+			e.wakeAt(t, e.now.Add(preflight.FailureTTL))
+		}
 	}
 	t.Report(registryResolved)
 	e.waitingSince = cmp.Or(t.Status.WaitingSince, e.timestamp())
@@ -60,14 +66,15 @@ func (e *external) decide(ctx context.Context, t *v1alpha1.Target, collected *pl
 	return false, nil
 }
 
-// storePlan makes sure that the stored status names every Release that the push will
-// publish, because a Release's finalizer relies on it.
+// storePlan writes the status before a push if that is needed. A Release's finalizer
+// relies on the stored status naming it, and a status that is two indexes behind would
+// look like a restored backup.
 func (e *external) storePlan(ctx context.Context, t *v1alpha1.Target) error {
 	known := map[solar.Ref]bool{}
 	for _, r := range planning.Published(t).Releases {
 		known[r.Ref] = true
 	}
-	restoring := t.Status.Index != nil && t.Status.Index.RestoredAt != nil
+	restoring := e.restored || (t.Status.Index != nil && t.Status.Index.RestoredAt != nil)
 	if restoring || slices.ContainsFunc(e.next.Releases, func(r plan.Release) bool { return !known[r.Ref] }) {
 		return e.statuses.UpdateIfChanged(ctx, t)
 	}

@@ -13,6 +13,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/oci"
 )
 
+// observeDeletion waits until the RenderTasks are gone. They need the Registry to delete
+// their artifacts, and only the Target protects it from deletion.
 func (e *external) observeDeletion(ctx context.Context, t *v1alpha1.Target) (managed.ExternalObservation, error) {
 	tasks, err := e.tasks(ctx, t)
 	return managed.ExternalObservation{ResourceExists: len(tasks) > 0 || !indexDeleted(t)}, err
@@ -33,7 +35,9 @@ func (e *external) Delete(ctx context.Context, t *v1alpha1.Target) (managed.Exte
 	}
 	tasks, err := e.tasks(ctx, t)
 	for i := range tasks {
-		err = cmp.Or(err, e.deleteTask(ctx, &tasks[i]))
+		if tasks[i].DeletionTimestamp == nil {
+			err = cmp.Or(err, e.deleteTask(ctx, &tasks[i]))
+		}
 	}
 	return managed.ExternalDelete{}, err
 }

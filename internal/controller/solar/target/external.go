@@ -32,6 +32,7 @@ type external struct {
 	client     *oci.Client
 	repository string
 	intact     bool // The registry's current index is the one in the status.
+	restored   bool // The status was read from the registry and is not stored yet.
 
 	next         plan.Plan    // What Create and Update publish.
 	waiting      []string     // Releases that next leaves out or unchanged.

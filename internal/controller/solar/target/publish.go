@@ -23,7 +23,10 @@ const keptIndexes = 10
 // publish pushes e.next. The tag that clusters follow is written last, so an interrupted
 // push leaves the previous index in place.
 func (e *external) publish(ctx context.Context, t *v1alpha1.Target) error {
-	record := plan.Record{Plan: e.next, TargetUID: string(t.UID), Sequence: t.Status.BootstrapVersion + 1, PushedAt: e.timestamp().Time, Settings: e.settings(t)}
+	record := plan.Record{
+		Plan: e.next, Target: solarview.Ref(t).String(), TargetUID: string(t.UID),
+		Sequence: t.Status.BootstrapVersion + 1, PushedAt: e.timestamp().Time, Settings: e.settings(t),
+	}
 	built, err := index.Build(index.Index{
 		Plan: json.RawMessage(record.Encode()), FluxNamespace: t.Spec.FluxNamespace, Access: rendering.Access(e.registry), Nodes: indexNodes(e.next),
 	})

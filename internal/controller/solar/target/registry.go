@@ -80,7 +80,7 @@ func (e *external) readIndex(ctx context.Context, t *v1alpha1.Target) (err error
 	}
 	stored := t.Status.Index
 	if e.intact = stored != nil && stored.Digest == digest; !e.intact || e.memo.digest != digest {
-		record, err := e.readRecord(ctx, digest)
+		record, err := e.readRecord(ctx, t, digest)
 		switch {
 		case err != nil && problem.ReasonOf(err).RequestFailed():
 			return err
@@ -104,13 +104,14 @@ func (e *external) restore(t *v1alpha1.Target, digest string, record plan.Record
 	// A crash loses one status update at most. More means that etcd was rolled back.
 	rolledBack := record.Sequence > t.Status.BootstrapVersion+1
 	e.setIndex(t, digest, record)
+	e.restored = true
 	if rolledBack {
 		t.Status.Index.RestoredAt = e.timestamp()
 	}
 	e.recorder.Event(t, xpevent.Normal("IndexRestored", fmt.Sprintf("Read the status of index v%d from the registry", record.Sequence)))
 }
 
-func (e *external) readRecord(ctx context.Context, digest string) (plan.Record, error) {
+func (e *external) readRecord(ctx context.Context, t *v1alpha1.Target, digest string) (plan.Record, error) {
 	manifest, err := e.client.Manifest(ctx, e.repository, digest)
 	if err != nil {
 		return plan.Record{}, err
@@ -125,6 +126,9 @@ func (e *external) readRecord(ctx context.Context, digest string) (plan.Record, 
 	record, err := plan.DecodeRecord(data)
 	if err != nil {
 		return plan.Record{}, problem.New(problem.UnreadableDescriptor, "%v", err)
+	}
+	if record.Target != solarview.Ref(t).String() {
+		return plan.Record{}, problem.New(problem.UnreadableDescriptor, "the index belongs to Target %.320q", record.Target)
 	}
 	return record, nil
 }
