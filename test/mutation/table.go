@@ -46,6 +46,7 @@ func allMutants() []mutant {
 		catalogModeMutants(),
 		releaseMutants(),
 		renderingMutants(),
+		targetMutants(),
 		discoveryMutants(),
 		lockMutants(),
 		solarctlMutants(),

@@ -1,6 +1,8 @@
 package registrytest
 
 import (
+	"io"
+	"log"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -16,6 +18,8 @@ import (
 type Proxy struct {
 	Config oci.Config
 	Client *oci.Client
+	// Forward passes a request to the registry.
+	Forward http.HandlerFunc
 
 	mu      sync.Mutex
 	counts  map[string]int
@@ -32,11 +36,12 @@ func (r *Registry) Proxy(t T) *Proxy {
 	must(t, err)
 	forward := httputil.NewSingleHostReverseProxy(target)
 	forward.Transport = r.http.Transport
-	p := &Proxy{counts: map[string]int{}}
+	forward.ErrorLog = log.New(io.Discard, "", 0) // A controller that stops cancels its requests.
+	p := &Proxy{Forward: forward.ServeHTTP, counts: map[string]int{}}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
 		p.mu.Lock()
 		p.counts[strings.TrimSpace(request.Method+" "+endpointPattern.FindString(request.URL.Path))]++
-		handler := forward.ServeHTTP
+		handler := p.Forward
 		if p.handler != nil && strings.Contains(request.URL.Path, p.match) {
 			handler = p.handler
 		}

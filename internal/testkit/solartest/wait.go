@@ -33,7 +33,7 @@ func WaitCondition(t testing.TB, c client.Reader, obj client.Object, conditionTy
 	t.Helper()
 	var got *metav1.Condition
 	Wait(t, c, obj, func() error {
-		conditions, err := conditionsOf(obj)
+		conditions, err := Conditions(obj)
 		if err != nil {
 			return err
 		}
@@ -47,7 +47,8 @@ func WaitCondition(t testing.TB, c client.Reader, obj client.Object, conditionTy
 	return *got
 }
 
-func conditionsOf(obj client.Object) ([]metav1.Condition, error) {
+// Conditions returns the status.conditions of obj.
+func Conditions(obj client.Object) ([]metav1.Condition, error) {
 	var decoded struct {
 		Status struct {
 			Conditions []metav1.Condition `json:"conditions"`
