@@ -39,7 +39,7 @@ type fixture struct {
 	t       *testing.T
 	client  client.Client
 	kubectl func(stdin string, args ...string) (string, error)
-	manager *solartest.Manager
+	clock   solartest.Clock
 	server  *registrytest.Registry
 	target  *v1alpha1.Target
 
@@ -67,7 +67,7 @@ func newFixture(t *testing.T, secure bool) *fixture {
 	check.OK(t, f.server.Client.PushManifest(t.Context(), "mirror/acme/app", image.Manifest, image.Blobs, "1"))
 	f.imageDigest = image.Digest()
 
-	f.startControllers(time.Hour)
+	f.startControllers()
 	f.bootstrap = index.BootstrapName(solarview.Ref(f.target))
 	f.run(string(index.Bootstrap(solarview.Ref(f.target), f.host, f.namespace, rendering.Access(registry))), "apply", "--validate=strict", "-f", "-")
 	f.run("", "patch", "ocirepository", f.bootstrap, "-n", f.namespace, "--type=merge", "-p", `{"spec":{"interval":"1s"}}`)
@@ -107,11 +107,25 @@ func (f *fixture) plainRegistry() v1alpha1.RegistrySpec {
 	return v1alpha1.RegistrySpec{Hostname: listener.Addr().String(), PlainHTTP: true}
 }
 
-func (f *fixture) startControllers(pruneDelay time.Duration) {
+func (f *fixture) startControllers() {
 	o := solartest.Options()
-	o.PruneDelay = pruneDelay
-	f.manager = solartest.Start(f.t, o, []string{f.namespace},
-		registries.Setup, lock.Setup, refcount.Setup, releases.Setup, rendertask.Setup, target.Setup)
+	o.Clock, o.PruneDelay, o.WithdrawTimeout = &f.clock, time.Hour, 24*time.Hour
+	solartest.Start(f.t, o, []string{f.namespace}, registries.Setup, lock.Setup, refcount.Setup, releases.Setup, rendertask.Setup, target.Setup)
+}
+
+// skipPruneDelay waits until Flux has applied the index that follows the prune delay.
+func (f *fixture) skipPruneDelay() {
+	f.t.Helper()
+	next := f.target.Status.BootstrapVersion + 1
+	f.clock.Skip(time.Hour + time.Minute)
+	f.run("", "annotate", "target", f.target.Name, "-n", f.namespace, "--overwrite", fmt.Sprint("requeue=", next))
+	solartest.Wait(f.t, f.client, f.target, func() error {
+		if got := f.target.Status.BootstrapVersion; got != next {
+			return fmt.Errorf("got index %d, want %d", got, next)
+		}
+		return nil
+	})
+	f.waitIndex()
 }
 
 func (f *fixture) meta(name string) metav1.ObjectMeta {

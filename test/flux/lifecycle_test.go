@@ -3,7 +3,6 @@ package flux
 import (
 	"strings"
 	"testing"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -15,6 +14,7 @@ import (
 func testLifecycle(t *testing.T) {
 	f := newFixture(t, true)
 	f.run("apiVersion: v1\nkind: Namespace\nmetadata: {name: acme, labels: {team: acme}}", "apply", "-f", "-")
+	f.run("", "create", "configmap", "own", "-n", "acme")
 	operator, app := object("Workload", "operator-system", "operator"), object("ConfigMap", "acme", "app")
 	for _, version := range []string{"1.0.0", "1.1.0", "1.2.0"} {
 		f.push("stack.yaml", map[string]string{"VERSION": version})
@@ -56,18 +56,23 @@ func testLifecycle(t *testing.T) {
 	f.remove(first)
 	solartest.WaitGone(t, f.client, app)
 	check.Equal(t, f.exists(f.node("acme", "database")), true)
-	f.manager.Stop()
-	f.startControllers(time.Second)
+	check.Equal(t, f.exists(object("ConfigMap", "acme", "database")), true)
+	f.skipPruneDelay()
 	solartest.WaitGone(t, f.client, object("ConfigMap", "acme", "database"))
-	f.waitIndex()
 	check.Equal(t, uids(), before)
 	check.Equal(t, f.exists(f.node("globex", "database")), true)
 
-	t.Log("Removing the last tenant removes everything but the namespaces.")
+	t.Log("Removing the last tenant removes one level of dependencies at a time, and no namespace.")
 	f.remove(second)
 	solartest.WaitGone(t, f.client, object("ConfigMap", "globex", "app"))
+	database := object("ConfigMap", "globex", "database")
+	check.Equal(t, []bool{f.exists(f.node("globex", "database")), f.exists(database)}, []bool{true, true})
+	f.skipPruneDelay()
+	solartest.WaitGone(t, f.client, database)
+	check.Equal(t, uids(), before)
+	f.skipPruneDelay()
 	solartest.WaitGone(t, f.client, operator)
-	f.waitIndex()
+	check.Equal(t, f.exists(object("ConfigMap", "acme", "own")), true)
 	check.Equal(t, f.field(object("Namespace", "", "acme"), "metadata/labels/team"), "acme")
 	check.Equal(t, f.field(object("Namespace", "", "operator-system"), "metadata/labels/team"), "platform")
 	check.Equal(t, f.exists(object("Namespace", "", "globex")), true)
