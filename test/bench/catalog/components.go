@@ -9,6 +9,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
@@ -85,4 +86,21 @@ func (f *fixture) awaitScans(ctx context.Context, namespace string, n int64) err
 		}
 		return registry.Status.ScanGeneration >= n, err
 	})
+}
+
+// awaitResolved waits until the controller is idle, and checks that all versions are ready.
+func (f *fixture) awaitResolved(ctx context.Context) error {
+	start := time.Now()
+	if err := f.awaitIdle(ctx); err != nil {
+		return err
+	}
+	f.env.Logf("idle %.0f s after the scan", time.Since(start).Seconds())
+	var unready v1alpha1.ComponentVersionList
+	if err := f.api.Client.List(ctx, &unready, client.MatchingFieldsSelector{Selector: fields.OneTermNotEqualSelector("status.ready", "True")}); err != nil {
+		return err
+	}
+	if n := len(unready.Items); n > 0 {
+		return fmt.Errorf("%d ComponentVersions are not ready, such as %s: %v", n, unready.Items[0].Name, unready.Items[0].Status.Conditions)
+	}
+	return nil
 }

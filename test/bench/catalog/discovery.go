@@ -4,30 +4,21 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"net/http"
 	"slices"
-	"strings"
-	"sync"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apimachinery/pkg/watch"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/solar/entry"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
 	"github.com/provider-finops/provider-finops/test/bench"
 	"github.com/provider-finops/provider-finops/test/bench/runner"
 )
 
 const (
-	// The controller has the same parallelism as the baselines.
-	scanReaders, scanWriters = 8, 16
-
 	scannedNamespace = "scanned"
 	notifications    = 21
 	rescans          = 3
@@ -35,17 +26,8 @@ const (
 
 // discoveryGoals share one run, because each needs the catalog that the first scan creates.
 func discoveryGoals() []bench.Goal {
-	var (
-		once sync.Once
-		run  discoveryRun
-		err  error
-	)
-	result := func(m *bench.Measurement) func(context.Context, *bench.Env) (bench.Measurement, error) {
-		return func(ctx context.Context, env *bench.Env) (bench.Measurement, error) {
-			once.Do(func() { err = run.measure(ctx, env) })
-			return *m, err
-		}
-	}
+	var run discoveryRun
+	result := shared(run.measure)
 	return []bench.Goal{
 		{ID: "S5", Title: "first scan of a registry", Ratio: "time until all objects exist / time to download the descriptors and create the objects", Target: 1.5, AtMost: true, Run: result(&run.first)},
 		{ID: "S6", Title: "scan of an unchanged registry", Ratio: "time / time for the listings and one HEAD request per tag", Target: 1.3, AtMost: true, Run: result(&run.unchanged)},
@@ -66,7 +48,7 @@ func (r *discoveryRun) measure(ctx context.Context, env *bench.Env) (err error) 
 	}
 	defer r.close()
 	for _, step := range []func(context.Context) error{
-		r.restart, r.notifyEmpty, r.pushComponents, r.firstScan, r.awaitIdle, r.rescan, r.notifyFull, r.firstScanBaseline,
+		r.restart, r.notifyEmpty, r.pushComponents, r.firstScan, r.awaitResolved, r.rescan, r.notifyFull, r.firstScanBaseline,
 	} {
 		if err := step(ctx); err != nil {
 			return err
@@ -103,24 +85,6 @@ func (r *discoveryRun) firstScan(ctx context.Context) error {
 	return nil
 }
 
-// awaitIdle waits until the other controllers have processed the new versions: all are
-// ready, and nothing was written for two seconds.
-func (r *discoveryRun) awaitIdle(ctx context.Context) error {
-	var last map[string]int
-	start := time.Now()
-	defer func() { r.env.Logf("idle %.0f s after the scan; writes: %v", time.Since(start).Seconds(), last) }()
-	return wait.PollUntilContextTimeout(ctx, 2*time.Second, 10*time.Minute, true, func(ctx context.Context) (bool, error) {
-		writes, err := r.writes(ctx)
-		if err != nil || !maps.Equal(writes, last) {
-			last = writes
-			return false, err
-		}
-		var ready v1alpha1.ComponentVersionList
-		err = r.api.Client.List(ctx, &ready, client.InNamespace(scannedNamespace), client.MatchingFields{"status.ready": "True"})
-		return len(ready.Items) == r.versionCount()+notifications, errors.Join(err, r.controller.Err())
-	})
-}
-
 // rescan restarts the controller and then times further scans. The scan at startup is
 // not timed, because all controllers start with it, but it must not download or write either.
 func (r *discoveryRun) rescan(ctx context.Context) error {
@@ -150,13 +114,7 @@ func (r *discoveryRun) rescan(ctx context.Context) error {
 	if counts := r.proxy.TakeCounts(); counts["GET blobs"]+counts["GET manifests"] > 0 {
 		return fmt.Errorf("scans of an unchanged registry downloaded content: %v", counts)
 	}
-	after, err := r.writes(ctx)
-	for resource, n := range after {
-		if n != before[resource] && !strings.HasPrefix(resource, "registries") {
-			return fmt.Errorf("scans of an unchanged registry wrote %s %d times", resource, n-before[resource])
-		}
-	}
-	return err
+	return r.onlyRegistryWrites(ctx, before)
 }
 
 func (r *discoveryRun) notifyEmpty(ctx context.Context) (err error) {
@@ -182,13 +140,8 @@ func (r *discoveryRun) notifyFull(ctx context.Context) (err error) {
 func (r *discoveryRun) notify(ctx context.Context, namespace string) (float64, error) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
 	defer cancel()
-	watcher, err := client.NewWithWatch(r.api.Config, client.Options{Scheme: solartest.Scheme()})
-	if err != nil {
-		return 0, err
-	}
 	component := "example.com/" + namespace
-	changes, err := watcher.Watch(ctx, &v1alpha1.ComponentVersionList{}, &client.ListOptions{Raw: &metav1.ListOptions{ResourceVersion: "0"}},
-		client.MatchingLabels{v1alpha1.LabelComponent: entry.ComponentObjectName(component)})
+	changes, err := r.watch(ctx, &v1alpha1.ComponentVersionList{}, "0", client.MatchingLabels{v1alpha1.LabelComponent: entry.ComponentObjectName(component)})
 	if err != nil {
 		return 0, err
 	}

@@ -17,7 +17,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 )
 
-var bareClient = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: scanReaders}}
+var bareClient = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: readers}}
 
 // send returns the body of a successful response.
 func send(ctx context.Context, method, url, body string) ([]byte, error) {
@@ -45,7 +45,7 @@ func (r *discoveryRun) readBare(ctx context.Context, method string) (float64, er
 	if err != nil {
 		return 0, err
 	}
-	err = parallel(ctx, scanReaders, len(repositories), func(ctx context.Context, i int) error {
+	err = parallel(ctx, readers, len(repositories), func(ctx context.Context, i int) error {
 		tags, err := r.proxy.Client.Tags(ctx, repositories[i])
 		for _, tag := range tags {
 			err = errors.Join(err, readTag(ctx, method, "http://"+r.proxy.Config.Host+"/v2/"+repositories[i], tag))
@@ -99,7 +99,7 @@ func (r *discoveryRun) firstScanBaseline(ctx context.Context) error {
 	if _, err := r.readBare(ctx, http.MethodGet); err != nil {
 		return err
 	}
-	err := parallel(ctx, scanWriters, len(objects), func(ctx context.Context, i int) error { return r.api.Client.Create(ctx, objects[i]) })
+	err := parallel(ctx, writers, len(objects), func(ctx context.Context, i int) error { return r.api.Client.Create(ctx, objects[i]) })
 	// The notifications have added versions that the first scan did not see.
 	r.first.Baseline = time.Since(start).Seconds() * float64(len(versions.Items)-notifications) / float64(len(versions.Items))
 	return err

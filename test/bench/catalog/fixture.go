@@ -3,23 +3,22 @@ package catalog
 import (
 	"context"
 	"errors"
-	"fmt"
-	"path"
-	"regexp"
-	"strconv"
 	"time"
 
 	"golang.org/x/sync/errgroup"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
-	"k8s.io/client-go/kubernetes"
+	"k8s.io/apimachinery/pkg/watch"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"
 	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
 	"github.com/provider-finops/provider-finops/test/bench"
 	"github.com/provider-finops/provider-finops/test/bench/runner"
 )
+
+// The parallelism of the baselines, which is also the controller's.
+const readers, writers = 8, 16
 
 // A fixture is an API server, a registry and, between start and stop, the controller.
 type fixture struct {
@@ -29,6 +28,7 @@ type fixture struct {
 	registry   *registrytest.Registry
 	proxy      *registrytest.Proxy // Counts the requests to registry.
 	controller *runner.Controller
+	kubeconfig string // For the controller.
 
 	stopRegistry func()
 }
@@ -47,6 +47,7 @@ func newFixture(ctx context.Context, env *bench.Env) (_ *fixture, err error) {
 	if f.api, err = f.runner.StartAPIServer(); err != nil {
 		return nil, err
 	}
+	f.kubeconfig = f.api.Kubeconfig
 	if err := solartest.InstallCRDs(f.api.Config); err != nil {
 		return nil, err
 	}
@@ -76,7 +77,7 @@ func (f *fixture) close() {
 
 // start runs the provider in catalog mode with additional flags.
 func (f *fixture) start(ctx context.Context, flags ...string) (err error) {
-	f.controller, err = f.runner.StartCatalog(ctx, f.api.Kubeconfig, flags...)
+	f.controller, err = f.runner.StartCatalog(ctx, f.kubeconfig, flags...)
 	return err
 }
 
@@ -99,29 +100,13 @@ func (f *fixture) await(ctx context.Context, done func(context.Context) (bool, e
 	})
 }
 
-var writesPattern = regexp.MustCompile(`(?m)^apiserver_request_total\{code="2.*group="` + regexp.QuoteMeta(v1alpha1.Group) +
-	`",resource="(\w+)".*subresource="(\w*)",verb="(?:POST|PUT|PATCH|APPLY|DELETE)".* (\S+)$`)
-
-// writes returns the successful writes to catalog objects since the API server started,
-// by "resource" or "resource/status".
-func (f *fixture) writes(ctx context.Context) (map[string]int, error) {
-	c, err := kubernetes.NewForConfig(f.api.Config)
+// watch returns the changes after a resource version.
+func (f *fixture) watch(ctx context.Context, list client.ObjectList, resourceVersion string, opts ...client.ListOption) (watch.Interface, error) {
+	watcher, err := client.NewWithWatch(f.api.Config, client.Options{Scheme: solartest.Scheme()})
 	if err != nil {
 		return nil, err
 	}
-	text, err := c.RESTClient().Get().AbsPath("/metrics").DoRaw(ctx)
-	if err != nil {
-		return nil, fmt.Errorf("cannot read the API server's metrics: %w", err)
-	}
-	counts := map[string]int{}
-	for _, match := range writesPattern.FindAllStringSubmatch(string(text), -1) {
-		n, err := strconv.ParseFloat(match[3], 64)
-		if err != nil {
-			return nil, err
-		}
-		counts[path.Join(match[1], match[2])] += int(n)
-	}
-	return counts, nil
+	return watcher.Watch(ctx, list, append(opts, &client.ListOptions{Raw: &metav1.ListOptions{ResourceVersion: resourceVersion}})...)
 }
 
 // parallel calls step for 0 to n-1 and returns the first error.

@@ -6,11 +6,9 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	kwait "k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -22,7 +20,6 @@ import (
 
 const (
 	lockNamespace     = "default"
-	lockWriters       = 16
 	lockSettle        = 2 * time.Second
 	deliveredVersions = 50
 )
@@ -31,17 +28,10 @@ const (
 // new versions of one component. They share one run.
 func lockGoals() []bench.Goal {
 	var run lockRun
-	var once sync.Once
-	var err error
-	goal := func(id, title, ratio string, target float64, m *bench.Measurement) bench.Goal {
-		return bench.Goal{ID: id, Title: title, Ratio: ratio, Target: target, AtMost: true, Run: func(ctx context.Context, env *bench.Env) (bench.Measurement, error) {
-			once.Do(func() { err = run.measure(ctx, env) })
-			return *m, err
-		}}
-	}
+	result := shared(run.measure)
 	return []bench.Goal{
-		goal("S8", "a patch version advances 1,000 locks", "time after the settle period / time for two writes and one read per dependent", 2, &run.patch),
-		goal("S9", "50 versions arrive together", "lock revisions / the same for one version", 1, &run.burst),
+		{ID: "S8", Title: "a patch version advances 1,000 locks", Ratio: "time after the settle period / time for two writes and one read per dependent", Target: 2, AtMost: true, Run: result(&run.patch)},
+		{ID: "S9", Title: "50 versions arrive together", Ratio: "lock revisions / the same for one version", Target: 1, AtMost: true, Run: result(&run.burst)},
 	}
 }
 
@@ -91,7 +81,7 @@ func (r *lockRun) measure(ctx context.Context, env *bench.Env) (err error) {
 
 // createVersions creates n versions, with 0 to n-1 in place of the format's %d.
 func (r *lockRun) createVersions(ctx context.Context, format string, n int) error {
-	return parallel(ctx, lockWriters, n, func(ctx context.Context, i int) error {
+	return parallel(ctx, writers, n, func(ctx context.Context, i int) error {
 		cv := solartest.Versions(lockNamespace, fmt.Sprintf(format, i))[0]
 		cv.Finalizers = []string{v1alpha1.FinalizerComponentVersion}
 		return r.api.Client.Create(ctx, cv)
@@ -125,11 +115,7 @@ func (r *lockRun) deliver(ctx context.Context, tagFormat string, n int) (lockCos
 	if err != nil {
 		return lockCost{}, err
 	}
-	watcher, err := client.NewWithWatch(r.api.Config, client.Options{Scheme: solartest.Scheme()})
-	if err != nil {
-		return lockCost{}, err
-	}
-	updates, err := watcher.Watch(ctx, &v1alpha1.ComponentVersionList{}, &client.ListOptions{Raw: &metav1.ListOptions{ResourceVersion: before.ResourceVersion}})
+	updates, err := r.watch(ctx, &v1alpha1.ComponentVersionList{}, before.ResourceVersion)
 	if err != nil {
 		return lockCost{}, err
 	}
@@ -172,7 +158,7 @@ func (r *lockRun) writeBare(ctx context.Context) (float64, error) {
 	}
 	dependents := slices.DeleteFunc(list.Items, func(cv v1alpha1.ComponentVersion) bool { return len(cv.Spec.Dependencies) == 0 })
 	start := time.Now()
-	err := parallel(ctx, lockWriters, len(dependents), func(ctx context.Context, i int) error {
+	err := parallel(ctx, writers, len(dependents), func(ctx context.Context, i int) error {
 		cv := &dependents[i]
 		locked := client.ObjectKey{Namespace: lockNamespace, Name: cv.Spec.Lock.Entries[0].ComponentVersionRef.Name}
 		cv.Spec.Lock.Revision++

@@ -40,6 +40,11 @@ func NewPlugin(ctx context.Context, env *bench.Env, name string) (*Runner, error
 	return newRunner(ctx, env, name, ".", "kubectl-finops", "./cmd/kubectl-finops")
 }
 
+// NewProgram is like [New] for another main package, such as a baseline.
+func NewProgram(ctx context.Context, env *bench.Env, name, pkg string) (*Runner, error) {
+	return newRunner(ctx, env, name, ".", name, pkg)
+}
+
 func newRunner(ctx context.Context, env *bench.Env, name, source, binary, pkg string) (*Runner, error) {
 	dir, err := os.MkdirTemp("", "bench-"+name+"-")
 	if err != nil {
