@@ -75,12 +75,18 @@ func (s *Snapshot) GroupedBill(ctx context.Context, q Query) (GroupedBill, error
 
 // Diff compares two periods by keys.
 func (s *Snapshot) Diff(ctx context.Context, before, after bill.Period, by []bill.Key) (bill.Diff, error) {
+	return Compare(before, after, func(p bill.Period) (GroupedBill, error) { return s.GroupedBill(ctx, Query{Period: p, By: by}) })
+}
+
+// Compare returns the difference between the bills that read returns for two periods. A
+// refusal has the blockers of both.
+func Compare(before, after bill.Period, read func(bill.Period) (GroupedBill, error)) (bill.Diff, error) {
 	var (
 		sides    []*bill.Grouping
 		blockers []bill.Blocker
 	)
 	for _, p := range []bill.Period{before, after} {
-		side, err := s.GroupedBill(ctx, Query{Period: p, By: by})
+		side, err := read(p)
 		if refusal, ok := errors.AsType[*bill.RefusalError](err); ok {
 			blockers = append(blockers, refusal.Blockers...)
 		} else if err != nil {

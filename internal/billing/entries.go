@@ -58,7 +58,7 @@ var partSumsSQL = `
 SELECT c.subscription_version_id, c.charge_source, coalesce(part.currency, (` + AssumedCurrencySQL + `), 'XXX'),
        sum(part.amount_micros)::bigint, coalesce(sum(part.amount_micros) FILTER (WHERE NOT c.finalized), 0)::bigint, @from::timestamptz
   FROM subscription_charges AS c CROSS JOIN LATERAL (` + ChargePartsSQL + `) AS part` + selectedChargesSQL + `
-   AND nullif(c.currency, 'XXX') IS NULL AND c.amount_micros <> 0
+   AND (c.currency IS NULL OR c.currency = 'XXX') AND c.amount_micros <> 0
  GROUP BY 1, 2, 3`
 
 // A Query selects the entries of a bill: charges, which count in their hour, and

@@ -27,6 +27,10 @@ type Store struct {
 	Pool        *pgxpool.Pool
 	ClusterID   string
 	Aggregation string // OPENCOST_AGGREGATE.
+
+	// Foreign means that the tables are those of postgres_fdw. It can send a sum to the server
+	// only if the query's filter and grouping have no COALESCE, NULLIF, date arithmetic or JSON key.
+	Foreign bool
 }
 
 // A Scope limits what a Snapshot returns. The zero Scope is the whole cluster.
@@ -55,11 +59,17 @@ type Snapshot struct {
 	owned []string // The uids of the Subscriptions in Scope.NamespaceUIDs.
 }
 
-// beginSQL prepares a transaction for large aggregations. The lock keeps retention
-// from dropping a partition between RequireRetained and the query; it does not block
-// writes. Custom plans let the planner remove the conditions of unset parameters.
-const beginSQL = `LOCK TABLE ONLY subscription_charges IN ACCESS SHARE MODE;
-SET LOCAL jit = off; SET LOCAL work_mem = '64MB'; SET LOCAL timezone = 'UTC'; SET LOCAL plan_cache_mode = force_custom_plan`
+// settingsSQL prepares a transaction for large aggregations. Custom plans let the planner
+// remove the conditions of unset parameters.
+const settingsSQL = `SET LOCAL jit = off; SET LOCAL work_mem = '64MB'; SET LOCAL timezone = 'UTC'; SET LOCAL plan_cache_mode = force_custom_plan`
+
+// These keep retention from dropping a partition between RequireRetained and the query.
+// They do not block writes. A foreign table cannot be locked, but reading it takes the same
+// lock on its server.
+const (
+	lockSQL        = "LOCK TABLE ONLY subscription_charges IN ACCESS SHARE MODE;"
+	foreignLockSQL = "SELECT FROM subscription_charges WHERE window_start = '-infinity';"
+)
 
 // Read calls read with a consistent, read-only Snapshot. It works on a hot standby.
 func (s *Store) Read(ctx context.Context, scope Scope, read func(*Snapshot) error) error {
@@ -74,7 +84,11 @@ func (s *Store) Read(ctx context.Context, scope Scope, read func(*Snapshot) erro
 
 // Within returns a Snapshot on the caller's transaction, for commands that also write.
 func (s *Store) Within(ctx context.Context, tx pgx.Tx, scope Scope) (*Snapshot, error) {
-	if _, err := tx.Exec(ctx, beginSQL); err != nil {
+	lock := lockSQL
+	if s.Foreign {
+		lock = foreignLockSQL
+	}
+	if _, err := tx.Exec(ctx, lock+settingsSQL); err != nil {
 		return nil, fmt.Errorf("cannot read the charges: %w", err)
 	}
 	snapshot := &Snapshot{Tx: tx, ClusterID: s.ClusterID, Aggregation: s.Aggregation, Scope: scope}

@@ -88,7 +88,7 @@ func (s *Snapshot) Versions(ctx context.Context, keys []bill.Key) (map[int64]*bi
 	args["labels"], args["namespace_labels"] = bill.LabelNames(keys, bill.ByLabel), bill.LabelNames(keys, bill.ByNamespaceLabel)
 	versions := map[int64]*bill.Version{}
 	_, err := collect(ctx, s, "the Subscription versions", versionsSQL, args, func(row pgx.CollectableRow) (id int64, err error) {
-		var v bill.Version
+		v := bill.Version{Cluster: s.ClusterID}
 		err = row.Scan(&id, &v.UID, &v.Namespace, &v.Name, &v.Tenant, &v.Offering, &v.Labels, &v.NamespaceLabels)
 		versions[id] = &v
 		return id, err

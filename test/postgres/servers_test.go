@@ -74,7 +74,8 @@ func (h *host) serve(cmd *exec.Cmd, stop os.Signal, dsn string) {
 }
 
 func (h *host) servePostgres() {
-	h.serve(h.command("postgres", "-D", "data", "-k", h.dir, "-p", "5432", "--listen_addresses=", "--fsync=off", "--wal_level=logical"),
+	h.serve(h.command("postgres", "-D", "data", "-k", h.dir, "-p", "5432", "--listen_addresses=", "--fsync=off", "--wal_level=logical",
+		"--shared_preload_libraries=pg_stat_statements"),
 		syscall.SIGQUIT, h.dsn("postgres")+" dbname=postgres")
 }
 

@@ -66,38 +66,63 @@ type encoder interface {
 // Nothing is written before a *bill.InputError or *bill.RefusalError. After any
 // other error the output is incomplete.
 func Write(ctx context.Context, snap *billing.Snapshot, q Request, w io.Writer) (rows int, err error) {
-	if err := q.Validate(); err != nil {
-		return 0, err
-	}
-	selected, err := selectMonth(ctx, snap, q.Month)
+	file, err := NewFile(q, w)
 	if err != nil {
 		return 0, err
 	}
-	var out encoder
+	if err := file.Append(ctx, snap); err != nil {
+		return 0, err
+	}
+	return file.Finish()
+}
+
+// A File is an export of one or more clusters.
+type File struct {
+	request Request
+	out     encoder
+	rows    int
+}
+
+// NewFile returns an empty File, or the errors of q.Validate.
+func NewFile(q Request, w io.Writer) (*File, error) {
+	if err := q.Validate(); err != nil {
+		return nil, err
+	}
 	if q.Format == Parquet {
-		out = newParquetEncoder(w, q.Version.Columns())
-	} else {
-		out = newCSVEncoder(w, q.Version.Columns())
+		return &File{request: q, out: newParquetEncoder(w, q.Version.Columns())}, nil
+	}
+	return &File{request: q, out: newCSVEncoder(w, q.Version.Columns())}, nil
+}
+
+// Append adds the rows of the snapshot's cluster. It adds none before a *bill.RefusalError.
+func (f *File) Append(ctx context.Context, snap *billing.Snapshot) error {
+	q := f.request
+	selected, err := selectMonth(ctx, snap, q.Month)
+	if err != nil {
+		return err
 	}
 	dataset := focus.NewDataset(snap.ClusterID, selected.issuer, q.Month.From)
-	err = readResources(ctx, snap, q, selected, func(r *resource) error {
+	return f.wrap(readResources(ctx, snap, q, selected, func(r *resource) error {
 		entries, err := r.entries(selected, q.Granularity)
 		if err != nil {
 			return err
 		}
 		for row := range dataset.Rows(entries) {
-			if err := out.encode(row); err != nil {
+			if err := f.out.encode(row); err != nil {
 				return err
 			}
-			rows++
+			f.rows++
 		}
 		return nil
-	})
-	if err == nil {
-		err = out.finish()
-	}
+	}))
+}
+
+// Finish completes the file and returns its number of rows.
+func (f *File) Finish() (int, error) { return f.rows, f.wrap(f.out.finish()) }
+
+func (f *File) wrap(err error) error {
 	if err != nil {
-		return 0, fmt.Errorf("cannot export %s: %w", q.Month, err)
+		return fmt.Errorf("cannot export %s: %w", f.request.Month, err)
 	}
-	return rows, nil
+	return nil
 }

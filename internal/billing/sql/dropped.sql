@@ -1,7 +1,7 @@
 -- The parts of a period whose rows in @parent were dropped. The evidence is a Subscription's watermark, its last final
 -- hour, which outlives retention.
 WITH kept AS (
-    SELECT coalesce(range_agg(span), '{}') AS spans FROM finops_partitions(current_schema(), @parent)
+    SELECT coalesce(range_agg(span), '{}') AS spans FROM partition_spans WHERE parent = @parent
 ), charged AS NOT MATERIALIZED (
     SELECT s.activated_at, s.offering_uid, w.finalized_through
       FROM subscription_watermarks AS w
@@ -15,8 +15,8 @@ SELECT lower(gap), upper(gap)
 UNION ALL
 -- A backfill has created the partition again. A fee has a row in every hour, so the partition cannot have been empty.
 SELECT greatest(lower(span), @from), least(upper(span), @to)
-  FROM finops_partitions(current_schema(), @parent)
- WHERE @parent = 'subscription_charges' AND span && tstzrange(@from, @to)
+  FROM partition_spans
+ WHERE parent = @parent AND parent = 'subscription_charges' AND span && tstzrange(@from, @to)
    AND CASE WHEN (SELECT min(window_start)
                     FROM subscription_charges
                    WHERE cluster_id = @cluster_id AND window_start >= lower(span) AND window_start < upper(span)) IS NULL

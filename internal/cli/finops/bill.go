@@ -47,23 +47,22 @@ func newBillCommand(o *options) *cobra.Command {
 	flags.StringVar(&f.subscription, "subscription", "", "Show only this `SUBSCRIPTION` (uid or NAMESPACE/NAME) and its descendants")
 	flags.BoolVar(&f.finalOnly, "final-only", false, "Leave out charges that may still change")
 	flags.BoolVar(&f.forecast, "forecast", false, "Add the forecast for the whole current month, and the budgets")
+	o.addFleetFlag(cmd)
+	cmd.MarkFlagsMutuallyExclusive("fleet", "forecast")
+	cmd.MarkFlagsMutuallyExclusive("fleet", "subscription")
 	return cmd
 }
 
 func (o *options) showBill(ctx context.Context, q billing.Query) error {
-	reports, err := o.reports(ctx, q.Subscription)
-	if err != nil {
-		return err
+	if q.By == nil && o.fleet == nil {
+		return o.showTree(ctx, q)
 	}
 	if q.By == nil {
-		b, err := reports.Bill(ctx, q)
-		if err != nil {
-			return err
-		}
-		if q.Forecast {
-			return o.print(forecastResult(b))
-		}
-		return o.print(billResult(b))
+		q.By = []bill.Key{bill.ByCluster} // Families do not span clusters.
+	}
+	reports, err := o.sumReports(ctx, q.Subscription)
+	if err != nil {
+		return err
 	}
 	groups, err := reports.Groups(ctx, q)
 	if err != nil {
@@ -73,6 +72,21 @@ func (o *options) showBill(ctx context.Context, q billing.Query) error {
 		return o.print(groupedForecastResult(groups, q.By))
 	}
 	return o.print(groupedResult(groups, q.By))
+}
+
+func (o *options) showTree(ctx context.Context, q billing.Query) error {
+	reports, err := o.reports(ctx, q.Subscription)
+	if err != nil {
+		return err
+	}
+	b, err := reports.Bill(ctx, q)
+	if err != nil {
+		return err
+	}
+	if q.Forecast {
+		return o.print(forecastResult(b))
+	}
+	return o.print(billResult(b))
 }
 
 func (f billFlags) query(given func(flag string) bool, now time.Time) (q billing.Query, err error) {

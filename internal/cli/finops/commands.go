@@ -23,6 +23,7 @@ func commands(o *options) []*cobra.Command {
 
 		// Export.
 		newExportCommand(o),
+		newFleetCommand(o),
 
 		// Cluster.
 		newTreeCommand(o),

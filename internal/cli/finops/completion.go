@@ -22,7 +22,7 @@ const completionTimeout = 5 * time.Second
 // fixedValues are the values of enumerated flags.
 var fixedValues = map[string][]string{
 	"output":        outputFormats,
-	"by":            {"subscription", "namespace", "tenant", "offering", "meter", "day", "label:", "namespace-label:"},
+	"by":            {"subscription", "cluster", "namespace", "tenant", "offering", "meter", "day", "label:", "namespace-label:"},
 	"allow":         statements.Waivable,
 	"kind":          {"credit", "correction"},
 	"format":        {"csv", "parquet"},

@@ -60,4 +60,7 @@ func (o *options) disconnect(ctx context.Context) {
 	if o.opened != nil {
 		postgres.Close(ctx, o.opened.Pool)
 	}
+	if o.hubPool != nil {
+		postgres.Close(ctx, o.hubPool)
+	}
 }

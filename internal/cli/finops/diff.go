@@ -32,7 +32,7 @@ func newDiffCommand(o *options) *cobra.Command {
 				}
 			}
 			o.progress("Adding up both periods")
-			reports, err := o.reports(cmd.Context())
+			reports, err := o.sumReports(cmd.Context())
 			if err != nil {
 				return err
 			}
@@ -44,6 +44,7 @@ func newDiffCommand(o *options) *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&by, "by", defaultDiffKeys, byUsage)
+	o.addFleetFlag(cmd)
 	return cmd
 }
 

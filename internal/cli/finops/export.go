@@ -50,6 +50,7 @@ The export holds what the month's statements hold or, while it is open, would ho
 	flags.StringVar((*string)(&q.Granularity), "granularity", string(focus.Day), "Sum charges per `UNIT`: hour, day or month")
 	flags.StringVar((*string)(&q.Version), "focus-version", string(focus.V12), "FOCUS `VERSION`: 1.2, 1.3 or 1.4")
 	flags.BoolVar(&q.IncludeProvisional, "include-provisional", false, "Include the charges of an open month that may still change")
+	o.addFleetFlag(cmd)
 	_ = cmd.MarkFlagRequired("period") // The flag exists.
 	return cmd
 }
@@ -73,7 +74,7 @@ func (o *options) export(ctx context.Context, q export.Request, file string) err
 			o.progress("Exporting " + q.Month.String())
 		}
 		defer o.stopProgress()
-		reports, err := o.reports(ctx)
+		reports, err := o.sumReports(ctx)
 		if err != nil {
 			return err
 		}

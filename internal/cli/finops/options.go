@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
@@ -25,10 +26,12 @@ type options struct {
 	output        string
 	clockOffset   time.Duration
 	database      bool
+	fleet         []string // Nil without --fleet.
 
 	parsed  bool // Until it is set, every error is a usage error.
 	opened  *billing.Store
 	located audit.Settings // The settings of opened.
+	hubPool *pgxpool.Pool
 	spinner *spinner
 }
 

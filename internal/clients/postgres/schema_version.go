@@ -7,14 +7,22 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
+// LatestVersion returns the schema version of this release.
+func LatestVersion() (uint, error) {
+	files, latest, err := openMigrations("")
+	if err != nil {
+		return 0, err
+	}
+	return latest, files.Close()
+}
+
 // RequireCurrentSchema returns an error unless exactly the embedded migrations are
 // applied. It writes nothing.
 func RequireCurrentSchema(ctx context.Context, pool *pgxpool.Pool, schema string) error {
-	files, latest, err := openMigrations("")
+	latest, err := LatestVersion()
 	if err != nil {
 		return err
 	}
-	defer func() { _ = files.Close() }()
 	state, err := readState(ctx, pool, schema)
 	if err != nil {
 		return redacted(err, pool.Config().ConnConfig.Password)

@@ -13,6 +13,7 @@ type Key string
 // The keys. The two label keys are prefixes of a label's name.
 const (
 	BySubscription   Key = "subscription"
+	ByCluster        Key = "cluster"
 	ByNamespace      Key = "namespace"
 	ByTenant         Key = "tenant"
 	ByOffering       Key = "offering"
@@ -22,7 +23,7 @@ const (
 	ByNamespaceLabel Key = "namespace-label:"
 )
 
-var validKey = regexp.MustCompile(`^(subscription|namespace|tenant|offering|meter|day|(namespace-)?label:[A-Za-z0-9][\w./-]*)$`)
+var validKey = regexp.MustCompile(`^(subscription|cluster|namespace|tenant|offering|meter|day|(namespace-)?label:[A-Za-z0-9][\w./-]*)$`)
 
 // ParseKeys parses a comma-separated list. It returns an *InputError for an empty,
 // unknown or repeated key.
@@ -31,7 +32,7 @@ func ParseKeys(text string) ([]Key, error) {
 	for name := range strings.SplitSeq(text, ",") {
 		key := Key(strings.TrimSpace(name))
 		if !validKey.MatchString(string(key)) {
-			return nil, Invalidf("invalid key %q: use subscription, namespace, tenant, offering, meter, day, label:NAME or namespace-label:NAME, "+
+			return nil, Invalidf("invalid key %q: use subscription, cluster, namespace, tenant, offering, meter, day, label:NAME or namespace-label:NAME, "+
 				"such as tenant,label:cost-center", name)
 		}
 		if slices.Contains(keys, key) {
@@ -57,7 +58,7 @@ func LabelNames(keys []Key, prefix Key) []string {
 // A Version holds the properties of one stored version of a Subscription.
 type Version struct {
 	UID, Namespace, Name    string
-	Tenant                  string
+	Cluster, Tenant         string
 	Offering                string // NAMESPACE/NAME.
 	Labels, NamespaceLabels map[string]string
 }
@@ -76,6 +77,8 @@ func (e Entry) Value(key Key) string {
 	switch key { //nolint:exhaustive // The label prefixes follow.
 	case BySubscription:
 		return e.Version.UID
+	case ByCluster:
+		return e.Version.Cluster
 	case ByNamespace:
 		return e.Version.Namespace
 	case ByTenant:

@@ -15,7 +15,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// Cluster is the cluster id of all rows, and the default of CLUSTER_ID.
+// Cluster is the cluster id of New and Released, and the default of CLUSTER_ID.
 const Cluster = "default"
 
 // A DB is a migrated database for one test.
@@ -31,8 +31,15 @@ type DB struct {
 // New returns a database without Subscriptions.
 func New(t testing.TB) *DB {
 	t.Helper()
-	db := wrap(t, pgtest.Database(t))
-	db.Exec("INSERT INTO cluster_ids (cluster_id, identity) VALUES ($1, 'test')", Cluster)
+	return AddCluster(t, pgtest.Database(t), Cluster, "test")
+}
+
+// AddCluster claims a cluster ID in a migrated database, and returns a DB for its rows.
+func AddCluster(t testing.TB, database pgtest.DB, id, identity string) *DB {
+	t.Helper()
+	db := wrap(t, database)
+	db.Store.ClusterID = id
+	db.Exec("INSERT INTO cluster_ids (cluster_id, identity) VALUES ($1, $2)", id, identity)
 	return db
 }
 
@@ -106,12 +113,12 @@ func (db *DB) Subscription(s Subscription) Subscription {
 	namespace, name, _ := strings.Cut(s.Offering, "/")
 	db.Exec(`INSERT INTO offerings (cluster_id, id, generation, valid_from, uid, namespace, name, content_hash, spec)
 		OVERRIDING SYSTEM VALUE
-		VALUES ($1, $2, 1, $3, md5($4)::uuid, $5, $6, $2::bigint::text, $7)`, Cluster, s.VersionID, s.ActivatedAt, s.Offering, namespace, name, offeringSpec)
+		VALUES ($1, $2, 1, $3, md5($4)::uuid, $5, $6, $2::bigint::text, $7)`, db.Store.ClusterID, s.VersionID, s.ActivatedAt, s.Offering, namespace, name, offeringSpec)
 	db.Exec(`INSERT INTO subscriptions (cluster_id, id, generation, valid_from, activated_at, offering_uid, offering_namespace, offering_name,
 			uid, namespace, name, parent_uid, labels, namespace_labels, deactivated_at, deleted_at, content_hash, spec)
 		OVERRIDING SYSTEM VALUE
 		VALUES ($1, $2, 1, $3, $3, md5($4)::uuid, $5, $6, $7, $8, $9, nullif($10, '')::uuid, $11, $12, $13, $14, $2::bigint::text, $15)`,
-		Cluster, s.VersionID, s.ActivatedAt, s.Offering, namespace, name,
+		db.Store.ClusterID, s.VersionID, s.ActivatedAt, s.Offering, namespace, name,
 		s.UID, s.Namespace, s.Name, s.ParentUID, s.Labels, s.NamespaceLabels, deactivated, deleted, spec)
 	return s
 }
@@ -141,7 +148,7 @@ func (db *DB) Charge(s Subscription, charges ...Charge) {
 				window_end, created_at, updated_at, charge_source, amount_micros, currency, quantity, unit_price_micros, details, finalized)
 			SELECT $1, $2, $3, $3, h, h + '1h', h, h::timestamptz, $6, $7, nullif($8, 'XXX'), $9::text::numeric, $10, nullif($11, '')::jsonb, $12
 			  FROM generate_series($4::timestamptz, $5, '1h') AS h`,
-			Cluster, s.UID, s.VersionID, c.Hour, last, cmp.Or(c.Meter, "subscription"), c.Micros, cmp.Or(c.Currency, "EUR"),
+			db.Store.ClusterID, s.UID, s.VersionID, c.Hour, last, cmp.Or(c.Meter, "subscription"), c.Micros, cmp.Or(c.Currency, "EUR"),
 			cmp.Or(c.Quantity, "1"), cmp.Or(c.UnitPrice, c.Micros), c.Details, !c.Provisional)
 	}
 }
@@ -152,7 +159,7 @@ func (db *DB) Watermark(s Subscription, hour time.Time) {
 	_, err := postgres.EnsureMonths(db.t.Context(), db.Pool, s.ActivatedAt.Truncate(time.Hour), hour)
 	must(db.t, err)
 	db.Exec(`INSERT INTO subscription_watermarks (cluster_id, subscription_uid, finalized_through, updated_at) VALUES ($1, $2, $3, $3)
-		ON CONFLICT (cluster_id, subscription_uid) DO UPDATE SET finalized_through = $3`, Cluster, s.UID, hour)
+		ON CONFLICT (cluster_id, subscription_uid) DO UPDATE SET finalized_through = $3`, db.Store.ClusterID, s.UID, hour)
 }
 
 // Correction stores an adjustment without a meter that concerns one month and is
@@ -162,7 +169,7 @@ func (db *DB) Correction(s Subscription, period, billingPeriod, currency string,
 	db.lastID++
 	db.Exec(`INSERT INTO adjustments (cluster_id, id, subscription_uid, subscription_version_id, period, billing_period, created_at,
 			currency, amount_micros, kind, reason) VALUES ($1, $2, $3, $4, $5, $6, $6, $7, $8, 'correction', 'test')`,
-		Cluster, fmt.Sprint("correction-", db.lastID), s.UID, s.VersionID, At(period), At(billingPeriod), currency, micros)
+		db.Store.ClusterID, fmt.Sprint("correction-", db.lastID), s.UID, s.VersionID, At(period), At(billingPeriod), currency, micros)
 }
 
 func must(t testing.TB, err error) {

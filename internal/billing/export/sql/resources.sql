@@ -7,13 +7,15 @@ WITH billed AS NOT MATERIALIZED (
 ), sums AS (
     -- One aggregation per hour or day fits in work_mem; one for all of them would spill to disk.
     SELECT start, bucket.*
-      FROM generate_series(@from::timestamptz, @to::timestamptz - interval '1 hour', ('1 ' || @unit::text)::interval) AS start
+      FROM (SELECT start, start + ('1 ' || @unit::text)::interval AS until
+              FROM generate_series(@from::timestamptz, @to::timestamptz - interval '1 hour', ('1 ' || @unit::text)::interval) AS start
+            OFFSET 0) AS buckets -- Keeps the date arithmetic out of the aggregation, which a hub sends to the server.
      CROSS JOIN LATERAL (
            SELECT subscription_uid AS uid, subscription_version_id, offering_version_id, charge_source, finalized,
                   currency, unit_price_micros, sum(amount_micros)::bigint AS amount_micros, sum(quantity) AS quantity,
-                  min(window_start) AS first_hour, max(window_start) AS last_hour, bool_or(details ? 'books') IS TRUE AS has_books
+                  min(window_start) AS first_hour, max(window_start) AS last_hour, bool_or(details @? '$.books') IS TRUE AS has_books
              FROM subscription_charges
-            WHERE cluster_id = @cluster_id AND window_start >= start AND window_start < start + ('1 ' || @unit::text)::interval
+            WHERE cluster_id = @cluster_id AND window_start >= start AND window_start < until
               AND (@namespaces::text[] IS NULL OR subscription_uid = ANY (@scope_uids::uuid[]))
             GROUP BY 1, 2, 3, 4, 5, 6, 7) AS bucket
 ), charges AS (

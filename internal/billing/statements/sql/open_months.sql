@@ -1,14 +1,16 @@
 -- The months in [@from, @to) that have a charge or an adjustment. A zero fee without a currency does not count.
 SELECT month
-  FROM generate_series((SELECT date_trunc('month', min(window_start))
-                          FROM subscription_charges
-                         WHERE cluster_id = @cluster_id AND window_start >= @from AND window_start < @to),
-                       @to::timestamptz - interval '1 month', interval '1 month') AS month
- CROSS JOIN LATERAL (SELECT
+  FROM (SELECT month, month + interval '1 month' AS until
+          FROM generate_series((SELECT date_trunc('month', min(window_start))
+                                  FROM subscription_charges
+                                 WHERE cluster_id = @cluster_id AND window_start >= @from AND window_start < @to),
+                               @to::timestamptz - interval '1 month', interval '1 month') AS month
+        OFFSET 0) AS months -- Keeps the date arithmetic out of the next query, which a hub sends to the server.
+ CROSS JOIN LATERAL (SELECT min(window_start) AS first_hour
                        FROM subscription_charges
-                      WHERE cluster_id = @cluster_id AND window_start >= month AND window_start < month + interval '1 month'
-                        AND (currency IS NOT NULL OR amount_micros <> 0)
-                      LIMIT 1) AS charged
+                      WHERE cluster_id = @cluster_id AND window_start >= month AND window_start < until
+                        AND (currency IS NOT NULL OR amount_micros <> 0)) AS charged
+ WHERE charged.first_hour IS NOT NULL
  UNION
 SELECT billing_period
   FROM adjustments

@@ -1,0 +1,138 @@
+package fleet
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/finops/bill"
+)
+
+// Reasons for refusing a report.
+const (
+	// ReasonDuplicateCluster means that two selected clusters may hold the same charges.
+	ReasonDuplicateCluster = "DuplicateCluster"
+
+	// ReasonAmbiguousCluster means that two selected clusters have the same ID, which their
+	// account IDs and statement numbers start with.
+	ReasonAmbiguousCluster = "AmbiguousCluster"
+)
+
+// A cluster has no row in cluster_ids if its identity is unknown.
+const clustersSQL = `
+SELECT cluster_id, coalesce(identity, '')
+  FROM cluster_ids
+  FULL JOIN (SELECT cluster_id FROM subscriptions GROUP BY cluster_id) AS charged USING (cluster_id)`
+
+// A Cluster is the data of one CLUSTER_ID on one server.
+type Cluster struct {
+	Name     string `json:"name"` // The ID, or ID@SERVER if several servers have that ID.
+	ID       string `json:"id"`
+	Server   string `json:"server"`
+	Identity string `json:"identity"` // The uid of its namespace kube-system, or empty if unknown.
+}
+
+func (c Cluster) qualifiedName() string { return c.ID + "@" + c.Server }
+
+// Clusters lists the clusters of all servers by name.
+func (h Hub) Clusters(ctx context.Context) (clusters []Cluster, err error) {
+	err = h.read(ctx, func(tx pgx.Tx) (err error) {
+		clusters, err = readClusters(ctx, tx)
+		return err
+	})
+	return clusters, err
+}
+
+// read runs one transaction, in which postgres_fdw keeps one snapshot of each server.
+func (h Hub) read(ctx context.Context, read func(pgx.Tx) error) error {
+	return pgx.BeginTxFunc(ctx, h.Pool, pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly}, read)
+}
+
+func readClusters(ctx context.Context, tx pgx.Tx) ([]Cluster, error) {
+	rows, _ := tx.Query(ctx, "SELECT name, schema_version FROM finops_hub.servers ORDER BY name") // CollectRows returns the error.
+	servers, err := pgx.CollectRows(rows, pgx.RowToStructByPos[server])
+	if isUndefined(err) || err == nil && len(servers) == 0 {
+		return nil, errors.New(`the database is not a hub, or has no servers: check POSTGRES_CONNECTION_STRING, or run "kubectl finops fleet add"`)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("cannot list the hub's servers: %w", err)
+	}
+	clusters, uses := []Cluster{}, map[string]int{}
+	for _, s := range servers {
+		found, err := s.clusters(ctx, tx)
+		if err != nil {
+			return nil, fmt.Errorf("cannot read server %q: %w", s.Name, withDetail(err))
+		}
+		for _, c := range found {
+			clusters = append(clusters, c)
+			uses[c.ID]++
+		}
+	}
+	for i, c := range clusters {
+		if uses[c.ID] > 1 {
+			clusters[i].Name = c.qualifiedName()
+		}
+	}
+	slices.SortFunc(clusters, func(a, b Cluster) int { return cmp.Compare(a.Name, b.Name) })
+	return clusters, nil
+}
+
+// use makes the server's tables the ones that unqualified names refer to.
+func (s server) use(ctx context.Context, tx pgx.Tx) error {
+	_, err := tx.Exec(ctx, "SET LOCAL search_path = "+s.schema())
+	return err
+}
+
+func (s server) clusters(ctx context.Context, tx pgx.Tx) ([]Cluster, error) {
+	if err := s.use(ctx, tx); err != nil {
+		return nil, err
+	}
+	if err := s.checkVersion(ctx, tx); err != nil {
+		return nil, err
+	}
+	rows, _ := tx.Query(ctx, clustersSQL) // CollectRows returns the error.
+	return pgx.CollectRows(rows, func(row pgx.CollectableRow) (Cluster, error) {
+		c := Cluster{Server: s.Name}
+		err := row.Scan(&c.ID, &c.Identity)
+		c.Name = c.ID
+		return c, err
+	})
+}
+
+// choose returns the clusters with the given IDs or ID@SERVER names, or all without names.
+// It returns billing.ErrNotFound for an unknown name, and a *bill.RefusalError if two of the
+// clusters may hold the same charges.
+func choose(all []Cluster, names []string) ([]Cluster, error) {
+	for _, name := range names {
+		if !slices.ContainsFunc(all, func(c Cluster) bool { return name == c.ID || name == c.qualifiedName() }) {
+			return nil, fmt.Errorf(`cluster %q %w; "kubectl finops fleet list" shows the names`, name, billing.ErrNotFound)
+		}
+	}
+	chosen := slices.DeleteFunc(slices.Clone(all), func(c Cluster) bool {
+		return len(names) > 0 && !slices.Contains(names, c.ID) && !slices.Contains(names, c.qualifiedName())
+	})
+	// A standby or a restored copy has the same identity. So has an earlier CLUSTER_ID.
+	return chosen, refusePairs(chosen, ReasonDuplicateCluster, "may hold the same charges as %s; leave one of them out of --fleet", func(a, b Cluster) bool {
+		if a.Identity == "" || b.Identity == "" {
+			return a.ID == b.ID
+		}
+		return a.Identity == b.Identity
+	})
+}
+
+// refusePairs returns a *bill.RefusalError for each cluster that conflicts with an earlier
+// one, whose name goes into format.
+func refusePairs(clusters []Cluster, reason, format string, conflict func(a, b Cluster) bool) error {
+	var blockers []bill.Blocker
+	for i, c := range clusters {
+		if first := slices.IndexFunc(clusters[:i], func(earlier Cluster) bool { return conflict(earlier, c) }); first >= 0 {
+			blockers = append(blockers, bill.Blocker{Reason: reason, Subject: c.Name, Message: fmt.Sprintf(format, clusters[first].Name)})
+		}
+	}
+	return bill.Refuse(blockers...)
+}

@@ -1,0 +1,131 @@
+package fleet
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/export"
+	"github.com/provider-finops/provider-finops/internal/finops/bill"
+)
+
+// A Selection is some of a hub's clusters. Its reports return the errors of the
+// single-cluster reports, billing.ErrNotFound for an unknown name, and a
+// *bill.RefusalError if a charge might be counted twice.
+type Selection struct {
+	Hub   Hub
+	Names []string      // IDs or ID@SERVER names. Empty selects all clusters.
+	Scope billing.Scope // Applies to each cluster.
+}
+
+// A session reads the selected clusters in one transaction.
+type session struct {
+	tx       pgx.Tx
+	scope    billing.Scope
+	clusters []Cluster
+}
+
+func (s Selection) read(ctx context.Context, read func(session) error) error {
+	return s.Hub.read(ctx, func(tx pgx.Tx) error {
+		all, err := readClusters(ctx, tx)
+		if err != nil {
+			return err
+		}
+		chosen, err := choose(all, s.Names)
+		if err != nil {
+			return err
+		}
+		return read(session{tx: tx, scope: s.Scope, clusters: chosen})
+	})
+}
+
+// each calls read with a snapshot of one cluster after the other. It continues after a
+// refusal, and returns the blockers of all clusters.
+func (s session) each(ctx context.Context, read func(Cluster, *billing.Snapshot) error) error {
+	var blockers []bill.Blocker
+	for _, c := range s.clusters {
+		snapshot, err := s.snapshot(ctx, c)
+		if err == nil {
+			err = read(c, snapshot)
+		}
+		if refusal, ok := errors.AsType[*bill.RefusalError](err); ok {
+			for _, b := range refusal.Blockers {
+				b.Subject = c.Name + ": " + b.Subject
+				blockers = append(blockers, b)
+			}
+		} else if err != nil {
+			return fmt.Errorf("cannot read cluster %q on server %q: %w", c.ID, c.Server, withDetail(err))
+		}
+	}
+	return bill.Refuse(blockers...)
+}
+
+func (s session) snapshot(ctx context.Context, c Cluster) (*billing.Snapshot, error) {
+	if err := (server{Name: c.Server}).use(ctx, s.tx); err != nil {
+		return nil, err
+	}
+	store := billing.Store{ClusterID: c.ID, Foreign: true}
+	return store.Within(ctx, s.tx, s.scope)
+}
+
+// GroupedBill returns the entries of all selected clusters grouped by q.By. The summary's
+// cluster is the comma-separated list of their names.
+func (s Selection) GroupedBill(ctx context.Context, q billing.Query) (b billing.GroupedBill, err error) {
+	err = s.read(ctx, func(session session) (err error) {
+		b, err = session.groupedBill(ctx, q)
+		return err
+	})
+	return b, err
+}
+
+func (s session) groupedBill(ctx context.Context, q billing.Query) (billing.GroupedBill, error) {
+	b := billing.GroupedBill{Summary: billing.Summary{From: q.Period.From, To: q.Period.To}, Items: bill.NewGrouping(q.By)}
+	var names []string
+	err := s.each(ctx, func(c Cluster, snapshot *billing.Snapshot) error {
+		names = append(names, c.Name)
+		return snapshot.Entries(ctx, q, func(e bill.Entry, provisional bill.Micros) error {
+			e.Version.Cluster = c.Name
+			return errors.Join(b.Total.Add(e.Currency, e.Amount), b.Provisional.Add(e.Currency, provisional), b.Items.Add(e))
+		})
+	})
+	b.Cluster = strings.Join(names, ",")
+	return b, err
+}
+
+// Diff compares two periods by keys.
+func (s Selection) Diff(ctx context.Context, before, after bill.Period, by []bill.Key) (diff bill.Diff, err error) {
+	err = s.read(ctx, func(session session) (err error) {
+		diff, err = billing.Compare(before, after, func(p bill.Period) (billing.GroupedBill, error) {
+			return session.groupedBill(ctx, billing.Query{Period: p, By: by})
+		})
+		return err
+	})
+	return diff, err
+}
+
+// Export writes one FOCUS file with the rows of each cluster in turn, and returns their
+// number. After an error, the output is incomplete.
+func (s Selection) Export(ctx context.Context, q export.Request, w io.Writer) (rows int, err error) {
+	file, err := export.NewFile(q, w)
+	if err != nil {
+		return 0, err
+	}
+	err = s.read(ctx, func(session session) error {
+		err := refusePairs(session.clusters, ReasonAmbiguousCluster,
+			"its account IDs and statement numbers would collide with those of %s; export them separately with --fleet=ID@SERVER",
+			func(a, b Cluster) bool { return a.ID == b.ID })
+		if err != nil {
+			return err
+		}
+		return session.each(ctx, func(_ Cluster, snapshot *billing.Snapshot) error { return file.Append(ctx, snapshot) })
+	})
+	if err != nil {
+		return 0, err
+	}
+	return file.Finish()
+}

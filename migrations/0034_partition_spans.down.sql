@@ -1,0 +1,1 @@
+DROP VIEW partition_spans;
