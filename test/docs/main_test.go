@@ -69,9 +69,10 @@ func codeBlocks(t *testing.T, path, language string) []string {
 }
 
 var (
-	link    = regexp.MustCompile(`\]\(([^)\s]+)\)`)
-	heading = regexp.MustCompile(`(?m)^#+ (.+)$`)
-	notSlug = regexp.MustCompile(`[^a-z0-9 _-]`)
+	codeSpan = regexp.MustCompile("`[^`\n]+`")
+	link     = regexp.MustCompile(`\]\(([^)\s]+)\)`)
+	heading  = regexp.MustCompile(`(?m)^#+ (.+)$`)
+	notSlug  = regexp.MustCompile(`[^a-z0-9 _-]`)
 )
 
 // anchors returns the URL fragments of a page's headings.
@@ -85,7 +86,7 @@ func anchors(text string) map[string]bool {
 
 func TestLinks(t *testing.T) {
 	for _, page := range pages(t) {
-		for _, l := range link.FindAllStringSubmatch(read(t, page), -1) {
+		for _, l := range link.FindAllStringSubmatch(codeSpan.ReplaceAllString(read(t, page), ""), -1) {
 			target, anchor, _ := strings.Cut(l[1], "#")
 			if strings.Contains(target, "://") {
 				continue

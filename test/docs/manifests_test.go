@@ -12,13 +12,13 @@ import (
 	kyaml "k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
+	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
 )
 
 // TestManifests validates every yaml block on a real API server, rejecting
 // unknown fields.
 func TestManifests(t *testing.T) {
-	c := apitest.Client(t)
+	c := solartest.Client(t)
 	sent := 0
 	for _, page := range pages(t) {
 		for _, block := range codeBlocks(t, page, "yaml") {

@@ -67,7 +67,6 @@ const (
 const (
 	ReasonPresent              = "Present"
 	ReasonRemovedFromRegistry  = "RemovedFromRegistry"
-	ReasonUnknown              = "Unknown"
 	ReasonReachable            = "Reachable"
 	ReasonSuspended            = "Suspended"
 	ReasonRegistryUnreachable  = "RegistryUnreachable"
