@@ -13,7 +13,7 @@ import (
 
 // catalogTestFlags shorten the catalog's waiting periods, so that tests finish in
 // seconds, and define one public catalog namespace.
-var catalogTestFlags = []string{"--settle=300ms", "--prune-delay=2s", "--public-catalogs=solar-public"}
+var catalogTestFlags = []string{"--settle=300ms", "--prune-delay=2s", "--publish-grace=2s", "--public-catalogs=solar-public"}
 
 // A Catalog is the provider binary in --mode=catalog, as a local process on the wall
 // clock. Create it with NewCatalog.

@@ -3,7 +3,8 @@
 set -eu
 
 # push ID [DEPENDENCY...] publishes a version. A dependency is a name and a range, such
-# as lib:^1.0.0 or lib:~1.2.0.
+# as lib:^1.0.0, or cluster/operator:~1.2.0 for a cluster-wide one. $RESOURCES, if set,
+# has the entries of the version's resources in YAML flow style.
 push() {
   id=$1
   shift
@@ -12,12 +13,16 @@ push() {
     echo "- name: example.com/${id%:*}"
     echo "  version: ${id#*:}"
     echo "  provider: {name: example.com}"
+    printf '  resources: [%s]\n' "${RESOURCES:-}"
     echo "  componentReferences:"
-    for dependency in "$@"; do
+    for argument in "$@"; do
+      dependency=${argument#cluster/}
       echo "  - name: ${dependency%:*}"
       echo "    componentName: example.com/${dependency%:*}"
       echo "    version: ${dependency#*:?}"
-      echo "    labels: [{name: ocm.software/solar/version-constraint, value: '${dependency#*:}', signing: true}]"
+      echo "    labels:"
+      echo "    - {name: ocm.software/solar/version-constraint, value: '${dependency#*:}', signing: true}"
+      test "$dependency" = "$argument" || echo "    - {name: ocm.software/solar/cluster-wide, value: true, signing: true}"
     done
   } | solarctl package push - --registry "http://$REGISTRY"
 }

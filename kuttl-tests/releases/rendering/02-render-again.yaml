@@ -1,0 +1,9 @@
+# Equal input gives equal bytes: new RenderTasks have the old digests, and the index stays.
+apiVersion: kuttl.dev/v1beta1
+kind: TestStep
+commands:
+  - script: |
+      . "$TEST_DIR/../releases.sh"
+      get rendertasks '{.items[*].status.artifact.digest}' > "$LOGS/artifacts"
+      get target/edge '{.status.index.digest}' > "$LOGS/index"
+      kubectl delete rendertasks --all -n "$NAMESPACE"
