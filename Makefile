@@ -23,7 +23,7 @@ MODULES := . cluster cluster/function cluster/test/argocd cluster/crossplane/pkg
 # belong in SLOW_CASES: the check for unused RBAC rules needs all the others.
 SLOW_TESTS      := Test(Conformance[A-Za-z0-9_]*|ServerCrashes|RecoversFromSIGTERM|UnderResourceLimits|Memory|MemoryOfSources|RebuildOnChange|NodeKilled)
 SLOW_PACKAGE    := cluster/test/tenant
-SLOW_CASES      := package/billing-only-upgrade,package/both-packages,package/leave,package/safe-start,package/uninstall,tenant/any-order,tenant/deletions,tenant/disturbances,tenant/life,tenant/two-teams
+SLOW_CASES      := package/billing-only-upgrade,package/both-packages,package/leave,package/safe-start,package/uninstall,releases/billed-portal,tenant/any-order,tenant/deletions,tenant/disturbances,tenant/life,tenant/two-teams
 SLOW_NODE_CASES := anywhere,package/both-packages,package/catalog-manifests,package/single-manifest,tenant/deletions
 
 NODE_CASES := node,package/as-a-pod

@@ -1,0 +1,8 @@
+apiVersion: kuttl.dev/v1beta1
+kind: TestAssert
+commands:
+  - script: |
+      . "$TEST_DIR/portal.sh"
+      tenant acme deactivated "$(cat "$LOGS/cancelled")" MarkedForDeletion
+      equal '' "$(kubectl get releases.solar,releasebindings -n acme -o name)"
+      runs edge-1 cert-manager/cert-manager:1.15.1 globex/common-config globex/platform-service:2.4.0 globex/postgresql:16.4.0
