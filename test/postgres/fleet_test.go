@@ -54,7 +54,7 @@ func startMember(t *testing.T) member {
 	query(t, h.dsn("finops_owner"), guideSQL(t, "deploy-postgresql.md", "GRANT CONNECT"))
 	query(t, h.dsn("postgres"), "CREATE EXTENSION pg_stat_statements; ALTER USER finops_reader PASSWORD 'hunter2'")
 	// postgres_fdw lets a role that is not a superuser connect only with a password.
-	must(t, os.WriteFile(filepath.Join(h.dir, "data", "pg_hba.conf"), []byte("local all finops_reader scram-sha-256\nlocal all all trust\n"), 0o600))
+	must(t, os.WriteFile(filepath.Join(h.dir, "data", "pg_hba.conf"), []byte("local all finops_reader scram-sha-256\nlocal all postgres,finops_owner trust\n"), 0o600))
 	query(t, h.dsn("postgres"), "SELECT pg_reload_conf()")
 	return member{host: h, db: pgtest.DB{Pool: pool, DSN: h.dsn("finops_owner")}}
 }

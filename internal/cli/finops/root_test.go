@@ -121,7 +121,9 @@ func TestReferenceMatchesCommands(t *testing.T) {
 	}
 	for _, cmd := range commands(&options{}) {
 		var flags []string
-		cmd.Flags().VisitAll(func(f *pflag.Flag) { flags = append(flags, "--"+f.Name) })
+		for _, each := range append(cmd.Commands(), cmd) {
+			each.Flags().VisitAll(func(f *pflag.Flag) { flags = append(flags, "--"+f.Name) })
+		}
 		implemented[cmd.Name()] = flags
 	}
 	wantEqual(t, implemented, documented)
