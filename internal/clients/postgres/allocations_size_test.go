@@ -75,7 +75,7 @@ func TestSizeOfHoursWrittenTwice(t *testing.T) {
 			dead = 0
 		}
 	}
-	perRow(525)
+	perRow(500)
 
 	// An administrator can reindex a completed month to reclaim space.
 	if _, err := pool.Exec(t.Context(), "REINDEX TABLE CONCURRENTLY provider_allocations"); err != nil {
