@@ -94,9 +94,10 @@ func (f *fixture) awaitResolved(ctx context.Context) error {
 	if err := f.awaitIdle(ctx); err != nil {
 		return err
 	}
-	f.env.Logf("idle %.0f s after the scan", time.Since(start).Seconds())
+	writes, err := f.writes(ctx)
+	f.env.Logf("idle %.0f s after the scan; writes so far: %v", time.Since(start).Seconds(), writes)
 	var unready v1alpha1.ComponentVersionList
-	if err := f.api.Client.List(ctx, &unready, client.MatchingFieldsSelector{Selector: fields.OneTermNotEqualSelector("status.ready", "True")}); err != nil {
+	if err := errors.Join(err, f.api.Client.List(ctx, &unready, client.MatchingFieldsSelector{Selector: fields.OneTermNotEqualSelector("status.ready", "True")})); err != nil {
 		return err
 	}
 	if n := len(unready.Items); n > 0 {

@@ -62,8 +62,10 @@ func (f *fleet) close() {
 	_ = f.meter.listener.Close() // It is closed only here.
 }
 
+// restart postpones resyncs. Those of thousands of RenderTasks would overlap, so that the
+// controller would never be idle.
 func (f *fleet) restart(ctx context.Context) error {
-	return errors.Join(f.stop(), f.start(ctx, "--settle="+fleetSettle.String()))
+	return errors.Join(f.stop(), f.start(ctx, "--settle="+fleetSettle.String(), "--poll=24h"))
 }
 
 func inFleet(name string) metav1.ObjectMeta {
