@@ -1,7 +1,7 @@
 // Package web serves the page of "kubectl finops ui" and guards the reports behind it.
 //
 // The page in static is plain JavaScript without a build step. Its type check, its tests
-// and the script that updates static/vendor are in test/ui.
+// and the script that updates static/third-party are in test/ui.
 package web
 
 import (

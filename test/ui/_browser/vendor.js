@@ -1,5 +1,6 @@
 // Copies Chart.js and its licenses from node_modules into the embedded page. With --check, it
-// fails if the copies differ from the locked packages.
+// fails if the copies differ from the locked packages. The directory is not named vendor,
+// which Go module archives treat specially.
 
 import { readFileSync, writeFileSync } from 'node:fs';
 
@@ -10,11 +11,11 @@ const licenses = [['chart.js', 'LICENSE.md'], ['@kurkle/color', 'LICENSE']].map(
 const files = { 'chart.umd.min.js': read('node_modules/chart.js/dist/chart.umd.min.js'), 'LICENSES.txt': licenses.join('\n\n') };
 
 for (const [name, content] of Object.entries(files)) {
-  const path = `../../../internal/web/static/vendor/${name}`;
+  const path = `../../../internal/web/static/third-party/${name}`;
   if (!process.argv.includes('--check')) {
     writeFileSync(new URL(path, import.meta.url), content);
   } else if (read(path) !== content) {
-    console.error(`internal/web/static/vendor/${name} differs from the locked package: run "npm run vendor" in test/ui/_browser`);
+    console.error(`internal/web/static/third-party/${name} differs from the locked package: run "npm run vendor" in test/ui/_browser`);
     process.exitCode = 1;
   }
 }
