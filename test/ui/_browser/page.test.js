@@ -192,14 +192,18 @@ test('the page has loading, empty and error states', async (t) => {
   const page = await open(t, `${server.url}#period=2026-06`, /Failed to load resource/);
   assert.match(await page.innerText('main'), /No charges for June 2026/);
 
-  /** @type {Promise<import('playwright-core').Route>} */
-  const held = new Promise((resolve) => page.route('**/bills?*', resolve, { times: 1 }));
-  await page.evaluate(() => (location.hash = 'view=tree'));
-  assert.equal(await page.getByRole('status').innerText(), 'Loading…');
-  await (await held).abort();
+  /** @type {(value?: unknown) => void} */
+  let release = () => {};
+  const held = new Promise((resolve) => (release = resolve));
+  await page.route('**/bills?*', (route) => held.then(() => route.abort()));
+  await page.evaluate(() => (location.hash = 'view=overview'));
+  assert.equal(await page.getByRole('status').first().innerText(), 'Loading…');
+  release();
+  await loaded(page);
+  await page.unrouteAll();
   await page.getByRole('button', { name: 'Try again' }).click();
   await loaded(page);
-  assert.equal((await read(page, 'tbody tr')).length, 20);
+  assert.deepEqual([await page.locator('[role=alert]').count(), await page.locator('canvas:visible').count()], [0, 1]);
 
   for (const [state, message] of Object.entries({
     'view=explain&subscription=no/such': /not found/, 'view=groups&by=color': /invalid key "color"/, 'period=2027-13': /2027-13.* is invalid/, 'view=x': /does not exist/,

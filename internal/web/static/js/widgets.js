@@ -47,13 +47,18 @@ export const failure = (error, retry) =>
     h('p', {}, error instanceof Error ? error.message : String(error)),
     retry && h('button', { onclick: retry }, 'Try again'));
 
+/** Retries every failed part of the view, because they usually have the same cause. */
+function retryAll() {
+  for (const alert of document.querySelectorAll('.state[role=alert]')) alert.parentElement?.dispatchEvent(new Event('retry'));
+}
+
 /** Returns an element that shows a spinner, and then the content or its error. @param {() => Promise<Content>} load */
 export function deferred(load) {
-  const element = h('div', { class: 'stack' });
+  const element = h('div', { class: 'stack', onretry: () => run() });
   const run = async () => {
     element.ariaBusy = 'true';
     fill(element, h('div', { class: 'state loading', role: 'status' }, 'Loading…'));
-    fill(element, await load().catch((error) => failure(error, run)));
+    fill(element, await load().catch((error) => failure(error, retryAll)));
     element.ariaBusy = null;
     restoreFocus();
   };
