@@ -38,7 +38,7 @@ interface Budget {
   actualMicros: string;
   forecastMicros: string;
   state: string;
-  otherCurrencies?: string[];
+  otherCurrencies: string[];
 }
 
 interface Groups extends Summary {
@@ -105,7 +105,7 @@ interface Explanation {
   incompleteHours: { from: string; to: string; message: string }[];
   unmatchedSources: string[];
   charges: Charge[];
-  idleShares?: IdleShare[];
+  idleShares: IdleShare[];
 }
 
 interface IdleShare {
@@ -135,7 +135,7 @@ interface Fee {
 }
 
 interface Usage {
-  basis?: string;
+  basis: string;
   margin?: { absoluteMicros: string | null; factorMilli: number | null };
   cluster?: { measured: string; unclaimed: string; unrated: string };
   allocationCount: number;

@@ -86,8 +86,8 @@ func load(t *testing.T, name string) *billingtest.DB {
 	return db
 }
 
-// unusual adds markup and amounts that are hard to format to the database of a real run,
-// which has the allocations behind its charges.
+// unusual adds markup, amounts that are hard to format and idle cost to the database of a
+// real run, which has the allocations behind its charges.
 func unusual(t *testing.T) *billingtest.DB {
 	t.Helper()
 	db := billingtest.Released(t)
@@ -102,5 +102,11 @@ func unusual(t *testing.T) *billingtest.DB {
 		db.Charge(s, billingtest.Charge{Hour: hour, Currency: currency, Micros: micros})
 		hour = hour.Add(time.Hour)
 	}
+
+	hour = billingtest.At("2027-01-10")
+	db.Charge(db.Subscription(billingtest.Subscription{Namespace: "sharing", Name: "training", Offering: "catalogue/gpu", ShareIdle: true}),
+		billingtest.Charge{Hour: hour, Meter: "gpuHour", Micros: 1_000_000, Quantity: "30"})
+	db.Measured(hour, "gpuHour", "100")
+	db.Idle(hour, "gpuHour", 10_000_000, "EUR")
 	return db
 }

@@ -113,6 +113,14 @@ test('a click on a figure leads to the parts that add up to it', async (t) => {
   });
   await navigate(page, () => page.click('canvas', { position }));
   assert.equal(total(await read(page)), (await unusual.table('bill --period 2027-01-21 --by meter')).find(([meter]) => meter === 'subscription')?.[1]);
+
+  await show(page, 'view=statements');
+  await follow(page, 'tr:has-text("sharing") a');
+  await follow(page, 'tr:has-text("Idle share, GPU") a');
+  assert.equal((await tiles(page))['On the bill'], total(await unusual.table('bill --period 2027-01 -n sharing')));
+  const [, share, idle, measured, billed] =
+    String(await unusual.bytes('explain sharing/training 2027-01')).match(/(\S+ EUR) is billed .*cluster: (.+) idle, (.+) measured, (.+) billed/) ?? [];
+  assert.deepEqual(await read(page, '.card:has(h2:text("idle cost")) tbody tr'), [['GPU', idle, '30', measured, billed, share]]);
 });
 
 test('downloads equal the files of the plugin', async (t) => {

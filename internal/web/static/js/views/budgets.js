@@ -40,7 +40,7 @@ function gauge(budget) {
 }
 
 /** @param {Budget} budget */
-const uncounted = ({ otherCurrencies = [] }) =>
+const uncounted = ({ otherCurrencies }) =>
   otherCurrencies.length > 0 && h('small', { class: 'warn' }, `Costs in ${otherCurrencies.join(', ')} do not count`);
 
 /** @param {string} period */

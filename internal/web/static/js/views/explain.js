@@ -55,7 +55,7 @@ async function explanation(subscription, period, meter) {
         hasForecast && tile('Forecast', figure(sum(own.map((g) => g.forecast))), 'For the whole month'))),
     notices(report),
     isAdjusted && adjustments(report, period.slice(0, MONTH)),
-    !!report.idleShares?.length && idleShares(report.idleShares),
+    report.idleShares.length > 0 && idleShares(report.idleShares),
     charges(report, period, meter),
     hasForecast && forecast(own),
   ];
