@@ -65,6 +65,10 @@ func (r *discoveryRun) restart(ctx context.Context) (err error) {
 }
 
 func (r *discoveryRun) firstScan(ctx context.Context) error {
+	cpu, err := r.cpuSince(ctx, cpuTime{})
+	if err != nil {
+		return err
+	}
 	r.proxy.TakeCounts()
 	start := time.Now()
 	if err := r.createRegistry(ctx, scannedNamespace); err != nil {
@@ -81,8 +85,11 @@ func (r *discoveryRun) firstScan(ctx context.Context) error {
 	if requests > 4*versions {
 		return fmt.Errorf("the first scan of %d versions took %d requests, want at most 4 each", versions, requests)
 	}
-	r.first.Notes = []string{fmt.Sprintf("%d component versions, %d registry requests", versions, requests)}
-	return nil
+	cpu, err = r.cpuSince(ctx, cpu)
+	writes, writesErr := r.writes(ctx)
+	r.env.Logf("scanned in %.1f s; writes so far: %v", r.first.Value, writes)
+	r.first.Notes = []string{fmt.Sprintf("%d component versions, %d registry requests, %s", versions, requests, cpu)}
+	return errors.Join(err, writesErr)
 }
 
 // rescan restarts the controller and then times further scans. The scan at startup is
