@@ -20,3 +20,11 @@ commands:
       hidden_from_alice 'margin|factorMilli|rateMicros|unclaimed|shop' "explanations?subscription=acme/acme-web&period=2031-03-03T09"
       rejected "not found" as alice explain "$uid" 2031-03 -n acme
       rejected "not found" as alice statements default-000002 -n acme
+
+      # The web page's server has only alice's access. It prints its URL once it listens.
+      mkfifo "$LOGS/page"
+      POSTGRES_CONNECTION_STRING= kubectl finops ui -n acme --as=alice > "$LOGS/page" 2> "$LOGS/page.log" &
+      trap "kill $!" EXIT
+      read -r page < "$LOGS/page"
+      prints '"name":"acme-platform"' "$HARNESS" get "${page%/}$api/bills?forecast=true"
+      prints "403 Forbidden" "$HARNESS" get "${page%/}$api/namespaces/globex/bills"
