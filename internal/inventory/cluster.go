@@ -10,6 +10,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	finops "github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
@@ -122,6 +123,9 @@ func (in *Inventory) AddProblems(registries []v1alpha1.Registry) {
 	for _, r := range registries {
 		if r.Namespace != in.Namespace {
 			continue
+		}
+		if c := meta.FindStatusCondition(r.Status.Conditions, v1alpha1.TypeReachable); c != nil && c.Status == metav1.ConditionFalse {
+			in.problems = append(in.problems, lint.RegistryFailed.Finding("Registry "+r.Name, c.Reason+": "+c.Message))
 		}
 		if hidden := int(r.Status.ProblemCount) - len(r.Status.Problems); hidden > 0 {
 			in.problems = append(in.problems, lint.NotChecked.Finding("Registry "+r.Name, fmt.Sprintf("its status omits %d problems; lint the registry itself", hidden)))

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -48,6 +49,9 @@ func (in *Inventory) AddFiles(ctx context.Context, paths []string, options FileO
 	}
 	for _, path := range expand(paths) {
 		file, text, err := constructor.Read(path, options.Stdin)
+		if errors.Is(err, os.ErrNotExist) {
+			return fmt.Errorf("%w; to check a registry, start with oci:// or http://", err)
+		}
 		if err != nil {
 			return err
 		}

@@ -103,6 +103,9 @@ func (b *treeBuilder) visit(n Node, id string) {
 // match, so that the tree of an unresolved root leads to the cause.
 func (b *treeBuilder) choose(e catalog.Edge) Node {
 	n := Node{Name: e.Name, Component: e.Component, Requirement: e.Requirement, RequiredBy: e.From.String(), ClusterWide: e.ClusterWide, State: "Missing"}
+	if e.Err != nil {
+		n.State = "InvalidRange"
+	}
 	matches := func(item *catalog.Item) bool {
 		return e.Err == nil && item.VersionErr == nil && e.Parsed.Matches(item.Version)
 	}

@@ -7,6 +7,7 @@ package rollout
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -101,6 +102,9 @@ func (g *Gate) observe(ctx context.Context, target *v1alpha1.Target, bound bound
 		return nil
 	}
 	n.Aggregate = cv.Spec.Entrypoint == nil || cv.Spec.Entrypoint.ResourceName == ""
+	if n.Aggregate {
+		n.checkNotEmptied(target, cv, planned)
+	}
 	request := rendering.Request{Target: target, Registry: bound.render, Version: cv, Component: planned.Component, Instance: planned.Instance}
 	if request.Resources, err = g.checkArtifacts(ctx, bound, cv, n); err != nil {
 		return err
@@ -148,6 +152,20 @@ func (n *Node) checkVersion(cv *v1alpha1.ComponentVersion, planned v1alpha1.Plan
 	}
 	if reason, ok := cv.Annotations[v1alpha1.AnnotationUnrenderable]; ok {
 		n.blockf(gate.Unrenderable, "%s; status.problems of its Registry has the details", reason)
+	}
+}
+
+// checkNotEmptied blocks a version without an entrypoint from replacing an installed one,
+// which Flux would uninstall, while it has a resource that may be meant as the entrypoint.
+func (n *Node) checkNotEmptied(target *v1alpha1.Target, cv *v1alpha1.ComponentVersion, planned v1alpha1.PlanNode) {
+	installed := target.Status.Index != nil && slices.ContainsFunc(target.Status.Index.Nodes, func(p v1alpha1.PublishedNode) bool {
+		return p.Name == planned.Name && p.ArtifactDigest != ""
+	})
+	for _, name := range slices.Sorted(maps.Keys(cv.Spec.Resources)) {
+		if r := cv.Spec.Resources[name]; installed && len(n.Findings) == 0 && r.Type != "ociImage" {
+			n.blockf(gate.Unrenderable, "it has no entrypoint, so the published version would be uninstalled; "+
+				"correct the type %q of resource %s, or remove the resource if that is intended", r.Type, name)
+		}
 	}
 }
 

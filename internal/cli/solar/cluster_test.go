@@ -103,4 +103,11 @@ func TestCluster(t *testing.T) {
 	await(exitFindings, "tree imaged", "1.0.0 Blocked", "ArtifactMissing")
 	await(exitFindings, "artifact list imaged --check", "image ociImage missing")
 	wantEqual(t, 0, len(alias.TakeCounts()))
+
+	apply(manifest("Release", "unbound", "componentVersionRef: {name: example-com-platform-service-2-3-0-4f8b147d}"))
+	await(exitFindings, "explain unbound", "no ReleaseBinding or Profile")
+	await(0, "artifact list unbound", "chart helmChart") // The list is needed before the transfer.
+
+	apply(manifest("Registry", "locked", fmt.Sprintf("hostname: %q, plainHTTP: true, solarSecretRef: {name: absent}", r.Config.Host)))
+	await(exitFindings, "lint namespace/"+ns, "L013 error Registry locked AuthenticationFailed")
 }

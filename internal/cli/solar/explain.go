@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/inventory"
 )
 
@@ -34,6 +35,9 @@ func explainCommand(o *options) *cobra.Command {
 			if err == nil && tree.Problem != "" {
 				err = findingsf("the lock is complete, but the Release is blocked: %s", tree.Problem)
 			}
+		}
+		if err == nil && root.State == v1alpha1.ReasonNotBound {
+			err = findingsf("the lock is complete, but no ReleaseBinding or Profile puts the Release on a Target")
 		}
 		return err
 	})

@@ -82,6 +82,7 @@ func New(stored *ocm.Stored, options Options) (*Entry, error) {
 	if err := m.mapDependencies(); err != nil {
 		return nil, err
 	}
+	m.checkLabelNames()
 	e.Layer = m.layer()
 	m.mapResources()
 	m.linkValuesTemplates()

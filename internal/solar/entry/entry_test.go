@@ -65,6 +65,14 @@ func TestLabels(t *testing.T) {
 	check.Equal(t, mapped(t, signed(LabelLayer, "[x]"), problem.InvalidLabel).Layer, Application)
 }
 
+func TestMisspelledAndMisplacedLabels(t *testing.T) {
+	e := mapped(t, reference("1.0.0", signed("ocm.software/solar/version-contraint", "^1")), problem.UnknownLabel)
+	check.Equal(t, e.Dependencies[0].Requirement, "1.0.0")
+	mapped(t, signed(LabelVersionConstraint, "^1"), problem.UnknownLabel)
+	mapped(t, "resources: [{name: app, type: ociImage, "+signed(LabelEntrypoint, "app")+"}]", problem.UnknownLabel)
+	mapped(t, signed("example.com/solar/other", "x"), "")
+}
+
 // An unsigned label applies with a warning, unless a signed one exists or is required.
 func TestUnsignedLabels(t *testing.T) {
 	const unsigned = "labels: [{name: ocm.software/solar/layer, value: infrastructure}"
@@ -161,15 +169,18 @@ func TestEntrypoint(t *testing.T) {
 		want              Entrypoint
 		unrenderable      problem.Reason
 	}{
-		"none":                   {resources: image},
-		"chart first":            {yaml + chart + template, "", Entrypoint{"app", Helm}, ""},
-		"manifests":              {yaml, "", Entrypoint{"config", Manifests}, ""},
-		"two charts":             {chart + second + yaml, "", Entrypoint{}, problem.AmbiguousEntrypoint},
-		"label":                  {chart + yaml, signed(LabelEntrypoint, "config"), Entrypoint{"config", Manifests}, ""},
-		"shared name":            {chart + second + image, signed(LabelEntrypoint, "app"), Entrypoint{"app-5c7cdc25", Helm}, ""},
-		"key":                    {chart + second + image, signed(LabelEntrypoint, "app-5c7cdc25"), Entrypoint{"app-5c7cdc25", Helm}, ""},
-		"unknown resource":       {chart, signed(LabelEntrypoint, "typo"), Entrypoint{}, problem.InvalidLabel},
-		"template without chart": {template, "", Entrypoint{}, problem.InvalidValuesTemplate},
+		"none":                    {resources: image},
+		"chart first":             {yaml + chart + template, "", Entrypoint{"app", Helm}, ""},
+		"manifests":               {yaml, "", Entrypoint{"config", Manifests}, ""},
+		"two charts":              {chart + second + yaml, "", Entrypoint{}, problem.AmbiguousEntrypoint},
+		"label":                   {chart + yaml, signed(LabelEntrypoint, "config"), Entrypoint{"config", Manifests}, ""},
+		"shared name":             {chart + second + image, signed(LabelEntrypoint, "app"), Entrypoint{"app-5c7cdc25", Helm}, ""},
+		"key":                     {chart + second + image, signed(LabelEntrypoint, "app-5c7cdc25"), Entrypoint{"app-5c7cdc25", Helm}, ""},
+		"unknown resource":        {chart, signed(LabelEntrypoint, "typo"), Entrypoint{}, problem.InvalidLabel},
+		"mistyped resource":       {"{name: app, type: kubernetesManifests},", "", Entrypoint{}, problem.NoEntrypoint},
+		"mistyped chart":          {"{name: app, type: helmchart},", "", Entrypoint{}, problem.NoEntrypoint},
+		"mistyped beside a chart": {chart + "{name: extra, type: manifests},", "", Entrypoint{"app", Helm}, ""},
+		"template without chart":  {template, "", Entrypoint{}, problem.InvalidValuesTemplate},
 	} {
 		t.Run(name, func(t *testing.T) {
 			e := mapped(t, "resources: ["+tc.resources+"], "+tc.labels, tc.unrenderable)

@@ -1,6 +1,7 @@
 package entry
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -40,6 +41,21 @@ func (m mapper) chooseEntrypoint() {
 		m.entry.Entrypoint = Entrypoint{Resource: candidates[0], Type: entrypointType(m.source(candidates[0]))}
 	} else if len(candidates) > 1 {
 		m.entry.MarkUnrenderable(problem.New(problem.AmbiguousEntrypoint, "several resources can be deployed; set label %s to one of %s", LabelEntrypoint, strings.Join(candidates, ", ")))
+	} else {
+		m.rejectMistypedResources()
+	}
+}
+
+var deployableType = regexp.MustCompile(`(?i)^(helm|charts?|helm.?charts?|((kubernetes|k8s|kube).?)?manifests?|kubernetes|k8s|ya?ml)$`)
+
+// rejectMistypedResources prevents the deployment of a component without an entrypoint if
+// a resource was evidently meant to be one. It would otherwise be ready with nothing
+// installed.
+func (m mapper) rejectMistypedResources() {
+	for _, key := range m.keys {
+		if r := m.source(key); m.entry.Unrenderable == "" && deployableType.MatchString(ocm.BaseType(r.Type)) {
+			m.entry.MarkUnrenderable(problem.New(problem.NoEntrypoint, "resource %s: type %.100q cannot be deployed; use helmChart or kubernetesManifest", key, r.Type))
+		}
 	}
 }
 

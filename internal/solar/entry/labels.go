@@ -2,6 +2,7 @@ package entry
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/provider-finops/provider-finops/internal/solar/ocm"
 	"github.com/provider-finops/provider-finops/internal/solar/problem"
@@ -15,6 +16,29 @@ const (
 	LabelVersionConstraint = "ocm.software/solar/version-constraint"
 	LabelValuesFor         = "opendefense.cloud/helm/values-for"
 )
+
+const controlPrefix = "ocm.software/solar/"
+
+// checkLabelNames warns of control labels that are misspelled or in the wrong place. They
+// have no effect, so a range would silently be an exact version.
+func (m mapper) checkLabelNames() {
+	check := func(owner string, labels []ocm.Label, known ...string) {
+		for _, l := range labels {
+			if strings.HasPrefix(l.Name, controlPrefix) && !slices.Contains(known, l.Name) {
+				m.warnf(problem.UnknownLabel, "%s: label %.200q has no effect; a component takes %s and %s, a reference %s and %s",
+					owner, l.Name, LabelLayer, LabelEntrypoint, LabelVersionConstraint, LabelClusterWide)
+			}
+		}
+	}
+	d := m.stored.Descriptor
+	check("component", d.Labels, LabelLayer, LabelEntrypoint)
+	for i, key := range ocm.Keys(d.References) {
+		check("reference "+key, d.References[i].Labels, LabelVersionConstraint, LabelClusterWide)
+	}
+	for i, key := range m.keys {
+		check("resource "+key, d.Resources[i].Labels)
+	}
+}
 
 // label returns the value of a control label. A signed label takes precedence,
 // because an unsigned one can be added without invalidating a signature.

@@ -10,6 +10,7 @@ import (
 )
 
 func TestReasonsBeforeRendering(t *testing.T) {
+	const where = "; that annotation goes on each ComponentVersion with this reason, not on the Release"
 	unresolved := func(b Blocker) Verdict { return Unresolved(b.Finding, []Blocker{b}) }
 	for _, c := range []struct {
 		step              func(Blocker) Verdict
@@ -18,12 +19,12 @@ func TestReasonsBeforeRendering(t *testing.T) {
 	}{
 		{unresolved, "MissingDependency", MissingDependency, "", "why"},
 		{unresolved, "NoMatchingVersion", MissingDependency, "", "why"},
-		{unresolved, "LockedVersionRemoved", MissingDependency, "", "why"},
+		{unresolved, "LockedVersionRemoved", MissingDependency, "", "why" + where},
 		{unresolved, "DependencyConflict", DependencyConflict, "NoCommonVersion", "why"},
 		{unresolved, "CyclicDependency", CyclicDependency, "", "why"},
 		{unresolved, "NotGranted", NotGranted, "", "why"},
 		{unresolved, "Settling", NotResolved, "", "Settling: why"},
-		{unresolved, "DowngradeRequired", NotResolved, "", "DowngradeRequired: why"},
+		{unresolved, "DowngradeRequired", NotResolved, "", "DowngradeRequired: why" + where},
 		{Rejected, "ClusterWideConflict", DependencyConflict, "ClusterWideConflict", "why"},
 		{Rejected, "NamespaceConflict", DependencyConflict, "NamespaceConflict", "why"},
 		{Rejected, "DowngradeRequired", DowngradeRequired, "", "why"},

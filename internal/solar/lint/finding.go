@@ -26,6 +26,7 @@ const (
 	ExternalResource   Code = "L010"
 	InvalidSetting     Code = "L011"
 	NotLockable        Code = "L012"
+	RegistryFailed     Code = "L013"
 )
 
 // Warnings.
@@ -43,6 +44,7 @@ const (
 	MixedPrefix         Code = "L111"
 	LockedPrerelease    Code = "L112"
 	NotAtDestination    Code = "L113"
+	UnknownLabel        Code = "L114"
 	OfferingMismatch    Code = "L301"
 )
 
@@ -95,6 +97,8 @@ var (
 		problem.BlobMissing:            MissingResource,
 		problem.InvalidLabel:           InvalidSetting,
 		problem.InvalidValuesTemplate:  InvalidSetting,
+		problem.NoEntrypoint:           InvalidSetting,
+		problem.UnknownLabel:           UnknownLabel,
 		problem.UnsignedControlLabel:   UnsignedLabel,
 		problem.AmbiguousEntrypoint:    AmbiguousEntrypoint,
 		problem.AuthenticationFailed:   NotChecked,

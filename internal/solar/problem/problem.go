@@ -40,8 +40,10 @@ const (
 	InvalidLabel               Reason = "InvalidLabel"
 	InvalidValuesTemplate      Reason = "InvalidValuesTemplate"
 	InvalidVersion             Reason = "InvalidVersion"
+	NoEntrypoint               Reason = "NoEntrypoint"
 	NonConformingReference     Reason = "NonConformingReference"
 	ReferenceOutsideConstraint Reason = "ReferenceOutsideConstraint"
+	UnknownLabel               Reason = "UnknownLabel"
 	UnsignedControlLabel       Reason = "UnsignedControlLabel"
 )
 

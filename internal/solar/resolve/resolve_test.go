@@ -121,7 +121,7 @@ func TestFailures(t *testing.T) {
 		{"c ^9; c 1 2 3 4 5 6", "", false, NoMatchingVersion, "no version of c satisfies ^9 (required by app 1); available: 6, 5, 4, 3, 2 and 1 more"},
 		{"c ^1.15.0; c 1.15.0-rc.1", "", false, NoMatchingVersion, "no version of c satisfies ^1.15.0 (required by app 1); available: 1.15.0-rc.1; 1.15.0-rc.1 would match with a prerelease range"},
 		{"a *; a 1: b @1; b 1: a @1", "", false, NoMatchingVersion, "no version of a satisfies * (required by app 1); available: none; 1 is unusable (cycle: a 1 -> b 1 -> a 1)"},
-		{"c latest; c 1", "", false, InvalidConstraint, `dependency "c": cannot parse "latest"`},
+		{"c latest; c 1", "", false, InvalidConstraint, `dependency "c": cannot parse "latest": use a version or a range, such as 1.2.3, ^1.2.0 or >=1.2 <2`},
 		{"b ^1, c 1; b 1: c 1.1; c 1 1.1", "", true, DependencyConflict, "no version of c satisfies 1 (required by app 1) and 1.1 (required by b 1); available: 1.1, 1"},
 		{"c 1, c 2; c 1 2", "", false, DependencyConflict, "no version of c satisfies 1 (required by app 1) and 2 (required by app 1); available: 2, 1"},
 		{

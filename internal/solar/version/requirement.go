@@ -35,7 +35,7 @@ func ParseRequirement(text string) (Requirement, error) {
 	ranges, err := semver.NewConstraint(text)
 	if err != nil {
 		// The library's error only repeats the text, unquoted.
-		return Requirement{}, fmt.Errorf("cannot parse %q", text)
+		return Requirement{}, fmt.Errorf("cannot parse %q: use a version or a range, such as 1.2.3, ^1.2.0 or >=1.2 <2", text)
 	}
 	return Requirement{text: text, ranges: ranges}, nil
 }

@@ -87,6 +87,11 @@ func TestBlockedReleaseStaysPublished(t *testing.T) {
 		"MissingVersion":    func(f *fixture, r *v1alpha1.Release) { f.upgrade(r, "app-9.0.0") },
 		"MissingDependency": func(f *fixture, r *v1alpha1.Release) { f.upgrade(r, "app-2.0.0") },
 		"Unrenderable":      func(f *fixture, _ *v1alpha1.Release) { f.block("db-1.0.0") },
+		"PatchWithoutEntrypoint": func(f *fixture, _ *v1alpha1.Release) {
+			cv := solartest.Versions(f.namespace, "db 1.0.1")[0]
+			cv.Spec.Resources = map[string]v1alpha1.ResourceAccess{"manifests": {Type: "plainText", Access: v1alpha1.AccessExternal}}
+			solartest.Create(f.t, f.client, cv)
+		},
 		"VersionRemovedByForce": func(f *fixture, _ *v1alpha1.Release) {
 			f.manager.Stop()
 			cv := &v1alpha1.ComponentVersion{ObjectMeta: f.named("db-1.0.0")}
