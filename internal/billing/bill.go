@@ -19,6 +19,9 @@ type Summary struct {
 
 	// Forecast is the expected total of the whole month. It is nil unless requested.
 	Forecast *bill.Sums `json:"forecast,omitempty"`
+
+	// IdlePending is true if closing the month will add shares of idle cost to the forecast.
+	IdlePending bool `json:"idlePending,omitempty"`
 }
 
 // A Bill lists the Subscriptions that have entries (charges or adjustments), with their
@@ -121,19 +124,20 @@ func (s *Snapshot) summarize(ctx context.Context, q Query, add, addForecast func
 	if err != nil || !q.Forecast {
 		return summary, nil, err
 	}
-	budgets, err := r.projectAll(ctx, expect)
+	chargeables, err := r.chargeables(ctx)
+	if err != nil {
+		return Summary{}, nil, err
+	}
+	summary.IdlePending = slices.ContainsFunc(chargeables, func(c chargeable) bool { return c.sharesIdle })
+	budgets, err := projectAll(chargeables, q, expect)
 	return summary, budgets, err
 }
 
 // projectAll passes the projected entries to visit, and returns the budgets by uid.
-func (r *entryReader) projectAll(ctx context.Context, visit func(bill.Entry) error) (map[string]bill.Budget, error) {
-	chargeables, err := r.chargeables(ctx)
-	if err != nil {
-		return nil, err
-	}
+func projectAll(chargeables []chargeable, q Query, visit func(bill.Entry) error) (map[string]bill.Budget, error) {
 	budgets := map[string]bill.Budget{}
 	for _, c := range chargeables {
-		entries, err := c.project(r.query.Period, slices.Contains(r.query.By, bill.ByDay))
+		entries, err := c.project(q.Period, slices.Contains(q.By, bill.ByDay))
 		for _, e := range entries {
 			err = errors.Join(err, visit(e))
 		}

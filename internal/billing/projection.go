@@ -39,8 +39,9 @@ SELECT sample.position - 1, whole.meter, coalesce(whole.currency, split.currency
 type chargeable struct {
 	forecast.Subscription
 
-	budget *bill.Budget
-	err    error // Set if its fee is invalid.
+	budget     *bill.Budget
+	sharesIdle bool
+	err        error // Set if its fee is invalid.
 }
 
 // recordedFee is an Offering's subscriptionFee as stored in its spec.
@@ -80,7 +81,7 @@ func (r *entryReader) scanChargeable(row pgx.CollectableRow) (c chargeable, err 
 			Currency     string `json:"currency"`
 		}
 	)
-	if err := row.Scan(&version, &c.Active.ActivatedAt, &deactivated, &finalEnd, &fee, &c.FeeCurrency, &budget); err != nil {
+	if err := row.Scan(&version, &c.Active.ActivatedAt, &deactivated, &finalEnd, &fee, &c.FeeCurrency, &budget, &c.sharesIdle); err != nil {
 		return c, err
 	}
 	c.Version = r.versions[version]

@@ -46,12 +46,13 @@ func (c *checker) costJobs(ctx context.Context) Check {
 		return unreadable(err)
 	}
 	var faults []string
-	var charges, allocations bool
+	var charges, allocations, idle bool
 	for _, job := range jobs.Items {
 		if job.DeletionTimestamp != nil {
 			continue
 		}
 		charges, allocations = charges || convert.CollectsCharges(&job), allocations || !convert.CollectsCharges(&job)
+		idle = idle || convert.CollectsIdle(&job)
 		if fault := c.costJobFault(&job); fault != "" {
 			faults = append(faults, fmt.Sprintf("%s %s", client.ObjectKeyFromObject(&job), fault))
 		}
@@ -64,7 +65,24 @@ func (c *checker) costJobs(ctx context.Context) Check {
 	case !allocations:
 		return report(Warn, "Create a CostJob of type ResourceCostCollection, unless all Offerings have only fees.", "no CostJob collects usage")
 	}
+	if !idle {
+		if sharing := c.offeringsSharingIdle(ctx); len(sharing) > 0 {
+			return report(Warn, "Set collectIdle on the ResourceCostCollection CostJob.", "no CostJob collects the idle cost shared by %s", abridge(sharing))
+		}
+	}
 	return report(OK, "", "both collectors are on schedule")
+}
+
+// offeringsSharingIdle returns nothing if the Offerings cannot be listed.
+func (c *checker) offeringsSharingIdle(ctx context.Context) (names []string) {
+	var offerings v1alpha1.OfferingList
+	_ = c.Cluster.List(ctx, &offerings)
+	for _, o := range offerings.Items {
+		if share := o.Spec.Pricing.ShareIdle; share != nil && *share {
+			names = append(names, client.ObjectKeyFromObject(&o).String())
+		}
+	}
+	return names
 }
 
 // costJobFault returns what is wrong with a CostJob, or "".

@@ -109,6 +109,7 @@ func TestFleet(t *testing.T) {
 	define("eu", eu)
 	define("us", us)
 	wantText(t, "not a hub", run(1, "bill --fleet"))
+	wantText(t, "work on one cluster", run(2, "bill --fleet --forecast"))
 	wantText(t, "with the right --schema", run(1, "fleet add eu --schema information_schema"))
 	wantText(t, `server "asia" does not exist`, run(1, "fleet add asia"))
 	wantText(t, "invalid server name", run(2, `fleet add x";--`))

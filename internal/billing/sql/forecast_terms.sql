@@ -9,14 +9,14 @@ SELECT s.id, s.activated_at, s.deactivated_at, w.finalized_through + '1 hour',
                   WHERE c.cluster_id = @cluster_id AND latest.window_start IS NULL
                   ORDER BY c.since DESC, b.id DESC
                   LIMIT 1), 'XXX'),
-       s.spec -> 'budget'
+       s.spec -> 'budget', o.shares_idle IS TRUE
   FROM (SELECT max(id) AS id
           FROM subscriptions
          WHERE cluster_id = @cluster_id AND (@uids::uuid[] IS NULL OR uid = ANY (@uids))
          GROUP BY uid) AS newest
   JOIN subscriptions AS s ON s.cluster_id = @cluster_id AND s.id = newest.id
   LEFT JOIN subscription_watermarks AS w ON w.cluster_id = @cluster_id AND w.subscription_uid = s.uid
-  LEFT JOIN LATERAL (SELECT spec #> '{pricing,subscriptionFee}' AS fee
+  LEFT JOIN LATERAL (SELECT spec #> '{pricing,subscriptionFee}' AS fee, spec #> '{pricing,shareIdle}' = 'true' AS shares_idle
                        FROM offerings
                       WHERE cluster_id = @cluster_id AND namespace = s.offering_namespace AND name = s.offering_name
                         AND uid = coalesce(s.offering_uid, uid)

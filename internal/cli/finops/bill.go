@@ -48,14 +48,15 @@ func newBillCommand(o *options) *cobra.Command {
 	flags.BoolVar(&f.finalOnly, "final-only", false, "Leave out charges that may still change")
 	flags.BoolVar(&f.forecast, "forecast", false, "Add the forecast for the whole current month, and the budgets")
 	o.addFleetFlag(cmd)
-	cmd.MarkFlagsMutuallyExclusive("fleet", "forecast")
-	cmd.MarkFlagsMutuallyExclusive("fleet", "subscription")
 	return cmd
 }
 
 func (o *options) showBill(ctx context.Context, q billing.Query) error {
 	if q.By == nil && o.fleet == nil {
 		return o.showTree(ctx, q)
+	}
+	if o.fleet != nil && (q.Forecast || q.Subscription != "") {
+		return bill.Invalidf("--forecast and --subscription work on one cluster: leave out --fleet, and connect to that cluster's database")
 	}
 	if q.By == nil {
 		q.By = []bill.Key{bill.ByCluster} // Families do not span clusters.
@@ -183,6 +184,9 @@ func withSummary(s billing.Summary, table func(io.Writer)) func(io.Writer) {
 		table(w)
 		if len(s.Provisional) > 0 {
 			fmt.Fprintf(w, "\n%s of the total is provisional and may change.\n", formatSums(s.Provisional))
+		}
+		if s.IdlePending {
+			fmt.Fprintln(w, "\nShares of idle cost are not included. They are added when the month is closed.")
 		}
 		if s.Total[bill.UnknownCurrency] != 0 {
 			fmt.Fprintln(w, "\nXXX marks fees that were charged without a currency. Set one with close --assume-currency.")

@@ -59,6 +59,8 @@ func TestDoctor(t *testing.T) {
 	dsn = db.DSN
 	db.Exec("UPDATE usage_claims SET unclaimed = measured / 10")
 	expect("pricebook=ok costjobs=ok schema=ok missing-hours=ok charge-lag=ok unclaimed-usage=ok close=ok")
+	createObject(t, c, "Offering", "a/shared", "pricing: {shareIdle: true}", "")
+	expect("costjobs=warn")
 
 	now = testNow // No collector has run for two days.
 	expect("costjobs=fail missing-hours=fail charge-lag=fail")

@@ -26,6 +26,8 @@ func TestIdleSharesInEveryReport(t *testing.T) {
 		want, absent []string
 	}{
 		{"bill --period 2027-01 -n a -o json", []string{`"EUR": "1000000"`}, nil},
+		{"bill --forecast -n a", []string{"Shares of idle cost are not included"}, totals},
+		{"bill --forecast -n b", nil, []string{"idle"}},
 		{"close --period 2027-01 --dry-run", []string{"3.70 EUR", "12.345678 EUR", "2.703433 EUR", "IdleHoursMissing", "hour 2027-01-11T00:00:00Z"}, nil},
 		{"close --period 2027-01 -o json", []string{`"missingHours": 1`, `"sharedMicros": "2703433"`, `"kind": "idle"`, `"created": true`}, nil},
 		{"close --period 2027-01", []string{"2.703433 EUR", "Hours without idle cost: 1", "already closed"}, nil},

@@ -89,6 +89,9 @@ func NewBill(terms Terms, active tick.ActivePeriod, hasSources bool) Bill {
 // finalized before its measured usage is.
 func (b Bill) Metered() bool { return b.metered }
 
+// SharesIdle reports whether the Subscription pays a share of idle cost.
+func (b Bill) SharesIdle() bool { return b.terms.ShareIdle && b.metered }
+
 // Bases returns [Terms.Bases].
 func (b Bill) Bases() pricing.Bases { return b.terms.Bases() }
 

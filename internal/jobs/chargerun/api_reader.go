@@ -26,6 +26,7 @@ type snapshot struct {
 	feeCurrency string
 
 	hasAllocationJob bool // A ResourceCostCollection CostJob exists.
+	hasIdleJob       bool // A CostJob collects idle cost.
 	hasChargeJob     bool // A CostJob that collects charges exists.
 
 	// costJob is the CostJob of this run, nil for a manual run.
@@ -156,6 +157,7 @@ func (r apiReader) readCostJobs(ctx context.Context, snap *snapshot) error {
 			return fmt.Errorf("cannot list CostJobs: %w", err)
 		}
 		snap.hasAllocationJob = snap.hasAllocationJob || j.Spec.Type == v1alpha1.CostJobTypeResourceCostCollection
+		snap.hasIdleJob = snap.hasIdleJob || convert.CollectsIdle(j)
 		snap.hasChargeJob = snap.hasChargeJob || convert.CollectsCharges(j)
 		if j.Namespace == r.costJob.Namespace && j.Name == r.costJob.Name {
 			snap.costJob = new(execution.CostJobReference(j))

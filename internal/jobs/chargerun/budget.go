@@ -15,6 +15,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/jobs/execution"
 )
 
+const messageNotCounted = " are not counted"
+
 var budgetReasons = map[bill.BudgetState]string{
 	bill.WithinBudget:     v1alpha1.ReasonWithinBudget,
 	bill.ForecastExceeded: v1alpha1.ReasonForecastExceeded,
@@ -61,7 +63,7 @@ func (p publisher) checkBudgets(ctx context.Context, subs []*subscriptionState) 
 func budgetMessage(month bill.Period, c billing.BudgetCheck) string {
 	message := fmt.Sprintf("%s: cost %s, forecast %s and budget %s %s", month, c.Actual.Decimal(), c.Forecast.Decimal(), c.Amount.Decimal(), c.Currency)
 	if len(c.OtherCurrencies) > 0 {
-		message += "; amounts in " + strings.Join(c.OtherCurrencies, ", ") + " are not counted"
+		message += "; amounts in " + strings.Join(c.OtherCurrencies, ", ") + messageNotCounted
 	}
 	if c.Incomplete {
 		message += "; the forecast is incomplete, see kubectl finops bill --forecast"
@@ -69,11 +71,12 @@ func budgetMessage(month bill.Period, c billing.BudgetCheck) string {
 	return message
 }
 
-// reportBudget emits an event if the condition just written has a new reason.
+// reportBudget emits an event if the condition just written has a new reason. It is a
+// warning even within the budget if amounts do not count, as with a mistyped currency.
 func (p publisher) reportBudget(ctx context.Context, s *subscriptionState, c *metav1.Condition) {
 	switch {
 	case c == nil || s.observed.budget != nil && s.observed.budget.Reason == c.Reason:
-	case c.Reason == v1alpha1.ReasonWithinBudget:
+	case c.Reason == v1alpha1.ReasonWithinBudget && !strings.Contains(c.Message, messageNotCounted):
 		p.reporter.emit(ctx, s, execution.Normal(c.Reason, c.Message))
 	default:
 		p.reporter.emit(ctx, s, execution.Warning(c.Reason, c.Message))

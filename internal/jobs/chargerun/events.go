@@ -50,6 +50,12 @@ func usageWithoutRate(u unratedUsage) execution.Event {
 	return execution.Warning("UsageWithoutRate", u.String())
 }
 
+// idleNotCollected returns the event for idle cost that s would share, but that is not stored.
+func idleNotCollected(s *subscriptionState) execution.Event {
+	return execution.Warning("IdleNotCollected",
+		"Offering "+s.offering.String()+" sets shareIdle, but no idle cost is collected; set collectIdle on the ResourceCostCollection CostJob")
+}
+
 // reference identifies the Subscription in an event.
 func (s *subscriptionState) reference() corev1.ObjectReference {
 	return execution.Reference("Subscription", s.key, s.objectUID)

@@ -44,3 +44,28 @@ func TestUnratedIsReported(t *testing.T) {
 		t.Errorf("charges = %v, want none without a rate", rows)
 	}
 }
+
+func TestIdleCostThatIsNotCollected(t *testing.T) {
+	s := newScenario(t)
+	spec := withMeters(v1alpha1.OfferingSpec{}, v1alpha1.MeterCPUHour)
+	spec.Pricing.ShareIdle = new(true)
+	s.createOffering("shared", spec)
+	s.createSubscription("web", "shared", "2026-04-01T12:00:00Z", v1alpha1.UsageSource{Namespace: "app"})
+	s.settings.CostJob = types.NamespacedName{Namespace: s.namespace, Name: "charges"}
+	// The field has no effect on the charge CostJob.
+	for name, kind := range map[string]v1alpha1.CostJobType{"charges": v1alpha1.CostJobTypeSubscriptionChargeCollection, "usage": v1alpha1.CostJobTypeResourceCostCollection} {
+		j := &v1alpha1.CostJob{Spec: v1alpha1.CostJobSpec{Type: kind, CollectIdle: name == "charges"}}
+		j.Namespace, j.Name = s.namespace, name
+		s.must(s.api.Create(s.Context(), j))
+	}
+	s.mustRun("2026-04-01T12:00:00Z")
+
+	usage := &v1alpha1.CostJob{}
+	s.must(s.api.Get(s.Context(), types.NamespacedName{Namespace: s.namespace, Name: "usage"}, usage))
+	usage.Spec.CollectIdle = true
+	s.must(s.api.Update(s.Context(), usage))
+	s.mustRun("2026-04-01T13:00:00Z")
+	if n := strings.Count(s.log.String(), "sets shareIdle"); n != 1 || !slices.Contains(s.events(), "charges IdleNotCollected") {
+		t.Errorf("got %d warnings and the events %q, want one from the first run", n, s.events())
+	}
+}

@@ -22,7 +22,8 @@ export function overviewView() {
   // The chart's controls exist before its data, so that they keep the focus.
   const daily = card(
     cardTitle('Cost per day', [h('a', { href: link('groups', { by: 'day' }) }, 'Show as table'), stackPicker]),
-    deferred(() => dailyChart(period, stack)));
+    deferred(() => dailyChart(period, stack)),
+    h('p', { class: 'muted' }, 'Adjustments and shares of idle cost count on the first day.'));
   const details = h('div', { class: 'columns' },
     ranking(context.namespaces ? 'Top Subscriptions' : 'Top namespaces', defaultKey(), period),
     ranking('Top Offerings', 'offering', period));
@@ -54,6 +55,7 @@ async function totals(bill, period) {
           !isCurrentMonth(period) && tile('Change', figure(diff.delta, link('change'), { signed: true }), relative(diff.after, diff.before)),
         ],
       bill.items.some((item) => item.budget) ? budgetTile(bill.items) : subscriptionTile(bill.items)),
+    bill.idlePending && notice('Shares of idle cost are not included. They are added when the month is closed.'),
     'XXX' in bill.total && notice('XXX marks fees that were charged without a currency. Set one with close --assume-currency.'),
   ];
 }
