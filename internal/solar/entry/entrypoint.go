@@ -37,12 +37,13 @@ func (m mapper) chooseEntrypoint() {
 			m.entry.MarkUnrenderable(problem.New(problem.InvalidLabel, "label %s must name a chart or a manifest resource", LabelEntrypoint))
 		}
 	}
-	if len(candidates) == 1 {
-		m.entry.Entrypoint = Entrypoint{Resource: candidates[0], Type: entrypointType(m.source(candidates[0]))}
-	} else if len(candidates) > 1 {
-		m.entry.MarkUnrenderable(problem.New(problem.AmbiguousEntrypoint, "several resources can be deployed; set label %s to one of %s", LabelEntrypoint, strings.Join(candidates, ", ")))
-	} else {
+	switch len(candidates) {
+	case 0:
 		m.rejectMistypedResources()
+	case 1:
+		m.entry.Entrypoint = Entrypoint{Resource: candidates[0], Type: entrypointType(m.source(candidates[0]))}
+	default:
+		m.entry.MarkUnrenderable(problem.New(problem.AmbiguousEntrypoint, "several resources can be deployed; set label %s to one of %s", LabelEntrypoint, strings.Join(candidates, ", ")))
 	}
 }
 
