@@ -77,15 +77,26 @@ func (f *fixture) createRegistry(ctx context.Context, namespace string) error {
 }
 
 // awaitScans waits until the namespace's sourceRegistry has had n complete scans.
+// It uses a watch, because polling would take CPU time from the scan but not from its baseline.
 func (f *fixture) awaitScans(ctx context.Context, namespace string, n int64) error {
-	registry := f.sourceRegistry(namespace)
-	return f.await(ctx, func(ctx context.Context) (bool, error) {
-		err := f.api.Client.Get(ctx, client.ObjectKeyFromObject(registry), registry)
-		if problems := registry.Status.Problems; len(problems) > 0 {
-			err = fmt.Errorf("the scan reports %s: %s", problems[0].Reason, problems[0].Message)
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
+	defer cancel()
+	changes, err := f.watch(ctx, &v1alpha1.RegistryList{}, "0", client.InNamespace(namespace))
+	if err != nil {
+		return err
+	}
+	defer changes.Stop()
+	for {
+		registry, ok := (<-changes.ResultChan()).Object.(*v1alpha1.Registry)
+		switch {
+		case !ok:
+			return errors.Join(fmt.Errorf("the watch ended before scan %d", n), f.controller.Err())
+		case len(registry.Status.Problems) > 0:
+			return fmt.Errorf("the scan reports %s: %s", registry.Status.Problems[0].Reason, registry.Status.Problems[0].Message)
+		case registry.Status.ScanGeneration >= n:
+			return nil
 		}
-		return registry.Status.ScanGeneration >= n, err
-	})
+	}
 }
 
 // awaitResolved waits until the controller is idle, and checks that all versions are ready.

@@ -99,7 +99,7 @@ func (r *discoveryRun) rescan(ctx context.Context) error {
 	if err := errors.Join(err, r.restart(ctx)); err != nil {
 		return err
 	}
-	if err := r.awaitScans(ctx, scannedNamespace, 2); err != nil {
+	if err := errors.Join(r.awaitScans(ctx, scannedNamespace, 2), r.awaitIdle(ctx)); err != nil {
 		return err
 	}
 	var scans, baselines [rescans]float64

@@ -3,11 +3,9 @@ package catalog
 import (
 	"context"
 	"errors"
-	"time"
 
 	"golang.org/x/sync/errgroup"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apimachinery/pkg/watch"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -88,16 +86,6 @@ func (f *fixture) stop() error {
 	}
 	defer func() { f.controller = nil }()
 	return f.controller.Stop()
-}
-
-// await polls done. It fails after five minutes or if the controller exits.
-func (f *fixture) await(ctx context.Context, done func(context.Context) (bool, error)) error {
-	return wait.PollUntilContextTimeout(ctx, 50*time.Millisecond, 5*time.Minute, true, func(ctx context.Context) (bool, error) {
-		if f.controller != nil && f.controller.Err() != nil {
-			return false, f.controller.Err()
-		}
-		return done(ctx)
-	})
 }
 
 // watch returns the changes after a resource version.

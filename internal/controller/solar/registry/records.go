@@ -93,7 +93,7 @@ func (w *writer) records(ctx context.Context, filters ...client.ListOption) ([]d
 func (w *writer) record(ctx context.Context, id entry.ID, cv *v1alpha1.ComponentVersion, stored storedRecord) discovery.Record {
 	record := discovery.Record{ID: id, SubPath: stored.SubPath}
 	checksum, err := w.checksum(cv)
-	if err == nil && checksum == stored.Checksum && w.client.Get(ctx, w.key(cv.Spec.ComponentRef.Name), &v1alpha1.Component{}) == nil {
+	if err == nil && checksum == stored.Checksum && w.client.Get(ctx, w.key(cv.Spec.ComponentRef.Name), &v1alpha1.Component{}, client.UnsafeDisableDeepCopy) == nil {
 		record.ManifestDigest = cv.Spec.ManifestDigest
 	}
 	for _, d := range cv.Spec.Dependencies {
