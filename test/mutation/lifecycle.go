@@ -1,0 +1,130 @@
+package main
+
+// lifecycleMutants covers the rules for activation, deactivation, PriceBook
+// election and published prices.
+func lifecycleMutants() []mutant {
+	return []mutant{
+		{
+			name: "an unready parent deactivates its children",
+			file: gateDir + "/gates.go",
+			old:  "\tcase parent.Deactivated:\n\t\treturn Verdict{ParentSubscriptionDeactivated",
+			new:  "\tcase parent.Deactivated || !parent.Ready:\n\t\treturn Verdict{ParentSubscriptionDeactivated",
+			pkg:  gateDir,
+		},
+		{
+			name: "the Orphan policy is ignored",
+			file: gateDir + "/gates.go",
+			old:  "return policy == Orphan, err",
+			new:  "return policy == Orphan && false, err",
+			pkg:  gateDir,
+		},
+		{
+			name: "the Orphan policy applies before activation",
+			file: gateDir + "/gates.go",
+			old:  "if !in.Self.Active() || in.Self.Parent == nil {",
+			new:  "if in.Self.Parent == nil {",
+			pkg:  gateDir,
+		},
+		{
+			name: "a discovery failure deactivates the Subscription",
+			file: gateDir + "/gates.go",
+			old:  "if errors.As(err, &unknown) && !in.Self.Active() {",
+			new:  "if errors.As(err, &unknown) {",
+			pkg:  gateDir,
+		},
+		{
+			name: "a forbidden target deactivates the Subscription",
+			file: gateDir + "/gates.go",
+			old:  "if in.Self.Target == nil || !TargetPermitted(in).Passes() {",
+			new:  "if in.Self.Target == nil {",
+			pkg:  gateDir,
+		},
+		{
+			name: "deactivation may precede activation",
+			file: gateDir + "/clock.go",
+			old:  "latest(now, s.ActivatedAt, ",
+			new:  "latest(now, ",
+			pkg:  gateDir,
+		},
+		{
+			name: "deactivation may precede the last charge run",
+			file: gateDir + "/clock.go",
+			old:  "hour.Sub(now) > maxRunLead",
+			new:  "hour.Sub(now) > 0",
+			pkg:  gateDir,
+		},
+		{
+			name: "a charge run far in the future delays deactivation",
+			file: gateDir + "/clock.go",
+			old:  "hour.Sub(now) > maxRunLead",
+			new:  "maxRunLead < 0",
+			pkg:  gateDir,
+		},
+		{
+			name: "a Subscription covers its own requirement",
+			file: familyDir + "/coverage.go",
+			old:  "if m.Key == dependent.Key || m.UID == dependent.UID {",
+			new:  "if m.Key == dependent.Key && m.UID == \"\" {",
+			pkg:  familyDir,
+		},
+		{
+			name: "a descendant covers its ancestor's requirement",
+			file: familyDir + "/coverage.go",
+			old:  "ref.Compare(provider.Key, m.Key) < 0 || f.isDescendant(m, dependent) {",
+			new:  "ref.Compare(provider.Key, m.Key) < 0 {",
+			pkg:  familyDir,
+		},
+		{
+			name: "an inactive Subscription covers a requirement",
+			file: familyDir + "/coverage.go",
+			old:  "\t\tif m.Active {\n",
+			new:  "\t\tif m.Active || m.UID != \"\" {\n",
+			pkg:  familyDir,
+		},
+		{
+			name: "the oldest PriceBook is elected",
+			file: electionDir + "/election.go",
+			old:  "b.CreatedAt.Compare(a.CreatedAt),      //",
+			new:  "a.CreatedAt.Compare(b.CreatedAt),      //",
+			pkg:  electionDir,
+		},
+		{
+			name: "a terminating PriceBook stays active",
+			file: electionDir + "/election.go",
+			old:  "return !b.Deleting && !b.Excluded",
+			new:  "return !b.Excluded",
+			pkg:  electionDir,
+		},
+		{
+			name: "a published price changes with the PriceBook",
+			file: offerDir + "/decide.go",
+			old:  "\tif in.Published != nil {\n\t\tchanged",
+			new:  "\tif in.Published != nil && in.BooksErr != nil {\n\t\tchanged",
+			pkg:  offerDir,
+		},
+		{
+			name: "activation may precede creation",
+			file: gateDir + "/clock.go",
+			old:  "latest(now, s.Bounds.CreatedAt)",
+			new:  "latest(now)",
+			pkg:  subscriptionDir,
+			run:  "TestSlowClock",
+		},
+		{
+			name: "deactivation ignores the charge progress in the database",
+			file: gateDir + "/clock.go",
+			old:  "s.Bounds.FinalBefore, plausibleRun(now, s.ChargedTo), plausibleRun(now, s.Bounds.RunHour))",
+			new:  "plausibleRun(now, s.ChargedTo))",
+			pkg:  subscriptionDir,
+			run:  "TestSlowClock",
+		},
+		{
+			name: "a partial restore deactivates Subscriptions",
+			file: gateDir + "/restore.go",
+			old:  "return in.Restoring && !conclusive",
+			new:  "return in.Restoring && !conclusive && false",
+			pkg:  subscriptionDir,
+			run:  "TestRestore",
+		},
+	}
+}
