@@ -16,24 +16,24 @@ func TestSharedVersions(t *testing.T) {
 			w.expect("a/x@1 b/y@1 cluster/cm@1.15.1")
 			w.equal([]string{"a/x", "b/y"}, w.node("cluster/cm").Releases)
 		},
-		"newcomers agree on the lower version": func(w *target) {
+		"new Releases agree on the lower version": func(w *target) {
 			w.bind("a/x", "x@1 cm!:>=1.14.0", "cm@1.15.1")
 			w.bind("b/y", "y@1 cm!:~1.14.0", "cm@1.14.9")
 			w.expect("a/x@1 b/y@1 cluster/cm@1.14.9")
 		},
-		"a newcomer cannot downgrade": func(w *target) {
+		"a new Release cannot downgrade": func(w *target) {
 			w.bind("a/x", "x@1 cm!:>=1.14.0", "cm@1.15.1")
 			w.publish()
 			w.bind("b/y", "y@1 cm!:~1.14.0", "cm@1.14.9")
 			w.expect("a/x@1 cluster/cm@1.15.1", "b/y Rejected DowngradeRequired")
 		},
-		"the older newcomer wins a conflict": func(w *target) {
+		"the older new Release wins a conflict": func(w *target) {
 			w.bind("b/y", "y@1 cm!:~1.14.0", "cm@1.14.9")
 			w.bind("a/x", "x@1 cm!:^1.15.0", "cm@1.15.1")
 			r := w.expect("b/y@1 cluster/cm@1.14.9", "a/x Rejected ClusterWideConflict")
 			w.equal("no locked version of cm fits ~1.14.0 (Release b/y) and ^1.15.0 (Release a/x)", r.Verdicts[0].Message)
 		},
-		"priority decides among newcomers": func(w *target) {
+		"priority decides among new Releases": func(w *target) {
 			w.bind("a/x", "x@1 cm!:^1.15.0", "cm@1.15.1")
 			w.bind("b/y", "y@1 cm!:~1.14.0", "cm@1.14.9").Priority = 1
 			w.expect("b/y@1 cluster/cm@1.14.9", "a/x Rejected ClusterWideConflict")
@@ -169,7 +169,7 @@ func TestIncumbents(t *testing.T) {
 			w.bind("a/x", "x@1", "pg@1").AllowDowngrade = "pg@1"
 			w.expect("a/pg@1 a/x@1")
 		},
-		"a hold keeps an incumbent and rejects a newcomer": func(w *target) {
+		"a hold keeps an incumbent and rejects a new Release": func(w *target) {
 			w.bind("a/x", "x@1")
 			w.publish()
 			w.bind("a/x", "x@2").Hold = &Cause{Reason: "Gated"}

@@ -26,7 +26,7 @@ type rank int
 const (
 	unchanged rank = iota
 	changed
-	newcomer
+	unpublished
 )
 
 // An entry is a candidate and the state of its acceptance.
@@ -51,7 +51,7 @@ func (e *entry) incumbent() bool { return e.publishedRoot != nil }
 func (e *entry) rank() rank {
 	switch {
 	case !e.incumbent():
-		return newcomer
+		return unpublished
 	case e.published.Root != e.Root || e.published.LockDigest != e.Lock.Digest || e.publishedRoot.Namespace != e.Namespace:
 		return changed
 	default:

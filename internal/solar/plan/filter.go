@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// filter returns the entries that a unique name or anti-affinity excludes. A newcomer
+// filter returns the entries that a unique name or anti-affinity excludes. A new Release
 // that is already rejected excludes nothing.
 func filter(entries []*entry) map[*entry]*Cause {
 	active := slices.DeleteFunc(slices.Clone(entries), func(e *entry) bool {

@@ -59,7 +59,7 @@ type Candidate struct {
 // A State is the outcome for a candidate.
 type State string
 
-// The states. An incumbent is KeptPrevious where a newcomer would be Rejected.
+// The states. An incumbent is KeptPrevious where a new Release would be Rejected.
 const (
 	Accepted     State = "Accepted"
 	Rejected     State = "Rejected"

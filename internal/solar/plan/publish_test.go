@@ -60,7 +60,7 @@ func TestPartlyRenderedPlans(t *testing.T) {
 			w.publish("pg@1.1")
 			w.equal(before, w.Published)
 		},
-		"a newcomer's broken dependency does not hold an incumbent": func(w *target) {
+		"a new Release's broken dependency does not hold an incumbent": func(w *target) {
 			w.bind("a/x", "x@1 cm!:^1", "cm@1.0")
 			w.publish()
 			w.bind("a/x", "x@2 cm!:^1", "cm@1.0")

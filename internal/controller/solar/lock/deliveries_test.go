@@ -62,7 +62,7 @@ func TestSkippingTheWait(t *testing.T) {
 	f.waitLock(app, "c 1.0", 1)
 	assertEqual(t, "annotations", nil, app.Annotations)
 
-	// The committed lock stays in force while a new version waits.
+	// The committed lock stays valid while a new version waits.
 	patch := f.create("c 1.1")
 	f.waitUnresolved(patch, "Settling")
 	f.waitLock(app, "c 1.0", 1)

@@ -95,7 +95,7 @@ func setUnresolved(cv *v1alpha1.ComponentVersion, v resolve.Verdict) {
 }
 
 // reportSettling explains the wait on a version that has no result yet. An earlier
-// result stays in force.
+// result stays valid.
 func (r *Reconciler) reportSettling(ctx context.Context, cv *v1alpha1.ComponentVersion) error {
 	// A status write per version would halve the speed of the scan that creates them.
 	beingDiscovered := solarview.Discovered(cv) && r.opts.Scans.Running(cv.Namespace)

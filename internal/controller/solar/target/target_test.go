@@ -68,8 +68,8 @@ func TestConflictsLeaveIncumbentsAlone(t *testing.T) {
 	f.awaitReady(a, b)
 	f.expect("a/app@1.0.0(operator) b/app@1.0.0(operator) operator/operator@1.0.0")
 
-	newcomer := f.bind("c", "app-2.0.0")
-	solartest.Update(t, f.client, newcomer, func() { newcomer.Spec.Priority = 100 })
+	added := f.bind("c", "app-2.0.0")
+	solartest.Update(t, f.client, added, func() { added.Spec.Priority = 100 })
 	f.awaitCondition(f.binding("c"), "Ready=False/Rejected: ClusterWideConflict")
 	f.upgrade(a, "app-2.0.0")
 	f.awaitCondition(f.binding("a"), "Ready=False/Rejected: ClusterWideConflict (the published version stays)")
@@ -78,7 +78,7 @@ func TestConflictsLeaveIncumbentsAlone(t *testing.T) {
 	f.expect()
 
 	f.upgrade(b, "app-2.0.0")
-	f.awaitReady(a, b, newcomer)
+	f.awaitReady(a, b, added)
 	f.expect("a/app@2.0.0(operator) b/app@2.0.0(operator) c/app@2.0.0(operator) operator/operator@2.0.0")
 }
 
