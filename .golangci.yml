@@ -127,7 +127,7 @@ linters:
           deny:
             - {pkg: github.com/provider-finops/provider-finops/cluster/, desc: "Do not import a higher layer."}
         cluster-servers:
-          files: ["**/cluster/{testbed,controlplane,postgres,node,replay}/*.go", "!$test"]
+          files: ["**/cluster/{testbed,controlplane,postgres,registry,node,replay}/*.go", "!$test"]
           list-mode: lax
           allow:
             - github.com/provider-finops/provider-finops/cluster/internal/
@@ -141,6 +141,7 @@ linters:
             - github.com/provider-finops/provider-finops/cluster/testbed$
             - github.com/provider-finops/provider-finops/cluster/controlplane$
             - github.com/provider-finops/provider-finops/cluster/postgres$
+            - github.com/provider-finops/provider-finops/cluster/registry$
             - github.com/provider-finops/provider-finops/cluster/node$
             - github.com/provider-finops/provider-finops/cluster/replay$
           deny:
@@ -160,6 +161,7 @@ linters:
             - github.com/provider-finops/provider-finops/cluster/testbed$
             - github.com/provider-finops/provider-finops/cluster/controlplane$
             - github.com/provider-finops/provider-finops/cluster/postgres$
+            - github.com/provider-finops/provider-finops/cluster/registry$
             - github.com/provider-finops/provider-finops/cluster/node$
             - github.com/provider-finops/provider-finops/cluster/replay$
             - github.com/provider-finops/provider-finops/cluster/installation$

@@ -90,7 +90,7 @@ func (fix *fixture) variables(ctx context.Context, root string, out io.Writer) (
 		return nil, nil
 	}
 	pkgtool, err := toolbox.Pkgtool(ctx, root, out)
-	env := []string{"PKGTOOL=" + pkgtool.Path("pkgtool")}
+	env := append(make([]string, 0, 2), "PKGTOOL="+pkgtool.Path("pkgtool"))
 	if err != nil || !fix.Functions || fix.WithoutCLI {
 		return env, err
 	}
