@@ -73,6 +73,7 @@ type flags struct {
 	legacyReferences        bool
 
 	clockOffset time.Duration
+	cpuProfile  string
 	version     bool
 
 	api     apiFlags
@@ -126,6 +127,7 @@ func parse(args []string, output io.Writer) (*flags, error) {
 	set.BoolVar(&f.legacyReferences, "legacy-reference-namespaces", false, "resolve stored references without a namespace to the referring object's namespace; for migration")
 
 	set.DurationVar(&f.clockOffset, "clock-offset", 0, "offset added to the billing clock; for tests only, as it shifts deactivations and charges")
+	set.StringVar(&f.cpuProfile, "cpu-profile", "", "file for a CPU profile in pprof format, which is written on exit")
 
 	set.BoolVar(&f.version, "version", false, "print the version and exit")
 

@@ -76,7 +76,7 @@ func run(ctx context.Context, args []string, getenv func(string) string, stdout,
 		modeAPI:        runAPI,
 	}[f.mode]
 
-	err = start(ctx, f, getenv)
+	err = withCPUProfile(f.cpuProfile, func() error { return start(ctx, f, getenv) })
 	var setting *settingError
 	switch {
 	case errors.As(err, &setting):
