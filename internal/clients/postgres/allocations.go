@@ -30,9 +30,6 @@ var (
 	//go:embed sql/stage_days.sql
 	stageDaysSQL string
 
-	//go:embed sql/sum_hour.sql
-	sumHourSQL string
-
 	//go:embed sql/update_daily_rollup.sql
 	updateDailyRollupSQL string
 )
@@ -76,7 +73,7 @@ type StoreResult struct {
 // not written. An empty batch changes nothing, because OpenCost also returns no
 // rows for an hour whose data it has lost.
 //
-// The rows must be encoded by [AppendAllocation] for the same batch, and the
+// The rows must be encoded by an [AllocationEncoder] for the same batch, and the
 // transaction must end with [UpdateDailyRollup]. StoreHour fails if reading the
 // rows fails or two of them have the same name. The caller must then roll back
 // the transaction or a savepoint.
@@ -108,11 +105,11 @@ func (b Batch) store(ctx context.Context, tx pgx.Tx, rows AllocationRows) (Store
 
 // load copies a new hour directly into the table, without staging or comparing it.
 func (b Batch) load(ctx context.Context, tx pgx.Tx, rows AllocationRows) (StoreResult, error) {
-	n, err := copyInto(ctx, tx, copyAllocationsSQL, rows)
+	n, err := copyInto(ctx, tx, copyAllocationsSQL, rows.From())
 	if err != nil {
 		return StoreResult{}, err
 	}
-	_, err = tx.Exec(ctx, sumHourSQL, b.rollUpArgs())
+	_, err = copyInto(ctx, tx, copyDayDeltasSQL, rows.Deltas())
 	return StoreResult{Rows: n, Added: n}, err
 }
 
@@ -128,7 +125,7 @@ func (b Batch) replace(ctx context.Context, tx pgx.Tx, rows AllocationRows) (Sto
 	if err := resetStagingTable(ctx, tx); err != nil {
 		return StoreResult{}, err
 	}
-	n, err := copyInto(ctx, tx, copyStagedAllocationsSQL, rows)
+	n, err := copyInto(ctx, tx, copyStagedAllocationsSQL, rows.From())
 	if err != nil {
 		return StoreResult{}, err
 	}
@@ -175,16 +172,18 @@ func (b Batch) key() pgx.StrictNamedArgs {
 	return pgx.StrictNamedArgs{"cluster_id": b.ClusterID, "aggregation": b.Aggregation, "hour": b.Hour}
 }
 
-// rollUpArgs returns the arguments for adding rows to the daily totals, where average
-// cores become core-seconds. OpenCost averages either over the pod's run time or over
-// the whole hour (CPUOverWindow). Only final rows of the second kind are multiplied by
-// 3600 seconds. Provisional rows always use the run time, so that any collector version
-// subtracts the same amount when it replaces them.
+// rollUpArgs returns the arguments for adding rows to the daily totals.
 func (b Batch) rollUpArgs() pgx.StrictNamedArgs {
 	args := b.key()
-	args["cpu_over_window"] = b.Finalized && b.Rules.CPUOverWindow
+	args["cpu_over_window"] = b.rollsUpCPUOverWindow()
 	return args
 }
+
+// rollsUpCPUOverWindow reports whether the daily totals multiply average cores by 3600
+// seconds instead of the pod's run time. OpenCost averages over either (CPUOverWindow).
+// Provisional rows always use the run time, so that any collector version subtracts the
+// same amount when it replaces them.
+func (b Batch) rollsUpCPUOverWindow() bool { return b.Finalized && b.Rules.CPUOverWindow }
 
 // resetStagingTable creates staged_allocations, or empties it if the transaction
 // has already staged an hour.

@@ -42,7 +42,7 @@ func (s *rowChecksum) add(seed maphash.Seed, columns []byte) {
 }
 
 // storedChecksum hashes the stored rows. Their raw values match the encoding of
-// AppendAllocation; strings are identical in the text and binary formats.
+// appendAllocation; strings are identical in the text and binary formats.
 func (b Batch) storedChecksum(ctx context.Context, tx pgx.Tx, seed maphash.Seed) (s rowChecksum, err error) {
 	args := b.key()
 	args["pricebook_id"] = (*int64)(nil)
@@ -71,7 +71,7 @@ func (b Batch) storedChecksum(ctx context.Context, tx pgx.Tx, seed maphash.Seed)
 	return s, rows.Err()
 }
 
-// checksumRows hashes rows encoded by AppendAllocation, without the batch columns.
+// checksumRows hashes rows encoded by appendAllocation, without the batch columns.
 func checksumRows(from io.Reader, seed maphash.Seed) (s rowChecksum, err error) {
 	in := bufio.NewReaderSize(from, 1<<16)
 	var columns []byte

@@ -29,22 +29,15 @@ var (
 	copyTrailer = []byte{0xff, 0xff}
 )
 
-// AppendAllocation writes allocationColumns columns in the order of
+// appendAllocation writes allocationColumns columns in the order of
 // sql/copy_allocations.sql. The first batchColumns are constant within a batch.
 const (
 	allocationColumns = 25
 	batchColumns      = 4
 )
 
-// AllocationRows are rows encoded by [AppendAllocation].
-type AllocationRows struct {
-	Count int64
-	From  func() io.Reader // Returns a new reader of all rows, without COPY header or trailer.
-}
-
-// AppendAllocation appends one row in binary COPY format. Rows are encoded while
-// they are fetched, so that the transaction only has to forward bytes.
-func AppendAllocation(to []byte, b *Batch, m *collection.Measurement) []byte {
+// appendAllocation appends one row in binary COPY format.
+func appendAllocation(to []byte, b *Batch, m *collection.Measurement) []byte {
 	to = binary.BigEndian.AppendUint16(to, allocationColumns)
 	to = appendTimestamp(to, b.CollectedAt)
 	to = appendText(to, b.ClusterID)
@@ -86,8 +79,8 @@ func AppendAllocation(to []byte, b *Batch, m *collection.Measurement) []byte {
 
 // copyInto streams rows to a COPY statement. A read error takes precedence over
 // the less specific error that PostgreSQL returns for the aborted COPY.
-func copyInto(ctx context.Context, tx pgx.Tx, sql string, rows AllocationRows) (int64, error) {
-	from := &errorRecorder{from: rows.From()}
+func copyInto(ctx context.Context, tx pgx.Tx, sql string, rows io.Reader) (int64, error) {
+	from := &errorRecorder{from: rows}
 	framed := io.MultiReader(bytes.NewReader(copyHeader), from, bytes.NewReader(copyTrailer))
 
 	tag, err := tx.Conn().PgConn().CopyFrom(ctx, framed, sql)
@@ -141,6 +134,13 @@ const postgresEpoch = 946_684_800_000_000
 
 func appendTimestamp(to []byte, t time.Time) []byte {
 	return appendInt(to, t.UnixMicro()-postgresEpoch)
+}
+
+// appendDate appends the UTC day of t, which must not precede 1970.
+func appendDate(to []byte, t time.Time) []byte {
+	const day = int64(24 * time.Hour / time.Microsecond)
+	to = binary.BigEndian.AppendUint32(to, 4)
+	return binary.BigEndian.AppendUint32(to, uint32(t.UnixMicro()/day-postgresEpoch/day)) //nolint:gosec // The wire format is two's complement.
 }
 
 // appendNumeric appends a NUMERIC: the digit count, the weight of the first digit, the

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"iter"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -326,13 +327,72 @@ func TestRollupEqualsSumOfHours(t *testing.T) {
 	checkRollup(t, pool)
 }
 
+// The collector sums a fresh hour, and PostgreSQL subtracts it when its rows are replaced.
+// Both must be exact for any magnitude, duration and row order.
+func TestRollupOfFreshHours(t *testing.T) {
+	pool := allocationDatabase(t)
+	random := rand.New(rand.NewPCG(2026, 12))
+	number := func() decimal.Decimal {
+		return quantity(fmt.Sprintf("%de%d", random.Int64N(math.MaxInt64)>>random.IntN(64), random.IntN(41)-30))
+	}
+	randomRows := func(hour time.Time) []collection.Measurement {
+		rows := make([]collection.Measurement, 200)
+		for n := range rows {
+			m := collection.Measurement{Start: hour, End: hour.Add(time.Hour)}
+			if n > 0 && random.IntN(3) > 0 { // Continue the previous row's controller and duration.
+				m = rows[n-1]
+			} else if random.IntN(2) == 0 { // PostgreSQL stores microseconds.
+				m.Start = hour.Add(time.Duration(random.Int64N(int64(time.Hour))))
+				m.End = m.Start.Add(time.Duration(random.Int64N(int64(m.End.Sub(m.Start)))) * time.Duration(random.IntN(2)))
+			}
+			if m.Controller == "" || random.IntN(8) == 0 {
+				id := random.IntN(8)
+				m.Namespace, m.ControllerKind, m.Controller = fmt.Sprint("ns-", id&1), fmt.Sprint("kind-", id&2), fmt.Sprint("controller-", id&4)
+			}
+			m.Name = fmt.Sprint("row-", n)
+			m.CPUCores, m.RAMBytes, m.GPUs, m.GPUsUsed = number(), number(), number(), number().Mul(number())
+			m.PVByteHours, m.SentBytes, m.RecvBytes = number(), number(), number()
+			rows[n] = m
+		}
+		return rows
+	}
+
+	for _, fresh := range []bool{true, false} {
+		for n := range 4 {
+			hour := allocationHour.Add(time.Duration(n) * 11 * time.Hour)
+			if _, err := storeHour(t, pool, postgres.Batch{Hour: hour, Fresh: fresh}, sequence(randomRows(hour), nil)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		checkRollup(t, pool)
+	}
+}
+
+// A final row whose CPU is averaged over the hour counts for 3,600 seconds, unless it has no
+// duration: 2 cores give 7,200 core-seconds although the pod ran for 20 minutes.
+func TestRollupOfCPUOverWindow(t *testing.T) {
+	for _, fresh := range []bool{true, false} {
+		pool := allocationDatabase(t)
+		rows := parseMeasurements("a-1 2", "a-2 5")
+		rows[0].Start, rows[0].End = allocationHour, allocationHour.Add(20*time.Minute)
+		rows[1].Start, rows[1].End = allocationHour, allocationHour
+		b := postgres.Batch{Hour: allocationHour, Fresh: fresh, Finalized: true, Rules: collection.Rules{CPUOverWindow: true}}
+		if _, err := storeHour(t, pool, b, sequence(rows, nil)); err != nil {
+			t.Fatal(err)
+		}
+		if diff := cmp.Diff([]string{"7200"}, queryStrings(t, pool, "SELECT sum(cpu_core_seconds)::text FROM allocation_days")); diff != "" {
+			t.Errorf("core-seconds with Fresh = %t: -want, +got:\n%s", fresh, diff)
+		}
+	}
+}
+
 // checkRollup compares allocation_days with the sum of the hourly rows. It compares
 // text so that differences in scale are detected too.
 func checkRollup(t *testing.T, pool *pgxpool.Pool) {
 	t.Helper()
 
 	const columns = "day, namespace, controller_kind, controller, row_count, cpu_core_seconds, gpu_seconds, ram_byte_seconds, pv_byte_hours, network_bytes"
-	got := queryStrings(t, pool, "SELECT concat_ws('|', "+columns+") FROM allocation_days ORDER BY day, controller")
+	got := queryStrings(t, pool, "SELECT concat_ws('|', "+columns+") FROM allocation_days ORDER BY day, namespace, controller_kind, controller")
 	want := queryStrings(t, pool, `SELECT concat_ws('|', `+columns+`) FROM (
 		SELECT (hour AT TIME ZONE 'UTC')::date AS day, namespace, controller_kind, controller, count(*) AS row_count,
 		       trim_scale(sum(cpu_core_usage_avg * extract(epoch FROM alloc_end - alloc_start))) AS cpu_core_seconds,
@@ -340,7 +400,7 @@ func checkRollup(t *testing.T, pool *pgxpool.Pool) {
 		       trim_scale(sum(ram_bytes_usage_avg * extract(epoch FROM alloc_end - alloc_start))) AS ram_byte_seconds,
 		       trim_scale(sum(pv_byte_hours)) AS pv_byte_hours,
 		       trim_scale(sum(network_transfer_bytes + network_receive_bytes)) AS network_bytes
-		  FROM provider_allocations GROUP BY 1, 2, 3, 4) AS sums ORDER BY day, controller`)
+		  FROM provider_allocations GROUP BY 1, 2, 3, 4) AS sums ORDER BY day, namespace, controller_kind, controller`)
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("daily rollup: -want, +got:\n%s", diff)
 	}
@@ -433,7 +493,8 @@ func storeHour(t *testing.T, pool *pgxpool.Pool, b postgres.Batch, rows iter.Seq
 func inSavepoint(ctx context.Context, tx pgx.Tx, b postgres.Batch, rows iter.Seq2[collection.Measurement, error]) (stored postgres.StoreResult, err error) {
 	b.Scope = allocationScope
 	b.CollectedAt = allocationHour.Add(time.Hour)
-	encoded, failure := []byte(nil), io.EOF
+	var encoded, deltas bytes.Buffer
+	encoder, failure := postgres.NewAllocationEncoder(b, &encoded, &deltas), io.EOF
 	count := int64(0)
 	for m, err := range rows {
 		if count++; err != nil {
@@ -443,11 +504,19 @@ func inSavepoint(ctx context.Context, tx pgx.Tx, b postgres.Batch, rows iter.Seq
 		if m.Start.IsZero() {
 			m.Start, m.End = b.Hour, b.Hour.Add(time.Hour)
 		}
-		encoded = postgres.AppendAllocation(encoded, &b, &m)
+		if err := encoder.Encode(&m); err != nil {
+			return stored, err
+		}
 	}
-	from := func() io.Reader { return io.MultiReader(bytes.NewReader(encoded), iotest.ErrReader(failure)) }
+	if err := encoder.Flush(); err != nil {
+		return stored, err
+	}
 	err = pgx.BeginFunc(ctx, tx, func(tx pgx.Tx) error {
-		stored, err = postgres.StoreHour(ctx, tx, b, postgres.AllocationRows{Count: count, From: from})
+		stored, err = postgres.StoreHour(ctx, tx, b, postgres.AllocationRows{
+			Count:  count,
+			From:   func() io.Reader { return io.MultiReader(bytes.NewReader(encoded.Bytes()), iotest.ErrReader(failure)) },
+			Deltas: func() io.Reader { return bytes.NewReader(deltas.Bytes()) },
+		})
 		return err
 	})
 	return stored, err

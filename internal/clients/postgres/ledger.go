@@ -100,6 +100,9 @@ type HourRecord struct {
 	Late  int64 // Final rows that differ from the response; see collection.Late.
 	Err   error // The fetch error, if any.
 
+	// Rows is the number of stored rows, if the caller knows it. Otherwise they are counted.
+	Rows *int64
+
 	// Corrections counts anomalies in the hour's final rows. Only those of GPUs are
 	// stored: GPUs without usage (idle), and usage without GPUs (dropped).
 	Corrections collection.Corrections
@@ -130,7 +133,7 @@ func RecordHour(ctx context.Context, db DB, s Scope, r HourRecord, at time.Time)
 	_, err := db.Exec(ctx, recordHourSQL, pgx.StrictNamedArgs{
 		"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "hour": r.Hour, "state": string(r.State),
 		"failures": failures, "last_error": lastError, "late_changes": r.Late, "updated_at": at,
-		"cpu_average": average, "name_matching": matching, "doubt": string(r.Doubt),
+		"cpu_average": average, "name_matching": matching, "doubt": string(r.Doubt), "row_count": r.Rows,
 		"idle_gpu_rows": r.Corrections.IdleGPUs, "dropped_gpu_rows": r.Corrections.DroppedGPUs,
 	})
 	if err != nil {

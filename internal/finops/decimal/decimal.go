@@ -10,6 +10,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"math/big"
 	"strconv"
 	"strings"
@@ -165,6 +166,9 @@ func leadingDigits(s string) (digits, rest string) {
 // FromInt returns n as a Decimal.
 func FromInt(n int64) Decimal { return Decimal{small: n} }
 
+// FromMicros returns n / 1,000,000 as a Decimal.
+func FromMicros(n int64) Decimal { return canonicalSmall(n, -6) }
+
 // Sign returns -1, 0 or +1.
 func (d Decimal) Sign() int {
 	if d.large != nil {
@@ -184,6 +188,33 @@ func (d Decimal) Cmp(e Decimal) int {
 // Equal reports whether d and e are the same number.
 func (d Decimal) Equal(e Decimal) bool {
 	return d.Cmp(e) == 0
+}
+
+// Add returns the exact sum d + e, which may exceed MaxDigits.
+func (d Decimal) Add(e Decimal) Decimal {
+	exponent := min(d.exponent, e.exponent)
+	if a, ok := d.smallAt(exponent); ok {
+		if b, ok := e.smallAt(exponent); ok {
+			return canonicalSmall(a+b, exponent)
+		}
+	}
+	a := new(big.Int).Mul(d.coefficient(), power(d.exponent-exponent))
+	b := new(big.Int).Mul(e.coefficient(), power(e.exponent-exponent))
+	return canonical(a.Add(a, b), exponent)
+}
+
+// smallAt returns the coefficient for an exponent that is at most d's. It returns false
+// unless the sum of two such coefficients is certain to fit in an int64.
+func (d Decimal) smallAt(exponent int32) (int64, bool) {
+	const limit = math.MaxInt64 / 20
+	coefficient := d.small
+	for e := d.exponent; d.large == nil && -limit <= coefficient && coefficient <= limit; e-- {
+		if e == exponent {
+			return coefficient, true
+		}
+		coefficient *= 10
+	}
+	return 0, false
 }
 
 // Mul returns the exact product d × e, which may have up to twice MaxDigits.
@@ -242,6 +273,14 @@ func canonical(coefficient *big.Int, exponent int32) Decimal {
 		return Decimal{small: coefficient.Int64(), exponent: exponent}
 	}
 	return Decimal{large: coefficient, exponent: exponent}
+}
+
+// canonicalSmall is like canonical for a 64-bit coefficient.
+func canonicalSmall(coefficient int64, exponent int32) Decimal {
+	for exponent < 0 && coefficient%10 == 0 {
+		coefficient, exponent = coefficient/10, exponent+1
+	}
+	return Decimal{small: coefficient, exponent: exponent}
 }
 
 func power(n int32) *big.Int {

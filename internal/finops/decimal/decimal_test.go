@@ -93,6 +93,33 @@ func TestMul(t *testing.T) {
 	}
 }
 
+// TestAdd compares Add with math/big, around the limits of the 64-bit form.
+func TestAdd(t *testing.T) {
+	numbers := []string{
+		"0", "1", "-1", "0.5", "0.25", "0.75", "-0.75", "1e-30", "1e29", "0.000000000000000001", "950000000.63636",
+		"461168601842738790", "461168601842738791", "46116860184273879.1", "-461168601842738790",
+		"9223372036854775807", "-9223372036854775808", "9223372036854775808", "0.9223372036854775807",
+	}
+	for _, a := range numbers {
+		for _, b := range numbers {
+			want, _ := new(big.Rat).SetString(a)
+			other, _ := new(big.Rat).SetString(b)
+			text := strings.TrimSuffix(strings.TrimRight(want.Add(want, other).FloatString(MaxDigits), "0"), ".")
+			if got := parsed(t, a).Add(parsed(t, b)).String(); got != text {
+				t.Errorf("%s + %s = %s, want %s", a, b, got, text)
+			}
+		}
+	}
+}
+
+func TestFromMicros(t *testing.T) {
+	for micros, want := range map[int64]string{0: "0", 1: "0.000001", -1_500_000: "-1.5", 3_600_000_000: "3600"} {
+		if got := FromMicros(micros).String(); got != want {
+			t.Errorf("FromMicros(%d) = %s, want %s", micros, got, want)
+		}
+	}
+}
+
 // FuzzParse compares Parse with encoding/json and math/big. A JSON number must
 // parse exactly or be out of range; all other input must be rejected.
 func FuzzParse(f *testing.F) {

@@ -2,6 +2,7 @@ package allocation
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"slices"
 	"time"
@@ -26,15 +27,21 @@ type fetchedHour struct {
 	err         error
 }
 
-// rows returns all parts as one COPY stream.
+// rows concatenates all parts.
 func (f *fetchedHour) rows() postgres.AllocationRows {
-	rows := postgres.AllocationRows{From: func() io.Reader {
-		readers := make([]io.Reader, 0, len(f.parts))
-		for _, part := range f.parts {
-			readers = append(readers, part.rows())
+	concatenate := func(file func(*spool) *tempFile) func() io.Reader {
+		return func() io.Reader {
+			readers := make([]io.Reader, 0, len(f.parts))
+			for _, part := range f.parts {
+				readers = append(readers, file(part).reader())
+			}
+			return io.MultiReader(readers...)
 		}
-		return io.MultiReader(readers...)
-	}}
+	}
+	rows := postgres.AllocationRows{
+		From:   concatenate(func(s *spool) *tempFile { return s.rows }),
+		Deltas: concatenate(func(s *spool) *tempFile { return s.deltas }),
+	}
 	for _, part := range f.parts {
 		rows.Count += part.count
 	}
@@ -146,7 +153,7 @@ func (r *run) spool(ctx context.Context, b postgres.Batch, q opencost.Query) (_ 
 		}
 	}()
 
-	var row []byte
+	encoder := postgres.NewAllocationEncoder(b, s.rows.out, s.deltas.out)
 	for a, err := range r.Source.Allocations(ctx, q) {
 		if err != nil {
 			return nil, corrected, err
@@ -156,10 +163,13 @@ func (r *run) spool(ctx context.Context, b postgres.Batch, q opencost.Query) (_ 
 		item.Source = r.Settings.DataSource
 		m, corrections := collection.Measure(item, b.Hour)
 		corrected.Add(corrections)
-		row = postgres.AppendAllocation(row[:0], &b, &m)
-		if err := s.add(row); err != nil {
-			return nil, corrected, err
+		s.count++
+		if err := encoder.Encode(&m); err != nil {
+			return nil, corrected, fmt.Errorf("cannot write row %d to the temporary file: %w", s.count, err)
 		}
+	}
+	if err := encoder.Flush(); err != nil {
+		return nil, corrected, fmt.Errorf("cannot write row %d to the temporary file: %w", s.count, err)
 	}
 	return s, corrected, s.flush()
 }

@@ -181,6 +181,9 @@ func (r *run) recordHour(ctx context.Context, tx pgx.Tx, f *fetchedHour, stats *
 		State: limits.NextState(before, result, r.pinned, r.now),
 		Doubt: collection.DoubtAfter(before, result, r.pinned, r.now),
 	}
+	if err == nil && f.batch.Fresh {
+		record.Rows = &stored.Added
+	}
 	if record.State == collection.Final && stored.Rows > 0 {
 		record.Corrections = f.corrections
 	}

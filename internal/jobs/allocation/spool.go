@@ -7,18 +7,54 @@ import (
 	"os"
 )
 
-// A spool buffers rows on disk until a response is complete, because one hour of a
-// large cluster takes hundreds of megabytes. The file is unlinked, so a crash leaves
-// nothing behind.
+// A spool buffers the encoded rows of a response on disk until it is complete, because
+// one hour of a large cluster takes hundreds of megabytes.
 type spool struct {
-	file  *os.File
-	out   *bufio.Writer
-	count int64
+	rows, deltas *tempFile // See postgres.AllocationEncoder.
+	count        int64
 
 	hasUsage bool // Some row has CPU or RAM usage.
 }
 
+// Sizes of the write buffers, in bytes. There is a delta for every few rows.
+const (
+	rowsBuffer   = 64 << 10
+	deltasBuffer = 8 << 10
+)
+
 func newSpool() (*spool, error) {
+	rows, err := newTempFile(rowsBuffer)
+	if err != nil {
+		return nil, err
+	}
+	deltas, err := newTempFile(deltasBuffer)
+	if err != nil {
+		rows.close()
+		return nil, err
+	}
+	return &spool{rows: rows, deltas: deltas}, nil
+}
+
+// flush finishes writing. No rows can be added afterwards.
+func (s *spool) flush() error {
+	if err := s.rows.flush(); err != nil {
+		return err
+	}
+	return s.deltas.flush()
+}
+
+func (s *spool) close() {
+	s.rows.close()
+	s.deltas.close()
+}
+
+// A tempFile is unlinked, so a crash leaves nothing behind.
+type tempFile struct {
+	file *os.File
+	out  *bufio.Writer
+}
+
+func newTempFile(bufferSize int) (*tempFile, error) {
 	file, err := os.CreateTemp("", "provider-finops-hour-*")
 	if err != nil {
 		return nil, fmt.Errorf("cannot create a temporary file in TMPDIR: %w", err)
@@ -27,27 +63,18 @@ func newSpool() (*spool, error) {
 		_ = file.Close()
 		return nil, fmt.Errorf("cannot unlink the temporary file: %w", err)
 	}
-	return &spool{file: file, out: bufio.NewWriterSize(file, 1<<16)}, nil
+	return &tempFile{file: file, out: bufio.NewWriterSize(file, bufferSize)}, nil
 }
 
-func (s *spool) add(row []byte) error {
-	if _, err := s.out.Write(row); err != nil {
-		return fmt.Errorf("cannot write row %d to the temporary file: %w", s.count+1, err)
-	}
-	s.count++
-	return nil
-}
-
-// flush finishes writing. No rows can be added afterwards.
-func (s *spool) flush() error {
-	if err := s.out.Flush(); err != nil {
+func (f *tempFile) flush() error {
+	if err := f.out.Flush(); err != nil {
 		return fmt.Errorf("cannot flush the temporary file: %w", err)
 	}
-	s.out = nil // Free the buffer while the hour is queued.
+	f.out = nil // Free the buffer while the hour is queued.
 	return nil
 }
 
-// rows returns a new reader over all rows.
-func (s *spool) rows() io.Reader { return io.NewSectionReader(s.file, 0, 1<<62) }
+// reader returns a new reader over the flushed content.
+func (f *tempFile) reader() io.Reader { return io.NewSectionReader(f.file, 0, 1<<62) }
 
-func (s *spool) close() { _ = s.file.Close() }
+func (f *tempFile) close() { _ = f.file.Close() }

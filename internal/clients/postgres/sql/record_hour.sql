@@ -6,9 +6,10 @@ SELECT @cluster_id::text, @aggregation::text, @hour::timestamptz, @state::text, 
        @last_error::text, @late_changes::bigint, @updated_at::timestamptz,
        coalesce(@cpu_average::text, 'lifetime'), coalesce(@name_matching::smallint, 0),
        nullif(@doubt::text, ''), @idle_gpu_rows::bigint, @dropped_gpu_rows::bigint
-  FROM (SELECT count(*) AS row_count
+  FROM (SELECT coalesce(@row_count::bigint, count(*)) AS row_count
           FROM provider_allocations
-         WHERE cluster_id = @cluster_id::text AND aggregation = @aggregation::text AND hour = @hour::timestamptz) AS stored
+         WHERE @row_count::bigint IS NULL
+           AND cluster_id = @cluster_id::text AND aggregation = @aggregation::text AND hour = @hour::timestamptz) AS stored
  WHERE @failures::integer > 0
     OR NOT EXISTS (
        SELECT
