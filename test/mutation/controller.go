@@ -137,6 +137,14 @@ func controllerMutants() []mutant {
 			run:  "TestFamilyListCache",
 		},
 		{
+			name: "a cached list without providers never expires",
+			file: subscriptionDir + "/family_list_cache.go",
+			old:  "ok && !isOlder(version, since) {",
+			new:  "ok && version != \"\" {",
+			pkg:  subscriptionDir,
+			run:  "TestFamilyListCache",
+		},
+		{
 			name: "the fallback release is scheduled although a collector exists",
 			file: subscriptionDir + "/fallback_releaser.go",
 			old:  "if r == nil || !noCollector {",

@@ -27,6 +27,10 @@ const (
 	// namespace/name.
 	SubscriptionsByOffering = "spec.offeringRef"
 
+	// SubscriptionsByOfferingName is a field selector of the API server. The cache has no
+	// such index.
+	SubscriptionsByOfferingName = "spec.offeringRef.name"
+
 	// SubscriptionsByParent indexes Subscriptions by their parent's namespace/name.
 	SubscriptionsByParent = "spec.parent"
 

@@ -54,7 +54,12 @@ func newFakeClient(t *testing.T, broken interceptor.Funcs, objects ...client.Obj
 			t.Fatal(err)
 		}
 	}
-	return b.Build()
+	return b.WithIndex(&v1alpha1.Subscription{}, index.SubscriptionsByOfferingName, offeringName).Build()
+}
+
+// offeringName implements a field selector that only the API server has.
+func offeringName(o client.Object) []string {
+	return []string{o.(*v1alpha1.Subscription).Spec.OfferingRef.Name}
 }
 
 // sub returns a Subscription in namespace "ns". An empty parent makes it a root.

@@ -3,6 +3,7 @@ package subscription
 import (
 	"context"
 	"maps"
+	"slices"
 	"sync"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/errors"
@@ -33,6 +34,9 @@ const (
 // A list is reused if it is at least as new as the family's last activation and the
 // last deactivation of a provider of each required Offering. Without reuse, the loss
 // of one provider would make every member list the whole family.
+//
+// The Subscriptions to the required Offerings are listed first. The whole family is
+// needed only if one of them is active, to tell whether it is a descendant.
 type familyListCache struct {
 	live client.Reader
 
@@ -58,6 +62,10 @@ type familyList struct {
 	mu      sync.Mutex // Held while listing, so that concurrent callers share the result.
 	version string
 	members []family.Member
+
+	// noProvider holds the resourceVersion of the last list, per Offering, that had no
+	// active Subscription to it.
+	noProvider map[ref.Key]string
 
 	// family is built from members and removedParents. Rebuilding it for each member
 	// would take quadratic time.
@@ -111,8 +119,8 @@ func (c *familyListCache) invalidate(root string) {
 	c.families.Remove(root)
 }
 
-// get returns a family as listed by the API server. It reuses the cached list if
-// that is new enough for the required Offerings.
+// get returns a family as listed by the API server, or an empty one if it has no provider
+// of any required Offering. It reuses lists that are new enough for those Offerings.
 func (c *familyListCache) get(ctx context.Context, root string, required []ref.Key, removedParents map[ref.Key]ref.Key) (family.Family, error) {
 	f, since := c.entry(root, required)
 	f.mu.Lock()
@@ -124,21 +132,60 @@ func (c *familyListCache) get(ctx context.Context, root string, required []ref.K
 		return f.family, nil
 	}
 
-	since = maxVersion(since, c.latestVersion())
-	members, version, err := listPages(ctx, c.live, client.MatchingFields{index.SubscriptionsByRoot: root})
+	switch none, err := c.lacksProviders(ctx, f, root, required, since); {
+	case err != nil:
+		return family.Family{}, err
+	case none:
+		return family.New(root, nil, nil), nil
+	}
+
+	members, version, err := c.list(ctx, since, client.MatchingFields{index.SubscriptionsByRoot: root})
 	if kerrors.IsBadRequest(err) {
 		// The API server does not support the field selector. List all Subscriptions.
-		members, version, err = listPages(ctx, c.live)
+		members, version, err = c.list(ctx, since)
 	}
 	if err != nil {
 		return family.Family{}, err
 	}
-	if isOlder(version, since) {
-		return family.Family{}, errors.Errorf("the list has resourceVersion %q, but %q was already observed", version, since)
-	}
 	f.members, f.version = members, version
 	f.family, f.removedParents = family.New(root, members, removedParents), removedParents
 	return f.family, nil
+}
+
+// lacksProviders reports whether the API server confirms that the family has no provider
+// of any required Offering. The caller must hold f.mu.
+func (c *familyListCache) lacksProviders(ctx context.Context, f *familyList, root string, required []ref.Key, since string) (bool, error) {
+	for _, offering := range required {
+		if version, ok := f.noProvider[offering]; ok && !isOlder(version, since) {
+			continue
+		}
+		// Do not select by namespace, which legacy references lack.
+		members, version, err := c.list(ctx, since, client.MatchingFields{index.SubscriptionsByRoot: root, index.SubscriptionsByOfferingName: offering.Name})
+		switch {
+		case kerrors.IsBadRequest(err): // The API server does not support the field selector.
+			return false, nil
+		case err != nil:
+			return false, err
+		case slices.ContainsFunc(members, func(m family.Member) bool { return m.Active && m.Offering == offering }):
+			return false, nil
+		}
+		f.noProvider[offering] = version
+	}
+	return true, nil
+}
+
+// list lists Subscriptions from the API server. It fails if the list is older than since
+// or than the informer cache.
+func (c *familyListCache) list(ctx context.Context, since string, opts ...client.ListOption) ([]family.Member, string, error) {
+	since = maxVersion(since, c.latestVersion())
+	members, version, err := listPages(ctx, c.live, opts...)
+	if err != nil {
+		return nil, "", err
+	}
+	if isOlder(version, since) {
+		return nil, "", errors.Errorf("the list has resourceVersion %q, but %q was already observed", version, since)
+	}
+	return members, version, nil
 }
 
 // entry returns the cache entry of a family, creating it if needed, and the minimum
@@ -148,7 +195,7 @@ func (c *familyListCache) entry(root string, required []ref.Key) (*familyList, s
 	defer c.mu.Unlock()
 	f, ok := c.lookup(root)
 	if !ok {
-		f = &familyList{lastDeactivation: map[ref.Key]string{}}
+		f = &familyList{lastDeactivation: map[ref.Key]string{}, noProvider: map[ref.Key]string{}}
 		c.families.Add(root, f)
 	}
 	since := f.lastActivation

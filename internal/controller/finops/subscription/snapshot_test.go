@@ -43,7 +43,7 @@ func (x *fieldIndexes) IndexField(_ context.Context, o client.Object, field stri
 }
 
 func newIndexes() (*fieldIndexes, error) {
-	x := &fieldIndexes{subs: map[string]client.IndexerFunc{}, offerings: map[string]client.IndexerFunc{}}
+	x := &fieldIndexes{subs: map[string]client.IndexerFunc{index.SubscriptionsByOfferingName: offeringName}, offerings: map[string]client.IndexerFunc{}}
 	if err := index.AddSubscriptions(context.Background(), x); err != nil {
 		return nil, err
 	}

@@ -216,7 +216,7 @@ func TestFamilyListCacheInvalidation(t *testing.T) {
 		reason   string
 		then     func(e *familyListCache)
 		required ref.Key
-		want     int // Total number of list requests.
+		want     int // How often the family is read.
 	}{
 		"NoChange":                  {reason: "Repeated calls share one list.", then: func(*familyListCache) {}, required: vm, want: 1},
 		"ProviderLost":              {reason: "A provider deactivated after the list invalidates it.", then: func(e *familyListCache) { e.recordChange(at("2000", "vm", isDeactivated), true) }, required: vm, want: 2},
@@ -227,25 +227,32 @@ func TestFamilyListCacheInvalidation(t *testing.T) {
 		"NoVersion":                 {reason: "A malformed resourceVersion invalidates the list.", then: func(e *familyListCache) { e.recordChange(at("x", "disk"), false) }, required: vm, want: 2},
 	}
 
+	// Reading a family with providers takes a second request, for all of its members.
+	families := map[int][]client.Object{
+		1: {sub("root", "", "basic", isActive)},
+		2: {sub("root", "", "vm", isActive), sub("disk", "root", "disk", isActive)},
+	}
 	for name, tc := range cases {
-		t.Run(name, func(t *testing.T) {
-			lists := 0
-			e := newFamilyListCache(newFakeClient(t, versioned(&lists), sub("root", "", "vm", isActive)))
-			for range 3 {
-				if _, err := e.get(t.Context(), "uid-root", []ref.Key{vm}, nil); err != nil {
-					t.Fatal(err)
+		for requests, members := range families {
+			t.Run(fmt.Sprintf("%s/%dRequests", name, requests), func(t *testing.T) {
+				lists := 0
+				e := newFamilyListCache(newFakeClient(t, versioned(&lists, requests), members...))
+				for range 3 {
+					if _, err := e.get(t.Context(), "uid-root", []ref.Key{vm}, nil); err != nil {
+						t.Fatal(err)
+					}
 				}
-			}
-			tc.then(e)
-			for range 3 {
-				if _, err := e.get(t.Context(), "uid-root", []ref.Key{tc.required}, nil); err != nil {
-					t.Fatal(err)
+				tc.then(e)
+				for range 3 {
+					if _, err := e.get(t.Context(), "uid-root", []ref.Key{tc.required}, nil); err != nil {
+						t.Fatal(err)
+					}
 				}
-			}
-			if diff := cmp.Diff(tc.want, lists); diff != "" {
-				t.Errorf("%s\nlists: -want +got:\n%s", tc.reason, diff)
-			}
-		})
+				if diff := cmp.Diff(tc.want*requests, lists); diff != "" {
+					t.Errorf("%s\nlists: -want +got:\n%s", tc.reason, diff)
+				}
+			})
+		}
 	}
 }
 
@@ -254,7 +261,7 @@ func TestFamilyListCacheInvalidation(t *testing.T) {
 func TestFamilyListCacheAfterMissedDeletion(t *testing.T) {
 	provider := sub("provider", "root", "vm", isActive)
 	provider.Finalizers = nil
-	api := newFakeClient(t, versioned(new(int)), sub("root", "", "base", isActive), provider)
+	api := newFakeClient(t, versioned(new(int), 2), sub("root", "", "base", isActive), provider)
 	e := newFamilyListCache(api)
 	needs := sub("needs", "root", "disk", isActive)
 	covered := func() bool {
@@ -285,13 +292,13 @@ func TestFamilyListCacheAfterMissedDeletion(t *testing.T) {
 }
 
 // versioned counts list requests and sets their resourceVersion, which the fake
-// client omits: 1000 for the first and 3000 afterwards.
-func versioned(lists *int) interceptor.Funcs {
+// client omits: 1000 for the initial ones and 3000 afterwards.
+func versioned(lists *int, initial int) interceptor.Funcs {
 	return interceptor.Funcs{List: func(ctx context.Context, c client.WithWatch, l client.ObjectList, o ...client.ListOption) error {
 		*lists++
 		err := c.List(ctx, l, o...)
 		l.SetResourceVersion("1000")
-		if *lists > 1 {
+		if *lists > initial {
 			l.SetResourceVersion("3000")
 		}
 		return err
