@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/controller/linger"
 )
 
 // A batch collects the values submitted while a statement runs and passes them all
@@ -36,6 +37,7 @@ func (b *batch[T]) submit(ctx context.Context, value T, statement func(context.C
 	if e.done { // Another caller's statement included it.
 		return e.err
 	}
+	linger.Wait(ctx, b.size())
 	b.mu.Lock()
 	all := b.waiting
 	b.waiting = nil
@@ -43,6 +45,12 @@ func (b *batch[T]) submit(ctx context.Context, value T, statement func(context.C
 
 	b.run(ctx, all, statement)
 	return e.err
+}
+
+func (b *batch[T]) size() int {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return len(b.waiting)
 }
 
 // run executes one statement for all entries. If PostgreSQL rejects the data, it

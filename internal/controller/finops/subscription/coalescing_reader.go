@@ -5,8 +5,11 @@ import (
 	"errors"
 	"reflect"
 	"sync"
+	"sync/atomic"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/provider-finops/provider-finops/internal/controller/linger"
 )
 
 // A coalescingReader merges concurrent identical reads into one request. When one
@@ -36,6 +39,8 @@ type readKey struct {
 }
 
 type readResult struct {
+	callers atomic.Int32
+
 	done  chan struct{} // Closed once value and err are set.
 	value reflect.Value
 	err   error
@@ -50,7 +55,7 @@ func (s *coalescingReader) Get(ctx context.Context, key client.ObjectKey, into c
 	if len(opts) > 0 {
 		return s.Reader.Get(ctx, key, into, opts...)
 	}
-	return s.do(readKey{kind: reflect.TypeOf(into), key: key}, into, func() error { return s.Reader.Get(ctx, key, into) })
+	return s.do(ctx, readKey{kind: reflect.TypeOf(into), key: key}, into, func() error { return s.Reader.Get(ctx, key, into) })
 }
 
 // List implements client.Reader. Calls with options are not coalesced.
@@ -58,15 +63,16 @@ func (s *coalescingReader) List(ctx context.Context, into client.ObjectList, opt
 	if len(opts) > 0 {
 		return s.Reader.List(ctx, into, opts...)
 	}
-	return s.do(readKey{kind: reflect.TypeOf(into)}, into, func() error { return s.Reader.List(ctx, into) })
+	return s.do(ctx, readKey{kind: reflect.TypeOf(into)}, into, func() error { return s.Reader.List(ctx, into) })
 }
 
 // do joins the next request for q. The first caller sends it, once the request in
 // flight has finished.
-func (s *coalescingReader) do(q readKey, into any, read func() error) error {
+func (s *coalescingReader) do(ctx context.Context, q readKey, into any, read func() error) error {
 	s.mu.Lock()
 	result, pending := s.next[q]
 	if pending {
+		result.callers.Add(1)
 		s.mu.Unlock()
 		<-result.done // Bounded by the context of the first caller.
 		if result.err == nil {
@@ -75,6 +81,7 @@ func (s *coalescingReader) do(q readKey, into any, read func() error) error {
 		return result.err
 	}
 	result = &readResult{done: make(chan struct{}), err: errReadAborted}
+	result.callers.Add(1)
 	s.next[q] = result
 	before := s.running[q]
 	s.mu.Unlock()
@@ -82,6 +89,7 @@ func (s *coalescingReader) do(q readKey, into any, read func() error) error {
 
 	if before != nil {
 		<-before.done
+		linger.Wait(ctx, int(result.callers.Load()))
 	}
 	s.mu.Lock()
 	delete(s.next, q)

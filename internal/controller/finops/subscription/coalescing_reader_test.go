@@ -63,6 +63,42 @@ func TestCoalescedReadIsNeverStale(t *testing.T) {
 	})
 }
 
+// A server that answers in 10 ms would get a request for every other caller if they arrive
+// 4 ms apart. A sequential caller must not be slowed down in exchange.
+func TestCoalescedReadLingers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var reads atomic.Int32
+		shared := newCoalescingReader(newFakeClient(t, interceptor.Funcs{Get: func(context.Context, client.WithWatch, client.ObjectKey, client.Object, ...client.GetOption) error {
+			reads.Add(1)
+			virtualClock.Sleep(10 * time.Millisecond)
+			return nil
+		}}))
+		read := func() {
+			if err := shared.Get(t.Context(), client.ObjectKey{Namespace: "ns", Name: "basic"}, &v1alpha1.Offering{}); err != nil {
+				t.Error(err)
+			}
+		}
+
+		var all sync.WaitGroup
+		for range 100 {
+			all.Go(read)
+			virtualClock.Sleep(4 * time.Millisecond)
+		}
+		all.Wait()
+		if n := reads.Load(); n > 10 {
+			t.Errorf("100 calls in 400 ms made %d requests, want at most one per 50 ms and the first and last", n)
+		}
+
+		began := virtualClock.Now()
+		for range 10 {
+			read()
+		}
+		if took := virtualClock.Since(began); took != 100*time.Millisecond {
+			t.Errorf("10 sequential calls took %s, want 100ms", took)
+		}
+	})
+}
+
 // Results are not shared between keys, errors reach every caller, and no entry
 // leaks.
 func TestCoalescedReadKeysAndErrors(t *testing.T) {
