@@ -64,7 +64,7 @@ func NewReconciler[T resource.Managed](mgr ctrl.Manager, o Options, k Kind, stat
 
 	r := managed.NewReconciler(quietManager{Manager: mgr, statuses: statuses}, resource.ManagedKind(k.GVK), opts...)
 
-	return ratelimiter.NewReconciler(k.Name, r, o.Limiter)
+	return ratelimiter.NewReconciler(k.Name, skipStale(mgr.GetScheme(), k.GVK, statuses, r), o.Limiter)
 }
 
 func pollHook(k Kind) managed.PollIntervalHook {

@@ -1,0 +1,63 @@
+package reconciler
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
+)
+
+// The cache is a fake, because a real one cannot be made to lag on demand.
+func TestSkipStale(t *testing.T) {
+	s := &v1alpha1.Subscription{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "web", UID: "uid"}}
+	var lagging *v1alpha1.Subscription
+	c := fake.NewClientBuilder().WithScheme(apitest.Scheme()).WithObjects(s).WithStatusSubresource(s).WithInterceptorFuncs(interceptor.Funcs{
+		Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, into client.Object, opts ...client.GetOption) error {
+			if lagging != nil {
+				lagging.DeepCopyInto(into.(*v1alpha1.Subscription))
+				return nil
+			}
+			return c.Get(ctx, key, into, opts...)
+		},
+	}).Build()
+	statuses, called := NewStatusWriter(c), false
+	r := skipStale(apitest.Scheme(), v1alpha1.SubscriptionGroupVersionKind, statuses, reconcile.Func(func(context.Context, reconcile.Request) (reconcile.Result, error) {
+		called = true
+		return reconcile.Result{}, nil
+	}))
+	expect := func(when string, wantCalled bool, wantRequeue time.Duration) {
+		t.Helper()
+		called = false
+		result, err := r.Reconcile(t.Context(), reconcile.Request{NamespacedName: client.ObjectKeyFromObject(s)})
+		if err != nil || called != wantCalled || result.RequeueAfter != wantRequeue {
+			t.Errorf("%s: reconciled = %t, requeue after %s, error %v; want %t and %s", when, called, result.RequeueAfter, err, wantCalled, wantRequeue)
+		}
+	}
+	expect("before any write", true, 0)
+
+	lagging = s.DeepCopy()
+	s.Status.Ready = metav1.ConditionTrue
+	if err := statuses.UpdateIfChanged(t.Context(), s); err != nil {
+		t.Fatal(err)
+	}
+	expect("while the cache lags", false, time.Second)
+
+	lagging.UID = "another"
+	expect("for a new object with the same name", true, 0)
+
+	lagging = nil
+	expect("after the cache has caught up", true, 0)
+
+	if err := c.Delete(t.Context(), s); err != nil {
+		t.Fatal(err)
+	}
+	expect("after the deletion", true, 0)
+}
