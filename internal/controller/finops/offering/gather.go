@@ -113,7 +113,7 @@ func listPriceBooks(ctx context.Context, reader client.Reader) ([]pricing.PriceB
 // cached dependent is enough to block deletion; allowing it requires uncached reads.
 func Deletable(ctx context.Context, cache, live client.Reader, self ref.Key, guard offer.Guard) (offer.Verdict, error) {
 	bound := &v1alpha1.SubscriptionList{}
-	if err := cache.List(ctx, bound, client.MatchingFields{index.SubscriptionsByOffering: self.String()}); err != nil {
+	if err := cache.List(ctx, bound, client.MatchingFields{index.SubscriptionsByOffering: self.String()}, client.UnsafeDisableDeepCopy); err != nil {
 		return offer.Verdict{}, errors.Wrap(err, "cannot list subscriptions")
 	}
 	requiring := &v1alpha1.OfferingList{}

@@ -196,7 +196,7 @@ func (f fanout) forNamespace(ctx context.Context, ns client.Object) []reconcile.
 // Subscriptions, which wait for it to remove their finalizer.
 func (f fanout) forCollector(ctx context.Context, _ client.Object) []reconcile.Request {
 	list := &v1alpha1.SubscriptionList{}
-	if err := f.cache.List(ctx, list); err != nil { // A synced cache does not fail.
+	if err := f.cache.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil { // A synced cache does not fail.
 		return nil
 	}
 	var waiting []reconcile.Request
