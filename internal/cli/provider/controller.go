@@ -56,6 +56,10 @@ const (
 	// writes.
 	concurrentReconciles = 64
 
+	// cacheSyncTimeout limits the initial list. The default of two minutes is too short for
+	// 100,000 Subscriptions.
+	cacheSyncTimeout = 10 * time.Minute
+
 	// shutdownTimeout limits the graceful shutdown of the controllers. It is below
 	// gracePeriod to leave time to release the lease.
 	shutdownTimeout = 8 * time.Second
@@ -239,6 +243,7 @@ func newManager(f *flags, getenv func(string) string, webhooks ctrlwebhook.Serve
 	mgr, err := newManagerWith(f, getenv, ctrl.Options{
 		Scheme: scheme, WebhookServer: webhooks, LeaderElectionID: leaseName,
 		Cache: cache.Options{
+			NewInformer:      controller.NewInformer,
 			DefaultTransform: transform,
 			ByObject:         map[client.Object]cache.ByObject{&apiextensionsv1.CustomResourceDefinition{}: {Transform: controller.TrimCRD}},
 		},
@@ -262,6 +267,7 @@ func newManagerWith(f *flags, getenv func(string) string, o ctrl.Options) (ctrl.
 	o.LeaderElectionNamespace = ownNamespace(getenv)
 	o.LeaderElectionReleaseOnCancel = true
 	o.GracefulShutdownTimeout = new(shutdownTimeout)
+	o.Controller.CacheSyncTimeout = cacheSyncTimeout
 	o.Cache.SyncPeriod = &f.sync
 	// Caching these kinds would load every Secret and ConfigMap in the cluster.
 	o.Client.Cache = &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}, &corev1.ConfigMap{}}}
