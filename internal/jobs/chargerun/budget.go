@@ -15,8 +15,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/jobs/execution"
 )
 
-const messageNotCounted = " are not counted"
-
 var budgetReasons = map[bill.BudgetState]string{
 	bill.WithinBudget:     v1alpha1.ReasonWithinBudget,
 	bill.ForecastExceeded: v1alpha1.ReasonForecastExceeded,
@@ -55,6 +53,7 @@ func (p publisher) checkBudgets(ctx context.Context, subs []*subscriptionState) 
 		if check, checked := checks[s.uid]; checked {
 			condition := v1alpha1.BudgetChecked(budgetReasons[check.State], budgetMessage(month, check))
 			s.budgetCondition = transitionOf(s.observed.budget).withTime(s.withGeneration(condition), p.db.now)
+			s.budgetOmitsAmounts = len(check.OtherCurrencies) > 0
 		}
 	}
 	return nil
@@ -63,7 +62,7 @@ func (p publisher) checkBudgets(ctx context.Context, subs []*subscriptionState) 
 func budgetMessage(month bill.Period, c billing.BudgetCheck) string {
 	message := fmt.Sprintf("%s: cost %s, forecast %s and budget %s %s", month, c.Actual.Decimal(), c.Forecast.Decimal(), c.Amount.Decimal(), c.Currency)
 	if len(c.OtherCurrencies) > 0 {
-		message += "; amounts in " + strings.Join(c.OtherCurrencies, ", ") + messageNotCounted
+		message += "; amounts in " + strings.Join(c.OtherCurrencies, ", ") + " are not counted"
 	}
 	if c.Incomplete {
 		message += "; the forecast is incomplete, see kubectl finops bill --forecast"
@@ -76,7 +75,7 @@ func budgetMessage(month bill.Period, c billing.BudgetCheck) string {
 func (p publisher) reportBudget(ctx context.Context, s *subscriptionState, c *metav1.Condition) {
 	switch {
 	case c == nil || s.observed.budget != nil && s.observed.budget.Reason == c.Reason:
-	case c.Reason == v1alpha1.ReasonWithinBudget && !strings.Contains(c.Message, messageNotCounted):
+	case c.Reason == v1alpha1.ReasonWithinBudget && !s.budgetOmitsAmounts:
 		p.reporter.emit(ctx, s, execution.Normal(c.Reason, c.Message))
 	default:
 		p.reporter.emit(ctx, s, execution.Warning(c.Reason, c.Message))

@@ -59,7 +59,8 @@ type subscriptionState struct {
 	sums      *sums                // Nil if there are no charges this month.
 	lastMonth *v1alpha1.MonthTotal // Initially the published value.
 
-	budgetCondition *metav1.Condition // Initially the published value.
+	budgetCondition    *metav1.Condition // Initially the published value.
+	budgetOmitsAmounts bool              // Some amounts are not in the budget's currency.
 
 	// Each of these blocks the release in this run.
 	failure            error // The first error.
