@@ -20,11 +20,11 @@ import (
 	"github.com/provider-finops/provider-finops/internal/legacyref"
 )
 
-// Default GOMEMLIMIT of each job, in bytes. The jobs stream their data, so the live
-// heap stays below it. The mapped binary is not counted.
 const (
+	// allocationMemory is the default GOMEMLIMIT of an allocation run, in bytes. It streams
+	// its data, so the live heap stays below that. A charge run has no default, because its
+	// live heap grows with the number of Subscriptions.
 	allocationMemory = 34 << 20
-	chargeMemory     = 56 << 20
 
 	// jobGCPercent is the default GOGC. With a small live heap, frequent collection costs
 	// a few percent of run time and saves about 7 MiB.
@@ -43,7 +43,10 @@ func runAllocation(ctx context.Context, f *flags, getenv func(string) string) er
 	}
 	log := newLogger(f)
 	logClockOffset(log, f)
-	kube, err := jobClient(f, getenv, allocationMemory)
+	if getenv("GOMEMLIMIT") == "" {
+		debug.SetMemoryLimit(allocationMemory)
+	}
+	kube, err := jobClient(f, getenv)
 	if err != nil {
 		return err
 	}
@@ -81,7 +84,7 @@ func runCharge(ctx context.Context, f *flags, getenv func(string) string) error 
 	}
 	log := newLogger(f)
 	logClockOffset(log, f)
-	kube, err := jobClient(f, getenv, chargeMemory)
+	kube, err := jobClient(f, getenv)
 	if err != nil {
 		return err
 	}
@@ -112,10 +115,7 @@ func runCharge(ctx context.Context, f *flags, getenv func(string) string) error 
 }
 
 // jobClient tunes the garbage collector for a job and returns an uncached client.
-func jobClient(f *flags, getenv func(string) string, memory int64) (client.Client, error) {
-	if getenv("GOMEMLIMIT") == "" {
-		debug.SetMemoryLimit(memory)
-	}
+func jobClient(f *flags, getenv func(string) string) (client.Client, error) {
 	if getenv("GOGC") == "" {
 		debug.SetGCPercent(jobGCPercent)
 	}
@@ -128,6 +128,7 @@ func jobClient(f *flags, getenv func(string) string, memory int64) (client.Clien
 	if err != nil {
 		return nil, err
 	}
+	cfg.DisableCompression = true // Within a cluster, compressing the lists takes longer than sending them.
 	kube, err := client.New(cfg, client.Options{Scheme: scheme})
 	if err != nil {
 		return nil, fmt.Errorf("cannot create the Kubernetes client: %w", err)

@@ -75,12 +75,12 @@ func (p publisher) publish(ctx context.Context, subs []*subscriptionState, haveS
 // unless the object was deleted or replaced.
 func (p publisher) apply(ctx context.Context, s *subscriptionState, status collectorStatus) error {
 	for attempt := 1; ; attempt++ {
-		object, err := status.applyConfiguration(s)
+		patch, err := status.applyPatch(s)
 		if err != nil {
 			return err
 		}
-		config := client.ApplyConfigurationFromUnstructured(object)
-		err = p.client.Status().Apply(ctx, config, client.FieldOwner(FieldManager), client.ForceOwnership)
+		object := s.metadata() // A metadata-only response is cheaper for both sides.
+		err = p.client.Status().Patch(ctx, object, patch, client.FieldOwner(FieldManager), client.ForceOwnership)
 		if err == nil {
 			s.resourceVersion = object.GetResourceVersion()
 			return nil

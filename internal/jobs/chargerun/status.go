@@ -8,8 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/finops/charge"
@@ -115,31 +115,33 @@ func (cs collectorStatus) digest() [sha256.Size]byte {
 	return sha256.Sum256(text)
 }
 
-// applyConfiguration returns the server-side apply request for the status. The
-// resourceVersion keeps it from reaching a new object with the same name.
-func (cs collectorStatus) applyConfiguration(s *subscriptionState) (*unstructured.Unstructured, error) {
+// applyPatch returns the server-side apply patch for the status. The resourceVersion
+// keeps it from reaching a new object with the same name.
+func (cs collectorStatus) applyPatch(s *subscriptionState) (client.Patch, error) {
 	var conditions []metav1.Condition
 	for _, c := range []*metav1.Condition{cs.Resolved, cs.Parked, cs.Unmatched, cs.Budget} {
 		if c != nil {
 			conditions = append(conditions, *c)
 		}
 	}
-	// Not encoding/json, which decodes numbers as float64 and loses micros above 2^53.
-	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&struct {
+	type status struct {
 		Costs      []v1alpha1.CostBucket `json:"costs,omitempty"`
 		LastMonth  *v1alpha1.MonthTotal  `json:"lastMonth,omitempty"`
 		Conditions []metav1.Condition    `json:"conditions,omitempty"`
-	}{cs.Costs, cs.LastMonth, conditions})
-	if err != nil {
-		return nil, err
 	}
+	body, err := json.Marshal(struct {
+		*metav1.PartialObjectMetadata
 
-	object := &unstructured.Unstructured{Object: map[string]any{"status": fields}}
-	object.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("Subscription"))
-	object.SetNamespace(s.key.Namespace)
-	object.SetName(s.key.Name)
-	object.SetResourceVersion(s.resourceVersion)
-	return object, nil
+		Status status `json:"status"`
+	}{s.metadata(), status{cs.Costs, cs.LastMonth, conditions}})
+	return client.RawPatch(types.ApplyPatchType, body), err
+}
+
+// metadata identifies the object at the resourceVersion that the run last saw.
+func (s *subscriptionState) metadata() *metav1.PartialObjectMetadata {
+	object := &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Namespace: s.key.Namespace, Name: s.key.Name, ResourceVersion: s.resourceVersion}}
+	object.SetGroupVersionKind(v1alpha1.SubscriptionGroupVersionKind)
+	return object
 }
 
 // desiredStatus returns the status to publish, or false to keep the existing one.
