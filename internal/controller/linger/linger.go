@@ -11,24 +11,27 @@ import (
 )
 
 const (
-	// Delay is the longest time that [Wait] blocks.
-	Delay = 40 * time.Millisecond
+	// maxDelay is the longest time that [Wait] blocks. It checks for callers every step.
+	maxDelay = 40 * time.Millisecond
+	step     = 2 * time.Millisecond
 
-	// Full is the number of callers from which a request is sent at once.
-	Full = 24
+	// enough callers end the wait. It is small compared with the number of workers, so
+	// that waiting does not limit the throughput on a fast API server.
+	enough = 6
 )
 
-// Wait blocks for [Delay] or until ctx is done, unless the request has only one
-// caller or is [Full]. Sequential callers, such as a cascade down a chain of parents,
-// are therefore never delayed.
-func Wait(ctx context.Context, callers int) {
-	if callers < 2 || callers >= Full {
+// Wait blocks until a request has enough callers, for at most 40 ms or until ctx is done.
+// It returns at once if there is only one caller, so that sequential reconciles, such as a
+// cascade down a chain of parents, are not delayed.
+func Wait(ctx context.Context, callers func() int) {
+	if callers() < 2 {
 		return
 	}
-	timer := time.NewTimer(Delay)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-	case <-ctx.Done():
+	for waited := time.Duration(0); waited < maxDelay && callers() < enough; waited += step {
+		select {
+		case <-time.After(step):
+		case <-ctx.Done():
+			return
+		}
 	}
 }

@@ -37,7 +37,7 @@ func (b *batch[T]) submit(ctx context.Context, value T, statement func(context.C
 	if e.done { // Another caller's statement included it.
 		return e.err
 	}
-	linger.Wait(ctx, b.size())
+	linger.Wait(ctx, b.size)
 	b.mu.Lock()
 	all := b.waiting
 	b.waiting = nil

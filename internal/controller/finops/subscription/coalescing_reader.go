@@ -89,7 +89,7 @@ func (s *coalescingReader) do(ctx context.Context, q readKey, into any, read fun
 
 	if before != nil {
 		<-before.done
-		linger.Wait(ctx, int(result.callers.Load()))
+		linger.Wait(ctx, func() int { return int(result.callers.Load()) })
 	}
 	s.mu.Lock()
 	delete(s.next, q)

@@ -85,8 +85,8 @@ func TestCoalescedReadLingers(t *testing.T) {
 			virtualClock.Sleep(4 * time.Millisecond)
 		}
 		all.Wait()
-		if n := reads.Load(); n > 10 {
-			t.Errorf("100 calls in 400 ms made %d requests, want at most one per 50 ms and the first and last", n)
+		if n := reads.Load(); n > 18 {
+			t.Errorf("100 calls in 400 ms made %d requests, want at most one per six callers, and the first", n)
 		}
 
 		began := virtualClock.Now()
