@@ -167,8 +167,8 @@ e2e-node: harness ## Run kuttl tests on a real node (needs root; SUITE=name).
 	@$(HARNESS) e2e --on=node --suite=$(SUITE)
 
 .PHONY: bench
-bench: harness ## Run the benchmarks (ONLY=P1,P3 selects goals, SCALE=0.1 scales the workload).
-	@$(HARNESS) with --assets --postgres --fsync -- go run ./cmd/bench $(if $(ONLY),--only $(ONLY)) $(if $(SCALE),--scale $(SCALE))
+bench: harness ## Run the benchmarks (ONLY=P1,P3 selects goals, SCALE=0.1 scales the workload, PROFILE=1 writes CPU profiles).
+	@$(HARNESS) with --assets --postgres --fsync -- go run ./cmd/bench $(if $(ONLY),--only $(ONLY)) $(if $(SCALE),--scale $(SCALE)) $(if $(PROFILE),--profile)
 
 .PHONY: bench-docs
 bench-docs: ## Update docs/performance.md with the goals that the last make bench ran.

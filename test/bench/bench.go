@@ -37,6 +37,9 @@ type Env struct {
 	// Scale multiplies the workload sizes.
 	Scale float64
 
+	// ProfileDir receives a CPU profile of each provider process, unless it is empty.
+	ProfileDir string
+
 	Progress io.Writer
 
 	cleanups []func()

@@ -7,6 +7,8 @@ import (
 
 // A Curve is a value measured at ascending sizes.
 type Curve struct {
+	Label string `json:"label,omitempty"` // If set, the curve is a row of the [SizingTable].
+
 	Unit   string  `json:"unit"`
 	Of     string  `json:"of"` // What N counts, such as "rows".
 	Points []Point `json:"points"`
@@ -45,7 +47,7 @@ func (c Curve) lastAnd(other int) (last, first Point) {
 func (c Curve) String() string {
 	points := make([]string, 0, len(c.Points))
 	for _, p := range c.Points {
-		points = append(points, fmt.Sprintf("%d in %.3g %s", p.N, p.Value, c.Unit))
+		points = append(points, fmt.Sprintf("%d in %s %s", p.N, formatNumber(p.Value), c.Unit))
 	}
 	return c.Of + ": " + strings.Join(points, "; ")
 }

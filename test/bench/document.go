@@ -2,27 +2,38 @@ package bench
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 )
 
-// Markers around the generated section of a document.
+// Markers around the generated sections of a document.
 const (
 	beginMark = "<!-- The figures down to the end mark are written by `make bench-docs`. -->"
 	endMark   = "<!-- end of the figures -->"
+
+	beginSizingMark = "<!-- The sizing table is written by `make bench-docs`. -->"
+	endSizingMark   = "<!-- end of the sizing table -->"
 )
 
-// Rewrite replaces the text between the document's markers with the report. It
-// returns an error if a marker is missing.
+// Rewrite replaces the text between the document's markers with the report and, if it has
+// one, its sizing table. It returns an error if a marker is missing.
 func Rewrite(document []byte, r *Report) ([]byte, error) {
-	before, rest, ok := bytes.Cut(document, []byte(beginMark))
-	_, after, ended := bytes.Cut(rest, []byte(endMark))
-	if !ok || !ended {
-		return nil, errors.New("cannot find the markers of the generated section")
+	document, err := replaceSection(document, beginMark, endMark, Markdown(r))
+	if table := SizingTable(r); table != "" && err == nil {
+		return replaceSection(document, beginSizingMark, endSizingMark, table)
 	}
-	return bytes.Join([][]byte{before, []byte(beginMark + "\n\n"), []byte(Markdown(r)), []byte("\n" + endMark), after}, nil), nil
+	return document, err
+}
+
+func replaceSection(document []byte, begin, end, text string) ([]byte, error) {
+	before, rest, ok := bytes.Cut(document, []byte(begin))
+	_, after, ended := bytes.Cut(rest, []byte(end))
+	if !ok || !ended {
+		return nil, fmt.Errorf("cannot find the markers %q and %q", begin, end)
+	}
+	return slices.Concat(before, []byte(begin+"\n\n"+text+"\n"+end), after), nil
 }
 
 // Markdown formats the report as Markdown.

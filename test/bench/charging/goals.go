@@ -48,11 +48,11 @@ func Goals() []bench.Goal {
 		},
 		{
 			ID: "P4", Title: "charge throughput for a first day",
-			Ratio: "rows/s of the whole run, including status writes / rows/s of one INSERT ... SELECT of the same rows", Target: 0.6,
+			Ratio: "rows/s of the whole run, including status writes / rows/s of one INSERT ... SELECT of the same rows", Target: 0.85,
 			Run: m.goal(func(f *results) bench.Measurement {
 				return bench.Measurement{
 					Value: float64(f.rows) / f.first.Wall.Seconds(), Baseline: float64(f.rows) / f.statement.Seconds(), Unit: "rows/s",
-					Notes: []string{fmt.Sprintf("%d rows in %s; the single statement took %s", f.rows, f.first.Wall.Round(1e6), f.statement.Round(1e6))},
+					Notes: []string{fmt.Sprintf("%d rows in %s; the single statement took %s", f.rows, f.first.Wall.Round(1e6), f.statement.Round(1e6)), f.first.Usage.String()},
 				}
 			}),
 		},
@@ -63,7 +63,7 @@ func Goals() []bench.Goal {
 		},
 		{
 			ID: "P6", Title: "duration of an hourly run",
-			Ratio: "duration of the run on a real API server / duration of the status patches alone", Target: 1.5, AtMost: true,
+			Ratio: "duration of the run on a real API server / duration of the status patches alone", Target: 1.15, AtMost: true,
 			Run: hourly,
 		},
 	}

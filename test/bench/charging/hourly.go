@@ -74,6 +74,7 @@ func (r *fixture) hourly(ctx context.Context, kube client.Client, kubeconfig str
 		Value: changed.Wall.Seconds(), Baseline: baseline.Seconds(), Unit: "s",
 		Notes: []string{
 			fmt.Sprintf("%d Subscriptions, all changed; the patches alone took %s before and %s after", size, before.Round(1e6), after.Round(1e6)),
+			changed.Usage.String(),
 			fmt.Sprintf("replay with no changes (list requests only): %s; peak memory of the measured run: %v", unchanged.Wall.Round(1e6), changed.Memory),
 		},
 	}, nil

@@ -25,7 +25,7 @@ func Goals() []bench.Goal {
 		{
 			ID: "P1", Title: "collection throughput",
 			Ratio:  "rows/s from the OpenCost request to the commit / rows/s of a plain COPY into the same table with its key and constraints",
-			Target: 0.5,
+			Target: 0.9,
 			Run: m.goal(func(f *results) bench.Measurement {
 				return bench.Measurement{Value: f.rate(f.closed), Baseline: f.copyRate(), Unit: "rows/s", Notes: f.speedNotes()}
 			}),

@@ -102,7 +102,7 @@ func fastest(before, now runStats) runStats {
 	}
 	now.Memory = now.Memory.Max(before.Memory)
 	if before.Wall < now.Wall {
-		now.Wall, now.CPU, now.server = before.Wall, before.CPU, before.server
+		now.Wall, now.CPU, now.Usage = before.Wall, before.CPU, before.Usage
 	}
 	return now
 }
@@ -195,7 +195,7 @@ var (
 	openHoursEnv  = append([]string{"SETTLE_DELAY=1000h"}, finalHoursEnv...)
 )
 
-// collect runs the collector and records PostgreSQL's CPU time and WAL volume.
+// collect runs the collector and records its WAL volume.
 func (r *fixture) collect(ctx context.Context, pool *pgxpool.Pool, variables ...string) (runStats, error) {
 	if err := runner.Checkpoint(ctx, pool); err != nil {
 		return runStats{}, err
@@ -204,9 +204,7 @@ func (r *fixture) collect(ctx context.Context, pool *pgxpool.Pool, variables ...
 	if err != nil {
 		return runStats{}, err
 	}
-	stopWatch := watchPostgresCPU(ctx, pool)
 	p, err := r.run(ctx, pool, variables...)
-	p.server = stopWatch()
 	if err != nil {
 		return runStats{}, err
 	}

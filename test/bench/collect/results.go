@@ -28,12 +28,11 @@ type results struct {
 	decodedBytes, itemBytes int64
 }
 
-// runStats adds PostgreSQL's resource usage to that of the collector.
+// runStats adds the WAL volume to the resource usage of a run.
 type runStats struct {
 	runner.Stats
 
-	server time.Duration // CPU time of the collector's PostgreSQL backends.
-	wal    int64
+	wal int64 // Bytes.
 }
 
 func (f *results) rate(p runStats) float64 { return float64(f.rows) / p.Wall.Seconds() }
@@ -46,7 +45,7 @@ func (f *results) speedNotes() []string {
 		fmt.Sprintf("%d rows in %d hours, %d bytes of JSON per row", f.rows, hours, f.itemBytes),
 		fmt.Sprintf("collection took %.1f s and %.1f s of collector CPU (%.1f µs per row); a plain COPY took %.1f s",
 			f.closed.Wall.Seconds(), f.closed.CPU.Seconds(), perRow(f.closed.CPU), f.raw.Wall.Seconds()),
-		bottleneck(f.closed.Wall, f.closed.CPU, f.closed.server),
+		f.closed.Usage.String(),
 		fmt.Sprintf("fetching and decoding alone took %.1f s (%.1f µs per item, %.0f MB/s)",
 			f.decoded.Seconds(), perRow(f.decoded), float64(f.decodedBytes)/1e6/f.decoded.Seconds()),
 	}

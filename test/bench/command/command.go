@@ -39,6 +39,7 @@ func goals() []bench.Goal {
 		growth.Goals(),
 		charging.Growth(),
 		collect.Growth(),
+		lifecycle.Sizing(),
 		billing.Goals(),
 		resolver.Goals(),
 		catalog.Goals(),
@@ -51,6 +52,7 @@ type options struct {
 	only     string
 	scale    float64
 	out      string
+	profile  bool
 	document string
 }
 
@@ -61,6 +63,7 @@ func parse(args []string) (options, error) {
 	set.StringVar(&o.only, "only", "", "comma-separated goals to run, such as P1,P3 (default: all)")
 	set.Float64Var(&o.scale, "scale", 1, "workload size multiplier")
 	set.StringVar(&o.out, "out", "_output", "directory for the report files bench.json and bench.svg")
+	set.BoolVar(&o.profile, "profile", false, "write a CPU profile of each provider process to the subdirectory profiles of --out")
 	set.StringVar(&o.document, "document", "", "instead of running, insert the last report into this Markdown file and write its chart and data next to it")
 	return o, set.Parse(args)
 }
@@ -103,8 +106,15 @@ func measure(ctx context.Context, o options, selected []bench.Goal) error {
 	if err != nil {
 		return err
 	}
+	env := &bench.Env{PostgresDSN: dsn, Scale: o.scale, Progress: os.Stderr}
+	if o.profile {
+		env.ProfileDir = filepath.Join(o.out, "profiles")
+		if err := os.MkdirAll(env.ProfileDir, 0o750); err != nil {
+			return fmt.Errorf("cannot create the profile directory: %w", err)
+		}
+	}
 	report := &bench.Report{Started: time.Now().UTC().Truncate(time.Second), Scale: o.scale, Machine: machine}
-	report.Results = bench.Run(ctx, &bench.Env{PostgresDSN: dsn, Scale: o.scale, Progress: os.Stderr}, selected, time.Now)
+	report.Results = bench.Run(ctx, env, selected, time.Now)
 	report.Took = time.Since(report.Started)
 	if err := bench.Table(os.Stdout, report); err != nil {
 		return err

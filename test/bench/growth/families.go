@@ -42,6 +42,7 @@ type familyResult struct {
 	memory  memtest.Peak // Peak until all members are active.
 
 	cascade           time.Duration // From the root's deletion to the last deactivation.
+	cascadeCPU        runner.CPUUsage
 	cascadeReconciles histogram
 	cascadeWrites     int
 }
@@ -123,18 +124,15 @@ func (f *fixture) populate(ctx context.Context, n int, parent func(int) string) 
 	if err := group.Wait(); err != nil {
 		return fmt.Errorf("cannot create a member: %w", err)
 	}
-	if err := f.wait(ctx, "all members to activate", func(context.Context) bool { return f.countWithStatus("activatedAt") == n+extraMembers }); err != nil {
+	if err := f.waitForStatus(ctx, "activatedAt", n+extraMembers); err != nil {
 		return err
 	}
 	return f.waitForIdle(ctx)
 }
 
-// countWithStatus counts the Subscriptions that have the status field set.
-func (f *fixture) countWithStatus(field string) int {
-	return f.api.Count("subscriptions", func(o map[string]any) bool {
-		status, _ := o["status"].(map[string]any)
-		return status[field] != nil
-	})
+// waitForStatus waits until n Subscriptions have a status field set.
+func (f *fixture) waitForStatus(ctx context.Context, field string, n int) error {
+	return f.wait(ctx, "status."+field+" on all members", func(context.Context) bool { return f.api.CountWithStatus("subscriptions", field) == n })
 }
 
 // reconcileSample triggers reconciles one at a time by changing an irrelevant
@@ -173,14 +171,18 @@ func (f *fixture) deleteRoot(ctx context.Context, r *familyResult) error {
 		return err
 	}
 	written := f.api.Writes("subscriptions")
-	start := time.Now()
-	if err := f.Delete(ctx, subscription(rootName, "", suite)); err != nil {
-		return fmt.Errorf("cannot delete the root: %w", err)
-	}
-	if err := f.wait(ctx, "all members to deactivate", func(context.Context) bool { return f.countWithStatus("deactivatedAt") == r.members+extraMembers }); err != nil {
+	r.cascadeCPU, err = runner.MeasureCPU(ctx, f.env, func() error {
+		start := time.Now()
+		if err := f.Delete(ctx, subscription(rootName, "", suite)); err != nil {
+			return fmt.Errorf("cannot delete the root: %w", err)
+		}
+		err := f.waitForStatus(ctx, "deactivatedAt", r.members+extraMembers)
+		r.cascade = time.Since(start)
+		return err
+	})
+	if err != nil {
 		return err
 	}
-	r.cascade = time.Since(start)
 	if err := f.waitForIdle(ctx); err != nil {
 		return err
 	}

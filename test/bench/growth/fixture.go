@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
+	"github.com/provider-finops/provider-finops/test/bench"
 	"github.com/provider-finops/provider-finops/test/bench/memapi"
 	"github.com/provider-finops/provider-finops/test/bench/runner"
 )
@@ -29,6 +30,7 @@ const (
 type fixture struct {
 	client.Client
 
+	env        *bench.Env
 	api        *memapi.Server
 	db         runner.DB
 	controller *runner.Controller
@@ -39,7 +41,7 @@ func newFixture(ctx context.Context, provider *runner.Runner) (_ *fixture, err e
 	if err != nil {
 		return nil, err
 	}
-	f := &fixture{api: memapi.Start(memapi.ProviderResources...), db: db}
+	f := &fixture{env: provider.Env, api: memapi.Start(memapi.ProviderResources...), db: db}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, f.stop())

@@ -46,8 +46,10 @@ func Goals() []bench.Goal {
 		goal("G1", "reconcile scaling", "mean reconcile time, largest family / smallest", 3, func(r familyResults, _ familyResult) bench.Measurement {
 			return r.curve("ms", func(r familyResult) float64 { return r.steady.mean() }).ConstantGrowth()
 		}),
-		goal("G2", "cascade scaling", "time per member, largest family / second largest", 1.5, func(r familyResults, _ familyResult) bench.Measurement {
-			return r.curve("s", func(r familyResult) float64 { return r.cascade.Seconds() }).LinearGrowth()
+		goal("G2", "cascade scaling", "time per member, largest family / second largest", 1.2, func(r familyResults, _ familyResult) bench.Measurement {
+			result := r.curve("s", func(r familyResult) float64 { return r.cascade.Seconds() }).LinearGrowth()
+			result.Notes = append(result.Notes, "largest family: "+r[len(r)-1].cascadeCPU.String())
+			return result
 		}),
 		goal("G3", "controller memory scaling", "peak anonymous memory per Subscription, largest family / second largest", 1.2, func(r familyResults, _ familyResult) bench.Measurement {
 			result := r.curve("MiB", func(r familyResult) float64 { return r.memory.MiB() }).LinearGrowth()

@@ -2,7 +2,6 @@ package lifecycle
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
@@ -50,7 +49,7 @@ func (f *fixture) measureActivation(ctx context.Context, n int, offering string)
 // (mirror) n Subscriptions to PostgreSQL. The controller must have stopped:
 // PostgreSQL may not count a session until it ends.
 func (f *fixture) measureSessions(ctx context.Context, n int) (bench.Measurement, error) {
-	var sessions, mirrored float64
+	var sessions float64
 	err := runner.WithAdmin(ctx, f.env, func(c *pgx.Conn) error {
 		err := f.wait(ctx, "the sessions to end", func(ctx context.Context) (bool, error) {
 			var open int
@@ -66,16 +65,12 @@ func (f *fixture) measureSessions(ctx context.Context, n int) (bench.Measurement
 		return bench.Measurement{}, fmt.Errorf("cannot count the sessions: %w", err)
 	}
 
-	c, err := pgx.Connect(ctx, f.db.DSN) // Connect only now, so that this session is not counted.
+	mirrored, err := f.queryCount(ctx, "SELECT count(DISTINCT uid) FROM subscriptions") // Only now, so that this session is not counted.
 	if err != nil {
-		return bench.Measurement{}, errors.New("cannot connect to the database")
-	}
-	err = c.QueryRow(ctx, "SELECT count(DISTINCT uid)::float8 FROM subscriptions").Scan(&mirrored)
-	if err = errors.Join(err, c.Close(ctx)); err != nil {
 		return bench.Measurement{}, fmt.Errorf("cannot count the mirrored Subscriptions: %w", err)
 	}
-	if int(mirrored) != n {
-		return bench.Measurement{}, fmt.Errorf("%.0f Subscriptions are mirrored, want %d", mirrored, n)
+	if mirrored != n {
+		return bench.Measurement{}, fmt.Errorf("%d Subscriptions are mirrored, want %d", mirrored, n)
 	}
 	return bench.Measurement{Value: sessions, Baseline: sessionLimit, Unit: "sessions", Notes: []string{
 		fmt.Sprintf("%d Subscriptions mirrored; counted from schema migration to shutdown", n),

@@ -56,21 +56,40 @@ func (f *fixture) metricStates(ctx context.Context) (states, error) {
 	return s, err
 }
 
-// writes counts successful writes only, because a conflict changes nothing.
-func (f *fixture) writes(ctx context.Context) (float64, error) {
+func (f *fixture) apiMetrics(ctx context.Context) ([]byte, error) {
 	c, err := kubernetes.NewForConfig(f.server.Config)
 	if err != nil {
-		return 0, fmt.Errorf("cannot create a client: %w", err)
+		return nil, fmt.Errorf("cannot create a client: %w", err)
 	}
 	text, err := c.RESTClient().Get().AbsPath("/metrics").DoRaw(ctx)
 	if err != nil {
-		return 0, fmt.Errorf("cannot read the API server's metrics: %w", err)
+		return nil, fmt.Errorf("cannot read the API server's metrics: %w", err)
 	}
+	return text, nil
+}
+
+// describeRequests counts the requests between two scrapes of the API server.
+func describeRequests(before, after []byte) string {
+	count := func(resource string, verbs ...string) (n float64) {
+		for _, verb := range verbs {
+			labels := []string{`,resource="` + resource + `"`, `verb="` + verb + `"`}
+			n += sum(after, "apiserver_request_total{", labels...) - sum(before, "apiserver_request_total{", labels...)
+		}
+		return n
+	}
+	return fmt.Sprintf("API requests: %.0f writes to Subscriptions, %.0f uncached reads, %.0f events",
+		count("subscriptions", "POST", "PUT", "PATCH", "APPLY", "DELETE"),
+		count("subscriptions", "GET", "LIST")+count("offerings", "GET", "LIST"), count("events", "POST", "PATCH"))
+}
+
+// writes counts successful writes only, because a conflict changes nothing.
+func (f *fixture) writes(ctx context.Context) (float64, error) {
+	text, err := f.apiMetrics(ctx)
 	var n float64
 	for _, verb := range []string{"PATCH", "APPLY", "PUT", "UPDATE"} {
 		n += sum(text, "apiserver_request_total{", `code="200"`, `resource="subscriptions"`, `verb="`+verb+`"`)
 	}
-	return n, nil
+	return n, err
 }
 
 // sum adds up the samples of a metric that have all the given labels.

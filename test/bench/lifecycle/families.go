@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
-	"time"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"golang.org/x/sync/errgroup"
@@ -64,9 +63,14 @@ func (f *fixture) seed(ctx context.Context) error {
 // plan returns the name of an Offering of measureBulk.
 func plan(i int) string { return planPrefix + strconv.Itoa(i) }
 
-// createOfferings creates n Offerings and waits until they are ready.
-func (f *fixture) createOfferings(ctx context.Context, n int) error {
-	if err := parallel(ctx, n, func(ctx context.Context, i int) error { return f.Create(ctx, offering(plan(i))) }); err != nil {
+// createOfferings creates n Offerings, modified by with, and waits until they are ready.
+func (f *fixture) createOfferings(ctx context.Context, n int, with func(*v1alpha1.Offering)) error {
+	err := parallel(ctx, n, func(ctx context.Context, i int) error {
+		o := offering(plan(i))
+		with(o)
+		return f.Create(ctx, o)
+	})
+	if err != nil {
 		return err
 	}
 	return f.wait(ctx, "the Offerings to be ready", func(ctx context.Context) (bool, error) {
@@ -130,34 +134,6 @@ func (f *fixture) states(ctx context.Context) (states, error) {
 			return s, nil
 		}
 	}
-}
-
-// waitForStates polls the controller's metrics, because repeatedly listing
-// thousands of objects would distort the measurement.
-func (f *fixture) waitForStates(ctx context.Context, what string, done func(states) bool) error {
-	return f.wait(ctx, what, func(ctx context.Context) (bool, error) {
-		s, err := f.metricStates(ctx)
-		return err == nil && done(s), err
-	})
-}
-
-// waitForIdle waits until the counters have not changed for a second.
-func (f *fixture) waitForIdle(ctx context.Context) error {
-	var last counters
-	quiet := 0
-	return f.wait(ctx, "the controller to become idle", func(ctx context.Context) (bool, error) {
-		now, err := f.count(ctx)
-		if err != nil {
-			return false, err
-		}
-		if now == last {
-			quiet++
-		} else {
-			quiet = 0
-		}
-		last = now
-		return time.Duration(quiet)*pollInterval >= time.Second, nil
-	})
 }
 
 // rawRate returns the status updates per second that the API server sustains with

@@ -3,20 +3,13 @@ package lifecycle
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
-	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/test/bench"
 	"github.com/provider-finops/provider-finops/test/bench/runner"
-)
-
-const (
-	waitTimeout  = 10 * time.Minute
-	pollInterval = 500 * time.Millisecond
 )
 
 // fixture is a real API server and database with a restartable controller.
@@ -58,8 +51,8 @@ func (f *fixture) stop() error {
 	return err
 }
 
-func (f *fixture) startController(ctx context.Context) (err error) {
-	f.controller, err = f.provider.StartController(ctx, f.server.Kubeconfig, f.db.DSN)
+func (f *fixture) startController(ctx context.Context, flags ...string) (err error) {
+	f.controller, err = f.provider.StartController(ctx, f.server.Kubeconfig, f.db.DSN, flags...)
 	return err
 }
 
@@ -72,10 +65,22 @@ func (f *fixture) stopController() error {
 	return err
 }
 
-// wait polls until done returns true or an error.
-func (f *fixture) wait(ctx context.Context, what string, done func(context.Context) (bool, error)) error {
-	if err := wait.PollUntilContextTimeout(ctx, pollInterval, waitTimeout, true, done); err != nil {
-		return fmt.Errorf("cannot wait for %s: %w", what, err)
+// reload starts the controller and returns the time until it has reconciled all n
+// Subscriptions. It waits for the count to stop rising, because a reconcile that the rate
+// limiter postpones is counted too.
+func (f *fixture) reload(ctx context.Context, n int, flags ...string) (took time.Duration, err error) {
+	start := f.clock.Now()
+	if err := f.startController(ctx, flags...); err != nil {
+		return 0, err
 	}
-	return nil
+	var last float64
+	err = f.wait(ctx, "a reconcile of every Subscription", func(ctx context.Context) (bool, error) {
+		done, err := f.reconciles(ctx)
+		if done != last {
+			last, took = done, f.clock.Since(start)
+			return false, err
+		}
+		return done >= float64(n), err
+	})
+	return took, err
 }

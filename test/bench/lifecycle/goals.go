@@ -43,7 +43,7 @@ func Goals() []bench.Goal {
 		}}
 	}
 	return []bench.Goal{
-		goal("P12", "time to activate new Subscriptions", "duration / duration of two raw status writes per Subscription", 2, bulk),
+		goal("P12", "time to activate new Subscriptions", "duration / duration of two raw status writes per Subscription", 1.3, bulk),
 		goal("P12w", "writes per new Subscription", "writes / Subscriptions", 3, bulk),
 		goal("P11", "cold start with up-to-date Subscriptions", "time until all are reconciled / 20 s", 1, bulk),
 		goal("P11w", "writes during a cold start", "writes / Subscriptions", 0, bulk),
@@ -51,7 +51,7 @@ func Goals() []bench.Goal {
 		goal("P7", "cost of reconciling up-to-date Subscriptions", "API writes and SQL statements / reconciles", 0, bulk),
 		goal("R4", "activation latency among idle Subscriptions", "time from creation to Ready / 5 s", 1, bulk),
 		goal("R5", "database sessions opened by the controller", "sessions / 10", 1, bulk),
-		goal("P8", "cascade after a family loses its only provider", "duration / duration of one raw status write per member", 2, family),
+		goal("P8", "cascade after a family loses its only provider", "duration / duration of one raw status write per member", 1.3, family),
 		goal("P8r", "reconciles in a family cascade", "reconciles / members", 3, family),
 		goal("P8w", "writes in a family cascade", "writes / members", 1.2, family),
 		goal("P9r", "reconciles in a chain cascade", "reconciles / members", 3, chain),
@@ -94,25 +94,29 @@ func measureBulk(ctx context.Context, f *fixture) (map[string]bench.Measurement,
 		return nil, err
 	}
 	plans := max(1, n/subscriptionsPerOffering)
-	if err := f.createOfferings(ctx, plans); err != nil {
+	if err := f.createOfferings(ctx, plans, func(*v1alpha1.Offering) {}); err != nil {
 		return nil, err
 	}
 	before, err := f.count(ctx)
 	if err != nil {
 		return nil, err
 	}
-	start := f.clock.Now()
-	err = parallel(ctx, n, func(ctx context.Context, i int) error {
-		return f.Create(ctx, subscription(fmt.Sprintf("s-%d", i), "", plan(i%plans)))
+	f.controller.StopSampling()
+	var applied time.Duration
+	activation, err := f.time(ctx, func() error {
+		start := f.clock.Now()
+		err := parallel(ctx, n, func(ctx context.Context, i int) error {
+			return f.Create(ctx, subscription(fmt.Sprintf("s-%d", i), "", plan(i%plans)))
+		})
+		if err != nil {
+			return err
+		}
+		applied = f.clock.Since(start)
+		return f.waitForReady(ctx, n)
 	})
 	if err != nil {
 		return nil, err
 	}
-	applied := f.clock.Since(start)
-	if err := f.waitForStates(ctx, "all Subscriptions to be active", func(s states) bool { return s.ready == n }); err != nil {
-		return nil, err
-	}
-	took := f.clock.Since(start)
 	if err := f.waitForIdle(ctx); err != nil {
 		return nil, err
 	}
@@ -122,9 +126,10 @@ func measureBulk(ctx context.Context, f *fixture) (map[string]bench.Measurement,
 	}
 	delta, size := after.since(before), float64(n)
 	results := map[string]bench.Measurement{
-		"P12": {Value: took.Seconds(), Baseline: 2 * size / rate, Unit: "s", Notes: []string{
+		"P12": {Value: activation.wall.Seconds(), Baseline: 2 * size / rate, Unit: "s", Notes: []string{
 			fmt.Sprintf("%d Subscriptions; creating them took %.1f s", n, applied.Seconds()),
 			fmt.Sprintf("the API server sustains %.0f status writes/s from %d workers", rate, workers),
+			activation.cpu.String(), activation.requests,
 		}},
 		"P12w": {Value: delta.writes, Baseline: size, Unit: "writes", Notes: []string{fmt.Sprintf("%.2f reconciles per Subscription", delta.reconciles/size)}},
 	}
@@ -178,18 +183,10 @@ func (f *fixture) measureStart(ctx context.Context, n int, results map[string]be
 	if err != nil {
 		return err
 	}
-	start := f.clock.Now()
-	if err := f.startController(ctx); err != nil {
-		return err
-	}
-	err = f.wait(ctx, "a reconcile of every Subscription", func(ctx context.Context) (bool, error) {
-		done, err := f.reconciles(ctx)
-		return done >= float64(n), err
-	})
+	took, err := f.reload(ctx, n)
 	if err != nil {
 		return err
 	}
-	took := f.clock.Since(start)
 	if err := f.waitForIdle(ctx); err != nil {
 		return err
 	}
@@ -225,7 +222,7 @@ func measureChain(ctx context.Context, f *fixture) (map[string]bench.Measurement
 
 // measureCascade compares runCascade with the raw write rate.
 func (f *fixture) measureCascade(ctx context.Context, id string, n int, deleted string, first []*v1alpha1.Subscription, other func(i int) *v1alpha1.Subscription) (map[string]bench.Measurement, error) {
-	var took time.Duration
+	var took timing
 	var delta counters
 	rate, err := f.rawRateAround(ctx, func() (err error) {
 		took, delta, err = f.runCascade(ctx, n, deleted, first, other)
@@ -233,53 +230,56 @@ func (f *fixture) measureCascade(ctx context.Context, id string, n int, deleted 
 	})
 	size := float64(n)
 	return map[string]bench.Measurement{
-		id: {Value: took.Seconds(), Baseline: size / rate, Unit: "s", Notes: []string{
+		id: {Value: took.wall.Seconds(), Baseline: size / rate, Unit: "s", Notes: []string{
 			fmt.Sprintf("%d members; the API server sustains %.0f status writes/s from %d workers", n, rate, workers),
+			took.cpu.String(), took.requests,
 		}},
-		id + "r": {Value: delta.reconciles, Baseline: size, Unit: "reconciles", Notes: []string{fmt.Sprintf("%d members, in %.1f s", n, took.Seconds())}},
+		id + "r": {Value: delta.reconciles, Baseline: size, Unit: "reconciles", Notes: []string{fmt.Sprintf("%d members, in %.1f s", n, took.wall.Seconds())}},
 		id + "w": {Value: delta.writes, Baseline: size, Unit: "writes"},
 	}, err
 }
 
 // runCascade activates a family, deletes one member and measures the deactivation
 // of its n dependents.
-func (f *fixture) runCascade(ctx context.Context, n int, deleted string, first []*v1alpha1.Subscription, other func(i int) *v1alpha1.Subscription) (took time.Duration, delta counters, err error) {
+func (f *fixture) runCascade(ctx context.Context, n int, deleted string, first []*v1alpha1.Subscription, other func(i int) *v1alpha1.Subscription) (took timing, delta counters, err error) {
 	if err := f.startController(ctx); err != nil {
-		return 0, counters{}, err
+		return timing{}, counters{}, err
 	}
 	for _, s := range first {
 		if err := f.Create(ctx, s); err != nil {
-			return 0, counters{}, err
+			return timing{}, counters{}, err
 		}
 	}
 	if err := parallel(ctx, n, func(ctx context.Context, i int) error { return f.Create(ctx, other(i)) }); err != nil {
-		return 0, counters{}, err
+		return timing{}, counters{}, err
 	}
-	if err := f.waitForStates(ctx, "the family to be active", func(s states) bool { return s.ready == n+len(first) }); err != nil {
-		return 0, counters{}, err
+	if err := f.waitForReady(ctx, n+len(first)); err != nil {
+		return timing{}, counters{}, err
 	}
 	if err := f.waitForIdle(ctx); err != nil {
-		return 0, counters{}, err
+		return timing{}, counters{}, err
 	}
 	before, err := f.count(ctx)
 	if err != nil {
-		return 0, counters{}, err
+		return timing{}, counters{}, err
 	}
 
-	start := f.clock.Now()
-	if err := f.Delete(ctx, subscription(deleted, "", "plain")); err != nil {
-		return 0, counters{}, err
+	f.controller.StopSampling()
+	took, err = f.time(ctx, func() error {
+		if err := f.Delete(ctx, subscription(deleted, "", "plain")); err != nil {
+			return err
+		}
+		return f.waitForDeactivated(ctx, n+1)
+	})
+	if err != nil {
+		return timing{}, counters{}, err
 	}
-	if err := f.waitForStates(ctx, "the family to deactivate", func(s states) bool { return s.deactivated >= n }); err != nil {
-		return 0, counters{}, err
-	}
-	took = f.clock.Since(start)
 	if err := f.waitForIdle(ctx); err != nil {
-		return 0, counters{}, err
+		return timing{}, counters{}, err
 	}
 	after, err := f.count(ctx)
 	if err != nil {
-		return 0, counters{}, err
+		return timing{}, counters{}, err
 	}
 	s, err := f.states(ctx)
 	if err == nil && s.deactivated != n+1 {

@@ -7,12 +7,12 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/jackc/pgx/v5"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/test/bench"
+	"github.com/provider-finops/provider-finops/test/bench/runner"
 )
 
 const (
@@ -56,10 +56,7 @@ func (f *fixture) measureStatus(ctx context.Context) (bench.Measurement, error) 
 	charged.Spec.UsageSources = []v1alpha1.UsageSource{{Namespace: "workloads"}}
 	meta := func(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: tenant, Name: name} }
 	err := f.create(ctx,
-		&v1alpha1.PriceBook{ObjectMeta: meta("tariff"), Spec: v1alpha1.PriceBookSpec{
-			Currency: "EUR", ValuationMode: v1alpha1.ValuationModeCurrency,
-			Rates: &v1alpha1.PriceRates{CPUHour: "0.031", GPUHour: "2.5", RAMGbHour: "0.004", PVGbHour: "0.0001", NetworkGiB: "0.09"},
-		}},
+		priceBook(),
 		&v1alpha1.CostJob{ObjectMeta: meta("charges"), Spec: v1alpha1.CostJobSpec{Type: v1alpha1.CostJobTypeSubscriptionChargeCollection, Interval: metav1.Duration{Duration: time.Hour}}},
 		metered, subscription("root", "", "suite"), subscription("node-1", "root", "node"), charged)
 	if err != nil {
@@ -68,7 +65,7 @@ func (f *fixture) measureStatus(ctx context.Context) (bench.Measurement, error) 
 	if err := f.startController(ctx); err != nil {
 		return bench.Measurement{}, err
 	}
-	if err := f.waitForStates(ctx, "the Subscription to be active", func(s states) bool { return s.ready == 3 }); err != nil {
+	if err := f.waitForReady(ctx, 3); err != nil {
 		return bench.Measurement{}, err
 	}
 	if err := f.waitForIdle(ctx); err != nil {
@@ -79,7 +76,7 @@ func (f *fixture) measureStatus(ctx context.Context) (bench.Measurement, error) 
 		return bench.Measurement{}, err
 	}
 	for n := range runs {
-		if err := f.charge(ctx, first.Add(time.Duration(n+1)*time.Hour)); err != nil {
+		if _, err := f.charge(ctx, first.Add(time.Duration(n+1)*time.Hour), "COSTJOB_NAMESPACE="+tenant, "COSTJOB_NAME=charges"); err != nil {
 			return bench.Measurement{}, err
 		}
 	}
@@ -89,42 +86,21 @@ func (f *fixture) measureStatus(ctx context.Context) (bench.Measurement, error) 
 // seedUsage inserts usage for every meter in the hours to be charged. The
 // quantities are arbitrary, with many digits to make the status large.
 func (f *fixture) seedUsage(ctx context.Context, first time.Time) error {
-	cfg, err := pgx.ParseConfig(f.db.DSN)
-	if err != nil {
-		return errors.New("cannot read the DSN of the database")
-	}
-	c, err := pgx.ConnectConfig(ctx, cfg)
-	if err != nil {
-		return errors.New("cannot connect to the database")
-	}
-	for _, sql := range []string{
-		fmt.Sprintf("SELECT finops_ensure_months('%s', '%s')", first.Format(time.RFC3339), first.Add(2*runs*time.Hour).Format(time.RFC3339)),
-		`INSERT INTO pricebooks (cluster_id, namespace, name, uid, generation, currency, content_hash,
-		        cpu_hour_micros, gpu_hour_micros, ram_gb_hour_micros, pv_gb_hour_micros, network_gib_micros)
-		 VALUES ('default', 'tenant', 'tariff', gen_random_uuid(), 1, 'EUR', 'seeded', 31000, 2500000, 4000, 100, 90000)`,
+	return f.execSQL(ctx, ensureMonthsSQL(first), seedPriceBookSQL,
 		fmt.Sprintf(`INSERT INTO provider_allocations (cluster_id, aggregation, hour, namespace, name, pod, controller, controller_kind,
 		        alloc_start, alloc_end, collected_at, is_finalized, cpu_core_usage_avg, gpu_count, gpu_usage_avg, ram_bytes_usage_avg, pv_byte_hours,
 		        network_transfer_bytes, network_receive_bytes, pricebook_id, currency)
 		 SELECT 'default', 'namespace,pod,container', h, 'workloads', 'workloads/api/main', 'api', 'api', 'deployment', h, h + interval '1 hour', h,
 		        true, 12.34567, 4, 3.21, 123456789012, 987654321098, 12345678901, 12345678901, (SELECT id FROM pricebooks LIMIT 1), 'EUR'
-		   FROM generate_series('%s'::timestamptz, '%s'::timestamptz, interval '1 hour') AS h`, first.Format(time.RFC3339), first.Add(runs*time.Hour).Format(time.RFC3339)),
-	} {
-		if _, err = c.Exec(ctx, sql); err != nil {
-			err = fmt.Errorf("cannot seed usage: %w", err)
-			break
-		}
-	}
-	return errors.Join(err, c.Close(ctx))
+		   FROM generate_series('%s'::timestamptz, '%s'::timestamptz, interval '1 hour') AS h`, first.Format(time.RFC3339), first.Add(runs*time.Hour).Format(time.RFC3339)))
 }
 
 // charge executes the charge run scheduled for the hour pinned, with the clock one
-// minute past it.
-func (f *fixture) charge(ctx context.Context, pinned time.Time) error {
+// minute past it. variables (NAME=value) extend its environment.
+func (f *fixture) charge(ctx context.Context, pinned time.Time, variables ...string) (runner.Stats, error) {
 	offset := pinned.Add(time.Minute).Sub(f.clock.Now()).Round(time.Second)
-	_, err := f.provider.Run(ctx, []string{"--mode=collectionjob", "--clock-offset=" + offset.String()},
-		"KUBECONFIG="+f.server.Kubeconfig, "POSTGRES_CONNECTION_STRING="+f.db.DSN, "COSTJOB_NAMESPACE="+tenant, "COSTJOB_NAME=charges",
-		"SCHEDULED_TIMESTAMP="+pinned.Format(time.RFC3339))
-	return err
+	return f.provider.Run(ctx, []string{"--mode=collectionjob", "--clock-offset=" + offset.String()},
+		append(variables, "KUBECONFIG="+f.server.Kubeconfig, "POSTGRES_CONNECTION_STRING="+f.db.DSN, "SCHEDULED_TIMESTAMP="+pinned.Format(time.RFC3339))...)
 }
 
 func (f *fixture) statusSize(ctx context.Context) (bench.Measurement, error) {

@@ -5,12 +5,18 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strconv"
 
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
+
+// etcdQuota is etcd's recommended maximum, in bytes. The default of 2 GiB leaves little
+// room for the revisions of 100,000 Subscriptions.
+const etcdQuota = 8 << 30
 
 // An APIServer is a running kube-apiserver and etcd with the project's CRDs.
 type APIServer struct {
@@ -31,6 +37,8 @@ func (r *Runner) StartAPIServer() (_ *APIServer, err error) {
 			err = errors.Join(err, env.Stop())
 		}
 	}()
+	env.ControlPlane.Etcd = &envtest.Etcd{}
+	env.ControlPlane.Etcd.Configure().Set("quota-backend-bytes", strconv.Itoa(etcdQuota))
 	s := &APIServer{Kubeconfig: filepath.Join(r.Dir, "kubeconfig"), Stop: env.Stop}
 	if s.Config, err = env.Start(); err != nil {
 		return nil, fmt.Errorf("cannot start an API server: %w", err)

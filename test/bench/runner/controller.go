@@ -29,9 +29,9 @@ type Controller struct {
 
 // StartController starts the controller and waits until it serves metrics. The
 // caller must stop it.
-func (r *Runner) StartController(ctx context.Context, kubeconfig, dsn string) (*Controller, error) {
+func (r *Runner) StartController(ctx context.Context, kubeconfig, dsn string, flags ...string) (*Controller, error) {
 	openCost := httptest.NewServer(http.NotFoundHandler()) // The setting is required, but no collector runs.
-	return r.startController(ctx, openCost.Close, nil, "KUBECONFIG="+kubeconfig, "POSTGRES_CONNECTION_STRING="+dsn, "OPENCOST_CONNECTION_STRING="+openCost.URL,
+	return r.startController(ctx, openCost.Close, flags, "KUBECONFIG="+kubeconfig, "POSTGRES_CONNECTION_STRING="+dsn, "OPENCOST_CONNECTION_STRING="+openCost.URL,
 		"OPENCOST_DEPLOYMENT_NAME=opencost", "OPENCOST_DEPLOYMENT_NAMESPACE=opencost", "POD_NAMESPACE=default", "ENABLE_WEBHOOKS=false")
 }
 
@@ -49,7 +49,7 @@ func (r *Runner) startController(ctx context.Context, cleanup func(), flags []st
 	}
 	go func() {
 		_ = c.cmd.Wait() // Err reports the exit status.
-		_, _ = c.peak()  // Stop sampling.
+		c.StopSampling()
 		cleanup()
 		close(c.exited)
 	}()
@@ -117,6 +117,10 @@ func (c *Controller) Stop() error {
 
 // PeakMemory returns the peak between the controller's start and the first call.
 func (c *Controller) PeakMemory() (memtest.Peak, error) { return c.peak() }
+
+// StopSampling ends the measurement of peak memory, which takes CPU time from a timed
+// operation.
+func (c *Controller) StopSampling() { _, _ = c.peak() }
 
 // Metrics returns the controller's metrics in the Prometheus text format.
 func (c *Controller) Metrics(ctx context.Context) ([]byte, error) {

@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/testkit/memtest"
@@ -21,13 +22,18 @@ type Runner struct {
 	Env *bench.Env
 	Dir string
 
-	binary string
+	binary  string
+	profile string // Path prefix of CPU profiles; empty if none are written.
 }
 
 // New builds the provider from the working directory. name identifies the
 // temporary directory.
 func New(ctx context.Context, env *bench.Env, name string) (*Runner, error) {
-	return NewFrom(ctx, env, name, ".")
+	r, err := NewFrom(ctx, env, name, ".")
+	if err == nil && env.ProfileDir != "" {
+		r.profile = filepath.Join(env.ProfileDir, name)
+	}
+	return r, err
 }
 
 // NewFrom is like [New] for the source tree in another directory.
@@ -83,18 +89,23 @@ func (r *Runner) Kubeconfig(url string) (string, error) {
 type Stats struct {
 	Wall, CPU time.Duration
 	Memory    memtest.Peak
+	Usage     CPUUsage // Includes the servers. Set only by [Runner.Run].
 }
 
 // Run runs the provider to completion. variables (NAME=value) extend the current
 // environment.
-func (r *Runner) Run(ctx context.Context, args []string, variables ...string) (Stats, error) {
+func (r *Runner) Run(ctx context.Context, args []string, variables ...string) (stats Stats, err error) {
 	cmd := r.command(ctx, args, variables)
-	start := time.Now()
-	output, peak, err := memtest.CombinedOutput(cmd)
-	if err != nil {
-		return Stats{}, fmt.Errorf("cannot run the provider: %w\n%s", err, output)
-	}
-	return Stats{Wall: time.Since(start), CPU: cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime(), Memory: peak}, nil
+	stats.Usage, err = MeasureCPU(ctx, r.Env, func() error {
+		start := time.Now()
+		output, peak, err := memtest.CombinedOutput(cmd)
+		if err != nil {
+			return fmt.Errorf("cannot run the provider: %w\n%s", err, output)
+		}
+		stats.Wall, stats.CPU, stats.Memory = time.Since(start), cmd.ProcessState.UserTime()+cmd.ProcessState.SystemTime(), peak
+		return nil
+	})
+	return stats, err
 }
 
 // Stream is like [Runner.Run] and copies standard output to stdout.
@@ -116,6 +127,11 @@ func (r *Runner) Stream(ctx context.Context, stdout io.Writer, args []string, va
 }
 
 func (r *Runner) command(ctx context.Context, args, variables []string) *exec.Cmd {
+	if r.profile != "" {
+		file := r.profile + time.Now().Format("-150405.000") + ".pprof"
+		r.Env.Logf("writing %s", file)
+		args = append(slices.Clip(args), "--cpu-profile="+file)
+	}
 	cmd := exec.CommandContext(ctx, r.binary, args...) //nolint:gosec // The binary was built by New.
 	cmd.Env = append(os.Environ(), variables...)
 	return cmd
