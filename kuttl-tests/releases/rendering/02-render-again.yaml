@@ -6,4 +6,6 @@ commands:
       . "$TEST_DIR/../releases.sh"
       get rendertasks '{.items[*].status.artifact.digest}' > "$LOGS/artifacts"
       get target/edge '{.status.index.digest}' > "$LOGS/index"
-      kubectl delete rendertasks --all -n "$NAMESPACE"
+      get rendertasks '{.items[*].metadata.uid}' > "$LOGS/uids"
+      # kubectl can wait forever for an object that is recreated under the same name.
+      kubectl delete rendertasks --all -n "$NAMESPACE" --wait=false
