@@ -86,6 +86,12 @@ func (s *Server) Writes(plural string) int {
 	return s.store.collection(plural).writes
 }
 
+// Count returns the number of matching objects of a resource. It reads all of them.
+func (s *Server) Count(plural string, matches func(o map[string]any) bool) int {
+	all, _ := s.store.list(plural, func(o object) bool { return matches(o) })
+	return len(all)
+}
+
 // CountWithStatus returns the number of objects of a resource that have a status field
 // set. It takes constant time, so that polling does not slow down large benchmarks.
 func (s *Server) CountWithStatus(plural, field string) int {
