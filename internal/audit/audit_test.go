@@ -368,6 +368,8 @@ func TestParsePeriod(t *testing.T) {
 		"Go":         {"As Go prints it.", "2027-01-10 10:00:00 +0000 UTC", "2027-01-10T10:00:00Z", "2027-01-10T11:00:00Z"},
 		"HalfAnHour": {"The time must be a whole hour.", "2026-04-01T10:30:00Z", "", ""},
 		"Year":       {"A year is not a supported period.", "2026", "", ""},
+		"YearBefore": {"In UTC, this is in the year -1.", "0000-01-01 0+01", "", ""},
+		"YearAfter":  {"In UTC, this is in the year 10000.", "9999-12-31T23-01", "", ""},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -49,6 +49,9 @@ func ParsePeriod(text string) (Period, error) {
 			return Period{}, fmt.Errorf("cannot use %q: an hour begins at minute 0", text)
 		}
 		start, end := form.granularity.Span(t)
+		if year := start.Year(); year < 0 || year > 9999 { // An offset moved it beyond what RFC 3339 can express.
+			return Period{}, fmt.Errorf("cannot use %q: in UTC, its year must be between 0000 and 9999", text)
+		}
 		return Period{Granularity: form.granularity, Start: start, End: end}, nil
 	}
 	return Period{}, fmt.Errorf("cannot read %q as a month (2026-04), a day (2026-04-01) or an hour (2026-04-01T10)", text)

@@ -20,6 +20,7 @@ func FuzzPin(f *testing.F) {
 		{"", "hourly-99999999", "hourly"},
 		{"2026-03-29 01:00:00", "hourly-+1", "hourly"},
 		{"0000-01-01T00:00:00Z", "-1", ""},
+		{"0000-01-01T00:00:00+06:00", "", ""},
 		{"9999-12-31T23:59:59.999999999-23:59", "-", "-"},
 	} {
 		f.Add(seed[0], seed[1], seed[2])
@@ -50,7 +51,11 @@ func FuzzPin(f *testing.F) {
 		if d := at.Sub(pinned); d < 0 || d >= Length {
 			t.Fatalf("Pin(%+v) = %s, want the hour that contains %s", hint, pinned, at)
 		}
-		hint.Scheduled = at.In(time.FixedZone("", 5*3600+1800)).Format(time.RFC3339Nano)
+		local := at.In(time.FixedZone("", 5*3600+1800))
+		if local.Year() < 0 { // RFC 3339 cannot express it.
+			return
+		}
+		hint.Scheduled = local.Format(time.RFC3339Nano)
 		if elsewhere, _, err := Pin(hint, now); err != nil || !elsewhere.Equal(pinned) {
 			t.Fatalf("Pin(%+v) = %s, %v; in another zone it was %s", hint, elsewhere, err, pinned)
 		}
