@@ -90,6 +90,9 @@ type run struct {
 // Run runs the selected test cases and returns an error if any fails. The logs of
 // failed cases are kept.
 func Run(ctx context.Context, o Options) error {
+	if _, err := caseTimeout(); err != nil {
+		return err
+	}
 	r := run{Options: o}
 	testCases, err := r.choose()
 	if err != nil {

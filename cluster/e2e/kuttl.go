@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -59,6 +60,11 @@ func (r *run) kuttl(ctx context.Context, s testCase, dir string, out io.Writer, 
 		"--skip-delete", // The cluster is disposable, and deletion would block until a charge run.
 		"--artifacts-dir=" + r.reports(), "--report=xml", "--report-name=" + s.suite + "-" + s.name,
 	}, flags...)
+	ctx, cancel, err := withCaseTimeout(ctx)
+	if err != nil {
+		return err
+	}
+	defer cancel()
 	cmd := process.Command(ctx, tools.Path("kubectl-kuttl"), args...)
 	cmd.Dir = dir
 	path := strings.Join([]string{plugins, filepath.Dir(r.binary), tools.Dir, os.Getenv("PATH")}, ":")
@@ -67,7 +73,7 @@ func (r *run) kuttl(ctx context.Context, s testCase, dir string, out io.Writer, 
 	cmd.Stdout = io.MultiWriter(out, &output)
 	cmd.Stderr = cmd.Stdout
 	if err := cmd.Run(); err != nil {
-		return fmt.Errorf("kuttl: %w", err)
+		return fmt.Errorf("kuttl: %w", cmp.Or(context.Cause(ctx), err))
 	}
 	// kuttl also succeeds if it finds nothing to run.
 	if !strings.Contains(output.String(), "| starting test step ") {

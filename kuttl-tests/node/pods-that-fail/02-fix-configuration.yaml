@@ -2,5 +2,5 @@
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:
-  - command: kubectl delete secret charges-costjob-secret -n finops-operator-system
+  - command: kubectl delete secret charges-costjob-secret -n finops-operator-system --wait=false
   - command: ${HARNESS} controller

@@ -18,6 +18,6 @@ commands:
       probe_webhook
       kubectl get validatingwebhookconfigurations crossplane-provider-provider-finops -o 'jsonpath={.webhooks[0].clientConfig.caBundle}' > "$LOGS/trusted"
       grep -c '"starting manager"' "$LOGS/controller.log" > "$LOGS/starts"
-      kubectl delete secret -n crossplane-system provider-finops-tls-server
+      kubectl delete secret -n crossplane-system provider-finops-tls-server --wait=false
       kubectl wait --for=create secret/provider-finops-tls-server -n crossplane-system --timeout=240s
       kubectl annotate providerrevisions.pkg.crossplane.io -l pkg.crossplane.io/package=provider-finops look=again
