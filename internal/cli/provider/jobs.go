@@ -26,9 +26,11 @@ const (
 	// live heap grows with the number of Subscriptions.
 	allocationMemory = 34 << 20
 
-	// jobGCPercent is the default GOGC. With a small live heap, frequent collection costs
-	// a few percent of run time and saves about 7 MiB.
-	jobGCPercent = 30
+	// The default GOGC of the jobs. With a small live heap, frequent collection costs a few
+	// percent of run time and saves about 7 MiB. A charge run's heap is larger, so each
+	// collection costs more.
+	allocationGCPercent = 30
+	chargeGCPercent     = 50
 )
 
 // runAllocation copies recent usage from OpenCost to PostgreSQL once.
@@ -46,7 +48,7 @@ func runAllocation(ctx context.Context, f *flags, getenv func(string) string) er
 	if getenv("GOMEMLIMIT") == "" {
 		debug.SetMemoryLimit(allocationMemory)
 	}
-	kube, err := jobClient(f, getenv)
+	kube, err := jobClient(f, getenv, allocationGCPercent)
 	if err != nil {
 		return err
 	}
@@ -84,7 +86,7 @@ func runCharge(ctx context.Context, f *flags, getenv func(string) string) error 
 	}
 	log := newLogger(f)
 	logClockOffset(log, f)
-	kube, err := jobClient(f, getenv)
+	kube, err := jobClient(f, getenv, chargeGCPercent)
 	if err != nil {
 		return err
 	}
@@ -115,9 +117,9 @@ func runCharge(ctx context.Context, f *flags, getenv func(string) string) error 
 }
 
 // jobClient tunes the garbage collector for a job and returns an uncached client.
-func jobClient(f *flags, getenv func(string) string) (client.Client, error) {
+func jobClient(f *flags, getenv func(string) string, gcPercent int) (client.Client, error) {
 	if getenv("GOGC") == "" {
-		debug.SetGCPercent(jobGCPercent)
+		debug.SetGCPercent(gcPercent)
 	}
 	// Jobs need only core Events. The full client-go scheme costs several MiB.
 	scheme := runtime.NewScheme()

@@ -94,19 +94,9 @@ func HasCharges(ctx context.Context, db DB, clusterID string, hours Hours) (bool
 // number. It fails if one already exists.
 func AddCharges(ctx context.Context, db DB, clusterID string, now time.Time, charges iter.Seq2[Charge, error]) (int64, error) {
 	columns := slices.Concat(stagedColumns, []string{"cluster_id", "window_end", "created_at", "updated_at"})
-	rows := func(yield func([]any, error) bool) {
-		row := make([]any, 0, len(columns)) // Reused: COPY encodes a row before it reads the next.
-		for c, err := range charges {
-			if err != nil {
-				yield(nil, err)
-				return
-			}
-			row, err = c.appendTo(row[:0])
-			if !yield(append(row, clusterID, c.WindowStart.Add(time.Hour), now, now), err) {
-				return
-			}
-		}
-	}
+	var r chargeRow
+	at := &pgtype.Timestamptz{Time: now, Valid: true}
+	rows := r.each(charges, &pgtype.Text{String: clusterID, Valid: true}, &r.windowEnd, at, at)
 	written, err := copyRows(ctx, db, "subscription_charges", columns, rows)
 	if err != nil {
 		return 0, fmt.Errorf("cannot add charges: %w", err)
@@ -117,7 +107,7 @@ func AddCharges(ctx context.Context, db DB, clusterID string, now time.Time, cha
 // StageCharges copies charges into a staging table that is emptied on commit, and
 // returns their number. If the sequence yields an error, nothing is staged.
 func StageCharges(ctx context.Context, db DB, charges iter.Seq2[Charge, error]) (int64, error) {
-	staged, err := copyRows(ctx, db, "staged_charges", stagedColumns, stagedRows(charges))
+	staged, err := copyRows(ctx, db, "staged_charges", stagedColumns, new(chargeRow).each(charges))
 	if err != nil {
 		return 0, fmt.Errorf("cannot stage charges: %w", err)
 	}
@@ -125,47 +115,6 @@ func StageCharges(ctx context.Context, db DB, charges iter.Seq2[Charge, error]) 
 		return 0, fmt.Errorf("cannot analyze the staged charges: %w", err)
 	}
 	return staged, nil
-}
-
-var stagedColumns = []string{
-	"subscription_uid", "window_start", "charge_source", "amount_micros", "quantity", "unit_price_micros", "currency",
-	"finalized", "offering_version_id", "subscription_version_id", "pricebook_id", "details",
-}
-
-func stagedRows(charges iter.Seq2[Charge, error]) iter.Seq2[[]any, error] {
-	return func(yield func([]any, error) bool) {
-		row := make([]any, 0, len(stagedColumns))
-		for c, err := range charges {
-			if err != nil {
-				yield(nil, err)
-				return
-			}
-			row, err = c.appendTo(row[:0])
-			if !yield(row, err) {
-				return
-			}
-		}
-	}
-}
-
-func (c Charge) appendTo(row []any) ([]any, error) {
-	var uid pgtype.UUID
-	if err := uid.Scan(c.SubscriptionUID); err != nil {
-		return row, fmt.Errorf("cannot store a charge of subscription uid %q: %w", c.SubscriptionUID, err)
-	}
-	var book *int64
-	if c.PricebookID != 0 {
-		book = &c.PricebookID
-	}
-	var details []byte
-	if c.Details != nil {
-		details = c.Details
-	}
-	quantity := pgtype.Numeric{Int: c.QuantityCoefficient, Exp: -c.QuantityDigits, Valid: c.QuantityCoefficient != nil}
-	return append(row,
-		uid, c.WindowStart, c.Source, c.AmountMicros, quantity, c.UnitPriceMicros, nullIfEmpty(c.Currency), c.Finalized,
-		c.OfferingVersionID, c.SubscriptionVersionID, book, details,
-	), nil
 }
 
 // DisableNestedLoops discourages nested loop joins until the transaction ends. Use

@@ -149,10 +149,15 @@ type usageRow struct {
 	PricebookID  int64
 	ShareSeconds int64
 	CoreSeconds  pgtype.Numeric
-	GPUSeconds   pgtype.Numeric `db:"gpu_seconds"`
+	GPUSeconds   pgtype.Numeric
 	ByteSeconds  pgtype.Numeric
-	PVByteHours  pgtype.Numeric `db:"pv_byte_hours"`
+	PVByteHours  pgtype.Numeric
 	NetworkBytes pgtype.Numeric
+}
+
+// columns returns the scan targets, in the order of sql/usage.sql.
+func (r *usageRow) columns() []any {
+	return []any{&r.Subscription, &r.Hour, &r.PricebookID, &r.ShareSeconds, &r.CoreSeconds, &r.GPUSeconds, &r.ByteSeconds, &r.PVByteHours, &r.NetworkBytes}
 }
 
 // ReadUsage streams the usage of all staged Subscriptions from one statement, ordered
@@ -168,9 +173,10 @@ func ReadUsage(ctx context.Context, db DB, q UsageQuery) iter.Seq2[Usage, error]
 		}
 		defer rows.Close()
 
+		var row usageRow
+		columns := row.columns()
 		for rows.Next() {
-			row, err := pgx.RowToStructByName[usageRow](rows)
-			if err != nil {
+			if err := rows.Scan(columns...); err != nil {
 				yield(Usage{}, fmt.Errorf("cannot read usage: %w", err))
 				return
 			}
@@ -184,7 +190,7 @@ func ReadUsage(ctx context.Context, db DB, q UsageQuery) iter.Seq2[Usage, error]
 	}
 }
 
-func (r usageRow) usage() Usage {
+func (r *usageRow) usage() Usage {
 	coreSeconds := numericToRat(r.CoreSeconds)
 	if r.ShareSeconds != 1 { // NUMERIC division would round.
 		coreSeconds.Quo(coreSeconds, new(big.Rat).SetInt64(r.ShareSeconds))
