@@ -23,24 +23,39 @@ type results struct {
 	statement                  time.Duration
 }
 
+// measure alternates the baseline and the first day twice, and keeps the faster of each,
+// because machine load can change within a minute. Memory is the higher of the two.
 func measure(ctx context.Context, env *bench.Env) (*results, error) {
 	r, err := newFixture(ctx, env)
 	if err != nil {
 		return nil, err
 	}
 	defer r.Close()
-	f := &results{subscriptions: env.Scaled(subscriptions), items: env.Scaled(hourItems)}
-	if err := r.firstDay(ctx, f); err != nil {
-		return nil, err
+
+	var rounds [2]results
+	for i := range rounds {
+		f := &rounds[i]
+		f.subscriptions, f.items = env.Scaled(subscriptions), env.Scaled(hourItems)
+		if f.statement, err = r.oneStatement(ctx, f.subscriptions); err != nil {
+			return nil, err
+		}
+		if err := r.firstDay(ctx, f); err != nil {
+			return nil, err
+		}
 	}
+	f, other := &rounds[0], &rounds[1]
+	if other.first.Wall < f.first.Wall {
+		f, other = other, f
+	}
+	f.statement = min(f.statement, other.statement)
+	f.first.Memory, f.replay.Memory = f.first.Memory.Max(other.first.Memory), f.replay.Memory.Max(other.replay.Memory)
 	f.large, err = r.chargeHour(ctx, f.items, f.subscriptions)
 	return f, err
 }
 
 // firstDay charges a day on a database without charges, then repeats the run. Each
 // Subscription gets three rows an hour (fee, CPU and memory) and a fee row for the
-// hour in progress. The baseline is the faster of two oneStatement runs, one
-// before and one after.
+// hour in progress.
 func (r *fixture) firstDay(ctx context.Context, f *results) error {
 	pool, drop, err := r.database(ctx, hours, f.subscriptions, f.subscriptions)
 	if err != nil {
@@ -62,9 +77,6 @@ func (r *fixture) firstDay(ctx context.Context, f *results) error {
 		return err
 	}
 	defer stop()
-	if f.statement, err = r.oneStatement(ctx, f.subscriptions); err != nil {
-		return err
-	}
 	r.Env.Logf("charging %d Subscriptions for %d hours", f.subscriptions, hours)
 	if f.first, err = r.run(ctx, kubeconfig, pool, activatedAt.Add(hours*time.Hour)); err != nil {
 		return err
@@ -78,11 +90,7 @@ func (r *fixture) firstDay(ctx context.Context, f *results) error {
 	if want := int64(f.subscriptions); api.patched.Load() != want {
 		return fmt.Errorf("%d statuses were written, want %d", api.patched.Load(), want)
 	}
-	if f.replay, err = r.run(ctx, kubeconfig, pool, activatedAt.Add(hours*time.Hour)); err != nil {
-		return err
-	}
-	again, err := r.oneStatement(ctx, f.subscriptions)
-	f.statement = min(f.statement, again)
+	f.replay, err = r.run(ctx, kubeconfig, pool, activatedAt.Add(hours*time.Hour))
 	return err
 }
 
