@@ -166,9 +166,14 @@ e2e-node: SUITE ?= $(NODE_CASES),$(SLOW_NODE_CASES)
 e2e-node: harness ## Run kuttl tests on a real node (needs root; SUITE=name).
 	@$(HARNESS) e2e --on=node --suite=$(SUITE)
 
+# conda-forge's etcd 3.4 disables the API server's cached and streaming lists, which
+# clusters of this Kubernetes version have. KUBEBUILDER_ASSETS still takes precedence.
+BENCH_ETCD := $(if $(KUBEBUILDER_ASSETS),,$(CURDIR)/$(OUTPUT)/etcd)
+
 .PHONY: bench
 bench: harness ## Run the benchmarks (ONLY=P1,P3 selects goals, SCALE=0.1 scales the workload, PROFILE=1 writes CPU profiles).
-	@$(HARNESS) with --assets --postgres --fsync -- go run ./cmd/bench $(if $(ONLY),--only $(ONLY)) $(if $(SCALE),--scale $(SCALE)) $(if $(PROFILE),--profile)
+	$(if $(BENCH_ETCD),go build -C cluster/tools -o $(BENCH_ETCD) go.etcd.io/etcd/server/v3)
+	@$(if $(BENCH_ETCD),TEST_ASSET_ETCD=$(BENCH_ETCD)) $(HARNESS) with --assets --postgres --fsync -- go run ./cmd/bench $(if $(ONLY),--only $(ONLY)) $(if $(SCALE),--scale $(SCALE)) $(if $(PROFILE),--profile)
 
 .PHONY: bench-docs
 bench-docs: ## Update docs/performance.md with the goals that the last make bench ran.

@@ -5,6 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
 	"runtime"
 	"strings"
 
@@ -19,6 +22,10 @@ type Machine struct {
 	Go       string `json:"go"`
 	Postgres string `json:"postgres"`
 	Fsync    string `json:"fsync"`
+
+	// The versions of the real API server and its etcd, if known.
+	Kubernetes string `json:"kubernetes,omitempty"`
+	Etcd       string `json:"etcd,omitempty"`
 }
 
 // DetectMachine describes the local host and the PostgreSQL server at dsn.
@@ -32,6 +39,7 @@ func DetectMachine(ctx context.Context, dsn string) (Machine, error) {
 	if text, err := os.ReadFile("/proc/sys/kernel/osrelease"); err == nil {
 		m.Kernel = strings.TrimSpace(string(text))
 	}
+	m.Kubernetes, m.Etcd = serverVersion(ctx, "kube-apiserver", "TEST_ASSET_KUBE_APISERVER"), serverVersion(ctx, "etcd", "TEST_ASSET_ETCD")
 	c, err := pgx.Connect(ctx, dsn)
 	if err != nil {
 		return m, errors.New("cannot connect to the PostgreSQL server")
@@ -43,7 +51,27 @@ func DetectMachine(ctx context.Context, dsn string) (Machine, error) {
 	return m, errors.Join(err, c.Close(ctx))
 }
 
+var versionPattern = regexp.MustCompile(`\d+\.\d+\.\d+`)
+
+// serverVersion returns the version of a program that envtest would run: the one named by
+// variable, or else the one in KUBEBUILDER_ASSETS. It returns "" if neither can be run.
+func serverVersion(ctx context.Context, program, variable string) string {
+	path := os.Getenv(variable)
+	if dir := os.Getenv("KUBEBUILDER_ASSETS"); path == "" && dir != "" {
+		path = filepath.Join(dir, program)
+	}
+	out, err := exec.CommandContext(ctx, path, "--version").Output()
+	if err != nil {
+		return ""
+	}
+	return string(versionPattern.Find(out))
+}
+
 // String formats the description on one line.
 func (m Machine) String() string {
-	return fmt.Sprintf("%d CPUs (%s), Linux %s, %s, PostgreSQL %s with fsync %s", m.CPUs, m.CPU, m.Kernel, m.Go, m.Postgres, m.Fsync)
+	text := fmt.Sprintf("%d CPUs (%s), Linux %s, %s, PostgreSQL %s with fsync %s", m.CPUs, m.CPU, m.Kernel, m.Go, m.Postgres, m.Fsync)
+	if m.Kubernetes != "" && m.Etcd != "" {
+		text += fmt.Sprintf(", Kubernetes %s with etcd %s", m.Kubernetes, m.Etcd)
+	}
+	return text
 }
