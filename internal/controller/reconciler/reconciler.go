@@ -60,7 +60,7 @@ func NewReconciler[T resource.Managed](mgr ctrl.Manager, o Options, k Kind, stat
 	}, extra...)
 
 	// Apply this option last, so that extra cannot replace the initializer.
-	opts = append(opts, WithFinalizerFirst(mgr.GetClient(), k.Finalizer))
+	opts = append(opts, WithFinalizerFirst(trackingClient{mgr.GetClient(), statuses}, k.Finalizer))
 
 	r := managed.NewReconciler(quietManager{Manager: mgr, statuses: statuses}, resource.ManagedKind(k.GVK), opts...)
 

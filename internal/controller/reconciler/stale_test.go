@@ -50,14 +50,39 @@ func TestSkipStale(t *testing.T) {
 	}
 	expect("while the cache lags", false, time.Second)
 
+	statuses.recent.Clear() // As after recentWritesSize writes to other objects.
+	for _, seconds := range []time.Duration{2, 4, 8, 16, 32, 32} {
+		expect("while the cache lags by many writes", false, seconds*time.Second)
+	}
+
 	lagging.UID = "another"
 	expect("for a new object with the same name", true, 0)
 
+	older := s.DeepCopy()
+	s.Status.Ready = metav1.ConditionFalse
+	if err := statuses.UpdateIfChanged(t.Context(), s); err != nil {
+		t.Fatal(err)
+	}
 	lagging = nil
 	expect("after the cache has caught up", true, 0)
+	lagging = older
+	expect("after the cache has gone back", false, time.Second)
 
+	lagging = s.DeepCopy()
+	if err := patchFinalizers(t.Context(), trackingClient{c, statuses}, s, func() { s.Finalizers = []string{"example.org/f"} }); err != nil {
+		t.Fatal(err)
+	}
+	expect("while the cache lacks the finalizer", false, time.Second)
+
+	lagging = nil
+	if err := patchFinalizers(t.Context(), c, s, func() { s.Finalizers = nil }); err != nil {
+		t.Fatal(err)
+	}
 	if err := c.Delete(t.Context(), s); err != nil {
 		t.Fatal(err)
 	}
 	expect("after the deletion", true, 0)
+	if n := len(statuses.unseen.byName); n != 0 {
+		t.Errorf("%d writes are still remembered, want 0", n)
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"reflect"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/errors"
+	"golang.org/x/sync/semaphore"
 	"k8s.io/apimachinery/pkg/api/equality"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -14,15 +15,23 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// recentWritesSize limits the number of remembered writes. An entry is needed
-// only until the cache catches up.
-const recentWritesSize = 4096
+const (
+	// recentWritesSize limits the number of remembered statuses. An entry is needed
+	// only until the cache catches up.
+	recentWritesSize = 4096
+
+	// maxConcurrentWrites saturates an API server. With more, the server sends watch events
+	// more slowly than the writes cause them, and eventually ends the watch.
+	maxConcurrentWrites = 16
+)
 
 // StatusWriter updates the status subresource. It skips no-op updates, which
 // still cost an API request.
 type StatusWriter struct {
 	client client.Client
-	recent *lru.Cache // uid → stored
+	slots  *semaphore.Weighted // Of maxConcurrentWrites.
+	recent *lru.Cache          // uid → stored
+	unseen *unseenWrites       // Nil unless skipStale reads it.
 }
 
 // stored is the result of a status update.
@@ -34,7 +43,7 @@ type stored struct {
 // NewStatusWriter returns a StatusWriter for one kind. The client should read
 // from the cache.
 func NewStatusWriter(c client.Client) *StatusWriter {
-	return &StatusWriter{client: c, recent: lru.New(recentWritesSize)}
+	return &StatusWriter{client: c, slots: semaphore.NewWeighted(maxConcurrentWrites), recent: lru.New(recentWritesSize)}
 }
 
 // UpdateIfChanged writes the status if it differs from the stored one. It returns
@@ -48,24 +57,39 @@ func (s *StatusWriter) UpdateIfChanged(ctx context.Context, obj client.Object, o
 	if s.isStored(ctx, obj) {
 		return nil
 	}
-	if err := s.client.Status().Update(ctx, obj, append(opts, client.FieldOwner(FieldManager))...); err != nil {
+	err := s.write(ctx, obj, func() error {
+		return s.client.Status().Update(ctx, obj, append(opts, client.FieldOwner(FieldManager))...)
+	})
+	if err != nil {
 		return err
 	}
 	s.recent.Add(obj.GetUID(), stored{resourceVersion: obj.GetResourceVersion(), status: statusOf(copyOf(obj))})
 	return nil
 }
 
+// write calls send, which must update obj from the response, within the concurrency
+// limit, and remembers the new resourceVersion.
+func (s *StatusWriter) write(ctx context.Context, obj client.Object, send func() error) error {
+	if err := s.slots.Acquire(ctx, 1); err != nil {
+		return errors.Wrap(err, "cannot wait for other writes")
+	}
+	defer s.slots.Release(1)
+	if err := send(); err != nil {
+		return err
+	}
+	s.unseen.add(obj)
+	return nil
+}
+
 // isStale reports whether obj predates this writer's last update of it.
 func (s *StatusWriter) isStale(obj client.Object) bool {
-	last, ok := s.recent.Get(obj.GetUID())
-	if !ok {
-		return false
-	}
+	last, _ := s.recent.Get(obj.GetUID())
 	l, ok := last.(stored)
-	if !ok {
-		return false
-	}
-	order, err := resourceversion.CompareResourceVersion(obj.GetResourceVersion(), l.resourceVersion)
+	return ok && predates(obj, l.resourceVersion)
+}
+
+func predates(obj client.Object, resourceVersion string) bool {
+	order, err := resourceversion.CompareResourceVersion(obj.GetResourceVersion(), resourceVersion)
 	return err == nil && order < 0
 }
 
