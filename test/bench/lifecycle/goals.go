@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -83,13 +84,24 @@ func once(measure func(context.Context, *fixture) (map[string]bench.Measurement,
 
 // measureBulk creates many Subscriptions, reconciles them again and restarts the
 // controller.
-func measureBulk(ctx context.Context, f *fixture) (map[string]bench.Measurement, error) {
+func measureBulk(ctx context.Context, f *fixture) (results map[string]bench.Measurement, err error) {
 	n := f.env.Scaled(bulkSize)
-	rate, err := f.rawRate(ctx, sampleSize)
+	rate, err := f.rawRateAround(ctx, func() (err error) {
+		results, err = f.runBulk(ctx, n)
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}
-	f.env.Logf("%.0f raw status writes/s", rate)
+	activation := results["P12"]
+	activation.Baseline = 2 * float64(n) / rate
+	activation.Notes = slices.Insert(activation.Notes, 1, fmt.Sprintf("the API server sustains %.0f status writes/s from %d workers", rate, workers))
+	results["P12"] = activation
+	return results, nil
+}
+
+// runBulk is measureBulk without the baseline of P12.
+func (f *fixture) runBulk(ctx context.Context, n int) (map[string]bench.Measurement, error) {
 	if err := f.startController(ctx); err != nil {
 		return nil, err
 	}
@@ -126,9 +138,8 @@ func measureBulk(ctx context.Context, f *fixture) (map[string]bench.Measurement,
 	}
 	delta, size := after.since(before), float64(n)
 	results := map[string]bench.Measurement{
-		"P12": {Value: activation.wall.Seconds(), Baseline: 2 * size / rate, Unit: "s", Notes: []string{
+		"P12": {Value: activation.wall.Seconds(), Unit: "s", Notes: []string{
 			fmt.Sprintf("%d Subscriptions; creating them took %.1f s", n, applied.Seconds()),
-			fmt.Sprintf("the API server sustains %.0f status writes/s from %d workers", rate, workers),
 			activation.cpu.String(), activation.requests,
 		}},
 		"P12w": {Value: delta.writes, Baseline: size, Unit: "writes", Notes: []string{fmt.Sprintf("%.2f reconciles per Subscription", delta.reconciles/size)}},
