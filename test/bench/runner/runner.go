@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/testkit/memtest"
@@ -128,7 +129,13 @@ func (r *Runner) Stream(ctx context.Context, stdout io.Writer, args []string, va
 
 func (r *Runner) command(ctx context.Context, args, variables []string) *exec.Cmd {
 	if r.profile != "" {
-		file := r.profile + time.Now().Format("-150405.000") + ".pprof"
+		mode := "controller"
+		for _, arg := range args {
+			if name, ok := strings.CutPrefix(arg, "--mode="); ok {
+				mode = name
+			}
+		}
+		file := fmt.Sprintf("%s-%s-%s.pprof", r.profile, mode, time.Now().Format("150405.000"))
 		r.Env.Logf("writing %s", file)
 		args = append(slices.Clip(args), "--cpu-profile="+file)
 	}
