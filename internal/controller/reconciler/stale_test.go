@@ -51,8 +51,8 @@ func TestSkipStale(t *testing.T) {
 	expect("while the cache lags", false, time.Second)
 
 	statuses.recent.Clear() // As after recentWritesSize writes to other objects.
-	for _, seconds := range []time.Duration{2, 4, 8, 16, 32, 32} {
-		expect("while the cache lags by many writes", false, seconds*time.Second)
+	for _, seconds := range []int{2, 4, 8, 16, 32, 32} {
+		expect("while the cache lags by many writes", false, time.Duration(seconds)*time.Second)
 	}
 
 	lagging.UID = "another"

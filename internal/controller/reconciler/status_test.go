@@ -12,12 +12,11 @@ import (
 
 func TestConcurrentWritesAreLimited(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		statuses, respond := NewStatusWriter(nil), make(chan struct{})
+		statuses, respond := NewStatusWriter(nil), make(chan error)
 		var sent atomic.Int32
 		send := func() error {
 			sent.Add(1)
-			<-respond
-			return nil
+			return <-respond
 		}
 		for range 20 {
 			go func() {
