@@ -39,11 +39,11 @@ linters:
     depguard:
       rules:
         core:
-          files: ["**/internal/finops/**", "!$test"]
+          files: ["**/internal/core/billing/**", "!$test"]
           list-mode: strict
           allow:
             - $gostd
-            - github.com/provider-finops/provider-finops/internal/finops
+            - github.com/provider-finops/provider-finops/internal/core/billing
           deny: &impure
             - {pkg: context, desc: "The core must not block."}
             - {pkg: log, desc: "The core does not log."}
@@ -52,19 +52,19 @@ linters:
             - {pkg: database/sql, desc: "The core does not access the database."}
             - {pkg: math/rand, desc: "The core is deterministic."}
         solar:
-          files: ["**/internal/solar/**", "!**/internal/solar/{artifact,index,ocm,render,values}/**", "!$test"]
+          files: ["**/internal/core/catalog/**", "!**/internal/core/catalog/{artifact,index,ocm,render,values}/**", "!$test"]
           list-mode: strict
           allow:
             - $gostd
             - github.com/Masterminds/semver/v3
-            - github.com/provider-finops/provider-finops/internal/solar
+            - github.com/provider-finops/provider-finops/internal/core/catalog
           deny: *impure
         solar-formats:
-          files: ["**/internal/solar/{artifact,index,ocm,render,values}/**", "!$test"]
+          files: ["**/internal/core/catalog/{artifact,index,ocm,render,values}/**", "!$test"]
           list-mode: strict
           allow:
             - $gostd
-            - github.com/provider-finops/provider-finops/internal/solar
+            - github.com/provider-finops/provider-finops/internal/core/catalog
             - github.com/go-task/slim-sprig/v3
             - github.com/opencontainers
             - go.yaml.in/yaml

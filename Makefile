@@ -155,7 +155,7 @@ kubernetes-versions: harness ## Test the CRDs, admission policies and a first bi
 
 .PHONY: test-fast
 test-fast: ## Run the tests that need no server.
-	go test ./internal/finops/... ./internal/clients/opencost/...
+	go test ./internal/core/billing/... ./internal/clients/opencost/...
 
 .PHONY: e2e
 e2e: harness ## Run the kuttl tests (SUITE=name, ON=controlplane|node|named, TESTS=dir or its alias STORIES=dir).

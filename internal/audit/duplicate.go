@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
-	"github.com/provider-finops/provider-finops/internal/finops/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 )
 
 // DuplicateLedgers reports the hours that are charged both in the audited ledger

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/finops/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
 // A Summary holds the totals of a bill.

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/provider-finops/provider-finops/internal/finops/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
 // A BudgetCheck is the status of one budget.

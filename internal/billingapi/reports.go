@@ -9,8 +9,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/explain"
 	"github.com/provider-finops/provider-finops/internal/billing/export"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
-	"github.com/provider-finops/provider-finops/internal/finops/bill"
-	"github.com/provider-finops/provider-finops/internal/finops/statement"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 	"github.com/provider-finops/provider-finops/internal/inspect"
 )
 

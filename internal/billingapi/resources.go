@@ -14,9 +14,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/explain"
 	"github.com/provider-finops/provider-finops/internal/billing/export"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
-	"github.com/provider-finops/provider-finops/internal/finops/bill"
-	"github.com/provider-finops/provider-finops/internal/finops/charge"
-	"github.com/provider-finops/provider-finops/internal/finops/focus"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
 )
 
 // A responder computes and writes the report of one request.

@@ -12,7 +12,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/provider-finops/provider-finops/internal/solar/ocm"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
 )
 
 // FileName is the file that is read from a directory.

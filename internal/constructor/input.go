@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/provider-finops/provider-finops/internal/solar/ocm"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
 )
 
 // maxInputBytes limits one input, because it is held in memory.

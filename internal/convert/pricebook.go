@@ -1,11 +1,11 @@
 // Package convert translates API objects and database rows into the types of the
-// billing packages under internal/finops.
+// billing packages under internal/core/billing.
 package convert
 
 import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/finops/pricing"
-	"github.com/provider-finops/provider-finops/internal/finops/ref"
+	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
 )
 
 // PriceBook converts a PriceBook object. It preserves the difference between nil rates

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
-	"github.com/provider-finops/provider-finops/internal/finops/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 )
 
 // A UsageStream reads the hourly usage of many Subscriptions from one SQL query. A

@@ -8,13 +8,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/catalog"
-	"github.com/provider-finops/provider-finops/internal/solar/entry"
-	"github.com/provider-finops/provider-finops/internal/solar/ocm"
-	"github.com/provider-finops/provider-finops/internal/solar/problem"
-	"github.com/provider-finops/provider-finops/internal/solar/resolve"
-	"github.com/provider-finops/provider-finops/internal/solar/values"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/resolve"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/snapshot"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/values"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"
 )
@@ -87,11 +87,11 @@ func checkSample(t *testing.T, s registrytest.Sample, e *entry.Entry) {
 // checkLocks resolves the dependencies of each entry to a lock: one version per
 // component, as in a package manager's lock file.
 func checkLocks(t *testing.T, entries []*entry.Entry) {
-	var objects catalog.Objects
+	var objects snapshot.Objects
 	for _, e := range entries {
-		v := catalog.ComponentVersion{Ref: solar.Ref{Namespace: "test", Name: e.ObjectName()}, Component: e.Component, Tag: e.Version}
+		v := snapshot.ComponentVersion{Ref: catalog.Ref{Namespace: "test", Name: e.ObjectName()}, Component: e.Component, Tag: e.Version}
 		for _, d := range e.Dependencies {
-			v.Dependencies = append(v.Dependencies, catalog.Dependency{Name: d.Name, Component: d.Component, Requirement: d.Requirement, ReferencedVersion: d.ReferencedVersion})
+			v.Dependencies = append(v.Dependencies, snapshot.Dependency{Name: d.Name, Component: d.Component, Requirement: d.Requirement, ReferencedVersion: d.ReferencedVersion})
 		}
 		objects.Versions = append(objects.Versions, v)
 	}
@@ -101,7 +101,7 @@ func checkLocks(t *testing.T, entries []*entry.Entry) {
 		"example.com/kubernetes-root-example": resolve.DependencyConflict,
 		"example.com/component":               resolve.DependencyConflict,
 	}
-	c := catalog.New(objects)
+	c := snapshot.New(objects)
 	for _, v := range objects.Versions {
 		if len(v.Dependencies) == 0 {
 			continue

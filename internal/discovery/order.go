@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/provider-finops/provider-finops/internal/solar/entry"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
 )
 
 // cycle is a path of references that ends at its start.

@@ -6,10 +6,10 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/provider-finops/provider-finops/internal/solar/entry"
-	"github.com/provider-finops/provider-finops/internal/solar/ocm"
-	"github.com/provider-finops/provider-finops/internal/solar/problem"
-	"github.com/provider-finops/provider-finops/internal/solar/values"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/values"
 )
 
 // Read reads the version of one record again, without its dependencies.

@@ -5,8 +5,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/provider-finops/provider-finops/internal/solar/entry"
-	"github.com/provider-finops/provider-finops/internal/solar/problem"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
 )
 
 // report records an error of a registry scan. A failed request makes the scan incomplete.

@@ -10,9 +10,9 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/ocm"
-	"github.com/provider-finops/provider-finops/internal/solar/problem"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
 )
 
 // A Status says whether a cluster can pull an Artifact.
@@ -70,7 +70,7 @@ func reference(image ocm.Image) string {
 // dependencies are unresolved or unknown, so that more may be needed.
 func (in *Inventory) Artifacts(trees []Tree) (artifacts []Artifact, complete bool) {
 	artifacts, complete = []Artifact{}, true
-	seen := map[solar.Ref]bool{}
+	seen := map[catalog.Ref]bool{}
 	for _, tree := range trees {
 		for _, node := range tree.Nodes {
 			own, known := in.artifacts[node.Ref]

@@ -15,11 +15,11 @@ import (
 
 	finops "github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/catalog"
-	"github.com/provider-finops/provider-finops/internal/solar/lint"
-	"github.com/provider-finops/provider-finops/internal/solar/ocm"
-	"github.com/provider-finops/provider-finops/internal/solar/problem"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/lint"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/snapshot"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -67,15 +67,15 @@ func (in *Inventory) readNamespace(ctx context.Context, cluster client.Reader, n
 }
 
 func (in *Inventory) addObjects(o *apiObjects) {
-	keys, components := solarview.NewKeys(o.components.Items), map[solar.Ref]v1alpha1.ComponentSpec{}
+	keys, components := solarview.NewKeys(o.components.Items), map[catalog.Ref]v1alpha1.ComponentSpec{}
 	for _, c := range o.components.Items {
 		components[solarview.Ref(&c)] = c.Spec
-		in.objects.Components = append(in.objects.Components, catalog.Component{Namespace: c.Namespace, Key: keys[solarview.Ref(&c)]})
+		in.objects.Components = append(in.objects.Components, snapshot.Component{Namespace: c.Namespace, Key: keys[solarview.Ref(&c)]})
 	}
 	in.objects.Grants = append(in.objects.Grants, solarview.Grants(o.grants.Items)...)
 	for i := range o.versions.Items {
 		cv := &o.versions.Items[i]
-		in.add(keys.Version(cv), objectArtifacts(cv, components[solar.Ref{Namespace: cv.Namespace, Name: cv.Spec.ComponentRef.Name}]))
+		in.add(keys.Version(cv), objectArtifacts(cv, components[catalog.Ref{Namespace: cv.Namespace, Name: cv.Spec.ComponentRef.Name}]))
 		if reason := cv.Annotations[v1alpha1.AnnotationUnrenderable]; reason != "" {
 			in.problems = append(in.problems, lint.FromProblem(keys.Of(cv)+":"+cv.Spec.Tag, problem.Reason(reason), "it cannot be rendered: "+reason)...)
 		}
@@ -158,7 +158,7 @@ func (in *Inventory) addOffering(obj *finops.Offering) {
 	o := lint.Offering{Ref: solarview.Ref(obj), Component: obj.Annotations[lint.ComponentAnnotation]}
 	if obj.Spec.Compatibility != nil {
 		for _, required := range obj.Spec.Compatibility.RequiredOfferings {
-			o.Required = append(o.Required, solar.Ref{Namespace: cmp.Or(required.Namespace, obj.Namespace), Name: required.Name})
+			o.Required = append(o.Required, catalog.Ref{Namespace: cmp.Or(required.Namespace, obj.Namespace), Name: required.Name})
 		}
 	}
 	in.offerings = append(in.offerings, o)

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/catalog"
-	"github.com/provider-finops/provider-finops/internal/solar/resolve"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/resolve"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/snapshot"
 )
 
 // An Explanation says why a version has its lock, or why it has none.
@@ -42,7 +42,7 @@ type Requirement struct {
 }
 
 // Explain explains a version that Find returned.
-func (in *Inventory) Explain(ref solar.Ref) Explanation {
+func (in *Inventory) Explain(ref catalog.Ref) Explanation {
 	root := in.catalog().Get(ref)
 	locked, verdict := in.lockOf(root)
 	e := Explanation{
@@ -75,7 +75,7 @@ func (in *Inventory) Explain(ref solar.Ref) Explanation {
 }
 
 // heldBack returns, by component, the higher matches that root's direct dependencies do not get.
-func (in *Inventory) heldBack(root *catalog.Item) map[string]*v1alpha1.HeldBack {
+func (in *Inventory) heldBack(root *snapshot.Item) map[string]*v1alpha1.HeldBack {
 	held := map[string]*v1alpha1.HeldBack{}
 	for i, d := range resolve.Resolve(in.catalog(), root, resolve.DefaultBudget).Dependencies {
 		if d.HeldBack != nil {

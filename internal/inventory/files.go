@@ -12,11 +12,11 @@ import (
 	finops "github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/constructor"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/lint"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
 	"github.com/provider-finops/provider-finops/internal/discovery"
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/entry"
-	"github.com/provider-finops/provider-finops/internal/solar/lint"
-	"github.com/provider-finops/provider-finops/internal/solar/ocm"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -37,14 +37,14 @@ type fileReader struct {
 	options   FileOptions
 	local     localRegistry
 	manifests apiObjects
-	origins   map[solar.Ref]string // The file of each ComponentVersion manifest.
+	origins   map[catalog.Ref]string // The file of each ComponentVersion manifest.
 }
 
 // AddFiles reads component constructors, component descriptors and Kubernetes manifests.
 // Invalid content becomes a lint finding; only a file that cannot be read is an error.
 func (in *Inventory) AddFiles(ctx context.Context, paths []string, options FileOptions) error {
 	r := &fileReader{
-		Inventory: in, options: options, origins: map[solar.Ref]string{},
+		Inventory: in, options: options, origins: map[catalog.Ref]string{},
 		local: localRegistry{descriptors: map[string]map[string]*ocm.Descriptor{}, blobs: map[string][]byte{}},
 	}
 	for _, path := range expand(paths) {

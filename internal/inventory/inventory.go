@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/catalog"
-	"github.com/provider-finops/provider-finops/internal/solar/lint"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/lint"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/snapshot"
 )
 
 // An Inventory is a set of component versions. Add to it first, then query it.
@@ -19,12 +19,12 @@ type Inventory struct {
 	// Namespace is where names are looked up. It is empty for registries and packages.
 	Namespace string
 
-	objects   catalog.Objects
-	indexed   *catalog.Catalog
-	artifacts map[solar.Ref][]Artifact
-	stored    map[solar.Ref]*v1alpha1.ComponentVersion // Only those read from a cluster.
-	problems  []lint.Finding                           // Found while reading.
-	files     map[string]string                        // By the subject of a finding.
+	objects   snapshot.Objects
+	indexed   *snapshot.Catalog
+	artifacts map[catalog.Ref][]Artifact
+	stored    map[catalog.Ref]*v1alpha1.ComponentVersion // Only those read from a cluster.
+	problems  []lint.Finding                             // Found while reading.
+	files     map[string]string                          // By the subject of a finding.
 	offerings []lint.Offering
 	scanned   map[string]bool // By host and repository.
 }
@@ -33,13 +33,13 @@ type Inventory struct {
 // looks for a dependency after the dependent's own.
 func New(public []string) *Inventory {
 	return &Inventory{
-		objects: catalog.Objects{Public: slices.Clone(public)}, artifacts: map[solar.Ref][]Artifact{},
-		stored: map[solar.Ref]*v1alpha1.ComponentVersion{}, files: map[string]string{}, scanned: map[string]bool{},
+		objects: snapshot.Objects{Public: slices.Clone(public)}, artifacts: map[catalog.Ref][]Artifact{},
+		stored: map[catalog.Ref]*v1alpha1.ComponentVersion{}, files: map[string]string{}, scanned: map[string]bool{},
 	}
 }
 
 // add keeps the first of two versions with the same reference.
-func (in *Inventory) add(v catalog.ComponentVersion, artifacts []Artifact) {
+func (in *Inventory) add(v snapshot.ComponentVersion, artifacts []Artifact) {
 	if _, exists := in.artifacts[v.Ref]; exists {
 		return
 	}
@@ -49,15 +49,15 @@ func (in *Inventory) add(v catalog.ComponentVersion, artifacts []Artifact) {
 	in.objects.Versions, in.artifacts[v.Ref], in.indexed = append(in.objects.Versions, v), artifacts, nil
 }
 
-func (in *Inventory) catalog() *catalog.Catalog {
+func (in *Inventory) catalog() *snapshot.Catalog {
 	if in.indexed == nil {
-		in.indexed = catalog.New(in.objects)
+		in.indexed = snapshot.New(in.objects)
 	}
 	return in.indexed
 }
 
 // Refs returns the versions added so far, without those of other namespaces.
-func (in *Inventory) Refs() (refs []solar.Ref) {
+func (in *Inventory) Refs() (refs []catalog.Ref) {
 	for _, v := range in.objects.Versions {
 		if in.Namespace == "" || v.Ref.Namespace == in.Namespace {
 			refs = append(refs, v.Ref)
@@ -68,9 +68,9 @@ func (in *Inventory) Refs() (refs []solar.Ref) {
 
 // Find looks up an object name or component:version. The component may be shortened to
 // its last path elements if that is unambiguous.
-func (in *Inventory) Find(name string) (solar.Ref, error) {
+func (in *Inventory) Find(name string) (catalog.Ref, error) {
 	component, tag, _ := strings.Cut(name, ":")
-	var matches []solar.Ref
+	var matches []catalog.Ref
 	var similar []string
 	for _, ref := range in.Refs() {
 		item := in.catalog().Get(ref)
@@ -93,9 +93,9 @@ func (in *Inventory) Find(name string) (solar.Ref, error) {
 		problem = "was not found in the registry"
 	}
 	if i := slices.IndexFunc(in.problems, func(f lint.Finding) bool { return f.Subject == name }); i >= 0 {
-		return solar.Ref{}, fmt.Errorf("component version %q is unreadable: %s", name, in.problems[i].Message)
+		return catalog.Ref{}, fmt.Errorf("component version %q is unreadable: %s", name, in.problems[i].Message)
 	}
 	slices.Sort(similar)
 	choices := cmp.Or(strings.Join(similar[max(0, len(similar)-5):], " or "), "an existing COMPONENT:VERSION")
-	return solar.Ref{}, fmt.Errorf("component version %q %s: use %s", name, problem, choices)
+	return catalog.Ref{}, fmt.Errorf("component version %q %s: use %s", name, problem, choices)
 }

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/catalog"
-	"github.com/provider-finops/provider-finops/internal/solar/lint"
-	"github.com/provider-finops/provider-finops/internal/solar/ocm"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/lint"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/snapshot"
 )
 
 // LintOptions extend a lint run beyond the versions added so far.
@@ -64,8 +64,8 @@ func (in *Inventory) Lint(ctx context.Context, o LintOptions) (Report, error) {
 	return Report{Checked: len(roots), Findings: findings}, err
 }
 
-func (in *Inventory) items(refs []solar.Ref) []*catalog.Item {
-	items := make([]*catalog.Item, len(refs))
+func (in *Inventory) items(refs []catalog.Ref) []*snapshot.Item {
+	items := make([]*snapshot.Item, len(refs))
 	for i, ref := range refs {
 		items[i] = in.catalog().Get(ref)
 	}
@@ -74,7 +74,7 @@ func (in *Inventory) items(refs []solar.Ref) []*catalog.Item {
 
 // problemsOf returns the problems of roots and of the versions that they refer to, which
 // may be unreadable.
-func (in *Inventory) problemsOf(roots []*catalog.Item) []lint.Finding {
+func (in *Inventory) problemsOf(roots []*snapshot.Item) []lint.Finding {
 	subjects := map[string]bool{}
 	for _, root := range roots {
 		subjects[lint.Subject(root)] = true
@@ -99,7 +99,7 @@ func (in *Inventory) inUse() map[string]bool {
 	return used
 }
 
-func (in *Inventory) compare(ctx context.Context, roots []*catalog.Item, o LintOptions) (findings []lint.Finding, _ error) {
+func (in *Inventory) compare(ctx context.Context, roots []*snapshot.Item, o LintOptions) (findings []lint.Finding, _ error) {
 	if o.DestinationRegistry != nil {
 		components := make([]string, len(in.objects.Versions))
 		for i, v := range in.objects.Versions {
@@ -109,7 +109,7 @@ func (in *Inventory) compare(ctx context.Context, roots []*catalog.Item, o LintO
 			return nil, err
 		}
 	}
-	list := func(component string) catalog.Listing {
+	list := func(component string) snapshot.Listing {
 		return o.Destination.catalog().List(o.Destination.Namespace, component)
 	}
 	for _, root := range roots {
@@ -118,7 +118,7 @@ func (in *Inventory) compare(ctx context.Context, roots []*catalog.Item, o LintO
 	return findings, nil
 }
 
-func (in *Inventory) lintArtifacts(ctx context.Context, roots []*catalog.Item, o LintOptions) (findings []lint.Finding, err error) {
+func (in *Inventory) lintArtifacts(ctx context.Context, roots []*snapshot.Item, o LintOptions) (findings []lint.Finding, err error) {
 	artifacts := make([]Artifact, 0, len(roots))
 	for _, root := range roots {
 		artifacts = append(artifacts, in.artifacts[root.Ref]...)

@@ -7,8 +7,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/provider-finops/provider-finops/internal/solar/ocm"
-	"github.com/provider-finops/provider-finops/internal/solar/problem"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
 )
 
 // A localRegistry presents files to discovery, so that they get the checks of a real scan.

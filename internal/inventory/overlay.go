@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solar"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -21,7 +21,7 @@ import (
 type overlay struct {
 	client.Reader
 
-	target solar.Ref
+	target catalog.Ref
 	added  []*v1alpha1.Release
 	now    time.Time
 }

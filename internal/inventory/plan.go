@@ -12,9 +12,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/planning"
 	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solar"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -23,7 +23,7 @@ type Plan struct {
 	Releases []v1alpha1.TargetRelease `json:"releases"`
 	Nodes    []PlanNode               `json:"nodes"` // Dependencies first.
 	// Secrets must be created in the Target's cluster by its operator.
-	Secrets []solar.Ref `json:"secrets"`
+	Secrets []catalog.Ref `json:"secrets"`
 }
 
 // A PlanNode is one installation of a component.
@@ -44,10 +44,10 @@ func PreviewPlan(ctx context.Context, cluster client.Reader, target *v1alpha1.Ta
 		return Plan{}, err
 	}
 	p := Plan{Releases: append([]v1alpha1.TargetRelease{}, releases...), Nodes: changes(nodes, target.Status.Index)}
-	secrets := map[solar.Ref]bool{}
+	secrets := map[catalog.Ref]bool{}
 	need := func(namespace string, r *v1alpha1.Registry) {
-		secrets[solar.Ref{Namespace: namespace, Name: r.Spec.TargetPullSecretName}] = true
-		secrets[solar.Ref{Namespace: namespace, Name: r.Spec.TargetCertSecretName}] = true
+		secrets[catalog.Ref{Namespace: namespace, Name: r.Spec.TargetPullSecretName}] = true
+		secrets[catalog.Ref{Namespace: namespace, Name: r.Spec.TargetCertSecretName}] = true
 	}
 	need(target.Spec.FluxNamespace, render)
 	for _, n := range nodes {
@@ -57,7 +57,7 @@ func PreviewPlan(ctx context.Context, cluster client.Reader, target *v1alpha1.Ta
 			need(n.Namespace, r)
 		}
 	}
-	p.Secrets = slices.DeleteFunc(slices.SortedFunc(maps.Keys(secrets), solar.Ref.Compare), func(r solar.Ref) bool { return r.Name == "" })
+	p.Secrets = slices.DeleteFunc(slices.SortedFunc(maps.Keys(secrets), catalog.Ref.Compare), func(r catalog.Ref) bool { return r.Name == "" })
 	return p, nil
 }
 

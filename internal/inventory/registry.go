@@ -8,13 +8,13 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/clients/oci"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/lint"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/snapshot"
 	"github.com/provider-finops/provider-finops/internal/discovery"
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/catalog"
-	"github.com/provider-finops/provider-finops/internal/solar/entry"
-	"github.com/provider-finops/provider-finops/internal/solar/lint"
-	"github.com/provider-finops/provider-finops/internal/solar/ocm"
-	"github.com/provider-finops/provider-finops/internal/solar/problem"
 )
 
 // A Registry is a host that may be contacted.
@@ -97,14 +97,14 @@ func (in *Inventory) addScan(r Registry, result discovery.Result, published bool
 		if !result.Complete && p.Reason.RequestFailed() {
 			return problem.New(p.Reason, "cannot read %s: %s", r.Host, p.Message)
 		}
-		if _, known := in.artifacts[solar.Ref{Name: p.String()}]; !known {
+		if _, known := in.artifacts[catalog.Ref{Name: p.String()}]; !known {
 			in.problems = append(in.problems, lint.FromProblem(p.String(), p.Reason, p.Message)...)
 		}
 	}
 	for _, e := range result.Changed {
-		v := catalog.ComponentVersion{Ref: solar.Ref{Name: e.String()}, Component: e.Component, Tag: e.Version, ManifestDigest: e.ManifestDigest, Layer: string(e.Layer)}
+		v := snapshot.ComponentVersion{Ref: catalog.Ref{Name: e.String()}, Component: e.Component, Tag: e.Version, ManifestDigest: e.ManifestDigest, Layer: string(e.Layer)}
 		for _, d := range e.Dependencies {
-			v.Dependencies = append(v.Dependencies, catalog.Dependency{
+			v.Dependencies = append(v.Dependencies, snapshot.Dependency{
 				Name: d.Name, Component: d.Component, Requirement: d.Requirement, ReferencedVersion: d.ReferencedVersion, ClusterWide: d.ClusterWide,
 			})
 		}

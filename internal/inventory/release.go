@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solar"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -28,7 +28,7 @@ type placement struct {
 
 // AddRelease reads a Release and its catalog. It returns one tree for each Target, or a
 // single one without Targets. only restricts them to a Target's name or namespace/name.
-func (in *Inventory) AddRelease(ctx context.Context, cluster client.Reader, ref solar.Ref, only string) (trees []Tree, _ error) {
+func (in *Inventory) AddRelease(ctx context.Context, cluster client.Reader, ref catalog.Ref, only string) (trees []Tree, _ error) {
 	var release v1alpha1.Release
 	if err := cluster.Get(ctx, solarview.Key(ref), &release); err != nil {
 		return nil, fmt.Errorf("cannot read Release %s: %w", ref, err)
@@ -73,7 +73,7 @@ func targetStatuses(release *v1alpha1.Release) []v1alpha1.ReleaseTargetStatus {
 	return []v1alpha1.ReleaseTargetStatus{{Phase: v1alpha1.ReasonNotBound}}
 }
 
-func readPlacement(ctx context.Context, cluster client.Reader, release, root solar.Ref, status v1alpha1.ReleaseTargetStatus) (placement, error) {
+func readPlacement(ctx context.Context, cluster client.Reader, release, root catalog.Ref, status v1alpha1.ReleaseTargetStatus) (placement, error) {
 	namespace, name, bound := strings.Cut(status.Target, "/")
 	p := placement{namespace: namespace, nodes: map[string]v1alpha1.PlanNode{}, published: map[instance]bool{}, blocked: map[string]string{}}
 	for _, b := range slices.Backward(status.Blocking) {

@@ -7,10 +7,10 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/catalog"
-	"github.com/provider-finops/provider-finops/internal/solar/lock"
-	"github.com/provider-finops/provider-finops/internal/solar/resolve"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/lock"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/resolve"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/snapshot"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -27,30 +27,30 @@ type Tree struct {
 
 // A Node is a row of a Tree.
 type Node struct {
-	Depth       int       `json:"depth"`
-	Name        string    `json:"name"`
-	Component   string    `json:"component"`
-	Version     string    `json:"version,omitempty"`
-	Ref         solar.Ref `json:"componentVersionRef,omitzero"`
-	Requirement string    `json:"requirement,omitempty"`
-	RequiredBy  string    `json:"requiredBy,omitempty"`
-	ClusterWide bool      `json:"clusterWide,omitempty"`
-	State       string    `json:"state"`
+	Depth       int         `json:"depth"`
+	Name        string      `json:"name"`
+	Component   string      `json:"component"`
+	Version     string      `json:"version,omitempty"`
+	Ref         catalog.Ref `json:"componentVersionRef,omitzero"`
+	Requirement string      `json:"requirement,omitempty"`
+	RequiredBy  string      `json:"requiredBy,omitempty"`
+	ClusterWide bool        `json:"clusterWide,omitempty"`
+	State       string      `json:"state"`
 	// Repeated is true if an earlier row has this node and its dependencies.
 	Repeated bool `json:"repeated,omitempty"`
 }
 
 // An instance is a version in one place. The ID of its plan node is empty without a Target.
 type instance struct {
-	ref solar.Ref
+	ref catalog.Ref
 	id  string
 }
 
 type treeBuilder struct {
 	placement
 
-	catalog *catalog.Catalog
-	root    *catalog.Item
+	catalog *snapshot.Catalog
+	root    *snapshot.Item
 	locked  map[string]*lock.Entry
 	seen    map[instance]bool
 	tree    Tree
@@ -58,9 +58,9 @@ type treeBuilder struct {
 
 // Tree returns the tree of a version that Find returned. In a cluster it shows the stored
 // lock; elsewhere the lock that a cluster with these versions would choose.
-func (in *Inventory) Tree(ref solar.Ref) Tree { return in.tree(in.catalog().Get(ref), placement{}) }
+func (in *Inventory) Tree(ref catalog.Ref) Tree { return in.tree(in.catalog().Get(ref), placement{}) }
 
-func (in *Inventory) tree(root *catalog.Item, p placement) Tree {
+func (in *Inventory) tree(root *snapshot.Item, p placement) Tree {
 	locked, verdict := in.lockOf(root)
 	b := &treeBuilder{placement: p, catalog: in.catalog(), root: root, locked: locked.ByComponent(), seen: map[instance]bool{}}
 	if b.tree.Resolved = verdict.OK(); !verdict.OK() {
@@ -70,7 +70,7 @@ func (in *Inventory) tree(root *catalog.Item, p placement) Tree {
 	return b.tree
 }
 
-func (in *Inventory) lockOf(root *catalog.Item) (lock.Lock, resolve.Verdict) {
+func (in *Inventory) lockOf(root *snapshot.Item) (lock.Lock, resolve.Verdict) {
 	cv := in.stored[root.Ref]
 	if cv == nil {
 		result := resolve.Resolve(in.catalog(), root, resolve.DefaultBudget)
@@ -101,12 +101,12 @@ func (b *treeBuilder) visit(n Node, id string) {
 
 // choose returns the locked version of a dependency. Without one it returns the highest
 // match, so that the tree of an unresolved root leads to the cause.
-func (b *treeBuilder) choose(e catalog.Edge) Node {
+func (b *treeBuilder) choose(e snapshot.Edge) Node {
 	n := Node{Name: e.Name, Component: e.Component, Requirement: e.Requirement, RequiredBy: e.From.String(), ClusterWide: e.ClusterWide, State: "Missing"}
 	if e.Err != nil {
 		n.State = "InvalidRange"
 	}
-	matches := func(item *catalog.Item) bool {
+	matches := func(item *snapshot.Item) bool {
 		return e.Err == nil && item.VersionErr == nil && e.Parsed.Matches(item.Version)
 	}
 	if locked := b.locked[e.Component]; locked != nil {

@@ -11,23 +11,23 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/lock"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/plan"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/render"
 	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/lock"
-	"github.com/provider-finops/provider-finops/internal/solar/plan"
-	"github.com/provider-finops/provider-finops/internal/solar/render"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 // add makes the Release of a binding a candidate. With several bindings, it is held if
 // any of them holds it.
 func (c *collector) add(ctx context.Context, binding *v1alpha1.ReleaseBinding) error {
-	ref := solar.Ref{Namespace: binding.Namespace, Name: binding.Spec.ReleaseRef.Name}
+	ref := catalog.Ref{Namespace: binding.Namespace, Name: binding.Spec.ReleaseRef.Name}
 	r, err := rollout.Find[v1alpha1.Release](ctx, c.reader, ref)
 	if r == nil || r.DeletionTimestamp != nil || binding.DeletionTimestamp != nil {
 		return err
 	}
-	granted, err := rollout.Granted(ctx, c.reader, "ReleaseBinding", binding.Namespace, solar.Target, c.target.Namespace)
+	granted, err := rollout.Granted(ctx, c.reader, "ReleaseBinding", binding.Namespace, catalog.Target, c.target.Namespace)
 	if err != nil {
 		return err
 	}
@@ -50,7 +50,7 @@ func (c *collector) add(ctx context.Context, binding *v1alpha1.ReleaseBinding) e
 		candidate.Avoids = func(set map[string]string) bool { return selector.Matches(labels.Set(set)) }
 	}
 	if !granted {
-		candidate.Hold = &plan.Cause{Reason: v1alpha1.ReasonNotGranted, Message: NotGranted("ReleaseBinding", binding.Namespace, solar.Target, c.target.Namespace)}
+		candidate.Hold = &plan.Cause{Reason: v1alpha1.ReasonNotGranted, Message: NotGranted("ReleaseBinding", binding.Namespace, catalog.Target, c.target.Namespace)}
 	}
 	if first, ok := c.candidates[ref]; ok {
 		candidate.Binding, candidate.Hold = first.Binding, cmp.Or(first.Hold, candidate.Hold)
@@ -60,7 +60,7 @@ func (c *collector) add(ctx context.Context, binding *v1alpha1.ReleaseBinding) e
 }
 
 // NotGranted returns the message for a reference that lacks a ReferenceGrant.
-func NotGranted(from solar.Kind, fromNamespace string, to solar.Kind, toNamespace string) string {
+func NotGranted(from catalog.Kind, fromNamespace string, to catalog.Kind, toNamespace string) string {
 	return fmt.Sprintf("no ReferenceGrant in namespace %s allows a %s in namespace %s to refer to a %s", toNamespace, from, fromNamespace, to)
 }
 
@@ -68,12 +68,12 @@ func NotGranted(from solar.Kind, fromNamespace string, to solar.Kind, toNamespac
 // cannot be deployed now, or nil.
 func (c *collector) resolveRoot(ctx context.Context, candidate *plan.Candidate, binding *v1alpha1.ReleaseBinding, r *v1alpha1.Release) *plan.Cause {
 	ref := candidate.Root
-	granted, err := rollout.Granted(ctx, c.reader, solar.Release, r.Namespace, solar.ComponentVersion, ref.Namespace)
+	granted, err := rollout.Granted(ctx, c.reader, catalog.Release, r.Namespace, catalog.ComponentVersion, ref.Namespace)
 	if err != nil {
 		return c.unreadable(err)
 	}
 	if !granted {
-		return &plan.Cause{Reason: v1alpha1.ReasonNotGranted, Message: NotGranted(solar.Release, r.Namespace, solar.ComponentVersion, ref.Namespace)}
+		return &plan.Cause{Reason: v1alpha1.ReasonNotGranted, Message: NotGranted(catalog.Release, r.Namespace, catalog.ComponentVersion, ref.Namespace)}
 	}
 	root := c.version(ctx, ref, "")
 	if root == nil {
@@ -103,7 +103,7 @@ func (c *collector) resolveRoot(ctx context.Context, candidate *plan.Candidate, 
 
 // version adds a ComponentVersion to the input and returns it, or nil if it cannot be
 // read. known is the name of its component, if a lock or the published plan has it.
-func (c *collector) version(ctx context.Context, ref solar.Ref, known string) *v1alpha1.ComponentVersion {
+func (c *collector) version(ctx context.Context, ref catalog.Ref, known string) *v1alpha1.ComponentVersion {
 	if cv := c.versions[ref]; cv != nil {
 		return cv
 	}
@@ -117,7 +117,7 @@ func (c *collector) version(ctx context.Context, ref solar.Ref, known string) *v
 	}
 	// Node names derive from the component's name. Falling back to the object name while
 	// the Component is absent would rename the node, and Flux would reinstall it.
-	own := solar.Ref{Namespace: cv.Namespace, Name: cv.Spec.ComponentRef.Name}
+	own := catalog.Ref{Namespace: cv.Namespace, Name: cv.Spec.ComponentRef.Name}
 	if keys[own] = cmp.Or(keys[own], known); keys[own] == "" && solarview.Discovered(cv) {
 		return nil
 	}
@@ -135,7 +135,7 @@ func (c *collector) keys(ctx context.Context, cv *v1alpha1.ComponentVersion) (so
 	}
 	var components []v1alpha1.Component
 	for _, name := range names {
-		component, err := rollout.Find[v1alpha1.Component](ctx, c.reader, solar.Ref{Namespace: cv.Namespace, Name: name})
+		component, err := rollout.Find[v1alpha1.Component](ctx, c.reader, catalog.Ref{Namespace: cv.Namespace, Name: name})
 		if err != nil {
 			return nil, err
 		}

@@ -14,10 +14,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/plan"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/snapshot"
 	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/catalog"
-	"github.com/provider-finops/provider-finops/internal/solar/plan"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -34,7 +34,7 @@ type Options struct {
 type Collection struct {
 	Input plan.Input
 	// Releases has the objects of the candidates, if they exist. They must not be modified.
-	Releases map[solar.Ref]*v1alpha1.Release
+	Releases map[catalog.Ref]*v1alpha1.Release
 	// Withdrawing reports whether an incumbent was unbound or deleted.
 	Withdrawing bool
 	// Incomplete is the first failure to read the catalog. It holds only the Releases concerned.
@@ -47,8 +47,8 @@ type collector struct {
 
 	reader     client.Reader
 	target     *v1alpha1.Target
-	candidates map[solar.Ref]plan.Candidate
-	versions   map[solar.Ref]*v1alpha1.ComponentVersion
+	candidates map[catalog.Ref]plan.Candidate
+	versions   map[catalog.Ref]*v1alpha1.ComponentVersion
 }
 
 // Collect reads the input of the plan for target. The reader needs the field indexes of
@@ -56,10 +56,10 @@ type collector struct {
 func Collect(ctx context.Context, reader client.Reader, target *v1alpha1.Target, o Options) (*Collection, error) {
 	c := &collector{
 		Options: o, reader: reader, target: target,
-		candidates: map[solar.Ref]plan.Candidate{}, versions: map[solar.Ref]*v1alpha1.ComponentVersion{},
+		candidates: map[catalog.Ref]plan.Candidate{}, versions: map[catalog.Ref]*v1alpha1.ComponentVersion{},
 	}
-	c.Releases = map[solar.Ref]*v1alpha1.Release{}
-	c.Input = plan.Input{Published: Published(target), Versions: map[solar.Ref]*catalog.ComponentVersion{}, Now: o.Now, PruneDelay: o.PruneDelay}
+	c.Releases = map[catalog.Ref]*v1alpha1.Release{}
+	c.Input = plan.Input{Published: Published(target), Versions: map[catalog.Ref]*snapshot.ComponentVersion{}, Now: o.Now, PruneDelay: o.PruneDelay}
 	if err := c.Input.Published.Validate(); err != nil {
 		return nil, fmt.Errorf("status.index is invalid: %w", err)
 	}
@@ -104,7 +104,7 @@ func Preview(ctx context.Context, reader client.Reader, target *v1alpha1.Target,
 }
 
 // confirmRemoval returns nil if an incumbent without a binding may be uninstalled.
-func (c *collector) confirmRemoval(ctx context.Context, ref solar.Ref) *plan.Cause {
+func (c *collector) confirmRemoval(ctx context.Context, ref catalog.Ref) *plan.Cause {
 	live := c.Live
 	if live == nil {
 		live = c.reader

@@ -9,8 +9,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/plan"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/plan"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -122,6 +122,6 @@ func Artifact(repository, digest string, namespaces *v1alpha1.RenderedNamespaces
 	return a
 }
 
-func reference(ref solar.Ref) v1alpha1.ObjectReference {
+func reference(ref catalog.Ref) v1alpha1.ObjectReference {
 	return v1alpha1.ObjectReference{Namespace: ref.Namespace, Name: ref.Name}
 }

@@ -11,7 +11,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/clients/oci"
-	"github.com/provider-finops/provider-finops/internal/solar/problem"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 )
 

@@ -9,10 +9,10 @@ import (
 	"strings"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/gate"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
 	"github.com/provider-finops/provider-finops/internal/preflight"
 	"github.com/provider-finops/provider-finops/internal/rendering"
-	"github.com/provider-finops/provider-finops/internal/solar/gate"
-	"github.com/provider-finops/provider-finops/internal/solar/ocm"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 

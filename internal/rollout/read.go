@@ -10,8 +10,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/grant"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/grant"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -22,7 +22,7 @@ type objectPointer[T any] interface {
 
 // Find returns an object, or nil if it does not exist. The result may share memory with
 // the reader's cache and must not be modified.
-func Find[T any, P objectPointer[T]](ctx context.Context, reader client.Reader, ref solar.Ref) (P, error) {
+func Find[T any, P objectPointer[T]](ctx context.Context, reader client.Reader, ref catalog.Ref) (P, error) {
 	obj := P(new(T))
 	if err := reader.Get(ctx, solarview.Key(ref), obj, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, client.IgnoreNotFound(err)
@@ -36,19 +36,19 @@ func ListBy(ctx context.Context, reader client.Reader, list client.ObjectList, i
 }
 
 // Granted is short for [solarview.Granted].
-func Granted(ctx context.Context, reader client.Reader, from solar.Kind, fromNamespace string, to solar.Kind, toNamespace string) (bool, error) {
+func Granted(ctx context.Context, reader client.Reader, from catalog.Kind, fromNamespace string, to catalog.Kind, toNamespace string) (bool, error) {
 	return solarview.Granted(ctx, reader, grant.Reference{FromKind: from, FromNamespace: fromNamespace, ToKind: to, ToNamespace: toNamespace})
 }
 
 // ParseRef parses namespace/name.
-func ParseRef(text string) solar.Ref {
+func ParseRef(text string) catalog.Ref {
 	namespace, name, _ := strings.Cut(text, "/")
-	return solar.Ref{Namespace: namespace, Name: name}
+	return catalog.Ref{Namespace: namespace, Name: name}
 }
 
 // SelectTargets returns the matching Targets to which objects of a kind in a namespace may
 // refer, except those that are being deleted. They must not be modified.
-func SelectTargets(ctx context.Context, reader client.Reader, kind solar.Kind, namespace string, selector labels.Selector) ([]*v1alpha1.Target, error) {
+func SelectTargets(ctx context.Context, reader client.Reader, kind catalog.Kind, namespace string, selector labels.Selector) ([]*v1alpha1.Target, error) {
 	var list v1alpha1.TargetList
 	if err := reader.List(ctx, &list, client.MatchingLabelsSelector{Selector: selector}, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("cannot list Targets: %w", err)
@@ -59,7 +59,7 @@ func SelectTargets(ctx context.Context, reader client.Reader, kind solar.Kind, n
 		target := &list.Items[i]
 		if _, known := granted[target.Namespace]; !known {
 			var err error
-			if granted[target.Namespace], err = Granted(ctx, reader, kind, namespace, solar.Target, target.Namespace); err != nil {
+			if granted[target.Namespace], err = Granted(ctx, reader, kind, namespace, catalog.Target, target.Namespace); err != nil {
 				return nil, err
 			}
 		}
@@ -77,7 +77,7 @@ func Matches(selector *metav1.LabelSelector, target *v1alpha1.Target) bool {
 }
 
 // Planned returns the outcome of planning a Release for target, or nil.
-func Planned(target *v1alpha1.Target, release solar.Ref) *v1alpha1.TargetRelease {
+func Planned(target *v1alpha1.Target, release catalog.Ref) *v1alpha1.TargetRelease {
 	for i := range target.Status.Releases {
 		if r := &target.Status.Releases[i]; solarview.Resolve(r.Ref, target.Namespace) == release {
 			return r
@@ -88,7 +88,7 @@ func Planned(target *v1alpha1.Target, release solar.Ref) *v1alpha1.TargetRelease
 
 // Published returns the entry of a Release in the index of target, or nil. current is
 // true if the entry has the version root with its present lock.
-func Published(target *v1alpha1.Target, release solar.Ref, root *v1alpha1.ComponentVersion) (entry *v1alpha1.PublishedRelease, current bool) {
+func Published(target *v1alpha1.Target, release catalog.Ref, root *v1alpha1.ComponentVersion) (entry *v1alpha1.PublishedRelease, current bool) {
 	if target.Status.Index == nil {
 		return nil, false
 	}

@@ -9,7 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solar"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -41,7 +41,7 @@ func boundRegistries(ctx context.Context, reader client.Reader, target *v1alpha1
 	slices.SortFunc(b.pull, byName)
 
 	ref := solarview.Resolve(target.Spec.RenderRegistryRef, target.Namespace)
-	granted, err := Granted(ctx, reader, solar.Target, target.Namespace, "Registry", ref.Namespace)
+	granted, err := Granted(ctx, reader, catalog.Target, target.Namespace, "Registry", ref.Namespace)
 	if !granted {
 		return b, err
 	}
@@ -53,11 +53,11 @@ func boundRegistries(ctx context.Context, reader client.Reader, target *v1alpha1
 
 // boundBy returns the Registry that a binding gives to target, or nil.
 func boundBy(ctx context.Context, reader client.Reader, binding *v1alpha1.RegistryBinding, target *v1alpha1.Target) (*v1alpha1.Registry, error) {
-	granted, err := Granted(ctx, reader, "RegistryBinding", binding.Namespace, solar.Target, target.Namespace)
+	granted, err := Granted(ctx, reader, "RegistryBinding", binding.Namespace, catalog.Target, target.Namespace)
 	if !granted || binding.Spec.TargetRef == nil && !Matches(binding.Spec.TargetSelector, target) {
 		return nil, err
 	}
-	return Find[v1alpha1.Registry](ctx, reader, solar.Ref{Namespace: binding.Namespace, Name: binding.Spec.RegistryRef.Name})
+	return Find[v1alpha1.Registry](ctx, reader, catalog.Ref{Namespace: binding.Namespace, Name: binding.Spec.RegistryRef.Name})
 }
 
 // sourceRegistries returns the Registries from which the local blobs of cv may be read:

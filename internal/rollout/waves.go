@@ -9,8 +9,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/wave"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/wave"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -53,11 +53,11 @@ func Held(ctx context.Context, reader client.Reader, binding *v1alpha1.ReleaseBi
 	if entry, current := Published(target, solarview.Ref(release), root); entry == nil || current {
 		return false, "", nil
 	}
-	profile, err := Find[v1alpha1.Profile](ctx, reader, solar.Ref{Namespace: binding.Namespace, Name: name})
+	profile, err := Find[v1alpha1.Profile](ctx, reader, catalog.Ref{Namespace: binding.Namespace, Name: name})
 	if profile == nil {
 		return true, "Profile " + name + " does not exist", err
 	}
-	if granted, err := Granted(ctx, reader, "Profile", profile.Namespace, solar.Target, target.Namespace); !granted {
+	if granted, err := Granted(ctx, reader, "Profile", profile.Namespace, catalog.Target, target.Namespace); !granted {
 		return true, "Profile " + name + " has no ReferenceGrant for the Target", err
 	}
 	if profile.Spec.Paused {

@@ -12,13 +12,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/snapshot"
 )
 
 // Keys maps Component objects to their keys. A key is the name by which dependencies
 // are matched: spec.componentName or, without it, the name of the object.
-type Keys map[solar.Ref]string
+type Keys map[catalog.Ref]string
 
 // NewKeys returns the keys of components.
 func NewKeys(components []v1alpha1.Component) Keys {
@@ -52,7 +52,7 @@ func distinctOrAll(namespaces []string) []string {
 
 // OfComponent returns the key of a Component, which need not exist.
 func (k Keys) OfComponent(namespace, name string) string {
-	return cmp.Or(k[solar.Ref{Namespace: namespace, Name: name}], name)
+	return cmp.Or(k[catalog.Ref{Namespace: namespace, Name: name}], name)
 }
 
 // Of returns the key of the component of cv.
@@ -66,19 +66,19 @@ func (k Keys) OfDependency(namespace string, d v1alpha1.ComponentDependency) str
 }
 
 // Version converts cv. The result shares memory with it.
-func (k Keys) Version(cv *v1alpha1.ComponentVersion) catalog.ComponentVersion {
+func (k Keys) Version(cv *v1alpha1.ComponentVersion) snapshot.ComponentVersion {
 	locked := make(map[string]string, len(cv.Status.Dependencies))
 	for _, d := range cv.Status.Dependencies {
 		locked[d.Name] = d.LockedVersion
 	}
-	dependencies := make([]catalog.Dependency, 0, len(cv.Spec.Dependencies))
+	dependencies := make([]snapshot.Dependency, 0, len(cv.Spec.Dependencies))
 	for _, d := range cv.Spec.Dependencies {
-		dependencies = append(dependencies, catalog.Dependency{
+		dependencies = append(dependencies, snapshot.Dependency{
 			Name: d.Name, Component: k.OfDependency(cv.Namespace, d), Requirement: d.Version,
 			ReferencedVersion: d.ReferencedVersion, ClusterWide: d.ClusterWide, LockedVersion: locked[d.Name],
 		})
 	}
-	return catalog.ComponentVersion{
+	return snapshot.ComponentVersion{
 		Ref: Ref(cv), Component: k.Of(cv), Tag: cv.Spec.Tag, ManifestDigest: cv.Spec.ManifestDigest,
 		Layer: string(cv.Spec.Layer), Dependencies: dependencies,
 		Deleting: cv.DeletionTimestamp != nil, SourceRemoved: SourceRemoved(cv),
@@ -99,37 +99,37 @@ func Discovered(obj metav1.Object) bool {
 
 // LoadCatalog reads what the versions in a namespace can depend on: that namespace
 // and the public ones. An empty namespace means all.
-func LoadCatalog(ctx context.Context, reader client.Reader, namespace string, public []string) (*catalog.Catalog, error) {
+func LoadCatalog(ctx context.Context, reader client.Reader, namespace string, public []string) (*snapshot.Catalog, error) {
 	objects, _, err := LoadObjects(ctx, reader, namespace, public)
 	if err != nil {
 		return nil, err
 	}
-	return catalog.New(objects), nil
+	return snapshot.New(objects), nil
 }
 
 // LoadObjects is like [LoadCatalog] but does not index the objects. They may share
 // memory with the reader's cache and must not be modified.
-func LoadObjects(ctx context.Context, reader client.Reader, namespace string, public []string) (catalog.Objects, Keys, error) {
+func LoadObjects(ctx context.Context, reader client.Reader, namespace string, public []string) (snapshot.Objects, Keys, error) {
 	namespaces := distinctOrAll(append([]string{namespace}, public...))
 	keys, err := LoadKeys(ctx, reader, namespaces...)
 	if err != nil {
-		return catalog.Objects{}, nil, err
+		return snapshot.Objects{}, nil, err
 	}
-	objects := catalog.Objects{Public: public}
+	objects := snapshot.Objects{Public: public}
 	for ref, key := range keys {
-		objects.Components = append(objects.Components, catalog.Component{Namespace: ref.Namespace, Key: key})
+		objects.Components = append(objects.Components, snapshot.Component{Namespace: ref.Namespace, Key: key})
 	}
 	for _, namespace := range namespaces {
 		var list v1alpha1.ComponentVersionList
 		if err := reader.List(ctx, &list, client.InNamespace(namespace), client.UnsafeDisableDeepCopy); err != nil {
-			return catalog.Objects{}, nil, fmt.Errorf("cannot list ComponentVersions: %w", err)
+			return snapshot.Objects{}, nil, fmt.Errorf("cannot list ComponentVersions: %w", err)
 		}
 		for i := range list.Items {
 			objects.Versions = append(objects.Versions, keys.Version(&list.Items[i]))
 		}
 		grants, err := loadGrants(ctx, reader, namespace)
 		if err != nil {
-			return catalog.Objects{}, nil, err
+			return snapshot.Objects{}, nil, err
 		}
 		objects.Grants = append(objects.Grants, grants...)
 	}

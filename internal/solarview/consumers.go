@@ -9,8 +9,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/refcount"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/refcount"
 )
 
 // Consumer returns the distinct ComponentVersions that a ComponentVersion, Release or
@@ -20,16 +20,16 @@ func Consumer(obj client.Object) refcount.Object {
 	var references []v1alpha1.ObjectReference
 	switch o := obj.(type) {
 	case *v1alpha1.ComponentVersion:
-		consumer.Kind, references = solar.ComponentVersion, lockedVersions(o)
+		consumer.Kind, references = catalog.ComponentVersion, lockedVersions(o)
 	case *v1alpha1.Release:
-		consumer.Kind, references = solar.Release, []v1alpha1.ObjectReference{o.Spec.ComponentVersionRef}
+		consumer.Kind, references = catalog.Release, []v1alpha1.ObjectReference{o.Spec.ComponentVersionRef}
 	case *v1alpha1.Target:
-		consumer.Kind, references = solar.Target, plannedVersions(o)
+		consumer.Kind, references = catalog.Target, plannedVersions(o)
 	}
 	for _, reference := range references {
 		consumer.Uses = append(consumer.Uses, Resolve(reference, obj.GetNamespace()))
 	}
-	slices.SortFunc(consumer.Uses, solar.Ref.Compare)
+	slices.SortFunc(consumer.Uses, catalog.Ref.Compare)
 	consumer.Uses = slices.Compact(consumer.Uses)
 	return consumer
 }
@@ -86,7 +86,7 @@ func EachConsumer(ctx context.Context, reader client.Reader, visit func(client.O
 }
 
 // Consumers returns the consumers of every ComponentVersion in use, in all namespaces.
-func Consumers(ctx context.Context, reader client.Reader) (map[solar.Ref]refcount.Consumers, error) {
+func Consumers(ctx context.Context, reader client.Reader) (map[catalog.Ref]refcount.Consumers, error) {
 	var objects []refcount.Object
 	if err := EachConsumer(ctx, reader, func(obj client.Object) { objects = append(objects, Consumer(obj)) }); err != nil {
 		return nil, err

@@ -8,7 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solar/lock"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/lock"
 )
 
 // Lock returns the versions chosen for the dependencies of cv, or the zero value if

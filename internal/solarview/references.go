@@ -1,5 +1,5 @@
 // Package solarview converts the API objects of the component catalog to the types of
-// internal/solar, and defines their field indexes. The controllers and solarctl share
+// internal/core/catalog, and defines their field indexes. The controllers and solarctl share
 // it. Its functions work with cached and uncached readers.
 package solarview
 
@@ -12,25 +12,25 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/grant"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/grant"
 )
 
 // Ref returns the namespace and name of an object.
-func Ref(obj metav1.Object) solar.Ref {
-	return solar.Ref{Namespace: obj.GetNamespace(), Name: obj.GetName()}
+func Ref(obj metav1.Object) catalog.Ref {
+	return catalog.Ref{Namespace: obj.GetNamespace(), Name: obj.GetName()}
 }
 
 // Key returns the key with which a client reads an object.
-func Key(ref solar.Ref) client.ObjectKey { return client.ObjectKey(ref) }
+func Key(ref catalog.Ref) client.ObjectKey { return client.ObjectKey(ref) }
 
 // Resolve completes a reference, given the namespace of the referring object.
-func Resolve(reference v1alpha1.ObjectReference, namespace string) solar.Ref {
-	return solar.Ref{Namespace: cmp.Or(reference.Namespace, namespace), Name: reference.Name}
+func Resolve(reference v1alpha1.ObjectReference, namespace string) catalog.Ref {
+	return catalog.Ref{Namespace: cmp.Or(reference.Namespace, namespace), Name: reference.Name}
 }
 
 // Reference reverses [Resolve]. It omits the namespace of the referring object.
-func Reference(ref solar.Ref, namespace string) v1alpha1.ObjectReference {
+func Reference(ref catalog.Ref, namespace string) v1alpha1.ObjectReference {
 	if ref.Namespace == namespace {
 		return v1alpha1.ObjectReference{Name: ref.Name}
 	}
@@ -43,10 +43,10 @@ func Grants(objects []v1alpha1.ReferenceGrant) []grant.Grant {
 	for _, obj := range objects {
 		g := grant.Grant{Namespace: obj.Namespace}
 		for _, from := range obj.Spec.From {
-			g.From = append(g.From, grant.From{Group: from.Group, Kind: solar.Kind(from.Kind), Namespace: from.Namespace})
+			g.From = append(g.From, grant.From{Group: from.Group, Kind: catalog.Kind(from.Kind), Namespace: from.Namespace})
 		}
 		for _, to := range obj.Spec.To {
-			g.To = append(g.To, grant.To{Group: to.Group, Kind: solar.Kind(to.Kind)})
+			g.To = append(g.To, grant.To{Group: to.Group, Kind: catalog.Kind(to.Kind)})
 		}
 		grants = append(grants, g)
 	}

@@ -20,7 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/finops/offer"
+	"github.com/provider-finops/provider-finops/internal/core/billing/offer"
 )
 
 // fakeReader is a client.Reader backed by functions.

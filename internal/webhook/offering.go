@@ -12,8 +12,8 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/offering"
-	"github.com/provider-finops/provider-finops/internal/finops/offer"
-	"github.com/provider-finops/provider-finops/internal/finops/ref"
+	"github.com/provider-finops/provider-finops/internal/core/billing/offer"
+	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
 )
 
 // offerings rejects requirement cycles and the deletion of Offerings that have

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/finops/money"
-	"github.com/provider-finops/provider-finops/internal/finops/tick"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 )
 
 // TestFeeExamples recomputes the fee amounts on the billing page, in micros. Each

@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/finops/charge"
-	"github.com/provider-finops/provider-finops/internal/finops/money"
-	"github.com/provider-finops/provider-finops/internal/finops/pricing"
-	"github.com/provider-finops/provider-finops/internal/finops/tick"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 )
 
 // TestUsageExamples recomputes the usage table on the billing page. Rates are in

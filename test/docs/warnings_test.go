@@ -3,7 +3,7 @@ package docs_test
 import "testing"
 
 func TestWarningsAreDocumented(t *testing.T) {
-	reasons := constants(parseSources(t, "../internal/finops/warning"), "Reason")
+	reasons := constants(parseSources(t, "../internal/core/billing/warning"), "Reason")
 	if len(reasons) == 0 {
 		t.Fatal("found no reasons")
 	}

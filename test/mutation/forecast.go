@@ -5,10 +5,10 @@ func forecastMutants() []mutant {
 	return []mutant{
 		{
 			name: "a budget covers children in other namespaces",
-			file: "internal/finops/bill/budget.go",
+			file: "internal/core/billing/bill/budget.go",
 			old:  "namespaces[*s.ParentUID] != s.Namespace",
 			new:  `namespaces[*s.ParentUID] == ""`,
-			pkg:  "internal/finops/bill",
+			pkg:  "internal/core/billing/bill",
 			run:  "TestBudgetStaysInItsNamespace",
 		},
 		{

@@ -30,10 +30,10 @@ func pricingMutants() []mutant {
 		},
 		{
 			name: "idle shares exceed the idle cost if more is billed than measured",
-			file: "internal/finops/idle/share.go",
+			file: "internal/core/billing/idle/share.go",
 			old:  "p.Billed.Cmp(total) > 0",
 			new:  "total.Sign() == 0",
-			pkg:  "internal/finops/idle",
+			pkg:  "internal/core/billing/idle",
 		},
 		{
 			name: "hours after the cut-off get an idle share",

@@ -7,10 +7,10 @@ func releaseMutants() []mutant {
 	return []mutant{
 		{
 			name: "dependencies are rendered while an artifact is missing",
-			file: "internal/solar/gate/nodes.go",
+			file: "internal/core/catalog/gate/nodes.go",
 			old:  "if complete && len(waitsFor) == 0 {",
 			new:  "if len(waitsFor) == 0 {",
-			pkg:  "internal/solar/gate",
+			pkg:  "internal/core/catalog/gate",
 		},
 		{
 			name: "a Release is ready before its lock is published",
@@ -21,10 +21,10 @@ func releaseMutants() []mutant {
 		},
 		{
 			name: "a health report for an older index completes a wave",
-			file: "internal/solar/wave/report.go",
+			file: "internal/core/catalog/wave/report.go",
 			old:  "case !r.Applied(indexDigest):",
 			new:  `case indexDigest == "":`,
-			pkg:  "internal/solar/wave",
+			pkg:  "internal/core/catalog/wave",
 		},
 	}
 }

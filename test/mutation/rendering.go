@@ -5,10 +5,10 @@ func renderingMutants() []mutant {
 	return []mutant{
 		{
 			name: "a packaged Namespace is deployed, and so pruned, with its component",
-			file: "internal/solar/render/manifests.go",
+			file: "internal/core/catalog/render/manifests.go",
 			old:  `id.kind == "Namespace"`,
 			new:  `id.kind == "Namespaces"`,
-			pkg:  "internal/solar/render",
+			pkg:  "internal/core/catalog/render",
 			run:  "TestManifests",
 		},
 		{

@@ -4,7 +4,7 @@ package main
 // catch. A statement is a month's invoice, and its cut-off the last hour that it bills.
 // A re-rating corrects a month's prices.
 func statementMutants() []mutant {
-	const core, dir = "internal/finops/statement", "internal/billing/statements"
+	const core, dir = "internal/core/billing/statement", "internal/billing/statements"
 	return []mutant{
 		{
 			name: "a statement's missing cents go to the smallest remainders",

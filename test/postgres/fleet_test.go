@@ -13,7 +13,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/cli/finops"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
-	"github.com/provider-finops/provider-finops/internal/finops/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )

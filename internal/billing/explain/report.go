@@ -3,7 +3,7 @@ package explain
 import (
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/finops/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
 // A Report lists the charges of one Subscription. Its sums exclude adjustments, such as

@@ -13,8 +13,8 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/billing/export"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
-	"github.com/provider-finops/provider-finops/internal/finops/bill"
-	"github.com/provider-finops/provider-finops/internal/finops/focus"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/tooltest"
 )

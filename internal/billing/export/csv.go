@@ -4,8 +4,8 @@ import (
 	"io"
 	"strings"
 
-	"github.com/provider-finops/provider-finops/internal/finops/bill"
-	"github.com/provider-finops/provider-finops/internal/finops/focus"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
 )
 
 const csvBufferBytes = 64 << 10

@@ -10,7 +10,7 @@ import (
 
 	"github.com/parquet-go/parquet-go"
 
-	"github.com/provider-finops/provider-finops/internal/finops/focus"
+	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
-	"github.com/provider-finops/provider-finops/internal/finops/statement"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // booked formats whether a result was created, then each row's kind, months and micros.

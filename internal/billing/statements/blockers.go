@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/billing"
-	"github.com/provider-finops/provider-finops/internal/finops/bill"
-	"github.com/provider-finops/provider-finops/internal/finops/statement"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // The reasons for which Close refuses to issue a month's statements (invoices), besides

@@ -10,10 +10,10 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/provider-finops/provider-finops/internal/billing"
-	"github.com/provider-finops/provider-finops/internal/finops/bill"
-	"github.com/provider-finops/provider-finops/internal/finops/hour"
-	"github.com/provider-finops/provider-finops/internal/finops/money"
-	"github.com/provider-finops/provider-finops/internal/finops/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 )
 
 var (

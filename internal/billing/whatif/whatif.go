@@ -13,9 +13,9 @@ import (
 	"slices"
 
 	"github.com/provider-finops/provider-finops/internal/billing"
-	"github.com/provider-finops/provider-finops/internal/finops/bill"
-	"github.com/provider-finops/provider-finops/internal/finops/charge"
-	"github.com/provider-finops/provider-finops/internal/finops/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 )
 
 // A Request selects the charges to reprice.

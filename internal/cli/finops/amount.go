@@ -3,9 +3,9 @@ package finops
 import (
 	"strings"
 
-	"github.com/provider-finops/provider-finops/internal/finops/bill"
-	"github.com/provider-finops/provider-finops/internal/finops/money"
-	"github.com/provider-finops/provider-finops/internal/finops/statement"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // formatAmount rounds to the currency's minor unit, as in "180.21 EUR". An amount that

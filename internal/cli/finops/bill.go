@@ -12,7 +12,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing"
 	"github.com/provider-finops/provider-finops/internal/billingapi"
 	"github.com/provider-finops/provider-finops/internal/cli/plugin"
-	"github.com/provider-finops/provider-finops/internal/finops/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
 type billFlags struct {

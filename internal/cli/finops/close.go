@@ -11,7 +11,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/audit"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
-	"github.com/provider-finops/provider-finops/internal/finops/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
 // newCloseCommand returns "kubectl finops close", which turns a month's charges into

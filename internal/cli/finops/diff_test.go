@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/provider-finops/provider-finops/internal/finops/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
 func TestDiffTableIsSortedByName(t *testing.T) {

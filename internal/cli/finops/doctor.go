@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/doctor"
-	"github.com/provider-finops/provider-finops/internal/finops/bill"
 )
 
 func newDoctorCommand(o *options) *cobra.Command {

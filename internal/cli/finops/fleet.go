@@ -14,7 +14,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/fleet"
 	"github.com/provider-finops/provider-finops/internal/billingapi"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
-	"github.com/provider-finops/provider-finops/internal/finops/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
 // allClusters is the value of --fleet without a list.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/provider-finops/provider-finops/internal/finops/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
 const byUsage = "Group by `KEY[,KEY]`: subscription, cluster, namespace, tenant, offering, meter, day, label:NAME, namespace-label:NAME"

@@ -7,7 +7,7 @@ import (
 	"io"
 
 	"github.com/provider-finops/provider-finops/internal/cli/plugin"
-	"github.com/provider-finops/provider-finops/internal/finops/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/billing"
 	"github.com/provider-finops/provider-finops/internal/billingapi"
-	"github.com/provider-finops/provider-finops/internal/finops/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
 // reports returns the database with --database, and otherwise the billing API.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/clients/opencost"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/costjob"
-	"github.com/provider-finops/provider-finops/internal/finops/collection"
+	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 	"github.com/provider-finops/provider-finops/internal/jobs/allocation"
 	jobs "github.com/provider-finops/provider-finops/internal/jobs/environment"
 )

@@ -10,7 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/provider-finops/provider-finops/internal/finops/offer"
+	"github.com/provider-finops/provider-finops/internal/core/billing/offer"
 )
 
 func TestPriceFlags(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/controller/database"
 	"github.com/provider-finops/provider-finops/internal/controller/mirror"
-	"github.com/provider-finops/provider-finops/internal/finops/gate"
+	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
 )
 
 // newMirror adds three runnables to the manager: the database connection, the

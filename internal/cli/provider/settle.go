@@ -15,7 +15,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/costjob"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/subscription"
-	finops "github.com/provider-finops/provider-finops/internal/finops/charge"
+	finops "github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/jobs/chargerun"
 	"github.com/provider-finops/provider-finops/internal/legacyref"
 )

@@ -10,8 +10,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/index"
 	"github.com/provider-finops/provider-finops/internal/rendering"
-	"github.com/provider-finops/provider-finops/internal/solar/index"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 

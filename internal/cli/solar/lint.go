@@ -13,8 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/provider-finops/provider-finops/internal/constructor"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/lint"
 	"github.com/provider-finops/provider-finops/internal/inventory"
-	"github.com/provider-finops/provider-finops/internal/solar/lint"
 )
 
 // A linter holds the flags of the lint command.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/clients/oci"
 	"github.com/provider-finops/provider-finops/internal/constructor"
-	"github.com/provider-finops/provider-finops/internal/solar/ocm"
-	"github.com/provider-finops/provider-finops/internal/solar/problem"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
 )
 
 type pushResult struct {

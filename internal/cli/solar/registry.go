@@ -16,8 +16,8 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/clients/oci"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
 	"github.com/provider-finops/provider-finops/internal/inventory"
-	"github.com/provider-finops/provider-finops/internal/solar/entry"
 )
 
 // A location is a registry and the repository prefix of its components.

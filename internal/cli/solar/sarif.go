@@ -4,7 +4,7 @@ import (
 	"net/url"
 	"path/filepath"
 
-	"github.com/provider-finops/provider-finops/internal/solar/lint"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/lint"
 	"github.com/provider-finops/provider-finops/internal/version"
 )
 

@@ -10,10 +10,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/provider-finops/provider-finops/internal/cli/plugin"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
 	"github.com/provider-finops/provider-finops/internal/inventory"
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/entry"
-	"github.com/provider-finops/provider-finops/internal/solar/ocm"
 )
 
 const subjectHelp = `
@@ -64,7 +64,7 @@ func (q *query) subjectCommand(cmd *cobra.Command, run func(context.Context) err
 // parseSubject accepts KIND NAME, KIND/NAME as printed by kubectl -o name, and NAME.
 func parseSubject(args []string) (name string, isRelease bool, _ error) {
 	kind, name, _ := strings.Cut(strings.Join(args, "/"), "/")
-	kind = strings.TrimSuffix(strings.ToLower(kind), "."+solar.Group)
+	kind = strings.TrimSuffix(strings.ToLower(kind), "."+catalog.Group)
 	switch known := slices.Contains(releaseKinds, kind) || slices.Contains(versionKinds, kind); {
 	case known && name == "":
 		return "", false, fmt.Errorf("a name must follow %q", args[0])
@@ -83,7 +83,7 @@ func (q *query) load(ctx context.Context, args []string) error {
 	case err != nil:
 	case isRelease:
 		if err = q.connect(); err == nil {
-			q.trees, err = q.inventory.AddRelease(ctx, q.cluster, solar.Ref{Namespace: q.namespace, Name: name}, q.target)
+			q.trees, err = q.inventory.AddRelease(ctx, q.cluster, catalog.Ref{Namespace: q.namespace, Name: name}, q.target)
 		}
 		return err
 	case q.target != "":

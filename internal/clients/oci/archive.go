@@ -14,8 +14,8 @@ import (
 	v1 "github.com/opencontainers/image-spec/specs-go/v1"
 	"oras.land/oras-go/v2"
 
-	"github.com/provider-finops/provider-finops/internal/solar/ocm"
-	"github.com/provider-finops/provider-finops/internal/solar/problem"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
 )
 
 const archiveIndex = "artifact-index.json"

@@ -10,7 +10,7 @@ import (
 	"os"
 	"testing"
 
-	"github.com/provider-finops/provider-finops/internal/solar/problem"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 )
 

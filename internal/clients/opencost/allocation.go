@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/finops/decimal"
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 )
 
 // maxName limits the length of a name in bytes. Namespace, pod and container need

@@ -15,7 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
-	"github.com/provider-finops/provider-finops/internal/finops/decimal"
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 )
 
 // TestRecordedResponses checks the item count and one complete item of each response.

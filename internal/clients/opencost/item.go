@@ -3,7 +3,7 @@ package opencost
 import (
 	"fmt"
 
-	"github.com/provider-finops/provider-finops/internal/finops/decimal"
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 )
 
 // An item is the wire form of an allocation. Members vary between OpenCost versions,

@@ -11,7 +11,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/provider-finops/provider-finops/internal/finops/decimal"
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 )
 
 // A reference is an item decoded by json.Unmarshal.

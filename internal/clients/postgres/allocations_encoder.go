@@ -6,8 +6,8 @@ import (
 	"io"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/finops/collection"
-	"github.com/provider-finops/provider-finops/internal/finops/decimal"
+	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 )
 
 //go:embed sql/copy_day_deltas.sql

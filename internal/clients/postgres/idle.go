@@ -8,7 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/finops/idle"
+	"github.com/provider-finops/provider-finops/internal/core/billing/idle"
 )
 
 var (

@@ -3,7 +3,7 @@ package database
 import (
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/provider-finops/provider-finops/internal/finops/collection"
+	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 )
 
 // Metrics for usage that may be billed too low. An hour is closed once it has ended,

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/provider-finops/provider-finops/internal/finops/collection"
+	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 )
 
 // maxRounds limits namespace discovery for one hour. Only the current hour can gain

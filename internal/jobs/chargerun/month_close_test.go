@@ -13,8 +13,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/billing/whatif"
-	"github.com/provider-finops/provider-finops/internal/finops/money"
-	"github.com/provider-finops/provider-finops/internal/finops/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	finops "github.com/provider-finops/provider-finops/internal/finops/charge"
+	finops "github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/jobs/chargerun"
 )
 

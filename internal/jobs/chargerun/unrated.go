@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/finops/charge"
-	"github.com/provider-finops/provider-finops/internal/finops/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 )
 
 // unratedUsage counts the usage in finalized hours for which the PriceBook has no rate.

@@ -3,7 +3,7 @@ package environment
 import (
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/finops/collection"
+	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 )
 
 // DataSource returns the source of OpenCost's metrics.

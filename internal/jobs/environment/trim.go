@@ -2,7 +2,7 @@ package environment
 
 import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
-	"github.com/provider-finops/provider-finops/internal/finops/collection"
+	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 )
 
 // Trimmed wraps getenv to remove surrounding whitespace and byte order marks,

@@ -3,7 +3,7 @@ package execution
 import (
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/finops/collection"
+	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 )
 
 // ReasonHourGivenUp reports hours that became too old to fetch (MAX_BACKFILL_HOURS)

@@ -7,30 +7,30 @@ import (
 	"math/rand/v2"
 	"strings"
 
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/snapshot"
 )
 
 // Namespace is the default namespace of versions.
 const Namespace = "own"
 
 // Version returns a version whose object is named component-tag.
-func Version(component, tag string, dependencies ...catalog.Dependency) catalog.ComponentVersion {
-	return catalog.ComponentVersion{
-		Ref: solar.Ref{Namespace: Namespace, Name: component + "-" + tag}, Component: component, Tag: tag, Dependencies: dependencies,
+func Version(component, tag string, dependencies ...catalog.Dependency) snapshot.ComponentVersion {
+	return snapshot.ComponentVersion{
+		Ref: catalog.Ref{Namespace: Namespace, Name: component + "-" + tag}, Component: component, Tag: tag, Dependencies: dependencies,
 	}
 }
 
 // Needs returns a dependency that is named after its component.
-func Needs(component, requirement string) catalog.Dependency {
-	return catalog.Dependency{Name: component, Component: component, Requirement: requirement}
+func Needs(component, requirement string) snapshot.Dependency {
+	return snapshot.Dependency{Name: component, Component: component, Requirement: requirement}
 }
 
 // Parse reads a catalog such as "a 1 2: b ^1, c @3; public/b 1 1.1!". Here versions
 // 1 and 2 of a need b and c, and b is in the namespace public. "@" marks an exact
 // reference from a descriptor, and "!" a version that is being deleted.
-func Parse(text string) []catalog.ComponentVersion {
-	var versions []catalog.ComponentVersion
+func Parse(text string) []snapshot.ComponentVersion {
+	var versions []snapshot.ComponentVersion
 	for group := range strings.SplitSeq(text, ";") {
 		head, needs, _ := strings.Cut(group, ":")
 		name, tags, _ := strings.Cut(strings.TrimSpace(head), " ")
@@ -47,8 +47,8 @@ func Parse(text string) []catalog.ComponentVersion {
 	return versions
 }
 
-func parseDependencies(text string) []catalog.Dependency {
-	var dependencies []catalog.Dependency
+func parseDependencies(text string) []snapshot.Dependency {
+	var dependencies []snapshot.Dependency
 	for need := range strings.SplitSeq(text, ",") {
 		if component, requirement, ok := strings.Cut(strings.TrimSpace(need), " "); ok {
 			d := Needs(component, requirement)
@@ -64,10 +64,10 @@ func parseDependencies(text string) []catalog.Dependency {
 // Large returns an acyclic catalog with 30 versions per component and 4 ranges per
 // version. The root reaches every component. All ranges contain 1.14.0, so it has
 // a solution. With conflicts, ranges exclude some of the highest versions.
-func Large(components int, conflicts bool) []catalog.ComponentVersion {
+func Large(components int, conflicts bool) []snapshot.ComponentVersion {
 	const versions, edges = 30, 4
 	rng := rand.New(rand.NewPCG(1, 0))
-	all := make([]catalog.ComponentVersion, 0, components*versions)
+	all := make([]snapshot.ComponentVersion, 0, components*versions)
 	for c := range components {
 		targets := laterComponents(rng, c, components, edges)
 		for minor := range versions {
@@ -100,11 +100,11 @@ func laterComponents(rng *rand.Rand, c, components, n int) []int {
 
 // Random returns an acyclic catalog of 5 to 30 components with 6 versions each.
 // The ranges are so narrow that about half of the catalogs have no solution.
-func Random(seed uint64) []catalog.ComponentVersion {
+func Random(seed uint64) []snapshot.ComponentVersion {
 	const versions = 6
 	rng := rand.New(rand.NewPCG(seed, 0))
 	components := 5 + rng.IntN(26)
-	all := make([]catalog.ComponentVersion, 0, components*versions)
+	all := make([]snapshot.ComponentVersion, 0, components*versions)
 	for c := range components {
 		for minor := range versions {
 			v := Version(name(c), fmt.Sprintf("1.%d.0", minor))
@@ -120,6 +120,6 @@ func Random(seed uint64) []catalog.ComponentVersion {
 
 func name(component int) string { return fmt.Sprintf("c%04d", component) }
 
-func between(component, low, high int) catalog.Dependency {
+func between(component, low, high int) snapshot.Dependency {
 	return Needs(name(component), fmt.Sprintf(">=1.%d.0 <1.%d.0", low, high))
 }

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/solar/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/snapshot"
 )
 
 // Libsolv runs libsolv's testsolv, an independent dependency solver.
@@ -21,7 +21,7 @@ type Libsolv struct {
 
 // Solve reports whether the root of a catalog from [Large] or [Random] can be
 // installed, and how much CPU time testsolv used.
-func (l Libsolv) Solve(ctx context.Context, versions []catalog.ComponentVersion) (bool, time.Duration, error) {
+func (l Libsolv) Solve(ctx context.Context, versions []snapshot.ComponentVersion) (bool, time.Duration, error) {
 	path := filepath.Join(l.Dir, "catalog.t")
 	if err := os.WriteFile(path, testcase(versions), 0o600); err != nil {
 		return false, 0, err
@@ -42,7 +42,7 @@ func (l Libsolv) Solve(ctx context.Context, versions []catalog.ComponentVersion)
 }
 
 // testcase passes on the bounds of each range, so that libsolv evaluates them itself.
-func testcase(versions []catalog.ComponentVersion) []byte {
+func testcase(versions []snapshot.ComponentVersion) []byte {
 	out := []byte("repo system 0 empty\nrepo available 0 testtags <inline>\n")
 	for _, v := range versions {
 		out = fmt.Appendf(out, "#>=Pkg: %s %s 1 noarch\n", v.Component, v.Tag)

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/provider-finops/provider-finops/internal/solar/ocm"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
 )
 
 // Component returns an Open Component Model (OCM) descriptor: the document that

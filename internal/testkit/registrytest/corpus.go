@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/provider-finops/provider-finops/internal/solar/ocm"
-	"github.com/provider-finops/provider-finops/internal/solar/problem"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 )
 

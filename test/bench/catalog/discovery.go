@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solar/entry"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
 	"github.com/provider-finops/provider-finops/test/bench"
 	"github.com/provider-finops/provider-finops/test/bench/runner"
 )

@@ -13,8 +13,8 @@ import (
 
 	"github.com/Masterminds/semver/v3"
 
-	"github.com/provider-finops/provider-finops/internal/solar/catalog"
-	"github.com/provider-finops/provider-finops/internal/solar/resolve"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/resolve"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/snapshot"
 	"github.com/provider-finops/provider-finops/internal/testkit/catalogtest"
 	"github.com/provider-finops/provider-finops/test/bench"
 )
@@ -35,8 +35,8 @@ func Goals() []bench.Goal {
 
 // A fixture is an indexed catalog whose root depends on all other components.
 type fixture struct {
-	versions []catalog.ComponentVersion
-	catalog  *catalog.Catalog
+	versions []snapshot.ComponentVersion
+	catalog  *snapshot.Catalog
 	result   resolve.Result
 }
 
@@ -46,7 +46,7 @@ func newFixture(env *bench.Env, components int, conflicts bool) *fixture {
 	return f
 }
 
-func (f *fixture) index() { f.catalog = catalog.New(catalog.Objects{Versions: f.versions}) }
+func (f *fixture) index() { f.catalog = snapshot.New(snapshot.Objects{Versions: f.versions}) }
 
 func (f *fixture) resolve() {
 	f.result = resolve.Resolve(f.catalog, f.catalog.Get(f.versions[0].Ref), resolve.DefaultBudget)

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/provider-finops/provider-finops/internal/solar/resolve"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/resolve"
 	"github.com/provider-finops/provider-finops/internal/testkit/catalogtest"
 	"github.com/provider-finops/provider-finops/test/bench"
 )

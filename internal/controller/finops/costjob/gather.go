@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/finops/schedule"
+	"github.com/provider-finops/provider-finops/internal/core/billing/schedule"
 )
 
 // maxCronJobName is the Kubernetes limit, which leaves room for the Job suffix.

@@ -15,7 +15,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/opencost"
-	"github.com/provider-finops/provider-finops/internal/finops/schedule"
+	"github.com/provider-finops/provider-finops/internal/core/billing/schedule"
 )
 
 //go:embed cronjob.yaml

@@ -28,7 +28,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/opencost"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
-	"github.com/provider-finops/provider-finops/internal/finops/cloud"
+	"github.com/provider-finops/provider-finops/internal/core/billing/cloud"
 )
 
 // connector holds the dependencies shared by all reconciles.

@@ -11,7 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/finops/cloud"
+	"github.com/provider-finops/provider-finops/internal/core/billing/cloud"
 )
 
 // openCosts is the multi-tenant operator's OpenCost resource. Its version comes

@@ -21,8 +21,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/finops/warnings"
 	"github.com/provider-finops/provider-finops/internal/controller/mirror"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
-	"github.com/provider-finops/provider-finops/internal/finops/offer"
-	"github.com/provider-finops/provider-finops/internal/finops/ref"
+	"github.com/provider-finops/provider-finops/internal/core/billing/offer"
+	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
 )
 
 // connector holds the dependencies shared by all reconciles.

@@ -3,8 +3,8 @@ package offering
 import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/warnings"
-	"github.com/provider-finops/provider-finops/internal/finops/offer"
-	"github.com/provider-finops/provider-finops/internal/finops/warning"
+	"github.com/provider-finops/provider-finops/internal/core/billing/offer"
+	"github.com/provider-finops/provider-finops/internal/core/billing/warning"
 )
 
 // SpecWarnings returns the warnings that do not depend on a PriceBook.

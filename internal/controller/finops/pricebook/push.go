@@ -19,7 +19,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/opencost"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/convert"
-	"github.com/provider-finops/provider-finops/internal/finops/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 )
 
 const (

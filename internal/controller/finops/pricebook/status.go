@@ -10,9 +10,9 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/warnings"
 	"github.com/provider-finops/provider-finops/internal/convert"
-	"github.com/provider-finops/provider-finops/internal/finops/election"
-	"github.com/provider-finops/provider-finops/internal/finops/pricing"
-	"github.com/provider-finops/provider-finops/internal/finops/warning"
+	"github.com/provider-finops/provider-finops/internal/core/billing/election"
+	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/warning"
 )
 
 const (

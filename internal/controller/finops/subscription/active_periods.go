@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/finops/tick"
+	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 )
 
 // activePeriods returns a function that lists the activation and deactivation times

@@ -6,7 +6,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	toolscache "k8s.io/client-go/tools/cache"
 
-	"github.com/provider-finops/provider-finops/internal/finops/tick"
+	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 )
 
 // Only activated Subscriptions are listed, under the uid that they had before any

@@ -5,7 +5,7 @@ import (
 	"maps"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/finops/ref"
+	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
 )
 
 // An oracle computes the state that each Subscription should have, for TestAnyOrder

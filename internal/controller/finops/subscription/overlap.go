@@ -8,7 +8,7 @@ import (
 	"sync"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/finops/warning"
+	"github.com/provider-finops/provider-finops/internal/core/billing/warning"
 )
 
 // sourceIndex finds Subscriptions of one family (a tree linked by spec.parent) that

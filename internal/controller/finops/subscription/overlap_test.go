@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/finops/warning"
+	"github.com/provider-finops/provider-finops/internal/core/billing/warning"
 )
 
 // After each of 1000 random edits to 20 Subscriptions, the index must find the same

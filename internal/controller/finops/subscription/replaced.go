@@ -3,8 +3,8 @@ package subscription
 import (
 	"sync"
 
-	"github.com/provider-finops/provider-finops/internal/finops/family"
-	"github.com/provider-finops/provider-finops/internal/finops/ref"
+	"github.com/provider-finops/provider-finops/internal/core/billing/family"
+	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
 )
 
 // A replacedIndex holds the Subscriptions whose Offering was deleted and recreated

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/finops/family"
-	"github.com/provider-finops/provider-finops/internal/finops/gate"
-	"github.com/provider-finops/provider-finops/internal/finops/ref"
+	"github.com/provider-finops/provider-finops/internal/core/billing/family"
+	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
+	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
 )
 
 // restoredCoverage keeps a restore from backup from deactivating a Subscription.

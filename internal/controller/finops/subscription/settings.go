@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/finops/gate"
-	"github.com/provider-finops/provider-finops/internal/finops/tick"
+	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
+	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 )
 
 // Settings holds the controller's options, most of which correspond to flags. The

@@ -7,8 +7,8 @@ import (
 	"sync"
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
-	"github.com/provider-finops/provider-finops/internal/finops/family"
-	"github.com/provider-finops/provider-finops/internal/finops/ref"
+	"github.com/provider-finops/provider-finops/internal/core/billing/family"
+	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
 )
 
 // tombstones tracks removed Subscriptions that still have descendants, so that their

@@ -16,8 +16,8 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/index"
 	"github.com/provider-finops/provider-finops/internal/convert"
-	"github.com/provider-finops/provider-finops/internal/finops/family"
-	"github.com/provider-finops/provider-finops/internal/finops/ref"
+	"github.com/provider-finops/provider-finops/internal/core/billing/family"
+	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
 )
 
 // A fanout maps watch events to the Subscriptions whose gates (preconditions for

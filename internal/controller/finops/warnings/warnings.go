@@ -1,5 +1,5 @@
 // Package warnings reports likely mistakes in a valid spec as a condition and as
-// events. Package internal/finops/warning finds them.
+// events. Package internal/core/billing/warning finds them.
 package warnings
 
 import (
@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/finops/warning"
+	"github.com/provider-finops/provider-finops/internal/core/billing/warning"
 )
 
 // SetCondition lists the warnings in the SpecWarning condition, one per line, or

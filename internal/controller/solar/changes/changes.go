@@ -15,14 +15,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
-	"github.com/provider-finops/provider-finops/internal/solar"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
 )
 
 // A Queue is the work queue of a controller.
 type Queue = workqueue.TypedRateLimitingInterface[reconcile.Request]
 
 // Request returns the request to reconcile an object.
-func Request(ref solar.Ref) reconcile.Request {
+func Request(ref catalog.Ref) reconcile.Request {
 	return reconcile.Request{NamespacedName: client.ObjectKey(ref)}
 }
 

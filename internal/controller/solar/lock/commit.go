@@ -15,9 +15,9 @@ import (
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/changes"
 	"github.com/provider-finops/provider-finops/internal/convert"
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/catalog"
-	"github.com/provider-finops/provider-finops/internal/solar/resolve"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/resolve"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/snapshot"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -31,7 +31,7 @@ var errUnavailable = errors.New("a chosen version is no longer available")
 //  3. Write the lock's digest to the status, which allows its deployment.
 //
 // Deletion also writes first and reads afterwards, so one side always sees the other.
-func (r *Reconciler) commit(ctx context.Context, cv *v1alpha1.ComponentVersion, c *catalog.Catalog, result resolve.Result) error {
+func (r *Reconciler) commit(ctx context.Context, cv *v1alpha1.ComponentVersion, c *snapshot.Catalog, result resolve.Result) error {
 	previous := cv.DeepCopy()
 	if err := r.propose(ctx, cv, result); tooLarge(err) {
 		return r.reportTooLarge(ctx, cv, err)
@@ -82,7 +82,7 @@ func (r *Reconciler) propose(ctx context.Context, cv *v1alpha1.ComponentVersion,
 	}
 	for i, d := range result.Dependencies {
 		next.Spec.Dependencies[i].ComponentVersionRef = nil
-		if d.Ref != (solar.Ref{}) {
+		if d.Ref != (catalog.Ref{}) {
 			next.Spec.Dependencies[i].ComponentVersionRef = new(solarview.Reference(d.Ref, cv.Namespace))
 		}
 	}
@@ -99,7 +99,7 @@ func (r *Reconciler) propose(ctx context.Context, cv *v1alpha1.ComponentVersion,
 }
 
 // confirm returns errUnavailable unless the API server still has the chosen version.
-func (r *Reconciler) confirm(ctx context.Context, chosen *catalog.Item) error {
+func (r *Reconciler) confirm(ctx context.Context, chosen *snapshot.Item) error {
 	err := convert.RetryOnConflict(func() error {
 		cv := &v1alpha1.ComponentVersion{}
 		if err := r.live.Get(ctx, solarview.Key(chosen.Ref), cv); err != nil {

@@ -7,8 +7,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/snapshot"
 )
 
 // A delivery is a burst of catalog changes in one namespace. Locks only move forward,
@@ -27,15 +27,15 @@ type deliveries struct {
 	mu   sync.Mutex
 	open map[string]*delivery // By namespace.
 	// waitingSince bounds the wait of a version even if deliveries overlap without end.
-	waitingSince map[solar.Ref]time.Time
+	waitingSince map[catalog.Ref]time.Time
 }
 
 func newDeliveries(o options.Options) *deliveries {
-	return &deliveries{opts: o, open: map[string]*delivery{}, waitingSince: map[solar.Ref]time.Time{}}
+	return &deliveries{opts: o, open: map[string]*delivery{}, waitingSince: map[catalog.Ref]time.Time{}}
 }
 
 // record adds a change of components or, without any, of the whole namespace.
-func (ds *deliveries) record(namespace string, urgency catalog.Urgency, components ...string) {
+func (ds *deliveries) record(namespace string, urgency snapshot.Urgency, components ...string) {
 	ds.mu.Lock()
 	defer ds.mu.Unlock()
 	now := ds.opts.Clock.Now()
@@ -47,7 +47,7 @@ func (ds *deliveries) record(namespace string, urgency catalog.Urgency, componen
 	d.last = now
 	d.components.Insert(components...)
 	d.everything = d.everything || len(components) == 0
-	if urgency == catalog.Immediately {
+	if urgency == snapshot.Immediately {
 		d.first = time.Time{}
 	}
 }
@@ -68,7 +68,7 @@ func (ds *deliveries) takeSettled() map[string]*delivery {
 
 // wait returns when to check again whether all namespaces that root searches have
 // settled, or 0 if they have.
-func (ds *deliveries) wait(root solar.Ref) time.Duration {
+func (ds *deliveries) wait(root catalog.Ref) time.Duration {
 	since := ds.startWaiting(root, ds.opts.Clock.Now())
 	ds.mu.Lock()
 	defer ds.mu.Unlock()
@@ -86,12 +86,12 @@ func (ds *deliveries) remaining(namespace string, since time.Time) time.Duration
 	if d == nil {
 		return 0
 	}
-	state := catalog.Delivery{FirstChange: since, LastChange: d.last, Scanning: ds.opts.Scans.Running(namespace), Urgent: since.IsZero()}
+	state := snapshot.Delivery{FirstChange: since, LastChange: d.last, Scanning: ds.opts.Scans.Running(namespace), Urgent: since.IsZero()}
 	return state.Wait(ds.opts.Clock.Now(), ds.opts.Settle, ds.opts.SettleMax)
 }
 
 // startWaiting returns the earliest time recorded for root, including since.
-func (ds *deliveries) startWaiting(root solar.Ref, since time.Time) time.Time {
+func (ds *deliveries) startWaiting(root catalog.Ref, since time.Time) time.Time {
 	ds.mu.Lock()
 	defer ds.mu.Unlock()
 	if earlier, ok := ds.waitingSince[root]; ok && earlier.Before(since) {
@@ -101,7 +101,7 @@ func (ds *deliveries) startWaiting(root solar.Ref, since time.Time) time.Time {
 	return since
 }
 
-func (ds *deliveries) forget(root solar.Ref) {
+func (ds *deliveries) forget(root catalog.Ref) {
 	ds.mu.Lock()
 	defer ds.mu.Unlock()
 	delete(ds.waitingSince, root)

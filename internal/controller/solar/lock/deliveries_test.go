@@ -11,8 +11,8 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/snapshot"
 	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
 )
 
@@ -20,11 +20,11 @@ func TestWait(t *testing.T) {
 	now := clocktesting.NewFakeClock(time.Unix(1e9, 0))
 	o := options.Default() // Waits for 5 quiet seconds, and at most 2 minutes.
 	o.Clock, o.PublicCatalogs = now, []string{"public"}
-	ds, root := newDeliveries(o), solar.Ref{Namespace: "own", Name: "app"}
+	ds, root := newDeliveries(o), catalog.Ref{Namespace: "own", Name: "app"}
 
-	ds.record("unrelated", catalog.AfterSettling, "c")
+	ds.record("unrelated", snapshot.AfterSettling, "c")
 	assertEqual(t, "after an unrelated change", 0, ds.wait(root))
-	ds.record("public", catalog.AfterSettling, "c")
+	ds.record("public", snapshot.AfterSettling, "c")
 	now.Step(4 * time.Second)
 	assertEqual(t, "4 s after a public change", time.Second, ds.wait(root))
 	assertEqual(t, "namespaces settled after 4 s", 0, len(ds.takeSettled()))
@@ -33,7 +33,7 @@ func TestWait(t *testing.T) {
 
 	ds.forget(root)
 	for second := range 121 {
-		ds.record("own", catalog.AfterSettling, "c")
+		ds.record("own", snapshot.AfterSettling, "c")
 		assertEqual(t, fmt.Sprintf("waiting after %d s of constant change", second), second < 120, ds.wait(root) > 0)
 		now.Step(time.Second)
 	}

@@ -10,8 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solar/lock"
-	"github.com/provider-finops/provider-finops/internal/solar/resolve"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/lock"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/resolve"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 

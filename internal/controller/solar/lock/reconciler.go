@@ -21,8 +21,8 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/resolve"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/resolve"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -38,7 +38,7 @@ type Reconciler struct {
 
 	snapshots  snapshots
 	deliveries *deliveries
-	written    sync.Map // The resourceVersion of the last write, by solar.Ref.
+	written    sync.Map // The resourceVersion of the last write, by catalog.Ref.
 }
 
 // NewReconciler returns a reconciler that reads from c, which may be cached, and
@@ -49,7 +49,7 @@ func NewReconciler(c client.Client, live client.Reader, recorder xpevent.Recorde
 
 // Reconcile resolves one ComponentVersion once the catalog has stopped changing.
 func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
-	ref := solar.Ref(req.NamespacedName)
+	ref := catalog.Ref(req.NamespacedName)
 	requeue, err := r.reconcileRoot(ctx, ref)
 	switch {
 	case kerrors.IsNotFound(err):
@@ -65,7 +65,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	}
 }
 
-func (r *Reconciler) reconcileRoot(ctx context.Context, ref solar.Ref) (time.Duration, error) {
+func (r *Reconciler) reconcileRoot(ctx context.Context, ref catalog.Ref) (time.Duration, error) {
 	cv := &v1alpha1.ComponentVersion{}
 	if err := r.client.Get(ctx, solarview.Key(ref), cv); err != nil {
 		return 0, err
@@ -144,7 +144,7 @@ func (r *Reconciler) lostDependency(ctx context.Context, cv *v1alpha1.ComponentV
 	if cv.Status.LockDigest == "" {
 		inForce.Spec.Lock = nil
 	}
-	return slices.ContainsFunc(solarview.Consumer(&inForce).Uses, func(ref solar.Ref) bool {
+	return slices.ContainsFunc(solarview.Consumer(&inForce).Uses, func(ref catalog.Ref) bool {
 		var used v1alpha1.ComponentVersion
 		return r.client.Get(ctx, solarview.Key(ref), &used, client.UnsafeDisableDeepCopy) != nil || !available(&used)
 	})

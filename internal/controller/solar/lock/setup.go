@@ -18,9 +18,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/changes"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/catalog"
-	"github.com/provider-finops/provider-finops/internal/solar/grant"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/grant"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/snapshot"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -57,8 +57,8 @@ func (r *Reconciler) enqueueSettled(ctx context.Context, q changes.Queue) {
 		snapshot, err := r.snapshots.get(ctx, r.client, r.opts.PublicCatalogs)
 		if err != nil {
 			r.opts.Logger.Info("Cannot read the catalog; retrying", "error", err)
-			r.deliveries.record(namespace, catalog.AfterSettling, d.components.UnsortedList()...)
-			r.deliveries.record(namespace, catalog.AfterSettling)
+			r.deliveries.record(namespace, snapshot.AfterSettling, d.components.UnsortedList()...)
+			r.deliveries.record(namespace, snapshot.AfterSettling)
 			continue
 		}
 		for root := range snapshot.affected(namespace, d) {
@@ -68,25 +68,25 @@ func (r *Reconciler) enqueueSettled(ctx context.Context, q changes.Queue) {
 	}
 }
 
-func (r *Reconciler) catalogChanged(namespace string, urgency catalog.Urgency, components ...string) {
+func (r *Reconciler) catalogChanged(namespace string, urgency snapshot.Urgency, components ...string) {
 	r.snapshots.invalidate()
 	r.deliveries.record(namespace, urgency, components...)
 }
 
 func (r *Reconciler) versionChanged(ctx context.Context, before, after *v1alpha1.ComponentVersion, q changes.Queue) {
 	ref := solarview.Ref(cmp.Or(after, before))
-	urgency := catalog.Classify(catalogVersion(before), catalogVersion(after))
-	if urgency != catalog.Never {
-		r.catalogChanged(ref.Namespace, catalog.AfterSettling, cmp.Or(after, before).Spec.ComponentRef.Name)
+	urgency := snapshot.Classify(catalogVersion(before), catalogVersion(after))
+	if urgency != snapshot.Never {
+		r.catalogChanged(ref.Namespace, snapshot.AfterSettling, cmp.Or(after, before).Spec.ComponentRef.Name)
 	}
 	q.Add(changes.Request(ref))
-	if urgency != catalog.Immediately {
+	if urgency != snapshot.Immediately {
 		return
 	}
 	// Only the roots that have locked the lost version skip the wait; see lostDependency.
 	var roots v1alpha1.ComponentVersionList
 	if err := r.client.List(ctx, &roots, client.MatchingFields{solarview.IndexVersion: ref.String()}, client.UnsafeDisableDeepCopy); err != nil {
-		r.catalogChanged(ref.Namespace, catalog.Immediately)
+		r.catalogChanged(ref.Namespace, snapshot.Immediately)
 		return
 	}
 	for i := range roots.Items {
@@ -94,7 +94,7 @@ func (r *Reconciler) versionChanged(ctx context.Context, before, after *v1alpha1
 	}
 }
 
-func catalogVersion(cv *v1alpha1.ComponentVersion) *catalog.ComponentVersion {
+func catalogVersion(cv *v1alpha1.ComponentVersion) *snapshot.ComponentVersion {
 	if cv == nil {
 		return nil
 	}
@@ -104,17 +104,17 @@ func catalogVersion(cv *v1alpha1.ComponentVersion) *catalog.ComponentVersion {
 func (r *Reconciler) componentChanged(_ context.Context, before, after *v1alpha1.Component, _ changes.Queue) {
 	if before == nil || after == nil || before.Spec.ComponentName != after.Spec.ComponentName {
 		c := cmp.Or(after, before)
-		r.catalogChanged(c.Namespace, catalog.AfterSettling, c.Name, cmp.Or(c.Spec.ComponentName, c.Name))
+		r.catalogChanged(c.Namespace, snapshot.AfterSettling, c.Name, cmp.Or(c.Spec.ComponentName, c.Name))
 	}
 }
 
 func (r *Reconciler) grantChanged(_ context.Context, before, after *v1alpha1.ReferenceGrant, _ changes.Queue) {
 	was, is := r.grantees(before), r.grantees(after)
 	for namespace := range is.Difference(was) {
-		r.catalogChanged(namespace, catalog.AfterSettling)
+		r.catalogChanged(namespace, snapshot.AfterSettling)
 	}
 	for namespace := range was.Difference(is) {
-		r.catalogChanged(namespace, catalog.Immediately)
+		r.catalogChanged(namespace, snapshot.Immediately)
 	}
 }
 
@@ -125,9 +125,9 @@ func (r *Reconciler) grantees(g *v1alpha1.ReferenceGrant) sets.Set[string] {
 		return namespaces
 	}
 	grants := solarview.Grants([]v1alpha1.ReferenceGrant{*g})
-	for _, namespace := range grant.Grantees(solar.ComponentVersion, grants...) {
+	for _, namespace := range grant.Grantees(catalog.ComponentVersion, grants...) {
 		if grant.Allowed(grants, grant.Reference{
-			FromKind: solar.ComponentVersion, FromNamespace: namespace, ToKind: solar.ComponentVersion, ToNamespace: g.Namespace,
+			FromKind: catalog.ComponentVersion, FromNamespace: namespace, ToKind: catalog.ComponentVersion, ToNamespace: g.Namespace,
 		}) {
 			namespaces.Insert(namespace)
 		}
@@ -143,6 +143,6 @@ func (r *Reconciler) namespaceChanged(_ context.Context, before, after *metav1.P
 	}
 	old, had := before.Annotations[v1alpha1.AnnotationResolveNow]
 	if value, has := after.Annotations[v1alpha1.AnnotationResolveNow]; has && (!had || value != old) {
-		r.deliveries.record(after.Name, catalog.Immediately)
+		r.deliveries.record(after.Name, snapshot.Immediately)
 	}
 }

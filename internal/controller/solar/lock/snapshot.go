@@ -9,16 +9,16 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/snapshot"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 // A snapshot is the parsed catalog of all namespaces. It is immutable.
 type snapshot struct {
-	catalog  *catalog.Catalog
+	catalog  *snapshot.Catalog
 	keys     solarview.Keys
-	versions []catalog.ComponentVersion
+	versions []snapshot.ComponentVersion
 }
 
 // snapshots shares one snapshot between reconciles until the catalog changes.
@@ -45,19 +45,19 @@ func (s *snapshots) get(ctx context.Context, reader client.Reader, public []stri
 	for i := range objects.Versions {
 		objects.Versions[i].Lock.Entries = nil // Saves memory: each reconcile reads the current lock.
 	}
-	s.current = &snapshot{catalog: catalog.New(objects), keys: keys, versions: objects.Versions}
+	s.current = &snapshot{catalog: snapshot.New(objects), keys: keys, versions: objects.Versions}
 	return s.current, nil
 }
 
 // affected returns the ComponentVersions to resolve after changes in a namespace.
-func (s *snapshot) affected(namespace string, d *delivery) sets.Set[solar.Ref] {
+func (s *snapshot) affected(namespace string, d *delivery) sets.Set[catalog.Ref] {
 	changed := d.components.Clone()
 	for name := range d.components {
 		changed.Insert(s.keys.OfComponent(namespace, name))
 	}
-	roots := sets.New[solar.Ref]()
+	roots := sets.New[catalog.Ref]()
 	for key := range changed {
-		roots.Insert(s.catalog.Affected(catalog.Component{Namespace: namespace, Key: key})...)
+		roots.Insert(s.catalog.Affected(snapshot.Component{Namespace: namespace, Key: key})...)
 	}
 	for _, v := range s.versions {
 		own := v.Ref.Namespace == namespace && (d.everything || changed.Has(v.Component))

@@ -7,8 +7,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/resolve"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/resolve"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -22,7 +22,7 @@ func setStatus(cv *v1alpha1.ComponentVersion, result resolve.Result) {
 	cv.Status.Dependencies = nil
 	for _, d := range result.Dependencies {
 		status := v1alpha1.DependencyStatus{Name: d.Name, State: v1alpha1.DependencyLocked, LockedVersion: d.LockedVersion, HeldBack: (*v1alpha1.HeldBack)(d.HeldBack).DeepCopy()}
-		if d.Ref == (solar.Ref{}) {
+		if d.Ref == (catalog.Ref{}) {
 			status.State = v1alpha1.DependencyUnresolved
 		}
 		cv.Status.Dependencies = append(cv.Status.Dependencies, status)

@@ -8,9 +8,9 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/resolve"
 	"github.com/provider-finops/provider-finops/internal/preflight"
 	"github.com/provider-finops/provider-finops/internal/registries"
-	"github.com/provider-finops/provider-finops/internal/solar/resolve"
 )
 
 // Options configure the catalog controllers. Start from [Default].

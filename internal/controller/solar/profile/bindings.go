@@ -15,8 +15,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solar"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -51,7 +51,7 @@ func (r *Reconciler) bind(ctx context.Context, profile *v1alpha1.Profile, target
 // unbind deletes a binding, unless its Target is only out of reach: withdrawing a grant
 // stops updates and does not uninstall.
 func (r *Reconciler) unbind(ctx context.Context, profile *v1alpha1.Profile, b *v1alpha1.ReleaseBinding) error {
-	granted, err := rollout.Granted(ctx, r.client, "Profile", b.Namespace, solar.Target, solarview.Resolve(b.Spec.TargetRef, b.Namespace).Namespace)
+	granted, err := rollout.Granted(ctx, r.client, "Profile", b.Namespace, catalog.Target, solarview.Resolve(b.Spec.TargetRef, b.Namespace).Namespace)
 	if !granted && b.Spec.ReleaseRef == profile.Spec.ReleaseRef {
 		return err
 	}

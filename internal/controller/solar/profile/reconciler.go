@@ -19,8 +19,8 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solar"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -108,11 +108,11 @@ func (r *Reconciler) sync(ctx context.Context, p *pass) error {
 
 func (r *Reconciler) loadRelease(ctx context.Context, p *pass) (err error) {
 	namespace := p.profile.Namespace
-	if p.release, err = rollout.Find[v1alpha1.Release](ctx, r.client, solar.Ref{Namespace: namespace, Name: p.profile.Spec.ReleaseRef.Name}); p.release == nil {
+	if p.release, err = rollout.Find[v1alpha1.Release](ctx, r.client, catalog.Ref{Namespace: namespace, Name: p.profile.Spec.ReleaseRef.Name}); p.release == nil {
 		return err
 	}
 	ref := solarview.Resolve(p.release.Spec.ComponentVersionRef, namespace)
-	granted, err := rollout.Granted(ctx, r.client, solar.Release, namespace, solar.ComponentVersion, ref.Namespace)
+	granted, err := rollout.Granted(ctx, r.client, catalog.Release, namespace, catalog.ComponentVersion, ref.Namespace)
 	if granted {
 		p.root, err = rollout.Find[v1alpha1.ComponentVersion](ctx, r.client, ref)
 	}

@@ -22,8 +22,8 @@ import (
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solar"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -104,7 +104,7 @@ func (r *Reconciler) affected(ctx context.Context, obj client.Object) ([]v1alpha
 	case *v1alpha1.Release:
 		return r.profilesOf(ctx, solarview.Ref(o))
 	case *v1alpha1.ReleaseBinding:
-		owner, err := rollout.Find[v1alpha1.Profile](ctx, r.client, solar.Ref{Namespace: o.Namespace, Name: rollout.ProfileName(o)})
+		owner, err := rollout.Find[v1alpha1.Profile](ctx, r.client, catalog.Ref{Namespace: o.Namespace, Name: rollout.ProfileName(o)})
 		if owner == nil {
 			return nil, err
 		}
@@ -114,7 +114,7 @@ func (r *Reconciler) affected(ctx context.Context, obj client.Object) ([]v1alpha
 		if err := rollout.ListBy(ctx, r.client, &list, solarview.IndexVersion, solarview.Ref(o).String()); err != nil {
 			return nil, err
 		}
-		releases := make([]solar.Ref, len(list.Items))
+		releases := make([]catalog.Ref, len(list.Items))
 		for i := range list.Items {
 			releases[i] = solarview.Ref(&list.Items[i])
 		}

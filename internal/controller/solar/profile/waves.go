@@ -10,8 +10,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/wave"
 	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solar/wave"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 

@@ -14,8 +14,8 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/changes"
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/version"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/version"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -123,7 +123,7 @@ func setComponentStatus(c *v1alpha1.Component, tags []string) {
 func enqueueComponent(_ context.Context, before, after *v1alpha1.ComponentVersion, q changes.Queue) {
 	if before == nil || after == nil {
 		cv := cmp.Or(before, after)
-		q.Add(changes.Request(solar.Ref{Namespace: cv.Namespace, Name: cv.Spec.ComponentRef.Name}))
+		q.Add(changes.Request(catalog.Ref{Namespace: cv.Namespace, Name: cv.Spec.ComponentRef.Name}))
 	}
 }
 

@@ -14,8 +14,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/refcount"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/refcount"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -24,12 +24,12 @@ import (
 //
 // dependentsFirst is true if such a dependent should be removed before the version. It is
 // false on a cycle, where each member would wait for the others.
-func (r *Reconciler) countCached(ctx context.Context, ref solar.Ref) (consumers refcount.Consumers, dependentsFirst bool, err error) {
+func (r *Reconciler) countCached(ctx context.Context, ref catalog.Ref) (consumers refcount.Consumers, dependentsFirst bool, err error) {
 	found := map[refcount.Consumer]refcount.Object{}
-	for queue := []solar.Ref{ref}; len(queue) > 0; queue = queue[1:] {
+	for queue := []catalog.Ref{ref}; len(queue) > 0; queue = queue[1:] {
 		err := solarview.EachConsumer(ctx, r.client, func(obj client.Object) {
 			o := solarview.Consumer(obj)
-			if _, seen := found[o.Consumer]; !seen && o.Kind == solar.ComponentVersion && o.Deleting {
+			if _, seen := found[o.Consumer]; !seen && o.Kind == catalog.ComponentVersion && o.Deleting {
 				queue = append(queue, o.Ref)
 				dependentsFirst = dependentsFirst || (queue[0] == ref && controllerutil.ContainsFinalizer(obj, v1alpha1.FinalizerComponentVersion))
 			}
@@ -41,7 +41,7 @@ func (r *Reconciler) countCached(ctx context.Context, ref solar.Ref) (consumers 
 			return nil, false, err
 		}
 	}
-	_, cyclic := found[refcount.Consumer{Kind: solar.ComponentVersion, Ref: ref}]
+	_, cyclic := found[refcount.Consumer{Kind: catalog.ComponentVersion, Ref: ref}]
 	return refcount.Count(slices.Collect(maps.Values(found)))[ref], dependentsFirst && !cyclic, nil
 }
 

@@ -16,7 +16,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/changes"
-	"github.com/provider-finops/provider-finops/internal/solar"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -47,7 +47,7 @@ func (r *Reconciler) reconcileRegistry(ctx context.Context, req reconcile.Reques
 	return requeue, changes.SetFinalizers(ctx, r.client, registry, map[string]bool{v1alpha1.FinalizerRegistryRef: used})
 }
 
-func registryInUse(ctx context.Context, reader client.Reader, ref solar.Ref, filter client.ListOption) (bool, error) {
+func registryInUse(ctx context.Context, reader client.Reader, ref catalog.Ref, filter client.ListOption) (bool, error) {
 	for _, list := range []client.ObjectList{&v1alpha1.RegistryBindingList{}, &v1alpha1.TargetList{}} {
 		if err := reader.List(ctx, list, filter, client.UnsafeDisableDeepCopy); err != nil {
 			return false, fmt.Errorf("cannot list the users of the Registry: %w", err)
@@ -63,22 +63,22 @@ func registryInUse(ctx context.Context, reader client.Reader, ref solar.Ref, fil
 	return false, nil
 }
 
-func registryOf(obj runtime.Object) solar.Ref {
+func registryOf(obj runtime.Object) catalog.Ref {
 	switch o := obj.(type) {
 	case *v1alpha1.Target:
 		return solarview.Resolve(o.Spec.RenderRegistryRef, o.Namespace)
 	case *v1alpha1.RegistryBinding:
-		return solar.Ref{Namespace: o.Namespace, Name: o.Spec.RegistryRef.Name}
+		return catalog.Ref{Namespace: o.Namespace, Name: o.Spec.RegistryRef.Name}
 	default:
-		return solar.Ref{}
+		return catalog.Ref{}
 	}
 }
 
 // enqueueRegistry enqueues the Registries that an object has begun or ceased to name.
 func enqueueRegistry(_ context.Context, before, after client.Object, q changes.Queue) {
 	was, is := registryOf(before), registryOf(after)
-	for _, ref := range []solar.Ref{was, is} {
-		if was != is && ref != (solar.Ref{}) {
+	for _, ref := range []catalog.Ref{was, is} {
+		if was != is && ref != (catalog.Ref{}) {
 			q.Add(changes.Request(ref))
 		}
 	}

@@ -23,7 +23,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/changes"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
-	"github.com/provider-finops/provider-finops/internal/solar"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -105,7 +105,7 @@ func enqueueVersion(_ context.Context, before, after *v1alpha1.ComponentVersion,
 
 // enqueueUsedVersions enqueues the versions that a consumer has begun or ceased to use.
 func enqueueUsedVersions(_ context.Context, before, after client.Object, q changes.Queue) {
-	uses := func(obj client.Object) sets.Set[solar.Ref] {
+	uses := func(obj client.Object) sets.Set[catalog.Ref] {
 		if obj == nil {
 			return nil
 		}

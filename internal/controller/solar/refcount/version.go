@@ -19,7 +19,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/changes"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
-	"github.com/provider-finops/provider-finops/internal/solar/refcount"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/refcount"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 

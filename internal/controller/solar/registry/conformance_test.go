@@ -8,7 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solar/entry"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"
 	"github.com/provider-finops/provider-finops/internal/testkit/solartest"

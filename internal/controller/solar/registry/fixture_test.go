@@ -25,8 +25,8 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
-	"github.com/provider-finops/provider-finops/internal/solar/entry"
-	"github.com/provider-finops/provider-finops/internal/solar/ocm"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"

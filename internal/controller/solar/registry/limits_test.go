@@ -11,8 +11,8 @@ import (
 	v1 "github.com/opencontainers/image-spec/specs-go/v1"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solar/entry"
-	"github.com/provider-finops/provider-finops/internal/solar/ocm"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"
 )

@@ -4,9 +4,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/core/catalog/notification"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
 	"github.com/provider-finops/provider-finops/internal/discovery"
-	"github.com/provider-finops/provider-finops/internal/solar/notification"
-	"github.com/provider-finops/provider-finops/internal/solar/ocm"
 )
 
 const (

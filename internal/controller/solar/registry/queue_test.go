@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/notification"
 	"github.com/provider-finops/provider-finops/internal/discovery"
-	"github.com/provider-finops/provider-finops/internal/solar/entry"
-	"github.com/provider-finops/provider-finops/internal/solar/notification"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 )
 

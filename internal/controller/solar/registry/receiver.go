@@ -16,7 +16,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
-	"github.com/provider-finops/provider-finops/internal/solar/notification"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/notification"
 )
 
 // A receiver accepts the webhook notifications of registries. It only queues them: the

@@ -13,8 +13,8 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/convert"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
 	"github.com/provider-finops/provider-finops/internal/discovery"
-	"github.com/provider-finops/provider-finops/internal/solar/entry"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 

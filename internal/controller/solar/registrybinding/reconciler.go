@@ -20,8 +20,8 @@ import (
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solar"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -91,7 +91,7 @@ func (r *Reconciler) observe(ctx context.Context, b *v1alpha1.RegistryBinding) (
 	b.Status.MatchedTargets = 0
 	if b.Spec.TargetRef != nil {
 		ref := solarview.Resolve(*b.Spec.TargetRef, b.Namespace)
-		if granted, err := rollout.Granted(ctx, r.client, "RegistryBinding", b.Namespace, solar.Target, ref.Namespace); !granted {
+		if granted, err := rollout.Granted(ctx, r.client, "RegistryBinding", b.Namespace, catalog.Target, ref.Namespace); !granted {
 			return unreadyf(v1alpha1.ReasonNotGranted, "namespace %s needs a ReferenceGrant from RegistryBinding in namespace %s to Target", ref.Namespace, b.Namespace), err
 		}
 		if target, err := rollout.Find[v1alpha1.Target](ctx, r.client, ref); target == nil {
@@ -109,7 +109,7 @@ func (r *Reconciler) observe(ctx context.Context, b *v1alpha1.RegistryBinding) (
 		}
 		b.Status.MatchedTargets = int32(len(targets)) //nolint:gosec // Counts of API objects are small.
 	}
-	if registry, err := rollout.Find[v1alpha1.Registry](ctx, r.client, solar.Ref{Namespace: b.Namespace, Name: b.Spec.RegistryRef.Name}); registry == nil {
+	if registry, err := rollout.Find[v1alpha1.Registry](ctx, r.client, catalog.Ref{Namespace: b.Namespace, Name: b.Spec.RegistryRef.Name}); registry == nil {
 		return unreadyf(v1alpha1.ReasonRegistryNotFound, "spec.registryRef: Registry %s does not exist", b.Spec.RegistryRef.Name), err
 	}
 	return v1alpha1.True(v1alpha1.TypeReady, v1alpha1.ReasonBound, ""), nil

@@ -18,9 +18,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/preflight"
 	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solar"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -173,7 +173,7 @@ func TestReadyNeedsTheCurrentStatePublished(t *testing.T) {
 		"changed content":      {func(s *scene) { s.subjects["db"].root.Spec.ManifestDigest = "new" }, "NotResolved"},
 		"no health report": {func(s *scene) {
 			profile := &v1alpha1.Profile{Spec: v1alpha1.ProfileSpec{HealthGate: &v1alpha1.HealthGate{Mode: v1alpha1.HealthGateReported}}}
-			s.subjects["a"].targets = map[solar.Ref][]*v1alpha1.Profile{solarview.Ref(s.target): {profile}}
+			s.subjects["a"].targets = map[catalog.Ref][]*v1alpha1.Profile{solarview.Ref(s.target): {profile}}
 		}, "WaitingForHealth"},
 
 		"another Release is being planned":      {func(s *scene) { s.target.Report(proposed) }, ready},

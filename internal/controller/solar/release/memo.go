@@ -9,29 +9,29 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solar"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
 )
 
 // allTargets stands for every Target of a Release.
-var allTargets = solar.Ref{Name: "*"}
+var allTargets = catalog.Ref{Name: "*"}
 
 // A memo keeps the outcomes of a Release between reconciles, so that an event on one
 // Target does not cost an evaluation of all. Losing it only costs time.
 type memo struct {
 	// stale and targets are guarded by Reconciler.mu. The rest belongs to the running
 	// reconcile.
-	stale   sets.Set[solar.Ref]
+	stale   sets.Set[catalog.Ref]
 	targets int
 
 	fingerprint string
-	outcomes    map[solar.Ref]*outcome
+	outcomes    map[catalog.Ref]*outcome
 	// unwrittenSince is when the status first differed from the stored one, or zero.
 	unwrittenSince, writtenAt time.Time
 }
 
 // invalidate discards an outcome and returns how long to collect further events. A
 // reconcile is linear in the number of Targets, so the delay is too.
-func (r *Reconciler) invalidate(release, target solar.Ref) time.Duration {
+func (r *Reconciler) invalidate(release, target catalog.Ref) time.Duration {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	m := r.memos[release]
@@ -39,7 +39,7 @@ func (r *Reconciler) invalidate(release, target solar.Ref) time.Duration {
 		return 0
 	}
 	if m.stale == nil {
-		m.stale = sets.New[solar.Ref]()
+		m.stale = sets.New[catalog.Ref]()
 	}
 	m.stale.Insert(target)
 	return time.Duration(10+m.targets) * time.Millisecond
@@ -47,7 +47,7 @@ func (r *Reconciler) invalidate(release, target solar.Ref) time.Duration {
 
 // recall returns the memo of a Release without its stale outcomes. Call it before reading
 // the cache, so that no later change is missed.
-func (r *Reconciler) recall(release solar.Ref) *memo {
+func (r *Reconciler) recall(release catalog.Ref) *memo {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	m := r.memos[release]
@@ -57,14 +57,14 @@ func (r *Reconciler) recall(release solar.Ref) *memo {
 	}
 	m.targets = len(m.outcomes)
 	now := r.timer.Now()
-	maps.DeleteFunc(m.outcomes, func(target solar.Ref, o *outcome) bool {
+	maps.DeleteFunc(m.outcomes, func(target catalog.Ref, o *outcome) bool {
 		return m.stale.HasAny(target, allTargets) || !now.Before(o.evaluatedAt.Add(o.validFor))
 	})
 	m.stale = nil
 	return m
 }
 
-func (r *Reconciler) forget(release solar.Ref) {
+func (r *Reconciler) forget(release catalog.Ref) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	delete(r.memos, release)

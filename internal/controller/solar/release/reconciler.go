@@ -21,9 +21,9 @@ import (
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/preflight"
 	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solar"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -41,14 +41,14 @@ type Reconciler struct {
 	timer clock.PassiveClock
 
 	mu    sync.Mutex
-	memos map[solar.Ref]*memo
+	memos map[catalog.Ref]*memo
 	// creating holds the RenderTasks that the cache may not have seen yet.
 	creating *cache.Expiring
 }
 
 // Reconcile implements reconcile.Reconciler.
 func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
-	ref := solar.Ref(request.NamespacedName)
+	ref := catalog.Ref(request.NamespacedName)
 	m := r.recall(ref)
 	release, err := rollout.Find[v1alpha1.Release](ctx, r.client, ref)
 	var after time.Duration
@@ -127,7 +127,7 @@ func (r *Reconciler) evaluateAll(ctx context.Context, s *subject, m *memo) ([]*o
 	if err := group.Wait(); err != nil {
 		return nil, err
 	}
-	m.outcomes = make(map[solar.Ref]*outcome, len(targets))
+	m.outcomes = make(map[catalog.Ref]*outcome, len(targets))
 	for i, target := range targets {
 		m.outcomes[target] = outcomes[i]
 	}

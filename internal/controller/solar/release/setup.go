@@ -19,8 +19,8 @@ import (
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solar"
 )
 
 const name = "solar-release"
@@ -35,7 +35,7 @@ func Setup(mgr ctrl.Manager, o options.Options) error {
 	r := &Reconciler{
 		client: mgr.GetClient(), gate: Gate(mgr, o), options: o,
 		statuses: reconciler.NewStatusWriter(mgr.GetClient()), events: reconciler.Recorder(mgr, name),
-		timer: clock.RealClock{}, creating: cache.NewExpiring(), memos: map[solar.Ref]*memo{},
+		timer: clock.RealClock{}, creating: cache.NewExpiring(), memos: map[catalog.Ref]*memo{},
 	}
 	if err := mgr.GetFieldIndexer().IndexField(context.Background(), &v1alpha1.Target{}, indexDeployed, deployedReleases); err != nil {
 		return fmt.Errorf("cannot index Targets by Release: %w", err)

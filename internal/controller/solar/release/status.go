@@ -12,7 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solar/gate"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/gate"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solar/gate"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/gate"
 )
 
 // outcomesWith returns n outcomes with one verdict. They are ready if its gate is open.

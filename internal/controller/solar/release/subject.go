@@ -12,9 +12,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/gate"
 	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/gate"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -29,7 +29,7 @@ type subject struct {
 	blocked *gate.Verdict
 
 	// targets maps each bound Target to the Profiles that bind it.
-	targets  map[solar.Ref][]*v1alpha1.Profile
+	targets  map[catalog.Ref][]*v1alpha1.Profile
 	profiles []v1alpha1.Profile
 	// binding names a Profile that may not have created all its ReleaseBindings yet.
 	binding string
@@ -59,7 +59,7 @@ func (s *subject) loadRoot(ctx context.Context, reader client.Reader) error {
 		s.blocked = &gate.Verdict{Reason: blocked, Message: message}
 	}
 	// The grant comes first, so that the status does not reveal whether the object exists.
-	granted, err := rollout.Granted(ctx, reader, solar.Release, s.release.Namespace, solar.ComponentVersion, ref.Namespace)
+	granted, err := rollout.Granted(ctx, reader, catalog.Release, s.release.Namespace, catalog.ComponentVersion, ref.Namespace)
 	if !granted {
 		unusable(v1alpha1.ReasonNotGranted, gate.NotGranted, notGranted("Release", s.release.Namespace, "ComponentVersion", ref.Namespace))
 		return err
@@ -69,7 +69,7 @@ func (s *subject) loadRoot(ctx context.Context, reader client.Reader) error {
 		return err
 	}
 	s.component = s.root.Spec.ComponentRef.Name
-	component, err := rollout.Find[v1alpha1.Component](ctx, reader, solar.Ref{Namespace: ref.Namespace, Name: s.component})
+	component, err := rollout.Find[v1alpha1.Component](ctx, reader, catalog.Ref{Namespace: ref.Namespace, Name: s.component})
 	if component != nil {
 		s.component = cmp.Or(component.Spec.ComponentName, s.component)
 	}
@@ -138,8 +138,8 @@ func (s *subject) loadTargets(ctx context.Context, reader client.Reader) error {
 	}
 	s.profiles = profiles.Items
 	slices.SortFunc(s.profiles, func(a, b v1alpha1.Profile) int { return cmp.Compare(a.Name, b.Name) })
-	s.targets = make(map[solar.Ref][]*v1alpha1.Profile, len(bindings.Items))
-	owned := map[string][]solar.Ref{}
+	s.targets = make(map[catalog.Ref][]*v1alpha1.Profile, len(bindings.Items))
+	owned := map[string][]catalog.Ref{}
 	for i := range bindings.Items {
 		if b := &bindings.Items[i]; b.DeletionTimestamp == nil {
 			target, owner := solarview.Resolve(b.Spec.TargetRef, b.Namespace), rollout.ProfileName(b)

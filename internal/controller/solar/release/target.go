@@ -10,14 +10,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/gate"
 	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/gate"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 // evaluate fills in the outcome for one Target and creates the RenderTasks that are due.
-func (r *Reconciler) evaluate(ctx context.Context, s *subject, ref solar.Ref, o *outcome) error {
+func (r *Reconciler) evaluate(ctx context.Context, s *subject, ref catalog.Ref, o *outcome) error {
 	if s.blocked != nil {
 		o.block(*s.blocked)
 		return nil
@@ -46,8 +46,8 @@ func (r *Reconciler) evaluate(ctx context.Context, s *subject, ref solar.Ref, o 
 }
 
 // findTarget returns a usable Target, or nil after recording why there is none.
-func (r *Reconciler) findTarget(ctx context.Context, s *subject, ref solar.Ref, o *outcome) (*v1alpha1.Target, error) {
-	granted, err := rollout.Granted(ctx, r.client, "ReleaseBinding", s.release.Namespace, solar.Target, ref.Namespace)
+func (r *Reconciler) findTarget(ctx context.Context, s *subject, ref catalog.Ref, o *outcome) (*v1alpha1.Target, error) {
+	granted, err := rollout.Granted(ctx, r.client, "ReleaseBinding", s.release.Namespace, catalog.Target, ref.Namespace)
 	if !granted {
 		o.block(gate.Verdict{Reason: gate.NotGranted, Message: notGranted("ReleaseBinding", s.release.Namespace, "Target", ref.Namespace)})
 		return nil, err

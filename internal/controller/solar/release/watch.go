@@ -14,8 +14,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solar"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -60,12 +60,12 @@ func versionChanged(e ctrlevent.UpdateEvent) bool {
 type queue = workqueue.TypedRateLimitingInterface[reconcile.Request]
 
 // A touchFunc requeues a Release and discards its outcome for a Target, or for allTargets.
-type touchFunc func(release, target solar.Ref)
+type touchFunc func(release, target catalog.Ref)
 
 // watch returns the handler for all kinds that a Release depends on.
 func (r *Reconciler) watch() handler.EventHandler {
 	handle := func(ctx context.Context, q queue, objects ...client.Object) {
-		touch := func(release, target solar.Ref) {
+		touch := func(release, target catalog.Ref) {
 			q.AddAfter(reconcile.Request{NamespacedName: solarview.Key(release)}, r.invalidate(release, target))
 		}
 		for _, obj := range objects {
@@ -93,10 +93,10 @@ func (r *Reconciler) watch() handler.EventHandler {
 func (r *Reconciler) affected(ctx context.Context, obj client.Object, touch touchFunc) error {
 	switch o := obj.(type) {
 	case *v1alpha1.ReleaseBinding:
-		touch(solar.Ref{Namespace: o.Namespace, Name: o.Spec.ReleaseRef.Name}, solarview.Resolve(o.Spec.TargetRef, o.Namespace))
+		touch(catalog.Ref{Namespace: o.Namespace, Name: o.Spec.ReleaseRef.Name}, solarview.Resolve(o.Spec.TargetRef, o.Namespace))
 		return nil
 	case *v1alpha1.Profile: // A change of its spec changes the subject's fingerprint.
-		touch(solar.Ref{Namespace: o.Namespace, Name: o.Spec.ReleaseRef.Name}, solar.Ref{})
+		touch(catalog.Ref{Namespace: o.Namespace, Name: o.Spec.ReleaseRef.Name}, catalog.Ref{})
 		return nil
 	case *v1alpha1.Target, *v1alpha1.TargetReport:
 		for _, release := range deployedReleases(o) { // Their bindings may be gone.
@@ -131,16 +131,16 @@ func (r *Reconciler) touchReleases(ctx context.Context, touch touchFunc, opts ..
 	return err
 }
 
-func (r *Reconciler) touchBound(ctx context.Context, target solar.Ref, touch touchFunc) error {
+func (r *Reconciler) touchBound(ctx context.Context, target catalog.Ref, touch touchFunc) error {
 	var bindings v1alpha1.ReleaseBindingList
 	err := rollout.ListBy(ctx, r.client, &bindings, solarview.IndexTarget, target.String())
 	for _, b := range bindings.Items {
-		touch(solar.Ref{Namespace: b.Namespace, Name: b.Spec.ReleaseRef.Name}, target)
+		touch(catalog.Ref{Namespace: b.Namespace, Name: b.Spec.ReleaseRef.Name}, target)
 	}
 	return err
 }
 
-func touchConsumers(target *v1alpha1.Target, version solar.Ref, touch touchFunc) {
+func touchConsumers(target *v1alpha1.Target, version catalog.Ref, touch touchFunc) {
 	if target == nil || target.Status.Plan == nil {
 		return
 	}

@@ -7,12 +7,12 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/clients/oci"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/render"
 	"github.com/provider-finops/provider-finops/internal/rendering"
 	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/ocm"
-	"github.com/provider-finops/provider-finops/internal/solar/problem"
-	"github.com/provider-finops/provider-finops/internal/solar/render"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -85,7 +85,7 @@ func (e *external) destination(ctx context.Context, j *job) (*oci.Client, error)
 	}
 	for _, candidate := range candidates {
 		ref := solarview.Resolve(candidate, j.Target.Namespace)
-		granted, err := rollout.Granted(ctx, e.cache, solar.Target, j.Target.Namespace, "Registry", ref.Namespace)
+		granted, err := rollout.Granted(ctx, e.cache, catalog.Target, j.Target.Namespace, "Registry", ref.Namespace)
 		if err != nil {
 			return nil, err
 		}

@@ -11,9 +11,9 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/clients/oci"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/index"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
 	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solar/index"
-	"github.com/provider-finops/provider-finops/internal/solar/problem"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 

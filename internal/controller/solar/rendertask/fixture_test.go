@@ -12,9 +12,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/artifact"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
 	"github.com/provider-finops/provider-finops/internal/rendering"
-	"github.com/provider-finops/provider-finops/internal/solar/artifact"
-	"github.com/provider-finops/provider-finops/internal/solar/ocm"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"
 	"github.com/provider-finops/provider-finops/internal/testkit/solartest"

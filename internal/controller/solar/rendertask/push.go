@@ -9,8 +9,8 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/clients/oci"
-	"github.com/provider-finops/provider-finops/internal/solar/problem"
-	"github.com/provider-finops/provider-finops/internal/solar/render"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/render"
 )
 
 // retryInterval applies to bad input. Other failures are retried with backoff.

@@ -2,8 +2,8 @@ package rendertask
 
 import (
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solar/problem"
-	"github.com/provider-finops/provider-finops/internal/solar/render"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/render"
 )
 
 func recordOutput(task *v1alpha1.RenderTask, out *render.Output) {

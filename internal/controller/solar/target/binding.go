@@ -15,9 +15,9 @@ import (
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/planning"
 	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solar"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -45,7 +45,7 @@ func setupBindings(mgr ctrl.Manager, o options.Options) error {
 		Complete(r)
 }
 
-func (r *bindingReconciler) bindingsOf(ctx context.Context, obj client.Object) (bindings []solar.Ref) {
+func (r *bindingReconciler) bindingsOf(ctx context.Context, obj client.Object) (bindings []catalog.Ref) {
 	add := func(selection client.ListOption) {
 		for _, b := range listCached(ctx, r.cached, &v1alpha1.ReleaseBindingList{}, selection) {
 			bindings = append(bindings, solarview.Ref(b))
@@ -84,10 +84,10 @@ func (r *bindingReconciler) Reconcile(ctx context.Context, request reconcile.Req
 
 func (r *bindingReconciler) readiness(ctx context.Context, binding *v1alpha1.ReleaseBinding) (metav1.Condition, error) {
 	targetRef := solarview.Resolve(binding.Spec.TargetRef, binding.Namespace)
-	releaseRef := solar.Ref{Namespace: binding.Namespace, Name: binding.Spec.ReleaseRef.Name}
+	releaseRef := catalog.Ref{Namespace: binding.Namespace, Name: binding.Spec.ReleaseRef.Name}
 	// The grant comes first, so that the status does not reveal which Targets exist.
-	if granted, err := rollout.Granted(ctx, r.cached, "ReleaseBinding", binding.Namespace, solar.Target, targetRef.Namespace); !granted {
-		return v1alpha1.False(v1alpha1.TypeReady, v1alpha1.ReasonNotGranted, planning.NotGranted("ReleaseBinding", binding.Namespace, solar.Target, targetRef.Namespace)), err
+	if granted, err := rollout.Granted(ctx, r.cached, "ReleaseBinding", binding.Namespace, catalog.Target, targetRef.Namespace); !granted {
+		return v1alpha1.False(v1alpha1.TypeReady, v1alpha1.ReasonNotGranted, planning.NotGranted("ReleaseBinding", binding.Namespace, catalog.Target, targetRef.Namespace)), err
 	}
 	t, err := rollout.Find[v1alpha1.Target](ctx, r.cached, targetRef)
 	if t == nil || t.DeletionTimestamp != nil {

@@ -12,8 +12,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/provider-finops/provider-finops/internal/clients/oci"
-	"github.com/provider-finops/provider-finops/internal/solar/artifact"
-	"github.com/provider-finops/provider-finops/internal/solar/problem"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/artifact"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
 )
 
 // noIndex is the result of readCluster if the tag does not exist.

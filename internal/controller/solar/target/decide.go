@@ -11,11 +11,11 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/plan"
 	"github.com/provider-finops/provider-finops/internal/planning"
 	"github.com/provider-finops/provider-finops/internal/preflight"
 	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/plan"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -70,7 +70,7 @@ func (e *external) decide(ctx context.Context, t *v1alpha1.Target, collected *pl
 // relies on the stored status naming it, and a status that is two indexes behind would
 // look like a restored backup.
 func (e *external) storePlan(ctx context.Context, t *v1alpha1.Target) error {
-	known := map[solar.Ref]bool{}
+	known := map[catalog.Ref]bool{}
 	for _, r := range planning.Published(t).Releases {
 		known[r.Ref] = true
 	}

@@ -6,7 +6,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solar"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -33,7 +33,7 @@ func recordPlan(t *v1alpha1.Target) {
 	}
 }
 
-func deleteMetrics(target solar.Ref) {
+func deleteMetrics(target catalog.Ref) {
 	planNodes.DeleteLabelValues(target.String())
 	planRejected.DeletePartialMatch(prometheus.Labels{"target": target.String()})
 }

@@ -9,9 +9,9 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/plan"
 	"github.com/provider-finops/provider-finops/internal/planning"
 	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solar/plan"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 

@@ -10,10 +10,10 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/index"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/plan"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/render"
 	"github.com/provider-finops/provider-finops/internal/rendering"
-	"github.com/provider-finops/provider-finops/internal/solar/index"
-	"github.com/provider-finops/provider-finops/internal/solar/plan"
-	"github.com/provider-finops/provider-finops/internal/solar/render"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 

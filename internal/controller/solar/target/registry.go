@@ -11,12 +11,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/index"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/plan"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
 	"github.com/provider-finops/provider-finops/internal/planning"
 	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solar"
-	"github.com/provider-finops/provider-finops/internal/solar/index"
-	"github.com/provider-finops/provider-finops/internal/solar/plan"
-	"github.com/provider-finops/provider-finops/internal/solar/problem"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -26,7 +26,7 @@ const readTimeout = 20 * time.Second
 // resolveRegistry sets e.registry, or reports why there is none.
 func (e *external) resolveRegistry(ctx context.Context, t *v1alpha1.Target) error {
 	ref := solarview.Resolve(t.Spec.RenderRegistryRef, t.Namespace)
-	granted, err := rollout.Granted(ctx, e.cached, solar.Target, t.Namespace, "Registry", ref.Namespace)
+	granted, err := rollout.Granted(ctx, e.cached, catalog.Target, t.Namespace, "Registry", ref.Namespace)
 	if granted {
 		e.registry, err = rollout.Find[v1alpha1.Registry](ctx, e.cached, ref)
 	}
@@ -35,7 +35,7 @@ func (e *external) resolveRegistry(ctx context.Context, t *v1alpha1.Target) erro
 	}
 	reason, message := v1alpha1.ReasonNotFound, fmt.Sprintf("Registry %s in spec.renderRegistryRef does not exist", ref)
 	if !granted {
-		reason, message = v1alpha1.ReasonNotGranted, planning.NotGranted(solar.Target, t.Namespace, "Registry", ref.Namespace)
+		reason, message = v1alpha1.ReasonNotGranted, planning.NotGranted(catalog.Target, t.Namespace, "Registry", ref.Namespace)
 	}
 	t.Report(v1alpha1.False(v1alpha1.TypeRegistryResolved, reason, message))
 	reportUnpublished(t, reason, message)

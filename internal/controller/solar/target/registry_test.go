@@ -11,8 +11,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solar/index"
-	"github.com/provider-finops/provider-finops/internal/solar/plan"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/index"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/plan"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"
 	"github.com/provider-finops/provider-finops/internal/testkit/solartest"

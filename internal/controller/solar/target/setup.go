@@ -19,9 +19,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/release"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/index"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/plan"
 	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solar/index"
-	"github.com/provider-finops/provider-finops/internal/solar/plan"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 

@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solar"
+	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
@@ -66,8 +66,8 @@ func (c *controller) watch(b *builder.Builder) *builder.Builder {
 }
 
 // targetsOf returns the Targets whose plan or index can depend on obj.
-func (c *controller) targetsOf(ctx context.Context, obj client.Object) []solar.Ref {
-	through := func(list client.ObjectList, opts ...client.ListOption) (targets []solar.Ref) {
+func (c *controller) targetsOf(ctx context.Context, obj client.Object) []catalog.Ref {
+	through := func(list client.ObjectList, opts ...client.ListOption) (targets []catalog.Ref) {
 		for _, item := range listCached(ctx, c.cached, list, opts...) {
 			targets = append(targets, c.targetsOf(ctx, item)...)
 		}
@@ -76,14 +76,14 @@ func (c *controller) targetsOf(ctx context.Context, obj client.Object) []solar.R
 	key := solarview.Ref(obj).String()
 	switch o := obj.(type) {
 	case *v1alpha1.Target:
-		return []solar.Ref{solarview.Ref(o)}
+		return []catalog.Ref{solarview.Ref(o)}
 	case *v1alpha1.ReleaseBinding:
-		return []solar.Ref{solarview.Resolve(o.Spec.TargetRef, o.Namespace)}
+		return []catalog.Ref{solarview.Resolve(o.Spec.TargetRef, o.Namespace)}
 	case *v1alpha1.RenderTask:
 		if o.Status.Artifact == nil && o.DeletionTimestamp == nil {
 			return nil
 		}
-		return []solar.Ref{solarview.Resolve(o.Spec.TargetRef, o.Namespace)}
+		return []catalog.Ref{solarview.Resolve(o.Spec.TargetRef, o.Namespace)}
 	case *v1alpha1.Release:
 		return through(&v1alpha1.ReleaseBindingList{}, client.MatchingFields{solarview.IndexRelease: key})
 	case *v1alpha1.Profile:
@@ -95,7 +95,7 @@ func (c *controller) targetsOf(ctx context.Context, obj client.Object) []solar.R
 		return append(through(&v1alpha1.ReleaseList{}, using), through(&v1alpha1.TargetList{}, using)...)
 	case *v1alpha1.RegistryBinding:
 		if o.Spec.TargetRef != nil {
-			return []solar.Ref{solarview.Resolve(*o.Spec.TargetRef, o.Namespace)}
+			return []catalog.Ref{solarview.Resolve(*o.Spec.TargetRef, o.Namespace)}
 		}
 	}
 	// Registries, grants and selectors change rarely and can affect any Target.
@@ -122,7 +122,7 @@ func listCached(ctx context.Context, reader client.Reader, list client.ObjectLis
 }
 
 // enqueue adds the objects that an event affects, after batchDelay.
-func enqueue(affected func(context.Context, client.Object) []solar.Ref) handler.EventHandler {
+func enqueue(affected func(context.Context, client.Object) []catalog.Ref) handler.EventHandler {
 	add := func(ctx context.Context, obj client.Object, q queue) {
 		for _, ref := range affected(ctx, obj) {
 			q.AddAfter(reconcile.Request{NamespacedName: solarview.Key(ref)}, batchDelay)

@@ -2,7 +2,7 @@
 
 const UNIT = 1_000_000n;
 
-// ISO 4217 minor units other than 2, as in internal/finops/statement. Intl follows CLDR, which differs.
+// ISO 4217 minor units other than 2, as in internal/core/billing/statement. Intl follows CLDR, which differs.
 const MINOR_DIGITS = new Map(
   Object.entries({
     0: 'BIF CLP DJF GNF ISK JPY KMF KRW PYG RWF UGX UYI VND VUV XAF XOF XPF',

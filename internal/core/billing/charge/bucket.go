@@ -1,0 +1,131 @@
+package charge
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+)
+
+// A Granularity is the length of a [Bucket], one entry of a Subscription's
+// status.costs.
+type Granularity string
+
+// Supported granularities.
+const (
+	Hour  Granularity = "hour"
+	Day   Granularity = "day"
+	Month Granularity = "month"
+)
+
+// Granularities returns all granularities in display order.
+func Granularities() []Granularity { return []Granularity{Hour, Day, Month} }
+
+// Span returns the UTC interval [start, end) of the bucket that contains pinned,
+// the hour for which a charge run was scheduled.
+func (g Granularity) Span(pinned time.Time) (start, end time.Time) {
+	year, month, day := pinned.UTC().Date()
+	switch g {
+	case Day:
+		start = time.Date(year, month, day, 0, 0, 0, 0, time.UTC)
+		return start, start.AddDate(0, 0, 1)
+	case Month:
+		start = time.Date(year, month, 1, 0, 0, 0, 0, time.UTC)
+		return start, start.AddDate(0, 1, 0)
+	case Hour:
+	}
+	return hour.Of(pinned), hour.Of(pinned).Add(hour.Length)
+}
+
+// EndedBy reports whether billing ended at or before start, so that no later span
+// has a charge. A fee is billed until the end of its last period.
+func (b Bill) EndedBy(start time.Time) bool {
+	end, ended := b.end()
+	return ended && !start.Before(end)
+}
+
+// Recorded holds the sums of a Subscription's stored charges by granularity and
+// source (the fee or a usage meter).
+type Recorded map[Granularity]map[pricing.Meter]money.Micros
+
+// A Bucket is the total of a Subscription's charges over an hour, day or month.
+type Bucket struct {
+	Granularity        Granularity
+	Start, End         time.Time
+	Current, Projected money.Micros
+	Breakdown          []Share // Omits sources whose amounts are both zero.
+}
+
+// A Share is one source's part of a bucket. Only the fee is projected.
+type Share struct {
+	Source             pricing.Meter
+	Current, Projected money.Micros
+}
+
+// FromRecorded returns the hour, day and month buckets of a run, taking the
+// current amounts from stored charges.
+func (b Bill) FromRecorded(run Run, recorded Recorded) ([]Bucket, error) {
+	return b.buckets(run, func(g Granularity, source pricing.Meter) (money.Micros, error) {
+		return recorded[g][source], nil
+	})
+}
+
+// FromCalculator returns the buckets of a run without reading stored charges. The
+// current amounts contain the fee up to the pinned hour and no usage.
+func (b Bill) FromCalculator(run Run) ([]Bucket, error) {
+	return b.buckets(run, func(g Granularity, source pricing.Meter) (money.Micros, error) {
+		start, end := g.Span(run.Hour)
+		if source != pricing.MeterSubscription || b.fee == nil {
+			return 0, nil
+		}
+		if run.Hour.Before(end) {
+			end = run.Hour
+		}
+		return b.fee.Amount(start, end)
+	})
+}
+
+// A currentFunc returns the amount charged so far for one source of a bucket.
+type currentFunc func(Granularity, pricing.Meter) (money.Micros, error)
+
+func (b Bill) buckets(run Run, current currentFunc) ([]Bucket, error) {
+	var buckets []Bucket
+	for _, g := range Granularities() {
+		bucket, err := b.bucket(g, run, current)
+		if err != nil {
+			return nil, fmt.Errorf("cannot sum up the %s from %s: %w", g, bucket.Start.Format(time.RFC3339), err)
+		}
+		buckets = append(buckets, bucket)
+	}
+	return buckets, nil
+}
+
+func (b Bill) bucket(g Granularity, run Run, current currentFunc) (Bucket, error) {
+	bucket := Bucket{Granularity: g}
+	bucket.Start, bucket.End = g.Span(run.Hour)
+
+	var amounts []money.Micros
+	for _, source := range Sources() {
+		share := Share{Source: source}
+		var err error
+		if share.Current, err = current(g, source); err != nil {
+			return bucket, err
+		}
+		if source == pricing.MeterSubscription && b.fee != nil {
+			if share.Projected, err = b.fee.Amount(bucket.Start, bucket.End); err != nil {
+				return bucket, err
+			}
+			bucket.Projected = share.Projected
+		}
+		if share.Current != 0 || share.Projected != 0 {
+			bucket.Breakdown = append(bucket.Breakdown, share)
+		}
+		amounts = append(amounts, share.Current)
+	}
+
+	var err error
+	bucket.Current, err = money.Sum(amounts...)
+	return bucket, err
+}

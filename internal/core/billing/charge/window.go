@@ -1,0 +1,98 @@
+package charge
+
+import (
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+)
+
+// A Run holds the times that are fixed for the duration of a charge run.
+type Run struct {
+	// Hour is the start of the hour in progress.
+	Hour time.Time
+
+	// FinalBefore is the end of the hours whose measured usage can no longer change.
+	// It is never after Hour. If zero, no usage is final.
+	FinalBefore time.Time
+}
+
+// Windows are the hours that a run must write for one Subscription.
+type Windows struct {
+	// First and End delimit the closed hours, those that have ended, as [First, End).
+	// The range is empty if End is not after First.
+	First, End time.Time
+
+	// Current is true if the hour in progress must be written too.
+	Current bool
+}
+
+// Each calls do for every closed hour, oldest first, until it returns false.
+func (w Windows) Each(do func(start time.Time) bool) {
+	for h := w.First; h.Before(w.End); h = h.Add(hour.Length) {
+		if !do(h) {
+			return
+		}
+	}
+}
+
+// Within restricts the closed hours to [start, end).
+func (w Windows) Within(start, end time.Time) Windows {
+	if w.First.Before(start) {
+		w.First = start
+	}
+	if w.End.After(end) {
+		w.End = end
+	}
+	return w
+}
+
+// Count returns the number of closed hours.
+func (w Windows) Count() int {
+	return max(0, int(w.End.Sub(w.First)/hour.Length))
+}
+
+// Windows returns the hours that a run must write. finalizedThrough is the latest
+// final hour, or zero if there is none. The range covers the entire backlog and
+// stops at the end of billing.
+func (b Bill) Windows(run Run, finalizedThrough time.Time) Windows {
+	w := Windows{First: hour.Of(b.active.ActivatedAt), End: run.Hour}
+	if next := finalizedThrough.Add(hour.Length); !finalizedThrough.IsZero() && next.After(w.First) {
+		w.First = next
+	}
+
+	end, ended := b.end()
+	if closed := hourAtOrAfter(end); ended && closed.Before(w.End) {
+		w.End = closed
+	}
+	w.Current = !w.First.After(run.Hour) && (!ended || run.Hour.Before(end))
+	return w
+}
+
+// Final reports whether the rows of a closed hour can be finalized: immediately if
+// only a fee is charged, otherwise once the usage is final. All rows of an hour
+// are finalized together, because progress is stored as one timestamp per
+// Subscription, its watermark.
+func (b Bill) Final(run Run, window time.Time) bool {
+	return window.Before(b.finalEnd(run))
+}
+
+// finalEnd returns the end of the hours that the run can finalize.
+func (b Bill) finalEnd(run Run) time.Time {
+	if b.metered && run.FinalBefore.Before(run.Hour) {
+		return run.FinalBefore
+	}
+	return run.Hour
+}
+
+// FinalThrough returns the new watermark: the start of the latest final hour in
+// w. It returns false if no hour in w is final.
+func (b Bill) FinalThrough(run Run, w Windows) (time.Time, bool) {
+	end := w.End
+	if f := b.finalEnd(run); f.Before(end) {
+		end = f
+	}
+	if !w.First.Before(end) {
+		return time.Time{}, false
+	}
+	return end.Add(-hour.Length), true
+}

@@ -1,0 +1,67 @@
+package focus
+
+import (
+	"encoding/json"
+	"math/big"
+	"strings"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+)
+
+// A Subscription holds the fields that a billing export shows, from one version of the
+// object stored in the database. Unknown values are empty.
+type Subscription struct {
+	Version                 int64
+	UID, Name               string
+	Namespace, NamespaceUID string
+	Offering                string // NAMESPACE/NAME.
+	RootID                  string // The uid of the topmost ancestor.
+	Tenant                  string
+	Tags                    string // See [Tags].
+}
+
+// Tags returns labels as a JSON object with sorted keys, or "" if there are none.
+func Tags(labels map[string]string) string {
+	if len(labels) == 0 {
+		return ""
+	}
+	var text strings.Builder
+	encoder := json.NewEncoder(&text)
+	encoder.SetEscapeHTML(false)
+	_ = encoder.Encode(labels) //nolint:errchkjson // Neither a map of strings nor the Builder can fail.
+	return strings.TrimSuffix(text.String(), "\n")
+}
+
+// An Entry is the part that charges, adjustments and rounding differences have in common.
+type Entry struct {
+	Subscription *Subscription
+	Start, End   time.Time // End is exclusive.
+	Meter        pricing.Meter
+	Currency     string
+	Amount       money.Micros
+
+	// Statement and Line locate the entry on an issued monthly invoice, or are zero.
+	Statement string
+	Line      int
+}
+
+// A Charge is a sum of hourly charges with the same unit price. A recurring fee is
+// counted in ticks (fee periods). A provisional charge may still change.
+type Charge struct {
+	Entry
+
+	OfferingUID string
+	Basis       pricing.Basis
+	UnitPrice   money.Micros // Includes the Offering's margin.
+	Quantity    *big.Int     // In 10^-12 of the meter's unit; ticks for a fee.
+	Provisional bool
+}
+
+// An Adjustment is a credit or a correction. Its meter is optional.
+type Adjustment struct {
+	Entry
+
+	Kind, Reason string
+}

@@ -1,0 +1,146 @@
+// Package forecast projects what a Subscription will be charged in the hours of a month
+// that are not final yet.
+//
+// Fees are known in advance, so they are exact. Usage continues at the average of the
+// latest final hours. A month's forecast is its final entries plus this projection.
+package forecast
+
+import (
+	"cmp"
+	"maps"
+	"math/big"
+	"slices"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
+)
+
+// The sample covers a week, so that weekends count in proportion. Less than a day would
+// extrapolate one time of day.
+const (
+	minSample = day
+	maxSample = 7 * day
+
+	day = 24 * time.Hour
+)
+
+// A Source is a meter's charges in one currency.
+type Source struct{ Meter, Currency string }
+
+// A Subscription holds the inputs of a projection.
+type Subscription struct {
+	Version *bill.Version
+	Active  tick.ActivePeriod
+
+	// FinalEnd is the end of the last final hour. It is zero if no hour is final.
+	FinalEnd time.Time
+
+	Fee         *tick.Terms // Nil if there is no fee, or if all of it has been charged.
+	FeeCurrency string
+
+	// Usage holds the sums of the usage charges in Sample.
+	Usage map[Source]bill.Micros
+}
+
+// Sample returns the final hours whose usage is extrapolated: the last 168, which may
+// begin in the previous month. It returns false if there are fewer than 24.
+func (s Subscription) Sample() (bill.Period, bool) {
+	sample := bill.Period{From: later(hour.Of(s.Active.ActivatedAt), s.FinalEnd.Add(-maxSample)), To: s.FinalEnd}
+	return sample, !sample.From.Add(minSample).After(sample.To)
+}
+
+// Project returns the expected entries of the month after FinalEnd, one per meter and
+// currency or, with byDay, also per day. It can return money.ErrOverflow.
+func (s Subscription) Project(month bill.Period, byDay bool) ([]bill.Entry, error) {
+	rest := bill.Period{From: later(later(month.From, s.FinalEnd), hour.Of(s.Active.ActivatedAt)), To: month.To}
+	fees, err := s.projectFee(split(rest, byDay))
+	if err != nil {
+		return nil, err
+	}
+	if s.Active.Ended() {
+		// The hour of the deactivation counts, unless that is at its very start.
+		if end := hour.Of(s.Active.DeactivatedAt.Add(hour.Length - time.Second)); end.Before(rest.To) {
+			rest.To = end
+		}
+	}
+	usage, err := s.projectUsage(split(rest, byDay))
+	return slices.DeleteFunc(append(fees, usage...), func(e bill.Entry) bool { return e.Amount == 0 }), err
+}
+
+func (s Subscription) projectFee(spans []bill.Period) ([]bill.Entry, error) {
+	if s.Fee == nil {
+		return nil, nil
+	}
+	fee := s.Fee.Apply(s.Active)
+	entries := make([]bill.Entry, len(spans))
+	for i, span := range spans {
+		amount, err := fee.Amount(span.From, span.To)
+		if err != nil {
+			return nil, err
+		}
+		entries[i] = s.entry(Source{Meter: string(pricing.MeterSubscription), Currency: s.FeeCurrency}, span, amount)
+	}
+	return entries, nil
+}
+
+// projectUsage rounds down once per currency. Each entry gets the increase of the rounded
+// running total, so the entries add up to the same amount however they are split.
+func (s Subscription) projectUsage(spans []bill.Period) ([]bill.Entry, error) {
+	sample, sufficient := s.Sample()
+	if !sufficient {
+		return nil, nil
+	}
+	sources := slices.SortedFunc(maps.Keys(s.Usage), func(a, b Source) int {
+		return cmp.Or(cmp.Compare(a.Currency, b.Currency), cmp.Compare(a.Meter, b.Meter))
+	})
+	var (
+		entries     []bill.Entry
+		running     big.Int // Micros times hours.
+		projected   money.Micros
+		sampleHours = big.NewInt(hours(sample))
+	)
+	for i, source := range sources {
+		if i > 0 && source.Currency != sources[i-1].Currency {
+			running, projected = big.Int{}, 0
+		}
+		for _, span := range spans {
+			running.Add(&running, money.Micros(s.Usage[source]).Times(hours(span)))
+			total, err := money.FloorDiv(&running, sampleHours)
+			if err != nil {
+				return nil, err
+			}
+			entries, projected = append(entries, s.entry(source, span, total-projected)), total
+		}
+	}
+	return entries, nil
+}
+
+func (s Subscription) entry(source Source, span bill.Period, amount money.Micros) bill.Entry {
+	return bill.Entry{Version: s.Version, Meter: source.Meter, Time: span.From, Currency: source.Currency, Amount: bill.Micros(amount)}
+}
+
+// split returns p whole or cut at each midnight, and nothing if p is empty.
+func split(p bill.Period, byDay bool) []bill.Period {
+	var spans []bill.Period
+	for p.From.Before(p.To) {
+		end := p.To
+		if midnight := p.From.Truncate(day).Add(day); byDay && midnight.Before(end) {
+			end = midnight
+		}
+		spans, p.From = append(spans, bill.Period{From: p.From, To: end}), end
+	}
+	return spans
+}
+
+func hours(p bill.Period) int64 { return int64(p.To.Sub(p.From) / hour.Length) }
+
+func later(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}

@@ -1,0 +1,114 @@
+package pricing
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
+)
+
+// Currency is the only valuation mode that produces prices. The API also accepts
+// percent, which pricing ignores.
+const Currency = "currency"
+
+// Rates are a PriceBook's unparsed rates. An empty string means unset.
+type Rates struct {
+	CPUHour       string
+	SpotCPUHour   string
+	RAMGbHour     string
+	SpotRAMGbHour string
+	PVGbHour      string
+	GPUHour       string
+	NetworkGiB    string
+}
+
+// Of returns the text of one rate.
+func (r Rates) Of(f Field) string {
+	switch f {
+	case FieldCPUHour:
+		return r.CPUHour
+	case FieldSpotCPUHour:
+		return r.SpotCPUHour
+	case FieldRAMGbHour:
+		return r.RAMGbHour
+	case FieldSpotRAMGbHour:
+		return r.SpotRAMGbHour
+	case FieldPVGbHour:
+		return r.PVGbHour
+	case FieldGPUHour:
+		return r.GPUHour
+	case FieldNetworkGiB:
+		return r.NetworkGiB
+	default:
+		return ""
+	}
+}
+
+// A PriceBook holds the fields that affect pricing.
+type PriceBook struct {
+	Key        ref.Key
+	Generation int64
+	Active     bool
+	Mode       string
+	Currency   string
+
+	// Rates is nil if the block is absent, which is an error in currency mode. An
+	// empty block is valid and leaves all rates unset.
+	Rates *Rates
+}
+
+// errNoRates appears in a condition, so it uses API field names.
+var errNoRates = errors.New("rates must be set when valuationMode is currency")
+
+// ParsedRates holds a PriceBook's rates in micros. Unset rates have no entry; zero
+// is an explicit rate.
+type ParsedRates map[Field]money.Micros
+
+// Micros returns the rate, or nil if it is unset.
+func (t ParsedRates) Micros(f Field) *money.Micros {
+	if m, ok := t[f]; ok {
+		return &m
+	}
+	return nil
+}
+
+// Parse parses rates in the order of [Fields] and returns a [*RateError] for the
+// first invalid one. The notes describe rates that were rounded.
+func Parse(r Rates) (t ParsedRates, notes []string, err error) {
+	t = ParsedRates{}
+	for _, f := range Fields() {
+		rate, err := ParseRate(r.Of(f))
+		if err != nil {
+			return nil, nil, &RateError{Field: f, Value: r.Of(f), Detail: err.Error()}
+		}
+		if rate.Micros == nil {
+			continue
+		}
+		t[f] = *rate.Micros
+		if rate.Rounded {
+			notes = append(notes, fmt.Sprintf("rate %q (%q) rounded to %d micros", f, clip(r.Of(f)), *rate.Micros))
+		}
+	}
+	return t, notes, nil
+}
+
+// Validate checks the rates of a currency-mode PriceBook; other modes always
+// pass. The error is the Ready message for reason PricebookParseFailed. The note
+// lists rounded rates, if any.
+func (b PriceBook) Validate() (note string, err error) {
+	if b.Mode != Currency {
+		return "", nil
+	}
+	_, notes, err := b.parsedRates()
+	return strings.Join(notes, "; "), err
+}
+
+// parsedRates parses the rates of a currency-mode PriceBook.
+func (b PriceBook) parsedRates() (ParsedRates, []string, error) {
+	if b.Rates == nil {
+		return nil, nil, errNoRates
+	}
+	return Parse(*b.Rates)
+}

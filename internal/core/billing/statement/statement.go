@@ -1,0 +1,166 @@
+package statement
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+)
+
+// FormatVersion identifies the rules by which [Build] computes statements (monthly
+// invoices). It is stored when a month's statements are issued, so that they can still
+// be verified after the rules change.
+const FormatVersion = 1
+
+// A Kind is the origin of a line.
+type Kind string
+
+// The kinds. All but Charge are adjustments, which are billed in addition to the hourly
+// charges. A Rerate is the difference that other prices make to a month, and Idle a
+// share of the cluster's idle cost.
+const (
+	Charge     Kind = "charge"
+	Credit     Kind = "credit"
+	Correction Kind = "correction"
+	Rerate     Kind = "rerate"
+	Idle       Kind = "idle"
+)
+
+// Optional is text whose empty value is null in JSON.
+type Optional string
+
+// MarshalJSON implements json.Marshaler.
+func (o Optional) MarshalJSON() ([]byte, error) {
+	if o == "" {
+		return []byte("null"), nil
+	}
+	return json.Marshal(string(o))
+}
+
+// An Account is the namespace that a statement is issued to. The uid, if known,
+// distinguishes namespaces that have had the same name.
+type Account struct {
+	Namespace    string   `json:"namespace"`
+	NamespaceUID Optional `json:"namespaceUid"`
+}
+
+// A Statement is what one account owes in one currency.
+type Statement struct {
+	Account
+
+	Number   Optional    `json:"number"` // Unset in a preview, like ClosedAt.
+	Period   string      `json:"period"` // Such as 2027-01.
+	ClosedAt *time.Time  `json:"closedAt"`
+	Issuer   string      `json:"issuer"`
+	Currency string      `json:"currency"`
+	Exact    bill.Micros `json:"exactMicros"`
+	Total    string      `json:"total"` // Rounded, in currency units.
+	Lines    []Line      `json:"lines"`
+
+	Serial  int64        `json:"-"`
+	Digits  int          `json:"-"` // Decimals of the minor unit.
+	Rounded money.Micros `json:"-"`
+}
+
+// A LineKey identifies a line within a statement.
+type LineKey struct {
+	Name         string   `json:"name"`
+	UID          string   `json:"uid"`
+	Period       string   `json:"period"` // The month concerned, which may precede the statement's.
+	Kind         Kind     `json:"kind"`
+	Meter        Optional `json:"meter"`
+	AdjustmentID Optional `json:"adjustmentId"`
+}
+
+// A Line is one adjustment, or the charges of one Subscription, month and meter.
+type Line struct {
+	LineKey
+
+	Position int         `json:"line"`
+	Offering string      `json:"offering"`
+	Exact    bill.Micros `json:"exactMicros"`
+	Amount   string      `json:"amount"` // Rounded, in currency units.
+
+	VersionID int64        `json:"-"` // The newest Subscription version that it covers.
+	Rounded   money.Micros `json:"-"`
+}
+
+// An Entry is an exact amount to bill.
+type Entry struct {
+	Account
+	LineKey
+
+	Currency  string
+	Offering  string
+	VersionID int64
+	Amount    money.Micros
+}
+
+// Number returns the number of a cluster's nth statement.
+func Number(clusterID string, serial int64) string { return fmt.Sprintf("%s-%06d", clusterID, serial) }
+
+// Build returns a statement for each account and currency that has a non-zero line,
+// in the order in which they are numbered. It leaves number, period, time and issuer
+// unset, and sorts entries. The only error is [money.ErrOverflow].
+func Build(entries []Entry) ([]Statement, error) {
+	slices.SortFunc(entries, compareEntries)
+	all := []Statement{}
+	var sum money.Micros
+	for i, e := range entries {
+		var err error
+		if sum, err = money.Sum(sum, e.Amount); err != nil {
+			return nil, fmt.Errorf("cannot add up the charges of %s/%s: %w", e.Namespace, e.Name, err)
+		}
+		if sum == 0 || i+1 < len(entries) && e.sameLine(entries[i+1]) {
+			continue
+		}
+		if n := len(all); n == 0 || all[n-1].Account != e.Account || all[n-1].Currency != e.Currency {
+			all = append(all, Statement{Account: e.Account, Currency: e.Currency, Digits: MinorDigits(e.Currency)})
+		}
+		s := &all[len(all)-1]
+		s.Lines = append(s.Lines, Line{LineKey: e.LineKey, Offering: e.Offering, VersionID: e.VersionID, Exact: bill.Micros(sum)})
+		sum = 0
+	}
+	for i := range all {
+		if err := all[i].Recompute(); err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+}
+
+func (e Entry) sameLine(other Entry) bool {
+	return e.LineKey == other.LineKey && e.Account == other.Account && e.Currency == other.Currency
+}
+
+func compareEntries(a, b Entry) int {
+	if a.Namespace != b.Namespace { // Decides most comparisons; cmp.Or evaluates all of its arguments.
+		return cmp.Compare(a.Namespace, b.Namespace)
+	}
+	return cmp.Or(
+		cmp.Compare(a.NamespaceUID, b.NamespaceUID), cmp.Compare(a.Currency, b.Currency),
+		cmp.Compare(a.Name, b.Name), cmp.Compare(a.UID, b.UID), cmp.Compare(a.Period, b.Period), cmp.Compare(a.Kind, b.Kind),
+		cmp.Compare(a.Meter, b.Meter), cmp.Compare(a.AdjustmentID, b.AdjustmentID), cmp.Compare(a.VersionID, b.VersionID))
+}
+
+// Recompute derives the totals, line positions and rounded amounts from the lines'
+// exact amounts. The only error is [money.ErrOverflow].
+func (s *Statement) Recompute() error {
+	exact := make([]money.Micros, len(s.Lines))
+	for i, l := range s.Lines {
+		exact[i] = money.Micros(l.Exact)
+	}
+	rounded, err := Round(exact, s.Digits)
+	if err != nil {
+		return fmt.Errorf("cannot add up the %s statement of namespace %s: %w", s.Currency, s.Namespace, err)
+	}
+	s.Exact, s.Rounded, s.Total = bill.Micros(rounded.Exact), rounded.Total, Format(rounded.Total, s.Digits)
+	for i, amount := range rounded.Amounts {
+		s.Lines[i].Position, s.Lines[i].Rounded, s.Lines[i].Amount = i+1, amount, Format(amount, s.Digits)
+	}
+	return nil
+}

@@ -1,0 +1,137 @@
+package tick
+
+import (
+	"fmt"
+	"math/big"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+)
+
+// Terms define an Offering's recurring fee. A tick is one period; its price is due
+// at its end, the boundary. The first (opening) tick may be short.
+type Terms struct {
+	Period      Period
+	PriceMicros money.Micros
+	MinPeriods  int64 // Ticks before a deleted Subscription can be removed; zero if unset.
+}
+
+// ParseTerms validates the fields of a fee. The error names the invalid field.
+func ParseTerms(alignment Alignment, period string, price money.Micros, minPeriods int64) (Terms, error) {
+	p, err := ParsePeriod(alignment, period)
+	if err != nil {
+		return Terms{}, err
+	}
+	if price < 1 {
+		return Terms{}, fmt.Errorf("cannot charge a fee of priceMicros %d: want at least 1", price)
+	}
+	if minPeriods < 0 {
+		return Terms{}, fmt.Errorf("cannot use minPeriods %d: want at least 1, or none", minPeriods)
+	}
+	return Terms{Period: p, PriceMicros: price, MinPeriods: minPeriods}, nil
+}
+
+// An ActivePeriod is the time from a Subscription's activation to its
+// deactivation.
+type ActivePeriod struct {
+	ActivatedAt   time.Time
+	DeactivatedAt time.Time // Zero while active. Not rounded to a tick boundary.
+}
+
+// Ended reports whether the Subscription is deactivated.
+func (p ActivePeriod) Ended() bool { return !p.DeactivatedAt.IsZero() }
+
+// A Fee computes the fee of one Subscription for any span of time.
+type Fee struct {
+	terms Terms
+	grid  grid
+	ended bool
+	snap  int64
+}
+
+// Apply returns the Fee for an active period.
+func (t Terms) Apply(active ActivePeriod) Fee {
+	f := Fee{terms: t, grid: grid{period: t.Period, activated: active.ActivatedAt.Unix()}, ended: active.Ended()}
+	if f.ended {
+		f.snap = f.grid.snap(active.DeactivatedAt.Unix())
+	}
+	return f
+}
+
+// Ticks returns the number of boundaries in (activation, t]. It includes those
+// after the deactivation, because minPeriods counts them.
+func (f Fee) Ticks(t time.Time) int64 { return f.grid.ticks(t.Unix()) }
+
+// Boundary returns the nth tick boundary, n >= 1.
+func (f Fee) Boundary(n int64) time.Time { return time.Unix(f.grid.boundary(n), 0).UTC() }
+
+// Snap returns the first boundary at or after the deactivation, where billing
+// stops. It returns false while the Subscription is active.
+func (f Fee) Snap() (time.Time, bool) {
+	if !f.ended {
+		return time.Time{}, false
+	}
+	return time.Unix(f.snap, 0).UTC(), true
+}
+
+// MinPeriodsPassed reports whether at least MinPeriods ticks have passed at t.
+func (f Fee) MinPeriodsPassed(t time.Time) bool { return f.Ticks(t) >= f.terms.MinPeriods }
+
+// A Due is the fee for one span of time.
+type Due struct {
+	Ticks  int64 // Boundaries in the span, including that of the opening tick.
+	Amount money.Micros
+
+	// ProratedSeconds is the length of the opening tick if the span contains a
+	// prorated one, and zero otherwise.
+	ProratedSeconds int64
+}
+
+// Amount returns the fee for (start, end]: one price per boundary up to
+// [Fee.Snap], with the opening tick prorated. An empty or reversed span costs
+// nothing. It returns [money.ErrOverflow] if the result is too large.
+func (f Fee) Amount(start, end time.Time) (money.Micros, error) {
+	due, err := f.Due(start, end)
+	return due.Amount, err
+}
+
+// Due is like [Fee.Amount], but also returns the tick count and proration.
+func (f Fee) Due(start, end time.Time) (Due, error) {
+	from, to := start.Unix(), end.Unix()
+	if f.ended {
+		from, to = min(from, f.snap), min(to, f.snap)
+	}
+	if to <= from {
+		return Due{}, nil
+	}
+
+	due := Due{Ticks: f.grid.ticks(to) - f.grid.ticks(from)}
+	total := f.terms.PriceMicros.Times(due.Ticks)
+	if first := f.grid.first(); from < first && first <= to {
+		opening, err := f.opening()
+		if err != nil {
+			return Due{}, err
+		}
+		total.Sub(total, big.NewInt(int64(f.terms.PriceMicros-opening)))
+		if f.terms.Period.alignment != ActivatedAt {
+			due.ProratedSeconds = first - f.grid.activated
+		}
+	}
+
+	amount, err := money.FromInt(total)
+	if err != nil {
+		return Due{}, fmt.Errorf("cannot charge %d ticks of %d micros: %w", due.Ticks, f.terms.PriceMicros, err)
+	}
+	due.Amount = amount
+	return due, nil
+}
+
+// opening returns the prorated price of the opening tick. It is capped at the
+// full price, because a 31-day month is longer than the nominal month.
+func (f Fee) opening() (money.Micros, error) {
+	if f.terms.Period.alignment == ActivatedAt {
+		return f.terms.PriceMicros, nil
+	}
+	seconds := min(f.grid.first()-f.grid.activated, f.terms.Period.seconds)
+	return money.FloorDiv(f.terms.PriceMicros.Times(seconds), big.NewInt(f.terms.Period.seconds))
+}

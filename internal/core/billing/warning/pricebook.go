@@ -1,0 +1,87 @@
+package warning
+
+import (
+	"strings"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/election"
+	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+)
+
+// Rates warns about nonzero rates that are charged as zero.
+func Rates(b pricing.PriceBook) []Warning {
+	if b.Mode != pricing.Currency || b.Rates == nil {
+		return nil
+	}
+	var found []Warning
+	for _, f := range pricing.Fields() {
+		if f == pricing.FieldSpotCPUHour || f == pricing.FieldSpotRAMGbHour {
+			continue // Never charged, and passed to OpenCost unrounded.
+		}
+		text := b.Rates.Of(f)
+		if rate, err := pricing.ParseRate(text); err == nil && rate.Rounded && *rate.Micros == 0 {
+			found = append(found, newf(ReasonRateRoundedToZero, `rates.%s %s rounds to 0; the smallest rate that is charged is "0.000001"`, f, quote(text)))
+		}
+	}
+	return found
+}
+
+// Prices are the currency and rates of a PriceBook.
+type Prices struct {
+	Currency string
+	Rates    pricing.ParsedRates // Nil if the PriceBook has no usable rates.
+}
+
+// PricesOf parses the prices of a PriceBook.
+func PricesOf(b pricing.PriceBook) Prices {
+	p := Prices{Currency: b.Currency}
+	if b.Mode == pricing.Currency && b.Rates != nil {
+		p.Rates, _, _ = pricing.Parse(*b.Rates) // The Ready condition reports the error.
+	}
+	return p
+}
+
+// PricesChanged warns when the active currency changes, when a rate changes by a
+// factor of ten or more, and when a nonzero rate is removed.
+func PricesChanged(before, after Prices) []Warning {
+	var found []Warning
+	if before.Currency != after.Currency {
+		found = append(found, newf(ReasonCurrencyChanged,
+			"the active currency changed from %s to %s; fees without subscriptionFee.currency keep their amount and are now charged in %[2]s",
+			before.Currency, after.Currency))
+	}
+	if after.Rates == nil {
+		return found
+	}
+	for _, f := range pricing.Fields() {
+		old, wasSet := before.Rates[f]
+		now, isSet := after.Rates[f]
+		if !wasSet || old == now || max(old, now)/10 < min(old, now) {
+			continue
+		}
+		to := "unset"
+		if isSet {
+			to = amount(units(now)) + " " + after.Currency
+		}
+		found = append(found, newf(ReasonLargeRateChange,
+			"rates.%s changed tenfold or more, from %s %s to %s; if this is a mistake, correct it before the next collection finalizes an hour",
+			f, amount(units(old)), before.Currency, to))
+	}
+	return found
+}
+
+// ActiveMarker warns about a failed attempt to mark a PriceBook as the active one: key
+// is set as a label, or as an annotation with a value other than "true". The value
+// "false" is taken as deliberate.
+func ActiveMarker(key string, annotations, labels map[string]string) []Warning {
+	if annotations[key] == election.ActiveAnnotationValue {
+		return nil
+	}
+	var found []Warning
+	if v, ok := annotations[key]; ok && !strings.EqualFold(v, "false") {
+		found = append(found, newf(ReasonActiveMarkerIgnored, `annotation %s: %s is ignored: the value must be exactly "true"`, key, quote(v)))
+	}
+	if v, ok := labels[key]; ok && !strings.EqualFold(v, "false") {
+		found = append(found, newf(ReasonActiveMarkerIgnored, `label %s is ignored: set an annotation of that name to "true"`, key))
+	}
+	return found
+}

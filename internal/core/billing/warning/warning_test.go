@@ -1,0 +1,174 @@
+package warning
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+)
+
+// A testCase expects one warning that contains text, or none if reason is empty.
+type testCase struct {
+	got    []Warning
+	reason Reason
+	text   string
+}
+
+func run(t *testing.T, cases map[string]testCase) {
+	for name, tc := range cases {
+		if tc.reason == "" && len(tc.got) == 0 {
+			continue
+		}
+		if len(tc.got) != 1 || tc.got[0].Reason != tc.reason || !strings.Contains(tc.got[0].Message, tc.text) {
+			t.Errorf("%s: got %q, want reason %q with %q", name, tc.got, tc.reason, tc.text)
+		}
+	}
+}
+
+func TestSources(t *testing.T) {
+	source := func(kind, name, namespace string) []Warning { return Sources([]Source{{kind, name, namespace}}) }
+	run(t, map[string]testCase{
+		"Valid":        {got: source("Deployment", "web.v2", "shop")},
+		"LongestNames": {got: source("", strings.Repeat("a", 253), strings.Repeat("a", 63))},
+		"Idle":         {got: source("", "", "__idle__")},
+		"Ignored":      {got: source("Pod", "", "")},
+		"UpperCase":    {source("", "", "Shop"), ReasonInvalidUsageSource, `usageSources[0].namespace "Shop"`},
+		"Wildcard":     {source("", "", "shop*"), ReasonInvalidUsageSource, `"shop*"`},
+		"Dot":          {source("", "", "a.b"), ReasonInvalidUsageSource, `"a.b"`},
+		"Newline":      {source("", "", "shop\n"), ReasonInvalidUsageSource, `"shop\n"`},
+		"TooLong":      {source("", strings.Repeat("a", 254), "shop"), ReasonInvalidUsageSource, `a…"`},
+		"KindInName":   {source("", "deployment/web", "shop"), ReasonInvalidUsageSource, `.name "deployment/web"`},
+		"NoNamespace":  {source("Deployment", "web", ""), ReasonUsageSourceAllNamespaces, "all namespaces"},
+		"KindOnly":     {source("Deployment", "", ""), ReasonUsageSourceAllNamespaces, "all namespaces"},
+	})
+}
+
+// TestOverlapsAgreesWithBilling checks that two sources are reported as
+// overlapping exactly if billing would select a common workload.
+func TestOverlapsAgreesWithBilling(t *testing.T) {
+	var sources []Source
+	var workloads []charge.Workload
+	for _, kind := range []string{"", "Pod", "Deployment", "Job", "CronJob"} {
+		for _, name := range []string{"", "web", "db"} {
+			for _, ns := range []string{"", "shop", "blog", "__idle__"} {
+				sources = append(sources, Source{kind, name, ns})
+				if kind == "Pod" {
+					workloads = append(workloads, charge.Workload{Namespace: ns, Pod: name})
+				} else {
+					workloads = append(workloads, charge.Workload{Namespace: ns, ControllerKind: strings.ToLower(kind), Controller: name})
+				}
+			}
+		}
+	}
+	selects := func(s Source, w charge.Workload) bool {
+		return charge.Source{Kind: s.ResourceType, Name: s.Name, Namespace: s.Namespace}.Selects(w)
+	}
+	for _, a := range sources {
+		for _, b := range sources {
+			want := slices.ContainsFunc(workloads, func(w charge.Workload) bool { return selects(a, w) && selects(b, w) })
+			if got := a.Overlaps(b); got != want {
+				t.Errorf("%s.Overlaps(%s) = %t, want %t", a, b, got, want)
+			}
+		}
+	}
+}
+
+func TestEdits(t *testing.T) {
+	shop, blog := Source{Namespace: "shop"}, Source{Namespace: "blog"}
+	target := func(name string) *gate.Target {
+		return &gate.Target{APIVersion: "apps/v1", Kind: "Deployment", Namespace: "shop", Name: name}
+	}
+	run(t, map[string]testCase{
+		"Reordered":     {got: SourcesChanged([]Source{shop, blog}, []Source{blog, shop, shop})},
+		"Replaced":      {SourcesChanged([]Source{shop}, []Source{blog}), ReasonUsageSourcesChanged, `removed {namespace: "shop"}; added {namespace: "blog"}`},
+		"NoTarget":      {got: TargetChanged(nil, nil)},
+		"SameTarget":    {got: TargetChanged(target("web"), target("web"))},
+		"TargetAdded":   {TargetChanged(nil, target("web")), ReasonTargetChanged, `from none to "apps/v1 Deployment shop/web"`},
+		"TargetRenamed": {TargetChanged(target("web"), target("db")), ReasonTargetChanged, "permanently"},
+		"TargetRemoved": {TargetChanged(target("web"), nil), ReasonTargetChanged, "no longer stops billing"},
+	})
+}
+
+func book(rate string) pricing.PriceBook {
+	return pricing.PriceBook{Active: true, Mode: pricing.Currency, Currency: "EUR", Rates: &pricing.Rates{PVGbHour: rate}}
+}
+
+// TestOffering uses a fee of 500.00, which is 720,000.00 a day if charged every
+// minute. Factors are in thousandths: on a rate of 55 micros, 1015 gives 55.8 and
+// rounds back to 55, while 1019 gives 56.
+func TestOffering(t *testing.T) {
+	fee := func(alignment, period, currency string, items ...pricing.Item) []Warning {
+		f := &pricing.Fee{Alignment: alignment, Period: period, PriceMicros: 500_000_000, Currency: currency}
+		return Offering(pricing.Terms{Fee: f, Items: items}, []pricing.PriceBook{book("1")})
+	}
+	storage := pricing.Item{Meter: pricing.MeterPVGbHour}
+	factor := func(f int64, rate string) []Warning {
+		item := pricing.Item{Meter: storage.Meter, Margin: money.Margin{FactorMilli: &f}}
+		return Offering(pricing.Terms{Items: []pricing.Item{item}}, []pricing.PriceBook{book(rate)})
+	}
+	run(t, map[string]testCase{
+		"Minute":        {fee("ActivatedAt", "1m", ""), ReasonShortFeePeriod, "500.00 costs 720000.00 per day"},
+		"AlmostAnHour":  {fee("ActivatedAt", "3599s", ""), ReasonShortFeePeriod, "12003.33426 per day"},
+		"Hour":          {got: fee("ActivatedAt", "60m", "")},
+		"Month":         {got: fee("MonthBoundary", "1mo", "", storage)},
+		"PinnedFeeOnly": {got: fee("HourBoundary", "1", "USD")},
+		"PinnedSame":    {got: fee("HourBoundary", "1", "EUR", storage)},
+		"PinnedOther":   {fee("HourBoundary", "1", "USD", storage), ReasonFeeCurrencyMismatch, "usage in EUR"},
+		"Free":          {got: factor(0, "0.031")},
+		"Percent":       {factor(15, "0.031"), ReasonLargeDiscount, "98.5%"},
+		"Factor199":     {factor(199, ""), ReasonLargeDiscount, "80.1%"},
+		"Factor200":     {got: factor(200, "0.031")},
+		"Neutral":       {got: factor(1000, "0.031")},
+		"ZeroRate":      {got: factor(1150, "0")},
+		"MarginLost":    {factor(1015, "0.00005479452"), ReasonMarginLostToRounding, "55 micros"},
+		"MarginKept":    {got: factor(1019, "0.00005479452")},
+		"PriceZero":     {factor(900, "0.000001"), ReasonRateRoundedToZero, "down to 0"},
+	})
+}
+
+func TestPriceBook(t *testing.T) {
+	change := func(from, to string) []Warning {
+		return PricesChanged(PricesOf(book(from)), PricesOf(book(to)))
+	}
+	marker := func(v string) map[string]string { return map[string]string{"active": v} }
+	run(t, map[string]testCase{
+		"RoundedToZero":      {Rates(book("0.0000004")), ReasonRateRoundedToZero, `rates.pvGbHour "0.0000004"`},
+		"RoundedUp":          {got: Rates(book("0.0000005"))},
+		"Zero":               {got: Rates(book("0.00000000"))},
+		"Tenfold":            {change("0.031", "0.31"), ReasonLargeRateChange, "from 0.031 EUR to 0.31 EUR"},
+		"Tenth":              {change("0.31", "0.031"), ReasonLargeRateChange, "from 0.31 EUR to 0.031 EUR"},
+		"AlmostTenfold":      {got: change("0.031", "0.309999")},
+		"NoOverflow":         {got: change("9000000000000", "9000000000001")},
+		"Added":              {got: change("", "31")},
+		"Removed":            {change("31", ""), ReasonLargeRateChange, "to unset"},
+		"ToZero":             {change("31", "0"), ReasonLargeRateChange, "to 0.00 EUR"},
+		"StillZero":          {got: change("0", "0")},
+		"Unparsable":         {got: change("31", "99999999999999999999")},
+		"Currency":           {PricesChanged(Prices{Currency: "USD"}, Prices{Currency: "JPY"}), ReasonCurrencyChanged, "from USD to JPY"},
+		"AnnotationValue":    {ActiveMarker("active", marker("True"), nil), ReasonActiveMarkerIgnored, `"True" is ignored`},
+		"Label":              {ActiveMarker("active", nil, marker("true")), ReasonActiveMarkerIgnored, "label active is ignored"},
+		"LabelAndAnnotation": {got: ActiveMarker("active", marker("true"), marker("true"))},
+		"False":              {got: ActiveMarker("active", marker("false"), marker("false"))},
+	})
+}
+
+func TestLimitKeepsEveryReason(t *testing.T) {
+	got := Limit(Sources(append(slices.Repeat([]Source{{Namespace: "Shop"}}, 100), Source{Name: "web"})))
+	if len(got) != 6 || !strings.HasSuffix(got[4].Message, "(and 95 more)") || got[5].Reason != ReasonUsageSourceAllNamespaces {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestIdleWithoutMeter(t *testing.T) {
+	sharing := func(meter pricing.Meter) []Warning {
+		return Offering(pricing.Terms{ShareIdle: true, Items: []pricing.Item{{Meter: meter}}}, nil)
+	}
+	run(t, map[string]testCase{
+		"Memory":  {got: sharing(pricing.MeterRAMGbHour)},
+		"Volumes": {sharing(pricing.MeterPVGbHour), ReasonIdleWithoutMeter, "shareIdle has no effect"},
+	})
+}
