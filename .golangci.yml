@@ -74,18 +74,18 @@ linters:
           deny:
             - {pkg: github.com/provider-finops/provider-finops/apis, desc: "Clients do not depend on the API types."}
             - {pkg: github.com/provider-finops/provider-finops/internal/controller, desc: "Do not import a higher layer."}
-            - {pkg: github.com/provider-finops/provider-finops/internal/jobs, desc: "Do not import a higher layer."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/billing/jobs, desc: "Do not import a higher layer."}
             - {pkg: github.com/provider-finops/provider-finops/internal/webhook, desc: "Do not import a higher layer."}
             - {pkg: k8s.io, desc: "Clients do not depend on Kubernetes."}
             - {pkg: sigs.k8s.io, desc: "Clients do not depend on Kubernetes."}
-            - {pkg: github.com/provider-finops/provider-finops/internal/billing, desc: "Do not import a higher layer."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/billing/report, desc: "Do not import a higher layer."}
         billing:
-          files: ["**/internal/billing/**", "!$test"]
+          files: ["**/internal/billing/report/**", "!$test"]
           deny:
             - {pkg: github.com/provider-finops/provider-finops/internal/controller, desc: "Do not import a higher layer."}
-            - {pkg: github.com/provider-finops/provider-finops/internal/jobs, desc: "Do not import a higher layer."}
-            - {pkg: github.com/provider-finops/provider-finops/internal/inspect, desc: "Do not import a higher layer."}
-            - {pkg: github.com/provider-finops/provider-finops/internal/doctor, desc: "Do not import a higher layer."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/billing/jobs, desc: "Do not import a higher layer."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/billing/inspect, desc: "Do not import a higher layer."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/billing/doctor, desc: "Do not import a higher layer."}
             - {pkg: k8s.io/client-go, desc: "Billing queries need no cluster."}
             - {pkg: sigs.k8s.io/controller-runtime, desc: "Billing queries need no cluster."}
         plugin-only:
@@ -94,7 +94,7 @@ linters:
             - {pkg: github.com/spf13/cobra, desc: "Keep the plugin's dependencies out of the provider binary."}
             - {pkg: k8s.io/cli-runtime, desc: "Keep the plugin's dependencies out of the provider binary."}
         shells:
-          files: ["**/internal/controller/**", "**/internal/jobs/**", "**/internal/audit/**", "**/internal/convert/**", "**/internal/legacyref/**", "**/internal/webhook/**", "**/internal/{billing,billingapi,discovery,inspect,doctor}/**", "!$test"]
+          files: ["**/internal/controller/**", "**/internal/billing/jobs/**", "**/internal/billing/audit/**", "**/internal/billing/objects/**", "**/internal/billing/objects/legacyref/**", "**/internal/webhook/**", "**/internal/{billing,billingapi,discovery,inspect,doctor}/**", "!$test"]
           deny:
             - {pkg: github.com/provider-finops/provider-finops/internal/cli/, desc: "Do not import a higher layer."}
             - {pkg: github.com/provider-finops/provider-finops/internal/testkit, desc: "Test support stays in tests."}
@@ -190,7 +190,7 @@ linters:
         - pattern: ^time\.Sleep$
           msg: "Wait on a condition or step a clock."
         - pattern: ^retry\.(RetryOnConflict|OnError)$
-          msg: "It reports a timeout as success; use convert.RetryOnConflict."
+          msg: "It reports a timeout as success; use kube.RetryOnConflict."
         - pattern: ^(fmt\.Print.*|print|println)$
           msg: "Write to an injected writer or logger."
     gocognit:

@@ -11,7 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/controller/finops/offering"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/core/billing/offer"
 	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
 )
@@ -38,14 +38,14 @@ func (v *offerings) create(ctx context.Context, req admission.Request) (denial, 
 	if err := decode(req.Object, req, o); err != nil {
 		return denial{}, err
 	}
-	verdict, err := offer.Acyclic(offering.View(o), v.required(ctx))
+	verdict, err := offer.Acyclic(objects.OfferingView(o), v.required(ctx))
 	return denial{string(verdict.Reason), verdict.Message}, err
 }
 
 // required returns a lookup that fails once ctx is done. It skips legacy
 // references without a namespace.
 func (v *offerings) required(ctx context.Context) offer.Lookup {
-	find := offering.Lookup(ctx, v.cache)
+	find := objects.OfferingLookup(ctx, v.cache)
 	return func(k ref.Key) (*offer.Offering, error) {
 		if k.Namespace == "" {
 			return nil, ctx.Err()
@@ -67,7 +67,7 @@ func (v *offerings) delete(ctx context.Context, req admission.Request) (denial, 
 	if o.DeletionTimestamp != nil || v.deletedWithNamespace(ctx, o) {
 		return denial{}, nil
 	}
-	verdict, err := offering.Deletable(ctx, v.cache, v.live, ref.Key{Namespace: o.Namespace, Name: o.Name}, v.guard)
+	verdict, err := objects.OfferingDeletable(ctx, v.cache, v.live, ref.Key{Namespace: o.Namespace, Name: o.Name}, v.guard)
 	return denial{string(verdict.Reason), verdict.Message}, err
 }
 

@@ -9,7 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/convert"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/core/billing/family"
 	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
 	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
@@ -42,7 +42,7 @@ func (v *subscriptions) create(ctx context.Context, req admission.Request) (deni
 	// Other spellings of the kind were always admitted and must remain restorable from a
 	// backup. They get a warning, and the controller does not activate them.
 	if l := s.Spec.Lifecycle; l != nil && l.TargetRef != nil && l.TargetRef.Kind == v1alpha1.SubscriptionGroupVersionKind.Kind {
-		if verdict := gate.SelfTarget(self.Key, convert.GateTarget(l.TargetRef)); !verdict.Passes() {
+		if verdict := gate.SelfTarget(self.Key, objects.GateTarget(l.TargetRef)); !verdict.Passes() {
 			return denial{string(verdict.Reason), verdict.Message}, nil
 		}
 	}

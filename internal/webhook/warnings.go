@@ -7,9 +7,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/controller/finops/offering"
-	"github.com/provider-finops/provider-finops/internal/controller/finops/subscription"
-	"github.com/provider-finops/provider-finops/internal/convert"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
 	"github.com/provider-finops/provider-finops/internal/core/billing/warning"
 )
@@ -20,7 +18,7 @@ func admitWithWarnings(_ context.Context, req admission.Request) admission.Respo
 	var found []warning.Warning
 	switch req.Resource.Resource {
 	case "offerings":
-		found = inspect(req, func(_, o *v1alpha1.Offering) []warning.Warning { return offering.SpecWarnings(o) })
+		found = inspect(req, func(_, o *v1alpha1.Offering) []warning.Warning { return objects.OfferingWarnings(o) })
 	case "subscriptions":
 		found = inspect(req, subscriptionWarnings)
 	case "pricebooks":
@@ -44,9 +42,9 @@ func inspect[T any](req admission.Request, check func(before, after *T) []warnin
 }
 
 func subscriptionWarnings(before, after *v1alpha1.Subscription) []warning.Warning {
-	found := append(subscription.SpecWarnings(after), subscription.EditWarnings(before, after.Spec)...)
+	found := append(objects.SubscriptionWarnings(after), objects.EditWarnings(before, after.Spec)...)
 	if l := after.Spec.Lifecycle; l != nil {
-		if v := gate.SelfTarget(member(after).Key, convert.GateTarget(l.TargetRef)); !v.Passes() {
+		if v := gate.SelfTarget(member(after).Key, objects.GateTarget(l.TargetRef)); !v.Passes() {
 			found = append(found, warning.Warning{Reason: warning.Reason(v.Reason), Message: v.Message})
 		}
 	}
@@ -54,10 +52,10 @@ func subscriptionWarnings(before, after *v1alpha1.Subscription) []warning.Warnin
 }
 
 func priceBookWarnings(before, after *v1alpha1.PriceBook) []warning.Warning {
-	book := convert.PriceBook(after)
+	book := objects.PriceBook(after)
 	found := warning.Rates(book)
 	if before.Status.Active {
-		return append(found, warning.PricesChanged(warning.PricesOf(convert.PriceBook(before)), warning.PricesOf(book))...)
+		return append(found, warning.PricesChanged(warning.PricesOf(objects.PriceBook(before)), warning.PricesOf(book))...)
 	}
 	return append(found, warning.ActiveMarker(v1alpha1.AnnotationActive, after.Annotations, after.Labels)...)
 }

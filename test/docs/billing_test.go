@@ -68,7 +68,7 @@ func TestFeeExamples(t *testing.T) {
 func TestExplainExamples(t *testing.T) {
 	guide := read(t, "guides/verify-charges.md")
 	for _, name := range []string{"month", "usage-hour", "fee-hour"} {
-		golden, err := os.ReadFile("../internal/audit/testdata/explain-" + name + ".txt")
+		golden, err := os.ReadFile("../internal/billing/audit/testdata/explain-" + name + ".txt")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -10,9 +10,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/provider-finops/provider-finops/internal/jobs/allocation"
-	"github.com/provider-finops/provider-finops/internal/jobs/chargerun"
-	"github.com/provider-finops/provider-finops/internal/jobs/retention"
+	"github.com/provider-finops/provider-finops/internal/billing/jobs/allocation"
+	"github.com/provider-finops/provider-finops/internal/billing/jobs/chargerun"
+	"github.com/provider-finops/provider-finops/internal/billing/jobs/retention"
 )
 
 // settingsReader parses env and formats the settings and error for comparison.

@@ -15,7 +15,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/constructor"
+	"github.com/provider-finops/provider-finops/internal/catalog/constructor"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/lock"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/refcount"
 	registries "github.com/provider-finops/provider-finops/internal/controller/solar/registry"
@@ -25,8 +26,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/catalog/artifact"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/index"
-	"github.com/provider-finops/provider-finops/internal/rendering"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"
@@ -68,8 +67,8 @@ func newFixture(t *testing.T, secure bool) *fixture {
 	f.imageDigest = image.Digest()
 
 	f.startControllers()
-	f.bootstrap = index.BootstrapName(solarview.Ref(f.target))
-	f.run(string(index.Bootstrap(solarview.Ref(f.target), f.host, f.namespace, rendering.Access(registry))), "apply", "--validate=strict", "-f", "-")
+	f.bootstrap = index.BootstrapName(objects.Ref(f.target))
+	f.run(string(index.Bootstrap(objects.Ref(f.target), f.host, f.namespace, objects.Access(registry))), "apply", "--validate=strict", "-f", "-")
 	f.run("", "patch", "ocirepository", f.bootstrap, "-n", f.namespace, "--type=merge", "-p", `{"spec":{"interval":"1s"}}`)
 	t.Cleanup(func() {
 		if t.Failed() {

@@ -5,18 +5,18 @@ func billingAPIMutants() []mutant {
 	return []mutant{
 		{
 			name: "a new namespace without Subscriptions sees its predecessor's bill",
-			file: "internal/billing/store.go",
+			file: "internal/billing/report/store.go",
 			old:  "append([]string{}, owned...)",
 			new:  "append([]string(nil), owned...)",
-			pkg:  "internal/billingapi",
+			pkg:  "internal/billing/api",
 			run:  "TestReusedNamespaceName",
 		},
 		{
 			name: "only the first namespace of a request is authorized",
-			file: "internal/billingapi/apiserver/admission.go",
+			file: "internal/billing/api/apiserver/admission.go",
 			old:  "route.Resource, name)",
 			new:  "route.Resource, route.Namespaces[0])",
-			pkg:  "internal/billingapi/apiserver",
+			pkg:  "internal/billing/api/apiserver",
 			run:  "TestAggregatedServer",
 		},
 	}

@@ -170,7 +170,7 @@ func controllerMutants() []mutant {
 		},
 		{
 			name: "a canceled attempt is reported as successful",
-			file: convertDir + "/conflict.go",
+			file: "internal/kube/conflict.go",
 			old:  "\t_ = retry.RetryOnConflict(retry.DefaultRetry, func() error { //nolint:forbidigo // This is the safe wrapper.\n\t\tlast = change()\n\t\treturn last\n\t})\n\treturn last\n",
 			new:  "\treturn retry.RetryOnConflict(retry.DefaultRetry, func() error {\n\t\tlast = change()\n\t\treturn last\n\t})\n",
 			pkg:  convertDir,

@@ -13,7 +13,7 @@ func forecastMutants() []mutant {
 		},
 		{
 			name: "a forecast counts a closing fee twice",
-			file: "internal/billing/sql/forecast_terms.sql",
+			file: "internal/billing/report/sql/forecast_terms.sql",
 			old:  "latest.finalized AND latest.window_start > w.finalized_through",
 			new:  "false",
 			pkg:  "internal/cli/finops",
@@ -21,7 +21,7 @@ func forecastMutants() []mutant {
 		},
 		{
 			name: "a forecast counts provisional charges twice",
-			file: "internal/billing/bill.go",
+			file: "internal/billing/report/bill.go",
 			old:  "e.Amount -= provisional",
 			new:  "e.Amount -= 0 * provisional",
 			pkg:  "internal/cli/finops",

@@ -2,7 +2,7 @@ package main
 
 // pricingMutants covers billing by request and the sharing of idle cost.
 func pricingMutants() []mutant {
-	const sqlDir, run, statements = "internal/clients/postgres/sql", "internal/jobs/chargerun", "internal/billing/statements"
+	const sqlDir, run, statements = "internal/clients/postgres/sql", "internal/billing/jobs/chargerun", "internal/billing/statements"
 	return []mutant{
 		{
 			name: "an allocation without a recorded request is free",
@@ -48,7 +48,7 @@ func pricingMutants() []mutant {
 			file: sqlDir + "/add_idle_hours.sql",
 			old:  " AND doubt IS NULL",
 			new:  "",
-			pkg:  "internal/jobs/allocation",
+			pkg:  "internal/billing/jobs/allocation",
 			run:  "TestNoIdleCostOfDoubtfulHours",
 		},
 		{

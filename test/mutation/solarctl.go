@@ -14,7 +14,7 @@ func solarctlMutants() []mutant {
 		},
 		{
 			name: "lint reports a registry outage as a missing dependency",
-			file: "internal/inventory/registry.go",
+			file: "internal/catalog/inventory/registry.go",
 			old:  "!result.Complete && p.Reason.RequestFailed()",
 			new:  "result.Complete && p.Reason.RequestFailed()",
 			pkg:  pkg,

@@ -30,7 +30,7 @@ func targetMutants() []mutant {
 		},
 		{
 			name: "a re-created Target uninstalls Releases that are not restored yet",
-			file: "internal/planning/collect.go",
+			file: "internal/catalog/rollout/collect.go",
 			old:  "c.Now.Before(restored.Add(c.PruneDelay))",
 			new:  "c.Now.Before(restored.Time)",
 			pkg:  targetDir,

@@ -10,8 +10,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/audit"
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/audit"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
@@ -35,7 +35,7 @@ var incompleteReasons = map[audit.Kind]IncompleteHours{
 
 // Build returns the report. Its errors include those of Snapshot.Resolve, and a
 // *bill.RefusalError if retention has dropped the data that it needs.
-func Build(ctx context.Context, s *billing.Snapshot, q Request) (Report, error) {
+func Build(ctx context.Context, s *report.Snapshot, q Request) (Report, error) {
 	match, err := s.Resolve(ctx, q.Subscription)
 	if err != nil {
 		return Report{}, err
@@ -84,8 +84,8 @@ func Build(ctx context.Context, s *billing.Snapshot, q Request) (Report, error) 
 
 // assumedCurrencies returns the currency in which fees without one were invoiced ("close
 // --assume-currency"), by the Unix time of their hour.
-func assumedCurrencies(ctx context.Context, s *billing.Snapshot, uid string, p bill.Period) (currencies map[int64]string, err error) {
-	err = s.Tx.QueryRow(ctx, `SELECT json_object_agg(extract(epoch FROM c.window_start)::bigint, (`+billing.AssumedCurrencySQL+`))
+func assumedCurrencies(ctx context.Context, s *report.Snapshot, uid string, p bill.Period) (currencies map[int64]string, err error) {
+	err = s.Tx.QueryRow(ctx, `SELECT json_object_agg(extract(epoch FROM c.window_start)::bigint, (`+report.AssumedCurrencySQL+`))
 		 FROM subscription_charges AS c
 		WHERE c.cluster_id = $1 AND c.subscription_uid = $2 AND c.window_start >= $3 AND c.window_start < $4 AND c.currency IS NULL`,
 		s.ClusterID, uid, p.From, p.To).Scan(&currencies)
@@ -112,7 +112,7 @@ func (r *Report) addCharge(explained audit.ExplainedCharge) error {
 	return err
 }
 
-func (r *Report) addIncompleteHours(ctx context.Context, s *billing.Snapshot) error {
+func (r *Report) addIncompleteHours(ctx context.Context, s *report.Snapshot) error {
 	findings, err := audit.Completeness(ctx, s.Tx, audit.CompletenessQuery{
 		ClusterID: s.ClusterID, Aggregation: s.Aggregation, Request: audit.Request{From: r.From, To: r.To, UID: r.UID},
 	})
@@ -126,7 +126,7 @@ func (r *Report) addIncompleteHours(ctx context.Context, s *billing.Snapshot) er
 	return err
 }
 
-func idleSharesOf(booked []postgres.BookedShare, scope billing.Scope) []IdleShare {
+func idleSharesOf(booked []postgres.BookedShare, scope report.Scope) []IdleShare {
 	shares := make([]IdleShare, len(booked))
 	for i, s := range booked {
 		shares[i] = IdleShare{Meter: string(s.Meter), Quantity: charge.FormatQuantity(s.Units), Currency: s.Currency, Amount: bill.Micros(s.Amount)}
@@ -137,7 +137,7 @@ func idleSharesOf(booked []postgres.BookedShare, scope billing.Scope) []IdleShar
 	return shares
 }
 
-func stepsOf(c audit.ExplainedCharge, scope billing.Scope) *Steps {
+func stepsOf(c audit.ExplainedCharge, scope report.Scope) *Steps {
 	steps := &Steps{Offering: c.Offering.Namespace + "/" + c.Offering.Name, Reproduced: int64(c.Recomputed) == c.Stored.AmountMicros}
 	if fee := c.Fee; fee != nil {
 		steps.Fee = &Fee{
@@ -151,7 +151,7 @@ func stepsOf(c audit.ExplainedCharge, scope billing.Scope) *Steps {
 	return steps
 }
 
-func usageOf(steps *audit.UsageSteps, scope billing.Scope) *Usage {
+func usageOf(steps *audit.UsageSteps, scope report.Scope) *Usage {
 	u := &Usage{Basis: steps.Meter.Basis.String(), AllocationCount: steps.Count, Allocations: make([]Allocation, len(steps.Lines))}
 	if scope.All() {
 		u.Margin = &Margin{Absolute: (*bill.Micros)(steps.Meter.Margin.AbsoluteMicros), FactorMilli: steps.Meter.Margin.FactorMilli}

@@ -10,7 +10,7 @@ import (
 	"io"
 	"slices"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
 )
@@ -65,7 +65,7 @@ type encoder interface {
 //
 // Nothing is written before a *bill.InputError or *bill.RefusalError. After any
 // other error the output is incomplete.
-func Write(ctx context.Context, snap *billing.Snapshot, q Request, w io.Writer) (rows int, err error) {
+func Write(ctx context.Context, snap *report.Snapshot, q Request, w io.Writer) (rows int, err error) {
 	file, err := NewFile(q, w)
 	if err != nil {
 		return 0, err
@@ -95,7 +95,7 @@ func NewFile(q Request, w io.Writer) (*File, error) {
 }
 
 // Append adds the rows of the snapshot's cluster. It adds none before a *bill.RefusalError.
-func (f *File) Append(ctx context.Context, snap *billing.Snapshot) error {
+func (f *File) Append(ctx context.Context, snap *report.Snapshot) error {
 	q := f.request
 	selected, err := selectMonth(ctx, snap, q.Month)
 	if err != nil {

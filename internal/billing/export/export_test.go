@@ -11,8 +11,8 @@ import (
 
 	"github.com/parquet-go/parquet-go"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
 	"github.com/provider-finops/provider-finops/internal/billing/export"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
@@ -75,7 +75,7 @@ func TestReleasedDatabase(t *testing.T) {
 		_, closed := io.Pipe()
 		must(t, closed.Close())
 		for _, format := range []export.Format{export.CSV, export.Parquet} {
-			err := db.Store.Read(t.Context(), billing.Scope{}, func(s *billing.Snapshot) error {
+			err := db.Store.Read(t.Context(), report.Scope{}, func(s *report.Snapshot) error {
 				_, err := export.Write(t.Context(), s, export.Request{Month: january, Format: format, Granularity: focus.Month, Version: focus.V12}, closed)
 				return err
 			})

@@ -10,7 +10,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
@@ -52,7 +52,7 @@ type sku struct {
 // month.
 type account struct{ namespace, namespaceUID, currency string }
 
-func selectMonth(ctx context.Context, snap *billing.Snapshot, month bill.Period) (*selection, error) {
+func selectMonth(ctx context.Context, snap *report.Snapshot, month bill.Period) (*selection, error) {
 	last, err := statements.LastClosed(ctx, snap)
 	if err != nil {
 		return nil, err
@@ -73,7 +73,7 @@ func selectMonth(ctx context.Context, snap *billing.Snapshot, month bill.Period)
 	return s, snap.RequireRetained(ctx, bill.Period{From: earliest.UTC(), To: month.To})
 }
 
-func readBases(ctx context.Context, snap *billing.Snapshot) (map[sku]pricing.Basis, error) {
+func readBases(ctx context.Context, snap *report.Snapshot) (map[sku]pricing.Basis, error) {
 	var (
 		key   sku
 		basis string
@@ -87,13 +87,13 @@ func readBases(ctx context.Context, snap *billing.Snapshot) (map[sku]pricing.Bas
 	return bases, err
 }
 
-func monthArgs(snap *billing.Snapshot, month bill.Period) pgx.NamedArgs {
+func monthArgs(snap *report.Snapshot, month bill.Period) pgx.NamedArgs {
 	args := snap.Args()
 	args["from"], args["to"] = month.From, month.To
 	return args
 }
 
-func (s *selection) readClosed(ctx context.Context, snap *billing.Snapshot, month bill.Period) error {
+func (s *selection) readClosed(ctx context.Context, snap *report.Snapshot, month bill.Period) error {
 	args := monthArgs(snap, month)
 	err := snap.Tx.QueryRow(ctx, "SELECT issuer, assumed_currency FROM billing_periods WHERE cluster_id = @cluster_id AND period = @from", args).
 		Scan(&s.issuer, &s.assumedCurrency)
@@ -124,7 +124,7 @@ func (s *selection) readClosed(ctx context.Context, snap *billing.Snapshot, mont
 
 // readOpen selects what invoicing the month now would bill, including late hours: those
 // of earlier months that are on no invoice yet.
-func (s *selection) readOpen(ctx context.Context, snap *billing.Snapshot, month bill.Period) error {
+func (s *selection) readOpen(ctx context.Context, snap *report.Snapshot, month bill.Period) error {
 	late, err := statements.LateHours(ctx, snap, month)
 	if err != nil {
 		return err
@@ -137,7 +137,7 @@ func (s *selection) readOpen(ctx context.Context, snap *billing.Snapshot, month 
 	return s.readHours(ctx, snap, openHoursSQL, args)
 }
 
-func (s *selection) readHours(ctx context.Context, snap *billing.Snapshot, sql string, args pgx.NamedArgs) error {
+func (s *selection) readHours(ctx context.Context, snap *report.Snapshot, sql string, args pgx.NamedArgs) error {
 	var (
 		uid, namespaceUID string
 		first, last       time.Time

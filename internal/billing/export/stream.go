@@ -13,7 +13,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgtype"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
@@ -22,12 +22,12 @@ import (
 //go:embed sql/resources.sql
 var resourcesTemplate string
 
-var resourcesSQL = strings.ReplaceAll(resourcesTemplate, "{{parts}}", billing.ChargePartsSQL)
+var resourcesSQL = strings.ReplaceAll(resourcesTemplate, "{{parts}}", report.ChargePartsSQL)
 
 // readResources streams the data to export and calls visit once per Subscription (a
 // resource, in FOCUS terms), in uid order. visit must not keep its argument. If a charge
 // has no currency, readResources returns a *bill.RefusalError and does not call visit.
-func readResources(ctx context.Context, snap *billing.Snapshot, q Request, s *selection, visit func(*resource) error) error {
+func readResources(ctx context.Context, snap *report.Snapshot, q Request, s *selection, visit func(*resource) error) error {
 	args := monthArgs(snap, q.Month)
 	args["uids"], args["first"], args["last"] = s.hours.UIDs, s.hours.First, s.hours.Last
 	args["serials"], args["assumed_currency"] = slices.Collect(maps.Keys(s.accounts)), s.assumedCurrency
@@ -119,7 +119,7 @@ func (s *rowScanner) addTo(r *resource) error {
 	return nil
 }
 
-func refuseUnknownCurrency(ctx context.Context, snap *billing.Snapshot, versions []int64) error {
+func refuseUnknownCurrency(ctx context.Context, snap *report.Snapshot, versions []int64) error {
 	rows, _ := snap.Tx.Query(ctx, "SELECT DISTINCT namespace || '/' || name FROM subscriptions WHERE cluster_id = $1 AND id = ANY ($2) ORDER BY 1",
 		snap.ClusterID, versions)
 	blockers, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (bill.Blocker, error) {

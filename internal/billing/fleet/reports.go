@@ -9,24 +9,24 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
 	"github.com/provider-finops/provider-finops/internal/billing/export"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
 // A Selection is some of a hub's clusters. Its reports return the errors of the
-// single-cluster reports, billing.ErrNotFound for an unknown name, and a
+// single-cluster reports, report.ErrNotFound for an unknown name, and a
 // *bill.RefusalError if a charge might be counted twice.
 type Selection struct {
 	Hub   Hub
-	Names []string      // IDs or ID@SERVER names. Empty selects all clusters.
-	Scope billing.Scope // Applies to each cluster.
+	Names []string     // IDs or ID@SERVER names. Empty selects all clusters.
+	Scope report.Scope // Applies to each cluster.
 }
 
 // A session reads the selected clusters in one transaction.
 type session struct {
 	tx       pgx.Tx
-	scope    billing.Scope
+	scope    report.Scope
 	clusters []Cluster
 }
 
@@ -46,7 +46,7 @@ func (s Selection) read(ctx context.Context, read func(session) error) error {
 
 // each calls read with a snapshot of one cluster after the other. It continues after a
 // refusal, and returns the blockers of all clusters.
-func (s session) each(ctx context.Context, read func(Cluster, *billing.Snapshot) error) error {
+func (s session) each(ctx context.Context, read func(Cluster, *report.Snapshot) error) error {
 	var blockers []bill.Blocker
 	for _, c := range s.clusters {
 		snapshot, err := s.snapshot(ctx, c)
@@ -65,17 +65,17 @@ func (s session) each(ctx context.Context, read func(Cluster, *billing.Snapshot)
 	return bill.Refuse(blockers...)
 }
 
-func (s session) snapshot(ctx context.Context, c Cluster) (*billing.Snapshot, error) {
+func (s session) snapshot(ctx context.Context, c Cluster) (*report.Snapshot, error) {
 	if err := (server{Name: c.Server}).use(ctx, s.tx); err != nil {
 		return nil, err
 	}
-	store := billing.Store{ClusterID: c.ID, Foreign: true}
+	store := report.Store{ClusterID: c.ID, Foreign: true}
 	return store.Within(ctx, s.tx, s.scope)
 }
 
 // GroupedBill returns the entries of all selected clusters grouped by q.By. The summary's
 // cluster is the comma-separated list of their names.
-func (s Selection) GroupedBill(ctx context.Context, q billing.Query) (b billing.GroupedBill, err error) {
+func (s Selection) GroupedBill(ctx context.Context, q report.Query) (b report.GroupedBill, err error) {
 	err = s.read(ctx, func(session session) (err error) {
 		b, err = session.groupedBill(ctx, q)
 		return err
@@ -83,10 +83,10 @@ func (s Selection) GroupedBill(ctx context.Context, q billing.Query) (b billing.
 	return b, err
 }
 
-func (s session) groupedBill(ctx context.Context, q billing.Query) (billing.GroupedBill, error) {
-	b := billing.GroupedBill{Summary: billing.Summary{From: q.Period.From, To: q.Period.To}, Items: bill.NewGrouping(q.By)}
+func (s session) groupedBill(ctx context.Context, q report.Query) (report.GroupedBill, error) {
+	b := report.GroupedBill{Summary: report.Summary{From: q.Period.From, To: q.Period.To}, Items: bill.NewGrouping(q.By)}
 	var names []string
-	err := s.each(ctx, func(c Cluster, snapshot *billing.Snapshot) error {
+	err := s.each(ctx, func(c Cluster, snapshot *report.Snapshot) error {
 		names = append(names, c.Name)
 		return snapshot.Entries(ctx, q, func(e bill.Entry, provisional bill.Micros) error {
 			e.Version.Cluster = c.Name
@@ -100,8 +100,8 @@ func (s session) groupedBill(ctx context.Context, q billing.Query) (billing.Grou
 // Diff compares two periods by keys.
 func (s Selection) Diff(ctx context.Context, before, after bill.Period, by []bill.Key) (diff bill.Diff, err error) {
 	err = s.read(ctx, func(session session) (err error) {
-		diff, err = billing.Compare(before, after, func(p bill.Period) (billing.GroupedBill, error) {
-			return session.groupedBill(ctx, billing.Query{Period: p, By: by})
+		diff, err = report.Compare(before, after, func(p bill.Period) (report.GroupedBill, error) {
+			return session.groupedBill(ctx, report.Query{Period: p, By: by})
 		})
 		return err
 	})
@@ -122,7 +122,7 @@ func (s Selection) Export(ctx context.Context, q export.Request, w io.Writer) (r
 		if err != nil {
 			return err
 		}
-		return session.each(ctx, func(_ Cluster, snapshot *billing.Snapshot) error { return file.Append(ctx, snapshot) })
+		return session.each(ctx, func(_ Cluster, snapshot *report.Snapshot) error { return file.Append(ctx, snapshot) })
 	})
 	if err != nil {
 		return 0, err

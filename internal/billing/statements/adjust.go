@@ -12,7 +12,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
@@ -51,8 +51,8 @@ func (q AdjustRequest) Validate() error {
 }
 
 // Adjust books a credit or correction. Besides database errors, it returns a
-// *bill.InputError, a *bill.RefusalError or billing.ErrNotFound.
-func Adjust(ctx context.Context, store *billing.Store, q AdjustRequest) (BookingResult, error) {
+// *bill.InputError, a *bill.RefusalError or report.ErrNotFound.
+func Adjust(ctx context.Context, store *report.Store, q AdjustRequest) (BookingResult, error) {
 	if err := q.Validate(); err != nil {
 		return BookingResult{}, err
 	}
@@ -69,14 +69,14 @@ type adjusting struct {
 	warnings []string
 }
 
-func (q *adjusting) repeats(ctx context.Context, snap *billing.Snapshot, stored []Adjustment) (bool, error) {
+func (q *adjusting) repeats(ctx context.Context, snap *report.Snapshot, stored []Adjustment) (bool, error) {
 	a := stored[0]
 	same, err := refersTo(ctx, snap, q.Subscription, a.UID)
 	return same && a.Reverses == "" && a.Kind == q.Kind && a.Period == q.Month.String() &&
 		a.Amount == q.Amount && a.Currency == q.Currency && string(a.Meter) == q.Meter, err
 }
 
-func (q *adjusting) prepare(ctx context.Context, snap *billing.Snapshot) ([]Adjustment, error) {
+func (q *adjusting) prepare(ctx context.Context, snap *report.Snapshot) ([]Adjustment, error) {
 	match, err := resolveUnique(ctx, snap, q.Subscription)
 	if err != nil {
 		return nil, err
@@ -99,7 +99,7 @@ func (q *adjusting) prepare(ctx context.Context, snap *billing.Snapshot) ([]Adju
 }
 
 // checkActivation warns of a month before the activation, which is usually a mistyped year.
-func (q *adjusting) checkActivation(ctx context.Context, snap *billing.Snapshot, uid string) error {
+func (q *adjusting) checkActivation(ctx context.Context, snap *report.Snapshot, uid string) error {
 	const sql = "SELECT min(activated_at) FROM subscriptions WHERE cluster_id = @cluster_id AND uid = @uid HAVING min(activated_at) >= @to"
 	later, err := query(ctx, snap, "the activation", sql, pgx.NamedArgs{"uid": uid, "to": q.Month.To}, pgx.RowTo[time.Time])
 	if len(later) > 0 {
@@ -109,7 +109,7 @@ func (q *adjusting) checkActivation(ctx context.Context, snap *billing.Snapshot,
 }
 
 // resolveUnique refuses a name that several Subscriptions have had.
-func resolveUnique(ctx context.Context, snap *billing.Snapshot, subscription string) (billing.Match, error) {
+func resolveUnique(ctx context.Context, snap *report.Snapshot, subscription string) (report.Match, error) {
 	match, err := snap.Resolve(ctx, subscription)
 	if err != nil || match.Holders == 1 {
 		return match, err
@@ -121,7 +121,7 @@ func resolveUnique(ctx context.Context, snap *billing.Snapshot, subscription str
 // refersTo reports whether a reference can mean the Subscription with the given uid. A
 // name matches every Subscription that has had it, so that a retry succeeds after the
 // name was reused.
-func refersTo(ctx context.Context, snap *billing.Snapshot, subscription, uid string) (bool, error) {
+func refersTo(ctx context.Context, snap *report.Snapshot, subscription, uid string) (bool, error) {
 	match, err := snap.Resolve(ctx, subscription)
 	if err != nil || match.Holders == 1 {
 		return match.UID == uid, err

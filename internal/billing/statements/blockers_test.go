@@ -5,19 +5,19 @@ import (
 	"testing"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/audit"
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/audit"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 )
 
 // tampered runs check on a transaction in which sql has changed the database, and rolls it back.
-func (f fixture) tampered(sql string, check func(*billing.Snapshot)) {
+func (f fixture) tampered(sql string, check func(*report.Snapshot)) {
 	f.t.Helper()
 	tx, err := f.Pool.Begin(f.t.Context())
 	f.must(err)
 	defer func() { _ = tx.Rollback(f.t.Context()) }()
-	snap, err := f.Store.Within(f.t.Context(), tx, billing.Scope{})
+	snap, err := f.Store.Within(f.t.Context(), tx, report.Scope{})
 	f.must(err)
 	_, err = tx.Exec(f.t.Context(), "ALTER TABLE subscription_charges DISABLE TRIGGER finalized_charge_is_history; "+sql)
 	f.must(err)
@@ -57,7 +57,7 @@ func TestBlockers(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := fixture{db, t}
-			f.tampered(tc.sql, func(snap *billing.Snapshot) {
+			f.tampered(tc.sql, func(snap *report.Snapshot) {
 				blockers, err := statements.Blockers(t.Context(), snap, closeRequest("2027-01"))
 				f.must(err)
 				f.want([]string{strings.Join(reasons(blockers), ", ")}, tc.want)

@@ -11,7 +11,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
@@ -52,7 +52,7 @@ type Booking struct {
 	ID     string // The idempotency key.
 	Reason string
 	Now    time.Time
-	Scope  billing.Scope
+	Scope  report.Scope
 	DryRun bool
 }
 
@@ -80,16 +80,16 @@ type BookingResult struct {
 // An operation is one way to book adjustments.
 type operation interface {
 	// repeats reports whether the same request created the rows that have its id.
-	repeats(ctx context.Context, snap *billing.Snapshot, stored []Adjustment) (bool, error)
+	repeats(ctx context.Context, snap *report.Snapshot, stored []Adjustment) (bool, error)
 
 	// prepare returns the new rows, without the fields that Booking.complete sets.
-	prepare(ctx context.Context, snap *billing.Snapshot) ([]Adjustment, error)
+	prepare(ctx context.Context, snap *report.Snapshot) ([]Adjustment, error)
 }
 
 // book stores the rows of an operation, unless its id is already in use.
-func (b Booking) book(ctx context.Context, store *billing.Store, op operation) (BookingResult, error) {
+func (b Booking) book(ctx context.Context, store *report.Store, op operation) (BookingResult, error) {
 	var result BookingResult
-	err := write(ctx, store, b.Scope, b.DryRun, func(snap *billing.Snapshot) (err error) {
+	err := write(ctx, store, b.Scope, b.DryRun, func(snap *report.Snapshot) (err error) {
 		if result.Adjustments, err = adjustmentsWithID(ctx, snap, b.ID); err != nil {
 			return err
 		}
@@ -114,7 +114,7 @@ func (b Booking) book(ctx context.Context, store *billing.Store, op operation) (
 	return result, nil
 }
 
-func (b Booking) requireRepeat(ctx context.Context, snap *billing.Snapshot, op operation, stored []Adjustment) error {
+func (b Booking) requireRepeat(ctx context.Context, snap *report.Snapshot, op operation, stored []Adjustment) error {
 	first := stored[0]
 	if same, err := op.repeats(ctx, snap, stored); err != nil || same && first.Reason == b.Reason {
 		return err
@@ -125,8 +125,8 @@ func (b Booking) requireRepeat(ctx context.Context, snap *billing.Snapshot, op o
 }
 
 // complete sets the id, the reason, the billing period and the Subscription's newest
-// version. It returns billing.ErrNotFound for a Subscription that is out of scope.
-func (b Booking) complete(ctx context.Context, snap *billing.Snapshot, rows []Adjustment) error {
+// version. It returns report.ErrNotFound for a Subscription that is out of scope.
+func (b Booking) complete(ctx context.Context, snap *report.Snapshot, rows []Adjustment) error {
 	history, err := readClosings(ctx, snap)
 	if err != nil {
 		return err
@@ -147,7 +147,7 @@ func (b Booking) complete(ctx context.Context, snap *billing.Snapshot, rows []Ad
 		a := &rows[i]
 		a.ID, a.Reason, a.BillingPeriod, a.VersionID = b.ID, b.Reason, month.String(), newest[a.UID]
 		if a.VersionID == 0 {
-			return fmt.Errorf("subscription %q %w in the selected namespaces", a.UID, billing.ErrNotFound)
+			return fmt.Errorf("subscription %q %w in the selected namespaces", a.UID, report.ErrNotFound)
 		}
 		a.Namespace, a.Name = versions[a.VersionID].Namespace, versions[a.VersionID].Name
 	}
@@ -159,7 +159,7 @@ func (b Booking) complete(ctx context.Context, snap *billing.Snapshot, rows []Ad
 }
 
 // store inserts rows and returns them as stored.
-func (b Booking) store(ctx context.Context, snap *billing.Snapshot, rows []Adjustment) ([]Adjustment, error) {
+func (b Booking) store(ctx context.Context, snap *report.Snapshot, rows []Adjustment) ([]Adjustment, error) {
 	if err := insertAdjustments(ctx, snap, rows, b.Now); err != nil {
 		return nil, err
 	}
@@ -167,7 +167,7 @@ func (b Booking) store(ctx context.Context, snap *billing.Snapshot, rows []Adjus
 }
 
 // insertAdjustments inserts the rows of one id.
-func insertAdjustments(ctx context.Context, snap *billing.Snapshot, rows []Adjustment, now time.Time) error {
+func insertAdjustments(ctx context.Context, snap *report.Snapshot, rows []Adjustment, now time.Time) error {
 	const columns = "cluster_id id item kind subscription_uid subscription_version_id meter period billing_period " +
 		"currency amount_micros reason reverses created_at"
 	values := make([][]any, len(rows))
@@ -180,14 +180,14 @@ func insertAdjustments(ctx context.Context, snap *billing.Snapshot, rows []Adjus
 	return insert(ctx, snap, "adjustments", columns, values...)
 }
 
-func adjustmentsWithID(ctx context.Context, snap *billing.Snapshot, id string) ([]Adjustment, error) {
+func adjustmentsWithID(ctx context.Context, snap *report.Snapshot, id string) ([]Adjustment, error) {
 	return readAdjustments(ctx, snap, "a.id = @id", pgx.NamedArgs{"id": id})
 }
 
-func adjustmentsBilledIn(ctx context.Context, snap *billing.Snapshot, p bill.Period) ([]Adjustment, error) {
+func adjustmentsBilledIn(ctx context.Context, snap *report.Snapshot, p bill.Period) ([]Adjustment, error) {
 	return readAdjustments(ctx, snap, "a.billing_period >= @from AND a.billing_period < @to", pgx.NamedArgs{"from": p.From, "to": p.To})
 }
 
-func readAdjustments(ctx context.Context, snap *billing.Snapshot, condition string, args pgx.NamedArgs) ([]Adjustment, error) {
+func readAdjustments(ctx context.Context, snap *report.Snapshot, condition string, args pgx.NamedArgs) ([]Adjustment, error) {
 	return query(ctx, snap, "the adjustments", adjustmentsSQL+" AND "+condition+" ORDER BY a.id, a.item", args, pgx.RowToStructByPos[Adjustment])
 }

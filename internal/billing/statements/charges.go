@@ -9,7 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
@@ -21,7 +21,7 @@ var (
 	sumMonthSQL string
 	//go:embed sql/sum_hours.sql
 	sumHoursTemplate string
-	sumHoursSQL      = strings.Replace(sumHoursTemplate, "{charge_parts}", billing.ChargePartsSQL, 1)
+	sumHoursSQL      = strings.Replace(sumHoursTemplate, "{charge_parts}", report.ChargePartsSQL, 1)
 	//go:embed sql/late_hours.sql
 	lateHoursSQL string
 )
@@ -43,7 +43,7 @@ func isFinal(c chargeSum) bool       { return c.Final }
 func isProvisional(c chargeSum) bool { return !c.Final }
 
 // sumMonth returns a month's charges, both final and provisional (still changeable).
-func sumMonth(ctx context.Context, snap *billing.Snapshot, month bill.Period) ([]chargeSum, error) {
+func sumMonth(ctx context.Context, snap *report.Snapshot, month bill.Period) ([]chargeSum, error) {
 	sums, err := query(ctx, snap, "the charges", sumMonthSQL, pgx.NamedArgs{"from": month.From, "to": month.To}, pgx.RowToStructByPos[chargeSum])
 	if err != nil {
 		return nil, err
@@ -57,7 +57,7 @@ func sumMonth(ctx context.Context, snap *billing.Snapshot, month bill.Period) ([
 // sumHours returns the charges in one range of hours per Subscription, split by currency.
 // onlySplit selects only those with several currencies. Per row it is much slower than
 // sumMonth.
-func sumHours(ctx context.Context, snap *billing.Snapshot, within spans, onlySplit bool) ([]chargeSum, error) {
+func sumHours(ctx context.Context, snap *report.Snapshot, within spans, onlySplit bool) ([]chargeSum, error) {
 	if len(within) == 0 {
 		return nil, nil
 	}
@@ -67,7 +67,7 @@ func sumHours(ctx context.Context, snap *billing.Snapshot, within spans, onlySpl
 }
 
 // sumLate returns the charges of earlier months that are on no invoice yet.
-func sumLate(ctx context.Context, snap *billing.Snapshot, month bill.Period) ([]chargeSum, error) {
+func sumLate(ctx context.Context, snap *report.Snapshot, month bill.Period) ([]chargeSum, error) {
 	late, err := readSpans(ctx, snap, lateHoursSQL, pgx.NamedArgs{"before": month.From})
 	if err != nil {
 		return nil, err
@@ -78,7 +78,7 @@ func sumLate(ctx context.Context, snap *billing.Snapshot, month bill.Period) ([]
 // billable returns the final charges that precede their Subscription's first provisional
 // hour. The next invoice starts after the last hour billed, so billing a later hour would
 // skip the provisional one permanently.
-func billable(ctx context.Context, snap *billing.Snapshot, sums []chargeSum) ([]chargeSum, error) {
+func billable(ctx context.Context, snap *report.Snapshot, sums []chargeSum) ([]chargeSum, error) {
 	final, shortened := spansOf(sums, isFinal), spans{}
 	for uid, provisional := range spansOf(sums, isProvisional) {
 		if f, ok := final[uid]; ok && !f.last.Before(provisional.first) {
@@ -97,7 +97,7 @@ func billable(ctx context.Context, snap *billing.Snapshot, sums []chargeSum) ([]
 // LateHours returns the hours of earlier months whose unbilled charges, final or not, go
 // on this month's invoices. There are none if the month is already invoiced, or if an
 // earlier month must be invoiced first.
-func LateHours(ctx context.Context, snap *billing.Snapshot, month bill.Period) (Hours, error) {
+func LateHours(ctx context.Context, snap *report.Snapshot, month bill.Period) (Hours, error) {
 	history, err := readClosings(ctx, snap)
 	if err != nil || history.closed(month) {
 		return Hours{}, err

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/audit"
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/audit"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
@@ -69,12 +69,12 @@ type CloseResult struct {
 // Close issues the statements (invoices) of a month and closes it and all earlier
 // months. For a closed month it returns the stored statements. A *bill.RefusalError
 // lists every blocker, that is, every reason why the month cannot be closed.
-func Close(ctx context.Context, store *billing.Store, q CloseRequest) (CloseResult, error) {
+func Close(ctx context.Context, store *report.Store, q CloseRequest) (CloseResult, error) {
 	if err := q.Validate(); err != nil {
 		return CloseResult{}, err
 	}
 	result := CloseResult{Period: q.Month.String()}
-	err := write(ctx, store, billing.Scope{}, q.DryRun, func(snap *billing.Snapshot) error {
+	err := write(ctx, store, report.Scope{}, q.DryRun, func(snap *report.Snapshot) error {
 		history, err := readClosings(ctx, snap)
 		if err != nil {
 			return err
@@ -105,9 +105,9 @@ func Close(ctx context.Context, store *billing.Store, q CloseRequest) (CloseResu
 
 // Blockers returns the reasons for which Close would refuse q, and none for a closed
 // month. It only reads, and covers the whole cluster regardless of the snapshot's scope.
-func Blockers(ctx context.Context, snap *billing.Snapshot, q CloseRequest) ([]bill.Blocker, error) {
+func Blockers(ctx context.Context, snap *report.Snapshot, q CloseRequest) ([]bill.Blocker, error) {
 	cluster := *snap
-	cluster.Scope = billing.Scope{}
+	cluster.Scope = report.Scope{}
 	history, err := readClosings(ctx, &cluster)
 	if err != nil || history.closed(q.Month) {
 		return nil, err

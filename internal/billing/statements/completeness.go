@@ -11,8 +11,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/audit"
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/audit"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
@@ -29,7 +29,7 @@ var ledgerStatesSQL string
 // checkCompleteness prevents invoicing the month while charges or usage are missing,
 // doubled or provisional (still changeable). It adds each problem to d as a blocker,
 // which the user must fix or waive.
-func (d *draft) checkCompleteness(ctx context.Context, snap *billing.Snapshot, unbilled []chargeSum) error {
+func (d *draft) checkCompleteness(ctx context.Context, snap *report.Snapshot, unbilled []chargeSum) error {
 	findings, err := audit.Completeness(ctx, snap.Tx, audit.CompletenessQuery{
 		ClusterID: snap.ClusterID, Aggregation: snap.Aggregation, Request: audit.Request{From: d.Month.From, To: d.Month.To},
 		Now: d.Now, RequireFinal: true, KnownFees: gaplessFees(unbilled, d.Month),
@@ -114,7 +114,7 @@ func (d *draft) checkProvisional(unbilled []chargeSum) map[string]bool {
 // problem. findings holds those of package audit, which ignores a stopped collector while
 // no Subscription pays for usage. checkUsage therefore also reads the ledger, the
 // collection state of each hour.
-func (d *draft) checkUsage(ctx context.Context, snap *billing.Snapshot, findings map[time.Time]audit.Kind) error {
+func (d *draft) checkUsage(ctx context.Context, snap *report.Snapshot, findings map[time.Time]audit.Kind) error {
 	ledger, err := query(ctx, snap, "the collected hours", ledgerStatesSQL,
 		pgx.NamedArgs{"from": d.Month.From, "to": d.Month.To, "aggregation": snap.Aggregation}, pgx.RowToStructByPos[struct {
 			Hour  time.Time

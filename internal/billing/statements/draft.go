@@ -5,7 +5,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
@@ -22,7 +22,7 @@ type draft struct {
 	blockers, warnings []bill.Blocker
 }
 
-func newDraft(ctx context.Context, snap *billing.Snapshot, history closings, q CloseRequest) (*draft, error) {
+func newDraft(ctx context.Context, snap *report.Snapshot, history closings, q CloseRequest) (*draft, error) {
 	d := &draft{CloseRequest: q, warnings: []bill.Blocker{}}
 	d.Issuer = cmp.Or(q.Issuer, history.issuer(snap.ClusterID))
 	earlier, err := earlierOpenMonths(ctx, snap, history, q.Month)
@@ -47,7 +47,7 @@ func newDraft(ctx context.Context, snap *billing.Snapshot, history closings, q C
 }
 
 // build sets the statements, cut-offs and idle shares from the unbilled charges.
-func (d *draft) build(ctx context.Context, snap *billing.Snapshot, unbilled []chargeSum) error {
+func (d *draft) build(ctx context.Context, snap *report.Snapshot, unbilled []chargeSum) error {
 	charges, err := billable(ctx, snap, unbilled)
 	if err != nil {
 		return err
@@ -72,7 +72,7 @@ func (d *draft) build(ctx context.Context, snap *billing.Snapshot, unbilled []ch
 }
 
 // issue numbers the statements in place, continuing after lastSerial, and stores the draft.
-func (d *draft) issue(ctx context.Context, snap *billing.Snapshot, lastSerial int64) error {
+func (d *draft) issue(ctx context.Context, snap *report.Snapshot, lastSerial int64) error {
 	cluster, period, closedAt := snap.ClusterID, d.Month.From, d.Now.UTC().Truncate(time.Second)
 	headers, cutoffs := make([][]any, 0, len(d.statements)), make([][]any, 0, len(d.cutoffs))
 	var lines [][]any

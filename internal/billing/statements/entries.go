@@ -6,7 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
@@ -19,7 +19,7 @@ type directory struct {
 	namespaceUIDs map[string]statement.Optional // By Subscription uid.
 }
 
-func readDirectory(ctx context.Context, snap *billing.Snapshot) (directory, error) {
+func readDirectory(ctx context.Context, snap *report.Snapshot) (directory, error) {
 	versions, err := snap.Versions(ctx, nil)
 	if err != nil {
 		return directory{}, err

@@ -7,7 +7,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
@@ -44,7 +44,7 @@ type idleSharing struct {
 	missingHours int
 }
 
-func idleMonth(snap *billing.Snapshot, month bill.Period) postgres.IdleMonth {
+func idleMonth(snap *report.Snapshot, month bill.Period) postgres.IdleMonth {
 	return postgres.IdleMonth{DB: snap.Tx, ClusterID: snap.ClusterID, Month: month}
 }
 
@@ -64,7 +64,7 @@ func billedQuantities(ctx context.Context, m postgres.IdleMonth, cutoffs spans) 
 
 // shareIdle sets d.idle and returns its adjustments, if a Subscription shares idle cost in
 // the month. The cut-offs and the directory must be set.
-func (d *draft) shareIdle(ctx context.Context, snap *billing.Snapshot) ([]Adjustment, error) {
+func (d *draft) shareIdle(ctx context.Context, snap *report.Snapshot) ([]Adjustment, error) {
 	m := idleMonth(snap, d.Month)
 	quantities, err := billedQuantities(ctx, m, d.cutoffs)
 	if err != nil || !idle.AnySharing(quantities) {
@@ -92,7 +92,7 @@ func (d *draft) shareIdle(ctx context.Context, snap *billing.Snapshot) ([]Adjust
 }
 
 // store writes the pools and books the shares, after the row in billing_periods.
-func (s *idleSharing) store(ctx context.Context, snap *billing.Snapshot, month bill.Period, now time.Time) error {
+func (s *idleSharing) store(ctx context.Context, snap *report.Snapshot, month bill.Period, now time.Time) error {
 	if err := idleMonth(snap, month).StorePools(ctx, s.pools); err != nil || len(s.shares) == 0 {
 		return err
 	}
@@ -100,7 +100,7 @@ func (s *idleSharing) store(ctx context.Context, snap *billing.Snapshot, month b
 }
 
 // storedIdleReport returns the report of a closed month, or nil if it has none.
-func storedIdleReport(ctx context.Context, snap *billing.Snapshot, month bill.Period) (*IdleReport, error) {
+func storedIdleReport(ctx context.Context, snap *report.Snapshot, month bill.Period) (*IdleReport, error) {
 	missing, err := query(ctx, snap, "the close",
 		"SELECT idle_hours_missing FROM billing_periods WHERE cluster_id = @cluster_id AND period = @period AND idle_hours_missing IS NOT NULL",
 		pgx.NamedArgs{"period": month.From}, pgx.RowTo[int])

@@ -10,7 +10,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
@@ -29,8 +29,8 @@ type Filter struct {
 }
 
 // List returns the stored statements in scope, by number. It returns
-// billing.ErrNotFound if f.Number matches none.
-func List(ctx context.Context, snap *billing.Snapshot, f Filter) ([]statement.Statement, error) {
+// report.ErrNotFound if f.Number matches none.
+func List(ctx context.Context, snap *report.Snapshot, f Filter) ([]statement.Statement, error) {
 	args := pgx.NamedArgs{"number": f.Number, "all_months": f.Month.From.IsZero(), "period": f.Month.From}
 	all, err := query(ctx, snap, "the statements", statementsSQL, args, func(row pgx.CollectableRow) (s statement.Statement, err error) {
 		var closedAt time.Time
@@ -42,7 +42,7 @@ func List(ctx context.Context, snap *billing.Snapshot, f Filter) ([]statement.St
 		return nil, err
 	}
 	if f.Number != "" && len(all) == 0 {
-		return nil, fmt.Errorf("statement %q %w; a number looks like %s", f.Number, billing.ErrNotFound, statement.Number(snap.ClusterID, 1))
+		return nil, fmt.Errorf("statement %q %w; a number looks like %s", f.Number, report.ErrNotFound, statement.Number(snap.ClusterID, 1))
 	}
 
 	bySerial := make(map[int64]*statement.Statement, len(all))

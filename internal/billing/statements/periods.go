@@ -7,7 +7,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
@@ -27,7 +27,7 @@ type closing struct {
 // closings are the closes of a cluster, oldest first.
 type closings []closing
 
-func readClosings(ctx context.Context, snap *billing.Snapshot) (closings, error) {
+func readClosings(ctx context.Context, snap *report.Snapshot) (closings, error) {
 	return query(ctx, snap, "the closed months", `
 		SELECT period, issuer, coalesce(assumed_currency, ''), statement_count, format_version
 		  FROM billing_periods WHERE cluster_id = @cluster_id ORDER BY period`, nil, pgx.RowToStructByPos[closing])
@@ -68,19 +68,19 @@ func (c closings) issued() (count int64) {
 
 // LastClosed returns the latest closed month, or the zero Period. All earlier months
 // are closed too.
-func LastClosed(ctx context.Context, snap *billing.Snapshot) (bill.Period, error) {
+func LastClosed(ctx context.Context, snap *report.Snapshot) (bill.Period, error) {
 	history, err := readClosings(ctx, snap)
 	return history.last(), err
 }
 
 // Issuer returns the default issuer: that of the previous close, or else the cluster id.
-func Issuer(ctx context.Context, snap *billing.Snapshot) (string, error) {
+func Issuer(ctx context.Context, snap *report.Snapshot) (string, error) {
 	history, err := readClosings(ctx, snap)
 	return history.issuer(snap.ClusterID), err
 }
 
 // earlierOpenMonths returns the starts of the months that must be closed before month.
-func earlierOpenMonths(ctx context.Context, snap *billing.Snapshot, history closings, month bill.Period) ([]time.Time, error) {
+func earlierOpenMonths(ctx context.Context, snap *report.Snapshot, history closings, month bill.Period) ([]time.Time, error) {
 	return query(ctx, snap, "the open months", openMonthsSQL, pgx.NamedArgs{"from": history.last().To, "to": month.From}, pgx.RowTo[time.Time])
 }
 

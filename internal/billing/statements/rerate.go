@@ -11,7 +11,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/whatif"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
@@ -42,7 +42,7 @@ func (q RerateRequest) Validate() error {
 // minus the charges and what earlier Rerate calls added. For example, repricing a charge
 // of 10 to 8 and then to 9 stores -2 and then +1. It also stores the prices. Its errors
 // are those of Adjust.
-func Rerate(ctx context.Context, store *billing.Store, q RerateRequest) (BookingResult, error) {
+func Rerate(ctx context.Context, store *report.Store, q RerateRequest) (BookingResult, error) {
 	if err := q.Validate(); err != nil {
 		return BookingResult{}, err
 	}
@@ -66,7 +66,7 @@ type rerating struct {
 }
 
 // repeats reports whether the request is a retry of the one stored under its id.
-func (r *rerating) repeats(ctx context.Context, snap *billing.Snapshot, _ []Adjustment) (bool, error) {
+func (r *rerating) repeats(ctx context.Context, snap *report.Snapshot, _ []Adjustment) (bool, error) {
 	roots, err := query(ctx, snap, "the re-rating", `
 		SELECT coalesce(subscription_uid::text, '') FROM reratings
 		 WHERE cluster_id = @cluster_id AND id = @id AND period = @period AND namespaces = @selected AND prices = @prices::text::jsonb`,
@@ -80,8 +80,8 @@ func (r *rerating) repeats(ctx context.Context, snap *billing.Snapshot, _ []Adju
 	return refersTo(ctx, snap, r.Subscription, roots[0])
 }
 
-func (r *rerating) prepare(ctx context.Context, snap *billing.Snapshot) (rows []Adjustment, err error) {
-	var root billing.Match
+func (r *rerating) prepare(ctx context.Context, snap *report.Snapshot) (rows []Adjustment, err error) {
+	var root report.Match
 	if r.Subscription != "" {
 		if root, err = resolveUnique(ctx, snap, r.Subscription); err != nil {
 			return nil, err
@@ -117,7 +117,7 @@ func (r *rerating) prepare(ctx context.Context, snap *billing.Snapshot) (rows []
 const selectedSQL = "(@uids::uuid[] IS NULL OR subscription_uid = ANY (@uids))"
 
 // warnIfIncomplete warns if more hours of the month will become final at the old prices.
-func (r *rerating) warnIfIncomplete(ctx context.Context, snap *billing.Snapshot, selection pgx.NamedArgs) error {
+func (r *rerating) warnIfIncomplete(ctx context.Context, snap *report.Snapshot, selection pgx.NamedArgs) error {
 	provisional, err := query(ctx, snap, "the provisional charges", `
 		SELECT true FROM subscription_charges
 		 WHERE cluster_id = @cluster_id AND window_start >= @from AND window_start < @to AND NOT finalized AND `+selectedSQL+" LIMIT 1",

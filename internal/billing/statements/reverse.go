@@ -8,7 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/idle"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
@@ -35,7 +35,7 @@ func (q ReverseRequest) Validate() error {
 
 // Reverse negates all rows of an id, keeping their kind and period. Its errors are
 // those of Adjust.
-func Reverse(ctx context.Context, store *billing.Store, q ReverseRequest) (BookingResult, error) {
+func Reverse(ctx context.Context, store *report.Store, q ReverseRequest) (BookingResult, error) {
 	if err := q.Validate(); err != nil {
 		return BookingResult{}, err
 	}
@@ -52,17 +52,17 @@ type reversal struct {
 	warnings []string
 }
 
-func (q *reversal) repeats(_ context.Context, _ *billing.Snapshot, stored []Adjustment) (bool, error) {
+func (q *reversal) repeats(_ context.Context, _ *report.Snapshot, stored []Adjustment) (bool, error) {
 	return string(stored[0].Reverses) == q.Reverses, nil
 }
 
-func (q *reversal) prepare(ctx context.Context, snap *billing.Snapshot) ([]Adjustment, error) {
+func (q *reversal) prepare(ctx context.Context, snap *report.Snapshot) ([]Adjustment, error) {
 	rows, err := readAdjustments(ctx, snap, "@id IN (a.id, a.reverses)", pgx.NamedArgs{"id": q.Reverses})
 	if err != nil {
 		return nil, err
 	}
 	if len(rows) == 0 {
-		return nil, fmt.Errorf("adjustment %q %w", q.Reverses, billing.ErrNotFound)
+		return nil, fmt.Errorf("adjustment %q %w", q.Reverses, report.ErrNotFound)
 	}
 	for i, a := range rows {
 		if a.ID != q.Reverses {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 )
@@ -50,7 +50,7 @@ func spansOf(sums []chargeSum, selected func(chargeSum) bool) spans {
 }
 
 // readSpans runs a query whose columns are a uid, a first hour and a last hour.
-func readSpans(ctx context.Context, snap *billing.Snapshot, sql string, args pgx.NamedArgs) (spans, error) {
+func readSpans(ctx context.Context, snap *report.Snapshot, sql string, args pgx.NamedArgs) (spans, error) {
 	all := spans{}
 	_, err := query(ctx, snap, "the cut-offs", sql, args, func(row pgx.CollectableRow) (uid string, err error) {
 		var s span

@@ -11,12 +11,12 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgtype"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 )
 
 // write runs work in one transaction under the cluster's billing lock, which no
 // collector takes. A dry run gets a read-only transaction and no lock.
-func write(ctx context.Context, store *billing.Store, scope billing.Scope, dryRun bool, work func(*billing.Snapshot) error) error {
+func write(ctx context.Context, store *report.Store, scope report.Scope, dryRun bool, work func(*report.Snapshot) error) error {
 	if dryRun {
 		return store.Read(ctx, scope, work)
 	}
@@ -49,7 +49,7 @@ var errStaleSnapshot = errors.New("the previous holder of the billing lock commi
 // lock takes the billing lock until tx ends. PostgreSQL takes the snapshot of tx before
 // the wait, so lock compares it with a second connection and may return errStaleSnapshot.
 // A session lock would avoid that, but is unsafe behind a transaction pooler.
-func lock(ctx context.Context, store *billing.Store, tx pgx.Tx) error {
+func lock(ctx context.Context, store *report.Store, tx pgx.Tx) error {
 	// Every transaction that writes under the lock adds a row to one of these append-only
 	// tables.
 	const countWrites = "SELECT (SELECT count(*) FROM billing_periods WHERE cluster_id = $1) + (SELECT count(*) FROM adjustments WHERE cluster_id = $1)"
@@ -69,7 +69,7 @@ func lock(ctx context.Context, store *billing.Store, tx pgx.Tx) error {
 
 // query scans all rows. It adds the snapshot's parameters to args; what names the
 // rows in errors.
-func query[T any](ctx context.Context, snap *billing.Snapshot, what, sql string, args pgx.NamedArgs, scan pgx.RowToFunc[T]) ([]T, error) {
+func query[T any](ctx context.Context, snap *report.Snapshot, what, sql string, args pgx.NamedArgs, scan pgx.RowToFunc[T]) ([]T, error) {
 	all := snap.Args()
 	maps.Copy(all, args)
 	rows, _ := snap.Tx.Query(ctx, sql, all) // CollectRows returns the error.
@@ -81,7 +81,7 @@ func query[T any](ctx context.Context, snap *billing.Snapshot, what, sql string,
 }
 
 // insert copies rows into a table. columns is separated by spaces.
-func insert(ctx context.Context, snap *billing.Snapshot, table, columns string, rows ...[]any) error {
+func insert(ctx context.Context, snap *report.Snapshot, table, columns string, rows ...[]any) error {
 	if _, err := snap.Tx.CopyFrom(ctx, pgx.Identifier{table}, strings.Fields(columns), pgx.CopyFromRows(rows)); err != nil {
 		return fmt.Errorf("cannot write to table %s: %w", table, err)
 	}

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/provider-finops/provider-finops/internal/audit"
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/audit"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
@@ -25,7 +25,7 @@ type Verification struct {
 // Verify checks the statements of the closed months that overlap q: their numbers,
 // their rounding, and their lines against the charges and adjustments. It creates no
 // temporary table, so it runs on a hot standby. A schema that predates statements passes.
-func Verify(ctx context.Context, store *billing.Store, q audit.Request) (Verification, error) {
+func Verify(ctx context.Context, store *report.Store, q audit.Request) (Verification, error) {
 	var v Verification
 	var readable *bool
 	if err := store.Pool.QueryRow(ctx, "SELECT has_table_privilege(to_regclass('billing_periods'), 'SELECT')").Scan(&readable); err != nil {
@@ -39,7 +39,7 @@ func Verify(ctx context.Context, store *billing.Store, q audit.Request) (Verific
 		return v, err
 	}
 	var history closings
-	err = store.Read(ctx, billing.Scope{}, func(snap *billing.Snapshot) (err error) {
+	err = store.Read(ctx, report.Scope{}, func(snap *report.Snapshot) (err error) {
 		history, err = readClosings(ctx, snap)
 		return err
 	})
@@ -47,7 +47,7 @@ func Verify(ctx context.Context, store *billing.Store, q audit.Request) (Verific
 	for i := 0; err == nil && i < len(history); i++ {
 		c := closeCheck{result: &v, closing: history[i], month: bill.MonthOf(history[i].Period), earlier: history[:i], uid: uid}
 		if c.month.To.After(q.From) && (q.To.IsZero() || c.month.From.Before(q.To)) {
-			err = store.Read(ctx, billing.Scope{}, func(snap *billing.Snapshot) error { return c.run(ctx, snap) })
+			err = store.Read(ctx, report.Scope{}, func(snap *report.Snapshot) error { return c.run(ctx, snap) })
 		}
 	}
 	return v, err
@@ -67,7 +67,7 @@ func (c closeCheck) reportf(format string, args ...any) {
 	c.result.Differences = append(c.result.Differences, "statements of "+c.month.String()+": "+fmt.Sprintf(format, args...))
 }
 
-func (c closeCheck) run(ctx context.Context, snap *billing.Snapshot) error {
+func (c closeCheck) run(ctx context.Context, snap *report.Snapshot) error {
 	if c.FormatVersion != statement.FormatVersion {
 		return fmt.Errorf("cannot verify the statements of %s: format version %d needs a newer release", c.month, c.FormatVersion)
 	}

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
@@ -14,7 +14,7 @@ import (
 
 // checkIdle recomputes the idle shares from the pools that the close stored and from the
 // charges within its cut-offs. dropped is the result of readCharges.
-func (c closeCheck) checkIdle(ctx context.Context, snap *billing.Snapshot, cutoffs spans, adjustments []Adjustment, dropped func(statement.LineKey) bool) error {
+func (c closeCheck) checkIdle(ctx context.Context, snap *report.Snapshot, cutoffs spans, adjustments []Adjustment, dropped func(statement.LineKey) bool) error {
 	m := idleMonth(snap, c.month)
 	booked := slices.DeleteFunc(slices.Clone(adjustments), func(a Adjustment) bool { return a.ID != idle.ID(c.month) })
 	quantities, err := billedQuantities(ctx, m, cutoffs)

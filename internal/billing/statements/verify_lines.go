@@ -8,7 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
@@ -27,7 +27,7 @@ type lineID struct {
 
 // checkLines reports each invoice line whose unrounded amount differs from the stored
 // charges or adjustment behind it. A line may exceed them if retention deleted some.
-func (c closeCheck) checkLines(ctx context.Context, snap *billing.Snapshot, stored []statement.Statement) error {
+func (c closeCheck) checkLines(ctx context.Context, snap *report.Snapshot, stored []statement.Statement) error {
 	cutoffs, err := readSpans(ctx, snap,
 		"SELECT subscription_uid::text, first_hour, last_hour FROM billing_cutoffs WHERE cluster_id = @cluster_id AND period = @period",
 		pgx.NamedArgs{"period": c.Period})
@@ -77,7 +77,7 @@ func (c closeCheck) checkLines(ctx context.Context, snap *billing.Snapshot, stor
 // dropped reports whether retention has deleted charges of a line: all of its month, or
 // the oldest ones. It looks at rows, not partitions, because a late charge can recreate a
 // dropped partition.
-func (c closeCheck) readCharges(ctx context.Context, snap *billing.Snapshot, billed spans) (charges []chargeSum, dropped func(statement.LineKey) bool, err error) {
+func (c closeCheck) readCharges(ctx context.Context, snap *report.Snapshot, billed spans) (charges []chargeSum, dropped func(statement.LineKey) bool, err error) {
 	covered, err := readSpans(ctx, snap, coveredHoursSQL, pgx.NamedArgs{"period": c.Period, "uid": c.uid})
 	if err != nil {
 		return nil, nil, err

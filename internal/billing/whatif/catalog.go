@@ -14,9 +14,9 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
-	"github.com/provider-finops/provider-finops/internal/convert"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
@@ -88,7 +88,7 @@ type version struct {
 	sources      []charge.Source
 }
 
-func loadCatalog(ctx context.Context, s *billing.Snapshot, q Request) (*catalog, error) {
+func loadCatalog(ctx context.Context, s *report.Snapshot, q Request) (*catalog, error) {
 	c := &catalog{
 		currency: bill.UnknownCurrency, offerings: map[int64]*offering{}, latest: map[string]*offering{},
 		meters: map[pricing.Meter]bool{}, requested: map[pricing.Meter]bool{}, versions: map[int64]*version{}, words: map[string]string{},
@@ -108,7 +108,7 @@ func loadCatalog(ctx context.Context, s *billing.Snapshot, q Request) (*catalog,
 }
 
 func (c *catalog) setBooks(stored []postgres.RecordedPriceBook, replacement *PriceBook) {
-	c.books[original], c.books[proposed] = convert.PriceBooks(stored), convert.PriceBooks(stored)
+	c.books[original], c.books[proposed] = objects.PriceBooks(stored), objects.PriceBooks(stored)
 	if len(stored) > 0 {
 		c.currency = stored[len(stored)-1].Currency
 	}
@@ -123,15 +123,15 @@ func (c *catalog) setBooks(stored []postgres.RecordedPriceBook, replacement *Pri
 	}
 }
 
-func (c *catalog) loadOfferings(ctx context.Context, s *billing.Snapshot, p Prices) error {
+func (c *catalog) loadOfferings(ctx context.Context, s *report.Snapshot, p Prices) error {
 	var row postgres.RecordedOffering
 	rows, _ := s.Tx.Query(ctx, "SELECT id, uid::text, namespace, name, spec FROM offerings WHERE cluster_id = $1 ORDER BY id", s.ClusterID)
 	_, err := pgx.ForEachRow(rows, []any{&row.ID, &row.UID, &row.Namespace, &row.Name, &row.Spec}, func() (err error) {
 		name := row.Namespace + "/" + row.Name
-		stored, _ := convert.RecordedTerms(row) // Invalid terms were never charged, like empty ones.
+		stored, _ := objects.RecordedTerms(row) // Invalid terms were never charged, like empty ones.
 		changed := stored
 		if replacement, ok := p.Offerings[name]; ok {
-			changed, err = convert.Terms(replacement)
+			changed, err = objects.Terms(replacement)
 		}
 		o := c.newOffering(stored, changed, p.PriceBook != nil)
 		c.offerings[row.ID], c.latest[row.UID], c.latest[name] = o, o, o
@@ -173,7 +173,7 @@ func (c *catalog) newOffering(stored, changed charge.Terms, newRates bool) *offe
 	return o
 }
 
-func (c *catalog) loadSubscriptions(ctx context.Context, s *billing.Snapshot, keys []bill.Key) error {
+func (c *catalog) loadSubscriptions(ctx context.Context, s *report.Snapshot, keys []bill.Key) error {
 	properties, err := s.Versions(ctx, keys)
 	if err != nil {
 		return err
@@ -198,7 +198,7 @@ func (c *catalog) loadSubscriptions(ctx context.Context, s *billing.Snapshot, ke
 			sub = &subscription{uid: p.UID, feeCurrency: c.currency}
 			byUID[p.UID], c.subscriptions = sub, append(c.subscriptions, sub)
 		}
-		v := &version{id: id, properties: p, subscription: sub, offering: c.latest[cmp.Or(offeringUID, p.Offering)], validFrom: validFrom, sources: convert.Sources(sources)}
+		v := &version{id: id, properties: p, subscription: sub, offering: c.latest[cmp.Or(offeringUID, p.Offering)], validFrom: validFrom, sources: objects.Sources(sources)}
 		c.versions[id], sub.versions = v, append(sub.versions, v)
 		sub.active = tick.ActivePeriod{ActivatedAt: activated.Time, DeactivatedAt: deactivated.Time}
 		sub.finalEnd = lastFinal.Time.Add(hour.Length)

@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/convert"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 )
@@ -36,7 +36,7 @@ func (p *Prices) addPriceBook(object []byte) error {
 	case spec.Rates == nil || *spec.Rates == v1alpha1.PriceRates{}:
 		return errors.New(`spec.rates must have a rate; use "0" to make usage free`)
 	}
-	given := *convert.PriceBook(&book).Rates
+	given := *objects.PriceBook(&book).Rates
 	for _, field := range pricing.Fields() {
 		if !plainDecimal.MatchString(given.Of(field)) {
 			return fmt.Errorf(`spec.rates.%s must be a plain decimal such as "0.031", not %.60q`, field, given.Of(field))
@@ -91,6 +91,6 @@ func validatePricing(p v1alpha1.Pricing) error {
 			return fmt.Errorf("resourcePricing[%d].margins must not be negative; for a discount of 10%%, use factorMilli: 900", i)
 		}
 	}
-	_, err := convert.Terms(p)
+	_, err := objects.Terms(p)
 	return err
 }

@@ -10,7 +10,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
@@ -30,7 +30,7 @@ var (
 type repricer struct {
 	*catalog
 
-	snapshot   *billing.Snapshot
+	snapshot   *report.Snapshot
 	usage      *usageReader
 	calculator charge.Calculator
 	withIdle   bool // The result includes idle shares.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
@@ -37,7 +37,7 @@ type usageReader struct {
 	found   bool                  // At least one allocation was read.
 }
 
-func newUsageReader(ctx context.Context, s *billing.Snapshot, p bill.Period, c *catalog) (*usageReader, error) {
+func newUsageReader(ctx context.Context, s *report.Snapshot, p bill.Period, c *catalog) (*usageReader, error) {
 	u := &usageReader{tx: s.Tx, rules: map[int64]collection.Rules{}, sources: charge.SourceIndex[*version]{}, matches: map[string][]*version{}}
 	namespaces := map[string]bool{}
 	for _, sub := range c.subscriptions {

@@ -12,7 +12,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
@@ -39,7 +39,7 @@ type Result struct {
 // Compute reprices the final charges of a period. It only reads. It returns a
 // *bill.InputError for an unknown Offering, and a *bill.RefusalError if the charges
 // or the allocations that it needs are no longer stored.
-func Compute(ctx context.Context, s *billing.Snapshot, q Request) (Result, error) {
+func Compute(ctx context.Context, s *report.Snapshot, q Request) (Result, error) {
 	if len(q.By) == 0 {
 		q.By = []bill.Key{bill.BySubscription, bill.ByMeter}
 	}

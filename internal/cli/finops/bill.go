@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
-	"github.com/provider-finops/provider-finops/internal/billingapi"
+	"github.com/provider-finops/provider-finops/internal/billing/api"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
@@ -51,7 +51,7 @@ func newBillCommand(o *options) *cobra.Command {
 	return cmd
 }
 
-func (o *options) showBill(ctx context.Context, q billing.Query) error {
+func (o *options) showBill(ctx context.Context, q report.Query) error {
 	if q.By == nil && o.fleet == nil {
 		return o.showTree(ctx, q)
 	}
@@ -75,7 +75,7 @@ func (o *options) showBill(ctx context.Context, q billing.Query) error {
 	return o.print(groupedResult(groups, q.By))
 }
 
-func (o *options) showTree(ctx context.Context, q billing.Query) error {
+func (o *options) showTree(ctx context.Context, q report.Query) error {
 	reports, err := o.reports(ctx, q.Subscription)
 	if err != nil {
 		return err
@@ -90,8 +90,8 @@ func (o *options) showTree(ctx context.Context, q billing.Query) error {
 	return o.print(billResult(b))
 }
 
-func (f billFlags) query(given func(flag string) bool, now time.Time) (q billing.Query, err error) {
-	q = billing.Query{Subscription: f.subscription, FinalOnly: f.finalOnly, Forecast: f.forecast}
+func (f billFlags) query(given func(flag string) bool, now time.Time) (q report.Query, err error) {
+	q = report.Query{Subscription: f.subscription, FinalOnly: f.finalOnly, Forecast: f.forecast}
 	q.Period, err = f.parsePeriod(given, now)
 	if err == nil && given("by") {
 		q.By, err = bill.ParseKeys(f.by)
@@ -130,7 +130,7 @@ func (f billFlags) parsePeriod(given func(flag string) bool, now time.Time) (bil
 
 // billResult formats a bill as a tree. OWN is a Subscription's own amount, and SUBTREE
 // includes its descendants.
-func billResult(b billing.Bill) result {
+func billResult(b report.Bill) result {
 	return result{
 		value: listDocument[bill.Item]{head: b.Summary, items: slices.Values(b.Items)},
 		table: withSummary(b.Summary, func(w io.Writer) {
@@ -154,7 +154,7 @@ func billResult(b billing.Bill) result {
 }
 
 // groupedResult formats a bill with one row per combination of the --by keys.
-func groupedResult(b billingapi.Groups, keys []bill.Key) result {
+func groupedResult(b api.Groups, keys []bill.Key) result {
 	groups := b.Items
 	return result{
 		value: listDocument[bill.Group]{head: b.Summary, items: groups},
@@ -178,7 +178,7 @@ func groupedResult(b billingapi.Groups, keys []bill.Key) result {
 }
 
 // withSummary adds a bill's heading and notes to its table.
-func withSummary(s billing.Summary, table func(io.Writer)) func(io.Writer) {
+func withSummary(s report.Summary, table func(io.Writer)) func(io.Writer) {
 	return func(w io.Writer) {
 		fmt.Fprintf(w, "Bill for %s (UTC), cluster %s\n\n", bill.Period{From: s.From, To: s.To}, plugin.Printable(s.Cluster))
 		table(w)

@@ -4,15 +4,15 @@ import (
 	"io"
 	"strings"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
-	"github.com/provider-finops/provider-finops/internal/billingapi"
+	"github.com/provider-finops/provider-finops/internal/billing/api"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
 // forecastResult is billResult with forecasts and budgets. To stay narrow, its table has
 // no OFFERING and STATE, and lists the budgets separately.
-func forecastResult(b billing.Bill) result {
+func forecastResult(b report.Bill) result {
 	r := billResult(b)
 	r.table = withSummary(b.Summary, func(w io.Writer) {
 		t := newTable("SUBSCRIPTION", "OWN", "FORECAST", "SUBTREE", "SUBTREE FORECAST")
@@ -66,7 +66,7 @@ func writeBudgets(w io.Writer, items []bill.Item) {
 }
 
 // groupedForecastResult is groupedResult with a column for the forecast.
-func groupedForecastResult(b billingapi.Groups, keys []bill.Key) result {
+func groupedForecastResult(b api.Groups, keys []bill.Key) result {
 	r := groupedResult(b, keys)
 	r.table = withSummary(b.Summary, func(w io.Writer) {
 		keyTable(keys, "AMOUNT", "FORECAST").Stream(w, func(row func(...any)) {

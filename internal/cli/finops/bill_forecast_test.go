@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
@@ -72,7 +72,7 @@ acme/platform   400.00 EUR   31.80 EUR   441.77 EUR   ForecastExceeded
 	wantText(t, ",0,active,EUR,18.000000,31.800000,330.000000,441.771428,400.000000,ForecastExceeded\n", run("-n acme -o csv"))
 	wantText(t, "2027-02-28,EUR,0.000000,316.114286\n", run("--by day -o csv")) // 300 + 12 + 28.80 ÷ 7.
 	for _, by := range []string{"day", "subscription,meter,day", "label:none"} {
-		wantEqual(t, &bill.Sums{"EUR": 741_771_428}, decodeJSON[billing.Summary](t, run("-o json --by "+by)).Forecast)
+		wantEqual(t, &bill.Sums{"EUR": 741_771_428}, decodeJSON[report.Summary](t, run("-o json --by "+by)).Forecast)
 	}
 	if plain := runPlugin(t, db.DSN, "bill", "-o", "json").stdout; strings.Contains(plain, "orecast") || strings.Contains(plain, "budget") {
 		t.Errorf("a bill without --forecast has its fields:\n%s", plain)

@@ -6,7 +6,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
@@ -28,7 +28,7 @@ func TestBillOfReleasedDatabase(t *testing.T) {
 		"-n unknown":       {},
 	} {
 		text := run("bill -o json " + args)
-		got := decodeJSON[billing.Summary](t, text)
+		got := decodeJSON[report.Summary](t, text)
 		wantEqual(t, want, [2]bill.Micros{got.Total["EUR"], got.Provisional["EUR"]})
 		converted, _ := yaml.YAMLToJSON([]byte(run("bill -o yaml " + args)))
 		wantEqual(t, decodeJSON[any](t, text), decodeJSON[any](t, string(converted)))
@@ -146,7 +146,7 @@ func TestBillShowsLabelsAsText(t *testing.T) {
 	wantText(t, `=1\x1b[2J\u202e   -1.50 EUR`, runPlugin(t, db.DSN, "bill", "--by=label:team").stdout)
 }
 
-func readBill(t *testing.T, db *billingtest.DB, args ...string) billing.Bill {
+func readBill(t *testing.T, db *billingtest.DB, args ...string) report.Bill {
 	t.Helper()
-	return decodeJSON[billing.Bill](t, runPlugin(t, db.DSN, append([]string{"bill", "-ojson"}, args...)...).wantCode(t, 0).stdout)
+	return decodeJSON[report.Bill](t, runPlugin(t, db.DSN, append([]string{"bill", "-ojson"}, args...)...).wantCode(t, 0).stdout)
 }

@@ -8,12 +8,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/config"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
-	"github.com/provider-finops/provider-finops/internal/jobs/environment"
 )
 
 // addBookingFlags adds the flags that adjust and rerate share.
@@ -27,7 +27,7 @@ func addBookingFlags(cmd *cobra.Command, b *statements.Booking) {
 
 // maxAmount returns the largest magnitude of an adjustment.
 func (o *options) maxAmount() (money.Micros, error) {
-	v := environment.New(environment.Trimmed(o.Getenv))
+	v := config.New(config.Trimmed(o.Getenv))
 	limit := v.Int("MAX_CHARGE_MICROS", "micros", 1, int64(charge.DefaultMaxAmount))
 	if err := v.Err(); err != nil {
 		return 0, &bill.InputError{Err: err}
@@ -38,7 +38,7 @@ func (o *options) maxAmount() (money.Micros, error) {
 // runBooking validates a request for an adjustment, such as a credit, before it
 // connects. It then stores the adjustment and prints its rows.
 func runBooking[Q interface{ Validate() error }](
-	ctx context.Context, o *options, q Q, book func(context.Context, *billing.Store, Q) (statements.BookingResult, error),
+	ctx context.Context, o *options, q Q, book func(context.Context, *report.Store, Q) (statements.BookingResult, error),
 ) error {
 	if err := q.Validate(); err != nil {
 		return err

@@ -9,11 +9,11 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/inspect"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
-	"github.com/provider-finops/provider-finops/internal/inspect"
 )
 
 // completionTimeout keeps an unreachable server from freezing the shell.
@@ -120,7 +120,7 @@ func (o *options) knownSubscriptions(ctx context.Context) (all []bill.Subscripti
 	ctx, cancel := context.WithTimeout(ctx, completionTimeout)
 	defer cancel()
 	if o.database {
-		_ = o.read(ctx, func(s *billing.Snapshot) (err error) {
+		_ = o.read(ctx, func(s *report.Snapshot) (err error) {
 			all, err = s.Subtree(ctx, "")
 			return err
 		})

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
@@ -26,7 +26,7 @@ func TestCloseAssumesCurrencyForCodeXXX(t *testing.T) {
 	wantText(t, " 15.00 SEK", runPlugin(t, db.DSN, "close", "--period=2027-01", "--assume-currency=SEK").wantCode(t, 0).stdout)
 	wantEqual(t, bill.Sums{"SEK": 15e6}, readBill(t, db, "--period=2027-01").Total)
 	wantEqual(t, 4, strings.Count(runPlugin(t, db.DSN, "export", "--period=2027-01").wantCode(t, 0).stdout, "default-000001"))
-	totals, err := billing.MonthTotals(t.Context(), db.Pool, billingtest.Cluster, bill.MonthOf(hour), []string{s.UID})
+	totals, err := report.MonthTotals(t.Context(), db.Pool, billingtest.Cluster, bill.MonthOf(hour), []string{s.UID})
 	noError(t, err)
-	wantEqual(t, []billing.MonthTotal{{UID: s.UID, Currency: "SEK", Micros: new(int64(15e6))}}, totals)
+	wantEqual(t, []report.MonthTotal{{UID: s.UID, Currency: "SEK", Micros: new(int64(15e6))}}, totals)
 }

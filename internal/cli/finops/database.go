@@ -3,11 +3,11 @@ package finops
 import (
 	"context"
 
-	"github.com/provider-finops/provider-finops/internal/audit"
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/audit"
+	"github.com/provider-finops/provider-finops/internal/billing/config"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
-	"github.com/provider-finops/provider-finops/internal/jobs/environment"
 )
 
 // settings reads the variables that "provider-finops verify" reads.
@@ -16,7 +16,7 @@ func (o *options) settings() (audit.Settings, error) {
 		return audit.Settings{}, bill.Invalidf("this command reads PostgreSQL: add --database and set POSTGRES_CONNECTION_STRING, " +
 			"such as postgres://finops@localhost:5432/finops")
 	}
-	s, err := audit.FromEnvironment(environment.Trimmed(o.Getenv))
+	s, err := audit.FromEnvironment(config.Trimmed(o.Getenv))
 	if err != nil {
 		return audit.Settings{}, &bill.InputError{Err: err}
 	}
@@ -25,7 +25,7 @@ func (o *options) settings() (audit.Settings, error) {
 }
 
 // store connects on first use and checks the schema. Run closes the connection.
-func (o *options) store(ctx context.Context) (*billing.Store, error) {
+func (o *options) store(ctx context.Context) (*report.Store, error) {
 	if o.opened != nil {
 		return o.opened, nil
 	}
@@ -33,7 +33,7 @@ func (o *options) store(ctx context.Context) (*billing.Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	store, unused, err := billing.Open(ctx, &s.Database, s.Aggregation)
+	store, unused, err := report.Open(ctx, &s.Database, s.Aggregation)
 	use := postgres.Location{Schema: s.Database.Schema, ClusterID: s.Database.Owner.ClusterID}
 	for _, other := range unused {
 		o.warnf("using %s; this cluster also has rows under %s, which may charge the same hours: invoice each hour from only one", use, other)
@@ -47,7 +47,7 @@ func (o *options) store(ctx context.Context) (*billing.Store, error) {
 }
 
 // read calls read with a read-only snapshot in the scope of -n and -A.
-func (o *options) read(ctx context.Context, read func(*billing.Snapshot) error) error {
+func (o *options) read(ctx context.Context, read func(*report.Snapshot) error) error {
 	store, err := o.store(ctx)
 	if err != nil {
 		return err

@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/provider-finops/provider-finops/internal/billing/api"
 	"github.com/provider-finops/provider-finops/internal/billing/export"
-	"github.com/provider-finops/provider-finops/internal/billingapi"
 	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
@@ -87,7 +87,7 @@ func (o *options) export(ctx context.Context, q export.Request, file string) err
 	if err := writeFileAtomically(file, write); err != nil {
 		return err
 	}
-	if rows == billingapi.UnknownRows {
+	if rows == api.UnknownRows {
 		fmt.Fprintf(o.Stderr, "Wrote %s.\n", plugin.Printable(file))
 		return nil
 	}

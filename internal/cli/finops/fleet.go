@@ -9,10 +9,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/api"
 	"github.com/provider-finops/provider-finops/internal/billing/export"
 	"github.com/provider-finops/provider-finops/internal/billing/fleet"
-	"github.com/provider-finops/provider-finops/internal/billingapi"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
@@ -22,19 +22,19 @@ const allClusters = "*"
 
 // sumReports are the reports that can cover several clusters.
 type sumReports interface {
-	Groups(ctx context.Context, q billing.Query) (billingapi.Groups, error)
+	Groups(ctx context.Context, q report.Query) (api.Groups, error)
 	Diff(ctx context.Context, before, after bill.Period, by []bill.Key) (bill.Diff, error)
 	Export(ctx context.Context, q export.Request, w io.Writer) (int, error)
 }
 
 type fleetReports struct{ fleet.Selection }
 
-func (f fleetReports) Groups(ctx context.Context, q billing.Query) (billingapi.Groups, error) {
+func (f fleetReports) Groups(ctx context.Context, q report.Query) (api.Groups, error) {
 	b, err := f.GroupedBill(ctx, q)
 	if err != nil {
-		return billingapi.Groups{}, err
+		return api.Groups{}, err
 	}
-	return billingapi.Groups{Summary: b.Summary, Items: b.Items.Groups(), Name: b.Items.Name}, nil
+	return api.Groups{Summary: b.Summary, Items: b.Items.Groups(), Name: b.Items.Name}, nil
 }
 
 func (o *options) addFleetFlag(cmd *cobra.Command) {

@@ -8,10 +8,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/provider-finops/provider-finops/internal/billing/inspect"
 	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
-	"github.com/provider-finops/provider-finops/internal/inspect"
 )
 
 // newImpactCommand returns "kubectl finops impact". A closing fee is the fee for the

@@ -10,8 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
-	"github.com/provider-finops/provider-finops/internal/audit"
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/audit"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
@@ -29,7 +29,7 @@ type options struct {
 	fleet         []string // Nil without --fleet.
 
 	parsed  bool // Until it is set, every error is a usage error.
-	opened  *billing.Store
+	opened  *report.Store
 	located audit.Settings // The settings of opened.
 	hubPool *pgxpool.Pool
 	spinner *spinner
@@ -67,9 +67,9 @@ func (o *options) validate(cmd *cobra.Command) error {
 func (o *options) now() time.Time { return o.Now().Add(o.clockOffset).UTC() }
 
 // scope returns the scope of database queries. As in kubectl, -A overrides -n.
-func (o *options) scope() billing.Scope {
+func (o *options) scope() report.Scope {
 	if o.allNamespaces {
-		return billing.Scope{}
+		return report.Scope{}
 	}
-	return billing.Scope{Namespaces: o.namespaces}
+	return report.Scope{Namespaces: o.namespaces}
 }

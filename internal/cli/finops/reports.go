@@ -10,23 +10,23 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
-	"github.com/provider-finops/provider-finops/internal/billing"
-	"github.com/provider-finops/provider-finops/internal/billingapi"
+	"github.com/provider-finops/provider-finops/internal/billing/api"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
 // reports returns the database with --database, and otherwise the billing API.
-func (o *options) reports(ctx context.Context, subscriptions ...string) (billingapi.Reports, error) {
+func (o *options) reports(ctx context.Context, subscriptions ...string) (api.Reports, error) {
 	if o.database {
 		store, err := o.store(ctx)
-		return billingapi.Database{Store: store, Scope: o.scope(), Cluster: o.cluster, Now: o.now()}, err
+		return api.Database{Store: store, Scope: o.scope(), Cluster: o.cluster, Now: o.now()}, err
 	}
 	return o.apiClient(subscriptions...)
 }
 
 // apiClient returns a client for the scope of -n and -A. Without them, it selects the
 // namespaces that the given Subscriptions name, or else that of the kubeconfig's context.
-func (o *options) apiClient(subscriptions ...string) (*billingapi.Client, error) {
+func (o *options) apiClient(subscriptions ...string) (*api.Client, error) {
 	config, err := o.apiConfig()
 	if err != nil {
 		return nil, err
@@ -44,17 +44,17 @@ func (o *options) apiClient(subscriptions ...string) (*billingapi.Client, error)
 		namespaces = append(namespaces, scope.Namespaces...)
 	}
 	slices.Sort(namespaces)
-	return billingapi.NewClient(config, slices.Compact(namespaces))
+	return api.NewClient(config, slices.Compact(namespaces))
 }
 
-// apiHandler serves the GET requests under billingapi.Prefix with the user's access:
+// apiHandler serves the GET requests under api.Prefix with the user's access:
 // from the database with --database, and otherwise through the kubeconfig. It does not
 // authenticate its callers. Requests without a namespace get the scope of -n and -A.
 func (o *options) apiHandler(ctx context.Context) (http.Handler, error) {
 	if o.database {
 		store, err := o.store(ctx)
-		return billingapi.DefaultNamespaces(o.scope().Namespaces, &billingapi.Handler{
-			Store:   func(context.Context) (*billing.Store, error) { return store, nil },
+		return api.DefaultNamespaces(o.scope().Namespaces, &api.Handler{
+			Store:   func(context.Context) (*report.Store, error) { return store, nil },
 			Cluster: sync.OnceValues(o.cluster), Now: o.now,
 		}), err
 	}
@@ -62,12 +62,12 @@ func (o *options) apiHandler(ctx context.Context) (http.Handler, error) {
 	if err != nil {
 		return nil, err
 	}
-	api, err := billingapi.NewClient(config, nil)
+	remote, err := api.NewClient(config, nil)
 	if err != nil {
 		return nil, err
 	}
 	scope, err := o.objectScope("")
-	return billingapi.DefaultNamespaces(scope.Namespaces, api.Proxy()), err
+	return api.DefaultNamespaces(scope.Namespaces, remote.Proxy()), err
 }
 
 // apiConfig loads the kubeconfig. Without one, client-go would try localhost:8080.

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/billingapi"
+	"github.com/provider-finops/provider-finops/internal/billing/api"
 )
 
 // startUI runs the command until the test ends, and returns the URL that it prints.
@@ -65,7 +65,7 @@ func TestUIForwardsOnlyReports(t *testing.T) {
 	}))
 	defer apiServer.Close()
 	flags := []string{"--server", apiServer.URL, "--insecure-skip-tls-verify", "--token=tenant"}
-	page, reports := startUI(t, append(flags, "-n", "acme", "--clock-offset=720h")...), billingapi.Prefix[1:]
+	page, reports := startUI(t, append(flags, "-n", "acme", "--clock-offset=720h")...), api.Prefix[1:]
 	wantText(t, "http://127.0.0.1:", page)
 
 	wantEqual(t, "200 /"+reports+"/namespaces/acme/bills?by=day Bearer tenant", getAsAdmin(t, page+reports+"/bills?by=day"))

@@ -11,8 +11,8 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/certwatcher"
 
-	"github.com/provider-finops/provider-finops/internal/audit"
-	"github.com/provider-finops/provider-finops/internal/billingapi/apiserver"
+	"github.com/provider-finops/provider-finops/internal/billing/api/apiserver"
+	"github.com/provider-finops/provider-finops/internal/billing/audit"
 )
 
 // maxAPIQueries is far above PostgreSQL's default of 100 connections.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/audit"
+	"github.com/provider-finops/provider-finops/internal/billing/audit"
 )
 
 // commands are the subcommands, which run instead of a mode.

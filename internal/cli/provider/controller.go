@@ -29,6 +29,7 @@ import (
 	ctrlwebhook "sigs.k8s.io/controller-runtime/pkg/webhook"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/objects/legacyref"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/controller"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/costjob"
@@ -37,7 +38,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/metricsauth"
 	"github.com/provider-finops/provider-finops/internal/controller/opencost"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
-	"github.com/provider-finops/provider-finops/internal/legacyref"
 	"github.com/provider-finops/provider-finops/internal/webhook"
 )
 

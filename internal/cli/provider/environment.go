@@ -8,11 +8,11 @@ import (
 	"path"
 	"strings"
 
+	jobs "github.com/provider-finops/provider-finops/internal/billing/config"
+	"github.com/provider-finops/provider-finops/internal/billing/jobs/allocation"
 	"github.com/provider-finops/provider-finops/internal/clients/opencost"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/costjob"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
-	"github.com/provider-finops/provider-finops/internal/jobs/allocation"
-	jobs "github.com/provider-finops/provider-finops/internal/jobs/environment"
 )
 
 // podLookback is the CronJob template's default for HOURS_LOOKBACK, the number of

@@ -9,7 +9,7 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/provider-finops/provider-finops/internal/install"
+	"github.com/provider-finops/provider-finops/internal/billing/install"
 )
 
 const applyCRDsUsage = `provider-finops apply-crds DIR

@@ -12,12 +12,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/jobs/allocation"
+	"github.com/provider-finops/provider-finops/internal/billing/jobs/chargerun"
+	"github.com/provider-finops/provider-finops/internal/billing/jobs/retention"
+	"github.com/provider-finops/provider-finops/internal/billing/objects/legacyref"
 	"github.com/provider-finops/provider-finops/internal/clients/opencost"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
-	"github.com/provider-finops/provider-finops/internal/jobs/allocation"
-	"github.com/provider-finops/provider-finops/internal/jobs/chargerun"
-	"github.com/provider-finops/provider-finops/internal/jobs/retention"
-	"github.com/provider-finops/provider-finops/internal/legacyref"
 )
 
 const (

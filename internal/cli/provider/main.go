@@ -15,7 +15,7 @@ import (
 	"syscall"
 	"time"
 
-	jobs "github.com/provider-finops/provider-finops/internal/jobs/environment"
+	jobs "github.com/provider-finops/provider-finops/internal/billing/config"
 	"github.com/provider-finops/provider-finops/internal/version"
 )
 

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"io"
 
+	jobs "github.com/provider-finops/provider-finops/internal/billing/config"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
-	jobs "github.com/provider-finops/provider-finops/internal/jobs/environment"
 )
 
 const migrateUsage = `provider-finops migrate [--timeout DURATION]

@@ -5,7 +5,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/provider-finops/provider-finops/internal/jobs/chargerun"
+	"github.com/provider-finops/provider-finops/internal/billing/jobs/chargerun"
 )
 
 // TestPodEnvironment checks that a charge run inside the controller gets the same

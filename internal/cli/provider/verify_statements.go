@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/provider-finops/provider-finops/internal/audit"
-	"github.com/provider-finops/provider-finops/internal/billing"
+	"github.com/provider-finops/provider-finops/internal/billing/audit"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 )
@@ -20,7 +20,7 @@ func verifyStatements(ctx context.Context, s audit.Settings, q audit.Request, ou
 		return 0, err
 	}
 	defer pool.Close()
-	v, err := statements.Verify(ctx, &billing.Store{Pool: pool, ClusterID: s.ClusterID, Aggregation: s.Aggregation}, q)
+	v, err := statements.Verify(ctx, &report.Store{Pool: pool, ClusterID: s.ClusterID, Aggregation: s.Aggregation}, q)
 	if err != nil {
 		return 0, err
 	}

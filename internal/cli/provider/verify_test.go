@@ -12,7 +12,7 @@ import (
 // chargedDatabase holds three final charges of April 1, 2026 under clusterID.
 func chargedDatabase(t *testing.T, clusterID string) pgtest.DB {
 	t.Helper()
-	text, err := os.ReadFile("../../../internal/audit/testdata/world.sql")
+	text, err := os.ReadFile("../../../internal/billing/audit/testdata/world.sql")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/provider-finops/provider-finops/internal/inventory"
+	"github.com/provider-finops/provider-finops/internal/catalog/inventory"
 )
 
 func artifactListCommand(o *options) *cobra.Command {

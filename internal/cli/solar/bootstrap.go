@@ -10,9 +10,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/index"
-	"github.com/provider-finops/provider-finops/internal/rendering"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 func bootstrapCommand(o *options) *cobra.Command {
@@ -26,7 +25,7 @@ func bootstrapCommand(o *options) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			text := index.Bootstrap(solarview.Ref(target), registry.Spec.Hostname, target.Spec.FluxNamespace, rendering.Access(registry))
+			text := index.Bootstrap(objects.Ref(target), registry.Spec.Hostname, target.Spec.FluxNamespace, objects.Access(registry))
 			if o.output != outputJSON {
 				_, err = o.Stdout.Write(text)
 				return err
@@ -52,8 +51,8 @@ func (o *options) readTarget(ctx context.Context, name string) (*v1alpha1.Target
 	if err := o.cluster.Get(ctx, client.ObjectKey{Namespace: o.namespace, Name: name}, target); err != nil {
 		return nil, nil, fmt.Errorf("cannot read Target %s/%s: %w", o.namespace, name, err)
 	}
-	ref := solarview.Resolve(target.Spec.RenderRegistryRef, target.Namespace)
-	if err := o.cluster.Get(ctx, solarview.Key(ref), registry); err != nil {
+	ref := objects.Resolve(target.Spec.RenderRegistryRef, target.Namespace)
+	if err := o.cluster.Get(ctx, objects.Key(ref), registry); err != nil {
 		return nil, nil, fmt.Errorf("cannot read Registry %s, which spec.renderRegistryRef names: %w", ref, err)
 	}
 	return target, registry, nil

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/inventory"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/lock"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/refcount"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/registry"
@@ -16,7 +17,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/solar/rendertask"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/target"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
-	"github.com/provider-finops/provider-finops/internal/inventory"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"
 	"github.com/provider-finops/provider-finops/internal/testkit/solartest"

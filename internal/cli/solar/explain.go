@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/inventory"
+	"github.com/provider-finops/provider-finops/internal/catalog/inventory"
 )
 
 const listedVersions = 10

@@ -12,9 +12,9 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/util/validation"
 
-	"github.com/provider-finops/provider-finops/internal/constructor"
+	"github.com/provider-finops/provider-finops/internal/catalog/constructor"
+	"github.com/provider-finops/provider-finops/internal/catalog/inventory"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/lint"
-	"github.com/provider-finops/provider-finops/internal/inventory"
 )
 
 // A linter holds the flags of the lint command.

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"unicode"
 
-	"github.com/provider-finops/provider-finops/internal/inventory"
+	"github.com/provider-finops/provider-finops/internal/catalog/inventory"
 	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"
 )
 

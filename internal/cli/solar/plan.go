@@ -10,9 +10,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/constructor"
-	"github.com/provider-finops/provider-finops/internal/inventory"
-	"github.com/provider-finops/provider-finops/internal/solarview"
+	"github.com/provider-finops/provider-finops/internal/catalog/constructor"
+	"github.com/provider-finops/provider-finops/internal/catalog/inventory"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 )
 
 func planCommand(o *options) *cobra.Command {
@@ -73,8 +73,8 @@ func (o *options) readReleases(files []string) (releases []*v1alpha1.Release, _ 
 // all of them. Waiting for a wave is no refusal.
 func refusal(plan inventory.Plan, added []*v1alpha1.Release, namespace string) error {
 	for _, r := range plan.Releases {
-		ref := solarview.Resolve(r.Ref, namespace)
-		counts := added == nil || slices.ContainsFunc(added, func(a *v1alpha1.Release) bool { return solarview.Ref(a) == ref })
+		ref := objects.Resolve(r.Ref, namespace)
+		counts := added == nil || slices.ContainsFunc(added, func(a *v1alpha1.Release) bool { return objects.Ref(a) == ref })
 		if counts && r.State != v1alpha1.ReleaseStateAccepted && r.Reason != v1alpha1.ReasonGated && r.Reason != v1alpha1.ReasonDryRun {
 			return findingsf("the plan does not accept Release %s", ref)
 		}
@@ -85,7 +85,7 @@ func refusal(plan inventory.Plan, added []*v1alpha1.Release, namespace string) e
 func printPlan(w io.Writer, plan inventory.Plan, namespace string) {
 	releases := newTable("RELEASE", "VERSION", "STATE", "REASON", "MESSAGE")
 	for _, r := range plan.Releases {
-		releases.Row(solarview.Resolve(r.Ref, namespace), r.RootVersion, r.State, r.Reason, r.Message)
+		releases.Row(objects.Resolve(r.Ref, namespace), r.RootVersion, r.State, r.Reason, r.Message)
 	}
 	releases.Print(w)
 	fmt.Fprintln(w)

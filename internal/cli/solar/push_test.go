@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/discovery"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
-	"github.com/provider-finops/provider-finops/internal/discovery"
 	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"
 )
 

@@ -15,9 +15,9 @@ import (
 	"oras.land/oras-go/v2/registry/remote/credentials"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/inventory"
 	"github.com/provider-finops/provider-finops/internal/clients/oci"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
-	"github.com/provider-finops/provider-finops/internal/inventory"
 )
 
 // A location is a registry and the repository prefix of its components.

@@ -7,6 +7,8 @@ import (
 
 	ctrl "sigs.k8s.io/controller-runtime"
 
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
+	"github.com/provider-finops/provider-finops/internal/catalog/registries"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/lock"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/profile"
@@ -16,8 +18,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/solar/release"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/rendertask"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/target"
-	"github.com/provider-finops/provider-finops/internal/registries"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 // controllers are set up in this order.
@@ -39,7 +39,7 @@ var controllers = []struct {
 // All catalog kinds must be served.
 func Setup(mgr ctrl.Manager, o options.Options) error {
 	o.Registries = registries.NewPool(mgr.GetAPIReader(), o.Clock)
-	if err := solarview.AddIndexes(context.Background(), mgr.GetFieldIndexer()); err != nil {
+	if err := objects.AddIndexes(context.Background(), mgr.GetFieldIndexer()); err != nil {
 		return err
 	}
 	for _, c := range controllers {

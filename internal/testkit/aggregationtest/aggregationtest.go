@@ -29,9 +29,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
-	"github.com/provider-finops/provider-finops/internal/audit"
-	"github.com/provider-finops/provider-finops/internal/billingapi"
-	"github.com/provider-finops/provider-finops/internal/billingapi/apiserver"
+	"github.com/provider-finops/provider-finops/internal/billing/api"
+	"github.com/provider-finops/provider-finops/internal/billing/api/apiserver"
+	"github.com/provider-finops/provider-finops/internal/billing/audit"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 	"github.com/provider-finops/provider-finops/internal/webhook"
 )
@@ -159,9 +159,9 @@ func (c *Cluster) register(ctx context.Context) error {
 		},
 		&unstructured.Unstructured{Object: map[string]any{
 			"apiVersion": "apiregistration.k8s.io/v1", "kind": "APIService",
-			"metadata": map[string]any{"name": billingapi.Version + "." + billingapi.Group},
+			"metadata": map[string]any{"name": api.Version + "." + api.Group},
 			"spec": map[string]any{
-				"group": billingapi.Group, "version": billingapi.Version, "groupPriorityMinimum": 100, "versionPriority": 10,
+				"group": api.Group, "version": api.Version, "groupPriorityMinimum": 100, "versionPriority": 10,
 				"caBundle": c.serving.Cert, "service": map[string]any{"namespace": "default", "name": "billing", "port": json.Number(port)},
 			},
 		}},
@@ -176,7 +176,7 @@ func (c *Cluster) register(ctx context.Context) error {
 	}
 	var last error
 	err = wait.PollUntilContextTimeout(ctx, 20*time.Millisecond, 3*time.Minute, true, func(ctx context.Context) (bool, error) {
-		last = clients.RESTClient().Get().AbsPath(billingapi.Prefix).Do(ctx).Error()
+		last = clients.RESTClient().Get().AbsPath(api.Prefix).Do(ctx).Error()
 		return last == nil, nil
 	})
 	return errors.Join(err, last)

@@ -15,7 +15,7 @@ import (
 const Namespace = "own"
 
 // Version returns a version whose object is named component-tag.
-func Version(component, tag string, dependencies ...catalog.Dependency) snapshot.ComponentVersion {
+func Version(component, tag string, dependencies ...snapshot.Dependency) snapshot.ComponentVersion {
 	return snapshot.ComponentVersion{
 		Ref: catalog.Ref{Namespace: Namespace, Name: component + "-" + tag}, Component: component, Tag: tag, Dependencies: dependencies,
 	}

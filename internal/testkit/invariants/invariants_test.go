@@ -323,7 +323,7 @@ func instant(text string) *metav1.Time {
 // readFixture returns the audit tests' SQL fixture: two hours of one Subscription.
 func readFixture(t *testing.T) string {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join("..", "..", "audit", "testdata", "world.sql"))
+	text, err := os.ReadFile(filepath.Join("..", "..", "billing", "audit", "testdata", "world.sql"))
 	if err != nil {
 		t.Fatal(err)
 	}

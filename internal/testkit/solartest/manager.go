@@ -12,10 +12,10 @@ import (
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
+	"github.com/provider-finops/provider-finops/internal/catalog/registries"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
-	"github.com/provider-finops/provider-finops/internal/registries"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
@@ -63,7 +63,7 @@ func StartOn(t testing.TB, cfg *rest.Config, o options.Options, namespaces []str
 		m.Controller.CacheSyncTimeout = 5 * time.Minute
 	})
 	o.Registries = registries.NewPool(mgr.GetAPIReader(), o.Clock)
-	if err := solarview.AddIndexes(t.Context(), mgr.GetFieldIndexer()); err != nil {
+	if err := objects.AddIndexes(t.Context(), mgr.GetFieldIndexer()); err != nil {
 		t.Fatal(err)
 	}
 	for _, setup := range setups {

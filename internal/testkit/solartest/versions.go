@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solarview"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 	"github.com/provider-finops/provider-finops/internal/testkit/catalogtest"
 )
@@ -63,12 +63,12 @@ func CatalogGrant(public, from string) *v1alpha1.ReferenceGrant {
 func WaitLock(t testing.TB, c client.Reader, cv *v1alpha1.ComponentVersion, want string) {
 	t.Helper()
 	Wait(t, c, cv, func() error {
-		entries := solarview.Lock(cv).Entries
+		entries := objects.Lock(cv).Entries
 		locked := make([]string, 0, len(entries))
 		for _, e := range entries {
 			locked = append(locked, e.Component+" "+e.Version)
 		}
-		if got := strings.Join(locked, ", "); got != want || !solarview.Committed(cv) {
+		if got := strings.Join(locked, ", "); got != want || !objects.Committed(cv) {
 			return fmt.Errorf("want the committed lock %q, got %q with status %+v", want, got, cv.Status)
 		}
 		return nil

@@ -14,9 +14,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/provider-finops/provider-finops/internal/audit"
-	queries "github.com/provider-finops/provider-finops/internal/billing"
-	"github.com/provider-finops/provider-finops/internal/billingapi"
+	"github.com/provider-finops/provider-finops/internal/billing/api"
+	"github.com/provider-finops/provider-finops/internal/billing/audit"
+	queries "github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/testkit/aggregationtest"
@@ -41,7 +41,7 @@ func apiDuration(ctx context.Context, f *fixture) (_ bench.Measurement, err erro
 	if err != nil {
 		return bench.Measurement{}, err
 	}
-	api, err := billingapi.NewClient(cluster.Config, []string{apiNamespace})
+	api, err := api.NewClient(cluster.Config, []string{apiNamespace})
 	if err != nil {
 		return bench.Measurement{}, err
 	}

@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solarview"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
 	"github.com/provider-finops/provider-finops/test/bench"
 )
@@ -98,7 +98,7 @@ func (r *lockRun) settled(ctx context.Context) (*v1alpha1.ComponentVersionList, 
 		uncounted := 3 * r.dependents // Each has three dependencies.
 		for i := range list.Items {
 			cv := &list.Items[i]
-			if !solarview.Committed(cv) || meta.FindStatusCondition(cv.Status.Conditions, v1alpha1.TypeInUse) == nil {
+			if !objects.Committed(cv) || meta.FindStatusCondition(cv.Status.Conditions, v1alpha1.TypeInUse) == nil {
 				return false, nil
 			}
 			uncounted -= int(cv.Status.ConsumerCount)
@@ -136,7 +136,7 @@ func (r *lockRun) deliver(ctx context.Context, tagFormat string, n int) (lockCos
 			return cost, fmt.Errorf("a new version of lib caused a write to %s", cv.Name)
 		case len(cv.Spec.Dependencies) > 0:
 			cost.writes++
-			if solarview.Committed(cv) && cv.Spec.Lock.Entries[0].Version == highest {
+			if objects.Committed(cv) && cv.Spec.Lock.Entries[0].Version == highest {
 				advanced[cv.Name] = cv.Spec.Lock.Revision
 			}
 		}

@@ -11,10 +11,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/artifact"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/index"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 	"github.com/provider-finops/provider-finops/test/bench"
 )
 
@@ -100,7 +100,7 @@ func measureGrowth(ctx context.Context, env *bench.Env) (seconds, traffic bench.
 func (f *fleet) pushBare(ctx context.Context, targets []v1alpha1.Target, tasks []v1alpha1.RenderTask) (float64, error) {
 	tags := map[string]string{} // By repository.
 	for i := range targets {
-		tags[index.Repository(solarview.Ref(&targets[i]))], tags[tasks[i].Spec.Repository] = index.CurrentTag, tasks[i].Spec.Tag
+		tags[index.Repository(objects.Ref(&targets[i]))], tags[tasks[i].Spec.Repository] = index.CurrentTag, tasks[i].Spec.Tag
 	}
 	var repositories []string
 	var copies []*artifact.Artifact

@@ -11,11 +11,11 @@ const licenses = [['chart.js', 'LICENSE.md'], ['@kurkle/color', 'LICENSE']].map(
 const files = { 'chart.umd.min.js': read('node_modules/chart.js/dist/chart.umd.min.js'), 'LICENSES.txt': licenses.join('\n\n') };
 
 for (const [name, content] of Object.entries(files)) {
-  const path = `../../../internal/web/static/third-party/${name}`;
+  const path = `../../../internal/billing/web/static/third-party/${name}`;
   if (!process.argv.includes('--check')) {
     writeFileSync(new URL(path, import.meta.url), content);
   } else if (read(path) !== content) {
-    console.error(`internal/web/static/third-party/${name} differs from the locked package: run "npm run vendor" in test/ui/_browser`);
+    console.error(`internal/billing/web/static/third-party/${name} differs from the locked package: run "npm run vendor" in test/ui/_browser`);
     process.exitCode = 1;
   }
 }

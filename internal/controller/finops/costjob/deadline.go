@@ -7,7 +7,7 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/provider-finops/provider-finops/internal/jobs/environment"
+	"github.com/provider-finops/provider-finops/internal/billing/config"
 )
 
 // startAllowance covers scheduling a pod and pulling its image.
@@ -22,7 +22,7 @@ const startAllowance = 5 * time.Minute
 // hours it delays exceed MAX_BACKFILL_HOURS. Both collectors commit as they go, so
 // the next run continues an interrupted one.
 func deadlineSeconds(c *batchv1.CronJob) int64 {
-	v := environment.New(func(name string) string { return variable(c, name) })
+	v := config.New(func(name string) string { return variable(c, name) })
 	limits := v.Limits()
 	fetch, insert := v.OpenCostFetchTimeout().Seconds(), v.DatabaseInsertTimeout().Seconds()
 

@@ -24,7 +24,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
-	"github.com/provider-finops/provider-finops/internal/convert"
+	"github.com/provider-finops/provider-finops/internal/kube"
 )
 
 // connector holds the dependencies shared by all reconciles.
@@ -134,7 +134,7 @@ func (e *external) applyCronJob(ctx context.Context) error {
 	}
 
 	c := e.next.cronJob.DeepCopy()
-	err := convert.RetryOnConflict(func() error {
+	err := kube.RetryOnConflict(func() error {
 		if e.next.matches(c) {
 			return nil
 		}

@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/warnings"
 	"github.com/provider-finops/provider-finops/internal/controller/mirror"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
@@ -79,7 +80,7 @@ func (e *external) Observe(ctx context.Context, o *v1alpha1.Offering) (managed.E
 // observeDeletion reports the external resource as existing until the Offering
 // has no dependents and its row is closed.
 func (e *external) observeDeletion(ctx context.Context, o *v1alpha1.Offering) (managed.ExternalObservation, error) {
-	verdict, err := Deletable(ctx, e.cache, e.live, ref.Key{Namespace: o.Namespace, Name: o.Name}, e.guard)
+	verdict, err := objects.OfferingDeletable(ctx, e.cache, e.live, ref.Key{Namespace: o.Namespace, Name: o.Name}, e.guard)
 	if err != nil {
 		verdict = offer.Verdict{Reason: offer.ValidationError, Message: err.Error()}
 	}

@@ -7,9 +7,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/warning"
 )
 
-// SpecWarnings returns the warnings that do not depend on a PriceBook.
-func SpecWarnings(o *v1alpha1.Offering) []warning.Warning { return warning.Offering(terms(o), nil) }
-
 // setWarnings updates the SpecWarning condition and returns the new warnings.
 func setWarnings(o *v1alpha1.Offering, in offer.Input) []warning.Warning {
 	if in.BooksErr != nil {

@@ -4,7 +4,7 @@ import (
 	"sync/atomic"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/convert"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 	"github.com/provider-finops/provider-finops/internal/core/billing/warning"
@@ -29,7 +29,7 @@ func (t *priceTracker) observe(b *v1alpha1.PriceBook) {
 	if observed == nil {
 		observed = &v1alpha1.ObservedPrices{}
 	}
-	now := warning.PricesOf(convert.PriceBook(b))
+	now := warning.PricesOf(objects.PriceBook(b))
 	observed.Currency = now.Currency
 	if now.Rates != nil {
 		observed.RateMicros = make(map[string]int64, len(now.Rates))

@@ -16,10 +16,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/controller/opencost"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
-	"github.com/provider-finops/provider-finops/internal/convert"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/kube"
 )
 
 const (
@@ -49,7 +50,7 @@ func (e *external) compare(ctx context.Context, b *v1alpha1.PriceBook) (pricingU
 		return pricingUpdate{}, err
 	}
 
-	p := pricingUpdate{document: pricing.Document(b.Name, *convert.PriceBook(b).Rates), stored: cm}
+	p := pricingUpdate{document: pricing.Document(b.Name, *objects.PriceBook(b).Rates), stored: cm}
 	p.write = cm == nil || !pricing.SameDocument(cm.Data[documentKey], p.document)
 	if cm != nil {
 		_, p.restart = cm.Annotations[opencost.AnnotationRestartPending]
@@ -119,7 +120,7 @@ func alreadyReported(b *v1alpha1.PriceBook, err error) bool {
 func (e *external) clearRestartPending(ctx context.Context, cm *corev1.ConfigMap) error {
 	restartedHash := cm.Annotations[opencost.AnnotationRestartPending]
 
-	return convert.RetryOnConflict(func() error {
+	return kube.RetryOnConflict(func() error {
 		before := cm.DeepCopy()
 		meta.RemoveAnnotations(cm, opencost.AnnotationRestartPending)
 		patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})

@@ -21,10 +21,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/controller/finops/index"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
+	"github.com/provider-finops/provider-finops/internal/billing/objects/index"
 	"github.com/provider-finops/provider-finops/internal/controller/mirror"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
-	"github.com/provider-finops/provider-finops/internal/convert"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
@@ -339,7 +339,7 @@ func TestChargedToUsesHourlyBucket(t *testing.T) {
 		{Granularity: v1alpha1.CostGranularityDay, Start: earlier},
 		{Granularity: v1alpha1.CostGranularityHour, Start: charged},
 	}
-	if got := convert.GateSubscription(s).ChargedTo; got == nil || !got.Equal(charged.Time) {
+	if got := objects.GateSubscription(s).ChargedTo; got == nil || !got.Equal(charged.Time) {
 		t.Errorf("ChargedTo = %v, want %v", got, charged)
 	}
 }

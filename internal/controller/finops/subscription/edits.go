@@ -7,31 +7,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/convert"
-	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/core/billing/warning"
 )
-
-// EditWarnings returns the warnings about replacing a Subscription's spec. Edits
-// before activation affect no charge. spec.usageSources still matters after
-// deactivation, until the last hour has been charged.
-func EditWarnings(before *v1alpha1.Subscription, after v1alpha1.SubscriptionSpec) []warning.Warning {
-	if before.Status.ActivatedAt == nil {
-		return nil
-	}
-	found := warning.SourcesChanged(warningSources(before.Spec), warningSources(after))
-	if before.Status.DeactivatedAt == nil {
-		found = append(found, warning.TargetChanged(specTarget(before.Spec), specTarget(after))...)
-	}
-	return found
-}
-
-func specTarget(spec v1alpha1.SubscriptionSpec) *gate.Target {
-	if spec.Lifecycle == nil {
-		return nil
-	}
-	return convert.GateTarget(spec.Lifecycle.TargetRef)
-}
 
 // reconciledGeneration is the last generation that a controller reconciled. The
 // conditions written by the charge collector, the Job that computes charges, do not
@@ -75,5 +53,5 @@ func (c *specChecker) missedEdits(ctx context.Context, uid types.UID) []warning.
 	if spec == nil || json.Unmarshal(spec, &before.Spec) != nil {
 		return nil
 	}
-	return EditWarnings(before, s.Spec)
+	return objects.EditWarnings(before, s.Spec)
 }

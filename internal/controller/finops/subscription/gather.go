@@ -7,7 +7,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/convert"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/core/billing/family"
 	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
 	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
@@ -25,7 +25,7 @@ func (e *external) gather(ctx context.Context, s *v1alpha1.Subscription, from vi
 // read fetches the objects that the gates need. A failed read is recorded in the
 // input, so the other gates can still be evaluated.
 func (e *external) read(ctx context.Context, s *v1alpha1.Subscription, from view) gate.Input {
-	in := gate.Input{Self: convert.GateSubscription(s), Rules: e.rules, Restoring: e.restoring(s)}
+	in := gate.Input{Self: objects.GateSubscription(s), Rules: e.rules, Restoring: e.restoring(s)}
 	readsTarget := in.Self.Target != nil && gate.TargetPermitted(in).Passes()
 	if in.Self.Deleting || in.Self.DeactivatedAt != nil || !readsTarget {
 		e.targets.watches.unregister(ctx, s.UID)
@@ -56,7 +56,7 @@ func (e *external) read(ctx context.Context, s *v1alpha1.Subscription, from view
 
 // member converts a Subscription to a node of its family, the tree formed by
 // spec.parent.
-func member(s *v1alpha1.Subscription) family.Member { return convert.GateSubscription(s).Member() }
+func member(s *v1alpha1.Subscription) family.Member { return objects.GateSubscription(s).Member() }
 
 func key(r v1alpha1.ObjectReference) ref.Key { return ref.Key{Namespace: r.Namespace, Name: r.Name} }
 
@@ -96,7 +96,7 @@ func noCollector(ctx context.Context, from client.Reader) bool {
 		return false
 	}
 	for i := range jobs.Items {
-		if convert.CollectsCharges(&jobs.Items[i]) {
+		if objects.CollectsCharges(&jobs.Items[i]) {
 			return false
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/convert"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
@@ -44,7 +44,7 @@ func newReleaseBlockers(ctx context.Context, from *metricSources) releaseBlocker
 	var last v1alpha1.ExecutionRecord
 	for i := range jobs.Items {
 		j := &jobs.Items[i]
-		if !convert.CollectsCharges(j) {
+		if !objects.CollectsCharges(j) {
 			continue
 		}
 		b.noCollector = false

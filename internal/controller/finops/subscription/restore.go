@@ -14,9 +14,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/controller/mirror"
-	"github.com/provider-finops/provider-finops/internal/convert"
 	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
 )
 
@@ -122,7 +122,7 @@ func (e *external) restoring(s *v1alpha1.Subscription) bool {
 // statusPredatesObject reports whether the Subscription became active before the object
 // was created. It uses the Active condition, whose time --clock-offset does not shift.
 func (e *external) statusPredatesObject(s *v1alpha1.Subscription) bool {
-	since, created := convert.ActiveSince(s), s.CreationTimestamp.Time
+	since, created := objects.ActiveSince(s), s.CreationTimestamp.Time
 	if since.IsZero() || s.Status.ActivatedAt == nil {
 		return false
 	}

@@ -13,7 +13,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
-	"github.com/provider-finops/provider-finops/internal/convert"
+	"github.com/provider-finops/provider-finops/internal/kube"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
@@ -83,7 +83,7 @@ func (r *fixture) restore(backup *v1alpha1.Subscription, with ...func(*v1alpha1.
 // restoreStatus replaces the status and retries on conflict, as Velero does.
 func (r *fixture) restoreStatus(s, backup *v1alpha1.Subscription) {
 	r.t.Helper()
-	if err := convert.RetryOnConflict(func() error {
+	if err := kube.RetryOnConflict(func() error {
 		if err := r.Get(r.t.Context(), client.ObjectKeyFromObject(s), s); err != nil {
 			return err
 		}

@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/convert"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
 )
 
 // A targetRef may give a namespace for a cluster-scoped object. Its watch events
@@ -31,7 +31,7 @@ func TestClusterScopedTargetWithNamespaceIsWatched(t *testing.T) {
 	s := &v1alpha1.Subscription{Spec: v1alpha1.SubscriptionSpec{Lifecycle: &v1alpha1.SubscriptionLifecycle{
 		TargetRef: &v1alpha1.TargetReference{APIVersion: "v1", Kind: "Node", Namespace: "shop", Name: "gpu-1"},
 	}}}
-	targets{live: newSnapshot(nil), mapper: mapper, watches: w}.read(t.Context(), s, convert.GateSubscription(s))
+	targets{live: newSnapshot(nil), mapper: mapper, watches: w}.read(t.Context(), s, objects.GateSubscription(s))
 
 	w.onEvent(kind, &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Name: "gpu-1"}}, func(registration) bool { return true })
 	if q.Len() != 1 {

@@ -8,8 +8,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
-	"github.com/provider-finops/provider-finops/internal/convert"
 	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
 )
 
@@ -24,7 +24,7 @@ func readOffering(ctx context.Context, from client.Reader, r v1alpha1.ObjectRefe
 	case !ok:
 		return gate.Gone[gate.Offering]()
 	}
-	return convert.GateOffering(o)
+	return objects.GateOffering(o)
 }
 
 // readRecordedTerms returns the terms of the Offering, such as the other Offerings it
@@ -77,7 +77,7 @@ func (r *recordedTerms) get(ctx context.Context, uid string) gate.Read[gate.Reco
 	if !ok {
 		return gate.Gone[gate.Recorded]()
 	}
-	t, err := convert.GateRecorded(uid, row.Spec)
+	t, err := objects.GateRecorded(uid, row.Spec)
 	if err != nil {
 		return gate.Failed[gate.Recorded](err)
 	}

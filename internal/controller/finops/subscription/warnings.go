@@ -12,24 +12,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/controller/finops/warnings"
 	"github.com/provider-finops/provider-finops/internal/controller/mirror"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 	"github.com/provider-finops/provider-finops/internal/core/billing/warning"
 )
-
-// SpecWarnings returns the warnings that do not depend on other objects.
-func SpecWarnings(s *v1alpha1.Subscription) []warning.Warning {
-	return warning.Sources(warningSources(s.Spec))
-}
-
-func warningSources(spec v1alpha1.SubscriptionSpec) []warning.Source {
-	sources := make([]warning.Source, len(spec.UsageSources))
-	for i, u := range spec.UsageSources {
-		sources[i] = warning.Source(u)
-	}
-	return sources
-}
 
 // specChecker reports likely mistakes in Subscriptions. A nil specChecker reports
 // nothing.
@@ -66,7 +54,7 @@ func (c *specChecker) handler() handler.EventHandler {
 				c.enqueueOverlapping(q, after)
 			}
 			if before.UID == after.UID && before.Generation != after.Generation {
-				warnings.Record(c.record, after, EditWarnings(before, after.Spec))
+				warnings.Record(c.record, after, objects.EditWarnings(before, after.Spec))
 			}
 		},
 		DeleteFunc: func(_ context.Context, e event.DeleteEvent, q queue) {
@@ -105,7 +93,7 @@ func (c *specChecker) setCondition(ctx context.Context, s *v1alpha1.Subscription
 	}
 	var found []warning.Warning
 	if s.Status.DeactivatedAt == nil {
-		found = append(SpecWarnings(s), c.overlaps(ctx, s)...)
+		found = append(objects.SubscriptionWarnings(s), c.overlaps(ctx, s)...)
 	}
 	return warnings.SetCondition(&s.Status.Conditions, s.Generation, found)
 }

@@ -14,8 +14,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/controller/finops/index"
-	"github.com/provider-finops/provider-finops/internal/convert"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
+	"github.com/provider-finops/provider-finops/internal/billing/objects/index"
 	"github.com/provider-finops/provider-finops/internal/core/billing/family"
 	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
 )
@@ -254,7 +254,7 @@ func offeringChanged() predicate.Predicate {
 			before, ok := e.ObjectOld.(*v1alpha1.Offering)
 			after, same := e.ObjectNew.(*v1alpha1.Offering)
 			return ok && same && (before.Status.Ready != after.Status.Ready || before.UID != after.UID ||
-				!slices.Equal(convert.AllowedNamespaces(before), convert.AllowedNamespaces(after)))
+				!slices.Equal(objects.AllowedNamespaces(before), objects.AllowedNamespaces(after)))
 		},
 	}
 }
@@ -263,7 +263,7 @@ func offeringChanged() predicate.Predicate {
 func collectorChanged() predicate.Predicate {
 	collects := func(o client.Object) bool {
 		j, ok := o.(*v1alpha1.CostJob)
-		return ok && convert.CollectsCharges(j)
+		return ok && objects.CollectsCharges(j)
 	}
 	return predicate.Funcs{
 		CreateFunc: func(e event.CreateEvent) bool { return collects(e.Object) && !e.IsInInitialList },

@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/convert"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/core/billing/family"
 	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
 )
@@ -134,7 +134,7 @@ func gateResults(offerings []*v1alpha1.Offering, subs []*v1alpha1.Subscription) 
 	got := map[ref.Key]string{}
 	for _, m := range members {
 		i := slices.IndexFunc(offerings, func(o *v1alpha1.Offering) bool { return o.Name == m.Offering.Name })
-		uncovered, _ := fam.Uncovered(m, convert.GateTerms(offerings[i].Spec).Requires)
+		uncovered, _ := fam.Uncovered(m, objects.GateTerms(offerings[i].Spec).Requires)
 		parent := slices.ContainsFunc(members, func(p family.Member) bool { return p.Key == m.Parent && p.Active })
 		got[m.Key] = fmt.Sprint(parent, uncovered)
 	}

@@ -13,12 +13,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/changes"
-	"github.com/provider-finops/provider-finops/internal/convert"
 	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/resolve"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/snapshot"
-	"github.com/provider-finops/provider-finops/internal/solarview"
+	"github.com/provider-finops/provider-finops/internal/kube"
 )
 
 // errUnavailable means that a version was chosen from an outdated cache.
@@ -68,14 +68,14 @@ func (r *Reconciler) commit(ctx context.Context, cv *v1alpha1.ComponentVersion, 
 func (r *Reconciler) propose(ctx context.Context, cv *v1alpha1.ComponentVersion, result resolve.Result) error {
 	// After a crash or a manual edit, the status can already have the new digest. Writing
 	// the spec would then commit the lock before it is confirmed.
-	if result.Closure.OK() && result.Lock.Digest == cv.Status.LockDigest && !solarview.Lock(cv).Committed(cv.Status.LockDigest) {
+	if result.Closure.OK() && result.Lock.Digest == cv.Status.LockDigest && !objects.Lock(cv).Committed(cv.Status.LockDigest) {
 		if err := r.updateStatus(ctx, cv, func() { withdraw(cv) }); err != nil {
 			return err
 		}
 	}
 	next := cv.DeepCopy()
 	if result.Closure.OK() {
-		solarview.SetLock(next, result.Lock)
+		objects.SetLock(next, result.Lock)
 		if result.Downgrades != "" {
 			delete(next.Annotations, v1alpha1.AnnotationAllowDowngrade)
 		}
@@ -83,7 +83,7 @@ func (r *Reconciler) propose(ctx context.Context, cv *v1alpha1.ComponentVersion,
 	for i, d := range result.Dependencies {
 		next.Spec.Dependencies[i].ComponentVersionRef = nil
 		if d.Ref != (catalog.Ref{}) {
-			next.Spec.Dependencies[i].ComponentVersionRef = new(solarview.Reference(d.Ref, cv.Namespace))
+			next.Spec.Dependencies[i].ComponentVersionRef = new(objects.Reference(d.Ref, cv.Namespace))
 		}
 	}
 	delete(next.Annotations, v1alpha1.AnnotationResolveNow)
@@ -100,9 +100,9 @@ func (r *Reconciler) propose(ctx context.Context, cv *v1alpha1.ComponentVersion,
 
 // confirm returns errUnavailable unless the API server still has the chosen version.
 func (r *Reconciler) confirm(ctx context.Context, chosen *snapshot.Item) error {
-	err := convert.RetryOnConflict(func() error {
+	err := kube.RetryOnConflict(func() error {
 		cv := &v1alpha1.ComponentVersion{}
-		if err := r.live.Get(ctx, solarview.Key(chosen.Ref), cv); err != nil {
+		if err := r.live.Get(ctx, objects.Key(chosen.Ref), cv); err != nil {
 			return fmt.Errorf("cannot confirm ComponentVersion %s: %w", chosen.Ref, err)
 		}
 		if !available(cv) || cv.Spec.Tag != chosen.Tag || cv.Spec.ManifestDigest != chosen.ManifestDigest {
@@ -121,7 +121,7 @@ func (r *Reconciler) confirm(ctx context.Context, chosen *snapshot.Item) error {
 // not become the minimum for later locks. It clears the digest first: the previous
 // versions were unprotected in the meantime and must be confirmed again.
 func (r *Reconciler) rollBack(ctx context.Context, cv, previous *v1alpha1.ComponentVersion) error {
-	return convert.RetryOnConflict(func() error {
+	return kube.RetryOnConflict(func() error {
 		if err := r.live.Get(ctx, client.ObjectKeyFromObject(previous), cv); err != nil || cv.UID != previous.UID {
 			return err
 		}
@@ -150,7 +150,7 @@ func (r *Reconciler) rollBack(ctx context.Context, cv, previous *v1alpha1.Compon
 func (r *Reconciler) updateStatus(ctx context.Context, cv *v1alpha1.ComponentVersion, change func()) error {
 	key, uid, generation := client.ObjectKeyFromObject(cv), cv.UID, cv.Generation
 	var err error
-	return convert.RetryOnConflict(func() error {
+	return kube.RetryOnConflict(func() error {
 		if err != nil {
 			if readErr := r.live.Get(ctx, key, cv); readErr != nil || cv.UID != uid || cv.Generation != generation {
 				return cmp.Or(readErr, err)

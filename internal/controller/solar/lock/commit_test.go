@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solarview"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
 )
 
@@ -79,7 +79,7 @@ func TestCrashBeforeTheStatusWrite(t *testing.T) {
 		if err := f.reconcileOnce(app, interceptor.Funcs{SubResourceUpdate: failStatusUpdate}); !errors.Is(err, errInjected) {
 			t.Fatalf("want the injected error, got %v", err)
 		}
-		assertEqual(t, "committed", false, solarview.Committed(app))
+		assertEqual(t, "committed", false, objects.Committed(app))
 		return f, app, patch
 	}
 	t.Run("CommitsTheSameRevision", func(t *testing.T) {
@@ -116,7 +116,7 @@ func TestConcurrentWriteBeforeTheStatusWrite(t *testing.T) {
 		must(t, f.reconcileOnce(app, afterUpdate(func(cv *v1alpha1.ComponentVersion) {
 			solartest.UpdateStatus(t, f.client, cv, func() { cv.Status.ConsumerCount = 7 })
 		})))
-		assertEqual(t, "committed", true, solarview.Committed(app))
+		assertEqual(t, "committed", true, objects.Committed(app))
 		assertEqual(t, "consumerCount", 7, app.Status.ConsumerCount)
 	})
 	t.Run("ChangedRequirementIsNotCommitted", func(t *testing.T) {

@@ -10,9 +10,9 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/lock"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/resolve"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 // Event reasons.
@@ -35,7 +35,7 @@ func (r *Reconciler) recordEvents(previous, cv *v1alpha1.ComponentVersion, resul
 		}
 		return
 	}
-	before := solarview.Lock(previous)
+	before := objects.Lock(previous)
 	if before.Revision != result.Lock.Revision {
 		lockRevisions.Inc()
 	}

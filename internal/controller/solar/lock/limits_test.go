@@ -12,8 +12,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/changes"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
 )
 
@@ -43,7 +43,7 @@ func (f *fixture) resolveAgainst(root *v1alpha1.ComponentVersion, versions []*v1
 			return nil
 		},
 	})
-	_, err := NewReconciler(c, c, xpevent.NewNopRecorder(), f.opts).Reconcile(f.t.Context(), changes.Request(solarview.Ref(root)))
+	_, err := NewReconciler(c, c, xpevent.NewNopRecorder(), f.opts).Reconcile(f.t.Context(), changes.Request(objects.Ref(root)))
 	must(f.t, err)
 	must(f.t, f.client.Get(f.t.Context(), client.ObjectKeyFromObject(root), root))
 }
@@ -78,7 +78,7 @@ func TestLockSize(t *testing.T) {
 			if got := meta.FindStatusCondition(app.Status.Conditions, "ClosureResolved"); got.Reason != tc.reason || !strings.Contains(got.Message, tc.message) {
 				t.Errorf("want %s with %q, got %+v", tc.reason, tc.message, got)
 			}
-			assertEqual(t, "committed", tc.reason == "Resolved", solarview.Committed(app))
+			assertEqual(t, "committed", tc.reason == "Resolved", objects.Committed(app))
 		})
 	}
 }
@@ -93,7 +93,7 @@ func TestEveryDependencyHeldBack(t *testing.T) {
 	}
 	app := f.create("app 1: " + strings.Join(needs, ", "))
 	f.resolveAgainst(app, versions)
-	assertEqual(t, "committed", true, solarview.Committed(app))
+	assertEqual(t, "committed", true, objects.Committed(app))
 	assertEqual(t, "notes in status.dependencies", 256, len(heldBack(app)))
 	if message := meta.FindStatusCondition(app.Status.Conditions, "Ready").Message; len(message) > 4096 || !strings.HasSuffix(message, " more") {
 		t.Errorf("want at most 4 KiB ending in \"and n more\", got %d bytes: %s", len(message), message)
@@ -108,7 +108,7 @@ func TestBudget(t *testing.T) {
 	assertEqual(t, "conditions", "ClosureResolved=Unknown/ResolutionBudgetExceeded DependenciesResolved=True/Resolved Ready=Unknown/ResolutionBudgetExceeded", conditions(app))
 	f.opts.ResolveBudget = 2
 	f.resolveOnce(app)
-	assertEqual(t, "committed", true, solarview.Committed(app))
+	assertEqual(t, "committed", true, objects.Committed(app))
 
 	// The lock stays valid when newer versions are too expensive to search.
 	f.create("a 2: b *, c *; c 1")

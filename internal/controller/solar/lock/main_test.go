@@ -14,9 +14,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/changes"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
 )
 
@@ -68,7 +68,7 @@ func (f *fixture) waitUnresolved(cv *v1alpha1.ComponentVersion, reason string) {
 func (f *fixture) reconcileOnce(cv *v1alpha1.ComponentVersion, funcs interceptor.Funcs) error {
 	f.t.Helper()
 	c := client.NewNamespacedClient(interceptor.NewClient(f.client, funcs), f.namespace)
-	_, err := NewReconciler(c, f.client, xpevent.NewNopRecorder(), f.opts).Reconcile(f.t.Context(), changes.Request(solarview.Ref(cv)))
+	_, err := NewReconciler(c, f.client, xpevent.NewNopRecorder(), f.opts).Reconcile(f.t.Context(), changes.Request(objects.Ref(cv)))
 	must(f.t, f.client.Get(f.t.Context(), client.ObjectKeyFromObject(cv), cv))
 	return err
 }

@@ -20,10 +20,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
 	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/resolve"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 // retryDelay gives the cache and the event handlers time to catch up.
@@ -67,7 +67,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 
 func (r *Reconciler) reconcileRoot(ctx context.Context, ref catalog.Ref) (time.Duration, error) {
 	cv := &v1alpha1.ComponentVersion{}
-	if err := r.client.Get(ctx, solarview.Key(ref), cv); err != nil {
+	if err := r.client.Get(ctx, objects.Key(ref), cv); err != nil {
 		return 0, err
 	}
 	if r.precedesLastWrite(cv) {
@@ -76,7 +76,7 @@ func (r *Reconciler) reconcileRoot(ctx context.Context, ref catalog.Ref) (time.D
 	if wait := r.settleTime(ctx, cv); wait > 0 {
 		return wait, r.reportSettling(ctx, cv)
 	}
-	snapshot, err := r.snapshots.get(ctx, r.client, r.opts.PublicCatalogs)
+	current, err := r.snapshots.get(ctx, r.client, r.opts.PublicCatalogs)
 	if err != nil {
 		return 0, err
 	}
@@ -84,7 +84,7 @@ func (r *Reconciler) reconcileRoot(ctx context.Context, ref catalog.Ref) (time.D
 	if wait := r.settleTime(ctx, cv); wait > 0 {
 		return wait, nil
 	}
-	root := snapshot.catalog.Current(new(snapshot.keys.Version(cv)))
+	root := current.catalog.Current(new(current.keys.Version(cv)))
 	if root == nil {
 		r.snapshots.invalidate()
 		return retryDelay, nil
@@ -92,12 +92,12 @@ func (r *Reconciler) reconcileRoot(ctx context.Context, ref catalog.Ref) (time.D
 	r.deliveries.forget(ref)
 
 	timer := prometheus.NewTimer(resolveSeconds)
-	result := resolve.Resolve(snapshot.catalog, root, r.opts.ResolveBudget)
+	result := resolve.Resolve(current.catalog, root, r.opts.ResolveBudget)
 	timer.ObserveDuration()
 	resolveSteps.Observe(float64(result.Steps))
 
 	read := cv.ResourceVersion
-	err = r.commit(ctx, cv, snapshot.catalog, result)
+	err = r.commit(ctx, cv, current.catalog, result)
 	if cv.ResourceVersion != read {
 		r.written.Store(ref, cv.ResourceVersion)
 	}
@@ -111,7 +111,7 @@ func (r *Reconciler) reconcileRoot(ctx context.Context, ref catalog.Ref) (time.D
 // precedesLastWrite reports whether the cache lags behind this controller's own write.
 // Reconciling such a copy would only cause a conflict.
 func (r *Reconciler) precedesLastWrite(cv *v1alpha1.ComponentVersion) bool {
-	value, _ := r.written.Load(solarview.Ref(cv))
+	value, _ := r.written.Load(objects.Ref(cv))
 	written, ok := value.(string)
 	if !ok {
 		return false
@@ -119,13 +119,13 @@ func (r *Reconciler) precedesLastWrite(cv *v1alpha1.ComponentVersion) bool {
 	if order, err := resourceversion.CompareResourceVersion(cv.ResourceVersion, written); err == nil && order < 0 {
 		return true
 	}
-	r.written.Delete(solarview.Ref(cv))
+	r.written.Delete(objects.Ref(cv))
 	return false
 }
 
 // settleTime returns how long cv must wait for more versions to arrive.
 func (r *Reconciler) settleTime(ctx context.Context, cv *v1alpha1.ComponentVersion) time.Duration {
-	wait := r.deliveries.wait(solarview.Ref(cv))
+	wait := r.deliveries.wait(objects.Ref(cv))
 	if wait == 0 || metav1.HasAnnotation(cv.ObjectMeta, v1alpha1.AnnotationResolveNow) || r.lostDependency(ctx, cv) {
 		return 0
 	}
@@ -144,12 +144,12 @@ func (r *Reconciler) lostDependency(ctx context.Context, cv *v1alpha1.ComponentV
 	if cv.Status.LockDigest == "" {
 		inForce.Spec.Lock = nil
 	}
-	return slices.ContainsFunc(solarview.Consumer(&inForce).Uses, func(ref catalog.Ref) bool {
+	return slices.ContainsFunc(objects.Consumer(&inForce).Uses, func(ref catalog.Ref) bool {
 		var used v1alpha1.ComponentVersion
-		return r.client.Get(ctx, solarview.Key(ref), &used, client.UnsafeDisableDeepCopy) != nil || !available(&used)
+		return r.client.Get(ctx, objects.Key(ref), &used, client.UnsafeDisableDeepCopy) != nil || !available(&used)
 	})
 }
 
 func available(cv *v1alpha1.ComponentVersion) bool {
-	return cv.DeletionTimestamp == nil && !solarview.SourceRemoved(cv)
+	return cv.DeletionTimestamp == nil && !objects.SourceRemoved(cv)
 }

@@ -15,13 +15,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/changes"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
 	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/grant"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/snapshot"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 const (
@@ -54,14 +54,14 @@ func Setup(mgr ctrl.Manager, o options.Options) error {
 // enqueueSettled enqueues the versions affected by each burst of changes that has ended.
 func (r *Reconciler) enqueueSettled(ctx context.Context, q changes.Queue) {
 	for namespace, d := range r.deliveries.takeSettled() {
-		snapshot, err := r.snapshots.get(ctx, r.client, r.opts.PublicCatalogs)
+		current, err := r.snapshots.get(ctx, r.client, r.opts.PublicCatalogs)
 		if err != nil {
 			r.opts.Logger.Info("Cannot read the catalog; retrying", "error", err)
 			r.deliveries.record(namespace, snapshot.AfterSettling, d.components.UnsortedList()...)
 			r.deliveries.record(namespace, snapshot.AfterSettling)
 			continue
 		}
-		for root := range snapshot.affected(namespace, d) {
+		for root := range current.affected(namespace, d) {
 			r.deliveries.startWaiting(root, d.first)
 			q.Add(changes.Request(root))
 		}
@@ -74,7 +74,7 @@ func (r *Reconciler) catalogChanged(namespace string, urgency snapshot.Urgency, 
 }
 
 func (r *Reconciler) versionChanged(ctx context.Context, before, after *v1alpha1.ComponentVersion, q changes.Queue) {
-	ref := solarview.Ref(cmp.Or(after, before))
+	ref := objects.Ref(cmp.Or(after, before))
 	urgency := snapshot.Classify(catalogVersion(before), catalogVersion(after))
 	if urgency != snapshot.Never {
 		r.catalogChanged(ref.Namespace, snapshot.AfterSettling, cmp.Or(after, before).Spec.ComponentRef.Name)
@@ -85,12 +85,12 @@ func (r *Reconciler) versionChanged(ctx context.Context, before, after *v1alpha1
 	}
 	// Only the roots that have locked the lost version skip the wait; see lostDependency.
 	var roots v1alpha1.ComponentVersionList
-	if err := r.client.List(ctx, &roots, client.MatchingFields{solarview.IndexVersion: ref.String()}, client.UnsafeDisableDeepCopy); err != nil {
+	if err := r.client.List(ctx, &roots, client.MatchingFields{objects.IndexVersion: ref.String()}, client.UnsafeDisableDeepCopy); err != nil {
 		r.catalogChanged(ref.Namespace, snapshot.Immediately)
 		return
 	}
 	for i := range roots.Items {
-		q.Add(changes.Request(solarview.Ref(&roots.Items[i])))
+		q.Add(changes.Request(objects.Ref(&roots.Items[i])))
 	}
 }
 
@@ -98,7 +98,7 @@ func catalogVersion(cv *v1alpha1.ComponentVersion) *snapshot.ComponentVersion {
 	if cv == nil {
 		return nil
 	}
-	return new(solarview.Keys{}.Version(cv))
+	return new(objects.Keys{}.Version(cv))
 }
 
 func (r *Reconciler) componentChanged(_ context.Context, before, after *v1alpha1.Component, _ changes.Queue) {
@@ -124,7 +124,7 @@ func (r *Reconciler) grantees(g *v1alpha1.ReferenceGrant) sets.Set[string] {
 	if g == nil || !slices.Contains(r.opts.PublicCatalogs, g.Namespace) {
 		return namespaces
 	}
-	grants := solarview.Grants([]v1alpha1.ReferenceGrant{*g})
+	grants := objects.Grants([]v1alpha1.ReferenceGrant{*g})
 	for _, namespace := range grant.Grantees(catalog.ComponentVersion, grants...) {
 		if grant.Allowed(grants, grant.Reference{
 			FromKind: catalog.ComponentVersion, FromNamespace: namespace, ToKind: catalog.ComponentVersion, ToNamespace: g.Namespace,

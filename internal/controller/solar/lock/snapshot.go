@@ -9,15 +9,15 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/snapshot"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
-// A snapshot is the parsed catalog of all namespaces. It is immutable.
-type snapshot struct {
+// A parsedCatalog is a snapshot of all namespaces. It is immutable.
+type parsedCatalog struct {
 	catalog  *snapshot.Catalog
-	keys     solarview.Keys
+	keys     objects.Keys
 	versions []snapshot.ComponentVersion
 }
 
@@ -25,19 +25,19 @@ type snapshot struct {
 type snapshots struct {
 	valid   atomic.Bool
 	mu      sync.Mutex
-	current *snapshot
+	current *parsedCatalog
 }
 
 func (s *snapshots) invalidate() { s.valid.Store(false) }
 
-func (s *snapshots) get(ctx context.Context, reader client.Reader, public []string) (*snapshot, error) {
+func (s *snapshots) get(ctx context.Context, reader client.Reader, public []string) (*parsedCatalog, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	// Set the flag before reading, so that a change during the read clears it again.
 	if s.valid.Swap(true) {
 		return s.current, nil
 	}
-	objects, keys, err := solarview.LoadObjects(ctx, reader, metav1.NamespaceAll, public)
+	objects, keys, err := objects.LoadObjects(ctx, reader, metav1.NamespaceAll, public)
 	if err != nil {
 		s.invalidate()
 		return nil, err
@@ -45,12 +45,12 @@ func (s *snapshots) get(ctx context.Context, reader client.Reader, public []stri
 	for i := range objects.Versions {
 		objects.Versions[i].Lock.Entries = nil // Saves memory: each reconcile reads the current lock.
 	}
-	s.current = &snapshot{catalog: snapshot.New(objects), keys: keys, versions: objects.Versions}
+	s.current = &parsedCatalog{catalog: snapshot.New(objects), keys: keys, versions: objects.Versions}
 	return s.current, nil
 }
 
 // affected returns the ComponentVersions to resolve after changes in a namespace.
-func (s *snapshot) affected(namespace string, d *delivery) sets.Set[catalog.Ref] {
+func (s *parsedCatalog) affected(namespace string, d *delivery) sets.Set[catalog.Ref] {
 	changed := d.components.Clone()
 	for name := range d.components {
 		changed.Insert(s.keys.OfComponent(namespace, name))

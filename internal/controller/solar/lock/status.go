@@ -7,9 +7,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/resolve"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 // setStatus describes a result in the status of cv. DependenciesResolved covers the
@@ -43,7 +43,7 @@ func setConditions(cv *v1alpha1.ComponentVersion, result resolve.Result) {
 	reportIf(cv, result.Closure.Reason == resolve.DependencyConflict, v1alpha1.True(v1alpha1.TypeDependencyConflict, v1alpha1.ReasonNoCommonVersion, result.Closure.Message))
 
 	// Discovery creates a version without a status, to save a write.
-	if solarview.Discovered(cv) && meta.FindStatusCondition(cv.Status.Conditions, v1alpha1.TypeSourceAvailable) == nil {
+	if objects.Discovered(cv) && meta.FindStatusCondition(cv.Status.Conditions, v1alpha1.TypeSourceAvailable) == nil {
 		cv.Report(v1alpha1.True(v1alpha1.TypeSourceAvailable, v1alpha1.ReasonPresent, ""))
 	}
 	// The conditions of other controllers do not depend on the lock. Advancing their
@@ -77,7 +77,7 @@ func setReady(cv *v1alpha1.ComponentVersion, closure resolve.Verdict) {
 	switch {
 	case cv.DeletionTimestamp != nil:
 	// The reference counter reports what blocks the deletion.
-	case solarview.SourceRemoved(cv):
+	case objects.SourceRemoved(cv):
 		cv.Report(v1alpha1.False(v1alpha1.TypeReady, v1alpha1.ReasonRemovedFromRegistry, "the registry no longer has this version"))
 	default:
 		cv.Report(condition(v1alpha1.TypeReady, closure))
@@ -98,11 +98,11 @@ func setUnresolved(cv *v1alpha1.ComponentVersion, v resolve.Verdict) {
 // result stays valid.
 func (r *Reconciler) reportSettling(ctx context.Context, cv *v1alpha1.ComponentVersion) error {
 	// A status write per version would halve the speed of the scan that creates them.
-	beingDiscovered := solarview.Discovered(cv) && r.opts.Scans.Running(cv.Namespace)
+	beingDiscovered := objects.Discovered(cv) && r.opts.Scans.Running(cv.Namespace)
 	return r.updateStatus(ctx, cv, func() {
 		if !beingDiscovered && meta.FindStatusCondition(cv.Status.Conditions, v1alpha1.TypeClosureResolved) == nil {
 			withdraw(cv)
-		} else if solarview.SourceRemoved(cv) {
+		} else if objects.SourceRemoved(cv) {
 			setReady(cv, settling)
 		}
 	})
@@ -111,7 +111,7 @@ func (r *Reconciler) reportSettling(ctx context.Context, cv *v1alpha1.ComponentV
 // reportTooLarge handles a lock that is within its own limits but does not fit beside
 // the rest of the object.
 func (r *Reconciler) reportTooLarge(ctx context.Context, cv *v1alpha1.ComponentVersion, cause error) error {
-	r.opts.Logger.Debug("The lock does not fit", "componentVersion", solarview.Ref(cv).String(), "error", cause)
+	r.opts.Logger.Debug("The lock does not fit", "componentVersion", objects.Ref(cv).String(), "error", cause)
 	return r.updateStatus(ctx, cv, func() {
 		setUnresolved(cv, resolve.Verdict{
 			Reason: resolve.LockTooLarge, Message: "with its lock, the object exceeds the size limit of etcd (1.5 MiB by default); reduce its resources or dependencies",

@@ -7,10 +7,10 @@ import (
 
 	"k8s.io/utils/clock"
 
+	"github.com/provider-finops/provider-finops/internal/catalog/registries"
+	"github.com/provider-finops/provider-finops/internal/catalog/registries/preflight"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/resolve"
-	"github.com/provider-finops/provider-finops/internal/preflight"
-	"github.com/provider-finops/provider-finops/internal/registries"
 )
 
 // Options configure the catalog controllers. Start from [Default].

@@ -15,9 +15,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
+	"github.com/provider-finops/provider-finops/internal/catalog/rollout"
 	"github.com/provider-finops/provider-finops/internal/core/catalog"
-	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 const parallelWrites = 8
@@ -26,7 +26,7 @@ const parallelWrites = 8
 // while its Target matches, because that would uninstall the Release.
 func (r *Reconciler) bind(ctx context.Context, profile *v1alpha1.Profile, targets []*v1alpha1.Target) error {
 	var list v1alpha1.ReleaseBindingList
-	if err := rollout.ListBy(ctx, r.client, &list, indexProfile, solarview.Ref(profile).String()); err != nil {
+	if err := rollout.ListBy(ctx, r.client, &list, indexProfile, objects.Ref(profile).String()); err != nil {
 		return fmt.Errorf("cannot list ReleaseBindings: %w", err)
 	}
 	var group errgroup.Group
@@ -51,7 +51,7 @@ func (r *Reconciler) bind(ctx context.Context, profile *v1alpha1.Profile, target
 // unbind deletes a binding, unless its Target is only out of reach: withdrawing a grant
 // stops updates and does not uninstall.
 func (r *Reconciler) unbind(ctx context.Context, profile *v1alpha1.Profile, b *v1alpha1.ReleaseBinding) error {
-	granted, err := rollout.Granted(ctx, r.client, "Profile", b.Namespace, catalog.Target, solarview.Resolve(b.Spec.TargetRef, b.Namespace).Namespace)
+	granted, err := rollout.Granted(ctx, r.client, "Profile", b.Namespace, catalog.Target, objects.Resolve(b.Spec.TargetRef, b.Namespace).Namespace)
 	if !granted && b.Spec.ReleaseRef == profile.Spec.ReleaseRef {
 		return err
 	}
@@ -71,7 +71,7 @@ func owningProfile(binding client.Object) []string {
 // apply creates a binding, or updates its labels and owner. It adopts the bindings of an
 // earlier Profile of the same name, as after a restore.
 func (r *Reconciler) apply(ctx context.Context, profile *v1alpha1.Profile, want *v1alpha1.ReleaseBinding) error {
-	have, err := rollout.Find[v1alpha1.ReleaseBinding](ctx, r.client, solarview.Ref(want))
+	have, err := rollout.Find[v1alpha1.ReleaseBinding](ctx, r.client, objects.Ref(want))
 	switch {
 	case err != nil:
 		return err
@@ -91,7 +91,7 @@ func (r *Reconciler) apply(ctx context.Context, profile *v1alpha1.Profile, want 
 }
 
 func newBinding(profile *v1alpha1.Profile, target *v1alpha1.Target) *v1alpha1.ReleaseBinding {
-	identity := sha256.Sum256([]byte(profile.Name + "/" + profile.Spec.ReleaseRef.Name + "/" + solarview.Ref(target).String()))
+	identity := sha256.Sum256([]byte(profile.Name + "/" + profile.Spec.ReleaseRef.Name + "/" + objects.Ref(target).String()))
 	return &v1alpha1.ReleaseBinding{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: profile.Namespace,
@@ -101,7 +101,7 @@ func newBinding(profile *v1alpha1.Profile, target *v1alpha1.Target) *v1alpha1.Re
 				APIVersion: v1alpha1.GroupVersion.String(), Kind: "Profile", Name: profile.Name, UID: profile.UID, Controller: new(true),
 			}},
 		},
-		Spec: v1alpha1.ReleaseBindingSpec{ReleaseRef: profile.Spec.ReleaseRef, TargetRef: solarview.Reference(solarview.Ref(target), profile.Namespace)},
+		Spec: v1alpha1.ReleaseBindingSpec{ReleaseRef: profile.Spec.ReleaseRef, TargetRef: objects.Reference(objects.Ref(target), profile.Namespace)},
 	}
 }
 

@@ -18,10 +18,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
+	"github.com/provider-finops/provider-finops/internal/catalog/rollout"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/core/catalog"
-	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 // A Reconciler reconciles Profiles.
@@ -111,7 +111,7 @@ func (r *Reconciler) loadRelease(ctx context.Context, p *pass) (err error) {
 	if p.release, err = rollout.Find[v1alpha1.Release](ctx, r.client, catalog.Ref{Namespace: namespace, Name: p.profile.Spec.ReleaseRef.Name}); p.release == nil {
 		return err
 	}
-	ref := solarview.Resolve(p.release.Spec.ComponentVersionRef, namespace)
+	ref := objects.Resolve(p.release.Spec.ComponentVersionRef, namespace)
 	granted, err := rollout.Granted(ctx, r.client, catalog.Release, namespace, catalog.ComponentVersion, ref.Namespace)
 	if granted {
 		p.root, err = rollout.Find[v1alpha1.ComponentVersion](ctx, r.client, ref)

@@ -20,11 +20,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
+	"github.com/provider-finops/provider-finops/internal/catalog/rollout"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
 	"github.com/provider-finops/provider-finops/internal/core/catalog"
-	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 const name = "solar-profile"
@@ -73,7 +73,7 @@ func changed(before, after client.Object) bool {
 			index := ptr.Deref(o.Status.Index, v1alpha1.TargetIndex{})
 			return append(parts, index.Digest, index.Releases)
 		case *v1alpha1.ComponentVersion:
-			return append(parts, o.Status.LockDigest, solarview.Committed(o))
+			return append(parts, o.Status.LockDigest, objects.Committed(o))
 		case *v1alpha1.Release:
 			return append(parts, o.Status.Conditions)
 		}
@@ -82,11 +82,11 @@ func changed(before, after client.Object) bool {
 	return !equality.Semantic.DeepEqual(relevant(before), relevant(after))
 }
 
-func (r *Reconciler) enqueue(ctx context.Context, q queue, objects ...client.Object) {
-	for _, obj := range objects {
+func (r *Reconciler) enqueue(ctx context.Context, q queue, items ...client.Object) {
+	for _, obj := range items {
 		profiles, err := r.affected(ctx, obj)
 		if err != nil && ctx.Err() == nil {
-			r.log.Info("Cannot find the Profiles that an object affects", "object", solarview.Ref(obj), "error", err)
+			r.log.Info("Cannot find the Profiles that an object affects", "object", objects.Ref(obj), "error", err)
 		}
 		for i := range profiles {
 			// A reconcile reads all Targets, so collect events for longer when there are many.
@@ -102,7 +102,7 @@ func (r *Reconciler) enqueue(ctx context.Context, q queue, objects ...client.Obj
 func (r *Reconciler) affected(ctx context.Context, obj client.Object) ([]v1alpha1.Profile, error) {
 	switch o := obj.(type) {
 	case *v1alpha1.Release:
-		return r.profilesOf(ctx, solarview.Ref(o))
+		return r.profilesOf(ctx, objects.Ref(o))
 	case *v1alpha1.ReleaseBinding:
 		owner, err := rollout.Find[v1alpha1.Profile](ctx, r.client, catalog.Ref{Namespace: o.Namespace, Name: rollout.ProfileName(o)})
 		if owner == nil {
@@ -111,16 +111,16 @@ func (r *Reconciler) affected(ctx context.Context, obj client.Object) ([]v1alpha
 		return []v1alpha1.Profile{*owner}, nil
 	case *v1alpha1.ComponentVersion:
 		var list v1alpha1.ReleaseList
-		if err := rollout.ListBy(ctx, r.client, &list, solarview.IndexVersion, solarview.Ref(o).String()); err != nil {
+		if err := rollout.ListBy(ctx, r.client, &list, objects.IndexVersion, objects.Ref(o).String()); err != nil {
 			return nil, err
 		}
 		releases := make([]catalog.Ref, len(list.Items))
 		for i := range list.Items {
-			releases[i] = solarview.Ref(&list.Items[i])
+			releases[i] = objects.Ref(&list.Items[i])
 		}
 		return r.profilesOf(ctx, releases...)
 	case *v1alpha1.TargetReport:
-		target, err := rollout.Find[v1alpha1.Target](ctx, r.client, solarview.Ref(o))
+		target, err := rollout.Find[v1alpha1.Target](ctx, r.client, objects.Ref(o))
 		if target == nil {
 			return nil, err
 		}
@@ -132,11 +132,11 @@ func (r *Reconciler) affected(ctx context.Context, obj client.Object) ([]v1alpha
 	return slices.DeleteFunc(all.Items, func(p v1alpha1.Profile) bool { return isTarget && !rollout.Matches(&p.Spec.TargetSelector, target) }), err
 }
 
-func (r *Reconciler) profilesOf(ctx context.Context, releases ...solar.Ref) ([]v1alpha1.Profile, error) {
+func (r *Reconciler) profilesOf(ctx context.Context, releases ...catalog.Ref) ([]v1alpha1.Profile, error) {
 	var profiles []v1alpha1.Profile
 	for _, release := range releases {
 		var list v1alpha1.ProfileList
-		if err := rollout.ListBy(ctx, r.client, &list, solarview.IndexRelease, release.String()); err != nil {
+		if err := rollout.ListBy(ctx, r.client, &list, objects.IndexRelease, release.String()); err != nil {
 			return nil, err
 		}
 		profiles = append(profiles, list.Items...)

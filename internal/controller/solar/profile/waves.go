@@ -10,12 +10,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
+	"github.com/provider-finops/provider-finops/internal/catalog/rollout"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/wave"
-	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
-func (p *pass) resolved() bool { return p.root != nil && solarview.Committed(p.root) }
+func (p *pass) resolved() bool { return p.root != nil && objects.Committed(p.root) }
 
 // dropUsedPromotion removes the promotion of the previous rollout. The annotation names only
 // a lock, and two versions with the same dependencies have the same lock digest.
@@ -89,8 +89,8 @@ func (r *Reconciler) loadWaves(ctx context.Context, p *pass) ([]wave.Wave, error
 		if err != nil {
 			return nil, err
 		}
-		member := wave.Target{Name: solarview.Ref(target).String(), Report: report}
-		if entry, current := rollout.Published(target, solarview.Ref(p.release), p.root); current {
+		member := wave.Target{Name: objects.Ref(target).String(), Report: report}
+		if entry, current := rollout.Published(target, objects.Ref(p.release), p.root); current {
 			member.UpdatedAt, member.IndexDigest = entry.Since.Time, target.Status.Index.Digest
 		}
 		own := rollout.WaveOf(p.profile, target)

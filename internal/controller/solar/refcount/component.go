@@ -13,10 +13,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/changes"
 	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/version"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 // reconcileComponent summarizes the versions of a Component, keeps it while it has any,
@@ -29,7 +29,7 @@ func (r *Reconciler) reconcileComponent(ctx context.Context, req reconcile.Reque
 	if r.beingDiscovered(c, c.Status.Conditions) {
 		return batchDelay, nil
 	}
-	tags, err := listTags(ctx, r.client, c, client.MatchingFields{solarview.IndexComponent: req.String()})
+	tags, err := listTags(ctx, r.client, c, client.MatchingFields{objects.IndexComponent: req.String()})
 	if err != nil {
 		return 0, err
 	}
@@ -67,7 +67,7 @@ func (r *Reconciler) expired(ctx context.Context, c *v1alpha1.Component) (bool, 
 	}
 	if reference := c.Spec.RegistryRef; reference != nil {
 		var registry v1alpha1.Registry
-		err := r.client.Get(ctx, solarview.Key(solarview.Resolve(*reference, c.Namespace)), &registry)
+		err := r.client.Get(ctx, objects.Key(objects.Resolve(*reference, c.Namespace)), &registry)
 		if scanned := registry.Status.LastCompleteScanTime; err == nil && scanned != nil && scanned.After(emptySince) {
 			return true, 0
 		}
@@ -136,7 +136,7 @@ func (r *Reconciler) emptyComponents(ctx context.Context, registry client.Object
 	var requests []reconcile.Request
 	for i := range list.Items {
 		if c := &list.Items[i]; c.Status.Versions == 0 {
-			requests = append(requests, changes.Request(solarview.Ref(c)))
+			requests = append(requests, changes.Request(objects.Ref(c)))
 		}
 	}
 	return requests

@@ -10,8 +10,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/changes"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
 )
 
@@ -63,7 +63,7 @@ func TestEmptyComponent(t *testing.T) {
 				solartest.Create(t, server, protected("c 1"))
 			}
 			r := NewReconciler(listingFrom(inMemory(t), server), server, xpevent.NewNopRecorder(), o)
-			_, err := r.reconcileComponent(t.Context(), changes.Request(solarview.Ref(c)))
+			_, err := r.reconcileComponent(t.Context(), changes.Request(objects.Ref(c)))
 			must(t, err)
 			assertEqual(t, "gone", tc.wantGone, !exists(t, server, c))
 		})

@@ -14,9 +14,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/refcount"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 // countCached returns the consumers of a version according to the cache. A dependent that
@@ -27,8 +27,8 @@ import (
 func (r *Reconciler) countCached(ctx context.Context, ref catalog.Ref) (consumers refcount.Consumers, dependentsFirst bool, err error) {
 	found := map[refcount.Consumer]refcount.Object{}
 	for queue := []catalog.Ref{ref}; len(queue) > 0; queue = queue[1:] {
-		err := solarview.EachConsumer(ctx, r.client, func(obj client.Object) {
-			o := solarview.Consumer(obj)
+		err := objects.EachConsumer(ctx, r.client, func(obj client.Object) {
+			o := objects.Consumer(obj)
 			if _, seen := found[o.Consumer]; !seen && o.Kind == catalog.ComponentVersion && o.Deleting {
 				queue = append(queue, o.Ref)
 				dependentsFirst = dependentsFirst || (queue[0] == ref && controllerutil.ContainsFinalizer(obj, v1alpha1.FinalizerComponentVersion))
@@ -36,7 +36,7 @@ func (r *Reconciler) countCached(ctx context.Context, ref catalog.Ref) (consumer
 			o.Uses = found[o.Consumer].Uses // Its other uses are irrelevant here.
 			o.Uses = append(o.Uses, queue[0])
 			found[o.Consumer] = o
-		}, client.MatchingFields{solarview.IndexVersion: queue[0].String()})
+		}, client.MatchingFields{objects.IndexVersion: queue[0].String()})
 		if err != nil {
 			return nil, false, err
 		}
@@ -60,20 +60,20 @@ func (r *Reconciler) countLive(ctx context.Context, cv *v1alpha1.ComponentVersio
 	if err := r.client.List(ctx, &cached, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("cannot list ComponentVersions: %w", err)
 	}
-	var objects []refcount.Object
+	var items []refcount.Object
 	if err := r.inAllNamespaces(func(namespace client.InNamespace) error {
-		return solarview.EachConsumer(ctx, r.live, func(obj client.Object) { objects = append(objects, solarview.Consumer(obj)) }, namespace)
+		return objects.EachConsumer(ctx, r.live, func(obj client.Object) { items = append(items, objects.Consumer(obj)) }, namespace)
 	}); err != nil {
 		return nil, err
 	}
-	counts := refcount.Count(objects)
+	counts := refcount.Count(items)
 	r.unused = sets.New[types.UID]()
 	for i := range cached.Items {
-		if v := &cached.Items[i]; v.DeletionTimestamp != nil && len(counts[solarview.Ref(v)]) == 0 {
+		if v := &cached.Items[i]; v.DeletionTimestamp != nil && len(counts[objects.Ref(v)]) == 0 {
 			r.unused.Insert(v.UID)
 		}
 	}
-	return counts[solarview.Ref(cv)], nil
+	return counts[objects.Ref(cv)], nil
 }
 
 // inAllNamespaces calls list for the whole cluster. If that is forbidden and the manager

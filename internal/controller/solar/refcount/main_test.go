@@ -17,10 +17,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/changes"
 	lockcontroller "github.com/provider-finops/provider-finops/internal/controller/solar/lock"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
 )
 
@@ -94,14 +94,14 @@ func protected(text string) *v1alpha1.ComponentVersion {
 }
 
 // inMemory returns a fake API server, for tests that control the order of requests.
-func inMemory(t *testing.T, objects ...client.Object) client.WithWatch {
+func inMemory(t *testing.T, items ...client.Object) client.WithWatch {
 	scheme := runtime.NewScheme()
 	must(t, v1alpha1.AddToScheme(scheme))
-	b := fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).WithStatusSubresource(&v1alpha1.ComponentVersion{}, &v1alpha1.Component{}).
+	b := fake.NewClientBuilder().WithScheme(scheme).WithObjects(items...).WithStatusSubresource(&v1alpha1.ComponentVersion{}, &v1alpha1.Component{}).
 		WithIndex(&v1alpha1.ComponentVersion{}, "spec.componentRef.name", func(obj client.Object) []string {
 			return []string{obj.(*v1alpha1.ComponentVersion).Spec.ComponentRef.Name}
 		})
-	for _, i := range solarview.Indexes() {
+	for _, i := range objects.Indexes() {
 		b.WithIndex(i.Object, i.Field, i.Values)
 	}
 	return b.Build()
@@ -116,7 +116,7 @@ func listingFrom(stale client.Reader, server client.WithWatch) client.WithWatch 
 
 func reconcileOnce(t *testing.T, r reconcile.Reconciler, obj client.Object) {
 	t.Helper()
-	_, err := r.Reconcile(t.Context(), changes.Request(solarview.Ref(obj)))
+	_, err := r.Reconcile(t.Context(), changes.Request(objects.Ref(obj)))
 	must(t, err)
 }
 

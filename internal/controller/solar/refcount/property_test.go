@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solarview"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
 )
@@ -80,7 +80,7 @@ func (f *fixture) checkReferences(releases []*v1alpha1.Release) (map[string]v1al
 	}
 	for _, cv := range list.Items {
 		names := sets.New[string]()
-		for _, e := range solarview.Lock(&cv).Entries {
+		for _, e := range objects.Lock(&cv).Entries {
 			names.Insert(e.Ref.Name)
 		}
 		for _, d := range cv.Spec.Dependencies {
@@ -89,7 +89,7 @@ func (f *fixture) checkReferences(releases []*v1alpha1.Release) (map[string]v1al
 			}
 		}
 		for name := range names {
-			use(cv.Name, name, cv.DeletionTimestamp == nil && solarview.Committed(&cv))
+			use(cv.Name, name, cv.DeletionTimestamp == nil && objects.Committed(&cv))
 		}
 	}
 	return stored, counts

@@ -12,8 +12,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	lockcontroller "github.com/provider-finops/provider-finops/internal/controller/solar/lock"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
 )
 
@@ -86,7 +86,7 @@ func interleave(t *testing.T, order string) (committed, kept bool) {
 			deleteStep()
 		}
 	}
-	return exists(t, server, app) && solarview.Committed(app), exists(t, server, dependency)
+	return exists(t, server, app) && objects.Committed(app), exists(t, server, dependency)
 }
 
 func TestCycleIsDeletedWithOneUncachedCount(t *testing.T) {

@@ -15,9 +15,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/changes"
 	"github.com/provider-finops/provider-finops/internal/core/catalog"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 // reconcileRegistry keeps a Registry while a Target or RegistryBinding names it. A Target
@@ -27,8 +27,8 @@ func (r *Reconciler) reconcileRegistry(ctx context.Context, req reconcile.Reques
 	if err := r.client.Get(ctx, req.NamespacedName, registry); err != nil {
 		return 0, err
 	}
-	ref, deleting := solarview.Ref(registry), registry.DeletionTimestamp != nil
-	used, err := registryInUse(ctx, r.client, ref, client.MatchingFields{solarview.IndexRegistry: ref.String()})
+	ref, deleting := objects.Ref(registry), registry.DeletionTimestamp != nil
+	used, err := registryInUse(ctx, r.client, ref, client.MatchingFields{objects.IndexRegistry: ref.String()})
 	var requeue time.Duration
 	if err == nil && deleting && !used && controllerutil.ContainsFinalizer(registry, v1alpha1.FinalizerRegistryRef) {
 		requeue = recountInterval
@@ -66,7 +66,7 @@ func registryInUse(ctx context.Context, reader client.Reader, ref catalog.Ref, f
 func registryOf(obj runtime.Object) catalog.Ref {
 	switch o := obj.(type) {
 	case *v1alpha1.Target:
-		return solarview.Resolve(o.Spec.RenderRegistryRef, o.Namespace)
+		return objects.Resolve(o.Spec.RenderRegistryRef, o.Namespace)
 	case *v1alpha1.RegistryBinding:
 		return catalog.Ref{Namespace: o.Namespace, Name: o.Spec.RegistryRef.Name}
 	default:

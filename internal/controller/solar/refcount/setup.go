@@ -20,11 +20,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/changes"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
 	"github.com/provider-finops/provider-finops/internal/core/catalog"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 const (
@@ -44,7 +44,7 @@ func Setup(mgr ctrl.Manager, o options.Options) error {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	if err := r.inAllNamespaces(func(namespace client.InNamespace) error {
-		return solarview.EachConsumer(ctx, r.live, func(client.Object) {}, namespace, client.Limit(1))
+		return objects.EachConsumer(ctx, r.live, func(client.Object) {}, namespace, client.Limit(1))
 	}); kerrors.IsForbidden(err) {
 		return fmt.Errorf("reference counting needs to list ComponentVersions, Releases and Targets in all namespaces: %w", err)
 	}
@@ -100,7 +100,7 @@ func enqueueVersion(_ context.Context, before, after *v1alpha1.ComponentVersion,
 	if deleted || !controllerutil.ContainsFinalizer(after, v1alpha1.FinalizerComponentVersion) {
 		delay = 0
 	}
-	q.AddAfter(changes.Request(solarview.Ref(after)), delay)
+	q.AddAfter(changes.Request(objects.Ref(after)), delay)
 }
 
 // enqueueUsedVersions enqueues the versions that a consumer has begun or ceased to use.
@@ -109,7 +109,7 @@ func enqueueUsedVersions(_ context.Context, before, after client.Object, q chang
 		if obj == nil {
 			return nil
 		}
-		return sets.New(solarview.Consumer(obj).Uses...)
+		return sets.New(objects.Consumer(obj).Uses...)
 	}
 	changed := uses(before).SymmetricDifference(uses(after))
 	if after != nil && after.GetDeletionTimestamp() != nil {

@@ -17,10 +17,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/changes"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/refcount"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 // A Reconciler counts the consumers of ComponentVersions and manages their deletion.
@@ -53,7 +53,7 @@ func (r *Reconciler) reconcileVersion(ctx context.Context, req reconcile.Request
 	if len(cv.Finalizers) > 0 && r.beingDiscovered(cv, cv.Status.Conditions) {
 		return batchDelay, nil
 	}
-	consumers, dependentsFirst, err := r.countCached(ctx, solarview.Ref(cv))
+	consumers, dependentsFirst, err := r.countCached(ctx, objects.Ref(cv))
 	if err != nil {
 		return 0, err
 	}
@@ -120,13 +120,13 @@ func (r *Reconciler) report(ctx context.Context, cv *v1alpha1.ComponentVersion, 
 // beingDiscovered reports whether the scan that created obj is still running. The first
 // status write waits for it, because the counts are still changing.
 func (r *Reconciler) beingDiscovered(obj client.Object, conditions []metav1.Condition) bool {
-	return len(conditions) == 0 && obj.GetDeletionTimestamp() == nil && solarview.Discovered(obj) &&
+	return len(conditions) == 0 && obj.GetDeletionTimestamp() == nil && objects.Discovered(obj) &&
 		r.opts.Scans.Running(obj.GetNamespace()) && r.opts.Clock.Now().Sub(obj.GetCreationTimestamp().Time) < r.opts.SettleMax
 }
 
 // mayDelete reports whether obj is subject to automatic deletion.
 func (r *Reconciler) mayDelete(obj client.Object) bool {
-	return solarview.Discovered(obj) && len(r.opts.Namespaces) == 0
+	return objects.Discovered(obj) && len(r.opts.Namespaces) == 0
 }
 
 // deleteUnchanged fails with a conflict if obj has changed since it was read, for

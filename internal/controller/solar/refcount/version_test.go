@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/solarview"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
 )
@@ -131,7 +131,7 @@ func TestFinalizerRemovedByHand(t *testing.T) {
 	solartest.Update(t, f.client, locked, func() { locked.Finalizers = nil })
 	f.start()
 	solartest.WaitCondition(t, f.client, app, "Ready", metav1.ConditionFalse, "LockedVersionRemoved")
-	assertEqual(t, "committed", false, solarview.Committed(app))
+	assertEqual(t, "committed", false, objects.Committed(app))
 }
 
 func TestSetupNeedsClusterWideList(t *testing.T) {

@@ -7,9 +7,9 @@ import (
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/discovery"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
-	"github.com/provider-finops/provider-finops/internal/discovery"
 )
 
 // An outcome is the result of a scan, with the problems of writing it to the API server.

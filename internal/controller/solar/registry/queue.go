@@ -4,9 +4,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/catalog/discovery"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/notification"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
-	"github.com/provider-finops/provider-finops/internal/discovery"
 )
 
 const (

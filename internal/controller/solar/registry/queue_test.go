@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/catalog/discovery"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/notification"
-	"github.com/provider-finops/provider-finops/internal/discovery"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 )
 

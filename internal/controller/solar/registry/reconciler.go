@@ -15,11 +15,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/discovery"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/clients/oci"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
-	"github.com/provider-finops/provider-finops/internal/discovery"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 // checkInterval is the time between connection checks of a Registry that is not scanned.
@@ -182,7 +182,7 @@ func (p *pass) refresh(ctx context.Context) {
 	result := p.discover(ctx, func(remote *oci.Client, w *writer) (discovery.Result, error) {
 		var listErr error
 		found := discovery.Refresh(ctx, remote, p.scanOptions, func(component string) []discovery.Record {
-			known, err := w.records(ctx, client.MatchingFields{solarview.IndexComponent: p.registry.Namespace + "/" + entry.ComponentObjectName(component)})
+			known, err := w.records(ctx, client.MatchingFields{objects.IndexComponent: p.registry.Namespace + "/" + entry.ComponentObjectName(component)})
 			listErr = cmp.Or(listErr, err)
 			return known
 		}, slices.Collect(maps.Keys(queued)))

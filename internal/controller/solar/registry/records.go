@@ -9,10 +9,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/discovery"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
-	"github.com/provider-finops/provider-finops/internal/discovery"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 const (
@@ -72,7 +72,7 @@ func (w *writer) records(ctx context.Context, filters ...client.ListOption) ([]d
 	for i := range list.Items {
 		cv := &list.Items[i]
 		var stored storedRecord
-		if !solarview.Discovered(cv) || json.Unmarshal([]byte(cv.Annotations[v1alpha1.AnnotationScanRecord]), &stored) != nil {
+		if !objects.Discovered(cv) || json.Unmarshal([]byte(cv.Annotations[v1alpha1.AnnotationScanRecord]), &stored) != nil {
 			continue
 		}
 		id := entry.ID{Component: stored.Component, Version: cv.Spec.Tag}

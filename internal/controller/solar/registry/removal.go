@@ -12,10 +12,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/convert"
+	"github.com/provider-finops/provider-finops/internal/catalog/discovery"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
-	"github.com/provider-finops/provider-finops/internal/discovery"
-	"github.com/provider-finops/provider-finops/internal/solarview"
+	"github.com/provider-finops/provider-finops/internal/kube"
 )
 
 // writeAvailability marks the versions that have left the registry or returned to it.
@@ -90,9 +90,9 @@ func (p *pass) readDuplicate(ctx context.Context, id entry.ID) *entry.Entry {
 
 // setAvailable sets the SourceAvailable condition if the version still belongs to this Registry.
 func (w *writer) setAvailable(ctx context.Context, id entry.ID, condition metav1.Condition) error {
-	return client.IgnoreNotFound(convert.RetryOnConflict(func() error {
+	return client.IgnoreNotFound(kube.RetryOnConflict(func() error {
 		cv := &v1alpha1.ComponentVersion{}
-		if err := w.live.Get(ctx, w.key(id.ObjectName()), cv); err != nil || !solarview.Discovered(cv) || w.ownedByOther(ctx, cv.Spec.RegistryRef) {
+		if err := w.live.Get(ctx, w.key(id.ObjectName()), cv); err != nil || !objects.Discovered(cv) || w.ownedByOther(ctx, cv.Spec.RegistryRef) {
 			return err
 		}
 		cv.Report(condition)

@@ -10,8 +10,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/discovery"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
-	"github.com/provider-finops/provider-finops/internal/discovery"
 )
 
 // A state is what the controller remembers about one Registry. Losing it in a restart

@@ -17,10 +17,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/discovery"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
-	"github.com/provider-finops/provider-finops/internal/discovery"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 const (
@@ -105,7 +105,7 @@ func (w *writer) writeComponent(ctx context.Context, e *entry.Entry) error {
 			return err
 		case component.Spec.ComponentName != e.Component:
 			return problem.New(v1alpha1.ReasonNameCollision, "Component %s has spec.componentName %q; delete it or rename the component", key.Name, component.Spec.ComponentName)
-		case !solarview.Discovered(component) || w.ownedByOther(ctx, component.Spec.RegistryRef) || equality.Semantic.DeepEqual(component.Spec, spec):
+		case !objects.Discovered(component) || w.ownedByOther(ctx, component.Spec.RegistryRef) || equality.Semantic.DeepEqual(component.Spec, spec):
 			return nil
 		}
 		component.Spec = spec
@@ -128,7 +128,7 @@ func (w *writer) writeVersion(ctx context.Context, e *entry.Entry) error {
 			return err
 		case cv.Spec.Tag != e.Version || cv.Spec.ComponentRef.Name != entry.ComponentObjectName(e.Component):
 			return problem.New(v1alpha1.ReasonNameCollision, "ComponentVersion %s is version %s of %s; delete it or publish another version", key.Name, cv.Spec.Tag, cv.Spec.ComponentRef.Name)
-		case !solarview.Discovered(cv):
+		case !objects.Discovered(cv):
 			if equality.Semantic.DeepEqual(descriptorFields(cv.Spec), specOf(e)) {
 				return nil
 			}

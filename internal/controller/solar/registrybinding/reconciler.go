@@ -18,11 +18,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
+	"github.com/provider-finops/provider-finops/internal/catalog/rollout"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
 	"github.com/provider-finops/provider-finops/internal/core/catalog"
-	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 // A Reconciler updates the status of RegistryBindings.
@@ -47,11 +47,11 @@ func Setup(mgr ctrl.Manager, o options.Options) error {
 
 func (r *Reconciler) affected(ctx context.Context, obj client.Object) []reconcile.Request {
 	filters := []client.ListOption{client.InNamespace(metav1.NamespaceAll)}
-	switch ref := solarview.Ref(obj).String(); obj.(type) {
+	switch ref := objects.Ref(obj).String(); obj.(type) {
 	case *v1alpha1.Target:
-		filters = []client.ListOption{client.MatchingFields{solarview.IndexTarget: ref}, client.MatchingFields{solarview.IndexTarget: solarview.AnyTarget}}
+		filters = []client.ListOption{client.MatchingFields{objects.IndexTarget: ref}, client.MatchingFields{objects.IndexTarget: objects.AnyTarget}}
 	case *v1alpha1.Registry:
-		filters = []client.ListOption{client.MatchingFields{solarview.IndexRegistry: ref}}
+		filters = []client.ListOption{client.MatchingFields{objects.IndexRegistry: ref}}
 	}
 	var requests []reconcile.Request //nolint:prealloc // The lengths are not known yet.
 	for _, filter := range filters {
@@ -90,7 +90,7 @@ func (r *Reconciler) observe(ctx context.Context, b *v1alpha1.RegistryBinding) (
 	}
 	b.Status.MatchedTargets = 0
 	if b.Spec.TargetRef != nil {
-		ref := solarview.Resolve(*b.Spec.TargetRef, b.Namespace)
+		ref := objects.Resolve(*b.Spec.TargetRef, b.Namespace)
 		if granted, err := rollout.Granted(ctx, r.client, "RegistryBinding", b.Namespace, catalog.Target, ref.Namespace); !granted {
 			return unreadyf(v1alpha1.ReasonNotGranted, "namespace %s needs a ReferenceGrant from RegistryBinding in namespace %s to Target", ref.Namespace, b.Namespace), err
 		}

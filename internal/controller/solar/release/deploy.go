@@ -11,10 +11,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
+	"github.com/provider-finops/provider-finops/internal/catalog/registries/preflight"
+	"github.com/provider-finops/provider-finops/internal/catalog/rollout"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/gate"
-	"github.com/provider-finops/provider-finops/internal/preflight"
-	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 // A deployment is an accepted Release on one Target.
@@ -34,12 +34,12 @@ type deployment struct {
 }
 
 func newDeployment(s *subject, target *v1alpha1.Target) *deployment {
-	d := &deployment{subject: s, target: target, self: solarview.Ref(s.release).String(), published: map[string]*v1alpha1.PublishedNode{}}
-	_, d.indexed = rollout.Published(target, solarview.Ref(s.release), s.root)
+	d := &deployment{subject: s, target: target, self: objects.Ref(s.release).String(), published: map[string]*v1alpha1.PublishedNode{}}
+	_, d.indexed = rollout.Published(target, objects.Ref(s.release), s.root)
 	for _, n := range ptr.Deref(target.Status.Plan, v1alpha1.TargetPlan{}).Nodes {
 		if slices.Contains(n.Releases, d.self) {
 			d.nodes = append(d.nodes, n)
-			if n.Instance == d.self && solarview.Resolve(n.ComponentVersionRef, target.Namespace) == solarview.Ref(s.root) {
+			if n.Instance == d.self && objects.Resolve(n.ComponentVersionRef, target.Namespace) == objects.Ref(s.root) {
 				d.rootID = n.ID
 			}
 		}
@@ -136,7 +136,7 @@ func (d *deployment) unaffected(n v1alpha1.PlanNode) bool {
 		return n.ID != d.rootID
 	}
 	state := d.states[n.ID]
-	return state.Unknown != nil && len(state.Findings) == 0 && d.wasPublished(solarview.Ref(d.target).String())
+	return state.Unknown != nil && len(state.Findings) == 0 && d.wasPublished(objects.Ref(d.target).String())
 }
 
 // report fills in the outcome and reports whether the Release is published.
@@ -204,7 +204,7 @@ func (r *Reconciler) ensureTask(ctx context.Context, n *rollout.Node) error {
 	if n.Desired == nil || n.Task != nil || n.Failure != "" {
 		return nil
 	}
-	ref := solarview.Ref(n.Desired)
+	ref := objects.Ref(n.Desired)
 	r.mu.Lock()
 	_, started := r.creating.Get(ref)
 	if !started {

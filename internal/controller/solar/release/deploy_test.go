@@ -18,10 +18,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
+	"github.com/provider-finops/provider-finops/internal/catalog/registries/preflight"
+	"github.com/provider-finops/provider-finops/internal/catalog/rollout"
 	"github.com/provider-finops/provider-finops/internal/core/catalog"
-	"github.com/provider-finops/provider-finops/internal/preflight"
-	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 // store is a client whose reads see a created RenderTask only after it is put.
@@ -104,7 +104,7 @@ func (s *scene) evaluate(t *testing.T, release string) *outcome {
 	r := &Reconciler{client: s.store, gate: &rollout.Gate{Reader: s.store, Preflight: preflight.New(clock.RealClock{})}, creating: cache.NewExpiring()}
 	r.options.Clock = clock.RealClock{}
 	o := newOutcome("ns/edge", time.Time{})
-	if err := r.evaluate(t.Context(), s.subjects[release], solarview.Ref(s.target), o); err != nil || o.err != nil {
+	if err := r.evaluate(t.Context(), s.subjects[release], objects.Ref(s.target), o); err != nil || o.err != nil {
 		t.Fatal(err, o.err)
 	}
 	return o
@@ -173,7 +173,7 @@ func TestReadyNeedsTheCurrentStatePublished(t *testing.T) {
 		"changed content":      {func(s *scene) { s.subjects["db"].root.Spec.ManifestDigest = "new" }, "NotResolved"},
 		"no health report": {func(s *scene) {
 			profile := &v1alpha1.Profile{Spec: v1alpha1.ProfileSpec{HealthGate: &v1alpha1.HealthGate{Mode: v1alpha1.HealthGateReported}}}
-			s.subjects["a"].targets = map[catalog.Ref][]*v1alpha1.Profile{solarview.Ref(s.target): {profile}}
+			s.subjects["a"].targets = map[catalog.Ref][]*v1alpha1.Profile{objects.Ref(s.target): {profile}}
 		}, "WaitingForHealth"},
 
 		"another Release is being planned":      {func(s *scene) { s.target.Report(proposed) }, ready},

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/registries/preflight"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/gate"
-	"github.com/provider-finops/provider-finops/internal/preflight"
 )
 
 // An outcome is the state of a Release on one Target.

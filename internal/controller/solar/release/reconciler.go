@@ -19,12 +19,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
+	"github.com/provider-finops/provider-finops/internal/catalog/registries/preflight"
+	"github.com/provider-finops/provider-finops/internal/catalog/rollout"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
 	"github.com/provider-finops/provider-finops/internal/core/catalog"
-	"github.com/provider-finops/provider-finops/internal/preflight"
-	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 // parallelTargets limits the Targets that one reconcile evaluates at a time.
@@ -141,7 +141,7 @@ func (r *Reconciler) withdraw(ctx context.Context, release *v1alpha1.Release) (t
 		return 0, r.reportDeleting(ctx, release)
 	}
 	var targets v1alpha1.TargetList
-	if err := rollout.ListBy(ctx, r.client, &targets, indexDeployed, solarview.Ref(release).String()); err != nil {
+	if err := rollout.ListBy(ctx, r.client, &targets, indexDeployed, objects.Ref(release).String()); err != nil {
 		return 0, err
 	}
 	if len(targets.Items) > 0 {
@@ -149,7 +149,7 @@ func (r *Reconciler) withdraw(ctx context.Context, release *v1alpha1.Release) (t
 			return left, r.reportDeleting(ctx, release)
 		}
 		r.events.Event(release, event.Warning("WithdrawTimedOut", fmt.Errorf("after %s, %d Targets such as %s still contain the Release; it keeps running there until they publish again",
-			r.options.WithdrawTimeout, len(targets.Items), solarview.Ref(&targets.Items[0]))))
+			r.options.WithdrawTimeout, len(targets.Items), objects.Ref(&targets.Items[0]))))
 	}
 	return 0, r.patch(ctx, release, func(o *v1alpha1.Release) { controllerutil.RemoveFinalizer(o, v1alpha1.FinalizerRelease) })
 }

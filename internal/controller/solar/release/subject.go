@@ -12,10 +12,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
+	"github.com/provider-finops/provider-finops/internal/catalog/rollout"
 	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/gate"
-	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 // A subject is a Release with what all its Targets share. Its objects belong to the cache.
@@ -53,7 +53,7 @@ func (s *subject) fingerprint() string {
 }
 
 func (s *subject) loadRoot(ctx context.Context, reader client.Reader) error {
-	ref := solarview.Resolve(s.release.Spec.ComponentVersionRef, s.release.Namespace)
+	ref := objects.Resolve(s.release.Spec.ComponentVersionRef, s.release.Namespace)
 	unusable := func(reason string, blocked gate.Reason, message string) {
 		s.resolved = v1alpha1.False(v1alpha1.TypeComponentVersionResolved, reason, message)
 		s.blocked = &gate.Verdict{Reason: blocked, Message: message}
@@ -99,7 +99,7 @@ func unresolved(cv *v1alpha1.ComponentVersion) gate.Finding {
 			return gate.Finding{Reason: gate.Reason(c.Reason), Message: c.Message}
 		}
 	}
-	if !solarview.Committed(cv) {
+	if !objects.Committed(cv) {
 		return pending
 	}
 	return gate.Finding{}
@@ -132,7 +132,7 @@ func (s *subject) loadTargets(ctx context.Context, reader client.Reader) error {
 	var profiles v1alpha1.ProfileList
 	var bindings v1alpha1.ReleaseBindingList
 	for _, list := range []client.ObjectList{&profiles, &bindings} {
-		if err := rollout.ListBy(ctx, reader, list, solarview.IndexRelease, solarview.Ref(s.release).String()); err != nil {
+		if err := rollout.ListBy(ctx, reader, list, objects.IndexRelease, objects.Ref(s.release).String()); err != nil {
 			return err
 		}
 	}
@@ -142,7 +142,7 @@ func (s *subject) loadTargets(ctx context.Context, reader client.Reader) error {
 	owned := map[string][]catalog.Ref{}
 	for i := range bindings.Items {
 		if b := &bindings.Items[i]; b.DeletionTimestamp == nil {
-			target, owner := solarview.Resolve(b.Spec.TargetRef, b.Namespace), rollout.ProfileName(b)
+			target, owner := objects.Resolve(b.Spec.TargetRef, b.Namespace), rollout.ProfileName(b)
 			s.targets[target], owned[owner] = nil, append(owned[owner], target)
 		}
 	}

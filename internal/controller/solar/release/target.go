@@ -10,10 +10,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
+	"github.com/provider-finops/provider-finops/internal/catalog/rollout"
 	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/gate"
-	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 // evaluate fills in the outcome for one Target and creates the RenderTasks that are due.
@@ -31,7 +31,7 @@ func (r *Reconciler) evaluate(ctx context.Context, s *subject, ref catalog.Ref, 
 		o.status.Wave = rollout.WaveOf(profiles[0], target)
 	}
 
-	planned := rollout.Planned(target, solarview.Ref(s.release))
+	planned := rollout.Planned(target, objects.Ref(s.release))
 	switch {
 	case !s.isCurrent(target, planned):
 		s.awaitPlan(target, o)
@@ -63,7 +63,7 @@ func (r *Reconciler) findTarget(ctx context.Context, s *subject, ref catalog.Ref
 // isCurrent reports whether the Target has planned the present spec and lock.
 func (s *subject) isCurrent(target *v1alpha1.Target, planned *v1alpha1.TargetRelease) bool {
 	return planned != nil && planned.ObservedGeneration == s.release.Generation && planned.LockDigest == s.root.Status.LockDigest &&
-		planned.ComponentVersionRef != nil && solarview.Resolve(*planned.ComponentVersionRef, target.Namespace) == solarview.Ref(s.root)
+		planned.ComponentVersionRef != nil && objects.Resolve(*planned.ComponentVersionRef, target.Namespace) == objects.Ref(s.root)
 }
 
 func (s *subject) awaitPlan(target *v1alpha1.Target, o *outcome) {
@@ -100,10 +100,10 @@ func (s *subject) notAccepted(planned *v1alpha1.TargetRelease, o *outcome) {
 
 // dryRun checks the locked versions, because the plan has no nodes for a dry run.
 func (r *Reconciler) dryRun(ctx context.Context, s *subject, target *v1alpha1.Target, o *outcome) error {
-	locked := solarview.Lock(s.root).Entries
+	locked := objects.Lock(s.root).Entries
 	nodes := append(make([]v1alpha1.PlanNode, 0, 1+len(locked)), v1alpha1.PlanNode{
 		ID: s.component, Component: s.component, Version: s.root.Spec.Tag, ManifestDigest: s.root.Spec.ManifestDigest,
-		ComponentVersionRef: solarview.Reference(solarview.Ref(s.root), target.Namespace), Order: 1,
+		ComponentVersionRef: objects.Reference(objects.Ref(s.root), target.Namespace), Order: 1,
 	})
 	for _, d := range s.root.Spec.Dependencies {
 		nodes[0].DependsOn = append(nodes[0].DependsOn, cmp.Or(d.ComponentName, d.ComponentRef.Name))
@@ -111,7 +111,7 @@ func (r *Reconciler) dryRun(ctx context.Context, s *subject, target *v1alpha1.Ta
 	for _, e := range locked {
 		nodes = append(nodes, v1alpha1.PlanNode{
 			ID: e.Component, Component: e.Component, Version: e.Version, ManifestDigest: e.ManifestDigest,
-			ComponentVersionRef: solarview.Reference(e.Ref, target.Namespace), DependsOn: e.Requires,
+			ComponentVersionRef: objects.Reference(e.Ref, target.Namespace), DependsOn: e.Requires,
 		})
 	}
 	states, err := r.gate.Evaluate(ctx, target, nodes)
@@ -143,7 +143,7 @@ func (r *Reconciler) checkHealth(ctx context.Context, s *subject, target *v1alph
 	default:
 		o.status.Phase = v1alpha1.PhasePublished
 	}
-	required := slices.ContainsFunc(s.targets[solarview.Ref(target)], func(p *v1alpha1.Profile) bool {
+	required := slices.ContainsFunc(s.targets[objects.Ref(target)], func(p *v1alpha1.Profile) bool {
 		return p.Spec.HealthGate != nil && p.Spec.HealthGate.Mode == v1alpha1.HealthGateReported
 	})
 	if required && problem != "" {

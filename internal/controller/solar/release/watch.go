@@ -14,9 +14,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
+	"github.com/provider-finops/provider-finops/internal/catalog/rollout"
 	"github.com/provider-finops/provider-finops/internal/core/catalog"
-	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 // indexDeployed finds the Targets whose plan or index contains a Release.
@@ -35,7 +35,7 @@ func deployedReleases(obj client.Object) []string {
 	}
 	if index := target.Status.Index; index != nil {
 		for _, r := range index.Releases {
-			releases.Insert(solarview.Resolve(r.Ref, target.Namespace).String())
+			releases.Insert(objects.Resolve(r.Ref, target.Namespace).String())
 		}
 	}
 	return releases.UnsortedList()
@@ -64,13 +64,13 @@ type touchFunc func(release, target catalog.Ref)
 
 // watch returns the handler for all kinds that a Release depends on.
 func (r *Reconciler) watch() handler.EventHandler {
-	handle := func(ctx context.Context, q queue, objects ...client.Object) {
+	handle := func(ctx context.Context, q queue, items ...client.Object) {
 		touch := func(release, target catalog.Ref) {
-			q.AddAfter(reconcile.Request{NamespacedName: solarview.Key(release)}, r.invalidate(release, target))
+			q.AddAfter(reconcile.Request{NamespacedName: objects.Key(release)}, r.invalidate(release, target))
 		}
-		for _, obj := range objects {
+		for _, obj := range items {
 			if err := r.affected(ctx, obj, touch); err != nil && ctx.Err() == nil {
-				r.options.Logger.Info("Cannot find the Releases that an object affects", "object", solarview.Ref(obj), "error", err)
+				r.options.Logger.Info("Cannot find the Releases that an object affects", "object", objects.Ref(obj), "error", err)
 			}
 		}
 	}
@@ -83,7 +83,7 @@ func (r *Reconciler) watch() handler.EventHandler {
 		UpdateFunc: func(ctx context.Context, e ctrlevent.UpdateEvent, q queue) { handle(ctx, q, e.ObjectOld, e.ObjectNew) },
 		DeleteFunc: func(ctx context.Context, e ctrlevent.DeleteEvent, q queue) {
 			if _, ok := e.Object.(*v1alpha1.RenderTask); ok {
-				r.creating.Delete(solarview.Ref(e.Object))
+				r.creating.Delete(objects.Ref(e.Object))
 			}
 			handle(ctx, q, e.Object)
 		},
@@ -93,30 +93,30 @@ func (r *Reconciler) watch() handler.EventHandler {
 func (r *Reconciler) affected(ctx context.Context, obj client.Object, touch touchFunc) error {
 	switch o := obj.(type) {
 	case *v1alpha1.ReleaseBinding:
-		touch(catalog.Ref{Namespace: o.Namespace, Name: o.Spec.ReleaseRef.Name}, solarview.Resolve(o.Spec.TargetRef, o.Namespace))
+		touch(catalog.Ref{Namespace: o.Namespace, Name: o.Spec.ReleaseRef.Name}, objects.Resolve(o.Spec.TargetRef, o.Namespace))
 		return nil
 	case *v1alpha1.Profile: // A change of its spec changes the subject's fingerprint.
 		touch(catalog.Ref{Namespace: o.Namespace, Name: o.Spec.ReleaseRef.Name}, catalog.Ref{})
 		return nil
 	case *v1alpha1.Target, *v1alpha1.TargetReport:
 		for _, release := range deployedReleases(o) { // Their bindings may be gone.
-			touch(rollout.ParseRef(release), solarview.Ref(o))
+			touch(rollout.ParseRef(release), objects.Ref(o))
 		}
-		return r.touchBound(ctx, solarview.Ref(o), touch)
+		return r.touchBound(ctx, objects.Ref(o), touch)
 	case *v1alpha1.RenderTask:
-		target, err := rollout.Find[v1alpha1.Target](ctx, r.client, solarview.Resolve(o.Spec.TargetRef, o.Namespace))
-		touchConsumers(target, solarview.Resolve(o.Spec.ComponentVersionRef, o.Namespace), touch)
+		target, err := rollout.Find[v1alpha1.Target](ctx, r.client, objects.Resolve(o.Spec.TargetRef, o.Namespace))
+		touchConsumers(target, objects.Resolve(o.Spec.ComponentVersionRef, o.Namespace), touch)
 		return err
 	case *v1alpha1.ComponentVersion:
 		var targets v1alpha1.TargetList
-		err := rollout.ListBy(ctx, r.client, &targets, solarview.IndexVersion, solarview.Ref(o).String())
+		err := rollout.ListBy(ctx, r.client, &targets, objects.IndexVersion, objects.Ref(o).String())
 		for i := range targets.Items {
-			touchConsumers(&targets.Items[i], solarview.Ref(o), touch)
+			touchConsumers(&targets.Items[i], objects.Ref(o), touch)
 		}
-		return errors.Join(err, r.touchReleases(ctx, touch, client.MatchingFields{solarview.IndexVersion: solarview.Ref(o).String()}))
+		return errors.Join(err, r.touchReleases(ctx, touch, client.MatchingFields{objects.IndexVersion: objects.Ref(o).String()}))
 	case *v1alpha1.RegistryBinding:
 		if o.Spec.TargetRef != nil {
-			return r.touchBound(ctx, solarview.Resolve(*o.Spec.TargetRef, o.Namespace), touch)
+			return r.touchBound(ctx, objects.Resolve(*o.Spec.TargetRef, o.Namespace), touch)
 		}
 	}
 	return r.touchReleases(ctx, touch) // Registries, selectors and grants rarely change.
@@ -126,14 +126,14 @@ func (r *Reconciler) touchReleases(ctx context.Context, touch touchFunc, opts ..
 	var releases v1alpha1.ReleaseList
 	err := r.client.List(ctx, &releases, append(opts, client.UnsafeDisableDeepCopy)...)
 	for i := range releases.Items {
-		touch(solarview.Ref(&releases.Items[i]), allTargets)
+		touch(objects.Ref(&releases.Items[i]), allTargets)
 	}
 	return err
 }
 
 func (r *Reconciler) touchBound(ctx context.Context, target catalog.Ref, touch touchFunc) error {
 	var bindings v1alpha1.ReleaseBindingList
-	err := rollout.ListBy(ctx, r.client, &bindings, solarview.IndexTarget, target.String())
+	err := rollout.ListBy(ctx, r.client, &bindings, objects.IndexTarget, target.String())
 	for _, b := range bindings.Items {
 		touch(catalog.Ref{Namespace: b.Namespace, Name: b.Spec.ReleaseRef.Name}, target)
 	}
@@ -145,9 +145,9 @@ func touchConsumers(target *v1alpha1.Target, version catalog.Ref, touch touchFun
 		return
 	}
 	for _, node := range target.Status.Plan.Nodes {
-		if solarview.Resolve(node.ComponentVersionRef, target.Namespace) == version {
+		if objects.Resolve(node.ComponentVersionRef, target.Namespace) == version {
 			for _, release := range node.Releases {
-				touch(rollout.ParseRef(release), solarview.Ref(target))
+				touch(rollout.ParseRef(release), objects.Ref(target))
 			}
 		}
 	}

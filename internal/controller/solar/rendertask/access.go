@@ -6,14 +6,13 @@ import (
 	"slices"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
+	"github.com/provider-finops/provider-finops/internal/catalog/rollout"
 	"github.com/provider-finops/provider-finops/internal/clients/oci"
 	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/render"
-	"github.com/provider-finops/provider-finops/internal/rendering"
-	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 const (
@@ -37,7 +36,7 @@ type job struct {
 // newJob checks that a task writes only to the tag of its input, below the path of a
 // Target in its own namespace.
 func newJob(task *v1alpha1.RenderTask) (*job, error) {
-	j := &job{Identity: rendering.Identity(task), task: task}
+	j := &job{Identity: objects.Identity(task), task: task}
 	if err := json.Unmarshal(task.Spec.Input.Raw, &j.input); err != nil {
 		return nil, problem.New(render.Failed, "invalid spec.input: %v", err)
 	}
@@ -84,7 +83,7 @@ func (e *external) destination(ctx context.Context, j *job) (*oci.Client, error)
 		candidates = append(candidates, *recorded)
 	}
 	for _, candidate := range candidates {
-		ref := solarview.Resolve(candidate, j.Target.Namespace)
+		ref := objects.Resolve(candidate, j.Target.Namespace)
 		granted, err := rollout.Granted(ctx, e.cache, catalog.Target, j.Target.Namespace, "Registry", ref.Namespace)
 		if err != nil {
 			return nil, err
@@ -108,7 +107,7 @@ func (e *external) plannedTarget(ctx context.Context, j *job) (*v1alpha1.Target,
 	if err != nil {
 		return nil, err
 	}
-	if target == nil || !slices.Contains(solarview.Consumer(target).Uses, j.ComponentVersion) {
+	if target == nil || !slices.Contains(objects.Consumer(target).Uses, j.ComponentVersion) {
 		return nil, problem.New(notGranted, "ComponentVersion %s is not in the plan of Target %s; bind a Release that needs it", j.ComponentVersion, j.Target)
 	}
 	return target, nil

@@ -10,11 +10,11 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
+	"github.com/provider-finops/provider-finops/internal/catalog/rollout"
 	"github.com/provider-finops/provider-finops/internal/clients/oci"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/index"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
-	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 const eventArtifactKept event.Reason = "ArtifactKept"
@@ -88,7 +88,7 @@ func (e *external) addPublished(ctx context.Context, registry *oci.Client, j *jo
 	}
 	for _, node := range reported.Nodes {
 		used.digests[node.ArtifactDigest] = true
-		used.chart = used.chart || solarview.Resolve(node.ComponentVersionRef, j.Target.Namespace) == j.ComponentVersion
+		used.chart = used.chart || objects.Resolve(node.ComponentVersionRef, j.Target.Namespace) == j.ComponentVersion
 	}
 	switch current, err := registry.Resolve(ctx, index.Repository(j.Target), index.CurrentTag); {
 	case err != nil || current == reported.Digest:
@@ -103,7 +103,7 @@ func (e *external) addPublished(ctx context.Context, registry *oci.Client, j *jo
 // addOtherTasks can use the cache: a task that is missing from it has pushed nothing yet.
 func (e *external) addOtherTasks(ctx context.Context, j *job, used *usage) error {
 	var tasks v1alpha1.RenderTaskList
-	if err := rollout.ListBy(ctx, e.cache, &tasks, solarview.IndexTarget, j.Target.String()); err != nil {
+	if err := rollout.ListBy(ctx, e.cache, &tasks, objects.IndexTarget, j.Target.String()); err != nil {
 		return err
 	}
 	for i := range tasks.Items {

@@ -12,9 +12,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/artifact"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
-	"github.com/provider-finops/provider-finops/internal/rendering"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"
 	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
@@ -32,7 +32,7 @@ metadata: {name: app, namespace: system}
 // A fixture has a running controller and a Target whose plan has one ComponentVersion.
 // The Registry is in another namespace, and the controller reaches it through a proxy.
 type fixture struct {
-	rendering.Request
+	objects.TaskRequest
 
 	t       *testing.T
 	client  client.Client
@@ -50,9 +50,9 @@ func newFixture(t *testing.T, kind v1alpha1.EntrypointType, content []byte) *fix
 	catalog := metav1.ObjectMeta{Namespace: solartest.Namespace(t, f.client), Name: "main"}
 	inCatalog := v1alpha1.ObjectReference{Namespace: catalog.Namespace, Name: catalog.Name}
 	source := ocm.Image{Host: f.proxy.Config.Host, Repository: "source", Digest: f.push("source", "v1", content)}
-	f.Request = rendering.Request{
+	f.TaskRequest = objects.TaskRequest{
 		Component: "example.com/app",
-		Resources: map[string]rendering.Location{"main": {Image: source}},
+		Resources: map[string]objects.Location{"main": {Image: source}},
 		Target: &v1alpha1.Target{
 			ObjectMeta: metav1.ObjectMeta{Namespace: solartest.Namespace(t, f.client), Name: "edge"},
 			Spec:       v1alpha1.TargetSpec{RenderRegistryRef: inCatalog},
@@ -97,7 +97,7 @@ func (f *fixture) push(repository, tag string, content []byte) string {
 
 // create creates the task for the current Request.
 func (f *fixture) create(changes ...func(*v1alpha1.RenderTaskSpec)) *v1alpha1.RenderTask {
-	task, err := rendering.NewTask(f.Request)
+	task, err := objects.NewTask(f.TaskRequest)
 	check.OK(f.t, err)
 	for _, change := range changes {
 		change(&task.Spec)

@@ -5,16 +5,16 @@ import (
 	"testing"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/artifact"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/render"
-	"github.com/provider-finops/provider-finops/internal/rendering"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 )
 
 // The cluster pulls a chart from the Registry that serves it, not from the render registry.
 func TestChartInAnotherRegistry(t *testing.T) {
-	request := rendering.Request{
+	request := objects.TaskRequest{
 		Component: "app",
 		Target:    &v1alpha1.Target{},
 		Registry:  &v1alpha1.Registry{Spec: v1alpha1.RegistrySpec{Hostname: "render", PlainHTTP: true}},
@@ -22,13 +22,13 @@ func TestChartInAnotherRegistry(t *testing.T) {
 			Entrypoint: &v1alpha1.Entrypoint{ResourceName: "chart", Type: "helm"},
 			Resources:  map[string]v1alpha1.ResourceAccess{"chart": {Helm: &v1alpha1.HelmResourceMetadata{ValuesTemplate: new("a: b")}}},
 		}},
-		Resources: map[string]rendering.Location{"chart": {
+		Resources: map[string]objects.Location{"chart": {
 			Image:    ocm.Image{Host: "charts", Repository: "app", Tag: "1.0.0", Digest: "sha256:1"},
 			Registry: &v1alpha1.Registry{Spec: v1alpha1.RegistrySpec{TargetPullSecretName: "pull"}},
 		}},
 	}
 	request.Target.Namespace, request.Target.Name = "clusters", strings.Repeat("a", 64) // Too long for a label.
-	task, err := rendering.NewTask(request)
+	task, err := objects.NewTask(request)
 	check.OK(t, err)
 	j, err := newJob(task)
 	check.OK(t, err)
@@ -37,7 +37,7 @@ func TestChartInAnotherRegistry(t *testing.T) {
 	check.Equal(t, len(task.Labels[v1alpha1.LabelTarget]) <= 63, true)
 
 	request.Registry.Spec.Hostname = "moved"
-	moved, err := rendering.NewTask(request)
+	moved, err := objects.NewTask(request)
 	check.OK(t, err)
 	if moved.Name == task.Name {
 		t.Error("a task is immutable, so another render registry needs another name")

@@ -15,8 +15,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/artifact"
-	"github.com/provider-finops/provider-finops/internal/rendering"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"
@@ -205,7 +205,7 @@ func TestHandWrittenTasksGainNoAccess(t *testing.T) {
 
 	repository, digest, host := f.Resources["main"], f.Resources["main"], f.Resources["main"]
 	repository.Image.Repository, digest.Image.Digest, host.Image.Host = "private", f.push("source", "v2", []byte("private")), other.Config.Host
-	for _, location := range []rendering.Location{repository, digest, host} {
+	for _, location := range []objects.Location{repository, digest, host} {
 		f.Resources["main"] = location
 		f.waitFailure(f.create(), "RenderFailed", "must be the entrypoint of")
 	}

@@ -19,9 +19,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
-	"github.com/provider-finops/provider-finops/internal/rendering"
 )
 
 const name = "solar-rendertask"
@@ -63,7 +63,7 @@ func Setup(mgr ctrl.Manager, o options.Options) error {
 		func(context.Context, *v1alpha1.RenderTask) (managed.TypedExternalClient[*v1alpha1.RenderTask], error) {
 			return e, nil
 		})
-	kind := reconciler.Kind{Name: name, GVK: v1alpha1.RenderTaskGroupVersionKind, Finalizer: rendering.Finalizer, Requeue: e.requeue}
+	kind := reconciler.Kind{Name: name, GVK: v1alpha1.RenderTaskGroupVersionKind, Finalizer: objects.TaskFinalizer, Requeue: e.requeue}
 	finished := predicate.NewPredicateFuncs(func(obj client.Object) bool {
 		task, ok := obj.(*v1alpha1.RenderTask)
 		return ok && cleanedUp(task)

@@ -13,12 +13,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
+	"github.com/provider-finops/provider-finops/internal/catalog/rollout"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
 	"github.com/provider-finops/provider-finops/internal/core/catalog"
-	"github.com/provider-finops/provider-finops/internal/planning"
-	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 // A bindingReconciler copies the Target's verdict to the status of a ReleaseBinding.
@@ -48,14 +47,14 @@ func setupBindings(mgr ctrl.Manager, o options.Options) error {
 func (r *bindingReconciler) bindingsOf(ctx context.Context, obj client.Object) (bindings []catalog.Ref) {
 	add := func(selection client.ListOption) {
 		for _, b := range listCached(ctx, r.cached, &v1alpha1.ReleaseBindingList{}, selection) {
-			bindings = append(bindings, solarview.Ref(b))
+			bindings = append(bindings, objects.Ref(b))
 		}
 	}
 	switch o := obj.(type) {
 	case *v1alpha1.Target:
-		add(client.MatchingFields{solarview.IndexTarget: solarview.Ref(o).String()})
+		add(client.MatchingFields{objects.IndexTarget: objects.Ref(o).String()})
 	case *v1alpha1.Release:
-		add(client.MatchingFields{solarview.IndexRelease: solarview.Ref(o).String()})
+		add(client.MatchingFields{objects.IndexRelease: objects.Ref(o).String()})
 	case *v1alpha1.ReferenceGrant:
 		for _, from := range o.Spec.From {
 			add(client.InNamespace(from.Namespace))
@@ -83,11 +82,11 @@ func (r *bindingReconciler) Reconcile(ctx context.Context, request reconcile.Req
 }
 
 func (r *bindingReconciler) readiness(ctx context.Context, binding *v1alpha1.ReleaseBinding) (metav1.Condition, error) {
-	targetRef := solarview.Resolve(binding.Spec.TargetRef, binding.Namespace)
+	targetRef := objects.Resolve(binding.Spec.TargetRef, binding.Namespace)
 	releaseRef := catalog.Ref{Namespace: binding.Namespace, Name: binding.Spec.ReleaseRef.Name}
 	// The grant comes first, so that the status does not reveal which Targets exist.
 	if granted, err := rollout.Granted(ctx, r.cached, "ReleaseBinding", binding.Namespace, catalog.Target, targetRef.Namespace); !granted {
-		return v1alpha1.False(v1alpha1.TypeReady, v1alpha1.ReasonNotGranted, planning.NotGranted("ReleaseBinding", binding.Namespace, catalog.Target, targetRef.Namespace)), err
+		return v1alpha1.False(v1alpha1.TypeReady, v1alpha1.ReasonNotGranted, rollout.NotGranted("ReleaseBinding", binding.Namespace, catalog.Target, targetRef.Namespace)), err
 	}
 	t, err := rollout.Find[v1alpha1.Target](ctx, r.cached, targetRef)
 	if t == nil || t.DeletionTimestamp != nil {

@@ -13,8 +13,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solarview"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
+	"github.com/provider-finops/provider-finops/internal/catalog/rollout"
 )
 
 // taskRetention is how long an unused RenderTask is kept. A cluster may still be
@@ -77,7 +77,7 @@ func usedBy(t *v1alpha1.Target, nodes map[string]*rollout.Node) func(*v1alpha1.R
 // tasks returns the RenderTasks of t.
 func (e *external) tasks(ctx context.Context, t *v1alpha1.Target) ([]v1alpha1.RenderTask, error) {
 	var list v1alpha1.RenderTaskList
-	if err := rollout.ListBy(ctx, e.cached, &list, solarview.IndexTarget, solarview.Ref(t).String()); err != nil {
+	if err := rollout.ListBy(ctx, e.cached, &list, objects.IndexTarget, objects.Ref(t).String()); err != nil {
 		return nil, fmt.Errorf("cannot list RenderTasks: %w", err)
 	}
 	return slices.DeleteFunc(list.Items, func(task v1alpha1.RenderTask) bool { return task.Namespace != t.Namespace }), nil

@@ -11,16 +11,15 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
+	"github.com/provider-finops/provider-finops/internal/catalog/registries/preflight"
+	"github.com/provider-finops/provider-finops/internal/catalog/rollout"
 	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/plan"
-	"github.com/provider-finops/provider-finops/internal/planning"
-	"github.com/provider-finops/provider-finops/internal/preflight"
-	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 // decide sets e.next and reports whether it must be pushed.
-func (e *external) decide(ctx context.Context, t *v1alpha1.Target, collected *planning.Collection, result plan.Result) (bool, error) {
+func (e *external) decide(ctx context.Context, t *v1alpha1.Target, collected *rollout.Collection, result plan.Result) (bool, error) {
 	used := slices.DeleteFunc(slices.Clone(t.Status.Plan.Nodes), func(n v1alpha1.PlanNode) bool { return len(n.Releases) == 0 })
 	nodes, err := e.gate.Evaluate(ctx, t, used)
 	if err != nil {
@@ -56,7 +55,7 @@ func (e *external) decide(ctx context.Context, t *v1alpha1.Target, collected *pl
 	}
 	if e.intact {
 		// A new lock that selects the same nodes needs no new index.
-		planning.SetPublished(t.Status.Index, e.next)
+		rollout.SetPublished(t.Status.Index, e.next)
 	}
 	if !mayPush(t) && len(e.waiting) > 0 {
 		reportUnpublished(t, v1alpha1.ReasonObserveOnly, "spec.managementPolicies does not allow publishing")
@@ -71,7 +70,7 @@ func (e *external) decide(ctx context.Context, t *v1alpha1.Target, collected *pl
 // look like a restored backup.
 func (e *external) storePlan(ctx context.Context, t *v1alpha1.Target) error {
 	known := map[catalog.Ref]bool{}
-	for _, r := range planning.Published(t).Releases {
+	for _, r := range rollout.PublishedPlan(t).Releases {
 		known[r.Ref] = true
 	}
 	restoring := e.restored || (t.Status.Index != nil && t.Status.Index.RestoredAt != nil)
@@ -89,7 +88,7 @@ func readyArtifacts(nodes map[string]*rollout.Node) map[string]plan.Artifact {
 		case n.Aggregate:
 			ready[id] = plan.Artifact{}
 		default:
-			ready[id] = planning.Artifact(n.Desired.Spec.BaseURL+"/"+n.Desired.Spec.Repository, n.Digest(), n.Task.Status.Namespaces)
+			ready[id] = rollout.Artifact(n.Desired.Spec.BaseURL+"/"+n.Desired.Spec.Repository, n.Digest(), n.Task.Status.Namespaces)
 		}
 	}
 	return ready
@@ -97,7 +96,7 @@ func readyArtifacts(nodes map[string]*rollout.Node) map[string]plan.Artifact {
 
 // selectNext applies the publish grace period, and reports whether the registry differs
 // from the result.
-func (e *external) selectNext(t *v1alpha1.Target, collected *planning.Collection, result plan.Result, ready map[string]plan.Artifact) bool {
+func (e *external) selectNext(t *v1alpha1.Target, collected *rollout.Collection, result plan.Result, ready map[string]plan.Artifact) bool {
 	published := collected.Input.Published
 	e.next, e.waiting = plan.Publishable(collected.Input, result, ready)
 	if t.Status.WaitingSince = nil; len(e.waiting) > 0 {
@@ -129,7 +128,7 @@ func (e *external) findLostArtifact(ctx context.Context, published plan.Plan, no
 		}
 		checked[a.Repository+a.Digest] = true
 		if state := nodes[n.ID]; state != nil && state.Digest() == a.Digest {
-			task, err := rollout.Find[v1alpha1.RenderTask](ctx, e.live, solarview.Ref(state.Task))
+			task, err := rollout.Find[v1alpha1.RenderTask](ctx, e.live, objects.Ref(state.Task))
 			if task == nil || task.DeletionTimestamp != nil {
 				return &a, err
 			}

@@ -18,11 +18,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/lock"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/refcount"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/release"
 	"github.com/provider-finops/provider-finops/internal/controller/solar/rendertask"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"
@@ -133,7 +133,7 @@ func (f *fixture) bind(name, version string) *v1alpha1.Release {
 		for _, obj := range []client.Object{cv, r, binding} {
 			err = errors.Join(err, f.manager.GetClient().Get(ctx, client.ObjectKeyFromObject(obj), obj))
 		}
-		return errors.Join(err, want(solarview.Committed(cv) && len(r.Finalizers) > 0, "a lock and a finalizer"))
+		return errors.Join(err, want(objects.Committed(cv) && len(r.Finalizers) > 0, "a lock and a finalizer"))
 	})
 	return r
 }

@@ -6,8 +6,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/core/catalog"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 var (
@@ -23,7 +23,7 @@ var (
 )
 
 func recordPlan(t *v1alpha1.Target) {
-	label := solarview.Ref(t).String()
+	label := objects.Ref(t).String()
 	planNodes.WithLabelValues(label).Set(float64(t.Status.NodeCount))
 	planRejected.DeletePartialMatch(prometheus.Labels{"target": label})
 	for _, r := range t.Status.Releases {

@@ -9,16 +9,15 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
+	"github.com/provider-finops/provider-finops/internal/catalog/rollout"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/plan"
-	"github.com/provider-finops/provider-finops/internal/planning"
-	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 // plan sets status.plan and status.releases. Planned is True afterwards unless the cache
 // is behind on a ComponentVersion.
-func (e *external) plan(ctx context.Context, t *v1alpha1.Target) (*planning.Collection, plan.Result, error) {
-	collected, err := planning.Collect(ctx, e.cached, t, planning.Options{Now: e.now, PruneDelay: e.PruneDelay, Live: e.live})
+func (e *external) plan(ctx context.Context, t *v1alpha1.Target) (*rollout.Collection, plan.Result, error) {
+	collected, err := rollout.CollectPlan(ctx, e.cached, t, rollout.PlanOptions{Now: e.now, PruneDelay: e.PruneDelay, Live: e.live})
 	if err != nil {
 		return nil, plan.Result{}, err
 	}
@@ -27,7 +26,7 @@ func (e *external) plan(ctx context.Context, t *v1alpha1.Target) (*planning.Coll
 	}
 	result, previous := plan.Build(collected.Input), t.Status.Plan
 	added := newVersions(t, collected.Input.Published, result.Plan)
-	t.Status.Plan, t.Status.Releases = planning.ToPlan(result.Plan), collected.ToReleases(result.Verdicts)
+	t.Status.Plan, t.Status.Releases = rollout.ToPlan(result.Plan), collected.ToReleases(result.Verdicts)
 	t.Status.NodeCount, t.Status.ReleaseCount = int32(len(result.Plan.Nodes)), int32(len(result.Verdicts)) //nolint:gosec // Far below 2^31.
 	t.Status.ObservedGeneration = t.Generation
 	t.Report(releasesResolved(result))
@@ -56,7 +55,7 @@ func newVersions(t *v1alpha1.Target, published, next plan.Plan) map[plan.Source]
 	}
 	if t.Status.Plan != nil && meta.IsStatusConditionTrue(t.Status.Conditions, v1alpha1.TypePlanned) {
 		for _, n := range t.Status.Plan.Nodes {
-			delete(added, plan.Source{Ref: solarview.Resolve(n.ComponentVersionRef, t.Namespace), ManifestDigest: n.ManifestDigest})
+			delete(added, plan.Source{Ref: objects.Resolve(n.ComponentVersionRef, t.Namespace), ManifestDigest: n.ManifestDigest})
 		}
 	}
 	return added
@@ -94,7 +93,7 @@ func (e *external) trackRestore(t *v1alpha1.Target, result plan.Result) {
 
 // reportWidening emits an event for each Release that starts to share a dependency
 // which its own lock does not declare cluster-wide.
-func (e *external) reportWidening(previous *v1alpha1.TargetPlan, collected *planning.Collection, next plan.Plan) {
+func (e *external) reportWidening(previous *v1alpha1.TargetPlan, collected *rollout.Collection, next plan.Plan) {
 	type use struct{ release, component string }
 	started := map[use]bool{}
 	for _, n := range next.Nodes {

@@ -10,11 +10,10 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/index"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/plan"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/render"
-	"github.com/provider-finops/provider-finops/internal/rendering"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 // keptIndexes is the number of v<n> tags that remain in the registry.
@@ -24,11 +23,11 @@ const keptIndexes = 10
 // push leaves the previous index in place.
 func (e *external) publish(ctx context.Context, t *v1alpha1.Target) error {
 	record := plan.Record{
-		Plan: e.next, Target: solarview.Ref(t).String(), TargetUID: string(t.UID),
+		Plan: e.next, Target: objects.Ref(t).String(), TargetUID: string(t.UID),
 		Sequence: t.Status.BootstrapVersion + 1, PushedAt: e.timestamp().Time, Settings: e.settings(t),
 	}
 	built, err := index.Build(index.Index{
-		Plan: json.RawMessage(record.Encode()), FluxNamespace: t.Spec.FluxNamespace, Access: rendering.Access(e.registry), Nodes: indexNodes(e.next),
+		Plan: json.RawMessage(record.Encode()), FluxNamespace: t.Spec.FluxNamespace, Access: objects.Access(e.registry), Nodes: indexNodes(e.next),
 	})
 	if err == nil {
 		err = e.client.PushManifest(ctx, e.repository, built.Manifest, built.Blobs, versionTag(record.Sequence), index.CurrentTag)
@@ -46,7 +45,7 @@ func (e *external) publish(ctx context.Context, t *v1alpha1.Target) error {
 	e.wakeAt(t, e.now.Add(time.Second))
 	if old := record.Sequence - keptIndexes; old > 0 && allows(t, xpv2.ManagementActionDelete) {
 		if err := e.deleteTag(ctx, versionTag(old), built.Digest()); err != nil {
-			e.Logger.Debug("Cannot delete an old index", "target", solarview.Ref(t), "error", err)
+			e.Logger.Debug("Cannot delete an old index", "target", objects.Ref(t), "error", err)
 		}
 	}
 	return nil
@@ -64,7 +63,7 @@ func (e *external) deleteTag(ctx context.Context, tag, keep string) error {
 func versionTag(sequence int64) string { return fmt.Sprint("v", sequence) }
 
 func (e *external) settings(t *v1alpha1.Target) string {
-	a := rendering.Access(e.registry)
+	a := objects.Access(e.registry)
 	return fmt.Sprintf("registry=%s fluxNamespace=%s insecure=%t pullSecret=%s certSecret=%s", e.registry.Spec.Hostname, t.Spec.FluxNamespace, a.Insecure, a.PullSecret, a.CertSecret)
 }
 

@@ -11,13 +11,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
+	"github.com/provider-finops/provider-finops/internal/catalog/rollout"
 	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/index"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/plan"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
-	"github.com/provider-finops/provider-finops/internal/planning"
-	"github.com/provider-finops/provider-finops/internal/rollout"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 // readTimeout leaves time to plan after a registry did not answer.
@@ -25,7 +24,7 @@ const readTimeout = 20 * time.Second
 
 // resolveRegistry sets e.registry, or reports why there is none.
 func (e *external) resolveRegistry(ctx context.Context, t *v1alpha1.Target) error {
-	ref := solarview.Resolve(t.Spec.RenderRegistryRef, t.Namespace)
+	ref := objects.Resolve(t.Spec.RenderRegistryRef, t.Namespace)
 	granted, err := rollout.Granted(ctx, e.cached, catalog.Target, t.Namespace, "Registry", ref.Namespace)
 	if granted {
 		e.registry, err = rollout.Find[v1alpha1.Registry](ctx, e.cached, ref)
@@ -35,7 +34,7 @@ func (e *external) resolveRegistry(ctx context.Context, t *v1alpha1.Target) erro
 	}
 	reason, message := v1alpha1.ReasonNotFound, fmt.Sprintf("Registry %s in spec.renderRegistryRef does not exist", ref)
 	if !granted {
-		reason, message = v1alpha1.ReasonNotGranted, planning.NotGranted(catalog.Target, t.Namespace, "Registry", ref.Namespace)
+		reason, message = v1alpha1.ReasonNotGranted, rollout.NotGranted(catalog.Target, t.Namespace, "Registry", ref.Namespace)
 	}
 	t.Report(v1alpha1.False(v1alpha1.TypeRegistryResolved, reason, message))
 	reportUnpublished(t, reason, message)
@@ -47,7 +46,7 @@ func (e *external) registryFailed(t *v1alpha1.Target, err error) error {
 	condition := registryResolved
 	if problem.ReasonOf(err) == problem.AuthenticationFailed && e.registry.Spec.SolarSecretRef == nil {
 		condition = v1alpha1.False(v1alpha1.TypeRegistryResolved, v1alpha1.ReasonMissingSolarSecretRef,
-			fmt.Sprintf("the registry requires credentials; set spec.solarSecretRef of Registry %s", solarview.Ref(e.registry)))
+			fmt.Sprintf("the registry requires credentials; set spec.solarSecretRef of Registry %s", objects.Ref(e.registry)))
 	}
 	t.Report(condition)
 	reportUnpublished(t, v1alpha1.ReasonPushFailed, err.Error())
@@ -71,7 +70,7 @@ func (e *external) readIndex(ctx context.Context, t *v1alpha1.Target) (err error
 	if e.client, err = e.Registries.Client(ctx, e.registry); err != nil {
 		return err
 	}
-	if planning.Published(t).Validate() != nil {
+	if rollout.PublishedPlan(t).Validate() != nil {
 		t.Status.Index = nil
 	}
 	digest, err := e.client.Resolve(ctx, e.repository, index.CurrentTag)
@@ -127,7 +126,7 @@ func (e *external) readRecord(ctx context.Context, t *v1alpha1.Target, digest st
 	if err != nil {
 		return plan.Record{}, problem.New(problem.UnreadableDescriptor, "%v", err)
 	}
-	if record.Target != solarview.Ref(t).String() {
+	if record.Target != objects.Ref(t).String() {
 		return plan.Record{}, problem.New(problem.UnreadableDescriptor, "the index belongs to Target %.320q", record.Target)
 	}
 	return record, nil
@@ -137,7 +136,7 @@ func (e *external) readRecord(ctx context.Context, t *v1alpha1.Target, digest st
 func (e *external) setIndex(t *v1alpha1.Target, digest string, record plan.Record) {
 	stored := cmp.Or(t.Status.Index, &v1alpha1.TargetIndex{})
 	stored.Reference, stored.Digest, stored.PushedAt = e.reference(), digest, &metav1.Time{Time: record.PushedAt}
-	planning.SetPublished(stored, record.Plan)
+	rollout.SetPublished(stored, record.Plan)
 	t.Status.Index, t.Status.BootstrapVersion, e.intact = stored, record.Sequence, true
 }
 

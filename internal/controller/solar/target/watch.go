@@ -17,8 +17,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/core/catalog"
-	"github.com/provider-finops/provider-finops/internal/solarview"
 )
 
 // batchDelay lets one reconcile cover changes that arrive together, such as the locks
@@ -50,7 +50,7 @@ func (c *controller) watch(b *builder.Builder) *builder.Builder {
 	})
 	forget := func(_ context.Context, e event.DeleteEvent, _ queue) {
 		c.memos.Delete(e.Object.GetUID())
-		deleteMetrics(solarview.Ref(e.Object))
+		deleteMetrics(objects.Ref(e.Object))
 	}
 	return b.For(&v1alpha1.Target{}, builder.WithPredicates(predicate.Or(edited, statusLost))).
 		Watches(&v1alpha1.Target{}, handler.Funcs{DeleteFunc: forget}).
@@ -73,29 +73,29 @@ func (c *controller) targetsOf(ctx context.Context, obj client.Object) []catalog
 		}
 		return targets
 	}
-	key := solarview.Ref(obj).String()
+	key := objects.Ref(obj).String()
 	switch o := obj.(type) {
 	case *v1alpha1.Target:
-		return []catalog.Ref{solarview.Ref(o)}
+		return []catalog.Ref{objects.Ref(o)}
 	case *v1alpha1.ReleaseBinding:
-		return []catalog.Ref{solarview.Resolve(o.Spec.TargetRef, o.Namespace)}
+		return []catalog.Ref{objects.Resolve(o.Spec.TargetRef, o.Namespace)}
 	case *v1alpha1.RenderTask:
 		if o.Status.Artifact == nil && o.DeletionTimestamp == nil {
 			return nil
 		}
-		return []catalog.Ref{solarview.Resolve(o.Spec.TargetRef, o.Namespace)}
+		return []catalog.Ref{objects.Resolve(o.Spec.TargetRef, o.Namespace)}
 	case *v1alpha1.Release:
-		return through(&v1alpha1.ReleaseBindingList{}, client.MatchingFields{solarview.IndexRelease: key})
+		return through(&v1alpha1.ReleaseBindingList{}, client.MatchingFields{objects.IndexRelease: key})
 	case *v1alpha1.Profile:
-		return through(&v1alpha1.ReleaseBindingList{}, client.MatchingFields{solarview.IndexRelease: o.Namespace + "/" + o.Spec.ReleaseRef.Name})
+		return through(&v1alpha1.ReleaseBindingList{}, client.MatchingFields{objects.IndexRelease: o.Namespace + "/" + o.Spec.ReleaseRef.Name})
 	case *v1alpha1.Component:
-		return through(&v1alpha1.ComponentVersionList{}, client.MatchingFields{solarview.IndexComponent: key})
+		return through(&v1alpha1.ComponentVersionList{}, client.MatchingFields{objects.IndexComponent: key})
 	case *v1alpha1.ComponentVersion:
-		using := client.MatchingFields{solarview.IndexVersion: key}
+		using := client.MatchingFields{objects.IndexVersion: key}
 		return append(through(&v1alpha1.ReleaseList{}, using), through(&v1alpha1.TargetList{}, using)...)
 	case *v1alpha1.RegistryBinding:
 		if o.Spec.TargetRef != nil {
-			return []catalog.Ref{solarview.Resolve(*o.Spec.TargetRef, o.Namespace)}
+			return []catalog.Ref{objects.Resolve(*o.Spec.TargetRef, o.Namespace)}
 		}
 	}
 	// Registries, grants and selectors change rarely and can affect any Target.
@@ -125,7 +125,7 @@ func listCached(ctx context.Context, reader client.Reader, list client.ObjectLis
 func enqueue(affected func(context.Context, client.Object) []catalog.Ref) handler.EventHandler {
 	add := func(ctx context.Context, obj client.Object, q queue) {
 		for _, ref := range affected(ctx, obj) {
-			q.AddAfter(reconcile.Request{NamespacedName: solarview.Key(ref)}, batchDelay)
+			q.AddAfter(reconcile.Request{NamespacedName: objects.Key(ref)}, batchDelay)
 		}
 	}
 	return handler.Funcs{

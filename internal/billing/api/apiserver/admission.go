@@ -1,0 +1,96 @@
+package apiserver
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/apiserver/pkg/authorization/authorizer"
+	"k8s.io/apiserver/pkg/authorization/authorizerfactory"
+	"k8s.io/apiserver/pkg/endpoints/request"
+	authorizationclient "k8s.io/client-go/kubernetes/typed/authorization/v1"
+	coreclient "k8s.io/client-go/kubernetes/typed/core/v1"
+	"k8s.io/client-go/rest"
+
+	"github.com/provider-finops/provider-finops/internal/billing/api"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+)
+
+// admission decides whether, when and in which scope a request runs.
+type admission struct {
+	namespaces coreclient.NamespaceInterface
+	authorizer authorizer.Authorizer
+	limiter    limiter
+	maxQueries int64
+}
+
+func newAdmission(config *rest.Config, namespaces coreclient.NamespaceInterface, maxQueries int64) (*admission, error) {
+	reviews, err := authorizationclient.NewForConfig(config)
+	if err != nil {
+		return nil, err
+	}
+	// Neither decisions nor namespaces are cached. After a namespace is recreated, either
+	// cache would let one of its two owners read the other's bill.
+	delegate, err := authorizerfactory.DelegatingAuthorizerConfig{
+		SubjectAccessReviewClient: reviews,
+		WebhookRetryBackoff:       &wait.Backoff{Duration: 500 * time.Millisecond, Factor: 1.5, Jitter: 0.2, Steps: 3},
+	}.New()
+	return &admission{namespaces: namespaces, authorizer: delegate, maxQueries: maxQueries}, err
+}
+
+// admit is a api.AdmitFunc.
+func (a *admission) admit(ctx context.Context, route api.Route) (report.Scope, func(), error) {
+	caller, _ := request.UserFrom(ctx) // The server has set it.
+	scope, err := a.scope(ctx, caller, route)
+	if err != nil {
+		return report.Scope{}, nil, err
+	}
+	release, err := a.limiter.acquire(ctx, limitsOf(caller.GetName(), route, a.maxQueries))
+	return scope, release, err
+}
+
+// scope authorizes every namespace of a route. kube-apiserver has checked only the one
+// in the path.
+func (a *admission) scope(ctx context.Context, caller user.Info, route api.Route) (report.Scope, error) {
+	scope := route.Scope()
+	if route.Namespaces == nil {
+		return scope, a.authorize(ctx, caller, route.Resource, metav1.NamespaceAll)
+	}
+	for _, name := range route.Namespaces {
+		if err := a.authorize(ctx, caller, route.Resource, name); err != nil {
+			return scope, err
+		}
+		namespace, err := a.namespaces.Get(ctx, name, metav1.GetOptions{})
+		if apierrors.IsNotFound(err) {
+			return scope, api.Errorf(http.StatusNotFound, "namespace %q not found; only cluster-wide reports (-A) include deleted namespaces", name)
+		}
+		if err != nil {
+			return scope, fmt.Errorf("cannot get namespace %s: %w", name, err)
+		}
+		scope.NamespaceUIDs = append(scope.NamespaceUIDs, string(namespace.UID))
+	}
+	return scope, nil
+}
+
+func (a *admission) authorize(ctx context.Context, caller user.Info, resource api.Resource, namespace string) error {
+	decision, _, err := a.authorizer.Authorize(ctx, authorizer.AttributesRecord{
+		User: caller, Verb: "list", Namespace: namespace, ResourceRequest: true,
+		APIGroup: api.Group, APIVersion: api.Version, Resource: string(resource),
+	})
+	if decision == authorizer.DecisionAllow {
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("cannot review the caller's access: %w", err)
+	}
+	where := fmt.Sprintf("in the namespace %q", namespace)
+	if namespace == metav1.NamespaceAll {
+		where = "at the cluster scope"
+	}
+	return api.Errorf(http.StatusForbidden, "%s.%s is forbidden: User %q cannot list resource %q %s", resource, api.Group, caller.GetName(), resource, where)
+}

@@ -1,0 +1,46 @@
+package apiserver
+
+import (
+	"context"
+	"sync/atomic"
+
+	"golang.org/x/sync/semaphore"
+
+	"github.com/provider-finops/provider-finops/internal/billing/audit"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+)
+
+// A database connects on the first request that finds PostgreSQL reachable and
+// migrated. The pool reconnects by itself afterwards.
+type database struct {
+	settings   audit.Settings
+	connecting *semaphore.Weighted // Unlike a mutex, it honors a request's deadline.
+	store      atomic.Pointer[report.Store]
+}
+
+func newDatabase(settings audit.Settings) *database {
+	settings.Database.Application = "provider-finops api"
+	return &database{settings: settings, connecting: semaphore.NewWeighted(1)}
+}
+
+func (d *database) open(ctx context.Context) (*report.Store, error) {
+	if err := d.connecting.Acquire(ctx, 1); err != nil {
+		return nil, err
+	}
+	defer d.connecting.Release(1)
+	if store := d.store.Load(); store != nil {
+		return store, nil
+	}
+	config := d.settings.Database
+	config.Owner.ClusterID = d.settings.ClusterID
+	store, _, err := report.Open(ctx, &config, d.settings.Aggregation)
+	d.store.Store(store)
+	return store, err
+}
+
+func (d *database) close(ctx context.Context) {
+	if store := d.store.Load(); store != nil {
+		postgres.Close(ctx, store.Pool)
+	}
+}

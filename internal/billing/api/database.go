@@ -1,0 +1,88 @@
+package api
+
+import (
+	"context"
+	"io"
+	"time"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/provider-finops/provider-finops/internal/billing/explain"
+	"github.com/provider-finops/provider-finops/internal/billing/export"
+	"github.com/provider-finops/provider-finops/internal/billing/inspect"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
+)
+
+// A Database computes Reports, each in one read-only transaction.
+type Database struct {
+	Store   *report.Store
+	Scope   report.Scope
+	Cluster func() (client.Client, error) // Only Impact needs it.
+	Now     time.Time
+}
+
+func read[T any](ctx context.Context, d Database, query func(*report.Snapshot) (T, error)) (result T, err error) {
+	err = d.Store.Read(ctx, d.Scope, func(s *report.Snapshot) (err error) {
+		result, err = query(s)
+		return err
+	})
+	return result, err
+}
+
+// Bill returns a bill as a tree.
+func (d Database) Bill(ctx context.Context, q report.Query) (report.Bill, error) {
+	return read(ctx, d, func(s *report.Snapshot) (report.Bill, error) { return s.Bill(ctx, q) })
+}
+
+// Groups returns a bill grouped by q.By.
+func (d Database) Groups(ctx context.Context, q report.Query) (Groups, error) {
+	b, err := read(ctx, d, func(s *report.Snapshot) (report.GroupedBill, error) { return s.GroupedBill(ctx, q) })
+	if err != nil {
+		return Groups{}, err
+	}
+	return Groups{Summary: b.Summary, Items: b.Items.Groups(), Name: b.Items.Name}, nil
+}
+
+// Diff compares two periods.
+func (d Database) Diff(ctx context.Context, before, after bill.Period, by []bill.Key) (bill.Diff, error) {
+	return read(ctx, d, func(s *report.Snapshot) (bill.Diff, error) { return s.Diff(ctx, before, after, by) })
+}
+
+// Explain shows how a Subscription's charges were computed.
+func (d Database) Explain(ctx context.Context, q explain.Request) (explain.Report, error) {
+	return read(ctx, d, func(s *report.Snapshot) (explain.Report, error) { return explain.Build(ctx, s, q) })
+}
+
+// Statements lists the issued statements.
+func (d Database) Statements(ctx context.Context, f statements.Filter) (StatementList, error) {
+	return read(ctx, d, func(s *report.Snapshot) (list StatementList, err error) {
+		last, err := statements.LastClosed(ctx, s)
+		if err != nil {
+			return list, err
+		}
+		if !last.To.IsZero() {
+			list.LastClosed = statement.Optional(last.String())
+		}
+		list.Statements, err = statements.List(ctx, s, f)
+		return list, err
+	})
+}
+
+// Impact previews the deletion of Subscriptions.
+func (d Database) Impact(ctx context.Context, subscriptions []string) (inspect.Impact, error) {
+	cluster, err := d.Cluster()
+	if err != nil {
+		return inspect.Impact{}, err
+	}
+	return read(ctx, d, func(s *report.Snapshot) (inspect.Impact, error) {
+		return inspect.PreviewDeletion(ctx, cluster, s, d.Now, subscriptions)
+	})
+}
+
+// Export writes a month in the FOCUS format.
+func (d Database) Export(ctx context.Context, q export.Request, w io.Writer) (int, error) {
+	return read(ctx, d, func(s *report.Snapshot) (int, error) { return export.Write(ctx, s, q, w) })
+}

@@ -1,0 +1,140 @@
+package api
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+
+	"github.com/provider-finops/provider-finops/internal/billing/explain"
+	"github.com/provider-finops/provider-finops/internal/billing/export"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
+)
+
+// A responder computes and writes the report of one request.
+type responder func(ctx context.Context, from Reports, w http.ResponseWriter) error
+
+// parsers read the parameters of each resource. Their result is valid only if
+// parameters.err then returns nil.
+var parsers = map[Resource]func(*parameters) responder{
+	Bills: parseBill, Explanations: parseExplanation, Exports: parseExport, Impacts: parseImpact, Statements: parseStatements,
+}
+
+func respondJSON(report func(context.Context, Reports) (any, error)) responder {
+	return func(ctx context.Context, from Reports, w http.ResponseWriter) error {
+		body, err := report(ctx, from)
+		if err != nil {
+			return err
+		}
+		return json.NewEncoder(w).Encode(body)
+	}
+}
+
+func parseBill(p *parameters) responder {
+	q := report.Query{Period: p.billPeriod(), By: optional(p, "by", nil, parseKeys)}
+	if before := optional(p, "compare", bill.Period{}, p.parsePeriod); !before.To.IsZero() {
+		if q.By == nil {
+			q.By = []bill.Key{bill.BySubscription, bill.ByMeter}
+		}
+		return respondJSON(func(ctx context.Context, from Reports) (any, error) {
+			d, err := from.Diff(ctx, before, q.Period, q.By)
+			if !slices.Contains(q.By, bill.BySubscription) {
+				clear(d.Names)
+			}
+			return diffBody{Diff: d, Names: d.Names}, err
+		})
+	}
+	q.Subscription, q.FinalOnly = optional(p, "subscription", "", parseSubscription), p.isTrue("final-only")
+	q.Forecast = p.isTrue("forecast")
+	if err := q.CheckForecast(p.now); err != nil && len(p.causes) == 0 {
+		p.reject("forecast", err.Error())
+	}
+	if q.By == nil {
+		return respondJSON(func(ctx context.Context, from Reports) (any, error) { return from.Bill(ctx, q) })
+	}
+	return func(ctx context.Context, from Reports, w http.ResponseWriter) error {
+		groups, err := from.Groups(ctx, q)
+		if err != nil {
+			return err
+		}
+		return writeGroups(w, groups)
+	}
+}
+
+// writeGroups encodes one group at a time, because a month can have a million.
+func writeGroups(w io.Writer, groups Groups) error {
+	head, err := json.Marshal(groups.Summary)
+	if err != nil {
+		return err
+	}
+	out := bufio.NewWriter(w) // It keeps the first write error.
+	encoder, names, separator := json.NewEncoder(out), map[string]string{}, ""
+	fmt.Fprintf(out, `%s,"items":[`, bytes.TrimSuffix(head, []byte("}")))
+	for group := range groups.Items {
+		if uid, ok := group.Keys[bill.BySubscription]; ok {
+			names[uid] = groups.Name(uid)
+		}
+		fmt.Fprint(out, separator)
+		if err := encoder.Encode(group); err != nil {
+			return err
+		}
+		separator = ","
+	}
+	fmt.Fprint(out, `],"names":`)
+	if err := encoder.Encode(names); err != nil {
+		return err
+	}
+	fmt.Fprintln(out, "}")
+	return out.Flush()
+}
+
+func parseExplanation(p *parameters) responder {
+	q := explain.Request{
+		Subscription: required(p, "subscription", parseSubscription),
+		Period:       required(p, "period", p.parsePeriod),
+		Meter:        optional(p, "meter", "", oneOf(charge.Sources()...)),
+	}
+	return respondJSON(func(ctx context.Context, from Reports) (any, error) {
+		r, err := from.Explain(ctx, q)
+		return explanationBody{Report: r, Holders: r.Holders}, err
+	})
+}
+
+func parseStatements(p *parameters) responder {
+	f := statements.Filter{Number: optional(p, "number", "", parseNumber), Month: optional(p, "period", bill.Period{}, p.parseMonth)}
+	return respondJSON(func(ctx context.Context, from Reports) (any, error) { return from.Statements(ctx, f) })
+}
+
+func parseImpact(p *parameters) responder {
+	subscriptions := required(p, "subscription", parseSubscriptions)
+	return respondJSON(func(ctx context.Context, from Reports) (any, error) {
+		i, err := from.Impact(ctx, subscriptions)
+		return impactBody{Impact: i, Total: i.Total, OrphanNames: append([]string{}, i.OrphanNames...), Warnings: append([]string{}, i.Warnings...)}, err
+	})
+}
+
+var exportTypes = map[export.Format]string{export.CSV: "text/csv; charset=utf-8", export.Parquet: "application/vnd.apache.parquet"}
+
+func parseExport(p *parameters) responder {
+	q := export.Request{
+		Month:              required(p, "period", p.parseMonth),
+		Format:             optional(p, "format", export.CSV, oneOf(export.CSV, export.Parquet)),
+		Granularity:        optional(p, "granularity", focus.Day, oneOf(focus.Granularities()...)),
+		Version:            optional(p, "focus-version", focus.V12, oneOf(focus.Versions()...)),
+		IncludeProvisional: p.isTrue("include-provisional"),
+	}
+	return func(ctx context.Context, from Reports, w http.ResponseWriter) error {
+		w.Header().Set("Content-Type", exportTypes[q.Format])
+		w.Header().Set("Content-Disposition", fmt.Sprintf(`attachment; filename="focus-%s.%s"`, q.Month, q.Format))
+		_, err := from.Export(ctx, q, w)
+		return err
+	}
+}

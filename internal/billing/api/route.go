@@ -1,0 +1,112 @@
+// Package api serves and requests billing reports over HTTP. It does not
+// authenticate callers; package apiserver does.
+package api
+
+import (
+	"fmt"
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+)
+
+// The API's group and version, and the path under which it is served.
+const (
+	Group   = "billing.finops.stakater.com"
+	Version = "v1alpha1"
+	Prefix  = "/apis/" + Group + "/" + Version
+)
+
+// A Resource is a kind of report, as named in paths and RBAC rules.
+type Resource string
+
+// The resources.
+const (
+	Bills        Resource = "bills"
+	Explanations Resource = "explanations"
+	Exports      Resource = "exports"
+	Impacts      Resource = "impacts"
+	Statements   Resource = "statements"
+)
+
+// Kinds maps every resource to the kind that API discovery reports.
+var Kinds = map[Resource]string{Bills: "Bill", Explanations: "Explanation", Exports: "Export", Impacts: "Impact", Statements: "Statement"}
+
+// maxNamespaces bounds the access reviews that one request causes.
+const maxNamespaces = 100
+
+// A Route is what a request reads, and therefore what its caller must be allowed to list.
+type Route struct {
+	Resource   Resource
+	Namespaces []string // Nil for the whole cluster. The first is the one in the path.
+
+	filter []string // The parameter "namespace" on a cluster-wide path.
+}
+
+// URL returns the path and query of a request with the given parameters.
+func (r Route) URL(values url.Values) string {
+	u, query := url.URL{Path: Prefix}, url.Values{}
+	maps.Copy(query, values)
+	if len(r.Namespaces) > 0 {
+		u.Path += "/namespaces/" + r.Namespaces[0]
+	}
+	if len(r.Namespaces) > 1 {
+		query.Set("namespace", strings.Join(r.Namespaces[1:], ","))
+	}
+	u.Path, u.RawQuery = u.Path+"/"+string(r.Resource), query.Encode()
+	return u.String()
+}
+
+// Scope selects the route's namespaces by name, including earlier ones of the same name.
+func (r Route) Scope() report.Scope {
+	return report.Scope{Namespaces: slices.Concat(r.Namespaces, r.filter)}
+}
+
+// parseRoute returns a request's route and its remaining parameters.
+func parseRoute(r *http.Request) (Route, *parameters, error) {
+	var route Route
+	resource, valid := strings.CutPrefix(r.URL.Path, Prefix+"/")
+	if parts := strings.Split(resource, "/"); len(parts) == 3 && parts[0] == "namespaces" && isNamespace(parts[1]) {
+		route.Namespaces, resource = []string{parts[1]}, parts[2]
+	}
+	if route.Resource = Resource(resource); !valid || Kinds[route.Resource] == "" {
+		return Route{}, nil, Errorf(http.StatusNotFound, "unknown path: use %s[/namespaces/NAME]/RESOURCE with one of %v", Prefix, slices.Sorted(maps.Keys(Kinds)))
+	}
+	if r.Method != http.MethodGet {
+		return Route{}, nil, Errorf(http.StatusMethodNotAllowed, "the billing API is read-only: use GET")
+	}
+	p := newParameters(r.URL.RawQuery)
+	if names := optional(p, "namespace", nil, parseNamespaces); route.Namespaces == nil {
+		route.filter = names
+	} else {
+		route.Namespaces = append(route.Namespaces, names...)
+	}
+	return route, p, nil
+}
+
+func isNamespace(name string) bool { return len(validation.IsDNS1123Label(name)) == 0 }
+
+func parseNamespaces(text string) ([]string, error) {
+	names := slices.Compact(slices.Sorted(strings.SplitSeq(text, ",")))
+	if len(names) > maxNamespaces || slices.ContainsFunc(names, func(name string) bool { return !isNamespace(name) }) {
+		return nil, fmt.Errorf("use 1 to %d namespace names, such as acme,acme-labs", maxNamespaces)
+	}
+	return names, nil
+}
+
+// DefaultNamespaces applies namespaces to the requests that name none. With nil, those
+// requests stay cluster-wide.
+func DefaultNamespaces(namespaces []string, next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if route, p, err := parseRoute(r); err == nil && p.causes == nil && route.Scope().All() {
+			route.Namespaces, r = namespaces, r.Clone(r.Context())
+			r.URL.Path, r.URL.RawQuery, _ = strings.Cut(route.URL(p.values), "?")
+		}
+		next.ServeHTTP(w, r)
+	})
+}

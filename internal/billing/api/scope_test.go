@@ -1,0 +1,84 @@
+package api
+
+import (
+	"context"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
+)
+
+// Namespace acme has had three uids. The names of what its current owner must not see
+// start with "hidden", and their amounts with 777.
+func TestReusedNamespaceName(t *testing.T) {
+	const first, second, current = "10000000-0000-4000-8000-000000000000", "20000000-0000-4000-8000-000000000000", "30000000-0000-4000-8000-000000000000"
+	db := billingtest.New(t)
+	const bind = "INSERT INTO subscription_namespaces (cluster_id, namespace_uid, subscription_uid) VALUES ('default', $1, "
+	for _, each := range []struct {
+		name, namespaceUID string
+		micros             int64
+		released, restored bool
+	}{
+		{"hidden-unbound", "", 777_000_000, true, false},
+		{"hidden-former", first, 777_000_000, false, false},
+		{"hidden-deleted-then-restored", first, 777_000_000, true, true},
+		{"restored-on-a-shared-statement", first, 1_000_000, false, true},
+		{"restored", second, 2_000_000, false, true},
+		{"new", current, 4_000_000, false, false},
+	} {
+		s := db.Subscription(billingtest.Subscription{Namespace: "acme", Name: each.name, Released: each.released})
+		for _, month := range []string{"2027-01", "2027-02"} {
+			db.Charge(s, billingtest.Charge{Hour: billingtest.At(month), Micros: each.micros})
+			db.Correction(s, month, month, "EUR", each.micros)
+		}
+		db.Watermark(s, billingtest.At("2027-02"))
+		if each.namespaceUID != "" {
+			db.Exec(bind+"$2)", each.namespaceUID, s.UID)
+		}
+		if each.restored {
+			db.Exec(bind+"md5($2)::uuid)", current, s.Name)
+			db.Exec("INSERT INTO subscription_restores (cluster_id, uid, original_uid, restored_at) VALUES ('default', md5($1)::uuid, $2, $3)", s.Name, s.UID, testNow)
+		}
+	}
+	// Statements are numbered by namespace uid: none, first, second, current.
+	if _, err := statements.Close(t.Context(), db.Store, statements.CloseRequest{Month: billingtest.Period("2027-01"), Now: testNow, Allow: statements.Waivable}); err != nil {
+		t.Fatal(err)
+	}
+	get := func(namespaceUID, path string) *httptest.ResponseRecorder {
+		h := handlerOf(db.Store)
+		h.Admit = func(context.Context, Route) (report.Scope, func(), error) {
+			return report.Scope{Namespaces: []string{"acme"}, NamespaceUIDs: []string{namespaceUID}}, func() {}, nil
+		}
+		return call(t.Context(), h, http.MethodGet, "namespaces/acme/"+path)
+	}
+
+	for path, want := range map[string]string{
+		"bills":                            `"total":{"EUR":"14000000"}`, // A charge and a correction each of 1, 2 and 4.
+		"bills?by=subscription,day":        "acme/restored",
+		"bills?compare=2027-01":            `"before":{"EUR":"14000000"}`,
+		"statements":                       "default-000003",
+		"statements?number=default-000004": `"total":"8.00"`,
+		"exports?period=2027-01":           "restored-on-a-shared-statement",
+		"exports?period=2027-02":           "acme/new",
+		"explanations?period=2027-01&subscription=acme/restored": `"total":{"EUR":"2000000"}`,
+	} {
+		if body := get(current, path).Body.String(); !strings.Contains(body, want) || strings.Contains(body, "hidden") || strings.Contains(body, "777") {
+			t.Errorf("%s: want %s and nothing hidden, got %s", path, want, body)
+		}
+		if body := get("40000000-0000-4000-8000-000000000000", path).Body.String(); strings.Contains(body, "EUR") {
+			t.Errorf("%s: want no amount in a new namespace, got %s", path, body)
+		}
+	}
+	for _, path := range []string{
+		"statements?number=default-000001", "statements?number=default-000002",
+		"bills?subscription=00000000-0000-4000-8000-000000000001", "explanations?period=2027-01&subscription=acme/hidden-former",
+	} {
+		if w := get(current, path); w.Code != http.StatusNotFound {
+			t.Errorf("%s: got %d %s, want 404", path, w.Code, w.Body)
+		}
+	}
+}

@@ -1,0 +1,201 @@
+package audit
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math/big"
+	"slices"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
+)
+
+// maxLines limits the listed allocations of a charge. Its totals include all of them.
+const maxLines = 200
+
+// An Explanation holds the charges of one Subscription in a period.
+type Explanation struct {
+	Subscription     postgres.NamedSubscription
+	Namesakes        []postgres.NamedSubscription // Others that had the requested name.
+	UnmatchedSources []string                     // Usage sources that selected no workload in the period.
+	Charges          []ExplainedCharge
+	IdleShares       []postgres.BookedShare // Only for a closed month.
+}
+
+// An ExplainedCharge is a stored charge. The steps of its computation are set only if
+// the period is one hour.
+type ExplainedCharge struct {
+	Stored  postgres.RecordedCharge
+	Details charge.Details
+
+	Offering   postgres.RecordedOffering
+	Fee        *FeeSteps   // Nil unless the charge is a fee that the Offering has.
+	Usage      *UsageSteps // Nil unless the charge is usage that the Offering prices.
+	Recomputed money.Micros
+}
+
+// FeeSteps explain a fee. Its price is due at each boundary, the end of a fee period.
+type FeeSteps struct {
+	Terms          tick.Terms
+	ChargedUntil   time.Time   // The last boundary. Zero while the Subscription is active.
+	Pending        bool        // The hour is still open, so its boundaries are not charged yet.
+	Earlier, Count int64       // The number of boundaries before and in the hour.
+	Boundaries     []time.Time // The first ten in the hour.
+}
+
+// UsageSteps explain the charge for one meter from its allocations, which are
+// OpenCost's usage records.
+type UsageSteps struct {
+	Meter           charge.Meter
+	Lines           []UsageLine          // At most maxLines.
+	Count, Unrated  int                  // All allocations, and those without a rate.
+	Quantity, Exact *big.Rat             // Exact is the amount in micros before rounding.
+	Cluster         *postgres.UsageClaim // The cluster's totals; nil until the hour is final.
+}
+
+// A UsageLine is the contribution of one allocation.
+type UsageLine struct {
+	charge.Line
+
+	Name, Currency string
+}
+
+// An explainer reads the allocations and charges of one cluster.
+type explainer struct {
+	postgres.Scope
+
+	db postgres.DB
+}
+
+// BuildExplanation collects what Explain prints. It only reads, one statement at a time.
+func BuildExplanation(ctx context.Context, db postgres.DB, scope postgres.Scope, q ExplainRequest) (x Explanation, err error) {
+	e := explainer{Scope: scope, db: db}
+	if x.Subscription, x.Namesakes, err = find(ctx, db, e.ClusterID, q.Subscription); err != nil {
+		return x, err
+	}
+	rows, err := chargesOf(ctx, db, e.ClusterID, x.Subscription.UID, q)
+	if err != nil {
+		return x, err
+	}
+	for _, row := range rows {
+		c := ExplainedCharge{Stored: row}
+		if c.Details, err = detailsOf(row); err == nil && q.Period.isHour() {
+			err = e.addSteps(ctx, x.Subscription, &c)
+		}
+		if err != nil {
+			return x, err
+		}
+		x.Charges = append(x.Charges, c)
+	}
+	if month := (bill.Period{From: q.Period.Start, To: q.Period.End}); month.IsMonth() {
+		if x.IdleShares, err = (postgres.IdleMonth{DB: db, ClusterID: e.ClusterID, Month: month}).BookedShares(ctx, x.Subscription.UID); err != nil {
+			return x, err
+		}
+		x.IdleShares = slices.DeleteFunc(x.IdleShares, func(s postgres.BookedShare) bool { return q.Source != "" && s.Meter != q.Source })
+	}
+	x.UnmatchedSources, err = e.unmatchedSources(ctx, x.Subscription, q)
+	return x, err
+}
+
+// addSteps recomputes a charge from the versions that it references.
+func (e explainer) addSteps(ctx context.Context, sub postgres.NamedSubscription, c *ExplainedCharge) error {
+	offerings, err := postgres.OfferingVersions(ctx, e.db, e.ClusterID, []int64{c.Stored.OfferingVersionID})
+	if err != nil || len(offerings) == 0 {
+		return err
+	}
+	c.Offering = offerings[0]
+	terms, err := objects.RecordedTerms(c.Offering)
+	if err != nil {
+		return fmt.Errorf("cannot use version %d of offering \"%s/%s\": %w", c.Offering.ID, c.Offering.Namespace, c.Offering.Name, err)
+	}
+	var sources []charge.Source
+	err = eachSources(ctx, e.db, e.ClusterID, []int64{c.Stored.SubscriptionVersionID}, func(_ int64, all []charge.Source) { sources = all })
+	if err != nil {
+		return err
+	}
+	b := charge.NewBill(terms, activePeriod(sub), len(sources) > 0)
+	if c.Stored.Source == string(pricing.MeterSubscription) {
+		return c.addFeeSteps(b)
+	}
+	meter, billed := b.Meter(pricing.Meter(c.Stored.Source))
+	if !billed {
+		return nil
+	}
+	if c.Usage, err = e.usageSteps(ctx, b, meter, sources, c.Stored.Window); err != nil {
+		return err
+	}
+	c.Recomputed, err = money.Floor(c.Usage.Exact)
+	return err
+}
+
+func activePeriod(sub postgres.NamedSubscription) tick.ActivePeriod {
+	var unset time.Time
+	return tick.ActivePeriod{ActivatedAt: *cmp.Or(sub.ActivatedAt, &unset), DeactivatedAt: *cmp.Or(sub.DeactivatedAt, &unset)}
+}
+
+func (c *ExplainedCharge) addFeeSteps(b charge.Bill) error {
+	terms, fee, ok := b.Fee()
+	if !ok {
+		return nil
+	}
+	due, err := fee.Due(c.Stored.Window, c.Stored.Window.Add(hour.Length))
+	if err != nil {
+		return err
+	}
+	c.Fee = &FeeSteps{Terms: terms, Earlier: fee.Ticks(c.Stored.Window)}
+	c.Fee.ChargedUntil, _ = fee.Snap()
+	if c.Fee.Pending = !c.Stored.Finalized && c.Stored.AmountMicros == 0 && due.Ticks > 0; c.Fee.Pending {
+		return nil
+	}
+	c.Fee.Count, c.Recomputed = due.Ticks, due.Amount
+	for n := range min(due.Ticks, 10) {
+		c.Fee.Boundaries = append(c.Fee.Boundaries, fee.Boundary(c.Fee.Earlier+n+1))
+	}
+	return nil
+}
+
+func (e explainer) usageSteps(ctx context.Context, b charge.Bill, meter charge.Meter, sources []charge.Source, window time.Time) (*UsageSteps, error) {
+	stored, err := postgres.RecordedPriceBooks(ctx, e.db, e.ClusterID)
+	if err != nil {
+		return nil, err
+	}
+	books := objects.PriceBooks(stored)
+	u := &UsageSteps{Meter: meter, Quantity: new(big.Rat), Exact: new(big.Rat)}
+	for m, err := range postgres.Measurements(ctx, e.db, e.Scope, window) {
+		if err != nil {
+			return nil, err
+		}
+		measured := objects.Measurement(m)
+		if !measured.SelectedBy(sources) {
+			continue
+		}
+		l, err := b.Line(measured, window, meter, books)
+		if err != nil {
+			return nil, err
+		}
+		if l.Rated {
+			u.Quantity.Add(u.Quantity, l.Quantity)
+			u.Exact.Add(u.Exact, l.Amount)
+		} else {
+			u.Unrated++
+		}
+		if u.Count++; u.Count <= maxLines {
+			u.Lines = append(u.Lines, UsageLine{Line: l, Name: m.Name, Currency: books[l.BookID].Currency})
+		}
+	}
+	claims, err := postgres.UsageClaims(ctx, e.db, e.Scope, window)
+	for _, claim := range claims {
+		if claim.Meter == string(meter.Name) {
+			u.Cluster = &claim
+		}
+	}
+	return u, err
+}

@@ -1,0 +1,189 @@
+package audit
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
+)
+
+// A versionSpan is a range of hours in which a Subscription's charges reference the same
+// versions (stored snapshots) of it and its Offering. One set of pricing rules, bill,
+// therefore recomputes all of them. A span is metered if it pays for usage.
+type versionSpan struct {
+	uid, name  string
+	first, end time.Time // end is exclusive.
+
+	versionID, offeringVersionID int64 // Zero if there is none.
+
+	active tick.ActivePeriod
+	bill   charge.Bill
+	usage  int // Index among the metered spans, or -1.
+
+	// finalEnd is the first hour after the watermark, the latest hour whose charges are
+	// final. Later rows can be final only if they are close-out rows: the last fee of a
+	// deleted Subscription, written in advance.
+	finalEnd time.Time
+
+	// Cached result of rereading the watermark.
+	watermarkChecked, watermarkAdvanced bool
+}
+
+// loadSpans returns the spans ordered by UID and hour. Their number grows with version
+// changes, not with charged hours.
+func loadSpans(ctx context.Context, db postgres.DB, clusterID, uid string, hours postgres.Hours) ([]*versionSpan, error) {
+	charged, err := postgres.ChargedSubscriptions(ctx, db, clusterID, uid)
+	if err != nil {
+		return nil, err
+	}
+	changes, err := postgres.VersionChanges(ctx, db, clusterID, uid, hours)
+	if err != nil {
+		return nil, err
+	}
+
+	var all []*versionSpan
+	for _, s := range charged {
+		own := 0
+		for own < len(changes) && changes[own].UID == s.UID {
+			own++
+		}
+		all = append(all, splitByVersion(s, changes[:own], hours)...)
+		changes = changes[own:]
+	}
+	if len(changes) > 0 {
+		return nil, fmt.Errorf("cannot find subscription uid %q, which has charges", changes[0].UID)
+	}
+	return all, loadBills(ctx, db, clusterID, all)
+}
+
+// splitByVersion splits hours at each version change. Hours without rows belong to the
+// preceding span, or to the first one. Without any rows, the latest versions apply. An
+// unrecorded Subscription gets one span that expects no charges.
+func splitByVersion(s postgres.ChargedSubscription, changes []postgres.VersionChange, hours postgres.Hours) []*versionSpan {
+	if s.VersionID == 0 {
+		return []*versionSpan{{uid: s.UID, name: "unrecorded", first: hours.First, end: hours.End, usage: -1}}
+	}
+	if len(changes) == 0 {
+		changes = []postgres.VersionChange{{SubscriptionVersionID: s.VersionID, OfferingVersionID: s.OfferingVersionID}}
+	}
+	var finalEnd time.Time
+	if s.FinalizedThrough != nil {
+		finalEnd = s.FinalizedThrough.Add(hour.Length)
+	}
+
+	parts := make([]*versionSpan, len(changes))
+	for i, c := range changes {
+		t := &versionSpan{
+			uid: s.UID, name: s.Namespace + "/" + s.Name, first: c.FirstWindow, end: hours.End,
+			versionID: c.SubscriptionVersionID, offeringVersionID: c.OfferingVersionID, finalEnd: finalEnd, usage: -1,
+		}
+		if s.ActivatedAt != nil {
+			t.active.ActivatedAt = s.ActivatedAt.UTC()
+		}
+		if s.DeactivatedAt != nil {
+			t.active.DeactivatedAt = s.DeactivatedAt.UTC()
+		}
+		if i == 0 {
+			t.first = hours.First
+		} else {
+			parts[i-1].end = t.first
+		}
+		parts[i] = t
+	}
+	return parts
+}
+
+// loadBills sets the bill of each span. It keeps only whether a version has usage
+// sources: a cluster may have millions, and PostgreSQL does the matching.
+func loadBills(ctx context.Context, db postgres.DB, clusterID string, all []*versionSpan) error {
+	subscriptions, offerings := make([]int64, 0, len(all)), make([]int64, 0, len(all))
+	for _, t := range all {
+		subscriptions = append(subscriptions, t.versionID)
+		offerings = append(offerings, t.offeringVersionID)
+	}
+
+	hasSources := map[int64]bool{}
+	err := eachSources(ctx, db, clusterID, subscriptions, func(id int64, sources []charge.Source) { hasSources[id] = len(sources) > 0 })
+	if err != nil {
+		return err
+	}
+
+	slices.Sort(offerings)
+	versions, err := postgres.OfferingVersions(ctx, db, clusterID, slices.Compact(offerings))
+	if err != nil {
+		return err
+	}
+	terms := make(map[int64]charge.Terms, len(versions))
+	for _, v := range versions {
+		if terms[v.ID], err = objects.RecordedTerms(v); err != nil {
+			return fmt.Errorf("cannot use version %d of offering \"%s/%s\": %w", v.ID, v.Namespace, v.Name, err)
+		}
+	}
+	index := 0
+	for _, t := range all {
+		t.bill = charge.NewBill(terms[t.offeringVersionID], t.active, hasSources[t.versionID])
+		if t.bill.Metered() {
+			t.usage = index
+			index++
+		}
+	}
+	return nil
+}
+
+// eachSources streams the usage sources of the given Subscription versions.
+func eachSources(ctx context.Context, db postgres.DB, clusterID string, versions []int64, each func(id int64, sources []charge.Source)) error {
+	return postgres.SubscriptionSources(ctx, db, clusterID, versions, func(id int64, text []byte) error {
+		var given []v1alpha1.UsageSource
+		if err := json.Unmarshal(text, &given); err != nil {
+			return fmt.Errorf("cannot read the usage sources of version %d: %w", id, err)
+		}
+		each(id, objects.Sources(given))
+		return nil
+	})
+}
+
+// windows returns the part of hours in which the span must have final rows.
+func (t *versionSpan) windows(hours postgres.Hours) charge.Windows {
+	if t.active.ActivatedAt.IsZero() {
+		return charge.Windows{}
+	}
+	return t.bill.Windows(charge.Run{Hour: t.finalEnd, FinalBefore: t.finalEnd}, time.Time{}).
+		Within(t.first, t.end).Within(hours.First, hours.End)
+}
+
+// finalizedDuringCheck reports whether a concurrent charge run finalized rows, which
+// may then be newer than the loaded span. That is the case if they are beyond the
+// loaded watermark, are not close-out rows, and the watermark has advanced.
+func (v *verification) finalizedDuringCheck(ctx context.Context, t *versionSpan, window time.Time, rows []postgres.RecordedCharge) (bool, error) {
+	if window.Before(t.finalEnd) {
+		return false, nil
+	}
+	late := false
+	for _, row := range rows {
+		details, err := detailsOf(row)
+		if err != nil {
+			return false, err
+		}
+		late = late || !details.CloseOut
+	}
+	if !late {
+		return false, nil
+	}
+	if !t.watermarkChecked {
+		watermarks, err := postgres.Watermarks(ctx, v.pool, v.ClusterID, []string{t.uid})
+		if err != nil {
+			return false, err
+		}
+		through, ok := watermarks[t.uid]
+		t.watermarkChecked, t.watermarkAdvanced = true, ok && !through.Before(t.finalEnd)
+	}
+	return t.watermarkAdvanced, nil
+}

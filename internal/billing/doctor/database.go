@@ -1,0 +1,151 @@
+package doctor
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/billing/audit"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+)
+
+// maxUnclaimed is the share of a resource's usage that may belong to no Subscription
+// without a warning. Some is normal, because system workloads have no Subscription.
+const maxUnclaimed = 0.5
+
+// claimsSQL returns, per metered resource, the share of usage that belongs to no
+// Subscription, and whether some usage had no rate in the PriceBook.
+const claimsSQL = `
+SELECT meter, (sum(unclaimed) / sum(measured))::float8, sum(unrated) > 0
+  FROM usage_claims
+ WHERE cluster_id = $1 AND aggregation = $2 AND hour >= $3
+ GROUP BY meter
+HAVING sum(measured) > 0
+ ORDER BY meter`
+
+func (c *checker) schema(context.Context) Check {
+	switch {
+	case c.StoreErr != nil:
+		return unreadable(c.StoreErr)
+	case c.Store == nil:
+		return newCheck(Skipped, "Add --database and set POSTGRES_CONNECTION_STRING.", "not connected to the database")
+	}
+	return newCheck(OK, "", "the schema matches this release and contains cluster %s", c.Store.ClusterID)
+}
+
+func (c *checker) previousMonth() bill.Period {
+	return bill.MonthOf(bill.MonthOf(c.Now).From.Add(-time.Hour))
+}
+
+// readFindings returns the ranges of hours whose billing is incomplete or doubled, in this
+// month and the previous one. "provider-finops verify" checks all months.
+func (c *checker) readFindings(ctx context.Context) (findings []audit.Finding, err error) {
+	err = c.Store.Read(ctx, report.Scope{}, func(s *report.Snapshot) error {
+		findings, err = audit.Completeness(ctx, s.Tx, audit.CompletenessQuery{
+			ClusterID: s.ClusterID, Aggregation: s.Aggregation, Request: audit.Request{From: c.previousMonth().From}, Now: c.Now, Grace: c.Grace,
+		})
+		return err
+	})
+	return findings, err
+}
+
+// missingHours reports gaps in the collected usage: findings without a Subscription UID.
+func (c *checker) missingHours(context.Context) Check {
+	return c.summarize("no usage is missing", func(f audit.Finding) bool { return f.UID == "" })
+}
+
+// chargeLag reports the findings about the charges of individual Subscriptions.
+func (c *checker) chargeLag(context.Context) Check {
+	return c.summarize("no charge is overdue or missing", func(f audit.Finding) bool { return f.UID != "" })
+}
+
+// summarize fails for findings that a working collector would resolve. The others are
+// permanent, so they only draw a warning.
+func (c *checker) summarize(healthy string, selects func(audit.Finding) bool) Check {
+	findings, err := c.findings()
+	if err != nil {
+		return unreadable(err)
+	}
+	texts, remedies := map[Status][]string{}, map[Status]string{}
+	for _, f := range findings {
+		status := Warn
+		if slices.Contains([]audit.Kind{audit.HourNotCollected, audit.StaleAllocations, audit.Unsettled, audit.StaleCharges}, f.Kind) {
+			status = Fail
+		}
+		if selects(f) {
+			texts[status], remedies[status] = append(texts[status], f.String()), f.Kind.Remedy()
+		}
+	}
+	for _, status := range []Status{Fail, Warn} {
+		if len(texts[status]) > 0 {
+			return newCheck(status, remedies[status], "%s", abridge(slices.Concat(texts[Fail], texts[Warn])))
+		}
+	}
+	return newCheck(OK, "", "%s since the start of %s", healthy, c.previousMonth())
+}
+
+func (c *checker) unclaimedUsage(ctx context.Context) Check {
+	var (
+		meter           string
+		share, largest  float64
+		lacksRate       bool
+		shares, unrated []string
+	)
+	rows, _ := c.Store.Pool.Query(ctx, claimsSQL, c.Store.ClusterID, c.Store.Aggregation, c.Now.AddDate(0, 0, -7)) // ForEachRow returns the error.
+	_, err := pgx.ForEachRow(rows, []any{&meter, &share, &lacksRate}, func() error {
+		shares, largest = append(shares, fmt.Sprintf("%s %.0f%%", meter, 100*share)), max(largest, share)
+		if lacksRate {
+			unrated = append(unrated, meter)
+		}
+		return nil
+	})
+	summary := "billed to no Subscription in the last 7 days: " + strings.Join(shares, ", ")
+	switch {
+	case err != nil:
+		return unreadable(err)
+	case len(shares) == 0:
+		return newCheck(OK, "", "no usage was metered in the last 7 days")
+	case len(unrated) > 0:
+		return newCheck(Warn, "Add the missing rates to the active PriceBook.", "usage of %s had no rate; %s", strings.Join(unrated, ", "), summary)
+	case largest > maxUnclaimed:
+		return newCheck(Warn, "Check that the usageSources of your Subscriptions select all tenant workloads.", "%s", summary)
+	}
+	return newCheck(OK, "", "%s", summary)
+}
+
+// lastMonth reports whether the previous month is closed, meaning that its statements
+// (invoices) are issued, or could be. It looks for obstacles only after the grace period
+// that follows the end of the month.
+func (c *checker) lastMonth(ctx context.Context) Check {
+	month := c.previousMonth()
+	check := newCheck(OK, "", "%s is closed", month)
+	err := c.Store.Read(ctx, report.Scope{}, func(s *report.Snapshot) error {
+		closed, err := statements.LastClosed(ctx, s)
+		if err != nil || !closed.From.Before(month.From) {
+			return err
+		}
+		if earliest := month.To.Add(statements.DefaultGrace); c.Now.Before(earliest) {
+			check = newCheck(OK, "", "%s can be closed from %s", month, earliest.Format(time.RFC3339))
+			return nil
+		}
+		blockers, err := statements.Blockers(ctx, s, statements.CloseRequest{Month: month, Now: c.Now, Grace: statements.DefaultGrace})
+		reasons := make([]string, len(blockers))
+		for i, b := range blockers {
+			reasons[i] = b.Reason + " (" + b.Subject + ")"
+		}
+		if check = newCheck(OK, "", "%s is open and can be closed", month); len(blockers) > 0 {
+			check = newCheck(Warn, "Run kubectl finops close --database --dry-run --period "+month.String()+" for details.", "%s cannot be closed: %s", month, abridge(reasons))
+		}
+		return err
+	})
+	if err != nil {
+		return unreadable(err)
+	}
+	return check
+}

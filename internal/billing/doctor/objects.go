@@ -1,0 +1,178 @@
+package doctor
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
+	"github.com/provider-finops/provider-finops/internal/core/billing/schedule"
+	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
+)
+
+const (
+	// finalizationDelay is how long the collectors may wait for an hour's usage.
+	finalizationDelay = 4 * time.Hour
+
+	// reconcileDelay is how long a running controller may take to notice a change.
+	reconcileDelay = 10 * time.Minute
+)
+
+func (c *checker) priceBook(ctx context.Context) Check {
+	var books v1alpha1.PriceBookList
+	if err := c.Cluster.List(ctx, &books); err != nil {
+		return unreadable(err)
+	}
+	active := slices.DeleteFunc(books.Items, func(b v1alpha1.PriceBook) bool { return !b.Status.Active })
+	if len(active) != 1 {
+		return newCheck(Fail, "Annotate one valid PriceBook with "+v1alpha1.AnnotationActive+"=true, and check that the controller runs.",
+			"%d PriceBooks are active; usage rates and the currency of fees need exactly one", len(active))
+	}
+	book := &active[0]
+	if book.Status.Ready != "True" {
+		return newCheck(Warn, "Fix the error in its Ready condition. Its last valid rates still apply.", "%s is active but not ready", client.ObjectKeyFromObject(book))
+	}
+	return newCheck(OK, "", "%s is active, in %s", client.ObjectKeyFromObject(book), book.Spec.Currency)
+}
+
+func (c *checker) costJobs(ctx context.Context) Check {
+	var jobs v1alpha1.CostJobList
+	if err := c.Cluster.List(ctx, &jobs); err != nil {
+		return unreadable(err)
+	}
+	var faults []string
+	var charges, allocations, idle bool
+	for _, job := range jobs.Items {
+		if job.DeletionTimestamp != nil {
+			continue
+		}
+		charges, allocations = charges || objects.CollectsCharges(&job), allocations || !objects.CollectsCharges(&job)
+		idle = idle || objects.CollectsIdle(&job)
+		if fault := c.costJobFault(&job); fault != "" {
+			faults = append(faults, fmt.Sprintf("%s %s", client.ObjectKeyFromObject(&job), fault))
+		}
+	}
+	switch {
+	case !charges:
+		return newCheck(Fail, "Create a CostJob of type SubscriptionChargeCollection.", "no CostJob charges Subscriptions")
+	case len(faults) > 0:
+		return newCheck(Fail, "Run kubectl describe costjob for its events and execution history.", "%s", abridge(faults))
+	case !allocations:
+		return newCheck(Warn, "Create a CostJob of type ResourceCostCollection, unless all Offerings have only fees.", "no CostJob collects usage")
+	}
+	if !idle {
+		if sharing := c.offeringsSharingIdle(ctx); len(sharing) > 0 {
+			return newCheck(Warn, "Set collectIdle on the ResourceCostCollection CostJob.", "no CostJob collects the idle cost shared by %s", abridge(sharing))
+		}
+	}
+	return newCheck(OK, "", "both collectors are on schedule")
+}
+
+// offeringsSharingIdle returns nothing if the Offerings cannot be listed.
+func (c *checker) offeringsSharingIdle(ctx context.Context) (names []string) {
+	var offerings v1alpha1.OfferingList
+	_ = c.Cluster.List(ctx, &offerings)
+	for _, o := range offerings.Items {
+		if share := o.Spec.Pricing.ShareIdle; share != nil && *share {
+			names = append(names, client.ObjectKeyFromObject(&o).String())
+		}
+	}
+	return names
+}
+
+// costJobFault returns what is wrong with a CostJob, or "".
+func (c *checker) costJobFault(job *v1alpha1.CostJob) string {
+	since := job.CreationTimestamp.Add(c.ClockOffset)
+	if last := job.Status.LastSuccessfulExecutionTime; last != nil {
+		since = last.Time
+	}
+	switch last := job.Status.LastExecutionStatus; {
+	case meta.IsStatusConditionFalse(job.Status.Conditions, v1alpha1.TypeReady):
+		return "is not ready: " + meta.FindStatusCondition(job.Status.Conditions, v1alpha1.TypeReady).Message
+	case last == v1alpha1.ExecutionStatusFailed || last == v1alpha1.ExecutionStatusError:
+		return "failed in its last run"
+	case c.Now.Sub(since) > 2*interval(job)+time.Hour:
+		return "has not succeeded since " + since.UTC().Format(time.RFC3339)
+	}
+	return ""
+}
+
+// interval returns the time between runs. An unsupported interval runs daily.
+func interval(job *v1alpha1.CostJob) time.Duration {
+	if _, supported := schedule.Of(job.Spec.Interval.Duration); !supported {
+		return 24 * time.Hour
+	}
+	return job.Spec.Interval.Duration
+}
+
+// parked finds Subscriptions whose charges are withheld as implausible.
+func (c *checker) parked(context.Context) Check {
+	all, err := c.subscriptions()
+	if err != nil {
+		return unreadable(err)
+	}
+	var parked []string
+	for _, s := range all {
+		if meta.IsStatusConditionTrue(s.Status.Conditions, v1alpha1.TypeChargesParked) {
+			parked = append(parked, s.Namespace+"/"+s.Name)
+		}
+	}
+	if len(parked) > 0 {
+		return newCheck(Fail, "Read the ChargesParked condition. If the amount is right, raise MAX_CHARGE_MICROS.", "implausible charges are withheld for %s", abridge(parked))
+	}
+	return newCheck(OK, "", "no charges are withheld")
+}
+
+// stuckDeletions finds deleted Subscriptions that keep their finalizer for too long. It
+// normally stays until their last hour is charged and the minimum term has passed.
+func (c *checker) stuckDeletions(ctx context.Context) Check {
+	all, err := c.subscriptions()
+	var (
+		jobs      v1alpha1.CostJobList
+		offerings v1alpha1.OfferingList
+	)
+	for _, list := range []client.ObjectList{&jobs, &offerings} {
+		if err == nil {
+			err = c.Cluster.List(ctx, list)
+		}
+	}
+	if err != nil {
+		return unreadable(err)
+	}
+	due := c.Now.Add(-finalizationDelay) // Each collector must also have run since.
+	for _, job := range jobs.Items {
+		due = due.Add(-interval(&job))
+	}
+	var stuck []string
+	for _, s := range all {
+		if s.DeletionTimestamp == nil || !slices.Contains(s.Finalizers, v1alpha1.SubscriptionFinalizer) {
+			continue
+		}
+		deleted := s.DeletionTimestamp.Add(c.ClockOffset)
+		unnoticed := s.Status.DeactivatedAt == nil && c.Now.Sub(deleted) > reconcileDelay
+		if unnoticed || deleted.Before(due) && minPeriodsPassed(&s, offerings.Items, due) {
+			stuck = append(stuck, s.Namespace+"/"+s.Name)
+		}
+	}
+	if len(stuck) > 0 {
+		return newCheck(Warn, "Read the Deleting condition, and check that the controller and both collectors run.", "the deletion is overdue for %s", abridge(stuck))
+	}
+	return newCheck(OK, "", "no deletion is overdue")
+}
+
+// minPeriodsPassed reports whether the Offering's minimum term allowed a removal at t.
+func minPeriodsPassed(s *v1alpha1.Subscription, offerings []v1alpha1.Offering, t time.Time) bool {
+	i := slices.IndexFunc(offerings, func(o v1alpha1.Offering) bool {
+		return o.Namespace == s.Spec.OfferingRef.Namespace && o.Name == s.Spec.OfferingRef.Name
+	})
+	if i < 0 || s.Status.ActivatedAt == nil {
+		return true
+	}
+	terms, err := objects.Terms(offerings[i].Spec.Pricing)
+	return err != nil || terms.Fee == nil || terms.Fee.Apply(tick.ActivePeriod{ActivatedAt: s.Status.ActivatedAt.Time}).MinPeriodsPassed(t)
+}

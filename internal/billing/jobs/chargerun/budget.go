@@ -1,0 +1,83 @@
+package chargerun
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/jobs/execution"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+)
+
+var budgetReasons = map[bill.BudgetState]string{
+	bill.WithinBudget:     v1alpha1.ReasonWithinBudget,
+	bill.ForecastExceeded: v1alpha1.ReasonForecastExceeded,
+	bill.ActualExceeded:   v1alpha1.ReasonActualExceeded,
+}
+
+// checkBudgets computes the BudgetExceeded condition of subs with the queries of
+// "kubectl finops bill --forecast". On error they keep the published condition. It runs
+// no statement if there are no budgets.
+func (p publisher) checkBudgets(ctx context.Context, subs []*subscriptionState) error {
+	budgets, namespaces := map[string]bill.Budget{}, map[string]bool{}
+	for _, s := range subs {
+		switch {
+		case s.budget == nil:
+			s.budgetCondition = nil
+		case s.bill != nil:
+			budgets[s.uid] = bill.Budget{Amount: bill.Micros(s.budget.AmountMicros), Currency: s.budget.Currency}
+			namespaces[s.key.Namespace] = true
+		}
+	}
+	if len(budgets) == 0 || p.scope.kind != scopeAll { // The other runs only finish deletions.
+		return nil
+	}
+
+	month := bill.MonthOf(p.pinned.Hour)
+	store := report.Store{Pool: p.db.pool, ClusterID: p.db.clusterID, Aggregation: p.db.aggregation}
+	var checks map[string]report.BudgetCheck
+	err := store.Read(ctx, report.Scope{Namespaces: slices.Sorted(maps.Keys(namespaces))}, func(snapshot *report.Snapshot) (err error) {
+		checks, err = snapshot.CheckBudgets(ctx, month, budgets)
+		return err
+	})
+	if err != nil {
+		return fmt.Errorf("cannot check the budgets: %w", err)
+	}
+	for _, s := range subs {
+		if check, checked := checks[s.uid]; checked {
+			condition := v1alpha1.BudgetChecked(budgetReasons[check.State], budgetMessage(month, check))
+			s.budgetCondition = transitionOf(s.observed.budget).withTime(s.withGeneration(condition), p.db.now)
+			s.budgetOmitsAmounts = len(check.OtherCurrencies) > 0
+		}
+	}
+	return nil
+}
+
+func budgetMessage(month bill.Period, c report.BudgetCheck) string {
+	message := fmt.Sprintf("%s: cost %s, forecast %s and budget %s %s", month, c.Actual.Decimal(), c.Forecast.Decimal(), c.Amount.Decimal(), c.Currency)
+	if len(c.OtherCurrencies) > 0 {
+		message += "; amounts in " + strings.Join(c.OtherCurrencies, ", ") + " are not counted"
+	}
+	if c.Incomplete {
+		message += "; the forecast is incomplete, see kubectl finops bill --forecast"
+	}
+	return message
+}
+
+// reportBudget emits an event if the condition just written has a new reason. It is a
+// warning even within the budget if amounts do not count, as with a mistyped currency.
+func (p publisher) reportBudget(ctx context.Context, s *subscriptionState, c *metav1.Condition) {
+	switch {
+	case c == nil || s.observed.budget != nil && s.observed.budget.Reason == c.Reason:
+	case c.Reason == v1alpha1.ReasonWithinBudget && !s.budgetOmitsAmounts:
+		p.reporter.emit(ctx, s, execution.Normal(c.Reason, c.Message))
+	default:
+		p.reporter.emit(ctx, s, execution.Warning(c.Reason, c.Message))
+	}
+}

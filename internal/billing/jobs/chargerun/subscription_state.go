@@ -1,0 +1,258 @@
+package chargerun
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
+	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
+)
+
+// A subscriptionState holds the billing inputs of a Subscription and its progress
+// through a run. A run holds many thousands, so it does not retain the object.
+//
+// Its record is its rows in the mirror, the database's versioned copy of the objects.
+// To release it is to remove its finalizer after its last charges are stored.
+type subscriptionState struct {
+	uid              string    // The record's uid, which keys the charges.
+	objectUID        types.UID // Differs from uid after a restore.
+	key              types.NamespacedName
+	resourceVersion  string
+	generation       int64
+	offering         ref.Key
+	activeSince      time.Time         // See objects.ActiveSince.
+	period           tick.ActivePeriod // The period to bill.
+	statusPeriod     tick.ActivePeriod // The period in the status, which may differ after a restore.
+	sources          sourcesDigest
+	awaitingRelease  bool // Deleted, and still has our finalizer.
+	finalizerRemoved bool // Deleted, and has only other finalizers.
+	observed         observedStatus
+	budget           *v1alpha1.Budget
+
+	recordedRoot string                  // The compatibility root of a restored object's record.
+	missing      *postgres.MissingRecord // Nil if the object exists.
+
+	// Set by the loader.
+	bill              *charge.Bill // Nil if no terms were resolved.
+	offeringUID       string       // The Offering whose terms apply.
+	offeringVersionID int64
+	versionID         int64
+	windows           charge.Windows // The hours left to charge.
+	releasable        bool           // This run releases it, unless it fails or changes.
+
+	// Set by the writer.
+	sourcesChecked bool
+	unmatched      *postgres.UnmatchedSources // Nil if the check found none.
+
+	// Set by the publisher.
+	sums      *sums                // Nil if there are no charges this month.
+	lastMonth *v1alpha1.MonthTotal // Initially the published value.
+
+	budgetCondition    *metav1.Condition // Initially the published value.
+	budgetOmitsAmounts bool              // Some amounts are not in the budget's currency.
+
+	// Each of these blocks the release in this run.
+	failure            error // The first error.
+	parked             error // The first implausible charge.
+	changedDuringLoad  bool  // Charging is deferred to the next run.
+	changedAfterCharge bool  // The object no longer matches what was charged.
+}
+
+func newSubscriptionState(s *v1alpha1.Subscription) *subscriptionState {
+	observed := observeStatus(s)
+	return &subscriptionState{
+		uid:              string(s.UID),
+		objectUID:        s.UID,
+		key:              types.NamespacedName{Namespace: s.Namespace, Name: s.Name},
+		resourceVersion:  s.ResourceVersion,
+		generation:       s.Generation,
+		offering:         ref.Key{Namespace: s.Spec.OfferingRef.Namespace, Name: s.Spec.OfferingRef.Name},
+		activeSince:      objects.ActiveSince(s),
+		period:           periodFromStatus(s),
+		statusPeriod:     periodFromStatus(s),
+		sources:          digestSources(s.Spec.UsageSources),
+		awaitingRelease:  s.DeletionTimestamp != nil && slices.Contains(s.Finalizers, v1alpha1.SubscriptionFinalizer),
+		finalizerRemoved: s.DeletionTimestamp != nil && !slices.Contains(s.Finalizers, v1alpha1.SubscriptionFinalizer),
+		observed:         observed,
+		budget:           s.Spec.Budget,
+		lastMonth:        s.Status.LastMonth,
+		budgetCondition:  observed.budget,
+	}
+}
+
+func periodFromStatus(s *v1alpha1.Subscription) tick.ActivePeriod {
+	var period tick.ActivePeriod
+	if t := s.Status.ActivatedAt; t != nil {
+		period.ActivatedAt = t.UTC()
+	}
+	if t := s.Status.DeactivatedAt; t != nil {
+		period.DeactivatedAt = t.UTC()
+	}
+	return period
+}
+
+// activated reports whether the Subscription was ever activated.
+func (s *subscriptionState) activated() bool { return !s.period.ActivatedAt.IsZero() }
+
+// chargeable reports whether the run writes further charges. It turns false at the
+// first problem, so that the final hours have no gap.
+func (s *subscriptionState) chargeable() bool {
+	return s.bill != nil && !s.incomplete()
+}
+
+// incomplete reports whether charges are left to be written by a later run.
+func (s *subscriptionState) incomplete() bool {
+	return s.failure != nil || s.parked != nil || s.changedDuringLoad
+}
+
+func (s *subscriptionState) fail(err error) {
+	if s.failure == nil {
+		s.failure = err
+	}
+}
+
+// parkOrFail records a computation error. An implausible charge is parked for an
+// administrator to review and does not fail the run.
+func (s *subscriptionState) parkOrFail(err error) {
+	if charge.IsParked(err) {
+		if s.parked == nil {
+			s.parked = err
+		}
+		return
+	}
+	s.fail(err)
+}
+
+const messageChanged = "The Subscription has changed since the run began, keeping finalizer"
+
+// releaseInput returns the input of the checks that precede a release.
+func (s *subscriptionState) releaseInput(run charge.Run) charge.ReleaseInput {
+	d := charge.ReleaseInput{Run: run, ActivePeriod: s.period, Bill: s.bill}
+	switch {
+	case s.failure != nil:
+		d.Failure = s.failure.Error()
+	case s.parked != nil:
+		d.Failure = s.parked.Error()
+	case s.changedDuringLoad:
+		d.Failure = messageChanged
+	}
+	return d
+}
+
+// newVersion builds a mirror row for a Subscription. The controller adds the
+// namespace labels.
+func newVersion(s *v1alpha1.Subscription, spec []byte, charged *subscriptionState) postgres.Subscription {
+	v := postgres.Subscription{
+		Object: postgres.Object{
+			Namespace: s.Namespace, Name: s.Name, UID: charged.uid, Generation: s.Generation,
+			Spec: spec, Labels: s.Labels, Annotations: s.Annotations,
+		},
+		OfferingNamespace: s.Spec.OfferingRef.Namespace,
+		OfferingName:      s.Spec.OfferingRef.Name,
+		OfferingUID:       charged.offeringUID,
+		CompatibilityRoot: cmp.Or(charged.recordedRoot, s.Status.CompatibilityRoot),
+		ActivatedAt:       charged.period.ActivatedAt,
+		DeactivatedAt:     charged.period.DeactivatedAt,
+	}
+	if p := s.Spec.Parent; p != nil {
+		v.ParentNamespace, v.ParentName = p.SubscriptionRef.Namespace, p.SubscriptionRef.Name
+	}
+	return v
+}
+
+// matchesObject reports whether the live object has the active period and usage
+// sources that the run loaded.
+func (s *subscriptionState) matchesObject(live *v1alpha1.Subscription) bool {
+	return equalPeriods(periodFromStatus(live), s.statusPeriod) && digestSources(live.Spec.UsageSources) == s.sources
+}
+
+// matchesRecord reports whether a mirror row has the active period and usage
+// sources that the run bills.
+func (s *subscriptionState) matchesRecord(row postgres.RecordedSubscription) bool {
+	var period tick.ActivePeriod
+	if row.ActivatedAt != nil {
+		period.ActivatedAt = *row.ActivatedAt
+	}
+	if row.DeactivatedAt != nil {
+		period.DeactivatedAt = *row.DeactivatedAt
+	}
+	var specSources []v1alpha1.UsageSource
+	if json.Unmarshal(row.UsageSources, &specSources) != nil {
+		return false
+	}
+	return equalPeriods(period, s.period) && digestSources(specSources) == s.sources
+}
+
+// preferRecordedTimes replaces the times from the status with those in the mirror
+// and reports whether they differ. They do if an object restored from a backup was
+// activated or deactivated again before the database was reachable. The status
+// times are immutable, so the controller cannot correct them.
+func (s *subscriptionState) preferRecordedTimes(row postgres.RecordedSubscription) bool {
+	if row.ActivatedAt != nil && !s.statusPeriod.ActivatedAt.IsZero() {
+		s.period.ActivatedAt = row.ActivatedAt.UTC()
+	}
+	if row.DeactivatedAt != nil && !s.statusPeriod.DeactivatedAt.IsZero() {
+		s.period.DeactivatedAt = row.DeactivatedAt.UTC()
+	}
+	return !equalPeriods(s.period, s.statusPeriod)
+}
+
+// describeMissingTime describes a time that the mirror row has and the billed
+// period lacks. It returns "" if there is none.
+func (s *subscriptionState) describeMissingTime(row postgres.RecordedSubscription) string {
+	switch {
+	case row.ActivatedAt != nil && !row.ActivatedAt.Equal(s.period.ActivatedAt):
+		return "activation time " + row.ActivatedAt.UTC().Format(time.RFC3339)
+	case row.DeactivatedAt != nil && !row.DeactivatedAt.Equal(s.period.DeactivatedAt):
+		return "deactivation time " + row.DeactivatedAt.UTC().Format(time.RFC3339)
+	}
+	return ""
+}
+
+func equalPeriods(a, b tick.ActivePeriod) bool {
+	return a.ActivatedAt.Equal(b.ActivatedAt) && a.DeactivatedAt.Equal(b.DeactivatedAt)
+}
+
+// toRecord converts a computed row to its database form.
+func (s *subscriptionState) toRecord(row charge.Row) (postgres.Charge, error) {
+	c := postgres.Charge{
+		SubscriptionUID:       s.uid,
+		WindowStart:           row.Window,
+		Source:                string(row.Source),
+		AmountMicros:          int64(row.Amount),
+		QuantityCoefficient:   charge.DecimalQuantity(row.Quantity),
+		QuantityDigits:        charge.QuantityDigits,
+		Currency:              row.Currency,
+		Finalized:             row.Finalized,
+		OfferingVersionID:     s.offeringVersionID,
+		SubscriptionVersionID: s.versionID,
+		PricebookID:           row.BookID,
+	}
+	if row.Source == pricing.MeterSubscription {
+		c.QuantityCoefficient, c.QuantityDigits = row.Quantity.Num(), 0 // The number of fee periods is an integer.
+	}
+	if row.UnitPrice != nil {
+		price := int64(*row.UnitPrice)
+		c.UnitPriceMicros = &price
+	}
+	if row.Details.IsZero() {
+		return c, nil
+	}
+	details, err := json.Marshal(row.Details)
+	if err != nil {
+		return postgres.Charge{}, fmt.Errorf("cannot encode the details of a charge: %w", err)
+	}
+	c.Details = details
+	return c, nil
+}

@@ -1,0 +1,109 @@
+package objects
+
+import (
+	"encoding/json"
+	"fmt"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
+)
+
+// Terms converts an Offering's pricing: its recurring fee and the meters that price
+// usage. It returns an error if one is invalid.
+func Terms(p v1alpha1.Pricing) (charge.Terms, error) {
+	var fee *tick.Terms
+	if f := p.SubscriptionFee; f != nil {
+		var minPeriods int64
+		if f.MinPeriods != nil {
+			minPeriods = int64(*f.MinPeriods)
+		}
+		terms, err := tick.ParseTerms(tick.Alignment(f.TickAlignment), f.Period, money.Micros(f.PriceMicros), minPeriods)
+		if err != nil {
+			return charge.Terms{}, err
+		}
+		fee = &terms
+	}
+	var meters []charge.Meter
+	for _, m := range p.ResourcePricing {
+		basis, err := pricing.ParseBasis(pricing.Meter(m.Name), string(m.Basis))
+		if err != nil {
+			return charge.Terms{}, err
+		}
+		meter := charge.Meter{Name: pricing.Meter(m.Name), Basis: basis}
+		if m.Margins != nil {
+			meter.Margin = money.Margin{AbsoluteMicros: m.Margins.AbsoluteMicros, FactorMilli: m.Margins.FactorMilli}
+		}
+		meters = append(meters, meter)
+	}
+	terms, err := charge.NewTerms(fee, meters)
+	if err == nil && fee != nil {
+		terms.FeeCurrency = p.SubscriptionFee.Currency
+	}
+	terms.ShareIdle = p.ShareIdle != nil && *p.ShareIdle
+	return terms, err
+}
+
+// RecordedSpec decodes the spec of an Offering stored in the database.
+func RecordedSpec(row postgres.RecordedOffering) (v1alpha1.OfferingSpec, error) {
+	var spec v1alpha1.OfferingSpec
+	if err := json.Unmarshal(row.Spec, &spec); err != nil {
+		return spec, fmt.Errorf("cannot read the recorded terms: %w", err)
+	}
+	return spec, nil
+}
+
+// RecordedTerms returns the billing terms of an Offering stored in the database.
+func RecordedTerms(row postgres.RecordedOffering) (charge.Terms, error) {
+	spec, err := RecordedSpec(row)
+	if err != nil {
+		return charge.Terms{}, err
+	}
+	return Terms(spec.Pricing)
+}
+
+// Sources converts usage sources, omitting those that billing ignores.
+func Sources(specSources []v1alpha1.UsageSource) []charge.Source {
+	var sources []charge.Source
+	for _, u := range specSources {
+		source := charge.Source{Kind: u.ResourceType, Name: u.Name, Namespace: u.Namespace}
+		if !source.Ignored() {
+			sources = append(sources, source)
+		}
+	}
+	return sources
+}
+
+// PriceBooks converts stored PriceBook versions and indexes them by id.
+func PriceBooks(rows []postgres.RecordedPriceBook) charge.PriceBooks {
+	books := make(charge.PriceBooks, len(rows))
+	for _, row := range rows {
+		rates := pricing.ParsedRates{}
+		for field, micros := range map[pricing.Field]*int64{
+			pricing.FieldCPUHour:    row.CPUHourMicros,
+			pricing.FieldGPUHour:    row.GPUHourMicros,
+			pricing.FieldRAMGbHour:  row.RAMGbHourMicros,
+			pricing.FieldPVGbHour:   row.PVGbHourMicros,
+			pricing.FieldNetworkGiB: row.NetworkGiBMicros,
+		} {
+			if micros != nil {
+				rates[field] = money.Micros(*micros)
+			}
+		}
+		books[row.ID] = charge.PriceBook{ID: row.ID, Currency: row.Currency, Rates: rates}
+	}
+	return books
+}
+
+// Measurement converts an allocation row.
+func Measurement(m postgres.Measurement) charge.Measurement {
+	return charge.Measurement{
+		Workload: charge.Workload{Namespace: m.Namespace, Controller: m.Controller, ControllerKind: m.ControllerKind, Pod: m.Pod, Matching: m.Rules.Matching},
+		Start:    m.Start, End: m.End, BookID: m.PricebookID, CPUOverWindow: m.Rules.CPUOverWindow,
+		Cores: m.Cores, GPUs: m.GPUs, Bytes: m.Bytes, PVByteHours: m.PVByteHours, NetworkBytes: m.NetworkBytes,
+		RequestedCores: m.RequestedCores, RequestedGPUs: m.RequestedGPUs, RequestedBytes: m.RequestedBytes,
+	}
+}

@@ -1,0 +1,33 @@
+// Package objects translates API objects and database rows into the types of the
+// billing packages under internal/core/billing.
+package objects
+
+import (
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
+)
+
+// PriceBook converts a PriceBook object. It preserves the difference between nil rates
+// and an empty rates block.
+func PriceBook(b *v1alpha1.PriceBook) pricing.PriceBook {
+	book := pricing.PriceBook{
+		Key:        ref.Key{Namespace: b.Namespace, Name: b.Name},
+		Generation: b.Generation,
+		Active:     b.Status.Active,
+		Mode:       string(b.Spec.ValuationMode),
+		Currency:   b.Spec.Currency,
+	}
+	if r := b.Spec.Rates; r != nil {
+		book.Rates = &pricing.Rates{
+			CPUHour:       r.CPUHour,
+			SpotCPUHour:   r.SpotCPUHour,
+			RAMGbHour:     r.RAMGbHour,
+			SpotRAMGbHour: r.SpotRAMGbHour,
+			PVGbHour:      r.PVGbHour,
+			GPUHour:       r.GPUHour,
+			NetworkGiB:    r.NetworkGiB,
+		}
+	}
+	return book
+}

@@ -1,0 +1,84 @@
+package objects
+
+import (
+	"context"
+	"iter"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+)
+
+// A UsageStream reads the hourly usage of many Subscriptions from one SQL query. A
+// Subscription is identified by its index in the list given to postgres.StageUsage.
+// Rows are ordered by index and hour, and calls to Take must follow the same order.
+type UsageStream struct {
+	next  func() (postgres.Usage, error, bool)
+	stop  func()
+	count func(window time.Time, u charge.Usage, claimed bool)
+
+	pending postgres.Usage // The next unconsumed row.
+	done    bool
+	err     error
+}
+
+// OpenUsage starts postgres.ReadUsage on db, which stays busy until Close. Before it
+// returns, it passes the cluster's totals for the hours in q.TotalsFor to count. Usage
+// is claimed if a Subscription selects it.
+func OpenUsage(ctx context.Context, db postgres.DB, q postgres.UsageQuery, count func(window time.Time, u charge.Usage, claimed bool)) *UsageStream {
+	u := &UsageStream{count: count}
+	u.next, u.stop = iter.Pull2(postgres.ReadUsage(ctx, db, q))
+	u.advance()
+	return u
+}
+
+// NoUsage returns an empty stream.
+func NoUsage() *UsageStream { return &UsageStream{done: true, stop: func() {}} }
+
+// Close ends the query and frees the connection.
+func (u *UsageStream) Close() { u.stop() }
+
+// Err returns the error that ended the stream, if any.
+func (u *UsageStream) Err() error { return u.err }
+
+// advance reads the next row into pending. Rows with a negative index are
+// cluster totals, and go to count instead.
+func (u *UsageStream) advance() {
+	for {
+		usage, err, more := u.next()
+		u.pending, u.err, u.done = usage, err, !more || err != nil
+		if u.done || usage.SubscriptionIndex >= 0 {
+			return
+		}
+		u.count(usage.Hour, usageOf(usage), usage.SubscriptionIndex == postgres.Claimed)
+	}
+}
+
+func usageOf(u postgres.Usage) charge.Usage {
+	return charge.Usage{
+		BookID:       u.PricebookID,
+		ShareSeconds: u.ShareSeconds,
+		CoreSeconds:  u.CoreSeconds,
+		GPUSeconds:   u.GPUSeconds,
+		ByteSeconds:  u.ByteSeconds,
+		PVByteHours:  u.PVByteHours,
+		NetworkBytes: u.NetworkBytes,
+	}
+}
+
+// Take returns the usage of the Subscription at index in the hour that starts at window,
+// and discards earlier rows. It returns nil for a negative index.
+func (u *UsageStream) Take(index int, window time.Time) []charge.Usage {
+	var taken []charge.Usage
+	for !u.done && index >= 0 {
+		a := u.pending
+		if a.SubscriptionIndex > index || a.SubscriptionIndex == index && a.Hour.After(window) {
+			break
+		}
+		if a.SubscriptionIndex == index && a.Hour.Equal(window) {
+			taken = append(taken, usageOf(a))
+		}
+		u.advance()
+	}
+	return taken
+}

@@ -1,0 +1,46 @@
+package objects
+
+import (
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
+	"github.com/provider-finops/provider-finops/internal/core/billing/warning"
+)
+
+// OfferingWarnings returns the warnings that do not depend on a PriceBook.
+func OfferingWarnings(o *v1alpha1.Offering) []warning.Warning {
+	return warning.Offering(OfferingTerms(o), nil)
+}
+
+// SubscriptionWarnings returns the warnings that do not depend on other objects.
+func SubscriptionWarnings(s *v1alpha1.Subscription) []warning.Warning {
+	return warning.Sources(warningSources(s.Spec))
+}
+
+func warningSources(spec v1alpha1.SubscriptionSpec) []warning.Source {
+	sources := make([]warning.Source, len(spec.UsageSources))
+	for i, u := range spec.UsageSources {
+		sources[i] = warning.Source(u)
+	}
+	return sources
+}
+
+// EditWarnings returns the warnings about replacing a Subscription's spec. Edits
+// before activation affect no charge. spec.usageSources still matters after
+// deactivation, until the last hour has been charged.
+func EditWarnings(before *v1alpha1.Subscription, after v1alpha1.SubscriptionSpec) []warning.Warning {
+	if before.Status.ActivatedAt == nil {
+		return nil
+	}
+	found := warning.SourcesChanged(warningSources(before.Spec), warningSources(after))
+	if before.Status.DeactivatedAt == nil {
+		found = append(found, warning.TargetChanged(specTarget(before.Spec), specTarget(after))...)
+	}
+	return found
+}
+
+func specTarget(spec v1alpha1.SubscriptionSpec) *gate.Target {
+	if spec.Lifecycle == nil {
+		return nil
+	}
+	return GateTarget(spec.Lifecycle.TargetRef)
+}

@@ -1,0 +1,157 @@
+package report
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+)
+
+// A Summary holds the totals of a bill.
+type Summary struct {
+	Cluster     string    `json:"cluster"`
+	From        time.Time `json:"from"`
+	To          time.Time `json:"to"`
+	Total       bill.Sums `json:"total"`
+	Provisional bill.Sums `json:"provisional"` // The part of Total that may change.
+
+	// Forecast is the expected total of the whole month. It is nil unless requested.
+	Forecast *bill.Sums `json:"forecast,omitempty"`
+
+	// IdlePending is true if closing the month will add shares of idle cost to the forecast.
+	IdlePending bool `json:"idlePending,omitempty"`
+}
+
+// A Bill lists the Subscriptions that have entries (charges or adjustments), with their
+// ancestors in the selected namespaces, depth first.
+type Bill struct {
+	Summary
+
+	Items []bill.Item `json:"items"`
+}
+
+// A GroupedBill lists sums by keys.
+type GroupedBill struct {
+	Summary
+
+	Items *bill.Grouping `json:"items"`
+}
+
+// ownSums holds the amounts of each Subscription, by uid.
+type ownSums map[string]bill.Sums
+
+func (o ownSums) add(e bill.Entry) error {
+	sums := o[e.Version.UID]
+	err := sums.Add(e.Currency, e.Amount)
+	o[e.Version.UID] = sums
+	return err
+}
+
+// Bill returns the selected entries as a tree. Its errors are those of Entries.
+func (s *Snapshot) Bill(ctx context.Context, q Query) (Bill, error) {
+	actual, expected := ownSums{}, ownSums{}
+	summary, budgets, err := s.summarize(ctx, q, actual.add, expected.add)
+	if err != nil {
+		return Bill{}, err
+	}
+	tree, err := s.Subtree(ctx, q.Subscription)
+	if err != nil {
+		return Bill{}, err
+	}
+	b := Bill{Summary: summary}
+	if q.Forecast {
+		b.Items, err = bill.ItemsWithOutlook(tree, budgets, actual, expected)
+	} else {
+		b.Items, err = bill.Items(tree, actual)
+	}
+	return b, err
+}
+
+// GroupedBill returns the selected entries grouped by q.By.
+func (s *Snapshot) GroupedBill(ctx context.Context, q Query) (GroupedBill, error) {
+	groups := bill.NewGrouping(q.By)
+	summary, _, err := s.summarize(ctx, q, groups.Add, groups.AddForecast)
+	return GroupedBill{Summary: summary, Items: groups}, err
+}
+
+// Diff compares two periods by keys.
+func (s *Snapshot) Diff(ctx context.Context, before, after bill.Period, by []bill.Key) (bill.Diff, error) {
+	return Compare(before, after, func(p bill.Period) (GroupedBill, error) { return s.GroupedBill(ctx, Query{Period: p, By: by}) })
+}
+
+// Compare returns the difference between the bills that read returns for two periods. A
+// refusal has the blockers of both.
+func Compare(before, after bill.Period, read func(bill.Period) (GroupedBill, error)) (bill.Diff, error) {
+	var (
+		sides    []*bill.Grouping
+		blockers []bill.Blocker
+	)
+	for _, p := range []bill.Period{before, after} {
+		side, err := read(p)
+		if refusal, ok := errors.AsType[*bill.RefusalError](err); ok {
+			blockers = append(blockers, refusal.Blockers...)
+		} else if err != nil {
+			return bill.Diff{}, err
+		}
+		sides = append(sides, side.Items)
+	}
+	if err := bill.Refuse(blockers...); err != nil {
+		return bill.Diff{}, err
+	}
+	return bill.NewDiff(sides[0], sides[1])
+}
+
+// summarize passes the selected entries to add. With q.Forecast, it also passes the final
+// and the projected entries to addForecast, and returns the budgets by uid.
+func (s *Snapshot) summarize(ctx context.Context, q Query, add, addForecast func(bill.Entry) error) (Summary, map[string]bill.Budget, error) {
+	summary := Summary{Cluster: s.ClusterID, From: q.Period.From, To: q.Period.To}
+	expect := func(bill.Entry) error { return nil }
+	if q.Forecast {
+		summary.Forecast = &bill.Sums{}
+		expect = func(e bill.Entry) error {
+			return errors.Join(summary.Forecast.Add(e.Currency, e.Amount), addForecast(e))
+		}
+	}
+	r, err := s.selectEntries(ctx, q)
+	if err != nil {
+		return Summary{}, nil, err
+	}
+	err = r.readAll(ctx, func(e bill.Entry, provisional bill.Micros) error {
+		return errors.Join(summary.Total.Add(e.Currency, e.Amount), summary.Provisional.Add(e.Currency, provisional), add(e), expect(finalPart(e, provisional)))
+	})
+	if err != nil || !q.Forecast {
+		return summary, nil, err
+	}
+	chargeables, err := r.chargeables(ctx)
+	if err != nil {
+		return Summary{}, nil, err
+	}
+	summary.IdlePending = slices.ContainsFunc(chargeables, func(c chargeable) bool { return c.sharesIdle })
+	budgets, err := projectAll(chargeables, q, expect)
+	return summary, budgets, err
+}
+
+// projectAll passes the projected entries to visit, and returns the budgets by uid.
+func projectAll(chargeables []chargeable, q Query, visit func(bill.Entry) error) (map[string]bill.Budget, error) {
+	budgets := map[string]bill.Budget{}
+	for _, c := range chargeables {
+		entries, err := c.project(q.Period, slices.Contains(q.By, bill.ByDay))
+		for _, e := range entries {
+			err = errors.Join(err, visit(e))
+		}
+		if err != nil {
+			return nil, err
+		}
+		if c.budget != nil {
+			budgets[c.Version.UID] = *c.budget
+		}
+	}
+	return budgets, nil
+}
+
+func finalPart(e bill.Entry, provisional bill.Micros) bill.Entry {
+	e.Amount -= provisional
+	return e
+}

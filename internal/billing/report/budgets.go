@@ -1,0 +1,68 @@
+package report
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+)
+
+// A BudgetCheck is the status of one budget.
+type BudgetCheck struct {
+	bill.BudgetStatus
+
+	// Incomplete is true if the forecast lacks a Subscription whose fee is invalid or whose
+	// projection overflows.
+	Incomplete bool
+}
+
+// CheckBudgets compares a month with budgets, which are keyed by Subscription uid. It
+// omits the budgets of Subscriptions that are out of scope. The number of statements does
+// not depend on the number of budgets.
+func (s *Snapshot) CheckBudgets(ctx context.Context, month bill.Period, budgets map[string]bill.Budget) (map[string]BudgetCheck, error) {
+	all, err := s.Subtree(ctx, "")
+	if err != nil {
+		return nil, err
+	}
+	covered := bill.Covered(all, budgets)
+	r, err := s.newEntryReader(ctx, Query{Period: month}, uidsOf(covered))
+	if err != nil {
+		return nil, err
+	}
+	actual, expected := ownSums{}, ownSums{}
+	err = r.readAll(ctx, func(e bill.Entry, provisional bill.Micros) error {
+		return errors.Join(actual.add(e), expected.add(finalPart(e, provisional)))
+	})
+	if err != nil {
+		return nil, err
+	}
+	chargeables, err := r.chargeables(ctx)
+	if err != nil {
+		return nil, err
+	}
+	incomplete := map[string]bool{}
+	for _, c := range chargeables {
+		entries, err := c.project(month, false)
+		for _, e := range entries {
+			err = errors.Join(err, expected.add(e))
+		}
+		incomplete[c.Version.UID] = err != nil // One Subscription must not keep all budgets from being checked.
+	}
+	statuses, err := bill.CheckBudgets(covered, budgets, actual, expected)
+	if err != nil {
+		return nil, err
+	}
+
+	checks := make(map[string]BudgetCheck, len(statuses))
+	for _, member := range slices.Backward(covered) { // Children first.
+		uid := member.UID
+		if parent := member.ParentUID; parent != nil && incomplete[uid] {
+			incomplete[*parent] = true
+		}
+		if status, has := statuses[uid]; has {
+			checks[uid] = BudgetCheck{BudgetStatus: status, Incomplete: incomplete[uid]}
+		}
+	}
+	return checks, nil
+}

@@ -1,0 +1,127 @@
+// Package report reads bills from PostgreSQL. It defines which charges and adjustments,
+// together called entries, belong on a bill, and filters them by namespace in SQL. It
+// has no dependency on Kubernetes or on an output format.
+package report
+
+import (
+	"context"
+	_ "embed"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+)
+
+//go:embed sql/owned.sql
+var ownedSQL string
+
+// ErrNotFound is returned for an object that does not exist or is out of scope.
+var ErrNotFound = errors.New("not found")
+
+// A Store is the billing data of one cluster.
+type Store struct {
+	Pool        *pgxpool.Pool
+	ClusterID   string
+	Aggregation string // OPENCOST_AGGREGATE.
+
+	// Foreign means that the tables are those of postgres_fdw. It can send a sum to the server
+	// only if the query's filter and grouping have no COALESCE, NULLIF, date arithmetic or JSON key.
+	Foreign bool
+}
+
+// A Scope limits what a Snapshot returns. The zero Scope is the whole cluster.
+type Scope struct {
+	Namespaces []string
+	// NamespaceUIDs, if set, are the current uids of Namespaces. They exclude earlier
+	// namespaces of the same names, which may have belonged to other tenants.
+	NamespaceUIDs []string
+}
+
+// All reports whether the scope is the whole cluster.
+func (s Scope) All() bool { return s.Namespaces == nil }
+
+// Contains reports whether a namespace is in scope.
+func (s Scope) Contains(namespace string) bool {
+	return s.All() || slices.Contains(s.Namespaces, namespace)
+}
+
+// A Snapshot runs queries in one transaction and scope.
+type Snapshot struct {
+	Tx          pgx.Tx
+	ClusterID   string
+	Aggregation string
+	Scope       Scope
+
+	owned []string // The uids of the Subscriptions in Scope.NamespaceUIDs.
+}
+
+// settingsSQL prepares a transaction for large aggregations. Custom plans let the planner
+// remove the conditions of unset parameters.
+const settingsSQL = `SET LOCAL jit = off; SET LOCAL work_mem = '64MB'; SET LOCAL timezone = 'UTC'; SET LOCAL plan_cache_mode = force_custom_plan`
+
+// These keep retention from dropping a partition between RequireRetained and the query.
+// They do not block writes. A foreign table cannot be locked, but reading it takes the same
+// lock on its server.
+const (
+	lockSQL        = "LOCK TABLE ONLY subscription_charges IN ACCESS SHARE MODE;"
+	foreignLockSQL = "SELECT FROM subscription_charges WHERE window_start = '-infinity';"
+)
+
+// Read calls read with a consistent, read-only Snapshot. It works on a hot standby.
+func (s *Store) Read(ctx context.Context, scope Scope, read func(*Snapshot) error) error {
+	return pgx.BeginTxFunc(ctx, s.Pool, pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly}, func(tx pgx.Tx) error {
+		snapshot, err := s.Within(ctx, tx, scope)
+		if err != nil {
+			return err
+		}
+		return read(snapshot)
+	})
+}
+
+// Within returns a Snapshot on the caller's transaction, for commands that also write.
+func (s *Store) Within(ctx context.Context, tx pgx.Tx, scope Scope) (*Snapshot, error) {
+	lock := lockSQL
+	if s.Foreign {
+		lock = foreignLockSQL
+	}
+	if _, err := tx.Exec(ctx, lock+settingsSQL); err != nil {
+		return nil, fmt.Errorf("cannot read the charges: %w", err)
+	}
+	snapshot := &Snapshot{Tx: tx, ClusterID: s.ClusterID, Aggregation: s.Aggregation, Scope: scope}
+	if scope.NamespaceUIDs == nil {
+		return snapshot, nil
+	}
+	owned, err := collect(ctx, snapshot, "the namespaces' Subscriptions", ownedSQL,
+		pgx.NamedArgs{"cluster_id": s.ClusterID, "namespace_uids": scope.NamespaceUIDs}, pgx.RowTo[string])
+	snapshot.owned = append([]string{}, owned...) // Nil would select all.
+	return snapshot, err
+}
+
+// Check returns an error unless the schema has this release's version and contains
+// the cluster. An empty name means the search path. It never migrates.
+func (s *Store) Check(ctx context.Context, schema string) error {
+	if err := postgres.RequireCurrentSchema(ctx, s.Pool, schema); err != nil {
+		return err
+	}
+	return postgres.RequireCluster(ctx, s.Pool, s.ClusterID)
+}
+
+// Args returns the parameters @cluster_id, @namespaces and @owned, a list of Subscription
+// uids. A query must filter by both lists. Each is NULL if the scope does not limit it.
+func (s *Snapshot) Args() pgx.NamedArgs {
+	return pgx.NamedArgs{"cluster_id": s.ClusterID, "namespaces": s.Scope.Namespaces, "owned": s.owned}
+}
+
+// collect runs a query and scans its rows. what names them in errors.
+func collect[T any](ctx context.Context, s *Snapshot, what, sql string, args pgx.NamedArgs, scan pgx.RowToFunc[T]) ([]T, error) {
+	rows, _ := s.Tx.Query(ctx, sql, args) // CollectRows returns the error.
+	all, err := pgx.CollectRows(rows, scan)
+	if err != nil {
+		return nil, fmt.Errorf("cannot read %s: %w", what, err)
+	}
+	return all, nil
+}

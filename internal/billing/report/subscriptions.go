@@ -1,0 +1,97 @@
+package report
+
+import (
+	"context"
+	_ "embed"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+)
+
+var (
+	//go:embed sql/holders.sql
+	holdersSQL string
+	//go:embed sql/subscriptions.sql
+	subscriptionsSQL string
+	//go:embed sql/versions.sql
+	versionsSQL string
+)
+
+// A Match is the Subscription that a uid or name refers to.
+type Match struct {
+	UID, Namespace, Name string // UID is the one it is billed under.
+	VersionID            int64  // Its newest version.
+	Holders              int    `db:"-"` // How many Subscriptions have had the name; 1 for a uid.
+}
+
+// Resolve finds a Subscription by uid, or the newest holder of NAMESPACE/NAME. The uid
+// of an object that was restored from a backup resolves to the original uid. It
+// returns a *bill.InputError or ErrNotFound.
+func (s *Snapshot) Resolve(ctx context.Context, subscription string) (Match, error) {
+	ref, err := bill.ParseReference(subscription)
+	if err != nil {
+		return Match{}, err
+	}
+	args := s.Args()
+	args["uid"], args["namespace"], args["name"] = ref.UID, ref.Namespace, ref.Name
+	holders, err := collect(ctx, s, "the Subscription", holdersSQL, args, pgx.RowToStructByPos[Match])
+	if err != nil {
+		return Match{}, err
+	}
+	if len(holders) == 0 {
+		return Match{}, fmt.Errorf("subscription %q %w", subscription, ErrNotFound)
+	}
+	holders[0].Holders = len(holders)
+	return holders[0], nil
+}
+
+// Subtree returns a Subscription and its descendants in the order of bill.Arrange, or
+// every Subscription if the argument is empty. It includes deleted ones and does not
+// descend through one that is out of scope. Its errors are those of Resolve.
+func (s *Snapshot) Subtree(ctx context.Context, subscription string) ([]bill.Subscription, error) {
+	all, err := collect(ctx, s, "the Subscriptions", subscriptionsSQL, s.Args(), pgx.RowToStructByPos[bill.Subscription])
+	if err != nil {
+		return nil, err
+	}
+	all = bill.Arrange(all)
+	if subscription == "" {
+		return all, nil
+	}
+	root, err := s.Resolve(ctx, subscription)
+	return bill.Subtree(all, root.UID), err
+}
+
+// UIDs returns the uids of Subtree. It returns nil if that is the whole cluster.
+func (s *Snapshot) UIDs(ctx context.Context, subscription string) ([]string, error) {
+	if subscription == "" && s.Scope.All() {
+		return nil, nil
+	}
+	selected, err := s.Subtree(ctx, subscription)
+	return uidsOf(selected), err
+}
+
+// uidsOf never returns nil, which would select all Subscriptions.
+func uidsOf(subscriptions []bill.Subscription) []string {
+	uids := make([]string, len(subscriptions))
+	for i := range subscriptions {
+		uids[i] = subscriptions[i].UID
+	}
+	return uids
+}
+
+// Versions returns the Subscription versions in scope by id, with the labels that
+// keys refer to.
+func (s *Snapshot) Versions(ctx context.Context, keys []bill.Key) (map[int64]*bill.Version, error) {
+	args := s.Args()
+	args["labels"], args["namespace_labels"] = bill.LabelNames(keys, bill.ByLabel), bill.LabelNames(keys, bill.ByNamespaceLabel)
+	versions := map[int64]*bill.Version{}
+	_, err := collect(ctx, s, "the Subscription versions", versionsSQL, args, func(row pgx.CollectableRow) (id int64, err error) {
+		v := bill.Version{Cluster: s.ClusterID}
+		err = row.Scan(&id, &v.UID, &v.Namespace, &v.Name, &v.Tenant, &v.Offering, &v.Labels, &v.NamespaceLabels)
+		versions[id] = &v
+		return id, err
+	})
+	return versions, err
+}
