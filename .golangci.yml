@@ -73,16 +73,16 @@ linters:
           files: ["**/internal/clients/**", "!$test"]
           deny:
             - {pkg: github.com/provider-finops/provider-finops/apis, desc: "Clients do not depend on the API types."}
-            - {pkg: github.com/provider-finops/provider-finops/internal/controller, desc: "Do not import a higher layer."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/controller/billing, desc: "Do not import a higher layer."}
             - {pkg: github.com/provider-finops/provider-finops/internal/billing/jobs, desc: "Do not import a higher layer."}
-            - {pkg: github.com/provider-finops/provider-finops/internal/webhook, desc: "Do not import a higher layer."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/webhook/billing, desc: "Do not import a higher layer."}
             - {pkg: k8s.io, desc: "Clients do not depend on Kubernetes."}
             - {pkg: sigs.k8s.io, desc: "Clients do not depend on Kubernetes."}
             - {pkg: github.com/provider-finops/provider-finops/internal/billing/report, desc: "Do not import a higher layer."}
         billing:
           files: ["**/internal/billing/report/**", "!$test"]
           deny:
-            - {pkg: github.com/provider-finops/provider-finops/internal/controller, desc: "Do not import a higher layer."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/controller/billing, desc: "Do not import a higher layer."}
             - {pkg: github.com/provider-finops/provider-finops/internal/billing/jobs, desc: "Do not import a higher layer."}
             - {pkg: github.com/provider-finops/provider-finops/internal/billing/inspect, desc: "Do not import a higher layer."}
             - {pkg: github.com/provider-finops/provider-finops/internal/billing/doctor, desc: "Do not import a higher layer."}
@@ -94,7 +94,7 @@ linters:
             - {pkg: github.com/spf13/cobra, desc: "Keep the plugin's dependencies out of the provider binary."}
             - {pkg: k8s.io/cli-runtime, desc: "Keep the plugin's dependencies out of the provider binary."}
         shells:
-          files: ["**/internal/controller/**", "**/internal/billing/jobs/**", "**/internal/billing/audit/**", "**/internal/billing/objects/**", "**/internal/billing/objects/legacyref/**", "**/internal/webhook/**", "**/internal/{billing,billingapi,discovery,inspect,doctor}/**", "!$test"]
+          files: ["**/internal/controller/billing/**", "**/internal/billing/jobs/**", "**/internal/billing/audit/**", "**/internal/billing/objects/**", "**/internal/billing/objects/legacyref/**", "**/internal/webhook/billing/**", "**/internal/{billing,billingapi,discovery,inspect,doctor}/**", "!$test"]
           deny:
             - {pkg: github.com/provider-finops/provider-finops/internal/cli/, desc: "Do not import a higher layer."}
             - {pkg: github.com/provider-finops/provider-finops/internal/testkit, desc: "Test support stays in tests."}

@@ -8,14 +8,14 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/cli/finops"
+	"github.com/provider-finops/provider-finops/internal/cli/billing"
 	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 )
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // A second signal ends the process at once.
-	code := finops.Run(ctx, plugin.Arguments(os.Args), finops.Environment{
+	code := billing.Run(ctx, plugin.Arguments(os.Args), billing.Environment{
 		Getenv: os.Getenv, Now: time.Now, Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr,
 	})
 	stop()

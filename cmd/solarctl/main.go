@@ -9,13 +9,13 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/cli/solar"
+	"github.com/provider-finops/provider-finops/internal/cli/catalog"
 )
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // A second signal ends the process at once.
-	code := solar.Run(ctx, os.Args, solar.Environment{
+	code := catalog.Run(ctx, os.Args, catalog.Environment{
 		Getenv: os.Getenv, Now: time.Now, Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr,
 	})
 	stop()

@@ -19,13 +19,13 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/provider-finops/provider-finops/internal/controller"
-	"github.com/provider-finops/provider-finops/internal/controller/finops/costjob"
-	"github.com/provider-finops/provider-finops/internal/controller/opencost"
+	billingcontroller "github.com/provider-finops/provider-finops/internal/controller/billing"
+	"github.com/provider-finops/provider-finops/internal/controller/billing/costjob"
+	"github.com/provider-finops/provider-finops/internal/controller/billing/opencost"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
-	"github.com/provider-finops/provider-finops/internal/webhook"
+	billingwebhook "github.com/provider-finops/provider-finops/internal/webhook/billing"
 )
 
 func TestMain(m *testing.M) {
@@ -87,11 +87,11 @@ func (f *fixture) startManager(endpoint apitest.WebhookEndpoint) {
 	mgr, _ := apitest.ManagerAs(f.t, controllerName, endpoint.Serve)
 	o := reconciler.Options{Logger: logging.NewNopLogger(), Clock: clock.RealClock{}, Poll: time.Hour, MaxConcurrentReconciles: 4, Limiter: ratelimiter.NewGlobal(1000)}
 	err := errors.Join(
-		controller.Setup(mgr, o, controller.Settings{
+		billingcontroller.Setup(mgr, o, billingcontroller.Settings{
 			OpenCost: opencost.Installation{Namespace: metav1.NamespaceDefault, Deployment: "opencost"},
 			CostJob:  costjob.Settings{Image: "provider-finops:v1", PostgresDSN: "postgres://db", OpenCostURL: "http://opencost:9003", ClusterID: "default"},
 		}),
-		webhook.Setup(mgr, webhook.Settings{}))
+		billingwebhook.Setup(mgr, billingwebhook.Settings{}))
 	if err != nil {
 		f.t.Fatal(err)
 	}

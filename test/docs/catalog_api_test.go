@@ -51,7 +51,7 @@ func TestCatalogNames(t *testing.T) {
 			text.WriteString(read(t, page))
 		}
 	}
-	files := parseSources(t, "../apis/solar", "../internal/controller/solar")
+	files := parseSources(t, "../apis/solar", "../internal/controller/catalog")
 	names := stringLiterals(files, regexp.MustCompile(`^solar_[a-z_]+$`))
 	for _, prefix := range []string{"Type", "Reason", "reason", "event"} {
 		names = append(names, constants(files, prefix)...)

@@ -102,7 +102,7 @@ func TestConditions(t *testing.T) {
 			t.Errorf("undocumented %s constants: -want, +got:\n%s", prefix, diff)
 		}
 	}
-	emitters := parseSources(t, "../internal/controller", "../internal/billing/jobs", "../internal/billing/audit", "../internal/billing/objects/legacyref")
+	emitters := parseSources(t, "../internal/controller", "../internal/billing/jobs", "../internal/billing/audit", "../internal/billing/objects/legacyref", "../internal/billing/config")
 	maps.DeleteFunc(emitters, func(path string, _ *ast.File) bool { return strings.Contains(path, "/solar/") }) // See TestCatalogNames.
 	events := append(constants(emitters, "reason"), constants(emitters, "Reason")...)
 	if len(events) < 10 {
@@ -148,7 +148,7 @@ func TestFlags(t *testing.T) {
 func TestVariables(t *testing.T) {
 	page := read(t, "reference/configuration.md")
 	pattern := regexp.MustCompile(`^[A-Z][A-Z0-9]*(_[A-Z0-9]+)+$`)
-	used := stringLiterals(parseSources(t, "../internal/cli/provider", "../internal/billing/jobs", "../internal/billing/audit", "../internal/billing/objects/legacyref"), pattern)
+	used := stringLiterals(parseSources(t, "../internal/cli/provider", "../internal/billing/jobs", "../internal/billing/audit", "../internal/billing/objects/legacyref", "../internal/billing/config"), pattern)
 	if len(used) < 20 {
 		t.Fatalf("found only %d variables", len(used))
 	}

@@ -6,7 +6,7 @@ func catalogModeMutants() []mutant {
 	return []mutant{
 		{
 			name: "the catalog runs beside another server of its API group",
-			file: "internal/controller/solar/apiservice.go",
+			file: "internal/controller/catalog/apiservice.go",
 			old:  "case service != nil:",
 			new:  `case service != nil && service.Name == "":`,
 			pkg:  "internal/cli/provider",
@@ -14,7 +14,7 @@ func catalogModeMutants() []mutant {
 		},
 		{
 			name: "a Release may be changed to an infrastructure version without permission",
-			file: "internal/webhook/layer/layer.go",
+			file: "internal/webhook/catalog/layer.go",
 			old:  "key == versionKey(req.Namespace, &old)",
 			new:  "key.Namespace == versionKey(req.Namespace, &old).Namespace",
 			pkg:  "internal/cli/provider",

@@ -3,7 +3,7 @@ package main
 // discoveryMutants returns deliberate bugs in the controller that copies component
 // versions from an OCI registry into the catalog.
 func discoveryMutants() []mutant {
-	const dir = "internal/controller/solar/registry"
+	const dir = "internal/controller/catalog/registry"
 	return []mutant{
 		{
 			name: "a scan with a failed write removes versions",

@@ -16,7 +16,7 @@ func forecastMutants() []mutant {
 			file: "internal/billing/report/sql/forecast_terms.sql",
 			old:  "latest.finalized AND latest.window_start > w.finalized_through",
 			new:  "false",
-			pkg:  "internal/cli/finops",
+			pkg:  "internal/cli/billing",
 			run:  "TestForecastCountsClosingFeeOnce",
 		},
 		{
@@ -24,7 +24,7 @@ func forecastMutants() []mutant {
 			file: "internal/billing/report/bill.go",
 			old:  "e.Amount -= provisional",
 			new:  "e.Amount -= 0 * provisional",
-			pkg:  "internal/cli/finops",
+			pkg:  "internal/cli/billing",
 			run:  "TestBillForecast$",
 		},
 	}

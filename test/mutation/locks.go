@@ -3,7 +3,7 @@ package main
 // lockMutants returns deliberate bugs that let a ComponentVersion be deleted while
 // another one locks it as a dependency.
 func lockMutants() []mutant {
-	const dir = "internal/controller/solar/"
+	const dir = "internal/controller/catalog/"
 	return []mutant{
 		{
 			name: "a lock is confirmed from the cache",

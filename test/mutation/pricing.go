@@ -56,7 +56,7 @@ func pricingMutants() []mutant {
 			file: "internal/billing/explain/explain.go",
 			old:  "p := s.Pool; scope.All()",
 			new:  "p := s.Pool; scope.Contains(\"a\")",
-			pkg:  "internal/cli/finops",
+			pkg:  "internal/cli/billing",
 			run:  "TestIdleSharesInEveryReport",
 		},
 	}

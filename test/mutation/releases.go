@@ -3,7 +3,7 @@ package main
 // releaseMutants covers when a Release of the component catalog is rendered, ready or
 // rolled out to the next group of clusters (a wave).
 func releaseMutants() []mutant {
-	const releaseDir = "internal/controller/solar/release"
+	const releaseDir = "internal/controller/catalog/release"
 	return []mutant{
 		{
 			name: "dependencies are rendered while an artifact is missing",

@@ -13,10 +13,10 @@ func renderingMutants() []mutant {
 		},
 		{
 			name: "a RenderTask pushes with a Registry that is not granted",
-			file: "internal/controller/solar/rendertask/access.go",
+			file: "internal/controller/catalog/rendertask/access.go",
 			old:  "granted && registry != nil",
 			new:  "(granted || err == nil) && registry != nil",
-			pkg:  "internal/controller/solar/rendertask",
+			pkg:  "internal/controller/catalog/rendertask",
 			run:  "TestHandWrittenTasksGainNoAccess",
 		},
 	}

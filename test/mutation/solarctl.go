@@ -2,7 +2,7 @@ package main
 
 // solarctlMutants returns deliberate bugs in the catalog's command line.
 func solarctlMutants() []mutant {
-	const pkg = "internal/cli/solar"
+	const pkg = "internal/cli/catalog"
 	return []mutant{
 		{
 			name: "a push replaces different content without --force",

@@ -42,7 +42,7 @@ func statementMutants() []mutant {
 			file: dir + "/rerate.go",
 			old:  "a.kind = 'rerate' AND ",
 			new:  "",
-			pkg:  "internal/cli/finops",
+			pkg:  "internal/cli/billing",
 			run:  "TestRerateReplacesEarlierReratings",
 		},
 	}

@@ -7,8 +7,8 @@ const (
 	opencostDir     = "internal/clients/opencost"
 	postgresDir     = "internal/clients/postgres"
 	sqlDir          = "internal/clients/postgres/sql"
-	controllerDir   = "internal/controller"
-	subscriptionDir = "internal/controller/finops/subscription"
+	controllerDir   = "internal/controller/billing"
+	subscriptionDir = "internal/controller/billing/subscription"
 	reconcilerDir   = "internal/controller/reconciler"
 	convertDir      = "internal/billing/objects"
 	chargeDir       = "internal/core/billing/charge"
@@ -24,7 +24,7 @@ const (
 	allocationDir   = "internal/billing/jobs/allocation"
 	chargerunDir    = "internal/billing/jobs/chargerun"
 	executionDir    = "internal/billing/jobs/execution"
-	webhookDir      = "internal/webhook"
+	webhookDir      = "internal/webhook/billing"
 	faultsDir       = "test/faults"
 )
 

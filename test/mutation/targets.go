@@ -2,7 +2,7 @@ package main
 
 // targetMutants covers the guards that keep the published index of a Target complete.
 func targetMutants() []mutant {
-	const targetDir = "internal/controller/solar/target"
+	const targetDir = "internal/controller/catalog/target"
 	return []mutant{
 		{
 			name: "an index is pushed although its artifacts are lost",
@@ -46,7 +46,7 @@ func targetMutants() []mutant {
 		},
 		{
 			name: "an artifact of an index that the status lacks is deleted",
-			file: "internal/controller/solar/rendertask/delete.go",
+			file: "internal/controller/catalog/rendertask/delete.go",
 			old:  "case err != nil || current == reported.Digest:",
 			new:  `case err != nil || current == reported.Digest || reported.Digest != "":`,
 			pkg:  targetDir,

@@ -11,7 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/provider-finops/provider-finops/internal/cli/finops"
+	"github.com/provider-finops/provider-finops/internal/cli/billing"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
@@ -23,7 +23,7 @@ import (
 func plugin(t *testing.T, code int, dsn, clusterID, args string) string {
 	t.Helper()
 	var stdout, stderr strings.Builder
-	got := finops.Run(t.Context(), strings.Fields(args+" --database"), finops.Environment{
+	got := billing.Run(t.Context(), strings.Fields(args+" --database"), billing.Environment{
 		Getenv: func(name string) string {
 			return map[string]string{"POSTGRES_CONNECTION_STRING": dsn, "CLUSTER_ID": clusterID}[name]
 		},

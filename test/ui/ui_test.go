@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/cli/finops"
+	"github.com/provider-finops/provider-finops/internal/cli/billing"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
@@ -28,7 +28,7 @@ func TestMain(m *testing.M) {
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	now := func() time.Time { return billingtest.At("2027-01-19T12") }
-	code := finops.Run(ctx, os.Args[1:], finops.Environment{Getenv: os.Getenv, Now: now, Stdout: os.Stdout, Stderr: os.Stderr})
+	code := billing.Run(ctx, os.Args[1:], billing.Environment{Getenv: os.Getenv, Now: now, Stdout: os.Stdout, Stderr: os.Stderr})
 	stop()
 	os.Exit(code)
 }

@@ -1,5 +1,5 @@
-// Package objects translates API objects and database rows into the types of the
-// billing packages under internal/core/billing.
+// Package objects reads billing's API objects and translates them into the types of
+// the core. Controllers, webhooks, jobs and reports share it.
 package objects
 
 import (

@@ -1,5 +1,5 @@
 // Package objects converts the API objects of the component catalog to the types of
-// internal/core/catalog, and defines their field indexes. The controllers and solarctl share
+// the core, and defines their field indexes. The controllers and solarctl share
 // it. Its functions work with cached and uncached readers.
 package objects
 

@@ -12,9 +12,9 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	solarv1alpha1 "github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/controller/solar"
-	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
-	"github.com/provider-finops/provider-finops/internal/webhook/layer"
+	catalogcontroller "github.com/provider-finops/provider-finops/internal/controller/catalog"
+	"github.com/provider-finops/provider-finops/internal/controller/catalog/options"
+	catalogwebhook "github.com/provider-finops/provider-finops/internal/webhook/catalog"
 )
 
 const (
@@ -55,10 +55,10 @@ func runCatalog(ctx context.Context, f *flags, getenv func(string) string) error
 	}
 	if webhooks == nil {
 		log.Info("WARNING: without the webhook, anyone who may create Releases may release infrastructure components")
-	} else if err := layer.Setup(mgr, f.catalog.webhook); err != nil {
+	} else if err := catalogwebhook.Setup(mgr, f.catalog.webhook); err != nil {
 		return err
 	}
-	if err := solar.SetupWhenServed(ctx, mgr, o); err != nil {
+	if err := catalogcontroller.SetupWhenServed(ctx, mgr, o); err != nil {
 		return err
 	}
 

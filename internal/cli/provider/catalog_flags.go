@@ -9,8 +9,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
-	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
-	"github.com/provider-finops/provider-finops/internal/webhook/layer"
+	"github.com/provider-finops/provider-finops/internal/controller/catalog/options"
+	catalogwebhook "github.com/provider-finops/provider-finops/internal/webhook/catalog"
 )
 
 // Values of --consumer-names.
@@ -22,7 +22,7 @@ const (
 // catalogFlags holds the flags that only --mode=catalog reads.
 type catalogFlags struct {
 	options options.Options
-	webhook layer.Settings
+	webhook catalogwebhook.Settings
 
 	// complete copies these to options.
 	namespaces, publicCatalogs, consumerNames string

@@ -20,7 +20,7 @@ import (
 	solarv1alpha1 "github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
-	"github.com/provider-finops/provider-finops/internal/webhook/layer"
+	catalogwebhook "github.com/provider-finops/provider-finops/internal/webhook/catalog"
 )
 
 // TestCatalogMode starts the process before its CRDs exist, and without a database.
@@ -71,7 +71,7 @@ func checkLayerPermission(t *testing.T, config *rest.Config, endpoint apitest.We
 	noError(t, err)
 	hook := &admissionregistrationv1.ValidatingWebhookConfiguration{}
 	noError(t, yaml.UnmarshalStrict(text, hook))
-	hook.Webhooks[0].ClientConfig = admissionregistrationv1.WebhookClientConfig{URL: new("https://" + endpoint.Address() + layer.Path), CABundle: endpoint.LocalServingCAData}
+	hook.Webhooks[0].ClientConfig = admissionregistrationv1.WebhookClientConfig{URL: new("https://" + endpoint.Address() + catalogwebhook.Path), CABundle: endpoint.LocalServingCAData}
 
 	named := func(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: "default", Name: name} }
 	admin, developer := catalogClient(t, config, ""), catalogClient(t, config, "developer")

@@ -13,7 +13,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"github.com/provider-finops/provider-finops/internal/webhook"
+	billingwebhook "github.com/provider-finops/provider-finops/internal/webhook/billing"
 )
 
 const certificateUsage = `provider-finops certificate [--catalog | --billing-api] [--namespace NAME] [--days N] [--also-trust FILE] DIR
@@ -95,7 +95,7 @@ func makeCertificate(_ context.Context, args []string, _ func(string) string, st
 	})
 
 	service := names.service + "." + names.namespace + ".svc"
-	c, err := webhook.SelfSigned([]string{service, service + ".cluster.local"}, time.Now(), time.Duration(*days)*24*time.Hour)
+	c, err := billingwebhook.SelfSigned([]string{service, service + ".cluster.local"}, time.Now(), time.Duration(*days)*24*time.Hour)
 	if err != nil {
 		return exitFailure(stderr, err)
 	}
@@ -130,7 +130,7 @@ func readTrusted(file string) ([]byte, error) {
 // writeCertificate writes the Secret and the caBundle patch. It is a patch because
 // applying a partial object transfers field ownership, so later applies would
 // conflict.
-func writeCertificate(dir string, names webhookNames, c webhook.Certificate, trusted []byte) error {
+func writeCertificate(dir string, names webhookNames, c billingwebhook.Certificate, trusted []byte) error {
 	type object = map[string]any
 	secret := object{
 		"apiVersion": "v1", "kind": "Secret",

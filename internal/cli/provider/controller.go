@@ -31,14 +31,14 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects/legacyref"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
-	"github.com/provider-finops/provider-finops/internal/controller"
-	"github.com/provider-finops/provider-finops/internal/controller/finops/costjob"
-	"github.com/provider-finops/provider-finops/internal/controller/finops/offering"
-	"github.com/provider-finops/provider-finops/internal/controller/finops/subscription"
+	billingcontroller "github.com/provider-finops/provider-finops/internal/controller/billing"
+	"github.com/provider-finops/provider-finops/internal/controller/billing/costjob"
+	"github.com/provider-finops/provider-finops/internal/controller/billing/offering"
+	"github.com/provider-finops/provider-finops/internal/controller/billing/opencost"
+	"github.com/provider-finops/provider-finops/internal/controller/billing/subscription"
 	"github.com/provider-finops/provider-finops/internal/controller/metricsauth"
-	"github.com/provider-finops/provider-finops/internal/controller/opencost"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
-	"github.com/provider-finops/provider-finops/internal/webhook"
+	billingwebhook "github.com/provider-finops/provider-finops/internal/webhook/billing"
 )
 
 const (
@@ -117,7 +117,7 @@ func runController(ctx context.Context, f *flags, getenv func(string) string) er
 	}
 
 	options := controllerOptions(f, log, now)
-	settings := controller.Settings{
+	settings := billingcontroller.Settings{
 		Mirror: m,
 		OpenCost: opencost.Installation{
 			Namespace:   env.openCostNamespace,
@@ -159,11 +159,11 @@ func runController(ctx context.Context, f *flags, getenv func(string) string) er
 	}
 	var openWebhooks func() error
 	if webhooks != nil {
-		if openWebhooks, err = webhook.SetupClosed(mgr, webhook.Settings{DetectParentCycles: f.detectParentCycles, Guard: f.guard()}); err != nil {
+		if openWebhooks, err = billingwebhook.SetupClosed(mgr, billingwebhook.Settings{DetectParentCycles: f.detectParentCycles, Guard: f.guard()}); err != nil {
 			return err
 		}
 	}
-	if err := controller.SetupAsServed(ctx, mgr, options, settings, openWebhooks); err != nil {
+	if err := billingcontroller.SetupAsServed(ctx, mgr, options, settings, openWebhooks); err != nil {
 		return err
 	}
 
@@ -243,9 +243,9 @@ func newManager(f *flags, getenv func(string) string, webhooks ctrlwebhook.Serve
 	mgr, err := newManagerWith(f, getenv, ctrl.Options{
 		Scheme: scheme, WebhookServer: webhooks, LeaderElectionID: leaseName,
 		Cache: cache.Options{
-			NewInformer:      controller.NewInformer,
+			NewInformer:      billingcontroller.NewInformer,
 			DefaultTransform: transform,
-			ByObject:         map[client.Object]cache.ByObject{&apiextensionsv1.CustomResourceDefinition{}: {Transform: controller.TrimCRD}},
+			ByObject:         map[client.Object]cache.ByObject{&apiextensionsv1.CustomResourceDefinition{}: {Transform: billingcontroller.TrimCRD}},
 		},
 	})
 	if err == nil && legacyReferences {

@@ -11,7 +11,7 @@ import (
 	jobs "github.com/provider-finops/provider-finops/internal/billing/config"
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/allocation"
 	"github.com/provider-finops/provider-finops/internal/clients/opencost"
-	"github.com/provider-finops/provider-finops/internal/controller/finops/costjob"
+	"github.com/provider-finops/provider-finops/internal/controller/billing/costjob"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 )
 

@@ -4,7 +4,7 @@ import (
 	"io"
 	"testing"
 
-	"github.com/provider-finops/provider-finops/internal/controller/finops/costjob"
+	"github.com/provider-finops/provider-finops/internal/controller/billing/costjob"
 )
 
 // TestReadsLegacyReferences checks the two ways to accept references without a

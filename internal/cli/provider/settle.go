@@ -15,8 +15,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/chargerun"
 	"github.com/provider-finops/provider-finops/internal/billing/objects/legacyref"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
-	"github.com/provider-finops/provider-finops/internal/controller/finops/costjob"
-	"github.com/provider-finops/provider-finops/internal/controller/finops/subscription"
+	"github.com/provider-finops/provider-finops/internal/controller/billing/costjob"
+	"github.com/provider-finops/provider-finops/internal/controller/billing/subscription"
 	finops "github.com/provider-finops/provider-finops/internal/core/billing/charge"
 )
 

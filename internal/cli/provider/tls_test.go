@@ -23,7 +23,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
-	"github.com/provider-finops/provider-finops/internal/webhook"
+	billingwebhook "github.com/provider-finops/provider-finops/internal/webhook/billing"
 )
 
 // TestConformanceCollectorsVerifyPrivateCAs runs both collectors as their CronJobs
@@ -87,7 +87,7 @@ func enableTLS(t *testing.T, db pgtest.DB) []byte {
 	t.Helper()
 	var dir string
 	var owner syscall.Stat_t
-	c, err := webhook.SelfSigned([]string{"localhost"}, time.Now(), time.Hour)
+	c, err := billingwebhook.SelfSigned([]string{"localhost"}, time.Now(), time.Hour)
 	err = errors.Join(err, db.Pool.QueryRow(t.Context(), "SHOW data_directory").Scan(&dir))
 	if err := errors.Join(err, syscall.Stat(dir, &owner)); err != nil {
 		t.Fatal(err)

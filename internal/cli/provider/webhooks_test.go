@@ -18,7 +18,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
-	"github.com/provider-finops/provider-finops/internal/webhook"
+	billingwebhook "github.com/provider-finops/provider-finops/internal/webhook/billing"
 )
 
 // runMainEnv is the variable that makes the test binary run Main instead of the tests.
@@ -136,7 +136,7 @@ func TestControllerServesWebhooks(t *testing.T) {
 
 	client := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
 	defer client.CloseIdleConnections()
-	got, err := httpRequest(client, http.MethodPost, "https://"+webhooks.Address()+webhook.SubscriptionPath, `{"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview","request":{
+	got, err := httpRequest(client, http.MethodPost, "https://"+webhooks.Address()+billingwebhook.SubscriptionPath, `{"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview","request":{
 		"uid":"u","operation":"CREATE","namespace":"ns","name":"s","resource":{"group":"finops.stakater.com","version":"v1alpha1","resource":"subscriptions"},
 		"object":{"metadata":{"namespace":"ns","name":"s"},"spec":{"parent":{"subscriptionRef":{"namespace":"ns","name":"s"}}}}}}`)
 	if err != nil {

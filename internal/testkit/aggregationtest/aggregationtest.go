@@ -33,7 +33,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/api/apiserver"
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
-	"github.com/provider-finops/provider-finops/internal/webhook"
+	billingwebhook "github.com/provider-finops/provider-finops/internal/webhook/billing"
 )
 
 // Common names of client certificates.
@@ -48,10 +48,10 @@ const serviceHost = "billing.default.svc"
 type Cluster struct {
 	*envtest.Environment
 
-	Client       client.Client                  // An administrator's.
-	Certificates map[string]webhook.Certificate // For ProxyName and OtherName.
+	Client       client.Client                         // An administrator's.
+	Certificates map[string]billingwebhook.Certificate // For ProxyName and OtherName.
 
-	serving  webhook.Certificate
+	serving  billingwebhook.Certificate
 	listener net.Listener
 	served   errgroup.Group
 	cancel   context.CancelFunc
@@ -60,7 +60,7 @@ type Cluster struct {
 // Start returns once the APIService is available. It writes certificates to dir. The
 // caller must stop the Cluster.
 func Start(ctx context.Context, dir string, database audit.Settings) (_ *Cluster, err error) {
-	c := &Cluster{Certificates: map[string]webhook.Certificate{}}
+	c := &Cluster{Certificates: map[string]billingwebhook.Certificate{}}
 	if err := c.startControlPlane(dir); err != nil {
 		return nil, err
 	}
@@ -92,7 +92,7 @@ func (c *Cluster) Stop() error {
 }
 
 // Direct returns a config that bypasses kube-apiserver. The certificate may be empty.
-func (c *Cluster) Direct(as webhook.Certificate) *rest.Config {
+func (c *Cluster) Direct(as billingwebhook.Certificate) *rest.Config {
 	return &rest.Config{
 		Host:            "https://" + c.listener.Addr().String(),
 		TLSClientConfig: rest.TLSClientConfig{ServerName: serviceHost, CAData: c.serving.Cert, CertData: as.Cert, KeyData: as.Key},
@@ -100,24 +100,24 @@ func (c *Cluster) Direct(as webhook.Certificate) *rest.Config {
 }
 
 // ClientCertificate returns a new self-signed certificate.
-func ClientCertificate(commonName string) (webhook.Certificate, error) {
+func ClientCertificate(commonName string) (billingwebhook.Certificate, error) {
 	_, key, err := ed25519.GenerateKey(nil)
 	if err != nil {
-		return webhook.Certificate{}, err
+		return billingwebhook.Certificate{}, err
 	}
 	signed, err := cert.NewSelfSignedCACert(cert.Config{CommonName: commonName, NotBefore: time.Now().Add(-time.Hour)}, key)
 	if err != nil {
-		return webhook.Certificate{}, err
+		return billingwebhook.Certificate{}, err
 	}
 	private, err := x509.MarshalPKCS8PrivateKey(key)
-	return webhook.Certificate{
+	return billingwebhook.Certificate{
 		Cert: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: signed.Raw}),
 		Key:  pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: private}),
 	}, err
 }
 
 func (c *Cluster) startControlPlane(dir string) (err error) {
-	if c.serving, err = webhook.SelfSigned([]string{serviceHost}, time.Now(), 24*time.Hour); err != nil {
+	if c.serving, err = billingwebhook.SelfSigned([]string{serviceHost}, time.Now(), 24*time.Hour); err != nil {
 		return err
 	}
 	for _, name := range []string{ProxyName, OtherName} {

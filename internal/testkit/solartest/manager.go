@@ -14,8 +14,8 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/catalog/registries"
+	"github.com/provider-finops/provider-finops/internal/controller/catalog/options"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
-	"github.com/provider-finops/provider-finops/internal/controller/solar/options"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 

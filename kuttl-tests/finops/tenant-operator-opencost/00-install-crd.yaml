@@ -3,4 +3,4 @@
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 apply:
-  - ../../../internal/controller/finops/finopsprovider/testdata/opencosts.yaml
+  - ../../../internal/controller/billing/finopsprovider/testdata/opencosts.yaml

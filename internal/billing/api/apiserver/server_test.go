@@ -23,7 +23,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
-	"github.com/provider-finops/provider-finops/internal/webhook"
+	billingwebhook "github.com/provider-finops/provider-finops/internal/webhook/billing"
 )
 
 func must(t *testing.T, err error) {
@@ -77,7 +77,7 @@ func TestAggregatedServer(t *testing.T) {
 	c, err := aggregationtest.Start(t.Context(), t.TempDir(), audit.Settings{Database: postgres.Config{DSN: dsn}, ClusterID: billingtest.Cluster})
 	must(t, err)
 	t.Cleanup(func() { must(t, c.Stop()) })
-	anonymous, proxy := c.Direct(webhook.Certificate{}), c.Direct(c.Certificates[aggregationtest.ProxyName])
+	anonymous, proxy := c.Direct(billingwebhook.Certificate{}), c.Direct(c.Certificates[aggregationtest.ProxyName])
 
 	t.Run("only reports need the database", func(t *testing.T) {
 		for range 2 { // Before the first connection, and after it.

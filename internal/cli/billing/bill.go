@@ -1,0 +1,195 @@
+package billing
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/provider-finops/provider-finops/internal/billing/api"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/cli/plugin"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+)
+
+type billFlags struct {
+	period, from, to, by, subscription string
+	finalOnly, forecast                bool
+}
+
+func newBillCommand(o *options) *cobra.Command {
+	var f billFlags
+	cmd := &cobra.Command{
+		Use:   "bill",
+		Short: "Show the charges and adjustments of a period, as a tree or grouped by keys",
+		Example: `  kubectl finops bill -n acme
+  kubectl finops bill -n acme --forecast
+  kubectl finops bill -A --period last-month --by tenant
+  kubectl finops bill --database --from 2027-01 --to 2027-04 --by label:cost-center,meter -o csv`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			q, err := f.query(cmd.Flags().Changed, o.now())
+			if err != nil {
+				return err
+			}
+			o.progress("Adding up " + q.Period.String())
+			return o.showBill(cmd.Context(), q)
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&f.period, "period", "", "A UTC `PERIOD`: 2027-01, 2027-01-15, 2027-01-15T09 or last-month (default: the current month)")
+	flags.StringVar(&f.from, "from", "", "Start with this `PERIOD`")
+	flags.StringVar(&f.to, "to", "", "End before this `PERIOD`")
+	flags.StringVar(&f.by, "by", "", byUsage)
+	flags.StringVar(&f.subscription, "subscription", "", "Show only this `SUBSCRIPTION` (uid or NAMESPACE/NAME) and its descendants")
+	flags.BoolVar(&f.finalOnly, "final-only", false, "Leave out charges that may still change")
+	flags.BoolVar(&f.forecast, "forecast", false, "Add the forecast for the whole current month, and the budgets")
+	o.addFleetFlag(cmd)
+	return cmd
+}
+
+func (o *options) showBill(ctx context.Context, q report.Query) error {
+	if q.By == nil && o.fleet == nil {
+		return o.showTree(ctx, q)
+	}
+	if o.fleet != nil && (q.Forecast || q.Subscription != "") {
+		return bill.Invalidf("--forecast and --subscription work on one cluster: leave out --fleet, and connect to that cluster's database")
+	}
+	if q.By == nil {
+		q.By = []bill.Key{bill.ByCluster} // Families do not span clusters.
+	}
+	reports, err := o.sumReports(ctx, q.Subscription)
+	if err != nil {
+		return err
+	}
+	groups, err := reports.Groups(ctx, q)
+	if err != nil {
+		return err
+	}
+	if q.Forecast {
+		return o.print(groupedForecastResult(groups, q.By))
+	}
+	return o.print(groupedResult(groups, q.By))
+}
+
+func (o *options) showTree(ctx context.Context, q report.Query) error {
+	reports, err := o.reports(ctx, q.Subscription)
+	if err != nil {
+		return err
+	}
+	b, err := reports.Bill(ctx, q)
+	if err != nil {
+		return err
+	}
+	if q.Forecast {
+		return o.print(forecastResult(b))
+	}
+	return o.print(billResult(b))
+}
+
+func (f billFlags) query(given func(flag string) bool, now time.Time) (q report.Query, err error) {
+	q = report.Query{Subscription: f.subscription, FinalOnly: f.finalOnly, Forecast: f.forecast}
+	q.Period, err = f.parsePeriod(given, now)
+	if err == nil && given("by") {
+		q.By, err = bill.ParseKeys(f.by)
+	}
+	if err == nil && given("subscription") {
+		_, err = bill.ParseReference(f.subscription)
+	}
+	if err == nil {
+		err = q.CheckForecast(now)
+	}
+	return q, err
+}
+
+func (f billFlags) parsePeriod(given func(flag string) bool, now time.Time) (bill.Period, error) {
+	switch {
+	case given("from") != given("to") || given("from") && given("period"):
+		return bill.Period{}, bill.Invalidf("use either --period, or both --from and --to, such as --from 2027-01 --to 2027-04")
+	case given("period"):
+		return bill.ParsePeriod(f.period, now)
+	case !given("from"):
+		return bill.MonthOf(now), nil
+	}
+	from, err := bill.ParsePeriod(f.from, now)
+	if err != nil {
+		return bill.Period{}, fmt.Errorf("--from: %w", err)
+	}
+	to, err := bill.ParsePeriod(f.to, now)
+	if err != nil {
+		return bill.Period{}, fmt.Errorf("--to: %w", err)
+	}
+	if !from.From.Before(to.From) {
+		return bill.Period{}, bill.Invalidf("--from must be before --to, which is exclusive: January is --from 2027-01 --to 2027-02")
+	}
+	return bill.Period{From: from.From, To: to.From}, nil
+}
+
+// billResult formats a bill as a tree. OWN is a Subscription's own amount, and SUBTREE
+// includes its descendants.
+func billResult(b report.Bill) result {
+	return result{
+		value: listDocument[bill.Item]{head: b.Summary, items: slices.Values(b.Items)},
+		table: withSummary(b.Summary, func(w io.Writer) {
+			t := newTable("SUBSCRIPTION", "OFFERING", "STATE", "OWN", "SUBTREE")
+			prefixes := plugin.Branches(len(b.Items), func(i int) int { return b.Items[i].Depth })
+			for i, item := range b.Items {
+				t.row(prefixes[i]+item.Namespace+"/"+item.Name, item.Offering, item.State, item.Own, item.Subtree)
+			}
+			t.row(append(totalLabel(4), b.Total)...)
+			t.write(w)
+		}),
+		csv: func(w *csvWriter) {
+			w.row("uid", "namespace", "name", "offering", "parentUid", "depth", "state", "currency", "own", "subtree")
+			for _, i := range b.Items {
+				for _, currency := range bill.Currencies(i.Own, i.Subtree) {
+					w.row(i.UID, i.Namespace, i.Name, i.Offering, i.ParentUID, i.Depth, i.State, currency, i.Own[currency], i.Subtree[currency])
+				}
+			}
+		},
+	}
+}
+
+// groupedResult formats a bill with one row per combination of the --by keys.
+func groupedResult(b api.Groups, keys []bill.Key) result {
+	groups := b.Items
+	return result{
+		value: listDocument[bill.Group]{head: b.Summary, items: groups},
+		table: withSummary(b.Summary, func(w io.Writer) {
+			keyTable(keys, "AMOUNT").Stream(w, func(row func(...any)) {
+				for g := range groups {
+					row(append(keyLabels(keys, g.Keys, b.Name(g.Keys[bill.BySubscription])), g.Total)...)
+				}
+				row(append(totalLabel(len(keys)), b.Total)...)
+			})
+		}),
+		csv: func(w *csvWriter) {
+			w.row(append(cellsOf(keys), "currency", "total")...)
+			for g := range groups {
+				for _, currency := range bill.Currencies(g.Total) {
+					w.row(append(keyCells(keys, g.Keys), currency, g.Total[currency])...)
+				}
+			}
+		},
+	}
+}
+
+// withSummary adds a bill's heading and notes to its table.
+func withSummary(s report.Summary, table func(io.Writer)) func(io.Writer) {
+	return func(w io.Writer) {
+		fmt.Fprintf(w, "Bill for %s (UTC), cluster %s\n\n", bill.Period{From: s.From, To: s.To}, plugin.Printable(s.Cluster))
+		table(w)
+		if len(s.Provisional) > 0 {
+			fmt.Fprintf(w, "\n%s of the total is provisional and may change.\n", formatSums(s.Provisional))
+		}
+		if s.IdlePending {
+			fmt.Fprintln(w, "\nShares of idle cost are not included. They are added when the month is closed.")
+		}
+		if s.Total[bill.UnknownCurrency] != 0 {
+			fmt.Fprintln(w, "\nXXX marks fees that were charged without a currency. Set one with close --assume-currency.")
+		}
+	}
+}

@@ -1,0 +1,88 @@
+package billing
+
+import (
+	"io"
+	"strings"
+
+	"github.com/provider-finops/provider-finops/internal/billing/api"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/cli/plugin"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+)
+
+// forecastResult is billResult with forecasts and budgets. To stay narrow, its table has
+// no OFFERING and STATE, and lists the budgets separately.
+func forecastResult(b report.Bill) result {
+	r := billResult(b)
+	r.table = withSummary(b.Summary, func(w io.Writer) {
+		t := newTable("SUBSCRIPTION", "OWN", "FORECAST", "SUBTREE", "SUBTREE FORECAST")
+		prefixes := plugin.Branches(len(b.Items), func(i int) int { return b.Items[i].Depth })
+		for i, item := range b.Items {
+			t.row(prefixes[i]+item.Namespace+"/"+item.Name, item.Own, item.Forecast, item.Subtree, item.SubtreeForecast)
+		}
+		t.row(append(totalLabel(3), b.Total, *b.Forecast)...)
+		t.write(w)
+		writeBudgets(w, b.Items)
+	})
+	r.csv = func(w *csvWriter) {
+		w.row("uid", "namespace", "name", "offering", "parentUid", "depth", "state", "currency", "own", "subtree", "forecast", "subtreeForecast", "budget", "budgetState")
+		for _, i := range b.Items {
+			var budget bill.Sums
+			if i.Budget != nil {
+				budget = bill.Sums{i.Budget.Currency: i.Budget.Amount}
+			}
+			for _, currency := range bill.Currencies(i.Own, i.Subtree, i.Forecast, i.SubtreeForecast, budget) {
+				var amount, state any = "", ""
+				if limit, has := budget[currency]; has {
+					amount, state = limit, i.Budget.State
+				}
+				w.row(i.UID, i.Namespace, i.Name, i.Offering, i.ParentUID, i.Depth, i.State, currency,
+					i.Own[currency], i.Subtree[currency], i.Forecast[currency], i.SubtreeForecast[currency], amount, state)
+			}
+		}
+	}
+	return r
+}
+
+// writeBudgets prints a table of the budgets, if there are any.
+func writeBudgets(w io.Writer, items []bill.Item) {
+	t, empty := newTable("BUDGET OF", "AMOUNT", "COST", "FORECAST", "STATE"), true
+	for _, item := range items {
+		b := item.Budget
+		if b == nil {
+			continue
+		}
+		state := string(b.State)
+		if len(b.OtherCurrencies) > 0 {
+			state += " (without " + strings.Join(b.OtherCurrencies, ", ") + ")"
+		}
+		t.row(item.Namespace+"/"+item.Name, formatAmount(b.Currency, b.Amount), formatAmount(b.Currency, b.Actual), formatAmount(b.Currency, b.Forecast), state)
+		empty = false
+	}
+	if !empty {
+		_, _ = io.WriteString(w, "\n")
+		t.write(w)
+	}
+}
+
+// groupedForecastResult is groupedResult with a column for the forecast.
+func groupedForecastResult(b api.Groups, keys []bill.Key) result {
+	r := groupedResult(b, keys)
+	r.table = withSummary(b.Summary, func(w io.Writer) {
+		keyTable(keys, "AMOUNT", "FORECAST").Stream(w, func(row func(...any)) {
+			for g := range b.Items {
+				row(append(keyLabels(keys, g.Keys, b.Name(g.Keys[bill.BySubscription])), g.Total, *g.Forecast)...)
+			}
+			row(append(totalLabel(len(keys)), b.Total, *b.Forecast)...)
+		})
+	})
+	r.csv = func(w *csvWriter) {
+		w.row(append(cellsOf(keys), "currency", "total", "forecast")...)
+		for g := range b.Items {
+			for _, currency := range bill.Currencies(g.Total, *g.Forecast) {
+				w.row(append(keyCells(keys, g.Keys), currency, g.Total[currency], (*g.Forecast)[currency])...)
+			}
+		}
+	}
+	return r
+}

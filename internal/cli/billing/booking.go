@@ -1,0 +1,90 @@
+package billing
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"github.com/provider-finops/provider-finops/internal/billing/config"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+)
+
+// addBookingFlags adds the flags that adjust and rerate share.
+func addBookingFlags(cmd *cobra.Command, b *statements.Booking) {
+	cmd.Flags().StringVar(&b.ID, "id", "", "A unique `ID` of your choice, such as a ticket number; it makes retries safe")
+	cmd.Flags().StringVar(&b.Reason, "reason", "", "The `TEXT` that explains it to the tenant")
+	cmd.Flags().BoolVar(&b.DryRun, "dry-run", false, "Print the adjustments without storing them")
+	_ = cmd.MarkFlagRequired("id")
+	_ = cmd.MarkFlagRequired("reason")
+}
+
+// maxAmount returns the largest magnitude of an adjustment.
+func (o *options) maxAmount() (money.Micros, error) {
+	v := config.New(config.Trimmed(o.Getenv))
+	limit := v.Int("MAX_CHARGE_MICROS", "micros", 1, int64(charge.DefaultMaxAmount))
+	if err := v.Err(); err != nil {
+		return 0, &bill.InputError{Err: err}
+	}
+	return money.Micros(limit), nil
+}
+
+// runBooking validates a request for an adjustment, such as a credit, before it
+// connects. It then stores the adjustment and prints its rows.
+func runBooking[Q interface{ Validate() error }](
+	ctx context.Context, o *options, q Q, book func(context.Context, *report.Store, Q) (statements.BookingResult, error),
+) error {
+	if err := q.Validate(); err != nil {
+		return err
+	}
+	store, err := o.store(ctx)
+	if err != nil {
+		return err
+	}
+	o.progress("Preparing the adjustments")
+	booked, err := book(ctx, store, q)
+	if err != nil {
+		return err
+	}
+	for _, warning := range booked.Warnings {
+		o.warnf("%s", warning)
+	}
+	return o.print(result{
+		value: booked,
+		table: func(w io.Writer) { writeAdjustments(w, booked) },
+		csv: func(w *csvWriter) {
+			w.row("id", "kind", "uid", "namespace", "name", "meter", "period", "billingPeriod", "currency", "amount",
+				"reason", "reverses", "createdAt", "databaseRole")
+			for _, a := range booked.Adjustments {
+				w.row(a.ID, a.Kind, a.UID, a.Namespace, a.Name, a.Meter, a.Period, a.BillingPeriod, a.Currency, a.Amount,
+					a.Reason, a.Reverses, optionalTime(a.CreatedAt), a.DatabaseRole)
+			}
+		},
+	})
+}
+
+func writeAdjustments(w io.Writer, booked statements.BookingResult) {
+	if len(booked.Adjustments) == 0 {
+		fmt.Fprintln(w, "These prices change no amount. Nothing was written.")
+		return
+	}
+	t := newTable("SUBSCRIPTION", "KIND", "METER", "PERIOD", "BILLED IN", "AMOUNT")
+	for _, a := range booked.Adjustments {
+		t.row(a.Namespace+"/"+a.Name, a.Kind, cmp.Or(a.Meter, "-"), a.Period, a.BillingPeriod, number(a.Amount.Decimal()+" "+a.Currency))
+	}
+	t.write(w)
+	switch first := booked.Adjustments[0]; {
+	case booked.Created:
+		fmt.Fprintf(w, "\nBooked %s.\n", first.ID)
+	case first.CreatedAt != nil:
+		fmt.Fprintf(w, "\n%s was already booked. Nothing was written.\n", first.ID)
+	default:
+		fmt.Fprintln(w, "\nNothing was written (dry run).")
+	}
+}

@@ -1,0 +1,117 @@
+package billing
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/provider-finops/provider-finops/internal/billing/audit"
+	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+)
+
+// newCloseCommand returns "kubectl finops close", which turns a month's charges into
+// immutable invoices, called statements.
+func newCloseCommand(o *options) *cobra.Command {
+	var period string
+	var q statements.CloseRequest
+	cmd := &cobra.Command{
+		Use:   "close --period MONTH",
+		Short: "Close a month and issue its statements",
+		Long: `Issue one numbered statement per namespace and currency, and close the month and
+all earlier ones. This cannot be undone: preview it with --dry-run. An incomplete
+month is refused with every reason. Closing a month again prints its statements.`,
+		Example: `  kubectl finops close --database --period last-month --dry-run
+  kubectl finops close --database --period 2027-01 --issuer "Platform team"`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) (err error) {
+			if !o.scope().All() {
+				return bill.Invalidf("close covers the whole cluster: remove --namespace, and select namespaces afterwards, such as statements -n acme")
+			}
+			q.Now = o.now()
+			if q.Month, err = bill.ParseMonth(period, q.Now); err != nil {
+				return err
+			}
+			for i, reason := range q.Allow {
+				q.Allow[i] = strings.TrimSpace(reason)
+			}
+			if err := errors.Join(rejectEmpty(cmd, "issuer", "assume-currency"), q.Validate()); err != nil {
+				return err
+			}
+			return o.closeMonth(cmd.Context(), q)
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&period, "period", "", "The `MONTH` to close, such as 2027-01 or last-month")
+	flags.StringVar(&q.Issuer, "issuer", "", "The issuer's `NAME` (default: that of the previous close, or the cluster id)")
+	flags.DurationVar(&q.Grace, "grace", statements.DefaultGrace, "How long after its end the month stays open")
+	flags.StringVar(&q.AssumeCurrency, "assume-currency", "", "The `CURRENCY` of fees that were charged without an active PriceBook")
+	flags.StringSliceVar(&q.Allow, "allow", nil, "Close despite these `REASONS`: "+strings.Join(statements.Waivable, ", "))
+	flags.BoolVar(&q.DryRun, "dry-run", false, "Check the month and print its statements without storing them")
+	_ = cmd.MarkFlagRequired("period")
+	_ = cmd.RegisterFlagCompletionFunc("allow", cobra.FixedCompletions(statements.Waivable, cobra.ShellCompDirectiveNoFileComp))
+	return cmd
+}
+
+// rejectEmpty keeps an unset shell variable from selecting a flag's default in a
+// command that cannot be undone.
+func rejectEmpty(cmd *cobra.Command, names ...string) error {
+	for _, name := range names {
+		if flag := cmd.Flag(name); flag.Changed && flag.Value.String() == "" {
+			return bill.Invalidf("--%s is empty: give a value or omit the flag, such as in\n%s", name, cmd.Example)
+		}
+	}
+	return nil
+}
+
+func (o *options) closeMonth(ctx context.Context, q statements.CloseRequest) error {
+	store, err := o.store(ctx)
+	if err != nil {
+		return err
+	}
+	o.progress("Preparing the statements of " + q.Month.String())
+	if q.Duplicates, err = audit.DuplicateLedgers(ctx, o.located, audit.Request{From: q.Month.From, To: q.Month.To}); err != nil {
+		return err
+	}
+	closed, err := statements.Close(ctx, store, q)
+	if err != nil {
+		return err
+	}
+	for _, w := range closed.Warnings {
+		o.warnf("%s (%s): %s", w.Reason, w.Subject, w.Message)
+	}
+	return o.print(result{
+		value: closed,
+		csv:   func(w *csvWriter) { writeStatementRecords(w, closed.Statements) },
+		table: func(w io.Writer) {
+			writeStatementList(w, closed.Statements)
+			if closed.Idle != nil {
+				writeIdleReport(w, closed.Idle)
+			}
+			switch {
+			case closed.Created:
+				fmt.Fprintf(w, "\nClosed %s.\n", closed.Period)
+			case closed.AlreadyClosed:
+				fmt.Fprintf(w, "\n%s was already closed. Nothing was written.\n", closed.Period)
+			default:
+				fmt.Fprintf(w, "\n%s can be closed. Nothing was written (dry run).\n", closed.Period)
+			}
+		},
+	})
+}
+
+func writeIdleReport(w io.Writer, r *statements.IdleReport) {
+	fmt.Fprintln(w)
+	if len(r.Meters) > 0 {
+		t := newTable("METER", "MEASURED", "BILLED", "IDLE COST", "SHARED")
+		for _, m := range r.Meters {
+			t.row(m.Meter, number(m.Measured), number(m.Billed), unrounded(&m.Idle, &m.Currency), unrounded(&m.Shared, &m.Currency))
+		}
+		t.write(w)
+	}
+	fmt.Fprintf(w, "Hours without idle cost: %d\n", r.MissingHours)
+}

@@ -1,0 +1,33 @@
+package billing
+
+import (
+	"github.com/spf13/cobra"
+)
+
+func commands(o *options) []*cobra.Command {
+	return []*cobra.Command{
+		// Reports.
+		newBillCommand(o),
+		newDiffCommand(o),
+		newUICommand(o),
+
+		// Prices.
+		newExplainCommand(o),
+		newWhatIfCommand(o),
+
+		// Month end.
+		newAdjustCommand(o),
+		newRerateCommand(o),
+		newCloseCommand(o),
+		newStatementsCommand(o),
+
+		// Export.
+		newExportCommand(o),
+		newFleetCommand(o),
+
+		// Cluster.
+		newTreeCommand(o),
+		newImpactCommand(o),
+		newDoctorCommand(o),
+	}
+}

@@ -1,0 +1,140 @@
+package billing
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/provider-finops/provider-finops/internal/billing/inspect"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+)
+
+// completionTimeout keeps an unreachable server from freezing the shell.
+const completionTimeout = 5 * time.Second
+
+// fixedValues are the values of enumerated flags.
+var fixedValues = map[string][]string{
+	"output":        outputFormats,
+	"by":            {"subscription", "cluster", "namespace", "tenant", "offering", "meter", "day", "label:", "namespace-label:"},
+	"allow":         statements.Waivable,
+	"kind":          {"credit", "correction"},
+	"format":        {"csv", "parquet"},
+	"granularity":   {"hour", "day", "month"},
+	"focus-version": {"1.2", "1.3", "1.4"},
+}
+
+// addCompletion completes flags by their names, and arguments by their placeholders in
+// the usage line.
+func (o *options) addCompletion(cmd *cobra.Command) {
+	cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
+		// It fails only for a flag that has a completion of its own.
+		_ = cmd.RegisterFlagCompletionFunc(f.Name, func(cmd *cobra.Command, _ []string, typed string) ([]string, cobra.ShellCompDirective) {
+			return o.complete(cmd.Context(), f.Name, typed)
+		})
+	})
+	for _, child := range cmd.Commands() {
+		o.addCompletion(child)
+		child.ValidArgsFunction = func(cmd *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
+			values, _ := o.complete(cmd.Context(), placeholder(cmd.Use, len(args)), typed)
+			return values, cobra.ShellCompDirectiveNoFileComp
+		}
+	}
+}
+
+// placeholder returns the lower-case name of the argument at a position, or "".
+func placeholder(use string, position int) string {
+	for i, word := range strings.Fields(use)[1:] {
+		name := strings.ToLower(strings.Trim(word, "[]."))
+		if strings.HasPrefix(name, "-") {
+			break
+		}
+		if i == position || strings.HasSuffix(word, "...") {
+			return name
+		}
+	}
+	return ""
+}
+
+// complete completes the last item of a comma-separated list.
+func (o *options) complete(ctx context.Context, name, typed string) ([]string, cobra.ShellCompDirective) {
+	values, known := o.candidates(ctx, name)
+	if !known {
+		return nil, cobra.ShellCompDirectiveDefault
+	}
+	earlier := typed[:strings.LastIndex(typed, ",")+1]
+	var matches []string
+	for _, value := range values {
+		if strings.HasPrefix(earlier+value, typed) && !strings.Contains(","+earlier, ","+value+",") {
+			matches = append(matches, earlier+value)
+		}
+	}
+	slices.Sort(matches)
+	if len(matches) == 1 && strings.HasSuffix(matches[0], ":") { // A label's name follows.
+		return matches, cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveNoSpace
+	}
+	return slices.Compact(matches), cobra.ShellCompDirectiveNoFileComp
+}
+
+func (o *options) candidates(ctx context.Context, name string) (values []string, known bool) {
+	switch name {
+	case "period", "from", "to":
+		values = append(values, bill.LastMonth)
+		for back := range 12 {
+			values = append(values, bill.MonthOf(bill.MonthOf(o.now()).From.AddDate(0, -back, 0)).String())
+		}
+	case "meter":
+		for _, meter := range charge.Sources() {
+			values = append(values, string(meter))
+		}
+	case "subscription":
+		for _, s := range o.knownSubscriptions(ctx) {
+			values = append(values, s.Namespace+"/"+s.Name)
+		}
+	case "namespace":
+		o.allNamespaces = true
+		for _, s := range o.knownSubscriptions(ctx) {
+			values = append(values, s.Namespace)
+		}
+	case "context":
+		config, _ := o.kube.ToRawKubeConfigLoader().RawConfig()
+		for name := range config.Contexts {
+			values = append(values, name)
+		}
+	default:
+		values, known = fixedValues[name]
+		return values, known
+	}
+	return values, true
+}
+
+// knownSubscriptions reads the database or the cluster. A shell cannot show an error
+// while it completes, so a failure yields no names.
+func (o *options) knownSubscriptions(ctx context.Context) (all []bill.Subscription) {
+	ctx, cancel := context.WithTimeout(ctx, completionTimeout)
+	defer cancel()
+	if o.database {
+		_ = o.read(ctx, func(s *report.Snapshot) (err error) {
+			all, err = s.Subtree(ctx, "")
+			return err
+		})
+		return all
+	}
+	*o.kube.Timeout = completionTimeout.String() // Discovery takes no context.
+	cluster, err := o.cluster()
+	if err != nil {
+		return nil
+	}
+	scope, _ := o.objectScope("")
+	objects, _ := inspect.Subscriptions(ctx, cluster, scope)
+	for _, s := range objects {
+		all = append(all, bill.Subscription{Namespace: s.Namespace, Name: s.Name})
+	}
+	return all
+}

@@ -1,0 +1,89 @@
+package billing
+
+import (
+	"cmp"
+	"io"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+)
+
+const defaultDiffKeys = "subscription,meter"
+
+func newDiffCommand(o *options) *cobra.Command {
+	var by string
+	cmd := &cobra.Command{
+		Use:   "diff PERIOD PERIOD", //nolint:dupword // Two arguments.
+		Short: "Compare the bills of two periods",
+		Example: `  kubectl finops diff 2027-01 2027-02
+  kubectl finops diff --database 2027-01-14 2027-01-15 --by namespace`,
+		Args: cobra.ExactArgs(2),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			keys, err := bill.ParseKeys(by)
+			if err != nil {
+				return err
+			}
+			var periods [2]bill.Period
+			for i := range periods {
+				if periods[i], err = bill.ParsePeriod(args[i], o.now()); err != nil {
+					return err
+				}
+			}
+			o.progress("Adding up both periods")
+			reports, err := o.sumReports(cmd.Context())
+			if err != nil {
+				return err
+			}
+			diff, err := reports.Diff(cmd.Context(), periods[0], periods[1], keys)
+			if err != nil {
+				return err
+			}
+			return o.print(diffResult(diff, periods[0].String(), periods[1].String()))
+		},
+	}
+	cmd.Flags().StringVar(&by, "by", defaultDiffKeys, byUsage)
+	o.addFleetFlag(cmd)
+	return cmd
+}
+
+// diffResult formats a Diff. before and after are the headings of the table's columns.
+func diffResult(d bill.Diff, before, after string) result {
+	return result{
+		value: listDocument[bill.DiffItem]{head: d.Change, items: slices.Values(d.Items)},
+		table: func(w io.Writer) {
+			t := keyTable(d.By, before, after, "CHANGE")
+			for _, item := range sortedByName(d) {
+				t.row(append(keyLabels(d.By, item.Keys, d.Names[item.Keys[bill.BySubscription]]), item.Before, item.After, formatDelta(item.Delta))...)
+			}
+			t.row(append(totalLabel(len(d.By)), d.Before, d.After, formatDelta(d.Delta))...)
+			t.write(w)
+		},
+		csv: func(w *csvWriter) {
+			w.row(append(cellsOf(d.By), "currency", "before", "after", "delta")...)
+			for _, item := range d.Items {
+				for _, currency := range bill.Currencies(item.Before, item.After) {
+					w.row(append(keyCells(d.By, item.Keys), currency, item.Before[currency], item.After[currency], item.Delta[currency])...)
+				}
+			}
+		},
+	}
+}
+
+// sortedByName returns the items in table order: Subscriptions by name, then by uid.
+func sortedByName(d bill.Diff) []bill.DiffItem {
+	return slices.SortedFunc(slices.Values(d.Items), func(a, b bill.DiffItem) int {
+		for _, key := range d.By {
+			x, y := a.Keys[key], b.Keys[key]
+			if x == y {
+				continue
+			}
+			if key == bill.BySubscription && d.Names[x] != d.Names[y] {
+				x, y = d.Names[x], d.Names[y]
+			}
+			return cmp.Compare(x, y)
+		}
+		return 0
+	})
+}

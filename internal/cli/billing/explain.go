@@ -1,0 +1,75 @@
+package billing
+
+import (
+	"io"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/provider-finops/provider-finops/internal/billing/explain"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+)
+
+func newExplainCommand(o *options) *cobra.Command {
+	return &cobra.Command{
+		Use:   "explain SUBSCRIPTION PERIOD [METER]",
+		Short: "Show how the charges of a Subscription were computed",
+		Long: `List the charges of a Subscription. For an hour, also show how each was computed.
+
+Unless all namespaces are selected, the output omits PriceBook rates, margins, cluster
+totals and the names of workloads in other namespaces.`,
+		Example: `  kubectl finops explain acme/acme-platform 2027-01
+  kubectl finops explain --database acme/acme-platform 2027-01-15T09 cpuHour`,
+		Args: cobra.RangeArgs(2, 3),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			q, err := parseExplainArgs(args, o.now())
+			if err != nil {
+				return err
+			}
+			o.progress("Reading the charges")
+			reports, err := o.reports(cmd.Context(), q.Subscription)
+			if err != nil {
+				return err
+			}
+			r, err := reports.Explain(cmd.Context(), q)
+			if err != nil {
+				return err
+			}
+			if r.Holders > 1 {
+				o.warnf("%d Subscriptions have had this name, and this is the newest; pass a uid to select another", r.Holders)
+			}
+			if o.output == outputCSV { // The other formats include the notes.
+				for _, note := range explanationNotes(r) {
+					o.warnf("%s", note)
+				}
+			}
+			return o.print(result{value: r, table: func(w io.Writer) { writeExplanation(w, r) }, csv: func(w *csvWriter) { writeChargesCSV(w, r) }})
+		},
+	}
+}
+
+func parseExplainArgs(args []string, now time.Time) (q explain.Request, err error) {
+	q.Subscription = args[0]
+	if _, err := bill.ParseReference(q.Subscription); err != nil {
+		return q, err
+	}
+	if len(args) > 2 {
+		if q.Meter = pricing.Meter(args[2]); !slices.Contains(charge.Sources(), q.Meter) {
+			return q, bill.Invalidf("invalid meter %q: use one of %v", q.Meter, charge.Sources())
+		}
+	}
+	q.Period, err = bill.ParsePeriod(args[1], now)
+	return q, err
+}
+
+func writeChargesCSV(w *csvWriter, r explain.Report) {
+	w.row("hour", "meter", "currency", "amount", "final")
+	for _, c := range r.Charges {
+		for _, currency := range bill.Currencies(c.Amount) {
+			w.row(c.Hour.Format(time.RFC3339), c.Meter, currency, c.Amount[currency], c.Final)
+		}
+	}
+}

@@ -1,0 +1,75 @@
+package billing
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgxpool"
+	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/cli-runtime/pkg/genericclioptions"
+
+	"github.com/provider-finops/provider-finops/internal/billing/audit"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/cli/plugin"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+)
+
+// options holds the global flags and the connections of one invocation.
+type options struct {
+	Environment
+
+	kube          *genericclioptions.ConfigFlags
+	namespaces    []string
+	allNamespaces bool
+	output        string
+	clockOffset   time.Duration
+	database      bool
+	fleet         []string // Nil without --fleet.
+
+	parsed  bool // Until it is set, every error is a usage error.
+	opened  *report.Store
+	located audit.Settings // The settings of opened.
+	hubPool *pgxpool.Pool
+	spinner *spinner
+}
+
+func (o *options) addFlags(root *cobra.Command) {
+	flags := root.PersistentFlags()
+	o.kube = plugin.AddConnectionFlags(root)
+	flags.StringSliceVarP(&o.namespaces, "namespace", "n", nil, "Show only these namespaces: `NS[,NS]`")
+	flags.BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "Show all namespaces (the default with --database)")
+	flags.StringVarP(&o.output, "output", "o", outputTable, "Output `FORMAT`: table, json, yaml or csv")
+	flags.DurationVar(&o.clockOffset, "clock-offset", 0, "Offset added to the clock, as on the provider; for tests only")
+	flags.BoolVar(&o.database, "database", false, "Connect to the PostgreSQL database in POSTGRES_CONNECTION_STRING instead of the billing API")
+}
+
+func (o *options) validate(cmd *cobra.Command) error {
+	if !slices.Contains(outputFormats, o.output) {
+		return bill.Invalidf("invalid --output %q: use table, json, yaml or csv", o.output)
+	}
+	if cmd.Flags().Changed("namespace") && len(o.namespaces) == 0 {
+		o.namespaces = []string{""} // An unset shell variable must not select every tenant.
+	}
+	for i, name := range o.namespaces {
+		o.namespaces[i] = strings.TrimSpace(name)
+		if len(validation.IsDNS1123Label(o.namespaces[i])) > 0 {
+			return bill.Invalidf("invalid --namespace %q: use namespace names, such as -n acme,acme-labs", name)
+		}
+	}
+	slices.Sort(o.namespaces)
+	o.namespaces = slices.Compact(o.namespaces)
+	return nil
+}
+
+// now returns the time in UTC, shifted by --clock-offset.
+func (o *options) now() time.Time { return o.Now().Add(o.clockOffset).UTC() }
+
+// scope returns the scope of database queries. As in kubectl, -A overrides -n.
+func (o *options) scope() report.Scope {
+	if o.allNamespaces {
+		return report.Scope{}
+	}
+	return report.Scope{Namespaces: o.namespaces}
+}

@@ -1,0 +1,84 @@
+package billing
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"sync"
+
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/provider-finops/provider-finops/internal/billing/api"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+)
+
+// reports returns the database with --database, and otherwise the billing API.
+func (o *options) reports(ctx context.Context, subscriptions ...string) (api.Reports, error) {
+	if o.database {
+		store, err := o.store(ctx)
+		return api.Database{Store: store, Scope: o.scope(), Cluster: o.cluster, Now: o.now()}, err
+	}
+	return o.apiClient(subscriptions...)
+}
+
+// apiClient returns a client for the scope of -n and -A. Without them, it selects the
+// namespaces that the given Subscriptions name, or else that of the kubeconfig's context.
+func (o *options) apiClient(subscriptions ...string) (*api.Client, error) {
+	config, err := o.apiConfig()
+	if err != nil {
+		return nil, err
+	}
+	if len(subscriptions) == 0 {
+		subscriptions = []string{""}
+	}
+	var namespaces []string
+	for _, subscription := range subscriptions {
+		ref, _ := bill.ParseReference(subscription) // It is valid or empty.
+		scope, err := o.objectScope(ref.Namespace)
+		if err != nil {
+			return nil, err
+		}
+		namespaces = append(namespaces, scope.Namespaces...)
+	}
+	slices.Sort(namespaces)
+	return api.NewClient(config, slices.Compact(namespaces))
+}
+
+// apiHandler serves the GET requests under api.Prefix with the user's access:
+// from the database with --database, and otherwise through the kubeconfig. It does not
+// authenticate its callers. Requests without a namespace get the scope of -n and -A.
+func (o *options) apiHandler(ctx context.Context) (http.Handler, error) {
+	if o.database {
+		store, err := o.store(ctx)
+		return api.DefaultNamespaces(o.scope().Namespaces, &api.Handler{
+			Store:   func(context.Context) (*report.Store, error) { return store, nil },
+			Cluster: sync.OnceValues(o.cluster), Now: o.now,
+		}), err
+	}
+	config, err := o.apiConfig()
+	if err != nil {
+		return nil, err
+	}
+	remote, err := api.NewClient(config, nil)
+	if err != nil {
+		return nil, err
+	}
+	scope, err := o.objectScope("")
+	return api.DefaultNamespaces(scope.Namespaces, remote.Proxy()), err
+}
+
+// apiConfig loads the kubeconfig. Without one, client-go would try localhost:8080.
+func (o *options) apiConfig() (*rest.Config, error) {
+	config, err := o.kube.ToRESTConfig()
+	if err != nil {
+		return nil, fmt.Errorf("cannot load the kubeconfig: %w", err)
+	}
+	raw, _ := o.kube.ToRawKubeConfigLoader().RawConfig() // It has just been loaded.
+	if len(raw.Clusters) == 0 && *o.kube.APIServer == "" && config.Host == clientcmd.ClusterDefaults.Server {
+		return nil, bill.Invalidf("no cluster is configured: set KUBECONFIG, or add --database and set POSTGRES_CONNECTION_STRING")
+	}
+	return config, nil
+}

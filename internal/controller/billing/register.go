@@ -1,0 +1,113 @@
+// Package billing registers the billing controllers with a manager.
+package billing
+
+import (
+	"github.com/crossplane/crossplane-runtime/v2/pkg/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	ctrl "sigs.k8s.io/controller-runtime"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/controller/billing/costjob"
+	"github.com/provider-finops/provider-finops/internal/controller/billing/finopsprovider"
+	"github.com/provider-finops/provider-finops/internal/controller/billing/mirror"
+	"github.com/provider-finops/provider-finops/internal/controller/billing/offering"
+	"github.com/provider-finops/provider-finops/internal/controller/billing/opencost"
+	"github.com/provider-finops/provider-finops/internal/controller/billing/pricebook"
+	"github.com/provider-finops/provider-finops/internal/controller/billing/restore"
+	"github.com/provider-finops/provider-finops/internal/controller/billing/subscription"
+	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
+)
+
+// Settings configure the individual controllers.
+type Settings struct {
+	// Mirror records Offerings and Subscriptions in the database. Nil disables it.
+	Mirror *mirror.Mirror
+
+	// OpenCost is the installation to configure and restart.
+	OpenCost opencost.Installation
+
+	// PriceBookNamespaces restricts where the cluster's active PriceBook may be.
+	// Empty means all namespaces.
+	PriceBookNamespaces []string
+
+	// Bundled is true if the multi-tenant operator runs OpenCost (MTO_ENABLED).
+	Bundled bool
+
+	// Offering and Subscription override the defaults of those controllers.
+	Offering     offering.Settings
+	Subscription subscription.Settings
+
+	// CostJob configures the collector pods.
+	CostJob costjob.Settings
+}
+
+// Setup adds all controllers to the manager. All CRDs must be installed.
+func Setup(mgr ctrl.Manager, o reconciler.Options, s Settings) error {
+	for _, p := range controllerGroups(mgr, o, s, nil) {
+		if err := p.setup(); err != nil {
+			return err
+		}
+	}
+
+	return nil
+}
+
+// A controllerGroup is a set of controllers that start together. All its kinds
+// must be served first, because an informer for a missing kind stops the manager.
+type controllerGroup struct {
+	kinds []schema.GroupVersionKind
+	setup func() error
+}
+
+// controllerGroups returns all groups. The Offering and Subscription controllers
+// form one, because they watch each other's kinds. They also need PriceBooks for
+// prices, and CostJobs, which charge Subscriptions and remove their finalizers.
+// The optional afterSetup runs once that group is set up.
+func controllerGroups(mgr ctrl.Manager, o reconciler.Options, s Settings, afterSetup func() error) []controllerGroup {
+	s.CostJob.OpenCost = s.OpenCost
+	named := func(name string, setup func() error) func() error {
+		return func() error { return errors.Wrapf(setup(), "cannot set up %s", name) }
+	}
+	if afterSetup == nil {
+		afterSetup = func() error { return nil }
+	}
+	inOrder := func(steps ...func() error) func() error {
+		return func() error {
+			for _, step := range steps {
+				if err := step(); err != nil {
+					return err
+				}
+			}
+			return nil
+		}
+	}
+
+	return []controllerGroup{
+		{
+			kinds: []schema.GroupVersionKind{v1alpha1.FinOpsProviderGroupVersionKind},
+			setup: named(finopsprovider.Name, func() error { return finopsprovider.Setup(mgr, o, s.OpenCost, s.Bundled) }),
+		},
+		{
+			kinds: []schema.GroupVersionKind{v1alpha1.PriceBookGroupVersionKind},
+			setup: named(pricebook.Name, func() error {
+				return pricebook.Setup(mgr, o, pricebook.Settings{OpenCost: s.OpenCost, Namespaces: s.PriceBookNamespaces})
+			}),
+		},
+		{
+			kinds: []schema.GroupVersionKind{v1alpha1.CostJobGroupVersionKind},
+			setup: named(costjob.Name, func() error { return costjob.Setup(mgr, o, s.CostJob) }),
+		},
+		{
+			kinds: []schema.GroupVersionKind{
+				v1alpha1.OfferingGroupVersionKind, v1alpha1.SubscriptionGroupVersionKind,
+				v1alpha1.PriceBookGroupVersionKind, v1alpha1.CostJobGroupVersionKind,
+			},
+			setup: inOrder(
+				named(offering.Name, func() error { return offering.Setup(mgr, o, s.Mirror, s.Offering) }),
+				named(subscription.Name, func() error { return subscription.Setup(mgr, o, s.Mirror, s.Subscription) }),
+				func() error { return restore.Setup(mgr, restore.PollInterval) },
+				afterSetup,
+			),
+		},
+	}
+}

@@ -1,0 +1,173 @@
+package subscription
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/errors"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
+	kmeta "k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/utils/clock"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/controller/billing/mirror"
+	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
+)
+
+const (
+	// veleroRestoreLabel is set by Velero on every object that it restores.
+	veleroRestoreLabel = "velero.io/restore-name"
+
+	// statusRestoreWait is how long after creating an object Velero may take to
+	// restore its status.
+	statusRestoreWait = 10 * time.Second
+
+	// clockSkewTolerance is how much older than its object a status may appear
+	// without having been restored.
+	clockSkewTolerance = time.Minute
+)
+
+// awaitRestoredStatus delays the first reconcile of an object that Velero has just
+// created, because Velero writes the status in a second request. That request fails
+// if the controller sets the write-once status.activatedAt first. A Subscription that
+// has ended since the backup would then be billed as a new one.
+func awaitRestoredStatus(cache client.Reader, next reconcile.Reconciler) reconcile.Reconciler {
+	return reconcile.Func(func(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
+		s := &v1alpha1.Subscription{}
+		err := cache.Get(ctx, req.NamespacedName, s, client.UnsafeDisableDeepCopy)
+		if err == nil && restoredByVelero(s) && len(s.Status.Conditions) == 0 && objectAge(s).Abs() < statusRestoreWait {
+			return reconcile.Result{RequeueAfter: time.Second}, nil
+		}
+		return next.Reconcile(ctx, req)
+	})
+}
+
+func restoredByVelero(s *v1alpha1.Subscription) bool { return s.Labels[veleroRestoreLabel] != "" }
+
+// objectAge uses the wall clock, because --clock-offset does not shift creationTimestamp.
+func objectAge(s *v1alpha1.Subscription) time.Duration {
+	return clock.RealClock{}.Since(s.CreationTimestamp.Time)
+}
+
+// adopt finds out whether the object was restored from a backup. A restored object
+// has a new uid, but continues the record (the database rows) of the original, so
+// that no hour is billed twice or skipped.
+//
+// Without the database the reconcile goes on and stores no version. adopt fails only
+// for an object that is known to be restored and would otherwise get a wrong
+// activatedAt, which cannot be corrected.
+func (e *external) adopt(ctx context.Context, s *v1alpha1.Subscription) error {
+	e.restore, e.adoptErr = e.mirror.Adopt(ctx, restoreCandidate(s))
+	if s.Status.ActivatedAt == nil && s.DeletionTimestamp == nil && (e.restored() || restoredByVelero(s)) {
+		return errors.Wrap(e.adoptErr, "cannot look up the record of the restored Subscription")
+	}
+	return nil
+}
+
+func restoreCandidate(s *v1alpha1.Subscription) postgres.RestoreCandidate {
+	m := member(s)
+	c := postgres.RestoreCandidate{
+		UID: m.UID, Namespace: s.Namespace, Name: s.Name,
+		OfferingNamespace: m.Offering.Namespace, OfferingName: m.Offering.Name,
+		ParentNamespace: m.Parent.Namespace, ParentName: m.Parent.Name,
+	}
+	if at := s.Status.ActivatedAt; at != nil {
+		c.ActivatedAt = at.Time
+	}
+	if at := s.Status.DeactivatedAt; at != nil {
+		c.DeactivatedAt = at.Time
+	}
+	return c
+}
+
+func (e *external) restored() bool { return e.restore.OriginalUID != "" }
+
+// statusPredatesRecord reports whether a restored object was deactivated before its
+// record was activated. It then has the status of an earlier Subscription of the
+// same name, written after adopt linked it, and must not change the record.
+func (e *external) statusPredatesRecord(s *v1alpha1.Subscription, stored mirror.Recorded) bool {
+	return e.restored() && hasEnded(s) && stored.ActivatedAt != nil && s.Status.DeactivatedAt.Time.Before(*stored.ActivatedAt)
+}
+
+// warnOfEarlierStatus emits one warning for an object whose status predates its record.
+func (e *external) warnOfEarlierStatus(s *v1alpha1.Subscription) {
+	if e.deduper.first(s.UID, reasonRestoredAfterEnd, 0) {
+		e.record.Event(s, event.Warning(reasonRestoredAfterEnd, errors.Errorf(
+			"the restored status belongs to an earlier subscription of this name, so the object does not continue subscription %s; "+
+				"delete it and create it again without that status to resume billing", e.restore.OriginalUID)))
+	}
+}
+
+// restoring reports whether the Subscription is in the grace period after a restore,
+// in which a dependency that is still missing does not deactivate it. Without a
+// matching record, as with an empty or unavailable database, the restore is inferred
+// from the object's label or status, and the grace period does not end early.
+func (e *external) restoring(s *v1alpha1.Subscription) bool {
+	if e.restored() {
+		return !e.restore.Completed && e.clock.Since(e.restore.At) < gate.RestoreGracePeriod
+	}
+	if objectAge(s) >= gate.RestoreGracePeriod {
+		return false
+	}
+	ready := kmeta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeReady)
+	return restoredByVelero(s) || e.statusPredatesObject(s) || ready != nil && ready.Reason == v1alpha1.ReasonRestoreIncomplete
+}
+
+// statusPredatesObject reports whether the Subscription became active before the object
+// was created. It uses the Active condition, whose time --clock-offset does not shift.
+func (e *external) statusPredatesObject(s *v1alpha1.Subscription) bool {
+	since, created := objects.ActiveSince(s), s.CreationTimestamp.Time
+	if since.IsZero() || s.Status.ActivatedAt == nil {
+		return false
+	}
+	if e.adoptErr != nil {
+		return since.Before(created)
+	}
+	// A slow controller clock backdates the condition, but never activatedAt.
+	activatedHere := e.businessTime != nil && !s.Status.ActivatedAt.Time.Before(e.businessTime(created))
+	return created.Sub(since) > clockSkewTolerance && !activatedHere
+}
+
+// resumeStatus fills in compatibilityRoot and the Active condition of an object that
+// was restored without its status. Both would stay unset while a gate, a
+// precondition for billing, fails.
+func resumeStatus(s *v1alpha1.Subscription, stored mirror.Recorded) {
+	s.Status.CompatibilityRoot = cmp.Or(s.Status.CompatibilityRoot, stored.Root)
+	if stored.Open() && kmeta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeActive) == nil {
+		s.Report(v1alpha1.Active(v1alpha1.ReasonActivationSucceeded, "billing continues after a restore"))
+	}
+}
+
+// advanceRestore emits the events of a restore, and ends its grace period once every
+// gate passes. Call it after the status is stored.
+func (e *external) advanceRestore(ctx context.Context, before, s *v1alpha1.Subscription, in gate.Input, d gate.Decision) error {
+	if !e.restored() || e.restore.Completed {
+		return nil
+	}
+	if d.Kind == gate.AlreadyDeactivated && before.Status.DeactivatedAt == nil {
+		e.record.Event(s, event.Warning(reasonRestoredAfterEnd, errors.Errorf(
+			"restored from subscription %s, which ended at %s; it is not billed again: delete it and create a new subscription to resume billing",
+			e.restore.OriginalUID, s.Status.DeactivatedAt.UTC().Format(time.RFC3339))))
+	}
+	if s.Status.DeactivatedAt == nil && e.deduper.first(s.UID, reasonRestored, 0) {
+		e.record.Event(s, event.Normal(reasonRestored, fmt.Sprintf(
+			"billing continues under the original uid %s, on the same ticks and terms", e.restore.OriginalUID)))
+	}
+	if dependenciesRestored(in, d) {
+		return errors.Wrap(e.mirror.CompleteRestore(ctx, string(s.UID)), "cannot record that the restore is complete")
+	}
+	return nil
+}
+
+// dependenciesRestored reports whether every gate passed and no parent is missing.
+// Under the Orphan policy the gates pass before the parent is restored.
+func dependenciesRestored(in gate.Input, d gate.Decision) bool {
+	parent, _ := in.Parent.Get()
+	return d.Kind == gate.Billed && d.Retry == nil && (in.Self.Parent == nil || parent != nil)
+}

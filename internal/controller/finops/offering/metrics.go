@@ -1,8 +1,0 @@
-package offering
-
-import (
-	"github.com/provider-finops/provider-finops/internal/controller/mirror"
-)
-
-// mirrorErrors counts failures to record a version of an Offering in the database.
-var mirrorErrors = mirror.Errors.WithLabelValues("Offering")

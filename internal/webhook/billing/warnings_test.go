@@ -1,0 +1,96 @@
+package billing_test
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
+	billingwebhook "github.com/provider-finops/provider-finops/internal/webhook/billing"
+)
+
+// warningLog collects the reasons of the admission warnings that a client receives.
+type warningLog struct{ reasons []string }
+
+func (l *warningLog) HandleWarningHeader(_ int, _, text string) {
+	reason, _, _ := strings.Cut(text, ":")
+	l.reasons = append(l.reasons, reason)
+}
+
+// Likely mistakes are admitted with a warning, and the shipped examples cause none.
+func TestAdmissionWarnings(t *testing.T) {
+	served := serve(t, apitest.NewWebhookEndpoint(t), billingwebhook.Settings{})
+	log, config := &warningLog{}, rest.CopyConfig(apitest.Config(t))
+	config.WarningHandler, config.WarningHandlerWithContext = log, nil
+	c, err := client.New(config, client.Options{Scheme: apitest.Scheme()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	f, ctx := &fixture{Client: c, ns: served.ns}, t.Context()
+	expect := func(step string, err error, want ...string) {
+		t.Helper()
+		if err != nil || !slices.Equal(log.reasons, want) {
+			t.Errorf("%s: got warnings %q and error %v, want %q", step, log.reasons, err, want)
+		}
+		log.reasons = nil
+	}
+
+	o := newOffering(f.ns, "monthly")
+	o.Spec.Pricing.SubscriptionFee = &v1alpha1.SubscriptionFee{TickAlignment: "ActivatedAt", Period: "1m", PriceMicros: 1}
+	expect("new Offering", f.Create(ctx, o, client.DryRunAll), "ShortFeePeriod")
+
+	self := targeting(newSubscription(f.ns, "self", "any"), "finops.stakater.com/v1alpha1", "self")
+	self.Spec.Lifecycle.TargetRef.Kind = "subscription"
+	expect("self-reference", f.Create(ctx, self, client.DryRunAll), "TargetIsSelfReference")
+
+	s := newSubscription(f.ns, "s", "any")
+	s.Spec.UsageSources = []v1alpha1.UsageSource{{Namespace: "Shop"}}
+	expect("new Subscription", f.Create(ctx, s), "InvalidUsageSource")
+	expect("finalizer removal skips the webhook", f.mergePatch(t, s, `{"metadata":{"finalizers":null,"labels":{"a":"b"}}}`))
+	expect("edit before activation", f.mergePatch(t, s, `{"spec":{"usageSources":[{"name":"web"}]}}`), "UsageSourceAllNamespaces")
+	expect("correction", f.mergePatch(t, s, `{"spec":{"usageSources":[{"namespace":"shop"}]}}`))
+
+	b := &v1alpha1.PriceBook{Spec: v1alpha1.PriceBookSpec{Currency: "USD", ValuationMode: "currency", Rates: &v1alpha1.PriceRates{CPUHour: "0.0000001"}}}
+	b.Namespace, b.Name, b.Labels = f.ns, "prices", map[string]string{v1alpha1.AnnotationActive: "true"}
+	expect("new PriceBook", f.Create(ctx, b), "RateRoundedToZero", "ActiveMarkerIgnored")
+	b.Status.Active = true
+	expect("status write", f.Status().Update(ctx, b))
+	expect("PriceBook edit", f.mergePatch(t, b, `{"spec":{"currency":"JPY","rates":{"cpuHour":"4"}}}`), "CurrencyChanged", "LargeRateChange")
+	expect("deletion", f.Delete(ctx, b))
+
+	files, err := filepath.Glob("../../../examples/*/*.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	checked, kinds := 0, regexp.MustCompile(`(?m)^kind: (PriceBook|Offering|Subscription)$`)
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for document := range strings.SplitSeq(string(text), "\n---\n") {
+			if !kinds.MatchString(document) {
+				continue
+			}
+			u := &unstructured.Unstructured{}
+			if err := yaml.Unmarshal([]byte(document), u); err != nil {
+				t.Fatal(err)
+			}
+			u.SetNamespace(f.ns)
+			expect(file, f.Create(ctx, u, client.DryRunAll))
+			checked++
+		}
+	}
+	if checked < 8 {
+		t.Errorf("checked only %d examples", checked)
+	}
+}

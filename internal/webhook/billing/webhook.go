@@ -1,0 +1,123 @@
+// Package billing implements the validating admission webhooks. They reject
+// objects that can never become valid and the deletion of objects with dependents.
+//
+// The controllers repeat every check on each reconcile, so the webhooks only give
+// earlier feedback and can be disabled. References to missing objects are
+// admitted, so that manifests can be applied in any order.
+//
+// Only the creation of Offerings and Subscriptions and the deletion of Offerings
+// can be rejected, and a failed read rejects them. Updates, status writes and
+// finalizer removal must work during an outage, so warnings about edits and about
+// PriceBooks come from a separate webhook that fails open.
+package billing
+
+import (
+	"context"
+	"net/http"
+	"sync/atomic"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/errors"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/manager"
+	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/offer"
+)
+
+// Webhook paths. They must match the ValidatingWebhookConfiguration.
+const (
+	OfferingPath     = "/validate-finops-stakater-com-v1alpha1-offering"
+	SubscriptionPath = "/validate-finops-stakater-com-v1alpha1-subscription"
+	WarningsPath     = "/warn-finops-stakater-com-v1alpha1"
+)
+
+// Settings configure the optional checks.
+type Settings struct {
+	// DetectParentCycles rejects a Subscription that would be its own ancestor.
+	DetectParentCycles bool
+
+	// Guard selects which dependents block the deletion of an Offering.
+	Guard offer.Guard
+}
+
+// Setup registers the webhooks and their readiness checks. The Offering and
+// Subscription controllers must also be set up, because the webhooks use their
+// indexes.
+func Setup(mgr ctrl.Manager, s Settings) error {
+	open, err := SetupClosed(mgr, s)
+	if err != nil {
+		return err
+	}
+
+	return open()
+}
+
+// SetupClosed is like Setup, for controllers that are set up after the manager
+// starts. Validation requests are rejected until open is called. The manager
+// reports ready in the meantime, because the CRDs are not served yet.
+func SetupClosed(mgr ctrl.Manager, s Settings) (open func() error, err error) {
+	offerings := &offerings{cache: mgr.GetClient(), live: mgr.GetAPIReader(), guard: s.Guard}
+	subscriptions := &subscriptions{cache: mgr.GetClient(), detectParentCycles: s.DetectParentCycles}
+	d := &startupGuard{}
+
+	server := mgr.GetWebhookServer()
+	server.Register(OfferingPath, &admission.Webhook{Handler: d.wrap(offerings.handler())})
+	server.Register(SubscriptionPath, &admission.Webhook{Handler: d.wrap(subscriptions.handler())})
+	// A recovered panic would reject the request, whereas a failed call is ignored.
+	server.Register(WarningsPath, &admission.Webhook{Handler: admission.HandlerFunc(admitWithWarnings), RecoverPanic: new(bool)})
+	for name, ready := range map[string]func(*http.Request) error{"webhooks": server.StartedChecker(), "webhook-caches": d.check} {
+		if err := mgr.AddReadyzCheck(name, ready); err != nil {
+			return nil, errors.Wrapf(err, "cannot add readiness check %q", name)
+		}
+	}
+
+	return func() error {
+		d.open.Store(true)
+		return errors.Wrap(mgr.Add(&d.cacheSync), "cannot add the webhook cache sync check")
+	}, nil
+}
+
+// A startupGuard rejects requests until the controllers are set up.
+type startupGuard struct {
+	open      atomic.Bool
+	cacheSync cacheSync
+}
+
+func (d *startupGuard) wrap(next admission.Handler) admission.Handler {
+	return admission.HandlerFunc(func(ctx context.Context, req admission.Request) admission.Response {
+		if !d.open.Load() {
+			return admission.Errored(http.StatusServiceUnavailable,
+				errors.New("the controllers of Offerings and Subscriptions are being set up: try again in a moment"))
+		}
+		return next.Handle(ctx, req)
+	})
+}
+
+func (d *startupGuard) check(r *http.Request) error {
+	if !d.open.Load() {
+		return nil
+	}
+	return d.cacheSync.check(r)
+}
+
+// cacheSync records whether the caches have synced. The webhook server starts earlier
+// and cannot validate requests without them.
+type cacheSync struct{ done atomic.Bool }
+
+var _ manager.LeaderElectionRunnable = &cacheSync{}
+
+// Start is called by the manager once the caches have synced.
+func (f *cacheSync) Start(context.Context) error {
+	f.done.Store(true)
+	return nil
+}
+
+// NeedLeaderElection returns false, because standby replicas also serve webhooks.
+func (f *cacheSync) NeedLeaderElection() bool { return false }
+
+func (f *cacheSync) check(*http.Request) error {
+	if !f.done.Load() {
+		return errors.New("the caches have not synced yet")
+	}
+	return nil
+}
