@@ -8,6 +8,7 @@ run:
 linters:
   default: all
   disable:
+    - contextcheck      # Flags cleanups that must outlive their context.
     - cyclop            # Overlaps with gocognit.
     - exhaustruct       # Zero values are meaningful defaults.
     - err113            # Sentinel errors exist only where callers check for them.
@@ -26,6 +27,7 @@ linters:
     - nonamedreturns    # Deferred cleanup needs a named error.
     - paralleltest      # Some tests share a server and cannot run in parallel.
     - perfsprint        # Readability matters more outside hot paths.
+    - prealloc          # Benchmarks find the slices that matter.
     - tagliatelle       # The API fixes the JSON names.
     - testpackage       # Unit tests cover unexported code.
     - thelper           # Table functions are not helpers.
@@ -38,7 +40,7 @@ linters:
   settings:
     depguard:
       rules:
-        core:
+        billing-core:
           files: ["**/internal/core/billing/**", "!$test"]
           list-mode: strict
           allow:
@@ -51,7 +53,7 @@ linters:
             - {pkg: os, desc: "The core does no I/O."}
             - {pkg: database/sql, desc: "The core does not access the database."}
             - {pkg: math/rand, desc: "The core is deterministic."}
-        solar:
+        catalog-core:
           files: ["**/internal/core/catalog/**", "!**/internal/core/catalog/{artifact,index,ocm,render,values}/**", "!$test"]
           list-mode: strict
           allow:
@@ -59,7 +61,7 @@ linters:
             - github.com/Masterminds/semver/v3
             - github.com/provider-finops/provider-finops/internal/core/catalog
           deny: *impure
-        solar-formats:
+        catalog-formats:
           files: ["**/internal/core/catalog/{artifact,index,ocm,render,values}/**", "!$test"]
           list-mode: strict
           allow:
@@ -69,39 +71,91 @@ linters:
             - github.com/opencontainers
             - go.yaml.in/yaml
           deny: *impure
+        # The layers of internal/, lowest first; see CONTRIBUTING.md.
         clients:
           files: ["**/internal/clients/**", "!$test"]
+          list-mode: lax
+          allow:
+            - github.com/provider-finops/provider-finops/internal/clients/
+            - github.com/provider-finops/provider-finops/internal/core/
           deny:
+            - {pkg: github.com/provider-finops/provider-finops/internal/, desc: "Do not import a higher layer."}
             - {pkg: github.com/provider-finops/provider-finops/apis, desc: "Clients do not depend on the API types."}
-            - {pkg: github.com/provider-finops/provider-finops/internal/controller/billing, desc: "Do not import a higher layer."}
-            - {pkg: github.com/provider-finops/provider-finops/internal/billing/jobs, desc: "Do not import a higher layer."}
-            - {pkg: github.com/provider-finops/provider-finops/internal/webhook/billing, desc: "Do not import a higher layer."}
             - {pkg: k8s.io, desc: "Clients do not depend on Kubernetes."}
             - {pkg: sigs.k8s.io, desc: "Clients do not depend on Kubernetes."}
-            - {pkg: github.com/provider-finops/provider-finops/internal/billing/report, desc: "Do not import a higher layer."}
-        billing:
-          files: ["**/internal/billing/report/**", "!$test"]
+        shared:
+          files: ["**/internal/{kube,version}/**", "!$test"]
+          list-mode: lax
+          allow:
+            - github.com/provider-finops/provider-finops/internal/kube
           deny:
-            - {pkg: github.com/provider-finops/provider-finops/internal/controller/billing, desc: "Do not import a higher layer."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/, desc: "Do not import a higher layer."}
+        operations:
+          files: ["**/internal/{billing,catalog}/**", "!$test"]
+          deny:
+            - {pkg: github.com/provider-finops/provider-finops/internal/controller, desc: "Do not import a higher layer."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/webhook, desc: "Do not import a higher layer."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/cli/, desc: "Do not import a higher layer."}
+        controllers:
+          files: ["**/internal/controller/**", "!$test"]
+          deny:
+            - {pkg: github.com/provider-finops/provider-finops/internal/cli/, desc: "Do not import a higher layer."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/webhook, desc: "Controllers and webhooks share code through the layer below."}
+        webhooks:
+          files: ["**/internal/webhook/**", "!$test"]
+          deny:
+            - {pkg: github.com/provider-finops/provider-finops/internal/cli/, desc: "Do not import a higher layer."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/controller, desc: "Controllers and webhooks share code through the layer below."}
+        # Only internal/cli/provider imports both products.
+        not-billing:
+          files:
+            - "**/internal/catalog/**"
+            - "**/internal/{cli,controller,webhook,core}/catalog/**"
+            - "**/internal/{cli/plugin,controller/reconciler,controller/metricsauth,clients/oci}/**"
+            - "!$test"
+          deny:
+            - {pkg: github.com/provider-finops/provider-finops/internal/billing, desc: "This package does not depend on billing."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/cli/billing, desc: "This package does not depend on billing."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/controller/billing, desc: "This package does not depend on billing."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/webhook/billing, desc: "This package does not depend on billing."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/core/billing, desc: "This package does not depend on billing."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/clients/postgres, desc: "This package does not depend on billing."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/clients/opencost, desc: "This package does not depend on billing."}
+        not-catalog:
+          files:
+            - "**/internal/billing/**"
+            - "**/internal/{cli,controller,webhook,core}/billing/**"
+            - "**/internal/{cli/plugin,controller/reconciler,controller/metricsauth,clients/postgres,clients/opencost}/**"
+            - "!$test"
+          deny:
+            - {pkg: github.com/provider-finops/provider-finops/apis/solar, desc: "This package does not depend on the catalog."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/catalog, desc: "This package does not depend on the catalog."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/cli/catalog, desc: "This package does not depend on the catalog."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/controller/catalog, desc: "This package does not depend on the catalog."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/webhook/catalog, desc: "This package does not depend on the catalog."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/core/catalog, desc: "This package does not depend on the catalog."}
+            - {pkg: github.com/provider-finops/provider-finops/internal/clients/oci, desc: "This package does not depend on the catalog."}
+        billing-queries:
+          files: ["**/internal/billing/{report,explain,export,fleet,statements,whatif}/**", "!$test"]
+          deny:
             - {pkg: github.com/provider-finops/provider-finops/internal/billing/jobs, desc: "Do not import a higher layer."}
             - {pkg: github.com/provider-finops/provider-finops/internal/billing/inspect, desc: "Do not import a higher layer."}
             - {pkg: github.com/provider-finops/provider-finops/internal/billing/doctor, desc: "Do not import a higher layer."}
             - {pkg: k8s.io/client-go, desc: "Billing queries need no cluster."}
             - {pkg: sigs.k8s.io/controller-runtime, desc: "Billing queries need no cluster."}
         plugin-only:
-          files: ["**/internal/**", "**/cmd/provider*/**", "!**/internal/cli/{finops,plugin,solar}/**", "!**/cluster/**", "!$test"]
+          files: ["**/internal/**", "**/cmd/provider*/**", "!**/internal/cli/{billing,catalog,plugin}/**", "!**/cluster/**", "!$test"]
           deny:
             - {pkg: github.com/spf13/cobra, desc: "Keep the plugin's dependencies out of the provider binary."}
             - {pkg: k8s.io/cli-runtime, desc: "Keep the plugin's dependencies out of the provider binary."}
-        shells:
-          files: ["**/internal/controller/billing/**", "**/internal/billing/jobs/**", "**/internal/billing/audit/**", "**/internal/billing/objects/**", "**/internal/billing/objects/legacyref/**", "**/internal/webhook/billing/**", "**/internal/{billing,billingapi,discovery,inspect,doctor}/**", "!$test"]
+        testkit:
+          files: ["**/internal/**", "!**/internal/testkit/**", "!$test"]
           deny:
-            - {pkg: github.com/provider-finops/provider-finops/internal/cli/, desc: "Do not import a higher layer."}
             - {pkg: github.com/provider-finops/provider-finops/internal/testkit, desc: "Test support stays in tests."}
         # The layers of cluster/, lowest first; see cluster/README.md. A package may
         # import its own layer and those below. The top layer (run) is unrestricted.
         cluster-host:
-          files: ["**/cluster/{process,stay,realm,isolation,relay}/*.go", "!$test"]
+          files: ["**/cluster/{process,stay,realm,isolation,relay}/*.go", "**/cluster/internal/{statedir,namespaces}/*.go", "!$test"]
           list-mode: lax
           allow:
             - github.com/provider-finops/provider-finops/cluster/internal/
@@ -147,7 +201,7 @@ linters:
           deny:
             - {pkg: github.com/provider-finops/provider-finops/cluster/, desc: "Do not import a higher layer."}
         cluster-deploy:
-          files: ["**/cluster/{installation,control,product,deployed,crossplane,rights}/*.go", "!$test"]
+          files: ["**/cluster/{installation,control,product,deployed,crossplane,rights}/*.go", "**/cluster/internal/rbacaudit/*.go", "!$test"]
           list-mode: lax
           allow:
             - github.com/provider-finops/provider-finops/cluster/internal/
@@ -227,10 +281,10 @@ linters:
       - path: (^|/)cluster/
         linters: [forbidigo, noctx, gosec]
       - path: _test\.go$
-        linters: [dupl, gosec, gocognit, maintidx, noctx, forcetypeassert, nestif, containedctx, prealloc]
+        linters: [dupl, gosec, gocognit, maintidx, noctx, forcetypeassert, nestif, containedctx]
       - path: test/bench/
-        # Benchmarks read the system clock, and baselines copy whole tables.
-        linters: [forbidigo, unqueryvet]
+        # Benchmarks read the system clock and run programs, and baselines copy whole tables.
+        linters: [forbidigo, gosec, unqueryvet]
       - path: internal/testkit/
         linters: [forbidigo, gosec, noctx]
       - path: apis/

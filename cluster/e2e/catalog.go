@@ -79,10 +79,10 @@ func (r *run) runOnSharedCatalog(ctx context.Context, s testCase, fix fixture, d
 
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	defer context.AfterFunc(shared.ended, cancel)() //nolint:contextcheck // The shared cluster outlives this test case.
+	defer context.AfterFunc(shared.ended, cancel)()
 	runErr := r.kuttl(ctx, s, dir, out, cluster.Testbed.Tools, append(cluster.Environment(), registry.Variable+"="+own.Address))
 	record, err := rbac.Read(filepath.Join(shared.dir, controlplane.AuditLog))
-	return errors.Join(context.Cause(shared.ended), runErr, err, deniedRequests(record)) //nolint:contextcheck // As above.
+	return errors.Join(context.Cause(shared.ended), runErr, err, deniedRequests(record))
 }
 
 // acquire returns the cluster, which the first call starts.

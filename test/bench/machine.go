@@ -60,7 +60,7 @@ func serverVersion(ctx context.Context, program, variable string) string {
 	if dir := os.Getenv("KUBEBUILDER_ASSETS"); path == "" && dir != "" {
 		path = filepath.Join(dir, program)
 	}
-	out, err := exec.CommandContext(ctx, path, "--version").Output() //nolint:gosec // The benchmarks run this program anyway.
+	out, err := exec.CommandContext(ctx, path, "--version").Output()
 	if err != nil {
 		return ""
 	}

@@ -55,7 +55,7 @@ func (c *cluster) startControllers(ctx context.Context) <-chan error {
 	mgr := c.server.Manager(c.t)
 	m := mirror.New(staticPool{c.db.Pool}, "default", c.clock)
 	o := reconciler.Options{Logger: logging.NewNopLogger(), Clock: c.clock, Poll: 200 * time.Millisecond, MaxConcurrentReconciles: 8, Limiter: ratelimiter.NewGlobal(1000)}
-	err := errors.Join(mgr.Add(m), offering.Setup(mgr, o, m, offering.Settings{}), subscription.Setup(mgr, o, m, subscription.Settings{}), restore.Setup(mgr, 20*time.Millisecond)) //nolint:contextcheck // Setup registers indexes before the manager starts.
+	err := errors.Join(mgr.Add(m), offering.Setup(mgr, o, m, offering.Settings{}), subscription.Setup(mgr, o, m, subscription.Settings{}), restore.Setup(mgr, 20*time.Millisecond))
 	if err != nil {
 		c.t.Fatal(err)
 	}
@@ -181,7 +181,7 @@ func TestEtcdRestore(t *testing.T) {
 		"root": "09:10-", "node": "09:10-10:30", "part": "09:10-10:30", "leaver": "09:10-10:30", "waiting": "10:30-", "late": "10:30-",
 	})
 	c.setClock("2026-04-01T12:05:00Z")
-	apitest.Eventually(t, "a charge run that releases the deleted Subscriptions", func(context.Context) error { return c.runCharges("2026-04-01T12:00:00Z") }) //nolint:contextcheck // runCharges uses the test's context. It succeeds once the deactivations are mirrored.
+	apitest.Eventually(t, "a charge run that releases the deleted Subscriptions", func(context.Context) error { return c.runCharges("2026-04-01T12:00:00Z") })
 	c.waitForPeriods("the releases", map[string]string{"leaver": "gone", "node": "gone", "part": "09:10-10:30"})
 	cfg := invariants.Config{API: c.Client, DB: c.db.Pool, Cluster: "default", Aggregation: collection.DefaultAggregation, Sessions: 4}
 	invariants.Check(t, cfg)

@@ -65,7 +65,7 @@ func TestConformanceLifecycle(t *testing.T) {
 	t.Log("uninstall while acme-web waits for its last charges")
 	c.kubectl("delete", "subscription", "acme-web", "--namespace=acme", "--wait=false")
 	c.eventually("the recorded deactivation", func(context.Context) error {
-		if c.query("SELECT count(*) FROM subscriptions WHERE deactivated_at IS NOT NULL") == "0" { //nolint:contextcheck // query uses the test's context.
+		if c.query("SELECT count(*) FROM subscriptions WHERE deactivated_at IS NOT NULL") == "0" {
 			return errors.New("not recorded yet")
 		}
 		return nil

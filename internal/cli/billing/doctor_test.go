@@ -33,7 +33,7 @@ func TestDoctor(t *testing.T) {
 		}
 		args = append([]string{"doctor", "--kubeconfig", kubeconfig, fmt.Sprint("--clock-offset=", now.Sub(testNow))}, args...)
 		apitest.Eventually(t, changes, func(context.Context) error {
-			out, got := runPlugin(t, dsn, append(args, "-ojson")...), map[string]doctor.Status{} //nolint:contextcheck // The helpers use the test's context.
+			out, got := runPlugin(t, dsn, append(args, "-ojson")...), map[string]doctor.Status{}
 			for _, check := range decodeJSON[map[string][]doctor.Check](t, out.stdout)["checks"] {
 				if got[check.Name] = check.Status; check.Remedy == nil && (check.Status == doctor.Warn || check.Status == doctor.Fail) {
 					t.Errorf("%s has no remedy", check.Name)

@@ -154,7 +154,7 @@ func (r *impactRun) deleteAndCompare(deleted []string, now time.Time) {
 	}
 	r.awaitCount("the deletions", len(deleted), endedSQL+" AND namespace || '/' || name = ANY ($1)", deleted)
 	apitest.Eventually(r.t, "the removal of the deleted objects", func(context.Context) error {
-		if r.collect(now.Add(3 * time.Hour)); len(r.list()) > len(before)-len(deleted) { //nolint:contextcheck // The helpers use the test's context.
+		if r.collect(now.Add(3 * time.Hour)); len(r.list()) > len(before)-len(deleted) {
 			return fmt.Errorf("one of %v still exists", deleted)
 		}
 		return nil
@@ -185,7 +185,7 @@ func (r *impactRun) reconcileActive() (all map[string]*v1alpha1.Subscription) {
 		}
 	}
 	apitest.Eventually(r.t, "a reconcile of every active Subscription", func(context.Context) error {
-		all = r.list() //nolint:contextcheck // The helpers use the test's context.
+		all = r.list()
 		for name, s := range all {
 			if s.Status.DeactivatedAt == nil && meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeReady).ObservedGeneration < s.Generation {
 				return fmt.Errorf("%s is not reconciled", name)
@@ -222,7 +222,7 @@ func (r *impactRun) patch(o client.Object, patch string) {
 
 func (r *impactRun) collect(now time.Time) {
 	apitest.Eventually(r.t, "a charge run", func(context.Context) error {
-		if log, err := r.Collect("charges", now); err != nil { //nolint:contextcheck // The helpers use the test's context.
+		if log, err := r.Collect("charges", now); err != nil {
 			return fmt.Errorf("%w: %s", err, log)
 		}
 		return nil

@@ -34,7 +34,7 @@ type Environment struct {
 func Run(ctx context.Context, args []string, env Environment) int {
 	o := &options{Environment: env}
 	defer o.disconnect(ctx)
-	root := newRootCommand(o)                 //nolint:contextcheck // Commands take the context from cobra.
+	root := newRootCommand(o)
 	root.SetArgs(append([]string{}, args...)) // With nil, cobra would read os.Args.
 	cmd, err := root.ExecuteContextC(ctx)
 	if err == nil {

@@ -54,7 +54,7 @@ type options struct {
 // Run executes one command and returns its exit code. argv starts with the program name.
 func Run(ctx context.Context, argv []string, env Environment) int {
 	o := &options{Environment: env}
-	root := newRootCommand(o, argv[0]) //nolint:contextcheck // Commands take the context from cobra.
+	root := newRootCommand(o, argv[0])
 	root.SetArgs(plugin.Arguments(argv))
 	cmd, err := root.ExecuteContextC(ctx)
 	if err == nil {

@@ -117,7 +117,7 @@ func TestAllocationMode(t *testing.T) {
 			var code int
 			var p *process
 			collect := func(context.Context) error {
-				p = launch(t, env, "--mode="+modeAllocation) //nolint:contextcheck // A signal stops the process.
+				p = launch(t, env, "--mode="+modeAllocation)
 				if tc.drained {
 					launched <- p
 				}

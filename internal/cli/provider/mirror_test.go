@@ -33,7 +33,7 @@ func TestControllerRecordsRulesAndNamespaces(t *testing.T) {
 	await := func(want, sql string, args ...any) {
 		t.Helper()
 		apitest.Eventually(t, want, func(context.Context) error {
-			if got := g.lines(sql, args...); !slices.Equal(got, []string{want}) { //nolint:contextcheck // It uses the test's context.
+			if got := g.lines(sql, args...); !slices.Equal(got, []string{want}) {
 				return fmt.Errorf("got %q", got)
 			}
 			return nil

@@ -43,7 +43,7 @@ const (
 func SetupAsServed(ctx context.Context, mgr ctrl.Manager, o reconciler.Options, s Settings, afterSetup func() error) error {
 	var waiting []controllerGroup
 	missing := map[schema.GroupVersionKind]bool{}
-	for _, p := range controllerGroups(mgr, o, s, afterSetup) { //nolint:contextcheck // The controllers outlive this call.
+	for _, p := range controllerGroups(mgr, o, s, afterSetup) {
 		absent, err := unserved(mgr.GetRESTMapper(), p.kinds)
 		if err != nil {
 			return err

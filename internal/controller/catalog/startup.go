@@ -59,7 +59,7 @@ func (s *startup) register(ctx context.Context) (err error) {
 		return err
 	}
 	if len(s.missing) == 0 {
-		if err := Setup(s.mgr, s.options); err != nil { //nolint:contextcheck // The controllers outlive this call.
+		if err := Setup(s.mgr, s.options); err != nil {
 			return err
 		}
 	}
@@ -88,7 +88,7 @@ func (s *startup) run(ctx context.Context) error {
 			return err
 		}
 		s.options.Logger.Info("all catalog kinds are served, starting the controllers")
-		if err := Setup(s.mgr, s.options); err != nil { //nolint:contextcheck // The controllers outlive this call.
+		if err := Setup(s.mgr, s.options); err != nil {
 			return err
 		}
 	}

@@ -52,7 +52,7 @@ func newFixture(ctx context.Context, env *bench.Env) (_ *fixture, err error) {
 	if f.api.Client, err = client.New(f.api.Config, client.Options{Scheme: solartest.Scheme()}); err != nil {
 		return nil, err
 	}
-	f.stopRegistry, err = registrytest.Standalone(ctx, f.runner.Dir, func(t registrytest.T) { //nolint:contextcheck // t carries ctx.
+	f.stopRegistry, err = registrytest.Standalone(ctx, f.runner.Dir, func(t registrytest.T) {
 		f.registry = registrytest.Start(t, registrytest.Options{})
 		f.proxy = f.registry.Proxy(t)
 	})

@@ -92,7 +92,7 @@ func keys(n int) []string {
 func suffix(n, length int) string {
 	const alphabet = "bcdfghjklmnpqrstvwxz2456789"
 	out := make([]byte, length)
-	x := uint64(n)*2654435761 + 12345 //nolint:gosec // Overflow is harmless in a hash.
+	x := uint64(n)*2654435761 + 12345
 	for i := range out {
 		x = x*6364136223846793005 + 1442695040888963407
 		out[i] = alphabet[(x>>33)%uint64(len(alphabet))]

@@ -148,14 +148,14 @@ func document(o options) error {
 	if text, err = bench.Rewrite(text, report); err != nil {
 		return fmt.Errorf("cannot write %s: %w", o.document, err)
 	}
-	if err := os.WriteFile(o.document, text, 0o644); err != nil { //nolint:gosec // Documentation is world-readable.
+	if err := os.WriteFile(o.document, text, 0o644); err != nil {
 		return fmt.Errorf("cannot write the document: %w", err)
 	}
 	return writeAll(base, report)
 }
 
 func read(path string) (*bench.Report, error) {
-	file, err := os.Open(path) //nolint:gosec // The user chooses the path.
+	file, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
@@ -197,7 +197,7 @@ func write(path string, content func(io.Writer) error) (err error) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o750); err != nil {
 		return fmt.Errorf("cannot create the report directory: %w", err)
 	}
-	file, err := os.Create(path) //nolint:gosec // The user chooses the path.
+	file, err := os.Create(path)
 	if err != nil {
 		return fmt.Errorf("cannot write the report: %w", err)
 	}

@@ -58,8 +58,8 @@ func newRunner(ctx context.Context, env *bench.Env, name, source, binary, pkg st
 		return nil, fmt.Errorf("cannot create a temporary directory: %w", err)
 	}
 	r := &Runner{Env: env, Dir: dir, binary: filepath.Join(dir, binary)}
-	build := exec.CommandContext(ctx, "go", "build", "-C", source, "-trimpath", "-ldflags=-s -w", "-o", r.binary, pkg) //nolint:gosec // The arguments are not user input.
-	build.Env = append(os.Environ(), "CGO_ENABLED=0")                                                                  // As in the released image.
+	build := exec.CommandContext(ctx, "go", "build", "-C", source, "-trimpath", "-ldflags=-s -w", "-o", r.binary, pkg)
+	build.Env = append(os.Environ(), "CGO_ENABLED=0") // As in the released image.
 	if out, err := build.CombinedOutput(); err != nil {
 		r.Close()
 		return nil, fmt.Errorf("cannot build %s: %w\n%s", pkg, err, out)
@@ -139,7 +139,7 @@ func (r *Runner) command(ctx context.Context, args, variables []string) *exec.Cm
 		r.Env.Logf("writing %s", file)
 		args = append(slices.Clip(args), "--cpu-profile="+file)
 	}
-	cmd := exec.CommandContext(ctx, r.binary, args...) //nolint:gosec // The binary was built by New.
+	cmd := exec.CommandContext(ctx, r.binary, args...)
 	cmd.Env = append(os.Environ(), variables...)
 	return cmd
 }

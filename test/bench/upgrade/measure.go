@@ -110,7 +110,7 @@ func buildPrevious(ctx context.Context, env *bench.Env, dir string) (*runner.Run
 		{"git", "archive", "--prefix=previous/", "--output=" + archive, previousRelease},
 		{"tar", "-C", dir, "-xf", archive},
 	} {
-		if out, err := exec.CommandContext(ctx, args[0], args[1:]...).CombinedOutput(); err != nil { //nolint:gosec // The arguments are not user input.
+		if out, err := exec.CommandContext(ctx, args[0], args[1:]...).CombinedOutput(); err != nil {
 			return nil, fmt.Errorf("cannot extract commit %s; use a clone with the full history: %w\n%s", previousRelease, err, out)
 		}
 	}

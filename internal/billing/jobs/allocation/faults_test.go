@@ -115,7 +115,7 @@ func TestFaults(t *testing.T) {
 			}
 			var waiting atomic.Int64
 			w.opencost.respond(9, func(rw http.ResponseWriter, r *http.Request) {
-				for _, state := range w.list("SELECT state || ' ' || query FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid() AND xact_start IS NOT NULL AND backend_type = 'client backend'") { //nolint:contextcheck // The query must outlive a canceled request.
+				for _, state := range w.list("SELECT state || ' ' || query FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid() AND xact_start IS NOT NULL AND backend_type = 'client backend'") {
 					waiting.Add(1)
 					t.Logf("open transaction during the fetch: %s", state)
 				}

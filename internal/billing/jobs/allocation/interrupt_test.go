@@ -246,7 +246,7 @@ func TestInterrupted(t *testing.T) {
 
 	ctx, stop := context.WithCancel(t.Context())
 	w.opencost.respond(9, func(_ http.ResponseWriter, r *http.Request) {
-		for len(w.hours()) < 5 && t.Context().Err() == nil { //nolint:contextcheck // Wait until the earlier hours are stored.
+		for len(w.hours()) < 5 && t.Context().Err() == nil {
 		}
 		stop()
 		<-r.Context().Done()

@@ -53,7 +53,7 @@ func TestLockTaken(t *testing.T) {
 
 	key := postgres.LockKey{Work: "charge-collection", Scope: s.cluster}
 	s.must(postgres.WithLock(t.Context(), s.db.Pool, key, time.Minute, func(context.Context) error {
-		return s.run("2026-04-01T10:00:00Z") //nolint:contextcheck // The scenario uses the test's context.
+		return s.run("2026-04-01T10:00:00Z")
 	}))
 	if rows := s.charges(); len(rows) != 0 || !strings.Contains(s.log.String(), "skipping this run") {
 		t.Errorf("charges = %v, want none and a log message about the skipped run", rows)

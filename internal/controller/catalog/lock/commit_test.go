@@ -91,7 +91,7 @@ func TestCrashBeforeTheStatusWrite(t *testing.T) {
 		f, app, patch := crashed(t)
 		must(t, f.reconcileOnce(app, interceptor.Funcs{List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
 			if _, ok := list.(*v1alpha1.ComponentVersionList); ok {
-				defer solartest.Delete(t, c, patch) //nolint:contextcheck // It uses the context of the test.
+				defer solartest.Delete(t, c, patch)
 			}
 			return c.List(ctx, list, opts...)
 		}}))

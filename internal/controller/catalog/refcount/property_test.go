@@ -44,7 +44,7 @@ func TestRandomOperations(t *testing.T) {
 	}
 
 	apitest.Eventually(t, "correct counts", func(context.Context) error {
-		stored, want := f.checkReferences(releases) //nolint:contextcheck // It uses the context of the test.
+		stored, want := f.checkReferences(releases)
 		for name, cv := range stored {
 			if got := int(cv.Status.ConsumerCount); got != want[name] || (got == 0 && cv.DeletionTimestamp != nil) {
 				return fmt.Errorf("%s has consumerCount %d, want %d; deletionTimestamp is %v", name, got, want[name], cv.DeletionTimestamp)

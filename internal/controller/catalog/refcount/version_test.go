@@ -146,7 +146,7 @@ func TestSetupNeedsClusterWideList(t *testing.T) {
 	mgr, _ := apitest.ManagerOn(t, cfg, func(o *ctrl.Options) { o.Scheme = solartest.Scheme() })
 	restricted := f.opts
 	restricted.Namespaces = []string{f.tenant}
-	apitest.Eventually(t, "a setup for one namespace", func(context.Context) error { return Setup(mgr, restricted) }) //nolint:contextcheck // Setup takes none.
+	apitest.Eventually(t, "a setup for one namespace", func(context.Context) error { return Setup(mgr, restricted) })
 	if err := Setup(mgr, f.opts); !kerrors.IsForbidden(err) {
 		t.Errorf("want Forbidden, got %v", err)
 	}

@@ -53,7 +53,7 @@ func (r *Reconciler) affected(ctx context.Context, obj client.Object) []reconcil
 	case *v1alpha1.Registry:
 		filters = []client.ListOption{client.MatchingFields{objects.IndexRegistry: ref}}
 	}
-	var requests []reconcile.Request //nolint:prealloc // The lengths are not known yet.
+	var requests []reconcile.Request
 	for _, filter := range filters {
 		var list v1alpha1.RegistryBindingList
 		if err := r.client.List(ctx, &list, filter, client.UnsafeDisableDeepCopy); err != nil && ctx.Err() == nil {

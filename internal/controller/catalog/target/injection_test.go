@@ -63,7 +63,7 @@ func (f *fixture) serveRegistry(w http.ResponseWriter, r *http.Request) {
 	response := httptest.NewRecorder()
 	f.proxy.Forward(response, r.WithContext(context.WithoutCancel(r.Context()))) // Stopping the controllers must not leave half a write.
 	if strings.Contains(request, "/manifests/") {
-		f.record() //nolint:contextcheck // The result must not depend on the controller that sent the request.
+		f.record()
 	}
 	if f.faults.inject(f.faults.outageAt, "after "+request) || f.faults.inject(f.faults.crashAt, request) {
 		panic(http.ErrAbortHandler)
