@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
+	"github.com/provider-finops/provider-finops/internal/testkit/fuzztest"
 )
 
 // FuzzParsePeriod checks that every parsed period consists of whole UTC hours and that
@@ -14,7 +15,7 @@ func FuzzParsePeriod(f *testing.F) {
 		"2026-04", "2026-04-01", "2026-04-01T10", "2026-04-01T10:00Z", "2026-04-01T10:00:00Z", "2026-04-01T15:30:00+05:30", "2026-02-30", "2026-13",
 		"", "2026", "2026-4", "0000-01", "9999-12", "2026-04-01T10:00:00.5Z", "0000-01-01 0+01", "9999-12-31T23-01",
 	} {
-		f.Add(text)
+		fuzztest.Add(f, text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		p, err := audit.ParsePeriod(text)

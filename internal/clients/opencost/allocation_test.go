@@ -16,6 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
+	"github.com/provider-finops/provider-finops/internal/testkit/fuzztest"
 )
 
 // TestRecordedResponses checks the item count and one complete item of each response.
@@ -245,9 +246,9 @@ func TestItem(t *testing.T) {
 // more lenient encoding/json, and that PostgreSQL can store its strings.
 func FuzzDecode(f *testing.F) {
 	for _, name := range []string{"hour10-all.json", "before-data-empty-hour.json", "before-data-three-steps.json", "nodes-only-45min-idle-null.json", "zero-width-window.json", "hour10-annotation-owner.json"} {
-		f.Add(readFile(f, name))
+		fuzztest.Add(f, readFile(f, name))
 	}
-	f.Add([]byte(`{"data":[{"a":{"name":"a","window":{"start":"2026-11-29T10:00:00Z","end":"2026-11-29T11:00:00Z"},"start":"2026-11-29T10:00:00Z","end":"2026-11-29T10:00:00Z"}}],"code":200}`))
+	fuzztest.Add(f, []byte(`{"data":[{"a":{"name":"a","window":{"start":"2026-11-29T10:00:00Z","end":"2026-11-29T11:00:00Z"},"start":"2026-11-29T10:00:00Z","end":"2026-11-29T10:00:00Z"}}],"code":200}`))
 
 	f.Fuzz(func(t *testing.T, text []byte) {
 		var names []string

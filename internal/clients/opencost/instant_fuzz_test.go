@@ -3,6 +3,8 @@ package opencost
 import (
 	"testing"
 	"time"
+
+	"github.com/provider-finops/provider-finops/internal/testkit/fuzztest"
 )
 
 // FuzzInstant checks that parseTime agrees with time.Parse and that timeEquals ignores
@@ -12,7 +14,7 @@ func FuzzInstant(f *testing.F) {
 		"2026-11-29T10:00:00Z", "2026-11-29T11:00:00Z", "2026-11-29T15:30:00+05:30", "2026-11-29T10:00:00.000Z", "2026-11-29T10:00:00,5Z",
 		"", "null", "2026-11-29T10:00:00", "2026-11-29 10:00:00Z", "0000-01-01T00:00:00Z", "9999-12-31T23:59:60Z", "2026-11-29T24:00:00Z",
 	} {
-		f.Add(text)
+		fuzztest.Add(f, text)
 	}
 	q := prepareQuery(hour10)
 	f.Fuzz(func(t *testing.T, text string) {

@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
+	"github.com/provider-finops/provider-finops/internal/testkit/fuzztest"
 )
 
 // A reference is an item decoded by json.Unmarshal.
@@ -84,7 +85,7 @@ func FuzzItem(f *testing.F) {
 			f.Fatal(err)
 		}
 		for _, item := range response.Data[0] {
-			f.Add([]byte(item))
+			fuzztest.Add(f, []byte(item))
 		}
 	}
 	for _, text := range []string{
@@ -95,7 +96,7 @@ func FuzzItem(f *testing.F) {
 		`{"x":[{"a":1,"b":[true,false,null,"]}"]},{"a":[]}],"y":{"a":{"a":{}}}}`, `{"x":{"a":1,"b":2,"a":3}}`, `{"x":[{"a":1,"a":1}]}`,
 		"{\t\"name\" :\r\n\"a\" , \"minutes\" : 1 }", `{"gpuAllocation":{"gpuUsageAverage":0.5,"gpuUsageAverage":1}}`, `{"":1,"":2}`,
 	} {
-		f.Add([]byte(text))
+		fuzztest.Add(f, []byte(text))
 	}
 
 	f.Fuzz(func(t *testing.T, text []byte) {

@@ -21,6 +21,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/core/billing/offer"
+	"github.com/provider-finops/provider-finops/internal/testkit/fuzztest"
 )
 
 // fakeReader is a client.Reader backed by functions.
@@ -253,11 +254,11 @@ func TestHandle(t *testing.T) {
 // FuzzHandle checks that the handler never panics, gives a reason for every
 // rejection and rejects undecodable objects.
 func FuzzHandle(f *testing.F) {
-	f.Add("CREATE", "", []byte(`{"metadata":{"namespace":"ns","name":"a"},"spec":{"compatibility":{"requiredOfferings":[{"namespace":"ns","name":"a"}]}}}`))
-	f.Add("CREATE", "", []byte(`{"spec":{"parent":{"subscriptionRef":{"namespace":"ns","name":"a"}},"lifecycle":{"targetRef":{}}}}`))
-	f.Add("DELETE", "", []byte(`{"metadata":{"deletionTimestamp":null,"finalizers":[null]}}`))
-	f.Add("UPDATE", "status", []byte("null"))
-	f.Add("CREATE", "", []byte(`{"metadata":null,"spec":null}`))
+	fuzztest.Add(f, "CREATE", "", []byte(`{"metadata":{"namespace":"ns","name":"a"},"spec":{"compatibility":{"requiredOfferings":[{"namespace":"ns","name":"a"}]}}}`))
+	fuzztest.Add(f, "CREATE", "", []byte(`{"spec":{"parent":{"subscriptionRef":{"namespace":"ns","name":"a"}},"lifecycle":{"targetRef":{}}}}`))
+	fuzztest.Add(f, "DELETE", "", []byte(`{"metadata":{"deletionTimestamp":null,"finalizers":[null]}}`))
+	fuzztest.Add(f, "UPDATE", "status", []byte("null"))
+	fuzztest.Add(f, "CREATE", "", []byte(`{"metadata":null,"spec":null}`))
 
 	none := fakeReader{
 		get:  func(context.Context, client.ObjectKey, client.Object) error { return errTimeout },

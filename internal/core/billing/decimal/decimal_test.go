@@ -8,6 +8,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
+
+	"github.com/provider-finops/provider-finops/internal/testkit/fuzztest"
 )
 
 func TestParse(t *testing.T) {
@@ -124,7 +126,7 @@ func TestFromMicros(t *testing.T) {
 // parse exactly or be out of range; all other input must be rejected.
 func FuzzParse(f *testing.F) {
 	for _, seed := range []string{"0", "-0", "1e5", "7e-05", "1e+21", "0.1", "123456789.987654321", "1e31", "-1E-30", "01", "1.", "e5", "--1", "1e", "NaN", "00.1", "100e-2"} {
-		f.Add(seed)
+		fuzztest.Add(f, seed)
 	}
 
 	f.Fuzz(func(t *testing.T, text string) {

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"testing"
 	"time"
+
+	"github.com/provider-finops/provider-finops/internal/testkit/fuzztest"
 )
 
 // FuzzPin checks the hour that a run is assigned (pinned to). It must be a whole
@@ -23,7 +25,7 @@ func FuzzPin(f *testing.F) {
 		{"0000-01-01T00:00:00+06:00", "", ""},
 		{"9999-12-31T23:59:59.999999999-23:59", "-", "-"},
 	} {
-		f.Add(seed[0], seed[1], seed[2])
+		fuzztest.Add(f, seed[0], seed[1], seed[2])
 	}
 	f.Fuzz(func(t *testing.T, scheduled, job, cronJob string) {
 		hint := Schedule{Scheduled: scheduled, Job: job, CronJob: cronJob}

@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+	"github.com/provider-finops/provider-finops/internal/testkit/fuzztest"
 )
 
 // TestParseRate converts PriceBook rates to micros, millionths of a currency unit.
@@ -78,7 +79,7 @@ var ratePattern = regexp.MustCompile(`^([0-9]+(\.[0-9]+)?)?$`)
 // values that match the CRD pattern and fit in Micros, and round them half up.
 func FuzzParseRate(f *testing.F) {
 	for _, seed := range []string{"", "0", "0.031", "1.80", "9223372036854.775807", "9223372036854.7758075", "0.0000005", ".", "00", "1e9", "0.99999999"} {
-		f.Add(seed)
+		fuzztest.Add(f, seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		got, err := ParseRate(text)

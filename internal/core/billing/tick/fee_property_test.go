@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+	"github.com/provider-finops/provider-finops/internal/testkit/fuzztest"
 )
 
 // referenceFee returns the fee for (start, end] and the number of fee periods
@@ -152,9 +153,9 @@ func TestSplitsAddUp(t *testing.T) {
 // FuzzAmount checks that two parts of a span add up to its total, and that no
 // overflow makes an amount negative.
 func FuzzAmount(f *testing.F) {
-	f.Add(uint8(0), uint16(90), int64(1000000), int64(1772705100), int64(0), int64(1772705100), uint32(3600), uint32(1800))
-	f.Add(uint8(3), uint16(1), int64(500000000), int64(1773100800), int64(3160800), int64(1773100800), uint32(9000000), uint32(77))
-	f.Add(uint8(1), uint16(5), int64(9_000_000_000_000_000_000), int64(-1), int64(5), int64(-9999), uint32(4000000000), uint32(2000000000))
+	fuzztest.Add(f, uint8(0), uint16(90), int64(1000000), int64(1772705100), int64(0), int64(1772705100), uint32(3600), uint32(1800))
+	fuzztest.Add(f, uint8(3), uint16(1), int64(500000000), int64(1773100800), int64(3160800), int64(1773100800), uint32(9000000), uint32(77))
+	fuzztest.Add(f, uint8(1), uint16(5), int64(9_000_000_000_000_000_000), int64(-1), int64(5), int64(-9999), uint32(4000000000), uint32(2000000000))
 	f.Fuzz(func(t *testing.T, kind uint8, count uint16, price, activated, duration, start int64, length, cut uint32) {
 		alignment := []Alignment{ActivatedAt, HourBoundary, DayBoundary, MonthBoundary}[kind%4]
 		suffix := []string{"m", "h", "d", "mo"}[kind%4]

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/provider-finops/provider-finops/internal/testkit/fuzztest"
 )
 
 // TestParsePeriod checks subscriptionFee.period under each alignment. published is
@@ -81,7 +83,7 @@ func TestParsePeriod(t *testing.T) {
 // round-trip through String.
 func FuzzParsePeriod(f *testing.F) {
 	for _, text := range []string{"1h", "90m", "3600s", "9999999h", "1", "07", "7d", "3mo", "", "0", "-1", "1h30m", "٧"} {
-		f.Add(text)
+		fuzztest.Add(f, text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		for _, alignment := range []Alignment{ActivatedAt, HourBoundary, DayBoundary, MonthBoundary} {

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
+	"github.com/provider-finops/provider-finops/internal/testkit/fuzztest"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 )
 
@@ -95,7 +96,7 @@ func TestJSON(t *testing.T) {
 // Kubernetes parses YAML 1.1 and Kustomize parses YAML 1.2. Both must read back the same value.
 func FuzzYAML(f *testing.F) {
 	for _, seed := range []string{"", "a", "No", "null", "0644", "1e3", "2026-01-01", "a:", "a: b", "<<", " a\n\n", "---", "\x00\x7f\u0085ä😀", strings.Repeat("k", 1100)} {
-		f.Add(seed)
+		fuzztest.Add(f, seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		if !utf8.ValidString(text) || len(text) > 4096 {

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
+	"github.com/provider-finops/provider-finops/internal/testkit/fuzztest"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 )
 
@@ -124,9 +125,9 @@ func TestDecodeLimits(t *testing.T) {
 
 // Whatever Decode accepts must survive encoding and decoding unchanged.
 func FuzzDecodeDescriptor(f *testing.F) {
-	f.Add(service)
+	fuzztest.Add(f, service)
 	for _, text := range equivalentDocuments {
-		f.Add([]byte(text))
+		fuzztest.Add(f, []byte(text))
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
 		first, err := Decode(data)

@@ -12,6 +12,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/catalog/artifact"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
+	"github.com/provider-finops/provider-finops/internal/testkit/fuzztest"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 )
 
@@ -102,7 +103,7 @@ func TestFailureReasons(t *testing.T) {
 
 func FuzzRender(f *testing.F) {
 	for _, seed := range [][]byte{[]byte(configMap + "---\n" + pod), []byte(chartYAML), chartOf(f, chartYAML), tarOf(f, layoutOf(f, "."))} {
-		f.Add(seed)
+		fuzztest.Add(f, seed)
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
 		for _, kind := range []entry.EntrypointType{entry.Manifests, entry.Helm} {

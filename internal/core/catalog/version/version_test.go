@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"strings"
 	"testing"
+
+	"github.com/provider-finops/provider-finops/internal/testkit/fuzztest"
 )
 
 func mustParse(t *testing.T, text string) Version {
@@ -107,7 +109,7 @@ func TestInvalidRequirements(t *testing.T) {
 
 func FuzzRequirement(f *testing.F) {
 	for _, text := range []string{"^1.2", "v1.2+b.01", "=1", ">=1-0, <2 || 3.x", "1 - 2"} {
-		f.Add(text, "1.2.0+b.1")
+		fuzztest.Add(f, text, "1.2.0+b.1")
 	}
 	f.Fuzz(func(t *testing.T, text, tag string) {
 		r, requirementErr := ParseRequirement(text)
