@@ -15,6 +15,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -120,6 +121,10 @@ func (b *Testbed) Environment() []string {
 	}
 	set(toolbox.AssetsVariable, b.Tools.Dir)
 	set(PostgresVariable, b.DSN)
+	if b.postgres != nil {
+		// Lets go test reuse results although the port in the DSN changes.
+		set(PostgresVariable+"_VERSION", strconv.Itoa(b.postgres.Binaries.Major))
+	}
 	set(KubeconfigVariable, b.Kubeconfig)
 	set("KUBECONFIG", b.Kubeconfig)
 	if b.controlPlane != nil {

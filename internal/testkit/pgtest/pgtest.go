@@ -30,7 +30,11 @@ type DB struct {
 // even if sessions remain.
 func Database(t testing.TB) DB {
 	t.Helper()
-	dsn := Empty(t)
+	migrated, err := template()
+	if err != nil {
+		t.Fatalf("cannot prepare the template database: %v", err)
+	}
+	dsn := create(t, migrated)
 	pool, err := postgres.Open(t.Context(), postgres.Config{DSN: dsn, Application: "pgtest"})
 	if err != nil {
 		t.Fatalf("cannot open the test's database: %v", err)
@@ -54,10 +58,15 @@ func (db DB) Run(t testing.TB, sql string) {
 // Empty returns the DSN of a new database with no migrations applied.
 func Empty(t testing.TB) string {
 	t.Helper()
+	return create(t, "template0")
+}
+
+func create(t testing.TB, from string) string {
+	t.Helper()
 	admin := Admin(t)
 	name := "finops_test_" + strings.ReplaceAll(uuid.NewString(), "-", "")[:20]
 	quoted := pgx.Identifier{name}.Sanitize()
-	if err := execOn(t.Context(), admin, "CREATE DATABASE "+quoted+" TEMPLATE template0 ENCODING 'UTF8'"); err != nil {
+	if err := execOn(t.Context(), admin, "CREATE DATABASE "+quoted+" TEMPLATE "+from+" ENCODING 'UTF8'"); err != nil {
 		t.Fatalf("cannot create database %q: %v", name, err)
 	}
 	t.Cleanup(func() {

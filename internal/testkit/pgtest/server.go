@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"syscall"
 
 	"github.com/jackc/pgx/v5"
 )
@@ -18,6 +19,9 @@ import (
 // serverVariable holds the superuser DSN of a test server. No other variable is
 // read, because tests run down migrations.
 const serverVariable = "FINOPS_TEST_POSTGRES"
+
+// temporaryVariable holds the version of that server if the harness started it.
+const temporaryVariable = "FINOPS_TEST_POSTGRES_VERSION"
 
 var (
 	// server returns the DSN of the server that the package's tests share.
@@ -29,6 +33,11 @@ var (
 )
 
 func findServer() (string, error) {
+	// go test keys cached results by what os.Getenv returns. A temporary server has a new
+	// port on every run, so its version identifies it instead.
+	if dsn, _ := syscall.Getenv(serverVariable); dsn != "" && os.Getenv(temporaryVariable) != "" {
+		return dsn, nil
+	}
 	if dsn := os.Getenv(serverVariable); dsn != "" {
 		return dsn, nil
 	}

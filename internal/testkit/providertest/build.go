@@ -50,7 +50,8 @@ func Root(t testing.TB) string {
 func Build(t testing.TB, dir, pkg string) string {
 	t.Helper()
 	binary := filepath.Join(t.TempDir(), filepath.Base(pkg))
-	if out, err := exec.Command("go", "build", "-C", dir, "-ldflags=-s -w", "-o", binary, pkg).CombinedOutput(); err != nil {
+	// Unlike go build, go run keeps the linked program in the build cache.
+	if out, err := exec.Command("go", "run", "-C", dir, "-exec=cp", pkg, binary).CombinedOutput(); err != nil {
 		t.Fatalf("cannot build %s: %v\n%s", pkg, err, out)
 	}
 	return binary
