@@ -21,7 +21,7 @@ MODULES := . cluster cluster/function cluster/test/argocd cluster/crossplane/pkg
 
 # `make test` skips these and `make conformance` runs them. Only Crossplane cases
 # belong in SLOW_CASES: the check for unused RBAC rules needs all the others.
-SLOW_TESTS      := Test(Conformance[A-Za-z0-9_]*|ServerCrashes|RecoversFromSIGTERM|UnderResourceLimits|Memory|MemoryOfSources|RebuildOnChange|NodeKilled)
+SLOW_TESTS      := Test(Conformance[A-Za-z0-9_]*|RebuildOnChange|NodeKilled)
 SLOW_PACKAGE    := cluster/test/tenant
 SLOW_CASES      := package/billing-only-upgrade,package/both-packages,package/leave,package/safe-start,package/uninstall,releases/billed-portal,tenant/any-order,tenant/deletions,tenant/disturbances,tenant/life,tenant/two-teams
 SLOW_NODE_CASES := anywhere,package/both-packages,package/catalog-manifests,package/single-manifest,tenant/deletions
@@ -35,34 +35,28 @@ VERSION_CASES := finops/first-bill,finops/two-tenants,finops/lost-coverage-ends,
 # `make lint` runs vet.
 TEST_FLAGS := -vet=off -timeout=30m
 
+# $(call each,WORDS,COMMAND) runs COMMAND with each word in $each, also after a failure.
+each = status=0; for each in $(1); do $(2) || status=1; done; exit $$status
+
 # $(call slow_packages,DIRS) prints the packages under DIRS that have SLOW_TESTS.
 slow_packages = grep -rlE --include='*_test.go' '^func $(SLOW_TESTS)\b' $(1) | xargs dirname | sort -u
 
 # $(call on_node,CASES) runs kuttl test cases on a real node, which needs root.
 on_node = if [ "$$(id -u)" = 0 ]; then $(HARNESS) e2e --on=node --suite=$(1); else echo "not root: skipping the node tests; run 'sudo make e2e-node'"; fi
 
-# The linter caches findings by file content, with the original path. A cache
-# shared between clones reports the other clone's files and misses nolint comments.
-export GOLANGCI_LINT_CACHE := $(CURDIR)/$(OUTPUT)/lint-cache
-
 .PHONY: help
 help: ## List the targets.
-	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / {printf "  %-20s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^##@ / {printf "\n%s\n", substr($$0, 5)} /^[a-z0-9-]+:.*## / {printf "  %-20s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
-.PHONY: harness
-harness: ## Build the test cluster harness.
-	@go build -C cluster -o $(CURDIR)/$(HARNESS) ./cmd/harness
+##@ Try and develop
 
-.PHONY: build
-build: ## Build the provider, kubectl-finops and solarctl into _output, stamped with the Git commit if available.
-	CGO_ENABLED=0 go build -trimpath -buildvcs=$(if $(shell git rev-parse --verify --quiet HEAD 2>/dev/null),true,false) -ldflags="-s -w" -o $(OUTPUT)/provider-finops ./cmd/provider
-	CGO_ENABLED=0 go build -trimpath -buildvcs=$(if $(shell git rev-parse --verify --quiet HEAD 2>/dev/null),true,false) -ldflags="-s -w" -o $(OUTPUT)/kubectl-finops ./cmd/kubectl-finops
-	CGO_ENABLED=0 go build -trimpath -buildvcs=$(if $(shell git rev-parse --verify --quiet HEAD 2>/dev/null),true,false) -ldflags="-s -w" -o $(OUTPUT)/solarctl ./cmd/solarctl
-	ln -f $(OUTPUT)/solarctl $(OUTPUT)/kubectl-solar
+.PHONY: demo
+demo: harness ## Run an end-to-end demo that produces a bill (KEEP=1 leaves the cluster running).
+	@$(HARNESS) demo $(if $(KEEP),--keep)
 
-.PHONY: image
-image: harness ## Build the container image without Docker (OUT=file, ARCH=arm64) and print its digest.
-	@$(HARNESS) image $(if $(OUT),-o $(OUT)) $(if $(ARCH),--arch $(ARCH))
+.PHONY: demo-catalog
+demo-catalog: harness ## Run a demo of the component catalog, up to a published release (KEEP=1 leaves the cluster running).
+	@$(HARNESS) demo --catalog $(if $(KEEP),--keep)
 
 .PHONY: dev
 dev: harness ## Run a development cluster; rebuild and restart the provider when files change.
@@ -72,27 +66,27 @@ dev: harness ## Run a development cluster; rebuild and restart the provider when
 node: harness ## Run a cluster with a real node and the provider image (needs root).
 	@$(HARNESS) node
 
-.PHONY: package
-package: harness ## Build the Crossplane packages with the embedded image: _output/provider-{finops,solar}-ARCH.xpkg (ARCH=arm64).
-	@$(HARNESS) package $(if $(ARCH),--arch $(ARCH))
-	@$(HARNESS) package --catalog $(if $(ARCH),--arch $(ARCH))
-
-.PHONY: release
-release: ## Build a release into _output/release (VERSION=v0.2.0 REGISTRY=host/path; PUSH=1 uploads it).
-	@go build -C cluster -o $(CURDIR)/$(OUTPUT)/build-release ./cmd/release
-	@$(OUTPUT)/build-release
-
 .PHONY: crossplane
 crossplane: harness ## Run a cluster with Crossplane and the package installed.
 	@$(HARNESS) crossplane
 
-.PHONY: demo
-demo: harness ## Run an end-to-end demo that produces a bill (KEEP=1 leaves the cluster running).
-	@$(HARNESS) demo $(if $(KEEP),--keep)
+##@ Check
 
-.PHONY: demo-catalog
-demo-catalog: harness ## Run a demo of the component catalog, up to a published release (KEEP=1 leaves the cluster running).
-	@$(HARNESS) demo --catalog $(if $(KEEP),--keep)
+.PHONY: check
+check: ## Format, lint and test what differs from main (BASE=commit compares with another).
+	@$(MAKE) --no-print-directory --keep-going check-lint check-test
+
+.PHONY: check-lint
+check-lint: linter ## Format and lint what differs from main.
+	@.ci/check lint $(MODULES)
+
+.PHONY: check-test
+check-test:
+	@.ci/check test $(MODULES)
+
+.PHONY: linter
+linter:
+	@go build -C cluster/tools/lint -ldflags="-s -w" -o $(CURDIR)/$(LINTER) github.com/golangci/golangci-lint/v2/cmd/golangci-lint
 
 GENERATED := apis package/crds package-solar/crds examples/crossplane cluster/internal/project/modules.zip
 
@@ -105,23 +99,59 @@ generate: ## Generate the deepcopy code, the CRDs, the Crossplane manifest and t
 .PHONY: verify
 verify: generate ## Check that generated files and Go module files are up to date.
 	@test -z "$$(git status --porcelain -- $(GENERATED))" || { git --no-pager diff -- $(GENERATED); git status --porcelain -- $(GENERATED); echo "generated files are out of date: run 'make generate' and commit"; exit 1; }
-	@for m in $(MODULES); do (cd $$m && go mod tidy -diff && go mod verify >/dev/null); done
+	@$(call each,$(MODULES),(cd $$each && go mod tidy -diff && go mod verify >/dev/null))
 
 .PHONY: lint
 lint: ## Run the linters, including the import rules and the web page's type check (needs Node.js).
-	@go build -C cluster/tools/lint -ldflags="-s -w" -o $(CURDIR)/$(LINTER) github.com/golangci/golangci-lint/v2/cmd/golangci-lint
-	@for m in $(MODULES); do (cd $$m && $(CURDIR)/$(LINTER) run --allow-parallel-runners --config $(CURDIR)/.golangci.yml ./...); done
+	@$(MAKE) --no-print-directory --keep-going lint-go lint-web
+
+.PHONY: lint-go
+lint-go: linter
+	@.ci/lint $(LINTER) $(MODULES)
 	@$(LINTER) fmt --diff cluster/tools/cmd # Type-checking kubebox would compile Kubernetes.
+
+.PHONY: lint-web
+lint-web:
 	@cd test/ui/_browser && { npm ls >/dev/null 2>&1 || npm ci; } && npm run --silent lint
 
 .PHONY: test
-test: harness ## Run the unit, API server, PostgreSQL and kuttl tests; as root also on a real node.
-	@$(HARNESS) with --assets --postgres -- go test $(TEST_FLAGS) -skip='^$(SLOW_TESTS)$$' ./...
-	@# -count=1: these tests read files outside their module, which the test cache does not track.
-	@for m in $(filter-out .,$(MODULES)); do packages=$$(go list -C $$m ./... | grep -v '/$(SLOW_PACKAGE)$$'); \
-		go test -C $$m $(TEST_FLAGS) -count=1 -skip='^$(SLOW_TESTS)$$' $$packages; done
+test: ## Run the unit, API server, PostgreSQL and kuttl tests; as root also on a real node.
+	@$(MAKE) --no-print-directory --keep-going test-go test-harness test-kuttl test-node
+
+MODULE   := .
+PACKAGES := ./...
+
+# Tests of the other modules read files outside their module, which the test cache does not track.
+.PHONY: test-go
+test-go: harness ## Run the Go tests of one module (MODULE=dir, PACKAGES=./pkg).
+	@$(if $(filter .,$(MODULE)),$(HARNESS) with --assets --postgres -- go test,go test -C $(MODULE) -count=1) $(TEST_FLAGS) -skip='^$(SLOW_TESTS)$$' $(PACKAGES)
+
+.PHONY: test-harness
+test-harness:
+	@$(call each,$(filter-out .,$(MODULES)),$(MAKE) --no-print-directory test-go MODULE=$$each PACKAGES="$$(go list -C $$each ./... | grep -v '/$(SLOW_PACKAGE)$$' | xargs)")
+
+.PHONY: test-kuttl
+test-kuttl: harness
 	@$(HARNESS) e2e --on=controlplane --skip=$(SLOW_CASES)
+
+.PHONY: test-node
+test-node: harness
 	@$(call on_node,$(NODE_CASES))
+
+.PHONY: test-fast
+test-fast: ## Run the tests of the core and the OpenCost client, which need no server.
+	go test ./internal/core/... ./internal/clients/opencost/...
+
+.PHONY: e2e
+e2e: harness ## Run the kuttl tests (SUITE=name, ON=controlplane|node|named, TESTS=dir or its alias STORIES=dir).
+	@$(HARNESS) e2e $(if $(ON),--on=$(ON)) $(if $(TESTS)$(STORIES),--stories=$(or $(STORIES),$(TESTS))) $(if $(SUITE),--suite=$(SUITE))
+
+.PHONY: e2e-node
+e2e-node: SUITE ?= $(NODE_CASES),$(SLOW_NODE_CASES)
+e2e-node: harness ## Run kuttl tests on a real node (needs root; SUITE=name).
+	@$(HARNESS) e2e --on=node --suite=$(SUITE)
+
+##@ Slow checks
 
 .PHONY: conformance
 conformance: harness ## Run the slow tests that make test skips (CORPUS=dir with the FOCUS rules and OCM descriptors; see CONTRIBUTING.md).
@@ -153,18 +183,20 @@ kubernetes-versions: harness ## Test the CRDs, admission policies and a first bi
 		$(HARNESS) e2e --on=controlplane --suite=$(VERSION_CASES); \
 	done
 
-.PHONY: test-fast
-test-fast: ## Run the tests that need no server.
-	go test ./internal/core/billing/... ./internal/clients/opencost/...
+.PHONY: faults
+faults: harness ## Run the fault injection tests (docs/design/faults.md) with more crash points and seeds.
+	@$(HARNESS) with --assets --postgres -- go run ./test/faults/cmd/run
 
-.PHONY: e2e
-e2e: harness ## Run the kuttl tests (SUITE=name, ON=controlplane|node|named, TESTS=dir or its alias STORIES=dir).
-	@$(HARNESS) e2e $(if $(ON),--on=$(ON)) $(if $(TESTS)$(STORIES),--stories=$(or $(STORIES),$(TESTS))) $(if $(SUITE),--suite=$(SUITE))
+.PHONY: mutants
+mutants: harness ## Run the mutation tests (ONLY=text selects mutants).
+	@$(HARNESS) with --assets --postgres -- go run ./test/mutation $(if $(ONLY),--only "$(ONLY)")
 
-.PHONY: e2e-node
-e2e-node: SUITE ?= $(NODE_CASES),$(SLOW_NODE_CASES)
-e2e-node: harness ## Run kuttl tests on a real node (needs root; SUITE=name).
-	@$(HARNESS) e2e --on=node --suite=$(SUITE)
+FUZZTIME ?= 1m
+
+.PHONY: fuzz
+fuzz: ## Search for new failures with every fuzz test (FUZZTIME=5s sets the time per test).
+	@grep -rEo --include='*_test.go' '^func Fuzz[A-Za-z]+' internal | while IFS=: read -r file fuzz; do \
+		go test -run='^$$' -fuzz="^$${fuzz#func }$$" -fuzztime=$(FUZZTIME) "./$$(dirname "$$file")" || exit; done
 
 # conda-forge's etcd 3.4 disables the API server's cached and streaming lists, which
 # clusters of this Kubernetes version have. KUBEBUILDER_ASSETS still takes precedence.
@@ -179,20 +211,32 @@ bench: harness ## Run the benchmarks (ONLY=P1,P3 selects goals, SCALE=0.1 scales
 bench-docs: ## Update docs/performance.md with the goals that the last make bench ran.
 	go run ./cmd/bench --document docs/performance.md
 
-.PHONY: faults
-faults: harness ## Run the fault injection tests (docs/design/faults.md) with more crash points and seeds.
-	@$(HARNESS) with --assets --postgres -- go run ./test/faults/cmd/run
+##@ Build
 
-.PHONY: mutants
-mutants: harness ## Run the mutation tests (ONLY=text selects mutants).
-	@$(HARNESS) with --assets --postgres -- go run ./test/mutation $(if $(ONLY),--only "$(ONLY)")
+.PHONY: build
+build: ## Build the provider, kubectl-finops and solarctl into _output, stamped with the Git commit if available.
+	CGO_ENABLED=0 go build -trimpath -buildvcs=$(if $(shell git rev-parse --verify --quiet HEAD 2>/dev/null),true,false) -ldflags="-s -w" -o $(OUTPUT)/provider-finops ./cmd/provider
+	CGO_ENABLED=0 go build -trimpath -buildvcs=$(if $(shell git rev-parse --verify --quiet HEAD 2>/dev/null),true,false) -ldflags="-s -w" -o $(OUTPUT)/kubectl-finops ./cmd/kubectl-finops
+	CGO_ENABLED=0 go build -trimpath -buildvcs=$(if $(shell git rev-parse --verify --quiet HEAD 2>/dev/null),true,false) -ldflags="-s -w" -o $(OUTPUT)/solarctl ./cmd/solarctl
+	ln -f $(OUTPUT)/solarctl $(OUTPUT)/kubectl-solar
 
-FUZZTIME ?= 1m
+.PHONY: harness
+harness: ## Build the test cluster harness.
+	@go build -C cluster -o $(CURDIR)/$(HARNESS) ./cmd/harness
 
-.PHONY: fuzz
-fuzz: ## Run every fuzz test (FUZZTIME=5s sets the time per test).
-	@grep -rEo --include='*_test.go' '^func Fuzz[A-Za-z]+' internal | while IFS=: read -r file fuzz; do \
-		go test -run='^$$' -fuzz="^$${fuzz#func }$$" -fuzztime=$(FUZZTIME) "./$$(dirname "$$file")" || exit; done
+.PHONY: image
+image: harness ## Build the container image without Docker (OUT=file, ARCH=arm64) and print its digest.
+	@$(HARNESS) image $(if $(OUT),-o $(OUT)) $(if $(ARCH),--arch $(ARCH))
+
+.PHONY: package
+package: harness ## Build the Crossplane packages with the embedded image: _output/provider-{finops,solar}-ARCH.xpkg (ARCH=arm64).
+	@$(HARNESS) package $(if $(ARCH),--arch $(ARCH))
+	@$(HARNESS) package --catalog $(if $(ARCH),--arch $(ARCH))
+
+.PHONY: release
+release: ## Build a release into _output/release (VERSION=v0.2.0 REGISTRY=host/path; PUSH=1 uploads it).
+	@go build -C cluster -o $(CURDIR)/$(OUTPUT)/build-release ./cmd/release
+	@$(OUTPUT)/build-release
 
 .PHONY: clean
 clean: ## Remove _output. The cache outside the repository is kept.

@@ -40,10 +40,10 @@ func throttle(t *testing.T, p *process) {
 	}()
 }
 
-// TestUnderResourceLimits runs the controller and both collectors concurrently, each with
+// TestConformanceUnderResourceLimits runs the controller and both collectors concurrently, each with
 // GOMEMLIMIT=64MiB and 10% of the CPU time. They share 17 connections (20 minus 3
 // reserved) with work_mem at 1 MB, and must still produce correct results.
-func TestUnderResourceLimits(t *testing.T) {
+func TestConformanceUnderResourceLimits(t *testing.T) {
 	g := newFixture(t)
 	dsn, alterRole := pgtest.Role(t, g.db)
 	alterRole("CONNECTION LIMIT 17")

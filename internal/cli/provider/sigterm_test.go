@@ -21,10 +21,10 @@ import (
 
 var every = flag.Int("every", 30, "send SIGTERM at every n-th request of a process")
 
-// TestRecoversFromSIGTERM sends SIGTERM at successive points of a run, with responsive
+// TestConformanceRecoversFromSIGTERM sends SIGTERM at successive points of a run, with responsive
 // and with unresponsive servers. The process must exit and record the interruption if
 // it can. The next run must produce the result of an uninterrupted one.
-func TestRecoversFromSIGTERM(t *testing.T) {
+func TestConformanceRecoversFromSIGTERM(t *testing.T) {
 	g := newFixture(t)
 	kinds := map[string]struct {
 		mode    string

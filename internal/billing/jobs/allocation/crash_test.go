@@ -14,11 +14,11 @@ import (
 
 var every = flag.Int("every", 15, "crash PostgreSQL at every n-th statement")
 
-// TestServerCrashes crashes PostgreSQL at successive statements and during COPY. The
+// TestConformanceServerCrashes crashes PostgreSQL at successive statements and during COPY. The
 // next run must store the same as a run without a crash (the baseline). The crashing run
 // collects hours 10 to 13, of which 10 is already stored and 12 gets a truncated
 // response.
-func TestServerCrashes(t *testing.T) {
+func TestConformanceServerCrashes(t *testing.T) {
 	want := baseline(t)
 	server := pgtest.NewServer(t)
 	w := newFaultFixtureOn(t, server.Database())

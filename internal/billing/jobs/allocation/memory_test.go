@@ -30,13 +30,13 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-// Environment variables that TestMemory passes to its child process.
+// Environment variables that TestConformanceMemory passes to its child process.
 const (
 	collectFrom = "FINOPS_TEST_COLLECT_FROM" // URL of the fake OpenCost and API server.
 	collectInto = "FINOPS_TEST_COLLECT_INTO" // Database DSN.
 )
 
-// TestMain runs one collection instead of the tests in TestMemory's child process.
+// TestMain runs one collection instead of the tests in TestConformanceMemory's child process.
 func TestMain(m *testing.M) {
 	if os.Getenv(collectFrom) == "" {
 		os.Exit(apitest.Main(m))
@@ -48,9 +48,9 @@ func TestMain(m *testing.M) {
 	os.Exit(0)
 }
 
-// TestMemory limits the peak anonymous memory of a process that collects two hours
+// TestConformanceMemory limits the peak anonymous memory of a process that collects two hours
 // of 50,000 containers, and of a replay.
-func TestMemory(t *testing.T) {
+func TestConformanceMemory(t *testing.T) {
 	const (
 		containers = 50_000
 		bound      = 32 << 20 // Half the 64 MiB budget, to catch regressions early.

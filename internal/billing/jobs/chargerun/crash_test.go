@@ -30,10 +30,10 @@ func baselineRun(t *testing.T, db pgtest.DB) (outcome []string, steps int) {
 	return s.outcome(), steps
 }
 
-// TestServerCrashes crashes and restarts PostgreSQL at successive steps of a run,
+// TestConformanceServerCrashes crashes and restarts PostgreSQL at successive steps of a run,
 // which loses its connections and uncommitted work. The next run must reach the
 // baseline outcome.
-func TestServerCrashes(t *testing.T) {
+func TestConformanceServerCrashes(t *testing.T) {
 	server := pgtest.NewServer(t)
 	db := server.Database()
 	want, steps := baselineRun(t, db)

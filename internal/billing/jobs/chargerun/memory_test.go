@@ -75,9 +75,9 @@ func runSubprocess(t testing.TB, dsn string, size, extraSources int) int64 {
 	return peak.Anonymous >> 10
 }
 
-// TestMemory bounds the memory needed to charge 3,000 Subscriptions for a day, in both
+// TestConformanceMemory bounds the memory needed to charge 3,000 Subscriptions for a day, in both
 // the first run and a replay.
-func TestMemory(t *testing.T) {
+func TestConformanceMemory(t *testing.T) {
 	const (
 		size   = 3_000
 		maxKiB = 24 << 10
@@ -102,9 +102,9 @@ func TestMemory(t *testing.T) {
 	}
 }
 
-// TestMemoryOfSources checks that a run holds only one page of usage sources. It
+// TestConformanceMemoryOfSources checks that a run holds only one page of usage sources. It
 // charges 500 Subscriptions with 300 sources of 200 bytes each, 30 MB in total.
-func TestMemoryOfSources(t *testing.T) {
+func TestConformanceMemoryOfSources(t *testing.T) {
 	const (
 		size, extraSources = 500, 300
 		maxKiB             = 20 << 10
