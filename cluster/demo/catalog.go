@@ -10,8 +10,8 @@ import (
 
 	"github.com/provider-finops/provider-finops/cluster/installation"
 	"github.com/provider-finops/provider-finops/cluster/internal/project"
+	"github.com/provider-finops/provider-finops/cluster/internal/statedir"
 	"github.com/provider-finops/provider-finops/cluster/process"
-	"github.com/provider-finops/provider-finops/cluster/stay"
 )
 
 const (
@@ -65,7 +65,7 @@ func RunCatalog(ctx context.Context, o Options) error {
 // withCatalog calls run with an empty catalog and registry. On failure it keeps the logs.
 func withCatalog(ctx context.Context, o Options, run func(*catalogDemo) error) (err error) {
 	d := &catalogDemo{printer: newPrinter(o.Out), project: project.Project{Root: o.Root, WorkDir: cmp.Or(o.WorkDir, o.Root), Provider: o.Provider}}
-	if d.dir, err = stay.Begin(d.project.WorkDir, "catalog"); err != nil {
+	if d.dir, err = statedir.Begin(d.project.WorkDir, "catalog"); err != nil {
 		return err
 	}
 	if err = d.start(ctx); err == nil {

@@ -15,8 +15,8 @@ import (
 
 	"github.com/provider-finops/provider-finops/cluster/installation"
 	"github.com/provider-finops/provider-finops/cluster/internal/project"
+	"github.com/provider-finops/provider-finops/cluster/internal/statedir"
 	"github.com/provider-finops/provider-finops/cluster/process"
-	"github.com/provider-finops/provider-finops/cluster/stay"
 )
 
 // Names used in examples/quickstart. parent and child are its two Subscriptions.
@@ -64,14 +64,14 @@ type demo struct {
 // Run runs the demo. On failure it keeps the logs and gives their location in the error.
 func Run(ctx context.Context, o Options) error {
 	p := project.Project{Root: o.Root, WorkDir: cmp.Or(o.WorkDir, o.Root), Provider: o.Provider}
-	if err := stay.Clean(p.WorkDir, "demo"); err != nil {
+	if err := statedir.Clean(p.WorkDir, "demo"); err != nil {
 		return err
 	}
 	owner, err := process.Self()
 	if err != nil {
 		return err
 	}
-	dir, err := stay.CreateDir(p.WorkDir, "demo", owner.String())
+	dir, err := statedir.CreateDir(p.WorkDir, "demo", owner.String())
 	if err != nil {
 		return err
 	}

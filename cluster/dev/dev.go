@@ -17,9 +17,9 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/control"
 	"github.com/provider-finops/provider-finops/cluster/installation"
 	"github.com/provider-finops/provider-finops/cluster/internal/project"
+	"github.com/provider-finops/provider-finops/cluster/internal/statedir"
 	"github.com/provider-finops/provider-finops/cluster/process"
 	"github.com/provider-finops/provider-finops/cluster/product"
-	"github.com/provider-finops/provider-finops/cluster/stay"
 )
 
 // pollInterval is the time between file scans. Changes are applied once two scans
@@ -49,7 +49,7 @@ type loop struct {
 // Run starts the cluster and applies source changes until ctx is cancelled, then
 // removes the cluster.
 func Run(ctx context.Context, o Options) error {
-	if err := stay.Clean(o.Root, "dev"); err != nil {
+	if err := statedir.Clean(o.Root, "dev"); err != nil {
 		return err
 	}
 	owner, err := process.Self()
@@ -57,7 +57,7 @@ func Run(ctx context.Context, o Options) error {
 		return err
 	}
 	l := &loop{options: o}
-	if l.dir, err = stay.CreateDir(o.Root, "dev", owner.String()); err != nil {
+	if l.dir, err = statedir.CreateDir(o.Root, "dev", owner.String()); err != nil {
 		return err
 	}
 	err = l.run(ctx)

@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/provider-finops/provider-finops/cluster/internal/statedir"
 	"github.com/provider-finops/provider-finops/cluster/process"
-	"github.com/provider-finops/provider-finops/cluster/stay"
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
@@ -63,7 +63,7 @@ func TestRebuildOnChange(t *testing.T) {
 // test on error.
 func attach(t *testing.T, root string) func(script string) {
 	t.Helper()
-	text, err := stay.Attach(root, "")
+	text, err := statedir.Attach(root, "")
 	if err != nil {
 		t.Fatal(err)
 	}

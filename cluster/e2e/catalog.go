@@ -13,8 +13,8 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/controlplane"
 	"github.com/provider-finops/provider-finops/cluster/installation"
 	"github.com/provider-finops/provider-finops/cluster/internal/project"
+	"github.com/provider-finops/provider-finops/cluster/internal/rbacaudit"
 	"github.com/provider-finops/provider-finops/cluster/registry"
-	rbac "github.com/provider-finops/provider-finops/cluster/rights"
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
@@ -81,7 +81,7 @@ func (r *run) runOnSharedCatalog(ctx context.Context, s testCase, fix fixture, d
 	defer cancel()
 	defer context.AfterFunc(shared.ended, cancel)()
 	runErr := r.kuttl(ctx, s, dir, out, cluster.Testbed.Tools, append(cluster.Environment(), registry.Variable+"="+own.Address))
-	record, err := rbac.Read(filepath.Join(shared.dir, controlplane.AuditLog))
+	record, err := rbacaudit.Read(filepath.Join(shared.dir, controlplane.AuditLog))
 	return errors.Join(context.Cause(shared.ended), runErr, err, deniedRequests(record))
 }
 

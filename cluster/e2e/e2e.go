@@ -23,9 +23,9 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/controlplane"
 	"github.com/provider-finops/provider-finops/cluster/installation"
 	"github.com/provider-finops/provider-finops/cluster/internal/project"
+	"github.com/provider-finops/provider-finops/cluster/internal/statedir"
 	"github.com/provider-finops/provider-finops/cluster/isolation"
 	"github.com/provider-finops/provider-finops/cluster/postgres"
-	"github.com/provider-finops/provider-finops/cluster/stay"
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
@@ -137,7 +137,7 @@ func (r *run) prepare(ctx context.Context, fixtures []fixture) (err error) {
 	if err := os.MkdirAll(r.reports(), 0o755); err != nil {
 		return fmt.Errorf("cannot create the directory for reports: %w", err)
 	}
-	if r.dir, err = stay.Begin(r.workDir(), stateKind); err != nil {
+	if r.dir, err = statedir.Begin(r.workDir(), stateKind); err != nil {
 		return err
 	}
 	if r.harness, err = os.Executable(); err != nil {

@@ -49,7 +49,7 @@ func runsByDefault(environment string, s testCase, fix fixture) bool {
 }
 
 // canRun reports whether the environment supports the fixture: the cluster setup
-// that a test case asks for in its world.json.
+// that a test case asks for in its fixture.json.
 func canRun(environment string, fix fixture) bool {
 	switch environment {
 	case OnNamed:
@@ -94,7 +94,7 @@ func (r *run) choose() ([]testCase, error) {
 		case r.On == OnNamed && fix.ExclusiveReason != "":
 			_, _ = fmt.Fprintf(&left, "\n  %s: %s", s, fix.ExclusiveReason)
 		case !canRun(r.On, fix):
-			_, _ = fmt.Fprintf(&left, "\n  %s: see \"catalog\", \"crossplane\" and \"pods\" in its %s", s, fixtureFile)
+			_, _ = fmt.Fprintf(&left, "\n  %s: see \"catalog\", \"crossplane\" and \"pods\" in its %s", s, filepath.Base(fix.file))
 		}
 	}
 	switch {

@@ -16,7 +16,10 @@ import (
 
 // fixtureFile configures the initial cluster of a test case or suite. Without it,
 // the provider is installed from the plain manifests.
-const fixtureFile = "world.json"
+const fixtureFile = "fixture.json"
+
+// deprecatedFixtureFile is accepted in place of fixtureFile.
+const deprecatedFixtureFile = "world.json"
 
 // A fixture describes the cluster that a test case starts with.
 type fixture struct {
@@ -79,11 +82,15 @@ const (
 // loadFixture reads the test case's fixture, falling back to its suite's.
 func loadFixture(testsDir string, s testCase) (fixture, error) {
 	for _, dir := range []string{s.dir(testsDir), filepath.Dir(s.dir(testsDir))} {
-		fix := fixture{file: filepath.Join(dir, fixtureFile)}
-		text, err := os.ReadFile(fix.file)
-		if errors.Is(err, fs.ErrNotExist) {
+		file, err := findFixture(dir)
+		if err != nil {
+			return fixture{}, err
+		}
+		if file == "" {
 			continue
 		}
+		fix := fixture{file: file}
+		text, err := os.ReadFile(file)
 		if err == nil {
 			err = fix.decode(text)
 		}
@@ -93,6 +100,22 @@ func loadFixture(testsDir string, s testCase) (fixture, error) {
 		return fix, nil
 	}
 	return fixture{}, nil
+}
+
+// findFixture returns the path of the fixture file in dir, or "" if there is none.
+func findFixture(dir string) (string, error) {
+	var found string
+	for _, name := range []string{fixtureFile, deprecatedFixtureFile} {
+		file := filepath.Join(dir, name)
+		if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) {
+			continue
+		}
+		if found != "" {
+			return "", fmt.Errorf("%s has both %s and %s: keep only %[2]s", dir, fixtureFile, deprecatedFixtureFile)
+		}
+		found = file
+	}
+	return found, nil
 }
 
 // decode parses and validates a fixture file. It rejects unknown fields, because

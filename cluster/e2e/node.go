@@ -13,10 +13,10 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/controlplane"
 	"github.com/provider-finops/provider-finops/cluster/deployed"
 	"github.com/provider-finops/provider-finops/cluster/installation"
+	"github.com/provider-finops/provider-finops/cluster/internal/namespaces"
 	"github.com/provider-finops/provider-finops/cluster/node"
 	"github.com/provider-finops/provider-finops/cluster/process"
 	"github.com/provider-finops/provider-finops/cluster/product"
-	"github.com/provider-finops/provider-finops/cluster/realm"
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
@@ -33,7 +33,7 @@ const cleanupTimeout = 5 * time.Minute
 
 // reexecOnNode runs the test case in a child harness in new Linux namespaces.
 func (r *run) reexecOnNode(ctx context.Context, s testCase, dir string, out io.Writer) error {
-	return realm.Run(ctx, []string{
+	return namespaces.Run(ctx, []string{
 		"node-test-case", "--dir=" + dir, "--tests=" + r.Tests, "--binary=" + r.binary,
 		"--image=" + r.Image.Name, "--archive=" + r.Image.Archive, s.String(),
 	}, out, out)
@@ -128,9 +128,9 @@ func (r *run) simulateExistingCluster(ctx context.Context, s testCase, p *deploy
 		return err
 	}
 	return process.WaitFor(ctx, "the test namespaces to be deleted", func(ctx context.Context) error {
-		namespaces, err := p.Kubectl.Run(ctx, "get", "namespaces", "--output=name")
-		if strings.Contains(namespaces, namespacePrefix) {
-			return fmt.Errorf("remaining namespaces: %s", strings.Fields(namespaces))
+		names, err := p.Kubectl.Run(ctx, "get", "namespaces", "--output=name")
+		if strings.Contains(names, namespacePrefix) {
+			return fmt.Errorf("remaining namespaces: %s", strings.Fields(names))
 		}
 		return err
 	})
@@ -139,8 +139,8 @@ func (r *run) simulateExistingCluster(ctx context.Context, s testCase, p *deploy
 // requeueNamespaces annotates the test namespaces to bypass the namespace
 // controller's backoff of up to a minute.
 func requeueNamespaces(ctx context.Context, kubectl product.Kubectl) error {
-	namespaces, err := kubectl.Run(ctx, "get", "namespaces", "--output=name")
-	for name := range strings.FieldsSeq(namespaces) {
+	names, err := kubectl.Run(ctx, "get", "namespaces", "--output=name")
+	for name := range strings.FieldsSeq(names) {
 		if strings.Contains(name, namespacePrefix) {
 			_, _ = kubectl.Run(ctx, "annotate", name, "finops.test/requeue=true") // It may already be deleted.
 		}

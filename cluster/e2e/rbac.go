@@ -7,8 +7,8 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/provider-finops/provider-finops/cluster/internal/rbacaudit"
 	"github.com/provider-finops/provider-finops/cluster/product"
-	rbac "github.com/provider-finops/provider-finops/cluster/rights"
 )
 
 // expectedUnused lists required permissions that control plane test cases do not exercise.
@@ -27,13 +27,13 @@ var expectedUnused = []string{
 // rbacAudit accumulates the provider's API requests across test cases.
 type rbacAudit struct {
 	mu      sync.Mutex
-	record  rbac.Record
-	granted rbac.Granted
+	record  rbacaudit.Record
+	granted rbacaudit.Granted
 }
 
 // check records a test case's audit log and returns an error if RBAC denied a request.
 func (a *rbacAudit) check(ctx context.Context, kubectl product.Kubectl, auditLog string) error {
-	record, err := rbac.Read(auditLog)
+	record, err := rbacaudit.Read(auditLog)
 	if err != nil {
 		return err
 	}
@@ -45,14 +45,14 @@ func (a *rbacAudit) check(ctx context.Context, kubectl product.Kubectl, auditLog
 		if err != nil {
 			return err
 		}
-		if a.granted, err = rbac.Grants([]byte(list)); err != nil {
+		if a.granted, err = rbacaudit.Grants([]byte(list)); err != nil {
 			return err
 		}
 	}
 	return deniedRequests(record)
 }
 
-func deniedRequests(record rbac.Record) error {
+func deniedRequests(record rbacaudit.Record) error {
 	if len(record.Refused) > 0 {
 		return fmt.Errorf("RBAC denied requests by the provider:\n  %s", strings.Join(record.Refused, "\n  "))
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
-// prepare sets up the cluster that the fixture (a test case's world.json) asks
+// prepare sets up the cluster that the fixture (a test case's fixture.json) asks
 // for, with the provider from plain manifests or as a Crossplane package. It sets
 // the simulated clock to startTime.
 func (fix *fixture) prepare(ctx context.Context, root, dir string, inst *installation.Installation, out io.Writer) error {

@@ -8,13 +8,13 @@ import (
 
 	"github.com/provider-finops/provider-finops/cluster/control"
 	"github.com/provider-finops/provider-finops/cluster/internal/plugin"
-	"github.com/provider-finops/provider-finops/cluster/stay"
+	"github.com/provider-finops/provider-finops/cluster/internal/statedir"
 	"github.com/provider-finops/provider-finops/cluster/testbed"
 )
 
 // Publish writes the shell script that "harness attach" prints to point kubectl,
 // psql and harness at this cluster. controlURL is the address of the harness's
-// HTTP API (see package control). Options.Dir must come from stay.CreateDir and
+// HTTP API (see package control). Options.Dir must come from statedir.CreateDir and
 // contain the kubectl plugin.
 func (i *Installation) Publish(controlURL string) error {
 	return i.PublishAt(i.dir, i.Testbed.Kubeconfig, i.Psql.DSN, controlURL, "OPENCOST="+i.Testbed.OpenCost)
@@ -31,7 +31,7 @@ func (i *Installation) PublishAt(stateDir, kubeconfig, dsn, controlURL string, v
 	if err != nil {
 		return err
 	}
-	return stay.Publish(stateDir, slices.Concat(variables, plugin.Variables(dsn), []string{
+	return statedir.Publish(stateDir, slices.Concat(variables, plugin.Variables(dsn), []string{
 		"KUBECONFIG=" + kubeconfig, "KUBECACHEDIR=" + testbed.KubectlCache(kubeconfig), "DSN=" + dsn, control.Variable + "=" + controlURL,
 	}), []string{plugins, i.Testbed.Tools.Dir, filepath.Dir(i.Psql.Path), filepath.Dir(harness)})
 }

@@ -5,9 +5,9 @@ import (
 	"io"
 	"path/filepath"
 
+	"github.com/provider-finops/provider-finops/cluster/internal/statedir"
 	"github.com/provider-finops/provider-finops/cluster/product"
 	"github.com/provider-finops/provider-finops/cluster/registry"
-	"github.com/provider-finops/provider-finops/cluster/stay"
 	"github.com/provider-finops/provider-finops/cluster/testbed"
 )
 
@@ -101,9 +101,9 @@ func (c *Catalog) Environment() []string {
 }
 
 // Publish writes the shell script that "harness attach" prints. CatalogOptions.Dir
-// must come from stay.CreateDir.
+// must come from statedir.CreateDir.
 func (c *Catalog) Publish() error {
-	return stay.Publish(c.options.Dir, c.Environment(), []string{filepath.Dir(c.options.Binary), c.Testbed.Tools.Dir})
+	return statedir.Publish(c.options.Dir, c.Environment(), []string{filepath.Dir(c.options.Binary), c.Testbed.Tools.Dir})
 }
 
 // Wait returns nil when ctx is cancelled, or an error when a component exits.

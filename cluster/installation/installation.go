@@ -35,7 +35,7 @@ type Options struct {
 	Anchor   time.Time // Hour that the first OpenCost recording is served for.
 	Items    int       // Synthetic allocations added to each hour.
 	Binary   string    // Provider binary; built if empty.
-	Node     bool      // Adds a node. Requires isolated namespaces; see package realm.
+	Node     bool      // Adds a node. Requires isolated namespaces; see package namespaces.
 	Still    bool      // Disables the CronJob controller when there is a node.
 
 	// Now is the replay server's clock. It defaults to Product.Now.

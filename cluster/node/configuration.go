@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/provider-finops/provider-finops/cluster/controlplane"
-	"github.com/provider-finops/provider-finops/cluster/realm"
+	"github.com/provider-finops/provider-finops/cluster/internal/namespaces"
 )
 
 // containerdConfig returns the overrides of containerd's defaults.
@@ -83,5 +83,5 @@ clusterDomain: cluster.local
 clusterDNS: [%[1]s] # No DNS server listens here, so lookups fail fast.
 resolvConf: %[5]s/resolv.conf
 nodeStatusUpdateFrequency: 5s
-`, Address, join.CA, join.Certificate, join.Key, stateDir, realm.Group())
+`, Address, join.CA, join.Certificate, join.Key, stateDir, namespaces.Group())
 }

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/provider-finops/provider-finops/cluster/controlplane"
+	"github.com/provider-finops/provider-finops/cluster/internal/namespaces"
 	"github.com/provider-finops/provider-finops/cluster/process"
-	"github.com/provider-finops/provider-finops/cluster/realm"
 )
 
 // Address is the node's IP on the pod bridge. Servers that pods use listen on it.
@@ -51,8 +51,8 @@ const networkConfig = `{
 // OpenNetwork creates the bridge and assigns the API server's ClusterIP, so that
 // servers can bind before the node starts.
 func OpenNetwork(ctx context.Context) error {
-	if !realm.Inside() {
-		return errors.New("cannot configure the node's network outside isolated namespaces; see package realm")
+	if !namespaces.Inside() {
+		return errors.New("cannot configure the node's network outside isolated namespaces; use \"harness node\"")
 	}
 	_ = closeNetwork(ctx) // Remove leftovers of a failed start.
 	return ip(ctx,

@@ -3,7 +3,7 @@
 // that listen on Address. DNS and other Services do not work.
 //
 // The node uses fixed addresses, ports and paths, so it requires root and isolated
-// namespaces (see package realm).
+// namespaces (see package namespaces).
 package node
 
 import (
@@ -16,15 +16,15 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/cluster/controlplane"
+	"github.com/provider-finops/provider-finops/cluster/internal/namespaces"
 	"github.com/provider-finops/provider-finops/cluster/process"
-	"github.com/provider-finops/provider-finops/cluster/realm"
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
 // Name is the name of the Node object.
 const Name = "finops-node"
 
-// stateDir holds all node state with a configurable path. Package realm mounts
+// stateDir holds all node state with a configurable path. Package namespaces mounts
 // tmpfs over the hard-coded paths.
 const stateDir = "/run/finops/node"
 
@@ -53,8 +53,8 @@ type Node struct {
 // Start joins a node to a control plane from controlplane.StartForNode and waits
 // until it is Ready. Call OpenNetwork first.
 func Start(ctx context.Context, c *controlplane.ControlPlane, o Options) (*Node, error) {
-	if !realm.Inside() {
-		return nil, errors.New("cannot start a node outside isolated namespaces; see package realm")
+	if !namespaces.Inside() {
+		return nil, errors.New("cannot start a node outside isolated namespaces; use \"harness node\"")
 	}
 	if o.Logs == "" {
 		o.Logs = file("logs")

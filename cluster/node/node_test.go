@@ -17,13 +17,13 @@ import (
 
 	"github.com/provider-finops/provider-finops/cluster/controlplane"
 	"github.com/provider-finops/provider-finops/cluster/image"
+	"github.com/provider-finops/provider-finops/cluster/internal/namespaces"
 	"github.com/provider-finops/provider-finops/cluster/process"
-	"github.com/provider-finops/provider-finops/cluster/realm"
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
 func TestMain(m *testing.M) {
-	realm.Begin()
+	namespaces.Begin()
 	os.Exit(m.Run())
 }
 
@@ -31,7 +31,7 @@ func TestMain(m *testing.M) {
 // re-executes the test there. Without root it accepts ErrNotRoot.
 func inside(t *testing.T) bool {
 	t.Helper()
-	if realm.Inside() {
+	if namespaces.Inside() {
 		return true
 	}
 	if os.Geteuid() == 0 {
@@ -41,8 +41,8 @@ func inside(t *testing.T) bool {
 		openTools(t)
 	}
 	args := []string{"-test.run=^" + t.Name() + "$", fmt.Sprintf("-test.v=%t", testing.Verbose())}
-	err := realm.Run(t.Context(), args, os.Stdout, os.Stderr)
-	if os.Geteuid() != 0 && errors.Is(err, realm.ErrNotRoot) {
+	err := namespaces.Run(t.Context(), args, os.Stdout, os.Stderr)
+	if os.Geteuid() != 0 && errors.Is(err, namespaces.ErrNotRoot) {
 		return false
 	}
 	if err != nil {
@@ -217,7 +217,7 @@ func hostState(t *testing.T) map[string][]string {
 		seen["links"] = append(seen["links"], fmt.Sprint(link.Name, addresses))
 	}
 	for what, pattern := range map[string]string{
-		"cgroups":   "/sys/fs/cgroup/*" + realm.Group() + "/*/cgroup.procs",
+		"cgroups":   "/sys/fs/cgroup/*" + namespaces.Group() + "/*/cgroup.procs",
 		"files":     filepath.Dir(stateDir) + "/*",
 		"networks":  podNetworks + "*",
 		"processes": "/proc/[0-9]*",
@@ -241,7 +241,7 @@ func describe(process string) string {
 
 // The host's namespaces must never be modified.
 func TestOutside(t *testing.T) {
-	if realm.Inside() {
+	if namespaces.Inside() {
 		t.Fatal("this test must run in the host's namespaces")
 	}
 	if err := OpenNetwork(t.Context()); err == nil {

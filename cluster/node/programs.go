@@ -11,8 +11,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/provider-finops/provider-finops/cluster/internal/namespaces"
 	"github.com/provider-finops/provider-finops/cluster/process"
-	"github.com/provider-finops/provider-finops/cluster/realm"
 )
 
 // Programs holds the paths of the host's container runtime.
@@ -36,7 +36,7 @@ func Find(ctx context.Context, progress io.Writer) (Programs, error) {
 	}
 	lacks := fmt.Errorf("cannot run a node: missing packages %s; install them with your distribution's package manager", strings.Join(missing, ", "))
 	apt, err := exec.LookPath("apt-get")
-	if os.Geteuid() != 0 || err != nil || realm.Inside() {
+	if os.Geteuid() != 0 || err != nil || namespaces.Inside() {
 		return Programs{}, lacks
 	}
 	_, _ = fmt.Fprintf(progress, "a node needs packages that are not installed; installing %s\n", strings.Join(missing, ", "))

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/cluster/internal/linux"
+	"github.com/provider-finops/provider-finops/cluster/internal/namespaces"
 	"github.com/provider-finops/provider-finops/cluster/process"
-	"github.com/provider-finops/provider-finops/cluster/realm"
 )
 
 // stopTimeout bounds the wait for killed containers to exit.
@@ -33,7 +33,7 @@ func (n *Node) Stop(ctx context.Context) error {
 		failed = n.killContainers(ctx)
 		n.containerd.Stop(stopGrace)
 	}
-	return errors.Join(failed, killOrphans(ctx), unmount(), os.RemoveAll(stateDir), realm.EmptyGroup(ctx), closeNetwork(ctx))
+	return errors.Join(failed, killOrphans(ctx), unmount(), os.RemoveAll(stateDir), namespaces.EmptyGroup(ctx), closeNetwork(ctx))
 }
 
 // killContainers force-deletes containerd's tasks until none is left.

@@ -1,100 +1,42 @@
-// Package realm re-executes the harness in new PID, mount, network and IPC
-// namespaces, together called a realm. A node can use fixed addresses and mounts
-// there without conflicting with parallel runs.
+// Package realm re-executes a program in new PID, mount, network and IPC namespaces.
 //
-// When PID 1 exits, the kernel frees all processes, mounts and interfaces, but not
-// cgroups. Run removes those. If its caller is killed, PID 1 does; if both are
-// killed, Clean does.
-//
-// A realm requires root and has no external connectivity. Use Expose to reach its
-// servers from the host.
+// Deprecated: The namespaces are internal to the harness. Use "harness node" or
+// "harness e2e --on=node".
 package realm
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"io"
-	"os"
-	"os/exec"
-	"syscall"
-	"time"
+
+	"github.com/provider-finops/provider-finops/cluster/internal/namespaces"
+	"github.com/provider-finops/provider-finops/cluster/relay"
 )
-
-// stopGrace is the time between SIGTERM and SIGKILL.
-const stopGrace = 90 * time.Second
-
-// Environment variables that pass the role and the cgroup name to child processes.
-const (
-	roleVariable  = "FINOPS_TEST_REALM"
-	groupVariable = "FINOPS_TEST_CGROUP"
-
-	roleFirst  = "first"  // PID 1, which acts as init.
-	roleInside = "inside" // The harness itself.
-)
-
-// Inside reports whether this process runs in namespaces created by Run.
-func Inside() bool { return os.Getenv(roleVariable) == roleInside }
 
 // ErrNotRoot is returned by Run if the caller is not root.
-var ErrNotRoot = errors.New("a node needs root to create mounts, network interfaces and cgroups; run the command with sudo, or without the node")
+var ErrNotRoot = namespaces.ErrNotRoot
 
-// Run re-executes the current program with args in new namespaces and waits for
-// it. Cancelling ctx sends SIGTERM. A non-zero exit is an *exec.ExitError. The
-// program must call Begin first.
+// Begin must be the first call in main of a program that calls Run.
+func Begin() { namespaces.Begin() }
+
+// Run re-executes the current program with args in new namespaces and waits for it.
 func Run(ctx context.Context, args []string, stdout, stderr io.Writer) error {
-	if os.Geteuid() != 0 {
-		return ErrNotRoot
-	}
-	if err := Clean(ctx); err != nil {
-		return err
-	}
-	group, err := newGroup()
-	if err != nil {
-		return err
-	}
-	err = run(ctx, args, group, stdout, stderr)
-	return errors.Join(err, group.remove(ctx))
+	return namespaces.Run(ctx, args, stdout, stderr)
 }
 
-func run(ctx context.Context, args []string, g group, stdout, stderr io.Writer) error {
-	program, err := os.Executable()
-	if err != nil {
-		return fmt.Errorf("cannot find the harness executable: %w", err)
-	}
-	network, err := os.Open("/proc/self/ns/net")
-	if err != nil {
-		return fmt.Errorf("cannot open the host's network namespace: %w", err)
-	}
-	defer func() { _ = network.Close() }() // The child has its own copy.
-	pipeRead, pipeWrite, err := os.Pipe()
-	if err != nil {
-		return fmt.Errorf("cannot create a pipe for the child: %w", err)
-	}
-	defer func() { _ = pipeWrite.Close() }() // PID 1 reads EOF once this is closed or we are killed.
+// Inside reports whether this process runs in namespaces created by Run.
+func Inside() bool { return namespaces.Inside() }
 
-	cmd := exec.Command(program, args...)
-	cmd.Env = append(os.Environ(), roleVariable+"="+roleFirst, groupVariable+"="+string(g))
-	cmd.Stdout, cmd.Stderr = stdout, stderr
-	cmd.ExtraFiles = []*os.File{network, pipeRead} // hostNetworkFD and parentPipeFD.
-	err = startInit(cmd)
-	_ = pipeRead.Close() // The child has its own copy.
-	if err != nil {
-		return fmt.Errorf("cannot create namespaces (a container must be privileged): %w", err)
-	}
-	ended := make(chan error, 1)
-	go func() { ended <- cmd.Wait() }()
-	select {
-	case err := <-ended:
-		return err
-	case <-ctx.Done():
-	}
-	_ = cmd.Process.Signal(syscall.SIGTERM) // Fails only if the process has exited.
-	select {
-	case err := <-ended:
-		return err
-	case <-time.After(stopGrace):
-		_ = cmd.Process.Kill()
-		return errors.Join(fmt.Errorf("graceful shutdown timed out after %s", stopGrace), <-ended)
-	}
-}
+// Expose forwards a loopback port of the host to an address in the namespaces.
+func Expose(inside string) (*relay.Relay, error) { return namespaces.Expose(inside) }
+
+// Group returns the cgroup for pods.
+func Group() string { return namespaces.Group() }
+
+// EmptyGroup removes the children of Group, waiting until they are empty.
+func EmptyGroup(ctx context.Context) error { return namespaces.EmptyGroup(ctx) }
+
+// Owner identifies the process that called Run.
+func Owner() string { return namespaces.Owner() }
+
+// Clean removes the cgroups of killed runs.
+func Clean(ctx context.Context) error { return namespaces.Clean(ctx) }

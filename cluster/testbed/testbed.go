@@ -43,7 +43,7 @@ type Parts struct {
 	Replay       *replay.Options
 
 	// Node adds a node that runs pods. It requires isolated Linux namespaces (see package
-	// realm) and implies Fresh. PostgreSQL and the replay server then listen on the node's
+	// namespaces) and implies Fresh. PostgreSQL and the replay server then listen on the node's
 	// address.
 	Node bool
 

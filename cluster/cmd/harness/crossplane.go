@@ -16,9 +16,9 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/e2e"
 	"github.com/provider-finops/provider-finops/cluster/installation"
 	"github.com/provider-finops/provider-finops/cluster/internal/project"
+	"github.com/provider-finops/provider-finops/cluster/internal/statedir"
 	"github.com/provider-finops/provider-finops/cluster/isolation"
 	"github.com/provider-finops/provider-finops/cluster/process"
-	"github.com/provider-finops/provider-finops/cluster/stay"
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
@@ -114,7 +114,7 @@ func (w crossplaneRun) runParent(ctx context.Context) (err error) {
 	if err := os.Chmod(w.dir, 0o755); err != nil {
 		return fmt.Errorf("cannot make the working directory readable: %w", err)
 	}
-	if w.stateDir, err = stay.Begin(w.root, "crossplane"); err != nil {
+	if w.stateDir, err = statedir.Begin(w.root, "crossplane"); err != nil {
 		return err
 	}
 	defer func() { _ = os.RemoveAll(w.stateDir) }() // Best effort; "make clean" removes leftovers.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/provider-finops/provider-finops/cluster/dev"
 	"github.com/provider-finops/provider-finops/cluster/internal/project"
+	"github.com/provider-finops/provider-finops/cluster/internal/statedir"
 	"github.com/provider-finops/provider-finops/cluster/process"
-	"github.com/provider-finops/provider-finops/cluster/stay"
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
@@ -71,5 +71,5 @@ func attach(args []string) (string, error) {
 	if len(args) == 1 {
 		name = args[0]
 	}
-	return stay.Attach(root, name)
+	return statedir.Attach(root, name)
 }

@@ -8,9 +8,9 @@ import (
 	"runtime"
 
 	"github.com/provider-finops/provider-finops/cluster/e2e"
+	"github.com/provider-finops/provider-finops/cluster/internal/namespaces"
 	"github.com/provider-finops/provider-finops/cluster/internal/project"
 	"github.com/provider-finops/provider-finops/cluster/process"
-	"github.com/provider-finops/provider-finops/cluster/realm"
 	"github.com/provider-finops/provider-finops/cluster/testbed"
 )
 
@@ -93,7 +93,7 @@ var nodeTestCaseCommand = command{
 			archive = flags.String("archive", "", "image archive `file`")
 		)
 		return func(ctx context.Context, args []string) error {
-			if len(args) != 1 || !realm.Inside() {
+			if len(args) != 1 || !namespaces.Inside() {
 				return errors.New("expected one test case; this command is internal, use harness e2e --on=node")
 			}
 			ctx, cancel := process.Lifetime(ctx, nil)

@@ -14,8 +14,8 @@ import (
 	"strings"
 
 	"github.com/provider-finops/provider-finops/cluster/internal/linux"
+	"github.com/provider-finops/provider-finops/cluster/internal/namespaces"
 	"github.com/provider-finops/provider-finops/cluster/process"
-	"github.com/provider-finops/provider-finops/cluster/realm"
 )
 
 // A command is a harness subcommand.
@@ -46,7 +46,7 @@ type exitError int
 func (c exitError) Error() string { return fmt.Sprintf("exit status %d", int(c)) }
 
 func main() {
-	realm.Begin()
+	namespaces.Begin()
 	process.EndWithGoRun()
 	err := run(context.Background(), os.Args[1:])
 	var code exitError

@@ -12,13 +12,13 @@ import (
 	"runtime"
 
 	"github.com/provider-finops/provider-finops/cluster/image"
+	"github.com/provider-finops/provider-finops/cluster/internal/namespaces"
 	"github.com/provider-finops/provider-finops/cluster/internal/project"
+	"github.com/provider-finops/provider-finops/cluster/internal/statedir"
 	"github.com/provider-finops/provider-finops/cluster/node"
 	"github.com/provider-finops/provider-finops/cluster/postgres"
 	"github.com/provider-finops/provider-finops/cluster/process"
-	"github.com/provider-finops/provider-finops/cluster/realm"
 	"github.com/provider-finops/provider-finops/cluster/relay"
-	"github.com/provider-finops/provider-finops/cluster/stay"
 	"github.com/provider-finops/provider-finops/cluster/testbed"
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
@@ -26,7 +26,7 @@ import (
 const imageReference = "provider-finops:dev"
 
 // nodeCommand runs twice: on the host to install its dependencies, then in new
-// Linux namespaces, where realm.Inside is true, to run the cluster.
+// Linux namespaces, where namespaces.Inside is true, to run the cluster.
 var nodeCommand = command{
 	name:    "node",
 	summary: "Run a cluster with a real node and the provider image, and print its endpoints.",
@@ -41,7 +41,7 @@ On exit, all components are stopped and their data removed.`,
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
 		replayArgs := defineReplay(flags)
 		return func(ctx context.Context, _ []string) error {
-			if !realm.Inside() {
+			if !namespaces.Inside() {
 				ctx, cancel := process.Lifetime(ctx, os.Stdin)
 				defer cancel()
 				return reexecInNamespaces(ctx)
@@ -68,7 +68,7 @@ process were killed. Running clusters are not affected.`,
 			if err != nil {
 				return err
 			}
-			return errors.Join(realm.Clean(ctx), stay.Clean(root, ""), process.CleanTempDirs())
+			return errors.Join(namespaces.Clean(ctx), statedir.Clean(root, ""), process.CleanTempDirs())
 		}
 	},
 }
@@ -80,13 +80,13 @@ func reexecInNamespaces(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := stay.Clean(root, "node"); err != nil {
+	if err := statedir.Clean(root, "node"); err != nil {
 		return err
 	}
 	if err := prepareNode(ctx, project.Project{Root: root, WorkDir: root}); err != nil {
 		return err
 	}
-	err = realm.Run(ctx, os.Args[1:], os.Stdout, os.Stderr)
+	err = namespaces.Run(ctx, os.Args[1:], os.Stdout, os.Stderr)
 	var exit *exec.ExitError
 	if errors.As(err, &exit) {
 		return exitError(exit.ExitCode()) // The child has printed the error.
@@ -97,7 +97,7 @@ func reexecInNamespaces(ctx context.Context) error {
 // prepareNode installs and builds everything that needs network access.
 func prepareNode(ctx context.Context, p project.Project) error {
 	if os.Geteuid() != 0 {
-		return realm.ErrNotRoot
+		return namespaces.ErrNotRoot
 	}
 	if _, err := node.Find(ctx, os.Stderr); err != nil {
 		return err
@@ -134,7 +134,7 @@ func runNode(ctx context.Context, parts testbed.Parts) error {
 	if err != nil {
 		return err
 	}
-	dir, err := stay.CreateDir(root, "node", realm.Owner())
+	dir, err := statedir.CreateDir(root, "node", namespaces.Owner())
 	if err != nil {
 		return err
 	}
@@ -157,7 +157,7 @@ func runNode(ctx context.Context, parts testbed.Parts) error {
 	if err != nil {
 		return fmt.Errorf("cannot find the harness executable: %w", err)
 	}
-	if err := stay.Publish(dir, lines, []string{bed.Tools.Dir, filepath.Dir(bed.Psql), filepath.Dir(harness)}); err != nil {
+	if err := statedir.Publish(dir, lines, []string{bed.Tools.Dir, filepath.Dir(bed.Psql), filepath.Dir(harness)}); err != nil {
 		return err
 	}
 	for _, line := range lines {
@@ -191,7 +191,7 @@ func exposeEndpoints(bed *testbed.Testbed, dir string) (lines []string, stop fun
 		}
 	}
 	expose := func(address string) string {
-		e, failed := realm.Expose(address)
+		e, failed := namespaces.Expose(address)
 		if failed != nil {
 			err = errors.Join(err, failed)
 			return ""

@@ -15,8 +15,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/provider-finops/provider-finops/cluster/internal/namespaces"
 	"github.com/provider-finops/provider-finops/cluster/process"
-	"github.com/provider-finops/provider-finops/cluster/realm"
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
@@ -25,7 +25,7 @@ import (
 func TestNodeKilled(t *testing.T) {
 	if os.Geteuid() != 0 {
 		out, err := harness(t, nodeCommand.name).CombinedOutput()
-		if err == nil || !strings.Contains(string(out), realm.ErrNotRoot.Error()) {
+		if err == nil || !strings.Contains(string(out), namespaces.ErrNotRoot.Error()) {
 			t.Errorf("got error %v and output %s, want ErrNotRoot", err, out)
 		}
 		return

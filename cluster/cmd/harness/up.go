@@ -8,8 +8,8 @@ import (
 
 	"github.com/provider-finops/provider-finops/cluster/installation"
 	"github.com/provider-finops/provider-finops/cluster/internal/project"
+	"github.com/provider-finops/provider-finops/cluster/internal/statedir"
 	"github.com/provider-finops/provider-finops/cluster/process"
-	"github.com/provider-finops/provider-finops/cluster/stay"
 	"github.com/provider-finops/provider-finops/cluster/testbed"
 )
 
@@ -54,7 +54,7 @@ func upWithCatalog(ctx context.Context, parts testbed.Parts, provider string) (e
 	if err != nil {
 		return err
 	}
-	dir, err := stay.Begin(p.WorkDir, "up")
+	dir, err := statedir.Begin(p.WorkDir, "up")
 	if err != nil {
 		return err
 	}

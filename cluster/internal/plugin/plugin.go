@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 
 	"github.com/provider-finops/provider-finops/cluster/internal/project"
-	"github.com/provider-finops/provider-finops/cluster/stay"
+	"github.com/provider-finops/provider-finops/cluster/internal/statedir"
 )
 
 // Variables returns the environment that selects the test cluster's database. The
@@ -33,7 +33,7 @@ func Wrap(dir, programs string) (string, error) {
 		return "", fmt.Errorf("cannot find the harness executable: %w", err)
 	}
 	bin := filepath.Join(dir, "plugins")
-	script := fmt.Appendf(nil, wrapper, stay.Quote(harness), stay.Quote(filepath.Join(programs, project.PluginName)))
+	script := fmt.Appendf(nil, wrapper, statedir.Quote(harness), statedir.Quote(filepath.Join(programs, project.PluginName)))
 	if err = os.MkdirAll(bin, 0o755); err == nil {
 		err = os.WriteFile(filepath.Join(bin, project.PluginName), script, 0o755)
 	}

@@ -16,11 +16,11 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/deployed"
 	"github.com/provider-finops/provider-finops/cluster/image"
 	"github.com/provider-finops/provider-finops/cluster/installation"
+	"github.com/provider-finops/provider-finops/cluster/internal/namespaces"
 	"github.com/provider-finops/provider-finops/cluster/node"
 	"github.com/provider-finops/provider-finops/cluster/postgres"
 	"github.com/provider-finops/provider-finops/cluster/process"
 	"github.com/provider-finops/provider-finops/cluster/product"
-	"github.com/provider-finops/provider-finops/cluster/realm"
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
@@ -33,7 +33,7 @@ const (
 )
 
 func TestMain(m *testing.M) {
-	realm.Begin()
+	namespaces.Begin()
 	os.Exit(m.Run())
 }
 
@@ -50,7 +50,7 @@ func reexecIsolated(t *testing.T) {
 	t.Helper()
 	if os.Geteuid() != 0 {
 		fmt.Println("not root: skipping the Helm test; run 'sudo make conformance'")
-		t.Skip(realm.ErrNotRoot)
+		t.Skip(namespaces.ErrNotRoot)
 	}
 	ctx := t.Context()
 	root, err := toolbox.ProjectRoot(".")
@@ -66,7 +66,7 @@ func reexecIsolated(t *testing.T) {
 	binary, err := product.BuildStatic(ctx, root, t.TempDir(), runtime.GOARCH, os.Stderr)
 	check(t, err)
 	t.Setenv(binaryVariable, binary)
-	check(t, realm.Run(ctx, []string{"-test.run=^" + t.Name() + "$", fmt.Sprintf("-test.v=%t", testing.Verbose())}, os.Stdout, os.Stderr))
+	check(t, namespaces.Run(ctx, []string{"-test.run=^" + t.Name() + "$", fmt.Sprintf("-test.v=%t", testing.Verbose())}, os.Stdout, os.Stderr))
 }
 
 // A cluster has a node with the provider's image, PostgreSQL and recorded OpenCost data.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/provider-finops/provider-finops/cluster/realm"
+	"github.com/provider-finops/provider-finops/cluster/internal/namespaces"
 )
 
 // TestConformanceLifecycle bills the two Subscriptions of examples/quickstart
@@ -22,7 +22,7 @@ import (
 // acme-platform costs 400000 micros (0.40) per clock hour, and acme-web 250000 per
 // started hour since its activation, shortly after 08:30.
 func TestConformanceLifecycle(t *testing.T) {
-	if !realm.Inside() {
+	if !namespaces.Inside() {
 		reexecIsolated(t)
 		return
 	}

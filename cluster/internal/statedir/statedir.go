@@ -1,6 +1,6 @@
-// Package stay manages per-process state directories under _output, which "harness
+// Package statedir manages per-process state directories under _output, which "harness
 // attach" uses to find a running cluster.
-package stay
+package statedir
 
 import (
 	"errors"

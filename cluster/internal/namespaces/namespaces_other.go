@@ -1,6 +1,6 @@
 //go:build !linux
 
-package realm
+package namespaces
 
 import (
 	"os/exec"

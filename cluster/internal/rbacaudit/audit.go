@@ -1,6 +1,6 @@
-// Package rights compares an API server's audit log with RBAC roles to find denied
+// Package rbacaudit compares an API server's audit log with RBAC roles to find denied
 // requests and unused permissions.
-package rights
+package rbacaudit
 
 import (
 	"bufio"

@@ -1,4 +1,4 @@
-package stay
+package statedir
 
 import (
 	"os"
