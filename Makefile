@@ -19,18 +19,9 @@ LINTER  := $(OUTPUT)/golangci-lint
 # Modules that contain project code. The others only pin tool versions.
 MODULES := . cluster cluster/function cluster/test/argocd cluster/crossplane/pkgtool
 
-# `make test` skips these and `make conformance` runs them. Only Crossplane cases
-# belong in SLOW_CASES: the check for unused RBAC rules needs all the others.
-SLOW_TESTS      := Test(Conformance[A-Za-z0-9_]*|RebuildOnChange|NodeKilled)
-SLOW_PACKAGE    := cluster/test/tenant
-SLOW_CASES      := package/billing-only-upgrade,package/both-packages,package/leave,package/safe-start,package/uninstall,releases/billed-portal,tenant/any-order,tenant/deletions,tenant/disturbances,tenant/life,tenant/two-teams
-SLOW_NODE_CASES := anywhere,package/both-packages,package/catalog-manifests,package/single-manifest,tenant/deletions
-
-NODE_CASES := node,package/as-a-pod
-
-# These run on each tested Kubernetes version. The last two list Subscriptions
-# with field selectors, which 1.30 lacks.
-VERSION_CASES := finops/first-bill,finops/two-tenants,finops/lost-coverage-ends,finops/offering-in-use-stays
+# `make test` skips these and `make conformance` runs them. kuttl test cases are
+# selected by the labels in their fixtures; see kuttl-tests/README.md.
+SLOW_TESTS := Test(Conformance[A-Za-z0-9_]*)
 
 # `make lint` runs vet.
 TEST_FLAGS := -vet=off -timeout=30m
@@ -41,8 +32,8 @@ each = status=0; for each in $(1); do $(2) || status=1; done; exit $$status
 # $(call slow_packages,DIRS) prints the packages under DIRS that have SLOW_TESTS.
 slow_packages = grep -rlE --include='*_test.go' '^func $(SLOW_TESTS)\b' $(1) | xargs dirname | sort -u
 
-# $(call on_node,CASES) runs kuttl test cases on a real node, which needs root.
-on_node = if [ "$$(id -u)" = 0 ]; then $(HARNESS) e2e --on=node --suite=$(1); else echo "not root: skipping the node tests; run 'sudo make e2e-node'"; fi
+# $(call on_node,LABEL) runs kuttl test cases on a real node, which needs root.
+on_node = if [ "$$(id -u)" = 0 ]; then $(HARNESS) e2e --on=node --labels=$(1); else echo "not root: skipping the node tests; run 'sudo make e2e-node'"; fi
 
 .PHONY: help
 help: ## List the targets.
@@ -128,15 +119,15 @@ test-go: harness ## Run the Go tests of one module (MODULE=dir, PACKAGES=./pkg).
 
 .PHONY: test-harness
 test-harness:
-	@$(call each,$(filter-out .,$(MODULES)),$(MAKE) --no-print-directory test-go MODULE=$$each PACKAGES="$$(go list -C $$each ./... | grep -v '/$(SLOW_PACKAGE)$$' | xargs)")
+	@$(call each,$(filter-out .,$(MODULES)),$(MAKE) --no-print-directory test-go MODULE=$$each PACKAGES=./...)
 
 .PHONY: test-kuttl
 test-kuttl: harness
-	@$(HARNESS) e2e --on=controlplane --skip=$(SLOW_CASES)
+	@$(HARNESS) e2e --on=controlplane --skip-labels=slow
 
 .PHONY: test-node
 test-node: harness
-	@$(call on_node,$(NODE_CASES))
+	@$(call on_node,node)
 
 .PHONY: test-fast
 test-fast: ## Run the tests of the core and the OpenCost client, which need no server.
@@ -147,9 +138,8 @@ e2e: harness ## Run the kuttl tests (SUITE=name, ON=controlplane|node|named, TES
 	@$(HARNESS) e2e $(if $(ON),--on=$(ON)) $(if $(TESTS)$(STORIES),--stories=$(or $(STORIES),$(TESTS))) $(if $(SUITE),--suite=$(SUITE))
 
 .PHONY: e2e-node
-e2e-node: SUITE ?= $(NODE_CASES),$(SLOW_NODE_CASES)
 e2e-node: harness ## Run kuttl tests on a real node (needs root; SUITE=name).
-	@$(HARNESS) e2e --on=node --suite=$(SUITE)
+	@$(HARNESS) e2e --on=node $(if $(SUITE),--suite=$(SUITE),--labels=node,slow-node)
 
 ##@ Slow checks
 
@@ -166,10 +156,9 @@ conformance: harness ## Run the slow tests that make test skips (CORPUS=dir with
 	@CORPUS=$${CORPUS:+$$(realpath -- "$$CORPUS")} $(HARNESS) with --assets --postgres -- \
 		go test $(TEST_FLAGS) -count=1 -run='^$(SLOW_TESTS)$$' $$($(call slow_packages,--exclude-dir=cluster --exclude-dir=$(OUTPUT) --exclude-dir='.?*' .))
 	@$(call slow_packages,cluster) | while read -r p; do go test -C $$p $(TEST_FLAGS) -count=1 -run='^$(SLOW_TESTS)$$' .; done
-	@go test -C $(SLOW_PACKAGE) $(TEST_FLAGS) -count=1 .
-	@$(HARNESS) e2e --on=controlplane --suite=$(SLOW_CASES)
+	@$(HARNESS) e2e --on=controlplane --labels=slow
 	@$(MAKE) --no-print-directory kubernetes-versions
-	@$(call on_node,$(SLOW_NODE_CASES))
+	@$(call on_node,slow-node)
 
 .PHONY: kubernetes-versions
 kubernetes-versions: harness ## Test the CRDs, admission policies and a first bill on Kubernetes 1.30 and 1.34.
@@ -180,7 +169,7 @@ kubernetes-versions: harness ## Test the CRDs, admission policies and a first bi
 		"$$dir/kube-apiserver" --version; \
 		go test $(TEST_FLAGS) -count=1 ./apis/...; \
 		go test $(TEST_FLAGS) -count=1 ./test/admission -sources=65000; \
-		$(HARNESS) e2e --on=controlplane --suite=$(VERSION_CASES); \
+		$(HARNESS) e2e --on=controlplane --labels=versions; \
 	done
 
 .PHONY: faults

@@ -18,7 +18,7 @@ import (
 
 // In a copy of the project, a valid change restarts the controller, a broken one
 // leaves it running, and stopping removes all state.
-func TestRebuildOnChange(t *testing.T) {
+func TestConformanceRebuildOnChange(t *testing.T) {
 	root := projectCopy(t)
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()

@@ -48,6 +48,9 @@ type Options struct {
 	Image    Image  // Provider image, for OnNode.
 	Out      io.Writer
 
+	Labels        string // Comma-separated fixture labels; only test cases with one of them run.
+	SkippedLabels string // Comma-separated fixture labels of test cases to leave out.
+
 	WorkDir  string // Parent of _output; defaults to Root.
 	Provider string // Path of provider-finops; built from Root if empty.
 
@@ -69,7 +72,7 @@ func (o Options) testsDir() string {
 // complete reports whether all of the project's test cases are selected. Only such
 // a run exercises every RBAC permission.
 func (o Options) complete() bool {
-	return o.On == OnControlPlane && o.builtin() && o.Selected == ""
+	return o.On == OnControlPlane && o.builtin() && o.Selected == "" && o.Labels == ""
 }
 
 // A run executes test cases against one provider binary.

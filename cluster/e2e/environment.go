@@ -75,12 +75,12 @@ func (r *run) choose() ([]testCase, error) {
 			return nil, fmt.Errorf("cannot find the test cases: %w", err)
 		}
 	}
-	found, err := findIn(r.testsDir(), r.Selected)
+	found, err := r.selected()
 	longestFirst(found)
 	if err != nil {
 		return nil, err
 	}
-	requested := r.Selected != "" || !r.builtin()
+	requested := r.Selected != "" || r.Labels != "" || !r.builtin()
 	var chosen []testCase
 	var left strings.Builder
 	for _, s := range found {
@@ -106,14 +106,11 @@ func (r *run) choose() ([]testCase, error) {
 	return chosen, nil
 }
 
-// skip removes the test cases that Skipped names. An unknown name is an error.
+// skip removes the test cases that Skipped or SkippedLabels match.
 func (r *run) skip(chosen []testCase) ([]testCase, error) {
-	if r.Skipped == "" {
-		return chosen, nil
-	}
-	skipped, err := findIn(r.testsDir(), r.Skipped)
+	skipped, err := r.skipped()
 	if err != nil {
-		return nil, fmt.Errorf("invalid --skip: %w", err)
+		return nil, err
 	}
 	var kept []testCase
 	for _, s := range chosen {
@@ -130,7 +127,7 @@ func (r *run) skip(chosen []testCase) ([]testCase, error) {
 		r.partialAudit = r.partialAudit || (!fix.Crossplane && fix.Catalog != catalogOnly)
 	}
 	if len(kept) == 0 {
-		return nil, fmt.Errorf("--skip=%s leaves no test case to run", r.Skipped)
+		return nil, fmt.Errorf("skipping %s leaves no test case to run", strings.Trim(r.Skipped+","+r.SkippedLabels, ","))
 	}
 	return kept, nil
 }

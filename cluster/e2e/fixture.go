@@ -64,6 +64,9 @@ type fixture struct {
 	// ExclusiveReason, if set, explains why the test case needs a dedicated cluster.
 	ExclusiveReason string `json:"own"`
 
+	// Labels are names by which Options.Labels and SkippedLabels select the test case.
+	Labels []string `json:"labels"`
+
 	file string // Path of the fixture file.
 }
 
@@ -146,6 +149,11 @@ func (fix *fixture) decode(text []byte) error {
 	for name := range fix.FunctionBinaries {
 		if !functionName.MatchString(name) {
 			return fmt.Errorf(`invalid name %q in "functionBinaries": use a DNS label such as function-pricing`, name)
+		}
+	}
+	for _, label := range fix.Labels {
+		if !labelName.MatchString(label) {
+			return fmt.Errorf(`invalid label %q: use lowercase letters, digits and hyphens`, label)
 		}
 	}
 	if fix.Installed && fix.Activate == "" {

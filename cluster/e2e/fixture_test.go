@@ -16,6 +16,7 @@ func TestInvalidFixture(t *testing.T) {
 		`{"catalog": "yes"}`:  `invalid "catalog" "yes"`,
 		`{"catalog": "only", "crossplane": true}`:                         `requires "catalog": "with-billing"`,
 		`{"catalogFlags": ["--settle=1s"]}`:                               `"catalogFlags" requires "catalog"`,
+		`{"labels": ["a,b"]}`:                                             `invalid label "a,b"`,
 		`{"pods": "yes"}`:                                                 `invalid "pods" "yes"`,
 		`{"crossplane": true, "functionBinaries": {"My_Function": "sh"}}`: `invalid name "My_Function"`,
 		`{"crossplane": true, "functionBinaries": {"fn": "./missing"}}`:   "cannot find the binary of fn",

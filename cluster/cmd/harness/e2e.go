@@ -30,6 +30,8 @@ kept, and the error gives their location.`,
 		on := flags.String("on", "", "`environment`: controlplane, node or named (default named if FINOPS_TEST_KUBECONFIG is set, else controlplane)")
 		selected := flags.String("suite", "", "run only these comma-separated `suites or test cases`, such as finops, first-bill or finops/first-bill")
 		skipped := flags.String("skip", "", "leave out these comma-separated `suites or test cases`")
+		labels := flags.String("labels", "", "run only test cases whose fixture has one of these comma-separated `labels`")
+		skippedLabels := flags.String("skip-labels", "", "leave out test cases whose fixture has one of these comma-separated `labels`")
 		tests := defineTestsDir(flags)
 		provider := defineProvider(flags)
 		parallel := flags.Int("parallel", 0, "`number` of concurrent test cases (default one per CPU, at most 4; 3 with --on=node; 1 with --on=named)")
@@ -46,6 +48,7 @@ kept, and the error gives their location.`,
 			o := e2e.Options{
 				Root: p.Root, WorkDir: p.WorkDir, Provider: p.Provider,
 				On: *on, Tests: *tests, Selected: *selected, Skipped: *skipped, Parallel: *parallel, Out: os.Stdout,
+				Labels: *labels, SkippedLabels: *skippedLabels,
 			}
 			if o.On == "" {
 				o.On = e2e.OnControlPlane

@@ -22,7 +22,7 @@ import (
 
 // Killing the harness while pods run leaves only a directory on the host, which
 // the next run removes.
-func TestNodeKilled(t *testing.T) {
+func TestConformanceNodeKilled(t *testing.T) {
 	if os.Geteuid() != 0 {
 		out, err := harness(t, nodeCommand.name).CombinedOutput()
 		if err == nil || !strings.Contains(string(out), namespaces.ErrNotRoot.Error()) {

@@ -8,7 +8,8 @@ import (
 
 // Without --xrd, the Crossplane CLI applies no defaults, so the Composition must
 // treat an omitted add-on as disabled.
-func TestRenderWithoutDefaults(t *testing.T) {
+func TestConformanceRenderWithoutDefaults(t *testing.T) {
+	startRenderer(t)
 	for spec, want := range map[string]int{
 		"plan: standard": 1,
 		"plan: business\n  addOns: {backup: true}": 2,

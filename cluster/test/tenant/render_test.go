@@ -30,27 +30,16 @@ type renderer struct {
 
 var render renderer
 
-func TestMain(m *testing.M) {
-	flag.Parse()
-	os.Exit(run(m))
-}
-
-func run(m *testing.M) int {
-	ctx, cancel := context.WithTimeout(context.Background(), 15*time.Minute)
+// startRenderer sets up render until the test ends.
+func startRenderer(t *testing.T) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), 15*time.Minute)
 	defer cancel()
-	dir, err := os.MkdirTemp("", "render-")
+	stop, err := render.start(ctx, t.TempDir())
 	if err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		return 1
+		t.Fatal(err)
 	}
-	defer func() { _ = os.RemoveAll(dir) }()
-	stop, err := render.start(ctx, dir)
-	if err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		return 1
-	}
-	defer stop()
-	return m.Run()
+	t.Cleanup(stop)
 }
 
 // start builds any missing binaries and starts the function.

@@ -85,7 +85,8 @@ func existing(s ...subscription) string {
 // Each case renders a Tenant with the given observed Subscriptions and compares
 // the result with testdata/<case>.yaml. The costs are arbitrary amounts in micros
 // (millionths of the currency) that the Composition only copies.
-func TestRender(t *testing.T) {
+func TestConformanceRender(t *testing.T) {
+	startRenderer(t)
 	plan := newSubscription("standard", "platform-standard", activeStatus+`  costs:
     - {granularity: hour, start: '2031-03-03T12:00:00Z', endExclusive: '2031-03-03T13:00:00Z', current: 47135, projected: 400000}
     - {granularity: day, start: '2031-03-03T00:00:00Z', endExclusive: '2031-03-04T00:00:00Z', current: 1653514, projected: 6266444}
@@ -131,7 +132,8 @@ func TestRender(t *testing.T) {
 
 // Resources and filters must correspond one to one, because an unfiltered resource
 // is composed for every Tenant.
-func TestFilters(t *testing.T) {
+func TestConformanceFilters(t *testing.T) {
+	startRenderer(t)
 	text, err := os.ReadFile(render.composition())
 	if err != nil {
 		t.Fatal(err)
@@ -152,7 +154,8 @@ func TestFilters(t *testing.T) {
 }
 
 // A Tenant copies its Subscription's conditions and readiness.
-func TestReasons(t *testing.T) {
+func TestConformanceReasons(t *testing.T) {
+	startRenderer(t)
 	pending := func(reason, message string) string { return condition("Ready", "False", reason, message) + synced }
 	activeNotReady := func(reason, message string) string {
 		return condition("Ready", "False", reason, message) + condition("Active", "True", "ActivationSucceeded", "") + synced
