@@ -34,6 +34,7 @@ const Namespace = "finops-operator-system"
 // endpoint. Its processes run as cluster administrators, without webhooks.
 type Installation struct {
 	Binary string
+	API    *apitest.Server
 	Client client.Client
 	DB     *pgx.Conn
 	DSN    string
@@ -58,7 +59,7 @@ func Install(t testing.TB, binary string, openCost http.Handler, openCostEnv ...
 	t.Cleanup(func() { _ = db.Close(context.Background()) })
 
 	in := &Installation{
-		Binary: binary, Client: api.Client(t), DB: db, DSN: dsn, t: t,
+		Binary: binary, API: api, Client: api.Client(t), DB: db, DSN: dsn, t: t,
 		hostEnv: []string{"KUBECONFIG=" + api.Kubeconfig(t, "provider"), "TMPDIR=" + t.TempDir()},
 		Env: []string{
 			"POSTGRES_CONNECTION_STRING=" + dsn, "OPENCOST_CONNECTION_STRING=" + server.URL,

@@ -31,3 +31,7 @@ func (r *Registry) Seed(artifact *ocm.Artifact) error {
 	}
 	return nil
 }
+
+// Storage returns the directory of the registry's content. Files that are copied there
+// are served at once.
+func (r *Registry) Storage() string { return r.storage }
