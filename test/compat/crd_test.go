@@ -54,7 +54,11 @@ func (s surface) addSchema(t *testing.T, path string, schema extv1.JSONSchemaPro
 		case "items":
 			s.addSchema(t, path+"[]", *schema.Items.Schema)
 		case "additionalProperties":
-			s.addSchema(t, path+".*", *schema.AdditionalProperties.Schema)
+			if values := schema.AdditionalProperties; values.Schema != nil {
+				s.addSchema(t, path+".*", *values.Schema)
+			} else if !values.Allows {
+				s.addf("validation %s closed", path)
+			}
 		case "required":
 			for _, name := range schema.Required {
 				s.addf("validation %s requires %s", path, name)
@@ -69,7 +73,7 @@ func (s surface) addSchema(t *testing.T, path string, schema extv1.JSONSchemaPro
 				s.addf("validation %s rule %q", path, v.Rule)
 				s.addf("message %s %q", path, v.Message+v.MessageExpression)
 			}
-		case "description", "example", "title":
+		case "description", "example", "title", "$schema", "definitions":
 		default:
 			s.addf("validation %s %s=%s", path, key, value)
 		}

@@ -15,11 +15,26 @@ const (
     size: {type: integer, default: 3, description: Replicas},
     tier: {type: string, enum: [gold, iron]}}}}}]}`
 	sampleHelp     = "  -poll duration\n    \tresync interval (default 10m0s)\n  -debug\n    \tverbose logs\n"
-	sampleMakefile = "demo: ## Run it (KEEP=1).\n\trun $(KEEP)\n"
+	sampleMakefile = "demo: ## Run it (KEEP=1, CORPUS=dir).\n\trun $(KEEP) $${CORPUS:-}\n"
+	samplePath     = "/internal/p/p.go"
 	sampleCode     = `package p
 const reasonDemoted = "Demoted"
 var id = getenv("CLUSTER_ID")
-var up = prometheus.NewDesc("finops_up", "Liveness.", []string{"meter"}, nil)`
+var up = prometheus.NewDesc("finops_up", "Liveness.", []string{"meter"}, nil)
+var nodes = prometheus.NewGauge(prometheus.GaugeOpts{Name: "solar_nodes"})
+const Stale problem.Reason = "LockStale"
+var pushed, cycle = event.Normal("IndexPushed", ""), "L004"`
+	sampleSchema = `{"type": "object", "additionalProperties": false, "definitions": {"count": {"type": "integer", "minimum": 0}},
+  "properties": {"api": {"type": "object", "properties": {"replicas": {"$ref": "#/definitions/count"}, "secret": {"type": "string"}}}}}`
+	sampleValues     = "api: {replicas: 2}"
+	samplePluginHelp = `Available Commands:
+  bill        Add up charges
+
+Flags:
+      --fleet strings[=all]   Clusters to read
+      --forecast              Add a projection
+  -o, --output FORMAT         How to print (default "table")
+`
 	sampleAPI = `package p
 const Finalizer = "a"
 type Door struct{ Port int }
@@ -55,18 +70,38 @@ func TestDetection(t *testing.T) {
 		"GoSignatureChanged":  {"(string)", "(int)", true},
 		"GoConstantChanged":   {`"a"`, `"b"`, true},
 
-		"FieldAdded":            {"tier:", "zone: {type: string, maxLength: 3}, tier:", false},
-		"FieldOptional":         {"[size]", "[]", false},
-		"EnumValueAdded":        {"iron", "iron, tin", false},
-		"DescriptionReworded":   {"Replicas", "Count", false},
-		"HelpReworded":          {"duration\n    \tresync", "interval\n    \tpolling", false},
-		"ReasonConstantRenamed": {"reasonDemoted", "demoted", false},
-		"GoTypeAliased":         {"type Door", "type Door = Endpoint\ntype Endpoint", false},
+		"ShellVariableRenamed":   {"CORPUS", "SAMPLES", true},
+		"CatalogMetricRenamed":   {"solar_nodes", "catalog_nodes", true},
+		"TypedReasonRenamed":     {"LockStale", "LockOld", true},
+		"InlineReasonRenamed":    {"IndexPushed", "Pushed", true},
+		"LintCodeChanged":        {"L004", "L005", true},
+		"ChartValueRenamed":      {`"secret"`, `"secretName"`, true},
+		"ChartValueRestricted":   {`"minimum": 0`, `"minimum": 1`, true},
+		"ChartValueRequired":     {`"api": {`, `"api": {"required": ["secret"], `, true},
+		"ChartDefaultChanged":    {"replicas: 2", "replicas: 1", true},
+		"PluginCommandRenamed":   {"  bill ", "  cost ", true},
+		"PluginFlagRenamed":      {"--forecast", "--predict", true},
+		"PluginFlagNeedsValue":   {"[=all]", "", true},
+		"PluginShorthandRemoved": {"-o, ", "    ", true},
+		"PluginDefaultChanged":   {`"table"`, `"json"`, true},
+
+		"FieldAdded":             {"tier:", "zone: {type: string, maxLength: 3}, tier:", false},
+		"FieldOptional":          {"[size]", "[]", false},
+		"EnumValueAdded":         {"iron", "iron, tin", false},
+		"DescriptionReworded":    {"Replicas", "Count", false},
+		"HelpReworded":           {"duration\n    \tresync", "interval\n    \tpolling", false},
+		"ReasonConstantRenamed":  {"reasonDemoted", "demoted", false},
+		"ChartValueAdded":        {`"secret"`, `"port": {"type": "integer"}, "secret"`, false},
+		"ChartDefinitionRenamed": {"count", "natural", false},
+		"PluginHelpReworded":     {"FORMAT         How to print", "STYLE   Output style", false},
+		"PluginShorthandAdded":   {"    --forecast", "-f, --forecast", false},
+		"FileMoved":              {samplePath, "/internal/q/r/events.go", false},
+		"GoTypeAliased":          {"type Door", "type Door = Endpoint\ntype Endpoint", false},
 	}
 	released, releasedAPI := loadSamples(t, strings.NewReplacer())
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			samples := sampleCRD + sampleHelp + sampleMakefile + sampleCode + sampleAPI
+			samples := sampleCRD + sampleHelp + sampleMakefile + sampleCode + sampleAPI + sampleSchema + sampleValues + samplePluginHelp + samplePath
 			if !strings.Contains(samples, tc.from) {
 				t.Fatalf("no sample contains %q", tc.from)
 			}
@@ -84,8 +119,17 @@ func loadSamples(t *testing.T, edit *strings.Replacer) (surface, []*types.Packag
 	s := surface{}
 	s.addCRD(t, []byte(edit.Replace(sampleCRD)))
 	s.addFlags("provider", edit.Replace(sampleHelp))
+	s.addChart(t, []byte(edit.Replace(sampleSchema)), []byte(edit.Replace(sampleValues)))
+	s.addCommand(t, []string{"plugin"}, "", func(args ...string) string {
+		if len(args) == 1 {
+			return edit.Replace(samplePluginHelp)
+		} else if strings.Contains(edit.Replace(samplePluginHelp), "  "+args[0]+" ") {
+			return "Usage: plugin " + args[0]
+		}
+		return ""
+	})
 	s.addMakefile(edit.Replace(sampleMakefile))
-	s.addGoFile(t, "provider", "p.go", []byte(edit.Replace(sampleCode)), []string{"CLUSTER_ID"})
+	s.addGoFile(t, "provider", edit.Replace(samplePath), []byte(edit.Replace(sampleCode)), []string{"CLUSTER_ID"})
 
 	files := token.NewFileSet()
 	file, err := parser.ParseFile(files, "p.go", edit.Replace(sampleAPI), 0)
@@ -93,4 +137,45 @@ func loadSamples(t *testing.T, edit *strings.Replacer) (surface, []*types.Packag
 	pkg, err := new(types.Config).Check("p", files, []*ast.File{file}, nil)
 	must(t, err)
 	return s, []*types.Package{pkg}
+}
+
+// TestOutputDetection tests the comparisons of reports. Each case replaces text in a
+// report and states whether that changes its fields or its values.
+func TestOutputDetection(t *testing.T) {
+	const (
+		document = "exit 0\n" + `{"total": "15", "parent": null, "items": [{"name": "web", "depth": 1}]}`
+		table    = "HTTP 200\nmeter,amount\r\ncpuHour,0.25\r\n"
+	)
+	cases := map[string]struct {
+		output, from, to string
+		fields, values   bool
+	}{
+		"CommandFails":     {document, "exit 0", "exit 2", true, true},
+		"RouteRemoved":     {table, "HTTP 200", "HTTP 404", true, true},
+		"FieldRenamed":     {document, "depth", "level", true, true},
+		"NullFieldRemoved": {document, `"parent": null, `, "", true, true},
+		"TypeChanged":      {document, `"15"`, "15", true, true},
+		"ColumnRenamed":    {table, "amount", "cost", true, true},
+		"AmountChanged":    {document, "15", "16", false, true},
+		"NullFilled":       {document, "null", `"platform"`, false, true},
+		"ItemAdded":        {document, "}]", `}, {"name": "db"}]`, false, true},
+		"CellChanged":      {table, "0.25", "0.26", false, true},
+		"RowAdded":         {table, "25\r\n", "25\r\ngpuHour,1.80\r\n", false, true},
+		"FieldAdded":       {document, `"depth"`, `"state": "active", "depth"`, false, false},
+		"ColumnAdded":      {table, "\r\n", ",note\r\n", false, false},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			edited := strings.ReplaceAll(tc.output, tc.from, tc.to)
+			if edited == tc.output {
+				t.Fatalf("the report does not contain %q", tc.from)
+			}
+			if got := fieldsOf(edited).breaks(fieldsOf(tc.output).public()); (len(got) > 0) != tc.fields {
+				t.Errorf("want changed fields: %t, got %q", tc.fields, got)
+			}
+			if got := valuesOf(edited).breaks(valuesOf(tc.output).public()); (len(got) > 0) != tc.values {
+				t.Errorf("want changed values: %t, got %q", tc.values, got)
+			}
+		})
+	}
 }

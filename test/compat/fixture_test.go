@@ -3,14 +3,13 @@ package compat
 import (
 	"bytes"
 	"compress/gzip"
+	"errors"
 	"io"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
@@ -19,40 +18,30 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/providertest"
 )
 
-// loadFixture loads the objects and the database of a release. The API server
-// assigns new UIDs. They replace the old ones everywhere, so the provider sees
-// an upgrade in place and not a restore.
-func loadFixture(t *testing.T, in *providertest.Installation, dir string) {
+// loadObjects loads the objects of a release. The current CRDs must accept them. They
+// are then stored as recorded, so the provider sees an upgrade in place and not a restore.
+func loadObjects(t *testing.T, in *providertest.Installation, path string) []unstructured.Unstructured {
 	t.Helper()
-	tenant := map[string]string{"stakater.com/tenant": "acme"}
-	for name, labels := range map[string]map[string]string{"catalogue": nil, "payments": nil, "shop": nil, "acme": tenant, "acme-labs": tenant} {
-		in.Create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: labels}})
-	}
-	manifest := string(readGzip(t, filepath.Join(dir, "objects.yaml.gz")))
-	var created, stored unstructured.UnstructuredList
-	must(t, yaml.Unmarshal([]byte(manifest), &created))
-	var pairs []string
-	for i := range created.Items {
-		o := &created.Items[i]
-		old := o.GetUID()
+	var recorded unstructured.UnstructuredList
+	must(t, yaml.Unmarshal(readGzip(t, path), &recorded))
+	for i := range recorded.Items {
+		o := recorded.Items[i].DeepCopy()
 		o.SetResourceVersion("")
 		must(t, in.Client.Create(t.Context(), o, client.FieldValidation("Strict")))
-		pairs = append(pairs, string(old), string(o.GetUID()))
+		if status, ok := recorded.Items[i].Object["status"]; ok {
+			o.Object["status"] = status
+			must(t, in.Client.Status().Update(t.Context(), o, client.FieldValidation("Strict")))
+		}
 	}
-	uids := strings.NewReplacer(pairs...)
+	in.API.Store(t, recorded.Items)
+	return recorded.Items
+}
 
-	must(t, yaml.Unmarshal([]byte(uids.Replace(manifest)), &stored))
-	for i := range stored.Items {
-		o := &stored.Items[i]
-		managers := o.GetManagedFields()
-		o.SetResourceVersion(created.Items[i].GetResourceVersion())
-		must(t, in.Client.Status().Update(t.Context(), o, client.FieldValidation("Strict")))
-		// A status write ignores managedFields, which server-side apply depends on.
-		o.SetManagedFields(managers)
-		must(t, in.Client.Update(t.Context(), o))
-	}
-
-	billingtest.LoadDump(t, in.DSN, uids.Replace(string(readGzip(t, filepath.Join(dir, "database.sql.gz")))))
+// loadFixture loads the billing objects and the database of a release.
+func loadFixture(t *testing.T, in *providertest.Installation, dir string) {
+	t.Helper()
+	loadObjects(t, in, filepath.Join(dir, "objects.yaml.gz"))
+	billingtest.LoadDump(t, in.DSN, string(readGzip(t, filepath.Join(dir, "database.sql.gz"))))
 	var system corev1.Namespace
 	must(t, in.Client.Get(t.Context(), client.ObjectKey{Name: "kube-system"}, &system))
 	_, err := in.DB.Exec(t.Context(), "UPDATE cluster_ids SET identity = $1", string(system.UID))
@@ -75,6 +64,16 @@ func readGzip(t *testing.T, path string) []byte {
 	return data
 }
 
+func gzipped(t *testing.T, data []byte) []byte {
+	t.Helper()
+	var out bytes.Buffer
+	w, err := gzip.NewWriterLevel(&out, gzip.BestCompression)
+	must(t, err)
+	_, err = w.Write(data)
+	must(t, errors.Join(err, w.Close()))
+	return out.Bytes()
+}
+
 func glob(t *testing.T, pattern string) []string {
 	t.Helper()
 	paths, err := filepath.Glob(pattern)
@@ -88,5 +87,16 @@ func must(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
+	}
+}
+
+// succeeds returns a function that takes the results of a command, and ends the test if it failed.
+func succeeds(t *testing.T) func(out string, err error) string {
+	return func(out string, err error) string {
+		t.Helper()
+		if err != nil {
+			t.Fatalf("%v:\n%s", err, out)
+		}
+		return out
 	}
 }

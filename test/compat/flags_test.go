@@ -25,7 +25,7 @@ var (
 func (s surface) addProgram(t *testing.T, binary string) {
 	t.Helper()
 	program := filepath.Base(binary)
-	help, err := exec.Command(binary, "--help").CombinedOutput()
+	help, err := helpCommand(binary, "--help").CombinedOutput()
 	must(t, err)
 	s.addFlags(program, string(help))
 
@@ -33,19 +33,33 @@ func (s surface) addProgram(t *testing.T, binary string) {
 	for _, m := range commandLine.FindAllStringSubmatch(string(help), -1) {
 		commands.Insert(m[1])
 	}
-	for _, path := range glob(t, "testdata/*/surface.txt") {
-		for _, entry := range readLines(t, path) {
-			if name, ok := strings.CutPrefix(entry, "command "+program+" "); ok {
-				commands.Insert(name)
-			}
-		}
-	}
-	for name := range commands {
-		if help, err := exec.Command(binary, name, "--help").CombinedOutput(); err == nil {
+	for name := range commands.Insert(releasedCommands(t, program)...) {
+		if help, err := helpCommand(binary, name, "--help").CombinedOutput(); err == nil {
 			s.addf("command %s %s", program, name)
 			s.addFlags(program+" "+name, string(help))
 		}
 	}
+}
+
+// helpCommand fixes the environment, because some flags take their default from it.
+func helpCommand(binary string, args ...string) *exec.Cmd {
+	cmd := exec.Command(binary, args...)
+	cmd.Env = []string{"HOME=/home/user"}
+	return cmd
+}
+
+// releasedCommands lists the direct subcommands of a command in all releases.
+func releasedCommands(t *testing.T, command string) []string {
+	t.Helper()
+	var names []string
+	for _, path := range glob(t, "testdata/*/surface.txt") {
+		for _, entry := range readLines(t, path) {
+			if name, ok := strings.CutPrefix(entry, "command "+command+" "); ok && !strings.Contains(name, " ") {
+				names = append(names, name)
+			}
+		}
+	}
+	return names
 }
 
 // addFlags adds the name and default of each flag, and whether it takes a value.

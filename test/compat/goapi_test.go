@@ -2,7 +2,6 @@ package compat
 
 import (
 	"bytes"
-	"compress/gzip"
 	"go/importer"
 	"go/token"
 	"go/types"
@@ -23,6 +22,7 @@ var modules = []string{".", "cluster", "cluster/function"}
 // TestReleasedGoAPI uses apidiff to compare the exported Go API with that of each
 // release in testdata. With -record, it first saves the current API there.
 func TestReleasedGoAPI(t *testing.T) {
+	t.Parallel()
 	root := sourceRoot(t)
 	for _, module := range modules {
 		name := strings.NewReplacer(".", "root", "/", "-").Replace(module)
@@ -30,11 +30,9 @@ func TestReleasedGoAPI(t *testing.T) {
 			current := importablePackages(t, root+"/"+module)
 			if *record != "" {
 				var data bytes.Buffer
-				w := gzip.NewWriter(&data)
 				// An empty file set keeps local paths out of the record.
-				must(t, gcexportdata.WriteBundle(w, token.NewFileSet(), current))
-				must(t, w.Close())
-				writeRecord(t, name+".goapi.gz", data.Bytes())
+				must(t, gcexportdata.WriteBundle(&data, token.NewFileSet(), current))
+				writeRecord(t, name+".goapi.gz", gzipped(t, data.Bytes()))
 			}
 			for _, path := range glob(t, "testdata/*/"+name+".goapi.gz") {
 				released, err := gcexportdata.ReadBundle(bytes.NewReader(readGzip(t, path)), token.NewFileSet(), map[string]*types.Package{})

@@ -33,7 +33,7 @@ func (s surface) public() []string {
 }
 
 // breaks lists the released entries that are missing, and the validations that
-// were added to released CRD fields.
+// were added to released CRD fields and chart values.
 func (s surface) breaks(released []string) []string {
 	var found []string
 	fields := map[string]bool{}
@@ -56,18 +56,23 @@ func (s surface) breaks(released []string) []string {
 
 // TestReleasedSurface compares the source tree with each release in testdata.
 func TestReleasedSurface(t *testing.T) {
+	t.Parallel()
 	root := sourceRoot(t)
 	s := surface{}
-	for _, path := range glob(t, root+"/package/crds/*.yaml") {
+	for _, path := range glob(t, root+"/package*/crds/*.yaml") {
 		s.addCRD(t, readFile(t, path))
 	}
+	chart := root + "/cluster/charts/provider-finops"
+	s.addChart(t, readFile(t, chart+"/values.schema.json"), readFile(t, chart+"/values.yaml"))
 	for _, path := range glob(t, root+"/migrations/*.sql") {
 		s.addf("migration %s %.8x", filepath.Base(path), sha256.Sum256(readFile(t, path)))
 	}
 	s.addMakefile(string(readFile(t, root+"/Makefile")))
 	s.addLiterals(t, root)
-	s.addProgram(t, providertest.Build(t, root, "./cmd/provider"))
-	s.addProgram(t, providertest.Build(t, root+"/cluster", "./cmd/harness"))
+	s.addProgram(t, binary(t, "provider"))
+	s.addProgram(t, binary(t, "harness"))
+	s.addPlugin(t, binary(t, "kubectl-finops"))
+	s.addPlugin(t, binary(t, "solarctl"))
 
 	if *record != "" {
 		writeRecord(t, "surface.txt", []byte(strings.Join(s.public(), "\n")+"\n"))
@@ -83,7 +88,7 @@ func (s surface) addMakefile(text string) {
 			s.addf("make %s", target)
 		}
 	}
-	for _, m := range regexp.MustCompile(`\$\(([A-Z_]+)\)`).FindAllStringSubmatch(text, -1) {
+	for _, m := range regexp.MustCompile(`\$[({]([A-Z_]+)[):}]`).FindAllStringSubmatch(text, -1) {
 		s["make-variable "+m[1]] = regexp.MustCompile(`## .*\b` + m[1] + `=`).MatchString(text)
 	}
 }

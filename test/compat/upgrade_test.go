@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
@@ -26,17 +27,16 @@ var previous = flag.String("previous", "", "absolute path of the previous releas
 // hour. Its 2,058 final charges, 484,699,690 micros (millionths of the currency) in
 // total, must stay unchanged. The new hour adds five rows that sum to 445,400.
 func TestUpgrade(t *testing.T) {
+	t.Parallel()
 	// The fixture ends at 05:00, with provisional rows for that hour.
 	hour := time.Date(2027, 2, 1, 5, 0, 0, 0, time.UTC)
-	in := providertest.Install(t, providertest.Binary(t), http.HandlerFunc(serveOnePod))
-	loadFixture(t, in, "testdata/d2246c2")
-	succeed := func(out string, err error) string {
-		t.Helper()
-		if err != nil {
-			t.Fatalf("%v:\n%s", err, out)
-		}
-		return out
+	in := providertest.Install(t, binary(t, "provider"), http.HandlerFunc(serveOnePod))
+	tenant := map[string]string{"stakater.com/tenant": "acme"}
+	for name, labels := range map[string]map[string]string{"catalogue": nil, "payments": nil, "shop": nil, "acme": tenant, "acme-labs": tenant} {
+		in.Create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: labels}})
 	}
+	loadFixture(t, in, "testdata/d2246c2")
+	succeed := succeeds(t)
 	verify := func(rows, micros int) {
 		t.Helper()
 		out := succeed(in.Run("verify", "--strict"))
@@ -51,7 +51,7 @@ func TestUpgrade(t *testing.T) {
 	verify(2058, 484_699_690)
 
 	in.StartController(hour.Add(10 * time.Minute))
-	awaitReconcile(t, in)
+	awaitReconcile(t, in, time.Date(2027, 1, 15, 8, 20, 13, 0, time.UTC))
 	if *previous != "" {
 		old := *in
 		old.Binary = *previous
@@ -99,7 +99,7 @@ func TestUpgrade(t *testing.T) {
 // awaitReconcile waits until the controller has reconciled the Subscription. An
 // up-to-date object causes no write, so it adds a label and waits for that to
 // reach the database.
-func awaitReconcile(t *testing.T, in *providertest.Installation) {
+func awaitReconcile(t *testing.T, in *providertest.Installation, activatedAt time.Time) {
 	t.Helper()
 	var s v1alpha1.Subscription
 	must(t, in.Client.Get(t.Context(), client.ObjectKey{Namespace: "acme", Name: "acme-platform"}, &s))
@@ -108,7 +108,7 @@ func awaitReconcile(t *testing.T, in *providertest.Installation) {
 	must(t, in.Client.Patch(t.Context(), &s, patch))
 	apitest.Eventually(t, "a labelled version that is still active", func(ctx context.Context) error {
 		return in.DB.QueryRow(ctx, `SELECT name FROM subscriptions
-			WHERE labels ? 'upgraded' AND activated_at = '2027-01-15T08:20:13Z' AND deactivated_at IS NULL`).Scan(new(string))
+			WHERE labels ? 'upgraded' AND activated_at = $1 AND deactivated_at IS NULL`, activatedAt).Scan(new(string))
 	})
 }
 

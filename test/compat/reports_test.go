@@ -1,0 +1,165 @@
+package compat
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"unicode/utf8"
+
+	"github.com/google/go-cmp/cmp"
+	"golang.org/x/tools/txtar"
+
+	"github.com/provider-finops/provider-finops/internal/testkit/providertest"
+)
+
+// A reporter repeats the reports of a record. They are in txtar archives. The name of
+// each file there is a command line or a request to the billing API, and its content is
+// the released output, after a line with the exit code or HTTP status.
+type reporter struct {
+	dir string // The record. Commands run in its input directory.
+	env []string
+	api string // The base URL of the billing API, once it is served.
+}
+
+func newReporter(t *testing.T, in *providertest.Installation, dir string) *reporter {
+	t.Helper()
+	return &reporter{dir: dir, env: slices.Concat(in.Env, []string{"KUBECONFIG=" + in.Kubeconfig(), "HOME=" + t.TempDir()})}
+}
+
+// check reports what the current output lacks, in each view, of the released output.
+func (r *reporter) check(t *testing.T, name string, views ...func(output string) surface) {
+	t.Helper()
+	for _, f := range r.archive(t, name).Files {
+		got, stderr := r.run(t, f.Name)
+		var differences []string
+		for _, view := range views {
+			for _, d := range view(got).breaks(view(string(f.Data)).public()) {
+				differences = append(differences, f.Name+": "+d)
+			}
+		}
+		if len(differences) > 0 {
+			t.Logf("%s:\n%s%.2000s", f.Name, stderr, got)
+			report(t, filepath.Join(r.dir, name), differences)
+		}
+	}
+}
+
+// changedBytes returns a diff for each report that is not byte for byte the released one.
+func (r *reporter) changedBytes(t *testing.T, name string) []string {
+	t.Helper()
+	var diffs []string
+	for _, f := range r.archive(t, name).Files {
+		if got, stderr := r.run(t, f.Name); got != string(f.Data) {
+			diffs = append(diffs, fmt.Sprintf("%s: -released, +current:\n%s%s", f.Name, cmp.Diff(string(f.Data), got), stderr))
+		}
+	}
+	return diffs
+}
+
+// record replaces the output of each report in an archive.
+func (r *reporter) record(t *testing.T, name string) {
+	t.Helper()
+	archive := r.archive(t, name)
+	for i, f := range archive.Files {
+		out, stderr := r.run(t, f.Name)
+		// Keeping the status stops a mistyped command from being recorded as a failure.
+		if want, _ := parseOutput(string(f.Data)); !strings.HasPrefix(out, want+"\n") {
+			t.Errorf("%s: want %q, got:\n%s%s", f.Name, want, out, stderr)
+			continue
+		}
+		archive.Files[i].Data = []byte(out)
+	}
+	writeRecord(t, name, txtar.Format(archive))
+}
+
+func (r *reporter) archive(t *testing.T, name string) *txtar.Archive {
+	t.Helper()
+	archive := txtar.Parse(readFile(t, filepath.Join(r.dir, name)))
+	if len(archive.Files) == 0 {
+		t.Fatalf("%s has no reports", name)
+	}
+	return archive
+}
+
+// run returns the status line and the output of a report. It leaves out binary output.
+func (r *reporter) run(t *testing.T, line string) (out, stderr string) {
+	t.Helper()
+	var status string
+	var body, log bytes.Buffer
+	if path, ok := strings.CutPrefix(line, "GET /"); ok {
+		response, err := http.Get(r.serveAPI(t) + path)
+		must(t, err)
+		_, err = io.Copy(&body, response.Body)
+		must(t, errors.Join(err, response.Body.Close()))
+		status = fmt.Sprint("HTTP ", response.StatusCode)
+	} else {
+		cmd := r.command(t, line)
+		cmd.Stdout, cmd.Stderr = &body, &log
+		if err := cmd.Run(); cmd.ProcessState == nil {
+			t.Fatal(err)
+		}
+		status = fmt.Sprint("exit ", cmd.ProcessState.ExitCode())
+	}
+	if !utf8.Valid(body.Bytes()) {
+		body.Reset()
+	}
+	return status + "\n" + body.String(), log.String()
+}
+
+// succeed runs a command that must exit with 0.
+func (r *reporter) succeed(t *testing.T, line string) {
+	t.Helper()
+	if out, stderr := r.run(t, line); !strings.HasPrefix(out, "exit 0\n") {
+		t.Fatalf("%s: %s%s", line, out, stderr)
+	}
+}
+
+func (r *reporter) command(t *testing.T, line string) *exec.Cmd {
+	t.Helper()
+	words := strings.Fields(line)
+	if words[0] == "kubectl-finops" {
+		words = append(words, "--database", providertest.ClockOffset(recordedAt))
+	}
+	cmd := exec.CommandContext(t.Context(), binary(t, words[0]), words[1:]...)
+	cmd.Dir, cmd.Env = filepath.Join(r.dir, "input"), r.env
+	return cmd
+}
+
+// serveAPI runs "kubectl finops ui" until the test ends. It serves the billing API's
+// handler, and needs no aggregation layer.
+func (r *reporter) serveAPI(t *testing.T) string {
+	t.Helper()
+	if r.api == "" {
+		cmd := r.command(t, "kubectl-finops ui")
+		var log bytes.Buffer
+		cmd.Stderr = &log
+		stdout, err := cmd.StdoutPipe()
+		must(t, err)
+		must(t, cmd.Start())
+		t.Cleanup(func() { _, r.api = cmd.Wait(), "" })
+		url, err := bufio.NewReader(stdout).ReadString('\n')
+		if err != nil {
+			t.Fatalf("kubectl finops ui printed no URL (%v):\n%s", cmd.Wait(), &log)
+		}
+		r.api = strings.TrimSpace(url)
+	}
+	return r.api
+}
+
+// addFleetServer makes the database a hub with itself as the foreign server "self".
+func addFleetServer(t *testing.T, in *providertest.Installation) {
+	t.Helper()
+	c := in.DB.Config()
+	_, err := in.DB.Exec(t.Context(), fmt.Sprintf(`CREATE EXTENSION postgres_fdw;
+		CREATE SERVER self FOREIGN DATA WRAPPER postgres_fdw OPTIONS (host '%s', port '%d', dbname '%s');
+		CREATE USER MAPPING FOR CURRENT_USER SERVER self OPTIONS (user '%s', password '%s')`, c.Host, c.Port, c.Database, c.User, c.Password))
+	must(t, err)
+}

@@ -1,0 +1,8 @@
+# Raises the re-rated CPU rate.
+apiVersion: finops.stakater.com/v1alpha1
+kind: PriceBook
+metadata: {name: tariff, namespace: finops-operator-system, annotations: {finops.stakater.com/active: "true"}}
+spec:
+  currency: EUR
+  valuationMode: currency
+  rates: {cpuHour: "0.030", ramGbHour: "0.0042", gpuHour: "1.80", pvGbHour: "0.00015", networkGiB: "0.02"}
