@@ -16,6 +16,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
+	"syscall"
 	"time"
 
 	"github.com/provider-finops/provider-finops/cluster/process"
@@ -41,6 +43,9 @@ type ControlPlane struct {
 	ended     chan struct{}
 	first     *process.Process // First to exit; valid once ended is closed.
 	host      Host             // Zero if there is no node.
+
+	mu         sync.Mutex // Guards first, and changes to processes.
+	checkpoint objects
 }
 
 // Start starts a control plane and waits until it is ready. If logs is empty, logs
@@ -118,7 +123,6 @@ func startOnce(ctx context.Context, tools toolbox.Toolbox, logs string, host Hos
 		c.Stop()
 		return nil, err
 	}
-	go c.watch()
 	return c, nil
 }
 
@@ -145,13 +149,32 @@ func (c *ControlPlane) start(ctx context.Context) error {
 	if err := c.wait(ctx, "the API server", "/readyz"); err != nil {
 		return err
 	}
-	if err := c.run("kube-controller-manager", controllerManagerArguments(c.dir, c.host.Still)); err != nil {
+	if err := c.runControllerManager(); err != nil {
 		return err
 	}
 	if err := c.runScheduler(); err != nil {
 		return err
 	}
-	// The default ServiceAccount appears once the controllers are running.
+	return c.waitForControllers(ctx)
+}
+
+func (c *ControlPlane) runControllerManager() error {
+	return c.run("kube-controller-manager", controllerManagerArguments(c.dir, c.host.Still))
+}
+
+// stopControllerManager does not close Done. Without a node, the controller manager
+// is the last process.
+func (c *ControlPlane) stopControllerManager() {
+	c.mu.Lock()
+	last := len(c.processes) - 1
+	p := c.processes[last]
+	c.processes = c.processes[:last]
+	c.mu.Unlock()
+	p.Stop(stopGrace)
+}
+
+// waitForControllers waits for the default ServiceAccount, which a controller creates.
+func (c *ControlPlane) waitForControllers(ctx context.Context) error {
 	return c.wait(ctx, "the default service account", "/api/v1/namespaces/default/serviceaccounts/default")
 }
 
@@ -199,11 +222,17 @@ func (c *ControlPlane) newClient() error {
 }
 
 func (c *ControlPlane) run(program string, args []string) error {
-	p, err := process.Start(process.Spec{Name: program, Path: c.tools.Path(program), Args: args, Dir: c.dir, LogDir: c.logs})
+	p, err := process.Start(process.Spec{
+		Name: program, Path: c.tools.Path(program), Args: args, Dir: c.dir, LogDir: c.logs,
+		StopSignal: syscall.SIGKILL, // The data is disposable, and a graceful shutdown takes seconds.
+	})
 	if err != nil {
 		return err
 	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	c.processes = append(c.processes, p)
+	go c.watch(p)
 	return nil
 }
 
@@ -229,17 +258,15 @@ func (c *ControlPlane) get(ctx context.Context, path string) error {
 	return errors.Join(fmt.Errorf("%s returned %s: %s", path, response.Status, text), err)
 }
 
-// watch closes ended when the first component exits.
-func (c *ControlPlane) watch() {
-	first := make(chan *process.Process, len(c.processes))
-	for _, p := range c.processes {
-		go func() {
-			<-p.Done()
-			first <- p
-		}()
+// watch closes ended if p is the first component to exit.
+func (c *ControlPlane) watch(p *process.Process) {
+	<-p.Done()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.first == nil && slices.Contains(c.processes, p) {
+		c.first = p
+		close(c.ended)
 	}
-	c.first = <-first
-	close(c.ended)
 }
 
 func (c *ControlPlane) file(name string) string { return filepath.Join(c.dir, name) }

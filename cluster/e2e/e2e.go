@@ -1,6 +1,6 @@
-// Package e2e runs the kuttl test cases. Each gets its own control plane, database
-// and controller, so test cases cannot affect each other. Only cases that test the
-// component catalog alone share a cluster.
+// Package e2e runs the kuttl test cases. Each gets its own database and controller,
+// and a new or reset control plane, so test cases cannot affect each other. Only cases
+// that test the component catalog alone share a cluster.
 //
 // The provider bills by the hour, so it runs on a simulated clock. Test steps set
 // the clock with "$HARNESS" time and run a CostJob with "$HARNESS" costjob (see
@@ -83,6 +83,8 @@ type run struct {
 
 	catalogs map[string]*sharedCatalog // By catalogKey.
 
+	planes pool
+
 	audit rbacAudit
 
 	// partialAudit is set if a skipped test case would have added API requests to
@@ -117,6 +119,7 @@ func Run(ctx context.Context, o Options) error {
 		return err
 	}
 	failed := r.runAll(ctx, testCases)
+	r.planes.stop()
 	for _, shared := range r.catalogs {
 		shared.stop() // Still running after an interrupt.
 	}
@@ -151,6 +154,12 @@ func (r *run) prepare(ctx context.Context, fixtures []fixture) (err error) {
 	if err := r.installServers(ctx, billing); err != nil {
 		return err
 	}
+	r.planes.dir = r.dir
+	for _, fix := range fixtures {
+		if fix.usesPool() {
+			r.planes.pending++
+		}
+	}
 	p := project.Project{Root: r.Root, Provider: r.Provider}
 	link := p.LinkProvider
 	if billing {
@@ -173,7 +182,8 @@ func (r *run) installServers(ctx context.Context, billing bool) error {
 	if r.On != OnNamed {
 		needed = slices.Concat(needed, toolbox.ControlPlane)
 	}
-	_, err := toolbox.Open(ctx, r.Root, r.Out, needed...)
+	var err error
+	r.planes.tools, err = toolbox.Open(ctx, r.Root, r.Out, needed...)
 	return err
 }
 
@@ -234,26 +244,49 @@ func (r *run) runCase(ctx context.Context, s testCase, out *bytes.Buffer) error 
 	return nil
 }
 
-// runOnControlPlane runs the test case on a new control plane without nodes. It
-// also fails if RBAC denied a request by the provider.
+// runOnControlPlane runs the test case on a control plane without nodes.
 func (r *run) runOnControlPlane(ctx context.Context, s testCase, dir string, out io.Writer) error {
 	fix, err := loadFixture(r.testsDir(), s)
-	if err != nil {
+	switch {
+	case err != nil:
 		return err
-	}
-	if fix.Catalog == catalogOnly {
+	case fix.usesPool():
+		plane, err := r.planes.acquire(ctx, out)
+		if err != nil {
+			return err
+		}
+		err = r.installAndRun(ctx, s, fix, plane, dir, out)
+		r.planes.release(plane, err == nil)
+		return err
+	case fix.Catalog == catalogOnly:
 		return r.runOnSharedCatalog(ctx, s, fix, dir, out)
-	}
-	if fix.Crossplane && !isolation.Inside() {
+	case !isolation.Inside():
 		return r.reexecIsolated(ctx, s, fix, dir, out)
+	default:
+		return r.installAndRun(ctx, s, fix, nil, dir, out)
 	}
-	inst, err := installation.Start(ctx, installation.Options{
-		Root: r.Root, Dir: dir, Programs: toolbox.Kuttl, Anchor: startTime, Binary: r.binary, Progress: out,
-	})
+}
+
+// installAndRun runs the test case on plane, or on a new control plane if that is nil.
+// It also fails if RBAC denied a request by the provider.
+func (r *run) installAndRun(ctx context.Context, s testCase, fix fixture, plane *pooled, dir string, out io.Writer) error {
+	o := installation.Options{Root: r.Root, Dir: dir, Programs: toolbox.Kuttl, Anchor: startTime, Binary: r.binary, Progress: out}
+	if plane != nil {
+		o.Borrowed = plane.ControlPlane
+	}
+	inst, err := installation.Start(ctx, o)
 	if err != nil {
 		return err
 	}
 	defer inst.Stop()
+	if plane != nil {
+		if err := plane.prepare(ctx, inst, dir); err != nil {
+			return err
+		}
+		if err := r.audit.loadGrants(ctx, inst.Product.Kubectl); err != nil {
+			return err
+		}
+	}
 	if err := fix.prepare(ctx, r.Root, dir, inst, out); err != nil {
 		return err
 	}
@@ -268,5 +301,5 @@ func (r *run) runOnControlPlane(ctx context.Context, s testCase, dir string, out
 	}
 	env := slices.Concat(inst.Environment(), databaseVariables(inst.Psql), more, []string{api})
 	runErr := r.serve(ctx, s, dir, out, inst.ControlTarget(), inst.Testbed.Tools, env)
-	return errors.Join(runErr, r.audit.check(ctx, inst.Product.Kubectl, filepath.Join(dir, controlplane.AuditLog)))
+	return errors.Join(runErr, r.audit.check(filepath.Join(dir, controlplane.AuditLog)))
 }

@@ -11,8 +11,8 @@ import (
 
 // Test environments.
 const (
-	// OnControlPlane gives each test case its own control plane. The controller and
-	// collectors run as local processes.
+	// OnControlPlane gives each test case a new or reset control plane. The controller
+	// and collectors run as local processes.
 	OnControlPlane = "controlplane"
 
 	// OnNode gives each test case its own cluster with a node, and deploys the
@@ -76,12 +76,12 @@ func (r *run) choose() ([]testCase, error) {
 		}
 	}
 	found, err := r.selected()
-	longestFirst(found)
 	if err != nil {
 		return nil, err
 	}
 	requested := r.Selected != "" || r.Labels != "" || !r.builtin()
 	var chosen []testCase
+	ranks := map[testCase]int{}
 	var left strings.Builder
 	for _, s := range found {
 		fix, err := loadFixture(r.testsDir(), s)
@@ -90,7 +90,7 @@ func (r *run) choose() ([]testCase, error) {
 		}
 		switch {
 		case canRun(r.On, fix) && (requested || runsByDefault(r.On, s, fix)):
-			chosen = append(chosen, s)
+			chosen, ranks[s] = append(chosen, s), startRank(s, fix)
 		case r.On == OnNamed && fix.ExclusiveReason != "":
 			_, _ = fmt.Fprintf(&left, "\n  %s: %s", s, fix.ExclusiveReason)
 		case !canRun(r.On, fix):
@@ -103,6 +103,7 @@ func (r *run) choose() ([]testCase, error) {
 	case left.Len() > 0 && requested:
 		_, _ = fmt.Fprintf(r.Out, "Skipping test cases that cannot run with --on=%s:%s\n", r.On, &left)
 	}
+	slices.SortStableFunc(chosen, func(a, b testCase) int { return ranks[a] - ranks[b] })
 	return chosen, nil
 }
 
@@ -132,15 +133,19 @@ func (r *run) skip(chosen []testCase) ([]testCase, error) {
 	return kept, nil
 }
 
-// longestFirst moves the node suite, which waits for real minutes, to the front.
-func longestFirst(testCases []testCase) {
-	rank := func(s testCase) int {
-		if s.suite == nodeSuite {
-			return 0
-		}
+// startRank orders test cases so that a run does not end with one long case, and cases
+// that use the same servers run together.
+func startRank(s testCase, fix fixture) int {
+	switch {
+	case s.suite == nodeSuite: // Waits for real minutes.
+		return 0
+	case fix.Crossplane:
 		return 1
+	case fix.Catalog == catalogOnly:
+		return 2
+	default:
+		return 3
 	}
-	slices.SortStableFunc(testCases, func(a, b testCase) int { return rank(a) - rank(b) })
 }
 
 // dispatch runs the test case in the selected environment.

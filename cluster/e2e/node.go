@@ -95,7 +95,7 @@ func (r *run) runOnNode(ctx context.Context, s testCase, dir string, out io.Writ
 		runTest = func() error { return r.simulateExistingCluster(ctx, s, p, dir, out) }
 	}
 	runErr := runTest()
-	return errors.Join(runErr, r.audit.check(ctx, p.Kubectl, filepath.Join(dir, controlplane.AuditLog)))
+	return errors.Join(runErr, r.audit.check(filepath.Join(dir, controlplane.AuditLog)))
 }
 
 // simulateExistingCluster runs the test case as if in a user's existing cluster,

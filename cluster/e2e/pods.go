@@ -59,5 +59,5 @@ func (r *run) runPackageOnNode(ctx context.Context, s testCase, fix fixture, dir
 	env := append(inst.Environment(), databaseVariables(inst.Psql)...)
 	env = append(append(env, more...), "PACKAGE="+p.Package, "OPENCOST="+p.OpenCost)
 	runErr := r.serve(ctx, s, dir, out, inst.ControlTargetFor(p), inst.Testbed.Tools, env)
-	return errors.Join(runErr, r.audit.check(ctx, p.Kubectl, filepath.Join(dir, controlplane.AuditLog)))
+	return errors.Join(runErr, r.audit.check(filepath.Join(dir, controlplane.AuditLog)))
 }

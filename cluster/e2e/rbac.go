@@ -32,7 +32,7 @@ type rbacAudit struct {
 }
 
 // check records a test case's audit log and returns an error if RBAC denied a request.
-func (a *rbacAudit) check(ctx context.Context, kubectl product.Kubectl, auditLog string) error {
+func (a *rbacAudit) check(auditLog string) error {
 	record, err := rbacaudit.Read(auditLog)
 	if err != nil {
 		return err
@@ -40,16 +40,22 @@ func (a *rbacAudit) check(ctx context.Context, kubectl product.Kubectl, auditLog
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.record.Add(record)
-	if a.granted == nil {
-		list, err := kubectl.Run(ctx, "get", "clusterroles,clusterrolebindings,roles,rolebindings", "--all-namespaces", "--output=json")
-		if err != nil {
-			return err
-		}
-		if a.granted, err = rbacaudit.Grants([]byte(list)); err != nil {
-			return err
-		}
-	}
 	return deniedRequests(record)
+}
+
+// loadGrants reads the installed roles once. Call it before a test case adds its own.
+func (a *rbacAudit) loadGrants(ctx context.Context, kubectl product.Kubectl) error {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.granted != nil {
+		return nil
+	}
+	list, err := kubectl.Run(ctx, "get", "clusterroles,clusterrolebindings,roles,rolebindings", "--all-namespaces", "--output=json")
+	if err != nil {
+		return err
+	}
+	a.granted, err = rbacaudit.Grants([]byte(list))
+	return err
 }
 
 func deniedRequests(record rbacaudit.Record) error {

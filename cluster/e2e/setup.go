@@ -11,13 +11,10 @@ import (
 
 // prepare sets up the cluster that the fixture (a test case's fixture.json) asks
 // for, with the provider from plain manifests or as a Crossplane package. It sets
-// the simulated clock to startTime.
+// the simulated clock to startTime. Without Crossplane, the CRDs must be installed.
 func (fix *fixture) prepare(ctx context.Context, root, dir string, inst *installation.Installation, out io.Writer) error {
 	if fix.Crossplane {
 		return fix.preparePackage(ctx, root, dir, inst, out)
-	}
-	if err := inst.InstallCRDsAndRBAC(ctx); err != nil {
-		return err
 	}
 	if err := inst.Product.MoveTo(ctx, startTime); err != nil {
 		return err

@@ -14,6 +14,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/provider-finops/provider-finops/cluster/controlplane"
 	"github.com/provider-finops/provider-finops/cluster/crossplane"
 	"github.com/provider-finops/provider-finops/cluster/postgres"
 	"github.com/provider-finops/provider-finops/cluster/process"
@@ -37,6 +38,9 @@ type Options struct {
 	Binary   string    // Provider binary; built if empty.
 	Node     bool      // Adds a node. Requires isolated namespaces; see package namespaces.
 	Still    bool      // Disables the CronJob controller when there is a node.
+
+	// Borrowed is a running control plane to use; see testbed.Parts.
+	Borrowed *controlplane.ControlPlane
 
 	// Now is the replay server's clock. It defaults to Product.Now.
 	Now func() time.Time
@@ -82,6 +86,7 @@ func (i *Installation) start(ctx context.Context, o Options) (err error) {
 		Still:        o.Still,
 		Programs:     o.Programs,
 		ControlPlane: true,
+		Borrowed:     o.Borrowed,
 		Postgres:     &postgres.Options{Progress: o.Progress},
 		Replay:       &replay.Options{Now: o.Now, Anchor: o.Anchor, Items: o.Items},
 		Logs:         o.Dir,
@@ -208,6 +213,6 @@ func (i *Installation) applyOpenCost(ctx context.Context) error {
 	if err := os.WriteFile(manifest, openCostManifest, 0o600); err != nil {
 		return fmt.Errorf("cannot write the manifest of OpenCost's Deployment: %w", err)
 	}
-	_, err := i.Product.Kubectl.Run(ctx, "apply", "-f", manifest)
+	_, err := i.Product.Kubectl.Run(ctx, "apply", "--validate=false", "--openapi-patch=false", "-f", manifest) // Parsing the OpenAPI document is slow.
 	return err
 }

@@ -50,6 +50,10 @@ type Parts struct {
 	// Still disables the CronJob controller, whose pods would run on the node by the wall clock.
 	Still bool
 
+	// Borrowed is a running control plane to use instead of starting one. Stop leaves it
+	// running. It cannot be combined with Node.
+	Borrowed *controlplane.ControlPlane
+
 	// Fresh ignores PostgresVariable and KubeconfigVariable.
 	Fresh bool
 
@@ -69,6 +73,7 @@ type Testbed struct {
 	progress     io.Writer
 	postgres     *postgres.Server
 	controlPlane *controlplane.ControlPlane
+	borrowed     bool // The caller stops controlPlane.
 	replay       *replay.Server
 }
 
@@ -242,9 +247,12 @@ func (b *Testbed) startCluster(ctx context.Context, root string, parts Parts, pr
 	if !parts.ControlPlane || b.Kubeconfig != "" {
 		return nil
 	}
-	if parts.Node {
+	switch {
+	case parts.Node:
 		b.controlPlane, err = controlplane.StartForNode(ctx, b.Tools, parts.Logs, controlplane.Host{Address: node.Address, Still: parts.Still})
-	} else {
+	case parts.Borrowed != nil:
+		b.controlPlane, b.borrowed = parts.Borrowed, true
+	default:
 		b.controlPlane, err = controlplane.Start(ctx, b.Tools, parts.Logs)
 	}
 	if err != nil {
@@ -264,7 +272,7 @@ func (b *Testbed) stopCluster() {
 			_, _ = fmt.Fprintf(b.progress, "cannot clean up the node: %v\n", err)
 		}
 	}
-	if b.controlPlane != nil {
+	if b.controlPlane != nil && !b.borrowed {
 		b.controlPlane.Stop()
 	}
 }

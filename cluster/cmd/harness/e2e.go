@@ -19,7 +19,8 @@ var e2eCommand = command{
 	summary: "Run the kuttl end-to-end tests.",
 	details: `--on selects the environment:
 
-  controlplane  each test case gets its own control plane, database and controller
+  controlplane  each test case gets its own database and controller, and a new or
+                reset control plane
   node          each gets a cluster that runs pods, installed from the plain manifests
   named         the existing cluster in FINOPS_TEST_KUBECONFIG; only non-disruptive
                 test cases run unless --suite selects others
