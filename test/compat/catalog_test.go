@@ -101,11 +101,12 @@ func upgradeCatalog(t *testing.T, in *providertest.Installation, dir string) {
 	t.Run("DetectsRepublishing", func(t *testing.T) {
 		c.takeWrites()
 		c.patch(t, &targets[0], `{"spec": {"userdata": {"edited": true}}}`)
-		apitest.Eventually(t, "a new index", func(context.Context) error {
-			if key := "tag of " + targets[0].GetName(); c.published(t, targets[:1])[key] == released[key] {
+		apitest.Eventually(t, "a new index", func(ctx context.Context) error {
+			digest, err := c.indexDigest(ctx, &targets[0]) // It can fail while the tag is written.
+			if digest == released["tag of "+targets[0].GetName()] {
 				return errors.New("the index is unchanged")
 			}
-			return nil
+			return err
 		})
 		if len(c.takeWrites()) == 0 {
 			t.Error("no push was seen")
@@ -129,12 +130,16 @@ func (c catalog) published(t *testing.T, objects []unstructured.Unstructured) ma
 			}
 		}
 		if o.GetKind() == "Target" {
-			digest, err := c.registry.Client.Resolve(t.Context(), "solar/"+o.GetNamespace()+"/"+o.GetName()+"/index", "current")
+			digest, err := c.indexDigest(t.Context(), &o)
 			must(t, err)
 			state["tag of "+o.GetName()] = digest
 		}
 	}
 	return state
+}
+
+func (c catalog) indexDigest(ctx context.Context, target *unstructured.Unstructured) (string, error) {
+	return c.registry.Client.Resolve(ctx, "solar/"+target.GetNamespace()+"/"+target.GetName()+"/index", "current")
 }
 
 // takeWrites returns the requests since the last call that are not reads.
