@@ -38,9 +38,9 @@ const (
 func Chart(w io.Writer, r *Report) error {
 	p := &chart{}
 	p.text(margin, 30, "start", 18, ink, "provider-finops benchmark results")
-	p.text(margin, 50, "start", 11, grey, fmt.Sprintf("%s, scale %s: %s", r.Started.UTC().Format("2006-01-02 15:04 UTC"), formatNumber(r.Scale), r.Machine))
-	if len(r.Updates) > 0 {
-		p.text(chartWidth-margin, 30, "end", 11, grey, "Some goals were measured separately; see the results.")
+	p.text(margin, 50, "start", 11, grey, strings.Join(setup(r.Machine, r.Scale), ", "))
+	if len(r.exceptions()) > 0 {
+		p.text(chartWidth-margin, 30, "end", 11, grey, "Some goals used another setup; see the results.")
 	}
 	y := p.bars(r, 84)
 	y = p.curves(r, y+30)

@@ -3,9 +3,10 @@ package bench
 import (
 	"bytes"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 )
 
 // Markers around the generated sections of a document.
@@ -17,14 +18,48 @@ const (
 	endSizingMark   = "<!-- end of the sizing table -->"
 )
 
-// Rewrite replaces the text between the document's markers with the report and, if it has
-// one, its sizing table. It returns an error if a marker is missing.
-func Rewrite(document []byte, r *Report) ([]byte, error) {
-	document, err := replaceSection(document, beginMark, endMark, Markdown(r))
-	if table := SizingTable(r); table != "" && err == nil {
-		return replaceSection(document, beginSizingMark, endSizingMark, table)
+// SizingPage is the path of the page with the sizing table, relative to the directory of
+// the page with the results.
+const SizingPage = "operations/sizing.md"
+
+// Publish writes the report to the page at path, and its sizing table to [SizingPage]. It
+// changes neither page if one cannot be read or lacks its markers.
+func Publish(path string, r *Report) error {
+	rewritten := map[string][]byte{}
+	for page, rewrite := range map[string]func([]byte, *Report) ([]byte, error){
+		path: Rewrite,
+		filepath.Join(filepath.Dir(path), SizingPage): RewriteSizing,
+	} {
+		text, err := os.ReadFile(page)
+		if err != nil {
+			return fmt.Errorf("cannot read the document: %w", err)
+		}
+		if rewritten[page], err = rewrite(text, r); err != nil {
+			return fmt.Errorf("cannot write %s: %w", page, err)
+		}
 	}
-	return document, err
+	for page, text := range rewritten {
+		if err := os.WriteFile(page, text, 0o644); err != nil {
+			return fmt.Errorf("cannot write the document: %w", err)
+		}
+	}
+	return nil
+}
+
+// Rewrite replaces the text between the document's result markers with the report. It
+// returns an error if a marker is missing.
+func Rewrite(document []byte, r *Report) ([]byte, error) {
+	return replaceSection(document, beginMark, endMark, Markdown(r))
+}
+
+// RewriteSizing is like [Rewrite] for the sizing table. A report without one leaves the
+// document unchanged.
+func RewriteSizing(document []byte, r *Report) ([]byte, error) {
+	table := SizingTable(r)
+	if table == "" {
+		return document, nil
+	}
+	return replaceSection(document, beginSizingMark, endSizingMark, table)
 }
 
 func replaceSection(document []byte, begin, end, text string) ([]byte, error) {
@@ -39,9 +74,9 @@ func replaceSection(document []byte, begin, end, text string) ([]byte, error) {
 // Markdown formats the report as Markdown.
 func Markdown(r *Report) string {
 	var out strings.Builder
-	fmt.Fprintf(&out, "Measured on %s in %s, at scale %s. %s.\n\n", r.Started.UTC().Format("2006-01-02 15:04 UTC"), r.Took.Round(time.Second), formatNumber(r.Scale), r.Machine)
-	for _, u := range r.Updates {
-		fmt.Fprintf(&out, "%s: measured separately on %s, at scale %s. %s.\n\n", strings.Join(u.Goals, ", "), u.Started.UTC().Format("2006-01-02 15:04 UTC"), formatNumber(u.Scale), u.Machine)
+	fmt.Fprintf(&out, "Measured on %s.\n\n", strings.Join(setup(r.Machine, r.Scale), ", "))
+	for _, e := range r.exceptions() {
+		fmt.Fprintf(&out, "These goals used %s instead: %s.\n\n", e.setup, strings.Join(e.goals, ", "))
 	}
 	fmt.Fprintf(&out, "%d of %d goals pass.\n\n", len(r.Results)-r.Missed(), len(r.Results))
 	out.WriteString("| Goal | Description | Measured | Baseline | Unit | Ratio | Target | Result |\n|---|---|---:|---:|---|---:|---:|---|\n")

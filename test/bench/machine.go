@@ -68,10 +68,12 @@ func serverVersion(ctx context.Context, program, variable string) string {
 }
 
 // String formats the description on one line.
-func (m Machine) String() string {
-	text := fmt.Sprintf("%d CPUs (%s), Linux %s, %s, PostgreSQL %s with fsync %s", m.CPUs, m.CPU, m.Kernel, m.Go, m.Postgres, m.Fsync)
+func (m Machine) String() string { return strings.Join(m.parts(), ", ") }
+
+func (m Machine) parts() []string {
+	parts := []string{fmt.Sprintf("%d CPUs (%s)", m.CPUs, m.CPU), "Linux " + m.Kernel, m.Go, "PostgreSQL " + m.Postgres + " with fsync " + m.Fsync}
 	if m.Kubernetes != "" && m.Etcd != "" {
-		text += fmt.Sprintf(", Kubernetes %s with etcd %s", m.Kubernetes, m.Etcd)
+		parts = append(parts, "Kubernetes "+m.Kubernetes+" with etcd "+m.Etcd)
 	}
-	return text
+	return parts
 }

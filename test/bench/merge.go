@@ -2,6 +2,7 @@ package bench
 
 import (
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -39,4 +40,38 @@ func Merge(published, latest *Report, ids []string) *Report {
 	}
 	merged.Updates = append(merged.Updates, Update{Goals: replaced, Started: latest.Started, Scale: latest.Scale, Machine: latest.Machine})
 	return &merged
+}
+
+// setup describes the conditions of a run, in parts that can differ between runs.
+func setup(m Machine, scale float64) []string {
+	return append(m.parts(), "scale "+formatNumber(scale))
+}
+
+// An exception lists the goals whose setup differs from their report's in the same way.
+type exception struct {
+	setup string // Only the parts that differ.
+	goals []string
+}
+
+// exceptions groups the goals of the report's updates by how their setup differs, in the
+// order of the results. It omits goals that were measured with the report's own setup.
+func (r *Report) exceptions() []exception {
+	common := setup(r.Machine, r.Scale)
+	differences := map[string]string{}
+	for _, u := range r.Updates {
+		parts := slices.DeleteFunc(setup(u.Machine, u.Scale), func(part string) bool { return slices.Contains(common, part) })
+		for _, id := range u.Goals {
+			differences[id] = strings.Join(parts, ", ")
+		}
+	}
+	var found []exception
+	for i := range r.Results {
+		id := r.Results[i].ID
+		if j := slices.IndexFunc(found, func(e exception) bool { return e.setup == differences[id] }); j >= 0 {
+			found[j].goals = append(found[j].goals, id)
+		} else if differences[id] != "" {
+			found = append(found, exception{setup: differences[id], goals: []string{id}})
+		}
+	}
+	return found
 }

@@ -25,9 +25,9 @@ func TestMerge(t *testing.T) {
 		t.Errorf("results: -want, +got:\n%s", diff)
 	}
 	for _, want := range []string{
-		"Measured on 2026-03-01",
-		"\nB1: measured separately on 2026-03-02 00:00 UTC, at scale 2.",
-		"\nP2: measured separately on 2026-03-03 00:00 UTC, at scale 3.",
+		", scale 1.\n",
+		"\nThese goals used scale 2 instead: B1.\n",
+		"\nThese goals used scale 3 instead: P2.\n",
 	} {
 		if page := Markdown(merged); !strings.Contains(page, want) {
 			t.Errorf("the page lacks %q:\n%s", want, page)
@@ -38,5 +38,29 @@ func TestMerge(t *testing.T) {
 	}
 	if diff := cmp.Diff(run(4, ids...), Merge(merged, run(4, ids...), ids)); diff != "" {
 		t.Errorf("merging a full run: -want, +got:\n%s", diff)
+	}
+}
+
+// The page states the setup once, and names only the goals that were measured with another.
+func TestSetupExceptions(t *testing.T) {
+	common := Machine{CPUs: 2, CPU: "EPYC", Kernel: "6.1", Go: "go1.26", Postgres: "15.18", Fsync: "on", Kubernetes: "1.34.3", Etcd: "3.4.16"}
+	newer := common
+	newer.Etcd = "3.6.13"
+	report := &Report{
+		Scale: 1, Machine: common, Results: []Result{{ID: "P1"}, {ID: "P2"}, {ID: "P3"}, {ID: "P4"}},
+		Updates: []Update{
+			{Goals: []string{"P4"}, Scale: 1, Machine: newer},
+			{Goals: []string{"P3"}, Scale: 1, Machine: common},
+			{Goals: []string{"P2"}, Scale: 1, Machine: newer},
+		},
+	}
+	const want = `Measured on 2 CPUs (EPYC), Linux 6.1, go1.26, PostgreSQL 15.18 with fsync on, Kubernetes 1.34.3 with etcd 3.4.16, scale 1.
+
+These goals used Kubernetes 1.34.3 with etcd 3.6.13 instead: P2, P4.
+
+`
+	got, _, _ := strings.Cut(Markdown(report), "0 of 4 goals pass.")
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("Markdown(): -want, +got:\n%s", diff)
 	}
 }

@@ -1,7 +1,9 @@
 package bench
 
 import (
-	"strings"
+	"errors"
+	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -23,12 +25,29 @@ func TestSizingTable(t *testing.T) {
 		t.Errorf("SizingTable(): -want, +got:\n%s", diff)
 	}
 
-	results := beginMark + endMark
-	if _, err := Rewrite([]byte(results), report); err == nil {
-		t.Error("Rewrite() accepted a document without a place for the sizing table")
+	dir := t.TempDir()
+	results, sizing := filepath.Join(dir, "performance.md"), filepath.Join(dir, "operations", "sizing.md")
+	check := func(path, want string) {
+		t.Helper()
+		got, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if diff := cmp.Diff(want, string(got)); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s", path, diff)
+		}
 	}
-	page, err := Rewrite([]byte(beginSizingMark+"outdated"+endSizingMark+results), report)
-	if err != nil || !strings.HasPrefix(string(page), beginSizingMark+"\n\n"+want+"\n"+endSizingMark+beginMark) {
-		t.Errorf("Rewrite() did not replace the sizing table: %v\n%s", err, page)
+	if err := errors.Join(os.Mkdir(filepath.Dir(sizing), 0o700), os.WriteFile(results, []byte(beginMark+endMark), 0o600), os.WriteFile(sizing, nil, 0o600)); err != nil {
+		t.Fatal(err)
 	}
+	if err := Publish(results, report); err == nil {
+		t.Error("Publish() accepted a page without a place for the sizing table")
+	}
+	check(results, beginMark+endMark)
+
+	if err := errors.Join(os.WriteFile(sizing, []byte(beginSizingMark+"outdated"+endSizingMark), 0o600), Publish(results, report)); err != nil {
+		t.Fatal(err)
+	}
+	check(sizing, beginSizingMark+"\n\n"+want+"\n"+endSizingMark)
+	check(results, beginMark+"\n\n"+Markdown(report)+"\n"+endMark)
 }

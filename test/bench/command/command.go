@@ -64,7 +64,7 @@ func parse(args []string) (options, error) {
 	set.Float64Var(&o.scale, "scale", 1, "workload size multiplier")
 	set.StringVar(&o.out, "out", "_output", "directory for the report files bench.json and bench.svg")
 	set.BoolVar(&o.profile, "profile", false, "write a CPU profile of each provider process to the subdirectory profiles of --out")
-	set.StringVar(&o.document, "document", "", "instead of running, insert the last report into this Markdown file and write its chart and data next to it")
+	set.StringVar(&o.document, "document", "", "instead of running, insert the last report into this Markdown file, and update its chart, its data and "+bench.SizingPage+" next to it")
 	return o, set.Parse(args)
 }
 
@@ -128,7 +128,7 @@ func measure(ctx context.Context, o options, selected []bench.Goal) error {
 	return nil
 }
 
-// document inserts the last report into a Markdown file.
+// document inserts the last report into the manual.
 func document(o options) error {
 	report, err := read(filepath.Join(o.out, "bench.json"))
 	if err != nil {
@@ -141,15 +141,8 @@ func document(o options) error {
 	} else if !errors.Is(err, os.ErrNotExist) {
 		return fmt.Errorf("cannot read the published results: %w", err)
 	}
-	text, err := os.ReadFile(o.document)
-	if err != nil {
-		return fmt.Errorf("cannot read the document: %w", err)
-	}
-	if text, err = bench.Rewrite(text, report); err != nil {
-		return fmt.Errorf("cannot write %s: %w", o.document, err)
-	}
-	if err := os.WriteFile(o.document, text, 0o644); err != nil {
-		return fmt.Errorf("cannot write the document: %w", err)
+	if err := bench.Publish(o.document, report); err != nil {
+		return err
 	}
 	return writeAll(base, report)
 }
