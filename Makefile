@@ -79,13 +79,14 @@ check-test:
 linter:
 	@go build -C cluster/tools/lint -ldflags="-s -w" -o $(CURDIR)/$(LINTER) github.com/golangci/golangci-lint/v2/cmd/golangci-lint
 
-GENERATED := apis package/crds package-solar/crds examples/crossplane cluster/internal/project/modules.zip
+GENERATED := apis package/crds package-solar/crds examples/crossplane cluster/internal/project/modules.zip docs/reference
 
 .PHONY: generate
-generate: ## Generate the deepcopy code, the CRDs, the Crossplane manifest and the archive of tool sources.
+generate: ## Generate the deepcopy code, the CRDs, the Crossplane manifest, the archive of tool sources and the reference pages.
 	go generate ./apis
 	go generate -C cluster ./internal/project
 	cluster/install/generate-crossplane.sh
+	go run ./test/docs/generate
 
 .PHONY: verify
 verify: generate ## Check that generated files and Go module files are up to date.
@@ -149,9 +150,9 @@ conformance: harness ## Run the slow tests that make test skips (CORPUS=dir with
 	@test -f "$${CORPUS:-}/model-1.2.json" || test -f "$${CORPUS:-}/focus/model-1.2.json" || \
 		echo "NOT CHECKED: the export against the FOCUS rules; set CORPUS to a directory with model-1.2.json (docs/reference/focus.md)"
 	@test -d "$${CORPUS:-}/ctf" || test -d "$${CORPUS:-}/ocm/ctf" || \
-		echo "NOT CHECKED: OCM descriptors of other projects; set CORPUS to a directory with expected.json and ctf (docs/design/component-discovery.md)"
+		echo "NOT CHECKED: OCM descriptors of other projects; set CORPUS to a directory with expected.json and ctf (docs/design/catalog.md#tests)"
 	@test -f "$${CORPUS:-}/ocm/chart-artifact-set.tgz" || test -f "$${CORPUS:-}/ocm/ocm/chart-artifact-set.tgz" || \
-		echo "NOT CHECKED: a chart archive of the OCM project; set CORPUS to a directory with ocm/chart-artifact-set.tgz (docs/design/rendering.md)"
+		echo "NOT CHECKED: a chart archive of the OCM project; set CORPUS to a directory with ocm/chart-artifact-set.tgz (docs/design/catalog.md#tests)"
 	@$(HARNESS) tool flux >/dev/null # Building it during the tests would slow them all.
 	@CORPUS=$${CORPUS:+$$(realpath -- "$$CORPUS")} $(HARNESS) with --assets --postgres -- \
 		go test $(TEST_FLAGS) -count=1 -run='^$(SLOW_TESTS)$$' $$($(call slow_packages,--exclude-dir=cluster --exclude-dir=$(OUTPUT) --exclude-dir='.?*' .))

@@ -50,7 +50,7 @@ func TestQueriesRun(t *testing.T) {
 	db := pgtest.Database(t)
 	ran := 0
 	for _, page := range pages(t) {
-		if page == "guides/deploy-postgresql.md" {
+		if page == "operations/postgresql.md" {
 			continue // It needs its own database and roles; test/postgres runs it.
 		}
 		for _, block := range codeBlocks(t, page, "sql") {

@@ -1,3 +1,4 @@
-// Package docs tests the manual against the code: links, reference tables,
-// billing examples, SQL queries and manifests.
+// Package docs tests the manual against the code: links, condition reasons,
+// billing examples, SQL queries and manifests. The command in generate/ writes the
+// generated sections of the reference.
 package docs

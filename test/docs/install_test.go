@@ -137,7 +137,7 @@ func checkNetworkPolicyPatches(t *testing.T, kubectl func(string, ...string) (st
 	if err != nil {
 		t.Fatal(err)
 	}
-	snippet := codeBlocks(t, "guides/install-with-manifests.md", "yml")[0]
+	snippet := codeBlocks(t, "operations/install.md", "yml")[0]
 	if err := os.WriteFile(filepath.Join(dir, "kustomization.yaml"), []byte("resources: ["+install+"]\n"+snippet), 0o600); err != nil {
 		t.Fatal(err)
 	}

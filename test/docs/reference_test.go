@@ -103,7 +103,7 @@ func TestConditions(t *testing.T) {
 		}
 	}
 	emitters := parseSources(t, "../internal/controller", "../internal/billing/jobs", "../internal/billing/audit", "../internal/billing/objects/legacyref", "../internal/billing/config")
-	maps.DeleteFunc(emitters, func(path string, _ *ast.File) bool { return strings.Contains(path, "/solar/") }) // See TestCatalogNames.
+	maps.DeleteFunc(emitters, func(path string, _ *ast.File) bool { return strings.Contains(path, "/catalog/") }) // See TestCatalogNames.
 	events := append(constants(emitters, "reason"), constants(emitters, "Reason")...)
 	if len(events) < 10 {
 		t.Fatalf("found only %d events", len(events))
@@ -113,38 +113,33 @@ func TestConditions(t *testing.T) {
 	}
 }
 
-func TestFlags(t *testing.T) {
-	page := read(t, "reference/configuration.md")
-	var flags []string
-	for _, file := range parseSources(t, "../internal/cli/provider") {
-		ast.Inspect(file, func(n ast.Node) bool {
-			call, ok := n.(*ast.CallExpr)
-			if !ok || len(call.Args) != 4 {
-				return true
-			}
-			if sel, ok := call.Fun.(*ast.SelectorExpr); ok && strings.HasSuffix(sel.Sel.Name, "Var") {
-				if lit, ok := call.Args[1].(*ast.BasicLit); ok {
-					if name, err := strconv.Unquote(lit.Value); err == nil {
-						flags = append(flags, "--"+name)
-					}
-				}
-			}
-			return true
-		})
+func TestWarningsAreDocumented(t *testing.T) {
+	reasons := constants(parseSources(t, "../internal/core/billing/warning"), "Reason")
+	if len(reasons) == 0 {
+		t.Fatal("found no reasons")
 	}
-	if len(flags) < 10 {
-		t.Fatalf("found only %d flags", len(flags))
-	}
-	if diff := cmp.Diff([]string(nil), undocumented(page, flags)); diff != "" {
-		t.Errorf("undocumented flags: -want, +got:\n%s", diff)
-	}
-	for _, name := range regexp.MustCompile("`(--[a-zA-Z-]+)`").FindAllStringSubmatch(page, -1) {
-		if !slices.Contains(flags, name[1]) && !strings.HasPrefix(name[1], "--zap-") {
-			t.Errorf("flag %s is documented but does not exist", name[1])
-		}
+	if absent := undocumented(read(t, "reference/conditions.md"), reasons); len(absent) > 0 {
+		t.Errorf("reference/conditions.md omits %q", absent)
 	}
 }
 
+// TestCatalogNames checks that the catalog's conditions and events are documented.
+func TestCatalogNames(t *testing.T) {
+	files := parseSources(t, "../apis/solar", "../internal/controller/catalog")
+	var names []string
+	for _, prefix := range []string{"Type", "Reason", "reason", "event"} {
+		names = append(names, constants(files, prefix)...)
+	}
+	if len(names) < 80 {
+		t.Fatalf("found only %d names", len(names))
+	}
+	if absent := undocumented(read(t, "catalog/status.md")+read(t, "reference/catalog-api.md"), names); len(absent) > 0 {
+		t.Errorf("missing from catalog/status.md: %v", absent)
+	}
+}
+
+// TestVariables checks that the provider's variables.txt, from which the page is
+// generated, has every variable that the code reads.
 func TestVariables(t *testing.T) {
 	page := read(t, "reference/configuration.md")
 	pattern := regexp.MustCompile(`^[A-Z][A-Z0-9]*(_[A-Z0-9]+)+$`)
@@ -154,42 +149,5 @@ func TestVariables(t *testing.T) {
 	}
 	if diff := cmp.Diff([]string(nil), undocumented(page, used)); diff != "" {
 		t.Errorf("undocumented variables: -want, +got:\n%s", diff)
-	}
-}
-
-func TestMetrics(t *testing.T) {
-	page := read(t, "reference/metrics.md")
-	files := parseSources(t, "../internal/controller", "../internal/cli/provider")
-	exist := stringLiterals(files, regexp.MustCompile(`^finops_[a-z_]+$`))
-	documented := map[string]bool{}
-	for _, name := range regexp.MustCompile("`(finops_[a-z_]+)`").FindAllStringSubmatch(page, -1) {
-		documented[name[1]] = true
-	}
-	if diff := cmp.Diff(exist, slices.Sorted(maps.Keys(documented))); diff != "" {
-		t.Errorf("metrics: -existing, +documented:\n%s", diff)
-	}
-}
-
-// TestAdditions checks that additions.md lists every name that the other reference
-// pages mark as an API extension with *ext*.
-func TestAdditions(t *testing.T) {
-	page := read(t, "reference/additions.md")
-	marked := regexp.MustCompile("`([^`]+)`(?: †)? \\*ext\\*")
-	var extensions []string
-	for _, other := range []string{"reference/conditions.md", "reference/configuration.md"} {
-		for _, m := range marked.FindAllStringSubmatch(read(t, other), -1) {
-			_, condition, found := strings.Cut(m[1], "=")
-			if !found {
-				extensions = append(extensions, m[1])
-				continue
-			}
-			extensions = append(extensions, strings.TrimSuffix(m[1], "="+condition))
-		}
-	}
-	if len(extensions) < 20 {
-		t.Fatalf("found only %d words are marked", len(extensions))
-	}
-	if diff := cmp.Diff([]string(nil), undocumented(page, extensions)); diff != "" {
-		t.Errorf("additions that are not listed: -want, +got:\n%s", diff)
 	}
 }

@@ -16,7 +16,7 @@ import (
 // TestUsageExamples recomputes the usage table on the billing page. Rates are in
 // micros (millionths of the currency) per unit.
 func TestUsageExamples(t *testing.T) {
-	page := read(t, "concepts/billing.md")
+	page := read(t, "concepts/charges.md")
 	hour := time.Date(2026, time.April, 1, 10, 0, 0, 0, time.UTC)
 	minute := func(n int) time.Time { return hour.Add(time.Duration(n) * time.Minute) }
 	plus, factor := int64(200), int64(1150)
@@ -102,7 +102,7 @@ func TestUsageExamples(t *testing.T) {
 // TestClosingTickExamples recomputes the guide's charges, in micros, for the last
 // fee period (closing tick) of a deleted Subscription.
 func TestClosingTickExamples(t *testing.T) {
-	guide := read(t, "guides/end-a-subscription.md")
+	guide := read(t, "concepts/charges.md")
 	at := func(text string) time.Time {
 		when, err := time.Parse(time.RFC3339, text)
 		if err != nil {

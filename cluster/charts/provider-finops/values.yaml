@@ -1,11 +1,11 @@
-# The image of the controller, the collectors and the hook Jobs.
 image:
+  # The image of the controller, the collectors and the hook Jobs.
   repository: ghcr.io/provider-finops/provider-finops
   # Defaults to the chart's appVersion.
   tag: ""
 # A different image for the collectors, with its tag.
 collectorImage: ""
-# For example [{name: registry}].
+# Pull Secrets for all pods, including the collectors and hooks, such as [{name: registry}].
 imagePullSecrets: []
 
 # Scopes every database row. Clusters that share a database need different IDs.
@@ -15,17 +15,21 @@ clusterID: default
 database:
   # Secret in the release namespace with a libpq connection string.
   existingSecret: finops-operator-postgres-config
+  # Key in that Secret.
   existingSecretKey: POSTGRES_CONNECTION_STRING
   # PostgreSQL schema. Defaults to the first schema of the search path.
   schema: ""
   # Secret to mount at /etc/finops/postgres in the controller and the collectors.
-  # Refer to it in the connection string: sslrootcert=/etc/finops/postgres/ca.crt.
+  # To verify a private CA, add sslmode=verify-full&sslrootcert=/etc/finops/postgres/ca.crt
+  # to the connection string.
   tlsSecret: ""
 
 opencost:
+  # OpenCost's base URL.
   url: http://opencost.opencost:9003
   # Secret with the URL, which replaces url. Use it if the URL has a password.
   existingSecret: ""
+  # Key in that Secret.
   existingSecretKey: OPENCOST_CONNECTION_STRING
   # Secret with a bearer token under the key "token".
   tokenSecret: ""
@@ -33,21 +37,25 @@ opencost:
   useServiceAccountToken: false
   # Secret with the CA of an HTTPS URL under the key "ca.crt".
   caSecret: ""
-  # The Deployment to restart when prices change. Its namespace must exist.
+  # The Deployment to restart when prices change.
   deployment: opencost
+  # Namespace of that Deployment. It must exist.
   namespace: opencost
   # Set to true if the multi-tenant operator manages OpenCost.
   tenantOperator: false
 
-# Each spec accepts the fields of a CostJob's spec, except type. Disable a CostJob only
-# to supply your own: without an allocation CostJob, hours become final without usage.
 costJobs:
   allocations:
+    # Disable it only to supply your own: without an allocation CostJob, hours become
+    # final without usage.
     enabled: true
+    # Any fields of a CostJob's spec except type, such as timeouts and resources.
     spec:
       interval: 1h
   charges:
+    # Disable it only to supply your own charge CostJob.
     enabled: true
+    # Any fields of a CostJob's spec except type.
     spec:
       interval: 1h
 
@@ -66,12 +74,13 @@ billingAPI:
   # Let tenants read their bills with "kubectl finops" and a kubeconfig. While none of
   # its pods is ready, no namespace in the cluster finishes deleting.
   enabled: false
+  # Replicas of the billing API.
   replicaCount: 2
   # Replaces database.existingSecret, for a read-only role or a standby.
   existingSecret: ""
-  # For example [--api-max-queries=8]. The pods also get extraEnv, podAnnotations,
-  # nodeSelector, tolerations and priorityClassName.
+  # Flags of the billing API, for example [--api-max-queries=8].
   extraArgs: []
+  # Resources of the billing API.
   resources:
     requests:
       cpu: 50m
@@ -85,14 +94,18 @@ networkPolicy:
   # Further egress rules, for example [{ports: [{port: 6432}]}].
   extraEgress: []
 
-# serviceMonitor and prometheusRule need the CRDs of the Prometheus Operator.
 serviceMonitor:
+  # Scrape the controller's metrics. Needs the CRDs of the Prometheus Operator.
   enabled: false
+  # Labels by which your Prometheus selects ServiceMonitors.
   labels: {}
+  # Scrape interval.
   interval: 1m
 
 prometheusRule:
+  # Install the suggested alerts. Needs the CRDs of the Prometheus Operator.
   enabled: false
+  # Labels by which your Prometheus selects rules.
   labels: {}
   # Names of alerts to leave out.
   disabled: []
@@ -104,17 +117,23 @@ prometheusRule:
 replicaCount: 1
 # Controller flags, for example [--detect-parent-cycles].
 extraArgs: []
-# Controller variables, for example [{name: SETTLE_DELAY, value: 10m}].
+# Variables of the controller and the billing API, for example [{name: SETTLE_DELAY, value: 10m}].
 extraEnv: []
+# Resources of the controller.
 resources:
   requests:
     cpu: 100m
     memory: 128Mi
   limits:
     memory: 1Gi
+# Annotations of the pods of the controller and the billing API.
 podAnnotations: {}
+# The controller's affinity. With several replicas, use it to keep the webhooks
+# available during a node failure.
 affinity: {}
-# These three also apply to the hook Jobs, but not to the collectors.
+# Applies to the controller, the billing API and the hook Jobs, but not to the collectors.
 nodeSelector: {}
+# Applies to the same pods as nodeSelector.
 tolerations: []
+# Applies to the same pods as nodeSelector.
 priorityClassName: ""

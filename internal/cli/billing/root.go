@@ -56,6 +56,9 @@ func Run(ctx context.Context, args []string, env Environment) int {
 	return exitUsage
 }
 
+// Command returns the command tree, for the generated reference.
+func Command() *cobra.Command { return newRootCommand(&options{}) }
+
 func newRootCommand(o *options) *cobra.Command {
 	root := &cobra.Command{
 		Use:           "kubectl-finops",

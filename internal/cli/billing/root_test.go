@@ -2,13 +2,9 @@ package billing
 
 import (
 	"os"
-	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/spf13/pflag"
 
 	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
@@ -111,25 +107,4 @@ func readReference(t *testing.T) string {
 		t.Fatal(err)
 	}
 	return string(page)
-}
-
-// Each command has a section that starts with a synopsis of exactly its flags.
-func TestReferenceMatchesCommands(t *testing.T) {
-	documented, implemented := map[string][]string{}, map[string][]string{}
-	for _, section := range regexp.MustCompile("\n## ([a-z-]+)\n\n```text\n([^`]*)").FindAllStringSubmatch(readReference(t), -1) {
-		documented[section[1]] = slices.Sorted(slices.Values(regexp.MustCompile(`--[a-z-]+`).FindAllString(section[2], -1)))
-	}
-	for _, cmd := range commands(&options{}) {
-		var flags []string
-		for _, each := range append(cmd.Commands(), cmd) {
-			each.Flags().VisitAll(func(f *pflag.Flag) { flags = append(flags, "--"+f.Name) })
-		}
-		implemented[cmd.Name()] = flags
-	}
-	wantEqual(t, implemented, documented)
-	for _, flag := range regexp.MustCompile(`--[a-z-]+`).FindAllString(runPlugin(t, "", "--help").stdout, -1) {
-		if !strings.Contains(readReference(t), "`"+flag) {
-			t.Errorf("the global flag %s is not documented", flag)
-		}
-	}
 }

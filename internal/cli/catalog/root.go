@@ -73,6 +73,9 @@ func Run(ctx context.Context, argv []string, env Environment) int {
 	return exitFailed
 }
 
+// Command returns the command tree, for the generated reference.
+func Command() *cobra.Command { return newRootCommand(&options{}, "solarctl") }
+
 func newRootCommand(o *options, program string) *cobra.Command {
 	root := &cobra.Command{
 		Use:           "solarctl",

@@ -25,9 +25,9 @@ type apiFlags struct {
 }
 
 func (a *apiFlags) bind(set *flag.FlagSet) {
-	set.StringVar(&a.address, "api-bind-address", ":9444", "address of the billing API, and of its /healthz and /readyz")
+	set.StringVar(&a.address, "api-bind-address", ":9444", "HTTPS address of the billing API, and of its /healthz and /readyz")
 	set.StringVar(&a.certPath, "api-cert-path", "", "directory with the billing API's tls.crt and tls.key; required with --mode=api")
-	set.IntVar(&a.maxQueries, "api-max-queries", 4, "maximum concurrent reports of the billing API; one user or namespace gets half")
+	set.IntVar(&a.maxQueries, "api-max-queries", 4, "maximum concurrent reports of the billing API, from 1 to 1000; one user or namespace gets half")
 }
 
 // options validates the flags and variables. The error lists every invalid one.

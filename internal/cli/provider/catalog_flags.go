@@ -32,19 +32,19 @@ func (c *catalogFlags) bind(set *flag.FlagSet) {
 	c.options = options.Default()
 	o := &c.options
 
-	set.StringVar(&c.namespaces, "namespaces", "", "catalog: comma-separated namespaces to watch; disables the automatic deletion of ComponentVersions (default: all)")
+	set.StringVar(&c.namespaces, "namespaces", "", "catalog: comma-separated namespaces to watch, including the public catalogs; consumers elsewhere are then unknown, so no ComponentVersion is deleted automatically (default: all)")
 
 	set.StringVar(&o.DiscoveryWebhookAddress, "discovery-webhook-address", "", "catalog: address that receives registry notifications, such as :8082 (default: disabled)")
 	set.IntVar(&o.DiscoveryParallelism, "discovery-parallelism", o.DiscoveryParallelism, "catalog: concurrent requests of a registry scan")
-	set.BoolVar(&o.RequireSignedLabels, "require-signed-labels", false, "catalog: ignore catalog labels in a descriptor that lack signing: true")
+	set.BoolVar(&o.RequireSignedLabels, "require-signed-labels", false, "catalog: ignore catalog labels in a descriptor that lack signing: true; signatures are not verified")
 
-	set.StringVar(&c.publicCatalogs, "public-catalogs", "", "catalog: comma-separated namespaces searched for a dependency, in order, after the dependent's own")
+	set.StringVar(&c.publicCatalogs, "public-catalogs", "", "catalog: comma-separated namespaces searched for a dependency, in order, after the dependent's own; each needs a ReferenceGrant")
 	set.IntVar(&o.ResolveBudget, "resolve-budget", o.ResolveBudget, "catalog: candidate versions that one resolution may try")
 	set.DurationVar(&o.Settle, "settle", o.Settle, "catalog: how long a namespace's catalog must be unchanged before its locks are resolved")
 	set.DurationVar(&o.SettleMax, "settle-max", o.SettleMax, "catalog: longest wait for --settle and for a running scan")
 
-	set.DurationVar(&o.GCGrace, "gc-grace", o.GCGrace, "catalog: how long a version that left its registry must be unused before it is deleted")
-	set.StringVar(&c.consumerNames, "consumer-names", consumersSameNamespace, "catalog: which consumers a ComponentVersion's status names: same-namespace or all")
+	set.DurationVar(&o.GCGrace, "gc-grace", o.GCGrace, "catalog: how long a discovered version that left its registry must be unused before it is deleted")
+	set.StringVar(&c.consumerNames, "consumer-names", consumersSameNamespace, "catalog: which consumers a ComponentVersion's status names: same-namespace, or all, which reveals those in other namespaces")
 
 	set.BoolVar(&o.RegistryBindingStrict, "registry-binding-strict", o.RegistryBindingStrict, "catalog: block a Release whose artifacts are in a registry that is not bound to the Target")
 	set.DurationVar(&o.PruneDelay, "prune-delay", o.PruneDelay, "catalog: how long an unused dependency stays in a Target's index")

@@ -1,6 +1,7 @@
 package provider
 
 import (
+	_ "embed"
 	"errors"
 	"flag"
 	"fmt"
@@ -81,10 +82,10 @@ type flags struct {
 	zap     zap.Options
 }
 
-// parse parses and validates the flags. For --help it writes the usage to output and
-// returns flag.ErrHelp.
-func parse(args []string, output io.Writer) (*flags, error) {
-	f := &flags{}
+// Flags returns the flags of all modes, for the generated reference.
+func Flags() *flag.FlagSet { return new(flags).bind() }
+
+func (f *flags) bind() *flag.FlagSet {
 	set := flag.NewFlagSet("provider-finops", flag.ContinueOnError)
 	set.SetOutput(io.Discard) // Do not print the usage after every error.
 	set.Usage = func() { usage(set) }
@@ -100,15 +101,15 @@ func parse(args []string, output io.Writer) (*flags, error) {
 
 	set.StringVar(&f.webhookAddress, "webhook-bind-address", ":9443", "address of the webhook server")
 	set.StringVar(&f.webhookCertPath, "webhook-cert-path", "", "directory of the webhook certificate (default: TLS_SERVER_CERTS_DIR); webhooks are disabled if neither is set")
-	set.StringVar(&f.webhookCertPath, "certs-dir", "", "alias for --webhook-cert-path")
+	set.StringVar(&f.webhookCertPath, "certs-dir", "", "Crossplane's alias for --webhook-cert-path")
 	set.StringVar(&f.webhookCertName, "webhook-cert-name", "tls.crt", "certificate file name in --webhook-cert-path")
 	set.StringVar(&f.webhookCertKey, "webhook-cert-key", "tls.key", "key file name in --webhook-cert-path")
 
 	set.StringVar(&f.probeAddress, "health-probe-bind-address", ":8081", "address of the /healthz and /readyz endpoints; 0 disables them")
 	set.BoolVar(&f.leaderElection, "leader-elect", false, "enable leader election, so that only one replica reconciles")
-	set.BoolVar(&f.leaderElection, "leader-election", false, "alias for --leader-elect")
+	set.BoolVar(&f.leaderElection, "leader-election", false, "Crossplane's alias for --leader-elect")
 
-	set.BoolVar(&f.debug, "debug", false, "enable debug logging")
+	set.BoolVar(&f.debug, "debug", false, "enable debug logging, which logs every reconcile")
 	set.DurationVar(&f.sync, "sync", time.Hour, "resync period of the informer cache")
 	set.DurationVar(&f.poll, "poll", 10*time.Minute, "requeue interval for objects that are up to date")
 	set.IntVar(&f.maxReconcileRate, "max-reconcile-rate", defaultReconcileRate, "maximum reconciles per second across all controllers")
@@ -120,21 +121,28 @@ func parse(args []string, output io.Writer) (*flags, error) {
 	set.BoolVar(&f.detectParentCycles, "detect-parent-cycles", false, "reject Subscriptions whose parents form a cycle, and block existing ones with CircularDependencyDetected")
 	set.StringVar(&f.offeringGuard, "offering-guard", guardAll, "which dependents block the deletion of an Offering: all or ready")
 	set.BoolVar(&f.releaseNeverActivated, "release-never-activated", false, "remove the finalizer of a deleted Subscription that never activated, without waiting for a charge run")
-	set.DurationVar(&f.builtinReleaseAfter, "builtin-release-after", 0, "how long a deleted Subscription waits for a charge collector to exist before the controller charges and releases it; 0 disables this")
+	set.DurationVar(&f.builtinReleaseAfter, "builtin-release-after", 0, "how long a deleted Subscription waits for a charge collector to exist before the controller charges it and removes its finalizer; 0 disables this")
 	set.StringVar(&f.targetKinds, "target-kinds", "", "comma-separated apiVersion/Kind values allowed as targets, such as apps/v1/Deployment (default: all)")
 	set.BoolVar(&f.targetSameNamespaceOnly, "target-same-namespace-only", false, "allow only targets in the Subscription's namespace")
 
 	set.BoolVar(&f.legacyReferences, "legacy-reference-namespaces", false, "resolve stored references without a namespace to the referring object's namespace; for migration")
 
-	set.DurationVar(&f.clockOffset, "clock-offset", 0, "offset added to the billing clock; for tests only, as it shifts deactivations and charges")
-	set.StringVar(&f.cpuProfile, "cpu-profile", "", "file for a CPU profile in pprof format, which is written on exit")
+	set.DurationVar(&f.clockOffset, "clock-offset", 0, "offset added to the billing clock; for tests only, as it shifts deactivations and bills future hours")
+	set.StringVar(&f.cpuProfile, "cpu-profile", "", "file for a CPU profile in pprof format, which is written on exit; in a pod, it must be on a writable volume")
 
-	set.BoolVar(&f.version, "version", false, "print the version and exit")
+	set.BoolVar(&f.version, "version", false, "print the module version, which includes the commit, or \"dev\", and exit")
 
 	f.api.bind(set)
 	f.catalog.bind(set)
 	f.zap.BindFlags(set)
+	return set
+}
 
+// parse parses and validates the flags. For --help it writes the usage to output and
+// returns flag.ErrHelp.
+func parse(args []string, output io.Writer) (*flags, error) {
+	f := &flags{}
+	set := f.bind()
 	if err := set.Parse(args); err != nil {
 		if errors.Is(err, flag.ErrHelp) {
 			set.SetOutput(output)
@@ -211,6 +219,11 @@ func splitNames(list string) []string {
 	return names
 }
 
+// variablesHelp is also the source of the tables in docs/reference/configuration.md.
+//
+//go:embed variables.txt
+var variablesHelp string
+
 func usage(set *flag.FlagSet) {
 	_, _ = fmt.Fprint(set.Output(), `provider-finops bills Kubernetes tenants.
 
@@ -241,9 +254,9 @@ Commands that the Helm chart runs in the cluster:
   remove-finalizers   Remove the provider's finalizers after an uninstall
 
 Run "provider-finops COMMAND --help" for details of a command.
-Environment variables are listed in docs/reference/configuration.md.
 
 Flags:
 `)
 	set.PrintDefaults()
+	_, _ = fmt.Fprint(set.Output(), "\n", variablesHelp)
 }

@@ -9,50 +9,51 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
 )
 
-// A Code identifies a rule. Its first digit decides the level.
+// A Code identifies a rule. Its first digit decides the level. The line comments
+// below become the table in docs/reference/solarctl.md.
 type Code string
 
 // Errors.
 const (
-	InvalidDescriptor  Code = "L001"
-	RangeAsVersion     Code = "L002"
-	InvalidRequirement Code = "L003"
-	Cycle              Code = "L004"
-	SelfReference      Code = "L005"
-	MissingDependency  Code = "L006"
-	NoMatchingVersion  Code = "L007"
-	Conflict           Code = "L008"
-	MissingResource    Code = "L009"
-	ExternalResource   Code = "L010"
-	InvalidSetting     Code = "L011"
-	NotLockable        Code = "L012"
-	RegistryFailed     Code = "L013"
+	InvalidDescriptor  Code = "L001" // invalid file, descriptor or version
+	RangeAsVersion     Code = "L002" // a range in a reference's "version"; move it to the constraint label
+	InvalidRequirement Code = "L003" // a requirement does not parse
+	Cycle              Code = "L004" // dependency cycle
+	SelfReference      Code = "L005" // a component refers to itself
+	MissingDependency  Code = "L006" // a component is missing or, in files and registries, the exact referenced version
+	NoMatchingVersion  Code = "L007" // no version satisfies a requirement
+	Conflict           Code = "L008" // requirements have no common version
+	MissingResource    Code = "L009" // an image, chart or blob is missing
+	ExternalResource   Code = "L010" // a needed resource is not stored in a form that a cluster can pull
+	InvalidSetting     Code = "L011" // invalid label, resource type or values template
+	NotLockable        Code = "L012" // no lock for another reason, such as an unapproved downgrade
+	RegistryFailed     Code = "L013" // a Registry cannot be read; only in a namespace
 )
 
 // Warnings.
 const (
-	FragileDiamond      Code = "L101"
-	OutsideConstraint   Code = "L102"
-	PinDecides          Code = "L103"
-	PrereleaseBound     Code = "L104"
-	UnboundedRange      Code = "L105"
-	UnsignedLabel       Code = "L106"
-	LayerMismatch       Code = "L107"
-	ScopeMismatch       Code = "L108"
-	AmbiguousEntrypoint Code = "L109"
-	BuildVariants       Code = "L110"
-	MixedPrefix         Code = "L111"
-	LockedPrerelease    Code = "L112"
-	NotAtDestination    Code = "L113"
-	UnknownLabel        Code = "L114"
-	OfferingMismatch    Code = "L301"
+	FragileDiamond      Code = "L101" // requirements have a common version, but their highest matches differ
+	OutsideConstraint   Code = "L102" // the referenced version is outside its own range
+	PinDecides          Code = "L103" // an exact version decides for others that use a range
+	PrereleaseBound     Code = "L104" // a prerelease range has an upper bound without "-0"
+	UnboundedRange      Code = "L105" // a cluster-wide dependency has no upper bound
+	UnsignedLabel       Code = "L106" // a catalog label lacks "signing: true"
+	LayerMismatch       Code = "L107" // an application is cluster-wide, or infrastructure depends on it
+	ScopeMismatch       Code = "L108" // references disagree about cluster-wide
+	AmbiguousEntrypoint Code = "L109" // several resources could be deployed, so none is
+	BuildVariants       Code = "L110" // versions differ only in build metadata
+	MixedPrefix         Code = "L111" // versions with and without "v"
+	LockedPrerelease    Code = "L112" // a stable version locks a prerelease
+	NotAtDestination    Code = "L113" // the destination of --against lacks this version
+	UnknownLabel        Code = "L114" // a catalog label is misspelled or in the wrong place
+	OfferingMismatch    Code = "L301" // an Offering's "requiredOfferings" and its component's dependencies disagree
 )
 
 // Information.
 const (
-	Unreferenced Code = "L201"
-	HeldBack     Code = "L202"
-	NotChecked   Code = "L203"
+	Unreferenced Code = "L201" // unused infrastructure component; only in a namespace
+	HeldBack     Code = "L202" // a higher version is held back
+	NotChecked   Code = "L203" // something was not checked
 )
 
 // A Level is the severity of a finding.
