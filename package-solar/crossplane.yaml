@@ -16,7 +16,7 @@ metadata:
       provider-finops.
 
       The provider needs RBAC permissions beyond those that Crossplane grants; see the
-      [installation guide](https://github.com/provider-finops/provider-finops/blob/main/docs/guides/install-catalog.md).
+      [installation guide](https://github.com/provider-finops/provider-finops/blob/main/docs/catalog/install.md).
 
       The package supports `safe-start`. Its controllers start once all eleven kinds are activated.
 spec:

@@ -28,7 +28,7 @@ func TestConformanceCatalogDemo(t *testing.T) {
 // TestConformanceCatalogGuide runs the guide's shell blocks, and expects each text block
 // in the output of the one before it. Blocks tagged sh need another cluster or tool.
 func TestConformanceCatalogGuide(t *testing.T) {
-	guide, err := os.ReadFile("../../docs/guides/release-components.md")
+	guide, err := os.ReadFile("../../docs/catalog/release.md")
 	blocks := regexp.MustCompile("(?s)```(shell|text)\n(.*?)```").FindAllStringSubmatch(string(guide), -1)
 	if err != nil || len(blocks) == 0 {
 		t.Fatalf("found no commands: %v", err)

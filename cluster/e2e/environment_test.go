@@ -138,7 +138,7 @@ func TestGuide(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	guide, err := os.ReadFile(filepath.Join(root, "docs", "guides", "test-in-ci.md"))
+	guide, err := os.ReadFile(filepath.Join(root, "docs", "development", "testing.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

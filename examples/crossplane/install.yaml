@@ -1,5 +1,5 @@
 # Installs provider-finops as a Crossplane package. It needs the namespace opencost
-# and two Secrets; see docs/guides/install-with-crossplane.md.
+# and two Secrets; see docs/operations/install.md#install-with-crossplane.
 apiVersion: pkg.crossplane.io/v1beta1
 kind: DeploymentRuntimeConfig
 metadata:

@@ -1,4 +1,4 @@
-# Values for the OpenCost Helm chart. See docs/guides/connect-opencost.md.
+# Values for the OpenCost Helm chart. See docs/operations/opencost.md.
 extraVolumes:
   - name: finops-pricing
     configMap:

@@ -68,7 +68,7 @@ func testHelm(t *testing.T) {
 func testChartArchive(t *testing.T) {
 	archive := corpusFile("ocm/chart-artifact-set.tgz")
 	if archive == "" {
-		t.Skip("NOT CHECKED: set CORPUS to a directory with ocm/chart-artifact-set.tgz (docs/design/rendering.md)")
+		t.Skip("NOT CHECKED: set CORPUS to a directory with ocm/chart-artifact-set.tgz (docs/design/catalog.md#tests)")
 	}
 	f, run := newFixture(t, false), helm(t)
 	f.push("helm.yaml", map[string]string{"VERSION": "1.0.0", "CHART": archive, "MEDIA_TYPE": "application/vnd.oci.image.manifest.v1+tar+gzip"})

@@ -79,7 +79,7 @@ func testLifecycle(t *testing.T) {
 	check.Equal(t, f.exists(object("Namespace", "", "packaged")), false)
 }
 
-// testPermissions follows docs/design/rendering.md to restrict one of two namespaces.
+// testPermissions follows docs/design/catalog.md#permissions-on-the-target-cluster to restrict one of two namespaces.
 func testPermissions(t *testing.T) {
 	f := newFixture(t, false)
 	f.push("permissions.yaml", map[string]string{"VERSION": "1.0.0"})

@@ -20,7 +20,7 @@ func TestAlerts(t *testing.T) {
 	_, err := run(tooltest.Path(t, "promtool"), "test", "rules", filepath.Join(dir, "alerts.yaml"))
 	check(t, err)
 
-	// The docs tests compare this page with the metrics in the code.
+	// The page's table is generated from the metrics in the code.
 	page := read(t, root+"docs/reference/metrics.md")
 	for _, metric := range regexp.MustCompile(`finops_\w+`).FindAllString(rules, -1) {
 		if !strings.Contains(page, "\n| `"+metric+"` |") {

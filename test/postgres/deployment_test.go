@@ -103,7 +103,7 @@ func (p programs) closeDecember(t *testing.T, env []string) {
 // guideSQL returns the SQL block of a guide that starts with prefix.
 func guideSQL(t *testing.T, page, prefix string) string {
 	t.Helper()
-	guide, err := os.ReadFile("../../docs/guides/" + page)
+	guide, err := os.ReadFile("../../docs/" + page)
 	must(t, err)
 	block := regexp.MustCompile("(?s)```sql\\s+(" + prefix + ".*?)```").FindSubmatch(guide)
 	if block == nil {
@@ -140,12 +140,12 @@ func TestConformanceDeployments(t *testing.T) {
 		primary, subscriber := startPostgres(t), startPostgres(t)
 		admin, copied := primary.dsn("postgres"), subscriber.dsn("postgres")
 		run(t, "", p.provider, connectTo(primary.dsn("finops_owner")), "migrate")
-		query(t, primary.dsn("finops_owner"), guideSQL(t, "deploy-postgresql.md", "GRANT"))
+		query(t, primary.dsn("finops_owner"), guideSQL(t, "operations/postgresql.md", "GRANT"))
 
 		subscriber.run("pg_dump", "--schema-only", "--no-publications", "-f", "schema.sql", admin)
 		subscriber.run("psql", "-X", "-v", "ON_ERROR_STOP=1", "-f", "schema.sql", copied)
-		query(t, admin, guideSQL(t, "deploy-postgresql.md", "CREATE PUBLICATION"))
-		query(t, copied, strings.ReplaceAll(guideSQL(t, "deploy-postgresql.md", "SELECT finops_ensure_months"), "now()", "timestamptz '2027-12-15'"))
+		query(t, admin, guideSQL(t, "operations/postgresql.md", "CREATE PUBLICATION"))
+		query(t, copied, strings.ReplaceAll(guideSQL(t, "operations/postgresql.md", "SELECT finops_ensure_months"), "now()", "timestamptz '2027-12-15'"))
 		query(t, copied, "CREATE SUBSCRIPTION finops CONNECTION '"+admin+"' PUBLICATION finops")
 		await(t, copied, "SELECT bool_and(srsubstate IN ('s', 'r')) FROM pg_subscription_rel", "t") // The initial copy is done.
 

@@ -51,7 +51,7 @@ func startMember(t *testing.T) member {
 	pool, err := postgres.Open(t.Context(), postgres.Config{DSN: h.dsn("finops_owner")})
 	must(t, err)
 	t.Cleanup(pool.Close)
-	query(t, h.dsn("finops_owner"), guideSQL(t, "deploy-postgresql.md", "GRANT CONNECT"))
+	query(t, h.dsn("finops_owner"), guideSQL(t, "operations/postgresql.md", "GRANT CONNECT"))
 	query(t, h.dsn("postgres"), "CREATE EXTENSION pg_stat_statements; ALTER USER finops_reader PASSWORD 'hunter2'")
 	// postgres_fdw lets a role that is not a superuser connect only with a password.
 	must(t, os.WriteFile(filepath.Join(h.dir, "data", "pg_hba.conf"), []byte("local all finops_reader scram-sha-256\nlocal all postgres,finops_owner trust\n"), 0o600))
@@ -103,7 +103,7 @@ func TestFleet(t *testing.T) {
 	query(t, admin, "CREATE USER finops_hub; GRANT CONNECT, CREATE ON DATABASE finops TO finops_hub")
 	define := func(name string, m member) {
 		query(t, admin, strings.NewReplacer(" eu ", " "+name+" ", "postgres.eu.example.com", m.dir, "PASSWORD", "hunter2").
-			Replace(guideSQL(t, "fleet.md", "CREATE EXTENSION")))
+			Replace(guideSQL(t, "guides/fleet.md", "CREATE EXTENSION")))
 	}
 	run := func(code int, args string) string { t.Helper(); return plugin(t, code, hub, "", args) }
 	define("eu", eu)

@@ -1,6 +1,6 @@
 package v1alpha1
 
-// Condition types. docs/reference/catalog-api.md explains them and their reasons.
+// Condition types. docs/catalog/status.md explains them and their reasons.
 const (
 	TypeReady                    = "Ready"
 	TypeSynced                   = "Synced"

@@ -1,5 +1,5 @@
 // Package release builds the files of a release and pushes its image, Crossplane
-// package and Helm chart to a registry. docs/guides/release.md lists the files.
+// package and Helm chart to a registry. docs/development/release.md lists the files.
 package release
 
 import (

@@ -1,6 +1,6 @@
 // Package catalog holds the names that the packages of the component catalog share. A
 // component is a versioned bundle of charts and images in the Open Component Model.
-// See docs/design/lock-resolver.md.
+// See docs/design/catalog.md#lock-resolver.
 package catalog
 
 import "cmp"

@@ -1,4 +1,4 @@
-# The procedure of docs/guides/recover-missed-hours.md, after an outage longer than
+# The procedure of docs/guides/collect.md#recover-missed-hours, after an outage longer than
 # the backfill limit of 48 hours.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep

@@ -1,4 +1,4 @@
-# The uninstall steps of docs/guides/install-catalog.md leave nothing behind, and
+# The uninstall steps of docs/catalog/install.md leave nothing behind, and
 # provider-finops stays healthy.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep

@@ -1,4 +1,4 @@
-# The catalog's plain manifests, as in docs/guides/install-catalog.md, with the
+# The catalog's plain manifests, as in docs/catalog/install.md, with the
 # receiver for registry notifications. Needs a node: make e2e-node SUITE=catalog-manifests.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep

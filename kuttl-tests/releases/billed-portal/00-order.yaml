@@ -1,4 +1,4 @@
-# One composite resource deploys and bills a component, as in docs/guides/bill-a-release.md.
+# One composite resource deploys and bills a component, as in docs/catalog/bill-a-release.md.
 # The fee is 0.25 for each started hour, and the clock starts at 08:20.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep

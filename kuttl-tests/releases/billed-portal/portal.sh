@@ -5,7 +5,7 @@ NAMESPACE=catalog
 # guide HEADING runs the commands of a section of the guide.
 guide() {
   commands=$(awk -v heading="## $1" '/^## / { here = ($0 == heading) } /^```$/ { on = 0 } here && on; /^```shell$/ { on = 1 }' \
-    "$EXAMPLES/../docs/guides/bill-a-release.md")
+    "$EXAMPLES/../docs/catalog/bill-a-release.md")
   test -n "$commands"
   (cd "$EXAMPLES/.." && sh -euc "$commands")
 }

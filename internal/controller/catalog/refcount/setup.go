@@ -1,6 +1,6 @@
 // Package refcount keeps ComponentVersions, Components and Registries from being deleted
 // while other objects, their consumers, use them. It also deletes discovered objects that
-// have left their registry. See docs/design/lock-resolver.md.
+// have left their registry. See docs/design/catalog.md#lock-resolver.
 package refcount
 
 import (

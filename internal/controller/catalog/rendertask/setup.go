@@ -1,5 +1,5 @@
 // Package rendertask reconciles RenderTasks. The external resource of a task is an OCI
-// artifact in its Target's render registry. See docs/design/rendering.md.
+// artifact in its Target's render registry. See docs/design/catalog.md#rendering.
 package rendertask
 
 import (

@@ -11,7 +11,7 @@ import (
 // A Reason identifies a check in conditions, events and admission warnings.
 type Reason string
 
-// The reasons. docs/reference/warnings.md gives the cause and fix of each.
+// The reasons. docs/reference/conditions.md#warnings gives the cause and fix of each.
 const (
 	ReasonInvalidUsageSource       Reason = "InvalidUsageSource"
 	ReasonUsageSourceAllNamespaces Reason = "UsageSourceAllNamespaces"

@@ -1,6 +1,6 @@
 // Package artifact builds the OCI artifacts that Flux pulls through an OCIRepository.
 // Equal content gives equal bytes, also across releases of Go and of the libraries,
-// so that upgrading the controller redeploys nothing. See docs/design/rendering.md.
+// so that upgrading the controller redeploys nothing. See docs/design/catalog.md#rendering.
 package artifact
 
 import (

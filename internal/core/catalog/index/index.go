@@ -1,6 +1,6 @@
 // Package index builds the index of a Target: the OCI artifact that tells Flux which
 // rendered components to apply on a cluster, and in which order. A node is one
-// installation of a component. See docs/design/rendering.md.
+// installation of a component. See docs/design/catalog.md#rendering.
 package index
 
 import (

@@ -2,7 +2,7 @@
 // to deploy to. Each Release brings a root version and a lock, the list of versions
 // chosen for its dependencies. A plan merges these into nodes: one version per
 // component and namespace, or per cluster for a cluster-wide component. An incumbent
-// is a Release in the plan that was last published. See docs/design/release-planning.md.
+// is a Release in the plan that was last published. See docs/design/catalog.md#release-planning.
 package plan
 
 import (

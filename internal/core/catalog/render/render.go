@@ -1,6 +1,6 @@
 // Package render turns a component's Helm chart or Kubernetes manifests into an OCI
 // artifact that Flux can apply. The content is untrusted, and the output depends only
-// on the Input. See docs/design/rendering.md.
+// on the Input. See docs/design/catalog.md#rendering.
 package render
 
 import (

@@ -4,7 +4,7 @@
 // package manager's lock file.
 //
 // A locked version is a floor: without approval, the next lock has the same version
-// or a higher one. See docs/design/lock-resolver.md.
+// or a higher one. See docs/design/catalog.md#lock-resolver.
 package resolve
 
 import (
