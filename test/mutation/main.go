@@ -33,13 +33,16 @@ func main() {
 func run(ctx context.Context, args []string, out io.Writer) error {
 	flags := flag.NewFlagSet("mutants", flag.ContinueOnError)
 	only := flags.String("only", "", "run only mutants whose name or file contains this text")
-	list := flags.Bool("list", false, "list the mutants without running them")
+	list := flags.Bool("list", false, "check and list the mutants without running them")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
 	selected := slices.DeleteFunc(allMutants(), func(m mutant) bool { return !strings.Contains(m.name+" "+m.file, *only) })
 	if len(selected) == 0 {
 		return fmt.Errorf("no mutant has %q in its name or file; --list shows all of them", *only)
+	}
+	if err := checkPatches(selected); err != nil {
+		return err
 	}
 	if *list {
 		for _, m := range selected {

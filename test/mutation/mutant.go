@@ -37,6 +37,17 @@ func (m mutant) apply(root string) (string, error) {
 	return strings.Replace(string(text), m.old, m.new, 1), nil
 }
 
+// checkPatches reports every mutant that no longer applies to the source.
+func checkPatches(mutants []mutant) error {
+	var errs []error
+	for _, m := range mutants {
+		if _, err := m.apply("."); err != nil {
+			errs = append(errs, fmt.Errorf("mutant %q: %w", m.name, err))
+		}
+	}
+	return errors.Join(errs...)
+}
+
 // checkBaseline runs the tests on unmodified code, because a test that already
 // fails would appear to detect every mutant.
 func checkBaseline(ctx context.Context, mutants []mutant) error {

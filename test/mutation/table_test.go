@@ -10,8 +10,8 @@ import (
 
 const minMutants = 40
 
-// TestMutants checks that every mutant applies to the current source and selects
-// at least one test. It does not compile or run the mutants.
+// TestMutants checks that every mutant is distinct and selects at least one test. Only
+// `make mutants` checks the patches, so that editing a patched line fails no test.
 func TestMutants(t *testing.T) {
 	root := filepath.Join("..", "..")
 	all := allMutants()
@@ -26,9 +26,6 @@ func TestMutants(t *testing.T) {
 		seen[m.name+m.file] = true
 		if m.old == m.new {
 			t.Errorf("%q: old and new are equal", m.name)
-		}
-		if _, err := m.apply(root); err != nil {
-			t.Errorf("%q: %v", m.name, err)
 		}
 		if names := testNames(t, filepath.Join(root, m.pkg)); !slices.ContainsFunc(names, regexp.MustCompile(m.run).MatchString) {
 			t.Errorf("%q has no tests: none of %q in %s matches %q", m.name, names, m.pkg, m.run)
