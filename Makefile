@@ -19,9 +19,9 @@ LINTER  := $(OUTPUT)/golangci-lint
 # Modules that contain project code. The others only pin tool versions.
 MODULES := . cluster cluster/function cluster/test/argocd cluster/crossplane/pkgtool
 
-# `make test` skips these and `make conformance` runs them. kuttl test cases are
-# selected by the labels in their fixtures; see kuttl-tests/README.md.
-SLOW_TESTS := Test(Conformance[A-Za-z0-9_]*)
+# `make test` skips the Go tests with this prefix and `make conformance` runs them. kuttl
+# test cases are selected by the labels in their fixtures; see kuttl-tests/README.md.
+SLOW_TESTS := TestConformance
 
 # `make lint` runs vet.
 TEST_FLAGS := -vet=off -timeout=30m
@@ -30,7 +30,7 @@ TEST_FLAGS := -vet=off -timeout=30m
 each = status=0; for each in $(1); do $(2) || status=1; done; exit $$status
 
 # $(call slow_packages,DIRS) prints the packages under DIRS that have SLOW_TESTS.
-slow_packages = grep -rlE --include='*_test.go' '^func $(SLOW_TESTS)\b' $(1) | xargs dirname | sort -u
+slow_packages = grep -rlE --include='*_test.go' '^func $(SLOW_TESTS)' $(1) | xargs dirname | sort -u
 
 # $(call on_node,LABEL) runs kuttl test cases on a real node, which needs root.
 on_node = if [ "$$(id -u)" = 0 ]; then $(HARNESS) e2e --on=node --labels=$(1); else echo "not root: skipping the node tests; run 'sudo make e2e-node'"; fi
@@ -113,10 +113,16 @@ test: ## Run the unit, API server, PostgreSQL and kuttl tests; as root also on a
 MODULE   := .
 PACKAGES := ./...
 
+# Tests spend much of their time waiting for servers, so small machines run two packages per CPU.
+TEST_JOBS ?= $(shell n=$$(getconf _NPROCESSORS_ONLN); echo $$((n < 4 ? 2 * n : n)))
+
+# Less garbage collection saves a fifth of the servers' and the linker's CPU time.
+test-go test-kuttl: export GOGC ?= 400
+
 # Tests of the other modules read files outside their module, which the test cache does not track.
 .PHONY: test-go
 test-go: harness ## Run the Go tests of one module (MODULE=dir, PACKAGES=./pkg).
-	@$(if $(filter .,$(MODULE)),$(HARNESS) with --assets --postgres -- go test,go test -C $(MODULE) -count=1) $(TEST_FLAGS) -skip='^$(SLOW_TESTS)$$' $(PACKAGES)
+	@$(if $(filter .,$(MODULE)),$(HARNESS) with --assets --postgres -- go test,go test -C $(MODULE) -count=1) -p $(TEST_JOBS) $(TEST_FLAGS) -skip='^$(SLOW_TESTS)' $(PACKAGES)
 
 .PHONY: test-harness
 test-harness:
@@ -145,7 +151,7 @@ e2e-node: harness ## Run kuttl tests on a real node (needs root; SUITE=name).
 ##@ Slow checks
 
 .PHONY: conformance
-conformance: harness ## Run the slow tests that make test skips (CORPUS=dir with the FOCUS rules and OCM descriptors; see CONTRIBUTING.md).
+conformance: ## Run the slow tests that make test skips (CORPUS=dir with the FOCUS rules and OCM descriptors; see CONTRIBUTING.md).
 	@test -z "$${CORPUS:-}" || test -d "$$CORPUS" || { echo "CORPUS=$$CORPUS is not a directory" >&2; exit 1; }
 	@test -f "$${CORPUS:-}/model-1.2.json" || test -f "$${CORPUS:-}/focus/model-1.2.json" || \
 		echo "NOT CHECKED: the export against the FOCUS rules; set CORPUS to a directory with model-1.2.json (docs/reference/focus.md)"
@@ -153,12 +159,24 @@ conformance: harness ## Run the slow tests that make test skips (CORPUS=dir with
 		echo "NOT CHECKED: OCM descriptors of other projects; set CORPUS to a directory with expected.json and ctf (docs/design/catalog.md#tests)"
 	@test -f "$${CORPUS:-}/ocm/chart-artifact-set.tgz" || test -f "$${CORPUS:-}/ocm/ocm/chart-artifact-set.tgz" || \
 		echo "NOT CHECKED: a chart archive of the OCM project; set CORPUS to a directory with ocm/chart-artifact-set.tgz (docs/design/catalog.md#tests)"
+	@$(MAKE) --no-print-directory --keep-going conformance-go conformance-harness conformance-kuttl kubernetes-versions conformance-node
+
+.PHONY: conformance-go
+conformance-go: harness
 	@$(HARNESS) tool flux >/dev/null # Building it during the tests would slow them all.
 	@CORPUS=$${CORPUS:+$$(realpath -- "$$CORPUS")} $(HARNESS) with --assets --postgres -- \
-		go test $(TEST_FLAGS) -count=1 -run='^$(SLOW_TESTS)$$' $$($(call slow_packages,--exclude-dir=cluster --exclude-dir=$(OUTPUT) --exclude-dir='.?*' .))
-	@$(call slow_packages,cluster) | while read -r p; do go test -C $$p $(TEST_FLAGS) -count=1 -run='^$(SLOW_TESTS)$$' .; done
+		go test $(TEST_FLAGS) -count=1 -run='^$(SLOW_TESTS)' $$($(call slow_packages,--exclude-dir=cluster --exclude-dir=$(OUTPUT) --exclude-dir='.?*' .))
+
+.PHONY: conformance-harness
+conformance-harness:
+	@$(call each,$$($(call slow_packages,cluster)),go test -C $$each $(TEST_FLAGS) -count=1 -run='^$(SLOW_TESTS)' .)
+
+.PHONY: conformance-kuttl
+conformance-kuttl: harness
 	@$(HARNESS) e2e --on=controlplane --labels=slow
-	@$(MAKE) --no-print-directory kubernetes-versions
+
+.PHONY: conformance-node
+conformance-node: harness
 	@$(call on_node,slow-node)
 
 .PHONY: kubernetes-versions

@@ -43,23 +43,6 @@ func TestFaultTestsExist(t *testing.T) {
 	}
 }
 
-// A renamed slow test would silently move from `make conformance` to `make test`.
-func TestSlowTestsExist(t *testing.T) {
-	list := regexp.MustCompile(`(?m)^SLOW_TESTS\s*:= Test\((.+)\)$`).FindStringSubmatch(read(t, "../Makefile"))
-	if list == nil {
-		t.Fatal("the Makefile has no line of the form SLOW_TESTS := Test(A|B)")
-	}
-	var all strings.Builder
-	for _, source := range testSourceByDir(t) {
-		all.WriteString(source)
-	}
-	for pattern := range strings.SplitSeq(list[1], "|") {
-		if !regexp.MustCompile(`\nfunc Test` + pattern + `\(`).MatchString(all.String()) {
-			t.Errorf("SLOW_TESTS lists Test%s, which does not exist", pattern)
-		}
-	}
-}
-
 // testSourceByDir returns the concatenated test files of every package, keyed by
 // its directory relative to the repository root.
 func testSourceByDir(t *testing.T) map[string]string {

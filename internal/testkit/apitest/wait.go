@@ -15,8 +15,13 @@ const eventuallyTimeout = 2 * time.Minute
 // last error.
 func Eventually(t testing.TB, what string, check func(ctx context.Context) error) {
 	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), eventuallyTimeout)
+	defer cancel()
+	// Polling competes with the servers for CPU, so it slows down as the wait grows.
+	start := time.Now()
+	delay := wait.DelayFunc(func() time.Duration { return min(10*time.Millisecond+time.Since(start)/8, time.Second/2) })
 	var last error
-	err := wait.PollUntilContextTimeout(t.Context(), 20*time.Millisecond, eventuallyTimeout, true, func(ctx context.Context) (bool, error) {
+	err := delay.Until(ctx, true, true, func(ctx context.Context) (bool, error) {
 		last = check(ctx)
 		return last == nil, nil
 	})

@@ -123,6 +123,9 @@ finops_charge_watermark_lag_seconds 7200
 			}
 			defer connection.pool.Close()
 			w := NewWatcher(connection, "blue", collection.Limits{LookbackHours: 5, BackfillHours: 72}, at, logging.NewNopLogger())
+			if tc.sql != "" {
+				connection.started() // One test case is enough to wait for startupTimeout.
+			}
 			if err := w.refresh(t.Context()); err == nil || testutil.CollectAndCount(w) != 0 {
 				t.Errorf("refresh() without a connection = %v, want an error and no metrics", err)
 			}

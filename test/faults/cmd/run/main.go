@@ -20,6 +20,7 @@ func main() {
 		dir, name, _ := strings.Cut(test, ": ")
 		names[dir] = append(names[dir], name)
 	}
+	status := 0
 	for _, dir := range slices.Sorted(maps.Keys(names)) {
 		run := "-run=^(" + strings.Join(names[dir], "|") + ")$"
 		args := slices.Concat([]string{"test", "-vet=off", "-count=1", "-timeout=30m", "./" + dir, run}, faults.Flags[dir], os.Args[1:])
@@ -28,7 +29,8 @@ func main() {
 		cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
 		if err := cmd.Run(); err != nil {
 			fmt.Fprintf(os.Stderr, "the fault tests of %s failed: %v\n", dir, err)
-			os.Exit(1)
+			status = 1
 		}
 	}
+	os.Exit(status)
 }
