@@ -130,7 +130,7 @@ test-harness:
 
 .PHONY: test-kuttl
 test-kuttl: harness
-	@$(HARNESS) e2e --on=controlplane --skip-labels=slow
+	@$(HARNESS) e2e --on=controlplane --skip-labels=slow --parallel=6
 
 .PHONY: test-node
 test-node: harness

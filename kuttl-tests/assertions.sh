@@ -37,16 +37,19 @@ expect() {
 pending() { expect "$1" "Ready=False/$2;" "activatedAt=;"; }
 
 # billed NAME: the Subscription is active, whether or not it is ready.
-billed() { expect "$1" "Active=True/" "!activatedAt=;" "deactivatedAt=;"; }
+billed() { expect_billed "$1"; }
+
+# expect_billed NAME PREFIX... is billed and expect with one call to kubectl.
+expect_billed() { expect "$@" "Active=True/" "!activatedAt=;" "deactivatedAt=;"; }
 
 # ready NAME: the Subscription is active, and every gate passes.
-ready() { billed "$1" && expect "$1" "Ready=True/"; }
+ready() { expect_billed "$1" "Ready=True/"; }
 
 # active_not_ready NAME REASON: the Subscription is active, but a gate fails.
-active_not_ready() { billed "$1" && expect "$1" "Ready=False/$2;"; }
+active_not_ready() { expect_billed "$1" "Ready=False/$2;"; }
 
 # orphaned NAME: the Subscription is active, but its parent is not.
-orphaned() { billed "$1" && expect "$1" "Active=True/Orphaned;"; }
+orphaned() { expect_billed "$1" "Active=True/Orphaned;"; }
 
 # deactivated NAME REASON: the Subscription is permanently deactivated.
 deactivated() { expect "$1" "Active=False/$2;" "!deactivatedAt=;"; }

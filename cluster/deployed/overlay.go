@@ -59,7 +59,7 @@ func encodePatch(patch any) string {
 
 // deploymentPatch adds environment variables. Tests change the simulated time with
 // a rollout, so it sets the Recreate strategy: controllers with different clocks
-// must never overlap.
+// must never overlap. A short probe period ends each rollout sooner.
 func (p *Product) deploymentPatch() object {
 	variables := p.settings.entries()
 	for _, v := range variables {
@@ -69,7 +69,9 @@ func (p *Product) deploymentPatch() object {
 		"apiVersion": "apps/v1", "kind": "Deployment", "metadata": object{"name": "finops-operator-controller-manager"},
 		"spec": object{
 			"strategy": object{"type": "Recreate", "rollingUpdate": nil},
-			"template": object{"spec": object{"containers": []object{{"name": "manager", "env": variables}}}},
+			"template": object{"spec": object{"containers": []object{{
+				"name": "manager", "env": variables, "readinessProbe": object{"periodSeconds": 1},
+			}}}},
 		},
 	}
 }

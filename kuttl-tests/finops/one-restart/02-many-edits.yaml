@@ -7,7 +7,7 @@ commands:
       kubectl get deployment opencost -n opencost -w -o jsonpath='{.spec.template.metadata.annotations.finops\.stakater\.com/restartedAt}{"\n"}' > "$LOGS/restarts" &
       watch=$!
       trap 'kill $watch' EXIT
-      until [ -s "$LOGS/restarts" ]; do :; done
+      until [ -s "$LOGS/restarts" ]; do sleep 0.2; done
       i=0
       start_ns=$(date +%s%N)
       while [ $i -lt 20 ]; do

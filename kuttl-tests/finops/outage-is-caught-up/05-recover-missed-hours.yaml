@@ -11,7 +11,7 @@ commands:
       kubectl get events -n finops-operator-system --field-selector reason=HoursOverdue -o name | grep -q .
 
       "$HARNESS" controller MAX_BACKFILL_HOURS=240
-      until [ "$(kubectl set env cronjobs --all --list -n finops-operator-system | grep -c MAX_BACKFILL_HOURS=240)" = 2 ]; do :; done
+      until [ "$(kubectl set env cronjobs --all --list -n finops-operator-system | grep -c MAX_BACKFILL_HOURS=240)" = 2 ]; do sleep 0.2; done
       kubectl delete jobs -n finops-operator-system -l finops.stakater.com/costjob
       "$HARNESS" costjob finops-operator-system/allocations-hourly $now
       "$HARNESS" costjob finops-operator-system/charges-hourly $now

@@ -3,7 +3,7 @@ apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:
   - script: |
-      until [ "$(date +%s)" -gt "$(date -d "$(kubectl get pricebook year-2030 -n prices -o jsonpath='{.metadata.creationTimestamp}')" +%s)" ]; do :; done
+      until [ "$(date +%s)" -gt "$(date -d "$(kubectl get pricebook year-2030 -n prices -o jsonpath='{.metadata.creationTimestamp}')" +%s)" ]; do sleep 0.2; done
       kubectl create -f - <<EOF
       apiVersion: finops.stakater.com/v1alpha1
       kind: PriceBook

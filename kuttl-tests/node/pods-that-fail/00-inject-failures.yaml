@@ -7,5 +7,5 @@ apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:
   - command: ${HARNESS} controller -- --poll=3s --clock-offset=10m OPERATOR_IMAGE=finops.test/late:1 OPENCOST_CONNECTION_STRING=http://127.0.0.1:1
-apply:
-  - collectors.yaml
+  - command: kubectl apply -f collectors.yaml
+  - command: sh ../miss-schedule.sh allocations charges

@@ -1,3 +1,11 @@
+# A Secret that does not belong to the CostJob is used and never written. It comes
+# first, or the controller would create its own.
+apiVersion: v1
+kind: Secret
+metadata: {name: charges-costjob-secret, namespace: finops-operator-system}
+stringData:
+  POSTGRES_CONNECTION_STRING: postgres://finops@127.0.0.1:1/finops
+---
 # Short timeouts make the collectors fail quickly.
 apiVersion: finops.stakater.com/v1alpha1
 kind: CostJob
@@ -23,10 +31,3 @@ spec:
   type: SubscriptionChargeCollection
   interval: 1m
   databaseInitTimeout: 5s
----
-# A Secret that does not belong to the CostJob is used and never written.
-apiVersion: v1
-kind: Secret
-metadata: {name: charges-costjob-secret, namespace: finops-operator-system}
-stringData:
-  POSTGRES_CONNECTION_STRING: postgres://finops@127.0.0.1:1/finops

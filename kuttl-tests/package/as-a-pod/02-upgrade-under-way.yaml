@@ -27,25 +27,27 @@ commands:
       sql < "$LOGS/holder" > "$LOGS/held" & # Closing its input ends the session and frees the lock.
       exec 3> "$LOGS/holder"
       echo "SELECT 'held' FROM pg_advisory_lock(708);" >&3
-      until grep -q held "$LOGS/held"; do :; done
+      until grep -q held "$LOGS/held"; do sleep 0.2; done
 
       "$HARNESS" costjob finops-operator-system/allocations-hourly "$(date -u -d '1 hour ago' +%Y-%m-%dT%H:00:00Z)" > "$LOGS/old-run" 2>&1 3>&- &
       run=$!
       until [ "$(sql -c "SELECT count(*) > 0 FROM pg_locks WHERE locktype = 'advisory' AND objid = 708 AND NOT granted")" = t ]; do
         kill -0 $run || { cat "$LOGS/old-run"; exit 1; }
+        sleep 0.2
       done
       running() { kubectl get pods -n finops-operator-system --field-selector=status.phase=Running -o 'jsonpath={.items[*].spec.containers[0].image}'; }
       # The kubelet reports a pod's phase late: the collector can reach the database
       # while it is still Pending.
       until running | grep -qF "$PACKAGE"; do
         kill -0 $run || { cat "$LOGS/old-run"; exit 1; }
+        sleep 0.2
       done
 
       # The new revision is the same binary, so reset the schema version. The added
       # columns remain.
       sql -c "UPDATE finops_schema_migrations SET version = version - 1"
       sed -e "s#registry.example.org/.*:v0.1.0#$next#" runtime.yaml provider.yaml | sed 's/^apiVersion: pkg/---\n&/' | kubectl apply -f -
-      until current=$(kubectl get providers.pkg.crossplane.io provider-finops -o 'jsonpath={.status.currentRevision}'); [ "$current" != "$previous" ]; do :; done
+      until current=$(kubectl get providers.pkg.crossplane.io provider-finops -o 'jsonpath={.status.currentRevision}'); [ "$current" != "$previous" ]; do sleep 0.2; done
       kubectl wait --for=create "deployment/$current" -n crossplane-system --timeout=120s
       kubectl rollout status "deployment/$current" -n crossplane-system --timeout=180s
       kubectl wait --for=condition=Healthy providers.pkg.crossplane.io/provider-finops --timeout=120s

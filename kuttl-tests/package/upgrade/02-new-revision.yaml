@@ -10,5 +10,5 @@ commands:
       kubectl get providers.pkg.crossplane.io provider-finops -o 'jsonpath={.status.currentRevision}' > "$LOGS/revision"
       kubectl patch providers.pkg.crossplane.io provider-finops --type=merge \
         -p '{"spec":{"package":"127.0.0.1:5000/provider-finops/provider-finops:v0.2.0"}}'
-      until [ "$(kubectl get providers.pkg.crossplane.io provider-finops -o 'jsonpath={.status.currentRevision}')" != "$(cat "$LOGS/revision")" ]; do :; done
+      until [ "$(kubectl get providers.pkg.crossplane.io provider-finops -o 'jsonpath={.status.currentRevision}')" != "$(cat "$LOGS/revision")" ]; do sleep 0.2; done
       kubectl wait --for=condition=Healthy providers.pkg.crossplane.io/provider-finops --timeout=240s
