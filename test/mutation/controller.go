@@ -46,9 +46,25 @@ func controllerMutants() []mutant {
 		{
 			name: "an unchanged status is written again",
 			file: reconcilerDir + "/status.go",
-			old:  "\tif s.isStored(ctx, obj) {\n",
-			new:  "\tif s.isStored(ctx, obj) && ctx.Err() != nil {\n",
+			old:  "\tif s.writes.HasStatus(ctx, obj) {\n",
+			new:  "\tif s.writes.HasStatus(ctx, obj) && ctx.Err() != nil {\n",
 			pkg:  subscriptionDir,
+		},
+		{
+			name: "an object is reconciled from a cache that lacks its last write",
+			file: "internal/kube/tracker.go",
+			old:  "return w.uid == obj.GetUID() && predates(obj, w.version)",
+			new:  "return false",
+			pkg:  reconcilerDir,
+			run:  "TestControllerOutrunsWatch",
+		},
+		{
+			name: "concurrent writes are not limited",
+			file: "internal/kube/tracker.go",
+			old:  "maxConcurrentWrites = 16",
+			new:  "maxConcurrentWrites = 1000",
+			pkg:  reconcilerDir,
+			run:  "TestControllerOutrunsWatch",
 		},
 		{
 			name: "a Subscription that changed after charging is released",

@@ -10,21 +10,21 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// WithFinalizerFirst adds the finalizer before Observe. crossplane-runtime adds it
+// withFinalizerFirst adds the finalizer before Observe. crossplane-runtime adds it
 // afterwards, so a Subscription could be deleted unnoticed after Observe started its
 // billing, and the update would discard the status that Observe set.
-func WithFinalizerFirst(c client.Client, finalizer string) managed.ReconcilerOption {
+func withFinalizerFirst(s *StatusWriter, finalizer string) managed.ReconcilerOption {
 	return managed.WithInitializers(managed.InitializerFn(func(ctx context.Context, mg resource.Managed) error {
 		if finalizer == "" || meta.WasDeleted(mg) || meta.FinalizerExists(mg, finalizer) {
 			return nil
 		}
-		err := patchFinalizers(ctx, c, mg, func() { meta.AddFinalizer(mg, finalizer) })
+		err := s.patchFinalizers(ctx, mg, func() { meta.AddFinalizer(mg, finalizer) })
 		return errors.Wrapf(err, "cannot add finalizer %q", finalizer)
 	}))
 }
 
 // patchFinalizers calls change and patches only the resulting difference.
-func patchFinalizers(ctx context.Context, c client.Client, o client.Object, change func()) error {
+func (s *StatusWriter) patchFinalizers(ctx context.Context, o client.Object, change func()) error {
 	before, ok := o.DeepCopyObject().(client.Object)
 	if !ok {
 		return errors.Errorf("cannot copy %T", o)
@@ -34,29 +34,29 @@ func patchFinalizers(ctx context.Context, c client.Client, o client.Object, chan
 	// A merge patch replaces the whole list. The optimistic lock protects entries
 	// that were added concurrently.
 	patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
-	return c.Patch(ctx, o, patch, client.FieldOwner(FieldManager))
+	return s.writes.Write(ctx, o, func() error { return s.client.Patch(ctx, o, patch, client.FieldOwner(FieldManager)) })
 }
 
 // removeFinalizer returns a function that removes the finalizer with a patch. The
 // default full update would be rejected for objects from older releases, whose
 // references have no namespace.
-func removeFinalizer(c client.Client, finalizer string) func(context.Context, resource.Object) error {
+func removeFinalizer(s *StatusWriter, finalizer string) func(context.Context, resource.Object) error {
 	return func(ctx context.Context, o resource.Object) error {
 		if !meta.FinalizerExists(o, finalizer) {
 			return nil
 		}
-		err := patchFinalizers(ctx, c, o, func() { meta.RemoveFinalizer(o, finalizer) })
+		err := s.patchFinalizers(ctx, o, func() { meta.RemoveFinalizer(o, finalizer) })
 		return errors.Wrapf(resource.IgnoreNotFound(err), "cannot remove finalizer %q", finalizer)
 	}
 }
 
 // withFinalizers disables crossplane-runtime's default finalizer, and removes the
 // kind's finalizer when Kind.Release allows it.
-func withFinalizers(c client.Client, k Kind) managed.ReconcilerOption {
+func withFinalizers(s *StatusWriter, k Kind) managed.ReconcilerOption {
 	noop := func(context.Context, resource.Object) error { return nil }
 	remove := noop
 	if k.Finalizer != "" {
-		remove = removeFinalizer(c, k.Finalizer)
+		remove = removeFinalizer(s, k.Finalizer)
 	}
 	if k.Release != nil {
 		removeNow := remove

@@ -49,7 +49,7 @@ func NewReconciler[T resource.Managed](mgr ctrl.Manager, o Options, k Kind, stat
 		managed.WithPollInterval(o.Poll),
 		managed.WithPollIntervalHook(pollHook(k)),
 		managed.WithTypedExternalConnector(c),
-		withFinalizers(mgr.GetClient(), k),
+		withFinalizers(statuses, k),
 
 		// External resources have deterministic names, so Create is idempotent and
 		// needs neither annotations nor a grace period.
@@ -60,7 +60,7 @@ func NewReconciler[T resource.Managed](mgr ctrl.Manager, o Options, k Kind, stat
 	}, extra...)
 
 	// Apply this option last, so that extra cannot replace the initializer.
-	opts = append(opts, WithFinalizerFirst(trackingClient{mgr.GetClient(), statuses}, k.Finalizer))
+	opts = append(opts, withFinalizerFirst(statuses, k.Finalizer))
 
 	r := managed.NewReconciler(quietManager{Manager: mgr, statuses: statuses}, resource.ManagedKind(k.GVK), opts...)
 

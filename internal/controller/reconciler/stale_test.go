@@ -2,9 +2,11 @@ package reconciler
 
 import (
 	"context"
+	"strconv"
 	"testing"
 	"time"
 
+	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
@@ -15,7 +17,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-// The cache is a fake, because a real one cannot be made to lag on demand.
+// The cache is a fake, because a real one cannot be made to go back on demand.
 func TestSkipStale(t *testing.T) {
 	s := &v1alpha1.Subscription{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "web", UID: "uid"}}
 	var lagging *v1alpha1.Subscription
@@ -50,7 +52,9 @@ func TestSkipStale(t *testing.T) {
 	}
 	expect("while the cache lags", false, time.Second)
 
-	statuses.recent.Clear() // As after recentWritesSize writes to other objects.
+	for i := range 10000 {
+		statuses.writes.Record(t.Context(), &v1alpha1.Subscription{ObjectMeta: metav1.ObjectMeta{Name: strconv.Itoa(i)}})
+	}
 	for _, seconds := range []int{2, 4, 8, 16, 32, 32} {
 		expect("while the cache lags by many writes", false, time.Duration(seconds)*time.Second)
 	}
@@ -69,20 +73,23 @@ func TestSkipStale(t *testing.T) {
 	expect("after the cache has gone back", false, time.Second)
 
 	lagging = s.DeepCopy()
-	if err := patchFinalizers(t.Context(), trackingClient{c, statuses}, s, func() { s.Finalizers = []string{"example.org/f"} }); err != nil {
+	if err := statuses.patchFinalizers(t.Context(), s, func() { s.Finalizers = []string{"example.org/f"} }); err != nil {
 		t.Fatal(err)
 	}
 	expect("while the cache lacks the finalizer", false, time.Second)
+	if err := statuses.UpdateIfChanged(t.Context(), lagging.DeepCopy()); !kerrors.IsConflict(err) {
+		t.Errorf("UpdateIfChanged() of a copy without the finalizer = %v, want a conflict", err)
+	}
 
 	lagging = nil
-	if err := patchFinalizers(t.Context(), c, s, func() { s.Finalizers = nil }); err != nil {
+	if err := statuses.patchFinalizers(t.Context(), s, func() { s.Finalizers = nil }); err != nil {
 		t.Fatal(err)
 	}
 	if err := c.Delete(t.Context(), s); err != nil {
 		t.Fatal(err)
 	}
 	expect("after the deletion", true, 0)
-	if n := len(statuses.unseen.byName); n != 0 {
-		t.Errorf("%d writes are still remembered, want 0", n)
+	if statuses.writes.IsStale(older) {
+		t.Error("a write to the deleted object is still remembered")
 	}
 }

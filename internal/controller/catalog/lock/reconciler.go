@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"sync"
 	"time"
 
 	xpevent "github.com/crossplane/crossplane-runtime/v2/pkg/event"
@@ -15,7 +14,6 @@ import (
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/resourceversion"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
@@ -24,6 +22,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/catalog/options"
 	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/resolve"
+	"github.com/provider-finops/provider-finops/internal/kube"
 )
 
 // retryDelay gives the cache and the event handlers time to catch up.
@@ -38,13 +37,13 @@ type Reconciler struct {
 
 	snapshots  snapshots
 	deliveries *deliveries
-	written    sync.Map // The resourceVersion of the last write, by catalog.Ref.
+	writes     *kube.WriteTracker
 }
 
 // NewReconciler returns a reconciler that reads from c, which may be cached, and
 // confirms its results with the uncached reader live.
 func NewReconciler(c client.Client, live client.Reader, recorder xpevent.Recorder, o options.Options) *Reconciler {
-	return &Reconciler{client: c, live: live, recorder: recorder, opts: o, deliveries: newDeliveries(o)}
+	return &Reconciler{client: c, live: live, recorder: recorder, opts: o, deliveries: newDeliveries(o), writes: kube.NewWriteTracker(c)}
 }
 
 // Reconcile resolves one ComponentVersion once the catalog has stopped changing.
@@ -53,7 +52,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	requeue, err := r.reconcileRoot(ctx, ref)
 	switch {
 	case kerrors.IsNotFound(err):
-		r.written.Delete(ref)
+		r.writes.Forget(&v1alpha1.ComponentVersion{}, req.NamespacedName)
 		r.deliveries.forget(ref)
 		return reconcile.Result{}, nil
 	case kerrors.IsConflict(err):
@@ -70,9 +69,10 @@ func (r *Reconciler) reconcileRoot(ctx context.Context, ref catalog.Ref) (time.D
 	if err := r.client.Get(ctx, objects.Key(ref), cv); err != nil {
 		return 0, err
 	}
-	if r.precedesLastWrite(cv) {
-		return 0, nil // The watch event of that write requeues cv.
+	if r.writes.IsStale(cv) {
+		return 0, nil // The watch event of the last write requeues cv.
 	}
+	r.writes.Forget(cv, objects.Key(ref)) // After an etcd restore, cv would otherwise stay stale.
 	if wait := r.settleTime(ctx, cv); wait > 0 {
 		return wait, r.reportSettling(ctx, cv)
 	}
@@ -99,28 +99,13 @@ func (r *Reconciler) reconcileRoot(ctx context.Context, ref catalog.Ref) (time.D
 	read := cv.ResourceVersion
 	err = r.commit(ctx, cv, current.catalog, result)
 	if cv.ResourceVersion != read {
-		r.written.Store(ref, cv.ResourceVersion)
+		r.writes.Record(ctx, cv)
 	}
 	if errors.Is(err, errUnavailable) {
 		r.snapshots.invalidate()
 		return retryDelay, nil
 	}
 	return 0, err
-}
-
-// precedesLastWrite reports whether the cache lags behind this controller's own write.
-// Reconciling such a copy would only cause a conflict.
-func (r *Reconciler) precedesLastWrite(cv *v1alpha1.ComponentVersion) bool {
-	value, _ := r.written.Load(objects.Ref(cv))
-	written, ok := value.(string)
-	if !ok {
-		return false
-	}
-	if order, err := resourceversion.CompareResourceVersion(cv.ResourceVersion, written); err == nil && order < 0 {
-		return true
-	}
-	r.written.Delete(objects.Ref(cv))
-	return false
 }
 
 // settleTime returns how long cv must wait for more versions to arrive.

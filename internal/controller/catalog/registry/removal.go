@@ -96,7 +96,7 @@ func (w *writer) setAvailable(ctx context.Context, id entry.ID, condition metav1
 			return err
 		}
 		cv.Report(condition)
-		if err := w.track(cv, w.client.Status().Update(ctx, cv)); err != nil {
+		if err := w.track(ctx, cv, w.client.Status().Update(ctx, cv)); err != nil {
 			return err
 		}
 		if removed(cv) {

@@ -12,8 +12,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/resourceversion"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
@@ -21,6 +19,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
+	"github.com/provider-finops/provider-finops/internal/kube"
 )
 
 const (
@@ -39,13 +38,15 @@ type writer struct {
 	wasRemoved map[entry.ID]bool
 	// replaces is the name of a Registry whose objects may be taken over.
 	replaces string
+	writes   *kube.WriteTracker
 
-	mu      sync.Mutex
-	result  outcome
-	written []client.Object
+	mu     sync.Mutex
+	result outcome
 }
 
-func (p *pass) newWriter() *writer { return &writer{pass: p, wasRemoved: map[entry.ID]bool{}} }
+func (p *pass) newWriter() *writer {
+	return &writer{pass: p, wasRemoved: map[entry.ID]bool{}, writes: kube.NewWriteTracker(p.client)}
+}
 
 func (w *writer) key(name string) client.ObjectKey {
 	return client.ObjectKey{Namespace: w.registry.Namespace, Name: name}
@@ -100,7 +101,7 @@ func (w *writer) writeComponent(ctx context.Context, e *entry.Entry) error {
 		switch err := reader.Get(ctx, key, component); {
 		case kerrors.IsNotFound(err):
 			component.ObjectMeta, component.Spec = newMeta(key, v1alpha1.FinalizerComponentRef), spec
-			return w.track(component, w.client.Create(ctx, component))
+			return w.track(ctx, component, w.client.Create(ctx, component))
 		case err != nil:
 			return err
 		case component.Spec.ComponentName != e.Component:
@@ -109,7 +110,7 @@ func (w *writer) writeComponent(ctx context.Context, e *entry.Entry) error {
 			return nil
 		}
 		component.Spec = spec
-		return w.track(component, w.client.Update(ctx, component))
+		return w.track(ctx, component, w.client.Update(ctx, component))
 	})
 }
 
@@ -123,7 +124,7 @@ func (w *writer) writeVersion(ctx context.Context, e *entry.Entry) error {
 			if err := w.merge(cv, e); err != nil {
 				return err
 			}
-			return w.track(cv, w.client.Create(ctx, cv))
+			return w.track(ctx, cv, w.client.Create(ctx, cv))
 		case err != nil:
 			return err
 		case cv.Spec.Tag != e.Version || cv.Spec.ComponentRef.Name != entry.ComponentObjectName(e.Component):
@@ -147,7 +148,7 @@ func (w *writer) updateVersion(ctx context.Context, cv *v1alpha1.ComponentVersio
 		return err
 	}
 	if !equality.Semantic.DeepEqual(before, cv) {
-		if err := w.track(cv, w.client.Update(ctx, cv)); err != nil {
+		if err := w.track(ctx, cv, w.client.Update(ctx, cv)); err != nil {
 			return err
 		}
 	}
@@ -194,29 +195,18 @@ func (w *writer) report(id entry.ID, err error) {
 	}
 }
 
-// track notes a successful write for awaitCache, and returns err.
-func (w *writer) track(object client.Object, err error) error {
-	w.mu.Lock()
-	defer w.mu.Unlock()
+// track records a successful write for awaitCache, and returns err.
+func (w *writer) track(ctx context.Context, object client.Object, err error) error {
 	if err == nil {
-		w.written = append(w.written, object)
+		w.writes.Record(ctx, object)
 	}
 	return err
 }
 
 // awaitCache waits until the cache has the writes, because the next scan and dependency
-// resolution read from it. The timeout covers an object that was deleted meanwhile.
+// resolution read from it.
 func (w *writer) awaitCache(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, cacheTimeout)
 	defer cancel()
-	for _, object := range w.written {
-		key, want := client.ObjectKeyFromObject(object), object.GetResourceVersion()
-		_ = wait.PollUntilContextCancel(ctx, 2*time.Millisecond, true, func(ctx context.Context) (bool, error) {
-			if err := w.client.Get(ctx, key, object); err != nil {
-				return false, client.IgnoreNotFound(err)
-			}
-			order, err := resourceversion.CompareResourceVersion(object.GetResourceVersion(), want)
-			return order >= 0, err
-		})
-	}
+	w.writes.Wait(ctx)
 }
