@@ -1,28 +1,20 @@
 package whatif
 
 import (
-	"bufio"
-	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"reflect"
 	"slices"
-	"strings"
 
-	goyaml "go.yaml.in/yaml/v3"
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
 	strictjson "sigs.k8s.io/json"
-	"sigs.k8s.io/yaml"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/kube/manifest"
 )
 
 // Prices replace the stored ones. Their JSON form does not depend on the layout or
@@ -66,42 +58,16 @@ func ParsePrices(data []byte) (Prices, error) {
 }
 
 func (p *Prices) addDocuments(data []byte) error {
-	// Windows PowerShell redirects output as UTF-16 with a byte order mark.
-	data, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), data)
+	documents, err := manifest.Read[json.RawMessage](data, manifest.Strict)
+	for i, document := range documents {
+		if err := p.addObject(document); err != nil {
+			return fmt.Errorf("document %d: %w", i+1, err)
+		}
+	}
 	if err != nil {
-		return err
+		return fmt.Errorf("document %d: %w", len(documents)+1, err)
 	}
-	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(data))
-	documents := utilyaml.NewYAMLReader(bufio.NewReader(strings.NewReader(text)))
-	for n := 1; ; n++ {
-		document, err := documents.Read()
-		if errors.Is(err, io.EOF) {
-			return nil
-		}
-		if err == nil {
-			document, err = toJSON(document)
-		}
-		if err == nil {
-			err = p.addObject(document)
-		}
-		if err != nil {
-			return fmt.Errorf("document %d: %w", n, err)
-		}
-	}
-}
-
-func toJSON(document []byte) ([]byte, error) {
-	object, err := yaml.YAMLToJSONStrict(document)
-	if err != nil {
-		return nil, err
-	}
-	// The conversion ignores everything after the first value, such as a second JSON object.
-	var value any
-	values := goyaml.NewDecoder(bytes.NewReader(document))
-	if values.Decode(&value) == nil && !errors.Is(values.Decode(&value), io.EOF) {
-		return nil, errors.New("unexpected text after the object")
-	}
-	return object, nil
+	return nil
 }
 
 func (p *Prices) addObject(object []byte) error {

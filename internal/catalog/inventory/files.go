@@ -91,7 +91,7 @@ func expand(paths []string) (files []string) {
 // read tells the formats apart by the keys of the first document.
 func (r *fileReader) read(file string, text []byte) error {
 	var first map[string]any
-	if documents, _ := splitDocuments(text); len(documents) > 0 { // Each format reports its own errors.
+	if documents, _ := readObjects(text); len(documents) > 0 { // Each format reports its own errors.
 		first = documents[0]
 	}
 	switch {

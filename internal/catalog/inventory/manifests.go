@@ -1,21 +1,19 @@
 package inventory
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/serializer"
-	"k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	finops "github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/kube/manifest"
 )
 
 // AddToScheme registers the API types that this package reads.
@@ -27,7 +25,7 @@ func AddToScheme(scheme *runtime.Scheme) error {
 // skips other kinds. An unknown field is an error. namespace is the default.
 func DecodeManifests(text []byte, namespace string) (objects []client.Object, _ error) {
 	scheme := runtime.NewScheme()
-	documents, err := splitDocuments(text)
+	documents, err := readObjects(text)
 	if err := errors.Join(err, AddToScheme(scheme)); err != nil {
 		return nil, err
 	}
@@ -53,16 +51,10 @@ func DecodeManifests(text []byte, namespace string) (objects []client.Object, _ 
 	return objects, nil
 }
 
-// splitDocuments returns the non-empty documents up to an error, with lists expanded.
-func splitDocuments(text []byte) (documents []map[string]any, _ error) {
-	decoder := yaml.NewYAMLOrJSONDecoder(bytes.NewReader(text), 4096)
-	for {
-		var document map[string]any
-		if err := decoder.Decode(&document); errors.Is(err, io.EOF) {
-			return documents, nil
-		} else if err != nil {
-			return documents, err
-		}
+// readObjects returns the non-empty objects up to an error, with lists expanded.
+func readObjects(text []byte) (documents []map[string]any, _ error) {
+	all, err := manifest.Read[map[string]any](text, manifest.Lenient)
+	for _, document := range all {
 		items, isList := document["items"].([]any)
 		if !isList {
 			items = []any{document}
@@ -73,4 +65,5 @@ func splitDocuments(text []byte) (documents []map[string]any, _ error) {
 			}
 		}
 	}
+	return documents, err
 }
