@@ -100,6 +100,10 @@ const (
 
 	// ReasonDemoted means that another PriceBook is active.
 	ReasonDemoted = "Demoted"
+
+	// ReasonPromoting means that this PriceBook won the election and becomes active once
+	// all others are demoted.
+	ReasonPromoting = "Promoting"
 )
 
 // Reasons for the conditions of an Offering.
@@ -248,6 +252,11 @@ func Activated(message string) metav1.Condition {
 // Demoted returns the Active=False condition of an inactive PriceBook.
 func Demoted(message string) metav1.Condition {
 	return metav1.Condition{Type: TypeActive, Status: metav1.ConditionFalse, Reason: ReasonDemoted, Message: message}
+}
+
+// Promoting returns the Active=False condition of a PriceBook that is about to become active.
+func Promoting(message string) metav1.Condition {
+	return metav1.Condition{Type: TypeActive, Status: metav1.ConditionFalse, Reason: ReasonPromoting, Message: message}
 }
 
 // PricingResolved returns a PricingResolved=True condition.

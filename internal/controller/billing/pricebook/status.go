@@ -119,10 +119,13 @@ func (o electionResult) messageDemoted(b *v1alpha1.PriceBook) string {
 	return message + ignored.String()
 }
 
-// takesOver reports whether b is marked as about to become active. The API has no
-// field for this, so the condition message is the marker and must not be reworded.
+// takesOver reports whether b is marked as about to become active. The marker is the
+// reason of the Active condition, because older controllers overwrite that when they
+// promote or demote b. They write and read only messageTakesOver, and may run during an
+// upgrade, so the message also counts and must not be reworded.
 func takesOver(b *v1alpha1.PriceBook) bool {
 	active := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.TypeActive)
 
-	return active != nil && active.Status == metav1.ConditionFalse && active.Message == messageTakesOver
+	return active != nil && active.Status == metav1.ConditionFalse &&
+		(active.Reason == v1alpha1.ReasonPromoting || active.Message == messageTakesOver)
 }

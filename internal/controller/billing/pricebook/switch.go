@@ -72,7 +72,7 @@ func (e *external) switchActive(ctx context.Context, b *v1alpha1.PriceBook) erro
 
 // markPending records in the status that b is about to become active.
 func (e *external) markPending(ctx context.Context, b *v1alpha1.PriceBook) error {
-	b.Report(v1alpha1.Demoted(messageTakesOver))
+	b.Report(v1alpha1.Promoting(messageTakesOver))
 
 	return errors.Wrapf(e.statuses.UpdateIfChanged(ctx, b), "cannot mark price book %q for promotion", key(b))
 }
