@@ -12,13 +12,13 @@ import (
 	kyaml "k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 )
 
 // TestManifests validates every yaml block on a real API server, rejecting
 // unknown fields.
 func TestManifests(t *testing.T) {
-	c := solartest.Client(t)
+	c := catalogapitest.Client(t)
 	sent := 0
 	for _, page := range pages(t) {
 		for _, block := range codeBlocks(t, page, "yaml") {

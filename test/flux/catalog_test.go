@@ -27,9 +27,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/index"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
 )
 
 // A fixture has a registry, the catalog's controllers and a Target that Flux follows.
@@ -38,7 +38,7 @@ type fixture struct {
 	t       *testing.T
 	client  client.Client
 	kubectl func(stdin string, args ...string) (string, error)
-	clock   solartest.Clock
+	clock   catalogapitest.Clock
 	server  *registrytest.Registry
 	target  *v1alpha1.Target
 
@@ -47,9 +47,9 @@ type fixture struct {
 
 // newFixture uses a registry with TLS and a password if secure is set.
 func newFixture(t *testing.T, secure bool) *fixture {
-	f := &fixture{t: t, client: solartest.Client(t), kubectl: apitest.Kubectl(t)}
+	f := &fixture{t: t, client: catalogapitest.Client(t), kubectl: apitest.Kubectl(t)}
 	t.Parallel()
-	f.namespace = solartest.Namespace(t, f.client)
+	f.namespace = catalogapitest.Namespace(t, f.client)
 	f.server = registrytest.Start(t, registrytest.Options{Auth: secure, TLS: secure})
 	registry := &v1alpha1.Registry{ObjectMeta: f.meta("main")}
 	if secure {
@@ -59,7 +59,7 @@ func newFixture(t *testing.T, secure bool) *fixture {
 	}
 	registry.Spec.ScanInterval, f.host = &metav1.Duration{Duration: time.Second}, registry.Spec.Hostname
 	f.target = &v1alpha1.Target{ObjectMeta: f.meta("edge"), Spec: v1alpha1.TargetSpec{RenderRegistryRef: v1alpha1.ObjectReference{Name: "main"}, FluxNamespace: f.namespace}}
-	solartest.Create(t, f.client, registry, f.target)
+	catalogapitest.Create(t, f.client, registry, f.target)
 
 	image, err := artifact.Pack(nil, nil)
 	check.OK(t, err)
@@ -82,7 +82,7 @@ func newFixture(t *testing.T, secure bool) *fixture {
 
 func (f *fixture) secureRegistry() v1alpha1.RegistrySpec {
 	config := f.server.Config
-	solartest.Create(f.t, f.client,
+	catalogapitest.Create(f.t, f.client,
 		&corev1.Secret{ObjectMeta: f.meta("ca"), Data: map[string][]byte{"ca.crt": config.CABundle}},
 		&corev1.Secret{ObjectMeta: f.meta("login"), Type: corev1.SecretTypeDockerConfigJson, StringData: map[string]string{
 			corev1.DockerConfigJsonKey: fmt.Sprintf(`{"auths":{%q:{"username":%q,"password":%q}}}`, config.Host, registrytest.Username, registrytest.Password),
@@ -107,9 +107,9 @@ func (f *fixture) plainRegistry() v1alpha1.RegistrySpec {
 }
 
 func (f *fixture) startControllers() {
-	o := solartest.Options()
+	o := catalogapitest.Options()
 	o.Clock, o.PruneDelay, o.WithdrawTimeout = &f.clock, time.Hour, 24*time.Hour
-	solartest.Start(f.t, o, []string{f.namespace}, registries.Setup, lock.Setup, refcount.Setup, releases.Setup, rendertask.Setup, target.Setup)
+	catalogapitest.Start(f.t, o, []string{f.namespace}, registries.Setup, lock.Setup, refcount.Setup, releases.Setup, rendertask.Setup, target.Setup)
 }
 
 // skipPruneDelay waits until Flux has applied the index that follows the prune delay.
@@ -118,7 +118,7 @@ func (f *fixture) skipPruneDelay() {
 	next := f.target.Status.BootstrapVersion + 1
 	f.clock.Skip(time.Hour + time.Minute)
 	f.run("", "annotate", "target", f.target.Name, "-n", f.namespace, "--overwrite", fmt.Sprint("requeue=", next))
-	solartest.Wait(f.t, f.client, f.target, func() error {
+	catalogapitest.Wait(f.t, f.client, f.target, func() error {
 		if got := f.target.Status.BootstrapVersion; got != next {
 			return fmt.Errorf("got index %d, want %d", got, next)
 		}
@@ -155,14 +155,14 @@ func (f *fixture) release(namespace, component, version string) *v1alpha1.Releas
 		TargetNamespace:     &namespace, UniqueName: release.Name,
 	}
 	if f.exists(release) {
-		solartest.Update(f.t, f.client, release, func() { release.Spec = spec })
+		catalogapitest.Update(f.t, f.client, release, func() { release.Spec = spec })
 	} else {
 		release.Spec = spec
-		solartest.Create(f.t, f.client, release, &v1alpha1.ReleaseBinding{ObjectMeta: f.meta(release.Name), Spec: v1alpha1.ReleaseBindingSpec{
+		catalogapitest.Create(f.t, f.client, release, &v1alpha1.ReleaseBinding{ObjectMeta: f.meta(release.Name), Spec: v1alpha1.ReleaseBindingSpec{
 			ReleaseRef: v1alpha1.LocalObjectReference{Name: release.Name}, TargetRef: v1alpha1.ObjectReference{Name: f.target.Name},
 		}})
 	}
-	solartest.WaitCondition(f.t, f.client, release, "Ready", "True", "")
+	catalogapitest.WaitCondition(f.t, f.client, release, "Ready", "True", "")
 	f.waitIndex()
 	return release
 }
@@ -171,6 +171,6 @@ func (f *fixture) release(namespace, component, version string) *v1alpha1.Releas
 func (f *fixture) remove(release *v1alpha1.Release) {
 	f.t.Helper()
 	check.OK(f.t, f.client.Delete(f.t.Context(), release))
-	solartest.WaitGone(f.t, f.client, release)
+	catalogapitest.WaitGone(f.t, f.client, release)
 	f.waitIndex()
 }

@@ -7,8 +7,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
 )
 
 var apiVersions = map[string]string{
@@ -44,7 +44,7 @@ func (f *fixture) field(obj *unstructured.Unstructured, path string) string {
 
 func (f *fixture) waitField(obj *unstructured.Unstructured, path, want string) {
 	f.t.Helper()
-	solartest.Wait(f.t, f.client, obj, func() error { return f.compare(obj, path, want) })
+	catalogapitest.Wait(f.t, f.client, obj, func() error { return f.compare(obj, path, want) })
 }
 
 func (f *fixture) compare(obj *unstructured.Unstructured, path, want string) error {
@@ -57,7 +57,7 @@ func (f *fixture) compare(obj *unstructured.Unstructured, path, want string) err
 // waitIndex waits until Flux has applied the Target's index, but not its components.
 func (f *fixture) waitIndex() {
 	f.t.Helper()
-	solartest.Wait(f.t, f.client, f.target, func() error {
+	catalogapitest.Wait(f.t, f.client, f.target, func() error {
 		return f.compare(object("Kustomization", f.namespace, f.bootstrap), "status/lastAppliedRevision", "current@"+f.target.Status.Index.Digest)
 	})
 }
@@ -77,12 +77,12 @@ func (f *fixture) node(scope, component string) *unstructured.Unstructured {
 // waitHeld waits until Flux holds a component back, and checks the version in its ConfigMap.
 func (f *fixture) waitHeld(namespace, component, version string) {
 	f.t.Helper()
-	solartest.WaitCondition(f.t, f.client, f.node(namespace, component), "Ready", "False", "DependencyNotReady")
+	catalogapitest.WaitCondition(f.t, f.client, f.node(namespace, component), "Ready", "False", "DependencyNotReady")
 	check.Equal(f.t, f.field(object("ConfigMap", namespace, component), "data/version"), version)
 }
 
 // markHealthy does what the object's controller would.
 func (f *fixture) markHealthy(obj *unstructured.Unstructured) {
 	f.t.Helper()
-	solartest.UpdateStatus(f.t, f.client, obj, func() { obj.Object["status"] = map[string]any{"observedGeneration": obj.GetGeneration()} })
+	catalogapitest.UpdateStatus(f.t, f.client, obj, func() { obj.Object["status"] = map[string]any{"observedGeneration": obj.GetGeneration()} })
 }

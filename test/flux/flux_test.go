@@ -15,12 +15,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
 	"github.com/provider-finops/provider-finops/internal/testkit/tooltest"
 )
 
-func TestMain(m *testing.M) { os.Exit(solartest.Main(m)) }
+func TestMain(m *testing.M) { os.Exit(catalogapitest.Main(m)) }
 
 func TestConformanceFlux(t *testing.T) {
 	startFlux(t)
@@ -37,7 +37,7 @@ func startFlux(t *testing.T) {
 	if helmCRD == "" {
 		helmCRD = "testdata/helmreleases.yaml"
 	}
-	_, err := envtest.InstallCRDs(solartest.Config(t), envtest.CRDInstallOptions{
+	_, err := envtest.InstallCRDs(catalogapitest.Config(t), envtest.CRDInstallOptions{
 		Paths: []string{filepath.Join(dir, "crds"), helmCRD, "testdata/workloads.yaml"}, ErrorIfPathMissing: true, MaxTime: 3 * time.Minute,
 	})
 	check.OK(t, err)

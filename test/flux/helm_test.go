@@ -11,7 +11,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/core/catalog/artifact"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/render"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 	"github.com/provider-finops/provider-finops/internal/testkit/tooltest"
 )
 
@@ -31,14 +31,14 @@ func helm(t *testing.T) func(stdin, want string, args ...string) {
 // pulledChart waits until Flux has pulled the chart of a HelmRelease. It returns the
 // chart's reference in the registry, and the URL from which helm-controller would load it.
 func (f *fixture) pulledChart(release *unstructured.Unstructured, generation int64) (reference, url string) {
-	solartest.Wait(f.t, f.client, release, func() error {
+	catalogapitest.Wait(f.t, f.client, release, func() error {
 		if release.GetGeneration() != generation {
 			return errors.New("the HelmRelease has not changed")
 		}
 		return nil
 	})
 	source := object("OCIRepository", release.GetNamespace(), f.field(release, "spec/chartRef/name"))
-	solartest.WaitCondition(f.t, f.client, source, "Ready", "True", "")
+	catalogapitest.WaitCondition(f.t, f.client, source, "Ready", "True", "")
 	return f.field(source, "spec/url") + "@" + f.field(source, "spec/ref/digest"), f.field(source, "status/artifact/url")
 }
 

@@ -7,8 +7,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
 )
 
 func testLifecycle(t *testing.T) {
@@ -29,7 +29,7 @@ func testLifecycle(t *testing.T) {
 		f.waitHeld("acme", "app", running)
 		if version != "1.1.0" {
 			f.markHealthy(operator)
-			solartest.WaitCondition(t, f.client, f.node("acme", "app"), "Ready", "True", "")
+			catalogapitest.WaitCondition(t, f.client, f.node("acme", "app"), "Ready", "True", "")
 			check.Equal(t, f.field(app, "data/version"), version)
 			running = version
 		}
@@ -41,7 +41,7 @@ func testLifecycle(t *testing.T) {
 	t.Log("An explicit Release adopts the operator and gives it back, without recreating it.")
 	uids := func() []string {
 		node := f.node("cluster", "operator")
-		solartest.WaitCondition(t, f.client, node, "Ready", "True", "")
+		catalogapitest.WaitCondition(t, f.client, node, "Ready", "True", "")
 		return []string{f.field(node, "metadata/uid"), f.field(operator, "metadata/uid")}
 	}
 	before := uids()
@@ -54,24 +54,24 @@ func testLifecycle(t *testing.T) {
 	first, second := f.release("acme", "app", running), f.release("globex", "app", running)
 	f.waitField(object("ConfigMap", "globex", "app"), "data/version", running)
 	f.remove(first)
-	solartest.WaitGone(t, f.client, app)
+	catalogapitest.WaitGone(t, f.client, app)
 	check.Equal(t, f.exists(f.node("acme", "database")), true)
 	check.Equal(t, f.exists(object("ConfigMap", "acme", "database")), true)
 	f.skipPruneDelay()
-	solartest.WaitGone(t, f.client, object("ConfigMap", "acme", "database"))
+	catalogapitest.WaitGone(t, f.client, object("ConfigMap", "acme", "database"))
 	check.Equal(t, uids(), before)
 	check.Equal(t, f.exists(f.node("globex", "database")), true)
 
 	t.Log("Removing the last tenant removes one level of dependencies at a time, and no namespace.")
 	f.remove(second)
-	solartest.WaitGone(t, f.client, object("ConfigMap", "globex", "app"))
+	catalogapitest.WaitGone(t, f.client, object("ConfigMap", "globex", "app"))
 	database := object("ConfigMap", "globex", "database")
 	check.Equal(t, []bool{f.exists(f.node("globex", "database")), f.exists(database)}, []bool{true, true})
 	f.skipPruneDelay()
-	solartest.WaitGone(t, f.client, database)
+	catalogapitest.WaitGone(t, f.client, database)
 	check.Equal(t, uids(), before)
 	f.skipPruneDelay()
-	solartest.WaitGone(t, f.client, operator)
+	catalogapitest.WaitGone(t, f.client, operator)
 	check.Equal(t, f.exists(object("ConfigMap", "acme", "own")), true)
 	check.Equal(t, f.field(object("Namespace", "", "acme"), "metadata/labels/team"), "acme")
 	check.Equal(t, f.field(object("Namespace", "", "operator-system"), "metadata/labels/team"), "platform")
@@ -93,11 +93,11 @@ spec:
       patch: '[{"op": "add", "path": "/spec/serviceAccountName", "value": "deployer"}]'`)
 
 	f.release("restricted", "role", "1.0.0")
-	if got := solartest.WaitCondition(t, f.client, f.node("restricted", "role"), "Ready", "False", "ReconciliationFailed"); !strings.Contains(got.Message, "forbidden") {
+	if got := catalogapitest.WaitCondition(t, f.client, f.node("restricted", "role"), "Ready", "False", "ReconciliationFailed"); !strings.Contains(got.Message, "forbidden") {
 		t.Errorf("got %q, want a denied request", got.Message)
 	}
 	for namespace, component := range map[string]string{"restricted": "settings", "unrestricted": "role"} {
 		f.release(namespace, component, "1.0.0")
-		solartest.WaitCondition(t, f.client, f.node(namespace, component), "Ready", "True", "")
+		catalogapitest.WaitCondition(t, f.client, f.node(namespace, component), "Ready", "True", "")
 	}
 }

@@ -23,7 +23,7 @@ func targetMutants() []mutant {
 		{
 			name: "the index of another Target is adopted",
 			file: targetDir + "/registry.go",
-			old:  "if record.Target != solarview.Ref(t).String() {",
+			old:  "if record.Target != objects.Ref(t).String() {",
 			new:  `if record.Target == "" {`,
 			pkg:  targetDir,
 			run:  "TestChangedTagIsRestored",

@@ -15,10 +15,10 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 )
 
-func TestMain(m *testing.M) { os.Exit(solartest.Main(m)) }
+func TestMain(m *testing.M) { os.Exit(catalogapitest.Main(m)) }
 
 // minimalSpecs has a valid spec for each kind, as the inside of a YAML flow mapping.
 var minimalSpecs = map[string]string{
@@ -63,7 +63,7 @@ func assertError(t *testing.T, err error, want string) {
 }
 
 func TestCreate(t *testing.T) {
-	c := client.WithFieldValidation(solartest.Client(t), "Strict")
+	c := client.WithFieldValidation(catalogapitest.Client(t), "Strict")
 	for kind := range minimalSpecs {
 		assertError(t, c.Create(t.Context(), object(t, kind, "")), "")
 	}
@@ -96,7 +96,7 @@ func TestCreate(t *testing.T) {
 }
 
 func TestLimits(t *testing.T) {
-	c := solartest.Client(t)
+	c := catalogapitest.Client(t)
 	// The item is repeated in place of %s, with its number in place of #.
 	for _, tc := range []struct {
 		kind, path, fields, item string
@@ -123,7 +123,7 @@ func TestLimits(t *testing.T) {
 }
 
 func TestUpdate(t *testing.T) {
-	c := solartest.Client(t)
+	c := catalogapitest.Client(t)
 	for _, tc := range []struct{ kind, before, after, want string }{
 		{"Component", ``, `componentName: example.com/a`, ""},
 		{"Component", `componentName: example.com/a`, `componentName: null`, "componentName is immutable"},
@@ -142,7 +142,7 @@ func TestUpdate(t *testing.T) {
 	} {
 		t.Run(tc.kind+" "+tc.after, func(t *testing.T) {
 			u := object(t, tc.kind, tc.before)
-			solartest.Create(t, c, u)
+			catalogapitest.Create(t, c, u)
 			setFields(t, u, tc.after)
 			assertError(t, c.Update(t.Context(), u), tc.want)
 		})
@@ -170,7 +170,7 @@ func TestConformanceSolArManifests(t *testing.T) {
 	if len(files) == 0 {
 		t.Skip("NOT CHECKED: SolAr's manifests; set CORPUS to a directory with solar/manifests")
 	}
-	c := solartest.Client(t)
+	c := catalogapitest.Client(t)
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			text, err := os.ReadFile(file)

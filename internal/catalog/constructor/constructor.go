@@ -1,5 +1,5 @@
 // Package constructor builds component versions from a component constructor, the source
-// format of the Open Component Model (OCM). Equal files give equal digests.
+// format of OCM. Equal files give equal digests.
 package constructor
 
 import (

@@ -1,6 +1,6 @@
-// Package discovery finds the Open Component Model (OCM) component versions in a
-// registry. A scan is a function of the registry and the records of the previous scan;
-// the caller stores the result. See docs/design/catalog.md#discovery.
+// Package discovery finds the component versions in a registry. A scan is a function of the
+// registry and the records of the previous scan; the caller stores the result. See
+// docs/design/catalog.md#discovery.
 package discovery
 
 import (

@@ -21,7 +21,7 @@ const (
 	maxRepositories    = 20_000
 )
 
-// Scan finds the Open Component Model component versions in an OCI registry. It visits
+// Scan finds the component versions in an OCI registry. It visits
 // the components that the registry lists, those in options, those known from the last
 // scan, and their dependencies. A problem in one component does not affect the others.
 func Scan(ctx context.Context, registry Registry, options Options, known []Record) Result {

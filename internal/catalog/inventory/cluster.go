@@ -13,7 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	finops "github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	billingv1alpha1 "github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/core/catalog"
@@ -142,7 +142,7 @@ func (in *Inventory) AddProblems(registries []v1alpha1.Registry) {
 
 // AddOfferings reads the Offerings of all namespaces, if billing is installed.
 func (in *Inventory) AddOfferings(ctx context.Context, cluster client.Reader) error {
-	var list finops.OfferingList
+	var list billingv1alpha1.OfferingList
 	if err := cluster.List(ctx, &list); apierrors.IsForbidden(err) {
 		in.problems = append(in.problems, lint.NotChecked.Finding("Offerings", "the comparison needs permission to list Offerings in all namespaces"))
 	} else if err != nil && !meta.IsNoMatchError(err) {
@@ -154,7 +154,7 @@ func (in *Inventory) AddOfferings(ctx context.Context, cluster client.Reader) er
 	return nil
 }
 
-func (in *Inventory) addOffering(obj *finops.Offering) {
+func (in *Inventory) addOffering(obj *billingv1alpha1.Offering) {
 	o := lint.Offering{Ref: objects.Ref(obj), Component: obj.Annotations[lint.ComponentAnnotation]}
 	if obj.Spec.Compatibility != nil {
 		for _, required := range obj.Spec.Compatibility.RequiredOfferings {

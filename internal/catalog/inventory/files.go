@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	finops "github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	billingv1alpha1 "github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/catalog/constructor"
 	"github.com/provider-finops/provider-finops/internal/catalog/discovery"
@@ -126,7 +126,7 @@ func (r *fileReader) readManifests(file string, text []byte) error {
 			r.manifests.versions.Items, r.origins[objects.Ref(o)] = append(r.manifests.versions.Items, *o), file
 		case *v1alpha1.ReferenceGrant:
 			r.manifests.grants.Items = append(r.manifests.grants.Items, *o)
-		case *finops.Offering:
+		case *billingv1alpha1.Offering:
 			r.addOffering(o)
 			r.files["Offering "+objects.Ref(o).String()] = file
 		}

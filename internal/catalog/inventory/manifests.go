@@ -11,14 +11,14 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/serializer"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	finops "github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	billingv1alpha1 "github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/kube/manifest"
 )
 
 // AddToScheme registers the API types that this package reads.
 func AddToScheme(scheme *runtime.Scheme) error {
-	return errors.Join(v1alpha1.AddToScheme(scheme), finops.AddToScheme(scheme))
+	return errors.Join(v1alpha1.AddToScheme(scheme), billingv1alpha1.AddToScheme(scheme))
 }
 
 // DecodeManifests returns the catalog objects and Offerings in YAML or JSON text, and
@@ -36,7 +36,7 @@ func DecodeManifests(text []byte, namespace string) (objects []client.Object, _ 
 		if kind.Version == "" || kind.Kind == "" {
 			return nil, fmt.Errorf("object %d needs apiVersion and kind", i+1)
 		}
-		if kind.Group != v1alpha1.Group && kind != finops.OfferingGroupVersionKind {
+		if kind.Group != v1alpha1.Group && kind != billingv1alpha1.OfferingGroupVersionKind {
 			continue
 		}
 		data, _ := json.Marshal(document) //nolint:errchkjson // It was decoded from JSON.

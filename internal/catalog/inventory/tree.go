@@ -14,7 +14,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/catalog/snapshot"
 )
 
-// A Tree is a component version (the root) with its direct and indirect dependencies.
+// A Tree is a root with its closure.
 type Tree struct {
 	Target string `json:"target,omitempty"`
 	// Resolved is true if every dependency is locked.

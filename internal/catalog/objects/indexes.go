@@ -13,20 +13,20 @@ import (
 // namespace/name of the referenced object.
 const (
 	// IndexComponent finds the ComponentVersions of a Component.
-	IndexComponent = "solar.component"
+	IndexComponent = "catalog.component"
 	// IndexVersion finds the ComponentVersions, Releases, Targets and RenderTasks that
 	// use a ComponentVersion.
-	IndexVersion = "solar.version"
+	IndexVersion = "catalog.version"
 	// IndexTarget finds the ReleaseBindings, RegistryBindings and RenderTasks that name
 	// a Target. RegistryBindings with a selector have the value [AnyTarget].
-	IndexTarget = "solar.target"
+	IndexTarget = "catalog.target"
 	// IndexRelease finds the ReleaseBindings and Profiles of a Release.
-	IndexRelease = "solar.release"
+	IndexRelease = "catalog.release"
 	// IndexRegistry finds the ComponentVersions, Targets and RegistryBindings that name
 	// a Registry.
-	IndexRegistry = "solar.registry"
+	IndexRegistry = "catalog.registry"
 	// IndexHost finds Registries by hostname or alias.
-	IndexHost = "solar.host"
+	IndexHost = "catalog.host"
 )
 
 // AnyTarget is the value of [IndexTarget] for a RegistryBinding with a selector.

@@ -48,7 +48,7 @@ type collector struct {
 }
 
 // CollectPlan reads the input of the plan for target. The reader needs the field indexes of
-// package solarview.
+// package objects.
 func CollectPlan(ctx context.Context, reader client.Reader, target *v1alpha1.Target, o PlanOptions) (*Collection, error) {
 	c := &collector{
 		PlanOptions: o, reader: reader, target: target,

@@ -1,11 +1,9 @@
 // Package rollout applies the rules of packages gate and wave to API objects. The Release
-// and Target controllers both use it, so that neither relies on the other's status to
-// know what may be rendered or published. A node is one component instance in a Target's
-// plan; the index is the published form of that plan.
+// and Target controllers both use it, so that neither relies on the other's status to know
+// what may be rendered or published.
 //
 // The package also reads the inputs of package plan and converts plans to and from a
-// Target's status, for the Target controller and solarctl. An incumbent is a Release
-// that is published.
+// Target's status, for the Target controller and solarctl.
 package rollout
 
 import (
@@ -27,7 +25,7 @@ import (
 
 // A Gate observes plan nodes. It writes nothing and is safe for concurrent use.
 type Gate struct {
-	// Reader must have the field indexes of package solarview.
+	// Reader must have the field indexes of package objects.
 	Reader     client.Reader
 	Registries *registries.Pool
 	Preflight  *preflight.Checker

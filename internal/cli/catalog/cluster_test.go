@@ -18,11 +18,11 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/catalog/target"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
 )
 
-func TestMain(m *testing.M) { os.Exit(solartest.Main(m)) }
+func TestMain(m *testing.M) { os.Exit(catalogapitest.Main(m)) }
 
 // Beside the example catalog: legacy pins the older cert-manager, broken needs a missing
 // component, and imaged needs a missing image from an alias of the registry.
@@ -49,20 +49,20 @@ func releaseOf(name, component, version string) string {
 
 func TestCluster(t *testing.T) {
 	t.Parallel()
-	c, r := solartest.Client(t), registrytest.Start(t, registrytest.Options{})
-	ns, alias := solartest.Namespace(t, c), r.Proxy(t)
+	c, r := catalogapitest.Client(t), registrytest.Start(t, registrytest.Options{})
+	ns, alias := catalogapitest.Namespace(t, c), r.Proxy(t)
 	command := "solarctl -n " + ns + " --kubeconfig " + apitest.Kubeconfig(t, "admin") + " "
 	apply := func(text string) {
 		objects, err := inventory.DecodeManifests([]byte(text), ns)
 		if err != nil {
 			t.Fatal(err)
 		}
-		solartest.Create(t, c, objects...)
+		catalogapitest.Create(t, c, objects...)
 	}
 	// await repeats a command until the controllers have produced its expected result.
 	await := func(exit int, line string, parts ...string) {
 		t.Helper()
-		solartest.Wait(t, c, &v1alpha1.Target{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "edge"}}, func() error {
+		catalogapitest.Wait(t, c, &v1alpha1.Target{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "edge"}}, func() error {
 			got, err := shell{}.try(t, exit, command+line)
 			if err != nil {
 				return err
@@ -73,7 +73,7 @@ func TestCluster(t *testing.T) {
 	shell{stdin: moreComponents}.run(t, 0, "solarctl package push - "+examples+"base "+examples+"patch --var ALIAS="+alias.Config.Host+" --registry http://"+r.Config.Host+"/site")
 	apply(manifest("Registry", "site", fmt.Sprintf("hostname: %q, aliases: [%q], plainHTTP: true, scanInterval: 1h, targetPullSecretName: pull", r.Config.Host, alias.Config.Host)) +
 		manifest("Target", "edge", "renderRegistryRef: {name: site}"))
-	solartest.Start(t, solartest.Options(), []string{ns}, registry.Setup, lock.Setup, refcount.Setup, release.Setup, rendertask.Setup, target.Setup)
+	catalogapitest.Start(t, catalogapitest.Options(), []string{ns}, registry.Setup, lock.Setup, refcount.Setup, release.Setup, rendertask.Setup, target.Setup)
 
 	await(0, "tree platform-service:2.3.0", "1.15.1 ^1.15.0 cluster-wide Locked")
 	await(0, "tree componentversion.solar.opendefense.cloud/example-com-platform-service-2-3-0-4f8b147d", "2.3.0 Resolved")

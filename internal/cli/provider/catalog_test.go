@@ -19,7 +19,7 @@ import (
 
 	solarv1alpha1 "github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 	catalogwebhook "github.com/provider-finops/provider-finops/internal/webhook/catalog"
 )
 
@@ -35,12 +35,12 @@ func TestCatalogMode(t *testing.T) {
 			"--webhook-bind-address="+endpoint.Address(), "--webhook-cert-path="+endpoint.LocalServingCertDir)
 	}
 	running := start()
-	noError(t, solartest.InstallCRDs(config))
+	noError(t, catalogapitest.InstallCRDs(config))
 	admin := catalogClient(t, config, "")
 
 	app, ingress := catalogVersion("app", solarv1alpha1.ComponentLayerApplication), catalogVersion("ingress", solarv1alpha1.ComponentLayerInfrastructure)
-	solartest.Create(t, admin, app, ingress)
-	solartest.WaitCondition(t, admin, app, solarv1alpha1.TypeReady, metav1.ConditionTrue, solarv1alpha1.ReasonNoDependencies)
+	catalogapitest.Create(t, admin, app, ingress)
+	catalogapitest.WaitCondition(t, admin, app, solarv1alpha1.TypeReady, metav1.ConditionTrue, solarv1alpha1.ReasonNoDependencies)
 
 	t.Run("layer permission", func(t *testing.T) { checkLayerPermission(t, config, endpoint) })
 
@@ -75,7 +75,7 @@ func checkLayerPermission(t *testing.T, config *rest.Config, endpoint apitest.We
 
 	named := func(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: "default", Name: name} }
 	admin, developer := catalogClient(t, config, ""), catalogClient(t, config, "developer")
-	solartest.Create(t, admin, hook,
+	catalogapitest.Create(t, admin, hook,
 		&rbacv1.Role{ObjectMeta: named("editor"), Rules: []rbacv1.PolicyRule{
 			{APIGroups: []string{solarv1alpha1.Group}, Resources: []string{"releases", "profiles"}, Verbs: []string{"*"}},
 		}},
@@ -95,8 +95,8 @@ func checkLayerPermission(t *testing.T, config *rest.Config, endpoint apitest.We
 	})
 
 	own, platform := release("own", "app"), release("platform", "ingress")
-	solartest.Create(t, developer, own)
-	solartest.Create(t, admin, platform)
+	catalogapitest.Create(t, developer, own)
+	catalogapitest.Create(t, admin, platform)
 	patch := func(r *solarv1alpha1.Release, spec string) error {
 		return developer.Patch(t.Context(), r, client.RawPatch("application/merge-patch+json", []byte(`{"spec": `+spec+`}`)))
 	}
@@ -123,7 +123,7 @@ func catalogClient(t *testing.T, config *rest.Config, user string) client.Client
 	t.Helper()
 	config = rest.CopyConfig(config)
 	config.Impersonate.UserName = user
-	c, err := client.New(config, client.Options{Scheme: solartest.Scheme()})
+	c, err := client.New(config, client.Options{Scheme: catalogapitest.Scheme()})
 	noError(t, err)
 	return c
 }

@@ -51,17 +51,17 @@ func removeFinalizer(s *StatusWriter, finalizer string) func(context.Context, re
 }
 
 // withFinalizers disables crossplane-runtime's default finalizer, and removes the
-// kind's finalizer when Kind.Release allows it.
+// kind's finalizer when Kind.CanRemoveFinalizer allows it.
 func withFinalizers(s *StatusWriter, k Kind) managed.ReconcilerOption {
 	noop := func(context.Context, resource.Object) error { return nil }
 	remove := noop
 	if k.Finalizer != "" {
 		remove = removeFinalizer(s, k.Finalizer)
 	}
-	if k.Release != nil {
+	if k.CanRemoveFinalizer != nil {
 		removeNow := remove
 		remove = func(ctx context.Context, o resource.Object) error {
-			if released, err := k.Release(ctx, o); err != nil || !released {
+			if allowed, err := k.CanRemoveFinalizer(ctx, o); err != nil || !allowed {
 				return err
 			}
 			return removeNow(ctx, o)

@@ -27,10 +27,9 @@ type Kind struct {
 	// Finalizer is empty if the kind needs none.
 	Finalizer string
 
-	// Release reports whether the finalizer may be removed once the external
-	// resource is deleted. It returns false if another process removes the
-	// finalizer. Nil always allows removal.
-	Release func(ctx context.Context, o resource.Object) (bool, error)
+	// CanRemoveFinalizer is called once the external resource is deleted. It returns false
+	// if another process removes the finalizer. Nil always allows removal.
+	CanRemoveFinalizer func(ctx context.Context, o resource.Object) (bool, error)
 
 	// Poll optionally overrides Options.Poll for objects whose state can change
 	// without a watch event.

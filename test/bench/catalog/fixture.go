@@ -9,8 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
 	"github.com/provider-finops/provider-finops/test/bench"
 	"github.com/provider-finops/provider-finops/test/bench/runner"
 )
@@ -46,10 +46,10 @@ func newFixture(ctx context.Context, env *bench.Env) (_ *fixture, err error) {
 		return nil, err
 	}
 	f.kubeconfig = f.api.Kubeconfig
-	if err := solartest.InstallCRDs(f.api.Config); err != nil {
+	if err := catalogapitest.InstallCRDs(f.api.Config); err != nil {
 		return nil, err
 	}
-	if f.api.Client, err = client.New(f.api.Config, client.Options{Scheme: solartest.Scheme()}); err != nil {
+	if f.api.Client, err = client.New(f.api.Config, client.Options{Scheme: catalogapitest.Scheme()}); err != nil {
 		return nil, err
 	}
 	f.stopRegistry, err = registrytest.Standalone(ctx, f.runner.Dir, func(t registrytest.T) {
@@ -90,7 +90,7 @@ func (f *fixture) stop() error {
 
 // watch returns the changes after a resource version.
 func (f *fixture) watch(ctx context.Context, list client.ObjectList, resourceVersion string, opts ...client.ListOption) (watch.Interface, error) {
-	watcher, err := client.NewWithWatch(f.api.Config, client.Options{Scheme: solartest.Scheme()})
+	watcher, err := client.NewWithWatch(f.api.Config, client.Options{Scheme: catalogapitest.Scheme()})
 	if err != nil {
 		return nil, err
 	}

@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 	"github.com/provider-finops/provider-finops/test/bench"
 )
 
@@ -73,11 +73,11 @@ func inFleet(name string) metav1.ObjectMeta {
 }
 
 func (f *fleet) createVersion(ctx context.Context, text string) error {
-	cv := solartest.Versions(fleetNamespace, text)[0]
+	cv := catalogapitest.Versions(fleetNamespace, text)[0]
 	for i := range cv.Spec.Dependencies {
 		cv.Spec.Dependencies[i].ClusterWide = true
 	}
-	if err := solartest.AddManifests(ctx, f.registry.Client, f.proxy.Config.Host, cv); err != nil {
+	if err := catalogapitest.AddManifests(ctx, f.registry.Client, f.proxy.Config.Host, cv); err != nil {
 		return err
 	}
 	return f.api.Client.Create(ctx, cv)

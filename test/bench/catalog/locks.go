@@ -14,7 +14,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/catalog/objects"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 	"github.com/provider-finops/provider-finops/test/bench"
 )
 
@@ -82,7 +82,7 @@ func (r *lockRun) measure(ctx context.Context, env *bench.Env) (err error) {
 // createVersions creates n versions, with 0 to n-1 in place of the format's %d.
 func (r *lockRun) createVersions(ctx context.Context, format string, n int) error {
 	return parallel(ctx, writers, n, func(ctx context.Context, i int) error {
-		cv := solartest.Versions(lockNamespace, fmt.Sprintf(format, i))[0]
+		cv := catalogapitest.Versions(lockNamespace, fmt.Sprintf(format, i))[0]
 		cv.Finalizers = []string{v1alpha1.FinalizerComponentVersion}
 		return r.api.Client.Create(ctx, cv)
 	})

@@ -53,8 +53,8 @@ func hasCurrencyRates(b *v1alpha1.PriceBook) bool {
 	return b.Spec.ValuationMode == pricing.Currency
 }
 
-// reportActive refreshes the Active condition from the election of the cluster's
-// one active PriceBook. Promotions, demotions and price changes are left to Update.
+// reportActive refreshes the Active condition from the election. Promotions,
+// demotions and price changes are left to Update.
 func (e *external) reportActive(b *v1alpha1.PriceBook) {
 	o := e.next.electionResult
 	switch active := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.TypeActive); {

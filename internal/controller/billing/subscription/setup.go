@@ -84,8 +84,8 @@ func newReconciler(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, f f
 		GVK:       v1alpha1.SubscriptionGroupVersionKind,
 		Finalizer: v1alpha1.SubscriptionFinalizer,
 		// All other Subscriptions keep their finalizer until their last charges are written.
-		Release: func(ctx context.Context, o resource.Object) (bool, error) { return releaseNeverActivated(ctx, s, m, o) },
-		Poll:    f.targets.poll,
+		CanRemoveFinalizer: func(ctx context.Context, o resource.Object) (bool, error) { return releaseNeverActivated(ctx, s, m, o) },
+		Poll:               f.targets.poll,
 	}
 
 	return reconciler.NewReconciler[*v1alpha1.Subscription](mgr, o, kind, statuses, &connector{

@@ -11,7 +11,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/catalog/objects"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 )
 
 var errInjected = errors.New("injected write failure")
@@ -36,15 +36,15 @@ func afterUpdate(hook func(*v1alpha1.ComponentVersion)) interceptor.Funcs {
 func TestRollBack(t *testing.T) {
 	t.Parallel()
 	cases := map[string]func(*fixture, *v1alpha1.ComponentVersion){
-		"Gone": func(f *fixture, cv *v1alpha1.ComponentVersion) { solartest.Delete(f.t, f.client, cv) },
+		"Gone": func(f *fixture, cv *v1alpha1.ComponentVersion) { catalogapitest.Delete(f.t, f.client, cv) },
 		"Deleting": func(f *fixture, cv *v1alpha1.ComponentVersion) {
-			solartest.Update(f.t, f.client, cv, func() { cv.Finalizers = []string{v1alpha1.FinalizerComponentVersion} })
-			solartest.Delete(f.t, f.client, cv)
+			catalogapitest.Update(f.t, f.client, cv, func() { cv.Finalizers = []string{v1alpha1.FinalizerComponentVersion} })
+			catalogapitest.Delete(f.t, f.client, cv)
 		},
 		"RecreatedWithOtherContent": func(f *fixture, cv *v1alpha1.ComponentVersion) {
-			solartest.Delete(f.t, f.client, cv)
+			catalogapitest.Delete(f.t, f.client, cv)
 			cv.ResourceVersion, cv.Spec.ManifestDigest = "", "sha256:other"
-			solartest.Create(f.t, f.client, cv)
+			catalogapitest.Create(f.t, f.client, cv)
 		},
 	}
 	for name, lose := range cases {
@@ -62,7 +62,7 @@ func TestRollBack(t *testing.T) {
 			assertEqual(t, "spec", before, &app.Spec)
 			assertEqual(t, "status.lockDigest", "", app.Status.LockDigest)
 
-			solartest.Delete(t, f.client, patch)
+			catalogapitest.Delete(t, f.client, patch)
 			f.resolveOnce(app)
 			f.waitLock(app, "c 1.0", 1)
 		})
@@ -91,7 +91,7 @@ func TestCrashBeforeTheStatusWrite(t *testing.T) {
 		f, app, patch := crashed(t)
 		must(t, f.reconcileOnce(app, interceptor.Funcs{List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
 			if _, ok := list.(*v1alpha1.ComponentVersionList); ok {
-				defer solartest.Delete(t, c, patch)
+				defer catalogapitest.Delete(t, c, patch)
 			}
 			return c.List(ctx, list, opts...)
 		}}))
@@ -99,7 +99,7 @@ func TestCrashBeforeTheStatusWrite(t *testing.T) {
 	})
 	t.Run("DoesNotReuseTheOldDigest", func(t *testing.T) {
 		f, app, patch := crashed(t)
-		solartest.Delete(t, f.client, patch)
+		catalogapitest.Delete(t, f.client, patch)
 		f.annotate(app, v1alpha1.AnnotationAllowDowngrade, "c@1.0")
 		must(t, f.reconcileOnce(app, afterUpdate(func(written *v1alpha1.ComponentVersion) {
 			assertEqual(t, "status.lockDigest before the confirmation", "", written.Status.LockDigest)
@@ -114,7 +114,7 @@ func TestConcurrentWriteBeforeTheStatusWrite(t *testing.T) {
 		f := newFixture(t)
 		app := f.create("app 1: c ^1; c 1")
 		must(t, f.reconcileOnce(app, afterUpdate(func(cv *v1alpha1.ComponentVersion) {
-			solartest.UpdateStatus(t, f.client, cv, func() { cv.Status.ConsumerCount = 7 })
+			catalogapitest.UpdateStatus(t, f.client, cv, func() { cv.Status.ConsumerCount = 7 })
 		})))
 		assertEqual(t, "committed", true, objects.Committed(app))
 		assertEqual(t, "consumerCount", 7, app.Status.ConsumerCount)
@@ -123,7 +123,7 @@ func TestConcurrentWriteBeforeTheStatusWrite(t *testing.T) {
 		f := newFixture(t)
 		app := f.create("app 1: c ^1; c 1")
 		must(t, f.reconcileOnce(app, afterUpdate(func(cv *v1alpha1.ComponentVersion) {
-			solartest.Update(t, f.client, cv, func() { cv.Spec.Dependencies[0].Version = "^2" })
+			catalogapitest.Update(t, f.client, cv, func() { cv.Spec.Dependencies[0].Version = "^2" })
 		})))
 		assertEqual(t, "status.lockDigest", "", app.Status.LockDigest)
 	})

@@ -13,7 +13,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/catalog/options"
 	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/snapshot"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 )
 
 func TestWait(t *testing.T) {
@@ -70,7 +70,7 @@ func TestSkippingTheWait(t *testing.T) {
 	f.waitLock(app, "c 1.1", 2)
 
 	// The loss of a locked version is reported at once.
-	solartest.UpdateStatus(t, f.client, patch, func() { patch.Report(v1alpha1.False("SourceAvailable", "RemovedFromRegistry", "")) })
+	catalogapitest.UpdateStatus(t, f.client, patch, func() { patch.Report(v1alpha1.False("SourceAvailable", "RemovedFromRegistry", "")) })
 	f.waitUnresolved(app, "LockedVersionRemoved")
-	solartest.WaitCondition(t, f.client, patch, "Ready", metav1.ConditionFalse, "RemovedFromRegistry")
+	catalogapitest.WaitCondition(t, f.client, patch, "Ready", metav1.ConditionFalse, "RemovedFromRegistry")
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/controller/catalog/changes"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 )
 
 // resolveAgainst resolves a stored root against versions that exist only in memory,
@@ -64,12 +64,12 @@ func TestLockSize(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t)
-			app := solartest.Versions(f.namespace, "app 1: c1 ^1")[0]
+			app := catalogapitest.Versions(f.namespace, "app 1: c1 ^1")[0]
 			app.Spec.Resources = map[string]v1alpha1.ResourceAccess{"chart": {Helm: &v1alpha1.HelmResourceMetadata{ValuesTemplate: new(strings.Repeat("x", tc.valuesBytes))}}}
-			solartest.Create(t, f.client, app)
+			catalogapitest.Create(t, f.client, app)
 			var chain []*v1alpha1.ComponentVersion
 			for i := range tc.entries {
-				chain = append(chain, solartest.Versions(f.namespace, fmt.Sprintf("c%d 1: c%d ^1", i+1, i+2))...)
+				chain = append(chain, catalogapitest.Versions(f.namespace, fmt.Sprintf("c%d 1: c%d ^1", i+1, i+2))...)
 				chain[i].Spec.ManifestDigest = strings.Repeat("0", tc.padding)
 			}
 			chain[tc.entries-1].Spec.Dependencies = nil
@@ -89,7 +89,7 @@ func TestEveryDependencyHeldBack(t *testing.T) {
 	var versions []*v1alpha1.ComponentVersion
 	for i := range 256 {
 		needs = append(needs, fmt.Sprintf("c%d *", i))
-		versions = append(versions, solartest.Versions(f.namespace, fmt.Sprintf("c%d 1; c%[1]d 2: missing ^1", i))...)
+		versions = append(versions, catalogapitest.Versions(f.namespace, fmt.Sprintf("c%d 1; c%[1]d 2: missing ^1", i))...)
 	}
 	app := f.create("app 1: " + strings.Join(needs, ", "))
 	f.resolveAgainst(app, versions)

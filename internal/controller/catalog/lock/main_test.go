@@ -17,10 +17,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/controller/catalog/changes"
 	"github.com/provider-finops/provider-finops/internal/controller/catalog/options"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 )
 
-func TestMain(m *testing.M) { os.Exit(solartest.Main(m)) }
+func TestMain(m *testing.M) { os.Exit(catalogapitest.Main(m)) }
 
 // A fixture is a namespace on the shared API server.
 type fixture struct {
@@ -32,34 +32,34 @@ type fixture struct {
 
 func newFixture(t *testing.T) *fixture {
 	t.Parallel()
-	c := solartest.Client(t)
-	return &fixture{t: t, client: c, namespace: solartest.Namespace(t, c), opts: solartest.Options()}
+	c := catalogapitest.Client(t)
+	return &fixture{t: t, client: c, namespace: catalogapitest.Namespace(t, c), opts: catalogapitest.Options()}
 }
 
-func (f *fixture) start() *solartest.Manager {
-	return solartest.Start(f.t, f.opts, append([]string{f.namespace}, f.opts.PublicCatalogs...), Setup)
+func (f *fixture) start() *catalogapitest.Manager {
+	return catalogapitest.Start(f.t, f.opts, append([]string{f.namespace}, f.opts.PublicCatalogs...), Setup)
 }
 
 // create creates versions in the notation of catalogtest.Parse and returns the first.
 func (f *fixture) create(text string) *v1alpha1.ComponentVersion {
 	f.t.Helper()
-	return solartest.CreateVersions(f.t, f.client, f.namespace, text)[0]
+	return catalogapitest.CreateVersions(f.t, f.client, f.namespace, text)[0]
 }
 
 func (f *fixture) annotate(obj client.Object, key, value string) {
 	f.t.Helper()
-	solartest.Update(f.t, f.client, obj, func() { obj.SetAnnotations(map[string]string{key: value}) })
+	catalogapitest.Update(f.t, f.client, obj, func() { obj.SetAnnotations(map[string]string{key: value}) })
 }
 
 func (f *fixture) waitLock(cv *v1alpha1.ComponentVersion, want string, revision int64) {
 	f.t.Helper()
-	solartest.WaitLock(f.t, f.client, cv, want)
+	catalogapitest.WaitLock(f.t, f.client, cv, want)
 	assertEqual(f.t, "revision", revision, cv.Spec.Lock.Revision)
 }
 
 func (f *fixture) waitUnresolved(cv *v1alpha1.ComponentVersion, reason string) {
 	f.t.Helper()
-	solartest.WaitCondition(f.t, f.client, cv, "ClosureResolved", metav1.ConditionFalse, reason)
+	catalogapitest.WaitCondition(f.t, f.client, cv, "ClosureResolved", metav1.ConditionFalse, reason)
 	assertEqual(f.t, "status.lockDigest", "", cv.Status.LockDigest)
 }
 

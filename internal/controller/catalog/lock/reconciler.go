@@ -1,6 +1,5 @@
 // Package lock resolves the dependencies of each ComponentVersion and stores the chosen
-// versions in its spec.lock, the equivalent of a package manager's lock file. The
-// version being resolved is called the root. See docs/design/catalog.md#lock-resolver.
+// versions in its spec.lock. See docs/design/catalog.md#lock-resolver.
 package lock
 
 import (

@@ -12,7 +12,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 )
 
 func TestConditions(t *testing.T) {
@@ -52,7 +52,7 @@ func TestNewVersionAdvancesIndirectDependents(t *testing.T) {
 
 	f.create("c 1.15.1")
 	f.waitLock(app, "a 1, c 1.15.1", 2)
-	solartest.WaitEvent(t, f.client, app, "LockAdvanced", "c 1.15.0 -> 1.15.1")
+	catalogapitest.WaitEvent(t, f.client, app, "LockAdvanced", "c 1.15.0 -> 1.15.1")
 	writes := strings.Join(m.Writes.Take(), "\n")
 	assertEqual(t, "writes to the dependent (spec and status)", 2, strings.Count(writes, "/app-1"))
 	assertEqual(t, "writes to an unrelated version", 0, strings.Count(writes, "/other-1"))
@@ -62,7 +62,7 @@ func TestConflictClearsWhenACommonVersionArrives(t *testing.T) {
 	f := newFixture(t)
 	app := f.create("app 1: b ^1, c 1.0; b 1.0: c 1.1; c 1.0 1.1")
 	m := f.start()
-	solartest.WaitEvent(t, f.client, app, "Unresolved", "no version of c satisfies 1.0 (required by app 1) and 1.1 (required by b 1.0); available: 1.1, 1.0")
+	catalogapitest.WaitEvent(t, f.client, app, "Unresolved", "no version of c satisfies 1.0 (required by app 1) and 1.1 (required by b 1.0); available: 1.1, 1.0")
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(unresolvedCollector{m.GetClient()})
 	apitest.Eventually(t, "solar_unresolved", func(context.Context) error {
@@ -85,7 +85,7 @@ func TestDowngradeNeedsExactApproval(t *testing.T) {
 	f := newFixture(t)
 	app, locked := f.create("app 1: c ^1; c 1.0 1.1"), f.create("c 1.2")
 	f.resolveOnce(app)
-	solartest.Delete(t, f.client, locked)
+	catalogapitest.Delete(t, f.client, locked)
 	f.annotate(app, v1alpha1.AnnotationAllowDowngrade, "c@1.0")
 	f.start()
 	f.waitUnresolved(app, "LockedVersionRemoved")
@@ -95,54 +95,54 @@ func TestDowngradeNeedsExactApproval(t *testing.T) {
 	f.annotate(app, v1alpha1.AnnotationAllowDowngrade, "c@1.1")
 	f.waitLock(app, "c 1.1", 2)
 	assertEqual(t, "annotations", nil, app.Annotations)
-	solartest.WaitEvent(t, f.client, app, "DowngradeApproved", "c 1.2 -> 1.1")
+	catalogapitest.WaitEvent(t, f.client, app, "DowngradeApproved", "c 1.2 -> 1.1")
 }
 
 func TestHold(t *testing.T) {
 	f := newFixture(t)
 	app := f.create("app 1: c ^1; c 1.0")
-	solartest.Update(t, f.client, app, func() { app.Spec.UpdatePolicy = v1alpha1.UpdatePolicyHold })
+	catalogapitest.Update(t, f.client, app, func() { app.Spec.UpdatePolicy = v1alpha1.UpdatePolicyHold })
 	f.start()
 	f.waitLock(app, "c 1.0", 1)
 	f.create("c 1.1")
-	solartest.WaitEvent(t, f.client, app, "LockHeld", "c 1.1 (updatePolicy is Hold)")
+	catalogapitest.WaitEvent(t, f.client, app, "LockHeld", "c 1.1 (updatePolicy is Hold)")
 	f.waitLock(app, "c 1.0", 1)
-	solartest.Update(t, f.client, app, func() { app.Spec.UpdatePolicy = v1alpha1.UpdatePolicyAdvance })
+	catalogapitest.Update(t, f.client, app, func() { app.Spec.UpdatePolicy = v1alpha1.UpdatePolicyAdvance })
 	f.waitLock(app, "c 1.1", 2)
 }
 
 func TestPublicCatalog(t *testing.T) {
 	f := newFixture(t)
-	public := solartest.Namespace(t, f.client)
+	public := catalogapitest.Namespace(t, f.client)
 	f.opts.PublicCatalogs = []string{public}
-	solartest.CreateVersions(t, f.client, public, "c 9.0")
-	app, permission := f.create("app 1: c ^9"), solartest.CatalogGrant(public, f.namespace)
+	catalogapitest.CreateVersions(t, f.client, public, "c 9.0")
+	app, permission := f.create("app 1: c ^9"), catalogapitest.CatalogGrant(public, f.namespace)
 	f.start()
 	f.waitUnresolved(app, "NotGranted")
 
-	solartest.Create(t, f.client, permission)
+	catalogapitest.Create(t, f.client, permission)
 	f.waitLock(app, "c 9.0", 1)
 	assertEqual(t, "reference", &v1alpha1.ObjectReference{Namespace: public, Name: "c-9.0"}, app.Spec.Dependencies[0].ComponentVersionRef)
-	solartest.CreateVersions(t, f.client, public, "c 9.1")
+	catalogapitest.CreateVersions(t, f.client, public, "c 9.1")
 	f.waitLock(app, "c 9.1", 2)
 
 	// A private component hides the public one.
 	private := f.create("c 1.0")
 	f.waitUnresolved(app, "NoMatchingVersion")
-	solartest.Delete(t, f.client, private)
+	catalogapitest.Delete(t, f.client, private)
 	f.waitLock(app, "c 9.1", 2)
 
-	solartest.Delete(t, f.client, permission)
+	catalogapitest.Delete(t, f.client, permission)
 	f.waitUnresolved(app, "NotGranted")
 }
 
 func TestComponentCreatedAfterItsVersions(t *testing.T) {
 	f := newFixture(t)
 	app := f.create("app 1: c ^1; c 1")
-	solartest.Update(t, f.client, app, func() { app.Spec.Dependencies[0].ComponentName = "example.com/c" })
+	catalogapitest.Update(t, f.client, app, func() { app.Spec.Dependencies[0].ComponentName = "example.com/c" })
 	f.start()
 	f.waitUnresolved(app, "MissingDependency")
-	solartest.Create(t, f.client, &v1alpha1.Component{
+	catalogapitest.Create(t, f.client, &v1alpha1.Component{
 		ObjectMeta: metav1.ObjectMeta{Namespace: f.namespace, Name: "c"}, Spec: v1alpha1.ComponentSpec{ComponentName: "example.com/c"},
 	})
 	f.waitLock(app, "example.com/c 1", 1)
@@ -155,17 +155,17 @@ func TestRepairsWithoutANewRevision(t *testing.T) {
 	f.waitLock(app, "c 1", 1)
 
 	// A client-side apply replaces the list of dependencies.
-	solartest.Update(t, f.client, app, func() { app.Spec.Dependencies[0].ComponentVersionRef = nil })
+	catalogapitest.Update(t, f.client, app, func() { app.Spec.Dependencies[0].ComponentVersionRef = nil })
 	f.waitLock(app, "c 1", 1)
 	assertEqual(t, "reference", &v1alpha1.ObjectReference{Name: "c-1"}, app.Spec.Dependencies[0].ComponentVersionRef)
 
 	// A restore from backup drops the status.
-	solartest.UpdateStatus(t, f.client, app, func() { app.Status = v1alpha1.ComponentVersionStatus{} })
+	catalogapitest.UpdateStatus(t, f.client, app, func() { app.Status = v1alpha1.ComponentVersionStatus{} })
 	f.waitLock(app, "c 1", 1)
 
 	// New content under the same version does need a revision.
-	solartest.Update(t, f.client, dependency, func() { dependency.Spec.ManifestDigest = "sha256:new" })
-	solartest.Wait(t, f.client, app, func() error {
+	catalogapitest.Update(t, f.client, dependency, func() { dependency.Spec.ManifestDigest = "sha256:new" })
+	catalogapitest.Wait(t, f.client, app, func() error {
 		if l := app.Spec.Lock; l.Revision != 2 || l.Entries[0].ManifestDigest != "sha256:new" {
 			return fmt.Errorf("got lock %+v", l)
 		}

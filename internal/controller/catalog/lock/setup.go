@@ -31,7 +31,7 @@ const (
 	settleCheckInterval = 50 * time.Millisecond
 )
 
-// Setup adds the controller to a manager that has the indexes of solarview.
+// Setup adds the controller to a manager that has the indexes of package objects.
 func Setup(mgr ctrl.Manager, o options.Options) error {
 	r := NewReconciler(mgr.GetClient(), mgr.GetAPIReader(), reconciler.Recorder(mgr, controllerName), o)
 	if err := registerMetrics(mgr.GetClient()); err != nil {

@@ -59,7 +59,7 @@ func (r *Reconciler) unbind(ctx context.Context, profile *v1alpha1.Profile, b *v
 }
 
 // indexProfile finds the ReleaseBindings that a Profile controls.
-const indexProfile = "solar.profile"
+const indexProfile = "catalog.profile"
 
 func owningProfile(binding client.Object) []string {
 	if owner := rollout.ProfileName(binding); owner != "" {

@@ -17,7 +17,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/catalog/rollout"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 )
 
 // fixture reconciles the Profile "fleet" step by step. It selects the Targets "first", in
@@ -59,7 +59,7 @@ func newFixture(t *testing.T, mode v1alpha1.HealthGateMode) *fixture {
 	}
 	ungranted := newTarget("ungranted")
 	ungranted.Namespace = "other"
-	c := fake.NewClientBuilder().WithScheme(solartest.Scheme()).WithStatusSubresource(f.profile).
+	c := fake.NewClientBuilder().WithScheme(catalogapitest.Scheme()).WithStatusSubresource(f.profile).
 		WithIndex(&v1alpha1.ReleaseBinding{}, indexProfile, owningProfile).
 		WithObjects(f.profile, f.release, f.grant, newTarget("first"), newTarget("second"), ungranted).Build()
 	f.Reconciler = &Reconciler{client: c, clock: f.now, statuses: reconciler.NewStatusWriter(c), events: event.NewNopRecorder()}
@@ -83,8 +83,8 @@ func (f *fixture) upgrade(version string) {
 	f.root = &v1alpha1.ComponentVersion{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: version}}
 	f.root.Spec.Lock = &v1alpha1.ComponentLock{Revision: 1, Digest: emptyLock}
 	f.root.Status.LockDigest = emptyLock
-	solartest.Create(f.t, f.client, f.root)
-	solartest.Update(f.t, f.client, f.release, func() { f.release.Spec.ComponentVersionRef.Name = version })
+	catalogapitest.Create(f.t, f.client, f.root)
+	catalogapitest.Update(f.t, f.client, f.release, func() { f.release.Spec.ComponentVersionRef.Name = version })
 }
 
 // emptyLock is the SHA-256 digest of "[]".
@@ -92,7 +92,7 @@ const emptyLock = "sha256:4f53cda18c2baa0c0354bb5f9a3ecbe5ed12ab4d8e11ba873c2f11
 
 func (f *fixture) publish(name string) {
 	target := newTarget(name)
-	solartest.Update(f.t, f.client, target, func() {
+	catalogapitest.Update(f.t, f.client, target, func() {
 		target.Status.Index = &v1alpha1.TargetIndex{Digest: f.root.Name, Releases: []v1alpha1.PublishedRelease{{
 			Ref: v1alpha1.ObjectReference{Namespace: "ns", Name: "app"}, ComponentVersionRef: v1alpha1.ObjectReference{Namespace: "ns", Name: f.root.Name},
 			LockDigest: emptyLock, Since: metav1.NewTime(f.now.Now()),
@@ -101,7 +101,7 @@ func (f *fixture) publish(name string) {
 }
 
 func (f *fixture) edit(change func(*v1alpha1.Profile)) {
-	solartest.Update(f.t, f.client, f.profile, func() { change(f.profile) })
+	catalogapitest.Update(f.t, f.client, f.profile, func() { change(f.profile) })
 }
 
 // step reconciles twice, checks that the second time changes nothing, and returns the
@@ -164,7 +164,7 @@ func TestTimerAndPause(t *testing.T) {
 	f.expectHeld("")
 	f.edit(func(p *v1alpha1.Profile) { p.Spec.Paused = true })
 	f.expectHeld("second")
-	solartest.WaitCondition(t, f.client, f.profile, "RolloutComplete", "False", "Paused")
+	catalogapitest.WaitCondition(t, f.client, f.profile, "RolloutComplete", "False", "Paused")
 	f.edit(func(p *v1alpha1.Profile) { p.Spec.Paused = false })
 	f.expectHeld("")
 	f.upgrade("v3")
@@ -191,7 +191,7 @@ func TestReportedHealthSoaks(t *testing.T) {
 	f.upgrade("v2")
 	f.publish("first")
 	f.now.Step(time.Hour)
-	solartest.Create(t, f.client, &v1alpha1.TargetReport{ObjectMeta: newTarget("first").ObjectMeta, Spec: v1alpha1.TargetReportSpec{
+	catalogapitest.Create(t, f.client, &v1alpha1.TargetReport{ObjectMeta: newTarget("first").ObjectMeta, Spec: v1alpha1.TargetReportSpec{
 		TargetRef: v1alpha1.LocalObjectReference{Name: "first"}, AppliedIndexDigest: "v2", Healthy: true, LastReportTime: metav1.NewTime(f.now.Now()),
 	}})
 	f.expectHeld("second")
@@ -218,7 +218,7 @@ func TestBindings(t *testing.T) {
 		"grant withdrawn":  {func(f *fixture) { f.must(f.client.Delete(t.Context(), f.grant)) }, both, "NoMatch", "first second"},
 		"orphaned binding": {func(f *fixture) {
 			b := &f.bindings()[1]
-			solartest.Update(t, f.client, b, func() { b.OwnerReferences = nil })
+			catalogapitest.Update(t, f.client, b, func() { b.OwnerReferences = nil })
 		}, both, "Pending", "second"},
 	} {
 		t.Run(name, func(t *testing.T) {

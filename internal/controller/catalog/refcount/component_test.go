@@ -12,24 +12,24 @@ import (
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/controller/catalog/changes"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 )
 
 func TestComponentWaitsForItsVersions(t *testing.T) {
 	f := newFixture(t)
 	c := &v1alpha1.Component{ObjectMeta: metav1.ObjectMeta{Namespace: f.public, Name: "c"}}
-	solartest.Create(t, f.client, c)
+	catalogapitest.Create(t, f.client, c)
 	versions := []client.Object{f.create("c 1.9.0"), f.create("c 1.10.0"), f.create("c 2.0.0-rc.1")}
 	f.create("other 3.0.0")
 	f.start()
-	solartest.WaitCondition(t, f.client, c, "Ready", metav1.ConditionTrue, "Available")
+	catalogapitest.WaitCondition(t, f.client, c, "Ready", metav1.ConditionTrue, "Available")
 	assertEqual(t, "versions", 3, c.Status.Versions)
 	assertEqual(t, "latestVersion", "1.10.0", c.Status.LatestVersion)
 
-	solartest.Delete(t, f.client, c)
-	solartest.WaitCondition(t, f.client, c, "Ready", metav1.ConditionFalse, "DeletionBlocked")
-	solartest.Delete(t, f.client, versions...)
-	solartest.WaitGone(t, f.client, c)
+	catalogapitest.Delete(t, f.client, c)
+	catalogapitest.WaitCondition(t, f.client, c, "Ready", metav1.ConditionFalse, "DeletionBlocked")
+	catalogapitest.Delete(t, f.client, versions...)
+	catalogapitest.WaitGone(t, f.client, c)
 }
 
 func TestEmptyComponent(t *testing.T) {
@@ -47,7 +47,7 @@ func TestEmptyComponent(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			now, o := time.Unix(1e9, 0), solartest.Options()
+			now, o := time.Unix(1e9, 0), catalogapitest.Options()
 			o.Clock = clocktesting.NewFakeClock(now)
 			metadata := metav1.ObjectMeta{Namespace: "catalog", Name: "c"}
 			c := &v1alpha1.Component{ObjectMeta: metadata, Spec: v1alpha1.ComponentSpec{RegistryRef: &v1alpha1.ObjectReference{Name: "c"}}}
@@ -60,7 +60,7 @@ func TestEmptyComponent(t *testing.T) {
 				o.Scans.Begin("catalog")
 			}
 			if tc.newVersion {
-				solartest.Create(t, server, protected("c 1"))
+				catalogapitest.Create(t, server, protected("c 1"))
 			}
 			r := NewReconciler(listingFrom(inMemory(t), server), server, xpevent.NewNopRecorder(), o)
 			_, err := r.reconcileComponent(t.Context(), changes.Request(objects.Ref(c)))

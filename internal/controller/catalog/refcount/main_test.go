@@ -21,10 +21,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/catalog/changes"
 	lockcontroller "github.com/provider-finops/provider-finops/internal/controller/catalog/lock"
 	"github.com/provider-finops/provider-finops/internal/controller/catalog/options"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 )
 
-func TestMain(m *testing.M) { os.Exit(solartest.Main(m)) }
+func TestMain(m *testing.M) { os.Exit(catalogapitest.Main(m)) }
 
 // A fixture has a public catalog namespace and a tenant namespace on the shared API server.
 type fixture struct {
@@ -36,26 +36,26 @@ type fixture struct {
 
 func newFixture(t *testing.T) *fixture {
 	t.Parallel()
-	c := solartest.Client(t)
-	f := &fixture{t: t, client: c, public: solartest.Namespace(t, c), tenant: solartest.Namespace(t, c), opts: solartest.Options()}
+	c := catalogapitest.Client(t)
+	f := &fixture{t: t, client: c, public: catalogapitest.Namespace(t, c), tenant: catalogapitest.Namespace(t, c), opts: catalogapitest.Options()}
 	f.opts.PublicCatalogs = []string{f.public}
 	return f
 }
 
-func (f *fixture) start() *solartest.Manager {
-	return solartest.Start(f.t, f.opts, []string{f.public, f.tenant}, Setup, lockcontroller.Setup)
+func (f *fixture) start() *catalogapitest.Manager {
+	return catalogapitest.Start(f.t, f.opts, []string{f.public, f.tenant}, Setup, lockcontroller.Setup)
 }
 
 // create creates one version in the public namespace; see catalogtest.Parse.
 func (f *fixture) create(text string) *v1alpha1.ComponentVersion {
 	f.t.Helper()
-	return solartest.CreateVersions(f.t, f.client, f.public, text)[0]
+	return catalogapitest.CreateVersions(f.t, f.client, f.public, text)[0]
 }
 
 func (f *fixture) release(namespace, name string, cv *v1alpha1.ComponentVersion) *v1alpha1.Release {
 	f.t.Helper()
 	r := newRelease(namespace, name, cv)
-	solartest.Create(f.t, f.client, r)
+	catalogapitest.Create(f.t, f.client, r)
 	return r
 }
 
@@ -64,13 +64,13 @@ func (f *fixture) target() *v1alpha1.Target {
 		ObjectMeta: metav1.ObjectMeta{Namespace: f.tenant, Name: "edge"},
 		Spec:       v1alpha1.TargetSpec{RenderRegistryRef: v1alpha1.ObjectReference{Namespace: f.public, Name: "registry"}},
 	}
-	solartest.Create(f.t, f.client, target)
+	catalogapitest.Create(f.t, f.client, target)
 	return target
 }
 
 func (f *fixture) waitMessage(cv *v1alpha1.ComponentVersion, conditionType, want string) {
 	f.t.Helper()
-	solartest.Wait(f.t, f.client, cv, func() error {
+	catalogapitest.Wait(f.t, f.client, cv, func() error {
 		if c := meta.FindStatusCondition(cv.Status.Conditions, conditionType); c == nil || c.Message != want {
 			return fmt.Errorf("want %s with message %q, got %+v", conditionType, want, c)
 		}
@@ -88,7 +88,7 @@ func reference(cv *v1alpha1.ComponentVersion) v1alpha1.ObjectReference {
 
 // protected returns a version with its finalizer, for use with inMemory.
 func protected(text string) *v1alpha1.ComponentVersion {
-	cv := solartest.Versions("catalog", text)[0]
+	cv := catalogapitest.Versions("catalog", text)[0]
 	cv.UID, cv.Finalizers = types.UID(cv.Name), []string{v1alpha1.FinalizerComponentVersion}
 	return cv
 }

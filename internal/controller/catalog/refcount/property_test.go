@@ -12,7 +12,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 )
 
 // Random operations run against both controllers. No version in use may disappear, the
@@ -31,13 +31,13 @@ func TestRandomOperations(t *testing.T) {
 			versions = append(versions, f.create(fmt.Sprintf(shapes[rng.IntN(len(shapes))], step)))
 		case operation < 6:
 			// The newest versions are the ones being locked.
-			solartest.Delete(t, f.client, versions[max(0, len(versions)-1-rng.IntN(4))])
+			catalogapitest.Delete(t, f.client, versions[max(0, len(versions)-1-rng.IntN(4))])
 		case operation == 6:
 			if cv := versions[rng.IntN(len(versions))]; exists(t, f.client, cv) && cv.DeletionTimestamp == nil && len(cv.Finalizers) > 0 {
 				releases = append(releases, f.release(f.tenant, fmt.Sprint("r", step), cv))
 			}
 		case len(releases) > 1:
-			solartest.Delete(t, f.client, releases[0])
+			catalogapitest.Delete(t, f.client, releases[0])
 			releases = releases[1:]
 		}
 		f.checkReferences(releases)
@@ -56,7 +56,7 @@ func TestRandomOperations(t *testing.T) {
 	must(t, f.client.DeleteAllOf(t.Context(), &v1alpha1.ComponentVersion{}, client.InNamespace(f.public)))
 	must(t, f.client.DeleteAllOf(t.Context(), &v1alpha1.Release{}, client.InNamespace(f.tenant)))
 	for _, cv := range versions {
-		solartest.WaitGone(t, f.client, cv)
+		catalogapitest.WaitGone(t, f.client, cv)
 	}
 }
 

@@ -14,7 +14,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	lockcontroller "github.com/provider-finops/provider-finops/internal/controller/catalog/lock"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 )
 
 // The lock controller writes a lock, confirms its versions and commits it. A deletion
@@ -61,7 +61,7 @@ func interleave(t *testing.T, order string) (committed, kept bool) {
 				return c.Get(ctx, key, obj)
 			},
 		})
-		reconcileOnce(t, lockcontroller.NewReconciler(cached, live, xpevent.NewNopRecorder(), solartest.Options()), app)
+		reconcileOnce(t, lockcontroller.NewReconciler(cached, live, xpevent.NewNopRecorder(), catalogapitest.Options()), app)
 	})
 	defer finishLock()
 	deleteStep, finishDelete := iter.Pull(func(pause func(struct{}) bool) {
@@ -74,8 +74,8 @@ func interleave(t *testing.T, order string) (committed, kept bool) {
 				return c.List(ctx, list, opts...)
 			},
 		})
-		solartest.Delete(t, server, dependency)
-		reconcileOnce(t, NewReconciler(listingFrom(stale, server), live, xpevent.NewNopRecorder(), solartest.Options()), dependency)
+		catalogapitest.Delete(t, server, dependency)
+		reconcileOnce(t, NewReconciler(listingFrom(stale, server), live, xpevent.NewNopRecorder(), catalogapitest.Options()), dependency)
 	})
 	defer finishDelete()
 
@@ -93,14 +93,14 @@ func TestCycleIsDeletedWithOneUncachedCount(t *testing.T) {
 	a, b, later := protected("a 1: b ^1"), protected("b 1: a ^1"), protected("later 1")
 	a.Spec.Dependencies[0].ComponentVersionRef, b.Spec.Dependencies[0].ComponentVersionRef = new(reference(b)), new(reference(a))
 	server, cached := inMemory(t, a, b, later), inMemory(t, a, b, later)
-	solartest.Delete(t, server, a, b)
-	solartest.Delete(t, cached, a, b)
+	catalogapitest.Delete(t, server, a, b)
+	catalogapitest.Delete(t, cached, a, b)
 	lists := 0
 	live := interceptor.NewClient(server, interceptor.Funcs{List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
 		lists++
 		return c.List(ctx, list, opts...)
 	}})
-	r := NewReconciler(listingFrom(cached, server), live, xpevent.NewNopRecorder(), solartest.Options())
+	r := NewReconciler(listingFrom(cached, server), live, xpevent.NewNopRecorder(), catalogapitest.Options())
 	for _, cv := range []client.Object{a, b} {
 		reconcileOnce(t, r, cv)
 		assertEqual(t, "exists", false, exists(t, server, cv))
@@ -108,8 +108,8 @@ func TestCycleIsDeletedWithOneUncachedCount(t *testing.T) {
 	assertEqual(t, "list requests, one per kind", 3, lists)
 
 	// That count says nothing about a version whose deletion begins afterwards.
-	solartest.Create(t, server, newRelease("tenant", "app", later))
-	solartest.Delete(t, server, later)
+	catalogapitest.Create(t, server, newRelease("tenant", "app", later))
+	catalogapitest.Delete(t, server, later)
 	reconcileOnce(t, r, later)
 	assertEqual(t, "a version with an uncached consumer exists", true, exists(t, server, later))
 }

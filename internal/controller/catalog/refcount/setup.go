@@ -37,7 +37,7 @@ const (
 	resyncInterval  = 10 * time.Minute
 )
 
-// Setup adds the controllers to a manager that has the indexes of solarview. It fails
+// Setup adds the controllers to a manager that has the indexes of package objects. It fails
 // if the manager watches all namespaces but may not list consumers in all of them.
 func Setup(mgr ctrl.Manager, o options.Options) error {
 	r := NewReconciler(mgr.GetClient(), mgr.GetAPIReader(), reconciler.Recorder(mgr, controllerName), o)

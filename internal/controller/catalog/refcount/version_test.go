@@ -17,7 +17,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 )
 
 func TestSharedVersionIsKept(t *testing.T) {
@@ -29,10 +29,10 @@ func TestSharedVersionIsKept(t *testing.T) {
 	assertEqual(t, "consumers", []v1alpha1.Consumer{{Kind: "Release", Namespace: f.public, Name: "own"}}, cv.Status.Consumers)
 	assertEqual(t, "finalizers", []string{v1alpha1.FinalizerComponentVersion, v1alpha1.FinalizerComponentVersionRef}, cv.Finalizers)
 
-	solartest.Delete(t, f.client, foreign)
+	catalogapitest.Delete(t, f.client, foreign)
 	f.waitMessage(cv, "InUse", "ReferencedBy: 1")
-	solartest.Delete(t, f.client, own)
-	solartest.WaitCondition(t, f.client, cv, "InUse", metav1.ConditionFalse, "Unreferenced")
+	catalogapitest.Delete(t, f.client, own)
+	catalogapitest.WaitCondition(t, f.client, cv, "InUse", metav1.ConditionFalse, "Unreferenced")
 	assertEqual(t, "finalizers", []string{v1alpha1.FinalizerComponentVersion}, cv.Finalizers)
 }
 
@@ -47,49 +47,49 @@ func TestConsumersDeletedTogetherDuringARestart(t *testing.T) {
 	m := f.start()
 	f.waitMessage(cv, "InUse", "ReferencedBy: 21")
 	assertEqual(t, "listed consumers", 20, len(cv.Status.Consumers))
-	solartest.Delete(t, f.client, cv)
-	solartest.WaitEvent(t, f.client, cv, "DeletionBlocked", "referenced by Release "+f.tenant+"/r00 and 20 more")
+	catalogapitest.Delete(t, f.client, cv)
+	catalogapitest.WaitEvent(t, f.client, cv, "DeletionBlocked", "referenced by Release "+f.tenant+"/r00 and 20 more")
 
 	m.Stop()
-	solartest.Delete(t, f.client, releases[:10]...)
+	catalogapitest.Delete(t, f.client, releases[:10]...)
 	f.start()
-	solartest.Delete(t, f.client, releases[10:]...)
-	solartest.WaitGone(t, f.client, cv)
+	catalogapitest.Delete(t, f.client, releases[10:]...)
+	catalogapitest.WaitGone(t, f.client, cv)
 }
 
 func TestWithdrawnGrantStillProtects(t *testing.T) {
 	f := newFixture(t)
-	cv, permission := f.create("c 1"), solartest.CatalogGrant(f.public, f.tenant)
-	solartest.Create(t, f.client, permission)
-	app := solartest.CreateVersions(t, f.client, f.tenant, "app 1: c ^1")[0]
+	cv, permission := f.create("c 1"), catalogapitest.CatalogGrant(f.public, f.tenant)
+	catalogapitest.Create(t, f.client, permission)
+	app := catalogapitest.CreateVersions(t, f.client, f.tenant, "app 1: c ^1")[0]
 	f.start()
-	solartest.WaitLock(t, f.client, app, "c 1")
-	solartest.Delete(t, f.client, permission)
-	solartest.WaitCondition(t, f.client, app, "Ready", metav1.ConditionFalse, "NotGranted")
+	catalogapitest.WaitLock(t, f.client, app, "c 1")
+	catalogapitest.Delete(t, f.client, permission)
+	catalogapitest.WaitCondition(t, f.client, app, "Ready", metav1.ConditionFalse, "NotGranted")
 
-	solartest.Delete(t, f.client, cv)
+	catalogapitest.Delete(t, f.client, cv)
 	f.waitMessage(cv, "Ready", "referenced by 1 in other namespaces")
-	solartest.Delete(t, f.client, app)
-	solartest.WaitGone(t, f.client, cv)
+	catalogapitest.Delete(t, f.client, app)
+	catalogapitest.WaitGone(t, f.client, cv)
 }
 
 func TestPublishedVersionOutlivesAnUpgrade(t *testing.T) {
 	f := newFixture(t)
 	old, next, target := f.create("c 1"), f.create("c 2"), f.target()
 	release := f.release(f.public, "app", old)
-	solartest.UpdateStatus(t, f.client, target, func() {
+	catalogapitest.UpdateStatus(t, f.client, target, func() {
 		target.Status.Plan = &v1alpha1.TargetPlan{Nodes: []v1alpha1.PlanNode{{ID: "cluster/c", ComponentVersionRef: reference(next)}}}
 		target.Status.Index = &v1alpha1.TargetIndex{Nodes: []v1alpha1.PublishedNode{{PlanNode: v1alpha1.PlanNode{ID: "cluster/c", ComponentVersionRef: reference(old)}}}}
 	})
 	f.start()
 	f.waitMessage(old, "InUse", "ReferencedBy: 2 (1 in other namespaces)")
 
-	solartest.Update(t, f.client, release, func() { release.Spec.ComponentVersionRef = reference(next) })
-	solartest.Delete(t, f.client, old)
+	catalogapitest.Update(t, f.client, release, func() { release.Spec.ComponentVersionRef = reference(next) })
+	catalogapitest.Delete(t, f.client, old)
 	f.waitMessage(next, "InUse", "ReferencedBy: 2 (1 in other namespaces)")
 	f.waitMessage(old, "Ready", "referenced by 1 in other namespaces")
-	solartest.UpdateStatus(t, f.client, target, func() { target.Status.Index.Nodes[0].ComponentVersionRef = reference(next) })
-	solartest.WaitGone(t, f.client, old)
+	catalogapitest.UpdateStatus(t, f.client, target, func() { target.Status.Index.Nodes[0].ComponentVersionRef = reference(next) })
+	catalogapitest.WaitGone(t, f.client, old)
 }
 
 func TestChainIsDeletedDependentsFirst(t *testing.T) {
@@ -102,14 +102,14 @@ func TestChainIsDeletedDependentsFirst(t *testing.T) {
 	f.waitMessage(b, "InUse", "ReferencedBy: 2")
 
 	// The Release blocks app, which therefore keeps protecting its dependencies.
-	solartest.Delete(t, f.client, app, a, b)
+	catalogapitest.Delete(t, f.client, app, a, b)
 	f.waitMessage(b, "Ready", "referenced by ComponentVersion "+f.public+"/a-1 and 1 more")
 	w, err := f.client.Watch(t.Context(), &v1alpha1.ComponentVersionList{}, client.InNamespace(f.public), &client.ListOptions{
 		Raw: &metav1.ListOptions{ResourceVersion: b.ResourceVersion, TimeoutSeconds: new(int64(120))},
 	})
 	must(t, err)
 	defer w.Stop()
-	solartest.Delete(t, f.client, release)
+	catalogapitest.Delete(t, f.client, release)
 	var order []string
 	for e := range w.ResultChan() {
 		if e.Type == "DELETED" {
@@ -125,25 +125,25 @@ func TestFinalizerRemovedByHand(t *testing.T) {
 	f := newFixture(t)
 	app, locked := f.create("app 1: c ^1; c 1.0"), f.create("c 1.1")
 	m := f.start()
-	solartest.WaitLock(t, f.client, app, "c 1.1")
+	catalogapitest.WaitLock(t, f.client, app, "c 1.1")
 	m.Stop()
-	solartest.Delete(t, f.client, locked)
-	solartest.Update(t, f.client, locked, func() { locked.Finalizers = nil })
+	catalogapitest.Delete(t, f.client, locked)
+	catalogapitest.Update(t, f.client, locked, func() { locked.Finalizers = nil })
 	f.start()
-	solartest.WaitCondition(t, f.client, app, "Ready", metav1.ConditionFalse, "LockedVersionRemoved")
+	catalogapitest.WaitCondition(t, f.client, app, "Ready", metav1.ConditionFalse, "LockedVersionRemoved")
 	assertEqual(t, "committed", false, objects.Committed(app))
 }
 
 func TestSetupNeedsClusterWideList(t *testing.T) {
 	f := newFixture(t)
-	cfg := solartest.Config(t)
+	cfg := catalogapitest.Config(t)
 	cfg.Impersonate.UserName = f.tenant
 	metadata := metav1.ObjectMeta{Namespace: f.tenant, Name: "list"}
-	solartest.Create(t, f.client,
+	catalogapitest.Create(t, f.client,
 		&rbacv1.Role{ObjectMeta: metadata, Rules: []rbacv1.PolicyRule{{APIGroups: []string{v1alpha1.Group}, Resources: []string{"*"}, Verbs: []string{"list"}}}},
 		&rbacv1.RoleBinding{ObjectMeta: metadata, RoleRef: rbacv1.RoleRef{Kind: "Role", Name: "list"}, Subjects: []rbacv1.Subject{{Kind: "User", Name: f.tenant}}},
 	)
-	mgr, _ := apitest.ManagerOn(t, cfg, func(o *ctrl.Options) { o.Scheme = solartest.Scheme() })
+	mgr, _ := apitest.ManagerOn(t, cfg, func(o *ctrl.Options) { o.Scheme = catalogapitest.Scheme() })
 	restricted := f.opts
 	restricted.Namespaces = []string{f.tenant}
 	apitest.Eventually(t, "a setup for one namespace", func(context.Context) error { return Setup(mgr, restricted) })
@@ -170,7 +170,7 @@ func TestAutomaticDeletion(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			now, o, cv := time.Unix(1e9, 0), solartest.Options(), protected("c 1")
+			now, o, cv := time.Unix(1e9, 0), catalogapitest.Options(), protected("c 1")
 			o.Clock, o.Namespaces = clocktesting.NewFakeClock(now), tc.namespaces
 			if !tc.handWritten {
 				cv.Annotations = discovered()
@@ -181,7 +181,7 @@ func TestAutomaticDeletion(t *testing.T) {
 			}
 			server := inMemory(t, cv)
 			if tc.used {
-				solartest.Create(t, server, newRelease("tenant", "app", cv))
+				catalogapitest.Create(t, server, newRelease("tenant", "app", cv))
 			}
 			r := NewReconciler(listingFrom(inMemory(t, cv), server), server, xpevent.NewNopRecorder(), o)
 			reconcileOnce(t, r, cv)

@@ -9,9 +9,9 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
 )
 
 // The API server must accept the objects made from the component descriptors of other
@@ -52,7 +52,7 @@ func TestConformanceStalledResponse(t *testing.T) {
 		close(ended)
 	})
 	f.object.Spec.ScanInterval = &metav1.Duration{Duration: time.Hour}
-	solartest.Create(t, f.client, f.object)
+	catalogapitest.Create(t, f.client, f.object)
 	<-ended
 	wantContains(t, f.wantCondition("ScanComplete", "False", "RegistryUnreachable"), "limit is 30s")
 	f.version("lib:v1")

@@ -28,12 +28,12 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
 )
 
-func TestMain(m *testing.M) { os.Exit(solartest.Main(m)) }
+func TestMain(m *testing.M) { os.Exit(catalogapitest.Main(m)) }
 
 // domain is omitted from the component names in arguments and summaries.
 const domain = "example.com/"
@@ -47,7 +47,7 @@ type fixture struct {
 	config  *rest.Config
 	clock   *clocktesting.FakeClock
 	options options.Options
-	manager *solartest.Manager
+	manager *catalogapitest.Manager
 	remote  *registrytest.Registry
 	proxy   *registrytest.Proxy
 	object  *v1alpha1.Registry // Created by the first scan.
@@ -58,7 +58,7 @@ type fixture struct {
 // newFixture makes the registry send notifications if remote has a WebhookToken.
 func newFixture(t *testing.T, remote registrytest.Options) *fixture {
 	t.Parallel()
-	f := &fixture{t: t, client: solartest.Client(t), config: solartest.Config(t), clock: clocktesting.NewFakeClock(time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)), options: solartest.Options()}
+	f := &fixture{t: t, client: catalogapitest.Client(t), config: catalogapitest.Config(t), clock: clocktesting.NewFakeClock(time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)), options: catalogapitest.Options()}
 	f.options.Clock = f.clock
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { f.hooks.Load().(http.Handler).ServeHTTP(w, r) }))
 	t.Cleanup(server.Close)
@@ -68,7 +68,7 @@ func newFixture(t *testing.T, remote registrytest.Options) *fixture {
 	f.remote = registrytest.Start(t, remote)
 	f.proxy = f.remote.Proxy(t)
 	f.object = &v1alpha1.Registry{
-		ObjectMeta: metav1.ObjectMeta{Namespace: solartest.Namespace(t, f.client), Name: "main"},
+		ObjectMeta: metav1.ObjectMeta{Namespace: catalogapitest.Namespace(t, f.client), Name: "main"},
 		Spec:       v1alpha1.RegistrySpec{Hostname: f.proxy.Config.Host, PlainHTTP: true},
 	}
 	f.restart()
@@ -79,7 +79,7 @@ func (f *fixture) restart() {
 	if f.manager != nil {
 		f.manager.Stop()
 	}
-	f.manager = solartest.StartOn(f.t, f.config, f.options, []string{f.object.Namespace}, func(mgr ctrl.Manager, o options.Options) error {
+	f.manager = catalogapitest.StartOn(f.t, f.config, f.options, []string{f.object.Namespace}, func(mgr ctrl.Manager, o options.Options) error {
 		hooks, err := setupController(mgr, o)
 		f.hooks.Store(hooks)
 		return err
@@ -114,15 +114,15 @@ func (f *fixture) runScan() {
 	f.awaitCache(&v1alpha1.ComponentList{}, &v1alpha1.ComponentVersionList{})
 	if f.object.UID == "" {
 		f.object.Annotations = map[string]string{v1alpha1.AnnotationScanNow: "1"}
-		solartest.Create(f.t, f.client, f.object)
+		catalogapitest.Create(f.t, f.client, f.object)
 	} else {
 		// The spec changes too, so that observedGeneration marks the end of a failed scan.
-		solartest.Update(f.t, f.client, f.object, func() {
+		catalogapitest.Update(f.t, f.client, f.object, func() {
 			f.object.Annotations[v1alpha1.AnnotationScanNow] += "1"
 			f.object.Spec.TargetPullSecretName += "x"
 		})
 	}
-	solartest.Wait(f.t, f.client, f.object, func() error { return expect(f.object.Status.ObservedGeneration, f.object.Generation) })
+	catalogapitest.Wait(f.t, f.client, f.object, func() error { return expect(f.object.Status.ObservedGeneration, f.object.Generation) })
 }
 
 // awaitCache waits until the controller sees the test's own writes.
@@ -159,7 +159,7 @@ func objectName(id string) string {
 func (f *fixture) version(id string) *v1alpha1.ComponentVersion {
 	f.t.Helper()
 	cv := &v1alpha1.ComponentVersion{ObjectMeta: f.named(objectName(id))}
-	solartest.Wait(f.t, f.client, cv, func() error { return nil })
+	catalogapitest.Wait(f.t, f.client, cv, func() error { return nil })
 	return cv
 }
 
@@ -172,7 +172,7 @@ func (f *fixture) versions() []v1alpha1.ComponentVersion {
 // wantCondition waits for a condition of the Registry and returns its message.
 func (f *fixture) wantCondition(conditionType string, status metav1.ConditionStatus, reason string) string {
 	f.t.Helper()
-	return solartest.WaitCondition(f.t, f.client, f.object, conditionType, status, reason).Message
+	return catalogapitest.WaitCondition(f.t, f.client, f.object, conditionType, status, reason).Message
 }
 
 func (f *fixture) wantEvent(reason string) {

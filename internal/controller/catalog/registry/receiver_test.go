@@ -10,9 +10,9 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
 )
 
 const token = "test-token"
@@ -21,7 +21,7 @@ const token = "test-token"
 func (f *fixture) enableWebhook(flavor string) *corev1.Secret {
 	f.object.Spec.Flavor, f.object.Spec.WebhookPath, f.object.Spec.SolarSecretRef = flavor, "main", &v1alpha1.LocalObjectReference{Name: "hook"}
 	secret := &corev1.Secret{ObjectMeta: f.named("hook"), StringData: map[string]string{"webhookToken": token + "\n"}}
-	solartest.Create(f.t, f.client, secret, f.object)
+	catalogapitest.Create(f.t, f.client, secret, f.object)
 	f.wantCondition("Ready", "True", "Available")
 	return secret
 }
@@ -45,10 +45,10 @@ func TestNotificationsOfRealRegistry(t *testing.T) {
 	f.push("app:v2")
 	cv := f.version("app:v1")
 	f.remote.Delete(t, "", domain+"app:v1")
-	solartest.WaitCondition(t, f.client, cv, "SourceAvailable", "False", "RemovedFromRegistry")
+	catalogapitest.WaitCondition(t, f.client, cv, "SourceAvailable", "False", "RemovedFromRegistry")
 	check.Equal(t, removed(f.version("app:v2")), false)
 	f.push("app:v1")
-	solartest.WaitCondition(t, f.client, cv, "SourceAvailable", "True", "Present")
+	catalogapitest.WaitCondition(t, f.client, cv, "SourceAvailable", "True", "Present")
 	check.Equal(t, f.proxy.TakeCounts()["GET _catalog"], 0)
 }
 
@@ -61,9 +61,9 @@ func TestNotificationIsRetried(t *testing.T) {
 	f.push("app:v1", "lib:v1")
 	f.proxy.Intercept("lib/", registrytest.Status(http.StatusServiceUnavailable))
 	check.Equal(t, f.post("", "Bearer "+token, `{"type":"image.created","data":{"repository":"component-descriptors/example.com/app","version":"v1"}}`), 202)
-	solartest.Wait(t, f.client, f.object, func() error { return expect(f.object.Status.ProblemCount, 1) })
+	catalogapitest.Wait(t, f.client, f.object, func() error { return expect(f.object.Status.ProblemCount, 1) })
 	f.proxy.Intercept("", nil)
-	solartest.Wait(t, f.client, f.object, func() error { return expect(f.object.Status.ProblemCount, 0) })
+	catalogapitest.Wait(t, f.client, f.object, func() error { return expect(f.object.Status.ProblemCount, 0) })
 	check.Equal(t, len(f.versions()), 2)
 }
 
@@ -93,7 +93,7 @@ func TestReceiverResponses(t *testing.T) {
 
 	// The Secret is cached for 30 seconds.
 	rotate := func(value string) {
-		solartest.Update(t, f.client, secret, func() { secret.Data["webhookToken"] = []byte(value) })
+		catalogapitest.Update(t, f.client, secret, func() { secret.Data["webhookToken"] = []byte(value) })
 		f.clock.Step(30 * time.Second)
 	}
 	rotate("new")

@@ -19,9 +19,9 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/catalog/registries"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
 )
 
 func TestPrivateRegistry(t *testing.T) {
@@ -32,12 +32,12 @@ func TestPrivateRegistry(t *testing.T) {
 	wantContains(t, f.wantCondition("Ready", "False", "AuthenticationFailed"), "Secret login does not exist")
 
 	secret := &corev1.Secret{ObjectMeta: f.named("login"), StringData: map[string]string{"username": registrytest.Username, "password": "expired"}}
-	solartest.Create(t, f.client, secret)
+	catalogapitest.Create(t, f.client, secret)
 	f.scan("TLSError")
-	solartest.Update(t, f.client, f.object, func() { f.object.Spec.CABundle = string(f.remote.Config.CABundle) })
+	catalogapitest.Update(t, f.client, f.object, func() { f.object.Spec.CABundle = string(f.remote.Config.CABundle) })
 	wantContains(t, f.wantCondition("Reachable", "False", "AuthenticationFailed"), "401")
 
-	solartest.Update(t, f.client, secret, func() { secret.Data["password"] = []byte(registrytest.Password) })
+	catalogapitest.Update(t, f.client, secret, func() { secret.Data["password"] = []byte(registrytest.Password) })
 	f.scan()
 	f.wantCondition("Ready", "True", "Available")
 	f.version("app:v1")
@@ -60,10 +60,10 @@ func TestSchedule(t *testing.T) {
 			t.Fatalf("requeued after %s, want %s", delay, wantDelay)
 		}
 	}
-	solartest.Create(t, f.client, f.object)
+	catalogapitest.Create(t, f.client, f.object)
 	reconcile(0, 0, 10*time.Minute)
 	f.wantCondition("Ready", "True", "Available")
-	solartest.Update(t, f.client, f.object, func() { f.object.Spec.ScanInterval = &metav1.Duration{Duration: time.Hour} })
+	catalogapitest.Update(t, f.client, f.object, func() { f.object.Spec.ScanInterval = &metav1.Duration{Duration: time.Hour} })
 	reconcile(0, 1, time.Hour)
 	reconcile(20*time.Minute, 0, 40*time.Minute)
 
@@ -86,7 +86,7 @@ func TestSchedule(t *testing.T) {
 		check.Equal(t, testutil.ToFloat64(problemsGauge.WithLabelValues(f.object.Namespace, "main", reason)), want)
 	}
 
-	solartest.Update(t, f.client, f.object, func() { f.object.Spec.Suspend = true })
+	catalogapitest.Update(t, f.client, f.object, func() { f.object.Spec.Suspend = true })
 	reconcile(delay, 0, 0)
 	f.wantCondition("Ready", "False", "Suspended")
 	check.OK(t, f.client.Delete(t.Context(), f.object))
@@ -114,9 +114,9 @@ func TestSuspendCancelsScan(t *testing.T) {
 		<-r.Context().Done()
 	})
 	f.object.Spec.Components, f.object.Spec.ScanInterval = strings.Fields(numbered(domain+"c%d ", 50)), &metav1.Duration{Duration: time.Hour}
-	solartest.Create(t, f.client, f.object)
-	solartest.Wait(t, f.client, f.object, func() error { return expect(stalled.Load(), true) })
-	solartest.Update(t, f.client, f.object, func() { f.object.Spec.Suspend = true })
+	catalogapitest.Create(t, f.client, f.object)
+	catalogapitest.Wait(t, f.client, f.object, func() error { return expect(stalled.Load(), true) })
+	catalogapitest.Update(t, f.client, f.object, func() { f.object.Spec.Suspend = true })
 	f.wantCondition("Ready", "False", "Suspended")
 	check.Equal(t, f.object.Status.Problems, nil)
 }

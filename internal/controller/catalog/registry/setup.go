@@ -1,6 +1,5 @@
-// Package registry reconciles Registries. It finds the Open Component Model component
-// versions in each OCI registry, by scanning it and from its webhook notifications, and
-// writes them as Component and ComponentVersion objects.
+// Package registry reconciles Registries. It finds the component versions in each, by scans
+// and from webhook notifications, and writes them as Components and ComponentVersions.
 package registry
 
 import (

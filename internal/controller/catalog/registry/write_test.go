@@ -14,9 +14,9 @@ import (
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
 )
 
 // The hashes in the object names were computed independently.
@@ -125,7 +125,7 @@ func TestUpdateKeepsFieldsOfOtherWriters(t *testing.T) {
 	f.push("app:v1", "dropped:v1", "kept:v1", "moved:v1")
 	f.scan()
 	cv, locked := f.version("app:v1"), &v1alpha1.ObjectReference{Name: "locked"}
-	solartest.Update(t, f.client, cv, func() {
+	catalogapitest.Update(t, f.client, cv, func() {
 		cv.Labels["team"], cv.Spec.UpdatePolicy, cv.Spec.Lock = "a", "Hold", &v1alpha1.ComponentLock{Revision: 3, Digest: "sha256:0"}
 		for i := range cv.Spec.Dependencies {
 			cv.Spec.Dependencies[i].ComponentVersionRef = locked
@@ -138,7 +138,7 @@ func TestUpdateKeepsFieldsOfOtherWriters(t *testing.T) {
 	digest := f.push("app:v1", "kept:v2", "other/moved:v1")
 	f.scan()
 	f.wantEvent("ContentChanged")
-	wantContains(t, solartest.WaitCondition(t, f.client, cv, "SourceAvailable", "True", "Present").Message, digest)
+	wantContains(t, catalogapitest.WaitCondition(t, f.client, cv, "SourceAvailable", "True", "Present").Message, digest)
 	check.Equal(t, []any{cv.Labels["team"], cv.Spec.UpdatePolicy, cv.Spec.Lock.Revision, len(cv.Spec.Dependencies)}, []any{"a", v1alpha1.UpdatePolicyHold, int64(3), 2})
 	check.Equal(t, cv.Spec.Dependencies[0].ComponentVersionRef, locked)
 	check.Equal(t, cv.Spec.Dependencies[1].ComponentVersionRef, nil)
@@ -150,8 +150,8 @@ func TestScanRestoresEditedAndDeletedObjects(t *testing.T) {
 	f.push("app:v2")
 	f.scan()
 	edited, deleted := f.version("app:v1"), f.version("app:v2")
-	solartest.Update(t, f.client, edited, func() { edited.Spec.Layer = "infrastructure" })
-	solartest.Update(t, f.client, deleted, func() { deleted.Finalizers = nil })
+	catalogapitest.Update(t, f.client, edited, func() { edited.Spec.Layer = "infrastructure" })
+	catalogapitest.Update(t, f.client, deleted, func() { deleted.Finalizers = nil })
 	check.OK(t, f.client.Delete(t.Context(), deleted))
 	f.scan()
 	check.Equal(t, f.version("app:v1").Spec.Layer, "application")
@@ -163,7 +163,7 @@ func TestUsersObjectsAreNotOverwritten(t *testing.T) {
 	own := &v1alpha1.ComponentVersion{ObjectMeta: f.named(objectName("app:v1"))}
 	own.Spec.ComponentRef.Name, own.Spec.Tag = entry.ComponentObjectName(domain+"app"), "v1"
 	clash := &v1alpha1.Component{ObjectMeta: f.named(entry.ComponentObjectName(domain + "lib")), Spec: v1alpha1.ComponentSpec{ComponentName: domain + "other"}}
-	solartest.Create(t, f.client, own, clash)
+	catalogapitest.Create(t, f.client, own, clash)
 	digest := f.push("app:v1")
 	f.push("app:v2")
 	f.push("lib:v1")
@@ -171,7 +171,7 @@ func TestUsersObjectsAreNotOverwritten(t *testing.T) {
 	check.Equal(t, f.version("app:v1").ResourceVersion, own.ResourceVersion)
 	check.Equal(t, len(f.versions()), 2)
 
-	solartest.Update(t, f.client, own, func() { own.Annotations = map[string]string{v1alpha1.AnnotationOrigin: "discovery"} })
+	catalogapitest.Update(t, f.client, own, func() { own.Annotations = map[string]string{v1alpha1.AnnotationOrigin: "discovery"} })
 	check.OK(t, f.client.Delete(t.Context(), clash))
 	f.scan()
 	check.Equal(t, f.version("app:v1").Spec.ManifestDigest, digest)

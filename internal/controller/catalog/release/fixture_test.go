@@ -25,11 +25,11 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/catalog/target"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
 )
 
-func TestMain(m *testing.M) { os.Exit(solartest.Main(m)) }
+func TestMain(m *testing.M) { os.Exit(catalogapitest.Main(m)) }
 
 // fixture runs the controllers against a real API server and registry. The namespace ns has
 // the catalog, the Registry "main" and the Target "edge".
@@ -43,19 +43,19 @@ type fixture struct {
 	// cacheClock expires the results of the artifact preflight.
 	cacheClock *clocktesting.FakeClock
 	options    options.Options
-	manager    *solartest.Manager
+	manager    *catalogapitest.Manager
 }
 
 func newFixture(t *testing.T) *fixture {
 	t.Helper()
 	t.Parallel()
-	c := solartest.Client(t)
+	c := catalogapitest.Client(t)
 	f := &fixture{
-		t: t, c: c, ns: solartest.Namespace(t, c), tenant: solartest.Namespace(t, c), options: solartest.Options(),
+		t: t, c: c, ns: catalogapitest.Namespace(t, c), tenant: catalogapitest.Namespace(t, c), options: catalogapitest.Options(),
 		registry: registrytest.Start(t, registrytest.Options{}), cacheClock: clocktesting.NewFakeClock(time.Unix(1, 0)),
 	}
 	f.proxy, f.options.PublishGrace = f.registry.Proxy(t), 100*time.Millisecond
-	solartest.Create(t, c, f.newRegistry("main", f.proxy),
+	catalogapitest.Create(t, c, f.newRegistry("main", f.proxy),
 		&v1alpha1.Target{ObjectMeta: f.named("edge"), Spec: v1alpha1.TargetSpec{RenderRegistryRef: v1alpha1.ObjectReference{Name: "main"}}})
 	f.start()
 	return f
@@ -64,7 +64,7 @@ func newFixture(t *testing.T) *fixture {
 // start runs the controllers with empty caches.
 func (f *fixture) start() {
 	f.options.Preflight = preflight.New(f.cacheClock)
-	f.manager = solartest.Start(f.t, f.options, []string{f.ns, f.tenant}, lock.Setup, target.Setup, rendertask.Setup, registrybinding.Setup, release.Setup)
+	f.manager = catalogapitest.Start(f.t, f.options, []string{f.ns, f.tenant}, lock.Setup, target.Setup, rendertask.Setup, registrybinding.Setup, release.Setup)
 }
 
 func (f *fixture) named(name string) metav1.ObjectMeta {
@@ -114,7 +114,7 @@ func (f *fixture) deploy(cv *v1alpha1.ComponentVersion, changes ...func(*v1alpha
 	for _, change := range changes {
 		change(r)
 	}
-	solartest.Create(f.t, f.c, cv, r, &v1alpha1.ReleaseBinding{ObjectMeta: r.ObjectMeta, Spec: v1alpha1.ReleaseBindingSpec{
+	catalogapitest.Create(f.t, f.c, cv, r, &v1alpha1.ReleaseBinding{ObjectMeta: r.ObjectMeta, Spec: v1alpha1.ReleaseBindingSpec{
 		ReleaseRef: v1alpha1.LocalObjectReference{Name: r.Name}, TargetRef: v1alpha1.ObjectReference{Namespace: f.ns, Name: "edge"},
 	}})
 	return r
@@ -123,7 +123,7 @@ func (f *fixture) deploy(cv *v1alpha1.ComponentVersion, changes ...func(*v1alpha
 // await waits for a current condition, given as Type=Status/Reason, whose message has text.
 func (f *fixture) await(r *v1alpha1.Release, want, text string) {
 	f.t.Helper()
-	solartest.Wait(f.t, f.c, r, func() error {
+	catalogapitest.Wait(f.t, f.c, r, func() error {
 		for _, c := range r.Status.Conditions {
 			if fmt.Sprintf("%s=%s/%s", c.Type, c.Status, c.Reason) == want && strings.Contains(c.Message, text) && c.ObservedGeneration == r.Generation {
 				return nil

@@ -14,8 +14,8 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/catalog/registries/preflight"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
 )
 
 func TestLifecycle(t *testing.T) {
@@ -24,21 +24,21 @@ func TestLifecycle(t *testing.T) {
 	f.await(app, "DependenciesReady=False/MissingDependency", "db")
 	f.awaitEvent("DependencyBlocked")
 
-	solartest.Create(t, f.c, f.version("db", "1.0.0"), f.version("db", "2.0.0"), f.version("app", "2.0.0", "db 2.0.0"))
+	catalogapitest.Create(t, f.c, f.version("db", "1.0.0"), f.version("db", "2.0.0"), f.version("app", "2.0.0", "db 2.0.0"))
 	f.awaitReady(app)
 	f.awaitEvent("Published")
 	if s := app.Status; *s.Closure != (v1alpha1.ClosureStatus{Total: 2, Rendered: 2}) || s.RenderTaskRef == nil || s.EffectiveUniqueName != "app" || s.Targets[0].IndexDigest == "" {
 		t.Errorf("got %+v", s)
 	}
 
-	solartest.Update(t, f.c, app, func() { app.Spec.ComponentVersionRef.Name = "app-2.0.0" })
+	catalogapitest.Update(t, f.c, app, func() { app.Spec.ComponentVersionRef.Name = "app-2.0.0" })
 	f.awaitReady(app)
-	solartest.Update(t, f.c, app, func() { app.Spec.ComponentVersionRef.Name = "app-1.0.0" })
+	catalogapitest.Update(t, f.c, app, func() { app.Spec.ComponentVersionRef.Name = "app-1.0.0" })
 	f.await(app, "DependenciesReady=False/DowngradeRequired", "db")
 	f.awaitEvent("KeptPrevious")
-	solartest.Update(t, f.c, app, func() { app.Annotations = map[string]string{v1alpha1.AnnotationAllowDowngrade: "db@1.0.0"} })
+	catalogapitest.Update(t, f.c, app, func() { app.Annotations = map[string]string{v1alpha1.AnnotationAllowDowngrade: "db@1.0.0"} })
 	f.awaitReady(app)
-	solartest.Wait(t, f.c, app, func() error {
+	catalogapitest.Wait(t, f.c, app, func() error {
 		if len(app.Annotations) > 0 {
 			return errors.New("the used approval remains")
 		}
@@ -46,7 +46,7 @@ func TestLifecycle(t *testing.T) {
 	})
 
 	f.delete(app)
-	solartest.WaitGone(t, f.c, app)
+	catalogapitest.WaitGone(t, f.c, app)
 	edge := &v1alpha1.Target{ObjectMeta: f.named("edge")}
 	if err := f.c.Get(t.Context(), client.ObjectKeyFromObject(edge), edge); err != nil || len(edge.Status.Index.Releases) > 0 {
 		t.Errorf("the Release is gone, but the index is %+v: %v", edge.Status.Index, err)
@@ -56,7 +56,7 @@ func TestLifecycle(t *testing.T) {
 func TestPreflight(t *testing.T) {
 	f := newFixture(t)
 	upstream, mirror := f.registry.Proxy(t), f.registry.Proxy(t)
-	solartest.Create(t, f.c, f.version("db", "1.0.0"), f.newRegistry("mirror", mirror, upstream.Config.Host))
+	catalogapitest.Create(t, f.c, f.version("db", "1.0.0"), f.newRegistry("mirror", mirror, upstream.Config.Host))
 	cv := f.version("app", "1.0.0", "db ^1")
 	cv.Spec.Resources["image"] = v1alpha1.ResourceAccess{Repository: upstream.Config.Host + "/web", Tag: "v1", Type: "ociImage"}
 	cv.Spec.Resources["manual"] = v1alpha1.ResourceAccess{Type: "pdf", Access: v1alpha1.AccessExternal} // Not needed to deploy.
@@ -65,14 +65,14 @@ func TestPreflight(t *testing.T) {
 
 	binding := &v1alpha1.RegistryBinding{ObjectMeta: f.named("mirror")}
 	binding.Spec.RegistryRef.Name, binding.Spec.TargetSelector = "mirror", &metav1.LabelSelector{MatchLabels: map[string]string{"site": "north"}}
-	solartest.Create(t, f.c, binding)
-	solartest.WaitCondition(t, f.c, binding, "Ready", "False", "NoMatch")
+	catalogapitest.Create(t, f.c, binding)
+	catalogapitest.WaitCondition(t, f.c, binding, "Ready", "False", "NoMatch")
 	if requests := mirror.TakeCounts(); len(requests) > 0 {
 		t.Errorf("an unbound Registry received %v", requests)
 	}
 	edge := &v1alpha1.Target{ObjectMeta: f.named("edge")}
-	solartest.Update(t, f.c, edge, func() { edge.Labels = map[string]string{"site": "north"} })
-	solartest.WaitCondition(t, f.c, binding, "Ready", "True", "Bound")
+	catalogapitest.Update(t, f.c, edge, func() { edge.Labels = map[string]string{"site": "north"} })
+	catalogapitest.WaitCondition(t, f.c, binding, "Ready", "True", "Bound")
 	f.await(app, "DependenciesReady=False/ArtifactMissing", mirror.Config.Host+"/web:v1")
 	if tasks := f.tasks(); len(tasks) > 0 {
 		t.Errorf("%s was created while the gate was closed", tasks[0].Name)
@@ -80,7 +80,7 @@ func TestPreflight(t *testing.T) {
 
 	f.push("web", "image")
 	f.cacheClock.Step(preflight.MissingTTL)
-	solartest.Update(t, f.c, app, func() { app.Spec.Priority++ }) // Saves waiting for the requeue.
+	catalogapitest.Update(t, f.c, app, func() { app.Spec.Priority++ }) // Saves waiting for the requeue.
 	f.awaitReady(app)
 	if !slices.ContainsFunc(f.tasks(), func(task v1alpha1.RenderTask) bool {
 		return strings.Contains(string(task.Spec.Input.Raw), mirror.Config.Host+"/web@sha256:")
@@ -101,7 +101,7 @@ func TestBadComponentsFailOnlyTheirRelease(t *testing.T) {
 	}
 	corrupt, image, absent := f.manifests("\x1f\x8btruncated gzip"), f.manifests("image"), f.manifests("absent")
 	image.Type, absent.Digest = "ociImage", "sha256:"+strings.Repeat("0", 64)
-	solartest.Create(t, f.c, with("library", "manifests", corrupt))
+	catalogapitest.Create(t, f.c, with("library", "manifests", corrupt))
 	for _, c := range []struct {
 		release    *v1alpha1.Release
 		want, text string
@@ -125,10 +125,10 @@ func TestGrantsAndDryRun(t *testing.T) {
 			From: []v1alpha1.ReferenceGrantFrom{{Group: v1alpha1.Group, Kind: from, Namespace: f.tenant}},
 			To:   []v1alpha1.ReferenceGrantTo{{Group: v1alpha1.Group, Kind: to}},
 		}}
-		solartest.Create(t, f.c, g)
+		catalogapitest.Create(t, f.c, g)
 		return g
 	}
-	solartest.Create(t, f.c, f.version("db", "1.0.0"))
+	catalogapitest.Create(t, f.c, f.version("db", "1.0.0"))
 	aggregate := f.version("app", "1.0.0", "db ^1")
 	aggregate.Spec.Entrypoint = nil
 	app := f.deploy(aggregate, func(r *v1alpha1.Release) { r.Namespace, r.Spec.DryRun = f.tenant, true })
@@ -144,19 +144,19 @@ func TestGrantsAndDryRun(t *testing.T) {
 	if tasks := f.tasks(); len(tasks) > 0 {
 		t.Errorf("a dry run created %s", tasks[0].Name)
 	}
-	solartest.Update(t, f.c, app, func() { app.Spec.DryRun = false })
+	catalogapitest.Update(t, f.c, app, func() { app.Spec.DryRun = false })
 	f.awaitReady(app)
 	f.delete(catalog)
 	f.await(app, "Ready=False/NotGranted", "")
 
 	binding := &v1alpha1.RegistryBinding{ObjectMeta: metav1.ObjectMeta{Namespace: f.tenant, Name: "own"}}
 	binding.Spec.RegistryRef.Name, binding.Spec.TargetRef = "absent", &v1alpha1.ObjectReference{Namespace: f.ns, Name: "absent"}
-	solartest.Create(t, f.c, binding)
-	solartest.WaitCondition(t, f.c, binding, "Ready", "False", "NotGranted")
+	catalogapitest.Create(t, f.c, binding)
+	catalogapitest.WaitCondition(t, f.c, binding, "Ready", "False", "NotGranted")
 	allow("RegistryBinding", "Target")
-	solartest.WaitCondition(t, f.c, binding, "Ready", "False", "TargetNotFound")
-	solartest.Update(t, f.c, binding, func() { binding.Spec.TargetRef.Name = "edge" })
-	solartest.WaitCondition(t, f.c, binding, "Ready", "False", "RegistryNotFound")
+	catalogapitest.WaitCondition(t, f.c, binding, "Ready", "False", "TargetNotFound")
+	catalogapitest.Update(t, f.c, binding, func() { binding.Spec.TargetRef.Name = "edge" })
+	catalogapitest.WaitCondition(t, f.c, binding, "Ready", "False", "RegistryNotFound")
 }
 
 func TestRestartWritesNothing(t *testing.T) {
@@ -167,7 +167,7 @@ func TestRestartWritesNothing(t *testing.T) {
 	f.start()
 	// This Release is queued after app and takes two reconciles.
 	marker := &v1alpha1.Release{ObjectMeta: f.named("marker"), Spec: app.Spec}
-	solartest.Create(t, f.c, marker)
+	catalogapitest.Create(t, f.c, marker)
 	f.await(marker, "DependenciesReady=False/NotBound", "")
 	for _, write := range f.manager.Writes.Take() {
 		if strings.Contains(write, "/releases/app") || strings.HasSuffix(write, "/rendertasks") {
@@ -178,7 +178,7 @@ func TestRestartWritesNothing(t *testing.T) {
 
 func TestRegistryOutage(t *testing.T) {
 	f := newFixture(t)
-	solartest.Create(t, f.c, f.version("db", "1.0.0"))
+	catalogapitest.Create(t, f.c, f.version("db", "1.0.0"))
 	app, other := f.deploy(f.version("app", "1.0.0", "db ^1")), f.version("other", "1.0.0")
 	f.awaitReady(app)
 	before := *meta.FindStatusCondition(app.Status.Conditions, "Ready")
@@ -197,6 +197,6 @@ func TestRegistryOutage(t *testing.T) {
 	f.manager.Stop()
 	f.options.WithdrawTimeout = time.Second
 	f.start()
-	solartest.WaitGone(t, f.c, app)
+	catalogapitest.WaitGone(t, f.c, app)
 	f.awaitEvent("WithdrawTimedOut")
 }

@@ -20,7 +20,7 @@ import (
 )
 
 // indexDeployed finds the Targets whose plan or index contains a Release.
-const indexDeployed = "solar.deployedRelease"
+const indexDeployed = "catalog.deployedRelease"
 
 func deployedReleases(obj client.Object) []string {
 	target, ok := obj.(*v1alpha1.Target)

@@ -15,12 +15,12 @@ import (
 	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/artifact"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
 )
 
-func TestMain(m *testing.M) { os.Exit(solartest.Main(m)) }
+func TestMain(m *testing.M) { os.Exit(catalogapitest.Main(m)) }
 
 const manifests = `apiVersion: v1
 kind: ConfigMap
@@ -37,7 +37,7 @@ type fixture struct {
 	t       *testing.T
 	client  client.Client
 	clock   *clocktesting.FakeClock
-	manager *solartest.Manager
+	manager *catalogapitest.Manager
 	server  *registrytest.Registry
 	proxy   *registrytest.Proxy
 	grant   *v1alpha1.ReferenceGrant
@@ -45,16 +45,16 @@ type fixture struct {
 
 func newFixture(t *testing.T, kind v1alpha1.EntrypointType, content []byte) *fixture {
 	t.Parallel()
-	f := &fixture{t: t, client: solartest.Client(t), server: registrytest.Start(t, registrytest.Options{Auth: true})}
+	f := &fixture{t: t, client: catalogapitest.Client(t), server: registrytest.Start(t, registrytest.Options{Auth: true})}
 	f.proxy = f.server.Proxy(t)
-	catalog := metav1.ObjectMeta{Namespace: solartest.Namespace(t, f.client), Name: "main"}
+	catalog := metav1.ObjectMeta{Namespace: catalogapitest.Namespace(t, f.client), Name: "main"}
 	inCatalog := v1alpha1.ObjectReference{Namespace: catalog.Namespace, Name: catalog.Name}
 	source := ocm.Image{Host: f.proxy.Config.Host, Repository: "source", Digest: f.push("source", "v1", content)}
 	f.TaskRequest = objects.TaskRequest{
 		Component: "example.com/app",
 		Resources: map[string]objects.Location{"main": {Image: source}},
 		Target: &v1alpha1.Target{
-			ObjectMeta: metav1.ObjectMeta{Namespace: solartest.Namespace(t, f.client), Name: "edge"},
+			ObjectMeta: metav1.ObjectMeta{Namespace: catalogapitest.Namespace(t, f.client), Name: "edge"},
 			Spec:       v1alpha1.TargetSpec{RenderRegistryRef: inCatalog},
 		},
 		Registry: &v1alpha1.Registry{ObjectMeta: catalog, Spec: v1alpha1.RegistrySpec{
@@ -71,8 +71,8 @@ func newFixture(t *testing.T, kind v1alpha1.EntrypointType, content []byte) *fix
 		To:   []v1alpha1.ReferenceGrantTo{{Group: v1alpha1.Group, Kind: "Registry"}},
 	}}
 	secret := &corev1.Secret{ObjectMeta: catalog, StringData: map[string]string{"username": registrytest.Username, "password": registrytest.Password}}
-	solartest.Create(t, f.client, secret, f.grant, f.Registry, f.Version, f.Target)
-	solartest.UpdateStatus(t, f.client, f.Target, func() {
+	catalogapitest.Create(t, f.client, secret, f.grant, f.Registry, f.Version, f.Target)
+	catalogapitest.UpdateStatus(t, f.client, f.Target, func() {
 		f.Target.Status.Plan = &v1alpha1.TargetPlan{Nodes: []v1alpha1.PlanNode{{ID: "a/app", Component: f.Component, Version: "1.0.0", ComponentVersionRef: inCatalog}}}
 	})
 	f.start()
@@ -80,10 +80,10 @@ func newFixture(t *testing.T, kind v1alpha1.EntrypointType, content []byte) *fix
 }
 
 func (f *fixture) start() {
-	o := solartest.Options()
+	o := catalogapitest.Options()
 	f.clock = clocktesting.NewFakeClock(o.Clock.Now())
 	o.Clock, o.Poll = f.clock, 200*time.Millisecond
-	f.manager = solartest.Start(f.t, o, []string{f.Registry.Namespace, f.Target.Namespace}, Setup)
+	f.manager = catalogapitest.Start(f.t, o, []string{f.Registry.Namespace, f.Target.Namespace}, Setup)
 }
 
 // push stores content as a layer and returns the layer's digest.
@@ -102,7 +102,7 @@ func (f *fixture) create(changes ...func(*v1alpha1.RenderTaskSpec)) *v1alpha1.Re
 	for _, change := range changes {
 		change(&task.Spec)
 	}
-	solartest.Create(f.t, f.client, task)
+	catalogapitest.Create(f.t, f.client, task)
 	return task
 }
 
@@ -115,12 +115,12 @@ func (f *fixture) rendered() *v1alpha1.RenderTask {
 // waitReady reads the controller's cache, so that its next decision sees the result.
 func (f *fixture) waitReady(task *v1alpha1.RenderTask) {
 	f.t.Helper()
-	solartest.WaitCondition(f.t, f.manager.GetClient(), task, "Ready", "True", "Available")
+	catalogapitest.WaitCondition(f.t, f.manager.GetClient(), task, "Ready", "True", "Available")
 }
 
 func (f *fixture) waitFailure(task *v1alpha1.RenderTask, reason, text string) {
 	f.t.Helper()
-	if got := solartest.WaitCondition(f.t, f.client, task, "Rendered", "False", reason); !strings.Contains(got.Message, text) {
+	if got := catalogapitest.WaitCondition(f.t, f.client, task, "Rendered", "False", reason); !strings.Contains(got.Message, text) {
 		f.t.Errorf("got %q, want %q", got.Message, text)
 	}
 }
@@ -128,8 +128,8 @@ func (f *fixture) waitFailure(task *v1alpha1.RenderTask, reason, text string) {
 func (f *fixture) delete(obj client.Object) {
 	f.t.Helper()
 	check.OK(f.t, f.client.Delete(f.t.Context(), obj))
-	solartest.WaitGone(f.t, f.client, obj)
-	solartest.WaitGone(f.t, f.manager.GetClient(), obj)
+	catalogapitest.WaitGone(f.t, f.client, obj)
+	catalogapitest.WaitGone(f.t, f.manager.GetClient(), obj)
 }
 
 // resolve returns the digest of a manifest, or "" if it does not exist.

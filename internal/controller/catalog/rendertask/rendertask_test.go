@@ -18,9 +18,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/artifact"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
 )
 
 func (f *fixture) waitFor(what string, done func() bool) {
@@ -103,7 +103,7 @@ func TestSharedContentOutlivesOneTask(t *testing.T) {
 func TestPublishedArtifactIsKept(t *testing.T) {
 	f := newFixture(t, "manifests", []byte(manifests))
 	task := f.rendered()
-	solartest.UpdateStatus(t, f.client, f.Target, func() {
+	catalogapitest.UpdateStatus(t, f.client, f.Target, func() {
 		f.Target.Status.Index = &v1alpha1.TargetIndex{Nodes: []v1alpha1.PublishedNode{{PlanNode: f.Target.Status.Plan.Nodes[0], ArtifactDigest: task.Status.Artifact.Digest}}}
 	})
 	f.delete(task)
@@ -126,14 +126,14 @@ func TestRegistryOutage(t *testing.T) {
 	f.waitReady(task)
 
 	f.proxy.Intercept("/", registrytest.Status(http.StatusServiceUnavailable))
-	solartest.WaitCondition(t, f.client, task, "Synced", "False", "")
+	catalogapitest.WaitCondition(t, f.client, task, "Synced", "False", "")
 	check.Equal(t, task.GetCondition("Ready").Status, "True")
 
 	check.OK(t, f.client.Delete(t.Context(), task))
-	solartest.WaitCondition(t, f.client, task, "Ready", "False", "Deleting")
+	catalogapitest.WaitCondition(t, f.client, task, "Ready", "False", "Deleting")
 	f.clock.Step(time.Hour) // Beyond the withdraw timeout.
 	f.touch(task)
-	solartest.WaitGone(t, f.client, task)
+	catalogapitest.WaitGone(t, f.client, task)
 }
 
 // touch triggers a reconcile.
@@ -161,7 +161,7 @@ func TestBadInputIsRetriedRarely(t *testing.T) {
 	f.proxy.TakeCounts()
 
 	// The restored condition shows that a reconcile has run.
-	solartest.UpdateStatus(t, f.client, task, func() { task.Status.Conditions = nil })
+	catalogapitest.UpdateStatus(t, f.client, task, func() { task.Status.Conditions = nil })
 	f.touch(task)
 	f.waitFailure(task, "RenderFailed", "not a valid tar")
 	check.Equal(t, f.proxy.TakeCounts(), nil)

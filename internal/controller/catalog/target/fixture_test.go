@@ -24,12 +24,12 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/catalog/release"
 	"github.com/provider-finops/provider-finops/internal/controller/catalog/rendertask"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
 )
 
-func TestMain(m *testing.M) { os.Exit(solartest.Main(m)) }
+func TestMain(m *testing.M) { os.Exit(catalogapitest.Main(m)) }
 
 // delay is the prune delay, the publish grace period and the withdraw timeout. It passes
 // only when a test advances the clock.
@@ -45,8 +45,8 @@ type fixture struct {
 	proxy     *registrytest.Proxy // The address that the controllers use.
 	registry  *v1alpha1.Registry
 	target    *v1alpha1.Target
-	clock     solartest.Clock
-	manager   *solartest.Manager
+	clock     catalogapitest.Clock
+	manager   *catalogapitest.Manager
 
 	// mu serializes the controllers' writes, and guards the fields below.
 	mu     sync.Mutex
@@ -59,11 +59,11 @@ type fixture struct {
 // newFixture returns a fixture with a catalog, but without a Target.
 func newFixture(t *testing.T, catalog string) *fixture {
 	t.Parallel()
-	f := &fixture{t: t, client: solartest.Client(t), server: registrytest.Start(t, registrytest.Options{}), last: noIndex}
-	f.namespace, f.proxy = solartest.Namespace(t, f.client), f.server.Proxy(t)
+	f := &fixture{t: t, client: catalogapitest.Client(t), server: registrytest.Start(t, registrytest.Options{}), last: noIndex}
+	f.namespace, f.proxy = catalogapitest.Namespace(t, f.client), f.server.Proxy(t)
 	f.proxy.Intercept("", f.serveRegistry)
 	f.registry = &v1alpha1.Registry{ObjectMeta: f.named("main"), Spec: v1alpha1.RegistrySpec{Hostname: f.proxy.Config.Host, PlainHTTP: true}}
-	solartest.Create(t, f.client, f.registry)
+	catalogapitest.Create(t, f.client, f.registry)
 	f.addVersions(catalog)
 	f.start()
 	return f
@@ -88,11 +88,11 @@ func (f *fixture) start() {
 		f.manager.Stop()
 	}
 	f.locked(func() { f.faults.active = false })
-	o := solartest.Options()
+	o := catalogapitest.Options()
 	o.Clock, o.PruneDelay, o.PublishGrace, o.WithdrawTimeout = &f.clock, delay, delay, 100*delay
-	cfg := rest.CopyConfig(solartest.Config(f.t))
+	cfg := rest.CopyConfig(catalogapitest.Config(f.t))
 	cfg.Wrap(func(next http.RoundTripper) http.RoundTripper { return apiTransport{f, next} })
-	f.manager = solartest.StartOn(f.t, cfg, o, []string{f.namespace}, lock.Setup, refcount.Setup, release.Setup, rendertask.Setup, Setup)
+	f.manager = catalogapitest.StartOn(f.t, cfg, o, []string{f.namespace}, lock.Setup, refcount.Setup, release.Setup, rendertask.Setup, Setup)
 }
 
 func (f *fixture) locked(do func()) {
@@ -107,18 +107,18 @@ func (f *fixture) named(name string) metav1.ObjectMeta {
 
 // addVersions takes the notation of catalogtest.Parse. The component "operator" is cluster-wide.
 func (f *fixture) addVersions(catalog string) {
-	for _, cv := range solartest.Versions(f.namespace, catalog) {
+	for _, cv := range catalogapitest.Versions(f.namespace, catalog) {
 		for i, d := range cv.Spec.Dependencies {
 			cv.Spec.Dependencies[i].ClusterWide = d.Name == "operator"
 		}
-		check.OK(f.t, solartest.AddManifests(f.t.Context(), f.server.Client, f.proxy.Config.Host, cv))
-		solartest.Create(f.t, f.client, cv)
+		check.OK(f.t, catalogapitest.AddManifests(f.t.Context(), f.server.Client, f.proxy.Config.Host, cv))
+		catalogapitest.Create(f.t, f.client, cv)
 	}
 }
 
 func (f *fixture) createTarget() {
 	f.target = &v1alpha1.Target{ObjectMeta: f.named("edge"), Spec: v1alpha1.TargetSpec{RenderRegistryRef: v1alpha1.ObjectReference{Name: "main"}}}
-	solartest.Create(f.t, f.client, f.target)
+	catalogapitest.Create(f.t, f.client, f.target)
 }
 
 // bind creates a Release for the target namespace of the same name, and waits until it
@@ -128,7 +128,7 @@ func (f *fixture) bind(name, version string) *v1alpha1.Release {
 		ComponentVersionRef: v1alpha1.ObjectReference{Name: version}, TargetNamespace: &name, UniqueName: name,
 	}}
 	cv, binding := &v1alpha1.ComponentVersion{ObjectMeta: f.named(version)}, f.binding(name)
-	solartest.Create(f.t, f.client, r, binding)
+	catalogapitest.Create(f.t, f.client, r, binding)
 	f.eventually("the controllers' cache", func(ctx context.Context) (err error) {
 		for _, obj := range []client.Object{cv, r, binding} {
 			err = errors.Join(err, f.manager.GetClient().Get(ctx, client.ObjectKeyFromObject(obj), obj))
@@ -145,23 +145,23 @@ func (f *fixture) binding(name string) *v1alpha1.ReleaseBinding {
 }
 
 func (f *fixture) upgrade(r *v1alpha1.Release, version string) {
-	solartest.Update(f.t, f.client, r, func() { r.Spec.ComponentVersionRef.Name = version })
+	catalogapitest.Update(f.t, f.client, r, func() { r.Spec.ComponentVersionRef.Name = version })
 }
 
 func (f *fixture) pause(obj client.Object, paused bool) {
-	solartest.Update(f.t, f.client, obj, func() { obj.SetAnnotations(map[string]string{"crossplane.io/paused": fmt.Sprint(paused)}) })
+	catalogapitest.Update(f.t, f.client, obj, func() { obj.SetAnnotations(map[string]string{"crossplane.io/paused": fmt.Sprint(paused)}) })
 }
 
 // observeOnly sets the Target's management policy.
 func (f *fixture) observeOnly() {
-	solartest.Update(f.t, f.client, f.target, func() { f.target.Spec.ManagementPolicies = xpv2.ManagementPolicies{xpv2.ManagementActionObserve} })
+	catalogapitest.Update(f.t, f.client, f.target, func() { f.target.Spec.ManagementPolicies = xpv2.ManagementPolicies{xpv2.ManagementActionObserve} })
 	f.awaitReady(f.target)
 }
 
 // remove deletes the objects and waits until they are gone.
 func (f *fixture) remove(objects ...client.Object) {
 	f.t.Helper()
-	solartest.Delete(f.t, f.client, objects...)
+	catalogapitest.Delete(f.t, f.client, objects...)
 	for _, obj := range objects {
 		f.eventually("the deletion of "+obj.GetName(), func(ctx context.Context) error {
 			if err := f.client.Get(ctx, client.ObjectKeyFromObject(obj), obj); err != nil {
@@ -214,7 +214,7 @@ func (f *fixture) advance(d time.Duration) {
 // way that has no other effect.
 func (f *fixture) resync() {
 	f.t.Helper()
-	solartest.Update(f.t, f.client, f.target, func() {
+	catalogapitest.Update(f.t, f.client, f.target, func() {
 		if ref := &f.target.Spec.RenderRegistryRef; ref.Namespace == "" {
 			ref.Namespace = f.namespace
 		} else {
@@ -252,7 +252,7 @@ func (f *fixture) await(obj client.Object, done func() error) {
 func (f *fixture) awaitCondition(obj client.Object, prefix string) {
 	f.t.Helper()
 	f.await(obj, func() error {
-		conditions, err := solartest.Conditions(obj)
+		conditions, err := catalogapitest.Conditions(obj)
 		for _, c := range conditions {
 			if c.ObservedGeneration == obj.GetGeneration() && strings.HasPrefix(fmt.Sprintf("%s=%s/%s: %s", c.Type, c.Status, c.Reason, c.Message), prefix) {
 				return nil

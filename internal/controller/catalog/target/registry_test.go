@@ -13,9 +13,9 @@ import (
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/index"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/plan"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/registrytest"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
 )
 
 var unavailable = registrytest.Status(http.StatusServiceUnavailable)
@@ -49,7 +49,7 @@ func (f *fixture) deleteManifest(repository, digest string) {
 func TestRegistryOutage(t *testing.T) {
 	f, r := newDeployment(t, "")
 	f.proxy.Intercept("", unavailable)
-	solartest.Delete(t, f.client, r)
+	catalogapitest.Delete(t, f.client, r)
 	f.awaitCondition(f.target, "Ready=False/PushFailed")
 
 	t.Log("Planning continues, but the Release stays for as long as it is published.")
@@ -111,7 +111,7 @@ func TestLostStatusIsReadFromTheIndex(t *testing.T) {
 	f.awaitVerdict("a", "KeptPrevious/NotResolved")
 	before := f.target.Status.Index.DeepCopy()
 
-	solartest.UpdateStatus(t, f.client, f.target, func() { f.target.Status = v1alpha1.TargetStatus{} })
+	catalogapitest.UpdateStatus(t, f.client, f.target, func() { f.target.Status = v1alpha1.TargetStatus{} })
 	f.awaitVerdict("a", "KeptPrevious/NotResolved")
 	f.awaitEvent("IndexRestored")
 	check.Equal(t, f.target.Status.Index, before)
@@ -120,7 +120,7 @@ func TestLostStatusIsReadFromTheIndex(t *testing.T) {
 	t.Log("Without a readable index, what the cluster runs is unknown.")
 	f.manager.Stop()
 	f.overwrite("text")
-	solartest.UpdateStatus(t, f.client, f.target, func() { f.target.Status = v1alpha1.TargetStatus{} })
+	catalogapitest.UpdateStatus(t, f.client, f.target, func() { f.target.Status = v1alpha1.TargetStatus{} })
 	f.start()
 	f.awaitCondition(f.target, "Ready=False/PushFailed: cannot restore the status")
 }
@@ -138,7 +138,7 @@ func TestRecreatedTargetWaitsForItsReleases(t *testing.T) {
 	}
 	f.createTarget()
 	f.awaitVerdict("b", "KeptPrevious/AwaitingRestore")
-	solartest.Create(t, f.client, f.binding("a"))
+	catalogapitest.Create(t, f.client, f.binding("a"))
 	f.awaitVerdict("a", "Accepted/")
 	f.awaitReady(a)
 	f.advance(delay / 2)
@@ -181,7 +181,7 @@ func TestArtifactOfAnUnreportedIndexIsKept(t *testing.T) {
 
 	tasks := f.tasks()
 	task := &tasks[slices.IndexFunc(tasks, func(task v1alpha1.RenderTask) bool { return task.Spec.ComponentVersionRef.Name == "app-1.1.0" })]
-	solartest.Delete(t, f.client, task)
+	catalogapitest.Delete(t, f.client, task)
 	f.pause(f.target, true)
 	f.start()
 	f.awaitCondition(task, "Synced=False/ReconcileError: delete failed")
@@ -193,8 +193,8 @@ func TestArtifactOfAnUnreportedIndexIsKept(t *testing.T) {
 func TestOldIndexesAreDeleted(t *testing.T) {
 	f, _ := newDeployment(t, "")
 	f.manager.Stop()
-	solartest.UpdateStatus(t, f.client, f.target, func() { f.target.Status.BootstrapVersion = keptIndexes })
-	solartest.Update(t, f.client, f.registry, func() { f.registry.Spec.TargetPullSecretName = "login" })
+	catalogapitest.UpdateStatus(t, f.client, f.target, func() { f.target.Status.BootstrapVersion = keptIndexes })
+	catalogapitest.Update(t, f.client, f.registry, func() { f.registry.Spec.TargetPullSecretName = "login" })
 	f.start()
 	f.resync()
 	tags, err := f.server.Client.Tags(t.Context(), f.indexRepository())

@@ -1,7 +1,6 @@
-// Package target reconciles Targets. A Target is a cluster to deploy to, and its external
-// resource is its index: the OCI artifact that Flux applies there. The controller plans
-// the nodes (component installations) that the bound Releases need, and publishes them
-// once they are rendered. See docs/design/catalog.md#release-planning.
+// Package target reconciles Targets, whose external resource is the index. It plans the
+// nodes that the bound Releases need, and publishes them once they are rendered. See
+// docs/design/catalog.md#release-planning.
 package target
 
 import (

@@ -9,8 +9,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/testkit/catalogapitest"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
-	"github.com/provider-finops/provider-finops/internal/testkit/solartest"
 )
 
 // stored returns the ComponentVersions of the tasks whose artifact is in the registry.
@@ -28,7 +28,7 @@ func (f *fixture) stored(tasks []v1alpha1.RenderTask) (versions []string) {
 // block makes a ComponentVersion fail the gate.
 func (f *fixture) block(version string) {
 	cv := &v1alpha1.ComponentVersion{ObjectMeta: f.named(version)}
-	solartest.Update(f.t, f.client, cv, func() { cv.Annotations = map[string]string{v1alpha1.AnnotationUnrenderable: "BlobMissing"} })
+	catalogapitest.Update(f.t, f.client, cv, func() { cv.Annotations = map[string]string{v1alpha1.AnnotationUnrenderable: "BlobMissing"} })
 }
 
 func TestLifecycle(t *testing.T) {
@@ -69,7 +69,7 @@ func TestConflictsLeaveIncumbentsAlone(t *testing.T) {
 	f.expect("a/app@1.0.0(operator) b/app@1.0.0(operator) operator/operator@1.0.0")
 
 	added := f.bind("c", "app-2.0.0")
-	solartest.Update(t, f.client, added, func() { added.Spec.Priority = 100 })
+	catalogapitest.Update(t, f.client, added, func() { added.Spec.Priority = 100 })
 	f.awaitCondition(f.binding("c"), "Ready=False/Rejected: ClusterWideConflict")
 	f.upgrade(a, "app-2.0.0")
 	f.awaitCondition(f.binding("a"), "Ready=False/Rejected: ClusterWideConflict (the published version stays)")
@@ -88,14 +88,14 @@ func TestBlockedReleaseStaysPublished(t *testing.T) {
 		"MissingDependency": func(f *fixture, r *v1alpha1.Release) { f.upgrade(r, "app-2.0.0") },
 		"Unrenderable":      func(f *fixture, _ *v1alpha1.Release) { f.block("db-1.0.0") },
 		"PatchWithoutEntrypoint": func(f *fixture, _ *v1alpha1.Release) {
-			cv := solartest.Versions(f.namespace, "db 1.0.1")[0]
+			cv := catalogapitest.Versions(f.namespace, "db 1.0.1")[0]
 			cv.Spec.Resources = map[string]v1alpha1.ResourceAccess{"manifests": {Type: "plainText", Access: v1alpha1.AccessExternal}}
-			solartest.Create(f.t, f.client, cv)
+			catalogapitest.Create(f.t, f.client, cv)
 		},
 		"VersionRemovedByForce": func(f *fixture, _ *v1alpha1.Release) {
 			f.manager.Stop()
 			cv := &v1alpha1.ComponentVersion{ObjectMeta: f.named("db-1.0.0")}
-			solartest.Update(f.t, f.client, cv, func() { cv.Finalizers = nil })
+			catalogapitest.Update(f.t, f.client, cv, func() { cv.Finalizers = nil })
 			f.remove(cv)
 			f.start()
 		},
@@ -160,10 +160,10 @@ func TestObserveOnly(t *testing.T) {
 
 func TestFluxNamespaceIsImmutable(t *testing.T) {
 	t.Parallel()
-	c := solartest.Client(t)
+	c := catalogapitest.Client(t)
 	target := &v1alpha1.Target{Spec: v1alpha1.TargetSpec{RenderRegistryRef: v1alpha1.ObjectReference{Name: "main"}}}
-	target.Namespace, target.Name = solartest.Namespace(t, c), "edge"
-	solartest.Create(t, c, target)
+	target.Namespace, target.Name = catalogapitest.Namespace(t, c), "edge"
+	catalogapitest.Create(t, c, target)
 	target.Spec.FluxNamespace = "other"
 	if err := c.Update(t.Context(), target); err == nil || !strings.Contains(err.Error(), "fluxNamespace is immutable") {
 		t.Errorf("got %v, want a rejection", err)
@@ -181,7 +181,7 @@ func TestDeletion(t *testing.T) {
 			f.await(f.registry, func() error { return want(len(f.registry.Finalizers) > 0, "a finalizer") })
 			tasks := f.tasks()
 			f.manager.Stop()
-			solartest.Delete(t, f.client, append(first(f), f.target)...)
+			catalogapitest.Delete(t, f.client, append(first(f), f.target)...)
 			f.start()
 			f.remove(f.target)
 
@@ -197,7 +197,7 @@ func TestDeletion(t *testing.T) {
 func TestDeletionGivesUpOnADeadRegistry(t *testing.T) {
 	f, _ := newDeployment(t, "")
 	f.proxy.Intercept("", unavailable)
-	solartest.Delete(t, f.client, f.target)
+	catalogapitest.Delete(t, f.client, f.target)
 	f.awaitCondition(f.target, "Synced=False/ReconcileError: delete failed")
 
 	f.clock.Skip(100*delay + time.Minute)

@@ -1,6 +1,5 @@
-// Package entry maps an Open Component Model (OCM) descriptor, which lists the artifacts
-// and dependencies of a software component, to its catalog entry: the content of a
-// ComponentVersion object, as plain structs.
+// Package entry maps a descriptor to its catalog entry: the content of a ComponentVersion
+// object, as plain structs.
 package entry
 
 import (

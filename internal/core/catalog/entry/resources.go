@@ -58,7 +58,7 @@ func (m mapper) mapResources() {
 	}
 }
 
-// locate converts the access field of an Open Component Model (OCM) resource to a
+// locate converts the access field of an OCM resource to a
 // registry location. A relativeOciReference points into the component's own registry.
 func (m mapper) locate(key string, access ocm.Access) Resource {
 	switch kind := access.Type(); {

@@ -1,6 +1,5 @@
-// Package gate decides whether a Release may be rendered for a Target (a cluster), and
-// lists what blocks it. The root is the component version that the Release names. A node
-// is one component instance in the Target's plan.
+// Package gate decides whether a Release may be rendered for a Target, and lists what
+// blocks it.
 package gate
 
 import (

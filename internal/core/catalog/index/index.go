@@ -1,6 +1,5 @@
-// Package index builds the index of a Target: the OCI artifact that tells Flux which
-// rendered components to apply on a cluster, and in which order. A node is one
-// installation of a component. See docs/design/catalog.md#rendering.
+// Package index builds the index of a Target, which tells Flux which rendered components to
+// apply, and in which order. See docs/design/catalog.md#rendering.
 package index
 
 import (

@@ -1,6 +1,4 @@
-// Package lock defines the equivalent of a package manager's lock file. A lock lists the
-// versions chosen for the direct and indirect dependencies (the closure) of one
-// ComponentVersion (the root).
+// Package lock defines the lock of a root, the equivalent of a package manager's lock file.
 package lock
 
 import (

@@ -13,7 +13,7 @@ const (
 	maxResources  = 500
 )
 
-// document is a serialized Open Component Model descriptor. Schema v2 uses Meta and
+// document is a serialized descriptor. Schema v2 uses Meta and
 // Component, and v3alpha1 the other fields.
 type document struct {
 	Meta struct {

@@ -1,7 +1,5 @@
-// Package ocm reads and writes component descriptors of the Open Component Model
-// (OCM) and defines how they are stored in an OCI registry. A descriptor lists the
-// resources of one component version and its references to other components.
-// All input is untrusted. Errors about it are of type *problem.Error.
+// Package ocm reads and writes descriptors and defines how they are stored in an OCI
+// registry. All input is untrusted. Errors about it are of type *problem.Error.
 package ocm
 
 import (

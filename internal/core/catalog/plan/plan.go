@@ -1,8 +1,6 @@
-// Package plan decides which component versions run on a Target, which is a cluster
-// to deploy to. Each Release brings a root version and a lock, the list of versions
-// chosen for its dependencies. A plan merges these into nodes: one version per
-// component and namespace, or per cluster for a cluster-wide component. An incumbent
-// is a Release in the plan that was last published. See docs/design/catalog.md#release-planning.
+// Package plan merges the roots and locks of the Releases on a Target into nodes: one
+// version per component and namespace, or per cluster for a cluster-wide component. See
+// docs/design/catalog.md#release-planning.
 package plan
 
 import (

@@ -7,9 +7,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/catalog/version"
 )
 
-// A mode says how the previous lock, the versions chosen last time, restricts the
-// candidates of a search. A floor is the lowest version allowed for a component,
-// normally the locked one.
+// A mode says how the previous lock restricts the candidates of a search. A floor is the
+// lowest version allowed for a component, normally the locked one.
 type mode int
 
 const (

@@ -41,7 +41,7 @@ func (r *resolver) resolveDirect(result *Result) {
 }
 
 // chooseDirect returns a version that satisfies all edges to one component. It prefers
-// the version chosen last time (locked), then the best one not below floor. If only a
+// the locked version, then the best one not below floor. If only a
 // lower one fits, the verdict reports the downgrade.
 func (r *resolver) chooseDirect(edges []*snapshot.Edge, floor string) (*snapshot.Item, Verdict) {
 	for _, e := range edges {

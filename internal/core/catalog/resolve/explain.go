@@ -101,7 +101,7 @@ func (s *search) whyNot(n *node, item *snapshot.Item) string {
 		return fmt.Sprintf("%s needs %s %s, locked %s", e.From, e.Component, e.Parsed, other.Tag)
 	}
 	if edges := c.cause.edges; edges != nil && c.cause.chosen == nil {
-		// A match in the catalog was ruled out by the versions chosen last time (locked).
+		// A match in the catalog was ruled out by the locked versions.
 		if match := bestMatch(s.resolver.list(edges[0].Component).Candidates, edges); match != nil {
 			return fmt.Sprintf("needs %s, last locked %s", match, s.resolver.floors[match.Component])
 		}

@@ -1,10 +1,7 @@
-// Package resolve chooses one version of each component (a versioned bundle of charts
-// and images) that a root ComponentVersion depends on, directly or indirectly. These
-// dependencies are the root's closure. The chosen versions are its lock, as in a
-// package manager's lock file.
+// Package resolve chooses one version of each component in a root's closure.
 //
-// A locked version is a floor: without approval, the next lock has the same version
-// or a higher one. See docs/design/catalog.md#lock-resolver.
+// A locked version is a floor: without approval, the next lock has the same version or a
+// higher one. See docs/design/catalog.md#lock-resolver.
 package resolve
 
 import (

@@ -1,6 +1,5 @@
 // Package snapshot indexes a snapshot of ComponentVersions and decides which of them are
-// candidates for a dependency. A root is the version whose dependencies are being
-// resolved. Its lock, like a package manager's lock file, lists the versions chosen.
+// candidates for a dependency.
 package snapshot
 
 import (

@@ -1,5 +1,5 @@
-// Package version parses and orders the versions of Open Component Model (OCM)
-// components, and matches them against requirements.
+// Package version parses and orders component versions, and matches them against
+// requirements.
 package version
 
 import (

@@ -1,5 +1,5 @@
 // Package wave decides how far a rollout may proceed. A rollout brings a new version of
-// a Release to the Targets (clusters) of a Profile. A wave is a group of those Targets;
+// a Release to the Targets of a Profile. A wave is a group of those Targets;
 // it starts when all earlier waves are done.
 package wave
 

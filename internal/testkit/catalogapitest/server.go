@@ -1,6 +1,6 @@
-// Package solartest runs catalog controllers against a real API server. The tests
+// Package catalogapitest runs catalog controllers against a real API server. The tests
 // of a package share the server, and each has its own namespaces and manager.
-package solartest
+package catalogapitest
 
 import (
 	"path/filepath"
@@ -22,7 +22,7 @@ import (
 // from TestMain.
 func Main(m *testing.M) int { return apitest.Main(m) }
 
-// Scheme returns a scheme with the catalog, FinOps and built-in types.
+// Scheme returns a scheme with the catalog, billing and built-in types.
 func Scheme() *runtime.Scheme {
 	s := apitest.Scheme()
 	utilruntime.Must(v1alpha1.AddToScheme(s))

@@ -1,4 +1,4 @@
-package solartest
+package catalogapitest
 
 import (
 	"context"
