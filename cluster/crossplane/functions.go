@@ -9,15 +9,19 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/cluster/process"
+	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
 
-// standInFunctions are the composition functions that the examples use, at the
-// documented versions. Test clusters cannot pull the real packages, so the local
-// registry serves a substitute, cluster/function, under each name.
-var standInFunctions = []struct{ name, version, address string }{
+const autoReady = "function-auto-ready"
+
+// exampleFunctions are the composition functions that the examples use, at the
+// documented versions. Test clusters cannot pull their images, so the local registry
+// serves a package with only metadata under each name, and a local process answers:
+// the upstream program for autoReady, and cluster/function for the others.
+var exampleFunctions = []struct{ name, version, address string }{
 	{"function-patch-and-transform", "v0.8.2", "127.0.0.1:9501"},
 	{"function-cel-filter", "v0.2.0", "127.0.0.1:9503"},
-	{"function-auto-ready", "v0.5.0", "127.0.0.1:9502"},
+	{autoReady, "v0.5.0", "127.0.0.1:9502"},
 }
 
 // imageConfigs redirects package references to the local registry, so that the
@@ -28,10 +32,10 @@ const imageConfigs = `{"apiVersion":"v1","kind":"List","items":[
 {"apiVersion":"pkg.crossplane.io/v1beta1","kind":"ImageConfig","metadata":{"name":"provider"},
  "spec":{"matchImages":[{"prefix":"registry.example.org/"}],"rewriteImage":{"prefix":"` + registryAddress + `/"}}}]}`
 
-// FunctionAddresses returns the listen address of each stand-in function by name.
+// FunctionAddresses returns the listen address of each function of the examples by name.
 func FunctionAddresses() map[string]string {
 	addresses := map[string]string{}
-	for _, f := range standInFunctions {
+	for _, f := range exampleFunctions {
 		addresses[f.name] = f.address
 	}
 	return addresses
@@ -40,7 +44,7 @@ func FunctionAddresses() map[string]string {
 // Functions manages the processes of the composition functions.
 type Functions struct {
 	crossplane *Crossplane
-	program    string
+	programs   map[string]string // By function name.
 	stop       context.CancelFunc
 	watchers   sync.WaitGroup
 
@@ -48,15 +52,20 @@ type Functions struct {
 	running map[string]*process.Process
 }
 
-// ServeFunctions installs Options.FunctionBinaries. It also pushes the stand-in
-// packages and starts program, unless empty, for each one when it is installed.
+// ServeFunctions installs Options.FunctionBinaries. It also pushes the packages of the
+// examples' functions. Unless program is empty, each is started when it is installed:
+// function-auto-ready itself, and program as the stand-in for the others.
 // Background errors are passed to report.
 func (c *Crossplane) ServeFunctions(ctx context.Context, program string, report func(error)) (*Functions, error) {
+	programs, err := c.examplePrograms(ctx, program)
+	if err != nil {
+		return nil, err
+	}
 	file := c.file("function.xpkg")
 	if _, err := BuildPackage(ctx, c.tools.Pkgtool, Build{Folder: filepath.Join(c.options.Root, "cluster", "function", "package"), Output: file}); err != nil {
 		return nil, err
 	}
-	for _, f := range standInFunctions {
+	for _, f := range exampleFunctions {
 		if err := c.Push(ctx, file, f.name, f.version); err != nil {
 			return nil, err
 		}
@@ -69,13 +78,13 @@ func (c *Crossplane) ServeFunctions(ctx context.Context, program string, report 
 		return nil, err
 	}
 	watchCtx, stop := context.WithCancel(context.WithoutCancel(ctx)) // Cancelled by Stop.
-	functions := &Functions{crossplane: c, program: program, stop: stop, running: map[string]*process.Process{}}
+	functions := &Functions{crossplane: c, programs: programs, stop: stop, running: map[string]*process.Process{}}
 	if err := functions.installBinaries(ctx, file); err != nil {
 		functions.Stop()
 		return nil, err
 	}
-	for _, f := range standInFunctions {
-		if program == "" || c.options.FunctionBinaries[f.name] != "" {
+	for _, f := range exampleFunctions {
+		if programs[f.name] == "" {
 			continue
 		}
 		functions.watchers.Go(func() {
@@ -87,6 +96,25 @@ func (c *Crossplane) ServeFunctions(ctx context.Context, program string, report 
 		})
 	}
 	return functions, nil
+}
+
+// examplePrograms returns the program of each example function that the user does not supply.
+func (c *Crossplane) examplePrograms(ctx context.Context, standIn string) (map[string]string, error) {
+	programs := map[string]string{}
+	for _, f := range exampleFunctions {
+		if standIn == "" || c.options.FunctionBinaries[f.name] != "" {
+			continue
+		}
+		programs[f.name] = standIn
+		if f.name == autoReady {
+			box, err := toolbox.AutoReady(ctx, c.options.Root, c.options.Progress)
+			if err != nil {
+				return nil, err
+			}
+			programs[f.name] = box.Path(autoReady)
+		}
+	}
+	return programs, nil
 }
 
 // waitInstalled waits for the package runtime to write the function's certificate.
@@ -127,7 +155,7 @@ func (f *Functions) Switch(name string, on bool) error {
 		return nil
 	}
 	o := f.crossplane.options
-	program, address := f.program, FunctionAddresses()[name]
+	program, address := f.programs[name], FunctionAddresses()[name]
 	if binary, ok := o.FunctionBinaries[name]; ok {
 		program, address = binary, o.binaryAddresses()[name]
 	}

@@ -1,5 +1,5 @@
 // Command function serves package compose over gRPC. Tests install it under the
-// names of the three upstream functions that it replaces.
+// names of the two upstream functions that it replaces.
 package main
 
 import (

@@ -13,7 +13,7 @@ import (
 // repository root. The test harness includes a copy, to build them without a checkout.
 func SourceFiles(root string) ([]string, error) {
 	all := []string{filepath.Join(function.module, "package", "crossplane.yaml")}
-	for _, module := range []string{modulePath, crossplaneCore.module, crossplaneCLI.module, pkgtool.module, function.module} {
+	for _, module := range []string{modulePath, crossplaneCore.module, crossplaneCLI.module, pkgtool.module, function.module, autoReady.module} {
 		files, err := moduleFiles(filepath.Join(root, module))
 		if err != nil {
 			return nil, err

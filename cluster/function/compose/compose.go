@@ -13,7 +13,7 @@ import (
 	k8sjson "k8s.io/apimachinery/pkg/util/json"
 )
 
-// Function implements the patch, filter and auto-ready pipeline steps.
+// Function implements the patch and filter pipeline steps.
 type Function struct {
 	fnv1.UnimplementedFunctionRunnerServiceServer
 }
@@ -125,23 +125,4 @@ func (s step) patch(p Patch, observed resource.ObservedComposed, rendered *resou
 		return apply(p, observed.Resource.Object, s.desired)
 	}
 	return nil
-}
-
-// autoReady marks desired resources as ready if they are observed with Ready=True.
-// It keeps readiness set by an earlier step.
-func autoReady(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionResponse) error {
-	observed, err := request.GetObservedComposedResources(req)
-	if err != nil {
-		return fmt.Errorf("cannot read the observed composed resources: %w", err)
-	}
-	desired, err := request.GetDesiredComposedResources(req)
-	if err != nil {
-		return fmt.Errorf("cannot read the desired composed resources: %w", err)
-	}
-	for name, d := range desired {
-		if o, ok := observed[name]; ok && d.Ready == resource.ReadyUnspecified && conditionIs(o.Resource, "Ready", "True") {
-			d.Ready = resource.ReadyTrue
-		}
-	}
-	return response.SetDesiredComposedResources(rsp, desired)
 }

@@ -1,13 +1,14 @@
 // Package compose is a composition function for tests and for rendering
-// offline. It does what function-patch-and-transform, function-cel-filter and
-// function-auto-ready do with a documented subset of their input, so that a
-// Composition that runs here runs with those three unchanged.
+// offline. It does what function-patch-and-transform and function-cel-filter do
+// with a documented subset of their input, so that a Composition that runs here
+// runs with those two unchanged.
 //
 // The input selects the step: Resources (pt.fn.crossplane.io/v1beta1) patches and
-// transforms, Filters (cel.fn.crossplane.io/v1beta1) removes composed resources,
-// and no input detects readiness. Unsupported features (environments, conditions,
-// connection details, resources without a base, merge policies) are rejected,
-// because ignoring them would differ from upstream.
+// transforms, and Filters (cel.fn.crossplane.io/v1beta1) removes composed resources.
+// A step without input detects readiness, which is deprecated: use function-auto-ready.
+// Unsupported features (environments, conditions, connection details, resources
+// without a base, merge policies) are rejected, because ignoring them would differ
+// from upstream.
 //
 // Tests cover these upstream behaviors:
 //
@@ -22,6 +23,5 @@
 //   - Patches to the composite read observed state and write desired state.
 //     Status fields that are no longer patched are removed.
 //   - A resource is ready if all its checks pass, by default if its observed
-//     Ready condition is True. Otherwise its readiness is unspecified, and
-//     auto-ready checks the same condition.
+//     Ready condition is True. Otherwise its readiness is unspecified.
 package compose

@@ -3,7 +3,7 @@ kind: Function
 metadata:
   name: function-for-tests
   annotations:
-    meta.crossplane.io/description: Stands in tests for function-patch-and-transform and function-auto-ready.
+    meta.crossplane.io/description: Metadata for a composition function that a test cluster runs as a local process.
     meta.crossplane.io/license: Apache-2.0
 spec:
   capabilities:

@@ -21,11 +21,11 @@ import (
 
 var update = flag.Bool("update", false, "update the golden files")
 
-// A renderer runs the Crossplane CLI against cluster/function, a local gRPC server that
-// replaces the three upstream composition functions of the example.
+// A renderer runs the Crossplane CLI against function-auto-ready and cluster/function,
+// which stands in for the other two composition functions of the example.
 type renderer struct {
 	root, cli, core, kubectl string
-	functions                string // Function manifest with the stand-in's address.
+	functions                string // Function manifests with local addresses.
 }
 
 var render renderer
@@ -42,7 +42,7 @@ func startRenderer(t *testing.T) {
 	t.Cleanup(stop)
 }
 
-// start builds any missing binaries and starts the function.
+// start builds any missing binaries and starts the functions.
 func (r *renderer) start(ctx context.Context, dir string) (stop func(), err error) {
 	if r.root, err = toolbox.ProjectRoot("."); err != nil {
 		return nil, err
@@ -59,19 +59,38 @@ func (r *renderer) start(ctx context.Context, dir string) (stop func(), err erro
 	if err != nil {
 		return nil, err
 	}
+	autoReady, err := toolbox.AutoReady(ctx, r.root, os.Stderr)
+	if err != nil {
+		return nil, err
+	}
 	tools, err := toolbox.Open(ctx, r.root, os.Stderr, "kubectl")
 	if err != nil {
 		return nil, err
 	}
 	r.cli, r.core, r.kubectl = cli.Path("crossplane"), core.Path("crossplane"), tools.Path("kubectl")
-	ports, err := process.FreePorts(1)
+	standIn, stopStandIn, err := serve(ctx, function.Path("function"), dir)
 	if err != nil {
 		return nil, err
 	}
-	address := fmt.Sprintf("127.0.0.1:%d", ports[0])
-	p, err := process.Start(process.Spec{Name: "function", Path: function.Path("function"), Args: []string{"--insecure", "--address=" + address}, LogDir: dir})
+	upstream, stopUpstream, err := serve(ctx, autoReady.Path("function-auto-ready"), dir)
 	if err != nil {
+		stopStandIn()
 		return nil, err
+	}
+	r.functions = filepath.Join(dir, "functions.yaml")
+	return func() { stopStandIn(); stopUpstream() }, os.WriteFile(r.functions, []byte(functions(standIn, upstream)), 0o600)
+}
+
+// serve starts a function without TLS and waits until it listens.
+func serve(ctx context.Context, program, dir string) (address string, stop func(), err error) {
+	ports, err := process.FreePorts(1)
+	if err != nil {
+		return "", nil, err
+	}
+	address = fmt.Sprintf("127.0.0.1:%d", ports[0])
+	p, err := process.Start(process.Spec{Name: filepath.Base(program), Path: program, Args: []string{"--insecure", "--address=" + address}, LogDir: dir})
+	if err != nil {
+		return "", nil, err
 	}
 	stop = func() { p.Stop(5 * time.Second) }
 	if err := process.WaitFor(ctx, "the function to listen", func(ctx context.Context) error {
@@ -82,16 +101,15 @@ func (r *renderer) start(ctx context.Context, dir string) (stop func(), err erro
 		return connection.Close()
 	}, p); err != nil {
 		stop()
-		return nil, err
+		return "", nil, err
 	}
-	r.functions = filepath.Join(dir, "functions.yaml")
-	return stop, os.WriteFile(r.functions, []byte(functions(address)), 0o600)
+	return address, stop, nil
 }
 
-// functions returns Function manifests that all point to address.
-func functions(address string) string {
+// functions returns Function manifests that point to the given addresses.
+func functions(standIn, autoReady string) string {
 	var text strings.Builder
-	for _, name := range []string{"function-patch-and-transform", "function-cel-filter", "function-auto-ready"} {
+	for name, address := range map[string]string{"function-patch-and-transform": standIn, "function-cel-filter": standIn, "function-auto-ready": autoReady} {
 		_, _ = fmt.Fprintf(&text, `---
 apiVersion: pkg.crossplane.io/v1
 kind: Function
