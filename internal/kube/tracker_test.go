@@ -87,13 +87,13 @@ func TestHasStatusWhileCacheLags(t *testing.T) {
 func TestWaitForCache(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cache := &uniformCache{}
-		tracker, start := NewWriteTracker(cache), time.Now()
+		tracker := NewWriteTracker(cache)
 		tracker.Record(t.Context(), pod(0, "2"))
 		time.AfterFunc(time.Second, func() { cache.version.Store(1) })
 		time.AfterFunc(2*time.Second, func() { cache.version.Store(2) })
 		tracker.Wait(t.Context())
-		if got := time.Since(start).Truncate(time.Second); got != 2*time.Second {
-			t.Errorf("Wait() returned after %s, want 2s", got)
+		if got := cache.version.Load(); got != 2 {
+			t.Errorf("Wait() returned with the cache at resourceVersion %d, want 2", got)
 		}
 	})
 }
