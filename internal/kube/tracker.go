@@ -52,12 +52,12 @@ type objectID struct {
 type write struct {
 	uid      types.UID
 	version  string
-	status   [sha256.Size]byte // Set by Write only.
+	status   [sha256.Size]byte
 	sequence int
 	backoff  time.Duration
 }
 
-// NewWriteTracker returns a tracker for typed objects that are read from cache.
+// NewWriteTracker returns a tracker for objects that have a Status field and are read from cache.
 func NewWriteTracker(cache client.Reader) *WriteTracker {
 	return &WriteTracker{cache: cache, slots: semaphore.NewWeighted(maxConcurrentWrites), writes: map[objectID]write{}}
 }
@@ -72,16 +72,13 @@ func (t *WriteTracker) Write(ctx context.Context, obj client.Object, send func()
 	if err := send(); err != nil {
 		return err
 	}
-	t.record(ctx, obj, statusDigest(obj))
+	t.Record(ctx, obj)
 	return nil
 }
 
-// Record remembers the response to a write that the caller has sent itself.
+// Record remembers the response to a write.
 func (t *WriteTracker) Record(ctx context.Context, obj client.Object) {
-	t.record(ctx, obj, [sha256.Size]byte{})
-}
-
-func (t *WriteTracker) record(ctx context.Context, obj client.Object, status [sha256.Size]byte) {
+	status := statusDigest(obj)
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.sequence++
@@ -124,7 +121,7 @@ func (t *WriteTracker) Backoff(obj client.Object) time.Duration {
 }
 
 // HasStatus reports whether obj is known to be stored with this status at its
-// resourceVersion, from the cache or from the last Write.
+// resourceVersion, from the cache or from the last write.
 func (t *WriteTracker) HasStatus(ctx context.Context, obj client.Object) bool {
 	cached, err := t.cached(ctx, idOf(obj))
 	if err == nil && cached.GetUID() == obj.GetUID() && cached.GetResourceVersion() == obj.GetResourceVersion() {
@@ -174,7 +171,6 @@ func idOf(obj client.Object) objectID {
 	return objectID{reflect.TypeOf(obj), client.ObjectKeyFromObject(obj)}
 }
 
-// statusOf returns the Status field, which obj must have.
 func statusOf(obj client.Object) any {
 	return reflect.ValueOf(obj).Elem().FieldByName("Status").Interface()
 }

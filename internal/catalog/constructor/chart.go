@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/provider-finops/provider-finops/internal/kube/manifest"
 )
 
 const chartMediaType = "application/vnd.cncf.helm.chart.content.v1.tar+gzip"
@@ -29,7 +31,7 @@ func readChart(path string) ([]byte, error) {
 	}
 	ignore, err := readFile(filepath.Join(path, ".helmignore"))
 	if err == nil {
-		ignore, err = toUTF8(ignore)
+		ignore, err = manifest.ToUTF8(ignore)
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err

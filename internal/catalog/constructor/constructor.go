@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 
 	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
+	"github.com/provider-finops/provider-finops/internal/kube/manifest"
 )
 
 // FileName is the file that is read from a directory.
@@ -53,7 +54,7 @@ func Read(path string, stdin io.Reader) (file string, text []byte, err error) {
 		text, err = readFile(path)
 	}
 	if err == nil {
-		text, err = toUTF8(text)
+		text, err = manifest.ToUTF8(text)
 	}
 	return path, text, err
 }

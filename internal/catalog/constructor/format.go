@@ -10,8 +10,6 @@ import (
 	"regexp"
 
 	"go.yaml.in/yaml/v3"
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
 
 	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
 )
@@ -143,10 +141,4 @@ func parse(text []byte, variables map[string]string) (components []component, _ 
 			components = append(components, d.Components...)
 		}
 	}
-}
-
-// toUTF8 removes a byte order mark and converts UTF-16, which PowerShell writes.
-func toUTF8(text []byte) ([]byte, error) {
-	text, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), text)
-	return text, err
 }

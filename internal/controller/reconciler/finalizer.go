@@ -25,10 +25,7 @@ func withFinalizerFirst(s *StatusWriter, finalizer string) managed.ReconcilerOpt
 
 // patchFinalizers calls change and patches only the resulting difference.
 func (s *StatusWriter) patchFinalizers(ctx context.Context, o client.Object, change func()) error {
-	before, ok := o.DeepCopyObject().(client.Object)
-	if !ok {
-		return errors.Errorf("cannot copy %T", o)
-	}
+	before, _ := o.DeepCopyObject().(client.Object)
 	change()
 
 	// A merge patch replaces the whole list. The optimistic lock protects entries
@@ -37,35 +34,23 @@ func (s *StatusWriter) patchFinalizers(ctx context.Context, o client.Object, cha
 	return s.writes.Write(ctx, o, func() error { return s.client.Patch(ctx, o, patch, client.FieldOwner(FieldManager)) })
 }
 
-// removeFinalizer returns a function that removes the finalizer with a patch. The
-// default full update would be rejected for objects from older releases, whose
-// references have no namespace.
-func removeFinalizer(s *StatusWriter, finalizer string) func(context.Context, resource.Object) error {
-	return func(ctx context.Context, o resource.Object) error {
-		if !meta.FinalizerExists(o, finalizer) {
-			return nil
-		}
-		err := s.patchFinalizers(ctx, o, func() { meta.RemoveFinalizer(o, finalizer) })
-		return errors.Wrapf(resource.IgnoreNotFound(err), "cannot remove finalizer %q", finalizer)
-	}
-}
-
-// withFinalizers disables crossplane-runtime's default finalizer, and removes the
-// kind's finalizer when Kind.CanRemoveFinalizer allows it.
+// withFinalizers disables crossplane-runtime's default finalizer, and removes the kind's
+// with a patch. The default full update would be rejected for objects from older releases,
+// whose references have no namespace.
 func withFinalizers(s *StatusWriter, k Kind) managed.ReconcilerOption {
-	noop := func(context.Context, resource.Object) error { return nil }
-	remove := noop
-	if k.Finalizer != "" {
-		remove = removeFinalizer(s, k.Finalizer)
-	}
-	if k.CanRemoveFinalizer != nil {
-		removeNow := remove
-		remove = func(ctx context.Context, o resource.Object) error {
-			if allowed, err := k.CanRemoveFinalizer(ctx, o); err != nil || !allowed {
-				return err
+	return managed.WithFinalizer(resource.FinalizerFns{
+		AddFinalizerFn: func(context.Context, resource.Object) error { return nil },
+		RemoveFinalizerFn: func(ctx context.Context, o resource.Object) error {
+			if k.CanRemoveFinalizer != nil {
+				if allowed, err := k.CanRemoveFinalizer(ctx, o); err != nil || !allowed {
+					return err
+				}
 			}
-			return removeNow(ctx, o)
-		}
-	}
-	return managed.WithFinalizer(resource.FinalizerFns{AddFinalizerFn: noop, RemoveFinalizerFn: remove})
+			if !meta.FinalizerExists(o, k.Finalizer) {
+				return nil
+			}
+			err := s.patchFinalizers(ctx, o, func() { meta.RemoveFinalizer(o, k.Finalizer) })
+			return errors.Wrapf(resource.IgnoreNotFound(err), "cannot remove finalizer %q", k.Finalizer)
+		},
+	})
 }

@@ -1,5 +1,4 @@
-// Package manifest splits YAML and JSON files into documents. It accepts any line ending,
-// and UTF-16 with a byte order mark, which Windows PowerShell writes.
+// Package manifest splits YAML and JSON files into documents, whatever their line endings.
 package manifest
 
 import (
@@ -30,7 +29,7 @@ const (
 // Read decodes each document as JSON into a T; one with only comments counts as null.
 // With an error, it returns the documents that precede the invalid one.
 func Read[T any](data []byte, mode Mode) (documents []T, _ error) {
-	data, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), data)
+	data, err := ToUTF8(data)
 	if err != nil {
 		return nil, err
 	}
@@ -51,6 +50,12 @@ func Read[T any](data []byte, mode Mode) (documents []T, _ error) {
 		}
 		documents = append(documents, document)
 	}
+}
+
+// ToUTF8 removes a byte order mark and converts UTF-16, which Windows PowerShell writes.
+func ToUTF8(text []byte) ([]byte, error) {
+	text, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), text)
+	return text, err
 }
 
 func decodeStrict(reader *utilyaml.YAMLReader, into any) error {

@@ -14,8 +14,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/election"
 )
 
-// An electionResult holds the winner of the election, which picks the cluster's one
-// active PriceBook, and the changes to status.active that it requires.
+// An electionResult holds the winner and the changes to status.active that it requires.
 type electionResult struct {
 	winner *v1alpha1.PriceBook // Nil if there is no candidate.
 	demote []*v1alpha1.PriceBook

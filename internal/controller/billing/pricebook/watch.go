@@ -19,8 +19,8 @@ import (
 // requests is the controller's work queue.
 type requests = workqueue.TypedRateLimitingInterface[reconcile.Request]
 
-// changed accepts the events that can affect which PriceBook is elected as the active
-// one, including deletions, annotation changes and manual edits of status.active.
+// changed accepts the events that can affect the election, including deletions,
+// annotation changes and manual edits of status.active.
 func changed() predicate.Predicate {
 	return predicate.Or(resource.DesiredStateChanged(), predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		before, ok := e.ObjectOld.(*v1alpha1.PriceBook)

@@ -1,8 +1,7 @@
 // Package lint finds mistakes in component versions and their dependencies. It uses the
 // controller's resolver, so its errors agree with the conditions in a cluster.
 //
-// A root is a version under test, an edge is a direct dependency, and a closure is a root
-// with the versions chosen for its direct and indirect dependencies.
+// Each version under test is a root. An edge is a direct dependency.
 package lint
 
 import (
