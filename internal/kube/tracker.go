@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"math"
 	"reflect"
 	"sync"
 	"time"
@@ -55,11 +56,19 @@ type write struct {
 	status   [sha256.Size]byte
 	sequence int
 	backoff  time.Duration
+	seen     bool // Backoff was called with a cached copy of the object.
 }
 
 // NewWriteTracker returns a tracker for objects that have a Status field and are read from cache.
 func NewWriteTracker(cache client.Reader) *WriteTracker {
 	return &WriteTracker{cache: cache, slots: semaphore.NewWeighted(maxConcurrentWrites), writes: map[objectID]write{}}
+}
+
+// KeepAll makes a short-lived tracker keep every write, because it cannot tell an object
+// that was just created from a deleted one. Call it before the first write.
+func (t *WriteTracker) KeepAll() *WriteTracker {
+	t.pruneAt = math.MaxInt
+	return t
 }
 
 // Write calls send, at most 16 at a time, and records the result. send must update obj
@@ -82,7 +91,11 @@ func (t *WriteTracker) Record(ctx context.Context, obj client.Object) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.sequence++
-	t.writes[idOf(obj)] = write{uid: obj.GetUID(), version: obj.GetResourceVersion(), status: status, sequence: t.sequence}
+	previous := t.writes[idOf(obj)]
+	t.writes[idOf(obj)] = write{
+		uid: obj.GetUID(), version: obj.GetResourceVersion(), status: status, sequence: t.sequence,
+		seen: previous.seen && previous.uid == obj.GetUID(),
+	}
 	if len(t.writes) < max(t.pruneAt, 2*recentWrites) {
 		return
 	}
@@ -103,6 +116,16 @@ func (t *WriteTracker) Forget(example client.Object, key client.ObjectKey) {
 	delete(t.writes, objectID{reflect.TypeOf(example), key})
 }
 
+// ForgetDeleted is like Forget for an object that the cache lacks, but keeps the write if
+// the cache has never had the object, because its creation may still arrive.
+func (t *WriteTracker) ForgetDeleted(example client.Object, key client.ObjectKey) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if id := (objectID{reflect.TypeOf(example), key}); t.writes[id].seen {
+		delete(t.writes, id)
+	}
+}
+
 // IsStale reports whether obj predates its last write.
 func (t *WriteTracker) IsStale(obj client.Object) bool { return t.last(obj).follows(obj) }
 
@@ -111,11 +134,15 @@ func (t *WriteTracker) IsStale(obj client.Object) bool { return t.last(obj).foll
 func (t *WriteTracker) Backoff(obj client.Object) time.Duration {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	w := t.writes[idOf(obj)]
-	if !w.follows(obj) {
+	w, ok := t.writes[idOf(obj)]
+	if !ok {
 		return 0
 	}
+	w.seen = w.seen || w.uid == obj.GetUID()
 	w.backoff = min(max(2*w.backoff, minBackoff), maxBackoff)
+	if !w.follows(obj) {
+		w.backoff = 0
+	}
 	t.writes[idOf(obj)] = w
 	return w.backoff
 }

@@ -3,6 +3,7 @@ package kube
 import (
 	"context"
 	"errors"
+	"slices"
 	"strconv"
 	"sync/atomic"
 	"testing"
@@ -38,15 +39,20 @@ func TestWritesAreKeptUntilCached(t *testing.T) {
 	const objects = 50000
 	for name, tc := range map[string]struct {
 		cached   int64
+		keepAll  bool
 		min, max int
 	}{
 		"Lagging":  {cached: 1, min: objects, max: objects},
 		"CaughtUp": {cached: 2, min: 4096, max: 8192},
 		"Deleted":  {cached: 0, min: 4096, max: 8192},
+		"Created":  {cached: 0, keepAll: true, min: objects, max: objects},
 	} {
 		cache := &uniformCache{}
 		cache.version.Store(tc.cached)
 		tracker, remembered := NewWriteTracker(cache), 0
+		if tc.keepAll {
+			tracker.KeepAll()
+		}
 		for i := range objects {
 			tracker.Record(t.Context(), pod(i, "2"))
 		}
@@ -58,6 +64,31 @@ func TestWritesAreKeptUntilCached(t *testing.T) {
 		if remembered < tc.min || remembered > tc.max {
 			t.Errorf("%s: %d writes are remembered, want %d to %d", name, remembered, tc.min, tc.max)
 		}
+	}
+}
+
+func TestBackoffRestartsOnceCached(t *testing.T) {
+	tracker := NewWriteTracker(&uniformCache{})
+	tracker.Record(t.Context(), pod(0, "2"))
+	var got []time.Duration
+	for _, cached := range []string{"1", "1", "2", "1"} {
+		got = append(got, tracker.Backoff(pod(0, cached)))
+	}
+	if want := []time.Duration{time.Second, 2 * time.Second, 0, time.Second}; !slices.Equal(want, got) {
+		t.Errorf("Backoff() = %v, want %v", got, want)
+	}
+}
+
+func TestWriteAheadOfCreationIsKept(t *testing.T) {
+	tracker, created := NewWriteTracker(&uniformCache{}), pod(0, "1")
+	tracker.Record(t.Context(), pod(0, "2"))
+	tracker.ForgetDeleted(created, client.ObjectKeyFromObject(created))
+	if tracker.Backoff(created) == 0 {
+		t.Error("the write was dropped before the cache had the object")
+	}
+	tracker.ForgetDeleted(created, client.ObjectKeyFromObject(created))
+	if tracker.IsStale(created) {
+		t.Error("the write was kept after the object left the cache")
 	}
 }
 

@@ -74,7 +74,7 @@ func skipStale(scheme *runtime.Scheme, gvk schema.GroupVersionKind, statuses *St
 	return reconcile.Func(func(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
 		cached, _ := resource.MustCreateObject(gvk, scheme).(client.Object)
 		if statuses.client.Get(ctx, request.NamespacedName, cached, client.UnsafeDisableDeepCopy) != nil {
-			statuses.writes.Forget(cached, request.NamespacedName)
+			statuses.writes.ForgetDeleted(cached, request.NamespacedName)
 		} else if delay := statuses.writes.Backoff(cached); delay > 0 {
 			return reconcile.Result{RequeueAfter: delay}, nil
 		}

@@ -45,7 +45,7 @@ type writer struct {
 }
 
 func (p *pass) newWriter() *writer {
-	return &writer{pass: p, wasRemoved: map[entry.ID]bool{}, writes: kube.NewWriteTracker(p.client)}
+	return &writer{pass: p, wasRemoved: map[entry.ID]bool{}, writes: kube.NewWriteTracker(p.client).KeepAll()}
 }
 
 func (w *writer) key(name string) client.ObjectKey {
